@@ -1,8 +1,6 @@
 package privacy
 
 import (
-	"fmt"
-	"maps"
 	"net/http"
 	"net/url"
 	"regexp"
@@ -38,16 +36,10 @@ func TestPaperCodeCastsSecretBallot(t *testing.T) {
 			}})
 
 	address := "/w/" + room.Workspace + "/d/" + decision + "/codes"
-	page := lia.ExpectPage(fmt.Sprint(address, "?at=", meeting.LastSequence()), nil, http.StatusOK, `name="who"`)
-
-	giveCodes := HiddenFields(page)
-	giveCodes.Set("do", "give")
-	giveCodes["who"] = room.People[:3]
-	memberForm := maps.Clone(giveCodes)
-	memberForm.Del("person") // names the person who opened the page
+	giveCodes := url.Values{"command": {NewID()}, "do": {"give"}, "who": room.People[:3]}
 
 	// Only facilitators may hand out codes.
-	meeting.member.ExpectPage(address, memberForm, http.StatusForbidden)
+	meeting.member.ExpectPage(address, giveCodes, http.StatusForbidden)
 
 	sheet, _, status := lia.Page(address, giveCodes)
 	codes := regexp.MustCompile(`<strong class="paper-code">([A-Z0-9 ]{9})</strong>`).FindAllStringSubmatch(sheet, -1)

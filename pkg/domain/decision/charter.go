@@ -34,6 +34,7 @@ func writeCharter(
 		checkRule(charter.GetRule()),
 		checkOptions(charter, c.Options, isImport(actor)),
 		checkSecret(charter),
+		checkSlipsRule(charter, charter.GetRule()),
 		checkCharterTerms(charter, roster, at),
 	)
 	if err != nil {
@@ -79,8 +80,8 @@ func checkCharterTerms(charter *eventv1.Charter, roster Roll, at time.Time) erro
 func normalizedCharter(submitted *eventv1.Charter) *eventv1.Charter {
 	voteTerms := proto.CloneOf(submitted)
 	if voteTerms != nil {
-		voteTerms.StandingRule = false                         // set later, if the group's default rule is applied
-		voteTerms.Secret = voteTerms.Secret || voteTerms.Boxed // a vote with a ballot box is always secret
+		voteTerms.StandingRule = false // set later, if the group's default rule is applied
+		voteTerms.Secret = voteTerms.Secret || protectsVoters(voteTerms)
 		dropMatterOfOtherBody(voteTerms)
 	}
 	if voteTerms.GetRule() != nil {

@@ -14,12 +14,18 @@ func closeVoting(
 	s *State, c *commandv1.CloseVoting, secretBallots *commandv1.Drawn, actor *eventv1.Actor, at *timestamppb.Timestamp,
 ) ([]*eventv1.Event, error) {
 	switch {
+	case s.Phase == Closed && c.Slips != nil: // its sender must not believe that this count stands
+		return nil, decider.Refuse("decision/secret-as-counted")
 	case s.Phase == Closed:
 		return nil, nil // closing twice is valid: the deadline timer and the facilitator may both close the vote
 	case s.Phase != Open:
 		return nil, decider.Refuse("decision/not-open")
 	case s.Reworded: // the text was amended, so everyone must vote again first
 		return nil, decider.Refuse("decision/amended-since-asked")
+	}
+
+	if err := s.checkSlipCount(c.Slips); err != nil {
+		return nil, err
 	}
 
 	// The command lacks the ballots of this secret vote. The error decision/box-closed tells the command bus to send
@@ -42,6 +48,8 @@ func closeVoting(
 	switch {
 	case s.hasSecretBallotBox():
 		presenceEvents, result, publicResult = s.countSecretBallots(secretBallots, at)
+	case s.isOnSlips():
+		result, publicResult = s.countSlips(c.Slips, at)
 	case len(s.Options) > 0 && s.isImportedSecretVote():
 		var err error
 		if result, err = s.importedOptionResult(c); err != nil {

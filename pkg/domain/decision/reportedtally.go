@@ -18,6 +18,8 @@ func reportTally(s *State, c *commandv1.ReportTally) (proto.Message, error) {
 		return nil, decider.Refuse("decision/not-open")
 	case s.hasSecretBallotBox():
 		return nil, decider.Refuse("decision/counted-here")
+	case s.isOnSlips():
+		return nil, decider.Refuse("decision/slips-missing")
 	case len(s.Options) > 0 && !s.isImportedSecretVote():
 		return nil, decider.Refuse("decision/options-need-ballots")
 	case !isSecret && !isImportWithoutBallots:

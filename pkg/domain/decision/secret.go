@@ -20,7 +20,7 @@ import (
 //
 //	WriteCharter (boxed) ──► OpenVoting (with a box) ──► CastSecretBallot (no event) ──► CloseVoting (drawn ballots)
 //
-// For totals counted elsewhere (ReportTally) see voting.go.
+// For slips of paper see slips.go, and for other totals that were counted elsewhere see reportedtally.go.
 
 const (
 	// FewestInSecret is the fewest voters that a secret vote may have. With fewer, the outcome could reveal their
@@ -35,11 +35,14 @@ func (s *State) hasSecretBallotBox() bool { return s.Box != nil }
 
 func requiresSecretBallotBox(c *eventv1.Charter) bool { return c.GetBoxed() }
 
+// protectsVoters is false for a secret vote whose totals ReportTally records as they are.
+func protectsVoters(c *eventv1.Charter) bool { return c.GetBoxed() || c.GetOnSlips() }
+
 // checkBallotBoxRule returns an error if the rule of a secret vote would reveal how individuals voted. Unanimity,
-// consent and a chair's casting vote are such rules. The check applies only if Tavolo collects the ballots.
+// consent and a chair's casting vote are such rules.
 func checkBallotBoxRule(c *eventv1.Charter) error {
 	rule := c.GetRule()
-	if !requiresSecretBallotBox(c) || rule == nil {
+	if !protectsVoters(c) || rule == nil {
 		return nil
 	}
 
@@ -58,7 +61,7 @@ func checkBallotBoxRule(c *eventv1.Charter) error {
 // checkVotersStayAnonymous requires that all weights are 1, and that no threshold needs every vote. The electorate,
 // and each constituency that is counted separately, must have at least FewestInSecret voters.
 func checkVotersStayAnonymous(charter *eventv1.Charter, rule *eventv1.Rule, electors []*eventv1.Elector) error {
-	if !requiresSecretBallotBox(charter) {
+	if !protectsVoters(charter) {
 		return nil
 	}
 	if rule == nil {
@@ -67,6 +70,9 @@ func checkVotersStayAnonymous(charter *eventv1.Charter, rule *eventv1.Rule, elec
 
 	// The rule may be the group's default, which has not been checked yet.
 	if err := checkBallotBoxRule(&eventv1.Charter{Rule: rule, Secret: true, Boxed: true}); err != nil {
+		return err
+	}
+	if err := checkSlipsRule(charter, rule); err != nil {
 		return err
 	}
 
@@ -471,7 +477,7 @@ func (s *State) checkSecretResultUnchanged(corrected *State) error {
 // FewestInSecret).
 func (s *State) Comparable(earlier *State) bool {
 	closedAfterThisOpened := s.OpenedSeq > 0 && earlier.ClosedSeq > s.OpenedSeq
-	bothSecret := requiresSecretBallotBox(s.Charter) && earlier.SecretResult() != nil
+	bothSecret := protectsVoters(s.Charter) && earlier.SecretResult() != nil
 	if !bothSecret || earlier.Item != s.Item || closedAfterThisOpened {
 		return false
 	}
@@ -503,5 +509,9 @@ func voterSet(electors []*eventv1.Elector) map[string]bool {
 }
 
 func (s *State) votedSecretly(participant string) bool {
-	return s.hasSecretBallotBox() && slices.Contains(s.ReportedTotals().GetTookPart(), participant)
+	return (s.hasSecretBallotBox() || s.isOnSlips()) && slices.Contains(s.ReportedTotals().GetTookPart(), participant)
+}
+
+func countedBallots(published *eventv1.BoxOpened) int {
+	return len(published.Receipts) + int(published.Slips)
 }

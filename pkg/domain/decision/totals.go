@@ -80,7 +80,7 @@ func (s *State) withUnnamedVoters(named []*eventv1.Elector) []*eventv1.Elector {
 // OnlyTotals reports whether only the totals or the outcome of the vote are known, and not who took part.
 func (s *State) OnlyTotals() bool {
 	if secretResult := s.SecretResult(); secretResult != nil {
-		return len(secretResult.Receipts) > 0 && len(secretResult.TookPart) == 0
+		return countedBallots(secretResult) > 0 && len(secretResult.TookPart) == 0
 	}
 
 	reportedTotals := s.ReportedTotals()

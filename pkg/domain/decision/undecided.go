@@ -44,7 +44,7 @@ func (s *State) NoDecisionReason() string {
 
 func (s *State) ballotCount() int {
 	if secretResult := s.SecretResult(); secretResult != nil {
-		return len(secretResult.Receipts)
+		return countedBallots(secretResult)
 	}
 	if reportedTotals := s.ReportedTotals(); reportedTotals != nil {
 		return max(len(reportedTotals.TookPart), int(tallyWeight(reportedTotals.Total))) // either may be missing

@@ -66,10 +66,13 @@ func openVoting(
 			return nil, err
 		}
 	}
+	if err := checkVotersStayAnonymous(s.Charter, rule, votingOpened.Electors); err != nil {
+		return nil, err
+	}
+	if s.isOnSlips() && c.ClosesAt != nil { // the clerk could not close it
+		return nil, decider.Refuse("decision/slips-with-deadline")
+	}
 	if requiresSecretBallotBox(s.Charter) {
-		if err := checkVotersStayAnonymous(s.Charter, rule, votingOpened.Electors); err != nil {
-			return nil, err
-		}
 		hasTokenKey := box.GetPaperKey() != nil
 		if box == nil || hasTokenKey != c.Blind {
 			return nil, decider.Refuse("decision/box-missing")
@@ -342,6 +345,8 @@ func claimConsensus(s *State, c *commandv1.ClaimConsensus) (proto.Message, error
 		return nil, decider.Refuse("decision/options-need-ballots")
 	case s.hasSecretBallotBox():
 		return nil, decider.Refuse("decision/counted-here")
+	case s.isOnSlips():
+		return nil, decider.Refuse("decision/slips-missing")
 	case c.Outcome != eventv1.Outcome_OUTCOME_ADOPTED && c.Outcome != eventv1.Outcome_OUTCOME_REJECTED:
 		return nil, decider.Refuse("decision/claim-without-outcome")
 	}

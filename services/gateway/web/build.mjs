@@ -14,7 +14,7 @@ import { languages, partsApart, shortKeys, wordsModule, wordsOf } from "./words.
 const most = {
   frame: 13,
   decision: 63.2, enter: 58, following: 54.7, home: 66.2, settings: 62.1, me: 66.9, nowhere: 49, past: 87.9, projector: 62.2, session: 63.6,
-  "session with preparing": 81.6, "session with charter": 83.1,
+  "session with preparing": 81.6, "session with charter": 83.3,
 };
 
 const out = "dist", assets = join(out, "assets");

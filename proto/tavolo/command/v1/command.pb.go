@@ -8780,7 +8780,9 @@ type CloseVoting struct {
 	// Only for imported minutes: the outcome that they state. Unset: they state none.
 	Stated v1.Outcome `protobuf:"varint,3,opt,name=stated,proto3,enum=tavolo.event.v1.Outcome" json:"stated,omitempty"`
 	// Only for imported minutes of a secret vote: ids of the options that won, best first.
-	Winners       []string `protobuf:"bytes,4,rep,name=winners,proto3" json:"winners,omitempty"`
+	Winners []string `protobuf:"bytes,4,rep,name=winners,proto3" json:"winners,omitempty"`
+	// The count of a vote on slips, which cannot close without it. Other votes take none.
+	Slips         *SlipCount `protobuf:"bytes,1320,opt,name=slips,proto3" json:"slips,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8843,6 +8845,86 @@ func (x *CloseVoting) GetWinners() []string {
 	return nil
 }
 
+func (x *CloseVoting) GetSlips() *SlipCount {
+	if x != nil {
+		return x.Slips
+	}
+	return nil
+}
+
+// SlipCount is what the hat held in a vote on slips. Totals that would reveal a vote are stored nowhere.
+type SlipCount struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Number of slips in favour.
+	InFavour uint32 `protobuf:"varint,1,opt,name=in_favour,json=inFavour,proto3" json:"in_favour,omitempty"`
+	// Number of slips against.
+	Against uint32 `protobuf:"varint,2,opt,name=against,proto3" json:"against,omitempty"`
+	// Number of abstentions, including blank and unclear slips.
+	Abstain uint32 `protobuf:"varint,3,opt,name=abstain,proto3" json:"abstain,omitempty"`
+	// Pseudonyms of the voters who handed in a slip, themselves or through their proxy. One for each slip.
+	TookPart      []string `protobuf:"bytes,4,rep,name=took_part,json=tookPart,proto3" json:"took_part,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SlipCount) Reset() {
+	*x = SlipCount{}
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[74]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SlipCount) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SlipCount) ProtoMessage() {}
+
+func (x *SlipCount) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[74]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SlipCount.ProtoReflect.Descriptor instead.
+func (*SlipCount) Descriptor() ([]byte, []int) {
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{74}
+}
+
+func (x *SlipCount) GetInFavour() uint32 {
+	if x != nil {
+		return x.InFavour
+	}
+	return 0
+}
+
+func (x *SlipCount) GetAgainst() uint32 {
+	if x != nil {
+		return x.Against
+	}
+	return 0
+}
+
+func (x *SlipCount) GetAbstain() uint32 {
+	if x != nil {
+		return x.Abstain
+	}
+	return 0
+}
+
+func (x *SlipCount) GetTookPart() []string {
+	if x != nil {
+		return x.TookPart
+	}
+	return nil
+}
+
 // RecordAct records a follow-up to the decision, such as its final act, an objection, or its implementation.
 type RecordAct struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -8865,7 +8947,7 @@ type RecordAct struct {
 
 func (x *RecordAct) Reset() {
 	*x = RecordAct{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[74]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8877,7 +8959,7 @@ func (x *RecordAct) String() string {
 func (*RecordAct) ProtoMessage() {}
 
 func (x *RecordAct) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[74]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8890,7 +8972,7 @@ func (x *RecordAct) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordAct.ProtoReflect.Descriptor instead.
 func (*RecordAct) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{74}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *RecordAct) GetWorkspace() string {
@@ -8951,7 +9033,7 @@ type MakeInquiry struct {
 
 func (x *MakeInquiry) Reset() {
 	*x = MakeInquiry{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[75]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8963,7 +9045,7 @@ func (x *MakeInquiry) String() string {
 func (*MakeInquiry) ProtoMessage() {}
 
 func (x *MakeInquiry) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[75]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8976,7 +9058,7 @@ func (x *MakeInquiry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MakeInquiry.ProtoReflect.Descriptor instead.
 func (*MakeInquiry) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{75}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *MakeInquiry) GetWorkspace() string {
@@ -9017,7 +9099,7 @@ type AnswerInquiry struct {
 
 func (x *AnswerInquiry) Reset() {
 	*x = AnswerInquiry{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[76]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9029,7 +9111,7 @@ func (x *AnswerInquiry) String() string {
 func (*AnswerInquiry) ProtoMessage() {}
 
 func (x *AnswerInquiry) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[76]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9042,7 +9124,7 @@ func (x *AnswerInquiry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerInquiry.ProtoReflect.Descriptor instead.
 func (*AnswerInquiry) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{76}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *AnswerInquiry) GetWorkspace() string {
@@ -9090,7 +9172,7 @@ type CorrectDecision struct {
 
 func (x *CorrectDecision) Reset() {
 	*x = CorrectDecision{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[77]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9102,7 +9184,7 @@ func (x *CorrectDecision) String() string {
 func (*CorrectDecision) ProtoMessage() {}
 
 func (x *CorrectDecision) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[77]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9115,7 +9197,7 @@ func (x *CorrectDecision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CorrectDecision.ProtoReflect.Descriptor instead.
 func (*CorrectDecision) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{77}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *CorrectDecision) GetWorkspace() string {
@@ -9162,7 +9244,7 @@ type CancelVoting struct {
 
 func (x *CancelVoting) Reset() {
 	*x = CancelVoting{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[78]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9174,7 +9256,7 @@ func (x *CancelVoting) String() string {
 func (*CancelVoting) ProtoMessage() {}
 
 func (x *CancelVoting) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[78]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9187,7 +9269,7 @@ func (x *CancelVoting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelVoting.ProtoReflect.Descriptor instead.
 func (*CancelVoting) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{78}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *CancelVoting) GetWorkspace() string {
@@ -9227,7 +9309,7 @@ type StrikeDecision struct {
 
 func (x *StrikeDecision) Reset() {
 	*x = StrikeDecision{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[79]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9239,7 +9321,7 @@ func (x *StrikeDecision) String() string {
 func (*StrikeDecision) ProtoMessage() {}
 
 func (x *StrikeDecision) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[79]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9252,7 +9334,7 @@ func (x *StrikeDecision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StrikeDecision.ProtoReflect.Descriptor instead.
 func (*StrikeDecision) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{79}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *StrikeDecision) GetWorkspace() string {
@@ -9296,7 +9378,7 @@ type ContestMinutes struct {
 
 func (x *ContestMinutes) Reset() {
 	*x = ContestMinutes{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[80]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9308,7 +9390,7 @@ func (x *ContestMinutes) String() string {
 func (*ContestMinutes) ProtoMessage() {}
 
 func (x *ContestMinutes) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[80]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9321,7 +9403,7 @@ func (x *ContestMinutes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContestMinutes.ProtoReflect.Descriptor instead.
 func (*ContestMinutes) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{80}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *ContestMinutes) GetWorkspace() string {
@@ -9379,7 +9461,7 @@ type AnswerBallotClaim struct {
 
 func (x *AnswerBallotClaim) Reset() {
 	*x = AnswerBallotClaim{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[81]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9391,7 +9473,7 @@ func (x *AnswerBallotClaim) String() string {
 func (*AnswerBallotClaim) ProtoMessage() {}
 
 func (x *AnswerBallotClaim) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[81]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9404,7 +9486,7 @@ func (x *AnswerBallotClaim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerBallotClaim.ProtoReflect.Descriptor instead.
 func (*AnswerBallotClaim) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{81}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *AnswerBallotClaim) GetWorkspace() string {
@@ -9463,7 +9545,7 @@ type SettleDispute struct {
 
 func (x *SettleDispute) Reset() {
 	*x = SettleDispute{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[82]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9475,7 +9557,7 @@ func (x *SettleDispute) String() string {
 func (*SettleDispute) ProtoMessage() {}
 
 func (x *SettleDispute) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[82]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9488,7 +9570,7 @@ func (x *SettleDispute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettleDispute.ProtoReflect.Descriptor instead.
 func (*SettleDispute) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{82}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *SettleDispute) GetWorkspace() string {
@@ -9546,7 +9628,7 @@ type AnswerSettlement struct {
 
 func (x *AnswerSettlement) Reset() {
 	*x = AnswerSettlement{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[83]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9558,7 +9640,7 @@ func (x *AnswerSettlement) String() string {
 func (*AnswerSettlement) ProtoMessage() {}
 
 func (x *AnswerSettlement) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[83]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9571,7 +9653,7 @@ func (x *AnswerSettlement) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerSettlement.ProtoReflect.Descriptor instead.
 func (*AnswerSettlement) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{83}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *AnswerSettlement) GetWorkspace() string {
@@ -9626,7 +9708,7 @@ type WithdrawDispute struct {
 
 func (x *WithdrawDispute) Reset() {
 	*x = WithdrawDispute{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[84]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9638,7 +9720,7 @@ func (x *WithdrawDispute) String() string {
 func (*WithdrawDispute) ProtoMessage() {}
 
 func (x *WithdrawDispute) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[84]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9651,7 +9733,7 @@ func (x *WithdrawDispute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WithdrawDispute.ProtoReflect.Descriptor instead.
 func (*WithdrawDispute) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{84}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *WithdrawDispute) GetWorkspace() string {
@@ -9698,7 +9780,7 @@ type LapseDispute struct {
 
 func (x *LapseDispute) Reset() {
 	*x = LapseDispute{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[85]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9710,7 +9792,7 @@ func (x *LapseDispute) String() string {
 func (*LapseDispute) ProtoMessage() {}
 
 func (x *LapseDispute) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[85]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9723,7 +9805,7 @@ func (x *LapseDispute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LapseDispute.ProtoReflect.Descriptor instead.
 func (*LapseDispute) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{85}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *LapseDispute) GetWorkspace() string {
@@ -9764,7 +9846,7 @@ type NotePresence struct {
 
 func (x *NotePresence) Reset() {
 	*x = NotePresence{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[86]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9776,7 +9858,7 @@ func (x *NotePresence) String() string {
 func (*NotePresence) ProtoMessage() {}
 
 func (x *NotePresence) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[86]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9789,7 +9871,7 @@ func (x *NotePresence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotePresence.ProtoReflect.Descriptor instead.
 func (*NotePresence) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{86}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *NotePresence) GetWorkspace() string {
@@ -9840,7 +9922,7 @@ type StateConsents struct {
 
 func (x *StateConsents) Reset() {
 	*x = StateConsents{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[87]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9852,7 +9934,7 @@ func (x *StateConsents) String() string {
 func (*StateConsents) ProtoMessage() {}
 
 func (x *StateConsents) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[87]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9865,7 +9947,7 @@ func (x *StateConsents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateConsents.ProtoReflect.Descriptor instead.
 func (*StateConsents) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{87}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *StateConsents) GetWorkspace() string {
@@ -9926,7 +10008,7 @@ type AskRoom struct {
 
 func (x *AskRoom) Reset() {
 	*x = AskRoom{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[88]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9938,7 +10020,7 @@ func (x *AskRoom) String() string {
 func (*AskRoom) ProtoMessage() {}
 
 func (x *AskRoom) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[88]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9951,7 +10033,7 @@ func (x *AskRoom) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskRoom.ProtoReflect.Descriptor instead.
 func (*AskRoom) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{88}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *AskRoom) GetWorkspace() string {
@@ -10013,7 +10095,7 @@ type SetPublication struct {
 
 func (x *SetPublication) Reset() {
 	*x = SetPublication{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[89]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10025,7 +10107,7 @@ func (x *SetPublication) String() string {
 func (*SetPublication) ProtoMessage() {}
 
 func (x *SetPublication) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[89]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10038,7 +10120,7 @@ func (x *SetPublication) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPublication.ProtoReflect.Descriptor instead.
 func (*SetPublication) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{89}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *SetPublication) GetWorkspace() string {
@@ -10088,7 +10170,7 @@ type ReportUnloggedDecision struct {
 
 func (x *ReportUnloggedDecision) Reset() {
 	*x = ReportUnloggedDecision{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[90]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10100,7 +10182,7 @@ func (x *ReportUnloggedDecision) String() string {
 func (*ReportUnloggedDecision) ProtoMessage() {}
 
 func (x *ReportUnloggedDecision) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[90]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10113,7 +10195,7 @@ func (x *ReportUnloggedDecision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportUnloggedDecision.ProtoReflect.Descriptor instead.
 func (*ReportUnloggedDecision) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{90}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *ReportUnloggedDecision) GetWorkspace() string {
@@ -10168,7 +10250,7 @@ type ChooseTutor struct {
 
 func (x *ChooseTutor) Reset() {
 	*x = ChooseTutor{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[91]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10180,7 +10262,7 @@ func (x *ChooseTutor) String() string {
 func (*ChooseTutor) ProtoMessage() {}
 
 func (x *ChooseTutor) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[91]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10193,7 +10275,7 @@ func (x *ChooseTutor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChooseTutor.ProtoReflect.Descriptor instead.
 func (*ChooseTutor) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{91}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *ChooseTutor) GetWorkspace() string {
@@ -10254,7 +10336,7 @@ type TakeTask struct {
 
 func (x *TakeTask) Reset() {
 	*x = TakeTask{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[92]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10266,7 +10348,7 @@ func (x *TakeTask) String() string {
 func (*TakeTask) ProtoMessage() {}
 
 func (x *TakeTask) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[92]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10279,7 +10361,7 @@ func (x *TakeTask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeTask.ProtoReflect.Descriptor instead.
 func (*TakeTask) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{92}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *TakeTask) GetWorkspace() string {
@@ -10373,7 +10455,7 @@ type EndTask struct {
 
 func (x *EndTask) Reset() {
 	*x = EndTask{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[93]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10385,7 +10467,7 @@ func (x *EndTask) String() string {
 func (*EndTask) ProtoMessage() {}
 
 func (x *EndTask) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[93]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10398,7 +10480,7 @@ func (x *EndTask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EndTask.ProtoReflect.Descriptor instead.
 func (*EndTask) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{93}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *EndTask) GetWorkspace() string {
@@ -10466,7 +10548,7 @@ type DescribeSession struct {
 
 func (x *DescribeSession) Reset() {
 	*x = DescribeSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[94]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10478,7 +10560,7 @@ func (x *DescribeSession) String() string {
 func (*DescribeSession) ProtoMessage() {}
 
 func (x *DescribeSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[94]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10491,7 +10573,7 @@ func (x *DescribeSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeSession.ProtoReflect.Descriptor instead.
 func (*DescribeSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{94}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *DescribeSession) GetWorkspace() string {
@@ -10558,7 +10640,7 @@ type SetCurrentItem struct {
 
 func (x *SetCurrentItem) Reset() {
 	*x = SetCurrentItem{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[95]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10570,7 +10652,7 @@ func (x *SetCurrentItem) String() string {
 func (*SetCurrentItem) ProtoMessage() {}
 
 func (x *SetCurrentItem) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[95]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10583,7 +10665,7 @@ func (x *SetCurrentItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetCurrentItem.ProtoReflect.Descriptor instead.
 func (*SetCurrentItem) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{95}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *SetCurrentItem) GetWorkspace() string {
@@ -10620,7 +10702,7 @@ type PauseSession struct {
 
 func (x *PauseSession) Reset() {
 	*x = PauseSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[96]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10632,7 +10714,7 @@ func (x *PauseSession) String() string {
 func (*PauseSession) ProtoMessage() {}
 
 func (x *PauseSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[96]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10645,7 +10727,7 @@ func (x *PauseSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PauseSession.ProtoReflect.Descriptor instead.
 func (*PauseSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{96}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *PauseSession) GetWorkspace() string {
@@ -10675,7 +10757,7 @@ type ResumeSession struct {
 
 func (x *ResumeSession) Reset() {
 	*x = ResumeSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[97]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10687,7 +10769,7 @@ func (x *ResumeSession) String() string {
 func (*ResumeSession) ProtoMessage() {}
 
 func (x *ResumeSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[97]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10700,7 +10782,7 @@ func (x *ResumeSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResumeSession.ProtoReflect.Descriptor instead.
 func (*ResumeSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{97}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *ResumeSession) GetWorkspace() string {
@@ -10731,7 +10813,7 @@ type MarkMinutesSent struct {
 
 func (x *MarkMinutesSent) Reset() {
 	*x = MarkMinutesSent{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[98]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10743,7 +10825,7 @@ func (x *MarkMinutesSent) String() string {
 func (*MarkMinutesSent) ProtoMessage() {}
 
 func (x *MarkMinutesSent) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[98]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10756,7 +10838,7 @@ func (x *MarkMinutesSent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MarkMinutesSent.ProtoReflect.Descriptor instead.
 func (*MarkMinutesSent) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{98}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *MarkMinutesSent) GetWorkspace() string {
@@ -10788,7 +10870,7 @@ type ApproveMinutes struct {
 
 func (x *ApproveMinutes) Reset() {
 	*x = ApproveMinutes{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[99]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10800,7 +10882,7 @@ func (x *ApproveMinutes) String() string {
 func (*ApproveMinutes) ProtoMessage() {}
 
 func (x *ApproveMinutes) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[99]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10813,7 +10895,7 @@ func (x *ApproveMinutes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApproveMinutes.ProtoReflect.Descriptor instead.
 func (*ApproveMinutes) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{99}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *ApproveMinutes) GetWorkspace() string {
@@ -10863,7 +10945,7 @@ type AddDocument struct {
 
 func (x *AddDocument) Reset() {
 	*x = AddDocument{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[100]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10875,7 +10957,7 @@ func (x *AddDocument) String() string {
 func (*AddDocument) ProtoMessage() {}
 
 func (x *AddDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[100]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10888,7 +10970,7 @@ func (x *AddDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddDocument.ProtoReflect.Descriptor instead.
 func (*AddDocument) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{100}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *AddDocument) GetWorkspace() string {
@@ -10963,7 +11045,7 @@ type WithdrawDocument struct {
 
 func (x *WithdrawDocument) Reset() {
 	*x = WithdrawDocument{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[101]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10975,7 +11057,7 @@ func (x *WithdrawDocument) String() string {
 func (*WithdrawDocument) ProtoMessage() {}
 
 func (x *WithdrawDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[101]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10988,7 +11070,7 @@ func (x *WithdrawDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WithdrawDocument.ProtoReflect.Descriptor instead.
 func (*WithdrawDocument) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{101}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *WithdrawDocument) GetWorkspace() string {
@@ -11031,7 +11113,7 @@ type HideDocument struct {
 
 func (x *HideDocument) Reset() {
 	*x = HideDocument{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[102]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11043,7 +11125,7 @@ func (x *HideDocument) String() string {
 func (*HideDocument) ProtoMessage() {}
 
 func (x *HideDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[102]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11056,7 +11138,7 @@ func (x *HideDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HideDocument.ProtoReflect.Descriptor instead.
 func (*HideDocument) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{102}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *HideDocument) GetWorkspace() string {
@@ -11114,7 +11196,7 @@ type AskDates struct {
 
 func (x *AskDates) Reset() {
 	*x = AskDates{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[103]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11126,7 +11208,7 @@ func (x *AskDates) String() string {
 func (*AskDates) ProtoMessage() {}
 
 func (x *AskDates) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[103]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11139,7 +11221,7 @@ func (x *AskDates) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskDates.ProtoReflect.Descriptor instead.
 func (*AskDates) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{103}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *AskDates) GetWorkspace() string {
@@ -11196,7 +11278,7 @@ type AnswerDates struct {
 
 func (x *AnswerDates) Reset() {
 	*x = AnswerDates{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[104]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11208,7 +11290,7 @@ func (x *AnswerDates) String() string {
 func (*AnswerDates) ProtoMessage() {}
 
 func (x *AnswerDates) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[104]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11221,7 +11303,7 @@ func (x *AnswerDates) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerDates.ProtoReflect.Descriptor instead.
 func (*AnswerDates) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{104}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *AnswerDates) GetWorkspace() string {
@@ -11275,7 +11357,7 @@ type TakeBackDatesAnswer struct {
 
 func (x *TakeBackDatesAnswer) Reset() {
 	*x = TakeBackDatesAnswer{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[105]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11287,7 +11369,7 @@ func (x *TakeBackDatesAnswer) String() string {
 func (*TakeBackDatesAnswer) ProtoMessage() {}
 
 func (x *TakeBackDatesAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[105]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11300,7 +11382,7 @@ func (x *TakeBackDatesAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeBackDatesAnswer.ProtoReflect.Descriptor instead.
 func (*TakeBackDatesAnswer) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{105}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *TakeBackDatesAnswer) GetWorkspace() string {
@@ -11342,7 +11424,7 @@ type MergeDatesAnswers struct {
 
 func (x *MergeDatesAnswers) Reset() {
 	*x = MergeDatesAnswers{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[106]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11354,7 +11436,7 @@ func (x *MergeDatesAnswers) String() string {
 func (*MergeDatesAnswers) ProtoMessage() {}
 
 func (x *MergeDatesAnswers) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[106]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11367,7 +11449,7 @@ func (x *MergeDatesAnswers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MergeDatesAnswers.ProtoReflect.Descriptor instead.
 func (*MergeDatesAnswers) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{106}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *MergeDatesAnswers) GetWorkspace() string {
@@ -11413,7 +11495,7 @@ type ChooseDate struct {
 
 func (x *ChooseDate) Reset() {
 	*x = ChooseDate{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[107]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11425,7 +11507,7 @@ func (x *ChooseDate) String() string {
 func (*ChooseDate) ProtoMessage() {}
 
 func (x *ChooseDate) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[107]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11438,7 +11520,7 @@ func (x *ChooseDate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChooseDate.ProtoReflect.Descriptor instead.
 func (*ChooseDate) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{107}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *ChooseDate) GetWorkspace() string {
@@ -11475,7 +11557,7 @@ type EndDates struct {
 
 func (x *EndDates) Reset() {
 	*x = EndDates{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[108]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11487,7 +11569,7 @@ func (x *EndDates) String() string {
 func (*EndDates) ProtoMessage() {}
 
 func (x *EndDates) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[108]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11500,7 +11582,7 @@ func (x *EndDates) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EndDates.ProtoReflect.Descriptor instead.
 func (*EndDates) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{108}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *EndDates) GetWorkspace() string {
@@ -11536,7 +11618,7 @@ type LinkAttachment struct {
 
 func (x *LinkAttachment) Reset() {
 	*x = LinkAttachment{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[109]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11548,7 +11630,7 @@ func (x *LinkAttachment) String() string {
 func (*LinkAttachment) ProtoMessage() {}
 
 func (x *LinkAttachment) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[109]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11561,7 +11643,7 @@ func (x *LinkAttachment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkAttachment.ProtoReflect.Descriptor instead.
 func (*LinkAttachment) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{109}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *LinkAttachment) GetWorkspace() string {
@@ -11616,7 +11698,7 @@ type LinkSource struct {
 
 func (x *LinkSource) Reset() {
 	*x = LinkSource{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[110]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11628,7 +11710,7 @@ func (x *LinkSource) String() string {
 func (*LinkSource) ProtoMessage() {}
 
 func (x *LinkSource) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[110]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11641,7 +11723,7 @@ func (x *LinkSource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkSource.ProtoReflect.Descriptor instead.
 func (*LinkSource) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{110}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *LinkSource) GetWorkspace() string {
@@ -11687,7 +11769,7 @@ type RemoveAttachment struct {
 
 func (x *RemoveAttachment) Reset() {
 	*x = RemoveAttachment{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[111]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11699,7 +11781,7 @@ func (x *RemoveAttachment) String() string {
 func (*RemoveAttachment) ProtoMessage() {}
 
 func (x *RemoveAttachment) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[111]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11712,7 +11794,7 @@ func (x *RemoveAttachment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveAttachment.ProtoReflect.Descriptor instead.
 func (*RemoveAttachment) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{111}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *RemoveAttachment) GetWorkspace() string {
@@ -11753,7 +11835,7 @@ type RaiseHand struct {
 
 func (x *RaiseHand) Reset() {
 	*x = RaiseHand{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[112]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11765,7 +11847,7 @@ func (x *RaiseHand) String() string {
 func (*RaiseHand) ProtoMessage() {}
 
 func (x *RaiseHand) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[112]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11778,7 +11860,7 @@ func (x *RaiseHand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaiseHand.ProtoReflect.Descriptor instead.
 func (*RaiseHand) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{112}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *RaiseHand) GetWorkspace() string {
@@ -11826,7 +11908,7 @@ type LowerHand struct {
 
 func (x *LowerHand) Reset() {
 	*x = LowerHand{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[113]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11838,7 +11920,7 @@ func (x *LowerHand) String() string {
 func (*LowerHand) ProtoMessage() {}
 
 func (x *LowerHand) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[113]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11851,7 +11933,7 @@ func (x *LowerHand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LowerHand.ProtoReflect.Descriptor instead.
 func (*LowerHand) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{113}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *LowerHand) GetWorkspace() string {
@@ -11899,7 +11981,7 @@ type GiveFloor struct {
 
 func (x *GiveFloor) Reset() {
 	*x = GiveFloor{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[114]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11911,7 +11993,7 @@ func (x *GiveFloor) String() string {
 func (*GiveFloor) ProtoMessage() {}
 
 func (x *GiveFloor) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[114]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11924,7 +12006,7 @@ func (x *GiveFloor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GiveFloor.ProtoReflect.Descriptor instead.
 func (*GiveFloor) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{114}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *GiveFloor) GetWorkspace() string {
@@ -11982,7 +12064,7 @@ type ReturnFloor struct {
 
 func (x *ReturnFloor) Reset() {
 	*x = ReturnFloor{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[115]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11994,7 +12076,7 @@ func (x *ReturnFloor) String() string {
 func (*ReturnFloor) ProtoMessage() {}
 
 func (x *ReturnFloor) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[115]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12007,7 +12089,7 @@ func (x *ReturnFloor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReturnFloor.ProtoReflect.Descriptor instead.
 func (*ReturnFloor) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{115}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *ReturnFloor) GetWorkspace() string {
@@ -12092,7 +12174,7 @@ type WithdrawContribution struct {
 
 func (x *WithdrawContribution) Reset() {
 	*x = WithdrawContribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[116]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12104,7 +12186,7 @@ func (x *WithdrawContribution) String() string {
 func (*WithdrawContribution) ProtoMessage() {}
 
 func (x *WithdrawContribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[116]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12117,7 +12199,7 @@ func (x *WithdrawContribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WithdrawContribution.ProtoReflect.Descriptor instead.
 func (*WithdrawContribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{116}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *WithdrawContribution) GetWorkspace() string {
@@ -12176,7 +12258,7 @@ type HideContribution struct {
 
 func (x *HideContribution) Reset() {
 	*x = HideContribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[117]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12188,7 +12270,7 @@ func (x *HideContribution) String() string {
 func (*HideContribution) ProtoMessage() {}
 
 func (x *HideContribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[117]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12201,7 +12283,7 @@ func (x *HideContribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HideContribution.ProtoReflect.Descriptor instead.
 func (*HideContribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{117}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *HideContribution) GetWorkspace() string {
@@ -12272,7 +12354,7 @@ type WordContribution struct {
 
 func (x *WordContribution) Reset() {
 	*x = WordContribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[118]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12284,7 +12366,7 @@ func (x *WordContribution) String() string {
 func (*WordContribution) ProtoMessage() {}
 
 func (x *WordContribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[118]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12297,7 +12379,7 @@ func (x *WordContribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WordContribution.ProtoReflect.Descriptor instead.
 func (*WordContribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{118}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *WordContribution) GetWorkspace() string {
@@ -12371,7 +12453,7 @@ type BeginRound struct {
 
 func (x *BeginRound) Reset() {
 	*x = BeginRound{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[119]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12383,7 +12465,7 @@ func (x *BeginRound) String() string {
 func (*BeginRound) ProtoMessage() {}
 
 func (x *BeginRound) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[119]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12396,7 +12478,7 @@ func (x *BeginRound) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BeginRound.ProtoReflect.Descriptor instead.
 func (*BeginRound) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{119}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *BeginRound) GetWorkspace() string {
@@ -12439,7 +12521,7 @@ type AmendProposal struct {
 
 func (x *AmendProposal) Reset() {
 	*x = AmendProposal{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[120]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12451,7 +12533,7 @@ func (x *AmendProposal) String() string {
 func (*AmendProposal) ProtoMessage() {}
 
 func (x *AmendProposal) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[120]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12464,7 +12546,7 @@ func (x *AmendProposal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AmendProposal.ProtoReflect.Descriptor instead.
 func (*AmendProposal) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{120}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *AmendProposal) GetWorkspace() string {
@@ -12522,7 +12604,7 @@ type ForgetParticipant struct {
 
 func (x *ForgetParticipant) Reset() {
 	*x = ForgetParticipant{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[121]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12534,7 +12616,7 @@ func (x *ForgetParticipant) String() string {
 func (*ForgetParticipant) ProtoMessage() {}
 
 func (x *ForgetParticipant) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[121]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12547,7 +12629,7 @@ func (x *ForgetParticipant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetParticipant.ProtoReflect.Descriptor instead.
 func (*ForgetParticipant) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{121}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *ForgetParticipant) GetWorkspace() string {
@@ -12605,7 +12687,7 @@ type ForgetContribution struct {
 
 func (x *ForgetContribution) Reset() {
 	*x = ForgetContribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[122]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12617,7 +12699,7 @@ func (x *ForgetContribution) String() string {
 func (*ForgetContribution) ProtoMessage() {}
 
 func (x *ForgetContribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[122]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12630,7 +12712,7 @@ func (x *ForgetContribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetContribution.ProtoReflect.Descriptor instead.
 func (*ForgetContribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{122}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *ForgetContribution) GetWorkspace() string {
@@ -12686,7 +12768,7 @@ type ForgetDocument struct {
 
 func (x *ForgetDocument) Reset() {
 	*x = ForgetDocument{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[123]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12698,7 +12780,7 @@ func (x *ForgetDocument) String() string {
 func (*ForgetDocument) ProtoMessage() {}
 
 func (x *ForgetDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[123]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12711,7 +12793,7 @@ func (x *ForgetDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetDocument.ProtoReflect.Descriptor instead.
 func (*ForgetDocument) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{123}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *ForgetDocument) GetWorkspace() string {
@@ -13419,12 +13501,19 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x0eClaimConsensus\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x122\n" +
-	"\aoutcome\x18\x03 \x01(\x0e2\x18.tavolo.event.v1.OutcomeR\aoutcome\"\x93\x01\n" +
+	"\aoutcome\x18\x03 \x01(\x0e2\x18.tavolo.event.v1.OutcomeR\aoutcome\"\xc8\x01\n" +
 	"\vCloseVoting\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x120\n" +
 	"\x06stated\x18\x03 \x01(\x0e2\x18.tavolo.event.v1.OutcomeR\x06stated\x12\x18\n" +
-	"\awinners\x18\x04 \x03(\tR\awinners\"\xdd\x01\n" +
+	"\awinners\x18\x04 \x03(\tR\awinners\x123\n" +
+	"\x05slips\x18\xa8\n" +
+	" \x01(\v2\x1c.tavolo.command.v1.SlipCountR\x05slips\"y\n" +
+	"\tSlipCount\x12\x1b\n" +
+	"\tin_favour\x18\x01 \x01(\rR\binFavour\x12\x18\n" +
+	"\aagainst\x18\x02 \x01(\rR\aagainst\x12\x18\n" +
+	"\aabstain\x18\x03 \x01(\rR\aabstain\x12\x1b\n" +
+	"\ttook_part\x18\x04 \x03(\tR\btookPart\"\xdd\x01\n" +
 	"\tRecordAct\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12.\n" +
@@ -13736,7 +13825,7 @@ func file_tavolo_command_v1_command_proto_rawDescGZIP() []byte {
 	return file_tavolo_command_v1_command_proto_rawDescData
 }
 
-var file_tavolo_command_v1_command_proto_msgTypes = make([]protoimpl.MessageInfo, 129)
+var file_tavolo_command_v1_command_proto_msgTypes = make([]protoimpl.MessageInfo, 130)
 var file_tavolo_command_v1_command_proto_goTypes = []any{
 	(*Command)(nil),                // 0: tavolo.command.v1.Command
 	(*CommandBatch)(nil),           // 1: tavolo.command.v1.CommandBatch
@@ -13812,207 +13901,208 @@ var file_tavolo_command_v1_command_proto_goTypes = []any{
 	(*ReportTally)(nil),            // 71: tavolo.command.v1.ReportTally
 	(*ClaimConsensus)(nil),         // 72: tavolo.command.v1.ClaimConsensus
 	(*CloseVoting)(nil),            // 73: tavolo.command.v1.CloseVoting
-	(*RecordAct)(nil),              // 74: tavolo.command.v1.RecordAct
-	(*MakeInquiry)(nil),            // 75: tavolo.command.v1.MakeInquiry
-	(*AnswerInquiry)(nil),          // 76: tavolo.command.v1.AnswerInquiry
-	(*CorrectDecision)(nil),        // 77: tavolo.command.v1.CorrectDecision
-	(*CancelVoting)(nil),           // 78: tavolo.command.v1.CancelVoting
-	(*StrikeDecision)(nil),         // 79: tavolo.command.v1.StrikeDecision
-	(*ContestMinutes)(nil),         // 80: tavolo.command.v1.ContestMinutes
-	(*AnswerBallotClaim)(nil),      // 81: tavolo.command.v1.AnswerBallotClaim
-	(*SettleDispute)(nil),          // 82: tavolo.command.v1.SettleDispute
-	(*AnswerSettlement)(nil),       // 83: tavolo.command.v1.AnswerSettlement
-	(*WithdrawDispute)(nil),        // 84: tavolo.command.v1.WithdrawDispute
-	(*LapseDispute)(nil),           // 85: tavolo.command.v1.LapseDispute
-	(*NotePresence)(nil),           // 86: tavolo.command.v1.NotePresence
-	(*StateConsents)(nil),          // 87: tavolo.command.v1.StateConsents
-	(*AskRoom)(nil),                // 88: tavolo.command.v1.AskRoom
-	(*SetPublication)(nil),         // 89: tavolo.command.v1.SetPublication
-	(*ReportUnloggedDecision)(nil), // 90: tavolo.command.v1.ReportUnloggedDecision
-	(*ChooseTutor)(nil),            // 91: tavolo.command.v1.ChooseTutor
-	(*TakeTask)(nil),               // 92: tavolo.command.v1.TakeTask
-	(*EndTask)(nil),                // 93: tavolo.command.v1.EndTask
-	(*DescribeSession)(nil),        // 94: tavolo.command.v1.DescribeSession
-	(*SetCurrentItem)(nil),         // 95: tavolo.command.v1.SetCurrentItem
-	(*PauseSession)(nil),           // 96: tavolo.command.v1.PauseSession
-	(*ResumeSession)(nil),          // 97: tavolo.command.v1.ResumeSession
-	(*MarkMinutesSent)(nil),        // 98: tavolo.command.v1.MarkMinutesSent
-	(*ApproveMinutes)(nil),         // 99: tavolo.command.v1.ApproveMinutes
-	(*AddDocument)(nil),            // 100: tavolo.command.v1.AddDocument
-	(*WithdrawDocument)(nil),       // 101: tavolo.command.v1.WithdrawDocument
-	(*HideDocument)(nil),           // 102: tavolo.command.v1.HideDocument
-	(*AskDates)(nil),               // 103: tavolo.command.v1.AskDates
-	(*AnswerDates)(nil),            // 104: tavolo.command.v1.AnswerDates
-	(*TakeBackDatesAnswer)(nil),    // 105: tavolo.command.v1.TakeBackDatesAnswer
-	(*MergeDatesAnswers)(nil),      // 106: tavolo.command.v1.MergeDatesAnswers
-	(*ChooseDate)(nil),             // 107: tavolo.command.v1.ChooseDate
-	(*EndDates)(nil),               // 108: tavolo.command.v1.EndDates
-	(*LinkAttachment)(nil),         // 109: tavolo.command.v1.LinkAttachment
-	(*LinkSource)(nil),             // 110: tavolo.command.v1.LinkSource
-	(*RemoveAttachment)(nil),       // 111: tavolo.command.v1.RemoveAttachment
-	(*RaiseHand)(nil),              // 112: tavolo.command.v1.RaiseHand
-	(*LowerHand)(nil),              // 113: tavolo.command.v1.LowerHand
-	(*GiveFloor)(nil),              // 114: tavolo.command.v1.GiveFloor
-	(*ReturnFloor)(nil),            // 115: tavolo.command.v1.ReturnFloor
-	(*WithdrawContribution)(nil),   // 116: tavolo.command.v1.WithdrawContribution
-	(*HideContribution)(nil),       // 117: tavolo.command.v1.HideContribution
-	(*WordContribution)(nil),       // 118: tavolo.command.v1.WordContribution
-	(*BeginRound)(nil),             // 119: tavolo.command.v1.BeginRound
-	(*AmendProposal)(nil),          // 120: tavolo.command.v1.AmendProposal
-	(*ForgetParticipant)(nil),      // 121: tavolo.command.v1.ForgetParticipant
-	(*ForgetContribution)(nil),     // 122: tavolo.command.v1.ForgetContribution
-	(*ForgetDocument)(nil),         // 123: tavolo.command.v1.ForgetDocument
-	nil,                            // 124: tavolo.command.v1.BallotResult.ArgsEntry
-	nil,                            // 125: tavolo.command.v1.Drawn.WithCodeEntry
-	nil,                            // 126: tavolo.command.v1.OpenSession.UnnamedEntry
-	nil,                            // 127: tavolo.command.v1.CorrectSession.UnnamedEntry
-	nil,                            // 128: tavolo.command.v1.OpenVoting.UnnamedEntry
-	(*v1.Actor)(nil),               // 129: tavolo.event.v1.Actor
-	(*timestamppb.Timestamp)(nil),  // 130: google.protobuf.Timestamp
-	(*WriteNotice)(nil),            // 131: tavolo.command.v1.WriteNotice
-	(*CorrectAttendance)(nil),      // 132: tavolo.command.v1.CorrectAttendance
-	(*TakeNotes)(nil),              // 133: tavolo.command.v1.TakeNotes
-	(*ForgetNotes)(nil),            // 134: tavolo.command.v1.ForgetNotes
-	(*PostponeItem)(nil),           // 135: tavolo.command.v1.PostponeItem
-	(*RecordAgreement)(nil),        // 136: tavolo.command.v1.RecordAgreement
-	(*RecordOutsideDecision)(nil),  // 137: tavolo.command.v1.RecordOutsideDecision
-	(*TakeBackOutcome)(nil),        // 138: tavolo.command.v1.TakeBackOutcome
-	(*AnswerAgreement)(nil),        // 139: tavolo.command.v1.AnswerAgreement
-	(*CountAgreementAnswers)(nil),  // 140: tavolo.command.v1.CountAgreementAnswers
-	(*ForgetWording)(nil),          // 141: tavolo.command.v1.ForgetWording
-	(*ReleaseVote)(nil),            // 142: tavolo.command.v1.ReleaseVote
-	(*PublishContact)(nil),         // 143: tavolo.command.v1.PublishContact
-	(*TakeBallotPaper)(nil),        // 144: tavolo.command.v1.TakeBallotPaper
-	(*UnlockBox)(nil),              // 145: tavolo.command.v1.UnlockBox
-	(*OpenQuestionnaire)(nil),      // 146: tavolo.command.v1.OpenQuestionnaire
-	(*SubmitAnswers)(nil),          // 147: tavolo.command.v1.SubmitAnswers
-	(*SubmitSecretAnswers)(nil),    // 148: tavolo.command.v1.SubmitSecretAnswers
-	(*CloseQuestionnaire)(nil),     // 149: tavolo.command.v1.CloseQuestionnaire
-	(*CancelQuestionnaire)(nil),    // 150: tavolo.command.v1.CancelQuestionnaire
-	(*PublishReply)(nil),           // 151: tavolo.command.v1.PublishReply
-	(*AddRecipients)(nil),          // 152: tavolo.command.v1.AddRecipients
-	(*GiveAnswerCodes)(nil),        // 153: tavolo.command.v1.GiveAnswerCodes
-	(*MoveClosingTime)(nil),        // 154: tavolo.command.v1.MoveClosingTime
-	(*CorrectWording)(nil),         // 155: tavolo.command.v1.CorrectWording
-	(*RemindRespondents)(nil),      // 156: tavolo.command.v1.RemindRespondents
-	(*MovePassage)(nil),            // 157: tavolo.command.v1.MovePassage
-	(*OpenInfluencePeriod)(nil),    // 158: tavolo.command.v1.OpenInfluencePeriod
-	(*CloseInfluencePeriod)(nil),   // 159: tavolo.command.v1.CloseInfluencePeriod
-	(*SwitchInfluence)(nil),        // 160: tavolo.command.v1.SwitchInfluence
-	(*SubmitInfluence)(nil),        // 161: tavolo.command.v1.SubmitInfluence
-	(*RecordThemes)(nil),           // 162: tavolo.command.v1.RecordThemes
-	(*RecordGroupThemes)(nil),      // 163: tavolo.command.v1.RecordGroupThemes
-	(*ReplaceAnswerBox)(nil),       // 164: tavolo.command.v1.ReplaceAnswerBox
-	(*StateSources)(nil),           // 165: tavolo.command.v1.StateSources
-	(*DeleteAnswerText)(nil),       // 166: tavolo.command.v1.DeleteAnswerText
-	(*ForgetAnswers)(nil),          // 167: tavolo.command.v1.ForgetAnswers
-	(*CreateJointDocument)(nil),    // 168: tavolo.command.v1.CreateJointDocument
-	(*WritePassage)(nil),           // 169: tavolo.command.v1.WritePassage
-	(*RemovePassage)(nil),          // 170: tavolo.command.v1.RemovePassage
-	(*TablePassage)(nil),           // 171: tavolo.command.v1.TablePassage
-	(*PublishVersion)(nil),         // 172: tavolo.command.v1.PublishVersion
-	(*StateEndorsement)(nil),       // 173: tavolo.command.v1.StateEndorsement
-	(*MarkItem)(nil),               // 174: tavolo.command.v1.MarkItem
-	(*AnswerCaution)(nil),          // 175: tavolo.command.v1.AnswerCaution
-	(*PublishPlaces)(nil),          // 176: tavolo.command.v1.PublishPlaces
-	(*RequestConfirmation)(nil),    // 177: tavolo.command.v1.RequestConfirmation
-	(*AnswerConfirmation)(nil),     // 178: tavolo.command.v1.AnswerConfirmation
-	(*NoteMissedDeadline)(nil),     // 179: tavolo.command.v1.NoteMissedDeadline
-	(*RecordMemberRequest)(nil),    // 180: tavolo.command.v1.RecordMemberRequest
-	(*RecordFollowUp)(nil),         // 181: tavolo.command.v1.RecordFollowUp
-	(*TakeBackStep)(nil),           // 182: tavolo.command.v1.TakeBackStep
-	(*DoubtOutcome)(nil),           // 183: tavolo.command.v1.DoubtOutcome
-	(*NameManagement)(nil),         // 184: tavolo.command.v1.NameManagement
-	(*WriteLetterhead)(nil),        // 185: tavolo.command.v1.WriteLetterhead
-	(*ExplainRequest)(nil),         // 186: tavolo.command.v1.ExplainRequest
-	(*SendLetter)(nil),             // 187: tavolo.command.v1.SendLetter
-	(*TakeBackLetter)(nil),         // 188: tavolo.command.v1.TakeBackLetter
-	(*RevokeLetterLink)(nil),       // 189: tavolo.command.v1.RevokeLetterLink
-	(*ChangeTask)(nil),             // 190: tavolo.command.v1.ChangeTask
-	(*ReviewTask)(nil),             // 191: tavolo.command.v1.ReviewTask
-	(*RecordVisit)(nil),            // 192: tavolo.command.v1.RecordVisit
-	(*WithdrawVisit)(nil),          // 193: tavolo.command.v1.WithdrawVisit
-	(*AdoptMinutes)(nil),           // 194: tavolo.command.v1.AdoptMinutes
-	(*EndInitiative)(nil),          // 195: tavolo.command.v1.EndInitiative
-	(*ReopenInitiative)(nil),       // 196: tavolo.command.v1.ReopenInitiative
-	(*EndMembership)(nil),          // 197: tavolo.command.v1.EndMembership
-	(*ResumeMembership)(nil),       // 198: tavolo.command.v1.ResumeMembership
-	(*v1.Box)(nil),                 // 199: tavolo.event.v1.Box
-	(*DrawnAnswers)(nil),           // 200: tavolo.command.v1.DrawnAnswers
-	(*DrawnInfluence)(nil),         // 201: tavolo.command.v1.DrawnInfluence
-	(*v1.BallotPaper)(nil),         // 202: tavolo.event.v1.BallotPaper
-	(v1.Choice)(0),                 // 203: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),           // 204: tavolo.event.v1.Selection
-	(*Text)(nil),                   // 205: tavolo.command.v1.Text
-	(v1.RestoreExplanation)(0),     // 206: tavolo.event.v1.RestoreExplanation
-	(v1.PersonalData)(0),           // 207: tavolo.event.v1.PersonalData
-	(v1.Scope)(0),                  // 208: tavolo.event.v1.Scope
-	(v1.Area)(0),                   // 209: tavolo.event.v1.Area
-	(v1.Stage)(0),                  // 210: tavolo.event.v1.Stage
-	(*v1.ConsentStated)(nil),       // 211: tavolo.event.v1.ConsentStated
-	(*v1.Rule)(nil),                // 212: tavolo.event.v1.Rule
-	(v1.LastWord)(0),               // 213: tavolo.event.v1.LastWord
-	(v1.SessionKind)(0),            // 214: tavolo.event.v1.SessionKind
-	(*v1.ParticipantSeated)(nil),   // 215: tavolo.event.v1.ParticipantSeated
-	(v1.CircleForm)(0),             // 216: tavolo.event.v1.CircleForm
-	(v1.ItemPurpose)(0),            // 217: tavolo.event.v1.ItemPurpose
-	(v1.ContributionKind)(0),       // 218: tavolo.event.v1.ContributionKind
-	(v1.Reply)(0),                  // 219: tavolo.event.v1.Reply
-	(*v1.Charter)(nil),             // 220: tavolo.event.v1.Charter
-	(*v1.Elector)(nil),             // 221: tavolo.event.v1.Elector
-	(*v1.SourcesConsulted)(nil),    // 222: tavolo.event.v1.SourcesConsulted
-	(*v1.BallotCast)(nil),          // 223: tavolo.event.v1.BallotCast
-	(*v1.AdviceGiven)(nil),         // 224: tavolo.event.v1.AdviceGiven
-	(*v1.TallyReported)(nil),       // 225: tavolo.event.v1.TallyReported
-	(v1.Outcome)(0),                // 226: tavolo.event.v1.Outcome
-	(*v1.ActRecorded)(nil),         // 227: tavolo.event.v1.ActRecorded
-	(*v1.BallotClaim)(nil),         // 228: tavolo.event.v1.BallotClaim
-	(v1.TaskEnd)(0),                // 229: tavolo.event.v1.TaskEnd
-	(v1.DocumentKind)(0),           // 230: tavolo.event.v1.DocumentKind
-	(v1.Round)(0),                  // 231: tavolo.event.v1.Round
+	(*SlipCount)(nil),              // 74: tavolo.command.v1.SlipCount
+	(*RecordAct)(nil),              // 75: tavolo.command.v1.RecordAct
+	(*MakeInquiry)(nil),            // 76: tavolo.command.v1.MakeInquiry
+	(*AnswerInquiry)(nil),          // 77: tavolo.command.v1.AnswerInquiry
+	(*CorrectDecision)(nil),        // 78: tavolo.command.v1.CorrectDecision
+	(*CancelVoting)(nil),           // 79: tavolo.command.v1.CancelVoting
+	(*StrikeDecision)(nil),         // 80: tavolo.command.v1.StrikeDecision
+	(*ContestMinutes)(nil),         // 81: tavolo.command.v1.ContestMinutes
+	(*AnswerBallotClaim)(nil),      // 82: tavolo.command.v1.AnswerBallotClaim
+	(*SettleDispute)(nil),          // 83: tavolo.command.v1.SettleDispute
+	(*AnswerSettlement)(nil),       // 84: tavolo.command.v1.AnswerSettlement
+	(*WithdrawDispute)(nil),        // 85: tavolo.command.v1.WithdrawDispute
+	(*LapseDispute)(nil),           // 86: tavolo.command.v1.LapseDispute
+	(*NotePresence)(nil),           // 87: tavolo.command.v1.NotePresence
+	(*StateConsents)(nil),          // 88: tavolo.command.v1.StateConsents
+	(*AskRoom)(nil),                // 89: tavolo.command.v1.AskRoom
+	(*SetPublication)(nil),         // 90: tavolo.command.v1.SetPublication
+	(*ReportUnloggedDecision)(nil), // 91: tavolo.command.v1.ReportUnloggedDecision
+	(*ChooseTutor)(nil),            // 92: tavolo.command.v1.ChooseTutor
+	(*TakeTask)(nil),               // 93: tavolo.command.v1.TakeTask
+	(*EndTask)(nil),                // 94: tavolo.command.v1.EndTask
+	(*DescribeSession)(nil),        // 95: tavolo.command.v1.DescribeSession
+	(*SetCurrentItem)(nil),         // 96: tavolo.command.v1.SetCurrentItem
+	(*PauseSession)(nil),           // 97: tavolo.command.v1.PauseSession
+	(*ResumeSession)(nil),          // 98: tavolo.command.v1.ResumeSession
+	(*MarkMinutesSent)(nil),        // 99: tavolo.command.v1.MarkMinutesSent
+	(*ApproveMinutes)(nil),         // 100: tavolo.command.v1.ApproveMinutes
+	(*AddDocument)(nil),            // 101: tavolo.command.v1.AddDocument
+	(*WithdrawDocument)(nil),       // 102: tavolo.command.v1.WithdrawDocument
+	(*HideDocument)(nil),           // 103: tavolo.command.v1.HideDocument
+	(*AskDates)(nil),               // 104: tavolo.command.v1.AskDates
+	(*AnswerDates)(nil),            // 105: tavolo.command.v1.AnswerDates
+	(*TakeBackDatesAnswer)(nil),    // 106: tavolo.command.v1.TakeBackDatesAnswer
+	(*MergeDatesAnswers)(nil),      // 107: tavolo.command.v1.MergeDatesAnswers
+	(*ChooseDate)(nil),             // 108: tavolo.command.v1.ChooseDate
+	(*EndDates)(nil),               // 109: tavolo.command.v1.EndDates
+	(*LinkAttachment)(nil),         // 110: tavolo.command.v1.LinkAttachment
+	(*LinkSource)(nil),             // 111: tavolo.command.v1.LinkSource
+	(*RemoveAttachment)(nil),       // 112: tavolo.command.v1.RemoveAttachment
+	(*RaiseHand)(nil),              // 113: tavolo.command.v1.RaiseHand
+	(*LowerHand)(nil),              // 114: tavolo.command.v1.LowerHand
+	(*GiveFloor)(nil),              // 115: tavolo.command.v1.GiveFloor
+	(*ReturnFloor)(nil),            // 116: tavolo.command.v1.ReturnFloor
+	(*WithdrawContribution)(nil),   // 117: tavolo.command.v1.WithdrawContribution
+	(*HideContribution)(nil),       // 118: tavolo.command.v1.HideContribution
+	(*WordContribution)(nil),       // 119: tavolo.command.v1.WordContribution
+	(*BeginRound)(nil),             // 120: tavolo.command.v1.BeginRound
+	(*AmendProposal)(nil),          // 121: tavolo.command.v1.AmendProposal
+	(*ForgetParticipant)(nil),      // 122: tavolo.command.v1.ForgetParticipant
+	(*ForgetContribution)(nil),     // 123: tavolo.command.v1.ForgetContribution
+	(*ForgetDocument)(nil),         // 124: tavolo.command.v1.ForgetDocument
+	nil,                            // 125: tavolo.command.v1.BallotResult.ArgsEntry
+	nil,                            // 126: tavolo.command.v1.Drawn.WithCodeEntry
+	nil,                            // 127: tavolo.command.v1.OpenSession.UnnamedEntry
+	nil,                            // 128: tavolo.command.v1.CorrectSession.UnnamedEntry
+	nil,                            // 129: tavolo.command.v1.OpenVoting.UnnamedEntry
+	(*v1.Actor)(nil),               // 130: tavolo.event.v1.Actor
+	(*timestamppb.Timestamp)(nil),  // 131: google.protobuf.Timestamp
+	(*WriteNotice)(nil),            // 132: tavolo.command.v1.WriteNotice
+	(*CorrectAttendance)(nil),      // 133: tavolo.command.v1.CorrectAttendance
+	(*TakeNotes)(nil),              // 134: tavolo.command.v1.TakeNotes
+	(*ForgetNotes)(nil),            // 135: tavolo.command.v1.ForgetNotes
+	(*PostponeItem)(nil),           // 136: tavolo.command.v1.PostponeItem
+	(*RecordAgreement)(nil),        // 137: tavolo.command.v1.RecordAgreement
+	(*RecordOutsideDecision)(nil),  // 138: tavolo.command.v1.RecordOutsideDecision
+	(*TakeBackOutcome)(nil),        // 139: tavolo.command.v1.TakeBackOutcome
+	(*AnswerAgreement)(nil),        // 140: tavolo.command.v1.AnswerAgreement
+	(*CountAgreementAnswers)(nil),  // 141: tavolo.command.v1.CountAgreementAnswers
+	(*ForgetWording)(nil),          // 142: tavolo.command.v1.ForgetWording
+	(*ReleaseVote)(nil),            // 143: tavolo.command.v1.ReleaseVote
+	(*PublishContact)(nil),         // 144: tavolo.command.v1.PublishContact
+	(*TakeBallotPaper)(nil),        // 145: tavolo.command.v1.TakeBallotPaper
+	(*UnlockBox)(nil),              // 146: tavolo.command.v1.UnlockBox
+	(*OpenQuestionnaire)(nil),      // 147: tavolo.command.v1.OpenQuestionnaire
+	(*SubmitAnswers)(nil),          // 148: tavolo.command.v1.SubmitAnswers
+	(*SubmitSecretAnswers)(nil),    // 149: tavolo.command.v1.SubmitSecretAnswers
+	(*CloseQuestionnaire)(nil),     // 150: tavolo.command.v1.CloseQuestionnaire
+	(*CancelQuestionnaire)(nil),    // 151: tavolo.command.v1.CancelQuestionnaire
+	(*PublishReply)(nil),           // 152: tavolo.command.v1.PublishReply
+	(*AddRecipients)(nil),          // 153: tavolo.command.v1.AddRecipients
+	(*GiveAnswerCodes)(nil),        // 154: tavolo.command.v1.GiveAnswerCodes
+	(*MoveClosingTime)(nil),        // 155: tavolo.command.v1.MoveClosingTime
+	(*CorrectWording)(nil),         // 156: tavolo.command.v1.CorrectWording
+	(*RemindRespondents)(nil),      // 157: tavolo.command.v1.RemindRespondents
+	(*MovePassage)(nil),            // 158: tavolo.command.v1.MovePassage
+	(*OpenInfluencePeriod)(nil),    // 159: tavolo.command.v1.OpenInfluencePeriod
+	(*CloseInfluencePeriod)(nil),   // 160: tavolo.command.v1.CloseInfluencePeriod
+	(*SwitchInfluence)(nil),        // 161: tavolo.command.v1.SwitchInfluence
+	(*SubmitInfluence)(nil),        // 162: tavolo.command.v1.SubmitInfluence
+	(*RecordThemes)(nil),           // 163: tavolo.command.v1.RecordThemes
+	(*RecordGroupThemes)(nil),      // 164: tavolo.command.v1.RecordGroupThemes
+	(*ReplaceAnswerBox)(nil),       // 165: tavolo.command.v1.ReplaceAnswerBox
+	(*StateSources)(nil),           // 166: tavolo.command.v1.StateSources
+	(*DeleteAnswerText)(nil),       // 167: tavolo.command.v1.DeleteAnswerText
+	(*ForgetAnswers)(nil),          // 168: tavolo.command.v1.ForgetAnswers
+	(*CreateJointDocument)(nil),    // 169: tavolo.command.v1.CreateJointDocument
+	(*WritePassage)(nil),           // 170: tavolo.command.v1.WritePassage
+	(*RemovePassage)(nil),          // 171: tavolo.command.v1.RemovePassage
+	(*TablePassage)(nil),           // 172: tavolo.command.v1.TablePassage
+	(*PublishVersion)(nil),         // 173: tavolo.command.v1.PublishVersion
+	(*StateEndorsement)(nil),       // 174: tavolo.command.v1.StateEndorsement
+	(*MarkItem)(nil),               // 175: tavolo.command.v1.MarkItem
+	(*AnswerCaution)(nil),          // 176: tavolo.command.v1.AnswerCaution
+	(*PublishPlaces)(nil),          // 177: tavolo.command.v1.PublishPlaces
+	(*RequestConfirmation)(nil),    // 178: tavolo.command.v1.RequestConfirmation
+	(*AnswerConfirmation)(nil),     // 179: tavolo.command.v1.AnswerConfirmation
+	(*NoteMissedDeadline)(nil),     // 180: tavolo.command.v1.NoteMissedDeadline
+	(*RecordMemberRequest)(nil),    // 181: tavolo.command.v1.RecordMemberRequest
+	(*RecordFollowUp)(nil),         // 182: tavolo.command.v1.RecordFollowUp
+	(*TakeBackStep)(nil),           // 183: tavolo.command.v1.TakeBackStep
+	(*DoubtOutcome)(nil),           // 184: tavolo.command.v1.DoubtOutcome
+	(*NameManagement)(nil),         // 185: tavolo.command.v1.NameManagement
+	(*WriteLetterhead)(nil),        // 186: tavolo.command.v1.WriteLetterhead
+	(*ExplainRequest)(nil),         // 187: tavolo.command.v1.ExplainRequest
+	(*SendLetter)(nil),             // 188: tavolo.command.v1.SendLetter
+	(*TakeBackLetter)(nil),         // 189: tavolo.command.v1.TakeBackLetter
+	(*RevokeLetterLink)(nil),       // 190: tavolo.command.v1.RevokeLetterLink
+	(*ChangeTask)(nil),             // 191: tavolo.command.v1.ChangeTask
+	(*ReviewTask)(nil),             // 192: tavolo.command.v1.ReviewTask
+	(*RecordVisit)(nil),            // 193: tavolo.command.v1.RecordVisit
+	(*WithdrawVisit)(nil),          // 194: tavolo.command.v1.WithdrawVisit
+	(*AdoptMinutes)(nil),           // 195: tavolo.command.v1.AdoptMinutes
+	(*EndInitiative)(nil),          // 196: tavolo.command.v1.EndInitiative
+	(*ReopenInitiative)(nil),       // 197: tavolo.command.v1.ReopenInitiative
+	(*EndMembership)(nil),          // 198: tavolo.command.v1.EndMembership
+	(*ResumeMembership)(nil),       // 199: tavolo.command.v1.ResumeMembership
+	(*v1.Box)(nil),                 // 200: tavolo.event.v1.Box
+	(*DrawnAnswers)(nil),           // 201: tavolo.command.v1.DrawnAnswers
+	(*DrawnInfluence)(nil),         // 202: tavolo.command.v1.DrawnInfluence
+	(*v1.BallotPaper)(nil),         // 203: tavolo.event.v1.BallotPaper
+	(v1.Choice)(0),                 // 204: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),           // 205: tavolo.event.v1.Selection
+	(*Text)(nil),                   // 206: tavolo.command.v1.Text
+	(v1.RestoreExplanation)(0),     // 207: tavolo.event.v1.RestoreExplanation
+	(v1.PersonalData)(0),           // 208: tavolo.event.v1.PersonalData
+	(v1.Scope)(0),                  // 209: tavolo.event.v1.Scope
+	(v1.Area)(0),                   // 210: tavolo.event.v1.Area
+	(v1.Stage)(0),                  // 211: tavolo.event.v1.Stage
+	(*v1.ConsentStated)(nil),       // 212: tavolo.event.v1.ConsentStated
+	(*v1.Rule)(nil),                // 213: tavolo.event.v1.Rule
+	(v1.LastWord)(0),               // 214: tavolo.event.v1.LastWord
+	(v1.SessionKind)(0),            // 215: tavolo.event.v1.SessionKind
+	(*v1.ParticipantSeated)(nil),   // 216: tavolo.event.v1.ParticipantSeated
+	(v1.CircleForm)(0),             // 217: tavolo.event.v1.CircleForm
+	(v1.ItemPurpose)(0),            // 218: tavolo.event.v1.ItemPurpose
+	(v1.ContributionKind)(0),       // 219: tavolo.event.v1.ContributionKind
+	(v1.Reply)(0),                  // 220: tavolo.event.v1.Reply
+	(*v1.Charter)(nil),             // 221: tavolo.event.v1.Charter
+	(*v1.Elector)(nil),             // 222: tavolo.event.v1.Elector
+	(*v1.SourcesConsulted)(nil),    // 223: tavolo.event.v1.SourcesConsulted
+	(*v1.BallotCast)(nil),          // 224: tavolo.event.v1.BallotCast
+	(*v1.AdviceGiven)(nil),         // 225: tavolo.event.v1.AdviceGiven
+	(*v1.TallyReported)(nil),       // 226: tavolo.event.v1.TallyReported
+	(v1.Outcome)(0),                // 227: tavolo.event.v1.Outcome
+	(*v1.ActRecorded)(nil),         // 228: tavolo.event.v1.ActRecorded
+	(*v1.BallotClaim)(nil),         // 229: tavolo.event.v1.BallotClaim
+	(v1.TaskEnd)(0),                // 230: tavolo.event.v1.TaskEnd
+	(v1.DocumentKind)(0),           // 231: tavolo.event.v1.DocumentKind
+	(v1.Round)(0),                  // 232: tavolo.event.v1.Round
 }
 var file_tavolo_command_v1_command_proto_depIdxs = []int32{
-	129, // 0: tavolo.command.v1.Command.actor:type_name -> tavolo.event.v1.Actor
-	130, // 1: tavolo.command.v1.Command.occurred_at:type_name -> google.protobuf.Timestamp
+	130, // 0: tavolo.command.v1.Command.actor:type_name -> tavolo.event.v1.Actor
+	131, // 1: tavolo.command.v1.Command.occurred_at:type_name -> google.protobuf.Timestamp
 	6,   // 2: tavolo.command.v1.Command.box:type_name -> tavolo.command.v1.BoxWork
 	9,   // 3: tavolo.command.v1.Command.found_workspace:type_name -> tavolo.command.v1.FoundWorkspace
 	10,  // 4: tavolo.command.v1.Command.describe_workspace:type_name -> tavolo.command.v1.DescribeWorkspace
 	16,  // 5: tavolo.command.v1.Command.open_initiative:type_name -> tavolo.command.v1.OpenInitiative
 	17,  // 6: tavolo.command.v1.Command.describe_initiative:type_name -> tavolo.command.v1.DescribeInitiative
 	18,  // 7: tavolo.command.v1.Command.enrol_participants:type_name -> tavolo.command.v1.EnrolParticipants
-	88,  // 8: tavolo.command.v1.Command.ask_room:type_name -> tavolo.command.v1.AskRoom
-	131, // 9: tavolo.command.v1.Command.write_notice:type_name -> tavolo.command.v1.WriteNotice
+	89,  // 8: tavolo.command.v1.Command.ask_room:type_name -> tavolo.command.v1.AskRoom
+	132, // 9: tavolo.command.v1.Command.write_notice:type_name -> tavolo.command.v1.WriteNotice
 	20,  // 10: tavolo.command.v1.Command.declare_capacity:type_name -> tavolo.command.v1.DeclareCapacity
 	21,  // 11: tavolo.command.v1.Command.name_participant:type_name -> tavolo.command.v1.NameParticipant
-	87,  // 12: tavolo.command.v1.Command.state_consents:type_name -> tavolo.command.v1.StateConsents
-	89,  // 13: tavolo.command.v1.Command.set_publication:type_name -> tavolo.command.v1.SetPublication
-	90,  // 14: tavolo.command.v1.Command.report_unlogged_decision:type_name -> tavolo.command.v1.ReportUnloggedDecision
-	91,  // 15: tavolo.command.v1.Command.choose_tutor:type_name -> tavolo.command.v1.ChooseTutor
+	88,  // 12: tavolo.command.v1.Command.state_consents:type_name -> tavolo.command.v1.StateConsents
+	90,  // 13: tavolo.command.v1.Command.set_publication:type_name -> tavolo.command.v1.SetPublication
+	91,  // 14: tavolo.command.v1.Command.report_unlogged_decision:type_name -> tavolo.command.v1.ReportUnloggedDecision
+	92,  // 15: tavolo.command.v1.Command.choose_tutor:type_name -> tavolo.command.v1.ChooseTutor
 	23,  // 16: tavolo.command.v1.Command.set_standing_rule:type_name -> tavolo.command.v1.SetStandingRule
 	44,  // 17: tavolo.command.v1.Command.begin_writing:type_name -> tavolo.command.v1.BeginWriting
 	45,  // 18: tavolo.command.v1.Command.write_note:type_name -> tavolo.command.v1.WriteNote
 	46,  // 19: tavolo.command.v1.Command.end_writing:type_name -> tavolo.command.v1.EndWriting
 	47,  // 20: tavolo.command.v1.Command.call_tutor:type_name -> tavolo.command.v1.CallTutor
 	28,  // 21: tavolo.command.v1.Command.confirm_person:type_name -> tavolo.command.v1.ConfirmPerson
-	92,  // 22: tavolo.command.v1.Command.take_task:type_name -> tavolo.command.v1.TakeTask
-	93,  // 23: tavolo.command.v1.Command.end_task:type_name -> tavolo.command.v1.EndTask
+	93,  // 22: tavolo.command.v1.Command.take_task:type_name -> tavolo.command.v1.TakeTask
+	94,  // 23: tavolo.command.v1.Command.end_task:type_name -> tavolo.command.v1.EndTask
 	24,  // 24: tavolo.command.v1.Command.prepare_session:type_name -> tavolo.command.v1.PrepareSession
 	27,  // 25: tavolo.command.v1.Command.open_session:type_name -> tavolo.command.v1.OpenSession
 	34,  // 26: tavolo.command.v1.Command.seat_participants:type_name -> tavolo.command.v1.SeatParticipants
 	35,  // 27: tavolo.command.v1.Command.unseat_participant:type_name -> tavolo.command.v1.UnseatParticipant
-	132, // 28: tavolo.command.v1.Command.correct_attendance:type_name -> tavolo.command.v1.CorrectAttendance
+	133, // 28: tavolo.command.v1.Command.correct_attendance:type_name -> tavolo.command.v1.CorrectAttendance
 	36,  // 29: tavolo.command.v1.Command.set_agenda:type_name -> tavolo.command.v1.SetAgenda
 	37,  // 30: tavolo.command.v1.Command.close_session:type_name -> tavolo.command.v1.CloseSession
 	41,  // 31: tavolo.command.v1.Command.correct_session:type_name -> tavolo.command.v1.CorrectSession
-	94,  // 32: tavolo.command.v1.Command.describe_session:type_name -> tavolo.command.v1.DescribeSession
-	133, // 33: tavolo.command.v1.Command.take_notes:type_name -> tavolo.command.v1.TakeNotes
-	134, // 34: tavolo.command.v1.Command.forget_notes:type_name -> tavolo.command.v1.ForgetNotes
-	135, // 35: tavolo.command.v1.Command.postpone_item:type_name -> tavolo.command.v1.PostponeItem
-	95,  // 36: tavolo.command.v1.Command.set_current_item:type_name -> tavolo.command.v1.SetCurrentItem
-	96,  // 37: tavolo.command.v1.Command.pause_session:type_name -> tavolo.command.v1.PauseSession
-	97,  // 38: tavolo.command.v1.Command.resume_session:type_name -> tavolo.command.v1.ResumeSession
-	99,  // 39: tavolo.command.v1.Command.approve_minutes:type_name -> tavolo.command.v1.ApproveMinutes
-	98,  // 40: tavolo.command.v1.Command.mark_minutes_sent:type_name -> tavolo.command.v1.MarkMinutesSent
+	95,  // 32: tavolo.command.v1.Command.describe_session:type_name -> tavolo.command.v1.DescribeSession
+	134, // 33: tavolo.command.v1.Command.take_notes:type_name -> tavolo.command.v1.TakeNotes
+	135, // 34: tavolo.command.v1.Command.forget_notes:type_name -> tavolo.command.v1.ForgetNotes
+	136, // 35: tavolo.command.v1.Command.postpone_item:type_name -> tavolo.command.v1.PostponeItem
+	96,  // 36: tavolo.command.v1.Command.set_current_item:type_name -> tavolo.command.v1.SetCurrentItem
+	97,  // 37: tavolo.command.v1.Command.pause_session:type_name -> tavolo.command.v1.PauseSession
+	98,  // 38: tavolo.command.v1.Command.resume_session:type_name -> tavolo.command.v1.ResumeSession
+	100, // 39: tavolo.command.v1.Command.approve_minutes:type_name -> tavolo.command.v1.ApproveMinutes
+	99,  // 40: tavolo.command.v1.Command.mark_minutes_sent:type_name -> tavolo.command.v1.MarkMinutesSent
 	38,  // 41: tavolo.command.v1.Command.call_off_session:type_name -> tavolo.command.v1.CallOffSession
 	39,  // 42: tavolo.command.v1.Command.reopen_session:type_name -> tavolo.command.v1.ReopenSession
 	40,  // 43: tavolo.command.v1.Command.take_back_opening:type_name -> tavolo.command.v1.TakeBackOpening
@@ -14031,15 +14121,15 @@ var file_tavolo_command_v1_command_proto_depIdxs = []int32{
 	55,  // 56: tavolo.command.v1.Command.describe_item:type_name -> tavolo.command.v1.DescribeItem
 	56,  // 57: tavolo.command.v1.Command.record_contributions:type_name -> tavolo.command.v1.RecordContributions
 	57,  // 58: tavolo.command.v1.Command.correct_contributions:type_name -> tavolo.command.v1.CorrectContributions
-	109, // 59: tavolo.command.v1.Command.link_attachment:type_name -> tavolo.command.v1.LinkAttachment
-	111, // 60: tavolo.command.v1.Command.remove_attachment:type_name -> tavolo.command.v1.RemoveAttachment
-	112, // 61: tavolo.command.v1.Command.raise_hand:type_name -> tavolo.command.v1.RaiseHand
-	113, // 62: tavolo.command.v1.Command.lower_hand:type_name -> tavolo.command.v1.LowerHand
-	114, // 63: tavolo.command.v1.Command.give_floor:type_name -> tavolo.command.v1.GiveFloor
-	115, // 64: tavolo.command.v1.Command.return_floor:type_name -> tavolo.command.v1.ReturnFloor
-	118, // 65: tavolo.command.v1.Command.word_contribution:type_name -> tavolo.command.v1.WordContribution
-	116, // 66: tavolo.command.v1.Command.withdraw_contribution:type_name -> tavolo.command.v1.WithdrawContribution
-	117, // 67: tavolo.command.v1.Command.hide_contribution:type_name -> tavolo.command.v1.HideContribution
+	110, // 59: tavolo.command.v1.Command.link_attachment:type_name -> tavolo.command.v1.LinkAttachment
+	112, // 60: tavolo.command.v1.Command.remove_attachment:type_name -> tavolo.command.v1.RemoveAttachment
+	113, // 61: tavolo.command.v1.Command.raise_hand:type_name -> tavolo.command.v1.RaiseHand
+	114, // 62: tavolo.command.v1.Command.lower_hand:type_name -> tavolo.command.v1.LowerHand
+	115, // 63: tavolo.command.v1.Command.give_floor:type_name -> tavolo.command.v1.GiveFloor
+	116, // 64: tavolo.command.v1.Command.return_floor:type_name -> tavolo.command.v1.ReturnFloor
+	119, // 65: tavolo.command.v1.Command.word_contribution:type_name -> tavolo.command.v1.WordContribution
+	117, // 66: tavolo.command.v1.Command.withdraw_contribution:type_name -> tavolo.command.v1.WithdrawContribution
+	118, // 67: tavolo.command.v1.Command.hide_contribution:type_name -> tavolo.command.v1.HideContribution
 	59,  // 68: tavolo.command.v1.Command.pose_decision:type_name -> tavolo.command.v1.PoseDecision
 	60,  // 69: tavolo.command.v1.Command.write_charter:type_name -> tavolo.command.v1.WriteCharter
 	63,  // 70: tavolo.command.v1.Command.open_voting:type_name -> tavolo.command.v1.OpenVoting
@@ -14047,245 +14137,246 @@ var file_tavolo_command_v1_command_proto_depIdxs = []int32{
 	70,  // 72: tavolo.command.v1.Command.give_advice:type_name -> tavolo.command.v1.GiveAdvice
 	71,  // 73: tavolo.command.v1.Command.report_tally:type_name -> tavolo.command.v1.ReportTally
 	72,  // 74: tavolo.command.v1.Command.claim_consensus:type_name -> tavolo.command.v1.ClaimConsensus
-	136, // 75: tavolo.command.v1.Command.record_agreement:type_name -> tavolo.command.v1.RecordAgreement
-	137, // 76: tavolo.command.v1.Command.record_outside_decision:type_name -> tavolo.command.v1.RecordOutsideDecision
-	138, // 77: tavolo.command.v1.Command.take_back_outcome:type_name -> tavolo.command.v1.TakeBackOutcome
-	139, // 78: tavolo.command.v1.Command.answer_agreement:type_name -> tavolo.command.v1.AnswerAgreement
-	140, // 79: tavolo.command.v1.Command.count_agreement_answers:type_name -> tavolo.command.v1.CountAgreementAnswers
+	137, // 75: tavolo.command.v1.Command.record_agreement:type_name -> tavolo.command.v1.RecordAgreement
+	138, // 76: tavolo.command.v1.Command.record_outside_decision:type_name -> tavolo.command.v1.RecordOutsideDecision
+	139, // 77: tavolo.command.v1.Command.take_back_outcome:type_name -> tavolo.command.v1.TakeBackOutcome
+	140, // 78: tavolo.command.v1.Command.answer_agreement:type_name -> tavolo.command.v1.AnswerAgreement
+	141, // 79: tavolo.command.v1.Command.count_agreement_answers:type_name -> tavolo.command.v1.CountAgreementAnswers
 	73,  // 80: tavolo.command.v1.Command.close_voting:type_name -> tavolo.command.v1.CloseVoting
-	74,  // 81: tavolo.command.v1.Command.record_act:type_name -> tavolo.command.v1.RecordAct
-	77,  // 82: tavolo.command.v1.Command.correct_decision:type_name -> tavolo.command.v1.CorrectDecision
-	79,  // 83: tavolo.command.v1.Command.strike_decision:type_name -> tavolo.command.v1.StrikeDecision
-	80,  // 84: tavolo.command.v1.Command.contest_minutes:type_name -> tavolo.command.v1.ContestMinutes
-	82,  // 85: tavolo.command.v1.Command.settle_dispute:type_name -> tavolo.command.v1.SettleDispute
-	86,  // 86: tavolo.command.v1.Command.note_presence:type_name -> tavolo.command.v1.NotePresence
-	119, // 87: tavolo.command.v1.Command.begin_round:type_name -> tavolo.command.v1.BeginRound
-	120, // 88: tavolo.command.v1.Command.amend_proposal:type_name -> tavolo.command.v1.AmendProposal
-	78,  // 89: tavolo.command.v1.Command.cancel_voting:type_name -> tavolo.command.v1.CancelVoting
-	83,  // 90: tavolo.command.v1.Command.answer_settlement:type_name -> tavolo.command.v1.AnswerSettlement
-	84,  // 91: tavolo.command.v1.Command.withdraw_dispute:type_name -> tavolo.command.v1.WithdrawDispute
-	85,  // 92: tavolo.command.v1.Command.lapse_dispute:type_name -> tavolo.command.v1.LapseDispute
+	75,  // 81: tavolo.command.v1.Command.record_act:type_name -> tavolo.command.v1.RecordAct
+	78,  // 82: tavolo.command.v1.Command.correct_decision:type_name -> tavolo.command.v1.CorrectDecision
+	80,  // 83: tavolo.command.v1.Command.strike_decision:type_name -> tavolo.command.v1.StrikeDecision
+	81,  // 84: tavolo.command.v1.Command.contest_minutes:type_name -> tavolo.command.v1.ContestMinutes
+	83,  // 85: tavolo.command.v1.Command.settle_dispute:type_name -> tavolo.command.v1.SettleDispute
+	87,  // 86: tavolo.command.v1.Command.note_presence:type_name -> tavolo.command.v1.NotePresence
+	120, // 87: tavolo.command.v1.Command.begin_round:type_name -> tavolo.command.v1.BeginRound
+	121, // 88: tavolo.command.v1.Command.amend_proposal:type_name -> tavolo.command.v1.AmendProposal
+	79,  // 89: tavolo.command.v1.Command.cancel_voting:type_name -> tavolo.command.v1.CancelVoting
+	84,  // 90: tavolo.command.v1.Command.answer_settlement:type_name -> tavolo.command.v1.AnswerSettlement
+	85,  // 91: tavolo.command.v1.Command.withdraw_dispute:type_name -> tavolo.command.v1.WithdrawDispute
+	86,  // 92: tavolo.command.v1.Command.lapse_dispute:type_name -> tavolo.command.v1.LapseDispute
 	65,  // 93: tavolo.command.v1.Command.cast_secret_ballot:type_name -> tavolo.command.v1.CastSecretBallot
 	67,  // 94: tavolo.command.v1.Command.take_back_proxy:type_name -> tavolo.command.v1.TakeBackProxy
 	66,  // 95: tavolo.command.v1.Command.give_proxy:type_name -> tavolo.command.v1.GiveProxy
-	81,  // 96: tavolo.command.v1.Command.answer_ballot_claim:type_name -> tavolo.command.v1.AnswerBallotClaim
-	103, // 97: tavolo.command.v1.Command.ask_dates:type_name -> tavolo.command.v1.AskDates
-	104, // 98: tavolo.command.v1.Command.answer_dates:type_name -> tavolo.command.v1.AnswerDates
-	105, // 99: tavolo.command.v1.Command.take_back_dates_answer:type_name -> tavolo.command.v1.TakeBackDatesAnswer
-	107, // 100: tavolo.command.v1.Command.choose_date:type_name -> tavolo.command.v1.ChooseDate
-	108, // 101: tavolo.command.v1.Command.end_dates:type_name -> tavolo.command.v1.EndDates
+	82,  // 96: tavolo.command.v1.Command.answer_ballot_claim:type_name -> tavolo.command.v1.AnswerBallotClaim
+	104, // 97: tavolo.command.v1.Command.ask_dates:type_name -> tavolo.command.v1.AskDates
+	105, // 98: tavolo.command.v1.Command.answer_dates:type_name -> tavolo.command.v1.AnswerDates
+	106, // 99: tavolo.command.v1.Command.take_back_dates_answer:type_name -> tavolo.command.v1.TakeBackDatesAnswer
+	108, // 100: tavolo.command.v1.Command.choose_date:type_name -> tavolo.command.v1.ChooseDate
+	109, // 101: tavolo.command.v1.Command.end_dates:type_name -> tavolo.command.v1.EndDates
 	61,  // 102: tavolo.command.v1.Command.draw_lot:type_name -> tavolo.command.v1.DrawLot
-	100, // 103: tavolo.command.v1.Command.add_document:type_name -> tavolo.command.v1.AddDocument
-	101, // 104: tavolo.command.v1.Command.withdraw_document:type_name -> tavolo.command.v1.WithdrawDocument
-	102, // 105: tavolo.command.v1.Command.hide_document:type_name -> tavolo.command.v1.HideDocument
-	121, // 106: tavolo.command.v1.Command.forget_participant:type_name -> tavolo.command.v1.ForgetParticipant
-	122, // 107: tavolo.command.v1.Command.forget_contribution:type_name -> tavolo.command.v1.ForgetContribution
-	123, // 108: tavolo.command.v1.Command.forget_document:type_name -> tavolo.command.v1.ForgetDocument
-	141, // 109: tavolo.command.v1.Command.forget_wording:type_name -> tavolo.command.v1.ForgetWording
-	142, // 110: tavolo.command.v1.Command.release_vote:type_name -> tavolo.command.v1.ReleaseVote
+	101, // 103: tavolo.command.v1.Command.add_document:type_name -> tavolo.command.v1.AddDocument
+	102, // 104: tavolo.command.v1.Command.withdraw_document:type_name -> tavolo.command.v1.WithdrawDocument
+	103, // 105: tavolo.command.v1.Command.hide_document:type_name -> tavolo.command.v1.HideDocument
+	122, // 106: tavolo.command.v1.Command.forget_participant:type_name -> tavolo.command.v1.ForgetParticipant
+	123, // 107: tavolo.command.v1.Command.forget_contribution:type_name -> tavolo.command.v1.ForgetContribution
+	124, // 108: tavolo.command.v1.Command.forget_document:type_name -> tavolo.command.v1.ForgetDocument
+	142, // 109: tavolo.command.v1.Command.forget_wording:type_name -> tavolo.command.v1.ForgetWording
+	143, // 110: tavolo.command.v1.Command.release_vote:type_name -> tavolo.command.v1.ReleaseVote
 	11,  // 111: tavolo.command.v1.Command.report_restore:type_name -> tavolo.command.v1.ReportRestore
 	13,  // 112: tavolo.command.v1.Command.state_retention:type_name -> tavolo.command.v1.StateRetention
 	14,  // 113: tavolo.command.v1.Command.report_retention:type_name -> tavolo.command.v1.ReportRetention
 	15,  // 114: tavolo.command.v1.Command.set_small_cells:type_name -> tavolo.command.v1.SetSmallCells
-	143, // 115: tavolo.command.v1.Command.publish_contact:type_name -> tavolo.command.v1.PublishContact
+	144, // 115: tavolo.command.v1.Command.publish_contact:type_name -> tavolo.command.v1.PublishContact
 	12,  // 116: tavolo.command.v1.Command.explain_restore:type_name -> tavolo.command.v1.ExplainRestore
 	68,  // 117: tavolo.command.v1.Command.give_paper_codes:type_name -> tavolo.command.v1.GivePaperCodes
 	69,  // 118: tavolo.command.v1.Command.take_back_paper_codes:type_name -> tavolo.command.v1.TakeBackPaperCodes
-	144, // 119: tavolo.command.v1.Command.take_ballot_paper:type_name -> tavolo.command.v1.TakeBallotPaper
-	145, // 120: tavolo.command.v1.Command.unlock_box:type_name -> tavolo.command.v1.UnlockBox
+	145, // 119: tavolo.command.v1.Command.take_ballot_paper:type_name -> tavolo.command.v1.TakeBallotPaper
+	146, // 120: tavolo.command.v1.Command.unlock_box:type_name -> tavolo.command.v1.UnlockBox
 	29,  // 121: tavolo.command.v1.Command.merge_seats:type_name -> tavolo.command.v1.MergeSeats
 	30,  // 122: tavolo.command.v1.Command.split_seats:type_name -> tavolo.command.v1.SplitSeats
-	106, // 123: tavolo.command.v1.Command.merge_dates_answers:type_name -> tavolo.command.v1.MergeDatesAnswers
-	146, // 124: tavolo.command.v1.Command.open_questionnaire:type_name -> tavolo.command.v1.OpenQuestionnaire
-	147, // 125: tavolo.command.v1.Command.submit_answers:type_name -> tavolo.command.v1.SubmitAnswers
-	148, // 126: tavolo.command.v1.Command.submit_secret_answers:type_name -> tavolo.command.v1.SubmitSecretAnswers
-	149, // 127: tavolo.command.v1.Command.close_questionnaire:type_name -> tavolo.command.v1.CloseQuestionnaire
-	150, // 128: tavolo.command.v1.Command.cancel_questionnaire:type_name -> tavolo.command.v1.CancelQuestionnaire
-	151, // 129: tavolo.command.v1.Command.publish_reply:type_name -> tavolo.command.v1.PublishReply
-	152, // 130: tavolo.command.v1.Command.add_recipients:type_name -> tavolo.command.v1.AddRecipients
-	153, // 131: tavolo.command.v1.Command.give_answer_codes:type_name -> tavolo.command.v1.GiveAnswerCodes
-	154, // 132: tavolo.command.v1.Command.move_closing_time:type_name -> tavolo.command.v1.MoveClosingTime
-	155, // 133: tavolo.command.v1.Command.correct_wording:type_name -> tavolo.command.v1.CorrectWording
-	156, // 134: tavolo.command.v1.Command.remind_respondents:type_name -> tavolo.command.v1.RemindRespondents
-	157, // 135: tavolo.command.v1.Command.move_passage:type_name -> tavolo.command.v1.MovePassage
-	110, // 136: tavolo.command.v1.Command.link_source:type_name -> tavolo.command.v1.LinkSource
-	158, // 137: tavolo.command.v1.Command.open_influence_period:type_name -> tavolo.command.v1.OpenInfluencePeriod
-	159, // 138: tavolo.command.v1.Command.close_influence_period:type_name -> tavolo.command.v1.CloseInfluencePeriod
-	160, // 139: tavolo.command.v1.Command.switch_influence:type_name -> tavolo.command.v1.SwitchInfluence
-	161, // 140: tavolo.command.v1.Command.submit_influence:type_name -> tavolo.command.v1.SubmitInfluence
-	162, // 141: tavolo.command.v1.Command.record_themes:type_name -> tavolo.command.v1.RecordThemes
-	163, // 142: tavolo.command.v1.Command.record_group_themes:type_name -> tavolo.command.v1.RecordGroupThemes
-	164, // 143: tavolo.command.v1.Command.replace_answer_box:type_name -> tavolo.command.v1.ReplaceAnswerBox
-	165, // 144: tavolo.command.v1.Command.state_sources:type_name -> tavolo.command.v1.StateSources
-	166, // 145: tavolo.command.v1.Command.delete_answer_text:type_name -> tavolo.command.v1.DeleteAnswerText
-	167, // 146: tavolo.command.v1.Command.forget_answers:type_name -> tavolo.command.v1.ForgetAnswers
-	168, // 147: tavolo.command.v1.Command.create_joint_document:type_name -> tavolo.command.v1.CreateJointDocument
-	169, // 148: tavolo.command.v1.Command.write_passage:type_name -> tavolo.command.v1.WritePassage
-	170, // 149: tavolo.command.v1.Command.remove_passage:type_name -> tavolo.command.v1.RemovePassage
-	171, // 150: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
-	172, // 151: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
-	173, // 152: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
-	174, // 153: tavolo.command.v1.Command.mark_item:type_name -> tavolo.command.v1.MarkItem
-	175, // 154: tavolo.command.v1.Command.answer_caution:type_name -> tavolo.command.v1.AnswerCaution
-	176, // 155: tavolo.command.v1.Command.publish_places:type_name -> tavolo.command.v1.PublishPlaces
+	107, // 123: tavolo.command.v1.Command.merge_dates_answers:type_name -> tavolo.command.v1.MergeDatesAnswers
+	147, // 124: tavolo.command.v1.Command.open_questionnaire:type_name -> tavolo.command.v1.OpenQuestionnaire
+	148, // 125: tavolo.command.v1.Command.submit_answers:type_name -> tavolo.command.v1.SubmitAnswers
+	149, // 126: tavolo.command.v1.Command.submit_secret_answers:type_name -> tavolo.command.v1.SubmitSecretAnswers
+	150, // 127: tavolo.command.v1.Command.close_questionnaire:type_name -> tavolo.command.v1.CloseQuestionnaire
+	151, // 128: tavolo.command.v1.Command.cancel_questionnaire:type_name -> tavolo.command.v1.CancelQuestionnaire
+	152, // 129: tavolo.command.v1.Command.publish_reply:type_name -> tavolo.command.v1.PublishReply
+	153, // 130: tavolo.command.v1.Command.add_recipients:type_name -> tavolo.command.v1.AddRecipients
+	154, // 131: tavolo.command.v1.Command.give_answer_codes:type_name -> tavolo.command.v1.GiveAnswerCodes
+	155, // 132: tavolo.command.v1.Command.move_closing_time:type_name -> tavolo.command.v1.MoveClosingTime
+	156, // 133: tavolo.command.v1.Command.correct_wording:type_name -> tavolo.command.v1.CorrectWording
+	157, // 134: tavolo.command.v1.Command.remind_respondents:type_name -> tavolo.command.v1.RemindRespondents
+	158, // 135: tavolo.command.v1.Command.move_passage:type_name -> tavolo.command.v1.MovePassage
+	111, // 136: tavolo.command.v1.Command.link_source:type_name -> tavolo.command.v1.LinkSource
+	159, // 137: tavolo.command.v1.Command.open_influence_period:type_name -> tavolo.command.v1.OpenInfluencePeriod
+	160, // 138: tavolo.command.v1.Command.close_influence_period:type_name -> tavolo.command.v1.CloseInfluencePeriod
+	161, // 139: tavolo.command.v1.Command.switch_influence:type_name -> tavolo.command.v1.SwitchInfluence
+	162, // 140: tavolo.command.v1.Command.submit_influence:type_name -> tavolo.command.v1.SubmitInfluence
+	163, // 141: tavolo.command.v1.Command.record_themes:type_name -> tavolo.command.v1.RecordThemes
+	164, // 142: tavolo.command.v1.Command.record_group_themes:type_name -> tavolo.command.v1.RecordGroupThemes
+	165, // 143: tavolo.command.v1.Command.replace_answer_box:type_name -> tavolo.command.v1.ReplaceAnswerBox
+	166, // 144: tavolo.command.v1.Command.state_sources:type_name -> tavolo.command.v1.StateSources
+	167, // 145: tavolo.command.v1.Command.delete_answer_text:type_name -> tavolo.command.v1.DeleteAnswerText
+	168, // 146: tavolo.command.v1.Command.forget_answers:type_name -> tavolo.command.v1.ForgetAnswers
+	169, // 147: tavolo.command.v1.Command.create_joint_document:type_name -> tavolo.command.v1.CreateJointDocument
+	170, // 148: tavolo.command.v1.Command.write_passage:type_name -> tavolo.command.v1.WritePassage
+	171, // 149: tavolo.command.v1.Command.remove_passage:type_name -> tavolo.command.v1.RemovePassage
+	172, // 150: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
+	173, // 151: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
+	174, // 152: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
+	175, // 153: tavolo.command.v1.Command.mark_item:type_name -> tavolo.command.v1.MarkItem
+	176, // 154: tavolo.command.v1.Command.answer_caution:type_name -> tavolo.command.v1.AnswerCaution
+	177, // 155: tavolo.command.v1.Command.publish_places:type_name -> tavolo.command.v1.PublishPlaces
 	22,  // 156: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
-	177, // 157: tavolo.command.v1.Command.request_confirmation:type_name -> tavolo.command.v1.RequestConfirmation
-	178, // 158: tavolo.command.v1.Command.answer_confirmation:type_name -> tavolo.command.v1.AnswerConfirmation
-	179, // 159: tavolo.command.v1.Command.note_missed_deadline:type_name -> tavolo.command.v1.NoteMissedDeadline
-	180, // 160: tavolo.command.v1.Command.record_member_request:type_name -> tavolo.command.v1.RecordMemberRequest
-	181, // 161: tavolo.command.v1.Command.record_follow_up:type_name -> tavolo.command.v1.RecordFollowUp
-	182, // 162: tavolo.command.v1.Command.take_back_step:type_name -> tavolo.command.v1.TakeBackStep
-	183, // 163: tavolo.command.v1.Command.doubt_outcome:type_name -> tavolo.command.v1.DoubtOutcome
-	184, // 164: tavolo.command.v1.Command.name_management:type_name -> tavolo.command.v1.NameManagement
-	185, // 165: tavolo.command.v1.Command.write_letterhead:type_name -> tavolo.command.v1.WriteLetterhead
-	186, // 166: tavolo.command.v1.Command.explain_request:type_name -> tavolo.command.v1.ExplainRequest
-	187, // 167: tavolo.command.v1.Command.send_letter:type_name -> tavolo.command.v1.SendLetter
-	188, // 168: tavolo.command.v1.Command.take_back_letter:type_name -> tavolo.command.v1.TakeBackLetter
-	189, // 169: tavolo.command.v1.Command.revoke_letter_link:type_name -> tavolo.command.v1.RevokeLetterLink
-	190, // 170: tavolo.command.v1.Command.change_task:type_name -> tavolo.command.v1.ChangeTask
-	191, // 171: tavolo.command.v1.Command.review_task:type_name -> tavolo.command.v1.ReviewTask
-	192, // 172: tavolo.command.v1.Command.record_visit:type_name -> tavolo.command.v1.RecordVisit
-	193, // 173: tavolo.command.v1.Command.withdraw_visit:type_name -> tavolo.command.v1.WithdrawVisit
-	194, // 174: tavolo.command.v1.Command.adopt_minutes:type_name -> tavolo.command.v1.AdoptMinutes
-	195, // 175: tavolo.command.v1.Command.end_initiative:type_name -> tavolo.command.v1.EndInitiative
-	196, // 176: tavolo.command.v1.Command.reopen_initiative:type_name -> tavolo.command.v1.ReopenInitiative
-	197, // 177: tavolo.command.v1.Command.end_membership:type_name -> tavolo.command.v1.EndMembership
-	198, // 178: tavolo.command.v1.Command.resume_membership:type_name -> tavolo.command.v1.ResumeMembership
-	75,  // 179: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
-	76,  // 180: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
+	178, // 157: tavolo.command.v1.Command.request_confirmation:type_name -> tavolo.command.v1.RequestConfirmation
+	179, // 158: tavolo.command.v1.Command.answer_confirmation:type_name -> tavolo.command.v1.AnswerConfirmation
+	180, // 159: tavolo.command.v1.Command.note_missed_deadline:type_name -> tavolo.command.v1.NoteMissedDeadline
+	181, // 160: tavolo.command.v1.Command.record_member_request:type_name -> tavolo.command.v1.RecordMemberRequest
+	182, // 161: tavolo.command.v1.Command.record_follow_up:type_name -> tavolo.command.v1.RecordFollowUp
+	183, // 162: tavolo.command.v1.Command.take_back_step:type_name -> tavolo.command.v1.TakeBackStep
+	184, // 163: tavolo.command.v1.Command.doubt_outcome:type_name -> tavolo.command.v1.DoubtOutcome
+	185, // 164: tavolo.command.v1.Command.name_management:type_name -> tavolo.command.v1.NameManagement
+	186, // 165: tavolo.command.v1.Command.write_letterhead:type_name -> tavolo.command.v1.WriteLetterhead
+	187, // 166: tavolo.command.v1.Command.explain_request:type_name -> tavolo.command.v1.ExplainRequest
+	188, // 167: tavolo.command.v1.Command.send_letter:type_name -> tavolo.command.v1.SendLetter
+	189, // 168: tavolo.command.v1.Command.take_back_letter:type_name -> tavolo.command.v1.TakeBackLetter
+	190, // 169: tavolo.command.v1.Command.revoke_letter_link:type_name -> tavolo.command.v1.RevokeLetterLink
+	191, // 170: tavolo.command.v1.Command.change_task:type_name -> tavolo.command.v1.ChangeTask
+	192, // 171: tavolo.command.v1.Command.review_task:type_name -> tavolo.command.v1.ReviewTask
+	193, // 172: tavolo.command.v1.Command.record_visit:type_name -> tavolo.command.v1.RecordVisit
+	194, // 173: tavolo.command.v1.Command.withdraw_visit:type_name -> tavolo.command.v1.WithdrawVisit
+	195, // 174: tavolo.command.v1.Command.adopt_minutes:type_name -> tavolo.command.v1.AdoptMinutes
+	196, // 175: tavolo.command.v1.Command.end_initiative:type_name -> tavolo.command.v1.EndInitiative
+	197, // 176: tavolo.command.v1.Command.reopen_initiative:type_name -> tavolo.command.v1.ReopenInitiative
+	198, // 177: tavolo.command.v1.Command.end_membership:type_name -> tavolo.command.v1.EndMembership
+	199, // 178: tavolo.command.v1.Command.resume_membership:type_name -> tavolo.command.v1.ResumeMembership
+	76,  // 179: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
+	77,  // 180: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
 	25,  // 181: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
 	26,  // 182: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
 	0,   // 183: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
 	0,   // 184: tavolo.command.v1.CommandBatch.ballots:type_name -> tavolo.command.v1.Command
 	3,   // 185: tavolo.command.v1.BallotResults.results:type_name -> tavolo.command.v1.BallotResult
 	4,   // 186: tavolo.command.v1.BallotResult.receipt:type_name -> tavolo.command.v1.Receipt
-	124, // 187: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
+	125, // 187: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
 	5,   // 188: tavolo.command.v1.Receipt.warning:type_name -> tavolo.command.v1.Warning
-	199, // 189: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
+	200, // 189: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
 	7,   // 190: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
-	200, // 191: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
-	201, // 192: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
+	201, // 191: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
+	202, // 192: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
 	8,   // 193: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
-	202, // 194: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
-	125, // 195: tavolo.command.v1.Drawn.with_code:type_name -> tavolo.command.v1.Drawn.WithCodeEntry
-	203, // 196: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
-	204, // 197: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
-	205, // 198: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
-	205, // 199: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
-	130, // 200: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
-	206, // 201: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
-	207, // 202: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
-	205, // 203: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
-	207, // 204: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
-	205, // 205: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
-	208, // 206: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
-	209, // 207: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
-	210, // 208: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
-	205, // 209: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
-	208, // 210: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
-	209, // 211: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
-	210, // 212: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
+	203, // 194: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
+	126, // 195: tavolo.command.v1.Drawn.with_code:type_name -> tavolo.command.v1.Drawn.WithCodeEntry
+	204, // 196: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
+	205, // 197: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
+	206, // 198: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
+	206, // 199: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
+	131, // 200: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
+	207, // 201: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
+	208, // 202: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
+	206, // 203: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
+	208, // 204: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
+	206, // 205: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
+	209, // 206: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
+	210, // 207: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
+	211, // 208: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
+	206, // 209: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
+	209, // 210: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
+	210, // 211: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
+	211, // 212: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
 	19,  // 213: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
-	205, // 214: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
-	205, // 215: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
-	211, // 216: tavolo.command.v1.Enrolment.consents:type_name -> tavolo.event.v1.ConsentStated
-	205, // 217: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
-	212, // 218: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
-	205, // 219: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
-	130, // 220: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
-	213, // 221: tavolo.command.v1.SetStandingRule.last_word:type_name -> tavolo.event.v1.LastWord
-	205, // 222: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
-	214, // 223: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
-	130, // 224: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
-	205, // 225: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
-	126, // 226: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
-	215, // 227: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	130, // 228: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
-	205, // 229: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
-	205, // 230: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
-	214, // 231: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
-	130, // 232: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
-	130, // 233: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
-	215, // 234: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	127, // 235: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
-	205, // 236: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
-	216, // 237: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
-	205, // 238: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
-	217, // 239: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	205, // 240: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
-	205, // 241: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
-	205, // 242: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
-	217, // 243: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	206, // 214: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
+	206, // 215: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
+	212, // 216: tavolo.command.v1.Enrolment.consents:type_name -> tavolo.event.v1.ConsentStated
+	206, // 217: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
+	213, // 218: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
+	206, // 219: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
+	131, // 220: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
+	214, // 221: tavolo.command.v1.SetStandingRule.last_word:type_name -> tavolo.event.v1.LastWord
+	206, // 222: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
+	215, // 223: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
+	131, // 224: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
+	206, // 225: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
+	127, // 226: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
+	216, // 227: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	131, // 228: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
+	206, // 229: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
+	206, // 230: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
+	215, // 231: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
+	131, // 232: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
+	131, // 233: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
+	216, // 234: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	128, // 235: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
+	206, // 236: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
+	217, // 237: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
+	206, // 238: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
+	218, // 239: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	206, // 240: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
+	206, // 241: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
+	206, // 242: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
+	218, // 243: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
 	58,  // 244: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
 	58,  // 245: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	218, // 246: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	205, // 247: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
-	219, // 248: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
-	205, // 249: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
-	220, // 250: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
-	221, // 251: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
-	205, // 252: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
+	219, // 246: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	206, // 247: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
+	220, // 248: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
+	206, // 249: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
+	221, // 250: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
+	222, // 251: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
+	206, // 252: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
 	62,  // 253: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
-	205, // 254: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
-	205, // 255: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
-	221, // 256: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
-	130, // 257: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
-	128, // 258: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
-	222, // 259: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
-	223, // 260: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
-	203, // 261: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
-	204, // 262: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
-	224, // 263: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
-	225, // 264: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
-	226, // 265: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
-	226, // 266: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
-	227, // 267: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
-	205, // 268: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
-	205, // 269: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
-	205, // 270: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
-	205, // 271: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
-	0,   // 272: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
-	205, // 273: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
-	205, // 274: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
-	205, // 275: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
-	228, // 276: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
-	205, // 277: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
-	205, // 278: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
-	205, // 279: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
-	211, // 280: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
-	205, // 281: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
-	205, // 282: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
-	229, // 283: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
-	205, // 284: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
-	214, // 285: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
-	130, // 286: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
-	205, // 287: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
-	205, // 288: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
-	230, // 289: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
-	205, // 290: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
-	205, // 291: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
-	130, // 292: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
-	205, // 293: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
-	205, // 294: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
-	130, // 295: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
-	130, // 296: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
-	205, // 297: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
-	205, // 298: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
-	218, // 299: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
-	205, // 300: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
-	205, // 301: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
-	218, // 302: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	205, // 303: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
-	231, // 304: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
-	205, // 305: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
-	205, // 306: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
-	205, // 307: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
-	205, // 308: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
-	309, // [309:309] is the sub-list for method output_type
-	309, // [309:309] is the sub-list for method input_type
-	309, // [309:309] is the sub-list for extension type_name
-	309, // [309:309] is the sub-list for extension extendee
-	0,   // [0:309] is the sub-list for field type_name
+	206, // 254: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
+	206, // 255: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
+	222, // 256: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
+	131, // 257: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
+	129, // 258: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
+	223, // 259: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
+	224, // 260: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
+	204, // 261: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
+	205, // 262: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
+	225, // 263: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
+	226, // 264: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
+	227, // 265: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
+	227, // 266: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
+	74,  // 267: tavolo.command.v1.CloseVoting.slips:type_name -> tavolo.command.v1.SlipCount
+	228, // 268: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
+	206, // 269: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
+	206, // 270: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
+	206, // 271: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
+	206, // 272: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
+	0,   // 273: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
+	206, // 274: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
+	206, // 275: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
+	206, // 276: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
+	229, // 277: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
+	206, // 278: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
+	206, // 279: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
+	206, // 280: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
+	212, // 281: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
+	206, // 282: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
+	206, // 283: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
+	230, // 284: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
+	206, // 285: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
+	215, // 286: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
+	131, // 287: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
+	206, // 288: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
+	206, // 289: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
+	231, // 290: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
+	206, // 291: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
+	206, // 292: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
+	131, // 293: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
+	206, // 294: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
+	206, // 295: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
+	131, // 296: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
+	131, // 297: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
+	206, // 298: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
+	206, // 299: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
+	219, // 300: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
+	206, // 301: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
+	206, // 302: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
+	219, // 303: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	206, // 304: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
+	232, // 305: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
+	206, // 306: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
+	206, // 307: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
+	206, // 308: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
+	206, // 309: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
+	310, // [310:310] is the sub-list for method output_type
+	310, // [310:310] is the sub-list for method input_type
+	310, // [310:310] is the sub-list for extension type_name
+	310, // [310:310] is the sub-list for extension extendee
+	0,   // [0:310] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_command_proto_init() }
@@ -14494,14 +14585,14 @@ func file_tavolo_command_v1_command_proto_init() {
 		(*Command_ChooseWorkingGroup)(nil),
 	}
 	file_tavolo_command_v1_command_proto_msgTypes[4].OneofWrappers = []any{}
-	file_tavolo_command_v1_command_proto_msgTypes[89].OneofWrappers = []any{}
+	file_tavolo_command_v1_command_proto_msgTypes[90].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_command_v1_command_proto_rawDesc), len(file_tavolo_command_v1_command_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   129,
+			NumMessages:   130,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -1939,7 +1939,9 @@ type BoxOpened struct {
 	// Result of each option, "none of these" last. Only set in a vote on several options.
 	Options []*OptionFigure `protobuf:"bytes,5,rep,name=options,proto3" json:"options,omitempty"`
 	// The ballot papers that were cast in a blind vote, sorted by serial, without their choices.
-	Papers        []*BallotPaper `protobuf:"bytes,6,rep,name=papers,proto3" json:"papers,omitempty"`
+	Papers []*BallotPaper `protobuf:"bytes,6,rep,name=papers,proto3" json:"papers,omitempty"`
+	// Number of slips in a vote on slips, which has no receipts. 0: the vote was not on slips.
+	Slips         uint32 `protobuf:"varint,1320,opt,name=slips,proto3" json:"slips,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2014,6 +2016,13 @@ func (x *BoxOpened) GetPapers() []*BallotPaper {
 		return x.Papers
 	}
 	return nil
+}
+
+func (x *BoxOpened) GetSlips() uint32 {
+	if x != nil {
+		return x.Slips
+	}
+	return 0
 }
 
 // OptionFigure is the result of one option.
@@ -2357,7 +2366,8 @@ type VotingClosed struct {
 	Winners []string `protobuf:"bytes,6,rep,name=winners,proto3" json:"winners,omitempty"`
 	// Ids of the options whose tie leaves the decision open.
 	Tied []string `protobuf:"bytes,7,rep,name=tied,proto3" json:"tied,omitempty"`
-	// The published part of a secret vote held in Tavolo. `tally` is then only set if the totals may be published.
+	// The published part of a secret vote held in Tavolo or on slips. `tally` is then only set if the totals may be
+	// published.
 	Box *BoxOpened `protobuf:"bytes,8,opt,name=box,proto3" json:"box,omitempty"`
 	// The random draw that broke a tie between yes and no. The vote was closed without an outcome before; this event
 	// repeats that close with the outcome. `winners` of the draw has "for" or "against".
@@ -4116,7 +4126,10 @@ type Charter struct {
 	// Only for an outside decision after a hearing: whether it followed the group.
 	Followed Followed `protobuf:"varint,802,opt,name=followed,proto3,enum=tavolo.event.v1.Followed" json:"followed,omitempty"`
 	// What the decision is about. Unset: not stated. A request to another body has none.
-	Matter        Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
+	Matter Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
+	// The vote is secret, on slips of paper. CloseVoting brings their count, and Tavolo publishes as much of it as of a
+	// vote that is `boxed`. It excludes `boxed`, options, a deadline, and thresholds by constituency.
+	OnSlips       bool `protobuf:"varint,1320,opt,name=on_slips,json=onSlips,proto3" json:"on_slips,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4282,6 +4295,13 @@ func (x *Charter) GetMatter() Matter {
 		return x.Matter
 	}
 	return Matter_MATTER_UNSPECIFIED
+}
+
+func (x *Charter) GetOnSlips() bool {
+	if x != nil {
+		return x.OnSlips
+	}
+	return false
 }
 
 // Electorate is the rule that says who votes. It is frozen when voting opens; the voters follow from the record of
@@ -5287,14 +5307,16 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\x03Box\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x126\n" +
-	"\tpaper_key\x18\x03 \x01(\v2\x19.tavolo.event.v1.PaperKeyR\bpaperKey\"\x9b\x03\n" +
+	"\tpaper_key\x18\x03 \x01(\v2\x19.tavolo.event.v1.PaperKeyR\bpaperKey\"\xb2\x03\n" +
 	"\tBoxOpened\x122\n" +
 	"\atelling\x18\x01 \x01(\x0e2\x18.tavolo.event.v1.TellingR\atelling\x12\x1b\n" +
 	"\ttook_part\x18\x02 \x03(\tR\btookPart\x12\x1a\n" +
 	"\breceipts\x18\x03 \x03(\fR\breceipts\x12W\n" +
 	"\x0fby_constituency\x18\x04 \x03(\v2..tavolo.event.v1.BoxOpened.ByConstituencyEntryR\x0ebyConstituency\x127\n" +
 	"\aoptions\x18\x05 \x03(\v2\x1d.tavolo.event.v1.OptionFigureR\aoptions\x124\n" +
-	"\x06papers\x18\x06 \x03(\v2\x1c.tavolo.event.v1.BallotPaperR\x06papers\x1aY\n" +
+	"\x06papers\x18\x06 \x03(\v2\x1c.tavolo.event.v1.BallotPaperR\x06papers\x12\x15\n" +
+	"\x05slips\x18\xa8\n" +
+	" \x01(\rR\x05slips\x1aY\n" +
 	"\x13ByConstituencyEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12,\n" +
 	"\x05value\x18\x02 \x01(\v2\x16.tavolo.event.v1.TallyR\x05value:\x028\x01\"<\n" +
@@ -5441,7 +5463,7 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\x04rule\x18\x01 \x01(\v2\x15.tavolo.event.v1.RuleR\x04rule\x120\n" +
 	"\x05since\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x05since\x126\n" +
 	"\tlast_word\x18d \x01(\x0e2\x19.tavolo.event.v1.LastWordR\blastWord\x12$\n" +
-	"\rawaits_answer\x18\xa0\x06 \x01(\bR\fawaitsAnswer\"\xb0\x06\n" +
+	"\rawaits_answer\x18\xa0\x06 \x01(\bR\fawaitsAnswer\"\xcc\x06\n" +
 	"\aCharter\x12)\n" +
 	"\x04rule\x18\x01 \x01(\v2\x15.tavolo.event.v1.RuleR\x04rule\x12A\n" +
 	"\fratification\x18\x02 \x01(\x0e2\x1d.tavolo.event.v1.RatificationR\fratification\x12\x16\n" +
@@ -5465,7 +5487,9 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\rto_other_body\x18\xa0\x06 \x01(\bR\vtoOtherBody\x12$\n" +
 	"\ropen_question\x18\xa1\x06 \x01(\bR\fopenQuestion\x126\n" +
 	"\bfollowed\x18\xa2\x06 \x01(\x0e2\x19.tavolo.event.v1.FollowedR\bfollowed\x120\n" +
-	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\"\xc5\x01\n" +
+	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\x12\x1a\n" +
+	"\bon_slips\x18\xa8\n" +
+	" \x01(\bR\aonSlips\"\xc5\x01\n" +
 	"\n" +
 	"Electorate\x123\n" +
 	"\x04rule\x18\x01 \x01(\x0e2\x1f.tavolo.event.v1.ElectorateRuleR\x04rule\x125\n" +

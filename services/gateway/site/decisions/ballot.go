@@ -148,6 +148,8 @@ func ballotPage(loc doc.Locale, input BallotInput) BallotPage {
 	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED:
 		page.Deadline = cancellationText(loc, decision)
 		page.ReplacementLink = replacementVoteLink(loc, input.Workspace, input.ReplacementID)
+	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && decision.Charter.GetOnSlips():
+		page.Deadline = loc.Say("page/slips-how")
 	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && decision.ClosesAt != nil:
 		page.Deadline = loc.Say("page/ballot-until", "when", loc.Moment(decision.ClosesAt))
 	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN:

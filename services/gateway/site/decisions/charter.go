@@ -25,7 +25,10 @@ func (b Builder) Charter() doc.Block {
 	}
 
 	ballotSecrecy := b.Say("page/ballots-open")
-	if voteSettings.Secret {
+	switch {
+	case voteSettings.OnSlips:
+		ballotSecrecy = b.Say("page/ballots-slips")
+	case voteSettings.Secret:
 		ballotSecrecy = b.Say("page/ballots-secret")
 	}
 

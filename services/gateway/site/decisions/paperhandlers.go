@@ -14,30 +14,15 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
 )
 
-func loadCodesInput(r *site.Request) (input CodesInput, err error) {
-	if input.Viewer, err = site.LoadViewer(r); err != nil {
-		return input, err
-	}
-
-	serverURL := strings.TrimRight(r.AccessContext().Base, "/")
-	votingPath := r.Locale().InLanguage("/voto", "/vote")
-	input.Address = strings.TrimPrefix(serverURL, "https://") + votingPath // short enough to read aloud
-	input.Decision, input.Initiative, err = loadDecision(r)
-
-	return input, err
-}
-
-func showCodes(r *site.Request) error {
-	input, err := loadCodesInput(r)
-	if err != nil {
-		return err
-	}
-	return r.Show(http.StatusOK, codesPage(r.Locale(), input))
+func redirectFromCodes(r *site.Request) error {
+	return r.Redirect(strings.TrimSuffix(r.URL.EscapedPath(), "/codes"))
 }
 
 // New codes are shown only once.
@@ -46,52 +31,51 @@ func issueOrRevokeCodes(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	input, err := loadCodesInput(r)
+	viewer, err := site.LoadViewer(r)
 	if err != nil {
 		return err
 	}
-	if !input.Leads {
-		return site.NotPermitted(&commandv1.GivePaperCodes{})
+	vote, group, err := loadDecision(r)
+	if err != nil {
+		return err
 	}
-
-	showProblem := func(status int, problem string) error {
-		input.Problem = problem
-		return r.Show(status, codesPage(r.Locale(), input))
+	if !viewer.Leads {
+		return site.NotPermitted(&commandv1.GivePaperCodes{})
 	}
 
 	action := form.Get("do")
 	isKnownAction := action == "give" || action == "take-back"
 	voterIDs := slices.Sorted(slices.Values(form["who"]))
 	commandID, isValidForm := forms.CommandID(form.Get("command"), action, strings.Join(voterIDs, "\n"))
-	switch {
-	case len(voterIDs) == 0:
-		return showProblem(http.StatusUnprocessableEntity, r.Say("page/codes-nobody"))
-	case !isValidForm || !isKnownAction:
-		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
+	if len(voterIDs) == 0 || !isValidForm || !isKnownAction {
+		return decider.Refuse("command/malformed")
 	}
 
-	command := r.NewCommand(commandID, r.Caller().Actor(r.InitiativeOf(input.Decision.Id)))
+	command := r.NewCommand(commandID, r.Caller().Actor(r.InitiativeOf(vote.Id)))
 	if action == "take-back" {
 		command.Of = &commandv1.Command_TakeBackPaperCodes{TakeBackPaperCodes: &commandv1.TakeBackPaperCodes{
-			Workspace: input.Workspace, Decision: input.Decision.Id, Participants: voterIDs,
+			Workspace: viewer.Workspace, Decision: vote.Id, Participants: voterIDs,
 		}}
-		receipt, err := r.API.Send(r.Context(), input.Workspace, command)
+		receipt, err := r.API.Send(r.Context(), viewer.Workspace, command)
 		if err != nil {
-			return r.ShowFormError(err, http.StatusUnprocessableEntity, showProblem)
+			return err
 		}
-		return r.RedirectAfter(receipt, r.URL.Path)
+		return r.RedirectAfter(receipt, doc.DecisionAddress(viewer.Workspace, vote.Id))
 	}
 
 	command.Of = &commandv1.Command_GivePaperCodes{GivePaperCodes: &commandv1.GivePaperCodes{
-		Workspace: input.Workspace, Decision: input.Decision.Id, Participants: voterIDs,
+		Workspace: viewer.Workspace, Decision: vote.Id, Participants: voterIDs,
 	}}
 	codes, err := site.GiveCodes(r, command, voterIDs)
 	if err != nil {
-		return r.ShowFormError(err, http.StatusUnprocessableEntity, showProblem)
+		return err
 	}
 
-	input.NewCodes = codes
-	return r.Show(http.StatusOK, codesPage(r.Locale(), input))
+	server := strings.TrimPrefix(strings.TrimRight(r.AccessContext().Base, "/"), "https://")
+	return r.Show(http.StatusOK, CodesPage{
+		Title: feedv1.Wording(vote), Codes: printedCodes(r.Locale(), group, codes),
+		Address: server + r.Locale().InLanguage("/voto", "/vote"),
+	})
 }
 
 // loadInputForPaperCode loads the vote and the voter that a printed voting code belongs to. It also reports whether the

@@ -1,6 +1,8 @@
 package decisions
 
 import (
+	"strings"
+
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -33,4 +35,18 @@ func (b Builder) hiddenCountsReason() string {
 		return b.Label(disclosureLevel) // "" if the level is unspecified, as in an open vote
 	}
 	return ""
+}
+
+// SlipsNote says that a closed vote was on slips, and why it has no totals if it has none. It is "" for other votes.
+func (b Builder) SlipsNote() string {
+	if !b.Decision.Charter.GetOnSlips() {
+		return ""
+	}
+
+	note := b.Say("page/slips-were-used")
+	if reason := b.hiddenCountsReason(); reason != "" {
+		note += " " + strings.TrimSuffix(reason, ".") + "."
+	}
+
+	return note
 }

@@ -19,7 +19,7 @@ var Routes = []site.Route{
 	site.FormPageRoute("/w/{workspace}/d/{decision}/change", loadChangeFormPage),
 	{Path: "/w/{workspace}/d/{decision}/ballot", Get: showBallot, Post: castBallot, RefusePost: showBallotError},
 	{Path: "/w/{workspace}/d/{decision}/ballot/recorded", Get: showRecordedBallots},
-	{Path: "/w/{workspace}/d/{decision}/codes", Get: showCodes, Post: issueOrRevokeCodes},
+	{Path: "/w/{workspace}/d/{decision}/codes", Get: redirectFromCodes, Post: issueOrRevokeCodes},
 	// This URL is read aloud at meetings, so it exists in both languages.
 	{Path: "/vote", Get: showCodeEntry, Post: voteWithCode},
 	{Path: "/voto", Get: showCodeEntry, Post: voteWithCode},

@@ -70,6 +70,14 @@ func TestMinutesNameTheChosenOption(t *testing.T) {
 			&apiv1.DecisionView{Outcome: adopted, Charter: rule(eventv1.Method_METHOD_MAJORITY), Box: few}, [3]uint32{},
 			[3]uint64{}, false, []string{"**Votato: sì**", "Si dice solo il risultato, senza numeri."}, "Opzione",
 		},
+		"few, on slips": {
+			&apiv1.DecisionView{
+				Outcome: adopted, Box: few,
+				Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}, Secret: true, OnSlips: true},
+			},
+			[3]uint32{}, [3]uint64{}, false,
+			[]string{"Il voto è stato segreto, su carta. Si dice solo il risultato, senza numeri."}, "A favore 0",
+		},
 		"lot, yes or no": {&apiv1.DecisionView{Outcome: rejected, OutcomeReason: eventv1.OutcomeReason_OUTCOME_REASON_TIE_LOT,
 			Charter: rule(eventv1.Method_METHOD_MAJORITY),
 			Lot: &apiv1.LotView{

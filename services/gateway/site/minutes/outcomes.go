@@ -104,7 +104,7 @@ func (b builder) howDecided(renderer decisions.Builder) (voteKey string, sentenc
 	}
 
 	totals := renderer.ShownTally()
-	sentences = []string{totals, asSentence(renderer.OutcomeReason())}
+	sentences = []string{renderer.SlipsNote(), totals, asSentence(renderer.OutcomeReason())}
 	switch {
 	case len(view.Options) > 0:
 		return "page/outcome-chosen", sentences
@@ -133,7 +133,9 @@ func (b builder) whyUndecided(renderer decisions.Builder) string {
 	if renderer.Decision.Phase != apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
 		return renderer.State()
 	}
-	return strings.TrimSpace(b.Label(renderer.Decision.Outcome) + ". " + asSentence(renderer.OutcomeReason()))
+
+	why := strings.TrimSpace(b.Label(renderer.Decision.Outcome) + ". " + asSentence(renderer.OutcomeReason()))
+	return strings.TrimSpace(why + " " + renderer.SlipsNote())
 }
 
 // tasks lists who does what by when. It does not repeat the wording of the outcome above.

@@ -100,7 +100,8 @@ test("People vote with blindly signed papers, and check them", async () => {
 
   await beginVote(lead);
   await lead.getByRole("button", { name: "Avanti" }).click();
-  for (const name of ["Segreto", "Lo decidiamo noi"]) await lead.getByRole("radio", { name, exact: true }).check();
+  for (const name of ["Segreto", "Sui telefoni", "Lo decidiamo noi"])
+    await lead.getByRole("radio", { name, exact: true }).check();
   await lead.getByLabel("Voto cieco").check();
   await look(lead, "blind-option");
   await lead.getByRole("button", { name: "Apri il voto" }).click();

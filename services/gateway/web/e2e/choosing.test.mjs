@@ -376,8 +376,8 @@ test("Eleven people choose in secret among four options", async () => {
   const stands = (page) => page.locator(".sheet .given").innerText();
 
   // Most ballots are sent through the API; the test looks at the screens of three people.
-  for (const [i, option] of ["o2", "o1", "o2", "o2", "o3", "o2", "o2"].entries()) {
-    const phone = [...phones.slice(0, 5), phones[8], marta][i];
+  for (const [i, option] of ["o2", "o1", "o2", "o2", "o3", "o2", "o2", "o2"].entries()) {
+    const phone = [...phones.slice(0, 6), phones[8], marta][i];
     await tavolo.callAs(phone.context, "DecisionService/CastSecretBallot", {
       workspace,
       decision,
@@ -404,30 +404,6 @@ test("Eleven people choose in secret among four options", async () => {
   await look(shared, "secret-tablet");
   await put(shared, "Il gruppo A");
   await becomes(() => stands(shared), /è nell'urna/);
-
-  // Ugo has no device and does not want to borrow one. The facilitator gives him a code on paper, and he votes with
-  // it on any device.
-  await lead.getByRole("link", { name: "Codici su carta per chi non ha un telefono" }).click();
-  await lead.getByLabel("Ugo", { exact: true }).check();
-  await look(lead, "codes");
-  await lead.getByRole("button", { name: "Crea i codici" }).click();
-  const code = await lead.locator(".code-slips .paper-code").innerText();
-  await look(lead, "codes-made");
-  if (process.env.SHOTS) await lead.pdf({ path: join(process.env.SHOTS, "codes.pdf"), preferCSSPageSize: true });
-  await tablet.clearCookies();
-  const free = shared;
-  await free.goto(`${tavolo.base}/voto`);
-  await look(free, "paper-ask");
-  await free.getByLabel("Il codice").fill(code.toLowerCase());
-  await free.keyboard.press("Enter");
-  await free.getByRole("heading", { name: "Il voto di Ugo" }).waitFor();
-  await look(free, "paper-slip");
-  await free.getByLabel("Il gruppo B").check();
-  await free.getByRole("button", { name: "Vota", exact: true }).click();
-  await free.getByText("Il voto è nell'urna").waitFor();
-  await look(free, "paper-done");
-  await free.goBack();
-  assert.doesNotMatch(await free.locator("main").innerText(), /Ugo|Il gruppo B/, "the next person reads his ballot");
   await tablet.close();
 
   // Lia arrives late, votes while she is offline, and then replaces her ballot.

@@ -56,13 +56,13 @@ export async function beginVote(page) {
 }
 
 // finishVote goes through both steps and opens the vote. Each choice is the label of an option.
-export async function finishVote(page, { question, rule, secret = false, kind = "Lo decidiamo noi" } = {}) {
+export async function finishVote(page, { question, rule, secret, kind = "Lo decidiamo noi" } = {}) {
   const choose = (name) => page.getByRole("radio", { name, exact: true }).check();
   if (question) await page.locator("#decide-question").fill(question);
   if (rule) await choose(rule);
   await press(page, "Avanti");
 
-  if (secret) await choose("Segreto");
+  if (secret) for (const name of ["Segreto", secret]) await choose(name);
   await choose(kind);
   await press(page, "Apri il voto");
   await page.locator(".vote-sheet").waitFor({ state: "detached" });

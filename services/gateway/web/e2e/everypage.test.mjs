@@ -136,7 +136,7 @@ const visits = {
   "/w/{workspace}/d/{decision}/ballot": [mainPage({ decision: openVote }), ofMember()],
   "/w/{workspace}/d/{decision}/ballot/recorded": [mainPage({ decision: openVote })],
   "/w/{workspace}/d/{decision}/change": [ofMember()],
-  "/w/{workspace}/d/{decision}/codes": [{ decision: openVote }],
+  "/w/{workspace}/d/{decision}/codes": [{ decision: openVote, isAlias: true }],
   "/w/{workspace}/d/{decision}/confirm": [ofMember({ decision: waiting })],
   "/w/{workspace}/d/{decision}/request": [{ decision: waiting, isAlias: true }],
   "/w/{workspace}/d/{decision}/happened": [{ decision: waiting }],

@@ -352,6 +352,29 @@ test("A member without a phone reads her own year in the evaluator's form", asyn
   await hanna.close();
 });
 
+test("Nine vote on slips, and a wrong total is noticed before the close", async (t) => {
+  await toGroup(marta);
+  await startMeeting("Incontro sulle chiavi");
+  await press(marta, "Ci sono tutti");
+  await beginItem("Le chiavi");
+  await openVote(marta, { question: "Lasciare le chiavi al bar?", secret: "Su foglietti di carta" });
+
+  await press(marta, "Conta i foglietti");
+  await marta.getByLabel("A favore").fill("6");
+  await marta.getByLabel("Contro").fill("2");
+  await press(marta, "Avanti");
+  await marta.getByText("Foglietti: 8. Persone segnate: 9.").waitFor();
+  await marta.getByRole("checkbox", { name: "Mino" }).uncheck();
+  await look(t, marta, "story-slips");
+  await press(marta, "Avanti");
+  await marta.getByText("Nessun foglietto da: Mino.").waitFor();
+  await press(marta, "Sì, chiudi il voto");
+  await activeItem(marta).getByText("Decisa").first().waitFor();
+
+  await endMeeting(marta);
+  await becomes(() => text(marta), /al bar\?\s+Il voto è stato segreto, su carta\. A favore 6, contro 2, astenuti 0/);
+});
+
 test("After four months her phone is still signed in", async () => {
   const cookies = (await ada.context().cookies()).filter(({ expires }) => expires * 1000 > inDays(122));
   await ada.context().close();

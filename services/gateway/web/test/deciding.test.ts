@@ -247,6 +247,9 @@ test("The guide writes a secret vote where the rule allows one, and reads it bac
   const plan = { ...firstPlan, secret: true }, charter = charterOf(plan, electorsOf(plan, voters));
   assert.deepEqual([charter.boxed, planOf({ charter }, voters).secret], [true, true]);
   assert.equal(charterOf({ ...plan, rule: "consent" }, electorsOf(plan, voters)).boxed, undefined);
+
+  const onPaper = charterOf({ ...plan, slips: true }, electorsOf(plan, voters)), read = planOf({ charter: onPaper }, voters);
+  assert.deepEqual([onPaper.boxed, onPaper.onSlips, read.secret, read.slips], [undefined, true, true, true]);
 });
 
 test("A vote announces no wrong day for its answer", () => {

@@ -166,14 +166,14 @@ func addReceipts(ctx context.Context, ws *store.Workspace, decisionID string, ba
 
 func ballotBoxView(vote *decision.State, group *initiative.State) *apiv1.BoxView {
 	countResult := vote.SecretResult()
-	endedWithoutCount := vote.Phase != decision.Open && countResult == nil
-	if vote.Box == nil || endedWithoutCount {
+	takesBallots := vote.Box != nil && vote.Phase == decision.Open
+	if !takesBallots && countResult == nil {
 		return nil
 	}
 
 	receipts := countResult.GetReceipts()
 	view := &apiv1.BoxView{
-		Ballots: uint32(len(receipts)), TookPart: countResult.GetTookPart(),
+		Ballots: uint32(len(receipts)) + countResult.GetSlips(), TookPart: countResult.GetTookPart(),
 		Telling: countResult.Disclosure(),
 	}
 	if vote.Phase == decision.Open {
@@ -198,8 +198,7 @@ func AddBallotBoxes(ctx context.Context, ws *store.Workspace, views ...*apiv1.De
 			view.Box.Ballots = ws.Turnout(ctx, view.Id).GetBallots()
 		}
 
-		isSecretVoteInTavolo := view.GetCharter().GetBoxed()
-		if isSecretVoteInTavolo {
+		if charter := view.GetCharter(); charter.GetBoxed() || charter.GetOnSlips() {
 			// List secret votes with nearly the same voters. Comparing their results could reveal individual choices.
 			view.Comparable, _ = comparableVotes(ctx, ws, view)
 		}

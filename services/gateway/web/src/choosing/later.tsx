@@ -9,7 +9,7 @@ import type { BeginProps } from "./begin";
 const ballot = () => withWords(import("./ballot"), "choosing"),
   result = () => withWords(import("./result"), "choosing"),
   secret = () => withWords(import("./secret"), "choosing"),
-  papers = () => withWords(import("./papers"), "choosing"),
+  unlock = () => withWords(import("../blind/unlock"), "blind"),
   hands = () => withWords(import("./hands"), "choosing", "charter"),
   begin = () => withWords(import("./begin"), "choosing", "charter", "notebook");
 
@@ -29,9 +29,10 @@ export const Secret = (props: { desk: Desk; at?: string | undefined }) => (
 export const Receipts = ({ d }: { d: DecisionViewJson }) => (
   <Loaded file={secret}>{(m) => <m.Receipts d={d} />}</Loaded>
 );
-export const Papers = ({ desk }: { desk: Desk }) => (
-  <Loaded file={papers}>{(m) => <m.Papers desk={desk} leads />}</Loaded>
-);
+export const Unlock = ({ desk }: { desk: Desk }) =>
+  desk.d.box?.blind && !desk.d.box.blind.unlocked ? (
+    <Loaded file={unlock}>{(m) => <m.Unlock desk={desk} />}</Loaded>
+  ) : null;
 export const Chosen = ({ d }: { d: DecisionViewJson }) => <Loaded file={result}>{(m) => <m.Chosen d={d} />}</Loaded>;
 export const Lot = ({ d }: { d: DecisionViewJson }) => <Loaded file={result}>{(m) => <m.Lot d={d} />}</Loaded>;
 export const HandsAmong = ({ desk }: { desk: Desk }) => (

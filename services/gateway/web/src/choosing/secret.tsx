@@ -16,7 +16,6 @@ import { Heading } from "../parts/heading";
 import { named } from "../parts/people";
 import { Loaded } from "../parts/loaded";
 import { say, t, withWords } from "../words";
-import { Papers } from "./papers";
 import { codeOf, OwnReceipt } from "./receipt";
 import { Choose } from "./secretchoice";
 
@@ -73,7 +72,7 @@ export function Secret({ desk, at }: { desk: Desk; at?: string | undefined }) {
           </Fragment>
         );
       })}
-      <Papers desk={desk} />
+      {desk.d.paperCodes?.some((code) => !code.ended) && <p class="note">{t("web/secret-codes")}</p>}
     </>
   );
 }

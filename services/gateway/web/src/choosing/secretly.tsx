@@ -22,6 +22,7 @@ export function Secretly({ id, may, value, set, children }: Props) {
       ) : (
         <p>{t("web/secret-cannot")}</p>
       )}
+      {may && value && <p class="note d-block">{t("web/way-phones-what")}</p>}
       {may && value && children}
     </details>
   );

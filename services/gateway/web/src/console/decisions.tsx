@@ -1,9 +1,9 @@
 // The vote or the result of an item, with only what the next step needs. The rest is in a drawer.
 import { useEffect } from "preact/hooks";
-import { Papers } from "../choosing/later";
+import { Unlock } from "../choosing/later";
 import { After } from "../deciding/after";
 import { awaited } from "../deciding/ballots";
-import { ballotsOf, boxed } from "../deciding/box";
+import { ballotsOf, boxed, onSlips } from "../deciding/box";
 import { type Desk, inRounds } from "../deciding/desk";
 import { useDesk } from "../deciding/itemdecisions";
 import { Objections, Rounds, Rule } from "../deciding/later";
@@ -66,7 +66,7 @@ function Decision({ here, item, details, told }: Props & { told: DecisionViewJso
         {own(asks(d))}
       </h3>
       {isOpen || isClosed ? <Preamble desk={desk} /> : <Standing desk={desk} />}
-      {isOpen && <OpenVote desk={desk} />}
+      {isOpen && (onSlips(d) ? <OpenOnSlips desk={desk} /> : <OpenVote desk={desk} />)}
       {isClosed && <Result desk={desk} />}
       <Drawer name="decisions" state={details}>
         <p>
@@ -103,12 +103,28 @@ function OpenVote({ desk }: { desk: Desk }) {
       {inRounds(d.charter?.rule) && <LeadRounds desk={desk} />}
       <Voting desk={desk} />
       <div class="console-foot">
-        {boxed(d) ? <Papers desk={desk} /> : <Hands desk={desk} />}
+        {boxed(d) ? <Unlock desk={desk} /> : <Hands desk={desk} />}
         <div class="last">
           <CloseVote desk={desk} />
         </div>
       </div>
       {desk.folded && !boxed(d) && <Missing desk={desk} />}
+    </>
+  );
+}
+
+function OpenOnSlips({ desk }: { desk: Desk }) {
+  return (
+    <>
+      <div class="console-panel">
+        <p>{t("web/slips-lead")}</p>
+      </div>
+      <div class="console-terms">
+        <Terms d={desk.d} all={desk.all} />
+        {desk.d.comparable?.[0] && <p class="note">{t("web/slips-comparable")}</p>}
+      </div>
+      <Voting desk={desk} />
+      <CloseVote desk={desk} />
     </>
   );
 }

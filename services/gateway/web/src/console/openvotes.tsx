@@ -1,6 +1,7 @@
 // The votes that are still open when the meeting closes. The facilitator says what becomes of each.
 import { useState } from "preact/hooks";
 import { tell } from "../api";
+import { onSlips } from "../deciding/box";
 import type { Here } from "../meeting/here";
 import { Choice, type Problems } from "../parts/form";
 import { asks } from "../parts/summary";
@@ -11,7 +12,7 @@ export function useOpenVotes({ workspace, view }: Here) {
   const votes = (view.items ?? [])
     .flatMap((item) => item.decisions ?? [])
     .filter((d) => d.phase === "DECISION_PHASE_OPEN" && !d.stopped)
-    .map((d) => ({ id: d.id ?? "", title: asks(d), closesAt: d.closesAt }));
+    .map((d) => ({ id: d.id ?? "", title: asks(d), closesAt: d.closesAt, hasSlips: onSlips(d) }));
 
   const check = (): Problems =>
     Object.fromEntries(
@@ -36,7 +37,7 @@ export function useOpenVotes({ workspace, view }: Here) {
   const questions = votes.length > 0 && (
     <>
       <p>{t("web/end-votes")}</p>
-      {votes.map(({ id, title, closesAt }) => (
+      {votes.map(({ id, title, closesAt, hasSlips }) => (
         <Choice
           key={id}
           id={`end-${id}`}
@@ -44,7 +45,9 @@ export function useOpenVotes({ workspace, view }: Here) {
           value={chosen[id]}
           set={(how) => setChosen({ ...chosen, [id]: how })}
           options={[
-            { value: "count", label: t("web/end-count"), hint: t("web/end-count-what") },
+            hasSlips
+              ? { value: "later", label: t("web/end-slips"), hint: t("web/end-slips-what") }
+              : { value: "count", label: t("web/end-count"), hint: t("web/end-count-what") },
             { value: "cancel", label: t("web/end-cancel"), hint: t("web/end-cancel-what") },
             ...(closesAt ? [{ value: "run", label: t("web/end-run", { when: dayAndTime(closesAt) }) }] : []),
           ]}

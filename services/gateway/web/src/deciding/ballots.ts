@@ -3,7 +3,7 @@ import type { DecisionViewJson, OwnBallotJson } from "../gen/tavolo/api/v1/recor
 import type { BallotOriginJson, ChoiceJson, ElectorJson } from "../gen/tavolo/event/v1/decision_pb";
 import type { Unsent } from "../offline/outbox";
 import type { Message } from "../words";
-import { ballotsOf } from "./box";
+import { ballotsOf, onSlips } from "./box";
 import { votes } from "./desk";
 
 export type Given = Extract<ChoiceJson, string>;
@@ -45,7 +45,7 @@ export function awaited(electors: ElectorJson[], ballots: { participant?: string
 
 // owing gives the electors whose ballot somebody still has to cast in a vote: their own, or one that they carry. What is on its way in the outbox is cast.
 const owing = (d: DecisionViewJson, mine: string | undefined, unsent: Unsent[]): ElectorJson[] =>
-  d.phase !== "DECISION_PHASE_OPEN" || d.reworded || mine === undefined ? [] : awaited(d.electors ?? [], ballotsOf(d)).filter((e) =>
+  d.phase !== "DECISION_PHASE_OPEN" || d.reworded || onSlips(d) || mine === undefined ? [] : awaited(d.electors ?? [], ballotsOf(d)).filter((e) =>
     (e.proxy ? e.proxy.to : e.participant) === mine && !unsent.some((u) => u.about === aboutBallot(d.id ?? "", e.participant ?? "") && !u.refused));
 
 export const awaits = (d: DecisionViewJson, mine: string | undefined, unsent: Unsent[]): boolean => owing(d, mine, unsent).length > 0;

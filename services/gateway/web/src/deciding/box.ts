@@ -9,6 +9,7 @@ import { keep, kept } from "../parts/kept";
 const there = signal<Record<string, Record<string, number>>>({});
 
 export const boxed = (d: DecisionViewJson): boolean => d.charter?.boxed === true;
+export const onSlips = (d: DecisionViewJson): boolean => d.charter?.onSlips === true;
 
 // noteInBox remembers that a participant's ballot was cast. `cast` is 1 if this page has just cast it.
 export function noteInBox(decision: string, participant: string, cast = 0): void {

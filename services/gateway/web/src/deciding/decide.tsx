@@ -18,6 +18,7 @@ import { type Announcement, type Announcer, useAnnouncer, useAnnouncing } from "
 import { Prospect, obstacleOf, ruleHint, ruleName, secretObstacleOf } from "./commonrules";
 import { KindFields } from "./kindfields";
 import type { Begun } from "./plan";
+import { SecretWay } from "./secretway";
 import "./decide.css";
 import { isBySides, UnstatedSides } from "./unstated";
 import { type VoteKind, kindProblems, kindTerms } from "./votekind";
@@ -42,6 +43,8 @@ interface Draft {
   // The code of the rule.
   code: string;
   secret: boolean;
+  // Undefined until the facilitator chooses slips or phones.
+  slips: boolean | undefined;
   blind: boolean;
   voteKind: VoteKind;
 }
@@ -77,6 +80,7 @@ function Sheet({ rules, ...props }: Props & { rules: VoteRuleJson[] }) {
     question: firstQuestion(props.item),
     code: rules[0]?.code ?? "",
     secret: props.isSecret,
+    slips: undefined,
     blind: false,
     voteKind: props.firstKind,
   });
@@ -132,14 +136,18 @@ function firstQuestion(item: ItemViewJson): string {
   return text.length > maxQuestion ? `${text.slice(0, maxQuestion - 1).replace(/\s+\S*$/, "")}…` : text;
 }
 
+// A slip does not show the side of its voter.
+const countsSides = (offered: VoteRuleJson | undefined): boolean => Boolean(offered?.rule?.constituencies?.length);
+
 function announcementOf(item: ItemViewJson, rule: VoteRuleJson | undefined, draft: Draft): Announcement {
   const { text, number: takesUp = 0 } = proposalOf(item) ?? {};
   const isSecret = draft.secret && !rule?.secretObstacle;
+  const way = draft.slips && !countsSides(rule) ? { onSlips: true } : { boxed: true };
   const { charter, ...ratifier } = kindTerms(draft.voteKind);
   return {
     question: draft.question.trim(),
     proposal: text ? { text, takesUp } : undefined,
-    terms: { charter: { ...rule?.charter, ...charter, ...(isSecret && { boxed: true }) }, ...ratifier },
+    terms: { charter: { ...rule?.charter, ...charter, ...(isSecret && way) }, ...ratifier },
   };
 }
 
@@ -200,8 +208,11 @@ function Terms({ rule, ...step }: StepProps & { rule: VoteRuleJson }) {
   const { workspace, view, item, draft, announcer, change, turn, close } = step;
   const session = view.session?.id ?? "";
   const notSecret = secretObstacleOf(rule);
+  const asksWay = draft.secret && !notSecret;
   const check = (): Problems => ({
     ...(draft.secret && notSecret && { "decide-secret": { key: notSecret } }),
+    ...(asksWay && draft.slips === undefined && { "decide-way": { key: "web/way-lacks" } }),
+    ...(asksWay && draft.slips && countsSides(rule) && { "decide-way": { key: "web/way-sides" } }),
     ...kindProblems(draft.voteKind),
   });
 
@@ -209,7 +220,7 @@ function Terms({ rule, ...step }: StepProps & { rule: VoteRuleJson }) {
   useAnnouncing(announcer, announcement);
 
   const open = async () => {
-    await announcer.open(announcement, draft.secret && draft.blind);
+    await announcer.open(announcement, draft.secret && !draft.slips && draft.blind);
     announce({ key: "web/decide-opened" });
     close();
   };
@@ -237,7 +248,17 @@ function Terms({ rule, ...step }: StepProps & { rule: VoteRuleJson }) {
           },
         ]}
       />
-      {draft.secret && <Blindly id="decide-blind" value={draft.blind} set={(blind) => change({ blind })} />}
+      {asksWay && (
+        <SecretWay
+          id="decide-way"
+          slips={draft.slips}
+          set={(slips) => change({ slips })}
+          countsSides={countsSides(rule)}
+        />
+      )}
+      {asksWay && draft.slips === false && (
+        <Blindly id="decide-blind" value={draft.blind} set={(blind) => change({ blind })} />
+      )}
       <KindFields
         workspace={workspace}
         session={session}

@@ -1,6 +1,6 @@
 // What whoever facilitates does with a decision: open and close the vote, write down a show of hands, lead the rounds of consent, settle objections.
 import { Blindly } from "../blind/later";
-import { HandsAmong, Papers, several } from "../choosing/later";
+import { HandsAmong, Unlock, several } from "../choosing/later";
 import { useId, useRef, useState } from "preact/hooks";
 import { now } from "../clock";
 import { tell } from "../api";
@@ -17,11 +17,11 @@ import { Many, enumerate } from "../parts/many";
 import { named } from "../parts/people";
 import { Settle } from "../parts/settle";
 import { uuid } from "../uuid";
-import { type Key, list, t } from "../words";
+import { type Key, list, t, withWords } from "../words";
 import { putAgain } from "./again";
 import { awaited } from "./ballots";
 import { missing } from "./missing";
-import { boxed, votedN } from "./box";
+import { boxed, onSlips, votedN } from "./box";
 import { type Effect, closingEffect } from "./closing";
 import { type Desk, followsRoom, inRounds, of, votes } from "./desk";
 import { Listed } from "./listing";
@@ -37,10 +37,10 @@ export function Lead({ desk }: { desk: Desk }) {
   const { d } = desk;
   return (
     <div class="lead-it"><Settle by={d.phase}>
-      {!desk.over && boxed(d) && (d.phase === "DECISION_PHASE_POSED" || d.phase === "DECISION_PHASE_OPEN") && <Papers desk={desk} />}
+      {!desk.over && d.phase === "DECISION_PHASE_OPEN" && <Unlock desk={desk} />}
       {!desk.over && inRounds(d.charter?.rule) && <LeadRounds desk={desk} />}
       {d.phase === "DECISION_PHASE_POSED" && !desk.over && d.charter?.rule && <OpenVote desk={desk} />}
-      {d.phase === "DECISION_PHASE_OPEN" && <>{!d.stopped && <>{desk.folded ? !boxed(d) && <Missing desk={desk} /> : <Late desk={desk} />}{!boxed(d) && <Hands desk={desk} />}</>}<CloseVote desk={desk} /><CancelVote desk={desk} /></>}
+      {d.phase === "DECISION_PHASE_OPEN" && <>{!d.stopped && !onSlips(d) && <>{desk.folded ? !boxed(d) && <Missing desk={desk} /> : <Late desk={desk} />}{!boxed(d) && <Hands desk={desk} />}</>}<CloseVote desk={desk} /><CancelVote desk={desk} /></>}
       {d.phase === "DECISION_PHASE_POSED" && <ThrowAway desk={desk} />}
       {d.phase === "DECISION_PHASE_CANCELLED" && !desk.over && !desk.begunAgain && <BeginAgain desk={desk} />}
     </Settle></div>
@@ -73,12 +73,14 @@ function SureToOpen({ desk, closes: [closes, setCloses], notYet }: { desk: Desk;
       <Heading id={id}>{t("web/open-sure")}</Heading>
       <p>{t(here ? "web/open-freezes-here" : "web/open-freezes")} {!desk.d.votersWithheld && t("web/open-there", { n: there.length, all: electors.filter(votes).length })}</p>
       {isBySides(desk.d.charter) && <UnstatedSides workspace={desk.workspace} session={desk.session} seats={desk.seats} />}
-      <div class={`ask ${wrong ? "is-wrong" : ""}`}>
-        <label for={`${id}-at`}>{t("web/open-closes")}</label>
-        <p class="hint" id={`${id}-hint`}>{t("web/open-closes-hint")} {abroad() && t("web/hour-of-italy")}</p>
-        {wrong && <p class="wrong" id={`${id}-wrong`}>{t("web/open-closes-wrong")}</p>}
-        <input id={`${id}-at`} type="datetime-local" class="form-control" value={closes} aria-invalid={wrong || undefined} aria-describedby={`${wrong ? `${id}-wrong ` : ""}${id}-hint`} onInput={(e) => setCloses(e.currentTarget.value)} />
-      </div>
+      {!onSlips(desk.d) && (
+        <div class={`ask ${wrong ? "is-wrong" : ""}`}>
+          <label for={`${id}-at`}>{t("web/open-closes")}</label>
+          <p class="hint" id={`${id}-hint`}>{t("web/open-closes-hint")} {abroad() && t("web/hour-of-italy")}</p>
+          {wrong && <p class="wrong" id={`${id}-wrong`}>{t("web/open-closes-wrong")}</p>}
+          <input id={`${id}-at`} type="datetime-local" class="form-control" value={closes} aria-invalid={wrong || undefined} aria-describedby={`${wrong ? `${id}-wrong ` : ""}${id}-hint`} onInput={(e) => setCloses(e.currentTarget.value)} />
+        </div>
+      )}
       {boxed(desk.d) && <Blindly id={`${id}-blind`} value={blind} set={setBlind} />}
       <Trouble of={doing} all={desk.all} />
       <div class="acts" ref={inPlace}><Act look="main" busy={doing.busy} onClick={open}>{t("web/open-yes")}</Act><Act look="small" onClick={notYet}>{t("web/not-yet")}</Act></div>
@@ -88,7 +90,13 @@ function SureToOpen({ desk, closes: [closes, setCloses], notYet }: { desk: Desk;
 
 const warnings: Partial<Record<Effect, Key>> = { "no-quorum": "web/close-no-quorum", objection: "web/close-objection", silence: "web/close-silence", "missing-is-no": "web/close-missing-no" };
 
+const slips = () => withWords(import("./slips"), "choosing");
+
 export function CloseVote({ desk }: { desk: Desk }) {
+  return onSlips(desk.d) ? <Loaded file={slips}>{(m) => <m.CountSlips desk={desk} />}</Loaded> : <CloseOnBallots desk={desk} />;
+}
+
+function CloseOnBallots({ desk }: { desk: Desk }) {
   const doing = useDoing(), [sure, setSure] = useState(false), id = useId(), { d } = desk, n = turnoutOf(d), inPlace = useInPlace();
   const effect = closingEffect(d, n.awaited), warning = effect && warnings[effect];
   if (!sure) return <div key="ask" class="acts" ref={inPlace}><Act look={n.awaited === 0 ? "main" : "plain"} onClick={() => setSure(true)}>{t("web/close-vote")}</Act></div>;
@@ -160,7 +168,7 @@ function CancelVote({ desk }: { desk: Desk }) {
   return <CancelForm desk={desk} close={() => setOpen(false)} />;
 }
 
-const isUntouched = ({ d }: Desk): boolean => !d.stopped && votedN(d) === 0 && turnoutOf(d).advised === 0;
+const isUntouched = ({ d }: Desk): boolean => !d.stopped && !onSlips(d) && votedN(d) === 0 && turnoutOf(d).advised === 0;
 
 export function CancelForm({ desk, close }: { desk: Desk; close: () => void }) {
   const [reason, set] = useState(isUntouched(desk) ? t("web/cancel-mistake") : ""), id = `cancel-${desk.id.split(":").at(-1)}`;

@@ -4,7 +4,7 @@ import { Choosing, Secret, several } from "../choosing/later";
 import { me } from "../me";
 import { t } from "../words";
 import { type Given, standingOf } from "./ballots";
-import { boxed } from "./box";
+import { boxed, onSlips } from "./box";
 import { choiceName } from "./choicename";
 import { type Desk, castBy, followsRoom, listed } from "./desk";
 import { Proxied } from "./proxied";
@@ -32,6 +32,7 @@ export function Voting({ desk }: { desk: Desk }) {
         {t("web/reworded")}
       </p>
     );
+  if (onSlips(d) && cast.length > 0) return <Proxied desk={desk} />;
   if (boxed(d) && cast.length > 0)
     return (
       <>

@@ -67,6 +67,8 @@ export interface Plan extends About {
   written?: RuleJson | undefined;
   // The leader asks for a secret vote. Not every rule allows one.
   secret?: boolean | undefined;
+  // A secret vote is on slips of paper, not on phones.
+  slips?: boolean | undefined;
 }
 
 export const firstPlan: Plan = {
@@ -194,7 +196,7 @@ export function charterOf(plan: Plan, electors: ElectorJson[], attended: SideVie
     ...(advises(plan) ? { onlyAdvises: true, ...(plan.openQuestion && { openQuestion: true }), ...(asksOtherBody(plan) && { toOtherBody: true }) } : {}),
     ...(expectsAnswer(plan) && !asksOtherBody(plan) && plan.confirmer ? { confirmer: plan.confirmer } : {}),
     ...(expectsAnswer(plan) && plan.confirmDays ? { confirmWithinDays: plan.confirmDays } : {}),
-    ...(plan.secret && canBeSecret(rule, electors.filter(votes).length) ? { boxed: true } : {}),
+    ...(plan.secret && canBeSecret(rule, electors.filter(votes).length) ? plan.slips ? { onSlips: true } : { boxed: true } : {}),
     ...(plan.precommitted ? { precommittedBy: plan.precommitted } : {}),
     ...(plan.promised !== "ROLE_UNSPECIFIED" ? { rolePromised: plan.promised } : {}), ...(plan.asked !== "ROLE_UNSPECIFIED" ? { roleAsked: plan.asked } : {}),
     ...(plan.implementer ? { implementer: plan.implementer } : {}), ...(plan.due ? { due: plan.due } : {}),
@@ -271,7 +273,7 @@ export function planOf(d: DecisionViewJson, roll: ParticipantViewJson[]): Plan {
     ratification: (c.ratification && c.ratification !== "RATIFICATION_UNSPECIFIED" ? c.ratification : "RATIFICATION_NONE") as Plan["ratification"],
     ...(c.confirmer ? { confirmer: c.confirmer } : {}), ...(c.confirmWithinDays ? { confirmDays: c.confirmWithinDays } : {}),
     ratifier: d.ratifier ?? "", precommitted: c.precommittedBy ?? "", promised: (c.rolePromised ?? "ROLE_UNSPECIFIED") as Plan["promised"], asked: (c.roleAsked ?? "ROLE_UNSPECIFIED") as Plan["asked"],
-    implementer: c.implementer ?? "", due: c.due ?? "", ...(c.boxed ? { secret: true } : {}), ...(c.onlyAdvises ? { onlyAdvises: true } : {}), ...(c.openQuestion ? { openQuestion: true } : {}),
+    implementer: c.implementer ?? "", due: c.due ?? "", ...(c.boxed ? { secret: true } : {}), ...(c.onSlips ? { secret: true, slips: true } : {}), ...(c.onlyAdvises ? { onlyAdvises: true } : {}), ...(c.openQuestion ? { openQuestion: true } : {}),
     ...(c.matter && recordedAbout(kindIn(c), c.matter)),
   };
   return c.rule ? withRule(plan, c.rule, d.votersWithheld ? [{ standing: c.electorate?.standing ?? "STANDING_UNSPECIFIED" }] : electors) : plan;
@@ -281,6 +283,7 @@ export function planOf(d: DecisionViewJson, roll: ParticipantViewJson[]): Plan {
 export interface Begun {
   question: string;
   secret: boolean;
+  slips?: boolean | undefined;
   // The chosen rule, with its code.
   code: string;
   rule: RuleJson | undefined;
@@ -289,8 +292,8 @@ export interface Begun {
 }
 
 // continuing changes a plan to the choices of the sheet, so that the guide does not begin with another rule.
-export function continuing(plan: Plan, { secret, code, rule, electorate, voteKind }: Begun): Plan {
-  const next: Plan = { ...(rule ? withRule(plan, rule, []) : plan), secret, ...(voteKind.matter && { matter: voteKind.matter, isFinal: voteKind.isFinal }) };
+export function continuing(plan: Plan, { secret, slips, code, rule, electorate, voteKind }: Begun): Plan {
+  const next: Plan = { ...(rule ? withRule(plan, rule, []) : plan), secret, ...(slips !== undefined && { slips }), ...(voteKind.matter && { matter: voteKind.matter, isFinal: voteKind.isFinal }) };
   if (code === "users") next.rule = "users"; // it differs from a simple majority only in its electorate
   if (electorate?.rule === "ELECTORATE_RULE_GROUP") next.who = "enrolled"; // the group's quorum counts the absent too
   if (voteKind.kind !== "asked") return next;

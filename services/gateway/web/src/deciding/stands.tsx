@@ -5,7 +5,7 @@ import { Loaded } from "../parts/loaded";
 import { isOutcome } from "../parts/summary";
 import { t, withWords } from "../words";
 import { awaited } from "./ballots";
-import { ballotsOf, boxed } from "./box";
+import { ballotsOf, boxed, onSlips } from "./box";
 import type { Desk } from "./desk";
 import { missing } from "./missing";
 import { After, Closed, Disputed, Lead, Objections, Proposal, Rounds, Rule } from "./later";
@@ -58,7 +58,7 @@ export function Preamble({ desk }: { desk: Desk }) {
 function Open({ desk, page }: { desk: Desk; page: boolean }) {
   const { d } = desk;
   if (d.stopped) return desk.facilitates ? <Lead desk={desk} /> : null;
-  const waiting = boxed(d) ? [] : awaited(d.electors ?? [], ballotsOf(d)),
+  const waiting = boxed(d) || onSlips(d) ? [] : awaited(d.electors ?? [], ballotsOf(d)),
     n = turnoutOf(d),
     leads = desk.facilitates && !page; // in the room the facilitator's own ballot comes last
   return (
@@ -67,7 +67,7 @@ function Open({ desk, page }: { desk: Desk; page: boolean }) {
       {!page && d.closesAt && <p>{closes(d)}</p>}
       {!leads && <Voting desk={desk} />}
       <p class="tally" role="status">
-        {t("web/voted-of", { n: n.voted, all: n.voted + n.awaited })}
+        {onSlips(d) ? t("web/slips-how") : t("web/voted-of", { n: n.voted, all: n.voted + n.awaited })}
         {n.consulted > 0 && ` ${t("web/advised-of", { n: n.advised, all: n.consulted })}`}
       </p>
       {desk.facilitates && !desk.folded && waiting.length > 0 && (

@@ -21,6 +21,7 @@ import { People } from "./wizardpeople";
 import { SecondCallPlan } from "./secondcallplan";
 import { type Begun, continuing, type Lack, type Plan, advises, asksOtherBody, expectsAnswer, canBeSecret, choices, charterOf, claimOf, electorsOf, firstPlan, hasBase, hasQuorum, hasSides, hasTie, lackOf, linesOf, planOf, ratifierOf, ruleOf, sidesOf, withRule } from "./plan";
 import { PowerPanel } from "./power";
+import { SecretWay } from "./secretway";
 import { someone } from "./someone";
 import { ruleNames, ruleWhats } from "./rulenames";
 import { rollOf, commonSides } from "./totals";
@@ -202,6 +203,7 @@ function Rest({ plan, set, roll, mayBeSecret, claim }: PlanProps & { mayBeSecret
       <Choice id="plan-promised" label={t("web/role-promised")} value={plan.promised} set={(r) => set({ promised: r as Plan["promised"] })} options={said} />
       <Choice id="plan-asked" label={t("web/role-asked")} value={plan.asked} set={(r) => set({ asked: r as Plan["asked"] })} options={said} />
       {mayBeSecret || plan.secret ? <Check id="plan-secret" label={t("web/secret-vote")} hint={t("web/secret-what")} value={plan.secret ?? false} set={(secret) => set({ secret })} /> : <p class="note d-block">{t("web/secret-cannot")}</p>}
+      {plan.secret && mayBeSecret && <SecretWay id="plan-way" slips={plan.slips ?? false} set={(slips) => set({ slips })} />}
       {!plan.secret && <p class="note d-block">{t("web/plan-open-only")}</p>}
     </>
   );

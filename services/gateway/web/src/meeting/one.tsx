@@ -2,7 +2,7 @@
 // seat, raise or lower the hand, end a turn, vote, change the vote.
 import { signal } from "@preact/signals";
 import { awaited, aboutBallot, aboutAdvice, standingOf, type Given } from "../deciding/ballots";
-import { ballotsOf } from "../deciding/box";
+import { ballotsOf, onSlips } from "../deciding/box";
 import { choiceName } from "../deciding/choicename";
 import { type Desk, castBy, deskOf } from "../deciding/desk";
 import { useOwn } from "../deciding/voting";
@@ -52,7 +52,7 @@ export function useVote(here: Here, item: ItemViewJson | undefined): Vote | unde
           (u) => !u.refused && [aboutBallot, aboutAdvice].some((about) => u.about === about(id, e.participant ?? "")),
         );
     const due = awaited(electors, ballotsOf(d)),
-      can = castBy(mine, electors).filter((e) => e.present || e.proxy),
+      can = onSlips(d) ? [] : castBy(mine, electors).filter((e) => e.present || e.proxy),
       advises = electors.find((e) => e.participant === mine && e.standing === "STANDING_CONSULTED");
     const next = can.find((e) => due.includes(e) && !waits(e) && (e.participant === mine ? !e.proxy : true)),
       advised = (d.advice ?? []).some((a) => a.participant === mine);

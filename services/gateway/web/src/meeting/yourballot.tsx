@@ -2,6 +2,7 @@
 // their ballot, that they voted from two devices, or why they have no vote.
 import { said } from "../choosing/marks";
 import { aboutBallot, type Given } from "../deciding/ballots";
+import { onSlips } from "../deciding/box";
 import { choiceName } from "../deciding/choicename";
 import { type Desk, castBy, deskOf, followsRoom, of, roundOf } from "../deciding/desk";
 import { useOwn, whoLeads } from "../deciding/voting";
@@ -30,6 +31,13 @@ export function YourBallot({ here, d, openBallot }: Props) {
 
   const withoutVote = reasonWithoutVote(d, mine);
   if (withoutVote) return <p class="notice">{t(withoutVote, { who: whoLeads(desk) })}</p>;
+  if (onSlips(d)) {
+    return (
+      <p class="notice" role="status">
+        {t("web/slips-how")} {d.comparable?.[0] && t("web/slips-comparable")}
+      </p>
+    );
+  }
   if (!own || outbox().unsent.value.some((unsent) => unsent.about === aboutBallot(desk.id, mine))) return null;
   if (own.otherSelection || (own.otherChoice ?? "CHOICE_UNSPECIFIED") !== "CHOICE_UNSPECIFIED") {
     return (

@@ -33,7 +33,7 @@ export function RuleInWords({ d, all }: { d: DecisionViewJson; all: People }) {
       <Fact of={t("web/rule-ratification")}>{label("ratification", charter.ratification) ?? t("ratification/none")}</Fact>
       {d.ratifier && <Fact of={t("web/rule-ratifier")}>{d.ratifier}</Fact>}
       {charter.precommittedBy && <Fact of={t("web/rule-precommitted")}>{named(all, charter.precommittedBy)}</Fact>}
-      <Fact of={t("web/rule-ballots")}>{t(charter.secret ? "web/ballots-secret" : "web/ballots-open")}</Fact>
+      <Fact of={t("web/rule-ballots")}>{t(charter.onSlips ? "web/ballots-slips" : charter.secret ? "web/ballots-secret" : "web/ballots-open")}</Fact>
       {charter.implementer && <Fact of={t("web/rule-implementer")}>{named(all, charter.implementer)}</Fact>}
       {charter.due && <Fact of={t("web/rule-due")}>{day(charter.due)}</Fact>}
       {promised && <Fact of={t("web/role-promised")}>{promised}</Fact>}

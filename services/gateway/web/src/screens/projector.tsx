@@ -3,7 +3,7 @@ import { meetingTitle } from "../notetexts";
 import { asks, titleOf } from "../parts/summary";
 import { useEffect, useState } from "preact/hooks";
 import type { InvitationMadeJson } from "../gen/tavolo/api/v1/account_pb";
-import { votedN } from "../deciding/box";
+import { onSlips, votedN } from "../deciding/box";
 import { votes } from "../deciding/desk";
 import type { DecisionViewJson, ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { state, useRoom } from "../live";
@@ -102,11 +102,11 @@ function Vote({ d, here }: { d: DecisionViewJson; here: Here }) {
   const open = isOpen(d), posed = d.phase === "DECISION_PHASE_POSED", { n, all } = voted(d);
   return (
     <section class="wall-vote">
-      {open && <p class="wall-speaks">{t("web/wall-vote")}</p>}
+      {open && <p class="wall-speaks">{t(onSlips(d) ? "web/wall-slips" : "web/wall-vote")}</p>}
       <h3 class={open ? "wall-item" : undefined}>{asks(d)}</h3>
       {(open || posed) && <Loaded file={terms}>{(m) => <m.WallTerms d={d} all={here.all} />}</Loaded>}
       {(open || posed) && several(d) && <ol class="wall-next wall-options">{(d.options ?? []).filter((o) => o.id !== "none").map((o) => <li key={o.id}>{own(o.title || o.id || "")}</li>)}</ol>}
-      {posed ? <p class="wall-small">{t("web/terms-changeable")}</p> : open ? <p class="wall-count">{t("web/room-voted-of", { n, all })}{d.closesAt && <span class="wall-small d-block">{closes(d)}</span>}</p> : several(d) ? <Chosen d={d} /> : <Loaded file={result}>{(m) => <m.WallResult d={d} />}</Loaded>}
+      {posed ? <p class="wall-small">{t("web/terms-changeable")}</p> : open && onSlips(d) ? <p class="wall-small">{t("web/slips-how")}</p> : open ? <p class="wall-count">{t("web/room-voted-of", { n, all })}{d.closesAt && <span class="wall-small d-block">{closes(d)}</span>}</p> : several(d) ? <Chosen d={d} /> : <Loaded file={result}>{(m) => <m.WallResult d={d} />}</Loaded>}
     </section>
   );
 }

@@ -4156,6 +4156,48 @@ export declare type CloseVotingJson = {
    * @generated from field: repeated string winners = 4;
    */
   winners?: string[];
+
+  /**
+   * The count of a vote on slips, which cannot close without it. Other votes take none.
+   *
+   * @generated from field: tavolo.command.v1.SlipCount slips = 1320;
+   */
+  slips?: SlipCountJson;
+};
+
+/**
+ * SlipCount is what the hat held in a vote on slips. Totals that would reveal a vote are stored nowhere.
+ *
+ * @generated from message tavolo.command.v1.SlipCount
+ */
+export declare type SlipCountJson = {
+  /**
+   * Number of slips in favour.
+   *
+   * @generated from field: uint32 in_favour = 1;
+   */
+  inFavour?: number;
+
+  /**
+   * Number of slips against.
+   *
+   * @generated from field: uint32 against = 2;
+   */
+  against?: number;
+
+  /**
+   * Number of abstentions, including blank and unclear slips.
+   *
+   * @generated from field: uint32 abstain = 3;
+   */
+  abstain?: number;
+
+  /**
+   * Pseudonyms of the voters who handed in a slip, themselves or through their proxy. One for each slip.
+   *
+   * @generated from field: repeated string took_part = 4;
+   */
+  tookPart?: string[];
 };
 
 /**

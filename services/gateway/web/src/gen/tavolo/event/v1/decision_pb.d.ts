@@ -362,6 +362,13 @@ export declare type BoxOpenedJson = {
    * @generated from field: repeated tavolo.event.v1.BallotPaper papers = 6;
    */
   papers?: BallotPaperJson[];
+
+  /**
+   * Number of slips in a vote on slips, which has no receipts. 0: the vote was not on slips.
+   *
+   * @generated from field: uint32 slips = 1320;
+   */
+  slips?: number;
 };
 
 /**
@@ -564,7 +571,8 @@ export declare type VotingClosedJson = {
   tied?: string[];
 
   /**
-   * The published part of a secret vote held in Tavolo. `tally` is then only set if the totals may be published.
+   * The published part of a secret vote held in Tavolo or on slips. `tally` is then only set if the totals may be
+   * published.
    *
    * @generated from field: tavolo.event.v1.BoxOpened box = 8;
    */
@@ -1438,6 +1446,14 @@ export declare type CharterJson = {
    * @generated from field: tavolo.event.v1.Matter matter = 850;
    */
   matter?: MatterJson;
+
+  /**
+   * The vote is secret, on slips of paper. CloseVoting brings their count, and Tavolo publishes as much of it as of a
+   * vote that is `boxed`. It excludes `boxed`, options, a deadline, and thresholds by constituency.
+   *
+   * @generated from field: bool on_slips = 1320;
+   */
+  onSlips?: boolean;
 };
 
 /**
