@@ -352,7 +352,7 @@ test("A member without a phone reads her own year in the evaluator's form", asyn
   await hanna.close();
 });
 
-test("Nine vote on slips, and a wrong total is noticed before the close", async (t) => {
+test("The group votes on slips, and a wrong total is noticed before the close", async (t) => {
   await toGroup(marta);
   await startMeeting("Incontro sulle chiavi");
   await press(marta, "Ci sono tutti");
