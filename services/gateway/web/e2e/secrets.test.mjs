@@ -241,20 +241,21 @@ async function closeWithAgreement() {
   return { minutes: `${path}/minutes`, outcome: `${pageOf(decision)}/page` };
 }
 
-async function codeFor(decision, name) {
-  const page = await open(committee.marta.context, tavolo.base, `${pageOf(decision)}/codes`, "it");
-  await page.getByLabel(name, { exact: true }).check();
-  await press(page, "Crea i codici");
-  const code = await page.locator(".code-slips .paper-code").innerText();
-  await page.close();
-  return code;
+// No screen offers codes, so the test sends the form itself.
+async function codeFor(decision) {
+  const [{ participant: who }] = await committee.members();
+  const sheet = await committee.marta.context.request.post(`${tavolo.base}${pageOf(decision)}/codes`, {
+    form: { command: `019aa000-0000-7000-8000-${randomUUID().slice(-12)}`, do: "give", who },
+    headers: { Origin: tavolo.base },
+  });
+  return /class="paper-code">([^<]+)/.exec(await sheet.text())[1];
 }
 
 for (const javaScriptEnabled of [true, false]) {
   test(`Secret forms leave nothing ${javaScriptEnabled ? "with" : "without"} JavaScript`, async (t) => {
     const ugo = await memberWithFiles(t, javaScriptEnabled ? "Ugo" : "Vera", { javaScriptEnabled });
     const { decision } = await openVote(true);
-    const code = await codeFor(decision, "Bruno");
+    const code = await codeFor(decision);
     const { minutes, outcome } = await closeWithAgreement();
     const page = await ugo.context.newPage();
 
