@@ -130,8 +130,8 @@ func leadingName(text string) string {
 	return parseName(strings.Join(words[:end], " "))
 }
 
-// splitEntries splits a list at commas, semicolons and conjunctions outside brackets. A list that has several dashes
-// and no commas is split at the dashes.
+// splitEntries splits a list at commas, semicolons and conjunctions outside brackets, and between a closing bracket and
+// the next name. A list that has several dashes and no commas is split at the dashes.
 func splitEntries(list string) (entries []string) {
 	list = plainDashes.Replace(list)
 	withoutBrackets := bracketsPattern().ReplaceAllString(list, "")
@@ -146,6 +146,9 @@ func splitEntries(list string) (entries []string) {
 			depth++
 		case r == ')' || r == ']':
 			depth--
+			if depth == 0 && i >= start && bracketEndsName(list[start:i+1], list[i+1:]) {
+				entries, start = append(entries, list[start:i+1]), i+1
+			}
 		case depth > 0:
 		case r == ',' || r == ';' || r == '|':
 			entries, start = append(entries, list[start:i]), i+1
@@ -159,6 +162,29 @@ func splitEntries(list string) (entries []string) {
 	}
 
 	return append(entries, list[min(start, len(list)):])
+}
+
+// bracketEndsName reports whether the words after an entry's closing bracket are the next person. They are not in
+// "Robert (Bob) Hale" and "Ada Riva (utente) Comune di Lodi".
+func bracketEndsName(entry, rest string) bool {
+	next := rest
+	if end := strings.IndexAny(rest, "([,;|"); end >= 0 {
+		next = rest[:end]
+	}
+	hasOwnBracket := strings.IndexAny(rest[len(next):], "([") == 0
+	next, _, _ = strings.Cut(conjunctionPattern().Split(next, 2)[0], " - ")
+
+	name := parseName(next)
+	names, isComplete := namesInProse(name)
+	if len(names) != 1 || !isComplete || names[0].name != name {
+		return false
+	}
+
+	description := entry[strings.LastIndexAny(entry, "([")+1:]
+	isRole := constituencyIn(description) != "" || officesIn(description) != nil || startsWithNoun(description)
+	person := parsePerson(entry)
+	followsWholeName := person != nil && hasSeveralWords(person.Name)
+	return (isRole || followsWholeName) && (hasSeveralWords(name) || hasOwnBracket)
 }
 
 // parsedList is what one line of an attendance list says.

@@ -159,11 +159,12 @@ func textAfterPerson(entry, name string) string {
 		_, rest, _ = strings.Cut(entry, " - ")
 	}
 
-	names, _ := namesInProse(bracketsPattern().ReplaceAllString(rest, ""))
+	names, isComplete := namesInProse(bracketsPattern().ReplaceAllString(rest, " , "))
 	isOtherPerson := func(found proseName) bool {
 		return (hasBracket || hasSeveralWords(found.name)) && !strings.Contains(name, found.name)
 	}
-	if !slices.ContainsFunc(names, isOtherPerson) {
+	hasUnreadWords := hasBracket && !isComplete
+	if !hasUnreadWords && !slices.ContainsFunc(names, isOtherPerson) {
 		return ""
 	}
 	return strings.Trim(rest, " -")

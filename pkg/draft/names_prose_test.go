@@ -55,7 +55,7 @@ func TestChosenList_GuessesNoSideAndDropsNoOne(t *testing.T) {
 		"Ada Riva / Leo Dini":                               "Ada Riva; Leo Dini",
 		"Ann Reed with Tom from Leeds, also Eve (carer)":    "Ann Reed; Eve family; Tom",
 		"Ann, Tom and two carers":                           "Ann; Tom; ?two carers",
-		"Ada Riva (utente) Leo Dini (infermiere)":           "Ada Riva user; ?Leo Dini (infermiere)",
+		"Ada Riva (utente) Leo Dini (infermiere)":           "Ada Riva user; Leo Dini professional",
 		"Ann, Tom, three students, a guest":                 "Ann; Tom; ?three students, a guest",
 		"Ada, una tirocinante, il marito di Ada":            "Ada; ?una tirocinante, il marito di Ada",
 		"Ada, Leo + 2 volontari":                            "Ada; Leo; ?2 volontari",
@@ -68,6 +68,30 @@ func TestChosenList_GuessesNoSideAndDropsNoOne(t *testing.T) {
 		"Ada, Mirto (dalle 17 anche Olga)":                  "Ada; Mirto; ?dalle 17 anche Olga",
 	} {
 		if got := formatAttendance(readText(t, "Presenti: "+list)); got != want {
+			t.Errorf("%q: got %q, want %q", list, got, want)
+		}
+	}
+}
+
+func TestClosingBracket_EndsAName(t *testing.T) {
+	t.Parallel()
+
+	for list, want := range map[string]string{
+		"Ada Monte (Manager), Bice Rovere (Deputy) Carla Fonte (Chair) Dino Prato (Deputy) Ezio Valle, Fede Bosco.": "" +
+			"Ada Monte; Bice Rovere; Carla Fonte; Dino Prato; Ezio Valle; Fede Bosco",
+		"Ada (utente) Leo (infermiere) Pia (familiare)":        "Ada user; Leo professional; Pia family",
+		"Ada Riva [utente]Leo Dini e Pia Conti":                "Ada Riva user; Leo Dini; Pia Conti",
+		"Ada Riva (utente) dott. Ugo De Bassi (psichiatra)":    "Ada Riva user; Ugo De Bassi professional",
+		"Ada Riva (utente) (ospite) Leo Dini":                  "Ada Riva user guest; Leo Dini",
+		"Ann Reed (Chair) Treasurer, Tom Hale":                 "Ann Reed; Tom Hale",
+		"Ada Riva (utente) Comune di Lodi, Leo Dini":           "Ada Riva user; Leo Dini",
+		"Robert (Bob) Hale (carer), Ann Reed":                  "Ann Reed; Robert Hale family",
+		"Ada Riva (utente) Leo, Pia Conti":                     "Ada Riva user; Pia Conti; ?Leo",
+		"Ada Riva (utente) Leo Dini Pia Conti Ugo Bassi, Tea":  "?Ada Riva (utente) Leo Dini Pia Conti Ugo Bassi, Tea",
+		"Ada Riva (utente) Leo Dini - infermiere, Pia Conti":   "Ada Riva user; Leo Dini professional; Pia Conti",
+		"Ada Riva (utente) con Leo Dini (infermiere) Pia Neri": "Ada Riva user; Pia Neri; ?con Leo Dini (infermiere)",
+	} {
+		if got := formatAttendance(readText(t, openingOfMinutes+"Presenti: "+list)); got != want {
 			t.Errorf("%q: got %q, want %q", list, got, want)
 		}
 	}
