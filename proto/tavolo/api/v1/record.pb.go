@@ -2738,7 +2738,12 @@ type SessionView struct {
 	// minutes are approved.
 	MissingSides uint32 `protobuf:"varint,950,opt,name=missing_sides,json=missingSides,proto3" json:"missing_sides,omitempty"`
 	// The guests who attend or attended. They have no say, and are not in `seats`.
-	Guests        []*ParticipantView `protobuf:"bytes,920,rep,name=guests,proto3" json:"guests,omitempty"`
+	Guests []*ParticipantView `protobuf:"bytes,920,rep,name=guests,proto3" json:"guests,omitempty"`
+	// What was added below approved minutes since the meeting before began. Empty once the session has closed, and outside
+	// the group.
+	LaterNotes []*LaterNotes `protobuf:"bytes,1340,rep,name=later_notes,json=laterNotes,proto3" json:"later_notes,omitempty"`
+	// `seats` is empty because the list is, and not because the gateway has it cached. Clients never get this field.
+	NoSeats       bool `protobuf:"varint,1341,opt,name=no_seats,json=noSeats,proto3" json:"no_seats,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3046,6 +3051,84 @@ func (x *SessionView) GetGuests() []*ParticipantView {
 	return nil
 }
 
+func (x *SessionView) GetLaterNotes() []*LaterNotes {
+	if x != nil {
+		return x.LaterNotes
+	}
+	return nil
+}
+
+func (x *SessionView) GetNoSeats() bool {
+	if x != nil {
+		return x.NoSeats
+	}
+	return false
+}
+
+// LaterNotes are notes that were added below the approved minutes of an earlier session.
+type LaterNotes struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Full id of that session.
+	Session string `protobuf:"bytes,1,opt,name=session,proto3" json:"session,omitempty"`
+	// When it began.
+	OpenedAt *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=opened_at,json=openedAt,proto3" json:"opened_at,omitempty"`
+	// The paragraphs, as its minutes show them.
+	Paragraphs    []*NoteParagraph `protobuf:"bytes,3,rep,name=paragraphs,proto3" json:"paragraphs,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LaterNotes) Reset() {
+	*x = LaterNotes{}
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[22]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LaterNotes) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LaterNotes) ProtoMessage() {}
+
+func (x *LaterNotes) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[22]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LaterNotes.ProtoReflect.Descriptor instead.
+func (*LaterNotes) Descriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{22}
+}
+
+func (x *LaterNotes) GetSession() string {
+	if x != nil {
+		return x.Session
+	}
+	return ""
+}
+
+func (x *LaterNotes) GetOpenedAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.OpenedAt
+	}
+	return nil
+}
+
+func (x *LaterNotes) GetParagraphs() []*NoteParagraph {
+	if x != nil {
+		return x.Paragraphs
+	}
+	return nil
+}
+
 // DatesView is the poll for the date of a session.
 type DatesView struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -3067,7 +3150,7 @@ type DatesView struct {
 
 func (x *DatesView) Reset() {
 	*x = DatesView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[22]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3079,7 +3162,7 @@ func (x *DatesView) String() string {
 func (*DatesView) ProtoMessage() {}
 
 func (x *DatesView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[22]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3092,7 +3175,7 @@ func (x *DatesView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DatesView.ProtoReflect.Descriptor instead.
 func (*DatesView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{22}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *DatesView) GetDates() []*DateView {
@@ -3152,7 +3235,7 @@ type DateView struct {
 
 func (x *DateView) Reset() {
 	*x = DateView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[23]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3164,7 +3247,7 @@ func (x *DateView) String() string {
 func (*DateView) ProtoMessage() {}
 
 func (x *DateView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[23]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3177,7 +3260,7 @@ func (x *DateView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DateView.ProtoReflect.Descriptor instead.
 func (*DateView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{23}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *DateView) GetStartsAt() *timestamppb.Timestamp {
@@ -3222,7 +3305,7 @@ type DatesAnswerView struct {
 
 func (x *DatesAnswerView) Reset() {
 	*x = DatesAnswerView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[24]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3234,7 +3317,7 @@ func (x *DatesAnswerView) String() string {
 func (*DatesAnswerView) ProtoMessage() {}
 
 func (x *DatesAnswerView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[24]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3247,7 +3330,7 @@ func (x *DatesAnswerView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DatesAnswerView.ProtoReflect.Descriptor instead.
 func (*DatesAnswerView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{24}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *DatesAnswerView) GetAnswer() string {
@@ -3303,7 +3386,7 @@ type WritingView struct {
 
 func (x *WritingView) Reset() {
 	*x = WritingView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[25]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3315,7 +3398,7 @@ func (x *WritingView) String() string {
 func (*WritingView) ProtoMessage() {}
 
 func (x *WritingView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[25]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3328,7 +3411,7 @@ func (x *WritingView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WritingView.ProtoReflect.Descriptor instead.
 func (*WritingView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{25}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *WritingView) GetNotes() uint32 {
@@ -3368,7 +3451,7 @@ type FormView struct {
 
 func (x *FormView) Reset() {
 	*x = FormView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[26]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3380,7 +3463,7 @@ func (x *FormView) String() string {
 func (*FormView) ProtoMessage() {}
 
 func (x *FormView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[26]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3393,7 +3476,7 @@ func (x *FormView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FormView.ProtoReflect.Descriptor instead.
 func (*FormView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{26}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *FormView) GetKind() string {
@@ -3491,7 +3574,7 @@ type DocumentView struct {
 
 func (x *DocumentView) Reset() {
 	*x = DocumentView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[27]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3503,7 +3586,7 @@ func (x *DocumentView) String() string {
 func (*DocumentView) ProtoMessage() {}
 
 func (x *DocumentView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[27]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3516,7 +3599,7 @@ func (x *DocumentView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DocumentView.ProtoReflect.Descriptor instead.
 func (*DocumentView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{27}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *DocumentView) GetNumber() uint32 {
@@ -3590,7 +3673,7 @@ type LeadView struct {
 
 func (x *LeadView) Reset() {
 	*x = LeadView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[28]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3602,7 +3685,7 @@ func (x *LeadView) String() string {
 func (*LeadView) ProtoMessage() {}
 
 func (x *LeadView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[28]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3615,7 +3698,7 @@ func (x *LeadView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeadView.ProtoReflect.Descriptor instead.
 func (*LeadView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{28}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *LeadView) GetParticipant() string {
@@ -3656,7 +3739,7 @@ type LeadAsk struct {
 
 func (x *LeadAsk) Reset() {
 	*x = LeadAsk{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[29]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3668,7 +3751,7 @@ func (x *LeadAsk) String() string {
 func (*LeadAsk) ProtoMessage() {}
 
 func (x *LeadAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[29]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3681,7 +3764,7 @@ func (x *LeadAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeadAsk.ProtoReflect.Descriptor instead.
 func (*LeadAsk) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{29}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *LeadAsk) GetParticipant() string {
@@ -3731,7 +3814,7 @@ type LeadChange struct {
 
 func (x *LeadChange) Reset() {
 	*x = LeadChange{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[30]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3743,7 +3826,7 @@ func (x *LeadChange) String() string {
 func (*LeadChange) ProtoMessage() {}
 
 func (x *LeadChange) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[30]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3756,7 +3839,7 @@ func (x *LeadChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeadChange.ProtoReflect.Descriptor instead.
 func (*LeadChange) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{30}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *LeadChange) GetParticipant() string {
@@ -3819,7 +3902,7 @@ type Waiting struct {
 
 func (x *Waiting) Reset() {
 	*x = Waiting{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[31]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3831,7 +3914,7 @@ func (x *Waiting) String() string {
 func (*Waiting) ProtoMessage() {}
 
 func (x *Waiting) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[31]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3844,7 +3927,7 @@ func (x *Waiting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Waiting.ProtoReflect.Descriptor instead.
 func (*Waiting) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{31}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Waiting) GetKind() WaitingKind {
@@ -3952,7 +4035,7 @@ type ItemView struct {
 
 func (x *ItemView) Reset() {
 	*x = ItemView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[32]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3964,7 +4047,7 @@ func (x *ItemView) String() string {
 func (*ItemView) ProtoMessage() {}
 
 func (x *ItemView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[32]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3977,7 +4060,7 @@ func (x *ItemView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ItemView.ProtoReflect.Descriptor instead.
 func (*ItemView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{32}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *ItemView) GetId() string {
@@ -4138,7 +4221,7 @@ type ItemSource struct {
 
 func (x *ItemSource) Reset() {
 	*x = ItemSource{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[33]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4150,7 +4233,7 @@ func (x *ItemSource) String() string {
 func (*ItemSource) ProtoMessage() {}
 
 func (x *ItemSource) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[33]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4163,7 +4246,7 @@ func (x *ItemSource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ItemSource.ProtoReflect.Descriptor instead.
 func (*ItemSource) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{33}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *ItemSource) GetQuestionnaire() string {
@@ -4235,7 +4318,7 @@ type ReceivedReply struct {
 
 func (x *ReceivedReply) Reset() {
 	*x = ReceivedReply{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[34]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4247,7 +4330,7 @@ func (x *ReceivedReply) String() string {
 func (*ReceivedReply) ProtoMessage() {}
 
 func (x *ReceivedReply) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[34]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4260,7 +4343,7 @@ func (x *ReceivedReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceivedReply.ProtoReflect.Descriptor instead.
 func (*ReceivedReply) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{34}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *ReceivedReply) GetParticipant() string {
@@ -4322,7 +4405,7 @@ type ContributionView struct {
 
 func (x *ContributionView) Reset() {
 	*x = ContributionView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[35]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4334,7 +4417,7 @@ func (x *ContributionView) String() string {
 func (*ContributionView) ProtoMessage() {}
 
 func (x *ContributionView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[35]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4347,7 +4430,7 @@ func (x *ContributionView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContributionView.ProtoReflect.Descriptor instead.
 func (*ContributionView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{35}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ContributionView) GetNumber() uint32 {
@@ -4498,7 +4581,7 @@ type ListContributionsRequest struct {
 
 func (x *ListContributionsRequest) Reset() {
 	*x = ListContributionsRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[36]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4510,7 +4593,7 @@ func (x *ListContributionsRequest) String() string {
 func (*ListContributionsRequest) ProtoMessage() {}
 
 func (x *ListContributionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[36]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4523,7 +4606,7 @@ func (x *ListContributionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListContributionsRequest.ProtoReflect.Descriptor instead.
 func (*ListContributionsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{36}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ListContributionsRequest) GetWorkspace() string {
@@ -4583,7 +4666,7 @@ type ListContributionsResponse struct {
 
 func (x *ListContributionsResponse) Reset() {
 	*x = ListContributionsResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[37]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4595,7 +4678,7 @@ func (x *ListContributionsResponse) String() string {
 func (*ListContributionsResponse) ProtoMessage() {}
 
 func (x *ListContributionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[37]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4608,7 +4691,7 @@ func (x *ListContributionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListContributionsResponse.ProtoReflect.Descriptor instead.
 func (*ListContributionsResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{37}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ListContributionsResponse) GetContributions() []*ContributionView {
@@ -4650,7 +4733,7 @@ type GetDecisionRequest struct {
 
 func (x *GetDecisionRequest) Reset() {
 	*x = GetDecisionRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[38]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4662,7 +4745,7 @@ func (x *GetDecisionRequest) String() string {
 func (*GetDecisionRequest) ProtoMessage() {}
 
 func (x *GetDecisionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[38]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4675,7 +4758,7 @@ func (x *GetDecisionRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetDecisionRequest.ProtoReflect.Descriptor instead.
 func (*GetDecisionRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{38}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *GetDecisionRequest) GetWorkspace() string {
@@ -4872,7 +4955,7 @@ type DecisionView struct {
 
 func (x *DecisionView) Reset() {
 	*x = DecisionView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[39]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4884,7 +4967,7 @@ func (x *DecisionView) String() string {
 func (*DecisionView) ProtoMessage() {}
 
 func (x *DecisionView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[39]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4897,7 +4980,7 @@ func (x *DecisionView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DecisionView.ProtoReflect.Descriptor instead.
 func (*DecisionView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{39}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *DecisionView) GetId() string {
@@ -5430,7 +5513,7 @@ type InquiryView struct {
 
 func (x *InquiryView) Reset() {
 	*x = InquiryView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[40]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5442,7 +5525,7 @@ func (x *InquiryView) String() string {
 func (*InquiryView) ProtoMessage() {}
 
 func (x *InquiryView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[40]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5455,7 +5538,7 @@ func (x *InquiryView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InquiryView.ProtoReflect.Descriptor instead.
 func (*InquiryView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{40}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *InquiryView) GetNumber() uint32 {
@@ -5543,7 +5626,7 @@ type CorrectionView struct {
 
 func (x *CorrectionView) Reset() {
 	*x = CorrectionView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[41]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5555,7 +5638,7 @@ func (x *CorrectionView) String() string {
 func (*CorrectionView) ProtoMessage() {}
 
 func (x *CorrectionView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[41]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5568,7 +5651,7 @@ func (x *CorrectionView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CorrectionView.ProtoReflect.Descriptor instead.
 func (*CorrectionView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{41}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *CorrectionView) GetRecordedAt() *timestamppb.Timestamp {
@@ -5728,7 +5811,7 @@ type AskedAgainView struct {
 
 func (x *AskedAgainView) Reset() {
 	*x = AskedAgainView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[42]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5740,7 +5823,7 @@ func (x *AskedAgainView) String() string {
 func (*AskedAgainView) ProtoMessage() {}
 
 func (x *AskedAgainView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[42]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5753,7 +5836,7 @@ func (x *AskedAgainView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskedAgainView.ProtoReflect.Descriptor instead.
 func (*AskedAgainView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{42}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *AskedAgainView) GetBefore() string {
@@ -5797,7 +5880,7 @@ type ObjectionView struct {
 
 func (x *ObjectionView) Reset() {
 	*x = ObjectionView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[43]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5809,7 +5892,7 @@ func (x *ObjectionView) String() string {
 func (*ObjectionView) ProtoMessage() {}
 
 func (x *ObjectionView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[43]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5822,7 +5905,7 @@ func (x *ObjectionView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ObjectionView.ProtoReflect.Descriptor instead.
 func (*ObjectionView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{43}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *ObjectionView) GetBy() string {
@@ -5864,7 +5947,7 @@ type TurnoutView struct {
 
 func (x *TurnoutView) Reset() {
 	*x = TurnoutView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[44]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5876,7 +5959,7 @@ func (x *TurnoutView) String() string {
 func (*TurnoutView) ProtoMessage() {}
 
 func (x *TurnoutView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[44]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5889,7 +5972,7 @@ func (x *TurnoutView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TurnoutView.ProtoReflect.Descriptor instead.
 func (*TurnoutView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{44}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *TurnoutView) GetVoters() uint32 {
@@ -5960,7 +6043,7 @@ type Headcount struct {
 
 func (x *Headcount) Reset() {
 	*x = Headcount{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[45]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5972,7 +6055,7 @@ func (x *Headcount) String() string {
 func (*Headcount) ProtoMessage() {}
 
 func (x *Headcount) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[45]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5985,7 +6068,7 @@ func (x *Headcount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Headcount.ProtoReflect.Descriptor instead.
 func (*Headcount) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{45}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Headcount) GetVoters() uint32 {
@@ -6040,7 +6123,7 @@ type PaperCodeView struct {
 
 func (x *PaperCodeView) Reset() {
 	*x = PaperCodeView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[46]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6052,7 +6135,7 @@ func (x *PaperCodeView) String() string {
 func (*PaperCodeView) ProtoMessage() {}
 
 func (x *PaperCodeView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[46]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6065,7 +6148,7 @@ func (x *PaperCodeView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PaperCodeView.ProtoReflect.Descriptor instead.
 func (*PaperCodeView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{46}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *PaperCodeView) GetParticipant() string {
@@ -6113,7 +6196,7 @@ type LotView struct {
 
 func (x *LotView) Reset() {
 	*x = LotView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[47]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6125,7 +6208,7 @@ func (x *LotView) String() string {
 func (*LotView) ProtoMessage() {}
 
 func (x *LotView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[47]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6138,7 +6221,7 @@ func (x *LotView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LotView.ProtoReflect.Descriptor instead.
 func (*LotView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{47}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *LotView) GetHash() string {
@@ -6191,7 +6274,7 @@ type BoxView struct {
 
 func (x *BoxView) Reset() {
 	*x = BoxView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[48]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6203,7 +6286,7 @@ func (x *BoxView) String() string {
 func (*BoxView) ProtoMessage() {}
 
 func (x *BoxView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[48]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6216,7 +6299,7 @@ func (x *BoxView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BoxView.ProtoReflect.Descriptor instead.
 func (*BoxView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{48}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *BoxView) GetBallots() uint32 {
@@ -6283,7 +6366,7 @@ type OptionView struct {
 
 func (x *OptionView) Reset() {
 	*x = OptionView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[49]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6295,7 +6378,7 @@ func (x *OptionView) String() string {
 func (*OptionView) ProtoMessage() {}
 
 func (x *OptionView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[49]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6308,7 +6391,7 @@ func (x *OptionView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OptionView.ProtoReflect.Descriptor instead.
 func (*OptionView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{49}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *OptionView) GetId() string {
@@ -6384,7 +6467,7 @@ type OpenDisputeView struct {
 
 func (x *OpenDisputeView) Reset() {
 	*x = OpenDisputeView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[50]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6396,7 +6479,7 @@ func (x *OpenDisputeView) String() string {
 func (*OpenDisputeView) ProtoMessage() {}
 
 func (x *OpenDisputeView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[50]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6409,7 +6492,7 @@ func (x *OpenDisputeView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenDisputeView.ProtoReflect.Descriptor instead.
 func (*OpenDisputeView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{50}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *OpenDisputeView) GetBy() string {
@@ -6511,7 +6594,7 @@ type BallotClaimView struct {
 
 func (x *BallotClaimView) Reset() {
 	*x = BallotClaimView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[51]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6523,7 +6606,7 @@ func (x *BallotClaimView) String() string {
 func (*BallotClaimView) ProtoMessage() {}
 
 func (x *BallotClaimView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[51]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6536,7 +6619,7 @@ func (x *BallotClaimView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BallotClaimView.ProtoReflect.Descriptor instead.
 func (*BallotClaimView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{51}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *BallotClaimView) GetCounted() v1.Choice {
@@ -6646,7 +6729,7 @@ type CorrectedBallotView struct {
 
 func (x *CorrectedBallotView) Reset() {
 	*x = CorrectedBallotView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[52]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6658,7 +6741,7 @@ func (x *CorrectedBallotView) String() string {
 func (*CorrectedBallotView) ProtoMessage() {}
 
 func (x *CorrectedBallotView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[52]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6671,7 +6754,7 @@ func (x *CorrectedBallotView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CorrectedBallotView.ProtoReflect.Descriptor instead.
 func (*CorrectedBallotView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{52}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *CorrectedBallotView) GetParticipant() string {
@@ -6793,7 +6876,7 @@ type DisputeView struct {
 
 func (x *DisputeView) Reset() {
 	*x = DisputeView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[53]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6805,7 +6888,7 @@ func (x *DisputeView) String() string {
 func (*DisputeView) ProtoMessage() {}
 
 func (x *DisputeView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[53]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6818,7 +6901,7 @@ func (x *DisputeView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisputeView.ProtoReflect.Descriptor instead.
 func (*DisputeView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{53}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *DisputeView) GetBy() string {
@@ -6884,7 +6967,7 @@ type OpenPoint struct {
 
 func (x *OpenPoint) Reset() {
 	*x = OpenPoint{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[54]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6896,7 +6979,7 @@ func (x *OpenPoint) String() string {
 func (*OpenPoint) ProtoMessage() {}
 
 func (x *OpenPoint) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[54]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6909,7 +6992,7 @@ func (x *OpenPoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenPoint.ProtoReflect.Descriptor instead.
 func (*OpenPoint) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{54}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *OpenPoint) GetKind() OpenPointKind {
@@ -6985,7 +7068,7 @@ type ActView struct {
 
 func (x *ActView) Reset() {
 	*x = ActView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[55]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6997,7 +7080,7 @@ func (x *ActView) String() string {
 func (*ActView) ProtoMessage() {}
 
 func (x *ActView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[55]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7010,7 +7093,7 @@ func (x *ActView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActView.ProtoReflect.Descriptor instead.
 func (*ActView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{55}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *ActView) GetAct() *v1.ActRecorded {
@@ -7105,14 +7188,17 @@ type ImportMinutesRequest struct {
 	Replace bool `protobuf:"varint,4,opt,name=replace,proto3" json:"replace,omitempty"`
 	// Why the file corrects decisions that are already recorded. Readers see it beside what was changed. Decisions whose
 	// reason the file states (corrected_because) keep that one.
-	Because       string `protobuf:"bytes,420,opt,name=because,proto3" json:"because,omitempty"`
+	Because string `protobuf:"bytes,420,opt,name=because,proto3" json:"because,omitempty"`
+	// Short ids of participants who do not belong to the group today. Those whom this import adds as members become former
+	// members, and keep their roles. Other ids are ignored.
+	FormerMembers []string `protobuf:"bytes,1340,rep,name=former_members,json=formerMembers,proto3" json:"former_members,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ImportMinutesRequest) Reset() {
 	*x = ImportMinutesRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[56]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7124,7 +7210,7 @@ func (x *ImportMinutesRequest) String() string {
 func (*ImportMinutesRequest) ProtoMessage() {}
 
 func (x *ImportMinutesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[56]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7137,7 +7223,7 @@ func (x *ImportMinutesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportMinutesRequest.ProtoReflect.Descriptor instead.
 func (*ImportMinutesRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{56}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *ImportMinutesRequest) GetName() string {
@@ -7175,6 +7261,13 @@ func (x *ImportMinutesRequest) GetBecause() string {
 	return ""
 }
 
+func (x *ImportMinutesRequest) GetFormerMembers() []string {
+	if x != nil {
+		return x.FormerMembers
+	}
+	return nil
+}
+
 // ExportMinutesRequest asks for a session as a minutes file.
 type ExportMinutesRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -7195,7 +7288,7 @@ type ExportMinutesRequest struct {
 
 func (x *ExportMinutesRequest) Reset() {
 	*x = ExportMinutesRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[57]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7207,7 +7300,7 @@ func (x *ExportMinutesRequest) String() string {
 func (*ExportMinutesRequest) ProtoMessage() {}
 
 func (x *ExportMinutesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[57]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7220,7 +7313,7 @@ func (x *ExportMinutesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportMinutesRequest.ProtoReflect.Descriptor instead.
 func (*ExportMinutesRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{57}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *ExportMinutesRequest) GetWorkspace() string {
@@ -7271,7 +7364,7 @@ type ExportMinutesResponse struct {
 
 func (x *ExportMinutesResponse) Reset() {
 	*x = ExportMinutesResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[58]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7283,7 +7376,7 @@ func (x *ExportMinutesResponse) String() string {
 func (*ExportMinutesResponse) ProtoMessage() {}
 
 func (x *ExportMinutesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[58]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7296,7 +7389,7 @@ func (x *ExportMinutesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportMinutesResponse.ProtoReflect.Descriptor instead.
 func (*ExportMinutesResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{58}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *ExportMinutesResponse) GetFile() []byte {
@@ -7328,7 +7421,7 @@ type DocumentRequest struct {
 
 func (x *DocumentRequest) Reset() {
 	*x = DocumentRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[59]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7340,7 +7433,7 @@ func (x *DocumentRequest) String() string {
 func (*DocumentRequest) ProtoMessage() {}
 
 func (x *DocumentRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[59]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7353,7 +7446,7 @@ func (x *DocumentRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DocumentRequest.ProtoReflect.Descriptor instead.
 func (*DocumentRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{59}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *DocumentRequest) GetWorkspace() string {
@@ -7398,7 +7491,7 @@ type DocumentResponse struct {
 
 func (x *DocumentResponse) Reset() {
 	*x = DocumentResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[60]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7410,7 +7503,7 @@ func (x *DocumentResponse) String() string {
 func (*DocumentResponse) ProtoMessage() {}
 
 func (x *DocumentResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[60]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7423,7 +7516,7 @@ func (x *DocumentResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DocumentResponse.ProtoReflect.Descriptor instead.
 func (*DocumentResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{60}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *DocumentResponse) GetKind() v1.DocumentKind {
@@ -7484,7 +7577,7 @@ type DatesRequest struct {
 
 func (x *DatesRequest) Reset() {
 	*x = DatesRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[61]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7496,7 +7589,7 @@ func (x *DatesRequest) String() string {
 func (*DatesRequest) ProtoMessage() {}
 
 func (x *DatesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[61]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7509,7 +7602,7 @@ func (x *DatesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DatesRequest.ProtoReflect.Descriptor instead.
 func (*DatesRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{61}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *DatesRequest) GetWorkspace() string {
@@ -7546,7 +7639,7 @@ type DatesResponse struct {
 
 func (x *DatesResponse) Reset() {
 	*x = DatesResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[62]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7558,7 +7651,7 @@ func (x *DatesResponse) String() string {
 func (*DatesResponse) ProtoMessage() {}
 
 func (x *DatesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[62]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7571,7 +7664,7 @@ func (x *DatesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DatesResponse.ProtoReflect.Descriptor instead.
 func (*DatesResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{62}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *DatesResponse) GetSession() *SessionSummary {
@@ -7606,7 +7699,7 @@ type WordsOfRequest struct {
 
 func (x *WordsOfRequest) Reset() {
 	*x = WordsOfRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[63]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7618,7 +7711,7 @@ func (x *WordsOfRequest) String() string {
 func (*WordsOfRequest) ProtoMessage() {}
 
 func (x *WordsOfRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[63]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7631,7 +7724,7 @@ func (x *WordsOfRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WordsOfRequest.ProtoReflect.Descriptor instead.
 func (*WordsOfRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{63}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *WordsOfRequest) GetWorkspace() string {
@@ -7675,7 +7768,7 @@ type WordsOfResponse struct {
 
 func (x *WordsOfResponse) Reset() {
 	*x = WordsOfResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[64]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7687,7 +7780,7 @@ func (x *WordsOfResponse) String() string {
 func (*WordsOfResponse) ProtoMessage() {}
 
 func (x *WordsOfResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[64]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7700,7 +7793,7 @@ func (x *WordsOfResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WordsOfResponse.ProtoReflect.Descriptor instead.
 func (*WordsOfResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{64}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *WordsOfResponse) GetKeys() [][]byte {
@@ -7733,7 +7826,7 @@ type OfOneRequest struct {
 
 func (x *OfOneRequest) Reset() {
 	*x = OfOneRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[65]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7745,7 +7838,7 @@ func (x *OfOneRequest) String() string {
 func (*OfOneRequest) ProtoMessage() {}
 
 func (x *OfOneRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[65]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7758,7 +7851,7 @@ func (x *OfOneRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OfOneRequest.ProtoReflect.Descriptor instead.
 func (*OfOneRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{65}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *OfOneRequest) GetWorkspace() string {
@@ -7797,7 +7890,7 @@ type OfOneResponse struct {
 
 func (x *OfOneResponse) Reset() {
 	*x = OfOneResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[66]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7809,7 +7902,7 @@ func (x *OfOneResponse) String() string {
 func (*OfOneResponse) ProtoMessage() {}
 
 func (x *OfOneResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[66]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7822,7 +7915,7 @@ func (x *OfOneResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OfOneResponse.ProtoReflect.Descriptor instead.
 func (*OfOneResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{66}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *OfOneResponse) GetTitle() string {
@@ -7865,7 +7958,7 @@ type OfOneMention struct {
 
 func (x *OfOneMention) Reset() {
 	*x = OfOneMention{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[67]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7877,7 +7970,7 @@ func (x *OfOneMention) String() string {
 func (*OfOneMention) ProtoMessage() {}
 
 func (x *OfOneMention) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[67]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7890,7 +7983,7 @@ func (x *OfOneMention) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OfOneMention.ProtoReflect.Descriptor instead.
 func (*OfOneMention) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{67}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *OfOneMention) GetKind() string {
@@ -7951,7 +8044,7 @@ type OfOneEntry struct {
 
 func (x *OfOneEntry) Reset() {
 	*x = OfOneEntry{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[68]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7963,7 +8056,7 @@ func (x *OfOneEntry) String() string {
 func (*OfOneEntry) ProtoMessage() {}
 
 func (x *OfOneEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[68]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7976,7 +8069,7 @@ func (x *OfOneEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OfOneEntry.ProtoReflect.Descriptor instead.
 func (*OfOneEntry) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{68}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *OfOneEntry) GetAt() *timestamppb.Timestamp {
@@ -8041,7 +8134,7 @@ type OfOneText struct {
 
 func (x *OfOneText) Reset() {
 	*x = OfOneText{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[69]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8053,7 +8146,7 @@ func (x *OfOneText) String() string {
 func (*OfOneText) ProtoMessage() {}
 
 func (x *OfOneText) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[69]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8066,7 +8159,7 @@ func (x *OfOneText) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OfOneText.ProtoReflect.Descriptor instead.
 func (*OfOneText) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{69}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *OfOneText) GetField() string {
@@ -8099,7 +8192,7 @@ type LotRequest struct {
 
 func (x *LotRequest) Reset() {
 	*x = LotRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[70]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8111,7 +8204,7 @@ func (x *LotRequest) String() string {
 func (*LotRequest) ProtoMessage() {}
 
 func (x *LotRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[70]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8124,7 +8217,7 @@ func (x *LotRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LotRequest.ProtoReflect.Descriptor instead.
 func (*LotRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{70}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *LotRequest) GetWorkspace() string {
@@ -8159,7 +8252,7 @@ type LotResponse struct {
 
 func (x *LotResponse) Reset() {
 	*x = LotResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[71]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8171,7 +8264,7 @@ func (x *LotResponse) String() string {
 func (*LotResponse) ProtoMessage() {}
 
 func (x *LotResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[71]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8184,7 +8277,7 @@ func (x *LotResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LotResponse.ProtoReflect.Descriptor instead.
 func (*LotResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{71}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *LotResponse) GetSeed() string {
@@ -8209,7 +8302,7 @@ type LeadsRequest struct {
 
 func (x *LeadsRequest) Reset() {
 	*x = LeadsRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[72]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8221,7 +8314,7 @@ func (x *LeadsRequest) String() string {
 func (*LeadsRequest) ProtoMessage() {}
 
 func (x *LeadsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[72]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8234,7 +8327,7 @@ func (x *LeadsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeadsRequest.ProtoReflect.Descriptor instead.
 func (*LeadsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{72}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *LeadsRequest) GetWorkspace() string {
@@ -8271,7 +8364,7 @@ type LeadsResponse struct {
 
 func (x *LeadsResponse) Reset() {
 	*x = LeadsResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[73]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8283,7 +8376,7 @@ func (x *LeadsResponse) String() string {
 func (*LeadsResponse) ProtoMessage() {}
 
 func (x *LeadsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[73]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8296,7 +8389,7 @@ func (x *LeadsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeadsResponse.ProtoReflect.Descriptor instead.
 func (*LeadsResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{73}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *LeadsResponse) GetSessions() []string {
@@ -8337,7 +8430,7 @@ type RecordedRequest struct {
 
 func (x *RecordedRequest) Reset() {
 	*x = RecordedRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[74]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8349,7 +8442,7 @@ func (x *RecordedRequest) String() string {
 func (*RecordedRequest) ProtoMessage() {}
 
 func (x *RecordedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[74]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8362,7 +8455,7 @@ func (x *RecordedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordedRequest.ProtoReflect.Descriptor instead.
 func (*RecordedRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{74}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *RecordedRequest) GetWorkspace() string {
@@ -8427,7 +8520,7 @@ type RecordedResponse struct {
 
 func (x *RecordedResponse) Reset() {
 	*x = RecordedResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[75]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8439,7 +8532,7 @@ func (x *RecordedResponse) String() string {
 func (*RecordedResponse) ProtoMessage() {}
 
 func (x *RecordedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[75]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8452,7 +8545,7 @@ func (x *RecordedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordedResponse.ProtoReflect.Descriptor instead.
 func (*RecordedResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{75}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *RecordedResponse) GetRecorded() []byte {
@@ -8536,7 +8629,7 @@ type DecisionSummary struct {
 
 func (x *DecisionSummary) Reset() {
 	*x = DecisionSummary{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[76]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8548,7 +8641,7 @@ func (x *DecisionSummary) String() string {
 func (*DecisionSummary) ProtoMessage() {}
 
 func (x *DecisionSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[76]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8561,7 +8654,7 @@ func (x *DecisionSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DecisionSummary.ProtoReflect.Descriptor instead.
 func (*DecisionSummary) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{76}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *DecisionSummary) GetId() string {
@@ -8777,7 +8870,7 @@ type LapsedProxy struct {
 
 func (x *LapsedProxy) Reset() {
 	*x = LapsedProxy{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[77]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8789,7 +8882,7 @@ func (x *LapsedProxy) String() string {
 func (*LapsedProxy) ProtoMessage() {}
 
 func (x *LapsedProxy) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[77]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8802,7 +8895,7 @@ func (x *LapsedProxy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LapsedProxy.ProtoReflect.Descriptor instead.
 func (*LapsedProxy) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{77}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *LapsedProxy) GetParticipant() string {
@@ -8846,7 +8939,7 @@ type RecordedProxy struct {
 
 func (x *RecordedProxy) Reset() {
 	*x = RecordedProxy{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[78]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8858,7 +8951,7 @@ func (x *RecordedProxy) String() string {
 func (*RecordedProxy) ProtoMessage() {}
 
 func (x *RecordedProxy) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[78]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8871,7 +8964,7 @@ func (x *RecordedProxy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordedProxy.ProtoReflect.Descriptor instead.
 func (*RecordedProxy) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{78}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *RecordedProxy) GetParticipant() string {
@@ -8901,7 +8994,7 @@ type WordingView struct {
 
 func (x *WordingView) Reset() {
 	*x = WordingView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[79]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8913,7 +9006,7 @@ func (x *WordingView) String() string {
 func (*WordingView) ProtoMessage() {}
 
 func (x *WordingView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[79]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8926,7 +9019,7 @@ func (x *WordingView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WordingView.ProtoReflect.Descriptor instead.
 func (*WordingView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{79}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *WordingView) GetTitle() string {
@@ -8960,7 +9053,7 @@ type AttachmentView struct {
 
 func (x *AttachmentView) Reset() {
 	*x = AttachmentView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[80]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8972,7 +9065,7 @@ func (x *AttachmentView) String() string {
 func (*AttachmentView) ProtoMessage() {}
 
 func (x *AttachmentView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[80]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8985,7 +9078,7 @@ func (x *AttachmentView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AttachmentView.ProtoReflect.Descriptor instead.
 func (*AttachmentView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{80}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *AttachmentView) GetNumber() uint32 {
@@ -9033,7 +9126,7 @@ type CircleView struct {
 
 func (x *CircleView) Reset() {
 	*x = CircleView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[81]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9045,7 +9138,7 @@ func (x *CircleView) String() string {
 func (*CircleView) ProtoMessage() {}
 
 func (x *CircleView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[81]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9058,7 +9151,7 @@ func (x *CircleView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CircleView.ProtoReflect.Descriptor instead.
 func (*CircleView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{81}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *CircleView) GetForm() v1.CircleForm {
@@ -9110,7 +9203,7 @@ type FloorView struct {
 
 func (x *FloorView) Reset() {
 	*x = FloorView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[82]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9122,7 +9215,7 @@ func (x *FloorView) String() string {
 func (*FloorView) ProtoMessage() {}
 
 func (x *FloorView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[82]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9135,7 +9228,7 @@ func (x *FloorView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FloorView.ProtoReflect.Descriptor instead.
 func (*FloorView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{82}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *FloorView) GetSpeaking() string {
@@ -9192,7 +9285,7 @@ type TalkTime struct {
 
 func (x *TalkTime) Reset() {
 	*x = TalkTime{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[83]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9204,7 +9297,7 @@ func (x *TalkTime) String() string {
 func (*TalkTime) ProtoMessage() {}
 
 func (x *TalkTime) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[83]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9217,7 +9310,7 @@ func (x *TalkTime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TalkTime.ProtoReflect.Descriptor instead.
 func (*TalkTime) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{83}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *TalkTime) GetWho() string {
@@ -9274,7 +9367,7 @@ type AmendmentView struct {
 
 func (x *AmendmentView) Reset() {
 	*x = AmendmentView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[84]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9286,7 +9379,7 @@ func (x *AmendmentView) String() string {
 func (*AmendmentView) ProtoMessage() {}
 
 func (x *AmendmentView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[84]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9299,7 +9392,7 @@ func (x *AmendmentView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AmendmentView.ProtoReflect.Descriptor instead.
 func (*AmendmentView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{84}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *AmendmentView) GetText() string {
@@ -9361,7 +9454,7 @@ type CountView struct {
 
 func (x *CountView) Reset() {
 	*x = CountView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[85]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9373,7 +9466,7 @@ func (x *CountView) String() string {
 func (*CountView) ProtoMessage() {}
 
 func (x *CountView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[85]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9386,7 +9479,7 @@ func (x *CountView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountView.ProtoReflect.Descriptor instead.
 func (*CountView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{85}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *CountView) GetQuorumNeeded() uint32 {
@@ -9453,7 +9546,7 @@ type QuorumView struct {
 
 func (x *QuorumView) Reset() {
 	*x = QuorumView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[86]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9465,7 +9558,7 @@ func (x *QuorumView) String() string {
 func (*QuorumView) ProtoMessage() {}
 
 func (x *QuorumView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[86]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9478,7 +9571,7 @@ func (x *QuorumView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuorumView.ProtoReflect.Descriptor instead.
 func (*QuorumView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{86}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *QuorumView) GetConstituency() string {
@@ -9518,7 +9611,7 @@ type QuorumNowView struct {
 
 func (x *QuorumNowView) Reset() {
 	*x = QuorumNowView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[87]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9530,7 +9623,7 @@ func (x *QuorumNowView) String() string {
 func (*QuorumNowView) ProtoMessage() {}
 
 func (x *QuorumNowView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[87]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9543,7 +9636,7 @@ func (x *QuorumNowView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuorumNowView.ProtoReflect.Descriptor instead.
 func (*QuorumNowView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{87}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *QuorumNowView) GetConstituency() string {
@@ -9591,7 +9684,7 @@ type ConditionView struct {
 
 func (x *ConditionView) Reset() {
 	*x = ConditionView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[88]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9603,7 +9696,7 @@ func (x *ConditionView) String() string {
 func (*ConditionView) ProtoMessage() {}
 
 func (x *ConditionView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[88]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9616,7 +9709,7 @@ func (x *ConditionView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConditionView.ProtoReflect.Descriptor instead.
 func (*ConditionView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{88}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *ConditionView) GetOf() []string {
@@ -9690,7 +9783,7 @@ type GetTutoringRequest struct {
 
 func (x *GetTutoringRequest) Reset() {
 	*x = GetTutoringRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[89]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9702,7 +9795,7 @@ func (x *GetTutoringRequest) String() string {
 func (*GetTutoringRequest) ProtoMessage() {}
 
 func (x *GetTutoringRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[89]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9715,7 +9808,7 @@ func (x *GetTutoringRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTutoringRequest.ProtoReflect.Descriptor instead.
 func (*GetTutoringRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{89}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *GetTutoringRequest) GetWorkspace() string {
@@ -9777,7 +9870,7 @@ type GetTutoringResponse struct {
 
 func (x *GetTutoringResponse) Reset() {
 	*x = GetTutoringResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[90]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9789,7 +9882,7 @@ func (x *GetTutoringResponse) String() string {
 func (*GetTutoringResponse) ProtoMessage() {}
 
 func (x *GetTutoringResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[90]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9802,7 +9895,7 @@ func (x *GetTutoringResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTutoringResponse.ProtoReflect.Descriptor instead.
 func (*GetTutoringResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{90}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *GetTutoringResponse) GetTutor() string {
@@ -9851,7 +9944,7 @@ type GetOwnBallotsRequest struct {
 
 func (x *GetOwnBallotsRequest) Reset() {
 	*x = GetOwnBallotsRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[91]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9863,7 +9956,7 @@ func (x *GetOwnBallotsRequest) String() string {
 func (*GetOwnBallotsRequest) ProtoMessage() {}
 
 func (x *GetOwnBallotsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[91]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9876,7 +9969,7 @@ func (x *GetOwnBallotsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetOwnBallotsRequest.ProtoReflect.Descriptor instead.
 func (*GetOwnBallotsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{91}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *GetOwnBallotsRequest) GetWorkspace() string {
@@ -9924,7 +10017,7 @@ type GetOwnBallotsResponse struct {
 
 func (x *GetOwnBallotsResponse) Reset() {
 	*x = GetOwnBallotsResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[92]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9936,7 +10029,7 @@ func (x *GetOwnBallotsResponse) String() string {
 func (*GetOwnBallotsResponse) ProtoMessage() {}
 
 func (x *GetOwnBallotsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[92]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9949,7 +10042,7 @@ func (x *GetOwnBallotsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetOwnBallotsResponse.ProtoReflect.Descriptor instead.
 func (*GetOwnBallotsResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{92}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *GetOwnBallotsResponse) GetBallots() []*OwnBallot {
@@ -9997,7 +10090,7 @@ type OwnLines struct {
 
 func (x *OwnLines) Reset() {
 	*x = OwnLines{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[93]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10009,7 +10102,7 @@ func (x *OwnLines) String() string {
 func (*OwnLines) ProtoMessage() {}
 
 func (x *OwnLines) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[93]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10022,7 +10115,7 @@ func (x *OwnLines) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnLines.ProtoReflect.Descriptor instead.
 func (*OwnLines) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{93}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *OwnLines) GetDecision() string {
@@ -10095,7 +10188,7 @@ type OwnBallot struct {
 
 func (x *OwnBallot) Reset() {
 	*x = OwnBallot{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[94]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10107,7 +10200,7 @@ func (x *OwnBallot) String() string {
 func (*OwnBallot) ProtoMessage() {}
 
 func (x *OwnBallot) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[94]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10120,7 +10213,7 @@ func (x *OwnBallot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnBallot.ProtoReflect.Descriptor instead.
 func (*OwnBallot) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{94}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *OwnBallot) GetDecision() string {
@@ -10225,7 +10318,7 @@ var File_tavolo_api_v1_record_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\n" +
-	"\x1atavolo/api/v1/record.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1dtavolo/api/v1/agreement.proto\x1a\x1atavolo/api/v1/asking.proto\x1a\x19tavolo/api/v1/blind.proto\x1a\x1ftavolo/api/v1/commitments.proto\x1a\x1etavolo/api/v1/latechange.proto\x1a\x1atavolo/api/v1/person.proto\x1a\x1btavolo/api/v1/request.proto\x1a\x1atavolo/api/v1/themes.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a\x1dtavolo/event/v1/request.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xd0\x01\n" +
+	"\x1atavolo/api/v1/record.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1dtavolo/api/v1/agreement.proto\x1a\x1atavolo/api/v1/asking.proto\x1a\x19tavolo/api/v1/blind.proto\x1a\x1ftavolo/api/v1/commitments.proto\x1a\x1etavolo/api/v1/latechange.proto\x1a\x19tavolo/api/v1/notes.proto\x1a\x1atavolo/api/v1/person.proto\x1a\x1btavolo/api/v1/request.proto\x1a\x1atavolo/api/v1/themes.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a\x1dtavolo/event/v1/request.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xd0\x01\n" +
 	"\x15ListWorkspacesRequest\x12'\n" +
 	"\x0fwith_partitions\x18\x01 \x01(\bR\x0ewithPartitions\x125\n" +
 	"\bknown_at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\x12/\n" +
@@ -10455,7 +10548,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\n" +
 	"letterhead\x18\x8e\a \x01(\v2\x19.tavolo.api.v1.LetterheadR\n" +
 	"letterhead\x12$\n" +
-	"\rtells_sending\x18\xcc\b \x01(\bR\ftellsSending\"\xce\x10\n" +
+	"\rtells_sending\x18\xcc\b \x01(\bR\ftellsSending\"\xa7\x11\n" +
 	"\vSessionView\x127\n" +
 	"\asession\x18\x01 \x01(\v2\x1d.tavolo.api.v1.SessionSummaryR\asession\x124\n" +
 	"\x05seats\x18\x02 \x03(\v2\x1e.tavolo.api.v1.ParticipantViewR\x05seats\x12-\n" +
@@ -10502,10 +10595,22 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\flate_changes\x18\xa2\a \x03(\v2\x19.tavolo.api.v1.LateChangeR\vlateChanges\x12H\n" +
 	"\x12changes_to_approve\x18\xa3\a \x03(\v2\x19.tavolo.api.v1.LateChangeR\x10changesToApprove\x12$\n" +
 	"\rmissing_sides\x18\xb6\a \x01(\rR\fmissingSides\x127\n" +
-	"\x06guests\x18\x98\a \x03(\v2\x1e.tavolo.api.v1.ParticipantViewR\x06guests\x1a:\n" +
+	"\x06guests\x18\x98\a \x03(\v2\x1e.tavolo.api.v1.ParticipantViewR\x06guests\x12;\n" +
+	"\vlater_notes\x18\xbc\n" +
+	" \x03(\v2\x19.tavolo.api.v1.LaterNotesR\n" +
+	"laterNotes\x12\x1a\n" +
+	"\bno_seats\x18\xbd\n" +
+	" \x01(\bR\anoSeats\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\xec\x01\n" +
+	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\x9d\x01\n" +
+	"\n" +
+	"LaterNotes\x12\x18\n" +
+	"\asession\x18\x01 \x01(\tR\asession\x127\n" +
+	"\topened_at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\bopenedAt\x12<\n" +
+	"\n" +
+	"paragraphs\x18\x03 \x03(\v2\x1c.tavolo.api.v1.NoteParagraphR\n" +
+	"paragraphs\"\xec\x01\n" +
 	"\tDatesView\x12-\n" +
 	"\x05dates\x18\x01 \x03(\v2\x17.tavolo.api.v1.DateViewR\x05dates\x12\x1a\n" +
 	"\banswered\x18\x02 \x01(\rR\banswered\x12\x12\n" +
@@ -10894,14 +10999,16 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\x06origin\x18\xea\a \x01(\x0e2\x1b.tavolo.api.v1.AnswerOriginR\x06origin\x12\x1b\n" +
 	"\bmistaken\x18\xeb\a \x01(\bR\bmistaken\x12\"\n" +
 	"\fcarried_over\x18\xec\a \x01(\bR\vcarriedOver\x12*\n" +
-	"\x11can_be_taken_back\x18\xed\a \x01(\bR\x0ecanBeTakenBack\"\x94\x01\n" +
+	"\x11can_be_taken_back\x18\xed\a \x01(\bR\x0ecanBeTakenBack\"\xbc\x01\n" +
 	"\x14ImportMinutesRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04file\x18\x02 \x01(\fR\x04file\x12\x1f\n" +
 	"\vsame_person\x18\x03 \x03(\tR\n" +
 	"samePerson\x12\x18\n" +
 	"\areplace\x18\x04 \x01(\bR\areplace\x12\x19\n" +
-	"\abecause\x18\xa4\x03 \x01(\tR\abecause\"\xd7\x01\n" +
+	"\abecause\x18\xa4\x03 \x01(\tR\abecause\x12&\n" +
+	"\x0eformer_members\x18\xbc\n" +
+	" \x03(\tR\rformerMembers\"\xd7\x01\n" +
 	"\x14ExportMinutesRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x12*\n" +
@@ -11206,7 +11313,7 @@ func file_tavolo_api_v1_record_proto_rawDescGZIP() []byte {
 }
 
 var file_tavolo_api_v1_record_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_tavolo_api_v1_record_proto_msgTypes = make([]protoimpl.MessageInfo, 99)
+var file_tavolo_api_v1_record_proto_msgTypes = make([]protoimpl.MessageInfo, 100)
 var file_tavolo_api_v1_record_proto_goTypes = []any{
 	(SessionPhase)(0),                 // 0: tavolo.api.v1.SessionPhase
 	(WaitingKind)(0),                  // 1: tavolo.api.v1.WaitingKind
@@ -11236,385 +11343,390 @@ var file_tavolo_api_v1_record_proto_goTypes = []any{
 	(*GetSessionRequest)(nil),         // 25: tavolo.api.v1.GetSessionRequest
 	(*MinutesFrame)(nil),              // 26: tavolo.api.v1.MinutesFrame
 	(*SessionView)(nil),               // 27: tavolo.api.v1.SessionView
-	(*DatesView)(nil),                 // 28: tavolo.api.v1.DatesView
-	(*DateView)(nil),                  // 29: tavolo.api.v1.DateView
-	(*DatesAnswerView)(nil),           // 30: tavolo.api.v1.DatesAnswerView
-	(*WritingView)(nil),               // 31: tavolo.api.v1.WritingView
-	(*FormView)(nil),                  // 32: tavolo.api.v1.FormView
-	(*DocumentView)(nil),              // 33: tavolo.api.v1.DocumentView
-	(*LeadView)(nil),                  // 34: tavolo.api.v1.LeadView
-	(*LeadAsk)(nil),                   // 35: tavolo.api.v1.LeadAsk
-	(*LeadChange)(nil),                // 36: tavolo.api.v1.LeadChange
-	(*Waiting)(nil),                   // 37: tavolo.api.v1.Waiting
-	(*ItemView)(nil),                  // 38: tavolo.api.v1.ItemView
-	(*ItemSource)(nil),                // 39: tavolo.api.v1.ItemSource
-	(*ReceivedReply)(nil),             // 40: tavolo.api.v1.ReceivedReply
-	(*ContributionView)(nil),          // 41: tavolo.api.v1.ContributionView
-	(*ListContributionsRequest)(nil),  // 42: tavolo.api.v1.ListContributionsRequest
-	(*ListContributionsResponse)(nil), // 43: tavolo.api.v1.ListContributionsResponse
-	(*GetDecisionRequest)(nil),        // 44: tavolo.api.v1.GetDecisionRequest
-	(*DecisionView)(nil),              // 45: tavolo.api.v1.DecisionView
-	(*InquiryView)(nil),               // 46: tavolo.api.v1.InquiryView
-	(*CorrectionView)(nil),            // 47: tavolo.api.v1.CorrectionView
-	(*AskedAgainView)(nil),            // 48: tavolo.api.v1.AskedAgainView
-	(*ObjectionView)(nil),             // 49: tavolo.api.v1.ObjectionView
-	(*TurnoutView)(nil),               // 50: tavolo.api.v1.TurnoutView
-	(*Headcount)(nil),                 // 51: tavolo.api.v1.Headcount
-	(*PaperCodeView)(nil),             // 52: tavolo.api.v1.PaperCodeView
-	(*LotView)(nil),                   // 53: tavolo.api.v1.LotView
-	(*BoxView)(nil),                   // 54: tavolo.api.v1.BoxView
-	(*OptionView)(nil),                // 55: tavolo.api.v1.OptionView
-	(*OpenDisputeView)(nil),           // 56: tavolo.api.v1.OpenDisputeView
-	(*BallotClaimView)(nil),           // 57: tavolo.api.v1.BallotClaimView
-	(*CorrectedBallotView)(nil),       // 58: tavolo.api.v1.CorrectedBallotView
-	(*DisputeView)(nil),               // 59: tavolo.api.v1.DisputeView
-	(*OpenPoint)(nil),                 // 60: tavolo.api.v1.OpenPoint
-	(*ActView)(nil),                   // 61: tavolo.api.v1.ActView
-	(*ImportMinutesRequest)(nil),      // 62: tavolo.api.v1.ImportMinutesRequest
-	(*ExportMinutesRequest)(nil),      // 63: tavolo.api.v1.ExportMinutesRequest
-	(*ExportMinutesResponse)(nil),     // 64: tavolo.api.v1.ExportMinutesResponse
-	(*DocumentRequest)(nil),           // 65: tavolo.api.v1.DocumentRequest
-	(*DocumentResponse)(nil),          // 66: tavolo.api.v1.DocumentResponse
-	(*DatesRequest)(nil),              // 67: tavolo.api.v1.DatesRequest
-	(*DatesResponse)(nil),             // 68: tavolo.api.v1.DatesResponse
-	(*WordsOfRequest)(nil),            // 69: tavolo.api.v1.WordsOfRequest
-	(*WordsOfResponse)(nil),           // 70: tavolo.api.v1.WordsOfResponse
-	(*OfOneRequest)(nil),              // 71: tavolo.api.v1.OfOneRequest
-	(*OfOneResponse)(nil),             // 72: tavolo.api.v1.OfOneResponse
-	(*OfOneMention)(nil),              // 73: tavolo.api.v1.OfOneMention
-	(*OfOneEntry)(nil),                // 74: tavolo.api.v1.OfOneEntry
-	(*OfOneText)(nil),                 // 75: tavolo.api.v1.OfOneText
-	(*LotRequest)(nil),                // 76: tavolo.api.v1.LotRequest
-	(*LotResponse)(nil),               // 77: tavolo.api.v1.LotResponse
-	(*LeadsRequest)(nil),              // 78: tavolo.api.v1.LeadsRequest
-	(*LeadsResponse)(nil),             // 79: tavolo.api.v1.LeadsResponse
-	(*RecordedRequest)(nil),           // 80: tavolo.api.v1.RecordedRequest
-	(*RecordedResponse)(nil),          // 81: tavolo.api.v1.RecordedResponse
-	(*DecisionSummary)(nil),           // 82: tavolo.api.v1.DecisionSummary
-	(*LapsedProxy)(nil),               // 83: tavolo.api.v1.LapsedProxy
-	(*RecordedProxy)(nil),             // 84: tavolo.api.v1.RecordedProxy
-	(*WordingView)(nil),               // 85: tavolo.api.v1.WordingView
-	(*AttachmentView)(nil),            // 86: tavolo.api.v1.AttachmentView
-	(*CircleView)(nil),                // 87: tavolo.api.v1.CircleView
-	(*FloorView)(nil),                 // 88: tavolo.api.v1.FloorView
-	(*TalkTime)(nil),                  // 89: tavolo.api.v1.TalkTime
-	(*AmendmentView)(nil),             // 90: tavolo.api.v1.AmendmentView
-	(*CountView)(nil),                 // 91: tavolo.api.v1.CountView
-	(*QuorumView)(nil),                // 92: tavolo.api.v1.QuorumView
-	(*QuorumNowView)(nil),             // 93: tavolo.api.v1.QuorumNowView
-	(*ConditionView)(nil),             // 94: tavolo.api.v1.ConditionView
-	(*GetTutoringRequest)(nil),        // 95: tavolo.api.v1.GetTutoringRequest
-	(*GetTutoringResponse)(nil),       // 96: tavolo.api.v1.GetTutoringResponse
-	(*GetOwnBallotsRequest)(nil),      // 97: tavolo.api.v1.GetOwnBallotsRequest
-	(*GetOwnBallotsResponse)(nil),     // 98: tavolo.api.v1.GetOwnBallotsResponse
-	(*OwnLines)(nil),                  // 99: tavolo.api.v1.OwnLines
-	(*OwnBallot)(nil),                 // 100: tavolo.api.v1.OwnBallot
-	nil,                               // 101: tavolo.api.v1.ParticipantView.ConsentSourcesEntry
-	nil,                               // 102: tavolo.api.v1.SessionView.UnnamedEntry
-	nil,                               // 103: tavolo.api.v1.DecisionView.UnnamedEntry
-	nil,                               // 104: tavolo.api.v1.RecordedRequest.KnownAsEntry
-	(*timestamppb.Timestamp)(nil),     // 105: google.protobuf.Timestamp
-	(v1.Scope)(0),                     // 106: tavolo.event.v1.Scope
-	(v1.Area)(0),                      // 107: tavolo.event.v1.Area
-	(v1.Stage)(0),                     // 108: tavolo.event.v1.Stage
-	(v1.TaskEnd)(0),                   // 109: tavolo.event.v1.TaskEnd
-	(*v1.Rule)(nil),                   // 110: tavolo.event.v1.Rule
-	(v1.LastWord)(0),                  // 111: tavolo.event.v1.LastWord
-	(v1.Office)(0),                    // 112: tavolo.event.v1.Office
-	(*v1.ConsentStated)(nil),          // 113: tavolo.event.v1.ConsentStated
-	(*MembershipEndView)(nil),         // 114: tavolo.api.v1.MembershipEndView
-	(*AnswerSource)(nil),              // 115: tavolo.api.v1.AnswerSource
-	(v1.SessionKind)(0),               // 116: tavolo.event.v1.SessionKind
-	(*MinutesView)(nil),               // 117: tavolo.api.v1.MinutesView
-	(*PreviousAgreement)(nil),         // 118: tavolo.api.v1.PreviousAgreement
-	(*ThemesView)(nil),                // 119: tavolo.api.v1.ThemesView
-	(*AttendanceCorrection)(nil),      // 120: tavolo.api.v1.AttendanceCorrection
-	(*ManagementView)(nil),            // 121: tavolo.api.v1.ManagementView
-	(*LateChange)(nil),                // 122: tavolo.api.v1.LateChange
-	(v1.DocumentKind)(0),              // 123: tavolo.event.v1.DocumentKind
-	(v1.ItemPurpose)(0),               // 124: tavolo.event.v1.ItemPurpose
-	(*QuestionnaireView)(nil),         // 125: tavolo.api.v1.QuestionnaireView
-	(v1.ContributionKind)(0),          // 126: tavolo.event.v1.ContributionKind
-	(v1.Reply)(0),                     // 127: tavolo.event.v1.Reply
-	(*v1.Charter)(nil),                // 128: tavolo.event.v1.Charter
-	(*v1.Elector)(nil),                // 129: tavolo.event.v1.Elector
-	(*v1.BallotCast)(nil),             // 130: tavolo.event.v1.BallotCast
-	(*v1.AdviceGiven)(nil),            // 131: tavolo.event.v1.AdviceGiven
-	(v1.Outcome)(0),                   // 132: tavolo.event.v1.Outcome
-	(v1.OutcomeReason)(0),             // 133: tavolo.event.v1.OutcomeReason
-	(*v1.Tally)(nil),                  // 134: tavolo.event.v1.Tally
-	(v1.Round)(0),                     // 135: tavolo.event.v1.Round
-	(*v1.AgreementAnswers)(nil),       // 136: tavolo.event.v1.AgreementAnswers
-	(*ConfirmationView)(nil),          // 137: tavolo.api.v1.ConfirmationView
-	(*v11.Summary)(nil),               // 138: tavolo.feed.v1.Summary
-	(v1.FollowUpStep)(0),              // 139: tavolo.event.v1.FollowUpStep
-	(v1.Capacity)(0),                  // 140: tavolo.event.v1.Capacity
-	(v1.Ratification)(0),              // 141: tavolo.event.v1.Ratification
-	(v1.Matter)(0),                    // 142: tavolo.event.v1.Matter
-	(v1.Telling)(0),                   // 143: tavolo.event.v1.Telling
-	(*BlindView)(nil),                 // 144: tavolo.api.v1.BlindView
-	(v1.Choice)(0),                    // 145: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),              // 146: tavolo.event.v1.Selection
-	(v1.DisputeEnd)(0),                // 147: tavolo.event.v1.DisputeEnd
-	(OpenPointKind)(0),                // 148: tavolo.api.v1.OpenPointKind
-	(*ReportedStep)(nil),              // 149: tavolo.api.v1.ReportedStep
-	(*v1.ActRecorded)(nil),            // 150: tavolo.event.v1.ActRecorded
-	(AnswerOrigin)(0),                 // 151: tavolo.api.v1.AnswerOrigin
-	(v1.CircleForm)(0),                // 152: tavolo.event.v1.CircleForm
-	(v1.BallotOrigin)(0),              // 153: tavolo.event.v1.BallotOrigin
+	(*LaterNotes)(nil),                // 28: tavolo.api.v1.LaterNotes
+	(*DatesView)(nil),                 // 29: tavolo.api.v1.DatesView
+	(*DateView)(nil),                  // 30: tavolo.api.v1.DateView
+	(*DatesAnswerView)(nil),           // 31: tavolo.api.v1.DatesAnswerView
+	(*WritingView)(nil),               // 32: tavolo.api.v1.WritingView
+	(*FormView)(nil),                  // 33: tavolo.api.v1.FormView
+	(*DocumentView)(nil),              // 34: tavolo.api.v1.DocumentView
+	(*LeadView)(nil),                  // 35: tavolo.api.v1.LeadView
+	(*LeadAsk)(nil),                   // 36: tavolo.api.v1.LeadAsk
+	(*LeadChange)(nil),                // 37: tavolo.api.v1.LeadChange
+	(*Waiting)(nil),                   // 38: tavolo.api.v1.Waiting
+	(*ItemView)(nil),                  // 39: tavolo.api.v1.ItemView
+	(*ItemSource)(nil),                // 40: tavolo.api.v1.ItemSource
+	(*ReceivedReply)(nil),             // 41: tavolo.api.v1.ReceivedReply
+	(*ContributionView)(nil),          // 42: tavolo.api.v1.ContributionView
+	(*ListContributionsRequest)(nil),  // 43: tavolo.api.v1.ListContributionsRequest
+	(*ListContributionsResponse)(nil), // 44: tavolo.api.v1.ListContributionsResponse
+	(*GetDecisionRequest)(nil),        // 45: tavolo.api.v1.GetDecisionRequest
+	(*DecisionView)(nil),              // 46: tavolo.api.v1.DecisionView
+	(*InquiryView)(nil),               // 47: tavolo.api.v1.InquiryView
+	(*CorrectionView)(nil),            // 48: tavolo.api.v1.CorrectionView
+	(*AskedAgainView)(nil),            // 49: tavolo.api.v1.AskedAgainView
+	(*ObjectionView)(nil),             // 50: tavolo.api.v1.ObjectionView
+	(*TurnoutView)(nil),               // 51: tavolo.api.v1.TurnoutView
+	(*Headcount)(nil),                 // 52: tavolo.api.v1.Headcount
+	(*PaperCodeView)(nil),             // 53: tavolo.api.v1.PaperCodeView
+	(*LotView)(nil),                   // 54: tavolo.api.v1.LotView
+	(*BoxView)(nil),                   // 55: tavolo.api.v1.BoxView
+	(*OptionView)(nil),                // 56: tavolo.api.v1.OptionView
+	(*OpenDisputeView)(nil),           // 57: tavolo.api.v1.OpenDisputeView
+	(*BallotClaimView)(nil),           // 58: tavolo.api.v1.BallotClaimView
+	(*CorrectedBallotView)(nil),       // 59: tavolo.api.v1.CorrectedBallotView
+	(*DisputeView)(nil),               // 60: tavolo.api.v1.DisputeView
+	(*OpenPoint)(nil),                 // 61: tavolo.api.v1.OpenPoint
+	(*ActView)(nil),                   // 62: tavolo.api.v1.ActView
+	(*ImportMinutesRequest)(nil),      // 63: tavolo.api.v1.ImportMinutesRequest
+	(*ExportMinutesRequest)(nil),      // 64: tavolo.api.v1.ExportMinutesRequest
+	(*ExportMinutesResponse)(nil),     // 65: tavolo.api.v1.ExportMinutesResponse
+	(*DocumentRequest)(nil),           // 66: tavolo.api.v1.DocumentRequest
+	(*DocumentResponse)(nil),          // 67: tavolo.api.v1.DocumentResponse
+	(*DatesRequest)(nil),              // 68: tavolo.api.v1.DatesRequest
+	(*DatesResponse)(nil),             // 69: tavolo.api.v1.DatesResponse
+	(*WordsOfRequest)(nil),            // 70: tavolo.api.v1.WordsOfRequest
+	(*WordsOfResponse)(nil),           // 71: tavolo.api.v1.WordsOfResponse
+	(*OfOneRequest)(nil),              // 72: tavolo.api.v1.OfOneRequest
+	(*OfOneResponse)(nil),             // 73: tavolo.api.v1.OfOneResponse
+	(*OfOneMention)(nil),              // 74: tavolo.api.v1.OfOneMention
+	(*OfOneEntry)(nil),                // 75: tavolo.api.v1.OfOneEntry
+	(*OfOneText)(nil),                 // 76: tavolo.api.v1.OfOneText
+	(*LotRequest)(nil),                // 77: tavolo.api.v1.LotRequest
+	(*LotResponse)(nil),               // 78: tavolo.api.v1.LotResponse
+	(*LeadsRequest)(nil),              // 79: tavolo.api.v1.LeadsRequest
+	(*LeadsResponse)(nil),             // 80: tavolo.api.v1.LeadsResponse
+	(*RecordedRequest)(nil),           // 81: tavolo.api.v1.RecordedRequest
+	(*RecordedResponse)(nil),          // 82: tavolo.api.v1.RecordedResponse
+	(*DecisionSummary)(nil),           // 83: tavolo.api.v1.DecisionSummary
+	(*LapsedProxy)(nil),               // 84: tavolo.api.v1.LapsedProxy
+	(*RecordedProxy)(nil),             // 85: tavolo.api.v1.RecordedProxy
+	(*WordingView)(nil),               // 86: tavolo.api.v1.WordingView
+	(*AttachmentView)(nil),            // 87: tavolo.api.v1.AttachmentView
+	(*CircleView)(nil),                // 88: tavolo.api.v1.CircleView
+	(*FloorView)(nil),                 // 89: tavolo.api.v1.FloorView
+	(*TalkTime)(nil),                  // 90: tavolo.api.v1.TalkTime
+	(*AmendmentView)(nil),             // 91: tavolo.api.v1.AmendmentView
+	(*CountView)(nil),                 // 92: tavolo.api.v1.CountView
+	(*QuorumView)(nil),                // 93: tavolo.api.v1.QuorumView
+	(*QuorumNowView)(nil),             // 94: tavolo.api.v1.QuorumNowView
+	(*ConditionView)(nil),             // 95: tavolo.api.v1.ConditionView
+	(*GetTutoringRequest)(nil),        // 96: tavolo.api.v1.GetTutoringRequest
+	(*GetTutoringResponse)(nil),       // 97: tavolo.api.v1.GetTutoringResponse
+	(*GetOwnBallotsRequest)(nil),      // 98: tavolo.api.v1.GetOwnBallotsRequest
+	(*GetOwnBallotsResponse)(nil),     // 99: tavolo.api.v1.GetOwnBallotsResponse
+	(*OwnLines)(nil),                  // 100: tavolo.api.v1.OwnLines
+	(*OwnBallot)(nil),                 // 101: tavolo.api.v1.OwnBallot
+	nil,                               // 102: tavolo.api.v1.ParticipantView.ConsentSourcesEntry
+	nil,                               // 103: tavolo.api.v1.SessionView.UnnamedEntry
+	nil,                               // 104: tavolo.api.v1.DecisionView.UnnamedEntry
+	nil,                               // 105: tavolo.api.v1.RecordedRequest.KnownAsEntry
+	(*timestamppb.Timestamp)(nil),     // 106: google.protobuf.Timestamp
+	(v1.Scope)(0),                     // 107: tavolo.event.v1.Scope
+	(v1.Area)(0),                      // 108: tavolo.event.v1.Area
+	(v1.Stage)(0),                     // 109: tavolo.event.v1.Stage
+	(v1.TaskEnd)(0),                   // 110: tavolo.event.v1.TaskEnd
+	(*v1.Rule)(nil),                   // 111: tavolo.event.v1.Rule
+	(v1.LastWord)(0),                  // 112: tavolo.event.v1.LastWord
+	(v1.Office)(0),                    // 113: tavolo.event.v1.Office
+	(*v1.ConsentStated)(nil),          // 114: tavolo.event.v1.ConsentStated
+	(*MembershipEndView)(nil),         // 115: tavolo.api.v1.MembershipEndView
+	(*AnswerSource)(nil),              // 116: tavolo.api.v1.AnswerSource
+	(v1.SessionKind)(0),               // 117: tavolo.event.v1.SessionKind
+	(*MinutesView)(nil),               // 118: tavolo.api.v1.MinutesView
+	(*PreviousAgreement)(nil),         // 119: tavolo.api.v1.PreviousAgreement
+	(*ThemesView)(nil),                // 120: tavolo.api.v1.ThemesView
+	(*AttendanceCorrection)(nil),      // 121: tavolo.api.v1.AttendanceCorrection
+	(*ManagementView)(nil),            // 122: tavolo.api.v1.ManagementView
+	(*LateChange)(nil),                // 123: tavolo.api.v1.LateChange
+	(*NoteParagraph)(nil),             // 124: tavolo.api.v1.NoteParagraph
+	(v1.DocumentKind)(0),              // 125: tavolo.event.v1.DocumentKind
+	(v1.ItemPurpose)(0),               // 126: tavolo.event.v1.ItemPurpose
+	(*QuestionnaireView)(nil),         // 127: tavolo.api.v1.QuestionnaireView
+	(v1.ContributionKind)(0),          // 128: tavolo.event.v1.ContributionKind
+	(v1.Reply)(0),                     // 129: tavolo.event.v1.Reply
+	(*v1.Charter)(nil),                // 130: tavolo.event.v1.Charter
+	(*v1.Elector)(nil),                // 131: tavolo.event.v1.Elector
+	(*v1.BallotCast)(nil),             // 132: tavolo.event.v1.BallotCast
+	(*v1.AdviceGiven)(nil),            // 133: tavolo.event.v1.AdviceGiven
+	(v1.Outcome)(0),                   // 134: tavolo.event.v1.Outcome
+	(v1.OutcomeReason)(0),             // 135: tavolo.event.v1.OutcomeReason
+	(*v1.Tally)(nil),                  // 136: tavolo.event.v1.Tally
+	(v1.Round)(0),                     // 137: tavolo.event.v1.Round
+	(*v1.AgreementAnswers)(nil),       // 138: tavolo.event.v1.AgreementAnswers
+	(*ConfirmationView)(nil),          // 139: tavolo.api.v1.ConfirmationView
+	(*v11.Summary)(nil),               // 140: tavolo.feed.v1.Summary
+	(v1.FollowUpStep)(0),              // 141: tavolo.event.v1.FollowUpStep
+	(v1.Capacity)(0),                  // 142: tavolo.event.v1.Capacity
+	(v1.Ratification)(0),              // 143: tavolo.event.v1.Ratification
+	(v1.Matter)(0),                    // 144: tavolo.event.v1.Matter
+	(v1.Telling)(0),                   // 145: tavolo.event.v1.Telling
+	(*BlindView)(nil),                 // 146: tavolo.api.v1.BlindView
+	(v1.Choice)(0),                    // 147: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),              // 148: tavolo.event.v1.Selection
+	(v1.DisputeEnd)(0),                // 149: tavolo.event.v1.DisputeEnd
+	(OpenPointKind)(0),                // 150: tavolo.api.v1.OpenPointKind
+	(*ReportedStep)(nil),              // 151: tavolo.api.v1.ReportedStep
+	(*v1.ActRecorded)(nil),            // 152: tavolo.event.v1.ActRecorded
+	(AnswerOrigin)(0),                 // 153: tavolo.api.v1.AnswerOrigin
+	(v1.CircleForm)(0),                // 154: tavolo.event.v1.CircleForm
+	(v1.BallotOrigin)(0),              // 155: tavolo.event.v1.BallotOrigin
 }
 var file_tavolo_api_v1_record_proto_depIdxs = []int32{
-	105, // 0: tavolo.api.v1.ListWorkspacesRequest.known_at:type_name -> google.protobuf.Timestamp
-	105, // 1: tavolo.api.v1.ListWorkspacesRequest.as_of:type_name -> google.protobuf.Timestamp
+	106, // 0: tavolo.api.v1.ListWorkspacesRequest.known_at:type_name -> google.protobuf.Timestamp
+	106, // 1: tavolo.api.v1.ListWorkspacesRequest.as_of:type_name -> google.protobuf.Timestamp
 	10,  // 2: tavolo.api.v1.ListWorkspacesResponse.workspaces:type_name -> tavolo.api.v1.WorkspaceView
 	8,   // 3: tavolo.api.v1.ListWorkspacesResponse.partitions:type_name -> tavolo.api.v1.PartitionView
 	9,   // 4: tavolo.api.v1.PartitionView.areas:type_name -> tavolo.api.v1.MacroAreaView
 	14,  // 5: tavolo.api.v1.WorkspaceView.initiatives:type_name -> tavolo.api.v1.InitiativeSummary
-	105, // 6: tavolo.api.v1.WorkspaceView.current_until:type_name -> google.protobuf.Timestamp
-	105, // 7: tavolo.api.v1.WorkspaceView.closed_at:type_name -> google.protobuf.Timestamp
-	105, // 8: tavolo.api.v1.WorkspaceView.signed_at:type_name -> google.protobuf.Timestamp
+	106, // 6: tavolo.api.v1.WorkspaceView.current_until:type_name -> google.protobuf.Timestamp
+	106, // 7: tavolo.api.v1.WorkspaceView.closed_at:type_name -> google.protobuf.Timestamp
+	106, // 8: tavolo.api.v1.WorkspaceView.signed_at:type_name -> google.protobuf.Timestamp
 	13,  // 9: tavolo.api.v1.StandingResponse.standings:type_name -> tavolo.api.v1.Standing
-	105, // 10: tavolo.api.v1.Standing.current_until:type_name -> google.protobuf.Timestamp
-	106, // 11: tavolo.api.v1.InitiativeSummary.scope:type_name -> tavolo.event.v1.Scope
-	107, // 12: tavolo.api.v1.InitiativeSummary.area:type_name -> tavolo.event.v1.Area
-	108, // 13: tavolo.api.v1.InitiativeSummary.stage:type_name -> tavolo.event.v1.Stage
-	105, // 14: tavolo.api.v1.InitiativeSummary.ended_at:type_name -> google.protobuf.Timestamp
+	106, // 10: tavolo.api.v1.Standing.current_until:type_name -> google.protobuf.Timestamp
+	107, // 11: tavolo.api.v1.InitiativeSummary.scope:type_name -> tavolo.event.v1.Scope
+	108, // 12: tavolo.api.v1.InitiativeSummary.area:type_name -> tavolo.event.v1.Area
+	109, // 13: tavolo.api.v1.InitiativeSummary.stage:type_name -> tavolo.event.v1.Stage
+	106, // 14: tavolo.api.v1.InitiativeSummary.ended_at:type_name -> google.protobuf.Timestamp
 	14,  // 15: tavolo.api.v1.InitiativeView.initiative:type_name -> tavolo.api.v1.InitiativeSummary
 	22,  // 16: tavolo.api.v1.InitiativeView.participants:type_name -> tavolo.api.v1.ParticipantView
 	24,  // 17: tavolo.api.v1.InitiativeView.sessions:type_name -> tavolo.api.v1.SessionSummary
-	38,  // 18: tavolo.api.v1.InitiativeView.items:type_name -> tavolo.api.v1.ItemView
-	82,  // 19: tavolo.api.v1.InitiativeView.decisions:type_name -> tavolo.api.v1.DecisionSummary
+	39,  // 18: tavolo.api.v1.InitiativeView.items:type_name -> tavolo.api.v1.ItemView
+	83,  // 19: tavolo.api.v1.InitiativeView.decisions:type_name -> tavolo.api.v1.DecisionSummary
 	21,  // 20: tavolo.api.v1.InitiativeView.unlogged:type_name -> tavolo.api.v1.UnloggedView
 	20,  // 21: tavolo.api.v1.InitiativeView.sides:type_name -> tavolo.api.v1.SideView
 	19,  // 22: tavolo.api.v1.InitiativeView.standing_rules:type_name -> tavolo.api.v1.StandingRuleView
 	18,  // 23: tavolo.api.v1.InitiativeView.tasks:type_name -> tavolo.api.v1.TaskView
 	17,  // 24: tavolo.api.v1.InitiativeView.letterhead:type_name -> tavolo.api.v1.Letterhead
 	22,  // 25: tavolo.api.v1.InitiativeView.guests:type_name -> tavolo.api.v1.ParticipantView
-	109, // 26: tavolo.api.v1.TaskView.end:type_name -> tavolo.event.v1.TaskEnd
-	105, // 27: tavolo.api.v1.TaskView.taken_at:type_name -> google.protobuf.Timestamp
-	105, // 28: tavolo.api.v1.TaskView.ended_at:type_name -> google.protobuf.Timestamp
-	105, // 29: tavolo.api.v1.TaskView.changed_at:type_name -> google.protobuf.Timestamp
-	110, // 30: tavolo.api.v1.StandingRuleView.rule:type_name -> tavolo.event.v1.Rule
-	105, // 31: tavolo.api.v1.StandingRuleView.since:type_name -> google.protobuf.Timestamp
-	111, // 32: tavolo.api.v1.StandingRuleView.last_word:type_name -> tavolo.event.v1.LastWord
-	105, // 33: tavolo.api.v1.UnloggedView.at:type_name -> google.protobuf.Timestamp
-	112, // 34: tavolo.api.v1.ParticipantView.offices:type_name -> tavolo.event.v1.Office
-	113, // 35: tavolo.api.v1.ParticipantView.consents:type_name -> tavolo.event.v1.ConsentStated
-	105, // 36: tavolo.api.v1.ParticipantView.came_at:type_name -> google.protobuf.Timestamp
-	105, // 37: tavolo.api.v1.ParticipantView.left_at:type_name -> google.protobuf.Timestamp
+	110, // 26: tavolo.api.v1.TaskView.end:type_name -> tavolo.event.v1.TaskEnd
+	106, // 27: tavolo.api.v1.TaskView.taken_at:type_name -> google.protobuf.Timestamp
+	106, // 28: tavolo.api.v1.TaskView.ended_at:type_name -> google.protobuf.Timestamp
+	106, // 29: tavolo.api.v1.TaskView.changed_at:type_name -> google.protobuf.Timestamp
+	111, // 30: tavolo.api.v1.StandingRuleView.rule:type_name -> tavolo.event.v1.Rule
+	106, // 31: tavolo.api.v1.StandingRuleView.since:type_name -> google.protobuf.Timestamp
+	112, // 32: tavolo.api.v1.StandingRuleView.last_word:type_name -> tavolo.event.v1.LastWord
+	106, // 33: tavolo.api.v1.UnloggedView.at:type_name -> google.protobuf.Timestamp
+	113, // 34: tavolo.api.v1.ParticipantView.offices:type_name -> tavolo.event.v1.Office
+	114, // 35: tavolo.api.v1.ParticipantView.consents:type_name -> tavolo.event.v1.ConsentStated
+	106, // 36: tavolo.api.v1.ParticipantView.came_at:type_name -> google.protobuf.Timestamp
+	106, // 37: tavolo.api.v1.ParticipantView.left_at:type_name -> google.protobuf.Timestamp
 	23,  // 38: tavolo.api.v1.ParticipantView.delegation:type_name -> tavolo.api.v1.DelegationView
-	105, // 39: tavolo.api.v1.ParticipantView.member_since:type_name -> google.protobuf.Timestamp
-	114, // 40: tavolo.api.v1.ParticipantView.membership_end:type_name -> tavolo.api.v1.MembershipEndView
-	115, // 41: tavolo.api.v1.ParticipantView.side_source:type_name -> tavolo.api.v1.AnswerSource
-	101, // 42: tavolo.api.v1.ParticipantView.consent_sources:type_name -> tavolo.api.v1.ParticipantView.ConsentSourcesEntry
-	116, // 43: tavolo.api.v1.SessionSummary.kind:type_name -> tavolo.event.v1.SessionKind
+	106, // 39: tavolo.api.v1.ParticipantView.member_since:type_name -> google.protobuf.Timestamp
+	115, // 40: tavolo.api.v1.ParticipantView.membership_end:type_name -> tavolo.api.v1.MembershipEndView
+	116, // 41: tavolo.api.v1.ParticipantView.side_source:type_name -> tavolo.api.v1.AnswerSource
+	102, // 42: tavolo.api.v1.ParticipantView.consent_sources:type_name -> tavolo.api.v1.ParticipantView.ConsentSourcesEntry
+	117, // 43: tavolo.api.v1.SessionSummary.kind:type_name -> tavolo.event.v1.SessionKind
 	0,   // 44: tavolo.api.v1.SessionSummary.phase:type_name -> tavolo.api.v1.SessionPhase
-	105, // 45: tavolo.api.v1.SessionSummary.starts_at:type_name -> google.protobuf.Timestamp
-	105, // 46: tavolo.api.v1.SessionSummary.opened_at:type_name -> google.protobuf.Timestamp
-	105, // 47: tavolo.api.v1.SessionSummary.closed_at:type_name -> google.protobuf.Timestamp
-	105, // 48: tavolo.api.v1.SessionSummary.moved_from:type_name -> google.protobuf.Timestamp
-	105, // 49: tavolo.api.v1.SessionSummary.called_off_at:type_name -> google.protobuf.Timestamp
-	117, // 50: tavolo.api.v1.SessionSummary.approval:type_name -> tavolo.api.v1.MinutesView
+	106, // 45: tavolo.api.v1.SessionSummary.starts_at:type_name -> google.protobuf.Timestamp
+	106, // 46: tavolo.api.v1.SessionSummary.opened_at:type_name -> google.protobuf.Timestamp
+	106, // 47: tavolo.api.v1.SessionSummary.closed_at:type_name -> google.protobuf.Timestamp
+	106, // 48: tavolo.api.v1.SessionSummary.moved_from:type_name -> google.protobuf.Timestamp
+	106, // 49: tavolo.api.v1.SessionSummary.called_off_at:type_name -> google.protobuf.Timestamp
+	118, // 50: tavolo.api.v1.SessionSummary.approval:type_name -> tavolo.api.v1.MinutesView
 	24,  // 51: tavolo.api.v1.MinutesFrame.next:type_name -> tavolo.api.v1.SessionSummary
 	18,  // 52: tavolo.api.v1.MinutesFrame.later_tasks:type_name -> tavolo.api.v1.TaskView
-	60,  // 53: tavolo.api.v1.MinutesFrame.outcomes_at_close:type_name -> tavolo.api.v1.OpenPoint
+	61,  // 53: tavolo.api.v1.MinutesFrame.outcomes_at_close:type_name -> tavolo.api.v1.OpenPoint
 	17,  // 54: tavolo.api.v1.MinutesFrame.letterhead:type_name -> tavolo.api.v1.Letterhead
 	24,  // 55: tavolo.api.v1.SessionView.session:type_name -> tavolo.api.v1.SessionSummary
 	22,  // 56: tavolo.api.v1.SessionView.seats:type_name -> tavolo.api.v1.ParticipantView
-	38,  // 57: tavolo.api.v1.SessionView.items:type_name -> tavolo.api.v1.ItemView
-	88,  // 58: tavolo.api.v1.SessionView.floor:type_name -> tavolo.api.v1.FloorView
-	89,  // 59: tavolo.api.v1.SessionView.talk:type_name -> tavolo.api.v1.TalkTime
+	39,  // 57: tavolo.api.v1.SessionView.items:type_name -> tavolo.api.v1.ItemView
+	89,  // 58: tavolo.api.v1.SessionView.floor:type_name -> tavolo.api.v1.FloorView
+	90,  // 59: tavolo.api.v1.SessionView.talk:type_name -> tavolo.api.v1.TalkTime
 	20,  // 60: tavolo.api.v1.SessionView.sides:type_name -> tavolo.api.v1.SideView
-	34,  // 61: tavolo.api.v1.SessionView.lead:type_name -> tavolo.api.v1.LeadView
-	37,  // 62: tavolo.api.v1.SessionView.waiting:type_name -> tavolo.api.v1.Waiting
-	102, // 63: tavolo.api.v1.SessionView.unnamed:type_name -> tavolo.api.v1.SessionView.UnnamedEntry
+	35,  // 61: tavolo.api.v1.SessionView.lead:type_name -> tavolo.api.v1.LeadView
+	38,  // 62: tavolo.api.v1.SessionView.waiting:type_name -> tavolo.api.v1.Waiting
+	103, // 63: tavolo.api.v1.SessionView.unnamed:type_name -> tavolo.api.v1.SessionView.UnnamedEntry
 	18,  // 64: tavolo.api.v1.SessionView.tasks:type_name -> tavolo.api.v1.TaskView
-	87,  // 65: tavolo.api.v1.SessionView.circle:type_name -> tavolo.api.v1.CircleView
-	105, // 66: tavolo.api.v1.SessionView.without_break_since:type_name -> google.protobuf.Timestamp
-	31,  // 67: tavolo.api.v1.SessionView.writing:type_name -> tavolo.api.v1.WritingView
-	32,  // 68: tavolo.api.v1.SessionView.forms:type_name -> tavolo.api.v1.FormView
-	33,  // 69: tavolo.api.v1.SessionView.documents:type_name -> tavolo.api.v1.DocumentView
-	28,  // 70: tavolo.api.v1.SessionView.dates:type_name -> tavolo.api.v1.DatesView
+	88,  // 65: tavolo.api.v1.SessionView.circle:type_name -> tavolo.api.v1.CircleView
+	106, // 66: tavolo.api.v1.SessionView.without_break_since:type_name -> google.protobuf.Timestamp
+	32,  // 67: tavolo.api.v1.SessionView.writing:type_name -> tavolo.api.v1.WritingView
+	33,  // 68: tavolo.api.v1.SessionView.forms:type_name -> tavolo.api.v1.FormView
+	34,  // 69: tavolo.api.v1.SessionView.documents:type_name -> tavolo.api.v1.DocumentView
+	29,  // 70: tavolo.api.v1.SessionView.dates:type_name -> tavolo.api.v1.DatesView
 	24,  // 71: tavolo.api.v1.SessionView.previous_minutes:type_name -> tavolo.api.v1.SessionSummary
-	118, // 72: tavolo.api.v1.SessionView.previous_agreements:type_name -> tavolo.api.v1.PreviousAgreement
+	119, // 72: tavolo.api.v1.SessionView.previous_agreements:type_name -> tavolo.api.v1.PreviousAgreement
 	19,  // 73: tavolo.api.v1.SessionView.usual_rule:type_name -> tavolo.api.v1.StandingRuleView
-	39,  // 74: tavolo.api.v1.SessionView.questionnaires:type_name -> tavolo.api.v1.ItemSource
-	119, // 75: tavolo.api.v1.SessionView.themes:type_name -> tavolo.api.v1.ThemesView
-	120, // 76: tavolo.api.v1.SessionView.attendance_corrections:type_name -> tavolo.api.v1.AttendanceCorrection
+	40,  // 74: tavolo.api.v1.SessionView.questionnaires:type_name -> tavolo.api.v1.ItemSource
+	120, // 75: tavolo.api.v1.SessionView.themes:type_name -> tavolo.api.v1.ThemesView
+	121, // 76: tavolo.api.v1.SessionView.attendance_corrections:type_name -> tavolo.api.v1.AttendanceCorrection
 	26,  // 77: tavolo.api.v1.SessionView.minutes_frame:type_name -> tavolo.api.v1.MinutesFrame
-	60,  // 78: tavolo.api.v1.SessionView.open_points:type_name -> tavolo.api.v1.OpenPoint
+	61,  // 78: tavolo.api.v1.SessionView.open_points:type_name -> tavolo.api.v1.OpenPoint
 	24,  // 79: tavolo.api.v1.SessionView.earlier_minutes:type_name -> tavolo.api.v1.SessionSummary
-	121, // 80: tavolo.api.v1.SessionView.management:type_name -> tavolo.api.v1.ManagementView
-	122, // 81: tavolo.api.v1.SessionView.late_changes:type_name -> tavolo.api.v1.LateChange
-	122, // 82: tavolo.api.v1.SessionView.changes_to_approve:type_name -> tavolo.api.v1.LateChange
+	122, // 80: tavolo.api.v1.SessionView.management:type_name -> tavolo.api.v1.ManagementView
+	123, // 81: tavolo.api.v1.SessionView.late_changes:type_name -> tavolo.api.v1.LateChange
+	123, // 82: tavolo.api.v1.SessionView.changes_to_approve:type_name -> tavolo.api.v1.LateChange
 	22,  // 83: tavolo.api.v1.SessionView.guests:type_name -> tavolo.api.v1.ParticipantView
-	29,  // 84: tavolo.api.v1.DatesView.dates:type_name -> tavolo.api.v1.DateView
-	105, // 85: tavolo.api.v1.DatesView.chosen:type_name -> google.protobuf.Timestamp
-	30,  // 86: tavolo.api.v1.DatesView.answers:type_name -> tavolo.api.v1.DatesAnswerView
-	105, // 87: tavolo.api.v1.DateView.starts_at:type_name -> google.protobuf.Timestamp
-	105, // 88: tavolo.api.v1.DatesAnswerView.can:type_name -> google.protobuf.Timestamp
-	105, // 89: tavolo.api.v1.FormView.at:type_name -> google.protobuf.Timestamp
-	105, // 90: tavolo.api.v1.FormView.until:type_name -> google.protobuf.Timestamp
-	123, // 91: tavolo.api.v1.DocumentView.kind:type_name -> tavolo.event.v1.DocumentKind
-	105, // 92: tavolo.api.v1.DocumentView.at:type_name -> google.protobuf.Timestamp
-	3,   // 93: tavolo.api.v1.DocumentView.gone:type_name -> tavolo.api.v1.WordsGone
-	35,  // 94: tavolo.api.v1.LeadView.asks:type_name -> tavolo.api.v1.LeadAsk
-	36,  // 95: tavolo.api.v1.LeadView.changes:type_name -> tavolo.api.v1.LeadChange
-	105, // 96: tavolo.api.v1.LeadChange.at:type_name -> google.protobuf.Timestamp
-	1,   // 97: tavolo.api.v1.Waiting.kind:type_name -> tavolo.api.v1.WaitingKind
-	105, // 98: tavolo.api.v1.Waiting.at:type_name -> google.protobuf.Timestamp
-	2,   // 99: tavolo.api.v1.ItemView.phase:type_name -> tavolo.api.v1.ItemPhase
-	41,  // 100: tavolo.api.v1.ItemView.contributions:type_name -> tavolo.api.v1.ContributionView
-	45,  // 101: tavolo.api.v1.ItemView.decisions:type_name -> tavolo.api.v1.DecisionView
-	85,  // 102: tavolo.api.v1.ItemView.wordings:type_name -> tavolo.api.v1.WordingView
-	86,  // 103: tavolo.api.v1.ItemView.attachments:type_name -> tavolo.api.v1.AttachmentView
-	124, // 104: tavolo.api.v1.ItemView.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	105, // 105: tavolo.api.v1.ItemView.reached_at:type_name -> google.protobuf.Timestamp
-	105, // 106: tavolo.api.v1.ItemView.answered_at:type_name -> google.protobuf.Timestamp
-	40,  // 107: tavolo.api.v1.ItemView.replies:type_name -> tavolo.api.v1.ReceivedReply
-	39,  // 108: tavolo.api.v1.ItemView.sources:type_name -> tavolo.api.v1.ItemSource
-	24,  // 109: tavolo.api.v1.ItemView.postponed_in:type_name -> tavolo.api.v1.SessionSummary
-	125, // 110: tavolo.api.v1.ItemSource.stated:type_name -> tavolo.api.v1.QuestionnaireView
-	105, // 111: tavolo.api.v1.ReceivedReply.at:type_name -> google.protobuf.Timestamp
-	126, // 112: tavolo.api.v1.ContributionView.kind:type_name -> tavolo.event.v1.ContributionKind
-	127, // 113: tavolo.api.v1.ContributionView.reply:type_name -> tavolo.event.v1.Reply
-	105, // 114: tavolo.api.v1.ContributionView.at:type_name -> google.protobuf.Timestamp
-	105, // 115: tavolo.api.v1.ContributionView.corrected_at:type_name -> google.protobuf.Timestamp
-	3,   // 116: tavolo.api.v1.ContributionView.words_gone:type_name -> tavolo.api.v1.WordsGone
-	41,  // 117: tavolo.api.v1.ListContributionsResponse.contributions:type_name -> tavolo.api.v1.ContributionView
-	105, // 118: tavolo.api.v1.GetDecisionRequest.known_at:type_name -> google.protobuf.Timestamp
-	4,   // 119: tavolo.api.v1.DecisionView.phase:type_name -> tavolo.api.v1.DecisionPhase
-	128, // 120: tavolo.api.v1.DecisionView.charter:type_name -> tavolo.event.v1.Charter
-	129, // 121: tavolo.api.v1.DecisionView.electors:type_name -> tavolo.event.v1.Elector
-	130, // 122: tavolo.api.v1.DecisionView.ballots:type_name -> tavolo.event.v1.BallotCast
-	131, // 123: tavolo.api.v1.DecisionView.advice:type_name -> tavolo.event.v1.AdviceGiven
-	132, // 124: tavolo.api.v1.DecisionView.outcome:type_name -> tavolo.event.v1.Outcome
-	133, // 125: tavolo.api.v1.DecisionView.outcome_reason:type_name -> tavolo.event.v1.OutcomeReason
-	134, // 126: tavolo.api.v1.DecisionView.tally:type_name -> tavolo.event.v1.Tally
-	105, // 127: tavolo.api.v1.DecisionView.opened_at:type_name -> google.protobuf.Timestamp
-	105, // 128: tavolo.api.v1.DecisionView.closes_at:type_name -> google.protobuf.Timestamp
-	105, // 129: tavolo.api.v1.DecisionView.closed_at:type_name -> google.protobuf.Timestamp
-	61,  // 130: tavolo.api.v1.DecisionView.acts:type_name -> tavolo.api.v1.ActView
-	129, // 131: tavolo.api.v1.DecisionView.planned_electors:type_name -> tavolo.event.v1.Elector
-	135, // 132: tavolo.api.v1.DecisionView.round:type_name -> tavolo.event.v1.Round
-	90,  // 133: tavolo.api.v1.DecisionView.amendments:type_name -> tavolo.api.v1.AmendmentView
-	91,  // 134: tavolo.api.v1.DecisionView.count:type_name -> tavolo.api.v1.CountView
-	59,  // 135: tavolo.api.v1.DecisionView.disputes:type_name -> tavolo.api.v1.DisputeView
-	56,  // 136: tavolo.api.v1.DecisionView.open_disputes:type_name -> tavolo.api.v1.OpenDisputeView
-	105, // 137: tavolo.api.v1.DecisionView.cancelled_at:type_name -> google.protobuf.Timestamp
-	20,  // 138: tavolo.api.v1.DecisionView.sides:type_name -> tavolo.api.v1.SideView
-	19,  // 139: tavolo.api.v1.DecisionView.standing_rule:type_name -> tavolo.api.v1.StandingRuleView
-	136, // 140: tavolo.api.v1.DecisionView.answers:type_name -> tavolo.event.v1.AgreementAnswers
-	132, // 141: tavolo.api.v1.DecisionView.stated_outcome:type_name -> tavolo.event.v1.Outcome
-	103, // 142: tavolo.api.v1.DecisionView.unnamed:type_name -> tavolo.api.v1.DecisionView.UnnamedEntry
-	55,  // 143: tavolo.api.v1.DecisionView.options:type_name -> tavolo.api.v1.OptionView
-	53,  // 144: tavolo.api.v1.DecisionView.lot:type_name -> tavolo.api.v1.LotView
-	54,  // 145: tavolo.api.v1.DecisionView.box:type_name -> tavolo.api.v1.BoxView
-	52,  // 146: tavolo.api.v1.DecisionView.paper_codes:type_name -> tavolo.api.v1.PaperCodeView
-	93,  // 147: tavolo.api.v1.DecisionView.quorums_now:type_name -> tavolo.api.v1.QuorumNowView
-	50,  // 148: tavolo.api.v1.DecisionView.turnout:type_name -> tavolo.api.v1.TurnoutView
-	51,  // 149: tavolo.api.v1.DecisionView.headcount:type_name -> tavolo.api.v1.Headcount
-	58,  // 150: tavolo.api.v1.DecisionView.corrected_ballots:type_name -> tavolo.api.v1.CorrectedBallotView
-	48,  // 151: tavolo.api.v1.DecisionView.asked_again:type_name -> tavolo.api.v1.AskedAgainView
-	46,  // 152: tavolo.api.v1.DecisionView.inquiries:type_name -> tavolo.api.v1.InquiryView
-	47,  // 153: tavolo.api.v1.DecisionView.record_corrections:type_name -> tavolo.api.v1.CorrectionView
-	137, // 154: tavolo.api.v1.DecisionView.confirmation:type_name -> tavolo.api.v1.ConfirmationView
-	83,  // 155: tavolo.api.v1.DecisionView.lapsed_proxies:type_name -> tavolo.api.v1.LapsedProxy
-	39,  // 156: tavolo.api.v1.DecisionView.sources:type_name -> tavolo.api.v1.ItemSource
-	138, // 157: tavolo.api.v1.DecisionView.summary:type_name -> tavolo.feed.v1.Summary
-	137, // 158: tavolo.api.v1.DecisionView.request:type_name -> tavolo.api.v1.ConfirmationView
-	18,  // 159: tavolo.api.v1.DecisionView.tasks:type_name -> tavolo.api.v1.TaskView
-	61,  // 160: tavolo.api.v1.DecisionView.corrected_acts:type_name -> tavolo.api.v1.ActView
-	139, // 161: tavolo.api.v1.DecisionView.next_steps:type_name -> tavolo.event.v1.FollowUpStep
-	105, // 162: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
-	105, // 163: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
-	105, // 164: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
-	140, // 165: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
-	132, // 166: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	132, // 167: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
-	134, // 168: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
-	134, // 169: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
-	110, // 170: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
-	110, // 171: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
-	141, // 172: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
-	141, // 173: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
-	142, // 174: tavolo.api.v1.CorrectionView.matter_before:type_name -> tavolo.event.v1.Matter
-	142, // 175: tavolo.api.v1.CorrectionView.matter_after:type_name -> tavolo.event.v1.Matter
-	49,  // 176: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
-	105, // 177: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
-	143, // 178: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
-	144, // 179: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
-	105, // 180: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
-	105, // 181: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
-	105, // 182: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
-	57,  // 183: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
-	145, // 184: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
-	146, // 185: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
-	145, // 186: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
-	146, // 187: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
-	132, // 188: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
-	145, // 189: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
-	146, // 190: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
-	145, // 191: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
-	146, // 192: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
-	132, // 193: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	132, // 194: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
-	134, // 195: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
-	134, // 196: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
-	105, // 197: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
-	105, // 198: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
-	147, // 199: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
-	148, // 200: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
-	138, // 201: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
-	18,  // 202: tavolo.api.v1.OpenPoint.task:type_name -> tavolo.api.v1.TaskView
-	149, // 203: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
-	150, // 204: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
-	105, // 205: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
-	139, // 206: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
-	151, // 207: tavolo.api.v1.ActView.origin:type_name -> tavolo.api.v1.AnswerOrigin
-	123, // 208: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
-	24,  // 209: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
-	28,  // 210: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
-	74,  // 211: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
-	73,  // 212: tavolo.api.v1.OfOneResponse.mentions:type_name -> tavolo.api.v1.OfOneMention
-	105, // 213: tavolo.api.v1.OfOneMention.at:type_name -> google.protobuf.Timestamp
-	105, // 214: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
-	75,  // 215: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
-	104, // 216: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
-	4,   // 217: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
-	132, // 218: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
-	105, // 219: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
-	105, // 220: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
-	5,   // 221: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
-	105, // 222: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
-	105, // 223: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
-	84,  // 224: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
-	137, // 225: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
-	138, // 226: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
-	105, // 227: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
-	105, // 228: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
-	105, // 229: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
-	152, // 230: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
-	105, // 231: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
-	105, // 232: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
-	92,  // 233: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
-	94,  // 234: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
-	100, // 235: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
-	99,  // 236: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
-	129, // 237: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
-	130, // 238: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
-	131, // 239: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
-	145, // 240: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
-	153, // 241: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
-	146, // 242: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
-	145, // 243: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
-	146, // 244: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
-	115, // 245: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
-	246, // [246:246] is the sub-list for method output_type
-	246, // [246:246] is the sub-list for method input_type
-	246, // [246:246] is the sub-list for extension type_name
-	246, // [246:246] is the sub-list for extension extendee
-	0,   // [0:246] is the sub-list for field type_name
+	28,  // 84: tavolo.api.v1.SessionView.later_notes:type_name -> tavolo.api.v1.LaterNotes
+	106, // 85: tavolo.api.v1.LaterNotes.opened_at:type_name -> google.protobuf.Timestamp
+	124, // 86: tavolo.api.v1.LaterNotes.paragraphs:type_name -> tavolo.api.v1.NoteParagraph
+	30,  // 87: tavolo.api.v1.DatesView.dates:type_name -> tavolo.api.v1.DateView
+	106, // 88: tavolo.api.v1.DatesView.chosen:type_name -> google.protobuf.Timestamp
+	31,  // 89: tavolo.api.v1.DatesView.answers:type_name -> tavolo.api.v1.DatesAnswerView
+	106, // 90: tavolo.api.v1.DateView.starts_at:type_name -> google.protobuf.Timestamp
+	106, // 91: tavolo.api.v1.DatesAnswerView.can:type_name -> google.protobuf.Timestamp
+	106, // 92: tavolo.api.v1.FormView.at:type_name -> google.protobuf.Timestamp
+	106, // 93: tavolo.api.v1.FormView.until:type_name -> google.protobuf.Timestamp
+	125, // 94: tavolo.api.v1.DocumentView.kind:type_name -> tavolo.event.v1.DocumentKind
+	106, // 95: tavolo.api.v1.DocumentView.at:type_name -> google.protobuf.Timestamp
+	3,   // 96: tavolo.api.v1.DocumentView.gone:type_name -> tavolo.api.v1.WordsGone
+	36,  // 97: tavolo.api.v1.LeadView.asks:type_name -> tavolo.api.v1.LeadAsk
+	37,  // 98: tavolo.api.v1.LeadView.changes:type_name -> tavolo.api.v1.LeadChange
+	106, // 99: tavolo.api.v1.LeadChange.at:type_name -> google.protobuf.Timestamp
+	1,   // 100: tavolo.api.v1.Waiting.kind:type_name -> tavolo.api.v1.WaitingKind
+	106, // 101: tavolo.api.v1.Waiting.at:type_name -> google.protobuf.Timestamp
+	2,   // 102: tavolo.api.v1.ItemView.phase:type_name -> tavolo.api.v1.ItemPhase
+	42,  // 103: tavolo.api.v1.ItemView.contributions:type_name -> tavolo.api.v1.ContributionView
+	46,  // 104: tavolo.api.v1.ItemView.decisions:type_name -> tavolo.api.v1.DecisionView
+	86,  // 105: tavolo.api.v1.ItemView.wordings:type_name -> tavolo.api.v1.WordingView
+	87,  // 106: tavolo.api.v1.ItemView.attachments:type_name -> tavolo.api.v1.AttachmentView
+	126, // 107: tavolo.api.v1.ItemView.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	106, // 108: tavolo.api.v1.ItemView.reached_at:type_name -> google.protobuf.Timestamp
+	106, // 109: tavolo.api.v1.ItemView.answered_at:type_name -> google.protobuf.Timestamp
+	41,  // 110: tavolo.api.v1.ItemView.replies:type_name -> tavolo.api.v1.ReceivedReply
+	40,  // 111: tavolo.api.v1.ItemView.sources:type_name -> tavolo.api.v1.ItemSource
+	24,  // 112: tavolo.api.v1.ItemView.postponed_in:type_name -> tavolo.api.v1.SessionSummary
+	127, // 113: tavolo.api.v1.ItemSource.stated:type_name -> tavolo.api.v1.QuestionnaireView
+	106, // 114: tavolo.api.v1.ReceivedReply.at:type_name -> google.protobuf.Timestamp
+	128, // 115: tavolo.api.v1.ContributionView.kind:type_name -> tavolo.event.v1.ContributionKind
+	129, // 116: tavolo.api.v1.ContributionView.reply:type_name -> tavolo.event.v1.Reply
+	106, // 117: tavolo.api.v1.ContributionView.at:type_name -> google.protobuf.Timestamp
+	106, // 118: tavolo.api.v1.ContributionView.corrected_at:type_name -> google.protobuf.Timestamp
+	3,   // 119: tavolo.api.v1.ContributionView.words_gone:type_name -> tavolo.api.v1.WordsGone
+	42,  // 120: tavolo.api.v1.ListContributionsResponse.contributions:type_name -> tavolo.api.v1.ContributionView
+	106, // 121: tavolo.api.v1.GetDecisionRequest.known_at:type_name -> google.protobuf.Timestamp
+	4,   // 122: tavolo.api.v1.DecisionView.phase:type_name -> tavolo.api.v1.DecisionPhase
+	130, // 123: tavolo.api.v1.DecisionView.charter:type_name -> tavolo.event.v1.Charter
+	131, // 124: tavolo.api.v1.DecisionView.electors:type_name -> tavolo.event.v1.Elector
+	132, // 125: tavolo.api.v1.DecisionView.ballots:type_name -> tavolo.event.v1.BallotCast
+	133, // 126: tavolo.api.v1.DecisionView.advice:type_name -> tavolo.event.v1.AdviceGiven
+	134, // 127: tavolo.api.v1.DecisionView.outcome:type_name -> tavolo.event.v1.Outcome
+	135, // 128: tavolo.api.v1.DecisionView.outcome_reason:type_name -> tavolo.event.v1.OutcomeReason
+	136, // 129: tavolo.api.v1.DecisionView.tally:type_name -> tavolo.event.v1.Tally
+	106, // 130: tavolo.api.v1.DecisionView.opened_at:type_name -> google.protobuf.Timestamp
+	106, // 131: tavolo.api.v1.DecisionView.closes_at:type_name -> google.protobuf.Timestamp
+	106, // 132: tavolo.api.v1.DecisionView.closed_at:type_name -> google.protobuf.Timestamp
+	62,  // 133: tavolo.api.v1.DecisionView.acts:type_name -> tavolo.api.v1.ActView
+	131, // 134: tavolo.api.v1.DecisionView.planned_electors:type_name -> tavolo.event.v1.Elector
+	137, // 135: tavolo.api.v1.DecisionView.round:type_name -> tavolo.event.v1.Round
+	91,  // 136: tavolo.api.v1.DecisionView.amendments:type_name -> tavolo.api.v1.AmendmentView
+	92,  // 137: tavolo.api.v1.DecisionView.count:type_name -> tavolo.api.v1.CountView
+	60,  // 138: tavolo.api.v1.DecisionView.disputes:type_name -> tavolo.api.v1.DisputeView
+	57,  // 139: tavolo.api.v1.DecisionView.open_disputes:type_name -> tavolo.api.v1.OpenDisputeView
+	106, // 140: tavolo.api.v1.DecisionView.cancelled_at:type_name -> google.protobuf.Timestamp
+	20,  // 141: tavolo.api.v1.DecisionView.sides:type_name -> tavolo.api.v1.SideView
+	19,  // 142: tavolo.api.v1.DecisionView.standing_rule:type_name -> tavolo.api.v1.StandingRuleView
+	138, // 143: tavolo.api.v1.DecisionView.answers:type_name -> tavolo.event.v1.AgreementAnswers
+	134, // 144: tavolo.api.v1.DecisionView.stated_outcome:type_name -> tavolo.event.v1.Outcome
+	104, // 145: tavolo.api.v1.DecisionView.unnamed:type_name -> tavolo.api.v1.DecisionView.UnnamedEntry
+	56,  // 146: tavolo.api.v1.DecisionView.options:type_name -> tavolo.api.v1.OptionView
+	54,  // 147: tavolo.api.v1.DecisionView.lot:type_name -> tavolo.api.v1.LotView
+	55,  // 148: tavolo.api.v1.DecisionView.box:type_name -> tavolo.api.v1.BoxView
+	53,  // 149: tavolo.api.v1.DecisionView.paper_codes:type_name -> tavolo.api.v1.PaperCodeView
+	94,  // 150: tavolo.api.v1.DecisionView.quorums_now:type_name -> tavolo.api.v1.QuorumNowView
+	51,  // 151: tavolo.api.v1.DecisionView.turnout:type_name -> tavolo.api.v1.TurnoutView
+	52,  // 152: tavolo.api.v1.DecisionView.headcount:type_name -> tavolo.api.v1.Headcount
+	59,  // 153: tavolo.api.v1.DecisionView.corrected_ballots:type_name -> tavolo.api.v1.CorrectedBallotView
+	49,  // 154: tavolo.api.v1.DecisionView.asked_again:type_name -> tavolo.api.v1.AskedAgainView
+	47,  // 155: tavolo.api.v1.DecisionView.inquiries:type_name -> tavolo.api.v1.InquiryView
+	48,  // 156: tavolo.api.v1.DecisionView.record_corrections:type_name -> tavolo.api.v1.CorrectionView
+	139, // 157: tavolo.api.v1.DecisionView.confirmation:type_name -> tavolo.api.v1.ConfirmationView
+	84,  // 158: tavolo.api.v1.DecisionView.lapsed_proxies:type_name -> tavolo.api.v1.LapsedProxy
+	40,  // 159: tavolo.api.v1.DecisionView.sources:type_name -> tavolo.api.v1.ItemSource
+	140, // 160: tavolo.api.v1.DecisionView.summary:type_name -> tavolo.feed.v1.Summary
+	139, // 161: tavolo.api.v1.DecisionView.request:type_name -> tavolo.api.v1.ConfirmationView
+	18,  // 162: tavolo.api.v1.DecisionView.tasks:type_name -> tavolo.api.v1.TaskView
+	62,  // 163: tavolo.api.v1.DecisionView.corrected_acts:type_name -> tavolo.api.v1.ActView
+	141, // 164: tavolo.api.v1.DecisionView.next_steps:type_name -> tavolo.event.v1.FollowUpStep
+	106, // 165: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
+	106, // 166: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
+	106, // 167: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
+	142, // 168: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
+	134, // 169: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	134, // 170: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
+	136, // 171: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
+	136, // 172: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
+	111, // 173: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
+	111, // 174: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
+	143, // 175: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
+	143, // 176: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
+	144, // 177: tavolo.api.v1.CorrectionView.matter_before:type_name -> tavolo.event.v1.Matter
+	144, // 178: tavolo.api.v1.CorrectionView.matter_after:type_name -> tavolo.event.v1.Matter
+	50,  // 179: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
+	106, // 180: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
+	145, // 181: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
+	146, // 182: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
+	106, // 183: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
+	106, // 184: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
+	106, // 185: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
+	58,  // 186: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
+	147, // 187: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
+	148, // 188: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
+	147, // 189: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
+	148, // 190: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
+	134, // 191: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
+	147, // 192: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
+	148, // 193: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
+	147, // 194: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
+	148, // 195: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
+	134, // 196: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	134, // 197: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
+	136, // 198: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
+	136, // 199: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
+	106, // 200: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
+	106, // 201: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
+	149, // 202: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
+	150, // 203: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
+	140, // 204: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
+	18,  // 205: tavolo.api.v1.OpenPoint.task:type_name -> tavolo.api.v1.TaskView
+	151, // 206: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
+	152, // 207: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
+	106, // 208: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
+	141, // 209: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
+	153, // 210: tavolo.api.v1.ActView.origin:type_name -> tavolo.api.v1.AnswerOrigin
+	125, // 211: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
+	24,  // 212: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
+	29,  // 213: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
+	75,  // 214: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
+	74,  // 215: tavolo.api.v1.OfOneResponse.mentions:type_name -> tavolo.api.v1.OfOneMention
+	106, // 216: tavolo.api.v1.OfOneMention.at:type_name -> google.protobuf.Timestamp
+	106, // 217: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
+	76,  // 218: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
+	105, // 219: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
+	4,   // 220: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
+	134, // 221: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
+	106, // 222: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
+	106, // 223: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
+	5,   // 224: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
+	106, // 225: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
+	106, // 226: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
+	85,  // 227: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
+	139, // 228: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
+	140, // 229: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
+	106, // 230: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
+	106, // 231: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
+	106, // 232: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
+	154, // 233: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
+	106, // 234: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
+	106, // 235: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
+	93,  // 236: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
+	95,  // 237: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
+	101, // 238: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
+	100, // 239: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
+	131, // 240: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
+	132, // 241: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
+	133, // 242: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
+	147, // 243: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
+	155, // 244: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
+	148, // 245: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
+	147, // 246: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
+	148, // 247: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
+	116, // 248: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
+	249, // [249:249] is the sub-list for method output_type
+	249, // [249:249] is the sub-list for method input_type
+	249, // [249:249] is the sub-list for extension type_name
+	249, // [249:249] is the sub-list for extension extendee
+	0,   // [0:249] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_record_proto_init() }
@@ -11627,19 +11739,20 @@ func file_tavolo_api_v1_record_proto_init() {
 	file_tavolo_api_v1_blind_proto_init()
 	file_tavolo_api_v1_commitments_proto_init()
 	file_tavolo_api_v1_latechange_proto_init()
+	file_tavolo_api_v1_notes_proto_init()
 	file_tavolo_api_v1_person_proto_init()
 	file_tavolo_api_v1_request_proto_init()
 	file_tavolo_api_v1_themes_proto_init()
 	file_tavolo_api_v1_record_proto_msgTypes[4].OneofWrappers = []any{}
 	file_tavolo_api_v1_record_proto_msgTypes[18].OneofWrappers = []any{}
-	file_tavolo_api_v1_record_proto_msgTypes[87].OneofWrappers = []any{}
+	file_tavolo_api_v1_record_proto_msgTypes[88].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_api_v1_record_proto_rawDesc), len(file_tavolo_api_v1_record_proto_rawDesc)),
 			NumEnums:      6,
-			NumMessages:   99,
+			NumMessages:   100,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -37,21 +37,26 @@ const (
 	MembershipEnd_MEMBERSHIP_END_REMOVED MembershipEnd = 2
 	// The participant's permission to take part was withdrawn.
 	MembershipEnd_MEMBERSHIP_END_ACCESS_WITHDRAWN MembershipEnd = 3
+	// The person who entered past minutes said that the participant no longer belongs. No one stated how or when that came
+	// about, so the event has the time at which that meeting was over.
+	MembershipEnd_MEMBERSHIP_END_UNDATED MembershipEnd = 1340
 )
 
 // Enum value maps for MembershipEnd.
 var (
 	MembershipEnd_name = map[int32]string{
-		0: "MEMBERSHIP_END_UNSPECIFIED",
-		1: "MEMBERSHIP_END_LEFT",
-		2: "MEMBERSHIP_END_REMOVED",
-		3: "MEMBERSHIP_END_ACCESS_WITHDRAWN",
+		0:    "MEMBERSHIP_END_UNSPECIFIED",
+		1:    "MEMBERSHIP_END_LEFT",
+		2:    "MEMBERSHIP_END_REMOVED",
+		3:    "MEMBERSHIP_END_ACCESS_WITHDRAWN",
+		1340: "MEMBERSHIP_END_UNDATED",
 	}
 	MembershipEnd_value = map[string]int32{
 		"MEMBERSHIP_END_UNSPECIFIED":      0,
 		"MEMBERSHIP_END_LEFT":             1,
 		"MEMBERSHIP_END_REMOVED":          2,
 		"MEMBERSHIP_END_ACCESS_WITHDRAWN": 3,
+		"MEMBERSHIP_END_UNDATED":          1340,
 	}
 )
 
@@ -481,12 +486,14 @@ const file_tavolo_event_v1_commitments_proto_rawDesc = "" +
 	"\x03end\x18\x02 \x01(\x0e2\x1e.tavolo.event.v1.MembershipEndR\x03end\x12/\n" +
 	"\x06reason\x18\x03 \x01(\v2\x17.tavolo.event.v1.SealedR\x06reason\"5\n" +
 	"\x11MembershipResumed\x12 \n" +
-	"\vparticipant\x18\x01 \x01(\tR\vparticipant*\x89\x01\n" +
+	"\vparticipant\x18\x01 \x01(\tR\vparticipant*\xa6\x01\n" +
 	"\rMembershipEnd\x12\x1e\n" +
 	"\x1aMEMBERSHIP_END_UNSPECIFIED\x10\x00\x12\x17\n" +
 	"\x13MEMBERSHIP_END_LEFT\x10\x01\x12\x1a\n" +
 	"\x16MEMBERSHIP_END_REMOVED\x10\x02\x12#\n" +
-	"\x1fMEMBERSHIP_END_ACCESS_WITHDRAWN\x10\x03B&Z$tavolo/proto/tavolo/event/v1;eventv1b\x06proto3"
+	"\x1fMEMBERSHIP_END_ACCESS_WITHDRAWN\x10\x03\x12\x1b\n" +
+	"\x16MEMBERSHIP_END_UNDATED\x10\xbc\n" +
+	"B&Z$tavolo/proto/tavolo/event/v1;eventv1b\x06proto3"
 
 var (
 	file_tavolo_event_v1_commitments_proto_rawDescOnce sync.Once

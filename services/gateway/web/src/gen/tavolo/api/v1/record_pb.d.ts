@@ -14,6 +14,7 @@ import type { PreviousAgreementJson } from "./agreement_pb";
 import type { ThemesViewJson } from "./themes_pb";
 import type { ManagementViewJson, OpenPointKindJson, ReportedStepJson } from "./request_pb";
 import type { LateChangeJson } from "./latechange_pb";
+import type { NoteParagraphJson } from "./notes_pb";
 import type { ContributionKindJson, ItemPurposeJson, ReplyJson } from "../../event/v1/item_pb";
 import type { QuestionnaireViewJson } from "./asking_pb";
 import type { AgreementAnswersJson } from "../../event/v1/agreement_pb";
@@ -1591,6 +1592,49 @@ export declare type SessionViewJson = {
    * @generated from field: repeated tavolo.api.v1.ParticipantView guests = 920;
    */
   guests?: ParticipantViewJson[];
+
+  /**
+   * What was added below approved minutes since the meeting before began. Empty once the session has closed, and outside
+   * the group.
+   *
+   * @generated from field: repeated tavolo.api.v1.LaterNotes later_notes = 1340;
+   */
+  laterNotes?: LaterNotesJson[];
+
+  /**
+   * `seats` is empty because the list is, and not because the gateway has it cached. Clients never get this field.
+   *
+   * @generated from field: bool no_seats = 1341;
+   */
+  noSeats?: boolean;
+};
+
+/**
+ * LaterNotes are notes that were added below the approved minutes of an earlier session.
+ *
+ * @generated from message tavolo.api.v1.LaterNotes
+ */
+export declare type LaterNotesJson = {
+  /**
+   * Full id of that session.
+   *
+   * @generated from field: string session = 1;
+   */
+  session?: string;
+
+  /**
+   * When it began.
+   *
+   * @generated from field: google.protobuf.Timestamp opened_at = 2;
+   */
+  openedAt?: TimestampJson;
+
+  /**
+   * The paragraphs, as its minutes show them.
+   *
+   * @generated from field: repeated tavolo.api.v1.NoteParagraph paragraphs = 3;
+   */
+  paragraphs?: NoteParagraphJson[];
 };
 
 /**
@@ -4046,6 +4090,14 @@ export declare type ImportMinutesRequestJson = {
    * @generated from field: string because = 420;
    */
   because?: string;
+
+  /**
+   * Short ids of participants who do not belong to the group today. Those whom this import adds as members become former
+   * members, and keep their roles. Other ids are ignored.
+   *
+   * @generated from field: repeated string former_members = 1340;
+   */
+  formerMembers?: string[];
 };
 
 /**

@@ -170,5 +170,5 @@ export declare type MembershipResumedJson = {
  *
  * @generated from enum tavolo.event.v1.MembershipEnd
  */
-export declare type MembershipEndJson = "MEMBERSHIP_END_UNSPECIFIED" | "MEMBERSHIP_END_LEFT" | "MEMBERSHIP_END_REMOVED" | "MEMBERSHIP_END_ACCESS_WITHDRAWN";
+export declare type MembershipEndJson = "MEMBERSHIP_END_UNSPECIFIED" | "MEMBERSHIP_END_LEFT" | "MEMBERSHIP_END_REMOVED" | "MEMBERSHIP_END_ACCESS_WITHDRAWN" | "MEMBERSHIP_END_UNDATED";
 
