@@ -52,7 +52,8 @@ func (s *State) Former() (former []decision.FormerMember) {
 		member := &s.Members[i]
 		isDuplicate := s.mergedInto[member.Participant] != ""
 		if member.Ending.Ended() && !isDuplicate {
-			leftVoluntarily := member.Ending.How == eventv1.MembershipEnd_MEMBERSHIP_END_LEFT
+			leftVoluntarily := member.Ending.How == eventv1.MembershipEnd_MEMBERSHIP_END_LEFT ||
+				member.Ending.How == eventv1.MembershipEnd_MEMBERSHIP_END_UNDATED // no one was removed
 			former = append(former, decision.FormerMember{
 				Participant: member.Participant, EndedAt: member.Ending.At, LeftVoluntarily: leftVoluntarily,
 			})
@@ -86,6 +87,8 @@ func (s *State) endMembership(c *commandv1.EndMembership, actor *eventv1.Actor) 
 
 	ended := &eventv1.MembershipEnded{Participant: s.CanonicalID(c.Participant)}
 	switch {
+	case actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT && c.Reason == nil:
+		ended.End = eventv1.MembershipEnd_MEMBERSHIP_END_UNDATED
 	case s.CanonicalID(actor.GetParticipant()) == ended.Participant:
 		ended.End = eventv1.MembershipEnd_MEMBERSHIP_END_LEFT
 	case c.AccessWithdrawn:

@@ -27,6 +27,8 @@ type File struct {
 	Answers minutes.Answers
 	// Reason explains why this file corrects an earlier import. It is used only where the file itself gives no reason.
 	Reason string
+	// FormerMembers has the short ids of the participants who do not belong to the group today.
+	FormerMembers []string
 }
 
 // ExplainsCorrection reports whether the file itself gives the reason for a correction.

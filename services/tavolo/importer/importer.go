@@ -64,7 +64,8 @@ func (im Importer) ImportUpload(
 
 	receipt, err := im.importWithRetry(ctx, File{
 		Name: request.Name, Data: request.File, Minutes: parsed, Reason: request.Because,
-		Answers: minutes.Answers{SamePerson: request.SamePerson, Replace: request.Replace},
+		Answers:       minutes.Answers{SamePerson: request.SamePerson, Replace: request.Replace},
+		FormerMembers: request.FormerMembers,
 	}, permit)
 
 	var fileErr fileError
@@ -168,6 +169,7 @@ func (im Importer) attemptImport(
 
 	steps := minutes.Steps(file.Minutes, existing, people.pseudonyms)
 	minutes.SetCorrectionReason(steps, file.Reason)
+	steps = append(steps, endMemberships(file, existing, people.pseudonyms)...)
 
 	var ignoredTextCount *uint32
 	if n := minutes.CountIgnoredTexts(file.Minutes, existing); n > 0 {

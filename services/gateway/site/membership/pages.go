@@ -64,6 +64,9 @@ func memberListPage(loc doc.Locale, reader forms.Viewer, group *apiv1.Initiative
 }
 
 func membershipEndText(loc doc.Locale, ending *apiv1.MembershipEndView) string {
+	if ending.End == eventv1.MembershipEnd_MEMBERSHIP_END_UNDATED {
+		return loc.Label(ending.End)
+	}
 	return loc.Label(ending.End) + ", " + loc.Date(ending.At)
 }
 

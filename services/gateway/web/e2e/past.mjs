@@ -27,8 +27,10 @@ export async function confirmAll(page, tap = (control) => control.click()) {
   }
 }
 
-// record returns the full id of the recorded meeting.
+// record returns the full id of the recorded meeting. New people belong to the group, unless the test has answered.
 export async function record(page, tap = (control) => control.click()) {
+  const unanswered = page.locator("#past-today:not(.is-answered)");
+  if (await unanswered.count()) await tap(button(unanswered, "Tutte"));
   await tap(button(page, "Registra l'incontro"));
   await page.waitForURL((url) => url.pathname.includes("/s/"));
   await read(page);

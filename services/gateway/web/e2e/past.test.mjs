@@ -257,7 +257,7 @@ Sentita la consulta, è stato deciso di cambiare il menù.`);
   await confirmAll(page, tap);
   await look("past-kinds-answered");
   const minutes = await finish(tap);
-  assert.equal(taps, 16);
+  assert.equal(taps, 17);
   assert.deepEqual(
     minutes.decisions.map(({ charter }) => charter.matter),
     ["plans", "service", "group", "service", "service"],
@@ -401,4 +401,39 @@ test("a document offers its days and lists, and an unreadable file changes nothi
   await button(page, "12 aprile 2025").click();
   await becomes(day, "2025-04-12");
   await page.getByText(/Assenti: .?Mirto Selva/).waitFor();
+});
+
+test("people who have long left keep their roles, and are no members", async () => {
+  await agreesUsually();
+  await begin(`Comitato
+Verbale del 3 marzo 2022
+Presenti: Alba Rupe (utente) Berto Riva (utente) Cleo Fossa (familiare)
+
+1. Gita
+Si decide all'unanimità di andare al mare.`);
+  await kind("Lo decidiamo noi", "Si decide").click();
+  await confirmAll(page);
+  await button(page, "Registra l'incontro").click();
+  await page.getByRole("link", { name: /è nel gruppo oggi/ }).waitFor();
+  await button(page.locator("#past-today"), "Cleo Fossa").click();
+  await page.getByText(/Non più nel gruppo: .?Alba Rupe.*Berto Riva/).waitFor();
+  await look("past-former");
+  assert.deepEqual(roles(await finish()), ["decisive agreed"]);
+
+  await begin(`Comitato
+Verbale del 7 aprile 2022
+Presenti: Alba Rupe, Cleo Fossa
+
+1. Gita
+Si decide all'unanimità di andare in treno.`);
+  await kind("Lo decidiamo noi", "Si decide").click();
+  await confirmAll(page);
+  assert.deepEqual(roles(await finish()), ["decisive agreed"]);
+
+  const { participants } = await tavolo.call("InitiativeService/GetInitiative", { workspace, initiative });
+  const endOf = (name) => participants.find((p) => p.name === name).membershipEnd?.end;
+  const undated = "MEMBERSHIP_END_UNDATED";
+  assert.deepEqual(["Alba Rupe", "Berto Riva", "Cleo Fossa"].map(endOf), [undated, undated, undefined]);
+  await page.goto(`${tavolo.base}${group}/membership`);
+  assert.match(await page.locator("main").innerText(), /Alba Rupe.? – Non è più nel gruppo\n/);
 });

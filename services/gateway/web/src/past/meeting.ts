@@ -32,6 +32,8 @@ export interface Person {
   isUnasked?: boolean;
   // A guest of earlier meetings, who is no member.
   wasGuest?: boolean;
+  // Only for a new name: whether the person belongs to the group today. Unset: not answered yet.
+  belongsToday?: boolean;
   away: boolean;
   excused?: boolean;
   // The person was absent and voted by proxy.
@@ -270,6 +272,11 @@ export function isVisitor(m: Meeting, p: Person): boolean {
     !m.people.some(({ proxyHolder }) => proxyHolder === p.id)
   );
 }
+
+// newMembersIn returns the people whom recording the meeting adds to the group.
+export const newMembersIn = (m: Meeting): Person[] => m.people.filter((p) => !p.known && !isVisitor(m, p));
+
+export const lacksMembership = (m: Meeting): boolean => newMembersIn(m).some((p) => p.belongsToday === undefined);
 
 // votersOf returns those present with a say, and those whose proxy is held by a person who is present.
 export const votersOf = (m: Meeting, d: Decided): Person[] =>

@@ -53,16 +53,12 @@ function Say({ draft }: { draft: Draft }) {
   const [isChanging, setChanging] = useState(false);
   const present = presentIn(m);
   const guests = present.filter((p) => p.guest);
-  const newcomers = present.filter((p) => !p.known && !p.guest);
 
   return (
     <fieldset>
       <legend>{t("web/past-say")}</legend>
       <p class="over-fact">
-        <span>
-          {guests.length > 0 ? t("web/past-say-except", { who: namesOf(guests) }) : t("web/past-say-all")}{" "}
-          {newcomers.length > 0 && present.some((p) => p.known) && t("web/past-newcomers", { who: namesOf(newcomers) })}
-        </span>
+        <span>{guests.length > 0 ? t("web/past-say-except", { who: namesOf(guests) }) : t("web/past-say-all")}</span>
         {present.length > 0 && (
           <Button
             look="small"

@@ -18,10 +18,12 @@ import {
   decisionsOf,
   excessVotes,
   keep,
+  lacksMembership,
   maxMeetingTitle,
   maxPlace,
   maxTitle,
   maxWords,
+  newMembersIn,
   otherBody,
 } from "./meeting";
 import { contraryOutcome, lacksAnswer, preview, usersIn } from "./preview";
@@ -40,6 +42,7 @@ function problemsOf({ m, preview }: Draft): Problems {
 
   if (!m.day) problems["past-day"] = { key: "web/past-day-missing" };
   if (m.until && m.from && m.until < m.from) problems["past-until"] = { key: "web/past-until-wrong" };
+  if (lacksMembership(m)) problems["past-today"] = { key: "web/past-today-lacks" };
   limit("past-title", m.title, maxMeetingTitle);
   limit("past-place", m.place, maxPlace);
   for (const item of m.points) limit(`title-${item.id}`, item.title, maxTitle);
@@ -78,6 +81,7 @@ export function Recording({ draft }: { draft: Draft }) {
     const receipt = await tell("MinutesService/ImportMinutes", {
       name: t("web/past"),
       file: encoded(fileOf(m, workspace, view)),
+      formerMembers: newMembersIn(m).flatMap((p) => (p.belongsToday ? [] : [p.id])),
       ...(corrects && { because: because.trim() }),
     });
     const approved = m.approves && draft.nearby.toApprove?.id;

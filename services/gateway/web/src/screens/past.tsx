@@ -16,6 +16,7 @@ import type { Draft, Sheet } from "../past/draft";
 import { LastMinutes } from "../past/lastminutes";
 import { type Meeting, blank, keep, kept } from "../past/meeting";
 import { useNearby } from "../past/nearby";
+import { NewMembers } from "../past/newmembers";
 import { usePreview } from "../past/preview";
 import { Questions } from "../past/questions";
 import { Recording, groupWith } from "../past/recording";
@@ -113,6 +114,7 @@ function Notebook({ workspace, view, refresh }: Props) {
         </div>
         <When draft={draft} />
         <Attendance draft={draft} />
+        <NewMembers draft={draft} />
         <Questions draft={draft} />
         <LastMinutes draft={draft} />
         <Agenda draft={draft} />
