@@ -250,6 +250,6 @@ func TestLateWordsStandBesideApprovedMinutes(t *testing.T) {
 
 	e.send(marta)
 	marta.ExpectPage("/w/"+DSM+"/s/"+notedSession+"/minutes", nil, http.StatusOK, "Later note", "porta il tè", "Il pulmino", "!Ada")
-	marta.ExpectPage("/v1/workspaces/"+DSM+"/sessions/"+notedSession+"/minutes.md", nil, http.StatusOK, "!porta il tè")
+	marta.ExpectPage("/v1/workspaces/"+DSM+"/sessions/"+notedSession+"/minutes.md", nil, http.StatusOK, "Later note", "porta il tè")
 	marta.ExpectPage("/v1/workspaces/"+DSM+"/sessions/"+notedSession+"/minutes.json", nil, http.StatusOK, "!porta il tè")
 }

@@ -92,9 +92,29 @@ func changePage(
 	if reader.Me != "" && !hasOwnDispute && decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
 		builder.addMiscountClaimForms(addForm, reader.Me)
 		addForm(changeForm{action: actionDisputeMinutes})
+		page.Blocks = insteadOfDispute(loc, reader, decision, group)
 	}
 
 	return page.NoteIfEmpty(loc)
+}
+
+// insteadOfDispute says how a mistake in the notes is corrected, because a dispute would suspend the roles.
+func insteadOfDispute(
+	loc doc.Locale, reader forms.Viewer, decision *apiv1.DecisionView, group *apiv1.InitiativeView,
+) []doc.Block {
+	if !reader.Facilitates {
+		return []doc.Block{loc.Paragraph("page/notes-mistake")}
+	}
+
+	meeting := doc.SessionOf(decision.Id)
+	address := doc.SessionAddress(reader.Workspace, meeting)
+	for _, session := range group.GetSessions() {
+		if session.Id == meeting && session.Approval.GetApprovedAt() == nil {
+			return []doc.Block{{Link: &doc.Piece{Text: loc.Say("page/to-notebook"), Href: address + "?notes"}}}
+		}
+	}
+	link := &doc.Piece{Text: loc.Say("page/correction-add"), Href: address + "/minutes/correction"}
+	return []doc.Block{loc.Paragraph("page/correction-instead"), {Link: link}}
 }
 
 func (b Builder) addDisputeForms(addForm func(changeForm), reader forms.Viewer, dispute *apiv1.OpenDisputeView) {

@@ -47,6 +47,8 @@ type Input struct {
 	MayErase bool
 	// IsAddressee is true if the decision is a request that the reader can answer.
 	IsAddressee bool
+	// HasLaterNote is true if the reader can read a note below the approved minutes of the decision's meeting.
+	HasLaterNote bool
 	// GroupHasEnded is true if the group is read-only.
 	GroupHasEnded bool
 	// ReplacementID is the id of the open vote that replaces this one if it was cancelled. It is empty unless the
@@ -106,6 +108,10 @@ func Decision(loc doc.Locale, input Input) Page {
 		page.addLinks(loc, input)
 		page.addForms(input)
 		page.Seen = b.seenQuestion(input)
+	}
+	if input.HasLaterNote {
+		href := doc.SessionAddress(input.Workspace, doc.SessionOf(b.Decision.Id)) + "/minutes#after-approval"
+		page.Notices = append(page.Notices, doc.Block{Link: &doc.Piece{Text: loc.Say("page/correction-read"), Href: href}})
 	}
 
 	doc.SetLevels(page.Notices, 2)

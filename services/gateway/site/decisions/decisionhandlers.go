@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/laternotes"
 	"tavolo/internal/personroles"
 	"tavolo/internal/requeststage"
 	"tavolo/pkg/decider"
@@ -107,6 +108,9 @@ func loadForMember(r *site.Request) (input Input, err error) {
 	if input.IsAddressee, err = isAddressee(r, input); err != nil {
 		return input, err
 	}
+	if input.HasLaterNote, err = hasLaterNote(r, input); err != nil {
+		return input, err
+	}
 
 	if reader.Me == "" || input.Decision.Phase != apiv1.DecisionPhase_DECISION_PHASE_CANCELLED {
 		return input, nil
@@ -135,6 +139,13 @@ func loadOwnAbsence(r *site.Request, input Input) (string, error) {
 		absence = r.Say("page/own-proposed") + " " + absence
 	}
 	return absence, err
+}
+
+// hasLaterNote shows no words, so it does not count as a read of the meeting. Evaluators get no notes.
+func hasLaterNote(r *site.Request, input Input) (bool, error) {
+	notes, err := rpc.GetNotes.Unredacted(access.AsCaller(r.Context()), r.API,
+		&apiv1.GetNotesRequest{Workspace: input.Workspace, Session: doc.SessionOf(input.Decision.Id), ForMinutes: true})
+	return laternotes.Readable(notes) != nil, err
 }
 
 func isAddressee(r *site.Request, input Input) (bool, error) {

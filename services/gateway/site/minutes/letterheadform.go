@@ -3,12 +3,9 @@ package minutes
 import (
 	"net/http"
 	"net/url"
-	"slices"
-	"strings"
 
 	"tavolo/internal/markedtext"
 	"tavolo/pkg/decider"
-	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -35,21 +32,10 @@ func minutesPath(r *site.Request) string {
 	return sessionPath(r.Workspace(), &apiv1.SessionSummary{Id: r.PathValue("session")}) + "/minutes"
 }
 
-// letterheadPage takes the values of the form's fields. "initial" has the texts that it showed at first, "found" the
-// names that were recognised in them, one on each line, and "dismissed" those that the writer says are none.
+// letterheadPage takes the values of the form's fields. "initial" has the texts that it showed at first.
 func letterheadPage(r *site.Request, values url.Values, problem string) forms.Page {
 	form := forms.Form{Act: "write-letterhead", Command: values.Get("command"), Button: r.Say("page/letterhead-save")}
-	if found := values.Get("found"); found != "" {
-		question := forms.ExtraField{
-			Name: "dismissed", Type: "checkbox",
-			Field: forms.Field{Label: r.Say("page/letterhead-names"), Hint: r.Say("page/letterhead-names-hint")},
-		}
-		for name := range strings.SplitSeq(normalizedText(found), "\n") {
-			question.Options = append(question.Options,
-				forms.Option{Value: name, Text: name, Chosen: slices.Contains(values["dismissed"], name)})
-		}
-		form.Details = []forms.ExtraField{question, {Name: "found", Type: "hidden", Field: forms.Field{Value: found}}}
-	}
+	form.Details = namesQuestion(r, values)
 
 	for _, field := range letterheadFields {
 		form.Details = append(form.Details, forms.ExtraField{
@@ -104,9 +90,7 @@ func saveLetterhead(r *site.Request) error {
 	}
 
 	texts, found := changedLetterhead(values, recognisedNames(view))
-	asked := strings.Split(normalizedText(values.Get("found")), "\n")
-	if slices.ContainsFunc(found, func(name string) bool { return !slices.Contains(asked, name) }) {
-		values.Set("found", strings.Join(found, "\n"))
+	if askAboutNames(values, found) {
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/letterhead-names-found"))
 	}
 
@@ -117,20 +101,6 @@ func saveLetterhead(r *site.Request) error {
 		return r.ShowFormError(err, 0, showProblem)
 	}
 	return r.RedirectAfter(receipt, minutesPath(r))
-}
-
-func recognisedNames(group *apiv1.InitiativeView) *markedtext.Names {
-	var people []markedtext.Person
-	for _, person := range slices.Concat(group.Participants, group.Guests) {
-		if person.Name != "" {
-			people = append(people, markedtext.Person{ID: person.Participant, Name: person.Name})
-		}
-	}
-	return markedtext.NewNames(people)
-}
-
-func normalizedText(text string) string {
-	return strings.TrimSpace(strings.ReplaceAll(text, "\r\n", "\n"))
 }
 
 // changedLetterhead leaves out the texts that the writer did not touch, which a colleague may have changed meanwhile.
@@ -144,15 +114,7 @@ func changedLetterhead(values url.Values, names *markedtext.Names) (texts []*com
 		}
 
 		runs := names.Mark(markedtext.Plain(text)).Runs()
-		for _, run := range runs {
-			name := typed.Line(run.Text)
-			if run.Name != nil && !slices.Contains(found, name) {
-				found = append(found, name)
-			}
-			if run.Name != nil && slices.Contains(values["dismissed"], name) {
-				run.Name, run.NotAName = nil, true
-			}
-		}
+		found = dismissNames(runs, values, found)
 		texts = append(texts, &commandv1.LetterheadText{Part: field.part, Text: &commandv1.Text{Runs: runs}})
 	}
 

@@ -23,6 +23,7 @@ func (b builder) minutes() Sheet {
 		sheet.Items = append(sheet.Items, b.closingNotes()...)
 		sheet.Outlook = roll(b.staysOpen(), b.nextSession())
 		sheet.Roles, sheet.Closing = append(b.usersRoles(), b.awaitedSides()...), b.closing(letterhead)
+		sheet.laterNotes = b.laterNotes()
 	}
 
 	return sheet

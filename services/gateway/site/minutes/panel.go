@@ -3,6 +3,7 @@ package minutes
 import (
 	"slices"
 
+	"tavolo/internal/laternotes"
 	"tavolo/internal/outcometext"
 	"tavolo/internal/requeststage"
 	"tavolo/pkg/typed"
@@ -60,6 +61,15 @@ func (b builder) panel() Panel {
 	isDraft := session.GetOpenedAt() != nil && session.Approval.GetApprovedAt() == nil
 	if b.input.Reader.Leads && isDraft && !b.groupHasEnded() {
 		panel.Links = append(panel.Links, b.Link("page/to-notebook", b.path("?notes")))
+	}
+	if session.GetApproval().GetApprovedAt() != nil && b.input.Reader.Facilitates && !b.groupHasEnded() {
+		panel.Links = append(panel.Links, b.Link("page/correction-add", b.path("/minutes/correction")))
+	}
+	if !b.input.Reader.Facilitates && session.GetClosedAt() != nil && !b.groupHasEnded() {
+		panel.Text = joinSentences(panel.Text, b.Say("page/notes-mistake"))
+	}
+	if laternotes.Readable(b.input.Notes) != nil {
+		panel.Links = append(doc.Line{b.Link("page/correction-read", "#after-approval")}, panel.Links...)
 	}
 	panel.Links = slices.Concat(panel.Links, b.missingSidesLinks(), b.reviewLinks())
 	panel.MoreLinks = append(panel.MoreLinks, b.formLinks()...)

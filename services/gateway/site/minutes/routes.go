@@ -27,6 +27,7 @@ var Routes = []site.Route{
 	site.FormPageRoute("/w/{workspace}/s/{session}/approval", loadApprovalFormPage),
 	{Path: "/w/{workspace}/s/{session}/minutes/outside", Get: showOutsideCopy},
 	{Path: "/w/{workspace}/s/{session}/minutes/letterhead", Get: showLetterhead, Post: saveLetterhead},
+	{Path: "/w/{workspace}/s/{session}/minutes/correction", Get: showCorrection, Post: saveCorrection},
 	fileRoute("minutes.md", download("", "md", buildMinutes)),
 	fileRoute("minutes.docx", download("", "docx", buildMinutes)),
 	fileRoute("minutes.odt", download("", "odt", buildMinutes)),

@@ -26,6 +26,8 @@ type Sheet struct {
 	Opening, Items, Outlook, Roles, Closing []doc.Block
 	// Later and Annex follow the sheet, and are no part of what the group approved.
 	Later, Annex []doc.Block
+	// laterNotes are the part of Later that corrects the minutes.
+	laterNotes []doc.Block
 	// Language is set for a sheet in large type, which is in easy language whatever the reader chose.
 	Language doc.Locale
 	// PrintsAtOnce opens the browser's print dialog.
@@ -59,11 +61,11 @@ func (s Sheet) Render(w io.Writer, frame doc.Frame) error {
 	return frame.Write(w, sheetTemplate, head, s)
 }
 
-// document returns the sheet for a file. It leaves out Later, so that the file of approved minutes does not change.
+// document returns the sheet for a file. Of Later it has only the notes, so that no later step changes the file.
 func (s Sheet) document() doc.Document {
 	document := doc.Document{
 		Title: s.Title, Paper: &doc.Paper{Heading: s.Heading, Footer: s.Footer},
-		Blocks: slices.Concat(s.Opening, s.Items, s.Outlook, s.Roles, s.Closing, s.Annex),
+		Blocks: slices.Concat(s.Opening, s.Items, s.Outlook, s.Roles, s.Closing, s.laterNotes, s.Annex),
 	}
 
 	doc.SetLevels(document.Blocks, 2)

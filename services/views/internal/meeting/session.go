@@ -50,6 +50,10 @@ type sessionRecord struct {
 	// postponedIn has the meeting that postponed an item to this one, by the item's id.
 	postponedIn map[string]*aggregate.Aggregate
 
+	// withLaterNotes holds the meetings whose approved minutes got a note after laterNotesSince.
+	withLaterNotes  []*aggregate.Aggregate
+	laterNotesSince time.Time
+
 	// frame is nil unless the session is read for its minutes.
 	frame *minutesFrame
 }
@@ -89,7 +93,7 @@ func readSession(ctx context.Context, ws *store.Workspace, id string, forMinutes
 	}
 	errs[6] = cmp.Or(r.loadMinutesApproval(ctx, ws), r.loadOpenPoints(ctx, ws), r.loadLateChanges(ctx, ws))
 	if !forMinutes {
-		errs[6] = cmp.Or(errs[6], r.loadPostponements(ctx, ws))
+		errs[6] = cmp.Or(errs[6], r.loadPostponements(ctx, ws), r.loadLaterNotes(ctx, ws))
 	}
 
 	return r, cmp.Or(errs[:]...)
@@ -130,7 +134,7 @@ func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionR
 	// Send the attendance list if the client's copy is outdated, or is newer than this view and so may not match it.
 	mustSendAttendance := clientCacheSeq < attendanceSeq || clientCacheSeq > record.seq
 	abridgedAttendees := shortAttendanceList(meeting, req.SeatOf)
-	view.SeatsOmitted = abridgedAttendees != nil
+	view.SeatsOmitted, view.NoSeats = abridgedAttendees != nil, clientCacheSeq > 0 && len(meeting.Seats) == 0
 
 	decrypter := ws.Decrypter().In(group).Truncating()
 	err = decrypter.Build(ctx, func(decrypt present.Decrypt) {
@@ -175,6 +179,10 @@ func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionR
 		}
 	})
 	if err != nil {
+		return nil, err
+	}
+
+	if view.LaterNotes, err = record.laterNoteViews(ctx, ws); err != nil {
 		return nil, err
 	}
 

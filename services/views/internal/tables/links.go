@@ -43,6 +43,7 @@ const (
 	OpenSessionToGroup        Relation = "running"    // the session can end by itself
 	DeniedAgreementToGroup    Relation = "denied"     // it had its own time for answers; Link.At is that of the count
 	DraftMinutesToGroup       Relation = "draft"      // a plenary session held in Tavolo whose minutes await approval
+	LaterNoteToGroup          Relation = "laternote"  // Link.At is when the session's approved minutes got the note
 	UnfinishedOutcomeToGroup  Relation = "unfinished" // see decision.Pending; Link.At is the time of its last step
 	OutcomeToReportingSession Relation = "reported"   // the session wrote down one of its steps
 	AnsweredRequestToGroup    Relation = "answered"   // Link.At is when an answer was written, also a corrected one
@@ -109,6 +110,11 @@ func Links(agg *aggregate.Aggregate) []Link {
 		}
 		for _, itemID := range meeting.Postponed {
 			add(PostponingSessionToItem, itemID)
+		}
+		for _, paragraph := range meeting.Notes {
+			if paragraph.Item == session.Later {
+				addWithTime(LaterNoteToGroup, initiativeID, paragraph.RecordedAt)
+			}
 		}
 		add(BreakoutToPlenary, meeting.PartOf)
 		add(SessionToLaterSession, meeting.Adoption.BySession)

@@ -51,7 +51,7 @@ function Wall({ here }: { here: Here }) {
       </header>
       <div class="wall-body">
         <div class="wall-main">
-          {here.closed ? <p class="wall-big">{t("web/news-over")}</p> : paused ? <p class="wall-big">{t("web/room-paused")}</p> : !here.open ? <p class="wall-big">{t("web/room-not-begun")}</p> : item ? <Item here={here} item={item} hasNotes={notesShown[0]} /> : here.view.previousMinutes || here.view.openPoints?.length ? <Loaded file={since}>{(m) => <m.SinceLastTime here={here} onWall />}</Loaded> : <p class="wall-big">{t("web/room-no-item")}</p>}
+          {here.closed ? <p class="wall-big">{t("web/news-over")}</p> : paused ? <p class="wall-big">{t("web/room-paused")}</p> : !here.open ? <p class="wall-big">{t("web/room-not-begun")}</p> : item ? <Item here={here} item={item} hasNotes={notesShown[0]} /> : here.view.previousMinutes || here.view.laterNotes?.length || here.view.openPoints?.length ? <Loaded file={since}>{(m) => <m.SinceLastTime here={here} onWall />}</Loaded> : <p class="wall-big">{t("web/room-no-item")}</p>}
           {(here.view.questionnaires ?? []).length > 0 && <Loaded file={questions}>{(m) => <m.QuestionsOnWall here={here} />}</Loaded>}
         </div>
         {made && <Loaded file={joining}>{(m) => <m.Joining made={made} />}</Loaded>}

@@ -3,12 +3,13 @@
 import type { ComponentChildren } from "preact";
 import type { OpenPointJson, SessionSummaryJson, TaskViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { Here } from "../meeting/here";
+import { Loaded } from "../parts/loaded";
 import { outcomeWords } from "../parts/outcomewords";
 import { named } from "../parts/people";
 import { peopleOf } from "../parts/task";
 import { address } from "../route";
 import { own } from "../typed";
-import { type Key, day, list, t } from "../words";
+import { type Key, day, list, t, withWords } from "../words";
 import { LateChanges } from "./changes";
 import * as rows from "../record/openpoints";
 import "./since.css";
@@ -23,6 +24,8 @@ export const stepNames: Partial<Record<rows.Step, Key>> = {
   [rows.stopped]: "web/since-stop",
   [rows.done]: "web/since-done",
 };
+
+const later = () => withWords(import("./laternotes"), "notebook");
 
 export const titleId = (row: rows.Row): string => `since-${row.id}`;
 
@@ -39,7 +42,8 @@ export function SinceLastTime({ here, onWall = false, controls = writtenDown }: 
   const isElsewhere = ({ id, point }: rows.Row) =>
     here.prepared && (id === here.view.previousMinutes?.id || point?.task);
   const all = rows.rowsOf(here.view).filter((row) => !isElsewhere(row));
-  if (all.length === 0) return null;
+  const { laterNotes = [] } = here.view;
+  if (all.length + laterNotes.length === 0) return null;
 
   const listOf = (some: rows.Row[]) => (
     <ul class="since-rows">
@@ -62,7 +66,12 @@ export function SinceLastTime({ here, onWall = false, controls = writtenDown }: 
   return (
     <section class={onWall ? "since on-wall" : "since"} aria-labelledby="since">
       <h2 id="since">{t("web/since")}</h2>
-      {listOf(all.slice(0, rows.rowsShown))}
+      {laterNotes.length > 0 && (
+        <Loaded file={later}>
+          {(m) => <m.LaterNotes workspace={here.workspace} all={laterNotes} onWall={onWall} />}
+        </Loaded>
+      )}
+      {all.length > 0 && listOf(all.slice(0, rows.rowsShown))}
       {folded.length > 0 && onWall && <p>{more}</p>}
       {folded.length > 0 && !onWall && (
         <details>

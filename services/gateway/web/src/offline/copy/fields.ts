@@ -160,6 +160,12 @@ export const roomFields = only<SessionViewJson>(["currentItem", "paused"], {
   tasks: task,
   lateChanges: lateChange,
   changesToApprove: lateChange,
+  laterNotes: only(["session", "openedAt"], {
+    paragraphs: only(["id"], {
+      parts: only(["text", "gap", "bold"]),
+      layout: only(["kind", "depth", "firstNumber", "numbering"]),
+    }),
+  }),
   lead: only(["participant"]),
   forms: only(["kind", "item", "at", "up", "between", "down"]),
   usualRule: only(["lastWord"], { rule }),
