@@ -23,7 +23,8 @@ func (c *participantCache) cacheOrRestore(response proto.Message, mayOmit bool) 
 		return
 	}
 
-	isCacheUsable := c.sequence > 0 && view.Sequence >= c.sequence
+	isCacheUsable := c.sequence > 0 && view.Sequence >= c.sequence && !view.NoSeats
+	view.NoSeats = false
 
 	switch {
 	case len(view.Seats) > 0:
@@ -37,7 +38,7 @@ func (c *participantCache) cacheOrRestore(response proto.Message, mayOmit bool) 
 		}
 		// Store a copy, because the caller goes on to redact the response.
 		*c = participantCache{sequence: view.Sequence, partialView: proto.CloneOf(toCache)}
-	case mayOmit && isCacheUsable: // participant lists never shrink to zero, so the list was omitted
+	case mayOmit && isCacheUsable:
 		proto.Merge(view, c.partialView)
 	default:
 		*c = participantCache{}
