@@ -10,6 +10,7 @@ import (
 	"tavolo/internal/requeststage"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -38,8 +39,32 @@ func (p *groupPage) arrangeAsShown(ctx context.Context, summary *apiv1.HomeGroup
 		if err := p.addFacilitatorsWork(ctx); err != nil {
 			return err
 		}
+	} else if err := p.addMissedMeeting(ctx); err != nil {
+		return err
 	}
 	return p.dropKnownNews(ctx)
+}
+
+// addMissedMeeting does not use lastMeeting, which forgets a meeting within a summer's break.
+func (p *groupPage) addMissedMeeting(ctx context.Context) error {
+	isRunning := func(m *apiv1.HomeMeeting) bool { return m.Session.Phase == apiv1.SessionPhase_SESSION_PHASE_OPEN }
+	if p.participant == "" || slices.ContainsFunc(p.meetings, isRunning) {
+		return nil
+	}
+
+	last, err := p.ws.LastLinked(ctx, tables.ClosedSessionToGroup, p.initiative, p.now)
+	if err != nil || len(last) == 0 {
+		return err
+	}
+
+	meeting := last[0].Session
+	wasMember := slices.ContainsFunc(p.group.Initiative.Members, func(member initiative.Member) bool {
+		return p.isMe(member.Participant) && !member.Since.After(meeting.ClosedAt)
+	})
+	if wasMember && meeting.HeldLive() && !p.attended(meeting) {
+		p.addMeetingTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_MISSED_MEETING, last[0], noDeadline)
+	}
+	return nil
 }
 
 // recent returns nil for an aggregate that is too old for the page.

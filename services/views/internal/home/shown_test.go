@@ -77,3 +77,22 @@ func TestReminderSparesImportedPeople(t *testing.T) {
 	})
 	viewstest.Equal(t, "with a listed member", shownTo(server, "p1"), []string{"UNASKED_MEMBERS csm"})
 }
+
+func TestMissedMinutesWaitUntilTheNextMeeting(t *testing.T) {
+	t.Parallel()
+
+	server := newServer(t)
+	server.Do(&commandv1.EnrolParticipants{
+		Workspace: "dsm", Initiative: "csm", Enrolments: []*commandv1.Enrolment{{Participant: "away"}},
+	}, closeMeeting)
+	server.Now = server.Now.AddDate(0, 3, 0)
+	server.Do(&commandv1.EnrolParticipants{
+		Workspace: "dsm", Initiative: "csm", Enrolments: []*commandv1.Enrolment{{Participant: "new"}},
+	}, &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s2"})
+	viewstest.Equal(t, "for the absent member", shownTo(server, "away"), []string{"MISSED_MEETING csm:s1"})
+	viewstest.Equal(t, "for an attendee", shownTo(server, "u1"), nil)
+	viewstest.Equal(t, "for a newcomer", shownTo(server, "new"), nil)
+
+	server.Do(&commandv1.OpenSession{Workspace: "dsm", Session: "csm:s2"})
+	viewstest.Equal(t, "in the next meeting", shownTo(server, "away"), nil)
+}

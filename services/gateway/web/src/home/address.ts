@@ -21,6 +21,7 @@ export function addressOf(entry: HomeEntryJson, nextMeeting?: string): string {
       return `${address.session(workspace, id)}/influence`;
     case "HOME_ENTRY_KIND_FORGOTTEN_MEETING":
       return address.session(workspace, id);
+    case "HOME_ENTRY_KIND_MISSED_MEETING":
     case "HOME_ENTRY_KIND_UNCONFIRMED_END":
       return `${address.session(workspace, id)}/minutes`;
     case "HOME_ENTRY_KIND_DATES":

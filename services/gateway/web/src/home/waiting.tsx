@@ -20,6 +20,7 @@ import type { GroupRef, Start } from "./start";
 const acts: Partial<Record<HomeEntryKindJson, [act: Key, icon: string]>> = {
   HOME_ENTRY_KIND_VOTE: ["web/home-vote", "i-vote"],
   HOME_ENTRY_KIND_AGREEMENT: ["web/home-minutes", "i-doc"],
+  HOME_ENTRY_KIND_MISSED_MEETING: ["web/home-missed", "i-doc"],
   HOME_ENTRY_KIND_UNSENT_MINUTES: ["web/home-send-minutes", "i-doc"],
   HOME_ENTRY_KIND_PROPOSAL: ["web/home-proposal", "i-pen"],
   HOME_ENTRY_KIND_UNASKED_MEMBERS: ["web/home-ask", "i-person"],
