@@ -68,6 +68,8 @@ async function request(wording) {
   await marta.getByLabel("Su che cosa?").fill(wording);
   await choose(marta, "Lo chiediamo");
   await choose(marta, "Un servizio");
+  const hidden = await marta.getByRole("dialog").evaluate((sheet) => sheet.scrollHeight - sheet.clientHeight);
+  assert.equal(hidden, 0, "pixels of the sheet that do not fit the laptop");
   await press(marta, "Nessuno è contrario");
 }
 
@@ -342,6 +344,31 @@ test("The minutes are sent, and the member reads them through either link", asyn
     await becomes(() => text(ada), /Ada, che ha avvisato.*La festa è a giugno/s);
     assert.equal(await ada.locator("#answer").count(), 0, "an absent member is asked");
   }
+});
+
+test("The absent member is led to the minutes, and reads a correction of approved ones", async (t) => {
+  await toGroup(ada);
+  await ada.getByRole("link", { name: /^Leggi il verbale Incontro del/ }).waitFor();
+
+  await openOutcome("la doccia");
+  await follow(marta, "Segnala un errore");
+  await follow(marta, "Aggiungi una correzione");
+  await marta.getByLabel("Che cosa è sbagliato").fill("Le docce rotte sono 2, dice Enzo.");
+  await press(marta, "Aggiungi sotto il verbale");
+  await marta.getByRole("checkbox", { name: "Enzo" }).waitFor();
+  await look(t, marta, "story-correction");
+  await press(marta, "Aggiungi sotto il verbale");
+  await becomes(() => text(marta), /Riparare la doccia.*Nota aggiunta il giorno.*sono 2, dice Enzo.*Approvato/s);
+  await look(t, marta, "story-corrected");
+
+  await follow(ada, /^Decisioni$/);
+  await follow(ada, "la doccia");
+  await follow(ada, "Il verbale ha una nota aggiunta dopo");
+  await becomes(() => text(ada), /sono 2, dice Enzo.*Chiedi a chi facilita/s);
+  await toGroup(ada);
+  await ada.locator("#next ~ .row").first().click();
+  await becomes(() => ada.locator(".since").innerText(), /Nota aggiunta al verbale del.*sono 2, dice Enzo/s);
+  await look(t, ada, "story-correction-next");
 });
 
 test("A member without a phone reads her own year in the evaluator's form", async () => {

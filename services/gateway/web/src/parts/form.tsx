@@ -53,6 +53,8 @@ export function useSending(): Sending {
 }
 
 interface FormProps {
+  // Stands next to the button that sends.
+  beside?: ComponentChildren;
   // What is wrong with what was typed; nothing: it is sent.
   check?: () => Problems;
   send: () => Promise<unknown>;
@@ -69,7 +71,7 @@ interface FormProps {
   children?: ComponentChildren;
 }
 
-export function Form({ check = () => ({}), send, action, cancel, instead, goesOn = false, label, children }: FormProps) {
+export function Form({ check = () => ({}), send, action, cancel, instead, goesOn = false, label, beside, children }: FormProps) {
   const [problems, setProblems] = useState<Problems>({});
   const [tries, setTries] = useState(0);
   const sending = useSending(), summary = useRef<HTMLDivElement>(null);
@@ -104,6 +106,7 @@ export function Form({ check = () => ({}), send, action, cancel, instead, goesOn
         <Refused sending={sending} />
         <p class="buttons">
           <Button submit busy={sending.busy}>{action}</Button>
+          {beside}
           {cancel && <Button look="plain" onClick={giveUp}>{instead ?? t("web/form-cancel")}</Button>}
         </p>
       </form>

@@ -91,6 +91,17 @@ export function AgreementSheet(props: Props) {
         action={t(isPast ? "web/agree-nobody-was" : "web/agree-nobody")}
         check={check}
         send={async () => save({ ...answers, hands: undefined, wording: wording.trim() })}
+        beside={
+          disagreement && (
+            <Button
+              look="small"
+              class="as-text over-other"
+              onClick={() => setDispute({ repeatsQuestions: Object.keys(check()).length > 0 })}
+            >
+              {t("web/agree-not")}
+            </Button>
+          )
+        }
       >
         {questions}
         {!isPast && !asksIfFinal(answers) && (
@@ -100,15 +111,6 @@ export function AgreementSheet(props: Props) {
           </div>
         )}
       </Form>
-      {disagreement && (
-        <Button
-          look="small"
-          class="as-text over-other"
-          onClick={() => setDispute({ repeatsQuestions: Object.keys(check()).length > 0 })}
-        >
-          {t("web/agree-not")}
-        </Button>
-      )}
       <TakeBack run={props.takeBack} />
     </Dialog>
   );
