@@ -13,8 +13,8 @@ import { languages, partsApart, shortKeys, wordsModule, wordsOf } from "./words.
 // The most KB that a screen may load, compressed, without fonts. Phones on poor lines must not wait noticeably longer after an update.
 const most = {
   frame: 13,
-  decision: 63.2, enter: 58, following: 54.7, home: 66.2, settings: 62.1, me: 66.9, nowhere: 49, past: 87.9, projector: 62.2, session: 63.6,
-  "session with preparing": 81.6, "session with charter": 83.1,
+  decision: 63.2, enter: 58.3, following: 54.9, home: 66.5, settings: 62.1, me: 67.1, nowhere: 49.2, past: 88.5, projector: 62.2, session: 63.8,
+  "session with preparing": 81.8, "session with charter": 83.3,
 };
 
 const out = "dist", assets = join(out, "assets");

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { fromMenu } from "./console.mjs";
 import { gather } from "./group.mjs";
-import { inspect, turn } from "./screens.mjs";
+import { inspect, photograph, turn } from "./screens.mjs";
 import { initiative, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 let tavolo, browser, group, lead, ada;
@@ -155,13 +155,20 @@ test("A counted vote that is wrong is corrected when somebody who was there conf
 test("A meeting is moved, called off, and announced again", async () => {
   const session = `${initiative}:ottobre`, path = `/w/${workspace}/s/${session}`;
   await call("SessionService/PrepareSession", { session, title: { clear: "Incontro di ottobre" }, kind: "SESSION_KIND_MEETING", startsAt: "2099-10-03T15:00:00Z", minutes: 90 });
-  await turn(lead, path);
+  await call("SessionService/SeatParticipants", { session, seats: [{ participant: group.of.ada, absent: true, excused: true }] });
+  await Promise.all([turn(lead, path), turn(ada, path)]);
+  await ada.getByText("Hai avvisato").waitFor();
   await lead.getByLabel("Giorno", { exact: true }).fill("2099-10-10");
+  await ada.getByRole("button", { name: "Non posso venire" }).waitFor();
+  await lead.getByText("non può venire").waitFor({ state: "detached" });
   await lead.getByText(/L'incontro è spostato. Prima era: .*3 ottobre/).waitFor();
   await press(lead, "Annulla l'incontro");
   await lead.getByLabel("Perché non si fa?").fill("La sala è allagata.");
   await press(lead, "Sì, annulla l'incontro");
-  await turn(ada, path);
+  assert.match(await lead.getByLabel("Il testo del messaggio").inputValue(), /^Incontro di ottobre · .*10 ottobre.*\n.*annullato.*\nhttp\S+$/);
+  await lead.getByText("Chiama queste persone").waitFor();
+  await inspect(lead, "it");
+  await photograph(lead, "called-off");
   await ada.getByText("Questo incontro è annullato: non si fa.").waitFor();
   await ada.getByText("La sala è allagata.").waitFor();
   await inspect(ada, "it");
@@ -169,6 +176,28 @@ test("A meeting is moved, called off, and announced again", async () => {
   assert.match(await calendar.text(), /STATUS:CANCELLED/);
   await press(lead, "Si fa lo stesso: rimetti l'incontro in programma");
   await lead.getByRole("button", { name: "Annulla l'incontro", exact: true }).waitFor();
+});
+
+test("A message covers no button, wherever the page is scrolled", async () => {
+  await lead.setViewportSize({ width: 360, height: 600 });
+  await press(lead, "Copia l'invito");
+  await lead.locator(".announcer p").waitFor();
+  const { covered, shown } = await lead.evaluate(async () => {
+    const found = { covered: [], shown: 0 };
+    for (let y = 0; y < document.body.scrollHeight; y += 120) {
+      scrollTo({ top: y, behavior: "instant" });
+      await new Promise(requestAnimationFrame);
+      const message = document.querySelector(".announcer p")?.getBoundingClientRect();
+      if (message?.top >= 0) found.shown++;
+      for (const control of document.querySelectorAll("main :is(a, button)")) {
+        const { top, bottom } = control.getBoundingClientRect();
+        if (control.checkVisibility() && top < message?.bottom && bottom > message?.top) found.covered.push(control.textContent);
+      }
+    }
+    return found;
+  });
+  assert.deepEqual(covered, []);
+  assert.ok(shown > 3, `the message was in view at ${shown} places, want more than 3`);
 });
 
 test("A meeting of weeks ago that nobody began is no next meeting; whoever leads is asked what became of it", async () => {

@@ -1,6 +1,8 @@
 // What has just been done, for who hears the screen and for who looks: a message, so that it changes with the language. One place in the frame says it.
 import { signal } from "@preact/signals";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { type Message, say } from "../words";
+import { keepClear } from "./keepclear";
 
 export const said = signal<{ message: Message; times: number } | undefined>(undefined);
 
@@ -20,5 +22,7 @@ export function hush(): void {
 
 export function Announcer() {
   const now = said.value;
-  return <div role="status" class="announcer">{now && <p key={now.times}>{say(now.message)}</p>}</div>;
+  const box = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => now && box.current ? keepClear(box.current) : undefined, [now]);
+  return <div ref={box} role="status" class="announcer">{now && <p key={now.times}>{say(now.message)}</p>}</div>;
 }

@@ -2,7 +2,9 @@
 // is to become of it.
 import { useState } from "preact/hooks";
 import { tell } from "../api";
+import { now } from "../clock";
 import { momentOf } from "../hours";
+import { runs } from "../me";
 import { prepare } from "../meeting/agenda";
 import { type Here } from "../meeting/here";
 import { Trouble, useDoing } from "../meeting/doing";
@@ -11,14 +13,24 @@ import { announce } from "../parts/announce";
 import { Button, Field, Form, type Problems, Refused, useSending } from "../parts/form";
 import { Loaded } from "../parts/loaded";
 import { A } from "../parts/screen";
+import { dayLength } from "../record/weekday";
 import { address } from "../route";
 import { type Key, dayAndTime, t } from "../words";
+import { TellOfCancellation } from "./calledoff";
 import { Fold } from "./fold";
 
 // Otherwise says that the meeting does not take place, or on another day than was announced; and to whoever leads, that nobody said what became of it.
 export function Otherwise({ here }: { here: Here }) {
   const s = here.view.session, before = s?.movedFrom?.at(-1);
-  if (here.off) return <p class="notice">{t("web/no-meeting")}{s?.calledOffBecause && <q class="text d-block">{s.calledOffBecause}</q>}</p>;
+  if (here.off) {
+    const isPast = Date.parse(s?.startsAt ?? "") + dayLength < now();
+    return (
+      <>
+        <p class="notice">{t("web/no-meeting")}{s?.calledOffBecause && <q class="text d-block">{s.calledOffBecause}</q>}</p>
+        {!isPast && runs(here.workspace, here.initiative) && <TellOfCancellation here={here} />}
+      </>
+    );
+  }
   if (s?.endUnconfirmed) return <EndedByItself here={here} />;
   if (s?.forgotten) return here.facilitates ? <p class="notice">{t(here.open ? "web/forgotten-open" : "web/forgotten-prepared")}</p> : null;
   return before && here.prepared ? <p class="note d-block">{t("web/moved-from", { when: dayAndTime(before) })}</p> : null;
