@@ -17,7 +17,7 @@ const recentRemovalPeriod = 7 * 24 * time.Hour
 type FormerMember struct {
 	Participant string
 	EndedAt     time.Time
-	// LeftVoluntarily is true if the member left voluntarily, and false if another person ended the membership.
+	// LeftVoluntarily is false if another person removed the member or withdrew her access.
 	LeftVoluntarily bool
 }
 

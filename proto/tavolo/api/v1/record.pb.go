@@ -2742,7 +2742,7 @@ type SessionView struct {
 	// What was added below approved minutes since the meeting before began. Empty once the session has closed, and outside
 	// the group.
 	LaterNotes []*LaterNotes `protobuf:"bytes,1340,rep,name=later_notes,json=laterNotes,proto3" json:"later_notes,omitempty"`
-	// `seats` is empty because the list is, and not because the gateway has it cached. Clients never get this field.
+	// `seats` is empty because the list is, and not because the gateway has it cached. Always false for clients.
 	NoSeats       bool `protobuf:"varint,1341,opt,name=no_seats,json=noSeats,proto3" json:"no_seats,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -64,7 +64,8 @@ func SessionJSON(title string, sequence int) string {
 		`"currentItem":"","paused":false,"approvedBy":[],"talk":[],"minutesSequence":"0","sides":[],"waiting":[],`+
 		`"unnamed":{},"tasks":[],"unclear":0,"calls":0,"forms":[],"documents":[],"previousAgreements":[],`+
 		`"questionnaires":[],"smallCells":0,"seatsOmitted":false,"attendanceCorrections":[],`+
-		`"openPoints":[],"earlierMinutes":[],"lateChanges":[],"changesToApprove":[],"missingSides":0,"guests":[]}`,
+		`"openPoints":[],"earlierMinutes":[],"lateChanges":[],"changesToApprove":[],"missingSides":0,"guests":[],`+
+		`"laterNotes":[],"noSeats":false}`,
 		title, sequence)
 }
 

@@ -1602,7 +1602,7 @@ export declare type SessionViewJson = {
   laterNotes?: LaterNotesJson[];
 
   /**
-   * `seats` is empty because the list is, and not because the gateway has it cached. Clients never get this field.
+   * `seats` is empty because the list is, and not because the gateway has it cached. Always false for clients.
    *
    * @generated from field: bool no_seats = 1341;
    */
