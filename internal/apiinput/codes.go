@@ -26,6 +26,7 @@ var missingFields = map[string]string{
 	"decision/claim-not-yours-to-answer":      "by",
 	"decision/claim-without-outcome":          "outcome",
 	"decision/correction-empty":               "steps",
+	"decision/called-off-without-reason":      "reason",
 	"decision/delay-without-reason":           "reason",
 	"decision/due-date-missing":               "due",
 	"decision/hearing-missing":                "hearing",

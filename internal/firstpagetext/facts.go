@@ -120,7 +120,8 @@ func (w Writer) management(answeredKey string, page *apiv1.FirstPage) Text {
 	}
 
 	return emphasized(join(" ", answered, w.longestWait(page), w.count("page/first-passed-on", counts.GetPassedOn()),
-		w.count("page/first-unanswered", counts.GetUnanswered()), w.count("page/first-unsent", counts.GetUnsent())))
+		w.count("page/first-unanswered", counts.GetUnanswered()), w.count("page/first-unsent", counts.GetUnsent()),
+		w.count("page/first-called-off", counts.GetCalledOff())))
 }
 
 func (w Writer) longestWait(page *apiv1.FirstPage) string {

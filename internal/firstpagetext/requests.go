@@ -42,7 +42,7 @@ func (w Writer) Answers(page *apiv1.FirstPage) Answers {
 	answers := Answers{
 		Stages: w.stages(counts),
 		Rest: join(" ", w.count("page/first-passed-on", counts.PassedOn), w.count("page/first-unanswered", counts.Unanswered),
-			w.count("page/first-unsent", counts.Unsent)),
+			w.count("page/first-unsent", counts.Unsent), w.count("page/first-called-off", counts.CalledOff)),
 	}
 
 	for _, quote := range page.GetLongestWaits() {

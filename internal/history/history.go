@@ -6,6 +6,7 @@ package history
 
 import (
 	"cmp"
+	"time"
 
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -175,6 +176,17 @@ func (h History) Reply() *Act { return cmp.Or(h.Answer, h.PassedOn) }
 
 // IsUnsent reports whether nothing shows that a request has left the group.
 func (h History) IsUnsent() bool { return !h.terms.IsSent && h.Sending == nil && h.Reply() == nil }
+
+// IsWithdrawn reports whether the group called a request off before any reply.
+func (h History) IsWithdrawn() bool {
+	return h.Stage == CalledOff && h.terms.ExpectsAnswer && h.Reply() == nil
+}
+
+// LackedAnswerAt reports whether a request without a reply was still wanted at a time. Calling it off counts from when
+// that was written, so that no earlier day can hide a missed deadline.
+func (h History) LackedAnswerAt(at time.Time) bool {
+	return h.Stage.LacksAnswer() || h.IsWithdrawn() && !h.Ending.Written().Before(at)
+}
 
 // IsGranted reports whether no answer stands in the way of carrying the outcome out.
 func (h History) IsGranted() bool {

@@ -22,6 +22,7 @@ func (h History) Next() (steps []Step) {
 		offer(!terms.IsOwn && stage != Done, StepPassedOn)
 		offer(stage.LacksAnswer(), StepNotYet)
 		offer(stage.LacksAnswer() && stage != Unanswered, StepStoppedWaiting)
+		offer(stage.LacksAnswer(), StepCalledOff)
 	}
 
 	offer(stage == Done, StepNotYet)

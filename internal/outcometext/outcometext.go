@@ -105,6 +105,13 @@ func Label(lang string, label decision.Label) string {
 	return catalogue.Pages.Say(lang, "outcome/"+string(label))
 }
 
+// FilterLabels returns what a filter offers, in the usual order: the labels that occur, and the chosen one.
+func FilterLabels(occurring []string, chosen string) []decision.Label {
+	return slices.DeleteFunc(decision.Labels(), func(label decision.Label) bool {
+		return string(label) != chosen && !slices.Contains(occurring, string(label))
+	})
+}
+
 // Step words one step that a meeting wrote down. due is the day of a granted request, or empty.
 func Step(lang string, step eventv1.FollowUpStep, due string) string {
 	o := outcome{lang: lang}

@@ -111,7 +111,7 @@ func matterBasisCells(page *apiv1.FirstPage) []any {
 func (e *Evaluation) requestsTable() Table {
 	table := *NewTable("requests", slices.Concat(columns(Text, "workspace"), columns(Integer,
 		"sent", "granted", "granted_in_part", "refused", "questions_answered", "waiting", "unanswered", "done", "unsent",
-		"passed_on",
+		"passed_on", "called_off",
 	)))
 
 	for _, department := range e.DepartmentSummaries {
@@ -123,7 +123,7 @@ func (e *Evaluation) requestsTable() Table {
 		table.Rows = append(table.Rows, []any{
 			department.Workspace, int(c.GetSent()), int(c.GetYes()), int(c.GetInPart()), int(c.GetNo()),
 			int(c.GetQuestionsAnswered()), int(c.GetWaiting()), int(c.GetUnanswered()), int(c.GetDone()), int(c.GetUnsent()),
-			int(c.GetPassedOn()),
+			int(c.GetPassedOn()), int(c.GetCalledOff()),
 		})
 	}
 	return table

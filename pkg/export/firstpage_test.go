@@ -25,7 +25,7 @@ func TestFirstPageTablesHaveCountsAndNoTexts(t *testing.T) {
 			{Matter: service, Word: "too_few", Decisions: 1, Parts: []*apiv1.RowPart{{Kind: "consultative", Decisions: 1}}},
 		},
 		Requests: &apiv1.RequestCounts{
-			Sent: 21, Yes: 6, InPart: 5, No: 4, QuestionsAnswered: 3, Waiting: 2, Unanswered: 1, Done: 7, Unsent: 8,
+			Sent: 21, Yes: 6, InPart: 5, No: 4, QuestionsAnswered: 3, Waiting: 2, Unanswered: 1, Done: 7, Unsent: 8, CalledOff: 9,
 		},
 		Visits: []*apiv1.VisitView{{
 			Initiative: "csm", Day: "2026-04-01", Asked: proto.Uint32(3), Evaluator: "Ada",
@@ -39,7 +39,7 @@ func TestFirstPageTablesHaveCountsAndNoTexts(t *testing.T) {
 
 	for name, want := range map[string][]string{
 		"matters":  {"dsm,plans,not_confirmed,decisive,6,5,0,0,0,1,2,0,no,4,3,1,Lago", "dsm,service,too_few,,1,0,1,0,0,0,0,*,no,,,,Lago"},
-		"requests": {"dsm,21,6,5,4,3,2,1,7,8,0"},
+		"requests": {"dsm,21,6,5,4,3,2,1,7,8,0,9"},
 		"visits":   {"dsm,csm,2026-04-01,*,yes,no,,no,,,,yes,Lago", "dsm,csm,2026-05-01,*,,,,,no,yes,no,yes,Lago"},
 	} {
 		var file strings.Builder

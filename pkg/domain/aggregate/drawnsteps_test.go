@@ -201,11 +201,15 @@ func (d *drawing) takeBackAny(link string) *commandv1.TakeBackStep {
 func (d *drawing) aboutTasks() proto.Message {
 	task, number := taskOfDecision(oneOf(d, "", d.dayIn(2))), oneOf[uint32](d, 1, 1, 2)
 	task.Decision = d.id
+	decisionDone := oneOf(d, nil, new(false), new(true))
 	return oneOf[proto.Message](d, task, task,
 		&commandv1.ChangeTask{Workspace: "dsm", Initiative: "csm", Number: number, Due: &task.Due},
-		&commandv1.EndTask{Workspace: "dsm", Initiative: "csm", Number: number, End: eventv1.TaskEnd(1 + d.IntN(3))},
+		&commandv1.EndTask{
+			Workspace: "dsm", Initiative: "csm", Number: number, End: eventv1.TaskEnd(1 + d.IntN(3)), DecisionDone: decisionDone,
+		},
 		&commandv1.ReviewTask{
 			Workspace: "dsm", Initiative: "csm", Number: number, InSession: "csm:s1", Step: oneOf(d, 0, carriedOut, carriedOut, notYet),
+			DecisionDone: decisionDone,
 		})
 }
 

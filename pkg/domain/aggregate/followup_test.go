@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/history"
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -224,6 +225,49 @@ func TestDecisionIsDoneWhenItsTasksAre(t *testing.T) {
 	review.Step = 0
 	e.must(review, &commandv1.ChangeTask{Workspace: "dsm", Initiative: "csm", Number: 1, Due: new("2020-01-01")})
 	e.wantLabel(decision.LabelOverdue)
+}
+
+func TestOnlyAYesLetsATickFinishTheDecision(t *testing.T) {
+	t.Parallel()
+	tick := func(number uint32, decisionDone *bool) *commandv1.EndTask {
+		return &commandv1.EndTask{
+			Workspace: "dsm", Initiative: "csm", Number: number, End: eventv1.TaskEnd_TASK_END_DONE, DecisionDone: decisionDone,
+		}
+	}
+	review := func(number uint32, step history.Step, decisionDone bool) *commandv1.ReviewTask {
+		return &commandv1.ReviewTask{
+			Workspace: "dsm", Initiative: "csm", Number: number, InSession: "csm:s2", Step: step, DecisionDone: &decisionDone,
+		}
+	}
+	drop := &commandv1.EndTask{Workspace: "dsm", Initiative: "csm", Number: 2, End: eventv1.TaskEnd_TASK_END_DROPPED}
+	onlyTask, both := review(2, carriedOut, false), review(2, carriedOut, true)
+
+	for name, c := range map[string]struct {
+		commands []proto.Message
+		isDone   bool
+	}{
+		"a first step":                  {[]proto.Message{onlyTask}, false},
+		"a yes after the tick":          {[]proto.Message{onlyTask, both}, true},
+		"a yes in the other row":        {[]proto.Message{onlyTask, review(1, carriedOut, true)}, true},
+		"the yes is taken back":         {[]proto.Message{onlyTask, both, onlyTask}, false},
+		"the tick is taken back":        {[]proto.Message{onlyTask, both, review(2, 0, false)}, false},
+		"the last task is dropped":      {[]proto.Message{both, review(2, 0, false), drop}, false},
+		"a program finishes the last":   {[]proto.Message{tick(2, nil)}, true},
+		"a member says yes":             {[]proto.Message{byMember("u1", tick(2, new(true)))}, true},
+		"a yes from an older screen":    {[]proto.Message{onlyTask, tick(2, new(true))}, true},
+		"late ticks leave an older yes": {[]proto.Message{tick(2, new(true)), onlyTask, tick(2, new(false))}, true},
+	} {
+		e := eveningWith(t, agreement(groupDecides))
+		e.must(taskOfDecision("2099-01-01"), taskOfDecision(""), tick(1, new(false)))
+		e.beginSecondMeeting()
+		for _, command := range c.commands {
+			e.must(command)
+		}
+
+		if h := e.history(d1); (h.Stage == history.Done) != c.isDone || h.Due != "2099-01-01" {
+			t.Errorf("%s: stage %s and due %q, want done %t and the task's day", name, h.Stage, h.Due, c.isDone)
+		}
+	}
 }
 
 func TestErasedMembersTaskNoLongerBindsItsDecision(t *testing.T) {

@@ -165,6 +165,18 @@ func TestCallingOffDropsTasksUntilTakenBack(t *testing.T) {
 	}
 }
 
+func TestCallingOffARequestNeedsAReason(t *testing.T) {
+	t.Parallel()
+	e, callOff := eveningWith(t, agreement(groupAdvises)), report("", history.StepCalledOff)
+	e.try(t, callOff).Refused("decision/called-off-without-reason")
+
+	callOff.Reason = reason
+	e.must(report("", handedOver), callOff)
+	e.wantLabel(decision.LabelCalledOff)
+	e.must(takeBackLast)
+	e.wantLabel(decision.LabelWaiting)
+}
+
 func TestImplementerStatesTheDay(t *testing.T) {
 	t.Parallel()
 	terms := agreement(groupDecides)

@@ -104,7 +104,7 @@ func writeDown(s *State, c *commandv1.RecordFollowUp, at, now time.Time) ([]prot
 	if c.Undo {
 		return facts, nil
 	}
-	if err := checkStepDetails(c); err != nil {
+	if err := checkStepDetails(c, h.Stage); err != nil {
 		return nil, err
 	}
 
@@ -188,7 +188,7 @@ func isRepeatedLater(s *State, a Act) bool {
 	})
 }
 
-func checkStepDetails(c *commandv1.RecordFollowUp) error {
+func checkStepDetails(c *commandv1.RecordFollowUp, stage history.Stage) error {
 	switch {
 	case c.By != "" && c.Step != history.StepBlocked && c.Step != history.StepReversed,
 		c.Step == history.StepReplaced && c.InSession != "": // a meeting asks again, or records the new outcome
@@ -199,6 +199,8 @@ func checkStepDetails(c *commandv1.RecordFollowUp) error {
 		return decider.Refuse("decision/due-date-missing")
 	case c.Step == history.StepDelayed && !hasText(c.Reason):
 		return decider.Refuse("decision/delay-without-reason")
+	case c.Step == history.StepCalledOff && stage.LacksAnswer() && !hasText(c.Reason):
+		return decider.Refuse("decision/called-off-without-reason")
 	}
 	return nil
 }

@@ -10,7 +10,7 @@ import (
 type TaskProgress struct {
 	// Due is the latest day of any task, or empty.
 	Due string
-	// AllDone is false if there is no task.
+	// AllDone is false if there is no task, or if the one that was finished last leaves the decision open.
 	AllDone bool
 }
 

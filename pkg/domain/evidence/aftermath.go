@@ -200,8 +200,8 @@ type Implementation struct {
 }
 
 // Implementation counts how many decisions had been carried out, refused or delayed at asOf. It covers the decisions
-// adopted between from and to, but skips a request that was not granted, and a decision that has neither a due date nor
-// a reported result.
+// adopted between from and to, but skips a request that was not granted, a decision that was replaced or reversed
+// before it was done, and one that has neither a due date nor a reported result.
 func (facts *Reading) Implementation(from, to, asOf time.Time) Implementation {
 	var implementationStats Implementation
 	var delays []float64
@@ -222,7 +222,7 @@ func (facts *Reading) Implementation(from, to, asOf time.Time) Implementation {
 		case implementation.refused:
 			implementationStats.Done.addCase(false)
 			implementationStats.Refused = append(implementationStats.Refused, d.id)
-		case implementation.due.IsZero(): // without a due date, it is not counted
+		case implementation.due.IsZero(), !implementation.isToBeDone: // no day binds anyone, so it is not counted
 		case asOf.Before(implementation.due):
 			implementationStats.Pending++
 		case implementation.explained:
@@ -248,6 +248,8 @@ type implementationFacts struct {
 	witnesses []string
 	// done, refused and calledOff say how the implementation ended. explained is true if a delay was explained.
 	done, refused, calledOff, explained bool
+	// isToBeDone is the fold's word. Only then can a decision be late.
+	isToBeDone bool
 }
 
 func implementationState(d *decision.State) (progress implementationFacts) {
@@ -278,6 +280,7 @@ func implementationState(d *decision.State) (progress implementationFacts) {
 		}
 	}
 
+	progress.isToBeDone = h.Stage.IsToBeDone()
 	if h.Stage == history.CalledOff {
 		progress.calledOff, progress.done, progress.doneAt = true, false, time.Time{}
 	}

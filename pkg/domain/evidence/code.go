@@ -70,7 +70,8 @@ func (c *codec) readOrWriteDecision(d *decisionFacts) {
 	readOrWriteNumber(c, &d.closedSeq)
 	readOrWriteNumber(c, &d.outcome)
 	c.flags(&d.adopted, &d.amended,
-		&d.implementation.done, &d.implementation.refused, &d.implementation.explained, &d.implementation.calledOff)
+		&d.implementation.done, &d.implementation.refused, &d.implementation.explained, &d.implementation.calledOff,
+		&d.implementation.isToBeDone)
 	c.flags(&d.heldInTavolo, &d.isRequestOverdue, &d.hasOptions, &d.peers.decided, &d.peers.areEnough)
 	c.flags(&d.denial.isDenied, &d.denial.takesAnswers, &d.denial.fewCouldAnswer)
 	c.text(&d.denial.askedAgainIn)

@@ -58,6 +58,12 @@ func (i liveItem) report(date string, step eventv1.FollowUpStep, due string) {
 	i.on(date, &commandv1.RecordFollowUp{Workspace: "dsm", Decision: i.decision, Step: step, Due: due})
 }
 
+func (i liveItem) callOff(writtenOn, day string) {
+	i.on(writtenOn, &commandv1.RecordFollowUp{
+		Workspace: "dsm", Decision: i.decision, Step: history.StepCalledOff, Reason: someWords, Day: day,
+	})
+}
+
 func (i liveItem) send() {
 	i.advise()
 	i.report("2026-01-06", handedOver, "")
@@ -204,6 +210,14 @@ func TestFiguresFollowWhatCameOfAnOutcome(t *testing.T) {
 		"the group calls it off": {
 			func(i liveItem) { i.decide(); i.report("2026-01-12", history.StepCalledOff, "") },
 			"2026-02-01", followUpFigures{Path: "6 6 6 6 0-6 0", Cautions: "not_carried_out", CarriedOut: evidence.Share{Whole: 6}},
+		},
+		"a request is called off in time": {
+			func(i liveItem) { i.send(); i.callOff("2026-02-05", "") },
+			"2026-06-01", followUpFigures{Path: lost, Cautions: "not_adopted proposals_failed"},
+		},
+		"an earlier day for calling off hides no late answer": {
+			func(i liveItem) { i.send(); i.callOff("2026-02-06", "2026-01-10") },
+			"2026-06-01", followUpFigures{Path: lost, Cautions: "not_adopted proposals_failed", Findings: "answer_late"},
 		},
 		"the group stops waiting": {
 			func(i liveItem) { i.send(); i.report("2026-02-10", stopped, "") },

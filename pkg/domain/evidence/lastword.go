@@ -43,7 +43,7 @@ func missingOrLateConfirmation(vote *decision.State) pendingConfirmation {
 	deadline, err := decision.DueEnd(request.Due)
 	switch h := decision.HistoryOf(vote); {
 	case err != nil: // there is no deadline
-	case h.FirstReply == nil && h.Stage.LacksAnswer():
+	case h.FirstReply == nil && h.LackedAnswerAt(deadline):
 		return pendingConfirmation{deadline: deadline}
 	case h.FirstReply != nil && !earliestTime(h.FirstReply).Before(deadline):
 		return pendingConfirmation{deadline: deadline, lateAnswerSeq: h.FirstReply.Seq}
@@ -81,7 +81,8 @@ func isRequestOverdue(vote *decision.State) bool {
 	} else if askedAt.IsZero() && h.FirstReply != nil {
 		askedAt = earliestTime(h.FirstReply)
 	}
-	return request.Unsent && h.Stage.LacksAnswer() || askedAt.Sub(vote.ClosedAt) > decision.SendWithin
+	deadline := vote.ClosedAt.Add(decision.SendWithin)
+	return request.Unsent && h.LackedAnswerAt(deadline) || askedAt.After(deadline)
 }
 
 func (d *decisionFacts) unsentRequestFindings(asOf time.Time) []Finding {

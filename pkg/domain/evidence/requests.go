@@ -18,6 +18,8 @@ type RequestCounts struct {
 	Unsent int
 	// PassedOn counts those that went on to another body, whatever it answered.
 	PassedOn int
+	// CalledOff counts those that the group gave up before any reply. They are neither in Sent nor in Unsent.
+	CalledOff int
 }
 
 // Sent returns the number of requests that reached the management.
@@ -39,6 +41,7 @@ const (
 	questionAnswered
 	requestWaitingElsewhere
 	requestEndedElsewhere
+	requestCalledOff
 )
 
 func (s requestState) waits() bool { return s == requestWaiting || s == requestWaitingElsewhere }
@@ -63,6 +66,8 @@ func requestStateOf(vote *decision.State) requestState {
 		return requestGranted
 	case answer != nil:
 		return requestRefused
+	case h.IsWithdrawn():
+		return requestCalledOff
 	case h.Stage == history.Replaced:
 		return noRequest
 	case request.Unsent:
@@ -91,6 +96,8 @@ func (c *RequestCounts) add(d *decisionFacts) {
 		c.QuestionsAnswered++
 	case requestWaitingElsewhere, requestEndedElsewhere:
 		c.PassedOn++
+	case requestCalledOff:
+		c.CalledOff++
 	}
 
 	if isGranted := d.request == requestGranted || d.request == requestGrantedInPart; isGranted && d.implementation.done {

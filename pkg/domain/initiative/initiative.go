@@ -66,6 +66,7 @@ type State struct {
 	StandingRules []StandingRule
 	// Tasks lists the tasks that members took on. Task number n is at index n-1.
 	Tasks      []Task
+	tasksDone  int
 	Management Management
 	Letters    Letters
 	// Visits lists the evaluators' visits, also withdrawn ones. Visit number n is at index n-1.

@@ -41,6 +41,9 @@ type Task struct {
 	// ChangedAt marks the task's last change, and ChangedSeq the last that changed its minutes. Doing it is neither.
 	ChangedAt  time.Time
 	ChangedSeq uint64
+	// doneRank orders the tasks that are done as the log does. Their times cannot, because entries may arrive late.
+	doneRank           int
+	leavesDecisionOpen bool
 	// shared is a pointer because Task is released as comparable. Copies of a task share it, so change it only through
 	// ownLists.
 	shared *taskLists
@@ -249,6 +252,8 @@ func (s *State) endTask(c *commandv1.EndTask, actor *eventv1.Actor) (proto.Messa
 	switch {
 	case c.End == eventv1.TaskEnd_TASK_END_UNSPECIFIED:
 		return nil, decider.Refuse("initiative/task-end")
+	case c.End == eventv1.TaskEnd_TASK_END_DONE && (c.End != task.End || c.GetDecisionDone() && task.leavesDecisionOpen):
+		return taskDone(c.Number, c.DecisionDone), nil
 	case c.End == task.End:
 		return nil, nil
 	case c.End == eventv1.TaskEnd_TASK_END_GIVEN_BACK && isUnassigned:
@@ -258,6 +263,13 @@ func (s *State) endTask(c *commandv1.EndTask, actor *eventv1.Actor) (proto.Messa
 	}
 
 	return &eventv1.TaskEnded{Number: c.Number, End: c.End}, nil
+}
+
+// taskDone lets a task carry out its decision unless the sender denies that, because released programs say nothing.
+func taskDone(number uint32, isDecisionDone *bool) *eventv1.TaskEnded {
+	return &eventv1.TaskEnded{
+		Number: number, End: eventv1.TaskEnd_TASK_END_DONE, LeavesDecisionOpen: isDecisionDone != nil && !*isDecisionDone,
+	}
 }
 
 // givenBack returns the event by which one person leaves a task. The others keep it.
@@ -324,6 +336,11 @@ func (s *State) evolveTaskEnded(e *eventv1.TaskEnded, f decider.Fact) {
 		}
 		task.End, task.EndedAt = eventv1.TaskEnd_TASK_END_UNSPECIFIED, time.Time{}
 		return
+	}
+
+	if e.End == eventv1.TaskEnd_TASK_END_DONE {
+		s.tasksDone++
+		task.doneRank, task.leavesDecisionOpen = s.tasksDone, e.LeavesDecisionOpen
 	}
 
 	task.End, task.EndedAt = e.End, at

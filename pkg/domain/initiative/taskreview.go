@@ -46,19 +46,25 @@ func (t *Task) ReviewIn(sessionID string) TaskReview {
 
 func (s *State) reviewTask(c *commandv1.ReviewTask, actor *eventv1.Actor) ([]proto.Message, error) {
 	task, err := s.editableTask(c.Number, actor)
-	isDone := c.Step == eventv1.FollowUpStep_FOLLOW_UP_STEP_DONE
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, err
+	}
+
+	isDone, isRepeated := c.Step == eventv1.FollowUpStep_FOLLOW_UP_STEP_DONE, task.ReviewIn(c.InSession).Step == c.Step
+	// A meeting's first tick may not know that a member has called the decision done, and must not undo that.
+	answersAnew := isDone && task.End == eventv1.TaskEnd_TASK_END_DONE && task.Decision != "" && c.DecisionDone != nil &&
+		*c.DecisionDone != s.TaskProgress(task.Decision).AllDone && (isRepeated || *c.DecisionDone)
+
+	switch {
 	case c.Step != 0 && c.Step != eventv1.FollowUpStep_FOLLOW_UP_STEP_NOT_YET && !isDone:
 		return nil, decider.Refuse("initiative/task-end")
-	case task.ReviewIn(c.InSession).Step == c.Step:
+	case isRepeated && !answersAnew:
 		return nil, nil
 	}
 
 	facts := []proto.Message{&eventv1.TaskReviewed{Number: c.Number, InSession: c.InSession, Step: c.Step}}
-	if isDone && task.Open() {
-		facts = append(facts, &eventv1.TaskEnded{Number: c.Number, End: eventv1.TaskEnd_TASK_END_DONE})
+	if isDone && task.Open() || answersAnew {
+		facts = append(facts, taskDone(c.Number, c.DecisionDone))
 	}
 	return facts, nil
 }
@@ -96,7 +102,12 @@ func (s *State) TasksOf(decisionID string) (tasks []Task) {
 // TaskProgress returns what the tasks of a decision say about it.
 func (s *State) TaskProgress(decisionID string) decision.TaskProgress {
 	tasks := s.TasksOf(decisionID)
-	progress := decision.TaskProgress{AllDone: len(tasks) > 0}
+	if len(tasks) == 0 {
+		return decision.TaskProgress{}
+	}
+
+	last := slices.MaxFunc(tasks, func(a, b Task) int { return a.doneRank - b.doneRank })
+	progress := decision.TaskProgress{AllDone: !last.leavesDecisionOpen}
 	for _, task := range tasks {
 		progress.Due, progress.AllDone = max(progress.Due, task.Due), progress.AllDone && !task.Open()
 	}

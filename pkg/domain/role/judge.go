@@ -411,6 +411,8 @@ func (f *roleFacts) ballotWeights() (yes, no uint64) {
 
 // isOverdue reports whether an adopted decision is past its due date, and nobody has implemented it, refused to, or
 // explained the delay. As a side effect, it adds the commit that set the due date to f.evidenceSeqs.
+//
+// Citations cover the flag, so it stays on a decision that was replaced or reversed. Pages ask the history's stage.
 func (f *roleFacts) isOverdue() bool {
 	if f.outcome != eventv1.Outcome_OUTCOME_ADOPTED || len(f.decision.Acts) == 0 {
 		return false

@@ -124,7 +124,7 @@ func hideVoters(decision *apiv1.DecisionView) {
 
 	removeObjections(decision)
 	removeDisputedBallots(decision)
-	decision.LapsedProxies, decision.Tasks = nil, nil
+	decision.LapsedProxies, decision.Tasks, decision.LastTask = nil, nil, 0
 
 	for _, elector := range slices.Concat(decision.Electors, decision.PlannedElectors) {
 		elector.Mandate = ""

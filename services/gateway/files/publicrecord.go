@@ -30,6 +30,13 @@ func (fl *Files) PublicDecisions(
 	return cachedQuery(r.Context(), fl, fl.cacheFor(r), departments, rpc.PublicDecisions, req)
 }
 
+// PublicLabels returns the labels that the public decisions of a department have, or of all if workspace is "".
+func (fl *Files) PublicLabels(r *http.Request, departments []*apiv1.WorkspaceView, workspace string) ([]string, error) {
+	req := &apiv1.PublicDecisionsRequest{Workspace: workspace, OnlyLabels: true}
+	list, err := cachedQuery(r.Context(), fl, &fl.publicCache, departments, rpc.PublicDecisions, req)
+	return list.GetLabels(), err
+}
+
 // ListedMeetings returns the meetings that accompany a list of public decisions, from the day of from onwards.
 func (fl *Files) ListedMeetings(
 	r *http.Request, departments []*apiv1.WorkspaceView, filter *feedv1.PublicFilter, from time.Time,

@@ -579,7 +579,9 @@ type RequestCounts struct {
 	// Number of further ones that were not sent.
 	Unsent uint32 `protobuf:"varint,9,opt,name=unsent,proto3" json:"unsent,omitempty"`
 	// Those that the management passed on to another body, whatever that body answered.
-	PassedOn      uint32 `protobuf:"varint,10,opt,name=passed_on,json=passedOn,proto3" json:"passed_on,omitempty"`
+	PassedOn uint32 `protobuf:"varint,10,opt,name=passed_on,json=passedOn,proto3" json:"passed_on,omitempty"`
+	// Number of further ones that the group called off before any reply, whether or not it had sent them.
+	CalledOff     uint32 `protobuf:"varint,1300,opt,name=called_off,json=calledOff,proto3" json:"called_off,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -680,6 +682,13 @@ func (x *RequestCounts) GetUnsent() uint32 {
 func (x *RequestCounts) GetPassedOn() uint32 {
 	if x != nil {
 		return x.PassedOn
+	}
+	return 0
+}
+
+func (x *RequestCounts) GetCalledOff() uint32 {
+	if x != nil {
+		return x.CalledOff
 	}
 	return 0
 }
@@ -1045,7 +1054,7 @@ const file_tavolo_api_v1_firstpage_proto_rawDesc = "" +
 	"\awording\x18\x02 \x01(\tR\awording\x12*\n" +
 	"\x02at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x14\n" +
 	"\x05label\x18\x04 \x01(\tR\x05label\x12,\n" +
-	"\x05tally\x18\x05 \x01(\v2\x16.tavolo.event.v1.TallyR\x05tally\"\x90\x02\n" +
+	"\x05tally\x18\x05 \x01(\v2\x16.tavolo.event.v1.TallyR\x05tally\"\xb0\x02\n" +
 	"\rRequestCounts\x12\x12\n" +
 	"\x04sent\x18\x01 \x01(\rR\x04sent\x12\x10\n" +
 	"\x03yes\x18\x02 \x01(\rR\x03yes\x12\x17\n" +
@@ -1059,7 +1068,10 @@ const file_tavolo_api_v1_firstpage_proto_rawDesc = "" +
 	"\x04done\x18\b \x01(\rR\x04done\x12\x16\n" +
 	"\x06unsent\x18\t \x01(\rR\x06unsent\x12\x1b\n" +
 	"\tpassed_on\x18\n" +
-	" \x01(\rR\bpassedOn\"\xcd\x01\n" +
+	" \x01(\rR\bpassedOn\x12\x1e\n" +
+	"\n" +
+	"called_off\x18\x94\n" +
+	" \x01(\rR\tcalledOff\"\xcd\x01\n" +
 	"\x0eUsersProposals\x12\x16\n" +
 	"\x06raised\x18\x01 \x01(\rR\x06raised\x12\x16\n" +
 	"\x06passed\x18\x02 \x01(\rR\x06passed\x12\x16\n" +

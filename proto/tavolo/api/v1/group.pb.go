@@ -636,7 +636,9 @@ type ListGroupDecisionsResponse struct {
 	// The decisions.
 	Decisions []*GroupDecision `protobuf:"bytes,1,rep,name=decisions,proto3" json:"decisions,omitempty"`
 	// Where the page lies.
-	Extent        *ListExtent `protobuf:"bytes,2,opt,name=extent,proto3" json:"extent,omitempty"`
+	Extent *ListExtent `protobuf:"bytes,2,opt,name=extent,proto3" json:"extent,omitempty"`
+	// The labels that the group's decisions have now, whatever the request selects.
+	Labels        []string `protobuf:"bytes,1300,rep,name=labels,proto3" json:"labels,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -681,6 +683,13 @@ func (x *ListGroupDecisionsResponse) GetDecisions() []*GroupDecision {
 func (x *ListGroupDecisionsResponse) GetExtent() *ListExtent {
 	if x != nil {
 		return x.Extent
+	}
+	return nil
+}
+
+func (x *ListGroupDecisionsResponse) GetLabels() []string {
+	if x != nil {
+		return x.Labels
 	}
 	return nil
 }
@@ -2094,10 +2103,12 @@ const file_tavolo_api_v1_group_proto_rawDesc = "" +
 	"\x04page\x18\x04 \x01(\v2\x17.tavolo.api.v1.ListPageR\x04page\x12\x14\n" +
 	"\x05state\x18\x05 \x01(\tR\x05state\x12\x14\n" +
 	"\x05words\x18\x06 \x01(\tR\x05words\x12\x15\n" +
-	"\x05label\x18\xa0\x06 \x01(\tR\x05label\"\x8b\x01\n" +
+	"\x05label\x18\xa0\x06 \x01(\tR\x05label\"\xa4\x01\n" +
 	"\x1aListGroupDecisionsResponse\x12:\n" +
 	"\tdecisions\x18\x01 \x03(\v2\x1c.tavolo.api.v1.GroupDecisionR\tdecisions\x121\n" +
-	"\x06extent\x18\x02 \x01(\v2\x19.tavolo.api.v1.ListExtentR\x06extent\"\xb5\x01\n" +
+	"\x06extent\x18\x02 \x01(\v2\x19.tavolo.api.v1.ListExtentR\x06extent\x12\x17\n" +
+	"\x06labels\x18\x94\n" +
+	" \x03(\tR\x06labels\"\xb5\x01\n" +
 	"\rGroupDecision\x12:\n" +
 	"\bdecision\x18\x01 \x01(\v2\x1e.tavolo.api.v1.DecisionSummaryR\bdecision\x12*\n" +
 	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x1d\n" +

@@ -1831,7 +1831,9 @@ type PublicDecisionsRequest struct {
 	Label string `protobuf:"bytes,800,opt,name=label,proto3" json:"label,omitempty"`
 	// Only one part, in its own order: waiting (longest first), answered (latest answer first), or decided (by the group
 	// itself). Empty: all.
-	Part          string `protobuf:"bytes,801,opt,name=part,proto3" json:"part,omitempty"`
+	Part string `protobuf:"bytes,801,opt,name=part,proto3" json:"part,omitempty"`
+	// The response has no decisions, but the labels that the selected ones have now.
+	OnlyLabels    bool `protobuf:"varint,1300,opt,name=only_labels,json=onlyLabels,proto3" json:"only_labels,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1920,6 +1922,13 @@ func (x *PublicDecisionsRequest) GetPart() string {
 		return x.Part
 	}
 	return ""
+}
+
+func (x *PublicDecisionsRequest) GetOnlyLabels() bool {
+	if x != nil {
+		return x.OnlyLabels
+	}
+	return false
 }
 
 var File_tavolo_api_v1_headline_proto protoreflect.FileDescriptor
@@ -2102,7 +2111,7 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\n" +
 	"called_off\x18\x05 \x01(\bR\tcalledOff\x12\x12\n" +
 	"\x04over\x18\x06 \x01(\bR\x04over\x12\x1a\n" +
-	"\bsequence\x18\a \x01(\x04R\bsequence\"\x87\x02\n" +
+	"\bsequence\x18\a \x01(\x04R\bsequence\"\xa9\x02\n" +
 	"\x16PublicDecisionsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -2113,7 +2122,10 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\x05words\x18\x05 \x01(\tR\x05words\x12*\n" +
 	"\x04area\x18\x8c\x01 \x01(\x0e2\x15.tavolo.event.v1.AreaR\x04area\x12\x15\n" +
 	"\x05label\x18\xa0\x06 \x01(\tR\x05label\x12\x13\n" +
-	"\x04part\x18\xa1\x06 \x01(\tR\x04part2\xd8\x04\n" +
+	"\x04part\x18\xa1\x06 \x01(\tR\x04part\x12 \n" +
+	"\vonly_labels\x18\x94\n" +
+	" \x01(\bR\n" +
+	"onlyLabels2\xd8\x04\n" +
 	"\x0fHeadlineService\x12e\n" +
 	"\rListHeadlines\x12#.tavolo.api.v1.ListHeadlinesRequest\x1a$.tavolo.api.v1.ListHeadlinesResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12\x80\x01\n" +
 	"\x16ListEvaluatedDecisions\x12,.tavolo.api.v1.ListEvaluatedDecisionsRequest\x1a-.tavolo.api.v1.ListEvaluatedDecisionsResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12Y\n" +

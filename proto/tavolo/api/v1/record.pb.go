@@ -4865,7 +4865,11 @@ type DecisionView struct {
 	// The steps of RecordFollowUp that make sense now.
 	NextSteps []v1.FollowUpStep `protobuf:"varint,1001,rep,packed,name=next_steps,json=nextSteps,proto3,enum=tavolo.event.v1.FollowUpStep" json:"next_steps,omitempty"`
 	// It is called done, and so few members could doubt it that others may guess who did.
-	FewCanDoubt   bool `protobuf:"varint,1002,opt,name=few_can_doubt,json=fewCanDoubt,proto3" json:"few_can_doubt,omitempty"`
+	FewCanDoubt bool `protobuf:"varint,1002,opt,name=few_can_doubt,json=fewCanDoubt,proto3" json:"few_can_doubt,omitempty"`
+	// Number of the one open task of the group's own decision, while that remains to be done. 0: there is no such task.
+	LastTask uint32 `protobuf:"varint,1300,opt,name=last_task,json=lastTask,proto3" json:"last_task,omitempty"`
+	// When letters reminded of the request, oldest first.
+	RemindedAt    []*timestamppb.Timestamp `protobuf:"bytes,1301,rep,name=reminded_at,json=remindedAt,proto3" json:"reminded_at,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5409,6 +5413,20 @@ func (x *DecisionView) GetFewCanDoubt() bool {
 		return x.FewCanDoubt
 	}
 	return false
+}
+
+func (x *DecisionView) GetLastTask() uint32 {
+	if x != nil {
+		return x.LastTask
+	}
+	return 0
+}
+
+func (x *DecisionView) GetRemindedAt() []*timestamppb.Timestamp {
+	if x != nil {
+		return x.RemindedAt
+	}
+	return nil
 }
 
 // InquiryView is a question of an evaluator about the record of a decision, with the department's answer.
@@ -10652,7 +10670,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12*\n" +
 	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\x125\n" +
-	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xc6\x1b\n" +
+	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xa2\x1c\n" +
 	"\fDecisionView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04item\x18\x02 \x01(\tR\x04item\x12\x1a\n" +
@@ -10737,7 +10755,12 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\fawaits_sides\x18\xb7\a \x01(\bR\vawaitsSides\x12=\n" +
 	"\n" +
 	"next_steps\x18\xe9\a \x03(\x0e2\x1d.tavolo.event.v1.FollowUpStepR\tnextSteps\x12#\n" +
-	"\rfew_can_doubt\x18\xea\a \x01(\bR\vfewCanDoubt\x1a:\n" +
+	"\rfew_can_doubt\x18\xea\a \x01(\bR\vfewCanDoubt\x12\x1c\n" +
+	"\tlast_task\x18\x94\n" +
+	" \x01(\rR\blastTask\x12<\n" +
+	"\vreminded_at\x18\x95\n" +
+	" \x03(\v2\x1a.google.protobuf.TimestampR\n" +
+	"remindedAt\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\xc5\x01\n" +
@@ -11526,95 +11549,96 @@ var file_tavolo_api_v1_record_proto_depIdxs = []int32{
 	18,  // 159: tavolo.api.v1.DecisionView.tasks:type_name -> tavolo.api.v1.TaskView
 	61,  // 160: tavolo.api.v1.DecisionView.corrected_acts:type_name -> tavolo.api.v1.ActView
 	139, // 161: tavolo.api.v1.DecisionView.next_steps:type_name -> tavolo.event.v1.FollowUpStep
-	105, // 162: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
-	105, // 163: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
-	105, // 164: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
-	140, // 165: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
-	132, // 166: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	132, // 167: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
-	134, // 168: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
-	134, // 169: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
-	110, // 170: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
-	110, // 171: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
-	141, // 172: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
-	141, // 173: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
-	142, // 174: tavolo.api.v1.CorrectionView.matter_before:type_name -> tavolo.event.v1.Matter
-	142, // 175: tavolo.api.v1.CorrectionView.matter_after:type_name -> tavolo.event.v1.Matter
-	49,  // 176: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
-	105, // 177: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
-	143, // 178: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
-	144, // 179: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
-	105, // 180: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
-	105, // 181: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
-	105, // 182: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
-	57,  // 183: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
-	145, // 184: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
-	146, // 185: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
-	145, // 186: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
-	146, // 187: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
-	132, // 188: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
-	145, // 189: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
-	146, // 190: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
-	145, // 191: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
-	146, // 192: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
-	132, // 193: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	132, // 194: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
-	134, // 195: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
-	134, // 196: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
-	105, // 197: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
-	105, // 198: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
-	147, // 199: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
-	148, // 200: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
-	138, // 201: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
-	18,  // 202: tavolo.api.v1.OpenPoint.task:type_name -> tavolo.api.v1.TaskView
-	149, // 203: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
-	150, // 204: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
-	105, // 205: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
-	139, // 206: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
-	151, // 207: tavolo.api.v1.ActView.origin:type_name -> tavolo.api.v1.AnswerOrigin
-	123, // 208: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
-	24,  // 209: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
-	28,  // 210: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
-	74,  // 211: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
-	73,  // 212: tavolo.api.v1.OfOneResponse.mentions:type_name -> tavolo.api.v1.OfOneMention
-	105, // 213: tavolo.api.v1.OfOneMention.at:type_name -> google.protobuf.Timestamp
-	105, // 214: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
-	75,  // 215: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
-	104, // 216: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
-	4,   // 217: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
-	132, // 218: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
-	105, // 219: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
-	105, // 220: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
-	5,   // 221: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
-	105, // 222: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
-	105, // 223: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
-	84,  // 224: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
-	137, // 225: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
-	138, // 226: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
-	105, // 227: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
-	105, // 228: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
-	105, // 229: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
-	152, // 230: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
-	105, // 231: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
-	105, // 232: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
-	92,  // 233: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
-	94,  // 234: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
-	100, // 235: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
-	99,  // 236: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
-	129, // 237: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
-	130, // 238: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
-	131, // 239: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
-	145, // 240: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
-	153, // 241: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
-	146, // 242: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
-	145, // 243: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
-	146, // 244: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
-	115, // 245: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
-	246, // [246:246] is the sub-list for method output_type
-	246, // [246:246] is the sub-list for method input_type
-	246, // [246:246] is the sub-list for extension type_name
-	246, // [246:246] is the sub-list for extension extendee
-	0,   // [0:246] is the sub-list for field type_name
+	105, // 162: tavolo.api.v1.DecisionView.reminded_at:type_name -> google.protobuf.Timestamp
+	105, // 163: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
+	105, // 164: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
+	105, // 165: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
+	140, // 166: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
+	132, // 167: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	132, // 168: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
+	134, // 169: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
+	134, // 170: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
+	110, // 171: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
+	110, // 172: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
+	141, // 173: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
+	141, // 174: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
+	142, // 175: tavolo.api.v1.CorrectionView.matter_before:type_name -> tavolo.event.v1.Matter
+	142, // 176: tavolo.api.v1.CorrectionView.matter_after:type_name -> tavolo.event.v1.Matter
+	49,  // 177: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
+	105, // 178: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
+	143, // 179: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
+	144, // 180: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
+	105, // 181: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
+	105, // 182: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
+	105, // 183: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
+	57,  // 184: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
+	145, // 185: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
+	146, // 186: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
+	145, // 187: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
+	146, // 188: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
+	132, // 189: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
+	145, // 190: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
+	146, // 191: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
+	145, // 192: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
+	146, // 193: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
+	132, // 194: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	132, // 195: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
+	134, // 196: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
+	134, // 197: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
+	105, // 198: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
+	105, // 199: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
+	147, // 200: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
+	148, // 201: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
+	138, // 202: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
+	18,  // 203: tavolo.api.v1.OpenPoint.task:type_name -> tavolo.api.v1.TaskView
+	149, // 204: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
+	150, // 205: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
+	105, // 206: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
+	139, // 207: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
+	151, // 208: tavolo.api.v1.ActView.origin:type_name -> tavolo.api.v1.AnswerOrigin
+	123, // 209: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
+	24,  // 210: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
+	28,  // 211: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
+	74,  // 212: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
+	73,  // 213: tavolo.api.v1.OfOneResponse.mentions:type_name -> tavolo.api.v1.OfOneMention
+	105, // 214: tavolo.api.v1.OfOneMention.at:type_name -> google.protobuf.Timestamp
+	105, // 215: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
+	75,  // 216: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
+	104, // 217: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
+	4,   // 218: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
+	132, // 219: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
+	105, // 220: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
+	105, // 221: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
+	5,   // 222: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
+	105, // 223: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
+	105, // 224: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
+	84,  // 225: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
+	137, // 226: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
+	138, // 227: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
+	105, // 228: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
+	105, // 229: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
+	105, // 230: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
+	152, // 231: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
+	105, // 232: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
+	105, // 233: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
+	92,  // 234: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
+	94,  // 235: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
+	100, // 236: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
+	99,  // 237: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
+	129, // 238: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
+	130, // 239: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
+	131, // 240: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
+	145, // 241: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
+	153, // 242: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
+	146, // 243: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
+	145, // 244: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
+	146, // 245: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
+	115, // 246: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
+	247, // [247:247] is the sub-list for method output_type
+	247, // [247:247] is the sub-list for method input_type
+	247, // [247:247] is the sub-list for extension type_name
+	247, // [247:247] is the sub-list for extension extendee
+	0,   // [0:247] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_record_proto_init() }

@@ -171,7 +171,9 @@ type ReportedStep struct {
 	// Another answer has replaced it.
 	Corrected bool `protobuf:"varint,4,opt,name=corrected,proto3" json:"corrected,omitempty"`
 	// Pseudonym of the participant who wrote it down. Empty: a facilitator without a pseudonym.
-	RecordedBy    string `protobuf:"bytes,5,opt,name=recorded_by,json=recordedBy,proto3" json:"recorded_by,omitempty"`
+	RecordedBy string `protobuf:"bytes,5,opt,name=recorded_by,json=recordedBy,proto3" json:"recorded_by,omitempty"`
+	// Only for a task that is done: its decision's tasks are all done, and say that the decision is.
+	DecisionDone  bool `protobuf:"varint,1300,opt,name=decision_done,json=decisionDone,proto3" json:"decision_done,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -239,6 +241,13 @@ func (x *ReportedStep) GetRecordedBy() string {
 		return x.RecordedBy
 	}
 	return ""
+}
+
+func (x *ReportedStep) GetDecisionDone() bool {
+	if x != nil {
+		return x.DecisionDone
+	}
+	return false
 }
 
 // ListOutcomesRequest asks for what a group decided, asked or was told. Only the gateway's pages send it.
@@ -469,14 +478,16 @@ const file_tavolo_api_v1_request_proto_rawDesc = "" +
 	"\x0eManagementView\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12\x1b\n" +
 	"\tlink_hash\x18\x02 \x01(\fR\blinkHash\x12\x14\n" +
-	"\x05links\x18\x03 \x01(\rR\x05links\"\xaa\x01\n" +
+	"\x05links\x18\x03 \x01(\rR\x05links\"\xd0\x01\n" +
 	"\fReportedStep\x121\n" +
 	"\x04step\x18\x01 \x01(\x0e2\x1d.tavolo.event.v1.FollowUpStepR\x04step\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x10\n" +
 	"\x03due\x18\x03 \x01(\tR\x03due\x12\x1c\n" +
 	"\tcorrected\x18\x04 \x01(\bR\tcorrected\x12\x1f\n" +
 	"\vrecorded_by\x18\x05 \x01(\tR\n" +
-	"recordedBy\"\xb1\x01\n" +
+	"recordedBy\x12$\n" +
+	"\rdecision_done\x18\x94\n" +
+	" \x01(\bR\fdecisionDone\"\xb1\x01\n" +
 	"\x13ListOutcomesRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +

@@ -10367,8 +10367,10 @@ type EndTask struct {
 	TakenIn string `protobuf:"bytes,940,opt,name=taken_in,json=takenIn,proto3" json:"taken_in,omitempty"`
 	// The task is dropped because its meeting never agreed on it, so the draft minutes lose it too. Only for facilitators.
 	CorrectsMinutes bool `protobuf:"varint,1100,opt,name=corrects_minutes,json=correctsMinutes,proto3" json:"corrects_minutes,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// Only with TASK_END_DONE: whether the task's decision is done too, once it has no open task. Absent: it is.
+	DecisionDone  *bool `protobuf:"varint,1300,opt,name=decision_done,json=decisionDone,proto3,oneof" json:"decision_done,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *EndTask) Reset() {
@@ -10439,6 +10441,13 @@ func (x *EndTask) GetTakenIn() string {
 func (x *EndTask) GetCorrectsMinutes() bool {
 	if x != nil {
 		return x.CorrectsMinutes
+	}
+	return false
+}
+
+func (x *EndTask) GetDecisionDone() bool {
+	if x != nil && x.DecisionDone != nil {
+		return *x.DecisionDone
 	}
 	return false
 }
@@ -13545,7 +13554,7 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\asession\x18\a \x01(\tR\asession\x12\x12\n" +
 	"\x04item\x18\b \x01(\tR\x04item\x12\x17\n" +
 	"\x06others\x18\xa0\x06 \x03(\tR\x06others\x12\x1b\n" +
-	"\bdecision\x18\xa1\x06 \x01(\tR\bdecision\"\xd3\x01\n" +
+	"\bdecision\x18\xa1\x06 \x01(\tR\bdecision\"\x90\x02\n" +
 	"\aEndTask\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -13554,7 +13563,10 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x06number\x18\x03 \x01(\rR\x06number\x12*\n" +
 	"\x03end\x18\x04 \x01(\x0e2\x18.tavolo.event.v1.TaskEndR\x03end\x12\x1a\n" +
 	"\btaken_in\x18\xac\a \x01(\tR\atakenIn\x12*\n" +
-	"\x10corrects_minutes\x18\xcc\b \x01(\bR\x0fcorrectsMinutes\"\xb2\x02\n" +
+	"\x10corrects_minutes\x18\xcc\b \x01(\bR\x0fcorrectsMinutes\x12)\n" +
+	"\rdecision_done\x18\x94\n" +
+	" \x01(\bH\x00R\fdecisionDone\x88\x01\x01B\x10\n" +
+	"\x0e_decision_done\"\xb2\x02\n" +
 	"\x0fDescribeSession\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x123\n" +
@@ -14495,6 +14507,7 @@ func file_tavolo_command_v1_command_proto_init() {
 	}
 	file_tavolo_command_v1_command_proto_msgTypes[4].OneofWrappers = []any{}
 	file_tavolo_command_v1_command_proto_msgTypes[89].OneofWrappers = []any{}
+	file_tavolo_command_v1_command_proto_msgTypes[93].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

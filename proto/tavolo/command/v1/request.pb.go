@@ -689,7 +689,9 @@ type ReviewTask struct {
 	// FOLLOW_UP_STEP_DONE or FOLLOW_UP_STEP_NOT_YET. Unset: takes back this session's review.
 	Step v1.FollowUpStep `protobuf:"varint,5,opt,name=step,proto3,enum=tavolo.event.v1.FollowUpStep" json:"step,omitempty"`
 	// Id of the TakeTask command, in place of the task's number, which a device without a connection does not know.
-	TakenIn       string `protobuf:"bytes,940,opt,name=taken_in,json=takenIn,proto3" json:"taken_in,omitempty"`
+	TakenIn string `protobuf:"bytes,940,opt,name=taken_in,json=takenIn,proto3" json:"taken_in,omitempty"`
+	// Only with FOLLOW_UP_STEP_DONE: see EndTask. The same review with the other value changes what the meeting said.
+	DecisionDone  *bool `protobuf:"varint,1300,opt,name=decision_done,json=decisionDone,proto3,oneof" json:"decision_done,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -766,6 +768,13 @@ func (x *ReviewTask) GetTakenIn() string {
 	return ""
 }
 
+func (x *ReviewTask) GetDecisionDone() bool {
+	if x != nil && x.DecisionDone != nil {
+		return *x.DecisionDone
+	}
+	return false
+}
+
 var File_tavolo_command_v1_request_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_request_proto_rawDesc = "" +
@@ -835,7 +844,7 @@ const file_tavolo_command_v1_request_proto_rawDesc = "" +
 	"\x04_due\"0\n" +
 	"\n" +
 	"TaskPeople\x12\"\n" +
-	"\fparticipants\x18\x01 \x03(\tR\fparticipants\"\xd0\x01\n" +
+	"\fparticipants\x18\x01 \x03(\tR\fparticipants\"\x8d\x02\n" +
 	"\n" +
 	"ReviewTask\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
@@ -846,7 +855,10 @@ const file_tavolo_command_v1_request_proto_rawDesc = "" +
 	"\n" +
 	"in_session\x18\x04 \x01(\tR\tinSession\x121\n" +
 	"\x04step\x18\x05 \x01(\x0e2\x1d.tavolo.event.v1.FollowUpStepR\x04step\x12\x1a\n" +
-	"\btaken_in\x18\xac\a \x01(\tR\atakenInB*Z(tavolo/proto/tavolo/command/v1;commandv1b\x06proto3"
+	"\btaken_in\x18\xac\a \x01(\tR\atakenIn\x12)\n" +
+	"\rdecision_done\x18\x94\n" +
+	" \x01(\bH\x00R\fdecisionDone\x88\x01\x01B\x10\n" +
+	"\x0e_decision_doneB*Z(tavolo/proto/tavolo/command/v1;commandv1b\x06proto3"
 
 var (
 	file_tavolo_command_v1_request_proto_rawDescOnce sync.Once
@@ -897,6 +909,7 @@ func file_tavolo_command_v1_request_proto_init() {
 	file_tavolo_command_v1_text_proto_init()
 	file_tavolo_command_v1_request_proto_msgTypes[4].OneofWrappers = []any{}
 	file_tavolo_command_v1_request_proto_msgTypes[5].OneofWrappers = []any{}
+	file_tavolo_command_v1_request_proto_msgTypes[7].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

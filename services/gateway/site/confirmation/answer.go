@@ -7,9 +7,11 @@ import (
 	"slices"
 	"strings"
 
+	"tavolo/internal/history"
 	"tavolo/internal/outcometext"
 	"tavolo/internal/requeststage"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/doc"
@@ -88,7 +90,7 @@ func buildAnswerPage(loc doc.Locale, box inbox, formID string, entries []*entry)
 		page.Title = loc.Say("page/confirm-waits", "n", count)
 	}
 	if len(page.Waiting) > 1 {
-		page.Blocks, page.Button = []doc.Block{loc.Paragraph("page/confirm-only-some")}, loc.Say("page/confirm-send-all")
+		page.Blocks, page.Button = append(page.Blocks, loc.Paragraph("page/confirm-only-some")), loc.Say("page/confirm-send-all")
 	}
 	return page
 }
@@ -135,6 +137,9 @@ func (p *answerPage) addFields(loc doc.Locale, box inbox, request *apiv1.ListedO
 	fields.After = request.Request.GetAnswerSequence()
 	hasReply := summary.Request.GetAnswer() != "" || summary.Request.GetPassedOnAt() != nil
 	switch {
+	case requeststage.Of(summary) == history.CalledOff && !hasReply && box.decision == nil: // her letter still asks for it
+		p.Blocks = append(p.Blocks, doc.Notice(loc.Say("page/confirm-called-off", "request", typed.Isolate(fields.Wording))))
+		return
 	case !requeststage.TakesAnswer(summary):
 		return
 	case requeststage.IsWaiting(summary), !hasReply && box.decision != nil:

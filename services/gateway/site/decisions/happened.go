@@ -95,7 +95,12 @@ type happenedForm struct {
 
 func (f happenedForm) cards() (cards []stepCard) {
 	steps, stage := stepsFor(f.Decision, f.viewer.Me, f.viewer.Facilitates), requeststage.Of(f.Decision.Summary)
-	for _, card := range slices.Concat(progressCards, requestCards) {
+	all := slices.Concat(progressCards, requestCards)
+	if stage.LacksAnswer() {
+		all = slices.Concat(requestCards, progressCards)
+	}
+
+	for _, card := range all {
 		if !slices.Contains(steps, card.step) {
 			card.step, card.title, card.variant = card.variant, card.variantTitle, 0
 		}

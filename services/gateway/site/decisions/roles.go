@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"tavolo/internal/requeststage"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -88,7 +89,10 @@ func (b Builder) roleReason(judgement *apiv1.Judgement) string {
 func (b Builder) RoleReason(judgement *apiv1.Judgement) string {
 	text := b.roleReason(judgement)
 	for _, circumstance := range role.Observations(judgement.Flags, judgement.CanStop) {
-		text += " " + b.Say("flag/"+circumstance)
+		// Citations keep this flag on what was replaced or reversed, which can no longer be late.
+		if circumstance != "not_implemented" || requeststage.Of(b.Decision.GetSummary()).IsToBeDone() {
+			text += " " + b.Say("flag/"+circumstance)
+		}
 	}
 
 	if judgement.RoleAtDecision != "" && judgement.RoleAtDecision != judgement.Role {

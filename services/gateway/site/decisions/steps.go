@@ -65,12 +65,20 @@ func (b Builder) followUpSteps() (lines []timelineStep) {
 		lines = append(lines, datedStep(b.stepTitle(&apiv1.ActView{}, history.StepSent, "", false), doc.Plain(b.Date(sentAt))))
 	}
 
+	reminders := view.RemindedAt
+	addRemindersWhile := func(isDue func(time.Time) bool) {
+		for ; len(reminders) > 0 && isDue(reminders[0].AsTime()); reminders = reminders[1:] {
+			lines = append(lines, datedStep(b.Say("page/step-reminded"), doc.Plain(b.Date(reminders[0]))))
+		}
+	}
+
 	asked := b.speaker(view.Charter.GetToOtherBody(), view.Ratifier)
 	speaker, isGranted, hasReply := asked, view.Request == nil, false
 	for _, act := range steps.acts {
 		if steps.isToldElsewhere(act, view.ClosedAt.AsTime()) {
 			continue
 		}
+		addRemindersWhile(act.At.After)
 
 		actView, step := steps.views[act.Number], steps.terms.Step(act.ActRecorded)
 		who := speaker
@@ -90,6 +98,8 @@ func (b Builder) followUpSteps() (lines []timelineStep) {
 		}
 		lines = append(lines, line)
 	}
+
+	addRemindersWhile(func(time.Time) bool { return true })
 	return lines
 }
 

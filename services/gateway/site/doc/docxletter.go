@@ -20,6 +20,8 @@ func (l Letter) DOCX(w io.Writer, loc Locale) error {
 	for _, line := range l.Opening {
 		file.paragraph("Prose", line, "")
 	}
+	senderTab := fmt.Sprintf(`<w:tabs><w:tab w:val="right" w:leader="dot" w:pos="%d"/></w:tabs>`, textWidth)
+	file.paragraph("Prose", Plain(l.Sender+" \t"), senderTab+`<w:spacing w:before="180"/>`)
 
 	for _, request := range l.Requests {
 		file.paragraph("Heading2", Plain(request.Title), "")

@@ -7,8 +7,10 @@ type Letter struct {
 	Heading     []Line
 	Title, Date string
 	Opening     []Line
-	Requests    []LetterRequest
-	Signatures  []Line
+	// Sender labels the line on which a person signs for the group by hand, because Tavolo prints no name.
+	Sender     string
+	Requests   []LetterRequest
+	Signatures []Line
 	// Closing says how the answers get back.
 	Closing string
 	// Strip is nil for a letter without a link.

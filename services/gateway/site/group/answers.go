@@ -48,11 +48,25 @@ type answersRow struct {
 	Result, ResultNote               string
 }
 
-// answerStyles has the icon of each RequestSummary.answer, in the order of the page's first sentence.
+// answerStyles has the icon of each code of answerCode, in the order of the page's first sentence.
 var answerStyles = []struct{ code, icon, countKey string }{
 	{"yes", "check", "page/board-n-yes"}, {"in_part", "half", "page/board-n-in-part"},
 	{"no", "cross", "page/board-n-no"}, {"answered", "check", "page/board-n-answered"},
+	{"passed_on", "dash", "page/board-n-passed-on"}, {"called_off", "dash", "page/board-n-called-off"},
 	{"", "dash", "page/board-n-unanswered"},
+}
+
+// answerCode returns RequestSummary.answer, or what happened in place of an answer.
+func answerCode(summary *feedv1.Summary) string {
+	switch request := summary.Request; {
+	case request.GetAnswer() != "":
+		return request.Answer
+	case request.GetPassedOnAt() != nil:
+		return "passed_on"
+	case outcometext.LabelOf(summary) == decision.LabelCalledOff:
+		return "called_off"
+	}
+	return ""
 }
 
 var answersTemplate = doc.NewTemplate(templates, "section.html", "answers.html")
@@ -118,14 +132,15 @@ func (s pageState) newAnswersPage(year uint32, outcomes []*apiv1.ListedOutcome) 
 			row.Day = ""
 			row.ResultNote, row.Result = s.waitedSince(request.GetSentAt())
 			page.Waiting = append(page.Waiting, row)
-			answerCounts[""]++
+			answerCounts[answerCode(summary)]++
 		default:
 			page.Answered = append(page.Answered, row)
-			answerCounts[request.GetAnswer()]++
+			answerCounts[answerCode(summary)]++
 		}
 
 		// The sheet also has earlier requests that still waited.
-		if len(page.Answered)+len(page.Waiting) > listed && summary.DecidedAt.AsTime().In(doc.Rome).Year() == int(year) {
+		neverLeft := answerCode(summary) == "called_off" && request.GetSentAt() == nil
+		if len(page.Answered)+len(page.Waiting) > listed && !neverLeft && summary.DecidedAt.AsTime().In(doc.Rome).Year() == int(year) {
 			asked++
 		}
 	}
@@ -213,7 +228,7 @@ func (s pageState) answersRow(summary *feedv1.Summary) answersRow {
 	}
 	row.IsHandedOver = request.GetHandedOver() && request.Answer == ""
 	for _, style := range answerStyles {
-		if style.code == request.GetAnswer() {
+		if style.code == answerCode(summary) {
 			row.Icon = style.icon
 		}
 	}
@@ -237,6 +252,10 @@ func (s pageState) answersRow(summary *feedv1.Summary) answersRow {
 		}
 	case decision.LabelRefused:
 		row.Result = outcometext.Label(string(s.Locale), decision.LabelNotDone)
+	case decision.LabelCalledOff:
+		if decision.Kind(summary.Kind) != decision.KindDecision && request.GetAnswer() == "" { // the answer's column says it
+			row.Result = ""
+		}
 	case decision.LabelAnswered, decision.LabelUnanswered:
 		if decision.Kind(summary.Kind) != decision.KindDecision {
 			row.Result = ""

@@ -94,7 +94,7 @@ func (s pageState) newDecisionsTab(
 		page.ClearFilters = s.pageLink("page/group-all-decisions", "/decisions")
 	}
 
-	for _, label := range decision.Labels() {
+	for _, label := range outcometext.FilterLabels(list.Labels, request.Label) {
 		page.Labels = append(page.Labels, forms.Option{
 			Value: string(label), Text: outcometext.Label(string(s.Locale), label), Chosen: string(label) == request.Label,
 		})

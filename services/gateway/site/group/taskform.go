@@ -29,16 +29,15 @@ func loadNewTaskFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, e
 		return site.FormPage{}, err
 	}
 
-	task, next := &apiv1.TaskView{}, req.address("/tasks")
+	task, outcome, next := &apiv1.TaskView{}, "", req.address("/tasks")
 	if !reader.Facilitates {
 		task.Participant = reader.Me
 	} else if id := r.URL.Query().Get("decision"); id != "" {
-		view, err := rpc.GetDecision.Call(r.Context(), r.API,
-			&apiv1.GetDecisionRequest{Workspace: req.Workspace, Decision: id})
+		view, err := req.loadDecision(id)
 		if err != nil {
 			return site.FormPage{}, err
 		}
-		task.Decision, task.Text, next = id, view.Summary.GetWording(), doc.DecisionAddress(req.Workspace, id)
+		task.Decision, outcome, next = id, view.Summary.GetWording(), doc.DecisionAddress(req.Workspace, id)
 	}
 
 	if id := r.URL.Query().Get("session"); id != "" && r.InitiativeOf(id).Initiative == req.groupID {
@@ -57,13 +56,18 @@ func loadNewTaskFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, e
 			page := req.formPage("page/task-add")
 			if req.canParticipate {
 				page.Forms = []forms.Form{req.taskForm(groupResponse.Group, task)}
-				page.Forms[0].Title = ""
+				page.Forms[0].Title, page.Forms[0].Quote = "", outcome
 			}
 			return page.NoteIfEmpty(req.Locale)
 		},
 		Command: func(form forms.Submission) proto.Message { return req.taskCommand(task, form) },
 		Next:    next,
 	}, nil
+}
+
+func (req groupRequest) loadDecision(id string) (*apiv1.DecisionView, error) {
+	return rpc.GetDecision.Call(req.http.Context(), req.http.API,
+		&apiv1.GetDecisionRequest{Workspace: req.Workspace, Decision: id, AtLeastSequence: req.http.MinSequence()})
 }
 
 // taskForm carries the people in Submission.Subject, and the day in Submission.Time.
@@ -147,17 +151,24 @@ func loadTaskFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, erro
 		return site.FormPage{}, decider.Refuse("gateway/not-found")
 	}
 
-	task := response.Tasks[0]
+	task, outcome := response.Tasks[0], &apiv1.DecisionView{}
+	if task.Decision != "" && !hasEnded(task) {
+		var err error
+		if outcome, err = req.loadDecision(task.Decision); err != nil {
+			return site.FormPage{}, err
+		}
+	}
+
 	return site.FormPage{
 		Page: func(reader forms.Viewer) forms.Page {
 			req.Viewer = reader
-			return req.taskPage(groupResponse.Group, task)
+			return req.taskPage(groupResponse.Group, task, outcome)
 		},
 		Command: func(form forms.Submission) proto.Message { return req.taskCommand(task, form) },
 	}, nil
 }
 
-func (s pageState) taskPage(group *apiv1.InitiativeView, task *apiv1.TaskView) forms.Page {
+func (s pageState) taskPage(group *apiv1.InitiativeView, task *apiv1.TaskView, outcome *apiv1.DecisionView) forms.Page {
 	row := s.taskRow(doc.NewGroupPeople(s.Locale, doc.MembersAndGuests(group)), task)
 	page := forms.Page{Kind: s.Say("page/search-task"), Title: row.Title, Problem: s.Problem, Notes: []string{row.Note}}
 	if row.Status != nil {
@@ -179,7 +190,12 @@ func (s pageState) taskPage(group *apiv1.InitiativeView, task *apiv1.TaskView) f
 	}
 
 	addButtonIf(isOpen && !isAssigned && s.isMember(), actionTakeTask)
-	addButtonIf(isOpen && isAssigned && mayManage, actionFinishTask)
+	if isOpen && isAssigned && mayManage {
+		form := s.addUntitledForm(&page, actionFinishTask, noSubject)
+		if outcome.LastTask == task.Number {
+			s.askAboutDecision(form, outcome)
+		}
+	}
 	addButtonIf(isOpen && isAssignedToMe, actionGiveTaskBack)
 	addButtonIf(isOpen && s.Facilitates, actionDropTask)
 	addButtonIf(!isOpen && mayManage, actionReopenTask)
@@ -190,9 +206,22 @@ func (s pageState) taskPage(group *apiv1.InitiativeView, task *apiv1.TaskView) f
 	return page
 }
 
+// decisionDoneToo is the Subject of a tick whose sender says that the task's decision is done too.
+const decisionDoneToo = "decision"
+
+func (s pageState) askAboutDecision(form *forms.Form, outcome *apiv1.DecisionView) {
+	form.Title, form.Quote = s.Say("page/task-last"), s.displayTitle(outcome.Summary.GetWording())
+	form.Choice = &forms.ChoiceField{Label: form.Title, Cards: true, Options: []forms.Option{
+		{Value: "task", Text: s.Say("page/task-done-only")}, {Value: decisionDoneToo, Text: s.Say("page/task-done-both")},
+	}}
+}
+
 func (s pageState) taskCommand(task *apiv1.TaskView, form forms.Submission) proto.Message {
 	if reason, endsTask := taskEndByAction[form.Act]; endsTask {
-		return &commandv1.EndTask{Workspace: s.Workspace, Initiative: s.groupID, Number: task.Number, End: reason}
+		return &commandv1.EndTask{
+			Workspace: s.Workspace, Initiative: s.groupID, Number: task.Number, End: reason,
+			DecisionDone: new(form.Subject == decisionDoneToo),
+		}
 	}
 
 	switch form.Act {

@@ -58,6 +58,17 @@ func TestLetterHasOneAddresseesRequests(t *testing.T) {
 	}
 }
 
+func TestReminderIsOfferedAgainAfterThirtyDays(t *testing.T) {
+	for daysAgo, want := range map[int]bool{0: false, 29: false, 30: true} {
+		rec := testRecord()
+		sentAt := timestamppb.New(rec.Now.AsTime().AddDate(0, 0, -daysAgo))
+		rec.Letters = append([]*apiv1.LetterView{{Reminders: []string{"late"}, SentAt: sentAt}}, rec.Letters...)
+		if got := findRequest(rec.selectFor("", nil).included, "late") != nil; got != want {
+			t.Errorf("offered %d days after a reminder = %t, want %t", daysAgo, got, want)
+		}
+	}
+}
+
 func TestLetterGivesEachRequestItsDayAndSlip(t *testing.T) {
 	rec := testRecord()
 	letter := writer{"en", rec.Now.AsTime()}.letter(rec, &apiv1.LetterView{}, rec.selectFor("", nil).included)

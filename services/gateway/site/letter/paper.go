@@ -56,6 +56,7 @@ func (w writer) letter(rec record, to addressee, requests []*apiv1.RequestInLett
 	letter := &doc.Letter{
 		Heading: heading(rec), Title: title(w.Locale, to, len(newRequests), len(reminders)), Date: w.Day(w.date),
 		Signatures: w.Lines("page/letter-answer-date", "page/letter-signature"), Closing: w.Say("page/letter-return"),
+		Sender: w.Say("page/letter-sender"),
 	}
 
 	// What all new requests share stands once, in the opening.

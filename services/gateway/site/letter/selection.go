@@ -11,6 +11,9 @@ import (
 
 // This file says which requests the next letter to an addressee has.
 
+// daysBetweenReminders gives the addressee as much time after a reminder as after the usual request.
+const daysBetweenReminders = 30
+
 type selection struct {
 	// included has the new requests before the reminders.
 	included []*apiv1.RequestInLetter
@@ -45,7 +48,13 @@ func (rec record) letterWith(id string) *apiv1.LetterView {
 func (rec record) needsLetter(request *apiv1.RequestInLetter) bool {
 	deadline, err := decision.DueEnd(request.GetAnswerDue())
 	isOverdue := requeststage.IsWaiting(request.GetSummary()) && err == nil && !rec.Now.AsTime().Before(deadline)
-	return isOverdue || requeststage.NeedsSending(request.GetSummary())
+	return isOverdue && !rec.wasJustReminded(request.Id) || requeststage.NeedsSending(request.GetSummary())
+}
+
+func (rec record) wasJustReminded(id string) bool {
+	letter := rec.letterWith(id)
+	return slices.Contains(letter.GetReminders(), id) &&
+		rec.Now.AsTime().Before(letter.SentAt.AsTime().AddDate(0, 0, daysBetweenReminders))
 }
 
 // isOptional is true of a dormant opinion, and of a request that left without a letter, and so has no link.

@@ -112,7 +112,12 @@ func loadListPage(r *site.Request) (doc.Page, error) {
 		return nil, err
 	}
 
-	page := newListPage(r.Locale(), filter, departments)
+	labels, err := r.Files.PublicLabels(r.Request, departments, filter.Workspace)
+	if err != nil {
+		return nil, err
+	}
+
+	page := newListPage(r.Locale(), filter, departments, labels)
 	page.Base = r.AccessContext().Base
 	if offersMail(r) {
 		page.EmailAddress = summaryFormAddress(filter)
@@ -147,7 +152,9 @@ func loadListPage(r *site.Request) (doc.Page, error) {
 	return page, err
 }
 
-func newListPage(loc doc.Locale, filter *feedv1.PublicFilter, departments []*apiv1.WorkspaceView) listPage {
+func newListPage(
+	loc doc.Locale, filter *feedv1.PublicFilter, departments []*apiv1.WorkspaceView, labels []string,
+) listPage {
 	page := listPage{
 		Path: publiclist.Path(filter), SearchText: filter.Words,
 		FeedAddress: publiclist.Address(filter, "/feed.atom"), CalendarAddress: files.CalendarAddress(filter),
@@ -167,7 +174,7 @@ func newListPage(loc doc.Locale, filter *feedv1.PublicFilter, departments []*api
 			page.Areas = append(page.Areas, option{Value: code, Text: loc.Label(area), Selected: area == filter.Area})
 		}
 	}
-	for _, label := range publiclist.Labels() {
+	for _, label := range outcometext.FilterLabels(labels, filter.Label) {
 		page.Labels = append(page.Labels, option{
 			Value: string(label), Text: outcometext.Label(string(loc), label), Selected: string(label) == filter.Label,
 		})

@@ -103,6 +103,25 @@ test("The message and the Word file have the same link, until it is revoked", as
   assert.equal((await group.contexts.ada.request.get(letter)).status(), 403);
 });
 
+test("The director learns that the group has called a request off", async () => {
+  const other = await group.contexts.giulia.newPage();
+  await other.goto(`${tavolo.base}/w/${workspace}/d/${group.session}:doccia`);
+  await other.getByText("Il gruppo ha mandato un sollecito.").waitFor();
+  await other.getByRole("link", { name: "Scrivi che cosa è successo" }).click();
+  await other.getByRole("radio", { name: "Abbiamo rinunciato noi" }).check();
+  await other.getByRole("textbox", { name: "Perché?" }).fill("L'ha riparata un volontario.");
+  await photograph(other, "letter-calling-off");
+  await other.getByRole("button", { name: "Salva" }).click();
+  await other.locator("main .status", { hasText: "Il gruppo ha rinunciato" }).waitFor();
+  await photograph(other, "letter-called-off");
+  await other.close();
+
+  assert.match(
+    await (await fetch(`${link}?lang=it`)).text(),
+    /2 richieste aspettano.*non chiede più questo.*la doccia/s,
+  );
+});
+
 test("The undo ends the link, and another body's letter has none", async () => {
   await press("Annulla: non la mando oggi");
   await becomes(text, /2 nuove richieste.*Da mandare/s);

@@ -12,6 +12,7 @@ const asked = "Lo chiediamo / È il nostro parere";
 const service = "Un servizio";
 const plans = "I piani del dipartimento";
 const addTask = "Impegno: chi lo fa, entro quando";
+const whatToDo = "Che cosa c'è da fare?";
 
 let tavolo, browser;
 before(async () => {
@@ -56,6 +57,10 @@ async function holdMeeting(t, name, { size = laptop, lastWord, offline = false, 
       await press("Siamo d'accordo", activeItem(page));
       await sheet.getByLabel("Su che cosa?").fill(wording);
     },
+    beginTask: async (text) => {
+      await press(addTask);
+      await sheet.getByLabel(whatToDo).fill(text);
+    },
     look: async (picture) => {
       await inspect(page, "it");
       await photograph(page, picture);
@@ -79,40 +84,74 @@ async function holdMeeting(t, name, { size = laptop, lastWord, offline = false, 
   };
 }
 
-test("A decision is done when the task from its sheet is", async (t) => {
+test("A task has its own words, and its page asks whether the decision is done too", async (t) => {
   const { committee, page, sheet, press, row, begin, look, recorded } = await holdMeeting(t, "task");
-  const wording = "Compriamo una macchina nuova.";
+  const [wording, prices] = ["Compriamo una macchina nuova.", "Chiedere tre prezzi"];
   await begin(wording);
   assert.ok(await sheet.getByRole("radio", { name: "Lo decidiamo noi" }).isChecked(), "the usual rule chooses");
-  for (const name of [addTask, "Enzo", "Ada"]) await press(name);
+  for (const name of [addTask, "Enzo", "Ada", "Nessuno è contrario"]) await press(name);
+  await sheet.getByRole("link", { name: "Scrivi che cosa c'è da fare." }).waitFor();
+  await sheet.getByLabel(whatToDo).fill(prices);
   await press("Nessuno è contrario");
-  await row(wording).getByText("Impegno: Enzo e Ada.").waitFor();
-  const [{ id: decision, closedAt }] = (await recorded()).outcomes;
+  await row(prices).getByText("Enzo e Ada.").waitFor();
+  const [{ id: decision }] = (await recorded()).outcomes;
 
   // Another facilitator sets a day while the sheet is open.
-  const its = { initiative: committee.initiative, number: 1 };
-  await press(`Cambia: ${wording}`, page);
-  await committee.call("InitiativeService/ChangeTask", { ...its, due: "2099-03-04" });
-  await row(wording).getByText("entro il 4 marzo 2099").waitFor();
-  await press("Ada");
-  await press("Nessuno è contrario");
-  const { outcomes, tasks } = await recorded();
+  await press(`Cambia: ${prices}`, page);
+  await committee.call("InitiativeService/ChangeTask", {
+    initiative: committee.initiative,
+    number: 1,
+    due: "2099-03-04",
+  });
+  await row(prices).getByText("entro il 4 marzo 2099").waitFor();
+  for (const name of ["Ada", "Scrivi l'impegno"]) await press(name);
   assert.deepEqual(
-    tasks.map((task) => [task.text, task.names, task.due, task.decision]),
-    [[wording, "Enzo", "2099-03-04", decision]],
+    (await recorded()).tasks.map((task) => [task.text, task.names, task.due, task.decision]),
+    [[prices, "Enzo", "2099-03-04", decision]],
   );
-  assert.equal(outcomes[0].closedAt, closedAt, "the room was not asked again");
 
-  await committee.call("InitiativeService/EndTask", { ...its, end: "TASK_END_DONE" });
-  await row(wording).getByText("Fatta", { exact: true }).waitFor();
+  const tasks = `${tavolo.base}/w/${workspace}/i/${committee.initiative}/tasks`;
+  const finish = async (number, answer) => {
+    await page.goto(`${tasks}/${number}`);
+    await look("task-last");
+    await page.getByRole("radio", { name: answer }).check();
+    await press("Fatto", page);
+    await page.getByRole("button", { name: "Non è ancora fatto" }).waitFor();
+    return (await committee.call("DecisionService/GetDecision", { decision })).summary.label;
+  };
+  assert.equal(await finish(1, "È fatto solo l'impegno"), "decided");
 
-  await page.goto(`${tavolo.base}/w/${workspace}/i/${committee.initiative}/tasks/new?decision=${decision}`);
+  await page.goto(`${tasks}/new?decision=${decision}`);
+  assert.equal(await page.getByLabel(whatToDo).inputValue(), "");
+  await page.getByLabel(whatToDo).fill("Ordinarla");
   for (const name of ["Bruno", "Irene"]) await page.getByRole("checkbox", { name }).check();
   await look("task-page");
   await press("Salva", page);
   await page.waitForURL(/\/d\//);
-  const view = await committee.call("DecisionService/GetDecision", { decision });
-  assert.deepEqual([view.summary.label, view.tasks[1].text, view.tasks[1].others.length], ["decided", wording, 1]);
+  assert.equal(await finish(2, "È fatta anche la decisione"), "done");
+});
+
+test("A member says in the room whether her last task finishes the decision", async (t) => {
+  const { committee, meeting, page, press, row, begin, beginTask, recorded } = await holdMeeting(t, "member");
+  const olga = await committee.join("Olga");
+  t.after(() => olga.context.close());
+  await begin("Compriamo una panchina.");
+  await beginTask("Ordinarla");
+  for (const name of ["Enzo", "Nessuno è contrario"]) await press(name);
+  await recorded();
+  const people = { participants: [olga.participant] };
+  await committee.call("InitiativeService/ChangeTask", { initiative: committee.initiative, number: 1, people });
+
+  const phone = await meeting.show(olga, { width: 360, height: 740 });
+  await phone.evaluate(() => localStorage.setItem("tavolo-open", '["more","tasks"]'));
+  await phone.reload();
+  await press("Fatto", phone);
+  await phone.getByText(/è fatta anche la decisione\?.*panchina/).waitFor();
+  await inspect(phone, "it");
+  await photograph(phone, "task-member");
+  await press("È fatta anche la decisione", phone);
+  await page.bringToFront();
+  await row("Compriamo una panchina.").getByText("Fatta", { exact: true }).waitFor();
 });
 
 test("A guest's task belongs to the item's one decision, and stays in the minutes as agreed", async (t) => {
@@ -199,7 +238,7 @@ test("On a phone a request is sent, answered on the spot, and corrected", async 
 
 test("Without a connection all kinds are written, changed and taken back", async (t) => {
   const notebook = await holdMeeting(t, "offline", { offline: true, lastWord: "LAST_WORD_DEPENDS" });
-  const { page, sheet, press, choose, row, begin, look, recorded } = notebook;
+  const { page, sheet, press, choose, row, begin, beginTask, look, recorded } = notebook;
   await until("the copy of the page", () => hasCopy(page));
   await page.context().setOffline(true);
 
@@ -210,11 +249,12 @@ test("Without a connection all kinds are written, changed and taken back", async
   await press("Cambia a chi va, ed entro quando");
   await choose("Un altro ente");
   await sheet.getByLabel("Quale ente?").fill("il Comune");
-  for (const name of [addTask, "Enzo"]) await press(name);
+  await beginTask("Scrivere al Comune");
+  await press("Enzo");
   await look("outcome-terms");
   await press("Nessuno è contrario");
-  await press("Cambia: Una fermata davanti al Centro.", page);
-  for (const name of ["Enzo", "Bruno", "Nessuno è contrario"]) await press(name);
+  await press("Cambia: Scrivere al Comune", page);
+  for (const name of ["Enzo", "Bruno", "Scrivi l'impegno"]) await press(name);
 
   await begin("Quando riapre la palestra?");
   for (const name of ["Lo chiede una persona", "Ada", "Cambia a chi va, ed entro quando"]) await press(name);
@@ -236,7 +276,8 @@ test("Without a connection all kinds are written, changed and taken back", async
 
   await begin("Uno sbaglio.");
   await choose("Lo decidiamo noi");
-  for (const name of [addTask, "Nessuno è contrario"]) await press(name);
+  await beginTask("Un altro sbaglio");
+  await press("Nessuno è contrario");
   await press("Cambia: Uno sbaglio.", page);
   await press("Togli dal verbale");
 
@@ -275,24 +316,25 @@ test("Without a connection all kinds are written, changed and taken back", async
 });
 
 test("A stand-in writes a request with its answer and its task", async (t) => {
-  const { page, press, choose, begin, recorded } = await holdMeeting(t, "standin", { writer: "Olga" });
+  const { page, press, choose, begin, beginTask, recorded } = await holdMeeting(t, "standin", { writer: "Olga" });
   const wording = "Un armadietto per ogni persona.";
   await begin(wording);
   for (const name of [asked, service]) await choose(name);
-  for (const name of [addTask, "Olga", "Enzo", "C'è già la risposta"]) await press(name);
+  await beginTask("Misurare la parete");
+  for (const name of ["Olga", "Enzo", "C'è già la risposta"]) await press(name);
   await choose("Sì");
   await press("Nessuno è contrario");
   const { outcomes, tasks } = await recorded();
   assert.deepEqual([outcomes[0].charter.onlyAdvises, outcomes[0].summary.label], [true, "accepted"]);
   assert.equal(tasks[0].names, "Olga,Enzo");
 
-  await press(`Cambia: ${wording}`, page);
-  for (const name of ["Togli l'impegno", "Nessuno è contrario"]) await press(name);
+  await press("Cambia: Misurare la parete", page);
+  await press("Togli dal verbale");
   assert.deepEqual((await recorded()).tasks, []);
 });
 
 test("A refused outcome comes back with its task", async (t) => {
-  const { committee, page, press, begin, recorded } = await holdMeeting(t, "refused");
+  const { committee, page, press, begin, beginTask, recorded } = await holdMeeting(t, "refused");
   const needs = (count) =>
     committee.call("InitiativeService/SetStandingRule", {
       initiative: committee.initiative,
@@ -301,7 +343,8 @@ test("A refused outcome comes back with its task", async (t) => {
     });
   await needs(20);
   await begin("Mettiamo una bacheca.");
-  for (const name of [addTask, "Enzo", "Nessuno è contrario"]) await press(name);
+  await beginTask("Comprare i chiodi");
+  for (const name of ["Enzo", "Nessuno è contrario"]) await press(name);
   await until("both refusals", async () => (await unsentOn(page)).every((entry) => entry.refused));
   assert.equal(await page.locator(".refused-entry").count(), 1);
 
@@ -346,6 +389,7 @@ test("When someone disagrees, the vote keeps the request", async (t) => {
   await look("outcome-voted");
 
   await press(addTask, activeItem(page));
+  await sheet.getByLabel(whatToDo).fill("Portare la lettera");
   for (const name of ["Irene", "Scrivi l'impegno"]) await press(name);
   await press("Risposta: Una pensilina.", page);
   await choose("No");

@@ -247,3 +247,38 @@ test("A stand-in's answers arrive after the close, and a refused one says what i
   await expectWritten(meeting, { [shuttle]: `IN_PART ${reason}`, [prices]: "DONE" });
   await page.context().close();
 });
+
+test("Without a connection, a decision's last task asks about it, and a second tap takes the yes back", async () => {
+  const [bench, order] = ["Compriamo una panchina.", "Ordinarla"];
+  const committee = await foundCommittee(tavolo, browser, "bench");
+  const { session, items } = await committee.hold(["Giardino"]);
+  const decision = `${session}:bench`;
+  const agreement = { decision, item: items[0], wording: { clear: bench }, lastWord: "LAST_WORD_GROUP" };
+  await committee.call("DecisionService/RecordAgreement", agreement);
+  for (const clear of [prices, order]) {
+    await committee.call("InitiativeService/TakeTask", { initiative: "bench", session, decision, text: { clear } });
+  }
+  await committee.call("SessionService/CloseSession", { session });
+  const label = async () => (await committee.call("DecisionService/GetDecision", { decision })).summary.label;
+
+  const page = await (await committee.hold(["Varie"])).show(committee.marta, phone);
+  const yes = button(block(page), "È fatta anche la decisione");
+  await until("the copy of the page", () => hasCopy(page, order));
+  await page.context().setOffline(true);
+  await button(row(page, order), "Fatto").click();
+  await becomes(async () => `${await pressed(page)}`, "Fatto");
+  assert.equal(await yes.count(), 0, "another task is open");
+
+  await button(row(page, prices), "Fatto").click();
+  await row(page, prices).getByText(bench).waitFor();
+  await yes.click();
+  await page.context().setOffline(false);
+  await becomes(label, "done");
+  await inspect(page, "it");
+  await photograph(page, "since-decision");
+
+  await yes.click();
+  await becomes(label, "decided");
+  await becomes(async () => `${await pressed(page)}`, "Fatto,Fatto");
+  await page.context().close();
+});

@@ -135,10 +135,15 @@ test("A secretary founds a group of nine, asks each in private, and begins withi
 test("The group agrees, votes, asks and is told, in three meetings", async () => {
   await beginItem("Gita di primavera");
   await agree(marta, { wording: "Si va al lago." });
+  await press(activeItem(marta), "Impegno");
+  await marta.getByLabel("Che cosa c'è da fare?").fill("Chiedere tre prezzi");
+  await press(marta, "Scrivi l'impegno");
   await endMeeting(marta);
 
   await startMeeting("Secondo incontro");
   await press(marta, "Ci sono tutti");
+  await press(marta.getByRole("group", { name: "Chiedere tre prezzi" }), "Fatto");
+  await marta.getByText(/È fatta anche la decisione\?.*al lago/).waitFor();
   await beginItem("La cassa comune");
   await openVote(marta, { question: "Comprare un calcetto?" });
   await press(marta, "Per alzata di mano");
@@ -158,6 +163,13 @@ test("The group agrees, votes, asks and is told, in three meetings", async () =>
     await choose(marta, name);
   await press(marta, "Scrivi la decisione");
   await endMeeting(marta);
+});
+
+test("A task that was only a first step leaves its decision open", async () => {
+  await toGroup(marta);
+  await openOutcome("al lago");
+  await becomes(() => text(marta), /Chiedere tre prezzi.*Fatta/s);
+  assert.equal(await label(marta), "Decisa");
 });
 
 test("An invited evaluator reads each role by matter, and a reason within three taps", async (t) => {

@@ -127,3 +127,29 @@ test("A correction that still waits is dated in the meeting that begins, behind 
     ],
   );
 });
+
+test("A decision stays for the next meeting unless the tick of its last task gets a yes", () => {
+  const bench = [
+    opening("g:1", 10),
+    entry("g:1", 10, "DecisionService/RecordAgreement", {
+      decision: "bench",
+      item: "g:a",
+      lastWord: "LAST_WORD_GROUP",
+    }),
+    entry("g:1", 10, "InitiativeService/TakeTask", { session: "g:1", decision: "bench", due: "2099-01-01" }),
+    closing("g:1", 10),
+    opening("g:2", 40),
+  ];
+  const isOpenAfter = (...answers: boolean[]) => {
+    const tick = { takenIn: bench[2]?.id, step: "FOLLOW_UP_STEP_DONE" };
+    const ticks = answers.map((decisionDone) =>
+      entry("g:2", 40, "InitiativeService/ReviewTask", { ...tick, decisionDone }),
+    );
+    const view = on(70, [first, kept("g:2", 40), kept("g:3", 70)], [...bench, ...ticks])[2]?.view;
+    return points(view)?.includes("bench TO_DO");
+  };
+  assert.deepEqual(
+    [isOpenAfter(false), isOpenAfter(false, true), isOpenAfter(false, true, false)],
+    [true, false, true],
+  );
+});

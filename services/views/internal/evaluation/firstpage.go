@@ -32,7 +32,7 @@ func (s *selection) firstPageCounts(page *evidence.FirstPage, path *apiv1.Path) 
 			Sent: uint32(requests.Sent()), Yes: uint32(requests.Yes), InPart: uint32(requests.InPart),
 			No: uint32(requests.No), QuestionsAnswered: uint32(requests.QuestionsAnswered), PassedOn: uint32(requests.PassedOn),
 			Waiting: uint32(requests.Waiting), Unanswered: uint32(requests.Unanswered), Done: uint32(requests.Done),
-			Unsent: uint32(requests.Unsent),
+			Unsent: uint32(requests.Unsent), CalledOff: uint32(requests.CalledOff),
 		},
 		Proposals: &apiv1.UsersProposals{
 			Raised: uint32(proposals.Raised), Passed: uint32(proposals.Passed), Failed: uint32(proposals.Failed),

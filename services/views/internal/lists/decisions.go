@@ -32,6 +32,12 @@ func (r decisionLister) list(
 	}
 
 	resp := &apiv1.ListGroupDecisionsResponse{Extent: page.pagination}
+	var wholeGroup listFilter
+	wholeGroup.where("initiative = ?", req.Initiative)
+	if resp.Labels, err = labelsAmong(ctx, ws, wholeGroup); err != nil {
+		return nil, err
+	}
+
 	for _, row := range page.rows {
 		usersRole, err := serviceUsersRole(ctx, ws, row)
 		if err != nil {
@@ -48,6 +54,16 @@ func (r decisionLister) list(
 			resp.Decisions[i].Decision = listing.Decrypt(now, decrypt)
 		}
 	})
+}
+
+// labelsAmong returns the labels that the selected decisions have now.
+func labelsAmong(ctx context.Context, ws *store.Workspace, selection listFilter) ([]string, error) {
+	query := `SELECT DISTINCT CASE WHEN due BETWEEN 1 AND ? THEN ? ELSE label END
+		FROM listed INDEXED BY listed_by_date WHERE kind = 'decision'` + selection.condition + ` ORDER BY 1`
+	args := append([]any{ws.Now().UnixMilli(), string(decision.LabelOverdue)}, selection.args...)
+
+	var label string
+	return sqlq.Select(sqlq.On(ctx, ws.DB).Query(query, args...), &label, &label)
 }
 
 // serviceUsersRole reads the table "ledger", which stores the role of each stakeholder group (the column "who") in each

@@ -45,6 +45,10 @@ func (r decisionLister) listPublic(
 	filter := &feedv1.PublicFilter{
 		Initiative: req.Initiative, Area: req.Area, Words: req.Words, State: req.State, Label: req.Label, Part: req.Part,
 	}
+	if req.OnlyLabels {
+		return r.publicLabels(ctx, workspaces, filter)
+	}
+
 	var rows []publicRow
 	var total int
 	for _, ws := range workspaces {
@@ -66,6 +70,26 @@ func (r decisionLister) listPublic(
 	}
 
 	return resp, nil
+}
+
+func (r decisionLister) publicLabels(
+	ctx context.Context, workspaces []*store.Workspace, filter *feedv1.PublicFilter,
+) (*apiv1.ListGroupDecisionsResponse, error) {
+	var all []string
+	for _, ws := range workspaces {
+		selection, err := r.selectPublic(ctx, ws, filter)
+		if err != nil {
+			return nil, err
+		}
+		labels, err := labelsAmong(ctx, ws, selection)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, labels...)
+	}
+
+	slices.Sort(all)
+	return &apiv1.ListGroupDecisionsResponse{Labels: slices.Compact(all)}, nil
 }
 
 func (r decisionLister) latestPublic(

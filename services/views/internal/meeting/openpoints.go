@@ -247,7 +247,11 @@ func (r *sessionRecord) openPointViews(decrypt present.Decrypt) (views []*apiv1.
 		if point.task != nil {
 			view.Task, view.Steps = present.Tasks(group, []initiative.Task{r.knownTask(point.task)}, decrypt)[0], nil
 			if review := point.task.ReviewIn(r.meeting.ID); review.Step != 0 {
-				view.Steps = []*apiv1.ReportedStep{{Step: review.Step, RecordedBy: group.CanonicalID(review.By)}}
+				view.Steps = []*apiv1.ReportedStep{{
+					Step: review.Step, RecordedBy: group.CanonicalID(review.By),
+					DecisionDone: review.Step == history.StepDone && view.Summary.GetKind() == string(decision.KindDecision) &&
+						group.TaskProgress(point.task.Decision).AllDone,
+				}}
 			}
 		}
 		views = append(views, view)

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"google.golang.org/protobuf/types/known/timestamppb"
+
 	"tavolo/internal/history"
 	"tavolo/internal/italy"
 	"tavolo/pkg/decider"
@@ -39,6 +41,9 @@ func SealedRequestTexts(vote *decision.State) (texts RequestTexts) {
 		if act.ReasonMayLeave && (isNews || isReply) {
 			texts.Reason = act.Words
 		}
+	}
+	if h.IsWithdrawn() && h.Ending.ReasonMayLeave {
+		texts.Reason = h.Ending.Words
 	}
 	return texts
 }
@@ -128,6 +133,25 @@ func TasksOfDecision(group *initiative.State, decisionID string, decrypt Decrypt
 		}
 	}
 	return Tasks(group, tasks, decrypt)
+}
+
+// LastTask returns the number of the task whose tick raises the question whether the decision is done too, or 0.
+func LastTask(group *initiative.State, decisionID string, vote *decision.State) uint32 {
+	open := slices.DeleteFunc(group.TasksOf(decisionID), func(task initiative.Task) bool { return !task.Open() })
+	if len(open) != 1 || vote.Kind() != decision.KindDecision || !decision.HistoryOf(vote).Stage.IsToBeDone() {
+		return 0
+	}
+	return open[0].Number
+}
+
+// Reminders returns when letters reminded of a request.
+func Reminders(group *initiative.State, decisionID string) (times []*timestamppb.Timestamp) {
+	for _, letter := range group.Letters.Sent {
+		if slices.Contains(letter.Reminders, decisionID) {
+			times = append(times, Time(letter.SentAt))
+		}
+	}
+	return times
 }
 
 // Tasks returns the views of some of a group's tasks.

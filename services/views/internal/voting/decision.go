@@ -107,6 +107,7 @@ func (d ViewInput) View(detail Detail, seq uint64, decrypt present.Decrypt) *api
 		addHistory(view, counted, decrypt)
 		h := decision.HistoryOf(vote)
 		view.NextSteps = h.Next()
+		view.LastTask, view.RemindedAt = present.LastTask(d.group, d.ID, vote), present.Reminders(d.group, d.ID)
 		view.FewCanDoubt = h.Stage == history.Done && decision.FewCanDoubt(vote, d.group.SignedInMembers(), d.group.CanonicalID)
 	}
 

@@ -141,7 +141,7 @@ function Turnout({ desk }: { desk: Desk }) {
 
 function Result({ desk }: { desk: Desk }) {
   const { d } = desk;
-  const addTask = opens("task", { item: d.item, belongsTo: d.id, wording: asks(d) });
+  const addTask = opens("task", { item: d.item, belongsTo: d.id });
 
   return (
     <>

@@ -4,7 +4,7 @@ import type { ChosenKind } from "../deciding/votekind";
 import type { DecisionViewJson, SessionViewJson, TaskViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { SummaryJson } from "../gen/tavolo/feed/v1/summary_pb";
 import { hasNewMarks, textOf } from "../marks/fields";
-import { type Assignment, changedFields, newTaskFields, taskOf } from "../parts/task";
+import { type Task, newTaskFields, taskOf } from "../parts/task";
 import { type Answer, grants, stepOfAnswer } from "../record/answer";
 import type { OutsideDecision } from "../sheets/elsewhere";
 import type { Hands } from "../record/handsresult";
@@ -12,7 +12,6 @@ import { type Kind, kindOf, lastWordOf } from "../sheets/kind";
 import { hasMatter, matterTerms, recordedAbout } from "../sheets/matter";
 import { type RequestTerms, daysToAnswer, inDays, usualDays, usualTerms } from "../record/requestterms";
 import { type TaskRef, taskRef } from "../record/openpoints";
-import { isShownAs } from "../record/names";
 import { handsOf } from "../record/showofhands";
 
 export type Way = "agreement" | "member" | "elsewhere";
@@ -29,8 +28,8 @@ export interface OutcomeDraft extends OutsideDecision, Steps {
   hands?: Hands | undefined;
   askedBy: string;
   terms: RequestTerms;
-  // The task whose text is the wording.
-  task: Assignment | undefined;
+  // A task that the sheet adds. Once it is written, it has a row and a sheet of its own.
+  task: Task | undefined;
 }
 
 export const isRequest = ({ way, kind }: OutcomeDraft): boolean =>
@@ -50,14 +49,8 @@ export function newDraft(view: SessionViewJson, way: Way, wording: string): Outc
   };
 }
 
-const tasksOf = (view: SessionViewJson, { id }: DecisionViewJson): TaskViewJson[] =>
-  (view.tasks ?? []).filter((task) => task.decision === id && task.end !== "TASK_END_DROPPED");
-
-// ownTask returns the task that an outcome's sheet holds. The outcome's other tasks have rows of their own.
-export function ownTask(view: SessionViewJson, d: DecisionViewJson): TaskViewJson | undefined {
-  const wording = d.summary?.wording;
-  return tasksOf(view, d).find(({ text }) => isShownAs(text, wording) || isShownAs(wording, text));
-}
+export const openTasksOf = (view: SessionViewJson, { id }: DecisionViewJson): TaskViewJson[] =>
+  (view.tasks ?? []).filter((task) => task.decision === id && !task.end);
 
 export function stepsOf({ summary }: DecisionViewJson): Steps {
   const { handedOver = false, answer = "", reason = "" } = summary?.request ?? {};
@@ -78,7 +71,6 @@ export function chosenIn({ kind: recordedKind, matter, request }: SummaryJson = 
 
 export function draftOf(view: SessionViewJson, d: DecisionViewJson): OutcomeDraft {
   const { kind, wording = "", outside } = d.summary ?? {};
-  const task = ownTask(view, d);
   const way = kind === "outside" ? "elsewhere" : kind === "member_request" ? "member" : "agreement";
   const usual = newDraft(view, way, wording);
   const chosen = chosenIn(d.summary, d.charter?.confirmWithinDays);
@@ -95,7 +87,6 @@ export function draftOf(view: SessionViewJson, d: DecisionViewJson): OutcomeDraf
     ...stepsOf(d),
     hands: handsOf(d),
     askedBy: d.askedBy ?? "",
-    task: task && taskOf(task),
   };
 }
 
@@ -173,10 +164,12 @@ export function stepEntries({ workspace, decision, session }: Target, before: St
   return entries;
 }
 
-function newTaskEntry(target: Target, text: string, assignment: Assignment): Entry {
-  const { workspace, initiative, session, item, decision } = target;
-  const fields = newTaskFields({ ...assignment, text });
-  return ["InitiativeService/TakeTask", { workspace, initiative, session, item, decision, ...fields }, text];
+function newTaskEntries({ workspace, initiative, session, item, decision }: Target, task: Task | undefined): Entry[] {
+  if (!task) return [];
+
+  const text = task.text.trim();
+  const fields = newTaskFields({ ...task, text });
+  return [["InitiativeService/TakeTask", { workspace, initiative, session, item, decision, ...fields }, text]];
 }
 
 export function dropTaskEntries({ workspace, initiative, session, isStandIn }: Target, dropped: TaskRef): Entry[] {
@@ -188,22 +181,12 @@ export function dropTaskEntries({ workspace, initiative, session, isStandIn }: T
   return [["InitiativeService/ChangeTask", { ...task, inSession: session, people: {} }, ""], drop];
 }
 
-function taskEntries(target: Target, before: OutcomeDraft, after: OutcomeDraft, own: TaskRef = {}): Entry[] {
-  const task = { workspace: target.workspace, initiative: target.initiative, ...taskRef(own) };
-  if (!before.task) return after.task ? [newTaskEntry(target, after.wording, after.task)] : [];
-  if (!after.task) return dropTaskEntries(target, own);
-
-  const fields = changedFields({ ...before.task, text: before.wording }, { ...after.task, text: after.wording });
-  if (!fields) return [];
-  return [["InitiativeService/ChangeTask", { ...task, inSession: target.session, ...fields }, after.wording]];
-}
-
 // newEntries records an outcome that the meeting does not have yet.
 export function newEntries(target: Target, draft: OutcomeDraft): Entry[] {
   return [
     outcomeEntry(target, draft),
     ...(isRequest(draft) ? stepEntries(target, noSteps, draft) : []),
-    ...(draft.task ? [newTaskEntry(target, draft.wording, draft.task)] : []),
+    ...newTaskEntries(target, draft.task),
   ];
 }
 
@@ -215,8 +198,7 @@ export function changeEntries(
   after: OutcomeDraft,
   spareId: string,
 ): Entry[] {
-  const task = ownTask(target.view, d);
-  const tasks = taskEntries(target, before, after, task);
+  const tasks = newTaskEntries(target, after.task);
   const isSame = JSON.stringify(outcomeEntry(target, before)) === JSON.stringify(outcomeEntry(target, after));
   const isLate = target.view.session?.phase === "SESSION_PHASE_CLOSED";
   const isUnchanged = isSame && ![after.wording, after.terms.body].some(hasNewMarks);
@@ -224,11 +206,10 @@ export function changeEntries(
   // After the close, a show of hands is never edited. Taking it back drops its tasks.
   if (isLate && d.showOfHands && !isUnchanged) {
     const anew = { ...target, decision: spareId };
-    const others = tasksOf(target.view, d).filter((other) => other !== task && !other.end);
     return [
       ["DecisionService/TakeBackOutcome", { workspace: target.workspace, decision: target.decision }, ""],
       ...newEntries(anew, after),
-      ...others.map(taskOf).map((other) => newTaskEntry(anew, other.text, other)),
+      ...openTasksOf(target.view, d).flatMap((task) => newTaskEntries(anew, taskOf(task))),
     ];
   }
 

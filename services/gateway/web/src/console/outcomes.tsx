@@ -22,7 +22,6 @@ import { list, t } from "../words";
 import { postpone } from "./agenda";
 import type { Book } from "./book";
 import { RowMark } from "./closed";
-import { ownTask } from "./outcomedraft";
 import { decisionsOf, isUnderWay, isVote, tasksOn } from "./phase";
 import { UsersRoles } from "./roles";
 import { Row } from "./row";
@@ -35,8 +34,7 @@ interface Of {
 
 export function Outcomes({ book, item, except, activate }: Of & { except: unknown[]; activate: () => void }) {
   const decisions = decisionsOf(item).filter((d) => !except.includes(d.id));
-  const inRows = decisions.filter((d) => hasSheet(book, d)).map((d) => ownTask(book.view, d));
-  const tasks = tasksOn(book.view).filter((task) => task.item === item.id && !inRows.includes(task));
+  const tasks = tasksOn(book.view).filter((task) => task.item === item.id);
   const thumbs = (book.view.forms ?? []).filter((form) => form.kind === "thumbs" && form.item === item.id);
   if (decisions.length + tasks.length + thumbs.length === 0 && !item.postponed) return null;
 
@@ -84,21 +82,15 @@ const mayGiveWay = (book: Book, d: DecisionViewJson): boolean =>
 // A row shows no role, because a green mark would reward one of the sheet's answers.
 function DecisionRow({ book, item, d, activate }: Of & { d: DecisionViewJson; activate: () => void }) {
   const { whose, course, reason, result } = wordsInGroup(d, book.all);
-  const task = hasSheet(book, d) ? ownTask(book.view, d) : undefined;
   const page = address.decision(book.workspace, d.id ?? "");
   const what = asks(d);
 
-  const lines = [
-    reason && `«${own(reason)}»`,
-    (!task || d.summary?.kind !== "decision" || d.summary.label === "done") && result,
-    task && t("web/row-task", { assignment: assignment(book, task) }),
-  ];
-  const isSaved = d.sequence && (!task || task.number);
+  const lines = [reason && `«${own(reason)}»`, result];
   const how = d.summary?.way === "agreement" ? t("web/row-agreed") : tallyWords(d);
   const facts = (
     <>
-      {[whose, how, course, aboutWords(d.summary?.matter)].filter(Boolean).join(" ")} {!isSaved && <NotSaved />}
-      {book.closed && <RowMark book={book} decision={d.id ?? ""} task={task?.number ?? 0} />}
+      {[whose, how, course, aboutWords(d.summary?.matter)].filter(Boolean).join(" ")} {!d.sequence && <NotSaved />}
+      {book.closed && <RowMark book={book} decision={d.id ?? ""} />}
     </>
   );
 
@@ -106,7 +98,7 @@ function DecisionRow({ book, item, d, activate }: Of & { d: DecisionViewJson; ac
     <Row
       kind={isOutcome(d) ? <StateName d={d} /> : <Phase phase={d.phase} />}
       title={d.sequence ? <A href={page}>{own(what)}</A> : own(what)}
-      lines={lines.filter((line): line is string => Boolean(line))}
+      lines={lines.filter(Boolean)}
       detail={facts}
     >
       <RequestActs d={d} />

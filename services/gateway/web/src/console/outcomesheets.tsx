@@ -7,6 +7,8 @@ import { gap } from "../record/runs";
 import { outbox } from "../offline/outbox";
 import { announce } from "../parts/announce";
 import { Button, type Problems } from "../parts/form";
+import { fieldKey, keep } from "../parts/kept";
+import { taskOf } from "../parts/task";
 import { AgreementSheet } from "../sheets/agreement";
 import { answerProblems } from "../sheets/answerfields";
 import { ElsewhereSheet } from "../sheets/elsewhere";
@@ -16,14 +18,23 @@ import { MemberRequestSheet } from "../sheets/member";
 import { Optional } from "../sheets/optional";
 import { RequestFields } from "../sheets/requestfields";
 import { termsProblems } from "../record/requestterms";
-import { WhoAndWhen } from "../sheets/task";
+import { TaskFields, taskProblems } from "../sheets/task";
 import { newId } from "../uuid";
 import { type Key, t } from "../words";
 import { postpone, turnTo } from "./agenda";
 import { AttendanceChips, Everyone, assignable, isMarked, listed } from "./attendance";
 import { type Book, nextMeetingDay, presentIn } from "./book";
 import { notesId } from "./notes";
-import { type OutcomeDraft, type Way, changeEntries, draftOf, isRequest, newDraft, newEntries } from "./outcomedraft";
+import {
+  type OutcomeDraft,
+  type Way,
+  changeEntries,
+  draftOf,
+  isRequest,
+  newDraft,
+  newEntries,
+  openTasksOf,
+} from "./outcomedraft";
 import { refusedWith } from "./refused";
 import { type ItemSheetProps, fieldsId, targetOf, writeAll } from "./sheetentries";
 import { handsRoom, votersOf } from "../record/showofhands";
@@ -40,13 +51,16 @@ function firstDrafts({ book, tool }: ItemSheetProps) {
   const wished = viewWith(book.view, refusedWith(book.session, tool.retries), book.all);
   const shown = findDecision(wished, tool.changes);
   const fixed = findDecision(book.view, tool.inPlaceOf);
-  if (fixed) return { first: { ...draftOf(book.view, fixed), handedOver: false, answer: undefined, task: undefined } };
+  if (fixed) return { first: { ...draftOf(book.view, fixed), handedOver: false, answer: undefined } };
 
   const way = tool.name === "elsewhere" ? "elsewhere" : "agreement";
+  const refusedTask = shown && openTasksOf(wished, shown)[openTasksOf(book.view, shown).length];
 
   return {
     before: recorded && draftOf(book.view, recorded),
-    first: shown ? draftOf(wished, shown) : { ...newDraft(book.view, way, tool.wording ?? ""), ...tool.chosen },
+    first: shown
+      ? { ...draftOf(wished, shown), task: refusedTask && taskOf(refusedTask) }
+      : { ...newDraft(book.view, way, tool.wording ?? ""), ...tool.chosen },
   };
 }
 
@@ -76,6 +90,7 @@ export function OutcomeSheet(props: ItemSheetProps) {
 
   const finish = () => {
     for (const entry of refusedWith(session, tool.retries)) outbox().drop(entry.id);
+    keep(fieldKey(`${id}-task-text`), undefined);
     closeTool();
   };
   const save = (answers: Partial<OutcomeDraft>) => {
@@ -94,10 +109,11 @@ export function OutcomeSheet(props: ItemSheetProps) {
     announce({ key: "web/sheet-taken-back" });
     finish();
   };
-  const checkMore = (): Problems =>
-    isRequest(draft)
-      ? { ...termsProblems(id, draft.terms), ...answerProblems(`${id}-answer`, draft.answer, draft.terms.isQuestion) }
-      : {};
+  const checkMore = (): Problems => ({
+    ...(isRequest(draft) && termsProblems(id, draft.terms)),
+    ...taskProblems(`${id}-task`, draft.task),
+    ...(isRequest(draft) && answerProblems(`${id}-answer`, draft.answer, draft.terms.isQuestion)),
+  });
 
   const common = {
     id,
@@ -185,13 +201,13 @@ function Details({ book, id, draft, change }: DetailsProps) {
             adds={t("web/duty-add")}
             removes={t("web/duty-remove")}
             isThere={task !== undefined}
-            toggle={() => change({ task: task ? undefined : { people: [], due: nextMeeting } })}
+            toggle={() => change({ task: task ? undefined : { text: "", people: [], due: nextMeeting } })}
           >
             {task && (
-              <WhoAndWhen
-                id={id}
+              <TaskFields
+                id={`${id}-task`}
                 value={task}
-                set={(task) => change({ task })}
+                change={(changed) => change({ task: { ...task, ...changed } })}
                 people={assignable(book)}
                 nextMeeting={nextMeeting}
               />

@@ -4,6 +4,7 @@ import { useEffect, useState } from "preact/hooks";
 import { now } from "../clock";
 import type { PreviousAgreementJson } from "../gen/tavolo/api/v1/agreement_pb";
 import type { OpenPointJson, SessionSummaryJson } from "../gen/tavolo/api/v1/record_pb";
+import type { ReviewTaskJson } from "../gen/tavolo/command/v1/request_pb";
 import { FieldNames, textOf } from "../marks/fields";
 import { runs } from "../me";
 import { versionRead } from "../offline/copy";
@@ -110,14 +111,39 @@ function Approval({ book, row, minutes: { id = "", openedAt = "", approval } }: 
   );
 }
 
-function TaskReview({ book: { workspace, initiative, session }, row, point }: Of & { point: OpenPointJson }) {
-  const review = { workspace, initiative, ...rows.taskRef(point.task), inSession: session };
+// Each decision's task that was ticked last, in whose row its question appears.
+const lastTicked = new Map<string | undefined, string>();
+
+function TaskReview({ book: { workspace, initiative, session, view }, row, point }: Of & { point: OpenPointJson }) {
+  const send = (choice: ReviewTaskJson, text: string) => {
+    const review = { workspace, initiative, ...rows.taskRef(point.task), inSession: session, ...choice };
+    write(session, "InitiativeService/ReviewTask", review, text);
+  };
   const press = (step: rows.Step) => {
     const undo = rows.hasStep(point, step);
-    const text = describe(point.task?.text, stepName(step), undo);
-    write(session, "InitiativeService/ReviewTask", undo ? review : { ...review, step }, text);
+    lastTicked.set(point.decision, rows.taskKey(point.task ?? {}));
+    send(undo ? {} : { step, decisionDone: false }, describe(point.task?.text, stepName(step), undo));
   };
-  return <Choices row={row} point={point} press={press} />;
+
+  const finished = rows.finishedTasks(view, point);
+  const asking = finished.find(({ task = {} }) => rows.taskKey(task) === lastTicked.get(point.decision)) ?? finished[0];
+  const isDone = rows.saysDecisionDone(point);
+  const wording = point.summary?.wording;
+  const answer = () => send({ step: rows.done, decisionDone: !isDone }, describe(wording, stepName(rows.done), isDone));
+
+  return (
+    <>
+      <Choices row={row} point={point} press={press} />
+      {asking === point && (
+        <div class="since-words">
+          <p role="status">{t("web/since-decision", { decision: wording || t("web/text-gone") })}</p>
+          <Chip on={isDone} press={answer}>
+            {t("web/since-decision-done")}
+          </Chip>
+        </div>
+      )}
+    </>
+  );
 }
 
 function report({ book: { workspace, session }, row }: Of, step: rows.Step, { undo = false, reason = "" }): void {

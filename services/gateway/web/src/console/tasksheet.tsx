@@ -53,7 +53,6 @@ export function ItemTaskSheet(props: ItemSheetProps) {
           </Chip>
         ))}
       </div>
-      {decision && <p class="hint">{t("web/duty-belongs-hint")}</p>}
     </fieldset>
   );
 

@@ -1,14 +1,16 @@
 // The tasks of a group, as a meeting lists them. The notebook and a task's own page edit them.
-import { tell } from "../api";
+import { useState } from "preact/hooks";
+import { ask, tell } from "../api";
 import { now } from "../clock";
 import type { TaskViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { runs } from "../me";
 import { announce } from "../parts/announce";
-import { Button, Refused, useSending } from "../parts/form";
+import { Button, Refused, focusOn, useSending } from "../parts/form";
 import { named, type People } from "../parts/people";
 import { Empty } from "../parts/screen";
 import { isLate, peopleOf } from "../parts/task";
 import { address } from "../route";
+import { own } from "../typed";
 import { day, type Key, list, t } from "../words";
 
 interface Props {
@@ -32,7 +34,7 @@ export function Tasks(props: Props) {
   const origin = new URLSearchParams({ session: props.session ?? "" });
   const open = tasks.filter((task) => !ended(task)),
     done = tasks.filter((task) => task.end === "TASK_END_DONE");
-  const own = open.filter((task) => mine && peopleOf(task).includes(mine) && task.due);
+  const dated = open.filter((task) => mine && peopleOf(task).includes(mine) && task.due);
   return (
     <>
       {open.length === 0 && <Empty>{t("web/tasks-none")}</Empty>}
@@ -53,7 +55,7 @@ export function Tasks(props: Props) {
           </ul>
         </details>
       )}
-      {mine && own.length > 0 && (
+      {mine && dated.length > 0 && (
         <p>
           <a
             href={`/v1/workspaces/${encodeURIComponent(props.workspace)}/initiatives/${encodeURIComponent(props.initiative)}/tasks.ics`}
@@ -88,8 +90,24 @@ function Task(props: Props & { task: TaskViewJson }) {
       await put();
       announce({ key: says });
     });
-  const end = (how: "TASK_END_DONE" | "TASK_END_GIVEN_BACK", says: Key) =>
-    act(says, () => tell("InitiativeService/EndTask", { ...its, end: how }));
+  const giveBack = () =>
+    act("web/task-back-said", () => tell("InitiativeService/EndTask", { ...its, end: "TASK_END_GIVEN_BACK" }));
+  const finish = async (decisionDone: boolean) => {
+    await tell("InitiativeService/EndTask", { ...its, end: "TASK_END_DONE", decisionDone });
+    announce({ key: "web/task-done-said" });
+    setDecision(undefined);
+  };
+
+  // The question comes before the tick, because a task that is done leaves the list.
+  const [decision, setDecision] = useState<string>();
+  const questionId = `task-${task.number}-question`;
+  const tick = async () => {
+    const view = task.decision ? await ask("DecisionService/GetDecision", { workspace, decision: task.decision }) : {};
+    if (view.lastTask !== task.number) return finish(false);
+    setDecision(view.summary?.wording || t("web/text-gone"));
+    requestAnimationFrame(() => focusOn(questionId));
+  };
+  const isAsking = !over && decision !== undefined;
   return (
     <li class="task">
       <span class="text">{task.text || t("web/text-gone")}</span>
@@ -107,7 +125,18 @@ function Task(props: Props & { task: TaskViewJson }) {
           </>
         )}
       </span>
+      {isAsking && (
+        <p id={questionId} tabIndex={-1}>
+          {t("web/task-last")} «{own(decision)}»
+        </p>
+      )}
       <p class="buttons">
+        {isAsking &&
+          [false, true].map((isDone) => (
+            <Button key={`${isDone}`} look="plain" onClick={() => void sending.send(() => finish(isDone))}>
+              {t(isDone ? "web/task-done-both" : "web/task-done-only")}
+            </Button>
+          ))}
         {!over && free && mine && (
           <Button
             look="main"
@@ -120,13 +149,18 @@ function Task(props: Props & { task: TaskViewJson }) {
             {t("web/task-take")}
           </Button>
         )}
-        {!over && (yours || (leads && !free)) && (
-          <Button look="plain" onClick={() => end("TASK_END_DONE", "web/task-done-said")}>
+        {!over && !isAsking && (yours || (leads && !free)) && (
+          <Button look="plain" onClick={() => void sending.send(tick)}>
             {t("web/task-done")}
           </Button>
         )}
-        {!over && yours && (
-          <Button look="plain" onClick={() => end("TASK_END_GIVEN_BACK", "web/task-back-said")}>
+        {isAsking && (
+          <Button look="plain" onClick={() => setDecision(undefined)}>
+            {t("web/form-cancel")}
+          </Button>
+        )}
+        {!over && !isAsking && yours && (
+          <Button look="plain" onClick={giveBack}>
             {t("web/task-back")}
           </Button>
         )}

@@ -4,15 +4,12 @@ import type { TakeTaskJson } from "../gen/tavolo/command/v1/command_pb";
 import type { ChangeTaskJson } from "../gen/tavolo/command/v1/request_pb";
 import { hasNewMarks, textOf } from "../marks/fields";
 
-export interface Assignment {
+export interface Task {
+  text: string;
   // Empty: not assigned.
   people: string[];
   // The last day, as yyyy-mm-dd. Empty: not fixed.
   due: string;
-}
-
-export interface Task extends Assignment {
-  text: string;
 }
 
 export const peopleOf = ({ participant, others = [] }: Pick<TaskViewJson, "participant" | "others">): string[] =>

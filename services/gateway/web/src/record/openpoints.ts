@@ -84,3 +84,17 @@ export function choicesOf({ kind, summary }: OpenPointJson): Step[] {
   if (kind === "OPEN_POINT_KIND_WAITING") return [...answers, notYet];
   return kind === "OPEN_POINT_KIND_TO_DO" || kind === "OPEN_POINT_KIND_TASK" ? [done, notYet] : [];
 }
+
+export const saysDecisionDone = (point: OpenPointJson): boolean => stepsOf(point).some((step) => step.decisionDone);
+
+const toBeDone = ["decided", "accepted", "in_progress", "overdue"];
+
+// finishedTasks returns the rows of all tasks of a point's decision, if the meeting has ticked them and so can say
+// whether the decision is done too. The tasks of a request do not carry it out.
+export function finishedTasks({ openPoints = [], tasks = [], session }: SessionViewJson, point: OpenPointJson) {
+  const { decision, summary: { kind, label = "" } = {} } = point;
+  const ofDecision = openPoints.filter((other) => other.task && other.decision === decision);
+  const hasNewTask = tasks.some((task) => task.decision === decision && task.session === session?.id && !task.end);
+  const isOpen = kind === "decision" && (toBeDone.includes(label) || saysDecisionDone(point));
+  return isOpen && !hasNewTask && ofDecision.every((other) => hasStep(other, done)) ? ofDecision : [];
+}

@@ -1,9 +1,9 @@
-// The editor of a task: what, who, and by when. The sheet of an outcome has its last two questions.
+// The editor of a task: what, who, and by when. The sheet of an outcome has the same questions.
 import { useState } from "preact/hooks";
 import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { FieldNames } from "../marks/fields";
 import { Button, Field, Form, type Problems, focusOn } from "../parts/form";
-import type { Assignment, Task } from "../parts/task";
+import type { Task } from "../parts/task";
 import { nearDay } from "../record/weekday";
 import { t } from "../words";
 import { PeopleChips } from "./chips";
@@ -27,20 +27,14 @@ export function TaskSheet(
   const change = (changed: Partial<Task>) => setTask((before) => ({ ...before, ...changed }));
   const text = task.text.trim();
 
-  const check = (): Problems => (text ? {} : { [`${id}-text`]: { key: "web/duty-lacks-text" } });
-
   return (
     <Dialog title={t("web/duty")} close={close} focus={first.text ? undefined : `${id}-text`}>
-      <Form action={t("web/duty-save")} check={check} send={async () => save({ ...task, text }, first)}>
-        <Field
-          id={`${id}-text`}
-          label={t("web/duty-text")}
-          value={task.text}
-          set={(text) => change({ text })}
-          max={maxWording}
-        />
-        <FieldNames field={`${id}-text`} text={task.text} />
-        <WhoAndWhen id={id} value={task} set={change} people={people} nextMeeting={nextMeeting} />
+      <Form
+        action={t("web/duty-save")}
+        check={() => taskProblems(id, task)}
+        send={async () => save({ ...task, text }, first)}
+      >
+        <TaskFields id={id} value={task} change={change} people={people} nextMeeting={nextMeeting} />
         {props.more}
       </Form>
       <TakeBack run={takeBack} />
@@ -48,23 +42,34 @@ export function TaskSheet(
   );
 }
 
-interface WhoAndWhenProps extends Offers {
+export const taskProblems = (id: string, task: Task | undefined): Problems =>
+  task && !task.text.trim() ? { [`${id}-text`]: { key: "web/duty-lacks-text" } } : {};
+
+interface FieldsProps extends Offers {
   id: string;
-  value: Assignment;
-  set: (assignment: Assignment) => void;
+  value: Task;
+  change: (changed: Partial<Task>) => void;
 }
 
-export function WhoAndWhen({ id, value: { people: chosen, due }, set, people, nextMeeting }: WhoAndWhenProps) {
+export function TaskFields({ id, value: { text, people: chosen, due }, change, people, nextMeeting }: FieldsProps) {
   const [asksDay, setAsksDay] = useState(false);
   const askDay = () => {
     setAsksDay(true);
     requestAnimationFrame(() => focusOn(`${id}-due`));
   };
   const toggle = (who: string) =>
-    set({ due, people: chosen.includes(who) ? chosen.filter((other) => other !== who) : [...chosen, who] });
+    change({ people: chosen.includes(who) ? chosen.filter((other) => other !== who) : [...chosen, who] });
 
   return (
     <>
+      <Field
+        id={`${id}-text`}
+        label={t("web/duty-text")}
+        value={text}
+        set={(text) => change({ text })}
+        max={maxWording}
+      />
+      <FieldNames field={`${id}-text`} text={text} />
       {people.length > 0 && (
         <fieldset class="ask over-who">
           <legend>{t("web/duty-who")}</legend>
@@ -78,7 +83,7 @@ export function WhoAndWhen({ id, value: { people: chosen, due }, set, people, ne
           label={t("web/duty-when")}
           hint={t("web/duty-when-hint")}
           value={due}
-          set={(due) => set({ people: chosen, due })}
+          set={(due) => change({ due })}
         />
       ) : (
         <p class="over-fact">

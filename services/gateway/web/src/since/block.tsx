@@ -147,9 +147,10 @@ function aboutOutcome(point: OpenPointJson, isDenied: boolean): string {
 }
 
 function writtenDown({ point }: rows.Row): ComponentChildren {
-  const said = rows.stepsOf(point).flatMap(({ step, reason }) => {
+  const said = rows.stepsOf(point).flatMap(({ step, reason, decisionDone }) => {
     const name = step && stepNames[step];
-    return name ? sentences(`${t(name)}.`, reason && `«${own(reason)}»`) : [];
+    const more = decisionDone ? `${t("web/since-decision-done")}.` : reason && `«${own(reason)}»`;
+    return name ? sentences(`${t(name)}.`, more) : [];
   });
   return said.length > 0 && <p class="since-said">{said.join(" ")}</p>;
 }

@@ -172,7 +172,7 @@ export const roomFields = only<SessionViewJson>(["currentItem", "paused"], {
   openPoints: only(["kind", "decision", "late"], {
     summary,
     task,
-    steps: only(["step", "reason", "due", "corrected"]),
+    steps: only(["step", "reason", "due", "corrected", "decisionDone"]),
   }),
   // The notebook needs to know only that a member answers for the management.
   management: ({ participant }) => (participant ? { participant: "someone" } : {}),

@@ -29,16 +29,30 @@ function afterSteps(point: OpenPointJson, day: string): OpenPointJson[] {
   return [rows.hasStep(point, rows.sent) ? { ...open, kind: "OPEN_POINT_KIND_WAITING" } : open];
 }
 
+// leftOpen returns the decisions that have a day, and whose tasks were all ticked without a word about them.
+function leftOpen(view: SessionViewJson): OpenPointJson[] {
+  return (view.openPoints ?? []).flatMap((point): OpenPointJson[] => {
+    const { decision = "", summary = {} } = point;
+    const finished = rows.finishedTasks(view, point);
+    const isOpen = finished[0] === point && !rows.saysDecisionDone(point);
+    return isOpen && (summary.due || finished.some(({ task }) => task?.due))
+      ? [{ kind: "OPEN_POINT_KIND_TO_DO", decision, summary }]
+      : [];
+  });
+}
+
 function newPoints({ session, items = [], tasks = [] }: SessionViewJson): OpenPointJson[] {
-  const requests = items
-    .flatMap((item) => item.decisions ?? [])
-    .flatMap(({ id = "", phase, summary }): OpenPointJson[] => {
-      const kind = phase !== "DECISION_PHASE_STRUCK" && kindOfLabel[summary?.label ?? ""];
-      return kind ? [{ kind, decision: id, summary: { decidedAt: session?.openedAt ?? "", ...summary } }] : [];
-    });
+  const outcomes = items.flatMap((item) => item.decisions ?? []);
+  const requests = outcomes.flatMap(({ id = "", phase, summary }): OpenPointJson[] => {
+    const kind = phase !== "DECISION_PHASE_STRUCK" && kindOfLabel[summary?.label ?? ""];
+    return kind ? [{ kind, decision: id, summary: { decidedAt: session?.openedAt ?? "", ...summary } }] : [];
+  });
   const work = tasks
     .filter((task) => task.session === session?.id && !task.end)
-    .map((task): OpenPointJson => ({ kind: "OPEN_POINT_KIND_TASK", task }));
+    .map((task): OpenPointJson => {
+      const { id: decision = "", summary } = outcomes.find(({ id }) => id === task.decision) ?? {};
+      return { kind: "OPEN_POINT_KIND_TASK", task, ...(summary && { decision, summary }) };
+    });
 
   return [...requests, ...work];
 }
@@ -52,6 +66,10 @@ export function takenOverFrom(last: SessionViewJson): SessionViewJson {
     previousMinutes: { ...session, phase: "SESSION_PHASE_CLOSED", approval: { state: "MINUTES_STATE_DRAFT" } },
     earlierMinutes: [...earlierMinutes, ...(previousMinutes ? [previousMinutes] : [])].filter(isUnapproved),
     previousAgreements: [],
-    openPoints: [...openPoints.flatMap((point) => afterSteps(point, session?.openedAt ?? "")), ...newPoints(last)],
+    openPoints: [
+      ...openPoints.flatMap((point) => afterSteps(point, session?.openedAt ?? "")),
+      ...leftOpen(last),
+      ...newPoints(last),
+    ],
   };
 }

@@ -5,7 +5,17 @@ import type { OpenPointJson, SessionSummaryJson, SessionViewJson } from "../../g
 import type { ReportedStepJson } from "../../gen/tavolo/api/v1/request_pb";
 import type { Unsent } from "../outbox";
 import { grants } from "../../record/answer";
-import { type Step, askedAgain, done, isAnswer, notYet, sent, stepsOf, taskKey } from "../../record/openpoints";
+import {
+  type Step,
+  askedAgain,
+  done,
+  isAnswer,
+  notYet,
+  saysDecisionDone,
+  sent,
+  stepsOf,
+  taskKey,
+} from "../../record/openpoints";
 
 type FollowUp = Commands["DecisionService/RecordFollowUp"];
 
@@ -43,6 +53,21 @@ function withFollowUp(points: OpenPointJson[], followUp: FollowUp): OpenPointJso
   });
 }
 
+// What a review says of the decision holds for all its tasks, because the last word counts.
+function withReview(points: OpenPointJson[], review: Commands["InitiativeService/ReviewTask"]): OpenPointJson[] {
+  const { step, decisionDone = false } = review;
+  const reviewed = points.find(({ task }) => task && taskKey(task) === taskKey(review));
+
+  return points.map((point) => {
+    const isOfSameDecision = point.task && point.decision && point.decision === reviewed?.decision;
+    if (point !== reviewed && !isOfSameDecision) return point;
+
+    const steps = point === reviewed ? (step ? [{ step }] : []) : stepsOf(point);
+    const reopened = saysDecisionDone(point) && { summary: { ...point.summary, label: "decided" } };
+    return { ...point, ...reopened, steps: steps.map((written) => ({ ...written, decisionDone })) };
+  });
+}
+
 function withApproval(minutes: SessionSummaryJson, adoption: Commands["SessionService/AdoptMinutes"]) {
   if (minutes.id !== adoption.session) return minutes;
   const approval: SessionSummaryJson["approval"] = adoption.undo
@@ -56,12 +81,8 @@ function withEntry(view: SessionViewJson, { name, request }: Pick<Unsent, "name"
   switch (name) {
     case "DecisionService/RecordFollowUp":
       return { ...view, openPoints: withFollowUp(openPoints, request) };
-    case "InitiativeService/ReviewTask": {
-      const { step, ...task } = request as Commands[typeof name];
-      const steps = step ? [{ step }] : [];
-      const isAbout = (point: OpenPointJson) => point.task && taskKey(point.task) === taskKey(task);
-      return { ...view, openPoints: openPoints.map((p) => (isAbout(p) ? { ...p, steps } : p)) };
-    }
+    case "InitiativeService/ReviewTask":
+      return { ...view, openPoints: withReview(openPoints, request) };
     case "SessionService/AdoptMinutes":
       return {
         ...view,

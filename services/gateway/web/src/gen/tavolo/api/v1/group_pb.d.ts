@@ -301,6 +301,13 @@ export declare type ListGroupDecisionsResponseJson = {
    * @generated from field: tavolo.api.v1.ListExtent extent = 2;
    */
   extent?: ListExtentJson;
+
+  /**
+   * The labels that the group's decisions have now, whatever the request selects.
+   *
+   * @generated from field: repeated string labels = 1300;
+   */
+  labels?: string[];
 };
 
 /**

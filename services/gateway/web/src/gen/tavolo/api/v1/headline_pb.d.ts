@@ -1077,6 +1077,13 @@ export declare type PublicDecisionsRequestJson = {
    * @generated from field: string part = 801;
    */
   part?: string;
+
+  /**
+   * The response has no decisions, but the labels that the selected ones have now.
+   *
+   * @generated from field: bool only_labels = 1300;
+   */
+  onlyLabels?: boolean;
 };
 
 /**

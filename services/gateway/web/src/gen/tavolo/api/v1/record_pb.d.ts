@@ -3042,6 +3042,20 @@ export declare type DecisionViewJson = {
    * @generated from field: bool few_can_doubt = 1002;
    */
   fewCanDoubt?: boolean;
+
+  /**
+   * Number of the one open task of the group's own decision, while that remains to be done. 0: there is no such task.
+   *
+   * @generated from field: uint32 last_task = 1300;
+   */
+  lastTask?: number;
+
+  /**
+   * When letters reminded of the request, oldest first.
+   *
+   * @generated from field: repeated google.protobuf.Timestamp reminded_at = 1301;
+   */
+  remindedAt?: TimestampJson[];
 };
 
 /**

@@ -76,6 +76,13 @@ export declare type ReportedStepJson = {
    * @generated from field: string recorded_by = 5;
    */
   recordedBy?: string;
+
+  /**
+   * Only for a task that is done: its decision's tasks are all done, and say that the decision is.
+   *
+   * @generated from field: bool decision_done = 1300;
+   */
+  decisionDone?: boolean;
 };
 
 /**

@@ -4968,6 +4968,13 @@ export declare type EndTaskJson = {
    * @generated from field: bool corrects_minutes = 1100;
    */
   correctsMinutes?: boolean;
+
+  /**
+   * Only with TASK_END_DONE: whether the task's decision is done too, once it has no open task. Absent: it is.
+   *
+   * @generated from field: optional bool decision_done = 1300;
+   */
+  decisionDone?: boolean;
 };
 
 /**

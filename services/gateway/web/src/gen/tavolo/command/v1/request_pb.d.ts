@@ -409,5 +409,12 @@ export declare type ReviewTaskJson = {
    * @generated from field: string taken_in = 940;
    */
   takenIn?: string;
+
+  /**
+   * Only with FOLLOW_UP_STEP_DONE: see EndTask. The same review with the other value changes what the meeting said.
+   *
+   * @generated from field: optional bool decision_done = 1300;
+   */
+  decisionDone?: boolean;
 };
 

@@ -627,6 +627,13 @@ export declare type TaskEndedJson = {
    * @generated from field: bool after_meeting = 1100;
    */
   afterMeeting?: boolean;
+
+  /**
+   * Only with TASK_END_DONE: no one said that the task's decision is done too. The task that was finished last counts.
+   *
+   * @generated from field: bool leaves_decision_open = 1300;
+   */
+  leavesDecisionOpen?: boolean;
 };
 
 /**
