@@ -311,6 +311,12 @@ func (l *decisionLife) checkFeed(t *testing.T, server *NodeServer, total int) {
 
 func TestEveryPlaceShowsTheSummaryOfADecision(t *testing.T) {
 	t.Parallel()
+	t.Run("acts of programs", compareLivesOfActs)
+	t.Run("steps of screens", compareDrawnHistories)
+}
+
+func compareLivesOfActs(t *testing.T) {
+	t.Parallel()
 
 	server, random := StartServer(t, node.Options{}), rand.New(rand.NewPCG(1, 1))
 	var lives []*decisionLife
