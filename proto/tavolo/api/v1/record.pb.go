@@ -4948,7 +4948,11 @@ type DecisionView struct {
 	// The steps of RecordFollowUp that make sense now.
 	NextSteps []v1.FollowUpStep `protobuf:"varint,1001,rep,packed,name=next_steps,json=nextSteps,proto3,enum=tavolo.event.v1.FollowUpStep" json:"next_steps,omitempty"`
 	// It is called done, and so few members could doubt it that others may guess who did.
-	FewCanDoubt   bool `protobuf:"varint,1002,opt,name=few_can_doubt,json=fewCanDoubt,proto3" json:"few_can_doubt,omitempty"`
+	FewCanDoubt bool `protobuf:"varint,1002,opt,name=few_can_doubt,json=fewCanDoubt,proto3" json:"few_can_doubt,omitempty"`
+	// Number of the one open task of the group's own decision, while that remains to be done. 0: there is no such task.
+	LastTask uint32 `protobuf:"varint,1300,opt,name=last_task,json=lastTask,proto3" json:"last_task,omitempty"`
+	// When letters reminded of the request, oldest first.
+	RemindedAt    []*timestamppb.Timestamp `protobuf:"bytes,1301,rep,name=reminded_at,json=remindedAt,proto3" json:"reminded_at,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5492,6 +5496,20 @@ func (x *DecisionView) GetFewCanDoubt() bool {
 		return x.FewCanDoubt
 	}
 	return false
+}
+
+func (x *DecisionView) GetLastTask() uint32 {
+	if x != nil {
+		return x.LastTask
+	}
+	return 0
+}
+
+func (x *DecisionView) GetRemindedAt() []*timestamppb.Timestamp {
+	if x != nil {
+		return x.RemindedAt
+	}
+	return nil
 }
 
 // InquiryView is a question of an evaluator about the record of a decision, with the department's answer.
@@ -10757,7 +10775,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12*\n" +
 	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\x125\n" +
-	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xc6\x1b\n" +
+	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xa2\x1c\n" +
 	"\fDecisionView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04item\x18\x02 \x01(\tR\x04item\x12\x1a\n" +
@@ -10842,7 +10860,12 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\fawaits_sides\x18\xb7\a \x01(\bR\vawaitsSides\x12=\n" +
 	"\n" +
 	"next_steps\x18\xe9\a \x03(\x0e2\x1d.tavolo.event.v1.FollowUpStepR\tnextSteps\x12#\n" +
-	"\rfew_can_doubt\x18\xea\a \x01(\bR\vfewCanDoubt\x1a:\n" +
+	"\rfew_can_doubt\x18\xea\a \x01(\bR\vfewCanDoubt\x12\x1c\n" +
+	"\tlast_task\x18\x94\n" +
+	" \x01(\rR\blastTask\x12<\n" +
+	"\vreminded_at\x18\x95\n" +
+	" \x03(\v2\x1a.google.protobuf.TimestampR\n" +
+	"remindedAt\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\xc5\x01\n" +
@@ -11638,95 +11661,96 @@ var file_tavolo_api_v1_record_proto_depIdxs = []int32{
 	18,  // 162: tavolo.api.v1.DecisionView.tasks:type_name -> tavolo.api.v1.TaskView
 	62,  // 163: tavolo.api.v1.DecisionView.corrected_acts:type_name -> tavolo.api.v1.ActView
 	141, // 164: tavolo.api.v1.DecisionView.next_steps:type_name -> tavolo.event.v1.FollowUpStep
-	106, // 165: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
-	106, // 166: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
-	106, // 167: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
-	142, // 168: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
-	134, // 169: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	134, // 170: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
-	136, // 171: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
-	136, // 172: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
-	111, // 173: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
-	111, // 174: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
-	143, // 175: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
-	143, // 176: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
-	144, // 177: tavolo.api.v1.CorrectionView.matter_before:type_name -> tavolo.event.v1.Matter
-	144, // 178: tavolo.api.v1.CorrectionView.matter_after:type_name -> tavolo.event.v1.Matter
-	50,  // 179: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
-	106, // 180: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
-	145, // 181: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
-	146, // 182: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
-	106, // 183: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
-	106, // 184: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
-	106, // 185: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
-	58,  // 186: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
-	147, // 187: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
-	148, // 188: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
-	147, // 189: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
-	148, // 190: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
-	134, // 191: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
-	147, // 192: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
-	148, // 193: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
-	147, // 194: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
-	148, // 195: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
-	134, // 196: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	134, // 197: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
-	136, // 198: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
-	136, // 199: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
-	106, // 200: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
-	106, // 201: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
-	149, // 202: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
-	150, // 203: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
-	140, // 204: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
-	18,  // 205: tavolo.api.v1.OpenPoint.task:type_name -> tavolo.api.v1.TaskView
-	151, // 206: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
-	152, // 207: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
-	106, // 208: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
-	141, // 209: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
-	153, // 210: tavolo.api.v1.ActView.origin:type_name -> tavolo.api.v1.AnswerOrigin
-	125, // 211: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
-	24,  // 212: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
-	29,  // 213: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
-	75,  // 214: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
-	74,  // 215: tavolo.api.v1.OfOneResponse.mentions:type_name -> tavolo.api.v1.OfOneMention
-	106, // 216: tavolo.api.v1.OfOneMention.at:type_name -> google.protobuf.Timestamp
-	106, // 217: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
-	76,  // 218: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
-	105, // 219: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
-	4,   // 220: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
-	134, // 221: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
-	106, // 222: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
-	106, // 223: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
-	5,   // 224: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
-	106, // 225: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
-	106, // 226: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
-	85,  // 227: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
-	139, // 228: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
-	140, // 229: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
-	106, // 230: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
-	106, // 231: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
-	106, // 232: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
-	154, // 233: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
-	106, // 234: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
-	106, // 235: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
-	93,  // 236: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
-	95,  // 237: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
-	101, // 238: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
-	100, // 239: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
-	131, // 240: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
-	132, // 241: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
-	133, // 242: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
-	147, // 243: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
-	155, // 244: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
-	148, // 245: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
-	147, // 246: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
-	148, // 247: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
-	116, // 248: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
-	249, // [249:249] is the sub-list for method output_type
-	249, // [249:249] is the sub-list for method input_type
-	249, // [249:249] is the sub-list for extension type_name
-	249, // [249:249] is the sub-list for extension extendee
-	0,   // [0:249] is the sub-list for field type_name
+	106, // 165: tavolo.api.v1.DecisionView.reminded_at:type_name -> google.protobuf.Timestamp
+	106, // 166: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
+	106, // 167: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
+	106, // 168: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
+	142, // 169: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
+	134, // 170: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	134, // 171: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
+	136, // 172: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
+	136, // 173: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
+	111, // 174: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
+	111, // 175: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
+	143, // 176: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
+	143, // 177: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
+	144, // 178: tavolo.api.v1.CorrectionView.matter_before:type_name -> tavolo.event.v1.Matter
+	144, // 179: tavolo.api.v1.CorrectionView.matter_after:type_name -> tavolo.event.v1.Matter
+	50,  // 180: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
+	106, // 181: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
+	145, // 182: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
+	146, // 183: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
+	106, // 184: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
+	106, // 185: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
+	106, // 186: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
+	58,  // 187: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
+	147, // 188: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
+	148, // 189: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
+	147, // 190: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
+	148, // 191: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
+	134, // 192: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
+	147, // 193: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
+	148, // 194: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
+	147, // 195: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
+	148, // 196: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
+	134, // 197: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	134, // 198: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
+	136, // 199: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
+	136, // 200: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
+	106, // 201: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
+	106, // 202: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
+	149, // 203: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
+	150, // 204: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
+	140, // 205: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
+	18,  // 206: tavolo.api.v1.OpenPoint.task:type_name -> tavolo.api.v1.TaskView
+	151, // 207: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
+	152, // 208: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
+	106, // 209: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
+	141, // 210: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
+	153, // 211: tavolo.api.v1.ActView.origin:type_name -> tavolo.api.v1.AnswerOrigin
+	125, // 212: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
+	24,  // 213: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
+	29,  // 214: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
+	75,  // 215: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
+	74,  // 216: tavolo.api.v1.OfOneResponse.mentions:type_name -> tavolo.api.v1.OfOneMention
+	106, // 217: tavolo.api.v1.OfOneMention.at:type_name -> google.protobuf.Timestamp
+	106, // 218: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
+	76,  // 219: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
+	105, // 220: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
+	4,   // 221: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
+	134, // 222: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
+	106, // 223: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
+	106, // 224: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
+	5,   // 225: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
+	106, // 226: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
+	106, // 227: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
+	85,  // 228: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
+	139, // 229: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
+	140, // 230: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
+	106, // 231: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
+	106, // 232: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
+	106, // 233: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
+	154, // 234: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
+	106, // 235: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
+	106, // 236: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
+	93,  // 237: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
+	95,  // 238: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
+	101, // 239: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
+	100, // 240: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
+	131, // 241: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
+	132, // 242: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
+	133, // 243: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
+	147, // 244: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
+	155, // 245: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
+	148, // 246: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
+	147, // 247: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
+	148, // 248: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
+	116, // 249: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
+	250, // [250:250] is the sub-list for method output_type
+	250, // [250:250] is the sub-list for method input_type
+	250, // [250:250] is the sub-list for extension type_name
+	250, // [250:250] is the sub-list for extension extendee
+	0,   // [0:250] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_record_proto_init() }
