@@ -297,6 +297,10 @@ func TestErasedTextsLeaveTheirMark(t *testing.T) {
 	r.erase(annetta)
 	Until(t, "the API has no text", func() bool { return r.room(wordingSession).Tasks[0].Text == "" })
 
+	if tasks := r.room(wordingSession).Tasks; !tasks[0].Erased || tasks[3].Erased {
+		t.Errorf("tasks = %v, want a mark for the first, and none for the one that the meeting dropped", tasks)
+	}
+
 	// The task that the meeting itself dropped never stood in the minutes.
 	for session, want := range map[string]int{wordingSession: 3, next: 1} {
 		sources := readMinutes(r.NodeServer, r.operator.Client, DSM, session)

@@ -1521,7 +1521,9 @@ type TaskView struct {
 	// Pseudonyms of those who do the task together with `participant`.
 	Others []string `protobuf:"bytes,800,rep,name=others,proto3" json:"others,omitempty"`
 	// Full id of the decision or request that the task belongs to. Empty: none.
-	Decision      string `protobuf:"bytes,801,opt,name=decision,proto3" json:"decision,omitempty"`
+	Decision string `protobuf:"bytes,801,opt,name=decision,proto3" json:"decision,omitempty"`
+	// Its person was erased, and the task keeps its line, with a mark, wherever it stood. It has no text.
+	Erased        bool `protobuf:"varint,1380,opt,name=erased,proto3" json:"erased,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1638,6 +1640,13 @@ func (x *TaskView) GetDecision() string {
 		return x.Decision
 	}
 	return ""
+}
+
+func (x *TaskView) GetErased() bool {
+	if x != nil {
+		return x.Erased
+	}
+	return false
 }
 
 // StandingRuleView is how a group decides when a decision has no rule of its own.
@@ -10442,7 +10451,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\aclosing\x18\x02 \x01(\tR\aclosing\x12\x1e\n" +
 	"\n" +
 	"signatures\x18\x03 \x01(\tR\n" +
-	"signatures\"\xa3\x03\n" +
+	"signatures\"\xbc\x03\n" +
 	"\bTaskView\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\tR\x04text\x12 \n" +
@@ -10456,7 +10465,9 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\n" +
 	"changed_at\x18i \x01(\v2\x1a.google.protobuf.TimestampR\tchangedAt\x12\x17\n" +
 	"\x06others\x18\xa0\x06 \x03(\tR\x06others\x12\x1b\n" +
-	"\bdecision\x18\xa1\x06 \x01(\tR\bdecision\"\xdb\x01\n" +
+	"\bdecision\x18\xa1\x06 \x01(\tR\bdecision\x12\x17\n" +
+	"\x06erased\x18\xe4\n" +
+	" \x01(\bR\x06erased\"\xdb\x01\n" +
 	"\x10StandingRuleView\x12)\n" +
 	"\x04rule\x18\x01 \x01(\v2\x15.tavolo.event.v1.RuleR\x04rule\x12\x16\n" +
 	"\x06source\x18\x02 \x01(\tR\x06source\x120\n" +

@@ -176,6 +176,8 @@ const region = (language: Language): string => language === "en" ? "en-GB" : lan
 export const number = (n: number, language: Language = spoken.value.language, digits = 2): string =>
   new Intl.NumberFormat(region(language), { maximumFractionDigits: digits }).format(n);
 
+export const quoted = (text: string): string => spoken.value.language === "en" ? `“${own(text)}”` : `«${own(text)}»`;
+
 export const list = (parts: string[]): string => new Intl.ListFormat(region(spoken.value.language), { type: "conjunction" }).format(parts);
 
 export const day = (moment: string): string =>

@@ -122,13 +122,17 @@ func Acts(vote *decision.State, acts []decision.Act, decrypt Decrypt) (views []*
 	return views
 }
 
+// leavesMark is false for a task that its own meeting dropped, which never stood in the minutes.
+func leavesMark(group *initiative.State, task *initiative.Task) bool {
+	return group.IsErased(task.Participant) && task.AsAgreed().End != eventv1.TaskEnd_TASK_END_DROPPED
+}
+
 // TasksOfDecision leaves out dropped tasks, except those of an erased person, which leave their mark.
 func TasksOfDecision(group *initiative.State, decisionID string, decrypt Decrypt) []*apiv1.TaskView {
 	var tasks []initiative.Task
 	for i := range group.Tasks {
 		task := &group.Tasks[i]
-		if task.Decision == decisionID && (task.End != eventv1.TaskEnd_TASK_END_DROPPED ||
-			group.IsErased(task.Participant) && task.AsAgreed().End != eventv1.TaskEnd_TASK_END_DROPPED) {
+		if task.Decision == decisionID && (task.End != eventv1.TaskEnd_TASK_END_DROPPED || leavesMark(group, task)) {
 			tasks = append(tasks, *task)
 		}
 	}
@@ -162,6 +166,7 @@ func Tasks(group *initiative.State, tasks []initiative.Task, decrypt Decrypt) (v
 			Due: task.Due, Session: task.Session, Item: task.Item, Decision: task.Decision, TakenAt: Time(task.TakenAt),
 			End: task.End, EndedAt: Time(task.EndedAt), ChangedAt: Time(task.ChangedAt),
 		}
+		view.Erased = view.Text == "" && leavesMark(group, &task)
 		for _, other := range task.Others() {
 			view.Others = append(view.Others, group.CanonicalID(other))
 		}

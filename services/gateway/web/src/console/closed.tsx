@@ -7,8 +7,7 @@ import { outcomeWords } from "../parts/outcomewords";
 import { named } from "../parts/people";
 import { address } from "../route";
 import { lateSentence } from "../since/changes";
-import { own } from "../typed";
-import { day, t } from "../words";
+import { day, quoted, t } from "../words";
 import type { Book } from "./book";
 import { decisionsOf, itemsOf, tasksOn } from "./phase";
 import "./closed.css";
@@ -54,7 +53,7 @@ function Mark({ book, changes, says }: { book: Book; changes: LateChangeJson[]; 
       {isOpen &&
         earlier.map((before, i) => (
           <p key={String(i)}>
-            «{own(before.wording || t("web/text-gone"))}» {outcomeWords(before).whose} {aboutWords(before.matter)}
+            {quoted(before.wording || t("web/text-gone"))} {outcomeWords(before).whose} {aboutWords(before.matter)}
           </p>
         ))}
     </div>
@@ -91,7 +90,7 @@ export function ItemMarks({ book, item }: { book: Book; item?: string }) {
           key={`${c.kind} ${c.at}`}
           book={book}
           changes={[c]}
-          says={[!item && c.itemTitle && `«${own(c.itemTitle)}»`, lateSentence(c)].filter(Boolean).join(" ")}
+          says={[!item && c.itemTitle && quoted(c.itemTitle), lateSentence(c)].filter(Boolean).join(" ")}
         />
       ))}
     </>
@@ -115,7 +114,7 @@ export function AttendanceMarks({ book }: { book: Book }) {
             by: by ? named(book.all, by) : t("web/late-facilitator"),
             day: day(at),
           })}
-          {reason && ` «${own(reason)}»`}
+          {reason && ` ${quoted(reason)}`}
         </p>
       ))}
     </div>

@@ -16,7 +16,7 @@ import { isOutcome, titleOf } from "../parts/summary";
 import { dayLength } from "../record/weekday";
 import { address } from "../route";
 import { newId } from "../uuid";
-import { list, t, weekdayAndTime, zone } from "../words";
+import { list, quoted, t, weekdayAndTime, zone } from "../words";
 import { SidesOfRoom } from "./attendance";
 import { type Book, presentIn } from "./book";
 import { useOpenVotes } from "./openvotes";
@@ -128,7 +128,7 @@ export function Closing({ book }: { book: Book }) {
           <b>{totals.join(", ")}.</b>
         </p>
         {open.length > 0 && (
-          <p>{t("web/closing-open", { n: open.length, titles: list(open.map((item) => `«${titleOf(item)}»`)) })}</p>
+          <p>{t("web/closing-open", { n: open.length, titles: list(open.map((item) => quoted(titleOf(item)))) })}</p>
         )}
         {view.floor?.speaking && <p>{t("web/closing-speaks")}</p>}
         {refusedEntries(session).length > 0 && <p class="wrong">{t("web/closing-refused")}</p>}

@@ -18,7 +18,7 @@ import { address } from "../route";
 import { countsSides } from "../record/handsresult";
 import { taskKey } from "../record/openpoints";
 import { own } from "../typed";
-import { list, t } from "../words";
+import { list, quoted, t } from "../words";
 import { postpone } from "./agenda";
 import type { Book } from "./book";
 import { RowMark } from "./closed";
@@ -85,7 +85,7 @@ function DecisionRow({ book, item, d, activate }: Of & { d: DecisionViewJson; ac
   const page = address.decision(book.workspace, d.id ?? "");
   const what = asks(d);
 
-  const lines = [reason && `«${own(reason)}»`, result];
+  const lines = [reason && quoted(reason), result];
   const how = d.summary?.way === "agreement" ? t("web/row-agreed") : tallyWords(d);
   const facts = (
     <>
@@ -177,6 +177,9 @@ function assignment(book: Book, task: TaskViewJson): string {
 }
 
 function TaskRow({ book, task }: { book: Book; task: TaskViewJson }) {
+  const kind = <span class="row-kind i-done">{t("web/duty")}</span>;
+  if (task.erased) return <Row kind={kind} title={t("web/wording-erased")} />;
+
   const text = task.text || t("web/text-gone");
   const outcome = book.view.items?.flatMap(decisionsOf).find((d) => d.id === task.decision);
   const facts = (
@@ -188,7 +191,7 @@ function TaskRow({ book, task }: { book: Book; task: TaskViewJson }) {
   );
 
   return (
-    <Row kind={<span class="row-kind i-done">{t("web/duty")}</span>} title={own(text)} detail={facts}>
+    <Row kind={kind} title={own(text)} detail={facts}>
       <Button
         look="small"
         name={t("web/row-change", { what: text })}

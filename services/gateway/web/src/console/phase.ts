@@ -26,12 +26,8 @@ export const votesInFull = (item: ItemViewJson | undefined): DecisionViewJson[] 
     .filter((d, i) => isUnderWay(d) || (i === 0 && isVote(d) && !openVoteOf(item)));
 
 // Erasing a person drops her task, which leaves its mark.
-export function tasksOn(view: SessionViewJson): TaskViewJson[] {
-  const isErased = (id: string | undefined) => view.seats?.some((seat) => seat.participant === id && seat.forgotten);
-  return (view.tasks ?? []).filter(
-    (task) => task.session === view.session?.id && (task.end !== "TASK_END_DROPPED" || isErased(task.participant)),
-  );
-}
+export const tasksOn = ({ tasks = [], session }: SessionViewJson): TaskViewJson[] =>
+  tasks.filter((task) => task.session === session?.id && (task.end !== "TASK_END_DROPPED" || task.erased));
 
 export function hasOutcome(view: SessionViewJson, item: ItemViewJson): boolean {
   const hasTask = tasksOn(view).some((task) => task.item === item.id);

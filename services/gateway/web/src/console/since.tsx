@@ -18,7 +18,7 @@ import { Chip } from "../sheets/chips";
 import { SinceLastTime, stepNames, titleId } from "../since/block";
 import * as rows from "../record/openpoints";
 import { over, own } from "../typed";
-import { day, t } from "../words";
+import { day, quoted, t } from "../words";
 import type { Book } from "./book";
 import { chosenIn } from "./outcomedraft";
 import { decisionsOf, hasOutcome } from "./phase";
@@ -65,7 +65,7 @@ const stepName = (step: rows.Step): string =>
 // describe words an entry for the case that it is refused, when its row may be gone.
 function describe(title: string | undefined, choice: string, undo: boolean, reason = ""): string {
   const step = t(undo ? "web/since-entry-undone" : "web/since-entry", { choice });
-  return `${own(title || t("web/text-gone"))}\n${step}${reason && ` «${own(reason)}»`}`;
+  return `${own(title || t("web/text-gone"))}\n${step}${reason && ` ${quoted(reason)}`}`;
 }
 
 function Chips({ row, children }: { row: rows.Row; children: ComponentChildren }) {

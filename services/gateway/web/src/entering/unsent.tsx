@@ -7,9 +7,8 @@ import { sendDrafts } from "../offline/entries";
 import { outbox } from "../offline/outbox";
 import { Button } from "../parts/form";
 import { Dialog } from "../sheets/dialog";
-import { own } from "../typed";
 import { type Work, type WorkKind, catchUp, unsentWork } from "../offline/unsentwork";
-import { type Key, t } from "../words";
+import { type Key, quoted, t } from "../words";
 import "./unsent.css";
 
 type Way = "sign-out" | "pass";
@@ -113,12 +112,12 @@ function WorkList({ work }: { work: Work[] }) {
     <ul hidden={kinds.length === 0}>
       {kinds.map((kind) => {
         const ofKind = work.filter((one) => one.kind === kind).filter(isFirstWithItsWords);
-        const quoted = me.value?.shared ? [] : ofKind.filter(({ words }) => words).slice(0, maxQuoted);
+        const shown = me.value?.shared ? [] : ofKind.filter(({ words }) => words).slice(0, maxQuoted);
         return (
           <li key={kind}>
             <b>{t(kindNames[kind], { n: ofKind.length })}</b>
-            {quoted.map(({ words }) => (
-              <p key={words}>«{own(shortened(words))}»</p>
+            {shown.map(({ words }) => (
+              <p key={words}>{quoted(shortened(words))}</p>
             ))}
           </li>
         );

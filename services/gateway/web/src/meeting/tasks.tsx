@@ -10,8 +10,7 @@ import { named, type People } from "../parts/people";
 import { Empty } from "../parts/screen";
 import { isLate, peopleOf } from "../parts/task";
 import { address } from "../route";
-import { own } from "../typed";
-import { day, type Key, list, t } from "../words";
+import { day, type Key, list, quoted, t } from "../words";
 
 interface Props {
   workspace: string;
@@ -127,7 +126,7 @@ function Task(props: Props & { task: TaskViewJson }) {
       </span>
       {isAsking && (
         <p id={questionId} tabIndex={-1}>
-          {t("web/task-last")} «{own(decision)}»
+          {t("web/task-last")} {quoted(decision)}
         </p>
       )}
       <p class="buttons">

@@ -3,7 +3,7 @@ import { own } from "../typed";
 import { isAdopted, outcomeLabel } from "./outcomelabel";
 import { optionInLanguage } from "../gaps";
 import type { Summarized } from "./summary";
-import { label, list, t } from "../words";
+import { type Key, label, list, t } from "../words";
 
 const phases: Record<string, string> = { SESSION_PHASE_OPEN: "on", DECISION_PHASE_OPEN: "on", SESSION_PHASE_PREPARED: "soon", DECISION_PHASE_POSED: "soon" };
 
@@ -17,9 +17,11 @@ export function ItemPhase({ phase }: { phase: string | number | undefined }) {
   return phase === "ITEM_PHASE_REFUSED" || phase === "ITEM_PHASE_WITHDRAWN" ? <Phase phase={phase} /> : null;
 }
 
+export const roleWord = (role: string): string => t(role === "none" ? "web/no-say" : `role/${role}` as Key);
+
 export function RoleName({ role }: { role: string | undefined }) {
   const known = role === "none" || role === "consultative" || role === "decisive" || role === "other" ? role : "other";
-  return <span class={`role-name ${known}`}>{t(`role/${known}`)}</span>;
+  return <span class={`role-name ${known}`}>{roleWord(known)}</span>;
 }
 
 export function OutcomeName({ outcome }: { outcome: string | number | undefined }) {

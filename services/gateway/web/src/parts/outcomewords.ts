@@ -1,8 +1,7 @@
 // Words an outcome, also without a connection. It is the twin of internal/outcometext, with the same texts, and both
 // must pass that package's testdata/cases.json.
 import type { SummaryJson } from "../gen/tavolo/feed/v1/summary_pb";
-import { own } from "../typed";
-import { type Key, day, label, t } from "../words";
+import { type Key, day, label, quoted, t } from "../words";
 import { type OutcomeLabel, isAdopted, labelCode, outcomeLabel } from "./outcomelabel";
 
 // Names are the people in an outcome. Without them, the words say "one member" or "the group".
@@ -45,7 +44,7 @@ export function wordsInList(summary: SummaryJson | undefined): OutcomeWords {
 
 // sentences returns everything but the label.
 export const sentences = ({ whose, course, reason, result }: OutcomeWords): string =>
-  join(whose, course, reason && `«${own(reason)}»`, result);
+  join(whose, course, reason && quoted(reason), result);
 
 const join = (...parts: (string | undefined)[]): string => parts.filter(Boolean).join(" ");
 

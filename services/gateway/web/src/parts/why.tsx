@@ -2,7 +2,8 @@
 import { ask, useAsked } from "../api";
 import type { ObstacleJson, ProofJson, WhyResponseJson } from "../gen/tavolo/api/v1/roles_pb";
 import { own } from "../typed";
-import { type Key, dayAndTime, has, label, t, withWords } from "../words";
+import { dayAndTime, has, label, t, withWords } from "../words";
+import { roleWord } from "./badges";
 import { Loaded } from "./loaded";
 import { Loading, Problem } from "./screen";
 import { sentence, whyRole } from "./sentence";
@@ -27,7 +28,7 @@ function Answer({ a }: { a: WhyResponseJson }) {
     <div class="answer">
       <p>{whyRole(j.reason, a.undecided)}</p>
       {a.call === 2 && <p>{t("outcome_reason/second_call")}.</p>}
-      {j.roleAtDecision && j.roleAtDecision !== j.role && <p>{t("why/at-decision", { role: t(`role/${j.roleAtDecision}` as Key) })}</p>}
+      {j.roleAtDecision && j.roleAtDecision !== j.role && <p>{t("why/at-decision", { role: roleWord(j.roleAtDecision) })}</p>}
       {a.standingRule && <p>{t("web/rule-standing-source", { source: own(a.standingRule.source ?? "") })}</p>}
       <Obstacles list={a.obstacles ?? []} free={a.decisiveWithout ?? false} />
       <Loaded file={calculation}>{(m) => <m.Calculation a={a} />}</Loaded>

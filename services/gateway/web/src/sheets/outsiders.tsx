@@ -3,8 +3,7 @@
 import { forOutsiders } from "../marks/outside";
 import type { NameFinder } from "../record/recognise";
 import { type Run, plainOf } from "../record/runs";
-import { own } from "../typed";
-import { t } from "../words";
+import { quoted, t } from "../words";
 
 export function OutsidersRead({ runs, findNames }: { runs: Run[]; findNames: NameFinder }) {
   const shown = forOutsiders(runs, findNames);
@@ -18,7 +17,7 @@ export function OutsidersRead({ runs, findNames }: { runs: Run[]; findNames: Nam
       </div>
       {differs && (
         <p class="hint">
-          <b>«{own(shown)}»</b> {t("web/outsiders-may-guess")}
+          <b>{quoted(shown)}</b> {t("web/outsiders-may-guess")}
         </p>
       )}
     </>

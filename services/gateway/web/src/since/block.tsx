@@ -9,7 +9,7 @@ import { named } from "../parts/people";
 import { peopleOf } from "../parts/task";
 import { address } from "../route";
 import { own } from "../typed";
-import { type Key, day, list, t, withWords } from "../words";
+import { type Key, day, list, quoted, t, withWords } from "../words";
 import { LateChanges } from "./changes";
 import * as rows from "../record/openpoints";
 import "./since.css";
@@ -136,12 +136,7 @@ function aboutOutcome(point: OpenPointJson, isDenied: boolean): string {
   if (!summary) return "";
   if (!rows.awaitsAnswer(point)) {
     const { label, course, reason, result } = outcomeWords(summary);
-    return sentences(
-      !late && !isDenied && !summary.doubted && `${label}.`,
-      course,
-      reason && `«${own(reason)}»`,
-      result,
-    );
+    return sentences(!late && !isDenied && !summary.doubted && `${label}.`, course, reason && quoted(reason), result);
   }
 
   const { toOtherBody, passedOnAt, body, reason: news } = summary.request ?? {};
@@ -158,7 +153,7 @@ function aboutOutcome(point: OpenPointJson, isDenied: boolean): string {
 function writtenDown({ point }: rows.Row): ComponentChildren {
   const said = rows.stepsOf(point).flatMap(({ step, reason, decisionDone }) => {
     const name = step && stepNames[step];
-    const more = decisionDone ? `${t("web/since-decision-done")}.` : reason && `«${own(reason)}»`;
+    const more = decisionDone ? `${t("web/since-decision-done")}.` : reason && quoted(reason);
     return name ? sentences(`${t(name)}.`, more) : [];
   });
   return said.length > 0 && <p class="since-said">{said.join(" ")}</p>;

@@ -1,7 +1,6 @@
 // What was changed in a notebook after its meeting. It is read out before the minutes are approved.
 import type { LateChangeJson, LateChangeKindJson } from "../gen/tavolo/api/v1/latechange_pb";
-import { own } from "../typed";
-import { type Key, day, t } from "../words";
+import { type Key, day, quoted, t } from "../words";
 import "./changes.css";
 
 const sentences: Partial<Record<LateChangeKindJson, Key>> = {
@@ -30,9 +29,9 @@ export function LateChanges({ changes }: { changes: LateChangeJson[] }) {
     const subject = change.wording || change.itemTitle;
     const before = change.before?.wording !== change.wording && change.before?.wording;
     const parts = [
-      subject && `«${own(subject)}»`,
+      subject && quoted(subject),
       lateSentence(change),
-      before && `${t("web/late-before")} «${own(before)}»`,
+      before && `${t("web/late-before")} ${quoted(before)}`,
     ];
     return parts.filter(Boolean).join(" ");
   });

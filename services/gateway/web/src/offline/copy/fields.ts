@@ -67,6 +67,7 @@ const task = only<TaskViewJson>([
   "item",
   "decision",
   "end",
+  "erased",
 ]);
 
 const summary = only<SummaryJson>(

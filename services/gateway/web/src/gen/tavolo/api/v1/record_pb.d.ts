@@ -690,6 +690,13 @@ export declare type TaskViewJson = {
    * @generated from field: string decision = 801;
    */
   decision?: string;
+
+  /**
+   * Its person was erased, and the task keeps its line, with a mark, wherever it stood. It has no text.
+   *
+   * @generated from field: bool erased = 1380;
+   */
+  erased?: boolean;
 };
 
 /**
