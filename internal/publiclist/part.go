@@ -3,7 +3,7 @@ package publiclist
 import (
 	"time"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/decision"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -30,8 +30,8 @@ func (p Part) Title(lang string) string { return catalogue.Feeds.Say(lang, "feed
 // PartOf returns the part that lists an outcome, or "", and the day by which it is sorted there.
 func PartOf(summary *feedv1.Summary) (Part, time.Time) {
 	// The label is read as the stage, so that no list says of a questioned outcome that it waits or is decided.
-	stage, request := history.Stage(summary.GetLabel()), summary.GetRequest()
-	isInForce := stage.IsToBeDone() || stage == history.Done || decision.Label(stage) == decision.LabelOverdue
+	stage, request := followup.Stage(summary.GetLabel()), summary.GetRequest()
+	isInForce := stage.IsToBeDone() || stage == followup.Done || decision.Label(stage) == decision.LabelOverdue
 
 	switch isOwn := decision.Kind(summary.GetKind()) == decision.KindDecision; {
 	case stage.Waits() && request.GetSentAt() != nil:
@@ -40,7 +40,7 @@ func PartOf(summary *feedv1.Summary) (Part, time.Time) {
 		return Waiting, summary.DecidedAt.AsTime()
 	case isOwn && isInForce:
 		return Decided, summary.DecidedAt.AsTime()
-	case request.GetAnswer() != "" && stage != history.Replaced:
+	case request.GetAnswer() != "" && stage != followup.Replaced:
 		return Answered, request.AnsweredAt.AsTime()
 	}
 	return "", time.Time{}

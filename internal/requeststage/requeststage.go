@@ -4,18 +4,18 @@ package requeststage
 import (
 	"cmp"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
 // Of returns the stage of an adopted outcome, which two labels hide. What is overdue counts as in progress.
-func Of(s *feedv1.Summary) history.Stage {
+func Of(s *feedv1.Summary) followup.Stage {
 	if decision.Label(s.GetLabel()) == decision.LabelOverdue {
-		return history.InProgress
+		return followup.InProgress
 	}
-	return history.Stage(cmp.Or(s.GetStage(), s.GetLabel()))
+	return followup.Stage(cmp.Or(s.GetStage(), s.GetLabel()))
 }
 
 // TakesAnswer reports whether those who were asked can give an answer, or another one.
@@ -33,10 +33,10 @@ func IsUnsent(s *feedv1.Summary) bool {
 }
 
 // NeedsSending reports whether the group is to be reminded of an unsent request.
-func NeedsSending(s *feedv1.Summary) bool { return Of(s) == history.Unsent && !s.Request.GetDormant() }
+func NeedsSending(s *feedv1.Summary) bool { return Of(s) == followup.Unsent && !s.Request.GetDormant() }
 
 // IsWaiting reports whether a request was sent, and the group waits for those whom it asked.
-func IsWaiting(s *feedv1.Summary) bool { return s.GetRequest() != nil && Of(s) == history.Waiting }
+func IsWaiting(s *feedv1.Summary) bool { return s.GetRequest() != nil && Of(s) == followup.Waiting }
 
 // HasWrittenAnswer reports whether the group wrote down an answer that those who were asked can still correct.
 func HasWrittenAnswer(s *feedv1.Summary) bool {

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"tavolo/internal/daywords"
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/internal/outcometext"
 	"tavolo/pkg/domain/decision"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -127,7 +127,7 @@ func (l translator) progress(entry *feedv1.Entry) string {
 
 	// The summary has no day for these.
 	label := decision.Label(summary.Label)
-	if !history.Stage(label).HasEnded() || len(entry.Became) == 0 {
+	if !followup.Stage(label).HasEnded() || len(entry.Became) == 0 {
 		return progress
 	}
 

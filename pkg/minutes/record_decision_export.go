@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/pkg/domain/decision"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -50,7 +50,7 @@ func exportDecision(d DecisionRecord, shortIDs map[string]string, decrypt Open, 
 	}
 
 	for _, act := range d.Acts {
-		if !d.Superseded(act) && !history.IsDoubt(act) { // a later ballot can make an objection obsolete
+		if !d.Superseded(act) && !followup.IsDoubt(act) { // a later ballot can make an objection obsolete
 			exported.Acts = append(exported.Acts, exportAct(act, shortIDs, decrypt, sessionEnd))
 		}
 	}

@@ -17,7 +17,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/everycheck"
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/internal/outcometext"
 	"tavolo/pkg/catalogue"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -40,7 +40,7 @@ var historyStart = time.Date(2026, time.February, 2, 10, 0, 0, 0, time.UTC)
 
 // What a person can do beside the steps of an outcome.
 const (
-	doNothing history.Step = -1 - iota
+	doNothing followup.Step = -1 - iota
 	tickOnlyTheTask
 	tickTaskAndDecision
 	sendReminder
@@ -50,7 +50,7 @@ type drawnHistory struct {
 	decisionLife
 	isRequest bool
 	// script has a step for each of historyStepDays. Without it, the steps are drawn.
-	script, steps []history.Step
+	script, steps []followup.Step
 	// The first day on which each thing was said, or 0.
 	sentOn, repliedOn, calledOffOn, doneOn, delayedOn, remindedOn int
 }
@@ -59,10 +59,10 @@ func scriptedHistories() []*drawnHistory {
 	decision := func(steps ...history.Step) *drawnHistory { return &drawnHistory{script: steps} }
 	request := func(steps ...history.Step) *drawnHistory { return &drawnHistory{script: steps, isRequest: true} }
 	return []*drawnHistory{
-		decision(tickOnlyTheTask), decision(tickTaskAndDecision), decision(history.StepReplaced), decision(history.StepReversed),
-		request(history.StepSent, history.StepCalledOff), request(history.StepSent, doNothing, history.StepCalledOff),
-		request(history.StepCalledOff), request(doNothing, doNothing, history.StepCalledOff),
-		request(history.StepSent, history.StepPassedOn), request(history.StepSent, doNothing, sendReminder),
+		decision(tickOnlyTheTask), decision(tickTaskAndDecision), decision(followup.StepReplaced), decision(followup.StepReversed),
+		request(followup.StepSent, followup.StepCalledOff), request(followup.StepSent, doNothing, followup.StepCalledOff),
+		request(followup.StepCalledOff), request(doNothing, doNothing, followup.StepCalledOff),
+		request(followup.StepSent, followup.StepPassedOn), request(followup.StepSent, doNothing, sendReminder),
 	}
 }
 
@@ -73,7 +73,7 @@ func (h *drawnHistory) view() *apiv1.DecisionView {
 		&apiv1.GetDecisionRequest{Workspace: h.workspace, Decision: summaryDecision, AtLeastSequence: h.sequence})
 }
 
-func (h *drawnHistory) choose(round int, random *rand.Rand) history.Step {
+func (h *drawnHistory) choose(round int, random *rand.Rand) followup.Step {
 	if round < len(h.script) {
 		return h.script[round]
 	}
@@ -87,17 +87,17 @@ func (h *drawnHistory) choose(round int, random *rand.Rand) history.Step {
 		offered = append(offered, tickOnlyTheTask, tickTaskAndDecision)
 	}
 	if view.Summary.Label == "unsent" { // or few requests would ever wait
-		offered = append(offered, slices.Repeat([]history.Step{history.StepSent}, len(offered))...)
+		offered = append(offered, slices.Repeat([]followup.Step{followup.StepSent}, len(offered))...)
 	}
 	return offered[random.IntN(len(offered))]
 }
 
-func (h *drawnHistory) take(step history.Step, day int) {
+func (h *drawnHistory) take(step followup.Step, day int) {
 	h.steps = append(h.steps, step)
 	for first, applies := range map[*int]bool{
-		&h.sentOn: step == history.StepSent, &h.repliedOn: history.Replies(step), &h.remindedOn: step == sendReminder,
-		&h.calledOffOn: step == history.StepCalledOff, &h.delayedOn: step == history.StepDelayed,
-		&h.doneOn: step == history.StepDone || step == tickTaskAndDecision,
+		&h.sentOn: step == followup.StepSent, &h.repliedOn: followup.Replies(step), &h.remindedOn: step == sendReminder,
+		&h.calledOffOn: step == followup.StepCalledOff, &h.delayedOn: step == followup.StepDelayed,
+		&h.doneOn: step == followup.StepDone || step == tickTaskAndDecision,
 	} {
 		if applies {
 			*first = cmp.Or(*first, day)
@@ -114,10 +114,10 @@ func (h *drawnHistory) take(step history.Step, day int) {
 		})
 	default:
 		command := &commandv1.RecordFollowUp{Decision: summaryDecision, Step: step, Reason: ClearText("Motivo"), Day: historyDay(day)}
-		if history.NamesOthers(step) {
+		if followup.NamesOthers(step) {
 			command.OtherBody = ClearText("Comune")
 		}
-		if history.Grants(step) || step == history.StepPromised {
+		if followup.Grants(step) || step == followup.StepPromised {
 			command.Due = historyDay(day + 10)
 		}
 		h.send(command)
@@ -234,7 +234,7 @@ func asInFeed(label string) string {
 	if label == "unsent" {
 		return "waiting"
 	}
-	if label == "overdue" || history.Stage(label).IsToBeDone() {
+	if label == "overdue" || followup.Stage(label).IsToBeDone() {
 		return "to be done"
 	}
 	return label

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/internal/italy"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
@@ -27,7 +27,7 @@ func differs[T comparable](what string, got, want T) string {
 func (d *drawing) checkStage() string {
 	vote := d.decision(d.id)
 	isNew := func(a decision.Act) bool { return a.WrittenAt != nil }
-	steps := slices.DeleteFunc(slices.Clone(vote.Acts), func(a decision.Act) bool { return a.FromTasks || history.IsDoubt(a) })
+	steps := slices.DeleteFunc(slices.Clone(vote.Acts), func(a decision.Act) bool { return a.FromTasks || followup.IsDoubt(a) })
 
 	switch {
 	case !slices.ContainsFunc(steps, isNew) && vote.Phase == decision.Closed:
@@ -45,52 +45,52 @@ func (d *drawing) checkStage() string {
 
 // releasedStatus is the rule of version 1.1.0, which asked what had ever happened.
 func releasedStatus(vote *decision.State) decision.Status {
-	had, lastAnswer := map[history.Step]bool{}, history.Step(0)
+	had, lastAnswer := map[followup.Step]bool{}, followup.Step(0)
 	for _, act := range vote.Acts {
-		step := history.Terms{ExpectsAnswer: true}.Step(act.ActRecorded)
-		if had[step] = true; history.Answers(step) {
+		step := followup.Terms{ExpectsAnswer: true}.Step(act.ActRecorded)
+		if had[step] = true; followup.Answers(step) {
 			lastAnswer = step
 		}
 	}
 
 	switch {
-	case had[history.StepReplaced], had[history.StepAskedAgain]:
+	case had[followup.StepReplaced], had[followup.StepAskedAgain]:
 		return decision.StatusReplaced
 	case lastAnswer == no && !had[yes] && decision.ExpectsAnswer(vote.Charter):
 		return decision.StatusRefused
-	case lastAnswer == no, had[history.StepReversed]:
+	case lastAnswer == no, had[followup.StepReversed]:
 		return decision.StatusReversed
-	case had[history.StepBlocked]:
+	case had[followup.StepBlocked]:
 		return decision.StatusNotDone
 	case decision.NeedsConfirmation(vote.Charter) && !had[yes]:
 		return decision.StatusAwaitingManagement
 	case had[carriedOut]:
 		return decision.StatusDone
-	case had[history.StepDelayed]:
+	case had[followup.StepDelayed]:
 		return decision.StatusInProgress
 	}
 	return decision.StatusAdopted
 }
 
-var stageOfProgress = map[history.Step]history.Stage{
-	carriedOut: history.Done, history.StepBegun: history.InProgress, history.StepCalledOff: history.CalledOff,
-	history.StepReplaced: history.Replaced, history.StepBlocked: history.Blocked, history.StepReversed: history.Reversed,
+var stageOfProgress = map[followup.Step]followup.Stage{
+	carriedOut: followup.Done, followup.StepBegun: followup.InProgress, followup.StepCalledOff: followup.CalledOff,
+	followup.StepReplaced: followup.Replaced, followup.StepBlocked: followup.Blocked, followup.StepReversed: followup.Reversed,
 }
 
 // latestFacts returns the latest reply and the latest progress.
-func latestFacts(vote *decision.State) (reply history.Step, progress history.Stage) {
-	terms := history.Terms{ExpectsAnswer: vote.Request() != nil, IsQuestion: vote.Charter.OpenQuestion}
+func latestFacts(vote *decision.State) (reply followup.Step, progress followup.Stage) {
+	terms := followup.Terms{ExpectsAnswer: vote.Request() != nil, IsQuestion: vote.Charter.OpenQuestion}
 	byDay := func(a, b decision.Act) int { return strings.Compare(italy.Day(a.At), italy.Day(b.At)) }
 
 	for _, act := range slices.SortedStableFunc(slices.Values(vote.Acts), byDay) {
 		switch step := terms.Step(act.ActRecorded); {
-		case step == history.StepAskedAgain:
-			return reply, history.Replaced
-		case history.Replies(step):
-			if reply = step; progress == history.Blocked || progress == history.Reversed {
+		case step == followup.StepAskedAgain:
+			return reply, followup.Replaced
+		case followup.Replies(step):
+			if reply = step; progress == followup.Blocked || progress == followup.Reversed {
 				progress = ""
 			}
-		case step == notYet && progress == history.Done && act.IsWrittenDown():
+		case step == notYet && progress == followup.Done && act.IsWrittenDown():
 			progress = ""
 		case !act.FromTasks || !progress.HasEnded():
 			progress = cmp.Or(stageOfProgress[step], progress)
@@ -100,23 +100,23 @@ func latestFacts(vote *decision.State) (reply history.Step, progress history.Sta
 }
 
 // latestStages returns the stages that the two facts allow.
-func latestStages(vote *decision.State) []history.Stage {
+func latestStages(vote *decision.State) []followup.Stage {
 	switch reply, progress := latestFacts(vote); {
-	case reply == no && progress != history.Replaced:
-		return []history.Stage{history.Refused}
+	case reply == no && progress != followup.Replaced:
+		return []followup.Stage{followup.Refused}
 	case progress.HasEnded():
-		return []history.Stage{progress}
-	case reply == history.StepPassedOn:
-		return []history.Stage{history.PassedOn, history.Unanswered}
+		return []followup.Stage{progress}
+	case reply == followup.StepPassedOn:
+		return []followup.Stage{followup.PassedOn, followup.Unanswered}
 	case reply == 0 && vote.Request() != nil: // RecordAct can call advice done without an answer
-		return []history.Stage{history.Unsent, history.Waiting, history.Unanswered, progress}
+		return []followup.Stage{followup.Unsent, followup.Waiting, followup.Unanswered, progress}
 	case progress != "":
-		return []history.Stage{progress}
+		return []followup.Stage{progress}
 	case reply == 0:
-		return []history.Stage{history.Decided, history.DecidedByOthers, history.InProgress}
+		return []followup.Stage{followup.Decided, followup.DecidedByOthers, followup.InProgress}
 	default:
-		granted := map[history.Step]history.Stage{yes: history.Accepted, inPart: history.AcceptedInPart}
-		return []history.Stage{cmp.Or(granted[reply], history.Answered), history.InProgress}
+		granted := map[followup.Step]followup.Stage{yes: followup.Accepted, inPart: followup.AcceptedInPart}
+		return []followup.Stage{cmp.Or(granted[reply], followup.Answered), followup.InProgress}
 	}
 }
 
@@ -128,8 +128,8 @@ func (d *drawing) checkRole() string {
 	}
 
 	want := role.Consultative
-	if _, progress := latestFacts(vote); vote.Kind() == decision.KindDecision && progress != history.Blocked &&
-		progress != history.Reversed {
+	if _, progress := latestFacts(vote); vote.Kind() == decision.KindDecision && progress != followup.Blocked &&
+		progress != followup.Reversed {
 		want = role.Decisive
 	}
 	got, _ := role.JudgeOf(d.roleCase(d.id), "u2")
@@ -144,7 +144,7 @@ func (d *drawing) checkWhoAnswers(before *decision.State, cmd *commandv1.Command
 
 	hasLink := cmd.GetAnswerConfirmation().GetLink()+cmd.GetTakeBackStep().GetLink() != ""
 	step := cmd.GetRecordFollowUp()
-	hasNotRead := history.Replies(step.GetStep()) && !step.Undo && step.AfterAnswer == 0 && !decision.IsCarriedOver(before, decision.Act(*was))
+	hasNotRead := followup.Replies(step.GetStep()) && !step.Undo && step.AfterAnswer == 0 && !decision.IsCarriedOver(before, decision.Act(*was))
 	if is := d.history(d.id).Answer; (hasLink && was.By == "d1" || hasNotRead) && (is == nil || is.Seq != was.Seq) {
 		return "the management's own answer was replaced by a link, or by a group that had not read it"
 	}
@@ -182,7 +182,7 @@ func (d *drawing) checkSuccessor(before *decision.State, old *aggregate.Aggregat
 	}
 
 	was, is := decision.HistoryOf(before), d.history(id)
-	if was.Stage == history.Unsent { // the new wording may reach a member who was named since
+	if was.Stage == followup.Unsent { // the new wording may reach a member who was named since
 		is.Stage = was.Stage
 	}
 	return cmp.Or(problem, differs("stage of the new wording", is.Stage, was.Stage),

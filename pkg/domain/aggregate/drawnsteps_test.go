@@ -13,7 +13,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/everycheck"
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/internal/italy"
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"
@@ -56,7 +56,7 @@ func TestDrawnStepsAgreeWithTheRules(t *testing.T) {
 		NoteMissedDeadline AnswerAgreement CountAgreementAnswers TakeTask ChangeTask EndTask ReviewTask ForgetParticipant
 		ExplainRequest SendLetter TakeBackLetter RevokeLetterLink`)
 	for step := 1; step < len(eventv1.FollowUpStep_name); step++ {
-		want = append(want, history.Step(step).String())
+		want = append(want, followup.Step(step).String())
 	}
 	for _, name := range want {
 		if accepted[name] == 0 {
@@ -116,9 +116,9 @@ func (d *drawing) command() *commandv1.Command {
 	case n < 7 && len(next) > 0:
 		return d.byGroup(d.asInTheForm(oneOf(d, next...)))
 	case n < 9:
-		step := d.asInTheForm(history.Step(d.IntN(len(eventv1.FollowUpStep_name))))
+		step := d.asInTheForm(followup.Step(d.IntN(len(eventv1.FollowUpStep_name))))
 		if d.decision(d.id).IsDenied() {
-			step.Step = history.StepAskedAgain
+			step.Step = followup.StepAskedAgain
 		}
 		step.InSession, step.Undo, step.Day, step.AfterAnswer = oneOf(d, "", "csm:s1"), d.oneIn(4), "", 0
 		return d.byGroup(step)
@@ -139,7 +139,7 @@ func (d *drawing) command() *commandv1.Command {
 func (d *drawing) aboutLetters() proto.Message {
 	id := oneOf(d, "a", "a", "b")
 	letter := letterWith(id, id, d.id)
-	if d.history(d.id).Stage == history.Waiting {
+	if d.history(d.id).Stage == followup.Waiting {
 		letter.Requests, letter.Reminders = nil, letter.Requests
 	}
 	return oneOf[proto.Message](d, letter, letter, takeBackLetter(id),
@@ -147,24 +147,24 @@ func (d *drawing) aboutLetters() proto.Message {
 		&commandv1.ExplainRequest{Workspace: "dsm", Initiative: "csm", Decision: d.id, Reason: reason})
 }
 
-func (d *drawing) asInTheForm(step history.Step) *commandv1.RecordFollowUp {
+func (d *drawing) asInTheForm(step followup.Step) *commandv1.RecordFollowUp {
 	c := &commandv1.RecordFollowUp{Workspace: "dsm", Decision: d.id, Step: step, Reason: reason}
 	c.Day = max(d.dayIn(-oneOf(d, 0, 0, 1, 9)), italy.Day(d.decision(d.id).ClosedAt))
 	if reply := d.history(d.id).Reply(); reply != nil {
 		c.AfterAnswer = reply.Seq
 	}
-	if history.NamesOthers(step) {
+	if followup.NamesOthers(step) {
 		c.OtherBody = reason
 	}
-	if step == history.StepPromised || history.Grants(step) && d.oneIn(2) {
+	if step == followup.StepPromised || followup.Grants(step) && d.oneIn(2) {
 		c.Due = d.dayIn(2)
 	}
 	return c
 }
 
 func (d *drawing) releasedAct() *commandv1.Command {
-	act := history.Event(oneOf(d, handedOver, yes, no, notYet, stopped, carriedOut, history.StepDelayed,
-		history.StepPromised, history.StepBlocked, history.StepReversed, history.StepReplaced))
+	act := followup.Event(oneOf(d, handedOver, yes, no, notYet, stopped, carriedOut, followup.StepDelayed,
+		followup.StepPromised, followup.StepBlocked, followup.StepReversed, followup.StepReplaced))
 	if act.By = "d1"; act.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE {
 		act.Due = d.dayIn(2)
 	}
@@ -183,7 +183,7 @@ func (d *drawing) ofManagement() *commandv1.Command {
 		return byMember(sender, d.takeBackAny(link))
 	}
 
-	c := d.asInTheForm(oneOf(d, yes, inPart, no, history.StepAnswered, notYet, handedOver, history.StepPassedOn))
+	c := d.asInTheForm(oneOf(d, yes, inPart, no, followup.StepAnswered, notYet, handedOver, followup.StepPassedOn))
 	return byMember(sender, &commandv1.AnswerConfirmation{
 		Workspace: "dsm", Decision: d.id, Link: link, Step: c.Step, Reason: reason, Due: c.Due, OtherBody: c.OtherBody,
 		AfterAnswer: oneOf(d, 0, c.AfterAnswer, c.AfterAnswer),

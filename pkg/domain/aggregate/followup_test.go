@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -234,7 +234,7 @@ func TestOnlyAYesLetsATickFinishTheDecision(t *testing.T) {
 			Workspace: "dsm", Initiative: "csm", Number: number, End: eventv1.TaskEnd_TASK_END_DONE, DecisionDone: decisionDone,
 		}
 	}
-	review := func(number uint32, step history.Step, decisionDone bool) *commandv1.ReviewTask {
+	review := func(number uint32, step followup.Step, decisionDone bool) *commandv1.ReviewTask {
 		return &commandv1.ReviewTask{
 			Workspace: "dsm", Initiative: "csm", Number: number, InSession: "csm:s2", Step: step, DecisionDone: &decisionDone,
 		}
@@ -264,7 +264,7 @@ func TestOnlyAYesLetsATickFinishTheDecision(t *testing.T) {
 			e.must(command)
 		}
 
-		if h := e.history(d1); (h.Stage == history.Done) != c.isDone || h.Due != "2099-01-01" {
+		if h := e.history(d1); (h.Stage == followup.Done) != c.isDone || h.Due != "2099-01-01" {
 			t.Errorf("%s: stage %s and due %q, want done %t and the task's day", name, h.Stage, h.Due, c.isDone)
 		}
 	}

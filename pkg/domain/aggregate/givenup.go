@@ -6,7 +6,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
@@ -18,7 +18,7 @@ import (
 
 func mayGiveUpOrResume(cmd *commandv1.Command) bool {
 	step := cmd.GetRecordFollowUp().GetStep()
-	return step == history.StepCalledOff || step == history.StepReplaced || step == history.StepBegun ||
+	return step == followup.StepCalledOff || step == followup.StepReplaced || step == followup.StepBegun ||
 		cmd.GetTakeBackStep() != nil
 }
 

@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/internal/italy"
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/decision"
@@ -14,7 +14,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-func (e evening) history(id string) history.History { return decision.HistoryOf(e.decision(id)) }
+func (e evening) history(id string) followup.History { return decision.HistoryOf(e.decision(id)) }
 
 var releasedStop = &commandv1.RecordAct{
 	Workspace: "dsm", Decision: d1, Act: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED, By: "d1"},
@@ -23,16 +23,16 @@ var releasedStop = &commandv1.RecordAct{
 func TestOnlyOthersLowerARoleByStopping(t *testing.T) {
 	t.Parallel()
 	e := eveningWith(t, agreement(groupDecides))
-	blocked := report("", history.StepBlocked)
+	blocked := report("", followup.StepBlocked)
 	e.try(t, blocked).Refused("decision/step-without-body")
 	blocked.By = "d1"
 	e.must(blocked)
 	e.wantRole("u1", role.Consultative, role.ImplementationRefused)
 
-	e.try(t, report("", history.StepCalledOff)).Refused("decision/nothing-to-follow")
+	e.try(t, report("", followup.StepCalledOff)).Refused("decision/nothing-to-follow")
 
 	e = eveningWith(t, agreement(groupDecides))
-	e.must(releasedStop, report("", history.StepCalledOff))
+	e.must(releasedStop, report("", followup.StepCalledOff))
 	e.wantRole("u1", role.Decisive, role.Agreed)
 	if got := e.roleCase(d1).Version(); got != role.LatestVersion {
 		t.Errorf("version of the rules = %s, want %s", got, role.LatestVersion)
@@ -46,7 +46,7 @@ func TestOnlyOthersLowerARoleByStopping(t *testing.T) {
 func TestDoubtAsksTheNextMeeting(t *testing.T) {
 	t.Parallel()
 	doubt := byMember("", &commandv1.DoubtOutcome{Workspace: "dsm", Decision: d1, Participant: "u1"})
-	for step, want := range map[history.Step]history.Stage{carriedOut: history.Done, notYet: history.Decided} {
+	for step, want := range map[followup.Step]followup.Stage{carriedOut: followup.Done, notYet: followup.Decided} {
 		e := eveningWith(t, agreement(groupDecides))
 		e.try(t, doubt).Refused("decision/seen-before-done")
 		e.must(report("", carriedOut), doubt, doubt)
@@ -93,8 +93,8 @@ func TestStepNeedsAPossibleDayAndItsDetails(t *testing.T) {
 
 	e.try(t, answerOn(-1)).Refused("decision/step-day")
 	e.try(t, answerOn(72)).Refused("decision/step-day")
-	e.try(t, report("", history.StepBegun)).Refused("decision/step-does-not-fit")
-	e.try(t, report("", history.StepDelayed)).Refused("decision/delay-without-reason")
+	e.try(t, report("", followup.StepBegun)).Refused("decision/step-does-not-fit")
+	e.try(t, report("", followup.StepDelayed)).Refused("decision/delay-without-reason")
 	e.must(answerOn(6), &commandv1.NameManagement{Workspace: "dsm", Initiative: "csm", Participant: new("p1")})
 	e.try(t, answerOn(5)).Refused("decision/day-of-addressee")
 }
@@ -154,7 +154,7 @@ func TestCallingOffDropsTasksUntilTakenBack(t *testing.T) {
 	e.must(&commandv1.EndTask{Workspace: "dsm", Initiative: "csm", Number: 2, End: eventv1.TaskEnd_TASK_END_DROPPED})
 	before := e.task(1)
 
-	e.must(hoursAgo(-48, report("", history.StepCalledOff)))
+	e.must(hoursAgo(-48, report("", followup.StepCalledOff)))
 	if task := e.task(1); task.Open() || task.AsAgreed().End != 0 {
 		t.Errorf("task = %+v, want it dropped, except in the minutes", task)
 	}
@@ -167,7 +167,7 @@ func TestCallingOffDropsTasksUntilTakenBack(t *testing.T) {
 
 func TestCallingOffARequestNeedsAReason(t *testing.T) {
 	t.Parallel()
-	e, callOff := eveningWith(t, agreement(groupAdvises)), report("", history.StepCalledOff)
+	e, callOff := eveningWith(t, agreement(groupAdvises)), report("", followup.StepCalledOff)
 	e.try(t, callOff).Refused("decision/called-off-without-reason")
 
 	callOff.Reason = reason
@@ -183,7 +183,7 @@ func TestImplementerStatesTheDay(t *testing.T) {
 	terms.Implementer = "u1"
 	e, day := eveningWith(t, terms), italy.Day(decidertest.Now.AddDate(0, 0, 2))
 	done := func(member string) *commandv1.Command {
-		act := &commandv1.RecordAct{Workspace: "dsm", Decision: d1, Act: history.Event(carriedOut), Day: day}
+		act := &commandv1.RecordAct{Workspace: "dsm", Decision: d1, Act: followup.Event(carriedOut), Day: day}
 		cmd := hoursAgo(-9*24, act)
 		cmd.Actor = byMember(member, act).Actor
 		return cmd

@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -92,7 +92,7 @@ func (s *State) checkWitness(witness string, actor *eventv1.Actor) error {
 		return decider.Refuse("decision/seen-without-witness")
 	case !isLive(actor):
 		return nil
-	case !s.IsAdopted() || HistoryOf(s).Stage != history.Done:
+	case !s.IsAdopted() || HistoryOf(s).Stage != followup.Done:
 		return decider.Refuse("decision/seen-before-done")
 	case slices.ContainsFunc(StandingActs(s), hasSeenIt):
 		return decider.Refuse("decision/seen-already")

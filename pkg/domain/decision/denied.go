@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -18,7 +18,7 @@ func (s *State) IsDenied() bool { return s.label() == LabelQuestioned }
 
 // AskedAgainIn returns the full id of the session that asked the group again about a denied agreement, or "".
 func (s *State) AskedAgainIn() string {
-	if i := slices.IndexFunc(s.Acts, history.HasSuccessor); i >= 0 {
+	if i := slices.IndexFunc(s.Acts, followup.HasSuccessor); i >= 0 {
 		return s.Acts[i].InSession
 	}
 	return ""
@@ -26,7 +26,7 @@ func (s *State) AskedAgainIn() string {
 
 func recordAskedAgain(s *State, c *commandv1.RecordFollowUp) ([]proto.Message, error) {
 	remaining, undoing := s.takeBack(func(a Act) bool {
-		return history.HasSuccessor(a) && a.InSession == c.InSession && !IsTakenOver(s)
+		return followup.HasSuccessor(a) && a.InSession == c.InSession && !IsTakenOver(s)
 	}, c.InSession)
 	switch {
 	case c.Undo:

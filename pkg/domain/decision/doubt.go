@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -16,15 +16,15 @@ import (
 // it stands for all later ones.
 func doubtOutcome(s *State, c *commandv1.DoubtOutcome) (proto.Message, error) {
 	h := HistoryOf(s)
-	own := slices.IndexFunc(h.Doubts, func(a *history.Act) bool { return IsLinkSecret(c.Secret, a.UndoHash) })
+	own := slices.IndexFunc(h.Doubts, func(a *followup.Act) bool { return IsLinkSecret(c.Secret, a.UndoHash) })
 	switch {
 	case c.Undo && own >= 0:
 		return &eventv1.ActTakenBack{Sequence: h.Doubts[own].Seq, Kind: eventv1.ActKind_ACT_KIND_DOUBTED}, nil
 	case c.Undo:
 		return nil, nil
-	case !s.IsAdopted() || h.Stage != history.Done:
+	case !s.IsAdopted() || h.Stage != followup.Done:
 		return nil, decider.Refuse("decision/seen-before-done")
-	case own >= 0, slices.ContainsFunc(h.Doubts, func(a *history.Act) bool { return len(a.UndoHash) == 0 }):
+	case own >= 0, slices.ContainsFunc(h.Doubts, func(a *followup.Act) bool { return len(a.UndoHash) == 0 }):
 		return nil, nil
 	}
 

@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/internal/italy"
 	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -41,7 +41,7 @@ func recordDatedAct(
 
 	act := fact.(*eventv1.ActRecorded)
 	step := termsOf(s).Step(act)
-	if step != history.StepDone && step != history.StepDelayed || !s.IsAdopted() || !HistoryOf(s).Stage.IsToBeDone() {
+	if step != followup.StepDone && step != followup.StepDelayed || !s.IsAdopted() || !HistoryOf(s).Stage.IsToBeDone() {
 		return nil, decider.Refuse("decision/step-does-not-fit")
 	}
 
@@ -69,7 +69,7 @@ func timeOfStep(s *State, day string, actor *eventv1.Actor, room Room, now time.
 }
 
 func writeDown(s *State, c *commandv1.RecordFollowUp, at, now time.Time) ([]proto.Message, error) {
-	if c.Step == history.StepAskedAgain {
+	if c.Step == followup.StepAskedAgain {
 		return recordAskedAgain(s, c)
 	}
 
@@ -92,7 +92,7 @@ func writeDown(s *State, c *commandv1.RecordFollowUp, at, now time.Time) ([]prot
 	}
 	acts[0].By = c.By
 
-	if !c.Undo && history.Replies(c.Step) && s.Request() != nil && hasOwnAnswer(h) && !hasRead(s, h, c.AfterAnswer) {
+	if !c.Undo && followup.Replies(c.Step) && s.Request() != nil && hasOwnAnswer(h) && !hasRead(s, h, c.AfterAnswer) {
 		if c.InSession == "" {
 			return nil, decider.Refuse("decision/already-answered")
 		}
@@ -111,7 +111,7 @@ func writeDown(s *State, c *commandv1.RecordFollowUp, at, now time.Time) ([]prot
 	switch isNew, err := checkStep(remaining, c.Step); {
 	case err != nil:
 		return nil, err
-	case !isNew && c.Step == history.StepDone: // it is done again once the meeting's "not yet" is gone
+	case !isNew && c.Step == followup.StepDone: // it is done again once the meeting's "not yet" is gone
 		return facts, nil
 	case !isNew:
 		return nil, nil
@@ -131,19 +131,19 @@ type stepDetails interface {
 }
 
 // stepActs returns the act of a step, followed by the due date of a granted request, which must end after dueFrom.
-func stepActs(s *State, step history.Step, c stepDetails, dueFrom, now time.Time) ([]*eventv1.ActRecorded, error) {
-	act, due := history.Event(step), c.GetDue()
+func stepActs(s *State, step followup.Step, c stepDetails, dueFrom, now time.Time) ([]*eventv1.ActRecorded, error) {
+	act, due := followup.Event(step), c.GetDue()
 	switch {
 	case act == nil:
 		return nil, decider.Refuse("decision/step-missing")
-	case IsAnswer(step) && (step == history.StepAnswered) != s.Charter.GetOpenQuestion(),
-		due != "" && !history.Grants(step) && step != history.StepPromised:
+	case IsAnswer(step) && (step == followup.StepAnswered) != s.Charter.GetOpenQuestion(),
+		due != "" && !followup.Grants(step) && step != followup.StepPromised:
 		return nil, decider.Refuse("decision/answer-does-not-fit")
 	}
 
 	act.Reason, act.ReasonMayLeave = c.GetReason().GetSealed(), hasText(c.GetReason())
 	act.WrittenAt = timestamppb.New(now)
-	if history.NamesOthers(step) {
+	if followup.NamesOthers(step) {
 		act.Ratifier = c.GetOtherBody().GetSealed()
 	}
 
@@ -152,7 +152,7 @@ func stepActs(s *State, step history.Step, c stepDetails, dueFrom, now time.Time
 		return acts, nil
 	}
 
-	if step != history.StepPromised {
+	if step != followup.StepPromised {
 		acts = append(acts, &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE, WrittenAt: act.WrittenAt})
 	}
 	acts[len(acts)-1].Due = due
@@ -167,18 +167,18 @@ func isReplacedBy(s *State, a Act, c *commandv1.RecordFollowUp, at time.Time) bo
 	case step == 0 || a.FromTasks || !a.IsWrittenDown():
 		return false
 	case c.Undo:
-		undoesItsAnswer := IsAnswer(c.Step) && step == history.StepDone
+		undoesItsAnswer := IsAnswer(c.Step) && step == followup.StepDone
 		return a.InSession == c.InSession && (step == c.Step && !isRepeatedLater(s, a) || undoesItsAnswer)
 	case IsAnswer(c.Step) && IsAnswer(step):
 		return isSameMeeting || c.AfterAnswer == 0 && c.Day == "" && !a.At.After(at)
-	case !isSameMeeting || step == history.StepSent:
+	case !isSameMeeting || step == followup.StepSent:
 		return false
 	case !isMeetingStep(step), !isMeetingStep(c.Step):
 		return step == c.Step
-	case c.Step == history.StepSent, c.Step == history.StepDone:
-		return step == history.StepNotYet
+	case c.Step == followup.StepSent, c.Step == followup.StepDone:
+		return step == followup.StepNotYet
 	}
-	return step != history.StepDone || !history.Grants(c.Step)
+	return step != followup.StepDone || !followup.Grants(c.Step)
 }
 
 // isRepeatedLater is true of an earlier line of news, which stays if the latest one is undone.
@@ -188,18 +188,18 @@ func isRepeatedLater(s *State, a Act) bool {
 	})
 }
 
-func checkStepDetails(c *commandv1.RecordFollowUp, stage history.Stage) error {
+func checkStepDetails(c *commandv1.RecordFollowUp, stage followup.Stage) error {
 	switch {
-	case c.By != "" && c.Step != history.StepBlocked && c.Step != history.StepReversed,
-		c.Step == history.StepReplaced && c.InSession != "": // a meeting asks again, or records the new outcome
+	case c.By != "" && c.Step != followup.StepBlocked && c.Step != followup.StepReversed,
+		c.Step == followup.StepReplaced && c.InSession != "": // a meeting asks again, or records the new outcome
 		return decider.Refuse("decision/step-does-not-fit")
-	case history.NamesOthers(c.Step) && c.By == "" && !hasText(c.OtherBody):
+	case followup.NamesOthers(c.Step) && c.By == "" && !hasText(c.OtherBody):
 		return decider.Refuse("decision/step-without-body")
-	case c.Step == history.StepPromised && c.Due == "":
+	case c.Step == followup.StepPromised && c.Due == "":
 		return decider.Refuse("decision/due-date-missing")
-	case c.Step == history.StepDelayed && !hasText(c.Reason):
+	case c.Step == followup.StepDelayed && !hasText(c.Reason):
 		return decider.Refuse("decision/delay-without-reason")
-	case c.Step == history.StepCalledOff && stage.LacksAnswer() && !hasText(c.Reason):
+	case c.Step == followup.StepCalledOff && stage.LacksAnswer() && !hasText(c.Reason):
 		return decider.Refuse("decision/called-off-without-reason")
 	}
 	return nil
@@ -207,23 +207,23 @@ func checkStepDetails(c *commandv1.RecordFollowUp, stage history.Stage) error {
 
 // checkStep reports whether a step adds something, or refuses it. It is lenient with the steps of a meeting, whose device
 // may not have known how the outcome stood.
-func checkStep(s *State, step history.Step) (isNew bool, err error) {
+func checkStep(s *State, step followup.Step) (isNew bool, err error) {
 	switch h := HistoryOf(s); {
-	case slices.Contains(h.Next(), step), step == history.StepNotYet:
+	case slices.Contains(h.Next(), step), step == followup.StepNotYet:
 		return true, nil
 	case !isMeetingStep(step):
 		return false, decider.Refuse("decision/step-does-not-fit")
-	case step == history.StepDone && !h.IsGranted():
+	case step == followup.StepDone && !h.IsGranted():
 		return false, decider.Refuse("decision/done-without-yes")
-	case step == history.StepDone:
+	case step == followup.StepDone:
 		return h.Done == nil || h.IsDoubted, nil
 	case s.Request() == nil:
 		return false, decider.Refuse("decision/awaits-no-answer")
-	case step == history.StepSent:
+	case step == followup.StepSent:
 		return h.IsUnsent(), nil
-	case step == history.StepStoppedWaiting && h.Answer != nil:
+	case step == followup.StepStoppedWaiting && h.Answer != nil:
 		return false, decider.Refuse("decision/already-answered")
 	default:
-		return step != history.StepStoppedWaiting || h.StoppedWaiting == nil, nil
+		return step != followup.StepStoppedWaiting || h.StoppedWaiting == nil, nil
 	}
 }

@@ -4,32 +4,32 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// This file hands a decision's acts to package history.
+// This file hands a decision's acts to package followup.
 
 // Act is something that was recorded about a decision, such as an objection, an answer or its implementation.
 // It is no alias, because a released type must keep its package.
-type Act history.Act
+type Act followup.Act
 
 // ByLink reports whether the act was sent through a secret link by a person without an account.
-func (a Act) ByLink() bool { return history.Act(a).ByLink() }
+func (a Act) ByLink() bool { return followup.Act(a).ByLink() }
 
 // InPerson reports whether the person who acted also entered the act.
-func (a Act) InPerson() bool { return history.Act(a).InPerson() }
+func (a Act) InPerson() bool { return followup.Act(a).InPerson() }
 
 // IsWrittenDown reports whether the group recorded the act, and not those who were asked.
-func (a Act) IsWrittenDown() bool { return history.Act(a).IsWrittenDown() }
+func (a Act) IsWrittenDown() bool { return followup.Act(a).IsWrittenDown() }
 
 // IsLive reports whether the act was recorded in Tavolo after the close, and does not come from a minutes file.
-func (a Act) IsLive() bool { return history.Act(a).IsLive() }
+func (a Act) IsLive() bool { return followup.Act(a).IsLive() }
 
 // Written returns when the act was written.
-func (a Act) Written() time.Time { return history.Act(a).Written() }
+func (a Act) Written() time.Time { return followup.Act(a).Written() }
 
-func convertActs[To, From Act | history.Act](acts []From) []To {
+func convertActs[To, From Act | followup.Act](acts []From) []To {
 	converted := make([]To, len(acts))
 	for i, act := range acts {
 		converted[i] = To(act)
@@ -38,8 +38,8 @@ func convertActs[To, From Act | history.Act](acts []From) []To {
 }
 
 // HistoryOf returns what has come of a decision. Its stage means something only if the decision was adopted.
-func HistoryOf(s *State) history.History {
-	return history.Fold(termsOf(s), convertActs[history.Act](s.Acts))
+func HistoryOf(s *State) followup.History {
+	return followup.Fold(termsOf(s), convertActs[followup.Act](s.Acts))
 }
 
 // StandingActs returns the acts that no later step has overtaken.
@@ -47,23 +47,23 @@ func StandingActs(s *State) []Act {
 	if len(s.Acts) == 0 {
 		return nil
 	}
-	return convertActs[Act](history.Standing(termsOf(s), convertActs[history.Act](s.Acts)))
+	return convertActs[Act](followup.Standing(termsOf(s), convertActs[followup.Act](s.Acts)))
 }
 
 // CameWithAnswer reports whether an act is the due date that an answer promised.
 func CameWithAnswer(s *State, due Act) bool {
 	return due.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE &&
-		history.AnswerOf(convertActs[history.Act](s.Acts), history.Act(due)) != nil
+		followup.AnswerOf(convertActs[followup.Act](s.Acts), followup.Act(due)) != nil
 }
 
-func termsOf(s *State) history.Terms {
+func termsOf(s *State) followup.Terms {
 	charter, kind := s.Charter, s.Kind()
 
 	// Older records cannot say that a link was sent, and imported minutes not that anyone was asked.
 	isPresumedSent := !charter.GetConfirmFromSending() && NeedsConfirmation(charter) &&
 		(s.isImported || s.confirmationEdits.Links > 0)
 
-	return history.Terms{
+	return followup.Terms{
 		IsAdopted: s.IsAdopted(), IsRejected: s.Final() == eventv1.Outcome_OUTCOME_REJECTED,
 		IsOwn: kind == KindDecision, IsOutside: kind == KindOutside,
 		ExpectsAnswer: ExpectsAnswer(charter), NeedsYes: NeedsConfirmation(charter), IsQuestion: charter.GetOpenQuestion(),
@@ -74,12 +74,12 @@ func termsOf(s *State) history.Terms {
 }
 
 // IsAnswer reports whether a step answers a request.
-func IsAnswer(step eventv1.FollowUpStep) bool { return history.Answers(step) }
+func IsAnswer(step eventv1.FollowUpStep) bool { return followup.Answers(step) }
 
 // Step returns the step that an act records, or 0 if it is none, such as an objection or the day of an answer.
 // An act of RecordAct has only a step that was released with it, because approved minutes word it by that.
 func (s *State) Step(a Act) eventv1.FollowUpStep {
-	terms := history.Terms{
+	terms := followup.Terms{
 		ExpectsAnswer: ExpectsAnswer(s.Charter) || a.WrittenAt == nil, IsQuestion: s.Charter.GetOpenQuestion(),
 	}
 	step := terms.Step(a.ActRecorded)
@@ -90,7 +90,7 @@ func (s *State) Step(a Act) eventv1.FollowUpStep {
 }
 
 // isMeetingStep reports whether "Since last time" has a step. These were released first.
-func isMeetingStep(step history.Step) bool { return step <= history.StepAskedAgain }
+func isMeetingStep(step followup.Step) bool { return step <= followup.StepAskedAgain }
 
 // Before returns the state without the steps that a session wrote down.
 func (s *State) Before(sessionID string) *State {

@@ -7,7 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -30,7 +30,7 @@ func isFixedAmong(acts []Act, a Act) bool {
 
 	isOfAddressee := a.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT || a.Kind == eventv1.ActKind_ACT_KIND_SENT ||
 		a.Kind == eventv1.ActKind_ACT_KIND_NOT_YET
-	isBeyondFiles := a.Body.Sealed != nil || a.InSession != "" || a.ReasonMayLeave || history.IsDoubt(a)
+	isBeyondFiles := a.Body.Sealed != nil || a.InSession != "" || a.ReasonMayLeave || followup.IsDoubt(a)
 	return a.IsLive() && (isBeyondFiles || a.FromTasks || isOfAddressee && !a.IsWrittenDown())
 }
 
@@ -117,7 +117,7 @@ func (s *State) restoreOrigin(act *Act) {
 
 // checkAnswerUnchanged refuses a correction that puts another reply before a fixed one, or in its place.
 func (s *State) checkAnswerUnchanged(corrected *State) error {
-	isLost := func(was, is *history.Act) bool {
+	isLost := func(was, is *followup.Act) bool {
 		return was != nil && s.IsFixed(Act(*was)) && (is == nil || is.FirstRecorded != was.Seq)
 	}
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 )
 
 // Label is the one word that screens show for an outcome (docs/rules/requests.md). Unlike Status, it tells what the
@@ -14,16 +14,16 @@ type Label string
 // The values of Label that are not also a Status.
 const (
 	LabelQuestioned      = Label("questioned")
-	LabelUnsent          = Label(history.Unsent)
-	LabelWaiting         = Label(history.Waiting)
-	LabelUnanswered      = Label(history.Unanswered) // the group stopped waiting
-	LabelAnswered        = Label(history.Answered)   // only an open question
-	LabelAccepted        = Label(history.Accepted)
-	LabelAcceptedInPart  = Label(history.AcceptedInPart)
-	LabelDecidedByOthers = Label(history.DecidedByOthers)
-	LabelDecided         = Label(history.Decided)
-	LabelPassedOn        = Label(history.PassedOn)
-	LabelCalledOff       = Label(history.CalledOff)
+	LabelUnsent          = Label(followup.Unsent)
+	LabelWaiting         = Label(followup.Waiting)
+	LabelUnanswered      = Label(followup.Unanswered) // the group stopped waiting
+	LabelAnswered        = Label(followup.Answered)   // only an open question
+	LabelAccepted        = Label(followup.Accepted)
+	LabelAcceptedInPart  = Label(followup.AcceptedInPart)
+	LabelDecidedByOthers = Label(followup.DecidedByOthers)
+	LabelDecided         = Label(followup.Decided)
+	LabelPassedOn        = Label(followup.PassedOn)
+	LabelCalledOff       = Label(followup.CalledOff)
 )
 
 // The values of Label that are also a Status.
@@ -58,10 +58,10 @@ func (l Label) IsAdopted() bool {
 }
 
 // CanBeOverdue reports whether the label becomes LabelOverdue once a due date has passed.
-func (l Label) CanBeOverdue() bool { return history.Stage(l).IsToBeDone() }
+func (l Label) CanBeOverdue() bool { return followup.Stage(l).IsToBeDone() }
 
 // Waits reports whether the label is that of a request whose answer the group waits for.
-func (l Label) Waits() bool { return history.Stage(l).Waits() }
+func (l Label) Waits() bool { return followup.Stage(l).Waits() }
 
 // At returns the label at the time now, given the due date of the implementation.
 func (l Label) At(now time.Time, due string) Label {
@@ -104,14 +104,14 @@ func (s *State) Pending() Pending {
 	case h.IsDoubted, h.IsReopened:
 		return ImplementationPending
 	case s.Kind() == KindOutside:
-	case h.Stage == history.Unsent && !s.Request().Dormant:
+	case h.Stage == followup.Unsent && !s.Request().Dormant:
 		return SendingPending
 	case h.Stage.Waits():
 		return AnswerPending
 	case !h.Stage.IsToBeDone():
-	case h.Stage == history.InProgress, h.Owner != "", h.Due != "":
+	case h.Stage == followup.InProgress, h.Owner != "", h.Due != "":
 		return ImplementationPending
-	case h.Stage != history.Decided && isLive(h.Answer.Actor) &&
+	case h.Stage != followup.Decided && isLive(h.Answer.Actor) &&
 		(s.Charter.ConfirmFromSending || !s.Request().SentAt.IsZero()):
 		return ImplementationPending
 	}

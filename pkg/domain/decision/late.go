@@ -7,7 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/late"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -53,7 +53,7 @@ func (s *State) IsWordingFixed() bool {
 }
 
 func (s *State) isAnsweredOrImported() bool {
-	return !s.heldInTavolo || slices.ContainsFunc(s.Acts, history.IsReply) ||
+	return !s.heldInTavolo || slices.ContainsFunc(s.Acts, followup.IsReply) ||
 		s.firstAct(eventv1.ActKind_ACT_KIND_REVERSED) != nil
 }
 
@@ -225,7 +225,7 @@ func (s *State) GiveWay(sessionID string) (proto.Message, error) {
 
 // StandAgain returns the facts that undo GiveWay.
 func (s *State) StandAgain(sessionID string) []proto.Message {
-	_, facts := s.takeBack(func(a Act) bool { return history.HasSuccessor(a) && a.InSession == sessionID }, sessionID)
+	_, facts := s.takeBack(func(a Act) bool { return followup.HasSuccessor(a) && a.InSession == sessionID }, sessionID)
 	return facts
 }
 

@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -23,7 +23,7 @@ func answerConfirmation(
 
 	h, isAddressee := HistoryOf(s), s.isAddressee(c.Link, actor, room)
 	hasOnlyLink := c.Link != "" && !s.isAddressee("", actor, room)
-	follows := history.Replies(step) && hasRead(s, h, c.AfterAnswer)
+	follows := followup.Replies(step) && hasRead(s, h, c.AfterAnswer)
 	corrects := isAddressee && !follows && !hasOwnAnswer(h) && !h.Stage.HasEnded()
 
 	remaining, facts := s, []proto.Message(nil)
@@ -36,7 +36,7 @@ func answerConfirmation(
 		return nil, decider.Refuse("decision/awaits-no-answer")
 	case h.Answer != nil && !follows && !corrects:
 		return nil, decider.Refuse("decision/already-answered")
-	case h.Stage.IsGivenUp(), !history.Replies(step) && len(facts) == 0 && !h.Stage.LacksAnswer():
+	case h.Stage.IsGivenUp(), !followup.Replies(step) && len(facts) == 0 && !h.Stage.LacksAnswer():
 		return nil, decider.Refuse("decision/awaits-no-answer")
 	case !isAddressee && (c.Link != "" || isOrdinaryParticipant(actor)):
 		return nil, decider.Refuse("decision/not-yours-to-confirm")
@@ -65,42 +65,42 @@ func answerConfirmation(
 	return facts, nil
 }
 
-func checkReply(s *State, c *commandv1.AnswerConfirmation, step history.Step) error {
-	fits := history.Answers(step) || step == history.StepNotYet || step == history.StepSent && HistoryOf(s).IsUnsent() ||
-		step == history.StepPassedOn && s.Kind() != KindDecision
-	needsReason := c.Step == history.StepInPart || c.Step == history.StepAnswered || c.Step == history.StepNotYet
+func checkReply(s *State, c *commandv1.AnswerConfirmation, step followup.Step) error {
+	fits := followup.Answers(step) || step == followup.StepNotYet || step == followup.StepSent && HistoryOf(s).IsUnsent() ||
+		step == followup.StepPassedOn && s.Kind() != KindDecision
+	needsReason := c.Step == followup.StepInPart || c.Step == followup.StepAnswered || c.Step == followup.StepNotYet
 
 	switch {
-	case step == history.StepNo && !hasText(c.Reason):
+	case step == followup.StepNo && !hasText(c.Reason):
 		return decider.Refuse("decision/refusal-without-reason")
 	case !fits:
 		return decider.Refuse("decision/answer-does-not-fit")
 	case needsReason && !hasText(c.Reason):
 		return decider.Refuse("decision/answer-without-reason")
-	case step == history.StepPassedOn && !hasText(c.OtherBody):
+	case step == followup.StepPassedOn && !hasText(c.OtherBody):
 		return decider.Refuse("decision/step-without-body")
 	}
 	return nil
 }
 
 // correctWrittenSteps takes back what the group wrote down for those who were asked, and "done" unless they grant it.
-func correctWrittenSteps(s *State, step history.Step) (remaining *State, facts []proto.Message) {
+func correctWrittenSteps(s *State, step followup.Step) (remaining *State, facts []proto.Message) {
 	remaining, facts = s.takeBack(func(a Act) bool {
-		return a.IsWrittenDown() && (IsAnswer(s.Step(a)) || step == history.StepSent && s.Step(a) == step)
+		return a.IsWrittenDown() && (IsAnswer(s.Step(a)) || step == followup.StepSent && s.Step(a) == step)
 	}, "")
-	if len(facts) == 0 || history.Grants(step) {
+	if len(facts) == 0 || followup.Grants(step) {
 		return remaining, facts
 	}
 
-	remaining, ofDone := remaining.takeBack(func(a Act) bool { return s.Step(a) == history.StepDone }, "")
+	remaining, ofDone := remaining.takeBack(func(a Act) bool { return s.Step(a) == followup.StepDone }, "")
 	return remaining, append(facts, ofDone...)
 }
 
-func hasOwnAnswer(h history.History) bool { return h.Answer != nil && !h.Answer.IsWrittenDown() }
+func hasOwnAnswer(h followup.History) bool { return h.Answer != nil && !h.Answer.IsWrittenDown() }
 
 // hasRead reports whether a sender names an earlier reply, and has not missed an answer of those who were asked. An
 // answer about an earlier wording need not be named, because released programs expect a corrected one to have none.
-func hasRead(s *State, h history.History, replySeq uint64) bool {
+func hasRead(s *State, h followup.History, replySeq uint64) bool {
 	if h.Answer != nil && IsCarriedOver(s, Act(*h.Answer)) {
 		return true
 	}

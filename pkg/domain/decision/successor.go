@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/pkg/decider"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -23,7 +23,7 @@ func CorrectsWording(old, successor *State) bool {
 
 // IsTakenOver reports whether a corrected wording has the outcome's history. Earlier versions handed none over.
 func IsTakenOver(s *State) bool {
-	return slices.ContainsFunc(s.Acts, func(a Act) bool { return history.HasSuccessor(a) && a.WrittenAt != nil })
+	return slices.ContainsFunc(s.Acts, func(a Act) bool { return followup.HasSuccessor(a) && a.WrittenAt != nil })
 }
 
 // Counts reports whether a decision gives roles and enters figures. A new wording must not make a denial disappear.

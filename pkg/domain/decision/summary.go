@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/pkg/decider"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -140,9 +140,9 @@ func (s *State) status() Status {
 // adoptedStatus translates a stage. Status has no word for advice that waits, nor for who stopped an outcome.
 func adoptedStatus(s *State) Status {
 	switch h := HistoryOf(s); {
-	case h.Stage == history.CalledOff:
+	case h.Stage == followup.CalledOff:
 		return StatusNotDone
-	case h.Stage.HasEnded(), h.Stage == history.Refused, h.Stage == history.Done:
+	case h.Stage.HasEnded(), h.Stage == followup.Refused, h.Stage == followup.Done:
 		return Status(h.Stage)
 	case h.Stage.LacksAnswer() && NeedsConfirmation(s.Charter):
 		return StatusAwaitingManagement

@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -22,7 +22,7 @@ func CanBeTakenBack(s *State, a Act) bool {
 
 	isStep := termsOf(s).Step(a.ActRecorded) != 0 || a.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_SEEN
 	return isStep && a.IsLive() && !a.FromTasks && a.Seq != s.ClosedSeq && !CameWithAnswer(s, a) &&
-		!slices.ContainsFunc(s.Acts, history.HasSuccessor)
+		!slices.ContainsFunc(s.Acts, followup.HasSuccessor)
 }
 
 func takeBackStep(s *State, c *commandv1.TakeBackStep, actor *eventv1.Actor, room Room) ([]proto.Message, error) {
@@ -37,7 +37,7 @@ func takeBackStep(s *State, c *commandv1.TakeBackStep, actor *eventv1.Actor, roo
 
 	switch act := s.Acts[i]; {
 	case isWriter(act, actor, room):
-	case !s.isAddressee(c.Link, actor, room), !history.IsReply(act) && !act.ByLink():
+	case !s.isAddressee(c.Link, actor, room), !followup.IsReply(act) && !act.ByLink():
 		return nil, decider.Refuse("decision/step-of-another")
 	case HistoryOf(s).IsClosedToLinks && !s.isAddressee("", actor, room):
 		return nil, decider.Refuse("decision/answered-signed-in")

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/item"
 	"tavolo/pkg/domain/role"
@@ -281,7 +281,7 @@ func implementationState(d *decision.State) (progress implementationFacts) {
 	}
 
 	progress.isToBeDone = h.Stage.IsToBeDone()
-	if h.Stage == history.CalledOff {
+	if h.Stage == followup.CalledOff {
 		progress.calledOff, progress.done, progress.doneAt = true, false, time.Time{}
 	}
 	return progress

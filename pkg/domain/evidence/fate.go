@@ -3,7 +3,7 @@ package evidence
 import (
 	"time"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/pkg/domain/decision"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -40,9 +40,9 @@ func fateOf(vote *decision.State) fate {
 	switch h, request := decision.HistoryOf(vote), vote.Request(); {
 	case isUndone(decision.Label(h.Stage)):
 		return fateFailed
-	case h.Stage == history.Refused, h.Stage == history.Unanswered, h.Stage.HasEnded() && request != nil && h.Answer == nil:
+	case h.Stage == followup.Refused, h.Stage == followup.Unanswered, h.Stage.HasEnded() && request != nil && h.Answer == nil:
 		return fateNotGranted
-	case h.Stage == history.Unsent && request.Dormant:
+	case h.Stage == followup.Unsent && request.Dormant:
 		return fateDormant
 	case h.Stage.LacksAnswer():
 		return fateAwaited

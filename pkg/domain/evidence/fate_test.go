@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/pkg/domain/evidence"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -60,7 +60,7 @@ func (i liveItem) report(date string, step eventv1.FollowUpStep, due string) {
 
 func (i liveItem) callOff(writtenOn, day string) {
 	i.on(writtenOn, &commandv1.RecordFollowUp{
-		Workspace: "dsm", Decision: i.decision, Step: history.StepCalledOff, Reason: someWords, Day: day,
+		Workspace: "dsm", Decision: i.decision, Step: followup.StepCalledOff, Reason: someWords, Day: day,
 	})
 }
 
@@ -202,13 +202,13 @@ func TestFiguresFollowWhatCameOfAnOutcome(t *testing.T) {
 			func(i liveItem) {
 				i.send()
 				i.on("2026-01-12", &commandv1.RecordFollowUp{
-					Workspace: "dsm", Decision: i.decision, Step: history.StepPassedOn, OtherBody: someWords,
+					Workspace: "dsm", Decision: i.decision, Step: followup.StepPassedOn, OtherBody: someWords,
 				})
 			},
 			"2026-06-01", followUpFigures{Path: lost, Cautions: "not_adopted"},
 		},
 		"the group calls it off": {
-			func(i liveItem) { i.decide(); i.report("2026-01-12", history.StepCalledOff, "") },
+			func(i liveItem) { i.decide(); i.report("2026-01-12", followup.StepCalledOff, "") },
 			"2026-02-01", followUpFigures{Path: "6 6 6 6 0-6 0", Cautions: "not_carried_out", CarriedOut: evidence.Share{Whole: 6}},
 		},
 		"a request is called off in time": {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 )
@@ -26,7 +26,7 @@ func managementRequest(vote *decision.State) *decision.Confirmation {
 }
 
 // earliestTime allows for a step that a meeting wrote down, which can have happened at any time since the one before.
-func earliestTime(step *history.Act) time.Time {
+func earliestTime(step *followup.Act) time.Time {
 	if step.InSession != "" && !step.WholeDay {
 		return step.At.Add(-reportingGrace)
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/item"
@@ -371,7 +371,7 @@ func OfDecision(
 	}
 
 	for _, act := range vote.Acts {
-		if !history.IsDoubt(act) {
+		if !followup.IsDoubt(act) {
 			facts.actSeqs = append(facts.actSeqs, act.Seq)
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/pkg/domain/decision"
 )
 
@@ -54,7 +54,7 @@ func requestStateOf(vote *decision.State) requestState {
 
 	h := decision.HistoryOf(vote)
 	switch answer := h.Answer; {
-	case h.Stage == history.PassedOn:
+	case h.Stage == followup.PassedOn:
 		return requestWaitingElsewhere
 	case h.PassedOn != nil:
 		return requestEndedElsewhere
@@ -68,11 +68,11 @@ func requestStateOf(vote *decision.State) requestState {
 		return requestRefused
 	case h.IsWithdrawn():
 		return requestCalledOff
-	case h.Stage == history.Replaced:
+	case h.Stage == followup.Replaced:
 		return noRequest
 	case request.Unsent:
 		return requestUnsent
-	case h.Stage == history.Waiting:
+	case h.Stage == followup.Waiting:
 		return requestWaiting
 	}
 	return requestUnanswered

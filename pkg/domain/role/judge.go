@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/item"
 	"tavolo/pkg/domain/power"
@@ -422,7 +422,7 @@ func (f *roleFacts) isOverdue() bool {
 	for _, act := range h.Standing {
 		if act.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE {
 			f.addEvidence(act.Seq)
-		} else if history.AccountsForDue(act) {
+		} else if followup.AccountsForDue(act) {
 			return false
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/internal/outcometext"
 	"tavolo/internal/requeststage"
 	"tavolo/pkg/domain/decision"
@@ -137,7 +137,7 @@ func (p *answerPage) addFields(loc doc.Locale, box inbox, request *apiv1.ListedO
 	fields.After = request.Request.GetAnswerSequence()
 	hasReply := summary.Request.GetAnswer() != "" || summary.Request.GetPassedOnAt() != nil
 	switch {
-	case requeststage.Of(summary) == history.CalledOff && !hasReply && box.decision == nil: // her letter still asks for it
+	case requeststage.Of(summary) == followup.CalledOff && !hasReply && box.decision == nil: // her letter still asks for it
 		p.Blocks = append(p.Blocks, doc.Notice(loc.Say("page/confirm-called-off", "request", typed.Isolate(fields.Wording))))
 		return
 	case !requeststage.TakesAnswer(summary):

@@ -3,7 +3,7 @@ package decisions
 import (
 	"cmp"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/internal/requeststage"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -21,7 +21,7 @@ func (b Builder) upcomingSteps() (steps []timelineStep) {
 	}
 
 	view, stage, owner := b.Decision, requeststage.Of(b.Decision.Summary), implementer(b.Decision)
-	if confirmer := view.Request.GetConfirmer(); stage == history.Waiting && confirmer != "" {
+	if confirmer := view.Request.GetConfirmer(); stage == followup.Waiting && confirmer != "" {
 		add(b.Words().Label, b.Plain("page/step-answers", "who", b.addresseeLabel(confirmer)))
 	}
 

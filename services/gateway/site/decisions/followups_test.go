@@ -3,7 +3,7 @@ package decisions
 import (
 	"testing"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -19,7 +19,7 @@ func TestMembersRequest_ShowsWhoAskedAndWhoWroteTheAnswer(t *testing.T) {
 	at := input.Decision.ClosedAt
 	answer := func(sequence uint64, step eventv1.FollowUpStep) []*apiv1.ActView {
 		return []*apiv1.ActView{{
-			Act:    &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_FINAL_ACT, SameAsOutcome: history.Grants(step), ReasonMayLeave: true},
+			Act:    &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_FINAL_ACT, SameAsOutcome: followup.Grants(step), ReasonMayLeave: true},
 			Reason: "No money", At: at, Sequence: sequence, Step: step,
 			RecordedBy: writer.Participant,
 		}}

@@ -10,7 +10,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/internal/italy"
 	"tavolo/internal/outcometext"
 	"tavolo/internal/requeststage"
@@ -27,9 +27,9 @@ import (
 // stepCard is one choice of the form. Its texts are keys, and a field without a label is not asked.
 type stepCard struct {
 	name, title, hint string
-	step              history.Step
+	step              followup.Step
 	// variant is a related step, which a tick with the text variantTitle chooses instead.
-	variant          history.Step
+	variant          followup.Step
 	variantTitle     string
 	who, reason, due string
 	needsReason      bool
@@ -39,48 +39,48 @@ type stepCard struct {
 const cardAnswer, cardNews, cardReopen = "answer", "news", "reopen"
 
 var requestCards = []stepCard{
-	{name: "sent", title: "page/happened-sent", step: history.StepSent},
-	{name: cardAnswer, step: history.StepYes, reason: "page/happened-words", due: "page/happened-due-if"},
-	{name: cardAnswer, step: history.StepAnswered, reason: "page/happened-words"},
+	{name: "sent", title: "page/happened-sent", step: followup.StepSent},
+	{name: cardAnswer, step: followup.StepYes, reason: "page/happened-words", due: "page/happened-due-if"},
+	{name: cardAnswer, step: followup.StepAnswered, reason: "page/happened-words"},
 	{
-		name: "passed_on", title: "page/happened-passed-on", hint: "page/happened-passed-on-hint", step: history.StepPassedOn,
+		name: "passed_on", title: "page/happened-passed-on", hint: "page/happened-passed-on-hint", step: followup.StepPassedOn,
 		who: "page/happened-to-whom", reason: "page/happened-words",
 	},
-	{name: cardNews, title: "page/happened-news", step: history.StepNotYet, reason: "page/happened-which-news", needsReason: true},
-	{name: "stopped_waiting", title: "follow_up_step/stopped_waiting", step: history.StepStoppedWaiting},
+	{name: cardNews, title: "page/happened-news", step: followup.StepNotYet, reason: "page/happened-which-news", needsReason: true},
+	{name: "stopped_waiting", title: "follow_up_step/stopped_waiting", step: followup.StepStoppedWaiting},
 }
 
 var progressCards = []stepCard{
-	{name: "done", title: "page/happened-done", step: history.StepDone, reason: "page/happened-more"},
-	{name: cardReopen, title: "page/happened-reopen", step: history.StepNotYet, reason: "page/happened-missing"},
-	{name: "begun", title: "page/happened-begun", step: history.StepBegun, reason: "page/happened-more"},
-	{name: "delayed", title: "page/happened-delayed", step: history.StepDelayed, reason: "page/happened-why", needsReason: true},
-	{name: "promised", title: "page/happened-promised", step: history.StepPromised, due: "page/confirm-day"},
-	{name: "followed", title: "page/happened-followed", step: history.StepFollowed},
+	{name: "done", title: "page/happened-done", step: followup.StepDone, reason: "page/happened-more"},
+	{name: cardReopen, title: "page/happened-reopen", step: followup.StepNotYet, reason: "page/happened-missing"},
+	{name: "begun", title: "page/happened-begun", step: followup.StepBegun, reason: "page/happened-more"},
+	{name: "delayed", title: "page/happened-delayed", step: followup.StepDelayed, reason: "page/happened-why", needsReason: true},
+	{name: "promised", title: "page/happened-promised", step: followup.StepPromised, due: "page/confirm-day"},
+	{name: "followed", title: "page/happened-followed", step: followup.StepFollowed},
 	{
-		name: "called_off", title: "page/happened-called-off", step: history.StepCalledOff,
-		variant: history.StepReplaced, variantTitle: "page/happened-replaced", reason: "page/happened-why", needsReason: true,
+		name: "called_off", title: "page/happened-called-off", step: followup.StepCalledOff,
+		variant: followup.StepReplaced, variantTitle: "page/happened-replaced", reason: "page/happened-why", needsReason: true,
 	},
 	{
-		name: "blocked", title: "page/happened-blocked", step: history.StepBlocked, who: "page/happened-who",
-		variant: history.StepReversed, variantTitle: "page/happened-reversed", reason: "page/happened-why", needsReason: true,
+		name: "blocked", title: "page/happened-blocked", step: followup.StepBlocked, who: "page/happened-who",
+		variant: followup.StepReversed, variantTitle: "page/happened-reversed", reason: "page/happened-why", needsReason: true,
 	},
 }
 
 var answerChoices = []struct {
 	value string
-	step  history.Step
-}{{"yes", history.StepYes}, {"in_part", history.StepInPart}, {"no", history.StepNo}}
+	step  followup.Step
+}{{"yes", followup.StepYes}, {"in_part", followup.StepInPart}, {"no", followup.StepNo}}
 
 // stepsFor returns the steps that a reader can write down. The member who carries a decision out can say that it is done
 // or late.
-func stepsFor(view *apiv1.DecisionView, me string, facilitates bool) []history.Step {
+func stepsFor(view *apiv1.DecisionView, me string, facilitates bool) []followup.Step {
 	if facilitates {
 		return view.NextSteps
 	}
-	return slices.DeleteFunc(slices.Clone(view.NextSteps), func(step history.Step) bool {
+	return slices.DeleteFunc(slices.Clone(view.NextSteps), func(step followup.Step) bool {
 		return me == "" || implementer(view) != me || !requeststage.Of(view.Summary).IsToBeDone() ||
-			step != history.StepDone && step != history.StepDelayed
+			step != followup.StepDone && step != followup.StepDelayed
 	})
 }
 
@@ -108,7 +108,7 @@ func (f happenedForm) cards() (cards []stepCard) {
 			card.variantTitle = ""
 		}
 
-		isMisplaced := card.name == cardNews && stage == history.Done || card.name == cardReopen && stage != history.Done
+		isMisplaced := card.name == cardNews && stage == followup.Done || card.name == cardReopen && stage != followup.Done
 		if slices.Contains(steps, card.step) && !isMisplaced {
 			cards = append(cards, card)
 		}
@@ -134,7 +134,7 @@ func (f happenedForm) command() (_ proto.Message, lack string) {
 		Workspace: f.viewer.Workspace, Decision: f.Decision.Id, Step: f.chosenStep(card), Day: f.value("day", card),
 	}
 	command.AfterAnswer, _ = strconv.ParseUint(f.sent.Get("after"), 10, 64) // 0 claims to have read no answer
-	if history.Grants(command.Step) || command.Step == history.StepPromised {
+	if followup.Grants(command.Step) || command.Step == followup.StepPromised {
 		command.Due = f.value("due", card)
 	}
 	if reason := f.value("reason", card); reason != "" {
@@ -142,7 +142,7 @@ func (f happenedForm) command() (_ proto.Message, lack string) {
 	}
 
 	who := typed.Line(f.value("who", card))
-	if command.Step != history.StepPassedOn {
+	if command.Step != followup.StepPassedOn {
 		command.By = f.memberNamed(who)
 	}
 	if who != "" && command.By == "" {
@@ -159,18 +159,18 @@ func (f happenedForm) command() (_ proto.Message, lack string) {
 	}
 
 	// RecordFollowUp needs a facilitator's right.
-	act := history.Event(command.Step)
+	act := followup.Event(command.Step)
 	act.By = f.viewer.Me
 	return &commandv1.RecordAct{
 		Workspace: command.Workspace, Decision: command.Decision, Act: act, Reason: command.Reason, Day: command.Day,
 	}, ""
 }
 
-func (f happenedForm) chosenStep(card stepCard) history.Step {
+func (f happenedForm) chosenStep(card stepCard) followup.Step {
 	if card.variantTitle != "" && f.value("variant", card) != "" {
 		return card.variant
 	}
-	if card.step != history.StepYes {
+	if card.step != followup.StepYes {
 		return card.step
 	}
 
@@ -259,7 +259,7 @@ func (f happenedForm) fields(card stepCard) cardFields {
 		Due: field("due", card.due), Day: labelledValue{f.Say("page/happened-when"), cmp.Or(f.value("day", card), f.today)},
 	}
 	isOpen := func(task *apiv1.TaskView) bool { return task.End == 0 }
-	if card.step == history.StepCalledOff && slices.ContainsFunc(f.Decision.Tasks, isOpen) {
+	if card.step == followup.StepCalledOff && slices.ContainsFunc(f.Decision.Tasks, isOpen) {
 		fields.Hint = f.Say("page/happened-drops-tasks")
 	}
 	if card.name != cardAnswer {

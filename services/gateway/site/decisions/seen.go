@@ -4,7 +4,7 @@ import (
 	"io"
 	"slices"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/internal/requeststage"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -26,7 +26,7 @@ type seenQuestion struct {
 func (b Builder) seenQuestion(input Input) *seenQuestion {
 	view := b.Decision
 	if !b.mayWrite || input.Me == "" && !input.Facilitates ||
-		requeststage.Of(view.Summary) != history.Done || view.Summary.Doubted {
+		requeststage.Of(view.Summary) != followup.Done || view.Summary.Doubted {
 		return nil
 	}
 
@@ -48,7 +48,7 @@ func (b Builder) seenQuestion(input Input) *seenQuestion {
 // witnesses returns the members who called the outcome done or have seen it, since it was last opened again.
 func witnesses(view *apiv1.DecisionView) (members []string) {
 	steps := newDatedSteps(&apiv1.DecisionView{Acts: view.Acts, Request: view.Request, Charter: view.Charter})
-	for _, act := range history.Standing(steps.terms, steps.acts) {
+	for _, act := range followup.Standing(steps.terms, steps.acts) {
 		vouches := act.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTED || act.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_SEEN
 		if vouches && act.By != "" {
 			members = append(members, act.By)

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/internal/outcometext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
@@ -14,34 +14,34 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// This file words the steps that followed a decision, in the order of package history.
+// This file words the steps that followed a decision, in the order of package followup.
 
 // datedSteps is a decision's acts as the fold takes them. An act's Number is its index in views.
 type datedSteps struct {
-	terms history.Terms
+	terms followup.Terms
 	views []*apiv1.ActView
-	acts  []history.Act
+	acts  []followup.Act
 }
 
 func newDatedSteps(view *apiv1.DecisionView) datedSteps {
 	steps := datedSteps{
-		terms: history.Terms{ExpectsAnswer: view.Request != nil, IsQuestion: view.Charter.GetOpenQuestion()},
+		terms: followup.Terms{ExpectsAnswer: view.Request != nil, IsQuestion: view.Charter.GetOpenQuestion()},
 		views: slices.Concat(view.CorrectedActs, view.Acts),
 	}
 	slices.SortStableFunc(steps.views, func(a, b *apiv1.ActView) int { return cmp.Compare(a.Sequence, b.Sequence) })
 
 	for i, act := range steps.views {
 		if act.Act != nil && !decision.IsObjection(act.Act.Kind) {
-			steps.acts = append(steps.acts, history.Act{ActRecorded: act.Act, At: act.At.AsTime(), Seq: act.Sequence, Number: i})
+			steps.acts = append(steps.acts, followup.Act{ActRecorded: act.Act, At: act.At.AsTime(), Seq: act.Sequence, Number: i})
 		}
 	}
 	return steps
 }
 
 // dueOf returns the day that came with an answer, or "".
-func (s datedSteps) dueOf(answer history.Act) string {
+func (s datedSteps) dueOf(answer followup.Act) string {
 	for _, act := range s.acts {
-		if of := history.AnswerOf(s.acts, act); of != nil && of.Number == answer.Number {
+		if of := followup.AnswerOf(s.acts, act); of != nil && of.Number == answer.Number {
 			return act.Due
 		}
 	}
@@ -49,20 +49,20 @@ func (s datedSteps) dueOf(answer history.Act) string {
 }
 
 // isToldElsewhere is true of a day that the answer, the tasks or the terms already show.
-func (s datedSteps) isToldElsewhere(act history.Act, closedAt time.Time) bool {
-	isBareDay := s.terms.Step(act.ActRecorded) == history.StepPromised && s.views[act.Number].Reason == ""
+func (s datedSteps) isToldElsewhere(act followup.Act, closedAt time.Time) bool {
+	isBareDay := s.terms.Step(act.ActRecorded) == followup.StepPromised && s.views[act.Number].Reason == ""
 	return isBareDay && (act.FromTasks || act.WrittenAt == nil && act.At.Equal(closedAt) ||
-		act.Owner == "" && history.AnswerOf(s.acts, act) != nil)
+		act.Owner == "" && followup.AnswerOf(s.acts, act) != nil)
 }
 
 func (b Builder) followUpSteps() (lines []timelineStep) {
 	view, steps := b.Decision, newDatedSteps(b.Decision)
-	history.Sort(steps.acts)
+	followup.Sort(steps.acts)
 
-	isSending := func(act *apiv1.ActView) bool { return act.Step == history.StepSent }
+	isSending := func(act *apiv1.ActView) bool { return act.Step == followup.StepSent }
 	if sentAt := view.Request.GetSentAt(); sentAt != nil && view.Request.Confirmer+view.Charter.GetConfirmer() != "" &&
 		!slices.ContainsFunc(view.Acts, isSending) { // it reached a member by itself
-		lines = append(lines, datedStep(b.stepTitle(&apiv1.ActView{}, history.StepSent, "", false), doc.Plain(b.Date(sentAt))))
+		lines = append(lines, datedStep(b.stepTitle(&apiv1.ActView{}, followup.StepSent, "", false), doc.Plain(b.Date(sentAt))))
 	}
 
 	reminders := view.RemindedAt
@@ -87,12 +87,12 @@ func (b Builder) followUpSteps() (lines []timelineStep) {
 		}
 		line := b.stepLine(actView, step, b.stepTitle(actView, step, who, isGranted), cmp.Or(act.Due, steps.dueOf(act)))
 
-		if history.Replies(step) && line.Struck == "" {
+		if followup.Replies(step) && line.Struck == "" {
 			if deadline, err := decision.DueEnd(view.Request.GetDue()); err == nil && !hasReply && !act.At.Before(deadline) {
 				line.Details = append(line.Details, b.Plain("page/answer-overdue", "day", b.FormatDay(view.Request.Due)))
 			}
-			speaker, isGranted, hasReply = who, history.Grants(step), true
-			if step == history.StepPassedOn {
+			speaker, isGranted, hasReply = who, followup.Grants(step), true
+			if step == followup.StepPassedOn {
 				speaker = b.speaker(true, actView.OtherBody)
 			}
 		}
@@ -111,26 +111,26 @@ func (b Builder) speaker(isOtherBody bool, name string) string {
 	return b.Say("page/step-management")
 }
 
-var replyKeys = map[history.Step]string{
-	history.StepYes: "page/step-says-yes", history.StepInPart: "page/step-says-in-part", history.StepNo: "page/step-says-no",
-	history.StepAnswered: "page/step-says-answer", history.StepPassedOn: "page/step-passes-on",
+var replyKeys = map[followup.Step]string{
+	followup.StepYes: "page/step-says-yes", followup.StepInPart: "page/step-says-in-part", followup.StepNo: "page/step-says-no",
+	followup.StepAnswered: "page/step-says-answer", followup.StepPassedOn: "page/step-passes-on",
 }
 
-func (b Builder) stepTitle(act *apiv1.ActView, step history.Step, speaker string, isGranted bool) string {
+func (b Builder) stepTitle(act *apiv1.ActView, step followup.Step, speaker string, isGranted bool) string {
 	switch {
-	case history.Replies(step):
+	case followup.Replies(step):
 		return b.Say(replyKeys[step], "who", speaker, "body", b.speaker(true, act.OtherBody))
-	case step == history.StepSent && act.Origin != 0:
+	case step == followup.StepSent && act.Origin != 0:
 		return b.Say("page/step-arrived")
-	case step == history.StepSent && !b.Decision.Charter.GetToOtherBody():
+	case step == followup.StepSent && !b.Decision.Charter.GetToOtherBody():
 		return b.Say("page/step-sent")
-	case step == history.StepNotYet && isGranted:
+	case step == followup.StepNotYet && isGranted:
 		return b.Say("page/step-not-done")
-	case step == history.StepNotYet:
+	case step == followup.StepNotYet:
 		return b.Say("page/step-no-answer")
-	case step == history.StepDone:
+	case step == followup.StepDone:
 		return outcometext.Label(string(b.Locale), decision.LabelDone) + "."
-	case step == history.StepAskedAgain && act.Act.InSession == doc.SessionOf(b.Decision.Id):
+	case step == followup.StepAskedAgain && act.Act.InSession == doc.SessionOf(b.Decision.Id):
 		return b.Say("page/step-reworded")
 	case act.Act.GetKind() == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_SEEN:
 		return b.Say("page/step-seen")
@@ -140,7 +140,7 @@ func (b Builder) stepTitle(act *apiv1.ActView, step history.Step, speaker string
 	return outcometext.Step(string(b.Locale), step, "")
 }
 
-func (b Builder) stepLine(act *apiv1.ActView, step history.Step, title, due string) timelineStep {
+func (b Builder) stepLine(act *apiv1.ActView, step followup.Step, title, due string) timelineStep {
 	line := timelineStep{When: doc.Plain(b.Date(act.At)), Title: title, Words: b.Quote(act.Act.By, act.Reason)}
 	line.isWitness = act.Act.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_SEEN
 	note := func(applies bool, text string) {
@@ -164,7 +164,7 @@ func (b Builder) stepLine(act *apiv1.ActView, step history.Step, title, due stri
 		note(true, b.Say("page/answer-by-link", "who", b.addresseeLabel(act.Act.By)))
 	case act.Origin != 0:
 		note(true, b.Say("page/answer-in-person", "who", b.addresseeLabel(act.Act.By)))
-	case history.Replies(step):
+	case followup.Replies(step):
 		note(writer != "", b.Say("page/step-reported-by", "who", writer, "day", writtenOn))
 		note(writer == "", b.Say("page/step-reported", "day", writtenOn))
 	default:
@@ -174,7 +174,7 @@ func (b Builder) stepLine(act *apiv1.ActView, step history.Step, title, due stri
 			line.When = line.When.Add(" · " + b.Say("page/step-written-by", "who", writer))
 		}
 		actor := cmp.Or(typed.Isolate(act.OtherBody), b.knownName(act.Act.By))
-		note(actor != "" && (actor != writer || history.NamesOthers(step)), b.Say("page/step-body", "who", actor))
+		note(actor != "" && (actor != writer || followup.NamesOthers(step)), b.Say("page/step-body", "who", actor))
 		note(writtenOn != b.Date(act.At), b.Say("page/step-written-on", "day", writtenOn))
 	}
 	note(act.CarriedOver, b.Say("page/step-carried-over"))

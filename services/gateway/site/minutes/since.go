@@ -3,7 +3,7 @@ package minutes
 import (
 	"slices"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/internal/outcometext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -30,7 +30,7 @@ func (b builder) sinceLastTime() []doc.Block {
 		// An open session also lists answers of long ago, whose requests remain to be carried out.
 		isNews := point.Kind == apiv1.OpenPointKind_OPEN_POINT_KIND_ANSWERED || view.Session.GetClosedAt() != nil
 		if point.Kind == apiv1.OpenPointKind_OPEN_POINT_KIND_CALLED_OFF {
-			lines = append(lines, reportLine(outcometext.Step(string(b.Locale), history.StepCalledOff, ""), point.Summary.Wording))
+			lines = append(lines, reportLine(outcometext.Step(string(b.Locale), followup.StepCalledOff, ""), point.Summary.Wording))
 		} else if isNews && point.Task == nil && len(point.Steps) == 0 && point.Summary.GetRequest().GetAnswer() != "" {
 			lines = append(lines, b.answerLine(point.Summary))
 		}

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
@@ -79,7 +79,7 @@ func (r *sessionRecord) loadOpenPoints(ctx context.Context, ws *store.Workspace)
 		isReported := slices.ContainsFunc(vote.Acts, r.hasWrittenDown)
 		h := decision.HistoryOf(r.knownState(outcome))
 		isDoneByTasks := hasTask[outcome.ID] && vote.Kind() == decision.KindDecision && !isReported &&
-			!h.IsDoubted && h.Stage != history.CalledOff
+			!h.IsDoubted && h.Stage != followup.CalledOff
 		if !strings.HasPrefix(outcome.ID, r.meeting.ID+":") && !isDoneByTasks {
 			r.openPoints = append(r.openPoints, r.outcomePoint(outcome))
 		}
@@ -152,13 +152,13 @@ func (r *sessionRecord) newsSinceLastMeeting(
 	answered, answeredErr := ws.LinkedDuring(ctx, tables.AnsweredRequestToGroup, r.group.ID, from, until)
 	calledOff, calledOffErr := ws.LinkedDuring(ctx, tables.CalledOffOutcomeToGroup, r.group.ID, from, until)
 
-	isNews := func(act *history.Act) bool {
+	isNews := func(act *followup.Act) bool {
 		return act != nil && act.Actor.GetCapacity() != eventv1.Capacity_CAPACITY_IMPORT && act.Written().After(from)
 	}
 	return slices.DeleteFunc(store.Union(answered, calledOff, changed), func(outcome *aggregate.Aggregate) bool {
 		vote := r.knownState(outcome)
 		h := decision.HistoryOf(vote)
-		return !(vote.Request() != nil && isNews(h.Answer) || h.Stage == history.CalledOff && isNews(h.Ending))
+		return !(vote.Request() != nil && isNews(h.Answer) || h.Stage == followup.CalledOff && isNews(h.Ending))
 	}), cmp.Or(answeredErr, calledOffErr)
 }
 
@@ -249,7 +249,7 @@ func (r *sessionRecord) openPointViews(decrypt present.Decrypt) (views []*apiv1.
 			if review := point.task.ReviewIn(r.meeting.ID); review.Step != 0 {
 				view.Steps = []*apiv1.ReportedStep{{
 					Step: review.Step, RecordedBy: group.CanonicalID(review.By),
-					DecisionDone: review.Step == history.StepDone && view.Summary.GetKind() == string(decision.KindDecision) &&
+					DecisionDone: review.Step == followup.StepDone && view.Summary.GetKind() == string(decision.KindDecision) &&
 						group.TaskProgress(point.task.Decision).AllDone,
 				}}
 			}

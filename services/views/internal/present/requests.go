@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/internal/italy"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
@@ -98,7 +98,7 @@ func Management(group *initiative.State) *apiv1.ManagementView {
 // Acts returns the views of some of a decision's follow-ups.
 func Acts(vote *decision.State, acts []decision.Act, decrypt Decrypt) (views []*apiv1.ActView) {
 	for _, act := range acts {
-		if history.IsDoubt(act) {
+		if followup.IsDoubt(act) {
 			continue
 		}
 
@@ -111,7 +111,7 @@ func Acts(vote *decision.State, acts []decision.Act, decrypt Decrypt) (views []*
 			view.RecordedBy = act.Actor.GetParticipant()
 		}
 
-		switch isOfRequest := history.IsReply(act) || view.Step == history.StepSent || view.Step == history.StepNotYet; {
+		switch isOfRequest := followup.IsReply(act) || view.Step == followup.StepSent || view.Step == followup.StepNotYet; {
 		case isOfRequest && (act.ByLink() || act.WithLink):
 			view.Origin = apiv1.AnswerOrigin_ANSWER_ORIGIN_LINK
 		case isOfRequest && act.InPerson():

@@ -11,7 +11,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/internal/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -254,7 +254,7 @@ func implementationDeadline(vote *decision.State) int64 {
 	h := decision.HistoryOf(vote)
 	deadline, err := decision.DueEnd(h.Due)
 	if err != nil || h.DueAct == nil || vote.Final() != eventv1.Outcome_OUTCOME_ADOPTED ||
-		slices.ContainsFunc(h.Standing, history.AccountsForDue) {
+		slices.ContainsFunc(h.Standing, followup.AccountsForDue) {
 		return 0
 	}
 	return deadline.UnixMilli()

@@ -3,7 +3,7 @@ package tables
 import (
 	"time"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/item"
@@ -128,7 +128,7 @@ func PendingStepShownUntil(vote *decision.State) time.Time {
 func LastChange(vote *decision.State) time.Time {
 	lastChangeAt := vote.ClosedAt
 	for _, act := range vote.Acts {
-		if act.Kind != eventv1.ActKind_ACT_KIND_IMPLEMENTATION_SEEN && !history.IsDoubt(act) {
+		if act.Kind != eventv1.ActKind_ACT_KIND_IMPLEMENTATION_SEEN && !followup.IsDoubt(act) {
 			lastChangeAt = latest(lastChangeAt, act.Written())
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/internal/italy"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -189,7 +189,7 @@ func outcomeLinks(vote *decision.State, initiativeID string) []Link {
 		if vote.Request() != nil && decision.IsAnswer(vote.Step(act)) {
 			links = append(links, Link{AnsweredRequestToGroup, initiativeID, act.Written().UnixMilli()})
 		}
-		if vote.Step(act) == history.StepCalledOff {
+		if vote.Step(act) == followup.StepCalledOff {
 			links = append(links, Link{CalledOffOutcomeToGroup, initiativeID, act.Written().UnixMilli()})
 		}
 		if act.InSession != "" {

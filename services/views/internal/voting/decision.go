@@ -10,7 +10,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/history"
+	"tavolo/internal/followup"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -108,7 +108,7 @@ func (d ViewInput) View(detail Detail, seq uint64, decrypt present.Decrypt) *api
 		h := decision.HistoryOf(vote)
 		view.NextSteps = h.Next()
 		view.LastTask, view.RemindedAt = present.LastTask(d.group, d.ID, vote), present.Reminders(d.group, d.ID)
-		view.FewCanDoubt = h.Stage == history.Done && decision.FewCanDoubt(vote, d.group.SignedInMembers(), d.group.CanonicalID)
+		view.FewCanDoubt = h.Stage == followup.Done && decision.FewCanDoubt(vote, d.group.SignedInMembers(), d.group.CanonicalID)
 	}
 
 	view.VotersWithheld = d.HidesSides() && vote.Phase == decision.Posed && decision.OnlySomeSidesVote(vote.Charter)

@@ -1,4 +1,4 @@
-package history
+package followup
 
 // Stage is how far an adopted outcome has come. It is the outcome's label, unless a member questions the outcome or its
 // day has passed.

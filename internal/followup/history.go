@@ -1,8 +1,8 @@
-// Package history folds the steps of an outcome into one value, from which every state, label, role and figure derives
+// Package followup folds the steps of an outcome into one value, from which every state, label, role and figure derives
 // (docs/rules/requests.md). It is pure.
 //
 // The fold has two parts. Standing drops each step that a later one has overtaken, and Fold reads the rest.
-package history
+package followup
 
 import (
 	"cmp"

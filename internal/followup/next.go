@@ -1,4 +1,4 @@
-package history
+package followup
 
 // Next returns the steps that the group can sensibly write down now.
 func (h History) Next() (steps []Step) {

@@ -1,4 +1,4 @@
-package history
+package followup
 
 import eventv1 "tavolo/proto/tavolo/event/v1"
 
