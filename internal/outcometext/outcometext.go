@@ -54,14 +54,15 @@ func (w Words) SentencesIn(lang string) string {
 	return join(w.Whose, w.Course, reason, w.Result)
 }
 
-// Of words an outcome as scripts and the approved minutes of version 1.1.0 have it. Without a summary, all words are empty.
+// Of words an outcome. Without a summary, all words are empty.
 func Of(lang string, summary *feedv1.Summary, names Names) Words {
-	return wordsOf(lang, summary, names, "page/outcome-answer-written-formerly")
+	return wordsOf(lang, summary, names, "page/outcome-answer-written")
 }
 
-// OnPage is Of, but says whose answer the group wrote down, because readers took it for the group's own.
-func OnPage(lang string, summary *feedv1.Summary, names Names) Words {
-	return wordsOf(lang, summary, names, "page/outcome-answer-written")
+// AsPublished is Of for texts that must not change: feeds, the commands' output, and minutes that version 1.1.0 approved.
+// It does not say whose answer the group wrote down, so readers can take it for the group's own.
+func AsPublished(lang string, summary *feedv1.Summary, names Names) Words {
+	return wordsOf(lang, summary, names, "page/outcome-answer-written-formerly")
 }
 
 func wordsOf(lang string, summary *feedv1.Summary, names Names, writtenAnswerKey string) Words {
@@ -82,10 +83,10 @@ func wordsOf(lang string, summary *feedv1.Summary, names Names, writtenAnswerKey
 	return words
 }
 
-// InList is OnPage for a row beside its label. It leaves out what the label says, and that the group asked the management,
+// InList is Of for a row beside its label. It leaves out what the label says, and that the group asked the management,
 // which most rows would repeat.
 func InList(lang string, summary *feedv1.Summary) Words {
-	words, kind := OnPage(lang, summary, Names{}), decision.Kind(summary.GetKind())
+	words, kind := Of(lang, summary, Names{}), decision.Kind(summary.GetKind())
 	if kind == decision.KindRequest && !summary.Request.GetToOtherBody() || LabelOf(summary) == decision.LabelDecided {
 		words.Whose = ""
 	}

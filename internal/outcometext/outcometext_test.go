@@ -32,9 +32,9 @@ func TestOutcomesAreWordedAsInTheSharedCases(t *testing.T) {
 		if err := protojson.Unmarshal(c.Summary, summary); err != nil {
 			t.Fatal(err)
 		}
-		got := OnPage(c.Lang, summary, c.Names)
+		got := Of(c.Lang, summary, c.Names)
 		if got.Label != c.Label || got.Tone != c.Tone || got.Sentences() != c.Sentences {
-			t.Errorf("OnPage(%v) = %q, %q, %q; want %q, %q, %q",
+			t.Errorf("Of(%v) = %q, %q, %q; want %q, %q, %q",
 				summary, got.Label, got.Tone, got.Sentences(), c.Label, c.Tone, c.Sentences)
 		}
 	}
@@ -52,7 +52,7 @@ func TestOnlyItsOwnDecisionIsCalledTheGroups(t *testing.T) {
 			}
 
 			for _, kind := range []decision.Kind{decision.KindRequest, decision.KindMemberRequest, decision.KindOutside} {
-				words := Of(lang, &feedv1.Summary{State: "adopted", Label: string(label), Kind: string(kind)}, Names{})
+				words := AsPublished(lang, &feedv1.Summary{State: "adopted", Label: string(label), Kind: string(kind)}, Names{})
 				if claimsDecision.MatchString(words.Label) || claimsDecision.MatchString(words.Sentences()) {
 					t.Errorf("%s, %s in %s = %+v, want no word of a decision by the group", kind, label, lang, words)
 				}

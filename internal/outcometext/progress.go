@@ -11,15 +11,15 @@ import (
 )
 
 // Progress tells a reader outside the group what has come of an outcome by now: the wait or the answer, its reason, and
-// the result. It names no one. Feeds and calendars use it, so other words would change entries that are published.
+// the result. It names no one.
 func Progress(lang string, summary *feedv1.Summary, now time.Time) string {
-	return progress(Of(lang, summary, Names{}), Words.Sentences, lang, summary, now)
+	sentences := func(words Words) string { return words.SentencesIn(lang) }
+	return progress(Of(lang, summary, Names{}), sentences, lang, summary, now)
 }
 
-// ProgressOnPage is Progress in the words of OnPage.
-func ProgressOnPage(lang string, summary *feedv1.Summary, now time.Time) string {
-	sentences := func(words Words) string { return words.SentencesIn(lang) }
-	return progress(OnPage(lang, summary, Names{}), sentences, lang, summary, now)
+// ProgressAsPublished is Progress for feeds and calendars, where other words would change entries that are published.
+func ProgressAsPublished(lang string, summary *feedv1.Summary, now time.Time) string {
+	return progress(AsPublished(lang, summary, Names{}), Words.Sentences, lang, summary, now)
 }
 
 func progress(words Words, sentences func(Words) string, lang string, summary *feedv1.Summary, now time.Time) string {

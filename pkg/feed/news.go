@@ -35,7 +35,7 @@ func Lines(lang string, entry *feedv1.Entry) []string {
 // the role of service users.
 func Brief(lang string, entry *feedv1.Entry) []string {
 	l, summary := translator(lang), Summary(entry)
-	words := outcometext.Of(lang, summary, outcometext.Names{})
+	words := outcometext.AsPublished(lang, summary, outcometext.Names{})
 
 	var sentences []string
 	headline, progress := l.headline(entry), l.progress(entry)
@@ -73,7 +73,7 @@ func (l translator) origin(entry *feedv1.Entry) string {
 	if group := groupAndDepartment(entry); group != "" {
 		sentence = l.text("feed/closed-by", "group", group, "day", day)
 	}
-	if whose := outcometext.Of(string(l), Summary(entry), outcometext.Names{}).Whose; whose != "" {
+	if whose := outcometext.AsPublished(string(l), Summary(entry), outcometext.Names{}).Whose; whose != "" {
 		sentence = whose + " " + sentence
 	}
 
@@ -123,7 +123,7 @@ func (l translator) roleOfUsers(entry *feedv1.Entry) (sentence, reason string) {
 
 func (l translator) progress(entry *feedv1.Entry) string {
 	summary := Summary(entry)
-	progress := outcometext.Progress(string(l), summary, entry.OccurredAt.AsTime())
+	progress := outcometext.ProgressAsPublished(string(l), summary, entry.OccurredAt.AsTime())
 
 	// The summary has no day for these.
 	label := decision.Label(summary.Label)

@@ -64,7 +64,7 @@ var optionMethods = []eventv1.Method{
 // result is the outcome's label. A choice among options leads with the winners, which the label does not tell.
 func (l translator) result(e *feedv1.Entry) string {
 	summary := Summary(e)
-	label := outcometext.Of(string(l), summary, outcometext.Names{}).Label
+	label := outcometext.AsPublished(string(l), summary, outcometext.Names{}).Label
 	titles := make([]string, len(e.Chosen))
 	for i, title := range e.Chosen {
 		titles[i] = gaptext.Option(string(l), title)
@@ -84,7 +84,7 @@ func (l translator) result(e *feedv1.Entry) string {
 
 func (l translator) headline(e *feedv1.Entry) string {
 	summary := Summary(e)
-	label := outcometext.Of(string(l), summary, outcometext.Names{}).Label
+	label := outcometext.AsPublished(string(l), summary, outcometext.Names{}).Label
 
 	switch e.Kind {
 	case feedv1.EntryKind_ENTRY_KIND_RECORDED:

@@ -241,7 +241,7 @@ func (l *decisionLife) checkPages(t *testing.T) (mentions int) {
 		"{workspace}", l.workspace, "{initiative}", summaryGroup, "{session}", summarySession, "{decision}", summaryDecision)
 	view := &apiv1.DecisionView{}
 	l.operator.Call(&apiv1.GetDecisionRequest{Workspace: l.workspace, Decision: summaryDecision}, view)
-	label := outcometext.Of(catalogue.English, view.Summary, outcometext.Names{}).Label
+	label := outcometext.AsPublished(catalogue.English, view.Summary, outcometext.Names{}).Label
 
 	for _, route := range gateway.PageRoutes(false) {
 		path := ids.Replace(route.Path)

@@ -130,7 +130,7 @@ func (h *drawnHistory) page(path string) string {
 
 func (h *drawnHistory) checkOwnPage(t *testing.T, summary *feedv1.Summary) {
 	page := h.page("/d/" + summaryDecision)
-	ExpectTexts(t, "the decision's page", page, outcometext.OnPage(catalogue.English, summary, outcometext.Names{}).Label)
+	ExpectTexts(t, "the decision's page", page, outcometext.Of(catalogue.English, summary, outcometext.Names{}).Label)
 
 	why := h.page("/d/" + summaryDecision + "/why")
 	saysLate := strings.Contains(page+why, catalogue.Pages.Say(catalogue.English, "flag/not_implemented"))

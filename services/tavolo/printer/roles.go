@@ -83,7 +83,7 @@ func appendNew(list []string, codes ...string) []string {
 
 func decisionHeading(decision *apiv1.DecisionRoles) []string {
 	summary := cmp.Or(decision.Summary, &feedv1.Summary{State: feedv1.State(decision)})
-	words := outcometext.Of(terminal.Language(), summary, outcometext.Names{})
+	words := outcometext.AsPublished(terminal.Language(), summary, outcometext.Names{})
 	result := words.Label
 	if choice := choiceText(decision); choice != "" && words.Whose == "" {
 		result = choice

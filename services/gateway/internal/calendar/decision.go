@@ -23,7 +23,7 @@ type Decision struct {
 
 func (d Decision) addTo(calendar *ics.Calendar, loc doc.Locale, stamp time.Time) {
 	summary := d.Decision.GetSummary()
-	words := outcometext.Of(string(loc), summary, outcometext.Names{})
+	words := outcometext.AsPublished(string(loc), summary, outcometext.Names{})
 	wording := gaptext.Wording(string(loc), summary.GetWording())
 	day, title := d.At.AsTime().In(doc.Rome), words.Label+": "+wording
 	for _, layout := range []string{time.DateOnly, time.RFC3339} {
@@ -36,7 +36,7 @@ func (d Decision) addTo(calendar *ics.Calendar, loc doc.Locale, stamp time.Time)
 	event.SetDtStampTime(stamp)
 	event.SetSummary(title)
 	event.SetDescription(strings.TrimSpace(
-		d.Origin + "\n" + words.Whose + "\n" + outcometext.Progress(string(loc), summary, stamp)))
+		d.Origin + "\n" + words.Whose + "\n" + outcometext.ProgressAsPublished(string(loc), summary, stamp)))
 	event.SetAllDayStartAt(day)
 	event.SetAllDayEndAt(day.AddDate(0, 0, 1))
 	event.SetTimeTransparency(ics.TransparencyTransparent)

@@ -32,7 +32,7 @@ func (l Locale) Outcome(summary *feedv1.Summary) *Status {
 
 // OutcomeWords words an outcome in the page's language.
 func (l Locale) OutcomeWords(summary *feedv1.Summary, names outcometext.Names) outcometext.Words {
-	return outcometext.OnPage(string(l), summary, names)
+	return outcometext.Of(string(l), summary, names)
 }
 
 // Status returns the badge for a label by itself, or nil if it is unknown.

@@ -22,7 +22,7 @@ func (b builder) wordsAsApproved(summary *feedv1.Summary, names outcometext.Name
 	if b.saysOnlyAgreed() {
 		return b.OutcomeWords(summary, names)
 	}
-	return outcometext.Of(string(b.Locale), summary, names)
+	return outcometext.AsPublished(string(b.Locale), summary, names)
 }
 
 // atClose returns an outcome as the meeting knew it, and who wrote down its answer or its sending.

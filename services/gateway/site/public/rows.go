@@ -44,7 +44,7 @@ func newDecisionRow(loc doc.Locale, origin string, entry *apiv1.GroupDecision, n
 		Title: cmp.Or(summary.Summary.GetWording(), summary.Id), Href: doc.DecisionAddress(entry.Workspace, summary.Id),
 		DateAndGroup: loc.Date(entry.At) + " · " + origin,
 		Status:       loc.Outcome(summary.Summary),
-		Story:        strings.TrimSpace(whose + " " + outcometext.ProgressOnPage(string(loc), summary.Summary, now)),
+		Story:        strings.TrimSpace(whose + " " + outcometext.Progress(string(loc), summary.Summary, now)),
 		HasRoles:     decision.Kind(summary.Summary.GetKind()) != decision.KindMemberRequest,
 	}
 	if len(summary.Winners)+len(summary.Tied) > 0 {

@@ -66,7 +66,7 @@ func (r report) quote(wording string) string {
 }
 
 func (r report) progress(request *apiv1.EvaluatedDecision) string {
-	return outcometext.ProgressOnPage(string(r.Locale), request.Decision.Summary, r.input.AsOf.AsTime())
+	return outcometext.Progress(string(r.Locale), request.Decision.Summary, r.input.AsOf.AsTime())
 }
 
 func (row decisionRow) subject() doc.Line {

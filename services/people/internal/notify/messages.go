@@ -93,7 +93,7 @@ func (l messageBuilder) newsMessage(to channel, notices []notice) message {
 		}
 
 		text := translate("news/"+n.kind, "day", formatDay(to.language, when), "time", formatTime(when))
-		whose := outcometext.Of(to.language, n.outcome, outcometext.Names{}).Whose
+		whose := outcometext.AsPublished(to.language, n.outcome, outcometext.Names{}).Whose
 		lines = append(lines, strings.TrimSpace("- "+text+" "+whose))
 		for _, page := range n.pages {
 			lines = append(lines, "  "+l.publicURL+page)
