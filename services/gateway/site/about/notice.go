@@ -10,7 +10,7 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// This file builds the privacy notice. docs/data-protection.md says which section answers which point of Article 13.
+// This file builds the privacy notice of Article 13 (docs/data-protection.md).
 
 // longEntries is the number of characters in all entries beyond which the sheet needs smaller type.
 const longEntries = 900
