@@ -1,0 +1,143 @@
+package archtest
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+// admittedExports gives the reason for each exported name that testdata/exports.txt lacks.
+var admittedExports = map[string]string{
+	"backup.Store.Leftovers":                  "the command names folders whose pattern only the store knows",
+	"domain/evidence.RequestCounts.CalledOff": "evaluators see these requests counted beside the others",
+	"domain/item.Wording.ProposedBy":          "an import recognises an older file by its item's title and proposer",
+	"domain/session.State.PastFrom":           "the views store when imported minutes without an end become past",
+	"domain/session.State.PhaseAt":            "rules and views must agree on whether such a meeting is past",
+	"minutes.ItemsWithOtherTitle":             "the importer warns with the same comparison that decides the commands",
+}
+
+// Other programs may rely on every name below pkg/, so a name that is released can never be removed.
+func TestNewExportsNeedAReason(t *testing.T) {
+	t.Parallel()
+
+	released, exported := releasedExports(t), map[string]bool{}
+	for _, file := range projectFiles(t, ".go") {
+		folder, isBelowPkg := strings.CutPrefix(path.Dir(file), "pkg/")
+		if !isBelowPkg || isTest(file) || strings.Contains(file, "/internal/") {
+			continue
+		}
+		for _, name := range exportedNames(parseFile(t, token.NewFileSet(), file)) {
+			exported[folder+"."+name] = true
+		}
+	}
+
+	for _, name := range slices.Sorted(maps.Keys(exported)) {
+		if !released[name] && admittedExports[name] == "" {
+			t.Errorf("%s is a new export: move it below an internal folder, or give its reason in admittedExports", name)
+		}
+	}
+	for name := range admittedExports {
+		if !exported[name] {
+			t.Errorf("admittedExports has %s, which is not exported", name)
+		}
+	}
+}
+
+func TestExportedNames_IncludeFieldsAndMethods(t *testing.T) {
+	t.Parallel()
+
+	file, err := parser.ParseFile(token.NewFileSet(), "", `package p
+		const A, b = 1, 2
+		type List[T any] struct { *sync.Mutex; Items, spare []T }
+		type Reader interface { Read(Size int) }
+		type hidden struct { Field int }
+		func (*List[T]) Add() { var Local int }
+		func (hidden) String() {}
+		func New() {}`, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	want := []string{"A", "List", "List.Mutex", "List.Items", "Reader", "Reader.Read", "List.Add", "New"}
+	if d := cmp.Diff(want, exportedNames(file)); d != "" {
+		t.Errorf("exportedNames (-want +got):\n%s", d)
+	}
+}
+
+func releasedExports(t *testing.T) map[string]bool {
+	released := map[string]bool{}
+	for line := range strings.Lines(readFile(t, "pkg/archtest/testdata/exports.txt")) {
+		owner, names, _ := strings.Cut(line, ": ")
+		for _, name := range strings.Fields(names) {
+			released[owner+"."+name] = true
+		}
+	}
+	return released
+}
+
+// exportedNames reads only the syntax, so it misses the members that a type gets from an unexported or internal one.
+func exportedNames(file *ast.File) (names []string) {
+	add := func(parts ...string) {
+		if ast.IsExported(parts[0]) && ast.IsExported(parts[len(parts)-1]) {
+			names = append(names, strings.Join(parts, "."))
+		}
+	}
+
+	ast.Inspect(file, func(node ast.Node) bool {
+		switch node := node.(type) {
+		case *ast.File, *ast.GenDecl:
+			return true
+		case *ast.FuncDecl:
+			if node.Recv == nil {
+				add(node.Name.Name)
+			} else {
+				add(bareTypeName(node.Recv.List[0].Type), node.Name.Name)
+			}
+		case *ast.ValueSpec:
+			for _, name := range node.Names {
+				add(name.Name)
+			}
+		case *ast.TypeSpec:
+			add(node.Name.Name)
+			for _, member := range memberNames(node.Type) {
+				add(node.Name.Name, member)
+			}
+		}
+		return false
+	})
+	return names
+}
+
+func memberNames(definition ast.Expr) (names []string) {
+	var members []*ast.Field
+	switch definition := definition.(type) {
+	case *ast.StructType:
+		members = definition.Fields.List
+	case *ast.InterfaceType:
+		members = definition.Methods.List
+	}
+
+	for _, member := range members {
+		if len(member.Names) == 0 {
+			names = append(names, bareTypeName(member.Type))
+		}
+		for _, name := range member.Names {
+			names = append(names, name.Name)
+		}
+	}
+	return names
+}
+
+// bareTypeName turns *list.List[T] into List.
+func bareTypeName(expr ast.Expr) string {
+	name, _, _ := strings.Cut(types.ExprString(expr), "[")
+	return name[strings.LastIndexAny(name, "*.")+1:]
+}
