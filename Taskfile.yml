@@ -271,18 +271,18 @@ tasks:
       - go test -timeout 0 -run TestAcknowledgedWritesSurviveDiskFaults ./tests/durability -v -args -faults=6m -faults-report=../../docs/reliability.md {{.CLI_ARGS}}
 
   machines:
-    desc: Let three machines behind HAProxy fail in each way during a vote, for about fifteen minutes, and write the figures into docs/reliability.md.
+    desc: Let three machines behind HAProxy fail in each way during a vote, for about fifteen minutes, and print the waits.
     deps: [client]
     preconditions:
       - {sh: "test -x /usr/sbin/haproxy && command -v strace", msg: "HAProxy or strace is missing. On Debian: apt-get install haproxy strace"}
     cmds:
-      - go test -timeout 0 -run 'TestVoteSurvivesLossOfMachine|TestTwoFaultsInARowAskBeforeLoss|TestDestroyedKeysLeaveAllThreeDisks|TestSecretBallotsPerSecond|TestStatusReportsStoppedReplica|TestUpgradeKeepsPagesWorking' ./tests/operations -v -args -machines -machines-report=../../docs/reliability.md {{.CLI_ARGS}}
+      - go test -timeout 0 -run 'TestVoteSurvivesLossOfMachine|TestTwoFaultsInARowAskBeforeLoss|TestDestroyedKeysLeaveAllThreeDisks|TestSecretBallotsPerSecond|TestStatusReportsStoppedReplica|TestUpgradeKeepsPagesWorking' ./tests/operations -v -args -machines {{.CLI_ARGS}}
 
   slips:
-    desc: Try an operator's acts and slips during a meeting, compare restores with a model, and write the figures into docs/reliability.md.
+    desc: Try an operator's acts and slips during a meeting, and compare restores with a model.
     deps: [client]
     cmds:
-      - go test -timeout 0 -run Slips ./tests/operations -v -args -slips=10m -slips-report=../../docs/reliability.md {{.CLI_ARGS}}
+      - go test -timeout 0 -run Slips ./tests/operations -v -args -slips=10m {{.CLI_ARGS}}
 
   package:
     desc: Make a .deb and a .tar.gz of the program, with its service, manual, shell completion and licences, in .package/.

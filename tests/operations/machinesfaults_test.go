@@ -18,7 +18,6 @@ import (
 var (
 	allMachineFaults = flag.Bool("machines", false, "let three machines fail in every way; otherwise kill one")
 	machinesFaults   = flag.String("machines-faults", "", "only these faults, separated by commas")
-	machinesReport   = flag.String("machines-report", "", "file whose table is written anew")
 	machinesReleased = flag.String("machines-released", "", "a released program, from which three machines are upgraded")
 )
 
@@ -257,13 +256,7 @@ func measureMachines(s *site) {
 
 	voting.check()
 	ballots := voting.openBallots.confirmed() + voting.secretBallots.confirmed()
-	s.t.Logf("%d ballots confirmed", ballots)
-
-	if *machinesReport != "" {
-		if err := writeMachines(*machinesReport, outages, ballots); err != nil {
-			s.t.Error(err)
-		}
-	}
+	s.t.Logf("%d ballots confirmed\n%s", ballots, outageTable(outages))
 }
 
 // Each phone casts its next ballot as soon as the last one is confirmed.

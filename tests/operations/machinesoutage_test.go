@@ -3,14 +3,12 @@ package operations
 import (
 	"cmp"
 	"fmt"
-	"os"
-	"runtime"
 	"strings"
 	"sync"
 	"time"
 )
 
-// What phones notice of a machine that fails, and the table of docs/reliability.md.
+// What phones notice of a machine that fails.
 
 // slowRequest is the wait from which a request counts as delayed although it was never refused.
 const slowRequest = time.Second
@@ -139,23 +137,8 @@ func (o outage) row() string {
 	return "| " + strings.Join(cells, " | ") + " |"
 }
 
-const machinesBegin, machinesEnd = "<!-- machines: task machines writes them -->\n", "<!-- end of machines -->\n"
-
-func writeMachines(path string, outages []outage, ballots int) error {
-	text, err := os.ReadFile(path)
-	if err != nil {
-		return err
-	}
-
-	before, rest, found := strings.Cut(string(text), machinesBegin)
-	_, after, ends := strings.Cut(rest, machinesEnd)
-	if !found || !ends {
-		return fmt.Errorf("%s has no place for machines", path)
-	}
-
+func outageTable(outages []outage) string {
 	lines := []string{
-		fmt.Sprintf("%s, %d processors for all three machines, %d departments, %d phones, %d confirmed ballots:\n",
-			time.Now().Format(time.DateOnly), runtime.NumCPU(), 1+otherDepartments, phonesMeasured, ballots),
 		"| machine | fault | open ballots | secret ballots | screen | longest wait during its return |",
 		"|---|---|---|---|---|---|",
 	}
@@ -164,5 +147,5 @@ func writeMachines(path string, outages []outage, ballots int) error {
 		lines = append(lines, o.row())
 	}
 
-	return os.WriteFile(path, []byte(before+machinesBegin+strings.Join(lines, "\n")+"\n"+machinesEnd+after), 0o644)
+	return strings.Join(lines, "\n")
 }

@@ -34,7 +34,6 @@ var (
 	slipsSeed     = flag.Uint64("slips-seed", 1, "seed of the first sequence")
 	slipsActs     = flag.String("slips-acts", "", "try only these acts, separated by commas")
 	slipsProgram  = flag.String("slips-program", "", "try this program, such as a released version, instead of the present source")
-	slipsReport   = flag.String("slips-report", "", "document whose table of slips is written anew")
 )
 
 // actsPerSequence is the length of a seeded sequence in the long run.
@@ -124,9 +123,7 @@ func TestOperatorSlipsLoseNothing(t *testing.T) {
 	}
 	workers.Wait()
 
-	if *slipsReport != "" {
-		total.write(t, *slipsReport, sequences.Load(), failed.Load())
-	}
+	t.Log(total.summary(sequences.Load(), failed.Load()))
 }
 
 func newOperation(t *testing.T, seed uint64) *operation {

@@ -5,12 +5,8 @@ import (
 	"maps"
 	"runtime"
 	"slices"
-	"strings"
 	"sync"
-	"testing"
 	"time"
-
-	. "tavolo/tests/systemtest"
 )
 
 const erasures, corrections, restoresCompared, redChecks = "erasures", "corrections", "restores compared", "red checks"
@@ -36,15 +32,7 @@ func (c *tally) count(what string) int {
 	return c.counts[what]
 }
 
-func (c *tally) write(t *testing.T, path string, sequences, failed uint64) {
-	const begin, end = "<!-- slips: task slips writes them -->\n", "<!-- end of slips -->\n"
-
-	before, rest, found := strings.Cut(string(ReadFile(t, path)), begin)
-	_, after, ends := strings.Cut(rest, end)
-	if !found || !ends {
-		t.Fatalf("%s has no place for slips", path)
-	}
-
+func (c *tally) summary(sequences, failed uint64) string {
 	table := fmt.Sprintf("%s, %d processors, %d sequences of %d acts from seed %d on (`-slips=%s`), of which %d failed.\n",
 		time.Now().Format(time.DateOnly), runtime.NumCPU(), sequences, actsPerSequence, *slipsSeed, *slipsDuration, failed)
 	table += fmt.Sprintf("They had %d erasures and %d corrections. %d restored copies were compared, and %d times the checks were red.\n\n",
@@ -54,5 +42,5 @@ func (c *tally) write(t *testing.T, path string, sequences, failed uint64) {
 		table += fmt.Sprintf("| %s | %d | %d |\n", name, c.count(name+" on 1"), c.count(name+" on 3"))
 	}
 
-	WriteFile(t, path, []byte(before+begin+table+end+after))
+	return table
 }
