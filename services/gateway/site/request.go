@@ -72,11 +72,14 @@ func (r *Request) Redirect(address string) error {
 	return nil
 }
 
-// RedirectAfter redirects to path, which may have a query, after a successful command. It adds the command's sequence
-// number, so that the next page waits until the read model includes the change.
+// RedirectAfter redirects to path, which may have a query and a fragment, after a successful command. It adds the
+// command's sequence number, so that the next page waits until the read model includes the change.
 func (r *Request) RedirectAfter(receipt *commandv1.Receipt, path string) error {
+	path, fragment, _ := strings.Cut(path, "#")
 	path, query, _ := strings.Cut(path, "?")
-	target := url.URL{Path: path, RawQuery: strings.TrimPrefix(query+"&at="+doc.Itoa(receipt.GetSequence()), "&")}
+	query = strings.TrimPrefix(query+"&at="+doc.Itoa(receipt.GetSequence()), "&")
+
+	target := url.URL{Path: path, RawQuery: query, Fragment: fragment}
 	return r.Redirect(target.String())
 }
 

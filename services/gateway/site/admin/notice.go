@@ -8,7 +8,6 @@ import (
 
 	"tavolo/internal/call/apipath"
 	"tavolo/pkg/catalogue"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/workspace"
 	"tavolo/pkg/typed"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -16,7 +15,6 @@ import (
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
-	"tavolo/services/gateway/site/forms"
 )
 
 // noticeField has the catalogue keys of one entry of the privacy notice. The suggestions may be empty.
@@ -183,23 +181,14 @@ func saveNotice(r *site.Request, values url.Values) error {
 		return r.Show(http.StatusUnprocessableEntity, page)
 	}
 
-	commandID, ok := forms.CommandID(values.Get("command"), "", values.Encode())
-	if !ok {
-		return decider.Refuse("gateway/unreadable", "encoding", "form")
-	}
-
-	command := &commandv1.WriteNotice{Workspace: r.Workspace(), Entries: changedEntries(values)}
-	receipt, err := r.API.Command(r.Context(), command, commandID)
-	if err == nil {
-		return r.RedirectAfter(receipt, doc.NoticeAddress(r.Workspace()))
-	}
-	if r.IsTemporary(err) {
-		page.Problem = r.Say("page/unsent-what")
-		return r.OfferRetry(r.Refusal(err), page)
-	}
-
-	return r.ShowFormError(err, site.StatusFromErrorCode, func(status int, problem string) error {
+	pageWith := func(problem string) noticeForm {
+		page := newNoticeForm(r, values)
 		page.Problem = problem
-		return r.Show(status, page)
+		return page
+	}
+	return r.Submit(values, site.FormCommand{
+		Command: &commandv1.WriteNotice{Workspace: r.Workspace(), Entries: changedEntries(values)}, Input: values.Encode(),
+		Next: doc.NoticeAddress(r.Workspace()), RetryPage: pageWith(r.Say("page/unsent-what")),
+		ShowProblem: func(status int, problem string) error { return r.Show(status, pageWith(problem)) },
 	})
 }

@@ -143,15 +143,8 @@ func changeSurvey(r *site.Request) error {
 		command = &commandv1.OpenInfluencePeriod{Workspace: r.Workspace(), ClosesAt: closesAt}
 	}
 
-	commandID, isFormIDValid := forms.CommandID(form.Get("command"), "influence", form.Get("months")+form.Get("switch"))
-	if !isFormIDValid || command == nil {
-		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
-	}
-
-	receipt, err := r.API.Command(r.Context(), command, commandID)
-	if err != nil {
-		return r.ShowFormError(err, http.StatusConflict, showProblem)
-	}
-
-	return r.RedirectAfter(receipt, r.URL.Path)
+	return r.Submit(form, site.FormCommand{
+		Command: command, Subject: "influence", Input: form.Get("months") + form.Get("switch"),
+		Next: r.URL.Path, ShowProblem: showProblem, RefusedStatus: http.StatusConflict,
+	})
 }

@@ -129,15 +129,13 @@ func send(r *site.Request, letter *apiv1.LetterView, form url.Values, showProble
 		Workspace: r.Workspace(), Initiative: groupID(r), Letter: letter.Id,
 		Requests: letter.Requests, Reminders: letter.Reminders, LinkHash: linkHash(r, letter),
 	}
-	commandID, _ := forms.CommandID(form.Get("command"), letter.Id, string(command.LinkHash))
-	receipt, err := r.API.Command(r.Context(), command, commandID)
-	if err != nil {
-		return r.ShowFormError(err, http.StatusConflict, showProblem)
-	}
 
 	next := address(r, "/letters/"+letter.Id) + "?sent"
 	if way := form.Get("do"); way == byPrint || way == byCopy || way == byWord {
 		next += "&" + way
 	}
-	return r.RedirectAfter(receipt, next)
+	return r.Submit(form, site.FormCommand{
+		Command: command, Subject: letter.Id, Input: string(command.LinkHash),
+		Next: next, ShowProblem: showProblem, RefusedStatus: http.StatusConflict,
+	})
 }

@@ -10,7 +10,6 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
-	"tavolo/services/gateway/site/forms"
 )
 
 // This file hands out a letter that was sent, and takes it back.
@@ -93,10 +92,6 @@ func handleSent(r *site.Request) error {
 	if err != nil {
 		return leadToDraftIfGone(r, err)
 	}
-	undoID, isValid := forms.CommandID(values.Get("command"), "", "undo")
-	if !isValid {
-		return decider.Refuse("gateway/unreadable", "encoding", "form")
-	}
 
 	sent := letters.Letters[0]
 	showProblem := func(status int, problem string) error { return showSentWith(r, status, problem) }
@@ -104,12 +99,11 @@ func handleSent(r *site.Request) error {
 		return send(r, sent, values, showProblem)
 	}
 
-	undo := &commandv1.TakeBackLetter{Workspace: r.Workspace(), Initiative: groupID(r), Letter: sent.Id}
-	receipt, err := r.API.Command(r.Context(), undo, undoID)
-	if err != nil {
-		return r.ShowFormError(err, http.StatusConflict, showProblem)
-	}
-	return r.RedirectAfter(receipt, address(r, "/letter")+draftQuery(slices.Concat(sent.Requests, sent.Reminders)[0]))
+	return r.Submit(values, site.FormCommand{
+		Command: &commandv1.TakeBackLetter{Workspace: r.Workspace(), Initiative: groupID(r), Letter: sent.Id}, Input: "undo",
+		Next:        address(r, "/letter") + draftQuery(slices.Concat(sent.Requests, sent.Reminders)[0]),
+		ShowProblem: showProblem, RefusedStatus: http.StatusConflict,
+	})
 }
 
 // leadToDraftIfGone serves Back and a second tap after the undo.

@@ -86,13 +86,10 @@ func saveCorrection(r *site.Request) error {
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/correction-names"))
 	}
 
-	receipt, err := r.API.Command(r.Context(), &commandv1.TakeNotes{
-		Workspace: r.Workspace(), Session: r.PathValue("session"), Item: session.Later, Edits: edits,
-	}, commandID)
-	if err != nil {
-		return r.ShowFormError(err, 0, showProblem)
-	}
-	return r.Redirect(minutesPath(r) + "?at=" + doc.Itoa(receipt.Sequence) + "#after-approval")
+	note := &commandv1.TakeNotes{Workspace: r.Workspace(), Session: r.PathValue("session"), Item: session.Later, Edits: edits}
+	return r.Submit(values, site.FormCommand{
+		Command: note, Input: commandID, Next: minutesPath(r) + "#after-approval", ShowProblem: showProblem,
+	})
 }
 
 // correctionEdits returns a new paragraph for each line of the form's text, and the names that it recognised.

@@ -5,7 +5,6 @@ import (
 	"net/url"
 
 	"tavolo/internal/markedtext"
-	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -79,11 +78,6 @@ func saveLetterhead(r *site.Request) error {
 	}
 
 	showProblem := func(status int, problem string) error { return r.Show(status, letterheadPage(r, values, problem)) }
-	commandID, ok := forms.CommandID(values.Get("command"), "", values.Encode())
-	if !ok {
-		return decider.Refuse("gateway/unreadable", "encoding", "form")
-	}
-
 	view, err := site.LoadInitiative(r, r.PathValue("session"))
 	if err != nil {
 		return err
@@ -95,12 +89,10 @@ func saveLetterhead(r *site.Request) error {
 	}
 
 	group := r.InitiativeOf(r.PathValue("session"))
-	receipt, err := r.API.Command(r.Context(),
-		&commandv1.WriteLetterhead{Workspace: group.Workspace, Initiative: group.Initiative, Texts: texts}, commandID)
-	if err != nil {
-		return r.ShowFormError(err, 0, showProblem)
-	}
-	return r.RedirectAfter(receipt, minutesPath(r))
+	return r.Submit(values, site.FormCommand{
+		Command: &commandv1.WriteLetterhead{Workspace: group.Workspace, Initiative: group.Initiative, Texts: texts},
+		Input:   values.Encode(), Next: minutesPath(r), ShowProblem: showProblem,
+	})
 }
 
 // changedLetterhead leaves out the texts that the writer did not touch, which a colleague may have changed meanwhile.

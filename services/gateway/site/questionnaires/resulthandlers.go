@@ -203,19 +203,12 @@ func changeQuestionnaire(r *site.Request) error {
 	}
 
 	text := strings.TrimSpace(typed.Text(form.Get("text")))
-	showProblem := showProblemOnResultPage(r, rejectedForm{text: text})
-	commandID, valid := forms.CommandID(form.Get("command"), form.Get("do"), form.Encode())
-	command := changeCommand(r.Workspace(), r.PathValue("questionnaire"), form, rpc.ClearText(text))
-	if !valid || command == nil {
-		return showProblem(http.StatusConflict, r.Say("page/stale"))
-	}
-
-	receipt, err := r.API.Command(r.Context(), command, commandID)
-	if err != nil {
-		return r.ShowFormError(err, http.StatusConflict, showProblem)
-	}
-
-	return r.RedirectAfter(receipt, doc.QuestionnaireAddress(r.Workspace(), r.PathValue("questionnaire")))
+	return r.Submit(form, site.FormCommand{
+		Command: changeCommand(r.Workspace(), r.PathValue("questionnaire"), form, rpc.ClearText(text)),
+		Subject: form.Get("do"), Input: form.Encode(),
+		Next:        doc.QuestionnaireAddress(r.Workspace(), r.PathValue("questionnaire")),
+		ShowProblem: showProblemOnResultPage(r, rejectedForm{text: text}), RefusedStatus: http.StatusConflict,
+	})
 }
 
 func changeCommand(workspace, id string, form url.Values, text *commandv1.Text) proto.Message {

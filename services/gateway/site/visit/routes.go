@@ -19,8 +19,6 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
-	"tavolo/services/gateway/site/doc"
-	"tavolo/services/gateway/site/forms"
 )
 
 // Routes lists the pages of this package.
@@ -123,23 +121,11 @@ func submit(r *site.Request) error {
 		return r.Show(status, page)
 	}
 
-	commandID, isValidID := forms.CommandID(sent.Get("command"), "", answersKey(sent))
-	switch {
-	case !isValidID:
-		sent.Set("command", site.NewFormID())
-		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
-	case problemKey != "":
+	if problemKey != "" {
 		return showProblem(http.StatusUnprocessableEntity, r.Say(problemKey))
 	}
-
-	receipt, err := r.API.Command(r.Context(), command, commandID)
-	if err != nil && r.IsTemporary(err) {
-		return r.OfferRetry(r.Refusal(err), retryPage(r.Locale(), sent))
-	}
-	if err != nil {
-		return r.ShowFormError(err, site.StatusFromErrorCode, showProblem)
-	}
-
-	next := url.URL{Path: r.URL.Path, RawQuery: "at=" + doc.Itoa(receipt.GetSequence()) + "&done=" + done}
-	return r.Redirect(next.String())
+	return r.Submit(sent, site.FormCommand{
+		Command: command, Input: answersKey(sent),
+		Next: r.URL.Path + "?done=" + done, ShowProblem: showProblem, RetryPage: retryPage(r.Locale(), sent),
+	})
 }
