@@ -44,9 +44,9 @@ func (r *Recorded) wasReplacedElsewhere(item Item) bool {
 	return false
 }
 
-// ItemsWithOtherTitle returns the paths of the ids in f whose item has got another title outside this meeting. Authors
-// who copy their last file reuse such ids by mistake. An item that lists the recorded title among its earlier ones is
-// renamed on purpose.
+// ItemsWithOtherTitle returns the paths of the ids in f whose item has got another title or proposer outside this meeting.
+// Authors who copy their last file reuse such ids by mistake. An item that lists the recorded title among its earlier
+// ones is renamed on purpose.
 func ItemsWithOtherTitle(f *File, recorded *Recorded) (paths []string) {
 	f = normalize(f)
 	keepErasedTexts(f, recorded)
@@ -54,7 +54,8 @@ func ItemsWithOtherTitle(f *File, recorded *Recorded) (paths []string) {
 
 	for i, item := range f.Items {
 		known, isKnown := recorded.Items[item.ID]
-		if !isKnown || item.Title == known.Title || slices.Contains(item.EarlierTitles, known.Title) {
+		isAlike := item.Title == known.Title && item.ProposedBy == known.ProposedBy
+		if !isKnown || isAlike || slices.Contains(item.EarlierTitles, known.Title) {
 			continue
 		}
 		if !recorded.hasOnAgenda(item.ID) || recorded.wasReplacedElsewhere(item) {

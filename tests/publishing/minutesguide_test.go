@@ -21,6 +21,12 @@ func guideMinutes(t *testing.T, oldNew ...string) []byte {
 	return []byte(strings.NewReplacer(oldNew...).Replace(guideBlocks(t, "minutes.md", "yaml")[0].code))
 }
 
+// withDecisionKeys replaces the charter of a file with one of the guide's later examples.
+func withDecisionKeys(t *testing.T, file []byte, example int) []byte {
+	keys := strings.ReplaceAll(guideBlocks(t, "minutes.md", "yaml")[example].code, "\n", "\n      ")
+	return regexp.MustCompile(`charter: .*`).ReplaceAllLiteral(file, []byte(keys))
+}
+
 func (s guideShell) save(day string, file []byte) {
 	WriteFile(s.t, filepath.Join(s.dir, day+".yaml"), file)
 }
@@ -40,9 +46,8 @@ func TestMinutesGuide_RunsAlsoForASecondMeeting(t *testing.T) {
 	shell.run(append(guideBlocks(t, "api.md", "sh")[:1], guideBlocks(t, "minutes.md", "sh")...)...)
 	ExpectTexts(t, "the audit", string(ReadFile(t, filepath.Join(shell.dir, "roles.txt"))), "agreed")
 
-	options := strings.ReplaceAll(guideBlocks(t, "minutes.md", "yaml")[1].code, "\n", "\n      ")
 	aprilFile := guideMinutes(t, march, april, "Our weekends", "The next trip")
-	shell.save(april, regexp.MustCompile(`charter: .*`).ReplaceAllLiteral(aprilFile, []byte(options)))
+	shell.save(april, withDecisionKeys(t, aprilFile, 2))
 	shell.importYear("1 meeting recorded, 0 corrected, 1 unchanged", "!another title")
 
 	shell.save(march, guideMinutes(t, "Saturdays", "Sundays"))
@@ -84,6 +89,30 @@ func TestReusedItemID_WarnsAndCanBeSeparated(t *testing.T) {
 	shell.importYear("2 corrected", "!another title")
 	shell.importYear("0 corrected, 2 unchanged")
 	operator.ExpectPage("/w/"+DSM+"/s/g1:"+march+"/minutes", nil, http.StatusOK, "About Walks", "Saturdays", "!Lunch")
+}
+
+func TestReusedItemID_WarnsOfAnotherProposer(t *testing.T) {
+	t.Parallel()
+
+	shell := shellBeside(t, StartServer(t, node.Options{}))
+	for day, proposer := range map[string]string{march: "u1", april: "p1"} {
+		shell.save(day, guideMinutes(t, march+"-i1", "i1", march, day, "    decision:", "    proposed_by: "+proposer+"\n    decision:"))
+	}
+
+	shell.importYear("2 meetings recorded", april+".yaml:9:5")
+	shell.importYear("0 corrected, 2 unchanged")
+}
+
+func TestMinutesGuide_RecordsAnAnsweredRequest(t *testing.T) {
+	t.Parallel()
+
+	server := StartServer(t, node.Options{})
+	shell := shellBeside(t, server)
+	shell.save(march, withDecisionKeys(t, guideMinutes(t), 1))
+
+	shell.importYear("1 meeting recorded")
+	shell.importYear("0 corrected, 1 unchanged")
+	server.Operator().ExpectPage("/w/"+DSM+"/d/g1:"+march+":d1", nil, http.StatusOK, "Accepted", "Consultative")
 }
 
 func TestImportWithoutEnd_IsPastAndCanBeEnded(t *testing.T) {
