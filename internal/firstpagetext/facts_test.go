@@ -37,7 +37,7 @@ func TestWhoProposed_CallsUnknownProposersUnknown(t *testing.T) {
 
 	for want, items := range map[string]*apiv1.UsersProposals{
 		"": {},
-		"Service users proposed *8 of 14 items*. Of these, *5 went ahead*, *2 were turned down or dropped* and 1 has no result.": {
+		"Service users proposed *8 of 14 items*. Of these, *5 were adopted or accepted*, *2 were turned down or dropped* and 1 has no result.": {
 			AllItems: 14, Raised: 8, Passed: 5, Failed: 2,
 		},
 		"Service users proposed *0 of 14 items*.":                                                    {AllItems: 14},

@@ -16,12 +16,13 @@ import (
 
 // admittedExports gives the reason for each exported name that testdata/exports.txt lacks.
 var admittedExports = map[string]string{
-	"backup.Store.Leftovers":                  "the command names folders whose pattern only the store knows",
-	"domain/evidence.RequestCounts.CalledOff": "evaluators see these requests counted beside the others",
-	"domain/item.Wording.ProposedBy":          "an import recognises an older file by its item's title and proposer",
-	"domain/session.State.PastFrom":           "the views store when imported minutes without an end become past",
-	"domain/session.State.PhaseAt":            "rules and views must agree on whether such a meeting is past",
-	"minutes.ItemsWithOtherTitle":             "the importer warns with the same comparison that decides the commands",
+	"backup.Store.Leftovers":                     "the command names folders whose pattern only the store knows",
+	"domain/evidence.RequestCounts.CalledOff":    "evaluators see these requests counted beside the others",
+	"domain/item.Wording.ProposedBy":             "an import recognises an older file by its item's title and proposer",
+	"domain/session.Adoption.HasFormerRoleNames": "approved minutes keep the words that the group approved",
+	"domain/session.State.PastFrom":              "the views store when imported minutes without an end become past",
+	"domain/session.State.PhaseAt":               "rules and views must agree on whether such a meeting is past",
+	"minutes.ItemsWithOtherTitle":                "the importer warns with the same comparison that decides the commands",
 }
 
 // Other programs may rely on every name below pkg/, so a name that is released can never be removed.

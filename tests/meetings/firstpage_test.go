@@ -97,6 +97,8 @@ func TestOnlyTheEvaluationsOverviewTellsWhoProposed(t *testing.T) {
 	invitation = MustCallAs[apiv1.InvitationMade](operator, &apiv1.InviteRequest{Workspace: DSM, Grant: apiv1.Grant_GRANT_READ})
 	MustCallAs[apiv1.MeView](member, &apiv1.EnterRequest{Secret: invitation.Secret, Id: NewID()})
 	member.ExpectPage(departmentPage, nil, http.StatusOK, "Who was there", "Plan 0", "!Proposed by", "! lost")
+	member.ExpectPage(departmentPage+"/proposals", nil, http.StatusOK, "!<table")
+	operator.ExpectPage(departmentPage+"/proposals", nil, http.StatusOK, "<table")
 }
 
 func TestMeetingsCountWithoutTheirParts(t *testing.T) {

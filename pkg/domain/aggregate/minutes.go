@@ -96,7 +96,8 @@ func approveMinutes(
 	lastChangeSeq = max(lastChangeSeq, group.TasksChangedSeq(meeting.ID))
 	if !hasDispute && meeting.Session.MajorityApprovesWith(approver, lastChangeSeq) {
 		at := events[0].OccurredAt
-		events = append(events, eventv1.NewEvent(at, &eventv1.MinutesAdopted{ApprovedAt: at, OnlyAgreed: true}))
+		adopted := &eventv1.MinutesAdopted{ApprovedAt: at, OnlyAgreed: true, RolesAsOnPages: true}
+		events = append(events, eventv1.NewEvent(at, adopted))
 	}
 
 	return events, nil

@@ -26,6 +26,8 @@ type Adoption struct {
 	RecordedAt time.Time
 	// IsOfEarlierVersion is true of minutes that also told what was sent, and must keep these words.
 	IsOfEarlierVersion bool
+	// HasFormerRoleNames is true of minutes that said "None" where the pages say "No say", and must keep that word.
+	HasFormerRoleNames bool
 }
 
 // MinutesApproved reports whether the group has approved the minutes.
@@ -104,7 +106,9 @@ func (s *State) AdoptMinutes(laterID string, later *State, now time.Time) (proto
 	if later.Phase == Closed { // the approval is being recorded afterwards
 		approvedAt = later.OpenedAt
 	}
-	return &eventv1.MinutesAdopted{InSession: laterID, ApprovedAt: timestamppb.New(approvedAt), OnlyAgreed: true}, nil
+	return &eventv1.MinutesAdopted{
+		InSession: laterID, ApprovedAt: timestamppb.New(approvedAt), OnlyAgreed: true, RolesAsOnPages: true,
+	}, nil
 }
 
 // TakeBackAdoption returns the event that undoes a later session's approval, or nil if that session recorded none.

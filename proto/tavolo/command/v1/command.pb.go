@@ -3506,7 +3506,7 @@ func (x *Receipt) GetWarning() *Warning {
 type Warning struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Stable code. input/misspelt-side: a side resembles a standard one, but counts as a side of its own.
-	// input/other-title: a minutes file uses the id of an item that is recorded with another title.
+	// input/other-title: a minutes file uses the id of an item that is recorded with another title or proposer.
 	Code string `protobuf:"bytes,1,opt,name=code,proto3" json:"code,omitempty"`
 	// What to check, in the language of Accept-Language.
 	Message string `protobuf:"bytes,2,opt,name=message,proto3" json:"message,omitempty"`

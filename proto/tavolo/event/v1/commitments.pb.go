@@ -228,9 +228,11 @@ type MinutesAdopted struct {
 	UnreadAnswers []string `protobuf:"bytes,940,rep,name=unread_answers,json=unreadAnswers,proto3" json:"unread_answers,omitempty"`
 	// The minutes say only what the meeting agreed. Those that earlier versions approved also say whether a request was
 	// sent, and lack the points of the notes that became decisions. They stay so.
-	OnlyAgreed    bool `protobuf:"varint,1100,opt,name=only_agreed,json=onlyAgreed,proto3" json:"only_agreed,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	OnlyAgreed bool `protobuf:"varint,1100,opt,name=only_agreed,json=onlyAgreed,proto3" json:"only_agreed,omitempty"`
+	// The minutes name roles as the pages do, such as "No say". Those that earlier versions approved keep "None".
+	RolesAsOnPages bool `protobuf:"varint,1200,opt,name=roles_as_on_pages,json=rolesAsOnPages,proto3" json:"roles_as_on_pages,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *MinutesAdopted) Reset() {
@@ -287,6 +289,13 @@ func (x *MinutesAdopted) GetUnreadAnswers() []string {
 func (x *MinutesAdopted) GetOnlyAgreed() bool {
 	if x != nil {
 		return x.OnlyAgreed
+	}
+	return false
+}
+
+func (x *MinutesAdopted) GetRolesAsOnPages() bool {
+	if x != nil {
+		return x.RolesAsOnPages
 	}
 	return false
 }
@@ -468,7 +477,7 @@ const file_tavolo_event_v1_commitments_proto_rawDesc = "" +
 	"\x04sent\x18} \x01(\bR\x04sent\"@\n" +
 	"\x0eDeadlineMissed\x12\x10\n" +
 	"\x03due\x18\x01 \x01(\tR\x03due\x12\x1c\n" +
-	"\tlong_wait\x18\xa0\x06 \x01(\bR\blongWait\"\xb6\x01\n" +
+	"\tlong_wait\x18\xa0\x06 \x01(\bR\blongWait\"\xe2\x01\n" +
 	"\x0eMinutesAdopted\x12\x1d\n" +
 	"\n" +
 	"in_session\x18\x01 \x01(\tR\tinSession\x12;\n" +
@@ -476,7 +485,8 @@ const file_tavolo_event_v1_commitments_proto_rawDesc = "" +
 	"approvedAt\x12&\n" +
 	"\x0eunread_answers\x18\xac\a \x03(\tR\runreadAnswers\x12 \n" +
 	"\vonly_agreed\x18\xcc\b \x01(\bR\n" +
-	"onlyAgreed\"G\n" +
+	"onlyAgreed\x12*\n" +
+	"\x11roles_as_on_pages\x18\xb0\t \x01(\bR\x0erolesAsOnPages\"G\n" +
 	"\x0eApprovalLapsed\x12\x1d\n" +
 	"\n" +
 	"in_session\x18\x01 \x01(\tR\tinSession\x12\x16\n" +

@@ -45,7 +45,7 @@ func TestAnswersPage_TellsAnswersFromWaitsAndOwnDecisions(t *testing.T) {
 
 	html := doctest.HTML(t, "en", page)
 	doctest.WantTexts(t, "page", html, "one member asked the management", "One &lt;driver&gt;", "Written down by the group",
-		"for the town", "since 4 Mar 2027: <b>9 months", "Never answered", "Not done yet")
+		"for the town", "since 4 Mar 2027: <b>9 months", "Never answered", "Not recorded as done")
 	doctest.WantNoTexts(t, "page", html, "The bus ends")
 }
 

@@ -50,6 +50,10 @@ func buildRolesPage(req groupRequest) (doc.Page, error) {
 	page := doc.Document{Kind: categoryLabel, Title: req.Plain("page/group-users-role")}
 	page.Add(doc.Paragraph(req.periodLinks(period, yearRangeResponse.Extent)))
 	page.Add(doc.Block{Overview: figures.Overview()})
+	if req.Facilitates {
+		evaluation := tabs.Links{Workspace: req.Workspace}.With("initiative", req.groupID).Page(tabs.Overview)
+		page.Add(doc.Paragraph(doc.Line{{Text: req.Say("page/overview-with-sides"), Href: evaluation}}))
+	}
 	return page, nil
 }
 

@@ -153,7 +153,7 @@ func (b builder) roleTable(renderer decisions.Builder) doc.Block {
 	sides, people := map[explanation][]string{}, map[explanation][]string{}
 	var explanations []explanation
 	for _, judgement := range renderer.ListedRoles() {
-		key := explanation{judgement.Role, renderer.RoleReason(judgement)}
+		key := explanation{b.shownRole(renderer.Decision, judgement.Role), renderer.RoleReason(judgement)}
 		if !slices.Contains(explanations, key) {
 			explanations = append(explanations, key)
 		}
@@ -176,7 +176,7 @@ func (b builder) roleTable(renderer decisions.Builder) doc.Block {
 		} else if len(names) > 0 {
 			who = append(who, b.listPeople(names, 0))
 		}
-		table.AddRow(doc.Plain(strings.Join(who, "; ")), b.RoleName(key.role), doc.Plain(key.reason))
+		table.AddRow(doc.Plain(strings.Join(who, "; ")), b.roleName(key.role), doc.Plain(key.reason))
 	}
 	return doc.Block{Table: table}
 }

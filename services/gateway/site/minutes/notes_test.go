@@ -145,6 +145,22 @@ func TestMinutes_OfEarlierVersionsKeepTheirWords(t *testing.T) {
 	}
 }
 
+func TestMinutes_NameRolesAsThePagesDo(t *testing.T) {
+	t.Parallel()
+
+	for _, asOnPages := range []bool{false, true} {
+		input := demoInput(t)
+		input.Session.MinutesFrame = &apiv1.MinutesFrame{RolesAsOnPages: asOnPages}
+		text := doctest.Markdown(t, buildMinutes("en", input))
+		doctest.Want(t, "the minutes have No say", strings.Contains(text, "**No say**"), asOnPages)
+		doctest.Want(t, "the minutes have None", strings.Contains(text, "**None**"), !asOnPages)
+
+		input.Session.Items[0].Decisions[0].Summary = &feedv1.Summary{Kind: "decision", Label: "questioned"}
+		text = doctest.Markdown(t, buildMinutes("en", input))
+		doctest.Want(t, "service users' role is Questioned", strings.Contains(text, "**Questioned** once"), asOnPages)
+	}
+}
+
 func TestPaperIsLargeAndInEasyItalian(t *testing.T) {
 	t.Parallel()
 

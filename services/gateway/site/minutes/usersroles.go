@@ -1,8 +1,11 @@
 package minutes
 
 import (
+	"slices"
+
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
+	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
 )
@@ -24,8 +27,9 @@ func (b builder) usersRoles() []doc.Block {
 				if counts[matter] == nil {
 					counts[matter] = map[string]int{}
 				}
-				counts[matter][judgement.Role]++
-				hasOther = hasOther || judgement.Role == "other"
+				role := b.shownRole(d, judgement.Role)
+				counts[matter][role]++
+				hasOther = hasOther || role == "other"
 			}
 		}
 	}
@@ -38,9 +42,9 @@ func (b builder) usersRoles() []doc.Block {
 		if counts[matter] == nil {
 			continue
 		}
-		for _, role := range doc.RoleOrder {
+		for _, role := range slices.Concat(doc.RoleOrder, []string{questioned}) {
 			if n := counts[matter][role]; n > 0 {
-				line, separator = line.Add(separator, b.RoleName(role)...).Add(" "+b.Say("page/times", "n", n)), ", "
+				line, separator = line.Add(separator, b.roleName(role)...).Add(" "+b.Say("page/times", "n", n)), ", "
 			}
 		}
 		if b.saysOnlyAgreed() {
@@ -53,6 +57,25 @@ func (b builder) usersRoles() []doc.Block {
 		line = line.Add(" " + b.Say("page/users-role-other"))
 	}
 	return []doc.Block{doc.Paragraph(line)}
+}
+
+const questioned = string(decision.LabelQuestioned)
+
+func (b builder) shownRole(outcome *apiv1.DecisionView, role string) string {
+	if b.input.Session.GetMinutesFrame().GetRolesAsOnPages() && outcome.GetSummary().GetLabel() == questioned {
+		return questioned
+	}
+	return role
+}
+
+func (b builder) roleName(shownRole string) doc.Line {
+	switch {
+	case shownRole == questioned:
+		return doc.Strong(b.MarkWord(questioned))
+	case b.input.Session.GetMinutesFrame().GetRolesAsOnPages():
+		return b.RoleOnPage(shownRole)
+	}
+	return b.RoleName(shownRole)
 }
 
 var onMatterKeys = map[eventv1.Matter]string{

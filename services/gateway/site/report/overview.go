@@ -1,9 +1,6 @@
 package report
 
 import (
-	"slices"
-
-	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/overview"
 	"tavolo/services/gateway/site/internal/tabs"
@@ -24,10 +21,7 @@ func showOverview(s *tabs.Selection) error {
 	}
 
 	if headline := r.headline(); headline != nil {
-		headline.Proposals = slices.DeleteFunc(headline.Proposals, func(proposal *apiv1.ProposalRow) bool {
-			group := s.InitiativeOf(proposal.Item) // a member who also evaluates knows who proposed what in her own group
-			return !s.Caller().Evaluates(group) && !s.Caller().Facilitates(group)
-		})
+		headline.Proposals = readableProposals(s, headline)
 	}
 
 	figures, links := r.figures(), addresses{s.Links}

@@ -25,7 +25,7 @@ func showProposals(s *tabs.Selection) error {
 		return err
 	}
 
-	own := slices.DeleteFunc(r.headline().GetProposals(), func(p *apiv1.ProposalRow) bool { return !p.ByUser })
+	own := slices.DeleteFunc(readableProposals(s, r.headline()), func(p *apiv1.ProposalRow) bool { return !p.ByUser })
 	own, pager := onPage(s.URL, own, proposalsPerPage)
 	var items []string
 	for _, proposal := range own {
@@ -45,7 +45,8 @@ func showProposals(s *tabs.Selection) error {
 	}
 
 	list := r.tableOrEmpty(table)
-	if r.headline().GetSidesWithheld() {
+	areAllOmitted := len(own) == 0 && slices.ContainsFunc(r.headline().GetProposals(), (*apiv1.ProposalRow).GetByUser)
+	if r.headline().GetSidesWithheld() || areAllOmitted {
 		list = r.Empty("page/figure-withheld")
 	}
 	content := newSheet(r.Section("proposals", "page/first-proposals", append(allMattersNote(s), list)...))
@@ -53,6 +54,15 @@ func showProposals(s *tabs.Selection) error {
 	page := s.Page(tabs.Overview, sheetTemplate, content)
 	page.Name = r.Say("page/first-proposals")
 	return s.Show(http.StatusOK, page)
+}
+
+// readableProposals omits the own groups of a member who also evaluates. She knows who proposed what there, and would
+// learn their sides.
+func readableProposals(s *tabs.Selection, headline *apiv1.Headline) []*apiv1.ProposalRow {
+	return slices.DeleteFunc(slices.Clone(headline.GetProposals()), func(proposal *apiv1.ProposalRow) bool {
+		group := s.InitiativeOf(proposal.Item)
+		return !s.Caller().Evaluates(group) && !s.Caller().Facilitates(group)
+	})
 }
 
 func loadItemTitles(r *site.Request, items []string) (map[string]string, error) {

@@ -25,6 +25,7 @@ type minutesFrame struct {
 	groupNow               *initiative.State
 	laterTasks             []initiative.Task
 	tellsSending           bool
+	rolesAsOnPages         bool
 }
 
 // readMinutesFrame also returns the workspace from which the rest of the minutes must be read.
@@ -53,7 +54,7 @@ func readMinutesFrame(
 	frame := &minutesFrame{
 		department: department.Workspace.Name, groupTitle: group.Initiative.Title, groupNow: groupNow.Initiative,
 		letterhead: group.Initiative.Letterhead, next: nextSession(meeting.Session, sessions, ws.Now()),
-		tellsSending: meeting.Session.Adoption.IsOfEarlierVersion,
+		tellsSending: meeting.Session.Adoption.IsOfEarlierVersion, rolesAsOnPages: !meeting.Session.Adoption.HasFormerRoleNames,
 	}
 	if ws.ApprovalSeq() > 0 {
 		frame.laterTasks = changedTasks(id, group.Initiative.Tasks, groupNow.Initiative.Tasks)
@@ -122,7 +123,8 @@ func (f *minutesFrame) view(decrypt present.Decrypt, now time.Time) *apiv1.Minut
 
 	view := &apiv1.MinutesFrame{
 		Department: decrypt(f.department), Initiative: decrypt(f.groupTitle), TellsSending: f.tellsSending,
-		Letterhead: letterheadView(f.letterhead, decrypt), LaterTasks: present.Tasks(f.groupNow, f.laterTasks, decrypt),
+		RolesAsOnPages: f.rolesAsOnPages,
+		Letterhead:     letterheadView(f.letterhead, decrypt), LaterTasks: present.Tasks(f.groupNow, f.laterTasks, decrypt),
 	}
 	if f.next != nil {
 		view.Next = sessionSummary(f.next.ID, f.next.Session, decrypt, now)

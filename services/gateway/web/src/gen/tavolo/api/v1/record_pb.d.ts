@@ -1313,6 +1313,13 @@ export declare type MinutesFrameJson = {
    * @generated from field: bool tells_sending = 1100;
    */
   tellsSending?: boolean;
+
+  /**
+   * The minutes name roles as the pages do. Unset: version 1.2.0 or an earlier one approved them.
+   *
+   * @generated from field: bool roles_as_on_pages = 1200;
+   */
+  rolesAsOnPages?: boolean;
 };
 
 /**

@@ -1505,7 +1505,7 @@ export declare type ReceiptJson = {
 export declare type WarningJson = {
   /**
    * Stable code. input/misspelt-side: a side resembles a standard one, but counts as a side of its own.
-   * input/other-title: a minutes file uses the id of an item that is recorded with another title.
+   * input/other-title: a minutes file uses the id of an item that is recorded with another title or proposer.
    *
    * @generated from field: string code = 1;
    */

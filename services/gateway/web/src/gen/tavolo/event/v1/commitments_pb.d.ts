@@ -100,6 +100,13 @@ export declare type MinutesAdoptedJson = {
    * @generated from field: bool only_agreed = 1100;
    */
   onlyAgreed?: boolean;
+
+  /**
+   * The minutes name roles as the pages do, such as "No say". Those that earlier versions approved keep "None".
+   *
+   * @generated from field: bool roles_as_on_pages = 1200;
+   */
+  rolesAsOnPages?: boolean;
 };
 
 /**
