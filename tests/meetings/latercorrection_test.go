@@ -90,3 +90,17 @@ func TestACorrectionFollowsApprovedMinutesEverywhere(t *testing.T) {
 		t.Errorf("in the meeting after the next: got %q, want nothing", got)
 	}
 }
+
+func TestACorrectionKnowsTheRefusalOfAMergedSeat(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	marta := e.devices["Marta"]
+	e.listAgain("Piero", "Pierino")
+	e.send(marta, &commandv1.CloseSession{Workspace: DSM, Session: notedSession},
+		&commandv1.PrepareSession{Workspace: DSM, Session: nextEvening}, &commandv1.OpenSession{Workspace: DSM, Session: nextEvening},
+		&commandv1.AdoptMinutes{Workspace: DSM, Session: notedSession, InSession: nextEvening})
+
+	form := url.Values{"command": {NewID()}, "text": {"Pierino dice 160."}, "found": {"Pierino"}}
+	marta.ExpectPage("/w/"+DSM+"/s/"+notedSession+"/minutes/correction", form, http.StatusUnprocessableEntity, "be quoted")
+}

@@ -1,6 +1,8 @@
 package meetings
 
 import (
+	"net/http"
+	"net/url"
 	"strconv"
 	"strings"
 	"testing"
@@ -219,6 +221,41 @@ func TestAStandInIsNotOfferedTheWrongNamesake(t *testing.T) {
 
 	ExpectTexts(t, "the stand-in's names", jsonOf(e.notebook(e.devices["Ada"])),
 		`"Anna Costa"`, `"Anna C"`, `!"Anna"`, "!Verdi", `!"Anna V"`, "!"+e.ids["Anna Verdi"])
+}
+
+// listAgain adds a member under a second name, and merges the two seats.
+func (e *notedMeeting) listAgain(member, name string) {
+	MustCallAs[apiv1.MergeSeatsResponse](e.operator, &apiv1.MergeSeatsRequest{
+		Workspace: DSM, Initiative: Orari, Participant: e.operator.AddByName(name, "user"), With: e.ids[member],
+	})
+}
+
+func TestAStandInLearnsNoHiddenNameFromAnother(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	ada := e.devices["Ada"]
+	e.listAgain("Olga", "Lolita")
+	e.send(e.devices["Marta"], &commandv1.HandOverLead{Workspace: DSM, Session: notedSession, Participant: e.ids["Ada"]})
+	e.send(ada, takeNotes("Lolita porta il tè."))
+
+	ExpectTexts(t, "the stand-in's notebook", jsonOf(e.notebook(ada)), "porta il tè", "!Olga")
+}
+
+func TestAFormerMemberCanStillRefuseHerName(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	marta, rita := e.devices["Marta"], e.operator.AddByName("Rita", "user")
+	e.send(marta, takeNotes("Rita porta il tè."),
+		&commandv1.EndMembership{Workspace: DSM, Initiative: Orari, Participant: rita, Reason: ClearText("Trasloco")})
+
+	person := "/w/" + DSM + "/i/" + Orari + "/people/" + rita
+	marta.ExpectPage(person, nil, http.StatusOK, person+"/answer/minutes", person+"/answer/research")
+	for _, step := range []struct{ answer, want string }{{"yes", "Rita"}, {"no", "!Rita"}} {
+		marta.ExpectPage(person+"/answer/minutes", url.Values{"command": {NewID()}, "minutes": {step.answer}}, http.StatusOK)
+		ExpectTexts(t, "the minutes after a "+step.answer, e.notes(marta, true), step.want)
+	}
 }
 
 // sendLate sends a command that has waited for a connection, and returns the code of its refusal.

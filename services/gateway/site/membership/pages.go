@@ -132,6 +132,11 @@ func memberPage(
 		if reader.AdministersData || (reader.Facilitates && !endedByAdministrator) {
 			addForm(actionResumeMembership)
 		}
+		if reader.Facilitates && !person.Forgotten && person.OrganisationKind() == "" {
+			for _, q := range []question{minutesQuestion, researchQuestion} {
+				page.Links = append(page.Links, loc.Link(q.label, people+"/"+person.Participant+"/answer/"+q.code))
+			}
+		}
 		if reader.AdministersData && !person.Forgotten {
 			erasure := erasureAddress(reader.Workspace, group.Initiative.GetId(), person.Participant)
 			page.Links = append(page.Links, doc.Piece{Text: loc.Say("page/person-erase", "name", page.Title), Href: erasure})

@@ -58,12 +58,15 @@ func withRoster(handle func(*site.Request, roster) error) site.Handler {
 func withMember(handle func(*site.Request, roster, *apiv1.ParticipantView) error) site.Handler {
 	return withRoster(func(r *site.Request, people roster) error {
 		member := findParticipant(people.group, r.PathValue("participant"))
+		// A former member stays in the minutes and in research, so she can still say no to them.
+		isConsent := r.PathValue("topic") == minutesQuestion.code || r.PathValue("topic") == researchQuestion.code
+
 		switch {
 		case member == nil || member.Forgotten:
 			return decider.Refuse("gateway/not-found")
 		case member.MergedInto != "":
 			return r.Redirect(people.address("/" + member.MergedInto))
-		case member.MembershipEnd != nil:
+		case member.MembershipEnd != nil && !isConsent:
 			return r.Redirect(people.membershipAddress(member))
 		}
 		return handle(r, people, member)

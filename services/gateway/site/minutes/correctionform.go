@@ -119,6 +119,12 @@ func namesUnquoted(edits []*commandv1.ParagraphEdit, group *apiv1.InitiativeView
 		}
 	}
 
+	for _, person := range doc.MembersAndGuests(group) {
+		if person.MergedInto != "" && slices.Contains(named, person.Participant) {
+			named = append(named, person.MergedInto) // the first seat has her answers
+		}
+	}
+
 	isRefusal := func(c *eventv1.ConsentStated) bool {
 		return c.Consent == initiative.WordsInMinutes && !c.Given && !c.Unasked
 	}

@@ -77,11 +77,31 @@ func getNotebook(ctx context.Context, ws *store.Workspace, req *apiv1.GetNoteboo
 
 		view.Paragraphs = nil
 		for _, note := range markedtext.OpenNotes(group, meeting, decrypt) {
+			if forStandIn {
+				note.Today = withHiddenNamesAsTyped(group, note)
+			}
 			if note.HasText() {
 				view.Paragraphs = append(view.Paragraphs, notebookParagraph(note, note.Today))
 			}
 		}
 	})
+}
+
+// withHiddenNamesAsTyped keeps a stand-in from learning the present name of a member who hides it, by typing a former one.
+func withHiddenNamesAsTyped(group *initiative.State, note markedtext.Note) markedtext.Text {
+	hidesName := func(person string) bool { return group.SaysNo(person, initiative.NameInMinutes) }
+	typed := note.Names.Mark(note.Stored)
+	text, revealsName := note.Names.WithNewNames(typed), false
+	for i, run := range typed {
+		if run.Typed != text[i].Typed && slices.ContainsFunc(run.People, hidesName) {
+			text[i], revealsName = run, true
+		}
+	}
+
+	if !revealsName {
+		return note.Today
+	}
+	return text
 }
 
 func notebookParagraph(note markedtext.Note, text markedtext.Text) *apiv1.NotebookParagraph {

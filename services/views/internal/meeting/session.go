@@ -136,7 +136,14 @@ func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionR
 	abridgedAttendees := shortAttendanceList(meeting, req.SeatOf)
 	view.SeatsOmitted, view.NoSeats = abridgedAttendees != nil, clientCacheSeq > 0 && len(meeting.Seats) == 0
 
-	decrypter := ws.Decrypter().In(group).Truncating()
+	texts := ws
+	if req.ForMinutes { // approved minutes have their own rules for names
+		if texts, err = ws.AsApproved(ctx, req.Session); err != nil {
+			return nil, err
+		}
+	}
+
+	decrypter := texts.Decrypter().In(group).Truncating()
 	err = decrypter.Build(ctx, func(decrypt present.Decrypt) {
 		view.Session = summaryWithApproval(record.meeting, record.contestedSessionIDs, decrypt, now)
 		if record.previousSession != nil {
