@@ -33,9 +33,9 @@ func TestOutcomesAreWordedAsInTheSharedCases(t *testing.T) {
 			t.Fatal(err)
 		}
 		got := Of(c.Lang, summary, c.Names)
-		if got.Label != c.Label || got.Tone != c.Tone || got.Sentences() != c.Sentences {
+		if got.Label != c.Label || got.Tone != c.Tone || got.SentencesIn(c.Lang) != c.Sentences {
 			t.Errorf("Of(%v) = %q, %q, %q; want %q, %q, %q",
-				summary, got.Label, got.Tone, got.Sentences(), c.Label, c.Tone, c.Sentences)
+				summary, got.Label, got.Tone, got.SentencesIn(c.Lang), c.Label, c.Tone, c.Sentences)
 		}
 	}
 }

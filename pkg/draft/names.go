@@ -184,7 +184,10 @@ func bracketEndsName(entry, rest string) bool {
 	isRole := constituencyIn(description) != "" || officesIn(description) != nil || startsWithNoun(description)
 	person := parsePerson(entry)
 	followsWholeName := person != nil && hasSeveralWords(person.Name)
-	return (isRole || followsWholeName) && (hasSeveralWords(name) || hasOwnBracket)
+	if isRole && !followsWholeName { // a role never stands between a first name and its surname
+		return true
+	}
+	return followsWholeName && (hasSeveralWords(name) || hasOwnBracket)
 }
 
 // parsedList is what one line of an attendance list says.

@@ -55,7 +55,8 @@ func TestMinutesGuide_RunsAlsoForASecondMeeting(t *testing.T) {
 	shell.importYear("0 corrected, 2 unchanged")
 
 	operator := server.Operator()
-	operator.ExpectPage("/w/"+DSM+"/s/g1:"+march+"/minutes", nil, http.StatusOK, "Our weekends", "Sundays", "!The next trip")
+	operator.ExpectPage("/w/"+DSM+"/s/g1:"+march+"/minutes", nil, http.StatusOK, "Our weekends", "Sundays", "!The next trip",
+		"!Next meeting")
 }
 
 func TestExampleMinutes_ImportTwiceWithoutChange(t *testing.T) {

@@ -104,7 +104,7 @@ func TestFindingsIgnoreLaterEvents(t *testing.T) {
 	for at, want := range map[string][]string{
 		"2026-03-19": nil,
 		"2026-03-21": {"overridden [csm:s2026-03-05:d1] users:strict users:broad 2"},
-		"2026-04-01": {"overridden [csm:s2026-03-05:d1] users:strict users:broad 2", "not_carried_out [csm:s2026-03-05:d1]  0"},
+		"2026-04-01": {"overridden [csm:s2026-03-05:d1] users:strict users:broad 2"}, // what was reversed is not late
 	} {
 		record, timeline := w.asOf(day(at))
 		if got := formatFindings(record.Findings(timeline, time.Time{}, time.Time{})); !slices.Equal(got, want) {

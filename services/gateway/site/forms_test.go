@@ -45,7 +45,11 @@ func TestActsWithoutJavaScript(t *testing.T) {
 	)
 	inPhase := func(phase apiv1.SessionPhase) *apiv1.SessionView {
 		mayReopen := phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED
-		return &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: "orari:s", Phase: phase, MayReopen: mayReopen}}
+		session := &apiv1.SessionSummary{Id: "orari:s", Phase: phase, MayReopen: mayReopen}
+		if mayReopen {
+			session.ClosedAt = timestamppb.Now()
+		}
+		return &apiv1.SessionView{Session: session}
 	}
 
 	dispute := func(by string, proposed bool) []*apiv1.OpenDisputeView {

@@ -2580,8 +2580,10 @@ type MinutesFrame struct {
 	TellsSending bool `protobuf:"varint,1100,opt,name=tells_sending,json=tellsSending,proto3" json:"tells_sending,omitempty"`
 	// The minutes name roles as the pages do. Unset: version 1.2.0 or an earlier one approved them.
 	RolesAsOnPages bool `protobuf:"varint,1200,opt,name=roles_as_on_pages,json=rolesAsOnPages,proto3" json:"roles_as_on_pages,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// The minutes do not print `next`, because they were imported and the following record may be years later.
+	OmitsNext     bool `protobuf:"varint,1201,opt,name=omits_next,json=omitsNext,proto3" json:"omits_next,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *MinutesFrame) Reset() {
@@ -2666,6 +2668,13 @@ func (x *MinutesFrame) GetTellsSending() bool {
 func (x *MinutesFrame) GetRolesAsOnPages() bool {
 	if x != nil {
 		return x.RolesAsOnPages
+	}
+	return false
+}
+
+func (x *MinutesFrame) GetOmitsNext() bool {
+	if x != nil {
+		return x.OmitsNext
 	}
 	return false
 }
@@ -10571,7 +10580,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tfew_seats\x18\xec\x04 \x01(\bR\bfewSeats\x12\x18\n" +
 	"\aseat_of\x18\xed\x04 \x01(\tR\x06seatOf\x12\x1f\n" +
 	"\vfor_minutes\x18i \x01(\bR\n" +
-	"forMinutes\"\x90\x03\n" +
+	"forMinutes\"\xb0\x03\n" +
 	"\fMinutesFrame\x12\x1e\n" +
 	"\n" +
 	"department\x18\x01 \x01(\tR\n" +
@@ -10587,7 +10596,9 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"letterhead\x18\x8e\a \x01(\v2\x19.tavolo.api.v1.LetterheadR\n" +
 	"letterhead\x12$\n" +
 	"\rtells_sending\x18\xcc\b \x01(\bR\ftellsSending\x12*\n" +
-	"\x11roles_as_on_pages\x18\xb0\t \x01(\bR\x0erolesAsOnPages\"\xa7\x11\n" +
+	"\x11roles_as_on_pages\x18\xb0\t \x01(\bR\x0erolesAsOnPages\x12\x1e\n" +
+	"\n" +
+	"omits_next\x18\xb1\t \x01(\bR\tomitsNext\"\xa7\x11\n" +
 	"\vSessionView\x127\n" +
 	"\asession\x18\x01 \x01(\v2\x1d.tavolo.api.v1.SessionSummaryR\asession\x124\n" +
 	"\x05seats\x18\x02 \x03(\v2\x1e.tavolo.api.v1.ParticipantViewR\x05seats\x12-\n" +

@@ -28,7 +28,8 @@ type BallotPage struct {
 	Problem string
 	// Deadline is the note below the ballots. It normally says when voting ends. After a stop or a cancellation, it
 	// reports that instead.
-	Deadline string
+	Deadline  string
+	IsOnSlips bool
 	// NewRoundNotes explain why there is a new round of voting and what changed in the proposal.
 	NewRoundNotes []doc.Line
 	// ReplacementLink is set if this vote was cancelled. It leads to the vote that replaces it.
@@ -149,7 +150,7 @@ func ballotPage(loc doc.Locale, input BallotInput) BallotPage {
 		page.Deadline = cancellationText(loc, decision)
 		page.ReplacementLink = replacementVoteLink(loc, input.Workspace, input.ReplacementID)
 	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && decision.Charter.GetOnSlips():
-		page.Deadline = loc.Say("page/slips-how")
+		page.Deadline, page.IsOnSlips = loc.Say("page/slips-how"), true
 	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && decision.ClosesAt != nil:
 		page.Deadline = loc.Say("page/ballot-until", "when", loc.Moment(decision.ClosesAt))
 	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN:

@@ -328,7 +328,7 @@ func (p *Page) setMainAction(loc doc.Locale, input Input) {
 	case input.GroupHasEnded:
 	case len(replacementLink) > 0:
 		p.MainAction = doc.Link{Text: replacementLink[0].Text, Href: replacementLink[0].Href}
-	case acceptsBallots && isParticipant:
+	case acceptsBallots && isParticipant && !view.Charter.GetOnSlips():
 		p.MainAction = doc.Link{Text: loc.Say("page/to-ballot"), Href: basePath + "/live"}
 		p.NoScriptHref = basePath + "/ballot"
 	case input.IsAddressee && awaitsAnswer(view):

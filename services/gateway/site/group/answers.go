@@ -114,11 +114,11 @@ func (s pageState) newAnswersPage(year uint32, outcomes []*apiv1.ListedOutcome) 
 		}
 	}
 
-	answerCounts, done, asked := map[string]int{}, 0, 0
+	answerCounts, counted, done, asked := map[string]int{}, 0, 0, 0
 	for _, outcome := range outcomes {
 		summary := outcome.Summary
 		row, label, request := s.answersRow(summary), outcometext.LabelOf(summary), summary.Request
-		listed := len(page.Answered) + len(page.Waiting)
+		countedBefore := counted
 		switch kind := decision.Kind(summary.Kind); {
 		case kind == decision.KindOutside, label == decision.LabelQuestioned, label == decision.LabelReplaced:
 		case kind == decision.KindDecision:
@@ -128,19 +128,22 @@ func (s pageState) newAnswersPage(year uint32, outcomes []*apiv1.ListedOutcome) 
 			}
 		case label == decision.LabelUnsent:
 			page.Unsent = append(page.Unsent, row)
+		case answerCode(summary) == "called_off" && request.GetSentAt() == nil: // no one was asked, so it is not counted
+			page.Answered = append(page.Answered, row)
 		case label.Waits():
 			row.Day = ""
 			row.ResultNote, row.Result = s.waitedSince(request.GetSentAt())
 			page.Waiting = append(page.Waiting, row)
 			answerCounts[answerCode(summary)]++
+			counted++
 		default:
 			page.Answered = append(page.Answered, row)
 			answerCounts[answerCode(summary)]++
+			counted++
 		}
 
 		// The sheet also has earlier requests that still waited.
-		neverLeft := answerCode(summary) == "called_off" && request.GetSentAt() == nil
-		if len(page.Answered)+len(page.Waiting) > listed && !neverLeft && summary.DecidedAt.AsTime().In(doc.Rome).Year() == int(year) {
+		if counted > countedBefore && summary.DecidedAt.AsTime().In(doc.Rome).Year() == int(year) {
 			asked++
 		}
 	}
@@ -148,7 +151,7 @@ func (s pageState) newAnswersPage(year uint32, outcomes []*apiv1.ListedOutcome) 
 	page.HasHandedOver = slices.ContainsFunc(slices.Concat(page.Answered, page.Waiting),
 		func(row answersRow) bool { return row.IsHandedOver })
 	page.Outcomes = outcomesLine(s.Locale, len(page.Decided), asked)
-	page.Summary = s.answersSummary(len(page.Answered)+len(page.Waiting), answerCounts)
+	page.Summary = s.answersSummary(counted, answerCounts)
 	if len(page.Decided) > 1 && page.printedLines() > linesPerSheet {
 		page.DecidedCount, page.Decided = s.Say("page/board-decided-n", "n", len(page.Decided), "done", done), nil
 	}

@@ -33,6 +33,7 @@ func TestAnswersPage_TellsAnswersFromWaitsAndOwnDecisions(t *testing.T) {
 		listed("Sundays", "request", "unanswered", &feedv1.RequestSummary{StoppedAt: inMarch}),
 		listed("A bench", "request", "waiting", &feedv1.RequestSummary{SentAt: inMarch, ToOtherBody: true, Body: "the town"}),
 		listed("A fountain", "request", "unsent", &feedv1.RequestSummary{}),
+		listed("A pond", "request", "called_off", &feedv1.RequestSummary{}),
 		listed("The lake", "decision", "decided", nil),
 		listed("The bus ends", "outside", "decided_by_others", nil),
 	})
@@ -40,7 +41,7 @@ func TestAnswersPage_TellsAnswersFromWaitsAndOwnDecisions(t *testing.T) {
 	doctest.Want(t, "outcomes", page.Outcomes, "We decided 1 thing ourselves and asked for 4.")
 	doctest.Want(t, "summary", page.Summary, "Of 4 requests: 1 yes, 1 in part and 2 without an answer.")
 	doctest.Want(t, "answered, waiting, unsent and decided",
-		[]int{len(page.Answered), len(page.Waiting), len(page.Unsent), len(page.Decided)}, []int{3, 1, 1, 1})
+		[]int{len(page.Answered), len(page.Waiting), len(page.Unsent), len(page.Decided)}, []int{4, 1, 1, 1})
 	doctest.Want(t, "result of a decision without a day", page.Decided[0].Result, "")
 
 	html := doctest.HTML(t, "en", page)

@@ -140,6 +140,10 @@ func (b builder) wordsSaid(item *apiv1.ItemView) (blocks []doc.Block) {
 }
 
 func (b builder) nextSession() doc.Fact {
+	if b.input.Session.GetMinutesFrame().GetOmitsNext() {
+		return doc.Fact{}
+	}
+
 	next := b.input.Session.GetMinutesFrame().GetNext()
 	if next == nil {
 		return b.Fact("page/next-session", b.Say("page/no-next-session"))

@@ -25,6 +25,7 @@ type minutesFrame struct {
 	groupNow               *initiative.State
 	laterTasks             []initiative.Task
 	tellsSending           bool
+	omitsNext              bool
 	rolesAsOnPages         bool
 }
 
@@ -56,6 +57,7 @@ func readMinutesFrame(
 		letterhead: group.Initiative.Letterhead, next: nextSession(meeting.Session, sessions, ws.Now()),
 		tellsSending: meeting.Session.Adoption.IsOfEarlierVersion, rolesAsOnPages: !meeting.Session.Adoption.HasFormerRoleNames,
 	}
+	frame.omitsNext = frame.rolesAsOnPages && !meeting.Session.HeldLive() // what earlier versions approved keeps its line
 	if ws.ApprovalSeq() > 0 {
 		frame.laterTasks = changedTasks(id, group.Initiative.Tasks, groupNow.Initiative.Tasks)
 	}
@@ -123,8 +125,8 @@ func (f *minutesFrame) view(decrypt present.Decrypt, now time.Time) *apiv1.Minut
 
 	view := &apiv1.MinutesFrame{
 		Department: decrypt(f.department), Initiative: decrypt(f.groupTitle), TellsSending: f.tellsSending,
-		RolesAsOnPages: f.rolesAsOnPages,
-		Letterhead:     letterheadView(f.letterhead, decrypt), LaterTasks: present.Tasks(f.groupNow, f.laterTasks, decrypt),
+		RolesAsOnPages: f.rolesAsOnPages, OmitsNext: f.omitsNext,
+		Letterhead: letterheadView(f.letterhead, decrypt), LaterTasks: present.Tasks(f.groupNow, f.laterTasks, decrypt),
 	}
 	if f.next != nil {
 		view.Next = sessionSummary(f.next.ID, f.next.Session, decrypt, now)

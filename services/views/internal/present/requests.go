@@ -42,7 +42,7 @@ func SealedRequestTexts(vote *decision.State) (texts RequestTexts) {
 			texts.Reason = act.Words
 		}
 	}
-	if h.IsWithdrawn() && h.Ending.ReasonMayLeave {
+	if h.Stage == followup.CalledOff && h.Answer == nil && h.Ending.ReasonMayLeave {
 		texts.Reason = h.Ending.Words
 	}
 	return texts

@@ -1320,6 +1320,13 @@ export declare type MinutesFrameJson = {
    * @generated from field: bool roles_as_on_pages = 1200;
    */
   rolesAsOnPages?: boolean;
+
+  /**
+   * The minutes do not print `next`, because they were imported and the following record may be years later.
+   *
+   * @generated from field: bool omits_next = 1201;
+   */
+  omitsNext?: boolean;
 };
 
 /**
