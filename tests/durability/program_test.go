@@ -196,7 +196,7 @@ func TestSecondProgramOnSameFolderIsRefused(t *testing.T) {
 	data := filepath.Join(t.TempDir(), "data")
 	Serve(t, "--data", data, "--listen", "127.0.0.1:0")
 	out, err := Program(t, "replay", "--data", data).CombinedOutput()
-	if err == nil || !strings.Contains(string(out), "--server") {
-		t.Errorf("second program = %v, %s; want a refusal that suggests --server", err, out)
+	if err == nil || !strings.Contains(string(out), "Stop it first") {
+		t.Errorf("second program = %v, %s; want a refusal that says to stop the first", err, out)
 	}
 }
