@@ -27,6 +27,11 @@ func nameField(request proto.Message, err error) error {
 
 // warnOfSides returns nil if no side looks misspelt. Such a side is recorded, because a department may have its own codes.
 func (api *API) warnOfSides(command proto.Message, request http.Header) *commandv1.Warning {
+	switch command.(type) {
+	case *commandv1.CastBallots, *commandv1.CastSecretBallot: // they name no side, and the search would slow a large vote
+		return nil
+	}
+
 	var fields, sentences []string
 	for _, side := range apiinput.MisspeltSides(command) {
 		args := map[string]string{"field": side.Field, "meant": side.Meant}
