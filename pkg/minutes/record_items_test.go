@@ -27,8 +27,8 @@ items: [{id: i1, %s}]
 		title          string
 	}{
 		{1, "title: Trip, proposed_by: u1", true, false, "Trip"},
-		{2, "title: Trip, proposed_by: u2", true, false, "Trip"},
-		{1, "title: Trip, proposed_by: u1", false, false, "Trip"},
+		{2, "title: Trip, proposed_by: u2", true, true, "Trip"},
+		{1, "title: Trip, proposed_by: u1", false, true, "Trip"},
 		{3, "title: Lunch", true, true, "Lunch"},
 		{1, "title: Trip, proposed_by: u1", false, true, "Lunch"},
 		{2, "title: Trip, proposed_by: u2", false, true, "Lunch"},

@@ -56,8 +56,8 @@ type drawnHistory struct {
 }
 
 func scriptedHistories() []*drawnHistory {
-	decision := func(steps ...history.Step) *drawnHistory { return &drawnHistory{script: steps} }
-	request := func(steps ...history.Step) *drawnHistory { return &drawnHistory{script: steps, isRequest: true} }
+	decision := func(steps ...followup.Step) *drawnHistory { return &drawnHistory{script: steps} }
+	request := func(steps ...followup.Step) *drawnHistory { return &drawnHistory{script: steps, isRequest: true} }
 	return []*drawnHistory{
 		decision(tickOnlyTheTask), decision(tickTaskAndDecision), decision(followup.StepReplaced), decision(followup.StepReversed),
 		request(followup.StepSent, followup.StepCalledOff), request(followup.StepSent, doNothing, followup.StepCalledOff),

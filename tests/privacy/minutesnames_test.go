@@ -218,6 +218,9 @@ func TestNewcomerChangesNoApprovedContribution(t *testing.T) {
 	const said = "Massimo 50 euro a testa"
 	r := openWordingRecord(t, "Riunione", "Notizie")
 	r.operator.SendAll(
+		&commandv1.StateConsents{Workspace: DSM, Initiative: Orari, Participant: r.people[0], Consents: []*eventv1.ConsentStated{
+			{Participant: r.people[0], Consent: "words_in_minutes", Given: true},
+		}},
 		&commandv1.RecordContributions{Workspace: DSM, Item: wordingItem, Session: wordingSession, Contributions: []*commandv1.Contribution{
 			{By: r.people[0], Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_PROPOSAL, Text: ClearText(said)},
 		}},
