@@ -35,6 +35,7 @@ var frozenSets = map[string]string{
 	"1.0.0":              "0c2bc02d297dc94b58e07fc1",
 	"1.1.0":              "daf980bc4dafc4eef7bcdf1e",
 	"1.2.0":              "82866fde9bd667c6a3309748",
+	"1.3.0":              "40a060ce5c7de8ae58271b97",
 }
 
 func TestReleasedPrograms_Run(t *testing.T) {
