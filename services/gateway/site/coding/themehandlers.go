@@ -20,7 +20,6 @@ import (
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
-	"tavolo/services/gateway/site/forms"
 	"tavolo/services/gateway/site/questionnaires"
 )
 
@@ -266,17 +265,13 @@ func (t *themeTask) recordThemes(r *site.Request, form url.Values) error {
 	if !complete {
 		return t.show(r, nextUnassignedText, r.Say("page/themes-undiscussed"), form)
 	}
-	commandID, isFormIDValid := forms.CommandID(form.Get("command"), t.storageKey, form.Encode())
-	if !isFormIDValid {
-		return t.show(r, nextUnassignedText, r.Say("page/stale"), form)
-	}
 
 	themes := &commandv1.NewThemes{Agreement: agreementMessage(themeComparison.Agreement)}
 	for _, count := range themeComparison.Count(resolvedThemes) {
 		themes.List = append(themes.List, &commandv1.NewTheme{Text: rpc.ClearText(count.Theme), Texts: uint32(count.Texts)})
 	}
 
-	command := r.NewCommand(commandID, r.Caller().Actor(t.group))
+	command := r.NewCommand("", r.Caller().Actor(t.group))
 	if t.session != "" {
 		command.Of = &commandv1.Command_RecordGroupThemes{RecordGroupThemes: &commandv1.RecordGroupThemes{
 			Workspace: r.Workspace(), Session: t.session, Themes: themes,
@@ -287,14 +282,10 @@ func (t *themeTask) recordThemes(r *site.Request, form url.Values) error {
 		}}
 	}
 
-	receipt, err := r.API.Send(r.Context(), r.Workspace(), command)
-	if err != nil {
-		return r.ShowFormError(err, http.StatusUnprocessableEntity, func(_ int, problem string) error {
-			return t.show(r, nextUnassignedText, problem, form)
-		})
-	}
-
-	return r.RedirectAfter(receipt, t.Path)
+	return r.Submit(form, site.FormCommand{
+		Send: r.Sender(r.Workspace(), command), Subject: t.storageKey, Input: form.Encode(), Next: t.Path,
+		ShowProblem: func(_ int, problem string) error { return t.show(r, nextUnassignedText, problem, form) },
+	})
 }
 
 func downloadTexts(r *site.Request) error {

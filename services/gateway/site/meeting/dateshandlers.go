@@ -22,7 +22,6 @@ import (
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
-	"tavolo/services/gateway/site/forms"
 )
 
 // Anyone who has the link of a date poll may answer it, signed in or not, so the handlers check only the secret in the
@@ -189,7 +188,7 @@ func answerDatePoll(r *site.Request) error {
 		return poll.show(r, status, DatePollInput{OwnAnswer: poll.ownAnswer(), RefusedAnswer: submitted, Problem: problem})
 	}
 
-	command := r.NewCommand("", &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}) // its id is set below
+	command := r.NewCommand("", &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT})
 	// The command id is derived from the form's content, so that changing the content makes a new command.
 	formContent := action
 	switch {
@@ -218,26 +217,20 @@ func answerDatePoll(r *site.Request) error {
 		formContent = strings.Join(append([]string{submitted.Name}, submitted.Days...), "\n")
 	}
 
-	var valid bool
-	command.Id, valid = forms.CommandID(form.Get("command"), "dates", formContent)
-	if !valid {
-		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
-	}
 	if _, _, err := aggregate.TargetOf(command); err != nil { // refuses ids that are unsafe in a NATS subject
 		return err
 	}
 
-	receipt, err := r.API.Send(r.Context(), poll.workspace, command)
-	if err != nil {
-		return r.ShowFormError(err, http.StatusUnprocessableEntity, func(status int, problem string) error {
+	return r.Submit(form, site.FormCommand{
+		Send: r.Sender(poll.workspace, command), Subject: "dates", Input: formContent,
+		Next: r.URL.Path, RefusedStatus: http.StatusUnprocessableEntity,
+		ShowProblem: func(status int, problem string) error {
 			if reloaded, err := loadDatePoll(r, anySequence); err == nil { // the proposed days may have changed meanwhile
 				poll = reloaded
 			}
 			return showProblem(status, problem)
-		})
-	}
-
-	return r.RedirectAfter(receipt, r.URL.Path)
+		},
+	})
 }
 
 // parseAnswer validates a submitted answer and returns the command that records it. If the answer is invalid,

@@ -257,13 +257,10 @@ func changeOrganisations(r *site.Request) error {
 	}
 	newEntries := slices.DeleteFunc(slices.Clone(list), isAlreadyRecipient)
 
-	commandID, valid := forms.CommandID(form.Get("command"), "organisations", form.Get("organisations"))
 	switch {
 	case len(problems) > 0:
 	case len(list) == 0:
 		problems = []string{r.Say("page/list-empty")}
-	case !valid:
-		problems = []string{r.Say("page/stale")}
 	default:
 		for _, entry := range newEntries {
 			if entry.Region == "" { // a name without a region may be a misspelling of a listed name, so reject it
@@ -276,20 +273,23 @@ func changeOrganisations(r *site.Request) error {
 		return renderResult(r, http.StatusUnprocessableEntity, 0, rejected)
 	}
 
-	var receipt *commandv1.Receipt
-	if len(newEntries) > 0 {
-		receipt, err = r.API.Command(r.Context(), &commandv1.AddRecipients{
-			Workspace: r.Workspace(), Questionnaire: survey.Id,
-			Recipients: &commandv1.NewRecipients{Organisations: newOrganisations(r, newEntries)},
-		}, commandID)
-	}
-	if err == nil {
+	addAndInvite := func(commandID string) (receipt *commandv1.Receipt, err error) {
+		if len(newEntries) > 0 {
+			receipt, err = r.API.Command(r.Context(), &commandv1.AddRecipients{
+				Workspace: r.Workspace(), Questionnaire: survey.Id,
+				Recipients: &commandv1.NewRecipients{Organisations: newOrganisations(r, newEntries)},
+			}, commandID)
+			if err != nil {
+				return nil, err
+			}
+		}
 		invitationsID, _ := forms.CommandID(form.Get("command"), "invitations", commandID)
-		err = invite(r, survey.Id, receipt.GetSequence(), invitationsID, list)
-	}
-	if err != nil {
-		return r.ShowFormError(err, http.StatusConflict, showProblemOnResultPage(r, rejected))
+		return receipt, invite(r, survey.Id, receipt.GetSequence(), invitationsID, list)
 	}
 
-	return r.RedirectAfter(receipt, doc.QuestionnaireAddress(r.Workspace(), survey.Id))
+	return r.Submit(form, site.FormCommand{
+		Send: addAndInvite, Subject: "organisations", Input: form.Get("organisations"),
+		Next:        doc.QuestionnaireAddress(r.Workspace(), survey.Id),
+		ShowProblem: showProblemOnResultPage(r, rejected), RefusedStatus: http.StatusConflict,
+	})
 }
