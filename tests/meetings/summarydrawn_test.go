@@ -63,6 +63,7 @@ func scriptedHistories() []*drawnHistory {
 		request(followup.StepSent, followup.StepCalledOff), request(followup.StepSent, doNothing, followup.StepCalledOff),
 		request(followup.StepCalledOff), request(doNothing, doNothing, followup.StepCalledOff),
 		request(followup.StepSent, followup.StepPassedOn), request(followup.StepSent, doNothing, sendReminder),
+		request(followup.StepSent, followup.StepPassedOn, followup.StepCalledOff),
 	}
 }
 
@@ -131,6 +132,10 @@ func (h *drawnHistory) page(path string) string {
 func (h *drawnHistory) checkOwnPage(t *testing.T, summary *feedv1.Summary) {
 	page := h.page("/d/" + summaryDecision)
 	ExpectTexts(t, "the decision's page", page, outcometext.Of(catalogue.English, summary, outcometext.Names{}).Label)
+
+	if request := summary.Request; summary.Label == "called_off" && request.GetPassedOnAt() != nil && request.Answer == "" {
+		ExpectTexts(t, "a reason that could be either side's", request.Reason, "!Motivo")
+	}
 
 	why := h.page("/d/" + summaryDecision + "/why")
 	saysLate := strings.Contains(page+why, catalogue.Pages.Say(catalogue.English, "flag/not_implemented"))

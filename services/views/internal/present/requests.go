@@ -44,6 +44,9 @@ func SealedRequestTexts(vote *decision.State) (texts RequestTexts) {
 	}
 	if h.Stage == followup.CalledOff && h.Answer == nil && h.Ending.ReasonMayLeave {
 		texts.Reason = h.Ending.Words
+		if h.PassedOn != nil { // a summary has room for one reason, which would read as that of the wrong side
+			texts.Reason = decider.Words{}
+		}
 	}
 	return texts
 }
