@@ -253,7 +253,10 @@ Sentita la consulta, è stato deciso di cambiare il menù.`);
   await look("past-matters");
   await tap(kind("I piani del dipartimento", "Si decide di chiedere"));
   for (const words of ["Olga Fonte", "La consulta approva", "Sentita"]) await tap(kind("Un servizio", words));
-  await becomes(async () => (await previewed(page)).join(" "), "Consultivo Senza voce Decisionale Consultivo Consultivo");
+  await becomes(
+    async () => (await previewed(page)).join(" "),
+    "Consultivo Senza voce Decisionale Consultivo Consultivo",
+  );
   await confirmAll(page, tap);
   await look("past-kinds-answered");
   const minutes = await finish(tap);
