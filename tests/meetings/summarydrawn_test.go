@@ -168,6 +168,8 @@ func wantedCounts(summary *feedv1.Summary) (overview *apiv1.RequestCounts, sheet
 		overview.InPart = 1
 	case request.Answer == "no":
 		overview.No = 1
+	case summary.Label == "called_off" && request.SentAt == nil:
+		return &apiv1.RequestCounts{CalledOff: 1}, "No request was sent"
 	case summary.Label == "called_off":
 		return &apiv1.RequestCounts{CalledOff: 1}, "1 that we called off"
 	case summary.Label == "unsent":
