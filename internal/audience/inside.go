@@ -32,6 +32,18 @@ func (a Audience) Withholds(text decider.Words, group *initiative.State) bool {
 	}
 }
 
+// WithRefusalsOfFirstSeat gives a merged duplicate the person's refusals of her name and words, for code that reads a
+// member's consents without knowing the merges of group.
+func WithRefusalsOfFirstSeat(group *initiative.State, member initiative.Member) initiative.Member {
+	for _, code := range []string{initiative.NameInMinutes, initiative.WordsInMinutes} {
+		if !member.SaysNo(code) && group.SaysNo(member.Participant, code) {
+			hasCode := func(consent initiative.Consent) bool { return consent.Code == code }
+			member.Consents = append(slices.DeleteFunc(slices.Clone(member.Consents), hasCode), initiative.Consent{Code: code})
+		}
+	}
+	return member
+}
+
 // MarksErasures reports whether the reader gets gaptext.Erased for any text whose key or author is gone (see
 // WithErasureMarks). A MinutesFile does not, because importing it again would record the note. Outsiders' pages leave
 // out an empty text.

@@ -21,7 +21,7 @@ func Members(group *initiative.State, meeting *session.State, decrypt func(decid
 	for _, m := range group.Members {
 		person := Person{
 			ID: group.CanonicalID(m.Participant), Name: decrypt(m.Name), Distance: member,
-			NameKey: hex.EncodeToString(m.Name.Sealed.GetKeyId()), since: m.Since,
+			NameKey: hex.EncodeToString(m.Name.Sealed.GetKeyId()), enrolledAt: m.EnrolledAt,
 		}
 		switch {
 		case person.Name == "" || m.OrganisationKind() != "":

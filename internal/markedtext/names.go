@@ -21,7 +21,7 @@ type Person struct {
 	// OnlyFullName is true if no single word is recognised as the person's name.
 	OnlyFullName bool `json:",omitempty"`
 
-	since time.Time
+	enrolledAt time.Time
 }
 
 // Form is one way of writing a name: the whole name, or one of its words.
@@ -67,19 +67,22 @@ func NewNames(people []Person) *Names {
 	return names
 }
 
-// ApprovedAt returns the names for minutes that were approved at a time. A person who joined later is recognised only by
-// her full name, because no one could dismiss a wrong mark.
+// ApprovedAt returns the names for minutes that were approved at a time. The result may be n itself.
 func (n *Names) ApprovedAt(approval time.Time) *Names {
-	joinedLater := func(person Person) bool { return person.since.After(approval) }
-	if !slices.ContainsFunc(n.people, joinedLater) {
-		return n
+	if people := peopleAtApproval(n.people, approval); !slices.Equal(people, n.people) {
+		return NewNames(people)
 	}
+	return n
+}
 
-	people := slices.Clone(n.people)
+// peopleAtApproval keeps a newcomer called Rosa from changing approved minutes, whose writer can no longer say that the
+// word is no name. She is recognised only by her full name.
+func peopleAtApproval(members []Person, approval time.Time) []Person {
+	people := slices.Clone(members)
 	for i, person := range people {
-		people[i].OnlyFullName = joinedLater(person)
+		people[i].OnlyFullName = person.enrolledAt.After(approval)
 	}
-	return NewNames(people)
+	return people
 }
 
 func sortLongestFirst(forms []*Form) {

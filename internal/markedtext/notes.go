@@ -45,7 +45,10 @@ func OpenNotes(group *initiative.State, meeting *session.State, decrypt func(dec
 
 	members := Members(group, meeting, decrypt)
 	inPlainText := NewNames(members)
-	inMarkedText := NewNames(withoutLaterMembers(members, meeting))
+	if meeting.MinutesApproved() {
+		members = peopleAtApproval(members, meeting.Adoption.RecordedAt)
+	}
+	inMarkedText := NewNames(members)
 	for _, note := range notes {
 		inMarkedText.Remember(note.Stored)
 	}
@@ -61,17 +64,6 @@ func OpenNotes(group *initiative.State, meeting *session.State, decrypt func(dec
 		}
 	}
 	return notes
-}
-
-// withoutLaterMembers keeps a newcomer called Rosa from changing approved minutes, whose writer can no longer say that
-// the word is no name.
-func withoutLaterMembers(members []Person, meeting *session.State) []Person {
-	people := make([]Person, len(members))
-	for i, member := range members {
-		people[i] = member
-		people[i].OnlyFullName = meeting.MinutesApproved() && member.since.After(meeting.Adoption.RecordedAt)
-	}
-	return people
 }
 
 // WithNothingKeptOut returns the paragraph as if its writer kept none of it out of the minutes.

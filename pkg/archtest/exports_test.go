@@ -18,6 +18,7 @@ import (
 var admittedExports = map[string]string{
 	"backup.Store.Leftovers":                     "the command names folders whose pattern only the store knows",
 	"domain/evidence.RequestCounts.CalledOff":    "evaluators see these requests counted beside the others",
+	"domain/initiative.Member.EnrolledAt":        "approved minutes must not take a member who returns for a newcomer",
 	"domain/item.Wording.ProposedBy":             "an import recognises an older file by its item's title and proposer",
 	"domain/session.Adoption.HasFormerRoleNames": "approved minutes keep the words that the group approved",
 	"domain/session.State.PastFrom":              "the views store when imported minutes without an end become past",

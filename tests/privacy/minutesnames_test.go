@@ -203,6 +203,49 @@ func TestRefusedNameLeavesAMergedSeatToo(t *testing.T) {
 	ExpectHidden(t, "the minutes", sources, AnyWordOf("Mafi Corvi"), "Si apre il sabato")
 }
 
+func TestRefusedWordsLeaveAMergedSeatToo(t *testing.T) {
+	t.Parallel()
+	const said = "Ero in reparto"
+	for name, isApproved := range map[string]bool{"draft": false, "merged after the approval": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := openWordingRecord(t, "Riunione", "Notizie")
+			first, second := r.operator.AddByName("Mafalda Corvi", "user"), r.operator.AddByName("Mafi Corvi", "user")
+			answer := func(seat string, given bool) *commandv1.StateConsents {
+				return &commandv1.StateConsents{Workspace: DSM, Initiative: Orari, Participant: seat, Consents: []*eventv1.ConsentStated{
+					{Participant: seat, Consent: "name_in_minutes", Given: given},
+					{Participant: seat, Consent: "words_in_minutes", Given: given},
+				}}
+			}
+			r.operator.SendAll(
+				answer(first, true), answer(second, true),
+				&commandv1.SeatParticipants{Workspace: DSM, Session: wordingSession, Seats: []*eventv1.ParticipantSeated{{Participant: second}}},
+				&commandv1.RecordContributions{Workspace: DSM, Item: wordingItem, Session: wordingSession, Contributions: []*commandv1.Contribution{
+					{By: second, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_PROPOSAL, Text: ClearText(said)},
+				}},
+				closeWordingSession,
+			)
+			if isApproved {
+				r.approveMinutes()
+			}
+			MustCallAs[apiv1.MergeSeatsResponse](r.operator,
+				&apiv1.MergeSeatsRequest{Workspace: DSM, Initiative: Orari, Participant: second, With: first})
+
+			const annex = "/w/" + DSM + "/s/" + wordingSession + "/minutes/annex"
+			const file = "/v1/workspaces/" + DSM + "/sessions/" + wordingSession + "/minutes.json"
+			expect := func(texts ...string) {
+				for _, path := range []string{annex, file} {
+					ExpectTexts(t, path, r.page(path), texts...)
+				}
+			}
+			expect("Corvi", said)
+			r.operator.SendAll(answer(first, false))
+			expect("Notizie", "!Corvi", "!"+said)
+			ExpectTexts(t, "the room", r.room(wordingSession).String(), "Notizie", "!"+said)
+		})
+	}
+}
+
 func (r *wordingRecord) approveMinutes() {
 	const next = Orari + ":dopo"
 	r.operator.SendAll(
@@ -230,6 +273,22 @@ func TestNewcomerChangesNoApprovedContribution(t *testing.T) {
 
 	r.operator.AddByName("Massimo Verdi", "user")
 	ExpectTexts(t, "the minutes", r.page("/w/"+DSM+"/s/"+wordingSession+"/minutes/annex"), said)
+}
+
+func TestRefusedNameStaysHiddenWhenSheReturns(t *testing.T) {
+	t.Parallel()
+	r := openWordingRecord(t, "Riunione", "Notizie")
+	r.operator.SendAll(agreeOn(firstOutcome, "Si va a trovare Ottavia"), closeWordingSession)
+	ottavia := r.operator.AddByName(refusing, "user")
+	r.operator.SendAll(refuseName(DSM, Orari, ottavia))
+	r.approveMinutes()
+
+	r.operator.SendAll(
+		&commandv1.EndMembership{Workspace: DSM, Initiative: Orari, Participant: ottavia, Reason: ClearText("Trasloco")},
+		&commandv1.ResumeMembership{Workspace: DSM, Initiative: Orari, Participant: ottavia},
+	)
+	sources := readMinutes(r.NodeServer, r.operator.Client, DSM, wordingSession)
+	ExpectHidden(t, "the minutes", sources, AnyWordOf(refusing), "Si va a trovare")
 }
 
 func TestPassageWithErasedNameCanBeRevised(t *testing.T) {

@@ -64,16 +64,20 @@ func (m *Member) Gives(code string) bool {
 }
 
 // Refuses reports whether the participant has withheld the privacy consent with this code. See Member.Refuses for the
-// details. It returns false for an unknown participant.
+// details, and SaysNo for a merged duplicate. It returns false for an unknown participant.
 func (s *State) Refuses(participant, code string) bool {
 	i, ok := s.indexByID[participant]
-	return ok && s.Members[i].Refuses(code)
+	return ok && s.Members[i].Refuses(code) || s.SaysNo(participant, code)
 }
 
-// SaysNo reports whether the participant explicitly declined the privacy consent with this code, or was erased.
+// SaysNo reports whether the participant explicitly declined the privacy consent with this code, or was erased. A
+// person who joined twice answers only under her first seat, so a no there also covers the merged duplicate.
 func (s *State) SaysNo(participant, code string) bool {
-	i, ok := s.indexByID[participant]
-	return ok && s.Members[i].SaysNo(code)
+	saysNo := func(seat string) bool {
+		i, ok := s.indexByID[seat]
+		return ok && s.Members[i].SaysNo(code)
+	}
+	return saysNo(participant) || saysNo(s.CanonicalID(participant))
 }
 
 // ShowsSide reports whether a participant agreed that the group reads their side beside their name.

@@ -38,6 +38,8 @@ type Member struct {
 	HeardRoomQuestion bool
 	// Guest is true for a visitor, who has a name and consents like a member, and nothing else. See guest.go.
 	Guest bool
+	// EnrolledAt is when the person first came onto the list, as a member or a guest.
+	EnrolledAt time.Time
 	// Since is when the member joined the group or last rejoined it.
 	Since time.Time
 	// Ending says how the membership ended. It is the zero value for a current member. See membership.go.
@@ -159,7 +161,7 @@ func (s *State) evolveEnrolled(e *eventv1.ParticipantEnrolled, f decider.Fact) {
 		Participant: e.Participant, Ref: f.SealedText("ref", e.Ref), Name: f.SealedText("name", e.Name),
 		Constituency: e.Constituency, EmployedByDepartment: e.EmployedByDepartment, SideSource: sideSource,
 		Body: e.Body, SpeaksFor: strings.Join(e.SpeaksFor, " "), Since: f.Event.OccurredAt.AsTime(),
-		EnrolledThemselves: sourceKind(f.Actor, e.Participant) == OwnAnswer, Guest: e.Guest,
+		EnrolledThemselves: sourceKind(f.Actor, e.Participant) == OwnAnswer, Guest: e.Guest, EnrolledAt: f.Event.OccurredAt.AsTime(),
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"tavolo/internal/audience"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/session"
@@ -61,7 +62,7 @@ func enrolledViews(
 			continue
 		}
 
-		view := participantView(withNameConsentOfFirstSeat(group, member), decrypt)
+		view := participantView(audience.WithRefusalsOfFirstSeat(group, member), decrypt)
 		view.Number, view.MergedInto = uint32(i+1), mergedInto(group, id)
 		view.MemberSince = present.Time(member.Since)
 		view.Guest, view.AwaitsRoomQuestion = member.Guest, awaitsQuestion[id]
@@ -103,7 +104,7 @@ func attendeeViews(seats []session.Seat, group *initiative.State, decrypt presen
 			member = group.Members[memberNumber-1]
 		}
 
-		view := participantView(withNameConsentOfFirstSeat(group, member), decrypt)
+		view := participantView(audience.WithRefusalsOfFirstSeat(group, member), decrypt)
 		view.Participant, view.Number = id, uint32(memberNumber)
 		view.MergedInto = mergedInto(group, id)
 		view.Constituency, view.EmployedByDepartment = seat.Constituency, seat.EmployedByDepartment
@@ -116,20 +117,6 @@ func attendeeViews(seats []session.Seat, group *initiative.State, decrypt presen
 	}
 
 	return views
-}
-
-// withNameConsentOfFirstSeat lets a refusal cover the name of a merged duplicate, because a person who joined twice
-// answers only under her first seat.
-func withNameConsentOfFirstSeat(group *initiative.State, member initiative.Member) initiative.Member {
-	first := mergedInto(group, member.Participant)
-	if first == "" || !group.SaysNo(first, initiative.NameInMinutes) {
-		return member
-	}
-
-	isAboutName := func(consent initiative.Consent) bool { return consent.Code == initiative.NameInMinutes }
-	member.Consents = append(slices.DeleteFunc(slices.Clone(member.Consents), isAboutName),
-		initiative.Consent{Code: initiative.NameInMinutes})
-	return member
 }
 
 func participantView(member initiative.Member, decrypt present.Decrypt) *apiv1.ParticipantView {

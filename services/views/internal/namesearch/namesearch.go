@@ -182,7 +182,7 @@ func (s *Search) settledUntil(group *initiative.State) map[string]time.Time {
 	for _, member := range group.Members {
 		for _, agg := range s.meetings {
 			meeting := agg.Session
-			if meeting.MinutesApproved() && member.Since.After(meeting.Adoption.RecordedAt) &&
+			if meeting.MinutesApproved() && member.EnrolledAt.After(meeting.Adoption.RecordedAt) &&
 				meeting.ClosedAt.After(settled[member.Participant]) {
 				settled[member.Participant] = meeting.ClosedAt
 			}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 
+	"tavolo/internal/audience"
 	"tavolo/pkg/domain/aggregate"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/tables"
@@ -58,6 +59,26 @@ func (w *Workspace) foldAsApproved(ctx context.Context, rowID int64, key aggrega
 		return belongs(seq, event) || atApproval != nil && atApproval.TakesBackSlip(event)
 	})
 	agg.Seq = approvedSeq
+	if err != nil || key.Kind != aggregate.Initiative {
+		return agg, err
+	}
 
-	return agg, err
+	return agg, w.addRefusalsOfLaterMerges(ctx, agg)
+}
+
+// addRefusalsOfLaterMerges is needed because a merge after the approval is not part of the approved minutes, but the
+// person's refusal outranks them.
+func (w *Workspace) addRefusalsOfLaterMerges(ctx context.Context, approvedGroup *aggregate.Aggregate) error {
+	latest := *w // not Current, which would wait for a second connection during a transaction
+	latest.approval.Seq = 0
+	today, err := latest.Get(ctx, aggregate.Initiative, approvedGroup.ID)
+	if err != nil {
+		return err
+	}
+
+	members := approvedGroup.Initiative.Members
+	for i := range members {
+		members[i] = audience.WithRefusalsOfFirstSeat(today.Initiative, members[i])
+	}
+	return nil
 }
