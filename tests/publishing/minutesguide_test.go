@@ -154,6 +154,42 @@ func TestImportWithoutEnd_IsPastAndCanBeEnded(t *testing.T) {
 	}
 }
 
+func TestImportWithoutEnd_GetsNothingFromToday(t *testing.T) {
+	t.Parallel()
+
+	operator := StartServer(t, node.Options{}).Operator()
+	MustCallAs[commandv1.Receipt](operator, &apiv1.ImportMinutesRequest{Name: "m.yaml", File: guideMinutes(t, ", closed_at: "+march, "")})
+	receipt := MustCallAs[commandv1.Receipt](operator, &commandv1.ProposeItem{Workspace: DSM, Item: "g1:today", Title: ClearText("A trip")})
+
+	view := MustCallAs[apiv1.SessionView](operator,
+		&apiv1.GetSessionRequest{Workspace: DSM, Session: "g1:" + march, AtLeastSequence: receipt.Sequence})
+	ExpectTexts(t, "the past meeting", view.String(), "!A trip")
+}
+
+func TestImport_MakesAnEarlierGuestAFormerMember(t *testing.T) {
+	t.Parallel()
+
+	const list = "participants:\n"
+	operator := StartServer(t, node.Options{}).Operator()
+	MustCallAs[commandv1.Receipt](operator,
+		&apiv1.ImportMinutesRequest{Name: "m.yaml", File: guideMinutes(t, list, list+"  - {id: alba, guest: true}\n")})
+	receipt := MustCallAs[commandv1.Receipt](operator, &apiv1.ImportMinutesRequest{
+		Name: "m.yaml", File: guideMinutes(t, march, april, list, list+"  - {id: alba}\n"), FormerMembers: []string{"alba", "u1"},
+	})
+
+	group := MustCallAs[apiv1.InitiativeView](operator,
+		&apiv1.GetInitiativeRequest{Workspace: DSM, Initiative: "g1", AtLeastSequence: receipt.Sequence})
+	var former []string
+	for _, member := range group.Participants {
+		if member.MembershipEnd != nil {
+			former = append(former, member.Ref)
+		}
+	}
+	if strings.Join(former, " ") != "alba" {
+		t.Errorf("former members = %v, want only alba", former)
+	}
+}
+
 func TestWhy_SaysThatAMemberWasAbsent(t *testing.T) {
 	t.Parallel()
 

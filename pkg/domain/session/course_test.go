@@ -201,5 +201,10 @@ func TestImportWithoutEndIsPastAfterItsDay(t *testing.T) {
 		if got := s.PhaseAt(c.now); got != c.want || s.Phase != session.Open || got == session.Closed && s.Forgotten(c.now) {
 			t.Errorf("%s: shown as %v, phase %v, forgotten %t; want %v and open", name, got, s.Phase, s.Forgotten(c.now), c.want)
 		}
+
+		session.Evolve(s, fact(file, noon, &eventv1.ParticipantSeated{Participant: "ada"}))
+		if leaves := s.Leave("ada", timestamppb.New(c.now)) != nil; leaves != (c.want == session.Open) {
+			t.Errorf("%s: the end of a membership records a departure: %t", name, leaves)
+		}
 	}
 }

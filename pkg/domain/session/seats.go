@@ -145,7 +145,7 @@ func (s *State) unseatParticipant(c *commandv1.UnseatParticipant, at *timestampp
 // Leave returns the events that record the departure of a participant whose membership has ended, including any
 // resulting election of a meeting leader. It returns nil if the participant is not present or the session is over.
 func (s *State) Leave(participant string, at *timestamppb.Timestamp) []*eventv1.Event {
-	if s.HasEnded() || !s.isPresent(participant) {
+	if s.HasEnded() || s.PhaseAt(at.AsTime()) == Closed || !s.isPresent(participant) {
 		return nil
 	}
 	return s.eventsWithElectionResult(&eventv1.ParticipantLeft{Participant: participant}, at)

@@ -10,8 +10,8 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
 
-// endMemberships returns the steps that make former members of people whom the file adds. It spares those whom the
-// group has already, because removing them needs a reason.
+// endMemberships returns the steps that make former members of people whom the file adds. It spares those who are
+// members already, because removing them needs a reason.
 func endMemberships(file File, existing *minutes.Recorded, pseudonyms map[string]string) (steps []minutes.Step) {
 	session := file.Minutes.Session
 	end := session.ClosedAt
@@ -20,8 +20,8 @@ func endMemberships(file File, existing *minutes.Recorded, pseudonyms map[string
 	}
 
 	for _, person := range file.Minutes.Participants {
-		_, isKnown := existing.Members[person.ID]
-		if isKnown || person.Guest || !slices.Contains(file.FormerMembers, person.ID) {
+		known, isKnown := existing.Members[person.ID]
+		if isKnown && !known.Guest || person.Guest || !slices.Contains(file.FormerMembers, person.ID) {
 			continue
 		}
 

@@ -9,7 +9,6 @@ import (
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
-	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
@@ -72,7 +71,7 @@ func (r *sessionRecord) loadMinutesApproval(ctx context.Context, ws *store.Works
 // before it and, until it closes itself, all others of the past year with a draft.
 func (r *sessionRecord) earlierMeetings(ctx context.Context, ws *store.Workspace) ([]*aggregate.Aggregate, error) {
 	meeting := r.meeting.Session
-	start, isClosed := cmp.Or(meeting.OpenedAt, r.now), meeting.Phase == session.Closed
+	start, isClosed := cmp.Or(meeting.OpenedAt, r.now), r.isOver()
 	linked, linkedErr := ws.Linked(ctx, tables.SessionToLaterSession, r.meeting.ID)
 	changed, changedErr := ws.ChangedSinceApproval(ctx, aggregate.Session, r.group.ID)
 	isApprovedElsewhere := func(other *aggregate.Aggregate) bool { return other.Session.Adoption.BySession != r.meeting.ID }
@@ -97,7 +96,7 @@ func (r *sessionRecord) earlierMeetings(ctx context.Context, ws *store.Workspace
 // may have been approved before anyone could answer.
 func (r *sessionRecord) meetingsDeniedLate(ctx context.Context, ws *store.Workspace) ([]*aggregate.Aggregate, error) {
 	meeting := r.meeting.Session
-	if !meeting.ReviewsPreviousMinutes() || meeting.Phase == session.Closed {
+	if !meeting.ReviewsPreviousMinutes() || r.isOver() {
 		return nil, nil
 	}
 

@@ -97,7 +97,7 @@ func (f *minutesFrame) saysOnlyAgreed() bool { return f != nil && !f.tellsSendin
 
 // tasks returns those of the session as they are now, but for its minutes as they were agreed.
 func (r *sessionRecord) tasks() []initiative.Task {
-	tasks := meetingTasks(r.meeting, r.group.Initiative)
+	tasks := meetingTasks(r.meeting, r.group.Initiative, r.now)
 	for i := range tasks {
 		// An erased person's task keeps its line in the minutes of an earlier version too.
 		keepsItsLine := r.frame != nil && r.group.Initiative.IsErased(tasks[i].Participant)

@@ -192,8 +192,8 @@ func wordingViews(topic *item.State, decrypt present.Decrypt) (views []*apiv1.Wo
 
 // meetingTasks returns the tasks that were agreed in a meeting. Until the meeting has ended, it also returns the
 // group's other open tasks, because a meeting begins by reviewing them.
-func meetingTasks(meeting *aggregate.Aggregate, group *initiative.State) (tasks []initiative.Task) {
-	ended := meeting.Session.Phase == session.Closed || meeting.Session.Phase == session.CalledOff
+func meetingTasks(meeting *aggregate.Aggregate, group *initiative.State, now time.Time) (tasks []initiative.Task) {
+	ended := meeting.Session.PhaseAt(now) == session.Closed || meeting.Session.Phase == session.CalledOff
 	for i := range group.Tasks {
 		if task := &group.Tasks[i]; task.Session == meeting.ID || (!ended && task.Open()) {
 			tasks = append(tasks, *task)

@@ -42,7 +42,7 @@ func TestOpenTasksAppearAtTheNextMeeting(t *testing.T) {
 			Key: aggregate.Key{Kind: aggregate.Session, ID: c.session}, Session: &session.State{Phase: c.phase},
 		}
 		var got []uint32
-		for _, task := range meetingTasks(meeting, group) {
+		for _, task := range meetingTasks(meeting, group, time.Now()) {
 			got = append(got, task.Number)
 		}
 		viewstest.Equal(t, fmt.Sprintf("tasks of %s in phase %v", c.session, c.phase), got, c.want)

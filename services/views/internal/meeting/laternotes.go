@@ -7,7 +7,6 @@ import (
 
 	"tavolo/internal/audience"
 	"tavolo/internal/laternotes"
-	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
@@ -18,7 +17,7 @@ import (
 // have come after its "Since last time".
 func (r *sessionRecord) loadLaterNotes(ctx context.Context, ws *store.Workspace) error {
 	meeting := r.meeting.Session
-	if !meeting.ReviewsPreviousMinutes() || meeting.Phase == session.Closed {
+	if !meeting.ReviewsPreviousMinutes() || r.isOver() {
 		return nil
 	}
 
@@ -28,7 +27,7 @@ func (r *sessionRecord) loadLaterNotes(ctx context.Context, ws *store.Workspace)
 	}
 
 	r.laterNotesSince = last[0].Session.OpenedAt
-	r.withLaterNotes, err = ws.LinkedDuring(ctx, tables.LaterNoteToGroup, r.group.ID, r.laterNotesSince, r.now)
+	r.withLaterNotes, err = ws.LinkedDuring(ctx, tables.LaterNoteToGroup, r.group.ID, r.laterNotesSince, endOfTime)
 	return err
 }
 

@@ -58,7 +58,7 @@ func (r *sessionRecord) loadOpenPoints(ctx context.Context, ws *store.Workspace)
 	hasTask, tasks := map[string]bool{}, r.group.Initiative.Tasks
 	for i := range tasks {
 		task := &tasks[i]
-		isOpen, isReviewed := task.Open() && meeting.Phase != session.Closed, task.ReviewIn(r.meeting.ID).Step != 0
+		isOpen, isReviewed := task.Open() && !r.isOver(), task.ReviewIn(r.meeting.ID).Step != 0
 		if isOpen || isReviewed {
 			hasTask[task.Decision] = true
 		}
@@ -108,11 +108,11 @@ func (r *sessionRecord) earlierOutcomes(ctx context.Context, ws *store.Workspace
 		}
 	}
 
-	if meeting.Phase != session.Closed {
+	if !r.isOver() {
 		from := start.AddDate(-yearsOfSilence, 0, 0)
 		unfinished, errs[1] = ws.LinkedDuring(ctx, tables.UnfinishedOutcomeToGroup, r.group.ID, from, endOfTime)
 	}
-	if meeting.Phase != session.Closed || meeting.HeldLive() {
+	if !r.isOver() || meeting.HeldLive() {
 		answered, errs[2] = r.newsSinceLastMeeting(ctx, ws, changed)
 	}
 

@@ -87,7 +87,7 @@ func readSession(ctx context.Context, ws *store.Workspace, id string, forMinutes
 	r.decisions, errs[1] = ws.List(ctx, aggregate.Decision, id)
 	r.jointDocuments, errs[2] = ws.DocumentsVotedOn(ctx, id, r.meeting.Session.Items...)
 	r.sources, errs[3] = survey.ReadSources(ctx, ws, r.group.Initiative, id, r.items)
-	if r.meeting.Session.Phase != session.Closed {
+	if !r.isOver() {
 		r.proposals, errs[4] = ws.UndecidedProposals(ctx, r.group.ID)
 		r.disputedDecisions, errs[5] = ws.Linked(ctx, tables.DisputedDecisionToGroup, r.group.ID)
 	}
@@ -98,6 +98,9 @@ func readSession(ctx context.Context, ws *store.Workspace, id string, forMinutes
 
 	return r, cmp.Or(errs[:]...)
 }
+
+// isOver is also true for imported minutes of a past day that state no end, and so have no ClosedAt.
+func (r *sessionRecord) isOver() bool { return r.meeting.Session.PhaseAt(r.now) == session.Closed }
 
 func sessionItems(
 	ctx context.Context, ws *store.Workspace, meeting *aggregate.Aggregate,

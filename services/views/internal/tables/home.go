@@ -78,6 +78,9 @@ func sessionShownUntil(meeting *session.State) time.Time {
 		return meeting.StartsAt
 	}
 
+	if pastFrom := meeting.PastFrom(); !pastFrom.IsZero() {
+		return pastFrom.Add(MeetingDisplayPeriod)
+	}
 	return untilFurtherNotice
 }
 

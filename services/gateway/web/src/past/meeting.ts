@@ -274,7 +274,8 @@ export function isVisitor(m: Meeting, p: Person): boolean {
 }
 
 // newMembersIn returns the people whom recording the meeting adds to the group.
-export const newMembersIn = (m: Meeting): Person[] => m.people.filter((p) => !p.known && !isVisitor(m, p));
+export const newMembersIn = (m: Meeting): Person[] =>
+  m.people.filter((p) => (!p.known || p.wasGuest) && !isVisitor(m, p));
 
 export const lacksMembership = (m: Meeting): boolean => newMembersIn(m).some((p) => p.belongsToday === undefined);
 
