@@ -21,8 +21,7 @@ func (h History) Next() (steps []Step) {
 		offer(!terms.IsQuestion && !terms.IsOwn, StepInPart)
 		offer(!terms.IsOwn && stage != Done, StepPassedOn)
 		offer(stage.LacksAnswer(), StepNotYet)
-		offer(stage.LacksAnswer() && stage != Unanswered, StepStoppedWaiting)
-		offer(stage.LacksAnswer(), StepCalledOff)
+		offer(stage.LacksAnswer() && stage != Unanswered, StepStoppedWaiting, StepCalledOff)
 	}
 
 	offer(stage == Done, StepNotYet)

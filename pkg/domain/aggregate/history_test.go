@@ -177,6 +177,15 @@ func TestCallingOffARequestNeedsAReason(t *testing.T) {
 	e.wantLabel(decision.LabelWaiting)
 }
 
+func TestIgnoredRequestCannotBeCalledOff(t *testing.T) {
+	t.Parallel()
+	e, callOff := eveningWith(t, agreement(groupAdvises)), report("", followup.StepCalledOff)
+	callOff.Reason = reason
+
+	e.must(report("", handedOver), report("", stopped))
+	e.try(t, callOff).Refused("decision/step-does-not-fit")
+}
+
 func TestImplementerStatesTheDay(t *testing.T) {
 	t.Parallel()
 	terms := agreement(groupDecides)

@@ -248,7 +248,7 @@ type implementationFacts struct {
 	witnesses []string
 	// done, refused and calledOff say how the implementation ended. explained is true if a delay was explained.
 	done, refused, calledOff, explained bool
-	// isToBeDone is the fold's word. Only then can a decision be late.
+	// isToBeDone is true while the outcome remains to be carried out. Only then can a decision be late.
 	isToBeDone bool
 }
 
