@@ -105,7 +105,11 @@ func (e *Evaluation) DocumentOf(tableName string) *Document {
 	}
 
 	if tableName == marksName {
-		document.Tables = append(document.Tables, *MarksTable(e.peopleTables))
+		marks := *MarksTable(e.peopleTables)
+		if e.HideUserCounts {
+			marks.Rows = nil
+		}
+		document.Tables = append(document.Tables, marks)
 	}
 	if tableName == "" && len(e.received()) > 0 {
 		document.Tables = append(document.Tables, e.receivedTable())

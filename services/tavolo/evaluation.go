@@ -157,9 +157,11 @@ func (c *exportCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		return err
 	}
 
-	_, err = fmt.Fprintf(t.Out, "%s: %s, %s.\n", fileName,
-		terminal.Count("cli/n-decisions", len(evaluation.Roles.Decisions)),
-		terminal.Count("cli/n-departments", len(evaluation.Departments.Rows)))
+	contents := terminal.Count("cli/n-departments", len(evaluation.Departments.Rows))
+	if c.separateTable() == "" { // the decisions are not read for a separate table
+		contents = terminal.Count("cli/n-decisions", len(evaluation.Roles.Decisions)) + ", " + contents
+	}
+	_, err = fmt.Fprintf(t.Out, "%s: %s.\n", fileName, contents)
 	return err
 }
 
