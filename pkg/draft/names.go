@@ -165,8 +165,12 @@ func splitEntries(list string) (entries []string) {
 }
 
 // bracketEndsName reports whether the words after an entry's closing bracket are the next person. They are not in
-// "Robert (Bob) Hale" and "Ada Riva (utente) Comune di Lodi".
+// "Robert (Bob) Hale", "(Chair) Tom Hale" and "Ada Riva (utente) Comune di Lodi".
 func bracketEndsName(entry, rest string) bool {
+	if strings.TrimSpace(bracketsPattern().ReplaceAllString(entry, "")) == "" {
+		return false
+	}
+
 	next := rest
 	if end := strings.IndexAny(rest, "([,;|"); end >= 0 {
 		next = rest[:end]

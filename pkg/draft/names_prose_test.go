@@ -80,6 +80,8 @@ func TestClosingBracket_EndsAName(t *testing.T) {
 		"Ada Monte (Manager), Bice Rovere (Deputy) Carla Fonte (Chair) Dino Prato (Deputy) Ezio Valle, Fede Bosco.": "" +
 			"Ada Monte; Bice Rovere; Carla Fonte; Dino Prato; Ezio Valle; Fede Bosco",
 		"Ada (utente) Leo (infermiere) Pia (familiare)":        "Ada user; Leo professional; Pia family",
+		"(utente) Ada Riva, (infermiere) Leo Dini":             "Ada Riva user; Leo Dini professional",
+		"Ada Riva, (ospite) Leo Dini":                          "Ada Riva; Leo Dini guest",
 		"Ugo (utente) Teo, Lia Neri":                           "Lia Neri; Teo; Ugo user",
 		"Ada Riva [utente]Leo Dini e Pia Conti":                "Ada Riva user; Leo Dini; Pia Conti",
 		"Ada Riva (utente) dott. Ugo De Bassi (psichiatra)":    "Ada Riva user; Ugo De Bassi professional",

@@ -46,7 +46,7 @@ func (r *Recorded) wasReplacedElsewhere(item Item) bool {
 
 // ItemsWithOtherTitle returns the paths of the ids in f whose item has got another title or proposer outside this meeting.
 // Authors who copy their last file reuse such ids by mistake. An item that lists the recorded title among its earlier
-// ones is renamed on purpose.
+// ones is renamed on purpose, but a title that the import ignores is always reported.
 func ItemsWithOtherTitle(f *File, recorded *Recorded) (paths []string) {
 	f = normalize(f)
 	keepErasedTexts(f, recorded)
@@ -55,10 +55,11 @@ func ItemsWithOtherTitle(f *File, recorded *Recorded) (paths []string) {
 	for i, item := range f.Items {
 		known, isKnown := recorded.Items[item.ID]
 		isAlike := item.Title == known.Title && item.ProposedBy == known.ProposedBy
-		if !isKnown || isAlike || slices.Contains(item.EarlierTitles, known.Title) {
+		if !isKnown || isAlike {
 			continue
 		}
-		if !recorded.hasOnAgenda(item.ID) || recorded.wasReplacedElsewhere(item) {
+		seemsReused := !recorded.hasOnAgenda(item.ID) && !slices.Contains(item.EarlierTitles, known.Title)
+		if seemsReused || recorded.wasReplacedElsewhere(item) {
 			paths = append(paths, itemPath(i)+".id")
 		}
 	}

@@ -35,6 +35,7 @@ items: [{id: i1, %s}]
 		{3, "title: Dinner", true, false, "Dinner"},
 		{3, "title: Lunch", true, false, "Lunch"},
 		{4, "title: Meals, earlier_titles: [Lunch]", true, false, "Meals"},
+		{3, "title: Lunch, earlier_titles: [Meals]", false, true, "Meals"},
 	} {
 		f := parse(t, "f", fmt.Appendf(nil, text, step.month, step.item))
 		snapshot := record.snapshot()
