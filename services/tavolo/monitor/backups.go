@@ -157,6 +157,9 @@ func (m *Monitor) inspectBackupFolders(folders BackupFolders) (findings []upkeep
 		findings = append(findings, m.inspectBackupFolder(folders, dir)...)
 	}
 
+	if keys := backup.Read(folders.KeysDir); len(keys.Leftovers()) > 0 && !keys.IsBeingWritten() {
+		findings = append(findings, advice("backup", "upkeep/backup-leftover", "folder", folders.KeysDir)...)
+	}
 	findings = append(findings, m.checkErasureCopy(folders.KeysDir)...)
 	if datadir.SameDisk(folders.DataBackupDir, folders.KeysDir) && hasBackups(folders.KeysDir) { // not two empty mount points
 		findings = append(findings, advice("backup", "upkeep/backup-one-disk")...)
