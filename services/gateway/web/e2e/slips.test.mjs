@@ -1,11 +1,11 @@
 // A secret vote on slips: what the room sees, what becomes of nearly unanimous totals, and a count after the meeting.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { foundCommittee, laptop, phone } from "./committee.mjs";
+import { foundCommittee, hasCopy, laptop, phone } from "./committee.mjs";
 import { beginVote, finishVote } from "./console.mjs";
 import { inspect, photograph } from "./screens.mjs";
 import { everythingStored } from "./stored.mjs";
-import { becomes, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
+import { becomes, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 let tavolo, browser, committee, call;
 before(async () => {
@@ -92,15 +92,21 @@ test("Nearly unanimous slips leave no totals, also after a lost connection", asy
   await Promise.all([lead.close(), ugo.context.close()]);
 });
 
-test("Slips are counted after their meeting has ended", async (t) => {
+test("Slips are counted after their meeting has ended without a connection", async (t) => {
   const meeting = await hold("L'orto");
   const lead = await meeting.show(committee.marta);
   await beginVote(lead);
   await finishVote(lead, { secret: "Su foglietti di carta" });
+  await until("the copy of the vote", () => hasCopy(lead, "DECISION_PHASE_OPEN"));
+  await lead.context().setOffline(true);
+  await lead.reload();
   await lead.locator("#console-end").click();
   await choose(lead, "Conta i foglietti più tardi");
   await press(lead, "Chiudi e leggi il verbale");
-  await lead.waitForURL(/\/minutes$/);
+  const closedHere = lead.getByText("L'incontro è chiuso, ma per ora solo qui.");
+  await closedHere.waitFor();
+  await lead.context().setOffline(false);
+  await closedHere.waitFor({ state: "detached" });
 
   await lead.goto(tavolo.base);
   await lead.getByRole("link", { name: /Conta o annulla il voto/ }).click();

@@ -50,9 +50,12 @@ export function OnTable({ here, item }: { here: Here; item: ItemViewJson | undef
       {d?.phase === "DECISION_PHASE_OPEN" && (
         <Loaded file={terms}>{(m) => <m.OpenObjections d={d} all={here.all} />}</Loaded>
       )}
-      {!item && !here.closed && !here.facilitates && (here.view.previousMinutes || here.view.openPoints?.[0]) && (
-        <Loaded file={since}>{(m) => <m.SinceLastTime here={here} />}</Loaded>
-      )}
+      {!item &&
+        !here.closed &&
+        !here.facilitates &&
+        (here.view.previousMinutes || here.view.laterNotes?.[0] || here.view.openPoints?.[0]) && (
+          <Loaded file={since}>{(m) => <m.SinceLastTime here={here} />}</Loaded>
+        )}
     </div>
   );
 }

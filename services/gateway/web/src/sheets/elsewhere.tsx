@@ -37,6 +37,7 @@ export function ElsewhereSheet(props: Props) {
     ...(!answers.hearing && { [`${id}-hearing`]: { key: "web/elsewhere-lacks-hearing" } }),
     ...(asksFollowed && !answers.followed && { [`${id}-followed`]: { key: "web/elsewhere-lacks-followed" } }),
     ...matterProblems(id, claim),
+    ...props.checkMore?.(),
   });
 
   return (

@@ -111,7 +111,7 @@ const decisionFields = only<DecisionViewJson>(
     summary,
     ballots: only(["participant", "choice"]),
     tally: only(["for", "against", "abstain", "abstainUnknown"]),
-    charter: only(["confirmWithinDays"]),
+    charter: only(["confirmWithinDays", "onSlips"]),
     request: only(["reason", "answerRecordedBy", "sendingRecordedBy"]),
   },
 );
