@@ -236,8 +236,11 @@ func (b Builder) followUpDetails(view *apiv1.ActView) (line doc.Line) {
 	if view.OtherBody != "" {
 		addSentence(b.Say("page/step-body", "who", typed.Isolate(view.OtherBody)))
 	}
-	if followUp.GetByElectorate() {
+	switch {
+	case followUp.GetByElectorate() && b.KeepsFormerWords:
 		addSentence(b.Say("page/by-electorate"))
+	case followUp.GetByElectorate(): // the record does not say that the same people took part
+		addSentence(b.Say("page/by-group-itself"))
 	}
 
 	switch followUp.GetKind() {

@@ -405,6 +405,8 @@ type Builder struct {
 	// Roles has an entry for each person and stakeholder group. An entry (a Judgement) states their role in the
 	// decision, such as "decisive" or "consultative".
 	Roles []*apiv1.Judgement
+	// KeepsFormerWords is true in minutes that were approved before version 1.3.0.
+	KeepsFormerWords bool
 
 	// reader and ownAbsence are empty in the minutes, which read the same for everyone.
 	reader, ownAbsence    string

@@ -248,5 +248,8 @@ func TestRoles_QuestionedAgreementIsNotCalledDecisive(t *testing.T) {
 	for label, want := range map[string]string{"decided": "Decisive", "questioned": "Questioned"} {
 		input.Decision.Summary = &feedv1.Summary{Kind: "decision", Label: label}
 		doctest.Want(t, "role if "+label, doc.PlainText(newBuilder("en", input).sidePanelRoles("")[0].Role), want)
+
+		why := newBuilder("en", input).roleExplanation(&apiv1.WhyResponse{Judgement: input.Roles[0]})
+		doctest.Want(t, "explained role if "+label, doc.PlainText(why[0].Para.Line), want)
 	}
 }

@@ -143,6 +143,10 @@ func loadOwnAbsence(r *site.Request, input Input) (string, error) {
 
 // hasLaterNote shows no words, so it does not count as a read of the meeting. Evaluators get no notes.
 func hasLaterNote(r *site.Request, input Input) (bool, error) {
+	if input.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN { // spares every voter the query
+		return false, nil
+	}
+
 	notes, err := rpc.GetNotes.Unredacted(access.AsCaller(r.Context()), r.API,
 		&apiv1.GetNotesRequest{Workspace: input.Workspace, Session: doc.SessionOf(input.Decision.Id), ForMinutes: true})
 	return laternotes.Readable(notes) != nil, err

@@ -89,7 +89,7 @@ func (b Builder) roleReason(judgement *apiv1.Judgement) string {
 func (b Builder) RoleReason(judgement *apiv1.Judgement) string {
 	text := b.roleReason(judgement)
 	for _, circumstance := range role.Observations(judgement.Flags, judgement.CanStop) {
-		// Citations keep this flag on what was replaced or reversed, which can no longer be late.
+		// Citations keep this flag on what is no longer to be done, and so cannot be late.
 		if circumstance != "not_implemented" || requeststage.Of(b.Decision.GetSummary()).IsToBeDone() {
 			text += " " + b.Say("flag/"+circumstance)
 		}

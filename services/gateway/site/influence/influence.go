@@ -141,7 +141,7 @@ func thanksPage(loc doc.Locale, title string, decisions []*apiv1.DecisionRoles) 
 	}
 
 	for _, d := range decisions {
-		wording, role := loc.Quoted(d.Summary.GetWording()), loc.MarkWord(d.Roles[0].Role)
+		wording, role := loc.Quoted(d.Summary.GetWording()), doc.PlainText(loc.RoleIn(d.Summary, d.Roles[0].Role))
 		page.Links = append(page.Links, doc.Link{
 			Text: wording + ": " + role + ". " + loc.Say("page/influence-why"),
 			Href: "/w/" + url.PathEscape(d.Workspace) + "/d/" + url.PathEscape(doc.FullID(d)) + "/why",

@@ -1,6 +1,7 @@
 package minutes
 
 import (
+	"cmp"
 	"net/http"
 	"net/url"
 	"slices"
@@ -62,12 +63,13 @@ func saveCorrection(r *site.Request) error {
 		return decider.Refuse("gateway/unreadable", "encoding", "form")
 	}
 
-	view, err := site.LoadSession(r)
-	if err != nil {
-		return r.ShowFormError(err, 0, showProblem)
-	}
-	group, err := site.LoadInitiative(r, r.PathValue("session"))
-	if err != nil {
+	retryPage := correctionPage(r, values, r.Say("page/unsent-what"))
+	view, sessionErr := site.LoadSession(r)
+	group, groupErr := site.LoadInitiative(r, r.PathValue("session"))
+	if err := cmp.Or(sessionErr, groupErr); err != nil {
+		if r.IsTemporary(err) {
+			return r.OfferRetry(r.Refusal(err), retryPage)
+		}
 		return r.ShowFormError(err, 0, showProblem)
 	}
 
@@ -89,6 +91,7 @@ func saveCorrection(r *site.Request) error {
 	note := &commandv1.TakeNotes{Workspace: r.Workspace(), Session: r.PathValue("session"), Item: session.Later, Edits: edits}
 	return r.Submit(values, site.FormCommand{
 		Command: note, Input: commandID, Next: minutesPath(r) + "#after-approval", ShowProblem: showProblem,
+		RetryPage: retryPage,
 	})
 }
 

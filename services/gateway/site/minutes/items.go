@@ -89,6 +89,7 @@ func (b builder) contributionLine(contribution *apiv1.ContributionView, allOnIte
 func (b builder) decisionSection(decision *apiv1.DecisionView) doc.Block {
 	renderer := decisions.Builder{People: b.People, Decision: decision}
 	renderer.Roles = b.roles(decision)
+	renderer.KeepsFormerWords = !b.input.Session.GetMinutesFrame().GetRolesAsOnPages()
 
 	sectionID := "decision-" + strings.TrimPrefix(decision.Id, doc.SessionOf(decision.Id)+":")
 	title, whose := doc.UserText(feedv1.Wording(decision)), b.outcomeWords(decision).Whose
@@ -169,14 +170,22 @@ func (b builder) roleTable(renderer decisions.Builder) doc.Block {
 	}
 
 	table := b.Table("page/roles-caption", "page/who", "page/role", "page/reason")
+	addRow := func(who string, key explanation) {
+		table.AddRow(doc.Plain(who), b.roleName(key.role), doc.Plain(key.reason))
+	}
+
+	// Sides have rows of their own, because "Family members; Gino" would print a side beside a name.
 	for _, key := range explanations {
-		who := sides[key]
-		if names := people[key]; len(names) > maxShortRows && b.input.ShortenTables {
-			who = append(who, b.listPeople(nil, len(names)))
-		} else if len(names) > 0 {
-			who = append(who, b.listPeople(names, 0))
+		if len(sides[key]) > 0 {
+			addRow(strings.Join(sides[key], "; "), key)
 		}
-		table.AddRow(doc.Plain(strings.Join(who, "; ")), b.roleName(key.role), doc.Plain(key.reason))
+	}
+	for _, key := range explanations {
+		if names := people[key]; len(names) > maxShortRows && b.input.ShortenTables {
+			addRow(b.listPeople(nil, len(names)), key)
+		} else if len(names) > 0 {
+			addRow(b.listPeople(names, 0), key)
+		}
 	}
 	return doc.Block{Table: table}
 }

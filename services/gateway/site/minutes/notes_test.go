@@ -161,6 +161,19 @@ func TestMinutes_NameRolesAsThePagesDo(t *testing.T) {
 	}
 }
 
+func TestMinutes_KeepTheApprovedWordsOnAReplacement(t *testing.T) {
+	t.Parallel()
+
+	for isOfToday, want := range map[bool]string{false: "The same voters did this.", true: "The group itself did this."} {
+		input := demoInput(t)
+		input.Session.MinutesFrame = &apiv1.MinutesFrame{RolesAsOnPages: isOfToday}
+		input.Session.Items[0].Decisions[0].Acts = []*apiv1.ActView{
+			{Act: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_REVERSED, ByElectorate: true}},
+		}
+		doctest.WantTexts(t, "minutes", doctest.Markdown(t, buildMinutes("en", input)), want)
+	}
+}
+
 func TestPaperIsLargeAndInEasyItalian(t *testing.T) {
 	t.Parallel()
 
