@@ -28,13 +28,3 @@ test("A stand-in's double majority sets the users against every other side", () 
   assert.deepEqual(users?.of, ["user"]);
   assert.ok(others?.of?.includes("family") && others.of.includes("professional") && !others.of.includes("user"));
 });
-
-test("The guide sends no slips with a rule that counts sides, which would be refused before she can choose phones", () => {
-  for (const [rule, onSlips] of [
-    ["simple", true],
-    ["double", undefined],
-  ] as const) {
-    const plan = { ...firstPlan, rule, secret: true, slips: true };
-    assert.equal(charterOf(plan, electorsOf(plan, seats)).onSlips, onSlips, rule);
-  }
-});

@@ -21,7 +21,7 @@ import type { Begun } from "./plan";
 import { SecretWay } from "./secretway";
 import "./decide.css";
 import { isBySides, UnstatedSides } from "./unstated";
-import { type VoteKind, kindProblems, kindTerms, needsPhones } from "./votekind";
+import { type VoteKind, kindProblems, kindTerms } from "./votekind";
 
 interface Props {
   workspace: string;
@@ -137,11 +137,12 @@ function firstQuestion(item: ItemViewJson): string {
 }
 
 // A slip does not show the side of its voter.
+const countsSides = (offered: VoteRuleJson | undefined): boolean => Boolean(offered?.rule?.constituencies?.length);
 
 function announcementOf(item: ItemViewJson, rule: VoteRuleJson | undefined, draft: Draft): Announcement {
   const { text, number: takesUp = 0 } = proposalOf(item) ?? {};
   const isSecret = draft.secret && !rule?.secretObstacle;
-  const way = draft.slips && !needsPhones(rule?.rule) ? { onSlips: true } : { boxed: true };
+  const way = draft.slips && !countsSides(rule) ? { onSlips: true } : { boxed: true };
   const { charter, ...ratifier } = kindTerms(draft.voteKind);
   return {
     question: draft.question.trim(),
@@ -211,7 +212,7 @@ function Terms({ rule, ...step }: StepProps & { rule: VoteRuleJson }) {
   const check = (): Problems => ({
     ...(draft.secret && notSecret && { "decide-secret": { key: notSecret } }),
     ...(asksWay && draft.slips === undefined && { "decide-way": { key: "web/way-lacks" } }),
-    ...(asksWay && draft.slips && needsPhones(rule?.rule) && { "decide-way": { key: "web/way-sides" } }),
+    ...(asksWay && draft.slips && countsSides(rule) && { "decide-way": { key: "web/way-sides" } }),
     ...kindProblems(draft.voteKind),
   });
 
@@ -252,7 +253,7 @@ function Terms({ rule, ...step }: StepProps & { rule: VoteRuleJson }) {
           id="decide-way"
           slips={draft.slips}
           set={(slips) => change({ slips })}
-          countsSides={needsPhones(rule?.rule)}
+          countsSides={countsSides(rule)}
         />
       )}
       {asksWay && draft.slips === false && (

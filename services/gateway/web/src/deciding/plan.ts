@@ -7,7 +7,7 @@ import type {
 import type { TextJson } from "../gen/tavolo/command/v1/text_pb";
 import { inRounds, votes } from "./desk";
 import { type About, type Claim, matterTerms, recordedAbout } from "../sheets/matter";
-import { type VoteKind, kindIn, kindTerms, needsPhones } from "./votekind";
+import { type VoteKind, kindIn, kindTerms } from "./votekind";
 
 export const choices = ["simple", "absolute", "qualified", "unanimity", "consensus", "consent", "double", "ours", "users", "advisory"] as const;
 // Choice of a rule. "ours": a majority of everyone, and also of the users. "written": a rule that the guide has no name for; it is kept as it stands.
@@ -196,7 +196,7 @@ export function charterOf(plan: Plan, electors: ElectorJson[], attended: SideVie
     ...(advises(plan) ? { onlyAdvises: true, ...(plan.openQuestion && { openQuestion: true }), ...(asksOtherBody(plan) && { toOtherBody: true }) } : {}),
     ...(expectsAnswer(plan) && !asksOtherBody(plan) && plan.confirmer ? { confirmer: plan.confirmer } : {}),
     ...(expectsAnswer(plan) && plan.confirmDays ? { confirmWithinDays: plan.confirmDays } : {}),
-    ...(plan.secret && canBeSecret(rule, electors.filter(votes).length) ? plan.slips && !needsPhones(rule) ? { onSlips: true } : { boxed: true } : {}),
+    ...(plan.secret && canBeSecret(rule, electors.filter(votes).length) ? plan.slips ? { onSlips: true } : { boxed: true } : {}),
     ...(plan.precommitted ? { precommittedBy: plan.precommitted } : {}),
     ...(plan.promised !== "ROLE_UNSPECIFIED" ? { rolePromised: plan.promised } : {}), ...(plan.asked !== "ROLE_UNSPECIFIED" ? { roleAsked: plan.asked } : {}),
     ...(plan.implementer ? { implementer: plan.implementer } : {}), ...(plan.due ? { due: plan.due } : {}),

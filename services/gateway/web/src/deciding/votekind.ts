@@ -59,6 +59,3 @@ export function kindIn({ onlyAdvises, ratification, rule }: CharterJson = {}): K
   if (onlyAdvises || ratification === "RATIFICATION_MERIT") return "asked";
   return rule?.method === "METHOD_SOLE" ? undefined : "decided";
 }
-
-// A slip has no side, so a rule that counts sides needs phones.
-export const needsPhones = (rule: CharterJson["rule"]): boolean => Boolean(rule?.constituencies?.length);

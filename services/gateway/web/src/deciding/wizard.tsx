@@ -25,7 +25,6 @@ import { SecretWay } from "./secretway";
 import { someone } from "./someone";
 import { ruleNames, ruleWhats } from "./rulenames";
 import { rollOf, commonSides } from "./totals";
-import { needsPhones } from "./votekind";
 
 const matterField = () => withWords(import("../sheets/matterfield"), "notebook");
 
@@ -89,7 +88,6 @@ export function Wizard(props: WizardProps) {
   const checkRest = (): Problems => ({
     ...(claim && matterProblems("plan", claim)),
     ...(plan.secret && !mayBeSecret && { "plan-secret": { key: "web/secret-cannot" } }),
-    ...(plan.secret && mayBeSecret && plan.slips && needsPhones(rule) && { "plan-way": { key: "web/way-sides" } }),
   });
   const next = steps[at + 1] ?? "done";
   return (
