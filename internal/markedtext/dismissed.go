@@ -24,25 +24,34 @@ func (n *Names) KeepFullNames(t Text) (kept Text) {
 	return kept
 }
 
-// findFullNames tries each word as a beginning, so that the result does not depend on the names before it, which an erasure
-// can remove.
+// findFullNames tries each word as a beginning, and each form besides the longest, so that the result does not depend on
+// the words around a name, which an erasure can remove.
 func (n *Names) findFullNames(text string) (fullNames []foundName) {
 	for words := splitWords(text); len(words) > 0; words = words[1:] {
-		form := n.match(words)
-		if form == nil {
-			continue
-		}
-
-		count := len(form.words)
-		if rest := words[count:]; len(rest) > 0 && strings.TrimSpace(text[words[count-1].end:rest[0].start]) == "" {
-			isBearer := func(id string) bool { return slices.Contains(form.bearers, id) }
-			if next := n.match(rest); next != nil && slices.ContainsFunc(next.bearers, isBearer) {
-				count += len(next.words)
+		for _, form := range n.byFirstWord[words[0].folded] {
+			if !form.begins(words) {
+				continue
 			}
-		}
-		if count > 1 {
-			fullNames = append(fullNames, foundName{words[0].start, words[count-1].end, form})
+
+			count := len(form.words)
+			if rest := words[count:]; len(rest) > 0 && strings.TrimSpace(text[words[count-1].end:rest[0].start]) == "" {
+				count += n.wordsOfSameBearer(form, rest)
+			}
+			if count > 1 {
+				fullNames = append(fullNames, foundName{words[0].start, words[count-1].end, form})
+			}
 		}
 	}
 	return fullNames
+}
+
+// wordsOfSameBearer returns how many of the first words name a person who also has the form.
+func (n *Names) wordsOfSameBearer(form *Form, words []word) int {
+	isBearer := func(id string) bool { return slices.Contains(form.bearers, id) }
+	for _, next := range n.byFirstWord[words[0].folded] {
+		if next.begins(words) && slices.ContainsFunc(next.bearers, isBearer) {
+			return len(next.words)
+		}
+	}
+	return 0
 }

@@ -118,13 +118,18 @@ func (n *Names) add(form *Form, person Person) {
 
 func (n *Names) match(words []word) *Form {
 	for _, form := range n.byFirstWord[words[0].folded] {
-		typed := words[:min(len(words), len(form.words))]
-		if sameWords(form.words, typed) && hasAccentsOf(form.words, typed) &&
-			(words[0].capital || !form.NeedsCapital) && (!form.IsNickname || allCapital(typed)) {
+		if form.begins(words) {
 			return form
 		}
 	}
 	return nil
+}
+
+// begins reports whether the words start with the form.
+func (form *Form) begins(words []word) bool {
+	typed := words[:min(len(words), len(form.words))]
+	return sameWords(form.words, typed) && hasAccentsOf(form.words, typed) &&
+		(words[0].capital || !form.NeedsCapital) && (!form.IsNickname || allCapital(typed))
 }
 
 // minWordLetters keeps initials and most particles from counting as a name by themselves.

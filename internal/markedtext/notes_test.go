@@ -38,7 +38,7 @@ func newNotebook(names ...string) *notebook {
 
 func (b *notebook) join(name string, at time.Time) {
 	id, _, _ := strings.Cut(strings.ToLower(name), " ")
-	b.group.Members = append(b.group.Members, initiative.Member{Participant: id, Name: sealed(name), Since: at})
+	b.group.Members = append(b.group.Members, initiative.Member{Participant: id, Name: sealed(name), EnrolledAt: at})
 }
 
 func (b *notebook) write(runs ...*commandv1.TextRun) markedtext.Text {

@@ -214,6 +214,17 @@ func TestNameThatOverlapsAnotherStaysHidden(t *testing.T) {
 	}
 }
 
+func TestLongerNameDoesNotUncoverAFullName(t *testing.T) {
+	r := newRecord(t)
+	r.enrol("l", "Anna De Luca")
+	r.enrol("c", "Anna Costa")
+	wording := r.write(markedtext.Text{{Typed: "Luca", NotAName: true}, {Typed: " Anna Costa viene"}})
+
+	if got, want := r.readOutside(wording), "[…] viene"; got != want {
+		t.Errorf("outsiders read %q, want %q", got, want)
+	}
+}
+
 func TestNewcomerChangesNoWordOfApprovedMinutes(t *testing.T) {
 	r := newRecord(t)
 	r.append(aggregate.Session, "g:s", &eventv1.SessionPrepared{}, &eventv1.SessionOpened{})
