@@ -4,7 +4,7 @@ import type { GuessedDecisionJson, ReadDocumentResponseJson } from "../src/gen/t
 import type { InitiativeViewJson, StandingRuleViewJson } from "../src/gen/tavolo/api/v1/record_pb";
 import { readPastMeeting, writePastMeeting } from "../src/offline/drafts";
 import { looked, unseen } from "../src/past/asked";
-import { fileOf } from "../src/past/file";
+import { fileOf, formerMembersOf } from "../src/past/file";
 import { possibleGuests } from "../src/past/guests";
 import { lacksKind, withKind } from "../src/past/kind";
 import { withHabits } from "../src/past/habits";
@@ -68,6 +68,17 @@ test("A member keeps their short id and constituency", () => {
   assert.match(String(f.participants[2]?.id), /^p-[0-9a-f]{10}$/);
   assert.equal(f.participants[2]?.name, "Mirto");
   assert.deepEqual(f.initiative, { id: "csm", title: "Orari", scope: "area", area: "other" });
+});
+
+test("An earlier guest with a say becomes a former member under her id in the file", () => {
+  const alba = { participant: "x9", ref: "g1", name: "Alba", guest: true };
+  const listed = { ...member(alba), belongsToday: false };
+  const former = (hasSay: boolean) =>
+    formerMembersOf(meeting({ say: { [listed.id]: hasSay } }, { people: [member(ada), listed] }), {
+      ...view,
+      guests: [alba],
+    });
+  assert.deepEqual([former(true), former(false)], [["g1"], []]);
 });
 
 test("A past meeting is over, also if its end is unknown", () => {

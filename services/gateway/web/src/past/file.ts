@@ -12,6 +12,7 @@ import {
   isCount,
   isVisitor,
   knownIn,
+  newMembersIn,
   notesOf,
   number,
   otherBody,
@@ -28,10 +29,21 @@ interface Source {
   ids: Map<string, string>;
 }
 
+function idsInFile(m: Meeting, view: InitiativeViewJson): Source["ids"] {
+  const refs = new Map(knownIn(view).map((p) => [p.participant, p.ref]));
+  return new Map(m.people.map((p) => [p.id, p.known ? fileId(refs.get(p.known) ?? "") : p.id]));
+}
+
+// formerMembersOf returns the file's ids of the new members who do not belong to the group today.
+export function formerMembersOf(m: Meeting, view: InitiativeViewJson): string[] {
+  const ids = idsInFile(m, view);
+  return newMembersIn(m).flatMap((p) => (p.belongsToday ? [] : (ids.get(p.id) ?? [])));
+}
+
 export function fileOf(m: Meeting, workspace: string, view: InitiativeViewJson) {
   const { id = "", title, scope, area, stage } = view.initiative ?? {};
   const members = new Map(knownIn(view).map((p) => [p.participant ?? "", p]));
-  const ids = new Map(m.people.map((p) => [p.id, p.known ? fileId(members.get(p.known)?.ref ?? "") : p.id]));
+  const ids = idsInFile(m, view);
   const source = { m, ids, terms: termsOf(m, view.standingRules) };
   const at = (hour: string) => (hour ? `${m.day}T${hour}` : m.day);
 

@@ -10,7 +10,7 @@ import { over } from "../typed";
 import { say, t } from "../words";
 import { looked, minor, unseen } from "./asked";
 import type { Draft } from "./draft";
-import { encoded, fileOf } from "./file";
+import { encoded, fileOf, formerMembersOf } from "./file";
 import { lacksKind, lacksMatter } from "./kind";
 import {
   type Meeting,
@@ -23,7 +23,6 @@ import {
   maxPlace,
   maxTitle,
   maxWords,
-  newMembersIn,
   otherBody,
 } from "./meeting";
 import { contraryOutcome, lacksAnswer, preview, usersIn } from "./preview";
@@ -81,7 +80,7 @@ export function Recording({ draft }: { draft: Draft }) {
     const receipt = await tell("MinutesService/ImportMinutes", {
       name: t("web/past"),
       file: encoded(fileOf(m, workspace, view)),
-      formerMembers: newMembersIn(m).flatMap((p) => (p.belongsToday ? [] : [p.id])),
+      formerMembers: formerMembersOf(m, view),
       ...(corrects && { because: because.trim() }),
     });
     const approved = m.approves && draft.nearby.toApprove?.id;
