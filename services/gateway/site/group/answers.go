@@ -128,7 +128,8 @@ func (s pageState) newAnswersPage(year uint32, outcomes []*apiv1.ListedOutcome) 
 			}
 		case label == decision.LabelUnsent:
 			page.Unsent = append(page.Unsent, row)
-		case answerCode(summary) == "called_off" && request.GetSentAt() == nil: // no one was asked
+		case answerCode(summary) == "called_off" && request.GetSentAt() == nil: // no one was asked, so it is not counted
+			page.Answered = append(page.Answered, row)
 		case label.Waits():
 			row.Day = ""
 			row.ResultNote, row.Result = s.waitedSince(request.GetSentAt())

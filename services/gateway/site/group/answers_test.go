@@ -41,7 +41,7 @@ func TestAnswersPage_TellsAnswersFromWaitsAndOwnDecisions(t *testing.T) {
 	doctest.Want(t, "outcomes", page.Outcomes, "We decided 1 thing ourselves and asked for 4.")
 	doctest.Want(t, "summary", page.Summary, "Of 4 requests: 1 yes, 1 in part and 2 without an answer.")
 	doctest.Want(t, "answered, waiting, unsent and decided",
-		[]int{len(page.Answered), len(page.Waiting), len(page.Unsent), len(page.Decided)}, []int{3, 1, 1, 1})
+		[]int{len(page.Answered), len(page.Waiting), len(page.Unsent), len(page.Decided)}, []int{4, 1, 1, 1})
 	doctest.Want(t, "result of a decision without a day", page.Decided[0].Result, "")
 
 	html := doctest.HTML(t, "en", page)
