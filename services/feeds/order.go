@@ -168,6 +168,7 @@ func (idx *entryIndex) importWorkspace(ctx context.Context, ws string) (imported
 func (idx *entryIndex) assignNumbers(ctx context.Context, response *feedv1.FeedEntriesResponse) error {
 	entries := response.Entries
 	numbers := make([]uint64, len(entries))
+	fetchedAt := idx.clock() // before the write, so that an entry's age in the cache includes the wait for the disk
 	err := sqlq.Write(ctx, idx.store.db, func(tx sqlq.Conn) error {
 		var lastNumber int64
 		if err := tx.Query(`SELECT coalesce(max(n), 0) FROM entry`).Scan(&lastNumber); err != nil {
@@ -214,7 +215,7 @@ func (idx *entryIndex) assignNumbers(ctx context.Context, response *feedv1.FeedE
 
 	for i, published := range entries {
 		if !published.Withheld {
-			idx.entryCache.Add(numbers[i], cachedEntry{published.Entry, idx.clock(), response.Sequence})
+			idx.entryCache.Add(numbers[i], cachedEntry{published.Entry, fetchedAt, response.Sequence})
 		}
 	}
 
