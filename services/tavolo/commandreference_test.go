@@ -17,9 +17,9 @@ import (
 
 const commandReferencePath = "../../docs/commands.md"
 
-const commandReferenceStart = "# Commands\n\n" +
-	"This page lists the commands, and the settings of `serve`. `tavolo help COMMAND` and `man tavolo` explain every\n" +
-	"flag, and name the variable that can set it, such as `TAVOLO_PUBLIC_URL` for `--public-url`.\n\n" +
+const commandReferenceStart = "# Settings of the server\n\n" +
+	"These are the flags of `tavolo serve`. `tavolo help` lists all commands. `tavolo help COMMAND` and `man tavolo`\n" +
+	"explain every flag, and name the variable that can set it, such as `TAVOLO_PUBLIC_URL` for `--public-url`.\n\n" +
 	"<!-- Written by: go test ./services/tavolo -run CommandReference -update -->\n"
 
 var documentInHelp = regexp.MustCompile(`[\w/-]+\.md`)
@@ -31,13 +31,7 @@ func commandReference(t *testing.T) string {
 	var page strings.Builder
 	page.WriteString(commandReferenceStart)
 
-	heading := ""
 	for _, leaf := range program.Leaves(true) {
-		if title := leaf.ClosestGroup().Title; title != heading {
-			heading = title
-			fmt.Fprintf(&page, "\n## %s\n", strings.TrimSuffix(title, ":"))
-		}
-		fmt.Fprintf(&page, "\n### %s\n%s\n", leaf.Path(), leaf.Help)
 		if leaf.Path() == "serve" { // an operator sets these in a file, without the help at hand
 			writeFlags(&page, leaf)
 		}
