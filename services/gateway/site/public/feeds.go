@@ -48,7 +48,7 @@ func feedsPage(loc doc.Locale, base, natsURL string, offersMail bool) doc.Docume
 		loc.Section("news", "page/feeds-reader",
 			paragraph("page/feeds-reader-free"), codeBlock("public-atom", base+"/public/feed.atom")),
 		loc.Section("calendar", "page/feeds-calendar",
-			paragraph("page/feeds-calendar-free"), codeBlock("public-ics", base+"/public/calendar.ics")))
+			paragraph("page/feeds-calendar-free"), codeBlock("public-ics", base+"/public/calendar.ics?decisions=true")))
 	guarantees := loc.Lines("page/feeds-promise-order", "page/feeds-promise-id", "page/feeds-promise-again",
 		"page/feeds-promise-people", "page/feeds-promise-recall")
 

@@ -31,6 +31,7 @@ func TestFeedsPageIsPublic(t *testing.T) {
 	} {
 		page := server.Get("/feeds?lang="+lang, Anonymous...).WantOK()
 		page.WantBody(title, `<html lang="`+lang+`">`, "curl -N -H", server.URL("/v1/feeds/atom"))
+		page.WantBody(server.URL("/public/calendar.ics?decisions=true"))
 		page.WantBodyWithout("{{", "…", "page/", "onclick", "<script>", "style=")
 		doctest.WantUniqueIDs(t, page.Body)
 
