@@ -128,7 +128,8 @@ func (s pageState) newAnswersPage(year uint32, outcomes []*apiv1.ListedOutcome) 
 			}
 		case label == decision.LabelUnsent:
 			page.Unsent = append(page.Unsent, row)
-		case answerCode(summary) == "called_off" && request.GetSentAt() == nil: // no one was asked, so it is not counted
+		case answerCode(summary) == "called_off" && request.GetSentAt() == nil:
+			row.AnswerNote = s.Say("page/board-not-sent")
 			page.Answered = append(page.Answered, row)
 		case label.Waits():
 			row.Day = ""

@@ -46,7 +46,7 @@ func TestAnswersPage_TellsAnswersFromWaitsAndOwnDecisions(t *testing.T) {
 
 	html := doctest.HTML(t, "en", page)
 	doctest.WantTexts(t, "page", html, "one member asked the management", "One &lt;driver&gt;", "Written down by the group",
-		"for the town", "since 4 Mar 2027: <b>9 months", "Never answered", "Not recorded as done")
+		"for the town", "since 4 Mar 2027: <b>9 months", "Never answered", "Not recorded as done", "Not recorded as sent")
 	doctest.WantNoTexts(t, "page", html, "The bus ends")
 }
 
