@@ -124,8 +124,21 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 		"/w/" + DSM + "/s/" + longSession + "/minutes",
 		"/v1/workspaces/" + DSM + "/sessions/" + longSession + "/minutes.md",
 	} {
-		if body := giulia.ExpectPage(path, nil, http.StatusOK, "001 €", "Basta così"); len(body) < longTexts*59_000 {
-			t.Errorf("%s has %d bytes, want every text in full", path, len(body))
+		body, status := readPatiently(giulia, path)
+		if status != http.StatusOK || len(body) < longTexts*59_000 {
+			t.Fatalf("%s has status %d and %d bytes, want 200 and every text in full: %.500s", path, status, len(body), body)
+		}
+		ExpectTexts(t, path, body, "001 €", "Basta così")
+	}
+}
+
+// readPatiently asks again after a timeout, because the race detector makes a megabyte of text ten times slower, and
+// other tests share the processors. A response that is too large for the bus fails every time.
+func readPatiently(b *Browser, path string) (body string, status int) {
+	for range 3 {
+		if body, _, status = b.Page(path, nil); status != http.StatusGatewayTimeout {
+			break
 		}
 	}
+	return body, status
 }
