@@ -29,9 +29,14 @@ func TestScreensReadNoMoreRowsAsHistoryGrows(t *testing.T) {
 		t.Fatal("the home page read no rows, want the log of the views to count them")
 	}
 
-	// Lists of rare things, such as questionnaires and refused items, are not yet a page long. One row for each further
-	// meeting is three times as many.
-	tolerance := int64(4 * (longYears - shortYears))
+	// The tolerance must stay below 12 rows a year, which is one for each further meeting.
+	const (
+		// Lists of rare things, such as questionnaires and refused items, are not yet a page long.
+		rareRowsPerYear = 4
+		// If the feeds poll the views between the ballot and the screen, the screen finds their lookups cached.
+		rowsOfOnePoll = 6
+	)
+	tolerance := int64(rareRowsPerYear*(longYears-shortYears) + rowsOfOnePoll)
 	for name, read := range long {
 		if read.rows > short[name].rows+tolerance {
 			t.Errorf("%s reads %d rows after %d years, want about %d as after %d",
