@@ -125,8 +125,10 @@ func (h *drawnHistory) take(step followup.Step, day int) {
 	}
 }
 
+// page names the year, because the gateway takes the current one from the real clock.
 func (h *drawnHistory) page(path string) string {
-	return html.UnescapeString(h.operator.ExpectPage("/w/"+h.workspace+path+"?lang=en", nil, http.StatusOK))
+	address := fmt.Sprintf("/w/%s%s?lang=en&year=%d", h.workspace, path, historyStart.Year())
+	return html.UnescapeString(h.operator.ExpectPage(address, nil, http.StatusOK))
 }
 
 func (h *drawnHistory) checkOwnPage(t *testing.T, summary *feedv1.Summary) {

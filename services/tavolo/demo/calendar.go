@@ -8,7 +8,7 @@ const (
 	shortestYear = 14 * week
 )
 
-// calendar puts all past meetings into one calendar year, because pages open on the latest year with decisions. They
+// calendar puts all past meetings into one calendar year, so that the sheet of one year shows all of them. They
 // move closer together to fit into the current year or, while that is too young, back into the year before.
 type calendar struct {
 	today time.Time

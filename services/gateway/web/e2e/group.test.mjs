@@ -73,7 +73,7 @@ test("The start of the group fits two screens, and the other tabs show one page 
 test("From home, three taps and one word lead to a decision of years ago", async () => {
   const { decisions } = await call("GroupService/ListGroupDecisions", {
     initiative,
-    page: { year: new Date().getFullYear() - 7 },
+    page: { year: 2019 },
   });
   const { id, summary } = decisions[0].decision;
   const word = summary.wording.match(/\p{L}+/gu).toSorted((a, b) => b.length - a.length)[0];
