@@ -77,7 +77,13 @@ func (s *State) SaysNo(participant, code string) bool {
 		i, ok := s.indexByID[seat]
 		return ok && s.Members[i].SaysNo(code)
 	}
-	return saysNo(participant) || saysNo(s.CanonicalID(participant))
+
+	// An erasure is no refusal of words. If she did refuse them, passRefusalsOn has given that to the duplicate.
+	firstSeat := s.CanonicalID(participant)
+	if code == WordsInMinutes && s.IsErased(firstSeat) {
+		return saysNo(participant)
+	}
+	return saysNo(participant) || saysNo(firstSeat)
 }
 
 // ShowsSide reports whether a participant agreed that the group reads their side beside their name.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"tavolo/pkg/domain/initiative"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -59,4 +60,17 @@ func TestMergedParticipant_KeepsTheirTasks(t *testing.T) {
 	done := asParticipant("u1", endTask(taskDone))
 	scenario(t).Given(opened, u1, u2, taken).When(done).Refused("initiative/task-of-another")
 	scenario(t).Given(opened, u1, u2, taken, mergedTwo).When(done).Then(&eventv1.TaskEnded{Number: 1, End: taskDone})
+}
+
+func TestErasedFirstSeat_HidesTheDuplicatesWordsOnlyAfterANo(t *testing.T) {
+	t.Parallel()
+	for _, given := range []bool{true, false} {
+		answer := &eventv1.ConsentStated{Participant: "u1", Consent: initiative.WordsInMinutes, Given: given}
+		s := scenario(t).Given(opened, u1, u2, mergedTwo, answer, &eventv1.ParticipantForgotten{Participant: "u1"}).State()
+
+		hidesName, hidesWords := s.SaysNo("u2", initiative.NameInMinutes), s.SaysNo("u2", initiative.WordsInMinutes)
+		if !hidesName || hidesWords == given {
+			t.Errorf("consent %t: hides the name %t and the words %t, want true and %t", given, hidesName, hidesWords, !given)
+		}
+	}
 }
