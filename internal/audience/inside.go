@@ -35,13 +35,29 @@ func (a Audience) Withholds(text decider.Words, group *initiative.State) bool {
 // WithRefusalsOfFirstSeat gives a merged duplicate the person's refusals of her name and words, for code that reads a
 // member's consents without knowing the merges of group.
 func WithRefusalsOfFirstSeat(group *initiative.State, member initiative.Member) initiative.Member {
-	for _, code := range []string{initiative.NameInMinutes, initiative.WordsInMinutes} {
-		if !member.SaysNo(code) && group.SaysNo(member.Participant, code) {
-			hasCode := func(consent initiative.Consent) bool { return consent.Code == code }
-			member.Consents = append(slices.DeleteFunc(slices.Clone(member.Consents), hasCode), initiative.Consent{Code: code})
-		}
+	firstID := group.CanonicalID(member.Participant)
+	if firstID == member.Participant {
+		return member
+	}
+
+	refuse := func(code string) {
+		hasCode := func(consent initiative.Consent) bool { return consent.Code == code }
+		member.Consents = append(slices.DeleteFunc(slices.Clone(member.Consents), hasCode), initiative.Consent{Code: code})
+	}
+	if !member.SaysNo(initiative.NameInMinutes) && group.SaysNo(firstID, initiative.NameInMinutes) {
+		refuse(initiative.NameInMinutes)
+	}
+	isRefusingFirstSeat := func(m initiative.Member) bool { return m.Participant == firstID && hasRefusedWords(&m) }
+	if !hasRefusedWords(&member) && slices.ContainsFunc(group.Members, isRefusingFirstSeat) {
+		refuse(initiative.WordsInMinutes)
 	}
 	return member
+}
+
+// hasRefusedWords ignores an erasure, which hides only the name, because a note's sentence is the group's.
+func hasRefusedWords(member *initiative.Member) bool {
+	answers := initiative.Member{Consents: member.Consents}
+	return answers.SaysNo(initiative.WordsInMinutes)
 }
 
 // MarksErasures reports whether the reader gets gaptext.Erased for any text whose key or author is gone (see
@@ -70,10 +86,8 @@ func (p Place) Privacy(group *initiative.State) func(participant string) markedt
 	byID := map[string]markedtext.Privacy{}
 	for i := range group.Members {
 		m := &group.Members[i]
-		// Erasure alone hides only the name, because the sentence is the group's. An earlier refusal still holds.
-		answers := initiative.Member{Consents: m.Consents}
 		switch {
-		case answers.SaysNo(initiative.WordsInMinutes):
+		case hasRefusedWords(m):
 			byID[m.Participant] = markedtext.Withheld
 		case m.SaysNo(initiative.NameInMinutes), needsConsent && group.MinutesWithoutNames,
 			needsConsent && (m.Refuses(initiative.NameInMinutes) || m.Refuses(initiative.WordsInMinutes)):

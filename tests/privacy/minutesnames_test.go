@@ -246,6 +246,30 @@ func TestRefusedWordsLeaveAMergedSeatToo(t *testing.T) {
 	}
 }
 
+func TestErasingAMergedSeatNeitherMakesNorEndsARefusal(t *testing.T) {
+	t.Parallel()
+	for want, allowsWords := range map[string]bool{"porta le chiavi": true, "!porta le chiavi": false} {
+		r := openWordingRecord(t, "Riunione", "Notizie")
+		first, second := r.operator.AddByName("Mafalda Corvi", "user"), r.operator.AddByName("Mafi Corvi", "user")
+		r.operator.SendAll(
+			&commandv1.TakeNotes{Workspace: DSM, Session: wordingSession, Item: wordingItem, Edits: []*commandv1.ParagraphEdit{
+				{Paragraph: "a", Text: ClearText("Mafi porta le chiavi.")},
+			}},
+			&commandv1.StateConsents{Workspace: DSM, Initiative: Orari, Participant: first, Consents: []*eventv1.ConsentStated{
+				{Participant: first, Consent: "words_in_minutes", Given: allowsWords},
+			}},
+			closeWordingSession,
+		)
+		r.approveMinutes()
+		MustCallAs[apiv1.MergeSeatsResponse](r.operator,
+			&apiv1.MergeSeatsRequest{Workspace: DSM, Initiative: Orari, Participant: second, With: first})
+		r.erase(second)
+
+		file := r.page("/v1/workspaces/" + DSM + "/sessions/" + wordingSession + "/minutes.json")
+		ExpectTexts(t, "the minutes file", file, want, "!Mafi")
+	}
+}
+
 func (r *wordingRecord) approveMinutes() {
 	const next = Orari + ":dopo"
 	r.operator.SendAll(

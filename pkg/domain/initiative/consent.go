@@ -73,17 +73,16 @@ func (s *State) Refuses(participant, code string) bool {
 // SaysNo reports whether the participant explicitly declined the privacy consent with this code, or was erased. A
 // person who joined twice answers only under her first seat, so a no there also covers the merged duplicate.
 func (s *State) SaysNo(participant, code string) bool {
-	saysNo := func(seat string) bool {
-		i, ok := s.indexByID[seat]
-		return ok && s.Members[i].SaysNo(code)
+	i, ok := s.indexByID[participant]
+	if !ok {
+		return false
 	}
 
-	// An erasure is no refusal of words. If she did refuse them, passRefusalsOn has given that to the duplicate.
-	firstSeat := s.CanonicalID(participant)
-	if code == WordsInMinutes && s.IsErased(firstSeat) {
-		return saysNo(participant)
+	firstSeat := &s.Members[s.indexByID[s.CanonicalID(participant)]]
+	if code == WordsInMinutes {
+		firstSeat = &Member{Consents: firstSeat.Consents} // her erasure is no refusal of the duplicate's words
 	}
-	return saysNo(participant) || saysNo(firstSeat)
+	return s.Members[i].SaysNo(code) || firstSeat.SaysNo(code)
 }
 
 // ShowsSide reports whether a participant agreed that the group reads their side beside their name.
