@@ -111,6 +111,8 @@ type Service struct {
 	stopEndpoints       func()
 	stopRouter          func()
 
+	flushing sync.Mutex // makes a list of subscriptions wait for the uses that are being stored
+
 	mu          sync.Mutex
 	newEntries  chan struct{}        // closed and replaced when there are new entries
 	pendingUses map[string]tokenUses // token uses that are not stored yet, by subscription id

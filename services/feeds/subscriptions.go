@@ -337,6 +337,9 @@ func (s *Service) flushUsesPeriodically() {
 
 // If storing the counts fails, flushUses keeps them for the next call.
 func (s *Service) flushUses(ctx context.Context) error {
+	s.flushing.Lock()
+	defer s.flushing.Unlock()
+
 	s.mu.Lock()
 	pending := s.pendingUses
 	s.pendingUses = map[string]tokenUses{}
