@@ -154,7 +154,8 @@ func TestFollow_KeepsAddressEncryptedAndOnlyIfConfirmed(t *testing.T) {
 	}
 
 	s.advanceClock(15 * 24 * time.Hour)
-	if messages := s.settle(); len(messages) > 0 {
+	// The first round of messages may have begun before the clock moved.
+	if messages := append(s.settle(), s.settle()...); len(messages) > 0 {
 		t.Errorf("messages in weeks without news = %v, want none", messages)
 	}
 	s.wantLists("an expired request", other)

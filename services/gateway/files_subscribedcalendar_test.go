@@ -78,6 +78,7 @@ func TestCalendarsShareOneQueryPerDepartment(t *testing.T) {
 		{Session: "privato:s", StartsAt: starts},
 	}})
 
+	firstMinute := time.Now().Truncate(time.Minute)
 	for range 3 {
 		for token, want := range map[string]string{"all": "altro orari", "altro": "altro"} {
 			calendar := server.Get("/v1/feeds/calendar.ics", "Authorization", "Bearer "+token).WantOK()
@@ -92,8 +93,9 @@ func TestCalendarsShareOneQueryPerDepartment(t *testing.T) {
 		}
 	}
 
-	if n := len(Requests(server, query.PublicMeetings)); n != 1 {
-		t.Errorf("got %d queries for one department, want 1", n)
+	minutes := 1 + int(time.Since(firstMinute)/time.Minute) // the cache is emptied at each full minute
+	if n := len(Requests(server, query.PublicMeetings)); n > minutes {
+		t.Errorf("got %d queries for one department, want at most %d", n, minutes)
 	}
 }
 

@@ -74,13 +74,13 @@ func TestSubscription_WithLinesReceivesLineChanges(t *testing.T) {
 	lists.Expect("patch", roomTopic, "7", SessionPatch("tre", 7))
 
 	lines.Send(`{"unsubscribe":{"workspace":"dsm","topic":"` + roomTopic + `"}}`)
+	expectWorking(lines) // proves that the gateway handled the unsubscribe
 	commit(server, "quattro", 8)
 	lists.Expect("patch", roomTopic, "8", SessionPatch("quattro", 8))
-	expectWorking(lines)
 
 	Return(server, query.ListRoles, &apiv1.ListRolesResponse{Rules: "roles/2"})
-	server.Announce("dsm", "orari", 9)
-	lines.Expect("patch", rolesTopic, "9", "")
+	server.Announce("dsm", "orari", 8) // either announcement may cause the patch
+	lines.Expect("patch", rolesTopic, "8", "")
 }
 
 // Calm changes are combined until the pause ends; any other change sends them at once.

@@ -326,8 +326,8 @@ func TestUnsubscribeStopsMessages(t *testing.T) {
 
 	commit(server, "due", 6)
 	Return(server, query.ListRoles, &apiv1.ListRolesResponse{Rules: "roles/1"})
-	server.Announce("dsm", "orari", 7)
-	socket.Expect("patch", rolesTopic, "7", `{"rules":"roles/1"}`)
+	server.Announce("dsm", "orari", 6) // either announcement may cause the patch
+	socket.Expect("patch", rolesTopic, "6", `{"rules":"roles/1"}`)
 }
 
 // Phones drop a connection without a pong, so a ping must not wait while the gateway reads a document.

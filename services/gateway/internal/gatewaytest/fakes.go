@@ -89,7 +89,7 @@ func (s *Server) handlers(service *call.Service) map[string]bus.Handler {
 			s.requests[method.Subject] = append(s.requests[method.Subject], req)
 			s.requestsMu.Unlock()
 
-			s.KnownSequence = bus.KnownSequence(ctx)
+			s.KnownSequence, s.correlation = bus.KnownSequence(ctx), bus.Correlation(ctx)
 			if service == query.Service && !bus.CaughtUp(ctx) {
 				s.LaggingQueries = append(s.LaggingQueries, method.Subject)
 			}
@@ -136,11 +136,17 @@ func Hold[Req, Resp proto.Message](
 	release = sync.OnceFunc(func() { close(released) })
 	s.T.Cleanup(release)
 
+	seen := map[string]bool{}
 	Respond(s, method, func(Req) (Resp, error) {
+		isResent := seen[s.correlation] // the bus repeats a query that waits
+		seen[s.correlation] = true
+
 		// The fake calls this function with s.Mu held. Release it while blocking, so that other requests can run.
 		s.Mu.Unlock()
 		defer s.Mu.Lock()
-		arrivals <- struct{}{}
+		if !isResent {
+			arrivals <- struct{}{}
+		}
 		<-released
 		return response, nil
 	})

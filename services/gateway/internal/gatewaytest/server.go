@@ -56,6 +56,8 @@ type Server struct {
 	requests   map[string][]proto.Message
 
 	bus *bus.Server
+	// correlation is that of the latest request to a fake.
+	correlation string
 
 	// turns changes when a request of the test, or a fake's work on it, begins or ends. A test shares variables with its
 	// fakes between requests, and an HTTP round trip alone does not order these accesses for the race detector.
