@@ -369,7 +369,7 @@ test("Whoever runs it ends an invitation and opens the decisions; at home the ne
   await page.getByLabel("Perché", { exact: true }).fill("Lo ha chiesto con una lettera");
   await look(t, page, "erasure");
   await page.getByRole("button", { name: "Fai dimenticare", exact: true }).click();
-  await said(page, "Succederà il");
+  await said(page, /Succederà (il |l')\d/);
   await settings("invitations");
   await page.getByRole("button", { name: /^Ritira: / }).click();
   await page.getByText("Nessun invito, per ora.").waitFor();

@@ -68,5 +68,5 @@ export async function endGroup(page, group, reason) {
   await page.getByRole("link", { name: "Chiudi il gruppo" }).click();
   await page.getByLabel("Perché lo chiudi?").fill(reason);
   await press(page, "Sì, chiudi il gruppo");
-  await page.getByRole("heading", { name: /^Chiuso il/ }).waitFor();
+  await page.getByRole("heading", { name: /^Chiuso (il |l')\d/ }).waitFor();
 }

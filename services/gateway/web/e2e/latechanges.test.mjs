@@ -62,7 +62,7 @@ test("The closed notebook marks what is corrected and added", async () => {
 
   await reword(`Cambia: ${lake(10)}`, lake(17));
   await topic(trip)
-    .getByText(/^Corretto da Marta il .*, dopo l'incontro/)
+    .getByText(/^Corretto da Marta (il |l').*, dopo l'incontro/)
     .waitFor();
   await press(topic(trip), "Com'era prima");
   await topic(trip).getByText(lake(10)).waitFor();
@@ -139,7 +139,7 @@ test("The next meeting hears the changes, corrects once more and approves, witho
   await lead.goto(`${tavolo.base}${march.path}/minutes`);
   const minutes = await lead.locator("main").innerText();
   await photograph(lead, "minutes-corrected");
-  assert.match(minutes, /Andiamo al lago il 24 aprile\..{0,60}Corretto il .*, dopo l.incontro/s);
-  assert.match(minutes, /Appunti corretti il/);
+  assert.match(minutes, /Andiamo al lago il 24 aprile\..{0,60}Corretto (il |l').*, dopo l.incontro/s);
+  assert.match(minutes, /Appunti corretti (il |l')\d/);
   assert.doesNotMatch(minutes, /il 1[07] aprile\./);
 });
