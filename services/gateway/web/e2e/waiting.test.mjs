@@ -77,6 +77,9 @@ test("Notes that waited bring back the item that another device removed", async 
 
   await page.getByText("È partito tutto").waitFor();
   await becomes(async () => (await meeting.notes(meeting.items[1])).join(), "Si parte alle nove.");
+
+  await writeNotes(page, trip, "Si torna");
+  assert.equal(await page.getByText("È partito tutto").count(), 0, "the sign stands beside unsent words");
   await page.context().close();
 });
 

@@ -26,6 +26,11 @@ effect(() => {
   return () => clearTimeout(timer);
 });
 
+// Typed words reach the outbox only later, so until then the sign would say that they are sent.
+addEventListener("beforeinput", () => {
+  hasArrived.value = false;
+});
+
 function linksTo(list: Unsent[]): Map<string, string> {
   const oneOfEach = new Map(list.map((u) => [meetingOf(u), workspaceOf(u)]));
   const links = [...oneOfEach].flatMap(([session, workspace]): [string, string][] => {
