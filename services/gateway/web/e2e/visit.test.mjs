@@ -1,14 +1,17 @@
 // An evaluator's visit: she prints the group's decisions, enters the answers without JavaScript, and withdraws them.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { closeMeeting, startEvaluated } from "./evaluated.mjs";
 import { everyCheck, inspect, languages, photograph } from "./screens.mjs";
-import { initiative, signIn, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
+import { initiative, signIn, startBrowser, workspace } from "./tavolo.mjs";
 
 const group = `/w/${workspace}/i/${initiative}`;
 let tavolo, browser;
 
 before(async () => {
-  [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
+  // A visit covers twelve months, so it needs a decision of today beside those of the example minutes.
+  [tavolo, browser] = await Promise.all([startEvaluated(), startBrowser()]);
+  await closeMeeting(tavolo);
 });
 after(async () => {
   await browser?.close();
