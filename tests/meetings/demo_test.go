@@ -16,7 +16,7 @@ import (
 	. "tavolo/tests/systemtest"
 )
 
-var earlierWait = regexp.MustCompile(`An earlier request has been waiting <strong>for \d+ (months|weeks)`)
+var earlierWait = regexp.MustCompile(`An earlier request has been waiting <strong>for \d+ (months|days)`)
 
 func TestDemoYear_IsRecordedOnceWithItsStates(t *testing.T) {
 	t.Parallel()
@@ -66,7 +66,7 @@ func TestDemoYear_IsRecordedOnceWithItsStates(t *testing.T) {
 		t.Errorf("first page %v, want no assumed matter; words of its rows (-want +got):\n%s", page, diff)
 	}
 
-	// Two requests still wait when the next year begins, and the older one has waited for months.
+	// Two requests still wait when the next year begins. In spring the demo's year is short, so the wait is in days.
 	nextYear := fmt.Sprintf("/w/%s/i/%s/roles?year=%d", demo.Workspace, demo.Initiative, time.Now().Year()+1)
 	if body, _, _ := server.Operator().Page(nextYear, nil); !earlierWait.MatchString(body) {
 		t.Errorf("the group's page of the next year lacks the longest wait, want %s in:\n%s", earlierWait, body)

@@ -17,6 +17,7 @@ import (
 func TestFeedsOmitDecisionsOfClosedGroups(t *testing.T) {
 	const question = "Tenere aperta la porta?"
 	server := StartWithRoom(t)
+	server.Record(meetingNextWeek(server.Room.Workspace))
 	follower := server.Subscribe(`{}`)
 	public := []string{"/public/feed.atom", "/public/feed.json", "/public/calendar.ics"}
 	server.Publish(true)

@@ -16,6 +16,7 @@ func TestPublicCacheShowsNothingOutdated(t *testing.T) {
 
 	const question, group = "Tenere aperta la porta?", "csm-orari"
 	server := StartWithRoom(t)
+	server.Record(meetingNextWeek(server.Room.Workspace))
 	workspace := server.Room.Workspace
 	page := "/public/" + workspace
 	feed, calendar := page+"/feed.atom", page+"/calendar.ics"

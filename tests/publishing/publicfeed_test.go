@@ -7,8 +7,18 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	commandv1 "tavolo/proto/tavolo/command/v1"
 	. "tavolo/tests/systemtest"
 )
+
+// meetingNextWeek keeps the calendar from being empty, because the example meetings leave it when they are a year old.
+func meetingNextWeek(workspace string) *commandv1.PrepareSession {
+	return &commandv1.PrepareSession{
+		Workspace: workspace, Session: "csm-orari:prossimo", StartsAt: timestamppb.New(time.Now().AddDate(0, 0, 7)),
+	}
+}
 
 // A public feed needs only its address: no access code and no header. A department without public groups has no such
 // address.
@@ -16,6 +26,7 @@ func TestPublicFeedsNeedNoToken(t *testing.T) {
 	t.Parallel()
 
 	server := StartWithRoom(t)
+	server.Record(meetingNextWeek(server.Room.Workspace))
 	departmentPath := "/public/" + server.Room.Workspace + "/"
 	for _, file := range []string{"feed.atom", "feed.json", "calendar.ics"} {
 		if r, data := server.Get("", departmentPath+file); r.StatusCode != http.StatusNotFound {
