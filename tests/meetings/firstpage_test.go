@@ -115,7 +115,8 @@ func TestMeetingsCountWithoutTheirParts(t *testing.T) {
 		MustCallAs[commandv1.Receipt](operator, &commandv1.SeatParticipants{Workspace: DSM, Session: meeting.Session, Seats: seats})
 	}
 	for _, session := range []string{part, whole} {
-		MustCallAs[commandv1.Receipt](operator, &commandv1.CloseSession{Workspace: DSM, Session: session})
+		closed := MustCallAs[commandv1.Receipt](operator, &commandv1.CloseSession{Workspace: DSM, Session: session})
+		MustCallAs[apiv1.SessionView](operator, &apiv1.GetSessionRequest{Workspace: DSM, Session: session, AtLeastSequence: closed.Sequence})
 	}
 
 	request := &apiv1.ListHeadlinesRequest{Workspace: DSM, Initiative: Orari, WithAttendance: true}
