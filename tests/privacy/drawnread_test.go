@@ -262,8 +262,14 @@ var (
 	obstacles = regexp.MustCompile(`"(secretO|o)bstacle": ?"[^"]*"`)
 )
 
+// lagNotice is in the responses of a server whose views have fallen behind, which depends on the machine's load.
+var lagNotice = regexp.MustCompile(`"currentUntil": ?"[^"]*", ?`)
+
 // differ reports whether two texts differ in more than their random parts. It replaces these up to the difference.
 func (x *exchange) differ(texts *[2]string) bool {
+	for i, text := range texts {
+		texts[i] = lagNotice.ReplaceAllString(text, "")
+	}
 	texts[0], texts[1] = withoutRandomParts(texts[0], texts[1], func(piece string) string {
 		piece = drawnSecrets.ReplaceAllString(x.pseudonyms.Replace(piece), "LINK")
 		return maskShortParts(obstacles.ReplaceAllString(piece, ""))
