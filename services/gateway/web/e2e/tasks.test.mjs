@@ -63,7 +63,7 @@ test("accepting an agenda item takes one tap, and postponing it one", async () =
   await page.getByText("Una proposta aspetta la tua risposta: «Una panchina».").waitFor();
   const accepted = await taps(page, async () => {
     await press(page, /^Accogli e parlatene ora/);
-    await page.getByRole("heading", { level: 2, name: "Una panchina" }).waitFor();
+    await activeItem(page).getByRole("heading", { level: 2, name: "Una panchina" }).waitFor();
   });
   assert.equal(accepted, 1);
   assert.deepEqual(await agenda(), [group.item, item], "it follows the item that the group was at");
@@ -87,7 +87,7 @@ test("accepting an agenda item takes one tap, and postponing it one", async () =
   await page.setViewportSize(phone);
   const onPhone = await taps(page, async () => {
     await accept.click();
-    await page.getByRole("heading", { level: 2, name: "Una lampada" }).waitFor();
+    await activeItem(page).getByRole("heading", { level: 2, name: "Una lampada" }).waitFor();
   });
   assert.equal(onPhone, 1);
   await call("SessionService/PostponeItem", { session: group.session, item, undo: true });
