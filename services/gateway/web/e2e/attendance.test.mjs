@@ -170,3 +170,40 @@ test("A guest can refuse in private, and be erased", async () => {
   await lead.goto(`${tavolo.base}/w/${workspace}/s/${initiative}:s1/minutes`);
   assert.doesNotMatch(await lead.locator("main").innerText(), /Elena/);
 });
+
+test("The notebook says how an overlooked member gets into an agreement", async () => {
+  await call("SessionService/CloseSession", { session: meeting.session });
+  meeting = await committee.hold(["Libri"]);
+  const { session, items } = meeting;
+  await call("SessionService/SetCurrentItem", { session, item: items[0] });
+  lead = await meeting.show(committee.marta);
+  const hint = () => attendance().getByText("non la aggiunge alle decisioni già prese");
+  const agreed = async (name) => {
+    const { participant } = (await committee.members()).find((member) => member.name === name);
+    const { electors } = (await meeting.view()).items[0].decisions[0];
+    return electors.some((elector) => elector.participant === participant && elector.present);
+  };
+  const isSeated = async (name) => (await meeting.view()).seats.some((seat) => seat.name === name && !seat.absent);
+
+  for (const name of ["Ada", "Ada", "Bruno", "Franca"]) await press(attendance(), name);
+  await agree(lead, { wording: "Compriamo uno scaffale." });
+  await becomes(async () => (await meeting.view()).items[0].decisions?.length, 1);
+  assert.equal(await hint().count(), 0);
+
+  await press(attendance(), "Franca");
+  assert.match(await hint().innerText(), /tocca «Cambia»/);
+  await look("attendance-overlooked");
+  await becomes(() => isSeated("Franca"), true);
+  assert.equal(await agreed("Franca"), false);
+
+  await press(lead, "Cambia: Compriamo uno scaffale.");
+  await press(sheet(), "Nessuno è contrario");
+  await becomes(() => agreed("Franca"), true);
+
+  await call("SessionService/CloseSession", { session });
+  await lead.goto(`${tavolo.base}${meeting.path}?notes`);
+  await press(attendance(), "Bruno");
+  assert.doesNotMatch(await hint().innerText(), /Cambia/, "after the close, a change keeps those who agreed");
+  await becomes(() => isSeated("Bruno"), true);
+  assert.equal(await agreed("Bruno"), false);
+});

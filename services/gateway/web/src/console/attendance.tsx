@@ -1,4 +1,5 @@
 // Who is here: one chip for each member. Sides are never shown, because neighbours see the laptop.
+import { signal } from "@preact/signals";
 import { useRef, useState } from "preact/hooks";
 import { now } from "../clock";
 import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
@@ -47,6 +48,27 @@ function noteOf(book: Book, { participant, guest }: ParticipantViewJson): string
   return seat?.cameAt ? t("web/here-late", { time: time(seat.cameAt) }) : "";
 }
 
+// The id of the meeting in which a member was marked present after an outcome. The tap does not say whether she has just
+// come or was overlooked, so the notebook explains what it leaves unchanged.
+const markedAfterOutcome = signal("");
+
+function markPresent(book: Book, members: string[]): void {
+  if (members.length > 0 && hasAgreements(book.view)) markedAfterOutcome.value = book.session;
+  seat(book, members);
+}
+
+function EarlierOutcomesHint({ book }: { book: Book }) {
+  return (
+    <div role="status">
+      {markedAfterOutcome.value === book.session && (
+        <p class="notice know">
+          {t("web/here-not-in-earlier")} {!book.closed && t("web/here-agree-again")}
+        </p>
+      )}
+    </div>
+  );
+}
+
 export function AttendanceChips({ book }: { book: Book }) {
   const { guests = [] } = book.view;
   const present = [...presentIn(book), ...guests.map(({ participant = "" }) => participant)];
@@ -74,7 +96,8 @@ export function AttendanceChips({ book }: { book: Book }) {
     if (book.closed && wasThere && !shownGuests.has(who) && hasAgreements(book.view)) {
       opens("late-attendance", { changes: who })();
     } else if (book.closed && wasThere) never(who);
-    else if (!present.includes(who)) seat(book, [who]);
+    else if (!present.includes(who) && shownGuests.has(who)) seat(book, [who]);
+    else if (!present.includes(who)) markPresent(book, [who]);
     else if (mayHaveLeft(who)) askAbout(who === askedAbout ? "" : who);
     else never(who);
   };
@@ -105,7 +128,7 @@ export function Everyone({ book, isMain }: { book: Book; isMain: boolean }) {
   const isExpected = (seat: ParticipantViewJson | undefined) => !seat || (seat.absent && !seat.excused);
   const absent = book.members.map((m) => m.participant ?? "").filter((who) => isExpected(seatOf(book, who)));
   return (
-    <Button look={isMain ? "main" : "small"} class="everyone" onClick={() => seat(book, absent)}>
+    <Button look={isMain ? "main" : "small"} class="everyone" onClick={() => markPresent(book, absent)}>
       {t("web/here-everyone")}
     </Button>
   );
@@ -153,6 +176,7 @@ export function Attendance({ book }: { book: Book }) {
       </Button>
       <div class="attendance-names">
         <AttendanceChips book={book} />
+        <EarlierOutcomesHint book={book} />
       </div>
       <div class="attendance-acts">
         <Everyone book={book} isMain={!isMarked(book)} />

@@ -39,6 +39,7 @@ export function LateAttendance({ book }: { book: Book }) {
         <PeopleChips people={people} isOn={(who) => wasThere(who) !== changed.includes(who)} press={toggle} />
       </fieldset>
       {hasAgreements(view) && changed.some(wasThere) && <p>{t("web/late-leaves-agreements")}</p>}
+      {hasAgreements(view) && !changed.every(wasThere) && <p>{t("web/here-not-in-earlier")}</p>}
       <Field
         id="late-reason"
         label={t("web/late-reason")}
