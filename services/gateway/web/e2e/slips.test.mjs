@@ -105,6 +105,8 @@ test("Slips are counted after their meeting has ended without a connection", asy
   await press(lead, "Chiudi e leggi il verbale");
   const closedHere = lead.getByText("L'incontro è chiuso, ma per ora solo qui.");
   await closedHere.waitFor();
+  // While the sheet is open it still tries to send, and would leave for the minutes if the connection returned.
+  await lead.getByRole("dialog").waitFor({ state: "detached" });
   await lead.context().setOffline(false);
   await closedHere.waitFor({ state: "detached" });
 
