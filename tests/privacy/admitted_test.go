@@ -117,9 +117,11 @@ func TestAdmittedDevicesReadNoSecret(t *testing.T) {
 		srv.enterOwnSecrets(i == 0)
 		srv.group = &preparedGroup{people: group.people, readers: maps.Clone(group.readers)}
 
+		// No one reads before the last event, because a cached live document keeps its old sequence until it expires.
+		devices := srv.admitDevices()
 		readings[i] = map[string]map[string]string{"member": srv.readAll("member")}
-		for way, device := range srv.admitDevices() {
-			srv.group.readers[way] = device.Client
+		for _, way := range slices.Sorted(maps.Keys(devices)) {
+			srv.group.readers[way] = devices[way].Client
 			readings[i][way] = srv.readAll(way)
 		}
 	}
