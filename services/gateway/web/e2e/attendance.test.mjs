@@ -42,6 +42,14 @@ async function nameConsentOf(name) {
   return unasked ? "unasked" : `${given ? "yes" : "no"} ${inRoom}`;
 }
 
+async function holdMeeting(title) {
+  meeting = await committee.hold([title]);
+  await call("SessionService/SetCurrentItem", { session: meeting.session, item: meeting.items[0] });
+  lead = await meeting.show(committee.marta);
+}
+
+const firstOutcome = async () => (await meeting.view()).items[0].decisions?.[0];
+
 async function look(name) {
   await inspect(lead, "it");
   await photograph(lead, name);
@@ -173,10 +181,8 @@ test("A guest can refuse in private, and be erased", async () => {
 
 test("The notebook says how an overlooked member gets into an agreement", async () => {
   await call("SessionService/CloseSession", { session: meeting.session });
-  meeting = await committee.hold(["Libri"]);
-  const { session, items } = meeting;
-  await call("SessionService/SetCurrentItem", { session, item: items[0] });
-  lead = await meeting.show(committee.marta);
+  await holdMeeting("Libri");
+  const { session } = meeting;
   const hint = () => attendance().getByText("non la aggiunge alle decisioni già prese");
   const agreed = async (name) => {
     const { participant } = (await committee.members()).find((member) => member.name === name);
@@ -206,4 +212,67 @@ test("The notebook says how an overlooked member gets into an agreement", async 
   assert.doesNotMatch(await hint().innerText(), /Cambia/, "after the close, a change keeps those who agreed");
   await becomes(() => isSeated("Bruno"), true);
   assert.equal(await agreed("Bruno"), false);
+});
+
+test("The notebook says how an overlooked member gets into a show of hands", async () => {
+  await holdMeeting("Orto");
+  const ballots = async () => (await firstOutcome())?.ballots.length;
+  const vote = async () => {
+    await press(lead, "Siamo d'accordo");
+    await sheet().getByLabel("Su che cosa?").fill("Piantiamo le fave.");
+    await press(sheet(), "Qualcuno non è d'accordo");
+    await press(sheet().getByRole("group", { name: "Chi è contrario?" }), "Enzo");
+    await press(sheet(), "Sì, decide la maggioranza");
+    await press(sheet(), "Scrivi che è decisa");
+  };
+  const everyone = (await meeting.view()).seats.filter((seat) => seat.present).length;
+
+  await press(attendance(), "Franca");
+  await vote();
+  await becomes(ballots, everyone - 1);
+  await press(attendance(), "Franca");
+  assert.doesNotMatch(await attendance().getByText("togli il voto dal verbale").innerText(), /Cambia/);
+
+  await press(lead, "Cambia: Piantiamo le fave.");
+  await press(sheet(), "Togli dal verbale");
+  await becomes(firstOutcome, undefined);
+  await vote();
+  await becomes(ballots, everyone);
+  await call("SessionService/CloseSession", { session: meeting.session });
+});
+
+test("Changing an agreement warns that someone has left, and a correction after the close keeps her", async () => {
+  await holdMeeting("Mostra");
+  const warning = () => sheet().getByText("conta solo chi c'è adesso");
+  const agreeing = async () => (await firstOutcome())?.electors.filter((elector) => elector.present).length;
+  const openChange = async () => {
+    await press(lead, "Cambia: Facciamo una mosta.");
+    await sheet().getByLabel("Su che cosa?").waitFor();
+  };
+  const everyone = (await meeting.view()).seats.filter((seat) => seat.present).length;
+
+  await agree(lead, { wording: "Facciamo una mosta." });
+  await becomes(agreeing, everyone);
+  await openChange();
+  assert.equal(await warning().count(), 0);
+  await lead.keyboard.press("Escape");
+
+  await committee.marta.context.setOffline(true);
+  await press(attendance(), "Ada");
+  await press(attendance(), "Sì, ma ora non c'è più");
+  await openChange();
+  await warning().waitFor();
+  await look("attendance-someone-left");
+  await lead.keyboard.press("Escape");
+  await committee.marta.context.setOffline(false);
+  await becomes(async () => names((await meeting.view()).seats.filter((s) => s.leftAt && !s.absent)).join(), "Ada");
+
+  await call("SessionService/CloseSession", { session: meeting.session });
+  await lead.goto(`${tavolo.base}${meeting.path}?notes`);
+  await openChange();
+  assert.equal(await warning().count(), 0);
+  await sheet().getByLabel("Su che cosa?").fill("Facciamo una mostra.");
+  await press(sheet(), "Nessuno era contrario");
+  await becomes(async () => (await firstOutcome()).summary.wording, "Facciamo una mostra.");
+  assert.equal(await agreeing(), everyone);
 });

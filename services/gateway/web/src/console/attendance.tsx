@@ -38,7 +38,7 @@ const hasBegun = ({ notes, view }: Book): boolean =>
   [...notes.values()].some((paragraphs) => paragraphs.length > 0) ||
   now() - Date.parse(view.session?.openedAt ?? "") > settlingIn;
 
-const hasLeft = (seat: ParticipantViewJson | undefined): boolean => !!seat && !seat.present && !seat.absent;
+export const hasLeft = (seat: ParticipantViewJson | undefined): boolean => !!seat && !seat.present && !seat.absent;
 
 function noteOf(book: Book, { participant, guest }: ParticipantViewJson): string {
   const seat = seatOf(book, participant);
@@ -58,11 +58,14 @@ function markPresent(book: Book, members: string[]): void {
 }
 
 function EarlierOutcomesHint({ book }: { book: Book }) {
+  const repeatable = book.closed ? [] : (book.view.items ?? []).flatMap((item) => item.decisions ?? []);
   return (
     <div role="status">
       {markedAfterOutcome.value === book.session && (
         <p class="notice know">
-          {t("web/here-not-in-earlier")} {!book.closed && t("web/here-agree-again")}
+          {t("web/here-not-in-earlier")}{" "}
+          {repeatable.some((d) => d.summary?.way === "agreement") && t("web/here-agree-again")}{" "}
+          {repeatable.some((d) => d.showOfHands) && t("web/here-vote-again")}
         </p>
       )}
     </div>

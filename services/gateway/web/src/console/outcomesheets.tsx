@@ -22,7 +22,7 @@ import { TaskFields, taskProblems } from "../sheets/task";
 import { newId } from "../uuid";
 import { type Key, t } from "../words";
 import { postpone, turnTo } from "./agenda";
-import { AttendanceChips, Everyone, assignable, isMarked, listed } from "./attendance";
+import { AttendanceChips, Everyone, assignable, hasLeft, isMarked, listed } from "./attendance";
 import { type Book, nextMeetingDay, presentIn } from "./book";
 import { notesId } from "./notes";
 import {
@@ -155,8 +155,15 @@ export function OutcomeSheet(props: ItemSheetProps) {
       toElsewhere={() => change({ way: "elsewhere" })}
     >
       {prerequisites}
+      {changed?.summary?.way === "agreement" && <SomeoneLeftHint book={book} />}
     </AgreementSheet>
   );
+}
+
+// SomeoneLeftHint names no one, because an agreement that is not sent yet does not list its people.
+function SomeoneLeftHint({ book }: { book: Book }) {
+  if (book.closed || !book.view.seats?.some(hasLeft)) return null;
+  return <p class="notice know">{t("web/agree-someone-left")}</p>;
 }
 
 const ways: [Way, Key][] = [
