@@ -48,6 +48,7 @@ async function holdMeeting(title) {
   lead = await meeting.show(committee.marta);
 }
 
+const whoLeft = async () => names((await meeting.view()).seats.filter((s) => s.leftAt && !s.absent)).join();
 const firstOutcome = async () => (await meeting.view()).items[0].decisions?.[0];
 
 async function look(name) {
@@ -97,7 +98,7 @@ test("The guest has no part in an agreement, and one who leaves was there", asyn
   await agree(lead, { wording: "Andiamo al lago con Elena." });
   await press(attendance(), "Enzo");
   await press(attendance(), "Sì, ma ora non c'è più");
-  await becomes(async () => names((await meeting.view()).seats.filter((s) => s.leftAt && !s.absent)).join(), "Enzo");
+  await becomes(whoLeft, "Enzo");
 
   const { items, guests } = await meeting.view();
   const decision = await call("DecisionService/GetDecision", { decision: items[0].decisions[0].id });
@@ -238,12 +239,22 @@ test("The notebook says how an overlooked member gets into a show of hands", asy
   await becomes(firstOutcome, undefined);
   await vote();
   await becomes(ballots, everyone);
+});
+
+test("Changing a show of hands after the close warns that someone left early", async () => {
+  await press(attendance(), "Ada");
+  await press(attendance(), "Sì, ma ora non c'è più");
+  await becomes(whoLeft, "Ada");
   await call("SessionService/CloseSession", { session: meeting.session });
+
+  await lead.goto(`${tavolo.base}${meeting.path}?notes`);
+  await press(lead, "Cambia: Piantiamo le fave.");
+  await sheet().getByText("conta solo chi è rimasto fino alla fine").waitFor();
 });
 
 test("Changing an agreement warns that someone has left, and a correction after the close keeps her", async () => {
   await holdMeeting("Mostra");
-  const warning = () => sheet().getByText("conta solo chi c'è adesso");
+  const warning = () => sheet().getByText("Qualcuno è andato via");
   const agreeing = async () => (await firstOutcome())?.electors.filter((elector) => elector.present).length;
   const openChange = async () => {
     await press(lead, "Cambia: Facciamo una mosta.");
@@ -265,7 +276,7 @@ test("Changing an agreement warns that someone has left, and a correction after 
   await look("attendance-someone-left");
   await lead.keyboard.press("Escape");
   await committee.marta.context.setOffline(false);
-  await becomes(async () => names((await meeting.view()).seats.filter((s) => s.leftAt && !s.absent)).join(), "Ada");
+  await becomes(whoLeft, "Ada");
 
   await call("SessionService/CloseSession", { session: meeting.session });
   await lead.goto(`${tavolo.base}${meeting.path}?notes`);

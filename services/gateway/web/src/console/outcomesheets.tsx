@@ -133,6 +133,9 @@ export function OutcomeSheet(props: ItemSheetProps) {
     <Prerequisites book={book} item={item} />
   );
   const present = presentIn(book).length;
+  const countsPeopleAgain = book.closed
+    ? Boolean(tool.inPlaceOf || changed?.showOfHands)
+    : changed?.summary?.way === "agreement";
   return draft.way === "elsewhere" ? (
     <ElsewhereSheet {...common} present={present} asksFollowed>
       {prerequisites}
@@ -155,15 +158,15 @@ export function OutcomeSheet(props: ItemSheetProps) {
       toElsewhere={() => change({ way: "elsewhere" })}
     >
       {prerequisites}
-      {changed?.summary?.way === "agreement" && <SomeoneLeftHint book={book} />}
+      {countsPeopleAgain && <SomeoneLeftHint book={book} />}
     </AgreementSheet>
   );
 }
 
 // SomeoneLeftHint names no one, because an agreement that is not sent yet does not list its people.
 function SomeoneLeftHint({ book }: { book: Book }) {
-  if (book.closed || !book.view.seats?.some(hasLeft)) return null;
-  return <p class="notice know">{t("web/agree-someone-left")}</p>;
+  if (!book.view.seats?.some(hasLeft)) return null;
+  return <p class="notice know">{t(book.closed ? "web/agree-someone-left-early" : "web/agree-someone-left")}</p>;
 }
 
 const ways: [Way, Key][] = [
