@@ -46,7 +46,7 @@ var fieldsByContent = map[string]string{
 	"session": "session sessions in_session taken_in written_in part_of reports_on unapproved_sessions " +
 		"ChooseWorkingGroup.group AssignWorkingGroups.groups",
 	"item":          "item items move_from",
-	"decision":      "decision decisions in_place_of repeats requests reminders",
+	"decision":      "decision decisions in_place_of same_people_as repeats requests reminders",
 	"questionnaire": "questionnaire questionnaires OpenQuestionnaire.repeats",
 	"jointdocument": "jointdocument",
 	pseudonym: "absent abstaining against agreed by came_forward can_lead chair claimed_by confirmer contested_by " +

@@ -17,6 +17,7 @@ import (
 // admittedExports gives the reason for each exported name that testdata/exports.txt lacks.
 var admittedExports = map[string]string{
 	"backup.Store.Leftovers":                     "the command names folders whose pattern only the store knows",
+	"domain/decision.Room.SamePeopleAs":          "a correction must not change who voted or agreed",
 	"domain/evidence.RequestCounts.CalledOff":    "evaluators see these requests counted beside the others",
 	"domain/initiative.Member.EnrolledAt":        "approved minutes must not take a member who returns for a newcomer",
 	"domain/item.Wording.ProposedBy":             "an import recognises an older file by its item's title and proposer",

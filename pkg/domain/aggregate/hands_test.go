@@ -213,3 +213,24 @@ func TestShowOfHandsIsCorrectedAfterTheClose(t *testing.T) {
 		t.Errorf("tally = %v, awaits sides = %t, want a vote with one against", vote.Tally, vote.AwaitsSides)
 	}
 }
+
+func TestCorrectedShowOfHandsKeepsItsVoters(t *testing.T) {
+	t.Parallel()
+
+	tie, corrected := hands([]string{"u1", "u2"}), hands([]string{"u1", "u2"})
+	tie.Present = []string{"u1", "u2", "f1", "p1"}
+	e := eveningOfSix(t, byMajority)
+	e.must(tie, closeEvening)
+
+	corrected.Decision = d2
+	for _, id := range []string{d2, "csm:s1:unknown", "csm:s2:d1", "other:s1:d1"} {
+		corrected.SamePeopleAs = id
+		e.try(t, corrected).Refused("decision/nothing-to-replace")
+	}
+
+	corrected.SamePeopleAs = d1
+	e.must(corrected, takeBack)
+	if vote := e.decision(d2); vote.Tally.GetFor() != 2 || vote.Tally.GetAgainst() != 2 || vote.IsAdopted() {
+		t.Errorf("tally = %v, adopted = %t, want the tie of the same four voters", vote.Tally, vote.IsAdopted())
+	}
+}

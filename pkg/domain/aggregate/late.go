@@ -138,5 +138,20 @@ func withLateChange(
 	if mark != nil && cmd.WrittenIn != "" {
 		room.AnswersUntil = now.AddDate(0, 0, decision.DaysToAnswerLate)
 	}
-	return room, nil
+	if id := cmd.GetRecordAgreement().GetSamePeopleAs(); mark != nil && id != "" {
+		room.SamePeopleAs, err = correctedOutcome(vote, id, load)
+	}
+	return room, err
+}
+
+// correctedOutcome refuses a formal vote, whose voters need not have been in the room.
+func correctedOutcome(vote *Aggregate, id string, load Load) (*decision.State, error) {
+	old, err := predecessor(vote, id, load)
+	if err != nil {
+		return nil, err
+	}
+	if !old.Decision.IsAgreement() && !old.Decision.ShowOfHands {
+		return nil, decider.Refuse("decision/nothing-to-replace")
+	}
+	return old.Decision, nil
 }

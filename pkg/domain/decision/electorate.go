@@ -57,6 +57,8 @@ type Room struct {
 	// AfterClose is set if the command changes an outcome after the meeting closed at ClosedAt.
 	AfterClose *eventv1.AfterClose
 	ClosedAt   time.Time
+	// SamePeopleAs is the outcome whose people count in one that is added after the close, or nil.
+	SamePeopleAs *State
 	// WrittenLater and AnswersUntil go into a new outcome. See State.
 	WrittenLater bool
 	AnswersUntil time.Time

@@ -104,7 +104,7 @@ func decideLate(
 		events, err = decider.Emitter(mark.At)(without(s, func(a Act) bool { return IsCarriedOver(s, a) }).takeBackLate())
 	case !s.exists():
 		room.WrittenLater = true
-		events, err = recordAnew(cmd, room, room.ClosedAt, nil, now)
+		events, err = recordAnew(cmd, room, room.ClosedAt, room.SamePeopleAs, now)
 	case !c.GetReplace():
 		return nil, decider.Refuse("decision/outcome-exists")
 	default:

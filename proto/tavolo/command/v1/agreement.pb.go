@@ -116,7 +116,10 @@ type RecordAgreement struct {
 	// and is marked as replaced by this one.
 	InPlaceOf string `protobuf:"bytes,930,opt,name=in_place_of,json=inPlaceOf,proto3" json:"in_place_of,omitempty"`
 	// Not everyone agreed. The outcome is then a vote under the group's standing rule, and may be a rejection.
-	Hands         *ShowOfHands `protobuf:"bytes,950,opt,name=hands,proto3" json:"hands,omitempty"`
+	Hands *ShowOfHands `protobuf:"bytes,950,opt,name=hands,proto3" json:"hands,omitempty"`
+	// Only for a new outcome after the close: full id of the agreement or show of hands of the same session that it
+	// corrects. Its people count. Empty: those who were in the room at the close count.
+	SamePeopleAs  string `protobuf:"bytes,960,opt,name=same_people_as,json=samePeopleAs,proto3" json:"same_people_as,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -268,6 +271,13 @@ func (x *RecordAgreement) GetHands() *ShowOfHands {
 		return x.Hands
 	}
 	return nil
+}
+
+func (x *RecordAgreement) GetSamePeopleAs() string {
+	if x != nil {
+		return x.SamePeopleAs
+	}
+	return ""
 }
 
 // ShowOfHands says who was not in favour. Every other person who was asked gets a ballot in favour.
@@ -697,7 +707,7 @@ var File_tavolo_command_v1_agreement_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_agreement_proto_rawDesc = "" +
 	"\n" +
-	"!tavolo/command/v1/agreement.proto\x12\x11tavolo.command.v1\x1a\x1ctavolo/command/v1/text.proto\x1a\x1etavolo/event/v1/decision.proto\"\xae\x05\n" +
+	"!tavolo/command/v1/agreement.proto\x12\x11tavolo.command.v1\x1a\x1ctavolo/command/v1/text.proto\x1a\x1etavolo/event/v1/decision.proto\"\xd5\x05\n" +
 	"\x0fRecordAgreement\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x12\n" +
@@ -718,7 +728,8 @@ const file_tavolo_command_v1_agreement_proto_rawDesc = "" +
 	"\ropen_question\x18\xa1\x06 \x01(\bR\fopenQuestion\x120\n" +
 	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\x12\x1f\n" +
 	"\vin_place_of\x18\xa2\a \x01(\tR\tinPlaceOf\x125\n" +
-	"\x05hands\x18\xb6\a \x01(\v2\x1e.tavolo.command.v1.ShowOfHandsR\x05hands\"h\n" +
+	"\x05hands\x18\xb6\a \x01(\v2\x1e.tavolo.command.v1.ShowOfHandsR\x05hands\x12%\n" +
+	"\x0esame_people_as\x18\xc0\a \x01(\tR\fsamePeopleAs\"h\n" +
 	"\vShowOfHands\x12\x18\n" +
 	"\aagainst\x18\x01 \x03(\tR\aagainst\x12\x1e\n" +
 	"\n" +

@@ -49,7 +49,16 @@ async function holdMeeting(title) {
 }
 
 const whoLeft = async () => names((await meeting.view()).seats.filter((s) => s.leftAt && !s.absent)).join();
-const firstOutcome = async () => (await meeting.view()).items[0].decisions?.[0];
+const outcomes = async () => (await meeting.view()).items[0].decisions ?? [];
+const firstOutcome = async () => (await outcomes())[0];
+
+async function leaveBeforeTheClose(name) {
+  await press(attendance(), name);
+  await press(attendance(), "Sì, ma ora non c'è più");
+  await becomes(whoLeft, name);
+  await call("SessionService/CloseSession", { session: meeting.session });
+  await lead.goto(`${tavolo.base}${meeting.path}?notes`);
+}
 
 async function look(name) {
   await inspect(lead, "it");
@@ -241,15 +250,34 @@ test("The notebook says how an overlooked member gets into a show of hands", asy
   await becomes(ballots, everyone);
 });
 
-test("Changing a show of hands after the close warns that someone left early", async () => {
-  await press(attendance(), "Ada");
-  await press(attendance(), "Sì, ma ora non c'è più");
-  await becomes(whoLeft, "Ada");
-  await call("SessionService/CloseSession", { session: meeting.session });
+test("Correcting a show of hands after the close keeps the dissenter who left early", async () => {
+  const choices = async () => (await firstOutcome()).ballots.map((b) => `${b.participant} ${b.choice}`).sort();
+  const recorded = await choices();
+  await leaveBeforeTheClose("Enzo");
 
-  await lead.goto(`${tavolo.base}${meeting.path}?notes`);
   await press(lead, "Cambia: Piantiamo le fave.");
-  await sheet().getByText("conta solo chi è rimasto fino alla fine").waitFor();
+  await sheet().getByLabel("Su che cosa?").fill("Piantiamo le fave a marzo.");
+  await look("attendance-hands-corrected");
+  await press(sheet(), "Scrivi che è decisa");
+  await becomes(async () => (await outcomes()).map((d) => d.summary.wording).join(), "Piantiamo le fave a marzo.");
+  assert.deepEqual(await choices(), recorded);
+});
+
+test("Replacing an answered request keeps the member who left early", async () => {
+  await holdMeeting("Sala");
+  const decision = `${meeting.session}:sala`;
+  const request = { item: meeting.items[0], wording: { clear: "Una sala piu grande." }, matter: "MATTER_SERVICE" };
+  await call("DecisionService/RecordAgreement", { decision, ...request, lastWord: "LAST_WORD_MANAGEMENT" });
+  await call("DecisionService/RecordFollowUp", { decision, inSession: meeting.session, step: "FOLLOW_UP_STEP_YES" });
+  await lead.getByRole("link", { name: "Una sala piu grande.", exact: true }).waitFor();
+  await leaveBeforeTheClose("Ada");
+
+  await press(lead, "Sostituisci: Una sala piu grande.");
+  await sheet().getByLabel("Su che cosa?").fill("Una sala più grande.");
+  await press(sheet(), "Nessuno era contrario");
+  await becomes(async () => (await outcomes()).length, 2);
+  const [old, corrected] = (await outcomes()).map((d) => d.electors.filter((e) => e.present).map((e) => e.participant));
+  assert.deepEqual(corrected, old);
 });
 
 test("Changing an agreement warns that someone has left, and a correction after the close keeps her", async () => {

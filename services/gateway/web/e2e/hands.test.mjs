@@ -62,6 +62,7 @@ test("A dissenter and an abstention are recorded without a connection, and corre
   await tap("Chi è contrario?", "Bruno");
   await tap("Chi si astiene?", "Enzo");
   await sheet.getByText("stavolta decide la maggioranza?").waitFor();
+  assert.equal(await sheet.getByLabel("Su che cosa?").count(), 0, "no field appears and moves the names");
   await press("Sì, decide la maggioranza", sheet);
   await sheet.getByText("Così passa.").waitFor();
   await look("hands-against");

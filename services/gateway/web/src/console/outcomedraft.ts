@@ -105,10 +105,12 @@ export interface Target {
   isStandIn: boolean;
   // The id of the outcome whose place a new one takes.
   inPlaceOf?: string | undefined;
+  // The id of the outcome whose people count in a new one after the close.
+  samePeopleAs?: string | undefined;
 }
 
 function outcomeEntry(
-  { workspace, decision, item, present, view, inPlaceOf }: Target,
+  { workspace, decision, item, present, view, inPlaceOf, samePeopleAs }: Target,
   draft: OutcomeDraft,
   replace = false,
 ): Entry {
@@ -132,7 +134,7 @@ function outcomeEntry(
 
   const lastWord = draft.kind && { lastWord: lastWordOf(draft.kind, view.usualRule?.lastWord) };
   const matter = hasMatter(draft) && matterTerms(draft);
-  const asked = { present, ...(draft.hands && { hands: draft.hands }) };
+  const asked = { present, ...(samePeopleAs && { samePeopleAs }), ...(draft.hands && { hands: draft.hands }) };
   return ["DecisionService/RecordAgreement", { ...outcome, ...asked, ...request, ...lastWord, ...matter }, wording];
 }
 
@@ -203,13 +205,13 @@ export function changeEntries(
   const isLate = target.view.session?.phase === "SESSION_PHASE_CLOSED";
   const isUnchanged = isSame && ![after.wording, after.terms.body].some(hasNewMarks);
 
-  // After the close, a show of hands is never edited. Taking it back drops its tasks.
+  // After the close, a show of hands is never edited. Taking it back drops its tasks and its voters, so it comes last.
   if (isLate && d.showOfHands && !isUnchanged) {
-    const anew = { ...target, decision: spareId };
+    const anew = { ...target, decision: spareId, samePeopleAs: d.id };
     return [
-      ["DecisionService/TakeBackOutcome", { workspace: target.workspace, decision: target.decision }, ""],
       ...newEntries(anew, after),
       ...openTasksOf(target.view, d).flatMap((task) => newTaskEntries(anew, taskOf(task))),
+      ["DecisionService/TakeBackOutcome", { workspace: target.workspace, decision: target.decision }, ""],
     ];
   }
 

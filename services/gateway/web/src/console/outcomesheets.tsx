@@ -65,7 +65,7 @@ function firstDrafts({ book, tool }: ItemSheetProps) {
 }
 
 function votingIn(book: Book, changed: DecisionViewJson | undefined): Voting {
-  const voters = votersOf(changed, book.closed) ?? presentIn(book);
+  const voters = votersOf(book.view, changed) ?? presentIn(book);
   const people = voters.map((participant) => book.all.get(participant) ?? { participant });
   return { room: handsRoom(book.view, voters, book.members), people };
 }
@@ -86,7 +86,9 @@ export function OutcomeSheet(props: ItemSheetProps) {
   const [draft, setDraft] = useState(first);
   const change = (changed: Partial<OutcomeDraft>) => setDraft((old) => ({ ...old, ...changed }));
   const changed = findDecision(book.view, tool.changes);
-  const voting = votingIn(book, changed);
+  const replaced = findDecision(book.view, tool.inPlaceOf);
+  const voting = votingIn(book, changed ?? replaced);
+  const samePeopleAs = replaced?.showOfHands || replaced?.summary?.way === "agreement" ? replaced.id : undefined;
 
   const finish = () => {
     for (const entry of refusedWith(session, tool.retries)) outbox().drop(entry.id);
@@ -100,7 +102,7 @@ export function OutcomeSheet(props: ItemSheetProps) {
     const entries =
       changed && before
         ? changeEntries(target(changed.id ?? ""), changed, before, after, unused)
-        : newEntries({ ...target(unused), inPlaceOf: tool.inPlaceOf }, after);
+        : newEntries({ ...target(unused), inPlaceOf: tool.inPlaceOf, samePeopleAs }, after);
     writeAll(session, entries);
     finish();
   };
@@ -127,15 +129,16 @@ export function OutcomeSheet(props: ItemSheetProps) {
   };
   if (draft.way === "member") return <MemberRequestSheet {...common} people={listed(book)} />;
 
+  const isEdited = changed && !changed.showOfHands;
   const prerequisites = book.closed ? (
-    <p class="hint">{t(tool.inPlaceOf ? "web/late-replaces" : changed ? "web/late-changes-it" : "web/late-adds")}</p>
+    <p class="hint">{t(tool.inPlaceOf ? "web/late-replaces" : isEdited ? "web/late-changes-it" : "web/late-adds")}</p>
   ) : (
-    <Prerequisites book={book} item={item} />
+    <>
+      <Prerequisites book={book} item={item} />
+      {changed?.summary?.way && <SomeoneLeftHint book={book} />}
+    </>
   );
   const present = presentIn(book).length;
-  const countsPeopleAgain = book.closed
-    ? Boolean(tool.inPlaceOf || changed?.showOfHands)
-    : changed?.summary?.way === "agreement";
   return draft.way === "elsewhere" ? (
     <ElsewhereSheet {...common} present={present} asksFollowed>
       {prerequisites}
@@ -158,15 +161,15 @@ export function OutcomeSheet(props: ItemSheetProps) {
       toElsewhere={() => change({ way: "elsewhere" })}
     >
       {prerequisites}
-      {countsPeopleAgain && <SomeoneLeftHint book={book} />}
+      {replaced && !samePeopleAs && <p class="notice know">{t("web/late-no-ballots")}</p>}
     </AgreementSheet>
   );
 }
 
-// SomeoneLeftHint names no one, because an agreement that is not sent yet does not list its people.
+// SomeoneLeftHint names no one, because an outcome that is not sent yet does not list its people.
 function SomeoneLeftHint({ book }: { book: Book }) {
   if (!book.view.seats?.some(hasLeft)) return null;
-  return <p class="notice know">{t(book.closed ? "web/agree-someone-left-early" : "web/agree-someone-left")}</p>;
+  return <p class="notice know">{t("web/agree-someone-left")}</p>;
 }
 
 const ways: [Way, Key][] = [

@@ -23,7 +23,7 @@ export interface Disagreement {
   answers: Agreement;
   change: (changed: Partial<Agreement>) => void;
   check: () => Problems;
-  // The sheet's questions, unless all of them were answered when a person objected.
+  // The questions that the sheet shows again, if any.
   questions: ComponentChildren;
 }
 
@@ -44,6 +44,7 @@ export function AgreementSheet(props: Props) {
   const { answers, change, close } = useAnswers(props);
   const { wording, kind } = answers;
   const asksMatter = hasMatter({ kind, terms: { body: props.otherBody } });
+  const [isRecordedVote] = useState(Boolean(first.hands));
   const [dispute, setDispute] = useState(first.hands && { repeatsQuestions: false });
 
   const check = (): Problems => ({
@@ -54,15 +55,18 @@ export function AgreementSheet(props: Props) {
     ...props.checkMore?.(),
   });
 
+  const wordingField = (
+    <Wording
+      id={id}
+      label={t("web/agree-on")}
+      value={wording}
+      set={(wording) => change({ wording })}
+      max={props.maxWording}
+    />
+  );
   const questions = (
     <>
-      <Wording
-        id={id}
-        label={t("web/agree-on")}
-        value={wording}
-        set={(wording) => change({ wording })}
-        max={props.maxWording}
-      />
+      {wordingField}
       <TakesNote wording={wording} toElsewhere={props.toElsewhere} />
       <KindField id={`${id}-kind`} value={kind} set={(kind) => change({ kind })} />
       {asksMatter && <MatterField id={id} value={answers} change={change} />}
@@ -71,6 +75,8 @@ export function AgreementSheet(props: Props) {
   );
 
   if (dispute && disagreement) {
+    // A recorded vote gets its wording corrected here, because the first page's main button drops the dissent.
+    const shown = dispute.repeatsQuestions ? questions : isRecordedVote && wordingField;
     return (
       <Dialog
         title={t("web/agree-not")}
@@ -78,7 +84,7 @@ export function AgreementSheet(props: Props) {
         close={close}
       >
         {children}
-        {disagreement({ answers, change, check, questions: dispute.repeatsQuestions && questions })}
+        {disagreement({ answers, change, check, questions: shown })}
         <TakeBack run={props.takeBack} />
       </Dialog>
     );

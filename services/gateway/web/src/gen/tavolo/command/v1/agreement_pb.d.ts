@@ -134,6 +134,14 @@ export declare type RecordAgreementJson = {
    * @generated from field: tavolo.command.v1.ShowOfHands hands = 950;
    */
   hands?: ShowOfHandsJson;
+
+  /**
+   * Only for a new outcome after the close: full id of the agreement or show of hands of the same session that it
+   * corrects. Its people count. Empty: those who were in the room at the close count.
+   *
+   * @generated from field: string same_people_as = 960;
+   */
+  samePeopleAs?: string;
 };
 
 /**
