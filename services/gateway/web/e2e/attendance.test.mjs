@@ -253,6 +253,8 @@ test("The notebook says how an overlooked member gets into a show of hands", asy
 test("Correcting a show of hands after the close keeps the dissenter who left early", async () => {
   const choices = async () => (await firstOutcome()).ballots.map((b) => `${b.participant} ${b.choice}`).sort();
   const recorded = await choices();
+  const task = { initiative: committee.initiative, session: meeting.session, item: meeting.items[0] };
+  await call("InitiativeService/TakeTask", { ...task, decision: (await firstOutcome()).id, text: { clear: "I semi" } });
   await leaveBeforeTheClose("Enzo");
 
   await press(lead, "Cambia: Piantiamo le fave.");
@@ -261,6 +263,8 @@ test("Correcting a show of hands after the close keeps the dissenter who left ea
   await press(sheet(), "Scrivi che è decisa");
   await becomes(async () => (await outcomes()).map((d) => d.summary.wording).join(), "Piantiamo le fave a marzo.");
   assert.deepEqual(await choices(), recorded);
+  const { id } = await firstOutcome();
+  assert.equal((await meeting.view()).tasks.find(({ decision }) => decision === id)?.text, "I semi");
 });
 
 test("Replacing an answered request keeps the member who left early", async () => {
@@ -314,4 +318,14 @@ test("Changing an agreement warns that someone has left, and a correction after 
   await press(sheet(), "Nessuno era contrario");
   await becomes(async () => (await firstOutcome()).summary.wording, "Facciamo una mostra.");
   assert.equal(await agreeing(), everyone);
+});
+
+test("A forgotten dissenter can be named after the close", async () => {
+  await lead.reload();
+  await press(lead, "Cambia: Facciamo una mostra.");
+  await press(sheet(), "Qualcuno non è d'accordo");
+  await press(sheet().getByRole("group", { name: "Chi è contrario?" }), "Enzo");
+  await press(sheet(), "Sì, decide la maggioranza");
+  await press(sheet(), "Scrivi che è decisa");
+  await becomes(async () => (await firstOutcome()).tally?.against, "1");
 });

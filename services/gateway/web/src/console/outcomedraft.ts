@@ -50,7 +50,7 @@ export function newDraft(view: SessionViewJson, way: Way, wording: string): Outc
 }
 
 export const openTasksOf = (view: SessionViewJson, { id }: DecisionViewJson): TaskViewJson[] =>
-  (view.tasks ?? []).filter((task) => task.decision === id && !task.end);
+  (view.tasks ?? []).filter((task) => task.decision === id && (!task.end || task.end === "TASK_END_UNSPECIFIED"));
 
 export function stepsOf({ summary }: DecisionViewJson): Steps {
   const { handedOver = false, answer = "", reason = "" } = summary?.request ?? {};

@@ -67,7 +67,9 @@ export function Outcomes({ book, item, except, activate }: Of & { except: unknow
 
 // hasSheet is false for an outcome that others have relied on, which the server would refuse to replace.
 const hasSheet = (book: Book, d: DecisionViewJson): boolean =>
-  book.closed ? isOutcome(d) && !isFixed(book, d) : !isVote(d) && !hasOwnAnswer(d) && !d.contested;
+  book.closed
+    ? isOutcome(d) && !isFixed(book, d) && !(d.showOfHands && d.contested)
+    : !isVote(d) && !hasOwnAnswer(d) && !d.contested;
 
 // After the close, wording that was voted on or answered gives way to a new outcome.
 // A show of hands can also be taken back, unless its rule counts sides.

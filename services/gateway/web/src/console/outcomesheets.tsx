@@ -65,7 +65,7 @@ function firstDrafts({ book, tool }: ItemSheetProps) {
 }
 
 function votingIn(book: Book, changed: DecisionViewJson | undefined): Voting {
-  const voters = votersOf(book.view, changed) ?? presentIn(book);
+  const voters = votersOf(changed) ?? presentIn(book);
   const people = voters.map((participant) => book.all.get(participant) ?? { participant });
   return { room: handsRoom(book.view, voters, book.members), people };
 }

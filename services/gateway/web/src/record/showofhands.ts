@@ -11,14 +11,9 @@ export function handsRoom(view: SessionViewJson, voters: string[], members: Part
   return { rule: view.usualRule?.rule, voters, absent: members.filter(isAbsent).length, chair };
 }
 
-// votersOf returns the people whom a correction keeps, or undefined if those in the room count. Correcting a tap asks
-// no one else, and nor does a correction after the close.
-export function votersOf(view: SessionViewJson, d: DecisionViewJson | undefined): string[] | undefined {
-  const isPastAgreement = view.session?.phase === "SESSION_PHASE_CLOSED" && d?.summary?.way === "agreement";
-  const asked = d?.showOfHands ? d.ballots : isPastAgreement ? d.electors?.filter((e) => e.present) : undefined;
-  const attended = new Set(view.seats?.filter((seat) => !seat.absent).map((seat) => seat.participant));
-  return asked?.map(({ participant = "" }) => participant).filter((who) => attended.has(who));
-}
+// votersOf returns those who were asked in a recorded show of hands, because correcting it asks no one else.
+export const votersOf = (d: DecisionViewJson | undefined): string[] | undefined =>
+  d?.showOfHands ? d.ballots?.map(({ participant = "" }) => participant) : undefined;
 
 export function handsOf({ showOfHands, ballots = [] }: DecisionViewJson): Hands | undefined {
   const chose = (choice: ChoiceJson) => ballots.filter((b) => b.choice === choice).map((b) => b.participant ?? "");
