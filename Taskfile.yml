@@ -322,10 +322,10 @@ tasks:
     cmds: [deploy/package/reproducible.sh]
 
   advisories:
-    desc: Look for known vulnerabilities in what the program and the client contain. Says what could not be checked.
-    cmds: ["{{.RELEASE_GO}} go run ./deploy/advisories"]
+    desc: Before a release, fail on every known vulnerability in the program and the client. Says what could not be checked.
+    cmds: ["{{.RELEASE_GO}} go run ./deploy/advisories -release"]
 
   vulnerable:
-    desc: Refuse what `task advisories` finds, but with the installed Go, which spares compiling everything again.
+    desc: Refuse the vulnerabilities that Go knew at the last release, and report all others. It uses the installed Go.
     deps: [client]
     cmds: [go run ./deploy/advisories]

@@ -3,8 +3,9 @@
 // that toolchain.
 //
 // A check that cannot run, for example without internet, is reported and does not fail the run. A vulnerable function
-// in the program fails the run if its advisory is in baselineDatabase. A newer advisory is only reported, so that an
-// unchanged source does not fail overnight; SECURITY.md says within how many days it must be fixed.
+// in the program fails the run if its advisory is in baselineDatabase. A newer advisory is only reported, and so is
+// every advisory of npm, which has no dated database: an unchanged source must not fail overnight. With -release, every
+// advisory fails the run. SECURITY.md says within how many days one must be fixed.
 package main
 
 import (
@@ -12,6 +13,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
 	"go/version"
 	"io"
@@ -32,17 +34,20 @@ const (
 )
 
 func main() {
-	if !run(os.Stdout) {
+	forRelease := flag.Bool("release", false, "fail on every advisory, also on a new one")
+	flag.Parse()
+
+	if !run(os.Stdout, *forRelease) {
 		os.Exit(1)
 	}
 }
 
-func run(w io.Writer) bool {
+func run(w io.Writer, forRelease bool) bool {
 	goScanPassed := true
 	if advisories, err := scanTavoloBinary(); err != nil {
 		fmt.Fprintln(w, "NOT CHECKED: Go modules:", err)
 	} else {
-		goScanPassed = report(w, advisories)
+		goScanPassed = report(w, advisories, forRelease)
 	}
 
 	audit := exec.Command("npm", "audit", "--omit=dev", "--json")
@@ -55,12 +60,16 @@ func run(w io.Writer) bool {
 		return goScanPassed
 	}
 
+	return reportClient(w, vulnerablePackages, forRelease) && goScanPassed
+}
+
+func reportClient(w io.Writer, vulnerablePackages []string, forRelease bool) bool {
 	for _, name := range vulnerablePackages {
 		fmt.Fprintln(w, "VULNERABLE: web client:", name)
 	}
 
 	fmt.Fprintf(w, "Packages of the web client: %d vulnerable\n", len(vulnerablePackages))
-	return goScanPassed && len(vulnerablePackages) == 0
+	return !forRelease || len(vulnerablePackages) == 0
 }
 
 // vulnerability is an advisory about a function in the program.
@@ -187,13 +196,11 @@ func programVulnerabilities(messages io.Reader) ([]vulnerability, error) {
 	return advisories, nil
 }
 
-// Only advisories that were already known at the pinned database version fail the check, so that a newly published
-// advisory cannot break an unchanged source.
-func report(w io.Writer, advisories []vulnerability) bool {
+func report(w io.Writer, advisories []vulnerability, forRelease bool) bool {
 	passes := true
 	for _, v := range advisories {
 		label := "NEW"
-		if v.failsCheck {
+		if v.failsCheck || forRelease {
 			label, passes = "VULNERABLE", false
 		}
 

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -38,10 +39,28 @@ func TestReport_FailsForKnownAdvisories(t *testing.T) {
 		"an advisory without a fix": {vulnerability{module: "b.example", failsCheck: true, fixedVersion: ""}, false},
 	} {
 		var output strings.Builder
-		passes := report(&output, []vulnerability{tc.found})
+		passes := report(&output, []vulnerability{tc.found}, false)
 		if passes != tc.passes || !strings.Contains(output.String(), tc.found.module) {
 			t.Errorf("%s: report() = %t, %q; want %t and the module's name", name, passes, output.String(), tc.passes)
 		}
+	}
+}
+
+func TestNewAdvisoriesFailOnlyARelease(t *testing.T) {
+	t.Parallel()
+
+	for _, forRelease := range []bool{false, true} {
+		var output strings.Builder
+		goPasses := report(&output, []vulnerability{{module: "a.example"}}, forRelease)
+		clientPasses := reportClient(&output, []string{"preact (high)"}, forRelease)
+		if goPasses == forRelease || clientPasses == forRelease || !strings.Contains(output.String(), "preact (high)") {
+			t.Errorf("for a release: %t; Go passes: %t, the client passes: %t, want both %t and a report:\n%s",
+				forRelease, goPasses, clientPasses, !forRelease, &output)
+		}
+	}
+
+	if !reportClient(io.Discard, nil, true) {
+		t.Error("a release without advisories fails, want it to pass")
 	}
 }
 
