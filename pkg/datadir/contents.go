@@ -15,8 +15,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
+	"tavolo/internal/italy"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/eventlog"
 	"tavolo/pkg/history"
@@ -266,7 +266,7 @@ func streamFolder(logDir, ws string) string {
 }
 
 func (c *Contents) checkpointDay(ws string) string {
-	return c.lastCheckpoint(ws).At.Local().Format(time.DateOnly)
+	return italy.Day(c.lastCheckpoint(ws).At)
 }
 
 // SurveyServer scans the event logs on an external NATS server, whose files are not accessible, for lost or changed

@@ -9,10 +9,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"golang.org/x/mod/sumdb/tlog"
 
+	"tavolo/internal/italy"
 	"tavolo/pkg/decider"
 )
 
@@ -242,12 +242,12 @@ func (f Found) mismatchError(checkpoint Checkpoint) error {
 		backupEndsBeforeCheckpoint := commitsInBackup < checkpoint.Size
 		restoredAfterCheckpoint := !restore.At.Before(checkpoint.At)
 		if backupEndsBeforeCheckpoint && restoredAfterCheckpoint {
-			restoreDate, backupCommitsText := restore.At.Format(time.DateOnly), strconv.FormatUint(commitsInBackup, 10)
+			restoreDate, backupCommitsText := italy.Day(restore.At), strconv.FormatUint(commitsInBackup, 10)
 			return decider.Refuse(CodeRestored, "day", restoreDate, "kept", backupCommitsText, "n", checkpointSize)
 		}
 	}
 
-	return decider.Refuse(CodeOtherRecord, "day", checkpoint.At.Format(time.DateOnly), "n", checkpointSize)
+	return decider.Refuse(CodeOtherRecord, "day", italy.Day(checkpoint.At), "n", checkpointSize)
 }
 
 // ForWorkspace returns the signed checkpoints of the given workspace, among all that were found in the file.

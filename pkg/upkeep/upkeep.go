@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"time"
 
+	"tavolo/internal/italy"
 	"tavolo/pkg/decider"
 )
 
@@ -77,7 +78,7 @@ type URLChange struct {
 
 // Warning returns the message that the server's public URL has changed. The type Refusal only makes it translatable.
 func (change URLChange) Warning() *decider.Refusal {
-	return decider.Refuse("upkeep/address-moved", "address", change.FormerURL, "day", formatDay(change.At))
+	return decider.Refuse("upkeep/address-moved", "address", change.FormerURL, "day", italy.Day(change.At))
 }
 
 // Standby describes the second machine, which takes over if this one fails.
@@ -204,8 +205,6 @@ func unknownCheck(check, code string) Matter {
 	return result
 }
 
-func formatDay(t time.Time) string { return t.Local().Format(time.DateOnly) }
-
 // RunChecks runs the health checks on s, and returns one result (a Matter) per check, in the order in which the
 // operator should read them.
 func (s State) RunChecks() []Matter {
@@ -217,7 +216,7 @@ func (s State) RunChecks() []Matter {
 	}
 
 	if !s.Certificate.IsZero() {
-		expiryDay := formatDay(s.Certificate)
+		expiryDay := italy.Day(s.Certificate)
 		if s.Certificate.Before(s.At.Add(certificateWarningPeriod)) {
 			results = append(results, failedCheck("certificate",
 				decider.Refuse("upkeep/certificate-ends", "day", expiryDay)))
@@ -263,7 +262,7 @@ func (s State) RunChecks() []Matter {
 // checkForeignCheckpoints is the health check of this server as a witness: it stores checkpoints of other departments'
 // event logs. The check fails if a log contradicts a stored checkpoint, or if a department has stopped sending them.
 func (s State) checkForeignCheckpoints() Matter {
-	silentSinceDay := formatDay(s.Witness.Oldest)
+	silentSinceDay := italy.Day(s.Witness.Oldest)
 	switch {
 	case s.Witness.Broken > 0:
 		return failedCheck("witness", decider.Refuse("upkeep/witness-broken"))
@@ -337,16 +336,16 @@ func (s State) checkBackup() Matter {
 	case s.backsUpElsewhere():
 		return unknownCheck("backup", "upkeep/backup-elsewhere")
 	case s.BackupFailed.After(s.Backup):
-		return failedCheck("backup", decider.Refuse("upkeep/backup-failed", "day", formatDay(s.BackupFailed)))
+		return failedCheck("backup", decider.Refuse("upkeep/backup-failed", "day", italy.Day(s.BackupFailed)))
 	case s.Backup.IsZero() && s.At.Sub(s.Since) < firstBackupGrace:
 		return Passed("backup", "upkeep/backup-first")
 	case s.Backup.IsZero():
 		return failedCheck("backup", decider.Refuse("upkeep/backup-none"))
 	case s.At.Sub(s.Backup).Abs() > maxBackupAge: // a date in the future must not hide that backups have ended
-		return failedCheck("backup", decider.Refuse("upkeep/backup-old", "day", formatDay(s.Backup)))
+		return failedCheck("backup", decider.Refuse("upkeep/backup-old", "day", italy.Day(s.Backup)))
 	}
 
-	return Passed("backup", "upkeep/backup", "day", formatDay(s.Backup))
+	return Passed("backup", "upkeep/backup", "day", italy.Day(s.Backup))
 }
 
 // checkTestRestore fails if a drill (a test restore of a backup) is overdue.
@@ -356,16 +355,16 @@ func (s State) checkTestRestore() Matter {
 	case s.backsUpElsewhere():
 		return unknownCheck("drill", "upkeep/drill-elsewhere")
 	case !s.DrillFailed.IsZero():
-		return failedCheck("drill", decider.Refuse("upkeep/drill-failed", "day", formatDay(s.DrillFailed)))
+		return failedCheck("drill", decider.Refuse("upkeep/drill-failed", "day", italy.Day(s.DrillFailed)))
 	case s.Drill.IsZero() && !isFirstTestRestoreDue:
 		return Passed("drill", "upkeep/drill-first")
 	case s.Drill.IsZero():
 		return failedCheck("drill", decider.Refuse("upkeep/drill-none"))
 	case s.At.Sub(s.Drill) > maxTestRestoreAge:
-		return failedCheck("drill", decider.Refuse("upkeep/drill-old", "day", formatDay(s.Drill)))
+		return failedCheck("drill", decider.Refuse("upkeep/drill-old", "day", italy.Day(s.Drill)))
 	}
 
-	return Passed("drill", "upkeep/drill", "day", formatDay(s.Drill))
+	return Passed("drill", "upkeep/drill", "day", italy.Day(s.Drill))
 }
 
 func (s State) checkMail() Matter {
@@ -376,7 +375,7 @@ func (s State) checkMail() Matter {
 		warning := decider.Refuse("upkeep/mail-refused", "answer", s.Mail.Answer)
 		return failedCheck("mail", warning)
 	case s.Mail.Failed.After(s.Mail.Sent):
-		return failedCheck("mail", decider.Refuse("upkeep/mail-failed", "day", formatDay(s.Mail.Failed)))
+		return failedCheck("mail", decider.Refuse("upkeep/mail-failed", "day", italy.Day(s.Mail.Failed)))
 	case refused > 0:
 		warning := decider.Refuse("upkeep/mail-unknown", "count", strconv.Itoa(refused), "answer", s.Mail.RecipientAnswers)
 		return Matter{Of: "mail", Todo: s.Mail.Failing(), Advice: !s.Mail.Failing(), Says: warning}
@@ -384,17 +383,17 @@ func (s State) checkMail() Matter {
 		return Passed("mail", "upkeep/mail-unused")
 	}
 
-	return Passed("mail", "upkeep/mail", "day", formatDay(s.Mail.Sent))
+	return Passed("mail", "upkeep/mail", "day", italy.Day(s.Mail.Sent))
 }
 
 func (s State) checkPush() Matter {
 	switch {
 	case s.Push.Answer != "":
-		refusal := decider.Refuse("upkeep/push-refused", "day", formatDay(s.Push.Failed), "answer", s.Push.Answer)
+		refusal := decider.Refuse("upkeep/push-refused", "day", italy.Day(s.Push.Failed), "answer", s.Push.Answer)
 		return failedCheck("push", refusal)
 	case s.Push.Failing():
-		return failedCheck("push", decider.Refuse("upkeep/push-failed", "day", formatDay(s.Push.Failed)))
+		return failedCheck("push", decider.Refuse("upkeep/push-failed", "day", italy.Day(s.Push.Failed)))
 	}
 
-	return Passed("push", "upkeep/push", "day", formatDay(s.Push.Sent))
+	return Passed("push", "upkeep/push", "day", italy.Day(s.Push.Sent))
 }

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"tavolo/internal/italy"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/standby"
@@ -132,7 +133,7 @@ func (m *Monitor) checkClock() []upkeep.Matter {
 	now := time.Now()
 	if lastRun := LastServerRun.ReadTime(m.Dir); lastRun.After(now.Add(time.Hour)) {
 		return problem("clock", decider.Refuse("upkeep/clock-before-last-run",
-			"now", terminal.Minute(now), "last", terminal.Minute(lastRun), "today", now.Format(time.DateOnly)))
+			"now", terminal.Minute(now), "last", terminal.Minute(lastRun), "today", italy.Day(now)))
 	}
 	if !ClockIsSynchronized() {
 		return advice("clock", "upkeep/clock-unsynchronized")

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"tavolo/internal/italy"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/upkeep"
@@ -86,7 +87,7 @@ func probeAddress(ctx context.Context, settings Settings) (findings []upkeep.Mat
 	}
 
 	expiry := response.TLS.PeerCertificates[0].NotAfter
-	day := expiry.Local().Format(time.DateOnly)
+	day := italy.Day(expiry)
 	if time.Until(expiry) < certificateWarningPeriod {
 		findings = problem("certificate", decider.Refuse("upkeep/address-certificate-ends", "address", address, "day", day))
 	} else {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"tavolo/internal/filelock"
+	"tavolo/internal/italy"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
@@ -47,7 +48,11 @@ func (o Options) now() time.Time {
 	return o.Clock()
 }
 
-func (o Options) dateIsConfirmed() bool { return o.ConfirmedDate == o.now().Format(time.DateOnly) }
+// dateIsConfirmed also takes the day of the machine's time zone, which a script gets from date(1).
+func (o Options) dateIsConfirmed() bool {
+	now := o.now()
+	return o.ConfirmedDate == italy.Day(now) || o.ConfirmedDate == now.Format(time.DateOnly)
+}
 
 // unconfirmedJump returns how far the clock has jumped ahead since a server last ran in the data folder. It returns 0
 // if the jump is small, or if the operator or a time service has confirmed the date.
@@ -66,7 +71,7 @@ func (o Options) unconfirmedJump() time.Duration {
 }
 
 func (o Options) todayAndLastRun() (today, lastRunDay string) {
-	return o.now().Format(time.DateOnly), monitor.LastServerRun.ReadTime(o.Dir).Local().Format(time.DateOnly)
+	return italy.Day(o.now()), italy.Day(monitor.LastServerRun.ReadTime(o.Dir))
 }
 
 // CheckDate returns the error clock/far-ahead if the clock has jumped ahead since the server last ran. It accepts the
@@ -85,7 +90,7 @@ func (o Options) CheckDate() error {
 func (o *Options) AwaitDate(ctx context.Context, t *terminal.Terminal) error {
 	// If --confirm-date names another day, only warn, because the flag may be left over from an earlier start.
 	if o.ConfirmedDate != "" && !o.dateIsConfirmed() {
-		t.Warn("cli/serve-confirm-date-ignored", "value", o.ConfirmedDate, "today", o.now().Format(time.DateOnly))
+		t.Warn("cli/serve-confirm-date-ignored", "value", o.ConfirmedDate, "today", italy.Day(o.now()))
 	}
 	if !o.awaitsConfirmation() { // either there is no jump, or it is too long
 		return o.CheckDate()
