@@ -99,7 +99,8 @@ func (n *natsReaders) admit(ctx context.Context, client bus.Newcomer) (bus.Admis
 	subscription, err := n.service.subscriptionByToken(ctx, tokenHash[:])
 	n.service.recordTokenUse(subscription, feed.Network(client.Host), err)
 
-	return bus.Admission{ID: subscription.id, Until: subscription.expires}, err
+	timeLeft := subscription.expires.Sub(n.service.clock()) // NATS ends the connection by the system clock
+	return bus.Admission{ID: subscription.id, Until: time.Now().Add(timeLeft)}, err
 }
 
 // handleRequest checks the limits for a reader's request, and starts a goroutine that streams the entries. It can trust

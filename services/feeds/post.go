@@ -213,7 +213,8 @@ func (s *Service) post(ctx context.Context, webhook webhookTarget, messageID str
 	}
 	request.Header.Set("Content-Type", feed.CloudEventType)
 	request.Header.Set("User-Agent", "Tavolo")
-	if err := sign(request.Header, webhook.id, messageID, s.clock(), body, webhook.secret, keys...); err != nil {
+	signedAt := time.Now() // the receiver compares it with its own clock
+	if err := sign(request.Header, webhook.id, messageID, signedAt, body, webhook.secret, keys...); err != nil {
 		return response{}, err
 	}
 
@@ -223,7 +224,7 @@ func (s *Service) post(ctx context.Context, webhook webhookTarget, messageID str
 	}
 	_, _ = io.CopyN(io.Discard, reply.Body, maxBodyBytes) // so that the connection can be reused
 
-	retryAfter := parseRetryAfter(reply.Header.Get("Retry-After"), s.clock())
+	retryAfter := parseRetryAfter(reply.Header.Get("Retry-After"), time.Now())
 	return response{status: reply.StatusCode, retryAfter: retryAfter}, reply.Body.Close()
 }
 

@@ -111,6 +111,9 @@ type Options struct {
 	BlindVotes bool
 	// MaxPages is the maximum number of open browser pages, each of which has one WebSocket. 0 means DefaultMaxPages.
 	MaxPages int
+	// Clock returns the current time, for every date and for the age of every cache. If it is nil, the system clock is
+	// used. Timeouts and rate limits always follow the system clock.
+	Clock func() time.Time
 	// Limits overrides DefaultLimits if it is not nil. Tests use it to set limits that are easy to reach.
 	Limits *Limits
 	// Documents stores the pictures and PDFs of sessions. If nil, none can be added.
@@ -210,6 +213,10 @@ func Start(options Options) (*Gateway, error) {
 
 // buildAPI starts no goroutines and opens no sockets.
 func (g *Gateway) buildAPI(limits edge.Limits) error {
+	if g.options.Clock == nil {
+		g.options.Clock = time.Now
+	}
+
 	options := g.options
 	methods, err := rpc.Methods()
 	if err != nil {
@@ -230,7 +237,7 @@ func (g *Gateway) buildAPI(limits edge.Limits) error {
 	g.replies = &reply.Replies{Sentence: options.Sentence, Logger: options.Logger}
 	g.guard = &access.Guard{
 		Conn: options.Conn, Logger: options.Logger, Replies: g.replies, OperatorToken: options.OperatorToken,
-		Methods: map[string]*access.Method{}, PublicURL: publicURL, Proxies: proxies,
+		Methods: map[string]*access.Method{}, PublicURL: publicURL, Proxies: proxies, Now: options.Clock,
 	}
 	for _, method := range methods {
 		g.guard.Methods[method.Procedure] = method.Method
@@ -238,6 +245,7 @@ func (g *Gateway) buildAPI(limits edge.Limits) error {
 
 	g.edge = edge.New(edge.Config{
 		Limits: limits, Replies: g.replies, Guard: g.guard, Logger: options.Logger, ClientVersion: options.ClientVersion,
+		Now: options.Clock,
 	})
 	// The edge depends on the replies and the guard, so they can call back into it only through hooks.
 	g.replies.OnRefusal = g.edge.LogProxyFault
@@ -246,7 +254,7 @@ func (g *Gateway) buildAPI(limits edge.Limits) error {
 	g.api = rpc.New(rpc.Config{
 		Conn: options.Conn, Logger: options.Logger, Limits: limits, Replies: g.replies, Guard: g.guard, Edge: g.edge,
 		Methods: methods, Version: options.Version, Import: options.Import, ExtractMinutes: options.ExtractMinutes,
-		BlindVotes: options.BlindVotes,
+		BlindVotes: options.BlindVotes, Now: options.Clock,
 	})
 
 	return nil
@@ -266,7 +274,7 @@ func (g *Gateway) startServing(limits Limits) (err error) {
 	g.files, err = files.New(files.Config{
 		Ctx: g.ctx, Conn: options.Conn, Logger: options.Logger, Replies: g.replies, Guard: g.guard, Edge: g.edge, API: g.api,
 		Documents: options.Documents, Releases: options.PublishedCounts, Checkpoint: options.Checkpoint,
-		History: options.WriteCommitHashes, SigningKey: options.SigningKey,
+		History: options.WriteCommitHashes, SigningKey: options.SigningKey, Now: options.Clock,
 	})
 	if err != nil {
 		return err
@@ -276,8 +284,8 @@ func (g *Gateway) startServing(limits Limits) (err error) {
 	g.site = &site.Site{
 		Conn: options.Conn, Limits: limits.Edge, Replies: g.replies, Guard: g.guard, Edge: g.edge, API: g.api,
 		Files: g.files, Style: options.Style, ReadersURL: options.ReadersURL, Web: g.serveWebClient,
-		ServerState: g.healthForAdmin,
-		CodeKey:     []byte(access.NewSecret(access.TokenBytes)),
+		ServerState: g.healthForAdmin, Now: options.Clock,
+		CodeKey: []byte(access.NewSecret(access.TokenBytes)),
 	}
 
 	handler, err := g.newHandler()

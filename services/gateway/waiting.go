@@ -30,6 +30,7 @@ func AskForDate(options Options, question *ClockCheckPage) (*http.Server, error)
 	// This minimal Site renders only the page that asks for the date.
 	minimalSite := &site.Site{
 		Limits: DefaultLimits.Edge, Replies: g.replies, Guard: g.guard, Edge: g.edge, Style: options.Style,
+		Now: g.options.Clock,
 	}
 	questionPage := minimalSite.Handler(site.NoAuthPageRoute, question.Serve, nil)
 

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"path/filepath"
-	"time"
 
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/figurefiles"
@@ -80,7 +79,7 @@ func (c *figuresReadCmd) Run(t *terminal.Terminal) error {
 	}
 
 	statisticsDir := filepath.Join(c.Data, datadir.FiguresFolder)
-	statistics, err := figurefiles.Receive(statisticsDir, string(signedFile), c.Key, time.Now())
+	statistics, err := figurefiles.Receive(statisticsDir, string(signedFile), c.Key, t.Now())
 	if err != nil {
 		return err
 	}

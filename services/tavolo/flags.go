@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"io"
 	"os"
 	"runtime/debug"
 	"strconv"
@@ -88,7 +87,7 @@ func (f sourceFlags) withClientCreatingFolder(
 		debug.SetGCPercent(localGCPercent)
 	}
 
-	options := localOptions(f.Data, t.Err, node.QueryServices...)
+	options := localOptions(f.Data, t, node.QueryServices...)
 	err := node.With(ctx, options, func(nc *nats.Conn) error { return use(apiclient.OverNATS(nc)) })
 	if errors.Is(err, node.FolderInUse(f.Data)) {
 		return terminal.Refuse("cli/folder-in-use-or-server", "folder", f.Data)
@@ -96,9 +95,9 @@ func (f sourceFlags) withClientCreatingFolder(
 	return err
 }
 
-// The node logs only errors, to stderr.
-func localOptions(dir string, stderr io.Writer, services ...string) node.Options {
-	return node.Options{Dir: dir, Services: services, Version: version, Logger: terminal.ErrorLogger(stderr)}
+// The node logs only errors.
+func localOptions(dir string, t *terminal.Terminal, services ...string) node.Options {
+	return node.Options{Dir: dir, Services: services, Version: version, Logger: terminal.ErrorLogger(t.Err), Clock: t.Clock}
 }
 
 // scopeFlags select the period and the departments of a report or an export.

@@ -27,7 +27,7 @@ func (c *generateCmd) generateHistory(ctx context.Context, t *terminal.Terminal)
 
 	history := sample.History{Years: *c.Years, Groups: c.Groups, Seed: c.Seed, LastYear: c.Year}
 	var meetingCount int
-	err := node.With(ctx, localOptions(c.Data, t.Err, node.QueryServices...), func(nc *nats.Conn) (err error) {
+	err := node.With(ctx, localOptions(c.Data, t, node.QueryServices...), func(nc *nats.Conn) (err error) {
 		meetingCount, err = importer.Importer{Conn: nc}.ImportHistory(ctx, t, history)
 		return err
 	})

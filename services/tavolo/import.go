@@ -117,7 +117,7 @@ func (c *generateCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	}
 
 	var meetingCount int
-	err = node.With(ctx, localOptions(c.Data, t.Err, node.QueryServices...), func(nc *nats.Conn) (err error) {
+	err = node.With(ctx, localOptions(c.Data, t, node.QueryServices...), func(nc *nats.Conn) (err error) {
 		meetingCount, err = importer.Importer{Conn: nc}.ImportYear(ctx, t, year)
 		return err
 	})

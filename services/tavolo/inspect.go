@@ -4,10 +4,10 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
-	"time"
 
 	"github.com/nats-io/nats.go"
 
+	"tavolo/internal/italy"
 	"tavolo/services/tavolo/apiclient"
 	"tavolo/services/tavolo/idscan"
 	"tavolo/services/tavolo/localfile"
@@ -29,7 +29,7 @@ func (c *replayCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	}
 
 	var report views.ReplayReport
-	err := node.With(ctx, localOptions(c.Data, t.Err, node.QueryServices...), func(nc *nats.Conn) (err error) {
+	err := node.With(ctx, localOptions(c.Data, t, node.QueryServices...), func(nc *nats.Conn) (err error) {
 		if err := apiclient.AwaitViews(ctx, nc); err != nil {
 			return err
 		}
@@ -63,7 +63,7 @@ func (c *idsCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	}
 
 	var scan idscan.Result
-	err := node.With(ctx, localOptions(c.Data, t.Err), func(nc *nats.Conn) (err error) {
+	err := node.With(ctx, localOptions(c.Data, t), func(nc *nats.Conn) (err error) {
 		scan, err = idscan.Scan(ctx, nc)
 		return err
 	})
@@ -81,7 +81,7 @@ func (c *idsCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	_, _ = fmt.Fprintln(table, terminal.Text("cli/ids-columns"))
 	for _, finding := range scan.Findings {
 		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%d\n",
-			finding.Workspace, finding.Kind, finding.ID, finding.Since.UTC().Format(time.DateOnly), finding.Occurrences)
+			finding.Workspace, finding.Kind, finding.ID, italy.Day(finding.Since), finding.Occurrences)
 	}
 	if err := table.Flush(); err != nil {
 		return err

@@ -13,6 +13,7 @@ import (
 	"os/signal"
 	"slices"
 	"syscall"
+	"time"
 
 	"github.com/alecthomas/kong"
 	mangokong "github.com/alecthomas/mango-kong"
@@ -68,6 +69,8 @@ type commands struct {
 
 	Man          mangokong.ManFlag `hidden:""`
 	ReadDocument readDocumentCmd   `cmd:"" name:"read-document" hidden:""`
+	// ClockBehind sets the clock of the record back, for tests. Backups and their checks keep the system clock.
+	ClockBehind time.Duration `name:"clock-behind" help:"help/shared/clock-behind" hidden:""`
 }
 
 func main() { os.Exit(run(os.Args[1:], os.Stdout, os.Stderr)) }
@@ -108,6 +111,10 @@ func run(args []string, stdout, stderr io.Writer) (status int) {
 	if err != nil {
 		t.Warn("cli/usage-error", "problem", usageErrorText(err))
 		return terminal.ExitRefused
+	}
+
+	if behind := parser.Model.Target.Interface().(commands).ClockBehind; behind != 0 {
+		t.Clock = func() time.Time { return time.Now().Add(-behind) }
 	}
 
 	command.BindTo(ctx, (*context.Context)(nil))

@@ -31,7 +31,7 @@ func withSignedFiles(ctx context.Context, t *terminal.Terminal, paths []string, 
 		return err
 	}
 
-	options := localOptions(scratch.Dir, t.Err, node.QueryServices...)
+	options := localOptions(scratch.Dir, t, node.QueryServices...)
 	options.Temporary = true
 	return node.With(ctx, options, func(nc *nats.Conn) error { return use(apiclient.OverNATS(nc)) })
 }
@@ -56,7 +56,7 @@ func copySignedFiles(t *terminal.Terminal, paths []string, dir string) error {
 			problem, _ := terminal.DescribeError(err)
 			return terminal.Refuse("cli/report-file-refused", "file", path, "problem", strings.TrimPrefix(problem, "tavolo: "))
 		}
-		if file.AsOf.After(time.Now().Add(time.Hour)) {
+		if file.AsOf.After(t.Now().Add(time.Hour)) {
 			return decider.Refuse("figures/future", "found", file.AsOf.Format(time.RFC3339))
 		}
 

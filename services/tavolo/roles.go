@@ -228,7 +228,7 @@ func (c *auditCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	}
 	defer scratch.Remove()
 
-	options := localOptions(scratch.Dir, t.Err, node.QueryServices...)
+	options := localOptions(scratch.Dir, t, node.QueryServices...)
 	options.Temporary = true
 
 	var output rolesOutput

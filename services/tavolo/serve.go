@@ -68,10 +68,9 @@ type serveCmd struct {
 	Login              loginFlags             `embed:"" group:"help/group/login"`
 	AcceptedLosses     datadir.AcceptedLosses `embed:"" prefix:"accept-" group:"help/group/losses"`
 	InMemory           bool                   `name:"data-in-memory" hidden:""`
-	// ClockBehind sets the services' clock back by this duration, for tests.
-	ClockBehind time.Duration `name:"clock-behind" hidden:""`
-	LogFormat   string        `enum:"text,json" default:"text"`
-	LogRequests bool
+	ViewsLate          time.Duration          `name:"views-late" hidden:""`
+	LogFormat          string                 `enum:"text,json" default:"text"`
+	LogRequests        bool
 }
 
 // Run starts the services and serves until ctx ends.
@@ -81,7 +80,7 @@ func (c *serveCmd) Run(ctx context.Context, t *terminal.Terminal) (err error) {
 		_, _ = fmt.Fprintln(t.Err, terminal.Explain(finding.Says))
 	}
 
-	options, err := c.nodeOptions(t.Err)
+	options, err := c.nodeOptions(t)
 	if err != nil {
 		return err
 	}

@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"errors"
-	"io"
 	"log/slog"
 	"maps"
 	"net/netip"
@@ -27,7 +26,7 @@ import (
 	"tavolo/services/tavolo/terminal"
 )
 
-func (c *serveCmd) nodeOptions(stderr io.Writer) (options node.Options, err error) {
+func (c *serveCmd) nodeOptions(t *terminal.Terminal) (options node.Options, err error) {
 	if err := c.checkFlags(); err != nil {
 		return options, err
 	}
@@ -35,22 +34,19 @@ func (c *serveCmd) nodeOptions(stderr io.Writer) (options node.Options, err erro
 	options = node.Options{
 		Dir: c.Data, Services: c.Services, Version: version, Accept: c.AcceptedLosses,
 		OtherDirs: slices.Collect(maps.Values(c.DataOf)), SaveLastRun: true, ConfirmedDate: c.ConfirmDate,
-		Logger: slog.New(slog.NewTextHandler(stderr, nil)), LogRequests: c.LogRequests,
+		Logger: slog.New(slog.NewTextHandler(t.Err, nil)), LogRequests: c.LogRequests,
 		NATS: c.NATS, NATSReaders: c.NATSReaders, FeedsNATS: c.FeedsNATS, FeedsNATSURL: c.FeedsNATSURL,
 		Listen: c.Listen, PublicURL: c.PublicURL, Proxies: c.Proxies, TLSCert: c.TLSCert, TLSKey: c.TLSKey,
 		MaxPages: c.MaxConnectedPages, BlindVotes: c.BlindVotes, AlertTo: c.AlertTo, ErasureListCopy: c.ErasureListCopy,
 		AllowRAMDisk: c.InMemory, AllowLoopback: c.AllowLoopback, RetryImmediately: c.RetryImmediately,
-		NoticeCheckInterval: c.NewsInterval, CheckpointInterval: c.CheckpointInterval,
+		NoticeCheckInterval: c.NewsInterval, CheckpointInterval: c.CheckpointInterval, ViewsDelay: c.ViewsLate,
+		Clock: t.Clock,
 	}
 	if len(c.Services) == 0 {
 		options.Services = node.AllServices
 	}
 	if c.LogFormat == "json" {
-		options.Logger = slog.New(slog.NewJSONHandler(stderr, nil))
-	}
-
-	if c.ClockBehind != 0 {
-		options.Clock = func() time.Time { return time.Now().Add(-c.ClockBehind) }
+		options.Logger = slog.New(slog.NewJSONHandler(t.Err, nil))
 	}
 
 	for _, receiver := range c.WebhookReceivers {

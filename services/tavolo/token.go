@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/call/apipath"
+	"tavolo/internal/italy"
 	"tavolo/pkg/catalogue"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/tavolo/terminal"
@@ -56,9 +57,9 @@ func (c *tokenCmd) Run(ctx context.Context, t *terminal.Terminal) (err error) {
 }
 
 func (c *tokenCmd) create(ctx context.Context, t *terminal.Terminal) error {
-	expiry := time.Now().AddDate(1, 0, 0)
+	expiry := t.Now().AddDate(1, 0, 0)
 	if !c.Until.IsZero() {
-		expiry = time.Date(c.Until.Year(), c.Until.Month(), c.Until.Day(), 23, 59, 59, 0, time.Local)
+		expiry = time.Date(c.Until.Year(), c.Until.Month(), c.Until.Day(), 23, 59, 59, 0, italy.Zone)
 	}
 
 	permission := apiv1.TokenRight(apiv1.TokenRight_value["TOKEN_RIGHT_"+strings.ToUpper(c.May)])

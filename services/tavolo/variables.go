@@ -17,7 +17,8 @@ var otherVariables = []string{
 
 func unknownVariables(environment []string) map[string]string {
 	known := slices.Clone(otherVariables)
-	for _, command := range kong.Must(&commands{}, kong.DefaultEnvars("TAVOLO")).Model.Leaves(false) {
+	program := kong.Must(&commands{}, kong.DefaultEnvars("TAVOLO")).Model
+	for _, command := range append(program.Leaves(false), program.Node) {
 		for _, flag := range command.Flags {
 			known = append(known, flag.Envs...)
 		}

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net/netip"
 	"net/url"
+	"time"
 
 	"github.com/nats-io/nats.go"
 
@@ -17,6 +18,8 @@ type Guard struct {
 	Conn    *nats.Conn
 	Logger  *slog.Logger
 	Replies *reply.Replies
+	// Now is the clock of the gateway.
+	Now func() time.Time
 	// Methods contains the API methods, keyed by procedure path.
 	Methods map[string]*Method
 	// OperatorToken is the bearer token of the server's operator. If it is empty, operator access is disabled.

@@ -56,11 +56,11 @@ const maxLoggedAccesses = 50_000
 
 // dropAlreadyLogged filters the access log entries in place, and returns those that were not yet logged today for the
 // account. It first resets the set of logged entries if the day has changed or the set is full.
-func (l *accessLog) dropAlreadyLogged(account string, entries []*peoplev1.Opened) []*peoplev1.Opened {
+func (l *accessLog) dropAlreadyLogged(account string, entries []*peoplev1.Opened, now time.Time) []*peoplev1.Opened {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	today := time.Now().UTC().Format(time.DateOnly)
+	today := now.UTC().Format(time.DateOnly)
 	if l.day != today || len(l.logged) > maxLoggedAccesses {
 		l.day, l.logged = today, map[string]bool{}
 	}
@@ -126,7 +126,7 @@ func (g *Guard) LogRead(ctx context.Context, req *Request) {
 // fails, it only logs a warning, because a full disk must not block reading. The entries are then sent again on the
 // next access.
 func (g *Guard) LogAccess(ctx context.Context, caller Caller, entries ...*peoplev1.Opened) {
-	entries = g.accessLog.dropAlreadyLogged(caller.Account, entries)
+	entries = g.accessLog.dropAlreadyLogged(caller.Account, entries, g.Now())
 	if len(entries) == 0 {
 		return
 	}

@@ -179,7 +179,7 @@ func (g *Guard) CallerForToken(ctx context.Context, token string) (Caller, error
 
 // Callers on shared devices are never cached.
 func (g *Guard) cachedCaller(r *http.Request, token string) (Caller, error) {
-	tokenHash, now := sha256.Sum256([]byte(token)), time.Now()
+	tokenHash, now := sha256.Sum256([]byte(token)), g.Now()
 	caller, isCached, generation := g.callers.get(tokenHash, now.Add(-callerCacheTTL(r.URL.Path)))
 	if isCached {
 		return caller, nil

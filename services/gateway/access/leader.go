@@ -153,7 +153,7 @@ func (l *recentLeaders) ledRecently(account string, group InitiativeRef, now tim
 // RequireLeadersAbsent uses this to decide whether the sender is still present at the meeting.
 func (g *Guard) RecordLeaderActivity(req *Request) {
 	if req.Caller.Account != "" && req.Method.Grant >= apiv1.Grant_GRANT_FACILITATE {
-		g.recentLeaders.recordCommand(req.Caller.Account, req.Target(), time.Now())
+		g.recentLeaders.recordCommand(req.Caller.Account, req.Target(), g.Now())
 	}
 }
 
@@ -203,6 +203,6 @@ func (g *Guard) RequireLeadersAbsent(ctx context.Context, req *Request, cmd *com
 // An open page alone is not enough, because the phone may be asleep. If the leader was only away briefly, they can
 // still cancel cmd, another participant's request to lead the meeting.
 func (g *Guard) isLeaderPresent(account string, target InitiativeRef, cmd *commandv1.AskToLead) bool {
-	return g.recentLeaders.ledRecently(account, target, time.Now()) &&
+	return g.recentLeaders.ledRecently(account, target, g.Now()) &&
 		g.OpenMeetings.HasSessionOpen(account, cmd.Workspace, cmd.Session)
 }

@@ -94,7 +94,7 @@ func (g *Guard) RecordRightsUsed(ctx context.Context, req *Request) {
 			continue
 		}
 		permission := permissionKey{account: req.sender.Account, scope: scope}
-		if isFirstUse := g.usedPermissions.markUsed(permission, time.Now().UTC().Format(time.DateOnly)); !isFirstUse {
+		if isFirstUse := g.usedPermissions.markUsed(permission, g.Now().UTC().Format(time.DateOnly)); !isFirstUse {
 			continue
 		}
 

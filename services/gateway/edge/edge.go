@@ -4,6 +4,7 @@ package edge
 
 import (
 	"log/slog"
+	"time"
 
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/reply"
@@ -15,6 +16,8 @@ type Config struct {
 	Replies *reply.Replies
 	Guard   *access.Guard
 	Logger  *slog.Logger
+	// Now is the clock of the gateway.
+	Now func() time.Time
 	// ClientVersion is the version of the web client, which is sent as a header in every response. If it is empty, the
 	// header is omitted.
 	ClientVersion string

@@ -161,6 +161,7 @@ func (e *Edge) Wrap(next http.Handler) http.Handler {
 
 		w := &responseWriter{ResponseWriter: rw, request: r}
 		maps.Copy(w.Header(), securityHeaders)
+		w.Header().Set("Date", e.Now().UTC().Format(http.TimeFormat)) // the web client sets its clock by it
 
 		if e.ClientVersion != "" {
 			w.Header().Set(headerClient, e.ClientVersion)
@@ -257,7 +258,10 @@ func (e *Edge) LimitedWithRefusal(
 // LimitedStatic limits how many requests for static files next handles at once. It does not apply the stricter of a
 // device's two rate limits, because a page loads about forty static files.
 func (e *Edge) LimitedStatic(next http.Handler) http.Handler {
-	return e.limitConcurrency(e.Replies.Refuse, staticRate, next)
+	return e.limitConcurrency(e.Replies.Refuse, staticRate, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Del("Date") // a browser counts a cached file's age from it, so net/http sets it by the machine's clock
+		next.ServeHTTP(w, r)
+	}))
 }
 
 func (e *Edge) limitConcurrency(

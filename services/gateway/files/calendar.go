@@ -4,7 +4,6 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
-	"time"
 
 	"tavolo/internal/audience"
 	"tavolo/pkg/decider"
@@ -46,7 +45,7 @@ func (fl *Files) OwnTasks(w http.ResponseWriter, r *http.Request) error {
 
 	initiativeURL := pageURL(r, "/w/"+initiativeRef.Workspace+"/i/"+initiativeRef.Initiative)
 	icsFile := calendar.Tasks(fl.language(r), initiativeRef.Workspace, participant, initiativeURL,
-		initiative, time.Now())
+		initiative, fl.Now())
 
 	reply.SetAttachment(w, initiativeRef.Initiative, "ics")
 	reply.WriteBytes(w, http.StatusOK, calendarContentType, icsFile)
@@ -68,7 +67,7 @@ func (fl *Files) serveCalendar(w http.ResponseWriter, r *http.Request, workspace
 		session.Title = calendar.CalledOffTitle(fl.language(r), session.Title)
 	}
 
-	icsFile, hasDate := calendar.Calendar(workspace, view, sessionURL, time.Now())
+	icsFile, hasDate := calendar.Calendar(workspace, view, sessionURL, fl.Now())
 	if !hasDate {
 		return decider.Refuse("gateway/no-day")
 	}

@@ -152,7 +152,7 @@ func (fl *Files) todaysCheckpoints(ctx context.Context, entries []*feedv1.Number
 	cache.mu.Lock()
 	defer cache.mu.Unlock()
 
-	if today := time.Now().UTC().Format(time.DateOnly); cache.day != today {
+	if today := fl.Now().UTC().Format(time.DateOnly); cache.day != today {
 		cache.day, cache.checkpointByDepartment = today, map[string]*history.Standing{}
 	}
 

@@ -137,7 +137,7 @@ func (fl *Files) feedDocument(format feedFormat) feedHandler {
 		// recentEntries may fetch several pages. Only the first fetch counts as a use of the token, and sends the
 		// client's IP address prefix to the feeds service.
 		ipPrefix, isLaterPage := ClientNetwork(r), false
-		page, err := recentEntries(r, before, func(before uint64) (*feedv1.PullResponse, error) {
+		page, err := fl.recentEntries(r, before, func(before uint64) (*feedv1.PullResponse, error) {
 			req := &feedv1.PullRequest{
 				Token: tokenHash, After: before, Limit: limit, NewestFirst: true, // in this order, After means older
 				Network: ipPrefix, Uncounted: isLaterPage,

@@ -7,6 +7,7 @@ import (
 	"io"
 	"log/slog"
 	"sync"
+	"time"
 
 	"github.com/nats-io/nats.go"
 
@@ -29,6 +30,8 @@ type Config struct {
 	Guard   *access.Guard
 	Edge    *edge.Edge
 	API     *rpc.API
+	// Now is the clock of the gateway.
+	Now func() time.Time
 	// Documents stores the pictures and PDFs of sessions.
 	Documents *documents.Store
 	// Releases records the published counts of people, so that later files cannot be combined with them to identify

@@ -108,10 +108,10 @@ func (fl *Files) serveOpenData(w http.ResponseWriter, r *http.Request, cache *op
 	}
 
 	want.sequence = department.Sequence
-	cachedFile, isFresh := cache.cached(&want, time.Now())
+	cachedFile, isFresh := cache.cached(&want, fl.Now())
 	if !isFresh {
 		err := cache.buildQueue.run(w, r, func() (err error) {
-			if cachedFile, isFresh = cache.cached(&want, time.Now()); isFresh { // another request just built it
+			if cachedFile, isFresh = cache.cached(&want, fl.Now()); isFresh { // another request just built it
 				return nil
 			}
 			expiredFile := cachedFile
@@ -135,7 +135,7 @@ func (fl *Files) serveOpenData(w http.ResponseWriter, r *http.Request, cache *op
 func (fl *Files) buildOpenData(
 	ctx context.Context, department *apiv1.WorkspaceView, file, expired openDataFile,
 ) (openDataFile, error) {
-	file.writtenAt = time.Now()
+	file.writtenAt = fl.Now()
 	evaluation, votes, err := fl.collectOpenData(ctx, department)
 	if err != nil {
 		return file, err

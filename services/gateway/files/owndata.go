@@ -98,7 +98,7 @@ func (fl *Files) collectOwnData(ctx context.Context, reqCtx *access.RequestConte
 	}
 
 	data := &owndata.Data{
-		MadeAt: time.Now(), Account: account, Devices: devices.Devices,
+		MadeAt: fl.Now(), Account: account, Devices: devices.Devices,
 		NotificationChannels: notifications.Ways,
 	}
 	for _, draft := range drafts.Drafts {

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/territory"
@@ -89,7 +88,7 @@ func (fl *Files) parseDepartmentSelection(
 	}
 
 	list, err := rpc.ListWorkspaces.Call(r.Context(), fl.API, &apiv1.ListWorkspacesRequest{
-		WithPartitions: true, OtherMachines: true, AsOf: export.PlacedAt(req.Period, time.Now()), KnownAt: req.Period.KnownAt,
+		WithPartitions: true, OtherMachines: true, AsOf: export.PlacedAt(req.Period, fl.Now()), KnownAt: req.Period.KnownAt,
 	})
 	if err != nil {
 		return nil, nil, err

@@ -68,7 +68,7 @@ func (fl *Files) publicCacheKey(ctx context.Context, workspace string, requestKe
 	}
 
 	request := fmt.Sprintf("%q", requestKey) // quoted, so that the parts cannot run together
-	return newPublicContentKey(request, positions.String(), time.Now()), nil
+	return newPublicContentKey(request, positions.String(), fl.Now()), nil
 }
 
 // publicContentKey is the key of an entry in a publicCache.

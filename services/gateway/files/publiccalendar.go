@@ -54,7 +54,7 @@ func (fl *Files) publicCalendar(w http.ResponseWriter, r *http.Request) error {
 		}
 
 		meetings, err := fl.calendarMeetings(r, departments, filter)
-		return calendar.Public(lang, publiclist.Title(lang, filter, departments), meetings, today(), decisions...), err
+		return calendar.Public(lang, publiclist.Title(lang, filter, departments), meetings, fl.today(), decisions...), err
 	})
 	if err != nil {
 		return err
@@ -79,13 +79,13 @@ func (fl *Files) buildSubscribedCalendar(
 	}
 
 	meetings, err := fl.calendarMeetings(r, publiclist.Departments(nil, all), nil)
-	return calendar.Public(reply.Language(r.Header), title, meetings, today()), err
+	return calendar.Public(reply.Language(r.Header), title, meetings, fl.today()), err
 }
 
 func (fl *Files) calendarMeetings(
 	r *http.Request, departments []*apiv1.WorkspaceView, filter *feedv1.PublicFilter,
 ) (meetings []calendar.Meeting, err error) {
-	listed, err := fl.ListedMeetings(r, departments, filter, time.Now().AddDate(-1, 0, 0))
+	listed, err := fl.ListedMeetings(r, departments, filter, fl.Now().AddDate(-1, 0, 0))
 	for _, meeting := range listed {
 		group := &feedv1.PublicFilter{Workspace: meeting.Workspace, Initiative: meeting.Group()}
 		meetings = append(meetings, calendar.Meeting{
@@ -111,4 +111,4 @@ func (fl *Files) calendarDecisions(
 }
 
 // today is a calendar's timestamp, so that its ETag does not change with each request.
-func today() time.Time { return time.Now().UTC().Truncate(24 * time.Hour) }
+func (fl *Files) today() time.Time { return fl.Now().UTC().Truncate(24 * time.Hour) }

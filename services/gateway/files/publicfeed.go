@@ -136,7 +136,7 @@ func (fl *Files) publicEntries(
 		request.Scope = &feedv1.FeedScope{Places: []*feedv1.FeedPlace{{Workspace: filter.Workspace}}}
 	}
 
-	page, err := recentEntries(r, before, func(before uint64) (*feedv1.PullResponse, error) {
+	page, err := fl.recentEntries(r, before, func(before uint64) (*feedv1.PullResponse, error) {
 		request.After = before // newest first, the cursor is an upper limit
 		return bus.Call(r.Context(), fl.Conn, feedcall.Entries, request)
 	})

@@ -79,7 +79,7 @@ func cachedQuery[Req, Resp proto.Message](
 		fmt.Fprintf(&logPositions, "%s@%d ", department.Id, department.Sequence)
 	}
 
-	key := newPublicContentKey(fmt.Sprintf("%T %s", req, encodedRequest), logPositions.String(), time.Now())
+	key := newPublicContentKey(fmt.Sprintf("%T %s", req, encodedRequest), logPositions.String(), fl.Now())
 	encodedResponse, err := cache.getOrBuild(key, func() ([]byte, error) {
 		uncachedResponse, err := query.Unredacted(rpc.ForCache(ctx), fl.API, req)
 		if err != nil {

@@ -19,7 +19,7 @@ const (
 // recentEntries returns a page of a feed, newest entry first. before is the entry number that the page starts below, or
 // 0 for the newest page. If the newest page is requested without a limit, recentEntries calls fetchPage repeatedly
 // until the result covers recentPeriod.
-func recentEntries(
+func (fl *Files) recentEntries(
 	r *http.Request, before uint64, fetchPage func(before uint64) (*feedv1.PullResponse, error),
 ) (*feedv1.PullResponse, error) {
 	page, err := fetchPage(before)
@@ -27,7 +27,7 @@ func recentEntries(
 		return page, err
 	}
 
-	since := time.Now().Add(-recentPeriod)
+	since := fl.Now().Add(-recentPeriod)
 	isRecent := func(e *feedv1.NumberedEntry) bool { return e.Entry.RecordedAt.AsTime().After(since) }
 	lastBatch := page.Entries
 	for page.More && len(page.Entries) < maxRecentEntries && slices.ContainsFunc(lastBatch, isRecent) {

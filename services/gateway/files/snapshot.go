@@ -104,7 +104,7 @@ func (fl *Files) takeSnapshot(r *http.Request, req *apiv1.ListRoleLedgerRequest,
 	// The flag LatestLabels turns on the legacy way to compute statistics. Keep it on only when reproducing an earlier
 	// snapshot. The URL of such a snapshot always sets KnownAt.
 	period.LatestLabels = period.LatestLabels && period.KnownAt != nil
-	pinTimes(period)
+	pinTimes(period, fl.Now())
 
 	evaluation, err := export.GatherFor(r.Context(), rpc.Queries{API: fl.API}, req, subject.table)
 	if err != nil {
@@ -143,8 +143,8 @@ func (fl *Files) takeSnapshot(r *http.Request, req *apiv1.ListRoleLedgerRequest,
 //
 // A missing or future KnownAt becomes the next full second. A missing or later AsOf becomes KnownAt. Fractions of a
 // second are dropped, because the permanent URL of the statistics has only whole seconds.
-func pinTimes(period *apiv1.EvidencePeriod) {
-	nextSecond := time.Now().UTC().Truncate(time.Second).Add(time.Second)
+func pinTimes(period *apiv1.EvidencePeriod, now time.Time) {
+	nextSecond := now.UTC().Truncate(time.Second).Add(time.Second)
 	if period.KnownAt == nil || period.KnownAt.AsTime().After(nextSecond) {
 		period.KnownAt = timestamppb.New(nextSecond) // queries wait until then, so they include the latest commits
 	}

@@ -68,7 +68,7 @@ func (api *API) serveConnect(
 		setCommandID(connectErr.Meta(), cmdID)
 		return connectErr
 	}
-	ctx, offlineErr := withOfflineEntry(ctx, method, r.Header())
+	ctx, offlineErr := api.withOfflineEntry(ctx, method, r.Header())
 	if err := cmp.Or(idErr, offlineErr, r.Msg.decodeErr); err != nil {
 		return nil, toConnectError(err)
 	}

@@ -36,7 +36,7 @@ type offlineEntry struct {
 
 type offlineEntryKey struct{}
 
-func withOfflineEntry(ctx context.Context, method *Method, header http.Header) (context.Context, error) {
+func (api *API) withOfflineEntry(ctx context.Context, method *Method, header http.Header) (context.Context, error) {
 	session, ago := header.Get(headerWrittenIn), header.Get(headerWrittenAgo)
 	if session == "" && ago == "" {
 		return ctx, nil
@@ -50,7 +50,7 @@ func withOfflineEntry(ctx context.Context, method *Method, header http.Header) (
 		return ctx, decider.Refuse("gateway/written-malformed")
 	}
 
-	writtenAt := time.Now().Add(-time.Duration(min(int64(milliseconds), maxAge.Milliseconds())) * time.Millisecond)
+	writtenAt := api.Now().Add(-time.Duration(min(int64(milliseconds), maxAge.Milliseconds())) * time.Millisecond)
 	return context.WithValue(ctx, offlineEntryKey{}, offlineEntry{session, writtenAt}), nil
 }
 

@@ -8,6 +8,7 @@ import (
 	"context"
 	"log/slog"
 	"net/http"
+	"time"
 
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -28,6 +29,8 @@ type Config struct {
 	Replies *reply.Replies
 	Guard   *access.Guard
 	Edge    *edge.Edge
+	// Now is the clock of the gateway.
+	Now func() time.Time
 	// Methods lists the API methods, as returned by the package-level function Methods.
 	Methods []*Method
 	// Version is the version of the program, for the API reference.

@@ -72,7 +72,7 @@ func requireOwnDevice(caller access.Caller) error {
 func (api *API) signVisit(ctx context.Context, req *access.Request, cmd *commandv1.RecordVisit) error {
 	day, err := italy.ParseDay(cmd.Day)
 	if err != nil {
-		day = time.Now() // the ledger refuses the day
+		day = api.Now() // the ledger refuses the day
 	}
 	visitor, err := api.Visitor(ctx, req.Caller, req.Target(), day)
 	if err != nil {

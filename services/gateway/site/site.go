@@ -9,6 +9,7 @@ package site
 import (
 	"net/http"
 	"sync"
+	"time"
 
 	"github.com/nats-io/nats.go"
 
@@ -31,6 +32,8 @@ type Site struct {
 	Edge    *edge.Edge
 	API     *rpc.API
 	Files   *files.Files
+	// Now is the clock of the gateway.
+	Now func() time.Time
 	// Style is the address of the style sheet; "" for none.
 	Style string
 	// ReadersURL is the NATS URL at which outside organisations can subscribe to feeds, or "" if there is none.

@@ -227,28 +227,35 @@ func gzipped(data []byte, level int) []byte {
 // embeddedResponsesKey is the context key for the API responses that are embedded in an HTML page.
 type embeddedResponsesKey struct{}
 
+type embedded struct {
+	responses map[string]json.RawMessage
+	now       time.Time
+}
+
 // WithResponses returns a copy of r that tells the handler to embed the given API responses, keyed by procedure path,
-// in the HTML page. Such a page is marked as not cacheable.
-func WithResponses(r *http.Request, responses map[string]json.RawMessage) *http.Request {
-	return r.WithContext(context.WithValue(r.Context(), embeddedResponsesKey{}, responses))
+// in the HTML page. Such a page is marked as not cacheable. The client sets its clock by now.
+func WithResponses(r *http.Request, responses map[string]json.RawMessage, now time.Time) *http.Request {
+	return r.WithContext(context.WithValue(r.Context(), embeddedResponsesKey{}, embedded{responses, now}))
 }
 
 // EmbeddedResponses returns the responses from WithResponses, or nil.
-func EmbeddedResponses(r *http.Request) map[string]json.RawMessage {
-	responses, _ := r.Context().Value(embeddedResponsesKey{}).(map[string]json.RawMessage)
-	return responses
+func EmbeddedResponses(r *http.Request) map[string]json.RawMessage { return embeddedIn(r).responses }
+
+func embeddedIn(r *http.Request) embedded {
+	content, _ := r.Context().Value(embeddedResponsesKey{}).(embedded)
+	return content
 }
 
 // withResponses returns a copy of the HTML page with the API responses embedded as a JSON script block, which saves the
 // client from requesting them. json.Marshal escapes "<", so the data cannot close the block.
-func (f staticFile) withResponses(responses map[string]json.RawMessage) (staticFile, error) {
-	data, err := json.Marshal(responses)
+func (f staticFile) withResponses(content embedded) (staticFile, error) {
+	data, err := json.Marshal(content.responses)
 	if err != nil {
 		return f, err
 	}
 
 	const bodyEndTag = "</body>"
-	now := time.Now().UTC().Format("2006-01-02T15:04:05.000Z") // the client synchronizes its clock with it
+	now := content.now.UTC().Format("2006-01-02T15:04:05.000Z")
 	scriptBlock := `<script type="application/json" id="answers" data-at="` + now + `">` + string(data) + "</script>\n"
 	page := bytes.Replace(f.plain(), []byte(bodyEndTag), []byte(scriptBlock+bodyEndTag), 1)
 
@@ -266,9 +273,9 @@ func (h *handler) servePage(w http.ResponseWriter, r *http.Request, screen strin
 	w.Header().Add("Vary", "Cookie") // the middleware in package edge adds Accept-Language
 
 	page := h.screenPage(r, screen)
-	if responses := EmbeddedResponses(r); responses != nil {
+	if content := embeddedIn(r); content.responses != nil {
 		// A failure is harmless, because the client then requests the data itself.
-		if privatePage, err := page.withResponses(responses); err == nil {
+		if privatePage, err := page.withResponses(content); err == nil {
 			w.Header().Set("Cache-Control", noStore)
 			page = privatePage
 		}

@@ -138,11 +138,12 @@ func TestPageWithEmbeddedResponsesIsNotCached(t *testing.T) {
 	t.Parallel()
 
 	handler := newHandler(fstest.MapFS{"index.html": {Data: []byte("<body>\n<p>room</p>\n</body>")}})
+	now := time.Date(2026, time.May, 4, 12, 0, 0, 0, time.UTC)
 	page := func(responses map[string]json.RawMessage, accepts string) *httptest.ResponseRecorder {
 		r := httptest.NewRequest(http.MethodGet, "/w/dsm/s/orari:s", nil)
 		r.Header.Set("Accept-Encoding", accepts)
 		if responses != nil {
-			r = WithResponses(r, responses)
+			r = WithResponses(r, responses, now)
 		}
 		w := httptest.NewRecorder()
 		handler.ServeHTTP(w, r)
@@ -156,8 +157,8 @@ func TestPageWithEmbeddedResponsesIsNotCached(t *testing.T) {
 	written, err := time.Parse("2006-01-02T15:04:05.000", strings.TrimPrefix(head, `<body>
 <p>room</p>
 <script type="application/json" id="answers" data-at="`))
-	if err != nil || time.Since(written) > time.Minute {
-		t.Errorf("data-at = %v (%v), want the current time", written, err)
+	if err != nil || !written.Equal(now) {
+		t.Errorf("data-at = %v (%v), want %v", written, err, now)
 	}
 
 	var decoded map[string]struct{ Title string }

@@ -245,8 +245,6 @@ type response struct {
 // errRefused reports a response whose status is neither 200 nor a server error.
 var errRefused = errors.New("the server rejected the HTTP request")
 
-var errTimedOut = errors.New("server responded with 504 Gateway Timeout")
-
 // gzipMode says whether DepartmentServer.send decompresses a response.
 type gzipMode bool
 
@@ -294,8 +292,6 @@ func (d *DepartmentServer) sendContent(
 	switch {
 	case err != nil:
 		return result, err
-	case httpResponse.StatusCode == http.StatusGatewayTimeout:
-		return result, fmt.Errorf("request %s: %w", path, errTimedOut)
 	case httpResponse.StatusCode >= http.StatusInternalServerError:
 		return result, fmt.Errorf("request %s: server responded with %s", path, httpResponse.Status)
 	case httpResponse.StatusCode != http.StatusOK:

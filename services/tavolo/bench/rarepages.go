@@ -49,27 +49,10 @@ func (d *DepartmentServer) recordBlindVote(ctx context.Context, item string) err
 	}
 
 	opening := &commandv1.OpenVoting{Workspace: workspace, Decision: blindVote, Electors: voters.Electors(), Blind: true}
-	if err := d.openBlindVote(ctx, opening); err != nil {
-		return err
-	}
-
 	cancellation := &commandv1.CancelVoting{Workspace: workspace, Decision: blindVote, Reason: clearText("Un'altra volta.")}
-	return d.call(ctx, operator, apipath.DecisionServiceCancelVoting, cancellation, &commandv1.Receipt{})
-}
-
-// The server searches for the primes of an RSA key, which takes a random time and can time out on a busy machine.
-func (d *DepartmentServer) openBlindVote(ctx context.Context, opening *commandv1.OpenVoting) (err error) {
-	const maxAttempts = 3
-	for attempt := range maxAttempts {
-		err = d.call(ctx, operator, apipath.DecisionServiceOpenVoting, opening, &commandv1.Receipt{})
-		if attempt > 0 && errors.Is(err, errRefused) { // an attempt that timed out can still open the vote
-			return nil
-		}
-		if !errors.Is(err, errTimedOut) {
-			break
-		}
-	}
-	return err
+	return errors.Join(
+		d.call(ctx, operator, apipath.DecisionServiceOpenVoting, opening, &commandv1.Receipt{}),
+		d.call(ctx, operator, apipath.DecisionServiceCancelVoting, cancellation, &commandv1.Receipt{}))
 }
 
 func (d *DepartmentServer) addPhoto(ctx context.Context) error {

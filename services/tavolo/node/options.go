@@ -101,6 +101,7 @@ type Options struct {
 	NoticeCheckInterval time.Duration // how often the people service checks for notices to send
 	FirstIdleCheck      time.Duration // how long after the start idle meetings are first ended
 	CheckpointInterval  time.Duration // how often checkpoints are signed and the manifest is written
+	ViewsDelay          time.Duration // how long the views wait before they apply new commits
 
 	Limits *gateway.Limits // overrides the gateway's rate limits if it is not nil
 

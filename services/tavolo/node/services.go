@@ -195,7 +195,7 @@ func (n *Node) startViews(ctx context.Context, nc *nats.Conn) error {
 func (o Options) viewsOptions(conn, logReaderConn *nats.Conn) views.Options {
 	options := views.Options{
 		Conn: conn, Reader: logReaderConn, Dir: o.path("views"), Clock: o.Clock, Version: o.Version, Logger: o.Logger,
-		Partitions: o.Partitions, StatisticsDir: o.path(datadir.FiguresFolder),
+		Partitions: o.Partitions, StatisticsDir: o.path(datadir.FiguresFolder), Delay: o.ViewsDelay,
 	}
 	if isServer := o.Listen != ""; isServer {
 		options.Fetcher = &region.Fetcher{
@@ -313,7 +313,7 @@ func (o Options) baseGatewayOptions() gateway.Options {
 		Version: o.Version, Logger: o.Logger, MaxPages: o.MaxPages, BlindVotes: o.BlindVotes, Limits: o.Limits,
 		Listen: o.Listen, PublicURL: o.PublicURL, TrustedProxies: o.Proxies, TLSCert: o.TLSCert, TLSKey: o.TLSKey,
 		Web: web.Handler(), Style: web.Style(), ClientVersion: web.Script(), Sentence: catalogue.Sentence,
-		LogRequests: o.LogRequests,
+		LogRequests: o.LogRequests, Clock: o.Clock,
 	}
 }
 

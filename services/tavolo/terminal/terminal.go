@@ -20,15 +20,26 @@ import (
 	"github.com/schollz/progressbar/v3"
 	"golang.org/x/term"
 
+	"tavolo/internal/italy"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/decider"
 )
 
-// Terminal holds the standard output and standard error of a command.
+// Terminal holds the input, the output and the clock of a command.
 type Terminal struct {
 	Out, Err io.Writer
 	// In has the operator's answers. It is nil if there is no operator to ask, as in a script.
 	In *bufio.Reader
+	// Clock replaces the system clock in tests. It is usually nil.
+	Clock func() time.Time
+}
+
+// Now returns the time by which a command dates what it does.
+func (t *Terminal) Now() time.Time {
+	if t.Clock == nil {
+		return time.Now()
+	}
+	return t.Clock()
 }
 
 // Language returns Italian if the terminal is set to it, and English otherwise.
@@ -79,8 +90,8 @@ func Explain(refusal *decider.Refusal) string {
 	return catalogue.Sentence(refusal.Code, Language(), refusal.ArgsIn(Language()))
 }
 
-// Minute formats a time to the minute, in the machine's time zone.
-func Minute(at time.Time) string { return at.Local().Format("2006-01-02 15:04") }
+// Minute formats a time to the minute, as a clock in Italy shows it.
+func Minute(at time.Time) string { return at.In(italy.Zone).Format("2006-01-02 15:04") }
 
 // NewTable returns a writer that aligns columns which are separated by tabs.
 func NewTable(w io.Writer) *tabwriter.Writer { return tabwriter.NewWriter(w, 0, 0, 2, ' ', 0) }

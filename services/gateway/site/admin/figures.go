@@ -2,7 +2,6 @@ package admin
 
 import (
 	"net/http"
-	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
@@ -95,7 +94,7 @@ func allowFetch(r *site.Request) error {
 
 	created, err := rpc.CreateToken.Call(r.Context(), r.API, &apiv1.CreateTokenRequest{
 		Workspace: r.Workspace(), Name: form.Text, Right: apiv1.TokenRight_TOKEN_RIGHT_FIGURES,
-		ExpiresAt: timestamppb.New(time.Now().AddDate(0, 0, fetchTokenDays)),
+		ExpiresAt: timestamppb.New(r.Now().AddDate(0, 0, fetchTokenDays)),
 	})
 	if err != nil {
 		return r.ShowFormError(err, http.StatusUnprocessableEntity, func(status int, problem string) error {
@@ -120,5 +119,5 @@ func downloadFigures(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	return r.Download(r.Workspace()+"-figures-"+italy.Day(time.Now()), "txt", "text/plain; charset=utf-8", []byte(text))
+	return r.Download(r.Workspace()+"-figures-"+italy.Day(r.Now()), "txt", "text/plain; charset=utf-8", []byte(text))
 }

@@ -3,7 +3,6 @@ package admin
 import (
 	"net/http"
 	"strings"
-	"time"
 
 	"tavolo/internal/call/apipath"
 	"tavolo/pkg/decider"
@@ -43,7 +42,7 @@ func renderAccessRights(r *site.Request, status int, input RightsInput) error {
 	}
 
 	input.Rights, input.Tokens, input.Invitations = rights.Rights, tokens.Tokens, invitations.Invitations
-	input.ViewerAccount, input.Now = r.Caller().Account, time.Now()
+	input.ViewerAccount, input.Now = r.Caller().Account, r.Now()
 	r.Writer.Header().Set("Cache-Control", "no-store")
 
 	return r.Show(status, rightsPage(r.Locale(), input))

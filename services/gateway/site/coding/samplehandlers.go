@@ -329,7 +329,7 @@ func handleSampleForm(r *site.Request) error {
 		if !isValidSize || form.Get("do") != "begin" {
 			return showProblem(r.Say("page/coding-bad-number"))
 		}
-		knownAt := time.Now().Add(-readModelLag).Truncate(time.Second) // read the log as of a moment ago
+		knownAt := r.Now().Add(-readModelLag).Truncate(time.Second) // read the log as of a moment ago
 		sample = &DecisionSample{
 			UserDefinition: cmp.Or(form.Get("who"), evidence.Strict), Seed: access.NewSecret(seedBytes),
 			From: form.Get("from"), To: form.Get("to"), ItalianDays: true, KnownAt: timestamppb.New(knownAt),

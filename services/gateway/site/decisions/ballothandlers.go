@@ -56,7 +56,7 @@ func showRecordedBallots(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	input.Now = timestamppb.Now()
+	input.Now = timestamppb.New(r.Now())
 	return r.Show(http.StatusOK, recordedBallotsPage(r.Locale(), input))
 }
 

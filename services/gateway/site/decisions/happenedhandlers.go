@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
-	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -28,7 +27,7 @@ func loadHappenedForm(r *site.Request, sent url.Values) (happenedForm, error) {
 	viewer, err := site.LoadViewer(r)
 	return happenedForm{
 		Builder: Builder{People: doc.NewGroupPeople(r.Locale(), group.GetParticipants()), Decision: view},
-		viewer:  viewer, group: group, today: italy.Day(time.Now()), sent: sent,
+		viewer:  viewer, group: group, today: italy.Day(r.Now()), sent: sent,
 	}, err
 }
 

@@ -78,7 +78,7 @@ func (s pageState) isMember() bool { return s.Me != "" }
 func newGroupRequest(r *site.Request, reader forms.Viewer) groupRequest {
 	groupRef := r.InitiativeOf(r.PathValue("initiative"))
 	return groupRequest{http: r, pageState: pageState{
-		Locale: r.Locale(), Viewer: reader, groupID: groupRef.Initiative, now: time.Now(),
+		Locale: r.Locale(), Viewer: reader, groupID: groupRef.Initiative, now: r.Now(),
 		canParticipate: r.Caller().GrantIn(groupRef) >= apiv1.Grant_GRANT_TAKE_PART,
 		isEvaluator:    r.Caller().Evaluates(groupRef),
 	}}

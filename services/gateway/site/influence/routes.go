@@ -10,7 +10,6 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
-	"time"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -139,7 +138,7 @@ func changeSurvey(r *site.Request) error {
 	if position := form.Get("switch"); position != "" {
 		command = &commandv1.SwitchInfluence{Workspace: r.Workspace(), Off: position == "off"}
 	} else if months, _ := strconv.Atoi(form.Get("months")); slices.Contains(allowedPeriodMonths, months) {
-		closesAt := timestamppb.New(time.Now().AddDate(0, months, 0))
+		closesAt := timestamppb.New(r.Now().AddDate(0, months, 0))
 		command = &commandv1.OpenInfluencePeriod{Workspace: r.Workspace(), ClosesAt: closesAt}
 	}
 

@@ -30,7 +30,7 @@ func serveClient(r *site.Request) error {
 
 	request := r.Request
 	if r.Guard.Authenticate(request.WithContext(ctx), r.AccessContext()) == nil && r.Caller().Account != "" {
-		request = web.WithResponses(request, embeddedResponses(ctx, r))
+		request = web.WithResponses(request, embeddedResponses(ctx, r), r.Now())
 	}
 	r.Web(r.Writer, request)
 

@@ -105,7 +105,7 @@ func (v *datePollVisit) setCookie(r *site.Request) {
 
 func (v *datePollVisit) show(r *site.Request, status int, input DatePollInput) error {
 	input.Response, input.SharedDevice = v.response, v.isSharedDevice
-	input.Now, input.FormID = time.Now(), site.NewFormID()
+	input.Now, input.FormID = r.Now(), site.NewFormID()
 	if !v.isSharedDevice {
 		input.Name = v.memberName
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"net/http"
 	"strconv"
-	"time"
 
 	"tavolo/internal/outcometext"
 	"tavolo/pkg/typed"
@@ -33,7 +32,7 @@ func showYear(r *site.Request) error {
 	page := people.OwnYear(r.Locale(), target.Workspace, year)
 	page.Proposals = proposalRows(r.Locale(), target.Workspace, target.Initiative, year)
 	page.OtherYears = doc.Line{r.Locale().Link("page/year-before", "?year="+doc.Itoa(year.Year-1))}
-	if int(year.Year) < time.Now().In(doc.Rome).Year() {
+	if int(year.Year) < r.Now().In(doc.Rome).Year() {
 		page.OtherYears = append(page.OtherYears, r.Locale().Link("page/year-after", "?year="+doc.Itoa(year.Year+1)))
 	}
 

@@ -3,6 +3,7 @@ package public
 import (
 	"cmp"
 	"io"
+	"time"
 
 	"tavolo/internal/cautiontext"
 	"tavolo/internal/paths"
@@ -48,18 +49,18 @@ func loadFigures(r *site.Request) (doc.Page, error) {
 	}
 	result, err := loadResult(r, filter, &apiv1.ListHeadlinesRequest{})
 	if result != nil {
-		page.describe(r.Locale(), result, department)
+		page.describe(r.Locale(), result, department, r.Now())
 	}
 	return page, err
 }
 
-func (p *figuresPage) describe(loc doc.Locale, result *result, department *apiv1.WorkspaceView) {
+func (p *figuresPage) describe(loc doc.Locale, result *result, department *apiv1.WorkspaceView, now time.Time) {
 	writer := headlinetext.Writer{Language: string(loc), Groups: map[string]string{}}
 	for _, group := range department.Initiatives {
 		writer.Groups[group.Id] = publiclist.GroupTitle(department, group.Id)
 	}
 
-	p.FirstPage = newFirstPage(loc, result)
+	p.FirstPage = newFirstPage(loc, result, now)
 	p.FirstPage.Period = loc.Say("page/public-all-years")
 	p.Basis, p.Path = writer.DescribeSample(result.Basis), pathLines(loc, writer, result.Path.GetAll())
 	for _, caution := range cautiontext.Shown(result.Headline) {

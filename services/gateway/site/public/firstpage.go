@@ -51,7 +51,7 @@ func loadFirstPage(r *site.Request, filter *feedv1.PublicFilter, latest []*apiv1
 		return nil, err
 	}
 
-	page := newFirstPage(r.Locale(), result)
+	page := newFirstPage(r.Locale(), result, r.Now())
 	page.Period, page.Address = r.Say("page/public-since", "day", r.Locale().Date(from)), publiclist.Address(filter, "/figures")
 	return page, nil
 }
@@ -89,8 +89,8 @@ var explanationKeys = map[evidence.RowWord]string{
 	evidence.WordNotConfirmed: "page/group-role-unconfirmed", evidence.WordQuestioned: "page/group-role-questioned",
 }
 
-func newFirstPage(loc doc.Locale, result *result) *firstPage {
-	writer := firstpagetext.Writer{Language: string(loc), Now: time.Now()}
+func newFirstPage(loc doc.Locale, result *result, now time.Time) *firstPage {
+	writer := firstpagetext.Writer{Language: string(loc), Now: now}
 	page := &firstPage{Answers: writer.Answers(result.FirstPage).Stages}
 	for _, row := range result.FirstPage.GetRows() {
 		if result.tooFewAttended && row.Decisions > 0 {

@@ -131,7 +131,7 @@ func loadListPage(r *site.Request) (doc.Page, error) {
 	}
 
 	page.Pager = doc.NewPager(r.URL, decisions.Extent)
-	page.Decisions = decisionRows(r.Locale(), filter, departments, decisions.Decisions)
+	page.Decisions = decisionRows(r.Locale(), filter, departments, decisions.Decisions, r.Now())
 	if filter.Workspace != "" && !publiclist.SelectsDecisions(filter) && pageNumber <= 1 {
 		if page.FirstPage, err = loadFirstPage(r, filter, decisions.Decisions); err != nil {
 			return nil, err
@@ -141,7 +141,7 @@ func loadListPage(r *site.Request) (doc.Page, error) {
 		}
 	}
 
-	meetings, err := r.Files.ListedMeetings(r.Request, departments, filter, time.Now())
+	meetings, err := r.Files.ListedMeetings(r.Request, departments, filter, r.Now())
 	for _, meeting := range meetings {
 		if !meeting.Over && len(page.Meetings) < maxUpcomingMeetings {
 			origin := publiclist.Origin(filter, departments, meeting.Workspace, meeting.Session)

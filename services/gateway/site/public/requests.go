@@ -41,7 +41,7 @@ func loadParts(r *site.Request, filter *feedv1.PublicFilter, departments []*apiv
 
 		next := part{
 			Code: string(code), Title: code.Title(string(r.Locale())), Total: list.Extent.GetTotal(),
-			Decisions: decisionRows(r.Locale(), filter, departments, list.Decisions),
+			Decisions: decisionRows(r.Locale(), filter, departments, list.Decisions, r.Now()),
 		}
 		if next.Total > rowsPerPart {
 			next.Address = publiclist.Address(within, "")

@@ -29,10 +29,11 @@ type decisionRow struct {
 
 func decisionRows(
 	loc doc.Locale, filter *feedv1.PublicFilter, departments []*apiv1.WorkspaceView, entries []*apiv1.GroupDecision,
+	now time.Time,
 ) (rows []decisionRow) {
 	for _, entry := range entries {
 		origin := publiclist.Origin(filter, departments, entry.Workspace, entry.Decision.Id)
-		rows = append(rows, newDecisionRow(loc, origin, entry, time.Now()))
+		rows = append(rows, newDecisionRow(loc, origin, entry, now))
 	}
 	return rows
 }

@@ -6,7 +6,6 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
-	"time"
 
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -85,7 +84,7 @@ func (p *respondent) resumeDraft(r *site.Request, draft *draftAnswers) error {
 	}
 
 	number, err := strconv.Atoi(r.URL.Query().Get("question"))
-	if err == nil && time.Since(draft.SavedAt) < idleTimeout {
+	if err == nil && r.Now().Sub(draft.SavedAt) < idleTimeout {
 		// The requested question has the index number-1. If it does not apply, this finds an earlier one that does.
 		if index := previousQuestion(p.view, number, draft.Answers); index != draft.Index {
 			draft.Index, draft.Problem, draft.Notes = index, "", nil

@@ -6,7 +6,6 @@ import (
 	"html/template"
 	"net/http"
 	"strings"
-	"time"
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/questionnaire"
@@ -97,7 +96,7 @@ func askForCode(r *site.Request) error {
 				return err
 			}
 			draft := person.draftFromCookies(r)
-			if draft != nil && time.Since(draft.SavedAt) < idleTimeout {
+			if draft != nil && r.Now().Sub(draft.SavedAt) < idleTimeout {
 				return person.resumeDraft(r, draft)
 			}
 		}

@@ -58,7 +58,7 @@ func importLimeSurvey(r *site.Request) error {
 		return saveAndShow(r, group, importedForm(survey), formFeedback{notes: importNotes(r.Locale(), survey)})
 	}
 
-	archive, err := limeSurveyFiles(r.Locale(), survey, time.Now())
+	archive, err := limeSurveyFiles(r.Locale(), survey, r.Now())
 	if err != nil {
 		return showError(err)
 	}

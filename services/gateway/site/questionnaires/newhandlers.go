@@ -142,7 +142,7 @@ func handleNewForm(r *site.Request) error {
 // list. If the form is invalid, or has warnings that the facilitator has not seen yet, it shows the form again instead.
 func openQuestionnaire(r *site.Request, group *apiv1.InitiativeView, form url.Values, list []questionnaire.Listed) error {
 	commandID, valid := forms.CommandID(form.Get("command"), "ask", form.Encode())
-	command, problems := parseOpenCommand(r.Locale(), group, form)
+	command, problems := parseOpenCommand(r.Locale(), group, form, r.Now())
 	if !valid {
 		problems = []string{r.Say("page/stale")}
 	}
@@ -186,7 +186,7 @@ func openQuestionnaire(r *site.Request, group *apiv1.InitiativeView, form url.Va
 // parseOpenCommand returns the command that opens the questionnaire, or error messages. The caller must still set the
 // command's ids and organisations.
 func parseOpenCommand(
-	loc doc.Locale, group *apiv1.InitiativeView, form url.Values,
+	loc doc.Locale, group *apiv1.InitiativeView, form url.Values, now time.Time,
 ) (command *commandv1.OpenQuestionnaire, problems []string) {
 	days, _ := strconv.Atoi(form.Get("days"))
 	outsiderCount, outsiderCountIsValid := loc.ParseNumber(cmp.Or(form.Get("people"), "0"))
@@ -209,7 +209,7 @@ func parseOpenCommand(
 	}
 
 	command = parseQuestionnaire(group, form, questions, outsiderCount)
-	command.ClosesAt = closingTime(time.Now(), days)
+	command.ClosesAt = closingTime(now, days)
 
 	return command, problems
 }
@@ -226,7 +226,7 @@ func loadWarnings(
 		return nil, err
 	}
 
-	warnings := openingWarnings(r.Locale(), command, group, groupQuestionnaires, time.Now())
+	warnings := openingWarnings(r.Locale(), command, group, groupQuestionnaires, r.Now())
 	warnings = append(warnings, sharedAddressWarnings(r.Locale(), organisations)...)
 	if canSendMail := invitations.Mail; !canSendMail && hasAddresses(organisations) {
 		warnings = append(warnings, r.Say("page/mail-unavailable"))

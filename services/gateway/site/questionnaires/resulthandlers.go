@@ -125,7 +125,7 @@ func (p *ResultPage) addOpenActions(r *site.Request, view *apiv1.QuestionnaireVi
 	p.CanRemind = view.Respondents != eventv1.Respondents_RESPONDENTS_LINK
 	if last := len(view.RemindedAt) - 1; last >= 0 {
 		p.LastReminderNote = r.Say("page/ask-reminded", "when", r.Locale().Moment(view.RemindedAt[last]))
-		p.CanRemind = time.Since(view.RemindedAt[last].AsTime()) >= questionnaire.RemindAgainAfter
+		p.CanRemind = r.Now().Sub(view.RemindedAt[last].AsTime()) >= questionnaire.RemindAgainAfter
 	}
 
 	correctionsURL := doc.QuestionnaireAddress(r.Workspace(), view.Id) + "/correct"
@@ -204,14 +204,14 @@ func changeQuestionnaire(r *site.Request) error {
 
 	text := strings.TrimSpace(typed.Text(form.Get("text")))
 	return r.Submit(form, site.FormCommand{
-		Command: changeCommand(r.Workspace(), r.PathValue("questionnaire"), form, rpc.ClearText(text)),
+		Command: changeCommand(r.Workspace(), r.PathValue("questionnaire"), form, rpc.ClearText(text), r.Now()),
 		Subject: form.Get("do"), Input: form.Encode(),
 		Next:        doc.QuestionnaireAddress(r.Workspace(), r.PathValue("questionnaire")),
 		ShowProblem: showProblemOnResultPage(r, rejectedForm{text: text}), RefusedStatus: http.StatusConflict,
 	})
 }
 
-func changeCommand(workspace, id string, form url.Values, text *commandv1.Text) proto.Message {
+func changeCommand(workspace, id string, form url.Values, text *commandv1.Text, now time.Time) proto.Message {
 	switch form.Get("do") {
 	case "close":
 		return &commandv1.CloseQuestionnaire{Workspace: workspace, Questionnaire: id}
@@ -221,7 +221,7 @@ func changeCommand(workspace, id string, form url.Values, text *commandv1.Text) 
 		return &commandv1.CancelQuestionnaire{Workspace: workspace, Questionnaire: id, Reason: text}
 	case "move":
 		days, _ := strconv.Atoi(form.Get("days"))
-		return &commandv1.MoveClosingTime{Workspace: workspace, Questionnaire: id, ClosesAt: closingTime(time.Now(), days)}
+		return &commandv1.MoveClosingTime{Workspace: workspace, Questionnaire: id, ClosesAt: closingTime(now, days)}
 	case "delete":
 		// "which" identifies a free-text answer as "question-number".
 		question, digits, _ := strings.Cut(form.Get("which"), "-")

@@ -222,7 +222,7 @@ func (p *respondent) draftFromCookies(r *site.Request) *draftAnswers {
 func (p *respondent) saveDraftInCookies(r *site.Request, draft *draftAnswers) (bool, error) {
 	stored := p.readCookies(r)
 	head := *draft
-	head.Answers, head.Parts, head.SavedAt = changesSince(stored.below, draft.Answers), stored.parts, time.Now()
+	head.Answers, head.Parts, head.SavedAt = changesSince(stored.below, draft.Answers), stored.parts, r.Now()
 	encodedHead, err := p.encodeCookie(head)
 	if err != nil {
 		return false, err
@@ -249,7 +249,7 @@ func (p *respondent) saveDraftInCookies(r *site.Request, draft *draftAnswers) (b
 	if newPart != "" {
 		cookies[partCookie(stored.parts)] = newPart
 	}
-	replaceDraftCookies(r, cookies, max(time.Until(p.view.ClosesAt.AsTime()), idleTimeout))
+	replaceDraftCookies(r, cookies, max(p.view.ClosesAt.AsTime().Sub(r.Now()), idleTimeout))
 	if p.code != "" {
 		setCookie(r, codeCookie, base64.RawURLEncoding.EncodeToString([]byte(p.code)), idleTimeout)
 	}

@@ -1,8 +1,6 @@
 package report
 
 import (
-	"time"
-
 	"tavolo/internal/italy"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -29,7 +27,7 @@ type invitation struct {
 // newInvitation returns nil unless the caller may invite to each of the departments.
 func newInvitation(s *tabs.Selection) *invitation {
 	form := &invitation{
-		Action: s.Links.Page(tabs.Data), Person: s.Caller().Account, LastDay: italy.Day(time.Now().AddDate(1, 0, 0)),
+		Action: s.Links.Page(tabs.Data), Person: s.Caller().Account, LastDay: italy.Day(s.Now().AddDate(1, 0, 0)),
 	}
 	for _, department := range s.Territory.Departments {
 		if department.SignedAt != nil {

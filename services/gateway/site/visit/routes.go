@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
-	"time"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -45,7 +44,7 @@ func show(r *site.Request) error {
 
 // loadPage fills the form with the values of a refused one, if sent is not nil.
 func loadPage(r *site.Request, sent url.Values) (*visitPage, error) {
-	group, now := r.InitiativeOf(r.PathValue("initiative")), time.Now()
+	group, now := r.InitiativeOf(r.PathValue("initiative")), r.Now()
 	today, _ := italy.ParseDay(italy.Day(now))
 
 	own, err := rpc.ListOwnVisits.Call(r.Context(), r.API, &apiv1.ListOwnVisitsRequest{

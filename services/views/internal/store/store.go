@@ -71,6 +71,8 @@ type Options struct {
 	// built-in partitions are used.
 	Partitions territory.Partitions
 	Logger     *slog.Logger
+	// Delay holds back each batch of commits, so that a test meets views that lag behind the log.
+	Delay time.Duration
 }
 
 // Store projects every workspace into its tables.
@@ -449,6 +451,8 @@ func (s *Store) projectionView(d *database) projection.View {
 	projectBatch := view.Apply
 
 	view.Apply = func(ctx context.Context, tx *sql.Tx, id string, batch []eventlog.Recorded) error {
+		time.Sleep(s.Delay)
+
 		for _, recorded := range batch {
 			recordedAt := recorded.Commit.GetRecordedAt().AsTime()
 			s.steadyClock.Saw(recordedAt)     // advances the clock, which must never be behind a commit
