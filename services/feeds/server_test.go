@@ -24,6 +24,7 @@ import (
 	"tavolo/internal/call/feedcall"
 	"tavolo/internal/call/query"
 	"tavolo/internal/outgoing"
+	"tavolo/internal/testclock"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/feed"
@@ -53,8 +54,7 @@ type testServer struct {
 	now       time.Time
 }
 
-// today is the date when the tests started. NATS uses the real clock, so the test clock starts on the same day.
-var today = sync.OnceValue(func() time.Time { return time.Now().UTC().Truncate(24 * time.Hour) })
+func today() time.Time { return testclock.Noon.UTC().Truncate(24 * time.Hour) }
 
 func newTestServer(t testing.TB) *testServer {
 	t.Helper()

@@ -13,6 +13,7 @@ import (
 
 	"tavolo/internal/call/feedcall"
 	"tavolo/internal/call/query"
+	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	. "tavolo/services/gateway/internal/gatewaytest"
@@ -98,7 +99,7 @@ func TestPublicFeed_CoversThirtyDays(t *testing.T) {
 			}
 
 			id := fmt.Sprint("dsm:", number)
-			entry := &feedv1.Entry{Id: id, About: id, RecordedAt: timestamppb.New(time.Now().Add(-age))}
+			entry := &feedv1.Entry{Id: id, About: id, RecordedAt: timestamppb.New(testclock.Now().Add(-age))}
 			page.Entries, page.More = append(page.Entries, &feedv1.NumberedEntry{N: number, Entry: entry}), number > 1
 		}
 

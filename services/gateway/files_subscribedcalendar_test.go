@@ -13,6 +13,7 @@ import (
 
 	"tavolo/internal/call/feedcall"
 	"tavolo/internal/call/query"
+	"tavolo/internal/testclock"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -78,7 +79,7 @@ func TestCalendarsShareOneQueryPerDepartment(t *testing.T) {
 		{Session: "privato:s", StartsAt: starts},
 	}})
 
-	firstMinute := time.Now().Truncate(time.Minute)
+	firstMinute := testclock.Now().Truncate(time.Minute)
 	for range 3 {
 		for token, want := range map[string]string{"all": "altro orari", "altro": "altro"} {
 			calendar := server.Get("/v1/feeds/calendar.ics", "Authorization", "Bearer "+token).WantOK()
@@ -93,7 +94,7 @@ func TestCalendarsShareOneQueryPerDepartment(t *testing.T) {
 		}
 	}
 
-	minutes := 1 + int(time.Since(firstMinute)/time.Minute) // the cache is emptied at each full minute
+	minutes := 1 + int(testclock.Now().Sub(firstMinute)/time.Minute) // the cache is emptied at each full minute
 	if n := len(Requests(server, query.PublicMeetings)); n > minutes {
 		t.Errorf("got %d queries for one department, want at most %d", n, minutes)
 	}

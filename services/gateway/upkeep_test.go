@@ -12,6 +12,7 @@ import (
 	"tavolo/internal/call/clerkcall"
 	"tavolo/internal/call/peoplecall"
 	"tavolo/internal/call/query"
+	"tavolo/internal/testclock"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/upkeep"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -104,10 +105,10 @@ func TestReadyzReportsWarningsWhileHealthy(t *testing.T) {
 func TestStatusReportsMailOfAnotherMachine(t *testing.T) {
 	t.Parallel()
 
-	server := StartWith(t, gateway.Options{Health: func() upkeep.State { return upkeep.State{At: time.Now()} }})
+	server := StartWith(t, gateway.Options{Health: func() upkeep.State { return upkeep.State{At: testclock.Now()} }})
 	setProgress(server, clockBehind)
 	Return(server, peoplecall.MailAvailable,
-		&peoplev1.MailAvailableResponse{Available: true, FailedAt: timestamppb.Now(), RejectionCodes: "554 5.7.1"})
+		&peoplev1.MailAvailableResponse{Available: true, FailedAt: timestamppb.New(testclock.Now()), RejectionCodes: "554 5.7.1"})
 
 	server.Get("/v1/status").WantOK().WantBody("Risponde 554 5.7.1")
 }
@@ -119,7 +120,7 @@ func TestOnlyServerAdministratorsReadTheStatus(t *testing.T) {
 
 	const token = "a-token-that-reads-figures"
 	server := StartWith(t, gateway.Options{
-		MetricsToken: token, Health: func() upkeep.State { return upkeep.State{At: time.Now()} },
+		MetricsToken: token, Health: func() upkeep.State { return upkeep.State{At: testclock.Now()} },
 	})
 	setProgress(server, clockBehind)
 

@@ -16,6 +16,8 @@ import (
 // to show that it still completes. The figures do not matter.
 func TestBench_EveryMeasurementRuns(t *testing.T) {
 	t.Parallel() // most of it is waiting
+	SkipUnderRaceDetector(t)
+
 	tavolo := ProgramPath(t)
 	year := filepath.Join(t.TempDir(), "year")
 	for _, args := range [][]string{
@@ -25,7 +27,7 @@ func TestBench_EveryMeasurementRuns(t *testing.T) {
 		{"bench", "--small", "--rounds", "1", "--json", "--only", "years", "--page", "home"},
 	} {
 		c := exec.Command(tavolo, args...)
-		c.Env = append(os.Environ(), "TMPDIR="+t.TempDir())
+		c.Env = append(os.Environ(), "TMPDIR="+t.TempDir(), "TAVOLO_CLOCK_BEHIND=0") // the benchmark dates by the machine
 		out, err := c.Output()
 		if failed, ok := err.(*exec.ExitError); ok {
 			t.Fatalf("tavolo %v failed: %v\n%s", args, err, failed.Stderr)

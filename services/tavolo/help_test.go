@@ -155,6 +155,8 @@ func TestHelpHasItalianTranslations(t *testing.T) {
 // system, or on the way to a server.
 func TestCommandLineErrorsAreInItalian(t *testing.T) {
 	t.Setenv("TAVOLO_LANG", "it")
+	serverLog := regexp.MustCompile(`(?m)^time=.*$`) // it is always English
+
 	for typed, want := range map[string]string{
 		"why":                               "manca \"<decisione> <chi>\"",
 		"audti x":                           "audti non c'è; forse \"audit\"",
@@ -182,6 +184,7 @@ func TestCommandLineErrorsAreInItalian(t *testing.T) {
 		"roles --data " + filepath.Join(t.TempDir(), "niente"): "non c'è nulla",
 	} {
 		status, message := runInProcess(strings.Fields(typed)...)
+		message = serverLog.ReplaceAllString(message, "")
 		if status == 0 || !strings.Contains(message, want) || findEnglish(message) != "" {
 			t.Errorf("tavolo %s = %d, %q; want a failure with %q and no English", typed, status, message, want)
 		}

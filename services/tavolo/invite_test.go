@@ -4,8 +4,11 @@ import (
 	"net/http"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
+	"time"
 
+	"tavolo/internal/italy"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"
@@ -111,6 +114,27 @@ func TestHandOver_ReplacesAFounderWhoIsGone(t *testing.T) {
 		MustCall(t, phone, base, &apiv1.GetMeRequest{}, me)
 		if want := name == "Zita"; me.Administers != want || (len(me.Memberships) > 0) != want {
 			t.Errorf("%s = %v, want rights: %t", name, me, want)
+		}
+	}
+}
+
+func TestCommandsPrintItalianHoursInAnyZone(t *testing.T) {
+	t.Parallel()
+
+	data := filepath.Join(t.TempDir(), "data")
+	halfPastMidnight := time.Date(2026, time.July, 1, 0, 30, 0, 0, italy.Zone)
+	_, base := Serve(t, "--data", data, "--listen", "127.0.0.1:0", "--demo", ClockAt(halfPastMidnight))
+
+	for _, zone := range []string{"UTC", "America/New_York"} {
+		for want, args := range map[string][]string{
+			"2026-07-02 00:3":  {"invite", DSM, "--initiative", Orari},
+			"2026-12-24 23:59": {"token", DSM, "Regione", "--until", "2026-12-24"},
+		} {
+			command := Program(t, append(args, "--server", base, "--data", data)...)
+			command.Env = append(command.Env, "TZ="+zone)
+			if printed, err := command.CombinedOutput(); err != nil || !strings.Contains(string(printed), want) {
+				t.Errorf("tavolo %v in the zone %s = %s, %v; want %s", args, zone, printed, err, want)
+			}
 		}
 	}
 }

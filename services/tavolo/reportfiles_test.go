@@ -10,9 +10,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"tavolo/internal/call/apipath"
+	"tavolo/internal/testclock"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/figurefiles"
 	"tavolo/pkg/history"
@@ -30,7 +30,7 @@ func must[T any](value T, err error) T {
 // writeSignedFiles writes the sample file of version 2 as n departments of n servers in 20 regions.
 func writeSignedFiles(b *testing.B, dir string, n int) (paths []string) {
 	file := must(figurefiles.Open(string(must(os.ReadFile("../../pkg/figurefiles/testdata/version2.txt")))))
-	file.AsOf = time.Now()
+	file.AsOf = testclock.Now()
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		b.Fatal(err)
 	}

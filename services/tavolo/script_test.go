@@ -35,7 +35,7 @@ func TestTheCommandLine(t *testing.T) {
 			e.Setenv("EXAMPLES", examples)
 			e.Setenv(WithoutDemoYear, "true")
 			e.Setenv("TAVOLO_LANG", "en")
-			e.Setenv(InMemoryVariable, os.Getenv(InMemoryVariable))
+			e.Vars = append(e.Vars, HarnessVariables()...)
 			return nil
 		},
 	})

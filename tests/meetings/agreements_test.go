@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/testclock"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -87,7 +88,7 @@ func TestOnlyEarlierCitationsGiveAgreementsAPower(t *testing.T) {
 	e := openNotedMeeting(t)
 	e.agree(0)
 	e.agreement(0)
-	now := url.QueryEscape(time.Now().UTC().Format(time.RFC3339Nano))
+	now := url.QueryEscape(testclock.Now().UTC().Format(time.RFC3339Nano))
 
 	for version, wantsPower := range map[string]bool{"3": true, "4": false} {
 		file := e.devices["Marta"].ExpectPage("/v1/workspaces/"+DSM+"/export/decisions.csv?initiative="+Orari+
@@ -109,7 +110,7 @@ func TestRolesOfSidesWaitForTheMeetingsClose(t *testing.T) {
 	marta, ada := e.devices["Marta"], e.devices["Ada"]
 	e.agree(0)
 	e.agree(1)
-	beforeTakingBack := timestamppb.Now()
+	beforeTakingBack := timestamppb.New(testclock.Now())
 	e.send(marta, &commandv1.TakeBackOutcome{Workspace: DSM, Decision: agreementID(1)})
 
 	why := func(n int, who string) *apiv1.WhyRequest {
@@ -246,7 +247,7 @@ func TestBasisSaysWhoVouchesForAgreements(t *testing.T) {
 
 	// One service user alone confirms nothing, and a member reads only the word.
 	afterTheQuarter := &apiv1.ListHeadlinesRequest{
-		Workspace: DSM, Initiative: Orari, Period: &apiv1.EvidencePeriod{AsOf: timestamppb.New(time.Now().AddDate(0, 4, 0))},
+		Workspace: DSM, Initiative: Orari, Period: &apiv1.EvidencePeriod{AsOf: timestamppb.New(testclock.Now().AddDate(0, 4, 0))},
 	}
 	for reader, want := range map[*Browser]*uint32{e.operator: proto.Uint32(2), e.devices["Ada"]: nil} {
 		row := MustCallAs[apiv1.ListHeadlinesResponse](reader, afterTheQuarter).Headlines[0].FirstPage.Rows[2]
@@ -292,7 +293,7 @@ func TestCitationsKeepTheirRulesForRoles(t *testing.T) {
 
 	operator := StartServer(t, node.Options{}).Operator()
 	MustCallAs[commandv1.Receipt](operator, &apiv1.ImportMinutesRequest{Name: "a.yaml", File: []byte(usersAloneMinutes)})
-	instant := time.Now().UTC().Truncate(time.Second).Add(time.Second)
+	instant := testclock.Now().UTC().Truncate(time.Second).Add(time.Second)
 
 	at := instant.Format(time.RFC3339)
 	for version, want := range map[string]string{"2": "unverified_consensus", "3": "only_side_present"} {

@@ -17,6 +17,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoregistry"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -144,7 +145,7 @@ func TestNoCommandChangesApprovedMinutes(t *testing.T) {
 		}
 
 		accepted[descriptor.Name()] = true
-		e.send(e.operator)
+		e.server.AwaitViews()
 		if diff := cmp.Diff(approved, e.minutes()); diff != "" {
 			t.Fatalf("minutes after %s (-approved +now):\n%s", descriptor.Name(), diff)
 		}
@@ -181,7 +182,7 @@ func (e *notedMeeting) fill(descriptor protoreflect.MessageDescriptor, choice, d
 		"jointdocument": Orari + ":t", "absent": e.ids["Olga"], "items": coffeeItem,
 	}
 
-	soon := time.Now().Truncate(time.Hour).Add(48 * time.Hour)
+	soon := testclock.Now().Truncate(time.Hour).Add(48 * time.Hour)
 	messageType, _ := protoregistry.GlobalTypes.FindMessageByName(descriptor.FullName())
 	message := messageType.New()
 	for i := range descriptor.Fields().Len() {
@@ -250,7 +251,7 @@ func TestLaterChangesStandBesideApprovedMinutes(t *testing.T) {
 		receipt := MustCallAs[commandv1.Receipt](e.operator,
 			&apiv1.ImportMinutesRequest{Name: "verbale.json", File: []byte(file)})
 		e.sequence = max(e.sequence, receipt.Sequence)
-		e.send(e.operator)
+		e.server.AwaitViews()
 		return receipt.Commits
 	}
 	if commits := importFile(exported); commits != 0 {

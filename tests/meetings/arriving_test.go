@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/call/apipath"
+	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -72,7 +73,7 @@ func TestFounderKeepsNothingAfterAHandover(t *testing.T) {
 	for name, maker := range map[string]*Browser{"hers": giulia, "the operator's": server.Operator()} {
 		MustCallAs[apiv1.CreateTokenResponse](maker, &apiv1.CreateTokenRequest{
 			Workspace: DSM, Name: name, Right: apiv1.TokenRight_TOKEN_RIGHT_FIGURES,
-			ExpiresAt: timestamppb.New(time.Now().Add(time.Hour)),
+			ExpiresAt: timestamppb.New(testclock.Now().Add(time.Hour)),
 		})
 	}
 
@@ -125,7 +126,7 @@ func TestMergedBrowsersReadOnlyTheirOwnAnswers(t *testing.T) {
 		browsers[name].Enter(secret, name)
 	}
 	giulia.SendAll(&commandv1.OpenQuestionnaire{
-		Workspace: DSM, Questionnaire: questionnaire, Title: ClearText("Idee"), ClosesAt: timestamppb.New(time.Now().Add(time.Hour)),
+		Workspace: DSM, Questionnaire: questionnaire, Title: ClearText("Idee"), ClosesAt: timestamppb.New(testclock.Now().Add(time.Hour)),
 		Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
 		Questions: []*commandv1.NewQuestion{DraftQuestion(KindText, 0)},
 	})

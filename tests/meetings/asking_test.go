@@ -15,6 +15,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/everycheck"
+	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -44,9 +45,7 @@ func startAsking(t *testing.T) *askingGroup {
 // open opens a page once the views have the whole log. W in its path stands for the workspace.
 func (g *askingGroup) open(device *Browser, path string) *Tab {
 	g.T.Helper()
-	MustCallAs[apiv1.InitiativeView](g.gino, &apiv1.GetInitiativeRequest{
-		Workspace: g.Room.Workspace, Initiative: "casa", AtLeastSequence: g.LastSequence(),
-	})
+	g.AwaitViews()
 	return OpenTab(g.T, device.Client, g.URL+strings.Replace(path, "/W/", "/"+g.Room.Workspace+"/", 1))
 }
 
@@ -55,7 +54,7 @@ func (g *askingGroup) ask(id string, anonymity eventv1.Anonymity, questions ...*
 	g.RecordAs(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}, &commandv1.OpenQuestionnaire{
 		Workspace: g.Room.Workspace, Questionnaire: id, Title: ClearText("Il sabato"), Questions: questions,
 		Anonymity: anonymity, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
-		ClosesAt: timestamppb.New(time.Now().Add(time.Hour)),
+		ClosesAt: timestamppb.New(testclock.Now().Add(time.Hour)),
 	})
 }
 

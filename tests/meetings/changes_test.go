@@ -17,6 +17,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/italy"
+	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -106,7 +107,7 @@ func (g *changingGroup) now() time.Time { return g.start.Add(time.Duration(g.ela
 
 func startChangingGroup(t *testing.T) *changingGroup {
 	g := &changingGroup{
-		start: time.Now(), changes: map[string]int{}, timeByWords: map[string]time.Time{},
+		start: testclock.Now(), changes: map[string]int{}, timeByWords: map[string]time.Time{},
 		readerByLink: map[string]*mailReader{},
 	}
 	options := node.Options{Limits: WithoutRateLimits(), Clock: g.now, NoticeCheckInterval: 25 * time.Millisecond}

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
@@ -54,7 +55,7 @@ func TestCitationOfGivenUpOutcomesKeepsItsChecksum(t *testing.T) {
 		}
 	}
 
-	cited := "?asOf=2026-06-01T00:00:00Z&figures=5&knownAt=" + url.QueryEscape(time.Now().UTC().Format(time.RFC3339Nano))
+	cited := "?asOf=2026-06-01T00:00:00Z&figures=5&knownAt=" + url.QueryEscape(testclock.Now().UTC().Format(time.RFC3339Nano))
 	for name, want := range map[string]string{
 		"decisions.csv": "177ffde21c3d206efb6c65eeb30872c6daf97b75403e349bf8aaaf500a5da31f",
 		"table3.csv":    "790306653d7f04e55c3a30f474a2888f3408e01b175afb2d03cf6e6ed0e2d20c",

@@ -98,10 +98,7 @@ func TestCorrectionKeepsAFormerNameInTheGroup(t *testing.T) {
 	Until(t, "Ada has her new name", func() bool { return FindParticipant(marta.Initiative(), e.ids["Ada"]).Name == "Fiordaliso" })
 
 	file := strings.Replace(e.minutes()["JSON"], "Al lago con Ada", "Al mare con Ada", 1)
-	receipt := MustCallAs[commandv1.Receipt](marta, &apiv1.ImportMinutesRequest{Name: "verbale.json", File: []byte(file)})
-	MustCallAs[apiv1.DecisionView](marta, &apiv1.GetDecisionRequest{
-		Workspace: DSM, Decision: notedAgreement, AtLeastSequence: receipt.Sequence,
-	})
+	marta.SendAll(&apiv1.ImportMinutesRequest{Name: "verbale.json", File: []byte(file)})
 	e.server.Browser().ExpectPage("/public/"+DSM, nil, http.StatusOK, "Al mare con […]")
 }
 

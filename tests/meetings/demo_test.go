@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"tavolo/internal/testclock"
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/tavolo/demo"
@@ -16,7 +17,7 @@ import (
 	. "tavolo/tests/systemtest"
 )
 
-var earlierWait = regexp.MustCompile(`An earlier request has been waiting <strong>for \d+ (months|days)`)
+var earlierWait = regexp.MustCompile(`An earlier request has been waiting <strong>for \d+ months`)
 
 func TestDemoYear_IsRecordedOnceWithItsStates(t *testing.T) {
 	t.Parallel()
@@ -26,7 +27,7 @@ func TestDemoYear_IsRecordedOnceWithItsStates(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, start := range []time.Time{time.Now(), time.Now().AddDate(0, 0, 1)} {
+	for _, start := range []time.Time{testclock.Now(), testclock.Now().AddDate(0, 0, 1)} {
 		if err := demo.Record(t.Context(), nc, start, demo.Italian); err != nil {
 			t.Fatal(err)
 		}
@@ -66,8 +67,8 @@ func TestDemoYear_IsRecordedOnceWithItsStates(t *testing.T) {
 		t.Errorf("first page %v, want no assumed matter; words of its rows (-want +got):\n%s", page, diff)
 	}
 
-	// Two requests still wait when the next year begins. In spring the demo's year is short, so the wait is in days.
-	nextYear := fmt.Sprintf("/w/%s/i/%s/roles?year=%d", demo.Workspace, demo.Initiative, time.Now().Year()+1)
+	// Two requests still wait when the next year begins.
+	nextYear := fmt.Sprintf("/w/%s/i/%s/roles?year=%d", demo.Workspace, demo.Initiative, testclock.Now().Year()+1)
 	if body, _, _ := server.Operator().Page(nextYear, nil); !earlierWait.MatchString(body) {
 		t.Errorf("the group's page of the next year lacks the longest wait, want %s in:\n%s", earlierWait, body)
 	}

@@ -6,9 +6,7 @@ import (
 	"net/url"
 	"strings"
 	"testing"
-	"time"
 
-	"tavolo/internal/italy"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -115,19 +113,14 @@ func TestMeetingsCountWithoutTheirParts(t *testing.T) {
 		MustCallAs[commandv1.Receipt](operator, &commandv1.SeatParticipants{Workspace: DSM, Session: meeting.Session, Seats: seats})
 	}
 	for _, session := range []string{part, whole} {
-		closed := MustCallAs[commandv1.Receipt](operator, &commandv1.CloseSession{Workspace: DSM, Session: session})
-		MustCallAs[apiv1.SessionView](operator, &apiv1.GetSessionRequest{Workspace: DSM, Session: session, AtLeastSequence: closed.Sequence})
+		operator.SendAll(&commandv1.CloseSession{Workspace: DSM, Session: session})
 	}
 
 	request := &apiv1.ListHeadlinesRequest{Workspace: DSM, Initiative: Orari, WithAttendance: true}
 	if got := MustCallAs[apiv1.ListHeadlinesResponse](operator, request).Headlines[0].Attendance.GetMeetings(); got != 2 {
 		t.Errorf("meetings = %d, want the imported one and the whole one", got)
 	}
-	thisYear := "We met once"
-	if strings.HasPrefix(italy.Day(time.Now()), "2026") { // the year of the imported meeting
-		thisYear = "We met 2 times"
-	}
-	operator.ExpectPage("/w/"+DSM+"/i/"+Orari+"/answers", nil, http.StatusOK, thisYear)
+	operator.ExpectPage("/w/"+DSM+"/i/"+Orari+"/answers", nil, http.StatusOK, "We met 2 times")
 }
 
 func TestPublicPageNamesPeersOnlyFromTheThreshold(t *testing.T) {

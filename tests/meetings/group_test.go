@@ -25,15 +25,9 @@ func TestSearchFindsOnlyWordsThatTheReaderMayRead(t *testing.T) {
 	ada, rita := server.Browser(), giulia.Evaluator("Rita")
 	seat := ada.Enter(giulia.Invite(apiv1.Grant_GRANT_TAKE_PART).Secret, "Ada").Memberships[0].Participant
 
-	var sequence uint64
-	send := func(sender *Browser, commands ...proto.Message) {
-		for _, command := range commands {
-			sequence = MustCallAs[commandv1.Receipt](sender, command).Sequence
-		}
-	}
 	expect := func(what string, reader *Browser, words, want string) {
 		t.Helper()
-		if got := reader.SearchKinds(words, sequence); got != want {
+		if got := reader.SearchKinds(words); got != want {
 			t.Errorf("%s: %q finds %q, want %q", what, words, got, want)
 		}
 	}
@@ -45,35 +39,35 @@ func TestSearchFindsOnlyWordsThatTheReaderMayRead(t *testing.T) {
 	}
 
 	expect("before it is written", ada, "zattera", "")
-	send(giulia,
+	giulia.SendAll(
 		&commandv1.PrepareSession{Workspace: DSM, Session: session, Title: ClearText("Incontro")},
 		&commandv1.ProposeItem{Workspace: DSM, Item: item, Title: ClearText("Le zattere")},
 		&commandv1.SetAgenda{Workspace: DSM, Session: session, Items: []string{item}},
 		&commandv1.OpenSession{Workspace: DSM, Session: session},
 		&commandv1.SeatParticipants{Workspace: DSM, Session: session, Seats: []*eventv1.ParticipantSeated{{Participant: seat}}})
-	send(ada, consent(true), &commandv1.RecordContributions{
+	ada.SendAll(consent(true), &commandv1.RecordContributions{
 		Workspace: DSM, Item: item, Session: session, Contributions: []*commandv1.Contribution{
 			{By: seat, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE, Text: ClearText("Una zattera per Ermenegilda")},
 		},
 	})
-	send(giulia,
+	giulia.SendAll(
 		&commandv1.PoseDecision{Workspace: DSM, Decision: session + ":d", Item: item, Question: ClearText("Fare l’ultima ZATTERA?")},
 		&commandv1.TakeTask{Workspace: DSM, Initiative: Orari, Text: ClearText("Legare la zattera")},
 		&commandv1.CreateJointDocument{Workspace: DSM, Jointdocument: text, Title: ClearText("Regole")})
-	send(ada, &commandv1.WritePassage{Workspace: DSM, Jointdocument: text, By: seat, Text: ClearText("Sulla zattera si siede.")})
+	ada.SendAll(&commandv1.WritePassage{Workspace: DSM, Jointdocument: text, By: seat, Text: ClearText("Sulla zattera si siede.")})
 
 	expect("member", ada, "zattera", "jointdocument task decision minutes item")
 	expect("evaluator, while the meeting is open", rita, "zattera", "item")
 
 	hide := &commandv1.HideContribution{Workspace: DSM, Item: item, Session: session, Number: 1, Reason: ClearText("Un nome")}
-	send(giulia, hide)
+	giulia.SendAll(hide)
 	expect("hidden", giulia, "ermenegilda", "")
 
 	hide.Show, hide.Reason = true, nil
-	send(giulia, hide)
-	send(ada, consent(false))
+	giulia.SendAll(hide)
+	ada.SendAll(consent(false))
 	expect("withheld", giulia, "ermenegilda", "")
-	send(ada, consent(true))
+	ada.SendAll(consent(true))
 	expect("shown again", giulia, "ermenegilda", "minutes")
 
 	page, address, _ := giulia.Page("/search", url.Values{"words": {"Ermenegilda"}})
@@ -86,7 +80,7 @@ func TestSearchFindsOnlyWordsThatTheReaderMayRead(t *testing.T) {
 	MustCallAs[apiv1.ForgetPersonResponse](server.Operator(), &apiv1.ForgetPersonRequest{
 		Workspace: DSM, Initiative: Orari, Participant: seat, Reason: "Chiesto per iscritto", AtOnce: true,
 	})
-	Until(t, "erased words are not found", func() bool { return giulia.SearchKinds("ermenegilda", 0) == "" })
+	Until(t, "erased words are not found", func() bool { return giulia.SearchKinds("ermenegilda") == "" })
 }
 
 func TestGroupPagesTakeTasksItemsAndReports(t *testing.T) {

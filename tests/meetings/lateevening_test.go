@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -26,23 +27,26 @@ const lateDays, nextEvening, lakeDecision = 40, Orari + ":dopo", notedSession + 
 type pastEvening struct {
 	*notedMeeting
 	start time.Time
-	// clock has the server's time in Unix nanoseconds. The gateway has the real one.
+	// clock has the server's time in Unix nanoseconds.
 	clock atomic.Int64
 }
 
 func announceEvening(t *testing.T, start time.Time) *pastEvening {
 	e := &pastEvening{start: start}
 	e.clock.Store(start.Add(-oneDay).UnixNano())
-	now := func() time.Time { return time.Unix(0, e.clock.Add(int64(time.Microsecond))).UTC() }
-	options := node.Options{Limits: WithoutRateLimits(), Clock: now, FirstIdleCheck: 2 * time.Second}
+	options := node.Options{Limits: WithoutRateLimits(), Clock: e.now, FirstIdleCheck: 2 * time.Second}
 	e.notedMeeting = announceNotedMeeting(t, options, timestamppb.New(start))
 	e.send(e.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true})
 	return e
 }
 
+func (e *pastEvening) now() time.Time {
+	return time.Unix(0, e.clock.Add(int64(time.Microsecond))).UTC()
+}
+
 // eveningStart is half a minute past the hour, so that the time of sending changes no printed minute.
 func eveningStart() time.Time {
-	return time.Now().AddDate(0, 0, -lateDays).Truncate(time.Hour).Add(30 * time.Second)
+	return testclock.Now().AddDate(0, 0, -lateDays).Truncate(time.Hour).Add(30 * time.Second)
 }
 
 // laptopEntry is a command that was written some time after the first meeting's start.
@@ -57,7 +61,7 @@ func (e *pastEvening) deliver(sender string, entry laptopEntry, isLate bool) {
 	e.t.Helper()
 	headers, at := []string{"Tavolo-Command-Id", entry.id}, e.start.Add(entry.after)
 	if isLate {
-		age := strconv.FormatInt(time.Since(at).Milliseconds(), 10)
+		age := strconv.FormatInt(e.now().Sub(at).Milliseconds(), 10)
 		headers = append(headers, "Tavolo-Written-In", entry.session, "Tavolo-Written-Ago", age)
 	} else {
 		e.clock.Store(at.UnixNano())
@@ -68,6 +72,7 @@ func (e *pastEvening) deliver(sender string, entry laptopEntry, isLate bool) {
 		e.t.Fatalf("%v: refused with %q, %v", entry.command, code, err)
 	}
 	e.sequence = max(e.sequence, receipt.Sequence)
+	e.server.AwaitViews()
 }
 
 func (e *pastEvening) lakeAgreement() *commandv1.RecordAgreement {
@@ -115,7 +120,6 @@ func (e *pastEvening) twoEvenings() (entries []laptopEntry) {
 }
 
 func (e *pastEvening) record() (record []string) {
-	e.send(e.operator)
 	for _, session := range []string{notedSession, nextEvening} {
 		minutes := e.devices["Marta"].ExpectPage("/v1/workspaces/"+DSM+"/sessions/"+session+"/minutes.md", nil, http.StatusOK)
 		minutes, _, _ = strings.Cut(minutes, "Annex") // it has the origin, and the positions in the log
@@ -157,7 +161,7 @@ func TestEveningsSentLateEqualThoseOnline(t *testing.T) {
 		online.deliver("Marta", entry, false)
 	}
 
-	arrival := time.Now()
+	arrival := testclock.Now()
 	online.clock.Store(arrival.UnixNano())
 	late.clock.Store(arrival.UnixNano())
 	entries := late.twoEvenings()
@@ -196,7 +200,7 @@ func TestEndByItselfPublishesOnlyOnceConfirmed(t *testing.T) {
 		e.deliver("Marta", laptopEntry{notedSession, 0, NewID(), command}, false)
 	}
 
-	e.restartAt(time.Now())
+	e.restartAt(testclock.Now())
 	Until(t, "the meeting ends by itself", func() bool { return e.session(notedSession).Session.EndUnconfirmed })
 	e.deliver("Mino", laptopEntry{notedSession, time.Hour, NewID(), e.lakeAgreement()}, true)
 	if end := e.session(notedSession).Session.ClosedAt.AsTime(); end.Sub(e.start).Round(time.Minute) != time.Hour {
@@ -248,7 +252,6 @@ func TestLateWordsStandBesideApprovedMinutes(t *testing.T) {
 	notes.Item = "later"
 	ExpectCode(t, "a later note", e.sendLate(marta, time.Hour, notes), "")
 
-	e.send(marta)
 	marta.ExpectPage("/w/"+DSM+"/s/"+notedSession+"/minutes", nil, http.StatusOK, "Later note", "porta il tè", "Il pulmino", "!Ada")
 	marta.ExpectPage("/v1/workspaces/"+DSM+"/sessions/"+notedSession+"/minutes.md", nil, http.StatusOK, "Later note", "porta il tè")
 	marta.ExpectPage("/v1/workspaces/"+DSM+"/sessions/"+notedSession+"/minutes.json", nil, http.StatusOK, "!porta il tè")

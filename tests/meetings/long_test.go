@@ -28,6 +28,7 @@ const (
 
 func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 	t.Parallel()
+	SkipUnderRaceDetector(t)
 
 	_, giulia := StartWithExample(t)
 	me := MustCallAs[apiv1.MeView](giulia, &apiv1.BecomeParticipantRequest{
@@ -40,7 +41,7 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 		}
 	}
 
-	AwaitView(t, giulia, "her seat", func(v *apiv1.InitiativeView) bool {
+	ExpectView(t, giulia, "her seat", func(v *apiv1.InitiativeView) bool {
 		return FindParticipant(v,
 			seat).Participant == seat
 	})
@@ -57,13 +58,8 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 	})
 	tell(&commandv1.SetAgenda{Workspace: DSM, Session: longSession, Items: []string{longItem}})
 	tell(&commandv1.OpenSession{Workspace: DSM, Session: longSession})
-	seated := tell(&commandv1.SeatParticipants{
+	tell(&commandv1.SeatParticipants{
 		Workspace: DSM, Session: longSession, Seats: []*eventv1.ParticipantSeated{{Participant: seat}},
-	})
-
-	// Like the client, read the session before following it: a subscription does not wait for the views.
-	MustCallAs[apiv1.SessionView](giulia, &apiv1.GetSessionRequest{
-		Workspace: DSM, Session: longSession, AtLeastSequence: seated,
 	})
 
 	contribute := func(texts ...string) uint64 {
@@ -124,21 +120,10 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 		"/w/" + DSM + "/s/" + longSession + "/minutes",
 		"/v1/workspaces/" + DSM + "/sessions/" + longSession + "/minutes.md",
 	} {
-		body, status := readPatiently(giulia, path)
+		body, _, status := giulia.Page(path, nil)
 		if status != http.StatusOK || len(body) < longTexts*59_000 {
 			t.Fatalf("%s has status %d and %d bytes, want 200 and every text in full: %.500s", path, status, len(body), body)
 		}
 		ExpectTexts(t, path, body, "001 €", "Basta così")
 	}
-}
-
-// readPatiently asks again after a timeout, because the race detector makes a megabyte of text ten times slower, and
-// other tests share the processors. A response that is too large for the bus fails every time.
-func readPatiently(b *Browser, path string) (body string, status int) {
-	for range 3 {
-		if body, _, status = b.Page(path, nil); status != http.StatusGatewayTimeout {
-			break
-		}
-	}
-	return body, status
 }

@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -117,7 +118,7 @@ func TestTwoBrowsersOfOnePersonHaveOneVote(t *testing.T) {
 	}
 
 	// Only the facilitator sees that the two may be one person.
-	AwaitView(t, evening.giulia, "the likely duplicate", func(v *apiv1.InitiativeView) bool {
+	ExpectView(t, evening.giulia, "the likely duplicate", func(v *apiv1.InitiativeView) bool {
 		return len(FindParticipant(v, second).Alike) == 1 && FindParticipant(v, second).Alike[0] == first
 	})
 
@@ -183,7 +184,7 @@ func TestTwoBrowsersOfOnePersonHaveOneVote(t *testing.T) {
 		t.Errorf("after the split: %d voters, %d ballots; want 3 of each", len(v.Electors), len(v.Ballots))
 	}
 
-	AwaitView(t, evening.giulia, "the two names again",
+	ExpectView(t, evening.giulia, "the two names again",
 		func(v *apiv1.InitiativeView) bool { return len(FindParticipant(v, second).Alike) == 1 })
 	MustCallAs[apiv1.MergeSeatsResponse](evening.giulia, merge)
 
@@ -207,7 +208,7 @@ func TestTheDoorAsksWhetherSomebodyIsHereAlready(t *testing.T) {
 		)
 	}
 
-	AwaitView(t, evening.giulia, "Anna", func(v *apiv1.InitiativeView) bool {
+	ExpectView(t, evening.giulia, "Anna", func(v *apiv1.InitiativeView) bool {
 		return FindParticipant(v,
 			anna).Name != ""
 	})
@@ -237,15 +238,15 @@ func TestTheDoorAsksWhetherSomebodyIsHereAlready(t *testing.T) {
 		t.Errorf("she came back as %v, want the seat %s", recovered.Memberships[0], anna)
 	}
 
-	AwaitView(t, evening.giulia, "one person",
+	ExpectView(t, evening.giulia, "one person",
 		func(v *apiv1.InitiativeView) bool { return FindParticipant(v, second).MergedInto == anna })
 }
 
 func TestTwoAnswersOfOnePersonAboutADayCountOnce(t *testing.T) {
 	server, giulia := StartWithExample(t)
 	session := Orari + ":autunno"
-	day := timestamppb.New(time.Now().Add(48 * time.Hour).Truncate(time.Hour))
-	other := timestamppb.New(time.Now().Add(72 * time.Hour).Truncate(time.Hour))
+	day := timestamppb.New(testclock.Now().Add(48 * time.Hour).Truncate(time.Hour))
+	other := timestamppb.New(testclock.Now().Add(72 * time.Hour).Truncate(time.Hour))
 	MustCallAs[commandv1.Receipt](giulia, &commandv1.PrepareSession{
 		Workspace: DSM, Session: session, Title: ClearText("Autunno"), Kind: eventv1.SessionKind_SESSION_KIND_MEETING,
 	})

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -84,8 +85,6 @@ func (e *notedMeeting) send(sender *Browser, commands ...proto.Message) {
 	for _, command := range commands {
 		e.sequence = max(e.sequence, MustCallAs[commandv1.Receipt](sender, command).Sequence)
 	}
-	MustCallAs[apiv1.InitiativeView](e.operator,
-		&apiv1.GetInitiativeRequest{Workspace: DSM, Initiative: Orari, AtLeastSequence: e.sequence})
 }
 
 func takeNotes(paragraphs ...string) *commandv1.TakeNotes {
@@ -268,6 +267,7 @@ func (e *notedMeeting) sendLate(sender *Browser, ago time.Duration, command prot
 		e.t.Fatal(err)
 	}
 	e.sequence = max(e.sequence, receipt.Sequence)
+	e.server.AwaitViews()
 	return code
 }
 
@@ -306,11 +306,11 @@ func TestOfflineEntriesKeepTheirTrueTime(t *testing.T) {
 			&apiv1.GetSessionRequest{Workspace: DSM, Session: notedSession, AtLeastSequence: e.sequence})
 	}
 
-	opened, written := session().Session.OpenedAt.AsTime(), time.Now()
+	opened, written := session().Session.OpenedAt.AsTime(), testclock.Now()
 	e.send(marta, takeNotes("Uno"), takeNotes("Due"), takeNotes("Tre"))
-	sent := time.Now()
+	sent := testclock.Now()
 	ExpectCode(t, "a task", e.sendLate(marta, sent.Sub(written), task), "")
-	took := time.Since(sent)
+	took := testclock.Now().Sub(sent)
 	ExpectCode(t, "a task from before the meeting", e.sendLate(marta, 24*time.Hour, task), "")
 
 	tasks := session().Tasks

@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -29,7 +30,7 @@ func TestResultIsUsedByFacilitatorAndEvaluator(t *testing.T) {
 	leads := &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
 	meeting.RecordAs(leads, &commandv1.OpenQuestionnaire{
 		Workspace: room.Workspace, Questionnaire: id, Title: ClearText("Il sabato"),
-		ClosesAt:  timestamppb.New(time.Now().Add(time.Hour)),
+		ClosesAt:  timestamppb.New(testclock.Now().Add(time.Hour)),
 		Anonymity: eventv1.Anonymity_ANONYMITY_TOTALS, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
 		Questions: []*commandv1.NewQuestion{
 			{Kind: eventv1.QuestionKind_QUESTION_KIND_ONE, Text: ClearText("Quando?"), Options: []*commandv1.NewOption{

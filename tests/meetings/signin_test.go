@@ -52,13 +52,13 @@ func TestFirstFacilitatorInvitesParticipants(t *testing.T) {
 	me = anna.Enter(invitation.Code, "Anna")
 	seat := me.Memberships[0].Participant
 
-	AwaitView(t, anna, "Anna in the initiative", func(v *apiv1.InitiativeView) bool {
+	ExpectView(t, anna, "Anna in the initiative", func(v *apiv1.InitiativeView) bool {
 		a := FindParticipant(v, seat)
 		return a.Name == "Anna" && a.Ref == "t1" && a.Constituency == "user"
 	})
 
 	MustCallAs[apiv1.MeView](anna, &apiv1.RenameRequest{Name: "Anna B."})
-	AwaitView(t, anna, "her new name", func(v *apiv1.InitiativeView) bool {
+	ExpectView(t, anna, "her new name", func(v *apiv1.InitiativeView) bool {
 		return FindParticipant(v,
 			seat).Name == "Anna B."
 	})
@@ -167,7 +167,7 @@ func TestConsentsAreRecordedWithTheSeat(t *testing.T) {
 			visibleName = "" // she refused to show her name to other participants; facilitators see it
 		}
 
-		AwaitView(t, test.who, "Anna", func(v *apiv1.InitiativeView) bool {
+		ExpectView(t, test.who, "Anna", func(v *apiv1.InitiativeView) bool {
 			return FindParticipant(v, seat).Participant == seat && FindParticipant(v, seat).Name == visibleName
 		})
 		consents := FindParticipant(test.who.Initiative(), seat).Consents
@@ -261,7 +261,7 @@ func TestGetMe_RecordsMissingSeat(t *testing.T) {
 		t.Errorf("entering again gave %v, want the seat %s", again, p)
 	}
 
-	AwaitView(t, giulia, "Anna, once", func(v *apiv1.InitiativeView) bool {
+	ExpectView(t, giulia, "Anna, once", func(v *apiv1.InitiativeView) bool {
 		n := 0
 		for _, x := range v.Participants {
 			if x.Name == "Anna" {
@@ -381,7 +381,7 @@ func TestSignInStoresNoPlaintext(t *testing.T) {
 	me := anna.Enter(invitation.Secret, "zzcanaryname")
 	MustCallAs[apiv1.MeView](anna, &apiv1.RenameRequest{Name: "zzcanaryother"})
 
-	AwaitView(t, anna, "her name", func(v *apiv1.InitiativeView) bool {
+	ExpectView(t, anna, "her name", func(v *apiv1.InitiativeView) bool {
 		return FindParticipant(v, me.Memberships[0].Participant).Name == "zzcanaryother"
 	})
 

@@ -69,9 +69,6 @@ func openLedRoom(t *testing.T) *ledRoom {
 		&commandv1.PrepareSession{Workspace: DSM, Session: ledSession}, &commandv1.ProposeItem{Workspace: DSM, Item: ledItem},
 		&commandv1.OpenSession{Workspace: DSM, Session: ledSession}, seats,
 		&commandv1.HandOverLead{Workspace: DSM, Session: ledSession, Participant: leader})
-	MustCallAs[apiv1.SessionView](room.operator, &apiv1.GetSessionRequest{
-		Workspace: DSM, Session: ledSession, AtLeastSequence: room.sequence,
-	})
 
 	return room
 }

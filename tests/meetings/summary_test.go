@@ -19,6 +19,7 @@ import (
 
 	"tavolo/internal/everycheck"
 	"tavolo/internal/outcometext"
+	"tavolo/internal/testclock"
 	"tavolo/pkg/catalogue"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -164,13 +165,13 @@ func (l *decisionLife) correct() {
 }
 
 func (l *decisionLife) followUp(step string) {
-	soon := time.Now().Add(3 * time.Second).Format(time.RFC3339Nano)
+	soon := testclock.Now().Add(3 * time.Second).Format(time.RFC3339Nano)
 	acts := map[string]*eventv1.ActRecorded{
 		"soon":    {Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE, Due: soon},
 		"confirm": {Kind: eventv1.ActKind_ACT_KIND_FINAL_ACT, SameAsOutcome: true},
 		"differ":  {Kind: eventv1.ActKind_ACT_KIND_FINAL_ACT},
 		"replace": {Kind: eventv1.ActKind_ACT_KIND_REVERSED, ByElectorate: true},
-		"late":    {Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE, Due: time.Now().Format(time.RFC3339Nano)},
+		"late":    {Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE, Due: testclock.Now().Format(time.RFC3339Nano)},
 		"explain": {Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED},
 		"do":      {Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTED},
 		"decline": {Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED},

@@ -125,9 +125,8 @@ func (h *drawnHistory) take(step followup.Step, day int) {
 	}
 }
 
-// page names the year, because the gateway takes the current one from the real clock.
 func (h *drawnHistory) page(path string) string {
-	address := fmt.Sprintf("/w/%s%s?lang=en&year=%d", h.workspace, path, historyStart.Year())
+	address := "/w/" + h.workspace + path
 	return html.UnescapeString(h.operator.ExpectPage(address, nil, http.StatusOK))
 }
 

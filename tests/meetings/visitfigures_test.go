@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/italy"
+	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	. "tavolo/tests/systemtest"
@@ -41,8 +42,8 @@ func TestVisitConfirmsOnlyWhatWasRecordedBefore(t *testing.T) {
 	e.agreeAbout(onGroup, 0, 1, 2)
 	expectGroupRow(t, "before the visit", firstPage(eva, nil), "not_confirmed: decisive 3 (0)")
 
-	beforeVisit := timestamppb.Now()
-	Until(t, "the record's clock has moved on", func() bool { return time.Since(beforeVisit.AsTime()) > time.Millisecond })
+	beforeVisit := timestamppb.New(testclock.Now())
+	Until(t, "the record's clock has moved on", func() bool { return testclock.Now().Sub(beforeVisit.AsTime()) > time.Millisecond })
 	e.send(eva, newVisit(onGroup))
 	expectGroupRow(t, "after the visit", firstPage(eva, nil), "decisive: decisive 3 (3)")
 
@@ -55,7 +56,7 @@ func TestVisitConfirmsOnlyWhatWasRecordedBefore(t *testing.T) {
 	e.agreeAbout(onGroup, 3)
 	expectGroupRow(t, "with a later decision", firstPage(eva, nil), "decisive: decisive 4 (3)")
 
-	lastMonth := italy.Day(time.Now().AddDate(0, -1, 0))
+	lastMonth := italy.Day(testclock.Now().AddDate(0, -1, 0))
 	minutes := strings.NewReplacer("{id: soli}", "{id: "+Orari+"}", "2026-03-05", lastMonth,
 		"charter: {", "charter: {matter: group, ").Replace(usersAloneMinutes)
 	e.send(e.operator, &apiv1.ImportMinutesRequest{Name: "a.yaml", File: []byte(minutes)})
@@ -106,5 +107,5 @@ func TestProgramsReadNoNamesUnderAVisit(t *testing.T) {
 
 	program := e.program(apiv1.TokenRight_TOKEN_RIGHT_FIGURES)
 	ExpectTexts(t, "a program's first page", firstPage(program, nil).String(),
-		italy.Day(time.Now()), "!Evelina", "!Dorotea", "!Universit")
+		italy.Day(testclock.Now()), "!Evelina", "!Dorotea", "!Universit")
 }

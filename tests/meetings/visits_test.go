@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/italy"
+	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -24,7 +25,7 @@ const (
 
 func newVisit(confirmed ...eventv1.Matter) *commandv1.RecordVisit {
 	return &commandv1.RecordVisit{
-		Workspace: DSM, Initiative: Orari, Day: italy.Day(time.Now()), Asked: 4, Confirmed: confirmed,
+		Workspace: DSM, Initiative: Orari, Day: italy.Day(testclock.Now()), Asked: 4, Confirmed: confirmed,
 		DecidedWithoutThem: new(false), Organisation: ClearText("Università"),
 	}
 }
@@ -54,7 +55,7 @@ func (e *notedMeeting) agreeAbout(matter eventv1.Matter, numbers ...int) {
 func (e *notedMeeting) program(right apiv1.TokenRight) *Browser {
 	e.t.Helper()
 	request := &apiv1.CreateTokenRequest{
-		Workspace: DSM, Name: "Programma", Right: right, ExpiresAt: timestamppb.New(time.Now().Add(time.Hour)),
+		Workspace: DSM, Name: "Programma", Right: right, ExpiresAt: timestamppb.New(testclock.Now().Add(time.Hour)),
 	}
 	if right == apiv1.TokenRight_TOKEN_RIGHT_MINUTES {
 		request.Initiative = Orari
@@ -131,7 +132,7 @@ func TestVisitIsSignedFromTheAccounts(t *testing.T) {
 
 func filledVisitForm(formID string) url.Values {
 	return url.Values{
-		"command": {formID}, "day": {italy.Day(time.Now())}, "asked": {"4"}, "organisation": {"Ateneo <b>"},
+		"command": {formID}, "day": {italy.Day(testclock.Now())}, "asked": {"4"}, "organisation": {"Ateneo <b>"},
 		"plans": {"not-asked"}, "service": {"no"}, "group": {"yes"}, "missing": {"plans", "service"},
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -89,7 +90,7 @@ func TestCardCannotLockItsOwnerOut(t *testing.T) {
 	server, giulia := StartWithExample(t)
 	phone, other := server.Browser(), server.Browser()
 	ada := phone.Enter(giulia.Invite(0).Secret, "Ada").Memberships[0].Participant
-	AwaitView(t, giulia, "Ada", func(v *apiv1.InitiativeView) bool { return FindParticipant(v, ada).Name != "" })
+	ExpectView(t, giulia, "Ada", func(v *apiv1.InitiativeView) bool { return FindParticipant(v, ada).Name != "" })
 
 	MustCallAs[apiv1.MeView](other, giulia.PrintCard(ada))
 	ExpectCode(t, "new words", other.Call(&apiv1.MakeWayBackRequest{}, &apiv1.WayBack{}), "account/device-new")
@@ -124,7 +125,7 @@ func TestInvitationLastsUntilItsMeetingHasEnded(t *testing.T) {
 	giulia.SendAll(&commandv1.PrepareSession{Workspace: DSM, Session: session})
 
 	poster := MustCallAs[apiv1.InvitationMade](giulia, &apiv1.InviteRequest{Workspace: DSM, Initiative: Orari, Session: session})
-	if time.Until(poster.ExpiresAt.AsTime()) < 300*24*time.Hour || time.Until(poster.CodeExpiresAt.AsTime()) > 24*time.Hour {
+	if poster.ExpiresAt.AsTime().Sub(testclock.Now()) < 300*24*time.Hour || poster.CodeExpiresAt.AsTime().Sub(testclock.Now()) > 24*time.Hour {
 		t.Errorf("link ends at %v and code at %v, want a year and a day", poster.ExpiresAt.AsTime(), poster.CodeExpiresAt.AsTime())
 	}
 	server.Browser().Enter(poster.Secret, "Ada")

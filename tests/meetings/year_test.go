@@ -6,7 +6,6 @@ import (
 	"maps"
 	"math/rand/v2"
 	"net/http"
-	"net/url"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -18,13 +17,11 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"tavolo/internal/call/peoplecall"
 	"tavolo/internal/everycheck"
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
@@ -37,7 +34,6 @@ import (
 // adds its facts to the model, and rows to the tables of steps and readers.
 
 const (
-	// drawnYearNumber is in the past, because the gateway has the real clock, and shows no year that is still to come.
 	drawnYearNumber = 2025
 	// meetingHour is in the afternoon, so that a day is the same in Italy and in UTC.
 	meetingHour = 13 * time.Hour
@@ -115,11 +111,11 @@ func TestOneSidedYearsAgreeWithTheirModel(t *testing.T) {
 // drawnYear is the model, and the server with the devices that act and read.
 type drawnYear struct {
 	yearModel
-	t              *testing.T
-	random         *rand.Rand
-	server         *NodeServer
-	clerk, gateway *nats.Conn
-	inbox          Inbox
+	t      *testing.T
+	random *rand.Rand
+	server *NodeServer
+	clerk  *nats.Conn
+	inbox  Inbox
 	// clock has the server's time in Unix nanoseconds.
 	clock    atomic.Int64
 	sequence uint64
@@ -165,9 +161,6 @@ func startYear(t *testing.T, seed uint64) *drawnYear {
 
 	var err error
 	if y.clerk, err = y.server.Node.Dial(bus.Clerk); err != nil {
-		t.Fatal(err)
-	}
-	if y.gateway, err = y.server.Node.Dial(bus.Gateway); err != nil {
 		t.Fatal(err)
 	}
 
@@ -300,11 +293,10 @@ func (y *drawnYear) setClock(now time.Time) {
 	y.clock.Store(now.UnixNano())
 }
 
-// send fills in the workspace and the group, and returns when the views have the commands.
+// send fills in the workspace and the group.
 func (y *drawnYear) send(sender *Browser, commands ...proto.Message) {
 	y.t.Helper()
 
-	receipt := &commandv1.Receipt{}
 	for _, command := range commands {
 		y.addNames(command)
 		message := command.ProtoReflect()
@@ -319,10 +311,8 @@ func (y *drawnYear) send(sender *Browser, commands ...proto.Message) {
 			y.waiting = append(y.waiting, waitingEntry{entry, y.now.Add(time.Duration(len(y.waiting)) * time.Second)})
 			continue
 		}
-		receipt = MustCallAs[commandv1.Receipt](sender, command)
-		y.sequence = max(y.sequence, receipt.Sequence)
+		y.noteSequence(MustCallAs[commandv1.Receipt](sender, command))
 	}
-	y.await(receipt)
 }
 
 func (y *drawnYear) sendAsClerk(body proto.Message) {
@@ -333,27 +323,18 @@ func (y *drawnYear) sendAsClerk(body proto.Message) {
 	if _, err := bus.Record(y.t.Context(), y.clerk, DSM, command); err != nil {
 		y.t.Fatalf("record %v as the clerk: %v", body, err)
 	}
+	y.server.AwaitViews()
 }
 
-// useDevices keeps everyone signed in. A request would not, because the gateway caches callers by the real clock.
+// useDevices keeps everyone signed in.
 func (y *drawnYear) useDevices() {
-	address, _ := url.Parse(y.server.URL) // the server's own address
 	for _, device := range append(slices.Collect(maps.Values(y.devices)), y.evaluator) {
-		for _, cookie := range device.Client.Jar.Cookies(address) {
-			token := sha256.Sum256([]byte(cookie.Value))
-			request := &peoplev1.IdentifyRequest{Token: token[:], Acts: true}
-			if _, err := bus.Call(y.t.Context(), y.gateway, peoplecall.Identify, request); err != nil {
-				y.t.Fatalf("use a device: %v", err)
-			}
-		}
+		device.Me()
 	}
 }
 
-func (y *drawnYear) await(receipt *commandv1.Receipt) {
-	y.t.Helper()
+func (y *drawnYear) noteSequence(receipt *commandv1.Receipt) {
 	y.sequence = max(y.sequence, receipt.Sequence)
-	MustCallAs[apiv1.ListGroupTasksResponse](y.operator,
-		&apiv1.ListGroupTasksRequest{Workspace: DSM, Initiative: Orari, AtLeastSequence: y.sequence})
 }
 
 // awaitName polls, because a new name and an erasure return no sequence.

@@ -74,7 +74,4 @@ func (y *drawnYear) passDays(days int) {
 	}
 
 	y.useDevices()
-
-	// Public pages are cached until the next commit, or for a minute of the real clock.
-	y.send(y.operator, &commandv1.DescribeWorkspace{Name: ClearText("Dipartimento, " + y.dayIn(0))})
 }

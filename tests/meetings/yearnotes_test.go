@@ -46,7 +46,7 @@ func (y *drawnYear) takeNotes() {
 		add(&eventv1.ParagraphLayout{Kind: eventv1.ParagraphKind(random.IntN(len(eventv1.ParagraphKind_name))), Depth: 1},
 			&commandv1.TextRun{Text: "la terapia", Link: "https://example.org/", KeptOut: random.IntN(6) == 0})
 	}
-	y.await(MustCallAs[commandv1.Receipt](y.noteTaker, command))
+	y.noteSequence(MustCallAs[commandv1.Receipt](y.noteTaker, command))
 
 	loaded := y.typedNotes(y.current)
 	for i, edit := range command.Edits {
@@ -102,7 +102,7 @@ func (y *drawnYear) correctLetters() {
 			continue
 		}
 
-		y.await(MustCallAs[commandv1.Receipt](y.noteTaker, command))
+		y.noteSequence(MustCallAs[commandv1.Receipt](y.noteTaker, command))
 		if d := cmp.Diff(before, y.printedNotes(meeting)); d != "" {
 			y.t.Errorf("after step %d, correcting a letter changed the minutes of %s (-before +after):\n%s", y.steps, meeting.id, d)
 		}

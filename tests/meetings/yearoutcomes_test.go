@@ -188,7 +188,7 @@ func (y *drawnYear) correctWording() bool {
 		&apiv1.ExportMinutesRequest{Workspace: DSM, Session: o.meeting.id, WithLaterChanges: true}).File
 	mark, _ := y.write("Esito")
 	y.note("%s becomes %s", o.mark, mark)
-	y.await(MustCallAs[commandv1.Receipt](y.noteTaker, &apiv1.ImportMinutesRequest{
+	y.noteSequence(MustCallAs[commandv1.Receipt](y.noteTaker, &apiv1.ImportMinutesRequest{
 		Name: "minutes.json", File: bytes.ReplaceAll(file, []byte(o.mark), []byte(mark)),
 		Because: y.withLastingNames("Un refuso"),
 	}))

@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"golang.org/x/net/html"
 	"google.golang.org/protobuf/encoding/protojson"
@@ -356,7 +357,11 @@ func (r *yearReading) yearPage() {
 		case "done", "overdue", "unanswered":
 			phrases = append(phrases, labelWords[label])
 		case "waiting":
-			phrases = append(phrases, "since "+o.sentAt().Format("2 Jan 2006")+": ")
+			since := "since " + o.sentAt().Format("2 Jan 2006")
+			if r.now.Sub(o.sentAt()) > oneDay+time.Hour {
+				since += ": " // how long it has waited
+			}
+			phrases = append(phrases, since)
 		}
 		r.expect(o, row, phrases...)
 	})
@@ -403,7 +408,10 @@ func (r *yearReading) calendar() {
 	r.each(events, r.public(), func(o *modelOutcome, event string) {
 		switch due, done := o.work(); {
 		case o.progress() == "waiting":
-			r.expect(o, event, "Deadline:", "No answer for", "DTSTART;VALUE=DATE:"+o.sentAt().AddDate(0, 0, 30).Format("20060102"))
+			r.expect(o, event, "Deadline:", "DTSTART;VALUE=DATE:"+o.sentAt().AddDate(0, 0, 30).Format("20060102"))
+			if r.now.Truncate(oneDay).Sub(o.sentAt()) >= oneDay { // a calendar counts until its last midnight
+				r.expect(o, event, "No answer for")
+			}
 		case due != "" && !done:
 			r.expect(o, event, "Deadline:", "DTSTART;VALUE=DATE:"+strings.ReplaceAll(due, "-", ""))
 		default:

@@ -71,12 +71,13 @@ func (y *drawnYear) sendEveningLate() bool {
 	for _, entry := range append(entries, entries...) {
 		receipt := &commandv1.Receipt{}
 		code, err := TryCall(y.noteTaker.Client, y.server.URL, entry.command, receipt, "Tavolo-Command-Id", entry.id,
-			"Tavolo-Written-In", entry.session, "Tavolo-Written-Ago", strconv.FormatInt(time.Since(entry.at).Milliseconds(), 10))
+			"Tavolo-Written-In", entry.session, "Tavolo-Written-Ago", strconv.FormatInt(y.now.Sub(entry.at).Milliseconds(), 10))
 		if code != "" || err != nil {
 			y.t.Fatalf("%v: refused with %q, %v", entry.command, code, err)
 		}
-		y.await(receipt)
+		y.noteSequence(receipt)
 	}
+	y.server.AwaitViews()
 	return true
 }
 

@@ -31,7 +31,7 @@ func TestBackup_WorksAsServiceUserAfterRoot(t *testing.T) {
 
 	asUser := func(args ...string) (string, error) {
 		cmd := exec.Command(launch.Program, args...)
-		cmd.Env = []string{"TAVOLO_LANG=en", WithoutDemoYear + "=true", InMemoryVariable + "=" + os.Getenv(InMemoryVariable)}
+		cmd.Env = append(HarnessVariables(), "TAVOLO_LANG=en", WithoutDemoYear+"=true")
 		cmd.Dir = "/"
 		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: UnprivilegedUID, Gid: UnprivilegedUID}}
 		out, err := cmd.CombinedOutput()

@@ -6,4 +6,4 @@ import (
 	"tavolo/tests/systemtest"
 )
 
-func TestMain(m *testing.M) { systemtest.Main(m) }
+func TestMain(m *testing.M) { systemtest.MainOnMachineClock(m) }

@@ -80,11 +80,11 @@ func runReleasedProgram(t *testing.T, script, program string) {
 
 	cmd := exec.Command("sh", filepath.Base(script))
 	cmd.Dir = filepath.Dir(script)
-	cmd.Env = []string{
-		"PATH=" + bin + ":" + os.Getenv("PATH"), InMemoryVariable + "=" + os.Getenv(InMemoryVariable), "TAVOLO_LANG=en",
-		"ROOT=" + root, "HOST=" + newSubnet() + "1", "WEBHOOK=" + receiver.URL, "RECEIVED=" + received.Name(),
-		"MACHINE=" + absolute(releasedPrograms+"/machine.sh"), "CLIENT=" + absolute("../../services/gateway/web"),
-	}
+	cmd.Env = append(HarnessVariables(),
+		"PATH="+bin+":"+os.Getenv("PATH"), "TAVOLO_LANG=en",
+		"ROOT="+root, "HOST="+newSubnet()+"1", "WEBHOOK="+receiver.URL, "RECEIVED="+received.Name(),
+		"MACHINE="+absolute(releasedPrograms+"/machine.sh"), "CLIENT="+absolute("../../services/gateway/web"),
+	)
 	if output, err := cmd.CombinedOutput(); err != nil {
 		t.Errorf("the program ended with %v, want success:\n%s\nThe webhook received: %s",
 			err, output, ReadFile(t, received.Name()))

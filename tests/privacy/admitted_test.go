@@ -6,8 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"google.golang.org/protobuf/proto"
-
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -31,17 +29,6 @@ func (srv *exchangeServer) browserOf(reader string) *Browser {
 	return &Browser{Server: srv.Browser().Server, Client: srv.group.readers[reader]}
 }
 
-// send waits until the views have the commands.
-func (srv *exchangeServer) send(device *Browser, commands ...proto.Message) {
-	srv.T.Helper()
-	for _, command := range commands {
-		MustCallAs[apiv1.InitiativeView](device, &apiv1.GetInitiativeRequest{
-			Workspace: exchangeWorkspace, Initiative: exchangeGroup,
-			AtLeastSequence: MustCallAs[commandv1.Receipt](device, command).Sequence,
-		})
-	}
-}
-
 func (srv *exchangeServer) ownAgreement(device *Browser) *apiv1.OwnAgreement {
 	srv.T.Helper()
 	return MustCallAs[apiv1.ListOwnAgreementsResponse](device, &apiv1.ListOwnAgreementsRequest{
@@ -62,7 +49,7 @@ func (srv *exchangeServer) enterOwnSecrets(says bool) {
 		LastWord: eventv1.LastWord_LAST_WORD_GROUP,
 	})
 
-	srv.send(phone,
+	phone.SendAll(
 		&commandv1.AnswerAgreement{
 			Workspace: workspace, Decision: adasAgreement, Participant: ada, Confirmed: says,
 			Version: srv.ownAgreement(phone).Version,
@@ -167,18 +154,18 @@ func TestAdmittedDeviceReadsWhatItEnteredItself(t *testing.T) {
 		return ballots[slices.IndexFunc(ballots, func(b *apiv1.OwnBallot) bool { return b.Decision == vote })]
 	}
 
-	srv.send(device, cast(eventv1.Choice_CHOICE_FOR))
+	device.SendAll(cast(eventv1.Choice_CHOICE_FOR))
 	if got := ballot(); got.Choice != eventv1.Choice_CHOICE_FOR {
 		t.Errorf("the ballot that the device cast = %v, want for", got)
 	}
-	srv.send(phone, cast(eventv1.Choice_CHOICE_AGAINST))
+	phone.SendAll(cast(eventv1.Choice_CHOICE_AGAINST))
 	if got := ballot(); !got.Withheld || got.Choice != eventv1.Choice_CHOICE_UNSPECIFIED {
 		t.Errorf("the ballot that her phone replaced = %v, want it withheld", got)
 	}
 
 	// She chooses the supporter whom she had before, and states another side.
 	tutor := group.people[secondPerson]
-	srv.send(device,
+	device.SendAll(
 		&commandv1.ChooseTutor{Workspace: workspace, Initiative: initiative, Participant: ada, Tutor: tutor},
 		&commandv1.DeclareCapacity{Workspace: workspace, Initiative: initiative, Participant: ada, Constituency: "citizen"})
 	tutoring := &apiv1.GetTutoringRequest{Workspace: workspace, Initiative: initiative, Participant: ada}

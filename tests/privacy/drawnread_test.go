@@ -17,6 +17,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -44,7 +45,7 @@ func prepareDrawnGroup(t *testing.T) *drawnGroup {
 	t.Helper()
 
 	const workspace = exchangeWorkspace
-	now := time.Now().UTC().Truncate(time.Second)
+	now := testclock.Now().UTC().Truncate(time.Second)
 	options := node.Options{Clock: func() time.Time { return now }, Limits: WithoutRateLimits(), CheckpointInterval: time.Hour}
 	srv := startProbedMeeting(t, options, bench.MeetingSize{People: 6, Items: 1})
 	g := &drawnGroup{

@@ -11,7 +11,6 @@ import (
 	"golang.org/x/net/html"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway"
@@ -42,7 +41,7 @@ func TestEveryFormKeepsTextAndIgnoresEnter(t *testing.T) {
 		&commandv1.CloseVoting{Workspace: exchangeWorkspace, Decision: secretVoteOfForms},
 		&commandv1.CloseSession{Workspace: exchangeWorkspace, Session: exchangeSession},
 	)
-	srv.awaitViews()
+	srv.AwaitViews()
 	for _, route := range slices.DeleteFunc(routes, offersForms) {
 		t.Logf("%s offers no form", route.Path)
 	}
@@ -132,20 +131,13 @@ func (srv *exchangeServer) addSubjectsOfForms(parameters map[string][]string) ma
 		})
 	}
 	srv.asFacilitator(&commandv1.CloseQuestionnaire{Workspace: workspace, Questionnaire: "casa:temi"})
-	srv.awaitViews()
+	srv.AwaitViews()
 
 	parameters["session"], parameters["jointdocument"] = []string{exchangeSession, planned, undated}, []string{document}
 	parameters["decision"] = append(slices.Clip(parameters["decision"]), awaitsManagement, secretVoteOfForms)
 	parameters["link"], parameters["data"], parameters["months"] = []string{link}, []string{"words"}, []string{"6"}
 
 	return parameters
-}
-
-func (srv *exchangeServer) awaitViews() {
-	srv.T.Helper()
-	MustCallAs[apiv1.InitiativeView](srv.Operator(), &apiv1.GetInitiativeRequest{
-		Workspace: exchangeWorkspace, Initiative: exchangeGroup, AtLeastSequence: srv.LastSequence(),
-	})
 }
 
 // formShapes describes the fields and acts of a page, without their subjects.

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -40,7 +41,7 @@ type preparedGroup struct {
 func prepareGroup(t *testing.T) *preparedGroup {
 	t.Helper()
 
-	now := time.Now().UTC().Truncate(time.Second)
+	now := testclock.Now().UTC().Truncate(time.Second)
 	notices, mailServer := OpenInbox(t)
 	options := node.Options{
 		Clock: func() time.Time { return now }, Limits: WithoutRateLimits(), CheckpointInterval: time.Hour,
@@ -120,10 +121,7 @@ func (g *preparedGroup) holdMeeting(t *testing.T, secrets secrets) *exchangeServ
 	srv.answer(secrets.answers)
 	srv.beginVote(secrets.secretBallots[firstPerson])
 
-	// The views follow the log at their own pace.
-	MustCallAs[apiv1.InitiativeView](srv.Operator(), &apiv1.GetInitiativeRequest{
-		Workspace: exchangeWorkspace, Initiative: exchangeGroup, AtLeastSequence: srv.LastSequence(),
-	})
+	srv.AwaitViews()
 
 	return srv
 }

@@ -5,9 +5,9 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-	"time"
 
 	erasures "tavolo/internal/erased"
+	"tavolo/internal/testclock"
 	"tavolo/pkg/datadir"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -36,7 +36,7 @@ func TestUnmarkedNamesStayHiddenOnceDestroyed(t *testing.T) {
 		r.Start()
 		r.operator = r.Operator()
 	}
-	backup, before := t.TempDir(), time.Now()
+	backup, before := t.TempDir(), testclock.Now()
 	whileStopped(func() error {
 		ForEachFile(t, r.Options.Dir, func(path string, content []byte) {
 			name, _ := filepath.Rel(r.Options.Dir, path)

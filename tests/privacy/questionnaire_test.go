@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/call/query"
+	"tavolo/internal/testclock"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/eventlog"
@@ -42,7 +43,7 @@ func TestQuestionnaireWithoutNamesLeavesNoLinkToRespondents(t *testing.T) {
 	meeting.RecordAs(facilitator, &commandv1.OpenQuestionnaire{
 		Workspace: room.Workspace, Questionnaire: id, Title: ClearText("Il sabato"),
 		Anonymity: eventv1.Anonymity_ANONYMITY_TOTALS, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
-		ClosesAt: timestamppb.New(time.Now().Add(time.Hour)),
+		ClosesAt: timestamppb.New(testclock.Now().Add(time.Hour)),
 		Questions: []*commandv1.NewQuestion{
 			{Kind: eventv1.QuestionKind_QUESTION_KIND_SCALE, Text: ClearText("Apriamo il sabato?")},
 			{Kind: eventv1.QuestionKind_QUESTION_KIND_TEXT, Text: ClearText("Che cosa manca?")},
@@ -181,7 +182,7 @@ func TestWholeAnswersAreInBackups(t *testing.T) {
 	meeting.RecordAs(facilitator, &commandv1.OpenQuestionnaire{
 		Workspace: room.Workspace, Questionnaire: id, Title: ClearText("Il sabato"),
 		Anonymity: eventv1.Anonymity_ANONYMITY_ANONYMOUS, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
-		ClosesAt:  timestamppb.New(time.Now().Add(time.Hour)),
+		ClosesAt:  timestamppb.New(testclock.Now().Add(time.Hour)),
 		Questions: []*commandv1.NewQuestion{{Kind: eventv1.QuestionKind_QUESTION_KIND_SCALE, Text: ClearText("Va bene?")}},
 	})
 

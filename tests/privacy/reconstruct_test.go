@@ -17,6 +17,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/call/apipath"
+	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/tavolo/node"
@@ -29,7 +30,7 @@ import (
 func TestEvaluatorsCannotReconstructBallots(t *testing.T) {
 	t.Parallel()
 
-	now := time.Now().UTC().Truncate(time.Second)
+	now := testclock.Now().UTC().Truncate(time.Second)
 	server := StartServer(t, node.Options{Clock: func() time.Time { return now }, Limits: WithoutRateLimits()})
 
 	attempt := &reconstruction{NodeServer: server, departments: []string{"dsm-uno", "dsm-due", "dsm-tre"}}

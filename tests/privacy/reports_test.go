@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	. "tavolo/tests/systemtest"
@@ -86,9 +85,7 @@ func (srv *exchangeServer) stateName(person string) {
 
 // readReports returns the body of each report that the reader gets, by its address.
 func (srv *exchangeServer) readReports(reader string) map[string]string {
-	MustCallAs[apiv1.InitiativeView](srv.Operator(), &apiv1.GetInitiativeRequest{
-		Workspace: exchangeWorkspace, Initiative: exchangeGroup, AtLeastSequence: srv.LastSequence(),
-	})
+	srv.AwaitViews()
 
 	reports := map[string]string{}
 	for _, pattern := range slices.DeleteFunc(ReadableRoutes(), func(route string) bool { return !reportRoute.MatchString(route) }) {

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/call/apipath"
+	"tavolo/internal/testclock"
 	"tavolo/pkg/domain/workspace"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -38,8 +39,8 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 	t.Parallel()
 
 	var ahead atomic.Int64
-	begin := time.Now()
-	clock := func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
+	begin := testclock.Now()
+	clock := func() time.Time { return testclock.Now().Add(time.Duration(ahead.Load())) }
 	list := &LogBuffer{}
 	options := node.Options{Clock: clock, Logger: slog.New(slog.NewTextHandler(list, nil))}
 	server := StartMeeting(t, options, bench.MeetingSize{People: 3, Items: 1, Contributions: 2})
@@ -166,7 +167,7 @@ func TestNotesHaveTheirOwnRetentionPeriod(t *testing.T) {
 	var ahead atomic.Int64
 	list := &LogBuffer{}
 	server := StartMeeting(t, node.Options{
-		Clock:  func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) },
+		Clock:  func() time.Time { return testclock.Now().Add(time.Duration(ahead.Load())) },
 		Logger: slog.New(slog.NewTextHandler(list, nil)),
 	}, bench.MeetingSize{People: 3, Items: 1, Contributions: 1})
 

@@ -20,6 +20,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/testclock"
 	"tavolo/pkg/eventlog"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -42,7 +43,7 @@ import (
 func TestSecretVotesRevealNoIndividualChoice(t *testing.T) {
 	t.Parallel()
 
-	noon := time.Now().UTC().Truncate(time.Second)
+	noon := testclock.Now().UTC().Truncate(time.Second)
 	logs := &LogBuffer{}
 	options := node.Options{Clock: func() time.Time { return noon }, Logger: DebugLogger(logs)}
 	meeting := startProbedMeeting(t, options, bench.MeetingSize{People: 11, Items: 4})

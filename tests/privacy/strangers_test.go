@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/dynamicpb"
 
+	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/tavolo/bench"
@@ -32,7 +33,7 @@ var exampleIDs = subjectIDs{
 func TestIncompleteRequestsRevealNothingOfOtherDepartments(t *testing.T) {
 	t.Parallel()
 
-	now := time.Now().UTC().Truncate(time.Second)
+	now := testclock.Now().UTC().Truncate(time.Second)
 	srv := startProbedMeeting(t, node.Options{Clock: func() time.Time { return now }, Limits: WithoutRateLimits()},
 		bench.MeetingSize{People: 3, Items: 1})
 	ownIDs := subjectIDs{

@@ -12,6 +12,7 @@ import (
 
 	"tavolo/examples"
 	"tavolo/internal/call/apipath"
+	"tavolo/internal/testclock"
 	"tavolo/pkg/natsfiles"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -35,7 +36,7 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 			group = `"initiative":"csm-orari",`
 		}
 
-		expiry := time.Now().AddDate(0, 1, 0).UTC().Format(time.RFC3339)
+		expiry := testclock.Now().AddDate(0, 1, 0).UTC().Format(time.RFC3339)
 		body := server.MustPost(apipath.AccountServiceCreateToken,
 			`{"workspace":"dsm-esempio",`+group+`"name":"Gestionale","right":"`+right.String()+`","expiresAt":"`+expiry+`"}`)
 

@@ -17,6 +17,7 @@ import (
 	"google.golang.org/protobuf/testing/protocmp"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -87,9 +88,7 @@ func (r *wordingRecord) minutesFile() string {
 
 func (r *wordingRecord) importMinutes(file string) {
 	r.T.Helper()
-	receipt := MustCallAs[commandv1.Receipt](r.operator, &apiv1.ImportMinutesRequest{File: []byte(file)})
-	MustCallAs[apiv1.InitiativeView](r.operator,
-		&apiv1.GetInitiativeRequest{Workspace: DSM, Initiative: Orari, AtLeastSequence: receipt.Sequence})
+	r.operator.SendAll(&apiv1.ImportMinutesRequest{File: []byte(file)})
 }
 
 // awaitPublished also fills the caches of the feeds and the public pages.
@@ -165,7 +164,7 @@ func TestLateChangesReachFollowersWithoutOldWording(t *testing.T) {
 	r.operator.SendAll(agreeOn(firstOutcome, "Si apre zzold-changed."), agreeOn(secondOutcome, "Si chiude zzold-gone."),
 		closeWordingSession)
 	r.awaitPublished("zzold-gone")
-	published := time.Now()
+	published := testclock.Now()
 
 	changed := agreeOn(firstOutcome, "Si apre zznew.")
 	changed.Replace = true
@@ -193,7 +192,7 @@ func TestOutsidersGetOnlyTheWordingThatStands(t *testing.T) {
 	r.operator.SendAll(agreeOn(firstOutcome, "Si apre zzold-corrected."), agreeOn(secondOutcome, "Si chiude zzold-struck."),
 		closeWordingSession)
 	r.awaitPublished("zzold-struck")
-	published := time.Now()
+	published := testclock.Now()
 
 	r.operator.SendAll(&commandv1.StrikeDecision{Workspace: DSM, Decision: secondOutcome, Reason: ClearText("Svista")})
 	r.importMinutes(strings.NewReplacer("zzold-corrected", "zznew", "zzold", "nuovo").Replace(r.minutesFile()))
@@ -217,7 +216,7 @@ func TestTakingBackDestroysTheWording(t *testing.T) {
 			Workspace: DSM, Initiative: Orari, Decision: secondOutcome, Session: wordingSession, Item: wordingItem,
 			Participant: r.people[0], Text: ClearText("Si chiude zzold-undone."),
 		})
-	recorded := time.Now()
+	recorded := testclock.Now()
 	ExpectTexts(t, "the past before", r.rolesKnownAt(r.operator, recorded), "zzold-replaced", "zzold-undone")
 
 	replacement := agreeOn(firstOutcome, "Si apre zznew.")
@@ -276,8 +275,8 @@ func TestAdministratorErasesAHarmfulWording(t *testing.T) {
 		&commandv1.ApproveMinutes{Workspace: DSM, Session: wordingSession, Participant: r.people[1]},
 	)
 	r.awaitPublished("zzold")
-	published, oldFile, roles := time.Now(), r.minutesFile(), r.roles()
-	if found := r.operator.SearchKinds("zzold", 0); found == "" {
+	published, oldFile, roles := testclock.Now(), r.minutesFile(), r.roles()
+	if found := r.operator.SearchKinds("zzold"); found == "" {
 		t.Fatal("the search finds nothing before the erasure, so its silence afterwards would prove nothing")
 	}
 
@@ -300,7 +299,7 @@ func TestAdministratorErasesAHarmfulWording(t *testing.T) {
 	ExpectHidden(t, "association", r.readNowAndThen(r.association(), published), oldWording, "[erased]")
 	ExpectHidden(t, "inside", r.readNowAndThen(administrator.Client, published), oldWording, "Testo cancellato", "1 volta")
 	ExpectHidden(t, "subscriber", r.deliveries(), oldWording, "Testo cancellato")
-	if found := r.operator.SearchKinds("zzold", 0); found != "" {
+	if found := r.operator.SearchKinds("zzold"); found != "" {
 		t.Errorf("the search finds %q by an erased word, want nothing", found)
 	}
 	if d := cmp.Diff(roles, r.roles(), protocmp.Transform()); d != "" {

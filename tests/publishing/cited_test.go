@@ -24,7 +24,7 @@ func TestReleasedCitationsKeepTheirChecksums(t *testing.T) {
 	dir := t.TempDir()
 	Unpack(t, filepath.Join(citedFolder, "data.tar.gz"), dir)
 	data := filepath.Join(dir, "data")
-	_, base := Serve(t, "--data", data, "--listen", "127.0.0.1:0")
+	_, base := Serve(t, "--data", data, "--listen", "127.0.0.1:0", ClockAt(afterReleasedFolders))
 	operator := OperatorClient(t, data)
 
 	download := func(url string) (body []byte, checksum string) {

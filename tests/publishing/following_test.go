@@ -16,7 +16,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"tavolo/internal/call/apipath"
-	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
@@ -62,10 +61,7 @@ items:
 				&commandv1.SetPublication{Workspace: workspace, Initiative: group, Public: true})
 		}
 
-		receipt := MustCallAs[commandv1.Receipt](server.Operator(),
-			&commandv1.SetPublication{Workspace: workspace, Initiative: "chiuso"})
-		MustCallAs[apiv1.InitiativeView](server.Operator(),
-			&apiv1.GetInitiativeRequest{Workspace: workspace, Initiative: "chiuso", AtLeastSequence: receipt.Sequence})
+		server.Operator().SendAll(&commandv1.SetPublication{Workspace: workspace, Initiative: "chiuso"})
 	}
 
 	server.AwaitEntries(server.Subscribe(`{}`).Token, len(public))

@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -60,7 +61,7 @@ func shellBeside(t *testing.T, server *NodeServer) guideShell {
 
 func (s guideShell) command(ctx context.Context, script string) *exec.Cmd {
 	shell := exec.CommandContext(ctx, "sh", "-euc", script)
-	shell.Dir, shell.Env = s.dir, append([]string{"PATH=" + os.Getenv("PATH"), "TAVOLO_LANG=en"}, s.env...)
+	shell.Dir, shell.Env = s.dir, slices.Concat(HarnessVariables(), []string{"PATH=" + os.Getenv("PATH"), "TAVOLO_LANG=en"}, s.env)
 	return shell
 }
 

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"tavolo/internal/call/apipath"
+	"tavolo/internal/testclock"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
@@ -65,7 +66,7 @@ func TestOpenAPI_AddressesAcceptTheirParameters(t *testing.T) {
 		`{"workspace":"dsm-esempio","initiative":"csm-orari","public":true}`, &struct{}{})
 	subscriber := server.Subscribe(`{}`).Token
 	server.AwaitEntries(subscriber, 1)
-	recorded := time.Now().UTC().Add(time.Second).Format(time.RFC3339)
+	recorded := testclock.Now().UTC().Add(time.Second).Format(time.RFC3339)
 
 	var document struct {
 		Paths map[string]struct {

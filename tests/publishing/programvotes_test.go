@@ -13,6 +13,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/testclock"
 	"tavolo/pkg/sqlite"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -56,7 +57,7 @@ func (m programsMeeting) openVote(by *Browser, name string, closesAt *timestampp
 func TestProgramsVoteIsPublishedAtItsDeadline(t *testing.T) {
 	t.Parallel()
 	m := openByProgram(t)
-	m.openVote(m.Operator(), "timed", timestamppb.New(time.Now().Add(8*time.Second)))
+	m.openVote(m.Operator(), "timed", timestamppb.New(testclock.Now().Add(8*time.Second)))
 
 	ExpectTexts(t, "the feed", m.AwaitEntries(m.feedToken, 1)[0], "zztimed")
 	m.Browser().ExpectPage("/public/"+DSM, nil, http.StatusOK, "zztimed")

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	. "tavolo/tests/systemtest"
 )
@@ -32,12 +31,10 @@ func TestPublicCacheShowsNothingOutdated(t *testing.T) {
 		for _, path := range []string{"/public", page, decision, feed, calendar} {
 			get(path)
 		}
-		sequence, err := server.Room.Send(t.Context(), command)
-		if err != nil {
+		if _, err := server.Room.Send(t.Context(), command); err != nil {
 			t.Fatal(err)
 		}
-		MustCallAs[apiv1.InitiativeView](server.Operator(),
-			&apiv1.GetInitiativeRequest{Workspace: workspace, Initiative: group, AtLeastSequence: sequence})
+		server.AwaitViews()
 	}
 	wantText := func(step, path, text string, want bool) {
 		t.Helper()

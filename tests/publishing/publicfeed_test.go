@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/testclock"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	. "tavolo/tests/systemtest"
 )
@@ -16,7 +17,7 @@ import (
 // meetingNextWeek keeps the calendar from being empty, because the example meetings leave it when they are a year old.
 func meetingNextWeek(workspace string) *commandv1.PrepareSession {
 	return &commandv1.PrepareSession{
-		Workspace: workspace, Session: "csm-orari:prossimo", StartsAt: timestamppb.New(time.Now().AddDate(0, 0, 7)),
+		Workspace: workspace, Session: "csm-orari:prossimo", StartsAt: timestamppb.New(testclock.Now().AddDate(0, 0, 7)),
 	}
 }
 

@@ -12,12 +12,16 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	. "tavolo/tests/systemtest"
 )
 
 // volatileFields are fields that differ between responses: the time and the address of the request.
 var volatileFields = []string{"asOf", "next"}
+
+// afterReleasedFolders is later than everything that the released data folders have recorded or cite.
+var afterReleasedFolders = time.Date(2027, time.January, 15, 11, 0, 0, 0, time.UTC)
 
 // correctedResults matches, for a folder, the released results that the changelog names as wrong. The department in
 // "phones" has no decision on planning, and Table 3 counted it as the answer "Other". It also has a decision that
@@ -42,7 +46,7 @@ func TestReleasedDataFoldersGiveTheSameResponses(t *testing.T) {
 			dir := t.TempDir()
 			Unpack(t, filepath.Join(ReleasedFolders, folder.Name(), "data.tar.gz"), dir)
 			data := filepath.Join(dir, "data")
-			_, base := Serve(t, "--data", data, "--listen", "127.0.0.1:0")
+			_, base := Serve(t, "--data", data, "--listen", "127.0.0.1:0", ClockAt(afterReleasedFolders))
 			operator := OperatorClient(t, data)
 
 			var released map[string]any

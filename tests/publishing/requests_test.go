@@ -5,11 +5,11 @@ import (
 	"net/url"
 	"strings"
 	"testing"
-	"time"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/testclock"
 	"tavolo/pkg/bus"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -32,7 +32,7 @@ func recordRequests(server *NodeServer) {
 		for _, body := range bodies {
 			command := commandv1.NewCommand(body)
 			command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
-			command.OccurredAt = timestamppb.New(time.Now().AddDate(0, 0, -daysAgo))
+			command.OccurredAt = timestamppb.New(testclock.Now().AddDate(0, 0, -daysAgo))
 			if _, err := server.Room.Send(server.T.Context(), command); err != nil {
 				server.T.Fatalf("%v: %v", body, err)
 			}
@@ -115,7 +115,11 @@ func TestPublicChannelsTellRequestsAndTheirAnswers(t *testing.T) {
 		}
 		ExpectTexts(t, channel, text, "Accepted in part", "drives once a month", written,
 			"No answer for 8 months", "Request of one member", "for the town council", "The pavement is too narrow",
-			decided, "!Approved", "!Ada", "!Refused by management")
+			decided, "!Approved", "!Ada", "for the management")
+
+		upToReason, _, _ := strings.Cut(text, "The pavement is too narrow")
+		refusal := upToReason[max(0, strings.LastIndex(upToReason, "Request or opinion")):]
+		ExpectTexts(t, "the town council's refusal in "+channel, refusal, "town council", "!management")
 	}
 
 	waiting := awaitPage("/public/dsm?part=waiting", "A locker")

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/call/apipath"
+	"tavolo/internal/testclock"
 	"tavolo/pkg/minutes"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -131,7 +132,7 @@ func TestSourcesHeldInTavoloAreInTheMinutesFile(t *testing.T) {
 	respondent := room.People[0]
 	server.Record(&commandv1.OpenQuestionnaire{
 		Workspace: room.Workspace, Questionnaire: id, Title: ClearText("La porta"),
-		ClosesAt:  timestamppb.New(time.Now().Add(time.Hour)),
+		ClosesAt:  timestamppb.New(testclock.Now().Add(time.Hour)),
 		Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
 		Questions: []*commandv1.NewQuestion{
 			{Kind: eventv1.QuestionKind_QUESTION_KIND_SCALE, Text: ClearText("Fa freddo.")},

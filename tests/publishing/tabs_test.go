@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"tavolo/internal/testclock"
 	"tavolo/pkg/sample"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -143,7 +144,7 @@ func (e evaluation) citationsShowTheirFigures(t *testing.T) {
 		e.read(find(t, `href="http://[^/]+([^"]+)">The page`, citation), "as known on", "!The cited figures")
 	}
 
-	now := time.Now().UTC().Format(time.RFC3339)
+	now := testclock.Now().UTC().Format(time.RFC3339)
 	for _, version := range []string{"", "&figures=3"} {
 		cited := "?asOf=" + now + "&knownAt=" + now + version
 		e.read(e.audit+cited, "The cited figures", "Decisive in half or more")
@@ -153,7 +154,7 @@ func (e evaluation) citationsShowTheirFigures(t *testing.T) {
 }
 
 func (e evaluation) invitationCoversTerritory(t *testing.T) {
-	form := url.Values{"when": {time.Now().AddDate(0, 1, 0).Format(time.DateOnly)}}
+	form := url.Values{"when": {testclock.Now().AddDate(0, 1, 0).Format(time.DateOnly)}}
 	e.evaluator.ExpectPage("/territory/data", form, http.StatusForbidden)
 	e.administrator.ExpectPage("/territory/data", url.Values{"when": {"soon"}}, http.StatusUnprocessableEntity)
 

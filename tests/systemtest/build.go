@@ -8,12 +8,14 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime/debug"
+	"slices"
 	"sync"
 	"syscall"
 	"testing"
 
 	"github.com/nats-io/nats-server/v2/server"
 
+	"tavolo/internal/testclock"
 	"tavolo/pkg/faults"
 	"tavolo/services/tavolo/docreader"
 )
@@ -37,13 +39,31 @@ func Main(m *testing.M) {
 	}
 }
 
-// PrepareProcess sets the language and the demo of the programs that the tests start.
+// MainOnMachineClock is Main for the tests of backups, restores and faults, which compare a server's dates with those of
+// files and of other programs. Their servers keep the machine's clock.
+func MainOnMachineClock(m *testing.M) {
+	testclock.FollowMachine()
+	Main(m)
+}
+
+// PrepareProcess sets the language, the clock and the demo of the programs that the tests start.
 func PrepareProcess() {
 	_ = os.Setenv("TAVOLO_LANG", "en") // fails only for an invalid name
 	_ = os.Setenv(WithoutDemoYear, "true")
+	_ = os.Setenv(clockVariable, testclock.Behind().String())
 	// Rare garbage collections save processor time. This process holds many servers, and would grow to 3 GB without a limit.
 	debug.SetGCPercent(400)
 	debug.SetMemoryLimit(1500 << 20)
+}
+
+// SkipUnderRaceDetector is for a test of size or speed. The race detector makes it ten times slower, so that its
+// requests time out, and smaller tests reach the same code.
+func SkipUnderRaceDetector(t *testing.T) {
+	t.Helper()
+	info, ok := debug.ReadBuildInfo()
+	if ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
+		t.Skip("too slow under the race detector")
+	}
 }
 
 // ProgramPath returns the path of tavolo, built from the present source. All test packages share one build.
@@ -119,8 +139,25 @@ func natsServer() {
 	s.WaitForShutdown()
 }
 
-// InMemoryVariable allows stores in memory (pkg/bus). A test that sets the environment of a program must pass it on.
-const InMemoryVariable = "TAVOLO_TEST_IN_MEMORY"
+const (
+	inMemoryVariable = "TAVOLO_TEST_IN_MEMORY" // allows stores in memory (pkg/bus)
+	clockVariable    = "TAVOLO_CLOCK_BEHIND"
+)
+
+// otherDayVariables move the machine's clock for the tests (deploy/other-day.sh).
+var otherDayVariables = []string{
+	"TESTS_CLOCK_SHIFT", "LD_PRELOAD", "FAKETIME", "FAKETIME_DONT_FAKE_MONOTONIC", "FAKETIME_FORCE_MONOTONIC_FIX",
+}
+
+// HarnessVariables returns what a test must pass on if it gives a program an environment of its own.
+func HarnessVariables() (assignments []string) {
+	for _, name := range append([]string{inMemoryVariable, clockVariable, ViewsLateVariable}, otherDayVariables...) {
+		if value := os.Getenv(name); value != "" {
+			assignments = append(assignments, name+"="+value)
+		}
+	}
+	return assignments
+}
 
 // WithoutDemoYear is the variable with which `serve --demo` records only the example minutes.
 const WithoutDemoYear = "TAVOLO_DEMO_WITHOUT_YEAR"

@@ -29,10 +29,12 @@ var APIMethods = sync.OnceValue(func() []*rpc.Method {
 })
 
 // Procedure returns the path of the one method that takes a request of this type.
-func Procedure(request proto.Message) string {
+func Procedure(request proto.Message) string { return methodFor(request).Procedure }
+
+func methodFor(request proto.Message) *rpc.Method {
 	for _, method := range APIMethods() {
 		if method.Descriptor.Input().FullName() == proto.MessageName(request) {
-			return method.Procedure
+			return method
 		}
 	}
 	panic(fmt.Sprintf("no method of the API takes a %T", request))

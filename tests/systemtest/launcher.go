@@ -76,10 +76,8 @@ func (l *Launcher) MustRun(name string, args ...string) {
 
 func (l *Launcher) Command(data string, args ...string) *exec.Cmd {
 	cmd := exec.Command(l.Program, append([]string{"serve", "--data", data, "--listen", "127.0.0.1:0"}, args...)...)
-	cmd.Env = []string{
-		WithoutDemoYear + "=true", "GOGC=" + os.Getenv("GOGC"),
-		"TAVOLO_LANG=en", "PATH=" + os.Getenv("PATH"), InMemoryVariable + "=" + os.Getenv(InMemoryVariable),
-	}
+	cmd.Env = append(HarnessVariables(),
+		WithoutDemoYear+"=true", "GOGC="+os.Getenv("GOGC"), "TAVOLO_LANG=en", "PATH="+os.Getenv("PATH"))
 	cmd.Dir = "/"
 	if l.uid != 0 {
 		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: uint32(l.uid), Gid: uint32(l.uid)}}

@@ -28,6 +28,7 @@ func StartMeeting(t *testing.T, options node.Options, size bench.MeetingSize) *M
 		t.Fatal(err)
 	}
 
+	server.AwaitViews()
 	return &MeetingServer{NodeServer: server}
 }
 
@@ -67,6 +68,7 @@ func (srv *MeetingServer) RecordAs(actor *eventv1.Actor, command proto.Message) 
 	if err != nil {
 		srv.T.Fatal(err)
 	}
+	awaitViews(srv.T, srv.operator, srv.Room.Workspace)
 }
 
 // LastSequence is the sequence of the last commit.

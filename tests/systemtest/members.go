@@ -11,10 +11,7 @@ import (
 func (b *Browser) SendAll(commands ...proto.Message) {
 	b.Server.T.Helper()
 	for _, command := range commands {
-		receipt := MustCallAs[commandv1.Receipt](b, command)
-		MustCallAs[apiv1.InitiativeView](b, &apiv1.GetInitiativeRequest{
-			Workspace: DSM, Initiative: Orari, AtLeastSequence: receipt.Sequence,
-		})
+		MustCallAs[commandv1.Receipt](b, command)
 	}
 }
 

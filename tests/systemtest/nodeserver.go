@@ -12,10 +12,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/call/apipath"
-	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -39,6 +39,8 @@ type NodeServer struct {
 	Node    *node.Node
 	Room    *bench.Meeting
 	URL     string
+
+	operator *nats.Conn
 }
 
 func StartWithRoom(t *testing.T) *NodeServer {
@@ -51,6 +53,7 @@ func StartWithRoom(t *testing.T) *NodeServer {
 	}
 
 	server.Room = room
+	server.AwaitViews()
 	return server
 }
 
@@ -78,11 +81,21 @@ func (srv *NodeServer) Start() {
 	}
 
 	srv.Node, srv.URL = started, "http://"+started.Gateway.Addr()
+	srv.operator = dialOperator(srv.T, started)
 	if srv.Room != nil {
-		if srv.Room.Conn, err = started.Dial(bus.Operator); err != nil {
-			srv.T.Fatal(err)
-		}
+		srv.Room.Conn = srv.operator
 	}
+}
+
+// AwaitViews waits until the views have everything that is recorded.
+func (srv *NodeServer) AwaitViews() {
+	srv.T.Helper()
+	if srv.Node == nil { // the services run in other processes
+		MustCall(srv.T, OperatorClient(srv.T, srv.Options.Dir), srv.URL,
+			&apiv1.ListYearsRequest{Period: &apiv1.EvidencePeriod{CaughtUp: true}}, &apiv1.ListYearsResponse{})
+		return
+	}
+	awaitViews(srv.T, srv.operator, "")
 }
 
 func (srv *NodeServer) Stop() {
@@ -97,7 +110,7 @@ func (srv *NodeServer) Stop() {
 
 // Browser returns a new device without cookies.
 func (srv *NodeServer) Browser() *Browser {
-	return (&TestServer{T: srv.T, Node: srv.Node, Dir: srv.Options.Dir}).Browser()
+	return (&TestServer{T: srv.T, Node: srv.Node, Dir: srv.Options.Dir, operator: srv.operator}).Browser()
 }
 
 // Operator returns a device with the operator's token.
@@ -113,20 +126,18 @@ func (srv *NodeServer) CallJSON(procedure, body string, result any) {
 	if err := json.Unmarshal(data, result); err != nil || response.StatusCode != http.StatusOK {
 		srv.T.Fatalf("%s = %s, %s, %v; want 200", procedure, response.Status, data, err)
 	}
+	srv.AwaitViews()
 }
 
 // ImportMinutes records a minutes file.
 func (srv *NodeServer) ImportMinutes(file []byte) {
 	srv.T.Helper()
 
-	nc, err := srv.Node.Dial(bus.Operator)
-	if err == nil {
-		request := &apiv1.ImportMinutesRequest{Name: "m.yaml", File: file}
-		_, err = importer.Importer{Conn: nc}.ImportUpload(srv.T.Context(), request, importer.PermitAll)
-	}
-	if err != nil {
+	request := &apiv1.ImportMinutesRequest{Name: "m.yaml", File: file}
+	if _, err := (importer.Importer{Conn: srv.operator}).ImportUpload(srv.T.Context(), request, importer.PermitAll); err != nil {
 		srv.T.Fatalf("import: %v in\n%s", err, file)
 	}
+	srv.AwaitViews()
 }
 
 type Subscription struct {
@@ -153,6 +164,7 @@ func (srv *NodeServer) Record(commands ...proto.Message) {
 			srv.T.Fatal(err)
 		}
 	}
+	awaitViews(srv.T, srv.operator, srv.Room.Workspace)
 }
 
 // Decide opens and closes a vote, which adds one entry to the feeds.

@@ -23,6 +23,9 @@ func (b *Browser) Page(address string, form url.Values) (body, finalPath string,
 	}
 
 	response, data := MustSend(b.Server.T, b.Client, method, b.Server.URL()+address, form.Encode(), headers...)
+	if form != nil {
+		b.awaitViews("")
+	}
 	return string(data), response.Request.URL.RequestURI(), response.StatusCode
 }
 
@@ -59,6 +62,7 @@ func (b *Browser) UploadPhoto(workspace, session, title string) {
 	if response.StatusCode != http.StatusOK {
 		t.Fatalf("upload a photo: status %d, want 200: %s", response.StatusCode, data)
 	}
+	b.awaitViews(workspace)
 }
 
 // Evaluator admits a person who may read the department but is a member of no group.
@@ -70,12 +74,12 @@ func (b *Browser) Evaluator(name string) *Browser {
 	return evaluator
 }
 
-// SearchKinds returns the kinds of the results for some words, once the views have a sequence.
-func (b *Browser) SearchKinds(words string, sequence uint64) string {
+// SearchKinds returns the kinds of the results for some words.
+func (b *Browser) SearchKinds(words string) string {
 	b.Server.T.Helper()
 
 	var kinds []string
-	request := &apiv1.SearchGroupRequest{Workspace: DSM, Initiative: Orari, Words: words, AtLeastSequence: sequence}
+	request := &apiv1.SearchGroupRequest{Workspace: DSM, Initiative: Orari, Words: words}
 	for _, result := range MustCallAs[apiv1.SearchGroupResponse](b, request).Results {
 		kinds = append(kinds, result.Kind)
 	}

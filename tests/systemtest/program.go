@@ -99,6 +99,9 @@ func MustReadToken(t *testing.T, data string) string {
 	return token
 }
 
+// ClockAt returns the flag that starts a program at another moment than the other test servers.
+func ClockAt(moment time.Time) string { return "--clock-behind=" + time.Since(moment).String() }
+
 // Serve starts a server, and returns its address once it is ready.
 func Serve(t *testing.T, args ...string) (cmd *exec.Cmd, url string) {
 	t.Helper()

@@ -3,6 +3,7 @@ package systemtest
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"log/slog"
 	"net/http"
 	"net/http/cookiejar"
@@ -11,9 +12,11 @@ import (
 	"testing"
 
 	"github.com/google/uuid"
+	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/testclock"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -31,6 +34,8 @@ type TestServer struct {
 	Node *node.Node
 	Dir  string
 	Log  *LogBuffer
+
+	operator *nats.Conn
 }
 
 func StartTestServer(t *testing.T, dir string) *TestServer {
@@ -47,6 +52,7 @@ func StartTestServer(t *testing.T, dir string) *TestServer {
 	}
 
 	t.Cleanup(server.Close)
+	server.operator = dialOperator(t, server.Node)
 
 	return server
 }
@@ -68,6 +74,12 @@ func (srv *TestServer) Close() {
 
 func (srv *TestServer) URL() string { return "http://" + srv.Node.Gateway.Addr() }
 
+// AwaitViews waits until the views have everything that is recorded.
+func (srv *TestServer) AwaitViews() {
+	srv.T.Helper()
+	awaitViews(srv.T, srv.operator, "")
+}
+
 // Operator returns a device with the operator's token.
 func (srv *TestServer) Operator() *Browser {
 	return &Browser{Server: srv, Client: OperatorClient(srv.T, srv.Dir)}
@@ -77,6 +89,20 @@ func (srv *TestServer) Operator() *Browser {
 type Browser struct {
 	Server *TestServer
 	Client *http.Client
+
+	skipsWait bool
+}
+
+// WithoutWaiting returns the same device for a test of lagging views: its changes return before the views have them.
+func (b *Browser) WithoutWaiting() *Browser {
+	return &Browser{Server: b.Server, Client: b.Client, skipsWait: true}
+}
+
+func (b *Browser) awaitViews(workspace string) {
+	b.Server.T.Helper()
+	if !b.skipsWait {
+		awaitViews(b.Server.T, b.Server.operator, workspace)
+	}
 }
 
 func (srv *TestServer) Browser() *Browser {
@@ -87,14 +113,27 @@ func (srv *TestServer) Browser() *Browser {
 	return &Browser{Server: srv, Client: &http.Client{Jar: jar}}
 }
 
-// Call calls a method of the API. code is the error code of a refusal, or empty.
+// Call calls a method of the API. code is the error code of a refusal, or empty. After a change it waits for the views,
+// so that whatever the test reads next has that change.
 func (b *Browser) Call(request, response proto.Message) (code string) {
 	b.Server.T.Helper()
 	code, err := TryCall(b.Client, b.Server.URL(), request, response)
 	if err != nil {
 		b.Server.T.Fatalf("call with %T: %v", request, err)
 	}
+
+	if !methodFor(request).ReadOnly() {
+		b.awaitViews(workspaceOf(request, code))
+	}
 	return code
+}
+
+// workspaceOf returns "" for a refused request, whose workspace may not exist. A refusal can be recorded too.
+func workspaceOf(request proto.Message, code string) string {
+	if named, ok := request.(interface{ GetWorkspace() string }); ok && code == "" {
+		return named.GetWorkspace()
+	}
+	return ""
 }
 
 // MustCallAs is Browser.Call for requests that must succeed.
@@ -173,20 +212,12 @@ func FindParticipant(view *apiv1.InitiativeView, participant string) *apiv1.Part
 	return &apiv1.ParticipantView{}
 }
 
-// AwaitView waits until the views show a change. It has to poll, because entering returns no sequence.
-func AwaitView(t *testing.T, b *Browser, what string, condition func(*apiv1.InitiativeView) bool) {
+// ExpectView checks the example group as a browser reads it.
+func ExpectView(t *testing.T, b *Browser, what string, condition func(*apiv1.InitiativeView) bool) {
 	t.Helper()
-	for range 1000 {
-		view := b.Initiative()
-		if condition(view) {
-			return
-		}
-		MustCallAs[apiv1.InitiativeView](b, &apiv1.GetInitiativeRequest{
-			Workspace: DSM, Initiative: Orari, AtLeastSequence: view.Sequence,
-		})
+	if view := b.Initiative(); !condition(view) {
+		t.Fatalf("the group does not show %s: %v", what, view.Participants)
 	}
-
-	t.Fatalf("the views never showed %s", what)
 }
 
 // RecordExamples records the example minutes, as `tavolo serve --demo` does.
@@ -195,14 +226,25 @@ func RecordExamples(t *testing.T, n *node.Node) {
 	if err := (benchhost.Node{Node: n}).RecordExamples(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+	awaitViews(t, dialOperator(t, n), DSM)
 }
 
 // Version is the version of servers that run inside a test.
 const Version = "0.0.0-test"
 
 // StartNode starts services in the test's process. On a folder that the built program has used, they take its version,
-// because an older one would refuse to start.
+// because an older one would refuse to start. Their clock is that of package testclock, unless the options have one.
 func StartNode(ctx context.Context, options node.Options) (*node.Node, error) {
+	if options.Clock == nil {
+		options.Clock = testclock.Now
+	}
+
+	delay, err := viewsDelay()
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", ViewsLateVariable, err)
+	}
+
+	options.ViewsDelay = max(options.ViewsDelay, delay)
 	options.Version = cmp.Or(monitor.ReadVersion(options.Dir).Release, Version)
 	return node.Start(ctx, options)
 }

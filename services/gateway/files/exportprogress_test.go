@@ -10,6 +10,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/testclock"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
@@ -25,7 +26,7 @@ func (q stepQueries) ListRoleLedger(
 	context.Context, *apiv1.ListRoleLedgerRequest,
 ) (*apiv1.ListRoleLedgerResponse, error) {
 	return &apiv1.ListRoleLedgerResponse{
-		AsOf: timestamppb.Now(), Rows: []*apiv1.LedgerRow{{Key: "dsm-a"}, {Key: "dsm-b"}},
+		AsOf: timestamppb.New(testclock.Now()), Rows: []*apiv1.LedgerRow{{Key: "dsm-a"}, {Key: "dsm-b"}},
 	}, nil
 }
 

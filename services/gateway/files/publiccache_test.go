@@ -7,13 +7,15 @@ import (
 	"net/http/httptest"
 	"testing"
 	"time"
+
+	"tavolo/internal/testclock"
 )
 
 func TestPublicCache_FiltersDisplaceNoOtherPage(t *testing.T) {
 	fl := &Files{
 		publicCache: publicCache{maxBytes: maxPublicCacheBytes}, filteredCache: publicCache{maxBytes: maxFilteredCacheBytes},
 	}
-	now, megabyte := time.Now(), make([]byte, 1<<20)
+	now, megabyte := testclock.Now(), make([]byte, 1<<20)
 	visit := func(address string) (wasCached bool) {
 		cache, key := fl.cacheFor(httptest.NewRequest(http.MethodGet, address, nil)), newPublicContentKey(address, "dsm@1", now)
 		_, wasCached = cache.get(key)

@@ -5,6 +5,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
@@ -34,7 +35,7 @@ func TestIsLastFacilitator(t *testing.T) {
 		}
 	}
 
-	group.Initiative.EndedAt = timestamppb.Now()
+	group.Initiative.EndedAt = timestamppb.New(testclock.Now())
 	if IsLastFacilitator(group, []*apiv1.GrantLine{marta}, AccountsOf(group, "marta")) {
 		t.Error("the last facilitator cannot leave an ended group")
 	}

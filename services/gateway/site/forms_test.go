@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/call/query"
+	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	. "tavolo/services/gateway/internal/gatewaytest"
@@ -47,7 +48,7 @@ func TestActsWithoutJavaScript(t *testing.T) {
 		mayReopen := phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED
 		session := &apiv1.SessionSummary{Id: "orari:s", Phase: phase, MayReopen: mayReopen}
 		if mayReopen {
-			session.ClosedAt = timestamppb.Now()
+			session.ClosedAt = timestamppb.New(testclock.Now())
 		}
 		return &apiv1.SessionView{Session: session}
 	}

@@ -11,6 +11,7 @@ import (
 	ics "github.com/arran4/golang-ical"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/internal/doctest"
 )
@@ -36,9 +37,9 @@ func TestAMeetingThatWasCalledOffStaysInCalendarsAsCancelled(t *testing.T) {
 
 	view := doctest.Session(t)
 	view.Session.Phase = apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF
-	own, _ := Calendar("dsm-esempio", view, "http://127.0.0.1:8420/", time.Now())
+	own, _ := Calendar("dsm-esempio", view, "http://127.0.0.1:8420/", testclock.Now())
 	meeting := &apiv1.PublicMeeting{Session: view.Session.Id, StartsAt: view.Session.StartsAt, CalledOff: true}
-	public := Public("it", "", []Meeting{{PublicMeeting: meeting, Workspace: "dsm-esempio"}}, time.Now())
+	public := Public("it", "", []Meeting{{PublicMeeting: meeting, Workspace: "dsm-esempio"}}, testclock.Now())
 
 	doctest.WantTexts(t, "own calendar", string(own), "STATUS:CANCELLED\r\n", "SEQUENCE:")
 	doctest.WantTexts(t, "public calendar", string(public), "STATUS:CANCELLED\r\n", "SEQUENCE:",
@@ -53,7 +54,7 @@ func TestPublicMeetingHasEndLinkAndPlace(t *testing.T) {
 	public := Public("it", "", []Meeting{{
 		PublicMeeting: &apiv1.PublicMeeting{Session: "orari:s", StartsAt: starts, Place: "Sala grande"},
 		Workspace:     "dsm", Address: "https://example.org/public/dsm/orari",
-	}}, time.Now())
+	}}, testclock.Now())
 
 	doctest.WantTexts(t, "public calendar", string(public),
 		"DTEND:20260305T170000Z", "URL:https://example.org/public/dsm/orari", "LOCATION:Sala grande")
@@ -127,7 +128,7 @@ func TestCalendarFileFollowsRFC5545(t *testing.T) {
 
 func TestEmptyCalendarContainsATimeZone(t *testing.T) {
 	t.Parallel()
-	text := string(Public("it", "", nil, time.Now()))
+	text := string(Public("it", "", nil, testclock.Now()))
 	doctest.WantTexts(t, "calendar", text,
 		"BEGIN:VTIMEZONE\r\nTZID:Etc/UTC\r\n", "BEGIN:STANDARD\r\n", "DTSTART:19700101T000000\r\n", "TZOFFSETFROM:+0000\r\n",
 		"TZOFFSETTO:+0000\r\n", "END:VTIMEZONE\r\n",
@@ -136,13 +137,13 @@ func TestEmptyCalendarContainsATimeZone(t *testing.T) {
 
 func TestCalendar_NeedsADate(t *testing.T) {
 	t.Parallel()
-	if _, ok := Calendar("w", &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: "i:s"}}, "http://x/", time.Now()); ok {
+	if _, ok := Calendar("w", &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: "i:s"}}, "http://x/", testclock.Now()); ok {
 		t.Error("Calendar of a session without a date: got an appointment, want none")
 	}
 
 	view := doctest.Session(t)
 	view.Session.StartsAt = timestamppb.New(time.Date(2026, 3, 5, 15, 0, 0, 0, time.UTC))
-	if _, ok := Calendar("w", view, "http://x/", time.Now()); !ok {
+	if _, ok := Calendar("w", view, "http://x/", testclock.Now()); !ok {
 		t.Error("Calendar of a session with a date: got none, want an appointment")
 	}
 }
@@ -156,7 +157,7 @@ func TestASharedTaskIsInTheCalendarOfEachOfItsPeople(t *testing.T) {
 	}}
 
 	for participant, want := range map[string]int{"ada": 1, "bruno": 1, "carla": 0, "": 0} {
-		file := Tasks("en", "dsm-esempio", participant, "http://127.0.0.1:8420/", group, time.Now())
+		file := Tasks("en", "dsm-esempio", participant, "http://127.0.0.1:8420/", group, testclock.Now())
 		if got := bytes.Count(file, []byte("BEGIN:VEVENT")); got != want {
 			t.Errorf("the calendar of %q has %d tasks, want %d", participant, got, want)
 		}

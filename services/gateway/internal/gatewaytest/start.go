@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/testclock"
 	"tavolo/pkg/bus"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway"
@@ -60,6 +61,9 @@ func (s *Server) StartGateway(options gateway.Options) (*gateway.Gateway, error)
 		options.Conn = s.Connect(bus.Gateway)
 	}
 	options.Sentence, options.Version, options.OperatorToken = Sentence, "1.2.3", OperatorToken
+	if options.Clock == nil {
+		options.Clock = testclock.Now
+	}
 	options.Logger = slog.New(slog.NewTextHandler(s.Log, nil))
 
 	started, err := gateway.Start(options)

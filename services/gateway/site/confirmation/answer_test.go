@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/call/query"
+	"tavolo/internal/testclock"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -26,7 +27,7 @@ const (
 
 // startWithRequests lets Ada and the link "secret" answer for the management.
 func startWithRequests(t *testing.T) *Server {
-	now := timestamppb.Now()
+	now := timestamppb.New(testclock.Now())
 	outcome := func(id, label string, request *feedv1.RequestSummary) *apiv1.ListedOutcome {
 		return &apiv1.ListedOutcome{
 			Id: "orari:s:" + id, Summary: &feedv1.Summary{Wording: "About " + id, Kind: "request", Label: label, Request: request},

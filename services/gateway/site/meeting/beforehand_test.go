@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/call/query"
+	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/internal/doctest"
 	. "tavolo/services/gateway/internal/gatewaytest"
@@ -19,7 +20,7 @@ func TestMemberWritesOnAnItemBeforehand(t *testing.T) {
 	view := &apiv1.SessionView{
 		Session: &apiv1.SessionSummary{Id: "orari:s", Title: "Lunedì", Phase: apiv1.SessionPhase_SESSION_PHASE_OPEN},
 		Items: []*apiv1.ItemView{
-			{Id: "orari:past", Title: "Orto", ReachedAt: timestamppb.Now()},
+			{Id: "orari:past", Title: "Orto", ReachedAt: timestamppb.New(testclock.Now())},
 			{Id: "orari:next", Title: "Sabato", Contributions: []*apiv1.ContributionView{
 				{Number: 1, By: "me", Text: "Le mie parole di ieri", Beforehand: true},
 				{Number: 2, By: "other", Text: "Le parole di un altro", Beforehand: true},

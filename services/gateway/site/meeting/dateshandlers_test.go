@@ -12,6 +12,7 @@ import (
 
 	"tavolo/internal/call/peoplecall"
 	"tavolo/internal/call/query"
+	"tavolo/internal/testclock"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -34,7 +35,7 @@ func openPoll(t *testing.T) *datePoll {
 	}}
 
 	for _, days := range []int{300, 301} {
-		instant := timestamppb.New(time.Now().AddDate(0, 0, days).Truncate(time.Hour))
+		instant := timestamppb.New(testclock.Now().AddDate(0, 0, days).Truncate(time.Hour))
 		poll.view.Dates.Dates = append(poll.view.Dates.Dates, &apiv1.DateView{StartsAt: instant})
 		poll.days = append(poll.days, instant.AsTime().Format(time.RFC3339))
 	}
@@ -215,7 +216,7 @@ func TestDates_InvalidAnswerReturnsWithItsInput(t *testing.T) {
 func TestDates_UseItalianTimeAcrossClockChanges(t *testing.T) {
 	t.Parallel()
 	poll := openPoll(t)
-	year := time.Now().Year() + 1
+	year := testclock.Now().Year() + 1
 	sunday := time.Date(year, 3, 31, 8, 0, 0, 0, time.UTC)
 	sunday = sunday.AddDate(0, 0, -int(sunday.Weekday())) // the last Sunday in March, when summer time begins
 	poll.view.Dates.Dates = []*apiv1.DateView{

@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -101,7 +102,7 @@ func TestAnnex_AssumesNoMatterInEarlierApprovedMinutes(t *testing.T) {
 	input.Session.Session.Approval = nil
 	doctest.WantTexts(t, "draft", doctest.Markdown(t, buildAnnex("en", input)), assumed)
 
-	input.Session.Session.Approval = &apiv1.MinutesView{ApprovedAt: timestamppb.Now()}
+	input.Session.Session.Approval = &apiv1.MinutesView{ApprovedAt: timestamppb.New(testclock.Now())}
 	doctest.WantNoTexts(t, "earlier minutes", doctest.Markdown(t, buildAnnex("en", input)), "It is about")
 
 	input.Roles = append(input.Roles, &apiv1.DecisionRoles{Summary: &feedv1.Summary{Matter: eventv1.Matter_MATTER_GROUP}})

@@ -9,6 +9,7 @@ import (
 
 	"tavolo/internal/call/query"
 	"tavolo/internal/publiclist"
+	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	. "tavolo/services/gateway/internal/gatewaytest"
@@ -30,12 +31,12 @@ func TestPublicPage_ListsOnlyPublicDecisions(t *testing.T) {
 
 	Return(server, query.PublicDecisions, &apiv1.ListGroupDecisionsResponse{
 		Extent: &apiv1.ListExtent{Number: 1, Pages: 31},
-		Decisions: []*apiv1.GroupDecision{{Workspace: "dsm", UsersRole: "consultative", At: timestamppb.Now(), Decision: &apiv1.DecisionSummary{
+		Decisions: []*apiv1.GroupDecision{{Workspace: "dsm", UsersRole: "consultative", At: timestamppb.New(testclock.Now()), Decision: &apiv1.DecisionSummary{
 			Id: "orari:s:d1", Summary: &feedv1.Summary{Wording: "Aprire il sabato?", State: "awaiting_management"},
 		}}},
 	})
 	Return(server, query.PublicMeetings, &apiv1.PublicMeetingsResponse{Meetings: []*apiv1.PublicMeeting{
-		{Session: "orari:s2", StartsAt: timestamppb.New(time.Now().Add(time.Hour)), Place: "Biblioteca"},
+		{Session: "orari:s2", StartsAt: timestamppb.New(testclock.Now().Add(time.Hour)), Place: "Biblioteca"},
 	}})
 
 	for path, want := range map[string][]string{

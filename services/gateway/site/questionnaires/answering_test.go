@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/call/query"
+	"tavolo/internal/testclock"
 	"tavolo/pkg/domain/questionnaire"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -164,7 +165,7 @@ func TestResultMentionsARestore(t *testing.T) {
 	ada := startAnswering(server, newQuestion(1, one, ""))
 	server.Mu.Lock()
 	ada.view.Phase, ada.view.Anonymity = apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED, eventv1.Anonymity_ANONYMITY_ANONYMOUS
-	ada.view.Answered, ada.view.Asked, ada.view.BoxReplacedAt = 16, 21, timestamppb.Now()
+	ada.view.Answered, ada.view.Asked, ada.view.BoxReplacedAt = 16, 21, timestamppb.New(testclock.Now())
 	server.Mu.Unlock()
 
 	for _, path := range []string{askPath, "/w/dsm/q/orari:q1", "/w/dsm/i/orari/questions"} {

@@ -10,6 +10,7 @@ import (
 
 	"tavolo/internal/call/peoplecall"
 	"tavolo/internal/call/query"
+	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	. "tavolo/services/gateway/internal/gatewaytest"
@@ -78,7 +79,7 @@ func TestAnswerFiles_AreForEvaluatorsOrFacilitators(t *testing.T) {
 	check("the facilitator", "q1,respondent\r\n3,Ada\r\n")
 
 	server.Mu.Lock()
-	questionnaire.BoxReplacedAt = timestamppb.Now()
+	questionnaire.BoxReplacedAt = timestamppb.New(testclock.Now())
 	server.Mu.Unlock()
 	if r := server.Get(path+"csv?lang=en", facilitator...); !strings.Contains(r.Body, "may be counted twice") {
 		t.Errorf("answers after a restore = %q, want its warning", r.Body)

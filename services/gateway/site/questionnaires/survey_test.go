@@ -11,6 +11,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/testclock"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/export"
@@ -183,7 +184,7 @@ func TestSurvey_AnswersForOtherPrograms(t *testing.T) {
 	}
 	doctest.Want(t, "file", file.String(),
 		"q1,q2_1,q2_0,q3,region,respondent\r\n1,1,0,-7,10,DSM A\r\n2,-8,-8,4,12,Ospedale\r\n")
-	if err := export.WriteSAV(&file, table, export.Italian, time.Now()); err != nil ||
+	if err := export.WriteSAV(&file, table, export.Italian, testclock.Now()); err != nil ||
 		table.Columns[1].Values[0].It != "Non chiesto" {
 		t.Errorf("WriteSAV: got %v and the column %+v, want the label Non chiesto", err, table.Columns[1])
 	}
@@ -317,7 +318,7 @@ func TestSurvey_Files(t *testing.T) {
 		var file, other bytes.Buffer
 		document := &export.Document{Name: name, Title: table.Labels, Tables: []export.Table{*table}}
 		err := errors.Join(table.Check(), (export.CSV{}).Write(&file, table),
-			export.WriteSAV(&other, table, export.Italian, time.Now()), export.WriteXLSX(&other, document, export.Italian, true))
+			export.WriteSAV(&other, table, export.Italian, testclock.Now()), export.WriteXLSX(&other, document, export.Italian, true))
 		doctest.Want(t, "error of writing "+name, err, nil)
 		doctest.WantTexts(t, name, file.String(), want)
 	}
