@@ -4,6 +4,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { timeIn } from "./e2e/clock.mjs";
 import { activeItem } from "./e2e/console.mjs";
 import { settled } from "./e2e/screens.mjs";
 import { enterAs, open, startBrowser, startTavolo, until } from "./e2e/tavolo.mjs";
@@ -145,7 +146,7 @@ async function foundGroup(tavolo, language) {
     const session = `${initiative}:s${++meetings}`;
     const items = titles.map((_, n) => `${initiative}:s${meetings}-${n}`);
     const details = { title: clear(story.meeting), place: clear(story.place), minutes: 90 };
-    await call("SessionService/PrepareSession", { session, ...details, startsAt: new Date().toISOString() });
+    await call("SessionService/PrepareSession", { session, ...details, startsAt: timeIn(0) });
     for (const [n, item] of items.entries()) {
       await call("ItemService/ProposeItem", { item, title: clear(titles[n]), proposedBy: n ? ids.Bruno : ids.Ada });
       await call("ItemService/AdmitItem", { item, reason: clear("It concerns everyone.") });
@@ -354,7 +355,7 @@ async function paper(tavolo, language) {
   const reader = await newDevice(laptop);
   const sheets = {
     minutes: ["Chiara", "/w/dsm-valle/s/casa:s6/minutes"],
-    year: ["Chiara", `/w/dsm-valle/i/casa/answers?year=${await tavolo.yearOfTour()}`],
+    year: ["Chiara", "/w/dsm-valle/i/casa/answers"],
     report: ["Vera", "/w/dsm-valle/report"],
   };
   for (const [name, [person, path]] of Object.entries(sheets)) {

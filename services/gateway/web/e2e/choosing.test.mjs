@@ -1,22 +1,18 @@
 // Eleven people choose among four days. One is offline for a while and then votes again, one arrives late.
 // The result, the roles and the exported minutes must agree.
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
-import { mkdtempSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { promisify } from "node:util";
+import { now } from "./clock.mjs";
 import { fromMenu } from "./console.mjs";
 import { accessible, photograph, turn, unknown } from "./screens.mjs";
 import { everythingStored } from "./stored.mjs";
-import { becomes, initiative, open, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
+import { audit, becomes, initiative, open, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 const session = `${initiative}:2026-06-12`,
   item = `${initiative}:giorno`,
   path = `/w/${workspace}/s/${session}`;
-const program = resolve(import.meta.dirname, process.env.TAVOLO_BIN ?? "../../../../tavolo");
 let tavolo, browser, marta, lia;
 
 before(async () => {
@@ -162,10 +158,7 @@ test("Eleven people choose among four options", async () => {
   const r = await fetch(`${tavolo.base}/v1/workspaces/${workspace}/sessions/${session}/minutes.json`, {
     headers: { Authorization: `Bearer ${tavolo.token()}` },
   });
-  const file = join(mkdtempSync(join(tmpdir(), "tavolo-choosing-")), "minutes.json");
-  writeFileSync(file, await r.text());
-  const audited = JSON.parse((await promisify(execFile)(program, ["audit", file, "--format", "json"])).stdout)
-    .decisions[0];
+  const [audited] = (await audit(await r.text())).decisions;
   assert.deepEqual([audited.outcome, audited.winners], ["adopted", ["o2"]]);
   const roles = await until(
     "the roles",
@@ -189,7 +182,7 @@ test("People answer a date poll with and without a seat", async () => {
   });
   const lead = await show(marta, `/w/${workspace}/s/${meeting}`, ["when"]);
   await lead.getByRole("button", { name: "Trova un giorno insieme" }).click();
-  const year = new Date().getFullYear() + 1;
+  const year = new Date(now()).getFullYear() + 1;
   for (const [i, day] of ["03-14", "03-15", "03-28"].entries()) {
     await lead.getByLabel(`Giorno ${i + 1}`, { exact: true }).fill(`${year}-${day}`);
     if (i === 0) await lead.locator("#date-hour-0").fill("10:00"); // the other days take over this hour

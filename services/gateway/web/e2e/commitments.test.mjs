@@ -219,7 +219,8 @@ test("The next meeting begins with the approval of the minutes", async () => {
   await tavolo.call("SessionService/CloseSession", { workspace, session: group.session });
   assert.match(await visit("bruno", `${group.path}/minutes`), /Bozza, da approvare/);
   await becomes(feed, /Giovedì alle 15/);
-  assert.doesNotMatch(await feed(), /Lunedì alle 9|deciso insieme|decided together/);
+  assert.doesNotMatch(await feed(), /Lunedì alle 9/);
+  assert.match(await feed(), /Ruolo di chi usa i servizi: Decisionale\. La proposta passava solo senza obiezioni/);
 
   const session = `${initiative}:dopo`;
   const next = `${root}/s/${session}`;

@@ -1,4 +1,5 @@
 // A committee of nine that talks until it agrees. Marta facilitates; the others are listed by name, without a device.
+import { timeIn } from "./clock.mjs";
 import { everyCheck } from "./screens.mjs";
 import { enterAs, open, workspace } from "./tavolo.mjs";
 
@@ -57,7 +58,7 @@ export async function foundCommittee(tavolo, browser, initiative = "comitato") {
     const session = `${initiative}:s${++meetings}`;
     const items = titles.map((_, n) => `${initiative}:a${meetings}-${n}`);
     const details = { title: { clear: "Incontro di febbraio" }, place: { clear: "Sala grande" }, minutes: 90 };
-    await call("SessionService/PrepareSession", { session, ...details, startsAt: new Date().toISOString() });
+    await call("SessionService/PrepareSession", { session, ...details, startsAt: timeIn(0) });
     for (const [n, item] of items.entries())
       await call("ItemService/ProposeItem", { item, title: { clear: titles[n] } });
     await call("SessionService/SetAgenda", { session, items });

@@ -1,6 +1,7 @@
 // One meeting from its preparation to the start page afterwards. It measures what the screens promise: the height of the steps that open a vote, and the taps from the start page to each thing that waits.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { day, timeIn } from "./clock.mjs";
 import { beginVote, finishVote, fromMenu, turnTo, voteStepHeight } from "./console.mjs";
 import { gather } from "./group.mjs";
 import { inspect, photograph, tidy, turn, unknown } from "./screens.mjs";
@@ -10,7 +11,7 @@ const phone = { width: 360, height: 740 };
 const titles = ["Aprire il Centro il sabato", "Orto nel cortile", "Televisione"];
 const items = titles.map((_, n) => `${initiative}:console-${n}`);
 const written = "Il sabato sono sola: il Centro mi serve.";
-const inDays = (n) => new Date(Date.now() + n * 86_400_000).toISOString();
+const inDays = (n) => timeIn(n * day);
 
 let tavolo, browser, group, lead, carla;
 const call = (method, request) => tavolo.call(method, { workspace, ...request });

@@ -2,10 +2,11 @@
 // while people vote, somebody votes too late, the minutes are contested and whoever led cannot close that, the next meeting is moved and called off.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { day, timeIn } from "./clock.mjs";
 import { fromMenu } from "./console.mjs";
 import { gather } from "./group.mjs";
 import { inspect, photograph, turn } from "./screens.mjs";
-import { initiative, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
+import { becomes, initiative, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 let tavolo, browser, group, lead, ada;
 const card = (page, question) => page.locator(".decided", { hasText: question });
@@ -56,6 +57,8 @@ test("A vote opened by mistake is cancelled, and begun again with other words", 
   await card(lead, wrong).locator("textarea").fill(right);
   await press(card(lead, wrong), "Ricomincia");
   await card(ada, right).waitFor();
+  await becomes(() => lead.getByRole("button", { name: "Ricomincia con questa domanda" }).count(), 0, "it is begun again once");
+  assert.equal(await card(ada, wrong).getByText("Puoi votare di nuovo.").count(), 0, "the vote is not open yet");
   const again = await until("the charter is there again", async () => { const d = await decided(right); return d?.charter && d; });
   assert.equal(again.repeats, first);
   assert.equal(again.plannedElectors.length, 5);
@@ -162,6 +165,9 @@ test("A meeting is moved, called off, and announced again", async () => {
   await ada.getByRole("button", { name: "Non posso venire" }).waitFor();
   await lead.getByText("non può venire").waitFor({ state: "detached" });
   await lead.getByText(/L'incontro è spostato. Prima era: .*3 ottobre/).waitFor();
+  await ada.getByText(/L'incontro è spostato\. Prima era: 3 ottobre 2099/).waitFor();
+  await ada.getByText(/10 ottobre 2099/).waitFor();
+  assert.equal(await ada.getByRole("button", { name: "Sono qui" }).count(), 0, "nobody is there days before");
   await press(lead, "Annulla l'incontro");
   await lead.getByLabel("Perché non si fa?").fill("La sala è allagata.");
   await press(lead, "Sì, annulla l'incontro");
@@ -202,7 +208,7 @@ test("A message covers no button, wherever the page is scrolled", async () => {
 
 test("A meeting of weeks ago that nobody began is no next meeting; whoever leads is asked what became of it", async () => {
   const session = `${initiative}:dimenticato`;
-  await call("SessionService/PrepareSession", { session, title: { clear: "Incontro dimenticato" }, kind: "SESSION_KIND_MEETING", startsAt: new Date(Date.now() - 21 * 86_400_000).toISOString(), minutes: 90 });
+  await call("SessionService/PrepareSession", { session, title: { clear: "Incontro dimenticato" }, kind: "SESSION_KIND_MEETING", startsAt: timeIn(-21 * day), minutes: 90 });
   await turn(lead, "/");
   await lead.getByRole("link", { name: "Di' com'è finito l'incontro Incontro dimenticato" }).waitFor();
   assert.equal(await lead.locator("#next ~ .row", { hasText: "Incontro dimenticato" }).count(), 0);

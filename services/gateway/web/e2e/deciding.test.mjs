@@ -1,18 +1,13 @@
 // Deciding in a real browser against the real program: the guide, proxy, a line that breaks in mid-vote, a late ballot, two
 // tabs, consent in two rounds, what became of it; and the roles on the screen are those of the exported minutes.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
 import { after, before, test } from "node:test";
 import { beginVote } from "./console.mjs";
 import { inspect, inspectInEachLanguage, photograph, turn } from "./screens.mjs";
-import { becomes, initiative, open, read, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
+import { audit, becomes, initiative, open, read, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 import { gather } from "./group.mjs";
 import { recordTimers, showsLater } from "./timers.mjs";
 
-const program = resolve(import.meta.dirname, process.env.TAVOLO_BIN ?? "../../../../tavolo");
 let tavolo, browser, group, lead, ada;
 const complaints = [];
 
@@ -438,10 +433,7 @@ test("Closing a vote by consent says that silence is no agreement", async () => 
 
 test("The roles on the screen are those of the exported minutes", async () => {
   const { file } = await tavolo.call("MinutesService/ExportMinutes", { workspace, session: group.session });
-  const dir = mkdtempSync(join(tmpdir(), "tavolo-minutes-")), path = join(dir, "minutes.json");
-  writeFileSync(path, Buffer.from(file, "base64"));
-  const audited = JSON.parse(execFileSync(program, ["audit", path, "--format", "json"], { encoding: "utf8" }));
-  rmSync(dir, { recursive: true });
+  const audited = await audit(Buffer.from(file, "base64"));
   const { decisions } = await tavolo.call("RoleService/ListRoles", { workspace, initiative, session: group.session, caughtUp: true });
   const plain = (list, session) => Object.fromEntries(list.map((d) => [d.id, Object.fromEntries(d.roles.map((r) => [r.who, [r.role, r.reason, r.power ?? "", [...(r.flags ?? [])].sort().join()].join(" ")]))]));
   const [shown, told] = [plain(decisions), plain(audited.decisions)];

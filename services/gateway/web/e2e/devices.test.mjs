@@ -2,6 +2,7 @@
 // as true as on any other, and what is typed on them is meant as it is on any other.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { now } from "./clock.mjs";
 import { everyCheck, turn } from "./screens.mjs";
 import { startProxy } from "./silent.mjs";
 import { becomes, initiative, open, read, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
@@ -198,7 +199,7 @@ for (const [where, minutes] of wrongDevices) test(`A device set to ${where} whos
     decision, charter: { rule: { method: "METHOD_MAJORITY", threshold: { majority: true }, base: "BASE_CAST", tie: "TIE_STATUS_QUO" }, ratification: "RATIFICATION_NONE" },
     electors: [ada.who, lead.who].map((participant) => ({ participant, standing: "STANDING_BINDING_VOTE", weight: "1", present: true })),
   });
-  const card = desk.locator(".decided", { hasText: where }), at = Date.now() + 5 * 60_000, hour = rome(at).slice(11);
+  const card = desk.locator(".decided", { hasText: where }), at = now() + 5 * 60_000, hour = rome(at).slice(11);
   await card.getByRole("button", { name: "Apri il voto" }).click();
   await card.getByText("Vale l'ora italiana.").waitFor();
   await card.getByLabel(/Il voto si chiude da solo/).fill(rome(at - 10 * 60_000));

@@ -1,6 +1,7 @@
 // A meeting that no one ended, and entries that come home after its minutes were approved.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { now, timeIn } from "./clock.mjs";
 import { foundCommittee, laptop, phone, withoutOfflineCopy } from "./committee.mjs";
 import { inspect } from "./screens.mjs";
 import { leaveAsReleased } from "./stored.mjs";
@@ -30,7 +31,7 @@ test("An end is confirmed with one tap, and late words become a note", async () 
   const { call, marta, prepare, hold } = await foundCommittee(tavolo, browser);
   const first = await prepare(["Gita"]);
   const { session } = first;
-  const startsAt = new Date(Date.now() - fiveDays).toISOString();
+  const startsAt = timeIn(-fiveDays);
   await call("SessionService/DescribeSession", { session, title: { clear: "Incontro di marzo" }, startsAt });
   await marta.context.request.post(`${tavolo.base}/tavolo.api.v1.SessionService/OpenSession`, {
     headers: { Origin: tavolo.base, "Tavolo-Written-In": session, "Tavolo-Written-Ago": `${fiveDays}` },
@@ -75,7 +76,7 @@ test("An end is confirmed with one tap, and late words become a note", async () 
     about: `entry:${session}`,
     text: clear,
     failed: true,
-    written: { session, at: Date.now() - fiveDays },
+    written: { session, at: now() - fiveDays },
   }));
   await leaveAsReleased(page, `tavolo-outbox:${account}`, left);
 

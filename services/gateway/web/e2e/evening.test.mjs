@@ -1,6 +1,7 @@
 // An evening of talk and agreement on one laptop: eight of nine people, two items, two agreements and one task.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { now } from "./clock.mjs";
 import { foundCommittee, hasCopy, laptop, phone, withoutOfflineCopy } from "./committee.mjs";
 import { activeItem, notesOf, readNotes } from "./console.mjs";
 import { everyCheck, inspect, inspectInEachLanguage, photograph, tidy } from "./screens.mjs";
@@ -216,7 +217,7 @@ test("On a phone without a connection the evening takes at most 15 taps, survive
       await page.getByText("L'incontro è chiuso, ma per ora solo qui.").waitFor();
       await button(page, "Chiudi e leggi il verbale").waitFor({ state: "detached" });
 
-      reconnectedAt = Date.now();
+      reconnectedAt = now();
       await page.context().setOffline(false);
       await page.getByText("L'incontro è chiuso, ma per ora solo qui.").waitFor({ state: "detached" });
       await page.goto(`${meeting}/minutes`);

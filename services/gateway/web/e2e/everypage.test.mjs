@@ -8,7 +8,7 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { after, before, test } from "node:test";
-import { dayIn } from "./days.mjs";
+import { day, dayIn, timeIn } from "./clock.mjs";
 import { evaluatorIn, startEvaluated } from "./evaluated.mjs";
 import { decision as closedVote, item, session as running } from "./room.mjs";
 import {
@@ -227,7 +227,7 @@ after(async () => {
 async function addSubjects(giulia, lia, liasBrowser) {
   const call = (method, request) => tavolo.call(method, { workspace, ...request });
   const text = (clear) => ({ clear });
-  const inDays = (n) => new Date(Date.now() + n * 86_400_000).toISOString();
+  const inDays = (n) => timeIn(n * day);
   const seats = [giulia, lia].map((participant) => ({ participant }));
   const holdVote = async (decision, question, charter, closes) => {
     await call("DecisionService/PoseDecision", { decision, item, question: text(question) });

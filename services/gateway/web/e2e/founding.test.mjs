@@ -1,6 +1,7 @@
 // A group from its first link to its end, on an empty installation.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { timeIn } from "./clock.mjs";
 import { hasCopy } from "./committee.mjs";
 import { beginElection } from "./console.mjs";
 import { handOver } from "./entering.mjs";
@@ -133,7 +134,7 @@ test("The room reads an election before it opens, and the group's quorum applies
 test("A request reads as not sent until the facilitator has sent it", async () => {
   const { decision, session } = ids;
   const selection = { marks: [{ option: "o1", number: 1 }] };
-  await call("QuestionnaireService/OpenInfluencePeriod", { closesAt: new Date(Date.now() + 9e9).toISOString() });
+  await call("QuestionnaireService/OpenInfluencePeriod", { closesAt: timeIn(9e9) });
   await call("DecisionService/CastBallots", { decision, ballots: [{ participant: liaId, selection }] });
   await call("DecisionService/CloseVoting", { decision });
   await call("SessionService/CloseSession", { session });

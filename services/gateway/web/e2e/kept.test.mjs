@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { daysLeft, now } from "./clock.mjs";
 import { foundCommittee, hasCopy, laptop } from "./committee.mjs";
 import { readNotes, writeNotes } from "./console.mjs";
 import { inspect, photograph } from "./screens.mjs";
@@ -54,7 +55,7 @@ test("A browser killed after Saved loses nothing", async (t) => {
 
   await until("the copy", () => hasCopy(page));
   const expires = await page.evaluate(async () => (await caches.match("/copy/meetings")).headers.get("Expires"));
-  assert.equal(Math.round((Date.parse(expires) - Date.now()) / 864e5), 180);
+  assert.equal(Math.round(daysLeft(Date.parse(expires))), 180);
 
   const text = Array.from({ length: 10 }, (_, n) => `Frase numero ${n + 1}.`).join("\n");
   await device.context.setOffline(true);
@@ -142,7 +143,7 @@ test("A released tab keeps entries until Tavolo answers", async (t) => {
 async function withDrafts(writer, path) {
   const page = await tabWithoutClient(writer);
   await page.setViewportSize(laptop);
-  await leaveAsReleased(page, `tavolo-draft:${writer.account}:/#words`, [Date.now(), "Parole a metà"]);
+  await leaveAsReleased(page, `tavolo-draft:${writer.account}:/#words`, [now(), "Parole a metà"]);
   await leaveAsReleased(page, `tavolo-past:${writer.account}:comitato`, {
     title: "Parole di marzo",
     people: [],

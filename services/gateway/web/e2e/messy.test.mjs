@@ -1,26 +1,21 @@
-// A meeting in which many things go wrong: it is moved, a typing error is corrected, a vote cancelled and repeated with
+// A meeting in which many things go wrong: a typing error is corrected, and a vote is cancelled and repeated with
 // another wording. During the vote one person arrives, one leaves, and the facilitator is replaced. Then a phone is
 // replaced, and the minutes are disputed. The recorded roles must equal those that `tavolo audit` computes from the
 // exported minutes.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
 import { after, before, test } from "node:test";
 import { gather } from "./group.mjs";
-import { becomes, initiative, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
+import { audit, becomes, initiative, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
-const program = resolve(import.meta.dirname, process.env.TAVOLO_BIN ?? "../../../../tavolo"),
-  wrong = "Chiudere il giardino la sera?",
+const wrong = "Chiudere il giardino la sera?",
   question = "Aprire il giardino la sera?";
 let tavolo, browser, group, decision;
 const pages = {};
 
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
-  group = await gather(tavolo, browser, { waits: true, startsAt: "2099-07-02T15:00:00Z" });
-  await arrive("giulia", ["more", "said", "when"]);
+  group = await gather(tavolo, browser);
+  await arrive("giulia", ["more", "said"]);
   await arrive("ada", ["more", "said", "decisions", "there"]);
 });
 after(async () => {
@@ -49,20 +44,6 @@ async function as(context, method, request) {
 const does = (who, method, request) => tavolo.callAs(group.contexts[who], method, { workspace, ...request });
 const cast = (who, decision, choice) =>
   does(who, "DecisionService/CastBallots", { decision, ballots: [{ participant: group.of[who], choice }] });
-async function openVote(page, about) {
-  await press(card(page, about), "Apri il voto");
-  await press(card(page, about), "Sì, apri il voto");
-  await card(page, about).getByText("Voti dati:").waitFor();
-}
-
-test("A moved meeting shows its old and its new day", async () => {
-  await pages.giulia.getByLabel("Giorno", { exact: true }).fill("2099-07-09");
-  await pages.ada.getByText(/L'incontro è spostato\. Prima era: 2 luglio 2099/).waitFor();
-  await pages.ada.getByText(/9 luglio 2099/).waitFor();
-  assert.equal(await pages.ada.getByRole("button", { name: "Sono qui" }).count(), 0, "nobody is there days before");
-  await group.begin();
-  await pages.ada.getByRole("button", { name: "Alza la mano" }).waitFor();
-});
 
 test("The facilitator corrects a typing error in somebody else's words", async () => {
   const { item, session, of, contexts } = group,
@@ -81,38 +62,32 @@ test("The facilitator corrects a typing error in somebody else's words", async (
   await said("ada", 1).getByText("La sera il giardino è buio.").waitFor();
 });
 
-test("A vote with a wrong question is cancelled and repeated", async () => {
-  const first = `${group.session}:sera`;
-  await call("DecisionService/PoseDecision", { decision: first, item: group.item, question: { clear: wrong } });
+// openVote opens a vote of those in the room. course.test.mjs cancels and repeats one on the screens.
+async function openVote(own, clear, repeats) {
+  const decision = `${group.session}:${own}`;
+  await call("DecisionService/PoseDecision", { decision, item: group.item, question: { clear }, repeats });
   await call("DecisionService/WriteCharter", {
-    decision: first,
+    decision,
     charter: {
       rule: { method: "METHOD_MAJORITY", threshold: { majority: true }, base: "BASE_CAST", tie: "TIE_STATUS_QUO" },
       ratification: "RATIFICATION_NONE",
       electorate: { rule: "ELECTORATE_RULE_HERE" },
     },
   });
-  await does("giulia", "DecisionService/OpenVoting", { decision: first });
+  await does("giulia", "DecisionService/OpenVoting", { decision });
+  return decision;
+}
+
+test("A participant whose vote was cancelled is told when she can vote again", async () => {
+  const first = await openVote("sera", wrong);
   await cast("ada", first, "CHOICE_AGAINST");
   await does("giulia", "DecisionService/CancelVoting", {
     decision: first,
     reason: { clear: "La domanda era al contrario." },
   });
   await card(pages.ada, wrong).getByText("La domanda era al contrario.").waitFor();
-  await press(card(pages.giulia, wrong), "Ricomincia con questa domanda");
-  await card(pages.giulia, wrong).locator("textarea").fill(question);
-  await press(card(pages.giulia, wrong), "Ricomincia");
-  await card(pages.ada).waitFor();
-  await becomes(
-    () => pages.giulia.getByRole("button", { name: "Ricomincia con questa domanda" }).count(),
-    0,
-    "it is begun again once",
-  );
-  assert.equal(await card(pages.ada, wrong).getByText("Puoi votare di nuovo.").count(), 0, "the vote is not open yet");
-  await openVote(pages.giulia, question);
+  decision = await openVote("ancora", question, first);
   await card(pages.ada, wrong).getByText("Puoi votare di nuovo.").waitFor();
-  const { items } = await call("SessionService/GetSession", { session: group.session });
-  decision = items.flatMap((i) => i.decisions ?? []).find((d) => d.question === question).id;
 });
 
 test("The ballot of a person who leaves still counts", async () => {
@@ -171,13 +146,7 @@ test("A new phone keeps Ada's seat and her vote", async () => {
 async function sameRoles() {
   const roles = await call("RoleService/ListRoles", { initiative, session: group.session, caughtUp: true });
   const { file } = await call("MinutesService/ExportMinutes", { session: group.session });
-  const dir = mkdtempSync(join(tmpdir(), "tavolo-messy-")),
-    path = join(dir, "minutes.json");
-  writeFileSync(path, Buffer.from(file, "base64"));
-  const audited = JSON.parse(
-    execFileSync(program, ["audit", path, "--format", "json"], { encoding: "utf8" }),
-  ).decisions;
-  rmSync(dir, { recursive: true });
+  const audited = (await audit(Buffer.from(file, "base64"))).decisions;
   const plain = (list) => list.map((d) => [d.id, d.roles.map((r) => [r.who, r.role, r.reason].join(" ")).sort()]);
   assert.equal(roles.decisions.length, 1, "a cancelled vote gives nobody a role");
   assert.deepEqual(plain(roles.decisions), plain(audited));

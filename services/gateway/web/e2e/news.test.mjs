@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { createECDH, randomBytes } from "node:crypto";
 import { createServer } from "node:http";
 import { after, before, test } from "node:test";
+import { timeIn } from "./clock.mjs";
 import { gather } from "./group.mjs";
 import { mailbox } from "./mailbox.mjs";
 import { everyCheck, inspect, photograph, settled, speak, turn } from "./screens.mjs";
@@ -48,7 +49,7 @@ after(async () => {
   push?.close();
 });
 
-const soon = (hours) => new Date(Date.now() + hours * 3_600_000).toISOString();
+const soon = (hours) => timeIn(hours * 3_600_000);
 
 test("an e-mail address is confirmed, notified once and deleted", async () => {
   const ada = await group.at("ada", "it", "/me?show=notices");

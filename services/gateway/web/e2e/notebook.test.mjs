@@ -1,6 +1,7 @@
 // The notebook beyond an ordinary evening: no word is lost, the other outcomes, and what members say about agreements.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { day, timeIn } from "./clock.mjs";
 import { foundCommittee, hasCopy, laptop, phone } from "./committee.mjs";
 import { activeItem, agree, fromMenu, notesOf, openVote, readNotes, turnTo, writeNotes } from "./console.mjs";
 import { inspect, photograph, tidy, turn } from "./screens.mjs";
@@ -248,7 +249,7 @@ test("An open questionnaire is offered for closing, and then shows its answers",
     title: { clear: "Serve una navetta?" },
     anonymity: "ANONYMITY_NAMED",
     respondents: "RESPONDENTS_GROUP",
-    closesAt: new Date(Date.now() + 86_400_000).toISOString(),
+    closesAt: timeIn(day),
     questions: [{ kind: "QUESTION_KIND_TEXT", text: { clear: "Perché?" } }],
   });
   const answers = [{ question: "q1", text: { clear: "Il sabato non c'è il bus." }, by: olga.participant }];

@@ -2,6 +2,7 @@
 // down for somebody is theirs to confirm or to change, and whoever holds a proxy sees after a reload what they cast with it.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { now } from "./clock.mjs";
 import { becomes, initiative, open, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 import { gather } from "./group.mjs";
 import { photograph, turn } from "./screens.mjs";
@@ -223,7 +224,7 @@ test("A person with two browsers has one vote and one answer about a day, and sa
   await phone.close();
 
   // A day for the next meeting: two browsers without a seat answer under one name.
-  const session = `${initiative}:tende`, days = [2, 3].map((n) => new Date(Math.ceil(Date.now() / 3_600_000) * 3_600_000 + n * 86_400_000).toISOString());
+  const session = `${initiative}:tende`, days = [2, 3].map((n) => new Date(Math.ceil(now() / 3_600_000) * 3_600_000 + n * 86_400_000).toISOString());
   await tavolo.call("SessionService/PrepareSession", { workspace, session, title: { clear: "Le tende" }, kind: "SESSION_KIND_MEETING" });
   await tavolo.call("SessionService/AskDates", { workspace, session, startsAt: days });
   const { dates } = await tavolo.call("SessionService/GetSession", { workspace, session });

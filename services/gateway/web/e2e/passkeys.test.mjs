@@ -2,6 +2,7 @@
 // second device with it and loses the first. A copied cookie opens nothing that concerns many people.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { timeIn } from "./clock.mjs";
 import { inspectInItalian, photograph, turn } from "./screens.mjs";
 import { enterAs, holds, open, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
@@ -118,7 +119,7 @@ test("A department that requires passkeys asks for one, and a copied cookie is n
       "AccountService/CreateToken": {
         name: "x",
         right: "TOKEN_RIGHT_FIGURES",
-        expiresAt: new Date(Date.now() + 1e9).toISOString(),
+        expiresAt: timeIn(1e9),
       },
       "MinutesService/ExportMinutes": { session: sessions[0].id },
     }))

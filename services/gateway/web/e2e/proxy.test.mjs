@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { after, before, test } from "node:test";
+import { day, now, timeIn } from "./clock.mjs";
 import { asHere, proxies, reserve, startProxy } from "./proxies.mjs";
 import { everyCheck } from "./screens.mjs";
 import { becomes, initiative, read, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
@@ -36,7 +37,7 @@ async function comeIn(tavolo, address, name, more = {}) {
   const me = await page.evaluate(async (request) => {
     const r = await fetch("/tavolo.api.v1.AccountService/Enter", { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(request) });
     return r.ok ? r.json() : Promise.reject(new Error(`${r.status} ${await r.text()}`));
-  }, { secret, name, constituency: "user", id: `019aa000-0000-7000-8000-${Date.now().toString(16).padStart(12, "0")}` });
+  }, { secret, name, constituency: "user", id: `019aa000-0000-7000-8000-${now().toString(16).padStart(12, "0")}` });
   return { context, page, who: me.memberships.find((m) => m.initiative === initiative).participant };
 }
 
@@ -66,7 +67,7 @@ for (const kind of everyCheck ? proxies : ["nginx"]) {
     const { context, page } = await comeIn(tavolo, at.address, "Ugo");
     const { sequence } = await tavolo.call("QuestionnaireService/OpenQuestionnaire", {
       workspace, questionnaire, title: { clear: "Racconta" }, anonymity: "ANONYMITY_NAMED", respondents: "RESPONDENTS_GROUP",
-      closesAt: new Date(Date.now() + 86_400_000).toISOString(),
+      closesAt: timeIn(day),
       questions: answers.map((_, i) => ({ kind: "QUESTION_KIND_TEXT", text: { clear: `Domanda ${i + 1}.` } })),
     });
     await page.goto(`${at.address}/ask/${workspace}/${questionnaire}?at=${sequence}`);

@@ -2,6 +2,7 @@
 // how many taps each task takes.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { timeIn } from "./clock.mjs";
 import { beginVote, finishVote, fromMenu } from "./console.mjs";
 import { gather } from "./group.mjs";
 import { accessible, inspect, photograph, settled, turn, unknown } from "./screens.mjs";
@@ -378,7 +379,7 @@ test("The room is accessible and readable in every language", async (t) => {
 test("After an hour without a break the facilitator is reminded", async () => {
   // Importing minutes creates a session that was opened an hour ago.
   const session = { id: "2026-07-03", title: "Incontro lungo", kind: "meeting" },
-    began = new Date(Date.now() - 61 * 60_000).toISOString(),
+    began = timeIn(-61 * 60_000),
     about = { title: "Orari del Centro diurno", scope: "area", area: "rehabilitation", stage: "design" },
     file = {
       format: "tavolo-minutes/1",

@@ -30,10 +30,11 @@ const unfinished = new Set(files.map((file) => basename(file)));
 let passed = 0;
 let failed = 0;
 tests.on("test:pass", ({ name, file, nesting, details }) => {
+  const seconds = details.duration_ms / 1000;
   if (nesting > 0) passed++;
   else if (unfinished.delete(name))
-    console.log(`passed ${name} (${files.length - unfinished.size} of ${files.length})`);
-  if (nesting === 1) took.push({ name, file, seconds: details.duration_ms / 1000 });
+    console.log(`passed ${name} in ${seconds.toFixed(0)} s (${files.length - unfinished.size} of ${files.length})`);
+  if (nesting === 1) took.push({ name, file, seconds });
 });
 tests.on("test:fail", ({ name, file, details }) => {
   if (details.error?.failureType === "subtestsFailed") return; // the failed subtest has been printed already

@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { day, timeIn } from "./clock.mjs";
 import { foundCommittee, phone } from "./committee.mjs";
 import { accessible, photograph } from "./screens.mjs";
 import { everythingStored, filesWith, leaveAsReleased, leaveInStore, unsentOn } from "./stored.mjs";
@@ -323,7 +324,7 @@ test("An answer without a name gets no draft", async (t) => {
   await call("QuestionnaireService/OpenQuestionnaire", {
     questionnaire,
     title: { clear: "Idee" },
-    closesAt: new Date(Date.now() + 7 * 864e5).toISOString(),
+    closesAt: timeIn(7 * day),
     anonymity: "ANONYMITY_ANONYMOUS",
     respondents: "RESPONDENTS_GROUP",
     questions: ["Che cosa manca?", "Che cosa va?"].map((clear) => ({ kind: "QUESTION_KIND_TEXT", text: { clear } })),

@@ -1,9 +1,9 @@
 // The second evening, which begins with what the first left open.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { dayIn } from "./clock.mjs";
 import { foundCommittee, hasCopy, laptop, phone, withoutOfflineCopy } from "./committee.mjs";
 import { activeItem, notesOf } from "./console.mjs";
-import { dayIn } from "./days.mjs";
 import { inspect, inspectInItalian, photograph, tidy } from "./screens.mjs";
 import { unsentOn } from "./stored.mjs";
 import { becomes, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";

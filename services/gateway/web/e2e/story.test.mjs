@@ -2,8 +2,8 @@
 // screens and their defaults, and calls no method of the API. Each test continues the one before.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { day, dayIn, daysLeft, flagsFor, now } from "./clock.mjs";
 import { activeItem, agree, endMeeting, markPresent, notesOf, openVote } from "./console.mjs";
-import { dayIn } from "./days.mjs";
 import { acceptInstallation, askToEnter, handOver, letIn } from "./entering.mjs";
 import { askInPrivate, endGroup, found } from "./founding.mjs";
 import { inspect, photograph } from "./screens.mjs";
@@ -25,7 +25,6 @@ const answers = {
 const members = Object.keys(answers).slice(1);
 const laptop = { width: 1280, height: 800 };
 const phone = { width: 360, height: 740 };
-const inDays = (n) => new Date(Date.now() + n * 864e5);
 
 const flags = [];
 let tavolo, browser, marta, paola, director, ada, ids, invitation;
@@ -415,10 +414,10 @@ test("The group votes on slips, and a wrong total is noticed before the close", 
 });
 
 test("After four months her phone is still signed in", async () => {
-  const cookies = (await ada.context().cookies()).filter(({ expires }) => expires * 1000 > inDays(122));
+  const cookies = (await ada.context().cookies()).filter(({ expires }) => daysLeft(expires * 1000) > 122);
   await ada.context().close();
   await tavolo.stop();
-  flags.push(`--clock-behind=-${122 * 24}h`, `--confirm-date=${inDays(122).toLocaleDateString("sv")}`);
+  flags.push(...flagsFor(now() + 122 * day));
   await tavolo.start();
   const context = await browser.newContext({ viewport: phone, storageState: { cookies, origins: [] } });
   ada = await open(context, tavolo.base, "/");

@@ -173,6 +173,7 @@ Ospedale;ospedale@example.it;Lazio;;no\n`;
     await answerQuestions(await browser.newContext(), `${tavolo.base}/rispondi`, answers, typed);
   }
 
+  await tavolo.call("RoleService/ListRoles", { workspace, caughtUp: true }); // a form's answers have no receipt to wait for
   await page.goto(result);
   const progress = await page.locator("main").innerText();
   assert.match(progress, /Tutte[\s\S]*3 su 4 \(75,0 %\)[\s\S]*600\.000 su 600\.000/);

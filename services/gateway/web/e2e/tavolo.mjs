@@ -3,12 +3,13 @@ import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { chromium } from "playwright-core";
+import { shareClock } from "./clock.mjs";
 import { findBrowser } from "./findbrowser.mjs";
 import { nowhere } from "./typed.mjs";
 
@@ -120,9 +121,18 @@ export async function startTavolo({ year, tour, demo = !year && !tour, more = []
   };
   const linkOf = (name) => new RegExp(`${name}, .* (http\\S+)`).exec(said)[1];
   await start();
-  // Until April, the demo's meetings are in the year before.
-  const yearOfTour = async () => (await call("RoleService/ListRoles", { workspace: "dsm-valle", decision: "casa:s2:d1" })).decisions[0].closedAt.slice(0, 4);
-  return { linkOf, yearOfTour, base, port, start, stop, kill, call, callAs, token, get link() { return link; }, end };
+  return { linkOf, base, port, start, stop, kill, call, callAs, token, get link() { return link; }, end };
+}
+
+// audit returns what `tavolo audit` finds in the content of a minutes file.
+export async function audit(minutes) {
+  const folder = mkdtempSync(join(tmpdir(), "tavolo-audit-")), path = join(folder, "minutes.json");
+  writeFileSync(path, minutes);
+  try {
+    return JSON.parse((await promisify(execFile)(program, ["audit", path, "--format", "json"], { maxBuffer: Infinity })).stdout);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
 }
 
 let entries = 0;
@@ -150,6 +160,7 @@ async function launch(executablePath, more = []) {
   const browser = await chromium.launch({ env: { ...process.env, TZ: "Europe/Rome" }, executablePath, args: [...flags, ...more] }), make = browser.newContext.bind(browser);
   browser.newContext = async ({ offlineCopy = Boolean(process.env.EVERY_CHECK), ...options } = {}) => {
     const context = await make({ reducedMotion: "reduce", locale: "it-IT", ...options }); // drawing animations costs processor time
+    await shareClock(context);
     // Without service workers, a facilitator's browser does not fetch the whole client for its copy.
     if (!offlineCopy) await context.addInitScript(() => delete Navigator.prototype.serviceWorker);
     return context;
@@ -166,6 +177,7 @@ export const startWholeBrowser = () => launch(findBrowser({ whole: true }));
 // Only a whole browser also writes its history and its tabs there.
 export async function startLaptop(profile, { whole = false, ...options } = {}) {
   const context = await chromium.launchPersistentContext(profile, { executablePath: findBrowser({ whole }), args: flags, reducedMotion: "reduce", locale: "it-IT", ...options });
+  await shareClock(context);
   const devtools = await context.browser().newBrowserCDPSession();
   const kill = async () => {
     const closed = new Promise((resolve) => context.once("close", resolve));

@@ -2,13 +2,13 @@
 // holds the same meetings online, through the API, and must get the same minutes and roles.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { day, flagsFor, now, setClock } from "./clock.mjs";
 import { foundCommittee, hasCopy, laptop } from "./committee.mjs";
 import { activeItem, agree, notesOf, readNotes, writeNotes } from "./console.mjs";
 import { inspect, photograph } from "./screens.mjs";
 import { holds, open, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
-const day = 864e5;
-const today = new Date().setUTCHours(15, 0, 0, 0);
+const today = new Date(now()).setUTCHours(15, 0, 0, 0);
 const [first, second, third] = [59, 31, 3].map((days) => today - days * day);
 
 const [trip, hours, coffee, party] = [
@@ -29,21 +29,12 @@ let tavolo, browser, room, twin, page;
 
 // comeTo sets the clocks of Tavolo and of the laptop's next page.
 async function comeTo(moment) {
-  const date = new Date(moment).toLocaleDateString("sv");
-  flags.splice(0, 2, `--clock-behind=${Math.max(0, Date.now() - moment)}ms`, `--confirm-date=${date}`);
+  flags.splice(0, 2, ...flagsFor(moment));
   await tavolo.stop();
   // A tab that is closing is no longer offline, and would date an entry by the old clock.
   await page?.close();
   await tavolo.start();
-  const cookie = { name: "behind", value: `${Math.max(0, Date.now() - moment)}`, url: tavolo.base };
-  await room.marta.context.addCookies([cookie]);
-}
-
-// setClockBack runs in each page. Playwright's clock would replace the timers too.
-function setClockBack() {
-  const behind = Number(/behind=(\d+)/.exec(document.cookie)?.[1] ?? 0);
-  const { now } = Date;
-  Date.now = () => now() - behind;
+  await setClock(room.marta.context, tavolo.base, moment);
 }
 
 // found prepares the first meeting of a committee, and nothing else.
@@ -68,11 +59,10 @@ async function found(name) {
 }
 
 before(async () => {
-  flags.push(`--clock-behind=${Date.now() - first + 2 * day}ms`);
+  flags.push(...flagsFor(first - 2 * day));
   [tavolo, browser] = await Promise.all([startTavolo({ demo: false, more: flags }), startBrowser()]);
   await tavolo.call("WorkspaceService/FoundWorkspace", { workspace, name: { clear: "DSM di prova" } });
   [room, twin] = [await found("room"), await found("twin")];
-  await room.marta.context.addInitScript(setClockBack);
 });
 after(async () => {
   await browser?.close();
@@ -135,7 +125,7 @@ async function beginTwin(number) {
 
 // The first meeting is on the laptop without having been opened, and has a guest.
 async function holdFirst() {
-  await room.marta.context.addCookies([{ name: "behind", value: `${Date.now() - first + day}`, url: tavolo.base }]);
+  await setClock(room.marta.context, tavolo.base, first - day);
   page = await open(room.marta.context, tavolo.base, "/", "it");
   await until("the copy", () => hasCopy(page, trip));
   await room.marta.context.setOffline(true);
@@ -289,7 +279,7 @@ async function recordOf({ initiative, call }, reader) {
 
 // At home the list of decisions sends all three.
 async function sendFromHome() {
-  await comeTo(Date.now());
+  await comeTo(now());
   await page.close();
   await room.marta.context.setOffline(false);
   await liftLid(`/w/${workspace}/i/room/decisions`);

@@ -84,10 +84,9 @@ async function followTour(readme, demo) {
 test("The demo's year of requests and answers prints on one page", async () => {
   const page = await (await browser.newContext()).newPage();
   await page.goto(tavolo.linkOf("Anna"));
-  const year = await tavolo.yearOfTour();
 
   for (const language of languages) {
-    await page.goto(`${tavolo.base}/w/dsm-valle/i/casa/answers?year=${year}&lang=${language}`);
+    await page.goto(`${tavolo.base}/w/dsm-valle/i/casa/answers?lang=${language}`);
     assert.ok((await page.locator(".board :is(tbody tr, li)").count()) > 0, "the page lists no request");
     const pdf = (await page.pdf({ preferCSSPageSize: true })).toString("latin1");
     assert.equal(pdf.match(/\/Type\s*\/Page\b/g).length, 1, `pages in ${language}`);

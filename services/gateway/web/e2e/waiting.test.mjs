@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { after, before, test } from "node:test";
+import { now } from "./clock.mjs";
 import { foundCommittee, hasCopy, laptop } from "./committee.mjs";
 import { notesOf, readNotes, writeNotes } from "./console.mjs";
 import { inspect, photograph } from "./screens.mjs";
@@ -125,7 +126,7 @@ async function whileReleased(work) {
 // keepReleasedCopy runs in a page, and stores the copy as that version did after each change.
 async function keepReleasedCopy({ name, path, copy }) {
   const html = `<h1>Il vecchio Tavolo</h1><script type="application/json" id="copy">${JSON.stringify(copy)}</script>`;
-  const headers = { "Content-Type": "text/html", Expires: new Date(Date.now() + 864e5).toUTCString() };
+  const headers = { "Content-Type": "text/html", Expires: new Date(globalThis.Date.now() + 864e5).toUTCString() };
   await (await caches.open(name)).put(path, new Response(html, { headers }));
 
   const script = trustedTypes.createPolicy("test", { createScriptURL: String }).createScriptURL("/notebook-worker.js");
@@ -146,7 +147,7 @@ test("What the client of c6e25ef3 left arrives whole, and that client never come
   const irene = members.find(({ name }) => name === "Irene").participant;
 
   const entry = (name, request, text, failed = true) => {
-    const written = { session, at: Date.now() };
+    const written = { session, at: now() };
     return {
       id: randomUUID().replace(/(?<=^.{14})4/, "7"),
       name,

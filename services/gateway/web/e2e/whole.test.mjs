@@ -6,19 +6,14 @@
 //
 // Other files test each of these steps by itself, so this one runs only with EVERY_CHECK=1.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
 import { after, before, test as always } from "node:test";
 import { found } from "./founding.mjs";
 import { request } from "playwright-core";
 import { endMeeting, markPresent } from "./console.mjs";
 import { turn } from "./screens.mjs";
-import { becomes, enterAs, open, startBrowser, startTavolo, until } from "./tavolo.mjs";
+import { audit, becomes, enterAs, open, startBrowser, startTavolo, until } from "./tavolo.mjs";
 
 const test = process.env.EVERY_CHECK ? always : () => {};
-const program = resolve(import.meta.dirname, process.env.TAVOLO_BIN ?? "../../../../tavolo");
 const user = "user", professional = "professional";
 // Giulia runs the meeting. Dina and Elio share a tablet. Carla is not there and gives Bruno her proxy.
 const everyone = {
@@ -283,11 +278,8 @@ const rolesOf = async (id) => (await roles()).find((d) => id.endsWith(`:${d.id}`
 
 test("The roles on record are those of the exported minutes", async () => {
   const { file } = await tavolo.call("MinutesService/ExportMinutes", { workspace, session });
-  const dir = mkdtempSync(join(tmpdir(), "tavolo-minutes-")), path = join(dir, "minutes.json");
-  writeFileSync(path, Buffer.from(file, "base64"));
-  const audited = JSON.parse(execFileSync(program, ["audit", path, "--format", "json"], { encoding: "utf8" })).decisions;
+  const audited = (await audit(Buffer.from(file, "base64"))).decisions;
   const exported = JSON.parse(Buffer.from(file, "base64").toString("utf8"));
-  rmSync(dir, { recursive: true });
   const plain = (list) => Object.fromEntries(list.map((d) => [d.id, { outcome: d.outcome?.replace("OUTCOME_", "").toLowerCase(), roles: Object.fromEntries(d.roles.map((r) => [r.who, [r.role, r.rule, r.reason, r.roleAtDecision ?? r.role_at_decision, r.power ?? "", r.shapley ?? "", String(r.pivotal ?? ""), [...r.flags ?? []].sort().join()].join(" ")])) }]));
   const onRecord = plain(await roles());
   assert.equal(Object.keys(onRecord).length, 10, "ten decisions");

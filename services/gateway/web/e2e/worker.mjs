@@ -3,6 +3,7 @@
 import { mkdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { after, describe } from "node:test";
+import { backToNoon } from "./clock.mjs";
 import { forgetTyped } from "./typed.mjs";
 
 const { files, taken } = JSON.parse(process.env.TAVOLO_BROWSER_TESTS);
@@ -21,6 +22,7 @@ const take = (file) => {
 for (const file of files) {
   if (!take(file)) continue;
   forgetTyped();
+  backToNoon();
   await new Promise((ended) => {
     describe(basename(file), async () => {
       try {
