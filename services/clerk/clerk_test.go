@@ -356,6 +356,18 @@ func TestClerkWaitsForItsOwnClock(t *testing.T) {
 	env.wantClosedOnce("dsm", "a:1:d", closesAt.Add(slow))
 }
 
+func TestClerkKeepsDeadlinesOfAFastClock(t *testing.T) {
+	t.Parallel()
+	env := newTestEnv(t, bus.Options{})
+	env.startLedger()
+	env.foundWorkspace("dsm")
+	fastClock := func() time.Time { return time.Now().Add(24 * time.Hour) }
+	env.startClerk(fastClock)
+
+	env.vote("dsm", fastClock().Add(shortDeadline), "a:1:d")
+	env.waitUntil("the vote closes", env.closed("dsm", "a:1:d"))
+}
+
 // A timer for an opening that the log does not have is retried, and an unreadable one is dropped. Neither may delay
 // other timers.
 func TestFailingTimerDelaysNoOther(t *testing.T) {

@@ -79,6 +79,13 @@ func (c *Clerk) consumeDueTimers(ctx context.Context) {
 	}
 }
 
+// setTimer brings a timer forward if the clerk's clock is ahead of the machine's, by which NATS fires it. It never puts
+// one back, because an early timer is postponed, and a late one would stay late.
+func (c *Clerk) setTimer(ctx context.Context, t timer, deadline time.Time) error {
+	ahead := max(0, time.Until(c.clock.Now().Round(0)))
+	return c.timers.set(ctx, t, deadline.Add(-ahead))
+}
+
 // handleTimer drops a timer that no longer applies, and postpones a timer whose deadline has not been reached.
 func (c *Clerk) handleTimer(msg *message.Message) error {
 	timer, err := decodeTimer(msg.Metadata.Get(messaging.KeySubject), msg.Payload)

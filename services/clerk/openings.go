@@ -115,7 +115,7 @@ func (c *Clerk) handleCommit(msg *message.Message) error {
 
 	timer, deadline, needsTimer := timerForCommit(ws, seq, commit)
 	if needsTimer {
-		if err := c.timers.set(msg.Context(), timer, deadline); err != nil {
+		if err := c.setTimer(msg.Context(), timer, deadline); err != nil {
 			return err
 		}
 		c.logger.Debug("clerk: set a deadline timer", "workspace", ws, "decision", timer.decision, "at", deadline)

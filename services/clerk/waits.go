@@ -37,5 +37,5 @@ func (c *Clerk) setLongWaitTimer(ctx context.Context, ws string, seq uint64, com
 		return false, nil
 	}
 
-	return true, c.timers.set(ctx, t, deadline)
+	return true, c.setTimer(ctx, t, deadline)
 }
