@@ -18,7 +18,9 @@ var machineClockUsers = map[string]string{
 	"gateway.go":            "it is the default of Options.Clock",
 	"requestlog.go":         "how long a request took",
 	"edge/proxyfaults.go":   "the pause between two warnings in the log",
-	"live/":                 "the pauses between pushes, and the timeouts of sockets",
+	"live/freshness.go":     "how long the views have been silent",
+	"live/hub.go":           "the pause between two warnings, and how long a topic has had no reader",
+	"live/topic.go":         "the pauses between pushes, and how long a topic has had no reader",
 	"internal/gatewaytest/": "the timeouts of tests",
 }
 

@@ -264,6 +264,7 @@ func (g *Gateway) startServing(limits Limits) (err error) {
 	options := g.options
 	g.hub, err = live.New(live.Config{
 		Conn: options.Conn, Logger: options.Logger, Limits: limits.Live, Replies: g.replies, Guard: g.guard, API: g.api,
+		Now: options.Clock,
 	})
 	if err != nil {
 		return err

@@ -84,18 +84,19 @@ func (f *viewLagTracker) update(report map[string]viewLag) (changed map[string]v
 
 // If the service has not responded for viewsSilenceLimit, it marks every up-to-date workspace as lagging, with code as
 // the reason. It returns the entries that changed.
-func (f *viewLagTracker) markUnresponsive(code string) (changed map[string]viewLag) {
+func (f *viewLagTracker) markUnresponsive(code string, now time.Time) (changed map[string]viewLag) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
 	changed = map[string]viewLag{}
-	if f.lastResponse.IsZero() || time.Since(f.lastResponse) < viewsSilenceLimit {
+	silence := time.Since(f.lastResponse)
+	if f.lastResponse.IsZero() || silence < viewsSilenceLimit {
 		return changed
 	}
 
 	for workspace, entry := range f.byWorkspace {
 		if !entry.isBehind() {
-			changed[workspace] = viewLag{behindSince: f.lastResponse, code: code}
+			changed[workspace] = viewLag{behindSince: now.Add(-silence), code: code}
 		}
 	}
 
@@ -118,7 +119,7 @@ func (h *Hub) watchFreshness() {
 
 		var changed map[string]viewLag
 		if err != nil {
-			changed = h.viewLags.markUnresponsive(decider.CodeOf(err))
+			changed = h.viewLags.markUnresponsive(decider.CodeOf(err), h.Now())
 		} else {
 			changed = h.viewLags.update(parseProgress(viewProgress))
 		}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"runtime/debug"
+	"time"
 
 	"github.com/nats-io/nats.go"
 
@@ -22,6 +23,8 @@ type Config struct {
 	Replies *reply.Replies
 	Guard   *access.Guard
 	API     *rpc.API
+	// Now is the clock of the gateway.
+	Now func() time.Time
 }
 
 // The channel must have a buffer of one. Several signals that arrive before the receiver wakes up count as one.
