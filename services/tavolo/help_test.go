@@ -155,7 +155,7 @@ func TestHelpHasItalianTranslations(t *testing.T) {
 // system, or on the way to a server.
 func TestCommandLineErrorsAreInItalian(t *testing.T) {
 	t.Setenv("TAVOLO_LANG", "it")
-	serverLog := regexp.MustCompile(`(?m)^time=.*$`) // it is always English
+	serverLog := regexp.MustCompile(`(?m)^time=.* rotated the key encryption key .*$`) // in a new month; logs are English
 
 	for typed, want := range map[string]string{
 		"why":                               "manca \"<decisione> <chi>\"",

@@ -139,15 +139,15 @@ func TestMergedBrowsersReadOnlyTheirOwnAnswers(t *testing.T) {
 			Answers: []*commandv1.GivenAnswer{{Question: "q1", By: seat(name), Text: ClearText("idea-" + name)}},
 		}).Sequence
 	}
-	withoutDrafts := func(browser *Browser) *http.Client {
+	withoutDrafts := func(browser *Browser) *Browser {
 		client, root := NewPhone(), MustURL(t, server)
 		client.Jar.SetCookies(root, browser.Client.Jar.Cookies(root))
-		return client
+		return &Browser{Server: server, Client: client}
 	}
 	expectAnswer := func(reader, author string) {
 		t.Helper()
-		address := fmt.Sprintf("%s/ask/%s/%s?at=%d", server.URL(), DSM, questionnaire, sequence)
-		tab := OpenTab(t, withoutDrafts(browsers[reader]), address)
+		address := fmt.Sprintf("/ask/%s/%s?at=%d", DSM, questionnaire, sequence)
+		tab := withoutDrafts(browsers[reader]).OpenTab(address)
 		if len(tab.All("button", "value", "change")) > 0 {
 			tab.Do("change")
 		}

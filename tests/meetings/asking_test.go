@@ -42,11 +42,10 @@ func startAsking(t *testing.T) *askingGroup {
 	return group
 }
 
-// open opens a page once the views have the whole log. W in its path stands for the workspace.
+// open opens a page. W in its path stands for the workspace.
 func (g *askingGroup) open(device *Browser, path string) *Tab {
 	g.T.Helper()
-	g.AwaitViews()
-	return OpenTab(g.T, device.Client, g.URL+strings.Replace(path, "/W/", "/"+g.Room.Workspace+"/", 1))
+	return device.OpenTab(strings.Replace(path, "/W/", "/"+g.Room.Workspace+"/", 1))
 }
 
 func (g *askingGroup) ask(id string, anonymity eventv1.Anonymity, questions ...*commandv1.NewQuestion) {

@@ -36,13 +36,11 @@ func TestCoding_HidesRolesUntilFinished(t *testing.T) {
 	}, http.StatusUnprocessableEntity)
 
 	body, sample, status := "", "", 0
-	// Retry: the sample uses the record of a moment ago, and this server is new.
-	for ; !strings.Contains(body, "Decision 1 of 3"); time.Sleep(PollPause) {
-		if t.Context().Err() != nil {
-			t.Fatalf("the coding did not begin:\n%s", body)
-		}
+	Until(t, "the record of a moment ago, from which a sample is drawn, has the examples", func() bool {
+		time.Sleep(PollPause)
 		body, sample, status = eva.Page(start, url.Values{"do": {"begin"}, "n": {"3"}, "who": {"users:strict"}})
-	}
+		return strings.Contains(body, "Decision 1 of 3")
+	})
 
 	if status != http.StatusOK || !strings.Contains(sample, "seed=") {
 		t.Fatalf("the coding began with %d at %s, want 200 and a seed in the address:\n%s", status, sample, body)

@@ -409,8 +409,9 @@ func (r *yearReading) calendar() {
 		switch due, done := o.work(); {
 		case o.progress() == "waiting":
 			r.expect(o, event, "Deadline:", "DTSTART;VALUE=DATE:"+o.sentAt().AddDate(0, 0, 30).Format("20060102"))
-			if r.now.Truncate(oneDay).Sub(o.sentAt()) >= oneDay { // a calendar counts until its last midnight
-				r.expect(o, event, "No answer for")
+			hasWaited := r.now.Truncate(oneDay).Sub(o.sentAt()) >= oneDay // a calendar counts until its last midnight
+			if strings.Contains(event, "No answer for") != hasWaited {
+				r.errorf("%s: got %q, want the length of the wait: %t", o.mark, event, hasWaited)
 			}
 		case due != "" && !done:
 			r.expect(o, event, "Deadline:", "DTSTART;VALUE=DATE:"+strings.ReplaceAll(due, "-", ""))

@@ -63,7 +63,7 @@ func (srv *exchangeServer) checkForms(pattern string, parameters map[string][]st
 
 	for _, path := range PathsFor(pattern, parameters) {
 		for _, reader := range []string{"facilitator", "member", "administrator", "evaluator"} {
-			open := func() *Tab { return OpenTab(srv.T, srv.group.readers[reader], srv.URL+path+query) }
+			open := func() *Tab { return srv.browserOf(reader).OpenTab(path + query) }
 			page := open()
 			shape := pattern + formShapes(page)
 			if page.Status != http.StatusOK || len(page.All("form", "method", "post")) == 0 || seen[shape] {

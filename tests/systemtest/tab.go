@@ -16,7 +16,7 @@ import (
 // Tab is a browser's tab without JavaScript. It sends forms by the rules of HTML, so it knows nothing of Tavolo's.
 type Tab struct {
 	T       *testing.T
-	client  *http.Client
+	browser *Browser
 	Address *url.URL
 	Status  int
 	// Method is that of the request which a reload repeats.
@@ -25,10 +25,11 @@ type Tab struct {
 	elements []*html.Node // in the order of the page
 }
 
-func OpenTab(t *testing.T, client *http.Client, address string) *Tab {
-	t.Helper()
-	page := &Tab{T: t, client: client}
-	page.send(http.MethodGet, address, "", "")
+// OpenTab opens a path on the device's server. Like the device, the tab waits for the views after each form.
+func (b *Browser) OpenTab(path string) *Tab {
+	b.Server.T.Helper()
+	page := &Tab{T: b.Server.T, browser: b}
+	page.send(http.MethodGet, b.Server.URL()+path, "", "")
 	return page
 }
 
@@ -39,7 +40,11 @@ func (p *Tab) send(method, address, contentType, body string) {
 	if p.Address != nil {
 		headers = append(headers, "Origin", "http://"+p.Address.Host, "Referer", p.Address.String())
 	}
-	response, content := MustSend(p.T, p.client, method, address, body, headers...)
+	response, content := MustSend(p.T, p.browser.Client, method, address, body, headers...)
+	if method == http.MethodPost {
+		p.browser.awaitViews("")
+	}
+
 	root, err := html.Parse(bytes.NewReader(content))
 	if err != nil {
 		p.T.Fatal(err)

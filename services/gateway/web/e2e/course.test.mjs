@@ -65,6 +65,14 @@ test("A vote opened by mistake is cancelled, and begun again with other words", 
   assert.ok(!again.plannedElectors.some((e) => e.proxy), "Carla gave her proxy for the first question only");
   await press(card(lead, right), "Butta via questa domanda");
   await card(lead, right).waitFor({ state: "detached" });
+  const third = "Aprire il giardino il sabato?";
+  await press(card(lead, wrong), "Ricomincia con questa domanda");
+  await card(lead, wrong).locator("textarea").fill(third);
+  await press(card(lead, wrong), "Ricomincia");
+  await press(card(lead, third), "Apri il voto");
+  await press(card(lead, third), "Sì, apri il voto");
+  await card(lead, third).getByText("Voti dati:").waitFor();
+  await call("DecisionService/CancelVoting", { decision: (await decided(third)).id, reason: { clear: "Basta così." } });
   const { decisions = [] } = await call("RoleService/ListRoles", { initiative, session: group.session.split(":")[1] });
   assert.ok(!decisions.some((d) => d.decision === first), "nobody had a role in it");
   const { findings = [] } = await call("EvidenceService/ListFindings", {});

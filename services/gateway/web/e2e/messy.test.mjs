@@ -14,7 +14,7 @@ const pages = {};
 
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
-  group = await gather(tavolo, browser);
+  group = await gather(tavolo, browser, { waits: true });
   await arrive("giulia", ["more", "said"]);
   await arrive("ada", ["more", "said", "decisions", "there"]);
 });
@@ -44,6 +44,11 @@ async function as(context, method, request) {
 const does = (who, method, request) => tavolo.callAs(group.contexts[who], method, { workspace, ...request });
 const cast = (who, decision, choice) =>
   does(who, "DecisionService/CastBallots", { decision, ballots: [{ participant: group.of[who], choice }] });
+
+test("A page that is open before the meeting offers the hand when it begins", async () => {
+  await group.begin();
+  await pages.ada.getByRole("button", { name: "Alza la mano" }).waitFor();
+});
 
 test("The facilitator corrects a typing error in somebody else's words", async () => {
   const { item, session, of, contexts } = group,
