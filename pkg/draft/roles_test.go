@@ -81,6 +81,11 @@ func TestSuggestions_AreJoinedAndRanked(t *testing.T) {
 		"Prendiamo atto della decisione del direttore.":                                   "[1 likely]",
 		"Olga Fonte ha deciso di chiudere il laboratorio.":                                "[1 likely]",
 		"La direzione comunica che il bus del sabato è soppresso.":                        "[1 likely]",
+		"I consiglieri approvano il bilancio.":                                            "[1 likely]",
+		"Dopo la pausa, i membri decidono di comprare una tenda.":                         "[1 likely]",
+		"I familiari concordano di aprire il sabato.":                                     "[1 likely]",
+		"Tutti i presenti approvano la gita.":                                             "[1 likely]",
+		"I consiglieri comunali approvano il bilancio.":                                   "[1 quiet]",
 		"Ada ricorda che il Comune ha approvato il bilancio l'anno scorso.":               "[1 quiet]",
 		"Leo propone una gita al lago.\nFavorevoli 6.\nAda propone di cambiare le sedie.": "[2 likely] [1 quiet]",
 	} {

@@ -43,7 +43,7 @@ func (b *draftBuilder) joinPieces(doc outline, meeting meetingGroup) {
 
 	for _, pieces := range decisions {
 		isLikely := slices.ContainsFunc(pieces, func(piece *apiv1.UnusedText) bool {
-			return reportsDecision(piece.Words, meeting) || reportsRequestOrOutsideDecision(piece.Words)
+			return reportsDecision(withMeetingAsSubject(piece.Words), meeting) || reportsRequestOrOutsideDecision(piece.Words)
 		})
 		for _, piece := range pieces {
 			piece.Likely = isLikely
@@ -72,6 +72,14 @@ func continuesDecision(before []*apiv1.UnusedText, text string) bool {
 		return !hasResult && proposalPattern().MatchString(before[0].Words)
 	}
 	return lastWordIn(text) != eventv1.LastWord_LAST_WORD_UNSPECIFIED && !statesResult(text)
+}
+
+// membersPattern matches a name for people who may be the whole meeting, or only some of it.
+var membersPattern = lazy(`(?i)\b(?:(?:tutti )?i (?:consiglieri|membri|familiari)(?: presenti)?|tutti i presenti)\b`)
+
+// withMeetingAsSubject reads such a name as the meeting. That is good enough for a suggestion, which a person checks.
+func withMeetingAsSubject(text string) string {
+	return membersPattern().ReplaceAllString(text, "i presenti")
 }
 
 // reportsDecision reports whether a sentence has votes, or a deciding verb that is not clearly another body's.
