@@ -102,10 +102,16 @@ func (p *importPlan) correctSessionDetails(recorded *File) {
 	p.add("session", p.openedAt, command)
 }
 
+// changesDay reports whether the file gives the meeting another day, which its decisions and contributions must follow.
+func (p *importPlan) changesDay() bool {
+	return formatDay(p.file.Session.OpenedAt) != formatDay(p.baseline.Session.Session.OpenedAt)
+}
+
 func (p *importPlan) correctContributions(item, recorded Item, path string) {
 	// Take the file's contributions, but do not overwrite a text that was corrected or removed in Tavolo.
 	contributions, _ := p.baseline.withProtectedTexts(item, recorded.Contributions)
-	if !equalJSON(contributions, recorded.Contributions) {
+	isRedated := p.changesDay() && len(contributions) > 0 && len(p.baseline.HeldHere) == 0
+	if isRedated || !equalJSON(contributions, recorded.Contributions) {
 		p.add(path, p.openedAt, &commandv1.CorrectContributions{
 			Workspace: p.workspaceID(), Item: p.itemID(item.ID), Session: p.sessionID(),
 			Contributions: p.contributionMessages(contributions),
@@ -127,7 +133,8 @@ func (p *importPlan) correctDecision(itemIndex, decisionIndex int, recorded reco
 	fileDecision.Disputes = recorded.Disputes // importing a file never changes recorded disputes
 	fileDecision.CorrectedBecause = recorded.CorrectedBecause
 	fileDecision.Acts = recorded.Acts // compared by mergeActs
-	isRestUnchanged := changedSources == nil && item.ID == recorded.itemID &&
+	isRedated := p.changesDay() && !slices.Contains(p.baseline.HeldHere, fileDecision.ID)
+	isRestUnchanged := changedSources == nil && !isRedated && item.ID == recorded.itemID &&
 		equalJSON(recorded.Decision, fileDecision) && p.sameVoterAffiliations(fileDecision)
 
 	inFile := &item.Decisions[decisionIndex]
