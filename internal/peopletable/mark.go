@@ -76,6 +76,10 @@ func (p *person) wasInRoom(d *Decision) bool {
 	}
 
 	seat := p.seats[d.Meeting]
+	if seat.Untimed && d.Vote.IsRecordedWhole() {
+		return false
+	}
+
 	cameAt, leftAt := seat.CameAt, seat.LeftEarlyAt()
 	if cameAt.IsZero() && !seat.Left {
 		cameAt = seat.MovedAt

@@ -18,7 +18,7 @@ var unencrypted = map[protoreflect.Name]string{
 	"id":         "random", "correlation": "random", "causation": "random", "aggregate": "a word of ours", "aggregate_id": "an id",
 	"participant": "a pseudonym", "by": "a pseudonym", "entered_by": "a pseudonym", "proposed_by": "a pseudonym", "precommitted_by": "a pseudonym", "owner": "a pseudonym",
 	"objector": "a pseudonym", "took_part": "pseudonyms", "implementer": "a pseudonym", "chair": "a pseudonym", "holder": "a pseudonym", "tutor": "a pseudonym", "among": "pseudonyms", "with": "a pseudonym",
-	"to": "a pseudonym", "veto": "pseudonyms", "requires_for": "pseudonyms", "mandate": "an id that the author of a minutes file chose",
+	"to": "a pseudonym", "by_outcome": "a pseudonym", "veto": "pseudonyms", "requires_for": "pseudonyms", "mandate": "an id that the author of a minutes file chose",
 	"item": "an id", "items": "ids", "session": "an id", "decision": "an id", "repeats": "an id",
 	"letter": "an id", "requests": "ids", "reminders": "ids",
 	"from_item": "an id", "in_place_of": "an id", "texts_in": "random",

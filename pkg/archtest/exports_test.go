@@ -16,15 +16,22 @@ import (
 
 // admittedExports gives the reason for each exported name that testdata/exports.txt lacks.
 var admittedExports = map[string]string{
-	"backup.Store.Leftovers":                     "the command names folders whose pattern only the store knows",
-	"domain/decision.Room.SamePeopleAs":          "a correction must not change who voted or agreed",
-	"domain/evidence.RequestCounts.CalledOff":    "evaluators see these requests counted beside the others",
-	"domain/initiative.Member.EnrolledAt":        "approved minutes must not take a member who returns for a newcomer",
-	"domain/item.Wording.ProposedBy":             "an import recognises an older file by its item's title and proposer",
-	"domain/session.Adoption.HasFormerRoleNames": "approved minutes keep the words that the group approved",
-	"domain/session.State.PastFrom":              "the views store when imported minutes without an end become past",
-	"domain/session.State.PhaseAt":               "rules and views must agree on whether such a meeting is past",
-	"minutes.ItemsWithOtherTitle":                "the importer warns with the same comparison that decides the commands",
+	"backup.Store.Leftovers":                           "the command names folders whose pattern only the store knows",
+	"domain/decision.Room.SamePeopleAs":                "a correction must not change who voted or agreed",
+	"domain/decision.Removal.Miscounted":               "the minutes say why a count of slips is gone",
+	"domain/decision.State.CorrectPresence":            "one command corrects the attendance and the outcomes, which are other aggregates",
+	"domain/decision.State.Correctable":                "the views tell the notebook what the rules allow",
+	"domain/decision.State.CorrectedTotals":            "the views withhold totals that would reveal a ballot",
+	"domain/evidence.RequestCounts.CalledOff":          "evaluators see these requests counted beside the others",
+	"domain/initiative.Member.EnrolledAt":              "approved minutes must not take a member who returns for a newcomer",
+	"domain/item.Wording.ProposedBy":                   "an import recognises an older file by its item's title and proposer",
+	"domain/session.Adoption.HasFormerRoleNames":       "approved minutes keep the words that the group approved",
+	"domain/session.AttendanceCorrection.OnlyOutcomes": "the annex must not say that a listed person was added",
+	"domain/session.Seat.Untimed":                      "the table of people must not guess from times that a correction has voided",
+	"domain/session.State.WrittenLater":                "the meeting's outcomes take their day and their mark from it",
+	"domain/session.State.PastFrom":                    "the views store when imported minutes without an end become past",
+	"domain/session.State.PhaseAt":                     "rules and views must agree on whether such a meeting is past",
+	"minutes.ItemsWithOtherTitle":                      "the importer warns with the same comparison that decides the commands",
 }
 
 // Other programs may rely on every name below pkg/, so a name that is released can never be removed.

@@ -33,7 +33,8 @@ func PublicFigures(view *apiv1.DecisionView) disclosure.Figures {
 }
 
 func hasFinalTotals(view *apiv1.DecisionView) bool {
-	return view.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED && view.Corrections == 0
+	return view.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED &&
+		view.CorrectedTotals.StayPublic(int(view.Corrections))
 }
 
 // publishableFigures returns the totals of a vote that may be published under the given privacy thresholds. The result

@@ -47,6 +47,10 @@ func TestDrawnMeetingsRevealNoSide(t *testing.T) {
 		t.Parallel()
 		group.newExchange(t, rand.New(rand.NewPCG(0, 54)), 4, 3).playAbsence()
 	})
+	t.Run("mends", func(t *testing.T) {
+		t.Parallel()
+		group.newExchange(t, rand.New(rand.NewPCG(0, 54)), 3, 3).playMends()
+	})
 
 	for seed := range uint64(1 + *exchangeSeeds) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

@@ -81,6 +81,10 @@ func TestExchangedSecretsChangeNothingForReaders(t *testing.T) {
 	t.Parallel()
 
 	table, group := readPromises(t), prepareGroup(t)
+	t.Run("mended ballots", func(t *testing.T) {
+		t.Parallel()
+		group.compareMendedBallots(t)
+	})
 	for seed := range uint64(1 + *exchangeSeeds) {
 		for _, promise := range exchanges {
 			readers := table.readersWithoutRight(promise.column, promise.speaker == thirdPerson)

@@ -22,8 +22,15 @@ func (g *preparedGroup) parameters() map[string][]string {
 
 func (srv *exchangeServer) readAll(reader string) map[string]string {
 	srv.T.Helper()
+	return srv.readAbout(reader, exchangeDecisions...)
+}
 
-	sources := srv.ReadEverything(srv.group.readers[reader], "en", srv.group.parameters())
+func (srv *exchangeServer) readAbout(reader string, decisions ...string) map[string]string {
+	srv.T.Helper()
+
+	parameters := srv.group.parameters()
+	parameters["decision"] = decisions
+	sources := srv.ReadEverything(srv.group.readers[reader], "en", parameters)
 	pseudonyms := numberPeople(srv.group.people)
 	for source, text := range sources {
 		sources[source] = strings.ReplaceAll(pseudonyms.Replace(text), srv.Node.Gateway.Addr(), "HOST")

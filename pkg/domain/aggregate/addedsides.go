@@ -1,6 +1,9 @@
 package aggregate
 
 import (
+	"cmp"
+
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider"
@@ -67,6 +70,27 @@ func awaitSides(
 
 	areRolesHidden := vote.Decision.Phase != decision.Closed || !meeting.Session.IsReleased()
 	return addedSidesEvents(recorded, lateSides(meeting.Session, group.Initiative, areRolesHidden))
+}
+
+// mendedSides returns the facts that give the attendance the sides that were changed before an open meeting's first
+// outcome. The outcome takes its sides from the group, and the two must agree.
+func mendedSides(vote *Aggregate, load Load) (facts []proto.Message, err error) {
+	groupKey, _ := vote.InitiativeKey()
+	group, groupErr := load(groupKey)
+	meeting, meetingErr := load(vote.sessionKey())
+	if err := cmp.Or(groupErr, meetingErr); err != nil || meeting.Session.Phase != session.Open || len(meeting.Session.Votes) > 0 {
+		return nil, err
+	}
+
+	for _, seat := range meeting.Session.Seats {
+		side, isMember := group.Initiative.LookUpMember(seat.Participant)
+		if isMember && seat.Capacity != (decision.Capacity{}) && seat.Capacity != side && seat.SpeaksFor+side.SpeaksFor == "" {
+			facts = append(facts, &eventv1.CapacityNoted{
+				Participant: seat.Participant, Constituency: side.Constituency, EmployedByDepartment: side.EmployedByDepartment,
+			})
+		}
+	}
+	return facts, nil
 }
 
 // sessionsGettingSides returns the ids of the sessions in which a command can add a side, or end the wait for one.

@@ -7,9 +7,11 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/sideroles"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/domain/role"
 	"tavolo/pkg/domain/session"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -26,18 +28,30 @@ func correctAttendance(
 		}
 	}
 
-	active, err := activeInRoom(meeting, group, load)
+	active, err := activeInRoom(meeting, group, correction.ByOutcome.GetParticipant(), load)
 	if err != nil {
 		return nil, err
 	}
 
 	tookPart := func(participant string) bool { return active[participant] }
-	return sessionAsWritten(meeting, cmd).CorrectAttendance(
+	events, err := sessionAsWritten(meeting, cmd).CorrectAttendance(
 		correction, group.LookUpPerson, tookPart, cmp.Or(cmd.OccurredAt, timestamppb.New(now)))
+	if err != nil || correction.ByOutcome == nil {
+		return events, err
+	}
+
+	changes, err := correctOutcomes(meeting, cmd, events, load, now)
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(events, func(e *eventv1.Event) bool {
+		return len(changes) == 0 && e.GetAttendanceCorrected() != nil && len(e.GetAttendanceCorrected().Seats) == 0
+	}), nil
 }
 
-// activeInRoom returns the people whose ballot, advice or words show that they were at the meeting.
-func activeInRoom(meeting *Aggregate, group *initiative.State, load Load) (map[string]bool, error) {
+// activeInRoom returns the people whose ballot, advice or words show that they were at the meeting. The ballots that
+// the note-taker entered for doubted in shows of hands show nothing, because they follow from the attendance.
+func activeInRoom(meeting *Aggregate, group *initiative.State, doubted string, load Load) (map[string]bool, error) {
 	active := map[string]bool{}
 	for _, key := range voteKeys(meeting) {
 		vote, err := load(key)
@@ -45,8 +59,10 @@ func activeInRoom(meeting *Aggregate, group *initiative.State, load Load) (map[s
 			return nil, err
 		}
 		for _, elector := range vote.Decision.Electors {
-			if elector.Proxy == nil && hasVotedOrAdvised(vote.Decision, elector.Participant) {
-				active[group.CanonicalID(elector.Participant)] = true
+			person := group.CanonicalID(elector.Participant)
+			isAssumed := person == doubted && vote.Decision.ShowOfHands && !vote.Decision.Ballots[elector.Participant].SignedIn()
+			if elector.Proxy == nil && !isAssumed && hasVotedOrAdvised(vote.Decision, elector.Participant) {
+				active[person] = true
 			}
 		}
 	}
@@ -66,22 +82,15 @@ func activeInRoom(meeting *Aggregate, group *initiative.State, load Load) (map[s
 	return active, nil
 }
 
-// removeFromAgreements corrects the decisions without a vote, which took those present from the attendance list. Each
-// correction is dated at its decision, so that no earlier "as of" gives a role to a person who was never there.
-func removeFromAgreements(meeting *Aggregate, ownEvents []*eventv1.Event, load Load) (changes []SideEffect, err error) {
-	initiativeKey, _ := meeting.InitiativeKey()
-	group, err := load(initiativeKey)
+// correctOutcomes returns what a corrected attendance does to the outcomes, which took their people from it. Each
+// correction is dated at its outcome, so that no earlier "as of" gives a role to a person who was never there.
+func correctOutcomes(
+	meeting *Aggregate, cmd *commandv1.Command, ownEvents []*eventv1.Event, load Load, now time.Time,
+) (changes []SideEffect, err error) {
+	c, err := newPresenceCorrection(meeting, cmd, ownEvents, load, now)
 	if err != nil {
 		return nil, err
 	}
-
-	absent := map[string]bool{}
-	for _, event := range ownEvents {
-		for _, seat := range event.GetAttendanceCorrected().GetSeats() {
-			absent[group.Initiative.CanonicalID(seat.Participant)] = seat.Absent
-		}
-	}
-	wasAbsent := func(participant string) bool { return absent[group.Initiative.CanonicalID(participant)] }
 
 	for _, key := range voteKeys(meeting) {
 		vote, err := load(key)
@@ -89,16 +98,134 @@ func removeFromAgreements(meeting *Aggregate, ownEvents []*eventv1.Event, load L
 			return nil, err
 		}
 
-		facts, err := vote.Decision.RemoveAbsent(wasAbsent)
+		events, err := c.eventsOf(vote)
 		if err != nil {
 			return nil, err
 		}
-		if len(facts) > 0 {
-			changes = append(changes, SideEffect{key, decider.Events(timestamppb.New(vote.Decision.ClosedAt), facts...)})
+		if len(events) > 0 {
+			changes = append(changes, SideEffect{key, events})
+		}
+
+		if vote.Decision.IsAdopted() && !vote.after(events).Decision.IsAdopted() {
+			dropped, err := takeBackTasks(vote, load, cmp.Or(cmd.OccurredAt, timestamppb.New(now)))
+			if err != nil {
+				return nil, err
+			}
+			changes = append(changes, dropped...)
 		}
 	}
 
 	return changes, nil
+}
+
+// presenceCorrection is a CorrectAttendance that its meeting has accepted.
+type presenceCorrection struct {
+	cmd                  *commandv1.Command
+	before, after, group *Aggregate
+	room                 decision.Room
+	// absent has the people whom it takes off the list.
+	absent map[string]bool
+	load   Load
+	now    time.Time
+}
+
+func newPresenceCorrection(
+	meeting *Aggregate, cmd *commandv1.Command, ownEvents []*eventv1.Event, load Load, now time.Time,
+) (*presenceCorrection, error) {
+	groupKey, _ := meeting.InitiativeKey()
+	group, groupErr := load(groupKey)
+	mark, markErr := afterClose(meeting, cmd, load, now)
+	if err := cmp.Or(groupErr, markErr); err != nil {
+		return nil, err
+	}
+
+	c := &presenceCorrection{
+		cmd: cmd, before: meeting, after: meeting.after(ownEvents), group: group, absent: map[string]bool{}, load: load, now: now,
+	}
+	c.room = roomForCorrection(roomAsWritten(VoteContext(group, c.after), meeting.Session, cmd, now), c.after)
+	c.room.AfterClose = mark
+	for _, event := range ownEvents {
+		for _, seat := range event.GetAttendanceCorrected().GetSeats() {
+			c.absent[group.Initiative.CanonicalID(seat.Participant)] = seat.Absent
+		}
+	}
+
+	for _, presence := range cmd.GetCorrectAttendance().ByOutcome.GetOutcomes() {
+		if !slices.Contains(meeting.Session.Votes, presence.Decision) {
+			return nil, decider.Refuse("decision/unknown")
+		}
+		if presence.Present && !c.hasAttended() {
+			return nil, decider.Refuse("decision/not-in-the-room", "participant", c.person())
+		}
+	}
+	return c, nil
+}
+
+func (c *presenceCorrection) person() string {
+	return c.group.Initiative.CanonicalID(c.cmd.GetCorrectAttendance().ByOutcome.GetParticipant())
+}
+
+func (c *presenceCorrection) hasAttended() bool {
+	return slices.ContainsFunc(c.room.Seats, func(seat decision.Attendance) bool {
+		return c.group.Initiative.CanonicalID(seat.Participant) == c.person()
+	})
+}
+
+func (c *presenceCorrection) eventsOf(vote *Aggregate) ([]*eventv1.Event, error) {
+	events, err := c.restatementOf(vote)
+	if err != nil {
+		return nil, err
+	}
+
+	wasAbsent := func(participant string) bool { return c.absent[c.group.Initiative.CanonicalID(participant)] }
+	facts, err := vote.after(events).Decision.RemoveAbsent(wasAbsent)
+	return append(events, decider.Events(timestamppb.New(vote.Decision.ClosedAt), facts...)...), err
+}
+
+func (c *presenceCorrection) restatementOf(vote *Aggregate) ([]*eventv1.Event, error) {
+	stated := c.cmd.GetCorrectAttendance().ByOutcome
+	presence := &commandv1.PresenceInOutcome{}
+	switch i := slices.IndexFunc(stated.GetOutcomes(), func(p *commandv1.PresenceInOutcome) bool { return p.Decision == vote.ID }); {
+	case i >= 0:
+		presence = stated.Outcomes[i]
+	case stated == nil, c.hasAttended(), len(vote.Decision.Correctable(vote.ID, c.now).GetPeople()) == 0:
+		return nil, nil
+	}
+
+	events, err := vote.Decision.CorrectPresence(c.person(), presence, c.cmd.Actor, c.room, c.now)
+	if err != nil || len(events) == 0 {
+		return nil, err
+	}
+	if presence.Present && !vote.Decision.ElectorOf(c.person()).GetPresent() {
+		err = c.checkSideStaysSecret(vote, vote.after(events))
+	}
+	return events, err
+}
+
+// checkSideStaysSecret refuses to add a person to an outcome if members could tell her side from what changes. A
+// stand-in in a reopened meeting could tell it from the refusal.
+func (c *presenceCorrection) checkSideStaysSecret(was, is *Aggregate) error {
+	if !c.before.conduct.wasReleased {
+		return nil
+	}
+	if c.room.StandIn != "" && c.room.StandIn == c.cmd.Actor.GetParticipant() {
+		return decider.Refuse("decision/stand-in-picks-present")
+	}
+	if side, _ := c.group.Initiative.LookUpMember(c.person()); side == (decision.Capacity{}) || was.Decision.AwaitsSides {
+		return nil
+	}
+
+	agendaItem, err := c.load(Key{Item, was.Decision.Item})
+	if err != nil {
+		return err
+	}
+	rolesOf := func(vote, meeting *Aggregate) []sideroles.Role {
+		return sideroles.Of(role.NewCase(vote.Decision, agendaItem.Item, meeting.Session, c.now), c.group.Initiative.Public)
+	}
+	if !slices.Equal(rolesOf(was, c.before), rolesOf(is, c.after)) {
+		return decider.Refuse("decision/would-tell-side")
+	}
+	return nil
 }
 
 func hasVotedOrAdvised(vote *decision.State, participant string) bool {

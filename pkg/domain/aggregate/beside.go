@@ -26,7 +26,9 @@ import (
 //	calling off        drops the outcome's open tasks, and TakeBackStep undoes that
 //	SendLetter         sends the letter's new requests, and TakeBackLetter undoes that
 //	AnswerCircle       notes in the item of a round that the participant spoke on it
-//	CorrectAttendance  takes people who were not there out of the session's agreements and outside decisions
+//	corrects           moves the outcome's tasks with it, or drops them if it no longer passes
+//	CorrectAttendance  corrects who was there for the session's outcomes
+//	StrikeDecision     drops the open tasks of a count of slips that was entered wrongly
 //	CloseSession       suspends the session's open votes that have no deadline of their own
 //	ReopenSession      resumes the suspended votes
 //	SetStandingRule    applies the group's default rule to imported decisions that have no rule
@@ -81,6 +83,12 @@ func sideEffectsByCommand(
 	target *Aggregate, cmd *commandv1.Command, ownEvents []*eventv1.Event, load Load, now time.Time,
 ) ([]SideEffect, error) {
 	at := timestamppb.New(now)
+	switch {
+	case corrects(cmd):
+		return followCorrection(target, ownEvents, load, cmp.Or(cmd.OccurredAt, at))
+	case cmd.GetStrikeDecision().GetMiscounted():
+		return takeBackTasks(target, load, at)
+	}
 	if corrected, ok := correctedSession(target.Key, cmd); ok {
 		return endApproval(target, cmd, corrected, load, at)
 	}
@@ -126,7 +134,7 @@ func sideEffectsByCommand(
 	case *commandv1.Command_CountAgreementAnswers:
 		return lapseIfDenied(target, ownEvents, load, at)
 	case *commandv1.Command_CorrectAttendance:
-		return removeFromAgreements(target, ownEvents, load)
+		return correctOutcomes(target, cmd, ownEvents, load, now)
 	case *commandv1.Command_CloseSession, *commandv1.Command_CallOffSession:
 		return changeVotes(target, (*decision.State).Stop, load, at)
 	case *commandv1.Command_ReopenSession:
@@ -142,8 +150,9 @@ func beginInSession(vote *Aggregate, cmd *commandv1.Command, at *timestamppb.Tim
 	if cmd.GetRecordMemberRequest() == nil {
 		facts, err = addAbsentAuthors(vote, itemBeingDecided(vote, cmd), load)
 	}
-	facts = append(facts, &eventv1.VoteBegun{Decision: vote.ID})
-	return SideEffect{Key: vote.sessionKey(), Events: decider.Events(at, facts...)}, err
+	mended, sidesErr := mendedSides(vote, load)
+	facts = append(slices.Concat(mended, facts), &eventv1.VoteBegun{Decision: vote.ID})
+	return SideEffect{Key: vote.sessionKey(), Events: decider.Events(at, facts...)}, cmp.Or(err, sidesErr)
 }
 
 func changeVotes(
@@ -258,7 +267,7 @@ func involvesOthers(cmd *commandv1.Command) bool {
 	case *commandv1.Command_RecordFollowUp, *commandv1.Command_TakeBackStep:
 		return reportingSession(cmd) != "" || mayGiveUpOrResume(cmd)
 	case *commandv1.Command_CorrectAttendance:
-		return len(cmd.GetCorrectAttendance().Absent) > 0
+		return true
 	case *commandv1.Command_AnswerCircle:
 		return !cmd.GetAnswerCircle().Passed
 	case *commandv1.Command_DeclareCapacity:

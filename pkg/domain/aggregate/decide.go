@@ -193,7 +193,7 @@ func decideVoteCommand(
 		return nil, err
 	}
 
-	voteContext := roomAsWritten(VoteContext(group, meeting), cmd, now)
+	voteContext := roomAsWritten(VoteContext(group, meeting), meeting.Session, cmd, now)
 	// Counts below a privacy threshold are hidden. Pass on every threshold that has applied since the group's creation.
 	voteContext.SmallCells = workspaceState.ThresholdsSince(group.Initiative.BegunSeq)
 	if voteContext, err = withLateChange(voteContext, vote, meeting, cmd, load, now); err != nil {
@@ -205,6 +205,9 @@ func decideVoteCommand(
 	events, err := decision.DecideIn(vote.Decision, cmd, voteContext, now)
 	if err != nil || len(events) == 0 {
 		return events, err
+	}
+	if corrects(cmd) {
+		return completeCorrection(vote, meeting, group, cmd.Actor, events, load)
 	}
 	events = append(events, releaseProgramsVote(vote, meeting, cmd, events)...)
 

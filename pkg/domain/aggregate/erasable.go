@@ -104,7 +104,8 @@ type Wordings []Wording
 func FindWordings(commits ...*eventv1.Commit) (found Wordings) {
 	for _, commit := range commits {
 		for _, event := range commit.Events {
-			if event.GetDecisionStruck() != nil || event.GetDecisionCorrected() != nil {
+			correction := event.GetDecisionCorrected()
+			if event.GetDecisionStruck() != nil || correction != nil && !correction.Restatement.GetKeepsWording() {
 				found.markEarlier(func(w Wording) bool { return w.slot != "" || w.Kind == "amendment" })
 			}
 			found.add(commit, event, event.ProtoReflect())

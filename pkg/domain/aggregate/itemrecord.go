@@ -34,19 +34,33 @@ func RecordOfItem(agendaItem, meeting *Aggregate, decisions []*Aggregate, group 
 		}),
 	}
 
+	isDecidedAfter := func(seq uint64) bool {
+		return slices.ContainsFunc(decisions, func(later *Aggregate) bool {
+			return later.Decision.Item == agendaItem.ID && hasResult(later.Decision) && later.Decision.ClosedSeq > seq
+		})
+	}
 	for _, agg := range decisions {
 		vote := agg.Decision
+		for _, removal := range vote.Removed {
+			if removal.Miscounted && removal.Item == agendaItem.ID {
+				record.hasOutcome = true
+				record.hasUndecidedVote = record.hasUndecidedVote || !isDecidedAfter(removal.OpenedSeq)
+			}
+		}
 		if vote.Item != agendaItem.ID {
 			continue
 		}
 
-		hasResult := vote.Phase == decision.Asked ||
-			vote.Phase == decision.Closed && vote.Final() != eventv1.Outcome_OUTCOME_NO_DECISION
 		wasRepeated := slices.ContainsFunc(decisions, func(later *Aggregate) bool { return later.Decision.Repeats == agg.ID })
-		record.hasUndecidedVote = record.hasUndecidedVote || !hasResult && !wasRepeated
-		record.hasOutcome = record.hasOutcome || hasResult || vote.Phase == decision.Open || vote.Phase == decision.Closed
+		isSettled := hasResult(vote) || wasRepeated || vote.Phase == decision.Cancelled && isDecidedAfter(vote.OpenedSeq)
+		record.hasUndecidedVote = record.hasUndecidedVote || !isSettled
+		record.hasOutcome = record.hasOutcome || hasResult(vote) || vote.Phase == decision.Open || vote.Phase == decision.Closed
 	}
 	return record
+}
+
+func hasResult(vote *decision.State) bool {
+	return vote.Phase == decision.Asked || vote.Phase == decision.Closed && vote.Final() != eventv1.Outcome_OUTCOME_NO_DECISION
 }
 
 // IsUnfinished reports whether the item goes on to the next meeting.

@@ -24,6 +24,10 @@ func notebookOf(target *Aggregate, cmd *commandv1.Command) string {
 	case *commandv1.Command_RecordAgreement, *commandv1.Command_RecordOutsideDecision,
 		*commandv1.Command_RecordMemberRequest, *commandv1.Command_TakeBackOutcome:
 		return target.sessionKey().ID
+	case *commandv1.Command_StrikeDecision:
+		if c.StrikeDecision.Miscounted {
+			return target.sessionKey().ID
+		}
 	case *commandv1.Command_DescribeItem:
 		return c.DescribeItem.InSession
 	case *commandv1.Command_TakeTask:
@@ -134,6 +138,9 @@ func withLateChange(
 		return room, decider.Refuse("decision/nothing-to-replace")
 	}
 
+	if corrects(cmd) || cmd.GetRecordAgreement().GetSamePeopleAs() != "" {
+		room = roomForCorrection(room, meeting)
+	}
 	room.AfterClose, room.ClosedAt = mark, meeting.Session.ClosedAt
 	if mark != nil && cmd.WrittenIn != "" {
 		room.AnswersUntil = now.AddDate(0, 0, decision.DaysToAnswerLate)

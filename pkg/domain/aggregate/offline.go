@@ -86,6 +86,10 @@ func timeWithin(meeting *Aggregate, target Key, cmd *commandv1.Command, now time
 		at = now
 	}
 
+	if s.WrittenLater {
+		return s.OpenedAt
+	}
+
 	earliest, isOwn := s.OpenedAt, meeting.Key == target
 	if earliest.IsZero() || isOwn && cmd.GetOpenSession() != nil {
 		earliest = s.EarliestStart()
@@ -133,12 +137,13 @@ func sessionAsWritten(meeting *Aggregate, cmd *commandv1.Command) *session.State
 	return s
 }
 
-// roomAsWritten marks an outcome that arrives very late, and gives the members time to say whether it was so.
-func roomAsWritten(room decision.Room, cmd *commandv1.Command, now time.Time) decision.Room {
+// roomAsWritten marks an outcome that arrives very late or is written up afterwards, and gives the members time to say
+// whether it was so.
+func roomAsWritten(room decision.Room, meeting *session.State, cmd *commandv1.Command, now time.Time) decision.Room {
 	if cmd.WrittenByStandIn { // the close has ended her lead, but not its limits
 		room.StandIn = cmd.Actor.GetParticipant()
 	}
-	if cmd.WrittenIn != "" && now.Sub(cmd.OccurredAt.AsTime()) > maxDelay {
+	if meeting.WrittenLater || cmd.WrittenIn != "" && now.Sub(cmd.OccurredAt.AsTime()) > maxDelay {
 		room.WrittenLater, room.AnswersUntil = true, now.AddDate(0, 0, decision.DaysToAnswerLate)
 	}
 	return room

@@ -18,8 +18,13 @@ func outcomeItem(cmd *commandv1.Command) (id string, recordsOutcome bool) {
 // checkOutcomeInMeeting refuses to record or take back an outcome outside its meeting. A minutes file states a member's
 // request after its meeting has closed.
 func checkOutcomeInMeeting(meeting *session.State, cmd *commandv1.Command) error {
+	if meeting.WrittenLater && cmd.GetOpenVoting() != nil && !isImport(cmd) {
+		return decider.Refuse("decision/meeting-over")
+	}
+
 	item, recordsOutcome := outcomeItem(cmd)
-	if !recordsOutcome && cmd.GetTakeBackOutcome() == nil || cmd.GetRecordMemberRequest() != nil && isImport(cmd) {
+	removesOutcome := cmd.GetTakeBackOutcome() != nil || cmd.GetStrikeDecision().GetMiscounted()
+	if !recordsOutcome && !removesOutcome || cmd.GetRecordMemberRequest() != nil && isImport(cmd) {
 		return nil
 	}
 

@@ -25,7 +25,8 @@ type conduct struct {
 	wordedByPerson bool
 	// isOfEarlierVersion is true if the decision was posed when no meeting could end without a confirmation.
 	isOfEarlierVersion bool
-	// isReplaced is true if a person has corrected the released vote, or another outcome has taken its id.
+	// wasReleased stays true for a meeting that is reopened. isReplaced is true if a person has corrected the released
+	// vote, or another outcome has taken its id.
 	wasReleased, isReplaced bool
 }
 
@@ -40,6 +41,8 @@ func (c *conduct) apply(kind Kind, seq uint64, commit *eventv1.Commit) {
 			continue
 		case *eventv1.Event_SessionOpened:
 			c.openedByProgram = isProgram
+		case *eventv1.Event_SessionClosed:
+			c.wasReleased = c.wasReleased || !event.GetSessionClosed().Unconfirmed
 		case *eventv1.Event_DecisionCorrected:
 			isCorrection = true
 		case *eventv1.Event_DecisionPosed:

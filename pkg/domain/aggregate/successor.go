@@ -70,7 +70,7 @@ func giveWay(
 
 	changes := []SideEffect{{Key: old.Key, Events: replaced}}
 	if tasks := group.Initiative.TasksOf(old.ID); len(tasks) > 0 && successor.IsAdopted() {
-		changes = append(changes, SideEffect{Key: groupKey, Events: marked(moveTasks(tasks, vote.ID, at), ownEvents[0].AfterClose)})
+		changes = append(changes, SideEffect{Key: groupKey, Events: marked(moveTasks(vote.ID, at, tasks...), ownEvents[0].AfterClose)})
 	}
 	return changes, nil
 }
@@ -93,7 +93,7 @@ func standAgain(vote *Aggregate, struck *eventv1.Event, load Load) (changes []Si
 	inherited := slices.DeleteFunc(group.Initiative.TasksOf(vote.ID), func(task initiative.Task) bool {
 		return task.TakenAt.After(replacedAt) || !old.Decision.IsAdopted()
 	})
-	ofGroup := marked(moveTasks(inherited, old.ID, struck.OccurredAt), struck.AfterClose)
+	ofGroup := marked(moveTasks(old.ID, struck.OccurredAt, inherited...), struck.AfterClose)
 	group = group.after(ofGroup)
 
 	dropped, err := takeBackTasks(vote, func(Key) (*Aggregate, error) { return group, nil }, struck.OccurredAt)
@@ -107,7 +107,7 @@ func standAgain(vote *Aggregate, struck *eventv1.Event, load Load) (changes []Si
 	return slices.DeleteFunc(changes, func(change SideEffect) bool { return len(change.Events) == 0 }), err
 }
 
-func moveTasks(tasks []initiative.Task, decisionID string, at *timestamppb.Timestamp) (events []*eventv1.Event) {
+func moveTasks(decisionID string, at *timestamppb.Timestamp, tasks ...initiative.Task) (events []*eventv1.Event) {
 	for _, task := range tasks {
 		events = append(events, eventv1.NewEvent(at, &eventv1.TaskTaken{
 			Number: task.Number, Participant: task.Participant, Others: task.Others(), Due: task.Due,

@@ -55,6 +55,7 @@ type wordingCommand interface {
 	GetWording() *commandv1.Text
 	GetReplace() bool
 	GetInPlaceOf() string
+	GetCorrects() bool
 }
 
 // outcomeCommand is what RecordAgreement and RecordOutsideDecision have in common.
@@ -87,7 +88,7 @@ func recordAgreement(
 	dropMatterOfOtherBody(charter)
 	room.addressToManagement(charter)
 
-	if c.Hands != nil {
+	if c.Hands != nil || c.VoteWithoutTotals {
 		return s.recordShowOfHands(c, charter, actor, room, at)
 	}
 	if err := room.checkStandInAsksAll(c, charter.Rule, actor, at.AsTime()); err != nil {

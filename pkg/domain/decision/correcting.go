@@ -15,8 +15,10 @@ import (
 
 // strike withdraws a decision from the minutes, and requires a reason once voting has opened. A disputed decision
 // cannot be withdrawn, because that would end the dispute without its author's agreement.
-func strike(s *State, c *commandv1.StrikeDecision) (proto.Message, error) {
+func strike(s *State, c *commandv1.StrikeDecision, room Room) (proto.Message, error) {
 	switch {
+	case c.Miscounted:
+		return &eventv1.DecisionStruck{Miscounted: true}, s.checkMiscount(room.AfterClose != nil)
 	case !hasText(c.Reason) && !s.isBeforeVoting():
 		return nil, decider.Refuse("decision/reason-missing")
 	case len(s.Disputes) > 0:
@@ -122,7 +124,11 @@ func (s *State) foldCorrection(e *eventv1.DecisionCorrected, f decider.Fact) {
 		AnswersCountedAt: old.AnswersCountedAt, outdatedAnswers: old.outdatedAnswers, AnswersUntil: old.AnswersUntil,
 		WrittenLater: old.WrittenLater, LateChanges: old.LateChanges, InPlaceOf: old.InPlaceOf,
 		ShowOfHands: old.ShowOfHands, AddedSides: old.AddedSides, AwaitsSides: old.AwaitsSides,
-		AnswersCountedSeq: old.AnswersCountedSeq,
+		AnswersCountedSeq: old.AnswersCountedSeq, hasAnswersAsAgreement: old.hasAnswersAsAgreement,
+		CorrectedTotals: old.totalsAfter(e),
+	}
+	if e.Restatement != nil && s.pendingCorrection != nil {
+		s.beginRestating(&old, e.Restatement)
 	}
 
 	if e.Reason != nil {

@@ -27,6 +27,9 @@ func Decide(s *State, cmd *commandv1.Command, roster Roll, now time.Time) ([]*ev
 // that the decision has not recorded yet.
 func DecideIn(s *State, cmd *commandv1.Command, room Room, now time.Time) ([]*eventv1.Event, error) {
 	at := cmp.Or(cmd.OccurredAt, timestamppb.New(now))
+	if c := outcomeOf(cmd); c != nil && c.GetCorrects() {
+		return s.correctOutcome(cmd, room, now)
+	}
 	if mark := s.lateMark(cmd, room, at); mark != nil {
 		return decideLate(s, cmd, room, mark, now)
 	}
@@ -90,7 +93,7 @@ func decide(
 	case *commandv1.Command_CancelVoting:
 		return emit(cancelVoting(s, c.CancelVoting, cmd.Box.GetKeyLost()))
 	case *commandv1.Command_StrikeDecision:
-		return emit(strike(s, c.StrikeDecision))
+		return emit(strike(s, c.StrikeDecision, room))
 	}
 
 	if s.Phase == Cancelled {

@@ -177,6 +177,10 @@ type State struct {
 	LateChanges []LateChange
 	// InPlaceOf is the id of the outcome of the same meeting that this one replaced after the close, or empty.
 	InPlaceOf string
+	// CorrectedTotals says whether the corrections in the notebook withhold the totals from outsiders.
+	CorrectedTotals eventv1.CorrectedTotals
+	// hasAnswersAsAgreement is true if members answered before a correction made the agreement something else.
+	hasAnswersAsAgreement bool
 	// outdatedAnswers is how many of Answers were given before a correction changed what they were about.
 	outdatedAnswers int
 	// Outcome, OutcomeReason and Tally are the result at the close. A later deferral does not change them; see
@@ -299,6 +303,8 @@ type Removal struct {
 	Item string
 	// OpenedSeq is the log sequence of the vote's opening. Seq is the log sequence of its removal from the minutes.
 	OpenedSeq, Seq uint64
+	// Miscounted is true for a count of slips whose totals were entered wrongly.
+	Miscounted bool
 }
 
 // Clone returns a copy into which events can be folded without modifying the original.

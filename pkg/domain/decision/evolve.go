@@ -60,8 +60,10 @@ func evolveFact(s *State, f decider.Fact) {
 		newQuestion := e.DecisionPosed
 		s.Phase, s.PosedAt, s.PosedSeq, s.FirstSeq = Posed, at, f.Seq, cmp.Or(s.FirstSeq, f.Seq)
 		s.Item, s.Question, s.Repeats = newQuestion.Item, f.SealedText("question", newQuestion.Question), newQuestion.Repeats
+		s.keepWording()
 	case *eventv1.Event_CharterWritten:
 		s.foldCharter(e.CharterWritten, f)
+		s.keepWording()
 	case *eventv1.Event_StandingRuleApplied:
 		s.foldStandingRule(e.StandingRuleApplied, f)
 	case *eventv1.Event_RoundBegun:
@@ -151,7 +153,7 @@ func (s *State) foldRemoval(e *eventv1.DecisionStruck, at time.Time, f decider.F
 	// A repeated import first removes the old decision. That is harmless unless signed-in users had voted on it.
 	isHarmlessReimport := isImport(f.Actor) && s.signedInBallots() == nil
 	if s.OpenedSeq != 0 && !isHarmlessReimport && !e.TakenBack {
-		removal := Removal{At: at, Item: s.Item, OpenedSeq: s.OpenedSeq, Seq: f.Seq}
+		removal := Removal{At: at, Item: s.Item, OpenedSeq: s.OpenedSeq, Seq: f.Seq, Miscounted: e.Miscounted}
 		removalHistory = append(slices.Clone(removalHistory), removal)
 	}
 

@@ -14,7 +14,7 @@ import (
 )
 
 // A show of hands is a whole vote in one command (docs/rules/agreements.md). The functions of a formal vote enter and
-// count its ballots, so that both give the same record.
+// count its ballots, so that both give the same record. A vote without totals is a show of hands without ballots.
 
 // IsRecordedWhole reports whether one command recorded the decision, so that another can replace it or take it back.
 func (s *State) IsRecordedWhole() bool { return WithoutVote(s.Charter.GetRule()) || s.ShowOfHands }
@@ -23,7 +23,11 @@ func (s *State) recordShowOfHands(
 	c *commandv1.RecordAgreement, charter *eventv1.Charter, actor *eventv1.Actor, room Room, at *timestamppb.Timestamp,
 ) ([]*eventv1.Event, error) {
 	usual := room.defaultRuleAt(at.AsTime())
-	if (usual == nil || usual.Rule.Method == eventv1.Method_METHOD_AGREEMENT) && !c.Hands.ByMajority {
+	talksUntilAgreed := usual == nil || usual.Rule.Method == eventv1.Method_METHOD_AGREEMENT
+	switch {
+	case c.VoteWithoutTotals && c.Hands != nil:
+		return nil, decider.Refuse("command/malformed")
+	case !c.VoteWithoutTotals && talksUntilAgreed && !c.Hands.ByMajority:
 		return nil, decider.Refuse("decision/hands-need-majority")
 	}
 
@@ -56,7 +60,14 @@ func (s *State) recordShowOfHands(
 	}
 	opened.ShowOfHands, opened.AnswersUntil = true, nil // members answer only about agreements
 
-	return s.countHands(decider.Events(at, append(facts, proto.Message(opened))...), c.Hands, actor, room, at)
+	opening := decider.Events(at, append(facts, proto.Message(opened))...)
+	if !c.VoteWithoutTotals {
+		return s.countHands(opening, c.Hands, actor, room, at)
+	}
+
+	const adopted = eventv1.Outcome_OUTCOME_ADOPTED
+	closed := &eventv1.VotingClosed{Outcome: adopted, Stated: adopted, Reason: eventv1.OutcomeReason_OUTCOME_REASON_STATED}
+	return slices.Concat(opening, decider.Events(at, closed), (&State{Charter: charter}).implementationDueEvents(at)), nil
 }
 
 // countHands returns the events of the opening, followed by the ballots and the close.

@@ -15,7 +15,7 @@ import (
 )
 
 // This file adds, changes and takes back outcomes between the close of their meeting and the approval of its minutes
-// (docs/rules/agreements.md). Members and followers may have read them by then, so nothing goes without a trace.
+// (docs/rules/corrections.md). Members and followers may have read them by then, so nothing goes without a trace.
 
 // DaysToAnswerLate is how long members can say whether an agreement was so, if the next meeting gives them no time.
 const DaysToAnswerLate = 14
@@ -25,6 +25,8 @@ type LateChange struct {
 	late.Change
 	// Was is the outcome before it was changed or taken back, and otherwise nil.
 	Was *State
+	// restatement is nil unless the change is a correction.
+	restatement *eventv1.Restatement
 }
 
 // TakenInTavolo reports whether figures count the decision as taken in Tavolo, and not as written down later.
@@ -57,11 +59,11 @@ func (s *State) isAnsweredOrImported() bool {
 		s.firstAct(eventv1.ActKind_ACT_KIND_REVERSED) != nil
 }
 
-// WasAgreed reports whether the outcome is an agreement, or was one before a late change. Another kind must not make
+// WasAgreed reports whether the outcome is an agreement, or was one before a correction. Another kind must not make
 // a denial disappear.
 func (s *State) WasAgreed() bool {
 	wasAgreement := func(c LateChange) bool { return c.Kind == late.OutcomeChanged && c.Was.IsAgreement() }
-	return s.IsAgreement() || s.hasOutcome() && slices.ContainsFunc(s.LateChanges, wasAgreement)
+	return s.IsAgreement() || s.hasOutcome() && (s.hasAnswersAsAgreement || slices.ContainsFunc(s.LateChanges, wasAgreement))
 }
 
 func outcomeOf(cmd *commandv1.Command) wordingCommand {
@@ -84,13 +86,17 @@ func InPlaceOf(cmd *commandv1.Command) string {
 	return ""
 }
 
-// lateMark returns nil unless a command changes an outcome late. An outcome that was changed late goes on leaving
-// traces, also if its meeting is reopened or an older entry arrives.
+// lateMark returns nil unless a command changes an outcome late.
 func (s *State) lateMark(cmd *commandv1.Command, room Room, at *timestamppb.Timestamp) *eventv1.AfterClose {
-	switch {
-	case outcomeOf(cmd) == nil && cmd.GetTakeBackOutcome() == nil, !isLive(cmd.Actor):
+	if outcomeOf(cmd) == nil && cmd.GetTakeBackOutcome() == nil || !isLive(cmd.Actor) {
 		return nil
-	case room.AfterClose == nil && s.exists() && len(s.LateChanges) > 0:
+	}
+	return s.markAfterClose(room, at)
+}
+
+// An outcome that was changed late goes on leaving traces, also if its meeting is reopened or an older entry arrives.
+func (s *State) markAfterClose(room Room, at *timestamppb.Timestamp) *eventv1.AfterClose {
+	if room.AfterClose == nil && s.exists() && len(s.LateChanges) > 0 {
 		return &eventv1.AfterClose{Session: s.LateChanges[0].Session, At: at}
 	}
 	return room.AfterClose
@@ -101,10 +107,9 @@ func decideLate(
 ) (events []*eventv1.Event, err error) {
 	switch c := outcomeOf(cmd); {
 	case c == nil:
-		events, err = decider.Emitter(mark.At)(without(s, func(a Act) bool { return IsCarriedOver(s, a) }).takeBackLate())
+		events, err = decider.Emitter(mark.At)(s.takeBackLate())
 	case !s.exists():
-		room.WrittenLater = true
-		events, err = recordAnew(cmd, room, room.ClosedAt, room.SamePeopleAs, now)
+		events, err = addLate(cmd, room, now)
 	case !c.GetReplace():
 		return nil, decider.Refuse("decision/outcome-exists")
 	default:
@@ -117,9 +122,21 @@ func decideLate(
 	return events, err
 }
 
-// recordAnew returns the events of an outcome as of a time in its meeting. Those who were asked come from the record and
-// never from the sender, because members read the roles of sides at once, and would learn a person's side from them.
-func recordAnew(cmd *commandv1.Command, room Room, at time.Time, old *State, now time.Time) ([]*eventv1.Event, error) {
+// addLate records a new outcome as of the close.
+func addLate(cmd *commandv1.Command, room Room, now time.Time) ([]*eventv1.Event, error) {
+	room.WrittenLater = true
+	events, err := decide(&State{}, withPeopleOf(room.SamePeopleAs, cmd, room), room, timestamppb.New(room.ClosedAt), now)
+	for _, event := range events {
+		if posed := event.GetDecisionPosed(); posed != nil {
+			posed.InPlaceOf = InPlaceOf(cmd)
+		}
+	}
+	return events, err
+}
+
+// withPeopleOf takes those who were asked from the record and never from the sender, because members read the roles of
+// sides at once, and would learn a person's side from them.
+func withPeopleOf(old *State, cmd *commandv1.Command, room Room) *commandv1.Command {
 	present, withoutSay := old.askedPeople(room)
 	cmd = proto.CloneOf(cmd)
 	if c := cmd.GetRecordAgreement(); c != nil {
@@ -128,14 +145,7 @@ func recordAnew(cmd *commandv1.Command, room Room, at time.Time, old *State, now
 	if c := cmd.GetRecordOutsideDecision(); c != nil {
 		c.Present, c.WithoutSay = present, withoutSay
 	}
-
-	events, err := decide(&State{}, cmd, room, timestamppb.New(at), now)
-	for _, event := range events {
-		if posed := event.GetDecisionPosed(); posed != nil {
-			posed.InPlaceOf = InPlaceOf(cmd)
-		}
-	}
-	return events, err
+	return cmd
 }
 
 // askedPeople returns no one for a nil state and for a member's request. The attendance then says who was there.
@@ -160,6 +170,7 @@ func (s *State) askedPeople(room Room) (present, withoutSay []string) {
 	return present, withoutSay
 }
 
+// changeLate decides replace after the close, which released programs send. Unlike corrects, it states all terms anew.
 func (s *State) changeLate(cmd *commandv1.Command, room Room, now time.Time) ([]*eventv1.Event, error) {
 	switch {
 	case !s.hasOutcome() || s.IsWordingFixed():
@@ -171,28 +182,12 @@ func (s *State) changeLate(cmd *commandv1.Command, room Room, now time.Time) ([]
 	if s.AnswersCounted != nil {
 		room.AnswersUntil = now.AddDate(0, 0, DaysToAnswerLate)
 	}
-	recorded, err := recordAnew(cmd, room, s.ClosedAt, s, now)
+	const isLate = true
+	recorded, changed, err := s.recordAgain(withPeopleOf(s, cmd, room), room, isLate, now)
 	if err != nil {
 		return nil, err
 	}
-
-	changed := &State{}
-	for _, event := range recorded {
-		evolve(changed, decider.Fact{Event: event})
-	}
-	givesSameRoles := givesSameInfluence(s.Charter, changed.Charter) &&
-		proto.Equal(s.Charter.Electorate, changed.Charter.Electorate)
-	for _, event := range recorded {
-		if asked := event.GetMemberAsked(); asked != nil {
-			asked.WrittenLater = s.WrittenLater || !givesSameRoles
-		}
-		if opened := event.GetVotingOpened(); opened != nil {
-			opened.WrittenLater = s.WrittenLater || !givesSameRoles
-			if givesSameRoles { // with the sides that they had then
-				opened.Electors = s.Electors
-			}
-		}
-	}
+	s.keepElectors(recorded, changed)
 
 	_, facts := s.takeBack(func(a Act) bool {
 		isOldDueDate := a.Seq == s.ClosedSeq && !a.FromTasks
@@ -209,18 +204,23 @@ func (s *State) asksTheSamePeople(other *State) bool {
 
 // takeBackLate keeps the wording for the members. A denial must not disappear with its agreement.
 func (s *State) takeBackLate() (proto.Message, error) {
+	own := without(s, func(a Act) bool { return IsCarriedOver(s, a) })
 	isReliedOn := func(a Act) bool { return reliesOnOutcome(a) && !a.FromTasks }
-	isFixed := !s.hasOutcome() || s.IsWordingFixed() && !s.mayLoseHandsLate() ||
-		s.AnswersCounted.GetAnswers().GetAnyDenied() || slices.ContainsFunc(s.Acts, isReliedOn)
+	isFixed := !s.hasOutcome() || own.IsWordingFixed() && !own.mayLoseHandsLate() ||
+		s.AnswersCounted.GetAnswers().GetAnyDenied() || slices.ContainsFunc(own.Acts, isReliedOn)
 	return s.strikeOutcome(&eventv1.DecisionStruck{}, isFixed)
 }
 
 // GiveWay returns the fact that marks the outcome as replaced by a new one of its session.
 func (s *State) GiveWay(sessionID string) (proto.Message, error) {
-	if !s.IsAdopted() || !s.IsWordingFixed() || s.Progress() == LabelReplaced {
+	if !s.mayGiveWay() {
 		return nil, decider.Refuse("decision/nothing-to-replace")
 	}
 	return &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_REVERSED, ByElectorate: true, InSession: sessionID}, nil
+}
+
+func (s *State) mayGiveWay() bool {
+	return s.IsAdopted() && s.IsWordingFixed() && s.Progress() != LabelReplaced
 }
 
 // StandAgain returns the facts that undo GiveWay.
@@ -234,7 +234,7 @@ func (s *State) evolveLate(f decider.Fact) {
 	old := *s
 	note := func(kind late.Kind, item string, was *State) {
 		change, _ := late.Of(f, kind, item)
-		s.LateChanges = append(slices.Clip(old.LateChanges), LateChange{change, was})
+		s.LateChanges = append(slices.Clip(old.LateChanges), LateChange{change, was, f.Event.GetDecisionCorrected().GetRestatement()})
 	}
 
 	evolveFact(s, f)
@@ -264,25 +264,31 @@ func (s *State) onlyItsWording() *State {
 	}
 }
 
-// finishLateChange drops the confirmations, because the ledger cannot compare wordings, and lets members answer again.
-// A denial that was counted stays, and no answer could change it.
 func (s *State) finishLateChange(was *State) {
+	s.dropConfirmations()
+	if !was.asksTheSamePeople(s) {
+		s.confirmationEdits = ConfirmationRequest{}
+	}
+}
+
+// dropConfirmations lets members answer again, because the ledger cannot compare wordings. A denial that was counted
+// stays, and no answer could change it.
+func (s *State) dropConfirmations() {
 	s.outdatedAnswers = len(s.Answers)
 	if s.AnswersCounted.GetAnswers().GetAnyDenied() {
 		s.AnswersCounted = &eventv1.AgreementAnswersCounted{Answers: &eventv1.AgreementAnswers{AnyDenied: true}}
 	} else {
 		s.AnswersCounted, s.AnswersCountedAt = nil, time.Time{}
 	}
-
-	if !was.asksTheSamePeople(s) {
-		s.confirmationEdits = ConfirmationRequest{}
-	}
 }
 
 // askedSince returns when a request could first be read. The time for its answer must not run before it was added.
 func (s *State) askedSince() time.Time {
 	for _, change := range slices.Backward(s.LateChanges) {
-		if change.Was == nil || !change.Was.asksTheSamePeople(s) {
+		if change.restatement.GetKeepsSteps() {
+			continue
+		}
+		if change.restatement != nil || change.Was == nil || !change.Was.asksTheSamePeople(s) {
 			return change.At
 		}
 	}
@@ -291,5 +297,10 @@ func (s *State) askedSince() time.Time {
 
 // wasChangedLateBy reports whether a person wrote the present wording, which she then cannot confirm.
 func (s *State) wasChangedLateBy(person string, canonicalID func(string) string) bool {
-	return len(s.LateChanges) > 0 && canonicalID(s.LateChanges[len(s.LateChanges)-1].By) == person
+	for _, change := range slices.Backward(s.LateChanges) {
+		if !change.restatement.GetKeepsWording() {
+			return canonicalID(change.By) == person
+		}
+	}
+	return false
 }

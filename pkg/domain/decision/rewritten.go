@@ -31,8 +31,10 @@ type Rewrite struct {
 	Actor *eventv1.Actor
 	// Because is the reason given for rewriting the decision, as encrypted text.
 	Because decider.Words
-	// InNotebook is true for a late change, which needs no reason.
+	// InNotebook is true for a change in the notebook, which needs no reason.
 	InNotebook bool
+
+	restatement *eventv1.Restatement
 }
 
 // beginCorrection returns the record (a Rewrite) of a correction that starts with event f. Its field Was is a snapshot
@@ -50,6 +52,10 @@ func (s *State) finishCorrection() {
 	correction := s.pendingCorrection
 	s.pendingCorrection = nil
 	if correction == nil {
+		return
+	}
+	if correction.restatement != nil {
+		s.finishRestating(correction)
 		return
 	}
 

@@ -109,6 +109,10 @@ func (s *State) KeysTakenBack(event *eventv1.Event) (keys [][]byte) {
 		}
 	}
 
+	if how := event.GetDecisionCorrected().GetRestatement(); how.GetWithoutTrace() && !how.KeepsWording {
+		keys = decider.Keys(s.Question.Sealed, s.Ratifier.Sealed)
+	}
+
 	if undone := event.GetActTakenBack(); s.TakesBackSlip(event) {
 		for _, act := range s.Acts {
 			if act.Seq == undone.Sequence && act.Kind == undone.Kind {

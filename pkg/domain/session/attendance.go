@@ -22,6 +22,8 @@ const maxWaitForOpening = 12 * time.Hour
 type AttendanceCorrection struct {
 	Participant string
 	Present     bool
+	// OnlyOutcomes is true if she was on the list already, and the correction says for which outcomes she was there.
+	OnlyOutcomes bool
 	// By is the facilitator who corrected the list. It is empty if they are not a participant.
 	By     string
 	At     time.Time
@@ -73,7 +75,7 @@ func (s *State) CorrectAttendance(
 		return nil, err
 	}
 
-	correction := &eventv1.AttendanceCorrected{}
+	correction := &eventv1.AttendanceCorrected{ByOutcome: c.ByOutcome.GetParticipant()}
 	var departures []*eventv1.Event
 	for _, participant := range c.Present {
 		if profile, _ := roll(participant); !s.hasAttended(participant) && !(profile.Guest && s.hasGuest(participant)) {
@@ -95,14 +97,14 @@ func (s *State) CorrectAttendance(
 		case !s.hasAttended(participant):
 		case !tookPart(participant):
 			correction.Seats = append(correction.Seats, entry)
-		case s.Phase == Closed:
+		case s.Phase == Closed, participant == correction.ByOutcome:
 			return nil, decider.Refuse("session/took-part", "participant", participant)
 		case s.isPresent(participant):
 			departures = append(departures, eventv1.NewEvent(at, &eventv1.ParticipantLeft{Participant: participant}))
 		}
 	}
 
-	if len(correction.Seats) == 0 {
+	if len(correction.Seats) == 0 && correction.ByOutcome == "" {
 		return departures, nil
 	}
 	if s.Phase == Closed {
@@ -114,6 +116,10 @@ func (s *State) CorrectAttendance(
 
 func (s *State) checkAttendanceCorrection(c *commandv1.CorrectAttendance, roll decision.Roll) error {
 	people := slices.Concat(c.Present, c.Absent, c.Excused, c.NotExcused)
+	if c.ByOutcome != nil && !slices.Contains(people, c.ByOutcome.Participant) {
+		people = append(people, c.ByOutcome.Participant)
+	}
+
 	switch {
 	case s.Phase == Unknown:
 		return decider.Refuse("session/unknown")
@@ -181,6 +187,20 @@ func (s *State) evolveAttendanceCorrected(e *eventv1.AttendanceCorrected, f deci
 
 		s.AttendanceCorrections = append(slices.Clip(s.AttendanceCorrections), AttendanceCorrection{
 			Participant: entry.Participant, Present: !entry.Absent, By: f.Actor.GetParticipant(), At: at, Seq: f.Seq,
+			Reason: f.SealedText("reason", e.Reason),
+		})
+	}
+
+	i := s.attendeeIndex(e.ByOutcome)
+	if i < 0 || s.Seats[i].Absent {
+		return
+	}
+	s.Seats[i].dropTimes()
+
+	isHers := func(entry *eventv1.ParticipantSeated) bool { return entry.Participant == e.ByOutcome }
+	if s.Phase == Closed && !wasWrittenInTime && !slices.ContainsFunc(e.Seats, isHers) {
+		s.AttendanceCorrections = append(slices.Clip(s.AttendanceCorrections), AttendanceCorrection{
+			Participant: e.ByOutcome, Present: true, OnlyOutcomes: true, By: f.Actor.GetParticipant(), At: at, Seq: f.Seq,
 			Reason: f.SealedText("reason", e.Reason),
 		})
 	}

@@ -63,7 +63,7 @@ func (s *State) takeBackOpening(now time.Time) (proto.Message, error) {
 		return nil, nil
 	case len(s.Votes) > 0:
 		return nil, decider.Refuse("session/voted-already")
-	case now.Sub(s.OpenedAt) > undoWindow:
+	case now.Sub(s.orLastWriting(s.OpenedAt)) > undoWindow:
 		return nil, decider.Refuse("session/opened-long-ago")
 	}
 	return &eventv1.OpeningTakenBack{}, nil
@@ -93,7 +93,7 @@ func (s *State) Forgotten(now time.Time) bool {
 	case Prepared:
 		start = s.StartsAt
 	case Open:
-		start = s.OpenedAt
+		start = s.orLastWriting(s.OpenedAt)
 	}
 
 	if start.IsZero() {

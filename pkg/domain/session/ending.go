@@ -75,7 +75,12 @@ func (s *State) IsIdleAt(at time.Time, idleness Idleness) bool {
 // isLongAfter also waits for the planned end, because a facilitator may open a meeting days before it takes place.
 func (s *State) isLongAfter(at, lastEntryAt time.Time) bool {
 	plannedEnd := s.StartsAt.Add(s.plannedDuration())
-	return at.Sub(lastEntryAt) >= IdleLimit && (s.StartsAt.IsZero() || at.Sub(plannedEnd) >= IdleLimit)
+	return at.Sub(s.orLastWriting(lastEntryAt)) >= IdleLimit && (s.StartsAt.IsZero() || at.Sub(plannedEnd) >= IdleLimit)
+}
+
+// orLastWriting returns the later of a time in the meeting, and the time at which it was last written up.
+func (s *State) orLastWriting(at time.Time) time.Time {
+	return slices.MaxFunc([]time.Time{at, s.lastWrittenAt}, time.Time.Compare)
 }
 
 func closedEvents(at time.Time, end End) []*eventv1.Event {
@@ -179,8 +184,15 @@ func (s *State) evolveLastEntry(f decider.Fact) {
 		return
 	}
 
+	if s.Phase != Open || isClerk(f.Actor) || isImport(f.Actor) {
+		return
+	}
+
 	at := f.Event.OccurredAt.AsTime()
-	if s.Phase == Open && !isClerk(f.Actor) && !isImport(f.Actor) && at.After(s.LastEntryAt) {
+	if s.WrittenLater {
+		at, s.lastWrittenAt = s.OpenedAt, f.RecordedAt
+	}
+	if at.After(s.LastEntryAt) {
 		s.LastEntryAt = at
 	}
 }

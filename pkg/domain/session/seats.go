@@ -31,6 +31,8 @@ type Seat struct {
 	Elsewhere bool
 	// CameAt and LeftAt are the stated times of a late arrival and an early departure, or zero.
 	CameAt, LeftAt time.Time
+	// Untimed is true if the record does not know when the person came and left. Each outcome says whether she was there.
+	Untimed bool
 	// Seq is the log sequence of the commit that added the person to the list.
 	Seq uint64
 	// MergedInto is the id that replaced this participant after they turned out to be a duplicate, or empty.
@@ -48,9 +50,10 @@ type Seat struct {
 // another participant.
 func (s Seat) Attended() bool { return !s.Absent && s.MergedInto == "" }
 
-// LeftEarlyAt returns when the person left the meeting for good, or zero if they stayed or never came.
+// LeftEarlyAt returns when the person left the meeting for good, or zero if they stayed, never came, or left at an
+// unknown time.
 func (s Seat) LeftEarlyAt() time.Time {
-	if s.LeftAt.IsZero() && s.Left && s.Attended() {
+	if s.LeftAt.IsZero() && s.Left && s.Attended() && !s.Untimed {
 		return s.MovedAt
 	}
 	return s.LeftAt
@@ -236,6 +239,9 @@ func (s *State) applyAttendance(e *eventv1.ParticipantSeated, seq uint64, at tim
 	entry.MergedInto, entry.MergedHere = "", false
 	entry.CameAt, entry.LeftAt = timeOrZero(e.CameAt), timeOrZero(e.LeftAt)
 	entry.setAway(e.Absent, seq, at)
+	if s.WrittenLater {
+		entry.dropTimes()
+	}
 
 	if e.CalledLast && s.Circle != nil {
 		speakingRound := *s.Circle
@@ -260,6 +266,8 @@ func (s *State) applyDeparture(e *eventv1.ParticipantLeft, seq uint64, at time.T
 	s.removeFromCircle(e.Participant)
 	s.Calls = withoutParticipant(s.Calls, e.Participant)
 }
+
+func (s *Seat) dropTimes() { s.Untimed, s.CameAt, s.LeftAt = true, time.Time{}, time.Time{} }
 
 func (s *Seat) setAway(away bool, seq uint64, at time.Time) {
 	if s.Left != away {

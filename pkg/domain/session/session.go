@@ -53,6 +53,10 @@ type State struct {
 	LastEntryAt time.Time
 	// WholeDay is true if only the date of the meeting is known. Its start and end times are then noon, Italian time.
 	WholeDay bool
+	// WrittenLater is true if the meeting was written up in the notebook after it took place. All its entries are dated at
+	// OpenedAt, and lastWrittenAt is when the latest was really made.
+	WrittenLater  bool
+	lastWrittenAt time.Time
 	// Unnamed counts the attendees whom imported minutes mention without a name. Its keys are codes of stakeholder
 	// groups.
 	Unnamed map[string]uint32
@@ -329,7 +333,14 @@ func (s *State) open(c *commandv1.OpenSession, roll decision.Roll, at *timestamp
 		return nil, err
 	}
 
-	events := decider.Events(at, &eventv1.SessionOpened{WholeDay: c.WholeDay, Unnamed: c.Unnamed})
+	if c.OnPlannedDay {
+		if s.StartsAt.IsZero() || s.StartsAt.After(at.AsTime()) {
+			return nil, decider.Refuse("session/planned-day-ahead")
+		}
+		at = timestamppb.New(s.StartsAt)
+	}
+
+	events := decider.Events(at, &eventv1.SessionOpened{WholeDay: c.WholeDay, Unnamed: c.Unnamed, WrittenLater: c.OnPlannedDay})
 	if correction := s.staleMarks(at.AsTime(), roll); correction != nil {
 		events = append(events, eventv1.NewEvent(at, correction))
 	}
@@ -341,6 +352,10 @@ func (s *State) open(c *commandv1.OpenSession, roll decision.Roll, at *timestamp
 func (s *State) close(
 	c *commandv1.CloseSession, commandTime *timestamppb.Timestamp, now time.Time,
 ) ([]*eventv1.Event, error) {
+	if s.WrittenLater { // an unknown end is recorded as equal to the start
+		commandTime = timestamppb.New(s.OpenedAt)
+	}
+
 	endedAt := cmp.Or(c.EndedAt, commandTime)
 	switch {
 	case s.Phase == Closed:
@@ -447,7 +462,7 @@ func (s *State) evolveSessionRecord(f decider.Fact) bool {
 			break
 		}
 		s.Phase, s.OpenedAt, s.OpenedSeq = Open, at, f.Seq
-		s.WholeDay, s.Unnamed = e.SessionOpened.WholeDay, e.SessionOpened.Unnamed
+		s.WholeDay, s.Unnamed, s.WrittenLater = e.SessionOpened.WholeDay, e.SessionOpened.Unnamed, e.SessionOpened.WrittenLater
 		s.isImported, s.isLeftOpenByImport = isImport(f.Actor), isImport(f.Actor)
 	case *eventv1.Event_ParticipantSeated:
 		s.evolveSeated(e.ParticipantSeated, f.Seq, at)
@@ -468,7 +483,7 @@ func (s *State) evolveSessionRecord(f decider.Fact) bool {
 		s.isLeftOpenByImport = false
 		s.evolveReopened()
 	case *eventv1.Event_OpeningTakenBack:
-		s.Phase = Prepared
+		s.Phase, s.WrittenLater, s.lastWrittenAt = Prepared, false, time.Time{}
 		s.OpenedAt, s.ClosedAt, s.OpenedSeq = time.Time{}, time.Time{}, 0
 		s.Reached, s.Adoption, s.Lapse, s.End, s.LastEntryAt = nil, Adoption{}, nil, End{}, time.Time{}
 		s.stopProceedings(at)

@@ -124,7 +124,7 @@ func hideVoters(decision *apiv1.DecisionView) {
 
 	removeObjections(decision)
 	removeDisputedBallots(decision)
-	decision.LapsedProxies, decision.Tasks, decision.LastTask = nil, nil, 0
+	decision.LapsedProxies, decision.Tasks, decision.LastTask, decision.Correctable = nil, nil, 0, nil
 
 	for _, elector := range slices.Concat(decision.Electors, decision.PlannedElectors) {
 		elector.Mandate = ""
@@ -205,7 +205,8 @@ func WithholdCounts(decision *apiv1.DecisionView) {
 	visibility := export.Count(decision).ForEvaluators(export.Thresholds(decision).Current())
 
 	weightsUnknown := len(decision.Electors) == 0 // the view of a very long meeting omits the voters and their weights
-	if weightsUnknown || len(decision.CorrectedBallots) > 0 {
+	isRecounted := decision.CorrectedTotals == eventv1.CorrectedTotals_CORRECTED_TOTALS_WITHHELD
+	if weightsUnknown || isRecounted || len(decision.CorrectedBallots) > 0 {
 		visibility = disclosure.Counts{}
 	}
 

@@ -99,7 +99,9 @@ func corrects(cmd *commandv1.Command) bool {
 	return cmd.GetDescribeSession() != nil || cmd.GetCorrectSession() != nil || cmd.GetDescribeItem() != nil ||
 		cmd.GetCorrectDecision() != nil || cmd.GetChangeTask() != nil || cmd.GetTakeTask().GetNumber() > 0 ||
 		cmd.GetRecordAgreement().GetReplace() || cmd.GetRecordOutsideDecision().GetReplace() ||
-		cmd.GetRecordMemberRequest().GetReplace() || cmd.GetWriteLetterhead() != nil || cmd.GetExplainRequest() != nil
+		cmd.GetRecordMemberRequest().GetReplace() || cmd.GetRecordAgreement().GetCorrects() ||
+		cmd.GetRecordOutsideDecision().GetCorrects() || cmd.GetRecordMemberRequest().GetCorrects() ||
+		cmd.GetWriteLetterhead() != nil || cmd.GetExplainRequest() != nil
 }
 
 // ownSubject names what a text belongs to, like apiv1.MarkedText.Of.

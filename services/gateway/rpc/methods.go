@@ -396,7 +396,7 @@ var (
 
 // Minutes of past meetings.
 var (
-	_ = apiHandler((*API).importMinutes, noRedaction, withFile(16), allowMinutesToken, withoutTarget)
-	_ = apiHandler((*API).readDocument, noRedaction, withFile(8))
-	_ = apiQuery(query.PreviewMinutes, noRedaction, logAdministrator(access.ReadOfGroup))
+	ImportMinutes = apiHandler((*API).importMinutes, noRedaction, withFile(16), allowMinutesToken, withoutTarget)
+	_             = apiHandler((*API).readDocument, noRedaction, withFile(8))
+	_             = apiQuery(query.PreviewMinutes, noRedaction, logAdministrator(access.ReadOfGroup))
 )

@@ -128,7 +128,9 @@ type AttendanceCorrection struct {
 	// When the list was corrected.
 	At *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=at,proto3" json:"at,omitempty"`
 	// Why. Empty for evaluators.
-	Reason        string `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
+	Reason string `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
+	// The participant was on the list already. The correction says for which outcomes she was there.
+	OnlyOutcomes  bool `protobuf:"varint,1400,opt,name=only_outcomes,json=onlyOutcomes,proto3" json:"only_outcomes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -196,6 +198,13 @@ func (x *AttendanceCorrection) GetReason() string {
 		return x.Reason
 	}
 	return ""
+}
+
+func (x *AttendanceCorrection) GetOnlyOutcomes() bool {
+	if x != nil {
+		return x.OnlyOutcomes
+	}
+	return false
 }
 
 // MakeCardRequest asks for a participant's personal card.
@@ -338,13 +347,15 @@ const file_tavolo_api_v1_person_proto_rawDesc = "" +
 	"entered_by\x18\x03 \x01(\tR\tenteredBy\x12\x17\n" +
 	"\aby_card\x18\x04 \x01(\bR\x06byCard\x12*\n" +
 	"\x02at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x125\n" +
-	"\ain_room\x18\x98\a \x01(\x0e2\x1b.tavolo.event.v1.RoomAnswerR\x06inRoom\"\xa6\x01\n" +
+	"\ain_room\x18\x98\a \x01(\x0e2\x1b.tavolo.event.v1.RoomAnswerR\x06inRoom\"\xcc\x01\n" +
 	"\x14AttendanceCorrection\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12\x18\n" +
 	"\apresent\x18\x02 \x01(\bR\apresent\x12\x0e\n" +
 	"\x02by\x18\x03 \x01(\tR\x02by\x12*\n" +
 	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x16\n" +
-	"\x06reason\x18\x05 \x01(\tR\x06reason\"q\n" +
+	"\x06reason\x18\x05 \x01(\tR\x06reason\x12$\n" +
+	"\ronly_outcomes\x18\xf8\n" +
+	" \x01(\bR\fonlyOutcomes\"q\n" +
 	"\x0fMakeCardRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +

@@ -14,6 +14,7 @@ import (
 	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
 	reflect "reflect"
 	sync "sync"
+	v12 "tavolo/proto/tavolo/command/v1"
 	v1 "tavolo/proto/tavolo/event/v1"
 	v11 "tavolo/proto/tavolo/feed/v1"
 	unsafe "unsafe"
@@ -2274,7 +2275,11 @@ type SessionSummary struct {
 	// The session ended by itself after 48 idle hours, and no facilitator has confirmed that with CloseSession.
 	EndUnconfirmed bool `protobuf:"varint,940,opt,name=end_unconfirmed,json=endUnconfirmed,proto3" json:"end_unconfirmed,omitempty"`
 	// ReopenSession would undo the close or the calling off now.
-	MayReopen     bool `protobuf:"varint,941,opt,name=may_reopen,json=mayReopen,proto3" json:"may_reopen,omitempty"`
+	MayReopen bool `protobuf:"varint,941,opt,name=may_reopen,json=mayReopen,proto3" json:"may_reopen,omitempty"`
+	// The session was written up in the notebook after it took place.
+	WrittenLater bool `protobuf:"varint,1400,opt,name=written_later,json=writtenLater,proto3" json:"written_later,omitempty"`
+	// Only in a SessionView: the session and all its decisions come from past minutes.
+	Imported      bool `protobuf:"varint,1401,opt,name=imported,proto3" json:"imported,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2452,6 +2457,20 @@ func (x *SessionSummary) GetEndUnconfirmed() bool {
 func (x *SessionSummary) GetMayReopen() bool {
 	if x != nil {
 		return x.MayReopen
+	}
+	return false
+}
+
+func (x *SessionSummary) GetWrittenLater() bool {
+	if x != nil {
+		return x.WrittenLater
+	}
+	return false
+}
+
+func (x *SessionSummary) GetImported() bool {
+	if x != nil {
+		return x.Imported
 	}
 	return false
 }
@@ -4055,7 +4074,9 @@ type ItemView struct {
 	Unfinished bool `protobuf:"varint,930,opt,name=unfinished,proto3" json:"unfinished,omitempty"`
 	// Only in a SessionView: the last earlier session that had the item on its agenda, if it postponed it. GetNotes has
 	// what was said there.
-	PostponedIn   *SessionSummary `protobuf:"bytes,931,opt,name=postponed_in,json=postponedIn,proto3" json:"postponed_in,omitempty"`
+	PostponedIn *SessionSummary `protobuf:"bytes,931,opt,name=postponed_in,json=postponedIn,proto3" json:"postponed_in,omitempty"`
+	// Only in a SessionView: how many counts of slips were struck because their totals had been entered wrongly.
+	Miscounts     uint32 `protobuf:"varint,1400,opt,name=miscounts,proto3" json:"miscounts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4221,6 +4242,13 @@ func (x *ItemView) GetPostponedIn() *SessionSummary {
 		return x.PostponedIn
 	}
 	return nil
+}
+
+func (x *ItemView) GetMiscounts() uint32 {
+	if x != nil {
+		return x.Miscounts
+	}
+	return 0
 }
 
 // ItemSource is a questionnaire or a focus group that prepared an agenda item.
@@ -4979,9 +5007,14 @@ type DecisionView struct {
 	// Number of the one open task of the group's own decision, while that remains to be done. 0: there is no such task.
 	LastTask uint32 `protobuf:"varint,1300,opt,name=last_task,json=lastTask,proto3" json:"last_task,omitempty"`
 	// When letters reminded of the request, oldest first.
-	RemindedAt    []*timestamppb.Timestamp `protobuf:"bytes,1301,rep,name=reminded_at,json=remindedAt,proto3" json:"reminded_at,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	RemindedAt []*timestamppb.Timestamp `protobuf:"bytes,1301,rep,name=reminded_at,json=remindedAt,proto3" json:"reminded_at,omitempty"`
+	// Only in a SessionView for a reader inside the group, until the minutes are approved: what the notebook can correct.
+	// Absent: nothing.
+	Correctable *v12.Correctable `protobuf:"bytes,1400,opt,name=correctable,proto3" json:"correctable,omitempty"`
+	// Whether the corrections of a show of hands withhold its totals from outsiders.
+	CorrectedTotals v1.CorrectedTotals `protobuf:"varint,1401,opt,name=corrected_totals,json=correctedTotals,proto3,enum=tavolo.event.v1.CorrectedTotals" json:"corrected_totals,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *DecisionView) Reset() {
@@ -5537,6 +5570,20 @@ func (x *DecisionView) GetRemindedAt() []*timestamppb.Timestamp {
 		return x.RemindedAt
 	}
 	return nil
+}
+
+func (x *DecisionView) GetCorrectable() *v12.Correctable {
+	if x != nil {
+		return x.Correctable
+	}
+	return nil
+}
+
+func (x *DecisionView) GetCorrectedTotals() v1.CorrectedTotals {
+	if x != nil {
+		return x.CorrectedTotals
+	}
+	return v1.CorrectedTotals(0)
 }
 
 // InquiryView is a question of an evaluator about the record of a decision, with the department's answer.
@@ -10363,7 +10410,7 @@ var File_tavolo_api_v1_record_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\n" +
-	"\x1atavolo/api/v1/record.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1dtavolo/api/v1/agreement.proto\x1a\x1atavolo/api/v1/asking.proto\x1a\x19tavolo/api/v1/blind.proto\x1a\x1ftavolo/api/v1/commitments.proto\x1a\x1etavolo/api/v1/latechange.proto\x1a\x19tavolo/api/v1/notes.proto\x1a\x1atavolo/api/v1/person.proto\x1a\x1btavolo/api/v1/request.proto\x1a\x1atavolo/api/v1/themes.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a\x1dtavolo/event/v1/request.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xd0\x01\n" +
+	"\x1atavolo/api/v1/record.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1dtavolo/api/v1/agreement.proto\x1a\x1atavolo/api/v1/asking.proto\x1a\x19tavolo/api/v1/blind.proto\x1a\x1ftavolo/api/v1/commitments.proto\x1a\x1etavolo/api/v1/latechange.proto\x1a\x19tavolo/api/v1/notes.proto\x1a\x1atavolo/api/v1/person.proto\x1a\x1btavolo/api/v1/request.proto\x1a\x1atavolo/api/v1/themes.proto\x1a!tavolo/command/v1/agreement.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a\x1dtavolo/event/v1/request.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xd0\x01\n" +
 	"\x15ListWorkspacesRequest\x12'\n" +
 	"\x0fwith_partitions\x18\x01 \x01(\bR\x0ewithPartitions\x125\n" +
 	"\bknown_at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\x12/\n" +
@@ -10542,7 +10589,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\v2\x1b.tavolo.api.v1.AnswerSourceR\x05value:\x028\x01\"D\n" +
 	"\x0eDelegationView\x12\x1c\n" +
 	"\tdelegates\x18\x01 \x03(\tR\tdelegates\x12\x14\n" +
-	"\x05seats\x18\x02 \x01(\rR\x05seats\"\xe3\x06\n" +
+	"\x05seats\x18\x02 \x01(\rR\x05seats\"\xa6\a\n" +
 	"\x0eSessionSummary\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
 	"\x05title\x18\x02 \x01(\tR\x05title\x12\x1b\n" +
@@ -10569,7 +10616,11 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\apart_of\x18\x90\x03 \x01(\tH\x00R\x06partOf\x88\x01\x01\x12(\n" +
 	"\x0fend_unconfirmed\x18\xac\a \x01(\bR\x0eendUnconfirmed\x12\x1e\n" +
 	"\n" +
-	"may_reopen\x18\xad\a \x01(\bR\tmayReopenB\n" +
+	"may_reopen\x18\xad\a \x01(\bR\tmayReopen\x12$\n" +
+	"\rwritten_later\x18\xf8\n" +
+	" \x01(\bR\fwrittenLater\x12\x1b\n" +
+	"\bimported\x18\xf9\n" +
+	" \x01(\bR\bimportedB\n" +
 	"\n" +
 	"\b_part_of\"\xf5\x01\n" +
 	"\x11GetSessionRequest\x12\x1c\n" +
@@ -10727,7 +10778,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\treturn_id\x18\x05 \x01(\tR\breturnId\x12\x12\n" +
 	"\x04name\x18\x06 \x01(\tR\x04name\x12*\n" +
 	"\x02at\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x13\n" +
-	"\x04with\x18\x8c\x01 \x01(\tR\x04with\"\x86\a\n" +
+	"\x04with\x18\x8c\x01 \x01(\tR\x04with\"\xa5\a\n" +
 	"\bItemView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
 	"\x05title\x18\x02 \x01(\tR\x05title\x12\x1f\n" +
@@ -10753,7 +10804,9 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\n" +
 	"unfinished\x18\xa2\a \x01(\bR\n" +
 	"unfinished\x12A\n" +
-	"\fpostponed_in\x18\xa3\a \x01(\v2\x1d.tavolo.api.v1.SessionSummaryR\vpostponedIn\"\x83\x02\n" +
+	"\fpostponed_in\x18\xa3\a \x01(\v2\x1d.tavolo.api.v1.SessionSummaryR\vpostponedIn\x12\x1d\n" +
+	"\tmiscounts\x18\xf8\n" +
+	" \x01(\rR\tmiscounts\"\x83\x02\n" +
 	"\n" +
 	"ItemSource\x12$\n" +
 	"\rquestionnaire\x18\x01 \x01(\tR\rquestionnaire\x12\x14\n" +
@@ -10807,7 +10860,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12*\n" +
 	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\x125\n" +
-	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xa2\x1c\n" +
+	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xb3\x1d\n" +
 	"\fDecisionView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04item\x18\x02 \x01(\tR\x04item\x12\x1a\n" +
@@ -10897,7 +10950,11 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	" \x01(\rR\blastTask\x12<\n" +
 	"\vreminded_at\x18\x95\n" +
 	" \x03(\v2\x1a.google.protobuf.TimestampR\n" +
-	"remindedAt\x1a:\n" +
+	"remindedAt\x12A\n" +
+	"\vcorrectable\x18\xf8\n" +
+	" \x01(\v2\x1e.tavolo.command.v1.CorrectableR\vcorrectable\x12L\n" +
+	"\x10corrected_totals\x18\xf9\n" +
+	" \x01(\x0e2 .tavolo.event.v1.CorrectedTotalsR\x0fcorrectedTotals\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\xc5\x01\n" +
@@ -11512,20 +11569,22 @@ var file_tavolo_api_v1_record_proto_goTypes = []any{
 	(*ConfirmationView)(nil),          // 139: tavolo.api.v1.ConfirmationView
 	(*v11.Summary)(nil),               // 140: tavolo.feed.v1.Summary
 	(v1.FollowUpStep)(0),              // 141: tavolo.event.v1.FollowUpStep
-	(v1.Capacity)(0),                  // 142: tavolo.event.v1.Capacity
-	(v1.Ratification)(0),              // 143: tavolo.event.v1.Ratification
-	(v1.Matter)(0),                    // 144: tavolo.event.v1.Matter
-	(v1.Telling)(0),                   // 145: tavolo.event.v1.Telling
-	(*BlindView)(nil),                 // 146: tavolo.api.v1.BlindView
-	(v1.Choice)(0),                    // 147: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),              // 148: tavolo.event.v1.Selection
-	(v1.DisputeEnd)(0),                // 149: tavolo.event.v1.DisputeEnd
-	(OpenPointKind)(0),                // 150: tavolo.api.v1.OpenPointKind
-	(*ReportedStep)(nil),              // 151: tavolo.api.v1.ReportedStep
-	(*v1.ActRecorded)(nil),            // 152: tavolo.event.v1.ActRecorded
-	(AnswerOrigin)(0),                 // 153: tavolo.api.v1.AnswerOrigin
-	(v1.CircleForm)(0),                // 154: tavolo.event.v1.CircleForm
-	(v1.BallotOrigin)(0),              // 155: tavolo.event.v1.BallotOrigin
+	(*v12.Correctable)(nil),           // 142: tavolo.command.v1.Correctable
+	(v1.CorrectedTotals)(0),           // 143: tavolo.event.v1.CorrectedTotals
+	(v1.Capacity)(0),                  // 144: tavolo.event.v1.Capacity
+	(v1.Ratification)(0),              // 145: tavolo.event.v1.Ratification
+	(v1.Matter)(0),                    // 146: tavolo.event.v1.Matter
+	(v1.Telling)(0),                   // 147: tavolo.event.v1.Telling
+	(*BlindView)(nil),                 // 148: tavolo.api.v1.BlindView
+	(v1.Choice)(0),                    // 149: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),              // 150: tavolo.event.v1.Selection
+	(v1.DisputeEnd)(0),                // 151: tavolo.event.v1.DisputeEnd
+	(OpenPointKind)(0),                // 152: tavolo.api.v1.OpenPointKind
+	(*ReportedStep)(nil),              // 153: tavolo.api.v1.ReportedStep
+	(*v1.ActRecorded)(nil),            // 154: tavolo.event.v1.ActRecorded
+	(AnswerOrigin)(0),                 // 155: tavolo.api.v1.AnswerOrigin
+	(v1.CircleForm)(0),                // 156: tavolo.event.v1.CircleForm
+	(v1.BallotOrigin)(0),              // 157: tavolo.event.v1.BallotOrigin
 }
 var file_tavolo_api_v1_record_proto_depIdxs = []int32{
 	106, // 0: tavolo.api.v1.ListWorkspacesRequest.known_at:type_name -> google.protobuf.Timestamp
@@ -11694,95 +11753,97 @@ var file_tavolo_api_v1_record_proto_depIdxs = []int32{
 	62,  // 163: tavolo.api.v1.DecisionView.corrected_acts:type_name -> tavolo.api.v1.ActView
 	141, // 164: tavolo.api.v1.DecisionView.next_steps:type_name -> tavolo.event.v1.FollowUpStep
 	106, // 165: tavolo.api.v1.DecisionView.reminded_at:type_name -> google.protobuf.Timestamp
-	106, // 166: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
-	106, // 167: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
-	106, // 168: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
-	142, // 169: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
-	134, // 170: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	134, // 171: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
-	136, // 172: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
-	136, // 173: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
-	111, // 174: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
-	111, // 175: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
-	143, // 176: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
-	143, // 177: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
-	144, // 178: tavolo.api.v1.CorrectionView.matter_before:type_name -> tavolo.event.v1.Matter
-	144, // 179: tavolo.api.v1.CorrectionView.matter_after:type_name -> tavolo.event.v1.Matter
-	50,  // 180: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
-	106, // 181: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
-	145, // 182: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
-	146, // 183: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
-	106, // 184: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
-	106, // 185: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
-	106, // 186: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
-	58,  // 187: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
-	147, // 188: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
-	148, // 189: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
-	147, // 190: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
-	148, // 191: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
-	134, // 192: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
-	147, // 193: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
-	148, // 194: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
-	147, // 195: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
-	148, // 196: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
-	134, // 197: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	134, // 198: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
-	136, // 199: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
-	136, // 200: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
-	106, // 201: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
-	106, // 202: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
-	149, // 203: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
-	150, // 204: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
-	140, // 205: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
-	18,  // 206: tavolo.api.v1.OpenPoint.task:type_name -> tavolo.api.v1.TaskView
-	151, // 207: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
-	152, // 208: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
-	106, // 209: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
-	141, // 210: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
-	153, // 211: tavolo.api.v1.ActView.origin:type_name -> tavolo.api.v1.AnswerOrigin
-	125, // 212: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
-	24,  // 213: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
-	29,  // 214: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
-	75,  // 215: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
-	74,  // 216: tavolo.api.v1.OfOneResponse.mentions:type_name -> tavolo.api.v1.OfOneMention
-	106, // 217: tavolo.api.v1.OfOneMention.at:type_name -> google.protobuf.Timestamp
-	106, // 218: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
-	76,  // 219: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
-	105, // 220: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
-	4,   // 221: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
-	134, // 222: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
-	106, // 223: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
-	106, // 224: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
-	5,   // 225: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
-	106, // 226: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
-	106, // 227: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
-	85,  // 228: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
-	139, // 229: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
-	140, // 230: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
-	106, // 231: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
-	106, // 232: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
-	106, // 233: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
-	154, // 234: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
-	106, // 235: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
-	106, // 236: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
-	93,  // 237: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
-	95,  // 238: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
-	101, // 239: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
-	100, // 240: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
-	131, // 241: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
-	132, // 242: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
-	133, // 243: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
-	147, // 244: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
-	155, // 245: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
-	148, // 246: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
-	147, // 247: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
-	148, // 248: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
-	116, // 249: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
-	250, // [250:250] is the sub-list for method output_type
-	250, // [250:250] is the sub-list for method input_type
-	250, // [250:250] is the sub-list for extension type_name
-	250, // [250:250] is the sub-list for extension extendee
-	0,   // [0:250] is the sub-list for field type_name
+	142, // 166: tavolo.api.v1.DecisionView.correctable:type_name -> tavolo.command.v1.Correctable
+	143, // 167: tavolo.api.v1.DecisionView.corrected_totals:type_name -> tavolo.event.v1.CorrectedTotals
+	106, // 168: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
+	106, // 169: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
+	106, // 170: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
+	144, // 171: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
+	134, // 172: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	134, // 173: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
+	136, // 174: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
+	136, // 175: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
+	111, // 176: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
+	111, // 177: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
+	145, // 178: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
+	145, // 179: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
+	146, // 180: tavolo.api.v1.CorrectionView.matter_before:type_name -> tavolo.event.v1.Matter
+	146, // 181: tavolo.api.v1.CorrectionView.matter_after:type_name -> tavolo.event.v1.Matter
+	50,  // 182: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
+	106, // 183: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
+	147, // 184: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
+	148, // 185: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
+	106, // 186: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
+	106, // 187: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
+	106, // 188: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
+	58,  // 189: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
+	149, // 190: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
+	150, // 191: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
+	149, // 192: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
+	150, // 193: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
+	134, // 194: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
+	149, // 195: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
+	150, // 196: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
+	149, // 197: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
+	150, // 198: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
+	134, // 199: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	134, // 200: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
+	136, // 201: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
+	136, // 202: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
+	106, // 203: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
+	106, // 204: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
+	151, // 205: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
+	152, // 206: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
+	140, // 207: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
+	18,  // 208: tavolo.api.v1.OpenPoint.task:type_name -> tavolo.api.v1.TaskView
+	153, // 209: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
+	154, // 210: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
+	106, // 211: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
+	141, // 212: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
+	155, // 213: tavolo.api.v1.ActView.origin:type_name -> tavolo.api.v1.AnswerOrigin
+	125, // 214: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
+	24,  // 215: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
+	29,  // 216: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
+	75,  // 217: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
+	74,  // 218: tavolo.api.v1.OfOneResponse.mentions:type_name -> tavolo.api.v1.OfOneMention
+	106, // 219: tavolo.api.v1.OfOneMention.at:type_name -> google.protobuf.Timestamp
+	106, // 220: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
+	76,  // 221: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
+	105, // 222: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
+	4,   // 223: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
+	134, // 224: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
+	106, // 225: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
+	106, // 226: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
+	5,   // 227: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
+	106, // 228: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
+	106, // 229: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
+	85,  // 230: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
+	139, // 231: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
+	140, // 232: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
+	106, // 233: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
+	106, // 234: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
+	106, // 235: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
+	156, // 236: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
+	106, // 237: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
+	106, // 238: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
+	93,  // 239: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
+	95,  // 240: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
+	101, // 241: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
+	100, // 242: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
+	131, // 243: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
+	132, // 244: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
+	133, // 245: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
+	149, // 246: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
+	157, // 247: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
+	150, // 248: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
+	149, // 249: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
+	150, // 250: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
+	116, // 251: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
+	252, // [252:252] is the sub-list for method output_type
+	252, // [252:252] is the sub-list for method input_type
+	252, // [252:252] is the sub-list for extension type_name
+	252, // [252:252] is the sub-list for extension extendee
+	0,   // [0:252] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_record_proto_init() }

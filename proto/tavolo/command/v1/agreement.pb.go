@@ -104,7 +104,7 @@ type RecordAgreement struct {
 	// Only for a request: the days within which the answer is expected, at most 365. 0: 30.
 	ConfirmWithinDays uint32 `protobuf:"varint,11,opt,name=confirm_within_days,json=confirmWithinDays,proto3" json:"confirm_within_days,omitempty"`
 	// Replaces the outcome with this id, because the group was asked again. See TakeBackOutcome for the conditions. After
-	// the close this is a correction, which keeps those who were present and the members' denials.
+	// the close it keeps those who were present and the members' denials. To mend a mistake, use `corrects`.
 	Replace bool `protobuf:"varint,12,opt,name=replace,proto3" json:"replace,omitempty"`
 	// The group asks this body, not the management. The last word is then advice.
 	OtherBody *Text `protobuf:"bytes,800,opt,name=other_body,json=otherBody,proto3" json:"other_body,omitempty"`
@@ -119,9 +119,17 @@ type RecordAgreement struct {
 	Hands *ShowOfHands `protobuf:"bytes,950,opt,name=hands,proto3" json:"hands,omitempty"`
 	// Only for a new outcome after the close: full id of the agreement or show of hands of the same session that it
 	// corrects. Its people count. Empty: those who were in the room at the close count.
-	SamePeopleAs  string `protobuf:"bytes,960,opt,name=same_people_as,json=samePeopleAs,proto3" json:"same_people_as,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	SamePeopleAs string `protobuf:"bytes,960,opt,name=same_people_as,json=samePeopleAs,proto3" json:"same_people_as,omitempty"`
+	// Corrects the outcome with this id, until the minutes are approved. It keeps its instant, rule, people, tasks, steps,
+	// `implementer`, `due` and `confirmer`, and also an unset `last_word`, `confirm_within_days` or `matter`. Without
+	// `wording`, its wording, kind and addressee stay too. It cannot be combined with `replace`, `in_place_of` or a list of
+	// people: CorrectAttendance says who was there.
+	Corrects bool `protobuf:"varint,1400,opt,name=corrects,proto3" json:"corrects,omitempty"`
+	// In place of `hands`: a vote adopted the wording, and its totals are not recorded, as after an election on paper.
+	// The record then does not say who took part.
+	VoteWithoutTotals bool `protobuf:"varint,1401,opt,name=vote_without_totals,json=voteWithoutTotals,proto3" json:"vote_without_totals,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *RecordAgreement) Reset() {
@@ -280,6 +288,202 @@ func (x *RecordAgreement) GetSamePeopleAs() string {
 	return ""
 }
 
+func (x *RecordAgreement) GetCorrects() bool {
+	if x != nil {
+		return x.Corrects
+	}
+	return false
+}
+
+func (x *RecordAgreement) GetVoteWithoutTotals() bool {
+	if x != nil {
+		return x.VoteWithoutTotals
+	}
+	return false
+}
+
+// Correctable says what the notebook can do to an outcome.
+type Correctable struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// What can be done during the meeting.
+	InMeeting *CorrectableParts `protobuf:"bytes,1,opt,name=in_meeting,json=inMeeting,proto3" json:"in_meeting,omitempty"`
+	// What can be done after the close.
+	AfterClose *CorrectableParts `protobuf:"bytes,2,opt,name=after_close,json=afterClose,proto3" json:"after_close,omitempty"`
+	// Pseudonyms of those who were there for it. Empty for a member's request.
+	People []string `protobuf:"bytes,3,rep,name=people,proto3" json:"people,omitempty"`
+	// Its rule counts sides, so a stand-in can correct neither its people nor a vote.
+	CountsSides bool `protobuf:"varint,4,opt,name=counts_sides,json=countsSides,proto3" json:"counts_sides,omitempty"`
+	// It takes a command with `corrects`, which can always change its item and its matter.
+	InNotebook    bool `protobuf:"varint,5,opt,name=in_notebook,json=inNotebook,proto3" json:"in_notebook,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Correctable) Reset() {
+	*x = Correctable{}
+	mi := &file_tavolo_command_v1_agreement_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Correctable) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Correctable) ProtoMessage() {}
+
+func (x *Correctable) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_command_v1_agreement_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Correctable.ProtoReflect.Descriptor instead.
+func (*Correctable) Descriptor() ([]byte, []int) {
+	return file_tavolo_command_v1_agreement_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *Correctable) GetInMeeting() *CorrectableParts {
+	if x != nil {
+		return x.InMeeting
+	}
+	return nil
+}
+
+func (x *Correctable) GetAfterClose() *CorrectableParts {
+	if x != nil {
+		return x.AfterClose
+	}
+	return nil
+}
+
+func (x *Correctable) GetPeople() []string {
+	if x != nil {
+		return x.People
+	}
+	return nil
+}
+
+func (x *Correctable) GetCountsSides() bool {
+	if x != nil {
+		return x.CountsSides
+	}
+	return false
+}
+
+func (x *Correctable) GetInNotebook() bool {
+	if x != nil {
+		return x.InNotebook
+	}
+	return false
+}
+
+// CorrectableParts lists what a note-taker can do to an outcome.
+type CorrectableParts struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Correct its wording.
+	Wording bool `protobuf:"varint,1,opt,name=wording,proto3" json:"wording,omitempty"`
+	// Correct its kind and its addressee.
+	Kind bool `protobuf:"varint,2,opt,name=kind,proto3" json:"kind,omitempty"`
+	// Correct the time for its answer.
+	AnswerDays bool `protobuf:"varint,3,opt,name=answer_days,json=answerDays,proto3" json:"answer_days,omitempty"`
+	// Correct who was there for it, and who was against or abstained.
+	People bool `protobuf:"varint,4,opt,name=people,proto3" json:"people,omitempty"`
+	// Make a correction that changes whether it was adopted.
+	Result bool `protobuf:"varint,5,opt,name=result,proto3" json:"result,omitempty"`
+	// Take it back or, if it is a count of slips, strike it as miscounted.
+	Removal bool `protobuf:"varint,6,opt,name=removal,proto3" json:"removal,omitempty"`
+	// Record another outcome in its place.
+	Replacement   bool `protobuf:"varint,7,opt,name=replacement,proto3" json:"replacement,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CorrectableParts) Reset() {
+	*x = CorrectableParts{}
+	mi := &file_tavolo_command_v1_agreement_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CorrectableParts) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CorrectableParts) ProtoMessage() {}
+
+func (x *CorrectableParts) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_command_v1_agreement_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CorrectableParts.ProtoReflect.Descriptor instead.
+func (*CorrectableParts) Descriptor() ([]byte, []int) {
+	return file_tavolo_command_v1_agreement_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *CorrectableParts) GetWording() bool {
+	if x != nil {
+		return x.Wording
+	}
+	return false
+}
+
+func (x *CorrectableParts) GetKind() bool {
+	if x != nil {
+		return x.Kind
+	}
+	return false
+}
+
+func (x *CorrectableParts) GetAnswerDays() bool {
+	if x != nil {
+		return x.AnswerDays
+	}
+	return false
+}
+
+func (x *CorrectableParts) GetPeople() bool {
+	if x != nil {
+		return x.People
+	}
+	return false
+}
+
+func (x *CorrectableParts) GetResult() bool {
+	if x != nil {
+		return x.Result
+	}
+	return false
+}
+
+func (x *CorrectableParts) GetRemoval() bool {
+	if x != nil {
+		return x.Removal
+	}
+	return false
+}
+
+func (x *CorrectableParts) GetReplacement() bool {
+	if x != nil {
+		return x.Replacement
+	}
+	return false
+}
+
 // ShowOfHands says who was not in favour. Every other person who was asked gets a ballot in favour.
 type ShowOfHands struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -296,7 +500,7 @@ type ShowOfHands struct {
 
 func (x *ShowOfHands) Reset() {
 	*x = ShowOfHands{}
-	mi := &file_tavolo_command_v1_agreement_proto_msgTypes[1]
+	mi := &file_tavolo_command_v1_agreement_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -308,7 +512,7 @@ func (x *ShowOfHands) String() string {
 func (*ShowOfHands) ProtoMessage() {}
 
 func (x *ShowOfHands) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_agreement_proto_msgTypes[1]
+	mi := &file_tavolo_command_v1_agreement_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -321,7 +525,7 @@ func (x *ShowOfHands) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ShowOfHands.ProtoReflect.Descriptor instead.
 func (*ShowOfHands) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_agreement_proto_rawDescGZIP(), []int{1}
+	return file_tavolo_command_v1_agreement_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *ShowOfHands) GetAgainst() []string {
@@ -371,14 +575,16 @@ type RecordOutsideDecision struct {
 	// What it is about. Unset: not stated, so that figures assume it.
 	Matter v1.Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
 	// See RecordAgreement.
-	InPlaceOf     string `protobuf:"bytes,930,opt,name=in_place_of,json=inPlaceOf,proto3" json:"in_place_of,omitempty"`
+	InPlaceOf string `protobuf:"bytes,930,opt,name=in_place_of,json=inPlaceOf,proto3" json:"in_place_of,omitempty"`
+	// See RecordAgreement.
+	Corrects      bool `protobuf:"varint,1400,opt,name=corrects,proto3" json:"corrects,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *RecordOutsideDecision) Reset() {
 	*x = RecordOutsideDecision{}
-	mi := &file_tavolo_command_v1_agreement_proto_msgTypes[2]
+	mi := &file_tavolo_command_v1_agreement_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -390,7 +596,7 @@ func (x *RecordOutsideDecision) String() string {
 func (*RecordOutsideDecision) ProtoMessage() {}
 
 func (x *RecordOutsideDecision) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_agreement_proto_msgTypes[2]
+	mi := &file_tavolo_command_v1_agreement_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -403,7 +609,7 @@ func (x *RecordOutsideDecision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordOutsideDecision.ProtoReflect.Descriptor instead.
 func (*RecordOutsideDecision) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_agreement_proto_rawDescGZIP(), []int{2}
+	return file_tavolo_command_v1_agreement_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *RecordOutsideDecision) GetWorkspace() string {
@@ -490,6 +696,13 @@ func (x *RecordOutsideDecision) GetInPlaceOf() string {
 	return ""
 }
 
+func (x *RecordOutsideDecision) GetCorrects() bool {
+	if x != nil {
+		return x.Corrects
+	}
+	return false
+}
+
 // TakeBackOutcome undoes RecordAgreement, RecordOutsideDecision or RecordMemberRequest until the minutes are approved,
 // unless the decision is contested or was acted on afterwards. Its open tasks are dropped.
 type TakeBackOutcome struct {
@@ -504,7 +717,7 @@ type TakeBackOutcome struct {
 
 func (x *TakeBackOutcome) Reset() {
 	*x = TakeBackOutcome{}
-	mi := &file_tavolo_command_v1_agreement_proto_msgTypes[3]
+	mi := &file_tavolo_command_v1_agreement_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -516,7 +729,7 @@ func (x *TakeBackOutcome) String() string {
 func (*TakeBackOutcome) ProtoMessage() {}
 
 func (x *TakeBackOutcome) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_agreement_proto_msgTypes[3]
+	mi := &file_tavolo_command_v1_agreement_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -529,7 +742,7 @@ func (x *TakeBackOutcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeBackOutcome.ProtoReflect.Descriptor instead.
 func (*TakeBackOutcome) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_agreement_proto_rawDescGZIP(), []int{3}
+	return file_tavolo_command_v1_agreement_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *TakeBackOutcome) GetWorkspace() string {
@@ -568,7 +781,7 @@ type AnswerAgreement struct {
 
 func (x *AnswerAgreement) Reset() {
 	*x = AnswerAgreement{}
-	mi := &file_tavolo_command_v1_agreement_proto_msgTypes[4]
+	mi := &file_tavolo_command_v1_agreement_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -580,7 +793,7 @@ func (x *AnswerAgreement) String() string {
 func (*AnswerAgreement) ProtoMessage() {}
 
 func (x *AnswerAgreement) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_agreement_proto_msgTypes[4]
+	mi := &file_tavolo_command_v1_agreement_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -593,7 +806,7 @@ func (x *AnswerAgreement) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerAgreement.ProtoReflect.Descriptor instead.
 func (*AnswerAgreement) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_agreement_proto_rawDescGZIP(), []int{4}
+	return file_tavolo_command_v1_agreement_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *AnswerAgreement) GetWorkspace() string {
@@ -654,7 +867,7 @@ type CountAgreementAnswers struct {
 
 func (x *CountAgreementAnswers) Reset() {
 	*x = CountAgreementAnswers{}
-	mi := &file_tavolo_command_v1_agreement_proto_msgTypes[5]
+	mi := &file_tavolo_command_v1_agreement_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -666,7 +879,7 @@ func (x *CountAgreementAnswers) String() string {
 func (*CountAgreementAnswers) ProtoMessage() {}
 
 func (x *CountAgreementAnswers) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_agreement_proto_msgTypes[5]
+	mi := &file_tavolo_command_v1_agreement_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -679,7 +892,7 @@ func (x *CountAgreementAnswers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountAgreementAnswers.ProtoReflect.Descriptor instead.
 func (*CountAgreementAnswers) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_agreement_proto_rawDescGZIP(), []int{5}
+	return file_tavolo_command_v1_agreement_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *CountAgreementAnswers) GetWorkspace() string {
@@ -707,7 +920,7 @@ var File_tavolo_command_v1_agreement_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_agreement_proto_rawDesc = "" +
 	"\n" +
-	"!tavolo/command/v1/agreement.proto\x12\x11tavolo.command.v1\x1a\x1ctavolo/command/v1/text.proto\x1a\x1etavolo/event/v1/decision.proto\"\xd5\x05\n" +
+	"!tavolo/command/v1/agreement.proto\x12\x11tavolo.command.v1\x1a\x1ctavolo/command/v1/text.proto\x1a\x1etavolo/event/v1/decision.proto\"\xa3\x06\n" +
 	"\x0fRecordAgreement\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x12\n" +
@@ -729,14 +942,36 @@ const file_tavolo_command_v1_agreement_proto_rawDesc = "" +
 	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\x12\x1f\n" +
 	"\vin_place_of\x18\xa2\a \x01(\tR\tinPlaceOf\x125\n" +
 	"\x05hands\x18\xb6\a \x01(\v2\x1e.tavolo.command.v1.ShowOfHandsR\x05hands\x12%\n" +
-	"\x0esame_people_as\x18\xc0\a \x01(\tR\fsamePeopleAs\"h\n" +
+	"\x0esame_people_as\x18\xc0\a \x01(\tR\fsamePeopleAs\x12\x1b\n" +
+	"\bcorrects\x18\xf8\n" +
+	" \x01(\bR\bcorrects\x12/\n" +
+	"\x13vote_without_totals\x18\xf9\n" +
+	" \x01(\bR\x11voteWithoutTotals\"\xf3\x01\n" +
+	"\vCorrectable\x12B\n" +
+	"\n" +
+	"in_meeting\x18\x01 \x01(\v2#.tavolo.command.v1.CorrectablePartsR\tinMeeting\x12D\n" +
+	"\vafter_close\x18\x02 \x01(\v2#.tavolo.command.v1.CorrectablePartsR\n" +
+	"afterClose\x12\x16\n" +
+	"\x06people\x18\x03 \x03(\tR\x06people\x12!\n" +
+	"\fcounts_sides\x18\x04 \x01(\bR\vcountsSides\x12\x1f\n" +
+	"\vin_notebook\x18\x05 \x01(\bR\n" +
+	"inNotebook\"\xcd\x01\n" +
+	"\x10CorrectableParts\x12\x18\n" +
+	"\awording\x18\x01 \x01(\bR\awording\x12\x12\n" +
+	"\x04kind\x18\x02 \x01(\bR\x04kind\x12\x1f\n" +
+	"\vanswer_days\x18\x03 \x01(\bR\n" +
+	"answerDays\x12\x16\n" +
+	"\x06people\x18\x04 \x01(\bR\x06people\x12\x16\n" +
+	"\x06result\x18\x05 \x01(\bR\x06result\x12\x18\n" +
+	"\aremoval\x18\x06 \x01(\bR\aremoval\x12 \n" +
+	"\vreplacement\x18\a \x01(\bR\vreplacement\"h\n" +
 	"\vShowOfHands\x12\x18\n" +
 	"\aagainst\x18\x01 \x03(\tR\aagainst\x12\x1e\n" +
 	"\n" +
 	"abstaining\x18\x02 \x03(\tR\n" +
 	"abstaining\x12\x1f\n" +
 	"\vby_majority\x18\x03 \x01(\bR\n" +
-	"byMajority\"\xe5\x03\n" +
+	"byMajority\"\x82\x04\n" +
 	"\x15RecordOutsideDecision\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x12\n" +
@@ -750,7 +985,9 @@ const file_tavolo_command_v1_agreement_proto_rawDesc = "" +
 	"\areplace\x18\t \x01(\bR\areplace\x126\n" +
 	"\bfollowed\x18\xa0\x06 \x01(\x0e2\x19.tavolo.event.v1.FollowedR\bfollowed\x120\n" +
 	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\x12\x1f\n" +
-	"\vin_place_of\x18\xa2\a \x01(\tR\tinPlaceOf\"K\n" +
+	"\vin_place_of\x18\xa2\a \x01(\tR\tinPlaceOf\x12\x1b\n" +
+	"\bcorrects\x18\xf8\n" +
+	" \x01(\bR\bcorrects\"K\n" +
 	"\x0fTakeBackOutcome\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\"\xe7\x01\n" +
@@ -783,36 +1020,40 @@ func file_tavolo_command_v1_agreement_proto_rawDescGZIP() []byte {
 }
 
 var file_tavolo_command_v1_agreement_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_tavolo_command_v1_agreement_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
+var file_tavolo_command_v1_agreement_proto_msgTypes = make([]protoimpl.MessageInfo, 8)
 var file_tavolo_command_v1_agreement_proto_goTypes = []any{
 	(Hearing)(0),                  // 0: tavolo.command.v1.Hearing
 	(*RecordAgreement)(nil),       // 1: tavolo.command.v1.RecordAgreement
-	(*ShowOfHands)(nil),           // 2: tavolo.command.v1.ShowOfHands
-	(*RecordOutsideDecision)(nil), // 3: tavolo.command.v1.RecordOutsideDecision
-	(*TakeBackOutcome)(nil),       // 4: tavolo.command.v1.TakeBackOutcome
-	(*AnswerAgreement)(nil),       // 5: tavolo.command.v1.AnswerAgreement
-	(*CountAgreementAnswers)(nil), // 6: tavolo.command.v1.CountAgreementAnswers
-	(*Text)(nil),                  // 7: tavolo.command.v1.Text
-	(v1.LastWord)(0),              // 8: tavolo.event.v1.LastWord
-	(v1.Matter)(0),                // 9: tavolo.event.v1.Matter
-	(v1.Followed)(0),              // 10: tavolo.event.v1.Followed
+	(*Correctable)(nil),           // 2: tavolo.command.v1.Correctable
+	(*CorrectableParts)(nil),      // 3: tavolo.command.v1.CorrectableParts
+	(*ShowOfHands)(nil),           // 4: tavolo.command.v1.ShowOfHands
+	(*RecordOutsideDecision)(nil), // 5: tavolo.command.v1.RecordOutsideDecision
+	(*TakeBackOutcome)(nil),       // 6: tavolo.command.v1.TakeBackOutcome
+	(*AnswerAgreement)(nil),       // 7: tavolo.command.v1.AnswerAgreement
+	(*CountAgreementAnswers)(nil), // 8: tavolo.command.v1.CountAgreementAnswers
+	(*Text)(nil),                  // 9: tavolo.command.v1.Text
+	(v1.LastWord)(0),              // 10: tavolo.event.v1.LastWord
+	(v1.Matter)(0),                // 11: tavolo.event.v1.Matter
+	(v1.Followed)(0),              // 12: tavolo.event.v1.Followed
 }
 var file_tavolo_command_v1_agreement_proto_depIdxs = []int32{
-	7,  // 0: tavolo.command.v1.RecordAgreement.wording:type_name -> tavolo.command.v1.Text
-	8,  // 1: tavolo.command.v1.RecordAgreement.last_word:type_name -> tavolo.event.v1.LastWord
-	7,  // 2: tavolo.command.v1.RecordAgreement.other_body:type_name -> tavolo.command.v1.Text
-	9,  // 3: tavolo.command.v1.RecordAgreement.matter:type_name -> tavolo.event.v1.Matter
-	2,  // 4: tavolo.command.v1.RecordAgreement.hands:type_name -> tavolo.command.v1.ShowOfHands
-	7,  // 5: tavolo.command.v1.RecordOutsideDecision.wording:type_name -> tavolo.command.v1.Text
-	0,  // 6: tavolo.command.v1.RecordOutsideDecision.hearing:type_name -> tavolo.command.v1.Hearing
-	10, // 7: tavolo.command.v1.RecordOutsideDecision.followed:type_name -> tavolo.event.v1.Followed
-	9,  // 8: tavolo.command.v1.RecordOutsideDecision.matter:type_name -> tavolo.event.v1.Matter
-	7,  // 9: tavolo.command.v1.AnswerAgreement.answer:type_name -> tavolo.command.v1.Text
-	10, // [10:10] is the sub-list for method output_type
-	10, // [10:10] is the sub-list for method input_type
-	10, // [10:10] is the sub-list for extension type_name
-	10, // [10:10] is the sub-list for extension extendee
-	0,  // [0:10] is the sub-list for field type_name
+	9,  // 0: tavolo.command.v1.RecordAgreement.wording:type_name -> tavolo.command.v1.Text
+	10, // 1: tavolo.command.v1.RecordAgreement.last_word:type_name -> tavolo.event.v1.LastWord
+	9,  // 2: tavolo.command.v1.RecordAgreement.other_body:type_name -> tavolo.command.v1.Text
+	11, // 3: tavolo.command.v1.RecordAgreement.matter:type_name -> tavolo.event.v1.Matter
+	4,  // 4: tavolo.command.v1.RecordAgreement.hands:type_name -> tavolo.command.v1.ShowOfHands
+	3,  // 5: tavolo.command.v1.Correctable.in_meeting:type_name -> tavolo.command.v1.CorrectableParts
+	3,  // 6: tavolo.command.v1.Correctable.after_close:type_name -> tavolo.command.v1.CorrectableParts
+	9,  // 7: tavolo.command.v1.RecordOutsideDecision.wording:type_name -> tavolo.command.v1.Text
+	0,  // 8: tavolo.command.v1.RecordOutsideDecision.hearing:type_name -> tavolo.command.v1.Hearing
+	12, // 9: tavolo.command.v1.RecordOutsideDecision.followed:type_name -> tavolo.event.v1.Followed
+	11, // 10: tavolo.command.v1.RecordOutsideDecision.matter:type_name -> tavolo.event.v1.Matter
+	9,  // 11: tavolo.command.v1.AnswerAgreement.answer:type_name -> tavolo.command.v1.Text
+	12, // [12:12] is the sub-list for method output_type
+	12, // [12:12] is the sub-list for method input_type
+	12, // [12:12] is the sub-list for extension type_name
+	12, // [12:12] is the sub-list for extension extendee
+	0,  // [0:12] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_agreement_proto_init() }
@@ -827,7 +1068,7 @@ func file_tavolo_command_v1_agreement_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_command_v1_agreement_proto_rawDesc), len(file_tavolo_command_v1_agreement_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   6,
+			NumMessages:   8,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -13,6 +13,7 @@ import (
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
 	sync "sync"
+	v1 "tavolo/proto/tavolo/event/v1"
 	unsafe "unsafe"
 )
 
@@ -23,9 +24,9 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// CorrectAttendance says who was really there, from the opening of a session until its minutes are approved. It
-// changes no ballot and no count. A participant who was not there no longer counts in the session's agreements and
-// outside decisions; UnseatParticipant records one who left.
+// CorrectAttendance says who was really there, from the opening of a session until its minutes are approved.
+// Without `by_outcome` it changes no ballot and no count. A participant who was not there no longer counts in the
+// session's agreements and outside decisions; UnseatParticipant records one who left.
 type CorrectAttendance struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Id of the workspace.
@@ -42,7 +43,9 @@ type CorrectAttendance struct {
 	// Pseudonyms of members who were not there and sent apologies. They are treated like `absent`.
 	Excused []string `protobuf:"bytes,920,rep,name=excused,proto3" json:"excused,omitempty"`
 	// Pseudonyms of members whose apologies were recorded by mistake.
-	NotExcused    []string `protobuf:"bytes,921,rep,name=not_excused,json=notExcused,proto3" json:"not_excused,omitempty"`
+	NotExcused []string `protobuf:"bytes,921,rep,name=not_excused,json=notExcused,proto3" json:"not_excused,omitempty"`
+	// Also corrects the session's agreements, shows of hands and outside decisions for one participant.
+	ByOutcome     *PresenceByOutcome `protobuf:"bytes,1400,opt,name=by_outcome,json=byOutcome,proto3" json:"by_outcome,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -126,11 +129,138 @@ func (x *CorrectAttendance) GetNotExcused() []string {
 	return nil
 }
 
+func (x *CorrectAttendance) GetByOutcome() *PresenceByOutcome {
+	if x != nil {
+		return x.ByOutcome
+	}
+	return nil
+}
+
+// PresenceByOutcome says for which outcomes a participant was there. Formal votes stay as they are. A participant who
+// was not at the session leaves all other outcomes, and a ballot in a show of hands is then no proof that she came.
+type PresenceByOutcome struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Pseudonym of the participant.
+	Participant string `protobuf:"bytes,1,opt,name=participant,proto3" json:"participant,omitempty"`
+	// The outcomes to correct. The others stay as they are.
+	Outcomes      []*PresenceInOutcome `protobuf:"bytes,2,rep,name=outcomes,proto3" json:"outcomes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PresenceByOutcome) Reset() {
+	*x = PresenceByOutcome{}
+	mi := &file_tavolo_command_v1_attendance_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PresenceByOutcome) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PresenceByOutcome) ProtoMessage() {}
+
+func (x *PresenceByOutcome) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_command_v1_attendance_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PresenceByOutcome.ProtoReflect.Descriptor instead.
+func (*PresenceByOutcome) Descriptor() ([]byte, []int) {
+	return file_tavolo_command_v1_attendance_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *PresenceByOutcome) GetParticipant() string {
+	if x != nil {
+		return x.Participant
+	}
+	return ""
+}
+
+func (x *PresenceByOutcome) GetOutcomes() []*PresenceInOutcome {
+	if x != nil {
+		return x.Outcomes
+	}
+	return nil
+}
+
+// PresenceInOutcome says whether a participant was there for one outcome.
+type PresenceInOutcome struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Full id of the decision.
+	Decision string `protobuf:"bytes,1,opt,name=decision,proto3" json:"decision,omitempty"`
+	// She was there.
+	Present bool `protobuf:"varint,2,opt,name=present,proto3" json:"present,omitempty"`
+	// How she voted. Required if she joins a show of hands, and ignored for any other outcome.
+	Choice        v1.Choice `protobuf:"varint,3,opt,name=choice,proto3,enum=tavolo.event.v1.Choice" json:"choice,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PresenceInOutcome) Reset() {
+	*x = PresenceInOutcome{}
+	mi := &file_tavolo_command_v1_attendance_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PresenceInOutcome) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PresenceInOutcome) ProtoMessage() {}
+
+func (x *PresenceInOutcome) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_command_v1_attendance_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PresenceInOutcome.ProtoReflect.Descriptor instead.
+func (*PresenceInOutcome) Descriptor() ([]byte, []int) {
+	return file_tavolo_command_v1_attendance_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *PresenceInOutcome) GetDecision() string {
+	if x != nil {
+		return x.Decision
+	}
+	return ""
+}
+
+func (x *PresenceInOutcome) GetPresent() bool {
+	if x != nil {
+		return x.Present
+	}
+	return false
+}
+
+func (x *PresenceInOutcome) GetChoice() v1.Choice {
+	if x != nil {
+		return x.Choice
+	}
+	return v1.Choice(0)
+}
+
 var File_tavolo_command_v1_attendance_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_attendance_proto_rawDesc = "" +
 	"\n" +
-	"\"tavolo/command/v1/attendance.proto\x12\x11tavolo.command.v1\x1a\x1ctavolo/command/v1/text.proto\"\xeb\x01\n" +
+	"\"tavolo/command/v1/attendance.proto\x12\x11tavolo.command.v1\x1a\x1ctavolo/command/v1/text.proto\x1a\x1etavolo/event/v1/decision.proto\"\xb1\x02\n" +
 	"\x11CorrectAttendance\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x12\x18\n" +
@@ -139,7 +269,17 @@ const file_tavolo_command_v1_attendance_proto_rawDesc = "" +
 	"\x06reason\x18\x05 \x01(\v2\x17.tavolo.command.v1.TextR\x06reason\x12\x19\n" +
 	"\aexcused\x18\x98\a \x03(\tR\aexcused\x12 \n" +
 	"\vnot_excused\x18\x99\a \x03(\tR\n" +
-	"notExcusedB*Z(tavolo/proto/tavolo/command/v1;commandv1b\x06proto3"
+	"notExcused\x12D\n" +
+	"\n" +
+	"by_outcome\x18\xf8\n" +
+	" \x01(\v2$.tavolo.command.v1.PresenceByOutcomeR\tbyOutcome\"w\n" +
+	"\x11PresenceByOutcome\x12 \n" +
+	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12@\n" +
+	"\boutcomes\x18\x02 \x03(\v2$.tavolo.command.v1.PresenceInOutcomeR\boutcomes\"z\n" +
+	"\x11PresenceInOutcome\x12\x1a\n" +
+	"\bdecision\x18\x01 \x01(\tR\bdecision\x12\x18\n" +
+	"\apresent\x18\x02 \x01(\bR\apresent\x12/\n" +
+	"\x06choice\x18\x03 \x01(\x0e2\x17.tavolo.event.v1.ChoiceR\x06choiceB*Z(tavolo/proto/tavolo/command/v1;commandv1b\x06proto3"
 
 var (
 	file_tavolo_command_v1_attendance_proto_rawDescOnce sync.Once
@@ -153,18 +293,24 @@ func file_tavolo_command_v1_attendance_proto_rawDescGZIP() []byte {
 	return file_tavolo_command_v1_attendance_proto_rawDescData
 }
 
-var file_tavolo_command_v1_attendance_proto_msgTypes = make([]protoimpl.MessageInfo, 1)
+var file_tavolo_command_v1_attendance_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
 var file_tavolo_command_v1_attendance_proto_goTypes = []any{
 	(*CorrectAttendance)(nil), // 0: tavolo.command.v1.CorrectAttendance
-	(*Text)(nil),              // 1: tavolo.command.v1.Text
+	(*PresenceByOutcome)(nil), // 1: tavolo.command.v1.PresenceByOutcome
+	(*PresenceInOutcome)(nil), // 2: tavolo.command.v1.PresenceInOutcome
+	(*Text)(nil),              // 3: tavolo.command.v1.Text
+	(v1.Choice)(0),            // 4: tavolo.event.v1.Choice
 }
 var file_tavolo_command_v1_attendance_proto_depIdxs = []int32{
-	1, // 0: tavolo.command.v1.CorrectAttendance.reason:type_name -> tavolo.command.v1.Text
-	1, // [1:1] is the sub-list for method output_type
-	1, // [1:1] is the sub-list for method input_type
-	1, // [1:1] is the sub-list for extension type_name
-	1, // [1:1] is the sub-list for extension extendee
-	0, // [0:1] is the sub-list for field type_name
+	3, // 0: tavolo.command.v1.CorrectAttendance.reason:type_name -> tavolo.command.v1.Text
+	1, // 1: tavolo.command.v1.CorrectAttendance.by_outcome:type_name -> tavolo.command.v1.PresenceByOutcome
+	2, // 2: tavolo.command.v1.PresenceByOutcome.outcomes:type_name -> tavolo.command.v1.PresenceInOutcome
+	4, // 3: tavolo.command.v1.PresenceInOutcome.choice:type_name -> tavolo.event.v1.Choice
+	4, // [4:4] is the sub-list for method output_type
+	4, // [4:4] is the sub-list for method input_type
+	4, // [4:4] is the sub-list for extension type_name
+	4, // [4:4] is the sub-list for extension extendee
+	0, // [0:4] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_attendance_proto_init() }
@@ -179,7 +325,7 @@ func file_tavolo_command_v1_attendance_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_command_v1_attendance_proto_rawDesc), len(file_tavolo_command_v1_attendance_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   1,
+			NumMessages:   3,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -5364,7 +5364,10 @@ type OpenSession struct {
 	WholeDay bool `protobuf:"varint,3,opt,name=whole_day,json=wholeDay,proto3" json:"whole_day,omitempty"`
 	// Only for imported minutes: number of people who attended and are not named, by constituency code. The empty code
 	// counts people whose constituency is unknown.
-	Unnamed       map[string]uint32 `protobuf:"bytes,4,rep,name=unnamed,proto3" json:"unnamed,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	Unnamed map[string]uint32 `protobuf:"bytes,4,rep,name=unnamed,proto3" json:"unnamed,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	// The session took place at its planned start, and is written up now. The opening gets that time, and so does each
+	// command with the header Tavolo-Written-In. Its outcomes count as written down later, and no vote can be opened.
+	OnPlannedDay  bool `protobuf:"varint,1400,opt,name=on_planned_day,json=onPlannedDay,proto3" json:"on_planned_day,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5425,6 +5428,13 @@ func (x *OpenSession) GetUnnamed() map[string]uint32 {
 		return x.Unnamed
 	}
 	return nil
+}
+
+func (x *OpenSession) GetOnPlannedDay() bool {
+	if x != nil {
+		return x.OnPlannedDay
+	}
+	return false
 }
 
 // ConfirmPerson records that the facilitator recognised a person on a new device as this participant.
@@ -9303,7 +9313,10 @@ type StrikeDecision struct {
 	// Full id of the decision.
 	Decision string `protobuf:"bytes,2,opt,name=decision,proto3" json:"decision,omitempty"`
 	// The reason. Required once voting has opened.
-	Reason        *Text `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
+	Reason *Text `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
+	// In place of a reason: the totals of a vote on slips were entered wrongly. Its open tasks are dropped. This is refused
+	// once the minutes are approved, or the outcome was sent or carried out.
+	Miscounted    bool `protobuf:"varint,1400,opt,name=miscounted,proto3" json:"miscounted,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9357,6 +9370,13 @@ func (x *StrikeDecision) GetReason() *Text {
 		return x.Reason
 	}
 	return nil
+}
+
+func (x *StrikeDecision) GetMiscounted() bool {
+	if x != nil {
+		return x.Miscounted
+	}
+	return false
 }
 
 // ContestMinutes opens a dispute about the minutes of the decision.
@@ -13244,12 +13264,14 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x12 \n" +
 	"\vparticipant\x18\x03 \x01(\tR\vparticipant\x12\x14\n" +
-	"\x05group\x18\x04 \x01(\tR\x05group\"\xe5\x01\n" +
+	"\x05group\x18\x04 \x01(\tR\x05group\"\x8c\x02\n" +
 	"\vOpenSession\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x12\x1b\n" +
 	"\twhole_day\x18\x03 \x01(\bR\bwholeDay\x12E\n" +
-	"\aunnamed\x18\x04 \x03(\v2+.tavolo.command.v1.OpenSession.UnnamedEntryR\aunnamed\x1a:\n" +
+	"\aunnamed\x18\x04 \x03(\v2+.tavolo.command.v1.OpenSession.UnnamedEntryR\aunnamed\x12%\n" +
+	"\x0eon_planned_day\x18\xf8\n" +
+	" \x01(\bR\fonPlannedDay\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\x83\x01\n" +
@@ -13548,11 +13570,15 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\fCancelVoting\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12/\n" +
-	"\x06reason\x18\x03 \x01(\v2\x17.tavolo.command.v1.TextR\x06reason\"{\n" +
+	"\x06reason\x18\x03 \x01(\v2\x17.tavolo.command.v1.TextR\x06reason\"\x9c\x01\n" +
 	"\x0eStrikeDecision\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12/\n" +
-	"\x06reason\x18\x03 \x01(\v2\x17.tavolo.command.v1.TextR\x06reason\"\xc5\x01\n" +
+	"\x06reason\x18\x03 \x01(\v2\x17.tavolo.command.v1.TextR\x06reason\x12\x1f\n" +
+	"\n" +
+	"miscounted\x18\xf8\n" +
+	" \x01(\bR\n" +
+	"miscounted\"\xc5\x01\n" +
 	"\x0eContestMinutes\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x0e\n" +

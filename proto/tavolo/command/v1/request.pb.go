@@ -46,7 +46,9 @@ type RecordMemberRequest struct {
 	// See RecordAgreement.
 	Replace bool `protobuf:"varint,9,opt,name=replace,proto3" json:"replace,omitempty"`
 	// See RecordAgreement.
-	InPlaceOf     string `protobuf:"bytes,930,opt,name=in_place_of,json=inPlaceOf,proto3" json:"in_place_of,omitempty"`
+	InPlaceOf string `protobuf:"bytes,930,opt,name=in_place_of,json=inPlaceOf,proto3" json:"in_place_of,omitempty"`
+	// See RecordAgreement.
+	Corrects      bool `protobuf:"varint,1400,opt,name=corrects,proto3" json:"corrects,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -149,6 +151,13 @@ func (x *RecordMemberRequest) GetInPlaceOf() string {
 		return x.InPlaceOf
 	}
 	return ""
+}
+
+func (x *RecordMemberRequest) GetCorrects() bool {
+	if x != nil {
+		return x.Corrects
+	}
+	return false
 }
 
 // RecordFollowUp writes down what became of a request or a decision. Every page says who wrote it down.
@@ -779,7 +788,7 @@ var File_tavolo_command_v1_request_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_request_proto_rawDesc = "" +
 	"\n" +
-	"\x1ftavolo/command/v1/request.proto\x12\x11tavolo.command.v1\x1a\x1ctavolo/command/v1/text.proto\x1a\x1dtavolo/event/v1/request.proto\"\x92\x03\n" +
+	"\x1ftavolo/command/v1/request.proto\x12\x11tavolo.command.v1\x1a\x1ctavolo/command/v1/text.proto\x1a\x1dtavolo/event/v1/request.proto\"\xaf\x03\n" +
 	"\x13RecordMemberRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x12\n" +
@@ -791,7 +800,9 @@ const file_tavolo_command_v1_request_proto_rawDesc = "" +
 	"\ropen_question\x18\a \x01(\bR\fopenQuestion\x12.\n" +
 	"\x13confirm_within_days\x18\b \x01(\rR\x11confirmWithinDays\x12\x18\n" +
 	"\areplace\x18\t \x01(\bR\areplace\x12\x1f\n" +
-	"\vin_place_of\x18\xa2\a \x01(\tR\tinPlaceOf\"\x88\x03\n" +
+	"\vin_place_of\x18\xa2\a \x01(\tR\tinPlaceOf\x12\x1b\n" +
+	"\bcorrects\x18\xf8\n" +
+	" \x01(\bR\bcorrects\"\x88\x03\n" +
 	"\x0eRecordFollowUp\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x1d\n" +

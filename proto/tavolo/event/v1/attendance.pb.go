@@ -23,14 +23,17 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// AttendanceCorrected says that the attendance list was wrong about some participants. Closed votes keep their
+// AttendanceCorrected says that the attendance list was wrong about some participants. Formal votes keep their
 // electorate, ballots and count.
 type AttendanceCorrected struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The correct entries. With `absent`, the participant never came.
 	Seats []*ParticipantSeated `protobuf:"bytes,1,rep,name=seats,proto3" json:"seats,omitempty"`
 	// Why the list was corrected. Absent: the session was still running.
-	Reason        *Sealed `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
+	Reason *Sealed `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
+	// Pseudonym of a participant of whom the correction also says for which outcomes she was there. The recorded times of
+	// her arrival and departure no longer hold. Each outcome that changes gets a DecisionCorrected.
+	ByOutcome     string `protobuf:"bytes,1400,opt,name=by_outcome,json=byOutcome,proto3" json:"by_outcome,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -79,14 +82,24 @@ func (x *AttendanceCorrected) GetReason() *Sealed {
 	return nil
 }
 
+func (x *AttendanceCorrected) GetByOutcome() string {
+	if x != nil {
+		return x.ByOutcome
+	}
+	return ""
+}
+
 var File_tavolo_event_v1_attendance_proto protoreflect.FileDescriptor
 
 const file_tavolo_event_v1_attendance_proto_rawDesc = "" +
 	"\n" +
-	" tavolo/event/v1/attendance.proto\x12\x0ftavolo.event.v1\x1a\x1ctavolo/event/v1/sealed.proto\x1a\x1dtavolo/event/v1/session.proto\"\x80\x01\n" +
+	" tavolo/event/v1/attendance.proto\x12\x0ftavolo.event.v1\x1a\x1ctavolo/event/v1/sealed.proto\x1a\x1dtavolo/event/v1/session.proto\"\xa0\x01\n" +
 	"\x13AttendanceCorrected\x128\n" +
 	"\x05seats\x18\x01 \x03(\v2\".tavolo.event.v1.ParticipantSeatedR\x05seats\x12/\n" +
-	"\x06reason\x18\x02 \x01(\v2\x17.tavolo.event.v1.SealedR\x06reasonB&Z$tavolo/proto/tavolo/event/v1;eventv1b\x06proto3"
+	"\x06reason\x18\x02 \x01(\v2\x17.tavolo.event.v1.SealedR\x06reason\x12\x1e\n" +
+	"\n" +
+	"by_outcome\x18\xf8\n" +
+	" \x01(\tR\tbyOutcomeB&Z$tavolo/proto/tavolo/event/v1;eventv1b\x06proto3"
 
 var (
 	file_tavolo_event_v1_attendance_proto_rawDescOnce sync.Once

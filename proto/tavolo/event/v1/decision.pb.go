@@ -82,6 +82,59 @@ func (Telling) EnumDescriptor() ([]byte, []int) {
 	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{0}
 }
 
+// CorrectedTotals says what the corrections of a vote mean for its totals outside the group.
+type CorrectedTotals int32
+
+const (
+	// There is no correction, or one that was not made in the notebook.
+	CorrectedTotals_CORRECTED_TOTALS_UNSPECIFIED CorrectedTotals = 0
+	// No correction lets a reader compare two counts.
+	CorrectedTotals_CORRECTED_TOTALS_KEPT CorrectedTotals = 1
+	// A correction withholds them for good.
+	CorrectedTotals_CORRECTED_TOTALS_WITHHELD CorrectedTotals = 2
+)
+
+// Enum value maps for CorrectedTotals.
+var (
+	CorrectedTotals_name = map[int32]string{
+		0: "CORRECTED_TOTALS_UNSPECIFIED",
+		1: "CORRECTED_TOTALS_KEPT",
+		2: "CORRECTED_TOTALS_WITHHELD",
+	}
+	CorrectedTotals_value = map[string]int32{
+		"CORRECTED_TOTALS_UNSPECIFIED": 0,
+		"CORRECTED_TOTALS_KEPT":        1,
+		"CORRECTED_TOTALS_WITHHELD":    2,
+	}
+)
+
+func (x CorrectedTotals) Enum() *CorrectedTotals {
+	p := new(CorrectedTotals)
+	*p = x
+	return p
+}
+
+func (x CorrectedTotals) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (CorrectedTotals) Descriptor() protoreflect.EnumDescriptor {
+	return file_tavolo_event_v1_decision_proto_enumTypes[1].Descriptor()
+}
+
+func (CorrectedTotals) Type() protoreflect.EnumType {
+	return &file_tavolo_event_v1_decision_proto_enumTypes[1]
+}
+
+func (x CorrectedTotals) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use CorrectedTotals.Descriptor instead.
+func (CorrectedTotals) EnumDescriptor() ([]byte, []int) {
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{1}
+}
+
 // DisputeEnd is how a dispute ended.
 type DisputeEnd int32
 
@@ -123,11 +176,11 @@ func (x DisputeEnd) String() string {
 }
 
 func (DisputeEnd) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[1].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[2].Descriptor()
 }
 
 func (DisputeEnd) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[1]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[2]
 }
 
 func (x DisputeEnd) Number() protoreflect.EnumNumber {
@@ -136,7 +189,7 @@ func (x DisputeEnd) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use DisputeEnd.Descriptor instead.
 func (DisputeEnd) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{1}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{2}
 }
 
 // Matter is what a decision is about (docs/rules/figures.md).
@@ -180,11 +233,11 @@ func (x Matter) String() string {
 }
 
 func (Matter) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[2].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[3].Descriptor()
 }
 
 func (Matter) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[2]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[3]
 }
 
 func (x Matter) Number() protoreflect.EnumNumber {
@@ -193,7 +246,7 @@ func (x Matter) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Matter.Descriptor instead.
 func (Matter) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{2}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{3}
 }
 
 // Counting is how rankings are counted (METHOD_RANKED).
@@ -237,11 +290,11 @@ func (x Counting) String() string {
 }
 
 func (Counting) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[3].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[4].Descriptor()
 }
 
 func (Counting) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[3]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[4]
 }
 
 func (x Counting) Number() protoreflect.EnumNumber {
@@ -250,7 +303,7 @@ func (x Counting) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Counting.Descriptor instead.
 func (Counting) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{3}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{4}
 }
 
 // Role is the participation role that follows from the record. A charter also uses it for the role that was promised
@@ -299,11 +352,11 @@ func (x Role) String() string {
 }
 
 func (Role) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[4].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[5].Descriptor()
 }
 
 func (Role) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[4]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[5]
 }
 
 func (x Role) Number() protoreflect.EnumNumber {
@@ -312,7 +365,7 @@ func (x Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Role.Descriptor instead.
 func (Role) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{4}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{5}
 }
 
 // Method is the voting method.
@@ -393,11 +446,11 @@ func (x Method) String() string {
 }
 
 func (Method) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[5].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[6].Descriptor()
 }
 
 func (Method) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[5]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[6]
 }
 
 func (x Method) Number() protoreflect.EnumNumber {
@@ -406,7 +459,7 @@ func (x Method) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Method.Descriptor instead.
 func (Method) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{5}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{6}
 }
 
 // Base is the total that a threshold is a share of.
@@ -450,11 +503,11 @@ func (x Base) String() string {
 }
 
 func (Base) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[6].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[7].Descriptor()
 }
 
 func (Base) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[6]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[7]
 }
 
 func (x Base) Number() protoreflect.EnumNumber {
@@ -463,7 +516,7 @@ func (x Base) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Base.Descriptor instead.
 func (Base) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{6}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{7}
 }
 
 // Tie is what happens when as many vote for as against, or when options are tied.
@@ -515,11 +568,11 @@ func (x Tie) String() string {
 }
 
 func (Tie) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[7].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[8].Descriptor()
 }
 
 func (Tie) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[7]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[8]
 }
 
 func (x Tie) Number() protoreflect.EnumNumber {
@@ -528,7 +581,7 @@ func (x Tie) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Tie.Descriptor instead.
 func (Tie) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{7}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{8}
 }
 
 // Ratification is what an authority outside the electorate must approve after the vote.
@@ -572,11 +625,11 @@ func (x Ratification) String() string {
 }
 
 func (Ratification) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[8].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[9].Descriptor()
 }
 
 func (Ratification) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[8]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[9]
 }
 
 func (x Ratification) Number() protoreflect.EnumNumber {
@@ -585,7 +638,7 @@ func (x Ratification) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ratification.Descriptor instead.
 func (Ratification) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{8}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{9}
 }
 
 // LastWord says who decides in the end.
@@ -633,11 +686,11 @@ func (x LastWord) String() string {
 }
 
 func (LastWord) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[9].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[10].Descriptor()
 }
 
 func (LastWord) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[9]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[10]
 }
 
 func (x LastWord) Number() protoreflect.EnumNumber {
@@ -646,7 +699,7 @@ func (x LastWord) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use LastWord.Descriptor instead.
 func (LastWord) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{9}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{10}
 }
 
 // Followed says whether an outside decision followed the opinion of the group.
@@ -690,11 +743,11 @@ func (x Followed) String() string {
 }
 
 func (Followed) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[10].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[11].Descriptor()
 }
 
 func (Followed) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[10]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[11]
 }
 
 func (x Followed) Number() protoreflect.EnumNumber {
@@ -703,7 +756,7 @@ func (x Followed) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Followed.Descriptor instead.
 func (Followed) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{10}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{11}
 }
 
 // Standing is what the charter entitles a participant to in one decision.
@@ -763,11 +816,11 @@ func (x Standing) String() string {
 }
 
 func (Standing) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[11].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[12].Descriptor()
 }
 
 func (Standing) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[11]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[12]
 }
 
 func (x Standing) Number() protoreflect.EnumNumber {
@@ -776,7 +829,7 @@ func (x Standing) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Standing.Descriptor instead.
 func (Standing) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{11}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{12}
 }
 
 // ElectorateRule says who has a vote.
@@ -820,11 +873,11 @@ func (x ElectorateRule) String() string {
 }
 
 func (ElectorateRule) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[12].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[13].Descriptor()
 }
 
 func (ElectorateRule) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[12]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[13]
 }
 
 func (x ElectorateRule) Number() protoreflect.EnumNumber {
@@ -833,7 +886,7 @@ func (x ElectorateRule) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use ElectorateRule.Descriptor instead.
 func (ElectorateRule) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{12}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{13}
 }
 
 // BallotOrigin is how a ballot was recorded.
@@ -881,11 +934,11 @@ func (x BallotOrigin) String() string {
 }
 
 func (BallotOrigin) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[13].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[14].Descriptor()
 }
 
 func (BallotOrigin) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[13]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[14]
 }
 
 func (x BallotOrigin) Number() protoreflect.EnumNumber {
@@ -894,7 +947,7 @@ func (x BallotOrigin) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use BallotOrigin.Descriptor instead.
 func (BallotOrigin) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{13}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{14}
 }
 
 // Choice on a ballot.
@@ -938,11 +991,11 @@ func (x Choice) String() string {
 }
 
 func (Choice) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[14].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[15].Descriptor()
 }
 
 func (Choice) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[14]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[15]
 }
 
 func (x Choice) Number() protoreflect.EnumNumber {
@@ -951,7 +1004,7 @@ func (x Choice) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Choice.Descriptor instead.
 func (Choice) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{14}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{15}
 }
 
 // Outcome of a decision.
@@ -995,11 +1048,11 @@ func (x Outcome) String() string {
 }
 
 func (Outcome) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[15].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[16].Descriptor()
 }
 
 func (Outcome) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[15]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[16]
 }
 
 func (x Outcome) Number() protoreflect.EnumNumber {
@@ -1008,7 +1061,7 @@ func (x Outcome) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Outcome.Descriptor instead.
 func (Outcome) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{15}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{16}
 }
 
 // OutcomeReason says why there is no decision, or what determined the outcome.
@@ -1080,11 +1133,11 @@ func (x OutcomeReason) String() string {
 }
 
 func (OutcomeReason) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[16].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[17].Descriptor()
 }
 
 func (OutcomeReason) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[16]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[17]
 }
 
 func (x OutcomeReason) Number() protoreflect.EnumNumber {
@@ -1093,7 +1146,7 @@ func (x OutcomeReason) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use OutcomeReason.Descriptor instead.
 func (OutcomeReason) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{16}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{17}
 }
 
 // ActKind is the kind of a follow-up to a decision.
@@ -1201,11 +1254,11 @@ func (x ActKind) String() string {
 }
 
 func (ActKind) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[17].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[18].Descriptor()
 }
 
 func (ActKind) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[17]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[18]
 }
 
 func (x ActKind) Number() protoreflect.EnumNumber {
@@ -1214,7 +1267,7 @@ func (x ActKind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use ActKind.Descriptor instead.
 func (ActKind) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{17}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{18}
 }
 
 // Round is one step of a decision by consent.
@@ -1266,11 +1319,11 @@ func (x Round) String() string {
 }
 
 func (Round) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[18].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[19].Descriptor()
 }
 
 func (Round) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[18]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[19]
 }
 
 func (x Round) Number() protoreflect.EnumNumber {
@@ -1279,7 +1332,7 @@ func (x Round) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Round.Descriptor instead.
 func (Round) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{18}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{19}
 }
 
 // DecisionPosed puts a question to the group, on an agenda item.
@@ -2846,6 +2899,8 @@ type DecisionCorrected struct {
 	Reason *Sealed `protobuf:"bytes,1,opt,name=reason,proto3" json:"reason,omitempty"`
 	// Open disputes stay open. Corrections recorded before this field existed ended all disputes.
 	KeepsDisputes bool `protobuf:"varint,2,opt,name=keeps_disputes,json=keepsDisputes,proto3" json:"keeps_disputes,omitempty"`
+	// Set if the note-taker corrected an outcome. Its steps then stay, unless an ActTakenBack precedes this event.
+	Restatement   *Restatement `protobuf:"bytes,1400,opt,name=restatement,proto3" json:"restatement,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2894,6 +2949,86 @@ func (x *DecisionCorrected) GetKeepsDisputes() bool {
 	return false
 }
 
+func (x *DecisionCorrected) GetRestatement() *Restatement {
+	if x != nil {
+		return x.Restatement
+	}
+	return nil
+}
+
+// Restatement says how the events that follow a DecisionCorrected relate to the outcome as it was.
+type Restatement struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The wording and the name of another body stay, and the following events omit them.
+	KeepsWording bool `protobuf:"varint,1,opt,name=keeps_wording,json=keepsWording,proto3" json:"keeps_wording,omitempty"`
+	// The result and the addressee are the same, so a request keeps its sending and its links.
+	KeepsSteps bool `protobuf:"varint,2,opt,name=keeps_steps,json=keepsSteps,proto3" json:"keeps_steps,omitempty"`
+	// The outcome has not left its meeting. The correction is not listed, and the keys of replaced texts are destroyed.
+	WithoutTrace bool `protobuf:"varint,3,opt,name=without_trace,json=withoutTrace,proto3" json:"without_trace,omitempty"`
+	// Outsiders no longer get the totals, because a comparison with the earlier ones could reveal a ballot.
+	WithholdsTotals bool `protobuf:"varint,4,opt,name=withholds_totals,json=withholdsTotals,proto3" json:"withholds_totals,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
+}
+
+func (x *Restatement) Reset() {
+	*x = Restatement{}
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[21]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Restatement) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Restatement) ProtoMessage() {}
+
+func (x *Restatement) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[21]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Restatement.ProtoReflect.Descriptor instead.
+func (*Restatement) Descriptor() ([]byte, []int) {
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{21}
+}
+
+func (x *Restatement) GetKeepsWording() bool {
+	if x != nil {
+		return x.KeepsWording
+	}
+	return false
+}
+
+func (x *Restatement) GetKeepsSteps() bool {
+	if x != nil {
+		return x.KeepsSteps
+	}
+	return false
+}
+
+func (x *Restatement) GetWithoutTrace() bool {
+	if x != nil {
+		return x.WithoutTrace
+	}
+	return false
+}
+
+func (x *Restatement) GetWithholdsTotals() bool {
+	if x != nil {
+		return x.WithholdsTotals
+	}
+	return false
+}
+
 // InquiryMade asks the department about the record of this decision. Evaluators ask, who are on no roll.
 type InquiryMade struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2907,7 +3042,7 @@ type InquiryMade struct {
 
 func (x *InquiryMade) Reset() {
 	*x = InquiryMade{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[21]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2919,7 +3054,7 @@ func (x *InquiryMade) String() string {
 func (*InquiryMade) ProtoMessage() {}
 
 func (x *InquiryMade) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[21]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2932,7 +3067,7 @@ func (x *InquiryMade) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InquiryMade.ProtoReflect.Descriptor instead.
 func (*InquiryMade) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{21}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *InquiryMade) GetNumber() uint32 {
@@ -2962,7 +3097,7 @@ type InquiryAnswered struct {
 
 func (x *InquiryAnswered) Reset() {
 	*x = InquiryAnswered{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[22]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2974,7 +3109,7 @@ func (x *InquiryAnswered) String() string {
 func (*InquiryAnswered) ProtoMessage() {}
 
 func (x *InquiryAnswered) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[22]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2987,7 +3122,7 @@ func (x *InquiryAnswered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InquiryAnswered.ProtoReflect.Descriptor instead.
 func (*InquiryAnswered) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{22}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *InquiryAnswered) GetNumber() uint32 {
@@ -3014,13 +3149,15 @@ type DecisionStruck struct {
 	TakenBack bool `protobuf:"varint,100,opt,name=taken_back,json=takenBack,proto3" json:"taken_back,omitempty"`
 	// Ids of the keys of the members' answers, which are destroyed.
 	DestroyedKeys [][]byte `protobuf:"bytes,101,rep,name=destroyed_keys,json=destroyedKeys,proto3" json:"destroyed_keys,omitempty"`
+	// A count of slips was entered wrongly. That is the reason.
+	Miscounted    bool `protobuf:"varint,1400,opt,name=miscounted,proto3" json:"miscounted,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *DecisionStruck) Reset() {
 	*x = DecisionStruck{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[23]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3032,7 +3169,7 @@ func (x *DecisionStruck) String() string {
 func (*DecisionStruck) ProtoMessage() {}
 
 func (x *DecisionStruck) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[23]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3045,7 +3182,7 @@ func (x *DecisionStruck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DecisionStruck.ProtoReflect.Descriptor instead.
 func (*DecisionStruck) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{23}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *DecisionStruck) GetReason() *Sealed {
@@ -3069,6 +3206,13 @@ func (x *DecisionStruck) GetDestroyedKeys() [][]byte {
 	return nil
 }
 
+func (x *DecisionStruck) GetMiscounted() bool {
+	if x != nil {
+		return x.Miscounted
+	}
+	return false
+}
+
 // VotingCancelled cancels a vote that was opened by mistake, before its result is known. Nothing is decided, and no
 // participant gets a role from it.
 type VotingCancelled struct {
@@ -3083,7 +3227,7 @@ type VotingCancelled struct {
 
 func (x *VotingCancelled) Reset() {
 	*x = VotingCancelled{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[24]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3095,7 +3239,7 @@ func (x *VotingCancelled) String() string {
 func (*VotingCancelled) ProtoMessage() {}
 
 func (x *VotingCancelled) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[24]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3108,7 +3252,7 @@ func (x *VotingCancelled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VotingCancelled.ProtoReflect.Descriptor instead.
 func (*VotingCancelled) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{24}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *VotingCancelled) GetReason() *Sealed {
@@ -3135,7 +3279,7 @@ type VotingStopped struct {
 
 func (x *VotingStopped) Reset() {
 	*x = VotingStopped{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[25]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3147,7 +3291,7 @@ func (x *VotingStopped) String() string {
 func (*VotingStopped) ProtoMessage() {}
 
 func (x *VotingStopped) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[25]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3160,7 +3304,7 @@ func (x *VotingStopped) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VotingStopped.ProtoReflect.Descriptor instead.
 func (*VotingStopped) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{25}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{26}
 }
 
 // VotingResumed reopens a suspended vote because its session was reopened.
@@ -3172,7 +3316,7 @@ type VotingResumed struct {
 
 func (x *VotingResumed) Reset() {
 	*x = VotingResumed{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[26]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3184,7 +3328,7 @@ func (x *VotingResumed) String() string {
 func (*VotingResumed) ProtoMessage() {}
 
 func (x *VotingResumed) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[26]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3197,7 +3341,7 @@ func (x *VotingResumed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VotingResumed.ProtoReflect.Descriptor instead.
 func (*VotingResumed) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{26}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{27}
 }
 
 // MinutesContested opens a dispute about the minutes of this decision. Until it ends, Tavolo derives no role from the
@@ -3217,7 +3361,7 @@ type MinutesContested struct {
 
 func (x *MinutesContested) Reset() {
 	*x = MinutesContested{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[27]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3229,7 +3373,7 @@ func (x *MinutesContested) String() string {
 func (*MinutesContested) ProtoMessage() {}
 
 func (x *MinutesContested) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[27]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3242,7 +3386,7 @@ func (x *MinutesContested) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MinutesContested.ProtoReflect.Descriptor instead.
 func (*MinutesContested) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{27}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *MinutesContested) GetBy() string {
@@ -3279,7 +3423,7 @@ type BallotClaim struct {
 
 func (x *BallotClaim) Reset() {
 	*x = BallotClaim{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[28]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3291,7 +3435,7 @@ func (x *BallotClaim) String() string {
 func (*BallotClaim) ProtoMessage() {}
 
 func (x *BallotClaim) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[28]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3304,7 +3448,7 @@ func (x *BallotClaim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BallotClaim.ProtoReflect.Descriptor instead.
 func (*BallotClaim) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{28}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *BallotClaim) GetChoice() Choice {
@@ -3337,7 +3481,7 @@ type BallotClaimAnswered struct {
 
 func (x *BallotClaimAnswered) Reset() {
 	*x = BallotClaimAnswered{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[29]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3349,7 +3493,7 @@ func (x *BallotClaimAnswered) String() string {
 func (*BallotClaimAnswered) ProtoMessage() {}
 
 func (x *BallotClaimAnswered) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[29]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3362,7 +3506,7 @@ func (x *BallotClaimAnswered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BallotClaimAnswered.ProtoReflect.Descriptor instead.
 func (*BallotClaimAnswered) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{29}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *BallotClaimAnswered) GetBy() string {
@@ -3408,7 +3552,7 @@ type BallotCorrected struct {
 
 func (x *BallotCorrected) Reset() {
 	*x = BallotCorrected{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[30]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3420,7 +3564,7 @@ func (x *BallotCorrected) String() string {
 func (*BallotCorrected) ProtoMessage() {}
 
 func (x *BallotCorrected) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[30]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3433,7 +3577,7 @@ func (x *BallotCorrected) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BallotCorrected.ProtoReflect.Descriptor instead.
 func (*BallotCorrected) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{30}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *BallotCorrected) GetParticipant() string {
@@ -3493,7 +3637,7 @@ type SettlementProposed struct {
 
 func (x *SettlementProposed) Reset() {
 	*x = SettlementProposed{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[31]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3505,7 +3649,7 @@ func (x *SettlementProposed) String() string {
 func (*SettlementProposed) ProtoMessage() {}
 
 func (x *SettlementProposed) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[31]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3518,7 +3662,7 @@ func (x *SettlementProposed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettlementProposed.ProtoReflect.Descriptor instead.
 func (*SettlementProposed) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{31}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *SettlementProposed) GetBy() string {
@@ -3556,7 +3700,7 @@ type SettlementDeclined struct {
 
 func (x *SettlementDeclined) Reset() {
 	*x = SettlementDeclined{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[32]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3568,7 +3712,7 @@ func (x *SettlementDeclined) String() string {
 func (*SettlementDeclined) ProtoMessage() {}
 
 func (x *SettlementDeclined) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[32]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3581,7 +3725,7 @@ func (x *SettlementDeclined) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettlementDeclined.ProtoReflect.Descriptor instead.
 func (*SettlementDeclined) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{32}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *SettlementDeclined) GetBy() string {
@@ -3615,7 +3759,7 @@ type DisputeSettled struct {
 
 func (x *DisputeSettled) Reset() {
 	*x = DisputeSettled{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[33]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3627,7 +3771,7 @@ func (x *DisputeSettled) String() string {
 func (*DisputeSettled) ProtoMessage() {}
 
 func (x *DisputeSettled) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[33]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3640,7 +3784,7 @@ func (x *DisputeSettled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisputeSettled.ProtoReflect.Descriptor instead.
 func (*DisputeSettled) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{33}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *DisputeSettled) GetBy() string {
@@ -3687,7 +3831,7 @@ type PresenceNoted struct {
 
 func (x *PresenceNoted) Reset() {
 	*x = PresenceNoted{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[34]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3699,7 +3843,7 @@ func (x *PresenceNoted) String() string {
 func (*PresenceNoted) ProtoMessage() {}
 
 func (x *PresenceNoted) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[34]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3712,7 +3856,7 @@ func (x *PresenceNoted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PresenceNoted.ProtoReflect.Descriptor instead.
 func (*PresenceNoted) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{34}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *PresenceNoted) GetParticipant() string {
@@ -3750,7 +3894,7 @@ type ElectorJoined struct {
 
 func (x *ElectorJoined) Reset() {
 	*x = ElectorJoined{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[35]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3762,7 +3906,7 @@ func (x *ElectorJoined) String() string {
 func (*ElectorJoined) ProtoMessage() {}
 
 func (x *ElectorJoined) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[35]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3775,7 +3919,7 @@ func (x *ElectorJoined) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ElectorJoined.ProtoReflect.Descriptor instead.
 func (*ElectorJoined) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{35}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ElectorJoined) GetElector() *Elector {
@@ -3808,7 +3952,7 @@ type ElectorMerged struct {
 
 func (x *ElectorMerged) Reset() {
 	*x = ElectorMerged{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[36]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3820,7 +3964,7 @@ func (x *ElectorMerged) String() string {
 func (*ElectorMerged) ProtoMessage() {}
 
 func (x *ElectorMerged) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[36]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3833,7 +3977,7 @@ func (x *ElectorMerged) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ElectorMerged.ProtoReflect.Descriptor instead.
 func (*ElectorMerged) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{36}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ElectorMerged) GetParticipant() string {
@@ -3868,7 +4012,7 @@ type ElectorSplit struct {
 
 func (x *ElectorSplit) Reset() {
 	*x = ElectorSplit{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[37]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3880,7 +4024,7 @@ func (x *ElectorSplit) String() string {
 func (*ElectorSplit) ProtoMessage() {}
 
 func (x *ElectorSplit) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[37]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3893,7 +4037,7 @@ func (x *ElectorSplit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ElectorSplit.ProtoReflect.Descriptor instead.
 func (*ElectorSplit) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{37}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ElectorSplit) GetParticipant() string {
@@ -3914,7 +4058,7 @@ type ProxyGiven struct {
 
 func (x *ProxyGiven) Reset() {
 	*x = ProxyGiven{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[38]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3926,7 +4070,7 @@ func (x *ProxyGiven) String() string {
 func (*ProxyGiven) ProtoMessage() {}
 
 func (x *ProxyGiven) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[38]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3939,7 +4083,7 @@ func (x *ProxyGiven) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyGiven.ProtoReflect.Descriptor instead.
 func (*ProxyGiven) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{38}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *ProxyGiven) GetElector() *Elector {
@@ -3962,7 +4106,7 @@ type ProxyTakenBack struct {
 
 func (x *ProxyTakenBack) Reset() {
 	*x = ProxyTakenBack{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[39]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3974,7 +4118,7 @@ func (x *ProxyTakenBack) String() string {
 func (*ProxyTakenBack) ProtoMessage() {}
 
 func (x *ProxyTakenBack) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[39]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3987,7 +4131,7 @@ func (x *ProxyTakenBack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyTakenBack.ProtoReflect.Descriptor instead.
 func (*ProxyTakenBack) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{39}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *ProxyTakenBack) GetParticipant() string {
@@ -4024,7 +4168,7 @@ type StandingRuleApplied struct {
 
 func (x *StandingRuleApplied) Reset() {
 	*x = StandingRuleApplied{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[40]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4036,7 +4180,7 @@ func (x *StandingRuleApplied) String() string {
 func (*StandingRuleApplied) ProtoMessage() {}
 
 func (x *StandingRuleApplied) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[40]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4049,7 +4193,7 @@ func (x *StandingRuleApplied) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StandingRuleApplied.ProtoReflect.Descriptor instead.
 func (*StandingRuleApplied) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{40}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *StandingRuleApplied) GetRule() *Rule {
@@ -4136,7 +4280,7 @@ type Charter struct {
 
 func (x *Charter) Reset() {
 	*x = Charter{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[41]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4148,7 +4292,7 @@ func (x *Charter) String() string {
 func (*Charter) ProtoMessage() {}
 
 func (x *Charter) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[41]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4161,7 +4305,7 @@ func (x *Charter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Charter.ProtoReflect.Descriptor instead.
 func (*Charter) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{41}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Charter) GetRule() *Rule {
@@ -4323,7 +4467,7 @@ type Electorate struct {
 
 func (x *Electorate) Reset() {
 	*x = Electorate{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[42]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4335,7 +4479,7 @@ func (x *Electorate) String() string {
 func (*Electorate) ProtoMessage() {}
 
 func (x *Electorate) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[42]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4348,7 +4492,7 @@ func (x *Electorate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Electorate.ProtoReflect.Descriptor instead.
 func (*Electorate) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{42}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Electorate) GetRule() ElectorateRule {
@@ -4433,7 +4577,7 @@ type Rule struct {
 
 func (x *Rule) Reset() {
 	*x = Rule{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[43]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4445,7 +4589,7 @@ func (x *Rule) String() string {
 func (*Rule) ProtoMessage() {}
 
 func (x *Rule) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[43]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4458,7 +4602,7 @@ func (x *Rule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rule.ProtoReflect.Descriptor instead.
 func (*Rule) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{43}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Rule) GetMethod() Method {
@@ -4621,7 +4765,7 @@ type SecondCall struct {
 
 func (x *SecondCall) Reset() {
 	*x = SecondCall{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[44]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4633,7 +4777,7 @@ func (x *SecondCall) String() string {
 func (*SecondCall) ProtoMessage() {}
 
 func (x *SecondCall) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[44]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4646,7 +4790,7 @@ func (x *SecondCall) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SecondCall.ProtoReflect.Descriptor instead.
 func (*SecondCall) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{44}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *SecondCall) GetQuorum() *Quorum {
@@ -4680,7 +4824,7 @@ type Threshold struct {
 
 func (x *Threshold) Reset() {
 	*x = Threshold{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[45]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4692,7 +4836,7 @@ func (x *Threshold) String() string {
 func (*Threshold) ProtoMessage() {}
 
 func (x *Threshold) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[45]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4705,7 +4849,7 @@ func (x *Threshold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Threshold.ProtoReflect.Descriptor instead.
 func (*Threshold) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{45}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Threshold) GetOf() isThreshold_Of {
@@ -4780,7 +4924,7 @@ type Fraction struct {
 
 func (x *Fraction) Reset() {
 	*x = Fraction{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[46]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4792,7 +4936,7 @@ func (x *Fraction) String() string {
 func (*Fraction) ProtoMessage() {}
 
 func (x *Fraction) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[46]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4805,7 +4949,7 @@ func (x *Fraction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fraction.ProtoReflect.Descriptor instead.
 func (*Fraction) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{46}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Fraction) GetNumerator() uint32 {
@@ -4840,7 +4984,7 @@ type Quorum struct {
 
 func (x *Quorum) Reset() {
 	*x = Quorum{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[47]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4852,7 +4996,7 @@ func (x *Quorum) String() string {
 func (*Quorum) ProtoMessage() {}
 
 func (x *Quorum) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[47]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4865,7 +5009,7 @@ func (x *Quorum) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Quorum.ProtoReflect.Descriptor instead.
 func (*Quorum) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{47}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Quorum) GetCount() uint32 {
@@ -4913,7 +5057,7 @@ type ConstituencyRule struct {
 
 func (x *ConstituencyRule) Reset() {
 	*x = ConstituencyRule{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[48]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4925,7 +5069,7 @@ func (x *ConstituencyRule) String() string {
 func (*ConstituencyRule) ProtoMessage() {}
 
 func (x *ConstituencyRule) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[48]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4938,7 +5082,7 @@ func (x *ConstituencyRule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConstituencyRule.ProtoReflect.Descriptor instead.
 func (*ConstituencyRule) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{48}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *ConstituencyRule) GetOf() []string {
@@ -5000,7 +5144,7 @@ type Elector struct {
 
 func (x *Elector) Reset() {
 	*x = Elector{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[49]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5012,7 +5156,7 @@ func (x *Elector) String() string {
 func (*Elector) ProtoMessage() {}
 
 func (x *Elector) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[49]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5025,7 +5169,7 @@ func (x *Elector) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Elector.ProtoReflect.Descriptor instead.
 func (*Elector) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{49}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Elector) GetParticipant() string {
@@ -5119,7 +5263,7 @@ type Proxy struct {
 
 func (x *Proxy) Reset() {
 	*x = Proxy{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[50]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5131,7 +5275,7 @@ func (x *Proxy) String() string {
 func (*Proxy) ProtoMessage() {}
 
 func (x *Proxy) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[50]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5144,7 +5288,7 @@ func (x *Proxy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Proxy.ProtoReflect.Descriptor instead.
 func (*Proxy) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{50}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Proxy) GetTo() string {
@@ -5199,7 +5343,7 @@ type Tally struct {
 
 func (x *Tally) Reset() {
 	*x = Tally{}
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[51]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5211,7 +5355,7 @@ func (x *Tally) String() string {
 func (*Tally) ProtoMessage() {}
 
 func (x *Tally) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_decision_proto_msgTypes[51]
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5224,7 +5368,7 @@ func (x *Tally) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Tally.ProtoReflect.Descriptor instead.
 func (*Tally) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{51}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Tally) GetFor() uint64 {
@@ -5387,21 +5531,33 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"written_at\x18\xe9\a \x01(\v2\x1a.google.protobuf.TimestampR\twrittenAt\x124\n" +
 	"\bratifier\x18\xea\a \x01(\v2\x17.tavolo.event.v1.SealedR\bratifier\x12\x1c\n" +
 	"\twith_link\x18\xeb\a \x01(\bR\bwithLink\x12\x1c\n" +
-	"\tundo_hash\x18\xec\a \x01(\fR\bundoHash\"k\n" +
+	"\tundo_hash\x18\xec\a \x01(\fR\bundoHash\"\xac\x01\n" +
 	"\x11DecisionCorrected\x12/\n" +
 	"\x06reason\x18\x01 \x01(\v2\x17.tavolo.event.v1.SealedR\x06reason\x12%\n" +
-	"\x0ekeeps_disputes\x18\x02 \x01(\bR\rkeepsDisputes\"R\n" +
+	"\x0ekeeps_disputes\x18\x02 \x01(\bR\rkeepsDisputes\x12?\n" +
+	"\vrestatement\x18\xf8\n" +
+	" \x01(\v2\x1c.tavolo.event.v1.RestatementR\vrestatement\"\xa3\x01\n" +
+	"\vRestatement\x12#\n" +
+	"\rkeeps_wording\x18\x01 \x01(\bR\fkeepsWording\x12\x1f\n" +
+	"\vkeeps_steps\x18\x02 \x01(\bR\n" +
+	"keepsSteps\x12#\n" +
+	"\rwithout_trace\x18\x03 \x01(\bR\fwithoutTrace\x12)\n" +
+	"\x10withholds_totals\x18\x04 \x01(\bR\x0fwithholdsTotals\"R\n" +
 	"\vInquiryMade\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12+\n" +
 	"\x04text\x18\x02 \x01(\v2\x17.tavolo.event.v1.SealedR\x04text\"V\n" +
 	"\x0fInquiryAnswered\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12+\n" +
-	"\x04text\x18\x02 \x01(\v2\x17.tavolo.event.v1.SealedR\x04text\"\x87\x01\n" +
+	"\x04text\x18\x02 \x01(\v2\x17.tavolo.event.v1.SealedR\x04text\"\xa8\x01\n" +
 	"\x0eDecisionStruck\x12/\n" +
 	"\x06reason\x18\x01 \x01(\v2\x17.tavolo.event.v1.SealedR\x06reason\x12\x1d\n" +
 	"\n" +
 	"taken_back\x18d \x01(\bR\ttakenBack\x12%\n" +
-	"\x0edestroyed_keys\x18e \x03(\fR\rdestroyedKeys\"]\n" +
+	"\x0edestroyed_keys\x18e \x03(\fR\rdestroyedKeys\x12\x1f\n" +
+	"\n" +
+	"miscounted\x18\xf8\n" +
+	" \x01(\bR\n" +
+	"miscounted\"]\n" +
 	"\x0fVotingCancelled\x12/\n" +
 	"\x06reason\x18\x01 \x01(\v2\x17.tavolo.event.v1.SealedR\x06reason\x12\x19\n" +
 	"\bkey_lost\x18\x02 \x01(\bR\akeyLost\"\x0f\n" +
@@ -5579,7 +5735,11 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\x13TELLING_UNSPECIFIED\x10\x00\x12\x12\n" +
 	"\x0eTELLING_TOTALS\x10\x01\x12\x1a\n" +
 	"\x16TELLING_LARGE_MAJORITY\x10\x02\x12\x13\n" +
-	"\x0fTELLING_OUTCOME\x10\x03*u\n" +
+	"\x0fTELLING_OUTCOME\x10\x03*m\n" +
+	"\x0fCorrectedTotals\x12 \n" +
+	"\x1cCORRECTED_TOTALS_UNSPECIFIED\x10\x00\x12\x19\n" +
+	"\x15CORRECTED_TOTALS_KEPT\x10\x01\x12\x1d\n" +
+	"\x19CORRECTED_TOTALS_WITHHELD\x10\x02*u\n" +
 	"\n" +
 	"DisputeEnd\x12\x1b\n" +
 	"\x17DISPUTE_END_UNSPECIFIED\x10\x00\x12\x16\n" +
@@ -5734,186 +5894,189 @@ func file_tavolo_event_v1_decision_proto_rawDescGZIP() []byte {
 	return file_tavolo_event_v1_decision_proto_rawDescData
 }
 
-var file_tavolo_event_v1_decision_proto_enumTypes = make([]protoimpl.EnumInfo, 19)
-var file_tavolo_event_v1_decision_proto_msgTypes = make([]protoimpl.MessageInfo, 56)
+var file_tavolo_event_v1_decision_proto_enumTypes = make([]protoimpl.EnumInfo, 20)
+var file_tavolo_event_v1_decision_proto_msgTypes = make([]protoimpl.MessageInfo, 57)
 var file_tavolo_event_v1_decision_proto_goTypes = []any{
 	(Telling)(0),                  // 0: tavolo.event.v1.Telling
-	(DisputeEnd)(0),               // 1: tavolo.event.v1.DisputeEnd
-	(Matter)(0),                   // 2: tavolo.event.v1.Matter
-	(Counting)(0),                 // 3: tavolo.event.v1.Counting
-	(Role)(0),                     // 4: tavolo.event.v1.Role
-	(Method)(0),                   // 5: tavolo.event.v1.Method
-	(Base)(0),                     // 6: tavolo.event.v1.Base
-	(Tie)(0),                      // 7: tavolo.event.v1.Tie
-	(Ratification)(0),             // 8: tavolo.event.v1.Ratification
-	(LastWord)(0),                 // 9: tavolo.event.v1.LastWord
-	(Followed)(0),                 // 10: tavolo.event.v1.Followed
-	(Standing)(0),                 // 11: tavolo.event.v1.Standing
-	(ElectorateRule)(0),           // 12: tavolo.event.v1.ElectorateRule
-	(BallotOrigin)(0),             // 13: tavolo.event.v1.BallotOrigin
-	(Choice)(0),                   // 14: tavolo.event.v1.Choice
-	(Outcome)(0),                  // 15: tavolo.event.v1.Outcome
-	(OutcomeReason)(0),            // 16: tavolo.event.v1.OutcomeReason
-	(ActKind)(0),                  // 17: tavolo.event.v1.ActKind
-	(Round)(0),                    // 18: tavolo.event.v1.Round
-	(*DecisionPosed)(nil),         // 19: tavolo.event.v1.DecisionPosed
-	(*CharterWritten)(nil),        // 20: tavolo.event.v1.CharterWritten
-	(*Option)(nil),                // 21: tavolo.event.v1.Option
-	(*Selection)(nil),             // 22: tavolo.event.v1.Selection
-	(*Mark)(nil),                  // 23: tavolo.event.v1.Mark
-	(*RoundBegun)(nil),            // 24: tavolo.event.v1.RoundBegun
-	(*ProposalAmended)(nil),       // 25: tavolo.event.v1.ProposalAmended
-	(*VotingOpened)(nil),          // 26: tavolo.event.v1.VotingOpened
-	(*Box)(nil),                   // 27: tavolo.event.v1.Box
-	(*BoxOpened)(nil),             // 28: tavolo.event.v1.BoxOpened
-	(*OptionFigure)(nil),          // 29: tavolo.event.v1.OptionFigure
-	(*BallotCast)(nil),            // 30: tavolo.event.v1.BallotCast
-	(*AdviceGiven)(nil),           // 31: tavolo.event.v1.AdviceGiven
-	(*TallyReported)(nil),         // 32: tavolo.event.v1.TallyReported
-	(*ConsensusClaimed)(nil),      // 33: tavolo.event.v1.ConsensusClaimed
-	(*VotingClosed)(nil),          // 34: tavolo.event.v1.VotingClosed
-	(*PaperCodeGiven)(nil),        // 35: tavolo.event.v1.PaperCodeGiven
-	(*PaperCodeTakenBack)(nil),    // 36: tavolo.event.v1.PaperCodeTakenBack
-	(*LotDrawn)(nil),              // 37: tavolo.event.v1.LotDrawn
-	(*ActRecorded)(nil),           // 38: tavolo.event.v1.ActRecorded
-	(*DecisionCorrected)(nil),     // 39: tavolo.event.v1.DecisionCorrected
-	(*InquiryMade)(nil),           // 40: tavolo.event.v1.InquiryMade
-	(*InquiryAnswered)(nil),       // 41: tavolo.event.v1.InquiryAnswered
-	(*DecisionStruck)(nil),        // 42: tavolo.event.v1.DecisionStruck
-	(*VotingCancelled)(nil),       // 43: tavolo.event.v1.VotingCancelled
-	(*VotingStopped)(nil),         // 44: tavolo.event.v1.VotingStopped
-	(*VotingResumed)(nil),         // 45: tavolo.event.v1.VotingResumed
-	(*MinutesContested)(nil),      // 46: tavolo.event.v1.MinutesContested
-	(*BallotClaim)(nil),           // 47: tavolo.event.v1.BallotClaim
-	(*BallotClaimAnswered)(nil),   // 48: tavolo.event.v1.BallotClaimAnswered
-	(*BallotCorrected)(nil),       // 49: tavolo.event.v1.BallotCorrected
-	(*SettlementProposed)(nil),    // 50: tavolo.event.v1.SettlementProposed
-	(*SettlementDeclined)(nil),    // 51: tavolo.event.v1.SettlementDeclined
-	(*DisputeSettled)(nil),        // 52: tavolo.event.v1.DisputeSettled
-	(*PresenceNoted)(nil),         // 53: tavolo.event.v1.PresenceNoted
-	(*ElectorJoined)(nil),         // 54: tavolo.event.v1.ElectorJoined
-	(*ElectorMerged)(nil),         // 55: tavolo.event.v1.ElectorMerged
-	(*ElectorSplit)(nil),          // 56: tavolo.event.v1.ElectorSplit
-	(*ProxyGiven)(nil),            // 57: tavolo.event.v1.ProxyGiven
-	(*ProxyTakenBack)(nil),        // 58: tavolo.event.v1.ProxyTakenBack
-	(*StandingRuleApplied)(nil),   // 59: tavolo.event.v1.StandingRuleApplied
-	(*Charter)(nil),               // 60: tavolo.event.v1.Charter
-	(*Electorate)(nil),            // 61: tavolo.event.v1.Electorate
-	(*Rule)(nil),                  // 62: tavolo.event.v1.Rule
-	(*SecondCall)(nil),            // 63: tavolo.event.v1.SecondCall
-	(*Threshold)(nil),             // 64: tavolo.event.v1.Threshold
-	(*Fraction)(nil),              // 65: tavolo.event.v1.Fraction
-	(*Quorum)(nil),                // 66: tavolo.event.v1.Quorum
-	(*ConstituencyRule)(nil),      // 67: tavolo.event.v1.ConstituencyRule
-	(*Elector)(nil),               // 68: tavolo.event.v1.Elector
-	(*Proxy)(nil),                 // 69: tavolo.event.v1.Proxy
-	(*Tally)(nil),                 // 70: tavolo.event.v1.Tally
-	nil,                           // 71: tavolo.event.v1.VotingOpened.UnnamedEntry
-	nil,                           // 72: tavolo.event.v1.BoxOpened.ByConstituencyEntry
-	nil,                           // 73: tavolo.event.v1.TallyReported.ByConstituencyEntry
-	nil,                           // 74: tavolo.event.v1.Quorum.ConstituenciesEntry
-	(*Sealed)(nil),                // 75: tavolo.event.v1.Sealed
-	(*timestamppb.Timestamp)(nil), // 76: google.protobuf.Timestamp
-	(*PaperKey)(nil),              // 77: tavolo.event.v1.PaperKey
-	(*BallotPaper)(nil),           // 78: tavolo.event.v1.BallotPaper
+	(CorrectedTotals)(0),          // 1: tavolo.event.v1.CorrectedTotals
+	(DisputeEnd)(0),               // 2: tavolo.event.v1.DisputeEnd
+	(Matter)(0),                   // 3: tavolo.event.v1.Matter
+	(Counting)(0),                 // 4: tavolo.event.v1.Counting
+	(Role)(0),                     // 5: tavolo.event.v1.Role
+	(Method)(0),                   // 6: tavolo.event.v1.Method
+	(Base)(0),                     // 7: tavolo.event.v1.Base
+	(Tie)(0),                      // 8: tavolo.event.v1.Tie
+	(Ratification)(0),             // 9: tavolo.event.v1.Ratification
+	(LastWord)(0),                 // 10: tavolo.event.v1.LastWord
+	(Followed)(0),                 // 11: tavolo.event.v1.Followed
+	(Standing)(0),                 // 12: tavolo.event.v1.Standing
+	(ElectorateRule)(0),           // 13: tavolo.event.v1.ElectorateRule
+	(BallotOrigin)(0),             // 14: tavolo.event.v1.BallotOrigin
+	(Choice)(0),                   // 15: tavolo.event.v1.Choice
+	(Outcome)(0),                  // 16: tavolo.event.v1.Outcome
+	(OutcomeReason)(0),            // 17: tavolo.event.v1.OutcomeReason
+	(ActKind)(0),                  // 18: tavolo.event.v1.ActKind
+	(Round)(0),                    // 19: tavolo.event.v1.Round
+	(*DecisionPosed)(nil),         // 20: tavolo.event.v1.DecisionPosed
+	(*CharterWritten)(nil),        // 21: tavolo.event.v1.CharterWritten
+	(*Option)(nil),                // 22: tavolo.event.v1.Option
+	(*Selection)(nil),             // 23: tavolo.event.v1.Selection
+	(*Mark)(nil),                  // 24: tavolo.event.v1.Mark
+	(*RoundBegun)(nil),            // 25: tavolo.event.v1.RoundBegun
+	(*ProposalAmended)(nil),       // 26: tavolo.event.v1.ProposalAmended
+	(*VotingOpened)(nil),          // 27: tavolo.event.v1.VotingOpened
+	(*Box)(nil),                   // 28: tavolo.event.v1.Box
+	(*BoxOpened)(nil),             // 29: tavolo.event.v1.BoxOpened
+	(*OptionFigure)(nil),          // 30: tavolo.event.v1.OptionFigure
+	(*BallotCast)(nil),            // 31: tavolo.event.v1.BallotCast
+	(*AdviceGiven)(nil),           // 32: tavolo.event.v1.AdviceGiven
+	(*TallyReported)(nil),         // 33: tavolo.event.v1.TallyReported
+	(*ConsensusClaimed)(nil),      // 34: tavolo.event.v1.ConsensusClaimed
+	(*VotingClosed)(nil),          // 35: tavolo.event.v1.VotingClosed
+	(*PaperCodeGiven)(nil),        // 36: tavolo.event.v1.PaperCodeGiven
+	(*PaperCodeTakenBack)(nil),    // 37: tavolo.event.v1.PaperCodeTakenBack
+	(*LotDrawn)(nil),              // 38: tavolo.event.v1.LotDrawn
+	(*ActRecorded)(nil),           // 39: tavolo.event.v1.ActRecorded
+	(*DecisionCorrected)(nil),     // 40: tavolo.event.v1.DecisionCorrected
+	(*Restatement)(nil),           // 41: tavolo.event.v1.Restatement
+	(*InquiryMade)(nil),           // 42: tavolo.event.v1.InquiryMade
+	(*InquiryAnswered)(nil),       // 43: tavolo.event.v1.InquiryAnswered
+	(*DecisionStruck)(nil),        // 44: tavolo.event.v1.DecisionStruck
+	(*VotingCancelled)(nil),       // 45: tavolo.event.v1.VotingCancelled
+	(*VotingStopped)(nil),         // 46: tavolo.event.v1.VotingStopped
+	(*VotingResumed)(nil),         // 47: tavolo.event.v1.VotingResumed
+	(*MinutesContested)(nil),      // 48: tavolo.event.v1.MinutesContested
+	(*BallotClaim)(nil),           // 49: tavolo.event.v1.BallotClaim
+	(*BallotClaimAnswered)(nil),   // 50: tavolo.event.v1.BallotClaimAnswered
+	(*BallotCorrected)(nil),       // 51: tavolo.event.v1.BallotCorrected
+	(*SettlementProposed)(nil),    // 52: tavolo.event.v1.SettlementProposed
+	(*SettlementDeclined)(nil),    // 53: tavolo.event.v1.SettlementDeclined
+	(*DisputeSettled)(nil),        // 54: tavolo.event.v1.DisputeSettled
+	(*PresenceNoted)(nil),         // 55: tavolo.event.v1.PresenceNoted
+	(*ElectorJoined)(nil),         // 56: tavolo.event.v1.ElectorJoined
+	(*ElectorMerged)(nil),         // 57: tavolo.event.v1.ElectorMerged
+	(*ElectorSplit)(nil),          // 58: tavolo.event.v1.ElectorSplit
+	(*ProxyGiven)(nil),            // 59: tavolo.event.v1.ProxyGiven
+	(*ProxyTakenBack)(nil),        // 60: tavolo.event.v1.ProxyTakenBack
+	(*StandingRuleApplied)(nil),   // 61: tavolo.event.v1.StandingRuleApplied
+	(*Charter)(nil),               // 62: tavolo.event.v1.Charter
+	(*Electorate)(nil),            // 63: tavolo.event.v1.Electorate
+	(*Rule)(nil),                  // 64: tavolo.event.v1.Rule
+	(*SecondCall)(nil),            // 65: tavolo.event.v1.SecondCall
+	(*Threshold)(nil),             // 66: tavolo.event.v1.Threshold
+	(*Fraction)(nil),              // 67: tavolo.event.v1.Fraction
+	(*Quorum)(nil),                // 68: tavolo.event.v1.Quorum
+	(*ConstituencyRule)(nil),      // 69: tavolo.event.v1.ConstituencyRule
+	(*Elector)(nil),               // 70: tavolo.event.v1.Elector
+	(*Proxy)(nil),                 // 71: tavolo.event.v1.Proxy
+	(*Tally)(nil),                 // 72: tavolo.event.v1.Tally
+	nil,                           // 73: tavolo.event.v1.VotingOpened.UnnamedEntry
+	nil,                           // 74: tavolo.event.v1.BoxOpened.ByConstituencyEntry
+	nil,                           // 75: tavolo.event.v1.TallyReported.ByConstituencyEntry
+	nil,                           // 76: tavolo.event.v1.Quorum.ConstituenciesEntry
+	(*Sealed)(nil),                // 77: tavolo.event.v1.Sealed
+	(*timestamppb.Timestamp)(nil), // 78: google.protobuf.Timestamp
+	(*PaperKey)(nil),              // 79: tavolo.event.v1.PaperKey
+	(*BallotPaper)(nil),           // 80: tavolo.event.v1.BallotPaper
 }
 var file_tavolo_event_v1_decision_proto_depIdxs = []int32{
-	75, // 0: tavolo.event.v1.DecisionPosed.question:type_name -> tavolo.event.v1.Sealed
-	60, // 1: tavolo.event.v1.CharterWritten.charter:type_name -> tavolo.event.v1.Charter
-	68, // 2: tavolo.event.v1.CharterWritten.electors:type_name -> tavolo.event.v1.Elector
-	75, // 3: tavolo.event.v1.CharterWritten.ratifier:type_name -> tavolo.event.v1.Sealed
-	21, // 4: tavolo.event.v1.CharterWritten.options:type_name -> tavolo.event.v1.Option
-	75, // 5: tavolo.event.v1.CharterWritten.lot:type_name -> tavolo.event.v1.Sealed
-	75, // 6: tavolo.event.v1.Option.title:type_name -> tavolo.event.v1.Sealed
-	23, // 7: tavolo.event.v1.Selection.marks:type_name -> tavolo.event.v1.Mark
-	18, // 8: tavolo.event.v1.RoundBegun.round:type_name -> tavolo.event.v1.Round
-	75, // 9: tavolo.event.v1.ProposalAmended.text:type_name -> tavolo.event.v1.Sealed
-	68, // 10: tavolo.event.v1.VotingOpened.electors:type_name -> tavolo.event.v1.Elector
-	76, // 11: tavolo.event.v1.VotingOpened.closes_at:type_name -> google.protobuf.Timestamp
-	71, // 12: tavolo.event.v1.VotingOpened.unnamed:type_name -> tavolo.event.v1.VotingOpened.UnnamedEntry
-	27, // 13: tavolo.event.v1.VotingOpened.box:type_name -> tavolo.event.v1.Box
-	76, // 14: tavolo.event.v1.VotingOpened.answers_until:type_name -> google.protobuf.Timestamp
-	77, // 15: tavolo.event.v1.Box.paper_key:type_name -> tavolo.event.v1.PaperKey
+	77, // 0: tavolo.event.v1.DecisionPosed.question:type_name -> tavolo.event.v1.Sealed
+	62, // 1: tavolo.event.v1.CharterWritten.charter:type_name -> tavolo.event.v1.Charter
+	70, // 2: tavolo.event.v1.CharterWritten.electors:type_name -> tavolo.event.v1.Elector
+	77, // 3: tavolo.event.v1.CharterWritten.ratifier:type_name -> tavolo.event.v1.Sealed
+	22, // 4: tavolo.event.v1.CharterWritten.options:type_name -> tavolo.event.v1.Option
+	77, // 5: tavolo.event.v1.CharterWritten.lot:type_name -> tavolo.event.v1.Sealed
+	77, // 6: tavolo.event.v1.Option.title:type_name -> tavolo.event.v1.Sealed
+	24, // 7: tavolo.event.v1.Selection.marks:type_name -> tavolo.event.v1.Mark
+	19, // 8: tavolo.event.v1.RoundBegun.round:type_name -> tavolo.event.v1.Round
+	77, // 9: tavolo.event.v1.ProposalAmended.text:type_name -> tavolo.event.v1.Sealed
+	70, // 10: tavolo.event.v1.VotingOpened.electors:type_name -> tavolo.event.v1.Elector
+	78, // 11: tavolo.event.v1.VotingOpened.closes_at:type_name -> google.protobuf.Timestamp
+	73, // 12: tavolo.event.v1.VotingOpened.unnamed:type_name -> tavolo.event.v1.VotingOpened.UnnamedEntry
+	28, // 13: tavolo.event.v1.VotingOpened.box:type_name -> tavolo.event.v1.Box
+	78, // 14: tavolo.event.v1.VotingOpened.answers_until:type_name -> google.protobuf.Timestamp
+	79, // 15: tavolo.event.v1.Box.paper_key:type_name -> tavolo.event.v1.PaperKey
 	0,  // 16: tavolo.event.v1.BoxOpened.telling:type_name -> tavolo.event.v1.Telling
-	72, // 17: tavolo.event.v1.BoxOpened.by_constituency:type_name -> tavolo.event.v1.BoxOpened.ByConstituencyEntry
-	29, // 18: tavolo.event.v1.BoxOpened.options:type_name -> tavolo.event.v1.OptionFigure
-	78, // 19: tavolo.event.v1.BoxOpened.papers:type_name -> tavolo.event.v1.BallotPaper
-	14, // 20: tavolo.event.v1.BallotCast.choice:type_name -> tavolo.event.v1.Choice
-	13, // 21: tavolo.event.v1.BallotCast.origin:type_name -> tavolo.event.v1.BallotOrigin
-	22, // 22: tavolo.event.v1.BallotCast.selection:type_name -> tavolo.event.v1.Selection
-	14, // 23: tavolo.event.v1.AdviceGiven.advice:type_name -> tavolo.event.v1.Choice
-	22, // 24: tavolo.event.v1.AdviceGiven.selection:type_name -> tavolo.event.v1.Selection
-	70, // 25: tavolo.event.v1.TallyReported.total:type_name -> tavolo.event.v1.Tally
-	73, // 26: tavolo.event.v1.TallyReported.by_constituency:type_name -> tavolo.event.v1.TallyReported.ByConstituencyEntry
-	29, // 27: tavolo.event.v1.TallyReported.options:type_name -> tavolo.event.v1.OptionFigure
-	15, // 28: tavolo.event.v1.ConsensusClaimed.outcome:type_name -> tavolo.event.v1.Outcome
-	15, // 29: tavolo.event.v1.VotingClosed.outcome:type_name -> tavolo.event.v1.Outcome
-	16, // 30: tavolo.event.v1.VotingClosed.reason:type_name -> tavolo.event.v1.OutcomeReason
-	70, // 31: tavolo.event.v1.VotingClosed.tally:type_name -> tavolo.event.v1.Tally
-	15, // 32: tavolo.event.v1.VotingClosed.stated:type_name -> tavolo.event.v1.Outcome
-	28, // 33: tavolo.event.v1.VotingClosed.box:type_name -> tavolo.event.v1.BoxOpened
-	37, // 34: tavolo.event.v1.VotingClosed.lot:type_name -> tavolo.event.v1.LotDrawn
-	17, // 35: tavolo.event.v1.ActRecorded.kind:type_name -> tavolo.event.v1.ActKind
-	75, // 36: tavolo.event.v1.ActRecorded.reason:type_name -> tavolo.event.v1.Sealed
-	76, // 37: tavolo.event.v1.ActRecorded.written_at:type_name -> google.protobuf.Timestamp
-	75, // 38: tavolo.event.v1.ActRecorded.ratifier:type_name -> tavolo.event.v1.Sealed
-	75, // 39: tavolo.event.v1.DecisionCorrected.reason:type_name -> tavolo.event.v1.Sealed
-	75, // 40: tavolo.event.v1.InquiryMade.text:type_name -> tavolo.event.v1.Sealed
-	75, // 41: tavolo.event.v1.InquiryAnswered.text:type_name -> tavolo.event.v1.Sealed
-	75, // 42: tavolo.event.v1.DecisionStruck.reason:type_name -> tavolo.event.v1.Sealed
-	75, // 43: tavolo.event.v1.VotingCancelled.reason:type_name -> tavolo.event.v1.Sealed
-	75, // 44: tavolo.event.v1.MinutesContested.text:type_name -> tavolo.event.v1.Sealed
-	47, // 45: tavolo.event.v1.MinutesContested.ballot:type_name -> tavolo.event.v1.BallotClaim
-	14, // 46: tavolo.event.v1.BallotClaim.choice:type_name -> tavolo.event.v1.Choice
-	22, // 47: tavolo.event.v1.BallotClaim.selection:type_name -> tavolo.event.v1.Selection
-	14, // 48: tavolo.event.v1.BallotCorrected.choice:type_name -> tavolo.event.v1.Choice
-	22, // 49: tavolo.event.v1.BallotCorrected.selection:type_name -> tavolo.event.v1.Selection
-	34, // 50: tavolo.event.v1.BallotCorrected.count:type_name -> tavolo.event.v1.VotingClosed
-	76, // 51: tavolo.event.v1.BallotCorrected.corrected_at:type_name -> google.protobuf.Timestamp
-	75, // 52: tavolo.event.v1.SettlementProposed.text:type_name -> tavolo.event.v1.Sealed
-	75, // 53: tavolo.event.v1.SettlementDeclined.text:type_name -> tavolo.event.v1.Sealed
-	75, // 54: tavolo.event.v1.DisputeSettled.text:type_name -> tavolo.event.v1.Sealed
-	1,  // 55: tavolo.event.v1.DisputeSettled.end:type_name -> tavolo.event.v1.DisputeEnd
-	68, // 56: tavolo.event.v1.ElectorJoined.elector:type_name -> tavolo.event.v1.Elector
-	68, // 57: tavolo.event.v1.ElectorMerged.elector:type_name -> tavolo.event.v1.Elector
-	68, // 58: tavolo.event.v1.ProxyGiven.elector:type_name -> tavolo.event.v1.Elector
-	62, // 59: tavolo.event.v1.StandingRuleApplied.rule:type_name -> tavolo.event.v1.Rule
-	76, // 60: tavolo.event.v1.StandingRuleApplied.since:type_name -> google.protobuf.Timestamp
-	9,  // 61: tavolo.event.v1.StandingRuleApplied.last_word:type_name -> tavolo.event.v1.LastWord
-	62, // 62: tavolo.event.v1.Charter.rule:type_name -> tavolo.event.v1.Rule
-	8,  // 63: tavolo.event.v1.Charter.ratification:type_name -> tavolo.event.v1.Ratification
-	4,  // 64: tavolo.event.v1.Charter.role_promised:type_name -> tavolo.event.v1.Role
-	4,  // 65: tavolo.event.v1.Charter.role_asked:type_name -> tavolo.event.v1.Role
-	61, // 66: tavolo.event.v1.Charter.electorate:type_name -> tavolo.event.v1.Electorate
-	10, // 67: tavolo.event.v1.Charter.followed:type_name -> tavolo.event.v1.Followed
-	2,  // 68: tavolo.event.v1.Charter.matter:type_name -> tavolo.event.v1.Matter
-	12, // 69: tavolo.event.v1.Electorate.rule:type_name -> tavolo.event.v1.ElectorateRule
-	11, // 70: tavolo.event.v1.Electorate.standing:type_name -> tavolo.event.v1.Standing
-	5,  // 71: tavolo.event.v1.Rule.method:type_name -> tavolo.event.v1.Method
-	64, // 72: tavolo.event.v1.Rule.threshold:type_name -> tavolo.event.v1.Threshold
-	6,  // 73: tavolo.event.v1.Rule.base:type_name -> tavolo.event.v1.Base
-	7,  // 74: tavolo.event.v1.Rule.tie:type_name -> tavolo.event.v1.Tie
-	66, // 75: tavolo.event.v1.Rule.quorum:type_name -> tavolo.event.v1.Quorum
-	67, // 76: tavolo.event.v1.Rule.constituencies:type_name -> tavolo.event.v1.ConstituencyRule
-	65, // 77: tavolo.event.v1.Rule.min_support:type_name -> tavolo.event.v1.Fraction
-	3,  // 78: tavolo.event.v1.Rule.counting:type_name -> tavolo.event.v1.Counting
-	63, // 79: tavolo.event.v1.Rule.second_call:type_name -> tavolo.event.v1.SecondCall
-	66, // 80: tavolo.event.v1.SecondCall.quorum:type_name -> tavolo.event.v1.Quorum
-	65, // 81: tavolo.event.v1.Threshold.fraction:type_name -> tavolo.event.v1.Fraction
-	65, // 82: tavolo.event.v1.Quorum.fraction:type_name -> tavolo.event.v1.Fraction
-	74, // 83: tavolo.event.v1.Quorum.constituencies:type_name -> tavolo.event.v1.Quorum.ConstituenciesEntry
-	64, // 84: tavolo.event.v1.ConstituencyRule.threshold:type_name -> tavolo.event.v1.Threshold
-	6,  // 85: tavolo.event.v1.ConstituencyRule.base:type_name -> tavolo.event.v1.Base
-	11, // 86: tavolo.event.v1.Elector.standing:type_name -> tavolo.event.v1.Standing
-	69, // 87: tavolo.event.v1.Elector.proxy:type_name -> tavolo.event.v1.Proxy
-	76, // 88: tavolo.event.v1.Proxy.entered_at:type_name -> google.protobuf.Timestamp
-	70, // 89: tavolo.event.v1.BoxOpened.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
-	70, // 90: tavolo.event.v1.TallyReported.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
-	91, // [91:91] is the sub-list for method output_type
-	91, // [91:91] is the sub-list for method input_type
-	91, // [91:91] is the sub-list for extension type_name
-	91, // [91:91] is the sub-list for extension extendee
-	0,  // [0:91] is the sub-list for field type_name
+	74, // 17: tavolo.event.v1.BoxOpened.by_constituency:type_name -> tavolo.event.v1.BoxOpened.ByConstituencyEntry
+	30, // 18: tavolo.event.v1.BoxOpened.options:type_name -> tavolo.event.v1.OptionFigure
+	80, // 19: tavolo.event.v1.BoxOpened.papers:type_name -> tavolo.event.v1.BallotPaper
+	15, // 20: tavolo.event.v1.BallotCast.choice:type_name -> tavolo.event.v1.Choice
+	14, // 21: tavolo.event.v1.BallotCast.origin:type_name -> tavolo.event.v1.BallotOrigin
+	23, // 22: tavolo.event.v1.BallotCast.selection:type_name -> tavolo.event.v1.Selection
+	15, // 23: tavolo.event.v1.AdviceGiven.advice:type_name -> tavolo.event.v1.Choice
+	23, // 24: tavolo.event.v1.AdviceGiven.selection:type_name -> tavolo.event.v1.Selection
+	72, // 25: tavolo.event.v1.TallyReported.total:type_name -> tavolo.event.v1.Tally
+	75, // 26: tavolo.event.v1.TallyReported.by_constituency:type_name -> tavolo.event.v1.TallyReported.ByConstituencyEntry
+	30, // 27: tavolo.event.v1.TallyReported.options:type_name -> tavolo.event.v1.OptionFigure
+	16, // 28: tavolo.event.v1.ConsensusClaimed.outcome:type_name -> tavolo.event.v1.Outcome
+	16, // 29: tavolo.event.v1.VotingClosed.outcome:type_name -> tavolo.event.v1.Outcome
+	17, // 30: tavolo.event.v1.VotingClosed.reason:type_name -> tavolo.event.v1.OutcomeReason
+	72, // 31: tavolo.event.v1.VotingClosed.tally:type_name -> tavolo.event.v1.Tally
+	16, // 32: tavolo.event.v1.VotingClosed.stated:type_name -> tavolo.event.v1.Outcome
+	29, // 33: tavolo.event.v1.VotingClosed.box:type_name -> tavolo.event.v1.BoxOpened
+	38, // 34: tavolo.event.v1.VotingClosed.lot:type_name -> tavolo.event.v1.LotDrawn
+	18, // 35: tavolo.event.v1.ActRecorded.kind:type_name -> tavolo.event.v1.ActKind
+	77, // 36: tavolo.event.v1.ActRecorded.reason:type_name -> tavolo.event.v1.Sealed
+	78, // 37: tavolo.event.v1.ActRecorded.written_at:type_name -> google.protobuf.Timestamp
+	77, // 38: tavolo.event.v1.ActRecorded.ratifier:type_name -> tavolo.event.v1.Sealed
+	77, // 39: tavolo.event.v1.DecisionCorrected.reason:type_name -> tavolo.event.v1.Sealed
+	41, // 40: tavolo.event.v1.DecisionCorrected.restatement:type_name -> tavolo.event.v1.Restatement
+	77, // 41: tavolo.event.v1.InquiryMade.text:type_name -> tavolo.event.v1.Sealed
+	77, // 42: tavolo.event.v1.InquiryAnswered.text:type_name -> tavolo.event.v1.Sealed
+	77, // 43: tavolo.event.v1.DecisionStruck.reason:type_name -> tavolo.event.v1.Sealed
+	77, // 44: tavolo.event.v1.VotingCancelled.reason:type_name -> tavolo.event.v1.Sealed
+	77, // 45: tavolo.event.v1.MinutesContested.text:type_name -> tavolo.event.v1.Sealed
+	49, // 46: tavolo.event.v1.MinutesContested.ballot:type_name -> tavolo.event.v1.BallotClaim
+	15, // 47: tavolo.event.v1.BallotClaim.choice:type_name -> tavolo.event.v1.Choice
+	23, // 48: tavolo.event.v1.BallotClaim.selection:type_name -> tavolo.event.v1.Selection
+	15, // 49: tavolo.event.v1.BallotCorrected.choice:type_name -> tavolo.event.v1.Choice
+	23, // 50: tavolo.event.v1.BallotCorrected.selection:type_name -> tavolo.event.v1.Selection
+	35, // 51: tavolo.event.v1.BallotCorrected.count:type_name -> tavolo.event.v1.VotingClosed
+	78, // 52: tavolo.event.v1.BallotCorrected.corrected_at:type_name -> google.protobuf.Timestamp
+	77, // 53: tavolo.event.v1.SettlementProposed.text:type_name -> tavolo.event.v1.Sealed
+	77, // 54: tavolo.event.v1.SettlementDeclined.text:type_name -> tavolo.event.v1.Sealed
+	77, // 55: tavolo.event.v1.DisputeSettled.text:type_name -> tavolo.event.v1.Sealed
+	2,  // 56: tavolo.event.v1.DisputeSettled.end:type_name -> tavolo.event.v1.DisputeEnd
+	70, // 57: tavolo.event.v1.ElectorJoined.elector:type_name -> tavolo.event.v1.Elector
+	70, // 58: tavolo.event.v1.ElectorMerged.elector:type_name -> tavolo.event.v1.Elector
+	70, // 59: tavolo.event.v1.ProxyGiven.elector:type_name -> tavolo.event.v1.Elector
+	64, // 60: tavolo.event.v1.StandingRuleApplied.rule:type_name -> tavolo.event.v1.Rule
+	78, // 61: tavolo.event.v1.StandingRuleApplied.since:type_name -> google.protobuf.Timestamp
+	10, // 62: tavolo.event.v1.StandingRuleApplied.last_word:type_name -> tavolo.event.v1.LastWord
+	64, // 63: tavolo.event.v1.Charter.rule:type_name -> tavolo.event.v1.Rule
+	9,  // 64: tavolo.event.v1.Charter.ratification:type_name -> tavolo.event.v1.Ratification
+	5,  // 65: tavolo.event.v1.Charter.role_promised:type_name -> tavolo.event.v1.Role
+	5,  // 66: tavolo.event.v1.Charter.role_asked:type_name -> tavolo.event.v1.Role
+	63, // 67: tavolo.event.v1.Charter.electorate:type_name -> tavolo.event.v1.Electorate
+	11, // 68: tavolo.event.v1.Charter.followed:type_name -> tavolo.event.v1.Followed
+	3,  // 69: tavolo.event.v1.Charter.matter:type_name -> tavolo.event.v1.Matter
+	13, // 70: tavolo.event.v1.Electorate.rule:type_name -> tavolo.event.v1.ElectorateRule
+	12, // 71: tavolo.event.v1.Electorate.standing:type_name -> tavolo.event.v1.Standing
+	6,  // 72: tavolo.event.v1.Rule.method:type_name -> tavolo.event.v1.Method
+	66, // 73: tavolo.event.v1.Rule.threshold:type_name -> tavolo.event.v1.Threshold
+	7,  // 74: tavolo.event.v1.Rule.base:type_name -> tavolo.event.v1.Base
+	8,  // 75: tavolo.event.v1.Rule.tie:type_name -> tavolo.event.v1.Tie
+	68, // 76: tavolo.event.v1.Rule.quorum:type_name -> tavolo.event.v1.Quorum
+	69, // 77: tavolo.event.v1.Rule.constituencies:type_name -> tavolo.event.v1.ConstituencyRule
+	67, // 78: tavolo.event.v1.Rule.min_support:type_name -> tavolo.event.v1.Fraction
+	4,  // 79: tavolo.event.v1.Rule.counting:type_name -> tavolo.event.v1.Counting
+	65, // 80: tavolo.event.v1.Rule.second_call:type_name -> tavolo.event.v1.SecondCall
+	68, // 81: tavolo.event.v1.SecondCall.quorum:type_name -> tavolo.event.v1.Quorum
+	67, // 82: tavolo.event.v1.Threshold.fraction:type_name -> tavolo.event.v1.Fraction
+	67, // 83: tavolo.event.v1.Quorum.fraction:type_name -> tavolo.event.v1.Fraction
+	76, // 84: tavolo.event.v1.Quorum.constituencies:type_name -> tavolo.event.v1.Quorum.ConstituenciesEntry
+	66, // 85: tavolo.event.v1.ConstituencyRule.threshold:type_name -> tavolo.event.v1.Threshold
+	7,  // 86: tavolo.event.v1.ConstituencyRule.base:type_name -> tavolo.event.v1.Base
+	12, // 87: tavolo.event.v1.Elector.standing:type_name -> tavolo.event.v1.Standing
+	71, // 88: tavolo.event.v1.Elector.proxy:type_name -> tavolo.event.v1.Proxy
+	78, // 89: tavolo.event.v1.Proxy.entered_at:type_name -> google.protobuf.Timestamp
+	72, // 90: tavolo.event.v1.BoxOpened.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
+	72, // 91: tavolo.event.v1.TallyReported.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
+	92, // [92:92] is the sub-list for method output_type
+	92, // [92:92] is the sub-list for method input_type
+	92, // [92:92] is the sub-list for extension type_name
+	92, // [92:92] is the sub-list for extension extendee
+	0,  // [0:92] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_decision_proto_init() }
@@ -5923,7 +6086,7 @@ func file_tavolo_event_v1_decision_proto_init() {
 	}
 	file_tavolo_event_v1_blind_proto_init()
 	file_tavolo_event_v1_sealed_proto_init()
-	file_tavolo_event_v1_decision_proto_msgTypes[45].OneofWrappers = []any{
+	file_tavolo_event_v1_decision_proto_msgTypes[46].OneofWrappers = []any{
 		(*Threshold_Majority)(nil),
 		(*Threshold_Votes)(nil),
 		(*Threshold_Fraction)(nil),
@@ -5933,8 +6096,8 @@ func file_tavolo_event_v1_decision_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_event_v1_decision_proto_rawDesc), len(file_tavolo_event_v1_decision_proto_rawDesc)),
-			NumEnums:      19,
-			NumMessages:   56,
+			NumEnums:      20,
+			NumMessages:   57,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

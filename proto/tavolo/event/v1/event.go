@@ -93,3 +93,8 @@ func (e *Event) DestroyedKeys() [][]byte {
 
 	return nil
 }
+
+// StayPublic reports whether the public still gets the totals of a vote that has this many corrections.
+func (t CorrectedTotals) StayPublic(corrections int) bool {
+	return t == CorrectedTotals_CORRECTED_TOTALS_KEPT || t == CorrectedTotals_CORRECTED_TOTALS_UNSPECIFIED && corrections == 0
+}

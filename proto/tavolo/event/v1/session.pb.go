@@ -907,7 +907,9 @@ type SessionOpened struct {
 	WholeDay bool `protobuf:"varint,1,opt,name=whole_day,json=wholeDay,proto3" json:"whole_day,omitempty"`
 	// Number of people who attended and are not named, by constituency code. The empty code counts people whose
 	// constituency is unknown. Only imported minutes set it.
-	Unnamed       map[string]uint32 `protobuf:"bytes,2,rep,name=unnamed,proto3" json:"unnamed,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	Unnamed map[string]uint32 `protobuf:"bytes,2,rep,name=unnamed,proto3" json:"unnamed,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	// The session is written up after it took place. The event is dated at its planned start, and so are its entries.
+	WrittenLater  bool `protobuf:"varint,1400,opt,name=written_later,json=writtenLater,proto3" json:"written_later,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -954,6 +956,13 @@ func (x *SessionOpened) GetUnnamed() map[string]uint32 {
 		return x.Unnamed
 	}
 	return nil
+}
+
+func (x *SessionOpened) GetWrittenLater() bool {
+	if x != nil {
+		return x.WrittenLater
+	}
+	return false
 }
 
 // ParticipantSeated says that a participant attends the session, or was expected, and which offices they hold in it.
@@ -2704,10 +2713,12 @@ const file_tavolo_event_v1_session_proto_rawDesc = "" +
 	"\tLeadGiven\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12\x16\n" +
 	"\x06agreed\x18\x02 \x01(\rR\x06agreed\x12\x18\n" +
-	"\apresent\x18\x03 \x01(\rR\apresent\"\xaf\x01\n" +
+	"\apresent\x18\x03 \x01(\rR\apresent\"\xd5\x01\n" +
 	"\rSessionOpened\x12\x1b\n" +
 	"\twhole_day\x18\x01 \x01(\bR\bwholeDay\x12E\n" +
-	"\aunnamed\x18\x02 \x03(\v2+.tavolo.event.v1.SessionOpened.UnnamedEntryR\aunnamed\x1a:\n" +
+	"\aunnamed\x18\x02 \x03(\v2+.tavolo.event.v1.SessionOpened.UnnamedEntryR\aunnamed\x12$\n" +
+	"\rwritten_later\x18\xf8\n" +
+	" \x01(\bR\fwrittenLater\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\x81\x04\n" +

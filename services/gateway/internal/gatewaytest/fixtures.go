@@ -59,7 +59,7 @@ func SessionJSON(title string, sequence int) string {
 	return fmt.Sprintf(`{"session":{"id":"orari:s","title":%q,"untitled":false,"kind":"SESSION_KIND_UNSPECIFIED",`+
 		`"phase":"SESSION_PHASE_UNSPECIFIED","minutes":0,"place":"","movedFrom":[],"calledOffBecause":"",`+
 		`"forgotten":false,"wholeDay":false,"dateFound":false,"datesOpen":false,"endUnconfirmed":false,`+
-		`"mayReopen":false},`+
+		`"mayReopen":false,"writtenLater":false,"imported":false},`+
 		`"seats":[],"items":[],"sequence":"%d",`+
 		`"currentItem":"","paused":false,"approvedBy":[],"talk":[],"minutesSequence":"0","sides":[],"waiting":[],`+
 		`"unnamed":{},"tasks":[],"unclear":0,"calls":0,"forms":[],"documents":[],"previousAgreements":[],`+

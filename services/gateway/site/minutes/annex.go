@@ -100,7 +100,9 @@ func (b builder) attendance() []doc.Block {
 func (b builder) attendanceCorrections() (blocks []doc.Block) {
 	for _, correction := range b.input.Session.GetAttendanceCorrections() {
 		key := "page/corrected-to-absent"
-		if correction.Present {
+		if correction.OnlyOutcomes {
+			key = "page/corrected-outcomes"
+		} else if correction.Present {
 			key = "page/corrected-to-present"
 		}
 		line := b.Plain(key, "day", b.Date(correction.At), "who", b.Name(correction.Participant))

@@ -23,6 +23,9 @@ func outcomeList(outcomes []doc.Fact) []doc.Block {
 
 // outcomes lists each task below the outcome that it belongs to, and the other tasks last.
 func (b builder) outcomes(item *apiv1.ItemView) (outcomes []doc.Fact) {
+	if item.Miscounts > 0 {
+		outcomes = append(outcomes, b.Fact("outcome/struck", b.Say("page/miscounted")))
+	}
 	for _, view := range item.Decisions {
 		if view.Phase != apiv1.DecisionPhase_DECISION_PHASE_STRUCK {
 			outcomes = append(outcomes, b.decisionOutcome(view))
@@ -105,6 +108,9 @@ func (b builder) howDecided(renderer decisions.Builder) (voteKey string, sentenc
 
 	totals := renderer.ShownTally()
 	sentences = []string{renderer.SlipsNote(), totals, asSentence(renderer.OutcomeReason())}
+	if view.ShowOfHands && view.StatedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED {
+		sentences = []string{b.Say("page/vote-without-totals")}
+	}
 	switch {
 	case len(view.Options) > 0:
 		return "page/outcome-chosen", sentences

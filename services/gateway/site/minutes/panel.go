@@ -140,6 +140,9 @@ func (b builder) formLinks() (links doc.Line) {
 	if !b.groupHasEnded() && (mayApprove(viewer, b.current()) || mayAdoptPreviousMinutes(viewer, b.current())) {
 		links = append(links, b.Link("page/approval", b.path("/approval")))
 	}
+	if viewer.Facilitates && session.GetImported() && !b.groupHasEnded() {
+		links = append(links, b.Link("page/day-correct", b.path("/minutes/day")))
+	}
 	if viewer.AdministersData {
 		links = append(links, b.Link("page/erase", b.path("/erase")))
 	}

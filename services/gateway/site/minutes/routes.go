@@ -28,6 +28,7 @@ var Routes = []site.Route{
 	{Path: "/w/{workspace}/s/{session}/minutes/outside", Get: showOutsideCopy},
 	{Path: "/w/{workspace}/s/{session}/minutes/letterhead", Get: showLetterhead, Post: saveLetterhead},
 	{Path: "/w/{workspace}/s/{session}/minutes/correction", Get: showCorrection, Post: saveCorrection},
+	{Path: "/w/{workspace}/s/{session}/minutes/day", Get: showDay, Post: saveDay},
 	fileRoute("minutes.md", download("", "md", buildMinutes)),
 	fileRoute("minutes.docx", download("", "docx", buildMinutes)),
 	fileRoute("minutes.odt", download("", "odt", buildMinutes)),

@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/sideroles"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/feed"
@@ -135,7 +136,7 @@ func (r *decisionSnapshot) addRoles(entry *feedv1.Entry) {
 	}
 	peopleAndGroups := r.roleFacts.Parties() // in the same order as r.computedRoles
 	for i, computed := range r.computedRoles {
-		if party := &peopleAndGroups[i]; party.Group && isPublishable(party, privacyThreshold) {
+		if party := &peopleAndGroups[i]; party.Group && sideroles.IsPublic(party, privacyThreshold) {
 			entry.Roles = append(entry.Roles, &feedv1.GroupRole{
 				Who: computed.Who, Role: string(computed.Role), Rule: uint32(computed.Rule), Reason: string(computed.Reason),
 				RoleAtDecision: string(computed.RoleAtDecision), Power: publicCounts.publishablePower(party, computed.Power),
@@ -143,16 +144,6 @@ func (r *decisionSnapshot) addRoles(entry *feedv1.Entry) {
 			})
 		}
 	}
-}
-
-// isPublishable reports whether a stakeholder group is large enough to publish its role without exposing individuals.
-// Service users are an exception to the threshold: their role is withheld only if there is exactly one of them.
-func isPublishable(party *role.Party, threshold int) bool {
-	if party.Users {
-		return len(party.Members) != 1
-	}
-
-	return len(party.Members) >= threshold
 }
 
 // publishedFlags lists the flags of a role judgement that a feed may show. They concern only the voting rule and later

@@ -44,7 +44,8 @@ func countPublishable(vote *decision.State) *voteCounts {
 	if vote.ReleasesFiguresBySide() {
 		publishable = exactCounts.FiguresUnder(thresholds)
 	}
-	if len(vote.Options) > 0 { // the tallies of a vote among several options are never published
+	// The tallies of a vote among several options are never published.
+	if len(vote.Options) > 0 || vote.CorrectedTotals == eventv1.CorrectedTotals_CORRECTED_TOTALS_WITHHELD {
 		publishable.Tally, publishable.Parts = nil, nil
 	}
 

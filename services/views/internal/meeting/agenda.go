@@ -185,7 +185,17 @@ func (r *sessionRecord) agendaItemView(
 			decisionView.Sequence = d.countedVote.Seq
 			decisionView.Turnout = voting.Turnout(d.countedVote.Decision)
 		}
+		if !r.meeting.Session.MinutesApproved() {
+			decisionView.Correctable = d.countedVote.Decision.Correctable(decisionView.Id, now)
+		}
 		view.Decisions = append(view.Decisions, decisionView)
+	}
+	for _, vote := range r.decisions {
+		for _, removal := range vote.Decision.Removed {
+			if removal.Miscounted && removal.Item == entry.ID {
+				view.Miscounts++
+			}
+		}
 	}
 
 	return view

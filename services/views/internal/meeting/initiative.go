@@ -121,7 +121,7 @@ func sessionSummary(id string, meeting *session.State, decrypt present.Decrypt, 
 		CalledOffAt: present.Time(meeting.CalledOffAt), CalledOffBecause: decrypt(meeting.CalledOffBecause),
 	}
 	summary.Forgotten, summary.EndUnconfirmed = meeting.Forgotten(now), meeting.End.Unconfirmed
-	summary.MayReopen = meeting.MayReopen(now)
+	summary.MayReopen, summary.WrittenLater = meeting.MayReopen(now), meeting.WrittenLater
 	if poll := meeting.Dates; poll != nil {
 		summary.DateFound = !poll.Chosen.IsZero() && poll.Chosen.Equal(meeting.StartsAt)
 	}

@@ -173,6 +173,7 @@ func attendanceCorrections(meeting *session.State, decrypt present.Decrypt) (vie
 	for _, c := range meeting.AttendanceCorrections {
 		views = append(views, &apiv1.AttendanceCorrection{
 			Participant: c.Participant, Present: c.Present, By: c.By, At: present.Time(c.At), Reason: decrypt(c.Reason),
+			OnlyOutcomes: c.OnlyOutcomes,
 		})
 	}
 	return views

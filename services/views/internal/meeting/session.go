@@ -102,6 +102,13 @@ func readSession(ctx context.Context, ws *store.Workspace, id string, forMinutes
 // isOver is also true for imported minutes of a past day that state no end, and so have no ClosedAt.
 func (r *sessionRecord) isOver() bool { return r.meeting.Session.PhaseAt(r.now) == session.Closed }
 
+// isImported also holds after a file has corrected the meeting, which then no longer says where it comes from.
+func (r *sessionRecord) isImported() bool {
+	meeting := r.meeting.Session
+	isHeldLive := func(vote *aggregate.Aggregate) bool { return vote.Decision.HeldLive() }
+	return r.isOver() && (!meeting.HeldLive() || meeting.Corrections > 0) && !slices.ContainsFunc(r.decisions, isHeldLive)
+}
+
 func sessionItems(
 	ctx context.Context, ws *store.Workspace, meeting *aggregate.Aggregate,
 ) ([]*aggregate.Aggregate, error) {
@@ -149,6 +156,7 @@ func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionR
 	decrypter := texts.Decrypter().In(group).Truncating()
 	err = decrypter.Build(ctx, func(decrypt present.Decrypt) {
 		view.Session = summaryWithApproval(record.meeting, record.contestedSessionIDs, decrypt, now)
+		view.Session.Imported = record.isImported()
 		if record.previousSession != nil {
 			view.PreviousMinutes = summaryWithApproval(record.previousSession, record.contestedSessionIDs, decrypt, now)
 		}

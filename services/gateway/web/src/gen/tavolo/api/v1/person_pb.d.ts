@@ -96,6 +96,13 @@ export declare type AttendanceCorrectionJson = {
    * @generated from field: string reason = 5;
    */
   reason?: string;
+
+  /**
+   * The participant was on the list already. The correction says for which outcomes she was there.
+   *
+   * @generated from field: bool only_outcomes = 1400;
+   */
+  onlyOutcomes?: boolean;
 };
 
 /**

@@ -6,7 +6,7 @@
 
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
 import type { AreaJson, ConsentStatedJson, ScopeJson, StageJson, TaskEndJson } from "../../event/v1/initiative_pb";
-import type { ActRecordedJson, AdviceGivenJson, BallotCastJson, BallotOriginJson, CharterJson, ChoiceJson, DisputeEndJson, ElectorJson, LastWordJson, MatterJson, OutcomeJson, OutcomeReasonJson, RatificationJson, RoundJson, RuleJson, SelectionJson, TallyJson, TellingJson } from "../../event/v1/decision_pb";
+import type { ActRecordedJson, AdviceGivenJson, BallotCastJson, BallotOriginJson, CharterJson, ChoiceJson, CorrectedTotalsJson, DisputeEndJson, ElectorJson, LastWordJson, MatterJson, OutcomeJson, OutcomeReasonJson, RatificationJson, RoundJson, RuleJson, SelectionJson, TallyJson, TellingJson } from "../../event/v1/decision_pb";
 import type { CircleFormJson, DocumentKindJson, OfficeJson, SessionKindJson } from "../../event/v1/session_pb";
 import type { AnswerOriginJson, ConfirmationViewJson, MembershipEndViewJson, MinutesViewJson } from "./commitments_pb";
 import type { AnswerSourceJson, AttendanceCorrectionJson } from "./person_pb";
@@ -20,6 +20,7 @@ import type { QuestionnaireViewJson } from "./asking_pb";
 import type { AgreementAnswersJson } from "../../event/v1/agreement_pb";
 import type { SummaryJson } from "../../feed/v1/summary_pb";
 import type { FollowUpStepJson } from "../../event/v1/request_pb";
+import type { CorrectableJson } from "../../command/v1/agreement_pb";
 import type { CapacityJson } from "../../event/v1/commit_pb";
 import type { BlindViewJson } from "./blind_pb";
 
@@ -1196,6 +1197,20 @@ export declare type SessionSummaryJson = {
    * @generated from field: bool may_reopen = 941;
    */
   mayReopen?: boolean;
+
+  /**
+   * The session was written up in the notebook after it took place.
+   *
+   * @generated from field: bool written_later = 1400;
+   */
+  writtenLater?: boolean;
+
+  /**
+   * Only in a SessionView: the session and all its decisions come from past minutes.
+   *
+   * @generated from field: bool imported = 1401;
+   */
+  imported?: boolean;
 };
 
 /**
@@ -2247,6 +2262,13 @@ export declare type ItemViewJson = {
    * @generated from field: tavolo.api.v1.SessionSummary postponed_in = 931;
    */
   postponedIn?: SessionSummaryJson;
+
+  /**
+   * Only in a SessionView: how many counts of slips were struck because their totals had been entered wrongly.
+   *
+   * @generated from field: uint32 miscounts = 1400;
+   */
+  miscounts?: number;
 };
 
 /**
@@ -3121,6 +3143,21 @@ export declare type DecisionViewJson = {
    * @generated from field: repeated google.protobuf.Timestamp reminded_at = 1301;
    */
   remindedAt?: TimestampJson[];
+
+  /**
+   * Only in a SessionView for a reader inside the group, until the minutes are approved: what the notebook can correct.
+   * Absent: nothing.
+   *
+   * @generated from field: tavolo.command.v1.Correctable correctable = 1400;
+   */
+  correctable?: CorrectableJson;
+
+  /**
+   * Whether the corrections of a show of hands withhold its totals from outsiders.
+   *
+   * @generated from field: tavolo.event.v1.CorrectedTotals corrected_totals = 1401;
+   */
+  correctedTotals?: CorrectedTotalsJson;
 };
 
 /**

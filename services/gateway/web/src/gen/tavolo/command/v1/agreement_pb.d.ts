@@ -93,7 +93,7 @@ export declare type RecordAgreementJson = {
 
   /**
    * Replaces the outcome with this id, because the group was asked again. See TakeBackOutcome for the conditions. After
-   * the close this is a correction, which keeps those who were present and the members' denials.
+   * the close it keeps those who were present and the members' denials. To mend a mistake, use `corrects`.
    *
    * @generated from field: bool replace = 12;
    */
@@ -142,6 +142,122 @@ export declare type RecordAgreementJson = {
    * @generated from field: string same_people_as = 960;
    */
   samePeopleAs?: string;
+
+  /**
+   * Corrects the outcome with this id, until the minutes are approved. It keeps its instant, rule, people, tasks, steps,
+   * `implementer`, `due` and `confirmer`, and also an unset `last_word`, `confirm_within_days` or `matter`. Without
+   * `wording`, its wording, kind and addressee stay too. It cannot be combined with `replace`, `in_place_of` or a list of
+   * people: CorrectAttendance says who was there.
+   *
+   * @generated from field: bool corrects = 1400;
+   */
+  corrects?: boolean;
+
+  /**
+   * In place of `hands`: a vote adopted the wording, and its totals are not recorded, as after an election on paper.
+   * The record then does not say who took part.
+   *
+   * @generated from field: bool vote_without_totals = 1401;
+   */
+  voteWithoutTotals?: boolean;
+};
+
+/**
+ * Correctable says what the notebook can do to an outcome.
+ *
+ * @generated from message tavolo.command.v1.Correctable
+ */
+export declare type CorrectableJson = {
+  /**
+   * What can be done during the meeting.
+   *
+   * @generated from field: tavolo.command.v1.CorrectableParts in_meeting = 1;
+   */
+  inMeeting?: CorrectablePartsJson;
+
+  /**
+   * What can be done after the close.
+   *
+   * @generated from field: tavolo.command.v1.CorrectableParts after_close = 2;
+   */
+  afterClose?: CorrectablePartsJson;
+
+  /**
+   * Pseudonyms of those who were there for it. Empty for a member's request.
+   *
+   * @generated from field: repeated string people = 3;
+   */
+  people?: string[];
+
+  /**
+   * Its rule counts sides, so a stand-in can correct neither its people nor a vote.
+   *
+   * @generated from field: bool counts_sides = 4;
+   */
+  countsSides?: boolean;
+
+  /**
+   * It takes a command with `corrects`, which can always change its item and its matter.
+   *
+   * @generated from field: bool in_notebook = 5;
+   */
+  inNotebook?: boolean;
+};
+
+/**
+ * CorrectableParts lists what a note-taker can do to an outcome.
+ *
+ * @generated from message tavolo.command.v1.CorrectableParts
+ */
+export declare type CorrectablePartsJson = {
+  /**
+   * Correct its wording.
+   *
+   * @generated from field: bool wording = 1;
+   */
+  wording?: boolean;
+
+  /**
+   * Correct its kind and its addressee.
+   *
+   * @generated from field: bool kind = 2;
+   */
+  kind?: boolean;
+
+  /**
+   * Correct the time for its answer.
+   *
+   * @generated from field: bool answer_days = 3;
+   */
+  answerDays?: boolean;
+
+  /**
+   * Correct who was there for it, and who was against or abstained.
+   *
+   * @generated from field: bool people = 4;
+   */
+  people?: boolean;
+
+  /**
+   * Make a correction that changes whether it was adopted.
+   *
+   * @generated from field: bool result = 5;
+   */
+  result?: boolean;
+
+  /**
+   * Take it back or, if it is a count of slips, strike it as miscounted.
+   *
+   * @generated from field: bool removal = 6;
+   */
+  removal?: boolean;
+
+  /**
+   * Record another outcome in its place.
+   *
+   * @generated from field: bool replacement = 7;
+   */
+  replacement?: boolean;
 };
 
 /**
@@ -262,6 +378,13 @@ export declare type RecordOutsideDecisionJson = {
    * @generated from field: string in_place_of = 930;
    */
   inPlaceOf?: string;
+
+  /**
+   * See RecordAgreement.
+   *
+   * @generated from field: bool corrects = 1400;
+   */
+  corrects?: boolean;
 };
 
 /**

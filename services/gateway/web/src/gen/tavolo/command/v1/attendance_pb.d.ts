@@ -5,11 +5,12 @@
 /* eslint-disable */
 
 import type { TextJson } from "./text_pb";
+import type { ChoiceJson } from "../../event/v1/decision_pb";
 
 /**
- * CorrectAttendance says who was really there, from the opening of a session until its minutes are approved. It
- * changes no ballot and no count. A participant who was not there no longer counts in the session's agreements and
- * outside decisions; UnseatParticipant records one who left.
+ * CorrectAttendance says who was really there, from the opening of a session until its minutes are approved.
+ * Without `by_outcome` it changes no ballot and no count. A participant who was not there no longer counts in the
+ * session's agreements and outside decisions; UnseatParticipant records one who left.
  *
  * @generated from message tavolo.command.v1.CorrectAttendance
  */
@@ -63,5 +64,62 @@ export declare type CorrectAttendanceJson = {
    * @generated from field: repeated string not_excused = 921;
    */
   notExcused?: string[];
+
+  /**
+   * Also corrects the session's agreements, shows of hands and outside decisions for one participant.
+   *
+   * @generated from field: tavolo.command.v1.PresenceByOutcome by_outcome = 1400;
+   */
+  byOutcome?: PresenceByOutcomeJson;
+};
+
+/**
+ * PresenceByOutcome says for which outcomes a participant was there. Formal votes stay as they are. A participant who
+ * was not at the session leaves all other outcomes, and a ballot in a show of hands is then no proof that she came.
+ *
+ * @generated from message tavolo.command.v1.PresenceByOutcome
+ */
+export declare type PresenceByOutcomeJson = {
+  /**
+   * Pseudonym of the participant.
+   *
+   * @generated from field: string participant = 1;
+   */
+  participant?: string;
+
+  /**
+   * The outcomes to correct. The others stay as they are.
+   *
+   * @generated from field: repeated tavolo.command.v1.PresenceInOutcome outcomes = 2;
+   */
+  outcomes?: PresenceInOutcomeJson[];
+};
+
+/**
+ * PresenceInOutcome says whether a participant was there for one outcome.
+ *
+ * @generated from message tavolo.command.v1.PresenceInOutcome
+ */
+export declare type PresenceInOutcomeJson = {
+  /**
+   * Full id of the decision.
+   *
+   * @generated from field: string decision = 1;
+   */
+  decision?: string;
+
+  /**
+   * She was there.
+   *
+   * @generated from field: bool present = 2;
+   */
+  present?: boolean;
+
+  /**
+   * How she voted. Required if she joins a show of hands, and ignored for any other outcome.
+   *
+   * @generated from field: tavolo.event.v1.Choice choice = 3;
+   */
+  choice?: ChoiceJson;
 };
 

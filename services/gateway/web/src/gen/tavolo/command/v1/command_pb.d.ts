@@ -2496,6 +2496,14 @@ export declare type OpenSessionJson = {
    * @generated from field: map<string, uint32> unnamed = 4;
    */
   unnamed?: { [key: string]: number };
+
+  /**
+   * The session took place at its planned start, and is written up now. The opening gets that time, and so does each
+   * command with the header Tavolo-Written-In. Its outcomes count as written down later, and no vote can be opened.
+   *
+   * @generated from field: bool on_planned_day = 1400;
+   */
+  onPlannedDay?: boolean;
 };
 
 /**
@@ -4406,6 +4414,14 @@ export declare type StrikeDecisionJson = {
    * @generated from field: tavolo.command.v1.Text reason = 3;
    */
   reason?: TextJson;
+
+  /**
+   * In place of a reason: the totals of a vote on slips were entered wrongly. Its open tasks are dropped. This is refused
+   * once the minutes are approved, or the outcome was sent or carried out.
+   *
+   * @generated from field: bool miscounted = 1400;
+   */
+  miscounted?: boolean;
 };
 
 /**

@@ -82,6 +82,13 @@ export declare type RecordMemberRequestJson = {
    * @generated from field: string in_place_of = 930;
    */
   inPlaceOf?: string;
+
+  /**
+   * See RecordAgreement.
+   *
+   * @generated from field: bool corrects = 1400;
+   */
+  corrects?: boolean;
 };
 
 /**

@@ -8,7 +8,7 @@ import type { ParticipantSeatedJson } from "./session_pb";
 import type { SealedJson } from "./sealed_pb";
 
 /**
- * AttendanceCorrected says that the attendance list was wrong about some participants. Closed votes keep their
+ * AttendanceCorrected says that the attendance list was wrong about some participants. Formal votes keep their
  * electorate, ballots and count.
  *
  * @generated from message tavolo.event.v1.AttendanceCorrected
@@ -27,5 +27,13 @@ export declare type AttendanceCorrectedJson = {
    * @generated from field: tavolo.event.v1.Sealed reason = 2;
    */
   reason?: SealedJson;
+
+  /**
+   * Pseudonym of a participant of whom the correction also says for which outcomes she was there. The recorded times of
+   * her arrival and departure no longer hold. Each outcome that changes gets a DecisionCorrected.
+   *
+   * @generated from field: string by_outcome = 1400;
+   */
+  byOutcome?: string;
 };
 

@@ -808,6 +808,48 @@ export declare type DecisionCorrectedJson = {
    * @generated from field: bool keeps_disputes = 2;
    */
   keepsDisputes?: boolean;
+
+  /**
+   * Set if the note-taker corrected an outcome. Its steps then stay, unless an ActTakenBack precedes this event.
+   *
+   * @generated from field: tavolo.event.v1.Restatement restatement = 1400;
+   */
+  restatement?: RestatementJson;
+};
+
+/**
+ * Restatement says how the events that follow a DecisionCorrected relate to the outcome as it was.
+ *
+ * @generated from message tavolo.event.v1.Restatement
+ */
+export declare type RestatementJson = {
+  /**
+   * The wording and the name of another body stay, and the following events omit them.
+   *
+   * @generated from field: bool keeps_wording = 1;
+   */
+  keepsWording?: boolean;
+
+  /**
+   * The result and the addressee are the same, so a request keeps its sending and its links.
+   *
+   * @generated from field: bool keeps_steps = 2;
+   */
+  keepsSteps?: boolean;
+
+  /**
+   * The outcome has not left its meeting. The correction is not listed, and the keys of replaced texts are destroyed.
+   *
+   * @generated from field: bool without_trace = 3;
+   */
+  withoutTrace?: boolean;
+
+  /**
+   * Outsiders no longer get the totals, because a comparison with the earlier ones could reveal a ballot.
+   *
+   * @generated from field: bool withholds_totals = 4;
+   */
+  withholdsTotals?: boolean;
 };
 
 /**
@@ -879,6 +921,13 @@ export declare type DecisionStruckJson = {
    * @generated from field: repeated bytes destroyed_keys = 101;
    */
   destroyedKeys?: string[];
+
+  /**
+   * A count of slips was entered wrongly. That is the reason.
+   *
+   * @generated from field: bool miscounted = 1400;
+   */
+  miscounted?: boolean;
 };
 
 /**
@@ -1956,6 +2005,13 @@ export declare type TallyJson = {
  * @generated from enum tavolo.event.v1.Telling
  */
 export declare type TellingJson = "TELLING_UNSPECIFIED" | "TELLING_TOTALS" | "TELLING_LARGE_MAJORITY" | "TELLING_OUTCOME";
+
+/**
+ * CorrectedTotals says what the corrections of a vote mean for its totals outside the group.
+ *
+ * @generated from enum tavolo.event.v1.CorrectedTotals
+ */
+export declare type CorrectedTotalsJson = "CORRECTED_TOTALS_UNSPECIFIED" | "CORRECTED_TOTALS_KEPT" | "CORRECTED_TOTALS_WITHHELD";
 
 /**
  * DisputeEnd is how a dispute ended.

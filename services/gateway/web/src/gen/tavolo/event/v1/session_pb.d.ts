@@ -273,6 +273,13 @@ export declare type SessionOpenedJson = {
    * @generated from field: map<string, uint32> unnamed = 2;
    */
   unnamed?: { [key: string]: number };
+
+  /**
+   * The session is written up after it took place. The event is dated at its planned start, and so are its entries.
+   *
+   * @generated from field: bool written_later = 1400;
+   */
+  writtenLater?: boolean;
 };
 
 /**

@@ -1,0 +1,149 @@
+package decision
+
+import (
+	"slices"
+	"time"
+
+	"tavolo/internal/followup"
+	"tavolo/pkg/decider"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// This file says what a correction may change (docs/rules/corrections.md). The notebook offers what it allows.
+
+// Correctable returns what the notebook can do to a decision whose minutes are not approved, or nil if it can do
+// nothing. id is the decision's full id.
+func (s *State) Correctable(id string, now time.Time) *commandv1.Correctable {
+	if !s.hasOutcome() {
+		return nil
+	}
+
+	_, removalErr := takeBackOutcome(s, id)
+	_, lateRemovalErr := s.takeBackLate()
+	inMeeting, afterClose := s.correctableParts(false, now), s.correctableParts(true, now)
+	inMeeting.Removal, afterClose.Removal = removalErr == nil && len(s.LateChanges) == 0, lateRemovalErr == nil
+	if s.isOnSlips() {
+		inMeeting.Removal, afterClose.Removal = s.checkMiscount(false) == nil, s.checkMiscount(true) == nil
+	}
+
+	// Members voted on the words of a formal vote, so nothing takes its place.
+	isFormalVote := s.heldInTavolo && s.Phase == Closed && !s.IsRecordedWhole()
+	afterClose.Replacement = !afterClose.Wording && !isFormalVote && s.mayGiveWay()
+
+	correctable := &commandv1.Correctable{InMeeting: inMeeting, AfterClose: afterClose}
+	if s.isOfNotebook() {
+		correctable.InNotebook, correctable.People = true, s.peopleThere()
+		correctable.CountsSides = CountsSides(s.Charter.GetRule())
+	}
+	return correctable
+}
+
+// isOfNotebook reports whether one command recorded the outcome in Tavolo, and no minutes file has changed it.
+func (s *State) isOfNotebook() bool {
+	byFile := func(correction Rewrite) bool { return !correction.InNotebook }
+	return s.hasOutcome() && s.heldInTavolo && (s.Phase == Asked || s.IsRecordedWhole()) &&
+		!slices.ContainsFunc(s.Corrected, byFile)
+}
+
+func (s *State) correctableParts(isLate bool, now time.Time) *commandv1.CorrectableParts {
+	if !s.isOfNotebook() {
+		return &commandv1.CorrectableParts{}
+	}
+
+	// Until the close, an answer that a meeting wrote down is still the note-taker's own entry.
+	fixesWording := func(a Act) bool {
+		return followup.IsReply(a) && (isLate || a.InSession == "") || a.Kind == eventv1.ActKind_ACT_KIND_REVERSED
+	}
+	isWordingOpen, hasFinding := !slices.ContainsFunc(s.Acts, fixesWording), s.mayHaveFinding(now)
+
+	return &commandv1.CorrectableParts{
+		Wording: isWordingOpen, Kind: isWordingOpen && !hasFinding,
+		AnswerDays: isWordingOpen && !hasFinding && !s.hasLeftMeeting(isLate),
+		// Members have read the count by side, and a second one would show the side of the person who was corrected.
+		People: !(isLate && s.ReleasesFiguresBySide()),
+		Result: !hasFinding && !s.isActedOn(isLate),
+	}
+}
+
+// hasLeftMeeting reports whether the time for a request's answer runs.
+func (s *State) hasLeftMeeting(isLate bool) bool {
+	request := s.Request()
+	if request == nil || request.Unsent {
+		return false
+	}
+	return isLate || !s.confirmationEdits.SentAt.IsZero() || request.Sending != nil && request.Sending.InSession == ""
+}
+
+// isActedOn reports whether the outcome was sent, answered, begun or ended. A day by which it is due is no such step.
+func (s *State) isActedOn(isLate bool) bool {
+	isStep := func(a Act) bool { return a.Late && a.Kind != eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE }
+	return slices.ContainsFunc(s.Acts, isStep) || s.hasLeftMeeting(isLate)
+}
+
+// mayHaveFinding reports whether evaluators can have a finding that exists only while the outcome is a request.
+func (s *State) mayHaveFinding(now time.Time) bool {
+	request := s.Request()
+	if request == nil {
+		return false
+	}
+
+	sendBy := s.ClosedAt.Add(SendWithin)
+	answerBy, err := DueEnd(request.Due)
+	return request.Unsent && now.After(sendBy) || request.SentAt.After(sendBy) || err == nil && !now.Before(answerBy) ||
+		slices.ContainsFunc(s.CorrectedActs, func(a Act) bool { return a.Mistaken && IsAnswer(s.Step(a)) })
+}
+
+func (s *State) checkCorrection(
+	diff difference, changed *State, actor *eventv1.Actor, room Room, isLate bool, now time.Time,
+) error {
+	may, isRecounted := s.correctableParts(isLate, now), diff.people || diff.ballots || diff.way
+	switch {
+	case room.isLedBy(actor) && s.ReleasesFiguresBySide():
+		return decider.Refuse("decision/hands-count-sides")
+	case room.isLedBy(actor) && diff.people && CountsSides(changed.Charter.GetRule()):
+		return decider.Refuse("decision/stand-in-picks-present")
+	case isRecounted && !s.correctableParts(isLate || room.Over, now).People:
+		return decider.Refuse("decision/count-by-side-read")
+	case diff.wording && !may.Wording:
+		return decider.Refuse("decision/wording-fixed")
+	case diff.kind && !may.Kind:
+		return decider.Refuse("decision/kind-fixed")
+	case diff.answerDays && !may.AnswerDays:
+		return decider.Refuse("decision/answer-day-fixed")
+	case diff.result && !may.Result:
+		return decider.Refuse("decision/result-fixed")
+	}
+	return s.checkOwnBallotsStay(changed, actor, room)
+}
+
+// checkOwnBallotsStay protects a ballot that its voter confirmed after a dispute, or recorded herself as the note-taker.
+// An outcome without ballots has its people in favour.
+func (s *State) checkOwnBallotsStay(changed *State, actor *eventv1.Actor, room Room) error {
+	for _, elector := range s.Electors {
+		voter := elector.Participant
+		ballot, choice := s.Ballots[voter], changed.Ballots[voter].Choice
+		if len(changed.Ballots) == 0 && (changed.Phase == Asked || changed.electorByID(voter).GetPresent()) {
+			choice = eventv1.Choice_CHOICE_FOR
+		}
+
+		isOwn := room.canonicalID(voter) == room.canonicalID(actor.GetParticipant()) && ballot.Origin == originOwn
+		if ballot.SignedIn() && choice != ballot.Choice && !isOwn {
+			return decider.Refuse("decision/own-ballot", "participant", voter)
+		}
+	}
+	return nil
+}
+
+// checkMiscount refuses to strike a count of slips on which people have relied.
+func (s *State) checkMiscount(isLate bool) error {
+	switch {
+	case s.Phase != Closed || !s.isOnSlips():
+		return decider.Refuse("decision/not-on-slips")
+	case len(s.Disputes) > 0:
+		return decider.Refuse("decision/contested")
+	case s.isActedOn(isLate) || len(s.Inquiries) > 0:
+		return decider.Refuse("decision/result-fixed")
+	}
+	return nil
+}

@@ -1,0 +1,136 @@
+package minutes
+
+import (
+	"bytes"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"tavolo/internal/italy"
+	"tavolo/pkg/minutes"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/forms"
+)
+
+// This file has the form that gives a past meeting its true day. It imports the meeting's own minutes file with that
+// day, so the correction is the one that a file makes (docs/rules/corrections.md).
+
+func dayPage(r *site.Request, values url.Values, problem string) forms.Page {
+	day := forms.Field{Label: r.Say("page/day-true"), Value: values.Get("when"), Required: true}
+	reason := forms.Field{Label: r.Say("page/day-why"), Hint: r.Say("page/day-why-hint"), Value: values.Get("text"), Required: true}
+	form := forms.Form{
+		Act: "correct-day", Command: values.Get("command"), Button: r.Say("page/day-save"),
+		Details: []forms.ExtraField{{Name: "when", Type: "date", Field: day}, {Name: "text", Type: "text", Field: reason}},
+	}
+	return forms.Page{
+		Title: r.Say("page/day-correct"), Links: doc.Line{r.Locale().Link("page/to-minutes", minutesPath(r))},
+		Notes: []string{r.Say("page/day-how")}, Problem: problem, Forms: []forms.Form{form},
+	}
+}
+
+func mayCorrectDay(r *site.Request, session *apiv1.SessionSummary) bool {
+	return session.GetImported() && r.Caller().Facilitates(r.InitiativeOf(session.Id))
+}
+
+func showDay(r *site.Request) error {
+	view, err := site.LoadSession(r)
+	if err != nil {
+		return err
+	}
+
+	page := dayPage(r, url.Values{"command": {site.NewFormID()}, "when": {italy.Day(view.Session.OpenedAt.AsTime())}}, "")
+	if !mayCorrectDay(r, view.Session) {
+		page.Forms, page.Notes = nil, []string{r.Say("page/day-only-past")}
+	}
+	return r.Show(http.StatusOK, page)
+}
+
+func saveDay(r *site.Request) error {
+	values, err := r.ReadForm(site.TextForm)
+	if err != nil {
+		return err
+	}
+
+	showProblem := func(status int, problem string) error { return r.Show(status, dayPage(r, values, problem)) }
+	view, err := site.LoadSession(r)
+	if err != nil {
+		return r.ShowFormError(err, 0, showProblem)
+	}
+
+	day, dayErr := italy.ParseDay(values.Get("when"))
+	reason := strings.TrimSpace(values.Get("text"))
+	switch {
+	case !mayCorrectDay(r, view.Session):
+		return showProblem(http.StatusForbidden, r.Say("page/day-only-past"))
+	case dayErr != nil || day.After(r.API.Now()):
+		return showProblem(http.StatusUnprocessableEntity, r.Say("page/day-not-past"))
+	case reason == "":
+		return showProblem(http.StatusUnprocessableEntity, r.Say("page/day-lacks-why"))
+	}
+
+	return r.Submit(values, site.FormCommand{
+		Send:  func(string) (*commandv1.Receipt, error) { return importOnDay(r, day, reason) },
+		Input: values.Encode(), Next: minutesPath(r), ShowProblem: showProblem,
+		RetryPage: dayPage(r, values, r.Say("page/unsent-what")),
+	})
+}
+
+func importOnDay(r *site.Request, day time.Time, reason string) (*commandv1.Receipt, error) {
+	export, err := rpc.ExportMinutes.Call(r.Context(), r.API, &apiv1.ExportMinutesRequest{
+		Workspace: r.Workspace(), Session: r.PathValue("session"), AtLeastSequence: r.MinSequence(), WithLaterChanges: true,
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	name := r.Say("page/minutes") + ".json"
+	file, err := minutes.Parse(name, export.File)
+	if err != nil {
+		return nil, fmt.Errorf("read the exported minutes: %w", err)
+	}
+	moveToDay(file, day)
+
+	var moved bytes.Buffer
+	if err := minutes.Write(&moved, file, "json"); err != nil {
+		return nil, fmt.Errorf("write the minutes with their new day: %w", err)
+	}
+	return rpc.ImportMinutes.Call(r.Context(), r.API, &apiv1.ImportMinutesRequest{
+		Name: name, File: moved.Bytes(), Because: reason, Replace: true,
+	})
+}
+
+// moveToDay moves what happened during the meeting, and keeps its times of day. Later steps have days of their own.
+func moveToDay(file *minutes.File, day time.Time) {
+	session := &file.Session
+	oldDay, _ := italy.ParseDay(italy.Day(session.OpenedAt))
+	days := int(day.Sub(oldDay).Round(24*time.Hour) / (24 * time.Hour))
+	end := italy.EndOfDay(session.OpenedAt)
+	if session.ClosedAt.After(end) {
+		end = italy.EndOfDay(session.ClosedAt)
+	}
+	move := func(times ...*time.Time) {
+		for _, at := range times {
+			if !at.IsZero() && at.Before(end) {
+				*at = at.In(italy.Zone).AddDate(0, 0, days)
+			}
+		}
+	}
+
+	move(&session.OpenedAt, &session.ClosedAt)
+	for i := range file.Participants {
+		move(&file.Participants[i].From, &file.Participants[i].Until)
+	}
+	for _, item := range file.Items {
+		for _, d := range item.Decisions {
+			for i := range d.Acts {
+				move(&d.Acts[i].At)
+			}
+		}
+	}
+}

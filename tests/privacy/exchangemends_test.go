@@ -1,0 +1,93 @@
+package privacy
+
+import (
+	"testing"
+
+	"google.golang.org/protobuf/proto"
+
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	. "tavolo/tests/systemtest"
+)
+
+// A reader who keeps what she read before a mend must learn no secret from what she reads after it.
+
+func handsOn(id string, against ...string) *commandv1.RecordAgreement {
+	return &commandv1.RecordAgreement{
+		Workspace: exchangeWorkspace, Decision: id, Item: exchangeItem, Wording: ClearText("Apriamo."),
+		LastWord: eventv1.LastWord_LAST_WORD_GROUP, Hands: &commandv1.ShowOfHands{Against: against, ByMajority: true},
+	}
+}
+
+func recountOf(id string, against ...string) *commandv1.RecordAgreement {
+	c := handsOn(id, against...)
+	c.Wording, c.Corrects = nil, true
+	return c
+}
+
+func presenceIn(id, person string, isPresent bool) *commandv1.CorrectAttendance {
+	c := &commandv1.CorrectAttendance{
+		Workspace: exchangeWorkspace, Session: exchangeSession, Present: []string{person},
+		ByOutcome: &commandv1.PresenceByOutcome{Participant: person},
+	}
+	c.ByOutcome.Outcomes = []*commandv1.PresenceInOutcome{{Decision: id, Present: isPresent, Choice: eventv1.Choice_CHOICE_FOR}}
+	return c
+}
+
+// compareMendedBallots holds two shows of hands in which one of the two people is against. The second person is then
+// taken out of one in the meeting, and said to have abstained in the other after the close. Either changes the totals by
+// her ballot.
+func (g *preparedGroup) compareMendedBallots(t *testing.T) {
+	early, late, people := exchangeDecisions[0], exchangeDecisions[1], g.people
+	var servers [2]*exchangeServer
+	for i, dissenter := range []string{people[firstPerson], people[secondPerson]} {
+		servers[i] = startFromCopy(t, g.options)
+		servers[i].group = g
+		servers[i].discuss(drawSecrets(0, len(people)))
+		servers[i].asFacilitator(handsOn(early, dissenter, people[3], people[4]), handsOn(late, dissenter, people[3], people[4]))
+	}
+	compare := func(when string, readers ...string) {
+		for _, srv := range servers {
+			srv.AwaitViews()
+		}
+		for _, reader := range readers {
+			expectSameReading(t, reader+" "+when, servers[0].readAbout(reader, early, late), servers[1].readAbout(reader, early, late))
+		}
+	}
+
+	compare("before the mends", "evaluator")
+	for _, srv := range servers {
+		srv.asFacilitator(presenceIn(early, people[secondPerson], false),
+			&commandv1.CloseSession{Workspace: exchangeWorkspace, Session: exchangeSession})
+		srv.AwaitEntries(srv.Subscribe(`{}`).Token, 2)
+
+		abstention := presenceIn(late, people[secondPerson], true)
+		abstention.ByOutcome.Outcomes[0].Choice = eventv1.Choice_CHOICE_ABSTAIN
+		srv.asFacilitator(abstention)
+		srv.AwaitEntries(srv.Subscribe(`{}`).Token, 3)
+	}
+	compare("after the mends", "evaluator", "public", "association")
+}
+
+// playMends corrects a show of hands during its meeting and after it, for two people who have exchanged their sides.
+func (x *exchange) playMends() {
+	const hands = exchangeSession + ":mani"
+	alba, bice := x.people[firstPerson], x.people[secondPerson]
+	play := func(sender string, commands ...proto.Message) {
+		for _, command := range commands {
+			x.play([]step{{sender, command}}, true)
+		}
+	}
+
+	x.isSecondAbsent = true
+	x.play(x.opening(), false)
+	play("stand-in", handsOn(hands, alba), recountOf(hands), presenceIn(hands, alba, false), presenceIn(hands, alba, true))
+	play("facilitator",
+		&commandv1.CancelVoting{Workspace: exchangeWorkspace, Decision: openVote, Reason: ClearText("Un errore.")},
+		&commandv1.CloseSession{Workspace: exchangeWorkspace, Session: exchangeSession})
+	x.compareEverythingAbout(hands)
+
+	play("facilitator", recountOf(hands, alba), presenceIn(hands, bice, true), recountOf(hands, bice))
+	x.compareEverythingAbout(hands)
+	x.finish(false)
+}
