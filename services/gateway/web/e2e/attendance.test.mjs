@@ -50,7 +50,6 @@ async function holdMeeting(title) {
 
 const whoLeft = async () => names((await meeting.view()).seats.filter((s) => s.leftAt && !s.absent)).join();
 const outcomes = async () => (await meeting.view()).items[0].decisions ?? [];
-const firstOutcome = async () => (await outcomes())[0];
 
 async function leaveBeforeTheClose(name) {
   await press(attendance(), name);
@@ -189,85 +188,8 @@ test("A guest can refuse in private, and be erased", async () => {
   assert.doesNotMatch(await lead.locator("main").innerText(), /Elena/);
 });
 
-test("The notebook says how an overlooked member gets into an agreement", async () => {
-  await call("SessionService/CloseSession", { session: meeting.session });
-  await holdMeeting("Libri");
-  const { session } = meeting;
-  const hint = () => attendance().getByText("non la aggiunge alle decisioni già prese");
-  const agreed = async (name) => {
-    const { participant } = (await committee.members()).find((member) => member.name === name);
-    const { electors } = (await meeting.view()).items[0].decisions[0];
-    return electors.some((elector) => elector.participant === participant && elector.present);
-  };
-  const isSeated = async (name) => (await meeting.view()).seats.some((seat) => seat.name === name && !seat.absent);
-
-  for (const name of ["Ada", "Ada", "Bruno", "Franca"]) await press(attendance(), name);
-  await agree(lead, { wording: "Compriamo uno scaffale." });
-  await becomes(async () => (await meeting.view()).items[0].decisions?.length, 1);
-  assert.equal(await hint().count(), 0);
-
-  await press(attendance(), "Franca");
-  assert.match(await hint().innerText(), /tocca «Cambia»/);
-  await look("attendance-overlooked");
-  await becomes(() => isSeated("Franca"), true);
-  assert.equal(await agreed("Franca"), false);
-
-  await press(lead, "Cambia: Compriamo uno scaffale.");
-  await press(sheet(), "Nessuno è contrario");
-  await becomes(() => agreed("Franca"), true);
-
-  await call("SessionService/CloseSession", { session });
-  await lead.goto(`${tavolo.base}${meeting.path}?notes`);
-  await press(attendance(), "Bruno");
-  assert.doesNotMatch(await hint().innerText(), /Cambia/, "after the close, a change keeps those who agreed");
-  await becomes(() => isSeated("Bruno"), true);
-  assert.equal(await agreed("Bruno"), false);
-});
-
-test("The notebook says how an overlooked member gets into a show of hands", async () => {
-  await holdMeeting("Orto");
-  const ballots = async () => (await firstOutcome())?.ballots.length;
-  const vote = async () => {
-    await press(lead, "Siamo d'accordo");
-    await sheet().getByLabel("Su che cosa?").fill("Piantiamo le fave.");
-    await press(sheet(), "Qualcuno non è d'accordo");
-    await press(sheet().getByRole("group", { name: "Chi è contrario?" }), "Enzo");
-    await press(sheet(), "Sì, decide la maggioranza");
-    await press(sheet(), "Scrivi che è decisa");
-  };
-  const everyone = (await meeting.view()).seats.filter((seat) => seat.present).length;
-
-  await press(attendance(), "Franca");
-  await vote();
-  await becomes(ballots, everyone - 1);
-  await press(attendance(), "Franca");
-  assert.doesNotMatch(await attendance().getByText("togli il voto dal verbale").innerText(), /Cambia/);
-
-  await press(lead, "Cambia: Piantiamo le fave.");
-  await press(sheet(), "Togli dal verbale");
-  await becomes(firstOutcome, undefined);
-  await vote();
-  await becomes(ballots, everyone);
-});
-
-test("Correcting a show of hands after the close keeps the dissenter who left early", async () => {
-  const choices = async () => (await firstOutcome()).ballots.map((b) => `${b.participant} ${b.choice}`).sort();
-  const recorded = await choices();
-  const task = { initiative: committee.initiative, session: meeting.session, item: meeting.items[0] };
-  await call("InitiativeService/TakeTask", { ...task, decision: (await firstOutcome()).id, text: { clear: "I semi" } });
-  await leaveBeforeTheClose("Enzo");
-
-  await press(lead, "Cambia: Piantiamo le fave.");
-  await sheet().getByLabel("Su che cosa?").fill("Piantiamo le fave a marzo.");
-  await look("attendance-hands-corrected");
-  await press(sheet(), "Scrivi che è decisa");
-  await becomes(async () => (await outcomes()).map((d) => d.summary.wording).join(), "Piantiamo le fave a marzo.");
-  assert.deepEqual(await choices(), recorded);
-  const { id } = await firstOutcome();
-  assert.equal((await meeting.view()).tasks.find(({ decision }) => decision === id)?.text, "I semi");
-});
-
 test("Replacing an answered request keeps the member who left early", async () => {
+  await call("SessionService/CloseSession", { session: meeting.session });
   await holdMeeting("Sala");
   const decision = `${meeting.session}:sala`;
   const request = { item: meeting.items[0], wording: { clear: "Una sala piu grande." }, matter: "MATTER_SERVICE" };
@@ -282,50 +204,4 @@ test("Replacing an answered request keeps the member who left early", async () =
   await becomes(async () => (await outcomes()).length, 2);
   const [old, corrected] = (await outcomes()).map((d) => d.electors.filter((e) => e.present).map((e) => e.participant));
   assert.deepEqual(corrected, old);
-});
-
-test("Changing an agreement warns that someone has left, and a correction after the close keeps her", async () => {
-  await holdMeeting("Mostra");
-  const warning = () => sheet().getByText("Qualcuno è andato via");
-  const agreeing = async () => (await firstOutcome())?.electors.filter((elector) => elector.present).length;
-  const openChange = async () => {
-    await press(lead, "Cambia: Facciamo una mosta.");
-    await sheet().getByLabel("Su che cosa?").waitFor();
-  };
-  const everyone = (await meeting.view()).seats.filter((seat) => seat.present).length;
-
-  await agree(lead, { wording: "Facciamo una mosta." });
-  await becomes(agreeing, everyone);
-  await openChange();
-  assert.equal(await warning().count(), 0);
-  await lead.keyboard.press("Escape");
-
-  await committee.marta.context.setOffline(true);
-  await press(attendance(), "Ada");
-  await press(attendance(), "Sì, ma ora non c'è più");
-  await openChange();
-  await warning().waitFor();
-  await look("attendance-someone-left");
-  await lead.keyboard.press("Escape");
-  await committee.marta.context.setOffline(false);
-  await becomes(whoLeft, "Ada");
-
-  await call("SessionService/CloseSession", { session: meeting.session });
-  await lead.goto(`${tavolo.base}${meeting.path}?notes`);
-  await openChange();
-  assert.equal(await warning().count(), 0);
-  await sheet().getByLabel("Su che cosa?").fill("Facciamo una mostra.");
-  await press(sheet(), "Nessuno era contrario");
-  await becomes(async () => (await firstOutcome()).summary.wording, "Facciamo una mostra.");
-  assert.equal(await agreeing(), everyone);
-});
-
-test("A forgotten dissenter can be named after the close", async () => {
-  await lead.reload();
-  await press(lead, "Cambia: Facciamo una mostra.");
-  await press(sheet(), "Qualcuno non è d'accordo");
-  await press(sheet().getByRole("group", { name: "Chi è contrario?" }), "Enzo");
-  await press(sheet(), "Sì, decide la maggioranza");
-  await press(sheet(), "Scrivi che è decisa");
-  await becomes(async () => (await firstOutcome()).tally?.against, "1");
 });

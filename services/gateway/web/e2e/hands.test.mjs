@@ -76,8 +76,8 @@ test("A dissenter and an abstention are recorded without a connection, and corre
 
   await row.getByRole("button", { name: /^Cambia/ }).click();
   for (const name of ["Ada", "Franca", "Mino"]) await tap("Chi è contrario?", name);
-  await sheet.getByText("Così non passa.").waitFor();
-  await press("Scrivi che è respinta", sheet);
+  await sheet.getByText("la proposta non passa più").waitFor();
+  await press("Salva", sheet);
   await becomes(counted, "OUTCOME_REJECTED 4 4 1");
   await row.getByText("Respinta").waitFor();
   await look("hands-row");

@@ -86,7 +86,7 @@ test("The marks of a wording are corrected, sent later and kept", async () => {
   await press(page, "Cambia: Massimo 50 euro per Anna, […] e Gigi");
   await wording.fill("Massimo 60 euro per Anna, […] e Gigi");
   await becomes(() => chips(page), corrected.replace(" «Mino» |", ""), "the recorded marks in the sheet");
-  await press(sheet, "Nessuno è contrario");
+  await press(sheet, "Salva");
   await becomes(
     async () => (await meeting.view()).items[0].decisions[0].summary.wording.slice(0, 10),
     "Massimo 60",

@@ -81,7 +81,12 @@ test("An unfinished paragraph survives a closed tab and a crash", async () => {
   lead = await meeting.show(committee.marta);
   await recorded("Scritto prima di chiudere");
 
-  // A crash sends no pagehide, so only the draft on the device has the words.
+  // A crash sends no pagehide, so only the draft on the device has the words. This device has no service worker, which
+  // could crash with the page and hold up the next one.
+  const device = { context: await browser.newContext() };
+  await device.context.addCookies(await committee.marta.context.cookies());
+  await lead.close();
+  lead = await meeting.show(device);
   await writeNotes(lead, trip, "\nScritto prima del guasto");
   await storedWith(lead, "Scritto prima del guasto");
   const crashed = lead.waitForEvent("crash");
@@ -89,9 +94,9 @@ test("An unfinished paragraph survives a closed tab and a crash", async () => {
   devtools.send("Page.crash").catch(() => {});
   await crashed;
   await lead.close();
-  lead = await meeting.show(committee.marta, laptop, `${meeting.path}/minutes`);
+  lead = await meeting.show(device, laptop, `${meeting.path}/minutes`);
   await recorded("Scritto prima del guasto");
-  await lead.close();
+  await device.context.close();
   lead = await meeting.show(committee.marta);
 });
 
@@ -171,21 +176,29 @@ test("An agreement below the quorum is refused, and asked again with its words",
   await setQuorum(2);
 });
 
-test("Changing an agreement asks again, and shows what outsiders read", async () => {
+test("Changing an agreement shows what outsiders read", async () => {
   await press(lead, "Cambia: Compriamo una macchina.");
   await sheet().getByLabel("Su che cosa?").fill("Enzo compra una macchina nuova.");
   await sheet().getByText("«[…] compra una macchina nuova.»").waitFor();
   await photograph(lead, "notebook-outsiders");
   await sheet().getByLabel("Su che cosa?").fill("Compriamo una macchina nuova.");
   await sheet().getByRole("radio", { name: "Un servizio" }).check();
-  await press(sheet(), "Nessuno è contrario");
+  await press(sheet(), "Salva");
 
   const wordings = async () => (await itemView(coffee)).decisions.map((d) => d.summary.wording).join();
   await becomes(wordings, "Compriamo una macchina nuova.");
 });
 
 test("After an agreement, taking a person off asks whether they left", async () => {
-  const { id: decision } = (await itemView(coffee)).decisions[0];
+  // The agreement keeps its quorum of ten. So the room is asked again, under today's rule.
+  const { id: first } = (await itemView(coffee)).decisions[0];
+  await press(lead, "Cambia: Compriamo una macchina nuova.");
+  await press(sheet(), "Togli dal verbale");
+  await agree(lead, { wording: "Compriamo una macchina nuova.", kind: "Un servizio" });
+  const second = async () => (await itemView(coffee)).decisions?.find(({ id }) => id !== first)?.id;
+  await until("the second agreement", second);
+
+  const decision = await second();
   const roleOf = async (name) => {
     const { participant: who } = (await meeting.view()).seats.find((seat) => seat.name === name);
     return (await call("RoleService/ListRoles", { decision, who })).decisions[0].roles[0].role;
@@ -199,6 +212,7 @@ test("After an agreement, taking a person off asks whether they left", async () 
   await press(attendance, "Sì, ma ora non c'è più");
   await press(attendance, "Giorgio");
   await press(attendance, "No, non c'era");
+  await press(sheet(), "Salva");
 
   await becomes(() => roleOf("Giorgio"), "none");
   assert.equal(await roleOf("Enzo"), "decisive");

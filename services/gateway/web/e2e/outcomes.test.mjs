@@ -207,13 +207,13 @@ test("On a phone a request is sent, answered on the spot, and corrected", async 
 
   await press(`Cambia: ${wording}`, page);
   await press("C'è già la risposta");
-  await press("Nessuno è contrario");
+  await press("Salva");
   await sheet.getByRole("link", { name: "Scegli la risposta, oppure toglila." }).waitFor();
   await choose("In parte");
   await sheet.getByLabel("Che cosa ha detto?").fill("Solo due volte al mese.");
   await sheet.getByLabel("Entro quando si fa?").fill("2099-04-06");
   await look("outcome-answer");
-  await press("Nessuno è contrario");
+  await press("Salva");
   await becomes(
     () => row(wording).innerText(),
     /^Accolta in parte.*Solo due volte al mese.*6 aprile 2099.*Marta ne ha preso nota/s,
@@ -222,7 +222,7 @@ test("On a phone a request is sent, answered on the spot, and corrected", async 
   // A new wording keeps what the meeting wrote down.
   await press(`Cambia: ${wording}`, page);
   await sheet.getByLabel("Su che cosa?").fill("Una navetta, la domenica.");
-  await press("Nessuno è contrario");
+  await press("Salva");
   const [{ summary }] = (await recorded()).outcomes;
   assert.deepEqual(
     [summary.wording, summary.label, summary.request.reason, summary.request.handedOver, summary.due],
@@ -232,7 +232,7 @@ test("On a phone a request is sent, answered on the spot, and corrected", async 
   await press("Cambia: Una navetta, la domenica.", page);
   await press("Togli la risposta");
   await sheet.getByLabel("È stata consegnata").uncheck();
-  await press("Nessuno è contrario");
+  await press("Salva");
   assert.equal((await recorded()).outcomes[0].summary.label, "unsent");
 });
 
@@ -279,7 +279,7 @@ test("Without a connection all kinds are written, changed and taken back", async
   await beginTask("Un altro sbaglio");
   await press("Nessuno è contrario");
   await press("Cambia: Uno sbaglio.", page);
-  await press("Togli dal verbale");
+  await press("Togli dal verbale, con i suoi impegni aperti");
 
   const rows = async () => {
     const texts = await page.locator(".topic-outcomes > li").allInnerTexts();
@@ -425,15 +425,15 @@ test("Only the group's own decision has a matter beforehand, and plans need a se
   await choose(asked);
   assert.deepEqual(await chosen(), []);
   for (const name of ["Lo decidiamo noi", plans]) await choose(name);
-  await sheet.getByRole("button", { name: "Nessuno è contrario" }).waitFor({ state: "hidden" });
+  await sheet.getByRole("button", { name: "Salva" }).waitFor({ state: "hidden" });
   await look("outcome-plans");
-  for (const name of ["Sì, lo decidiamo noi", "Nessuno è contrario"]) await press(name);
+  for (const name of ["Sì, lo decidiamo noi", "Salva"]) await press(name);
   await row(wording).getByText("Riguarda i piani del dipartimento.").waitFor();
   assert.deepEqual(await claim(), ["decision MATTER_PLANS"]);
 
   await press(`Cambia: ${wording}`, page);
   for (const name of [service, plans]) await choose(name);
-  for (const name of ["No, lo chiediamo", "Nessuno è contrario"]) await press(name);
+  for (const name of ["No, lo chiediamo", "Salva"]) await press(name);
   assert.deepEqual(await claim(), ["request MATTER_PLANS"]);
 
   await begin("Più infermieri.");

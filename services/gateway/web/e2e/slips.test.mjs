@@ -68,7 +68,7 @@ test("Nearly unanimous slips leave no totals, also after a lost connection", asy
   await press(lead, "Conta i foglietti");
   await lead.getByRole("checkbox", { name: "Mino" }).uncheck();
   await typeTotals(lead, "1", "8");
-  await shows(lead, /giusti\?\s+A favore\s+1\s+Contro\s+8/);
+  await shows(lead, /giusti\?\s+A favore\s+1\s+Contro\s+8.*con il no sono più/s);
   await look(t, lead, "slips-check");
   await press(lead, "Cambia il conteggio");
   await typeTotals(lead, "8", "1");
@@ -92,7 +92,7 @@ test("Nearly unanimous slips leave no totals, also after a lost connection", asy
   await Promise.all([lead.close(), ugo.context.close()]);
 });
 
-test("Slips are counted after their meeting has ended without a connection", async (t) => {
+test("Slips are counted after their meeting has ended without a connection, and a wrong count is struck", async (t) => {
   const meeting = await hold("L'orto");
   const lead = await meeting.show(committee.marta);
   await beginVote(lead);
@@ -118,4 +118,10 @@ test("Slips are counted after their meeting has ended without a connection", asy
   await typeTotals(lead, `${voters - 3}`, "3");
   await press(lead, "Sì, chiudi il voto");
   await shows(lead, /Contro: 3\. Astensioni: 0/);
+
+  await lead.goto(`${tavolo.base}${meeting.path}?notes`);
+  await press(lead, "I totali sono sbagliati");
+  await look(t, lead, "slips-miscount");
+  await press(lead, "Annulla questo conteggio");
+  await shows(lead, /conteggio dei foglietti è stato annullato/);
 });

@@ -196,7 +196,7 @@ async function holdSecond() {
   await since("Verbale").getByRole("link", { name: "Correggi" }).click();
   await press(page, `Cambia: ${lake(10)}`);
   await sheet().getByLabel("Su che cosa?").fill(lake(17));
-  await press(sheet(), "Nessuno era contrario");
+  await press(sheet(), "Salva");
   await page.getByText(lake(17)).first().waitFor();
   assert.match(await readNotes(page, trip), /^Ada propone il lago/);
   await photograph(page, "offline-correcting");

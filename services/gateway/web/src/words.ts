@@ -10,6 +10,7 @@ import type blind from "../../../../pkg/catalogue/it/web-blind.json";
 import type charter from "../../../../pkg/catalogue/it/web-charter.json";
 import type choosing from "../../../../pkg/catalogue/it/web-choosing.json";
 import type comparing from "../../../../pkg/catalogue/it/web-comparing.json";
+import type correcting from "../../../../pkg/catalogue/it/web-correcting.json";
 import type deciding from "../../../../pkg/catalogue/it/web-deciding.json";
 import type documents from "../../../../pkg/catalogue/it/web-documents.json";
 import type events from "../../../../pkg/catalogue/it/web-events.json";
@@ -49,7 +50,7 @@ export type Language = "it" | "en" | "it-x-facile";
 export const languages: readonly Language[] = ["it", "en", "it-x-facile"];
 
 type Code = keyof (typeof accountCodes & typeof decisionCodes & typeof eventCodes & typeof evidenceCodes & typeof labelCodes & typeof meetingCodes & typeof roleCodes & typeof surveyCodes & typeof systemCodes);
-export type Key = keyof typeof reading | keyof typeof refusals | keyof typeof frame | keyof typeof group | keyof typeof entering | keyof typeof forgetting | keyof typeof profile | keyof typeof preparing | keyof typeof meeting | keyof typeof notebook | keyof typeof behind | keyof typeof blind | keyof typeof leading | keyof typeof deciding | keyof typeof charter | keyof typeof choosing | keyof typeof comparing | keyof typeof events | keyof typeof findings | keyof typeof hands | keyof typeof important | keyof typeof inquiring | keyof typeof following | keyof typeof since | keyof typeof attendance | keyof typeof tasks | keyof typeof documents | keyof typeof passkeys | keyof typeof past | keyof typeof home | keyof typeof unsent | Code;
+export type Key = keyof typeof reading | keyof typeof refusals | keyof typeof frame | keyof typeof group | keyof typeof entering | keyof typeof forgetting | keyof typeof profile | keyof typeof preparing | keyof typeof meeting | keyof typeof notebook | keyof typeof behind | keyof typeof blind | keyof typeof leading | keyof typeof deciding | keyof typeof charter | keyof typeof choosing | keyof typeof comparing | keyof typeof correcting | keyof typeof events | keyof typeof findings | keyof typeof hands | keyof typeof important | keyof typeof inquiring | keyof typeof following | keyof typeof since | keyof typeof attendance | keyof typeof tasks | keyof typeof documents | keyof typeof passkeys | keyof typeof past | keyof typeof home | keyof typeof unsent | Code;
 export type Arguments = Record<string, string | number>;
 export type Text = string | { one?: string; other: string };
 export type Texts = Record<string, Text>;
@@ -65,7 +66,7 @@ export const spoken = signal<{ language: Language; texts: Texts }>({ language: "
 
 // Parts of the words that come with the screens that say them. The others every screen may need.
 export type Part =
-  | "attendance" | "behind" | "blind" | "charter" | "choosing" | "comparing" | "documents" | "entering" | "events" | "findings" | "following" | "forgetting" | "group" | "home" | "inquiring" | "leading"
+  | "attendance" | "behind" | "blind" | "charter" | "choosing" | "comparing" | "correcting" | "documents" | "entering" | "events" | "findings" | "following" | "forgetting" | "group" | "home" | "inquiring" | "leading"
   | "hands" | "important" | "notebook" | "passkeys" | "past" | "preparing" | "profile" | "refusals" | "since" | "tasks" | "unsent";
 
 // The build sets wordsVersion, a hash of all words. With it the client can name their files itself: a list of them would weigh more than half a KB.

@@ -12,9 +12,9 @@ import { hasAgreements } from "../parts/summary";
 import { Adding, type Roll } from "../sheets/adding";
 import { PeopleChips } from "../sheets/chips";
 import { t, time } from "../words";
-import { type Book, presentIn } from "./book";
+import { type Book, isPast, presentIn } from "./book";
 import { RoomQuestion } from "./roomquestion";
-import { correct, isJustMarked, leave, seat, seatEarlierGuest, seatNewPerson, seatOf } from "./seating";
+import { correct, hasAttended, isJustMarked, leave, seat, seatEarlierGuest, seatNewPerson, seatOf } from "./seating";
 import { opens } from "./tool";
 
 // isMarked reports whether attendance has begun: the facilitator alone is no meeting.
@@ -38,7 +38,7 @@ const hasBegun = ({ notes, view }: Book): boolean =>
   [...notes.values()].some((paragraphs) => paragraphs.length > 0) ||
   now() - Date.parse(view.session?.openedAt ?? "") > settlingIn;
 
-export const hasLeft = (seat: ParticipantViewJson | undefined): boolean => !!seat && !seat.present && !seat.absent;
+const hasLeft = (seat: ParticipantViewJson | undefined): boolean => !!seat && !seat.present && !seat.absent;
 
 function noteOf(book: Book, { participant, guest }: ParticipantViewJson): string {
   const seat = seatOf(book, participant);
@@ -48,28 +48,42 @@ function noteOf(book: Book, { participant, guest }: ParticipantViewJson): string
   return seat?.cameAt ? t("web/here-late", { time: time(seat.cameAt) }) : "";
 }
 
-// The id of the meeting in which a member was marked present after an outcome. The tap does not say whether she has just
-// come or was overlooked, so the notebook explains what it leaves unchanged.
-const markedAfterOutcome = signal("");
+// Who was marked present after an outcome. The tap does not say whether they have just come or were overlooked. It
+// counts them from now on, so that a late arrival needs no second tap, and the notebook offers the rest.
+const markedAfterOutcome = signal({ session: "", members: [] as string[] });
 
 function markPresent(book: Book, members: string[]): void {
-  if (members.length > 0 && hasAgreements(book.view)) markedAfterOutcome.value = book.session;
+  if (members.length > 0 && hasAgreements(book.view)) markedAfterOutcome.value = { session: book.session, members };
   seat(book, members);
 }
 
 function EarlierOutcomesHint({ book }: { book: Book }) {
-  const repeatable = book.closed ? [] : (book.view.items ?? []).flatMap((item) => item.decisions ?? []);
+  const { session, members } = markedAfterOutcome.value;
+  const [who = "", ...others] = session === book.session ? members.filter((id) => hasAttended(book, id)) : [];
+  const askAboutEarlier = () => {
+    markedAfterOutcome.value = { session, members: others };
+    opens("presence", { changes: who, presence: "came" })();
+  };
+
   return (
     <div role="status">
-      {markedAfterOutcome.value === book.session && (
+      {who && (
         <p class="notice know">
-          {t("web/here-not-in-earlier")}{" "}
-          {repeatable.some((d) => d.summary?.way === "agreement") && t("web/here-agree-again")}{" "}
-          {repeatable.some((d) => d.showOfHands) && t("web/here-vote-again")}
+          {t("web/here-from-now", { who: named(book.all, who) })}{" "}
+          <Button look="small" onClick={askAboutEarlier}>
+            {t("web/here-before", { who: named(book.all, who) })}
+          </Button>
         </p>
       )}
     </div>
   );
+}
+
+// markAbsent lets the sheet say what follows if the person counts in an outcome.
+function markAbsent(book: Book, who: string): void {
+  const counts = book.view.items?.some((item) => item.decisions?.some((d) => d.correctable?.people?.includes(who)));
+  if (counts) opens("presence", { changes: who, presence: "never" })();
+  else correct(book, { absent: [who] });
 }
 
 export function AttendanceChips({ book }: { book: Book }) {
@@ -88,16 +102,19 @@ export function AttendanceChips({ book }: { book: Book }) {
     askAbout("");
   };
   const never = (who: string) => {
-    correct(book, { absent: [who] });
+    markAbsent(book, who);
+    askAbout("");
+  };
+  const inPart = (who: string) => {
+    opens("presence", { changes: who, presence: "left" })();
     askAbout("");
   };
   const mayHaveLeft = (who: string) =>
     !book.closed && !shownGuests.has(who) && (hasAgreements(book.view) || (hasBegun(book) && !isJustMarked(book, who)));
   const toggle = (who: string) => {
     const wasThere = present.includes(who) || hasLeft(seatOf(book, who));
-    // This also takes the person out of the agreements, and a second tap would not bring her back.
-    if (book.closed && wasThere && !shownGuests.has(who) && hasAgreements(book.view)) {
-      opens("late-attendance", { changes: who })();
+    if (book.closed && !shownGuests.has(who) && hasAgreements(book.view)) {
+      opens("presence", { changes: who, presence: wasThere ? "never" : "came" })();
     } else if (book.closed && wasThere) never(who);
     else if (!present.includes(who) && shownGuests.has(who)) seat(book, [who]);
     else if (!present.includes(who)) markPresent(book, [who]);
@@ -120,6 +137,7 @@ export function AttendanceChips({ book }: { book: Book }) {
           asks={hasAgreements(book.view) ? undefined : "web/absent-ask-meeting"}
           left={() => left(askedAbout)}
           never={() => never(askedAbout)}
+          inPart={hasAgreements(book.view) ? () => inPart(askedAbout) : undefined}
         />
       )}
     </>
@@ -141,7 +159,7 @@ const rollOf = (book: Book): Roll => ({
   workspace: book.workspace,
   offered: [
     ...(runs(book.workspace, book.initiative) ? (["guest", "member"] as const) : []),
-    ...(book.closed ? [] : (["late"] as const)),
+    ...(isPast(book) ? [] : (["late"] as const)),
     "excused",
   ],
   guests: book.guests ?? [],
@@ -152,7 +170,7 @@ const rollOf = (book: Book): Roll => ({
   },
   set(addition, who, isOn) {
     if (addition === "excused") correct(book, isOn ? { excused: [who] } : { notExcused: [who] });
-    else if (!isOn) correct(book, { absent: [who] });
+    else if (!isOn) markAbsent(book, who);
     else if (addition === "late") seat(book, [who], true);
     else seatEarlierGuest(book, who, addition === "guest");
   },

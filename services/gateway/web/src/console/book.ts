@@ -84,6 +84,9 @@ export function useBook(here: Here): { book: Book | undefined; documents: Docume
 export const nextMeetingDay = ({ nextMeeting }: Book): string =>
   nextMeeting ? dayOf(Date.parse(nextMeeting.startsAt)) : "";
 
+// isPast reports whether the meeting is over while it is written, so that no one is left to ask or to vote.
+export const isPast = ({ closed, view }: Here): boolean => closed || Boolean(view.session?.writtenLater);
+
 export const presentIn = ({ view }: Here): string[] =>
   (view.seats ?? []).filter((seat) => seat.present).map((seat) => seat.participant ?? "");
 

@@ -107,9 +107,9 @@ export function AttendanceMarks({ book }: { book: Book }) {
   return (
     <div>
       <Mark book={book} changes={ofGuestsAndApologies} />
-      {corrections.map(({ participant, present, by, at = "", reason }) => (
+      {corrections.map(({ participant, present, onlyOutcomes, by, at = "", reason }) => (
         <p key={`${participant} ${at}`} class="late-mark">
-          {t(present ? "web/late-was-there" : "web/late-was-away", {
+          {t(onlyOutcomes ? "web/late-for-which" : present ? "web/late-was-there" : "web/late-was-away", {
             name: named(book.all, participant),
             by: by ? named(book.all, by) : t("web/late-facilitator"),
             day: day(at),

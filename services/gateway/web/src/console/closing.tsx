@@ -1,6 +1,6 @@
 // The sheet that closes the meeting: what it came to, what stays open, and when the group meets again.
 import { useState } from "preact/hooks";
-import { ask, recordedIn, roomOf } from "../api";
+import { ask, recordedIn, roomOf, tell } from "../api";
 import { now } from "../clock";
 import type { ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { dayAndHour, momentOf } from "../hours";
@@ -8,9 +8,10 @@ import { runs } from "../me";
 import { closingMeeting } from "../meeting/closing";
 import { agendaOf } from "../meeting/here";
 import { meetingTitle } from "../notetexts";
+import { isFromCopy } from "../offline/copy";
 import { unsentEntries, write, type writeUndated } from "../offline/entries";
 import { outbox } from "../offline/outbox";
-import { Field, Form, type Problems, Select } from "../parts/form";
+import { Button, Field, Form, type Problems, Refused, Select, useSending } from "../parts/form";
 import { isAdopted } from "../parts/outcomelabel";
 import { isOutcome, titleOf } from "../parts/summary";
 import { dayLength } from "../record/weekday";
@@ -20,7 +21,7 @@ import { list, quoted, t, weekdayAndTime, zone } from "../words";
 import { SidesOfRoom } from "./attendance";
 import { type Book, presentIn } from "./book";
 import { useOpenVotes } from "./openvotes";
-import { decisionsOf, isUnfinished, tasksOn } from "./phase";
+import { decisionsOf, hasRecord, isUnfinished, tasksOn } from "./phase";
 import { refusedEntries } from "./refused";
 import { closeTool } from "./tool";
 
@@ -83,6 +84,32 @@ function outcomeTotals({ view }: Book): string[] {
     ...(requests > 0 ? [t("web/closing-requests", { n: requests })] : []),
     ...(outside > 0 ? [t("web/closing-outside", { n: outside })] : []),
   ];
+}
+
+// isEmpty is false on the device's copy, because only the server can take an opening back.
+const isEmpty = (book: Book): boolean =>
+  !isFromCopy(book.view) &&
+  ![...book.notes.values()].some((paragraphs) => paragraphs.length > 0) &&
+  !book.view.items?.some((item) => hasRecord(book, item) || item.decisions?.length || item.miscounts) &&
+  tasksOn(book.view).length === 0;
+
+function NotBegun({ book: { workspace, session } }: { book: Book }) {
+  const sending = useSending();
+  const takeBack = async () => {
+    await outbox().flush();
+    await tell("SessionService/TakeBackOpening", { workspace, session });
+    closeTool();
+  };
+
+  return (
+    <div class="over-panel">
+      <p>{t("web/closing-empty")}</p>
+      <Button look="plain" busy={sending.busy} onClick={() => void sending.send(takeBack)}>
+        {t("web/not-begun")}
+      </Button>
+      <Refused sending={sending} />
+    </div>
+  );
 }
 
 export function Closing({ book }: { book: Book }) {
@@ -156,6 +183,7 @@ export function Closing({ book }: { book: Book }) {
         </div>
       )}
       <p>{t("web/closing-what")}</p>
+      {isEmpty(book) && <NotBegun book={book} />}
     </Form>
   );
 }

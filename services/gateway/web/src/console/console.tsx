@@ -11,7 +11,7 @@ import { Leader } from "../meeting/leading";
 import { Line } from "../meeting/line";
 import { AskPause, Paused } from "../meeting/pause";
 import { isFromCopy, runningOnDevice, useCopy } from "../offline/copy";
-import { closedNotebook, sendDrafts } from "../offline/entries";
+import { closedNotebook, sendDrafts, writtenUpNotebook } from "../offline/entries";
 import { Button } from "../parts/form";
 import { frame } from "../parts/frame";
 import { Loaded, bring } from "../parts/loaded";
@@ -53,6 +53,7 @@ export function Console({ here, title, questionnaires }: Props) {
   const roles = useUsersRoles(here);
   useCopy(here, documents);
 
+  writtenUpNotebook.session = !here.closed && here.view.session?.writtenLater ? here.session : "";
   // "Since last time" leads here with the id of its meeting in ?notes.
   closedNotebook.session = here.closed ? here.session : "";
   if (here.closed) {

@@ -30,6 +30,7 @@ import { address } from "../route";
 import { own } from "../typed";
 import { t } from "../words";
 import { Drawer, type DrawerState } from "./drawer";
+import { OfferMiscount } from "./miscount";
 import { RequestActs, UsersRole } from "./outcomes";
 import { opens } from "./tool";
 
@@ -68,6 +69,7 @@ function Decision({ here, item, details, told }: Props & { told: DecisionViewJso
       {isOpen || isClosed ? <Preamble desk={desk} /> : <Standing desk={desk} />}
       {isOpen && (onSlips(d) ? <OpenOnSlips desk={desk} /> : <OpenVote desk={desk} />)}
       {isClosed && <Result desk={desk} />}
+      {isClosed && <OfferMiscount here={here} d={told} />}
       <Drawer name="decisions" state={details}>
         <p>
           <A href={address.decision(desk.workspace, desk.id)}>{t("web/console-decision-page")}</A>

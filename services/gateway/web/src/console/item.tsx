@@ -14,7 +14,7 @@ import { type Key, label, t, withWords } from "../words";
 import { advanceTo, postpone, setProposer, turnTo } from "./agenda";
 import { isMarked } from "./attendance";
 import { Beforehand, writtenBeforehand } from "./beforehand";
-import type { Book } from "./book";
+import { type Book, isPast } from "./book";
 import { ItemMarks } from "./closed";
 import type { DrawerState } from "./drawer";
 import { LastTime } from "./lasttime";
@@ -159,7 +159,7 @@ function Endings({
       {!isVoting && (
         <>
           {ending("web/agree", ask("agreement"), isNextStep && !book.closed)}
-          {!book.closed && ending("web/decide-new", vote)}
+          {!isPast(book) && ending("web/decide-new", vote)}
           {ending("web/elsewhere-title", ask("elsewhere"))}
           {!item.postponed && ending("web/later", () => postpone(book, item))}
         </>

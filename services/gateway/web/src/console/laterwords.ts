@@ -8,6 +8,7 @@ export type LaterParagraph = Pick<ParagraphEditJson, "layout"> & { text: TextJso
 interface Request {
   edits?: ParagraphEditJson[];
   decision?: string;
+  corrects?: boolean;
   wording?: TextJson;
   text?: TextJson;
   title?: TextJson;
@@ -19,7 +20,7 @@ type TallyWords = (counts: Record<"for" | "against" | "abstain", number>) => str
 
 // Without its counts, a proposal that failed would read as decided.
 function withCounts(wording: TextJson, { present = [], hands }: Request, say: TallyWords): TextJson {
-  if (!hands) return wording;
+  if (!hands || present.length === 0) return wording;
 
   const [against, abstain] = [hands.against?.length ?? 0, hands.abstaining?.length ?? 0];
   const text = ` ${say({ for: present.length - against - abstain, against, abstain })}`;
@@ -36,15 +37,21 @@ export function laterParagraphs(
   say: TallyWords,
 ): LaterParagraph[] {
   const latest = new Map<string, LaterParagraph>();
+  // A correction omits the wording and the people that stay.
+  const outcomes = new Map<string, Request>();
   for (const { id, name, request, text: shown } of entries) {
-    const { edits, decision = id, wording, text, title } = request as Request;
+    const { corrects, decision = id } = request as Request;
+    const { hands: _, ...kept } = (corrects && outcomes.get(decision)) || {};
+    const whole = { ...kept, ...request };
+    const { edits, wording, text, title }: Request = whole;
+    if (wording) outcomes.set(decision, whole);
     for (const { paragraph = "", text, layout = latest.get(paragraph)?.layout } of edits ?? []) {
       if (text) latest.set(paragraph, { text, ...(layout && { layout }) });
       else latest.delete(paragraph);
     }
 
     if (name === "DecisionService/TakeBackOutcome") latest.delete(decision);
-    else if (wording) latest.set(decision, { text: withCounts(wording, request, say) });
+    else if (wording) latest.set(decision, { text: withCounts(wording, whole, say) });
     else if (!edits) latest.set(id, { text: text ?? title ?? { clear: shown } });
   }
 

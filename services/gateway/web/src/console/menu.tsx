@@ -7,10 +7,11 @@ import { isRoundOn } from "../meeting/forms";
 import { agendaOf, current, nextItem, where } from "../meeting/here";
 import { Button } from "../parts/form";
 import { A } from "../parts/screen";
+import { hasAgreements } from "../parts/summary";
 import { address } from "../route";
 import { type Key, t } from "../words";
 import { turnTo } from "./agenda";
-import { type Book, presentIn } from "./book";
+import { type Book, isPast, presentIn } from "./book";
 import { type DrawerName, type DrawerState, drawerTitles } from "./drawer";
 import { openVoteOf, votesInFull } from "./phase";
 import { usePopup } from "../parts/popup";
@@ -77,7 +78,7 @@ const closedEntries = (props: Props): Entry[] => [
   props.item && toolEntry("reword", props.item),
   moveEntry(props),
   toolEntry("items"),
-  toolEntry("late-attendance"),
+  toolEntry("presence"),
 ];
 
 function speakingEntries({ book: here, doing, type }: Props): Entry[] {
@@ -128,7 +129,8 @@ function itemEntries(props: Props): Entry[] {
     onward,
     votesInFull(item).length > 0 && { label: drawerTitles.decisions, run: () => drawers.decisions[1](true) },
     isVoting && toolEntry("cancel", item),
-    !isVoting && { label: tiedAmong(item) ? "web/decide-again-among" : "web/decide-among", run: chooseAmong },
+    !isVoting &&
+      !isPast(book) && { label: tiedAmong(item) ? "web/decide-again-among" : "web/decide-among", run: chooseAmong },
     toolEntry("said", item),
     toolEntry("reword", item),
     moveEntry(props),
@@ -143,6 +145,7 @@ function meetingEntries({ book, drawers }: Props): Entry[] {
   return [
     toolEntry("note-taker"),
     toolEntry("people"),
+    hasAgreements(book.view) && toolEntry("presence"),
     runs(book.workspace, book.initiative) && presentIn(book).length > 1 && toolEntry("question"),
     runs(book.workspace, book.initiative) && toolEntry("invite"),
     { label: "web/console-projector", href: address.projector(book.workspace, book.session) },

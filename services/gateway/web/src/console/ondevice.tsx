@@ -57,7 +57,7 @@ function Ended({ book }: { book: Book }) {
     nextOf(evenings, Date.now());
   const beginAnother = () => {
     const id = planNext({ ...book, nextMeeting: undefined }, new Date(now()).toISOString(), writeUndated) ?? "";
-    void beginMeeting(workspace, id, true);
+    void beginMeeting(workspace, id, { isCopy: true });
     go(address.session(workspace, id));
   };
 

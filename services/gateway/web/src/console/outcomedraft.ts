@@ -1,10 +1,10 @@
 // What the sheets of an outcome hold, read from the meeting's view, and the entries that record a change of it.
 import type { Command, Commands } from "../api";
 import type { ChosenKind } from "../deciding/votekind";
-import type { DecisionViewJson, SessionViewJson, TaskViewJson } from "../gen/tavolo/api/v1/record_pb";
+import type { DecisionViewJson, SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { SummaryJson } from "../gen/tavolo/feed/v1/summary_pb";
 import { hasNewMarks, textOf } from "../marks/fields";
-import { type Task, newTaskFields, taskOf } from "../parts/task";
+import { type Task, newTaskFields } from "../parts/task";
 import { type Answer, grants, stepOfAnswer } from "../record/answer";
 import type { OutsideDecision } from "../sheets/elsewhere";
 import type { Hands } from "../record/handsresult";
@@ -12,9 +12,10 @@ import { type Kind, kindOf, lastWordOf } from "../sheets/kind";
 import { hasMatter, matterTerms, recordedAbout } from "../sheets/matter";
 import { type RequestTerms, daysToAnswer, inDays, usualDays, usualTerms } from "../record/requestterms";
 import { type TaskRef, taskRef } from "../record/openpoints";
-import { handsOf } from "../record/showofhands";
+import { handsOf, lacksTotals } from "../record/showofhands";
 
-export type Way = "agreement" | "member" | "elsewhere";
+// voted is a vote of the group whose totals are not recorded.
+export type Way = "agreement" | "voted" | "member" | "elsewhere";
 
 // Steps are what the meeting itself writes down about a request.
 export interface Steps {
@@ -33,7 +34,7 @@ export interface OutcomeDraft extends OutsideDecision, Steps {
 }
 
 export const isRequest = ({ way, kind }: OutcomeDraft): boolean =>
-  way === "member" || (way === "agreement" && kind === "asked");
+  way === "member" || (way !== "elsewhere" && kind === "asked");
 
 export function newDraft(view: SessionViewJson, way: Way, wording: string): OutcomeDraft {
   const kind = kindOf(view.usualRule?.lastWord);
@@ -48,9 +49,6 @@ export function newDraft(view: SessionViewJson, way: Way, wording: string): Outc
     task: undefined,
   };
 }
-
-export const openTasksOf = (view: SessionViewJson, { id }: DecisionViewJson): TaskViewJson[] =>
-  (view.tasks ?? []).filter((task) => task.decision === id && (!task.end || task.end === "TASK_END_UNSPECIFIED"));
 
 export function stepsOf({ summary }: DecisionViewJson): Steps {
   const { handedOver = false, answer = "", reason = "" } = summary?.request ?? {};
@@ -71,7 +69,8 @@ export function chosenIn({ kind: recordedKind, matter, request }: SummaryJson = 
 
 export function draftOf(view: SessionViewJson, d: DecisionViewJson): OutcomeDraft {
   const { kind, wording = "", outside } = d.summary ?? {};
-  const way = kind === "outside" ? "elsewhere" : kind === "member_request" ? "member" : "agreement";
+  const way =
+    kind === "outside" ? "elsewhere" : kind === "member_request" ? "member" : lacksTotals(d) ? "voted" : "agreement";
   const usual = newDraft(view, way, wording);
   const chosen = chosenIn(d.summary, d.charter?.confirmWithinDays);
 
@@ -93,6 +92,10 @@ export function draftOf(view: SessionViewJson, d: DecisionViewJson): OutcomeDraf
 // An Entry has a command, and the words to show if it is refused.
 export type Entry = { [C in Command]: [name: C, request: Commands[C], text: string] }[Command];
 
+type Recording = Commands["DecisionService/RecordAgreement"] &
+  Commands["DecisionService/RecordMemberRequest"] &
+  Commands["DecisionService/RecordOutsideDecision"];
+
 // Target says where an outcome is recorded.
 export interface Target {
   workspace: string;
@@ -105,17 +108,16 @@ export interface Target {
   isStandIn: boolean;
   // The id of the outcome whose place a new one takes.
   inPlaceOf?: string | undefined;
-  // The id of the outcome whose people count in a new one after the close.
+  // The id of that outcome again, if its people count in the new one.
   samePeopleAs?: string | undefined;
 }
 
 function outcomeEntry(
   { workspace, decision, item, present, view, inPlaceOf, samePeopleAs }: Target,
   draft: OutcomeDraft,
-  replace = false,
-): Entry {
+): [Command, Recording, string] {
   const { wording, terms, hearing, followed } = draft;
-  const outcome = { workspace, decision, item, wording: textOf(wording), replace, ...(inPlaceOf && { inPlaceOf }) };
+  const outcome = { workspace, decision, item, wording: textOf(wording), ...(inPlaceOf && { inPlaceOf }) };
   const request = isRequest(draft) && {
     ...(terms.body !== undefined && { otherBody: textOf(terms.body.trim()) }),
     openQuestion: terms.isQuestion,
@@ -134,7 +136,8 @@ function outcomeEntry(
 
   const lastWord = draft.kind && { lastWord: lastWordOf(draft.kind, view.usualRule?.lastWord) };
   const matter = hasMatter(draft) && matterTerms(draft);
-  const asked = { present, ...(samePeopleAs && { samePeopleAs }), ...(draft.hands && { hands: draft.hands }) };
+  const votes = draft.way === "voted" ? { voteWithoutTotals: true } : draft.hands && { hands: draft.hands };
+  const asked = { present, ...(samePeopleAs && { samePeopleAs }), ...votes };
   return ["DecisionService/RecordAgreement", { ...outcome, ...asked, ...request, ...lastWord, ...matter }, wording];
 }
 
@@ -186,42 +189,41 @@ export function dropTaskEntries({ workspace, initiative, session, isStandIn }: T
 // newEntries records an outcome that the meeting does not have yet.
 export function newEntries(target: Target, draft: OutcomeDraft): Entry[] {
   return [
-    outcomeEntry(target, draft),
+    outcomeEntry(target, draft) as Entry,
     ...(isRequest(draft) ? stepEntries(target, noSteps, draft) : []),
     ...newTaskEntries(target, draft.task),
   ];
 }
 
-// changeEntries records a change of the outcome `d`, whose sheet began with `before`. `spareId` is an unused id.
-export function changeEntries(
+// correctionEntries records a correction of an outcome whose sheet began with `before`, under the item `itemBefore`.
+// What the entry omits stays as it is.
+export function correctionEntries(
   target: Target,
-  d: DecisionViewJson,
+  itemBefore: string,
   before: OutcomeDraft,
   after: OutcomeDraft,
-  spareId: string,
 ): Entry[] {
-  const tasks = newTaskEntries(target, after.task);
-  const isSame = JSON.stringify(outcomeEntry(target, before)) === JSON.stringify(outcomeEntry(target, after));
-  const isLate = target.view.session?.phase === "SESSION_PHASE_CLOSED";
-  const isUnchanged = isSame && ![after.wording, after.terms.body].some(hasNewMarks);
+  const [name, is, text] = outcomeEntry(target, after);
+  const [nameBefore, was] = outcomeEntry({ ...target, item: itemBefore }, before);
+  const { present: _, lastWord, confirmWithinDays, ...stated } = is;
+  const { workspace, decision, item, matter, hands, voteWithoutTotals } = is;
+  const differs = (...fields: (keyof Recording)[]) =>
+    name !== nameBefore || fields.some((f) => JSON.stringify(is[f]) !== JSON.stringify(was[f]));
 
-  // After the close, a show of hands is never edited. Taking it back drops its tasks and its voters, so it comes last.
-  if (isLate && d.showOfHands && !isUnchanged) {
-    const anew = { ...target, decision: spareId, samePeopleAs: d.id };
-    return [
-      ...newEntries(anew, after),
-      ...openTasksOf(target.view, d).flatMap((task) => newTaskEntries(anew, taskOf(task))),
-      ["DecisionService/TakeBackOutcome", { workspace: target.workspace, decision: target.decision }, ""],
-    ];
-  }
+  const isRekinded = differs("lastWord", "otherBody", "openQuestion");
+  const isReworded =
+    isRekinded ||
+    differs("wording", "confirmWithinDays", "by", "byManagement", "hearing", "followed") ||
+    [after.wording, after.terms.body].some(hasNewMarks);
+  const correction = isReworded
+    ? { ...stated, ...(isRekinded && { lastWord }), ...(differs("confirmWithinDays") && { confirmWithinDays }) }
+    : { workspace, decision, item, matter, hands, voteWithoutTotals };
+  const isChanged = isReworded || differs("item", "matter", "hands", "voteWithoutTotals");
 
-  // Replacing an outcome says that the room was asked again, which a new answer or task alone does not mean.
-  const stepsFrom = (steps: Steps) => (isRequest(after) ? stepEntries(target, steps, after) : []);
-  const additions = [...stepsFrom(before), ...tasks];
-  if (isUnchanged && (isLate || additions.length > 0)) return additions;
-
-  // After the close the steps stay, as long as the same people are asked.
-  const asked = (draft: OutcomeDraft) => `${draft.way} ${draft.kind} ${draft.terms.body === undefined}`;
-  const keptSteps = isLate && asked(before) === asked(after) ? before : noSteps;
-  return [outcomeEntry(target, after, true), ...stepsFrom(keptSteps), ...tasks];
+  const asksTheSame = isRequest(before) && (before.terms.body === undefined) === (after.terms.body === undefined);
+  return [
+    ...(isChanged ? [[name, { ...correction, corrects: true }, text] as Entry] : []),
+    ...(isRequest(after) ? stepEntries(target, asksTheSame ? before : noSteps, after) : []),
+    ...newTaskEntries(target, after.task),
+  ];
 }

@@ -15,13 +15,15 @@ import { peopleOf } from "../parts/task";
 import { hasOwnAnswer } from "../record/answer";
 import { nearDay } from "../record/weekday";
 import { address } from "../route";
-import { countsSides } from "../record/handsresult";
 import { taskKey } from "../record/openpoints";
+import { lacksTotals } from "../record/showofhands";
 import { own } from "../typed";
 import { list, quoted, t } from "../words";
 import { postpone } from "./agenda";
 import type { Book } from "./book";
 import { RowMark } from "./closed";
+import { allowedFor } from "./correctable";
+import { OfferMiscount } from "./miscount";
 import { decisionsOf, isUnderWay, isVote, tasksOn } from "./phase";
 import { UsersRoles } from "./roles";
 import { Row } from "./row";
@@ -36,7 +38,7 @@ export function Outcomes({ book, item, except, activate }: Of & { except: unknow
   const decisions = decisionsOf(item).filter((d) => !except.includes(d.id));
   const tasks = tasksOn(book.view).filter((task) => task.item === item.id);
   const thumbs = (book.view.forms ?? []).filter((form) => form.kind === "thumbs" && form.item === item.id);
-  if (decisions.length + tasks.length + thumbs.length === 0 && !item.postponed) return null;
+  if (decisions.length + tasks.length + thumbs.length === 0 && !item.postponed && !item.miscounts) return null;
 
   return (
     <ul class="topic-outcomes">
@@ -48,6 +50,9 @@ export function Outcomes({ book, item, except, activate }: Of & { except: unknow
           detail={t("web/row-thumbs-what")}
         />
       ))}
+      {Boolean(item.miscounts) && (
+        <Row kind={<span class="row-kind">{t("outcome/struck")}</span>} title={t("web/miscount-row")} />
+      )}
       {decisions.map((d) => (
         <DecisionRow key={d.id} book={book} item={item} d={d} activate={activate} />
       ))}
@@ -65,30 +70,18 @@ export function Outcomes({ book, item, except, activate }: Of & { except: unknow
   );
 }
 
-// hasSheet is false for an outcome that others have relied on, which the server would refuse to replace.
-const hasSheet = (book: Book, d: DecisionViewJson): boolean =>
-  book.closed
-    ? isOutcome(d) && !isFixed(book, d) && !(d.showOfHands && d.contested)
-    : !isVote(d) && !hasOwnAnswer(d) && !d.contested;
-
-// After the close, wording that was voted on or answered gives way to a new outcome.
-// A show of hands can also be taken back, unless its rule counts sides.
-function isFixed({ view }: Book, d: DecisionViewJson): boolean {
-  const wasVotedOn = d.showOfHands ? countsSides(view.usualRule?.rule) : d.wordingFixed || isVote(d);
-  return Boolean(wasVotedOn || d.summary?.request?.answer);
-}
-
-const mayGiveWay = (book: Book, d: DecisionViewJson): boolean =>
-  book.closed && isFixed(book, d) && isAdopted(d.summary) && d.summary?.label !== "replaced";
-
 // A row shows no role, because a green mark would reward one of the sheet's answers.
 function DecisionRow({ book, item, d, activate }: Of & { d: DecisionViewJson; activate: () => void }) {
   const { whose, course, reason, result } = wordsInGroup(d, book.all);
   const page = address.decision(book.workspace, d.id ?? "");
   const what = asks(d);
 
-  const lines = [reason && quoted(reason), result];
-  const how = d.summary?.way === "agreement" ? t("web/row-agreed") : tallyWords(d);
+  const allowed = allowedFor(book, d);
+  const keepsWording = book.closed && isVote(d) && !allowed.change && !allowed.replacement;
+  const lines = [reason && quoted(reason), result, keepsWording ? t("web/row-vote-stays") : ""];
+  const sheet = d.summary?.way === "elsewhere" ? "elsewhere" : "agreement";
+  const votes = lacksTotals(d) ? t("web/row-without-totals") : tallyWords(d);
+  const how = d.summary?.way === "agreement" ? t("web/row-agreed") : votes;
   const facts = (
     <>
       {[whose, how, course, aboutWords(d.summary?.matter)].filter(Boolean).join(" ")} {!d.sequence && <NotSaved />}
@@ -104,28 +97,26 @@ function DecisionRow({ book, item, d, activate }: Of & { d: DecisionViewJson; ac
       detail={facts}
     >
       <RequestActs d={d} />
-      {hasSheet(book, d) && (
+      {allowed.change && (
         <Button
           look="small"
           name={t("web/row-change", { what })}
-          onClick={opens(d.summary?.way === "elsewhere" ? "elsewhere" : "agreement", { item: item.id, changes: d.id })}
+          onClick={opens(sheet, { item: item.id, changes: d.id })}
         >
           {t("web/sheet-change")}
         </Button>
       )}
-      {mayGiveWay(book, d) && (
+      {allowed.replacement && (
         <Button
           look="small"
           name={t("web/row-replace-what", { what })}
-          onClick={opens(d.summary?.way === "elsewhere" ? "elsewhere" : "agreement", {
-            item: item.id,
-            inPlaceOf: d.id,
-          })}
+          onClick={opens(sheet, { item: item.id, inPlaceOf: d.id })}
         >
           {t("web/row-replace")}
         </Button>
       )}
-      {!hasSheet(book, d) && isOutcome(d) && (
+      <OfferMiscount here={book} d={d} />
+      {!allowed.change && isOutcome(d) && (
         <a class="act" href={page} aria-label={t("web/row-open-what", { what })}>
           {t("web/row-open")}
         </a>

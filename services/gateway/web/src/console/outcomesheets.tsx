@@ -1,13 +1,14 @@
 // Opens the sheets of an outcome for an item of the live meeting, and writes their answers as entries. One draft lasts
-// while the note-taker changes between the three sheets.
+// while the note-taker changes between the sheets.
 import { useState } from "preact/hooks";
 import type { DecisionViewJson, SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { viewWith, write } from "../offline/entries";
 import { gap } from "../record/runs";
 import { outbox } from "../offline/outbox";
 import { announce } from "../parts/announce";
-import { Button, type Problems } from "../parts/form";
+import { Button, type Problems, Select } from "../parts/form";
 import { fieldKey, keep } from "../parts/kept";
+import { titleOf } from "../parts/summary";
 import { taskOf } from "../parts/task";
 import { AgreementSheet } from "../sheets/agreement";
 import { answerProblems } from "../sheets/answerfields";
@@ -22,22 +23,25 @@ import { TaskFields, taskProblems } from "../sheets/task";
 import { newId } from "../uuid";
 import { type Key, t } from "../words";
 import { postpone, turnTo } from "./agenda";
-import { AttendanceChips, Everyone, assignable, hasLeft, isMarked, listed } from "./attendance";
-import { type Book, nextMeetingDay, presentIn } from "./book";
+import { AttendanceChips, Everyone, assignable, isMarked, listed } from "./attendance";
+import { type Book, isPast, nextMeetingDay, presentIn } from "./book";
+import { type Allowed, allowedFor } from "./correctable";
 import { notesId } from "./notes";
+import { OnePage } from "./onepage";
 import {
   type OutcomeDraft,
   type Way,
-  changeEntries,
+  correctionEntries,
   draftOf,
   isRequest,
   newDraft,
   newEntries,
-  openTasksOf,
 } from "./outcomedraft";
+import { itemsOf } from "./phase";
 import { refusedWith } from "./refused";
 import { type ItemSheetProps, fieldsId, targetOf, writeAll } from "./sheetentries";
-import { handsRoom, votersOf } from "../record/showofhands";
+import { openTasksOf } from "../record/tasks";
+import { handsRoom } from "../record/showofhands";
 import { OpenQuestionnaires } from "./sources";
 import { StepFields } from "./stepsheets";
 import { closeTool, opens } from "./tool";
@@ -64,10 +68,11 @@ function firstDrafts({ book, tool }: ItemSheetProps) {
   };
 }
 
-function votingIn(book: Book, changed: DecisionViewJson | undefined): Voting {
-  const voters = votersOf(changed) ?? presentIn(book);
+function votingIn(book: Book, recorded: DecisionViewJson | undefined): Voting {
+  const { people: asked = [] } = recorded?.correctable ?? {};
+  const voters = asked.length > 0 ? asked : presentIn(book);
   const people = voters.map((participant) => book.all.get(participant) ?? { participant });
-  return { room: handsRoom(book.view, voters, book.members), people };
+  return { room: handsRoom(book.view, voters, book.members, recorded), people };
 }
 
 // withoutSequel leaves out the task and the steps of a show of hands that fails.
@@ -78,17 +83,21 @@ function withoutSequel(draft: OutcomeDraft, { room }: Voting): OutcomeDraft {
   return outcome === "adopted" ? draft : { ...draft, task: undefined, handedOver: false, answer: undefined };
 }
 
+const inNewOutcome: Allowed = { wording: true, kind: true, answerDays: true, people: true, result: true };
+
 export function OutcomeSheet(props: ItemSheetProps) {
   const { book, item, tool } = props;
   const { workspace, session } = book;
   const id = fieldsId(props);
   const [{ before, first }] = useState(() => firstDrafts(props));
   const [draft, setDraft] = useState(first);
+  const [itemId, setItem] = useState(item.id ?? "");
   const change = (changed: Partial<OutcomeDraft>) => setDraft((old) => ({ ...old, ...changed }));
-  const changed = findDecision(book.view, tool.changes);
+  const recorded = findDecision(book.view, tool.changes);
   const replaced = findDecision(book.view, tool.inPlaceOf);
-  const voting = votingIn(book, changed ?? replaced);
-  const samePeopleAs = replaced?.showOfHands || replaced?.summary?.way === "agreement" ? replaced.id : undefined;
+  const voting = votingIn(book, recorded ?? replaced);
+  const allowed = recorded ? allowedFor(book, recorded) : inNewOutcome;
+  const hasTasks = Boolean(recorded && openTasksOf(book.view, recorded).length);
 
   const finish = () => {
     for (const entry of refusedWith(session, tool.retries)) outbox().drop(entry.id);
@@ -97,17 +106,17 @@ export function OutcomeSheet(props: ItemSheetProps) {
   };
   const save = (answers: Partial<OutcomeDraft>) => {
     const after = withoutSequel({ ...draft, ...answers }, voting);
-    const unused = `${session}:${newId("d")}`;
-    const target = (id: string) => ({ ...targetOf(props, id), ...(after.hands && { present: voting.room.voters }) });
-    const entries =
-      changed && before
-        ? changeEntries(target(changed.id ?? ""), changed, before, after, unused)
-        : newEntries({ ...target(unused), inPlaceOf: tool.inPlaceOf, samePeopleAs }, after);
-    writeAll(session, entries);
+    const target = { ...targetOf(props, recorded?.id ?? `${session}:${newId("d")}`), item: itemId };
+    if (recorded && before) writeAll(session, correctionEntries(target, recorded.item ?? "", before, after));
+    else {
+      const samePeopleAs = replaced?.showOfHands || replaced?.summary?.way === "agreement" ? replaced.id : undefined;
+      const present = voting.room.voters;
+      writeAll(session, newEntries({ ...target, present, inPlaceOf: tool.inPlaceOf, samePeopleAs }, after));
+    }
     finish();
   };
   const takeBack = () => {
-    write(session, "DecisionService/TakeBackOutcome", { workspace, decision: changed?.id ?? "" });
+    write(session, "DecisionService/TakeBackOutcome", { workspace, decision: recorded?.id ?? "" });
     announce({ key: "web/sheet-taken-back" });
     finish();
   };
@@ -123,57 +132,78 @@ export function OutcomeSheet(props: ItemSheetProps) {
     onChange: change,
     save,
     checkMore,
-    takeBack: changed && takeBack,
+    takeBack: allowed.removal ? takeBack : undefined,
+    hasTasks,
+    action: recorded && t("web/save"),
     close: closeTool,
-    more: <Details book={book} id={id} draft={draft} change={change} />,
+    more: (
+      <>
+        {recorded && <ItemField book={book} id={id} value={itemId} set={setItem} />}
+        <Details book={book} id={id} draft={draft} change={change} allowed={allowed} />
+      </>
+    ),
   };
-  if (draft.way === "member") return <MemberRequestSheet {...common} people={listed(book)} />;
-
-  const isEdited = changed && !changed.showOfHands;
-  const prerequisites = book.closed ? (
-    <p class="hint">{t(tool.inPlaceOf ? "web/late-replaces" : isEdited ? "web/late-changes-it" : "web/late-adds")}</p>
+  const preamble = book.closed ? (
+    <p class="hint">{t(tool.inPlaceOf ? "web/late-replaces" : recorded ? "web/late-changes-it" : "web/late-adds")}</p>
   ) : (
-    <>
-      <Prerequisites book={book} item={item} />
-      {changed?.summary?.way && <SomeoneLeftHint book={book} />}
-    </>
+    !recorded && <Prerequisites book={book} item={item} />
   );
-  const present = presentIn(book).length;
-  return draft.way === "elsewhere" ? (
-    <ElsewhereSheet {...common} present={present} asksFollowed>
-      {prerequisites}
-    </ElsewhereSheet>
-  ) : (
+  const present = voting.room.voters.length;
+
+  if (!allowed.kind || draft.way === "voted" || (recorded && draft.way === "agreement")) {
+    return (
+      <OnePage {...common} voting={voting} recorded={recorded} allowed={allowed}>
+        {preamble}
+      </OnePage>
+    );
+  }
+  if (draft.way === "member") return <MemberRequestSheet {...common} people={listed(book)} />;
+  if (draft.way === "elsewhere") {
+    return (
+      <ElsewhereSheet {...common} present={present} asksFollowed>
+        {preamble}
+      </ElsewhereSheet>
+    );
+  }
+
+  const withoutTotals: Alternative = {
+    label: "web/voted-without-totals",
+    run: () => change({ way: "voted", hands: undefined }),
+  };
+  return (
     <AgreementSheet
       {...common}
       present={present}
       otherBody={draft.terms.body}
-      isPast={book.closed}
+      isPast={isPast(book)}
       disagreement={(sheet) => (
         <ShowOfHands
           {...sheet}
           {...voting}
           id={id}
           save={save}
-          alternatives={changed || book.closed ? [] : alternatives(props, draft)}
+          alternatives={[...(isPast(book) ? [] : alternatives(props, draft)), withoutTotals]}
         />
       )}
       toElsewhere={() => change({ way: "elsewhere" })}
     >
-      {prerequisites}
-      {replaced && !samePeopleAs && <p class="notice know">{t("web/late-no-ballots")}</p>}
+      {preamble}
     </AgreementSheet>
   );
 }
 
-// SomeoneLeftHint names no one, because an outcome that is not sent yet does not list its people.
-function SomeoneLeftHint({ book }: { book: Book }) {
-  if (!book.view.seats?.some(hasLeft)) return null;
-  return <p class="notice know">{t("web/agree-someone-left")}</p>;
+function ItemField({ book, id, value, set }: { book: Book; id: string; value: string; set: (item: string) => void }) {
+  const options = itemsOf(book).map((item) => ({ value: item.id ?? "", label: titleOf(item) }));
+  return (
+    options.length > 1 && (
+      <Select id={`${id}-item`} label={t("web/change-item")} value={value} set={set} options={options} />
+    )
+  );
 }
 
 const ways: [Way, Key][] = [
   ["agreement", "web/way-group"],
+  ["voted", "web/voted-without-totals"],
   ["member", "web/way-member"],
   ["elsewhere", "web/elsewhere-title"],
 ];
@@ -183,24 +213,27 @@ interface DetailsProps {
   id: string;
   draft: OutcomeDraft;
   change: (changed: Partial<OutcomeDraft>) => void;
+  allowed: Allowed;
 }
 
-function Details({ book, id, draft, change }: DetailsProps) {
+function Details({ book, id, draft, change, allowed }: DetailsProps) {
   const { terms, task } = draft;
   const nextMeeting = nextMeetingDay(book);
   const otherWays = ways.filter(([way]) => way !== draft.way);
 
   return (
     <>
-      <p class="over-ways">
-        <span>{t("web/way-or")}</span>
-        {otherWays.map(([way, says]) => (
-          <Button key={way} look="small" class="as-text" onClick={() => change({ way })}>
-            {t(says)}
-          </Button>
-        ))}
-      </p>
-      {isRequest(draft) && (
+      {allowed.kind && allowed.people && (
+        <p class="over-ways">
+          <span>{t("web/way-or")}</span>
+          {otherWays.map(([way, says]) => (
+            <Button key={way} look="small" class="as-text" onClick={() => change({ way })}>
+              {t(says)}
+            </Button>
+          ))}
+        </p>
+      )}
+      {isRequest(draft) && allowed.answerDays && (
         <RequestFields
           id={id}
           value={terms}
@@ -227,7 +260,9 @@ function Details({ book, id, draft, change }: DetailsProps) {
             )}
           </Optional>
         )}
-        {isRequest(draft) && <StepFields id={id} value={draft} change={change} isQuestion={terms.isQuestion} />}
+        {isRequest(draft) && allowed.wording && (
+          <StepFields id={id} value={draft} change={change} isQuestion={terms.isQuestion} />
+        )}
       </div>
     </>
   );

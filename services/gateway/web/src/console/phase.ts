@@ -47,11 +47,13 @@ const otherBusiness =
 // closing ends the votes that are open.
 export function isUnfinished(book: Noted, item: ItemViewJson): boolean {
   const decisions = decisionsOf(item);
-  const decidedNothing = (d: DecisionViewJson) =>
-    d.phase !== "DECISION_PHASE_OPEN" &&
-    (!isOutcome(d) || d.outcome === "OUTCOME_NO_DECISION") &&
-    !decisions.some(({ repeats }) => repeats === d.id);
-  if (item.postponed || decisions.some(decidedNothing)) return true;
+  const decides = (d: DecisionViewJson) =>
+    d.phase === "DECISION_PHASE_OPEN" || (isOutcome(d) && d.outcome !== "OUTCOME_NO_DECISION");
+  const decidedNothing = (d: DecisionViewJson, i: number) =>
+    !decides(d) &&
+    !decisions.some(({ repeats }) => repeats === d.id) &&
+    !(d.phase === "DECISION_PHASE_CANCELLED" && decisions.slice(i).some(decides));
+  if (item.postponed || decisions.some(decidedNothing) || (item.miscounts && !decisions.some(decides))) return true;
   if (otherBusiness.test(item.title ?? "")) return false;
 
   const cameUp = item.reachedAt || item.id === book.view.currentItem || item.contributions?.length;

@@ -11,12 +11,15 @@ const markedAt = new Map<string, number>();
 export const seatOf = ({ view }: Book, who: string | undefined) =>
   view.seats?.find(({ participant }) => participant === who);
 
+export const hasAttended = ({ view }: Book, who: string): boolean =>
+  (view.seats ?? []).some((seat) => seat.participant === who && !seat.absent);
+
 // isJustMarked reports whether a second tap on a person takes the first one back.
 export const isJustMarked = ({ session }: Book, who: string): boolean =>
   now() - (markedAt.get(session + who) ?? 0) < undoWithin;
 
 export function correct({ workspace, session }: Book, change: Commands["SessionService/CorrectAttendance"]): void {
-  write(session, "SessionService/CorrectAttendance", { workspace, session, ...change });
+  write(session, "SessionService/CorrectAttendance", { workspace, session, ...change }, change.reason?.clear);
 }
 
 // seat keeps the offices and the late arrival of a person who returns.

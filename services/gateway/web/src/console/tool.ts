@@ -17,7 +17,8 @@ export type ToolName =
   | "proposer"
   | "move"
   | "items"
-  | "late-attendance"
+  | "presence"
+  | "miscount"
   | "people"
   | "question"
   | "note-taker"
@@ -34,6 +35,8 @@ export interface Tool {
   wording?: string | undefined;
   // The id of the decision or the person, or the taskKey of the task, that the sheet changes.
   changes?: string | undefined;
+  // What a tap has said already about the person whose presence the sheet corrects.
+  presence?: "came" | "left" | "never";
   // The id of the outcome whose wording is fixed, and whose place the sheet's outcome takes.
   inPlaceOf?: string | undefined;
   // The id of the decision that a new task belongs to.

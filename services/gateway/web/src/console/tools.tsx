@@ -17,9 +17,10 @@ import { setProposer } from "./agenda";
 import type { Book } from "./book";
 import { Closing } from "./closing";
 import { GiveToAnyone } from "./floor";
-import { LateAttendance } from "./lateattendance";
 import { MoveNotes } from "./movenotes";
+import { Miscount } from "./miscount";
 import { OutcomeSheet } from "./outcomesheets";
+import { Presence } from "./presence";
 import { openVoteOf } from "./phase";
 import { OpenQuestionnaires } from "./sources";
 import { QuestionSheet } from "./roomquestion";
@@ -44,7 +45,8 @@ export const toolTitles: Record<ToolName, Key> = {
   proposer: "web/item-proposer",
   move: "web/notes-move",
   items: "web/console-agenda",
-  "late-attendance": "web/late-attendance-correct",
+  presence: "web/late-attendance-correct",
+  miscount: "web/miscount",
   people: "web/console-people",
   question: "web/question-again",
   "note-taker": "web/console-note-taker",
@@ -82,19 +84,19 @@ export function ToolSheet({ book, tool }: { book: Book; tool: Tool }) {
       leave={sendingAtOnce.includes(name) ? { label: t("web/console-back"), run: closeTool } : undefined}
     >
       <div class="console-tool">
-        <MeetingTool book={book} name={name} />
+        <MeetingTool book={book} tool={tool} />
         {item && <ItemTool book={book} item={item} tool={tool} />}
       </div>
     </Dialog>
   );
 }
 
-function MeetingTool({ book, name }: { book: Book; name: ToolName }) {
-  switch (name) {
+function MeetingTool({ book, tool }: { book: Book; tool: Tool }) {
+  switch (tool.name) {
     case "items":
       return <Loaded file={prepare}>{(m) => <m.Prepare workspace={book.workspace} view={book.view} />}</Loaded>;
-    case "late-attendance":
-      return <LateAttendance book={book} />;
+    case "presence":
+      return <Presence book={book} tool={tool} />;
     case "people":
       return <People book={book} />;
     case "note-taker":
@@ -149,6 +151,10 @@ function ItemTool({ book, item, tool }: { book: Book; item: ItemViewJson; tool: 
       const vote = openVoteOf(item);
       const desk = vote && deskOf(workspace, vote, view, [], view.sequence ?? "0");
       return desk ? <Loaded file={leadVote}>{(m) => <m.CancelForm desk={desk} close={closeTool} />}</Loaded> : null;
+    }
+    case "miscount": {
+      const vote = item.decisions?.find(({ id }) => id === tool.changes);
+      return vote ? <Miscount here={book} d={vote} /> : null;
     }
     case "move":
       return <MoveNotes book={book} item={item} />;

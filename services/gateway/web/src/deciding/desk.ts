@@ -32,6 +32,7 @@ export interface Desk {
   over: boolean;
   // The meeting has a decision without a vote, which counts everyone who was marked present.
   hasAgreements: boolean;
+  hasHands: boolean;
   // Another question took the place of this one.
   begunAgain: boolean;
   // The open vote that puts this cancelled question again, where the person here has a vote in it.
@@ -46,6 +47,7 @@ export function deskOf(workspace: string, d: DecisionViewJson, view: SessionView
     workspace, id, initiative, session: sessionOf(id), d, seats, sides: view?.sides ?? [], mine, sequence, folded, all: people([...others, ...seats]),
     takesPart: mine !== undefined && may("GRANT_TAKE_PART", workspace, initiative), facilitates: (!d.turnout || folded) && may("GRANT_FACILITATE", workspace, initiative),
     over: view?.session?.phase === "SESSION_PHASE_CLOSED", begunAgain: (view?.items ?? []).some((i) => i.decisions?.some((o) => o.repeats === id)),
+    hasHands: (view?.items ?? []).some((i) => i.decisions?.some((other) => other.showOfHands)),
     hasAgreements: hasAgreements(view), proposer: view?.items?.find((i) => i.id === d.item)?.proposedBy,
     again: d.cancelledAt ? votesAgain((view?.items ?? []).flatMap((i) => i.decisions ?? []), id, mine) : undefined,
   };

@@ -21,11 +21,14 @@ export function MarkAbsent({ desk, silent }: { desk: Desk; silent: ElectorJson[]
     void doing.tell("SessionService/CorrectAttendance", { workspace, session, absent: [participant] });
   const left = (participant: string) =>
     void doing.tell("SessionService/UnseatParticipant", { workspace, session, participant });
-  const markAbsent = ({ participant = "" }: ElectorJson) => (desk.hasAgreements ? askAbout : never)(participant);
+  // Taking a person out of a show of hands can change its result, which only the sheet of the attendance says.
+  const markAbsent = ({ participant = "" }: ElectorJson) =>
+    (desk.hasHands ? left : desk.hasAgreements ? askAbout : never)(participant);
 
   return (
     <>
       <p>{t("web/close-not-here")}</p>
+      {desk.hasHands && <p class="hint">{t("web/close-still-counts")}</p>}
       <Many all={marked} name={name}>
         {(some) => (
           <div class="acts">

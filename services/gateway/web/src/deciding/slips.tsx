@@ -159,6 +159,10 @@ function Totals({ desk, draft, setDraft, next, leave }: TotalsProps) {
   );
 }
 
+// largerPile puts into words what two swapped numbers would hide.
+const largerPile = ({ inFavour, against }: Count): Key =>
+  inFavour > against ? "web/slips-more-for" : inFavour < against ? "web/slips-more-against" : "web/slips-even";
+
 function Confirm({ desk, count, back }: { desk: Desk; count: Count; back: () => void }) {
   const doing = useDoing();
   const id = useId();
@@ -178,6 +182,9 @@ function Confirm({ desk, count, back }: { desk: Desk; count: Count; back: () => 
           </div>
         ))}
       </dl>
+      <p>
+        <strong>{t(largerPile(count))}</strong>
+      </p>
       {without.length > 0 && <p>{t("web/slips-without", { who: enumerate(without) })}</p>}
       {closingEffect(desk.d, 0) === "no-quorum" && (
         <p>

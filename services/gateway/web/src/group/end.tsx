@@ -3,6 +3,7 @@ import { useState } from "preact/hooks";
 import { Refusal, tell } from "../api";
 import { announce } from "../parts/announce";
 import { Button, Field, Form, type Problems, Refused, useSending } from "../parts/form";
+import { isOpenTask } from "../record/tasks";
 import { address, go } from "../route";
 import { day, t } from "../words";
 import { type Group, settingsAddress } from "./group";
@@ -14,9 +15,7 @@ export function End({ group }: { group: Group }) {
   if (wasEnded && view.initiative?.endedAt) return <Reopen group={group} />;
 
   const planned = (view.sessions ?? []).filter((s) => s.phase === "SESSION_PHASE_PREPARED");
-  const tasks = (view.tasks ?? []).filter(
-    ({ end = "TASK_END_UNSPECIFIED" }) => end === "TASK_END_UNSPECIFIED" || end === "TASK_END_GIVEN_BACK",
-  ).length;
+  const tasks = (view.tasks ?? []).filter(isOpenTask).length;
   const requests = (view.decisions ?? []).filter((d) => d.summary?.waitsFor === "management").length;
   const cautions = [
     planned.length > 0 && t("web/end-group-meetings", { n: planned.length }),

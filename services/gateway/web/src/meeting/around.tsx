@@ -6,7 +6,6 @@ import { runs } from "../me";
 import { outbox } from "../offline/outbox";
 import { Apology } from "../parts/apology";
 import { Phase } from "../parts/badges";
-import { Button } from "../parts/form";
 import { LiveNote } from "../parts/livenote";
 import { Loaded } from "../parts/loaded";
 import type { News } from "../parts/news";
@@ -18,6 +17,7 @@ import { Agenda, prepare, prepares, since } from "./agenda";
 import { leftOver } from "./aside";
 import { Part, documents, judged, tasksOf } from "./behind";
 import { course } from "./course";
+import { BeginButton } from "./begin";
 import { Trouble, useDoing } from "./doing";
 import { Unheard } from "./floor";
 import { KeepFocus } from "./focus";
@@ -133,12 +133,11 @@ function Begin({ here }: { here: Here }) {
   if (!here.prepared) return null;
   if (!here.facilitates) return here.takesPart ? null : <p class="quiet">{t("web/room-not-begun")}</p>;
 
-  const begin = () => void doing.work(async () => (await loadDevice()).beginMeeting(here.workspace, here.session));
+  const begin = (onPlannedDay: boolean) =>
+    void doing.work(async () => (await loadDevice()).beginMeeting(here.workspace, here.session, { onPlannedDay }));
   return (
     <div class="acts">
-      <Button busy={doing.busy} onClick={begin}>
-        {t("web/room-begin")}
-      </Button>
+      <BeginButton view={here.view} busy={doing.busy} begin={begin} />
       <Trouble of={doing} all={here.all} />
     </div>
   );

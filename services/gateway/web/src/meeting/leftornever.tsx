@@ -8,9 +8,11 @@ interface Props {
   asks?: Key | undefined;
   left: () => void;
   never: () => void;
+  // Absent: the screen cannot ask for which outcomes she was there.
+  inPart?: (() => void) | undefined;
 }
 
-export function LeftOrNever({ who, asks = "web/absent-ask", left, never }: Props) {
+export function LeftOrNever({ who, asks = "web/absent-ask", left, never, inPart }: Props) {
   const question = useRef<HTMLFieldSetElement>(null);
   useEffect(() => {
     const opener = document.activeElement as HTMLElement | null;
@@ -25,6 +27,11 @@ export function LeftOrNever({ who, asks = "web/absent-ask", left, never }: Props
         <Button look="plain" onClick={left}>
           {t("web/absent-left")}
         </Button>
+        {inPart && (
+          <Button look="plain" onClick={inPart}>
+            {t("web/absent-in-part")}
+          </Button>
+        )}
         <Button look="plain" onClick={never}>
           {t("web/absent-never")}
         </Button>

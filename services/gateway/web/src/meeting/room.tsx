@@ -46,6 +46,7 @@ const facilitator = async () =>
         import("../console/console"),
         "attendance",
         "behind",
+        "correcting",
         "hands",
         "leading",
         "notebook",

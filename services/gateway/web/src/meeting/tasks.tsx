@@ -9,6 +9,7 @@ import { Button, Refused, focusOn, useSending } from "../parts/form";
 import { named, type People } from "../parts/people";
 import { Empty } from "../parts/screen";
 import { isLate, peopleOf } from "../parts/task";
+import { isOpenTask } from "../record/tasks";
 import { address } from "../route";
 import { day, type Key, list, quoted, t } from "../words";
 
@@ -26,12 +27,10 @@ interface Props {
   adds: boolean;
 }
 
-const ended = (task: TaskViewJson): boolean => task.end === "TASK_END_DONE" || task.end === "TASK_END_DROPPED";
-
 export function Tasks(props: Props) {
   const { tasks = [], mine, leads, adds } = props;
   const origin = new URLSearchParams({ session: props.session ?? "" });
-  const open = tasks.filter((task) => !ended(task)),
+  const open = tasks.filter(isOpenTask),
     done = tasks.filter((task) => task.end === "TASK_END_DONE");
   const dated = open.filter((task) => mine && peopleOf(task).includes(mine) && task.due);
   return (
@@ -82,7 +81,7 @@ function Task(props: Props & { task: TaskViewJson }) {
     free = !task.participant,
     yours = mine !== undefined && peopleOf(task).includes(mine),
     names = list(peopleOf(task).map((id) => named(all, id))),
-    over = ended(task);
+    over = !isOpenTask(task);
   const late = !over && isLate(task.due ?? "", new Date(now()).toISOString());
   const act = (says: Key, put: () => Promise<unknown>) =>
     void sending.send(async () => {

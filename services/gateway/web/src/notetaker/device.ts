@@ -7,7 +7,7 @@ import { withWords } from "../words";
 export const device = signal<typeof import("./start") | undefined>(undefined);
 
 export async function loadDevice(): Promise<typeof import("./start")> {
-  const loaded = await withWords(import("./start"), "unsent");
+  const loaded = await withWords(import("./start"), "unsent", "behind");
   device.value = loaded;
   return loaded;
 }

@@ -1,8 +1,8 @@
 // A prepared meeting without a connection: its agenda, and the one thing that can be done with it.
 import type { SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { beginMeeting, eveningsAround, keptGroups, leftOpen } from "../offline/copy";
+import { BeginButton } from "../meeting/begin";
 import { agendaOf } from "../meeting/here";
-import { Button } from "../parts/form";
 import { A, Section } from "../parts/screen";
 import { titleOf } from "../parts/summary";
 import { address } from "../route";
@@ -26,7 +26,10 @@ export function KeptPlan({ workspace, view }: { workspace: string; view: Session
         ))}
       </div>
       <div class="acts">
-        <Button onClick={() => void beginMeeting(workspace, session, true)}>{t("web/copy-begin")}</Button>
+        <BeginButton
+          view={view}
+          begin={(onPlannedDay) => void beginMeeting(workspace, session, { isCopy: true, onPlannedDay })}
+        />
       </div>
       {agenda.length > 0 && (
         <Section id="agenda" title={t("web/agenda")}>

@@ -13,5 +13,6 @@ export {
   newEntry,
   unsentEntries,
   write,
+  writtenUpNotebook,
   writeUndated,
 } from "./entries/write";

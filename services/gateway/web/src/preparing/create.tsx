@@ -146,9 +146,10 @@ export function SessionForm({ workspace, initiative, session, cancel }: {
       <GroupNames workspace={workspace} initiative={initiative} session={session?.id}><FieldNames field="session-title" text={title} /></GroupNames>
       <Select id="session-kind" label={t("web/session-kind")} value={kind} set={setKind} options={kinds.map((k) => ({ value: String(k), label: label("session_kind", k) ?? "" }))} />
       {!session && <p class="hint">{t("web/session-no-day")}</p>}
+      {session?.openedAt && <p class="hint">{t("web/session-day-fixed")}</p>}
       <div class="side level">
-        <Field id="session-day" type="date" label={t("web/day")} value={day} set={setDay} />
-        <Field id="session-hour" type="time" label={t("web/hour")} hint={abroad() && t("web/hour-of-italy")} value={hour} set={setHour} />
+        {!session?.openedAt && <Field id="session-day" type="date" label={t("web/day")} value={day} set={setDay} />}
+        {!session?.openedAt && <Field id="session-hour" type="time" label={t("web/hour")} hint={abroad() && t("web/hour-of-italy")} value={hour} set={setHour} />}
         <Field id="session-minutes" type="number" label={t("web/minutes")} value={minutes} set={setMinutes} />
       </div>
       {!session && (

@@ -5,6 +5,7 @@ import { now } from "../clock";
 import { loadDevice } from "../notetaker/device";
 import { dayAndHour } from "../hours";
 import { Part, documents } from "../meeting/behind";
+import { BeginButton } from "../meeting/begin";
 import { Trouble, useDoing } from "../meeting/doing";
 import type { Here } from "../meeting/here";
 import { announce } from "../parts/announce";
@@ -86,14 +87,13 @@ export function Plan({ here }: { here: Here }) {
   );
 }
 
-function Begin({ here: { workspace, session, all }, look }: { here: Here; look: "main" | "plain" }) {
+function Begin({ here: { workspace, session, view, all }, look }: { here: Here; look: "main" | "plain" }) {
   const doing = useDoing();
-  const begin = () => void doing.work(async () => (await loadDevice()).beginMeeting(workspace, session));
+  const begin = (onPlannedDay: boolean) =>
+    void doing.work(async () => (await loadDevice()).beginMeeting(workspace, session, { onPlannedDay }));
   return (
     <>
-      <Button look={look} busy={doing.busy} onClick={begin}>
-        {t("web/room-begin")}
-      </Button>
+      <BeginButton view={view} look={look} busy={doing.busy} begin={begin} />
       <Trouble of={doing} all={all} />
     </>
   );

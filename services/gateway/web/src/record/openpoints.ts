@@ -4,6 +4,7 @@ import type { OpenPointJson, SessionSummaryJson, SessionViewJson } from "../gen/
 import type { ReportedStepJson } from "../gen/tavolo/api/v1/request_pb";
 import type { FollowUpStepJson } from "../gen/tavolo/event/v1/request_pb";
 import { grants } from "./answer";
+import { isOpenTask } from "./tasks";
 
 export type Step = FollowUpStepJson;
 
@@ -94,7 +95,9 @@ const toBeDone = ["decided", "accepted", "in_progress", "overdue"];
 export function finishedTasks({ openPoints = [], tasks = [], session }: SessionViewJson, point: OpenPointJson) {
   const { decision, summary: { kind, label = "" } = {} } = point;
   const ofDecision = openPoints.filter((other) => other.task && other.decision === decision);
-  const hasNewTask = tasks.some((task) => task.decision === decision && task.session === session?.id && !task.end);
+  const hasNewTask = tasks.some(
+    (task) => task.decision === decision && task.session === session?.id && isOpenTask(task),
+  );
   const isOpen = kind === "decision" && (toBeDone.includes(label) || saysDecisionDone(point));
   return isOpen && !hasNewTask && ofDecision.every((other) => hasStep(other, done)) ? ofDecision : [];
 }

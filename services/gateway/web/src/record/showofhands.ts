@@ -1,40 +1,63 @@
 // A show of hands in the notebook: who votes in it, and how it reads before the server has counted it.
 import type { DecisionViewJson, ParticipantViewJson, SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { ChoiceJson } from "../gen/tavolo/event/v1/decision_pb";
-import type { SummaryJson } from "../gen/tavolo/feed/v1/summary_pb";
 import { type Hands, type HandsRoom, handsResult } from "./handsresult";
 
-export function handsRoom(view: SessionViewJson, voters: string[], members: ParticipantViewJson[]): HandsRoom {
+// handsRoom takes the rule of `recorded` if that is a show of hands, because a correction keeps it.
+export function handsRoom(
+  view: SessionViewJson,
+  voters: string[],
+  members: ParticipantViewJson[],
+  recorded?: DecisionViewJson,
+): HandsRoom {
   const isAbsent = ({ participant = "", body, guest }: ParticipantViewJson) =>
     !body && !guest && !voters.includes(participant);
   const chair = view.seats?.find((seat) => seat.offices?.includes("OFFICE_CHAIR"))?.participant;
-  return { rule: view.usualRule?.rule, voters, absent: members.filter(isAbsent).length, chair };
+  const rule = (recorded?.showOfHands && recorded.charter?.rule) || view.usualRule?.rule;
+  return { rule, voters, absent: members.filter(isAbsent).length, chair };
 }
 
-// votersOf returns those who were asked in a recorded show of hands, because correcting it asks no one else.
-export const votersOf = (d: DecisionViewJson | undefined): string[] | undefined =>
-  d?.showOfHands ? d.ballots?.map(({ participant = "" }) => participant) : undefined;
+// lacksTotals reports whether an outcome is a vote of which only the result was written down.
+export const lacksTotals = (d: DecisionViewJson): boolean => Boolean(d.showOfHands) && !d.ballots?.length;
 
 export function handsOf({ showOfHands, ballots = [] }: DecisionViewJson): Hands | undefined {
   const chose = (choice: ChoiceJson) => ballots.filter((b) => b.choice === choice).map((b) => b.participant ?? "");
-  if (!showOfHands) return undefined;
+  if (!showOfHands || ballots.length === 0) return undefined;
   return { against: chose("CHOICE_AGAINST"), abstaining: chose("CHOICE_ABSTAIN"), byMajority: true };
+}
+
+export const choiceIn = ({ against, abstaining }: Hands, who: string): ChoiceJson =>
+  against.includes(who) ? "CHOICE_AGAINST" : abstaining.includes(who) ? "CHOICE_ABSTAIN" : "CHOICE_FOR";
+
+// withChoice returns the hands after one person's is corrected. Without a choice she raised none.
+export function withChoice(hands: Hands, who: string, choice: ChoiceJson | undefined): Hands {
+  const row = (names: string[], ofRow: ChoiceJson) => [
+    ...names.filter((name) => name !== who),
+    ...(choice === ofRow ? [who] : []),
+  ];
+  return {
+    ...hands,
+    against: row(hands.against, "CHOICE_AGAINST"),
+    abstaining: row(hands.abstaining, "CHOICE_ABSTAIN"),
+  };
+}
+
+// peopleWith returns who was there for an outcome, once that is corrected for one person.
+export function peopleWith({ correctable }: DecisionViewJson, who: string, wasThere: boolean): string[] {
+  const others = (correctable?.people ?? []).filter((other) => other !== who);
+  return wasThere ? [...others, who] : others;
 }
 
 const labels = { rejected: "rejected", undecided: "no_decision", unknown: "voting" };
 
-// uncounted returns the fields of an unsent show of hands. `adopted` is its summary if it passes.
-export function uncounted(room: HandsRoom, hands: Hands, adopted: SummaryJson): DecisionViewJson {
-  const { against, abstaining } = hands;
+// withHands returns an outcome as an unsent show of hands. Its summary must be that of an outcome that passed.
+export function withHands(d: DecisionViewJson, room: HandsRoom, hands: Hands): DecisionViewJson {
   const { inFavour, outcome = "unknown" } = handsResult(room, hands);
-  const choiceOf = (who: string): ChoiceJson =>
-    against.includes(who) ? "CHOICE_AGAINST" : abstaining.includes(who) ? "CHOICE_ABSTAIN" : "CHOICE_FOR";
-
   return {
-    phase: "DECISION_PHASE_CLOSED",
+    ...d,
     showOfHands: true,
-    ballots: room.voters.map((participant) => ({ participant, choice: choiceOf(participant) })),
-    tally: { for: `${inFavour}`, against: `${against.length}`, abstain: `${abstaining.length}` },
-    summary: outcome === "adopted" ? adopted : { ...adopted, label: labels[outcome] },
+    ballots: room.voters.map((participant) => ({ participant, choice: choiceIn(hands, participant) })),
+    tally: { for: `${inFavour}`, against: `${hands.against.length}`, abstain: `${hands.abstaining.length}` },
+    summary: { ...d.summary, way: "", ...(outcome !== "adopted" && { label: labels[outcome] }) },
   };
 }

@@ -44,8 +44,7 @@ export function AgreementSheet(props: Props) {
   const { answers, change, close } = useAnswers(props);
   const { wording, kind } = answers;
   const asksMatter = hasMatter({ kind, terms: { body: props.otherBody } });
-  const [isRecordedVote] = useState(Boolean(first.hands));
-  const [dispute, setDispute] = useState(first.hands && { repeatsQuestions: false });
+  const [dispute, setDispute] = useState(first.hands && { repeatsQuestions: true });
 
   const check = (): Problems => ({
     ...(present === 0 && { "sheet-present": { key: "web/sheet-lacks-present" } }),
@@ -55,18 +54,15 @@ export function AgreementSheet(props: Props) {
     ...props.checkMore?.(),
   });
 
-  const wordingField = (
-    <Wording
-      id={id}
-      label={t("web/agree-on")}
-      value={wording}
-      set={(wording) => change({ wording })}
-      max={props.maxWording}
-    />
-  );
   const questions = (
     <>
-      {wordingField}
+      <Wording
+        id={id}
+        label={t("web/agree-on")}
+        value={wording}
+        set={(wording) => change({ wording })}
+        max={props.maxWording}
+      />
       <TakesNote wording={wording} toElsewhere={props.toElsewhere} />
       <KindField id={`${id}-kind`} value={kind} set={(kind) => change({ kind })} />
       {asksMatter && <MatterField id={id} value={answers} change={change} />}
@@ -75,8 +71,6 @@ export function AgreementSheet(props: Props) {
   );
 
   if (dispute && disagreement) {
-    // A recorded vote gets its wording corrected here, because the first page's main button drops the dissent.
-    const shown = dispute.repeatsQuestions ? questions : isRecordedVote && wordingField;
     return (
       <Dialog
         title={t("web/agree-not")}
@@ -84,8 +78,7 @@ export function AgreementSheet(props: Props) {
         close={close}
       >
         {children}
-        {disagreement({ answers, change, check, questions: shown })}
-        <TakeBack run={props.takeBack} />
+        {disagreement({ answers, change, check, questions: dispute.repeatsQuestions && questions })}
       </Dialog>
     );
   }

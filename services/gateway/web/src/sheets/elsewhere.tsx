@@ -43,7 +43,11 @@ export function ElsewhereSheet(props: Props) {
   return (
     <Dialog title={t("web/elsewhere-title")} close={close} focus={first.wording ? undefined : `${id}-wording`}>
       {children}
-      <Form action={t("web/elsewhere-save")} check={check} send={async () => save({ ...answers, wording })}>
+      <Form
+        action={props.action ?? t("web/elsewhere-save")}
+        check={check}
+        send={async () => save({ ...answers, wording })}
+      >
         <Wording
           id={id}
           label={t("web/elsewhere-what")}
@@ -87,7 +91,7 @@ export function ElsewhereSheet(props: Props) {
         <MatterField id={id} value={claim} change={change} />
         {props.more}
       </Form>
-      <TakeBack run={props.takeBack} />
+      <TakeBack run={props.takeBack} dropsTasks={props.hasTasks} />
     </Dialog>
   );
 }

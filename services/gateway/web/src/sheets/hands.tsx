@@ -14,6 +14,7 @@ import {
   handsResult,
   talksUntilAgreed,
 } from "../record/handsresult";
+import { withChoice } from "../record/showofhands";
 import "./hands.css";
 
 export interface Voting {
@@ -35,8 +36,8 @@ interface Props extends Voting, Disagreement {
 }
 
 const rows = [
-  ["against", "web/hands-against"],
-  ["abstaining", "web/hands-abstaining"],
+  ["against", "CHOICE_AGAINST", "web/hands-against"],
+  ["abstaining", "CHOICE_ABSTAIN", "web/hands-abstaining"],
 ] as const;
 
 const verdicts = {
@@ -68,11 +69,6 @@ function HandsForm({ id, room, people, answers, change, check, questions, save }
   const awaitsMajority = talksUntilAgreed(room.rule) && !value.byMajority;
   const isAnyoneNamed = value.against.length + value.abstaining.length > 0;
 
-  const toggle = (row: "against" | "abstaining", who: string) => {
-    const without = (names: string[]) => names.filter((name) => name !== who);
-    const others = { ...value, against: without(value.against), abstaining: without(value.abstaining) };
-    set(value[row].includes(who) ? others : { ...others, [row]: [...others[row], who] });
-  };
   const problems = (): Problems => ({
     ...check(),
     ...(!isAnyoneNamed && { [`${id}-against`]: { key: "web/hands-lacks-names" } }),
@@ -87,12 +83,7 @@ function HandsForm({ id, room, people, answers, change, check, questions, save }
       send={send}
     >
       {questions || <p class="hands-wording">{own(wording)}</p>}
-      {rows.map(([row, asks]) => (
-        <fieldset key={row} class="ask" id={`${id}-${row}`} tabIndex={-1}>
-          <legend>{t(asks)}</legend>
-          <PeopleChips people={people} isOn={(who) => value[row].includes(who)} press={(who) => toggle(row, who)} />
-        </fieldset>
-      ))}
+      <HandsFields id={id} people={people} value={value} set={set} />
       <div class="over-panel" role="status">
         <p class="hint">{t("web/hands-ask-others")}</p>
         <p class="hands-counts">
@@ -114,6 +105,30 @@ function HandsForm({ id, room, people, answers, change, check, questions, save }
         )}
       </div>
     </Form>
+  );
+}
+
+interface FieldsProps {
+  id: string;
+  people: ParticipantViewJson[];
+  value: Hands;
+  set: (hands: Hands) => void;
+}
+
+export function HandsFields({ id, people, value, set }: FieldsProps) {
+  return (
+    <>
+      {rows.map(([row, choice, asks]) => (
+        <fieldset key={row} class="ask" id={`${id}-${row}`} tabIndex={-1}>
+          <legend>{t(asks)}</legend>
+          <PeopleChips
+            people={people}
+            isOn={(who) => value[row].includes(who)}
+            press={(who) => set(withChoice(value, who, value[row].includes(who) ? undefined : choice))}
+          />
+        </fieldset>
+      ))}
+    </>
   );
 }
 

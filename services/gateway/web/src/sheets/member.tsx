@@ -25,7 +25,11 @@ export function MemberRequestSheet(props: SheetProps<MemberRequest> & { people: 
   return (
     <Dialog title={t("web/member")} close={close} focus={first.wording ? undefined : `${id}-wording`}>
       {props.children}
-      <Form action={t("web/member-save")} check={check} send={async () => save({ ...answers, wording })}>
+      <Form
+        action={props.action ?? t("web/member-save")}
+        check={check}
+        send={async () => save({ ...answers, wording })}
+      >
         <Wording
           id={id}
           label={t("web/member-what")}
@@ -45,7 +49,7 @@ export function MemberRequestSheet(props: SheetProps<MemberRequest> & { people: 
         </fieldset>
         {props.more}
       </Form>
-      <TakeBack run={props.takeBack} />
+      <TakeBack run={props.takeBack} dropsTasks={props.hasTasks} />
     </Dialog>
   );
 }

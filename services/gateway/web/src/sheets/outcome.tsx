@@ -18,6 +18,10 @@ export interface SheetProps<Answers> {
   onChange?: (changed: Partial<Answers>) => void;
   // Removes the outcome that is being changed. Absent for a new one.
   takeBack?: (() => void) | undefined;
+  // The outcome has open tasks, which go with it.
+  hasTasks?: boolean;
+  // Replaces the words on the button that saves.
+  action?: string | undefined;
   close: () => void;
   // What has to be settled first. It stands above the questions.
   children?: ComponentChildren;
@@ -62,11 +66,11 @@ export function Wording({ id, label, value, set, max = maxWording }: WordingProp
   );
 }
 
-export function TakeBack({ run }: { run: (() => void) | undefined }) {
+export function TakeBack({ run, dropsTasks }: { run: (() => void) | undefined; dropsTasks?: boolean | undefined }) {
   if (!run) return null;
   return (
     <Button look="small" class="as-text over-other" onClick={run}>
-      {t("web/sheet-take-back")}
+      {t(dropsTasks ? "web/sheet-take-back-tasks" : "web/sheet-take-back")}
     </Button>
   );
 }

@@ -51,11 +51,18 @@ function withPhase(room: SessionViewJson, entries: Entry[]): SessionSummaryJson 
   let { session = {} } = room;
 
   if (opening && !session.openedAt) {
-    session = { ...session, phase: "SESSION_PHASE_OPEN", openedAt: instant(opening), forgotten: false };
+    const { onPlannedDay } = opening.request as Commands["SessionService/OpenSession"];
+    const start = onPlannedDay
+      ? { openedAt: session.startsAt ?? "", writtenLater: true }
+      : { openedAt: instant(opening) };
+    session = { ...session, phase: "SESSION_PHASE_OPEN", ...start, forgotten: false };
   }
   if (!close) return session;
 
-  const { closedAt = instant(close), approval = { state: "MINUTES_STATE_DRAFT" } } = session;
+  const {
+    closedAt = (session.writtenLater && session.openedAt) || instant(close),
+    approval = { state: "MINUTES_STATE_DRAFT" },
+  } = session;
   return { ...session, phase: "SESSION_PHASE_CLOSED", closedAt, approval, endUnconfirmed: false };
 }
 

@@ -12,6 +12,7 @@ import type {
   SessionViewJson,
   TaskViewJson,
 } from "../../gen/tavolo/api/v1/record_pb";
+import type { CorrectablePartsJson } from "../../gen/tavolo/command/v1/agreement_pb";
 import type { RuleJson } from "../../gen/tavolo/event/v1/decision_pb";
 import type { SummaryJson } from "../../gen/tavolo/feed/v1/summary_pb";
 import { countsSides } from "../../record/handsresult";
@@ -53,9 +54,12 @@ const named = only<ParticipantViewJson>([
 // A short id such as "u1" can tell the side, so it stays only where it has to stand for a name.
 const person: Filter<ParticipantViewJson> = (p) => ({ ...named(p), ...(!p.name && p.ref && { ref: p.ref }) });
 
-const meeting = only<SessionSummaryJson>(["id", "title", "kind", "phase", "startsAt", "openedAt", "minutes", "place"], {
-  approval: only(["state", "approvedAt", "approvedIn"]),
-});
+const meeting = only<SessionSummaryJson>(
+  ["id", "title", "kind", "phase", "startsAt", "openedAt", "minutes", "place", "writtenLater"],
+  {
+    approval: only(["state", "approvedAt", "approvedIn"]),
+  },
+);
 
 const task = only<TaskViewJson>([
   "number",
@@ -91,6 +95,27 @@ const summary = only<SummaryJson>(
   },
 );
 
+const ruleFields = only<RuleJson>(["method", "base", "tie", "minMembersFor"], {
+  threshold: only(["votes"], { fraction: only(["numerator", "denominator"]) }),
+  quorum: () => ({}),
+});
+
+// A show of hands needs to know only that its rule has a quorum, or counts sides.
+const rule: Filter<RuleJson> = (usual) => ({
+  ...ruleFields(usual),
+  ...(countsSides(usual) && { constituencies: [{}] }),
+});
+
+const correctableParts = only<CorrectablePartsJson>([
+  "wording",
+  "kind",
+  "answerDays",
+  "people",
+  "result",
+  "removal",
+  "replacement",
+]);
+
 // A decision keeps what its row shows. Its voters and quorums have sides.
 const decisionFields = only<DecisionViewJson>(
   [
@@ -103,7 +128,6 @@ const decisionFields = only<DecisionViewJson>(
     "stopped",
     "contested",
     "askedBy",
-    "wordingFixed",
     "showOfHands",
     "repeats",
   ],
@@ -111,7 +135,11 @@ const decisionFields = only<DecisionViewJson>(
     summary,
     ballots: only(["participant", "choice"]),
     tally: only(["for", "against", "abstain", "abstainUnknown"]),
-    charter: only(["confirmWithinDays", "onSlips"]),
+    charter: only(["confirmWithinDays", "onSlips"], { rule }),
+    correctable: only(["inNotebook", "people", "countsSides"], {
+      inMeeting: correctableParts,
+      afterClose: correctableParts,
+    }),
     request: only(["reason", "answerRecordedBy", "sendingRecordedBy"]),
   },
 );
@@ -120,21 +148,10 @@ const decisionFields = only<DecisionViewJson>(
 const decision: Filter<DecisionViewJson> = ({ ballots = [], ...rest }) =>
   decisionFields({ ...rest, ...(rest.showOfHands && { ballots }) });
 
-const ruleFields = only<RuleJson>(["method", "base", "tie", "minMembersFor"], {
-  threshold: only(["votes"], { fraction: only(["numerator", "denominator"]) }),
-  quorum: () => ({}),
-});
-
-// A show of hands needs to know only that the usual rule has a quorum, or counts sides.
-const rule: Filter<RuleJson> = (usual) => ({
-  ...ruleFields(usual),
-  ...(countsSides(usual) && { constituencies: [{}] }),
-});
-
 const contribution = only<ContributionViewJson>(["number", "by", "kind", "text", "sequence", "beforehand"]);
 
 const itemFields = only<ItemViewJson>(
-  ["id", "title", "proposedBy", "phase", "purpose", "minutes", "postponed", "reachedAt"],
+  ["id", "title", "proposedBy", "phase", "purpose", "minutes", "postponed", "reachedAt", "miscounts"],
   {
     decisions: decision,
     postponedIn: meeting,

@@ -41,14 +41,22 @@ export const leftOpen = (workspace: string, session: string): Evening[] =>
 
 // beginMeeting throws if Tavolo refuses. It first ends the meetings that this device left open, because Tavolo must
 // have their end before their approval. isCopy: the person was told so.
-export function beginMeeting(workspace: string, session: string, isCopy = false): Promise<boolean> {
+export function beginMeeting(
+  workspace: string,
+  session: string,
+  { isCopy = false, onPlannedDay = false } = {},
+): Promise<boolean> {
   for (const { id } of leftOpen(workspace, session)) {
     if (isCopy || unsentEntries(id).length > 0) write(id, "SessionService/CloseSession", { workspace, session: id });
   }
 
   for (const entry of correctionsBefore(session, entriesOfGroup(workspace, initiativeOf(session)))) outbox().add(entry);
 
-  const opening = newEntry(session, "SessionService/OpenSession", { workspace, session });
+  const opening = newEntry(session, "SessionService/OpenSession", {
+    workspace,
+    session,
+    ...(onPlannedDay && { onPlannedDay }),
+  });
   if (!isCopy) return outbox().submit(opening);
 
   outbox().add(opening);

@@ -3,6 +3,7 @@
 import type { OpenPointJson, SessionSummaryJson, SessionViewJson } from "../../gen/tavolo/api/v1/record_pb";
 import { grants, stepOfAnswer } from "../../record/answer";
 import * as rows from "../../record/openpoints";
+import { isOpenTask } from "../../record/tasks";
 
 const kindOfLabel: Record<string, OpenPointJson["kind"]> = {
   unsent: "OPEN_POINT_KIND_UNSENT",
@@ -48,7 +49,7 @@ function newPoints({ session, items = [], tasks = [] }: SessionViewJson): OpenPo
     return kind ? [{ kind, decision: id, summary: { decidedAt: session?.openedAt ?? "", ...summary } }] : [];
   });
   const work = tasks
-    .filter((task) => task.session === session?.id && !task.end)
+    .filter((task) => task.session === session?.id && isOpenTask(task))
     .map((task): OpenPointJson => {
       const { id: decision = "", summary } = outcomes.find(({ id }) => id === task.decision) ?? {};
       return { kind: "OPEN_POINT_KIND_TASK", task, ...(summary && { decision, summary }) };

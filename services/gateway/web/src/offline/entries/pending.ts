@@ -5,9 +5,10 @@ import type { ItemViewJson, SessionViewJson, TaskViewJson } from "../../gen/tavo
 import type { People } from "../../record/people";
 import type { Unsent } from "../outbox";
 import { type TaskRef, taskKey } from "../../record/openpoints";
+import { isOpenTask } from "../../record/tasks";
 import { isShownAs } from "../../record/names";
 import { type Paragraph, withEdits } from "../../record/paragraphs";
-import { withOutcomeEntry } from "./pendingoutcomes";
+import { withOutcomeEntry, withPresence } from "./pendingoutcomes";
 import { withCorrected, withLeft, withSeated } from "./pendingpeople";
 
 type Entry = Pick<Unsent, "id" | "name" | "request">;
@@ -30,7 +31,11 @@ const changeTask = (view: SessionViewJson, named: TaskRef, fields: TaskViewJson)
 
 const changes: { [C in Command]?: Change<C> } = {
   "SessionService/SeatParticipants": withSeated,
-  "SessionService/CorrectAttendance": withCorrected,
+  "SessionService/CorrectAttendance": (view, command, members) => {
+    const { byOutcome, absent = [] } = command;
+    const listed = withCorrected(view, command, members);
+    return byOutcome ? withPresence(listed, byOutcome, absent.length > 0, members) : listed;
+  },
   "SessionService/UnseatParticipant": withLeft,
   "SessionService/SetCurrentItem": (view, { item = "" }) => ({ ...view, currentItem: item }),
   "SessionService/PostponeItem": (view, { item, undo }) => changeItem(view, item, () => ({ postponed: !undo })),
@@ -58,7 +63,7 @@ const changes: { [C in Command]?: Change<C> } = {
 
     const isThere = tasks.some(
       (old) =>
-        !old.end &&
+        isOpenTask(old) &&
         isShownAs(task.text, old.text) &&
         (old.item ?? "") === item &&
         (old.decision ?? "") === decision &&

@@ -1,5 +1,5 @@
 // The late changes that wait on this device, so that they are announced at an approval without a connection.
-import type { Command } from "../../api";
+import type { Command, Commands } from "../../api";
 import type { LateChangeJson, LateChangeKindJson } from "../../gen/tavolo/api/v1/latechange_pb";
 import type { Unsent } from "../outbox";
 
@@ -23,11 +23,12 @@ const kinds: Partial<Record<Command, LateChangeKindJson>> = {
 // pendingChanges takes the entries of one notebook. Those that are dated in its own meeting came before the close.
 export function pendingChanges(session: string, entries: Unsent[], now: number): LateChangeJson[] {
   return entries.flatMap(({ name, request, text, written, correctedAt }) => {
-    const { replace, inPlaceOf } = request as { replace?: boolean; inPlaceOf?: string };
+    const { replace, corrects, inPlaceOf } = request as Commands["DecisionService/RecordAgreement"];
     const usual = kinds[name];
     if (!usual || written?.session === session) return [];
 
-    const kind = inPlaceOf ? "LATE_CHANGE_KIND_OUTCOME_REPLACED" : replace ? "LATE_CHANGE_KIND_OUTCOME_CHANGED" : usual;
+    const changed = (replace || corrects) && "LATE_CHANGE_KIND_OUTCOME_CHANGED";
+    const kind = inPlaceOf ? "LATE_CHANGE_KIND_OUTCOME_REPLACED" : changed || usual;
     const wording = /_(OUTCOME|TASK|ITEM)_/.test(kind) ? text : "";
     return [{ session, kind, at: new Date(written?.at ?? correctedAt ?? now).toISOString(), wording }];
   });

@@ -1,19 +1,25 @@
-// Shows a meeting's new outcomes and their steps before the server does, with the labels of docs/rules/requests.md. Such
-// an outcome has no `sequence`.
+// Shows a meeting's new and corrected outcomes, and their steps, before the server does, with the labels of
+// docs/rules/requests.md. Such an outcome has no `sequence`.
 import type { Commands } from "../../api";
 import { now } from "../../clock";
 import type { DecisionViewJson, SessionViewJson } from "../../gen/tavolo/api/v1/record_pb";
+import type { CorrectableJson } from "../../gen/tavolo/command/v1/agreement_pb";
+import type { PresenceByOutcomeJson } from "../../gen/tavolo/command/v1/attendance_pb";
 import type { RequestSummaryJson, SummaryJson } from "../../gen/tavolo/feed/v1/summary_pb";
-import { spliced } from "../../record/lists";
-import type { People } from "../../record/people";
-import type { Unsent } from "../outbox";
-import { dayOf } from "../../record/weekday";
 import { hasOwnAnswer, stepOfAnswer } from "../../record/answer";
+import { type Hands, countsSides } from "../../record/handsresult";
+import { spliced } from "../../record/lists";
+import { isOpenTask } from "../../record/tasks";
+import type { People } from "../../record/people";
 import { inDays, usualDays } from "../../record/requestterms";
-import { handsRoom, uncounted } from "../../record/showofhands";
+import { handsOf, handsRoom, peopleWith, withChoice, withHands } from "../../record/showofhands";
+import { dayOf } from "../../record/weekday";
+import type { Unsent } from "../outbox";
 
-type Asking = Commands["DecisionService/RecordMemberRequest"];
-type Recording = Asking & Pick<SummaryJson, "matter">;
+// Recording has the fields of all three commands that record an outcome.
+type Recording = Commands["DecisionService/RecordAgreement"] &
+  Commands["DecisionService/RecordMemberRequest"] &
+  Commands["DecisionService/RecordOutsideDecision"];
 type FollowUp = Commands["DecisionService/RecordFollowUp"];
 
 const answerLabels: Record<string, string> = {
@@ -30,37 +36,129 @@ const withRequest = (request: RequestSummaryJson): SummaryJson => ({
 
 const sentToday = (days = usualDays): RequestSummaryJson => ({ sentAt: dayOf(now()), answerDue: inDays(days) });
 
-function asked(view: SessionViewJson, { otherBody, openQuestion = false, confirmWithinDays }: Asking): SummaryJson {
+function asked(view: SessionViewJson, { otherBody, openQuestion = false, confirmWithinDays }: Recording): SummaryJson {
   if (otherBody) return withRequest({ openQuestion, toOtherBody: true, body: otherBody.clear ?? "" });
   return withRequest({ openQuestion, ...(view.management?.participant && sentToday(confirmWithinDays)) });
 }
 
-function withOutcome(
-  view: SessionViewJson,
-  command: Recording,
-  summary: SummaryJson = {},
-  counts: DecisionViewJson = {},
-): SessionViewJson {
-  const { decision: id = "", item: itemId = "", wording, confirmWithinDays = usualDays, by = "", matter } = command;
+// kindIn returns what a command says about whose outcome it is. `was` is the outcome that it corrects.
+function kindIn(view: SessionViewJson, name: Unsent["name"], command: Recording, was?: SummaryJson): SummaryJson {
+  if (name === "DecisionService/RecordMemberRequest") return { kind: "member_request", ...asked(view, command) };
+  if (name === "DecisionService/RecordOutsideDecision") {
+    const { byManagement = false, hearing, followed = "FOLLOWED_UNSPECIFIED" } = command;
+    const outside = { byManagement, heard: hearing === "HEARING_HEARD_FIRST", followed };
+    return { way: "elsewhere", kind: "outside", label: "decided_by_others", outside };
+  }
+
+  const isAsked = command.lastWord ? command.lastWord !== "LAST_WORD_GROUP" : was?.request;
+  return isAsked ? { kind: "request", ...asked(view, command) } : { kind: "decision", label: "decided" };
+}
+
+const failures = ["rejected", "no_decision", "voting"];
+const hasFailed = ({ summary }: DecisionViewJson): boolean => failures.includes(summary?.label ?? "");
+
+// asPassed returns the summary that an outcome has if it passes.
+function asPassed(d: DecisionViewJson): SummaryJson {
+  const { summary = {} } = d;
+  if (!hasFailed(d)) return summary;
+  return { ...summary, ...(summary.kind === "request" ? withRequest(summary.request ?? {}) : { label: "decided" }) };
+}
+
+// correctedSummary keeps the course of an outcome that still goes to the same people.
+function correctedSummary(was: SummaryJson, stated: SummaryJson): SummaryJson {
+  const { request, label: _, ...kind } = stated;
+  if (request && was.request && !request.toOtherBody === !was.request.toOtherBody) {
+    const { body = "", openQuestion = false } = request;
+    return { ...was, ...kind, request: { ...was.request, body, openQuestion } };
+  }
+  return was.kind === stated.kind && !request ? { ...was, ...kind } : stated;
+}
+
+// Until the server says otherwise, everything can be corrected in an outcome that it does not have yet.
+function correctableAtFirst(view: SessionViewJson, command: Recording): CorrectableJson {
+  const parts = { wording: true, kind: true, answerDays: true, people: true, result: true, removal: true };
+  const bySides = countsSides(view.usualRule?.rule);
+  const isCounted = bySides && Boolean(command.hands || command.voteWithoutTotals);
+  const afterClose = { ...parts, people: !isCounted, removal: !isCounted };
+  return { inNotebook: true, inMeeting: parts, afterClose, people: command.present ?? [], countsSides: bySides };
+}
+
+const presentIn = ({ seats = [] }: SessionViewJson): string[] =>
+  seats.filter((seat) => seat.present).map((seat) => seat.participant ?? "");
+
+function counted(view: SessionViewJson, d: DecisionViewJson, hands: Hands, members: People): DecisionViewJson {
+  const room = handsRoom(view, d.correctable?.people ?? [], [...members.values()], d);
+  return withHands({ ...d, summary: asPassed(d) }, room, hands);
+}
+
+function outcomeOf(view: SessionViewJson, name: Unsent["name"], command: Recording, members: People): DecisionViewJson {
+  const { decision: id = "", item = "", wording, by = "", hands, voteWithoutTotals = false } = command;
+  const old = command.corrects ? view.items?.flatMap((i) => i.decisions ?? []).find((d) => d.id === id) : undefined;
+  const stated = kindIn(view, name, command, old?.summary);
+  const kind = !old ? stated : wording ? correctedSummary(asPassed(old), stated) : asPassed(old);
+  const isMembers = kind.kind === "member_request";
+  const way = isMembers || voteWithoutTotals ? "" : kind.kind === "outside" ? "elsewhere" : "agreement";
+  const matter = command.matter ?? old?.summary?.matter;
+  const correctable = old?.correctable ?? correctableAtFirst(view, command);
+  const people = correctable.people?.length ? correctable.people : presentIn(view);
+
   const outcome: DecisionViewJson = {
     id,
-    item: itemId,
-    phase: summary.way ? "DECISION_PHASE_CLOSED" : "DECISION_PHASE_ASKED",
-    ...counts,
-    summary: { ...summary, wording: wording?.clear ?? "", ...(matter && { matter }) },
-    charter: { confirmWithinDays },
-    askedBy: by,
+    item,
+    phase: isMembers ? "DECISION_PHASE_ASKED" : "DECISION_PHASE_CLOSED",
+    summary: { ...kind, way, wording: wording?.clear ?? old?.summary?.wording ?? "", ...(matter && { matter }) },
+    charter: {
+      ...old?.charter,
+      confirmWithinDays: command.confirmWithinDays ?? old?.charter?.confirmWithinDays ?? usualDays,
+    },
+    askedBy: wording ? by : (old?.askedBy ?? ""),
+    showOfHands: voteWithoutTotals || Boolean(hands && old?.showOfHands),
+    correctable: { ...correctable, people: isMembers ? [] : people },
   };
+  return hands ? counted(view, outcome, { against: [], abstaining: [], ...hands }, members) : outcome;
+}
 
+// withOutcome puts an outcome under its item. Its tasks move with it, and the open ones go if it failed.
+function withOutcome(view: SessionViewJson, outcome: DecisionViewJson, inPlaceOf?: string): SessionViewJson {
+  const giveWay = (d: DecisionViewJson): DecisionViewJson =>
+    d.id === inPlaceOf ? { ...d, summary: { ...d.summary, label: "replaced" }, correctable: {} } : d;
   const items = (view.items ?? []).map((item) => {
-    if (item.id !== itemId) return item;
-
-    const giveWay = (d: DecisionViewJson) => ({ ...d, summary: { ...d.summary, label: "replaced" } });
-    const decisions = (item.decisions ?? []).map((d) => (d.id === command.inPlaceOf ? giveWay(d) : d));
-    const at = decisions.findIndex((d) => d.id === id);
-    return { ...item, decisions: at < 0 ? [...decisions, outcome] : spliced(decisions, at, 1, outcome) };
+    const decisions = (item.decisions ?? []).map(giveWay);
+    const at = decisions.findIndex((d) => d.id === outcome.id);
+    const own = item.id === outcome.item ? [outcome] : [];
+    return { ...item, decisions: at < 0 ? [...decisions, ...own] : spliced(decisions, at, 1, ...own) };
   });
-  return { ...view, items };
+
+  const isRejected = hasFailed(outcome) && outcome.summary?.label !== "voting";
+  const tasks = (view.tasks ?? []).flatMap((task) => {
+    if (task.decision !== outcome.id) return [task];
+    return isRejected && isOpenTask(task) ? [] : [{ ...task, item: outcome.item ?? "" }];
+  });
+  return { ...view, items, tasks };
+}
+
+// withPresence corrects the outcomes for one person. isAbsent: she was not at the meeting.
+export function withPresence(
+  view: SessionViewJson,
+  { participant = "", outcomes = [] }: PresenceByOutcomeJson,
+  isAbsent: boolean,
+  members: People,
+): SessionViewJson {
+  return (view.items ?? [])
+    .flatMap((item) => item.decisions ?? [])
+    .reduce((before, { sequence: _, ...d }) => {
+      const stated = outcomes.find(({ decision }) => decision === d.id);
+      if (!stated && !(isAbsent && d.correctable?.people?.includes(participant))) return before;
+
+      const people = peopleWith(d, participant, Boolean(stated?.present));
+      const changed = { ...d, correctable: { ...d.correctable, people } };
+      const hands = handsOf(d);
+      const choice = stated?.present ? stated.choice : undefined;
+      return withOutcome(
+        before,
+        hands ? counted(view, changed, withChoice(hands, participant, choice), members) : changed,
+      );
+    }, view);
 }
 
 function afterStep(d: DecisionViewJson, { step, undo, reason, due = "" }: FollowUp): SummaryJson {
@@ -78,12 +176,19 @@ function afterStep(d: DecisionViewJson, { step, undo, reason, due = "" }: Follow
   return { ...withRequest({ ...request, ...written }), due };
 }
 
+// A step fixes the result of its outcome, so the notebook must not promise to change it.
 function withStep(view: SessionViewJson, command: FollowUp): SessionViewJson {
   const change = (d: DecisionViewJson): DecisionViewJson => {
     if (d.id !== command.decision || hasOwnAnswer(d)) return d;
 
-    const { sequence: _, ...unsaved } = d;
-    return { ...unsaved, summary: { ...d.summary, ...afterStep(d, command) } };
+    const { sequence: _, correctable = {}, ...unsaved } = d;
+    const summary = { ...d.summary, ...afterStep(d, command) };
+    const result = !summary.request?.handedOver && !summary.request?.answer;
+    const parts = {
+      inMeeting: { ...correctable.inMeeting, result },
+      afterClose: { ...correctable.afterClose, result },
+    };
+    return { ...unsaved, summary, correctable: { ...correctable, ...parts } };
   };
 
   const items = (view.items ?? []).map((item) => ({ ...item, decisions: (item.decisions ?? []).map(change) }));
@@ -97,22 +202,11 @@ export function withOutcomeEntry(
   members: People,
 ) {
   switch (name) {
-    case "DecisionService/RecordAgreement": {
-      const command = request as Commands[typeof name];
-      const isAsked = command.lastWord === "LAST_WORD_MANAGEMENT" || command.lastWord === "LAST_WORD_ADVICE";
-      const summary = isAsked ? { kind: "request", ...asked(view, command) } : { kind: "decision", label: "decided" };
-      if (!command.hands) return withOutcome(view, command, { way: "agreement", ...summary });
-
-      const room = handsRoom(view, command.present ?? [], [...members.values()]);
-      const counts = uncounted(room, { against: [], abstaining: [], ...command.hands }, summary);
-      return withOutcome(view, command, counts.summary, counts);
-    }
+    case "DecisionService/RecordAgreement":
     case "DecisionService/RecordMemberRequest":
-      return withOutcome(view, request, { kind: "member_request", ...asked(view, request) });
     case "DecisionService/RecordOutsideDecision": {
-      const { byManagement = false, hearing, followed = "FOLLOWED_UNSPECIFIED" } = request as Commands[typeof name];
-      const outside = { byManagement, heard: hearing === "HEARING_HEARD_FIRST", followed };
-      return withOutcome(view, request, { way: "elsewhere", kind: "outside", label: "decided_by_others", outside });
+      const command: Recording = request;
+      return withOutcome(view, outcomeOf(view, name, command, members), command.inPlaceOf);
     }
     case "DecisionService/RecordFollowUp":
       return withStep(view, request);

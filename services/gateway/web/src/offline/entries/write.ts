@@ -10,10 +10,14 @@ const aboutMeeting = (session: string): string => `entry:${session}`;
 // pass for part of it, so it is dated in the one that reads the minutes out, or else when it arrives.
 export const closedNotebook = { session: "", readOutIn: "" };
 
+// writtenUpNotebook is the notebook on the screen, if its meeting is being written up after it took place.
+export const writtenUpNotebook = { session: "" };
+
 // newEntry returns an entry for the outbox. `text` is what to show if the entry is refused.
 export function newEntry<C extends Command>(session: string, name: C, request: Commands[C], text = ""): Unsent {
   const isLate = session === closedNotebook.session && name !== "SessionService/CloseSession";
   const datedIn = isLate ? closedNotebook.readOutIn : session;
+  const isWrittenUp = datedIn === writtenUpNotebook.session;
   return {
     id: uuid(),
     name,
@@ -21,7 +25,9 @@ export function newEntry<C extends Command>(session: string, name: C, request: C
     about: aboutMeeting(session),
     text,
     state: "sending",
-    ...(datedIn ? { written: { session: datedIn, at: Date.now() } } : { correctedAt: Date.now() }),
+    ...(datedIn
+      ? { written: { session: datedIn, at: Date.now(), ...(isWrittenUp && { isWrittenUp }) } }
+      : { correctedAt: Date.now() }),
   };
 }
 

@@ -23,8 +23,9 @@ export interface Unsent {
   why?: string | undefined;
   // Only when refused: the reason.
   refused?: Message | undefined;
-  // Only for an entry of the notebook: the meeting during which it was written, and when, by this device's clock.
-  written?: { session: string; at: number };
+  // Only for an entry of the notebook: the meeting during which it was written, and when, by this device's clock. If that
+  // meeting is written up afterwards, even a fresh entry is dated in it.
+  written?: { session: string; at: number; isWrittenUp?: boolean };
   // Only for a correction that was written between two meetings: when. The next one dates it (copy/meetings.ts).
   correctedAt?: number;
 }
@@ -57,6 +58,6 @@ const freshFor = 30_000; // milliseconds
 // datingHeaders lets the server date an entry back. A sending entry can be old too, if its page was closed at once.
 export function datingHeaders({ written, state }: Unsent): Record<string, string> {
   const age = Math.max(0, Date.now() - (written?.at ?? 0));
-  if (!written || (state === "sending" && age < freshFor)) return {};
+  if (!written || (state === "sending" && age < freshFor && !written.isWrittenUp)) return {};
   return { "Tavolo-Written-In": written.session, "Tavolo-Written-Ago": `${age}` };
 }

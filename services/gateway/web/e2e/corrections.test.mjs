@@ -1,0 +1,224 @@
+// A correction changes only what it corrects: a wording, a forgotten or an absent member, a dissent, and the day.
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { day, dayIn, timeIn } from "./clock.mjs";
+import { foundCommittee, hasCopy, laptop } from "./committee.mjs";
+import { agree } from "./console.mjs";
+import { inspect, photograph } from "./screens.mjs";
+import { becomes, startBrowser, startTavolo, until } from "./tavolo.mjs";
+
+let tavolo, browser, committee, call, meeting, lead, ids;
+before(async () => {
+  [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
+  committee = await foundCommittee(tavolo, browser);
+  ({ call } = committee);
+  ids = Object.fromEntries((await committee.members()).map(({ name, participant }) => [name, participant]));
+});
+after(async () => {
+  await browser?.close();
+  await tavolo?.end();
+});
+
+const press = (where, name) => where.getByRole("button", { name, exact: true }).click();
+const sheet = () => lead.getByRole("dialog");
+const attendance = () => lead.locator(".attendance");
+const question = (name) => sheet().getByRole("group", { name, exact: true });
+const answer = (name, choice) => question(name).getByRole("radio", { name: choice, exact: true }).check();
+const row = (wording) => lead.locator(".topic-outcomes > li", { hasText: wording }).first();
+const nameOf = (id) => Object.keys(ids).find((name) => ids[name] === id);
+
+// record describes each outcome by its wording, its people and, of a show of hands, who was against.
+async function record() {
+  const decisions = (await meeting.view()).items.flatMap((item) => item.decisions ?? []);
+  return decisions.map(({ summary, electors, ballots = [] }) => {
+    const there = electors.filter((e) => e.present).map((e) => nameOf(e.participant)[0]);
+    const against = ballots.filter((b) => b.choice === "CHOICE_AGAINST").map((b) => nameOf(b.participant)[0]);
+    return [summary.wording, summary.label, there.sort().join(""), against.sort().join("")].join(" ").trim();
+  });
+}
+const shows = (...outcomes) => becomes(async () => (await record()).join(" | "), outcomes.join(" | "));
+
+async function hold(...present) {
+  if (meeting) await call("SessionService/CloseSession", { session: meeting.session });
+  meeting = await committee.prepare(["Gita", "Orto"]);
+  const { session, items } = meeting;
+  await call("SessionService/OpenSession", { session });
+  await call("SessionService/SeatParticipants", {
+    session,
+    seats: present.map((name) => ({ participant: ids[name] })),
+  });
+  await call("SessionService/SetCurrentItem", { session, item: items[0] });
+  await lead?.close();
+  lead = await meeting.show(committee.marta);
+}
+
+async function showOfHands(id, wording, against, terms) {
+  const decision = `${meeting.session}:${id}`;
+  const hands = { against: against.map((name) => ids[name]), byMajority: true };
+  const outcome = { item: meeting.items[0], wording: { clear: wording }, matter: "MATTER_GROUP", ...terms };
+  await call("DecisionService/RecordAgreement", { decision, hands, ...outcome });
+  await row(wording).waitFor();
+  return decision;
+}
+
+const taskFor = (decision, clear) =>
+  call("InitiativeService/TakeTask", {
+    initiative: committee.initiative,
+    session: meeting.session,
+    item: meeting.items[0],
+    decision,
+    text: { clear },
+  });
+
+const openTasks = async () =>
+  (await meeting.view()).tasks.filter(({ end }) => end === "TASK_END_UNSPECIFIED").map(({ text }) => text);
+
+async function save() {
+  await press(sheet(), "Salva");
+  await sheet().waitFor({ state: "detached" });
+}
+
+async function look(name) {
+  await inspect(lead, "it");
+  await photograph(lead, name);
+  await lead.setViewportSize(laptop);
+}
+
+test("A typo is mended for those who agreed, and the dissenter who left can be named", async () => {
+  await hold("Marta", "Ada", "Bruno", "Enzo");
+  await agree(lead, { wording: "Andiamo al lgo." });
+  await press(attendance(), "Enzo");
+  await press(attendance(), "Sì, ma ora non c'è più");
+  await press(attendance(), "Irene");
+
+  await press(lead, "Cambia: Andiamo al lgo.");
+  await sheet().getByLabel("Su che cosa?").fill("Andiamo al lago.");
+  await look("corrections-change");
+  await save();
+  await shows("Andiamo al lago. decided ABEM");
+
+  await press(lead, "Cambia: Andiamo al lago.");
+  assert.equal(await question("Chi è contrario?").getByRole("button", { name: "Irene" }).count(), 0);
+  await press(question("Chi è contrario?"), "Enzo");
+  await sheet().getByLabel("In quale punto?").selectOption({ label: "Orto" });
+  await press(sheet(), "Salva");
+  await sheet()
+    .getByRole("link", { name: /^Spunta la casella/ })
+    .waitFor();
+  await sheet().getByLabel("Questa volta ha deciso la maggioranza").check();
+  await save();
+  await shows("Andiamo al lago. decided ABEM E");
+  assert.equal((await meeting.view()).items[1].decisions.length, 1);
+});
+
+test("A forgotten member joins the outcomes that he was there for, without a connection", async () => {
+  await hold("Marta", "Ada", "Bruno", "Enzo", "Franca");
+  await agree(lead, { wording: "Compriamo i semi." });
+  await shows("Compriamo i semi. decided ABEFM");
+  await taskFor(await showOfHands("fave", "Piantiamo le fave.", ["Ada"]), "Vangare");
+  await until("the copy", () => hasCopy(lead, "Vangare"));
+  await lead.context().setOffline(true);
+  await lead.reload();
+
+  await press(attendance(), "Giorgio");
+  await press(attendance(), "Giorgio c'era già prima");
+  assert.equal(await sheet().locator(".by-outcome input:checked").count(), 0, "nothing is assumed about him");
+  await answer("Compriamo i semi.", "C'era");
+  await press(sheet(), "Salva");
+  await sheet().getByRole("link", { name: "Scegli una risposta per «Piantiamo le fave.»." }).waitFor();
+  await answer("Piantiamo le fave.", "Contro");
+  await look("corrections-forgotten");
+  await save();
+  await row("Piantiamo le fave.")
+    .getByText(/A favore: 4\. Contro: 2/)
+    .waitFor();
+
+  await lead.context().setOffline(false);
+  await shows("Compriamo i semi. decided ABEFGM", "Piantiamo le fave. decided ABEFGM AG");
+  assert.deepEqual(await openTasks(), ["Vangare"]);
+});
+
+test("A member who never came leaves the vote, and the sheet says that it then fails", async () => {
+  await hold("Marta", "Ada", "Bruno", "Enzo", "Franca");
+  await taskFor(await showOfHands("mare", "Andiamo al mare.", ["Ada", "Bruno"]), "Il pullman");
+  await row("Il pullman").waitFor();
+
+  await press(attendance(), "Franca");
+  await press(attendance(), "No, non c'era");
+  await sheet()
+    .getByText(/la proposta non passa più.*impegni aperti vengono tolti/)
+    .waitFor();
+  await look("corrections-never-came");
+  await save();
+
+  await shows("Andiamo al mare. rejected ABEM AB");
+  const { seats } = await meeting.view();
+  assert.equal(seats.find(({ name }) => name === "Franca").absent, true);
+  assert.equal((await openTasks()).includes("Il pullman"), false);
+});
+
+test("A sent request keeps its letter and its deadline, and its result can no longer turn", async () => {
+  await hold("Marta", "Ada", "Bruno", "Enzo", "Franca");
+  const decision = await showOfHands("sala", "Una sala piu grande.", ["Ada"], { lastWord: "LAST_WORD_MANAGEMENT" });
+  await call("SessionService/CloseSession", { session: meeting.session });
+  await call("InitiativeService/SendLetter", { initiative: committee.initiative, letter: "l1", requests: [decision] });
+  const request = async () => (await call("DecisionService/GetDecision", { decision })).summary.request;
+  const sent = await request();
+  await lead.goto(`${tavolo.base}${meeting.path}?notes`);
+
+  await press(lead, "Cambia: Una sala piu grande.");
+  await sheet().getByLabel("Su che cosa?").fill("Una sala più grande.");
+  for (const name of ["Bruno", "Enzo"]) await press(question("Chi è contrario?"), name);
+  await press(sheet(), "Salva");
+  await sheet()
+    .getByRole("link", { name: /Il gruppo deve votare di nuovo/ })
+    .waitFor();
+  await look("corrections-sent");
+  await press(question("Chi è contrario?"), "Enzo");
+  await save();
+
+  await shows("Una sala più grande. waiting ABEFM AB");
+  assert.deepEqual(await request(), sent);
+  await lead.goto(`${tavolo.base}${meeting.path.replace(/\/s\/.*/, `/i/${committee.initiative}`)}/letters/l1`);
+  await lead.getByText("Una sala più grande.").first().waitFor();
+});
+
+test("A meeting is written up on its planned day, with an election without totals", async () => {
+  meeting = await committee.prepare(["Il portavoce"]);
+  const { session } = meeting;
+  await call("SessionService/DescribeSession", { session, startsAt: timeIn(-3 * day) });
+  await lead.goto(tavolo.base + meeting.path);
+  const begin = async () => {
+    await press(lead, "Apri l'incontro");
+    await lead.getByRole("group", { name: /Qual è il giorno vero/ }).waitFor();
+  };
+
+  await begin();
+  await look("corrections-which-day");
+  await press(lead, "Si fa oggi");
+  await lead.locator("#console-end").click();
+  await press(sheet(), "Non è ancora cominciato");
+  await begin();
+  await lead.getByRole("button", { name: /^Si è fatto nel giorno previsto/ }).click();
+
+  await attendance().locator(".everyone").click();
+  await press(lead, "Siamo d'accordo");
+  assert.equal(await lead.getByRole("button", { name: "Metti ai voti" }).count(), 0);
+  await sheet().getByLabel("Su che cosa?").fill("Il gruppo elegge un portavoce.");
+  await press(sheet(), "Un voto senza totali, come un'elezione");
+  await look("corrections-election");
+  await save();
+  await row("Il gruppo elegge un portavoce.").getByText("I totali non sono scritti.").waitFor();
+  await lead.locator("#console-end").click();
+  await press(sheet(), "Chiudi e leggi il verbale");
+  await lead.waitForURL(/\/minutes$/);
+  assert.match(await lead.locator("main").innerText(), /I totali non sono scritti/);
+  await photograph(lead, "corrections-minutes");
+
+  const [{ closedAt, origin, roles }] = (await call("RoleService/ListRoles", { session, who: "users:strict" }))
+    .decisions;
+  assert.deepEqual(
+    [closedAt.slice(0, 10), origin, roles[0].reason],
+    [dayIn(-3), "ORIGIN_WRITTEN_LATER", "participation_unknown"],
+  );
+});

@@ -1,0 +1,110 @@
+// An outcome of the group on one page: to correct it, or to write down a vote without totals.
+import type { ComponentChildren } from "preact";
+import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
+import { Check, Form, type Problems } from "../parts/form";
+import { type Hands, handsResult, talksUntilAgreed } from "../record/handsresult";
+import { Dialog } from "../sheets/dialog";
+import { HandsFields, type Voting } from "../sheets/hands";
+import { KindField } from "../sheets/kindfield";
+import { hasMatter, matterProblems } from "../sheets/matter";
+import { MatterField } from "../sheets/matterfield";
+import { type SheetProps, TakeBack, Wording, useAnswers } from "../sheets/outcome";
+import { own } from "../typed";
+import { t } from "../words";
+import { type Allowed, isRefused, resultChange } from "./correctable";
+import type { OutcomeDraft } from "./outcomedraft";
+
+interface Props extends SheetProps<OutcomeDraft> {
+  voting: Voting;
+  // Absent: the outcome is new.
+  recorded: DecisionViewJson | undefined;
+  allowed: Allowed;
+  hasTasks: boolean;
+  children: ComponentChildren;
+}
+
+const noHands: Hands = { against: [], abstaining: [] };
+const namesAnyone = ({ against, abstaining }: Hands): boolean => against.length + abstaining.length > 0;
+
+const totals = (hands: Hands, { room }: Voting): string =>
+  t("web/tally", {
+    for: handsResult(room, hands).inFavour,
+    against: hands.against.length,
+    abstain: hands.abstaining.length,
+  });
+
+export function OnePage(props: Props) {
+  const { id, first: draft, voting, recorded, allowed, save, children } = props;
+  const { change, close } = useAnswers(props);
+  const { way, kind, hands } = draft;
+  const wording = draft.wording.trim();
+  const isGroups = way === "agreement" || way === "voted";
+  const claim = { ...draft, kind: isGroups ? kind : undefined };
+  const asksMatter = way !== "member" && hasMatter(claim);
+  const asksHands = way === "agreement" && allowed.people;
+  const asksMajority = asksHands && hands && !recorded?.showOfHands && talksUntilAgreed(voting.room.rule);
+  const effect = recorded && isGroups && allowed.people ? resultChange(recorded, voting.room, hands) : undefined;
+
+  const check = (): Problems => ({
+    ...(!recorded && voting.people.length === 0 && { "sheet-present": { key: "web/sheet-lacks-present" } }),
+    ...(allowed.wording && !wording && { [`${id}-wording`]: { key: "web/elsewhere-lacks-wording" } }),
+    ...(isGroups && !kind && { [`${id}-kind`]: { key: "web/kind-lacks" } }),
+    ...(asksMatter && matterProblems(id, claim)),
+    ...(asksMajority && !hands.byMajority && { [`${id}-majority`]: { key: "web/change-lacks-majority" } }),
+    ...(isRefused(allowed, effect) && { [`${id}-against`]: { key: "web/change-result-fixed" } }),
+    ...props.checkMore?.(),
+  });
+
+  return (
+    <Dialog title={t(recorded ? "web/sheet-change" : "web/voted")} close={close}>
+      {children}
+      <Form action={t("web/save")} check={check} send={async () => save({ ...draft, wording })}>
+        {allowed.wording ? (
+          <Wording
+            id={id}
+            label={t("web/agree-on")}
+            value={draft.wording}
+            set={(wording) => change({ wording })}
+            max={undefined}
+          />
+        ) : (
+          <>
+            <p class="hands-wording">{own(wording)}</p>
+            <p class="hint">{t("web/change-wording-fixed")}</p>
+          </>
+        )}
+        {way === "voted" && <p class="hint">{t("web/voted-without-totals-what")}</p>}
+        {isGroups && allowed.kind && <KindField id={`${id}-kind`} value={kind} set={(kind) => change({ kind })} />}
+        {asksMatter && <MatterField id={id} value={claim} change={change} />}
+        {asksHands && (
+          <HandsFields
+            id={id}
+            people={voting.people}
+            value={hands ?? noHands}
+            set={(now) => change({ hands: namesAnyone(now) ? now : undefined })}
+          />
+        )}
+        {asksHands && hands && <p role="status">{totals(hands, voting)}</p>}
+        {way === "agreement" && !allowed.people && <p class="hint">{t("web/presence-by-sides")}</p>}
+        {asksMajority && (
+          <Check
+            id={`${id}-majority`}
+            label={t("web/change-majority")}
+            value={Boolean(hands.byMajority)}
+            set={(byMajority) => change({ hands: { ...hands, byMajority } })}
+          />
+        )}
+        {props.more}
+        <div role="status">
+          {effect && (
+            <p class="notice know">
+              {t(isRefused(allowed, effect) ? "web/change-result-fixed" : effect)}{" "}
+              {effect === "web/change-now-fails" && allowed.result && props.hasTasks && t("web/change-drops-tasks")}
+            </p>
+          )}
+        </div>
+      </Form>
+      <TakeBack run={props.takeBack} dropsTasks={props.hasTasks} />
+    </Dialog>
+  );
+}

@@ -1,0 +1,217 @@
+// Corrects whether one person was at the meeting, and for which of its outcomes (docs/rules/corrections.md). It also
+// lists those who have left the group since.
+import { useState } from "preact/hooks";
+import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
+import type { ChoiceJson } from "../gen/tavolo/event/v1/decision_pb";
+import { useGroup } from "../live";
+import { Check, Choice, Field, Form, type Problems } from "../parts/form";
+import { named } from "../parts/people";
+import { asks } from "../parts/summary";
+import { openTasksOf } from "../record/tasks";
+import { choiceIn, handsOf, handsRoom, peopleWith, withChoice } from "../record/showofhands";
+import { PeopleChips } from "../sheets/chips";
+import { Hand } from "../sheets/hand";
+import { own } from "../typed";
+import { type Key, t } from "../words";
+import type { Book } from "./book";
+import { allowedFor, isRefused, resultChange } from "./correctable";
+import { decisionsOf, isClosed, isVote } from "./phase";
+import { correct, hasAttended, leave, seat, seatOf } from "./seating";
+import { type Tool, closeTool } from "./tool";
+
+const maxReason = 500; // characters
+
+// An Answer is a person's hand, or whether she was there for an outcome without ballots.
+type Answer = ChoiceJson | "there" | "away";
+
+const hands: [Answer, Key][] = [
+  ["CHOICE_FOR", "choice/for"],
+  ["CHOICE_AGAINST", "choice/against"],
+  ["CHOICE_ABSTAIN", "choice/abstain"],
+];
+
+export function Presence({ book, tool }: { book: Book; tool: Tool }) {
+  const [who, setWho] = useState(tool.changes ?? "");
+  const people = (useGroup(book.workspace, book.initiative).data?.participants ?? book.members).filter((p) => {
+    const hadLeft = Date.parse(p.membershipEnd?.at ?? "") < Date.parse(book.view.session?.openedAt ?? "");
+    return hasAttended(book, p.participant ?? "") || !(hadLeft || p.forgotten || p.mergedInto);
+  });
+
+  if (who) {
+    const name = named(new Map([...people.map((p) => [p.participant ?? "", p] as const), ...book.all]), who);
+    return <OfPerson book={book} who={who} name={name} begins={tool.presence} />;
+  }
+  return (
+    <fieldset class="ask">
+      <legend>{t("web/presence-whose")}</legend>
+      <PeopleChips people={people} isOn={() => false} press={setWho} />
+    </fieldset>
+  );
+}
+
+function recordedAnswer(d: DecisionViewJson, who: string): Answer {
+  const shown = handsOf(d);
+  if (!d.correctable?.people?.includes(who)) return "away";
+  return shown ? choiceIn(shown, who) : "there";
+}
+
+const choiceOf = (answer: Answer): ChoiceJson | undefined =>
+  answer === "there" || answer === "away" ? undefined : answer;
+
+function effectOn(book: Book, d: DecisionViewJson, who: string, answer: Answer | undefined): Key | undefined {
+  const shown = handsOf(d);
+  if (!shown || !answer || answer === recordedAnswer(d, who)) return undefined;
+
+  const room = handsRoom(book.view, peopleWith(d, who, answer !== "away"), book.members, d);
+  return resultChange(d, room, withChoice(shown, who, choiceOf(answer)));
+}
+
+interface PersonProps {
+  book: Book;
+  who: string;
+  name: string;
+  begins: Tool["presence"];
+}
+
+function OfPerson({ book, who, name, begins }: PersonProps) {
+  const all = (book.view.items ?? []).flatMap(decisionsOf).filter(isClosed);
+  const outcomes = all.filter((d) => d.correctable?.inNotebook);
+  const wasListed = hasAttended(book, who);
+  const isInRoom = Boolean(seatOf(book, who)?.present);
+  const [came, setCame] = useState(begins ? begins !== "never" : wasListed || undefined);
+  const [isHere, setHere] = useState(begins !== "left" && (isInRoom || !wasListed));
+  const [given, setGiven] = useState<Record<string, Answer>>({});
+  const [reason, setReason] = useState("");
+
+  // Nothing is assumed about a person who counts nowhere yet.
+  const countsSomewhere = outcomes.some((d) => recordedAnswer(d, who) !== "away");
+  const answerFor = (d: DecisionViewJson): Answer | undefined => {
+    if (came === false) return "away";
+    const isSettled = countsSomewhere || !allowedFor(book, d).people;
+    return given[d.id ?? ""] ?? (isSettled ? recordedAnswer(d, who) : undefined);
+  };
+  const changed = outcomes.filter((d) => answerFor(d) && answerFor(d) !== recordedAnswer(d, who));
+
+  const problemOf = (d: DecisionViewJson): Key | undefined => {
+    const allowed = allowedFor(book, d);
+    if (!answerFor(d)) return "web/presence-lacks";
+    if (changed.includes(d) && !allowed.people) return "web/presence-fixed";
+    return isRefused(allowed, effectOn(book, d, who, answerFor(d))) ? "web/presence-result-fixed" : undefined;
+  };
+  const check = (): Problems => {
+    if (came === undefined) return { "presence-came": { key: "web/presence-lacks-came" } };
+    return Object.fromEntries(
+      outcomes.flatMap((d, i) => {
+        const key = problemOf(d);
+        return key ? [[came ? `presence-${i}` : "presence-came", { key, with: { what: asks(d) } }]] : [];
+      }),
+    );
+  };
+  const save = async () => {
+    const answers = changed.map((d) => {
+      const answer = answerFor(d) ?? "away";
+      const choice = choiceOf(answer);
+      return { decision: d.id ?? "", present: answer !== "away", ...(choice && { choice }) };
+    });
+    if (came !== wasListed || answers.length > 0) {
+      correct(book, {
+        ...(came ? { present: wasListed ? [] : [who] } : { absent: [who] }),
+        byOutcome: { participant: who, outcomes: answers },
+        ...(reason.trim() && { reason: { clear: reason.trim() } }),
+      });
+    }
+
+    if (came && !book.closed && isHere !== (isInRoom || !wasListed)) {
+      if (isHere) seat(book, [who]);
+      else leave(book, who);
+    }
+    closeTool();
+  };
+
+  return (
+    <Form action={t("web/save")} check={check} send={save}>
+      <div class="side-by-side">
+        <Choice
+          id="presence-came"
+          label={t("web/absent-ask-meeting", { who: name })}
+          value={came === undefined ? undefined : String(came)}
+          set={(value) => setCame(value === "true")}
+          options={[
+            { value: "true", label: t("web/presence-came") },
+            { value: "false", label: t("web/presence-never") },
+          ]}
+        />
+      </div>
+      {came && outcomes.length > 0 && (
+        <div class="ask by-outcome">
+          <p>
+            <b>{t("web/presence-which", { who: name })}</b>
+          </p>
+          {outcomes.map((d, i) => (
+            <InOutcome
+              key={d.id}
+              id={`presence-${i}`}
+              d={d}
+              isFixed={!allowedFor(book, d).people}
+              answer={answerFor(d)}
+              set={(answer) => setGiven({ ...given, [d.id ?? ""]: answer })}
+            />
+          ))}
+        </div>
+      )}
+      {came && !book.closed && (
+        <Check id="presence-here" label={t("web/presence-here-now", { who: name })} value={isHere} set={setHere} />
+      )}
+      <div role="status">
+        {came === false && changed.length > 0 && <p>{t("web/presence-leaves", { who: name })}</p>}
+        {changed.map((d) => (
+          <Effect key={d.id} book={book} d={d} says={effectOn(book, d, who, answerFor(d))} />
+        ))}
+      </div>
+      {all.some(isVote) && <p class="hint">{t("web/presence-votes-stay")}</p>}
+      {book.closed && (
+        <Field
+          id="late-reason"
+          label={t("web/late-reason")}
+          hint={t("web/late-reason-hint")}
+          value={reason}
+          set={setReason}
+          max={maxReason}
+        />
+      )}
+    </Form>
+  );
+}
+
+interface OutcomeProps {
+  id: string;
+  d: DecisionViewJson;
+  isFixed: boolean;
+  answer: Answer | undefined;
+  set: (answer: Answer) => void;
+}
+
+function InOutcome({ id, d, isFixed, answer, set }: OutcomeProps) {
+  const there: [Answer, Key][] = handsOf(d) ? hands : [["there", "web/presence-there"]];
+  const options = [...there, ["away", "web/presence-away"] as [Answer, Key]];
+  return (
+    <fieldset class="hands-of" id={id}>
+      <legend>{own(asks(d))}</legend>
+      {isFixed ? (
+        <p class="quiet">{t("web/presence-by-sides")}</p>
+      ) : (
+        <Hand name={id} options={options.map(([value, says]) => [value, t(says)])} value={answer} set={set} />
+      )}
+    </fieldset>
+  );
+}
+
+function Effect({ book, d, says }: { book: Book; d: DecisionViewJson; says: Key | undefined }) {
+  if (!says) return null;
+  const dropsTasks = says === "web/change-now-fails" && openTasksOf(book.view, d).length > 0;
+  return (
+    <p class="notice know">
+      <b>{own(asks(d))}</b> {t(says)} {dropsTasks && t("web/change-drops-tasks")}
+    </p>
+  );
+}
