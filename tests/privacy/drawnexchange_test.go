@@ -47,9 +47,9 @@ func TestDrawnMeetingsRevealNoSide(t *testing.T) {
 		t.Parallel()
 		group.newExchange(t, rand.New(rand.NewPCG(0, 54)), 4, 3).playAbsence()
 	})
-	t.Run("mends", func(t *testing.T) {
+	t.Run("corrections", func(t *testing.T) {
 		t.Parallel()
-		group.newExchange(t, rand.New(rand.NewPCG(0, 54)), 3, 3).playMends()
+		group.newExchange(t, rand.New(rand.NewPCG(0, 54)), 3, 3).playCorrections()
 	})
 
 	for seed := range uint64(1 + *exchangeSeeds) {

@@ -81,9 +81,9 @@ func TestExchangedSecretsChangeNothingForReaders(t *testing.T) {
 	t.Parallel()
 
 	table, group := readPromises(t), prepareGroup(t)
-	t.Run("mended ballots", func(t *testing.T) {
+	t.Run("corrected ballots", func(t *testing.T) {
 		t.Parallel()
-		group.compareMendedBallots(t)
+		group.compareCorrectedBallots(t)
 	})
 	for seed := range uint64(1 + *exchangeSeeds) {
 		for _, promise := range exchanges {

@@ -72,9 +72,9 @@ func awaitSides(
 	return addedSidesEvents(recorded, lateSides(meeting.Session, group.Initiative, areRolesHidden))
 }
 
-// mendedSides returns the facts that give the attendance the sides that were changed before an open meeting's first
+// correctedSides returns the facts that give the attendance the sides that were changed before an open meeting's first
 // outcome. The outcome takes its sides from the group, and the two must agree.
-func mendedSides(vote *Aggregate, load Load) (facts []proto.Message, err error) {
+func correctedSides(vote *Aggregate, load Load) (facts []proto.Message, err error) {
 	groupKey, _ := vote.InitiativeKey()
 	group, groupErr := load(groupKey)
 	meeting, meetingErr := load(vote.sessionKey())

@@ -211,6 +211,11 @@ func (c *presenceCorrection) checkSideStaysSecret(was, is *Aggregate) error {
 	if c.room.StandIn != "" && c.room.StandIn == c.cmd.Actor.GetParticipant() {
 		return decider.Refuse("decision/stand-in-picks-present")
 	}
+	// Her removal has shown already what her return shows, and a wrong tap must not be final.
+	wasThere := func(correction decision.Rewrite) bool { return correction.Was.ElectorOf(c.person()).GetPresent() }
+	if slices.ContainsFunc(was.Decision.Corrected, wasThere) {
+		return nil
+	}
 	if side, _ := c.group.Initiative.LookUpMember(c.person()); side == (decision.Capacity{}) || was.Decision.AwaitsSides {
 		return nil
 	}

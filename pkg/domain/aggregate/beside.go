@@ -150,7 +150,7 @@ func beginInSession(vote *Aggregate, cmd *commandv1.Command, at *timestamppb.Tim
 	if cmd.GetRecordMemberRequest() == nil {
 		facts, err = addAbsentAuthors(vote, itemBeingDecided(vote, cmd), load)
 	}
-	mended, sidesErr := mendedSides(vote, load)
+	mended, sidesErr := correctedSides(vote, load)
 	facts = append(slices.Concat(mended, facts), &eventv1.VoteBegun{Decision: vote.ID})
 	return SideEffect{Key: vote.sessionKey(), Events: decider.Events(at, facts...)}, cmp.Or(err, sidesErr)
 }

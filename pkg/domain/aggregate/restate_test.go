@@ -155,6 +155,38 @@ func TestSentRequestKeepsItsDeadline(t *testing.T) {
 	e.try(t, byLink(yes, "secret")).Accepted()
 }
 
+func TestAnotherKindDoesNotFreeTheResult(t *testing.T) {
+	t.Parallel()
+
+	asked := func(c *commandv1.RecordAgreement) *commandv1.RecordAgreement {
+		c.LastWord = managementDecides
+		return c
+	}
+	decided := correcting(hands([]string{"u1"}))
+	decided.LastWord = groupDecides
+
+	e := closedEvening(t, asked(hands([]string{"u1"})))
+	e.must(letterWith("l1", "secret", d1), decided, asked(correcting(hands([]string{"u1"}))))
+	e.try(t, recounting("u1", "u2", "f1", "p1")).Refused("decision/result-fixed")
+}
+
+func TestShowOfHandsKeepsItsBallotsAfterTheClose(t *testing.T) {
+	t.Parallel()
+
+	e, withoutTotals := closedEvening(t, hands([]string{"u1"})), correcting(agreement(groupDecides))
+	withoutTotals.VoteWithoutTotals = true
+	e.try(t, withoutTotals).Refused("decision/hands-stay")
+	e.try(t, correcting(agreement(groupDecides))).Accepted()
+}
+
+func TestPersonRemovedByMistakeCanReturn(t *testing.T) {
+	t.Parallel()
+
+	e := newEvening(t, members("u1", "f1", "p1"), "u1", "f1", "p1")
+	e.must(hoursAgo(2, agreement(groupDecides)), hoursAgo(1, closeEvening), neverCame("f1"), cameFor("f1", 0))
+	e.wantRole("f1", role.Decisive, role.Agreed)
+}
+
 func TestRequestThatNowPassesWaitsFromThen(t *testing.T) {
 	t.Parallel()
 
@@ -366,7 +398,7 @@ func TestOutcomeAfterCancelledVoteFinishesItem(t *testing.T) {
 	}
 }
 
-func TestSideMendedBeforeFirstOutcomeCounts(t *testing.T) {
+func TestSideCorrectedBeforeFirstOutcomeCounts(t *testing.T) {
 	t.Parallel()
 
 	mend := func(participant string) proto.Message {

@@ -23,9 +23,9 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Two groups hold the same drawn evening. One note-taker makes a mistake and mends it at a drawn moment, and her twin
+// Two groups hold the same drawn evening. One note-taker makes a mistake and corrections it at a drawn moment, and her twin
 // makes none.
-func TestMendedEveningEqualsItsTwin(t *testing.T) {
+func TestCorrectedEveningEqualsItsTwin(t *testing.T) {
 	t.Parallel()
 
 	results := map[string]int{}
@@ -33,18 +33,18 @@ func TestMendedEveningEqualsItsTwin(t *testing.T) {
 		twins := drawTwins(t, seed)
 		result := twins.play()
 		results[twins.mistake+" "+result]++
-		if result != "mended" {
+		if result != "corrected" {
 			continue
 		}
 		if d := cmp.Diff(twins.right.record(), twins.wrong.record()); d != "" {
-			t.Fatalf("seed %d, %s mended at step %d (-twin +mended):\n%s", seed, twins.mistake, twins.mendAt, d)
+			t.Fatalf("seed %d, %s corrected at step %d (-twin +corrected):\n%s", seed, twins.mistake, twins.correctAt, d)
 		}
 	}
 
 	t.Log(results)
 	for _, mistake := range slices.Concat(mistakesInOutcome, mistakesInAttendance) {
-		if results[mistake+" mended"] < 30 {
-			t.Errorf("%q was mended in only %d evenings", mistake, results[mistake+" mended"])
+		if results[mistake+" corrected"] < 30 {
+			t.Errorf("%q was corrected in only %d evenings", mistake, results[mistake+" corrected"])
 		}
 	}
 }
@@ -82,7 +82,7 @@ type twins struct {
 	// The mistake concerns person, or else the outcome of step madeAt, which was written as written.
 	person         string
 	written        drawnOutcome
-	madeAt, mendAt int
+	madeAt, correctAt int
 }
 
 func pick[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values))] }
@@ -112,7 +112,7 @@ func drawTwins(t *testing.T, seed uint64) *twins {
 	tw.steps = slices.Concat(tw.steps, []eveningStep{{body: closeEvening}}, later)
 
 	tw.madeAt = pick(tw.Rand, outcomes...)
-	tw.written, tw.mendAt = tw.miswrite(tw.steps[tw.madeAt]), tw.madeAt+tw.IntN(len(tw.steps)-tw.madeAt)
+	tw.written, tw.correctAt = tw.miswrite(tw.steps[tw.madeAt]), tw.madeAt+tw.IntN(len(tw.steps)-tw.madeAt)
 	return tw
 }
 
@@ -219,42 +219,42 @@ func atMinute(minute int, body proto.Message) *commandv1.Command {
 	return cmd
 }
 
-// play returns "mended", "no evening" if an outcome lacked its quorum, or what the rules list as beyond mending.
+// play returns "corrected", "no evening" if an outcome lacked its quorum, or what the rules list as beyond mending.
 func (tw *twins) play() string {
 	for i, step := range tw.steps {
-		minute, isMended := 3*i+1, i > tw.mendAt
+		minute, isCorrected := 3*i+1, i > tw.correctAt
 		if step.outcome != nil {
 			written, ticked := *step.outcome, step.there
 			if i == tw.madeAt {
 				written = tw.written
 			}
-			if !isMended {
+			if !isCorrected {
 				ticked = tw.ticked(step.there)
 			}
 			if tw.right.hold(minute, *step.outcome, step.there) != nil || tw.wrong.hold(minute, written, ticked) != nil {
 				return "no evening"
 			}
-		} else if tw.wrong.follow(minute, step.body) == nil || isMended {
+		} else if tw.wrong.follow(minute, step.body) == nil || isCorrected {
 			_ = tw.right.follow(minute, step.body) // the twin may have no such request or decision
 		}
 
-		if i == tw.mendAt && tw.lacksAttendanceThen() {
+		if i == tw.correctAt && tw.lacksAttendanceThen() {
 			return "people unknown"
 		}
-		if i == tw.mendAt {
-			if err := tw.wrong.send(atMinute(minute+2, tw.mend())); err != nil {
+		if i == tw.correctAt {
+			if err := tw.wrong.send(atMinute(minute+2, tw.correction())); err != nil {
 				return tw.listedRefusal(decider.CodeOf(err))
 			}
 		}
 	}
-	return "mended"
+	return "corrected"
 }
 
 // lacksAttendanceThen reports whether one member's request is to become the room's, and a person has moved twice since.
 // The attendance keeps only the last move.
 func (tw *twins) lacksAttendanceThen() bool {
 	moves, there := map[string]int{}, tw.steps[tw.madeAt].there
-	for _, step := range tw.steps[tw.madeAt : tw.mendAt+1] {
+	for _, step := range tw.steps[tw.madeAt : tw.correctAt+1] {
 		if step.outcome == nil {
 			continue
 		}
@@ -303,7 +303,7 @@ func (e evening) follow(minute int, body proto.Message) error {
 	return e.send(atMinute(minute, body))
 }
 
-func (tw *twins) mend() proto.Message {
+func (tw *twins) correction() proto.Message {
 	if step := tw.steps[tw.madeAt]; slices.Contains(mistakesInOutcome, tw.mistake) {
 		return step.outcome.command(step.there, true, tw.mistake == "wording" || tw.mistake == "kind")
 	}
@@ -311,7 +311,7 @@ func (tw *twins) mend() proto.Message {
 	c := &commandv1.CorrectAttendance{
 		Workspace: "dsm", Session: first, Absent: []string{tw.person}, ByOutcome: &commandv1.PresenceByOutcome{Participant: tw.person},
 	}
-	for _, step := range tw.steps[:tw.mendAt+1] {
+	for _, step := range tw.steps[:tw.correctAt+1] {
 		if slices.Contains(step.there, tw.person) {
 			c.Present, c.Absent = []string{tw.person}, nil
 		}
@@ -327,7 +327,7 @@ func (tw *twins) mend() proto.Message {
 
 // listedRefusal fails unless the evening has the circumstances for which docs/rules/corrections.md lists a refusal.
 func (tw *twins) listedRefusal(code string) string {
-	isLate, isListed := tw.mendAt >= tw.closeAt, false
+	isLate, isListed := tw.correctAt >= tw.closeAt, false
 	for _, id := range tw.wrong.session().Votes {
 		is, should := tw.wrong.decision(id), tw.right.decision(id)
 		history := decision.HistoryOf(is)
@@ -335,6 +335,8 @@ func (tw *twins) listedRefusal(code string) string {
 		case "decision/result-fixed":
 			isActedOn := history.Sending != nil || history.Answer != nil || history.Done != nil
 			isListed = isListed || isActedOn && is.IsAdopted() != should.IsAdopted()
+		case "decision/hands-stay":
+			isListed = isListed || isLate && len(is.Ballots) > 0 && len(should.Ballots) == 0 && !should.IsAgreement()
 		case "decision/wording-fixed":
 			isListed = isListed || isLate && history.Answer != nil && id == tw.written.id
 		case "decision/would-tell-side":
@@ -344,7 +346,7 @@ func (tw *twins) listedRefusal(code string) string {
 
 	// A side that came only with her is new in every outcome, and so is the attendance of those who came later.
 	if !isListed && !(code == "decision/would-tell-side" && isLate && tw.isOnlyOneOfHerSide()) {
-		tw.t.Fatalf("%s at step %d was refused at step %d with %s, which the rules do not list", tw.mistake, tw.madeAt, tw.mendAt, code)
+		tw.t.Fatalf("%s at step %d was refused at step %d with %s, which the rules do not list", tw.mistake, tw.madeAt, tw.correctAt, code)
 	}
 	return code
 }

@@ -62,7 +62,7 @@ func (s *State) correctableParts(isLate bool, now time.Time) *commandv1.Correcta
 		AnswerDays: isWordingOpen && !hasFinding && !s.hasLeftMeeting(isLate),
 		// Members have read the count by side, and a second one would show the side of the person who was corrected.
 		People: !(isLate && s.ReleasesFiguresBySide()),
-		Result: !hasFinding && !s.isActedOn(isLate),
+		Result: !hasFinding && !s.isActedOn(isLate) && !s.lostStepsToCorrection(),
 	}
 }
 
@@ -75,10 +75,23 @@ func (s *State) hasLeftMeeting(isLate bool) bool {
 	return isLate || !s.confirmationEdits.SentAt.IsZero() || request.Sending != nil && request.Sending.InSession == ""
 }
 
-// isActedOn reports whether the outcome was sent, answered, begun or ended. A day by which it is due is no such step.
+// isActedOn reports whether the outcome was sent, answered, begun or ended.
 func (s *State) isActedOn(isLate bool) bool {
-	isStep := func(a Act) bool { return a.Late && a.Kind != eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE }
-	return slices.ContainsFunc(s.Acts, isStep) || s.hasLeftMeeting(isLate)
+	return slices.ContainsFunc(s.Acts, actsOnOutcome) || s.hasLeftMeeting(isLate)
+}
+
+func actsOnOutcome(a Act) bool {
+	return a.Late && a.Kind != eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE
+}
+
+// lostStepsToCorrection keeps a change of the kind from undoing that people have relied on the outcome.
+func (s *State) lostStepsToCorrection() bool {
+	return slices.ContainsFunc(s.Corrected, func(correction Rewrite) bool {
+		const isLate = true
+		was := correction.Was // it has given up its steps already
+		return correction.restatement != nil && !correction.restatement.KeepsSteps &&
+			(was.isActedOn(isLate) || slices.ContainsFunc(was.CorrectedActs, actsOnOutcome))
+	})
 }
 
 // mayHaveFinding reports whether evaluators can have a finding that exists only while the outcome is a request.
@@ -105,6 +118,8 @@ func (s *State) checkCorrection(
 		return decider.Refuse("decision/stand-in-picks-present")
 	case isRecounted && !s.correctableParts(isLate || room.Over, now).People:
 		return decider.Refuse("decision/count-by-side-read")
+	case isLate && len(s.Ballots) > 0 && len(changed.Ballots) == 0 && !changed.IsAgreement():
+		return decider.Refuse("decision/hands-stay")
 	case diff.wording && !may.Wording:
 		return decider.Refuse("decision/wording-fixed")
 	case diff.kind && !may.Kind:

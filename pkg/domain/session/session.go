@@ -516,6 +516,9 @@ func (s *State) evolveCorrected(e *eventv1.SessionCorrected, f decider.Fact) {
 		AttendanceCorrections: old.AttendanceCorrections, LateChanges: old.LateChanges, MinutesSent: old.MinutesSent,
 	}
 
+	if e.OpenedAt != nil && old.StartsAt.Equal(old.OpenedAt) { // past minutes have no plan of their own
+		s.StartsAt = e.OpenedAt.AsTime()
+	}
 	if e.Place != nil {
 		s.Place = f.SealedText("place", e.Place)
 	}

@@ -30,6 +30,8 @@ func (b Builder) Charter() doc.Block {
 		ballotSecrecy = b.Say("page/ballots-slips")
 	case voteSettings.Secret:
 		ballotSecrecy = b.Say("page/ballots-secret")
+	case b.Decision.ShowOfHands && b.hasOnlyOutcome(): // the notebook does not ask how such a vote was held
+		ballotSecrecy = ""
 	}
 
 	var printedCodeNotes []string

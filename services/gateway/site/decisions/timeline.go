@@ -34,7 +34,9 @@ func (b Builder) timeline(input Input) []timelineStep {
 
 func (b Builder) originSteps(origin *apiv1.DecisionOrigin) (steps []timelineStep) {
 	addsNothing := b.hadNoVote() && origin.GetProposedBy() == "" && b.Date(origin.GetProposedAt()) == b.Date(b.Decision.ClosedAt)
-	if origin.GetProposedAt() != nil && !addsNothing {
+	// An item keeps its day when the day of its past meeting is corrected.
+	isAfterClose := b.Decision.ClosedAt != nil && origin.GetProposedAt().AsTime().After(b.Decision.ClosedAt.AsTime())
+	if origin.GetProposedAt() != nil && !addsNothing && !isAfterClose {
 		steps = append(steps, datedStep(b.Say("page/step-proposed"), b.dateAndAuthor(origin.ProposedAt, origin.ProposedBy)))
 	}
 

@@ -116,6 +116,7 @@ test("The guest has no part in an agreement, and one who leaves was there", asyn
 
   await lead.goto(`${tavolo.base}${meeting.path}?notes`);
   await press(attendance(), "Irene");
+  await sheet().getByRole("radio", { name: "No", exact: true }).check();
   await press(sheet(), "Salva");
   await add("Chi manca e ha avvisato");
   await press(sheet(), "Irene");

@@ -84,7 +84,7 @@ async function look(name) {
   await lead.setViewportSize(laptop);
 }
 
-test("A typo is mended for those who agreed, and the dissenter who left can be named", async () => {
+test("A typo is corrected for those who agreed, and the dissenter who left can be named", async () => {
   await hold("Marta", "Ada", "Bruno", "Enzo");
   await agree(lead, { wording: "Andiamo al lgo." });
   await press(attendance(), "Enzo");

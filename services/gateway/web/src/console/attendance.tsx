@@ -114,7 +114,7 @@ export function AttendanceChips({ book }: { book: Book }) {
   const toggle = (who: string) => {
     const wasThere = present.includes(who) || hasLeft(seatOf(book, who));
     if (book.closed && !shownGuests.has(who) && hasAgreements(book.view)) {
-      opens("presence", { changes: who, presence: wasThere ? "never" : "came" })();
+      opens("presence", { changes: who, presence: "came" })();
     } else if (book.closed && wasThere) never(who);
     else if (!present.includes(who) && shownGuests.has(who)) seat(book, [who]);
     else if (!present.includes(who)) markPresent(book, [who]);

@@ -5,7 +5,8 @@ import { runs } from "../me";
 import type { Here } from "../meeting/here";
 import { isAdopted } from "../parts/outcomelabel";
 import { type Hands, type HandsRoom, handsResult } from "../record/handsresult";
-import type { Key } from "../words";
+import { type Key, t } from "../words";
+import { type OutcomeDraft, isRequest } from "./outcomedraft";
 
 export interface Allowed extends CorrectablePartsJson {
   // The outcome has a page on which to correct it.
@@ -28,6 +29,20 @@ export function resultChange(d: DecisionViewJson, room: HandsRoom, hands: Hands 
   if (!outcome) return "web/change-may-turn";
   if ((outcome === "adopted") === isAdopted(d.summary)) return undefined;
   return outcome === "adopted" ? "web/change-now-passes" : "web/change-now-fails";
+}
+
+// taskLoss says what a change of the result does to the outcome's open tasks.
+export function taskLoss(change: Key): string {
+  if (change === "web/change-now-passes") return "";
+  return t(change === "web/change-now-fails" ? "web/change-drops-tasks" : "web/change-may-drop-tasks");
+}
+
+// lossBy warns of what another kind or way does to an outcome. An outcome whose result is fixed has steps.
+export function lossBy(d: DecisionViewJson, allowed: Allowed, was: OutcomeDraft, is: OutcomeDraft): Key | undefined {
+  const changesKind = isRequest(was) !== isRequest(is) || (was.way === "elsewhere") !== (is.way === "elsewhere");
+  if (changesKind && !allowed.result) return "web/change-drops-steps";
+  if (!was.hands || is.way === "agreement") return undefined;
+  return isAdopted(d.summary) ? "web/change-drops-hands" : "web/change-now-passes";
 }
 
 // isRefused reports whether the server would refuse a correction with this effect.

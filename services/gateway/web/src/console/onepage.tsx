@@ -11,7 +11,7 @@ import { MatterField } from "../sheets/matterfield";
 import { type SheetProps, TakeBack, Wording, useAnswers } from "../sheets/outcome";
 import { own } from "../typed";
 import { t } from "../words";
-import { type Allowed, isRefused, resultChange } from "./correctable";
+import { type Allowed, isRefused, resultChange, taskLoss } from "./correctable";
 import type { OutcomeDraft } from "./outcomedraft";
 
 interface Props extends SheetProps<OutcomeDraft> {
@@ -43,7 +43,8 @@ export function OnePage(props: Props) {
   const asksMatter = way !== "member" && hasMatter(claim);
   const asksHands = way === "agreement" && allowed.people;
   const asksMajority = asksHands && hands && !recorded?.showOfHands && talksUntilAgreed(voting.room.rule);
-  const effect = recorded && isGroups && allowed.people ? resultChange(recorded, voting.room, hands) : undefined;
+  const effect =
+    recorded && way === "agreement" && allowed.people ? resultChange(recorded, voting.room, hands) : undefined;
 
   const check = (): Problems => ({
     ...(!recorded && voting.people.length === 0 && { "sheet-present": { key: "web/sheet-lacks-present" } }),
@@ -99,7 +100,7 @@ export function OnePage(props: Props) {
           {effect && (
             <p class="notice know">
               {t(isRefused(allowed, effect) ? "web/change-result-fixed" : effect)}{" "}
-              {effect === "web/change-now-fails" && allowed.result && props.hasTasks && t("web/change-drops-tasks")}
+              {allowed.result && props.hasTasks && taskLoss(effect)}
             </p>
           )}
         </div>

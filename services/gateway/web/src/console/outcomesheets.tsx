@@ -25,7 +25,7 @@ import { type Key, t } from "../words";
 import { postpone, turnTo } from "./agenda";
 import { AttendanceChips, Everyone, assignable, isMarked, listed } from "./attendance";
 import { type Book, isPast, nextMeetingDay, presentIn } from "./book";
-import { type Allowed, allowedFor } from "./correctable";
+import { type Allowed, allowedFor, lossBy } from "./correctable";
 import { notesId } from "./notes";
 import { OnePage } from "./onepage";
 import {
@@ -98,6 +98,8 @@ export function OutcomeSheet(props: ItemSheetProps) {
   const voting = votingIn(book, recorded ?? replaced);
   const allowed = recorded ? allowedFor(book, recorded) : inNewOutcome;
   const hasTasks = Boolean(recorded && openTasksOf(book.view, recorded).length);
+  const keepsWay = Boolean(book.closed && before?.hands);
+  const loss = recorded && before && lossBy(recorded, allowed, before, draft);
 
   const finish = () => {
     for (const entry of refusedWith(session, tool.retries)) outbox().drop(entry.id);
@@ -139,7 +141,8 @@ export function OutcomeSheet(props: ItemSheetProps) {
     more: (
       <>
         {recorded && <ItemField book={book} id={id} value={itemId} set={setItem} />}
-        <Details book={book} id={id} draft={draft} change={change} allowed={allowed} />
+        <Details book={book} id={id} draft={draft} change={change} allowed={allowed} keepsWay={keepsWay} />
+        <div role="status">{loss && <p class="notice know">{t(loss)}</p>}</div>
       </>
     ),
   };
@@ -157,7 +160,13 @@ export function OutcomeSheet(props: ItemSheetProps) {
       </OnePage>
     );
   }
-  if (draft.way === "member") return <MemberRequestSheet {...common} people={listed(book)} />;
+  if (draft.way === "member") {
+    return (
+      <MemberRequestSheet {...common} people={listed(book)}>
+        {book.closed && preamble}
+      </MemberRequestSheet>
+    );
+  }
   if (draft.way === "elsewhere") {
     return (
       <ElsewhereSheet {...common} present={present} asksFollowed>
@@ -214,16 +223,18 @@ interface DetailsProps {
   draft: OutcomeDraft;
   change: (changed: Partial<OutcomeDraft>) => void;
   allowed: Allowed;
+  // It is a show of hands that members may have read.
+  keepsWay: boolean;
 }
 
-function Details({ book, id, draft, change, allowed }: DetailsProps) {
+function Details({ book, id, draft, change, allowed, keepsWay }: DetailsProps) {
   const { terms, task } = draft;
   const nextMeeting = nextMeetingDay(book);
   const otherWays = ways.filter(([way]) => way !== draft.way);
 
   return (
     <>
-      {allowed.kind && allowed.people && (
+      {allowed.kind && allowed.people && !keepsWay && (
         <p class="over-ways">
           <span>{t("web/way-or")}</span>
           {otherWays.map(([way, says]) => (

@@ -14,7 +14,7 @@ import { Hand } from "../sheets/hand";
 import { own } from "../typed";
 import { type Key, t } from "../words";
 import type { Book } from "./book";
-import { allowedFor, isRefused, resultChange } from "./correctable";
+import { allowedFor, isRefused, resultChange, taskLoss } from "./correctable";
 import { decisionsOf, isClosed, isVote } from "./phase";
 import { correct, hasAttended, leave, seat, seatOf } from "./seating";
 import { type Tool, closeTool } from "./tool";
@@ -163,7 +163,11 @@ function OfPerson({ book, who, name, begins }: PersonProps) {
         <Check id="presence-here" label={t("web/presence-here-now", { who: name })} value={isHere} set={setHere} />
       )}
       <div role="status">
-        {came === false && changed.length > 0 && <p>{t("web/presence-leaves", { who: name })}</p>}
+        {came === false && changed.length > 0 && (
+          <p>
+            {t("web/presence-leaves", { who: name })} {book.closed && t("web/presence-may-show-side")}
+          </p>
+        )}
         {changed.map((d) => (
           <Effect key={d.id} book={book} d={d} says={effectOn(book, d, who, answerFor(d))} />
         ))}
@@ -208,10 +212,9 @@ function InOutcome({ id, d, isFixed, answer, set }: OutcomeProps) {
 
 function Effect({ book, d, says }: { book: Book; d: DecisionViewJson; says: Key | undefined }) {
   if (!says) return null;
-  const dropsTasks = says === "web/change-now-fails" && openTasksOf(book.view, d).length > 0;
   return (
     <p class="notice know">
-      <b>{own(asks(d))}</b> {t(says)} {dropsTasks && t("web/change-drops-tasks")}
+      <b>{own(asks(d))}</b> {t(says)} {openTasksOf(book.view, d).length > 0 && taskLoss(says)}
     </p>
   );
 }

@@ -125,7 +125,7 @@ const hour = 3_600_000; // milliseconds without a break before one is proposed
 
 export const breakDue = (here: Here): boolean => {
   const since = Date.parse(here.view.withoutBreakSince ?? "");
-  return here.open && since > 0 && now() - since >= hour;
+  return here.open && !here.view.session?.writtenLater && since > 0 && now() - since >= hour;
 };
 
 // Signs shows the facilitator that participants did not understand, or that an hour has passed without a break.

@@ -10,7 +10,7 @@ import (
 	. "tavolo/tests/systemtest"
 )
 
-// A reader who keeps what she read before a mend must learn no secret from what she reads after it.
+// A reader who keeps what she read before a correction must learn no secret from what she reads after it.
 
 func handsOn(id string, against ...string) *commandv1.RecordAgreement {
 	return &commandv1.RecordAgreement{
@@ -34,10 +34,10 @@ func presenceIn(id, person string, isPresent bool) *commandv1.CorrectAttendance 
 	return c
 }
 
-// compareMendedBallots holds two shows of hands in which one of the two people is against. The second person is then
+// compareCorrectedBallots holds two shows of hands in which one of the two people is against. The second person is then
 // taken out of one in the meeting, and said to have abstained in the other after the close. Either changes the totals by
 // her ballot.
-func (g *preparedGroup) compareMendedBallots(t *testing.T) {
+func (g *preparedGroup) compareCorrectedBallots(t *testing.T) {
 	early, late, people := exchangeDecisions[0], exchangeDecisions[1], g.people
 	var servers [2]*exchangeServer
 	for i, dissenter := range []string{people[firstPerson], people[secondPerson]} {
@@ -55,7 +55,7 @@ func (g *preparedGroup) compareMendedBallots(t *testing.T) {
 		}
 	}
 
-	compare("before the mends", "evaluator")
+	compare("before the corrections", "evaluator")
 	for _, srv := range servers {
 		srv.asFacilitator(presenceIn(early, people[secondPerson], false),
 			&commandv1.CloseSession{Workspace: exchangeWorkspace, Session: exchangeSession})
@@ -66,11 +66,11 @@ func (g *preparedGroup) compareMendedBallots(t *testing.T) {
 		srv.asFacilitator(abstention)
 		srv.AwaitEntries(srv.Subscribe(`{}`).Token, 3)
 	}
-	compare("after the mends", "evaluator", "public", "association")
+	compare("after the corrections", "evaluator", "public", "association")
 }
 
-// playMends corrects a show of hands during its meeting and after it, for two people who have exchanged their sides.
-func (x *exchange) playMends() {
+// playCorrections corrects a show of hands during its meeting and after it, for two people who have exchanged their sides.
+func (x *exchange) playCorrections() {
 	const hands = exchangeSession + ":mani"
 	alba, bice := x.people[firstPerson], x.people[secondPerson]
 	play := func(sender string, commands ...proto.Message) {
