@@ -275,12 +275,23 @@ func (g *Guard) RequireProposer(ctx context.Context, req *Request, cmd *commandv
 
 	callerID := req.Participant()
 	for _, item := range group.Items {
-		if item.Id == cmd.Item && callerID != "" && item.ProposedBy == callerID {
+		if item.Id == cmd.Item && callerID != "" && slices.Contains(SeatsOf(group, callerID), item.ProposedBy) {
 			return nil
 		}
 	}
 
 	return decider.Refuse("gateway/for-oneself")
+}
+
+// SeatsOf returns a participant's id, and then those of the seats that were merged into hers.
+func SeatsOf(group *apiv1.InitiativeView, participant string) []string {
+	seats := []string{participant}
+	for _, member := range group.GetParticipants() {
+		if member.MergedInto == participant {
+			seats = append(seats, member.Participant)
+		}
+	}
+	return seats
 }
 
 // RequireObjector returns gateway/for-oneself if cmd raises or withdraws an objection for another person, unless the

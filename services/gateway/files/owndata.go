@@ -2,6 +2,7 @@ package files
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -114,12 +115,8 @@ func (fl *Files) collectOwnData(ctx context.Context, reqCtx *access.RequestConte
 		if membership.Participant == "" {
 			continue
 		}
-		if membership.SecretsWithheld && membership.Second != "" { // after a facilitator's merge: only its own seat
-			membership = proto.CloneOf(membership)
-			membership.Participant = membership.Second
-		}
 
-		groupData, err := fl.collectGroupData(ctx, membership, &remainingBytes)
+		groupData, err := fl.collectSeats(ctx, membership, &remainingBytes)
 		if err != nil {
 			return nil, err
 		}
@@ -132,10 +129,38 @@ func (fl *Files) collectOwnData(ctx context.Context, reqCtx *access.RequestConte
 	return data, nil
 }
 
+// collectSeats returns the data of all of a person's merged seats. Of a seat whose secrets this account may not read
+// (docs/rules/admissions.md), it returns what the whole group sees.
+func (fl *Files) collectSeats(ctx context.Context, membership *apiv1.Membership, remainingBytes *int) (owndata.GroupData, error) {
+	group, err := rpc.GetInitiative.Unredacted(audience.ForProgram(ctx), fl.API, &apiv1.GetInitiativeRequest{
+		Workspace: membership.Workspace, Initiative: membership.Initiative, WithoutLists: true, Recent: true,
+	})
+	if err != nil {
+		return owndata.GroupData{}, err
+	}
+
+	own := cmp.Or(membership.Second, membership.Participant)
+	data, err := fl.collectGroupData(ctx, membership, own, remainingBytes)
+	for _, seat := range access.SeatsOf(group, membership.Participant) {
+		if seat == own || err != nil {
+			continue
+		}
+
+		var other owndata.GroupData
+		if other, err = fl.collectGroupData(ctx, membership, seat, remainingBytes); err == nil {
+			if membership.SecretsWithheld || seat != membership.Participant && (membership.SecondWithheld || membership.Second != "") {
+				other.WithholdSecrets()
+			}
+			data.Append(other)
+		}
+	}
+	return data, err
+}
+
 // collectGroupData embeds the documents that the person uploaded as long as they fit into *remainingBytes, and
 // subtracts their size from it.
 func (fl *Files) collectGroupData(
-	ctx context.Context, membership *apiv1.Membership, remainingBytes *int,
+	ctx context.Context, membership *apiv1.Membership, seat string, remainingBytes *int,
 ) (groupData owndata.GroupData, err error) {
 	workspace := membership.Workspace
 	groupData = owndata.GroupData{
@@ -143,7 +168,7 @@ func (fl *Files) collectGroupData(
 	}
 	ctx = audience.ForMembers(ctx, audience.Group{Workspace: workspace, Initiative: membership.Initiative})
 	groupData.Events, err = rpc.PersonalRecord.Unredacted(audience.In(ctx, audience.OwnData), fl.API, &apiv1.OfOneRequest{
-		Workspace: workspace, Initiative: membership.Initiative, Participant: membership.Participant,
+		Workspace: workspace, Initiative: membership.Initiative, Participant: seat,
 	})
 	if err != nil || fl.Documents == nil {
 		return groupData, err
@@ -155,7 +180,7 @@ func (fl *Files) collectGroupData(
 		}
 		added := &eventv1.DocumentAdded{}
 		eventJSON, sessionID := entry.Facts, entry.Id
-		if err := protojson.Unmarshal([]byte(eventJSON), added); err != nil || added.By != membership.Participant {
+		if err := protojson.Unmarshal([]byte(eventJSON), added); err != nil || added.By != seat {
 			continue
 		}
 

@@ -17,19 +17,23 @@ func (d *Data) WithholdSecrets() {
 	d.NotificationChannels, d.Drafts = nil, nil
 
 	for i := range d.Groups {
-		group := &d.Groups[i]
-		var entries []*apiv1.OfOneEntry
-		files := map[int]File{}
-		for index, entry := range group.Events.Entries {
-			if !slices.Contains(sharedEvents, entry.Event) {
-				continue
-			}
-			if file, hasFile := group.Files[index]; hasFile {
-				files[len(entries)] = file
-			}
-			entry.Facts = "{}" // several events repeat the person's side
-			entries = append(entries, entry)
-		}
-		group.Events.Entries, group.Files = entries, files
+		d.Groups[i].WithholdSecrets()
 	}
+}
+
+// WithholdSecrets reduces the data to what the whole group sees.
+func (g *GroupData) WithholdSecrets() {
+	var entries []*apiv1.OfOneEntry
+	files := map[int]File{}
+	for index, entry := range g.Events.Entries {
+		if !slices.Contains(sharedEvents, entry.Event) {
+			continue
+		}
+		if file, hasFile := g.Files[index]; hasFile {
+			files[len(entries)] = file
+		}
+		entry.Facts = "{}" // several events repeat the person's side
+		entries = append(entries, entry)
+	}
+	g.Events.Entries, g.Files = entries, files
 }

@@ -63,6 +63,14 @@ type GroupData struct {
 	Files map[int]File
 }
 
+// Append adds the entries of another seat of the same person. The texts that name her are the same for both.
+func (g *GroupData) Append(other GroupData) {
+	for index, file := range other.Files {
+		g.Files[len(g.Events.Entries)+index] = file
+	}
+	g.Events.Entries = append(g.Events.Entries, other.Events.Entries...)
+}
+
 // File is an uploaded document. Content is empty if including it would make the export too large.
 type File struct {
 	Type    string

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/audience"
 	"tavolo/internal/call/query"
 	"tavolo/internal/sqlq"
 	"tavolo/pkg/bus"
@@ -118,7 +119,8 @@ func getPersonalRecord(
 
 			entry.Texts = answerTexts(entry.agg.Questionnaire, entry.answers, decrypt)
 			for _, text := range entry.texts {
-				entry.Texts = append(entry.Texts, &apiv1.OfOneText{Field: text.Field, Text: decrypt(text)})
+				shown := audience.FinishPassage(decrypt(text)) // in a passage, a hidden name is still a mask
+				entry.Texts = append(entry.Texts, &apiv1.OfOneText{Field: text.Field, Text: shown})
 			}
 			resp.Entries = append(resp.Entries, entry.OfOneEntry)
 		}

@@ -73,7 +73,7 @@ func (q *Queries) getOwnYear(
 		return nil, err
 	}
 
-	resp.Proposals, err = ownProposals(ctx, ws, group.Initiative, items, from, to)
+	resp.Proposals, err = ownProposals(ctx, ws, group, items, from, to)
 	return resp, err
 }
 
@@ -147,20 +147,26 @@ func appendOwnDecisions(own []*apiv1.OwnDecision, decisions []*apiv1.DecisionRol
 	return own
 }
 
+// ownProposals also returns those of other years that still wait for a meeting or an answer.
 func ownProposals(
-	ctx context.Context, ws *store.Workspace, group *initiative.State, items []*aggregate.Aggregate, from, to time.Time,
+	ctx context.Context, ws *store.Workspace, group *aggregate.Aggregate, items []*aggregate.Aggregate, from, to time.Time,
 ) (proposals []*apiv1.OwnProposal, err error) {
-	decisions, err := ws.DecisionsOn(ctx, idsOf(items)...)
-	if err != nil {
+	decisions, decisionsErr := ws.DecisionsOn(ctx, idsOf(items)...)
+	undecided, undecidedErr := ws.UndecidedProposals(ctx, group.ID)
+	admitted, admittedErr := ws.AdmittedItems(ctx, group.ID)
+	if err := cmp.Or(decisionsErr, undecidedErr, admittedErr); err != nil {
 		return nil, err
 	}
+	waiting := idsOf(slices.Concat(undecided, admitted))
 
 	inYear := func(t time.Time) bool { return !t.Before(from) && t.Before(to) }
-	err = ws.Decrypter().In(group).Truncating().Build(ctx, func(decrypt present.Decrypt) {
+	err = ws.Decrypter().In(group.Initiative).Truncating().Build(ctx, func(decrypt present.Decrypt) {
 		proposals = nil // Build calls this function twice
 		for _, proposed := range items {
 			proposal := present.Proposal(proposed, decisions, ws.Now(), decrypt)
-			if inYear(proposed.Item.ProposedAt) || inYear(proposal.At.AsTime()) {
+			label := decision.Label(proposal.Summary.GetLabel())
+			isOpen := slices.Contains(waiting, proposed.ID) || label == decision.LabelUnsent || label == decision.LabelWaiting
+			if isOpen || inYear(proposed.Item.ProposedAt) || inYear(proposal.At.AsTime()) {
 				proposals = append(proposals, proposal)
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"tavolo/internal/markedtext"
 	"tavolo/internal/sqlq"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
@@ -186,4 +187,24 @@ func (w *Workspace) sourceOfReport(
 
 	source.Waits = !meeting.Session.IsReleased()
 	return source, nil
+}
+
+// useTodaysConsents keeps a query about the past from quoting a member who has refused that since.
+func (d *Decrypter) useTodaysConsents(ctx context.Context) error {
+	i := slices.IndexFunc(d.queued, func(text decider.Words) bool { return text.Author() != "" })
+	if i < 0 || d.group == nil || !d.ws.Reader.IsPast() {
+		return nil
+	}
+
+	commit := d.queued[i].Commit
+	found, err := d.queryOrigins(ctx, &peoplev1.SealedWords{Commit: commit})
+	if d.group = nil; err != nil || len(found[commit]) == 0 {
+		return err
+	}
+
+	group, err := d.ws.Current().Get(ctx, aggregate.Initiative, tables.InitiativeID(found[commit][0].ID))
+	if err == nil {
+		d.group = group.Initiative
+	}
+	return err
 }

@@ -127,6 +127,9 @@ func (d *Decrypter) admitQueued() {
 // call.
 func (d *Decrypter) Fetch(ctx context.Context) error {
 	d.reader, d.facts = audience.From(ctx), d.ws.textFacts()
+	if err := d.useTodaysConsents(ctx); err != nil {
+		return err
+	}
 	d.admitQueued()
 	pending := d.encrypted[len(d.decrypted):]
 	if len(pending) == 0 {
