@@ -103,6 +103,9 @@ func LabelOf(summary *feedv1.Summary) decision.Label {
 
 // Label returns the name of a label by itself, as for a filter.
 func Label(lang string, label decision.Label) string {
+	if label == decision.LabelWaiting { // files keep the released Italian, which reads as an order
+		return catalogue.Pages.Say(lang, "page/outcome-waits-answer")
+	}
 	return catalogue.Pages.Say(lang, "outcome/"+string(label))
 }
 
@@ -179,7 +182,7 @@ func (o outcome) labelText() string {
 		return o.say("page/outcome-waits-for", "body", o.Request.Body)
 	case o.label != decision.LabelWaiting:
 	case !o.Request.GetToOtherBody():
-		return o.say("outcome/awaiting_management")
+		return o.say("page/outcome-waits-management")
 	case o.Request.Body != "":
 		return o.say("page/outcome-waits-for", "body", o.Request.Body)
 	}

@@ -167,6 +167,8 @@ func reasonCode(mark *apiv1.RoleMark, summary *feedv1.Summary) string {
 	isRequest := reason == role.NeedsRatification ||
 		reason == role.AdviceGiven && decision.Kind(summary.GetKind()) == decision.KindRequest
 	switch {
+	case mark.Kind == peopletable.Questioned && decision.Label(summary.GetLabel()) == decision.LabelReplaced:
+		return "asked_again"
 	case mark.Kind == peopletable.DidNotVote:
 		return string(role.Absent)
 	case isRequest && summary.GetRequest().GetToOtherBody():

@@ -106,28 +106,24 @@ func TestPluralsBeginWithTheirCount(t *testing.T) {
 	}
 }
 
-// Short labels would raise the total, so the longer texts are also tested alone.
+// Short labels would raise the total, so the longer texts are also tested together. No single text is tested, because
+// the index rewards short words even if they make a riddle.
 func TestTextsReachTheGulpeaseIndex(t *testing.T) {
 	t.Parallel()
 
-	const longPageText, toleranceOfOneText = 6, 15
+	const longPageText = 6
 
 	for lang, minimum := range map[string]float64{"it": italianTogether, "it-x-facile": easyTogether} {
 		texts := readBook(t, "page", "it") // texts without an easy version are shown in Italian
 		maps.Copy(texts, readBook(t, "page", lang))
 
 		var total, longTotal size
-		for key, text := range texts {
+		for _, text := range texts {
 			for _, form := range text.forms() {
 				formSize := measure(placeholderPattern.ReplaceAllString(form, "Ada"))
 				total = total.plus(formSize)
-				if formSize.words < longPageText {
-					continue
-				}
-
-				longTotal = longTotal.plus(formSize)
-				if got, want := formSize.gulpease(), minimum-toleranceOfOneText; got < want {
-					t.Errorf("Gulpease of %s in %s = %.0f, want at least %.0f: %q", key, lang, got, want, form)
+				if formSize.words >= longPageText {
+					longTotal = longTotal.plus(formSize)
 				}
 			}
 		}

@@ -265,9 +265,9 @@ func TestBasisSaysWhoVouchesForAgreements(t *testing.T) {
 	e.operator.ExpectPage("/w/"+DSM+"/report", nil, http.StatusOK, "For 1 of 4 agreements")
 
 	e.devices["Piero"].ExpectPage("/w/"+DSM+"/i/"+Orari+"/roles", nil, http.StatusOK, "The group and its activities",
-		"Decisive in 3 of 4 · Questioned in 1")
+		"Decisive in 3 decisions of 4 · Questioned in 1 decision")
 	e.devices["Piero"].ExpectPage("/w/"+DSM+"/i/"+Orari+"/people/"+e.ids["Piero"]+"/year", nil, http.StatusOK,
-		"Decisive in 3 of 4, questioned in 1")
+		"Decisive in 3 decisions of 4 · Questioned in 1 decision")
 
 	archive := e.operator.ExpectPage("/v1/workspaces/"+DSM+"/export/tavolo-data.zip", nil, http.StatusOK)
 	RecomputeArchive(t, []byte(archive))

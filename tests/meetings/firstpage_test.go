@@ -60,7 +60,7 @@ func TestQuotationsHaveOutcomesAndReadableTotals(t *testing.T) {
 
 	operator.ExpectPage(departmentPage, nil, http.StatusOK, "Rejected</b>; 2 for, 8 against", "Decided</b>; 10 for, 0 against")
 	eva.ExpectPage(departmentPage, nil, http.StatusOK, "Rejected</b>; 2 for, 8 against", "Decided</b></span>", "!10 for",
-		"Decisive in 2 of 2", "<strong>3 of 10</strong> people who came", "<strong>0 of 2 items")
+		"Decisive in 2 decisions of 2", "<strong>3 of 10</strong> people who came", "<strong>0 of 2 items")
 	eva.ExpectPage("/territory", nil, http.StatusOK, rejected, "Decisive in 2 of 2")
 	stranger.ExpectPage(publicPage, nil, http.StatusOK, rejected, "Too few to say", "!Done:", "!of 10", "!Decisive in", "!of 2 items")
 }
@@ -80,7 +80,7 @@ func TestOnlyTheEvaluationsOverviewTellsWhoProposed(t *testing.T) {
 		reader.ExpectPage("/w/"+DSM+"/report", nil, http.StatusOK, "Plan 0", "Who was there", "!Proposed by", "! lost")
 	}
 
-	asMember := []string{"Plan 0", "Decisive in 1 of 1", "!Proposed by", "! lost", "!Who was there", "!Who proposed", "!confirm"}
+	asMember := []string{"Plan 0", "Decisive in 1 decision of 1", "!Proposed by", "! lost", "!Who was there", "!Who proposed", "!confirm"}
 	member.ExpectPage(departmentPage+"?initiative="+Orari, nil, http.StatusOK, asMember...)
 	for _, reader := range []*Browser{operator, eva, member} {
 		reader.ExpectPage(groupAddress+"/roles?year=2026", nil, http.StatusOK, asMember...)
@@ -131,7 +131,7 @@ func TestPublicPageNamesPeersOnlyFromTheThreshold(t *testing.T) {
 		operator, stranger := publicPlans(t, "psw", peers, 10, 10, 10)
 		eva := operator.Evaluator("Eva")
 
-		eva.ExpectPage(departmentPage, nil, http.StatusOK, "No say in 3 of 3", peersDecided, "In 3 decisions")
+		eva.ExpectPage(departmentPage, nil, http.StatusOK, "No say in 3 decisions of 3", peersDecided, "In 3 decisions")
 		eva.ExpectPage("/territory", nil, http.StatusOK, "No say in 3 of 3", peersDecided)
 		for _, reader := range []*Browser{stranger, operator} {
 			reader.ExpectPage(publicPage, nil, http.StatusOK, ">No say<", inPublic, "!10 for, 0")

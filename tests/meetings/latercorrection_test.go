@@ -55,10 +55,10 @@ func TestACorrectionFollowsApprovedMinutesEverywhere(t *testing.T) {
 	begin(nextEvening)
 	e.send(marta, &commandv1.AdoptMinutes{Workspace: DSM, Session: notedSession, InSession: nextEvening})
 	marta.ExpectPage(decision+"/change", nil, http.StatusOK, "Add a correction")
-	mino.ExpectPage(decision+"/change", nil, http.StatusOK, "Ask the facilitator", "!Add a correction")
-	mino.ExpectPage(minutes, nil, http.StatusOK, "Ask the facilitator", "!Add a correction")
+	mino.ExpectPage(decision+"/change", nil, http.StatusOK, "what else you can do", "!Add a correction")
+	mino.ExpectPage(minutes, nil, http.StatusOK, "Is something wrong?", "!Add a correction")
 	mino.ExpectPage(decision, nil, http.StatusOK, "!later note")
-	mino.ExpectPage(form, correction("Sono 10.", ""), http.StatusForbidden, "Ask the facilitator")
+	mino.ExpectPage(form, correction("Sono 10.", ""), http.StatusForbidden, "Tell the facilitator")
 
 	const text = "Sono 160 euro, dice Olga Verdi.\r\nPaga Ada, in via Mino."
 	marta.ExpectPage(form, correction("Piero dice 160.", "Piero"), http.StatusUnprocessableEntity, "be quoted", "Piero dice 160.")

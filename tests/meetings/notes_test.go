@@ -32,8 +32,10 @@ type notedMeeting struct {
 	sequence uint64
 }
 
+func notedOptions() node.Options { return node.Options{Limits: WithoutRateLimits()} }
+
 func openNotedMeeting(t *testing.T) *notedMeeting {
-	e := announceNotedMeeting(t, node.Options{Limits: WithoutRateLimits()}, nil)
+	e := announceNotedMeeting(t, notedOptions(), nil)
 	e.send(e.devices["Marta"], &commandv1.OpenSession{Workspace: DSM, Session: notedSession}, e.everyone(notedSession))
 	return e
 }

@@ -87,7 +87,7 @@ func TestPeopleTable_MarksNoDenialAmongFew(t *testing.T) {
 	e.openNextMeeting(2)
 
 	e.operator.Evaluator("Eva").ExpectPage("/w/"+DSM+"/audit/people?initiative="+Orari, nil, http.StatusOK,
-		"Decisive in 1 of 1", "1 more decision has no mark.")
+		"Decisive in 1 of 1", "1 more decision is not shown here.")
 }
 
 func TestEvaluatorsPagesNameNoProposer(t *testing.T) {

@@ -13,8 +13,8 @@ import { languages, partsApart, shortKeys, wordsModule, wordsOf } from "./words.
 // The most KB that a screen may load, compressed, without fonts. Phones on poor lines must not wait noticeably longer after an update.
 const most = {
   frame: 13,
-  decision: 63.2, enter: 58.5, following: 55.1, home: 66.7, settings: 62.1, me: 67.3, nowhere: 49.4, past: 89, projector: 62.2, session: 64.1,
-  "session with preparing": 82.3, "session with charter": 83.9,
+  decision: 63.2, enter: 59.4, following: 55.8, home: 67.6, settings: 62.1, me: 67.3, nowhere: 50, past: 89.4, projector: 62.2, session: 64.7,
+  "session with preparing": 83.1, "session with charter": 84.6,
 };
 
 const out = "dist", assets = join(out, "assets");

@@ -304,7 +304,7 @@ async function phones(group) {
   await showPower(notebook);
   await call("SessionService/CloseSession", { session });
   const profile = await show("Ada", "/me");
-  await profile.locator(".own-year").waitFor();
+  await profile.locator(".summary-list > div").nth(3).waitFor();
   await shoot(profile, "me-phone");
 }
 

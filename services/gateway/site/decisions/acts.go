@@ -25,6 +25,7 @@ var (
 	actionDisputeMinutes = forms.DeclareAct("contest", forms.TextKeys{
 		Title: "page/do-contest", Explanation: "page/do-contest-what", TextLabel: "page/do-contest-text",
 		Button: "page/do-contest-yes", IfEmpty: "page/lacks-wrong",
+		Readers: "page/who-reads-dispute",
 	})
 	actionProposeSettlement = forms.DeclareAct("settle", forms.TextKeys{
 		Title: "page/do-settle", Explanation: "page/do-settle-what", TextLabel: "page/do-settle-text",
@@ -36,12 +37,14 @@ var (
 	actionDeclineSettlement = forms.DeclareAct("decline", forms.TextKeys{
 		Title: "page/do-decline", TextLabel: "page/do-decline-text", Button: "page/do-decline-yes",
 		IfEmpty: "page/lacks-wrong",
+		Readers: "page/who-reads-dispute",
 	})
 	actionWithdrawDispute = forms.DeclareAct("take-back", forms.TextKeys{
 		Title: "page/do-take-back", Explanation: "page/do-take-back-what", Button: "page/do-take-back-yes",
 	})
 	actionClaimMiscount = forms.DeclareAct("claim", forms.TextKeys{
 		Title: "page/do-claim", Explanation: "page/do-claim-what", Button: "page/do-claim-yes",
+		Readers: "page/who-reads-claim",
 	})
 	actionAcceptMiscountClaim = forms.DeclareAct("claim-right", forms.TextKeys{
 		Title: "page/do-confirm", Explanation: "page/do-confirm-what", Button: "page/do-confirm-yes",
@@ -103,7 +106,8 @@ func insteadOfDispute(
 	loc doc.Locale, reader forms.Viewer, decision *apiv1.DecisionView, group *apiv1.InitiativeView,
 ) []doc.Block {
 	if !reader.Facilitates {
-		return []doc.Block{loc.Paragraph("page/notes-mistake")}
+		others := loc.Link("page/wrong-instead", doc.SessionAddress(reader.Workspace, doc.SessionOf(decision.Id))+"/minutes/wrong")
+		return []doc.Block{{Link: &others}}
 	}
 
 	meeting := doc.SessionOf(decision.Id)

@@ -59,8 +59,9 @@ type BallotForm struct {
 	Open bool
 	// Status is a sentence that says whether a vote is recorded, and which.
 	Status string
-	// Notes explain how to fill in the ballot, and who will be able to see the vote.
-	Notes []string
+	// Notes explain how to fill in the ballot.
+	Notes   []string
+	Readers *doc.Readers
 	// Command is the UUID in the form's hidden field "command". It ensures that a form sent twice counts once.
 	Command string
 	// Secret is true for a secret vote. The form submits both, so that ballotRetryPage can say who will see the vote.
@@ -189,7 +190,7 @@ func newBallotForm(people doc.People, input BallotInput, ownBallot *apiv1.OwnBal
 		return form
 	}
 	form.Command = input.NewCommandID()
-	form.Notes = ballotHints(people.Locale, decision)
+	form.Notes, form.Readers = ballotHints(people.Locale, decision), ballotReaders(people.Locale, decision)
 	form.Secret, form.FewCanVote = decision.Charter.GetBoxed(), decision.GetBox().GetFewCanVote()
 
 	if len(decision.Options) > 0 {
@@ -255,28 +256,33 @@ func ballotHints(loc doc.Locale, decision *apiv1.DecisionView) (hints []string) 
 			hints = append(hints, loc.Say("page/mark-order"))
 		}
 	}
+	if decision.Charter.GetBoxed() {
+		hints = append(hints, loc.Say("page/secret-limit"))
+	}
+	return hints
+}
 
+func ballotReaders(loc doc.Locale, decision *apiv1.DecisionView) *doc.Readers {
 	switch {
 	case decision.Charter.GetBoxed():
-		promise := "page/who-reads-secret-ballot"
-		if decision.GetBox().GetFewCanVote() {
-			promise = "page/few-may-guess"
-		}
-		hints = append(hints, loc.Say(promise), loc.Say("page/secret-limit"))
-		if len(decision.PaperCodes) > 0 {
-			hints = append(hints, loc.Say("page/secret-codes"))
-		}
 	case usesConsentRule(decision):
-		hints = append(hints, loc.Say("page/objection-who-sees"))
+		return doc.Named(loc.Say("page/who-reads-objection"))
 	default:
-		hints = append(hints, loc.Say("page/who-reads-open-ballot"))
-	}
-	// Warn that an earlier vote had almost the same voters, so comparing the results could expose a ballot.
-	if len(decision.Comparable) > 0 {
-		hints = append(hints, loc.Say("page/comparable"))
+		return doc.Named(loc.Say("page/who-reads-open-ballot"))
 	}
 
-	return hints
+	sentences := []string{loc.Say("page/who-reads-secret-ballot")}
+	if decision.GetBox().GetFewCanVote() {
+		sentences[0] = loc.Say("page/few-may-guess")
+	}
+	if len(decision.PaperCodes) > 0 {
+		sentences = append(sentences, loc.Say("page/secret-codes"))
+	}
+	// An earlier vote had almost the same voters, so comparing the results could expose a ballot.
+	if len(decision.Comparable) > 0 {
+		sentences = append(sentences, loc.Say("page/comparable"))
+	}
+	return doc.Private(sentences...)
 }
 
 func hasVoted(ballot *apiv1.OwnBallot) bool {
@@ -323,7 +329,7 @@ func ballotRetryPage(loc doc.Locale, workspace, decisionID string, sent Submitte
 	form := BallotForm{
 		Participant: sent.Participant, Open: true, Title: loc.Say("page/not-sent-choice"), Command: sent.FormID,
 		Consent: usesConsent, Round: parseConsentRound(sent.ConsentRound), Button: loc.Say("page/send-again"),
-		Secret: sent.Secret, FewCanVote: sent.FewCanVote, Notes: ballotHints(loc, minimalDecision),
+		Secret: sent.Secret, FewCanVote: sent.FewCanVote, Readers: ballotReaders(loc, minimalDecision),
 	}
 	for _, value := range choiceValues {
 		form.Choices = append(form.Choices, Choice{

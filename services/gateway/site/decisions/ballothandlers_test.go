@@ -30,9 +30,9 @@ func TestSlipWarnsThatObjectionsAppearAtOnce(t *testing.T) {
 			Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: method}}})
 
 		for lang, note := range map[string]string{
-			"it":          "Un&#39;obiezione la leggono subito tutti, con nome e motivo.",
-			"it-x-facile": "tutti leggono subito il tuo nome e il motivo",
-			"en":          "Everyone sees an objection straight away, with your name and reason.",
+			"it":          "tutto il gruppo legge subito il tuo nome e il tuo motivo",
+			"it-x-facile": "il gruppo legge subito il tuo nome e il motivo",
+			"en":          "the whole group reads your name and your reason at once",
 		} {
 			body := server.Get(BallotPage+"?lang="+lang, Ada...).Body
 			note, confirm := strings.Index(body, note), strings.Index(body, `type="submit"`)
@@ -205,7 +205,7 @@ func TestBlindVoteShowsAFormOnlyWithoutAPaper(t *testing.T) {
 	}{
 		{false, false, "The box is still locked"},
 		{true, true, "on the device that took it"},
-		{true, false, "anyone who controls the server could look"},
+		{true, false, "the person who runs the server could read the votes"},
 	} {
 		server := StartVoting(t)
 		Return(server, query.GetDecision, &apiv1.DecisionView{
@@ -248,8 +248,9 @@ func expectOnEveryBallot(t *testing.T, box *apiv1.BoxView, wanted, unwanted stri
 	Return(server, query.GetDecision, &apiv1.DecisionView{
 		Id: "orari:s:d", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN, Charter: &eventv1.Charter{Boxed: true}, Box: box,
 	})
+	afterLead := func(loc doc.Locale, key string) string { return html.EscapeString(doc.Private(loc.Say(key)).Rest) }
 	page := server.Get(BallotPage, Ada...).WantOK()
-	page.WantBody(html.EscapeString(doc.Locale("it").Say(wanted)))
+	page.WantBody(afterLead("it", wanted))
 	Refuse(server, query.GetDecision, "bus/unavailable", "service", "views")
 
 	hiddenField := regexp.MustCompile(`type="hidden" name="(\w+)" value="([^"]*)"`)
@@ -260,8 +261,8 @@ func expectOnEveryBallot(t *testing.T, box *apiv1.BoxView, wanted, unwanted stri
 		}
 
 		page = cast(server, form, "Accept-Language", "en").WantStatus(http.StatusServiceUnavailable)
-		page.WantBody(html.EscapeString(doc.Locale("en").Say(wanted)))
-		page.WantBodyWithout(html.EscapeString(doc.Locale("en").Say(unwanted)))
-		page.WantBodyWithout(html.EscapeString(doc.Locale("en").Say("page/who-reads-open-ballot")))
+		page.WantBody(afterLead("en", wanted))
+		page.WantBodyWithout(afterLead("en", unwanted))
+		page.WantBodyWithout(afterLead("en", "page/who-reads-open-ballot"))
 	}
 }

@@ -158,7 +158,9 @@ func (b Builder) stateSummary() string {
 	}
 
 	text := words.SentencesIn(string(b.Locale))
-	if key := labelExplanationKeys[b.label()]; key != "" {
+	if b.wasAskedAgain() {
+		text += " " + b.Say("page/part-they-asked_again")
+	} else if key := labelExplanationKeys[b.label()]; key != "" {
 		text += " " + b.Say(key)
 	}
 	if until := b.Decision.Summary.GetUntil(); b.label() == decision.LabelVoting && until != "" {
@@ -204,7 +206,7 @@ func (b Builder) sidePanelRoles(readerID string) (roles []sidePanelRole) {
 			judgement := b.Roles[i]
 			role := sidePanelRole{Label: b.Say(labelKey), Reason: doc.Plain(b.roleReason(judgement))}
 			if judgement.Role != "other" { // the word explains nothing, and its reason says what happened
-				role.Role = b.RoleIn(b.Decision.Summary, judgement.Role)
+				role.Role = b.roleWord(judgement)
 			}
 			roles = append(roles, role)
 		}

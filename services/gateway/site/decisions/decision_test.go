@@ -110,17 +110,9 @@ func TestRoles_OmitPeopleWhoHadLeftTheGroup(t *testing.T) {
 		input.Roles = append(input.Roles, &apiv1.Judgement{Participant: name, Role: "none", Reason: "silent"})
 	}
 
-	var listed doc.Document
-	for _, judgement := range newBuilder("it", input).ListedRoles() {
-		listed.Add(doc.Note(judgement.Participant))
-	}
-
-	for what, page := range map[string]doc.Document{
-		"minutes": listed, "reasons": roleExplanationsPage("it", input, nil),
-	} {
-		doctest.WantTexts(t, what, doctest.Markdown(t, page), "Dopo")
-		doctest.WantNoTexts(t, what, doctest.Markdown(t, page), "Prima")
-	}
+	page := doctest.Markdown(t, roleExplanationsPage("it", input, nil))
+	doctest.WantTexts(t, "reasons", page, "Dopo")
+	doctest.WantNoTexts(t, "reasons", page, "Prima")
 }
 
 func TestDecisionMatchesTheGoldenFile(t *testing.T) {

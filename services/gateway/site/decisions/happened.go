@@ -200,8 +200,8 @@ type happenedPage struct {
 	FirstDay, Today string
 	Cards           []cardFields
 	// Names suggests who may have stopped it.
-	Names          []string
-	ReasonMayLeave bool
+	Names   []string
+	Readers *doc.Readers
 }
 
 type cardFields struct {
@@ -226,7 +226,10 @@ func (f happenedForm) page(formID, problem string) happenedPage {
 		Title: f.Say("page/happened"), Wording: f.title(), Problem: problem, Command: formID,
 		AnswerSequence: view.Request.GetAnswerSequence(),
 		FirstDay:       italy.Day(view.ClosedAt.AsTime()), Today: f.today, Names: []string{f.Say("page/step-management")},
-		ReasonMayLeave: f.viewer.Facilitates,
+		Readers: doc.Named(f.Say("page/who-reads-named")),
+	}
+	if f.viewer.Facilitates {
+		page.Readers = doc.Named(f.Say("page/who-reads-leaving"))
 	}
 	if words := f.Words(); page.AnswerSequence != 0 {
 		words.Whose = outcometext.Answer(string(f.Locale), view.Summary.Request.GetAnswer())

@@ -5,9 +5,11 @@ import (
 	"strings"
 
 	"tavolo/internal/requeststage"
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/site/doc"
 )
@@ -42,9 +44,9 @@ func (b Builder) GroupRoles(readerID string) []doc.Block {
 	return []doc.Block{b.Note("page/users-what"), b.roleTable(b.Say("page/roles-caption"), rows)}
 }
 
-// ListedRoles returns the roles of the sides, and then those of the people.
-func (b Builder) ListedRoles() []*apiv1.Judgement {
-	return slices.DeleteFunc(rolesInDisplayOrder(b.Roles), b.isFormerMemberWithoutRole)
+// RolesOfSides leaves out single people, because a person with the same reason as one side belongs to that side.
+func (b Builder) RolesOfSides() []*apiv1.Judgement {
+	return slices.DeleteFunc(rolesInDisplayOrder(b.Roles), func(j *apiv1.Judgement) bool { return j.Participant != "" })
 }
 
 // isFormerMemberWithoutRole reports whether a person had no role in the decision and had left the group before voting
@@ -63,7 +65,25 @@ func (b Builder) roleTable(caption string, rows [][]doc.Line) doc.Block {
 }
 
 func (b Builder) roleRow(who doc.Line, judgement *apiv1.Judgement) []doc.Line {
-	return []doc.Line{who, b.RoleIn(b.Decision.Summary, judgement.Role), doc.Plain(b.RoleReason(judgement))}
+	return []doc.Line{who, b.roleWord(judgement), doc.Plain(b.RoleReason(judgement))}
+}
+
+// wasAskedAgain reports whether a member denied the agreement, and a later meeting agreed anew. The record calls that
+// replaced, although the words may be the same.
+func (b Builder) wasAskedAgain() bool {
+	inLaterMeeting := func(step *apiv1.ActView) bool {
+		act := step.GetAct()
+		return act.GetKind() == eventv1.ActKind_ACT_KIND_REVERSED && act.ByElectorate &&
+			act.InSession != "" && act.InSession != doc.SessionOf(b.Decision.Id)
+	}
+	return b.label() == decision.LabelReplaced && slices.ContainsFunc(b.Decision.Acts, inLaterMeeting)
+}
+
+func (b Builder) roleWord(judgement *apiv1.Judgement) doc.Line {
+	if b.wasAskedAgain() {
+		return doc.Strong(b.MarkWord(string(decision.LabelQuestioned)))
+	}
+	return b.RoleIn(b.Decision.Summary, judgement.Role)
 }
 
 // isOwnAbsence reports whether the reader had no role because they missed the meeting. The rules have one reason for
@@ -75,6 +95,9 @@ func (b Builder) isOwnAbsence(judgement *apiv1.Judgement) bool {
 func (b Builder) roleReason(judgement *apiv1.Judgement) string {
 	if b.isOwnAbsence(judgement) {
 		return b.ownAbsence
+	}
+	if b.wasAskedAgain() {
+		return b.Say("page/part-they-asked_again")
 	}
 
 	text := b.Say("reason/" + judgement.Reason)
@@ -88,6 +111,10 @@ func (b Builder) roleReason(judgement *apiv1.Judgement) string {
 // role, it also gives the role at the time of the vote.
 func (b Builder) RoleReason(judgement *apiv1.Judgement) string {
 	text := b.roleReason(judgement)
+	if b.wasAskedAgain() {
+		return text
+	}
+
 	for _, circumstance := range role.Observations(judgement.Flags, judgement.CanStop) {
 		// Citations keep this flag on what is no longer to be done, and so cannot be late.
 		if circumstance != "not_implemented" || requeststage.Of(b.Decision.GetSummary()).IsToBeDone() {

@@ -15,8 +15,7 @@ import (
 // This file asks members whether an outcome was really done.
 
 type seenQuestion struct {
-	// Note says who reads the answer.
-	Note       string
+	Readers    *doc.Readers
 	HasVouched bool
 	// Others are the members for whom a facilitator can answer.
 	Others []forms.Option
@@ -31,9 +30,9 @@ func (b Builder) seenQuestion(input Input) *seenQuestion {
 	}
 
 	vouched := witnesses(view)
-	question := &seenQuestion{Note: b.Say("page/do-seen-what"), HasVouched: slices.Contains(vouched, input.Me)}
+	question := &seenQuestion{Readers: doc.Named(b.Say("page/do-seen-what")), HasVouched: slices.Contains(vouched, input.Me)}
 	if view.FewCanDoubt {
-		question.Note = b.Say("page/do-seen-few")
+		question.Readers = doc.Named(b.Say("page/do-seen-few"))
 	}
 
 	for _, member := range doc.Members(input.Initiative.GetParticipants()) {

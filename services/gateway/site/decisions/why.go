@@ -107,7 +107,7 @@ func roleExplanationsPage(loc doc.Locale, input Input, explanations []*apiv1.Why
 		query := url.Values{"who": {roleHolderID(judgement)}}
 		address := decisionPath(input.Workspace, b.Decision.Id) + "/why?" + query.Encode()
 		link := doc.Line{{Text: b.Subject(judgement), Href: address}}
-		roleLinks = append(roleLinks, link.Add(": ", b.RoleIn(b.Decision.Summary, judgement.Role)...))
+		roleLinks = append(roleLinks, link.Add(": ", b.roleWord(judgement)...))
 	}
 	page.Add(loc.Section("everyone", headingKey, loc.BulletsOr(roleLinks, "page/no-roles-yet")))
 
@@ -122,7 +122,7 @@ func roleExplanationsPage(loc doc.Locale, input Input, explanations []*apiv1.Why
 func (b Builder) roleExplanation(response *apiv1.WhyResponse) []doc.Block {
 	assignedRole := response.Judgement
 	blocks := []doc.Block{
-		{Para: &doc.Para{Line: b.RoleIn(b.Decision.Summary, assignedRole.Role), Class: "lead"}},
+		{Para: &doc.Para{Line: b.roleWord(assignedRole), Class: "lead"}},
 		doc.Paragraph(doc.Plain(b.RoleReason(assignedRole))),
 	}
 	if source := response.StandingRule.GetSource(); source != "" {

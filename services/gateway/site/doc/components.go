@@ -31,6 +31,8 @@ type Row struct {
 	// Note is shown next to the status badge, and Aside at the end of the row. Lines are shown below the badge.
 	Note, Aside string
 	Lines       []string
+	// Readers says who reads what a member enters where the row leads.
+	Readers *Readers
 }
 
 // CalendarIcon is a date shown as a small calendar icon: the day of the month and the abbreviated month.

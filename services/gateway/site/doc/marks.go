@@ -39,14 +39,23 @@ type Counted interface {
 }
 
 // Counts returns texts such as "Decisive in 1 of 4" and "Absent from 3". Only the first has the total.
-func Counts[T Counted](l Locale, counts []T) (texts []string) {
+func Counts[T Counted](l Locale, counts []T) []string {
+	return countsAs(l, counts, func(n uint32) any { return n })
+}
+
+// CountsOfDecisions is Counts with the noun, as in "Decisive in 1 decision of 4", for places without a column's heading.
+func CountsOfDecisions[T Counted](l Locale, counts []T) []string {
+	return countsAs(l, counts, func(n uint32) any { return l.Say("page/n-decisions", "n", n) })
+}
+
+func countsAs[T Counted](l Locale, counts []T, number func(uint32) any) (texts []string) {
 	var all uint32
 	for _, count := range counts {
 		key := "page/marks-count"
 		if count.GetKind() == "absent" {
 			key = "page/count-absent"
 		}
-		texts = append(texts, l.Say(key, "word", l.MarkWord(count.GetKind()), "n", count.GetDecisions()))
+		texts = append(texts, l.Say(key, "word", l.MarkWord(count.GetKind()), "n", number(count.GetDecisions())))
 		all += count.GetDecisions()
 	}
 

@@ -69,6 +69,8 @@ type Form struct {
 	Accepts, Action string
 	// Details are additional input fields, which are shown last, above the submit button.
 	Details []ExtraField
+	// Readers is nil for a form that takes no words, ballot or consent of a member.
+	Readers *doc.Readers
 	// Primary gives this form the filled button of a page with several forms.
 	Primary bool
 	// Folded shows only the title until the user opens the form.
@@ -145,6 +147,8 @@ type TextKeys struct {
 	TextLabel, TextHint, IfEmpty string
 	// TimeLabel describes the field for date and time.
 	TimeLabel string
+	// Readers says who reads a member's entry with her name.
+	Readers string
 }
 
 // textKeysByAction contains the translation keys of all actions registered with DeclareAct, by action name.
@@ -209,6 +213,9 @@ func (r Viewer) Form(loc doc.Locale, action, subject, quote, initialValue string
 	}
 	if textKeys.Explanation != "" {
 		form.Explanation = loc.Say(textKeys.Explanation)
+	}
+	if textKeys.Readers != "" {
+		form.Readers = doc.Named(loc.Say(textKeys.Readers))
 	}
 
 	submitted := r.RejectedInput

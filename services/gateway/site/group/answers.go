@@ -17,6 +17,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -76,9 +77,12 @@ func (p answersPage) Render(w io.Writer, frame doc.Frame) error {
 }
 
 func buildAnswersPage(req groupRequest) (doc.Page, error) {
-	year := req.requestedPage().Year
-	if thisYear := uint32(req.now.In(doc.Rome).Year()); year == 0 || year > thisYear {
-		year = thisYear
+	year := min(req.requestedPage().Year, uint32(req.now.In(doc.Rome).Year()))
+	if year == 0 {
+		var err error
+		if year, err = site.LatestYear(req.http, req.groupID); err != nil {
+			return nil, err
+		}
 	}
 
 	// pageRoute has checked that the caller may read the group. The page leaves it, so its texts lose their names.

@@ -18,6 +18,7 @@ import (
 var actionProposeItem = forms.DeclareAct("item-propose", forms.TextKeys{
 	Title: "page/group-propose", TextLabel: "page/propose-text", TextHint: "page/propose-hint", Button: "page/propose-send",
 	IfEmpty: "page/propose-missing",
+	Readers: "page/who-reads-item",
 })
 
 // itemStatusByPhase has the status badge for each phase of an agenda item. Each Text is a catalogue key that still has

@@ -17,6 +17,7 @@ var (
 	actionSaveTask = forms.DeclareAct("task-write", forms.TextKeys{
 		Title: "page/task-write", TextLabel: "page/task-text", TextHint: "page/task-text-hint", Button: "page/task-save",
 		IfEmpty: "page/task-missing",
+		Readers: "page/who-reads-named",
 	})
 	actionTakeTask     = declareButtonAction("task-take", "page/task-take")
 	actionFinishTask   = declareButtonAction("task-done", "page/task-done")

@@ -18,8 +18,9 @@ import (
 
 // actionReportMissingDecision reports a decision that is missing from Tavolo's event log ("unlogged").
 var actionReportMissingDecision = forms.DeclareAct("unlogged-report", forms.TextKeys{
-	Title: "page/unlogged-report", TextLabel: "page/unlogged-text", TextHint: "page/unlogged-text-hint",
+	Title: "page/unlogged-report", TextLabel: "page/unlogged-text",
 	Button: "page/unlogged-send", IfEmpty: "page/unlogged-missing",
+	Readers: "page/who-reads-leaving",
 })
 
 func buildMissingDecisionReports(req groupRequest) (doc.Page, error) {

@@ -19,6 +19,7 @@ import (
 type SurveyPage struct {
 	Kind, Title, Problem, Command string
 	Notes                         []string
+	Readers                       *doc.Readers
 	// Question is the text of the current question, and Field is the name of its form field.
 	Question, Field string
 	// Options has a button for each possible answer to the current question.
@@ -88,7 +89,7 @@ func parseAnswers(form url.Values) *commandv1.SubmitInfluence {
 // would be the same without them ("same"). done is true if form answers all three.
 func questionPage(loc doc.Locale, title string, form url.Values) (page SurveyPage, done bool) {
 	answers := parseAnswers(form)
-	page = SurveyPage{Kind: loc.Say("page/influence"), Title: title, Notes: []string{loc.Say("page/influence-who-reads")}}
+	page = SurveyPage{Kind: loc.Say("page/influence"), Title: title, Readers: doc.Private(loc.Say("page/influence-who-reads"))}
 
 	enumOptions := func(enum protoreflect.Enum) (options []forms.Option) {
 		values := enum.Descriptor().Values()

@@ -16,8 +16,9 @@ import (
 
 // actionWriteInAdvance is the form action with which a member comments on an agenda item before it is discussed.
 var actionWriteInAdvance = forms.DeclareAct("write-beforehand", forms.TextKeys{
-	Title: "page/beforehand-write", TextLabel: "page/beforehand-text", TextHint: "page/beforehand-readers",
+	Title: "page/beforehand-write", TextLabel: "page/beforehand-text",
 	Button: "page/beforehand-send", IfEmpty: "page/lacks-text",
+	Readers: "page/who-reads-words",
 })
 
 // loadAdvanceFormPage returns the page on which a member writes a statement on an agenda item before the meeting

@@ -19,6 +19,7 @@ var (
 	actionCorrectWords = forms.DeclareAct("correct", forms.TextKeys{
 		Title: "page/do-correct", Explanation: "page/do-correct-what", TextLabel: "page/do-correct-text",
 		Button: "page/do-correct-yes", IfEmpty: "page/lacks-text",
+		Readers: "page/who-reads-words",
 	})
 	actionWithdrawWords = forms.DeclareLastingAct("withdraw", forms.TextKeys{
 		Title: "page/do-withdraw", Explanation: "page/do-withdraw-what", Button: "page/do-withdraw-yes",

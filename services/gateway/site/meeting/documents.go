@@ -23,6 +23,7 @@ var (
 	actionAddDocument = forms.DeclareAct("document-add", forms.TextKeys{
 		Title: "page/document-add", TextLabel: "page/document-title", Button: "page/document-add-yes",
 		IfEmpty: "page/lacks-text",
+		Readers: "page/who-reads-document",
 	})
 	actionWithdrawDocument = forms.DeclareLastingAct("document-withdraw", forms.TextKeys{
 		Title: "page/document-withdraw", Explanation: "page/document-withdraw-what", Button: "page/document-withdraw-yes",

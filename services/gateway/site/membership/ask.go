@@ -33,6 +33,7 @@ type askPage struct {
 	Name            *forms.Field
 	Questions       []radioGroup
 	Checkboxes      []forms.Option
+	Readers         *doc.Readers
 	// Warning says what cannot be undone, and makes the button red.
 	Warning string
 	// ButtonIfLeaving replaces Button while the choice "leave" is selected.
@@ -48,12 +49,17 @@ type askPage struct {
 // radioGroup is a question with its common choices as cards. The side also has Others, which appear on demand.
 type radioGroup struct {
 	Name, Legend string
-	// Lead stands above the choices, and Note below them.
-	Lead, Note      string
-	InRow           bool
-	Choices, Others []forms.Option
-	IsOther         bool
-	Employed        *bool
+	// Lead and Points stand above the choices, and Note below them.
+	Lead, Note string
+	Points     []string
+	// Readers stands above the choices if they are InRow, and else below them.
+	Readers *doc.Readers
+	// FoldTitle opens FoldText, which has the rarer risks.
+	FoldTitle, FoldText string
+	InRow               bool
+	Choices, Others     []forms.Option
+	IsOther             bool
+	Employed            *bool
 }
 
 func (g radioGroup) IsEmployed() bool { return g.Employed != nil && *g.Employed }
@@ -85,9 +91,18 @@ func (q question) radioGroup(loc doc.Locale, value string) radioGroup {
 	value, employed := strings.CutSuffix(value, employedSuffix)
 	switch q.code {
 	case sideQuestion.code:
-		group.Employed, group.IsOther, group.Note = &employed, value == otherSide, loc.Say("page/who-reads-side")
+		group.Employed, group.IsOther = &employed, value == otherSide
+		group.Lead, group.Readers = loc.Say("page/side-why"), doc.Private(loc.Say("page/who-reads-side"))
+		group.FoldTitle, group.FoldText = loc.Say("page/side-guess"), loc.Say("page/side-guess-how")
 	case researchQuestion.code:
 		group.Lead, group.Note, group.InRow = loc.Say("page/research-what"), loc.Say("page/research-free"), true
+		for _, key := range []string{"page/research-side", "page/research-came", "page/research-spoke", "page/research-role"} {
+			group.Points = append(group.Points, loc.Say(key))
+		}
+		group.Readers = doc.Private(loc.Say("page/who-reads-research"))
+		group.FoldTitle, group.FoldText = loc.Say("page/research-if-no"), loc.Say("page/research-if-no-what")
+	case minutesQuestion.code:
+		group.Readers = doc.Named(loc.Say("page/who-reads-minutes"))
 	}
 
 	for _, c := range q.choices {

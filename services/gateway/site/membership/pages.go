@@ -81,7 +81,9 @@ func membershipEndBlocks(loc doc.Locale, ending *apiv1.MembershipEndView) []doc.
 
 // membershipEndPage builds the page that tells a former member that their membership has ended. ending is nil if the
 // event log does not record how it ended.
-func membershipEndPage(loc doc.Locale, group *apiv1.InitiativeView, ending *apiv1.MembershipEndView) doc.Document {
+func membershipEndPage(
+	loc doc.Locale, workspace string, group *apiv1.InitiativeView, ending *apiv1.MembershipEndView,
+) doc.Document {
 	page := doc.Document{Kind: group.Initiative.GetTitle(), Title: loc.Plain("page/membership-ended")}
 	switch {
 	case ending.GetEnd() == eventv1.MembershipEnd_MEMBERSHIP_END_LEFT:
@@ -92,7 +94,10 @@ func membershipEndPage(loc doc.Locale, group *apiv1.InitiativeView, ending *apiv
 
 	page.Add(
 		loc.Paragraph("page/membership-stays"),
-		doc.Bullets([]doc.Line{{loc.Link("page/membership-own-data", "/me/data.html")}, {loc.Link("page/to-start", "/")}}),
+		doc.Bullets([]doc.Line{
+			{loc.Link("page/withdraw", doc.InitiativeAddress(workspace, group.Initiative.GetId(), "/consents"))},
+			{loc.Link("page/membership-own-data", "/me/data.html")}, {loc.Link("page/to-start", "/")},
+		}),
 	)
 	return page
 }

@@ -15,8 +15,8 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-// privateRound is a facilitator's way through the members who lack an answer on their side or on research. Each step
-// is about one person, and shows no recorded answer (docs/rules/ownership.md, section 6).
+// privateRound is a facilitator's way through the members who lack an answer on their side or on research. Each screen
+// asks one person one question, and shows no recorded answer (docs/rules/ownership.md, section 6).
 type privateRound struct {
 	roster
 	// back is the page at which the round ends.
@@ -26,13 +26,15 @@ type privateRound struct {
 	steps    int
 	// again is a member who answers anew after a wrong tap.
 	again string
+	// second is a member who has passed the first of her two questions.
+	second string
 }
 
 func newPrivateRound(people roster, query url.Values) privateRound {
 	steps, _ := strconv.ParseUint(query.Get("steps"), 10, 16)
 	return privateRound{
 		roster: people, back: people.returnAddress(query.Get("back")),
-		previous: query.Get("after"), steps: int(steps), again: query.Get("again"),
+		previous: query.Get("after"), steps: int(steps), again: query.Get("again"), second: query.Get("second"),
 	}
 }
 
@@ -51,11 +53,19 @@ func (p privateRound) stepAddress() string {
 	} else if p.previous != "" {
 		query.Set("after", p.previous)
 	}
+	if p.second != "" {
+		query.Set("second", p.second)
+	}
 	return p.address("/sides") + "?" + query.Encode()
 }
 
 func (p privateRound) after(member *apiv1.ParticipantView) privateRound {
-	p.previous, p.steps, p.again = member.Participant, p.steps+1, ""
+	p.previous, p.steps, p.again, p.second = member.Participant, p.steps+1, "", ""
+	return p
+}
+
+func (p privateRound) atSecond(member *apiv1.ParticipantView) privateRound {
+	p.second = member.Participant
 	return p
 }
 
@@ -91,15 +101,24 @@ func (p privateRound) page(member *apiv1.ParticipantView, form url.Values) askPa
 	others := len(next.remaining())
 	page := askPage{
 		Title: p.Say("page/private-title", "name", name), Command: site.NewFormID(), IsPrivate: true,
-		Lead:      []string{p.Say("page/private-step", "number", next.steps, "all", next.steps+others)},
-		Hidden:    []forms.Option{{Name: "member", Value: member.Participant}},
-		Questions: radioGroups(p.Locale, form, due...), Button: p.Say("page/private-next"),
-		Links: doc.Line{{Text: p.Say("page/private-later", "name", name), Href: next.stepAddress()}},
+		Lead:   []string{p.Say("page/private-step", "number", next.steps, "all", next.steps+others)},
+		Hidden: []forms.Option{{Name: "member", Value: member.Participant}},
+		Button: p.Say("page/private-next"),
+		Links:  doc.Line{{Text: p.Say("page/private-later", "name", name), Href: next.stepAddress()}},
 	}
 	if others == 0 {
 		page.Button, page.Links[0].Href = p.Say("page/person-save"), p.back
 	}
-	if len(due) > 0 && due[0].code == sideQuestion.code {
+
+	if p.second == member.Participant {
+		due, page.Lead = []question{researchQuestion}, append(page.Lead, p.Say("page/question-of", "number", 2, "all", 2))
+	}
+	if len(due) > 1 {
+		due, page.Button = due[:1], p.Say("page/ask-next")
+		page.Lead = append(page.Lead, p.Say("page/question-of", "number", 1, "all", 2))
+		page.Links = append(doc.Line{p.Link("page/question-skip", p.atSecond(member).stepAddress())}, page.Links...)
+	}
+	if page.Questions = radioGroups(p.Locale, form, due...); len(due) > 0 && due[0].code == sideQuestion.code {
 		page.Note = p.Say("page/sides-check")
 	}
 
@@ -151,6 +170,10 @@ func savePrivateStep(r *site.Request, people roster) error {
 		return r.Show(http.StatusUnprocessableEntity, page)
 	}
 
+	_, hasResearch := researchQuestion.submitted(form)
+	goesOn := !hasResearch && len(round.questionsFor(member)) > 1
+	second := round.atSecond(member)
+
 	// A form that is sent again, after Back, corrects its earlier answers.
 	round.again = member.Participant
 	last := &commandv1.Receipt{}
@@ -167,6 +190,9 @@ func savePrivateStep(r *site.Request, people roster) error {
 		last.Sequence = max(last.Sequence, receipt.GetSequence())
 	}
 
+	if goesOn {
+		return r.Redirect(second.stepAddress() + "&at=" + doc.Itoa(last.Sequence))
+	}
 	if next := round.after(member); len(next.remaining()) > 0 {
 		return r.Redirect(next.stepAddress() + "&at=" + doc.Itoa(last.Sequence))
 	}

@@ -20,6 +20,7 @@ const peoplePattern = "/w/{workspace}/i/{initiative}/people"
 // Routes lists the pages of this package. The tab of people itself is in package group.
 var Routes = []site.Route{
 	{Path: "/w/{workspace}/i/{initiative}/membership", Get: site.ListOfMembers(showMemberships)},
+	{Path: "/w/{workspace}/i/{initiative}/consents", Get: asFormerMember(showWithdrawal), Post: asFormerMember(saveWithdrawal)},
 	site.FormPageRoute("/w/{workspace}/i/{initiative}/membership/{participant}", loadMemberFormPage),
 
 	{Path: peoplePattern + "/new", Get: site.WhileGroupWorks(withRoster(showNewPerson)), Post: withRoster(addPerson)},
@@ -77,7 +78,7 @@ func showOwnMembershipEnd(r *site.Request, participant string) error {
 		return err
 	}
 	ending := findParticipant(group, participant).GetMembershipEnd()
-	return r.Show(http.StatusOK, membershipEndPage(r.Locale(), group, ending))
+	return r.Show(http.StatusOK, membershipEndPage(r.Locale(), r.Workspace(), group, ending))
 }
 
 func loadMemberFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {

@@ -8,6 +8,7 @@ import (
 	"tavolo/internal/outcometext"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
@@ -21,15 +22,11 @@ var proposalStates = map[string]string{
 
 func showYear(r *site.Request) error {
 	target, participant := r.InitiativeOf(r.PathValue("initiative")), r.PathValue("participant")
-	requestedYear, _ := strconv.ParseUint(r.URL.Query().Get("year"), 10, 16)
-	year, err := rpc.GetOwnYear.Call(r.Context(), r.API, &apiv1.GetOwnYearRequest{
-		Workspace: target.Workspace, Initiative: target.Initiative, Participant: participant, Year: uint32(requestedYear),
-	})
+	year, page, err := loadYear(r, target, participant)
 	if err != nil {
 		return err
 	}
 
-	page := people.OwnYear(r.Locale(), target.Workspace, year)
 	page.Proposals = proposalRows(r.Locale(), target.Workspace, target.Initiative, year)
 	page.OtherYears = doc.Line{r.Locale().Link("page/year-before", "?year="+doc.Itoa(year.Year-1))}
 	if int(year.Year) < r.Now().In(doc.Rome).Year() {
@@ -45,6 +42,32 @@ func showYear(r *site.Request) error {
 	}
 
 	return r.Show(http.StatusOK, page)
+}
+
+// loadYear opens on the latest year with decisions, unless the member joined after it.
+func loadYear(r *site.Request, target access.InitiativeRef, participant string) (*apiv1.OwnYear, people.Year, error) {
+	load := func(number uint32) (*apiv1.OwnYear, people.Year, error) {
+		year, err := rpc.GetOwnYear.Call(r.Context(), r.API, &apiv1.GetOwnYearRequest{
+			Workspace: target.Workspace, Initiative: target.Initiative, Participant: participant, Year: number,
+		})
+		if err != nil {
+			return nil, people.Year{}, err
+		}
+		return year, people.OwnYear(r.Locale(), target.Workspace, year), nil
+	}
+	if requested, _ := strconv.ParseUint(r.URL.Query().Get("year"), 10, 16); requested > 0 {
+		return load(uint32(requested))
+	}
+
+	latest, err := site.LatestYear(r, target.Initiative)
+	if err != nil {
+		return nil, people.Year{}, err
+	}
+	year, page, err := load(latest)
+	if err == nil && len(page.Matters) == 0 && int(latest) != r.Now().In(doc.Rome).Year() {
+		return load(0)
+	}
+	return year, page, err
 }
 
 func proposalRows(loc doc.Locale, workspace, initiative string, year *apiv1.OwnYear) (proposals []doc.Row) {

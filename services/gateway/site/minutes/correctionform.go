@@ -44,7 +44,7 @@ func showCorrection(r *site.Request) error {
 	page := correctionPage(r, url.Values{"command": {site.NewFormID()}}, "")
 	switch {
 	case !r.Caller().Facilitates(r.InitiativeOf(r.PathValue("session"))):
-		page.Forms, page.Notes = nil, []string{r.Say("page/notes-mistake")}
+		page.Forms, page.Notes = nil, []string{r.Say("page/wrong-other")}
 	case view.Session.GetApproval().GetApprovedAt() == nil:
 		page.Forms, page.Notes = nil, []string{r.Say("page/correction-draft")}
 	}
@@ -77,7 +77,7 @@ func saveCorrection(r *site.Request) error {
 	hasNewName := askAboutNames(values, found)
 	switch {
 	case !r.Caller().Facilitates(r.InitiativeOf(r.PathValue("session"))):
-		return showProblem(http.StatusForbidden, r.Say("page/notes-mistake"))
+		return showProblem(http.StatusForbidden, r.Say("page/wrong-other"))
 	case view.Session.GetApproval().GetApprovedAt() == nil:
 		return showProblem(http.StatusConflict, r.Say("page/correction-draft"))
 	case len(edits) == 0:

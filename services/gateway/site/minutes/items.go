@@ -151,18 +151,12 @@ func (b builder) assumedMatter(decision *apiv1.DecisionView) eventv1.Matter {
 
 func (b builder) roleTable(renderer decisions.Builder) doc.Block {
 	type explanation struct{ role, reason string }
-	sides, people := map[explanation][]string{}, map[explanation][]string{}
+	sides := map[explanation][]string{}
 	var explanations []explanation
-	for _, judgement := range renderer.ListedRoles() {
+	for _, judgement := range renderer.RolesOfSides() {
 		key := explanation{b.shownRole(renderer.Decision, judgement.Role), renderer.RoleReason(judgement)}
-		if !slices.Contains(explanations, key) {
+		if sides[key] = append(sides[key], b.Subject(judgement)); len(sides[key]) == 1 {
 			explanations = append(explanations, key)
-		}
-
-		if judgement.Participant == "" {
-			sides[key] = append(sides[key], b.Subject(judgement))
-		} else {
-			people[key] = append(people[key], b.Name(judgement.Participant))
 		}
 	}
 	if len(explanations) == 0 {
@@ -170,22 +164,8 @@ func (b builder) roleTable(renderer decisions.Builder) doc.Block {
 	}
 
 	table := b.Table("page/roles-caption", "page/who", "page/role", "page/reason")
-	addRow := func(who string, key explanation) {
-		table.AddRow(doc.Plain(who), b.roleName(key.role), doc.Plain(key.reason))
-	}
-
-	// Sides have rows of their own, because "Family members; Gino" would print a side beside a name.
 	for _, key := range explanations {
-		if len(sides[key]) > 0 {
-			addRow(strings.Join(sides[key], "; "), key)
-		}
-	}
-	for _, key := range explanations {
-		if names := people[key]; len(names) > maxShortRows && b.input.ShortenTables {
-			addRow(b.listPeople(nil, len(names)), key)
-		} else if len(names) > 0 {
-			addRow(b.listPeople(names, 0), key)
-		}
+		table.AddRow(doc.Plain(strings.Join(sides[key], "; ")), b.roleName(key.role), doc.Plain(key.reason))
 	}
 	return doc.Block{Table: table}
 }

@@ -65,9 +65,6 @@ func (b builder) panel() Panel {
 	if session.GetApproval().GetApprovedAt() != nil && b.input.Reader.Facilitates && !b.groupHasEnded() {
 		panel.Links = append(panel.Links, b.Link("page/correction-add", b.path("/minutes/correction")))
 	}
-	if !b.input.Reader.Facilitates && session.GetClosedAt() != nil && !b.groupHasEnded() {
-		panel.Text = joinSentences(panel.Text, b.Say("page/notes-mistake"))
-	}
 	if laternotes.Readable(b.input.Notes) != nil {
 		panel.Links = append(doc.Line{b.Link("page/correction-read", "#after-approval")}, panel.Links...)
 	}
@@ -106,20 +103,36 @@ func (b builder) unsentLetters() (links doc.Line, hasRequests bool) {
 	return links, hasRequests
 }
 
-func (b builder) reviewLinks() (links doc.Line) {
+// asksWhatIsWrong is false for a facilitator, who corrects the minutes herself.
+func (b builder) asksWhatIsWrong() bool {
+	return b.input.Reader.Me != "" && !b.input.Reader.Facilitates && b.current().GetSession().GetOpenedAt() != nil
+}
+
+// reviewLinks leaves a member's own words to the page "Is something wrong?". A typist may edit what she typed, and an
+// administrator may erase any words.
+func (b builder) reviewLinks() doc.Line {
 	viewer := b.input.Reader
-
-	// Users may edit what they said, or typed for someone else. Data administrators may erase any contribution.
-	mayEdit := func(contribution *apiv1.ContributionView) bool {
-		isAuthorOrTypist := contribution.By == viewer.Me || contribution.EnteredBy == viewer.Me
-		return viewer.AdministersData || (viewer.Me != "" && isAuthorOrTypist)
+	mayEdit := func(c *apiv1.ContributionView) bool {
+		if viewer.Me != "" && c.By == viewer.Me {
+			return !b.asksWhatIsWrong()
+		}
+		return viewer.AdministersData || viewer.Me != "" && c.EnteredBy == viewer.Me
 	}
-	hasEditableContribution := func(item *apiv1.ItemView) bool { return slices.ContainsFunc(item.Contributions, mayEdit) }
-	if slices.ContainsFunc(b.current().GetItems(), hasEditableContribution) {
-		links = append(links, b.Link("page/to-words", b.path("/words")))
+	if !b.hasWords(mayEdit) {
+		return nil
 	}
+	return doc.Line{b.Link("page/to-words", b.path("/words"))}
+}
 
-	return links
+// hasWords ignores a turn for which only the speaking time is recorded. Hidden and withheld words are still stored.
+func (b builder) hasWords(matches func(*apiv1.ContributionView) bool) bool {
+	isStored := func(c *apiv1.ContributionView) bool {
+		isUnseen := c.WordsGone == apiv1.WordsGone_WORDS_GONE_HIDDEN || c.WordsGone == apiv1.WordsGone_WORDS_GONE_WITHHELD
+		return (c.Text != "" || isUnseen) && matches(c)
+	}
+	return slices.ContainsFunc(b.current().GetItems(), func(item *apiv1.ItemView) bool {
+		return slices.ContainsFunc(item.Contributions, isStored)
+	})
 }
 
 func (b builder) formLinks() (links doc.Line) {

@@ -17,8 +17,9 @@ type Question struct {
 	Action   string
 	Outcomes []forms.Option
 	// Answer is empty until she has answered about every agreement.
-	Answer               string
-	Consequence, Secrecy string
+	Answer      string
+	Consequence string
+	Readers     *doc.Readers
 }
 
 // questionStep says how far a member has come with the Question.
@@ -48,12 +49,13 @@ func newQuestion(loc doc.Locale, input Input, own ownAgreements, step questionSt
 		return nil
 	}
 
+	secrecy := loc.Say("page/was-so-secret")
+	if slices.ContainsFunc(own.list, (*apiv1.OwnAgreement).GetFewCanAnswer) {
+		secrecy = loc.Say("page/few-may-guess")
+	}
 	question := &Question{
 		questionStep: step, Action: sessionPath(input.Workspace, input.Session.Session) + "/minutes#answer",
-		Consequence: consequence(loc, input.Session, own.list), Secrecy: loc.Say("page/was-so-secret"),
-	}
-	if slices.ContainsFunc(own.list, (*apiv1.OwnAgreement).GetFewCanAnswer) {
-		question.Secrecy = loc.Say("page/few-may-guess")
+		Consequence: consequence(loc, input.Session, own.list), Readers: doc.Private(secrecy),
 	}
 
 	var denied []string
@@ -71,7 +73,7 @@ func newQuestion(loc doc.Locale, input Input, own ownAgreements, step questionSt
 	isOpen := slices.ContainsFunc(own.list, func(agreement *apiv1.OwnAgreement) bool { return agreement.Confirmed == nil })
 	switch {
 	case isOpen && own.areWithheld:
-		question.Secrecy = joinSentences(question.Secrecy, loc.Say("page/was-so-withheld"))
+		question.Readers = doc.Private(secrecy, loc.Say("page/was-so-withheld"))
 	case isOpen, step.AsksWhich, step.Problem != "":
 	case own.isShared:
 		question.Answer = loc.Say("page/was-so-answered")

@@ -21,6 +21,7 @@ const filesPattern = "/v1/workspaces/{workspace}/sessions/{session}/"
 var Routes = []site.Route{
 	{Path: "/w/{workspace}/s/{session}/minutes", Get: showMinutes, Post: answerQuestion},
 	{Path: "/w/{workspace}/s/{session}/minutes/send", Get: site.SignedIn(showSending), Post: sendMinutes},
+	{Path: "/w/{workspace}/s/{session}/minutes/wrong", Get: site.SignedIn(showWrong)},
 	{Path: "/w/{workspace}/s/{session}/minutes/annex", Get: showAnnex},
 	{Path: "/w/{workspace}/s/{session}/minutes/large", Get: showLarge(largeMinutes)},
 	{Path: "/w/{workspace}/s/{session}/invitation", Get: showLarge(invitation)},

@@ -34,7 +34,9 @@ type Sheet struct {
 	PrintsAtOnce bool
 	Panel        Panel
 	Question     *Question
-	End          *UnconfirmedEnd
+	// Wrong is the address of the page "Is something wrong?", or "".
+	Wrong string
+	End   *UnconfirmedEnd
 	// IsApproved tells the script of the page that entries which are still on the device can only become a later note.
 	IsApproved bool
 }
@@ -77,6 +79,9 @@ func minutesPage(loc doc.Locale, input Input, withAnnex bool) Sheet {
 	sheet := b.minutes()
 	sheet.Crumb, sheet.Later, sheet.Panel = loc.Say("page/minutes"), b.laterChanges(), b.panel()
 	sheet.End, sheet.IsApproved = b.unconfirmedEnd(), b.current().GetSession().GetApproval().GetApprovedAt() != nil
+	if b.asksWhatIsWrong() {
+		sheet.Wrong = b.path("/minutes/wrong")
+	}
 
 	switch {
 	case withAnnex:

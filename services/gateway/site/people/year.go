@@ -100,7 +100,7 @@ func (w writer) year(workspace string, table *apiv1.MarkTable, person *apiv1.Mar
 
 		if folded := max(0, len(rows)-unfolded); len(rows) > 0 {
 			page.Matters = append(page.Matters, matterPart{
-				Title: w.words.Title(column.Matter), Counts: doc.CountsInOneLine(w.Locale, person.Cells[i].Counts),
+				Title: w.words.Title(column.Matter), Counts: strings.Join(doc.CountsOfDecisions(w.Locale, person.Cells[i].Counts), " · "),
 				Earlier: rows[:folded], Latest: rows[folded:],
 			})
 		}

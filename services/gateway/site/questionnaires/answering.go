@@ -27,7 +27,8 @@ func questionPage(loc doc.Locale, view *apiv1.QuestionnaireView, index int, answ
 	if index == 0 {
 		page.Notes = introduction(loc, view)
 	}
-	page.Notes = append(page.Notes, privacyNotes(loc, view, index)...)
+	page.Readers = doc.Private(privacyNotes(loc, view, index)...)
+	page.Readers.IsNamed = !page.Anonymous
 
 	return page
 }

@@ -31,6 +31,7 @@ func (p CodePage) Render(w io.Writer, frame doc.Frame) error {
 type QuestionPage struct {
 	Layout
 	Question *QuestionForm
+	Readers  *doc.Readers
 	// Carried has the hidden fields: the access code and the answers to the other questions.
 	Carried []forms.Option
 	// EarlierResults shows how the question was answered last time, if the questionnaire is a rerun.

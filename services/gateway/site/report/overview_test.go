@@ -62,7 +62,7 @@ func TestReportCountsAndConcludesNothing(t *testing.T) {
 	file, _, _ := strings.Cut(doctest.Markdown(t, departmentReport("en", input)), "\n---\n")
 
 	for name, page := range map[string]string{"paper": paper, "file": file} {
-		doctest.WantTexts(t, name, page, "Consultative in 6 of 12 · No say in 6", "12 of 17 requests", "“Close", "2 for, 8 against",
+		doctest.WantTexts(t, name, page, "Consultative in 6 decisions of 12 · No say in 6 decisions", "12 of 17 requests", "“Close", "2 for, 8 against",
 			"Paola Neri", "For 4 decisions, Tavolo assumes", "confirmed 12 decisions")
 		doctest.WantNoTexts(t, name, page, "gave opinions", "To do now", "Done:", "Two seats for us", "«")
 	}

@@ -87,6 +87,6 @@ func TestReceivedDepartmentHasItsOwnOverview(t *testing.T) {
 	input.IsOneDepartment, input.MainResults = true, &apiv1.ListHeadlinesResponse{Headlines: []*apiv1.Headline{headline}}
 
 	page := doctest.HTML(t, "en", territoryDocument("en", input))
-	doctest.WantTexts(t, "report", page, "Consultative in 6 of 6", "“Second plan”")
+	doctest.WantTexts(t, "report", page, "Consultative in 6 decisions of 6", "“Second plan”")
 	doctest.WantNoTexts(t, "report", page, "National survey", "Of 20 service users")
 }

@@ -58,6 +58,8 @@ test("Contributions are corrected and withdrawn without JavaScript", async () =>
     contributions: [{ by: of.ada, kind: "CONTRIBUTION_KIND_STATEMENT", text: { clear: "Il giardino e chiuso" } }],
   });
   await go("ada", `${group.path}/minutes`);
+  await page.getByRole("link", { name: "Qualcosa non va?" }).click();
+  await go("ada", `${group.path}/minutes/wrong`, "wrong");
   await page.getByRole("link", { name: "Correggi le tue parole" }).click();
   await go("ada", `${group.path}/words`, "words");
   const correct = form("Il giardino, numero 1: correggi");

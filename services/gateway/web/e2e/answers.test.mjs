@@ -133,5 +133,5 @@ test("Between meetings the facilitator marks a request done, or stops waiting", 
   await tell("pensilina", "L'abbiamo consegnata");
   await tell("pensilina", "Non aspettiamo più");
   await tab.getByRole("button", { name: "Ritira" }).last().click();
-  assert.match(await text(), /Aspetta il Comune/);
+  assert.match(await text(), /In attesa di: il Comune/);
 });

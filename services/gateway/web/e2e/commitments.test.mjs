@@ -85,7 +85,7 @@ test("The ballot and the wall state rule and last word, and the director refuses
   await vote.cast("CHOICE_FOR");
   await vote.send("CloseVoting");
   await turn(phone, group.path);
-  await becomes(() => text(phone), /Aspetta la direzione/);
+  await becomes(() => text(phone), /In attesa della direzione/);
   assert.doesNotMatch(await visit("bruno", `${vote.path}/confirm`), /Invia la risposta/);
 
   await readable(group.contexts.franco, `${tavolo.base}${vote.path}/confirm`, "confirm");

@@ -55,12 +55,26 @@ export async function askInPrivate(page, answers) {
   for (const _ of Object.keys(answers)) {
     const title = await page.getByRole("heading", { level: 1, name: "Chiedi in privato a" }).innerText();
     const [, labels] = Object.entries(answers).find(([name]) => title.includes(name));
-    for (const label of labels) await page.getByLabel(label, { exact: true }).check();
 
-    const step = page.url();
-    await page.getByRole("button", { name: /^Salva/ }).click();
-    await page.waitForURL((url) => url.href !== step);
+    await answerOneQuestion(page, labels);
+    if (page.url().includes("second=")) await answerOneQuestion(page, labels);
   }
+}
+
+// A question for which there is no label is left for later.
+async function answerOneQuestion(page, labels) {
+  const step = page.url();
+  const isResearch = (await page.getByLabel("Sì", { exact: true }).count()) > 0;
+  const chosen = labels.filter((label) => ["Sì", "No"].includes(label) === isResearch);
+  for (const label of chosen) await page.getByLabel(label, { exact: true }).check();
+
+  if (chosen.length > 0) await page.getByRole("button", { name: /^(Salva|Avanti)/ }).click();
+  else
+    await page
+      .getByRole("link", { name: /^Salta questa domanda|più tardi$/ })
+      .first()
+      .click();
+  await page.waitForURL((url) => url.href !== step);
 }
 
 export async function endGroup(page, group, reason) {

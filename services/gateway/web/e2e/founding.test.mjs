@@ -148,7 +148,7 @@ test("A request reads as not sent until the facilitator has sent it", async () =
   const { unsent, until: deadline } = await summary();
   assert.ok(unsent && !deadline, `got unsent ${unsent} and the deadline ${deadline}`);
   await press("Stampa");
-  await lia.getByText("Aspetta la direzione").waitFor();
+  await lia.getByText("In attesa della direzione").waitFor();
 });
 
 test("Entries of the start page lead to their action, and answered questions leave it", async () => {

@@ -97,7 +97,7 @@ test("The director corrects a wrong tap, passes a request on, and shuts the link
   await choose(fieldsOf("pensilina"), "Decide un altro ente");
   await fill(fieldsOf("pensilina"), "Chi decide adesso?", "il Comune");
   await sendAnswers();
-  assert.match(await visit(undefined, link), /Aspetta il Comune.*Con il link non si può cambiare/s);
+  assert.match(await visit(undefined, link), /In attesa di: il Comune.*Con il link non si può cambiare/s);
 });
 
 test("What was called done is opened again, and a corrected wording takes the history over", async () => {

@@ -100,7 +100,7 @@ test("A hand that was not heard stays up when the item changes: its owner and wh
   await sees(dina.page, "La tua mano è ancora alzata per «Gli orari».");
   await sees(giulia.page, "Dina (1) voleva parlare di «Gli orari».");
   await photograph(giulia.page, "lead-waits");
-  await press(dina.page, "Abbassala");
+  await press(dina.page, "Abbassa quella mano");
   await giulia.page.getByText("Dina (1) voleva parlare di «Gli orari».").waitFor({ state: "detached" });
 });
 
@@ -199,7 +199,7 @@ test("Who comes in finds six words on the start page, and with them is the same 
   await anew.getByRole("button", { name: /^Fai uscire/ }).click();
   await until("the old phone to be out", async () => !(await me()).account);
   await page.goto(`${tavolo.base}${path}/minutes`);
-  await sees(page, "Lo hai scelto tu da un altro telefono.");
+  await sees(page, "Hai fatto uscire questo dispositivo da un altro");
   await Promise.all([old.close(), fresh.close()]);
 });
 

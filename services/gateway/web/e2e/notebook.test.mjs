@@ -334,7 +334,7 @@ test("A member says beneath the minutes that it was not so, and changes nothing 
   await page.getByRole("link", { name: "Leggi il verbale: è giusto?" }).click();
   const question = page.locator("#answer");
   await question.getByText("Decisione nostra. Riguarda un servizio.").waitFor();
-  assert.match(await question.innerText(), /Ma siete pochi/);
+  assert.match(await question.innerText(), /Ma siete in pochi/);
   await inspect(page, "it");
   await tidy(page, "member-question");
 

@@ -202,7 +202,7 @@ test("On a phone a request is sent, answered on the spot, and corrected", async 
   await press(`Manda: ${wording}`, page);
   await look("outcome-send");
   await press("È stata consegnata");
-  await row(wording).getByText("Aspetta la direzione").waitFor();
+  await row(wording).getByText("In attesa della direzione").waitFor();
   assert.equal((await recorded()).outcomes[0].charter.ratification, "RATIFICATION_MERIT");
 
   await press(`Cambia: ${wording}`, page);

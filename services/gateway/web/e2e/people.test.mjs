@@ -116,7 +116,7 @@ test("Removing a person recommends ending the open invitations", async () => {
   await phone.close();
 });
 
-test("A member's profile has her year and what became of her proposals", async () => {
+test("The start page leads a member to her role and her proposals", async () => {
   const decision = `${group.session}:aiuola`;
   const send = (method, request) => tavolo.call(`DecisionService/${method}`, { workspace, decision, ...request });
   await send("PoseDecision", { item: group.item, question: { clear: "Fare un'aiuola?" } });
@@ -129,11 +129,10 @@ test("A member's profile has her year and what became of her proposals", async (
   });
   await send("CloseVoting");
 
-  const phone = await group.at("ada", "it", "/me");
-  await becomes(() => text(phone), /In 1 hai deciso anche tu.*Il giardino\s+Decisa/s);
-  await photograph(phone, "me");
-  await follow("Vedi l'elenco", phone);
-  await becomes(() => text(phone), /Fare un.aiuola.*Decisa/s);
+  const phone = await group.at("ada", "it", "/");
+  await follow("Il tuo ruolo", phone);
+  await becomes(() => text(phone), /Decisionale in 1 decisione su 1.*Fare un.aiuola.*Il giardino\s+Decisa/s);
+  await photograph(phone, "own-year");
   await reader(group.contexts.ada, phone.url(), "own-year");
   await phone.close();
 });

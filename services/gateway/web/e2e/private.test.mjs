@@ -22,6 +22,7 @@ const text = (page) => page.locator("main").innerText();
 const follow = (name) => lead.getByRole("link", { name }).click();
 const press = (page, name) => page.getByRole("button", { name }).click();
 const choose = (page, label) => page.getByLabel(label, { exact: true }).check();
+const offer = (page) => page.getByRole("link", { name: "Domande per te" });
 const chosen = (page) => page.locator("main input:checked").count();
 
 async function member(name) {
@@ -53,12 +54,13 @@ test("A step starts empty, and saves nothing unfinished", async () => {
   assert.equal(await chosen(lead), 0);
   await reader(lead.context(), lead.url(), "private-step");
 
-  await press(lead, "Salva");
-  await lead.getByRole("alert").getByText("Scegli una risposta").waitFor();
-  for (const label of ["Altro", "Sì"]) await choose(lead, label);
-  await press(lead, "Salva");
-  await lead.getByRole("alert").getByText("Scegli quale parte").waitFor();
-  assert.equal(await chosen(lead), 2);
+  assert.doesNotMatch(await text(lead), /chi fa ricerca possono/, "one question on a screen");
+  await press(lead, "Avanti");
+  await lead.getByRole("alert").getByText("o lascia per dopo").waitFor();
+  await choose(lead, "Altro");
+  await press(lead, "Avanti");
+  await lead.getByRole("alert").getByText("dall'elenco").waitFor();
+  assert.equal(await chosen(lead), 1);
   assert.equal(await answersOf("Anna"), "-, unasked");
 });
 
@@ -92,7 +94,7 @@ test("The reminder leads to the open questions, and ends with them", async () =>
   await lead.reload();
   await follow("Chiedi in privato");
   await askInPrivate(lead, { Bruno: ["Sì"] });
-  assert.doesNotMatch(await text(lead), /Per chi sei qui/);
+  assert.doesNotMatch(await text(lead), /Perché partecipi al gruppo/);
   await askInPrivate(lead, { Carla: ["No"] });
   assert.equal(await answersOf("Bruno"), "-, yes to wording 5");
   assert.equal(await answersOf("Carla"), "user, no to wording 5");
@@ -106,20 +108,27 @@ test("The reminder leads to the open questions, and ends with them", async () =>
 test("A member who enters by herself gets the same step, and her answers win", async () => {
   const context = await browser.newContext({ viewport: { width: 360, height: 740 } });
   phone = await enter(context, "Dora");
-  await press(phone, "Domande per te");
-  await phone.getByRole("group", { name: "Per chi sei qui?" }).waitFor();
+  await offer(phone).click();
+  await phone.getByRole("group", { name: "Perché partecipi al gruppo?" }).waitFor();
   assert.equal(await chosen(phone), 0);
   const groupPage = await context.request.get(`${tavolo.base}${ids.group}?lang=it`);
   assert.doesNotMatch(await groupPage.text(), /Chiedi in privato/);
 
   await lead.goto(`${tavolo.base}${ids.group}/people/sides`);
   await askInPrivate(lead, { Bruno: ["Preferisco non dirlo"] });
-  for (const label of ["Uso i servizi", "No"]) await choose(phone, label);
-  await settled(phone);
-  await photograph(phone, "private-own");
-  await inspectInItalian(phone);
-  await press(phone, "Salva");
-  await phone.getByRole("button", { name: "Domande per te" }).waitFor({ state: "detached" });
+  for (const [label, picture, button] of [
+    ["Uso i servizi", "private-side", "Avanti"],
+    ["No", "private-research", "Salva"],
+  ]) {
+    await choose(phone, label);
+    await settled(phone);
+    await photograph(phone, picture);
+    await inspectInItalian(phone);
+    await press(phone, button);
+    await becomes(() => answersOf("Dora"), /^user/, "each answer saves alone");
+  }
+  await phone.getByRole("heading", { name: "Prossimo incontro" }).waitFor();
+  assert.equal(await offer(phone).count(), 0);
 
   await askInPrivate(lead, { Dora: ["Sono un familiare", "Sì"] });
   assert.equal(await answersOf("Dora"), "user, no to wording 5");
@@ -131,14 +140,14 @@ test("On a shared tablet, unsaved answers leave with their person", async () => 
   const context = await browser.newContext();
   await (await enter(context, "Elio", { shared: true })).close();
   const tablet = await enter(context, "Fabia");
-  await press(tablet, "Domande per te");
+  await offer(tablet).click();
   await choose(tablet, "Uso i servizi");
 
   await press(tablet, "Passa a…");
   await tablet.getByRole("button", { name: "Elio", exact: true }).click();
   await tablet.getByLabel("Elio: la tua pagina").waitFor();
-  await press(tablet, "Domande per te");
-  await tablet.getByRole("group", { name: "Per chi sei qui?" }).waitFor();
+  if (!tablet.url().includes("show=private")) await offer(tablet).click();
+  await tablet.getByRole("group", { name: "Perché partecipi al gruppo?" }).waitFor();
   assert.equal(await chosen(tablet), 0);
   await context.close();
 });

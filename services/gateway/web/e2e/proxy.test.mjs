@@ -110,7 +110,7 @@ for (const kind of proxies) {
     assert.ok(answers.every((status) => status === 502), `the proxy answers instead: ${answers}`);
     assert.equal(await page.getByText(/non è stato accettato|Non accettato/).count(), 0);
     await becomes(() => page.locator(".dock .one").textContent(), "Non ancora inviato");
-    await becomes(() => page.locator(".line").textContent(), /Non ancora inviato\. Parte da solo/);
+    await becomes(() => page.locator(".line").textContent(), /Non ancora inviato\. Tavolo invia tutto da solo/);
 
     await tavolo.start();
     await page.locator(".dock .one", { hasText: "Hai votato: A favore" }).waitFor({ timeout: 60_000 });

@@ -139,7 +139,10 @@ test("A tap on a button that just changed does nothing", async () => {
 
 test("A participant reports anonymously that they did not understand", async () => {
   await ada.getByRole("button", { name: "Non ho capito" }).click();
-  await ada.locator(".line").getByText("Chi facilita lo vede, senza il tuo nome.").waitFor();
+  await ada
+    .locator(".line")
+    .getByText("Chi facilita vede che qualcuno non ha capito, ma non vede il tuo nome.")
+    .waitFor();
   const signal = lead.getByText("1 persona non ha capito.");
   await signal.waitFor();
   assert.ok((await signal.boundingBox()).y < 200, "signals are at the top of the facilitator's phone");
@@ -291,7 +294,7 @@ test("A new participant votes after six taps", async () => {
   await spoken(page, "from-afar");
   await tap(page.getByRole("button", { name: "Ci sono, da lontano" }));
   await tap(one(page).getByText("Vota"));
-  await page.getByRole("group", { name: "Per chi sei qui?" }).waitFor();
+  await page.getByRole("group", { name: "Perché partecipi al gruppo?" }).waitFor();
   await spoken(page, "for-whom", true);
   await tap(page.getByRole("button", { name: "Rispondo dopo" }));
   await tap(page.getByText("A favore", { exact: true }));
@@ -315,12 +318,10 @@ test("A new participant votes after six taps", async () => {
   await turn(page, unknown); // a page in the room renders each change
 });
 
-test("The ballot shows secrecy and deadline above the choices", async () => {
+test("The ballot says who reads it, directly above its button", async () => {
   const was = await places();
   await one(ada).click();
-  const says = await ada.getByText(/^Finché si vota puoi cambiare/).boundingBox(),
-    first = await ada.locator(".sheet .big-choice").first().boundingBox();
-  assert.ok(says.y < first.y);
+  await becomes(() => ada.locator(".sheet .readers.named:has(+ .acts)").innerText(), /non è segreto.*il tuo nome/);
   assert.equal(await ada.locator(".own-side").count(), 0, "a member reads no figure by side during the vote");
   assert.doesNotMatch(await ada.locator(".sheet").innerText(), /%|su 100|METHOD|R\d/);
   await photograph(ada, "room-ballot");

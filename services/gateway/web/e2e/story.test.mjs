@@ -208,7 +208,7 @@ test("An invited evaluator reads each role by matter, and a reason within three 
   assert.doesNotMatch(await text(paola), new RegExp(Object.keys(answers).join("|")));
   await look(t, paola, "person");
 
-  await follow(paola, /Prova.*calcetto/);
+  await follow(paola, /Come risulta.*calcetto/);
   await becomes(() => text(paola), /Ha votato.*La regola di questa decisione.*Che cosa dice il registro/s);
   await look(t, paola, "proof");
 });
@@ -375,7 +375,7 @@ test("The absent member is led to the minutes, and reads a correction of approve
   await follow(ada, /^Decisioni$/);
   await follow(ada, "la doccia");
   await follow(ada, "Il verbale ha una nota aggiunta dopo");
-  await becomes(() => text(ada), /sono 2, dice Enzo.*Chiedi a chi facilita/s);
+  await becomes(() => text(ada), /sono 2, dice Enzo.*Qualcosa non va/s);
   await toGroup(ada);
   await ada.locator("#next ~ .row").first().click();
   await becomes(() => ada.locator(".since").innerText(), /Nota aggiunta al verbale del.*sono 2, dice Enzo/s);
@@ -384,9 +384,9 @@ test("The absent member is led to the minutes, and reads a correction of approve
 
 test("A member without a phone reads her own year in the evaluator's form", async () => {
   const hanna = await signInByCard("Hanna");
-  await hanna.goto(`${tavolo.base}/me`);
-  await follow(hanna, "Vedi l'elenco");
-  await becomes(() => text(hanna), /ad agosto.*Consultivo\s+Hai preso parte alla richiesta/s);
+  await hanna.goto(tavolo.base);
+  await follow(hanna, "Il tuo ruolo");
+  await becomes(() => text(hanna), /ad agosto.*Consultivo\s+Hai fatto la richiesta/s);
   await hanna.close();
 });
 

@@ -111,8 +111,9 @@ test("Withdrawing a consent updates every open screen at once", async () => {
   await wall.getByText("Bruno").first().waitFor();
   const me = await open(group.contexts.bruno, tavolo.base, "/me?show=minutes", "it");
   me.setDefaultTimeout(60_000);
-  for (const consent of ["Il tuo nome nel verbale", "Le tue parole nel verbale"])
-    await me.getByRole("group", { name: consent }).getByLabel("No, non voglio").check();
+  await me.getByRole("group", { name: "il tuo nome nel verbale" }).getByLabel("No, non voglio").check();
+  await press(me, "Avanti");
+  await me.getByRole("group", { name: "le tue parole nel verbale" }).getByLabel("No, non voglio").check();
   await press(me, "Salva");
   await said(ada, n).getByText("Ha parlato. Non vuole che le sue parole si leggano.").waitFor();
   await becomes(() => wall.getByText("Bruno").count(), 0, "the wall does not name him");
@@ -121,6 +122,7 @@ test("Withdrawing a consent updates every open screen at once", async () => {
   await said(bruno, n).getByText("Le tue parole non le legge nessuno: hai scelto così.").waitFor();
   // He gives the consent again, and his words reappear: withdrawing it deletes nothing.
   await me.getByRole("link", { name: /^Cambia ?: Nome nel verbale/ }).click();
+  await press(me, "Avanti");
   await me.getByRole("group", { name: "Le tue parole nel verbale" }).getByLabel("Sì, va bene").check();
   await press(me, "Salva");
   await said(ada, n).getByText("Mio fratello viene volentieri.").waitFor();

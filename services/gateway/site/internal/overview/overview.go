@@ -137,7 +137,7 @@ func (f Figures) matter(row *apiv1.MatterRow, proposals map[string]evidence.Prop
 	loc := f.locale()
 	matter := doc.OverviewMatter{
 		ID: strings.ToLower(row.Matter.String()), Title: f.Words.Title(row.Matter), Examples: loc.Say(exampleKeys[row.Matter]),
-		Counts: strings.Join(doc.Counts(loc, row.Parts), " · "),
+		Counts: strings.Join(doc.CountsOfDecisions(loc, row.Parts), " · "),
 	}
 	if row.Decisions == 0 {
 		matter.Counts = loc.Say("page/first-word-nothing")

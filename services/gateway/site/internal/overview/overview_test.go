@@ -76,7 +76,7 @@ func TestRowsTellRoleWordingAndOutcome(t *testing.T) {
 		}
 	}
 	doctest.Want(t, "counts and rows", got, []string{
-		"Consultative in 3 of 4 · No say in 1",
+		"Consultative in 3 decisions of 4 · No say in 1 decision",
 		"Consultative | “Hiring” | Refused | The management: “It is frozen.”",
 		"Consultative | “Draft” | Waiting for management for 7 months | ",
 		"Consultative | “Lunch” | Accepted | The answer, as written down: “Soon.”",
@@ -107,7 +107,7 @@ func TestDenialAmongFewIsOnlyCounted(t *testing.T) {
 	figures.Headline.FirstPage.Rows[0].Parts[0].Latest = []*apiv1.Quote{{Decision: "g:s:many"}}
 
 	matter := figures.Overview().Matters[0]
-	doctest.Want(t, "counts", matter.Counts, "Questioned in 2 of 2")
+	doctest.Want(t, "counts", matter.Counts, "Questioned in 2 decisions of 2")
 	if len(matter.Rows) != 1 || matter.Rows[0].Wording.Text != "“many”" {
 		t.Errorf("rows = %+v, want only the agreement that the first page quotes", matter.Rows)
 	}

@@ -8,6 +8,7 @@ import { forgetChoice, noteChoice } from "../deciding/unconfirmed";
 import { Act } from "../meeting/doing";
 import { closes } from "../parts/closes";
 import { focusOn } from "../parts/form";
+import { Readers } from "../parts/readers";
 import { label, t } from "../words";
 import { type Marks, selectionOf, shuffled } from "./marks";
 import { Picker } from "./picker";
@@ -56,9 +57,6 @@ export function Choose({ desk, who, voted, busy = false, limit, trouble, cast, l
         confirm();
       }}
     >
-      <p class="note d-block">
-        {t(d.box?.fewCanVote ? "web/secret-few" : "web/secret-who-sees")} {d.closesAt && closes(d)}
-      </p>
       <fieldset class="big-choices" ref={inPlace} aria-describedby={lacks ? `${id}-wrong` : undefined}>
         <legend>
           {t(
@@ -108,6 +106,9 @@ export function Choose({ desk, who, voted, busy = false, limit, trouble, cast, l
         )}
       </fieldset>
       {trouble}
+      <Readers
+        says={`${t(d.box?.fewCanVote ? "web/secret-few" : "web/who-reads-secret-ballot")} ${d.comparable?.[0] ? t("web/secret-comparable") : ""}`}
+      />
       <div class="acts">
         <Act look="main" class="wide" submit busy={busy}>
           {t("web/secret-put")}
@@ -116,8 +117,9 @@ export function Choose({ desk, who, voted, busy = false, limit, trouble, cast, l
           {t("web/form-cancel")}
         </Act>
       </div>
-      {(d.comparable ?? []).length > 0 && <p class="note d-block">{t("web/secret-comparable")}</p>}
-      <p class="note d-block">{limit}</p>
+      <p class="note d-block">
+        {d.closesAt && closes(d)} {limit}
+      </p>
     </form>
   );
 }

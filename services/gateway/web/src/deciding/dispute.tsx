@@ -4,6 +4,7 @@ import type { OpenDisputeViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { Act, Trouble, useDoing } from "../meeting/doing";
 import { Field, Form } from "../parts/form";
 import { named } from "../parts/people";
+import { Readers } from "../parts/readers";
 import { type Key, t } from "../words";
 import { type Desk, of } from "./desk";
 
@@ -58,6 +59,7 @@ function Says({ desk, id: own, opens, label, what, hint, lacks, action, send }: 
           <Form check={() => text.trim() ? {} : { [id]: { key: lacks } }} send={save} action={t(action)} cancel={() => setOpen(false)} label={t(label)}>
             <Field id={id} lines={3} max={4000} label={t(what)} hint={t(hint)} value={text} set={set} />
             <Trouble of={doing} all={desk.all} />
+            <Readers named says={t("web/who-reads-dispute")} />
           </Form>
         )}
       </div>

@@ -15,6 +15,7 @@ import { Loaded } from "../parts/loaded";
 import { choiceName } from "./choicename";
 import { useInPlace } from "./inplace";
 import { named } from "../parts/people";
+import { Readers } from "../parts/readers";
 import { list, say, t, withWords } from "../words";
 import { type Given, type Sent, aboutAdvice, aboutBallot, aboutObjection, shownOf, standingOf } from "./ballots";
 import { ballotsOf, boxed, noteInBox } from "./box";
@@ -160,7 +161,6 @@ function Choose({ desk, who, about, consulted, objected, voted, finish, leave }:
   };
   return (
     <form noValidate class="choose" onSubmit={(event) => { event.preventDefault(); void confirm(); }}>
-      <p class="note d-block">{t(consulted ? "web/advice-who-sees" : rounds ? "web/vote-who-sees-objection" : "web/vote-who-sees")} {closes(desk.d)}</p>
       <fieldset class="big-choices" ref={inPlace} aria-describedby={lacks === "choice" ? `${id}-wrong` : undefined}>
         <legend>{t(consulted ? "web/advice-question" : "web/vote-question")}</legend>
         {lacks === "choice" && <p class="wrong" id={`${id}-wrong`}>{t("web/vote-lacks-choice")}</p>}
@@ -173,10 +173,12 @@ function Choose({ desk, who, about, consulted, objected, voted, finish, leave }:
           wrong={lacks === "reason" ? { key: "web/vote-lacks-reason" } : undefined} value={reason} set={(now) => { if (!doing.busy) write(now); }} />
       )}
       <Trouble of={doing} all={desk.all} />
+      <Readers named says={t(consulted ? "web/who-reads-advice" : rounds ? "web/who-reads-objection" : own ? "web/who-reads-open-ballot" : "web/who-reads-proxy-ballot")} />
       <div class="acts">
         <Act look="main" class="wide" submit busy={doing.busy}>{t(consulted ? "web/advice-confirm" : "web/vote-confirm")}</Act>
         <Act look="small" onClick={() => { forgetChoice(desk.id); keep(fieldKey(`${id}-reason`), undefined); leave(); }}>{t("web/form-cancel")}</Act>
       </div>
+      <p class="note d-block">{closes(desk.d)}</p>
     </form>
   );
 }

@@ -1,4 +1,4 @@
-// The one step in which a member answers for their side and for research. Either answer saves alone.
+// A member answers for her side and for research, one question at a time. Each answer saves alone.
 import { useState } from "preact/hooks";
 import { tell } from "../api";
 import { announce } from "../parts/announce";
@@ -6,8 +6,9 @@ import { Form, type Problems } from "../parts/form";
 import { uuid } from "../uuid";
 import { t } from "../words";
 import { answer } from "./answer";
+import { Question } from "./question";
 import { type Member, besideName, research } from "./unasked";
-import { Research, Whom, sitsFor, useWhom, whomProblems } from "./whom";
+import { Research, SideReaders, Whom, researchFold, sideFold, sitsFor, useWhom, whomProblems } from "./whom";
 
 interface Props {
   // With a session, the side applies to it at once.
@@ -17,41 +18,51 @@ interface Props {
 }
 
 export function PrivateStep({ member, unasked, done }: Props) {
+  const [codes] = useState(() => [besideName, research].filter((code) => unasked.includes(code)));
+  const [index, setIndex] = useState(0);
   const [whom, setWhom] = useWhom();
   const [agrees, setAgrees] = useState<boolean | undefined>(undefined);
-  const { workspace, initiative, session = "", mine: participant = "" } = member;
   const [id] = useState(uuid); // a ballot can open its own step above this one
-  const [sideId, researchId] = [`${id}-side`, `${id}-research`];
-  const asksSide = unasked.includes(besideName);
+  const { workspace, initiative, session = "", mine: participant = "" } = member;
+  const asksSide = codes[index] === besideName;
+  const isLast = index === codes.length - 1;
 
-  const check = (): Problems =>
-    whom.side || agrees !== undefined
-      ? whomProblems(sideId, whom)
-      : { [asksSide ? sideId : researchId]: { key: "web/private-unanswered" } };
+  const check = (): Problems => {
+    if (asksSide && (whom.side || !isLast)) return whomProblems(id, whom);
+    return asksSide || agrees === undefined ? { [id]: { key: "web/private-unanswered" } } : {};
+  };
   const save = async () => {
-    if (whom.side) {
-      const side = sitsFor(whom);
-      await tell("InitiativeService/DeclareCapacity", { workspace, initiative, session, participant, ...side });
+    if (asksSide && whom.side) {
+      await tell("InitiativeService/DeclareCapacity", {
+        workspace,
+        initiative,
+        session,
+        participant,
+        ...sitsFor(whom),
+      });
+      await answer(member, { [besideName]: false });
+    } else if (agrees !== undefined) {
+      await answer(member, { [research]: agrees });
     }
-    await answer(member, {
-      ...(whom.side && { [besideName]: false }),
-      ...(agrees !== undefined && { [research]: agrees }),
-    });
+    if (!isLast) return setIndex(index + 1);
     done();
     announce({ key: "web/saved" });
   };
 
   return (
-    <Form
-      action={t("web/save")}
-      label={t("web/private")}
-      check={check}
-      send={save}
-      cancel={done}
-      instead={t("web/private-later")}
-    >
-      {asksSide && <Whom id={sideId} answer={whom} set={setWhom} />}
-      {unasked.includes(research) && <Research id={researchId} answer={agrees} set={setAgrees} />}
-    </Form>
+    <Question number={index + 1} all={codes.length} fold={asksSide ? sideFold : researchFold}>
+      <Form
+        key={index}
+        action={t(isLast ? "web/save" : "web/question-next")}
+        label={t("web/private")}
+        check={check}
+        send={save}
+        cancel={done}
+        instead={t("web/private-later")}
+      >
+        {asksSide ? <Whom id={id} answer={whom} set={setWhom} /> : <Research id={id} answer={agrees} set={setAgrees} />}
+        {asksSide && <SideReaders />}
+      </Form>
+    </Question>
   );
 }

@@ -1,43 +1,79 @@
 // The consents that a person gives or refuses on their profile.
 import { useState } from "preact/hooks";
 import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
-import { Choice, type Problems } from "../parts/form";
-import { besideName, research } from "./unasked";
-import { Research } from "./whom";
+import { Choice } from "../parts/form";
+import { Readers } from "../parts/readers";
 import { type Key, t } from "../words";
+import { nameInMinutes } from "./answer";
+import { besideName, research } from "./unasked";
+import { Research, researchFold } from "./whom";
 
-const yesNo = (id: string, yes: Key, no: Key) => ({ id, options: [{ value: "yes", label: t(yes) }, { value: "no", label: t(no) }] });
-const shown = (answer: boolean | undefined) => answer === undefined ? undefined : answer ? "yes" : "no";
+interface Texts {
+  label: Key;
+  readers: Key;
+  missing: Key;
+  fold: [Key, Key];
+}
 
-const consents = [
-  { code: "name_in_minutes", label: "web/consent-name", what: "web/consent-name-what", missing: "web/consent-name-missing" },
-  { code: "words_in_minutes", label: "web/consent-words", what: "web/consent-words-what", missing: "web/consent-words-missing" },
-  { code: "research", label: "web/consent-research", what: "web/consent-research-what", missing: "web/consent-research-missing" },
-] as const;
+const name: Texts = {
+  label: "web/consent-name",
+  readers: "web/who-reads-name",
+  missing: "web/consent-name-missing",
+  fold: ["web/consent-name-stays", "web/consent-name-stays-where"],
+};
+const words: Texts = {
+  label: "web/consent-words",
+  readers: "web/who-reads-quoted",
+  missing: "web/consent-words-missing",
+  fold: ["web/consent-words-stay", "web/consent-words-stay-what"],
+};
 
-export type ConsentAnswers = Record<string, boolean | undefined>;
+const textsOf = (code: string): Texts => (code === nameInMinutes ? name : words);
+export const foldOf = (code: string): [Key, Key] => (code === research ? researchFold : textsOf(code).fold);
+export const missingOf = (code: string): Key =>
+  code === research ? "web/consent-research-missing" : textsOf(code).missing;
 
-export function Consents({ id, codes, answers, set }: { id: string; codes: string[]; answers: ConsentAnswers; set: (answers: ConsentAnswers) => void }) {
-  if (codes.includes(research)) return <Research id={`${id}-${research}`} answer={answers[research]} set={(given) => set({ [research]: given })} />;
+interface Props {
+  id: string;
+  code: string;
+  answer: boolean | undefined;
+  set: (answer: boolean) => void;
+}
+
+export function Consent({ code, ...props }: Props) {
+  if (code === research) return <Research {...props} />;
+
+  const { id, answer, set } = props;
+  const { label, readers } = textsOf(code);
   return (
     <>
-      <p class="know notice">{t("web/consents-what")}</p>
-      {consents.filter((c) => codes.includes(c.code)).map((c) => (
-        <Choice key={c.code} {...yesNo(`${id}-${c.code}`, "web/consent-yes", "web/consent-no")} label={t(c.label)} hint={t(c.what)} value={shown(answers[c.code])}
-          set={(v) => set({ ...answers, [c.code]: v === "yes" })} />
-      ))}
+      <div class="radio-cards">
+        <Choice
+          id={id}
+          label={t(label)}
+          hint={t("web/consents-what")}
+          options={[
+            { value: "true", label: t("web/consent-yes") },
+            { value: "false", label: t("web/consent-no") },
+          ]}
+          value={answer === undefined ? undefined : String(answer)}
+          set={(value) => set(value === "true")}
+        />
+      </div>
+      <Readers named says={t(readers)} />
     </>
   );
 }
 
-export function consentProblems(id: string, codes: string[], answers: ConsentAnswers): Problems {
-  const open = consents.filter((c) => codes.includes(c.code) && answers[c.code] === undefined);
-  return Object.fromEntries(open.map((c) => [`${id}-${c.code}`, { key: c.missing }]));
-}
+export const gives = (p: ParticipantViewJson | undefined, consent: string): boolean =>
+  (p?.consents ?? []).some((c) => c.consent === consent && c.given);
 
-export const gives = (p: ParticipantViewJson | undefined, consent: string): boolean => (p?.consents ?? []).some((c) => c.consent === consent && c.given);
-
-// useConsents holds the answers; what somebody said before stands there already, and what nobody asked is open.
-export function useConsents(before?: ParticipantViewJson): [ConsentAnswers, (answers: ConsentAnswers) => void] {
-  return useState<ConsentAnswers>(Object.fromEntries((before?.consents ?? []).filter((c) => c.consent !== besideName && !c.unasked).map((c) => [c.consent ?? "", c.given ?? false])));
-}
+// useConsents begins with the answers that are recorded. A consent that no one asked for has none.
+export const useConsents = (before?: ParticipantViewJson) =>
+  useState<Record<string, boolean | undefined>>(
+    Object.fromEntries(
+      (before?.consents ?? [])
+        .filter((c) => c.consent !== besideName && !c.unasked)
+        .map((c) => [c.consent ?? "", c.given ?? false]),
+    ),
+  );

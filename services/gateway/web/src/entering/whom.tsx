@@ -3,6 +3,7 @@
 import { useState } from "preact/hooks";
 import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { Check, Choice, type Problems, Select } from "../parts/form";
+import { Readers } from "../parts/readers";
 import { type Key, t } from "../words";
 import "../parts/radiocards.css";
 
@@ -65,7 +66,7 @@ export function Whom({ id, answer: { side, employed }, set }: Props<WhomAnswer>)
         <Choice
           id={id}
           label={t("web/capacity")}
-          hint={`${t("web/capacity-use")} ${t("web/capacity-who-sees")}`}
+          hint={t("web/capacity-use")}
           options={options(common)}
           value={card}
           set={choose}
@@ -92,13 +93,29 @@ export function Whom({ id, answer: { side, employed }, set }: Props<WhomAnswer>)
   );
 }
 
-export function Research({ id, answer, set }: Props<boolean | undefined>) {
+export const SideReaders = () => <Readers says={t("web/who-reads-side")} />;
+export const sideFold: [Key, Key] = ["web/side-guess", "web/side-guess-how"];
+export const researchFold: [Key, Key] = ["web/research-if-no", "web/research-if-no-what"];
+
+const seenByResearch: Key[] = ["web/research-side", "web/research-came", "web/research-spoke", "web/research-role"];
+
+export function Research({ id, answer, set }: Omit<Props<boolean>, "answer"> & { answer: boolean | undefined }) {
   return (
     <div class="radio-cards in-row">
       <Choice
         id={id}
         label={t("web/consent-research")}
         hint={t("web/consent-research-what")}
+        above={
+          <>
+            <ul>
+              {seenByResearch.map((key) => (
+                <li key={key}>{t(key)}</li>
+              ))}
+            </ul>
+            <Readers says={t("web/who-reads-research")} />
+          </>
+        }
         options={options({ yes: "web/yes", no: "web/no" })}
         value={answer === undefined ? undefined : answer ? "yes" : "no"}
         set={(value) => set(value === "yes")}

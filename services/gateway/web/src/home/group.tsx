@@ -36,6 +36,7 @@ export function GroupStart({ start, group }: { start: Start; group: GroupRef }) 
   const entries = waitingIn(start, group).filter((e) => !hasFirstSteps || e.kind !== "HOME_ENTRY_KIND_UNASKED_MEMBERS");
   const waiting = !summary?.ended && <Waiting start={start} group={group} entries={entries} />;
   const takesPart = may("GRANT_TAKE_PART", workspace, initiative);
+  const mine = seat(workspace, initiative);
 
   return (
     <div class="start of-group">
@@ -62,6 +63,7 @@ export function GroupStart({ start, group }: { start: Start; group: GroupRef }) 
       <More
         start={start}
         links={[
+          mine && !hasFirstSteps && ["web/home-own-role", `${path}/people/${mine}/year`],
           summary?.lastMeeting && [
             "web/home-last-minutes",
             `${address.session(workspace, summary.lastMeeting)}/minutes`,
@@ -70,7 +72,7 @@ export function GroupStart({ start, group }: { start: Start; group: GroupRef }) 
           takesPart && !hasFirstSteps && ["web/home-documents", `${path}/documents/texts`],
           !hasFirstSteps && ["web/home-roles", `${path}/roles`],
           facilitates && ["web/home-settings", `${path}/settings`],
-          facilitates && !summary?.ended && !seat(workspace, initiative) && ["web/home-take-seat", `${path}/settings`],
+          facilitates && !summary?.ended && !mine && ["web/home-take-seat", `${path}/settings`],
         ]}
       />
       {summary && <LiveNote />}

@@ -5,6 +5,7 @@ import { useUnasked } from "../entering/unasked";
 import { announce } from "../parts/announce";
 import { Button, Notice, Refused, useSending } from "../parts/form";
 import { own } from "../typed";
+import { Readers } from "../parts/readers";
 import { type Key, t } from "../words";
 import type { Here } from "./here";
 
@@ -45,6 +46,7 @@ export function InMinutes({ here }: { here: Here }) {
           ))}
         </ul>
       )}
+      <Readers named says={t("web/who-reads-minutes")} />
       <div class="acts">
         {names ? (
           <>

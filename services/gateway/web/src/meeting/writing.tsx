@@ -3,6 +3,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { announce } from "../parts/announce";
 import { Button, Field } from "../parts/form";
+import { Readers } from "../parts/readers";
 import { t } from "../words";
 import { Trouble, useDoing } from "./doing";
 import { useDraft, writingKey } from "./draft";
@@ -52,13 +53,13 @@ export function Writing({ here }: { here: Here }) {
       <Field
         id="note"
         label={t("web/writing")}
-        hint={t("web/writing-what")}
         lines={3}
         draft={false}
         max={2000}
         value={text}
         set={(text) => change({ text })}
       />
+      <Readers says={t("web/writing-what")} />
       <div class="acts">
         {isSilent && (
           <Button busy={doing.busy} disabled={!text.trim() || counted} onClick={() => void finish()}>

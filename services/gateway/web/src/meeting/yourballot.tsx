@@ -12,6 +12,7 @@ import { outbox, send } from "../offline/outbox";
 import { announce } from "../parts/announce";
 import { Button } from "../parts/form";
 import { named } from "../parts/people";
+import { Readers } from "../parts/readers";
 import { type Key, t } from "../words";
 import { Trouble, useDoing } from "./doing";
 import type { Here } from "./here";
@@ -33,9 +34,9 @@ export function YourBallot({ here, d, openBallot }: Props) {
   if (withoutVote) return <p class="notice">{t(withoutVote, { who: whoLeads(desk) })}</p>;
   if (onSlips(d)) {
     return (
-      <p class="notice" role="status">
-        {t("web/slips-how")} {d.comparable?.[0] && t("web/slips-comparable")}
-      </p>
+      <div role="status">
+        <Readers says={`${t("web/slips-how")} ${d.comparable?.[0] ? t("web/slips-comparable") : ""}`} />
+      </div>
     );
   }
   if (!own || outbox().unsent.value.some((unsent) => unsent.about === aboutBallot(desk.id, mine))) return null;

@@ -208,12 +208,13 @@ interface ChoiceProps {
 }
 
 // Choice is one of several, all of them to be seen; none is chosen beforehand unless the screen says so.
-export function Choice({ id, label, options, value, set, hint }: ChoiceProps) {
+export function Choice({ id, label, options, value, set, hint, above }: ChoiceProps & { above?: ComponentChildren }) {
   const problem = useContext(Wrong)[id];
   return (
     <fieldset id={id} class={`ask one-of ${problem ? "is-wrong" : ""}`} {...described(id, hint, problem)} aria-invalid={undefined}>
       <legend>{label}</legend>
       <Around id={id} hint={hint} problem={problem} />
+      {above}
       {options.map((o) => (
         <div key={o.value} class="option">
           <input type="radio" id={`${id}-${o.value || "none"}`} name={id} value={o.value} checked={value === o.value} onChange={() => set(o.value)} aria-describedby={o.hint ? `${id}-${o.value || "none"}-hint` : undefined} />

@@ -27,7 +27,8 @@ export function outcomeLabel(summary: SummaryJson | undefined): OutcomeLabel {
   const tone = (["wait", "stop", "go"] as const).find((name) => tones[name].includes(code)) ?? "";
   const { toOtherBody, body } = summary?.request ?? {};
 
-  if (code === "waiting" && !toOtherBody) return { label: t("outcome/awaiting_management"), tone };
+  if (code === "waiting" && !toOtherBody) return { label: t("web/outcome-waits-management"), tone };
   if (/waiting|passed_on/.test(code) && body) return { label: t("web/outcome-waits-for", { body }), tone };
+  if (code === "waiting") return { label: t("web/outcome-waits-answer"), tone };
   return { label: code && t(`outcome/${code}` as Key), tone };
 }

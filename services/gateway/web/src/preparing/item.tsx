@@ -10,6 +10,7 @@ import { Button, Field, Form, type Problems, Refused, Select, useSending } from 
 import { Phase } from "../parts/badges";
 import { named } from "../parts/people";
 import { titleOf } from "../parts/summary";
+import { Readers } from "../parts/readers";
 import { day, label, t } from "../words";
 import { Fold } from "./fold";
 import { Proposer } from "./proposer";
@@ -42,7 +43,7 @@ export function About({ item, table, step, children }: { item: ItemViewJson; tab
           {open && children}
           {open && table.facilitates && <Change item={item} table={table} />}
           {open && table.takesPart && <Link item={item} table={table} />}
-          {open && item.proposedBy && item.proposedBy === table.mine && item.phase !== "ITEM_PHASE_REFUSED" && <Withdraw item={item} table={table} />}
+          {open && item.proposedBy && (table.all.get(item.proposedBy)?.mergedInto || item.proposedBy) === table.mine && item.phase !== "ITEM_PHASE_REFUSED" && <Withdraw item={item} table={table} />}
         </div>
       )}
     </>
@@ -177,6 +178,7 @@ function LinkForm({ item, table, close }: { item: ItemViewJson; table: Table; cl
     <Form action={t("web/document-send")} label={t("web/document-add-of", { title: item.title ?? "" })} cancel={close} check={check} send={send}>
       <Field id={`${id}-title`} label={t("web/document-title")} value={title} set={setTitle} max={200} />
       <Field id={`${id}-url`} type="url" label={t("web/document-url")} hint={t("web/document-url-hint")} value={url} set={setUrl} max={2000} />
+      <Readers named says={t("web/who-reads-link")} />
     </Form>
   );
 }

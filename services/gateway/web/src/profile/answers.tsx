@@ -2,9 +2,10 @@
 import { useState } from "preact/hooks";
 import { ask, tell } from "../api";
 import { answer as recordConsents, nameInMinutes, wordsInMinutes } from "../entering/answer";
-import { Consents, consentProblems, gives, useConsents } from "../entering/seat";
+import { Question } from "../entering/question";
+import { Consent, foldOf, gives, missingOf, useConsents } from "../entering/seat";
 import { besideName } from "../entering/unasked";
-import { Whom, sideAnswer, sitsFor, useWhom, whomProblems } from "../entering/whom";
+import { SideReaders, Whom, sideAnswer, sideFold, sitsFor, useWhom, whomProblems } from "../entering/whom";
 import type { AnswerSourceJson } from "../gen/tavolo/api/v1/person_pb";
 import type { InitiativeViewJson, ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { me } from "../me";
@@ -154,12 +155,11 @@ const saveConsents = (seat: Seat, answers: [string, boolean][]) =>
   recordConsents({ ...seat, mine: seat.participant }, Object.fromEntries(answers));
 
 // A command that changes nothing has no sequence.
-function finishAt(seat: Seat, ...sequences: (string | undefined)[]): void {
+function noteSaved(seat: Seat, ...sequences: (string | undefined)[]): void {
   const latest = Math.max(
     ...[lastSaved.value[seat.participant], ...sequences].map((sequence) => Number(sequence ?? 0)),
   );
   lastSaved.value = { ...lastSaved.value, [seat.participant]: String(latest) };
-  finish();
 }
 
 function SideForm({ seat, member }: FormProps) {
@@ -169,31 +169,49 @@ function SideForm({ seat, member }: FormProps) {
   const hasSide = side.constituency !== "";
   const send = async () => {
     const { sequence } = await tell("InitiativeService/DeclareCapacity", { ...seat, ...side });
-    finishAt(seat, sequence, await saveConsents(seat, [[besideName, showSide && hasSide]]));
+    noteSaved(seat, sequence, await saveConsents(seat, [[besideName, showSide && hasSide]]));
+    finish();
   };
   return (
-    <Form action={t("web/save")} check={() => whomProblems("side", whom)} send={send} cancel={backToProfile}>
-      <Whom id="side" answer={whom} set={setWhom} />
-      {hasSide && <Check id="side-beside" label={t("web/capacity-beside")} value={showSide} set={setShowSide} />}
-      <p class="hint">{t("web/me-capacity-when")}</p>
-    </Form>
+    <Question fold={sideFold}>
+      <Form action={t("web/save")} check={() => whomProblems("side", whom)} send={send} cancel={backToProfile}>
+        <Whom id="side" answer={whom} set={setWhom} />
+        {hasSide && <Check id="side-beside" label={t("web/capacity-beside")} value={showSide} set={setShowSide} />}
+        <p class="hint">{t("web/me-capacity-when")}</p>
+        <SideReaders />
+      </Form>
+    </Question>
   );
 }
 
+// ConsentForm asks one question at a time, and each answer saves alone.
 function ConsentForm({ seat, member, codes }: FormProps & { codes: string[] }) {
   const [answers, setAnswers] = useConsents(member);
+  const [index, setIndex] = useState(0);
+  const code = codes[index] ?? "";
+  const id = `consent-${code}`;
+  const isLast = index === codes.length - 1;
   const send = async () => {
-    const given = codes.map((code): [string, boolean] => [code, answers[code] === true]);
-    finishAt(seat, await saveConsents(seat, given));
+    noteSaved(seat, await saveConsents(seat, [[code, answers[code] === true]]));
+    if (isLast) finish();
+    else setIndex(index + 1);
   };
   return (
-    <Form
-      action={t("web/save")}
-      check={() => consentProblems("consent", codes, answers)}
-      send={send}
-      cancel={backToProfile}
-    >
-      <Consents id="consent" codes={codes} answers={answers} set={setAnswers} />
-    </Form>
+    <Question number={index + 1} all={codes.length} fold={foldOf(code)}>
+      <Form
+        key={code}
+        action={t(isLast ? "web/save" : "web/question-next")}
+        check={() => (answers[code] === undefined ? { [id]: { key: missingOf(code) } } : {})}
+        send={send}
+        cancel={backToProfile}
+      >
+        <Consent
+          id={id}
+          code={code}
+          answer={answers[code]}
+          set={(given) => setAnswers({ ...answers, [code]: given })}
+        />
+      </Form>
+    </Question>
   );
 }

@@ -1,9 +1,11 @@
-// The person's profile: their language, their year and their answers. Everything else opens as a page of its own.
+// The person's profile: their language and their answers. Everything else opens as a page of its own.
 import type { ComponentChildren } from "preact";
 import { nameInMinutes, wordsInMinutes } from "../entering/answer";
 import { Forgetting, OwnData } from "../entering/forgetting";
 import { News } from "../entering/news";
+import { PrivateStep } from "../entering/private";
 import { useSignals } from "../entering/tutoring";
+import { besideName, open, research, useUnasked } from "../entering/unasked";
 import { WayBack } from "../entering/wayback";
 import { me, signedIn } from "../me";
 import { LanguageList } from "../parts/languages";
@@ -15,8 +17,7 @@ import "../profile/profile.css";
 import { type Seat, ownSeats, profileAddress, useGroup } from "../profile/seats";
 import { Support } from "../profile/support";
 import { WhyWithheld } from "../profile/withheld";
-import { OwnYear } from "../profile/year";
-import { address, route } from "../route";
+import { address, go, route } from "../route";
 import { own } from "../typed";
 import { type Key, t, withWords } from "../words";
 
@@ -31,6 +32,7 @@ const pages = {
     (seat) => seat && <AnswerForm seat={seat} consents={[nameInMinutes, wordsInMinutes]} />,
   ],
   research: ["web/answer-research", (seat) => seat && <AnswerForm seat={seat} consents={["research"]} />],
+  private: ["web/private", (seat) => seat && <PrivateQuestions key={seat.participant} seat={seat} />],
   notices: ["web/news", () => <News />],
   support: ["web/tutor", () => ownSeats().map((seat) => <Support key={seat.participant} seat={seat} />)],
   devices: ["web/me-devices", () => <SigningIn />],
@@ -77,13 +79,6 @@ function Profile() {
             <legend>{t("web/me-language")}</legend>
             <LanguageList />
           </fieldset>
-          {seats.map((seat) =>
-            several ? (
-              <YearWithTitle key={seat.participant} seat={seat} />
-            ) : (
-              <OwnYear key={seat.participant} seat={seat} groupTitle={undefined} />
-            ),
-          )}
         </div>
         <section>
           <h2>{t("web/me-answers")}</h2>
@@ -110,9 +105,15 @@ function Profile() {
   );
 }
 
-const YearWithTitle = ({ seat }: { seat: Seat }) => (
-  <OwnYear seat={seat} groupTitle={useGroup(seat).data?.initiative?.title} />
-);
+// PrivateQuestions asks both again if neither is open, as after a reload.
+function PrivateQuestions({ seat: { workspace, initiative, participant } }: { seat: Seat }) {
+  const member = { workspace, initiative, mine: participant, takesPart: true };
+  const unasked = useUnasked(member);
+  if (!open.value[participant]) return <Loading />;
+
+  const due = unasked.includes(research) || unasked.includes(besideName) ? unasked : [besideName, research];
+  return <PrivateStep member={member} unasked={due} done={() => go(address.initiative(workspace, initiative))} />;
+}
 
 // SeatAnswers begins with the answer `first`, or else with the group's title.
 function SeatAnswers({ seat, first }: { seat: Seat; first: ComponentChildren }) {

@@ -1,0 +1,119 @@
+package minutes
+
+import (
+	"io"
+	"net/http"
+	"net/url"
+	"slices"
+
+	"tavolo/pkg/domain/initiative"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+)
+
+// This file has the page "Is something wrong?". It lists what a member can do now about the minutes, and begins with
+// what exposes her least.
+
+var wrongTemplate = doc.NewTemplate(templates, "wrong.html")
+
+type wrongPage struct {
+	Title string
+	Rows  []doc.Row
+	// Other says whom to tell about any other mistake.
+	Other string
+	Back  doc.Piece
+}
+
+// Render implements doc.Page.
+func (p wrongPage) Render(w io.Writer, frame doc.Frame) error {
+	return frame.Write(w, wrongTemplate, doc.Head{Title: p.Title}, p)
+}
+
+// With ?contest, the page asks which decision she contests.
+func showWrong(r *site.Request) error {
+	input, err := loadPageInput(r)
+	if err != nil {
+		return err
+	}
+	question, err := loadQuestion(r, input, questionStep{})
+	if err != nil {
+		return err
+	}
+
+	b := newBuilder(r.Locale(), input)
+	page := wrongPage{Title: b.Say("page/wrong-title"), Back: b.Link("page/to-minutes", b.path("/minutes"))}
+	if contestable := b.contestable(); r.URL.Query().Has("contest") && len(contestable) > 0 {
+		page.Title, page.Rows = b.Say("page/wrong-which"), contestable
+	} else {
+		page.Rows, page.Other = b.remedies(question), b.whomToTell()
+	}
+	return r.Show(http.StatusOK, page)
+}
+
+func (b builder) remedies(question *Question) (rows []doc.Row) {
+	add := func(titleKey, href string, readers *doc.Readers) {
+		rows = append(rows, doc.Row{Title: b.Say(titleKey), Href: href, Readers: readers})
+	}
+	me := b.input.Reader.Me
+
+	if question != nil {
+		add("page/wrong-answer", b.path("/minutes#answer"), question.Readers)
+	}
+	if b.mayKeepMoreOut() {
+		query := url.Values{"show": {"minutes"}, "seat": {me}}
+		add("page/wrong-about-me", "/me?"+query.Encode(), doc.Private(b.Say("page/wrong-about-me-what")))
+	}
+	if b.hasWords(func(c *apiv1.ContributionView) bool { return me != "" && c.By == me }) {
+		add("page/to-words", b.path("/words"), doc.Named(b.Say("page/wrong-words-what")))
+	}
+
+	switch contestable := b.contestable(); {
+	case len(contestable) == 1:
+		add("page/wrong-contest", contestable[0].Href, doc.Named(b.Say("page/who-reads-dispute")))
+	case len(contestable) > 1:
+		add("page/wrong-contest", b.path("/minutes/wrong?contest"), doc.Named(b.Say("page/who-reads-dispute")))
+	}
+	return rows
+}
+
+// mayKeepMoreOut is false for a member who has refused both her name and her words.
+func (b builder) mayKeepMoreOut() bool {
+	refusals := 0
+	for _, consent := range b.ByID[b.input.Reader.Me].GetConsents() {
+		isAboutMinutes := consent.Consent == initiative.NameInMinutes || consent.Consent == initiative.WordsInMinutes
+		if isAboutMinutes && !consent.Given && !consent.Unasked {
+			refusals++
+		}
+	}
+	return b.input.Reader.Me != "" && refusals < 2
+}
+
+func (b builder) contestable() (rows []doc.Row) {
+	me := b.input.Reader.Me
+	if me == "" || b.groupHasEnded() {
+		return nil
+	}
+
+	isHers := func(dispute *apiv1.OpenDisputeView) bool { return dispute.By == me }
+	for _, item := range b.current().GetItems() {
+		for _, d := range item.Decisions {
+			if d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED && !slices.ContainsFunc(d.OpenDisputes, isHers) {
+				address := "/w/" + b.input.Workspace + "/d/" + d.Id + "/change"
+				rows = append(rows, doc.Row{Title: fillGaps(b.Locale, feedv1.Wording(d)), Href: address})
+			}
+		}
+	}
+	return rows
+}
+
+func (b builder) whomToTell() string {
+	for _, seat := range b.current().GetSeats() {
+		if seat.Name != "" && slices.Contains(seat.Offices, eventv1.Office_OFFICE_FACILITATOR) {
+			return b.Say("page/wrong-other-named", "name", b.Name(seat.Participant))
+		}
+	}
+	return b.Say("page/wrong-other")
+}
