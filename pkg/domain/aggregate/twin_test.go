@@ -80,8 +80,8 @@ type twins struct {
 
 	mistake string
 	// The mistake concerns person, or else the outcome of step madeAt, which was written as written.
-	person         string
-	written        drawnOutcome
+	person            string
+	written           drawnOutcome
 	madeAt, correctAt int
 }
 

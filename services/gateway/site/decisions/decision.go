@@ -158,7 +158,7 @@ func (b Builder) stateSummary() string {
 	}
 
 	text := words.SentencesIn(string(b.Locale))
-	if b.wasAskedAgain() {
+	if b.WasAskedAgain() {
 		text += " " + b.Say("page/part-they-asked_again")
 	} else if key := labelExplanationKeys[b.label()]; key != "" {
 		text += " " + b.Say(key)

@@ -110,9 +110,23 @@ func TestRoles_OmitPeopleWhoHadLeftTheGroup(t *testing.T) {
 		input.Roles = append(input.Roles, &apiv1.Judgement{Participant: name, Role: "none", Reason: "silent"})
 	}
 
+	input.Facilitates = true
 	page := doctest.Markdown(t, roleExplanationsPage("it", input, nil))
 	doctest.WantTexts(t, "reasons", page, "Dopo")
 	doctest.WantNoTexts(t, "reasons", page, "Prima")
+}
+
+func TestRoles_ListNoOtherPersonForAMember(t *testing.T) {
+	t.Parallel()
+
+	input := recordedDecision(t)
+	input.Me, input.Facilitates = "reader", false
+	input.Initiative.Participants = []*apiv1.ParticipantView{{Participant: "other", Name: "Ottavia"}}
+	input.Roles = []*apiv1.Judgement{{Participant: "other", Role: "none", Reason: "silent"}}
+	doctest.WantNoTexts(t, "a member's page", doctest.Markdown(t, roleExplanationsPage("it", input, nil)), "Ottavia")
+
+	input.Facilitates = true
+	doctest.WantTexts(t, "a facilitator's page", doctest.Markdown(t, roleExplanationsPage("it", input, nil)), "Ottavia")
 }
 
 func TestDecisionMatchesTheGoldenFile(t *testing.T) {

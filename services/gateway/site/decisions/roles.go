@@ -68,9 +68,9 @@ func (b Builder) roleRow(who doc.Line, judgement *apiv1.Judgement) []doc.Line {
 	return []doc.Line{who, b.roleWord(judgement), doc.Plain(b.RoleReason(judgement))}
 }
 
-// wasAskedAgain reports whether a member denied the agreement, and a later meeting agreed anew. The record calls that
+// WasAskedAgain reports whether a member denied the agreement, and a later meeting agreed anew. The record calls that
 // replaced, although the words may be the same.
-func (b Builder) wasAskedAgain() bool {
+func (b Builder) WasAskedAgain() bool {
 	inLaterMeeting := func(step *apiv1.ActView) bool {
 		act := step.GetAct()
 		return act.GetKind() == eventv1.ActKind_ACT_KIND_REVERSED && act.ByElectorate &&
@@ -80,7 +80,7 @@ func (b Builder) wasAskedAgain() bool {
 }
 
 func (b Builder) roleWord(judgement *apiv1.Judgement) doc.Line {
-	if b.wasAskedAgain() {
+	if b.WasAskedAgain() {
 		return doc.Strong(b.MarkWord(string(decision.LabelQuestioned)))
 	}
 	return b.RoleIn(b.Decision.Summary, judgement.Role)
@@ -96,7 +96,7 @@ func (b Builder) roleReason(judgement *apiv1.Judgement) string {
 	if b.isOwnAbsence(judgement) {
 		return b.ownAbsence
 	}
-	if b.wasAskedAgain() {
+	if b.WasAskedAgain() {
 		return b.Say("page/part-they-asked_again")
 	}
 
@@ -111,7 +111,7 @@ func (b Builder) roleReason(judgement *apiv1.Judgement) string {
 // role, it also gives the role at the time of the vote.
 func (b Builder) RoleReason(judgement *apiv1.Judgement) string {
 	text := b.roleReason(judgement)
-	if b.wasAskedAgain() {
+	if b.WasAskedAgain() {
 		return text
 	}
 

@@ -101,6 +101,9 @@ func roleExplanationsPage(loc doc.Locale, input Input, explanations []*apiv1.Why
 	var roleLinks []doc.Line
 	headingKey := "page/why-sides"
 	for _, judgement := range slices.DeleteFunc(rolesInDisplayOrder(b.Roles), b.isFormerMemberWithoutRole) {
+		if judgement.Participant != "" && b.reader != "" && !b.facilitates {
+			continue // a member would see who has the same role as a side
+		}
 		if judgement.Participant != "" {
 			headingKey = "page/why-everyone"
 		}

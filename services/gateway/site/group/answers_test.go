@@ -45,7 +45,7 @@ func TestAnswersPage_TellsAnswersFromWaitsAndOwnDecisions(t *testing.T) {
 	doctest.Want(t, "result of a decision without a day", page.Decided[0].Result, "")
 
 	html := doctest.HTML(t, "en", page)
-	doctest.WantTexts(t, "page", html, "one member asked the management", "One &lt;driver&gt;", "Written down by the group",
+	doctest.WantTexts(t, "page", html, "one member asked the management", "One &lt;driver&gt;", "The group wrote down the answer that it got",
 		"for the town", "since 4 Mar 2027: <b>9 months", "Never answered", "Not recorded as done", "Not recorded as sent")
 	doctest.WantNoTexts(t, "page", html, "The bus ends")
 }

@@ -18,19 +18,19 @@ import (
 var (
 	actionCreateDocument = forms.DeclareAct("text-begin", forms.TextKeys{
 		Title: "page/text-begin", TextLabel: "page/text-title", Button: "page/text-begin-yes", IfEmpty: "page/lacks-text",
-		Readers: "page/who-reads-leaving",
+		Readers: "page/who-reads-passage",
 	})
 	actionAddPassage = forms.DeclareAct("passage-add", forms.TextKeys{
 		Title: "page/text-add", TextLabel: "page/text-text", Button: "page/text-add-yes", IfEmpty: "page/lacks-text",
-		Readers: "page/who-reads-leaving",
+		Readers: "page/who-reads-passage",
 	})
 	actionEditPassage = forms.DeclareAct("passage-write", forms.TextKeys{
 		Title: "page/text-write", TextLabel: "page/text-text", Button: "page/text-write-yes", IfEmpty: "page/lacks-text",
-		Readers: "page/who-reads-leaving",
+		Readers: "page/who-reads-passage",
 	})
 	actionInsertPassage = forms.DeclareAct("passage-insert", forms.TextKeys{
 		Title: "page/text-insert", TextLabel: "page/text-text", Button: "page/text-add-yes", IfEmpty: "page/lacks-text",
-		Readers: "page/who-reads-leaving",
+		Readers: "page/who-reads-passage",
 	})
 	actionRemovePassage = forms.DeclareAct("passage-remove", forms.TextKeys{
 		Title: "page/text-remove", Explanation: "page/text-remove-what", Button: "page/text-remove-yes",
@@ -41,7 +41,7 @@ var (
 	actionRaiseObjection = forms.DeclareAct("passage-dispute", forms.TextKeys{
 		Title: "page/text-dispute", Explanation: "page/text-dispute-what", TextLabel: "page/text-dispute-text",
 		Button: "page/text-dispute-yes", IfEmpty: "page/lacks-reason",
-		Readers: "page/who-reads-item",
+		Readers: "page/who-reads-named",
 	})
 	actionWithdrawObjection = forms.DeclareAct("passage-agree", forms.TextKeys{
 		Title: "page/text-agree", Button: "page/text-agree-yes",

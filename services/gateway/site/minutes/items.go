@@ -155,6 +155,9 @@ func (b builder) roleTable(renderer decisions.Builder) doc.Block {
 	var explanations []explanation
 	for _, judgement := range renderer.RolesOfSides() {
 		key := explanation{b.shownRole(renderer.Decision, judgement.Role), renderer.RoleReason(judgement)}
+		if renderer.WasAskedAgain() {
+			key.role = questioned
+		}
 		if sides[key] = append(sides[key], b.Subject(judgement)); len(sides[key]) == 1 {
 			explanations = append(explanations, key)
 		}

@@ -122,7 +122,7 @@ test("A small group writes house rules, votes on one, and three associations end
   await go("Giulia", text);
   const tea = await go("Tea", text);
   await tea.getByRole("link", { name: "Cambia o contesta il passo 2" }).click();
-  await tea.getByLabel("Perché? Lo legge il gruppo.").fill("Torno dal lavoro alle 21.");
+  await tea.getByLabel("Perché non sei d'accordo?").fill("Torno dal lavoro alle 21.");
   await press(tea, "Porta in un incontro");
   await tea.getByText("Torno dal lavoro alle 21.").waitFor();
   await press(giulia, "Pubblica");

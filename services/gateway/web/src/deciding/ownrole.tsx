@@ -16,7 +16,7 @@ export function OwnRole({ desk }: { desk: Desk }) {
   if (!mine || !desk.all.has(mine)) return null;
   if (asked.problem) return <Problem asked={asked} />;
   const judged = asked.data?.decisions?.[0]?.roles?.[0];
-  if (!judged) return null;
+  if (!judged || (d.answers?.anyDenied && d.summary?.label === "replaced")) return null; // the decision's page says that it was asked again
   const part = `own-${id.replaceAll(":", "-")}`, absence = ownAbsence(desk, judged);
   return (
     <div class="own-role" role="status">

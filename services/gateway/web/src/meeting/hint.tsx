@@ -38,7 +38,8 @@ function votingHint(here: Here, unsent: Unsent[]): Key | undefined {
 
 function ownHint(here: Here): Key | undefined {
   const { speaking, hands = [] } = here.view.floor ?? {};
-  if (!current(here.view) || hands.includes(here.mine ?? "")) return undefined; // the dock says it
+  const isVoting = current(here.view)?.decisions?.some((d) => d.phase === "DECISION_PHASE_OPEN" && d.charter?.onSlips);
+  if (isVoting || !current(here.view) || hands.includes(here.mine ?? "")) return undefined; // the dock says it
   return speaking === here.mine ? "web/hint-speaking" : "web/hint-listen";
 }
 
