@@ -348,7 +348,7 @@ func (r *yearReading) yearPage() {
 			if answer.mayLeave() {
 				phrases = append(phrases, answer.reason)
 			}
-			if saysSo := strings.Contains(row, "Written down"); saysSo == answer.own {
+			if saysSo := strings.Contains(row, "wrote down the answer"); saysSo == answer.own {
 				r.errorf("%s: got %q, want it to say who gave the answer", o.mark, row)
 			}
 		}
