@@ -7,9 +7,10 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
+	"tavolo/internal/italy"
 	"tavolo/pkg/datadir"
+	"tavolo/services/tavolo/monitor"
 	. "tavolo/tests/systemtest"
 )
 
@@ -29,8 +30,10 @@ func TestStatusShowsBackupsAndMetricsHaveNoIDs(t *testing.T) {
 	server := launch.Start(data)
 	defer server.Stop()
 
-	today := time.Now().Format("2 January 2006")
-	server.ExpectPage("/status", "The last backup was on "+today, "succeeded on "+today)
+	dayOf := func(file monitor.StatusFile) string {
+		return file.ReadTime(data).In(italy.Zone).Format("2 January 2006")
+	}
+	server.ExpectPage("/status", "The last backup was on "+dayOf(monitor.LastBackup), "succeeded on "+dayOf(monitor.LastDrill))
 
 	token := strings.TrimSpace(string(ReadFile(t, filepath.Join(data, datadir.MetricsTokenFile))))
 	status, _, body := server.Request(http.MethodGet, "/metrics", token, "")
