@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"tavolo/pkg/domain/evidence"
-	"tavolo/pkg/headlinetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
@@ -32,11 +31,4 @@ func ShowsFinding(code evidence.Code) bool { return !slices.Contains(toldByCount
 // only before an agreement.
 func ShowsCountOf(code string) bool {
 	return ShowsFinding(evidence.Code(code)) && evidence.Code(code) != evidence.PeopleAdded
-}
-
-// InCommand is like headlinetext.Shown, without the cautions that add matters together.
-func InCommand(headline *apiv1.Headline) [][]*apiv1.Caution {
-	return slices.DeleteFunc(headlinetext.Shown(headline.GetCautions()), func(entry []*apiv1.Caution) bool {
-		return slices.Contains(aboutOverallRole, evidence.CautionCode(entry[0].Code))
-	})
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
@@ -30,7 +31,7 @@ func (w Writer) WhoWasThere(attendance *apiv1.MeetingAttendance) Text {
 	return emphasized(join(" ", share, w.byMeeting(attendance.Meetings, users), byGroup))
 }
 
-// WhoWasAtDecisions is WhoWasThere as far as a territory reads it.
+// WhoWasAtDecisions is WhoWasThere as far as a report may say it.
 func (w Writer) WhoWasAtDecisions(basis *apiv1.Basis) Text {
 	if basis.GetPeople() == 0 || basis.Users == nil {
 		return nil
@@ -98,22 +99,13 @@ func (w Writer) WhoProposed(items *apiv1.UsersProposals) Text {
 	return emphasized(join(" ", sentences...))
 }
 
-// Management says what the management did with the requests, in a line that has the management as its label.
+// Management says what the management answered and what of it was done, in a line that has the management as its label.
 func (w Writer) Management(page *apiv1.FirstPage) Text {
-	return w.management("page/overview-answered", page)
-}
-
-// ManagementOf is Management without a label. A wait ends when the department's file was signed.
-func (w Writer) ManagementOf(d Department) Text {
-	return w.AsOf(d).management("page/overview-management-answered", d.Page)
-}
-
-func (w Writer) management(answeredKey string, page *apiv1.FirstPage) Text {
 	counts := page.GetRequests()
 
 	var answered string
 	if sent := counts.GetSent(); sent > 0 {
-		answered = w.say(answeredKey, "requests", w.say("page/overview-n-requests", "n", Answered(counts), "all", sent))
+		answered = w.say("page/overview-answered", "requests", w.say("page/overview-n-requests", "n", Answered(counts), "all", sent))
 		answers := nonEmpty(w.count("page/overview-yes", counts.Yes), w.count("page/overview-in-part", counts.InPart),
 			w.count("page/overview-no", counts.No), w.count("page/overview-questions", counts.QuestionsAnswered))
 		if len(answers) > 0 {
@@ -122,9 +114,23 @@ func (w Writer) management(answeredKey string, page *apiv1.FirstPage) Text {
 		answered += "."
 	}
 
-	return emphasized(join(" ", answered, w.longestWait(page), w.count("page/first-passed-on", counts.GetPassedOn()),
+	var done string
+	if counts.GetDone() > 0 {
+		done = w.say("page/overview-done", "n", counts.Done, "all", accepted(counts))
+	} else if accepted(counts) > 0 {
+		done = w.say("page/overview-none-done")
+	}
+	return emphasized(join(" ", answered, done, w.withoutAnswer(page)))
+}
+
+// WithoutAnswer is the end of Management, which is about the requests that the management has not answered.
+func (w Writer) WithoutAnswer(page *apiv1.FirstPage) Text { return emphasized(w.withoutAnswer(page)) }
+
+func (w Writer) withoutAnswer(page *apiv1.FirstPage) string {
+	counts := page.GetRequests()
+	return join(" ", w.longestWait(page), w.count("page/first-passed-on", counts.GetPassedOn()),
 		w.count("page/first-unanswered", counts.GetUnanswered()), w.count("page/first-unsent", counts.GetUnsent()),
-		w.count("page/first-called-off", counts.GetCalledOff())))
+		w.count("page/first-called-off", counts.GetCalledOff()))
 }
 
 func (w Writer) longestWait(page *apiv1.FirstPage) string {
@@ -170,6 +176,39 @@ func (w Writer) Confirmed(page *apiv1.FirstPage) string {
 		return w.say("page/overview-unconfirmed")
 	}
 	return ""
+}
+
+// WrittenLater says how many decisions were written down after their meeting. It is "" for none.
+func (w Writer) WrittenLater(basis *apiv1.Basis) string {
+	return w.count("page/overview-written-later", basis.GetWrittenLater())
+}
+
+// Deciders says how many of those who took a decision were service users. It is "" if that is not known.
+func (w Writer) Deciders(deciders *apiv1.Deciders) string {
+	if deciders == nil {
+		return ""
+	}
+	return emphasized(w.share("page/overview-deciders", deciders.Users, deciders.People, deciders.UsersIncomplete)).String()
+}
+
+// vouching adds up the parts of a department's rows.
+type vouching struct {
+	confirmed, unconfirmed uint32
+	isWithheld             bool
+}
+
+func vouchingOf(page *apiv1.FirstPage) (sum vouching) {
+	for _, row := range page.GetRows() {
+		for _, part := range row.Parts {
+			canBeConfirmed := evidence.RowPart{Kind: evidence.RowWord(part.Kind)}.CanBeConfirmed()
+			sum.isWithheld = sum.isWithheld || canBeConfirmed && part.Confirmed == nil
+			if part.Confirmed != nil {
+				sum.confirmed += *part.Confirmed
+				sum.unconfirmed += part.Decisions - min(part.Decisions, *part.Confirmed)
+			}
+		}
+	}
+	return sum
 }
 
 // Uncounted says how many decisions have an assumed matter, or none.

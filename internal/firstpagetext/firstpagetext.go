@@ -1,6 +1,5 @@
-// Package firstpagetext words the figures about a department or a territory. Pages get the lines of facts, quotations and
-// visits (docs/rules/figures.md). The headline, the things to do and the rows' words are for `tavolo report`, and the
-// words also for the public page (docs/rules/earlier-figures.md). It says nothing that the reader's response withholds.
+// Package firstpagetext words the facts about a department once, for its overview, its report, the table of a territory
+// and the terminal (docs/rules/figures.md). It says nothing that the reader's response withholds.
 package firstpagetext
 
 import (
@@ -33,8 +32,6 @@ type Writer struct {
 	Now time.Time
 	// MaxQuote is the number of characters after which a wording ends in "…". 0: no limit.
 	MaxQuote int
-	// IsForCommand keeps the released words of `tavolo report`, and its « and » in every language.
-	IsForCommand bool
 }
 
 // Text is plain text of which some spans are emphasized.
@@ -89,6 +86,9 @@ func (w Writer) outcome(quote *apiv1.Quote) string {
 	}
 
 	label, tally := outcometext.Label(w.Language, decision.Label(quote.Label)), quote.Tally
+	if answer, deed := w.Deed(decision.Label(quote.Label), ""); answer != "" {
+		label = answer + ", " + deed
+	}
 	if tally == nil {
 		return label
 	}
@@ -99,9 +99,6 @@ func (w Writer) outcome(quote *apiv1.Quote) string {
 func (w Writer) quoted(wording string) string {
 	if wording == "" {
 		return w.say("page/group-text-gone")
-	}
-	if w.IsForCommand {
-		return "«" + w.shortened(wording) + "»"
 	}
 	return w.say("page/quoted", "text", w.shortened(wording))
 }

@@ -5,23 +5,6 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Attendance says how many of the people who came were service users. It returns "" unless both numbers are known.
-func (w Writer) Attendance(basis *apiv1.Basis) string {
-	if basis.GetPeople() == 0 || basis.Users == nil || basis.UsersIncomplete && *basis.Users == 0 {
-		return ""
-	}
-
-	key := "page/first-people"
-	if basis.UsersIncomplete {
-		key = "page/first-people-at-least"
-	}
-	sentence := capitalized(w.say(key, "who", w.subject(), "users", *basis.Users, "all", *basis.People))
-	if basis.Groups > 1 {
-		sentence += " " + w.say("page/first-people-by-group")
-	}
-	return sentence
-}
-
 func (w Writer) subject() string {
 	if w.Broad {
 		return w.say("page/first-users-broad")

@@ -6,6 +6,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/outcometext"
+	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
@@ -63,17 +64,12 @@ func (w Writer) hasEarlierWaits(page *apiv1.FirstPage) bool {
 	return len(waits) > int(page.GetRequests().GetWaiting()) || len(waits) > 0 && waits[0].At.AsTime().Before(w.From)
 }
 
+// accepted returns the number of requests that were accepted, wholly or in part.
+func accepted(counts *apiv1.RequestCounts) uint32 { return counts.GetYes() + counts.GetInPart() }
+
 // Answered returns the number of requests that got any answer.
 func Answered(counts *apiv1.RequestCounts) uint32 {
 	return counts.GetYes() + counts.GetInPart() + counts.GetNo() + counts.GetQuestionsAnswered()
-}
-
-// AnswersSentence says how many requests the management answered. It returns "" if none was sent.
-func (w Writer) AnswersSentence(counts *apiv1.RequestCounts) string {
-	if Answered(counts) == 0 {
-		return w.count("page/first-answered-none", counts.GetSent())
-	}
-	return w.say("page/first-answered", "n", Answered(counts), "all", counts.Sent)
 }
 
 func (w Writer) stages(counts *apiv1.RequestCounts) (stages []Stage) {
@@ -100,6 +96,27 @@ func (w Writer) stages(counts *apiv1.RequestCounts) (stages []Stage) {
 	return stages
 }
 
+// Deed tells a yes from what was done about it, as in "Accepted in part" and "not done yet". answer is a code of
+// RequestSummary.answer, or "" if only the label is known. Both results are "" where the label says it all.
+func (w Writer) Deed(label decision.Label, answer string) (word, deed string) {
+	isInPart := answer == "in_part" || label == decision.LabelAcceptedInPart
+	isAccepted := isInPart || answer == "yes" || label == decision.LabelAccepted
+	key := deedKeys[label]
+	switch {
+	case key == "" || !isAccepted || label == decision.LabelDone && !isInPart:
+		return "", ""
+	case isInPart:
+		return outcometext.Label(w.Language, decision.LabelAcceptedInPart), w.say(key)
+	}
+	return outcometext.Label(w.Language, decision.LabelAccepted), w.say(key)
+}
+
+var deedKeys = map[decision.Label]string{
+	decision.LabelAccepted: "page/overview-deed-none", decision.LabelAcceptedInPart: "page/overview-deed-none",
+	decision.LabelInProgress: "page/overview-deed-begun", decision.LabelOverdue: "page/overview-deed-overdue",
+	decision.LabelDone: "page/overview-deed-part",
+}
+
 // Waited says how long a request has waited, such as "for 7 months".
 func (w Writer) Waited(sentAt *timestamppb.Timestamp) string {
 	switch n, inMonths := outcometext.WaitLength(sentAt.AsTime(), w.Now); {
@@ -109,24 +126,4 @@ func (w Writer) Waited(sentAt *timestamppb.Timestamp) string {
 		return w.say("page/first-for-days", "n", n)
 	}
 	return w.say("page/first-since-today")
-}
-
-// Proposals says what came of the service users' own proposals. It is empty without items, or if it is withheld.
-func (w Writer) Proposals(page *apiv1.FirstPage) string {
-	all := page.GetProposals()
-	return join(" ", w.proposalCounts(all), w.count("page/first-proposals-unattributed", all.GetUnattributed()))
-}
-
-func (w Writer) proposalCounts(all *apiv1.UsersProposals) string {
-	if all.GetRaised() == 0 {
-		return w.count("page/first-proposals-none", all.GetAllItems())
-	}
-
-	raised := w.say("page/first-proposals-theirs", "n", all.Raised, "all", all.AllItems)
-	if all.AllItems == 0 { // an earlier signed file
-		raised = w.count("page/first-proposals-raised", all.Raised)
-	}
-	rest := all.Raised - min(all.Raised, all.Passed+all.Failed)
-	return raised + ": " + join(", ", w.count("page/first-proposals-passed", all.Passed),
-		w.count("page/first-proposals-failed", all.Failed), w.count("page/first-proposals-open", rest)) + "."
 }

@@ -26,9 +26,6 @@ type Row struct {
 	Peers string
 }
 
-// Remarks returns Peers and Done as one paragraph.
-func (r Row) Remarks() string { return join(" ", r.Peers, r.Done) }
-
 // Sign says how a word is marked. The zero value has no picture.
 type Sign struct {
 	// Kind is a code of RowPart.kind.
@@ -74,14 +71,6 @@ func (w Writer) Title(matter eventv1.Matter) string { return w.say(titleKeys[mat
 // Word returns the name and the sign of a code of MatterRow.word. An unknown code reads like too_few.
 func (w Writer) Word(code string) (string, Sign) {
 	return w.say(cmp.Or(words[code].key, words["too_few"].key)), words[code].sign
-}
-
-// Rows words the rows of a page.
-func (w Writer) Rows(page *apiv1.FirstPage) (rows []Row) {
-	for _, row := range page.GetRows() {
-		rows = append(rows, w.Row(row))
-	}
-	return rows
 }
 
 // Row words one row. A withheld row has nothing that tells a role.
@@ -147,21 +136,4 @@ func quotesFor(row *apiv1.MatterRow, part *apiv1.RowPart) int {
 		return 2
 	}
 	return 1
-}
-
-// Meanings explains the two words of the national survey.
-func (w Writer) Meanings() Text {
-	return emphasized(w.say("page/first-meanings", "decisive", w.say("role/decisive"), "advice", w.say("role/consultative")))
-}
-
-// Notes says what the rows assume and leave out.
-func (w Writer) Notes(page *apiv1.FirstPage) string {
-	var withheld string
-	if page.GetAnswersWithheld() {
-		withheld = w.say("page/first-answers-withheld")
-	}
-	_, notInHeadline := byConfirmation(page)
-	return join(" ", w.count("page/first-assumed", page.GetMatterAssumed()),
-		w.count("page/first-unknown", page.GetMatterUnknown()),
-		w.count("page/first-other-bodies", page.GetToOtherBodies()), withheld, w.AnswersDue(notInHeadline...))
 }

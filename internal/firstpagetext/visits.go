@@ -32,11 +32,7 @@ func (w Writer) Visit(visit *apiv1.VisitView) Text {
 		add(w.say("page/first-visit-confirmed", "on", w.onMatters(visit.Confirmed)), false)
 	}
 	if len(visit.Denied) > 0 {
-		key := "page/overview-visit-denied"
-		if w.IsForCommand {
-			key = "page/first-visit-denied"
-		}
-		add(w.say(key, "on", w.onMatters(visit.Denied)), true)
+		add(w.say("page/overview-visit-denied", "on", w.onMatters(visit.Denied)), true)
 	}
 	if visit.Missing != nil {
 		add(w.Missing(visit.Missing), len(visit.Missing.Matters) > 0)
@@ -56,16 +52,6 @@ func (w Writer) Visit(visit *apiv1.VisitView) Text {
 		add(w.say("page/first-visit-right-unknown"), false)
 	}
 	return text
-}
-
-// Contradiction names the latest visit that contradicts the record, or is "".
-func (w Writer) Contradiction(page *apiv1.FirstPage) string {
-	for _, visit := range page.GetVisits() {
-		if Contradicts(visit) {
-			return w.say("page/overview-visit-contradicts", "day", w.visitDay(visit))
-		}
-	}
-	return ""
 }
 
 // Missing says what service users miss in the list of their group's decisions.

@@ -5,13 +5,11 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"tavolo/internal/outcometext"
 	"tavolo/internal/peopletable"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -41,15 +39,6 @@ func (w Writer) about(code string, pairs ...any) string {
 	return w.say("page/part-they-"+code, pairs...)
 }
 
-var wordKeys = map[string]string{
-	peopletable.Decisive: "role/decisive", peopletable.Consultative: "role/consultative", peopletable.Other: "role/other",
-	peopletable.LeftOut: "page/mark-left-out", peopletable.DidNotVote: "page/mark-did-not-vote",
-	peopletable.Absent: "page/mark-absent", peopletable.Questioned: "page/first-word-questioned",
-}
-
-// Word names a kind of mark in the terminal.
-func (w Writer) Word(kind string) string { return w.say(wordKeys[kind]) }
-
 // Name returns "Person" and the number.
 func (w Writer) Name(person *apiv1.MarkRow) string {
 	return w.say("page/marks-person", "n", person.Number)
@@ -74,79 +63,6 @@ func (w Writer) CameTo(person *apiv1.MarkRow) string {
 // Title names the matter of a column.
 func (w Writer) Title(matter eventv1.Matter) string {
 	return cmp.Or(outcometext.MatterHeading(w.Language, matter), w.say("page/marks-no-matter"))
-}
-
-// largestFirst returns the counts of a cell in the order in which texts state them.
-func largestFirst(cell *apiv1.MarkCell) []*apiv1.MarkCount {
-	return slices.SortedStableFunc(slices.Values(cell.GetCounts()), func(a, b *apiv1.MarkCount) int {
-		return cmp.Compare(b.Decisions, a.Decisions)
-	})
-}
-
-// Counts returns texts such as "Decisive in 4", the largest first.
-func (w Writer) Counts(cell *apiv1.MarkCell) (counts []string) {
-	for _, count := range largestFirst(cell) {
-		counts = append(counts, w.say("page/marks-count", "word", w.Word(count.Kind), "n", count.Decisions))
-	}
-	return counts
-}
-
-// Basis is what the marks on one matter rest on. Only Decisions is always set.
-type Basis struct {
-	Decisions string
-	// Confirmed is the first page's total.
-	Confirmed string
-	// Doubt is the first page's word if that is "Not confirmed" or "Questioned".
-	Doubt string
-}
-
-func (b Basis) String() string { return join(". ", join(", ", b.Decisions, b.Confirmed), b.Doubt) }
-
-// Basis words a group's marked decisions on a matter. Without a group, it says only how many they are.
-func (w Writer) Basis(table *apiv1.PeopleTable, group *apiv1.PeopleOfGroup, matter eventv1.Matter, marked int) Basis {
-	basis, row := Basis{Decisions: w.say("page/basis-decisions", "n", marked)}, rowOn(group.GetRows(), matter)
-	if marked == 0 {
-		return basis
-	}
-
-	var confirmed uint32
-	for _, part := range row.GetParts() {
-		confirmed += part.GetConfirmed()
-	}
-	switch {
-	case !slices.ContainsFunc(row.GetParts(), func(part *apiv1.RowPart) bool { return part.Confirmed != nil }):
-	case confirmed == 0:
-		basis.Confirmed = w.say("page/first-unconfirmed")
-	case int(row.Decisions) != marked: // a total of fewer decisions would tell which were confirmed
-		basis.Confirmed = w.say("page/marks-confirmed-of", "n", confirmed, "all", row.Decisions)
-	default:
-		basis.Confirmed = w.say("page/marks-confirmed", "n", confirmed)
-	}
-
-	if evidence.RowWord(row.GetWord()) == evidence.WordTooFew {
-		row = rowOn(table.GetRows(), matter)
-	}
-	basis.Doubt = w.doubt(row)
-	return basis
-}
-
-func (w Writer) doubt(row *apiv1.MatterRow) string {
-	switch evidence.RowWord(row.GetWord()) {
-	case evidence.WordNotConfirmed:
-		return w.say("page/first-word-not-confirmed")
-	case evidence.WordQuestioned:
-		return w.say("page/first-word-questioned")
-	}
-	return ""
-}
-
-func rowOn(rows []*apiv1.MatterRow, matter eventv1.Matter) *apiv1.MatterRow {
-	for _, row := range rows {
-		if row.Matter == matter {
-			return row
-		}
-	}
-	return nil
 }
 
 // Reason says in one sentence why a person has a mark. Their own year first says if they proposed the item.
@@ -216,8 +132,4 @@ func (w Writer) Notes(table *apiv1.PeopleTable) (notes []Note) {
 	add(isAnyUnasked, "page/marks-unasked", "page/marks-unasked-why")
 	add(len(table.Groups) > 1, "page/marks-numbers", "page/marks-numbers-why")
 	return notes
-}
-
-func join(separator string, texts ...string) string {
-	return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), separator)
 }

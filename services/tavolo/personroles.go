@@ -59,6 +59,7 @@ func (c *rolesCmd) printPeople(ctx context.Context, t *terminal.Terminal) error 
 	}
 
 	var tables []*apiv1.PeopleTable
+	overviews := map[string]*apiv1.ListHeadlinesResponse{}
 	err := c.withClient(ctx, t, func(client apiclient.Client) error {
 		workspaces, err := c.workspaceIDs(ctx, client)
 		if err != nil {
@@ -73,13 +74,23 @@ func (c *rolesCmd) printPeople(ctx context.Context, t *terminal.Terminal) error 
 				return err
 			}
 			tables = append(tables, table)
+			if !c.isText() {
+				continue
+			}
+
+			overviews[workspace], err = client.ListHeadlines(ctx, &apiv1.ListHeadlinesRequest{
+				Workspace: workspace, Initiative: c.Initiative, Period: c.period(c.Who), WithAttendance: true,
+			})
+			if err != nil {
+				return err
+			}
 		}
 		return nil
 	})
 	if err != nil {
 		return err
 	}
-	return printer.People(t.Out, c.Format, tables)
+	return printer.People(t.Out, c.Format, tables, overviews)
 }
 
 func (c *rolesCmd) workspaceIDs(ctx context.Context, client apiclient.Client) (ids []string, err error) {

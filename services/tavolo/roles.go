@@ -123,7 +123,7 @@ func (c *rolesCmd) summarise(ctx context.Context, t *terminal.Terminal) error {
 	if err := printer.RoleSummary(t.Out, c.Format, summary); err != nil {
 		return err
 	}
-	if err := printer.MatterRows(t.Out, c.Format, userGroup, departmentResults.GetHeadlines()); err != nil {
+	if err := printer.MatterRows(t.Out, c.Format, userGroup, departmentResults); err != nil {
 		return err
 	}
 	if len(departmentResults.GetHeadlines()) > 0 {

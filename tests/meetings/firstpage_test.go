@@ -2,8 +2,10 @@ package meetings
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -61,7 +63,7 @@ func TestQuotationsHaveOutcomesAndReadableTotals(t *testing.T) {
 	operator.ExpectPage(departmentPage, nil, http.StatusOK, "Rejected</b>; 2 for, 8 against", "Decided</b>; 10 for, 0 against")
 	eva.ExpectPage(departmentPage, nil, http.StatusOK, "Rejected</b>; 2 for, 8 against", "Decided</b></span>", "!10 for",
 		"Decisive in 2 decisions of 2", "<strong>3 of 10</strong> people who came", "<strong>0 of 2 items")
-	eva.ExpectPage("/territory", nil, http.StatusOK, rejected, "Decisive in 2 of 2")
+	eva.ExpectPage("/territory", nil, http.StatusOK, "Rejected</strong>; 2 for, 8 against", "!10 for", "Decisive in 2 of 2", "3 of 10")
 	stranger.ExpectPage(publicPage, nil, http.StatusOK, rejected, "Too few to say", "!Done:", "!of 10", "!Decisive in", "!of 2 items")
 }
 
@@ -76,11 +78,11 @@ func TestOnlyTheEvaluationsOverviewTellsWhoProposed(t *testing.T) {
 	member.Enter(invitation.Secret, "Anna")
 
 	for _, reader := range []*Browser{operator, eva} {
-		reader.ExpectPage(departmentPage, nil, http.StatusOK, "Proposed by a service user", "decisive lost", "Who was there")
-		reader.ExpectPage("/w/"+DSM+"/report", nil, http.StatusOK, "Plan 0", "Who was there", "!Proposed by", "! lost")
+		reader.ExpectPage(departmentPage, nil, http.StatusOK, "Proposed by a service user", "10 of the 10 people who decided", "Who was there")
+		reader.ExpectPage("/w/"+DSM+"/report", nil, http.StatusOK, "Plan 0", "Who was there", "!Proposed by", "!people who decided")
 	}
 
-	asMember := []string{"Plan 0", "Decisive in 1 decision of 1", "!Proposed by", "! lost", "!Who was there", "!Who proposed", "!confirm"}
+	asMember := []string{"Plan 0", "Decisive in 1 decision of 1", "!Proposed by", "!people who decided", "!Who was there", "!Who proposed", "!confirm"}
 	member.ExpectPage(departmentPage+"?initiative="+Orari, nil, http.StatusOK, asMember...)
 	for _, reader := range []*Browser{operator, eva, member} {
 		reader.ExpectPage(groupAddress+"/roles?year=2026", nil, http.StatusOK, asMember...)
@@ -94,9 +96,83 @@ func TestOnlyTheEvaluationsOverviewTellsWhoProposed(t *testing.T) {
 
 	invitation = MustCallAs[apiv1.InvitationMade](operator, &apiv1.InviteRequest{Workspace: DSM, Grant: apiv1.Grant_GRANT_READ})
 	MustCallAs[apiv1.MeView](member, &apiv1.EnterRequest{Secret: invitation.Secret, Id: NewID()})
-	member.ExpectPage(departmentPage, nil, http.StatusOK, "Who was there", "Plan 0", "!Proposed by", "! lost")
+	member.ExpectPage(departmentPage, nil, http.StatusOK, "Who was there", "Plan 0", "!Proposed by", "!people who decided")
 	member.ExpectPage(departmentPage+"/proposals", nil, http.StatusOK, "!<table")
 	operator.ExpectPage(departmentPage+"/proposals", nil, http.StatusOK, "<table")
+}
+
+func TestOnlyEvaluatorsLearnThatOneSideSufficed(t *testing.T) {
+	t.Parallel()
+
+	const sides, sufficed = "Service users were 4 of the 10 people who decided.", "carry it alone: Professionals."
+	const decisionPage = "/w/" + DSM + "/d/" + Orari + ":s1:d0"
+	operator, member := publicPlans(t, "user", 4, 4)
+	for _, address := range []string{departmentPage, decisionPage, decisionPage + "/why"} {
+		operator.Evaluator("Eva").ExpectPage(address, nil, http.StatusOK, sides, sufficed)
+	}
+	member.ExpectPage(decisionPage, nil, http.StatusOK, "!"+sides, "!"+sufficed)
+	operator.ExpectPage(departmentPage+"/decisions.csv?lang=en", nil, http.StatusOK, "Plan 0", "!"+sides)
+
+	member.Enter(MustCallAs[apiv1.InvitationMade](operator, &apiv1.InviteRequest{
+		Workspace: DSM, Initiative: Orari, Grant: apiv1.Grant_GRANT_TAKE_PART,
+	}).Secret, "Anna")
+	member.ExpectPage(decisionPage+"/why", nil, http.StatusOK, "!"+sides, "!"+sufficed)
+	request := &apiv1.ListEvaluatedDecisionsRequest{Workspace: DSM, Initiative: Orari, WithDeciders: true}
+	if got := MustCallAs[apiv1.ListEvaluatedDecisionsResponse](member, request).Decisions[0].Deciders; got != nil {
+		t.Errorf("a member gets the deciders %v, want none", got)
+	}
+}
+
+func TestVisitsNoStandsOnEveryTabAndOnWhatItCovers(t *testing.T) {
+	t.Parallel()
+
+	const denial = "They say that the record is wrong on the department"
+	operator, _ := publicPlans(t, "user", 4, 10)
+	eva, visit := operator.Evaluator("Eva"), newVisit()
+	visit.Denied = []eventv1.Matter{eventv1.Matter_MATTER_PLANS}
+	MustCallAs[commandv1.Receipt](eva, visit)
+
+	tabLinks := regexp.MustCompile(`<li><a href="(/w/[^/]+/audit[^"]*|/territory[^"]*)"`)
+	for first, want := range map[string]string{departmentPage: denial, "/territory": "the record is wrong or incomplete"} {
+		_, tabs, _ := strings.Cut(eva.ExpectPage(first, nil, http.StatusOK), `class="group-tabs`)
+		tabs, _, _ = strings.Cut(tabs, "</ul>")
+		links := tabLinks.FindAllStringSubmatch(tabs, -1)
+		if len(links) < 3 {
+			t.Fatalf("%s has the tabs %v, want at least three", first, links)
+		}
+		for _, link := range links {
+			eva.ExpectPage(link[1], nil, http.StatusOK, want)
+		}
+	}
+
+	decisionPage := "/w/" + DSM + "/d/" + Orari + ":s1:d0"
+	for _, address := range []string{decisionPage, decisionPage + "/why", decisionPage + "/why?person=1"} {
+		eva.ExpectPage(address, nil, http.StatusOK, denial)
+	}
+	eva.ExpectPage(departmentPage+"/people/"+Orari+"/1", nil, http.StatusOK, denial, "is wrong. The record says: Voted")
+}
+
+func TestEvaluatorsPageHasOnlyThePublicReason(t *testing.T) {
+	t.Parallel()
+
+	d := &drawnDepartment{id: DSM}
+	for seed := uint64(0); d.accepted == 0; seed++ {
+		d = drawDepartment(DSM, rand.New(rand.NewPCG(seed, 1)))
+	}
+	operator := StartServer(t, node.Options{}).Operator()
+	d.record(operator)
+	eva := operator.Evaluator("Eva")
+
+	for _, isPublic := range []bool{true, false} {
+		MustCallAs[commandv1.Receipt](operator, &commandv1.SetPublication{Workspace: DSM, Initiative: "g", Public: isPublic})
+		for _, address := range []string{departmentPage, "/w/" + DSM + "/report", departmentPage + "/decisions.csv"} {
+			if got := strings.Contains(eva.ExpectPage(address, nil, http.StatusOK), "Motivo"); got != isPublic {
+				t.Errorf("%s has the reason: %t, want %t", address, got, isPublic)
+			}
+		}
+		list := MustCallAs[apiv1.ListEvaluatedDecisionsResponse](eva, &apiv1.ListEvaluatedDecisionsRequest{Workspace: DSM})
+		ExpectTexts(t, "the evaluator's query", list.String(), "Esito", "!Motivo")
+	}
 }
 
 func TestMeetingsCountWithoutTheirParts(t *testing.T) {

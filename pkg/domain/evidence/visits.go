@@ -28,6 +28,8 @@ type Visit struct {
 	// Missing has the matters on which they miss a decision in the list.
 	Missing            []eventv1.Matter
 	AskedWhatIsMissing bool
+	// DeniedDecisions has the full ids of the decisions on the denied matters that it covers. Only PeriodData sets it.
+	DeniedDecisions []string
 }
 
 func visitsOf(group *aggregate.Aggregate) (visits []Visit) {
@@ -77,14 +79,24 @@ func (d *decisionFacts) applyVisits(visits []Visit) {
 
 // visitsAbout returns the visits that took place in a period or cover one of its decisions, the latest first.
 func (facts *Reading) visitsAbout(from, to time.Time) []Visit {
-	visits := filter(facts.visits, func(visit *Visit) bool {
+	var visits []Visit
+	for _, visit := range facts.visits {
+		isAboutPeriod := inPeriod(visit.Day, from, to)
 		for i := range facts.decisions {
-			if d := &facts.decisions[i]; inPeriod(d.closedAt, from, to) && visit.covers(d) {
-				return true
+			d := &facts.decisions[i]
+			if !inPeriod(d.closedAt, from, to) || !visit.covers(d) {
+				continue
+			}
+
+			isAboutPeriod = true
+			if slices.Contains(visit.Denied, d.matter) {
+				visit.DeniedDecisions = append(visit.DeniedDecisions, d.id)
 			}
 		}
-		return inPeriod(visit.Day, from, to)
-	})
+		if isAboutPeriod {
+			visits = append(visits, visit)
+		}
+	}
 
 	slices.Reverse(visits)
 	slices.SortStableFunc(visits, func(a, b Visit) int { return b.Day.Compare(a.Day) })

@@ -54,10 +54,15 @@ func RedactHeadlinesForMembers(list *apiv1.ListHeadlinesResponse) {
 	list.Path = paths.OfHeadlines(list.Headlines)
 }
 
-// RedactEvaluatedDecisions is like RedactRoles.
+// RedactEvaluatedDecisions is like RedactRoles. Members know who decided, so they get no count of the sides, even if
+// they evaluate other groups.
 func (r Reader) RedactEvaluatedDecisions(list *apiv1.ListEvaluatedDecisionsResponse) {
 	for _, evaluated := range list.Decisions {
 		r.redactDecisionRoles(evaluated.Decision)
+		group := InitiativeRef{Workspace: evaluated.Decision.GetWorkspace(), Initiative: evaluated.Decision.GetInitiative()}
+		if !r.caller.Evaluates(group) && !r.caller.Facilitates(group) {
+			evaluated.Deciders = nil
+		}
 	}
 }
 
@@ -134,6 +139,7 @@ func withholdQuotes(page *apiv1.FirstPage) {
 	}
 	for _, visit := range page.Visits {
 		visit.Evaluator, visit.Organisation, visit.RightGivenBy, visit.RightGivenByOperator = "", "", "", false
+		visit.DeniedDecisions = nil
 	}
 	if page.Proposals != nil {
 		page.Proposals.Listed = nil

@@ -41,6 +41,12 @@ func (q Queries) ListHeadlines(
 	return ListHeadlines.Call(ctx, q.API, req)
 }
 
+func (q Queries) ListEvaluatedDecisions(
+	ctx context.Context, req *apiv1.ListEvaluatedDecisionsRequest,
+) (*apiv1.ListEvaluatedDecisionsResponse, error) {
+	return ListEvaluatedDecisions.Call(ctx, q.API, req)
+}
+
 func (q Queries) ListShares(ctx context.Context, req *apiv1.ListSharesRequest) (*apiv1.ListSharesResponse, error) {
 	return ListShares.Call(ctx, q.API, req)
 }

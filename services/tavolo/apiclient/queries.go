@@ -25,6 +25,7 @@ type Queries interface {
 	export.PersonRolesClient
 	export.PeopleTableClient
 	GetInitiative(context.Context, *apiv1.GetInitiativeRequest) (*apiv1.InitiativeView, error)
+	ListEvaluatedDecisions(context.Context, *apiv1.ListEvaluatedDecisionsRequest) (*apiv1.ListEvaluatedDecisionsResponse, error)
 	ListShares(context.Context, *apiv1.ListSharesRequest) (*apiv1.ListSharesResponse, error)
 	SummariseRoles(context.Context, *apiv1.SummariseRolesRequest) (*apiv1.SummariseRolesResponse, error)
 	Why(context.Context, *apiv1.WhyRequest) (*apiv1.WhyResponse, error)
@@ -95,6 +96,12 @@ func (q queries) ListHeadlines(
 	ctx context.Context, req *apiv1.ListHeadlinesRequest,
 ) (*apiv1.ListHeadlinesResponse, error) {
 	return sendQuery(ctx, q, query.ListHeadlines, apipath.HeadlineServiceListHeadlines, req)
+}
+
+func (q queries) ListEvaluatedDecisions(
+	ctx context.Context, req *apiv1.ListEvaluatedDecisionsRequest,
+) (*apiv1.ListEvaluatedDecisionsResponse, error) {
+	return sendQuery(ctx, q, query.ListEvaluatedDecisions, apipath.HeadlineServiceListEvaluatedDecisions, req)
 }
 
 func (q queries) ListShares(ctx context.Context, req *apiv1.ListSharesRequest) (*apiv1.ListSharesResponse, error) {

@@ -59,7 +59,7 @@ func (p SummaryPagePrinter) Print(ctx context.Context, w io.Writer) error {
 	} else {
 		var input report.TerritoryInput
 		if input, err = p.territoryInput(ctx); err == nil {
-			page = report.TerritoryFirstPage(doc.Locale(terminal.Language()), input)
+			page = report.TerritoryOverview(doc.Locale(terminal.Language()), input)
 		}
 	}
 	if err != nil {
@@ -79,11 +79,7 @@ func (p SummaryPagePrinter) departmentPage(
 	ctx context.Context, workspace string, input report.Input,
 ) (page doc.Document, err error) {
 	period := p.Period
-	input.MainResults, err = p.Queries.ListHeadlines(ctx, &apiv1.ListHeadlinesRequest{Workspace: workspace, Period: period})
-	if err != nil {
-		return page, err
-	}
-
+	input.Filter.Workspace = workspace
 	regionAsOf := export.PlacedAt(period, period.AsOf.AsTime())
 	list, err := p.Queries.ListWorkspaces(ctx, &apiv1.ListWorkspacesRequest{AsOf: regionAsOf, KnownAt: period.KnownAt})
 	if err != nil {
@@ -97,7 +93,7 @@ func (p SummaryPagePrinter) departmentPage(
 		}
 	}
 
-	return report.DepartmentFirstPage(doc.Locale(terminal.Language()), input), nil
+	return report.DepartmentOverview(ctx, doc.Locale(terminal.Language()), input, p.Queries)
 }
 
 func (p SummaryPagePrinter) territoryInput(ctx context.Context) (input report.TerritoryInput, err error) {
@@ -106,14 +102,7 @@ func (p SummaryPagePrinter) territoryInput(ctx context.Context) (input report.Te
 		Filter: &apiv1.ListRoleLedgerRequest{Period: p.Period},
 	}}
 
-	if err := input.Load(ctx, p.Queries); err != nil {
-		return input, err
-	}
-
-	list, err := p.Queries.ListWorkspaces(ctx, &apiv1.ListWorkspacesRequest{
-		OtherMachines: true, AsOf: export.PlacedAt(p.Period, input.AsOf.AsTime()), KnownAt: p.Period.KnownAt,
-	})
-	input.Departments = list.GetWorkspaces()
+	err = input.Load(ctx, p.Queries)
 	return input, err
 }
 
@@ -125,7 +114,7 @@ func (p SummaryPagePrinter) WriteTerritory(ctx context.Context, w io.Writer, for
 	}
 
 	locale := doc.Locale(terminal.Language())
-	return format.Write(w, locale, report.TerritoryFile(locale, input).WithoutLinks())
+	return format.Write(w, locale, report.TerritoryDocument(locale, input).WithoutLinks())
 }
 
 func territoryName(regions []string) string {

@@ -9,11 +9,16 @@ import (
 	"tavolo/pkg/export"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/report"
 	"tavolo/services/tavolo/terminal"
 )
 
-// People writes the table of people. As JSON, it has one document for each department.
-func People(w io.Writer, format string, departments []*apiv1.PeopleTable) error {
+// People writes the table of people. As JSON, it has one document for each department. As text, each begins with the
+// facts of its overview, which overviews has by workspace.
+func People(
+	w io.Writer, format string, departments []*apiv1.PeopleTable, overviews map[string]*apiv1.ListHeadlinesResponse,
+) error {
 	if format == "csv" {
 		return export.CSV{}.Write(w, export.MarksTable(departments))
 	}
@@ -26,7 +31,7 @@ func People(w io.Writer, format string, departments []*apiv1.PeopleTable) error 
 		if format == "json" {
 			err = WriteMessage(w, department)
 		} else {
-			err = printPeople(w, department)
+			err = printPeople(w, department, overviews[department.Workspace])
 		}
 		if err != nil {
 			return err
@@ -35,18 +40,21 @@ func People(w io.Writer, format string, departments []*apiv1.PeopleTable) error 
 	return nil
 }
 
-func printPeople(w io.Writer, department *apiv1.PeopleTable) error {
+func printPeople(w io.Writer, department *apiv1.PeopleTable, overview *apiv1.ListHeadlinesResponse) error {
 	words, out := peopletext.Writer{Language: terminal.Language()}, terminal.NewTable(w)
 	printRow(out, department.Workspace)
-	for _, sentence := range words.Headline(department) {
-		printRow(out, sentence.String())
+	locale := doc.Locale(terminal.Language())
+	for _, headline := range overview.GetHeadlines() {
+		for _, fact := range report.FactsInText(locale, overview, headline) {
+			printRow(out, fact)
+		}
 	}
 
 	for _, group := range department.Groups {
 		table := group.Table
 		printRow(out, "\n"+typed.Isolate(typed.Line(cmp.Or(table.Title, table.Initiative))))
 		for _, column := range table.Columns {
-			printRow(out, "  "+words.Title(column.Matter), words.Basis(department, group, column.Matter, len(column.Decisions)).String())
+			printRow(out, "  "+words.Title(column.Matter), locale.Say("page/basis-decisions", "n", len(column.Decisions)))
 		}
 		if unmarked := words.Unmarked(table); unmarked != "" {
 			printRow(out, "  "+unmarked)
@@ -55,7 +63,7 @@ func printPeople(w io.Writer, department *apiv1.PeopleTable) error {
 		for _, person := range table.People {
 			printRow(out, "\n  "+strings.TrimSuffix(words.Name(person)+", "+words.Attendance(person), ", "))
 			for i, column := range table.Columns {
-				printRow(out, "    "+words.Title(column.Matter), cmp.Or(strings.Join(words.Counts(person.Cells[i]), ", "), "-"))
+				printRow(out, "    "+words.Title(column.Matter), cmp.Or(doc.CountsInOneLine(locale, person.Cells[i].Counts), "-"))
 			}
 		}
 	}

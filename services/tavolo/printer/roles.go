@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/firstpagetext"
 	"tavolo/internal/italy"
 	"tavolo/internal/outcometext"
 	"tavolo/pkg/catalogue"
@@ -19,6 +18,8 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/report"
 	"tavolo/services/tavolo/terminal"
 )
 
@@ -187,25 +188,21 @@ func RoleSummary(w io.Writer, format string, response *apiv1.SummariseRolesRespo
 	return table.Flush()
 }
 
-// MatterRows writes the three rows of each department's first page. who is the view of service users.
-func MatterRows(w io.Writer, format, who string, departments []*apiv1.Headline) error {
+// MatterRows writes the facts and the counts of each department's overview. who is the view of service users.
+func MatterRows(w io.Writer, format, who string, list *apiv1.ListHeadlinesResponse) error {
 	if format == "words" {
 		who = sideLabel(who)
 	}
 
-	words, table := firstpagetext.Writer{Language: terminal.Language()}, terminal.NewTable(w)
-	for _, department := range departments {
+	locale, table := doc.Locale(terminal.Language()), terminal.NewTable(w)
+	for _, department := range list.GetHeadlines() {
 		printRow(table, "\n"+terminal.Text("cli/roles-by-matter", "workspace", department.Workspace, "who", who))
-		for _, row := range words.Rows(department.FirstPage) {
-			var counts []string
-			for _, count := range row.Counts {
-				counts = append(counts, count.Text.String())
-			}
-			basis := strings.TrimSuffix(row.Decisions+", "+row.Confirmed, ", ")
-			printRow(table, "  "+row.Title, row.Word, basis, strings.Join(counts, "; "))
+		matters, closing := report.RolesInText(locale, list, department)
+		for _, matter := range matters {
+			printRow(table, "  "+matter.Name, doc.PlainText(matter.Values[0]))
 		}
-		if notes := words.Notes(department.FirstPage); notes != "" {
-			printRow(table, "  "+notes)
+		for _, line := range append(report.FactsInText(locale, list, department), closing) {
+			printRow(table, "  "+line)
 		}
 	}
 	return table.Flush()

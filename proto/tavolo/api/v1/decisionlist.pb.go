@@ -52,9 +52,14 @@ type ListEvaluatedDecisionsRequest struct {
 	// Only decisions whose wording, as the caller reads it, has all these words. Empty: all.
 	Words string `protobuf:"bytes,12,opt,name=words,proto3" json:"words,omitempty"`
 	// Number of the page, from 1. A page has 50 decisions. 0: the first. Beyond the end: the last.
-	Page          uint32 `protobuf:"varint,13,opt,name=page,proto3" json:"page,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Page uint32 `protobuf:"varint,13,opt,name=page,proto3" json:"page,omitempty"`
+	// Fills EvaluatedDecision.deciders. It has no effect with `for_outsiders`.
+	WithDeciders bool `protobuf:"varint,14,opt,name=with_deciders,json=withDeciders,proto3" json:"with_deciders,omitempty"`
+	// A request of a public group has the reason of its answer, as the public reads it. An answer that has changed since
+	// as_of or known_at has none.
+	WithPublicReasons bool `protobuf:"varint,15,opt,name=with_public_reasons,json=withPublicReasons,proto3" json:"with_public_reasons,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *ListEvaluatedDecisionsRequest) Reset() {
@@ -178,6 +183,20 @@ func (x *ListEvaluatedDecisionsRequest) GetPage() uint32 {
 	return 0
 }
 
+func (x *ListEvaluatedDecisionsRequest) GetWithDeciders() bool {
+	if x != nil {
+		return x.WithDeciders
+	}
+	return false
+}
+
+func (x *ListEvaluatedDecisionsRequest) GetWithPublicReasons() bool {
+	if x != nil {
+		return x.WithPublicReasons
+	}
+	return false
+}
+
 // ListEvaluatedDecisionsResponse is a page of decisions, with counts of all pages.
 type ListEvaluatedDecisionsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -286,7 +305,10 @@ type EvaluatedDecision struct {
 	Decision *DecisionRoles `protobuf:"bytes,1,opt,name=decision,proto3" json:"decision,omitempty"`
 	// The part of a row in which it is drawn; see RowPart.kind. Empty: its role counts in no figure, or a later outcome
 	// takes its place.
-	Kind          string `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
+	Kind string `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
+	// Only with with_deciders, for the kind decisive, and for the group's facilitators and evaluators. Absent: the record
+	// does not say who decided.
+	Deciders      *Deciders `protobuf:"bytes,3,opt,name=deciders,proto3" json:"deciders,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -335,6 +357,87 @@ func (x *EvaluatedDecision) GetKind() string {
 	return ""
 }
 
+func (x *EvaluatedDecision) GetDeciders() *Deciders {
+	if x != nil {
+		return x.Deciders
+	}
+	return nil
+}
+
+// Deciders counts the people who took a decision: those who voted, or who were there when the group agreed.
+type Deciders struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Number of people.
+	People uint32 `protobuf:"varint,1,opt,name=people,proto3" json:"people,omitempty"`
+	// Number of the service users among them.
+	Users uint32 `protobuf:"varint,2,opt,name=users,proto3" json:"users,omitempty"`
+	// The side of some of them is unknown, so `users` is a minimum.
+	UsersIncomplete bool `protobuf:"varint,3,opt,name=users_incomplete,json=usersIncomplete,proto3" json:"users_incomplete,omitempty"`
+	// Code of the side whose ballots were enough to carry the vote against all the others. It does not say how anyone
+	// voted. Empty: there was no such side, or only one side voted.
+	SufficientSide string `protobuf:"bytes,4,opt,name=sufficient_side,json=sufficientSide,proto3" json:"sufficient_side,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
+func (x *Deciders) Reset() {
+	*x = Deciders{}
+	mi := &file_tavolo_api_v1_decisionlist_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Deciders) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Deciders) ProtoMessage() {}
+
+func (x *Deciders) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_api_v1_decisionlist_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Deciders.ProtoReflect.Descriptor instead.
+func (*Deciders) Descriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_decisionlist_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Deciders) GetPeople() uint32 {
+	if x != nil {
+		return x.People
+	}
+	return 0
+}
+
+func (x *Deciders) GetUsers() uint32 {
+	if x != nil {
+		return x.Users
+	}
+	return 0
+}
+
+func (x *Deciders) GetUsersIncomplete() bool {
+	if x != nil {
+		return x.UsersIncomplete
+	}
+	return false
+}
+
+func (x *Deciders) GetSufficientSide() string {
+	if x != nil {
+		return x.SufficientSide
+	}
+	return ""
+}
+
 // ListYearsRequest asks for the years with decisions.
 type ListYearsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -350,7 +453,7 @@ type ListYearsRequest struct {
 
 func (x *ListYearsRequest) Reset() {
 	*x = ListYearsRequest{}
-	mi := &file_tavolo_api_v1_decisionlist_proto_msgTypes[3]
+	mi := &file_tavolo_api_v1_decisionlist_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -362,7 +465,7 @@ func (x *ListYearsRequest) String() string {
 func (*ListYearsRequest) ProtoMessage() {}
 
 func (x *ListYearsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_decisionlist_proto_msgTypes[3]
+	mi := &file_tavolo_api_v1_decisionlist_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -375,7 +478,7 @@ func (x *ListYearsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListYearsRequest.ProtoReflect.Descriptor instead.
 func (*ListYearsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_decisionlist_proto_rawDescGZIP(), []int{3}
+	return file_tavolo_api_v1_decisionlist_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *ListYearsRequest) GetWorkspace() string {
@@ -410,7 +513,7 @@ type ListYearsResponse struct {
 
 func (x *ListYearsResponse) Reset() {
 	*x = ListYearsResponse{}
-	mi := &file_tavolo_api_v1_decisionlist_proto_msgTypes[4]
+	mi := &file_tavolo_api_v1_decisionlist_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -422,7 +525,7 @@ func (x *ListYearsResponse) String() string {
 func (*ListYearsResponse) ProtoMessage() {}
 
 func (x *ListYearsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_decisionlist_proto_msgTypes[4]
+	mi := &file_tavolo_api_v1_decisionlist_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -435,7 +538,7 @@ func (x *ListYearsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListYearsResponse.ProtoReflect.Descriptor instead.
 func (*ListYearsResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_decisionlist_proto_rawDescGZIP(), []int{4}
+	return file_tavolo_api_v1_decisionlist_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *ListYearsResponse) GetYears() []uint32 {
@@ -449,7 +552,7 @@ var File_tavolo_api_v1_decisionlist_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_decisionlist_proto_rawDesc = "" +
 	"\n" +
-	" tavolo/api/v1/decisionlist.proto\x12\rtavolo.api.v1\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xfb\x03\n" +
+	" tavolo/api/v1/decisionlist.proto\x12\rtavolo.api.v1\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xd0\x04\n" +
 	"\x1dListEvaluatedDecisionsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x125\n" +
 	"\x06period\x18\x02 \x01(\v2\x1d.tavolo.api.v1.EvidencePeriodR\x06period\x12\x1e\n" +
@@ -466,7 +569,9 @@ const file_tavolo_api_v1_decisionlist_proto_rawDesc = "" +
 	" \x01(\tR\x04role\x12#\n" +
 	"\ronly_requests\x18\v \x01(\bR\fonlyRequests\x12\x14\n" +
 	"\x05words\x18\f \x01(\tR\x05words\x12\x12\n" +
-	"\x04page\x18\r \x01(\rR\x04page\"\xfa\x01\n" +
+	"\x04page\x18\r \x01(\rR\x04page\x12#\n" +
+	"\rwith_deciders\x18\x0e \x01(\bR\fwithDeciders\x12.\n" +
+	"\x13with_public_reasons\x18\x0f \x01(\bR\x11withPublicReasons\"\xfa\x01\n" +
 	"\x1eListEvaluatedDecisionsResponse\x12>\n" +
 	"\tdecisions\x18\x01 \x03(\v2 .tavolo.api.v1.EvaluatedDecisionR\tdecisions\x12\x12\n" +
 	"\x04page\x18\x02 \x01(\rR\x04page\x12\x14\n" +
@@ -474,10 +579,16 @@ const file_tavolo_api_v1_decisionlist_proto_rawDesc = "" +
 	"\x05total\x18\x04 \x01(\rR\x05total\x12\x12\n" +
 	"\x04done\x18\x05 \x01(\rR\x04done\x12\x18\n" +
 	"\awaiting\x18\x06 \x01(\rR\awaiting\x12*\n" +
-	"\x11received_left_out\x18\a \x01(\rR\x0freceivedLeftOut\"a\n" +
+	"\x11received_left_out\x18\a \x01(\rR\x0freceivedLeftOut\"\x96\x01\n" +
 	"\x11EvaluatedDecision\x128\n" +
 	"\bdecision\x18\x01 \x01(\v2\x1c.tavolo.api.v1.DecisionRolesR\bdecision\x12\x12\n" +
-	"\x04kind\x18\x02 \x01(\tR\x04kind\"\x87\x01\n" +
+	"\x04kind\x18\x02 \x01(\tR\x04kind\x123\n" +
+	"\bdeciders\x18\x03 \x01(\v2\x17.tavolo.api.v1.DecidersR\bdeciders\"\x8c\x01\n" +
+	"\bDeciders\x12\x16\n" +
+	"\x06people\x18\x01 \x01(\rR\x06people\x12\x14\n" +
+	"\x05users\x18\x02 \x01(\rR\x05users\x12)\n" +
+	"\x10users_incomplete\x18\x03 \x01(\bR\x0fusersIncomplete\x12'\n" +
+	"\x0fsufficient_side\x18\x04 \x01(\tR\x0esufficientSide\"\x87\x01\n" +
 	"\x10ListYearsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x125\n" +
 	"\x06period\x18\x02 \x01(\v2\x1d.tavolo.api.v1.EvidencePeriodR\x06period\x12\x1e\n" +
@@ -499,36 +610,38 @@ func file_tavolo_api_v1_decisionlist_proto_rawDescGZIP() []byte {
 	return file_tavolo_api_v1_decisionlist_proto_rawDescData
 }
 
-var file_tavolo_api_v1_decisionlist_proto_msgTypes = make([]protoimpl.MessageInfo, 5)
+var file_tavolo_api_v1_decisionlist_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
 var file_tavolo_api_v1_decisionlist_proto_goTypes = []any{
 	(*ListEvaluatedDecisionsRequest)(nil),  // 0: tavolo.api.v1.ListEvaluatedDecisionsRequest
 	(*ListEvaluatedDecisionsResponse)(nil), // 1: tavolo.api.v1.ListEvaluatedDecisionsResponse
 	(*EvaluatedDecision)(nil),              // 2: tavolo.api.v1.EvaluatedDecision
-	(*ListYearsRequest)(nil),               // 3: tavolo.api.v1.ListYearsRequest
-	(*ListYearsResponse)(nil),              // 4: tavolo.api.v1.ListYearsResponse
-	(*EvidencePeriod)(nil),                 // 5: tavolo.api.v1.EvidencePeriod
-	(v1.Scope)(0),                          // 6: tavolo.event.v1.Scope
-	(v1.Area)(0),                           // 7: tavolo.event.v1.Area
-	(v1.Stage)(0),                          // 8: tavolo.event.v1.Stage
-	(v1.SessionKind)(0),                    // 9: tavolo.event.v1.SessionKind
-	(v1.Matter)(0),                         // 10: tavolo.event.v1.Matter
-	(*DecisionRoles)(nil),                  // 11: tavolo.api.v1.DecisionRoles
+	(*Deciders)(nil),                       // 3: tavolo.api.v1.Deciders
+	(*ListYearsRequest)(nil),               // 4: tavolo.api.v1.ListYearsRequest
+	(*ListYearsResponse)(nil),              // 5: tavolo.api.v1.ListYearsResponse
+	(*EvidencePeriod)(nil),                 // 6: tavolo.api.v1.EvidencePeriod
+	(v1.Scope)(0),                          // 7: tavolo.event.v1.Scope
+	(v1.Area)(0),                           // 8: tavolo.event.v1.Area
+	(v1.Stage)(0),                          // 9: tavolo.event.v1.Stage
+	(v1.SessionKind)(0),                    // 10: tavolo.event.v1.SessionKind
+	(v1.Matter)(0),                         // 11: tavolo.event.v1.Matter
+	(*DecisionRoles)(nil),                  // 12: tavolo.api.v1.DecisionRoles
 }
 var file_tavolo_api_v1_decisionlist_proto_depIdxs = []int32{
-	5,  // 0: tavolo.api.v1.ListEvaluatedDecisionsRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
-	6,  // 1: tavolo.api.v1.ListEvaluatedDecisionsRequest.scope:type_name -> tavolo.event.v1.Scope
-	7,  // 2: tavolo.api.v1.ListEvaluatedDecisionsRequest.area:type_name -> tavolo.event.v1.Area
-	8,  // 3: tavolo.api.v1.ListEvaluatedDecisionsRequest.stage:type_name -> tavolo.event.v1.Stage
-	9,  // 4: tavolo.api.v1.ListEvaluatedDecisionsRequest.kind:type_name -> tavolo.event.v1.SessionKind
-	10, // 5: tavolo.api.v1.ListEvaluatedDecisionsRequest.matter:type_name -> tavolo.event.v1.Matter
+	6,  // 0: tavolo.api.v1.ListEvaluatedDecisionsRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
+	7,  // 1: tavolo.api.v1.ListEvaluatedDecisionsRequest.scope:type_name -> tavolo.event.v1.Scope
+	8,  // 2: tavolo.api.v1.ListEvaluatedDecisionsRequest.area:type_name -> tavolo.event.v1.Area
+	9,  // 3: tavolo.api.v1.ListEvaluatedDecisionsRequest.stage:type_name -> tavolo.event.v1.Stage
+	10, // 4: tavolo.api.v1.ListEvaluatedDecisionsRequest.kind:type_name -> tavolo.event.v1.SessionKind
+	11, // 5: tavolo.api.v1.ListEvaluatedDecisionsRequest.matter:type_name -> tavolo.event.v1.Matter
 	2,  // 6: tavolo.api.v1.ListEvaluatedDecisionsResponse.decisions:type_name -> tavolo.api.v1.EvaluatedDecision
-	11, // 7: tavolo.api.v1.EvaluatedDecision.decision:type_name -> tavolo.api.v1.DecisionRoles
-	5,  // 8: tavolo.api.v1.ListYearsRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
-	9,  // [9:9] is the sub-list for method output_type
-	9,  // [9:9] is the sub-list for method input_type
-	9,  // [9:9] is the sub-list for extension type_name
-	9,  // [9:9] is the sub-list for extension extendee
-	0,  // [0:9] is the sub-list for field type_name
+	12, // 7: tavolo.api.v1.EvaluatedDecision.decision:type_name -> tavolo.api.v1.DecisionRoles
+	3,  // 8: tavolo.api.v1.EvaluatedDecision.deciders:type_name -> tavolo.api.v1.Deciders
+	6,  // 9: tavolo.api.v1.ListYearsRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
+	10, // [10:10] is the sub-list for method output_type
+	10, // [10:10] is the sub-list for method input_type
+	10, // [10:10] is the sub-list for extension type_name
+	10, // [10:10] is the sub-list for extension extendee
+	0,  // [0:10] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_decisionlist_proto_init() }
@@ -544,7 +657,7 @@ func file_tavolo_api_v1_decisionlist_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_api_v1_decisionlist_proto_rawDesc), len(file_tavolo_api_v1_decisionlist_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   5,
+			NumMessages:   6,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -814,8 +814,10 @@ type VisitView struct {
 	// Only in a first page, and with decided_without_them: the record itself has such a decision, so that the answer does
 	// not contradict it.
 	WithoutThemRecorded *bool `protobuf:"varint,13,opt,name=without_them_recorded,json=withoutThemRecorded,proto3,oneof" json:"without_them_recorded,omitempty"`
-	unknownFields       protoimpl.UnknownFields
-	sizeCache           protoimpl.SizeCache
+	// Only with with_denied_decisions: full ids of the period's decisions that the visit covers, on the denied matters.
+	DeniedDecisions []string `protobuf:"bytes,14,rep,name=denied_decisions,json=deniedDecisions,proto3" json:"denied_decisions,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *VisitView) Reset() {
@@ -937,6 +939,13 @@ func (x *VisitView) GetWithoutThemRecorded() bool {
 		return *x.WithoutThemRecorded
 	}
 	return false
+}
+
+func (x *VisitView) GetDeniedDecisions() []string {
+	if x != nil {
+		return x.DeniedDecisions
+	}
+	return nil
 }
 
 // NextStep is one thing to do.
@@ -1078,7 +1087,7 @@ const file_tavolo_api_v1_firstpage_proto_rawDesc = "" +
 	"\x06failed\x18\x03 \x01(\rR\x06failed\x122\n" +
 	"\x06listed\x18\x04 \x03(\v2\x1a.tavolo.api.v1.OwnProposalR\x06listed\x12\x1b\n" +
 	"\tall_items\x18\x05 \x01(\rR\ballItems\x12\"\n" +
-	"\funattributed\x18\x06 \x01(\rR\funattributed\"\xc3\x04\n" +
+	"\funattributed\x18\x06 \x01(\rR\funattributed\"\xee\x04\n" +
 	"\tVisitView\x12\x1e\n" +
 	"\n" +
 	"initiative\x18\x01 \x01(\tR\n" +
@@ -1095,7 +1104,8 @@ const file_tavolo_api_v1_firstpage_proto_rawDesc = "" +
 	" \x01(\tR\frightGivenBy\x125\n" +
 	"\x17right_given_by_operator\x18\v \x01(\bR\x14rightGivenByOperator\x12;\n" +
 	"\amissing\x18\f \x01(\v2!.tavolo.event.v1.MissingDecisionsR\amissing\x127\n" +
-	"\x15without_them_recorded\x18\r \x01(\bH\x01R\x13withoutThemRecorded\x88\x01\x01B\b\n" +
+	"\x15without_them_recorded\x18\r \x01(\bH\x01R\x13withoutThemRecorded\x88\x01\x01\x12)\n" +
+	"\x10denied_decisions\x18\x0e \x03(\tR\x0fdeniedDecisionsB\b\n" +
 	"\x06_askedB\x18\n" +
 	"\x16_without_them_recorded\"p\n" +
 	"\bNextStep\x12\x12\n" +

@@ -57,8 +57,13 @@ type ListHeadlinesRequest struct {
 	NamedCases uint32 `protobuf:"varint,10,opt,name=named_cases,json=namedCases,proto3" json:"named_cases,omitempty"`
 	// Fills Headline.attendance. It has no effect without a workspace.
 	WithAttendance bool `protobuf:"varint,11,opt,name=with_attendance,json=withAttendance,proto3" json:"with_attendance,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// Only without a workspace: a department of this server keeps the small counts of people and proposals, which the
+	// caller also gets by asking for that department alone.
+	WithSmallCounts bool `protobuf:"varint,12,opt,name=with_small_counts,json=withSmallCounts,proto3" json:"with_small_counts,omitempty"`
+	// Only with a workspace: fills VisitView.denied_decisions.
+	WithDeniedDecisions bool `protobuf:"varint,13,opt,name=with_denied_decisions,json=withDeniedDecisions,proto3" json:"with_denied_decisions,omitempty"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *ListHeadlinesRequest) Reset() {
@@ -178,6 +183,20 @@ func (x *ListHeadlinesRequest) GetNamedCases() uint32 {
 func (x *ListHeadlinesRequest) GetWithAttendance() bool {
 	if x != nil {
 		return x.WithAttendance
+	}
+	return false
+}
+
+func (x *ListHeadlinesRequest) GetWithSmallCounts() bool {
+	if x != nil {
+		return x.WithSmallCounts
+	}
+	return false
+}
+
+func (x *ListHeadlinesRequest) GetWithDeniedDecisions() bool {
+	if x != nil {
+		return x.WithDeniedDecisions
 	}
 	return false
 }
@@ -1935,7 +1954,7 @@ var File_tavolo_api_v1_headline_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/api/v1/headline.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a tavolo/api/v1/decisionlist.proto\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x1dtavolo/api/v1/firstpage.proto\x1a\x19tavolo/api/v1/group.proto\x1a\x18tavolo/api/v1/path.proto\x1a\x1ftavolo/api/v1/personroles.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ftavolo/command/v1/command.proto\x1a tavolo/command/v1/headline.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xa7\x04\n" +
+	"\x1ctavolo/api/v1/headline.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a tavolo/api/v1/decisionlist.proto\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x1dtavolo/api/v1/firstpage.proto\x1a\x19tavolo/api/v1/group.proto\x1a\x18tavolo/api/v1/path.proto\x1a\x1ftavolo/api/v1/personroles.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ftavolo/command/v1/command.proto\x1a tavolo/command/v1/headline.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\x87\x05\n" +
 	"\x14ListHeadlinesRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x125\n" +
 	"\x06period\x18\x02 \x01(\v2\x1d.tavolo.api.v1.EvidencePeriodR\x06period\x12\x1e\n" +
@@ -1954,7 +1973,9 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\vnamed_cases\x18\n" +
 	" \x01(\rR\n" +
 	"namedCases\x12'\n" +
-	"\x0fwith_attendance\x18\v \x01(\bR\x0ewithAttendance\"\xd8\x03\n" +
+	"\x0fwith_attendance\x18\v \x01(\bR\x0ewithAttendance\x12*\n" +
+	"\x11with_small_counts\x18\f \x01(\bR\x0fwithSmallCounts\x122\n" +
+	"\x15with_denied_decisions\x18\r \x01(\bR\x13withDeniedDecisions\"\xd8\x03\n" +
 	"\x15ListHeadlinesResponse\x12\x14\n" +
 	"\x05rules\x18\x01 \x01(\tR\x05rules\x12/\n" +
 	"\x05as_of\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x125\n" +

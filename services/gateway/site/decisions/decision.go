@@ -31,6 +31,8 @@ type Input struct {
 	RoleRulesVersion string
 	// ServiceUsers has their marks, for an administrator who is not in the group.
 	ServiceUsers []doc.Block
+	// ForEvaluators says what a visit found, and who took the decision.
+	ForEvaluators []doc.Block
 	// Matter is the one under which figures count the decision, whether stated or assumed.
 	Matter eventv1.Matter
 	// Me is the reader's participant id, or "" if the reader is not a participant.
@@ -100,7 +102,7 @@ func Decision(loc doc.Locale, input Input) Page {
 	page := Page{
 		Status: loc.StatusOf(b.Decision), Title: b.title(),
 		StateSummary: b.stateSummary(),
-		Notices:      b.topNotices(), Steps: b.timeline(input), Roles: b.sidePanelRoles(input.Me),
+		Notices:      append(b.topNotices(), input.ForEvaluators...), Steps: b.timeline(input), Roles: b.sidePanelRoles(input.Me),
 		Tasks: b.taskRows(input.Workspace), Details: b.detailSections(input), ServiceUsers: input.ServiceUsers,
 	}
 	if !input.Public {

@@ -31,6 +31,9 @@ func showDecision(r *site.Request) (err error) {
 		if input.ServiceUsers, err = people.InDecision(r, input.Decision.Id, nil); err != nil {
 			return err
 		}
+		if input.ForEvaluators, err = loadEvaluatorsNotices(r, input, nil); err != nil {
+			return err
+		}
 		return r.Show(http.StatusOK, Decision(r.Locale(), input))
 	}
 

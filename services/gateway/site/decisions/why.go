@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/typed"
@@ -32,6 +34,13 @@ func showRoleExplanations(r *site.Request) error {
 
 	filter, err := files.ParseExportRequest(files.WithOnlyFilters(r.Request))
 	if err != nil {
+		return err
+	}
+	period := proto.CloneOf(filter.Period)
+	if !evidence.IsUserGroup(period.Who) { // it names the subject of this page
+		period.Who = evidence.Strict
+	}
+	if input.ForEvaluators, err = loadEvaluatorsNotices(r, input, period); err != nil {
 		return err
 	}
 	if r.URL.Query().Has("person") {
@@ -89,6 +98,7 @@ func roleExplanationsPage(loc doc.Locale, input Input, explanations []*apiv1.Why
 	page := doc.Document{Title: loc.Plain("page/to-why")}
 	decisionText, state := doc.UserText(feedv1.Wording(b.Decision)), doc.Strong(b.DecisionState(b.Decision))
 	page.Add(doc.Paragraph(decisionText.Add(" – ", state...)))
+	page.Add(input.ForEvaluators...)
 
 	var evidenceTables []doc.Block
 	for i, explanation := range explanations {

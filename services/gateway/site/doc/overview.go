@@ -23,7 +23,7 @@ type Overview struct {
 	Columns []string
 }
 
-// KeyEntry explains a mark. Word is empty if Meaning is a sentence by itself.
+// KeyEntry explains a mark.
 type KeyEntry struct{ Kind, Word, Meaning string }
 
 // OverviewMatter is the counts of one matter, with its latest decisions.
@@ -36,19 +36,58 @@ type OverviewMatter struct {
 
 // OverviewRow is one decision.
 type OverviewRow struct {
-	Kind, Role   string
-	Wording      Link
-	Note, Day    string
-	Outcome      string
-	IsBadOutcome bool
+	Kind, Role string
+	Wording    Link
+	Note, Day  string
+	Outcome    string
+	// Tone is the CSS class of Outcome, or "".
+	Tone string
 	// Detail continues Outcome, and begins with its own separator.
 	Detail string
-	// Proposer says that a service user proposed it, and Lost that it was then voted down. Neither is ever printed,
-	// because members know who proposed what.
-	Proposer, Lost string
+	// Sides says whether a service user proposed it, and how many took the decision. It is never printed, because
+	// members know who proposed and who decided.
+	Sides string
 }
 
-func (o *Overview) asFile() (blocks []Block) {
+// AsLine returns the row for a list. Its role and its address may be unknown.
+func (r OverviewRow) AsLine() (line Line) {
+	if r.Role != "" {
+		line = Line{{Text: r.Role, Role: "role-sign round " + r.Kind}, {Text: ": "}}
+	}
+	line = append(line, Piece{Text: r.Wording.Text, Href: r.Wording.Href}).Add(" ", Piece{Text: r.Outcome, Strong: true})
+	return line.Add(r.Detail+". ", Piece{Text: strings.TrimSpace(r.Day + ". " + r.Note), Quiet: true})
+}
+
+func (o *Overview) asFile() []Block {
+	return o.asBlocks(func(rows []OverviewRow) Block {
+		table := &Table{Columns: o.Columns}
+		for _, row := range rows {
+			table.AddRow(Plain(row.Role), Plain(row.Wording.Text).Add(" ", Piece{Text: row.Note, Quiet: true}),
+				Strong(row.Outcome).Add(row.Detail), Plain(row.Day))
+		}
+		return Block{Table: table}
+	})
+}
+
+// asText has lists, because a table of wordings is too wide for a terminal.
+func (o *Overview) asText() []Block {
+	blocks := o.asBlocks(RowsAsList)
+	if o.Visits != nil {
+		blocks = append(blocks, Block{Fold: o.Visits})
+	}
+	return blocks
+}
+
+// RowsAsList returns a list with a line for each decision.
+func RowsAsList(rows []OverviewRow) Block {
+	var lines []Line
+	for _, row := range rows {
+		lines = append(lines, row.AsLine())
+	}
+	return Bullets(lines)
+}
+
+func (o *Overview) asBlocks(layOut func([]OverviewRow) Block) (blocks []Block) {
 	for _, warning := range o.Warnings {
 		blocks = append(blocks, Block{Para: &Para{Line: warning, Class: "notice"}})
 	}
@@ -58,33 +97,21 @@ func (o *Overview) asFile() (blocks []Block) {
 
 	var key []string
 	for _, entry := range o.Key {
-		if entry.Word != "" {
-			key = append(key, entry.Word+": "+entry.Meaning)
-		}
+		key = append(key, entry.Word+": "+entry.Meaning)
 	}
 	if len(key) > 0 {
 		blocks = append(blocks, Note(strings.Join(key, " ")))
 	}
 
 	for _, matter := range o.Matters {
-		blocks = append(blocks, NewSection(matter.ID, Plain(matter.Title), matter.asFile(o.Columns)...))
+		content := []Block{Paragraph(Strong(matter.Counts))}
+		if len(matter.Rows) > 0 {
+			content = append(content, layOut(matter.Rows))
+		}
+		blocks = append(blocks, NewSection(matter.ID, Plain(matter.Title), content...))
 	}
 	SetLevels(blocks, 2)
 	return append(blocks, Block{Para: &Para{Line: withoutLinks(o.Closing), Class: "note"}})
-}
-
-func (m OverviewMatter) asFile(columns []string) []Block {
-	blocks := []Block{Paragraph(Strong(m.Counts))}
-	if len(m.Rows) == 0 {
-		return blocks
-	}
-
-	table := &Table{Columns: columns}
-	for _, row := range m.Rows {
-		table.AddRow(Plain(row.Role), Plain(row.Wording.Text).Add(" ", Piece{Text: row.Note, Quiet: true}),
-			Strong(row.Outcome).Add(row.Detail), Plain(row.Day))
-	}
-	return append(blocks, Block{Table: table})
 }
 
 func withoutLinks(line Line) Line {

@@ -19,7 +19,7 @@ func Text(w io.Writer, document Document) error {
 	return err
 }
 
-// textBlocks writes the sections, paragraphs, lists and tables of a document as plain text. Other blocks are omitted.
+// textBlocks omits the blocks that only web pages have, such as pictures.
 func textBlocks(text *strings.Builder, blocks []Block) {
 	for _, block := range blocks {
 		switch {
@@ -43,25 +43,27 @@ func textBlocks(text *strings.Builder, blocks []Block) {
 			}
 		case block.Table != nil:
 			textTable(text, block.Table)
+		case block.Overview != nil:
+			textBlocks(text, block.Overview.asText())
 		}
 	}
 }
 
+// textTable writes one row after the other with its headings, as a phone does, because a terminal is narrow.
 func textTable(text *strings.Builder, table *Table) {
 	const columnGap = 2
-	fmt.Fprintf(text, "%s\n", typed.Line(table.Caption))
-	aligner := tabwriter.NewWriter(text, 0, 0, columnGap, ' ', 0)
-	_, _ = fmt.Fprintf(aligner, "  %s\n", strings.Join(table.Columns, "\t"))
-
 	for _, row := range table.Rows {
-		var cells []string
-		for _, cell := range row {
-			cells = append(cells, cmp.Or(textLine(cell), "–"))
+		fmt.Fprintf(text, "\n%s\n", textCell(row[0]))
+		aligner := tabwriter.NewWriter(text, 0, 0, columnGap, ' ', 0)
+		for i, cell := range row[1:] {
+			_, _ = fmt.Fprintf(aligner, "  %s\t%s\n", table.Columns[i+1], textCell(cell))
 		}
-		_, _ = fmt.Fprintf(aligner, "  %s\n", strings.Join(cells, "\t"))
+		_ = aligner.Flush() // writing to a strings.Builder cannot fail
 	}
+}
 
-	_ = aligner.Flush() // writing to a strings.Builder cannot fail
+func textCell(cell Line) string {
+	return cmp.Or(typed.Line(strings.ReplaceAll(PlainText(cell), "\n", " · ")), "–")
 }
 
 // Control characters are removed, so that user input cannot send escape sequences to the terminal.

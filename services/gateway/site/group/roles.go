@@ -93,7 +93,8 @@ func (req groupRequest) loadFigures(period *apiv1.EvidencePeriod) (overview.Figu
 		visit.Initiative = "" // the page is about one group
 	}
 	filter := &apiv1.ListEvaluatedDecisionsRequest{Workspace: req.Workspace, Initiative: req.groupID, Period: period}
-	figures.Decisions, err = overview.LoadDecisions(req.http, filter, figures.Headline.FirstPage)
+	figures.Decisions, err = overview.LoadDecisions(
+		req.http.Context(), rpc.Queries{API: req.http.API}, filter, figures.Headline.FirstPage.GetRows())
 	return figures, err
 }
 

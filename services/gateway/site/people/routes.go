@@ -59,15 +59,25 @@ func showPerson(s *tabs.Selection) error {
 		return err
 	}
 
+	var contradictions tabs.Contradictions
+	if len(table.Groups) > 0 {
+		if contradictions, err = s.LoadContradictions(s.PathValue("initiative")); err != nil {
+			return err
+		}
+	}
+
+	writer := newWriter(s.Locale())
+	writer.isDenied = contradictions.IsDenied
 	status, page := http.StatusNotFound, Year{Title: s.Say("page/marks-no-one"), Lead: s.Say("page/marks-no-one-why")}
 	for _, group := range table.Groups {
 		for _, person := range group.Table.People {
 			if doc.Itoa(person.Number) == s.PathValue("number") {
-				status, page = http.StatusOK, newWriter(s.Locale()).personYear(group.Table, person, s.Links)
+				status, page = http.StatusOK, writer.personYear(group.Table, person, s.Links)
 			}
 		}
 	}
 
 	page.Period, page.Notices, page.crumbs = new(s.PeriodForm()), s.Page(tabs.People, nil, nil).Notices, s.CrumbsTo(tabs.People)
+	page.Notices = append(page.Notices, contradictions.Warnings...)
 	return s.Show(status, page)
 }

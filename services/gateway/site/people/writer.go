@@ -20,6 +20,10 @@ func (styled) Style() string { return web.PeopleStyle() }
 type writer struct {
 	doc.Locale
 	words peopletext.Writer
+	// isDenied has the decisions that the no of a visit covers, by full id.
+	isDenied map[string]bool
 }
 
-func newWriter(loc doc.Locale) writer { return writer{loc, peopletext.Writer{Language: string(loc)}} }
+func newWriter(loc doc.Locale) writer {
+	return writer{Locale: loc, words: peopletext.Writer{Language: string(loc)}}
+}

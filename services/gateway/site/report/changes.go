@@ -55,7 +55,7 @@ func showChanges(s *tabs.Selection) error {
 	content.Pager = pager
 	page := s.WholeDepartmentsPage(tabs.Data, sheetTemplate, content)
 	page.Name = r.Say("page/known-since")
-	return s.Show(http.StatusOK, page)
+	return s.ShowPage(http.StatusOK, page)
 }
 
 // asKnown names a request without what came of it, because a revision is about the outcome itself.

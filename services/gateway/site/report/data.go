@@ -73,7 +73,7 @@ func renderTerritoryData(s *tabs.Selection, status int, invitation *invitation) 
 
 	blocks := []doc.Block{r.downloads(s), r.Section("sources", "page/other-sources", doc.Bullets(sources))}
 	blocks = append(append(blocks, r.remoteDepartmentsSection()...), r.method())
-	return s.Show(status, s.Page(tabs.Data, dataTemplate, dataTab{newSheet(blocks...), invitation}))
+	return s.ShowPage(status, s.Page(tabs.Data, dataTemplate, dataTab{newSheet(blocks...), invitation}))
 }
 
 func (r report) fileLink(key, name string) doc.Piece {

@@ -24,10 +24,12 @@ type decisionsTab struct {
 	// Words are posted to Action, so that they are in no address.
 	Action, Words string
 	Person        string
-	Notices       []doc.Line
-	Cautions      doc.Collapsible
-	Rows          []decisionRow
-	Pager         *doc.Pager
+	// File is the address of the list as CSV.
+	File     string
+	Notices  []doc.Line
+	Cautions doc.Collapsible
+	Rows     []decisionRow
+	Pager    *doc.Pager
 }
 
 // roleFilterKeys has the values of the parameter "role".
@@ -71,7 +73,7 @@ func showDecisions(s *tabs.Selection) error {
 		content.Cautions.Blocks = append(content.Cautions.Blocks, r.cautionsMatterNote())
 	}
 
-	return s.Show(http.StatusOK, s.Page(tabs.Decisions, decisionsTemplate, content, own...))
+	return s.ShowPage(http.StatusOK, s.Page(tabs.Decisions, decisionsTemplate, content, own...))
 }
 
 func readDecisionsRequest(s *tabs.Selection) (*apiv1.ListEvaluatedDecisionsRequest, error) {
@@ -97,6 +99,9 @@ func readDecisionsRequest(s *tabs.Selection) (*apiv1.ListEvaluatedDecisionsReque
 func (r report) decisionsTab(request *apiv1.ListEvaluatedDecisionsRequest, here tabs.Links) decisionsTab {
 	list := r.input.decisions
 	content := decisionsTab{Headline: r.decisionsHeadline(), Action: here.Page(tabs.Decisions), Words: request.Words}
+	if list.Total > 0 && request.Words == "" {
+		content.File = here.With("lang", string(r.Locale)).Page(decisionsFile)
+	}
 	if address, err := url.Parse(content.Action); err == nil {
 		content.Pager = doc.NewPager(address, &apiv1.ListExtent{Number: list.Page, Pages: list.Pages})
 	}

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"context"
 	"net/http"
 
 	"tavolo/internal/audience"
@@ -57,7 +58,7 @@ func loadDepartmentReport(r *site.Request) (in Input, err error) {
 	if in.decisions, err = in.loadList(r, decisionsRequest(filter)); err != nil {
 		return in, err
 	}
-	if err := in.loadLatest(r); err != nil {
+	if err := in.loadLatest(r.Context(), rpc.Queries{API: r.API}, decisionsRequest(filter)); err != nil {
 		return in, err
 	}
 
@@ -66,6 +67,18 @@ func loadDepartmentReport(r *site.Request) (in Input, err error) {
 	})
 	in.Workspace = site.FindDepartment(departments, r.Workspace())
 	return in, err
+}
+
+// DepartmentOverview returns a department's report without its annexes, for the terminal. The input needs its
+// department, its period and its filter.
+func DepartmentOverview(ctx context.Context, loc doc.Locale, input Input, api TerritoryQueries) (_ doc.Document, err error) {
+	if input.MainResults, err = api.ListHeadlines(ctx, headlinesRequest(input.Filter)); err != nil {
+		return doc.Document{}, err
+	}
+	err = input.loadLatest(ctx, api, decisionsRequest(input.Filter))
+
+	r := report{loc, input}
+	return r.document(append(r.dateLines(), doc.Block{Overview: r.figures().Overview()})), err
 }
 
 // overviewPoints is the size of the type in which an overview fits two sheets.

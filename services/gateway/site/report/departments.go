@@ -34,9 +34,9 @@ func (r territoryReport) departments() (departments []firstpagetext.Department) 
 	}
 
 	for _, h := range r.input.MainResults.GetHeadlines() {
-		d := firstpagetext.Department{ID: h.Workspace, Name: h.Name, Page: h.FirstPage, PublicPlans: h.PublicPlans}
+		d := firstpagetext.Department{ID: h.Workspace, Name: h.Name, Headline: h}
 		if h.FirstPage == nil {
-			d.Gap = firstpagetext.WithoutMatters
+			d.Headline, d.Gap = nil, firstpagetext.WithoutMatters
 		}
 		add(d)
 	}

@@ -1,18 +1,13 @@
 package report
 
 import (
-	"slices"
-
 	"tavolo/services/gateway/site/doc"
 )
 
 // method is the same in the tab Data and in the report.
 func (r report) method() doc.Block {
-	return r.methodOf("page/overview-method-counts", "page/overview-method-confirmed", "page/overview-method-unknowable")
-}
-
-func (r report) methodOf(keys ...string) doc.Block {
-	lines := slices.Concat(r.Lines("page/report-method-role"), r.Lines(keys...), r.Lines("page/report-method-limits"))
+	lines := r.Lines("page/report-method-role", "page/overview-method-counts", "page/overview-method-confirmed",
+		"page/overview-method-unknowable", "page/report-method-limits")
 
 	in := r.input
 	return r.Section("method", "page/report-method", doc.Bullets(lines), doc.Facts(

@@ -1,6 +1,9 @@
 package report
 
 import (
+	"net/http"
+
+	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/overview"
 	"tavolo/services/gateway/site/internal/tabs"
@@ -16,7 +19,9 @@ func showOverview(s *tabs.Selection) error {
 	if err := r.input.loadCited(s.Request); err != nil {
 		return err
 	}
-	if err := r.input.loadLatest(s.Request); err != nil {
+	latest := decisionsRequest(s.Filter)
+	latest.WithDeciders = true
+	if err := r.input.loadLatest(s.Context(), rpc.Queries{API: s.API}, latest); err != nil {
 		return err
 	}
 
@@ -31,7 +36,7 @@ func showOverview(s *tabs.Selection) error {
 	}
 	blocks := append(r.citedFigures(), doc.Block{Overview: figures.Overview()})
 	blocks = append(append(blocks, allMattersNote(s)...), r.dateLines()...)
-	return s.ShowTab(tabs.Overview, sheetTemplate, newSheet(blocks...))
+	return s.Show(http.StatusOK, s.Page(tabs.Overview, sheetTemplate, newSheet(blocks...)))
 }
 
 func (r report) figures() overview.Figures {

@@ -23,10 +23,6 @@ func departmentWith(wording string, visits int, kinds ...string) Input {
 		Proposals: &apiv1.UsersProposals{Raised: 9, Passed: 3, Failed: 2, Listed: []*apiv1.OwnProposal{
 			{Item: "csm:seats", Title: "Two seats for us", Postponements: 4},
 		}},
-		NextSteps: []*apiv1.NextStep{
-			{Code: "answer", Initiative: "csm", Decision: quote}, {Code: "hear", Initiative: "csm", Decision: quote},
-			{Code: "visit", Initiative: "csm"},
-		},
 	}
 	for _, matter := range decision.Matters() {
 		row := &apiv1.MatterRow{Matter: matter, Word: kinds[0], Decisions: uint32(6 * len(kinds))}
@@ -60,26 +56,14 @@ func TestReportCountsAndConcludesNothing(t *testing.T) {
 	input.latest = input.decisions.Decisions
 	paper, _, _ := strings.Cut(reportIn(t, "en", input), `<details class="rest"`)
 	file, _, _ := strings.Cut(doctest.Markdown(t, departmentReport("en", input)), "\n---\n")
+	var terminal strings.Builder
+	doctest.Want(t, "error", doc.Text(&terminal, departmentReport("en", input)), nil)
 
-	for name, page := range map[string]string{"paper": paper, "file": file} {
+	for name, page := range map[string]string{"paper": paper, "file": file, "terminal": terminal.String()} {
 		doctest.WantTexts(t, name, page, "Consultative in 6 decisions of 12 · No say in 6 decisions", "12 of 17 requests", "“Close", "2 for, 8 against",
 			"Paola Neri", "For 4 decisions, Tavolo assumes", "confirmed 12 decisions")
 		doctest.WantNoTexts(t, name, page, "gave opinions", "To do now", "Done:", "Two seats for us", "«")
 	}
-}
-
-func TestCommandKeepsItsReleasedFirstPage(t *testing.T) {
-	t.Parallel()
-
-	var terminal strings.Builder
-	page := DepartmentFirstPage("en", departmentWith("Open on Saturdays", 4, "consultative", "none"))
-	doctest.Want(t, "error", doc.Text(&terminal, page), nil)
-
-	doctest.WantTexts(t, "terminal", terminal.String(), "gave opinions on the department", "answered 12 of 17",
-		"plans: Consultative (12 decisions, 4 confirmed by them)\n  – They gave an opinion 6 times: «Open on Saturdays»",
-		"4 service users of «Consulta»", "6 March 2026", "all 4 visits", "4 decisions state no matter", "14 different",
-		"9 proposals: 3 passed", "5 are still waiting", "Management: hear «Consulta»", "(Rejected; 2 for, 8 against)", "Done: 2 of 5")
-	doctest.WantNoTexts(t, "terminal", terminal.String(), "8 March 2026", "Two seats for us")
 }
 
 func TestPaperKeepsTheVisitThatContradicts(t *testing.T) {

@@ -53,7 +53,7 @@ func showProposals(s *tabs.Selection) error {
 	content.Pager = pager
 	page := s.Page(tabs.Overview, sheetTemplate, content)
 	page.Name = r.Say("page/first-proposals")
-	return s.Show(http.StatusOK, page)
+	return s.ShowPage(http.StatusOK, page)
 }
 
 // readableProposals omits the own groups of a member who also evaluates. She knows who proposed what there, and would

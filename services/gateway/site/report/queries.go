@@ -1,6 +1,7 @@
 package report
 
 import (
+	"context"
 	"math"
 
 	"google.golang.org/protobuf/proto"
@@ -16,7 +17,7 @@ import (
 func headlinesRequest(filter *apiv1.ListRoleLedgerRequest) *apiv1.ListHeadlinesRequest {
 	return &apiv1.ListHeadlinesRequest{
 		Workspace: filter.Workspace, Period: proto.CloneOf(filter.Period), Initiative: filter.Initiative,
-		Scope: filter.Scope, Area: filter.Area, Stage: filter.Stage, Kind: filter.Kind,
+		Scope: filter.Scope, Area: filter.Area, Stage: filter.Stage, Kind: filter.Kind, WithSmallCounts: filter.Workspace == "",
 	}
 }
 
@@ -41,7 +42,7 @@ func (in *Input) loadHeadlines(r *site.Request, request *apiv1.ListHeadlinesRequ
 	return err
 }
 
-// loadCautions loads the headlines and the findings. For a department they name their cases. They lack the attendance
+// loadCautions loads the headlines and, for a department, the findings, which name their cases. They lack the attendance
 // by meeting, because members read reports, and know who missed which meeting.
 func (in *Input) loadCautions(r *site.Request) (err error) {
 	headlines, findings := headlinesRequest(in.Filter), findingsRequest(in.Filter)
@@ -57,6 +58,10 @@ func (in *Input) loadCautions(r *site.Request) (err error) {
 	if err := in.loadHeadlines(r, headlines); err != nil {
 		return err
 	}
+	if in.Filter.Workspace == "" {
+		return nil
+	}
+
 	in.findings, err = rpc.ListFindings.Call(r.Context(), r.API, findings)
 	if err == nil && in.cautionsOn != 0 && len(in.MainResults.Headlines) > 0 {
 		keepCautionsOn(in.cautionsOn, in.MainResults.Headlines[0], in.findings)
@@ -68,6 +73,7 @@ func (in *Input) loadCautions(r *site.Request) (err error) {
 func (in *Input) loadList(
 	r *site.Request, request *apiv1.ListEvaluatedDecisionsRequest,
 ) (*apiv1.ListEvaluatedDecisionsResponse, error) {
+	request.WithPublicReasons = true
 	list, err := rpc.ListEvaluatedDecisions.Call(r.Context(), r.API, request)
 	for request.Page = 2; err == nil && in.hasWholeLists && request.Page <= list.Pages; request.Page++ {
 		var next *apiv1.ListEvaluatedDecisionsResponse
@@ -78,9 +84,11 @@ func (in *Input) loadList(
 }
 
 // loadLatest follows loadHeadlines.
-func (in *Input) loadLatest(r *site.Request) (err error) {
+func (in *Input) loadLatest(
+	ctx context.Context, api overview.DecisionLister, filter *apiv1.ListEvaluatedDecisionsRequest,
+) (err error) {
 	for _, headline := range in.MainResults.GetHeadlines() {
-		in.latest, err = overview.LoadDecisions(r, decisionsRequest(in.Filter), headline.FirstPage)
+		in.latest, err = overview.LoadDecisions(ctx, api, filter, headline.FirstPage.GetRows())
 	}
 	return err
 }

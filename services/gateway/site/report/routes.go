@@ -21,6 +21,7 @@ var Routes = slices.Concat(territoryRoutes("/territory"), territoryRoutes("/terr
 	{Path: departmentPath, Get: tabs.Handle(showOverview)},
 	{Path: departmentPath + proposalsPage, Get: tabs.Handle(showProposals)},
 	{Path: departmentPath + tabs.Decisions, Get: tabs.Handle(showDecisions), Post: tabs.Handle(showDecisions)},
+	{Path: departmentPath + decisionsFile, Kind: site.FileRoute, Get: tabs.Handle(downloadDecisions)},
 	site.FormPageRoute(departmentPath+answerPage, loadAnswerPage),
 	{Path: departmentPath + tabs.Groups, Get: tabs.Handle(showGroups)},
 	{Path: departmentPath + tabs.Data, Get: tabs.Handle(showDepartmentData)},
@@ -38,6 +39,8 @@ func territoryRoutes(path string) []site.Route {
 	return []site.Route{
 		{Path: path, Get: tabs.Handle(showTerritoryOverview)},
 		{Path: path + tabs.Decisions, Get: tabs.Handle(showDecisions), Post: tabs.Handle(showDecisions)},
+		{Path: path + departmentsFile, Kind: site.FileRoute, Get: tabs.Handle(downloadDepartments)},
+		{Path: path + decisionsFile, Kind: site.FileRoute, Get: tabs.Handle(downloadDecisions)},
 		{Path: path + tabs.Data, Get: tabs.Handle(showTerritoryData), Post: tabs.Handle(inviteEvaluator)},
 		{Path: path + "/{former}", Get: leadToSuccessor},
 	}

@@ -3,6 +3,7 @@ package report
 import (
 	"strings"
 
+	"tavolo/internal/firstpagetext"
 	"tavolo/internal/outcometext"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/typed"
@@ -34,6 +35,9 @@ func (r report) decisionRow(evaluated *apiv1.EvaluatedDecision) decisionRow {
 		Day: r.ShortDate(d.ClosedAt), Wording: r.quote(d.Summary.GetWording()), Href: r.rowAddress(d),
 		Status: r.StatusOf(d), Matter: tabs.ShortMatter(r.Locale, d.Matter), Mark: tabs.Mark{Word: r.Say("page/not-counted")},
 		Reason: r.Say("reason/" + d.Roles[0].Reason), Result: r.Result(d),
+	}
+	if accepted, deed := r.words().Deed(outcometext.LabelOf(d.Summary), d.Summary.GetRequest().GetAnswer()); accepted != "" {
+		row.Status.Text = accepted + ", " + deed
 	}
 	if evaluated.Kind != "" {
 		row.Mark = tabs.NewMark(r.Locale, evaluated.Kind)
@@ -69,6 +73,13 @@ func (r report) progress(request *apiv1.EvaluatedDecision) string {
 	return outcometext.Progress(string(r.Locale), request.Decision.Summary, r.input.AsOf.AsTime())
 }
 
+func (row decisionRow) outcome() string {
+	if row.Status == nil {
+		return ""
+	}
+	return row.Status.Text
+}
+
 func (row decisionRow) subject() doc.Line {
 	about := strings.TrimSuffix(row.Day+" · "+typed.Isolate(row.Where), " · ")
 	return doc.Line{{Text: row.Wording, Href: row.Href}, {Text: " " + about, Quiet: true}}
@@ -81,7 +92,7 @@ func (r report) decisionsTable() *doc.Table {
 		if evaluated.Decision.Summary.GetRequest() != nil {
 			row.Result = strings.TrimSpace(row.Result + " " + r.progress(evaluated))
 		}
-		table.AddRow(row.subject(), doc.Plain(r.DecisionState(evaluated.Decision)).Add(" ", quiet(row.Result)...),
+		table.AddRow(row.subject(), doc.Plain(row.outcome()).Add(" ", quiet(row.Result)...),
 			doc.Plain(row.Matter), doc.Strong(row.Mark.Word+".").Add(" ", doc.Piece{Text: row.Reason, Quiet: true}))
 	}
 	return table
@@ -108,7 +119,7 @@ func (r report) mattersTable(nameKey string, matters []eventv1.Matter) *doc.Tabl
 func (r report) countCells(page *apiv1.FirstPage, matters []eventv1.Matter) (cells []doc.Line) {
 	for _, matter := range matters {
 		var cell doc.Line
-		parts := partsOn(matter, page)
+		parts := firstpagetext.PartsOn(matter, page)
 		for i, text := range doc.Counts(r.Locale, parts) {
 			cell = stacked(cell, doc.Line{{Text: text, Role: "role-sign round " + parts[i].Kind}})
 		}
@@ -118,15 +129,6 @@ func (r report) countCells(page *apiv1.FirstPage, matters []eventv1.Matter) (cel
 		cells = append(cells, cell)
 	}
 	return cells
-}
-
-func partsOn(matter eventv1.Matter, page *apiv1.FirstPage) []*apiv1.RowPart {
-	for _, row := range page.GetRows() {
-		if row.Matter == matter {
-			return row.Parts
-		}
-	}
-	return nil
 }
 
 func quiet(text string) doc.Line { return doc.Line{{Text: text, Quiet: true}} }

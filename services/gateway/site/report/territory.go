@@ -13,6 +13,7 @@ import (
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/overview"
 	"tavolo/services/gateway/site/internal/tabs"
 )
 
@@ -30,6 +31,9 @@ type TerritoryInput struct {
 	RemoteDepartments []*apiv1.ReceivedDepartment
 	// OmittedRemoteCount is the number of further ones, whose files do not answer the request.
 	OmittedRemoteCount uint32
+
+	// plans has the latest decisions on plans of the departments of this server, by id.
+	plans map[string][]*apiv1.EvaluatedDecision
 }
 
 type territoryReport struct {
@@ -84,13 +88,17 @@ func loadTerritoryReport(r *site.Request) (doc.Document, *files.Territory, error
 	if err := input.Load(r.Context(), rpc.Queries{API: r.API}); err != nil {
 		return doc.Document{}, nil, err
 	}
-	return territoryDocument(r.Locale(), input), place, nil
+
+	document := TerritoryDocument(r.Locale(), input)
+	document.Actions = newTerritoryReport(r.Locale(), input).reportActions()
+	return document, place, nil
 }
 
 // TerritoryQueries are the queries of the API that a territory's report needs.
 type TerritoryQueries interface {
 	export.Asker
 	export.SummaryClient
+	overview.DecisionLister
 }
 
 // Load queries the figures of the departments that in.Filter selects, all as of one instant.
@@ -98,11 +106,26 @@ func (in *TerritoryInput) Load(ctx context.Context, api TerritoryQueries) (err e
 	if err := in.loadSources(ctx, api); err != nil {
 		return err
 	}
+	if in.Departments == nil {
+		period := in.Filter.Period
+		list, err := api.ListWorkspaces(ctx, &apiv1.ListWorkspacesRequest{
+			OtherMachines: true, AsOf: export.PlacedAt(period, in.AsOf.AsTime()), KnownAt: period.KnownAt,
+		})
+		if err != nil {
+			return err
+		}
+		in.Departments = list.Workspaces
+	}
+
 	if in.MainResults, err = api.ListHeadlines(ctx, headlinesRequest(in.Filter)); err != nil {
 		return err
 	}
-	in.findings, err = api.ListFindings(ctx, findingsRequest(in.Filter))
-	return err
+	if in.IsOneDepartment {
+		if in.findings, err = api.ListFindings(ctx, findingsRequest(in.Filter)); err != nil {
+			return err
+		}
+	}
+	return in.loadPlans(ctx, api)
 }
 
 // loadSources loads the version of the rules and the signed files that count, and pins the filter to that instant.
@@ -120,12 +143,17 @@ func (in *TerritoryInput) loadSources(ctx context.Context, api TerritoryQueries)
 	return nil
 }
 
-func territoryDocument(loc doc.Locale, input TerritoryInput) doc.Document {
+// TerritoryOverview returns a territory's report without its annexes, for the terminal.
+func TerritoryOverview(loc doc.Locale, input TerritoryInput) doc.Document {
+	r := newTerritoryReport(loc, input)
+	return r.document(r.printedOverview())
+}
+
+// TerritoryDocument returns a territory's report.
+func TerritoryDocument(loc doc.Locale, input TerritoryInput) doc.Document {
 	r := newTerritoryReport(loc, input)
 	annexes := append(r.remoteDepartmentsSection(), r.Section("cautions", "page/cautions", r.cautions().Blocks...), r.method())
-	document := r.document(append(r.printedOverview(), r.annexesFold(annexes)))
-	document.Actions = r.reportActions()
-	return document
+	return r.document(append(r.printedOverview(), r.annexesFold(annexes)))
 }
 
 func (r territoryReport) document(blocks []doc.Block) doc.Document {

@@ -20,10 +20,11 @@ func TestTerritoryCautionsLeadToTheirDepartments(t *testing.T) {
 	t.Parallel()
 
 	input := sampleTerritory()
-	input.findings = &apiv1.ListFindingsResponse{Counts: []*apiv1.FindingCount{
-		{Workspace: "b", Code: "rerun", N: 2}, {Workspace: "a", Code: "rerun", N: 1},
-	}}
-	doctest.WantTexts(t, "report", doctest.HTML(t, "en", territoryDocument("en", input)), "voted on again",
+	outvoted := []*apiv1.Caution{{Code: "outvoted"}}
+	input.MainResults = &apiv1.ListHeadlinesResponse{
+		Headlines: []*apiv1.Headline{{Workspace: "b", Cautions: outvoted}, {Workspace: "a", Cautions: outvoted}},
+	}
+	doctest.WantTexts(t, "report", doctest.HTML(t, "en", TerritoryDocument("en", input)), "Regularly outvoted",
 		`"/w/a/audit/decisions?cautions=open#cautions">DSM (Perugia)`, `"/report?departments=b&amp;place=nation#cautions">DSM (Terni)`)
 }
 
@@ -32,7 +33,7 @@ func TestCautionsOfOtherMachinesAreUnknownNotAbsent(t *testing.T) {
 
 	input := sampleTerritory()
 	input.MainResults = &apiv1.ListHeadlinesResponse{ReceivedLeftOut: 1, Headlines: []*apiv1.Headline{{Path: &apiv1.Path{}}}}
-	html := doctest.HTML(t, "en", territoryDocument("en", input))
+	html := doctest.HTML(t, "en", TerritoryDocument("en", input))
 	doctest.WantTexts(t, "report", html, "are not known here")
 	doctest.WantNoTexts(t, "report", html, "no cautions")
 }

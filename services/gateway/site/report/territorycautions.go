@@ -11,8 +11,8 @@ import (
 // caution is a kind of caution or finding in one department.
 type caution struct{ kind, department string }
 
-// cautions has an entry for each kind of caution and finding. It leads to the departments' own lists, which name the
-// decisions.
+// cautions has an entry for each kind of caution. It leads to the departments' own lists, which name the decisions.
+// Findings are about single decisions, so only the report of one department has them.
 func (r territoryReport) cautions() doc.Collapsible {
 	writer := r.textWriter(nil)
 	var found []caution

@@ -8,6 +8,8 @@ import (
 	"tavolo/internal/firstpagetext"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/tabs"
 )
@@ -16,6 +18,12 @@ func showTerritoryOverview(s *tabs.Selection) error {
 	r, err := loadTerritoryTab(s)
 	if err != nil {
 		return err
+	}
+
+	if slices.Contains(s.Matters(), eventv1.Matter_MATTER_PLANS) {
+		if err := r.input.loadPlans(s.Context(), rpc.Queries{API: s.API}); err != nil {
+			return err
+		}
 	}
 
 	var blocks []doc.Block
@@ -28,7 +36,8 @@ func showTerritoryOverview(s *tabs.Selection) error {
 		blocks = []doc.Block{{Para: &doc.Para{Line: notice, Class: "notice"}}}
 	}
 
-	blocks = append(blocks, r.overview(departments, s.Matters(), r.foldedRegion)...)
+	file := r.Link("page/departments-as-csv", s.Links.With("lang", string(r.Locale)).Page(departmentsFile))
+	blocks = append(blocks, r.overview(departments, s.Matters(), r.foldedRegion, doc.Block{Link: &file})...)
 	if len(departments) > 0 && answer == "" && !s.Links.Query.Has("ws") && !strings.HasPrefix(s.Links.Place, "region/") {
 		blocks = append(blocks, r.places(s.Territory, departments))
 	}

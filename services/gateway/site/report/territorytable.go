@@ -6,41 +6,64 @@ import (
 
 	"tavolo/internal/firstpagetext"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/overview"
 )
 
-// This file builds the overview of a territory: a row for each department, with the counts of its own overview.
+// This file builds the overview of a territory: a row for each department, with the numbers of its own report.
 
-// overview passes the table of each region through enclose, if there are several.
+// overview passes the table of each region through enclose, if there are several. belowTable follows the notes.
 func (r territoryReport) overview(
 	departments []firstpagetext.Department, matters []eventv1.Matter, enclose func(region, doc.Block) doc.Block,
-) []doc.Block {
+	belowTable ...doc.Block,
+) (blocks []doc.Block) {
 	if len(departments) == 0 {
 		return []doc.Block{r.Empty("page/region-no-departments")}
 	}
 
 	var pages []*apiv1.FirstPage
+	var headlines []*apiv1.Headline
 	for _, d := range departments {
-		pages = append(pages, d.Page)
+		if d.Headline != nil {
+			pages, headlines = append(pages, d.Page()), append(headlines, d.Headline)
+		}
 	}
-	blocks := []doc.Block{{Key: overview.Key(r.Locale, pages...)}}
-	for _, region := range r.regions(departments) {
+	if warning := overview.TerritoryWarning(r.Locale, headlines, r.input.Departments); warning != nil {
+		blocks = []doc.Block{{Para: &doc.Para{Line: warning, Class: "notice"}}}
+	}
+
+	tables, regions := []doc.Block{{Key: overview.Key(r.Locale, pages...)}}, r.regions(departments)
+	for _, region := range regions {
 		table := doc.Block{Table: r.departmentsTable(region.departments, matters)}
 		if region.code != "" {
 			table = enclose(region, table)
 		}
-		blocks = append(blocks, table)
+		tables = append(tables, table)
 	}
+	tables = slices.Concat(tables, []doc.Block{r.tableNotes(departments, pages)}, belowTable)
+	blocks = append(blocks, doc.NewSection("departments", r.Plain("page/region-n-departments", "n", len(departments)), tables...))
 
-	notes := []string{r.words().Uncounted(pages...), r.Say("page/overview-source"), r.Say("page/overview-withheld")}
+	if len(regions) > 1 { // the page of each region has the rest
+		return blocks
+	}
+	if slices.Contains(matters, eventv1.Matter_MATTER_PLANS) {
+		blocks = append(blocks, r.plansSection(departments))
+	}
+	return append(blocks, r.OptionalList("further", "page/region-further", r.furtherFacts(departments))...)
+}
+
+func (r territoryReport) tableNotes(departments []firstpagetext.Department, pages []*apiv1.FirstPage) doc.Block {
+	notes := []string{r.words().Uncounted(pages...), r.Say("page/overview-source"), r.Say("page/region-who-came")}
+	if slices.ContainsFunc(departments, func(d firstpagetext.Department) bool { return !d.SignedAt.IsZero() }) {
+		notes = append(notes, r.Say("page/overview-withheld"))
+	}
 	if slices.ContainsFunc(departments, func(d firstpagetext.Department) bool { return d.Gap == firstpagetext.NotInFile }) {
 		notes = append(notes, r.Say("page/region-files-have-years"))
 	}
-	blocks = append(blocks, doc.Note(strings.TrimSpace(strings.Join(notes, " "))))
-	return []doc.Block{doc.NewSection("departments", r.Plain("page/region-n-departments", "n", len(departments)), blocks...)}
+	return doc.Note(strings.TrimSpace(strings.Join(notes, " ")))
 }
 
 func (r territoryReport) foldedRegion(region region, table doc.Block) doc.Block {
@@ -53,42 +76,85 @@ func (r territoryReport) printedRegion(region region, table doc.Block) doc.Block
 
 func (r territoryReport) departmentsTable(departments []firstpagetext.Department, matters []eventv1.Matter) *doc.Table {
 	table := r.mattersTable("page/territory-department", matters)
-	table.Columns, table.Class = append(table.Columns, r.Say("page/overview-facts")), table.Class+" departments"
+	table.Caption, table.Class = r.Say("page/region-table"), table.Class+" departments"
+	table.Columns = append(slices.Insert(table.Columns, 1, r.Say("page/region-came"), r.Say("page/region-proposed")),
+		r.Say("page/region-requests"), r.Say("page/region-decisions"))
 
+	words := r.words()
 	for _, d := range departments {
-		worded := r.words().Department(d)
-		name := stacked(doc.Line{{Text: worded.Name, Href: r.departmentAddress(d.ID)}}, quiet(worded.Signed))
-		if d.Page == nil {
-			unknown := slices.Repeat([]doc.Line{doc.Plain("–")}, len(matters))
-			table.AddRow(slices.Concat([]doc.Line{name}, unknown, []doc.Line{doc.Plain(worded.Gap)})...)
+		name := stacked(doc.Line{{Text: typed.Line(d.Name), Href: r.departmentAddress(d.ID)}}, quiet(words.Signed(d)))
+		if d.Headline == nil {
+			lacking := slices.Repeat([]doc.Line{quiet(words.Figure(firstpagetext.Figure{}))}, len(table.Columns)-1)
+			table.AddRow(append([]doc.Line{name}, lacking...)...)
 			continue
 		}
 
-		cells := r.countCells(d.Page, matters)
-		if worded.Plan != nil && matters[0] == eventv1.Matter_MATTER_PLANS {
-			cells[0] = stacked(cells[0], quiet(r.Say("page/region-plan")+" "+worded.Plan.WithOutcome()))
+		counts := d.Counts()
+		if !counts.Contradictions.IsZero() {
+			name = stacked(name, doc.Strong(r.Say("page/region-contradicted")))
 		}
-		table.AddRow(slices.Concat([]doc.Line{name}, cells, []doc.Line{r.factsOf(d)})...)
+		table.AddRow(slices.Concat([]doc.Line{name, r.cameCell(counts), r.proposedCell(counts)}, r.countCells(d.Page(), matters),
+			[]doc.Line{r.requestsCell(counts), r.recordCell(counts)})...)
 	}
 	return table
 }
 
-func (r territoryReport) factsOf(d firstpagetext.Department) doc.Line {
-	words, headline := r.words(), r.headlineOf(d.ID)
-	return stacked(
-		doc.Strong(words.Contradiction(d.Page)), doc.Emphasized(words.WhoWasAtDecisions(headline.GetBasis())),
-		doc.Emphasized(words.WhoProposed(d.Page.Proposals)), doc.Emphasized(words.ManagementOf(d)),
-		doc.Plain(overview.LostVotes(r.Locale, headline)), doc.Emphasized(words.PeersDecided(d.Page)), quiet(words.Confirmed(d.Page)),
-	)
+func (r territoryReport) cameCell(counts firstpagetext.Counts) doc.Line {
+	if counts.Decisions.IsZero() {
+		return quiet(r.Say("page/first-word-nothing"))
+	}
+	return doc.Plain(r.words().FigureOf(counts.Users, counts.People))
 }
 
-func (r territoryReport) headlineOf(id string) *apiv1.Headline {
-	for _, headline := range r.input.MainResults.GetHeadlines() {
-		if headline.Workspace == id {
-			return headline
+func (r territoryReport) proposedCell(counts firstpagetext.Counts) doc.Line {
+	if counts.Items.IsZero() {
+		return quiet(r.Say("page/first-word-nothing"))
+	}
+
+	cell := doc.Plain(r.words().FigureOf(counts.Proposed, counts.Items))
+	if counts.Proposed.IsNumber() && !counts.Proposed.IsZero() {
+		cell = stacked(cell, r.Plain("page/region-cell-adopted", "count", r.words().Figure(counts.Adopted)))
+	}
+	return cell
+}
+
+func (r territoryReport) requestsCell(counts firstpagetext.Counts) doc.Line {
+	if counts.Sent.IsZero() {
+		return quiet(r.Say("page/region-none-sent"))
+	}
+
+	words := r.words()
+	accepted := r.Say("page/region-cell-accepted", "count", words.Figure(counts.Accepted))
+	if !counts.InPart.IsZero() {
+		accepted += " " + r.Say("page/region-cell-in-part", "count", words.Figure(counts.InPart))
+	}
+	return stacked(r.Plain("page/region-cell-answered", "count", words.FigureOf(counts.Answered, counts.Sent)),
+		doc.Plain(accepted), r.Plain("page/region-cell-done", "count", words.Figure(counts.Done)))
+}
+
+func (r territoryReport) recordCell(counts firstpagetext.Counts) doc.Line {
+	if counts.Decisions.IsZero() {
+		return quiet(r.Say("page/first-word-nothing"))
+	}
+
+	words := r.words()
+	return stacked(r.Plain("page/region-cell-later", "count", words.FigureOf(counts.WrittenLater, counts.Decisions)),
+		r.Plain("page/region-cell-confirmed", "count", words.Figure(counts.Confirmed)))
+}
+
+// furtherFacts has the lines of each department's overview that the table has no number for.
+func (r territoryReport) furtherFacts(departments []firstpagetext.Department) (lines []doc.Line) {
+	for _, d := range departments {
+		words := r.words().AsOf(d)
+		facts := slices.DeleteFunc([]string{
+			words.Gap(d), overview.LostVotes(r.Locale, d.Headline), words.PeersDecided(d.Page()).String(),
+			words.WithoutAnswer(d.Page()).String(),
+		}, func(fact string) bool { return fact == "" })
+		if len(facts) > 0 {
+			lines = append(lines, doc.Strong(typed.Isolate(typed.Line(d.Name))+".").Add(" "+strings.Join(facts, " ")))
 		}
 	}
-	return nil
+	return lines
 }
 
 // printedOverview gives a department that was asked for by itself the overview of a department, because one on another
@@ -100,24 +166,18 @@ func (r territoryReport) printedOverview() (blocks []doc.Block) {
 	}
 
 	d, figures := departments[0], r.figures()
-	worded := figures.Words.Department(d)
-	if worded.Signed != "" {
-		blocks = append(blocks, doc.Note(worded.Signed))
+	if signed := figures.Words.Signed(d); signed != "" {
+		blocks = append(blocks, doc.Note(signed))
 	}
-	if d.Page == nil {
-		return append(blocks, doc.Notice(worded.Gap))
+	if d.Headline == nil {
+		return append(blocks, doc.Notice(figures.Words.Gap(d)))
 	}
 
-	var plans []doc.Line
-	for _, plan := range d.PublicPlans {
-		quote := figures.Words.Quote(plan)
-		plans = append(plans, doc.Plain(quote.WithOutcome()).Add(" ", quiet(quote.Day)...))
-	}
 	figures.Words = figures.Words.AsOf(d)
 	drawn := figures.Overview()
 	blocks = append(blocks, doc.Block{Overview: drawn})
 	if visits := drawn.Visits; visits != nil { // this report has no annex of visits
 		blocks, drawn.Visits = append(blocks, doc.NewSection("visits", doc.Plain(visits.Title), visits.Blocks...)), nil
 	}
-	return slices.Concat(blocks, r.OptionalList("plans", "page/region-plans", plans))
+	return append(blocks, r.Section("plans", "page/region-plans", r.plans(d)...))
 }

@@ -20,7 +20,7 @@ func headlineOf(id, kind string) *apiv1.Headline {
 	return headline
 }
 
-func TestTerritoryCountsAndTheCommandKeepsItsWords(t *testing.T) {
+func TestTerritoryHasOneTableInEveryForm(t *testing.T) {
 	t.Parallel()
 
 	input := sampleTerritory()
@@ -32,26 +32,18 @@ func TestTerritoryCountsAndTheCommandKeepsItsWords(t *testing.T) {
 		LeftOut:   []*apiv1.ReceivedDepartment{{Id: "silent", Name: "Alba", AsOf: &timestamppb.Timestamp{}}},
 	}
 
-	paper, _, _ := strings.Cut(doctest.HTML(t, "en", territoryDocument("en", input)), `<details class="rest"`)
-	file, _, _ := strings.Cut(doctest.Markdown(t, territoryDocument("en", input)), "\n---\n")
-	for name, page := range map[string]string{"paper": paper, "file": file} {
-		doctest.WantTexts(t, name, page, "Consultative in 6 of 6", "12 of 17 requests", "confirmed 12 decisions",
-			"9 March 2026: service users say that the record is wrong", "File without matters", "It has sent nothing")
-		doctest.WantNoTexts(t, name, page, "1 department of 4", "National survey", "To do now", "Cannot tell")
-	}
+	paper, _, _ := strings.Cut(doctest.HTML(t, "en", TerritoryDocument("en", input)), `<details class="rest"`)
+	file, _, _ := strings.Cut(doctest.Markdown(t, TerritoryDocument("en", input)), "\n---\n")
 	doctest.WantTexts(t, "paper", paper, "“A &lt;b&gt;coffee", `href="/w/Zocca/audit"`)
-
 	var terminal strings.Builder
-	doctest.Want(t, "error", doc.Text(&terminal, TerritoryFirstPage("en", input)), nil)
-	out, _, _ := strings.Cut(doctest.Markdown(t, TerritoryFile("en", input)), "\n---\n")
-	for name, page := range map[string]string{"terminal": terminal.String(), "--out": out} {
-		doctest.WantTexts(t, name, page, "on plans in 1 department of 4", "1 with a file without matters", "57%", "12 of 17",
-			"12 decisions of 18", "Visit of 9 March 2026", "«A ", "It has sent nothing", "èboli: hear the group")
-	}
+	doctest.Want(t, "error", doc.Text(&terminal, TerritoryOverview("en", input)), nil)
 
-	for name, page := range map[string]string{"paper": paper, "file": file, "terminal": terminal.String(), "--out": out} {
+	for name, page := range map[string]string{"paper": paper, "file": file, "terminal": terminal.String()} {
+		doctest.WantTexts(t, name, page, "Consultative in 6 of 6", "Answered: 12 of 17", "Accepted: 8", "3 in part", "Done: 6",
+			"Confirmed: 12", "total withheld", "Contradicted at a visit", "not in the file", "File without matters",
+			"It has sent nothing", "Decisions listed: 1 of 6")
 		doctest.WantNoTexts(t, name, page, "Not for the region", "Paola Neri", "Two seats")
-		positions := []int{strings.Index(page, "coffee"), strings.Index(page, "Fermo"), strings.Index(page, "Zocca")}
+		positions := []int{strings.Index(page, "Alba"), strings.Index(page, "èboli"), strings.Index(page, "Zocca")}
 		doctest.Want(t, name+" sorts by name", slices.IsSorted(positions), true)
 	}
 }
@@ -71,7 +63,7 @@ func TestCountryFoldsItsDepartmentsByRegion(t *testing.T) {
 	screen := doctest.HTML(t, "en", doc.Document{Blocks: r.overview(r.departments(), decision.Matters(), r.foldedRegion)})
 	doctest.WantTexts(t, "screen", screen, "135 departments", "Umbria: 7 departments", "DSM 134")
 	doctest.Want(t, "folded regions", strings.Count(screen, `<details class="rest">`), 20)
-	doctest.Want(t, "regions on paper", strings.Count(doctest.HTML(t, "en", territoryDocument("en", input)), `<h3 id="region-`), 20)
+	doctest.Want(t, "regions on paper", strings.Count(doctest.HTML(t, "en", TerritoryDocument("en", input)), `<h3 id="region-`), 20)
 }
 
 func TestReceivedDepartmentHasItsOwnOverview(t *testing.T) {
@@ -86,7 +78,7 @@ func TestReceivedDepartmentHasItsOwnOverview(t *testing.T) {
 	input := sampleTerritory()
 	input.IsOneDepartment, input.MainResults = true, &apiv1.ListHeadlinesResponse{Headlines: []*apiv1.Headline{headline}}
 
-	page := doctest.HTML(t, "en", territoryDocument("en", input))
+	page := doctest.HTML(t, "en", TerritoryDocument("en", input))
 	doctest.WantTexts(t, "report", page, "Consultative in 6 decisions of 6", "“Second plan”")
 	doctest.WantNoTexts(t, "report", page, "National survey", "Of 20 service users")
 }

@@ -18,16 +18,12 @@ import (
 )
 
 func (r report) textWriter(department *apiv1.WorkspaceView) headlinetext.Writer {
-	titlesByGroupID := map[string]string{}
-	for _, group := range department.GetInitiatives() {
-		titlesByGroupID[group.Id] = group.Title
-	}
-	return headlinetext.Writer{Language: string(r.Locale), Groups: titlesByGroupID}
+	return headlinetext.Writer{Language: string(r.Locale), Groups: overview.GroupTitles(department)}
 }
 
 func (r report) words() firstpagetext.Writer {
 	writer := overview.NewWriter(r.Locale, r.input.MainResults, r.input.From)
-	writer.Groups, writer.Broad = r.textWriter(r.input.Workspace).Groups, r.input.Who == evidence.Broad
+	writer.Groups, writer.Broad = overview.GroupTitles(r.input.Workspace), r.input.Who == evidence.Broad
 	writer.Now = r.input.AsOf.AsTime()
 	return writer
 }

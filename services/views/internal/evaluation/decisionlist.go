@@ -35,6 +35,7 @@ func (q *Queries) listEvaluatedDecisions(
 		return nil, err
 	}
 	s.skipOtherYears()
+	s.withDeciders, s.withPublicReasons = req.WithDeciders && !req.Period.GetForOutsiders(), req.WithPublicReasons
 
 	resp := &apiv1.ListEvaluatedDecisionsResponse{}
 	if resp.ReceivedLeftOut, err = s.addReceived(needs{decisions: true}); err != nil {
@@ -118,36 +119,36 @@ func (s *selection) describeDecisions(ctx context.Context, page []listedDecision
 		if err != nil {
 			return nil, err
 		}
-		hasTotals, err := readableToday(ctx, ws, ids)
+		today, err := ws.Current().FindAll(ctx, aggregate.Decision, ids...)
 		if err != nil {
 			return nil, err
 		}
 
+		ofDepartment := map[string]*apiv1.EvaluatedDecision{}
 		err = ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
 			for i, d := range page {
 				if d.ws == ws && states[d.Decision] != nil {
 					described[i] = s.describeDecision(ctx, d, states[d.Decision].Decision, decrypt)
-					if hasTotals[d.Decision] {
-						described[i].Decision.Summary.Tally = present.ReadableTally(ctx, ws.ID, states[d.Decision])
-					}
+					ofDepartment[d.Decision] = described[i]
 				}
 			}
 		})
 		if err != nil {
 			return nil, err
 		}
+
+		for _, state := range today { // a correction also withholds the totals before it
+			if d := ofDepartment[state.ID]; d != nil && present.ReadableTally(ctx, ws.ID, state) != nil {
+				d.Decision.Summary.Tally = present.ReadableTally(ctx, ws.ID, states[state.ID])
+			}
+		}
+		if s.withPublicReasons {
+			if err := addPublicReasons(ctx, ws.Current(), today, ofDepartment); err != nil {
+				return nil, err
+			}
+		}
 	}
 	return slices.DeleteFunc(described, func(d *apiv1.EvaluatedDecision) bool { return d == nil }), nil
-}
-
-// readableToday says whose totals the reader may read today. A correction also withholds the totals before it.
-func readableToday(ctx context.Context, ws *store.Workspace, ids []string) (map[string]bool, error) {
-	states, err := ws.Current().FindAll(ctx, aggregate.Decision, ids...)
-	isReadable := map[string]bool{}
-	for _, state := range states {
-		isReadable[state.ID] = present.ReadableTally(ctx, ws.ID, state) != nil
-	}
-	return isReadable, err
 }
 
 // decisionStates returns decisions as they stood at s.asOf, by id.
@@ -190,5 +191,9 @@ func (s *selection) describeDecision(
 		Roles: []*apiv1.Judgement{{Who: s.stakeholders, Role: string(d.Role), Reason: string(d.Reason)}},
 	}
 	message.WinnerTitles, message.TiedTitles = present.SealedTitles(vote).Decrypt(len(message.Winners), decrypt)
-	return &apiv1.EvaluatedDecision{Decision: message, Kind: string(d.Kind)}
+	evaluated := &apiv1.EvaluatedDecision{Decision: message, Kind: string(d.Kind)}
+	if s.withDeciders && d.Kind == evidence.WordDecisive {
+		evaluated.Deciders = countDeciders(vote, s.stakeholders)
+	}
+	return evaluated
 }

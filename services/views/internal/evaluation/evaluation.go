@@ -125,6 +125,8 @@ type selection struct {
 	onlyPublic bool
 	// withAttendance adds who came to the headline of a single department.
 	withAttendance bool
+	// These are the options of the same names in the request.
+	withSmallCounts, withDeniedDecisions, withDeciders, withPublicReasons bool
 	// readsSince is zero unless the facts that have not changed since then are left out.
 	readsSince time.Time
 	// years is zero unless the facts of other years are left out.

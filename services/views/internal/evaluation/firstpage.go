@@ -125,6 +125,9 @@ func (s *selection) addFirstPageWords(
 	}
 	for i, visit := range page.Visits {
 		message.Visits[i].Initiative, message.Visits[i].Number = visit.Initiative, visit.Number
+		if s.withDeniedDecisions {
+			message.Visits[i].DeniedDecisions = visit.DeniedDecisions
+		}
 	}
 	for i, step := range page.NextSteps {
 		message.NextSteps[i].Initiative = step.Initiative

@@ -48,6 +48,7 @@ func (q *Queries) listHeadlines(
 	}
 
 	s.onlyPublic, s.matter, s.withAttendance = req.OnlyPublic, req.Matter, req.WithAttendance
+	s.withSmallCounts, s.withDeniedDecisions = req.WithSmallCounts, req.WithDeniedDecisions
 	s.skipOtherYears()
 	if req.FirstPageOnly && !s.from.IsZero() {
 		s.readsSince = s.from.Add(-longestMeeting)

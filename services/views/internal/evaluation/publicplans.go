@@ -30,7 +30,11 @@ func (s *selection) presentAmongOthers(
 	if err != nil {
 		return err
 	}
-	region.LimitFirstPage(headline, settings.Workspace.Threshold())
+	threshold := settings.Workspace.Threshold()
+	if s.withSmallCounts {
+		threshold = 0
+	}
+	region.LimitFirstPage(headline, threshold)
 
 	plans, err := latestPublicPlans(ctx, today, votes)
 	if err != nil {

@@ -1,14 +1,15 @@
 package overview
 
 import (
+	"context"
+
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/firstpagetext"
 	"tavolo/internal/italy"
+	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/gateway/rpc"
-	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -23,18 +24,35 @@ func NewWriter(loc doc.Locale, list *apiv1.ListHeadlinesResponse, from string) f
 	}
 }
 
-// LoadDecisions returns the latest decisions in each row of a first page, which the same filter must have selected.
+// GroupTitles returns the titles of a department's groups, by id.
+func GroupTitles(department *apiv1.WorkspaceView) map[string]string {
+	titles := map[string]string{}
+	for _, group := range department.GetInitiatives() {
+		titles[group.Id] = group.Title
+	}
+	return titles
+}
+
+// DecisionLister is the API of a page, or of the terminal.
+type DecisionLister interface {
+	ListEvaluatedDecisions(context.Context, *apiv1.ListEvaluatedDecisionsRequest) (*apiv1.ListEvaluatedDecisionsResponse, error)
+}
+
+// LoadDecisions returns the latest decisions in some rows of a first page, which the same filter must have selected.
 func LoadDecisions(
-	r *site.Request, filter *apiv1.ListEvaluatedDecisionsRequest, page *apiv1.FirstPage,
+	ctx context.Context, api DecisionLister, filter *apiv1.ListEvaluatedDecisionsRequest, rows []*apiv1.MatterRow,
 ) (decisions []*apiv1.EvaluatedDecision, err error) {
-	for _, row := range page.GetRows() {
+	for _, row := range rows {
 		if row.Decisions == 0 {
 			continue
 		}
 
 		request := proto.CloneOf(filter)
-		request.Matter = row.Matter
-		list, err := rpc.ListEvaluatedDecisions.Call(r.Context(), r.API, request)
+		request.Matter, request.WithPublicReasons = row.Matter, true
+		list, err := api.ListEvaluatedDecisions(ctx, request)
+		if decider.CodeOf(err) == "gateway/not-permitted" { // a token for figures gets the counts without the wordings
+			return nil, nil
+		}
 		if err != nil {
 			return nil, err
 		}

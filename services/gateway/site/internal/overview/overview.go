@@ -7,9 +7,12 @@ import (
 	"slices"
 	"strings"
 
+	"tavolo/internal/alphabet"
 	"tavolo/internal/firstpagetext"
 	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/export"
 	"tavolo/pkg/headlinetext"
+	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
@@ -33,16 +36,15 @@ var meaningKeys = map[evidence.RowWord]string{
 func (f Figures) Overview() *doc.Overview {
 	loc, page := f.locale(), f.Headline.GetFirstPage()
 	overview := &doc.Overview{
-		Facts: append(f.Facts(), f.furtherFacts()...), Closing: f.closing(),
+		Facts: append(f.Facts(), f.furtherFacts()...), Closing: f.Closing(),
 		Columns: []string{loc.Say("page/role"), loc.Say("page/decision"), loc.Say("page/marks-outcome"), loc.Say("page/date-day")},
 	}
 	overview.Warnings, overview.Visits = f.visits()
 
-	proposals := f.usersProposals()
 	for _, row := range page.GetRows() {
-		overview.Matters = append(overview.Matters, f.matter(row, proposals))
+		overview.Matters = append(overview.Matters, f.matter(row))
 	}
-	overview.Key = f.key(overview.Matters)
+	overview.Key = Key(loc, page)
 	return overview
 }
 
@@ -94,14 +96,15 @@ func linked(text firstpagetext.Text, address string) doc.Line {
 	return line
 }
 
-func (f Figures) closing() doc.Line {
+// Closing says what the figures leave out, and what they rest on.
+func (f Figures) Closing() doc.Line {
 	loc, page := f.locale(), f.Headline.GetFirstPage()
 	if page == nil {
 		return loc.Plain("page/first-list-empty")
 	}
 
-	sentences := []string{f.Words.Uncounted(page), loc.Say("page/overview-source"), f.Words.Confirmed(page)}
-	line := doc.Plain(strings.TrimSpace(strings.Join(sentences, " ")))
+	line := doc.Plain(sentences(f.Words.Uncounted(page), loc.Say("page/overview-source"),
+		f.Words.WrittenLater(f.Headline.Basis), f.Words.Confirmed(page)))
 	if f.Links.Method != "" {
 		line = line.Add(" ", loc.Link("page/overview-checked", f.Links.Method))
 	}
@@ -133,18 +136,11 @@ func (f Figures) visits() (warnings []doc.Line, rest *doc.Collapsible) {
 	return warnings, rest
 }
 
-func (f Figures) matter(row *apiv1.MatterRow, proposals map[string]evidence.ProposalResult) doc.OverviewMatter {
+func (f Figures) matter(row *apiv1.MatterRow) doc.OverviewMatter {
 	loc := f.locale()
 	matter := doc.OverviewMatter{
 		ID: strings.ToLower(row.Matter.String()), Title: f.Words.Title(row.Matter), Examples: loc.Say(exampleKeys[row.Matter]),
-		Counts: strings.Join(doc.CountsOfDecisions(loc, row.Parts), " · "),
-	}
-	if row.Decisions == 0 {
-		matter.Counts = loc.Say("page/first-word-nothing")
-	}
-
-	for _, evaluated := range latestOn(row, f.Decisions) {
-		matter.Rows = append(matter.Rows, f.row(evaluated, proposals))
+		Counts: RoleCounts(loc, row), Rows: f.Rows(row),
 	}
 	switch listed := len(matter.Rows); {
 	case listed == int(row.Decisions):
@@ -158,16 +154,40 @@ func (f Figures) matter(row *apiv1.MatterRow, proposals map[string]evidence.Prop
 	return matter
 }
 
-// key explains the three roles, and any other mark that occurs.
-func (f Figures) key(matters []doc.OverviewMatter) []doc.KeyEntry {
-	key := Key(f.locale(), f.Headline.GetFirstPage())
-	hasLost := slices.ContainsFunc(matters, func(matter doc.OverviewMatter) bool {
-		return slices.ContainsFunc(matter.Rows, func(row doc.OverviewRow) bool { return row.Lost != "" })
-	})
-	if hasLost {
-		key = slices.Insert(key, 1, doc.KeyEntry{Kind: "decisive lost on-screen", Meaning: f.locale().Say("page/overview-key-lost")})
+// RoleCounts returns a text such as "Decisive in 2 decisions of 3 · Consultative in 1 decision".
+func RoleCounts(loc doc.Locale, row *apiv1.MatterRow) string {
+	if row.Decisions == 0 {
+		return loc.Say("page/first-word-nothing")
 	}
-	return key
+	return strings.Join(doc.CountsOfDecisions(loc, row.Parts), " · ")
+}
+
+// Warnings returns the visits that contradict the record.
+func (f Figures) Warnings() []doc.Line {
+	warnings, _ := f.visits()
+	return warnings
+}
+
+// TerritoryWarning names the departments in which a visit contradicts the record. It is nil if there are none.
+func TerritoryWarning(loc doc.Locale, headlines []*apiv1.Headline, departments []*apiv1.WorkspaceView) doc.Line {
+	var names []string
+	for _, department := range departments {
+		if slices.ContainsFunc(headlines, func(h *apiv1.Headline) bool {
+			return h.Workspace == department.Id && slices.ContainsFunc(h.FirstPage.GetVisits(), firstpagetext.Contradicts)
+		}) {
+			names = append(names, typed.Isolate(typed.Line(export.DepartmentName(department))))
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+
+	slices.SortFunc(names, alphabet.Compare)
+	return doc.Strong(loc.Say("page/region-visits-contradict")).Add(" " + loc.Say("page/region-visits-where", "names", loc.List(names)))
+}
+
+func sentences(texts ...string) string {
+	return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), " ")
 }
 
 // Key explains the marks of some first pages. It is empty without decisions.

@@ -65,6 +65,7 @@ func TestRowsTellRoleWordingAndOutcome(t *testing.T) {
 		decided("Lunch", plans, "consultative", &feedv1.Summary{
 			Label: "accepted", Request: &feedv1.RequestSummary{SentAt: may, Answer: "yes", Reason: "Soon.", WrittenDown: true},
 		}),
+		decided("Grants", plans, "consultative", &feedv1.Summary{Label: "done", Request: &feedv1.RequestSummary{Answer: "in_part"}}),
 		decided("Closing", plans, "none", &feedv1.Summary{Label: "decided_by_others", Outside: &feedv1.OutsideSummary{ByManagement: true}}),
 	).Overview()
 
@@ -76,10 +77,11 @@ func TestRowsTellRoleWordingAndOutcome(t *testing.T) {
 		}
 	}
 	doctest.Want(t, "counts and rows", got, []string{
-		"Consultative in 3 decisions of 4 · No say in 1 decision",
+		"Consultative in 4 decisions of 5 · No say in 1 decision",
 		"Consultative | “Hiring” | Refused | The management: “It is frozen.”",
 		"Consultative | “Draft” | Waiting for management for 7 months | ",
-		"Consultative | “Lunch” | Accepted | The answer, as written down: “Soon.”",
+		"Consultative | “Lunch” | Accepted, not done yet | The answer, as written down: “Soon.”",
+		"Consultative | “Grants” | Accepted in part, and that part is done | ",
 		"No say | “Closing” | Decided by others | The management decided.",
 		"Nothing recorded",
 	})
@@ -113,7 +115,7 @@ func TestDenialAmongFewIsOnlyCounted(t *testing.T) {
 	}
 }
 
-func TestProposersNeedRowsAndStayOffFiles(t *testing.T) {
+func TestSidesNeedRowsAndStayOffFiles(t *testing.T) {
 	t.Parallel()
 
 	rejected := func(id string) *apiv1.EvaluatedDecision {
@@ -121,7 +123,7 @@ func TestProposersNeedRowsAndStayOffFiles(t *testing.T) {
 	}
 	figures := figuresOf(rejected("dogs"), rejected("amendment"), rejected("staff"))
 	document := func() doc.Document { return doc.Document{Blocks: []doc.Block{{Overview: figures.Overview()}}} }
-	doctest.WantNoTexts(t, "page without rows", doctest.HTML(t, "en", document()), "service user.", "lost")
+	doctest.WantNoTexts(t, "page without rows", doctest.HTML(t, "en", document()), "service user.")
 
 	for _, id := range []string{"dogs", "amendment", "staff"} {
 		figures.Headline.Votes = append(figures.Headline.Votes, &apiv1.VoteRow{Decision: "g:s:" + id, Item: id})
@@ -130,15 +132,20 @@ func TestProposersNeedRowsAndStayOffFiles(t *testing.T) {
 		{Item: "dogs", ByUser: true, Result: "failed"}, {Item: "amendment", ByUser: true, Result: "passed"}, {Item: "staff", Result: "failed"},
 	}
 
+	figures.Decisions[2].Deciders = &apiv1.Deciders{Users: 4, People: 11, SufficientSide: "professional"}
+
 	var got []string
 	for _, row := range figures.Overview().Matters[0].Rows {
-		got = append(got, row.Proposer+row.Lost)
+		got = append(got, row.Tone+": "+row.Sides)
 	}
-	doctest.Want(t, "proposers", got, []string{"Proposed by a service user.lost", "Proposed by a service user.", ""})
+	doctest.Want(t, "tones and sides", got, []string{
+		"mild: Proposed by a service user.", "mild: Proposed by a service user.",
+		"mild: Service users were 4 of the 11 people who decided. One side had enough votes to carry it alone: Professionals.",
+	})
 
 	file := doctest.Markdown(t, document())
 	doctest.WantTexts(t, "file", file, "dogs", "4 for, 7 against")
-	doctest.WantNoTexts(t, "file", file, "Proposed by", "lost")
+	doctest.WantNoTexts(t, "file", file, "Proposed by", "of the 11", "One side")
 }
 
 func TestContradictingVisitsStandAtTheTop(t *testing.T) {

@@ -2,7 +2,6 @@ package overview
 
 import (
 	"slices"
-	"strings"
 
 	"tavolo/internal/gaptext"
 	"tavolo/internal/outcometext"
@@ -42,24 +41,28 @@ func mayBeQuoted(d *apiv1.EvaluatedDecision, row *apiv1.MatterRow) bool {
 	})
 }
 
-// usersProposals maps each decision on an item that a service user proposed to what came of that item.
-func (f Figures) usersProposals() map[string]evidence.ProposalResult {
-	byItem, byDecision := map[string]evidence.ProposalResult{}, map[string]evidence.ProposalResult{}
+// decisionsOnUsersItems returns the decisions on the items that service users proposed.
+func (f Figures) decisionsOnUsersItems() map[string]bool {
+	items, decisions := map[string]bool{}, map[string]bool{}
 	for _, proposal := range f.Headline.GetProposals() {
-		if proposal.ByUser {
-			byItem[proposal.Item] = evidence.ProposalResult(proposal.Result)
-		}
+		items[proposal.Item] = proposal.ByUser
 	}
-
 	for _, vote := range f.Headline.GetVotes() {
-		if result, isTheirs := byItem[vote.Item]; isTheirs {
-			byDecision[vote.Decision] = result
-		}
+		decisions[vote.Decision] = items[vote.Item]
 	}
-	return byDecision
+	return decisions
 }
 
-func (f Figures) row(evaluated *apiv1.EvaluatedDecision, proposals map[string]evidence.ProposalResult) doc.OverviewRow {
+// Rows returns the latest decisions on one matter.
+func (f Figures) Rows(matter *apiv1.MatterRow) (rows []doc.OverviewRow) {
+	isOnUsersItem := f.decisionsOnUsersItems()
+	for _, evaluated := range latestOn(matter, f.Decisions) {
+		rows = append(rows, f.row(evaluated, isOnUsersItem[doc.FullID(evaluated.Decision)]))
+	}
+	return rows
+}
+
+func (f Figures) row(evaluated *apiv1.EvaluatedDecision, isOnUsersItem bool) doc.OverviewRow {
 	loc, d := f.locale(), evaluated.Decision
 	summary, label := d.Summary, outcometext.LabelOf(d.Summary)
 	quote := f.Words.Quote(&apiv1.Quote{Wording: summary.GetWording(), At: d.ClosedAt})
@@ -69,38 +72,57 @@ func (f Figures) row(evaluated *apiv1.EvaluatedDecision, proposals map[string]ev
 	}
 
 	words := loc.OutcomeWords(summary, outcometext.Names{})
-	row.Outcome, row.IsBadOutcome = words.Label, words.Tone == "stop" || label == decision.LabelRejected
-	if sentAt := summary.GetRequest().GetSentAt(); label == decision.LabelWaiting && sentAt != nil {
-		row.Detail, row.IsBadOutcome = " "+f.Words.Waited(sentAt), summary.Late
+	row.Outcome = words.Label
+	if accepted, deed := f.Words.Deed(label, summary.GetRequest().GetAnswer()); accepted != "" {
+		row.Outcome, row.Detail = accepted, ", "+deed
+	}
+	sentAt := summary.GetRequest().GetSentAt()
+	isWaiting := label == decision.LabelWaiting && sentAt != nil
+	if isWaiting {
+		row.Detail = " " + f.Words.Waited(sentAt)
 	}
 	if result := loc.Result(d); result != "" {
 		row.Detail += "; " + result
 	}
 
+	switch {
+	case words.Tone == "stop", isWaiting && summary.Late:
+		row.Tone = "bad"
+	case label == decision.LabelRejected:
+		row.Tone = "mild"
+	}
+
 	// What outsiders decided about an item is not what its proposer asked for.
-	result, isTheirs := proposals[doc.FullID(d)]
-	if isTheirs && decision.Kind(summary.GetKind()) != decision.KindOutside {
-		row.Proposer = loc.Say("page/overview-by-user")
+	var proposer string
+	if isOnUsersItem && decision.Kind(summary.GetKind()) != decision.KindOutside {
+		proposer = loc.Say("page/overview-by-user")
 		if f.Words.Broad {
-			row.Proposer = loc.Say("page/overview-by-user-broad")
+			proposer = loc.Say("page/overview-by-user-broad")
 		}
 	}
-	if result == evidence.ProposalFailed && label == decision.LabelRejected && evidence.RowWord(row.Kind) == evidence.WordDecisive {
-		row.Lost = loc.Say("page/overview-lost")
-	}
+	row.Sides = sentences(proposer, f.Deciders(evaluated.Deciders))
 	return row
 }
 
+// Deciders says how many of those who decided were service users, and whether one side had enough votes by itself.
+func (f Figures) Deciders(deciders *apiv1.Deciders) string {
+	var sufficient string
+	if side := deciders.GetSufficientSide(); side != "" {
+		sufficient = f.locale().Say("page/overview-sufficient-side", "side", f.locale().Constituency(side))
+	}
+	return sentences(f.Words.Deciders(deciders), sufficient)
+}
+
 func (f Figures) note(d *apiv1.DecisionRoles) string {
-	var sentences []string
+	var notes []string
 	if f.NamesGroups {
-		sentences = append(sentences, f.Words.GroupTitle(d.Initiative)+".")
+		notes = append(notes, f.Words.GroupTitle(d.Initiative)+".")
 	}
 	if d.Summary.GetOutside().GetByManagement() {
-		sentences = append(sentences, f.locale().Say("page/overview-by-management"))
+		notes = append(notes, f.locale().Say("page/overview-by-management"))
 	}
 	if _, followed := catalogue.EnumCode(d.Summary.GetOutside().GetFollowed()); followed != "" {
-		sentences = append(sentences, f.locale().Say("followed/"+followed)+".")
+		notes = append(notes, f.locale().Say("followed/"+followed)+".")
 	}
 
 	if request := d.Summary.GetRequest(); request.GetAnswer() != "" && request.Reason != "" && !gaptext.IsWaiting(request.Reason) {
@@ -108,7 +130,7 @@ func (f Figures) note(d *apiv1.DecisionRoles) string {
 		if request.WrittenDown || request.PassedOnAt != nil {
 			key = "page/overview-reason-noted"
 		}
-		sentences = append(sentences, f.locale().Say(key, "reason", f.Words.Quote(&apiv1.Quote{Wording: request.Reason}).Text))
+		notes = append(notes, f.locale().Say(key, "reason", f.Words.Quote(&apiv1.Quote{Wording: request.Reason}).Text))
 	}
-	return strings.Join(sentences, " ")
+	return sentences(notes...)
 }

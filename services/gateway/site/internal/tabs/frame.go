@@ -62,7 +62,18 @@ var tabKeys = map[string]struct{ long, short string }{
 
 // ShowTab responds with a tab in its frame.
 func (s *Selection) ShowTab(tab string, template doc.Template, content any) error {
-	return s.Show(http.StatusOK, s.Page(tab, template, content))
+	return s.ShowPage(http.StatusOK, s.Page(tab, template, content))
+}
+
+// ShowPage responds with a page, below the visits that contradict its record. An overview has these by itself.
+func (s *Selection) ShowPage(status int, page Page) error {
+	contradictions, err := s.LoadContradictions(s.Filter.Initiative)
+	if err != nil {
+		return err
+	}
+
+	page.Notices = append(page.Notices, contradictions.Warnings...)
+	return s.Show(status, page)
 }
 
 // Page puts content into the frame. own are the names and values of parameters that only this page has, and that a

@@ -113,6 +113,21 @@ export declare type ListHeadlinesRequestJson = {
    * @generated from field: bool with_attendance = 11;
    */
   withAttendance?: boolean;
+
+  /**
+   * Only without a workspace: a department of this server keeps the small counts of people and proposals, which the
+   * caller also gets by asking for that department alone.
+   *
+   * @generated from field: bool with_small_counts = 12;
+   */
+  withSmallCounts?: boolean;
+
+  /**
+   * Only with a workspace: fills VisitView.denied_decisions.
+   *
+   * @generated from field: bool with_denied_decisions = 13;
+   */
+  withDeniedDecisions?: boolean;
 };
 
 /**

@@ -1,0 +1,156 @@
+package report
+
+import (
+	"cmp"
+	"io"
+
+	"tavolo/internal/audience"
+	"tavolo/internal/firstpagetext"
+	"tavolo/internal/italy"
+	"tavolo/pkg/catalogue"
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/export"
+	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/tabs"
+)
+
+// The table of a territory and the tab Decisions download as CSV. Both files are for people: they have the words of the
+// page, hold only what a report may say, and are in no citation.
+
+const departmentsFile, decisionsFile = "/departments.csv", "/decisions.csv"
+
+func downloadCSV(s *tabs.Selection, name string, headings []string, rows [][]string) error {
+	table := &export.Table{Name: name}
+	for i, heading := range headings {
+		table.Columns = append(table.Columns, export.Column{Name: "c" + doc.Itoa(i), Labels: export.Labels{It: heading, En: heading}})
+	}
+	for _, row := range rows {
+		var cells []any
+		for _, text := range row {
+			cells = append(cells, typed.Line(text))
+		}
+		table.Rows = append(table.Rows, cells)
+	}
+
+	format := export.CSV{Labels: true, Spreadsheet: string(s.Locale()) != catalogue.English}
+	return s.DownloadTranslated("tavolo-"+name, "csv", "text/csv; charset=utf-8", func(w io.Writer) error {
+		return format.Write(w, table)
+	})
+}
+
+func downloadDepartments(s *tabs.Selection) error {
+	s.Filter.Period.ForOutsiders, s.Filter.Period.ForEvaluators = true, true
+	r, err := loadTerritoryTab(s)
+	if err != nil {
+		return err
+	}
+
+	var rows [][]string
+	for _, d := range r.departments() {
+		_, cells := r.departmentInCSV(d)
+		rows = append(rows, cells)
+	}
+	headings, _ := r.departmentInCSV(firstpagetext.Department{})
+	return downloadCSV(s, "departments", headings, rows)
+}
+
+func (r territoryReport) departmentInCSV(d firstpagetext.Department) (headings, cells []string) {
+	words, counts := r.words(), d.Counts()
+	headings, cells = []string{r.Say("page/territory-department"), r.Say("page/csv-signed")}, []string{d.Name, ""}
+	if !d.SignedAt.IsZero() {
+		cells[1] = italy.Day(d.SignedAt)
+	}
+	add := func(key string, figure firstpagetext.Figure) {
+		headings, cells = append(headings, r.Say(key)), append(cells, words.Figure(figure))
+	}
+
+	add("page/region-came", counts.Users)
+	add("page/csv-people", counts.People)
+	add("page/region-proposed", counts.Proposed)
+	add("page/csv-adopted", counts.Adopted)
+	add("page/csv-items", counts.Items)
+	for _, matter := range decision.Matters() {
+		for _, kind := range evidence.PartKinds() {
+			headings = append(headings, words.Title(matter)+": "+r.MarkWord(string(kind)))
+			cells = append(cells, words.Figure(d.WithRole(matter, string(kind))))
+		}
+	}
+	add("page/csv-sent", counts.Sent)
+	add("page/csv-answered", counts.Answered)
+	add("page/csv-accepted", counts.Accepted)
+	add("page/csv-in-part", counts.InPart)
+	add("page/csv-done", counts.Done)
+	add("page/csv-decisions", counts.Decisions)
+	add("page/csv-later", counts.WrittenLater)
+	add("page/csv-confirmed", counts.Confirmed)
+	add("page/csv-visits", counts.Contradictions)
+	return headings, cells
+}
+
+// downloadDecisions asks one department after the other, because each page of a whole territory would sort it anew.
+func downloadDecisions(s *tabs.Selection) error {
+	selected, err := readDecisionsRequest(s)
+	if err != nil {
+		return err
+	}
+
+	named, err := rpc.ListWorkspaces.Call(audience.ForOutsiders(s.Context()), s.API, &apiv1.ListWorkspacesRequest{})
+	if err != nil {
+		return err
+	}
+
+	r := newReport(s)
+	r.input.hasWholeLists = true
+	var rows [][]string
+	for _, id := range departmentsOfThisServer(s) {
+		request := reportedDecisions(s.Filter, id)
+		request.Matter, request.Role = selected.Matter, selected.Role
+		request.Session, request.OnlyRequests = selected.Session, selected.OnlyRequests
+		list, err := r.input.loadList(s.Request, request)
+		if err != nil {
+			return err
+		}
+
+		r.input.Workspace = site.FindDepartment(named, id)
+		for _, evaluated := range list.Decisions {
+			rows = append(rows, r.decisionInCSV(evaluated))
+		}
+	}
+
+	columns := r.Table("page/report-decisions-caption", "page/territory-department", "page/first-group", "page/date-day",
+		"page/decision", "page/marks-outcome", "page/csv-result", "page/csv-answer-reason", "page/filter-matter",
+		"page/group-users-role", "page/reason", "page/csv-written-later").Columns
+	return downloadCSV(s, "decisions", columns, rows)
+}
+
+func departmentsOfThisServer(s *tabs.Selection) (ids []string) {
+	if s.Territory == nil {
+		return []string{s.Workspace()}
+	}
+
+	for _, department := range s.Territory.Departments {
+		if department.SignedAt == nil {
+			ids = append(ids, department.Id)
+		}
+	}
+	return ids
+}
+
+func (r report) decisionInCSV(evaluated *apiv1.EvaluatedDecision) []string {
+	d, row := evaluated.Decision, r.decisionRow(evaluated)
+	later := r.Say("page/csv-no")
+	if d.Origin == apiv1.Origin_ORIGIN_WRITTEN_LATER {
+		later = r.Say("page/csv-yes")
+	}
+
+	return []string{
+		export.DepartmentName(r.input.Workspace), r.groupTitle(d.Initiative), italy.Day(d.ClosedAt.AsTime()),
+		cmp.Or(d.Summary.GetWording(), row.Wording), row.outcome(), row.Result, d.Summary.GetRequest().GetReason(), row.Matter,
+		row.Mark.Word, row.Reason, later,
+	}
+}

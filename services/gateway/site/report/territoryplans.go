@@ -1,0 +1,91 @@
+package report
+
+import (
+	"context"
+	"slices"
+
+	"tavolo/internal/firstpagetext"
+	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/overview"
+)
+
+// This file quotes each department's decisions on plans below the table of a territory. The first row of a first page
+// is that of plans.
+
+// loadPlans follows the headlines. A territory of several regions quotes nothing.
+func (in *TerritoryInput) loadPlans(ctx context.Context, api overview.DecisionLister) (err error) {
+	r := newTerritoryReport("", *in)
+	departments := r.departments()
+	if len(r.regions(departments)) > 1 {
+		return nil
+	}
+
+	in.plans = map[string][]*apiv1.EvaluatedDecision{}
+	for _, d := range departments {
+		if d.Headline == nil || r.isRemote(d.ID) {
+			continue
+		}
+
+		if in.plans[d.ID], err = overview.LoadDecisions(ctx, api, reportedDecisions(in.Filter, d.ID), d.Page().Rows[:1]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// reportedDecisions asks for the decisions of one department, as its report has them.
+func reportedDecisions(filter *apiv1.ListRoleLedgerRequest, workspace string) *apiv1.ListEvaluatedDecisionsRequest {
+	request := decisionsRequest(filter)
+	request.Workspace, request.Period.ForOutsiders, request.Period.ForEvaluators = workspace, true, true
+	request.Period.Regions, request.Period.Departments, request.Period.OtherMachines = nil, nil, false
+	return request
+}
+
+func (r territoryReport) plansSection(departments []firstpagetext.Department) doc.Block {
+	var sections []doc.Block
+	for i, d := range departments {
+		if d.Headline != nil {
+			sections = append(sections, doc.NewSection("plans-"+doc.Itoa(i), doc.UserText(typed.Line(d.Name)), r.plans(d)...))
+		}
+	}
+	if len(sections) == 0 {
+		sections = []doc.Block{r.Empty("page/first-list-empty")}
+	}
+	return r.Section("plans", "page/region-plans", sections...)
+}
+
+// plans falls back on the public wordings, which are all that a signed file or a token for figures has.
+func (r territoryReport) plans(d firstpagetext.Department) (blocks []doc.Block) {
+	row := d.Page().Rows[0]
+	if row.Decisions == 0 {
+		return []doc.Block{r.Note("page/region-no-plans")}
+	}
+
+	figures := overview.Figures{Words: r.words(), Decisions: r.input.plans[d.ID], Links: overview.Links{Decision: r.planAddress}}
+	rows, noteKey := figures.Rows(row), "page/region-plans-listed"
+	if len(figures.Decisions) == 0 {
+		noteKey = "page/region-plans-public"
+		for _, plan := range d.Headline.PublicPlans {
+			quote := figures.Words.Quote(plan)
+			rows = append(rows, doc.OverviewRow{Wording: doc.Link{Text: quote.Text}, Outcome: quote.Outcome, Day: quote.Day})
+		}
+	}
+
+	if len(rows) < int(row.Decisions) {
+		blocks = []doc.Block{r.Note(noteKey, "n", len(rows), "all", row.Decisions)}
+	}
+	if len(rows) > 0 {
+		blocks = slices.Insert(blocks, 0, doc.RowsAsList(rows))
+	}
+	return blocks
+}
+
+// planAddress keeps the record of an earlier day only if the reader chose one. A report pins its instant by itself.
+func (r territoryReport) planAddress(d *apiv1.DecisionRoles) string {
+	if query := r.input.links.Query; !query.Has("asOf") && !query.Has("knownAt") {
+		return doc.DecisionAddress(d.Workspace, doc.FullID(d))
+	}
+	return r.rowAddress(d)
+}
