@@ -39,6 +39,15 @@ func (w Writer) about(code string, pairs ...any) string {
 	return w.say("page/part-they-"+code, pairs...)
 }
 
+var wordKeys = map[string]string{
+	peopletable.Decisive: "role/decisive", peopletable.Consultative: "role/consultative", peopletable.Other: "role/other",
+	peopletable.LeftOut: "page/mark-left-out", peopletable.DidNotVote: "page/mark-did-not-vote",
+	peopletable.Absent: "page/mark-absent", peopletable.Questioned: "page/first-word-questioned",
+}
+
+// Word names a kind of mark in the terminal.
+func (w Writer) Word(kind string) string { return w.say(wordKeys[kind]) }
+
 // Name returns "Person" and the number.
 func (w Writer) Name(person *apiv1.MarkRow) string {
 	return w.say("page/marks-person", "n", person.Number)
@@ -63,6 +72,21 @@ func (w Writer) CameTo(person *apiv1.MarkRow) string {
 // Title names the matter of a column.
 func (w Writer) Title(matter eventv1.Matter) string {
 	return cmp.Or(outcometext.MatterHeading(w.Language, matter), w.say("page/marks-no-matter"))
+}
+
+// largestFirst returns the counts of a cell in the order in which texts state them.
+func largestFirst(cell *apiv1.MarkCell) []*apiv1.MarkCount {
+	return slices.SortedStableFunc(slices.Values(cell.GetCounts()), func(a, b *apiv1.MarkCount) int {
+		return cmp.Compare(b.Decisions, a.Decisions)
+	})
+}
+
+// Counts returns texts such as "Decisive in 4", the largest first.
+func (w Writer) Counts(cell *apiv1.MarkCell) (counts []string) {
+	for _, count := range largestFirst(cell) {
+		counts = append(counts, w.say("page/marks-count", "word", w.Word(count.Kind), "n", count.Decisions))
+	}
+	return counts
 }
 
 // Reason says in one sentence why a person has a mark. Their own year first says if they proposed the item.

@@ -23,6 +23,7 @@ var admittedExports = map[string]string{
 	"domain/decision.State.Correctable":                "the views tell the notebook what the rules allow",
 	"domain/decision.State.CorrectedTotals":            "the views withhold totals that would reveal a ballot",
 	"domain/evidence.RequestCounts.CalledOff":          "evaluators see these requests counted beside the others",
+	"domain/evidence.Visit.DeniedDecisions":            "a visit's no stands on the pages of the decisions that it covers",
 	"domain/initiative.Member.EnrolledAt":              "approved minutes must not take a member who returns for a newcomer",
 	"domain/item.Wording.ProposedBy":                   "an import recognises an older file by its item's title and proposer",
 	"domain/session.Adoption.HasFormerRoleNames":       "approved minutes keep the words that the group approved",

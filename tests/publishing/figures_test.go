@@ -49,7 +49,7 @@ func TestFigures_PassBetweenMachinesWithoutPersonalData(t *testing.T) {
 		}
 	}
 
-	ExpectCommand(t, 0, "DSM Esempio – File of", "report", "--server", receiver.URL, "--data", receiverDir)
+	ExpectCommand(t, 0, "DSM Esempio · File of", "report", "--server", receiver.URL, "--data", receiverDir)
 	ExpectCommand(t, 0, "this Tavolo has the department itself", "figures", "read", file, "--key", key, "--data",
 		senderDir)
 

@@ -2,6 +2,7 @@ package publishing
 
 import (
 	"bytes"
+	"encoding/csv"
 	"fmt"
 	"html"
 	"io"
@@ -183,6 +184,7 @@ func TestRegion_ThreeServersCountLikeOne(t *testing.T) {
 		}
 		compareReports(t, one, capital, "/territory"+query)
 		compareReports(t, one, capital, "/report"+query)
+		compareTables(t, one, capital, query)
 		compareExports(t, one, capital, query)
 	}
 
@@ -311,8 +313,9 @@ func compareResponses(t *testing.T, one, three regionServer, period *apiv1.Evide
 
 var (
 	tagPattern = regexp.MustCompile(`<[^>]*>`)
-	// unreleasedText matches, in a report, what notReleased leaves out of the responses.
-	unreleasedText = regexp.MustCompile(`(?s)\n<span class="small">File of [^<]*|<section[^>]*"received".*?</section>`)
+	// unreleasedText matches what a report says about files, and what a file may withhold: people, proposals and wordings.
+	unreleasedText = regexp.MustCompile(`(?s)\n<span class="small">File of [^<]*|<section[^>]*"(received|plans)".*?</section>|` +
+		` A signed file withholds[^.]*\.|>(Service users among|Items that service users)[^<]*</span>.*?</td`)
 )
 
 func compareReports(t *testing.T, one, three regionServer, address string) {
@@ -324,6 +327,33 @@ func compareReports(t *testing.T, one, three regionServer, address string) {
 	}
 	if d := cmp.Diff(read(one), read(three)); d != "" {
 		t.Errorf("%s (-one server +three):\n%s", address, d)
+	}
+}
+
+// compareTables lets a signed file withhold a number of the territory's table, but not change one.
+func compareTables(t *testing.T, one, three regionServer, query string) {
+	t.Helper()
+	read := func(server regionServer) [][]string {
+		file := server.evaluator.ExpectPage("/territory/departments.csv"+query, nil, http.StatusOK, "Dipartimento di")
+		rows, err := csv.NewReader(strings.NewReader(file)).ReadAll()
+		if err != nil {
+			t.Fatal(err)
+		}
+		return rows
+	}
+
+	const signedDay, lastWithheld = 1, 6
+	want, got := read(one), read(three)
+	for i := range min(len(want), len(got)) {
+		for j := range lastWithheld + 1 {
+			if got[i][j] == "withheld" && got[i][signedDay] != "" {
+				got[i][j] = want[i][j]
+			}
+		}
+		got[i][signedDay] = want[i][signedDay]
+	}
+	if d := cmp.Diff(want, got); d != "" {
+		t.Errorf("departments.csv (-one server +three):\n%s", d)
 	}
 }
 
@@ -382,11 +412,14 @@ func compareCommands(t *testing.T, one regionServer, files []string) {
 	document := string(ReadFile(t, out))
 	ExpectTexts(t, "report.md", document, "Includes 5 departments", "Dipartimento di", "!](/")
 
-	offline := regexp.MustCompile(` – File of .*`).ReplaceAllString(ExpectCommand(t, 0, "File of", withFiles...), "")
+	mayDiffer := regexp.MustCompile(` · File of .*|  (Service users among|Items that service users).*`)
+	table := func(printed string) string {
+		return mayDiffer.ReplaceAllString(find(t, `(?s)(\n5 departments\n.*Confirmed: [^\n]*)`, printed), "")
+	}
+	offline := ExpectCommand(t, 0, "File of", withFiles...)
 	online := ExpectCommand(t, 0, "/report", append(year, "--server", one.URL, "--token", one.OperatorToken())...)
-	const firstPage = `(?s)(\n[^\n]*ervice users[^\n]* on plans.*Confirmed by service users[^\n]*)`
-	if d := cmp.Diff(find(t, firstPage, online), find(t, firstPage, offline)); d != "" {
-		t.Errorf("first page (-from the server +from files):\n%s", d)
+	if d := cmp.Diff(table(online), table(offline)); d != "" {
+		t.Errorf("table (-from the server +from files):\n%s", d)
 	}
 
 	broken := WriteFile(t, filepath.Join(dir, "broken.txt"), []byte(files[0][:len(files[0])/2]))

@@ -63,7 +63,7 @@ func printPeople(w io.Writer, department *apiv1.PeopleTable, overview *apiv1.Lis
 		for _, person := range table.People {
 			printRow(out, "\n  "+strings.TrimSuffix(words.Name(person)+", "+words.Attendance(person), ", "))
 			for i, column := range table.Columns {
-				printRow(out, "    "+words.Title(column.Matter), cmp.Or(doc.CountsInOneLine(locale, person.Cells[i].Counts), "-"))
+				printRow(out, "    "+words.Title(column.Matter), cmp.Or(strings.Join(words.Counts(person.Cells[i]), ", "), "-"))
 			}
 		}
 	}

@@ -199,7 +199,7 @@ func MatterRows(w io.Writer, format, who string, list *apiv1.ListHeadlinesRespon
 		printRow(table, "\n"+terminal.Text("cli/roles-by-matter", "workspace", department.Workspace, "who", who))
 		matters, closing := report.RolesInText(locale, list, department)
 		for _, matter := range matters {
-			printRow(table, "  "+matter.Name, doc.PlainText(matter.Values[0]))
+			printRow(table, "  "+matter[0], matter[1], matter[2], matter[3])
 		}
 		for _, line := range append(report.FactsInText(locale, list, department), closing) {
 			printRow(table, "  "+line)

@@ -18,11 +18,17 @@ func FactsInText(loc doc.Locale, list *apiv1.ListHeadlinesResponse, headline *ap
 	return lines
 }
 
-// RolesInText returns the counts of each matter, and the overview's closing sentences.
-func RolesInText(loc doc.Locale, list *apiv1.ListHeadlinesResponse, headline *apiv1.Headline) (matters []doc.Fact, closing string) {
+// RolesInText returns a row for each matter, and the overview's closing sentences. A row has the matter, its word, its
+// number of decisions and their counts.
+func RolesInText(loc doc.Locale, list *apiv1.ListHeadlinesResponse, headline *apiv1.Headline) (rows [][]string, closing string) {
 	figures := overview.Figures{Words: overview.NewWriter(loc, list, ""), Headline: headline}
 	for _, row := range headline.GetFirstPage().GetRows() {
-		matters = append(matters, doc.Fact{Name: figures.Words.Title(row.Matter), Values: []doc.Line{doc.Plain(overview.RoleCounts(loc, row))}})
+		word, _ := figures.Words.Word(row.Word)
+		cells := []string{figures.Words.Title(row.Matter), word, "", ""}
+		if row.Decisions > 0 {
+			cells[2], cells[3] = loc.Say("page/basis-decisions", "n", row.Decisions), overview.RoleCounts(loc, row)
+		}
+		rows = append(rows, cells)
 	}
-	return matters, doc.PlainText(figures.Closing())
+	return rows, doc.PlainText(figures.Closing())
 }

@@ -16,7 +16,7 @@ import (
 
 // loadPlans follows the headlines. A territory of several regions quotes nothing.
 func (in *TerritoryInput) loadPlans(ctx context.Context, api overview.DecisionLister) (err error) {
-	r := newTerritoryReport("", *in)
+	r := territoryReport{report: report{input: in.Input}, input: *in}
 	departments := r.departments()
 	if len(r.regions(departments)) > 1 {
 		return nil

@@ -118,7 +118,7 @@ for (const [total, groups, meetings] of [
       const { sheets, text } = await print(`/w/${workspace}/${name}`, `${total} punti su ${total}`);
       t.diagnostic(`${name}: ${sheets} sheets`);
       assert.ok(sheets <= 2, `${name} takes ${sheets} sheets`);
-      assert.doesNotMatch(text, /Proposta da chi usa|persa|ha perso/);
+      assert.doesNotMatch(text, /Proposta da chi usa|persone che hanno deciso/);
     }
   });
 }

@@ -1,6 +1,9 @@
 package overview
 
 import (
+	"slices"
+	"strings"
+
 	"tavolo/internal/firstpagetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -27,3 +30,7 @@ type Links struct {
 }
 
 func (f Figures) locale() doc.Locale { return doc.Locale(f.Words.Language) }
+
+func sentences(texts ...string) string {
+	return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), " ")
+}

@@ -186,10 +186,6 @@ func TerritoryWarning(loc doc.Locale, headlines []*apiv1.Headline, departments [
 	return doc.Strong(loc.Say("page/region-visits-contradict")).Add(" " + loc.Say("page/region-visits-where", "names", loc.List(names)))
 }
 
-func sentences(texts ...string) string {
-	return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), " ")
-}
-
 // Key explains the marks of some first pages. It is empty without decisions.
 func Key(loc doc.Locale, pages ...*apiv1.FirstPage) (key []doc.KeyEntry) {
 	occurs := map[evidence.RowWord]bool{}
