@@ -101,6 +101,30 @@ func (w Writer) Reason(mark *apiv1.RoleMark, summary *feedv1.Summary) string {
 	return reason
 }
 
+// RoleReason explains a role to a member: her own if IsOwn is set, and otherwise that of a side. It is "" for the
+// reasons that have no sentence but the one of the API.
+func (w Writer) RoleReason(reason string, summary *feedv1.Summary) string {
+	prefix := "page/part-side-"
+	if w.IsOwn {
+		prefix = "page/part-you-"
+	}
+
+	// A mark's sentences for these two reasons say that the person was there, which a role alone does not tell.
+	switch role.Reason(reason) {
+	case role.Absent:
+		return w.say(prefix + "vote_unused")
+	case role.NotInvited:
+		return ""
+	}
+
+	for _, code := range []string{reasonCode(&apiv1.RoleMark{Reason: reason}, summary), reason} {
+		if catalogue.Pages.Has(prefix + code) {
+			return w.say(prefix + code)
+		}
+	}
+	return ""
+}
+
 // reasonCode tells apart what the rules give one reason.
 func reasonCode(mark *apiv1.RoleMark, summary *feedv1.Summary) string {
 	reason, outside := role.Reason(mark.Reason), summary.GetOutside()

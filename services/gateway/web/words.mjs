@@ -48,9 +48,11 @@ const refusals = (language) => Object.fromEntries(codes(language).filter(([key])
 // What the feeds refuse, and why an address gets nothing any more: said where subscriptions are managed.
 const ofFeeds = /^feeds\/(webhook-|webhooks-|label-|days-|scope-|replay-|unknown$)/;
 const feeds = (language) => Object.fromEntries(codes(language).filter(([key]) => ofFeeds.test(key)));
+// The client explains only the reader's own role, and has sentences of its own for most reasons (src/deciding/ownreason.ts).
+const hasOwnSentence = (key) => key === "reason/absent" || key.startsWith("reason/") && `page/part-you-${key.slice("reason/".length)}` in pagesOf("it") && key !== "reason/not_invited";
 const catalogue = (language) =>
   Object.fromEntries(codes(language)
-    .filter(([key]) => single.includes(key) || voting.test(key) || room.test(key) || areas.includes(key.split("/")[0]) && !inside.test(key) && !entering.test(key)));
+    .filter(([key]) => single.includes(key) || voting.test(key) || room.test(key) || areas.includes(key.split("/")[0]) && !inside.test(key) && !entering.test(key) && !hasOwnSentence(key)));
 
 const overItalian = (language, of) => language === "it-x-facile" ? { ...of("it"), ...of(language) } : of(language);
 

@@ -62,7 +62,7 @@ func TestTimeline_FollowsTheSummary(t *testing.T) {
 	}
 
 	doctest.Want(t, "steps", steps, []string{
-		"Proposed", "Discussed", "Changed after an objection", "Voted: 7 for, 2 against",
+		"Proposed", "Discussed", "Changed after an objection", "Votes: 7 for, 2 against",
 		"Next: to be carried out",
 	})
 	doctest.Want(t, "title and state", []string{page.Title, page.Status.Text}, []string{"Di pomeriggio", "Waiting for management"})
@@ -257,5 +257,25 @@ func TestRoles_QuestionedAgreementIsNotCalledDecisive(t *testing.T) {
 
 		why := newBuilder("en", input).roleExplanation(&apiv1.WhyResponse{Judgement: input.Roles[0]})
 		doctest.Want(t, "explained role if "+label, doc.PlainText(why[0].Para.Line), want)
+	}
+}
+
+func TestRoleReason_AddressesAMemberWithoutVotingPower(t *testing.T) {
+	t.Parallel()
+
+	const released = "The vote could change the result, and nobody outside changed the outcome. " +
+		"This vote could change the result fewer than 5 times in 100."
+	for _, c := range []struct{ name, reader, participant, want string }{
+		{"her own role", "ada", "ada", "You voted, and the group had the last word."},
+		{"a side", "ada", "", "This side voted, and the group had the last word."},
+		{"a reader outside the group", "", "", released},
+	} {
+		input := recordedDecision(t)
+		input.Me = c.reader
+		judgement := &apiv1.Judgement{Participant: c.participant, Role: "decisive", Reason: "binding_vote", Flags: []string{"weak"}}
+
+		if got := newBuilder("en", input).RoleReason(judgement); got != c.want {
+			t.Errorf("RoleReason for %s = %q, want %q", c.name, got, c.want)
+		}
 	}
 }

@@ -1,9 +1,11 @@
 package decisions
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
+	"tavolo/internal/peopletext"
 	"tavolo/internal/requeststage"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
@@ -100,11 +102,31 @@ func (b Builder) roleReason(judgement *apiv1.Judgement) string {
 		return b.Say("page/part-they-asked_again")
 	}
 
-	text := b.Say("reason/" + judgement.Reason)
+	text := cmp.Or(b.reasonForMember(judgement), b.Say("reason/"+judgement.Reason))
 	if judgement.Reason == "no_decision" && b.Decision.GetUndecided() != "" {
 		text += " " + b.OutcomeReason() + "."
 	}
 	return text
+}
+
+// isReadByMember is false in the minutes and on public pages, which read the same for everyone.
+func (b Builder) isReadByMember() bool { return b.reader != "" && !b.Anonymous }
+
+// reasonForMember is "" where the sentence of the API has to serve.
+func (b Builder) reasonForMember(judgement *apiv1.Judgement) string {
+	isOwn := judgement.Participant == b.reader
+	if !b.isReadByMember() || !isOwn && judgement.Participant != "" {
+		return ""
+	}
+	return peopletext.Writer{Language: string(b.Locale), IsOwn: isOwn}.RoleReason(judgement.Reason, b.Decision.Summary)
+}
+
+// showsPower is false for a member, who reads what she did and who had the last word. A facilitator chooses the rules,
+// and so needs the voting power.
+func (b Builder) showsPower() bool { return !b.isReadByMember() || b.facilitates }
+
+var powerFlags = []string{
+	role.Weak, role.CanStop, role.PowerEstimated, role.PowerLater, role.PivotalUniform, "power_by_participation", "zero_power",
 }
 
 // RoleReason explains a role, and adds a sentence for each noteworthy circumstance. If later events changed the
@@ -116,6 +138,9 @@ func (b Builder) RoleReason(judgement *apiv1.Judgement) string {
 	}
 
 	for _, circumstance := range role.Observations(judgement.Flags, judgement.CanStop) {
+		if !b.showsPower() && slices.Contains(powerFlags, circumstance) {
+			continue
+		}
 		// Citations keep this flag on what is no longer to be done, and so cannot be late.
 		if circumstance != "not_implemented" || requeststage.Of(b.Decision.GetSummary()).IsToBeDone() {
 			text += " " + b.Say("flag/"+circumstance)

@@ -122,7 +122,7 @@ func roleExplanationsPage(loc doc.Locale, input Input, explanations []*apiv1.Why
 		link := doc.Line{{Text: b.Subject(judgement), Href: address}}
 		roleLinks = append(roleLinks, link.Add(": ", b.roleWord(judgement)...))
 	}
-	page.Add(loc.Section("everyone", headingKey, loc.BulletsOr(roleLinks, "page/no-roles-yet")))
+	page.Add(loc.Section("everyone", headingKey, loc.BulletsOr(roleLinks, "page/no-roles-yet"), loc.Note("page/roles-mean")))
 
 	if len(evidenceTables) > 0 {
 		page.Add(doc.Block{Fold: &doc.Collapsible{Title: loc.Say("page/details-codes"), Blocks: evidenceTables}})
@@ -202,7 +202,7 @@ func (b Builder) influenceFigures(response *apiv1.WhyResponse) (lines []doc.Line
 	}
 
 	// Omit the voting power of someone who can block the proposal, because a small number would mislead.
-	if power, isDefined := new(big.Rat).SetString(judgement.Power); isDefined && !judgement.CanStop {
+	if power, isDefined := new(big.Rat).SetString(judgement.Power); isDefined && !judgement.CanStop && b.showsPower() {
 		addIf(power.Sign() == 0, "page/why-power-zero")
 		addIf(power.Sign() > 0, "page/why-power", "hundred", b.Decimal(roundedPercent(power)))
 	}

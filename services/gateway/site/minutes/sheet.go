@@ -34,6 +34,8 @@ type Sheet struct {
 	PrintsAtOnce bool
 	Panel        Panel
 	Question     *Question
+	// ExplainsRoles says below the sheet what the names of the roles mean.
+	ExplainsRoles bool
 	// Wrong is the address of the page "Is something wrong?", or "".
 	Wrong string
 	End   *UnconfirmedEnd
@@ -79,6 +81,7 @@ func minutesPage(loc doc.Locale, input Input, withAnnex bool) Sheet {
 	sheet := b.minutes()
 	sheet.Crumb, sheet.Later, sheet.Panel = loc.Say("page/minutes"), b.laterChanges(), b.panel()
 	sheet.End, sheet.IsApproved = b.unconfirmedEnd(), b.current().GetSession().GetApproval().GetApprovedAt() != nil
+	sheet.ExplainsRoles = len(sheet.Roles) > 0
 	if b.asksWhatIsWrong() {
 		sheet.Wrong = b.path("/minutes/wrong")
 	}

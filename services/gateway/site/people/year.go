@@ -121,7 +121,7 @@ func (w writer) decisionRow(workspace string, d *apiv1.MarkedDecision, mark *api
 		row.Wording = w.Quoted(wording)
 	}
 	if tally := d.Summary.GetTally(); tally != nil {
-		row.Totals = w.Totals(tally)
+		row.Totals = w.Say("page/year-votes", "totals", w.Totals(tally))
 	}
 	return row
 }

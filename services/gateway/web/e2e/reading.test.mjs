@@ -65,7 +65,7 @@ test("By keyboard alone one gets from the start to a proof", async () => {
   const code = page.getByText("charter_written").first();
   await code.waitFor({ state: "attached" });
   assert.equal(await code.isVisible(), false, "codes are in a closed section");
-  await tabTo("Per chi valuta e per i programmi");
+  await tabTo("Codici tecnici, che servono solo a chi valuta");
   await page.keyboard.press("Enter");
   await code.waitFor();
   await page.goBack();

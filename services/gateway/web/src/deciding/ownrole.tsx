@@ -2,13 +2,13 @@
 import { useState } from "preact/hooks";
 import { ask, useAsked } from "../api";
 import { RoleName } from "../parts/badges";
-import { sentence } from "../parts/sentence";
 import { Problem } from "../parts/screen";
 import { Why } from "../parts/why";
 import { Act } from "../meeting/doing";
 import { t } from "../words";
 import { ownAbsence } from "./absence";
 import type { Desk } from "./desk";
+import { ownReason } from "./ownreason";
 
 export function OwnRole({ desk }: { desk: Desk }) {
   const { workspace, id, mine = "", d } = desk, [open, setOpen] = useState(false), sequence = d.sequence ?? desk.sequence;
@@ -21,7 +21,7 @@ export function OwnRole({ desk }: { desk: Desk }) {
   return (
     <div class="own-role" role="status">
       {judged.role !== "other" && <p class="median"><span>{t("web/own-role")}</span> <RoleName role={judged.role} /></p>}
-      {judged.reason === "no_decision" && d.undecided ? null : <p>{absence ?? sentence("reason", judged.reason)}</p>}
+      {judged.reason === "no_decision" && d.undecided ? null : <p>{absence ?? ownReason(d, judged.reason)}</p>}
       {!absence && <Act look="small" expanded={open} controls={part} onClick={() => setOpen(!open)}>{t(judged.role === "decisive" ? "web/own-why" : "web/own-why-not")}</Act>}
       <div id={part}>{open && <Why workspace={workspace} decision={id} sequence={sequence} who={mine} />}</div>
     </div>

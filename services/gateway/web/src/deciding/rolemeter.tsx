@@ -33,6 +33,7 @@ export function RoleMeter({ workspace, sessionId, sequence = "0" }: Props) {
           </li>
         ))}
       </ul>
+      <p class="under">{t("web/roles-mean")}</p>
     </>
   );
 }

@@ -8,13 +8,14 @@ import { Later, RoleName, StateName } from "../parts/badges";
 import { wordsInGroup } from "../parts/outcomenames";
 import { sentences } from "../parts/outcomewords";
 import { A } from "../parts/screen";
-import { sentence, whyOutcome } from "../parts/sentence";
+import { whyOutcome } from "../parts/sentence";
 import { address } from "../route";
 import { own } from "../typed";
 import { t } from "../words";
 import { asks } from "../parts/summary";
 import { ownAbsence } from "./absence";
 import { deskOf } from "./desk";
+import { ownReason } from "./ownreason";
 import { Unconfirmed } from "./unconfirmed";
 import { whoLeads } from "./voting";
 
@@ -57,7 +58,7 @@ export function Told({ here, d }: { here: Here; d: DecisionViewJson }) {
           )}
           {judged.reason === "no_decision"
             ? `${whyOutcome(d) ?? t("web/outcome-none-what")}.`
-            : (ownAbsence(deskOf(workspace, d, here.view, [], sequence), judged) ?? sentence("reason", judged.reason))}
+            : (ownAbsence(deskOf(workspace, d, here.view, [], sequence), judged) ?? ownReason(d, judged.reason))}
         </p>
       )}
     </div>

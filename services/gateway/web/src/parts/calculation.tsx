@@ -1,6 +1,5 @@
 // The votes that a group had beside those that were needed, when the rule was recorded, and the figures beside a role.
 import type { CalculationJson, WhyResponseJson } from "../gen/tavolo/api/v1/roles_pb";
-import { hundred } from "../rule";
 import { dayAndTime, duration, has, t } from "../words";
 
 export function Calculation({ a }: { a: WhyResponseJson }) {
@@ -18,12 +17,9 @@ export function Calculation({ a }: { a: WhyResponseJson }) {
 }
 
 function Figures({ a }: { a: WhyResponseJson }) {
-  const { power, pivotal, canStop } = a.judgement ?? {};
+  const { pivotal } = a.judgement ?? {};
   const s = a.strength ?? {};
-  const n = hundred(power);
   const figures: string[] = [];
-  // The sentence beside the role says that it can stop the proposal, which a small power would seem to deny.
-  if (n !== undefined && !canStop) figures.push(n === 0 ? t("web/power-zero") : t("web/power", { hundred: n }));
   if (pivotal === "true" || pivotal === "false") {
     figures.push(t(pivotal === "true" ? "web/pivotal" : "web/not-pivotal"));
   }

@@ -1,15 +1,11 @@
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
-import type { JudgementJson } from "../gen/tavolo/api/v1/roles_pb";
 import { has, type Key, label, t } from "../words";
 
-// sentence says a reason, a flag or a remedy that the rules give as a code.
-export function sentence(area: "reason" | "flag" | "remedy", code: string | undefined): string {
+// sentence says a reason or a remedy that the rules give as a code.
+export function sentence(area: "reason" | "remedy", code: string | undefined): string {
   const key = `${area}/${code}`;
   return has(key) ? t(key) : t("catalogue/missing", { code: code ?? "" });
 }
-
-// flagsOf returns the flags of a role. A vote that can stop the proposal is not described by how seldom it changes a result.
-export const flagsOf = (j: JudgementJson | undefined): string[] => j?.canStop ? [...(j.flags ?? []).filter((f) => f !== "weak"), "can_stop"] : j?.flags ?? [];
 
 // lacksSide reports whether a proposal failed for want of one side, which the totals alone do not show.
 const lacksSide = (d: DecisionViewJson): boolean =>
@@ -22,7 +18,3 @@ export const whyOutcome = (d: DecisionViewJson): string | undefined => {
   if (d.charter?.rule?.call !== 2 || d.phase !== "DECISION_PHASE_CLOSED") return why;
   return [t("outcome_reason/second_call"), why].filter(Boolean).join(". ");
 };
-
-// whyRole says the reason of a role, and where nothing was decided why not.
-export const whyRole = (reason: string | undefined, undecided: string | undefined): string =>
-  sentence("reason", reason) + (reason === "no_decision" && undecided ? ` ${t(`outcome_reason/${undecided}` as Key)}.` : "");

@@ -2,11 +2,11 @@
 import { ask, useAsked } from "../api";
 import type { ObstacleJson, ProofJson, WhyResponseJson } from "../gen/tavolo/api/v1/roles_pb";
 import { own } from "../typed";
-import { dayAndTime, has, label, t, withWords } from "../words";
+import { dayAndTime, has, type Key, label, t, withWords } from "../words";
 import { roleWord } from "./badges";
 import { Loaded } from "./loaded";
 import { Loading, Problem } from "./screen";
-import { sentence, whyRole } from "./sentence";
+import { sentence } from "./sentence";
 import { Cell, Head, Row, Table } from "./table";
 
 const calculation = () => import("./calculation");
@@ -26,7 +26,7 @@ function Answer({ a }: { a: WhyResponseJson }) {
   const j = a.judgement ?? {};
   return (
     <div class="answer">
-      <p>{whyRole(j.reason, a.undecided)}</p>
+      {j.reason === "no_decision" && a.undecided && <p>{t(`outcome_reason/${a.undecided}` as Key)}.</p>}
       {a.call === 2 && <p>{t("outcome_reason/second_call")}.</p>}
       {j.roleAtDecision && j.roleAtDecision !== j.role && <p>{t("why/at-decision", { role: roleWord(j.roleAtDecision) })}</p>}
       {a.standingRule && <p>{t("web/rule-standing-source", { source: own(a.standingRule.source ?? "") })}</p>}
