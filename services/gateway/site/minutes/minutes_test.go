@@ -247,3 +247,20 @@ func TestMinutesExplainARepeatedQuestion(t *testing.T) {
 	}
 	doctest.WantTexts(t, "minutes", doctest.Markdown(t, buildMinutes("it", input)), "Il testo è cambiato", "sei?", "due?")
 }
+
+func TestWhomToTell_NamesOnlyAWriterWhoConsents(t *testing.T) {
+	t.Parallel()
+
+	for writer, want := range map[string]string{
+		"pseudonym-of-u1": "Tell Ada, who wrote these minutes",
+		"pseudonym-of-u2": "Tell the facilitator",
+	} {
+		input := demoInput(t)
+		input.Notes = &apiv1.NotesView{WrittenBy: []string{writer}}
+		for _, seat := range input.Session.Seats {
+			seat.Offices = nil
+		}
+
+		doctest.WantTexts(t, writer, newBuilder("en", input).whomToTell(), want)
+	}
+}

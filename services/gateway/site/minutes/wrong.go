@@ -115,5 +115,10 @@ func (b builder) whomToTell() string {
 			return b.Say("page/wrong-other-named", "name", b.Name(seat.Participant))
 		}
 	}
+	for _, writer := range b.input.Notes.GetWrittenBy() {
+		if writer != b.input.Reader.Me && !b.HidesName(writer) {
+			return b.Say("page/wrong-other-writer", "name", b.Name(writer))
+		}
+	}
 	return b.Say("page/wrong-other")
 }
