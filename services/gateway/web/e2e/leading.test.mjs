@@ -163,7 +163,7 @@ test("Who comes in finds six words on the start page, and with them is the same 
   const page = await open(old, tavolo.base, `/enter#${secret}`, "it");
   await page.getByLabel("Come ti chiami?").first().fill("Rosa");
   await page.getByRole("button", { name: "Entra", exact: true }).click();
-  await press(page, "Mostra le sei parole");
+  await press(page, "Mostra le sei parole segrete");
   await page.locator(".way-words li").first().waitFor();
   const words = await page.locator(".way-words li").allTextContents();
   assert.equal(words.length, 6);
@@ -180,15 +180,15 @@ test("Who comes in finds six words on the start page, and with them is the same 
   const anew = await open(fresh, tavolo.base, "/enter", "it");
   await anew.getByText("Hai già usato Tavolo?").click();
   await photograph(anew, "back-words");
-  await anew.getByLabel("Le tue sei parole").fill(`${words.slice(0, 5).join(", ").toUpperCase()}`);
-  await anew.getByRole("button", { name: "Torna al tuo posto" }).click();
+  await anew.getByLabel("Le tue sei parole segrete").fill(`${words.slice(0, 5).join(", ").toUpperCase()}`);
+  await anew.getByRole("button", { name: "Rientra", exact: true }).click();
   await sees(anew, "Servono sei parole, e qui ce ne sono 5.");
   // The field of the first page takes them too.
   await turn(anew, "/");
   await anew.getByLabel("Codice di sei caratteri").fill(`${words.join(" ").toUpperCase()}.`);
   await photograph(anew, "back-words-start");
   await anew.getByRole("button", { name: "Avanti" }).click();
-  await sees(anew, "Ciao Rosa, ora sei al tuo posto.");
+  await sees(anew, "Ciao Rosa, ora sei di nuovo in Tavolo.");
   // The old phone is told when it looks, and the new one can sign it out.
   await page.goto(`${tavolo.base}/me`);
   await sees(page, "Un altro dispositivo è entrato come te");
@@ -219,7 +219,7 @@ test("Without words the facilitator confirms a person, whose own phone names her
   await sees(giulia.page, "entra già da un altro telefono");
   await photograph(giulia.page, "back-confirm");
   await press(giulia.page, "Fai entrare");
-  await sees(anew, "Ciao Elio, ora sei al tuo posto.");
+  await sees(anew, "Ciao Elio, ora sei di nuovo in Tavolo.");
   assert.ok(anew.url().endsWith(path), anew.url());
   await turn(anew, "/me");
   await sees(anew, "Qui non si vede");

@@ -74,7 +74,7 @@ test("People link the department's login and come back with it", async (t) => {
   const page = await open(first, tavolo.base, "/me?show=devices", "it");
   await button(page, "Aggiungi Accesso aziendale").click();
   await logInAs(page, "ada");
-  await page.getByText("Fatto. Ora Accesso aziendale ti riporta al tuo posto").waitFor();
+  await page.getByText("Fatto. Ora puoi rientrare con Accesso aziendale").waitFor();
   await button(page, "Togli Accesso aziendale").waitFor();
   await inspectInItalian(page, (text) => t.diagnostic(text));
 
@@ -86,5 +86,5 @@ test("People link the department's login and come back with it", async (t) => {
   await there.getByText("Qui nessuno ha ancora questo accesso.").waitFor();
   await comeBack(there);
   await logInAs(there, "ada");
-  await there.getByText("Ciao Ada, ora sei al tuo posto.").waitFor();
+  await there.getByText("Ciao Ada, ora sei di nuovo in Tavolo.").waitFor();
 });
