@@ -116,7 +116,7 @@ func TestLateBallotExplainsThatVotingClosed(t *testing.T) {
 	server.RefuseCommands("decision/not-open")
 
 	page := cast(server, url.Values{"command": {id}, "participant": {"p-ada"}, "choice": {"for"}}, "Accept-Language", "en")
-	page.WantStatus(http.StatusConflict).WantBody("Voting has already closed, so this choice was not counted.")
+	page.WantStatus(http.StatusConflict).WantBody("Voting has already closed, so your choice was not counted.")
 }
 
 func TestForeignOrIncompleteFormsCastNoBallot(t *testing.T) {

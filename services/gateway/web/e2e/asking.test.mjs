@@ -395,10 +395,10 @@ test("A team of eight rates statements and decides what stays", async () => {
   };
   assert.match(
     await close(),
-    /Hanno risposto in 8 su 8\.[\s\S]*Il gruppo è d'accordo[\s\S]*Il gruppo non ha una sola idea/,
+    /Hanno risposto in 8 su 8\.[\s\S]*Il gruppo è d'accordo[\s\S]*Nel gruppo ci sono idee diverse/,
   );
   await beside.goto(await target("Leggi il risultato: Tre frasi"));
-  await beside.getByText("Il gruppo non ha una sola idea.").waitFor();
+  await beside.getByText("Nel gruppo ci sono idee diverse.").waitFor();
   await beside.getByRole("link", { name: "Torna all'incontro" }).waitFor();
 
   // In the second round each statement has its first result above it. Elsa has left and is not asked.

@@ -89,7 +89,7 @@ test("On a full disk a proposal says why it waits, and goes out when there is ro
   await context.route(/ProposeItem/, (route) => route.fulfill({ status: 503, contentType: "application/json", headers: { "Tavolo-Code": "eventlog/no-room", "Tavolo-Correlation": "c" }, body }));
   await page.locator("#propose-title").fill("Una tenda per il sole");
   await page.getByRole("button", { name: "Proponi", exact: true }).click();
-  await page.locator(".unsent", { hasText: "Il disco del sistema è pieno." }).waitFor();
+  await page.locator(".unsent", { hasText: "Il disco di Tavolo è pieno." }).waitFor();
   await photograph(page, "no-room");
   assert.doesNotMatch(await page.locator("main").innerText(), /^\s*0\s*$/m, "a count of nothing stands on the screen");
   await context.unroute(/ProposeItem/);

@@ -130,7 +130,7 @@ test("A forgotten member joins the outcomes that he was there for, without a con
   await look("corrections-forgotten");
   await save();
   await row("Piantiamo le fave.")
-    .getByText(/A favore: 4\. Contro: 2/)
+    .getByText(/Voti a favore: 4\. Voti contro: 2/)
     .waitFor();
 
   await lead.context().setOffline(false);

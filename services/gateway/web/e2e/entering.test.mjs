@@ -212,7 +212,7 @@ test("Items are proposed, judged with a reason, and put in order by keyboard and
   }
   const order = (p) => p.locator("ol.items > .item .item-title").allInnerTexts();
   await until("the agenda", async () => (await order(page)).join() === "La porta sul retro,Il pranzo");
-  await page.getByText("I punti prendono 50 minuti. Ne restano 10 su 60.").waitFor();
+  await page.getByText("I punti prendono 50 minuti. Restano 10 minuti su 60.").waitFor();
 
   await page.getByRole("button", { name: "Altro: Il pranzo" }).click();
   await page.getByRole("button", { name: "Cambia: Il pranzo" }).click();

@@ -201,7 +201,7 @@ test("Whoever somebody chose to stand beside them reads their signals while the 
   await look(t, page, "tutor-choosing");
   await choose("Rita");
   await page.getByText("Ti affianca Rita.").waitFor();
-  await page.getByText(/^Li vedete solo tu e Rita/).waitFor();
+  await page.getByText(/^Solo tu e Rita vedete questi segnali/).waitFor();
 
   // The one who was chosen.
   const theirs = await open(tutor, tavolo.base, "/me?show=support", "it"), heard = listen(theirs);

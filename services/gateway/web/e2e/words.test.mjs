@@ -119,7 +119,7 @@ test("Withdrawing a consent updates every open screen at once", async () => {
   await becomes(() => wall.getByText("Bruno").count(), 0, "the wall does not name him");
   await gone("Mio fratello viene volentieri.");
   await gone("Bruno");
-  await said(bruno, n).getByText("Le tue parole non le legge nessuno: hai scelto così.").waitFor();
+  await said(bruno, n).getByText("Nessuno legge le tue parole, perché hai scelto così.").waitFor();
   // He gives the consent again, and his words reappear: withdrawing it deletes nothing.
   await me.getByRole("link", { name: /^Cambia ?: Nome nel verbale/ }).click();
   await press(me, "Avanti");
