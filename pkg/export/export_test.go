@@ -226,6 +226,23 @@ func TestWriteXLSX_WritesDataDictionaryAndMethod(t *testing.T) {
 	assertEqual(t, "method", method[:2], [][]string{{"Prova «à»"}, {"Come si è contato."}})
 }
 
+func TestWritePackage_LicensesOnlyOpenData(t *testing.T) {
+	t.Parallel()
+
+	evaluation := &export.Evaluation{Roles: &apiv1.ListRolesResponse{}}
+	for document, wantsLicence := range map[*export.Document]bool{evaluation.Open(): true, evaluation.Document(): false} {
+		var out bytes.Buffer
+		if err := export.WritePackage(&out, document, "en"); err != nil {
+			t.Fatal(err)
+		}
+
+		descriptor := string(unzip(t, out.Bytes())["datapackage.json"])
+		for _, text := range []string{`"licenses"`, "CC-BY-4.0"} {
+			assertEqual(t, document.Name+" has "+text, strings.Contains(descriptor, text), wantsLicence)
+		}
+	}
+}
+
 func TestWritePackage_DescribesItsFiles(t *testing.T) {
 	t.Parallel()
 

@@ -425,5 +425,7 @@ func (e *Evaluation) Open() *Document {
 		}
 	}
 
-	return e.newDocument("tavolo_open_data", "document/open-data", public)
+	document := e.newDocument("tavolo_open_data", "document/open-data", public)
+	document.isOpenData = true
+	return document
 }

@@ -21,8 +21,7 @@ import (
 //
 // The same document always gives the same bytes.
 
-// licence is the licence of the exported data, as datapackage.json declares it.
-var licence = map[string]string{
+var openDataLicence = map[string]string{
 	"name": "CC-BY-4.0", "path": "https://creativecommons.org/licenses/by/4.0/",
 	"title": "Creative Commons Attribution 4.0",
 }
@@ -37,7 +36,7 @@ type dataPackage struct {
 	Name      string              `json:"name"`
 	Title     string              `json:"title"`
 	Created   string              `json:"created"`
-	Licenses  []map[string]string `json:"licenses"`
+	Licenses  []map[string]string `json:"licenses,omitempty"`
 	Resources []resource          `json:"resources"`
 	// Checkpoints is a custom property with the signed checkpoints of the event log, as text.
 	Checkpoints string `json:"tavolo:checkpoints,omitempty"`
@@ -80,12 +79,14 @@ var fieldTypes = map[Kind]string{
 }
 
 // WritePackage writes a document as a zipped Frictionless data package. Titles are in the given language, and codebooks
-// are included in both Italian and English.
+// are included in both Italian and English. Only the document of Evaluation.Open gets a licence.
 func WritePackage(w io.Writer, document *Document, lang string) error {
 	descriptor := dataPackage{
 		Schema: packageProfileURL, Profile: "tabular-data-package", Name: strings.ReplaceAll(document.Name, "_", "-"),
-		Title: document.Title.In(lang), Created: formatUTC(document.At), Licenses: []map[string]string{licence},
-		Checkpoints: document.Sealed,
+		Title: document.Title.In(lang), Created: formatUTC(document.At), Checkpoints: document.Sealed,
+	}
+	if document.isOpenData {
+		descriptor.Licenses = []map[string]string{openDataLicence}
 	}
 
 	bundle := &archive{w: w, modified: document.At}

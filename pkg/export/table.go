@@ -108,6 +108,9 @@ type Document struct {
 	// Sealed is a proof of integrity, not encrypted data: the public key and the signed checkpoints of the event logs,
 	// as text (see package history). It is empty if there is no signature.
 	Sealed string
+
+	// isOpenData permits reuse. Any other document can have private groups and rows of single people.
+	isOpenData bool
 }
 
 var namePattern = regexp.MustCompile(`^[a-z][a-z0-9_]{0,63}$`)
