@@ -56,16 +56,16 @@ func (w Words) SentencesIn(lang string) string {
 
 // Of words an outcome. Without a summary, all words are empty.
 func Of(lang string, summary *feedv1.Summary, names Names) Words {
-	return wordsOf(lang, summary, names, "page/outcome-answer-written")
+	return wordsOf(lang, summary, names, outcome.course)
 }
 
 // AsPublished is Of for texts that must not change: feeds, the commands' output, and minutes that version 1.1.0 approved.
 // It does not say whose answer the group wrote down, so readers can take it for the group's own.
 func AsPublished(lang string, summary *feedv1.Summary, names Names) Words {
-	return wordsOf(lang, summary, names, "page/outcome-answer-written-formerly")
+	return wordsOf(lang, summary, names, outcome.courseAsPublished)
 }
 
-func wordsOf(lang string, summary *feedv1.Summary, names Names, writtenAnswerKey string) Words {
+func wordsOf(lang string, summary *feedv1.Summary, names Names, course func(outcome) string) Words {
 	label := LabelOf(summary)
 	if label == "" {
 		return Words{}
@@ -74,7 +74,7 @@ func wordsOf(lang string, summary *feedv1.Summary, names Names, writtenAnswerKey
 	o := outcome{Summary: summary, lang: lang, names: names, label: label}
 	words := Words{Label: o.labelText(), Tone: tones[label]}
 	if label.IsAdopted() {
-		words.Whose, words.Course = o.whose(), join(o.passingOn(), o.course(writtenAnswerKey))
+		words.Whose, words.Course = o.whose(), join(o.passingOn(), course(o))
 		words.Reason, words.Result = o.Request.GetReason(), o.result()
 	}
 	if o.Request != nil {
@@ -90,9 +90,6 @@ func InList(lang string, summary *feedv1.Summary) Words {
 	if kind == decision.KindRequest && !summary.Request.GetToOtherBody() || LabelOf(summary) == decision.LabelDecided {
 		words.Whose = ""
 	}
-	if LabelOf(summary) == decision.LabelUnsent {
-		words.Course = ""
-	}
 	return words
 }
 
@@ -103,8 +100,12 @@ func LabelOf(summary *feedv1.Summary) decision.Label {
 
 // Label returns the name of a label by itself, as for a filter.
 func Label(lang string, label decision.Label) string {
-	if label == decision.LabelWaiting { // files keep the released Italian, which reads as an order
+	// Files keep the released Italian of these two, which reads as an order.
+	switch label {
+	case decision.LabelWaiting:
 		return catalogue.Pages.Say(lang, "page/outcome-waits-answer")
+	case decision.Label(decision.StatusAwaitingManagement):
+		return catalogue.Pages.Say(lang, "page/outcome-waits-management")
 	}
 	return catalogue.Pages.Say(lang, "outcome/"+string(label))
 }
@@ -245,34 +246,68 @@ func (o outcome) passingOn() string {
 	return o.say("page/outcome-passed-on", "body", body, "day", o.day(o.Request.PassedOnAt))
 }
 
-func (o outcome) course(writtenAnswerKey string) string {
-	request, writer := o.Request, cmp.Or(o.names.RecordedBy, o.say("page/outcome-the-group"))
-	switch {
+func (o outcome) writer() string { return cmp.Or(o.names.RecordedBy, o.say("page/outcome-the-group")) }
+
+// An answer that the group writes down after the passing on is the other body's.
+func (o outcome) answerer() string {
+	if o.Request.GetPassedOnAt() != nil && o.Request.WrittenDown {
+		return cmp.Or(o.Request.Body, o.say("page/outcome-other-body"))
+	}
+	return o.addressee()
+}
+
+func (o outcome) course() string {
+	switch request := o.Request; {
 	case request.GetAnswerWrittenAt() != nil:
-		return o.say("page/outcome-answer-reported", "name", writer, "day", o.day(request.AnsweredAt),
-			"written", o.day(request.AnswerWrittenAt))
+		return o.say("page/outcome-answer-reported", "name", o.writer(), "to", o.answerer(), "day", o.day(request.AnsweredAt))
 	case request.GetAnswer() != "" && request.WrittenDown:
-		return o.say(writtenAnswerKey, "to", o.addressee(), "name", writer, "day", o.day(request.AnsweredAt))
+		return o.say("page/outcome-answer-written", "name", o.writer(), "to", o.answerer(), "day", o.day(request.AnsweredAt))
 	case request.GetAnswer() != "":
-		return o.say("page/outcome-answer-given", "to", o.addressee(), "day", o.day(request.AnsweredAt))
+		return o.say("page/outcome-answer-given", "to", o.answerer(), "day", o.day(request.AnsweredAt))
 	case request.GetStoppedAt() != nil:
 		return o.say("page/outcome-stopped", "day", o.day(request.StoppedAt))
-	case o.label == decision.LabelUnsent:
-		return o.say("page/outcome-unsent")
 	case o.label != decision.LabelWaiting:
 		return ""
+	case o.Late:
+		return cmp.Or(o.sending(), o.answerDue())
+	case o.WaitsFor == decision.NextStepConfirmation && !request.GetHandedOver():
+		return cmp.Or(o.answerDue(), o.sending())
 	}
 
-	var sending, due string
-	if request.GetHandedOver() {
-		sending = o.say("page/outcome-handed-over", "name", writer, "day", o.day(request.SentAt))
-	} else if request.GetSentAt() != nil {
-		sending = o.say("page/outcome-sent", "day", o.day(request.SentAt))
+	// A summary does not say whether the answer to an opinion is late, so both days can matter.
+	return join(o.sending(), o.answerDue())
+}
+
+func (o outcome) courseAsPublished() string {
+	switch request := o.Request; {
+	case request.GetAnswerWrittenAt() != nil:
+		return o.say("page/outcome-answer-reported-formerly", "name", o.writer(), "day", o.day(request.AnsweredAt),
+			"written", o.day(request.AnswerWrittenAt))
+	case request.GetAnswer() != "" && request.WrittenDown:
+		return o.say("page/outcome-answer-written-formerly", "name", o.writer(), "day", o.day(request.AnsweredAt))
+	case o.label == decision.LabelUnsent:
+		return o.say("page/outcome-unsent")
+	case o.label == decision.LabelWaiting:
+		return join(o.sending(), o.answerDue())
 	}
-	if request.GetAnswerDue() != "" {
-		due = o.say("page/outcome-answer-due", "day", daywords.Deadline(o.lang, request.AnswerDue))
+	return o.course()
+}
+
+func (o outcome) sending() string {
+	switch {
+	case o.Request.GetHandedOver():
+		return o.say("page/outcome-handed-over", "name", o.writer(), "day", o.day(o.Request.SentAt))
+	case o.Request.GetSentAt() != nil:
+		return o.say("page/outcome-sent", "day", o.day(o.Request.SentAt))
 	}
-	return join(sending, due)
+	return ""
+}
+
+func (o outcome) answerDue() string {
+	if o.Request.GetAnswerDue() == "" {
+		return ""
+	}
+	return o.say("page/outcome-answer-due", "day", daywords.Deadline(o.lang, o.Request.AnswerDue))
 }
 
 func (o outcome) result() string {

@@ -10,51 +10,98 @@ import (
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
-// Progress tells a reader outside the group what has come of an outcome by now: the wait or the answer, its reason, and
-// the result. It names no one.
+// Progress tells a reader outside the group what has come of an outcome by now, beside its label: the one day that
+// matters, the reason, and who wrote it down. It names no one.
 func Progress(lang string, summary *feedv1.Summary, now time.Time) string {
-	sentences := func(words Words) string { return words.SentencesIn(lang) }
-	return progress(Of(lang, summary, Names{}), sentences, lang, summary, now)
+	o, words := outcome{Summary: summary, lang: lang, label: LabelOf(summary)}, forOutsiders(Of(lang, summary, Names{}))
+	answer := summary.GetRequest().GetAnswer()
+	switch {
+	case o.label.Waits():
+		words.Course = join(o.passingOn(), o.wait(now))
+	case answer != "" && words.Result != "":
+		words.Course = join(o.passingOn(), o.answerWithoutDay())
+	}
+
+	isCarriedOut := o.label == decision.LabelInProgress || o.label == decision.LabelDone || o.label == decision.LabelOverdue
+	if labelTellsAnswer(o.label) || isCarriedOut && answer == "yes" {
+		return words.SentencesIn(lang)
+	}
+	return join(Answer(lang, answer), words.SentencesIn(lang))
 }
 
-// ProgressAsPublished is Progress for feeds and calendars, where other words would change entries that are published.
-func ProgressAsPublished(lang string, summary *feedv1.Summary, now time.Time) string {
-	return progress(AsPublished(lang, summary, Names{}), Words.Sentences, lang, summary, now)
+// InFeed is Progress for a feed's entry, which must stay true until the next one. Neither a sending nor the passing of
+// time causes an entry, so it tells neither. Its other words are those that feeds have published.
+func InFeed(lang string, summary *feedv1.Summary) string {
+	label, words := LabelOf(summary), forOutsiders(AsPublished(lang, summary, Names{}))
+	if label == decision.LabelUnsent || label == decision.LabelWaiting {
+		words.Course = ""
+	}
+
+	if labelTellsAnswer(label) {
+		return words.Sentences()
+	}
+	return join(Answer(lang, summary.GetRequest().GetAnswer()), words.Sentences())
 }
 
-func progress(words Words, sentences func(Words) string, lang string, summary *feedv1.Summary, now time.Time) string {
+// WaitingSince says since when a request has waited. It is empty if the day of the sending is unknown.
+func WaitingSince(lang string, summary *feedv1.Summary) string {
+	o, sentAt := outcome{lang: lang}, summary.GetRequest().GetSentAt()
+	if sentAt == nil {
+		return ""
+	}
+	return o.say("page/outcome-sent", "day", o.day(sentAt))
+}
+
+// StruckName names a struck outcome by its day, because outsiders no longer get its wording. It is empty for any other.
+func StruckName(lang string, summary *feedv1.Summary) string {
+	if LabelOf(summary) != decision.LabelStruck || summary.DecidedAt == nil {
+		return ""
+	}
+	o := outcome{lang: lang}
+	return o.say("page/outcome-struck-name", "day", o.day(summary.DecidedAt))
+}
+
+func forOutsiders(words Words) Words {
 	words.Whose, words.Reason = "", typed.Isolate(words.Reason)
 	if gaptext.IsWaiting(words.Reason) { // it waits for the close of the meeting that wrote it down
 		words.Reason = ""
 	}
-
-	// The label of a request that is done, for example, no longer says whether it was granted in full.
-	var answer string
-	switch label := decision.Label(summary.GetLabel()); label {
-	case decision.LabelAccepted, decision.LabelAcceptedInPart, decision.LabelAnswered, decision.LabelRefused:
-	default:
-		answer = Answer(lang, summary.GetRequest().GetAnswer())
-	}
-
-	return join(Waited(lang, summary, now), answer, sentences(words))
+	return words
 }
 
-// Waited says how long a request has waited, in months from the third on. It is empty on the first day, and if the
-// day of the sending is unknown.
-func Waited(lang string, summary *feedv1.Summary, now time.Time) string {
-	sentAt := summary.GetRequest().GetSentAt()
-	if sentAt == nil || !decision.Label(summary.Label).Waits() {
-		return ""
+func labelTellsAnswer(label decision.Label) bool {
+	return label == decision.LabelAccepted || label == decision.LabelAcceptedInPart || label == decision.LabelAnswered ||
+		label == decision.LabelRefused
+}
+
+func (o outcome) answerWithoutDay() string {
+	if o.Request.WrittenDown {
+		return o.say("page/outcome-answer-written-undated", "to", o.answerer())
+	}
+	return o.say("page/outcome-answer-given-undated", "to", o.answerer())
+}
+
+// wait gives the last day for the answer until it has passed, and then the length of the wait.
+func (o outcome) wait(now time.Time) string {
+	var handover string
+	if o.Request.GetHandedOver() {
+		handover = o.say("page/outcome-handed-over-undated")
 	}
 
-	o := outcome{lang: lang}
-	switch n, inMonths := WaitLength(sentAt.AsTime(), now); {
-	case inMonths:
-		return o.say("page/outcome-waited-months", "n", strconv.Itoa(n))
-	case n > 0:
-		return o.say("page/outcome-waited-days", "n", strconv.Itoa(n))
+	sentAt := o.Request.GetSentAt()
+	due, err := decision.DueEnd(o.Request.GetAnswerDue())
+	if o.label == decision.LabelWaiting && (sentAt == nil || err == nil && now.Before(due)) {
+		return join(o.answerDue(), handover)
 	}
-	return ""
+
+	switch n, inMonths := WaitLength(sentAt.AsTime(), now); {
+	case sentAt == nil || n <= 0:
+		return join(WaitingSince(o.lang, o.Summary), handover)
+	case inMonths:
+		return join(o.say("page/outcome-waited-months", "n", strconv.Itoa(n), "day", o.day(sentAt)), handover)
+	default:
+		return join(o.say("page/outcome-waited-days", "n", strconv.Itoa(n), "day", o.day(sentAt)), handover)
+	}
 }
 
 // WaitLength returns the whole days between two instants or, from the third month on, the whole months.

@@ -26,31 +26,39 @@ func Lines(lang string, entry *feedv1.Entry) []string {
 		return []string{l.text("feed/record-restored")}
 	}
 
+	progress := []string{outcometext.InFeed(lang, Summary(entry)), l.ending(entry)}
+	if entry.Kind == feedv1.EntryKind_ENTRY_KIND_WAITED_LONG {
+		progress = slices.Insert(progress, 0, outcometext.WaitingSince(lang, entry.Summary))
+	}
+
 	role, reason := l.roleOfUsers(entry)
-	return withoutEmpty(
-		l.resultLine(entry), l.origin(entry), l.progress(entry), l.totals(entry), strings.TrimSpace(role+" "+reason))
+	return withoutEmpty(l.resultLine(entry), l.origin(entry), sentences(progress...), l.totals(entry), sentences(role, reason))
 }
 
 // Brief returns at most two lines about an entry, for a list that gives its wording and its group: what happened, and
-// the role of service users.
+// the role of service users. It measures a wait up to the entry's own time.
 func Brief(lang string, entry *feedv1.Entry) []string {
 	l, summary := translator(lang), Summary(entry)
 	words := outcometext.AsPublished(lang, summary, outcometext.Names{})
 
-	var sentences []string
-	headline, progress := l.headline(entry), l.progress(entry)
-	isToldByWhose := headline == words.Label && decision.Label(summary.Label) == decision.LabelDecided
+	var story []string
+	headline := l.headline(entry)
+	progress := sentences(outcometext.Progress(lang, summary, entry.OccurredAt.AsTime()), l.ending(entry))
+	isToldByWhose := headline == l.outcomeLabel(summary) &&
+		(decision.Label(summary.Label) == decision.LabelDecided || awaitsAnswer(summary))
 	if !isToldByWhose && !strings.HasPrefix(progress, headline) {
-		sentences = append(sentences, headline+".")
+		story = append(story, headline+".")
 	}
 	if !strings.Contains(headline, l.result(entry)) {
-		sentences = append(sentences, l.resultLine(entry))
+		story = append(story, l.resultLine(entry))
 	}
-	sentences = append(sentences, words.Whose, progress)
+	story = append(story, words.Whose, progress)
 
 	role, _ := l.roleOfUsers(entry)
-	return withoutEmpty(strings.Join(withoutEmpty(sentences...), " "), role)
+	return withoutEmpty(sentences(story...), role)
 }
+
+func sentences(texts ...string) string { return strings.Join(withoutEmpty(texts...), " ") }
 
 func withoutEmpty(texts ...string) []string {
 	return slices.DeleteFunc(texts, func(text string) bool { return text == "" })
@@ -121,16 +129,13 @@ func (l translator) roleOfUsers(entry *feedv1.Entry) (sentence, reason string) {
 	return "", ""
 }
 
-func (l translator) progress(entry *feedv1.Entry) string {
-	summary := Summary(entry)
-	progress := outcometext.ProgressAsPublished(string(l), summary, entry.OccurredAt.AsTime())
-
-	// The summary has no day for these.
-	label := decision.Label(summary.Label)
+// ending dates an outcome that was stopped, because its summary has no day for that.
+func (l translator) ending(entry *feedv1.Entry) string {
+	label := decision.Label(Summary(entry).Label)
 	if !followup.Stage(label).HasEnded() || len(entry.Became) == 0 {
-		return progress
+		return ""
 	}
 
 	day := daywords.Day(string(l), entry.Became[len(entry.Became)-1].At.AsTime())
-	return strings.TrimSpace(progress + " " + l.text("feed/state-since", "state", outcometext.Label(string(l), label), "day", day))
+	return l.text("feed/state-since", "state", outcometext.Label(string(l), label), "day", day)
 }

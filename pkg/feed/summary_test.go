@@ -30,8 +30,8 @@ func TestEarlierEntriesAreWordedByTheirRule(t *testing.T) {
 			&feedv1.DecisionRule{Method: eventv1.Method_METHOD_ELSEWHERE, ByManagement: true}, nil,
 			"adopted", "Decided by others", "The management decided.",
 		},
-		{&feedv1.DecisionRule{OnlyAdvises: true}, nil, "adopted", "Not sent yet", "Request or opinion"},
-		{forManagement, nil, "awaiting_management", "Waiting for management", "Request or opinion"},
+		{&feedv1.DecisionRule{OnlyAdvises: true}, nil, "adopted", "Request", "Request or opinion"},
+		{forManagement, nil, "awaiting_management", "Request", "Request or opinion"},
 		{forManagement, granted, "adopted", "Accepted", "Request or opinion"},
 		{forManagement, nil, "refused", "Refused", "Request or opinion"},
 	} {
@@ -44,9 +44,47 @@ func TestEarlierEntriesAreWordedByTheirRule(t *testing.T) {
 		if got, want := feed.Title("en", entry), test.label+": Bus – Girasole"; got != want {
 			t.Errorf("Title under %v = %q, want %q", test.rule, got, want)
 		}
-		if got := feed.Lines("en", entry)[1]; !strings.HasPrefix(got, test.whose) {
-			t.Errorf("origin under %v = %q, want it to begin with %q", test.rule, got, test.whose)
+		if got := strings.Join(feed.Lines("en", entry), " "); !strings.Contains(got, test.whose) {
+			t.Errorf("Lines under %v = %q, want %q in them", test.rule, got, test.whose)
 		}
+	}
+}
+
+func TestEntryReadsTheSameBeforeAndAfterTheSending(t *testing.T) {
+	t.Parallel()
+
+	inMarch := timestamppb.New(time.Date(2027, time.March, 4, 12, 0, 0, 0, time.UTC))
+	for kind, headline := range map[feedv1.EntryKind]string{
+		feedv1.EntryKind_ENTRY_KIND_RECORDED:    "Request",
+		feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP: "No answer yet",
+		feedv1.EntryKind_ENTRY_KIND_CORRECTED:   "Correction (No answer yet)",
+	} {
+		for label, request := range map[string]*feedv1.RequestSummary{
+			"unsent": {}, "waiting": {SentAt: inMarch, AnswerDue: "2027-04-03", HandedOver: true},
+		} {
+			entry := &feedv1.Entry{
+				Kind: kind, Question: "Bus", ClosedAt: inMarch, OccurredAt: timestamppb.New(inMarch.AsTime().AddDate(0, 0, 56)),
+				Summary: &feedv1.Summary{Kind: "request", Label: label, Request: request},
+			}
+
+			got := feed.Title("en", entry) + ". " + strings.Join(feed.Lines("en", entry), " ")
+			want := headline + ": Bus. Request or opinion of the group, for the management. From the minutes of 4 March 2027."
+			if got != want {
+				t.Errorf("%v, %s = %q, want %q", kind, label, got, want)
+			}
+		}
+	}
+}
+
+func TestStruckEntryIsNamedByItsMeeting(t *testing.T) {
+	t.Parallel()
+
+	entry := &feedv1.Entry{Kind: feedv1.EntryKind_ENTRY_KIND_STRUCK, Group: "Girasole", Summary: &feedv1.Summary{
+		Label: "struck", DecidedAt: timestamppb.New(time.Date(2027, time.March, 4, 12, 0, 0, 0, time.UTC)),
+	}}
+	want := "Removed from the minutes: An outcome of the meeting of 4 March 2027 – Girasole"
+	if got := feed.Title("en", entry); got != want {
+		t.Errorf("Title = %q, want %q", got, want)
 	}
 }
 
@@ -60,8 +98,8 @@ func TestCorrectedAnswerIsOneEntry(t *testing.T) {
 		posedAnew           bool
 		want                []string
 	}{
-		"later":             {day, 2 * day, false, []string{"d:3 Correction (Accepted)", "d:1 Waiting for management"}},
-		"at once":           {day, day + soon, false, []string{"d:2 Accepted", "d:1 Waiting for management"}},
+		"later":             {day, 2 * day, false, []string{"d:3 Correction (Accepted)", "d:1 Request"}},
+		"at once":           {day, day + soon, false, []string{"d:2 Accepted", "d:1 Request"}},
 		"all at once":       {soon, 2 * soon, false, []string{"d:1 Accepted"}},
 		"on the spot":       {soon, day, false, []string{"d:3 Correction (Accepted)", "d:1 Accepted"}},
 		"with the decision": {soon, day, true, []string{"d:3 Correction (Accepted)", "d:1 Correction (Accepted)"}},

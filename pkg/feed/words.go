@@ -61,10 +61,26 @@ var optionMethods = []eventv1.Method{
 	eventv1.Method_METHOD_ONE, eventv1.Method_METHOD_APPROVAL, eventv1.Method_METHOD_DOTS, eventv1.Method_METHOD_RANKED,
 }
 
+// awaitsAnswer covers the two labels that change into each other without an entry.
+func awaitsAnswer(summary *feedv1.Summary) bool {
+	label := decision.Label(summary.Label)
+	return label == decision.LabelUnsent || label == decision.LabelWaiting
+}
+
+func (l translator) outcomeLabel(summary *feedv1.Summary) string {
+	switch {
+	case !awaitsAnswer(summary):
+		return outcometext.AsPublished(string(l), summary, outcometext.Names{}).Label
+	case summary.Request.GetOpenQuestion():
+		return l.text("feed/question")
+	}
+	return l.text("feed/request")
+}
+
 // result is the outcome's label. A choice among options leads with the winners, which the label does not tell.
 func (l translator) result(e *feedv1.Entry) string {
 	summary := Summary(e)
-	label := outcometext.AsPublished(string(l), summary, outcometext.Names{}).Label
+	label := l.outcomeLabel(summary)
 	titles := make([]string, len(e.Chosen))
 	for i, title := range e.Chosen {
 		titles[i] = gaptext.Option(string(l), title)
@@ -84,7 +100,10 @@ func (l translator) result(e *feedv1.Entry) string {
 
 func (l translator) headline(e *feedv1.Entry) string {
 	summary := Summary(e)
-	label := outcometext.AsPublished(string(l), summary, outcometext.Names{}).Label
+	label := l.outcomeLabel(summary)
+	if awaitsAnswer(summary) {
+		label = l.text("feed/no-answer-yet")
+	}
 
 	switch e.Kind {
 	case feedv1.EntryKind_ENTRY_KIND_RECORDED:
@@ -108,7 +127,9 @@ func (l translator) headline(e *feedv1.Entry) string {
 // Title returns a feed entry's one-line title: what happened, the decision's wording, and the group and department.
 func Title(lang string, entry *feedv1.Entry) string {
 	title := translator(lang).headline(entry)
-	if wording := feedv1.Wording(entry); wording != "" {
+	if name := outcometext.StruckName(lang, entry.Summary); name != "" {
+		title += ": " + name
+	} else if wording := feedv1.Wording(entry); wording != "" {
 		title += ": " + typed.Isolate(gaptext.Wording(lang, wording))
 	}
 	if origin := groupAndDepartment(entry); origin != "" {
@@ -156,7 +177,11 @@ func Decided(lang string, entry *feedv1.Entry) string {
 }
 
 func (l translator) outcomeSentence(e *feedv1.Entry) string {
-	sentence := l.text("feed/outcome", "outcome", l.result(e))
+	var sentence string
+	if !awaitsAnswer(Summary(e)) || len(e.Chosen) > 0 {
+		sentence = l.text("feed/outcome", "outcome", l.result(e))
+	}
+
 	reason := l.label(e.OutcomeReason)
 	if noDecisionReason := e.Undecided; noDecisionReason != "" {
 		reason = l.text("outcome_reason/" + noDecisionReason)
@@ -164,7 +189,7 @@ func (l translator) outcomeSentence(e *feedv1.Entry) string {
 	if reason == "" {
 		return sentence
 	}
-	return sentence + " " + reason + "."
+	return strings.TrimSpace(sentence + " " + reason + ".")
 }
 
 // FrozenRuleInWords describes a voting rule in Italian and in English, keyed by language. Programs that read the feed

@@ -42,6 +42,7 @@ var (
 		return pattern
 	}()
 	claimsDecision = regexp.MustCompile(`Approved|[Tt]he group decided|Service users decided|[Dd]ecided by (the group|Girasole)`)
+	tellsSending   = regexp.MustCompile(`sent yet|Waiting for (management|an answer)|handed over|is due by`)
 	claimsRequest  = regexp.MustCompile(`(opinion|Question) of the group|[Tt]he group asked`)
 )
 
@@ -81,7 +82,7 @@ func answerPhrases(o *modelOutcome, isOutsider bool) (phrases []string) {
 	case answer.own:
 		phrases = []string{"The answer came from the management"}
 	default:
-		phrases = []string{"noted it on"}
+		phrases = []string{"wrote down"}
 	}
 
 	if !isOutsider || answer.mayLeave() {
@@ -409,9 +410,9 @@ func (r *yearReading) calendar() {
 		switch due, done := o.work(); {
 		case o.progress() == "waiting":
 			r.expect(o, event, "Deadline:", "DTSTART;VALUE=DATE:"+o.sentAt().AddDate(0, 0, 30).Format("20060102"))
-			hasWaited := r.now.Truncate(oneDay).Sub(o.sentAt()) >= oneDay // a calendar counts until its last midnight
-			if strings.Contains(event, "No answer for") != hasWaited {
-				r.errorf("%s: got %q, want the length of the wait: %t", o.mark, event, hasWaited)
+			isLate := r.now.Truncate(oneDay).Sub(o.sentAt()) > 30*oneDay // a calendar counts until its last midnight
+			if strings.Contains(event, "has waited for") != isLate || strings.Contains(event, "is due by") == isLate {
+				r.errorf("%s: got %q, want the length of the wait in place of its last day: %t", o.mark, event, isLate)
 			}
 		case due != "" && !done:
 			r.expect(o, event, "Deadline:", "DTSTART;VALUE=DATE:"+strings.ReplaceAll(due, "-", ""))
@@ -465,6 +466,12 @@ func (r *yearReading) feeds() {
 
 		if i := slices.IndexFunc(r.outcomes, func(o *modelOutcome) bool { return o.id == entry.GetDecision() }); i >= 0 {
 			r.expect(r.outcomes[i], item.Title+" "+item.Text)
+		}
+		if said := tellsSending.FindString(item.Text); said != "" {
+			r.errorf("%s: got %q, want nothing about sending", item.Title, said)
+		}
+		if entry.GetKind() == feedv1.EntryKind_ENTRY_KIND_STRUCK && !strings.Contains(item.Title, "of the meeting of") {
+			r.errorf("got the title %q, want the day of the struck outcome", item.Title)
 		}
 	}
 

@@ -109,12 +109,15 @@ func TestPublicChannelsTellRequestsAndTheirAnswers(t *testing.T) {
 		"the page": page, "the feed": feed, "the summary": texts.Next(t),
 		"the calendar": strings.ReplaceAll(awaitPage("/public/dsm/calendar.ics?group=g", "VEVENT"), `\,`, ","),
 	} {
-		written, decided := "The group wrote down the answer on", "The group decided." // published entries keep their words
-		if channel == "the page" {
-			written, decided = "The group noted it on", "Decided"
+		written, waited, decided := "The group wrote down the answer from", "has waited for 8 months", "The group decided."
+		switch channel {
+		case "the page":
+			decided = "Decided"
+		case "the feed": // published entries keep their words
+			written, waited = "The group wrote down the answer on", "has waited since"
 		}
 		ExpectTexts(t, channel, text, "Accepted in part", "drives once a month", written,
-			"No answer for 8 months", "Request of one member", "for the town council", "The pavement is too narrow",
+			waited, "Request of one member", "for the town council", "The pavement is too narrow",
 			decided, "!Approved", "!Ada", "for the management")
 
 		upToReason, _, _ := strings.Cut(text, "The pavement is too narrow")

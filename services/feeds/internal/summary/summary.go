@@ -197,8 +197,8 @@ func (n News) waitingItems(lang string) (items []item) {
 }
 
 func (n News) entryItem(lang string, entry *feedv1.Entry) item {
-	// A struck decision has no wording.
-	title := cmp.Or(typed.Isolate(gaptext.Wording(lang, feedv1.Wording(entry))), catalogue.Feeds.Say(lang, "entry/recorded"))
+	title := cmp.Or(outcometext.StruckName(lang, entry.Summary), typed.Isolate(gaptext.Wording(lang, feedv1.Wording(entry))),
+		catalogue.Feeds.Say(lang, "entry/recorded"))
 	lines := append(feed.Brief(lang, entry), n.dayIfEarlier(lang, entry.ClosedAt))
 	return newItem(n.origin(entry.Workspace, entry.Decision), title, n.Base+entry.Page, lines...)
 }
@@ -215,7 +215,7 @@ func (n News) rowItem(lang string, row *apiv1.GroupDecision) item {
 	id, summary := row.Decision.GetId(), row.Decision.GetSummary()
 	wording := typed.Isolate(gaptext.Wording(lang, summary.GetWording()))
 	return newItem(n.origin(row.Workspace, id), wording, n.Base+feed.Page(row.Workspace, id),
-		outcometext.AsPublished(lang, summary, outcometext.Names{}).Whose+" "+outcometext.ProgressAsPublished(lang, summary, n.Now),
+		outcometext.Of(lang, summary, outcometext.Names{}).Whose+" "+outcometext.Progress(lang, summary, n.Now),
 		n.dayIfEarlier(lang, summary.GetDecidedAt()))
 }
 

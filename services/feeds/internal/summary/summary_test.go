@@ -93,7 +93,7 @@ func TestWrite_TellsEachDecisionOnceInItsSection(t *testing.T) {
 		for _, want := range []string{
 			"since 2 March 2026", "Comitato", "Decided", "Question g:s:c", "Rejected", "Question g:s:b", "Overdue",
 			"Question g:s:late", "done by 4 March 2026", "Carried out", "Question g:s:a", "Waiting for an answer",
-			"Question g:s:waits", "No answer for 40 days", "Next meetings", "10 March 2026", "16:00", "/stop",
+			"Question g:s:waits", "has waited for 40 days", "Next meetings", "10 March 2026", "16:00", "/stop",
 		} {
 			_, after, found := strings.Cut(rest, want)
 			if !found {

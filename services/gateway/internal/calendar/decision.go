@@ -23,20 +23,21 @@ type Decision struct {
 
 func (d Decision) addTo(calendar *ics.Calendar, loc doc.Locale, stamp time.Time) {
 	summary := d.Decision.GetSummary()
-	words := outcometext.AsPublished(string(loc), summary, outcometext.Names{})
+	words := outcometext.Of(string(loc), summary, outcometext.Names{})
 	wording := gaptext.Wording(string(loc), summary.GetWording())
 	day, title := d.At.AsTime().In(doc.Rome), words.Label+": "+wording
+	progress := outcometext.Progress(string(loc), summary, stamp)
 	for _, layout := range []string{time.DateOnly, time.RFC3339} {
 		if deadline, err := time.ParseInLocation(layout, nextDeadline(summary), doc.Rome); err == nil {
 			day, title = deadline.In(doc.Rome), loc.Say("page/calendar-deadline", "what", wording)
+			progress = words.Label + ". " + progress
 		}
 	}
 
 	event := calendar.AddEvent(d.Decision.GetId() + "@" + d.Workspace + ".tavolo")
 	event.SetDtStampTime(stamp)
 	event.SetSummary(title)
-	event.SetDescription(strings.TrimSpace(
-		d.Origin + "\n" + words.Whose + "\n" + outcometext.ProgressAsPublished(string(loc), summary, stamp)))
+	event.SetDescription(strings.TrimSpace(d.Origin + "\n" + words.Whose + "\n" + progress))
 	event.SetAllDayStartAt(day)
 	event.SetAllDayEndAt(day.AddDate(0, 0, 1))
 	event.SetTimeTransparency(ics.TransparencyTransparent)

@@ -110,7 +110,10 @@ test("The director answers several requests at once, and loses nothing to an err
 
 test("The management corrects an answer that was written down for it", async () => {
   await tell("orari", "La direzione ha risposto", "A marzo.");
-  assert.match(await visit("franco", allRequests), /Qui non devi più rispondere.*Giulia.* ha preso nota.*A marzo/s);
+  assert.match(
+    await visit("franco", allRequests),
+    /Qui non devi più rispondere.*Giulia.* ha scritto .*ha risposto.*A marzo/s,
+  );
   await readable(group.contexts.franco, tab.url(), "answers-written");
 
   assert.doesNotMatch(await visit(undefined, link), /Giulia/);

@@ -216,7 +216,7 @@ test("On a phone a request is sent, answered on the spot, and corrected", async 
   await press("Salva");
   await becomes(
     () => row(wording).innerText(),
-    /^Accolta in parte.*Solo due volte al mese.*6 aprile 2099.*Marta ne ha preso nota/s,
+    /^Accolta in parte.*Solo due volte al mese.*6 aprile 2099.*Marta ha scritto .*ha risposto/s,
   );
 
   // A new wording keeps what the meeting wrote down.

@@ -38,7 +38,6 @@ export function outcomeWords(summary: SummaryJson | undefined, names: Names = {}
 export function wordsInList(summary: SummaryJson | undefined): OutcomeWords {
   const words = outcomeWords(summary);
   if ((summary?.kind === "request" && !summary.request?.toOtherBody) || summary?.label === "decided") words.whose = "";
-  if (summary?.label === "unsent") words.course = "";
   return words;
 }
 
@@ -82,19 +81,28 @@ function outside({ way, outside: { byManagement, heard, followed } = {} }: Summa
   return join(who, t("web/outcome-heard"), effect && `${effect}.`);
 }
 
+// An answer that the group writes down after the passing on is the other body's.
+function answerer(summary: SummaryJson): string {
+  const { passedOnAt, writtenDown, body } = summary.request ?? {};
+  return passedOnAt && writtenDown ? body || t("web/outcome-other-body") : addressee(summary);
+}
+
 function course(summary: SummaryJson, { recordedBy }: Names): string {
   const { answer, answeredAt, writtenDown, stoppedAt, handedOver, sentAt, answerDue } = summary.request ?? {};
-  const people = { name: recordedBy || t("web/outcome-the-group"), to: addressee(summary) };
+  const people = { name: recordedBy || t("web/outcome-the-group"), to: answerer(summary) };
 
-  const written = summary.request?.answerWrittenAt;
-  if (written) return dated("web/outcome-answer-reported", answeredAt, { ...people, written: day(written) });
+  if (summary.request?.answerWrittenAt) return dated("web/outcome-answer-reported", answeredAt, people);
   if (answer) return dated(writtenDown ? "web/outcome-answer-written" : "web/outcome-answer-given", answeredAt, people);
   if (stoppedAt) return dated("web/outcome-stopped", stoppedAt);
-  if (labelCode(summary) === "unsent") return t("web/outcome-unsent");
   if (labelCode(summary) !== "waiting") return "";
 
   const sending = dated(handedOver ? "web/outcome-handed-over" : "web/outcome-sent", sentAt, people);
-  return join(sending, dated("web/outcome-answer-due", answerDue));
+  const due = dated("web/outcome-answer-due", answerDue);
+  if (summary.late) return sending || due;
+  if (summary.waitsFor === "management" && !handedOver) return due || sending;
+
+  // A summary does not say whether the answer to an opinion is late, so both days can matter.
+  return join(sending, due);
 }
 
 const canBeOverdue = ["in_progress", "accepted_in_part", "accepted", "decided_by_others", "decided"];

@@ -1,0 +1,47 @@
+package outcometext
+
+import (
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+)
+
+func TestProgressGivesOneDay(t *testing.T) {
+	on := func(month time.Month, day int) *timestamppb.Timestamp {
+		return timestamppb.New(time.Date(2027, month, day, 12, 0, 0, 0, time.UTC))
+	}
+	sent := &feedv1.RequestSummary{SentAt: on(time.August, 14), AnswerDue: "2027-09-13"}
+	answered := func(answer string) *feedv1.RequestSummary {
+		return &feedv1.RequestSummary{Answer: answer, WrittenDown: true, AnsweredAt: on(time.September, 11)}
+	}
+
+	for _, test := range []struct {
+		label   string
+		request *feedv1.RequestSummary
+		now     *timestamppb.Timestamp
+		want    string
+	}{
+		{"unsent", &feedv1.RequestSummary{}, nil, ""},
+		{"waiting", sent, on(time.September, 13), "The answer is due by 13 September 2027."},
+		{"waiting", sent, on(time.September, 14), "The request has waited for 31 days, since 14 August 2027."},
+		{"waiting", sent, on(time.December, 20), "The request has waited for 4 months, since 14 August 2027."},
+		{
+			"waiting", &feedv1.RequestSummary{SentAt: sent.SentAt, HandedOver: true}, sent.SentAt,
+			"The request has waited since 14 August 2027. The group wrote down that it handed the request over.",
+		},
+		{"accepted", answered("yes"), nil, "The group wrote down the answer from the management on 11 September 2027."},
+		{"done", answered("yes"), nil, "The group wrote down the answer from the management. Done on 2 October 2027."},
+		{
+			"done", answered("in_part"), nil,
+			"The answer is yes, in part. The group wrote down the answer from the management. Done on 2 October 2027.",
+		},
+	} {
+		summary := &feedv1.Summary{Kind: "request", Label: test.label, Request: test.request, DoneAt: on(time.October, 2)}
+		if got := Progress("en", summary, test.now.AsTime()); got != test.want {
+			t.Errorf("Progress(%v) = %q, want %q", summary, got, test.want)
+		}
+	}
+}
