@@ -56,7 +56,6 @@ func publicPlans(t *testing.T, side string, size int, votesFor ...int) (operator
 func TestQuotationsHaveOutcomesAndReadableTotals(t *testing.T) {
 	t.Parallel()
 
-	const rejected = "(Rejected; 2 for, 8 against)"
 	operator, stranger := publicPlans(t, "user", 3, 10, 2)
 	eva := operator.Evaluator("Eva")
 
@@ -64,7 +63,7 @@ func TestQuotationsHaveOutcomesAndReadableTotals(t *testing.T) {
 	eva.ExpectPage(departmentPage, nil, http.StatusOK, "Rejected</b>; 2 for, 8 against", "Decided</b></span>", "!10 for",
 		"Decisive in 2 decisions of 2", "<strong>3 of 10</strong> people who came", "<strong>0 of 2 items")
 	eva.ExpectPage("/territory", nil, http.StatusOK, "Rejected</strong>; 2 for, 8 against", "!10 for", "Decisive in 2 of 2", "3 of 10")
-	stranger.ExpectPage(publicPage, nil, http.StatusOK, rejected, "Too few to say", "!Done:", "!of 10", "!Decisive in", "!of 2 items")
+	stranger.ExpectPage(publicPage, nil, http.StatusOK, "Rejected", "!Too few to say", "!Done:", "!of 10", "!Decisive in", "!of 2 items")
 }
 
 func TestOnlyTheEvaluationsOverviewTellsWhoProposed(t *testing.T) {

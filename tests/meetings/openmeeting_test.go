@@ -41,7 +41,7 @@ func TestOpenMeetingLeavesOtherGroupsFiguresAlone(t *testing.T) {
 	e.send(e.devices["Marta"], &commandv1.CloseSession{Workspace: DSM, Session: notedSession})
 
 	visitor := e.server.Browser()
-	for _, page := range []string{"", "/figures"} {
-		visitor.ExpectPage("/public/"+DSM+page+"?lang=en", nil, http.StatusOK, "3 decisions. The latest", "!Resta tra noi")
+	for page, want := range map[string]string{"": "what to keep in mind", "/figures": "Based on 3 decisions"} {
+		visitor.ExpectPage("/public/"+DSM+page+"?lang=en", nil, http.StatusOK, want, "!Resta tra noi")
 	}
 }

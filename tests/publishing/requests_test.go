@@ -103,22 +103,19 @@ func TestPublicChannelsTellRequestsAndTheirAnswers(t *testing.T) {
 	visitor.ExpectPage("/summaries?department=dsm&lang=en", url.Values{"address": {"anna@example.it"}}, http.StatusOK)
 	visitor.ExpectPage(summaryLinkPattern.FindString(texts.Next(t)), url.Values{"do": {"news-confirm"}}, http.StatusOK)
 
-	const firstPart = "Waiting for an answer (2)"
+	const firstPart = "2 requests are waiting for an answer."
 	_, page, _ := strings.Cut(awaitPage("/public/dsm?group=g", firstPart), firstPart)
 	for channel, text := range map[string]string{
 		"the page": page, "the feed": feed, "the summary": texts.Next(t),
 		"the calendar": strings.ReplaceAll(awaitPage("/public/dsm/calendar.ics?group=g", "VEVENT"), `\,`, ","),
 	} {
-		written, waited, decided := "The group wrote down the answer from", "has waited for 8 months", "The group decided."
-		switch channel {
-		case "the page":
-			decided = "Decided"
-		case "the feed": // published entries keep their words
+		written, waited := "The group wrote down the answer from", "has waited for 8 months"
+		if channel == "the feed" { // published entries keep their words
 			written, waited = "The group wrote down the answer on", "has waited since"
 		}
 		ExpectTexts(t, channel, text, "Accepted in part", "drives once a month", written,
 			waited, "Request of one member", "for the town council", "The pavement is too narrow",
-			decided, "!Approved", "!Ada", "for the management")
+			"The group decided.", "!Approved", "!Ada", "for the management")
 
 		upToReason, _, _ := strings.Cut(text, "The pavement is too narrow")
 		refusal := upToReason[max(0, strings.LastIndex(upToReason, "Request or opinion")):]

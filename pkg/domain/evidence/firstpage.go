@@ -48,7 +48,7 @@ type MatterRow struct {
 	AnswersDue AnswersDue
 }
 
-// RowWord sums up a row, for programs and the public page. Its values are part of the API and must not change.
+// RowWord sums up a row, for programs. Its values are part of the API and must not change.
 type RowWord string
 
 // The values of RowWord.
@@ -62,7 +62,7 @@ const (
 	WordQuestioned   RowWord = "questioned"
 	WordTooFew       RowWord = "too_few"
 	WordNothing      RowWord = "nothing"
-	WordWithheld     RowWord = "withheld" // only public pages set it
+	WordWithheld     RowWord = "withheld" // no row gets it any more
 )
 
 // RowPart is the decisions of a row that have the same role, or that are questioned.

@@ -3,7 +3,6 @@ package public
 import (
 	"cmp"
 	"io"
-	"time"
 
 	"tavolo/internal/cautiontext"
 	"tavolo/internal/paths"
@@ -15,17 +14,17 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-var figuresTemplate = doc.NewTemplate(listFiles, "figures.html", "firstpage.html")
+var figuresTemplate = doc.NewTemplate(listFiles, "figures.html", "roles.html")
 
 // figuresPage has the figures of all years about a department's public groups, as members may read them. It has none of
 // the department's answers to cautions, which were written for evaluators.
 type figuresPage struct {
 	Title, ListAddress string
-	// FirstPage is nil without decisions.
-	FirstPage *firstPage
-	Basis     string
-	Path      []string
-	Cautions  []string
+	Roles              roleNotes
+	// Basis is empty if no decision counts.
+	Basis    string
+	Path     []string
+	Cautions []string
 }
 
 func (p figuresPage) Render(w io.Writer, frame doc.Frame) error {
@@ -49,19 +48,18 @@ func loadFigures(r *site.Request) (doc.Page, error) {
 	}
 	result, err := loadResult(r, filter, &apiv1.ListHeadlinesRequest{})
 	if result != nil {
-		page.describe(r.Locale(), result, department, r.Now())
+		page.describe(r.Locale(), result, department)
 	}
 	return page, err
 }
 
-func (p *figuresPage) describe(loc doc.Locale, result *result, department *apiv1.WorkspaceView, now time.Time) {
+func (p *figuresPage) describe(loc doc.Locale, result *result, department *apiv1.WorkspaceView) {
 	writer := headlinetext.Writer{Language: string(loc), Groups: map[string]string{}}
 	for _, group := range department.Initiatives {
 		writer.Groups[group.Id] = publiclist.GroupTitle(department, group.Id)
 	}
 
-	p.FirstPage = newFirstPage(loc, result, now)
-	p.FirstPage.Period = loc.Say("page/public-all-years")
+	p.Roles = newRoleNotes(loc, result)
 	p.Basis, p.Path = writer.DescribeSample(result.Basis), pathLines(loc, writer, result.Path.GetAll())
 	for _, caution := range cautiontext.Shown(result.Headline) {
 		p.Cautions = append(p.Cautions, writer.DescribeWarning(caution))

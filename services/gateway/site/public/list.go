@@ -31,10 +31,10 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-//go:embed list.html firstpage.html figures.html
+//go:embed list.html roles.html figures.html
 var listFiles embed.FS
 
-var listTemplate = doc.NewTemplate(listFiles, "list.html", "firstpage.html")
+var listTemplate = doc.NewTemplate(listFiles, "list.html", "roles.html")
 
 // maxUpcomingMeetings limits the page; the calendar has all meetings.
 const maxUpcomingMeetings = 5
@@ -56,13 +56,15 @@ type listPage struct {
 	Groups, Areas, Labels, States []option
 	// Part and PartTitle are empty unless the list is one part.
 	Part, PartTitle string
-	// Parts is empty on a list that selects single decisions, and after its first page.
+	// Totals, Roles and Parts are empty on the page of all departments, on a list that selects single decisions, and after
+	// its first page.
+	Totals    *totals
+	Roles     roleNotes
 	Parts     []part
 	Decisions []decisionRow
 	Pager     *doc.Pager
 	Meetings  []doc.Row
-	// FirstPage is nil where Parts must be empty, on the page of all departments, and without decisions.
-	FirstPage *firstPage
+	RoleKey   []doc.KeyEntry
 }
 
 type option struct {
@@ -133,13 +135,22 @@ func loadListPage(r *site.Request) (doc.Page, error) {
 	page.Pager = doc.NewPager(r.URL, decisions.Extent)
 	page.Decisions = decisionRows(r.Locale(), filter, departments, decisions.Decisions, r.Now())
 	if filter.Workspace != "" && !publiclist.SelectsDecisions(filter) && pageNumber <= 1 {
-		if page.FirstPage, err = loadFirstPage(r, filter, decisions.Decisions); err != nil {
+		if page.Roles, err = loadRoleNotes(r, filter, decisions.Decisions); err != nil {
 			return nil, err
 		}
 		if page.Parts, err = loadParts(r, filter, departments); err != nil {
 			return nil, err
 		}
+		if page.Totals, err = loadTotals(r, filter, departments, labels, page.Parts); err != nil {
+			return nil, err
+		}
 	}
+
+	rows := slices.Clone(page.Decisions)
+	for _, part := range page.Parts {
+		rows = append(rows, part.Decisions...)
+	}
+	page.RoleKey = roleKey(r.Locale(), rows)
 
 	meetings, err := r.Files.ListedMeetings(r.Request, departments, filter, r.Now())
 	for _, meeting := range meetings {

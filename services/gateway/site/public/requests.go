@@ -7,6 +7,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
 )
 
 // rowsPerPart keeps the full list within reach on a phone.
@@ -17,8 +18,8 @@ type part struct {
 	Code, Title string
 	Total       uint32
 	Decisions   []decisionRow
-	// Address is that of the whole part. It is empty if Decisions has all of it.
-	Address string
+	// All leads to the whole part. It is empty if Decisions has all of it.
+	All doc.Link
 }
 
 // loadParts returns nothing for groups that have asked nothing, because it would only repeat the list.
@@ -44,10 +45,18 @@ func loadParts(r *site.Request, filter *feedv1.PublicFilter, departments []*apiv
 			Decisions: decisionRows(r.Locale(), filter, departments, list.Decisions, r.Now()),
 		}
 		if next.Total > rowsPerPart {
-			next.Address = publiclist.Address(within, "")
+			key := "page/public-all-requests"
+			if code == publiclist.Decided {
+				key = "page/public-all-decisions"
+			}
+			next.All = doc.Link{Text: r.Say(key, "n", next.Total), Href: listAddress(within)}
 		}
 		parts = append(parts, next)
 	}
 
 	return parts, nil
+}
+
+func listAddress(filter *feedv1.PublicFilter) string {
+	return publiclist.Address(filter, "") + "#decisions"
 }

@@ -8,6 +8,7 @@ import (
 	"tavolo/internal/outcometext"
 	"tavolo/internal/publiclist"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/doc"
@@ -21,8 +22,9 @@ type decisionRow struct {
 	Status *doc.Status
 	// Story says whose outcome it is, and what has come of it.
 	Story string
-	// Role is that of service users. It is empty if only one took part, because it would then describe that person.
-	Role doc.Line
+	// Role is that of service users, and RoleKind its mark. They are empty if only one took part, because they would then
+	// describe that person.
+	Role, RoleKind string
 	// HasRoles is false for a member's request.
 	HasRoles bool
 }
@@ -52,7 +54,11 @@ func newDecisionRow(loc doc.Locale, origin string, entry *apiv1.GroupDecision, n
 		row.Chosen = loc.ListedOutcome(summary)
 	}
 	if entry.UsersRole != "" {
-		row.Role = loc.RoleIn(summary.Summary, entry.UsersRole)
+		row.RoleKind = entry.UsersRole
+		if outcometext.LabelOf(summary.Summary) == decision.LabelQuestioned {
+			row.RoleKind = string(evidence.WordQuestioned)
+		}
+		row.Role = loc.MarkWord(row.RoleKind)
 	}
 
 	return row

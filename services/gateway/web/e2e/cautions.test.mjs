@@ -45,9 +45,10 @@ test("An administrator answers a caution, and the report has the answer", async 
 
   await tavolo.call("InitiativeService/SetPublication", { workspace: department, initiative: "piano", public: true });
   await becomes(async () => (await page.goto(`${tavolo.base}/public/${department}`)).status(), 200);
-  assert.match(await page.locator(".matters").innerText(), /Non confermato[\s\S]*lo dice solo chi ha preso/);
+  assert.match(await page.locator("main").innerText(), /un ruolo si basa solo sugli appunti/);
+  assert.doesNotMatch(await page.locator("main").innerText(), /Non confermato/);
   await photograph(page, "first page public");
-  await page.getByRole("link", { name: /^Tutti gli anni/ }).click();
+  await page.getByRole("link", { name: /^Leggi a che cosa fare attenzione/ }).click();
   await page.getByRole("heading", { name: /^Chi decide in/ }).waitFor();
   assert.doesNotMatch(await page.locator("main").innerText(), /Ne parliamo a marzo|non sono passate/);
   await photograph(page, "cautions public");

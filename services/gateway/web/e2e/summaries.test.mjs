@@ -35,7 +35,7 @@ test("a visitor gets the summary of a filtered list, and ends it", async () => {
   await visitor.goto(`${tavolo.base}/public`);
   await visitor.getByLabel("Search for a word").fill("navetta");
   await visitor.getByRole("button", { name: "Search" }).click();
-  await visitor.getByText("For this list: “navetta”.").waitFor();
+  await visitor.getByText("You will follow this list: “navetta”.").waitFor();
   await passesAxe(visitor, "the list");
   await photograph(visitor, "public-filtered");
 
