@@ -198,7 +198,7 @@ func TestOutsidersGetOnlyTheWordingThatStands(t *testing.T) {
 	r.importMinutes(strings.NewReplacer("zzold-corrected", "zznew", "zzold", "nuovo").Replace(r.minutesFile()))
 
 	evaluator := r.operator.Evaluator("Eva")
-	ExpectHidden(t, "public", r.readNowAndThen(&http.Client{}, published), oldWording, "zznew", "Testo ritirato")
+	ExpectHidden(t, "public", r.readNowAndThen(&http.Client{}, published), oldWording, "zznew", "Tolta dal verbale: Un esito")
 	ExpectHidden(t, "association", r.readNowAndThen(r.association(), published), oldWording, "zznew", "[withdrawn]")
 	ExpectHidden(t, "evaluator", r.readNowAndThen(evaluator.Client, published), oldWording, "zznew", "Punto nuovo")
 	ExpectHidden(t, "subscriber", r.deliveries(), oldWording, "zznew")

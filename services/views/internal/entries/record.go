@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -32,6 +33,8 @@ type decisionSnapshot struct {
 	// be as of the entry's commit. Its member list is rewound only if the voting rule names a non-voter.
 	group      *initiative.State
 	department *workspace.State
+	// closedBeforeStrike is set for a struck decision, whose state has no day.
+	closedBeforeStrike time.Time
 
 	roleFacts     *role.Case // the input for computing each group's role; nil until addRoles runs
 	computedRoles []role.Judgement
@@ -116,6 +119,10 @@ func (rr *snapshotReader) read(ctx context.Context, r *decisionSnapshot) (errs e
 
 	initiativeID, sessionID, _ := decision.Split(r.decisionID)
 	r.vote = loadPast(aggregate.Decision, r.decisionID, lastCommit).Decision
+	if r.vote.Phase == decision.Struck {
+		before, err := rr.stateAt(ctx, aggregate.Key{Kind: aggregate.Decision, ID: r.decisionID}, r.seq-1, lastCommit)
+		r.closedBeforeStrike, errs = before.Decision.ClosedAt, errors.Join(errs, err)
+	}
 	r.agendaItem = loadPast(aggregate.Item, r.vote.Item, lastCommit).Item
 	r.meeting = loadPast(aggregate.Session, sessionID, lastCommit).Session
 	r.department = loadPast(aggregate.Workspace, rr.ws.ID, lastCommit).Workspace
