@@ -69,7 +69,7 @@ func (b Builder) countFacts() (facts []doc.Fact) {
 	if tally := b.Decision.Tally; tally.GetFor()+tally.GetAgainst()+tally.GetAbstain() > 0 {
 		totals := b.tallyText(tally)
 		if b.visibleCounts().Tally == nil {
-			totals = b.Say("page/few") // hidden, because there are too few people
+			totals = b.Say("page/few") // also after a correction, which need not be public
 		}
 		facts = append(facts, b.Fact("page/votes", totals))
 	}

@@ -86,7 +86,7 @@ func TestPublicPageShowsTheFiguresOfFeeds(t *testing.T) {
 	} {
 		decision := voted(map[string][4]int{"user": {4, 2}, "professional": {3, 3}})
 		change(decision)
-		doctest.WantNoTexts(t, name, publicText(t, decision), "12", "| 6 |", tally)
+		doctest.WantNoTexts(t, name, publicText(t, decision), "12", "| 6 |", tally, "too few people")
 	}
 }
 
