@@ -162,7 +162,7 @@ func wantedCounts(summary *feedv1.Summary) (overview *apiv1.RequestCounts, sheet
 	overview, request := &apiv1.RequestCounts{Sent: 1}, summary.Request
 	switch {
 	case request.PassedOnAt != nil:
-		overview.PassedOn, sheet = 1, "1 passed on"
+		overview.PassedOn, sheet = 1, "1 request was passed on"
 	case request.Answer == "yes":
 		overview.Yes = 1
 	case request.Answer == "in_part":
@@ -172,19 +172,22 @@ func wantedCounts(summary *feedv1.Summary) (overview *apiv1.RequestCounts, sheet
 	case summary.Label == "called_off" && request.SentAt == nil:
 		return &apiv1.RequestCounts{CalledOff: 1}, "No request was sent"
 	case summary.Label == "called_off":
-		return &apiv1.RequestCounts{CalledOff: 1}, "1 that we called off"
+		return &apiv1.RequestCounts{CalledOff: 1}, "We called off 1 request."
 	case summary.Label == "unsent":
-		return &apiv1.RequestCounts{Unsent: 1}, "We have not sent these yet"
+		return &apiv1.RequestCounts{Unsent: 1}, "We have not sent these requests yet"
 	case request.SentAt == nil:
-		return &apiv1.RequestCounts{Unsent: 1}, "1 without an answer"
+		return &apiv1.RequestCounts{Unsent: 1}, "1 request is without an answer."
 	case summary.Label == "waiting":
-		overview.Waiting, sheet = 1, "1 without an answer"
+		overview.Waiting, sheet = 1, "1 request is without an answer."
 	default:
-		overview.Unanswered, sheet = 1, "1 without an answer"
+		overview.Unanswered, sheet = 1, "1 request is without an answer."
 	}
 
 	if request.Answer != "" {
-		sheet = "1 " + strings.ReplaceAll(request.Answer, "_", " ") + "."
+		sheet = map[string]string{
+			"yes": "1 request was accepted.", "in_part": "1 request was accepted in part.", "no": "1 request was refused.",
+			"answered": "1 question was answered.",
+		}[request.Answer]
 	}
 	if summary.Label == "done" {
 		overview.Done = overview.Yes + overview.InPart

@@ -336,9 +336,9 @@ func (r *yearReading) yearPage() {
 	r.checkSecrets(r.visitor, address, board)
 
 	rows := passages{}.addElements(page, "tr", "li")
-	listsDecisions := !strings.Contains(page, "We took ")
+	listsDecisions := !strings.Contains(page, " of our own ")
 	listed := matching(r.public(), func(o *modelOutcome) bool {
-		return o.isRequest() || listsDecisions && o.stands() && o.kind == groupDecision
+		return o.isRequest() || o.stands() && (o.kind == outsideDecision || listsDecisions && o.kind == groupDecision)
 	})
 	r.each(rows, listed, func(o *modelOutcome, row string) {
 		var phrases []string
@@ -349,7 +349,7 @@ func (r *yearReading) yearPage() {
 			if answer.mayLeave() {
 				phrases = append(phrases, answer.reason)
 			}
-			if saysSo := strings.Contains(row, "wrote down the answer"); saysSo == answer.own {
+			if saysSo := strings.Contains(row, "wrote down this answer"); saysSo == answer.own {
 				r.errorf("%s: got %q, want it to say who gave the answer", o.mark, row)
 			}
 		}
@@ -368,7 +368,8 @@ func (r *yearReading) yearPage() {
 	})
 
 	unanswered := matching(listed, func(o *modelOutcome) bool { return o.progress() == "waiting" || o.progress() == "unanswered" })
-	if want := fmt.Sprint(len(unanswered), " without an answer"); len(unanswered) > 0 && !strings.Contains(page, " "+want) {
+	want := regexp.MustCompile(fmt.Sprint(`\b`, len(unanswered), " requests? (is|are) without an answer"))
+	if len(unanswered) > 0 && !want.MatchString(page) {
 		r.errorf("got %q, want %q", textOf(parsePage(board)), want)
 	}
 }

@@ -23,19 +23,18 @@ import (
 
 // This file builds "We asked. Here are the answers.", a group's year for the notice board (docs/rules/requests.md).
 
-// The room on one A4 page, as pages.css prints it: the lines of outcomes, and the characters in a line of each column.
+// The room on one A4 page, as pages.css prints it: the lines of counts and outcomes, and the characters in a line of each column.
 const (
-	linesPerSheet                                       = 30
-	askedWidth, answerWidth, waitingWidth, decidedWidth = 37, 36, 62, 72
+	linesPerSheet, headingLines                                    = 32, 2
+	leadWidth, askedWidth, answerWidth, waitingWidth, decidedWidth = 95, 37, 36, 62, 72
 )
 
 type answersPage struct {
 	Group, Year, Summary, NextMeeting, Updated string
 	Answered, Waiting, Unsent, Decided         []answersRow
+	DecidedByOthers                            []answersRow
 	// Meetings and Outcomes count the year, and may be empty.
 	Meetings, Outcomes string
-	// DecidedCount stands in for Decided in a long year.
-	DecidedCount string
 	// HasHandedOver is set if a request has the mark of the footnote.
 	HasHandedOver bool
 	Years         []link
@@ -49,7 +48,7 @@ type answersRow struct {
 	Result, ResultNote               string
 }
 
-// answerStyles has the icon of each code of answerCode, in the order of the page's first sentence.
+// answerStyles has the icon of each code of answerCode, in the order in which the page counts them.
 var answerStyles = []struct{ code, icon, countKey string }{
 	{"yes", "check", "page/board-n-yes"}, {"in_part", "half", "page/board-n-in-part"},
 	{"no", "cross", "page/board-n-no"}, {"answered", "check", "page/board-n-answered"},
@@ -124,7 +123,9 @@ func (s pageState) newAnswersPage(year uint32, outcomes []*apiv1.ListedOutcome) 
 		row, label, request := s.answersRow(summary), outcometext.LabelOf(summary), summary.Request
 		countedBefore := counted
 		switch kind := decision.Kind(summary.Kind); {
-		case kind == decision.KindOutside, label == decision.LabelQuestioned, label == decision.LabelReplaced:
+		case label == decision.LabelQuestioned, label == decision.LabelReplaced:
+		case kind == decision.KindOutside:
+			page.DecidedByOthers = append(page.DecidedByOthers, s.othersRow(summary))
 		case kind == decision.KindDecision:
 			page.Decided = append(page.Decided, row)
 			if label == decision.LabelDone {
@@ -155,10 +156,11 @@ func (s pageState) newAnswersPage(year uint32, outcomes []*apiv1.ListedOutcome) 
 
 	page.HasHandedOver = slices.ContainsFunc(slices.Concat(page.Answered, page.Waiting),
 		func(row answersRow) bool { return row.IsHandedOver })
-	page.Outcomes = outcomesLine(s.Locale, len(page.Decided), asked)
+	page.Outcomes = outcomesLine(s.Locale, len(page.Decided), asked, counted-asked)
 	page.Summary = s.answersSummary(counted, answerCounts)
 	if len(page.Decided) > 1 && page.printedLines() > linesPerSheet {
-		page.DecidedCount, page.Decided = s.Say("page/board-decided-n", "n", len(page.Decided), "done", done), nil
+		own := s.Say("page/board-decided-n", "n", done, "all", len(page.Decided))
+		page.Outcomes, page.Decided = strings.TrimSpace(own+" "+outcomesLine(s.Locale, 0, asked, counted-asked)), nil
 	}
 	return page
 }
@@ -194,7 +196,13 @@ func (p answersPage) printedLines() (total int) {
 	for _, row := range p.Decided {
 		total += lines(decidedWidth, row.Wording)
 	}
-	return total
+	if len(p.DecidedByOthers) > 0 {
+		total += headingLines
+	}
+	for _, row := range p.DecidedByOthers {
+		total += lines(leadWidth, row.Wording, row.Origin, row.Result)
+	}
+	return total + lines(leadWidth, p.Meetings, p.Outcomes) + lines(leadWidth, p.Summary)
 }
 
 func (s pageState) answersSummary(total int, answerCounts map[string]int) string {
@@ -202,13 +210,35 @@ func (s pageState) answersSummary(total int, answerCounts map[string]int) string
 		return s.Say("page/board-none")
 	}
 
-	var parts []string
+	var sentences []string
 	for _, style := range answerStyles {
 		if count := answerCounts[style.code]; count > 0 {
-			parts = append(parts, s.Say(style.countKey, "n", count))
+			sentences = append(sentences, s.Say(style.countKey, "n", count))
 		}
 	}
-	return s.Say("page/board-summary", "n", total, "answers", s.List(parts))
+	return strings.Join(sentences, " ")
+}
+
+// othersRow is shorter than the outcome's own words, so that it fits one printed line.
+func (s pageState) othersRow(summary *feedv1.Summary) answersRow {
+	row := s.answersRow(summary)
+	if outcometext.LabelOf(summary) == decision.LabelDecidedByOthers { // the heading says it
+		row.Result = ""
+	}
+
+	switch outside := summary.Outside; {
+	case outside.GetHeard() && outside.ByManagement:
+		row.Origin = s.Say("page/board-management-heard")
+	case outside.GetHeard():
+		row.Origin = s.Say("page/board-heard")
+	case summary.Way != decision.WayElsewhere:
+		row.Origin = s.OutcomeWords(summary, outcometext.Names{}).Whose
+	case outside.GetByManagement():
+		row.Origin = s.Say("page/board-management-told")
+	default:
+		row.Origin = s.Say("page/board-told")
+	}
+	return row
 }
 
 func (s pageState) answersRow(summary *feedv1.Summary) answersRow {
@@ -261,7 +291,7 @@ func (s pageState) answersRow(summary *feedv1.Summary) answersRow {
 	case decision.LabelRefused:
 		row.Result = outcometext.Label(string(s.Locale), decision.LabelNotDone)
 	case decision.LabelCalledOff:
-		if decision.Kind(summary.Kind) != decision.KindDecision && request.GetAnswer() == "" { // the answer's column says it
+		if request != nil && decision.Kind(summary.Kind) != decision.KindDecision && request.Answer == "" { // the answer's column says it
 			row.Result = ""
 		}
 	case decision.LabelAnswered, decision.LabelUnanswered:

@@ -35,19 +35,34 @@ func TestAnswersPage_TellsAnswersFromWaitsAndOwnDecisions(t *testing.T) {
 		listed("A fountain", "request", "unsent", &feedv1.RequestSummary{}),
 		listed("A pond", "request", "called_off", &feedv1.RequestSummary{}),
 		listed("The lake", "decision", "decided", nil),
-		listed("The bus ends", "outside", "decided_by_others", nil),
 	})
 
-	doctest.Want(t, "outcomes", page.Outcomes, "We decided 1 thing ourselves and asked for 4.")
-	doctest.Want(t, "summary", page.Summary, "Of 4 requests: 1 yes, 1 in part and 2 without an answer.")
+	doctest.Want(t, "outcomes", page.Outcomes, "We took 1 decision ourselves. We made 4 requests.")
+	doctest.Want(t, "summary", page.Summary,
+		"1 request was accepted. 1 request was accepted in part. 2 requests are without an answer.")
 	doctest.Want(t, "answered, waiting, unsent and decided",
 		[]int{len(page.Answered), len(page.Waiting), len(page.Unsent), len(page.Decided)}, []int{4, 1, 1, 1})
 	doctest.Want(t, "result of a decision without a day", page.Decided[0].Result, "")
 
 	html := doctest.HTML(t, "en", page)
-	doctest.WantTexts(t, "page", html, "one member asked the management", "One &lt;driver&gt;", "The group wrote down the answer that it got",
-		"for the town", "since 4 Mar 2027: <b>9 months", "Never answered", "Not recorded as done", "Not recorded as sent")
-	doctest.WantNoTexts(t, "page", html, "The bus ends")
+	doctest.WantTexts(t, "page", html, "one member asked the management", "One &lt;driver&gt;", "The group wrote down this answer",
+		"for the town", "since 4 Mar 2027: <b>9 months", "Never answered", "Not recorded as done", "not recorded as sent")
+	doctest.WantNoTexts(t, "page", html, "Others decided")
+}
+
+func TestAnswersPage_ListsWhatOthersDecided(t *testing.T) {
+	t.Parallel()
+
+	told := listed("The bus ends", "outside", "decided_by_others", nil)
+	told.Summary.Way, told.Summary.Outside = "elsewhere", &feedv1.OutsideSummary{ByManagement: true}
+	page := inDecember.newAnswersPage(2027, []*apiv1.ListedOutcome{
+		told, listed("New hours", "outside", "done", nil), listed("A fence", "outside", "replaced", nil),
+	})
+
+	html := doctest.HTML(t, "en", page)
+	doctest.WantTexts(t, "page", html, "Others decided", "The bus ends", "The management only told us.",
+		"New hours", "<b>Done</b>")
+	doctest.WantNoTexts(t, "page", html, "A fence", "We decided", "We took", "Decided by others")
 }
 
 func TestAnswersPage_SaysThatAResultIsUnknown(t *testing.T) {
@@ -66,7 +81,7 @@ func TestAnswersPage_LongYearCountsItsOwnDecisions(t *testing.T) {
 	))
 
 	doctest.Want(t, "rows of requests and of decisions", []int{len(page.Answered), len(page.Decided)}, []int{16, 0})
-	doctest.Want(t, "count", page.DecidedCount, "We took 2 decisions. Recorded as done: 1.")
+	doctest.Want(t, "count", page.Outcomes, "1 of our own 2 decisions is recorded as done. We made 16 requests.")
 }
 
 func TestAnswersPage_TellsPassingOnAndADoubt(t *testing.T) {

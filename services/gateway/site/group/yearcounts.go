@@ -1,12 +1,14 @@
 package group
 
 import (
+	"strings"
+
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site/doc"
 )
 
-// This file words the two lines with which the year's sheet begins.
+// This file words the counts with which the year's sheet begins.
 
 func (req groupRequest) loadMeetingsLine(year uint32) (string, error) {
 	held, err := req.countHeldMeetings(year)
@@ -63,15 +65,17 @@ func meetingsLine(loc doc.Locale, held uint32, attendance *apiv1.MeetingAttendan
 	return loc.Say("page/board-met-with", "met", met, "count", loc.Say("page/board-range", "fewest", fewest, "most", most))
 }
 
-// outcomesLine counts what the group decided itself, and the requests that left it.
-func outcomesLine(loc doc.Locale, decided, asked int) string {
-	switch own := loc.Say("page/board-we-decided", "n", decided); {
-	case decided > 0 && asked > 0:
-		return own + " " + loc.Say("page/board-and-asked", "n", asked)
-	case decided > 0:
-		return own + "."
-	case asked > 0:
-		return loc.Say("page/board-we-asked", "n", asked)
+// outcomesLine counts what the group decided itself, and the requests that left it in this year and in earlier ones.
+func outcomesLine(loc doc.Locale, decided, asked, askedEarlier int) string {
+	var sentences []string
+	add := func(key string, n int) {
+		if n > 0 {
+			sentences = append(sentences, loc.Say(key, "n", n))
+		}
 	}
-	return ""
+
+	add("page/board-we-decided", decided)
+	add("page/board-we-asked", asked)
+	add("page/board-asked-earlier", askedEarlier)
+	return strings.Join(sentences, " ")
 }

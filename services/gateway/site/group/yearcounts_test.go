@@ -21,6 +21,7 @@ func TestYearDoesNotCountEarlierRequestsAsAsked(t *testing.T) {
 	t.Parallel()
 
 	waiting := []*apiv1.ListedOutcome{listed("A bench", "request", "waiting", &feedv1.RequestSummary{SentAt: inMarch})}
-	doctest.Want(t, "in its year", inDecember.newAnswersPage(2027, waiting).Outcomes, "We asked for 1 thing.")
-	doctest.Want(t, "in the next", inDecember.newAnswersPage(2028, waiting).Outcomes, "")
+	doctest.Want(t, "in its year", inDecember.newAnswersPage(2027, waiting).Outcomes, "We made 1 request.")
+	doctest.Want(t, "in the next", inDecember.newAnswersPage(2028, waiting).Outcomes,
+		"The sheet also has 1 request from an earlier year.")
 }
