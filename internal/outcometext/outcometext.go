@@ -65,6 +65,11 @@ func AsPublished(lang string, summary *feedv1.Summary, names Names) Words {
 	return wordsOf(lang, summary, names, outcome.courseAsPublished)
 }
 
+// InMinutes is Of for minutes, whose sentences a group approves. They have every day that the meeting knew.
+func InMinutes(lang string, summary *feedv1.Summary, names Names) Words {
+	return wordsOf(lang, summary, names, outcome.courseInMinutes)
+}
+
 func wordsOf(lang string, summary *feedv1.Summary, names Names, course func(outcome) string) Words {
 	label := LabelOf(summary)
 	if label == "" {
@@ -276,6 +281,13 @@ func (o outcome) course() string {
 
 	// A summary does not say whether the answer to an opinion is late, so both days can matter.
 	return join(o.sending(), o.answerDue())
+}
+
+func (o outcome) courseInMinutes() string {
+	if request := o.Request; request.GetAnswerWrittenAt() == nil && request.GetAnswer() != "" && request.WrittenDown {
+		return o.say("page/outcome-answer-in-minutes", "to", o.answerer(), "name", o.writer(), "day", o.day(request.AnsweredAt))
+	}
+	return o.courseAsPublished()
 }
 
 func (o outcome) courseAsPublished() string {

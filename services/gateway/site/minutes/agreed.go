@@ -20,7 +20,7 @@ func (b builder) saysOnlyAgreed() bool { return !b.input.Session.GetMinutesFrame
 
 func (b builder) wordsAsApproved(summary *feedv1.Summary, names outcometext.Names) outcometext.Words {
 	if b.saysOnlyAgreed() {
-		return b.OutcomeWords(summary, names)
+		return outcometext.InMinutes(string(b.Locale), summary, names)
 	}
 	return outcometext.AsPublished(string(b.Locale), summary, names)
 }
