@@ -62,9 +62,6 @@ type Quote struct {
 	Outcome string
 }
 
-// WithOutcome returns the wording, followed by its outcome.
-func (q Quote) WithOutcome() string { return q.Text + " (" + q.Outcome + ")" }
-
 // Quote words a decision.
 func (w Writer) Quote(quote *apiv1.Quote) Quote {
 	worded := Quote{Text: w.quoted(quote.GetWording()), Outcome: w.outcome(quote)}

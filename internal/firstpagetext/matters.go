@@ -1,6 +1,8 @@
 package firstpagetext
 
 import (
+	"cmp"
+
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -19,3 +21,20 @@ func (w Writer) onMatters(matters []eventv1.Matter) string {
 	}
 	return w.list(parts)
 }
+
+var titleKeys = map[eventv1.Matter]string{
+	eventv1.Matter_MATTER_PLANS: "page/matter-plans", eventv1.Matter_MATTER_SERVICE: "page/matter-service",
+	eventv1.Matter_MATTER_GROUP: "page/matter-group",
+}
+
+var wordKeys = map[string]string{
+	"decisive": "role/decisive", "consultative": "role/consultative", "other": "role/other", "none": "page/first-word-none",
+	"not_confirmed": "page/first-word-not-confirmed", "questioned": "page/first-word-questioned",
+	"too_few": "page/first-word-too-few", "nothing": "page/first-word-nothing", "withheld": "page/figure-withheld",
+}
+
+// Title returns the name of a matter.
+func (w Writer) Title(matter eventv1.Matter) string { return w.say(titleKeys[matter]) }
+
+// Word names a code of MatterRow.word. An unknown code reads like too_few.
+func (w Writer) Word(code string) string { return w.say(cmp.Or(wordKeys[code], wordKeys["too_few"])) }

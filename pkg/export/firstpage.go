@@ -40,7 +40,7 @@ func rowWordValues() (values []Value) {
 		evidence.WordNotConfirmed, evidence.WordQuestioned, evidence.WordTooFew, evidence.WordNothing,
 	} {
 		values = append(values, Value{string(code), inBothLanguages(func(lang string) string {
-			word, _ := firstpagetext.Writer{Language: lang}.Word(string(code))
+			word := firstpagetext.Writer{Language: lang}.Word(string(code))
 			return word
 		})})
 	}

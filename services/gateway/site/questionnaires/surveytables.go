@@ -287,7 +287,7 @@ func compareRoles(loc doc.Locale, view *apiv1.QuestionnaireView, recordedRoles m
 	codes := slices.Clone(doc.RoleOrder)
 	for _, apart := range []evidence.RowWord{evidence.WordNotConfirmed, evidence.WordQuestioned} {
 		if code := string(apart); slices.Contains(slices.Collect(maps.Values(recordedRoles)), code) {
-			word, _ := firstpagetext.Writer{Language: string(loc)}.Word(code)
+			word := firstpagetext.Writer{Language: string(loc)}.Word(code)
 			codes, table.Columns = append(codes, code), append(table.Columns, loc.Say("page/ask-record-says", "role", word))
 		}
 	}

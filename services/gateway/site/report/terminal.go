@@ -23,7 +23,7 @@ func FactsInText(loc doc.Locale, list *apiv1.ListHeadlinesResponse, headline *ap
 func RolesInText(loc doc.Locale, list *apiv1.ListHeadlinesResponse, headline *apiv1.Headline) (rows [][]string, closing string) {
 	figures := overview.Figures{Words: overview.NewWriter(loc, list, ""), Headline: headline}
 	for _, row := range headline.GetFirstPage().GetRows() {
-		word, _ := figures.Words.Word(row.Word)
+		word := figures.Words.Word(row.Word)
 		cells := []string{figures.Words.Title(row.Matter), word, "", ""}
 		if row.Decisions > 0 {
 			cells[2], cells[3] = loc.Say("page/basis-decisions", "n", row.Decisions), overview.RoleCounts(loc, row)
