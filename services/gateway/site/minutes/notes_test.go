@@ -140,7 +140,7 @@ func TestMinutes_OfEarlierVersionsKeepTheirWords(t *testing.T) {
 		}
 		input.Session.Items[0].Decisions[0].Request = &apiv1.ConfirmationView{}
 		text = doctest.Markdown(t, buildMinutes("it", input))
-		doctest.Want(t, "minutes or annex have today's sentence", strings.Contains(text, "che cosa ha risposto"), !tellsSending)
+		doctest.Want(t, "minutes or annex have today's sentence", strings.Contains(text, "ne ha preso nota"), !tellsSending)
 		doctest.Want(t, "the answer has its former sentence", strings.Contains(text, "ha scritto la risposta"), tellsSending)
 	}
 }
