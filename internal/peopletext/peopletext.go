@@ -101,28 +101,36 @@ func (w Writer) Reason(mark *apiv1.RoleMark, summary *feedv1.Summary) string {
 	return reason
 }
 
-// RoleReason explains a role to a member: her own if IsOwn is set, and otherwise that of a side. It is "" for the
-// reasons that have no sentence but the one of the API.
-func (w Writer) RoleReason(reason string, summary *feedv1.Summary) string {
-	prefix := "page/part-side-"
-	if w.IsOwn {
-		prefix = "page/part-you-"
-	}
+// SideReason explains the role of a side, and claims no more than the record.
+func (w Writer) SideReason(reason string, summary *feedv1.Summary) string {
+	return w.roleReason("page/part-side-", reason, summary)
+}
 
+// PersonReason is SideReason for a person.
+func (w Writer) PersonReason(reason string, summary *feedv1.Summary) string {
+	if w.IsOwn {
+		return w.roleReason("page/part-you-", reason, summary)
+	}
+	return w.roleReason("page/part-they-", reason, summary)
+}
+
+// roleReason falls back on the sentence of the API.
+func (w Writer) roleReason(prefix, reason string, summary *feedv1.Summary) string {
 	// A mark's sentences for these two reasons say that the person was there, which a role alone does not tell.
+	codes := []string{reasonCode(&apiv1.RoleMark{Reason: reason}, summary), reason}
 	switch role.Reason(reason) {
 	case role.Absent:
-		return w.say(prefix + "vote_unused")
+		codes = []string{"vote_unused"}
 	case role.NotInvited:
-		return ""
+		codes = nil
 	}
 
-	for _, code := range []string{reasonCode(&apiv1.RoleMark{Reason: reason}, summary), reason} {
+	for _, code := range codes {
 		if catalogue.Pages.Has(prefix + code) {
 			return w.say(prefix + code)
 		}
 	}
-	return ""
+	return w.say("reason/" + reason)
 }
 
 // reasonCode tells apart what the rules give one reason.

@@ -107,10 +107,10 @@ func TestOnlyEvaluatorsLearnThatOneSideSufficed(t *testing.T) {
 	const decisionPage = "/w/" + DSM + "/d/" + Orari + ":s1:d0"
 	operator, member := publicPlans(t, "user", 4, 4)
 	for _, address := range []string{departmentPage, decisionPage, decisionPage + "/why"} {
-		operator.Evaluator("Eva").ExpectPage(address, nil, http.StatusOK, sides, sufficed)
+		operator.Evaluator("Eva").ExpectPage(address, nil, http.StatusOK, sides, sufficed, "!could change the result")
 	}
 	member.ExpectPage(decisionPage, nil, http.StatusOK, "!"+sides, "!"+sufficed)
-	operator.ExpectPage(departmentPage+"/decisions.csv?lang=en", nil, http.StatusOK, "Plan 0", "!"+sides)
+	operator.ExpectPage(departmentPage+"/decisions.csv?lang=en", nil, http.StatusOK, "Plan 0", "!"+sides, "!could change the result")
 
 	member.Enter(MustCallAs[apiv1.InvitationMade](operator, &apiv1.InviteRequest{
 		Workspace: DSM, Initiative: Orari, Grant: apiv1.Grant_GRANT_TAKE_PART,

@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/peopletext"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -376,7 +377,7 @@ func (decision SampledDecision) judgementLine(loc doc.Locale, rater int) doc.Lin
 	if rater != tavoloRater {
 		return line.Add(". ", doc.UserText(decision.Judgements[rater].Reason)...)
 	}
-	return line.Add(". " + loc.Say("reason/"+decision.Computed.GetReason()))
+	return line.Add(". " + peopletext.Writer{Language: string(loc)}.SideReason(decision.Computed.GetReason(), nil))
 }
 
 // sampleTable has one row per decision and rater; the raters are Tavolo and the evaluators. It contains the evaluators'

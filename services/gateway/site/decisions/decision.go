@@ -124,7 +124,7 @@ func newBuilder(loc doc.Locale, input Input) Builder {
 	people := doc.NewGroupPeople(loc, doc.MembersAndGuests(input.Initiative))
 	people.Anonymous = input.Public
 
-	builder := Builder{People: people, Decision: input.Decision, Roles: input.Roles}
+	builder := Builder{People: people, Decision: input.Decision, Roles: input.Roles, isPage: true}
 	builder.reader, builder.ownAbsence = input.Me, input.OwnAbsence
 	builder.facilitates, builder.mayWrite = input.Facilitates, input.MayTakePart && !input.GroupHasEnded
 	if input.Public {
@@ -415,6 +415,8 @@ type Builder struct {
 	// reader and ownAbsence are empty in the minutes, which read the same for everyone.
 	reader, ownAbsence    string
 	facilitates, mayWrite bool
+	// isPage is false in the minutes.
+	isPage bool
 }
 
 // Proposal returns the section with the proposal, and what changed in it since the last round.

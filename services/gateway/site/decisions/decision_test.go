@@ -260,15 +260,14 @@ func TestRoles_QuestionedAgreementIsNotCalledDecisive(t *testing.T) {
 	}
 }
 
-func TestRoleReason_AddressesAMemberWithoutVotingPower(t *testing.T) {
+func TestRoleReason_ClaimsNoMoreThanTheRecord(t *testing.T) {
 	t.Parallel()
 
-	const released = "The vote could change the result, and nobody outside changed the outcome. " +
-		"This vote could change the result fewer than 5 times in 100."
 	for _, c := range []struct{ name, reader, participant, want string }{
 		{"her own role", "ada", "ada", "You voted, and the group had the last word."},
 		{"a side", "ada", "", "This side voted, and the group had the last word."},
-		{"a reader outside the group", "", "", released},
+		{"a reader outside the group", "", "", "This side voted, and the group had the last word."},
+		{"another person's role", "", "ada", "Voted, and the group had the last word."},
 	} {
 		input := recordedDecision(t)
 		input.Me = c.reader

@@ -1,7 +1,6 @@
 package decisions
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -102,32 +101,35 @@ func (b Builder) roleReason(judgement *apiv1.Judgement) string {
 		return b.Say("page/part-they-asked_again")
 	}
 
-	text := cmp.Or(b.reasonForMember(judgement), b.Say("reason/"+judgement.Reason))
+	text := b.reasonSentence(judgement)
 	if judgement.Reason == "no_decision" && b.Decision.GetUndecided() != "" {
 		text += " " + b.OutcomeReason() + "."
 	}
 	return text
 }
 
-// isReadByMember is false in the minutes and on public pages, which read the same for everyone.
-func (b Builder) isReadByMember() bool { return b.reader != "" && !b.Anonymous }
-
-// reasonForMember is "" where the sentence of the API has to serve.
-func (b Builder) reasonForMember(judgement *apiv1.Judgement) string {
-	isOwn := judgement.Participant == b.reader
-	if !b.isReadByMember() || !isOwn && judgement.Participant != "" {
-		return ""
+// reasonSentence keeps the sentence of the API in the minutes, because groups have approved it.
+func (b Builder) reasonSentence(judgement *apiv1.Judgement) string {
+	if !b.isPage {
+		return b.Say("reason/" + judgement.Reason)
 	}
-	return peopletext.Writer{Language: string(b.Locale), IsOwn: isOwn}.RoleReason(judgement.Reason, b.Decision.Summary)
+
+	words := peopletext.Writer{Language: string(b.Locale)}
+	if judgement.Participant == "" {
+		return words.SideReason(judgement.Reason, b.Decision.Summary)
+	}
+	words.IsOwn = judgement.Participant == b.reader
+	return words.PersonReason(judgement.Reason, b.Decision.Summary)
 }
 
 // showsPower is false for a member, who reads what she did and who had the last word. A facilitator chooses the rules,
 // and so needs the voting power.
-func (b Builder) showsPower() bool { return !b.isReadByMember() || b.facilitates }
+func (b Builder) showsPower() bool { return b.reader == "" || b.Anonymous || b.facilitates }
 
-var powerFlags = []string{
-	role.Weak, role.CanStop, role.PowerEstimated, role.PowerLater, role.PivotalUniform, "power_by_participation", "zero_power",
-}
+// chanceFlags are about voting power, which assumes random ballots. Pages have them only beside that assumption.
+var chanceFlags = []string{role.Weak, role.PowerEstimated, role.PowerLater}
+
+var powerFlags = []string{role.CanStop, role.PivotalUniform, "power_by_participation", "zero_power"}
 
 // RoleReason explains a role, and adds a sentence for each noteworthy circumstance. If later events changed the
 // role, it also gives the role at the time of the vote.
@@ -138,7 +140,7 @@ func (b Builder) RoleReason(judgement *apiv1.Judgement) string {
 	}
 
 	for _, circumstance := range role.Observations(judgement.Flags, judgement.CanStop) {
-		if !b.showsPower() && slices.Contains(powerFlags, circumstance) {
+		if b.isPage && slices.Contains(chanceFlags, circumstance) || !b.showsPower() && slices.Contains(powerFlags, circumstance) {
 			continue
 		}
 		// Citations keep this flag on what is no longer to be done, and so cannot be late.

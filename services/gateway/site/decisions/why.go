@@ -165,9 +165,34 @@ func (b Builder) roleExplanation(response *apiv1.WhyResponse) []doc.Block {
 	}
 
 	if len(response.Proof) == 0 {
-		return append(blocks, b.Paragraph("page/why-no-proof"))
+		blocks = append(blocks, b.Paragraph("page/why-no-proof"))
+	} else {
+		blocks = append(blocks, b.Paragraph("why/proof"), doc.Bullets(b.evidenceLines(response.Proof)))
 	}
-	return append(blocks, b.Paragraph("why/proof"), doc.Bullets(b.evidenceLines(response.Proof)))
+	return append(blocks, b.votingPower(assignedRole)...)
+}
+
+// votingPower is folded away with its assumption, because a side that always loses can have a high one. It is omitted
+// for someone who can block the proposal, because a small number would mislead.
+func (b Builder) votingPower(judgement *apiv1.Judgement) []doc.Block {
+	var figures []doc.Line
+	if power, isDefined := new(big.Rat).SetString(judgement.Power); isDefined && power.Sign() > 0 {
+		figures = append(figures, b.Plain("page/why-power", "hundred", b.Decimal(roundedPercent(power))))
+	} else if isDefined {
+		figures = append(figures, b.Plain("page/why-power-zero"))
+	}
+	for _, flag := range []string{role.PowerEstimated, role.PowerLater} {
+		if slices.Contains(judgement.Flags, flag) {
+			figures = append(figures, b.Plain("flag/"+flag))
+		}
+	}
+	if len(figures) == 0 || judgement.CanStop || !b.showsPower() {
+		return nil
+	}
+
+	return []doc.Block{{Fold: &doc.Collapsible{
+		Title: b.Say("page/why-power-title"), Blocks: []doc.Block{b.Paragraph("page/why-power-assumes"), doc.Bullets(figures)},
+	}}}
 }
 
 func (b Builder) votesNeededText(calc *apiv1.Calculation, groupName string) string {
@@ -199,12 +224,6 @@ func (b Builder) influenceFigures(response *apiv1.WhyResponse) (lines []doc.Line
 		if applies {
 			lines = append(lines, b.Plain(key, pairs...))
 		}
-	}
-
-	// Omit the voting power of someone who can block the proposal, because a small number would mislead.
-	if power, isDefined := new(big.Rat).SetString(judgement.Power); isDefined && !judgement.CanStop && b.showsPower() {
-		addIf(power.Sign() == 0, "page/why-power-zero")
-		addIf(power.Sign() > 0, "page/why-power", "hundred", b.Decimal(roundedPercent(power)))
 	}
 
 	addIf(judgement.Pivotal == "true", "page/why-pivotal")

@@ -5,6 +5,7 @@ import (
 
 	"tavolo/internal/firstpagetext"
 	"tavolo/internal/outcometext"
+	"tavolo/internal/peopletext"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -34,7 +35,7 @@ func (r report) decisionRow(evaluated *apiv1.EvaluatedDecision) decisionRow {
 	row := decisionRow{
 		Day: r.ShortDate(d.ClosedAt), Wording: r.quote(d.Summary.GetWording()), Href: r.rowAddress(d),
 		Status: r.StatusOf(d), Matter: tabs.ShortMatter(r.Locale, d.Matter), Mark: tabs.Mark{Word: r.Say("page/not-counted")},
-		Reason: r.Say("reason/" + d.Roles[0].Reason), Result: r.Result(d),
+		Reason: peopletext.Writer{Language: string(r.Locale)}.SideReason(d.Roles[0].Reason, d.Summary), Result: r.Result(d),
 	}
 	if accepted, deed := r.words().Deed(outcometext.LabelOf(d.Summary), d.Summary.GetRequest().GetAnswer()); accepted != "" {
 		row.Status.Text = accepted + ", " + deed
