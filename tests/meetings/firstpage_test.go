@@ -149,6 +149,10 @@ func TestVisitsNoStandsOnEveryTabAndOnWhatItCovers(t *testing.T) {
 		eva.ExpectPage(address, nil, http.StatusOK, denial)
 	}
 	eva.ExpectPage(departmentPage+"/people/"+Orari+"/1", nil, http.StatusOK, denial, "is wrong. The record says: Voted")
+	row := csvRecords(t, eva.ExpectPage(departmentPage+"/decisions.csv?lang=en", nil, http.StatusOK))[0]
+	if got := row["Service users told a visitor that such decisions are recorded wrongly"]; got != "yes" {
+		t.Errorf("the CSV has the row %v, want it marked as denied", row)
+	}
 }
 
 func TestEvaluatorsPageHasOnlyThePublicReason(t *testing.T) {

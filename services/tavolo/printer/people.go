@@ -43,9 +43,12 @@ func People(
 func printPeople(w io.Writer, department *apiv1.PeopleTable, overview *apiv1.ListHeadlinesResponse) error {
 	words, out := peopletext.Writer{Language: terminal.Language()}, terminal.NewTable(w)
 	printRow(out, department.Workspace)
-	locale := doc.Locale(terminal.Language())
+	locale, titles := doc.Locale(terminal.Language()), map[string]string{}
+	for _, group := range department.Groups {
+		titles[group.Table.Initiative] = group.Table.Title
+	}
 	for _, headline := range overview.GetHeadlines() {
-		for _, fact := range report.FactsInText(locale, overview, headline) {
+		for _, fact := range report.FactsInText(locale, overview, headline, titles) {
 			printRow(out, fact)
 		}
 	}

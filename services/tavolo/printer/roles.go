@@ -201,7 +201,7 @@ func MatterRows(w io.Writer, format, who string, list *apiv1.ListHeadlinesRespon
 		for _, matter := range matters {
 			printRow(table, "  "+matter[0], matter[1], matter[2], matter[3])
 		}
-		for _, line := range append(report.FactsInText(locale, list, department), closing) {
+		for _, line := range append(report.FactsInText(locale, list, department, nil), closing) {
 			printRow(table, "  "+line)
 		}
 	}

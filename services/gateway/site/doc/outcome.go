@@ -1,6 +1,7 @@
 package doc
 
 import (
+	"tavolo/internal/firstpagetext"
 	"tavolo/internal/outcometext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
@@ -28,6 +29,15 @@ func (l Locale) Outcome(summary *feedv1.Summary) *Status {
 		return nil
 	}
 	return &Status{Text: words.Label, Tone: words.Tone, Icon: outcomeIcons[string(outcometext.LabelOf(summary))]}
+}
+
+// OutcomeAndDeed is Outcome for pages that evaluate, where a yes must not read as something done.
+func (l Locale) OutcomeAndDeed(summary *feedv1.Summary) *Status {
+	status, words := l.Outcome(summary), firstpagetext.Writer{Language: string(l)}
+	if accepted, deed := words.Deed(outcometext.LabelOf(summary), summary.GetRequest().GetAnswer()); accepted != "" {
+		status.Text = accepted + ", " + deed
+	}
+	return status
 }
 
 // OutcomeWords words an outcome in the page's language.

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"io"
 
+	"google.golang.org/protobuf/proto"
+
 	"tavolo/internal/audience"
 	"tavolo/internal/firstpagetext"
 	"tavolo/internal/italy"
@@ -16,6 +18,7 @@ import (
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/overview"
 	"tavolo/services/gateway/site/internal/tabs"
 )
 
@@ -89,7 +92,7 @@ func (r territoryReport) departmentInCSV(d firstpagetext.Department) (headings, 
 	add("page/csv-later", counts.WrittenLater)
 	add("page/csv-confirmed", counts.Confirmed)
 	add("page/csv-visits", counts.Contradictions)
-	return headings, cells
+	return append(headings, r.Say("page/report-whose")), append(cells, r.Users(r.input.Who))
 }
 
 // downloadDecisions asks one department after the other, because each page of a whole territory would sort it anew.
@@ -116,16 +119,29 @@ func downloadDecisions(s *tabs.Selection) error {
 			return err
 		}
 
+		isDenied, err := loadDenied(s, request)
+		if err != nil {
+			return err
+		}
+
 		r.input.Workspace = site.FindDepartment(named, id)
 		for _, evaluated := range list.Decisions {
-			rows = append(rows, r.decisionInCSV(evaluated))
+			rows = append(rows, r.decisionInCSV(evaluated, isDenied[doc.FullID(evaluated.Decision)]))
 		}
 	}
 
 	columns := r.Table("page/report-decisions-caption", "page/territory-department", "page/first-group", "page/date-day",
 		"page/decision", "page/marks-outcome", "page/csv-result", "page/csv-answer-reason", "page/filter-matter",
-		"page/group-users-role", "page/reason", "page/csv-written-later").Columns
+		"page/group-users-role", "page/reason", "page/csv-written-later", "page/csv-denied", "page/report-whose").Columns
 	return downloadCSV(s, "decisions", columns, rows)
+}
+
+func loadDenied(s *tabs.Selection, listed *apiv1.ListEvaluatedDecisionsRequest) (map[string]bool, error) {
+	list, err := rpc.ListHeadlines.Call(s.Context(), s.API, &apiv1.ListHeadlinesRequest{
+		Workspace: listed.Workspace, Initiative: listed.Initiative, Period: proto.CloneOf(listed.Period),
+		FirstPageOnly: true, WithDeniedDecisions: true,
+	})
+	return overview.DeniedDecisions(list), err
 }
 
 func departmentsOfThisServer(s *tabs.Selection) (ids []string) {
@@ -141,16 +157,13 @@ func departmentsOfThisServer(s *tabs.Selection) (ids []string) {
 	return ids
 }
 
-func (r report) decisionInCSV(evaluated *apiv1.EvaluatedDecision) []string {
+func (r report) decisionInCSV(evaluated *apiv1.EvaluatedDecision, isDenied bool) []string {
 	d, row := evaluated.Decision, r.decisionRow(evaluated)
-	later := r.Say("page/csv-no")
-	if d.Origin == apiv1.Origin_ORIGIN_WRITTEN_LATER {
-		later = r.Say("page/csv-yes")
-	}
+	yesOrNo := map[bool]string{true: r.Say("page/csv-yes"), false: r.Say("page/csv-no")}
 
 	return []string{
 		export.DepartmentName(r.input.Workspace), r.groupTitle(d.Initiative), italy.Day(d.ClosedAt.AsTime()),
 		cmp.Or(d.Summary.GetWording(), row.Wording), row.outcome(), row.Result, d.Summary.GetRequest().GetReason(), row.Matter,
-		row.Mark.Word, row.Reason, later,
+		row.Mark.Word, row.Reason, yesOrNo[d.Origin == apiv1.Origin_ORIGIN_WRITTEN_LATER], yesOrNo[isDenied], r.Users(r.input.Who),
 	}
 }

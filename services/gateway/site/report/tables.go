@@ -34,11 +34,8 @@ func (r report) decisionRow(evaluated *apiv1.EvaluatedDecision) decisionRow {
 	d := evaluated.Decision
 	row := decisionRow{
 		Day: r.ShortDate(d.ClosedAt), Wording: r.quote(d.Summary.GetWording()), Href: r.rowAddress(d),
-		Status: r.StatusOf(d), Matter: tabs.ShortMatter(r.Locale, d.Matter), Mark: tabs.Mark{Word: r.Say("page/not-counted")},
+		Status: r.OutcomeAndDeed(d.Summary), Matter: tabs.ShortMatter(r.Locale, d.Matter), Mark: tabs.Mark{Word: r.Say("page/not-counted")},
 		Reason: peopletext.Writer{Language: string(r.Locale)}.SideReason(d.Roles[0].Reason, d.Summary), Result: r.Result(d),
-	}
-	if accepted, deed := r.words().Deed(outcometext.LabelOf(d.Summary), d.Summary.GetRequest().GetAnswer()); accepted != "" {
-		row.Status.Text = accepted + ", " + deed
 	}
 	if evaluated.Kind != "" {
 		row.Mark = tabs.NewMark(r.Locale, evaluated.Kind)

@@ -7,8 +7,12 @@ import (
 )
 
 // FactsInText returns the visits that contradict a department's record, and the lines of facts of its overview.
-func FactsInText(loc doc.Locale, list *apiv1.ListHeadlinesResponse, headline *apiv1.Headline) (lines []string) {
+// groups has the titles that the caller knows, by id.
+func FactsInText(
+	loc doc.Locale, list *apiv1.ListHeadlinesResponse, headline *apiv1.Headline, groups map[string]string,
+) (lines []string) {
 	figures := overview.Figures{Words: overview.NewWriter(loc, list, ""), Headline: headline}
+	figures.Words.Groups = groups
 	for _, warning := range figures.Warnings() {
 		lines = append(lines, doc.PlainText(warning))
 	}

@@ -37,12 +37,16 @@ func showTerritoryOverview(s *tabs.Selection) error {
 	}
 
 	file := r.Link("page/departments-as-csv", s.Links.With("lang", string(r.Locale)).Page(departmentsFile))
-	blocks = append(blocks, r.overview(departments, s.Matters(), r.foldedRegion, doc.Block{Link: &file})...)
+	belowTable := []doc.Block{{Link: &file}}
+	if s.Matter != eventv1.Matter_MATTER_UNSPECIFIED {
+		belowTable = slices.Insert(belowTable, 0, r.Note("page/region-only-roles-filtered"))
+	}
+	blocks = append(blocks, r.overview(departments, s.Matters(), r.foldedRegion, belowTable...)...)
 	if len(departments) > 0 && answer == "" && !s.Links.Query.Has("ws") && !strings.HasPrefix(s.Links.Place, "region/") {
 		blocks = append(blocks, r.places(s.Territory, departments))
 	}
 	blocks = append(blocks, doc.Block{Link: new(r.Link("page/table3", table3Address(s.Links)))})
-	blocks = append(append(blocks, allMattersNote(s)...), r.dateLines()...)
+	blocks = append(blocks, r.dateLines()...)
 	return s.Show(http.StatusOK, s.Page(tabs.Overview, sheetTemplate, newSheet(blocks...), "answer", answer))
 }
 

@@ -3,6 +3,7 @@ package report
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"tavolo/internal/firstpagetext"
 	"tavolo/pkg/typed"
@@ -64,9 +65,10 @@ func (r territoryReport) plans(d firstpagetext.Department) (blocks []doc.Block) 
 	}
 
 	figures := overview.Figures{Words: r.words(), Decisions: r.input.plans[d.ID], Links: overview.Links{Decision: r.planAddress}}
-	rows, noteKey := figures.Rows(row), "page/region-plans-listed"
+	rows := figures.Rows(row)
+	var notes []string
 	if len(figures.Decisions) == 0 {
-		noteKey = "page/region-plans-public"
+		notes = []string{r.Say("page/region-plans-public")}
 		for _, plan := range d.Headline.PublicPlans {
 			quote := figures.Words.Quote(plan)
 			rows = append(rows, doc.OverviewRow{Wording: doc.Link{Text: quote.Text}, Outcome: quote.Outcome, Day: quote.Day})
@@ -74,10 +76,13 @@ func (r territoryReport) plans(d firstpagetext.Department) (blocks []doc.Block) 
 	}
 
 	if len(rows) < int(row.Decisions) {
-		blocks = []doc.Block{r.Note(noteKey, "n", len(rows), "all", row.Decisions)}
+		notes = slices.Insert(notes, 0, r.Say("page/region-plans-listed", "n", len(rows), "all", row.Decisions))
 	}
 	if len(rows) > 0 {
-		blocks = slices.Insert(blocks, 0, doc.RowsAsList(rows))
+		blocks = append(blocks, doc.RowsAsList(rows))
+	}
+	if len(notes) > 0 {
+		blocks = append(blocks, doc.Note(strings.Join(notes, " ")))
 	}
 	return blocks
 }

@@ -33,6 +33,19 @@ func GroupTitles(department *apiv1.WorkspaceView) map[string]string {
 	return titles
 }
 
+// DeniedDecisions returns the full ids of the decisions that a visit's no covers, if the request asked for them.
+func DeniedDecisions(list *apiv1.ListHeadlinesResponse) map[string]bool {
+	isDenied := map[string]bool{}
+	for _, headline := range list.GetHeadlines() {
+		for _, visit := range headline.FirstPage.GetVisits() {
+			for _, id := range visit.DeniedDecisions {
+				isDenied[id] = true
+			}
+		}
+	}
+	return isDenied
+}
+
 // DecisionLister is the API of a page, or of the terminal.
 type DecisionLister interface {
 	ListEvaluatedDecisions(context.Context, *apiv1.ListEvaluatedDecisionsRequest) (*apiv1.ListEvaluatedDecisionsResponse, error)

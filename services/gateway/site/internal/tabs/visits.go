@@ -39,11 +39,5 @@ func (s *Selection) LoadContradictions(initiative string) (found Contradictions,
 
 	figures := overview.Figures{Words: overview.NewWriter(s.Locale(), list, ""), Headline: list.Headlines[0]}
 	figures.Words.Groups = overview.GroupTitles(s.Department)
-	found.Warnings, found.IsDenied = figures.Warnings(), map[string]bool{}
-	for _, visit := range figures.Headline.FirstPage.GetVisits() {
-		for _, id := range visit.DeniedDecisions {
-			found.IsDenied[id] = true
-		}
-	}
-	return found, nil
+	return Contradictions{figures.Warnings(), overview.DeniedDecisions(list)}, nil
 }
