@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/followup"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/late"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -80,7 +81,7 @@ func (t *Task) Others() []string { return t.lists().others }
 func (t *Task) LateChanges() late.Changes { return t.lists().lateChanges }
 
 // Open reports whether the task is still to be done.
-func (t *Task) Open() bool { return t.End == eventv1.TaskEnd_TASK_END_UNSPECIFIED }
+func (t *Task) Open() bool { return followup.IsOpenTask(t.End) }
 
 // People returns everyone who does the task.
 func (t *Task) People() []string {

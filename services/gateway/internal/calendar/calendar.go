@@ -8,8 +8,8 @@ import (
 
 	ics "github.com/arran4/golang-ical"
 
+	"tavolo/internal/followup"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -138,7 +138,7 @@ func Tasks(lang, workspace, participant, pageURL string, group *apiv1.Initiative
 		event.SetDtStampTime(now)
 		event.SetSequence(int(group.Sequence))
 
-		hasEnded := task.End != eventv1.TaskEnd_TASK_END_UNSPECIFIED
+		hasEnded := !followup.IsOpenTask(task.End)
 		titleKey := "page/task-in-calendar"
 		if hasEnded {
 			titleKey = "page/calendar-task-over"

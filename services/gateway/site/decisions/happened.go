@@ -261,7 +261,7 @@ func (f happenedForm) fields(card stepCard) cardFields {
 		Who: field("who", card.who), Variant: field("variant", card.variantTitle), Reason: field("reason", card.reason),
 		Due: field("due", card.due), Day: labelledValue{f.Say("page/happened-when"), cmp.Or(f.value("day", card), f.today)},
 	}
-	isOpen := func(task *apiv1.TaskView) bool { return task.End == 0 }
+	isOpen := func(task *apiv1.TaskView) bool { return followup.IsOpenTask(task.End) }
 	if card.step == followup.StepCalledOff && slices.ContainsFunc(f.Decision.Tasks, isOpen) {
 		fields.Hint = f.Say("page/happened-drops-tasks")
 	}

@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/followup"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -152,7 +153,7 @@ func loadTaskFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, erro
 	}
 
 	task, outcome := response.Tasks[0], &apiv1.DecisionView{}
-	if task.Decision != "" && !hasEnded(task) {
+	if task.Decision != "" && followup.IsOpenTask(task.End) {
 		var err error
 		if outcome, err = req.loadDecision(task.Decision); err != nil {
 			return site.FormPage{}, err
@@ -180,7 +181,7 @@ func (s pageState) taskPage(group *apiv1.InitiativeView, task *apiv1.TaskView, o
 		page.Links = doc.Line{s.Link("page/register-what", doc.DecisionAddress(s.Workspace, task.Decision))}
 	}
 
-	isOpen, isAssigned := !hasEnded(task), task.Participant != ""
+	isOpen, isAssigned := followup.IsOpenTask(task.End), task.Participant != ""
 	isAssignedToMe := s.doesTask(task)
 	mayManage := isAssignedToMe || s.Facilitates
 	addButtonIf := func(allowed bool, act string) {

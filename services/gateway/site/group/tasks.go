@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/followup"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/rpc"
@@ -37,11 +38,6 @@ var taskEndByAction = map[string]eventv1.TaskEnd{
 }
 
 func (s pageState) today() string { return s.now.In(doc.Rome).Format(time.DateOnly) }
-
-// A task that was handed back is still open.
-func hasEnded(task *apiv1.TaskView) bool {
-	return task.End == eventv1.TaskEnd_TASK_END_DONE || task.End == eventv1.TaskEnd_TASK_END_DROPPED
-}
 
 func (req groupRequest) loadTasks(request *apiv1.ListGroupTasksRequest) (*apiv1.ListGroupTasksResponse, error) {
 	request.Workspace, request.Initiative, request.AtLeastSequence = req.Workspace, req.groupID, req.http.MinSequence()
@@ -110,7 +106,7 @@ func (s pageState) taskRow(people doc.People, task *apiv1.TaskView) doc.Row {
 		row.Status = s.Status("overdue")
 	}
 
-	if hasEnded(task) {
+	if !followup.IsOpenTask(task.End) {
 		row.Note += " · " + s.Date(task.EndedAt)
 	} else if task.Due != "" {
 		row.Note += " · " + s.Say("page/task-due", "day", s.FormatDay(task.Due))
