@@ -78,6 +78,21 @@ test("The lead is handed over in two taps, and works at once on the open screens
   await bruno.page.getByText("Ora faciliti tu questo incontro").waitFor({ state: "detached" });
 });
 
+test("The lead is offered only to members who can sign in", async () => {
+  const { page } = people.giulia;
+  await tavolo.call("InitiativeService/EnrolParticipants", { workspace, initiative, enrolments: [{ ref: { clear: "zita" }, name: { clear: "Zita" }, constituency: "user" }] });
+  const { group } = await tavolo.call("GroupService/GetGroup", { workspace, initiative });
+  const { participant } = group.participants.find((p) => p.name === "Zita");
+  await tavolo.call("SessionService/SeatParticipants", { workspace, session, seats: [{ participant }] });
+  await page.getByText("Zita").first().waitFor({ state: "attached" });
+
+  await press(page, "Cambia chi facilita");
+  await successors(page).getByRole("button", { name: "Nino" }).waitFor();
+  assert.equal(await successors(page).getByRole("button", { name: "Zita" }).count(), 0);
+  await press(page, "Cambia chi facilita");
+  await tavolo.call("SessionService/UnseatParticipant", { workspace, session, participant });
+});
+
 test("Two people of one name are told apart wherever somebody is chosen, and each knows who they are", async () => {
   const { giulia, dina } = people;
   await press(giulia.page, "Cambia chi facilita");

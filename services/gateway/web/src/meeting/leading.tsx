@@ -1,5 +1,6 @@
 // Who leads the meeting when whoever usually does is away or hands it over, and what waits for whoever leads. Fetched when there is something of it to show.
 import type { LeadAskJson, WaitingJson } from "../gen/tavolo/api/v1/record_pb";
+import { ask, useAsked } from "../api";
 import { Button, Notice } from "../parts/form";
 import { Many, enumerate } from "../parts/many";
 import { called, named } from "../parts/people";
@@ -76,14 +77,33 @@ export function AskToLead({ here, close }: { here: Here; close: () => void }) {
   );
 }
 
+// useCanSignIn gives undefined until the answer arrives. Only a facilitator may read who has an account, so for a member
+// who leads, and after an error, everyone passes.
+function useCanSignIn({ workspace, initiative }: Here): ((participant?: string) => boolean) | undefined {
+  const mayAsk = runs(workspace, initiative);
+  const { data, problem } = useAsked(`accounts ${workspace} ${initiative} ${mayAsk}`, async (signal) => {
+    if (!mayAsk) return undefined;
+    const [{ group }, { grants = [] }] = await Promise.all([
+      ask("GroupService/GetGroup", { workspace, initiative }, signal),
+      ask("AccountService/ListGrants", { workspace, initiative }, signal),
+    ]);
+    const accounts = new Set(grants.filter((line) => line.grant).map((line) => line.participant));
+    return new Set(group?.participants?.filter((p) => accounts.has(p.participant)).map((p) => p.mergedInto || p.participant));
+  });
+
+  if (!mayAsk || problem) return () => true;
+  return data && ((participant) => data.has(participant));
+}
+
 // HandOver hands the lead to somebody in the room: the second of two taps.
 export function HandOver({ here, close, asks = "web/lead-to", means = "web/lead-to-what" }: { here: Here; close: () => void; asks?: Key; means?: Key }) {
-  const doing = useDoing(), others = (here.view.seats ?? []).filter((s) => s.present && s.participant !== here.mine && s.participant !== here.view.lead?.participant);
+  const doing = useDoing(), canSignIn = useCanSignIn(here);
+  const others = (here.view.seats ?? []).filter((s) => s.present && s.participant !== here.mine && s.participant !== here.view.lead?.participant && canSignIn?.(s.participant));
   const give = async (participant: string) => { if (await doing.tell("SessionService/HandOverLead", { ...of(here), participant })) close(); };
   return (
     <div class="fold-of" role="group" aria-labelledby="lead-to">
       <p id="lead-to"><strong>{t(asks)}</strong> {t(means)}</p>
-      {others.length === 0 ? <p class="quiet">{t("web/lead-nobody")}</p> : (
+      {others.length === 0 ? canSignIn && <p class="quiet">{t("web/lead-nobody")}</p> : (
         <Many all={others} name={called}>
           {(some) => <div class="acts">{some.map((s) => <Button key={s.participant} look="plain" busy={doing.busy} onClick={() => void give(s.participant ?? "")}>{called(s)}</Button>)}</div>}
         </Many>
