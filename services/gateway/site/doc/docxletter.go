@@ -25,6 +25,10 @@ func (l Letter) DOCX(w io.Writer, loc Locale) error {
 
 	for _, request := range l.Requests {
 		file.paragraph("Heading2", Plain(request.Title), "")
+		if len(request.Slip) == 0 {
+			continue
+		}
+
 		file.paragraph("Prose", Line{{Text: request.Note, Quiet: true}}, keepWithNextXML)
 		if request.Reason != "" {
 			file.paragraph("Prose", UserText(request.Reason), keepWithNextXML)

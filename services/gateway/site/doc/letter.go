@@ -20,7 +20,7 @@ type Letter struct {
 // LetterRequest is one request of a Letter.
 type LetterRequest struct {
 	ID, Title, Note, Reason string
-	// Slip has the rows in which the reader writes the answer.
+	// Slip has the rows in which the reader writes the answer. A request that was called off has only a title.
 	Slip [][]SlipField
 }
 

@@ -8,8 +8,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
+	"tavolo/services/gateway/site/doc"
 )
 
 func testRecord() record {
@@ -82,5 +84,29 @@ func TestLetterGivesEachRequestItsDayAndSlip(t *testing.T) {
 	}
 	if diff := cmp.Diff([]bool{true, false, true}, hasBoxes); diff != "" {
 		t.Errorf("slips with boxes (-want +got):\n%s", diff)
+	}
+}
+
+func TestLetterDoesNotAskForWhatWasCalledOff(t *testing.T) {
+	rec := testRecord()
+	calledOff, waiting := findRequest(rec.Requests, "new"), findRequest(rec.Requests, "question")
+	calledOff.Summary.Label = "called_off"
+	write := func(requests ...*apiv1.RequestInLetter) *doc.Letter {
+		return writer{"en", rec.Now.AsTime()}.letter(rec, &apiv1.LetterView{}, requests)
+	}
+	notice := doc.LetterRequest{ID: "new", Title: "The group no longer asks for this: “" + typed.Isolate("new") + "”"}
+
+	want := write(waiting)
+	want.Requests = append(want.Requests, notice)
+	if diff := cmp.Diff(want, write(calledOff, waiting)); diff != "" {
+		t.Errorf("letter with another request (-want +got):\n%s", diff)
+	}
+
+	want = &doc.Letter{
+		Heading: want.Heading, Title: "To the management", Date: want.Date, Sender: want.Sender,
+		Requests: []doc.LetterRequest{notice},
+	}
+	if diff := cmp.Diff(want, write(calledOff)); diff != "" {
+		t.Errorf("letter with no other request (-want +got):\n%s", diff)
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"tavolo/internal/followup"
+	"tavolo/internal/requeststage"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -52,12 +54,32 @@ type writer struct {
 }
 
 func (w writer) letter(rec record, to addressee, requests []*apiv1.RequestInLetter) *doc.Letter {
-	newRequests, reminders := splitReminders(requests)
 	letter := &doc.Letter{
-		Heading: heading(rec), Title: title(w.Locale, to, len(newRequests), len(reminders)), Date: w.Day(w.date),
-		Signatures: w.Lines("page/letter-answer-date", "page/letter-signature"), Closing: w.Say("page/letter-return"),
-		Sender: w.Say("page/letter-sender"),
+		Heading: heading(rec), Title: addressLine(w.Locale, to), Date: w.Day(w.date), Sender: w.Say("page/letter-sender"),
 	}
+	if asked := slices.DeleteFunc(slices.Clone(requests), isCalledOff); len(asked) > 0 {
+		w.ask(letter, to, asked)
+	}
+
+	// The addressee may have an earlier print that still asks for these.
+	for _, request := range requests {
+		if isCalledOff(request) {
+			notice := w.Say("page/confirm-called-off", "request", w.wording(request))
+			letter.Requests = append(letter.Requests, doc.LetterRequest{ID: request.Id, Title: notice})
+		}
+	}
+	return letter
+}
+
+func isCalledOff(request *apiv1.RequestInLetter) bool {
+	return requeststage.Of(request.Summary) == followup.CalledOff
+}
+
+func (w writer) ask(letter *doc.Letter, to addressee, requests []*apiv1.RequestInLetter) {
+	newRequests, reminders := splitReminders(requests)
+	letter.Title = title(w.Locale, to, len(newRequests), len(reminders))
+	letter.Signatures = w.Lines("page/letter-answer-date", "page/letter-signature")
+	letter.Closing = w.Say("page/letter-return")
 
 	// What all new requests share stands once, in the opening.
 	meetingDay, due := shared(newRequests, w.meetingDay), shared(newRequests, w.comingDue)
@@ -76,7 +98,6 @@ func (w writer) letter(rec record, to addressee, requests []*apiv1.RequestInLett
 	for _, request := range reminders {
 		letter.Requests = append(letter.Requests, w.request(w.Say("page/letter-reminder"), request, w.wait(request)))
 	}
-	return letter
 }
 
 // heading is the names of the group and its department, until the group writes its own.
@@ -157,17 +178,21 @@ func (w writer) wait(request *apiv1.RequestInLetter) []string {
 	return notes
 }
 
-func (w writer) request(prefix string, request *apiv1.RequestInLetter, notes []string) doc.LetterRequest {
+func (w writer) wording(request *apiv1.RequestInLetter) string {
 	wording := typed.Isolate(request.Summary.GetWording())
 	if len(request.Chosen) > 0 {
 		wording += " – " + typed.Isolate(w.List(request.Chosen))
 	}
+	return wording
+}
+
+func (w writer) request(prefix string, request *apiv1.RequestInLetter, notes []string) doc.LetterRequest {
 	if request.Summary.GetKind() == string(decision.KindMemberRequest) {
 		notes = append(notes, w.Say("page/letter-one-member"))
 	}
 
 	return doc.LetterRequest{
-		ID: request.Id, Title: prefix + " " + wording, Note: strings.TrimSpace(strings.Join(notes, " ")),
+		ID: request.Id, Title: prefix + " " + w.wording(request), Note: strings.TrimSpace(strings.Join(notes, " ")),
 		Reason: request.Reason, Slip: w.slip(request.Summary),
 	}
 }

@@ -120,6 +120,11 @@ test("The director learns that the group has called a request off", async () => 
     await (await fetch(`${link}?lang=it`)).text(),
     /2 richieste aspettano.*non chiede più questo.*la doccia/s,
   );
+
+  await page.goto(`${tavolo.base}/w/${workspace}/d/${group.session}:doccia/request`);
+  await becomes(text, /non chiede più questo.*la doccia/s);
+  assert.doesNotMatch(await text(), /Aspettiamo ancora/);
+  assert.equal(await page.locator(".answer-slip").count(), 2);
 });
 
 test("The undo ends the link, and another body's letter has none", async () => {
