@@ -25,8 +25,8 @@ const (
 	// been measured. It assumes 2.4 ms for a batch and 0.17 ms for a single message (DESIGN.md).
 	defaultBatchThreshold = 15
 	// Commits are sent as an atomic batch once their number reaches a measured threshold. minBatchThreshold and
-	// maxBatchThreshold clamp that threshold. A batch needs three disk syncs, so it is never faster for fewer than 4
-	// commits. The maximum keeps one slow measurement from disabling batches forever.
+	// maxBatchThreshold clamp that threshold. A batch needs six disk syncs, so a threshold below the minimum is an
+	// error of measurement. The maximum keeps one slow measurement from disabling batches forever.
 	minBatchThreshold, maxBatchThreshold = 4, 32
 	// meanWindow smooths the running mean of a latency: each new measurement has the weight 1/meanWindow.
 	meanWindow = 8

@@ -75,7 +75,8 @@ func (s *State) checkMayHaveHandedIn(participant string) error {
 	return s.checkMayVote(participant, inPerson)
 }
 
-// countSlips publishes as much as of the same ballots in a ballot box. count must have passed checkSlipCount.
+// countSlips counts paper slips as secret ballots, so the same rules decide which totals are published. count must have
+// passed checkSlipCount.
 func (s *State) countSlips(count *commandv1.SlipCount, at *timestamppb.Timestamp) (Result, *eventv1.BoxOpened) {
 	ballots := func(choice eventv1.Choice, n uint32) []*commandv1.DrawnBallot {
 		return slices.Repeat([]*commandv1.DrawnBallot{{Choice: choice}}, int(n))
