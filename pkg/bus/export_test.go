@@ -48,9 +48,18 @@ func (d *Door) TrackedConnections(id string) (n int, until time.Time) {
 
 // Waiting returns how many ballots of a vote are unsent, or -1 if the recorder has no entry for it.
 func (r *Recorder) Waiting(workspace, decision string) int {
+	return r.waiting(voteKey{workspace: workspace, decision: decision})
+}
+
+// WaitingSecret is Waiting for secret ballots.
+func (r *Recorder) WaitingSecret(workspace, decision string) int {
+	return r.waiting(voteKey{workspace: workspace, decision: decision, isSecret: true})
+}
+
+func (r *Recorder) waiting(vote voteKey) int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if waiting, sending := r.queues[voteKey{workspace, decision}]; sending {
+	if waiting, sending := r.queues[vote]; sending {
 		return len(waiting)
 	}
 	return -1

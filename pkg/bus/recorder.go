@@ -2,18 +2,21 @@ package bus
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"time"
 
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call/ballotcall"
 	"tavolo/internal/call/ledgercall"
 	"tavolo/pkg/decider"
+	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
 
-// This file batches ballots, because a whole meeting votes at once. Ballots that arrive while the ledger is storing
+// This file batches ballots, because a whole meeting votes at once. Ballots that arrive while a service is storing
 // earlier ballots of the same vote are queued, and then sent in one request:
 //
 //	A ──► request(A) ──► B C D wait ──► request(B, C, D) ──► one result for each
@@ -33,16 +36,16 @@ const (
 	maxBatchWait = 20 * time.Millisecond
 	// arrivalPollInterval is how often the queue is checked while waiting for more ballots.
 	arrivalPollInterval = 500 * time.Microsecond
-	// defaultPreviousBatchTimeout is how long a batch of ballots waits for the ledger's response to the previous batch.
-	// The batch is then sent anyway, because it may reach a healthy instance of the ledger.
+	// defaultPreviousBatchTimeout is how long a batch of ballots waits for the response to the previous batch. The
+	// batch is then sent anyway, because it may reach a healthy instance of the service.
 	defaultPreviousBatchTimeout = 100 * time.Millisecond
-	// codeBatchUnsupported is the error code with which an older ledger rejects a batch of ballots. That version
+	// codeBatchUnsupported is the error code with which an older service rejects a batch of ballots. That version
 	// ignores the field with the ballots, so the request looks empty to it.
 	codeBatchUnsupported = "command/empty"
 )
 
-// Recorder sends commands to the ledger, the service that writes the event log. It combines concurrent ballots into one
-// request. It is safe for concurrent use.
+// Recorder sends commands to the services that record them. It combines concurrent ballots of a vote into one request:
+// open ones to the ledger, and secret ones to the ballots service. It is safe for concurrent use.
 type Recorder struct {
 	nc                   *nats.Conn
 	previousBatchTimeout time.Duration // how long a batch waits for the response to the previous batch
@@ -53,8 +56,19 @@ type Recorder struct {
 	queues map[voteKey][]*queuedBallot
 }
 
-// voteKey identifies a vote by its workspace and the id of the decision that is voted on.
-type voteKey struct{ workspace, decision string }
+// voteKey identifies the ballots that may share a request.
+type voteKey struct {
+	workspace, decision string
+	// isSecret keeps secret ballots from the ledger, even if a client sends an open ballot for the same vote.
+	isSecret bool
+}
+
+func (v voteKey) subject() string {
+	if v.isSecret {
+		return ballotcall.CastSeveral.Subject
+	}
+	return ledgercall.Ballots(v.workspace).Subject
+}
 
 // queuedBallot is a ballot command that waits to be sent, with the result for its caller.
 type queuedBallot struct {
@@ -74,33 +88,38 @@ func NewRecorder(nc *nats.Conn) *Recorder {
 // Record sends a command for execution and returns its receipt. A ballot may be batched with concurrent ballots of the
 // same vote. Any other command is sent alone, with the package-level function Record.
 func (r *Recorder) Record(ctx context.Context, workspace string, cmd *commandv1.Command) (*commandv1.Receipt, error) {
-	if !isBatchableBallot(cmd) {
+	vote, isBallot := voteOfBallot(workspace, cmd)
+	if !isBallot || !fitsInBatch(cmd) {
 		return Record(ctx, r.nc, workspace, cmd)
 	}
 
-	vote := voteKey{workspace: workspace, decision: cmd.GetCastBallots().Decision}
 	ballot := &queuedBallot{ctx: ctx, cmd: cmd, done: make(chan struct{})}
 	r.enqueue(vote, ballot)
 
 	select {
 	case <-ballot.done:
 	case <-ctx.Done():
-		return nil, requestError(ledgercall.Ballots(workspace).Subject, ctx.Err())
+		return nil, requestError(vote.subject(), ctx.Err())
 	}
 
-	if decider.CodeOf(ballot.err) == codeBatchUnsupported { // an older ledger rejected the batch: send the ballot alone
+	if decider.CodeOf(ballot.err) == codeBatchUnsupported { // an older service rejected the batch: send the ballot alone
 		return Record(ctx, r.nc, workspace, cmd)
 	}
 
 	return ballot.receipt, ballot.err
 }
 
-// isBatchableBallot reports whether cmd is a ballot that is safe to batch with others. A ballot that is too large or
-// cannot be encoded would make the whole request fail.
-func isBatchableBallot(cmd *commandv1.Command) bool {
-	if cmd.GetCastBallots() == nil {
-		return false
+func voteOfBallot(workspace string, cmd *commandv1.Command) (vote voteKey, isBallot bool) {
+	if secret := cmd.GetCastSecretBallot(); secret != nil {
+		return voteKey{workspace: secret.Workspace, decision: secret.Decision, isSecret: true}, true
 	}
+
+	open := cmd.GetCastBallots()
+	return voteKey{workspace: workspace, decision: open.GetDecision()}, open != nil
+}
+
+// A ballot that is too large or cannot be encoded would make the whole request fail.
+func fitsInBatch(cmd *commandv1.Command) bool {
 	data, err := proto.Marshal(cmd) // fails for a text that is not UTF-8
 	return err == nil && len(data) <= maxBallotBytes
 }
@@ -124,7 +143,7 @@ func (r *Recorder) sendAll(vote voteKey) {
 		done := make(chan struct{})
 		go func() {
 			defer close(done)
-			r.sendBatch(vote.workspace, batch)
+			r.sendBatch(vote, batch)
 		}()
 
 		select {
@@ -177,13 +196,11 @@ func (r *Recorder) takeBatch(vote voteKey) []*queuedBallot {
 }
 
 // sendBatch skips ballots whose context has ended.
-func (r *Recorder) sendBatch(workspace string, batch []*queuedBallot) {
+func (r *Recorder) sendBatch(vote voteKey, batch []*queuedBallot) {
 	var active []*queuedBallot
-	request := &commandv1.CommandBatch{}
 	for _, ballot := range batch {
 		if ballot.ctx.Err() == nil {
 			active = append(active, ballot)
-			request.Ballots = append(request.Ballots, ballot.cmd)
 		}
 	}
 
@@ -192,17 +209,18 @@ func (r *Recorder) sendBatch(workspace string, batch []*queuedBallot) {
 		return
 	case 1:
 		ballot := active[0]
-		ballot.receipt, ballot.err = Record(ballot.ctx, r.nc, workspace, ballot.cmd)
+		ballot.receipt, ballot.err = Record(ballot.ctx, r.nc, vote.workspace, ballot.cmd)
 		close(ballot.done)
 		return
 	}
 
-	// Detach the context, so that one caller's cancellation does not fail the other ballots. RequestTimeout still
-	// applies.
-	ctx := context.WithoutCancel(active[0].ctx)
-	response, err := Call(ctx, r.nc, ledgercall.Ballots(workspace), request)
+	response, err := r.castSeveral(vote, active)
+	if errors.Is(err, context.Canceled) { // a caller of a secret ballot has left; the others' ballots are idempotent
+		r.sendBatch(vote, active)
+		return
+	}
 	if err == nil && len(response.Results) != len(active) {
-		err = decider.Refuse(CodeInternal, "service", Ledger)
+		err = decider.Refuse(CodeInternal, "service", serviceForSubject(vote.subject()))
 	}
 
 	for i, ballot := range active {
@@ -212,6 +230,36 @@ func (r *Recorder) sendBatch(workspace string, batch []*queuedBallot) {
 		}
 		close(ballot.done)
 	}
+}
+
+// castSeveral cancels a request with secret ballots when any of their callers stops waiting. Otherwise the bus would
+// keep resending that caller's ballot, which could then replace one that she has cast since.
+func (r *Recorder) castSeveral(vote voteKey, batch []*queuedBallot) (*commandv1.BallotResults, error) {
+	cmds := make([]*commandv1.Command, len(batch))
+	for i, ballot := range batch {
+		cmds[i] = ballot.cmd
+	}
+
+	// Detach the context, so that one caller's cancellation does not fail the other ballots. RequestTimeout still
+	// applies.
+	ctx := context.WithoutCancel(batch[0].ctx)
+	if !vote.isSecret {
+		return Call(ctx, r.nc, ledgercall.Ballots(vote.workspace), &commandv1.CommandBatch{Ballots: cmds})
+	}
+
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	for _, ballot := range batch {
+		stop := context.AfterFunc(ballot.ctx, cancel)
+		defer stop()
+	}
+
+	response, err := Call(ctx, r.nc, ballotcall.CastSeveral, &ballotsv1.SecretBallots{Ballots: cmds})
+	if err != nil && ctx.Err() != nil {
+		return nil, ctx.Err()
+	}
+
+	return response, err
 }
 
 func unpackResult(result *commandv1.BallotResult) (*commandv1.Receipt, error) {

@@ -158,7 +158,7 @@ func Start(ctx context.Context, o Options) (_ *Service, err error) {
 		return nil, fmt.Errorf("ballots: subscribe to commit notifications: %w", err)
 	}
 	s.stopServing, err = bus.ServeEndpoints(o.Conn, bus.Ballots, o.Version,
-		bus.Handle(ballotcall.Execute, s.execute),
+		s.commandEndpoint(),
 		bus.Handle(ballotcall.Turnout, s.turnout),
 		bus.Handle(ballotcall.LookUpCode, s.lookUpCode),
 		bus.Handle(ballotcall.CastPaper, s.castBlindBallot),

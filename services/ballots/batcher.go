@@ -46,28 +46,42 @@ type queued[Request, Result any] struct {
 	err    error
 }
 
-// If ctx ends first, do returns its error, but the request may still be run.
-func (b *batcher[Key, Request, Result]) do(ctx context.Context, key Key, request Request) (zero Result, _ error) {
-	entry := &queued[Request, Result]{ctx: ctx, request: request, done: make(chan struct{})}
+// If the request's context ends first, wait returns its error, but the request may still be run.
+func (q *queued[Request, Result]) wait() (zero Result, _ error) {
+	select {
+	case <-q.done:
+		return q.result, q.err
+	case <-q.ctx.Done():
+		return zero, q.ctx.Err()
+	}
+}
+
+func (b *batcher[Key, Request, Result]) do(ctx context.Context, key Key, request Request) (Result, error) {
+	return b.enqueue(ctx, key, request)[0].wait()
+}
+
+// enqueue adds all requests at once, so that the first does not start a batch without the others.
+func (b *batcher[Key, Request, Result]) enqueue(
+	ctx context.Context, key Key, requests ...Request,
+) []*queued[Request, Result] {
+	entries := make([]*queued[Request, Result], len(requests))
+	for i, request := range requests {
+		entries[i] = &queued[Request, Result]{ctx: ctx, request: request, done: make(chan struct{})}
+	}
 
 	b.mu.Lock()
+	defer b.mu.Unlock()
+
 	if b.queues == nil {
 		b.queues = map[Key][]*queued[Request, Result]{}
 	}
 	waiting, isRunning := b.queues[key]
-	b.queues[key] = append(waiting, entry)
-	b.mu.Unlock()
-
+	b.queues[key] = append(waiting, entries...)
 	if !isRunning {
 		go b.runAll(key)
 	}
 
-	select {
-	case <-entry.done:
-		return entry.result, entry.err
-	case <-ctx.Done():
-		return zero, ctx.Err()
-	}
+	return entries
 }
 
 func (b *batcher[Key, Request, Result]) runAll(key Key) {

@@ -1,12 +1,15 @@
 package ballots
 
 import (
+	"bytes"
 	"context"
 	"database/sql"
 	"errors"
+	"log/slog"
 
 	"tavolo/internal/sqlq"
 	"tavolo/pkg/vault"
+	commandv1 "tavolo/proto/tavolo/command/v1"
 )
 
 // SetCrashPoint calls f at each point where a crash could interrupt the work.
@@ -14,6 +17,30 @@ func SetCrashPoint(f func(step string)) { crashPoint = f }
 
 // Wake makes the service look at its deadlines now instead of at its next interval.
 func (s *Service) Wake() { s.wake() }
+
+// PanicOn makes the service panic on the ballot with the given command id, and returns its log from now on. Call it
+// before the first ballot.
+func (s *Service) PanicOn(commandID string) *bytes.Buffer {
+	log := &bytes.Buffer{}
+	logger := slog.New(slog.NewTextHandler(log, nil))
+
+	s.cancel() // watch reads s.logger
+	<-s.done
+	s.identifiedBatcher.mu.Lock()
+	defer s.identifiedBatcher.mu.Unlock()
+
+	s.logger = logger
+	s.identifiedBatcher.run = func(ctx context.Context, ref aggregateRef, cmds []*commandv1.Command) ([]castResult, error) {
+		for _, cmd := range cmds {
+			if cmd.Id == commandID {
+				panic(cmd.String())
+			}
+		}
+		return s.castBatch(ctx, ref, cmds)
+	}
+
+	return log
+}
 
 // Vote identifies the vote that a ballot was encrypted for.
 type Vote struct{ Workspace, Decision, Box string }

@@ -17,6 +17,9 @@ var Service = &call.Service{Prefix: "ballots", Unreadable: "command/unreadable"}
 var (
 	// Execute runs a command that involves secret ballots or anonymous answers.
 	Execute = declare[*commandv1.Command, *commandv1.Receipt]("do", forGateway, repeatable)
+	// CastSeveral casts secret ballots of one vote, and returns a result for each. It uses the subject of Execute,
+	// because NATS does not respond at all on a subject that an older permissions file lacks.
+	CastSeveral = call.Describe[*ballotsv1.SecretBallots, *commandv1.BallotResults](Service, "do", repeatable)
 	// Turnout returns the number of ballots cast so far in a secret vote.
 	Turnout = declare[*ballotsv1.TurnoutRequest, *ballotsv1.TurnoutResponse]("turnout", repeatable)
 	// LookUpCode returns the vote and the voter that a printed voting code belongs to.

@@ -14,8 +14,8 @@ import (
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
 	sync "sync"
-	v11 "tavolo/proto/tavolo/command/v1"
-	v1 "tavolo/proto/tavolo/event/v1"
+	v1 "tavolo/proto/tavolo/command/v1"
+	v11 "tavolo/proto/tavolo/event/v1"
 	unsafe "unsafe"
 )
 
@@ -25,6 +25,54 @@ const (
 	// Verify that runtime/protoimpl is sufficiently up-to-date.
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
+
+// SecretBallots holds ballots of one vote, each of which is accepted or refused separately. It is sent on the subject
+// of single commands, and the response is BallotResults.
+type SecretBallots struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// CastSecretBallot commands, in their order of arrival. Command must never get a field with this number: an earlier
+	// version reads this message as an empty Command, and refuses it.
+	Ballots       []*v1.Command `protobuf:"bytes,20000,rep,name=ballots,proto3" json:"ballots,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SecretBallots) Reset() {
+	*x = SecretBallots{}
+	mi := &file_tavolo_ballots_v1_ballots_proto_msgTypes[0]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SecretBallots) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SecretBallots) ProtoMessage() {}
+
+func (x *SecretBallots) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_ballots_v1_ballots_proto_msgTypes[0]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SecretBallots.ProtoReflect.Descriptor instead.
+func (*SecretBallots) Descriptor() ([]byte, []int) {
+	return file_tavolo_ballots_v1_ballots_proto_rawDescGZIP(), []int{0}
+}
+
+func (x *SecretBallots) GetBallots() []*v1.Command {
+	if x != nil {
+		return x.Ballots
+	}
+	return nil
+}
 
 // TurnoutRequest asks how many ballots an open secret vote has. Nothing else about them is available before the
 // count.
@@ -43,7 +91,7 @@ type TurnoutRequest struct {
 
 func (x *TurnoutRequest) Reset() {
 	*x = TurnoutRequest{}
-	mi := &file_tavolo_ballots_v1_ballots_proto_msgTypes[0]
+	mi := &file_tavolo_ballots_v1_ballots_proto_msgTypes[1]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -55,7 +103,7 @@ func (x *TurnoutRequest) String() string {
 func (*TurnoutRequest) ProtoMessage() {}
 
 func (x *TurnoutRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_ballots_v1_ballots_proto_msgTypes[0]
+	mi := &file_tavolo_ballots_v1_ballots_proto_msgTypes[1]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -68,7 +116,7 @@ func (x *TurnoutRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TurnoutRequest.ProtoReflect.Descriptor instead.
 func (*TurnoutRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_ballots_v1_ballots_proto_rawDescGZIP(), []int{0}
+	return file_tavolo_ballots_v1_ballots_proto_rawDescGZIP(), []int{1}
 }
 
 func (x *TurnoutRequest) GetWorkspace() string {
@@ -105,7 +153,7 @@ type TurnoutResponse struct {
 
 func (x *TurnoutResponse) Reset() {
 	*x = TurnoutResponse{}
-	mi := &file_tavolo_ballots_v1_ballots_proto_msgTypes[1]
+	mi := &file_tavolo_ballots_v1_ballots_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -117,7 +165,7 @@ func (x *TurnoutResponse) String() string {
 func (*TurnoutResponse) ProtoMessage() {}
 
 func (x *TurnoutResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_ballots_v1_ballots_proto_msgTypes[1]
+	mi := &file_tavolo_ballots_v1_ballots_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -130,7 +178,7 @@ func (x *TurnoutResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TurnoutResponse.ProtoReflect.Descriptor instead.
 func (*TurnoutResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_ballots_v1_ballots_proto_rawDescGZIP(), []int{1}
+	return file_tavolo_ballots_v1_ballots_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *TurnoutResponse) GetBallots() uint32 {
@@ -158,7 +206,7 @@ type CodeRequest struct {
 
 func (x *CodeRequest) Reset() {
 	*x = CodeRequest{}
-	mi := &file_tavolo_ballots_v1_ballots_proto_msgTypes[2]
+	mi := &file_tavolo_ballots_v1_ballots_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -170,7 +218,7 @@ func (x *CodeRequest) String() string {
 func (*CodeRequest) ProtoMessage() {}
 
 func (x *CodeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_ballots_v1_ballots_proto_msgTypes[2]
+	mi := &file_tavolo_ballots_v1_ballots_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -183,7 +231,7 @@ func (x *CodeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CodeRequest.ProtoReflect.Descriptor instead.
 func (*CodeRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_ballots_v1_ballots_proto_rawDescGZIP(), []int{2}
+	return file_tavolo_ballots_v1_ballots_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *CodeRequest) GetCode() []byte {
@@ -210,7 +258,7 @@ type CodeResponse struct {
 
 func (x *CodeResponse) Reset() {
 	*x = CodeResponse{}
-	mi := &file_tavolo_ballots_v1_ballots_proto_msgTypes[3]
+	mi := &file_tavolo_ballots_v1_ballots_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -222,7 +270,7 @@ func (x *CodeResponse) String() string {
 func (*CodeResponse) ProtoMessage() {}
 
 func (x *CodeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_ballots_v1_ballots_proto_msgTypes[3]
+	mi := &file_tavolo_ballots_v1_ballots_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -235,7 +283,7 @@ func (x *CodeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CodeResponse.ProtoReflect.Descriptor instead.
 func (*CodeResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_ballots_v1_ballots_proto_rawDescGZIP(), []int{3}
+	return file_tavolo_ballots_v1_ballots_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *CodeResponse) GetWorkspace() string {
@@ -273,9 +321,9 @@ type Paper struct {
 	// Pseudonym of the voter.
 	Participant string `protobuf:"bytes,1,opt,name=participant,proto3" json:"participant,omitempty"`
 	// For, against or abstention.
-	Choice v1.Choice `protobuf:"varint,2,opt,name=choice,proto3,enum=tavolo.event.v1.Choice" json:"choice,omitempty"`
+	Choice v11.Choice `protobuf:"varint,2,opt,name=choice,proto3,enum=tavolo.event.v1.Choice" json:"choice,omitempty"`
 	// The choice in a vote on several options; `choice` is then unset.
-	Selection *v1.Selection `protobuf:"bytes,3,opt,name=selection,proto3" json:"selection,omitempty"`
+	Selection *v11.Selection `protobuf:"bytes,3,opt,name=selection,proto3" json:"selection,omitempty"`
 	// The voter cast it, not their proxy.
 	InPerson bool `protobuf:"varint,4,opt,name=in_person,json=inPerson,proto3" json:"in_person,omitempty"`
 	// Receipt of the ballot.
@@ -286,18 +334,18 @@ type Paper struct {
 	// in.
 	Code []byte `protobuf:"bytes,7,opt,name=code,proto3" json:"code,omitempty"`
 	// Answers to a questionnaire; `choice` is then unset. Empty: the respondent withdrew them.
-	Answers []*v11.SecretAnswer `protobuf:"bytes,8,rep,name=answers,proto3" json:"answers,omitempty"`
+	Answers []*v1.SecretAnswer `protobuf:"bytes,8,rep,name=answers,proto3" json:"answers,omitempty"`
 	// Answers about a meeting (perceived influence); `choice` is then unset.
-	Influence *v11.SubmitInfluence `protobuf:"bytes,9,opt,name=influence,proto3" json:"influence,omitempty"`
+	Influence *v1.SubmitInfluence `protobuf:"bytes,9,opt,name=influence,proto3" json:"influence,omitempty"`
 	// The ballot paper in a blind vote. `participant` then names no person, but the paper.
-	BallotPaper   *v1.BallotPaper `protobuf:"bytes,10,opt,name=ballot_paper,json=ballotPaper,proto3" json:"ballot_paper,omitempty"`
+	BallotPaper   *v11.BallotPaper `protobuf:"bytes,10,opt,name=ballot_paper,json=ballotPaper,proto3" json:"ballot_paper,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Paper) Reset() {
 	*x = Paper{}
-	mi := &file_tavolo_ballots_v1_ballots_proto_msgTypes[4]
+	mi := &file_tavolo_ballots_v1_ballots_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -309,7 +357,7 @@ func (x *Paper) String() string {
 func (*Paper) ProtoMessage() {}
 
 func (x *Paper) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_ballots_v1_ballots_proto_msgTypes[4]
+	mi := &file_tavolo_ballots_v1_ballots_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -322,7 +370,7 @@ func (x *Paper) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Paper.ProtoReflect.Descriptor instead.
 func (*Paper) Descriptor() ([]byte, []int) {
-	return file_tavolo_ballots_v1_ballots_proto_rawDescGZIP(), []int{4}
+	return file_tavolo_ballots_v1_ballots_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Paper) GetParticipant() string {
@@ -332,14 +380,14 @@ func (x *Paper) GetParticipant() string {
 	return ""
 }
 
-func (x *Paper) GetChoice() v1.Choice {
+func (x *Paper) GetChoice() v11.Choice {
 	if x != nil {
 		return x.Choice
 	}
-	return v1.Choice(0)
+	return v11.Choice(0)
 }
 
-func (x *Paper) GetSelection() *v1.Selection {
+func (x *Paper) GetSelection() *v11.Selection {
 	if x != nil {
 		return x.Selection
 	}
@@ -374,21 +422,21 @@ func (x *Paper) GetCode() []byte {
 	return nil
 }
 
-func (x *Paper) GetAnswers() []*v11.SecretAnswer {
+func (x *Paper) GetAnswers() []*v1.SecretAnswer {
 	if x != nil {
 		return x.Answers
 	}
 	return nil
 }
 
-func (x *Paper) GetInfluence() *v11.SubmitInfluence {
+func (x *Paper) GetInfluence() *v1.SubmitInfluence {
 	if x != nil {
 		return x.Influence
 	}
 	return nil
 }
 
-func (x *Paper) GetBallotPaper() *v1.BallotPaper {
+func (x *Paper) GetBallotPaper() *v11.BallotPaper {
 	if x != nil {
 		return x.BallotPaper
 	}
@@ -400,7 +448,7 @@ func (x *Paper) GetBallotPaper() *v1.BallotPaper {
 type StoredAnswers struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The answers.
-	Answers []*v11.SecretAnswer `protobuf:"bytes,1,rep,name=answers,proto3" json:"answers,omitempty"`
+	Answers []*v1.SecretAnswer `protobuf:"bytes,1,rep,name=answers,proto3" json:"answers,omitempty"`
 	// Constituency of the respondent. Only if at least five people were asked in each constituency.
 	Constituency string `protobuf:"bytes,2,opt,name=constituency,proto3" json:"constituency,omitempty"`
 	// They were sent with a code on paper.
@@ -411,7 +459,7 @@ type StoredAnswers struct {
 
 func (x *StoredAnswers) Reset() {
 	*x = StoredAnswers{}
-	mi := &file_tavolo_ballots_v1_ballots_proto_msgTypes[5]
+	mi := &file_tavolo_ballots_v1_ballots_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -423,7 +471,7 @@ func (x *StoredAnswers) String() string {
 func (*StoredAnswers) ProtoMessage() {}
 
 func (x *StoredAnswers) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_ballots_v1_ballots_proto_msgTypes[5]
+	mi := &file_tavolo_ballots_v1_ballots_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -436,10 +484,10 @@ func (x *StoredAnswers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StoredAnswers.ProtoReflect.Descriptor instead.
 func (*StoredAnswers) Descriptor() ([]byte, []int) {
-	return file_tavolo_ballots_v1_ballots_proto_rawDescGZIP(), []int{5}
+	return file_tavolo_ballots_v1_ballots_proto_rawDescGZIP(), []int{6}
 }
 
-func (x *StoredAnswers) GetAnswers() []*v11.SecretAnswer {
+func (x *StoredAnswers) GetAnswers() []*v1.SecretAnswer {
 	if x != nil {
 		return x.Answers
 	}
@@ -464,7 +512,9 @@ var File_tavolo_ballots_v1_ballots_proto protoreflect.FileDescriptor
 
 const file_tavolo_ballots_v1_ballots_proto_rawDesc = "" +
 	"\n" +
-	"\x1ftavolo/ballots/v1/ballots.proto\x12\x11tavolo.ballots.v1\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1etavolo/event/v1/decision.proto\"n\n" +
+	"\x1ftavolo/ballots/v1/ballots.proto\x12\x11tavolo.ballots.v1\x1a\x1ftavolo/command/v1/command.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1etavolo/event/v1/decision.proto\"G\n" +
+	"\rSecretBallots\x126\n" +
+	"\aballots\x18\xa0\x9c\x01 \x03(\v2\x1a.tavolo.command.v1.CommandR\aballots\"n\n" +
 	"\x0eTurnoutRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\"\n" +
@@ -508,32 +558,35 @@ func file_tavolo_ballots_v1_ballots_proto_rawDescGZIP() []byte {
 	return file_tavolo_ballots_v1_ballots_proto_rawDescData
 }
 
-var file_tavolo_ballots_v1_ballots_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
+var file_tavolo_ballots_v1_ballots_proto_msgTypes = make([]protoimpl.MessageInfo, 7)
 var file_tavolo_ballots_v1_ballots_proto_goTypes = []any{
-	(*TurnoutRequest)(nil),      // 0: tavolo.ballots.v1.TurnoutRequest
-	(*TurnoutResponse)(nil),     // 1: tavolo.ballots.v1.TurnoutResponse
-	(*CodeRequest)(nil),         // 2: tavolo.ballots.v1.CodeRequest
-	(*CodeResponse)(nil),        // 3: tavolo.ballots.v1.CodeResponse
-	(*Paper)(nil),               // 4: tavolo.ballots.v1.Paper
-	(*StoredAnswers)(nil),       // 5: tavolo.ballots.v1.StoredAnswers
-	(v1.Choice)(0),              // 6: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),        // 7: tavolo.event.v1.Selection
-	(*v11.SecretAnswer)(nil),    // 8: tavolo.command.v1.SecretAnswer
-	(*v11.SubmitInfluence)(nil), // 9: tavolo.command.v1.SubmitInfluence
-	(*v1.BallotPaper)(nil),      // 10: tavolo.event.v1.BallotPaper
+	(*SecretBallots)(nil),      // 0: tavolo.ballots.v1.SecretBallots
+	(*TurnoutRequest)(nil),     // 1: tavolo.ballots.v1.TurnoutRequest
+	(*TurnoutResponse)(nil),    // 2: tavolo.ballots.v1.TurnoutResponse
+	(*CodeRequest)(nil),        // 3: tavolo.ballots.v1.CodeRequest
+	(*CodeResponse)(nil),       // 4: tavolo.ballots.v1.CodeResponse
+	(*Paper)(nil),              // 5: tavolo.ballots.v1.Paper
+	(*StoredAnswers)(nil),      // 6: tavolo.ballots.v1.StoredAnswers
+	(*v1.Command)(nil),         // 7: tavolo.command.v1.Command
+	(v11.Choice)(0),            // 8: tavolo.event.v1.Choice
+	(*v11.Selection)(nil),      // 9: tavolo.event.v1.Selection
+	(*v1.SecretAnswer)(nil),    // 10: tavolo.command.v1.SecretAnswer
+	(*v1.SubmitInfluence)(nil), // 11: tavolo.command.v1.SubmitInfluence
+	(*v11.BallotPaper)(nil),    // 12: tavolo.event.v1.BallotPaper
 }
 var file_tavolo_ballots_v1_ballots_proto_depIdxs = []int32{
-	6,  // 0: tavolo.ballots.v1.Paper.choice:type_name -> tavolo.event.v1.Choice
-	7,  // 1: tavolo.ballots.v1.Paper.selection:type_name -> tavolo.event.v1.Selection
-	8,  // 2: tavolo.ballots.v1.Paper.answers:type_name -> tavolo.command.v1.SecretAnswer
-	9,  // 3: tavolo.ballots.v1.Paper.influence:type_name -> tavolo.command.v1.SubmitInfluence
-	10, // 4: tavolo.ballots.v1.Paper.ballot_paper:type_name -> tavolo.event.v1.BallotPaper
-	8,  // 5: tavolo.ballots.v1.StoredAnswers.answers:type_name -> tavolo.command.v1.SecretAnswer
-	6,  // [6:6] is the sub-list for method output_type
-	6,  // [6:6] is the sub-list for method input_type
-	6,  // [6:6] is the sub-list for extension type_name
-	6,  // [6:6] is the sub-list for extension extendee
-	0,  // [0:6] is the sub-list for field type_name
+	7,  // 0: tavolo.ballots.v1.SecretBallots.ballots:type_name -> tavolo.command.v1.Command
+	8,  // 1: tavolo.ballots.v1.Paper.choice:type_name -> tavolo.event.v1.Choice
+	9,  // 2: tavolo.ballots.v1.Paper.selection:type_name -> tavolo.event.v1.Selection
+	10, // 3: tavolo.ballots.v1.Paper.answers:type_name -> tavolo.command.v1.SecretAnswer
+	11, // 4: tavolo.ballots.v1.Paper.influence:type_name -> tavolo.command.v1.SubmitInfluence
+	12, // 5: tavolo.ballots.v1.Paper.ballot_paper:type_name -> tavolo.event.v1.BallotPaper
+	10, // 6: tavolo.ballots.v1.StoredAnswers.answers:type_name -> tavolo.command.v1.SecretAnswer
+	7,  // [7:7] is the sub-list for method output_type
+	7,  // [7:7] is the sub-list for method input_type
+	7,  // [7:7] is the sub-list for extension type_name
+	7,  // [7:7] is the sub-list for extension extendee
+	0,  // [0:7] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_ballots_v1_ballots_proto_init() }
@@ -547,7 +600,7 @@ func file_tavolo_ballots_v1_ballots_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_ballots_v1_ballots_proto_rawDesc), len(file_tavolo_ballots_v1_ballots_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   6,
+			NumMessages:   7,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

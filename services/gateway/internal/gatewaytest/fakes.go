@@ -33,6 +33,9 @@ func (s *Server) startFakes() {
 	})
 
 	forwardToLedger := func(ctx context.Context, cmd *commandv1.Command) (*commandv1.Receipt, error) {
+		if cmd.Of == nil { // rejecting batched ballots makes the gateway send them one by one
+			return nil, decider.Refuse("command/empty")
+		}
 		return s.handleBatch(ctx, &commandv1.CommandBatch{Commands: []*commandv1.Command{cmd}})
 	}
 	ballotHandlers := s.handlers(ballotcall.Service)
