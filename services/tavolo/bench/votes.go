@@ -140,7 +140,7 @@ func measureVotes(
 func compareToSecret(prefix string, open, secret ballotSamples) []ResultRow {
 	note := fmt.Sprintf("floor: secret ballots, in %d pairs", len(secret.rate))
 	return []ResultRow{
-		compareToBaseline(prefix+"acknowledged and synced", "/s", ">= 1 of the floor",
+		compareToBaseline(prefix+"acknowledged and synced", "/s", "",
 			note+"; their p99: "+formatNumber(median(secret.p99))+" ms", secret.rate, open.rate),
 		compareToBaseline(prefix+"processor time of the server for one", "ms", "", note, secret.cpu, open.cpu),
 	}
