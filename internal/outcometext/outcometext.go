@@ -273,14 +273,12 @@ func (o outcome) course() string {
 		return o.say("page/outcome-stopped", "day", o.day(request.StoppedAt))
 	case o.label != decision.LabelWaiting:
 		return ""
-	case o.Late:
-		return cmp.Or(o.sending(), o.answerDue())
-	case o.WaitsFor == decision.NextStepConfirmation && !request.GetHandedOver():
+	case !o.Late && o.WaitsFor == decision.NextStepConfirmation && !request.GetHandedOver():
 		return cmp.Or(o.answerDue(), o.sending())
 	}
 
-	// A summary does not say whether the answer to an opinion is late, so both days can matter.
-	return join(o.sending(), o.answerDue())
+	// A summary does not say whether the answer to an opinion is late, so its due day may have passed.
+	return cmp.Or(o.sending(), o.answerDue())
 }
 
 func (o outcome) courseInMinutes() string {

@@ -331,7 +331,7 @@ test("A postponed item passes to the meeting that the closing sheet prepares", a
 test("A member says beneath the minutes that it was not so, and changes nothing yet", async () => {
   const page = await meeting.show(olga, phone);
   await turn(page, "/");
-  await page.getByRole("link", { name: "Leggi il verbale: è giusto?" }).click();
+  await page.getByRole("link", { name: "Leggi il verbale: è scritto tutto bene?" }).click();
   const question = page.locator("#answer");
   await question.getByText("Decisione nostra. Riguarda un servizio.").waitFor();
   assert.match(await question.innerText(), /Ma siete in pochi/);

@@ -299,7 +299,7 @@ test("A listed member enters by phone, proposes an item, and sends an apology", 
   assert.doesNotMatch(await text(ada), /Un orto|Approva|Richiesta o parere/);
   await look(t, ada, "story-start");
 
-  await follow(ada, "Leggi il verbale: è giusto?");
+  await follow(ada, "Leggi il verbale: è scritto tutto bene?");
   await press(ada, "Sì, è andata così");
   await ada.getByText("Hai risposto: è andata così.").waitFor();
 

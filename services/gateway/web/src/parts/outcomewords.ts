@@ -98,11 +98,10 @@ function course(summary: SummaryJson, { recordedBy }: Names): string {
 
   const sending = dated(handedOver ? "web/outcome-handed-over" : "web/outcome-sent", sentAt, people);
   const due = dated("web/outcome-answer-due", answerDue);
-  if (summary.late) return sending || due;
-  if (summary.waitsFor === "management" && !handedOver) return due || sending;
+  if (!summary.late && summary.waitsFor === "management" && !handedOver) return due || sending;
 
-  // A summary does not say whether the answer to an opinion is late, so both days can matter.
-  return join(sending, due);
+  // A summary does not say whether the answer to an opinion is late, so its due day may have passed.
+  return sending || due;
 }
 
 const canBeOverdue = ["in_progress", "accepted_in_part", "accepted", "decided_by_others", "decided"];
