@@ -136,7 +136,7 @@ func TestSomethingWrongOffersWhatSheCanDoNow(t *testing.T) {
 	t.Parallel()
 
 	const wrong = notedMinutes + "/wrong?lang=en"
-	const secret, keepOut, words, contest = "did not go that way", "something about me", "Correct your words", "contest a decision"
+	const secret, keepOut, words, contest = "did not happen as the minutes say", "something about me", "Correct your words", "contest a decision"
 	e := openNotedMeeting(t)
 	ada, mino, marta := e.devices["Ada"], e.devices["Mino"], e.devices["Marta"]
 	e.agree(0)

@@ -148,9 +148,9 @@ func (b Builder) roleExplanation(response *apiv1.WhyResponse) []doc.Block {
 	}
 	// The remedy for "not invited" blames the rule, which did not keep an absent reader out.
 	if len(remedies) > 0 && (!b.isOwnAbsence(assignedRole) || role.Reason(assignedRole.Reason) != role.NotInvited) {
-		blocks = append(blocks, b.Paragraph("why/in-the-way"), doc.Bullets(remedies))
+		blocks = append(blocks, b.Paragraph("page/why-in-the-way"), doc.Bullets(remedies))
 		if response.DecisiveWithout {
-			blocks = append(blocks, b.Paragraph("why/otherwise-decisive"))
+			blocks = append(blocks, b.Paragraph("page/why-otherwise-decisive"))
 		}
 	}
 
