@@ -1,7 +1,7 @@
 // A committee of nine that talks until it agrees. Marta facilitates; the others are listed by name, without a device.
 import { timeIn } from "./clock.mjs";
 import { everyCheck } from "./screens.mjs";
-import { enterAs, open, workspace } from "./tavolo.mjs";
+import { enterAs, open, until, workspace } from "./tavolo.mjs";
 
 export const phone = { width: 360, height: 740 };
 export const laptop = { width: 1280, height: 800 };
@@ -39,18 +39,20 @@ export async function foundCommittee(tavolo, browser, initiative = "comitato") {
   }));
   await call("InitiativeService/EnrolParticipants", { initiative, byName: true, enrolments });
 
-  // join signs a new member in, on a device of their own unless one is given.
+  const members = async () => (await call("InitiativeService/GetInitiative", { initiative })).participants;
+
+  // join signs a new member in, on a device of their own unless one is given. Entering gives no receipt to wait for.
   const join = async (name, { grant = "GRANT_TAKE_PART", context, ...more } = {}) => {
     context ??= await browser.newContext({ viewport: phone, offlineCopy: true });
     const { secret } = await call("AccountService/Invite", { initiative, grant });
     const consentsGiven = ["name_in_minutes", "words_in_minutes"];
     const entry = { constituency: "user", consentsGiven, consentsVersion: 3, ...more };
     const { memberships } = await enterAs(context, tavolo.base, secret, name, entry);
-    return { context, participant: memberships.find((m) => m.initiative === initiative).participant };
+    const { participant } = memberships.find((m) => m.initiative === initiative);
+    await until("the views have the member", async () => (await members()).some((m) => m.participant === participant));
+    return { context, participant };
   };
   const marta = await join("Marta", { grant: "GRANT_FACILITATE", constituency: "professional" });
-
-  const members = async () => (await call("InitiativeService/GetInitiative", { initiative })).participants;
 
   // prepare announces a meeting for now, with items of these titles.
   let meetings = 0;
