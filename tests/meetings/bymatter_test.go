@@ -78,7 +78,7 @@ var (
 	roleWord   = regexp.MustCompile(`(?i)\b(decisive|consultative|no role|no say|decided too|median role)\b`)
 	matterWord = regexp.MustCompile(`(?i)\b(plans|planning|(on |^)(the )?services|activities|no matter|other decisions)\b`)
 	// definition matches the keys and the sentences that say what a role means.
-	definition = regexp.MustCompile(`^(Decisive|Consultative|No say) ?: \D|” means `)
+	definition = regexp.MustCompile(`^(Decisive|Consultative|No say) ?: \D|” (means|is the role of) `)
 )
 
 // rolesInOneVote is a heading that the annex of the minutes repeats under each vote.

@@ -58,7 +58,7 @@ func TestMembersAndFollowersGetLateSidesOnce(t *testing.T) {
 			feed := visitor.ExpectPage("/public/feed.json", nil, http.StatusOK)
 			for reader, got := range map[string]bool{
 				"a member":     e.readsRolesOfSides("Ada"),
-				"the minutes":  strings.Contains(marta.ExpectPage("/w/"+DSM+"/s/"+notedSession+"/minutes?lang=en", nil, http.StatusOK), "Decisive"),
+				"the minutes":  strings.Contains(marta.ExpectPage("/w/"+DSM+"/s/"+notedSession+"/minutes?lang=en", nil, http.StatusOK), ">Decisive<"),
 				"the public":   strings.Contains(visitor.ExpectPage("/w/"+DSM+"/d/"+agreementID(0)+"?lang=en", nil, http.StatusOK), "Decisive"),
 				"the feed":     strings.Contains(feed, "users:strict"),
 				"a correction": strings.Contains(feed, "ENTRY_KIND_CORRECTED"),

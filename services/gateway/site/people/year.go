@@ -114,6 +114,9 @@ func (w writer) decisionRow(workspace string, d *apiv1.MarkedDecision, mark *api
 		Mark: w.mark(mark.Kind), Reason: w.words.Reason(mark, d.Summary),
 		Href: doc.DecisionAddress(workspace, d.Id), Proof: proofAddress(workspace, d.Id, proof),
 	}
+	if w.words.IsOwn { // her other screens have this label
+		row.Status = w.Outcome(d.Summary)
+	}
 	if w.isDenied[d.Id] {
 		row.Reason = w.Say("page/marks-denied-at-visit", "reason", row.Reason)
 	}

@@ -117,7 +117,7 @@ test("Slips are counted after their meeting has ended without a connection, and 
   const voters = await lead.locator(".slip-voters input:checked").count();
   await typeTotals(lead, `${voters - 3}`, "3");
   await press(lead, "Sì, chiudi il voto");
-  await shows(lead, /Contro: 3\. Astensioni: 0/);
+  await shows(lead, /Voti contro: 3\. Astensioni: 0/);
 
   await lead.goto(`${tavolo.base}${meeting.path}?notes`);
   await press(lead, "I totali sono sbagliati");
