@@ -60,7 +60,7 @@ func TestAnswersPage_ListsWhatOthersDecided(t *testing.T) {
 	})
 
 	html := doctest.HTML(t, "en", page)
-	doctest.WantTexts(t, "page", html, "Others decided", "The bus ends", "The management decided, and only told us afterwards.",
+	doctest.WantTexts(t, "page", html, "Others decided", "The bus ends", "The management only told us.",
 		"New hours", "<b>Done</b>")
 	doctest.WantNoTexts(t, "page", html, "A fence", "We decided", "We took", "Decided by others")
 }
