@@ -63,7 +63,7 @@ func TestDemoYear_IsRecordedOnceWithItsStates(t *testing.T) {
 	for _, row := range page.GetRows() {
 		words = append(words, row.Word)
 	}
-	if diff := cmp.Diff([]string{"consultative", "consultative", "decisive"}, words); diff != "" || page.MatterAssumed > 0 {
+	if diff := cmp.Diff([]string{"consultative", "consultative", "not_confirmed"}, words); diff != "" || page.MatterAssumed > 0 {
 		t.Errorf("first page %v, want no assumed matter; words of its rows (-want +got):\n%s", page, diff)
 	}
 
@@ -89,6 +89,6 @@ func TestDemoYear_FillsTheTabPeopleOnAnyDay(t *testing.T) {
 		}
 
 		server.Operator().ExpectPage("/w/"+demo.Workspace+"/audit/people", nil, http.StatusOK,
-			">11 of 11<", "Decisive in 6", "questioned in 1", "Everyone is shown")
+			">11 of 11<", ">4 of 11<", ">3 of 3<", "Decisive in 5 of 7, consultative in 1", "questioned in 1", "Everyone is shown")
 	}
 }

@@ -365,19 +365,15 @@ async function paper(tavolo, language) {
     await page.close();
   }
 
-  const people = "/w/dsm-valle/audit/people";
-  if (!suffix) await shootScreens(reader, tavolo, { people, decisions: "/w/dsm-valle/audit/decisions" });
+  if (!suffix) await shootScreens(reader, tavolo, { decisions: "/w/dsm-valle/audit/decisions" });
 
-  const page = await open(reader, tavolo.base, "/w/dsm-valle/audit");
+  const page = await open(reader, tavolo.base, "/w/dsm-valle/audit/people");
   const from = page.locator(".overview-facts");
   await page.setViewportSize({ ...laptop, width: 1200 });
   await page.evaluate(() => document.fonts.ready);
-  const [facts, lastRow] = await Promise.all([
-    from.boundingBox(),
-    page.locator(".subject").nth(1).locator("li").nth(1).boundingBox(),
-  ]);
-  await page.setViewportSize({ width: 1200, height: Math.round(lastRow.y + lastRow.height - facts.y) + 16 });
-  await shoot(page, `roles${suffix}`, { from });
+  const [facts, table] = await Promise.all([from.boundingBox(), page.getByRole("table").first().boundingBox()]);
+  await page.setViewportSize({ width: 1200, height: Math.round(table.y + table.height - facts.y) + 16 });
+  await shoot(page, `people${suffix}`, { from });
 }
 
 const inGroup = (language, scene) => ({

@@ -39,8 +39,11 @@ type scenario struct {
 	// Every meeting has the same Title and Place, and admits its items for the same Reason.
 	Title, Place, Reason string
 	// People maps each constituency (stakeholder group) to the first names of its members.
-	People    map[string][]string
-	NoteTaker string `yaml:"noteTaker"`
+	People map[string][]string
+	// FirstMeeting has those who joined late, and LastMeeting those who stopped coming, with that meeting's WeeksAgo.
+	FirstMeeting map[string]int `yaml:"firstMeeting"`
+	LastMeeting  map[string]int `yaml:"lastMeeting"`
+	NoteTaker    string         `yaml:"noteTaker"`
 	// Director answers for the management, and attends no meeting.
 	Director string
 	// Notice has the entries of the privacy notice, by eventv1.NoticePart in lower case, without its prefix.
@@ -82,7 +85,9 @@ type agendaItem struct {
 	// (passed when nobody objects) instead of a majority vote.
 	Amended   string
 	Objection struct{ By, Text string }
-	// Against lists the people who vote against. Everyone else who is present votes in favour.
+	// VotingSide is the only constituency that has a vote. If it is empty, everyone who is present has one.
+	VotingSide string `yaml:"votingSide"`
+	// Against lists the people who vote against. The other voters are in favour.
 	Against []string
 	// AdoptsHouseRules marks the item whose decision adopts the group's code of conduct, a jointly written document.
 	AdoptsHouseRules bool `yaml:"adoptsHouseRules"`

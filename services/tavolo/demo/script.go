@@ -11,7 +11,6 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/catalogue"
-	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/workspace"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -51,19 +50,6 @@ func optionalText(words string) *commandv1.Text {
 		return nil
 	}
 	return text(words)
-}
-
-func shortID(position int) string { return "t" + strconv.Itoa(position+1) }
-
-// names returns the names of all people in alphabetical order, so that a person's position does not reveal their
-// stakeholder group.
-func (y scenario) names() []string {
-	var names []string
-	for _, members := range y.People {
-		names = append(names, members...)
-	}
-	slices.Sort(names)
-	return names
 }
 
 func (b *commandBuilder) buildCommands() []*commandv1.Command {
@@ -116,17 +102,6 @@ func (b *commandBuilder) meetingTitle(startsAt time.Time) string {
 }
 
 func (b *commandBuilder) createGroup() {
-	var enrolments []*commandv1.Enrolment
-	for i, name := range b.names() {
-		enrolment := &commandv1.Enrolment{Participant: b.pseudonyms[name], Ref: text(shortID(i)), Name: text(name)}
-		for constituency, people := range b.People {
-			if slices.Contains(people, name) {
-				enrolment.Constituency = constituency
-			}
-		}
-		enrolments = append(enrolments, enrolment)
-	}
-
 	b.clock = b.meetingTime(b.Meetings[0].WeeksAgo).Add(-2 * week)
 	b.addAsFacilitator(
 		&commandv1.FoundWorkspace{Workspace: Workspace, Name: text(b.Department), Region: b.Region},
@@ -135,7 +110,9 @@ func (b *commandBuilder) createGroup() {
 			Workspace: Workspace, Initiative: Initiative, Title: text(b.Group),
 			Scope: eventv1.Scope_SCOPE_AREA, Area: eventv1.Area_AREA_REHABILITATION, Stage: eventv1.Stage_STAGE_DELIVER,
 		},
-		&commandv1.EnrolParticipants{Workspace: Workspace, Initiative: Initiative, Enrolments: enrolments},
+	)
+	b.enrol(founders)
+	b.addAsFacilitator(
 		&commandv1.SetPublication{Workspace: Workspace, Initiative: Initiative, Public: true},
 		&commandv1.SetStandingRule{
 			Workspace: Workspace, Initiative: Initiative, Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_AGREEMENT},
@@ -145,17 +122,6 @@ func (b *commandBuilder) createGroup() {
 			Workspace: Workspace, Initiative: Initiative, Participant: proto.String(b.pseudonyms[b.Director]),
 		},
 	)
-
-	for _, name := range b.names() {
-		b.addAs(name, &commandv1.StateConsents{
-			Workspace: Workspace, Initiative: Initiative, Participant: b.pseudonyms[name],
-			Consents: []*eventv1.ConsentStated{
-				{Consent: initiative.NameInMinutes, Version: 1, Given: true},
-				{Consent: initiative.WordsInMinutes, Version: 1, Given: true},
-				{Consent: initiative.Research, Version: initiative.ConsentsVersion, Given: true},
-			},
-		})
-	}
 }
 
 func (b *commandBuilder) prepareMeeting(meetingIndex int, startsAt time.Time, items []agendaItem) (ids []string) {
@@ -188,11 +154,10 @@ func (b *commandBuilder) holdMeeting(meetingIndex int, m meeting) {
 	b.answerAsDirector(m.WeeksAgo)
 	b.clock = b.meetingTime(m.WeeksAgo + 1)
 	itemIDs := b.prepareMeeting(meetingIndex, startsAt, m.Items)
+	b.enrol(m.WeeksAgo)
 
 	var attendance []*eventv1.ParticipantSeated
-	present := slices.DeleteFunc(b.names(), func(name string) bool {
-		return name == b.Director || slices.Contains(m.Absent, name)
-	})
+	present := b.attendees(m)
 	for _, name := range present {
 		attendance = append(attendance, &eventv1.ParticipantSeated{Participant: b.pseudonyms[name]})
 	}
@@ -272,6 +237,10 @@ func (b *commandBuilder) vote(decision, itemID string, item agendaItem, voters [
 	}}
 	if item.Amended != "" {
 		charter.Charter.Rule.Method = eventv1.Method_METHOD_CONSENT
+	}
+	if item.VotingSide != "" {
+		charter.Charter.Electorate.Constituencies = []string{item.VotingSide}
+		voters = slices.DeleteFunc(slices.Clone(voters), func(name string) bool { return b.side(name) != item.VotingSide })
 	}
 
 	b.addAsFacilitator(charter, &commandv1.OpenVoting{Workspace: Workspace, Decision: decision})

@@ -6,10 +6,12 @@ title: Assemblea
 place: Sala comune
 reason: Riguarda tutta la casa.
 people:
-  user: [Anna, Davide, Elisa, Karim, Marta, Paolo]
+  user: [Anna, Davide, Elisa, Karim, Marta, Paolo, Ugo, Zoe]
   family: [Franca, Sergio]
   professional: [Chiara, Giulio, Irene, Luca, Silvia]
   director: [Teresa]
+firstMeeting: {Zoe: 11}
+lastMeeting: {Ugo: 34}
 noteTaker: Chiara
 director: Teresa
 notice:
@@ -87,7 +89,8 @@ meetings:
         words: {Paolo: D'inverno fuori fa freddo., Elisa: Il fumo arriva fino in cucina.}
         question: Permettere di fumare nella veranda?
         matter: group
-        against: [Anna, Elisa, Marta, Sergio, Chiara, Irene, Silvia, Luca]
+        votingSide: professional
+        against: [Chiara, Irene, Silvia, Luca]
       - title: La fermata dell'autobus
         by: Karim
         notes:
