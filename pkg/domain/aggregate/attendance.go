@@ -173,6 +173,9 @@ func (c *presenceCorrection) hasAttended() bool {
 
 func (c *presenceCorrection) eventsOf(vote *Aggregate) ([]*eventv1.Event, error) {
 	events, err := c.restatementOf(vote)
+	if err == nil {
+		err = c.checkSideStaysSecret(vote, vote.after(events))
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -192,20 +195,23 @@ func (c *presenceCorrection) restatementOf(vote *Aggregate) ([]*eventv1.Event, e
 		return nil, nil
 	}
 
-	events, err := vote.Decision.CorrectPresence(c.person(), presence, c.cmd.Actor, c.room, c.now)
-	if err != nil || len(events) == 0 {
-		return nil, err
-	}
-	if presence.Present && !vote.Decision.ElectorOf(c.person()).GetPresent() {
-		err = c.checkSideStaysSecret(vote, vote.after(events))
-	}
-	return events, err
+	return vote.Decision.CorrectPresence(c.person(), presence, c.cmd.Actor, c.room, c.now)
 }
 
-// checkSideStaysSecret refuses to add a person to an outcome if members could tell her side from what changes. A
-// stand-in in a reopened meeting could tell it from the refusal.
+// isNewlyListed is false for a person whom a correction after the close had taken off the list.
+func (c *presenceCorrection) isNewlyListed() bool {
+	isAbsent, isCorrected := c.absent[c.person()]
+	removedHer := func(earlier session.AttendanceCorrection) bool {
+		return !earlier.Present && c.group.Initiative.CanonicalID(earlier.Participant) == c.person()
+	}
+	return isCorrected && !isAbsent && !slices.ContainsFunc(c.before.Session.AttendanceCorrections, removedHer)
+}
+
+// checkSideStaysSecret refuses to add a person if members could tell her side from what changes. Her seat alone gives
+// her side a role, also in an outcome that she missed. A stand-in in a reopened meeting could tell it from the refusal.
 func (c *presenceCorrection) checkSideStaysSecret(was, is *Aggregate) error {
-	if !c.before.conduct.wasReleased {
+	joins := is.Decision.ElectorOf(c.person()).GetPresent() && !was.Decision.ElectorOf(c.person()).GetPresent()
+	if !c.before.conduct.wasReleased || was.Decision.Phase != decision.Closed || !joins && !c.isNewlyListed() {
 		return nil
 	}
 	if c.room.StandIn != "" && c.room.StandIn == c.cmd.Actor.GetParticipant() {

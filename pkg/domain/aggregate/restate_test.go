@@ -287,6 +287,24 @@ func TestAddedPersonMustNotShowHerSide(t *testing.T) {
 	public.try(t, cameFor("u2", 0)).Refused("decision/would-tell-side")
 }
 
+func TestAddedSeatAloneMustNotShowHerSide(t *testing.T) {
+	t.Parallel()
+
+	cameAfterwards := func(participant string) *commandv1.CorrectAttendance {
+		cmd := cameFor(participant, 0)
+		cmd.ByOutcome.Outcomes = nil
+		return cmd
+	}
+	e := newEvening(t, members("u1", "f1", "p1", "p2"), "u1", "p1")
+	e.must(hoursAgo(2, agreement(groupDecides)), hoursAgo(1, closeEvening))
+	e.try(t, cameAfterwards("f1")).Refused("decision/would-tell-side")
+	e.try(t, cameAfterwards("p2")).Accepted()
+
+	asReleased := &commandv1.CorrectAttendance{Workspace: "dsm", Session: first, Present: []string{"f1"}}
+	e.must(asReleased, neverCame("f1"))
+	e.try(t, cameAfterwards("f1")).Accepted()
+}
+
 func TestCountBySideIsCorrectedOnlyInTheMeeting(t *testing.T) {
 	t.Parallel()
 
@@ -301,6 +319,30 @@ func TestCountBySideIsCorrectedOnlyInTheMeeting(t *testing.T) {
 	e.try(t, recounting("u1")).Refused("decision/count-by-side-read")
 	e.try(t, neverCame("u2")).Refused("decision/count-by-side-read")
 	e.try(t, correcting(hands([]string{"f1"}))).Accepted()
+}
+
+func TestTypoKeepsBallotsThatAnotherCorrected(t *testing.T) {
+	t.Parallel()
+
+	e, typo := closedEvening(t, hands([]string{"u1"})), correcting(agreement(groupDecides))
+	typo.KeepsHands = true
+	if e.must(recounting("u1", "u2"), typo); e.decision(d1).Tally.GetAgainst() != 2 {
+		t.Errorf("got %v, want the 2 votes against of the first correction", e.decision(d1).Tally)
+	}
+}
+
+func TestWithheldTotalsStayWithheldUnderNewWording(t *testing.T) {
+	t.Parallel()
+
+	request, successor := hands([]string{"u1"}), hands([]string{"u1", "u2"})
+	request.LastWord, successor.LastWord = managementDecides, managementDecides
+	e := closedEvening(t, request)
+	successor.Decision, successor.InPlaceOf, successor.SamePeopleAs = first+":d9", d1, d1
+	yes := &commandv1.RecordFollowUp{Workspace: "dsm", Decision: d1, Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_YES}
+	e.must(recounting("u1", "u2"), yes, successor)
+	if got := e.decision(successor.Decision).CorrectedTotals; got != eventv1.CorrectedTotals_CORRECTED_TOTALS_WITHHELD {
+		t.Errorf("the new wording has %v, want its totals withheld", got)
+	}
 }
 
 func TestTotalsAreWithheldIfTwoCountsCanBeCompared(t *testing.T) {

@@ -33,6 +33,12 @@ func takeOver(vote, group *Aggregate, id string, events []*eventv1.Event, load L
 		return nil, err
 	}
 
+	for _, event := range events {
+		if posed := event.GetDecisionPosed(); posed != nil {
+			posed.WithholdsTotals = old.Decision.CorrectedTotals == eventv1.CorrectedTotals_CORRECTED_TOTALS_WITHHELD
+		}
+	}
+
 	if decision.CorrectsWording(old.Decision, vote.after(events).Decision) {
 		steps, err := decision.CarryOver(old.Decision)
 		if err != nil {

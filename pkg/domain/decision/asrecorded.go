@@ -95,7 +95,11 @@ func (s *State) withKeptTerms(correction *commandv1.Command) *commandv1.Command 
 		if c.LastWord != eventv1.LastWord_LAST_WORD_GROUP {
 			c.ConfirmWithinDays = cmp.Or(c.ConfirmWithinDays, s.Charter.ConfirmWithinDays)
 		}
-		c.Hands, c.VoteWithoutTotals = proto.CloneOf(agreement.Hands), agreement.VoteWithoutTotals
+		counted := agreement
+		if agreement.KeepsHands {
+			counted = kept.GetRecordAgreement()
+		}
+		c.Hands, c.VoteWithoutTotals = proto.CloneOf(counted.GetHands()), counted.GetVoteWithoutTotals()
 		if c.Hands != nil && s.ShowOfHands {
 			c.Hands.ByMajority = true
 		}

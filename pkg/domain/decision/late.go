@@ -244,6 +244,9 @@ func (s *State) evolveLate(f decider.Fact) {
 		case old.pendingCorrection != nil:
 		case e.DecisionPosed.InPlaceOf != "":
 			s.InPlaceOf = e.DecisionPosed.InPlaceOf
+			if e.DecisionPosed.WithholdsTotals {
+				s.CorrectedTotals = eventv1.CorrectedTotals_CORRECTED_TOTALS_WITHHELD
+			}
 			note(late.OutcomeReplaced, s.Item, nil)
 		default:
 			note(late.OutcomeAdded, s.Item, nil)

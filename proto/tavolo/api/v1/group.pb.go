@@ -704,7 +704,9 @@ type GroupDecision struct {
 	// The role of users:strict. Empty: voting has not closed.
 	UsersRole string `protobuf:"bytes,3,opt,name=users_role,json=usersRole,proto3" json:"users_role,omitempty"`
 	// Id of the workspace. Only lists of public decisions have it.
-	Workspace     string `protobuf:"bytes,140,opt,name=workspace,proto3" json:"workspace,omitempty"`
+	Workspace string `protobuf:"bytes,140,opt,name=workspace,proto3" json:"workspace,omitempty"`
+	// A member denied this agreement, and a later meeting agreed anew. Pages show its role as questioned.
+	AskedAgain    bool `protobuf:"varint,1400,opt,name=asked_again,json=askedAgain,proto3" json:"asked_again,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -765,6 +767,13 @@ func (x *GroupDecision) GetWorkspace() string {
 		return x.Workspace
 	}
 	return ""
+}
+
+func (x *GroupDecision) GetAskedAgain() bool {
+	if x != nil {
+		return x.AskedAgain
+	}
+	return false
 }
 
 // GetDecisionOriginRequest names a decision.
@@ -2108,13 +2117,16 @@ const file_tavolo_api_v1_group_proto_rawDesc = "" +
 	"\tdecisions\x18\x01 \x03(\v2\x1c.tavolo.api.v1.GroupDecisionR\tdecisions\x121\n" +
 	"\x06extent\x18\x02 \x01(\v2\x19.tavolo.api.v1.ListExtentR\x06extent\x12\x17\n" +
 	"\x06labels\x18\x94\n" +
-	" \x03(\tR\x06labels\"\xb5\x01\n" +
+	" \x03(\tR\x06labels\"\xd7\x01\n" +
 	"\rGroupDecision\x12:\n" +
 	"\bdecision\x18\x01 \x01(\v2\x1e.tavolo.api.v1.DecisionSummaryR\bdecision\x12*\n" +
 	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x1d\n" +
 	"\n" +
 	"users_role\x18\x03 \x01(\tR\tusersRole\x12\x1d\n" +
-	"\tworkspace\x18\x8c\x01 \x01(\tR\tworkspace\"T\n" +
+	"\tworkspace\x18\x8c\x01 \x01(\tR\tworkspace\x12 \n" +
+	"\vasked_again\x18\xf8\n" +
+	" \x01(\bR\n" +
+	"askedAgain\"T\n" +
 	"\x18GetDecisionOriginRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\"\xc3\x01\n" +

@@ -128,8 +128,10 @@ type RecordAgreement struct {
 	// In place of `hands`: a vote adopted the wording, and its totals are not recorded, as after an election on paper.
 	// The record then does not say who took part.
 	VoteWithoutTotals bool `protobuf:"varint,1401,opt,name=vote_without_totals,json=voteWithoutTotals,proto3" json:"vote_without_totals,omitempty"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	// Only with `corrects`: the ballots stay as the record has them, and `hands` and `vote_without_totals` are ignored.
+	KeepsHands    bool `protobuf:"varint,1402,opt,name=keeps_hands,json=keepsHands,proto3" json:"keeps_hands,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *RecordAgreement) Reset() {
@@ -298,6 +300,13 @@ func (x *RecordAgreement) GetCorrects() bool {
 func (x *RecordAgreement) GetVoteWithoutTotals() bool {
 	if x != nil {
 		return x.VoteWithoutTotals
+	}
+	return false
+}
+
+func (x *RecordAgreement) GetKeepsHands() bool {
+	if x != nil {
+		return x.KeepsHands
 	}
 	return false
 }
@@ -920,7 +929,7 @@ var File_tavolo_command_v1_agreement_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_agreement_proto_rawDesc = "" +
 	"\n" +
-	"!tavolo/command/v1/agreement.proto\x12\x11tavolo.command.v1\x1a\x1ctavolo/command/v1/text.proto\x1a\x1etavolo/event/v1/decision.proto\"\xa3\x06\n" +
+	"!tavolo/command/v1/agreement.proto\x12\x11tavolo.command.v1\x1a\x1ctavolo/command/v1/text.proto\x1a\x1etavolo/event/v1/decision.proto\"\xc5\x06\n" +
 	"\x0fRecordAgreement\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x12\n" +
@@ -946,7 +955,10 @@ const file_tavolo_command_v1_agreement_proto_rawDesc = "" +
 	"\bcorrects\x18\xf8\n" +
 	" \x01(\bR\bcorrects\x12/\n" +
 	"\x13vote_without_totals\x18\xf9\n" +
-	" \x01(\bR\x11voteWithoutTotals\"\xf3\x01\n" +
+	" \x01(\bR\x11voteWithoutTotals\x12 \n" +
+	"\vkeeps_hands\x18\xfa\n" +
+	" \x01(\bR\n" +
+	"keepsHands\"\xf3\x01\n" +
 	"\vCorrectable\x12B\n" +
 	"\n" +
 	"in_meeting\x18\x01 \x01(\v2#.tavolo.command.v1.CorrectablePartsR\tinMeeting\x12D\n" +

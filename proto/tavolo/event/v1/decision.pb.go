@@ -1345,9 +1345,11 @@ type DecisionPosed struct {
 	// Full id of an earlier decision that asked the same question. Empty: none.
 	Repeats string `protobuf:"bytes,3,opt,name=repeats,proto3" json:"repeats,omitempty"`
 	// Full id of the outcome of the same session whose place this one takes, because that one was voted on or answered.
-	InPlaceOf     string `protobuf:"bytes,930,opt,name=in_place_of,json=inPlaceOf,proto3" json:"in_place_of,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	InPlaceOf string `protobuf:"bytes,930,opt,name=in_place_of,json=inPlaceOf,proto3" json:"in_place_of,omitempty"`
+	// A correction withholds that outcome's totals from outsiders, so they do not get these either.
+	WithholdsTotals bool `protobuf:"varint,1400,opt,name=withholds_totals,json=withholdsTotals,proto3" json:"withholds_totals,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *DecisionPosed) Reset() {
@@ -1406,6 +1408,13 @@ func (x *DecisionPosed) GetInPlaceOf() string {
 		return x.InPlaceOf
 	}
 	return ""
+}
+
+func (x *DecisionPosed) GetWithholdsTotals() bool {
+	if x != nil {
+		return x.WithholdsTotals
+	}
+	return false
 }
 
 // CharterWritten writes or replaces the charter, which holds the rules of this decision. It is rejected once voting
@@ -5403,12 +5412,14 @@ var File_tavolo_event_v1_decision_proto protoreflect.FileDescriptor
 
 const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\n" +
-	"\x1etavolo/event/v1/decision.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/sealed.proto\"\x93\x01\n" +
+	"\x1etavolo/event/v1/decision.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/sealed.proto\"\xbf\x01\n" +
 	"\rDecisionPosed\x12\x12\n" +
 	"\x04item\x18\x01 \x01(\tR\x04item\x123\n" +
 	"\bquestion\x18\x02 \x01(\v2\x17.tavolo.event.v1.SealedR\bquestion\x12\x18\n" +
 	"\arepeats\x18\x03 \x01(\tR\arepeats\x12\x1f\n" +
-	"\vin_place_of\x18\xa2\a \x01(\tR\tinPlaceOf\"\xa8\x02\n" +
+	"\vin_place_of\x18\xa2\a \x01(\tR\tinPlaceOf\x12*\n" +
+	"\x10withholds_totals\x18\xf8\n" +
+	" \x01(\bR\x0fwithholdsTotals\"\xa8\x02\n" +
 	"\x0eCharterWritten\x122\n" +
 	"\acharter\x18\x01 \x01(\v2\x18.tavolo.event.v1.CharterR\acharter\x124\n" +
 	"\belectors\x18\x02 \x03(\v2\x18.tavolo.event.v1.ElectorR\belectors\x123\n" +

@@ -201,7 +201,7 @@ test("Replacing an answered request keeps the member who left early", async () =
 
   await press(lead, "Sostituisci: Una sala piu grande.");
   await sheet().getByLabel("Su che cosa?").fill("Una sala più grande.");
-  await press(sheet(), "Nessuno era contrario");
+  await press(sheet(), "Salva");
   await becomes(async () => (await outcomes()).length, 2);
   const [old, corrected] = (await outcomes()).map((d) => d.electors.filter((e) => e.present).map((e) => e.participant));
   assert.deepEqual(corrected, old);

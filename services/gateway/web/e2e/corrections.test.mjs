@@ -157,6 +157,23 @@ test("A member who never came leaves the vote, and the sheet says that it then f
   assert.equal((await openTasks()).includes("Il pullman"), false);
 });
 
+test("A member who stepped out for one outcome stays in the room", async () => {
+  await hold("Marta", "Ada", "Bruno", "Enzo");
+  await showOfHands("rose", "Piantiamo le rose.", ["Ada"]);
+
+  await press(attendance(), "Enzo");
+  await press(attendance(), "Solo per alcune");
+  await answer("Piantiamo le rose.", "Non c'era");
+  await press(sheet(), "Salva");
+  await sheet().getByRole("link", { name: "Scegli se questa persona è qui adesso." }).waitFor();
+  await answer("Enzo è qui adesso?", "Sì");
+  await look("corrections-stepped-out");
+  await save();
+
+  await shows("Piantiamo le rose. decided ABM A");
+  assert.equal((await meeting.view()).seats.find(({ name }) => name === "Enzo").present, true);
+});
+
 test("A sent request keeps its letter and its deadline, and its result can no longer turn", async () => {
   await hold("Marta", "Ada", "Bruno", "Enzo", "Franca");
   const decision = await showOfHands("sala", "Una sala piu grande.", ["Ada"], { lastWord: "LAST_WORD_MANAGEMENT" });
@@ -181,6 +198,26 @@ test("A sent request keeps its letter and its deadline, and its result can no lo
   assert.deepEqual(await request(), sent);
   await lead.goto(`${tavolo.base}${meeting.path.replace(/\/s\/.*/, `/i/${committee.initiative}`)}/letters/l1`);
   await lead.getByText("Una sala più grande.").first().waitFor();
+});
+
+test("A typo that is mended offline keeps the dissent that another facilitator added", async () => {
+  meeting = undefined; // the last one is closed
+  await hold("Marta", "Ada", "Bruno", "Enzo", "Franca");
+  const decision = await showOfHands("pizza", "Una piza.", ["Ada"]);
+  await until("the copy", () => hasCopy(lead, "Una piza."));
+  await lead.context().setOffline(true);
+  await lead.reload();
+
+  await press(lead, "Cambia: Una piza.");
+  await sheet().getByLabel("Su che cosa?").fill("Una pizza.");
+  await save();
+  await row("Una pizza.").getByText("Voti contro: 1").waitFor();
+  const hands = { against: [ids.Ada, ids.Bruno] };
+  await call("DecisionService/RecordAgreement", { decision, item: meeting.items[0], corrects: true, hands });
+
+  await lead.context().setOffline(false);
+  await shows("Una pizza. decided ABEFM AB");
+  await call("SessionService/CloseSession", { session: meeting.session });
 });
 
 test("A meeting is written up on its planned day, with an election without totals", async () => {

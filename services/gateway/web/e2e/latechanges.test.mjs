@@ -52,7 +52,7 @@ const olgasAnswers = async () =>
 async function reword(button, wording) {
   await press(lead, button);
   await sheet().getByLabel("Su che cosa?").fill(wording);
-  await press(sheet(), button.startsWith("Cambia") ? "Salva" : "Nessuno era contrario");
+  await press(sheet(), /^(Cambia|Sostituisci)/.test(button) ? "Salva" : "Nessuno era contrario");
   await sheet().waitFor({ state: "detached" });
 }
 

@@ -144,8 +144,10 @@ export function AttendanceChips({ book }: { book: Book }) {
   );
 }
 
-// Everyone passes over those who sent apologies or have left.
+// Everyone passes over those who sent apologies or have left. After the close, each person needs her own sheet.
 export function Everyone({ book, isMain }: { book: Book; isMain: boolean }) {
+  if (book.closed && hasAgreements(book.view)) return null;
+
   const isExpected = (seat: ParticipantViewJson | undefined) => !seat || (seat.absent && !seat.excused);
   const absent = book.members.map((m) => m.participant ?? "").filter((who) => isExpected(seatOf(book, who)));
   return (

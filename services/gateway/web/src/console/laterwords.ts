@@ -9,6 +9,7 @@ interface Request {
   edits?: ParagraphEditJson[];
   decision?: string;
   corrects?: boolean;
+  keepsHands?: boolean;
   wording?: TextJson;
   text?: TextJson;
   title?: TextJson;
@@ -40,9 +41,9 @@ export function laterParagraphs(
   // A correction omits the wording and the people that stay.
   const outcomes = new Map<string, Request>();
   for (const { id, name, request, text: shown } of entries) {
-    const { corrects, decision = id } = request as Request;
-    const { hands: _, ...kept } = (corrects && outcomes.get(decision)) || {};
-    const whole = { ...kept, ...request };
+    const { corrects, keepsHands, decision = id } = request as Request;
+    const { hands, ...kept } = (corrects && outcomes.get(decision)) || {};
+    const whole = { ...kept, ...(keepsHands && hands && { hands }), ...request };
     const { edits, wording, text, title }: Request = whole;
     if (wording) outcomes.set(decision, whole);
     for (const { paragraph = "", text, layout = latest.get(paragraph)?.layout } of edits ?? []) {

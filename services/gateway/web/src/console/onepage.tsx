@@ -3,6 +3,7 @@ import type { ComponentChildren } from "preact";
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { Check, Form, type Problems } from "../parts/form";
 import { type Hands, handsResult, talksUntilAgreed } from "../record/handsresult";
+import { handsOf } from "../record/showofhands";
 import { Dialog } from "../sheets/dialog";
 import { HandsFields, type Voting } from "../sheets/hands";
 import { KindField } from "../sheets/kindfield";
@@ -18,6 +19,8 @@ interface Props extends SheetProps<OutcomeDraft> {
   voting: Voting;
   // Absent: the outcome is new.
   recorded: DecisionViewJson | undefined;
+  // It takes the place of an answered outcome, and keeps that one's ballots.
+  replaces: boolean;
   allowed: Allowed;
   hasTasks: boolean;
   children: ComponentChildren;
@@ -34,17 +37,17 @@ const totals = (hands: Hands, { room }: Voting): string =>
   });
 
 export function OnePage(props: Props) {
-  const { id, first: draft, voting, recorded, allowed, save, children } = props;
+  const { id, first: draft, voting, recorded, replaces, allowed, save, children } = props;
   const { change, close } = useAnswers(props);
   const { way, kind, hands } = draft;
   const wording = draft.wording.trim();
   const isGroups = way === "agreement" || way === "voted";
   const claim = { ...draft, kind: isGroups ? kind : undefined };
   const asksMatter = way !== "member" && hasMatter(claim);
-  const asksHands = way === "agreement" && allowed.people;
+  const asksHands = way === "agreement" && allowed.people && !replaces;
   const asksMajority = asksHands && hands && !recorded?.showOfHands && talksUntilAgreed(voting.room.rule);
-  const effect =
-    recorded && way === "agreement" && allowed.people ? resultChange(recorded, voting.room, hands) : undefined;
+  const isRecounted = recorded && asksHands && JSON.stringify(hands) !== JSON.stringify(handsOf(recorded));
+  const effect = isRecounted ? resultChange(recorded, voting.room, hands) : undefined;
 
   const check = (): Problems => ({
     ...(!recorded && voting.people.length === 0 && { "sheet-present": { key: "web/sheet-lacks-present" } }),
@@ -57,7 +60,7 @@ export function OnePage(props: Props) {
   });
 
   return (
-    <Dialog title={t(recorded ? "web/sheet-change" : "web/voted")} close={close}>
+    <Dialog title={t(recorded || replaces ? "web/sheet-change" : "web/voted")} close={close}>
       {children}
       <Form action={t("web/save")} check={check} send={async () => save({ ...draft, wording })}>
         {allowed.wording ? (
@@ -85,7 +88,7 @@ export function OnePage(props: Props) {
             set={(now) => change({ hands: namesAnyone(now) ? now : undefined })}
           />
         )}
-        {asksHands && hands && <p role="status">{totals(hands, voting)}</p>}
+        {(asksHands || replaces) && hands && <p role="status">{totals(hands, voting)}</p>}
         {way === "agreement" && !allowed.people && <p class="hint">{t("web/presence-by-sides")}</p>}
         {asksMajority && (
           <Check

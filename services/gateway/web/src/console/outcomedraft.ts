@@ -196,7 +196,7 @@ export function newEntries(target: Target, draft: OutcomeDraft): Entry[] {
 }
 
 // correctionEntries records a correction of an outcome whose sheet began with `before`, under the item `itemBefore`.
-// What the entry omits stays as it is.
+// What the entry omits stays as it is, also if someone else has corrected it meanwhile.
 export function correctionEntries(
   target: Target,
   itemBefore: string,
@@ -205,8 +205,8 @@ export function correctionEntries(
 ): Entry[] {
   const [name, is, text] = outcomeEntry(target, after);
   const [nameBefore, was] = outcomeEntry({ ...target, item: itemBefore }, before);
-  const { present: _, lastWord, confirmWithinDays, ...stated } = is;
-  const { workspace, decision, item, matter, hands, voteWithoutTotals } = is;
+  const { present: _, lastWord, confirmWithinDays, matter, hands, voteWithoutTotals, ...stated } = is;
+  const { workspace, decision, item } = is;
   const differs = (...fields: (keyof Recording)[]) =>
     name !== nameBefore || fields.some((f) => JSON.stringify(is[f]) !== JSON.stringify(was[f]));
 
@@ -215,9 +215,12 @@ export function correctionEntries(
     isRekinded ||
     differs("wording", "confirmWithinDays", "by", "byManagement", "hearing", "followed") ||
     [after.wording, after.terms.body].some(hasNewMarks);
-  const correction = isReworded
+  const words = isReworded
     ? { ...stated, ...(isRekinded && { lastWord }), ...(differs("confirmWithinDays") && { confirmWithinDays }) }
-    : { workspace, decision, item, matter, hands, voteWithoutTotals };
+    : { workspace, decision, item };
+  const keepsHands = name === "DecisionService/RecordAgreement" && !differs("hands", "voteWithoutTotals");
+  const votes = keepsHands ? { keepsHands } : { hands, voteWithoutTotals };
+  const correction = { ...words, ...votes, ...(differs("matter") && { matter }) };
   const isChanged = isReworded || differs("item", "matter", "hands", "voteWithoutTotals");
 
   const asksTheSame = isRequest(before) && (before.terms.body === undefined) === (after.terms.body === undefined);

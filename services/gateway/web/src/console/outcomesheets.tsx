@@ -98,7 +98,8 @@ export function OutcomeSheet(props: ItemSheetProps) {
   const voting = votingIn(book, recorded ?? replaced);
   const allowed = recorded ? allowedFor(book, recorded) : inNewOutcome;
   const hasTasks = Boolean(recorded && openTasksOf(book.view, recorded).length);
-  const keepsWay = Boolean(book.closed && before?.hands);
+  const replaces = Boolean(replaced?.correctable?.inNotebook);
+  const keepsWay = Boolean(book.closed && (replaces ? first : before)?.hands);
   const loss = recorded && before && lossBy(recorded, allowed, before, draft);
 
   const finish = () => {
@@ -153,9 +154,9 @@ export function OutcomeSheet(props: ItemSheetProps) {
   );
   const present = voting.room.voters.length;
 
-  if (!allowed.kind || draft.way === "voted" || (recorded && draft.way === "agreement")) {
+  if (!allowed.kind || draft.way === "voted" || ((recorded || replaces) && draft.way === "agreement")) {
     return (
-      <OnePage {...common} voting={voting} recorded={recorded} allowed={allowed}>
+      <OnePage {...common} voting={voting} recorded={recorded} replaces={replaces} allowed={allowed}>
         {preamble}
       </OnePage>
     );

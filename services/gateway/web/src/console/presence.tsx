@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { ChoiceJson } from "../gen/tavolo/event/v1/decision_pb";
 import { useGroup } from "../live";
-import { Check, Choice, Field, Form, type Problems } from "../parts/form";
+import { Choice, Field, Form, type Problems } from "../parts/form";
 import { named } from "../parts/people";
 import { asks } from "../parts/summary";
 import { openTasksOf } from "../record/tasks";
@@ -32,14 +32,18 @@ const hands: [Answer, Key][] = [
 
 export function Presence({ book, tool }: { book: Book; tool: Tool }) {
   const [who, setWho] = useState(tool.changes ?? "");
-  const people = (useGroup(book.workspace, book.initiative).data?.participants ?? book.members).filter((p) => {
+  const enrolled = useGroup(book.workspace, book.initiative).data?.participants ?? book.members;
+  const people = enrolled.filter((p) => {
     const hadLeft = Date.parse(p.membershipEnd?.at ?? "") < Date.parse(book.view.session?.openedAt ?? "");
     return hasAttended(book, p.participant ?? "") || !(hadLeft || p.forgotten || p.mergedInto);
   });
 
   if (who) {
     const name = named(new Map([...people.map((p) => [p.participant ?? "", p] as const), ...book.all]), who);
-    return <OfPerson book={book} who={who} name={name} begins={tool.presence} />;
+    const duplicates = [...enrolled, ...(book.view.seats ?? [])].filter((p) => p.mergedInto === who);
+    const ids = [who, ...duplicates.map((p) => p.participant ?? "")];
+    const seated = ids.find((id) => hasAttended(book, id)) ?? who;
+    return <OfPerson book={book} who={seated} ids={ids} name={name} begins={tool.presence} />;
   }
   return (
     <fieldset class="ask">
@@ -69,37 +73,42 @@ function effectOn(book: Book, d: DecisionViewJson, who: string, answer: Answer |
 interface PersonProps {
   book: Book;
   who: string;
+  // A person who joined twice can count in an outcome under either id.
+  ids: string[];
   name: string;
   begins: Tool["presence"];
 }
 
-function OfPerson({ book, who, name, begins }: PersonProps) {
+function OfPerson({ book, who, ids, name, begins }: PersonProps) {
+  const idIn = (d: DecisionViewJson) => ids.find((id) => d.correctable?.people?.includes(id)) ?? who;
   const all = (book.view.items ?? []).flatMap(decisionsOf).filter(isClosed);
   const outcomes = all.filter((d) => d.correctable?.inNotebook);
   const wasListed = hasAttended(book, who);
   const isInRoom = Boolean(seatOf(book, who)?.present);
   const [came, setCame] = useState(begins ? begins !== "never" : wasListed || undefined);
-  const [isHere, setHere] = useState(begins !== "left" && (isInRoom || !wasListed));
+  const [isHere, setHere] = useState(begins === "left" ? undefined : isInRoom || !wasListed);
   const [given, setGiven] = useState<Record<string, Answer>>({});
   const [reason, setReason] = useState("");
+  const asksIfHere = came && !book.closed;
 
   // Nothing is assumed about a person who counts nowhere yet.
-  const countsSomewhere = outcomes.some((d) => recordedAnswer(d, who) !== "away");
+  const countsSomewhere = outcomes.some((d) => recordedAnswer(d, idIn(d)) !== "away");
   const answerFor = (d: DecisionViewJson): Answer | undefined => {
     if (came === false) return "away";
     const isSettled = countsSomewhere || !allowedFor(book, d).people;
-    return given[d.id ?? ""] ?? (isSettled ? recordedAnswer(d, who) : undefined);
+    return given[d.id ?? ""] ?? (isSettled ? recordedAnswer(d, idIn(d)) : undefined);
   };
-  const changed = outcomes.filter((d) => answerFor(d) && answerFor(d) !== recordedAnswer(d, who));
+  const changed = outcomes.filter((d) => answerFor(d) && answerFor(d) !== recordedAnswer(d, idIn(d)));
 
   const problemOf = (d: DecisionViewJson): Key | undefined => {
     const allowed = allowedFor(book, d);
     if (!answerFor(d)) return "web/presence-lacks";
     if (changed.includes(d) && !allowed.people) return "web/presence-fixed";
-    return isRefused(allowed, effectOn(book, d, who, answerFor(d))) ? "web/presence-result-fixed" : undefined;
+    return isRefused(allowed, effectOn(book, d, idIn(d), answerFor(d))) ? "web/presence-result-fixed" : undefined;
   };
   const check = (): Problems => {
     if (came === undefined) return { "presence-came": { key: "web/presence-lacks-came" } };
+    if (asksIfHere && isHere === undefined) return { "presence-here": { key: "web/presence-lacks-here" } };
     return Object.fromEntries(
       outcomes.flatMap((d, i) => {
         const key = problemOf(d);
@@ -121,7 +130,7 @@ function OfPerson({ book, who, name, begins }: PersonProps) {
       });
     }
 
-    if (came && !book.closed && isHere !== (isInRoom || !wasListed)) {
+    if (asksIfHere && isHere !== (isInRoom || !wasListed)) {
       if (isHere) seat(book, [who]);
       else leave(book, who);
     }
@@ -130,18 +139,7 @@ function OfPerson({ book, who, name, begins }: PersonProps) {
 
   return (
     <Form action={t("web/save")} check={check} send={save}>
-      <div class="side-by-side">
-        <Choice
-          id="presence-came"
-          label={t("web/absent-ask-meeting", { who: name })}
-          value={came === undefined ? undefined : String(came)}
-          set={(value) => setCame(value === "true")}
-          options={[
-            { value: "true", label: t("web/presence-came") },
-            { value: "false", label: t("web/presence-never") },
-          ]}
-        />
-      </div>
+      <YesOrNo id="presence-came" label={t("web/absent-ask-meeting", { who: name })} value={came} set={setCame} />
       {came && outcomes.length > 0 && (
         <div class="ask by-outcome">
           <p>
@@ -159,8 +157,8 @@ function OfPerson({ book, who, name, begins }: PersonProps) {
           ))}
         </div>
       )}
-      {came && !book.closed && (
-        <Check id="presence-here" label={t("web/presence-here-now", { who: name })} value={isHere} set={setHere} />
+      {asksIfHere && (
+        <YesOrNo id="presence-here" label={t("web/presence-here-now", { who: name })} value={isHere} set={setHere} />
       )}
       <div role="status">
         {came === false && changed.length > 0 && (
@@ -169,7 +167,7 @@ function OfPerson({ book, who, name, begins }: PersonProps) {
           </p>
         )}
         {changed.map((d) => (
-          <Effect key={d.id} book={book} d={d} says={effectOn(book, d, who, answerFor(d))} />
+          <Effect key={d.id} book={book} d={d} says={effectOn(book, d, idIn(d), answerFor(d))} />
         ))}
       </div>
       {all.some(isVote) && <p class="hint">{t("web/presence-votes-stay")}</p>}
@@ -184,6 +182,30 @@ function OfPerson({ book, who, name, begins }: PersonProps) {
         />
       )}
     </Form>
+  );
+}
+
+interface YesOrNoProps {
+  id: string;
+  label: string;
+  value: boolean | undefined;
+  set: (value: boolean) => void;
+}
+
+function YesOrNo({ id, label, value, set }: YesOrNoProps) {
+  return (
+    <div class="side-by-side">
+      <Choice
+        id={id}
+        label={label}
+        value={value === undefined ? undefined : String(value)}
+        set={(chosen) => set(chosen === "true")}
+        options={[
+          { value: "true", label: t("web/presence-came") },
+          { value: "false", label: t("web/presence-never") },
+        ]}
+      />
+    </div>
   );
 }
 
@@ -214,7 +236,7 @@ function Effect({ book, d, says }: { book: Book; d: DecisionViewJson; says: Key 
   if (!says) return null;
   return (
     <p class="notice know">
-      <b>{own(asks(d))}</b> {t(says)} {openTasksOf(book.view, d).length > 0 && taskLoss(says)}
+      <b class="d-block">{own(asks(d))}</b> {t(says)} {openTasksOf(book.view, d).length > 0 && taskLoss(says)}
     </p>
   );
 }

@@ -12,7 +12,7 @@ import { spliced } from "../../record/lists";
 import { isOpenTask } from "../../record/tasks";
 import type { People } from "../../record/people";
 import { inDays, usualDays } from "../../record/requestterms";
-import { handsOf, handsRoom, peopleWith, withChoice, withHands } from "../../record/showofhands";
+import { handsOf, handsRoom, lacksTotals, peopleWith, withChoice, withHands } from "../../record/showofhands";
 import { dayOf } from "../../record/weekday";
 import type { Unsent } from "../outbox";
 
@@ -92,8 +92,10 @@ function counted(view: SessionViewJson, d: DecisionViewJson, hands: Hands, membe
 }
 
 function outcomeOf(view: SessionViewJson, name: Unsent["name"], command: Recording, members: People): DecisionViewJson {
-  const { decision: id = "", item = "", wording, by = "", hands, voteWithoutTotals = false } = command;
+  const { decision: id = "", item = "", wording, by = "" } = command;
   const old = command.corrects ? view.items?.flatMap((i) => i.decisions ?? []).find((d) => d.id === id) : undefined;
+  const { hands, voteWithoutTotals = false } =
+    old && command.keepsHands ? { hands: handsOf(old), voteWithoutTotals: lacksTotals(old) } : command;
   const stated = kindIn(view, name, command, old?.summary);
   const kind = !old ? stated : wording ? correctedSummary(asPassed(old), stated) : asPassed(old);
   const isMembers = kind.kind === "member_request";

@@ -343,6 +343,13 @@ export declare type GroupDecisionJson = {
    * @generated from field: string workspace = 140;
    */
   workspace?: string;
+
+  /**
+   * A member denied this agreement, and a later meeting agreed anew. Pages show its role as questioned.
+   *
+   * @generated from field: bool asked_again = 1400;
+   */
+  askedAgain?: boolean;
 };
 
 /**

@@ -160,6 +160,13 @@ export declare type RecordAgreementJson = {
    * @generated from field: bool vote_without_totals = 1401;
    */
   voteWithoutTotals?: boolean;
+
+  /**
+   * Only with `corrects`: the ballots stay as the record has them, and `hands` and `vote_without_totals` are ignored.
+   *
+   * @generated from field: bool keeps_hands = 1402;
+   */
+  keepsHands?: boolean;
 };
 
 /**

@@ -41,6 +41,13 @@ export declare type DecisionPosedJson = {
    * @generated from field: string in_place_of = 930;
    */
   inPlaceOf?: string;
+
+  /**
+   * A correction withholds that outcome's totals from outsiders, so they do not get these either.
+   *
+   * @generated from field: bool withholds_totals = 1400;
+   */
+  withholdsTotals?: boolean;
 };
 
 /**
