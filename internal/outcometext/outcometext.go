@@ -95,6 +95,9 @@ func InList(lang string, summary *feedv1.Summary) Words {
 	if kind == decision.KindRequest && !summary.Request.GetToOtherBody() || LabelOf(summary) == decision.LabelDecided {
 		words.Whose = ""
 	}
+	if answer := summary.GetRequest().GetAnswer(); answer == "in_part" && !labelTellsAnswer(LabelOf(summary)) {
+		words.Course = join(Answer(lang, answer), words.Course) // "Done" alone would claim the whole request
+	}
 	return words
 }
 

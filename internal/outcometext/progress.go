@@ -22,6 +22,13 @@ func Progress(lang string, summary *feedv1.Summary, now time.Time) string {
 		words.Course = join(o.passingOn(), o.answerWithoutDay())
 	}
 
+	switch o.label {
+	case decision.LabelNotDone:
+		words.Result = o.say("page/outcome-step-blocked")
+	case decision.LabelReversed:
+		words.Result = o.say("page/outcome-step-reversed")
+	}
+
 	isCarriedOut := o.label == decision.LabelInProgress || o.label == decision.LabelDone || o.label == decision.LabelOverdue
 	if labelTellsAnswer(o.label) || isCarriedOut && answer == "yes" {
 		return words.SentencesIn(lang)

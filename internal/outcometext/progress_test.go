@@ -1,6 +1,7 @@
 package outcometext
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -38,10 +39,20 @@ func TestProgressGivesOneDay(t *testing.T) {
 			"done", answered("in_part"), nil,
 			"The answer is yes, in part. The group wrote down the answer from the management. Done on 2 October 2027.",
 		},
+		{"not_done", nil, nil, "Someone else stopped it."},
 	} {
 		summary := &feedv1.Summary{Kind: "request", Label: test.label, Request: test.request, DoneAt: on(time.October, 2)}
 		if got := Progress("en", summary, test.now.AsTime()); got != test.want {
 			t.Errorf("Progress(%v) = %q, want %q", summary, got, test.want)
+		}
+	}
+}
+
+func TestInListSaysOnceThatPartWasAccepted(t *testing.T) {
+	for _, label := range []string{"accepted_in_part", "in_progress", "overdue", "done"} {
+		words := InList("en", &feedv1.Summary{Kind: "request", Label: label, Request: &feedv1.RequestSummary{Answer: "in_part"}})
+		if row := words.Label + ". " + words.Course; strings.Count(row, "in part") != 1 {
+			t.Errorf(`the row of a request that is %s reads %q, want "in part" once`, label, row)
 		}
 	}
 }

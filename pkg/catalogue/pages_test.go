@@ -56,7 +56,7 @@ func TestEveryTextExistsAndIsUsed(t *testing.T) {
 		}
 	}
 
-	computedKey := regexp.MustCompile(`^page/(month|weekday|means|erase-kind|part-(they|you|side|one|most|all)|` +
+	computedKey := regexp.MustCompile(`^page/(month|weekday|means|erase-kind|part-(they|you|side)|` +
 		`band|blind|caution|check|direction|path)-`)
 	for _, key := range catalogue.Pages.Codes("it") {
 		if !used[key] && !computedKey.MatchString(key) {

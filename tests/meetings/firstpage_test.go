@@ -122,6 +122,35 @@ func TestOnlyEvaluatorsLearnThatOneSideSufficed(t *testing.T) {
 	}
 }
 
+func TestTotalsThatOmitSomeoneCountNoDeciders(t *testing.T) {
+	t.Parallel()
+
+	const file = `format: tavolo-minutes/1
+department: {id: %s}
+initiative: {id: g}
+session: {id: s1, opened_at: 2026-03-05T16:00:00Z, closed_at: 2026-03-05T18:00:00Z}
+participants: [{id: a, constituency: user}, {id: b, constituency: user}, {id: c, constituency: user}, {id: d, constituency: family}]
+items: [{id: i, decision: {id: d, question: Plan, charter: {matter: plans, rule: {method: majority}}, tally: {for: 3, against: %d}}}]
+`
+	operator := StartServer(t, node.Options{}).Operator()
+	for against, want := range []string{"!people who decided", "3 of the 4 people who decided"} {
+		department := fmt.Sprint("dsm-", against)
+		MustCallAs[commandv1.Receipt](operator, &apiv1.ImportMinutesRequest{Name: "a.yaml", File: fmt.Appendf(nil, file, department, against)})
+		operator.ExpectPage("/w/"+department+"/audit", nil, http.StatusOK, "Decisive in 1 decision of 1", want)
+	}
+}
+
+func TestTerritoryWithholdsWhatItsReportsDo(t *testing.T) {
+	t.Parallel()
+
+	const lost = "lost 6 of the 6 votes"
+	operator, _ := publicPlans(t, "user", 4, 4, 4, 4, 4, 4, 4)
+	operator.ExpectPage(departmentPage, nil, http.StatusOK, lost)
+	for _, address := range []string{"/w/" + DSM + "/report", "/territory"} {
+		operator.ExpectPage(address, nil, http.StatusOK, "Plan 5", "!"+lost)
+	}
+}
+
 func TestVisitsNoStandsOnEveryTabAndOnWhatItCovers(t *testing.T) {
 	t.Parallel()
 

@@ -47,7 +47,6 @@ func downloadCSV(s *tabs.Selection, name string, headings []string, rows [][]str
 }
 
 func downloadDepartments(s *tabs.Selection) error {
-	s.Filter.Period.ForOutsiders, s.Filter.Period.ForEvaluators = true, true
 	r, err := loadTerritoryTab(s)
 	if err != nil {
 		return err

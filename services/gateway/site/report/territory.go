@@ -53,7 +53,9 @@ func newTerritoryInput(loc doc.Locale, in Input, place *files.Territory) Territo
 	return input
 }
 
+// loadTerritoryTab gets only what a report may say, also for a reader who may know more.
 func loadTerritoryTab(s *tabs.Selection) (territoryReport, error) {
+	s.Filter.Period.ForOutsiders, s.Filter.Period.ForEvaluators = true, true
 	input := newTerritoryInput(s.Locale(), newInput(s.Links, s.Filter), s.Territory)
 	err := input.loadHeadlines(s.Request, headlinesRequest(s.Filter))
 	return newTerritoryReport(s.Locale(), input), err

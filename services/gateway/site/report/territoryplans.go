@@ -52,7 +52,7 @@ func (r territoryReport) plansSection(departments []firstpagetext.Department) do
 		}
 	}
 	if len(sections) == 0 {
-		sections = []doc.Block{r.Empty("page/first-list-empty")}
+		sections = []doc.Block{r.Empty("page/region-no-plans")}
 	}
 	return r.Section("plans", "page/region-plans", sections...)
 }

@@ -108,7 +108,7 @@ func (r territoryReport) cameCell(counts firstpagetext.Counts) doc.Line {
 
 func (r territoryReport) proposedCell(counts firstpagetext.Counts) doc.Line {
 	if counts.Items.IsZero() {
-		return quiet(r.Say("page/first-word-nothing"))
+		return quiet(r.Say("page/region-no-items"))
 	}
 
 	cell := doc.Plain(r.words().FigureOf(counts.Proposed, counts.Items))

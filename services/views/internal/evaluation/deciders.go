@@ -23,6 +23,9 @@ func countDeciders(vote *decision.State, whoCountsAsUser string) *apiv1.Deciders
 
 	// Under the rule of consent, a person who says nothing agrees.
 	isCounted := !vote.IsAgreement() && vote.Charter.GetRule().GetMethod() != eventv1.Method_METHOD_CONSENT
+	if isCounted && len(hasVoted) == 0 && totalsOmitSomeone(vote, poll) {
+		return nil
+	}
 	decided := func(i int) bool {
 		voter := poll.Voters[i]
 		return hasVoted[voter.Participant] || voter.Here && (!isCounted || len(hasVoted) == 0)
@@ -52,6 +55,18 @@ func countDeciders(vote *decision.State, whoCountsAsUser string) *apiv1.Deciders
 		deciders.SufficientSide = sufficientSide(poll.RestrictedTo(decided), sides)
 	}
 	return deciders
+}
+
+func totalsOmitSomeone(vote *decision.State, poll *decision.Poll) bool {
+	var votesInRoom uint64
+	for _, voter := range poll.Voters {
+		if voter.Here {
+			votesInRoom += voter.Weight
+		}
+	}
+
+	tally := vote.Tally
+	return vote.ReportedTotals() != nil && tally.GetFor()+tally.GetAgainst()+tally.GetAbstain() < votesInRoom
 }
 
 func usersIn(vote *decision.State, whoCountsAsUser string) map[string]bool {

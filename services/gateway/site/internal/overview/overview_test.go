@@ -83,14 +83,14 @@ func TestRowsTellRoleWordingAndOutcome(t *testing.T) {
 		"Consultative | “Lunch” | Accepted, not done yet | The answer, as written down: “Soon.”",
 		"Consultative | “Grants” | Accepted in part, and that part is done | ",
 		"No say | “Closing” | Decided by others | The management decided.",
-		"Nothing recorded",
+		"No decision counted",
 	})
 }
 
 func TestMattersListOnlyTheirLatestDecisions(t *testing.T) {
 	t.Parallel()
 
-	for each, want := range map[int]string{5: "5 , 5 ", 11: "10 All 11 on the department's plans, 5 All 11 on the services"} {
+	for each, want := range map[int]string{5: "5 , 5 ", 11: "10 All 11 decisions on the department's plans, 5 All 11 decisions on the services"} {
 		var decisions []*apiv1.EvaluatedDecision
 		for n := range 2 * each {
 			decisions = append(decisions, decided(doc.Itoa(n), []eventv1.Matter{plans, service}[n%2], "decisive", &feedv1.Summary{}))

@@ -3,7 +3,7 @@ import { now } from "../clock";
 import type { HomeEntryJson, HomeEntryKindJson } from "../gen/tavolo/api/v1/home_pb";
 import type { SummaryJson } from "../gen/tavolo/feed/v1/summary_pb";
 import { Came } from "../parts/badges";
-import { addressee, sentences, wordsInList } from "../parts/outcomewords";
+import { addressee, partAccepted, sentences, wordsInList } from "../parts/outcomewords";
 import { Section } from "../parts/screen";
 import { titleOf } from "../parts/summary";
 import { dayLength } from "../record/weekday";
@@ -76,5 +76,6 @@ function progress(summary: SummaryJson = {}): string {
   if (days >= 60) course = t("web/home-waited-months", { n: Math.floor(days / 30) });
   else if (days > 0) course = t("web/home-waited-days", { n: days });
   else if (answer === "no") course = t("web/home-answered-by", { to: (passedOnAt && body) || addressee(summary) });
+  else course = partAccepted(summary);
   return sentences({ ...wordsInList(summary), whose: "", course });
 }

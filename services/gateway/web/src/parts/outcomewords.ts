@@ -38,8 +38,12 @@ export function outcomeWords(summary: SummaryJson | undefined, names: Names = {}
 export function wordsInList(summary: SummaryJson | undefined): OutcomeWords {
   const words = outcomeWords(summary);
   if ((summary?.kind === "request" && !summary.request?.toOtherBody) || summary?.label === "decided") words.whose = "";
-  return words;
+  return { ...words, course: join(partAccepted(summary), words.course) };
 }
+
+// A label such as "Done" would by itself claim the whole request.
+export const partAccepted = (summary: SummaryJson | undefined): string =>
+  summary?.request?.answer === "in_part" && summary.label !== "accepted_in_part" ? t("web/outcome-step-in-part") : "";
 
 // sentences returns everything but the label.
 export const sentences = ({ whose, course, reason, result }: OutcomeWords): string =>
