@@ -78,6 +78,11 @@ func HasSuccessor[A recorded](a A) bool {
 	return a.GetKind() == eventv1.ActKind_ACT_KIND_REVERSED && a.GetByElectorate() && a.GetInSession() != ""
 }
 
+// AsksAgain reports whether a later meeting agreed anew, in place of an agreement of the given session that a member denied.
+func AsksAgain[A recorded](a A, session string) bool {
+	return HasSuccessor(a) && a.GetInSession() != session
+}
+
 // AccountsForDue reports whether an act keeps a due date from passing without a word.
 func AccountsForDue(a Act) bool {
 	step := stepOfKind[a.Kind]

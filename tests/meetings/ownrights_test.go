@@ -130,6 +130,32 @@ func TestAgreementAskedAgainIsNoReversal(t *testing.T) {
 		e.devices["Ada"].ExpectPage(page+"?lang=en", nil, http.StatusOK,
 			"Questioned", "the group was asked again", "!decided otherwise", "!changed the decision", "!Decisive")
 	}
+
+	list := MustCallAs[apiv1.ListGroupDecisionsResponse](e.devices["Ada"], &apiv1.ListGroupDecisionsRequest{Workspace: DSM, Initiative: Orari})
+	if first := list.Decisions[len(list.Decisions)-1]; !first.AskedAgain || first.UsersRole != "decisive" {
+		t.Errorf("the list has %v, want it asked again, with its role as it was", first)
+	}
+	e.devices["Ada"].ExpectPage(groupPages+"/decisions?lang=en", nil, http.StatusOK, ">Questioned<")
+}
+
+func TestDisputeSaysThatRefusedWordsAreNotRead(t *testing.T) {
+	t.Parallel()
+
+	const unread = "No one reads what you write"
+	e, page := openNotedMeeting(t), "/w/"+DSM+"/d/"+agreementID(0)
+	ada, mino := e.devices["Ada"], e.devices["Mino"]
+	e.agree(0)
+	e.send(e.devices["Marta"], &commandv1.CloseSession{Workspace: DSM, Session: notedSession})
+	e.send(ada, &commandv1.StateConsents{Workspace: DSM, Initiative: Orari, Participant: e.ids["Ada"],
+		Consents: []*eventv1.ConsentStated{{Participant: e.ids["Ada"], Consent: "words_in_minutes"}}})
+
+	for _, form := range []string{notedMinutes + "/wrong?lang=en", page + "/change?lang=en"} {
+		ada.ExpectPage(form, nil, http.StatusOK, unread)
+		mino.ExpectPage(form, nil, http.StatusOK, "!"+unread, "reads your name and what you write")
+	}
+
+	e.send(ada, &commandv1.ContestMinutes{Workspace: DSM, Decision: agreementID(0), By: e.ids["Ada"], Text: ClearText("Avevo paura.")})
+	mino.ExpectPage(page+"?lang=en", nil, http.StatusOK, "Words kept private", "!Avevo paura")
 }
 
 func TestSomethingWrongOffersWhatSheCanDoNow(t *testing.T) {
@@ -149,6 +175,7 @@ func TestSomethingWrongOffersWhatSheCanDoNow(t *testing.T) {
 	ada.ExpectPage(notedMinutes+"?lang=en", nil, http.StatusOK, "Is something wrong?", "Is that how it went?", "!"+words)
 	ada.ExpectPage(wrong, nil, http.StatusOK, secret, keepOut, "!"+words, contest, agreementID(0)+"/change")
 	mino.ExpectPage(wrong, nil, http.StatusOK, words)
+	ada.ExpectPage("/me/words", nil, http.StatusOK, "!"+notedSession+"/words")
 
 	refusal := func(code string) *eventv1.ConsentStated {
 		return &eventv1.ConsentStated{Participant: e.ids["Ada"], Consent: code}
@@ -157,6 +184,10 @@ func TestSomethingWrongOffersWhatSheCanDoNow(t *testing.T) {
 		&commandv1.StateConsents{Workspace: DSM, Initiative: Orari, Participant: e.ids["Ada"],
 			Consents: []*eventv1.ConsentStated{refusal("name_in_minutes"), refusal("words_in_minutes")}})
 	ada.ExpectPage(wrong, nil, http.StatusOK, "!"+keepOut, "!"+contest, "another mistake")
+
+	MustCallAs[apiv1.MergeSeatsResponse](marta,
+		&apiv1.MergeSeatsRequest{Workspace: DSM, Initiative: Orari, Participant: e.ids["Mino"], With: e.ids["Ada"]})
+	ada.ExpectPage("/me/words", nil, http.StatusOK, notedSession+"/words")
 }
 
 func TestOwnYearOpensOnHerLatestDecisions(t *testing.T) {

@@ -152,6 +152,9 @@ func ballotPage(loc doc.Locale, input BallotInput) BallotPage {
 		page.ReplacementLink = replacementVoteLink(loc, input.Workspace, input.ReplacementID)
 	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && decision.Charter.GetOnSlips():
 		page.Deadline, page.IsOnSlips = loc.Say("page/slips-how"), true
+		if len(decision.Comparable) > 0 {
+			page.Deadline += " " + loc.Say("page/comparable")
+		}
 	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && decision.ClosesAt != nil:
 		page.Deadline = loc.Say("page/ballot-until", "when", loc.Moment(decision.ClosesAt))
 	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN:

@@ -53,6 +53,9 @@ func (b Builder) endedDisputeNotes() (notes []doc.Block) {
 
 func (b Builder) attributedQuote(introKey, authorID, text string) doc.Line {
 	intro := b.Say(introKey, "who", b.Name(authorID))
+	if text == "" && !b.Anonymous && b.RefusesWords(authorID) {
+		return doc.Plain(intro + " " + b.Say("page/words-withheld"))
+	}
 	return append(doc.Plain(intro+" "), b.Quote(authorID, text)...)
 }
 

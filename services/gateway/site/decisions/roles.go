@@ -4,13 +4,14 @@ import (
 	"slices"
 	"strings"
 
+	"tavolo/internal/followup"
+	"tavolo/internal/peopletable"
 	"tavolo/internal/peopletext"
 	"tavolo/internal/requeststage"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/site/doc"
 )
@@ -72,17 +73,17 @@ func (b Builder) roleRow(who doc.Line, judgement *apiv1.Judgement) []doc.Line {
 // WasAskedAgain reports whether a member denied the agreement, and a later meeting agreed anew. The record calls that
 // replaced, although the words may be the same.
 func (b Builder) WasAskedAgain() bool {
-	inLaterMeeting := func(step *apiv1.ActView) bool {
-		act := step.GetAct()
-		return act.GetKind() == eventv1.ActKind_ACT_KIND_REVERSED && act.ByElectorate &&
-			act.InSession != "" && act.InSession != doc.SessionOf(b.Decision.Id)
-	}
+	inLaterMeeting := func(step *apiv1.ActView) bool { return followup.AsksAgain(step.GetAct(), doc.SessionOf(b.Decision.Id)) }
 	return b.label() == decision.LabelReplaced && slices.ContainsFunc(b.Decision.Acts, inLaterMeeting)
 }
 
 func (b Builder) roleWord(judgement *apiv1.Judgement) doc.Line {
 	if b.WasAskedAgain() {
 		return doc.Strong(b.MarkWord(string(decision.LabelQuestioned)))
+	}
+	isReader := b.reader != "" && judgement.Participant == b.reader
+	if isReader && role.Reason(judgement.Reason) == role.Absent && !b.isOwnAbsence(judgement) {
+		return doc.Strong(b.MarkWord(peopletable.DidNotVote))
 	}
 	return b.RoleIn(b.Decision.Summary, judgement.Role)
 }

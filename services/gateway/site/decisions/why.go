@@ -167,7 +167,7 @@ func (b Builder) roleExplanation(response *apiv1.WhyResponse) []doc.Block {
 	if len(response.Proof) == 0 {
 		blocks = append(blocks, b.Paragraph("page/why-no-proof"))
 	} else {
-		blocks = append(blocks, b.Paragraph("why/proof"), doc.Bullets(b.evidenceLines(response.Proof)))
+		blocks = append(blocks, b.Paragraph("page/why-proof"), doc.Bullets(b.evidenceLines(response.Proof)))
 	}
 	return append(blocks, b.votingPower(assignedRole)...)
 }

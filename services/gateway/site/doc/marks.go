@@ -5,6 +5,7 @@ import (
 
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
@@ -21,15 +22,26 @@ func (l Locale) MarkWord(kind string) string { return l.Say(markKeys[kind]) }
 
 // RoleOnPage returns the word of a role in bold. Web pages show the role's icon before it.
 func (l Locale) RoleOnPage(code string) Line {
+	if decision.Label(code) == decision.LabelQuestioned {
+		return Strong(l.MarkWord(code))
+	}
 	return Line{{Text: l.MarkWord(code), Strong: true, Role: code}}
 }
 
 // RoleIn is RoleOnPage for one outcome. A questioned agreement reads as on the overview, and not by its role.
 func (l Locale) RoleIn(outcome *feedv1.Summary, code string) Line {
 	if decision.Label(outcome.GetLabel()) == decision.LabelQuestioned {
-		return Strong(l.MarkWord("questioned"))
+		code = outcome.Label
 	}
 	return l.RoleOnPage(code)
+}
+
+// ListedMark returns the kind of mark that a list of decisions gives service users.
+func ListedMark(entry *apiv1.GroupDecision) string {
+	if entry.AskedAgain || decision.Label(entry.Decision.GetSummary().GetLabel()) == decision.LabelQuestioned {
+		return string(decision.LabelQuestioned)
+	}
+	return entry.UsersRole
 }
 
 // Counted is a number of decisions with one kind of mark.

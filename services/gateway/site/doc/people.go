@@ -151,6 +151,21 @@ func (p People) Quote(authorID, text string) Line {
 	return UserText(text)
 }
 
+// RefusesWords reports whether a member has said no to being quoted, so that no reader gets her texts.
+func (p People) RefusesWords(id string) bool {
+	return slices.ContainsFunc(p.ByID[id].GetConsents(), func(c *eventv1.ConsentStated) bool {
+		return c.Consent == initiative.WordsInMinutes && !c.Given && !c.Unasked
+	})
+}
+
+// DisputeReaders says who reads a member's dispute.
+func (p People) DisputeReaders(id string) *Readers {
+	if p.RefusesWords(id) {
+		return Named(p.Say("page/who-reads-dispute-unquoted"))
+	}
+	return Named(p.Say("page/who-reads-dispute"))
+}
+
 // refusedConsent reports whether a participant has refused a consent, such as being named in the minutes. A consent that
 // was not asked for yet also counts as refused, except on pages that only the group reads.
 func (p People) refusedConsent(participant *apiv1.ParticipantView, consentCode string) bool {

@@ -60,7 +60,7 @@ func (s pageState) itemRow(people doc.People, entry *apiv1.GroupItem) doc.Row {
 	item := entry.Item
 	row := doc.Row{Title: s.displayTitle(item.Title), Note: s.Date(entry.ProposedAt)}
 	if item.ProposedBy != "" {
-		row.Note = s.Say("page/step-by", "day", row.Note, "who", people.Name(item.ProposedBy))
+		row.Note = s.Say("page/group-item-proposed-on", "day", row.Note, "who", people.Name(item.ProposedBy))
 	}
 
 	status, hasStatus := itemStatusByPhase[item.Phase]

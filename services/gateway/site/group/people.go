@@ -93,6 +93,9 @@ func (s pageState) peoplePage(
 	if len(site.Readers(access.GetGrants())) > 0 {
 		page.Sections[0].Links = append(page.Sections[0].Links, s.pageLink("page/reader-list", "/people/readers"))
 	}
+	if !s.Facilitates {
+		page.Introduction += " " + s.Say("page/group-invited-readers")
+	}
 	if s.Facilitates && !s.hasEnded {
 		page.Introduction += " " + s.Say("page/person-open")
 		page.PrimaryButton = link{Text: s.Say("page/person-add"), Href: s.address("/people/new")}

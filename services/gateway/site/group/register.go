@@ -103,7 +103,7 @@ func (s pageState) newDecisionsTab(
 	for _, entry := range list.Decisions {
 		row := decisionsTabRow{Row: s.decisionRow(entry)}
 		if entry.UsersRole != "" {
-			row.Role = s.RoleIn(entry.Decision.Summary, entry.UsersRole)
+			row.Role = s.RoleOnPage(doc.ListedMark(entry))
 		} else if summary := entry.Decision.Summary; decision.Kind(summary.GetKind()) == decision.KindMemberRequest ||
 			decision.Label(summary.GetLabel()) == decision.LabelReplaced {
 			row.Role = doc.Plain("–") // neither will get one

@@ -78,9 +78,7 @@ func showOwnContributions(r *site.Request) error {
 			continue
 		}
 
-		response, err := rpc.OwnMeetings.Unredacted(access.AsCaller(r.Context()), r.API, &apiv1.OfOneRequest{
-			Workspace: membership.Workspace, Initiative: membership.Initiative, Participant: membership.Participant,
-		})
+		response, err := loadOwnMeetings(r, membership)
 		if err != nil {
 			return err
 		}
@@ -96,14 +94,38 @@ func showOwnContributions(r *site.Request) error {
 	return r.Show(http.StatusOK, ownContributionsPage(r.Locale(), groupTitles, meetingsByGroup))
 }
 
-// The events of a session must be adjacent.
+// loadOwnMeetings covers all of the caller's merged seats.
+func loadOwnMeetings(r *site.Request, membership *apiv1.Membership) (*apiv1.OfOneResponse, error) {
+	ctx := access.AsCaller(r.Context())
+	group, err := rpc.GetInitiative.Unredacted(ctx, r.API, &apiv1.GetInitiativeRequest{
+		Workspace: membership.Workspace, Initiative: membership.Initiative, WithoutLists: true, Recent: true,
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	all := &apiv1.OfOneResponse{}
+	for _, seat := range access.SeatsOf(group, membership.Participant) {
+		ofSeat, err := rpc.OwnMeetings.Unredacted(ctx, r.API, &apiv1.OfOneRequest{
+			Workspace: membership.Workspace, Initiative: membership.Initiative, Participant: seat,
+		})
+		if err != nil {
+			return nil, err
+		}
+		all.Title, all.Entries = ofSeat.Title, append(all.Entries, ofSeat.Entries...)
+	}
+	return all, nil
+}
+
 func contributionsBySession(workspace string, response *apiv1.OfOneResponse) (meetings []ownContributions) {
 	for _, entry := range slices.Backward(response.Entries) {
-		if len(meetings) == 0 || meetings[len(meetings)-1].Session != entry.Id {
+		i := slices.IndexFunc(meetings, func(m ownContributions) bool { return m.Session == entry.Id })
+		if i < 0 {
+			i = len(meetings)
 			meetings = append(meetings, ownContributions{Workspace: workspace, Session: entry.Id, Title: entry.Title})
 		}
 
-		meeting := &meetings[len(meetings)-1]
+		meeting := &meetings[i]
 		meeting.HasText = meeting.HasText || entry.Event == "contribution_recorded"
 		meeting.HasDocuments = meeting.HasDocuments || entry.Event == "document_added"
 	}

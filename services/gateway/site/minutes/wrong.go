@@ -72,9 +72,9 @@ func (b builder) remedies(question *Question) (rows []doc.Row) {
 
 	switch contestable := b.contestable(); {
 	case len(contestable) == 1:
-		add("page/wrong-contest", contestable[0].Href, doc.Named(b.Say("page/who-reads-dispute")))
+		add("page/wrong-contest", contestable[0].Href, b.DisputeReaders(me))
 	case len(contestable) > 1:
-		add("page/wrong-contest", b.path("/minutes/wrong?contest"), doc.Named(b.Say("page/who-reads-dispute")))
+		add("page/wrong-contest", b.path("/minutes/wrong?contest"), b.DisputeReaders(me))
 	}
 	return rows
 }

@@ -8,7 +8,6 @@ import (
 	"tavolo/internal/outcometext"
 	"tavolo/internal/publiclist"
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/doc"
@@ -54,10 +53,7 @@ func newDecisionRow(loc doc.Locale, origin string, entry *apiv1.GroupDecision, n
 		row.Chosen = loc.ListedOutcome(summary)
 	}
 	if entry.UsersRole != "" {
-		row.RoleKind = entry.UsersRole
-		if outcometext.LabelOf(summary.Summary) == decision.LabelQuestioned {
-			row.RoleKind = string(evidence.WordQuestioned)
-		}
+		row.RoleKind = doc.ListedMark(entry)
 		row.Role = loc.MarkWord(row.RoleKind)
 	}
 

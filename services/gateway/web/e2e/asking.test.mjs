@@ -395,7 +395,7 @@ test("A team of eight rates statements and decides what stays", async () => {
   };
   assert.match(
     await close(),
-    /Hanno risposto in 8 su 8\.[\s\S]*Il gruppo è d'accordo[\s\S]*Nel gruppo ci sono idee diverse/,
+    /Persone che hanno risposto: 8 su 8\.[\s\S]*Il gruppo è d'accordo[\s\S]*Nel gruppo ci sono idee diverse/,
   );
   await beside.goto(await target("Leggi il risultato: Tre frasi"));
   await beside.getByText("Nel gruppo ci sono idee diverse.").waitFor();
@@ -414,7 +414,7 @@ test("A team of eight rates statements and decides what stays", async () => {
   await beside.getByRole("link", { name: "Torna all'incontro" }).waitFor();
   for (const context of [bruno.context, carla.context, tablet, hans.context])
     await answerQuestions(context, second, [yes, fair, yes]);
-  assert.match(await close(), /Hanno risposto in 5 su 7\./);
+  assert.match(await close(), /Persone che hanno risposto: 5 su 7\./);
   if (process.env.SHOTS) await lead.screenshot({ path: `${process.env.SHOTS}/keep.png`, fullPage: true });
 
   await press(lead, "Portale all'incontro");

@@ -417,13 +417,13 @@ test("Closing a session asks for consent to the minutes", async () => {
   await call("SessionService/CloseSession", { session: group.session });
   await zeno.getByRole("heading", { name: "Le tue parole nel verbale" }).waitFor();
   assert.equal(
-    await zeno.getByText("Il tuo nome e le tue parole nel verbale?").count(),
+    await zeno.getByText("Vuoi nel verbale il tuo nome, le tue parole e gli appunti su di te?").count(),
     0,
     "the minutes have no names",
   );
   await names(false);
   await zeno.reload();
-  await zeno.getByText("Il tuo nome e le tue parole nel verbale?").waitFor();
+  await zeno.getByText("Vuoi nel verbale il tuo nome, le tue parole e gli appunti su di te?").waitFor();
   assert.ok(!(await minutes()).includes("Zeno"), "no until then");
   await spoken(zeno, "in-minutes");
   await zeno.getByRole("button", { name: "Sì, nome e parole" }).click();

@@ -208,7 +208,7 @@ test("An invited evaluator reads each role by matter, and a reason within three 
   assert.doesNotMatch(await text(paola), new RegExp(Object.keys(answers).join("|")));
   await look(t, paola, "person");
 
-  await follow(paola, /Come risulta.*calcetto/);
+  await follow(paola, /Che cosa dice il verbale.*calcetto/);
   await becomes(() => text(paola), /Ha votato.*La regola di questa decisione.*Che cosa dice il registro/s);
   await look(t, paola, "proof");
 });

@@ -113,7 +113,7 @@ test("Withdrawing a consent updates every open screen at once", async () => {
   me.setDefaultTimeout(60_000);
   await me.getByRole("group", { name: "il tuo nome nel verbale" }).getByLabel("No, non voglio").check();
   await press(me, "Avanti");
-  await me.getByRole("group", { name: "le tue parole nel verbale" }).getByLabel("No, non voglio").check();
+  await me.getByRole("group", { name: "Vuoi le tue parole" }).getByLabel("No, non voglio").check();
   await press(me, "Salva");
   await said(ada, n).getByText("Ha parlato. Non vuole che le sue parole si leggano.").waitFor();
   await becomes(() => wall.getByText("Bruno").count(), 0, "the wall does not name him");
@@ -123,7 +123,7 @@ test("Withdrawing a consent updates every open screen at once", async () => {
   // He gives the consent again, and his words reappear: withdrawing it deletes nothing.
   await me.getByRole("link", { name: /^Cambia ?: Nome nel verbale/ }).click();
   await press(me, "Avanti");
-  await me.getByRole("group", { name: "Le tue parole nel verbale" }).getByLabel("Sì, va bene").check();
+  await me.getByRole("group", { name: "Vuoi le tue parole" }).getByLabel("Sì, va bene").check();
   await press(me, "Salva");
   await said(ada, n).getByText("Mio fratello viene volentieri.").waitFor();
 });

@@ -2,8 +2,10 @@ package lists
 
 import (
 	"context"
+	"slices"
 	"strings"
 
+	"tavolo/internal/followup"
 	"tavolo/internal/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -43,7 +45,7 @@ func (r decisionLister) list(
 		if err != nil {
 			return nil, err
 		}
-		resp.Decisions = append(resp.Decisions, &apiv1.GroupDecision{At: present.Time(row.at), UsersRole: usersRole})
+		resp.Decisions = append(resp.Decisions, groupDecision(row, usersRole))
 	}
 
 	now := ws.Now()
@@ -54,6 +56,12 @@ func (r decisionLister) list(
 			resp.Decisions[i].Decision = listing.Decrypt(now, decrypt)
 		}
 	})
+}
+
+func groupDecision(row listEntry, usersRole string) *apiv1.GroupDecision {
+	_, session, _ := decision.Split(row.ID)
+	askedAgain := slices.ContainsFunc(row.Decision.Acts, func(act decision.Act) bool { return followup.AsksAgain(act, session) })
+	return &apiv1.GroupDecision{At: present.Time(row.at), UsersRole: usersRole, AskedAgain: askedAgain}
 }
 
 // labelsAmong returns the labels that the selected decisions have now.

@@ -138,7 +138,8 @@ func describePublic(ctx context.Context, ws *store.Workspace, rows []publicRow, 
 		if err != nil {
 			return err
 		}
-		decisions[i] = &apiv1.GroupDecision{Workspace: ws.ID, At: present.Time(entries[i].at), UsersRole: usersRole}
+		decisions[i] = groupDecision(entries[i], usersRole)
+		decisions[i].Workspace = ws.ID
 	}
 
 	now := ws.Now()

@@ -6,6 +6,7 @@ import { me } from "../me";
 import { announce } from "../parts/announce";
 import { Check, Form } from "../parts/form";
 import { Fold } from "../preparing/fold";
+import { address } from "../route";
 import { spoken, t } from "../words";
 import { Leaving } from "./leaving";
 
@@ -29,6 +30,11 @@ export function OwnData() {
       <p>
         <a href={`/me/words${lang}&${person}`}>{t("web/data-words")}</a>
       </p>
+      {me.value?.formerMemberships?.map(({ workspace = "", initiative = "" }) => (
+        <p key={`${workspace}/${initiative}`}>
+          <a href={`${address.initiative(workspace, initiative)}/membership`}>{t("web/data-former")}</a>
+        </p>
+      ))}
       {departments.map((workspace) => (
         <p key={workspace}>
           <a href={`/w/${encodeURIComponent(workspace)}/data${lang}`}>{t("web/data-kept")}</a>
