@@ -36,6 +36,7 @@ var frozenSets = map[string]string{
 	"1.1.0":              "daf980bc4dafc4eef7bcdf1e",
 	"1.2.0":              "82866fde9bd667c6a3309748",
 	"1.3.0":              "40a060ce5c7de8ae58271b97",
+	"1.4.0":              "ce737a0f1817126d42015e96",
 }
 
 func TestReleasedPrograms_Run(t *testing.T) {
