@@ -44,8 +44,11 @@ async function unfolded(page, act) {
   await page.dispatchEvent("#to-more", "click");
 }
 
+// The server must have each choice before the next, or an earlier one can arrive last and stand.
 async function choose(page, language) {
+  const kept = page.waitForResponse(/SetLanguage$/);
   await page.dispatchEvent(`.languages [lang="${language}"]`, "click");
+  await (await kept).finished();
   await holds(page, (l) => document.documentElement.lang === l, language);
 }
 
@@ -415,7 +418,7 @@ test("Closing a session asks for consent to the minutes", async () => {
   await names(true);
   await zeno.goto(tavolo.base + group.path);
   await call("SessionService/CloseSession", { session: group.session });
-  await zeno.getByRole("heading", { name: "Le tue parole nel verbale" }).waitFor();
+  await zeno.getByRole("heading", { name: "Vuoi le tue parole" }).waitFor();
   assert.equal(
     await zeno.getByText("Vuoi nel verbale il tuo nome, le tue parole e gli appunti su di te?").count(),
     0,
