@@ -175,7 +175,6 @@ func TestSomethingWrongOffersWhatSheCanDoNow(t *testing.T) {
 	ada.ExpectPage(notedMinutes+"?lang=en", nil, http.StatusOK, "Is something wrong?", "Is that how it went?", "!"+words)
 	ada.ExpectPage(wrong, nil, http.StatusOK, secret, keepOut, "!"+words, contest, agreementID(0)+"/change")
 	mino.ExpectPage(wrong, nil, http.StatusOK, words)
-	ada.ExpectPage("/me/words", nil, http.StatusOK, "!"+notedSession+"/words")
 
 	refusal := func(code string) *eventv1.ConsentStated {
 		return &eventv1.ConsentStated{Participant: e.ids["Ada"], Consent: code}
@@ -184,6 +183,18 @@ func TestSomethingWrongOffersWhatSheCanDoNow(t *testing.T) {
 		&commandv1.StateConsents{Workspace: DSM, Initiative: Orari, Participant: e.ids["Ada"],
 			Consents: []*eventv1.ConsentStated{refusal("name_in_minutes"), refusal("words_in_minutes")}})
 	ada.ExpectPage(wrong, nil, http.StatusOK, "!"+keepOut, "!"+contest, "another mistake")
+}
+
+func TestOwnWordsOutlastAMerge(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	ada, marta := e.devices["Ada"], e.devices["Marta"]
+	e.send(marta, &commandv1.SetCurrentItem{Workspace: DSM, Session: notedSession, Item: tripItem},
+		&commandv1.RecordContributions{Workspace: DSM, Session: notedSession, Item: tripItem, Contributions: []*commandv1.Contribution{
+			{By: e.ids["Mino"], Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, Text: ClearText("Al lago.")},
+		}})
+	ada.ExpectPage("/me/words", nil, http.StatusOK, "!"+notedSession+"/words")
 
 	MustCallAs[apiv1.MergeSeatsResponse](marta,
 		&apiv1.MergeSeatsRequest{Workspace: DSM, Initiative: Orari, Participant: e.ids["Mino"], With: e.ids["Ada"]})

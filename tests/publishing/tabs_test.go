@@ -76,7 +76,7 @@ func (e evaluation) everyLinkOpens(t *testing.T) {
 }
 
 func (e evaluation) countsLeadToTheirLists(t *testing.T) {
-	rows := regexp.MustCompile(`href="([^"]+)">All (\d+) on`).FindAllStringSubmatch(e.read(e.audit), -1)
+	rows := regexp.MustCompile(`href="([^"]+)">All (\d+) decisions on`).FindAllStringSubmatch(e.read(e.audit), -1)
 	if len(rows) == 0 {
 		t.Fatal("the overview has no row with decisions")
 	}

@@ -334,12 +334,12 @@ func TestTypoKeepsBallotsThatAnotherCorrected(t *testing.T) {
 func TestWithheldTotalsStayWithheldUnderNewWording(t *testing.T) {
 	t.Parallel()
 
-	request, successor := hands([]string{"u1"}), hands([]string{"u1", "u2"})
+	request, successor := hands([]string{"u1"}), hands([]string{"u2"})
 	request.LastWord, successor.LastWord = managementDecides, managementDecides
 	e := closedEvening(t, request)
 	successor.Decision, successor.InPlaceOf, successor.SamePeopleAs = first+":d9", d1, d1
 	yes := &commandv1.RecordFollowUp{Workspace: "dsm", Decision: d1, Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_YES}
-	e.must(recounting("u1", "u2"), yes, successor)
+	e.must(recounting("u2"), yes, successor)
 	if got := e.decision(successor.Decision).CorrectedTotals; got != eventv1.CorrectedTotals_CORRECTED_TOTALS_WITHHELD {
 		t.Errorf("the new wording has %v, want its totals withheld", got)
 	}

@@ -53,14 +53,14 @@ func (b Builder) endedDisputeNotes() (notes []doc.Block) {
 
 func (b Builder) attributedQuote(introKey, authorID, text string) doc.Line {
 	intro := b.Say(introKey, "who", b.Name(authorID))
-	if text == "" && !b.Anonymous && b.RefusesWords(authorID) {
-		return doc.Plain(intro + " " + b.Say("page/words-withheld"))
-	}
 	return append(doc.Plain(intro+" "), b.Quote(authorID, text)...)
 }
 
 func (b Builder) disputeLine(dispute *apiv1.OpenDisputeView) doc.Line {
 	line := b.attributedQuote("page/contested-by", dispute.By, dispute.Text)
+	if dispute.Text == "" && !b.Anonymous {
+		line = line.Add(b.Say("page/words-withheld"))
+	}
 	if dispute.Ballot != nil {
 		line = append(doc.Plain(b.miscountClaimText(dispute)+" "), b.Quote(dispute.By, dispute.Text)...)
 	}

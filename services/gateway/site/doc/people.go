@@ -151,8 +151,8 @@ func (p People) Quote(authorID, text string) Line {
 	return UserText(text)
 }
 
-// RefusesWords reports whether a member has said no to being quoted, so that no reader gets her texts.
-func (p People) RefusesWords(id string) bool {
+// refusesWords reports whether a member has said no to being quoted, so that no reader gets her texts.
+func (p People) refusesWords(id string) bool {
 	return slices.ContainsFunc(p.ByID[id].GetConsents(), func(c *eventv1.ConsentStated) bool {
 		return c.Consent == initiative.WordsInMinutes && !c.Given && !c.Unasked
 	})
@@ -160,7 +160,7 @@ func (p People) RefusesWords(id string) bool {
 
 // DisputeReaders says who reads a member's dispute.
 func (p People) DisputeReaders(id string) *Readers {
-	if p.RefusesWords(id) {
+	if p.refusesWords(id) {
 		return Named(p.Say("page/who-reads-dispute-unquoted"))
 	}
 	return Named(p.Say("page/who-reads-dispute"))

@@ -87,7 +87,7 @@ func StateNotes(loc doc.Locale, view *apiv1.QuestionnaireView) (notes []string) 
 
 	// Asked is 0 if anyone with the link may answer. It can be below Answered, because new members can answer too.
 	if view.Asked > 0 && view.Asked >= view.Answered {
-		notes = append(notes, loc.Say("page/ask-answered-of", "n", view.Answered, "asked", view.Asked))
+		notes = append(notes, loc.Say("page/ask-answered-people", "n", view.Answered, "asked", view.Asked))
 	} else {
 		notes = append(notes, loc.Say("page/ask-answered", "n", view.Answered))
 	}

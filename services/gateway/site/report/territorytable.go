@@ -101,7 +101,7 @@ func (r territoryReport) departmentsTable(departments []firstpagetext.Department
 
 func (r territoryReport) cameCell(counts firstpagetext.Counts) doc.Line {
 	if counts.Decisions.IsZero() {
-		return quiet(r.Say("page/first-word-nothing"))
+		return quiet(r.Say("page/region-figure-unknown"))
 	}
 	return doc.Plain(r.words().FigureOf(counts.Users, counts.People))
 }

@@ -30,7 +30,7 @@ test("Without JavaScript, each matter of a year leads to as many decisions as it
   await page.getByRole("button", { name: "Mostra", exact: true }).click();
   await page.waitForURL(/period=\d/);
 
-  const links = await page.getByRole("link", { name: /^Tutte \(\d+\)/ }).all();
+  const links = await page.getByRole("link", { name: /^Tutte le \d+ decisioni/ }).all();
   assert.ok(links.length > 0, "no matter has more decisions than it lists");
   for (const link of links) {
     const count = Number(/\d+/.exec(await link.innerText()));

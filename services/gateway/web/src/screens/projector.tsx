@@ -106,7 +106,7 @@ function Vote({ d, here }: { d: DecisionViewJson; here: Here }) {
       <h3 class={open ? "wall-item" : undefined}>{asks(d)}</h3>
       {(open || posed) && <Loaded file={terms}>{(m) => <m.WallTerms d={d} all={here.all} />}</Loaded>}
       {(open || posed) && several(d) && <ol class="wall-next wall-options">{(d.options ?? []).filter((o) => o.id !== "none").map((o) => <li key={o.id}>{own(o.title || o.id || "")}</li>)}</ol>}
-      {posed ? <p class="wall-small">{t("web/terms-changeable")}</p> : open && onSlips(d) ? <p class="wall-small">{t("web/slips-how")}</p> : open ? <p class="wall-count">{t("web/room-voted-of", { n, all })}{d.closesAt && <span class="wall-small d-block">{closes(d)}</span>}</p> : several(d) ? <Chosen d={d} /> : <Loaded file={result}>{(m) => <m.WallResult d={d} />}</Loaded>}
+      {posed ? <p class="wall-small">{t("web/terms-changeable")}</p> : open && onSlips(d) ? <p class="wall-small">{t("web/slips-how")} {d.comparable?.[0] && t("web/slips-comparable")}</p> : open ? <p class="wall-count">{t("web/room-voted-of", { n, all })}{d.closesAt && <span class="wall-small d-block">{closes(d)}</span>}</p> : several(d) ? <Chosen d={d} /> : <Loaded file={result}>{(m) => <m.WallResult d={d} />}</Loaded>}
     </section>
   );
 }
