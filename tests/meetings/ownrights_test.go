@@ -156,6 +156,14 @@ func TestDisputeSaysThatRefusedWordsAreNotRead(t *testing.T) {
 
 	e.send(ada, &commandv1.ContestMinutes{Workspace: DSM, Decision: agreementID(0), By: e.ids["Ada"], Text: ClearText("Avevo paura.")})
 	mino.ExpectPage(page+"?lang=en", nil, http.StatusOK, "Words kept private", "!Avevo paura")
+
+	// A settlement is read in spite of a refusal, because the other person has to answer it.
+	marta := e.devices["Marta"]
+	e.send(marta, &commandv1.StateConsents{Workspace: DSM, Initiative: Orari, Participant: e.ids["Marta"],
+		Consents: []*eventv1.ConsentStated{{Participant: e.ids["Marta"], Consent: "words_in_minutes"}}})
+	e.send(marta, &commandv1.SettleDispute{Workspace: DSM, Decision: agreementID(0), By: e.ids["Marta"],
+		ContestedBy: e.ids["Ada"], Text: ClearText("Ne riparliamo.")})
+	ada.ExpectPage(page+"?lang=en", nil, http.StatusOK, "Ne riparliamo.")
 }
 
 func TestSomethingWrongOffersWhatSheCanDoNow(t *testing.T) {

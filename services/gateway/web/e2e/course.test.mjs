@@ -122,13 +122,31 @@ test("A vote that a program leaves open when it ends the meeting takes no ballot
 
 test("Whoever leads cannot close a dispute; whoever raised it can", async () => {
   const question = "Comprare due panchine?", of = card(ada, question);
+  const everyoneReads = "Tutto il gruppo legge subito il tuo nome";
+  // It opens a form while its writer refuses to be quoted, and then takes the refusal back.
+  const readsWhileRefusing = async (who, where, opens, line) => {
+    const participant = group.of[who];
+    const allowWords = (given) => call("InitiativeService/StateConsents", { initiative, participant, consents: [{ consent: "words_in_minutes", version: 1, given }] });
+    await allowWords(false);
+    const consents = where.page().waitForResponse((response) => response.url().includes("GetInitiative"));
+    await press(where, opens);
+    await (await consents).finished();
+    await where.getByRole("textbox").fill("Una prova.");
+    await where.getByRole("textbox").clear();
+    await where.getByText(line).waitFor();
+    await press(where, opens);
+    await allowWords(true);
+  };
+  await readsWhileRefusing("ada", of, "Contesta il verbale di questa decisione", /che tu contesti\. Nessuno legge/);
   await press(of, "Contesta il verbale di questa decisione");
+  await of.getByText(everyoneReads).waitFor();
   await press(of, "Contesta");
   await of.getByText("Manca che cosa non è vero.").first().waitFor();
   await of.getByLabel("Che cosa non è vero nel verbale?").fill("Manca quello che ho detto.");
   await press(of, "Contesta");
   await card(lead, question).getByText("Manca quello che ho detto.").waitFor();
   await of.locator(".own-role", { hasText: "per ora il ruolo non si può dire" }).waitFor(); // no role can be stated until it is settled
+  await readsWhileRefusing("giulia", card(lead, question), "Proponi a Ada come chiarire", everyoneReads);
   await press(card(lead, question), "Proponi a Ada come chiarire");
   await card(lead, question).getByLabel("Che cosa proponi?").fill("Ada era a favore: l'ha detto a voce.");
   await press(card(lead, question), "Invia la proposta");

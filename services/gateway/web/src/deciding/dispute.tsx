@@ -14,7 +14,7 @@ export function Contest({ desk }: { desk: Desk }) {
   const open = desk.d.openDisputes ?? [], own = open.find((x) => x.by === desk.mine), others = open.filter((x) => x !== own);
   return (
     <>
-      {desk.facilitates && others.map((x) => <Says key={x.by} desk={desk} id={`settle-${x.by}`} opens={t("web/settle-of", { who: named(desk.all, x.by) })} label="web/settle" what="web/settle-how" hint="web/settle-hint" lacks="web/lacks-settled" action="web/settle-save"
+      {desk.facilitates && others.map((x) => <Says key={x.by} desk={desk} id={`settle-${x.by}`} opens={t("web/settle-of", { who: named(desk.all, x.by) })} label="web/settle" what="web/settle-how" hint="web/settle-hint" lacks="web/lacks-settled" action="web/settle-save" alwaysQuoted
         send={(text) => ["DecisionService/SettleDispute", { ...of(desk), by: desk.mine ?? "", text, contestedBy: x.by ?? "" }]} />)}
       {!own && desk.takesPart && (
         <Says desk={desk} id="contest" opens={t("web/contest-minutes")} label="web/contest-minutes" what="web/contest-what" hint="web/contest-hint" lacks="web/lacks-wrong" action="web/contest-save"
@@ -44,8 +44,9 @@ type Words = { clear: string };
 type Command = "DecisionService/SettleDispute" | "DecisionService/ContestMinutes" | "DecisionService/AnswerSettlement";
 
 // Says is a button that opens a few lines to write, and sends them.
-function Says({ desk, id: own, opens, label, what, hint, lacks, action, send }: {
-  desk: Desk; id: string; opens: string; label: Key; what: Key; hint: Key; lacks: Key; action: Key; send: (text: Words) => [Command, { workspace: string; decision: string; by: string }];
+// A settlement is alwaysQuoted: the group reads it even if its writer keeps her words out of the minutes.
+function Says({ desk, id: own, opens, label, what, hint, lacks, action, alwaysQuoted, send }: {
+  desk: Desk; id: string; opens: string; label: Key; what: Key; hint: Key; lacks: Key; action: Key; alwaysQuoted?: boolean; send: (text: Words) => [Command, { workspace: string; decision: string; by: string }];
 }) {
   const [open, setOpen] = useState(false), [text, set] = useState(""), doing = useDoing(), id = `${own}-${desk.id.split(":").at(-1)}`;
   const { workspace, initiative, mine = "" } = desk;
@@ -64,7 +65,7 @@ function Says({ desk, id: own, opens, label, what, hint, lacks, action, send }: 
           <Form check={() => text.trim() ? {} : { [id]: { key: lacks } }} send={save} action={t(action)} cancel={() => setOpen(false)} label={t(label)}>
             <Field id={id} lines={3} max={4000} label={t(what)} hint={t(hint)} value={text} set={set} />
             <Trouble of={doing} all={desk.all} />
-            <Readers named says={t(refusesWords ? "web/who-reads-dispute-unquoted" : "web/who-reads-dispute")} />
+            <Readers named says={t(refusesWords && !alwaysQuoted ? "web/who-reads-dispute-unquoted" : "web/who-reads-dispute")} />
           </Form>
         )}
       </div>
