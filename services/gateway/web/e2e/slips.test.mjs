@@ -18,6 +18,7 @@ after(async () => {
   await tavolo?.end();
 });
 
+const comparable = /Chi confronta i due risultati/;
 const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
 const choose = (page, name) => page.getByRole("radio", { name, exact: true }).check();
 const shows = (page, text) => becomes(() => page.locator("main").innerText(), text);
@@ -62,7 +63,7 @@ test("Nearly unanimous slips leave no totals, also after a lost connection", asy
   await look(t, room, "slips-room");
   const wall = await meeting.show(committee.marta, laptop, `${meeting.path}/projector`);
   await shows(wall, /Si vota, su un foglietto/);
-  await wall.close();
+  assert.doesNotMatch(await wall.locator("main").innerText(), comparable);
 
   // For and against are mixed up, which only the facilitator can notice.
   await press(lead, "Conta i foglietti");
@@ -89,7 +90,13 @@ test("Nearly unanimous slips leave no totals, also after a lost connection", asy
   const minutes = await file.text();
   assert.match(minutes, /"stated_outcome": ?"adopted"/);
   assert.doesNotMatch(minutes + JSON.stringify(view), /"(tally|for|against)": ?[{"\d]/);
-  await Promise.all([lead.close(), ugo.context.close()]);
+
+  await beginVote(lead);
+  await finishVote(lead, { secret: "Su foglietti di carta" });
+  for (const page of [lead, room, wall]) await shows(page, comparable);
+  const again = (await meeting.view()).items[0].decisions.find(({ id }) => id !== decision);
+  await call("DecisionService/CancelVoting", { decision: again.id, reason: { clear: "Basta il primo voto." } });
+  await Promise.all([lead.close(), wall.close(), ugo.context.close()]);
 });
 
 test("Slips are counted after their meeting has ended without a connection, and a wrong count is struck", async (t) => {
