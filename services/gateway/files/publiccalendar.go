@@ -3,7 +3,6 @@ package files
 import (
 	"net/http"
 	"slices"
-	"time"
 
 	"tavolo/internal/publiclist"
 	"tavolo/pkg/catalogue"
@@ -54,7 +53,7 @@ func (fl *Files) publicCalendar(w http.ResponseWriter, r *http.Request) error {
 		}
 
 		meetings, err := fl.calendarMeetings(r, departments, filter)
-		return calendar.Public(lang, publiclist.Title(lang, filter, departments), meetings, fl.today(), decisions...), err
+		return calendar.Public(lang, publiclist.Title(lang, filter, departments), meetings, fl.Now(), decisions...), err
 	})
 	if err != nil {
 		return err
@@ -79,7 +78,7 @@ func (fl *Files) buildSubscribedCalendar(
 	}
 
 	meetings, err := fl.calendarMeetings(r, publiclist.Departments(nil, all), nil)
-	return calendar.Public(reply.Language(r.Header), title, meetings, fl.today()), err
+	return calendar.Public(reply.Language(r.Header), title, meetings, fl.Now()), err
 }
 
 func (fl *Files) calendarMeetings(
@@ -109,6 +108,3 @@ func (fl *Files) calendarDecisions(
 	}
 	return decisions, err
 }
-
-// today is a calendar's timestamp, so that its ETag does not change with each request.
-func (fl *Files) today() time.Time { return fl.Now().UTC().Truncate(24 * time.Hour) }

@@ -13,6 +13,7 @@ import (
 
 	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/internal/doctest"
 )
 
@@ -58,6 +59,20 @@ func TestPublicMeetingHasEndLinkAndPlace(t *testing.T) {
 
 	doctest.WantTexts(t, "public calendar", string(public),
 		"DTEND:20260305T170000Z", "URL:https://example.org/public/dsm/orari", "LOCATION:Sala grande")
+}
+
+func TestPublicCalendarCountsAWaitUntilNow(t *testing.T) {
+	t.Parallel()
+
+	sentAt := time.Date(2026, 3, 5, 10, 0, 0, 0, time.UTC)
+	request := Decision{GroupDecision: &apiv1.GroupDecision{Decision: &apiv1.DecisionSummary{Summary: &feedv1.Summary{
+		Label: "waiting", Request: &feedv1.RequestSummary{SentAt: timestamppb.New(sentAt)},
+	}}}}
+	now := sentAt.AddDate(0, 0, 40)
+	file := string(Public("en", "", nil, now, request))
+
+	doctest.WantTexts(t, "calendar", strings.ReplaceAll(file, "\r\n ", ""), "has waited for 40 days")
+	doctest.Want(t, "the calendar an hour later", string(Public("en", "", nil, now.Add(time.Hour), request)), file)
 }
 
 func TestCalendarFileParses(t *testing.T) {

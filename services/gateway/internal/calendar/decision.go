@@ -21,12 +21,12 @@ type Decision struct {
 	Origin, Address string
 }
 
-func (d Decision) addTo(calendar *ics.Calendar, loc doc.Locale, stamp time.Time) {
+func (d Decision) addTo(calendar *ics.Calendar, loc doc.Locale, now time.Time) {
 	summary := d.Decision.GetSummary()
 	words := outcometext.Of(string(loc), summary, outcometext.Names{})
 	wording := gaptext.Wording(string(loc), summary.GetWording())
 	day, title := d.At.AsTime().In(doc.Rome), words.Label+": "+wording
-	progress := outcometext.Progress(string(loc), summary, stamp)
+	progress := outcometext.Progress(string(loc), summary, now)
 	for _, layout := range []string{time.DateOnly, time.RFC3339} {
 		if deadline, err := time.ParseInLocation(layout, nextDeadline(summary), doc.Rome); err == nil {
 			day, title = deadline.In(doc.Rome), loc.Say("page/calendar-deadline", "what", wording)
@@ -35,7 +35,7 @@ func (d Decision) addTo(calendar *ics.Calendar, loc doc.Locale, stamp time.Time)
 	}
 
 	event := calendar.AddEvent(d.Decision.GetId() + "@" + d.Workspace + ".tavolo")
-	event.SetDtStampTime(stamp)
+	event.SetDtStampTime(dayStamp(now))
 	event.SetSummary(title)
 	event.SetDescription(strings.TrimSpace(d.Origin + "\n" + words.Whose + "\n" + progress))
 	event.SetAllDayStartAt(day)
