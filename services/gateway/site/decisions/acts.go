@@ -128,8 +128,8 @@ func (b Builder) addDisputeForms(addForm func(changeForm), reader forms.Viewer, 
 	switch {
 	case reader.Me != "" && dispute.By == reader.Me:
 		if dispute.ProposedAt != nil && !dispute.Declined {
-			proposedSettlementText := doc.PlainText(b.Quote(dispute.ProposedBy, dispute.Proposal))
-			addForm(changeForm{action: actionAcceptSettlement, quote: proposedSettlementText})
+			// No one can agree to words that she cannot read, so their writer's refusal to be quoted does not apply here.
+			addForm(changeForm{action: actionAcceptSettlement, quote: dispute.Proposal})
 			addForm(changeForm{action: actionDeclineSettlement})
 		}
 		addForm(changeForm{action: actionWithdrawDispute, quote: complaint})
