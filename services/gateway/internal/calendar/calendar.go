@@ -71,12 +71,10 @@ func endTime(start time.Time, plannedMinutes uint32) time.Time {
 	return start.Add(cmp.Or(time.Duration(plannedMinutes)*time.Minute, assumedDuration))
 }
 
-// dayStamp is the timestamp of a public calendar, whose ETag must not change with each request.
-func dayStamp(now time.Time) time.Time { return now.UTC().Truncate(24 * time.Hour) }
-
 // Public returns public meetings and decisions as an iCalendar file (RFC 5545). scopeName is what the calendar's title
 // names, or "" for a calendar of all meetings.
 func Public(lang, scopeName string, meetings []Meeting, now time.Time, decisions ...Decision) []byte {
+	stamp := now.UTC().Truncate(24 * time.Hour) // so that the ETag does not change with each request
 	calendar := newCalendar()
 	calendarName := doc.Locale(lang).Say("page/feeds-calendar-all")
 	if scopeName != "" {
@@ -88,7 +86,7 @@ func Public(lang, scopeName string, meetings []Meeting, now time.Time, decisions
 
 	for _, meeting := range meetings {
 		event := calendar.AddEvent(meeting.Session + "@" + meeting.Workspace + ".tavolo")
-		event.SetDtStampTime(dayStamp(now))
+		event.SetDtStampTime(stamp)
 		event.SetSequence(int(meeting.Sequence))
 
 		title := doc.Locale(lang).Say("page/feeds-meeting", "title", meeting.GroupTitle)
@@ -110,7 +108,7 @@ func Public(lang, scopeName string, meetings []Meeting, now time.Time, decisions
 	}
 
 	for _, decision := range decisions {
-		decision.addTo(calendar, doc.Locale(lang), now)
+		decision.addTo(calendar, doc.Locale(lang), stamp, now)
 	}
 
 	if len(meetings)+len(decisions) == 0 { // the format forbids an empty calendar, so add a time zone definition as filler

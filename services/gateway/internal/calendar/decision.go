@@ -21,7 +21,7 @@ type Decision struct {
 	Origin, Address string
 }
 
-func (d Decision) addTo(calendar *ics.Calendar, loc doc.Locale, now time.Time) {
+func (d Decision) addTo(calendar *ics.Calendar, loc doc.Locale, stamp, now time.Time) {
 	summary := d.Decision.GetSummary()
 	words := outcometext.Of(string(loc), summary, outcometext.Names{})
 	wording := gaptext.Wording(string(loc), summary.GetWording())
@@ -35,7 +35,7 @@ func (d Decision) addTo(calendar *ics.Calendar, loc doc.Locale, now time.Time) {
 	}
 
 	event := calendar.AddEvent(d.Decision.GetId() + "@" + d.Workspace + ".tavolo")
-	event.SetDtStampTime(dayStamp(now))
+	event.SetDtStampTime(stamp)
 	event.SetSummary(title)
 	event.SetDescription(strings.TrimSpace(d.Origin + "\n" + words.Whose + "\n" + progress))
 	event.SetAllDayStartAt(day)
