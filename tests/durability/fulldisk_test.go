@@ -63,6 +63,7 @@ func TestFullDiskRefusesCommandsAndRecovers(t *testing.T) {
 	}
 
 	server.Propose("prima")
+	Until(t, "the views have the item, which they cannot store on a full disk", func() bool { return isShown("prima") })
 
 	expectDiskFull := func(what string, status int, body string) {
 		t.Helper()
