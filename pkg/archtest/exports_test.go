@@ -22,6 +22,8 @@ var admittedExports = map[string]string{
 	"domain/decision.State.CorrectPresence":            "one command corrects the attendance and the outcomes, which are other aggregates",
 	"domain/decision.State.Correctable":                "the views tell the notebook what the rules allow",
 	"domain/decision.State.CorrectedTotals":            "the views withhold totals that would reveal a ballot",
+	"domain/decision.State.SendBy":                     "the start page and the findings must agree on when a request is sent late",
+	"domain/decision.State.WrittenUpAt":                "an outcome that takes the place of another keeps its deadlines",
 	"domain/evidence.RequestCounts.CalledOff":          "evaluators see these requests counted beside the others",
 	"domain/evidence.Visit.DeniedDecisions":            "a visit's no stands on the pages of the decisions that it covers",
 	"domain/initiative.Member.EnrolledAt":              "approved minutes must not take a member who returns for a newcomer",

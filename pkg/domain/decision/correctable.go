@@ -101,7 +101,7 @@ func (s *State) mayHaveFinding(now time.Time) bool {
 		return false
 	}
 
-	sendBy := s.ClosedAt.Add(SendWithin)
+	sendBy := s.SendBy()
 	answerBy, err := DueEnd(request.Due)
 	return request.Unsent && now.After(sendBy) || request.SentAt.After(sendBy) || err == nil && !now.Before(answerBy) ||
 		slices.ContainsFunc(s.CorrectedActs, func(a Act) bool { return a.Mistaken && IsAnswer(s.Step(a)) })
@@ -118,7 +118,7 @@ func (s *State) checkCorrection(
 		return decider.Refuse("decision/stand-in-picks-present")
 	case isRecounted && !s.correctableParts(isLate || room.Over, now).People:
 		return decider.Refuse("decision/count-by-side-read")
-	case isLate && len(s.Ballots) > 0 && len(changed.Ballots) == 0 && !changed.IsAgreement():
+	case isLate && s.hasCount() && !changed.hasCount() && !changed.IsAgreement():
 		return decider.Refuse("decision/hands-stay")
 	case diff.wording && !may.Wording:
 		return decider.Refuse("decision/wording-fixed")

@@ -173,6 +173,8 @@ type State struct {
 	AnswersUntil time.Time
 	// WrittenLater is true for an outcome that was recorded in Tavolo, but not in its meeting. See TakenInTavolo.
 	WrittenLater bool
+	// WrittenUpAt is when the outcome of a meeting that was written up later was first recorded, and otherwise zero.
+	WrittenUpAt time.Time
 	// LateChanges lists the changes in the notebook after the meeting closed, oldest first.
 	LateChanges []LateChange
 	// InPlaceOf is the id of the outcome of the same meeting that this one replaced after the close, or empty.

@@ -69,7 +69,7 @@ func (s *State) Request() *Confirmation {
 		s.InPlaceOf != "" && !request.SentAt.IsZero() && request.SentAt.Before(s.askedSince())
 	switch {
 	case s.Charter.Confirmer != "" && !keepsEarlierSending: // the request reaches a member's start page at the close
-		request.SentAt = s.askedSince()
+		request.SentAt = s.reachedMemberAt(h)
 	case request.Sending != nil:
 		request.SentAt = request.Sending.At
 	case request.SentAt.IsZero() && h.PassedOn != nil:
@@ -81,7 +81,7 @@ func (s *State) Request() *Confirmation {
 		start = request.SentAt
 	}
 	if days := int(s.Charter.ConfirmWithinDays); days > 0 && !start.IsZero() {
-		request.Due = start.UTC().AddDate(0, 0, days).Format(time.DateOnly)
+		request.Due = s.notBeforeWritingUp(start).UTC().AddDate(0, 0, days).Format(time.DateOnly)
 	} else if request.Sending != nil {
 		request.Due = cmp.Or(request.Due, request.Sending.Due)
 	}

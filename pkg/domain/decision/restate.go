@@ -193,7 +193,7 @@ func (s *State) compare(changed *State, keepsWording bool) difference {
 		answerDays: ExpectsAnswer(was) && ExpectsAnswer(is) && was.ConfirmWithinDays != is.ConfirmWithinDays,
 		way:        s.way() != changed.way() || s.StatedOutcome != changed.StatedOutcome,
 		people:     !slices.Equal(sortedPeople(s), sortedPeople(changed)),
-		ballots:    !maps.EqualFunc(s.Ballots, changed.Ballots, Ballot.Same),
+		ballots:    !maps.EqualFunc(s.Ballots, changed.Ballots, Ballot.Same) || !s.hasSameTotals(changed),
 		result:     s.passed() != changed.passed(),
 	}
 }

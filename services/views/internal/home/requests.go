@@ -27,8 +27,7 @@ func (p *groupPage) addRequest(agg *aggregate.Aggregate, stage *feedv1.Summary, 
 		isUnreachable := p.lacksAddressee(request, stage) && p.group.Initiative.Letters.ByRequest(agg.ID) == nil
 		isStuck := isRecent && p.facilitates && (requeststage.NeedsSending(stage) || isUnreachable)
 		if isStuck {
-			deadline := vote.ClosedAt.Add(decision.SendWithin)
-			entry := p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_REQUEST, agg.ID, titleOf(vote), deadline)
+			entry := p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_REQUEST, agg.ID, titleOf(vote), vote.SendBy())
 			p.textFillers = append(p.textFillers, func(decrypt present.Decrypt) {
 				p.addressees[entry] = requeststage.Addressee(agg.ID, vote.Charter.ToOtherBody, decrypt(vote.Ratifier))
 			})
