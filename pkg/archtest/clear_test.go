@@ -21,7 +21,7 @@ var unencrypted = map[protoreflect.Name]string{
 	"to": "a pseudonym", "by_outcome": "a pseudonym", "veto": "pseudonyms", "requires_for": "pseudonyms", "mandate": "an id that the author of a minutes file chose",
 	"item": "an id", "items": "ids", "session": "an id", "decision": "an id", "repeats": "an id",
 	"letter": "an id", "requests": "ids", "reminders": "ids",
-	"from_item": "an id", "in_place_of": "an id", "texts_in": "random",
+	"from_item": "an id", "in_place_of": "an id", "texts_in": "random", "jointdocument": "an id",
 	"contested_by": "a pseudonym", "claimed_by": "a pseudonym", "agreed": "pseudonyms",
 	"confirmer": "a pseudonym", "removed": "pseudonyms", "in_session": "an id",
 	"participants": "pseudonyms", "option": "an id", "winners": "ids", "tied": "ids", "requires": "codes of constituencies",
