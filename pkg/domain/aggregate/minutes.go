@@ -96,7 +96,7 @@ func approveMinutes(
 	lastChangeSeq = max(lastChangeSeq, group.TasksChangedSeq(meeting.ID))
 	if !hasDispute && meeting.Session.MajorityApprovesWith(approver, lastChangeSeq) {
 		at := events[0].OccurredAt
-		adopted := &eventv1.MinutesAdopted{ApprovedAt: at, OnlyAgreed: true, RolesAsOnPages: true}
+		adopted := &eventv1.MinutesAdopted{ApprovedAt: at, OnlyAgreed: true, RolesAsOnPages: true, Explained: true}
 		events = append(events, eventv1.NewEvent(at, adopted))
 	}
 

@@ -105,6 +105,7 @@ func (c *codec) readOrWriteInfluence(influence *userInfluence) {
 		&influence.usersSideIsSecret, &influence.mayAllHaveAbstained, &influence.hasTwoOwnBallots)
 	c.text((*string)(&influence.role))
 	c.text((*string)(&influence.roleReason))
+	readOrWriteNumber(c, &influence.roleRule)
 	readOrWriteNumber(c, &influence.traits)
 	readOrWriteNumber(c, &influence.answer)
 

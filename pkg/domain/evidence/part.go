@@ -94,6 +94,7 @@ type userInfluence struct {
 	role role.Role // empty if no role was derived for the users
 	// roleReason explains the service users' role in the decision, for example that they were not invited.
 	roleReason          role.Reason
+	roleRule            int
 	traits              Traits // a bit set of the vote's notable properties, such as a veto
 	castNonSecretBallot bool
 	abstained           bool // service users cast non-secret ballots, and all of these were abstentions
@@ -448,6 +449,7 @@ func ballotInfluence(
 			}
 			influence.role, influence.roleReason, influence.pivotal =
 				judgement.Role, judgement.Reason, judgement.Pivotal
+			influence.roleRule = judgement.Rule
 			if judgement.Power != nil {
 				influence.power, _ = judgement.Power.Float64()
 			}

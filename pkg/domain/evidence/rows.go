@@ -41,6 +41,7 @@ type Vote struct {
 	Decision, Item, Session, Initiative string // full ids
 	ClosedAt                            time.Time
 	Role                                role.Role
+	Rule                                int // the ID of the entry of role.Rules
 	Reason                              role.Reason
 	Power                               float64 // the service users' voting power as a bloc; negative if it is undefined
 	HeldLive                            bool
@@ -227,7 +228,8 @@ func (d *decisionFacts) asVote(whoCountsAsUser string, findings []Finding, asOf 
 	influence := d.userInfluence.get(whoCountsAsUser)
 	vote := Vote{
 		Decision: d.id, Item: d.item, Session: d.sessionID(), Initiative: initiativeOf(d.id), ClosedAt: d.closedAt,
-		Role: influence.role, Reason: influence.roleReason, Power: influence.power, HeldLive: d.heldInTavolo,
+		Role: influence.role, Rule: influence.roleRule, Reason: influence.roleReason,
+		Power: influence.power, HeldLive: d.heldInTavolo,
 		Effect: d.implementationStatus(asOf), due: d.implementation.due, peers: d.peers,
 		Traits: influence.traits, important: influence.markedImportant,
 		Matter: d.matter, isForOtherBody: d.matterClaim == decision.ForOtherBody,

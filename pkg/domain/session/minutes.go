@@ -28,6 +28,8 @@ type Adoption struct {
 	IsOfEarlierVersion bool
 	// HasFormerRoleNames is true of minutes that said "None" where the pages say "No say", and must keep that word.
 	HasFormerRoleNames bool
+	// IsUnexplained is true of minutes that version 1.4.0 or an earlier one approved. See MinutesAdopted.Explained.
+	IsUnexplained bool
 }
 
 // MinutesApproved reports whether the group has approved the minutes.
@@ -107,7 +109,7 @@ func (s *State) AdoptMinutes(laterID string, later *State, now time.Time) (proto
 		approvedAt = later.OpenedAt
 	}
 	return &eventv1.MinutesAdopted{
-		InSession: laterID, ApprovedAt: timestamppb.New(approvedAt), OnlyAgreed: true, RolesAsOnPages: true,
+		InSession: laterID, ApprovedAt: timestamppb.New(approvedAt), OnlyAgreed: true, RolesAsOnPages: true, Explained: true,
 	}, nil
 }
 

@@ -308,7 +308,9 @@ type EvaluatedDecision struct {
 	Kind string `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
 	// Only with with_deciders, for the kind decisive, and for the group's facilitators and evaluators. Absent: the record
 	// does not say who decided.
-	Deciders      *Deciders `protobuf:"bytes,3,opt,name=deciders,proto3" json:"deciders,omitempty"`
+	Deciders *Deciders `protobuf:"bytes,3,opt,name=deciders,proto3" json:"deciders,omitempty"`
+	// Number of the rule that determined the role. The judgement in `decision` leaves it at 0.
+	Rule          uint32 `protobuf:"varint,1500,opt,name=rule,proto3" json:"rule,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -362,6 +364,13 @@ func (x *EvaluatedDecision) GetDeciders() *Deciders {
 		return x.Deciders
 	}
 	return nil
+}
+
+func (x *EvaluatedDecision) GetRule() uint32 {
+	if x != nil {
+		return x.Rule
+	}
+	return 0
 }
 
 // Deciders counts the people who took a decision: those who voted, or who were there when the group agreed.
@@ -579,11 +588,12 @@ const file_tavolo_api_v1_decisionlist_proto_rawDesc = "" +
 	"\x05total\x18\x04 \x01(\rR\x05total\x12\x12\n" +
 	"\x04done\x18\x05 \x01(\rR\x04done\x12\x18\n" +
 	"\awaiting\x18\x06 \x01(\rR\awaiting\x12*\n" +
-	"\x11received_left_out\x18\a \x01(\rR\x0freceivedLeftOut\"\x96\x01\n" +
+	"\x11received_left_out\x18\a \x01(\rR\x0freceivedLeftOut\"\xab\x01\n" +
 	"\x11EvaluatedDecision\x128\n" +
 	"\bdecision\x18\x01 \x01(\v2\x1c.tavolo.api.v1.DecisionRolesR\bdecision\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x123\n" +
-	"\bdeciders\x18\x03 \x01(\v2\x17.tavolo.api.v1.DecidersR\bdeciders\"\x8c\x01\n" +
+	"\bdeciders\x18\x03 \x01(\v2\x17.tavolo.api.v1.DecidersR\bdeciders\x12\x13\n" +
+	"\x04rule\x18\xdc\v \x01(\rR\x04rule\"\x8c\x01\n" +
 	"\bDeciders\x12\x16\n" +
 	"\x06people\x18\x01 \x01(\rR\x06people\x12\x14\n" +
 	"\x05users\x18\x02 \x01(\rR\x05users\x12)\n" +

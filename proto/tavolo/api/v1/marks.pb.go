@@ -385,7 +385,9 @@ type RoleMark struct {
 	// The person proposed the item. Only in a participant's own year.
 	Proposed bool `protobuf:"varint,4,opt,name=proposed,proto3" json:"proposed,omitempty"`
 	// The person had sent their apologies. Only in a participant's own year.
-	Excused       bool `protobuf:"varint,5,opt,name=excused,proto3" json:"excused,omitempty"`
+	Excused bool `protobuf:"varint,5,opt,name=excused,proto3" json:"excused,omitempty"`
+	// As in Judgement. 0 if the role is none, or empty.
+	Rule          uint32 `protobuf:"varint,6,opt,name=rule,proto3" json:"rule,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -453,6 +455,13 @@ func (x *RoleMark) GetExcused() bool {
 		return x.Excused
 	}
 	return false
+}
+
+func (x *RoleMark) GetRule() uint32 {
+	if x != nil {
+		return x.Rule
+	}
+	return 0
 }
 
 // MarkCount counts the marks of one kind.
@@ -540,13 +549,14 @@ const file_tavolo_api_v1_marks_proto_rawDesc = "" +
 	"\rlast_attended\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\flastAttended\"k\n" +
 	"\bMarkCell\x12-\n" +
 	"\x05marks\x18\x01 \x03(\v2\x17.tavolo.api.v1.RoleMarkR\x05marks\x120\n" +
-	"\x06counts\x18\x02 \x03(\v2\x18.tavolo.api.v1.MarkCountR\x06counts\"\x80\x01\n" +
+	"\x06counts\x18\x02 \x03(\v2\x18.tavolo.api.v1.MarkCountR\x06counts\"\x94\x01\n" +
 	"\bRoleMark\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\tR\x04role\x12\x16\n" +
 	"\x06reason\x18\x03 \x01(\tR\x06reason\x12\x1a\n" +
 	"\bproposed\x18\x04 \x01(\bR\bproposed\x12\x18\n" +
-	"\aexcused\x18\x05 \x01(\bR\aexcused\"=\n" +
+	"\aexcused\x18\x05 \x01(\bR\aexcused\x12\x12\n" +
+	"\x04rule\x18\x06 \x01(\rR\x04rule\"=\n" +
 	"\tMarkCount\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x1c\n" +
 	"\tdecisions\x18\x02 \x01(\rR\tdecisionsB\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"

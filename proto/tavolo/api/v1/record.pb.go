@@ -2600,7 +2600,9 @@ type MinutesFrame struct {
 	// The minutes name roles as the pages do. Unset: version 1.2.0 or an earlier one approved them.
 	RolesAsOnPages bool `protobuf:"varint,1200,opt,name=roles_as_on_pages,json=rolesAsOnPages,proto3" json:"roles_as_on_pages,omitempty"`
 	// The minutes do not print `next`, because they were imported and the following record may be years later.
-	OmitsNext     bool `protobuf:"varint,1201,opt,name=omits_next,json=omitsNext,proto3" json:"omits_next,omitempty"`
+	OmitsNext bool `protobuf:"varint,1201,opt,name=omits_next,json=omitsNext,proto3" json:"omits_next,omitempty"`
+	// Version 1.4.0 or an earlier one approved the minutes, so they lack what MinutesAdopted.explained describes.
+	Unexplained   bool `protobuf:"varint,1500,opt,name=unexplained,proto3" json:"unexplained,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2694,6 +2696,13 @@ func (x *MinutesFrame) GetRolesAsOnPages() bool {
 func (x *MinutesFrame) GetOmitsNext() bool {
 	if x != nil {
 		return x.OmitsNext
+	}
+	return false
+}
+
+func (x *MinutesFrame) GetUnexplained() bool {
+	if x != nil {
+		return x.Unexplained
 	}
 	return false
 }
@@ -4076,7 +4085,13 @@ type ItemView struct {
 	// what was said there.
 	PostponedIn *SessionSummary `protobuf:"bytes,931,opt,name=postponed_in,json=postponedIn,proto3" json:"postponed_in,omitempty"`
 	// Only in a SessionView: how many counts of slips were struck because their totals had been entered wrongly.
-	Miscounts     uint32 `protobuf:"varint,1400,opt,name=miscounts,proto3" json:"miscounts,omitempty"`
+	Miscounts uint32 `protobuf:"varint,1400,opt,name=miscounts,proto3" json:"miscounts,omitempty"`
+	// Only in a SessionView, and not for evaluators: the latest 50 contributions that were written on the item for sessions
+	// that were then called off, oldest first. Their numbers belong to those sessions.
+	FromCalledOff []*ContributionView `protobuf:"bytes,1530,rep,name=from_called_off,json=fromCalledOff,proto3" json:"from_called_off,omitempty"`
+	// Only in a SessionView, until the minutes are approved, and not for evaluators: the passages of joint documents that
+	// were brought to the item, as they read now.
+	Passages      []*TabledPassage `protobuf:"bytes,1531,rep,name=passages,proto3" json:"passages,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4251,6 +4266,84 @@ func (x *ItemView) GetMiscounts() uint32 {
 	return 0
 }
 
+func (x *ItemView) GetFromCalledOff() []*ContributionView {
+	if x != nil {
+		return x.FromCalledOff
+	}
+	return nil
+}
+
+func (x *ItemView) GetPassages() []*TabledPassage {
+	if x != nil {
+		return x.Passages
+	}
+	return nil
+}
+
+// TabledPassage is a text of a passage that was brought to an agenda item.
+type TabledPassage struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Full id of the joint document.
+	Jointdocument string `protobuf:"bytes,1,opt,name=jointdocument,proto3" json:"jointdocument,omitempty"`
+	// Number of the text within the document.
+	Number uint32 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`
+	// The text.
+	Text          string `protobuf:"bytes,3,opt,name=text,proto3" json:"text,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TabledPassage) Reset() {
+	*x = TabledPassage{}
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[34]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TabledPassage) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TabledPassage) ProtoMessage() {}
+
+func (x *TabledPassage) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[34]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TabledPassage.ProtoReflect.Descriptor instead.
+func (*TabledPassage) Descriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{34}
+}
+
+func (x *TabledPassage) GetJointdocument() string {
+	if x != nil {
+		return x.Jointdocument
+	}
+	return ""
+}
+
+func (x *TabledPassage) GetNumber() uint32 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
+func (x *TabledPassage) GetText() string {
+	if x != nil {
+		return x.Text
+	}
+	return ""
+}
+
 // ItemSource is a questionnaire or a focus group that prepared an agenda item.
 type ItemSource struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -4276,7 +4369,7 @@ type ItemSource struct {
 
 func (x *ItemSource) Reset() {
 	*x = ItemSource{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[34]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4288,7 +4381,7 @@ func (x *ItemSource) String() string {
 func (*ItemSource) ProtoMessage() {}
 
 func (x *ItemSource) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[34]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4301,7 +4394,7 @@ func (x *ItemSource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ItemSource.ProtoReflect.Descriptor instead.
 func (*ItemSource) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{34}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *ItemSource) GetQuestionnaire() string {
@@ -4373,7 +4466,7 @@ type ReceivedReply struct {
 
 func (x *ReceivedReply) Reset() {
 	*x = ReceivedReply{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[35]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4385,7 +4478,7 @@ func (x *ReceivedReply) String() string {
 func (*ReceivedReply) ProtoMessage() {}
 
 func (x *ReceivedReply) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[35]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4398,7 +4491,7 @@ func (x *ReceivedReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceivedReply.ProtoReflect.Descriptor instead.
 func (*ReceivedReply) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{35}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ReceivedReply) GetParticipant() string {
@@ -4460,7 +4553,7 @@ type ContributionView struct {
 
 func (x *ContributionView) Reset() {
 	*x = ContributionView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[36]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4472,7 +4565,7 @@ func (x *ContributionView) String() string {
 func (*ContributionView) ProtoMessage() {}
 
 func (x *ContributionView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[36]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4485,7 +4578,7 @@ func (x *ContributionView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContributionView.ProtoReflect.Descriptor instead.
 func (*ContributionView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{36}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ContributionView) GetNumber() uint32 {
@@ -4636,7 +4729,7 @@ type ListContributionsRequest struct {
 
 func (x *ListContributionsRequest) Reset() {
 	*x = ListContributionsRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[37]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4648,7 +4741,7 @@ func (x *ListContributionsRequest) String() string {
 func (*ListContributionsRequest) ProtoMessage() {}
 
 func (x *ListContributionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[37]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4661,7 +4754,7 @@ func (x *ListContributionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListContributionsRequest.ProtoReflect.Descriptor instead.
 func (*ListContributionsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{37}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ListContributionsRequest) GetWorkspace() string {
@@ -4721,7 +4814,7 @@ type ListContributionsResponse struct {
 
 func (x *ListContributionsResponse) Reset() {
 	*x = ListContributionsResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[38]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4733,7 +4826,7 @@ func (x *ListContributionsResponse) String() string {
 func (*ListContributionsResponse) ProtoMessage() {}
 
 func (x *ListContributionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[38]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4746,7 +4839,7 @@ func (x *ListContributionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListContributionsResponse.ProtoReflect.Descriptor instead.
 func (*ListContributionsResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{38}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *ListContributionsResponse) GetContributions() []*ContributionView {
@@ -4788,7 +4881,7 @@ type GetDecisionRequest struct {
 
 func (x *GetDecisionRequest) Reset() {
 	*x = GetDecisionRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[39]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4800,7 +4893,7 @@ func (x *GetDecisionRequest) String() string {
 func (*GetDecisionRequest) ProtoMessage() {}
 
 func (x *GetDecisionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[39]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4813,7 +4906,7 @@ func (x *GetDecisionRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetDecisionRequest.ProtoReflect.Descriptor instead.
 func (*GetDecisionRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{39}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *GetDecisionRequest) GetWorkspace() string {
@@ -5013,13 +5106,17 @@ type DecisionView struct {
 	Correctable *v12.Correctable `protobuf:"bytes,1400,opt,name=correctable,proto3" json:"correctable,omitempty"`
 	// Whether the corrections of a show of hands withhold its totals from outsiders.
 	CorrectedTotals v1.CorrectedTotals `protobuf:"varint,1401,opt,name=corrected_totals,json=correctedTotals,proto3,enum=tavolo.event.v1.CorrectedTotals" json:"corrected_totals,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// Only for an outcome that one command recorded, and not for evaluators: the passages of which `proposal` consists.
+	Passages []*TabledPassage `protobuf:"bytes,1530,rep,name=passages,proto3" json:"passages,omitempty"`
+	// Its command chose the passages, so `question` is what was agreed, and `proposal` only adds to it.
+	PassagesChosen bool `protobuf:"varint,1531,opt,name=passages_chosen,json=passagesChosen,proto3" json:"passages_chosen,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *DecisionView) Reset() {
 	*x = DecisionView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[40]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5031,7 +5128,7 @@ func (x *DecisionView) String() string {
 func (*DecisionView) ProtoMessage() {}
 
 func (x *DecisionView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[40]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5044,7 +5141,7 @@ func (x *DecisionView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DecisionView.ProtoReflect.Descriptor instead.
 func (*DecisionView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{40}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *DecisionView) GetId() string {
@@ -5586,6 +5683,20 @@ func (x *DecisionView) GetCorrectedTotals() v1.CorrectedTotals {
 	return v1.CorrectedTotals(0)
 }
 
+func (x *DecisionView) GetPassages() []*TabledPassage {
+	if x != nil {
+		return x.Passages
+	}
+	return nil
+}
+
+func (x *DecisionView) GetPassagesChosen() bool {
+	if x != nil {
+		return x.PassagesChosen
+	}
+	return false
+}
+
 // InquiryView is a question of an evaluator about the record of a decision, with the department's answer.
 type InquiryView struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -5605,7 +5716,7 @@ type InquiryView struct {
 
 func (x *InquiryView) Reset() {
 	*x = InquiryView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[41]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5617,7 +5728,7 @@ func (x *InquiryView) String() string {
 func (*InquiryView) ProtoMessage() {}
 
 func (x *InquiryView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[41]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5630,7 +5741,7 @@ func (x *InquiryView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InquiryView.ProtoReflect.Descriptor instead.
 func (*InquiryView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{41}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *InquiryView) GetNumber() uint32 {
@@ -5718,7 +5829,7 @@ type CorrectionView struct {
 
 func (x *CorrectionView) Reset() {
 	*x = CorrectionView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[42]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5730,7 +5841,7 @@ func (x *CorrectionView) String() string {
 func (*CorrectionView) ProtoMessage() {}
 
 func (x *CorrectionView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[42]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5743,7 +5854,7 @@ func (x *CorrectionView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CorrectionView.ProtoReflect.Descriptor instead.
 func (*CorrectionView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{42}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *CorrectionView) GetRecordedAt() *timestamppb.Timestamp {
@@ -5903,7 +6014,7 @@ type AskedAgainView struct {
 
 func (x *AskedAgainView) Reset() {
 	*x = AskedAgainView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[43]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5915,7 +6026,7 @@ func (x *AskedAgainView) String() string {
 func (*AskedAgainView) ProtoMessage() {}
 
 func (x *AskedAgainView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[43]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5928,7 +6039,7 @@ func (x *AskedAgainView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskedAgainView.ProtoReflect.Descriptor instead.
 func (*AskedAgainView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{43}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *AskedAgainView) GetBefore() string {
@@ -5972,7 +6083,7 @@ type ObjectionView struct {
 
 func (x *ObjectionView) Reset() {
 	*x = ObjectionView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[44]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5984,7 +6095,7 @@ func (x *ObjectionView) String() string {
 func (*ObjectionView) ProtoMessage() {}
 
 func (x *ObjectionView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[44]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5997,7 +6108,7 @@ func (x *ObjectionView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ObjectionView.ProtoReflect.Descriptor instead.
 func (*ObjectionView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{44}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *ObjectionView) GetBy() string {
@@ -6039,7 +6150,7 @@ type TurnoutView struct {
 
 func (x *TurnoutView) Reset() {
 	*x = TurnoutView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[45]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6051,7 +6162,7 @@ func (x *TurnoutView) String() string {
 func (*TurnoutView) ProtoMessage() {}
 
 func (x *TurnoutView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[45]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6064,7 +6175,7 @@ func (x *TurnoutView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TurnoutView.ProtoReflect.Descriptor instead.
 func (*TurnoutView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{45}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *TurnoutView) GetVoters() uint32 {
@@ -6135,7 +6246,7 @@ type Headcount struct {
 
 func (x *Headcount) Reset() {
 	*x = Headcount{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[46]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6147,7 +6258,7 @@ func (x *Headcount) String() string {
 func (*Headcount) ProtoMessage() {}
 
 func (x *Headcount) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[46]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6160,7 +6271,7 @@ func (x *Headcount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Headcount.ProtoReflect.Descriptor instead.
 func (*Headcount) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{46}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Headcount) GetVoters() uint32 {
@@ -6215,7 +6326,7 @@ type PaperCodeView struct {
 
 func (x *PaperCodeView) Reset() {
 	*x = PaperCodeView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[47]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6227,7 +6338,7 @@ func (x *PaperCodeView) String() string {
 func (*PaperCodeView) ProtoMessage() {}
 
 func (x *PaperCodeView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[47]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6240,7 +6351,7 @@ func (x *PaperCodeView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PaperCodeView.ProtoReflect.Descriptor instead.
 func (*PaperCodeView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{47}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *PaperCodeView) GetParticipant() string {
@@ -6288,7 +6399,7 @@ type LotView struct {
 
 func (x *LotView) Reset() {
 	*x = LotView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[48]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6300,7 +6411,7 @@ func (x *LotView) String() string {
 func (*LotView) ProtoMessage() {}
 
 func (x *LotView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[48]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6313,7 +6424,7 @@ func (x *LotView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LotView.ProtoReflect.Descriptor instead.
 func (*LotView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{48}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *LotView) GetHash() string {
@@ -6366,7 +6477,7 @@ type BoxView struct {
 
 func (x *BoxView) Reset() {
 	*x = BoxView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[49]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6378,7 +6489,7 @@ func (x *BoxView) String() string {
 func (*BoxView) ProtoMessage() {}
 
 func (x *BoxView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[49]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6391,7 +6502,7 @@ func (x *BoxView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BoxView.ProtoReflect.Descriptor instead.
 func (*BoxView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{49}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *BoxView) GetBallots() uint32 {
@@ -6458,7 +6569,7 @@ type OptionView struct {
 
 func (x *OptionView) Reset() {
 	*x = OptionView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[50]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6470,7 +6581,7 @@ func (x *OptionView) String() string {
 func (*OptionView) ProtoMessage() {}
 
 func (x *OptionView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[50]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6483,7 +6594,7 @@ func (x *OptionView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OptionView.ProtoReflect.Descriptor instead.
 func (*OptionView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{50}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *OptionView) GetId() string {
@@ -6559,7 +6670,7 @@ type OpenDisputeView struct {
 
 func (x *OpenDisputeView) Reset() {
 	*x = OpenDisputeView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[51]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6571,7 +6682,7 @@ func (x *OpenDisputeView) String() string {
 func (*OpenDisputeView) ProtoMessage() {}
 
 func (x *OpenDisputeView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[51]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6584,7 +6695,7 @@ func (x *OpenDisputeView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenDisputeView.ProtoReflect.Descriptor instead.
 func (*OpenDisputeView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{51}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *OpenDisputeView) GetBy() string {
@@ -6686,7 +6797,7 @@ type BallotClaimView struct {
 
 func (x *BallotClaimView) Reset() {
 	*x = BallotClaimView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[52]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6698,7 +6809,7 @@ func (x *BallotClaimView) String() string {
 func (*BallotClaimView) ProtoMessage() {}
 
 func (x *BallotClaimView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[52]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6711,7 +6822,7 @@ func (x *BallotClaimView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BallotClaimView.ProtoReflect.Descriptor instead.
 func (*BallotClaimView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{52}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *BallotClaimView) GetCounted() v1.Choice {
@@ -6821,7 +6932,7 @@ type CorrectedBallotView struct {
 
 func (x *CorrectedBallotView) Reset() {
 	*x = CorrectedBallotView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[53]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6833,7 +6944,7 @@ func (x *CorrectedBallotView) String() string {
 func (*CorrectedBallotView) ProtoMessage() {}
 
 func (x *CorrectedBallotView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[53]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6846,7 +6957,7 @@ func (x *CorrectedBallotView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CorrectedBallotView.ProtoReflect.Descriptor instead.
 func (*CorrectedBallotView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{53}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *CorrectedBallotView) GetParticipant() string {
@@ -6968,7 +7079,7 @@ type DisputeView struct {
 
 func (x *DisputeView) Reset() {
 	*x = DisputeView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[54]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6980,7 +7091,7 @@ func (x *DisputeView) String() string {
 func (*DisputeView) ProtoMessage() {}
 
 func (x *DisputeView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[54]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6993,7 +7104,7 @@ func (x *DisputeView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisputeView.ProtoReflect.Descriptor instead.
 func (*DisputeView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{54}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *DisputeView) GetBy() string {
@@ -7059,7 +7170,7 @@ type OpenPoint struct {
 
 func (x *OpenPoint) Reset() {
 	*x = OpenPoint{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[55]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7071,7 +7182,7 @@ func (x *OpenPoint) String() string {
 func (*OpenPoint) ProtoMessage() {}
 
 func (x *OpenPoint) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[55]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7084,7 +7195,7 @@ func (x *OpenPoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenPoint.ProtoReflect.Descriptor instead.
 func (*OpenPoint) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{55}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *OpenPoint) GetKind() OpenPointKind {
@@ -7160,7 +7271,7 @@ type ActView struct {
 
 func (x *ActView) Reset() {
 	*x = ActView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[56]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7172,7 +7283,7 @@ func (x *ActView) String() string {
 func (*ActView) ProtoMessage() {}
 
 func (x *ActView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[56]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7185,7 +7296,7 @@ func (x *ActView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActView.ProtoReflect.Descriptor instead.
 func (*ActView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{56}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *ActView) GetAct() *v1.ActRecorded {
@@ -7290,7 +7401,7 @@ type ImportMinutesRequest struct {
 
 func (x *ImportMinutesRequest) Reset() {
 	*x = ImportMinutesRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[57]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7302,7 +7413,7 @@ func (x *ImportMinutesRequest) String() string {
 func (*ImportMinutesRequest) ProtoMessage() {}
 
 func (x *ImportMinutesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[57]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7315,7 +7426,7 @@ func (x *ImportMinutesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportMinutesRequest.ProtoReflect.Descriptor instead.
 func (*ImportMinutesRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{57}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *ImportMinutesRequest) GetName() string {
@@ -7380,7 +7491,7 @@ type ExportMinutesRequest struct {
 
 func (x *ExportMinutesRequest) Reset() {
 	*x = ExportMinutesRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[58]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7392,7 +7503,7 @@ func (x *ExportMinutesRequest) String() string {
 func (*ExportMinutesRequest) ProtoMessage() {}
 
 func (x *ExportMinutesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[58]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7405,7 +7516,7 @@ func (x *ExportMinutesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportMinutesRequest.ProtoReflect.Descriptor instead.
 func (*ExportMinutesRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{58}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *ExportMinutesRequest) GetWorkspace() string {
@@ -7456,7 +7567,7 @@ type ExportMinutesResponse struct {
 
 func (x *ExportMinutesResponse) Reset() {
 	*x = ExportMinutesResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[59]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7468,7 +7579,7 @@ func (x *ExportMinutesResponse) String() string {
 func (*ExportMinutesResponse) ProtoMessage() {}
 
 func (x *ExportMinutesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[59]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7481,7 +7592,7 @@ func (x *ExportMinutesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportMinutesResponse.ProtoReflect.Descriptor instead.
 func (*ExportMinutesResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{59}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *ExportMinutesResponse) GetFile() []byte {
@@ -7513,7 +7624,7 @@ type DocumentRequest struct {
 
 func (x *DocumentRequest) Reset() {
 	*x = DocumentRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[60]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7525,7 +7636,7 @@ func (x *DocumentRequest) String() string {
 func (*DocumentRequest) ProtoMessage() {}
 
 func (x *DocumentRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[60]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7538,7 +7649,7 @@ func (x *DocumentRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DocumentRequest.ProtoReflect.Descriptor instead.
 func (*DocumentRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{60}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *DocumentRequest) GetWorkspace() string {
@@ -7583,7 +7694,7 @@ type DocumentResponse struct {
 
 func (x *DocumentResponse) Reset() {
 	*x = DocumentResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[61]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7595,7 +7706,7 @@ func (x *DocumentResponse) String() string {
 func (*DocumentResponse) ProtoMessage() {}
 
 func (x *DocumentResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[61]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7608,7 +7719,7 @@ func (x *DocumentResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DocumentResponse.ProtoReflect.Descriptor instead.
 func (*DocumentResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{61}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *DocumentResponse) GetKind() v1.DocumentKind {
@@ -7669,7 +7780,7 @@ type DatesRequest struct {
 
 func (x *DatesRequest) Reset() {
 	*x = DatesRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[62]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7681,7 +7792,7 @@ func (x *DatesRequest) String() string {
 func (*DatesRequest) ProtoMessage() {}
 
 func (x *DatesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[62]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7694,7 +7805,7 @@ func (x *DatesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DatesRequest.ProtoReflect.Descriptor instead.
 func (*DatesRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{62}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *DatesRequest) GetWorkspace() string {
@@ -7731,7 +7842,7 @@ type DatesResponse struct {
 
 func (x *DatesResponse) Reset() {
 	*x = DatesResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[63]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7743,7 +7854,7 @@ func (x *DatesResponse) String() string {
 func (*DatesResponse) ProtoMessage() {}
 
 func (x *DatesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[63]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7756,7 +7867,7 @@ func (x *DatesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DatesResponse.ProtoReflect.Descriptor instead.
 func (*DatesResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{63}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *DatesResponse) GetSession() *SessionSummary {
@@ -7791,7 +7902,7 @@ type WordsOfRequest struct {
 
 func (x *WordsOfRequest) Reset() {
 	*x = WordsOfRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[64]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7803,7 +7914,7 @@ func (x *WordsOfRequest) String() string {
 func (*WordsOfRequest) ProtoMessage() {}
 
 func (x *WordsOfRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[64]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7816,7 +7927,7 @@ func (x *WordsOfRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WordsOfRequest.ProtoReflect.Descriptor instead.
 func (*WordsOfRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{64}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *WordsOfRequest) GetWorkspace() string {
@@ -7860,7 +7971,7 @@ type WordsOfResponse struct {
 
 func (x *WordsOfResponse) Reset() {
 	*x = WordsOfResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[65]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7872,7 +7983,7 @@ func (x *WordsOfResponse) String() string {
 func (*WordsOfResponse) ProtoMessage() {}
 
 func (x *WordsOfResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[65]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7885,7 +7996,7 @@ func (x *WordsOfResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WordsOfResponse.ProtoReflect.Descriptor instead.
 func (*WordsOfResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{65}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *WordsOfResponse) GetKeys() [][]byte {
@@ -7918,7 +8029,7 @@ type OfOneRequest struct {
 
 func (x *OfOneRequest) Reset() {
 	*x = OfOneRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[66]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7930,7 +8041,7 @@ func (x *OfOneRequest) String() string {
 func (*OfOneRequest) ProtoMessage() {}
 
 func (x *OfOneRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[66]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7943,7 +8054,7 @@ func (x *OfOneRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OfOneRequest.ProtoReflect.Descriptor instead.
 func (*OfOneRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{66}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *OfOneRequest) GetWorkspace() string {
@@ -7982,7 +8093,7 @@ type OfOneResponse struct {
 
 func (x *OfOneResponse) Reset() {
 	*x = OfOneResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[67]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7994,7 +8105,7 @@ func (x *OfOneResponse) String() string {
 func (*OfOneResponse) ProtoMessage() {}
 
 func (x *OfOneResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[67]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8007,7 +8118,7 @@ func (x *OfOneResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OfOneResponse.ProtoReflect.Descriptor instead.
 func (*OfOneResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{67}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *OfOneResponse) GetTitle() string {
@@ -8050,7 +8161,7 @@ type OfOneMention struct {
 
 func (x *OfOneMention) Reset() {
 	*x = OfOneMention{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[68]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8062,7 +8173,7 @@ func (x *OfOneMention) String() string {
 func (*OfOneMention) ProtoMessage() {}
 
 func (x *OfOneMention) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[68]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8075,7 +8186,7 @@ func (x *OfOneMention) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OfOneMention.ProtoReflect.Descriptor instead.
 func (*OfOneMention) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{68}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *OfOneMention) GetKind() string {
@@ -8136,7 +8247,7 @@ type OfOneEntry struct {
 
 func (x *OfOneEntry) Reset() {
 	*x = OfOneEntry{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[69]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8148,7 +8259,7 @@ func (x *OfOneEntry) String() string {
 func (*OfOneEntry) ProtoMessage() {}
 
 func (x *OfOneEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[69]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8161,7 +8272,7 @@ func (x *OfOneEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OfOneEntry.ProtoReflect.Descriptor instead.
 func (*OfOneEntry) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{69}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *OfOneEntry) GetAt() *timestamppb.Timestamp {
@@ -8226,7 +8337,7 @@ type OfOneText struct {
 
 func (x *OfOneText) Reset() {
 	*x = OfOneText{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[70]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8238,7 +8349,7 @@ func (x *OfOneText) String() string {
 func (*OfOneText) ProtoMessage() {}
 
 func (x *OfOneText) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[70]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8251,7 +8362,7 @@ func (x *OfOneText) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OfOneText.ProtoReflect.Descriptor instead.
 func (*OfOneText) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{70}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *OfOneText) GetField() string {
@@ -8284,7 +8395,7 @@ type LotRequest struct {
 
 func (x *LotRequest) Reset() {
 	*x = LotRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[71]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8296,7 +8407,7 @@ func (x *LotRequest) String() string {
 func (*LotRequest) ProtoMessage() {}
 
 func (x *LotRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[71]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8309,7 +8420,7 @@ func (x *LotRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LotRequest.ProtoReflect.Descriptor instead.
 func (*LotRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{71}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *LotRequest) GetWorkspace() string {
@@ -8344,7 +8455,7 @@ type LotResponse struct {
 
 func (x *LotResponse) Reset() {
 	*x = LotResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[72]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8356,7 +8467,7 @@ func (x *LotResponse) String() string {
 func (*LotResponse) ProtoMessage() {}
 
 func (x *LotResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[72]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8369,7 +8480,7 @@ func (x *LotResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LotResponse.ProtoReflect.Descriptor instead.
 func (*LotResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{72}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *LotResponse) GetSeed() string {
@@ -8394,7 +8505,7 @@ type LeadsRequest struct {
 
 func (x *LeadsRequest) Reset() {
 	*x = LeadsRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[73]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8406,7 +8517,7 @@ func (x *LeadsRequest) String() string {
 func (*LeadsRequest) ProtoMessage() {}
 
 func (x *LeadsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[73]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8419,7 +8530,7 @@ func (x *LeadsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeadsRequest.ProtoReflect.Descriptor instead.
 func (*LeadsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{73}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *LeadsRequest) GetWorkspace() string {
@@ -8456,7 +8567,7 @@ type LeadsResponse struct {
 
 func (x *LeadsResponse) Reset() {
 	*x = LeadsResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[74]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8468,7 +8579,7 @@ func (x *LeadsResponse) String() string {
 func (*LeadsResponse) ProtoMessage() {}
 
 func (x *LeadsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[74]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8481,7 +8592,7 @@ func (x *LeadsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeadsResponse.ProtoReflect.Descriptor instead.
 func (*LeadsResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{74}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *LeadsResponse) GetSessions() []string {
@@ -8522,7 +8633,7 @@ type RecordedRequest struct {
 
 func (x *RecordedRequest) Reset() {
 	*x = RecordedRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[75]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8534,7 +8645,7 @@ func (x *RecordedRequest) String() string {
 func (*RecordedRequest) ProtoMessage() {}
 
 func (x *RecordedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[75]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8547,7 +8658,7 @@ func (x *RecordedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordedRequest.ProtoReflect.Descriptor instead.
 func (*RecordedRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{75}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *RecordedRequest) GetWorkspace() string {
@@ -8612,7 +8723,7 @@ type RecordedResponse struct {
 
 func (x *RecordedResponse) Reset() {
 	*x = RecordedResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[76]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8624,7 +8735,7 @@ func (x *RecordedResponse) String() string {
 func (*RecordedResponse) ProtoMessage() {}
 
 func (x *RecordedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[76]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8637,7 +8748,7 @@ func (x *RecordedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordedResponse.ProtoReflect.Descriptor instead.
 func (*RecordedResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{76}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *RecordedResponse) GetRecorded() []byte {
@@ -8721,7 +8832,7 @@ type DecisionSummary struct {
 
 func (x *DecisionSummary) Reset() {
 	*x = DecisionSummary{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[77]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8733,7 +8844,7 @@ func (x *DecisionSummary) String() string {
 func (*DecisionSummary) ProtoMessage() {}
 
 func (x *DecisionSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[77]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8746,7 +8857,7 @@ func (x *DecisionSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DecisionSummary.ProtoReflect.Descriptor instead.
 func (*DecisionSummary) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{77}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *DecisionSummary) GetId() string {
@@ -8962,7 +9073,7 @@ type LapsedProxy struct {
 
 func (x *LapsedProxy) Reset() {
 	*x = LapsedProxy{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[78]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8974,7 +9085,7 @@ func (x *LapsedProxy) String() string {
 func (*LapsedProxy) ProtoMessage() {}
 
 func (x *LapsedProxy) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[78]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8987,7 +9098,7 @@ func (x *LapsedProxy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LapsedProxy.ProtoReflect.Descriptor instead.
 func (*LapsedProxy) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{78}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *LapsedProxy) GetParticipant() string {
@@ -9031,7 +9142,7 @@ type RecordedProxy struct {
 
 func (x *RecordedProxy) Reset() {
 	*x = RecordedProxy{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[79]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9043,7 +9154,7 @@ func (x *RecordedProxy) String() string {
 func (*RecordedProxy) ProtoMessage() {}
 
 func (x *RecordedProxy) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[79]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9056,7 +9167,7 @@ func (x *RecordedProxy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordedProxy.ProtoReflect.Descriptor instead.
 func (*RecordedProxy) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{79}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *RecordedProxy) GetParticipant() string {
@@ -9086,7 +9197,7 @@ type WordingView struct {
 
 func (x *WordingView) Reset() {
 	*x = WordingView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[80]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9098,7 +9209,7 @@ func (x *WordingView) String() string {
 func (*WordingView) ProtoMessage() {}
 
 func (x *WordingView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[80]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9111,7 +9222,7 @@ func (x *WordingView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WordingView.ProtoReflect.Descriptor instead.
 func (*WordingView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{80}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *WordingView) GetTitle() string {
@@ -9145,7 +9256,7 @@ type AttachmentView struct {
 
 func (x *AttachmentView) Reset() {
 	*x = AttachmentView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[81]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9157,7 +9268,7 @@ func (x *AttachmentView) String() string {
 func (*AttachmentView) ProtoMessage() {}
 
 func (x *AttachmentView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[81]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9170,7 +9281,7 @@ func (x *AttachmentView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AttachmentView.ProtoReflect.Descriptor instead.
 func (*AttachmentView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{81}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *AttachmentView) GetNumber() uint32 {
@@ -9218,7 +9329,7 @@ type CircleView struct {
 
 func (x *CircleView) Reset() {
 	*x = CircleView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[82]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9230,7 +9341,7 @@ func (x *CircleView) String() string {
 func (*CircleView) ProtoMessage() {}
 
 func (x *CircleView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[82]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9243,7 +9354,7 @@ func (x *CircleView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CircleView.ProtoReflect.Descriptor instead.
 func (*CircleView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{82}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *CircleView) GetForm() v1.CircleForm {
@@ -9295,7 +9406,7 @@ type FloorView struct {
 
 func (x *FloorView) Reset() {
 	*x = FloorView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[83]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9307,7 +9418,7 @@ func (x *FloorView) String() string {
 func (*FloorView) ProtoMessage() {}
 
 func (x *FloorView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[83]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9320,7 +9431,7 @@ func (x *FloorView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FloorView.ProtoReflect.Descriptor instead.
 func (*FloorView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{83}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *FloorView) GetSpeaking() string {
@@ -9377,7 +9488,7 @@ type TalkTime struct {
 
 func (x *TalkTime) Reset() {
 	*x = TalkTime{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[84]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9389,7 +9500,7 @@ func (x *TalkTime) String() string {
 func (*TalkTime) ProtoMessage() {}
 
 func (x *TalkTime) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[84]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9402,7 +9513,7 @@ func (x *TalkTime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TalkTime.ProtoReflect.Descriptor instead.
 func (*TalkTime) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{84}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *TalkTime) GetWho() string {
@@ -9459,7 +9570,7 @@ type AmendmentView struct {
 
 func (x *AmendmentView) Reset() {
 	*x = AmendmentView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[85]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9471,7 +9582,7 @@ func (x *AmendmentView) String() string {
 func (*AmendmentView) ProtoMessage() {}
 
 func (x *AmendmentView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[85]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9484,7 +9595,7 @@ func (x *AmendmentView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AmendmentView.ProtoReflect.Descriptor instead.
 func (*AmendmentView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{85}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *AmendmentView) GetText() string {
@@ -9546,7 +9657,7 @@ type CountView struct {
 
 func (x *CountView) Reset() {
 	*x = CountView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[86]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9558,7 +9669,7 @@ func (x *CountView) String() string {
 func (*CountView) ProtoMessage() {}
 
 func (x *CountView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[86]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9571,7 +9682,7 @@ func (x *CountView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountView.ProtoReflect.Descriptor instead.
 func (*CountView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{86}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *CountView) GetQuorumNeeded() uint32 {
@@ -9638,7 +9749,7 @@ type QuorumView struct {
 
 func (x *QuorumView) Reset() {
 	*x = QuorumView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[87]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9650,7 +9761,7 @@ func (x *QuorumView) String() string {
 func (*QuorumView) ProtoMessage() {}
 
 func (x *QuorumView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[87]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9663,7 +9774,7 @@ func (x *QuorumView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuorumView.ProtoReflect.Descriptor instead.
 func (*QuorumView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{87}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *QuorumView) GetConstituency() string {
@@ -9703,7 +9814,7 @@ type QuorumNowView struct {
 
 func (x *QuorumNowView) Reset() {
 	*x = QuorumNowView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[88]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9715,7 +9826,7 @@ func (x *QuorumNowView) String() string {
 func (*QuorumNowView) ProtoMessage() {}
 
 func (x *QuorumNowView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[88]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9728,7 +9839,7 @@ func (x *QuorumNowView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuorumNowView.ProtoReflect.Descriptor instead.
 func (*QuorumNowView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{88}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *QuorumNowView) GetConstituency() string {
@@ -9776,7 +9887,7 @@ type ConditionView struct {
 
 func (x *ConditionView) Reset() {
 	*x = ConditionView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[89]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9788,7 +9899,7 @@ func (x *ConditionView) String() string {
 func (*ConditionView) ProtoMessage() {}
 
 func (x *ConditionView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[89]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9801,7 +9912,7 @@ func (x *ConditionView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConditionView.ProtoReflect.Descriptor instead.
 func (*ConditionView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{89}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *ConditionView) GetOf() []string {
@@ -9875,7 +9986,7 @@ type GetTutoringRequest struct {
 
 func (x *GetTutoringRequest) Reset() {
 	*x = GetTutoringRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[90]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9887,7 +9998,7 @@ func (x *GetTutoringRequest) String() string {
 func (*GetTutoringRequest) ProtoMessage() {}
 
 func (x *GetTutoringRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[90]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9900,7 +10011,7 @@ func (x *GetTutoringRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTutoringRequest.ProtoReflect.Descriptor instead.
 func (*GetTutoringRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{90}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *GetTutoringRequest) GetWorkspace() string {
@@ -9962,7 +10073,7 @@ type GetTutoringResponse struct {
 
 func (x *GetTutoringResponse) Reset() {
 	*x = GetTutoringResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[91]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9974,7 +10085,7 @@ func (x *GetTutoringResponse) String() string {
 func (*GetTutoringResponse) ProtoMessage() {}
 
 func (x *GetTutoringResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[91]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9987,7 +10098,7 @@ func (x *GetTutoringResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTutoringResponse.ProtoReflect.Descriptor instead.
 func (*GetTutoringResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{91}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *GetTutoringResponse) GetTutor() string {
@@ -10036,7 +10147,7 @@ type GetOwnBallotsRequest struct {
 
 func (x *GetOwnBallotsRequest) Reset() {
 	*x = GetOwnBallotsRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[92]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10048,7 +10159,7 @@ func (x *GetOwnBallotsRequest) String() string {
 func (*GetOwnBallotsRequest) ProtoMessage() {}
 
 func (x *GetOwnBallotsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[92]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10061,7 +10172,7 @@ func (x *GetOwnBallotsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetOwnBallotsRequest.ProtoReflect.Descriptor instead.
 func (*GetOwnBallotsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{92}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *GetOwnBallotsRequest) GetWorkspace() string {
@@ -10109,7 +10220,7 @@ type GetOwnBallotsResponse struct {
 
 func (x *GetOwnBallotsResponse) Reset() {
 	*x = GetOwnBallotsResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[93]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10121,7 +10232,7 @@ func (x *GetOwnBallotsResponse) String() string {
 func (*GetOwnBallotsResponse) ProtoMessage() {}
 
 func (x *GetOwnBallotsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[93]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10134,7 +10245,7 @@ func (x *GetOwnBallotsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetOwnBallotsResponse.ProtoReflect.Descriptor instead.
 func (*GetOwnBallotsResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{93}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *GetOwnBallotsResponse) GetBallots() []*OwnBallot {
@@ -10182,7 +10293,7 @@ type OwnLines struct {
 
 func (x *OwnLines) Reset() {
 	*x = OwnLines{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[94]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10194,7 +10305,7 @@ func (x *OwnLines) String() string {
 func (*OwnLines) ProtoMessage() {}
 
 func (x *OwnLines) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[94]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10207,7 +10318,7 @@ func (x *OwnLines) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnLines.ProtoReflect.Descriptor instead.
 func (*OwnLines) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{94}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *OwnLines) GetDecision() string {
@@ -10280,7 +10391,7 @@ type OwnBallot struct {
 
 func (x *OwnBallot) Reset() {
 	*x = OwnBallot{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[95]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10292,7 +10403,7 @@ func (x *OwnBallot) String() string {
 func (*OwnBallot) ProtoMessage() {}
 
 func (x *OwnBallot) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[95]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10305,7 +10416,7 @@ func (x *OwnBallot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnBallot.ProtoReflect.Descriptor instead.
 func (*OwnBallot) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{95}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *OwnBallot) GetDecision() string {
@@ -10631,7 +10742,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tfew_seats\x18\xec\x04 \x01(\bR\bfewSeats\x12\x18\n" +
 	"\aseat_of\x18\xed\x04 \x01(\tR\x06seatOf\x12\x1f\n" +
 	"\vfor_minutes\x18i \x01(\bR\n" +
-	"forMinutes\"\xb0\x03\n" +
+	"forMinutes\"\xd3\x03\n" +
 	"\fMinutesFrame\x12\x1e\n" +
 	"\n" +
 	"department\x18\x01 \x01(\tR\n" +
@@ -10649,7 +10760,8 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\rtells_sending\x18\xcc\b \x01(\bR\ftellsSending\x12*\n" +
 	"\x11roles_as_on_pages\x18\xb0\t \x01(\bR\x0erolesAsOnPages\x12\x1e\n" +
 	"\n" +
-	"omits_next\x18\xb1\t \x01(\bR\tomitsNext\"\xa7\x11\n" +
+	"omits_next\x18\xb1\t \x01(\bR\tomitsNext\x12!\n" +
+	"\vunexplained\x18\xdc\v \x01(\bR\vunexplained\"\xa7\x11\n" +
 	"\vSessionView\x127\n" +
 	"\asession\x18\x01 \x01(\v2\x1d.tavolo.api.v1.SessionSummaryR\asession\x124\n" +
 	"\x05seats\x18\x02 \x03(\v2\x1e.tavolo.api.v1.ParticipantViewR\x05seats\x12-\n" +
@@ -10778,7 +10890,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\treturn_id\x18\x05 \x01(\tR\breturnId\x12\x12\n" +
 	"\x04name\x18\x06 \x01(\tR\x04name\x12*\n" +
 	"\x02at\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x13\n" +
-	"\x04with\x18\x8c\x01 \x01(\tR\x04with\"\xa5\a\n" +
+	"\x04with\x18\x8c\x01 \x01(\tR\x04with\"\xaa\b\n" +
 	"\bItemView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
 	"\x05title\x18\x02 \x01(\tR\x05title\x12\x1f\n" +
@@ -10806,7 +10918,13 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"unfinished\x12A\n" +
 	"\fpostponed_in\x18\xa3\a \x01(\v2\x1d.tavolo.api.v1.SessionSummaryR\vpostponedIn\x12\x1d\n" +
 	"\tmiscounts\x18\xf8\n" +
-	" \x01(\rR\tmiscounts\"\x83\x02\n" +
+	" \x01(\rR\tmiscounts\x12H\n" +
+	"\x0ffrom_called_off\x18\xfa\v \x03(\v2\x1f.tavolo.api.v1.ContributionViewR\rfromCalledOff\x129\n" +
+	"\bpassages\x18\xfb\v \x03(\v2\x1c.tavolo.api.v1.TabledPassageR\bpassages\"a\n" +
+	"\rTabledPassage\x12$\n" +
+	"\rjointdocument\x18\x01 \x01(\tR\rjointdocument\x12\x16\n" +
+	"\x06number\x18\x02 \x01(\rR\x06number\x12\x12\n" +
+	"\x04text\x18\x03 \x01(\tR\x04text\"\x83\x02\n" +
 	"\n" +
 	"ItemSource\x12$\n" +
 	"\rquestionnaire\x18\x01 \x01(\tR\rquestionnaire\x12\x14\n" +
@@ -10860,7 +10978,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12*\n" +
 	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\x125\n" +
-	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xb3\x1d\n" +
+	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\x98\x1e\n" +
 	"\fDecisionView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04item\x18\x02 \x01(\tR\x04item\x12\x1a\n" +
@@ -10954,7 +11072,9 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\vcorrectable\x18\xf8\n" +
 	" \x01(\v2\x1e.tavolo.command.v1.CorrectableR\vcorrectable\x12L\n" +
 	"\x10corrected_totals\x18\xf9\n" +
-	" \x01(\x0e2 .tavolo.event.v1.CorrectedTotalsR\x0fcorrectedTotals\x1a:\n" +
+	" \x01(\x0e2 .tavolo.event.v1.CorrectedTotalsR\x0fcorrectedTotals\x129\n" +
+	"\bpassages\x18\xfa\v \x03(\v2\x1c.tavolo.api.v1.TabledPassageR\bpassages\x12(\n" +
+	"\x0fpassages_chosen\x18\xfb\v \x01(\bR\x0epassagesChosen\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\xc5\x01\n" +
@@ -11425,7 +11545,7 @@ func file_tavolo_api_v1_record_proto_rawDescGZIP() []byte {
 }
 
 var file_tavolo_api_v1_record_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_tavolo_api_v1_record_proto_msgTypes = make([]protoimpl.MessageInfo, 100)
+var file_tavolo_api_v1_record_proto_msgTypes = make([]protoimpl.MessageInfo, 101)
 var file_tavolo_api_v1_record_proto_goTypes = []any{
 	(SessionPhase)(0),                 // 0: tavolo.api.v1.SessionPhase
 	(WaitingKind)(0),                  // 1: tavolo.api.v1.WaitingKind
@@ -11467,383 +11587,387 @@ var file_tavolo_api_v1_record_proto_goTypes = []any{
 	(*LeadChange)(nil),                // 37: tavolo.api.v1.LeadChange
 	(*Waiting)(nil),                   // 38: tavolo.api.v1.Waiting
 	(*ItemView)(nil),                  // 39: tavolo.api.v1.ItemView
-	(*ItemSource)(nil),                // 40: tavolo.api.v1.ItemSource
-	(*ReceivedReply)(nil),             // 41: tavolo.api.v1.ReceivedReply
-	(*ContributionView)(nil),          // 42: tavolo.api.v1.ContributionView
-	(*ListContributionsRequest)(nil),  // 43: tavolo.api.v1.ListContributionsRequest
-	(*ListContributionsResponse)(nil), // 44: tavolo.api.v1.ListContributionsResponse
-	(*GetDecisionRequest)(nil),        // 45: tavolo.api.v1.GetDecisionRequest
-	(*DecisionView)(nil),              // 46: tavolo.api.v1.DecisionView
-	(*InquiryView)(nil),               // 47: tavolo.api.v1.InquiryView
-	(*CorrectionView)(nil),            // 48: tavolo.api.v1.CorrectionView
-	(*AskedAgainView)(nil),            // 49: tavolo.api.v1.AskedAgainView
-	(*ObjectionView)(nil),             // 50: tavolo.api.v1.ObjectionView
-	(*TurnoutView)(nil),               // 51: tavolo.api.v1.TurnoutView
-	(*Headcount)(nil),                 // 52: tavolo.api.v1.Headcount
-	(*PaperCodeView)(nil),             // 53: tavolo.api.v1.PaperCodeView
-	(*LotView)(nil),                   // 54: tavolo.api.v1.LotView
-	(*BoxView)(nil),                   // 55: tavolo.api.v1.BoxView
-	(*OptionView)(nil),                // 56: tavolo.api.v1.OptionView
-	(*OpenDisputeView)(nil),           // 57: tavolo.api.v1.OpenDisputeView
-	(*BallotClaimView)(nil),           // 58: tavolo.api.v1.BallotClaimView
-	(*CorrectedBallotView)(nil),       // 59: tavolo.api.v1.CorrectedBallotView
-	(*DisputeView)(nil),               // 60: tavolo.api.v1.DisputeView
-	(*OpenPoint)(nil),                 // 61: tavolo.api.v1.OpenPoint
-	(*ActView)(nil),                   // 62: tavolo.api.v1.ActView
-	(*ImportMinutesRequest)(nil),      // 63: tavolo.api.v1.ImportMinutesRequest
-	(*ExportMinutesRequest)(nil),      // 64: tavolo.api.v1.ExportMinutesRequest
-	(*ExportMinutesResponse)(nil),     // 65: tavolo.api.v1.ExportMinutesResponse
-	(*DocumentRequest)(nil),           // 66: tavolo.api.v1.DocumentRequest
-	(*DocumentResponse)(nil),          // 67: tavolo.api.v1.DocumentResponse
-	(*DatesRequest)(nil),              // 68: tavolo.api.v1.DatesRequest
-	(*DatesResponse)(nil),             // 69: tavolo.api.v1.DatesResponse
-	(*WordsOfRequest)(nil),            // 70: tavolo.api.v1.WordsOfRequest
-	(*WordsOfResponse)(nil),           // 71: tavolo.api.v1.WordsOfResponse
-	(*OfOneRequest)(nil),              // 72: tavolo.api.v1.OfOneRequest
-	(*OfOneResponse)(nil),             // 73: tavolo.api.v1.OfOneResponse
-	(*OfOneMention)(nil),              // 74: tavolo.api.v1.OfOneMention
-	(*OfOneEntry)(nil),                // 75: tavolo.api.v1.OfOneEntry
-	(*OfOneText)(nil),                 // 76: tavolo.api.v1.OfOneText
-	(*LotRequest)(nil),                // 77: tavolo.api.v1.LotRequest
-	(*LotResponse)(nil),               // 78: tavolo.api.v1.LotResponse
-	(*LeadsRequest)(nil),              // 79: tavolo.api.v1.LeadsRequest
-	(*LeadsResponse)(nil),             // 80: tavolo.api.v1.LeadsResponse
-	(*RecordedRequest)(nil),           // 81: tavolo.api.v1.RecordedRequest
-	(*RecordedResponse)(nil),          // 82: tavolo.api.v1.RecordedResponse
-	(*DecisionSummary)(nil),           // 83: tavolo.api.v1.DecisionSummary
-	(*LapsedProxy)(nil),               // 84: tavolo.api.v1.LapsedProxy
-	(*RecordedProxy)(nil),             // 85: tavolo.api.v1.RecordedProxy
-	(*WordingView)(nil),               // 86: tavolo.api.v1.WordingView
-	(*AttachmentView)(nil),            // 87: tavolo.api.v1.AttachmentView
-	(*CircleView)(nil),                // 88: tavolo.api.v1.CircleView
-	(*FloorView)(nil),                 // 89: tavolo.api.v1.FloorView
-	(*TalkTime)(nil),                  // 90: tavolo.api.v1.TalkTime
-	(*AmendmentView)(nil),             // 91: tavolo.api.v1.AmendmentView
-	(*CountView)(nil),                 // 92: tavolo.api.v1.CountView
-	(*QuorumView)(nil),                // 93: tavolo.api.v1.QuorumView
-	(*QuorumNowView)(nil),             // 94: tavolo.api.v1.QuorumNowView
-	(*ConditionView)(nil),             // 95: tavolo.api.v1.ConditionView
-	(*GetTutoringRequest)(nil),        // 96: tavolo.api.v1.GetTutoringRequest
-	(*GetTutoringResponse)(nil),       // 97: tavolo.api.v1.GetTutoringResponse
-	(*GetOwnBallotsRequest)(nil),      // 98: tavolo.api.v1.GetOwnBallotsRequest
-	(*GetOwnBallotsResponse)(nil),     // 99: tavolo.api.v1.GetOwnBallotsResponse
-	(*OwnLines)(nil),                  // 100: tavolo.api.v1.OwnLines
-	(*OwnBallot)(nil),                 // 101: tavolo.api.v1.OwnBallot
-	nil,                               // 102: tavolo.api.v1.ParticipantView.ConsentSourcesEntry
-	nil,                               // 103: tavolo.api.v1.SessionView.UnnamedEntry
-	nil,                               // 104: tavolo.api.v1.DecisionView.UnnamedEntry
-	nil,                               // 105: tavolo.api.v1.RecordedRequest.KnownAsEntry
-	(*timestamppb.Timestamp)(nil),     // 106: google.protobuf.Timestamp
-	(v1.Scope)(0),                     // 107: tavolo.event.v1.Scope
-	(v1.Area)(0),                      // 108: tavolo.event.v1.Area
-	(v1.Stage)(0),                     // 109: tavolo.event.v1.Stage
-	(v1.TaskEnd)(0),                   // 110: tavolo.event.v1.TaskEnd
-	(*v1.Rule)(nil),                   // 111: tavolo.event.v1.Rule
-	(v1.LastWord)(0),                  // 112: tavolo.event.v1.LastWord
-	(v1.Office)(0),                    // 113: tavolo.event.v1.Office
-	(*v1.ConsentStated)(nil),          // 114: tavolo.event.v1.ConsentStated
-	(*MembershipEndView)(nil),         // 115: tavolo.api.v1.MembershipEndView
-	(*AnswerSource)(nil),              // 116: tavolo.api.v1.AnswerSource
-	(v1.SessionKind)(0),               // 117: tavolo.event.v1.SessionKind
-	(*MinutesView)(nil),               // 118: tavolo.api.v1.MinutesView
-	(*PreviousAgreement)(nil),         // 119: tavolo.api.v1.PreviousAgreement
-	(*ThemesView)(nil),                // 120: tavolo.api.v1.ThemesView
-	(*AttendanceCorrection)(nil),      // 121: tavolo.api.v1.AttendanceCorrection
-	(*ManagementView)(nil),            // 122: tavolo.api.v1.ManagementView
-	(*LateChange)(nil),                // 123: tavolo.api.v1.LateChange
-	(*NoteParagraph)(nil),             // 124: tavolo.api.v1.NoteParagraph
-	(v1.DocumentKind)(0),              // 125: tavolo.event.v1.DocumentKind
-	(v1.ItemPurpose)(0),               // 126: tavolo.event.v1.ItemPurpose
-	(*QuestionnaireView)(nil),         // 127: tavolo.api.v1.QuestionnaireView
-	(v1.ContributionKind)(0),          // 128: tavolo.event.v1.ContributionKind
-	(v1.Reply)(0),                     // 129: tavolo.event.v1.Reply
-	(*v1.Charter)(nil),                // 130: tavolo.event.v1.Charter
-	(*v1.Elector)(nil),                // 131: tavolo.event.v1.Elector
-	(*v1.BallotCast)(nil),             // 132: tavolo.event.v1.BallotCast
-	(*v1.AdviceGiven)(nil),            // 133: tavolo.event.v1.AdviceGiven
-	(v1.Outcome)(0),                   // 134: tavolo.event.v1.Outcome
-	(v1.OutcomeReason)(0),             // 135: tavolo.event.v1.OutcomeReason
-	(*v1.Tally)(nil),                  // 136: tavolo.event.v1.Tally
-	(v1.Round)(0),                     // 137: tavolo.event.v1.Round
-	(*v1.AgreementAnswers)(nil),       // 138: tavolo.event.v1.AgreementAnswers
-	(*ConfirmationView)(nil),          // 139: tavolo.api.v1.ConfirmationView
-	(*v11.Summary)(nil),               // 140: tavolo.feed.v1.Summary
-	(v1.FollowUpStep)(0),              // 141: tavolo.event.v1.FollowUpStep
-	(*v12.Correctable)(nil),           // 142: tavolo.command.v1.Correctable
-	(v1.CorrectedTotals)(0),           // 143: tavolo.event.v1.CorrectedTotals
-	(v1.Capacity)(0),                  // 144: tavolo.event.v1.Capacity
-	(v1.Ratification)(0),              // 145: tavolo.event.v1.Ratification
-	(v1.Matter)(0),                    // 146: tavolo.event.v1.Matter
-	(v1.Telling)(0),                   // 147: tavolo.event.v1.Telling
-	(*BlindView)(nil),                 // 148: tavolo.api.v1.BlindView
-	(v1.Choice)(0),                    // 149: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),              // 150: tavolo.event.v1.Selection
-	(v1.DisputeEnd)(0),                // 151: tavolo.event.v1.DisputeEnd
-	(OpenPointKind)(0),                // 152: tavolo.api.v1.OpenPointKind
-	(*ReportedStep)(nil),              // 153: tavolo.api.v1.ReportedStep
-	(*v1.ActRecorded)(nil),            // 154: tavolo.event.v1.ActRecorded
-	(AnswerOrigin)(0),                 // 155: tavolo.api.v1.AnswerOrigin
-	(v1.CircleForm)(0),                // 156: tavolo.event.v1.CircleForm
-	(v1.BallotOrigin)(0),              // 157: tavolo.event.v1.BallotOrigin
+	(*TabledPassage)(nil),             // 40: tavolo.api.v1.TabledPassage
+	(*ItemSource)(nil),                // 41: tavolo.api.v1.ItemSource
+	(*ReceivedReply)(nil),             // 42: tavolo.api.v1.ReceivedReply
+	(*ContributionView)(nil),          // 43: tavolo.api.v1.ContributionView
+	(*ListContributionsRequest)(nil),  // 44: tavolo.api.v1.ListContributionsRequest
+	(*ListContributionsResponse)(nil), // 45: tavolo.api.v1.ListContributionsResponse
+	(*GetDecisionRequest)(nil),        // 46: tavolo.api.v1.GetDecisionRequest
+	(*DecisionView)(nil),              // 47: tavolo.api.v1.DecisionView
+	(*InquiryView)(nil),               // 48: tavolo.api.v1.InquiryView
+	(*CorrectionView)(nil),            // 49: tavolo.api.v1.CorrectionView
+	(*AskedAgainView)(nil),            // 50: tavolo.api.v1.AskedAgainView
+	(*ObjectionView)(nil),             // 51: tavolo.api.v1.ObjectionView
+	(*TurnoutView)(nil),               // 52: tavolo.api.v1.TurnoutView
+	(*Headcount)(nil),                 // 53: tavolo.api.v1.Headcount
+	(*PaperCodeView)(nil),             // 54: tavolo.api.v1.PaperCodeView
+	(*LotView)(nil),                   // 55: tavolo.api.v1.LotView
+	(*BoxView)(nil),                   // 56: tavolo.api.v1.BoxView
+	(*OptionView)(nil),                // 57: tavolo.api.v1.OptionView
+	(*OpenDisputeView)(nil),           // 58: tavolo.api.v1.OpenDisputeView
+	(*BallotClaimView)(nil),           // 59: tavolo.api.v1.BallotClaimView
+	(*CorrectedBallotView)(nil),       // 60: tavolo.api.v1.CorrectedBallotView
+	(*DisputeView)(nil),               // 61: tavolo.api.v1.DisputeView
+	(*OpenPoint)(nil),                 // 62: tavolo.api.v1.OpenPoint
+	(*ActView)(nil),                   // 63: tavolo.api.v1.ActView
+	(*ImportMinutesRequest)(nil),      // 64: tavolo.api.v1.ImportMinutesRequest
+	(*ExportMinutesRequest)(nil),      // 65: tavolo.api.v1.ExportMinutesRequest
+	(*ExportMinutesResponse)(nil),     // 66: tavolo.api.v1.ExportMinutesResponse
+	(*DocumentRequest)(nil),           // 67: tavolo.api.v1.DocumentRequest
+	(*DocumentResponse)(nil),          // 68: tavolo.api.v1.DocumentResponse
+	(*DatesRequest)(nil),              // 69: tavolo.api.v1.DatesRequest
+	(*DatesResponse)(nil),             // 70: tavolo.api.v1.DatesResponse
+	(*WordsOfRequest)(nil),            // 71: tavolo.api.v1.WordsOfRequest
+	(*WordsOfResponse)(nil),           // 72: tavolo.api.v1.WordsOfResponse
+	(*OfOneRequest)(nil),              // 73: tavolo.api.v1.OfOneRequest
+	(*OfOneResponse)(nil),             // 74: tavolo.api.v1.OfOneResponse
+	(*OfOneMention)(nil),              // 75: tavolo.api.v1.OfOneMention
+	(*OfOneEntry)(nil),                // 76: tavolo.api.v1.OfOneEntry
+	(*OfOneText)(nil),                 // 77: tavolo.api.v1.OfOneText
+	(*LotRequest)(nil),                // 78: tavolo.api.v1.LotRequest
+	(*LotResponse)(nil),               // 79: tavolo.api.v1.LotResponse
+	(*LeadsRequest)(nil),              // 80: tavolo.api.v1.LeadsRequest
+	(*LeadsResponse)(nil),             // 81: tavolo.api.v1.LeadsResponse
+	(*RecordedRequest)(nil),           // 82: tavolo.api.v1.RecordedRequest
+	(*RecordedResponse)(nil),          // 83: tavolo.api.v1.RecordedResponse
+	(*DecisionSummary)(nil),           // 84: tavolo.api.v1.DecisionSummary
+	(*LapsedProxy)(nil),               // 85: tavolo.api.v1.LapsedProxy
+	(*RecordedProxy)(nil),             // 86: tavolo.api.v1.RecordedProxy
+	(*WordingView)(nil),               // 87: tavolo.api.v1.WordingView
+	(*AttachmentView)(nil),            // 88: tavolo.api.v1.AttachmentView
+	(*CircleView)(nil),                // 89: tavolo.api.v1.CircleView
+	(*FloorView)(nil),                 // 90: tavolo.api.v1.FloorView
+	(*TalkTime)(nil),                  // 91: tavolo.api.v1.TalkTime
+	(*AmendmentView)(nil),             // 92: tavolo.api.v1.AmendmentView
+	(*CountView)(nil),                 // 93: tavolo.api.v1.CountView
+	(*QuorumView)(nil),                // 94: tavolo.api.v1.QuorumView
+	(*QuorumNowView)(nil),             // 95: tavolo.api.v1.QuorumNowView
+	(*ConditionView)(nil),             // 96: tavolo.api.v1.ConditionView
+	(*GetTutoringRequest)(nil),        // 97: tavolo.api.v1.GetTutoringRequest
+	(*GetTutoringResponse)(nil),       // 98: tavolo.api.v1.GetTutoringResponse
+	(*GetOwnBallotsRequest)(nil),      // 99: tavolo.api.v1.GetOwnBallotsRequest
+	(*GetOwnBallotsResponse)(nil),     // 100: tavolo.api.v1.GetOwnBallotsResponse
+	(*OwnLines)(nil),                  // 101: tavolo.api.v1.OwnLines
+	(*OwnBallot)(nil),                 // 102: tavolo.api.v1.OwnBallot
+	nil,                               // 103: tavolo.api.v1.ParticipantView.ConsentSourcesEntry
+	nil,                               // 104: tavolo.api.v1.SessionView.UnnamedEntry
+	nil,                               // 105: tavolo.api.v1.DecisionView.UnnamedEntry
+	nil,                               // 106: tavolo.api.v1.RecordedRequest.KnownAsEntry
+	(*timestamppb.Timestamp)(nil),     // 107: google.protobuf.Timestamp
+	(v1.Scope)(0),                     // 108: tavolo.event.v1.Scope
+	(v1.Area)(0),                      // 109: tavolo.event.v1.Area
+	(v1.Stage)(0),                     // 110: tavolo.event.v1.Stage
+	(v1.TaskEnd)(0),                   // 111: tavolo.event.v1.TaskEnd
+	(*v1.Rule)(nil),                   // 112: tavolo.event.v1.Rule
+	(v1.LastWord)(0),                  // 113: tavolo.event.v1.LastWord
+	(v1.Office)(0),                    // 114: tavolo.event.v1.Office
+	(*v1.ConsentStated)(nil),          // 115: tavolo.event.v1.ConsentStated
+	(*MembershipEndView)(nil),         // 116: tavolo.api.v1.MembershipEndView
+	(*AnswerSource)(nil),              // 117: tavolo.api.v1.AnswerSource
+	(v1.SessionKind)(0),               // 118: tavolo.event.v1.SessionKind
+	(*MinutesView)(nil),               // 119: tavolo.api.v1.MinutesView
+	(*PreviousAgreement)(nil),         // 120: tavolo.api.v1.PreviousAgreement
+	(*ThemesView)(nil),                // 121: tavolo.api.v1.ThemesView
+	(*AttendanceCorrection)(nil),      // 122: tavolo.api.v1.AttendanceCorrection
+	(*ManagementView)(nil),            // 123: tavolo.api.v1.ManagementView
+	(*LateChange)(nil),                // 124: tavolo.api.v1.LateChange
+	(*NoteParagraph)(nil),             // 125: tavolo.api.v1.NoteParagraph
+	(v1.DocumentKind)(0),              // 126: tavolo.event.v1.DocumentKind
+	(v1.ItemPurpose)(0),               // 127: tavolo.event.v1.ItemPurpose
+	(*QuestionnaireView)(nil),         // 128: tavolo.api.v1.QuestionnaireView
+	(v1.ContributionKind)(0),          // 129: tavolo.event.v1.ContributionKind
+	(v1.Reply)(0),                     // 130: tavolo.event.v1.Reply
+	(*v1.Charter)(nil),                // 131: tavolo.event.v1.Charter
+	(*v1.Elector)(nil),                // 132: tavolo.event.v1.Elector
+	(*v1.BallotCast)(nil),             // 133: tavolo.event.v1.BallotCast
+	(*v1.AdviceGiven)(nil),            // 134: tavolo.event.v1.AdviceGiven
+	(v1.Outcome)(0),                   // 135: tavolo.event.v1.Outcome
+	(v1.OutcomeReason)(0),             // 136: tavolo.event.v1.OutcomeReason
+	(*v1.Tally)(nil),                  // 137: tavolo.event.v1.Tally
+	(v1.Round)(0),                     // 138: tavolo.event.v1.Round
+	(*v1.AgreementAnswers)(nil),       // 139: tavolo.event.v1.AgreementAnswers
+	(*ConfirmationView)(nil),          // 140: tavolo.api.v1.ConfirmationView
+	(*v11.Summary)(nil),               // 141: tavolo.feed.v1.Summary
+	(v1.FollowUpStep)(0),              // 142: tavolo.event.v1.FollowUpStep
+	(*v12.Correctable)(nil),           // 143: tavolo.command.v1.Correctable
+	(v1.CorrectedTotals)(0),           // 144: tavolo.event.v1.CorrectedTotals
+	(v1.Capacity)(0),                  // 145: tavolo.event.v1.Capacity
+	(v1.Ratification)(0),              // 146: tavolo.event.v1.Ratification
+	(v1.Matter)(0),                    // 147: tavolo.event.v1.Matter
+	(v1.Telling)(0),                   // 148: tavolo.event.v1.Telling
+	(*BlindView)(nil),                 // 149: tavolo.api.v1.BlindView
+	(v1.Choice)(0),                    // 150: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),              // 151: tavolo.event.v1.Selection
+	(v1.DisputeEnd)(0),                // 152: tavolo.event.v1.DisputeEnd
+	(OpenPointKind)(0),                // 153: tavolo.api.v1.OpenPointKind
+	(*ReportedStep)(nil),              // 154: tavolo.api.v1.ReportedStep
+	(*v1.ActRecorded)(nil),            // 155: tavolo.event.v1.ActRecorded
+	(AnswerOrigin)(0),                 // 156: tavolo.api.v1.AnswerOrigin
+	(v1.CircleForm)(0),                // 157: tavolo.event.v1.CircleForm
+	(v1.BallotOrigin)(0),              // 158: tavolo.event.v1.BallotOrigin
 }
 var file_tavolo_api_v1_record_proto_depIdxs = []int32{
-	106, // 0: tavolo.api.v1.ListWorkspacesRequest.known_at:type_name -> google.protobuf.Timestamp
-	106, // 1: tavolo.api.v1.ListWorkspacesRequest.as_of:type_name -> google.protobuf.Timestamp
+	107, // 0: tavolo.api.v1.ListWorkspacesRequest.known_at:type_name -> google.protobuf.Timestamp
+	107, // 1: tavolo.api.v1.ListWorkspacesRequest.as_of:type_name -> google.protobuf.Timestamp
 	10,  // 2: tavolo.api.v1.ListWorkspacesResponse.workspaces:type_name -> tavolo.api.v1.WorkspaceView
 	8,   // 3: tavolo.api.v1.ListWorkspacesResponse.partitions:type_name -> tavolo.api.v1.PartitionView
 	9,   // 4: tavolo.api.v1.PartitionView.areas:type_name -> tavolo.api.v1.MacroAreaView
 	14,  // 5: tavolo.api.v1.WorkspaceView.initiatives:type_name -> tavolo.api.v1.InitiativeSummary
-	106, // 6: tavolo.api.v1.WorkspaceView.current_until:type_name -> google.protobuf.Timestamp
-	106, // 7: tavolo.api.v1.WorkspaceView.closed_at:type_name -> google.protobuf.Timestamp
-	106, // 8: tavolo.api.v1.WorkspaceView.signed_at:type_name -> google.protobuf.Timestamp
+	107, // 6: tavolo.api.v1.WorkspaceView.current_until:type_name -> google.protobuf.Timestamp
+	107, // 7: tavolo.api.v1.WorkspaceView.closed_at:type_name -> google.protobuf.Timestamp
+	107, // 8: tavolo.api.v1.WorkspaceView.signed_at:type_name -> google.protobuf.Timestamp
 	13,  // 9: tavolo.api.v1.StandingResponse.standings:type_name -> tavolo.api.v1.Standing
-	106, // 10: tavolo.api.v1.Standing.current_until:type_name -> google.protobuf.Timestamp
-	107, // 11: tavolo.api.v1.InitiativeSummary.scope:type_name -> tavolo.event.v1.Scope
-	108, // 12: tavolo.api.v1.InitiativeSummary.area:type_name -> tavolo.event.v1.Area
-	109, // 13: tavolo.api.v1.InitiativeSummary.stage:type_name -> tavolo.event.v1.Stage
-	106, // 14: tavolo.api.v1.InitiativeSummary.ended_at:type_name -> google.protobuf.Timestamp
+	107, // 10: tavolo.api.v1.Standing.current_until:type_name -> google.protobuf.Timestamp
+	108, // 11: tavolo.api.v1.InitiativeSummary.scope:type_name -> tavolo.event.v1.Scope
+	109, // 12: tavolo.api.v1.InitiativeSummary.area:type_name -> tavolo.event.v1.Area
+	110, // 13: tavolo.api.v1.InitiativeSummary.stage:type_name -> tavolo.event.v1.Stage
+	107, // 14: tavolo.api.v1.InitiativeSummary.ended_at:type_name -> google.protobuf.Timestamp
 	14,  // 15: tavolo.api.v1.InitiativeView.initiative:type_name -> tavolo.api.v1.InitiativeSummary
 	22,  // 16: tavolo.api.v1.InitiativeView.participants:type_name -> tavolo.api.v1.ParticipantView
 	24,  // 17: tavolo.api.v1.InitiativeView.sessions:type_name -> tavolo.api.v1.SessionSummary
 	39,  // 18: tavolo.api.v1.InitiativeView.items:type_name -> tavolo.api.v1.ItemView
-	83,  // 19: tavolo.api.v1.InitiativeView.decisions:type_name -> tavolo.api.v1.DecisionSummary
+	84,  // 19: tavolo.api.v1.InitiativeView.decisions:type_name -> tavolo.api.v1.DecisionSummary
 	21,  // 20: tavolo.api.v1.InitiativeView.unlogged:type_name -> tavolo.api.v1.UnloggedView
 	20,  // 21: tavolo.api.v1.InitiativeView.sides:type_name -> tavolo.api.v1.SideView
 	19,  // 22: tavolo.api.v1.InitiativeView.standing_rules:type_name -> tavolo.api.v1.StandingRuleView
 	18,  // 23: tavolo.api.v1.InitiativeView.tasks:type_name -> tavolo.api.v1.TaskView
 	17,  // 24: tavolo.api.v1.InitiativeView.letterhead:type_name -> tavolo.api.v1.Letterhead
 	22,  // 25: tavolo.api.v1.InitiativeView.guests:type_name -> tavolo.api.v1.ParticipantView
-	110, // 26: tavolo.api.v1.TaskView.end:type_name -> tavolo.event.v1.TaskEnd
-	106, // 27: tavolo.api.v1.TaskView.taken_at:type_name -> google.protobuf.Timestamp
-	106, // 28: tavolo.api.v1.TaskView.ended_at:type_name -> google.protobuf.Timestamp
-	106, // 29: tavolo.api.v1.TaskView.changed_at:type_name -> google.protobuf.Timestamp
-	111, // 30: tavolo.api.v1.StandingRuleView.rule:type_name -> tavolo.event.v1.Rule
-	106, // 31: tavolo.api.v1.StandingRuleView.since:type_name -> google.protobuf.Timestamp
-	112, // 32: tavolo.api.v1.StandingRuleView.last_word:type_name -> tavolo.event.v1.LastWord
-	106, // 33: tavolo.api.v1.UnloggedView.at:type_name -> google.protobuf.Timestamp
-	113, // 34: tavolo.api.v1.ParticipantView.offices:type_name -> tavolo.event.v1.Office
-	114, // 35: tavolo.api.v1.ParticipantView.consents:type_name -> tavolo.event.v1.ConsentStated
-	106, // 36: tavolo.api.v1.ParticipantView.came_at:type_name -> google.protobuf.Timestamp
-	106, // 37: tavolo.api.v1.ParticipantView.left_at:type_name -> google.protobuf.Timestamp
+	111, // 26: tavolo.api.v1.TaskView.end:type_name -> tavolo.event.v1.TaskEnd
+	107, // 27: tavolo.api.v1.TaskView.taken_at:type_name -> google.protobuf.Timestamp
+	107, // 28: tavolo.api.v1.TaskView.ended_at:type_name -> google.protobuf.Timestamp
+	107, // 29: tavolo.api.v1.TaskView.changed_at:type_name -> google.protobuf.Timestamp
+	112, // 30: tavolo.api.v1.StandingRuleView.rule:type_name -> tavolo.event.v1.Rule
+	107, // 31: tavolo.api.v1.StandingRuleView.since:type_name -> google.protobuf.Timestamp
+	113, // 32: tavolo.api.v1.StandingRuleView.last_word:type_name -> tavolo.event.v1.LastWord
+	107, // 33: tavolo.api.v1.UnloggedView.at:type_name -> google.protobuf.Timestamp
+	114, // 34: tavolo.api.v1.ParticipantView.offices:type_name -> tavolo.event.v1.Office
+	115, // 35: tavolo.api.v1.ParticipantView.consents:type_name -> tavolo.event.v1.ConsentStated
+	107, // 36: tavolo.api.v1.ParticipantView.came_at:type_name -> google.protobuf.Timestamp
+	107, // 37: tavolo.api.v1.ParticipantView.left_at:type_name -> google.protobuf.Timestamp
 	23,  // 38: tavolo.api.v1.ParticipantView.delegation:type_name -> tavolo.api.v1.DelegationView
-	106, // 39: tavolo.api.v1.ParticipantView.member_since:type_name -> google.protobuf.Timestamp
-	115, // 40: tavolo.api.v1.ParticipantView.membership_end:type_name -> tavolo.api.v1.MembershipEndView
-	116, // 41: tavolo.api.v1.ParticipantView.side_source:type_name -> tavolo.api.v1.AnswerSource
-	102, // 42: tavolo.api.v1.ParticipantView.consent_sources:type_name -> tavolo.api.v1.ParticipantView.ConsentSourcesEntry
-	117, // 43: tavolo.api.v1.SessionSummary.kind:type_name -> tavolo.event.v1.SessionKind
+	107, // 39: tavolo.api.v1.ParticipantView.member_since:type_name -> google.protobuf.Timestamp
+	116, // 40: tavolo.api.v1.ParticipantView.membership_end:type_name -> tavolo.api.v1.MembershipEndView
+	117, // 41: tavolo.api.v1.ParticipantView.side_source:type_name -> tavolo.api.v1.AnswerSource
+	103, // 42: tavolo.api.v1.ParticipantView.consent_sources:type_name -> tavolo.api.v1.ParticipantView.ConsentSourcesEntry
+	118, // 43: tavolo.api.v1.SessionSummary.kind:type_name -> tavolo.event.v1.SessionKind
 	0,   // 44: tavolo.api.v1.SessionSummary.phase:type_name -> tavolo.api.v1.SessionPhase
-	106, // 45: tavolo.api.v1.SessionSummary.starts_at:type_name -> google.protobuf.Timestamp
-	106, // 46: tavolo.api.v1.SessionSummary.opened_at:type_name -> google.protobuf.Timestamp
-	106, // 47: tavolo.api.v1.SessionSummary.closed_at:type_name -> google.protobuf.Timestamp
-	106, // 48: tavolo.api.v1.SessionSummary.moved_from:type_name -> google.protobuf.Timestamp
-	106, // 49: tavolo.api.v1.SessionSummary.called_off_at:type_name -> google.protobuf.Timestamp
-	118, // 50: tavolo.api.v1.SessionSummary.approval:type_name -> tavolo.api.v1.MinutesView
+	107, // 45: tavolo.api.v1.SessionSummary.starts_at:type_name -> google.protobuf.Timestamp
+	107, // 46: tavolo.api.v1.SessionSummary.opened_at:type_name -> google.protobuf.Timestamp
+	107, // 47: tavolo.api.v1.SessionSummary.closed_at:type_name -> google.protobuf.Timestamp
+	107, // 48: tavolo.api.v1.SessionSummary.moved_from:type_name -> google.protobuf.Timestamp
+	107, // 49: tavolo.api.v1.SessionSummary.called_off_at:type_name -> google.protobuf.Timestamp
+	119, // 50: tavolo.api.v1.SessionSummary.approval:type_name -> tavolo.api.v1.MinutesView
 	24,  // 51: tavolo.api.v1.MinutesFrame.next:type_name -> tavolo.api.v1.SessionSummary
 	18,  // 52: tavolo.api.v1.MinutesFrame.later_tasks:type_name -> tavolo.api.v1.TaskView
-	61,  // 53: tavolo.api.v1.MinutesFrame.outcomes_at_close:type_name -> tavolo.api.v1.OpenPoint
+	62,  // 53: tavolo.api.v1.MinutesFrame.outcomes_at_close:type_name -> tavolo.api.v1.OpenPoint
 	17,  // 54: tavolo.api.v1.MinutesFrame.letterhead:type_name -> tavolo.api.v1.Letterhead
 	24,  // 55: tavolo.api.v1.SessionView.session:type_name -> tavolo.api.v1.SessionSummary
 	22,  // 56: tavolo.api.v1.SessionView.seats:type_name -> tavolo.api.v1.ParticipantView
 	39,  // 57: tavolo.api.v1.SessionView.items:type_name -> tavolo.api.v1.ItemView
-	89,  // 58: tavolo.api.v1.SessionView.floor:type_name -> tavolo.api.v1.FloorView
-	90,  // 59: tavolo.api.v1.SessionView.talk:type_name -> tavolo.api.v1.TalkTime
+	90,  // 58: tavolo.api.v1.SessionView.floor:type_name -> tavolo.api.v1.FloorView
+	91,  // 59: tavolo.api.v1.SessionView.talk:type_name -> tavolo.api.v1.TalkTime
 	20,  // 60: tavolo.api.v1.SessionView.sides:type_name -> tavolo.api.v1.SideView
 	35,  // 61: tavolo.api.v1.SessionView.lead:type_name -> tavolo.api.v1.LeadView
 	38,  // 62: tavolo.api.v1.SessionView.waiting:type_name -> tavolo.api.v1.Waiting
-	103, // 63: tavolo.api.v1.SessionView.unnamed:type_name -> tavolo.api.v1.SessionView.UnnamedEntry
+	104, // 63: tavolo.api.v1.SessionView.unnamed:type_name -> tavolo.api.v1.SessionView.UnnamedEntry
 	18,  // 64: tavolo.api.v1.SessionView.tasks:type_name -> tavolo.api.v1.TaskView
-	88,  // 65: tavolo.api.v1.SessionView.circle:type_name -> tavolo.api.v1.CircleView
-	106, // 66: tavolo.api.v1.SessionView.without_break_since:type_name -> google.protobuf.Timestamp
+	89,  // 65: tavolo.api.v1.SessionView.circle:type_name -> tavolo.api.v1.CircleView
+	107, // 66: tavolo.api.v1.SessionView.without_break_since:type_name -> google.protobuf.Timestamp
 	32,  // 67: tavolo.api.v1.SessionView.writing:type_name -> tavolo.api.v1.WritingView
 	33,  // 68: tavolo.api.v1.SessionView.forms:type_name -> tavolo.api.v1.FormView
 	34,  // 69: tavolo.api.v1.SessionView.documents:type_name -> tavolo.api.v1.DocumentView
 	29,  // 70: tavolo.api.v1.SessionView.dates:type_name -> tavolo.api.v1.DatesView
 	24,  // 71: tavolo.api.v1.SessionView.previous_minutes:type_name -> tavolo.api.v1.SessionSummary
-	119, // 72: tavolo.api.v1.SessionView.previous_agreements:type_name -> tavolo.api.v1.PreviousAgreement
+	120, // 72: tavolo.api.v1.SessionView.previous_agreements:type_name -> tavolo.api.v1.PreviousAgreement
 	19,  // 73: tavolo.api.v1.SessionView.usual_rule:type_name -> tavolo.api.v1.StandingRuleView
-	40,  // 74: tavolo.api.v1.SessionView.questionnaires:type_name -> tavolo.api.v1.ItemSource
-	120, // 75: tavolo.api.v1.SessionView.themes:type_name -> tavolo.api.v1.ThemesView
-	121, // 76: tavolo.api.v1.SessionView.attendance_corrections:type_name -> tavolo.api.v1.AttendanceCorrection
+	41,  // 74: tavolo.api.v1.SessionView.questionnaires:type_name -> tavolo.api.v1.ItemSource
+	121, // 75: tavolo.api.v1.SessionView.themes:type_name -> tavolo.api.v1.ThemesView
+	122, // 76: tavolo.api.v1.SessionView.attendance_corrections:type_name -> tavolo.api.v1.AttendanceCorrection
 	26,  // 77: tavolo.api.v1.SessionView.minutes_frame:type_name -> tavolo.api.v1.MinutesFrame
-	61,  // 78: tavolo.api.v1.SessionView.open_points:type_name -> tavolo.api.v1.OpenPoint
+	62,  // 78: tavolo.api.v1.SessionView.open_points:type_name -> tavolo.api.v1.OpenPoint
 	24,  // 79: tavolo.api.v1.SessionView.earlier_minutes:type_name -> tavolo.api.v1.SessionSummary
-	122, // 80: tavolo.api.v1.SessionView.management:type_name -> tavolo.api.v1.ManagementView
-	123, // 81: tavolo.api.v1.SessionView.late_changes:type_name -> tavolo.api.v1.LateChange
-	123, // 82: tavolo.api.v1.SessionView.changes_to_approve:type_name -> tavolo.api.v1.LateChange
+	123, // 80: tavolo.api.v1.SessionView.management:type_name -> tavolo.api.v1.ManagementView
+	124, // 81: tavolo.api.v1.SessionView.late_changes:type_name -> tavolo.api.v1.LateChange
+	124, // 82: tavolo.api.v1.SessionView.changes_to_approve:type_name -> tavolo.api.v1.LateChange
 	22,  // 83: tavolo.api.v1.SessionView.guests:type_name -> tavolo.api.v1.ParticipantView
 	28,  // 84: tavolo.api.v1.SessionView.later_notes:type_name -> tavolo.api.v1.LaterNotes
-	106, // 85: tavolo.api.v1.LaterNotes.opened_at:type_name -> google.protobuf.Timestamp
-	124, // 86: tavolo.api.v1.LaterNotes.paragraphs:type_name -> tavolo.api.v1.NoteParagraph
+	107, // 85: tavolo.api.v1.LaterNotes.opened_at:type_name -> google.protobuf.Timestamp
+	125, // 86: tavolo.api.v1.LaterNotes.paragraphs:type_name -> tavolo.api.v1.NoteParagraph
 	30,  // 87: tavolo.api.v1.DatesView.dates:type_name -> tavolo.api.v1.DateView
-	106, // 88: tavolo.api.v1.DatesView.chosen:type_name -> google.protobuf.Timestamp
+	107, // 88: tavolo.api.v1.DatesView.chosen:type_name -> google.protobuf.Timestamp
 	31,  // 89: tavolo.api.v1.DatesView.answers:type_name -> tavolo.api.v1.DatesAnswerView
-	106, // 90: tavolo.api.v1.DateView.starts_at:type_name -> google.protobuf.Timestamp
-	106, // 91: tavolo.api.v1.DatesAnswerView.can:type_name -> google.protobuf.Timestamp
-	106, // 92: tavolo.api.v1.FormView.at:type_name -> google.protobuf.Timestamp
-	106, // 93: tavolo.api.v1.FormView.until:type_name -> google.protobuf.Timestamp
-	125, // 94: tavolo.api.v1.DocumentView.kind:type_name -> tavolo.event.v1.DocumentKind
-	106, // 95: tavolo.api.v1.DocumentView.at:type_name -> google.protobuf.Timestamp
+	107, // 90: tavolo.api.v1.DateView.starts_at:type_name -> google.protobuf.Timestamp
+	107, // 91: tavolo.api.v1.DatesAnswerView.can:type_name -> google.protobuf.Timestamp
+	107, // 92: tavolo.api.v1.FormView.at:type_name -> google.protobuf.Timestamp
+	107, // 93: tavolo.api.v1.FormView.until:type_name -> google.protobuf.Timestamp
+	126, // 94: tavolo.api.v1.DocumentView.kind:type_name -> tavolo.event.v1.DocumentKind
+	107, // 95: tavolo.api.v1.DocumentView.at:type_name -> google.protobuf.Timestamp
 	3,   // 96: tavolo.api.v1.DocumentView.gone:type_name -> tavolo.api.v1.WordsGone
 	36,  // 97: tavolo.api.v1.LeadView.asks:type_name -> tavolo.api.v1.LeadAsk
 	37,  // 98: tavolo.api.v1.LeadView.changes:type_name -> tavolo.api.v1.LeadChange
-	106, // 99: tavolo.api.v1.LeadChange.at:type_name -> google.protobuf.Timestamp
+	107, // 99: tavolo.api.v1.LeadChange.at:type_name -> google.protobuf.Timestamp
 	1,   // 100: tavolo.api.v1.Waiting.kind:type_name -> tavolo.api.v1.WaitingKind
-	106, // 101: tavolo.api.v1.Waiting.at:type_name -> google.protobuf.Timestamp
+	107, // 101: tavolo.api.v1.Waiting.at:type_name -> google.protobuf.Timestamp
 	2,   // 102: tavolo.api.v1.ItemView.phase:type_name -> tavolo.api.v1.ItemPhase
-	42,  // 103: tavolo.api.v1.ItemView.contributions:type_name -> tavolo.api.v1.ContributionView
-	46,  // 104: tavolo.api.v1.ItemView.decisions:type_name -> tavolo.api.v1.DecisionView
-	86,  // 105: tavolo.api.v1.ItemView.wordings:type_name -> tavolo.api.v1.WordingView
-	87,  // 106: tavolo.api.v1.ItemView.attachments:type_name -> tavolo.api.v1.AttachmentView
-	126, // 107: tavolo.api.v1.ItemView.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	106, // 108: tavolo.api.v1.ItemView.reached_at:type_name -> google.protobuf.Timestamp
-	106, // 109: tavolo.api.v1.ItemView.answered_at:type_name -> google.protobuf.Timestamp
-	41,  // 110: tavolo.api.v1.ItemView.replies:type_name -> tavolo.api.v1.ReceivedReply
-	40,  // 111: tavolo.api.v1.ItemView.sources:type_name -> tavolo.api.v1.ItemSource
+	43,  // 103: tavolo.api.v1.ItemView.contributions:type_name -> tavolo.api.v1.ContributionView
+	47,  // 104: tavolo.api.v1.ItemView.decisions:type_name -> tavolo.api.v1.DecisionView
+	87,  // 105: tavolo.api.v1.ItemView.wordings:type_name -> tavolo.api.v1.WordingView
+	88,  // 106: tavolo.api.v1.ItemView.attachments:type_name -> tavolo.api.v1.AttachmentView
+	127, // 107: tavolo.api.v1.ItemView.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	107, // 108: tavolo.api.v1.ItemView.reached_at:type_name -> google.protobuf.Timestamp
+	107, // 109: tavolo.api.v1.ItemView.answered_at:type_name -> google.protobuf.Timestamp
+	42,  // 110: tavolo.api.v1.ItemView.replies:type_name -> tavolo.api.v1.ReceivedReply
+	41,  // 111: tavolo.api.v1.ItemView.sources:type_name -> tavolo.api.v1.ItemSource
 	24,  // 112: tavolo.api.v1.ItemView.postponed_in:type_name -> tavolo.api.v1.SessionSummary
-	127, // 113: tavolo.api.v1.ItemSource.stated:type_name -> tavolo.api.v1.QuestionnaireView
-	106, // 114: tavolo.api.v1.ReceivedReply.at:type_name -> google.protobuf.Timestamp
-	128, // 115: tavolo.api.v1.ContributionView.kind:type_name -> tavolo.event.v1.ContributionKind
-	129, // 116: tavolo.api.v1.ContributionView.reply:type_name -> tavolo.event.v1.Reply
-	106, // 117: tavolo.api.v1.ContributionView.at:type_name -> google.protobuf.Timestamp
-	106, // 118: tavolo.api.v1.ContributionView.corrected_at:type_name -> google.protobuf.Timestamp
-	3,   // 119: tavolo.api.v1.ContributionView.words_gone:type_name -> tavolo.api.v1.WordsGone
-	42,  // 120: tavolo.api.v1.ListContributionsResponse.contributions:type_name -> tavolo.api.v1.ContributionView
-	106, // 121: tavolo.api.v1.GetDecisionRequest.known_at:type_name -> google.protobuf.Timestamp
-	4,   // 122: tavolo.api.v1.DecisionView.phase:type_name -> tavolo.api.v1.DecisionPhase
-	130, // 123: tavolo.api.v1.DecisionView.charter:type_name -> tavolo.event.v1.Charter
-	131, // 124: tavolo.api.v1.DecisionView.electors:type_name -> tavolo.event.v1.Elector
-	132, // 125: tavolo.api.v1.DecisionView.ballots:type_name -> tavolo.event.v1.BallotCast
-	133, // 126: tavolo.api.v1.DecisionView.advice:type_name -> tavolo.event.v1.AdviceGiven
-	134, // 127: tavolo.api.v1.DecisionView.outcome:type_name -> tavolo.event.v1.Outcome
-	135, // 128: tavolo.api.v1.DecisionView.outcome_reason:type_name -> tavolo.event.v1.OutcomeReason
-	136, // 129: tavolo.api.v1.DecisionView.tally:type_name -> tavolo.event.v1.Tally
-	106, // 130: tavolo.api.v1.DecisionView.opened_at:type_name -> google.protobuf.Timestamp
-	106, // 131: tavolo.api.v1.DecisionView.closes_at:type_name -> google.protobuf.Timestamp
-	106, // 132: tavolo.api.v1.DecisionView.closed_at:type_name -> google.protobuf.Timestamp
-	62,  // 133: tavolo.api.v1.DecisionView.acts:type_name -> tavolo.api.v1.ActView
-	131, // 134: tavolo.api.v1.DecisionView.planned_electors:type_name -> tavolo.event.v1.Elector
-	137, // 135: tavolo.api.v1.DecisionView.round:type_name -> tavolo.event.v1.Round
-	91,  // 136: tavolo.api.v1.DecisionView.amendments:type_name -> tavolo.api.v1.AmendmentView
-	92,  // 137: tavolo.api.v1.DecisionView.count:type_name -> tavolo.api.v1.CountView
-	60,  // 138: tavolo.api.v1.DecisionView.disputes:type_name -> tavolo.api.v1.DisputeView
-	57,  // 139: tavolo.api.v1.DecisionView.open_disputes:type_name -> tavolo.api.v1.OpenDisputeView
-	106, // 140: tavolo.api.v1.DecisionView.cancelled_at:type_name -> google.protobuf.Timestamp
-	20,  // 141: tavolo.api.v1.DecisionView.sides:type_name -> tavolo.api.v1.SideView
-	19,  // 142: tavolo.api.v1.DecisionView.standing_rule:type_name -> tavolo.api.v1.StandingRuleView
-	138, // 143: tavolo.api.v1.DecisionView.answers:type_name -> tavolo.event.v1.AgreementAnswers
-	134, // 144: tavolo.api.v1.DecisionView.stated_outcome:type_name -> tavolo.event.v1.Outcome
-	104, // 145: tavolo.api.v1.DecisionView.unnamed:type_name -> tavolo.api.v1.DecisionView.UnnamedEntry
-	56,  // 146: tavolo.api.v1.DecisionView.options:type_name -> tavolo.api.v1.OptionView
-	54,  // 147: tavolo.api.v1.DecisionView.lot:type_name -> tavolo.api.v1.LotView
-	55,  // 148: tavolo.api.v1.DecisionView.box:type_name -> tavolo.api.v1.BoxView
-	53,  // 149: tavolo.api.v1.DecisionView.paper_codes:type_name -> tavolo.api.v1.PaperCodeView
-	94,  // 150: tavolo.api.v1.DecisionView.quorums_now:type_name -> tavolo.api.v1.QuorumNowView
-	51,  // 151: tavolo.api.v1.DecisionView.turnout:type_name -> tavolo.api.v1.TurnoutView
-	52,  // 152: tavolo.api.v1.DecisionView.headcount:type_name -> tavolo.api.v1.Headcount
-	59,  // 153: tavolo.api.v1.DecisionView.corrected_ballots:type_name -> tavolo.api.v1.CorrectedBallotView
-	49,  // 154: tavolo.api.v1.DecisionView.asked_again:type_name -> tavolo.api.v1.AskedAgainView
-	47,  // 155: tavolo.api.v1.DecisionView.inquiries:type_name -> tavolo.api.v1.InquiryView
-	48,  // 156: tavolo.api.v1.DecisionView.record_corrections:type_name -> tavolo.api.v1.CorrectionView
-	139, // 157: tavolo.api.v1.DecisionView.confirmation:type_name -> tavolo.api.v1.ConfirmationView
-	84,  // 158: tavolo.api.v1.DecisionView.lapsed_proxies:type_name -> tavolo.api.v1.LapsedProxy
-	40,  // 159: tavolo.api.v1.DecisionView.sources:type_name -> tavolo.api.v1.ItemSource
-	140, // 160: tavolo.api.v1.DecisionView.summary:type_name -> tavolo.feed.v1.Summary
-	139, // 161: tavolo.api.v1.DecisionView.request:type_name -> tavolo.api.v1.ConfirmationView
-	18,  // 162: tavolo.api.v1.DecisionView.tasks:type_name -> tavolo.api.v1.TaskView
-	62,  // 163: tavolo.api.v1.DecisionView.corrected_acts:type_name -> tavolo.api.v1.ActView
-	141, // 164: tavolo.api.v1.DecisionView.next_steps:type_name -> tavolo.event.v1.FollowUpStep
-	106, // 165: tavolo.api.v1.DecisionView.reminded_at:type_name -> google.protobuf.Timestamp
-	142, // 166: tavolo.api.v1.DecisionView.correctable:type_name -> tavolo.command.v1.Correctable
-	143, // 167: tavolo.api.v1.DecisionView.corrected_totals:type_name -> tavolo.event.v1.CorrectedTotals
-	106, // 168: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
-	106, // 169: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
-	106, // 170: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
-	144, // 171: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
-	134, // 172: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	134, // 173: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
-	136, // 174: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
-	136, // 175: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
-	111, // 176: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
-	111, // 177: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
-	145, // 178: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
-	145, // 179: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
-	146, // 180: tavolo.api.v1.CorrectionView.matter_before:type_name -> tavolo.event.v1.Matter
-	146, // 181: tavolo.api.v1.CorrectionView.matter_after:type_name -> tavolo.event.v1.Matter
-	50,  // 182: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
-	106, // 183: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
-	147, // 184: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
-	148, // 185: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
-	106, // 186: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
-	106, // 187: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
-	106, // 188: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
-	58,  // 189: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
-	149, // 190: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
-	150, // 191: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
-	149, // 192: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
-	150, // 193: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
-	134, // 194: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
-	149, // 195: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
-	150, // 196: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
-	149, // 197: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
-	150, // 198: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
-	134, // 199: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	134, // 200: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
-	136, // 201: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
-	136, // 202: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
-	106, // 203: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
-	106, // 204: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
-	151, // 205: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
-	152, // 206: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
-	140, // 207: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
-	18,  // 208: tavolo.api.v1.OpenPoint.task:type_name -> tavolo.api.v1.TaskView
-	153, // 209: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
-	154, // 210: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
-	106, // 211: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
-	141, // 212: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
-	155, // 213: tavolo.api.v1.ActView.origin:type_name -> tavolo.api.v1.AnswerOrigin
-	125, // 214: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
-	24,  // 215: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
-	29,  // 216: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
-	75,  // 217: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
-	74,  // 218: tavolo.api.v1.OfOneResponse.mentions:type_name -> tavolo.api.v1.OfOneMention
-	106, // 219: tavolo.api.v1.OfOneMention.at:type_name -> google.protobuf.Timestamp
-	106, // 220: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
-	76,  // 221: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
-	105, // 222: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
-	4,   // 223: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
-	134, // 224: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
-	106, // 225: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
-	106, // 226: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
-	5,   // 227: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
-	106, // 228: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
-	106, // 229: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
-	85,  // 230: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
-	139, // 231: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
-	140, // 232: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
-	106, // 233: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
-	106, // 234: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
-	106, // 235: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
-	156, // 236: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
-	106, // 237: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
-	106, // 238: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
-	93,  // 239: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
-	95,  // 240: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
-	101, // 241: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
-	100, // 242: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
-	131, // 243: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
-	132, // 244: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
-	133, // 245: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
-	149, // 246: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
-	157, // 247: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
-	150, // 248: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
-	149, // 249: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
-	150, // 250: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
-	116, // 251: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
-	252, // [252:252] is the sub-list for method output_type
-	252, // [252:252] is the sub-list for method input_type
-	252, // [252:252] is the sub-list for extension type_name
-	252, // [252:252] is the sub-list for extension extendee
-	0,   // [0:252] is the sub-list for field type_name
+	43,  // 113: tavolo.api.v1.ItemView.from_called_off:type_name -> tavolo.api.v1.ContributionView
+	40,  // 114: tavolo.api.v1.ItemView.passages:type_name -> tavolo.api.v1.TabledPassage
+	128, // 115: tavolo.api.v1.ItemSource.stated:type_name -> tavolo.api.v1.QuestionnaireView
+	107, // 116: tavolo.api.v1.ReceivedReply.at:type_name -> google.protobuf.Timestamp
+	129, // 117: tavolo.api.v1.ContributionView.kind:type_name -> tavolo.event.v1.ContributionKind
+	130, // 118: tavolo.api.v1.ContributionView.reply:type_name -> tavolo.event.v1.Reply
+	107, // 119: tavolo.api.v1.ContributionView.at:type_name -> google.protobuf.Timestamp
+	107, // 120: tavolo.api.v1.ContributionView.corrected_at:type_name -> google.protobuf.Timestamp
+	3,   // 121: tavolo.api.v1.ContributionView.words_gone:type_name -> tavolo.api.v1.WordsGone
+	43,  // 122: tavolo.api.v1.ListContributionsResponse.contributions:type_name -> tavolo.api.v1.ContributionView
+	107, // 123: tavolo.api.v1.GetDecisionRequest.known_at:type_name -> google.protobuf.Timestamp
+	4,   // 124: tavolo.api.v1.DecisionView.phase:type_name -> tavolo.api.v1.DecisionPhase
+	131, // 125: tavolo.api.v1.DecisionView.charter:type_name -> tavolo.event.v1.Charter
+	132, // 126: tavolo.api.v1.DecisionView.electors:type_name -> tavolo.event.v1.Elector
+	133, // 127: tavolo.api.v1.DecisionView.ballots:type_name -> tavolo.event.v1.BallotCast
+	134, // 128: tavolo.api.v1.DecisionView.advice:type_name -> tavolo.event.v1.AdviceGiven
+	135, // 129: tavolo.api.v1.DecisionView.outcome:type_name -> tavolo.event.v1.Outcome
+	136, // 130: tavolo.api.v1.DecisionView.outcome_reason:type_name -> tavolo.event.v1.OutcomeReason
+	137, // 131: tavolo.api.v1.DecisionView.tally:type_name -> tavolo.event.v1.Tally
+	107, // 132: tavolo.api.v1.DecisionView.opened_at:type_name -> google.protobuf.Timestamp
+	107, // 133: tavolo.api.v1.DecisionView.closes_at:type_name -> google.protobuf.Timestamp
+	107, // 134: tavolo.api.v1.DecisionView.closed_at:type_name -> google.protobuf.Timestamp
+	63,  // 135: tavolo.api.v1.DecisionView.acts:type_name -> tavolo.api.v1.ActView
+	132, // 136: tavolo.api.v1.DecisionView.planned_electors:type_name -> tavolo.event.v1.Elector
+	138, // 137: tavolo.api.v1.DecisionView.round:type_name -> tavolo.event.v1.Round
+	92,  // 138: tavolo.api.v1.DecisionView.amendments:type_name -> tavolo.api.v1.AmendmentView
+	93,  // 139: tavolo.api.v1.DecisionView.count:type_name -> tavolo.api.v1.CountView
+	61,  // 140: tavolo.api.v1.DecisionView.disputes:type_name -> tavolo.api.v1.DisputeView
+	58,  // 141: tavolo.api.v1.DecisionView.open_disputes:type_name -> tavolo.api.v1.OpenDisputeView
+	107, // 142: tavolo.api.v1.DecisionView.cancelled_at:type_name -> google.protobuf.Timestamp
+	20,  // 143: tavolo.api.v1.DecisionView.sides:type_name -> tavolo.api.v1.SideView
+	19,  // 144: tavolo.api.v1.DecisionView.standing_rule:type_name -> tavolo.api.v1.StandingRuleView
+	139, // 145: tavolo.api.v1.DecisionView.answers:type_name -> tavolo.event.v1.AgreementAnswers
+	135, // 146: tavolo.api.v1.DecisionView.stated_outcome:type_name -> tavolo.event.v1.Outcome
+	105, // 147: tavolo.api.v1.DecisionView.unnamed:type_name -> tavolo.api.v1.DecisionView.UnnamedEntry
+	57,  // 148: tavolo.api.v1.DecisionView.options:type_name -> tavolo.api.v1.OptionView
+	55,  // 149: tavolo.api.v1.DecisionView.lot:type_name -> tavolo.api.v1.LotView
+	56,  // 150: tavolo.api.v1.DecisionView.box:type_name -> tavolo.api.v1.BoxView
+	54,  // 151: tavolo.api.v1.DecisionView.paper_codes:type_name -> tavolo.api.v1.PaperCodeView
+	95,  // 152: tavolo.api.v1.DecisionView.quorums_now:type_name -> tavolo.api.v1.QuorumNowView
+	52,  // 153: tavolo.api.v1.DecisionView.turnout:type_name -> tavolo.api.v1.TurnoutView
+	53,  // 154: tavolo.api.v1.DecisionView.headcount:type_name -> tavolo.api.v1.Headcount
+	60,  // 155: tavolo.api.v1.DecisionView.corrected_ballots:type_name -> tavolo.api.v1.CorrectedBallotView
+	50,  // 156: tavolo.api.v1.DecisionView.asked_again:type_name -> tavolo.api.v1.AskedAgainView
+	48,  // 157: tavolo.api.v1.DecisionView.inquiries:type_name -> tavolo.api.v1.InquiryView
+	49,  // 158: tavolo.api.v1.DecisionView.record_corrections:type_name -> tavolo.api.v1.CorrectionView
+	140, // 159: tavolo.api.v1.DecisionView.confirmation:type_name -> tavolo.api.v1.ConfirmationView
+	85,  // 160: tavolo.api.v1.DecisionView.lapsed_proxies:type_name -> tavolo.api.v1.LapsedProxy
+	41,  // 161: tavolo.api.v1.DecisionView.sources:type_name -> tavolo.api.v1.ItemSource
+	141, // 162: tavolo.api.v1.DecisionView.summary:type_name -> tavolo.feed.v1.Summary
+	140, // 163: tavolo.api.v1.DecisionView.request:type_name -> tavolo.api.v1.ConfirmationView
+	18,  // 164: tavolo.api.v1.DecisionView.tasks:type_name -> tavolo.api.v1.TaskView
+	63,  // 165: tavolo.api.v1.DecisionView.corrected_acts:type_name -> tavolo.api.v1.ActView
+	142, // 166: tavolo.api.v1.DecisionView.next_steps:type_name -> tavolo.event.v1.FollowUpStep
+	107, // 167: tavolo.api.v1.DecisionView.reminded_at:type_name -> google.protobuf.Timestamp
+	143, // 168: tavolo.api.v1.DecisionView.correctable:type_name -> tavolo.command.v1.Correctable
+	144, // 169: tavolo.api.v1.DecisionView.corrected_totals:type_name -> tavolo.event.v1.CorrectedTotals
+	40,  // 170: tavolo.api.v1.DecisionView.passages:type_name -> tavolo.api.v1.TabledPassage
+	107, // 171: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
+	107, // 172: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
+	107, // 173: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
+	145, // 174: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
+	135, // 175: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	135, // 176: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
+	137, // 177: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
+	137, // 178: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
+	112, // 179: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
+	112, // 180: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
+	146, // 181: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
+	146, // 182: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
+	147, // 183: tavolo.api.v1.CorrectionView.matter_before:type_name -> tavolo.event.v1.Matter
+	147, // 184: tavolo.api.v1.CorrectionView.matter_after:type_name -> tavolo.event.v1.Matter
+	51,  // 185: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
+	107, // 186: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
+	148, // 187: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
+	149, // 188: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
+	107, // 189: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
+	107, // 190: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
+	107, // 191: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
+	59,  // 192: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
+	150, // 193: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
+	151, // 194: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
+	150, // 195: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
+	151, // 196: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
+	135, // 197: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
+	150, // 198: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
+	151, // 199: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
+	150, // 200: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
+	151, // 201: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
+	135, // 202: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	135, // 203: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
+	137, // 204: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
+	137, // 205: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
+	107, // 206: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
+	107, // 207: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
+	152, // 208: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
+	153, // 209: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
+	141, // 210: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
+	18,  // 211: tavolo.api.v1.OpenPoint.task:type_name -> tavolo.api.v1.TaskView
+	154, // 212: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
+	155, // 213: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
+	107, // 214: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
+	142, // 215: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
+	156, // 216: tavolo.api.v1.ActView.origin:type_name -> tavolo.api.v1.AnswerOrigin
+	126, // 217: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
+	24,  // 218: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
+	29,  // 219: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
+	76,  // 220: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
+	75,  // 221: tavolo.api.v1.OfOneResponse.mentions:type_name -> tavolo.api.v1.OfOneMention
+	107, // 222: tavolo.api.v1.OfOneMention.at:type_name -> google.protobuf.Timestamp
+	107, // 223: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
+	77,  // 224: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
+	106, // 225: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
+	4,   // 226: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
+	135, // 227: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
+	107, // 228: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
+	107, // 229: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
+	5,   // 230: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
+	107, // 231: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
+	107, // 232: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
+	86,  // 233: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
+	140, // 234: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
+	141, // 235: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
+	107, // 236: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
+	107, // 237: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
+	107, // 238: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
+	157, // 239: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
+	107, // 240: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
+	107, // 241: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
+	94,  // 242: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
+	96,  // 243: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
+	102, // 244: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
+	101, // 245: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
+	132, // 246: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
+	133, // 247: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
+	134, // 248: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
+	150, // 249: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
+	158, // 250: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
+	151, // 251: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
+	150, // 252: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
+	151, // 253: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
+	117, // 254: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
+	255, // [255:255] is the sub-list for method output_type
+	255, // [255:255] is the sub-list for method input_type
+	255, // [255:255] is the sub-list for extension type_name
+	255, // [255:255] is the sub-list for extension extendee
+	0,   // [0:255] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_record_proto_init() }
@@ -11862,14 +11986,14 @@ func file_tavolo_api_v1_record_proto_init() {
 	file_tavolo_api_v1_themes_proto_init()
 	file_tavolo_api_v1_record_proto_msgTypes[4].OneofWrappers = []any{}
 	file_tavolo_api_v1_record_proto_msgTypes[18].OneofWrappers = []any{}
-	file_tavolo_api_v1_record_proto_msgTypes[88].OneofWrappers = []any{}
+	file_tavolo_api_v1_record_proto_msgTypes[89].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_api_v1_record_proto_rawDesc), len(file_tavolo_api_v1_record_proto_rawDesc)),
 			NumEnums:      6,
-			NumMessages:   100,
+			NumMessages:   101,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

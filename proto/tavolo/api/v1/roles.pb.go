@@ -668,7 +668,10 @@ type Judgement struct {
 	Prevent string `protobuf:"bytes,420,opt,name=prevent,proto3" json:"prevent,omitempty"`
 	// Only for a group: Coleman's power to initiate action, as an exact fraction. 1: the group can pass a proposal alone.
 	// Empty: not defined.
-	Initiate      string `protobuf:"bytes,421,opt,name=initiate,proto3" json:"initiate,omitempty"`
+	Initiate string `protobuf:"bytes,421,opt,name=initiate,proto3" json:"initiate,omitempty"`
+	// What the participant or group could do and did, and who settled the matter, in the language of Accept-Language. It
+	// addresses the caller as "you". Its words can change in any version. Empty in the messages of a WebSocket.
+	Explanation   string `protobuf:"bytes,1500,opt,name=explanation,proto3" json:"explanation,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -815,6 +818,13 @@ func (x *Judgement) GetInitiate() string {
 	return ""
 }
 
+func (x *Judgement) GetExplanation() string {
+	if x != nil {
+		return x.Explanation
+	}
+	return ""
+}
+
 // WhyRequest asks why a participant or group had a role in a decision.
 type WhyRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -912,9 +922,9 @@ type WhyResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The role.
 	Judgement *Judgement `protobuf:"bytes,1,opt,name=judgement,proto3" json:"judgement,omitempty"`
-	// Condition of the rule that determined the role, in the shorthand of `tavolo rules`. Show `sentence` to people.
+	// Condition of the rule that determined the role, in the shorthand of `tavolo rules`.
 	RuleSays string `protobuf:"bytes,2,opt,name=rule_says,json=ruleSays,proto3" json:"rule_says,omitempty"`
-	// The reason for the role, in the language of Accept-Language.
+	// What the code of the reason means, in the language of Accept-Language. Show `judgement.explanation` to people.
 	Sentence string `protobuf:"bytes,1360,opt,name=sentence,proto3" json:"sentence,omitempty"`
 	// The person has no role, and the attendance list has her as absent. Never set for a group.
 	Absent bool `protobuf:"varint,1361,opt,name=absent,proto3" json:"absent,omitempty"`
@@ -939,7 +949,9 @@ type WhyResponse struct {
 	// Why there is no decision. See DecisionView.undecided. Empty: there is one.
 	Undecided string `protobuf:"bytes,181,opt,name=undecided,proto3" json:"undecided,omitempty"`
 	// 2: the vote was the second call, with a lower quorum. 0: it was the first call, or the only one.
-	Call          uint32 `protobuf:"varint,182,opt,name=call,proto3" json:"call,omitempty"`
+	Call uint32 `protobuf:"varint,182,opt,name=call,proto3" json:"call,omitempty"`
+	// The outcome, without its texts and totals.
+	Summary       *v11.Summary `protobuf:"bytes,1500,opt,name=summary,proto3" json:"summary,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1070,6 +1082,13 @@ func (x *WhyResponse) GetCall() uint32 {
 		return x.Call
 	}
 	return 0
+}
+
+func (x *WhyResponse) GetSummary() *v11.Summary {
+	if x != nil {
+		return x.Summary
+	}
+	return nil
 }
 
 // Calculation compares the votes of a group with those that a threshold needs, if everyone who is there votes.
@@ -2101,7 +2120,7 @@ const file_tavolo_api_v1_roles_proto_rawDesc = "" +
 	"\x05scope\x18\xca\x04 \x01(\x0e2\x16.tavolo.event.v1.ScopeR\x05scope\x12*\n" +
 	"\x04area\x18\xcb\x04 \x01(\x0e2\x15.tavolo.event.v1.AreaR\x04area\x12-\n" +
 	"\x05stage\x18\xcc\x04 \x01(\x0e2\x16.tavolo.event.v1.StageR\x05stage\x120\n" +
-	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\"\xbd\x03\n" +
+	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\"\xe0\x03\n" +
 	"\tJudgement\x12\x10\n" +
 	"\x03who\x18\x01 \x01(\tR\x03who\x12 \n" +
 	"\vparticipant\x18\x02 \x01(\tR\vparticipant\x12\x12\n" +
@@ -2119,7 +2138,8 @@ const file_tavolo_api_v1_roles_proto_rawDesc = "" +
 	"\x10pivotal_withheld\x18\xd4\x02 \x01(\bR\x0fpivotalWithheld\x12\x1a\n" +
 	"\bcan_stop\x18\xd5\x02 \x01(\bR\acanStop\x12\x19\n" +
 	"\aprevent\x18\xa4\x03 \x01(\tR\aprevent\x12\x1b\n" +
-	"\binitiate\x18\xa5\x03 \x01(\tR\binitiate\"\xec\x01\n" +
+	"\binitiate\x18\xa5\x03 \x01(\tR\binitiate\x12!\n" +
+	"\vexplanation\x18\xdc\v \x01(\tR\vexplanation\"\xec\x01\n" +
 	"\n" +
 	"WhyRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
@@ -2127,7 +2147,7 @@ const file_tavolo_api_v1_roles_proto_rawDesc = "" +
 	"\x03who\x18\x03 \x01(\tR\x03who\x12/\n" +
 	"\x05as_of\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x12*\n" +
 	"\x11at_least_sequence\x18\x05 \x01(\x04R\x0fatLeastSequence\x125\n" +
-	"\bknown_at\x18\x06 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\x8b\x05\n" +
+	"\bknown_at\x18\x06 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xbf\x05\n" +
 	"\vWhyResponse\x126\n" +
 	"\tjudgement\x18\x01 \x01(\v2\x18.tavolo.api.v1.JudgementR\tjudgement\x12\x1b\n" +
 	"\trule_says\x18\x02 \x01(\tR\bruleSays\x12\x1b\n" +
@@ -2145,7 +2165,8 @@ const file_tavolo_api_v1_roles_proto_rawDesc = "" +
 	"\x13rule_recorded_after\x18\n" +
 	" \x01(\bR\x11ruleRecordedAfter\x12\x1d\n" +
 	"\tundecided\x18\xb5\x01 \x01(\tR\tundecided\x12\x13\n" +
-	"\x04call\x18\xb6\x01 \x01(\rR\x04call\"\xad\x01\n" +
+	"\x04call\x18\xb6\x01 \x01(\rR\x04call\x122\n" +
+	"\asummary\x18\xdc\v \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\"\xad\x01\n" +
 	"\vCalculation\x12\x0e\n" +
 	"\x02of\x18\x01 \x03(\tR\x02of\x12\x14\n" +
 	"\x05votes\x18\x02 \x01(\x04R\x05votes\x12\x16\n" +
@@ -2317,28 +2338,29 @@ var file_tavolo_api_v1_roles_proto_depIdxs = []int32{
 	28, // 30: tavolo.api.v1.WhyResponse.standing_rule:type_name -> tavolo.api.v1.StandingRuleView
 	7,  // 31: tavolo.api.v1.WhyResponse.calculations:type_name -> tavolo.api.v1.Calculation
 	20, // 32: tavolo.api.v1.WhyResponse.rule_recorded_at:type_name -> google.protobuf.Timestamp
-	20, // 33: tavolo.api.v1.Proof.occurred_at:type_name -> google.protobuf.Timestamp
-	20, // 34: tavolo.api.v1.Proof.recorded_at:type_name -> google.protobuf.Timestamp
-	29, // 35: tavolo.api.v1.Proof.ballots:type_name -> tavolo.event.v1.BallotOrigin
-	30, // 36: tavolo.api.v1.PowerRequest.rule:type_name -> tavolo.event.v1.Rule
-	31, // 37: tavolo.api.v1.PowerRequest.electors:type_name -> tavolo.event.v1.Elector
-	32, // 38: tavolo.api.v1.PowerRequest.recorded:type_name -> tavolo.api.v1.GetDecisionRequest
-	33, // 39: tavolo.api.v1.PowerRequest.planned:type_name -> tavolo.api.v1.PlannedVote
-	13, // 40: tavolo.api.v1.PowerResponse.seats:type_name -> tavolo.api.v1.SeatPower
-	13, // 41: tavolo.api.v1.PowerResponse.groups:type_name -> tavolo.api.v1.SeatPower
-	14, // 42: tavolo.api.v1.PowerResponse.proposals:type_name -> tavolo.api.v1.Proposal
-	30, // 43: tavolo.api.v1.Proposal.rule:type_name -> tavolo.event.v1.Rule
-	1,  // 44: tavolo.api.v1.SummariseRolesRequest.decisions:type_name -> tavolo.api.v1.ListRolesRequest
-	20, // 45: tavolo.api.v1.SummariseRolesResponse.as_of:type_name -> google.protobuf.Timestamp
-	17, // 46: tavolo.api.v1.SummariseRolesResponse.summaries:type_name -> tavolo.api.v1.RoleSummary
-	20, // 47: tavolo.api.v1.SummariseRolesResponse.known_at:type_name -> google.protobuf.Timestamp
-	18, // 48: tavolo.api.v1.RoleSummary.distribution:type_name -> tavolo.api.v1.RoleSummary.DistributionEntry
-	19, // 49: tavolo.api.v1.RoleSummary.excluded:type_name -> tavolo.api.v1.RoleSummary.ExcludedEntry
-	50, // [50:50] is the sub-list for method output_type
-	50, // [50:50] is the sub-list for method input_type
-	50, // [50:50] is the sub-list for extension type_name
-	50, // [50:50] is the sub-list for extension extendee
-	0,  // [0:50] is the sub-list for field type_name
+	27, // 33: tavolo.api.v1.WhyResponse.summary:type_name -> tavolo.feed.v1.Summary
+	20, // 34: tavolo.api.v1.Proof.occurred_at:type_name -> google.protobuf.Timestamp
+	20, // 35: tavolo.api.v1.Proof.recorded_at:type_name -> google.protobuf.Timestamp
+	29, // 36: tavolo.api.v1.Proof.ballots:type_name -> tavolo.event.v1.BallotOrigin
+	30, // 37: tavolo.api.v1.PowerRequest.rule:type_name -> tavolo.event.v1.Rule
+	31, // 38: tavolo.api.v1.PowerRequest.electors:type_name -> tavolo.event.v1.Elector
+	32, // 39: tavolo.api.v1.PowerRequest.recorded:type_name -> tavolo.api.v1.GetDecisionRequest
+	33, // 40: tavolo.api.v1.PowerRequest.planned:type_name -> tavolo.api.v1.PlannedVote
+	13, // 41: tavolo.api.v1.PowerResponse.seats:type_name -> tavolo.api.v1.SeatPower
+	13, // 42: tavolo.api.v1.PowerResponse.groups:type_name -> tavolo.api.v1.SeatPower
+	14, // 43: tavolo.api.v1.PowerResponse.proposals:type_name -> tavolo.api.v1.Proposal
+	30, // 44: tavolo.api.v1.Proposal.rule:type_name -> tavolo.event.v1.Rule
+	1,  // 45: tavolo.api.v1.SummariseRolesRequest.decisions:type_name -> tavolo.api.v1.ListRolesRequest
+	20, // 46: tavolo.api.v1.SummariseRolesResponse.as_of:type_name -> google.protobuf.Timestamp
+	17, // 47: tavolo.api.v1.SummariseRolesResponse.summaries:type_name -> tavolo.api.v1.RoleSummary
+	20, // 48: tavolo.api.v1.SummariseRolesResponse.known_at:type_name -> google.protobuf.Timestamp
+	18, // 49: tavolo.api.v1.RoleSummary.distribution:type_name -> tavolo.api.v1.RoleSummary.DistributionEntry
+	19, // 50: tavolo.api.v1.RoleSummary.excluded:type_name -> tavolo.api.v1.RoleSummary.ExcludedEntry
+	51, // [51:51] is the sub-list for method output_type
+	51, // [51:51] is the sub-list for method input_type
+	51, // [51:51] is the sub-list for extension type_name
+	51, // [51:51] is the sub-list for extension extendee
+	0,  // [0:51] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_roles_proto_init() }

@@ -129,7 +129,14 @@ type RecordAgreement struct {
 	// The record then does not say who took part.
 	VoteWithoutTotals bool `protobuf:"varint,1401,opt,name=vote_without_totals,json=voteWithoutTotals,proto3" json:"vote_without_totals,omitempty"`
 	// Only with `corrects`: the ballots stay as the record has them, and `hands` and `vote_without_totals` are ignored.
-	KeepsHands    bool `protobuf:"varint,1402,opt,name=keeps_hands,json=keepsHands,proto3" json:"keeps_hands,omitempty"`
+	KeepsHands bool `protobuf:"varint,1402,opt,name=keeps_hands,json=keepsHands,proto3" json:"keeps_hands,omitempty"`
+	// Only with `vote_without_totals`, in a session that is written up later: the notes have the totals, but no names.
+	// The group's standing rule, or else a simple majority, then gives the result, which may be a rejection. Refused
+	// under a rule that counts sides, and in place of recorded ballots.
+	Totals *v1.Tally `protobuf:"bytes,1520,opt,name=totals,proto3" json:"totals,omitempty"`
+	// Only with `wording`: the passages that the outcome decides, from ItemView.passages. The list may be empty. Absent:
+	// all that were brought to the item or, with `corrects`, the same as before.
+	Passages      *v1.ChosenPassages `protobuf:"bytes,1530,opt,name=passages,proto3" json:"passages,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -309,6 +316,20 @@ func (x *RecordAgreement) GetKeepsHands() bool {
 		return x.KeepsHands
 	}
 	return false
+}
+
+func (x *RecordAgreement) GetTotals() *v1.Tally {
+	if x != nil {
+		return x.Totals
+	}
+	return nil
+}
+
+func (x *RecordAgreement) GetPassages() *v1.ChosenPassages {
+	if x != nil {
+		return x.Passages
+	}
+	return nil
 }
 
 // Correctable says what the notebook can do to an outcome.
@@ -586,7 +607,9 @@ type RecordOutsideDecision struct {
 	// See RecordAgreement.
 	InPlaceOf string `protobuf:"bytes,930,opt,name=in_place_of,json=inPlaceOf,proto3" json:"in_place_of,omitempty"`
 	// See RecordAgreement.
-	Corrects      bool `protobuf:"varint,1400,opt,name=corrects,proto3" json:"corrects,omitempty"`
+	Corrects bool `protobuf:"varint,1400,opt,name=corrects,proto3" json:"corrects,omitempty"`
+	// See RecordAgreement.
+	Passages      *v1.ChosenPassages `protobuf:"bytes,1530,opt,name=passages,proto3" json:"passages,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -710,6 +733,13 @@ func (x *RecordOutsideDecision) GetCorrects() bool {
 		return x.Corrects
 	}
 	return false
+}
+
+func (x *RecordOutsideDecision) GetPassages() *v1.ChosenPassages {
+	if x != nil {
+		return x.Passages
+	}
+	return nil
 }
 
 // TakeBackOutcome undoes RecordAgreement, RecordOutsideDecision or RecordMemberRequest until the minutes are approved,
@@ -929,7 +959,7 @@ var File_tavolo_command_v1_agreement_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_agreement_proto_rawDesc = "" +
 	"\n" +
-	"!tavolo/command/v1/agreement.proto\x12\x11tavolo.command.v1\x1a\x1ctavolo/command/v1/text.proto\x1a\x1etavolo/event/v1/decision.proto\"\xc5\x06\n" +
+	"!tavolo/command/v1/agreement.proto\x12\x11tavolo.command.v1\x1a\x1ctavolo/command/v1/text.proto\x1a\x1etavolo/event/v1/decision.proto\"\xb4\a\n" +
 	"\x0fRecordAgreement\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x12\n" +
@@ -958,7 +988,9 @@ const file_tavolo_command_v1_agreement_proto_rawDesc = "" +
 	" \x01(\bR\x11voteWithoutTotals\x12 \n" +
 	"\vkeeps_hands\x18\xfa\n" +
 	" \x01(\bR\n" +
-	"keepsHands\"\xf3\x01\n" +
+	"keepsHands\x12/\n" +
+	"\x06totals\x18\xf0\v \x01(\v2\x16.tavolo.event.v1.TallyR\x06totals\x12<\n" +
+	"\bpassages\x18\xfa\v \x01(\v2\x1f.tavolo.event.v1.ChosenPassagesR\bpassages\"\xf3\x01\n" +
 	"\vCorrectable\x12B\n" +
 	"\n" +
 	"in_meeting\x18\x01 \x01(\v2#.tavolo.command.v1.CorrectablePartsR\tinMeeting\x12D\n" +
@@ -983,7 +1015,7 @@ const file_tavolo_command_v1_agreement_proto_rawDesc = "" +
 	"abstaining\x18\x02 \x03(\tR\n" +
 	"abstaining\x12\x1f\n" +
 	"\vby_majority\x18\x03 \x01(\bR\n" +
-	"byMajority\"\x82\x04\n" +
+	"byMajority\"\xc0\x04\n" +
 	"\x15RecordOutsideDecision\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x12\n" +
@@ -999,7 +1031,8 @@ const file_tavolo_command_v1_agreement_proto_rawDesc = "" +
 	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\x12\x1f\n" +
 	"\vin_place_of\x18\xa2\a \x01(\tR\tinPlaceOf\x12\x1b\n" +
 	"\bcorrects\x18\xf8\n" +
-	" \x01(\bR\bcorrects\"K\n" +
+	" \x01(\bR\bcorrects\x12<\n" +
+	"\bpassages\x18\xfa\v \x01(\v2\x1f.tavolo.event.v1.ChosenPassagesR\bpassages\"K\n" +
 	"\x0fTakeBackOutcome\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\"\xe7\x01\n" +
@@ -1046,7 +1079,9 @@ var file_tavolo_command_v1_agreement_proto_goTypes = []any{
 	(*Text)(nil),                  // 9: tavolo.command.v1.Text
 	(v1.LastWord)(0),              // 10: tavolo.event.v1.LastWord
 	(v1.Matter)(0),                // 11: tavolo.event.v1.Matter
-	(v1.Followed)(0),              // 12: tavolo.event.v1.Followed
+	(*v1.Tally)(nil),              // 12: tavolo.event.v1.Tally
+	(*v1.ChosenPassages)(nil),     // 13: tavolo.event.v1.ChosenPassages
+	(v1.Followed)(0),              // 14: tavolo.event.v1.Followed
 }
 var file_tavolo_command_v1_agreement_proto_depIdxs = []int32{
 	9,  // 0: tavolo.command.v1.RecordAgreement.wording:type_name -> tavolo.command.v1.Text
@@ -1054,18 +1089,21 @@ var file_tavolo_command_v1_agreement_proto_depIdxs = []int32{
 	9,  // 2: tavolo.command.v1.RecordAgreement.other_body:type_name -> tavolo.command.v1.Text
 	11, // 3: tavolo.command.v1.RecordAgreement.matter:type_name -> tavolo.event.v1.Matter
 	4,  // 4: tavolo.command.v1.RecordAgreement.hands:type_name -> tavolo.command.v1.ShowOfHands
-	3,  // 5: tavolo.command.v1.Correctable.in_meeting:type_name -> tavolo.command.v1.CorrectableParts
-	3,  // 6: tavolo.command.v1.Correctable.after_close:type_name -> tavolo.command.v1.CorrectableParts
-	9,  // 7: tavolo.command.v1.RecordOutsideDecision.wording:type_name -> tavolo.command.v1.Text
-	0,  // 8: tavolo.command.v1.RecordOutsideDecision.hearing:type_name -> tavolo.command.v1.Hearing
-	12, // 9: tavolo.command.v1.RecordOutsideDecision.followed:type_name -> tavolo.event.v1.Followed
-	11, // 10: tavolo.command.v1.RecordOutsideDecision.matter:type_name -> tavolo.event.v1.Matter
-	9,  // 11: tavolo.command.v1.AnswerAgreement.answer:type_name -> tavolo.command.v1.Text
-	12, // [12:12] is the sub-list for method output_type
-	12, // [12:12] is the sub-list for method input_type
-	12, // [12:12] is the sub-list for extension type_name
-	12, // [12:12] is the sub-list for extension extendee
-	0,  // [0:12] is the sub-list for field type_name
+	12, // 5: tavolo.command.v1.RecordAgreement.totals:type_name -> tavolo.event.v1.Tally
+	13, // 6: tavolo.command.v1.RecordAgreement.passages:type_name -> tavolo.event.v1.ChosenPassages
+	3,  // 7: tavolo.command.v1.Correctable.in_meeting:type_name -> tavolo.command.v1.CorrectableParts
+	3,  // 8: tavolo.command.v1.Correctable.after_close:type_name -> tavolo.command.v1.CorrectableParts
+	9,  // 9: tavolo.command.v1.RecordOutsideDecision.wording:type_name -> tavolo.command.v1.Text
+	0,  // 10: tavolo.command.v1.RecordOutsideDecision.hearing:type_name -> tavolo.command.v1.Hearing
+	14, // 11: tavolo.command.v1.RecordOutsideDecision.followed:type_name -> tavolo.event.v1.Followed
+	11, // 12: tavolo.command.v1.RecordOutsideDecision.matter:type_name -> tavolo.event.v1.Matter
+	13, // 13: tavolo.command.v1.RecordOutsideDecision.passages:type_name -> tavolo.event.v1.ChosenPassages
+	9,  // 14: tavolo.command.v1.AnswerAgreement.answer:type_name -> tavolo.command.v1.Text
+	15, // [15:15] is the sub-list for method output_type
+	15, // [15:15] is the sub-list for method input_type
+	15, // [15:15] is the sub-list for extension type_name
+	15, // [15:15] is the sub-list for extension extendee
+	0,  // [0:15] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_agreement_proto_init() }

@@ -48,6 +48,8 @@ type Command struct {
 	WrittenIn string `protobuf:"bytes,639,opt,name=written_in,json=writtenIn,proto3" json:"written_in,omitempty"`
 	// Its writer led that session in place of a facilitator. Only the gateway sets it.
 	WrittenByStandIn bool `protobuf:"varint,940,opt,name=written_by_stand_in,json=writtenByStandIn,proto3" json:"written_by_stand_in,omitempty"`
+	// The constituencies that these members had at the session, in place of today's. Only an import sets it.
+	SidesThen []*v1.AddedSide `protobuf:"bytes,1530,rep,name=sides_then,json=sidesThen,proto3" json:"sides_then,omitempty"`
 	// The requested change.
 	//
 	// Types that are valid to be assigned to Of:
@@ -321,6 +323,13 @@ func (x *Command) GetWrittenByStandIn() bool {
 		return x.WrittenByStandIn
 	}
 	return false
+}
+
+func (x *Command) GetSidesThen() []*v1.AddedSide {
+	if x != nil {
+		return x.SidesThen
+	}
+	return nil
 }
 
 func (x *Command) GetOf() isCommand_Of {
@@ -10571,7 +10580,10 @@ type DescribeSession struct {
 	// Planned duration in minutes, at most 1,440. 0: not planned.
 	Minutes uint32 `protobuf:"varint,6,opt,name=minutes,proto3" json:"minutes,omitempty"`
 	// Where it takes place: a room, an address or a link.
-	Place         *Text `protobuf:"bytes,7,opt,name=place,proto3" json:"place,omitempty"`
+	Place *Text `protobuf:"bytes,7,opt,name=place,proto3" json:"place,omitempty"`
+	// `starts_at` is when the session really took place, for OpenSession.on_planned_day. Refused if that time is still
+	// to come or on a day before the previous meeting, or if the session has been opened.
+	TookPlace     bool `protobuf:"varint,1520,opt,name=took_place,json=tookPlace,proto3" json:"took_place,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -10653,6 +10665,13 @@ func (x *DescribeSession) GetPlace() *Text {
 		return x.Place
 	}
 	return nil
+}
+
+func (x *DescribeSession) GetTookPlace() bool {
+	if x != nil {
+		return x.TookPlace
+	}
+	return false
 }
 
 // SetCurrentItem moves the session to an item of its agenda.
@@ -12858,7 +12877,7 @@ var File_tavolo_command_v1_command_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\n" +
-	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a\x1etavolo/command/v1/letter.proto\x1a\"tavolo/command/v1/letterhead.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a\x1etavolo/command/v1/notice.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1dtavolo/command/v1/visit.proto\x1a\x1ftavolo/command/v1/wording.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\x9co\n" +
+	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a\x1etavolo/command/v1/letter.proto\x1a\"tavolo/command/v1/letterhead.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a\x1etavolo/command/v1/notice.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1dtavolo/command/v1/visit.proto\x1a\x1ftavolo/command/v1/wording.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xd8o\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12,\n" +
 	"\x05actor\x18\x02 \x01(\v2\x16.tavolo.event.v1.ActorR\x05actor\x12;\n" +
@@ -12869,7 +12888,9 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x03box\x18\x06 \x01(\v2\x1a.tavolo.command.v1.BoxWorkR\x03box\x12\x1e\n" +
 	"\n" +
 	"written_in\x18\xff\x04 \x01(\tR\twrittenIn\x12.\n" +
-	"\x13written_by_stand_in\x18\xac\a \x01(\bR\x10writtenByStandIn\x12L\n" +
+	"\x13written_by_stand_in\x18\xac\a \x01(\bR\x10writtenByStandIn\x12:\n" +
+	"\n" +
+	"sides_then\x18\xfa\v \x03(\v2\x1a.tavolo.event.v1.AddedSideR\tsidesThen\x12L\n" +
 	"\x0ffound_workspace\x18\n" +
 	" \x01(\v2!.tavolo.command.v1.FoundWorkspaceH\x00R\x0efoundWorkspace\x12U\n" +
 	"\x12describe_workspace\x18\v \x01(\v2$.tavolo.command.v1.DescribeWorkspaceH\x00R\x11describeWorkspace\x12L\n" +
@@ -13682,7 +13703,7 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x10corrects_minutes\x18\xcc\b \x01(\bR\x0fcorrectsMinutes\x12)\n" +
 	"\rdecision_done\x18\x94\n" +
 	" \x01(\bH\x00R\fdecisionDone\x88\x01\x01B\x10\n" +
-	"\x0e_decision_done\"\xb2\x02\n" +
+	"\x0e_decision_done\"\xd2\x02\n" +
 	"\x0fDescribeSession\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x123\n" +
@@ -13690,7 +13711,9 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x04kind\x18\x04 \x01(\x0e2\x1c.tavolo.event.v1.SessionKindR\x04kind\x127\n" +
 	"\tstarts_at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\bstartsAt\x12\x18\n" +
 	"\aminutes\x18\x06 \x01(\rR\aminutes\x12-\n" +
-	"\x05place\x18\a \x01(\v2\x17.tavolo.command.v1.TextR\x05place\"\\\n" +
+	"\x05place\x18\a \x01(\v2\x17.tavolo.command.v1.TextR\x05place\x12\x1e\n" +
+	"\n" +
+	"took_place\x18\xf0\v \x01(\bR\ttookPlace\"\\\n" +
 	"\x0eSetCurrentItem\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x12\x12\n" +
@@ -13998,424 +14021,426 @@ var file_tavolo_command_v1_command_proto_goTypes = []any{
 	nil,                            // 129: tavolo.command.v1.OpenVoting.UnnamedEntry
 	(*v1.Actor)(nil),               // 130: tavolo.event.v1.Actor
 	(*timestamppb.Timestamp)(nil),  // 131: google.protobuf.Timestamp
-	(*WriteNotice)(nil),            // 132: tavolo.command.v1.WriteNotice
-	(*CorrectAttendance)(nil),      // 133: tavolo.command.v1.CorrectAttendance
-	(*TakeNotes)(nil),              // 134: tavolo.command.v1.TakeNotes
-	(*ForgetNotes)(nil),            // 135: tavolo.command.v1.ForgetNotes
-	(*PostponeItem)(nil),           // 136: tavolo.command.v1.PostponeItem
-	(*RecordAgreement)(nil),        // 137: tavolo.command.v1.RecordAgreement
-	(*RecordOutsideDecision)(nil),  // 138: tavolo.command.v1.RecordOutsideDecision
-	(*TakeBackOutcome)(nil),        // 139: tavolo.command.v1.TakeBackOutcome
-	(*AnswerAgreement)(nil),        // 140: tavolo.command.v1.AnswerAgreement
-	(*CountAgreementAnswers)(nil),  // 141: tavolo.command.v1.CountAgreementAnswers
-	(*ForgetWording)(nil),          // 142: tavolo.command.v1.ForgetWording
-	(*ReleaseVote)(nil),            // 143: tavolo.command.v1.ReleaseVote
-	(*PublishContact)(nil),         // 144: tavolo.command.v1.PublishContact
-	(*TakeBallotPaper)(nil),        // 145: tavolo.command.v1.TakeBallotPaper
-	(*UnlockBox)(nil),              // 146: tavolo.command.v1.UnlockBox
-	(*OpenQuestionnaire)(nil),      // 147: tavolo.command.v1.OpenQuestionnaire
-	(*SubmitAnswers)(nil),          // 148: tavolo.command.v1.SubmitAnswers
-	(*SubmitSecretAnswers)(nil),    // 149: tavolo.command.v1.SubmitSecretAnswers
-	(*CloseQuestionnaire)(nil),     // 150: tavolo.command.v1.CloseQuestionnaire
-	(*CancelQuestionnaire)(nil),    // 151: tavolo.command.v1.CancelQuestionnaire
-	(*PublishReply)(nil),           // 152: tavolo.command.v1.PublishReply
-	(*AddRecipients)(nil),          // 153: tavolo.command.v1.AddRecipients
-	(*GiveAnswerCodes)(nil),        // 154: tavolo.command.v1.GiveAnswerCodes
-	(*MoveClosingTime)(nil),        // 155: tavolo.command.v1.MoveClosingTime
-	(*CorrectWording)(nil),         // 156: tavolo.command.v1.CorrectWording
-	(*RemindRespondents)(nil),      // 157: tavolo.command.v1.RemindRespondents
-	(*MovePassage)(nil),            // 158: tavolo.command.v1.MovePassage
-	(*OpenInfluencePeriod)(nil),    // 159: tavolo.command.v1.OpenInfluencePeriod
-	(*CloseInfluencePeriod)(nil),   // 160: tavolo.command.v1.CloseInfluencePeriod
-	(*SwitchInfluence)(nil),        // 161: tavolo.command.v1.SwitchInfluence
-	(*SubmitInfluence)(nil),        // 162: tavolo.command.v1.SubmitInfluence
-	(*RecordThemes)(nil),           // 163: tavolo.command.v1.RecordThemes
-	(*RecordGroupThemes)(nil),      // 164: tavolo.command.v1.RecordGroupThemes
-	(*ReplaceAnswerBox)(nil),       // 165: tavolo.command.v1.ReplaceAnswerBox
-	(*StateSources)(nil),           // 166: tavolo.command.v1.StateSources
-	(*DeleteAnswerText)(nil),       // 167: tavolo.command.v1.DeleteAnswerText
-	(*ForgetAnswers)(nil),          // 168: tavolo.command.v1.ForgetAnswers
-	(*CreateJointDocument)(nil),    // 169: tavolo.command.v1.CreateJointDocument
-	(*WritePassage)(nil),           // 170: tavolo.command.v1.WritePassage
-	(*RemovePassage)(nil),          // 171: tavolo.command.v1.RemovePassage
-	(*TablePassage)(nil),           // 172: tavolo.command.v1.TablePassage
-	(*PublishVersion)(nil),         // 173: tavolo.command.v1.PublishVersion
-	(*StateEndorsement)(nil),       // 174: tavolo.command.v1.StateEndorsement
-	(*MarkItem)(nil),               // 175: tavolo.command.v1.MarkItem
-	(*AnswerCaution)(nil),          // 176: tavolo.command.v1.AnswerCaution
-	(*PublishPlaces)(nil),          // 177: tavolo.command.v1.PublishPlaces
-	(*RequestConfirmation)(nil),    // 178: tavolo.command.v1.RequestConfirmation
-	(*AnswerConfirmation)(nil),     // 179: tavolo.command.v1.AnswerConfirmation
-	(*NoteMissedDeadline)(nil),     // 180: tavolo.command.v1.NoteMissedDeadline
-	(*RecordMemberRequest)(nil),    // 181: tavolo.command.v1.RecordMemberRequest
-	(*RecordFollowUp)(nil),         // 182: tavolo.command.v1.RecordFollowUp
-	(*TakeBackStep)(nil),           // 183: tavolo.command.v1.TakeBackStep
-	(*DoubtOutcome)(nil),           // 184: tavolo.command.v1.DoubtOutcome
-	(*NameManagement)(nil),         // 185: tavolo.command.v1.NameManagement
-	(*WriteLetterhead)(nil),        // 186: tavolo.command.v1.WriteLetterhead
-	(*ExplainRequest)(nil),         // 187: tavolo.command.v1.ExplainRequest
-	(*SendLetter)(nil),             // 188: tavolo.command.v1.SendLetter
-	(*TakeBackLetter)(nil),         // 189: tavolo.command.v1.TakeBackLetter
-	(*RevokeLetterLink)(nil),       // 190: tavolo.command.v1.RevokeLetterLink
-	(*ChangeTask)(nil),             // 191: tavolo.command.v1.ChangeTask
-	(*ReviewTask)(nil),             // 192: tavolo.command.v1.ReviewTask
-	(*RecordVisit)(nil),            // 193: tavolo.command.v1.RecordVisit
-	(*WithdrawVisit)(nil),          // 194: tavolo.command.v1.WithdrawVisit
-	(*AdoptMinutes)(nil),           // 195: tavolo.command.v1.AdoptMinutes
-	(*EndInitiative)(nil),          // 196: tavolo.command.v1.EndInitiative
-	(*ReopenInitiative)(nil),       // 197: tavolo.command.v1.ReopenInitiative
-	(*EndMembership)(nil),          // 198: tavolo.command.v1.EndMembership
-	(*ResumeMembership)(nil),       // 199: tavolo.command.v1.ResumeMembership
-	(*v1.Box)(nil),                 // 200: tavolo.event.v1.Box
-	(*DrawnAnswers)(nil),           // 201: tavolo.command.v1.DrawnAnswers
-	(*DrawnInfluence)(nil),         // 202: tavolo.command.v1.DrawnInfluence
-	(*v1.BallotPaper)(nil),         // 203: tavolo.event.v1.BallotPaper
-	(v1.Choice)(0),                 // 204: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),           // 205: tavolo.event.v1.Selection
-	(*Text)(nil),                   // 206: tavolo.command.v1.Text
-	(v1.RestoreExplanation)(0),     // 207: tavolo.event.v1.RestoreExplanation
-	(v1.PersonalData)(0),           // 208: tavolo.event.v1.PersonalData
-	(v1.Scope)(0),                  // 209: tavolo.event.v1.Scope
-	(v1.Area)(0),                   // 210: tavolo.event.v1.Area
-	(v1.Stage)(0),                  // 211: tavolo.event.v1.Stage
-	(*v1.ConsentStated)(nil),       // 212: tavolo.event.v1.ConsentStated
-	(*v1.Rule)(nil),                // 213: tavolo.event.v1.Rule
-	(v1.LastWord)(0),               // 214: tavolo.event.v1.LastWord
-	(v1.SessionKind)(0),            // 215: tavolo.event.v1.SessionKind
-	(*v1.ParticipantSeated)(nil),   // 216: tavolo.event.v1.ParticipantSeated
-	(v1.CircleForm)(0),             // 217: tavolo.event.v1.CircleForm
-	(v1.ItemPurpose)(0),            // 218: tavolo.event.v1.ItemPurpose
-	(v1.ContributionKind)(0),       // 219: tavolo.event.v1.ContributionKind
-	(v1.Reply)(0),                  // 220: tavolo.event.v1.Reply
-	(*v1.Charter)(nil),             // 221: tavolo.event.v1.Charter
-	(*v1.Elector)(nil),             // 222: tavolo.event.v1.Elector
-	(*v1.SourcesConsulted)(nil),    // 223: tavolo.event.v1.SourcesConsulted
-	(*v1.BallotCast)(nil),          // 224: tavolo.event.v1.BallotCast
-	(*v1.AdviceGiven)(nil),         // 225: tavolo.event.v1.AdviceGiven
-	(*v1.TallyReported)(nil),       // 226: tavolo.event.v1.TallyReported
-	(v1.Outcome)(0),                // 227: tavolo.event.v1.Outcome
-	(*v1.ActRecorded)(nil),         // 228: tavolo.event.v1.ActRecorded
-	(*v1.BallotClaim)(nil),         // 229: tavolo.event.v1.BallotClaim
-	(v1.TaskEnd)(0),                // 230: tavolo.event.v1.TaskEnd
-	(v1.DocumentKind)(0),           // 231: tavolo.event.v1.DocumentKind
-	(v1.Round)(0),                  // 232: tavolo.event.v1.Round
+	(*v1.AddedSide)(nil),           // 132: tavolo.event.v1.AddedSide
+	(*WriteNotice)(nil),            // 133: tavolo.command.v1.WriteNotice
+	(*CorrectAttendance)(nil),      // 134: tavolo.command.v1.CorrectAttendance
+	(*TakeNotes)(nil),              // 135: tavolo.command.v1.TakeNotes
+	(*ForgetNotes)(nil),            // 136: tavolo.command.v1.ForgetNotes
+	(*PostponeItem)(nil),           // 137: tavolo.command.v1.PostponeItem
+	(*RecordAgreement)(nil),        // 138: tavolo.command.v1.RecordAgreement
+	(*RecordOutsideDecision)(nil),  // 139: tavolo.command.v1.RecordOutsideDecision
+	(*TakeBackOutcome)(nil),        // 140: tavolo.command.v1.TakeBackOutcome
+	(*AnswerAgreement)(nil),        // 141: tavolo.command.v1.AnswerAgreement
+	(*CountAgreementAnswers)(nil),  // 142: tavolo.command.v1.CountAgreementAnswers
+	(*ForgetWording)(nil),          // 143: tavolo.command.v1.ForgetWording
+	(*ReleaseVote)(nil),            // 144: tavolo.command.v1.ReleaseVote
+	(*PublishContact)(nil),         // 145: tavolo.command.v1.PublishContact
+	(*TakeBallotPaper)(nil),        // 146: tavolo.command.v1.TakeBallotPaper
+	(*UnlockBox)(nil),              // 147: tavolo.command.v1.UnlockBox
+	(*OpenQuestionnaire)(nil),      // 148: tavolo.command.v1.OpenQuestionnaire
+	(*SubmitAnswers)(nil),          // 149: tavolo.command.v1.SubmitAnswers
+	(*SubmitSecretAnswers)(nil),    // 150: tavolo.command.v1.SubmitSecretAnswers
+	(*CloseQuestionnaire)(nil),     // 151: tavolo.command.v1.CloseQuestionnaire
+	(*CancelQuestionnaire)(nil),    // 152: tavolo.command.v1.CancelQuestionnaire
+	(*PublishReply)(nil),           // 153: tavolo.command.v1.PublishReply
+	(*AddRecipients)(nil),          // 154: tavolo.command.v1.AddRecipients
+	(*GiveAnswerCodes)(nil),        // 155: tavolo.command.v1.GiveAnswerCodes
+	(*MoveClosingTime)(nil),        // 156: tavolo.command.v1.MoveClosingTime
+	(*CorrectWording)(nil),         // 157: tavolo.command.v1.CorrectWording
+	(*RemindRespondents)(nil),      // 158: tavolo.command.v1.RemindRespondents
+	(*MovePassage)(nil),            // 159: tavolo.command.v1.MovePassage
+	(*OpenInfluencePeriod)(nil),    // 160: tavolo.command.v1.OpenInfluencePeriod
+	(*CloseInfluencePeriod)(nil),   // 161: tavolo.command.v1.CloseInfluencePeriod
+	(*SwitchInfluence)(nil),        // 162: tavolo.command.v1.SwitchInfluence
+	(*SubmitInfluence)(nil),        // 163: tavolo.command.v1.SubmitInfluence
+	(*RecordThemes)(nil),           // 164: tavolo.command.v1.RecordThemes
+	(*RecordGroupThemes)(nil),      // 165: tavolo.command.v1.RecordGroupThemes
+	(*ReplaceAnswerBox)(nil),       // 166: tavolo.command.v1.ReplaceAnswerBox
+	(*StateSources)(nil),           // 167: tavolo.command.v1.StateSources
+	(*DeleteAnswerText)(nil),       // 168: tavolo.command.v1.DeleteAnswerText
+	(*ForgetAnswers)(nil),          // 169: tavolo.command.v1.ForgetAnswers
+	(*CreateJointDocument)(nil),    // 170: tavolo.command.v1.CreateJointDocument
+	(*WritePassage)(nil),           // 171: tavolo.command.v1.WritePassage
+	(*RemovePassage)(nil),          // 172: tavolo.command.v1.RemovePassage
+	(*TablePassage)(nil),           // 173: tavolo.command.v1.TablePassage
+	(*PublishVersion)(nil),         // 174: tavolo.command.v1.PublishVersion
+	(*StateEndorsement)(nil),       // 175: tavolo.command.v1.StateEndorsement
+	(*MarkItem)(nil),               // 176: tavolo.command.v1.MarkItem
+	(*AnswerCaution)(nil),          // 177: tavolo.command.v1.AnswerCaution
+	(*PublishPlaces)(nil),          // 178: tavolo.command.v1.PublishPlaces
+	(*RequestConfirmation)(nil),    // 179: tavolo.command.v1.RequestConfirmation
+	(*AnswerConfirmation)(nil),     // 180: tavolo.command.v1.AnswerConfirmation
+	(*NoteMissedDeadline)(nil),     // 181: tavolo.command.v1.NoteMissedDeadline
+	(*RecordMemberRequest)(nil),    // 182: tavolo.command.v1.RecordMemberRequest
+	(*RecordFollowUp)(nil),         // 183: tavolo.command.v1.RecordFollowUp
+	(*TakeBackStep)(nil),           // 184: tavolo.command.v1.TakeBackStep
+	(*DoubtOutcome)(nil),           // 185: tavolo.command.v1.DoubtOutcome
+	(*NameManagement)(nil),         // 186: tavolo.command.v1.NameManagement
+	(*WriteLetterhead)(nil),        // 187: tavolo.command.v1.WriteLetterhead
+	(*ExplainRequest)(nil),         // 188: tavolo.command.v1.ExplainRequest
+	(*SendLetter)(nil),             // 189: tavolo.command.v1.SendLetter
+	(*TakeBackLetter)(nil),         // 190: tavolo.command.v1.TakeBackLetter
+	(*RevokeLetterLink)(nil),       // 191: tavolo.command.v1.RevokeLetterLink
+	(*ChangeTask)(nil),             // 192: tavolo.command.v1.ChangeTask
+	(*ReviewTask)(nil),             // 193: tavolo.command.v1.ReviewTask
+	(*RecordVisit)(nil),            // 194: tavolo.command.v1.RecordVisit
+	(*WithdrawVisit)(nil),          // 195: tavolo.command.v1.WithdrawVisit
+	(*AdoptMinutes)(nil),           // 196: tavolo.command.v1.AdoptMinutes
+	(*EndInitiative)(nil),          // 197: tavolo.command.v1.EndInitiative
+	(*ReopenInitiative)(nil),       // 198: tavolo.command.v1.ReopenInitiative
+	(*EndMembership)(nil),          // 199: tavolo.command.v1.EndMembership
+	(*ResumeMembership)(nil),       // 200: tavolo.command.v1.ResumeMembership
+	(*v1.Box)(nil),                 // 201: tavolo.event.v1.Box
+	(*DrawnAnswers)(nil),           // 202: tavolo.command.v1.DrawnAnswers
+	(*DrawnInfluence)(nil),         // 203: tavolo.command.v1.DrawnInfluence
+	(*v1.BallotPaper)(nil),         // 204: tavolo.event.v1.BallotPaper
+	(v1.Choice)(0),                 // 205: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),           // 206: tavolo.event.v1.Selection
+	(*Text)(nil),                   // 207: tavolo.command.v1.Text
+	(v1.RestoreExplanation)(0),     // 208: tavolo.event.v1.RestoreExplanation
+	(v1.PersonalData)(0),           // 209: tavolo.event.v1.PersonalData
+	(v1.Scope)(0),                  // 210: tavolo.event.v1.Scope
+	(v1.Area)(0),                   // 211: tavolo.event.v1.Area
+	(v1.Stage)(0),                  // 212: tavolo.event.v1.Stage
+	(*v1.ConsentStated)(nil),       // 213: tavolo.event.v1.ConsentStated
+	(*v1.Rule)(nil),                // 214: tavolo.event.v1.Rule
+	(v1.LastWord)(0),               // 215: tavolo.event.v1.LastWord
+	(v1.SessionKind)(0),            // 216: tavolo.event.v1.SessionKind
+	(*v1.ParticipantSeated)(nil),   // 217: tavolo.event.v1.ParticipantSeated
+	(v1.CircleForm)(0),             // 218: tavolo.event.v1.CircleForm
+	(v1.ItemPurpose)(0),            // 219: tavolo.event.v1.ItemPurpose
+	(v1.ContributionKind)(0),       // 220: tavolo.event.v1.ContributionKind
+	(v1.Reply)(0),                  // 221: tavolo.event.v1.Reply
+	(*v1.Charter)(nil),             // 222: tavolo.event.v1.Charter
+	(*v1.Elector)(nil),             // 223: tavolo.event.v1.Elector
+	(*v1.SourcesConsulted)(nil),    // 224: tavolo.event.v1.SourcesConsulted
+	(*v1.BallotCast)(nil),          // 225: tavolo.event.v1.BallotCast
+	(*v1.AdviceGiven)(nil),         // 226: tavolo.event.v1.AdviceGiven
+	(*v1.TallyReported)(nil),       // 227: tavolo.event.v1.TallyReported
+	(v1.Outcome)(0),                // 228: tavolo.event.v1.Outcome
+	(*v1.ActRecorded)(nil),         // 229: tavolo.event.v1.ActRecorded
+	(*v1.BallotClaim)(nil),         // 230: tavolo.event.v1.BallotClaim
+	(v1.TaskEnd)(0),                // 231: tavolo.event.v1.TaskEnd
+	(v1.DocumentKind)(0),           // 232: tavolo.event.v1.DocumentKind
+	(v1.Round)(0),                  // 233: tavolo.event.v1.Round
 }
 var file_tavolo_command_v1_command_proto_depIdxs = []int32{
 	130, // 0: tavolo.command.v1.Command.actor:type_name -> tavolo.event.v1.Actor
 	131, // 1: tavolo.command.v1.Command.occurred_at:type_name -> google.protobuf.Timestamp
 	6,   // 2: tavolo.command.v1.Command.box:type_name -> tavolo.command.v1.BoxWork
-	9,   // 3: tavolo.command.v1.Command.found_workspace:type_name -> tavolo.command.v1.FoundWorkspace
-	10,  // 4: tavolo.command.v1.Command.describe_workspace:type_name -> tavolo.command.v1.DescribeWorkspace
-	16,  // 5: tavolo.command.v1.Command.open_initiative:type_name -> tavolo.command.v1.OpenInitiative
-	17,  // 6: tavolo.command.v1.Command.describe_initiative:type_name -> tavolo.command.v1.DescribeInitiative
-	18,  // 7: tavolo.command.v1.Command.enrol_participants:type_name -> tavolo.command.v1.EnrolParticipants
-	89,  // 8: tavolo.command.v1.Command.ask_room:type_name -> tavolo.command.v1.AskRoom
-	132, // 9: tavolo.command.v1.Command.write_notice:type_name -> tavolo.command.v1.WriteNotice
-	20,  // 10: tavolo.command.v1.Command.declare_capacity:type_name -> tavolo.command.v1.DeclareCapacity
-	21,  // 11: tavolo.command.v1.Command.name_participant:type_name -> tavolo.command.v1.NameParticipant
-	88,  // 12: tavolo.command.v1.Command.state_consents:type_name -> tavolo.command.v1.StateConsents
-	90,  // 13: tavolo.command.v1.Command.set_publication:type_name -> tavolo.command.v1.SetPublication
-	91,  // 14: tavolo.command.v1.Command.report_unlogged_decision:type_name -> tavolo.command.v1.ReportUnloggedDecision
-	92,  // 15: tavolo.command.v1.Command.choose_tutor:type_name -> tavolo.command.v1.ChooseTutor
-	23,  // 16: tavolo.command.v1.Command.set_standing_rule:type_name -> tavolo.command.v1.SetStandingRule
-	44,  // 17: tavolo.command.v1.Command.begin_writing:type_name -> tavolo.command.v1.BeginWriting
-	45,  // 18: tavolo.command.v1.Command.write_note:type_name -> tavolo.command.v1.WriteNote
-	46,  // 19: tavolo.command.v1.Command.end_writing:type_name -> tavolo.command.v1.EndWriting
-	47,  // 20: tavolo.command.v1.Command.call_tutor:type_name -> tavolo.command.v1.CallTutor
-	28,  // 21: tavolo.command.v1.Command.confirm_person:type_name -> tavolo.command.v1.ConfirmPerson
-	93,  // 22: tavolo.command.v1.Command.take_task:type_name -> tavolo.command.v1.TakeTask
-	94,  // 23: tavolo.command.v1.Command.end_task:type_name -> tavolo.command.v1.EndTask
-	24,  // 24: tavolo.command.v1.Command.prepare_session:type_name -> tavolo.command.v1.PrepareSession
-	27,  // 25: tavolo.command.v1.Command.open_session:type_name -> tavolo.command.v1.OpenSession
-	34,  // 26: tavolo.command.v1.Command.seat_participants:type_name -> tavolo.command.v1.SeatParticipants
-	35,  // 27: tavolo.command.v1.Command.unseat_participant:type_name -> tavolo.command.v1.UnseatParticipant
-	133, // 28: tavolo.command.v1.Command.correct_attendance:type_name -> tavolo.command.v1.CorrectAttendance
-	36,  // 29: tavolo.command.v1.Command.set_agenda:type_name -> tavolo.command.v1.SetAgenda
-	37,  // 30: tavolo.command.v1.Command.close_session:type_name -> tavolo.command.v1.CloseSession
-	41,  // 31: tavolo.command.v1.Command.correct_session:type_name -> tavolo.command.v1.CorrectSession
-	95,  // 32: tavolo.command.v1.Command.describe_session:type_name -> tavolo.command.v1.DescribeSession
-	134, // 33: tavolo.command.v1.Command.take_notes:type_name -> tavolo.command.v1.TakeNotes
-	135, // 34: tavolo.command.v1.Command.forget_notes:type_name -> tavolo.command.v1.ForgetNotes
-	136, // 35: tavolo.command.v1.Command.postpone_item:type_name -> tavolo.command.v1.PostponeItem
-	96,  // 36: tavolo.command.v1.Command.set_current_item:type_name -> tavolo.command.v1.SetCurrentItem
-	97,  // 37: tavolo.command.v1.Command.pause_session:type_name -> tavolo.command.v1.PauseSession
-	98,  // 38: tavolo.command.v1.Command.resume_session:type_name -> tavolo.command.v1.ResumeSession
-	100, // 39: tavolo.command.v1.Command.approve_minutes:type_name -> tavolo.command.v1.ApproveMinutes
-	99,  // 40: tavolo.command.v1.Command.mark_minutes_sent:type_name -> tavolo.command.v1.MarkMinutesSent
-	38,  // 41: tavolo.command.v1.Command.call_off_session:type_name -> tavolo.command.v1.CallOffSession
-	39,  // 42: tavolo.command.v1.Command.reopen_session:type_name -> tavolo.command.v1.ReopenSession
-	40,  // 43: tavolo.command.v1.Command.take_back_opening:type_name -> tavolo.command.v1.TakeBackOpening
-	31,  // 44: tavolo.command.v1.Command.ask_to_lead:type_name -> tavolo.command.v1.AskToLead
-	32,  // 45: tavolo.command.v1.Command.agree_to_lead:type_name -> tavolo.command.v1.AgreeToLead
-	33,  // 46: tavolo.command.v1.Command.hand_over_lead:type_name -> tavolo.command.v1.HandOverLead
-	42,  // 47: tavolo.command.v1.Command.ask_clarity:type_name -> tavolo.command.v1.AskClarity
-	43,  // 48: tavolo.command.v1.Command.give_clarity:type_name -> tavolo.command.v1.GiveClarity
-	48,  // 49: tavolo.command.v1.Command.begin_circle:type_name -> tavolo.command.v1.BeginCircle
-	49,  // 50: tavolo.command.v1.Command.answer_circle:type_name -> tavolo.command.v1.AnswerCircle
-	50,  // 51: tavolo.command.v1.Command.take_temperature:type_name -> tavolo.command.v1.TakeTemperature
-	51,  // 52: tavolo.command.v1.Command.propose_item:type_name -> tavolo.command.v1.ProposeItem
-	52,  // 53: tavolo.command.v1.Command.admit_item:type_name -> tavolo.command.v1.AdmitItem
-	53,  // 54: tavolo.command.v1.Command.refuse_item:type_name -> tavolo.command.v1.RefuseItem
-	54,  // 55: tavolo.command.v1.Command.withdraw_item:type_name -> tavolo.command.v1.WithdrawItem
-	55,  // 56: tavolo.command.v1.Command.describe_item:type_name -> tavolo.command.v1.DescribeItem
-	56,  // 57: tavolo.command.v1.Command.record_contributions:type_name -> tavolo.command.v1.RecordContributions
-	57,  // 58: tavolo.command.v1.Command.correct_contributions:type_name -> tavolo.command.v1.CorrectContributions
-	110, // 59: tavolo.command.v1.Command.link_attachment:type_name -> tavolo.command.v1.LinkAttachment
-	112, // 60: tavolo.command.v1.Command.remove_attachment:type_name -> tavolo.command.v1.RemoveAttachment
-	113, // 61: tavolo.command.v1.Command.raise_hand:type_name -> tavolo.command.v1.RaiseHand
-	114, // 62: tavolo.command.v1.Command.lower_hand:type_name -> tavolo.command.v1.LowerHand
-	115, // 63: tavolo.command.v1.Command.give_floor:type_name -> tavolo.command.v1.GiveFloor
-	116, // 64: tavolo.command.v1.Command.return_floor:type_name -> tavolo.command.v1.ReturnFloor
-	119, // 65: tavolo.command.v1.Command.word_contribution:type_name -> tavolo.command.v1.WordContribution
-	117, // 66: tavolo.command.v1.Command.withdraw_contribution:type_name -> tavolo.command.v1.WithdrawContribution
-	118, // 67: tavolo.command.v1.Command.hide_contribution:type_name -> tavolo.command.v1.HideContribution
-	59,  // 68: tavolo.command.v1.Command.pose_decision:type_name -> tavolo.command.v1.PoseDecision
-	60,  // 69: tavolo.command.v1.Command.write_charter:type_name -> tavolo.command.v1.WriteCharter
-	63,  // 70: tavolo.command.v1.Command.open_voting:type_name -> tavolo.command.v1.OpenVoting
-	64,  // 71: tavolo.command.v1.Command.cast_ballots:type_name -> tavolo.command.v1.CastBallots
-	70,  // 72: tavolo.command.v1.Command.give_advice:type_name -> tavolo.command.v1.GiveAdvice
-	71,  // 73: tavolo.command.v1.Command.report_tally:type_name -> tavolo.command.v1.ReportTally
-	72,  // 74: tavolo.command.v1.Command.claim_consensus:type_name -> tavolo.command.v1.ClaimConsensus
-	137, // 75: tavolo.command.v1.Command.record_agreement:type_name -> tavolo.command.v1.RecordAgreement
-	138, // 76: tavolo.command.v1.Command.record_outside_decision:type_name -> tavolo.command.v1.RecordOutsideDecision
-	139, // 77: tavolo.command.v1.Command.take_back_outcome:type_name -> tavolo.command.v1.TakeBackOutcome
-	140, // 78: tavolo.command.v1.Command.answer_agreement:type_name -> tavolo.command.v1.AnswerAgreement
-	141, // 79: tavolo.command.v1.Command.count_agreement_answers:type_name -> tavolo.command.v1.CountAgreementAnswers
-	73,  // 80: tavolo.command.v1.Command.close_voting:type_name -> tavolo.command.v1.CloseVoting
-	75,  // 81: tavolo.command.v1.Command.record_act:type_name -> tavolo.command.v1.RecordAct
-	78,  // 82: tavolo.command.v1.Command.correct_decision:type_name -> tavolo.command.v1.CorrectDecision
-	80,  // 83: tavolo.command.v1.Command.strike_decision:type_name -> tavolo.command.v1.StrikeDecision
-	81,  // 84: tavolo.command.v1.Command.contest_minutes:type_name -> tavolo.command.v1.ContestMinutes
-	83,  // 85: tavolo.command.v1.Command.settle_dispute:type_name -> tavolo.command.v1.SettleDispute
-	87,  // 86: tavolo.command.v1.Command.note_presence:type_name -> tavolo.command.v1.NotePresence
-	120, // 87: tavolo.command.v1.Command.begin_round:type_name -> tavolo.command.v1.BeginRound
-	121, // 88: tavolo.command.v1.Command.amend_proposal:type_name -> tavolo.command.v1.AmendProposal
-	79,  // 89: tavolo.command.v1.Command.cancel_voting:type_name -> tavolo.command.v1.CancelVoting
-	84,  // 90: tavolo.command.v1.Command.answer_settlement:type_name -> tavolo.command.v1.AnswerSettlement
-	85,  // 91: tavolo.command.v1.Command.withdraw_dispute:type_name -> tavolo.command.v1.WithdrawDispute
-	86,  // 92: tavolo.command.v1.Command.lapse_dispute:type_name -> tavolo.command.v1.LapseDispute
-	65,  // 93: tavolo.command.v1.Command.cast_secret_ballot:type_name -> tavolo.command.v1.CastSecretBallot
-	67,  // 94: tavolo.command.v1.Command.take_back_proxy:type_name -> tavolo.command.v1.TakeBackProxy
-	66,  // 95: tavolo.command.v1.Command.give_proxy:type_name -> tavolo.command.v1.GiveProxy
-	82,  // 96: tavolo.command.v1.Command.answer_ballot_claim:type_name -> tavolo.command.v1.AnswerBallotClaim
-	104, // 97: tavolo.command.v1.Command.ask_dates:type_name -> tavolo.command.v1.AskDates
-	105, // 98: tavolo.command.v1.Command.answer_dates:type_name -> tavolo.command.v1.AnswerDates
-	106, // 99: tavolo.command.v1.Command.take_back_dates_answer:type_name -> tavolo.command.v1.TakeBackDatesAnswer
-	108, // 100: tavolo.command.v1.Command.choose_date:type_name -> tavolo.command.v1.ChooseDate
-	109, // 101: tavolo.command.v1.Command.end_dates:type_name -> tavolo.command.v1.EndDates
-	61,  // 102: tavolo.command.v1.Command.draw_lot:type_name -> tavolo.command.v1.DrawLot
-	101, // 103: tavolo.command.v1.Command.add_document:type_name -> tavolo.command.v1.AddDocument
-	102, // 104: tavolo.command.v1.Command.withdraw_document:type_name -> tavolo.command.v1.WithdrawDocument
-	103, // 105: tavolo.command.v1.Command.hide_document:type_name -> tavolo.command.v1.HideDocument
-	122, // 106: tavolo.command.v1.Command.forget_participant:type_name -> tavolo.command.v1.ForgetParticipant
-	123, // 107: tavolo.command.v1.Command.forget_contribution:type_name -> tavolo.command.v1.ForgetContribution
-	124, // 108: tavolo.command.v1.Command.forget_document:type_name -> tavolo.command.v1.ForgetDocument
-	142, // 109: tavolo.command.v1.Command.forget_wording:type_name -> tavolo.command.v1.ForgetWording
-	143, // 110: tavolo.command.v1.Command.release_vote:type_name -> tavolo.command.v1.ReleaseVote
-	11,  // 111: tavolo.command.v1.Command.report_restore:type_name -> tavolo.command.v1.ReportRestore
-	13,  // 112: tavolo.command.v1.Command.state_retention:type_name -> tavolo.command.v1.StateRetention
-	14,  // 113: tavolo.command.v1.Command.report_retention:type_name -> tavolo.command.v1.ReportRetention
-	15,  // 114: tavolo.command.v1.Command.set_small_cells:type_name -> tavolo.command.v1.SetSmallCells
-	144, // 115: tavolo.command.v1.Command.publish_contact:type_name -> tavolo.command.v1.PublishContact
-	12,  // 116: tavolo.command.v1.Command.explain_restore:type_name -> tavolo.command.v1.ExplainRestore
-	68,  // 117: tavolo.command.v1.Command.give_paper_codes:type_name -> tavolo.command.v1.GivePaperCodes
-	69,  // 118: tavolo.command.v1.Command.take_back_paper_codes:type_name -> tavolo.command.v1.TakeBackPaperCodes
-	145, // 119: tavolo.command.v1.Command.take_ballot_paper:type_name -> tavolo.command.v1.TakeBallotPaper
-	146, // 120: tavolo.command.v1.Command.unlock_box:type_name -> tavolo.command.v1.UnlockBox
-	29,  // 121: tavolo.command.v1.Command.merge_seats:type_name -> tavolo.command.v1.MergeSeats
-	30,  // 122: tavolo.command.v1.Command.split_seats:type_name -> tavolo.command.v1.SplitSeats
-	107, // 123: tavolo.command.v1.Command.merge_dates_answers:type_name -> tavolo.command.v1.MergeDatesAnswers
-	147, // 124: tavolo.command.v1.Command.open_questionnaire:type_name -> tavolo.command.v1.OpenQuestionnaire
-	148, // 125: tavolo.command.v1.Command.submit_answers:type_name -> tavolo.command.v1.SubmitAnswers
-	149, // 126: tavolo.command.v1.Command.submit_secret_answers:type_name -> tavolo.command.v1.SubmitSecretAnswers
-	150, // 127: tavolo.command.v1.Command.close_questionnaire:type_name -> tavolo.command.v1.CloseQuestionnaire
-	151, // 128: tavolo.command.v1.Command.cancel_questionnaire:type_name -> tavolo.command.v1.CancelQuestionnaire
-	152, // 129: tavolo.command.v1.Command.publish_reply:type_name -> tavolo.command.v1.PublishReply
-	153, // 130: tavolo.command.v1.Command.add_recipients:type_name -> tavolo.command.v1.AddRecipients
-	154, // 131: tavolo.command.v1.Command.give_answer_codes:type_name -> tavolo.command.v1.GiveAnswerCodes
-	155, // 132: tavolo.command.v1.Command.move_closing_time:type_name -> tavolo.command.v1.MoveClosingTime
-	156, // 133: tavolo.command.v1.Command.correct_wording:type_name -> tavolo.command.v1.CorrectWording
-	157, // 134: tavolo.command.v1.Command.remind_respondents:type_name -> tavolo.command.v1.RemindRespondents
-	158, // 135: tavolo.command.v1.Command.move_passage:type_name -> tavolo.command.v1.MovePassage
-	111, // 136: tavolo.command.v1.Command.link_source:type_name -> tavolo.command.v1.LinkSource
-	159, // 137: tavolo.command.v1.Command.open_influence_period:type_name -> tavolo.command.v1.OpenInfluencePeriod
-	160, // 138: tavolo.command.v1.Command.close_influence_period:type_name -> tavolo.command.v1.CloseInfluencePeriod
-	161, // 139: tavolo.command.v1.Command.switch_influence:type_name -> tavolo.command.v1.SwitchInfluence
-	162, // 140: tavolo.command.v1.Command.submit_influence:type_name -> tavolo.command.v1.SubmitInfluence
-	163, // 141: tavolo.command.v1.Command.record_themes:type_name -> tavolo.command.v1.RecordThemes
-	164, // 142: tavolo.command.v1.Command.record_group_themes:type_name -> tavolo.command.v1.RecordGroupThemes
-	165, // 143: tavolo.command.v1.Command.replace_answer_box:type_name -> tavolo.command.v1.ReplaceAnswerBox
-	166, // 144: tavolo.command.v1.Command.state_sources:type_name -> tavolo.command.v1.StateSources
-	167, // 145: tavolo.command.v1.Command.delete_answer_text:type_name -> tavolo.command.v1.DeleteAnswerText
-	168, // 146: tavolo.command.v1.Command.forget_answers:type_name -> tavolo.command.v1.ForgetAnswers
-	169, // 147: tavolo.command.v1.Command.create_joint_document:type_name -> tavolo.command.v1.CreateJointDocument
-	170, // 148: tavolo.command.v1.Command.write_passage:type_name -> tavolo.command.v1.WritePassage
-	171, // 149: tavolo.command.v1.Command.remove_passage:type_name -> tavolo.command.v1.RemovePassage
-	172, // 150: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
-	173, // 151: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
-	174, // 152: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
-	175, // 153: tavolo.command.v1.Command.mark_item:type_name -> tavolo.command.v1.MarkItem
-	176, // 154: tavolo.command.v1.Command.answer_caution:type_name -> tavolo.command.v1.AnswerCaution
-	177, // 155: tavolo.command.v1.Command.publish_places:type_name -> tavolo.command.v1.PublishPlaces
-	22,  // 156: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
-	178, // 157: tavolo.command.v1.Command.request_confirmation:type_name -> tavolo.command.v1.RequestConfirmation
-	179, // 158: tavolo.command.v1.Command.answer_confirmation:type_name -> tavolo.command.v1.AnswerConfirmation
-	180, // 159: tavolo.command.v1.Command.note_missed_deadline:type_name -> tavolo.command.v1.NoteMissedDeadline
-	181, // 160: tavolo.command.v1.Command.record_member_request:type_name -> tavolo.command.v1.RecordMemberRequest
-	182, // 161: tavolo.command.v1.Command.record_follow_up:type_name -> tavolo.command.v1.RecordFollowUp
-	183, // 162: tavolo.command.v1.Command.take_back_step:type_name -> tavolo.command.v1.TakeBackStep
-	184, // 163: tavolo.command.v1.Command.doubt_outcome:type_name -> tavolo.command.v1.DoubtOutcome
-	185, // 164: tavolo.command.v1.Command.name_management:type_name -> tavolo.command.v1.NameManagement
-	186, // 165: tavolo.command.v1.Command.write_letterhead:type_name -> tavolo.command.v1.WriteLetterhead
-	187, // 166: tavolo.command.v1.Command.explain_request:type_name -> tavolo.command.v1.ExplainRequest
-	188, // 167: tavolo.command.v1.Command.send_letter:type_name -> tavolo.command.v1.SendLetter
-	189, // 168: tavolo.command.v1.Command.take_back_letter:type_name -> tavolo.command.v1.TakeBackLetter
-	190, // 169: tavolo.command.v1.Command.revoke_letter_link:type_name -> tavolo.command.v1.RevokeLetterLink
-	191, // 170: tavolo.command.v1.Command.change_task:type_name -> tavolo.command.v1.ChangeTask
-	192, // 171: tavolo.command.v1.Command.review_task:type_name -> tavolo.command.v1.ReviewTask
-	193, // 172: tavolo.command.v1.Command.record_visit:type_name -> tavolo.command.v1.RecordVisit
-	194, // 173: tavolo.command.v1.Command.withdraw_visit:type_name -> tavolo.command.v1.WithdrawVisit
-	195, // 174: tavolo.command.v1.Command.adopt_minutes:type_name -> tavolo.command.v1.AdoptMinutes
-	196, // 175: tavolo.command.v1.Command.end_initiative:type_name -> tavolo.command.v1.EndInitiative
-	197, // 176: tavolo.command.v1.Command.reopen_initiative:type_name -> tavolo.command.v1.ReopenInitiative
-	198, // 177: tavolo.command.v1.Command.end_membership:type_name -> tavolo.command.v1.EndMembership
-	199, // 178: tavolo.command.v1.Command.resume_membership:type_name -> tavolo.command.v1.ResumeMembership
-	76,  // 179: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
-	77,  // 180: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
-	25,  // 181: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
-	26,  // 182: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
-	0,   // 183: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
-	0,   // 184: tavolo.command.v1.CommandBatch.ballots:type_name -> tavolo.command.v1.Command
-	3,   // 185: tavolo.command.v1.BallotResults.results:type_name -> tavolo.command.v1.BallotResult
-	4,   // 186: tavolo.command.v1.BallotResult.receipt:type_name -> tavolo.command.v1.Receipt
-	125, // 187: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
-	5,   // 188: tavolo.command.v1.Receipt.warning:type_name -> tavolo.command.v1.Warning
-	200, // 189: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
-	7,   // 190: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
-	201, // 191: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
-	202, // 192: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
-	8,   // 193: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
-	203, // 194: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
-	126, // 195: tavolo.command.v1.Drawn.with_code:type_name -> tavolo.command.v1.Drawn.WithCodeEntry
-	204, // 196: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
-	205, // 197: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
-	206, // 198: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
-	206, // 199: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
-	131, // 200: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
-	207, // 201: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
-	208, // 202: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
-	206, // 203: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
-	208, // 204: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
-	206, // 205: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
-	209, // 206: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
-	210, // 207: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
-	211, // 208: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
-	206, // 209: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
-	209, // 210: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
-	210, // 211: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
-	211, // 212: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
-	19,  // 213: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
-	206, // 214: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
-	206, // 215: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
-	212, // 216: tavolo.command.v1.Enrolment.consents:type_name -> tavolo.event.v1.ConsentStated
-	206, // 217: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
-	213, // 218: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
-	206, // 219: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
-	131, // 220: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
-	214, // 221: tavolo.command.v1.SetStandingRule.last_word:type_name -> tavolo.event.v1.LastWord
-	206, // 222: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
-	215, // 223: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
-	131, // 224: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
-	206, // 225: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
-	127, // 226: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
-	216, // 227: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	131, // 228: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
-	206, // 229: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
-	206, // 230: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
-	215, // 231: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
-	131, // 232: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
-	131, // 233: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
-	216, // 234: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	128, // 235: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
-	206, // 236: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
-	217, // 237: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
-	206, // 238: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
-	218, // 239: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	206, // 240: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
-	206, // 241: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
-	206, // 242: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
-	218, // 243: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	58,  // 244: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	58,  // 245: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	219, // 246: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	206, // 247: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
-	220, // 248: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
-	206, // 249: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
-	221, // 250: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
-	222, // 251: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
-	206, // 252: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
-	62,  // 253: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
-	206, // 254: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
-	206, // 255: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
-	222, // 256: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
-	131, // 257: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
-	129, // 258: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
-	223, // 259: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
-	224, // 260: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
-	204, // 261: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
-	205, // 262: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
-	225, // 263: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
-	226, // 264: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
-	227, // 265: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
-	227, // 266: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
-	74,  // 267: tavolo.command.v1.CloseVoting.slips:type_name -> tavolo.command.v1.SlipCount
-	228, // 268: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
-	206, // 269: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
-	206, // 270: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
-	206, // 271: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
-	206, // 272: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
-	0,   // 273: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
-	206, // 274: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
-	206, // 275: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
-	206, // 276: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
-	229, // 277: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
-	206, // 278: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
-	206, // 279: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
-	206, // 280: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
-	212, // 281: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
-	206, // 282: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
-	206, // 283: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
-	230, // 284: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
-	206, // 285: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
-	215, // 286: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
-	131, // 287: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
-	206, // 288: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
-	206, // 289: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
-	231, // 290: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
-	206, // 291: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
-	206, // 292: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
-	131, // 293: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
-	206, // 294: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
-	206, // 295: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
-	131, // 296: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
-	131, // 297: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
-	206, // 298: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
-	206, // 299: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
-	219, // 300: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
-	206, // 301: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
-	206, // 302: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
-	219, // 303: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	206, // 304: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
-	232, // 305: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
-	206, // 306: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
-	206, // 307: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
-	206, // 308: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
-	206, // 309: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
-	310, // [310:310] is the sub-list for method output_type
-	310, // [310:310] is the sub-list for method input_type
-	310, // [310:310] is the sub-list for extension type_name
-	310, // [310:310] is the sub-list for extension extendee
-	0,   // [0:310] is the sub-list for field type_name
+	132, // 3: tavolo.command.v1.Command.sides_then:type_name -> tavolo.event.v1.AddedSide
+	9,   // 4: tavolo.command.v1.Command.found_workspace:type_name -> tavolo.command.v1.FoundWorkspace
+	10,  // 5: tavolo.command.v1.Command.describe_workspace:type_name -> tavolo.command.v1.DescribeWorkspace
+	16,  // 6: tavolo.command.v1.Command.open_initiative:type_name -> tavolo.command.v1.OpenInitiative
+	17,  // 7: tavolo.command.v1.Command.describe_initiative:type_name -> tavolo.command.v1.DescribeInitiative
+	18,  // 8: tavolo.command.v1.Command.enrol_participants:type_name -> tavolo.command.v1.EnrolParticipants
+	89,  // 9: tavolo.command.v1.Command.ask_room:type_name -> tavolo.command.v1.AskRoom
+	133, // 10: tavolo.command.v1.Command.write_notice:type_name -> tavolo.command.v1.WriteNotice
+	20,  // 11: tavolo.command.v1.Command.declare_capacity:type_name -> tavolo.command.v1.DeclareCapacity
+	21,  // 12: tavolo.command.v1.Command.name_participant:type_name -> tavolo.command.v1.NameParticipant
+	88,  // 13: tavolo.command.v1.Command.state_consents:type_name -> tavolo.command.v1.StateConsents
+	90,  // 14: tavolo.command.v1.Command.set_publication:type_name -> tavolo.command.v1.SetPublication
+	91,  // 15: tavolo.command.v1.Command.report_unlogged_decision:type_name -> tavolo.command.v1.ReportUnloggedDecision
+	92,  // 16: tavolo.command.v1.Command.choose_tutor:type_name -> tavolo.command.v1.ChooseTutor
+	23,  // 17: tavolo.command.v1.Command.set_standing_rule:type_name -> tavolo.command.v1.SetStandingRule
+	44,  // 18: tavolo.command.v1.Command.begin_writing:type_name -> tavolo.command.v1.BeginWriting
+	45,  // 19: tavolo.command.v1.Command.write_note:type_name -> tavolo.command.v1.WriteNote
+	46,  // 20: tavolo.command.v1.Command.end_writing:type_name -> tavolo.command.v1.EndWriting
+	47,  // 21: tavolo.command.v1.Command.call_tutor:type_name -> tavolo.command.v1.CallTutor
+	28,  // 22: tavolo.command.v1.Command.confirm_person:type_name -> tavolo.command.v1.ConfirmPerson
+	93,  // 23: tavolo.command.v1.Command.take_task:type_name -> tavolo.command.v1.TakeTask
+	94,  // 24: tavolo.command.v1.Command.end_task:type_name -> tavolo.command.v1.EndTask
+	24,  // 25: tavolo.command.v1.Command.prepare_session:type_name -> tavolo.command.v1.PrepareSession
+	27,  // 26: tavolo.command.v1.Command.open_session:type_name -> tavolo.command.v1.OpenSession
+	34,  // 27: tavolo.command.v1.Command.seat_participants:type_name -> tavolo.command.v1.SeatParticipants
+	35,  // 28: tavolo.command.v1.Command.unseat_participant:type_name -> tavolo.command.v1.UnseatParticipant
+	134, // 29: tavolo.command.v1.Command.correct_attendance:type_name -> tavolo.command.v1.CorrectAttendance
+	36,  // 30: tavolo.command.v1.Command.set_agenda:type_name -> tavolo.command.v1.SetAgenda
+	37,  // 31: tavolo.command.v1.Command.close_session:type_name -> tavolo.command.v1.CloseSession
+	41,  // 32: tavolo.command.v1.Command.correct_session:type_name -> tavolo.command.v1.CorrectSession
+	95,  // 33: tavolo.command.v1.Command.describe_session:type_name -> tavolo.command.v1.DescribeSession
+	135, // 34: tavolo.command.v1.Command.take_notes:type_name -> tavolo.command.v1.TakeNotes
+	136, // 35: tavolo.command.v1.Command.forget_notes:type_name -> tavolo.command.v1.ForgetNotes
+	137, // 36: tavolo.command.v1.Command.postpone_item:type_name -> tavolo.command.v1.PostponeItem
+	96,  // 37: tavolo.command.v1.Command.set_current_item:type_name -> tavolo.command.v1.SetCurrentItem
+	97,  // 38: tavolo.command.v1.Command.pause_session:type_name -> tavolo.command.v1.PauseSession
+	98,  // 39: tavolo.command.v1.Command.resume_session:type_name -> tavolo.command.v1.ResumeSession
+	100, // 40: tavolo.command.v1.Command.approve_minutes:type_name -> tavolo.command.v1.ApproveMinutes
+	99,  // 41: tavolo.command.v1.Command.mark_minutes_sent:type_name -> tavolo.command.v1.MarkMinutesSent
+	38,  // 42: tavolo.command.v1.Command.call_off_session:type_name -> tavolo.command.v1.CallOffSession
+	39,  // 43: tavolo.command.v1.Command.reopen_session:type_name -> tavolo.command.v1.ReopenSession
+	40,  // 44: tavolo.command.v1.Command.take_back_opening:type_name -> tavolo.command.v1.TakeBackOpening
+	31,  // 45: tavolo.command.v1.Command.ask_to_lead:type_name -> tavolo.command.v1.AskToLead
+	32,  // 46: tavolo.command.v1.Command.agree_to_lead:type_name -> tavolo.command.v1.AgreeToLead
+	33,  // 47: tavolo.command.v1.Command.hand_over_lead:type_name -> tavolo.command.v1.HandOverLead
+	42,  // 48: tavolo.command.v1.Command.ask_clarity:type_name -> tavolo.command.v1.AskClarity
+	43,  // 49: tavolo.command.v1.Command.give_clarity:type_name -> tavolo.command.v1.GiveClarity
+	48,  // 50: tavolo.command.v1.Command.begin_circle:type_name -> tavolo.command.v1.BeginCircle
+	49,  // 51: tavolo.command.v1.Command.answer_circle:type_name -> tavolo.command.v1.AnswerCircle
+	50,  // 52: tavolo.command.v1.Command.take_temperature:type_name -> tavolo.command.v1.TakeTemperature
+	51,  // 53: tavolo.command.v1.Command.propose_item:type_name -> tavolo.command.v1.ProposeItem
+	52,  // 54: tavolo.command.v1.Command.admit_item:type_name -> tavolo.command.v1.AdmitItem
+	53,  // 55: tavolo.command.v1.Command.refuse_item:type_name -> tavolo.command.v1.RefuseItem
+	54,  // 56: tavolo.command.v1.Command.withdraw_item:type_name -> tavolo.command.v1.WithdrawItem
+	55,  // 57: tavolo.command.v1.Command.describe_item:type_name -> tavolo.command.v1.DescribeItem
+	56,  // 58: tavolo.command.v1.Command.record_contributions:type_name -> tavolo.command.v1.RecordContributions
+	57,  // 59: tavolo.command.v1.Command.correct_contributions:type_name -> tavolo.command.v1.CorrectContributions
+	110, // 60: tavolo.command.v1.Command.link_attachment:type_name -> tavolo.command.v1.LinkAttachment
+	112, // 61: tavolo.command.v1.Command.remove_attachment:type_name -> tavolo.command.v1.RemoveAttachment
+	113, // 62: tavolo.command.v1.Command.raise_hand:type_name -> tavolo.command.v1.RaiseHand
+	114, // 63: tavolo.command.v1.Command.lower_hand:type_name -> tavolo.command.v1.LowerHand
+	115, // 64: tavolo.command.v1.Command.give_floor:type_name -> tavolo.command.v1.GiveFloor
+	116, // 65: tavolo.command.v1.Command.return_floor:type_name -> tavolo.command.v1.ReturnFloor
+	119, // 66: tavolo.command.v1.Command.word_contribution:type_name -> tavolo.command.v1.WordContribution
+	117, // 67: tavolo.command.v1.Command.withdraw_contribution:type_name -> tavolo.command.v1.WithdrawContribution
+	118, // 68: tavolo.command.v1.Command.hide_contribution:type_name -> tavolo.command.v1.HideContribution
+	59,  // 69: tavolo.command.v1.Command.pose_decision:type_name -> tavolo.command.v1.PoseDecision
+	60,  // 70: tavolo.command.v1.Command.write_charter:type_name -> tavolo.command.v1.WriteCharter
+	63,  // 71: tavolo.command.v1.Command.open_voting:type_name -> tavolo.command.v1.OpenVoting
+	64,  // 72: tavolo.command.v1.Command.cast_ballots:type_name -> tavolo.command.v1.CastBallots
+	70,  // 73: tavolo.command.v1.Command.give_advice:type_name -> tavolo.command.v1.GiveAdvice
+	71,  // 74: tavolo.command.v1.Command.report_tally:type_name -> tavolo.command.v1.ReportTally
+	72,  // 75: tavolo.command.v1.Command.claim_consensus:type_name -> tavolo.command.v1.ClaimConsensus
+	138, // 76: tavolo.command.v1.Command.record_agreement:type_name -> tavolo.command.v1.RecordAgreement
+	139, // 77: tavolo.command.v1.Command.record_outside_decision:type_name -> tavolo.command.v1.RecordOutsideDecision
+	140, // 78: tavolo.command.v1.Command.take_back_outcome:type_name -> tavolo.command.v1.TakeBackOutcome
+	141, // 79: tavolo.command.v1.Command.answer_agreement:type_name -> tavolo.command.v1.AnswerAgreement
+	142, // 80: tavolo.command.v1.Command.count_agreement_answers:type_name -> tavolo.command.v1.CountAgreementAnswers
+	73,  // 81: tavolo.command.v1.Command.close_voting:type_name -> tavolo.command.v1.CloseVoting
+	75,  // 82: tavolo.command.v1.Command.record_act:type_name -> tavolo.command.v1.RecordAct
+	78,  // 83: tavolo.command.v1.Command.correct_decision:type_name -> tavolo.command.v1.CorrectDecision
+	80,  // 84: tavolo.command.v1.Command.strike_decision:type_name -> tavolo.command.v1.StrikeDecision
+	81,  // 85: tavolo.command.v1.Command.contest_minutes:type_name -> tavolo.command.v1.ContestMinutes
+	83,  // 86: tavolo.command.v1.Command.settle_dispute:type_name -> tavolo.command.v1.SettleDispute
+	87,  // 87: tavolo.command.v1.Command.note_presence:type_name -> tavolo.command.v1.NotePresence
+	120, // 88: tavolo.command.v1.Command.begin_round:type_name -> tavolo.command.v1.BeginRound
+	121, // 89: tavolo.command.v1.Command.amend_proposal:type_name -> tavolo.command.v1.AmendProposal
+	79,  // 90: tavolo.command.v1.Command.cancel_voting:type_name -> tavolo.command.v1.CancelVoting
+	84,  // 91: tavolo.command.v1.Command.answer_settlement:type_name -> tavolo.command.v1.AnswerSettlement
+	85,  // 92: tavolo.command.v1.Command.withdraw_dispute:type_name -> tavolo.command.v1.WithdrawDispute
+	86,  // 93: tavolo.command.v1.Command.lapse_dispute:type_name -> tavolo.command.v1.LapseDispute
+	65,  // 94: tavolo.command.v1.Command.cast_secret_ballot:type_name -> tavolo.command.v1.CastSecretBallot
+	67,  // 95: tavolo.command.v1.Command.take_back_proxy:type_name -> tavolo.command.v1.TakeBackProxy
+	66,  // 96: tavolo.command.v1.Command.give_proxy:type_name -> tavolo.command.v1.GiveProxy
+	82,  // 97: tavolo.command.v1.Command.answer_ballot_claim:type_name -> tavolo.command.v1.AnswerBallotClaim
+	104, // 98: tavolo.command.v1.Command.ask_dates:type_name -> tavolo.command.v1.AskDates
+	105, // 99: tavolo.command.v1.Command.answer_dates:type_name -> tavolo.command.v1.AnswerDates
+	106, // 100: tavolo.command.v1.Command.take_back_dates_answer:type_name -> tavolo.command.v1.TakeBackDatesAnswer
+	108, // 101: tavolo.command.v1.Command.choose_date:type_name -> tavolo.command.v1.ChooseDate
+	109, // 102: tavolo.command.v1.Command.end_dates:type_name -> tavolo.command.v1.EndDates
+	61,  // 103: tavolo.command.v1.Command.draw_lot:type_name -> tavolo.command.v1.DrawLot
+	101, // 104: tavolo.command.v1.Command.add_document:type_name -> tavolo.command.v1.AddDocument
+	102, // 105: tavolo.command.v1.Command.withdraw_document:type_name -> tavolo.command.v1.WithdrawDocument
+	103, // 106: tavolo.command.v1.Command.hide_document:type_name -> tavolo.command.v1.HideDocument
+	122, // 107: tavolo.command.v1.Command.forget_participant:type_name -> tavolo.command.v1.ForgetParticipant
+	123, // 108: tavolo.command.v1.Command.forget_contribution:type_name -> tavolo.command.v1.ForgetContribution
+	124, // 109: tavolo.command.v1.Command.forget_document:type_name -> tavolo.command.v1.ForgetDocument
+	143, // 110: tavolo.command.v1.Command.forget_wording:type_name -> tavolo.command.v1.ForgetWording
+	144, // 111: tavolo.command.v1.Command.release_vote:type_name -> tavolo.command.v1.ReleaseVote
+	11,  // 112: tavolo.command.v1.Command.report_restore:type_name -> tavolo.command.v1.ReportRestore
+	13,  // 113: tavolo.command.v1.Command.state_retention:type_name -> tavolo.command.v1.StateRetention
+	14,  // 114: tavolo.command.v1.Command.report_retention:type_name -> tavolo.command.v1.ReportRetention
+	15,  // 115: tavolo.command.v1.Command.set_small_cells:type_name -> tavolo.command.v1.SetSmallCells
+	145, // 116: tavolo.command.v1.Command.publish_contact:type_name -> tavolo.command.v1.PublishContact
+	12,  // 117: tavolo.command.v1.Command.explain_restore:type_name -> tavolo.command.v1.ExplainRestore
+	68,  // 118: tavolo.command.v1.Command.give_paper_codes:type_name -> tavolo.command.v1.GivePaperCodes
+	69,  // 119: tavolo.command.v1.Command.take_back_paper_codes:type_name -> tavolo.command.v1.TakeBackPaperCodes
+	146, // 120: tavolo.command.v1.Command.take_ballot_paper:type_name -> tavolo.command.v1.TakeBallotPaper
+	147, // 121: tavolo.command.v1.Command.unlock_box:type_name -> tavolo.command.v1.UnlockBox
+	29,  // 122: tavolo.command.v1.Command.merge_seats:type_name -> tavolo.command.v1.MergeSeats
+	30,  // 123: tavolo.command.v1.Command.split_seats:type_name -> tavolo.command.v1.SplitSeats
+	107, // 124: tavolo.command.v1.Command.merge_dates_answers:type_name -> tavolo.command.v1.MergeDatesAnswers
+	148, // 125: tavolo.command.v1.Command.open_questionnaire:type_name -> tavolo.command.v1.OpenQuestionnaire
+	149, // 126: tavolo.command.v1.Command.submit_answers:type_name -> tavolo.command.v1.SubmitAnswers
+	150, // 127: tavolo.command.v1.Command.submit_secret_answers:type_name -> tavolo.command.v1.SubmitSecretAnswers
+	151, // 128: tavolo.command.v1.Command.close_questionnaire:type_name -> tavolo.command.v1.CloseQuestionnaire
+	152, // 129: tavolo.command.v1.Command.cancel_questionnaire:type_name -> tavolo.command.v1.CancelQuestionnaire
+	153, // 130: tavolo.command.v1.Command.publish_reply:type_name -> tavolo.command.v1.PublishReply
+	154, // 131: tavolo.command.v1.Command.add_recipients:type_name -> tavolo.command.v1.AddRecipients
+	155, // 132: tavolo.command.v1.Command.give_answer_codes:type_name -> tavolo.command.v1.GiveAnswerCodes
+	156, // 133: tavolo.command.v1.Command.move_closing_time:type_name -> tavolo.command.v1.MoveClosingTime
+	157, // 134: tavolo.command.v1.Command.correct_wording:type_name -> tavolo.command.v1.CorrectWording
+	158, // 135: tavolo.command.v1.Command.remind_respondents:type_name -> tavolo.command.v1.RemindRespondents
+	159, // 136: tavolo.command.v1.Command.move_passage:type_name -> tavolo.command.v1.MovePassage
+	111, // 137: tavolo.command.v1.Command.link_source:type_name -> tavolo.command.v1.LinkSource
+	160, // 138: tavolo.command.v1.Command.open_influence_period:type_name -> tavolo.command.v1.OpenInfluencePeriod
+	161, // 139: tavolo.command.v1.Command.close_influence_period:type_name -> tavolo.command.v1.CloseInfluencePeriod
+	162, // 140: tavolo.command.v1.Command.switch_influence:type_name -> tavolo.command.v1.SwitchInfluence
+	163, // 141: tavolo.command.v1.Command.submit_influence:type_name -> tavolo.command.v1.SubmitInfluence
+	164, // 142: tavolo.command.v1.Command.record_themes:type_name -> tavolo.command.v1.RecordThemes
+	165, // 143: tavolo.command.v1.Command.record_group_themes:type_name -> tavolo.command.v1.RecordGroupThemes
+	166, // 144: tavolo.command.v1.Command.replace_answer_box:type_name -> tavolo.command.v1.ReplaceAnswerBox
+	167, // 145: tavolo.command.v1.Command.state_sources:type_name -> tavolo.command.v1.StateSources
+	168, // 146: tavolo.command.v1.Command.delete_answer_text:type_name -> tavolo.command.v1.DeleteAnswerText
+	169, // 147: tavolo.command.v1.Command.forget_answers:type_name -> tavolo.command.v1.ForgetAnswers
+	170, // 148: tavolo.command.v1.Command.create_joint_document:type_name -> tavolo.command.v1.CreateJointDocument
+	171, // 149: tavolo.command.v1.Command.write_passage:type_name -> tavolo.command.v1.WritePassage
+	172, // 150: tavolo.command.v1.Command.remove_passage:type_name -> tavolo.command.v1.RemovePassage
+	173, // 151: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
+	174, // 152: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
+	175, // 153: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
+	176, // 154: tavolo.command.v1.Command.mark_item:type_name -> tavolo.command.v1.MarkItem
+	177, // 155: tavolo.command.v1.Command.answer_caution:type_name -> tavolo.command.v1.AnswerCaution
+	178, // 156: tavolo.command.v1.Command.publish_places:type_name -> tavolo.command.v1.PublishPlaces
+	22,  // 157: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
+	179, // 158: tavolo.command.v1.Command.request_confirmation:type_name -> tavolo.command.v1.RequestConfirmation
+	180, // 159: tavolo.command.v1.Command.answer_confirmation:type_name -> tavolo.command.v1.AnswerConfirmation
+	181, // 160: tavolo.command.v1.Command.note_missed_deadline:type_name -> tavolo.command.v1.NoteMissedDeadline
+	182, // 161: tavolo.command.v1.Command.record_member_request:type_name -> tavolo.command.v1.RecordMemberRequest
+	183, // 162: tavolo.command.v1.Command.record_follow_up:type_name -> tavolo.command.v1.RecordFollowUp
+	184, // 163: tavolo.command.v1.Command.take_back_step:type_name -> tavolo.command.v1.TakeBackStep
+	185, // 164: tavolo.command.v1.Command.doubt_outcome:type_name -> tavolo.command.v1.DoubtOutcome
+	186, // 165: tavolo.command.v1.Command.name_management:type_name -> tavolo.command.v1.NameManagement
+	187, // 166: tavolo.command.v1.Command.write_letterhead:type_name -> tavolo.command.v1.WriteLetterhead
+	188, // 167: tavolo.command.v1.Command.explain_request:type_name -> tavolo.command.v1.ExplainRequest
+	189, // 168: tavolo.command.v1.Command.send_letter:type_name -> tavolo.command.v1.SendLetter
+	190, // 169: tavolo.command.v1.Command.take_back_letter:type_name -> tavolo.command.v1.TakeBackLetter
+	191, // 170: tavolo.command.v1.Command.revoke_letter_link:type_name -> tavolo.command.v1.RevokeLetterLink
+	192, // 171: tavolo.command.v1.Command.change_task:type_name -> tavolo.command.v1.ChangeTask
+	193, // 172: tavolo.command.v1.Command.review_task:type_name -> tavolo.command.v1.ReviewTask
+	194, // 173: tavolo.command.v1.Command.record_visit:type_name -> tavolo.command.v1.RecordVisit
+	195, // 174: tavolo.command.v1.Command.withdraw_visit:type_name -> tavolo.command.v1.WithdrawVisit
+	196, // 175: tavolo.command.v1.Command.adopt_minutes:type_name -> tavolo.command.v1.AdoptMinutes
+	197, // 176: tavolo.command.v1.Command.end_initiative:type_name -> tavolo.command.v1.EndInitiative
+	198, // 177: tavolo.command.v1.Command.reopen_initiative:type_name -> tavolo.command.v1.ReopenInitiative
+	199, // 178: tavolo.command.v1.Command.end_membership:type_name -> tavolo.command.v1.EndMembership
+	200, // 179: tavolo.command.v1.Command.resume_membership:type_name -> tavolo.command.v1.ResumeMembership
+	76,  // 180: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
+	77,  // 181: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
+	25,  // 182: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
+	26,  // 183: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
+	0,   // 184: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
+	0,   // 185: tavolo.command.v1.CommandBatch.ballots:type_name -> tavolo.command.v1.Command
+	3,   // 186: tavolo.command.v1.BallotResults.results:type_name -> tavolo.command.v1.BallotResult
+	4,   // 187: tavolo.command.v1.BallotResult.receipt:type_name -> tavolo.command.v1.Receipt
+	125, // 188: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
+	5,   // 189: tavolo.command.v1.Receipt.warning:type_name -> tavolo.command.v1.Warning
+	201, // 190: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
+	7,   // 191: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
+	202, // 192: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
+	203, // 193: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
+	8,   // 194: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
+	204, // 195: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
+	126, // 196: tavolo.command.v1.Drawn.with_code:type_name -> tavolo.command.v1.Drawn.WithCodeEntry
+	205, // 197: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
+	206, // 198: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
+	207, // 199: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
+	207, // 200: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
+	131, // 201: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
+	208, // 202: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
+	209, // 203: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
+	207, // 204: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
+	209, // 205: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
+	207, // 206: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
+	210, // 207: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
+	211, // 208: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
+	212, // 209: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
+	207, // 210: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
+	210, // 211: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
+	211, // 212: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
+	212, // 213: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
+	19,  // 214: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
+	207, // 215: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
+	207, // 216: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
+	213, // 217: tavolo.command.v1.Enrolment.consents:type_name -> tavolo.event.v1.ConsentStated
+	207, // 218: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
+	214, // 219: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
+	207, // 220: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
+	131, // 221: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
+	215, // 222: tavolo.command.v1.SetStandingRule.last_word:type_name -> tavolo.event.v1.LastWord
+	207, // 223: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
+	216, // 224: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
+	131, // 225: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
+	207, // 226: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
+	127, // 227: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
+	217, // 228: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	131, // 229: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
+	207, // 230: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
+	207, // 231: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
+	216, // 232: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
+	131, // 233: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
+	131, // 234: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
+	217, // 235: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	128, // 236: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
+	207, // 237: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
+	218, // 238: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
+	207, // 239: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
+	219, // 240: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	207, // 241: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
+	207, // 242: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
+	207, // 243: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
+	219, // 244: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	58,  // 245: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	58,  // 246: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	220, // 247: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	207, // 248: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
+	221, // 249: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
+	207, // 250: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
+	222, // 251: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
+	223, // 252: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
+	207, // 253: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
+	62,  // 254: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
+	207, // 255: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
+	207, // 256: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
+	223, // 257: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
+	131, // 258: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
+	129, // 259: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
+	224, // 260: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
+	225, // 261: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
+	205, // 262: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
+	206, // 263: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
+	226, // 264: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
+	227, // 265: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
+	228, // 266: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
+	228, // 267: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
+	74,  // 268: tavolo.command.v1.CloseVoting.slips:type_name -> tavolo.command.v1.SlipCount
+	229, // 269: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
+	207, // 270: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
+	207, // 271: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
+	207, // 272: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
+	207, // 273: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
+	0,   // 274: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
+	207, // 275: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
+	207, // 276: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
+	207, // 277: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
+	230, // 278: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
+	207, // 279: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
+	207, // 280: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
+	207, // 281: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
+	213, // 282: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
+	207, // 283: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
+	207, // 284: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
+	231, // 285: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
+	207, // 286: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
+	216, // 287: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
+	131, // 288: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
+	207, // 289: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
+	207, // 290: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
+	232, // 291: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
+	207, // 292: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
+	207, // 293: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
+	131, // 294: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
+	207, // 295: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
+	207, // 296: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
+	131, // 297: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
+	131, // 298: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
+	207, // 299: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
+	207, // 300: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
+	220, // 301: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
+	207, // 302: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
+	207, // 303: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
+	220, // 304: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	207, // 305: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
+	233, // 306: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
+	207, // 307: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
+	207, // 308: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
+	207, // 309: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
+	207, // 310: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
+	311, // [311:311] is the sub-list for method output_type
+	311, // [311:311] is the sub-list for method input_type
+	311, // [311:311] is the sub-list for extension type_name
+	311, // [311:311] is the sub-list for extension extendee
+	0,   // [0:311] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_command_proto_init() }

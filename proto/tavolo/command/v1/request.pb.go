@@ -48,7 +48,9 @@ type RecordMemberRequest struct {
 	// See RecordAgreement.
 	InPlaceOf string `protobuf:"bytes,930,opt,name=in_place_of,json=inPlaceOf,proto3" json:"in_place_of,omitempty"`
 	// See RecordAgreement.
-	Corrects      bool `protobuf:"varint,1400,opt,name=corrects,proto3" json:"corrects,omitempty"`
+	Corrects bool `protobuf:"varint,1400,opt,name=corrects,proto3" json:"corrects,omitempty"`
+	// See RecordAgreement.
+	Passages      *v1.ChosenPassages `protobuf:"bytes,1530,opt,name=passages,proto3" json:"passages,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -158,6 +160,13 @@ func (x *RecordMemberRequest) GetCorrects() bool {
 		return x.Corrects
 	}
 	return false
+}
+
+func (x *RecordMemberRequest) GetPassages() *v1.ChosenPassages {
+	if x != nil {
+		return x.Passages
+	}
+	return nil
 }
 
 // RecordFollowUp writes down what became of a request or a decision. Every page says who wrote it down.
@@ -788,7 +797,7 @@ var File_tavolo_command_v1_request_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_request_proto_rawDesc = "" +
 	"\n" +
-	"\x1ftavolo/command/v1/request.proto\x12\x11tavolo.command.v1\x1a\x1ctavolo/command/v1/text.proto\x1a\x1dtavolo/event/v1/request.proto\"\xaf\x03\n" +
+	"\x1ftavolo/command/v1/request.proto\x12\x11tavolo.command.v1\x1a\x1ctavolo/command/v1/text.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1dtavolo/event/v1/request.proto\"\xed\x03\n" +
 	"\x13RecordMemberRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x12\n" +
@@ -802,7 +811,8 @@ const file_tavolo_command_v1_request_proto_rawDesc = "" +
 	"\areplace\x18\t \x01(\bR\areplace\x12\x1f\n" +
 	"\vin_place_of\x18\xa2\a \x01(\tR\tinPlaceOf\x12\x1b\n" +
 	"\bcorrects\x18\xf8\n" +
-	" \x01(\bR\bcorrects\"\x88\x03\n" +
+	" \x01(\bR\bcorrects\x12<\n" +
+	"\bpassages\x18\xfa\v \x01(\v2\x1f.tavolo.event.v1.ChosenPassagesR\bpassages\"\x88\x03\n" +
 	"\x0eRecordFollowUp\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x1d\n" +
@@ -894,22 +904,24 @@ var file_tavolo_command_v1_request_proto_goTypes = []any{
 	(*TaskPeople)(nil),          // 6: tavolo.command.v1.TaskPeople
 	(*ReviewTask)(nil),          // 7: tavolo.command.v1.ReviewTask
 	(*Text)(nil),                // 8: tavolo.command.v1.Text
-	(v1.FollowUpStep)(0),        // 9: tavolo.event.v1.FollowUpStep
+	(*v1.ChosenPassages)(nil),   // 9: tavolo.event.v1.ChosenPassages
+	(v1.FollowUpStep)(0),        // 10: tavolo.event.v1.FollowUpStep
 }
 var file_tavolo_command_v1_request_proto_depIdxs = []int32{
-	8, // 0: tavolo.command.v1.RecordMemberRequest.wording:type_name -> tavolo.command.v1.Text
-	8, // 1: tavolo.command.v1.RecordMemberRequest.other_body:type_name -> tavolo.command.v1.Text
-	9, // 2: tavolo.command.v1.RecordFollowUp.step:type_name -> tavolo.event.v1.FollowUpStep
-	8, // 3: tavolo.command.v1.RecordFollowUp.reason:type_name -> tavolo.command.v1.Text
-	8, // 4: tavolo.command.v1.RecordFollowUp.other_body:type_name -> tavolo.command.v1.Text
-	8, // 5: tavolo.command.v1.ChangeTask.text:type_name -> tavolo.command.v1.Text
-	6, // 6: tavolo.command.v1.ChangeTask.people:type_name -> tavolo.command.v1.TaskPeople
-	9, // 7: tavolo.command.v1.ReviewTask.step:type_name -> tavolo.event.v1.FollowUpStep
-	8, // [8:8] is the sub-list for method output_type
-	8, // [8:8] is the sub-list for method input_type
-	8, // [8:8] is the sub-list for extension type_name
-	8, // [8:8] is the sub-list for extension extendee
-	0, // [0:8] is the sub-list for field type_name
+	8,  // 0: tavolo.command.v1.RecordMemberRequest.wording:type_name -> tavolo.command.v1.Text
+	8,  // 1: tavolo.command.v1.RecordMemberRequest.other_body:type_name -> tavolo.command.v1.Text
+	9,  // 2: tavolo.command.v1.RecordMemberRequest.passages:type_name -> tavolo.event.v1.ChosenPassages
+	10, // 3: tavolo.command.v1.RecordFollowUp.step:type_name -> tavolo.event.v1.FollowUpStep
+	8,  // 4: tavolo.command.v1.RecordFollowUp.reason:type_name -> tavolo.command.v1.Text
+	8,  // 5: tavolo.command.v1.RecordFollowUp.other_body:type_name -> tavolo.command.v1.Text
+	8,  // 6: tavolo.command.v1.ChangeTask.text:type_name -> tavolo.command.v1.Text
+	6,  // 7: tavolo.command.v1.ChangeTask.people:type_name -> tavolo.command.v1.TaskPeople
+	10, // 8: tavolo.command.v1.ReviewTask.step:type_name -> tavolo.event.v1.FollowUpStep
+	9,  // [9:9] is the sub-list for method output_type
+	9,  // [9:9] is the sub-list for method input_type
+	9,  // [9:9] is the sub-list for extension type_name
+	9,  // [9:9] is the sub-list for extension extendee
+	0,  // [0:9] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_request_proto_init() }

@@ -33,9 +33,11 @@ type AttendanceCorrected struct {
 	Reason *Sealed `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
 	// Pseudonym of a participant of whom the correction also says for which outcomes she was there. The recorded times of
 	// her arrival and departure no longer hold. Each outcome that changes gets a DecisionCorrected.
-	ByOutcome     string `protobuf:"bytes,1400,opt,name=by_outcome,json=byOutcome,proto3" json:"by_outcome,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	ByOutcome string `protobuf:"bytes,1400,opt,name=by_outcome,json=byOutcome,proto3" json:"by_outcome,omitempty"`
+	// The sender recorded that this participant agrees to be added, although the roles may then show her constituency.
+	AcceptsShownSide bool `protobuf:"varint,1530,opt,name=accepts_shown_side,json=acceptsShownSide,proto3" json:"accepts_shown_side,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *AttendanceCorrected) Reset() {
@@ -89,17 +91,25 @@ func (x *AttendanceCorrected) GetByOutcome() string {
 	return ""
 }
 
+func (x *AttendanceCorrected) GetAcceptsShownSide() bool {
+	if x != nil {
+		return x.AcceptsShownSide
+	}
+	return false
+}
+
 var File_tavolo_event_v1_attendance_proto protoreflect.FileDescriptor
 
 const file_tavolo_event_v1_attendance_proto_rawDesc = "" +
 	"\n" +
-	" tavolo/event/v1/attendance.proto\x12\x0ftavolo.event.v1\x1a\x1ctavolo/event/v1/sealed.proto\x1a\x1dtavolo/event/v1/session.proto\"\xa0\x01\n" +
+	" tavolo/event/v1/attendance.proto\x12\x0ftavolo.event.v1\x1a\x1ctavolo/event/v1/sealed.proto\x1a\x1dtavolo/event/v1/session.proto\"\xcf\x01\n" +
 	"\x13AttendanceCorrected\x128\n" +
 	"\x05seats\x18\x01 \x03(\v2\".tavolo.event.v1.ParticipantSeatedR\x05seats\x12/\n" +
 	"\x06reason\x18\x02 \x01(\v2\x17.tavolo.event.v1.SealedR\x06reason\x12\x1e\n" +
 	"\n" +
 	"by_outcome\x18\xf8\n" +
-	" \x01(\tR\tbyOutcomeB&Z$tavolo/proto/tavolo/event/v1;eventv1b\x06proto3"
+	" \x01(\tR\tbyOutcome\x12-\n" +
+	"\x12accepts_shown_side\x18\xfa\v \x01(\bR\x10acceptsShownSideB&Z$tavolo/proto/tavolo/event/v1;eventv1b\x06proto3"
 
 var (
 	file_tavolo_event_v1_attendance_proto_rawDescOnce sync.Once

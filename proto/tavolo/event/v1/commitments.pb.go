@@ -231,8 +231,11 @@ type MinutesAdopted struct {
 	OnlyAgreed bool `protobuf:"varint,1100,opt,name=only_agreed,json=onlyAgreed,proto3" json:"only_agreed,omitempty"`
 	// The minutes name roles as the pages do, such as "No say". Those that earlier versions approved keep "None".
 	RolesAsOnPages bool `protobuf:"varint,1200,opt,name=roles_as_on_pages,json=rolesAsOnPages,proto3" json:"roles_as_on_pages,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// The minutes explain each role by its case, say what a correction changed, and have the words that were written for
+	// a cancelled meeting. Those that version 1.4.0 or an earlier one approved keep their text.
+	Explained     bool `protobuf:"varint,1500,opt,name=explained,proto3" json:"explained,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *MinutesAdopted) Reset() {
@@ -296,6 +299,13 @@ func (x *MinutesAdopted) GetOnlyAgreed() bool {
 func (x *MinutesAdopted) GetRolesAsOnPages() bool {
 	if x != nil {
 		return x.RolesAsOnPages
+	}
+	return false
+}
+
+func (x *MinutesAdopted) GetExplained() bool {
+	if x != nil {
+		return x.Explained
 	}
 	return false
 }
@@ -477,7 +487,7 @@ const file_tavolo_event_v1_commitments_proto_rawDesc = "" +
 	"\x04sent\x18} \x01(\bR\x04sent\"@\n" +
 	"\x0eDeadlineMissed\x12\x10\n" +
 	"\x03due\x18\x01 \x01(\tR\x03due\x12\x1c\n" +
-	"\tlong_wait\x18\xa0\x06 \x01(\bR\blongWait\"\xe2\x01\n" +
+	"\tlong_wait\x18\xa0\x06 \x01(\bR\blongWait\"\x81\x02\n" +
 	"\x0eMinutesAdopted\x12\x1d\n" +
 	"\n" +
 	"in_session\x18\x01 \x01(\tR\tinSession\x12;\n" +
@@ -486,7 +496,8 @@ const file_tavolo_event_v1_commitments_proto_rawDesc = "" +
 	"\x0eunread_answers\x18\xac\a \x03(\tR\runreadAnswers\x12 \n" +
 	"\vonly_agreed\x18\xcc\b \x01(\bR\n" +
 	"onlyAgreed\x12*\n" +
-	"\x11roles_as_on_pages\x18\xb0\t \x01(\bR\x0erolesAsOnPages\"G\n" +
+	"\x11roles_as_on_pages\x18\xb0\t \x01(\bR\x0erolesAsOnPages\x12\x1d\n" +
+	"\texplained\x18\xdc\v \x01(\bR\texplained\"G\n" +
 	"\x0eApprovalLapsed\x12\x1d\n" +
 	"\n" +
 	"in_session\x18\x01 \x01(\tR\tinSession\x12\x16\n" +

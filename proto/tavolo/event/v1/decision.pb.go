@@ -1348,8 +1348,14 @@ type DecisionPosed struct {
 	InPlaceOf string `protobuf:"bytes,930,opt,name=in_place_of,json=inPlaceOf,proto3" json:"in_place_of,omitempty"`
 	// A correction withholds that outcome's totals from outsiders, so they do not get these either.
 	WithholdsTotals bool `protobuf:"varint,1400,opt,name=withholds_totals,json=withholdsTotals,proto3" json:"withholds_totals,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// Only in a session that is written up later: when the outcome was first recorded. The times for sending a request
+	// and for answering it do not begin before. Unset in a correction, which keeps it.
+	WrittenUpAt *timestamppb.Timestamp `protobuf:"bytes,1520,opt,name=written_up_at,json=writtenUpAt,proto3" json:"written_up_at,omitempty"`
+	// The passages of joint documents that it decides. Absent: all that were brought to its item or, in a correction, the
+	// same as before.
+	Passages      *ChosenPassages `protobuf:"bytes,1530,opt,name=passages,proto3" json:"passages,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *DecisionPosed) Reset() {
@@ -1415,6 +1421,20 @@ func (x *DecisionPosed) GetWithholdsTotals() bool {
 		return x.WithholdsTotals
 	}
 	return false
+}
+
+func (x *DecisionPosed) GetWrittenUpAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.WrittenUpAt
+	}
+	return nil
+}
+
+func (x *DecisionPosed) GetPassages() *ChosenPassages {
+	if x != nil {
+		return x.Passages
+	}
+	return nil
 }
 
 // CharterWritten writes or replaces the charter, which holds the rules of this decision. It is rejected once voting
@@ -5408,18 +5428,121 @@ func (x *Tally) GetAbstainUnknown() bool {
 	return false
 }
 
+// ChosenPassages lists the passages of joint documents that an outcome adopts or, if it fails, rejects.
+type ChosenPassages struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The texts that the group had before it, at most 200. One that was not brought to the outcome's item has no effect.
+	Texts         []*ChosenPassage `protobuf:"bytes,1,rep,name=texts,proto3" json:"texts,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ChosenPassages) Reset() {
+	*x = ChosenPassages{}
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[53]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ChosenPassages) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ChosenPassages) ProtoMessage() {}
+
+func (x *ChosenPassages) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[53]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ChosenPassages.ProtoReflect.Descriptor instead.
+func (*ChosenPassages) Descriptor() ([]byte, []int) {
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{53}
+}
+
+func (x *ChosenPassages) GetTexts() []*ChosenPassage {
+	if x != nil {
+		return x.Texts
+	}
+	return nil
+}
+
+// ChosenPassage is one text of a passage.
+type ChosenPassage struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Full id of the joint document.
+	Jointdocument string `protobuf:"bytes,1,opt,name=jointdocument,proto3" json:"jointdocument,omitempty"`
+	// Number of the text within the document.
+	Number        uint32 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ChosenPassage) Reset() {
+	*x = ChosenPassage{}
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[54]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ChosenPassage) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ChosenPassage) ProtoMessage() {}
+
+func (x *ChosenPassage) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_event_v1_decision_proto_msgTypes[54]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ChosenPassage.ProtoReflect.Descriptor instead.
+func (*ChosenPassage) Descriptor() ([]byte, []int) {
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{54}
+}
+
+func (x *ChosenPassage) GetJointdocument() string {
+	if x != nil {
+		return x.Jointdocument
+	}
+	return ""
+}
+
+func (x *ChosenPassage) GetNumber() uint32 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
 var File_tavolo_event_v1_decision_proto protoreflect.FileDescriptor
 
 const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\n" +
-	"\x1etavolo/event/v1/decision.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/sealed.proto\"\xbf\x01\n" +
+	"\x1etavolo/event/v1/decision.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/sealed.proto\"\xbe\x02\n" +
 	"\rDecisionPosed\x12\x12\n" +
 	"\x04item\x18\x01 \x01(\tR\x04item\x123\n" +
 	"\bquestion\x18\x02 \x01(\v2\x17.tavolo.event.v1.SealedR\bquestion\x12\x18\n" +
 	"\arepeats\x18\x03 \x01(\tR\arepeats\x12\x1f\n" +
 	"\vin_place_of\x18\xa2\a \x01(\tR\tinPlaceOf\x12*\n" +
 	"\x10withholds_totals\x18\xf8\n" +
-	" \x01(\bR\x0fwithholdsTotals\"\xa8\x02\n" +
+	" \x01(\bR\x0fwithholdsTotals\x12?\n" +
+	"\rwritten_up_at\x18\xf0\v \x01(\v2\x1a.google.protobuf.TimestampR\vwrittenUpAt\x12<\n" +
+	"\bpassages\x18\xfa\v \x01(\v2\x1f.tavolo.event.v1.ChosenPassagesR\bpassages\"\xa8\x02\n" +
 	"\x0eCharterWritten\x122\n" +
 	"\acharter\x18\x01 \x01(\v2\x18.tavolo.event.v1.CharterR\acharter\x124\n" +
 	"\belectors\x18\x02 \x03(\v2\x18.tavolo.event.v1.ElectorR\belectors\x123\n" +
@@ -5741,7 +5864,12 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\x03for\x18\x01 \x01(\x04R\x03for\x12\x18\n" +
 	"\aagainst\x18\x02 \x01(\x04R\aagainst\x12\x18\n" +
 	"\aabstain\x18\x03 \x01(\x04R\aabstain\x12(\n" +
-	"\x0fabstain_unknown\x18\xc4\x04 \x01(\bR\x0eabstainUnknown*g\n" +
+	"\x0fabstain_unknown\x18\xc4\x04 \x01(\bR\x0eabstainUnknown\"F\n" +
+	"\x0eChosenPassages\x124\n" +
+	"\x05texts\x18\x01 \x03(\v2\x1e.tavolo.event.v1.ChosenPassageR\x05texts\"M\n" +
+	"\rChosenPassage\x12$\n" +
+	"\rjointdocument\x18\x01 \x01(\tR\rjointdocument\x12\x16\n" +
+	"\x06number\x18\x02 \x01(\rR\x06number*g\n" +
 	"\aTelling\x12\x17\n" +
 	"\x13TELLING_UNSPECIFIED\x10\x00\x12\x12\n" +
 	"\x0eTELLING_TOTALS\x10\x01\x12\x1a\n" +
@@ -5906,7 +6034,7 @@ func file_tavolo_event_v1_decision_proto_rawDescGZIP() []byte {
 }
 
 var file_tavolo_event_v1_decision_proto_enumTypes = make([]protoimpl.EnumInfo, 20)
-var file_tavolo_event_v1_decision_proto_msgTypes = make([]protoimpl.MessageInfo, 57)
+var file_tavolo_event_v1_decision_proto_msgTypes = make([]protoimpl.MessageInfo, 59)
 var file_tavolo_event_v1_decision_proto_goTypes = []any{
 	(Telling)(0),                  // 0: tavolo.event.v1.Telling
 	(CorrectedTotals)(0),          // 1: tavolo.event.v1.CorrectedTotals
@@ -5981,113 +6109,118 @@ var file_tavolo_event_v1_decision_proto_goTypes = []any{
 	(*Elector)(nil),               // 70: tavolo.event.v1.Elector
 	(*Proxy)(nil),                 // 71: tavolo.event.v1.Proxy
 	(*Tally)(nil),                 // 72: tavolo.event.v1.Tally
-	nil,                           // 73: tavolo.event.v1.VotingOpened.UnnamedEntry
-	nil,                           // 74: tavolo.event.v1.BoxOpened.ByConstituencyEntry
-	nil,                           // 75: tavolo.event.v1.TallyReported.ByConstituencyEntry
-	nil,                           // 76: tavolo.event.v1.Quorum.ConstituenciesEntry
-	(*Sealed)(nil),                // 77: tavolo.event.v1.Sealed
-	(*timestamppb.Timestamp)(nil), // 78: google.protobuf.Timestamp
-	(*PaperKey)(nil),              // 79: tavolo.event.v1.PaperKey
-	(*BallotPaper)(nil),           // 80: tavolo.event.v1.BallotPaper
+	(*ChosenPassages)(nil),        // 73: tavolo.event.v1.ChosenPassages
+	(*ChosenPassage)(nil),         // 74: tavolo.event.v1.ChosenPassage
+	nil,                           // 75: tavolo.event.v1.VotingOpened.UnnamedEntry
+	nil,                           // 76: tavolo.event.v1.BoxOpened.ByConstituencyEntry
+	nil,                           // 77: tavolo.event.v1.TallyReported.ByConstituencyEntry
+	nil,                           // 78: tavolo.event.v1.Quorum.ConstituenciesEntry
+	(*Sealed)(nil),                // 79: tavolo.event.v1.Sealed
+	(*timestamppb.Timestamp)(nil), // 80: google.protobuf.Timestamp
+	(*PaperKey)(nil),              // 81: tavolo.event.v1.PaperKey
+	(*BallotPaper)(nil),           // 82: tavolo.event.v1.BallotPaper
 }
 var file_tavolo_event_v1_decision_proto_depIdxs = []int32{
-	77, // 0: tavolo.event.v1.DecisionPosed.question:type_name -> tavolo.event.v1.Sealed
-	62, // 1: tavolo.event.v1.CharterWritten.charter:type_name -> tavolo.event.v1.Charter
-	70, // 2: tavolo.event.v1.CharterWritten.electors:type_name -> tavolo.event.v1.Elector
-	77, // 3: tavolo.event.v1.CharterWritten.ratifier:type_name -> tavolo.event.v1.Sealed
-	22, // 4: tavolo.event.v1.CharterWritten.options:type_name -> tavolo.event.v1.Option
-	77, // 5: tavolo.event.v1.CharterWritten.lot:type_name -> tavolo.event.v1.Sealed
-	77, // 6: tavolo.event.v1.Option.title:type_name -> tavolo.event.v1.Sealed
-	24, // 7: tavolo.event.v1.Selection.marks:type_name -> tavolo.event.v1.Mark
-	19, // 8: tavolo.event.v1.RoundBegun.round:type_name -> tavolo.event.v1.Round
-	77, // 9: tavolo.event.v1.ProposalAmended.text:type_name -> tavolo.event.v1.Sealed
-	70, // 10: tavolo.event.v1.VotingOpened.electors:type_name -> tavolo.event.v1.Elector
-	78, // 11: tavolo.event.v1.VotingOpened.closes_at:type_name -> google.protobuf.Timestamp
-	73, // 12: tavolo.event.v1.VotingOpened.unnamed:type_name -> tavolo.event.v1.VotingOpened.UnnamedEntry
-	28, // 13: tavolo.event.v1.VotingOpened.box:type_name -> tavolo.event.v1.Box
-	78, // 14: tavolo.event.v1.VotingOpened.answers_until:type_name -> google.protobuf.Timestamp
-	79, // 15: tavolo.event.v1.Box.paper_key:type_name -> tavolo.event.v1.PaperKey
-	0,  // 16: tavolo.event.v1.BoxOpened.telling:type_name -> tavolo.event.v1.Telling
-	74, // 17: tavolo.event.v1.BoxOpened.by_constituency:type_name -> tavolo.event.v1.BoxOpened.ByConstituencyEntry
-	30, // 18: tavolo.event.v1.BoxOpened.options:type_name -> tavolo.event.v1.OptionFigure
-	80, // 19: tavolo.event.v1.BoxOpened.papers:type_name -> tavolo.event.v1.BallotPaper
-	15, // 20: tavolo.event.v1.BallotCast.choice:type_name -> tavolo.event.v1.Choice
-	14, // 21: tavolo.event.v1.BallotCast.origin:type_name -> tavolo.event.v1.BallotOrigin
-	23, // 22: tavolo.event.v1.BallotCast.selection:type_name -> tavolo.event.v1.Selection
-	15, // 23: tavolo.event.v1.AdviceGiven.advice:type_name -> tavolo.event.v1.Choice
-	23, // 24: tavolo.event.v1.AdviceGiven.selection:type_name -> tavolo.event.v1.Selection
-	72, // 25: tavolo.event.v1.TallyReported.total:type_name -> tavolo.event.v1.Tally
-	75, // 26: tavolo.event.v1.TallyReported.by_constituency:type_name -> tavolo.event.v1.TallyReported.ByConstituencyEntry
-	30, // 27: tavolo.event.v1.TallyReported.options:type_name -> tavolo.event.v1.OptionFigure
-	16, // 28: tavolo.event.v1.ConsensusClaimed.outcome:type_name -> tavolo.event.v1.Outcome
-	16, // 29: tavolo.event.v1.VotingClosed.outcome:type_name -> tavolo.event.v1.Outcome
-	17, // 30: tavolo.event.v1.VotingClosed.reason:type_name -> tavolo.event.v1.OutcomeReason
-	72, // 31: tavolo.event.v1.VotingClosed.tally:type_name -> tavolo.event.v1.Tally
-	16, // 32: tavolo.event.v1.VotingClosed.stated:type_name -> tavolo.event.v1.Outcome
-	29, // 33: tavolo.event.v1.VotingClosed.box:type_name -> tavolo.event.v1.BoxOpened
-	38, // 34: tavolo.event.v1.VotingClosed.lot:type_name -> tavolo.event.v1.LotDrawn
-	18, // 35: tavolo.event.v1.ActRecorded.kind:type_name -> tavolo.event.v1.ActKind
-	77, // 36: tavolo.event.v1.ActRecorded.reason:type_name -> tavolo.event.v1.Sealed
-	78, // 37: tavolo.event.v1.ActRecorded.written_at:type_name -> google.protobuf.Timestamp
-	77, // 38: tavolo.event.v1.ActRecorded.ratifier:type_name -> tavolo.event.v1.Sealed
-	77, // 39: tavolo.event.v1.DecisionCorrected.reason:type_name -> tavolo.event.v1.Sealed
-	41, // 40: tavolo.event.v1.DecisionCorrected.restatement:type_name -> tavolo.event.v1.Restatement
-	77, // 41: tavolo.event.v1.InquiryMade.text:type_name -> tavolo.event.v1.Sealed
-	77, // 42: tavolo.event.v1.InquiryAnswered.text:type_name -> tavolo.event.v1.Sealed
-	77, // 43: tavolo.event.v1.DecisionStruck.reason:type_name -> tavolo.event.v1.Sealed
-	77, // 44: tavolo.event.v1.VotingCancelled.reason:type_name -> tavolo.event.v1.Sealed
-	77, // 45: tavolo.event.v1.MinutesContested.text:type_name -> tavolo.event.v1.Sealed
-	49, // 46: tavolo.event.v1.MinutesContested.ballot:type_name -> tavolo.event.v1.BallotClaim
-	15, // 47: tavolo.event.v1.BallotClaim.choice:type_name -> tavolo.event.v1.Choice
-	23, // 48: tavolo.event.v1.BallotClaim.selection:type_name -> tavolo.event.v1.Selection
-	15, // 49: tavolo.event.v1.BallotCorrected.choice:type_name -> tavolo.event.v1.Choice
-	23, // 50: tavolo.event.v1.BallotCorrected.selection:type_name -> tavolo.event.v1.Selection
-	35, // 51: tavolo.event.v1.BallotCorrected.count:type_name -> tavolo.event.v1.VotingClosed
-	78, // 52: tavolo.event.v1.BallotCorrected.corrected_at:type_name -> google.protobuf.Timestamp
-	77, // 53: tavolo.event.v1.SettlementProposed.text:type_name -> tavolo.event.v1.Sealed
-	77, // 54: tavolo.event.v1.SettlementDeclined.text:type_name -> tavolo.event.v1.Sealed
-	77, // 55: tavolo.event.v1.DisputeSettled.text:type_name -> tavolo.event.v1.Sealed
-	2,  // 56: tavolo.event.v1.DisputeSettled.end:type_name -> tavolo.event.v1.DisputeEnd
-	70, // 57: tavolo.event.v1.ElectorJoined.elector:type_name -> tavolo.event.v1.Elector
-	70, // 58: tavolo.event.v1.ElectorMerged.elector:type_name -> tavolo.event.v1.Elector
-	70, // 59: tavolo.event.v1.ProxyGiven.elector:type_name -> tavolo.event.v1.Elector
-	64, // 60: tavolo.event.v1.StandingRuleApplied.rule:type_name -> tavolo.event.v1.Rule
-	78, // 61: tavolo.event.v1.StandingRuleApplied.since:type_name -> google.protobuf.Timestamp
-	10, // 62: tavolo.event.v1.StandingRuleApplied.last_word:type_name -> tavolo.event.v1.LastWord
-	64, // 63: tavolo.event.v1.Charter.rule:type_name -> tavolo.event.v1.Rule
-	9,  // 64: tavolo.event.v1.Charter.ratification:type_name -> tavolo.event.v1.Ratification
-	5,  // 65: tavolo.event.v1.Charter.role_promised:type_name -> tavolo.event.v1.Role
-	5,  // 66: tavolo.event.v1.Charter.role_asked:type_name -> tavolo.event.v1.Role
-	63, // 67: tavolo.event.v1.Charter.electorate:type_name -> tavolo.event.v1.Electorate
-	11, // 68: tavolo.event.v1.Charter.followed:type_name -> tavolo.event.v1.Followed
-	3,  // 69: tavolo.event.v1.Charter.matter:type_name -> tavolo.event.v1.Matter
-	13, // 70: tavolo.event.v1.Electorate.rule:type_name -> tavolo.event.v1.ElectorateRule
-	12, // 71: tavolo.event.v1.Electorate.standing:type_name -> tavolo.event.v1.Standing
-	6,  // 72: tavolo.event.v1.Rule.method:type_name -> tavolo.event.v1.Method
-	66, // 73: tavolo.event.v1.Rule.threshold:type_name -> tavolo.event.v1.Threshold
-	7,  // 74: tavolo.event.v1.Rule.base:type_name -> tavolo.event.v1.Base
-	8,  // 75: tavolo.event.v1.Rule.tie:type_name -> tavolo.event.v1.Tie
-	68, // 76: tavolo.event.v1.Rule.quorum:type_name -> tavolo.event.v1.Quorum
-	69, // 77: tavolo.event.v1.Rule.constituencies:type_name -> tavolo.event.v1.ConstituencyRule
-	67, // 78: tavolo.event.v1.Rule.min_support:type_name -> tavolo.event.v1.Fraction
-	4,  // 79: tavolo.event.v1.Rule.counting:type_name -> tavolo.event.v1.Counting
-	65, // 80: tavolo.event.v1.Rule.second_call:type_name -> tavolo.event.v1.SecondCall
-	68, // 81: tavolo.event.v1.SecondCall.quorum:type_name -> tavolo.event.v1.Quorum
-	67, // 82: tavolo.event.v1.Threshold.fraction:type_name -> tavolo.event.v1.Fraction
-	67, // 83: tavolo.event.v1.Quorum.fraction:type_name -> tavolo.event.v1.Fraction
-	76, // 84: tavolo.event.v1.Quorum.constituencies:type_name -> tavolo.event.v1.Quorum.ConstituenciesEntry
-	66, // 85: tavolo.event.v1.ConstituencyRule.threshold:type_name -> tavolo.event.v1.Threshold
-	7,  // 86: tavolo.event.v1.ConstituencyRule.base:type_name -> tavolo.event.v1.Base
-	12, // 87: tavolo.event.v1.Elector.standing:type_name -> tavolo.event.v1.Standing
-	71, // 88: tavolo.event.v1.Elector.proxy:type_name -> tavolo.event.v1.Proxy
-	78, // 89: tavolo.event.v1.Proxy.entered_at:type_name -> google.protobuf.Timestamp
-	72, // 90: tavolo.event.v1.BoxOpened.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
-	72, // 91: tavolo.event.v1.TallyReported.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
-	92, // [92:92] is the sub-list for method output_type
-	92, // [92:92] is the sub-list for method input_type
-	92, // [92:92] is the sub-list for extension type_name
-	92, // [92:92] is the sub-list for extension extendee
-	0,  // [0:92] is the sub-list for field type_name
+	79, // 0: tavolo.event.v1.DecisionPosed.question:type_name -> tavolo.event.v1.Sealed
+	80, // 1: tavolo.event.v1.DecisionPosed.written_up_at:type_name -> google.protobuf.Timestamp
+	73, // 2: tavolo.event.v1.DecisionPosed.passages:type_name -> tavolo.event.v1.ChosenPassages
+	62, // 3: tavolo.event.v1.CharterWritten.charter:type_name -> tavolo.event.v1.Charter
+	70, // 4: tavolo.event.v1.CharterWritten.electors:type_name -> tavolo.event.v1.Elector
+	79, // 5: tavolo.event.v1.CharterWritten.ratifier:type_name -> tavolo.event.v1.Sealed
+	22, // 6: tavolo.event.v1.CharterWritten.options:type_name -> tavolo.event.v1.Option
+	79, // 7: tavolo.event.v1.CharterWritten.lot:type_name -> tavolo.event.v1.Sealed
+	79, // 8: tavolo.event.v1.Option.title:type_name -> tavolo.event.v1.Sealed
+	24, // 9: tavolo.event.v1.Selection.marks:type_name -> tavolo.event.v1.Mark
+	19, // 10: tavolo.event.v1.RoundBegun.round:type_name -> tavolo.event.v1.Round
+	79, // 11: tavolo.event.v1.ProposalAmended.text:type_name -> tavolo.event.v1.Sealed
+	70, // 12: tavolo.event.v1.VotingOpened.electors:type_name -> tavolo.event.v1.Elector
+	80, // 13: tavolo.event.v1.VotingOpened.closes_at:type_name -> google.protobuf.Timestamp
+	75, // 14: tavolo.event.v1.VotingOpened.unnamed:type_name -> tavolo.event.v1.VotingOpened.UnnamedEntry
+	28, // 15: tavolo.event.v1.VotingOpened.box:type_name -> tavolo.event.v1.Box
+	80, // 16: tavolo.event.v1.VotingOpened.answers_until:type_name -> google.protobuf.Timestamp
+	81, // 17: tavolo.event.v1.Box.paper_key:type_name -> tavolo.event.v1.PaperKey
+	0,  // 18: tavolo.event.v1.BoxOpened.telling:type_name -> tavolo.event.v1.Telling
+	76, // 19: tavolo.event.v1.BoxOpened.by_constituency:type_name -> tavolo.event.v1.BoxOpened.ByConstituencyEntry
+	30, // 20: tavolo.event.v1.BoxOpened.options:type_name -> tavolo.event.v1.OptionFigure
+	82, // 21: tavolo.event.v1.BoxOpened.papers:type_name -> tavolo.event.v1.BallotPaper
+	15, // 22: tavolo.event.v1.BallotCast.choice:type_name -> tavolo.event.v1.Choice
+	14, // 23: tavolo.event.v1.BallotCast.origin:type_name -> tavolo.event.v1.BallotOrigin
+	23, // 24: tavolo.event.v1.BallotCast.selection:type_name -> tavolo.event.v1.Selection
+	15, // 25: tavolo.event.v1.AdviceGiven.advice:type_name -> tavolo.event.v1.Choice
+	23, // 26: tavolo.event.v1.AdviceGiven.selection:type_name -> tavolo.event.v1.Selection
+	72, // 27: tavolo.event.v1.TallyReported.total:type_name -> tavolo.event.v1.Tally
+	77, // 28: tavolo.event.v1.TallyReported.by_constituency:type_name -> tavolo.event.v1.TallyReported.ByConstituencyEntry
+	30, // 29: tavolo.event.v1.TallyReported.options:type_name -> tavolo.event.v1.OptionFigure
+	16, // 30: tavolo.event.v1.ConsensusClaimed.outcome:type_name -> tavolo.event.v1.Outcome
+	16, // 31: tavolo.event.v1.VotingClosed.outcome:type_name -> tavolo.event.v1.Outcome
+	17, // 32: tavolo.event.v1.VotingClosed.reason:type_name -> tavolo.event.v1.OutcomeReason
+	72, // 33: tavolo.event.v1.VotingClosed.tally:type_name -> tavolo.event.v1.Tally
+	16, // 34: tavolo.event.v1.VotingClosed.stated:type_name -> tavolo.event.v1.Outcome
+	29, // 35: tavolo.event.v1.VotingClosed.box:type_name -> tavolo.event.v1.BoxOpened
+	38, // 36: tavolo.event.v1.VotingClosed.lot:type_name -> tavolo.event.v1.LotDrawn
+	18, // 37: tavolo.event.v1.ActRecorded.kind:type_name -> tavolo.event.v1.ActKind
+	79, // 38: tavolo.event.v1.ActRecorded.reason:type_name -> tavolo.event.v1.Sealed
+	80, // 39: tavolo.event.v1.ActRecorded.written_at:type_name -> google.protobuf.Timestamp
+	79, // 40: tavolo.event.v1.ActRecorded.ratifier:type_name -> tavolo.event.v1.Sealed
+	79, // 41: tavolo.event.v1.DecisionCorrected.reason:type_name -> tavolo.event.v1.Sealed
+	41, // 42: tavolo.event.v1.DecisionCorrected.restatement:type_name -> tavolo.event.v1.Restatement
+	79, // 43: tavolo.event.v1.InquiryMade.text:type_name -> tavolo.event.v1.Sealed
+	79, // 44: tavolo.event.v1.InquiryAnswered.text:type_name -> tavolo.event.v1.Sealed
+	79, // 45: tavolo.event.v1.DecisionStruck.reason:type_name -> tavolo.event.v1.Sealed
+	79, // 46: tavolo.event.v1.VotingCancelled.reason:type_name -> tavolo.event.v1.Sealed
+	79, // 47: tavolo.event.v1.MinutesContested.text:type_name -> tavolo.event.v1.Sealed
+	49, // 48: tavolo.event.v1.MinutesContested.ballot:type_name -> tavolo.event.v1.BallotClaim
+	15, // 49: tavolo.event.v1.BallotClaim.choice:type_name -> tavolo.event.v1.Choice
+	23, // 50: tavolo.event.v1.BallotClaim.selection:type_name -> tavolo.event.v1.Selection
+	15, // 51: tavolo.event.v1.BallotCorrected.choice:type_name -> tavolo.event.v1.Choice
+	23, // 52: tavolo.event.v1.BallotCorrected.selection:type_name -> tavolo.event.v1.Selection
+	35, // 53: tavolo.event.v1.BallotCorrected.count:type_name -> tavolo.event.v1.VotingClosed
+	80, // 54: tavolo.event.v1.BallotCorrected.corrected_at:type_name -> google.protobuf.Timestamp
+	79, // 55: tavolo.event.v1.SettlementProposed.text:type_name -> tavolo.event.v1.Sealed
+	79, // 56: tavolo.event.v1.SettlementDeclined.text:type_name -> tavolo.event.v1.Sealed
+	79, // 57: tavolo.event.v1.DisputeSettled.text:type_name -> tavolo.event.v1.Sealed
+	2,  // 58: tavolo.event.v1.DisputeSettled.end:type_name -> tavolo.event.v1.DisputeEnd
+	70, // 59: tavolo.event.v1.ElectorJoined.elector:type_name -> tavolo.event.v1.Elector
+	70, // 60: tavolo.event.v1.ElectorMerged.elector:type_name -> tavolo.event.v1.Elector
+	70, // 61: tavolo.event.v1.ProxyGiven.elector:type_name -> tavolo.event.v1.Elector
+	64, // 62: tavolo.event.v1.StandingRuleApplied.rule:type_name -> tavolo.event.v1.Rule
+	80, // 63: tavolo.event.v1.StandingRuleApplied.since:type_name -> google.protobuf.Timestamp
+	10, // 64: tavolo.event.v1.StandingRuleApplied.last_word:type_name -> tavolo.event.v1.LastWord
+	64, // 65: tavolo.event.v1.Charter.rule:type_name -> tavolo.event.v1.Rule
+	9,  // 66: tavolo.event.v1.Charter.ratification:type_name -> tavolo.event.v1.Ratification
+	5,  // 67: tavolo.event.v1.Charter.role_promised:type_name -> tavolo.event.v1.Role
+	5,  // 68: tavolo.event.v1.Charter.role_asked:type_name -> tavolo.event.v1.Role
+	63, // 69: tavolo.event.v1.Charter.electorate:type_name -> tavolo.event.v1.Electorate
+	11, // 70: tavolo.event.v1.Charter.followed:type_name -> tavolo.event.v1.Followed
+	3,  // 71: tavolo.event.v1.Charter.matter:type_name -> tavolo.event.v1.Matter
+	13, // 72: tavolo.event.v1.Electorate.rule:type_name -> tavolo.event.v1.ElectorateRule
+	12, // 73: tavolo.event.v1.Electorate.standing:type_name -> tavolo.event.v1.Standing
+	6,  // 74: tavolo.event.v1.Rule.method:type_name -> tavolo.event.v1.Method
+	66, // 75: tavolo.event.v1.Rule.threshold:type_name -> tavolo.event.v1.Threshold
+	7,  // 76: tavolo.event.v1.Rule.base:type_name -> tavolo.event.v1.Base
+	8,  // 77: tavolo.event.v1.Rule.tie:type_name -> tavolo.event.v1.Tie
+	68, // 78: tavolo.event.v1.Rule.quorum:type_name -> tavolo.event.v1.Quorum
+	69, // 79: tavolo.event.v1.Rule.constituencies:type_name -> tavolo.event.v1.ConstituencyRule
+	67, // 80: tavolo.event.v1.Rule.min_support:type_name -> tavolo.event.v1.Fraction
+	4,  // 81: tavolo.event.v1.Rule.counting:type_name -> tavolo.event.v1.Counting
+	65, // 82: tavolo.event.v1.Rule.second_call:type_name -> tavolo.event.v1.SecondCall
+	68, // 83: tavolo.event.v1.SecondCall.quorum:type_name -> tavolo.event.v1.Quorum
+	67, // 84: tavolo.event.v1.Threshold.fraction:type_name -> tavolo.event.v1.Fraction
+	67, // 85: tavolo.event.v1.Quorum.fraction:type_name -> tavolo.event.v1.Fraction
+	78, // 86: tavolo.event.v1.Quorum.constituencies:type_name -> tavolo.event.v1.Quorum.ConstituenciesEntry
+	66, // 87: tavolo.event.v1.ConstituencyRule.threshold:type_name -> tavolo.event.v1.Threshold
+	7,  // 88: tavolo.event.v1.ConstituencyRule.base:type_name -> tavolo.event.v1.Base
+	12, // 89: tavolo.event.v1.Elector.standing:type_name -> tavolo.event.v1.Standing
+	71, // 90: tavolo.event.v1.Elector.proxy:type_name -> tavolo.event.v1.Proxy
+	80, // 91: tavolo.event.v1.Proxy.entered_at:type_name -> google.protobuf.Timestamp
+	74, // 92: tavolo.event.v1.ChosenPassages.texts:type_name -> tavolo.event.v1.ChosenPassage
+	72, // 93: tavolo.event.v1.BoxOpened.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
+	72, // 94: tavolo.event.v1.TallyReported.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
+	95, // [95:95] is the sub-list for method output_type
+	95, // [95:95] is the sub-list for method input_type
+	95, // [95:95] is the sub-list for extension type_name
+	95, // [95:95] is the sub-list for extension extendee
+	0,  // [0:95] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_decision_proto_init() }
@@ -6108,7 +6241,7 @@ func file_tavolo_event_v1_decision_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_event_v1_decision_proto_rawDesc), len(file_tavolo_event_v1_decision_proto_rawDesc)),
 			NumEnums:      20,
-			NumMessages:   57,
+			NumMessages:   59,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

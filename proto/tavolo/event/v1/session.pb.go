@@ -1231,7 +1231,9 @@ type SessionClosed struct {
 	// No one stated the time, so it is that of the last entry. Entries that arrive later move it.
 	AtLastEntry bool `protobuf:"varint,940,opt,name=at_last_entry,json=atLastEntry,proto3" json:"at_last_entry,omitempty"`
 	// The session ended by itself, and no facilitator has confirmed that. Its wording stays inside the group.
-	Unconfirmed   bool `protobuf:"varint,941,opt,name=unconfirmed,proto3" json:"unconfirmed,omitempty"`
+	Unconfirmed bool `protobuf:"varint,941,opt,name=unconfirmed,proto3" json:"unconfirmed,omitempty"`
+	// Only in a session that is written up later: when the close was recorded. The time for reopening begins then.
+	WrittenUpAt   *timestamppb.Timestamp `protobuf:"bytes,1520,opt,name=written_up_at,json=writtenUpAt,proto3" json:"written_up_at,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1278,6 +1280,13 @@ func (x *SessionClosed) GetUnconfirmed() bool {
 		return x.Unconfirmed
 	}
 	return false
+}
+
+func (x *SessionClosed) GetWrittenUpAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.WrittenUpAt
+	}
+	return nil
 }
 
 // SessionCalledOff cancels an announced session.
@@ -2744,10 +2753,11 @@ const file_tavolo_event_v1_session_proto_rawDesc = "" +
 	"\vmerged_into\x18\x02 \x01(\tR\n" +
 	"mergedInto\"!\n" +
 	"\tAgendaSet\x12\x14\n" +
-	"\x05items\x18\x01 \x03(\tR\x05items\"W\n" +
+	"\x05items\x18\x01 \x03(\tR\x05items\"\x98\x01\n" +
 	"\rSessionClosed\x12#\n" +
 	"\rat_last_entry\x18\xac\a \x01(\bR\vatLastEntry\x12!\n" +
-	"\vunconfirmed\x18\xad\a \x01(\bR\vunconfirmed\"C\n" +
+	"\vunconfirmed\x18\xad\a \x01(\bR\vunconfirmed\x12?\n" +
+	"\rwritten_up_at\x18\xf0\v \x01(\v2\x1a.google.protobuf.TimestampR\vwrittenUpAt\"C\n" +
 	"\x10SessionCalledOff\x12/\n" +
 	"\x06reason\x18\x01 \x01(\v2\x17.tavolo.event.v1.SealedR\x06reason\"\x11\n" +
 	"\x0fSessionReopened\"\x12\n" +
@@ -2938,30 +2948,31 @@ var file_tavolo_event_v1_session_proto_depIdxs = []int32{
 	2,  // 10: tavolo.event.v1.ParticipantSeated.offices:type_name -> tavolo.event.v1.Office
 	48, // 11: tavolo.event.v1.ParticipantSeated.came_at:type_name -> google.protobuf.Timestamp
 	48, // 12: tavolo.event.v1.ParticipantSeated.left_at:type_name -> google.protobuf.Timestamp
-	47, // 13: tavolo.event.v1.SessionCalledOff.reason:type_name -> tavolo.event.v1.Sealed
-	47, // 14: tavolo.event.v1.DocumentAdded.title:type_name -> tavolo.event.v1.Sealed
-	1,  // 15: tavolo.event.v1.DocumentAdded.kind:type_name -> tavolo.event.v1.DocumentKind
-	47, // 16: tavolo.event.v1.DocumentAdded.key:type_name -> tavolo.event.v1.Sealed
-	47, // 17: tavolo.event.v1.DocumentHidden.reason:type_name -> tavolo.event.v1.Sealed
-	47, // 18: tavolo.event.v1.SessionCorrected.title:type_name -> tavolo.event.v1.Sealed
-	0,  // 19: tavolo.event.v1.SessionCorrected.kind:type_name -> tavolo.event.v1.SessionKind
-	48, // 20: tavolo.event.v1.SessionCorrected.opened_at:type_name -> google.protobuf.Timestamp
-	48, // 21: tavolo.event.v1.SessionCorrected.closed_at:type_name -> google.protobuf.Timestamp
-	16, // 22: tavolo.event.v1.SessionCorrected.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	46, // 23: tavolo.event.v1.SessionCorrected.unnamed:type_name -> tavolo.event.v1.SessionCorrected.UnnamedEntry
-	47, // 24: tavolo.event.v1.SessionCorrected.place:type_name -> tavolo.event.v1.Sealed
-	3,  // 25: tavolo.event.v1.CircleBegun.form:type_name -> tavolo.event.v1.CircleForm
-	48, // 26: tavolo.event.v1.DatesAsked.starts_at:type_name -> google.protobuf.Timestamp
-	47, // 27: tavolo.event.v1.DatesAsked.link:type_name -> tavolo.event.v1.Sealed
-	47, // 28: tavolo.event.v1.DatesAnswered.name:type_name -> tavolo.event.v1.Sealed
-	48, // 29: tavolo.event.v1.DatesAnswered.can:type_name -> google.protobuf.Timestamp
-	48, // 30: tavolo.event.v1.DateChosen.starts_at:type_name -> google.protobuf.Timestamp
-	47, // 31: tavolo.event.v1.DocumentForgotten.reason:type_name -> tavolo.event.v1.Sealed
-	32, // [32:32] is the sub-list for method output_type
-	32, // [32:32] is the sub-list for method input_type
-	32, // [32:32] is the sub-list for extension type_name
-	32, // [32:32] is the sub-list for extension extendee
-	0,  // [0:32] is the sub-list for field type_name
+	48, // 13: tavolo.event.v1.SessionClosed.written_up_at:type_name -> google.protobuf.Timestamp
+	47, // 14: tavolo.event.v1.SessionCalledOff.reason:type_name -> tavolo.event.v1.Sealed
+	47, // 15: tavolo.event.v1.DocumentAdded.title:type_name -> tavolo.event.v1.Sealed
+	1,  // 16: tavolo.event.v1.DocumentAdded.kind:type_name -> tavolo.event.v1.DocumentKind
+	47, // 17: tavolo.event.v1.DocumentAdded.key:type_name -> tavolo.event.v1.Sealed
+	47, // 18: tavolo.event.v1.DocumentHidden.reason:type_name -> tavolo.event.v1.Sealed
+	47, // 19: tavolo.event.v1.SessionCorrected.title:type_name -> tavolo.event.v1.Sealed
+	0,  // 20: tavolo.event.v1.SessionCorrected.kind:type_name -> tavolo.event.v1.SessionKind
+	48, // 21: tavolo.event.v1.SessionCorrected.opened_at:type_name -> google.protobuf.Timestamp
+	48, // 22: tavolo.event.v1.SessionCorrected.closed_at:type_name -> google.protobuf.Timestamp
+	16, // 23: tavolo.event.v1.SessionCorrected.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	46, // 24: tavolo.event.v1.SessionCorrected.unnamed:type_name -> tavolo.event.v1.SessionCorrected.UnnamedEntry
+	47, // 25: tavolo.event.v1.SessionCorrected.place:type_name -> tavolo.event.v1.Sealed
+	3,  // 26: tavolo.event.v1.CircleBegun.form:type_name -> tavolo.event.v1.CircleForm
+	48, // 27: tavolo.event.v1.DatesAsked.starts_at:type_name -> google.protobuf.Timestamp
+	47, // 28: tavolo.event.v1.DatesAsked.link:type_name -> tavolo.event.v1.Sealed
+	47, // 29: tavolo.event.v1.DatesAnswered.name:type_name -> tavolo.event.v1.Sealed
+	48, // 30: tavolo.event.v1.DatesAnswered.can:type_name -> google.protobuf.Timestamp
+	48, // 31: tavolo.event.v1.DateChosen.starts_at:type_name -> google.protobuf.Timestamp
+	47, // 32: tavolo.event.v1.DocumentForgotten.reason:type_name -> tavolo.event.v1.Sealed
+	33, // [33:33] is the sub-list for method output_type
+	33, // [33:33] is the sub-list for method input_type
+	33, // [33:33] is the sub-list for extension type_name
+	33, // [33:33] is the sub-list for extension extendee
+	0,  // [0:33] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_session_proto_init() }

@@ -70,7 +70,11 @@ type Summary struct {
 	// Only with the label questioned: the label that the outcome would have otherwise, apart from overdue.
 	Stage string `protobuf:"bytes,1001,opt,name=stage,proto3" json:"stage,omitempty"`
 	// It is called done, and a member doubts that.
-	Doubted       bool `protobuf:"varint,1002,opt,name=doubted,proto3" json:"doubted,omitempty"`
+	Doubted bool `protobuf:"varint,1002,opt,name=doubted,proto3" json:"doubted,omitempty"`
+	// What `label` and `way` do not tell, as stable codes: claimed (minutes claim a consensus, without ballots), veto (it
+	// stopped the proposal), overruled (it did not pass, and others decided otherwise), rule_replaced (after the vote),
+	// denied (a member questions the agreement), asked_again (so a later meeting agreed anew).
+	Circumstances []string `protobuf:"bytes,1500,rep,name=circumstances,proto3" json:"circumstances,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -236,6 +240,13 @@ func (x *Summary) GetDoubted() bool {
 		return x.Doubted
 	}
 	return false
+}
+
+func (x *Summary) GetCircumstances() []string {
+	if x != nil {
+		return x.Circumstances
+	}
+	return nil
 }
 
 // RequestSummary says whom a request went to, and what came of it.
@@ -469,7 +480,7 @@ var File_tavolo_feed_v1_summary_proto protoreflect.FileDescriptor
 
 const file_tavolo_feed_v1_summary_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/feed/v1/summary.proto\x12\x0etavolo.feed.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\"\xfc\x04\n" +
+	"\x1ctavolo/feed/v1/summary.proto\x12\x0etavolo.feed.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\"\xa3\x05\n" +
 	"\aSummary\x12\x18\n" +
 	"\awording\x18\x01 \x01(\tR\awording\x12\x18\n" +
 	"\aamended\x18\x02 \x01(\bR\aamended\x12\x14\n" +
@@ -490,7 +501,8 @@ const file_tavolo_feed_v1_summary_proto_rawDesc = "" +
 	"\adone_at\x18\xa5\x06 \x01(\v2\x1a.google.protobuf.TimestampR\x06doneAt\x120\n" +
 	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\x12\x15\n" +
 	"\x05stage\x18\xe9\a \x01(\tR\x05stage\x12\x19\n" +
-	"\adoubted\x18\xea\a \x01(\bR\adoubted\"\xcf\x04\n" +
+	"\adoubted\x18\xea\a \x01(\bR\adoubted\x12%\n" +
+	"\rcircumstances\x18\xdc\v \x03(\tR\rcircumstances\"\xcf\x04\n" +
 	"\x0eRequestSummary\x12\"\n" +
 	"\rto_other_body\x18\x01 \x01(\bR\vtoOtherBody\x12\x12\n" +
 	"\x04body\x18\x02 \x01(\tR\x04body\x12#\n" +

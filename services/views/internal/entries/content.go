@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/outcomesummary"
 	"tavolo/internal/sideroles"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
@@ -46,7 +47,7 @@ func (r *decisionSnapshot) buildEntry(workspaceID string, decrypt present.Decryp
 
 	switch r.vote.Phase {
 	case decision.Struck: // withdrawn from the minutes, so the summary has no text
-		entry.Summary = present.StoredSummary(r.vote)
+		entry.Summary = outcomesummary.Of(r.vote)
 		entry.Summary.DecidedAt = present.Time(r.closedBeforeStrike)
 	case decision.Closed:
 		entry.Summary = present.Summary(r.vote, entry.OccurredAt.AsTime(), decrypt)

@@ -191,7 +191,7 @@ func (s *selection) describeDecision(
 		Roles: []*apiv1.Judgement{{Who: s.stakeholders, Role: string(d.Role), Reason: string(d.Reason)}},
 	}
 	message.WinnerTitles, message.TiedTitles = present.SealedTitles(vote).Decrypt(len(message.Winners), decrypt)
-	evaluated := &apiv1.EvaluatedDecision{Decision: message, Kind: string(d.Kind)}
+	evaluated := &apiv1.EvaluatedDecision{Decision: message, Kind: string(d.Kind), Rule: uint32(d.Rule)}
 	if s.withDeciders && d.Kind == evidence.WordDecisive {
 		evaluated.Deciders = countDeciders(vote, s.stakeholders)
 	}

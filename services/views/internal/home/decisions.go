@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"tavolo/internal/outcomesummary"
 	"tavolo/internal/requeststage"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
@@ -94,7 +95,7 @@ func (p *groupPage) addClosedDecision(agg *aggregate.Aggregate, isFromLastMeetin
 		}
 	}
 
-	stage, hasPendingStep := present.StoredSummary(vote), p.now.Before(tables.PendingStepShownUntil(vote))
+	stage, hasPendingStep := outcomesummary.Of(vote), p.now.Before(tables.PendingStepShownUntil(vote))
 	if p.addRequest(agg, stage, hasPendingStep) {
 		return
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"tavolo/internal/outcomesummary"
 	"tavolo/internal/requeststage"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -98,7 +99,7 @@ func (p *groupPage) addWaitingRequests(ctx context.Context) error {
 
 	waiting, err := p.ws.Linked(ctx, tables.WaitingRequestToGroup, p.initiative)
 	waiting = slices.DeleteFunc(waiting, func(agg *aggregate.Aggregate) bool {
-		stage := present.StoredSummary(agg.Decision)
+		stage := outcomesummary.Of(agg.Decision)
 		return !requeststage.IsWithManagement(stage) || !p.isAddressee(agg.Decision.Request(), stage)
 	})
 	if len(waiting) == 0 {

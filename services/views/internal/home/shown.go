@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/outcomesummary"
 	"tavolo/internal/requeststage"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -14,7 +15,6 @@ import (
 	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/tables"
 )
 
@@ -85,7 +85,7 @@ func (p *groupPage) isOfOpenMeeting(decisionID string) bool {
 
 func (p *groupPage) addOurRequests() {
 	requests := slices.DeleteFunc(slices.Clone(p.recentByKind[aggregate.Decision]), func(agg *aggregate.Aggregate) bool {
-		stage := present.StoredSummary(agg.Decision)
+		stage := outcomesummary.Of(agg.Decision)
 		if stage.Request == nil || stage.Request.Dormant || !decision.Label(stage.Label).IsAdopted() {
 			return true
 		}

@@ -27,6 +27,7 @@ type minutesFrame struct {
 	tellsSending           bool
 	omitsNext              bool
 	rolesAsOnPages         bool
+	isUnexplained          bool
 }
 
 // readMinutesFrame also returns the workspace from which the rest of the minutes must be read.
@@ -56,6 +57,7 @@ func readMinutesFrame(
 		department: department.Workspace.Name, groupTitle: group.Initiative.Title, groupNow: groupNow.Initiative,
 		letterhead: group.Initiative.Letterhead, next: nextSession(meeting.Session, sessions, ws.Now()),
 		tellsSending: meeting.Session.Adoption.IsOfEarlierVersion, rolesAsOnPages: !meeting.Session.Adoption.HasFormerRoleNames,
+		isUnexplained: meeting.Session.Adoption.IsUnexplained,
 	}
 	frame.omitsNext = frame.rolesAsOnPages && !meeting.Session.HeldLive() // what earlier versions approved keeps its line
 	if ws.ApprovalSeq() > 0 {
@@ -125,7 +127,7 @@ func (f *minutesFrame) view(decrypt present.Decrypt, now time.Time) *apiv1.Minut
 
 	view := &apiv1.MinutesFrame{
 		Department: decrypt(f.department), Initiative: decrypt(f.groupTitle), TellsSending: f.tellsSending,
-		RolesAsOnPages: f.rolesAsOnPages, OmitsNext: f.omitsNext,
+		RolesAsOnPages: f.rolesAsOnPages, OmitsNext: f.omitsNext, Unexplained: f.isUnexplained,
 		Letterhead: letterheadView(f.letterhead, decrypt), LaterTasks: present.Tasks(f.groupNow, f.laterTasks, decrypt),
 	}
 	if f.next != nil {

@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/outcomesummary"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -121,7 +122,7 @@ func DecisionSummary(id string, vote *decision.State) *apiv1.DecisionSummary {
 		Options: uint32(len(vote.Options)), Winners: Winners(vote), Tied: vote.Tied,
 		Awaited: vote.Awaited(), RecordedProxies: recordedProxies(vote),
 		FollowUp: followUp(vote), Contested: vote.Disputed, InquiryOpen: vote.InquiryOpen(),
-		Summary: WithTally(StoredSummary(vote), vote), Confirmation: Confirmation(vote),
+		Summary: WithTally(outcomesummary.Of(vote), vote), Confirmation: Confirmation(vote),
 		CountsSides: decision.CountsSides(vote.Charter.GetRule()),
 	}
 	entry.Implementer, entry.Due = vote.Implementation()

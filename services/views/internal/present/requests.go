@@ -2,12 +2,10 @@ package present
 
 import (
 	"slices"
-	"strings"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/followup"
-	"tavolo/internal/italy"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
@@ -54,39 +52,6 @@ func SealedRequestTexts(vote *decision.State) (texts RequestTexts) {
 func (t RequestTexts) fill(summary *feedv1.Summary, decrypt Decrypt) {
 	if request := summary.Request; request != nil {
 		request.Body, request.Reason = decrypt(t.Body), decrypt(t.Reason)
-	}
-}
-
-func requestSummary(vote *decision.State) *feedv1.RequestSummary {
-	request := vote.Request()
-	if request == nil {
-		return nil
-	}
-
-	summary := &feedv1.RequestSummary{
-		ToOtherBody: vote.Charter.ToOtherBody, OpenQuestion: vote.Charter.OpenQuestion, Dormant: request.Dormant,
-		SentAt: Time(request.SentAt), AnswerDue: request.Due, StoppedAt: Time(request.StoppedAt),
-		HandedOver: vote.Charter.Confirmer == "" && request.Sending != nil && request.Sending.IsWrittenDown(),
-	}
-	if answer := request.Answer; answer != nil {
-		summary.Answer = strings.ToLower(strings.TrimPrefix(vote.Step(*answer).String(), "FOLLOW_UP_STEP_"))
-		summary.AnsweredAt, summary.WrittenDown = Time(answer.At), answer.IsWrittenDown()
-		if italy.Day(answer.Written()) != italy.Day(answer.At) {
-			summary.AnswerWrittenAt = answer.WrittenAt
-		}
-	}
-	if passed := decision.HistoryOf(vote).PassedOn; passed != nil {
-		summary.PassedOnAt = Time(passed.At)
-	}
-	return summary
-}
-
-func outsideSummary(vote *decision.State) *feedv1.OutsideSummary {
-	if vote.Kind() != decision.KindOutside {
-		return nil
-	}
-	return &feedv1.OutsideSummary{
-		ByManagement: vote.Charter.GetRule().GetByManagement(), Heard: vote.WasHeard(), Followed: vote.Followed(),
 	}
 }
 

@@ -3,6 +3,7 @@ package present
 import (
 	"time"
 
+	"tavolo/internal/outcomesummary"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -18,7 +19,7 @@ func Summary(vote *decision.State, now time.Time, decrypt Decrypt) *feedv1.Summa
 
 // SummaryWithoutSteps is like Summary, but its only text is the wording.
 func SummaryWithoutSteps(vote *decision.State, now time.Time, decrypt Decrypt) *feedv1.Summary {
-	return CompleteSummary(StoredSummary(vote), vote.Question, vote.Summary().Amendment, now, decrypt)
+	return CompleteSummary(outcomesummary.Of(vote), vote.Question, vote.Summary().Amendment, now, decrypt)
 }
 
 // WithTally adds the totals of a closed yes-or-no vote to summary, and returns summary. The gateway redacts the totals
@@ -28,23 +29,6 @@ func WithTally(summary *feedv1.Summary, vote *decision.State) *feedv1.Summary {
 		summary.Tally = vote.Tally
 	}
 	return summary
-}
-
-// StoredSummary converts a decision's status to an API message that can be stored: it has no decrypted text and does
-// not depend on the current time. CompleteSummary adds those parts later.
-func StoredSummary(vote *decision.State) *feedv1.Summary {
-	summary, h := vote.Summary(), decision.HistoryOf(vote)
-	stored := &feedv1.Summary{
-		Amended: summary.Amendment.Sealed != nil, State: string(summary.Status), DecidedAt: Time(summary.DecidedAt),
-		WaitsFor: summary.WaitsFor, Until: summary.Until, Unsent: summary.Unsent, Way: summary.Way,
-		Kind: string(summary.Kind), Label: string(summary.Label), Due: summary.Due, DoneAt: Time(vote.DoneAt()),
-		Request: requestSummary(vote), Outside: outsideSummary(vote), Matter: vote.Charter.GetMatter(),
-		Doubted: h.IsDoubted,
-	}
-	if summary.Label == decision.LabelQuestioned {
-		stored.Stage = string(h.Stage)
-	}
-	return stored
 }
 
 // CompleteSummary adds the decrypted wording to a decision's stored summary, and marks it as late if a deadline has

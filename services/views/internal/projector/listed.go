@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/outcomesummary"
 	"tavolo/internal/publiclist"
 	"tavolo/internal/sqlq"
 	"tavolo/pkg/domain/aggregate"
@@ -13,7 +14,6 @@ import (
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/domain/session"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/tables"
 )
 
@@ -118,7 +118,7 @@ func decisionListEntry(vote *decision.State, changedAt time.Time) listEntry {
 	if due, err := decision.DueEnd(summary.Due); err == nil && summary.Label.CanBeOverdue() {
 		entry.labelOverdueAt = due
 	}
-	entry.part, entry.partDate = publiclist.PartOf(present.StoredSummary(vote))
+	entry.part, entry.partDate = publiclist.PartOf(outcomesummary.Of(vote))
 
 	return entry
 }

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/outcomesummary"
 	"tavolo/internal/sqlq"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
@@ -209,7 +210,7 @@ func (q *Queries) recomputeRoles(
 	vote := decisionFacts.Decision
 	d.Outcome, d.StatedOutcome = vote.Final(), vote.StatedOutcome
 	d.Winners, d.Tied, d.titles = present.Winners(vote), vote.Tied, present.SealedTitles(vote)
-	d.Summary, d.amendment = present.StoredSummary(vote), vote.Summary().Amendment
+	d.Summary, d.amendment = outcomesummary.Of(vote), vote.Summary().Amendment
 	d.Roles, d.countsSides = present.Judgements(role.Judge(decisionFacts)), decision.CountsSides(vote.Charter.GetRule())
 
 	return q.votingPowerWorker.addPostponedPower(ctx, ws, d.fullID, d.Roles, history, powerDeadline)

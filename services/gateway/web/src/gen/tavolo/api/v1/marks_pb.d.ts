@@ -209,6 +209,13 @@ export declare type RoleMarkJson = {
    * @generated from field: bool excused = 5;
    */
   excused?: boolean;
+
+  /**
+   * As in Judgement. 0 if the role is none, or empty.
+   *
+   * @generated from field: uint32 rule = 6;
+   */
+  rule?: number;
 };
 
 /**

@@ -1342,6 +1342,13 @@ export declare type MinutesFrameJson = {
    * @generated from field: bool omits_next = 1201;
    */
   omitsNext?: boolean;
+
+  /**
+   * Version 1.4.0 or an earlier one approved the minutes, so they lack what MinutesAdopted.explained describes.
+   *
+   * @generated from field: bool unexplained = 1500;
+   */
+  unexplained?: boolean;
 };
 
 /**
@@ -2269,6 +2276,50 @@ export declare type ItemViewJson = {
    * @generated from field: uint32 miscounts = 1400;
    */
   miscounts?: number;
+
+  /**
+   * Only in a SessionView, and not for evaluators: the latest 50 contributions that were written on the item for sessions
+   * that were then called off, oldest first. Their numbers belong to those sessions.
+   *
+   * @generated from field: repeated tavolo.api.v1.ContributionView from_called_off = 1530;
+   */
+  fromCalledOff?: ContributionViewJson[];
+
+  /**
+   * Only in a SessionView, until the minutes are approved, and not for evaluators: the passages of joint documents that
+   * were brought to the item, as they read now.
+   *
+   * @generated from field: repeated tavolo.api.v1.TabledPassage passages = 1531;
+   */
+  passages?: TabledPassageJson[];
+};
+
+/**
+ * TabledPassage is a text of a passage that was brought to an agenda item.
+ *
+ * @generated from message tavolo.api.v1.TabledPassage
+ */
+export declare type TabledPassageJson = {
+  /**
+   * Full id of the joint document.
+   *
+   * @generated from field: string jointdocument = 1;
+   */
+  jointdocument?: string;
+
+  /**
+   * Number of the text within the document.
+   *
+   * @generated from field: uint32 number = 2;
+   */
+  number?: number;
+
+  /**
+   * The text.
+   *
+   * @generated from field: string text = 3;
+   */
+  text?: string;
 };
 
 /**
@@ -3158,6 +3209,20 @@ export declare type DecisionViewJson = {
    * @generated from field: tavolo.event.v1.CorrectedTotals corrected_totals = 1401;
    */
   correctedTotals?: CorrectedTotalsJson;
+
+  /**
+   * Only for an outcome that one command recorded, and not for evaluators: the passages of which `proposal` consists.
+   *
+   * @generated from field: repeated tavolo.api.v1.TabledPassage passages = 1530;
+   */
+  passages?: TabledPassageJson[];
+
+  /**
+   * Its command chose the passages, so `question` is what was agreed, and `proposal` only adds to it.
+   *
+   * @generated from field: bool passages_chosen = 1531;
+   */
+  passagesChosen?: boolean;
 };
 
 /**

@@ -498,6 +498,14 @@ export declare type JudgementJson = {
    * @generated from field: string initiate = 421;
    */
   initiate?: string;
+
+  /**
+   * What the participant or group could do and did, and who settled the matter, in the language of Accept-Language. It
+   * addresses the caller as "you". Its words can change in any version. Empty in the messages of a WebSocket.
+   *
+   * @generated from field: string explanation = 1500;
+   */
+  explanation?: string;
 };
 
 /**
@@ -564,14 +572,14 @@ export declare type WhyResponseJson = {
   judgement?: JudgementJson;
 
   /**
-   * Condition of the rule that determined the role, in the shorthand of `tavolo rules`. Show `sentence` to people.
+   * Condition of the rule that determined the role, in the shorthand of `tavolo rules`.
    *
    * @generated from field: string rule_says = 2;
    */
   ruleSays?: string;
 
   /**
-   * The reason for the role, in the language of Accept-Language.
+   * What the code of the reason means, in the language of Accept-Language. Show `judgement.explanation` to people.
    *
    * @generated from field: string sentence = 1360;
    */
@@ -655,6 +663,13 @@ export declare type WhyResponseJson = {
    * @generated from field: uint32 call = 182;
    */
   call?: number;
+
+  /**
+   * The outcome, without its texts and totals.
+   *
+   * @generated from field: tavolo.feed.v1.Summary summary = 1500;
+   */
+  summary?: SummaryJson;
 };
 
 /**

@@ -5,7 +5,7 @@
 /* eslint-disable */
 
 import type { TextJson } from "./text_pb";
-import type { FollowedJson, LastWordJson, MatterJson } from "../../event/v1/decision_pb";
+import type { ChosenPassagesJson, FollowedJson, LastWordJson, MatterJson, TallyJson } from "../../event/v1/decision_pb";
 
 /**
  * RecordAgreement records a whole decision: the wording was read out, those present were asked for objections, and no
@@ -167,6 +167,23 @@ export declare type RecordAgreementJson = {
    * @generated from field: bool keeps_hands = 1402;
    */
   keepsHands?: boolean;
+
+  /**
+   * Only with `vote_without_totals`, in a session that is written up later: the notes have the totals, but no names.
+   * The group's standing rule, or else a simple majority, then gives the result, which may be a rejection. Refused
+   * under a rule that counts sides, and in place of recorded ballots.
+   *
+   * @generated from field: tavolo.event.v1.Tally totals = 1520;
+   */
+  totals?: TallyJson;
+
+  /**
+   * Only with `wording`: the passages that the outcome decides, from ItemView.passages. The list may be empty. Absent:
+   * all that were brought to the item or, with `corrects`, the same as before.
+   *
+   * @generated from field: tavolo.event.v1.ChosenPassages passages = 1530;
+   */
+  passages?: ChosenPassagesJson;
 };
 
 /**
@@ -392,6 +409,13 @@ export declare type RecordOutsideDecisionJson = {
    * @generated from field: bool corrects = 1400;
    */
   corrects?: boolean;
+
+  /**
+   * See RecordAgreement.
+   *
+   * @generated from field: tavolo.event.v1.ChosenPassages passages = 1530;
+   */
+  passages?: ChosenPassagesJson;
 };
 
 /**

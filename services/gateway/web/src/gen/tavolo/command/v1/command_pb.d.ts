@@ -7,6 +7,7 @@
 
 import type { ActorJson } from "../../event/v1/commit_pb";
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
+import type { AddedSideJson } from "../../event/v1/agreement_pb";
 import type { WriteNoticeJson } from "./notice_pb";
 import type { CorrectAttendanceJson } from "./attendance_pb";
 import type { ForgetNotesJson, PostponeItemJson, TakeNotesJson } from "./notes_pb";
@@ -97,6 +98,13 @@ export declare type CommandJson = {
    * @generated from field: bool written_by_stand_in = 940;
    */
   writtenByStandIn?: boolean;
+
+  /**
+   * The constituencies that these members had at the session, in place of today's. Only an import sets it.
+   *
+   * @generated from field: repeated tavolo.event.v1.AddedSide sides_then = 1530;
+   */
+  sidesThen?: AddedSideJson[];
 
   /**
    * See FoundWorkspace.
@@ -5090,6 +5098,14 @@ export declare type DescribeSessionJson = {
    * @generated from field: tavolo.command.v1.Text place = 7;
    */
   place?: TextJson;
+
+  /**
+   * `starts_at` is when the session really took place, for OpenSession.on_planned_day. Refused if that time is still
+   * to come or on a day before the previous meeting, or if the session has been opened.
+   *
+   * @generated from field: bool took_place = 1520;
+   */
+  tookPlace?: boolean;
 };
 
 /**

@@ -5,6 +5,7 @@
 /* eslint-disable */
 
 import type { TextJson } from "./text_pb";
+import type { ChosenPassagesJson } from "../../event/v1/decision_pb";
 import type { FollowUpStepJson } from "../../event/v1/request_pb";
 
 /**
@@ -89,6 +90,13 @@ export declare type RecordMemberRequestJson = {
    * @generated from field: bool corrects = 1400;
    */
   corrects?: boolean;
+
+  /**
+   * See RecordAgreement.
+   *
+   * @generated from field: tavolo.event.v1.ChosenPassages passages = 1530;
+   */
+  passages?: ChosenPassagesJson;
 };
 
 /**

@@ -35,5 +35,12 @@ export declare type AttendanceCorrectedJson = {
    * @generated from field: string by_outcome = 1400;
    */
   byOutcome?: string;
+
+  /**
+   * The sender recorded that this participant agrees to be added, although the roles may then show her constituency.
+   *
+   * @generated from field: bool accepts_shown_side = 1530;
+   */
+  acceptsShownSide?: boolean;
 };
 

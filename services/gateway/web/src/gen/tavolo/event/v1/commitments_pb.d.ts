@@ -107,6 +107,14 @@ export declare type MinutesAdoptedJson = {
    * @generated from field: bool roles_as_on_pages = 1200;
    */
   rolesAsOnPages?: boolean;
+
+  /**
+   * The minutes explain each role by its case, say what a correction changed, and have the words that were written for
+   * a cancelled meeting. Those that version 1.4.0 or an earlier one approved keep their text.
+   *
+   * @generated from field: bool explained = 1500;
+   */
+  explained?: boolean;
 };
 
 /**

@@ -48,6 +48,22 @@ export declare type DecisionPosedJson = {
    * @generated from field: bool withholds_totals = 1400;
    */
   withholdsTotals?: boolean;
+
+  /**
+   * Only in a session that is written up later: when the outcome was first recorded. The times for sending a request
+   * and for answering it do not begin before. Unset in a correction, which keeps it.
+   *
+   * @generated from field: google.protobuf.Timestamp written_up_at = 1520;
+   */
+  writtenUpAt?: TimestampJson;
+
+  /**
+   * The passages of joint documents that it decides. Absent: all that were brought to its item or, in a correction, the
+   * same as before.
+   *
+   * @generated from field: tavolo.event.v1.ChosenPassages passages = 1530;
+   */
+  passages?: ChosenPassagesJson;
 };
 
 /**
@@ -2003,6 +2019,41 @@ export declare type TallyJson = {
    * @generated from field: bool abstain_unknown = 580;
    */
   abstainUnknown?: boolean;
+};
+
+/**
+ * ChosenPassages lists the passages of joint documents that an outcome adopts or, if it fails, rejects.
+ *
+ * @generated from message tavolo.event.v1.ChosenPassages
+ */
+export declare type ChosenPassagesJson = {
+  /**
+   * The texts that the group had before it, at most 200. One that was not brought to the outcome's item has no effect.
+   *
+   * @generated from field: repeated tavolo.event.v1.ChosenPassage texts = 1;
+   */
+  texts?: ChosenPassageJson[];
+};
+
+/**
+ * ChosenPassage is one text of a passage.
+ *
+ * @generated from message tavolo.event.v1.ChosenPassage
+ */
+export declare type ChosenPassageJson = {
+  /**
+   * Full id of the joint document.
+   *
+   * @generated from field: string jointdocument = 1;
+   */
+  jointdocument?: string;
+
+  /**
+   * Number of the text within the document.
+   *
+   * @generated from field: uint32 number = 2;
+   */
+  number?: number;
 };
 
 /**

@@ -439,6 +439,13 @@ export declare type SessionClosedJson = {
    * @generated from field: bool unconfirmed = 941;
    */
   unconfirmed?: boolean;
+
+  /**
+   * Only in a session that is written up later: when the close was recorded. The time for reopening begins then.
+   *
+   * @generated from field: google.protobuf.Timestamp written_up_at = 1520;
+   */
+  writtenUpAt?: TimestampJson;
 };
 
 /**

@@ -1,0 +1,56 @@
+package outcomesummary
+
+import (
+	"slices"
+
+	"tavolo/internal/followup"
+	"tavolo/pkg/domain/decision"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+)
+
+// The codes of Summary.circumstances, where the contract describes them.
+const (
+	Claimed      = "claimed"
+	Veto         = "veto"
+	Overruled    = "overruled"
+	RuleReplaced = "rule_replaced"
+	Denied       = "denied"
+	AskedAgain   = "asked_again"
+)
+
+// Has reports whether a summary, which may be nil, states a circumstance.
+func Has(summary *feedv1.Summary, circumstance string) bool {
+	return slices.Contains(summary.GetCircumstances(), circumstance)
+}
+
+// IsQuestioned reports whether a member has denied an agreement, even if it was replaced since.
+func IsQuestioned(summary *feedv1.Summary) bool {
+	return decision.Label(summary.GetLabel()) == decision.LabelQuestioned || Has(summary, Denied)
+}
+
+func circumstances(vote *decision.State, h followup.History) (codes []string) {
+	if vote.Phase != decision.Closed {
+		return nil
+	}
+	add := func(code string, applies bool) {
+		if applies {
+			codes = append(codes, code)
+		}
+	}
+
+	isRejected, isDenied := vote.Final() == eventv1.Outcome_OUTCOME_REJECTED, vote.AnswersCounted.GetAnswers().GetAnyDenied()
+	_, isRuleReplaced := vote.SettledCharter()
+	add(Claimed, vote.OutcomeReason == eventv1.OutcomeReason_OUTCOME_REASON_CLAIMED && !decision.WithoutVote(vote.Charter.GetRule()))
+	add(Veto, isRejected && vote.OutcomeReason == eventv1.OutcomeReason_OUTCOME_REASON_VETO)
+	add(Overruled, isRejected && slices.ContainsFunc(h.Standing, overrules))
+	add(RuleReplaced, isRuleReplaced)
+	add(Denied, isDenied)
+	add(AskedAgain, isDenied && h.Stage == followup.Replaced && vote.AskedAgainIn() != "")
+	return codes
+}
+
+func overrules(act decision.Act) bool {
+	differs := act.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT && !act.SameAsOutcome
+	return !act.ByElectorate && (differs || act.Kind == eventv1.ActKind_ACT_KIND_REVERSED)
+}
