@@ -310,7 +310,9 @@ type EvaluatedDecision struct {
 	// does not say who decided.
 	Deciders *Deciders `protobuf:"bytes,3,opt,name=deciders,proto3" json:"deciders,omitempty"`
 	// Number of the rule that determined the role. The judgement in `decision` leaves it at 0.
-	Rule          uint32 `protobuf:"varint,1500,opt,name=rule,proto3" json:"rule,omitempty"`
+	Rule uint32 `protobuf:"varint,1500,opt,name=rule,proto3" json:"rule,omitempty"`
+	// What it was before the corrections that came after its meeting, oldest first. Empty in a list for outsiders.
+	Changes       []*v1.OutcomeChange `protobuf:"bytes,1510,rep,name=changes,proto3" json:"changes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -371,6 +373,13 @@ func (x *EvaluatedDecision) GetRule() uint32 {
 		return x.Rule
 	}
 	return 0
+}
+
+func (x *EvaluatedDecision) GetChanges() []*v1.OutcomeChange {
+	if x != nil {
+		return x.Changes
+	}
+	return nil
 }
 
 // Deciders counts the people who took a decision: those who voted, or who were there when the group agreed.
@@ -561,7 +570,7 @@ var File_tavolo_api_v1_decisionlist_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_decisionlist_proto_rawDesc = "" +
 	"\n" +
-	" tavolo/api/v1/decisionlist.proto\x12\rtavolo.api.v1\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xd0\x04\n" +
+	" tavolo/api/v1/decisionlist.proto\x12\rtavolo.api.v1\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x19tavolo/api/v1/roles.proto\x1a tavolo/event/v1/comparison.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xd0\x04\n" +
 	"\x1dListEvaluatedDecisionsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x125\n" +
 	"\x06period\x18\x02 \x01(\v2\x1d.tavolo.api.v1.EvidencePeriodR\x06period\x12\x1e\n" +
@@ -588,12 +597,13 @@ const file_tavolo_api_v1_decisionlist_proto_rawDesc = "" +
 	"\x05total\x18\x04 \x01(\rR\x05total\x12\x12\n" +
 	"\x04done\x18\x05 \x01(\rR\x04done\x12\x18\n" +
 	"\awaiting\x18\x06 \x01(\rR\awaiting\x12*\n" +
-	"\x11received_left_out\x18\a \x01(\rR\x0freceivedLeftOut\"\xab\x01\n" +
+	"\x11received_left_out\x18\a \x01(\rR\x0freceivedLeftOut\"\xe6\x01\n" +
 	"\x11EvaluatedDecision\x128\n" +
 	"\bdecision\x18\x01 \x01(\v2\x1c.tavolo.api.v1.DecisionRolesR\bdecision\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x123\n" +
 	"\bdeciders\x18\x03 \x01(\v2\x17.tavolo.api.v1.DecidersR\bdeciders\x12\x13\n" +
-	"\x04rule\x18\xdc\v \x01(\rR\x04rule\"\x8c\x01\n" +
+	"\x04rule\x18\xdc\v \x01(\rR\x04rule\x129\n" +
+	"\achanges\x18\xe6\v \x03(\v2\x1e.tavolo.event.v1.OutcomeChangeR\achanges\"\x8c\x01\n" +
 	"\bDeciders\x12\x16\n" +
 	"\x06people\x18\x01 \x01(\rR\x06people\x12\x14\n" +
 	"\x05users\x18\x02 \x01(\rR\x05users\x12)\n" +
@@ -635,6 +645,7 @@ var file_tavolo_api_v1_decisionlist_proto_goTypes = []any{
 	(v1.SessionKind)(0),                    // 10: tavolo.event.v1.SessionKind
 	(v1.Matter)(0),                         // 11: tavolo.event.v1.Matter
 	(*DecisionRoles)(nil),                  // 12: tavolo.api.v1.DecisionRoles
+	(*v1.OutcomeChange)(nil),               // 13: tavolo.event.v1.OutcomeChange
 }
 var file_tavolo_api_v1_decisionlist_proto_depIdxs = []int32{
 	6,  // 0: tavolo.api.v1.ListEvaluatedDecisionsRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
@@ -646,12 +657,13 @@ var file_tavolo_api_v1_decisionlist_proto_depIdxs = []int32{
 	2,  // 6: tavolo.api.v1.ListEvaluatedDecisionsResponse.decisions:type_name -> tavolo.api.v1.EvaluatedDecision
 	12, // 7: tavolo.api.v1.EvaluatedDecision.decision:type_name -> tavolo.api.v1.DecisionRoles
 	3,  // 8: tavolo.api.v1.EvaluatedDecision.deciders:type_name -> tavolo.api.v1.Deciders
-	6,  // 9: tavolo.api.v1.ListYearsRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
-	10, // [10:10] is the sub-list for method output_type
-	10, // [10:10] is the sub-list for method input_type
-	10, // [10:10] is the sub-list for extension type_name
-	10, // [10:10] is the sub-list for extension extendee
-	0,  // [0:10] is the sub-list for field type_name
+	13, // 9: tavolo.api.v1.EvaluatedDecision.changes:type_name -> tavolo.event.v1.OutcomeChange
+	6,  // 10: tavolo.api.v1.ListYearsRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
+	11, // [11:11] is the sub-list for method output_type
+	11, // [11:11] is the sub-list for method input_type
+	11, // [11:11] is the sub-list for extension type_name
+	11, // [11:11] is the sub-list for extension extendee
+	0,  // [0:11] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_decisionlist_proto_init() }

@@ -2223,7 +2223,8 @@ type FindingView struct {
 	// a membership in the seven days before the vote), answer_changed (an answer was changed or taken back),
 	// request_unsent (the request to the management was not sent within
 	// 30 days), side_changed (a voter's stated constituency was replaced in the 48 hours before the vote),
-	// attendance_corrected (after the session was closed).
+	// attendance_corrected (after the session was closed), outcome_changed (after the session was closed, the kind,
+	// addressee, matter, result or count of an outcome changed, or a correction raised a role).
 	Code string `protobuf:"bytes,2,opt,name=code,proto3" json:"code,omitempty"`
 	// Full ids of the decisions that it is about.
 	Decisions []string `protobuf:"bytes,3,rep,name=decisions,proto3" json:"decisions,omitempty"`
@@ -2249,7 +2250,9 @@ type FindingView struct {
 	// The scope after that change.
 	ScopeAfter v1.Scope `protobuf:"varint,586,opt,name=scope_after,json=scopeAfter,proto3,enum=tavolo.event.v1.Scope" json:"scope_after,omitempty"`
 	// Only with ListFindingsRequest.with_questions: the current wording of each closed decision in `decisions`, by id.
-	Questions     map[string]string `protobuf:"bytes,620,rep,name=questions,proto3" json:"questions,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	Questions map[string]string `protobuf:"bytes,620,rep,name=questions,proto3" json:"questions,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	// Only with with_questions, for the code outcome_changed: what the outcome was, oldest first.
+	Changes       []*v1.OutcomeChange `protobuf:"bytes,1510,rep,name=changes,proto3" json:"changes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2378,6 +2381,13 @@ func (x *FindingView) GetScopeAfter() v1.Scope {
 func (x *FindingView) GetQuestions() map[string]string {
 	if x != nil {
 		return x.Questions
+	}
+	return nil
+}
+
+func (x *FindingView) GetChanges() []*v1.OutcomeChange {
+	if x != nil {
+		return x.Changes
 	}
 	return nil
 }
@@ -4903,7 +4913,7 @@ var File_tavolo_api_v1_evidence_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/api/v1/evidence.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xbf\x05\n" +
+	"\x1ctavolo/api/v1/evidence.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a tavolo/event/v1/comparison.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xbf\x05\n" +
 	"\x0eEvidencePeriod\x12 \n" +
 	"\vdepartments\x18\x01 \x03(\tR\vdepartments\x12\x18\n" +
 	"\aregions\x18\x02 \x03(\tR\aregions\x12\x10\n" +
@@ -5109,7 +5119,7 @@ const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\fFindingCount\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x12\n" +
 	"\x04code\x18\x02 \x01(\tR\x04code\x12\f\n" +
-	"\x01n\x18\x03 \x01(\rR\x01n\"\xe6\x04\n" +
+	"\x01n\x18\x03 \x01(\rR\x01n\"\xa1\x05\n" +
 	"\vFindingView\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x12\n" +
 	"\x04code\x18\x02 \x01(\tR\x04code\x12\x1c\n" +
@@ -5129,7 +5139,8 @@ const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\fscope_before\x18\xc9\x04 \x01(\x0e2\x16.tavolo.event.v1.ScopeR\vscopeBefore\x128\n" +
 	"\vscope_after\x18\xca\x04 \x01(\x0e2\x16.tavolo.event.v1.ScopeR\n" +
 	"scopeAfter\x12H\n" +
-	"\tquestions\x18\xec\x04 \x03(\v2).tavolo.api.v1.FindingView.QuestionsEntryR\tquestions\x1a<\n" +
+	"\tquestions\x18\xec\x04 \x03(\v2).tavolo.api.v1.FindingView.QuestionsEntryR\tquestions\x129\n" +
+	"\achanges\x18\xe6\v \x03(\v2\x1e.tavolo.event.v1.OutcomeChangeR\achanges\x1a<\n" +
 	"\x0eQuestionsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xab\x02\n" +
@@ -5462,10 +5473,11 @@ var file_tavolo_api_v1_evidence_proto_goTypes = []any{
 	(v1.Stage)(0),                  // 55: tavolo.event.v1.Stage
 	(v1.SessionKind)(0),            // 56: tavolo.event.v1.SessionKind
 	(*DecisionRoles)(nil),          // 57: tavolo.api.v1.DecisionRoles
-	(v1.Capacity)(0),               // 58: tavolo.event.v1.Capacity
-	(*Proof)(nil),                  // 59: tavolo.api.v1.Proof
-	(v1.Outcome)(0),                // 60: tavolo.event.v1.Outcome
-	(v1.ActKind)(0),                // 61: tavolo.event.v1.ActKind
+	(*v1.OutcomeChange)(nil),       // 58: tavolo.event.v1.OutcomeChange
+	(v1.Capacity)(0),               // 59: tavolo.event.v1.Capacity
+	(*Proof)(nil),                  // 60: tavolo.api.v1.Proof
+	(v1.Outcome)(0),                // 61: tavolo.event.v1.Outcome
+	(v1.ActKind)(0),                // 62: tavolo.event.v1.ActKind
 }
 var file_tavolo_api_v1_evidence_proto_depIdxs = []int32{
 	51,  // 0: tavolo.api.v1.EvidencePeriod.from:type_name -> google.protobuf.Timestamp
@@ -5528,112 +5540,113 @@ var file_tavolo_api_v1_evidence_proto_depIdxs = []int32{
 	53,  // 57: tavolo.api.v1.FindingView.scope_before:type_name -> tavolo.event.v1.Scope
 	53,  // 58: tavolo.api.v1.FindingView.scope_after:type_name -> tavolo.event.v1.Scope
 	49,  // 59: tavolo.api.v1.FindingView.questions:type_name -> tavolo.api.v1.FindingView.QuestionsEntry
-	51,  // 60: tavolo.api.v1.Replacement.recorded_at:type_name -> google.protobuf.Timestamp
-	58,  // 61: tavolo.api.v1.Replacement.capacity:type_name -> tavolo.event.v1.Capacity
-	21,  // 62: tavolo.api.v1.Replacement.roles:type_name -> tavolo.api.v1.RoleChange
-	2,   // 63: tavolo.api.v1.GetFiguresRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
-	53,  // 64: tavolo.api.v1.GetFiguresRequest.scope:type_name -> tavolo.event.v1.Scope
-	54,  // 65: tavolo.api.v1.GetFiguresRequest.area:type_name -> tavolo.event.v1.Area
-	55,  // 66: tavolo.api.v1.GetFiguresRequest.stage:type_name -> tavolo.event.v1.Stage
-	56,  // 67: tavolo.api.v1.GetFiguresRequest.kind:type_name -> tavolo.event.v1.SessionKind
-	51,  // 68: tavolo.api.v1.GetFiguresResponse.as_of:type_name -> google.protobuf.Timestamp
-	14,  // 69: tavolo.api.v1.GetFiguresResponse.success:type_name -> tavolo.api.v1.TableShare
-	14,  // 70: tavolo.api.v1.GetFiguresResponse.conditional_success:type_name -> tavolo.api.v1.TableShare
-	15,  // 71: tavolo.api.v1.GetFiguresResponse.conditional_interval:type_name -> tavolo.api.v1.TableInterval
-	14,  // 72: tavolo.api.v1.GetFiguresResponse.seconds:type_name -> tavolo.api.v1.TableShare
-	14,  // 73: tavolo.api.v1.GetFiguresResponse.turns:type_name -> tavolo.api.v1.TableShare
-	14,  // 74: tavolo.api.v1.GetFiguresResponse.agenda:type_name -> tavolo.api.v1.TableShare
-	14,  // 75: tavolo.api.v1.GetFiguresResponse.refused:type_name -> tavolo.api.v1.TableShare
-	14,  // 76: tavolo.api.v1.GetFiguresResponse.refused_others:type_name -> tavolo.api.v1.TableShare
-	14,  // 77: tavolo.api.v1.GetFiguresResponse.answered:type_name -> tavolo.api.v1.TableShare
-	14,  // 78: tavolo.api.v1.GetFiguresResponse.implemented:type_name -> tavolo.api.v1.TableShare
-	14,  // 79: tavolo.api.v1.GetFiguresResponse.changed:type_name -> tavolo.api.v1.TableShare
-	14,  // 80: tavolo.api.v1.GetFiguresResponse.pivotal:type_name -> tavolo.api.v1.TableShare
-	51,  // 81: tavolo.api.v1.GetFiguresResponse.known_at:type_name -> google.protobuf.Timestamp
-	24,  // 82: tavolo.api.v1.GetFiguresResponse.conditional_bands:type_name -> tavolo.api.v1.BallotSpan
-	14,  // 83: tavolo.api.v1.GetFiguresResponse.sides_entered:type_name -> tavolo.api.v1.TableShare
-	51,  // 84: tavolo.api.v1.BallotSpan.from:type_name -> google.protobuf.Timestamp
-	51,  // 85: tavolo.api.v1.BallotSpan.to:type_name -> google.protobuf.Timestamp
-	14,  // 86: tavolo.api.v1.BallotSpan.share:type_name -> tavolo.api.v1.TableShare
-	2,   // 87: tavolo.api.v1.ListTrendsRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
-	1,   // 88: tavolo.api.v1.ListTrendsRequest.step:type_name -> tavolo.api.v1.TrendStep
-	0,   // 89: tavolo.api.v1.ListTrendsRequest.level:type_name -> tavolo.api.v1.LedgerLevel
-	53,  // 90: tavolo.api.v1.ListTrendsRequest.scope:type_name -> tavolo.event.v1.Scope
-	54,  // 91: tavolo.api.v1.ListTrendsRequest.area:type_name -> tavolo.event.v1.Area
-	55,  // 92: tavolo.api.v1.ListTrendsRequest.stage:type_name -> tavolo.event.v1.Stage
-	56,  // 93: tavolo.api.v1.ListTrendsRequest.kind:type_name -> tavolo.event.v1.SessionKind
-	51,  // 94: tavolo.api.v1.ListTrendsResponse.as_of:type_name -> google.protobuf.Timestamp
-	27,  // 95: tavolo.api.v1.ListTrendsResponse.series:type_name -> tavolo.api.v1.TrendSeries
-	51,  // 96: tavolo.api.v1.ListTrendsResponse.known_at:type_name -> google.protobuf.Timestamp
-	28,  // 97: tavolo.api.v1.TrendSeries.points:type_name -> tavolo.api.v1.TrendPoint
-	50,  // 98: tavolo.api.v1.TrendPoint.excluded:type_name -> tavolo.api.v1.TrendPoint.ExcludedEntry
-	6,   // 99: tavolo.api.v1.TrendPoint.shares:type_name -> tavolo.api.v1.LedgerShare
-	29,  // 100: tavolo.api.v1.TrendPoint.conditional_success:type_name -> tavolo.api.v1.TrendShare
-	29,  // 101: tavolo.api.v1.TrendPoint.answered:type_name -> tavolo.api.v1.TrendShare
-	29,  // 102: tavolo.api.v1.TrendPoint.implemented:type_name -> tavolo.api.v1.TrendShare
-	29,  // 103: tavolo.api.v1.TrendPoint.turns:type_name -> tavolo.api.v1.TrendShare
-	29,  // 104: tavolo.api.v1.TrendPoint.agenda:type_name -> tavolo.api.v1.TrendShare
-	14,  // 105: tavolo.api.v1.TrendShare.share:type_name -> tavolo.api.v1.TableShare
-	15,  // 106: tavolo.api.v1.TrendShare.interval:type_name -> tavolo.api.v1.TableInterval
-	51,  // 107: tavolo.api.v1.GetSignalsResponse.as_of:type_name -> google.protobuf.Timestamp
-	32,  // 108: tavolo.api.v1.GetSignalsResponse.signals:type_name -> tavolo.api.v1.SignalView
-	51,  // 109: tavolo.api.v1.ListRevisionsRequest.since:type_name -> google.protobuf.Timestamp
-	2,   // 110: tavolo.api.v1.ListRevisionsRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
-	51,  // 111: tavolo.api.v1.ListRevisionsResponse.as_of:type_name -> google.protobuf.Timestamp
-	51,  // 112: tavolo.api.v1.ListRevisionsResponse.since:type_name -> google.protobuf.Timestamp
-	51,  // 113: tavolo.api.v1.ListRevisionsResponse.known_at:type_name -> google.protobuf.Timestamp
-	35,  // 114: tavolo.api.v1.ListRevisionsResponse.revisions:type_name -> tavolo.api.v1.RevisionView
-	36,  // 115: tavolo.api.v1.RevisionView.before:type_name -> tavolo.api.v1.KnownDecision
-	36,  // 116: tavolo.api.v1.RevisionView.after:type_name -> tavolo.api.v1.KnownDecision
-	59,  // 117: tavolo.api.v1.RevisionView.causes:type_name -> tavolo.api.v1.Proof
-	51,  // 118: tavolo.api.v1.KnownDecision.closed_at:type_name -> google.protobuf.Timestamp
-	60,  // 119: tavolo.api.v1.KnownDecision.outcome:type_name -> tavolo.event.v1.Outcome
-	2,   // 120: tavolo.api.v1.ListEventsRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
-	51,  // 121: tavolo.api.v1.ListEventsResponse.as_of:type_name -> google.protobuf.Timestamp
-	51,  // 122: tavolo.api.v1.ListEventsResponse.known_at:type_name -> google.protobuf.Timestamp
-	39,  // 123: tavolo.api.v1.ListEventsResponse.events:type_name -> tavolo.api.v1.EventView
-	61,  // 124: tavolo.api.v1.EventView.act:type_name -> tavolo.event.v1.ActKind
-	51,  // 125: tavolo.api.v1.EventView.occurred_at:type_name -> google.protobuf.Timestamp
-	51,  // 126: tavolo.api.v1.EventView.recorded_at:type_name -> google.protobuf.Timestamp
-	41,  // 127: tavolo.api.v1.CompareSharesRequest.pairs:type_name -> tavolo.api.v1.SharePair
-	14,  // 128: tavolo.api.v1.SharePair.first:type_name -> tavolo.api.v1.TableShare
-	14,  // 129: tavolo.api.v1.SharePair.second:type_name -> tavolo.api.v1.TableShare
-	43,  // 130: tavolo.api.v1.CompareSharesResponse.differences:type_name -> tavolo.api.v1.ShareDifference
-	15,  // 131: tavolo.api.v1.ShareDifference.interval:type_name -> tavolo.api.v1.TableInterval
-	14,  // 132: tavolo.api.v1.ShareDifference.first:type_name -> tavolo.api.v1.TableShare
-	14,  // 133: tavolo.api.v1.ShareDifference.second:type_name -> tavolo.api.v1.TableShare
-	3,   // 134: tavolo.api.v1.CompareRolesRequest.first:type_name -> tavolo.api.v1.ListRoleLedgerRequest
-	3,   // 135: tavolo.api.v1.CompareRolesRequest.second:type_name -> tavolo.api.v1.ListRoleLedgerRequest
-	43,  // 136: tavolo.api.v1.CompareRolesResponse.differences:type_name -> tavolo.api.v1.ShareDifference
-	51,  // 137: tavolo.api.v1.CompareRolesResponse.as_of:type_name -> google.protobuf.Timestamp
-	51,  // 138: tavolo.api.v1.CompareRolesResponse.known_at:type_name -> google.protobuf.Timestamp
-	3,   // 139: tavolo.api.v1.EvidenceService.ListRoleLedger:input_type -> tavolo.api.v1.ListRoleLedgerRequest
-	10,  // 140: tavolo.api.v1.EvidenceService.GetTable3:input_type -> tavolo.api.v1.GetTable3Request
-	16,  // 141: tavolo.api.v1.EvidenceService.ListFindings:input_type -> tavolo.api.v1.ListFindingsRequest
-	22,  // 142: tavolo.api.v1.EvidenceService.GetFigures:input_type -> tavolo.api.v1.GetFiguresRequest
-	25,  // 143: tavolo.api.v1.EvidenceService.ListTrends:input_type -> tavolo.api.v1.ListTrendsRequest
-	7,   // 144: tavolo.api.v1.EvidenceService.ListShares:input_type -> tavolo.api.v1.ListSharesRequest
-	33,  // 145: tavolo.api.v1.EvidenceService.ListRevisions:input_type -> tavolo.api.v1.ListRevisionsRequest
-	40,  // 146: tavolo.api.v1.EvidenceService.CompareShares:input_type -> tavolo.api.v1.CompareSharesRequest
-	44,  // 147: tavolo.api.v1.EvidenceService.CompareRoles:input_type -> tavolo.api.v1.CompareRolesRequest
-	37,  // 148: tavolo.api.v1.EvidenceService.ListEvents:input_type -> tavolo.api.v1.ListEventsRequest
-	30,  // 149: tavolo.api.v1.EvidenceService.GetSignals:input_type -> tavolo.api.v1.GetSignalsRequest
-	4,   // 150: tavolo.api.v1.EvidenceService.ListRoleLedger:output_type -> tavolo.api.v1.ListRoleLedgerResponse
-	11,  // 151: tavolo.api.v1.EvidenceService.GetTable3:output_type -> tavolo.api.v1.GetTable3Response
-	17,  // 152: tavolo.api.v1.EvidenceService.ListFindings:output_type -> tavolo.api.v1.ListFindingsResponse
-	23,  // 153: tavolo.api.v1.EvidenceService.GetFigures:output_type -> tavolo.api.v1.GetFiguresResponse
-	26,  // 154: tavolo.api.v1.EvidenceService.ListTrends:output_type -> tavolo.api.v1.ListTrendsResponse
-	8,   // 155: tavolo.api.v1.EvidenceService.ListShares:output_type -> tavolo.api.v1.ListSharesResponse
-	34,  // 156: tavolo.api.v1.EvidenceService.ListRevisions:output_type -> tavolo.api.v1.ListRevisionsResponse
-	42,  // 157: tavolo.api.v1.EvidenceService.CompareShares:output_type -> tavolo.api.v1.CompareSharesResponse
-	45,  // 158: tavolo.api.v1.EvidenceService.CompareRoles:output_type -> tavolo.api.v1.CompareRolesResponse
-	38,  // 159: tavolo.api.v1.EvidenceService.ListEvents:output_type -> tavolo.api.v1.ListEventsResponse
-	31,  // 160: tavolo.api.v1.EvidenceService.GetSignals:output_type -> tavolo.api.v1.GetSignalsResponse
-	150, // [150:161] is the sub-list for method output_type
-	139, // [139:150] is the sub-list for method input_type
-	139, // [139:139] is the sub-list for extension type_name
-	139, // [139:139] is the sub-list for extension extendee
-	0,   // [0:139] is the sub-list for field type_name
+	58,  // 60: tavolo.api.v1.FindingView.changes:type_name -> tavolo.event.v1.OutcomeChange
+	51,  // 61: tavolo.api.v1.Replacement.recorded_at:type_name -> google.protobuf.Timestamp
+	59,  // 62: tavolo.api.v1.Replacement.capacity:type_name -> tavolo.event.v1.Capacity
+	21,  // 63: tavolo.api.v1.Replacement.roles:type_name -> tavolo.api.v1.RoleChange
+	2,   // 64: tavolo.api.v1.GetFiguresRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
+	53,  // 65: tavolo.api.v1.GetFiguresRequest.scope:type_name -> tavolo.event.v1.Scope
+	54,  // 66: tavolo.api.v1.GetFiguresRequest.area:type_name -> tavolo.event.v1.Area
+	55,  // 67: tavolo.api.v1.GetFiguresRequest.stage:type_name -> tavolo.event.v1.Stage
+	56,  // 68: tavolo.api.v1.GetFiguresRequest.kind:type_name -> tavolo.event.v1.SessionKind
+	51,  // 69: tavolo.api.v1.GetFiguresResponse.as_of:type_name -> google.protobuf.Timestamp
+	14,  // 70: tavolo.api.v1.GetFiguresResponse.success:type_name -> tavolo.api.v1.TableShare
+	14,  // 71: tavolo.api.v1.GetFiguresResponse.conditional_success:type_name -> tavolo.api.v1.TableShare
+	15,  // 72: tavolo.api.v1.GetFiguresResponse.conditional_interval:type_name -> tavolo.api.v1.TableInterval
+	14,  // 73: tavolo.api.v1.GetFiguresResponse.seconds:type_name -> tavolo.api.v1.TableShare
+	14,  // 74: tavolo.api.v1.GetFiguresResponse.turns:type_name -> tavolo.api.v1.TableShare
+	14,  // 75: tavolo.api.v1.GetFiguresResponse.agenda:type_name -> tavolo.api.v1.TableShare
+	14,  // 76: tavolo.api.v1.GetFiguresResponse.refused:type_name -> tavolo.api.v1.TableShare
+	14,  // 77: tavolo.api.v1.GetFiguresResponse.refused_others:type_name -> tavolo.api.v1.TableShare
+	14,  // 78: tavolo.api.v1.GetFiguresResponse.answered:type_name -> tavolo.api.v1.TableShare
+	14,  // 79: tavolo.api.v1.GetFiguresResponse.implemented:type_name -> tavolo.api.v1.TableShare
+	14,  // 80: tavolo.api.v1.GetFiguresResponse.changed:type_name -> tavolo.api.v1.TableShare
+	14,  // 81: tavolo.api.v1.GetFiguresResponse.pivotal:type_name -> tavolo.api.v1.TableShare
+	51,  // 82: tavolo.api.v1.GetFiguresResponse.known_at:type_name -> google.protobuf.Timestamp
+	24,  // 83: tavolo.api.v1.GetFiguresResponse.conditional_bands:type_name -> tavolo.api.v1.BallotSpan
+	14,  // 84: tavolo.api.v1.GetFiguresResponse.sides_entered:type_name -> tavolo.api.v1.TableShare
+	51,  // 85: tavolo.api.v1.BallotSpan.from:type_name -> google.protobuf.Timestamp
+	51,  // 86: tavolo.api.v1.BallotSpan.to:type_name -> google.protobuf.Timestamp
+	14,  // 87: tavolo.api.v1.BallotSpan.share:type_name -> tavolo.api.v1.TableShare
+	2,   // 88: tavolo.api.v1.ListTrendsRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
+	1,   // 89: tavolo.api.v1.ListTrendsRequest.step:type_name -> tavolo.api.v1.TrendStep
+	0,   // 90: tavolo.api.v1.ListTrendsRequest.level:type_name -> tavolo.api.v1.LedgerLevel
+	53,  // 91: tavolo.api.v1.ListTrendsRequest.scope:type_name -> tavolo.event.v1.Scope
+	54,  // 92: tavolo.api.v1.ListTrendsRequest.area:type_name -> tavolo.event.v1.Area
+	55,  // 93: tavolo.api.v1.ListTrendsRequest.stage:type_name -> tavolo.event.v1.Stage
+	56,  // 94: tavolo.api.v1.ListTrendsRequest.kind:type_name -> tavolo.event.v1.SessionKind
+	51,  // 95: tavolo.api.v1.ListTrendsResponse.as_of:type_name -> google.protobuf.Timestamp
+	27,  // 96: tavolo.api.v1.ListTrendsResponse.series:type_name -> tavolo.api.v1.TrendSeries
+	51,  // 97: tavolo.api.v1.ListTrendsResponse.known_at:type_name -> google.protobuf.Timestamp
+	28,  // 98: tavolo.api.v1.TrendSeries.points:type_name -> tavolo.api.v1.TrendPoint
+	50,  // 99: tavolo.api.v1.TrendPoint.excluded:type_name -> tavolo.api.v1.TrendPoint.ExcludedEntry
+	6,   // 100: tavolo.api.v1.TrendPoint.shares:type_name -> tavolo.api.v1.LedgerShare
+	29,  // 101: tavolo.api.v1.TrendPoint.conditional_success:type_name -> tavolo.api.v1.TrendShare
+	29,  // 102: tavolo.api.v1.TrendPoint.answered:type_name -> tavolo.api.v1.TrendShare
+	29,  // 103: tavolo.api.v1.TrendPoint.implemented:type_name -> tavolo.api.v1.TrendShare
+	29,  // 104: tavolo.api.v1.TrendPoint.turns:type_name -> tavolo.api.v1.TrendShare
+	29,  // 105: tavolo.api.v1.TrendPoint.agenda:type_name -> tavolo.api.v1.TrendShare
+	14,  // 106: tavolo.api.v1.TrendShare.share:type_name -> tavolo.api.v1.TableShare
+	15,  // 107: tavolo.api.v1.TrendShare.interval:type_name -> tavolo.api.v1.TableInterval
+	51,  // 108: tavolo.api.v1.GetSignalsResponse.as_of:type_name -> google.protobuf.Timestamp
+	32,  // 109: tavolo.api.v1.GetSignalsResponse.signals:type_name -> tavolo.api.v1.SignalView
+	51,  // 110: tavolo.api.v1.ListRevisionsRequest.since:type_name -> google.protobuf.Timestamp
+	2,   // 111: tavolo.api.v1.ListRevisionsRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
+	51,  // 112: tavolo.api.v1.ListRevisionsResponse.as_of:type_name -> google.protobuf.Timestamp
+	51,  // 113: tavolo.api.v1.ListRevisionsResponse.since:type_name -> google.protobuf.Timestamp
+	51,  // 114: tavolo.api.v1.ListRevisionsResponse.known_at:type_name -> google.protobuf.Timestamp
+	35,  // 115: tavolo.api.v1.ListRevisionsResponse.revisions:type_name -> tavolo.api.v1.RevisionView
+	36,  // 116: tavolo.api.v1.RevisionView.before:type_name -> tavolo.api.v1.KnownDecision
+	36,  // 117: tavolo.api.v1.RevisionView.after:type_name -> tavolo.api.v1.KnownDecision
+	60,  // 118: tavolo.api.v1.RevisionView.causes:type_name -> tavolo.api.v1.Proof
+	51,  // 119: tavolo.api.v1.KnownDecision.closed_at:type_name -> google.protobuf.Timestamp
+	61,  // 120: tavolo.api.v1.KnownDecision.outcome:type_name -> tavolo.event.v1.Outcome
+	2,   // 121: tavolo.api.v1.ListEventsRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
+	51,  // 122: tavolo.api.v1.ListEventsResponse.as_of:type_name -> google.protobuf.Timestamp
+	51,  // 123: tavolo.api.v1.ListEventsResponse.known_at:type_name -> google.protobuf.Timestamp
+	39,  // 124: tavolo.api.v1.ListEventsResponse.events:type_name -> tavolo.api.v1.EventView
+	62,  // 125: tavolo.api.v1.EventView.act:type_name -> tavolo.event.v1.ActKind
+	51,  // 126: tavolo.api.v1.EventView.occurred_at:type_name -> google.protobuf.Timestamp
+	51,  // 127: tavolo.api.v1.EventView.recorded_at:type_name -> google.protobuf.Timestamp
+	41,  // 128: tavolo.api.v1.CompareSharesRequest.pairs:type_name -> tavolo.api.v1.SharePair
+	14,  // 129: tavolo.api.v1.SharePair.first:type_name -> tavolo.api.v1.TableShare
+	14,  // 130: tavolo.api.v1.SharePair.second:type_name -> tavolo.api.v1.TableShare
+	43,  // 131: tavolo.api.v1.CompareSharesResponse.differences:type_name -> tavolo.api.v1.ShareDifference
+	15,  // 132: tavolo.api.v1.ShareDifference.interval:type_name -> tavolo.api.v1.TableInterval
+	14,  // 133: tavolo.api.v1.ShareDifference.first:type_name -> tavolo.api.v1.TableShare
+	14,  // 134: tavolo.api.v1.ShareDifference.second:type_name -> tavolo.api.v1.TableShare
+	3,   // 135: tavolo.api.v1.CompareRolesRequest.first:type_name -> tavolo.api.v1.ListRoleLedgerRequest
+	3,   // 136: tavolo.api.v1.CompareRolesRequest.second:type_name -> tavolo.api.v1.ListRoleLedgerRequest
+	43,  // 137: tavolo.api.v1.CompareRolesResponse.differences:type_name -> tavolo.api.v1.ShareDifference
+	51,  // 138: tavolo.api.v1.CompareRolesResponse.as_of:type_name -> google.protobuf.Timestamp
+	51,  // 139: tavolo.api.v1.CompareRolesResponse.known_at:type_name -> google.protobuf.Timestamp
+	3,   // 140: tavolo.api.v1.EvidenceService.ListRoleLedger:input_type -> tavolo.api.v1.ListRoleLedgerRequest
+	10,  // 141: tavolo.api.v1.EvidenceService.GetTable3:input_type -> tavolo.api.v1.GetTable3Request
+	16,  // 142: tavolo.api.v1.EvidenceService.ListFindings:input_type -> tavolo.api.v1.ListFindingsRequest
+	22,  // 143: tavolo.api.v1.EvidenceService.GetFigures:input_type -> tavolo.api.v1.GetFiguresRequest
+	25,  // 144: tavolo.api.v1.EvidenceService.ListTrends:input_type -> tavolo.api.v1.ListTrendsRequest
+	7,   // 145: tavolo.api.v1.EvidenceService.ListShares:input_type -> tavolo.api.v1.ListSharesRequest
+	33,  // 146: tavolo.api.v1.EvidenceService.ListRevisions:input_type -> tavolo.api.v1.ListRevisionsRequest
+	40,  // 147: tavolo.api.v1.EvidenceService.CompareShares:input_type -> tavolo.api.v1.CompareSharesRequest
+	44,  // 148: tavolo.api.v1.EvidenceService.CompareRoles:input_type -> tavolo.api.v1.CompareRolesRequest
+	37,  // 149: tavolo.api.v1.EvidenceService.ListEvents:input_type -> tavolo.api.v1.ListEventsRequest
+	30,  // 150: tavolo.api.v1.EvidenceService.GetSignals:input_type -> tavolo.api.v1.GetSignalsRequest
+	4,   // 151: tavolo.api.v1.EvidenceService.ListRoleLedger:output_type -> tavolo.api.v1.ListRoleLedgerResponse
+	11,  // 152: tavolo.api.v1.EvidenceService.GetTable3:output_type -> tavolo.api.v1.GetTable3Response
+	17,  // 153: tavolo.api.v1.EvidenceService.ListFindings:output_type -> tavolo.api.v1.ListFindingsResponse
+	23,  // 154: tavolo.api.v1.EvidenceService.GetFigures:output_type -> tavolo.api.v1.GetFiguresResponse
+	26,  // 155: tavolo.api.v1.EvidenceService.ListTrends:output_type -> tavolo.api.v1.ListTrendsResponse
+	8,   // 156: tavolo.api.v1.EvidenceService.ListShares:output_type -> tavolo.api.v1.ListSharesResponse
+	34,  // 157: tavolo.api.v1.EvidenceService.ListRevisions:output_type -> tavolo.api.v1.ListRevisionsResponse
+	42,  // 158: tavolo.api.v1.EvidenceService.CompareShares:output_type -> tavolo.api.v1.CompareSharesResponse
+	45,  // 159: tavolo.api.v1.EvidenceService.CompareRoles:output_type -> tavolo.api.v1.CompareRolesResponse
+	38,  // 160: tavolo.api.v1.EvidenceService.ListEvents:output_type -> tavolo.api.v1.ListEventsResponse
+	31,  // 161: tavolo.api.v1.EvidenceService.GetSignals:output_type -> tavolo.api.v1.GetSignalsResponse
+	151, // [151:162] is the sub-list for method output_type
+	140, // [140:151] is the sub-list for method input_type
+	140, // [140:140] is the sub-list for extension type_name
+	140, // [140:140] is the sub-list for extension extendee
+	0,   // [0:140] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_evidence_proto_init() }

@@ -14,6 +14,7 @@ import (
 	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
 	reflect "reflect"
 	sync "sync"
+	v11 "tavolo/proto/tavolo/event/v1"
 	v1 "tavolo/proto/tavolo/feed/v1"
 	unsafe "unsafe"
 )
@@ -144,7 +145,9 @@ type LateChange struct {
 	// The present wording of the outcome or the task. Empty: it was taken back.
 	Wording string `protobuf:"bytes,9,opt,name=wording,proto3" json:"wording,omitempty"`
 	// Only for an outcome that was changed, replaced or taken back: what it was before.
-	Before        *v1.Summary `protobuf:"bytes,10,opt,name=before,proto3" json:"before,omitempty"`
+	Before *v1.Summary `protobuf:"bytes,10,opt,name=before,proto3" json:"before,omitempty"`
+	// Only for an outcome: how its kind, addressee, matter, result or count changed. Absent: none of them did.
+	Change        *v11.OutcomeChange `protobuf:"bytes,11,opt,name=change,proto3" json:"change,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -249,11 +252,18 @@ func (x *LateChange) GetBefore() *v1.Summary {
 	return nil
 }
 
+func (x *LateChange) GetChange() *v11.OutcomeChange {
+	if x != nil {
+		return x.Change
+	}
+	return nil
+}
+
 var File_tavolo_api_v1_latechange_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_latechange_proto_rawDesc = "" +
 	"\n" +
-	"\x1etavolo/api/v1/latechange.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xc3\x02\n" +
+	"\x1etavolo/api/v1/latechange.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a tavolo/event/v1/comparison.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xfb\x02\n" +
 	"\n" +
 	"LateChange\x12\x18\n" +
 	"\asession\x18\x01 \x01(\tR\asession\x121\n" +
@@ -267,7 +277,8 @@ const file_tavolo_api_v1_latechange_proto_rawDesc = "" +
 	"\x04task\x18\b \x01(\rR\x04task\x12\x18\n" +
 	"\awording\x18\t \x01(\tR\awording\x12/\n" +
 	"\x06before\x18\n" +
-	" \x01(\v2\x17.tavolo.feed.v1.SummaryR\x06before*\xf3\x03\n" +
+	" \x01(\v2\x17.tavolo.feed.v1.SummaryR\x06before\x126\n" +
+	"\x06change\x18\v \x01(\v2\x1e.tavolo.event.v1.OutcomeChangeR\x06change*\xf3\x03\n" +
 	"\x0eLateChangeKind\x12 \n" +
 	"\x1cLATE_CHANGE_KIND_UNSPECIFIED\x10\x00\x12\x1a\n" +
 	"\x16LATE_CHANGE_KIND_NOTES\x10\x01\x12\x1f\n" +
@@ -304,16 +315,18 @@ var file_tavolo_api_v1_latechange_proto_goTypes = []any{
 	(*LateChange)(nil),            // 1: tavolo.api.v1.LateChange
 	(*timestamppb.Timestamp)(nil), // 2: google.protobuf.Timestamp
 	(*v1.Summary)(nil),            // 3: tavolo.feed.v1.Summary
+	(*v11.OutcomeChange)(nil),     // 4: tavolo.event.v1.OutcomeChange
 }
 var file_tavolo_api_v1_latechange_proto_depIdxs = []int32{
 	0, // 0: tavolo.api.v1.LateChange.kind:type_name -> tavolo.api.v1.LateChangeKind
 	2, // 1: tavolo.api.v1.LateChange.at:type_name -> google.protobuf.Timestamp
 	3, // 2: tavolo.api.v1.LateChange.before:type_name -> tavolo.feed.v1.Summary
-	3, // [3:3] is the sub-list for method output_type
-	3, // [3:3] is the sub-list for method input_type
-	3, // [3:3] is the sub-list for extension type_name
-	3, // [3:3] is the sub-list for extension extendee
-	0, // [0:3] is the sub-list for field type_name
+	4, // 3: tavolo.api.v1.LateChange.change:type_name -> tavolo.event.v1.OutcomeChange
+	4, // [4:4] is the sub-list for method output_type
+	4, // [4:4] is the sub-list for method input_type
+	4, // [4:4] is the sub-list for extension type_name
+	4, // [4:4] is the sub-list for extension extendee
+	0, // [0:4] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_latechange_proto_init() }

@@ -430,7 +430,11 @@ type CorrectableParts struct {
 	// Take it back or, if it is a count of slips, strike it as miscounted.
 	Removal bool `protobuf:"varint,6,opt,name=removal,proto3" json:"removal,omitempty"`
 	// Record another outcome in its place.
-	Replacement   bool `protobuf:"varint,7,opt,name=replacement,proto3" json:"replacement,omitempty"`
+	Replacement bool `protobuf:"varint,7,opt,name=replacement,proto3" json:"replacement,omitempty"`
+	// Only without `kind`: the code of the error with which another kind is refused.
+	KindRefusal string `protobuf:"bytes,1510,opt,name=kind_refusal,json=kindRefusal,proto3" json:"kind_refusal,omitempty"`
+	// Only without `kind`: the request can still get another addressee, because no one has sent it.
+	Addressee     bool `protobuf:"varint,1511,opt,name=addressee,proto3" json:"addressee,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -510,6 +514,20 @@ func (x *CorrectableParts) GetRemoval() bool {
 func (x *CorrectableParts) GetReplacement() bool {
 	if x != nil {
 		return x.Replacement
+	}
+	return false
+}
+
+func (x *CorrectableParts) GetKindRefusal() string {
+	if x != nil {
+		return x.KindRefusal
+	}
+	return ""
+}
+
+func (x *CorrectableParts) GetAddressee() bool {
+	if x != nil {
+		return x.Addressee
 	}
 	return false
 }
@@ -999,7 +1017,7 @@ const file_tavolo_command_v1_agreement_proto_rawDesc = "" +
 	"\x06people\x18\x03 \x03(\tR\x06people\x12!\n" +
 	"\fcounts_sides\x18\x04 \x01(\bR\vcountsSides\x12\x1f\n" +
 	"\vin_notebook\x18\x05 \x01(\bR\n" +
-	"inNotebook\"\xcd\x01\n" +
+	"inNotebook\"\x90\x02\n" +
 	"\x10CorrectableParts\x12\x18\n" +
 	"\awording\x18\x01 \x01(\bR\awording\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\bR\x04kind\x12\x1f\n" +
@@ -1008,7 +1026,9 @@ const file_tavolo_command_v1_agreement_proto_rawDesc = "" +
 	"\x06people\x18\x04 \x01(\bR\x06people\x12\x16\n" +
 	"\x06result\x18\x05 \x01(\bR\x06result\x12\x18\n" +
 	"\aremoval\x18\x06 \x01(\bR\aremoval\x12 \n" +
-	"\vreplacement\x18\a \x01(\bR\vreplacement\"h\n" +
+	"\vreplacement\x18\a \x01(\bR\vreplacement\x12\"\n" +
+	"\fkind_refusal\x18\xe6\v \x01(\tR\vkindRefusal\x12\x1d\n" +
+	"\taddressee\x18\xe7\v \x01(\bR\taddressee\"h\n" +
 	"\vShowOfHands\x12\x18\n" +
 	"\aagainst\x18\x01 \x03(\tR\aagainst\x12\x1e\n" +
 	"\n" +

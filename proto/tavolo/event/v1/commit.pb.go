@@ -430,6 +430,7 @@ type Event struct {
 	//	*Event_DocumentForgotten
 	//	*Event_WordingForgotten
 	//	*Event_VoteReleased
+	//	*Event_OutcomeCompared
 	//	*Event_RestoreReported
 	//	*Event_RetentionStated
 	//	*Event_RetentionReported
@@ -1580,6 +1581,15 @@ func (x *Event) GetVoteReleased() *VoteReleased {
 	if x != nil {
 		if x, ok := x.Fact.(*Event_VoteReleased); ok {
 			return x.VoteReleased
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetOutcomeCompared() *OutcomeCompared {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_OutcomeCompared); ok {
+			return x.OutcomeCompared
 		}
 	}
 	return nil
@@ -2817,6 +2827,11 @@ type Event_VoteReleased struct {
 	VoteReleased *VoteReleased `protobuf:"bytes,1000,opt,name=vote_released,json=voteReleased,proto3,oneof"`
 }
 
+type Event_OutcomeCompared struct {
+	// See OutcomeCompared.
+	OutcomeCompared *OutcomeCompared `protobuf:"bytes,1510,opt,name=outcome_compared,json=outcomeCompared,proto3,oneof"`
+}
+
 type Event_RestoreReported struct {
 	// See RestoreReported.
 	RestoreReported *RestoreReported `protobuf:"bytes,180,opt,name=restore_reported,json=restoreReported,proto3,oneof"`
@@ -3410,6 +3425,8 @@ func (*Event_WordingForgotten) isEvent_Fact() {}
 
 func (*Event_VoteReleased) isEvent_Fact() {}
 
+func (*Event_OutcomeCompared) isEvent_Fact() {}
+
 func (*Event_RestoreReported) isEvent_Fact() {}
 
 func (*Event_RetentionStated) isEvent_Fact() {}
@@ -3642,7 +3659,7 @@ var File_tavolo_event_v1_commit_proto protoreflect.FileDescriptor
 
 const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/event/v1/commit.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a tavolo/event/v1/attendance.proto\x1a\x1btavolo/event/v1/blind.proto\x1a!tavolo/event/v1/commitments.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1ctavolo/event/v1/ending.proto\x1a\x1etavolo/event/v1/headline.proto\x1a\x1ftavolo/event/v1/influence.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/jointdocument.proto\x1a\x1ctavolo/event/v1/letter.proto\x1a tavolo/event/v1/letterhead.proto\x1a\x1btavolo/event/v1/notes.proto\x1a\x1ctavolo/event/v1/notice.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/request.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/event/v1/source.proto\x1a\x1btavolo/event/v1/visit.proto\x1a\x1dtavolo/event/v1/wording.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xfe\x02\n" +
+	"\x1ctavolo/event/v1/commit.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a tavolo/event/v1/attendance.proto\x1a\x1btavolo/event/v1/blind.proto\x1a!tavolo/event/v1/commitments.proto\x1a tavolo/event/v1/comparison.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1ctavolo/event/v1/ending.proto\x1a\x1etavolo/event/v1/headline.proto\x1a\x1ftavolo/event/v1/influence.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/jointdocument.proto\x1a\x1ctavolo/event/v1/letter.proto\x1a tavolo/event/v1/letterhead.proto\x1a\x1btavolo/event/v1/notes.proto\x1a\x1ctavolo/event/v1/notice.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/request.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/event/v1/source.proto\x1a\x1btavolo/event/v1/visit.proto\x1a\x1dtavolo/event/v1/wording.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xfe\x02\n" +
 	"\x06Commit\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1c\n" +
 	"\taggregate\x18\x02 \x01(\tR\taggregate\x12!\n" +
@@ -3661,7 +3678,7 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x125\n" +
 	"\bcapacity\x18\x02 \x01(\x0e2\x19.tavolo.event.v1.CapacityR\bcapacity\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\tR\x05token\x12\x17\n" +
-	"\aby_card\x18x \x01(\bR\x06byCard\"\xb5s\n" +
+	"\aby_card\x18x \x01(\bR\x06byCard\"\x85t\n" +
 	"\x05Event\x12;\n" +
 	"\voccurred_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"occurredAt\x12=\n" +
@@ -3800,6 +3817,7 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\x12document_forgotten\x18\xa2\x01 \x01(\v2\".tavolo.event.v1.DocumentForgottenH\x00R\x11documentForgotten\x12Q\n" +
 	"\x11wording_forgotten\x18\x84\a \x01(\v2!.tavolo.event.v1.WordingForgottenH\x00R\x10wordingForgotten\x12E\n" +
 	"\rvote_released\x18\xe8\a \x01(\v2\x1d.tavolo.event.v1.VoteReleasedH\x00R\fvoteReleased\x12N\n" +
+	"\x10outcome_compared\x18\xe6\v \x01(\v2 .tavolo.event.v1.OutcomeComparedH\x00R\x0foutcomeCompared\x12N\n" +
 	"\x10restore_reported\x18\xb4\x01 \x01(\v2 .tavolo.event.v1.RestoreReportedH\x00R\x0frestoreReported\x12N\n" +
 	"\x10retention_stated\x18\xc8\x01 \x01(\v2 .tavolo.event.v1.RetentionStatedH\x00R\x0fretentionStated\x12T\n" +
 	"\x12retention_reported\x18\xc9\x01 \x01(\v2\".tavolo.event.v1.RetentionReportedH\x00R\x11retentionReported\x12I\n" +
@@ -4028,78 +4046,79 @@ var file_tavolo_event_v1_commit_proto_goTypes = []any{
 	(*DocumentForgotten)(nil),        // 118: tavolo.event.v1.DocumentForgotten
 	(*WordingForgotten)(nil),         // 119: tavolo.event.v1.WordingForgotten
 	(*VoteReleased)(nil),             // 120: tavolo.event.v1.VoteReleased
-	(*RestoreReported)(nil),          // 121: tavolo.event.v1.RestoreReported
-	(*RetentionStated)(nil),          // 122: tavolo.event.v1.RetentionStated
-	(*RetentionReported)(nil),        // 123: tavolo.event.v1.RetentionReported
-	(*SmallCellsSet)(nil),            // 124: tavolo.event.v1.SmallCellsSet
-	(*ContactPublished)(nil),         // 125: tavolo.event.v1.ContactPublished
-	(*PaperCodeGiven)(nil),           // 126: tavolo.event.v1.PaperCodeGiven
-	(*PaperCodeTakenBack)(nil),       // 127: tavolo.event.v1.PaperCodeTakenBack
-	(*BallotPaperTaken)(nil),         // 128: tavolo.event.v1.BallotPaperTaken
-	(*BoxUnlocked)(nil),              // 129: tavolo.event.v1.BoxUnlocked
-	(*BallotClaimAnswered)(nil),      // 130: tavolo.event.v1.BallotClaimAnswered
-	(*BallotCorrected)(nil),          // 131: tavolo.event.v1.BallotCorrected
-	(*SeatsMerged)(nil),              // 132: tavolo.event.v1.SeatsMerged
-	(*SeatsSplit)(nil),               // 133: tavolo.event.v1.SeatsSplit
-	(*ElectorMerged)(nil),            // 134: tavolo.event.v1.ElectorMerged
-	(*ElectorSplit)(nil),             // 135: tavolo.event.v1.ElectorSplit
-	(*DatesAnswerMerged)(nil),        // 136: tavolo.event.v1.DatesAnswerMerged
-	(*QuestionnaireCreated)(nil),     // 137: tavolo.event.v1.QuestionnaireCreated
-	(*QuestionsSet)(nil),             // 138: tavolo.event.v1.QuestionsSet
-	(*QuestionnaireOpened)(nil),      // 139: tavolo.event.v1.QuestionnaireOpened
-	(*AnswersSubmitted)(nil),         // 140: tavolo.event.v1.AnswersSubmitted
-	(*AnswersWithdrawn)(nil),         // 141: tavolo.event.v1.AnswersWithdrawn
-	(*QuestionnaireClosed)(nil),      // 142: tavolo.event.v1.QuestionnaireClosed
-	(*QuestionnaireCancelled)(nil),   // 143: tavolo.event.v1.QuestionnaireCancelled
-	(*ReplyPublished)(nil),           // 144: tavolo.event.v1.ReplyPublished
-	(*RecipientsAdded)(nil),          // 145: tavolo.event.v1.RecipientsAdded
-	(*AnswerCodesGiven)(nil),         // 146: tavolo.event.v1.AnswerCodesGiven
-	(*ClosingTimeMoved)(nil),         // 147: tavolo.event.v1.ClosingTimeMoved
-	(*WordingCorrected)(nil),         // 148: tavolo.event.v1.WordingCorrected
-	(*ReminderRequested)(nil),        // 149: tavolo.event.v1.ReminderRequested
-	(*PassageMoved)(nil),             // 150: tavolo.event.v1.PassageMoved
-	(*ItemMarked)(nil),               // 151: tavolo.event.v1.ItemMarked
-	(*CautionAnswered)(nil),          // 152: tavolo.event.v1.CautionAnswered
-	(*PlacesPublished)(nil),          // 153: tavolo.event.v1.PlacesPublished
-	(*SourceLinked)(nil),             // 154: tavolo.event.v1.SourceLinked
-	(*SourcesConsulted)(nil),         // 155: tavolo.event.v1.SourcesConsulted
-	(*InfluencePeriodOpened)(nil),    // 156: tavolo.event.v1.InfluencePeriodOpened
-	(*InfluencePeriodClosed)(nil),    // 157: tavolo.event.v1.InfluencePeriodClosed
-	(*InfluenceSwitched)(nil),        // 158: tavolo.event.v1.InfluenceSwitched
-	(*ThemesRecorded)(nil),           // 159: tavolo.event.v1.ThemesRecorded
-	(*AnswerBoxReplaced)(nil),        // 160: tavolo.event.v1.AnswerBoxReplaced
-	(*SourcesStated)(nil),            // 161: tavolo.event.v1.SourcesStated
-	(*AnswerTextDeleted)(nil),        // 162: tavolo.event.v1.AnswerTextDeleted
-	(*AnswersForgotten)(nil),         // 163: tavolo.event.v1.AnswersForgotten
-	(*JointDocumentCreated)(nil),     // 164: tavolo.event.v1.JointDocumentCreated
-	(*PassageWritten)(nil),           // 165: tavolo.event.v1.PassageWritten
-	(*PassageRemoved)(nil),           // 166: tavolo.event.v1.PassageRemoved
-	(*PassageTabled)(nil),            // 167: tavolo.event.v1.PassageTabled
-	(*VersionPublished)(nil),         // 168: tavolo.event.v1.VersionPublished
-	(*EndorsementStated)(nil),        // 169: tavolo.event.v1.EndorsementStated
-	(*DelegationSet)(nil),            // 170: tavolo.event.v1.DelegationSet
-	(*ConfirmationRequested)(nil),    // 171: tavolo.event.v1.ConfirmationRequested
-	(*DeadlineMissed)(nil),           // 172: tavolo.event.v1.DeadlineMissed
-	(*MemberAsked)(nil),              // 173: tavolo.event.v1.MemberAsked
-	(*ActTakenBack)(nil),             // 174: tavolo.event.v1.ActTakenBack
-	(*ManagementNamed)(nil),          // 175: tavolo.event.v1.ManagementNamed
-	(*LetterheadWritten)(nil),        // 176: tavolo.event.v1.LetterheadWritten
-	(*RequestExplained)(nil),         // 177: tavolo.event.v1.RequestExplained
-	(*LetterSent)(nil),               // 178: tavolo.event.v1.LetterSent
-	(*LetterLinked)(nil),             // 179: tavolo.event.v1.LetterLinked
-	(*LetterLinkRevoked)(nil),        // 180: tavolo.event.v1.LetterLinkRevoked
-	(*LetterTakenBack)(nil),          // 181: tavolo.event.v1.LetterTakenBack
-	(*TaskReviewed)(nil),             // 182: tavolo.event.v1.TaskReviewed
-	(*VisitRecorded)(nil),            // 183: tavolo.event.v1.VisitRecorded
-	(*VisitWithdrawn)(nil),           // 184: tavolo.event.v1.VisitWithdrawn
-	(*MinutesAdopted)(nil),           // 185: tavolo.event.v1.MinutesAdopted
-	(*InitiativeEnded)(nil),          // 186: tavolo.event.v1.InitiativeEnded
-	(*InitiativeReopened)(nil),       // 187: tavolo.event.v1.InitiativeReopened
-	(*MembershipEnded)(nil),          // 188: tavolo.event.v1.MembershipEnded
-	(*MembershipResumed)(nil),        // 189: tavolo.event.v1.MembershipResumed
-	(*InquiryMade)(nil),              // 190: tavolo.event.v1.InquiryMade
-	(*InquiryAnswered)(nil),          // 191: tavolo.event.v1.InquiryAnswered
-	(*WorkingGroupsAssigned)(nil),    // 192: tavolo.event.v1.WorkingGroupsAssigned
+	(*OutcomeCompared)(nil),          // 121: tavolo.event.v1.OutcomeCompared
+	(*RestoreReported)(nil),          // 122: tavolo.event.v1.RestoreReported
+	(*RetentionStated)(nil),          // 123: tavolo.event.v1.RetentionStated
+	(*RetentionReported)(nil),        // 124: tavolo.event.v1.RetentionReported
+	(*SmallCellsSet)(nil),            // 125: tavolo.event.v1.SmallCellsSet
+	(*ContactPublished)(nil),         // 126: tavolo.event.v1.ContactPublished
+	(*PaperCodeGiven)(nil),           // 127: tavolo.event.v1.PaperCodeGiven
+	(*PaperCodeTakenBack)(nil),       // 128: tavolo.event.v1.PaperCodeTakenBack
+	(*BallotPaperTaken)(nil),         // 129: tavolo.event.v1.BallotPaperTaken
+	(*BoxUnlocked)(nil),              // 130: tavolo.event.v1.BoxUnlocked
+	(*BallotClaimAnswered)(nil),      // 131: tavolo.event.v1.BallotClaimAnswered
+	(*BallotCorrected)(nil),          // 132: tavolo.event.v1.BallotCorrected
+	(*SeatsMerged)(nil),              // 133: tavolo.event.v1.SeatsMerged
+	(*SeatsSplit)(nil),               // 134: tavolo.event.v1.SeatsSplit
+	(*ElectorMerged)(nil),            // 135: tavolo.event.v1.ElectorMerged
+	(*ElectorSplit)(nil),             // 136: tavolo.event.v1.ElectorSplit
+	(*DatesAnswerMerged)(nil),        // 137: tavolo.event.v1.DatesAnswerMerged
+	(*QuestionnaireCreated)(nil),     // 138: tavolo.event.v1.QuestionnaireCreated
+	(*QuestionsSet)(nil),             // 139: tavolo.event.v1.QuestionsSet
+	(*QuestionnaireOpened)(nil),      // 140: tavolo.event.v1.QuestionnaireOpened
+	(*AnswersSubmitted)(nil),         // 141: tavolo.event.v1.AnswersSubmitted
+	(*AnswersWithdrawn)(nil),         // 142: tavolo.event.v1.AnswersWithdrawn
+	(*QuestionnaireClosed)(nil),      // 143: tavolo.event.v1.QuestionnaireClosed
+	(*QuestionnaireCancelled)(nil),   // 144: tavolo.event.v1.QuestionnaireCancelled
+	(*ReplyPublished)(nil),           // 145: tavolo.event.v1.ReplyPublished
+	(*RecipientsAdded)(nil),          // 146: tavolo.event.v1.RecipientsAdded
+	(*AnswerCodesGiven)(nil),         // 147: tavolo.event.v1.AnswerCodesGiven
+	(*ClosingTimeMoved)(nil),         // 148: tavolo.event.v1.ClosingTimeMoved
+	(*WordingCorrected)(nil),         // 149: tavolo.event.v1.WordingCorrected
+	(*ReminderRequested)(nil),        // 150: tavolo.event.v1.ReminderRequested
+	(*PassageMoved)(nil),             // 151: tavolo.event.v1.PassageMoved
+	(*ItemMarked)(nil),               // 152: tavolo.event.v1.ItemMarked
+	(*CautionAnswered)(nil),          // 153: tavolo.event.v1.CautionAnswered
+	(*PlacesPublished)(nil),          // 154: tavolo.event.v1.PlacesPublished
+	(*SourceLinked)(nil),             // 155: tavolo.event.v1.SourceLinked
+	(*SourcesConsulted)(nil),         // 156: tavolo.event.v1.SourcesConsulted
+	(*InfluencePeriodOpened)(nil),    // 157: tavolo.event.v1.InfluencePeriodOpened
+	(*InfluencePeriodClosed)(nil),    // 158: tavolo.event.v1.InfluencePeriodClosed
+	(*InfluenceSwitched)(nil),        // 159: tavolo.event.v1.InfluenceSwitched
+	(*ThemesRecorded)(nil),           // 160: tavolo.event.v1.ThemesRecorded
+	(*AnswerBoxReplaced)(nil),        // 161: tavolo.event.v1.AnswerBoxReplaced
+	(*SourcesStated)(nil),            // 162: tavolo.event.v1.SourcesStated
+	(*AnswerTextDeleted)(nil),        // 163: tavolo.event.v1.AnswerTextDeleted
+	(*AnswersForgotten)(nil),         // 164: tavolo.event.v1.AnswersForgotten
+	(*JointDocumentCreated)(nil),     // 165: tavolo.event.v1.JointDocumentCreated
+	(*PassageWritten)(nil),           // 166: tavolo.event.v1.PassageWritten
+	(*PassageRemoved)(nil),           // 167: tavolo.event.v1.PassageRemoved
+	(*PassageTabled)(nil),            // 168: tavolo.event.v1.PassageTabled
+	(*VersionPublished)(nil),         // 169: tavolo.event.v1.VersionPublished
+	(*EndorsementStated)(nil),        // 170: tavolo.event.v1.EndorsementStated
+	(*DelegationSet)(nil),            // 171: tavolo.event.v1.DelegationSet
+	(*ConfirmationRequested)(nil),    // 172: tavolo.event.v1.ConfirmationRequested
+	(*DeadlineMissed)(nil),           // 173: tavolo.event.v1.DeadlineMissed
+	(*MemberAsked)(nil),              // 174: tavolo.event.v1.MemberAsked
+	(*ActTakenBack)(nil),             // 175: tavolo.event.v1.ActTakenBack
+	(*ManagementNamed)(nil),          // 176: tavolo.event.v1.ManagementNamed
+	(*LetterheadWritten)(nil),        // 177: tavolo.event.v1.LetterheadWritten
+	(*RequestExplained)(nil),         // 178: tavolo.event.v1.RequestExplained
+	(*LetterSent)(nil),               // 179: tavolo.event.v1.LetterSent
+	(*LetterLinked)(nil),             // 180: tavolo.event.v1.LetterLinked
+	(*LetterLinkRevoked)(nil),        // 181: tavolo.event.v1.LetterLinkRevoked
+	(*LetterTakenBack)(nil),          // 182: tavolo.event.v1.LetterTakenBack
+	(*TaskReviewed)(nil),             // 183: tavolo.event.v1.TaskReviewed
+	(*VisitRecorded)(nil),            // 184: tavolo.event.v1.VisitRecorded
+	(*VisitWithdrawn)(nil),           // 185: tavolo.event.v1.VisitWithdrawn
+	(*MinutesAdopted)(nil),           // 186: tavolo.event.v1.MinutesAdopted
+	(*InitiativeEnded)(nil),          // 187: tavolo.event.v1.InitiativeEnded
+	(*InitiativeReopened)(nil),       // 188: tavolo.event.v1.InitiativeReopened
+	(*MembershipEnded)(nil),          // 189: tavolo.event.v1.MembershipEnded
+	(*MembershipResumed)(nil),        // 190: tavolo.event.v1.MembershipResumed
+	(*InquiryMade)(nil),              // 191: tavolo.event.v1.InquiryMade
+	(*InquiryAnswered)(nil),          // 192: tavolo.event.v1.InquiryAnswered
+	(*WorkingGroupsAssigned)(nil),    // 193: tavolo.event.v1.WorkingGroupsAssigned
 }
 var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	2,   // 0: tavolo.event.v1.Commit.actor:type_name -> tavolo.event.v1.Actor
@@ -4222,86 +4241,87 @@ var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	118, // 117: tavolo.event.v1.Event.document_forgotten:type_name -> tavolo.event.v1.DocumentForgotten
 	119, // 118: tavolo.event.v1.Event.wording_forgotten:type_name -> tavolo.event.v1.WordingForgotten
 	120, // 119: tavolo.event.v1.Event.vote_released:type_name -> tavolo.event.v1.VoteReleased
-	121, // 120: tavolo.event.v1.Event.restore_reported:type_name -> tavolo.event.v1.RestoreReported
-	122, // 121: tavolo.event.v1.Event.retention_stated:type_name -> tavolo.event.v1.RetentionStated
-	123, // 122: tavolo.event.v1.Event.retention_reported:type_name -> tavolo.event.v1.RetentionReported
-	124, // 123: tavolo.event.v1.Event.small_cells_set:type_name -> tavolo.event.v1.SmallCellsSet
-	125, // 124: tavolo.event.v1.Event.contact_published:type_name -> tavolo.event.v1.ContactPublished
-	126, // 125: tavolo.event.v1.Event.paper_code_given:type_name -> tavolo.event.v1.PaperCodeGiven
-	127, // 126: tavolo.event.v1.Event.paper_code_taken_back:type_name -> tavolo.event.v1.PaperCodeTakenBack
-	128, // 127: tavolo.event.v1.Event.ballot_paper_taken:type_name -> tavolo.event.v1.BallotPaperTaken
-	129, // 128: tavolo.event.v1.Event.box_unlocked:type_name -> tavolo.event.v1.BoxUnlocked
-	130, // 129: tavolo.event.v1.Event.ballot_claim_answered:type_name -> tavolo.event.v1.BallotClaimAnswered
-	131, // 130: tavolo.event.v1.Event.ballot_corrected:type_name -> tavolo.event.v1.BallotCorrected
-	132, // 131: tavolo.event.v1.Event.seats_merged:type_name -> tavolo.event.v1.SeatsMerged
-	133, // 132: tavolo.event.v1.Event.seats_split:type_name -> tavolo.event.v1.SeatsSplit
-	134, // 133: tavolo.event.v1.Event.elector_merged:type_name -> tavolo.event.v1.ElectorMerged
-	135, // 134: tavolo.event.v1.Event.elector_split:type_name -> tavolo.event.v1.ElectorSplit
-	136, // 135: tavolo.event.v1.Event.dates_answer_merged:type_name -> tavolo.event.v1.DatesAnswerMerged
-	137, // 136: tavolo.event.v1.Event.questionnaire_created:type_name -> tavolo.event.v1.QuestionnaireCreated
-	138, // 137: tavolo.event.v1.Event.questions_set:type_name -> tavolo.event.v1.QuestionsSet
-	139, // 138: tavolo.event.v1.Event.questionnaire_opened:type_name -> tavolo.event.v1.QuestionnaireOpened
-	140, // 139: tavolo.event.v1.Event.answers_submitted:type_name -> tavolo.event.v1.AnswersSubmitted
-	141, // 140: tavolo.event.v1.Event.answers_withdrawn:type_name -> tavolo.event.v1.AnswersWithdrawn
-	142, // 141: tavolo.event.v1.Event.questionnaire_closed:type_name -> tavolo.event.v1.QuestionnaireClosed
-	143, // 142: tavolo.event.v1.Event.questionnaire_cancelled:type_name -> tavolo.event.v1.QuestionnaireCancelled
-	144, // 143: tavolo.event.v1.Event.reply_published:type_name -> tavolo.event.v1.ReplyPublished
-	145, // 144: tavolo.event.v1.Event.recipients_added:type_name -> tavolo.event.v1.RecipientsAdded
-	146, // 145: tavolo.event.v1.Event.answer_codes_given:type_name -> tavolo.event.v1.AnswerCodesGiven
-	147, // 146: tavolo.event.v1.Event.closing_time_moved:type_name -> tavolo.event.v1.ClosingTimeMoved
-	148, // 147: tavolo.event.v1.Event.wording_corrected:type_name -> tavolo.event.v1.WordingCorrected
-	149, // 148: tavolo.event.v1.Event.reminder_requested:type_name -> tavolo.event.v1.ReminderRequested
-	150, // 149: tavolo.event.v1.Event.passage_moved:type_name -> tavolo.event.v1.PassageMoved
-	151, // 150: tavolo.event.v1.Event.item_marked:type_name -> tavolo.event.v1.ItemMarked
-	152, // 151: tavolo.event.v1.Event.caution_answered:type_name -> tavolo.event.v1.CautionAnswered
-	153, // 152: tavolo.event.v1.Event.places_published:type_name -> tavolo.event.v1.PlacesPublished
-	154, // 153: tavolo.event.v1.Event.source_linked:type_name -> tavolo.event.v1.SourceLinked
-	155, // 154: tavolo.event.v1.Event.sources_consulted:type_name -> tavolo.event.v1.SourcesConsulted
-	156, // 155: tavolo.event.v1.Event.influence_period_opened:type_name -> tavolo.event.v1.InfluencePeriodOpened
-	157, // 156: tavolo.event.v1.Event.influence_period_closed:type_name -> tavolo.event.v1.InfluencePeriodClosed
-	158, // 157: tavolo.event.v1.Event.influence_switched:type_name -> tavolo.event.v1.InfluenceSwitched
-	159, // 158: tavolo.event.v1.Event.themes_recorded:type_name -> tavolo.event.v1.ThemesRecorded
-	160, // 159: tavolo.event.v1.Event.answer_box_replaced:type_name -> tavolo.event.v1.AnswerBoxReplaced
-	161, // 160: tavolo.event.v1.Event.sources_stated:type_name -> tavolo.event.v1.SourcesStated
-	162, // 161: tavolo.event.v1.Event.answer_text_deleted:type_name -> tavolo.event.v1.AnswerTextDeleted
-	163, // 162: tavolo.event.v1.Event.answers_forgotten:type_name -> tavolo.event.v1.AnswersForgotten
-	164, // 163: tavolo.event.v1.Event.joint_document_created:type_name -> tavolo.event.v1.JointDocumentCreated
-	165, // 164: tavolo.event.v1.Event.passage_written:type_name -> tavolo.event.v1.PassageWritten
-	166, // 165: tavolo.event.v1.Event.passage_removed:type_name -> tavolo.event.v1.PassageRemoved
-	167, // 166: tavolo.event.v1.Event.passage_tabled:type_name -> tavolo.event.v1.PassageTabled
-	168, // 167: tavolo.event.v1.Event.version_published:type_name -> tavolo.event.v1.VersionPublished
-	169, // 168: tavolo.event.v1.Event.endorsement_stated:type_name -> tavolo.event.v1.EndorsementStated
-	170, // 169: tavolo.event.v1.Event.delegation_set:type_name -> tavolo.event.v1.DelegationSet
-	171, // 170: tavolo.event.v1.Event.confirmation_requested:type_name -> tavolo.event.v1.ConfirmationRequested
-	172, // 171: tavolo.event.v1.Event.deadline_missed:type_name -> tavolo.event.v1.DeadlineMissed
-	173, // 172: tavolo.event.v1.Event.member_asked:type_name -> tavolo.event.v1.MemberAsked
-	174, // 173: tavolo.event.v1.Event.act_taken_back:type_name -> tavolo.event.v1.ActTakenBack
-	4,   // 174: tavolo.event.v1.Event.act_carried_over:type_name -> tavolo.event.v1.ActCarriedOver
-	175, // 175: tavolo.event.v1.Event.management_named:type_name -> tavolo.event.v1.ManagementNamed
-	176, // 176: tavolo.event.v1.Event.letterhead_written:type_name -> tavolo.event.v1.LetterheadWritten
-	177, // 177: tavolo.event.v1.Event.request_explained:type_name -> tavolo.event.v1.RequestExplained
-	178, // 178: tavolo.event.v1.Event.letter_sent:type_name -> tavolo.event.v1.LetterSent
-	179, // 179: tavolo.event.v1.Event.letter_linked:type_name -> tavolo.event.v1.LetterLinked
-	180, // 180: tavolo.event.v1.Event.letter_link_revoked:type_name -> tavolo.event.v1.LetterLinkRevoked
-	181, // 181: tavolo.event.v1.Event.letter_taken_back:type_name -> tavolo.event.v1.LetterTakenBack
-	182, // 182: tavolo.event.v1.Event.task_reviewed:type_name -> tavolo.event.v1.TaskReviewed
-	183, // 183: tavolo.event.v1.Event.visit_recorded:type_name -> tavolo.event.v1.VisitRecorded
-	184, // 184: tavolo.event.v1.Event.visit_withdrawn:type_name -> tavolo.event.v1.VisitWithdrawn
-	185, // 185: tavolo.event.v1.Event.minutes_adopted:type_name -> tavolo.event.v1.MinutesAdopted
-	186, // 186: tavolo.event.v1.Event.initiative_ended:type_name -> tavolo.event.v1.InitiativeEnded
-	187, // 187: tavolo.event.v1.Event.initiative_reopened:type_name -> tavolo.event.v1.InitiativeReopened
-	188, // 188: tavolo.event.v1.Event.membership_ended:type_name -> tavolo.event.v1.MembershipEnded
-	189, // 189: tavolo.event.v1.Event.membership_resumed:type_name -> tavolo.event.v1.MembershipResumed
-	190, // 190: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
-	191, // 191: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
-	192, // 192: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
-	90,  // 193: tavolo.event.v1.ActCarriedOver.act:type_name -> tavolo.event.v1.ActRecorded
-	2,   // 194: tavolo.event.v1.ActCarriedOver.actor:type_name -> tavolo.event.v1.Actor
-	195, // [195:195] is the sub-list for method output_type
-	195, // [195:195] is the sub-list for method input_type
-	195, // [195:195] is the sub-list for extension type_name
-	195, // [195:195] is the sub-list for extension extendee
-	0,   // [0:195] is the sub-list for field type_name
+	121, // 120: tavolo.event.v1.Event.outcome_compared:type_name -> tavolo.event.v1.OutcomeCompared
+	122, // 121: tavolo.event.v1.Event.restore_reported:type_name -> tavolo.event.v1.RestoreReported
+	123, // 122: tavolo.event.v1.Event.retention_stated:type_name -> tavolo.event.v1.RetentionStated
+	124, // 123: tavolo.event.v1.Event.retention_reported:type_name -> tavolo.event.v1.RetentionReported
+	125, // 124: tavolo.event.v1.Event.small_cells_set:type_name -> tavolo.event.v1.SmallCellsSet
+	126, // 125: tavolo.event.v1.Event.contact_published:type_name -> tavolo.event.v1.ContactPublished
+	127, // 126: tavolo.event.v1.Event.paper_code_given:type_name -> tavolo.event.v1.PaperCodeGiven
+	128, // 127: tavolo.event.v1.Event.paper_code_taken_back:type_name -> tavolo.event.v1.PaperCodeTakenBack
+	129, // 128: tavolo.event.v1.Event.ballot_paper_taken:type_name -> tavolo.event.v1.BallotPaperTaken
+	130, // 129: tavolo.event.v1.Event.box_unlocked:type_name -> tavolo.event.v1.BoxUnlocked
+	131, // 130: tavolo.event.v1.Event.ballot_claim_answered:type_name -> tavolo.event.v1.BallotClaimAnswered
+	132, // 131: tavolo.event.v1.Event.ballot_corrected:type_name -> tavolo.event.v1.BallotCorrected
+	133, // 132: tavolo.event.v1.Event.seats_merged:type_name -> tavolo.event.v1.SeatsMerged
+	134, // 133: tavolo.event.v1.Event.seats_split:type_name -> tavolo.event.v1.SeatsSplit
+	135, // 134: tavolo.event.v1.Event.elector_merged:type_name -> tavolo.event.v1.ElectorMerged
+	136, // 135: tavolo.event.v1.Event.elector_split:type_name -> tavolo.event.v1.ElectorSplit
+	137, // 136: tavolo.event.v1.Event.dates_answer_merged:type_name -> tavolo.event.v1.DatesAnswerMerged
+	138, // 137: tavolo.event.v1.Event.questionnaire_created:type_name -> tavolo.event.v1.QuestionnaireCreated
+	139, // 138: tavolo.event.v1.Event.questions_set:type_name -> tavolo.event.v1.QuestionsSet
+	140, // 139: tavolo.event.v1.Event.questionnaire_opened:type_name -> tavolo.event.v1.QuestionnaireOpened
+	141, // 140: tavolo.event.v1.Event.answers_submitted:type_name -> tavolo.event.v1.AnswersSubmitted
+	142, // 141: tavolo.event.v1.Event.answers_withdrawn:type_name -> tavolo.event.v1.AnswersWithdrawn
+	143, // 142: tavolo.event.v1.Event.questionnaire_closed:type_name -> tavolo.event.v1.QuestionnaireClosed
+	144, // 143: tavolo.event.v1.Event.questionnaire_cancelled:type_name -> tavolo.event.v1.QuestionnaireCancelled
+	145, // 144: tavolo.event.v1.Event.reply_published:type_name -> tavolo.event.v1.ReplyPublished
+	146, // 145: tavolo.event.v1.Event.recipients_added:type_name -> tavolo.event.v1.RecipientsAdded
+	147, // 146: tavolo.event.v1.Event.answer_codes_given:type_name -> tavolo.event.v1.AnswerCodesGiven
+	148, // 147: tavolo.event.v1.Event.closing_time_moved:type_name -> tavolo.event.v1.ClosingTimeMoved
+	149, // 148: tavolo.event.v1.Event.wording_corrected:type_name -> tavolo.event.v1.WordingCorrected
+	150, // 149: tavolo.event.v1.Event.reminder_requested:type_name -> tavolo.event.v1.ReminderRequested
+	151, // 150: tavolo.event.v1.Event.passage_moved:type_name -> tavolo.event.v1.PassageMoved
+	152, // 151: tavolo.event.v1.Event.item_marked:type_name -> tavolo.event.v1.ItemMarked
+	153, // 152: tavolo.event.v1.Event.caution_answered:type_name -> tavolo.event.v1.CautionAnswered
+	154, // 153: tavolo.event.v1.Event.places_published:type_name -> tavolo.event.v1.PlacesPublished
+	155, // 154: tavolo.event.v1.Event.source_linked:type_name -> tavolo.event.v1.SourceLinked
+	156, // 155: tavolo.event.v1.Event.sources_consulted:type_name -> tavolo.event.v1.SourcesConsulted
+	157, // 156: tavolo.event.v1.Event.influence_period_opened:type_name -> tavolo.event.v1.InfluencePeriodOpened
+	158, // 157: tavolo.event.v1.Event.influence_period_closed:type_name -> tavolo.event.v1.InfluencePeriodClosed
+	159, // 158: tavolo.event.v1.Event.influence_switched:type_name -> tavolo.event.v1.InfluenceSwitched
+	160, // 159: tavolo.event.v1.Event.themes_recorded:type_name -> tavolo.event.v1.ThemesRecorded
+	161, // 160: tavolo.event.v1.Event.answer_box_replaced:type_name -> tavolo.event.v1.AnswerBoxReplaced
+	162, // 161: tavolo.event.v1.Event.sources_stated:type_name -> tavolo.event.v1.SourcesStated
+	163, // 162: tavolo.event.v1.Event.answer_text_deleted:type_name -> tavolo.event.v1.AnswerTextDeleted
+	164, // 163: tavolo.event.v1.Event.answers_forgotten:type_name -> tavolo.event.v1.AnswersForgotten
+	165, // 164: tavolo.event.v1.Event.joint_document_created:type_name -> tavolo.event.v1.JointDocumentCreated
+	166, // 165: tavolo.event.v1.Event.passage_written:type_name -> tavolo.event.v1.PassageWritten
+	167, // 166: tavolo.event.v1.Event.passage_removed:type_name -> tavolo.event.v1.PassageRemoved
+	168, // 167: tavolo.event.v1.Event.passage_tabled:type_name -> tavolo.event.v1.PassageTabled
+	169, // 168: tavolo.event.v1.Event.version_published:type_name -> tavolo.event.v1.VersionPublished
+	170, // 169: tavolo.event.v1.Event.endorsement_stated:type_name -> tavolo.event.v1.EndorsementStated
+	171, // 170: tavolo.event.v1.Event.delegation_set:type_name -> tavolo.event.v1.DelegationSet
+	172, // 171: tavolo.event.v1.Event.confirmation_requested:type_name -> tavolo.event.v1.ConfirmationRequested
+	173, // 172: tavolo.event.v1.Event.deadline_missed:type_name -> tavolo.event.v1.DeadlineMissed
+	174, // 173: tavolo.event.v1.Event.member_asked:type_name -> tavolo.event.v1.MemberAsked
+	175, // 174: tavolo.event.v1.Event.act_taken_back:type_name -> tavolo.event.v1.ActTakenBack
+	4,   // 175: tavolo.event.v1.Event.act_carried_over:type_name -> tavolo.event.v1.ActCarriedOver
+	176, // 176: tavolo.event.v1.Event.management_named:type_name -> tavolo.event.v1.ManagementNamed
+	177, // 177: tavolo.event.v1.Event.letterhead_written:type_name -> tavolo.event.v1.LetterheadWritten
+	178, // 178: tavolo.event.v1.Event.request_explained:type_name -> tavolo.event.v1.RequestExplained
+	179, // 179: tavolo.event.v1.Event.letter_sent:type_name -> tavolo.event.v1.LetterSent
+	180, // 180: tavolo.event.v1.Event.letter_linked:type_name -> tavolo.event.v1.LetterLinked
+	181, // 181: tavolo.event.v1.Event.letter_link_revoked:type_name -> tavolo.event.v1.LetterLinkRevoked
+	182, // 182: tavolo.event.v1.Event.letter_taken_back:type_name -> tavolo.event.v1.LetterTakenBack
+	183, // 183: tavolo.event.v1.Event.task_reviewed:type_name -> tavolo.event.v1.TaskReviewed
+	184, // 184: tavolo.event.v1.Event.visit_recorded:type_name -> tavolo.event.v1.VisitRecorded
+	185, // 185: tavolo.event.v1.Event.visit_withdrawn:type_name -> tavolo.event.v1.VisitWithdrawn
+	186, // 186: tavolo.event.v1.Event.minutes_adopted:type_name -> tavolo.event.v1.MinutesAdopted
+	187, // 187: tavolo.event.v1.Event.initiative_ended:type_name -> tavolo.event.v1.InitiativeEnded
+	188, // 188: tavolo.event.v1.Event.initiative_reopened:type_name -> tavolo.event.v1.InitiativeReopened
+	189, // 189: tavolo.event.v1.Event.membership_ended:type_name -> tavolo.event.v1.MembershipEnded
+	190, // 190: tavolo.event.v1.Event.membership_resumed:type_name -> tavolo.event.v1.MembershipResumed
+	191, // 191: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
+	192, // 192: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
+	193, // 193: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
+	90,  // 194: tavolo.event.v1.ActCarriedOver.act:type_name -> tavolo.event.v1.ActRecorded
+	2,   // 195: tavolo.event.v1.ActCarriedOver.actor:type_name -> tavolo.event.v1.Actor
+	196, // [196:196] is the sub-list for method output_type
+	196, // [196:196] is the sub-list for method input_type
+	196, // [196:196] is the sub-list for extension type_name
+	196, // [196:196] is the sub-list for extension extendee
+	0,   // [0:196] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_commit_proto_init() }
@@ -4313,6 +4333,7 @@ func file_tavolo_event_v1_commit_proto_init() {
 	file_tavolo_event_v1_attendance_proto_init()
 	file_tavolo_event_v1_blind_proto_init()
 	file_tavolo_event_v1_commitments_proto_init()
+	file_tavolo_event_v1_comparison_proto_init()
 	file_tavolo_event_v1_decision_proto_init()
 	file_tavolo_event_v1_ending_proto_init()
 	file_tavolo_event_v1_headline_proto_init()
@@ -4446,6 +4467,7 @@ func file_tavolo_event_v1_commit_proto_init() {
 		(*Event_DocumentForgotten)(nil),
 		(*Event_WordingForgotten)(nil),
 		(*Event_VoteReleased)(nil),
+		(*Event_OutcomeCompared)(nil),
 		(*Event_RestoreReported)(nil),
 		(*Event_RetentionStated)(nil),
 		(*Event_RetentionReported)(nil),

@@ -10,6 +10,7 @@ import type { TimestampJson } from "@bufbuild/protobuf/wkt";
 import type { DecisionRolesJson, OriginJson, ProofJson } from "./roles_pb";
 import type { AreaJson, ScopeJson, StageJson } from "../../event/v1/initiative_pb";
 import type { SessionKindJson } from "../../event/v1/session_pb";
+import type { OutcomeChangeJson } from "../../event/v1/comparison_pb";
 import type { CapacityJson } from "../../event/v1/commit_pb";
 import type { ActKindJson, OutcomeJson } from "../../event/v1/decision_pb";
 
@@ -1272,7 +1273,8 @@ export declare type FindingViewJson = {
    * a membership in the seven days before the vote), answer_changed (an answer was changed or taken back),
    * request_unsent (the request to the management was not sent within
    * 30 days), side_changed (a voter's stated constituency was replaced in the 48 hours before the vote),
-   * attendance_corrected (after the session was closed).
+   * attendance_corrected (after the session was closed), outcome_changed (after the session was closed, the kind,
+   * addressee, matter, result or count of an outcome changed, or a correction raised a role).
    *
    * @generated from field: string code = 2;
    */
@@ -1362,6 +1364,13 @@ export declare type FindingViewJson = {
    * @generated from field: map<string, string> questions = 620;
    */
   questions?: { [key: string]: string };
+
+  /**
+   * Only with with_questions, for the code outcome_changed: what the outcome was, oldest first.
+   *
+   * @generated from field: repeated tavolo.event.v1.OutcomeChange changes = 1510;
+   */
+  changes?: OutcomeChangeJson[];
 };
 
 /**

@@ -6,6 +6,7 @@
 
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
 import type { SummaryJson } from "../../feed/v1/summary_pb";
+import type { OutcomeChangeJson } from "../../event/v1/comparison_pb";
 
 /**
  * LateChange is a change to the record of a session between its close and the approval of its minutes.
@@ -82,6 +83,13 @@ export declare type LateChangeJson = {
    * @generated from field: tavolo.feed.v1.Summary before = 10;
    */
   before?: SummaryJson;
+
+  /**
+   * Only for an outcome: how its kind, addressee, matter, result or count changed. Absent: none of them did.
+   *
+   * @generated from field: tavolo.event.v1.OutcomeChange change = 11;
+   */
+  change?: OutcomeChangeJson;
 };
 
 /**

@@ -282,6 +282,20 @@ export declare type CorrectablePartsJson = {
    * @generated from field: bool replacement = 7;
    */
   replacement?: boolean;
+
+  /**
+   * Only without `kind`: the code of the error with which another kind is refused.
+   *
+   * @generated from field: string kind_refusal = 1510;
+   */
+  kindRefusal?: string;
+
+  /**
+   * Only without `kind`: the request can still get another addressee, because no one has sent it.
+   *
+   * @generated from field: bool addressee = 1511;
+   */
+  addressee?: boolean;
 };
 
 /**

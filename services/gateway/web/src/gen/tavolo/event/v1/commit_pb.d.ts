@@ -17,6 +17,7 @@ import type { AttachmentLinkedJson, AttachmentRemovedJson, ContributionForgotten
 import type { AgreementAnsweredJson, AgreementAnswersCountedJson, SidesAddedJson, SpokeInRoundJson } from "./agreement_pb";
 import type { ActRecordedJson, AdviceGivenJson, BallotCastJson, BallotClaimAnsweredJson, BallotCorrectedJson, CharterWrittenJson, ConsensusClaimedJson, DecisionCorrectedJson, DecisionPosedJson, DecisionStruckJson, DisputeSettledJson, ElectorJoinedJson, ElectorMergedJson, ElectorSplitJson, InquiryAnsweredJson, InquiryMadeJson, LotDrawnJson, MinutesContestedJson, PaperCodeGivenJson, PaperCodeTakenBackJson, PresenceNotedJson, ProposalAmendedJson, ProxyGivenJson, ProxyTakenBackJson, RoundBegunJson, SettlementDeclinedJson, SettlementProposedJson, StandingRuleAppliedJson, TallyReportedJson, VotingCancelledJson, VotingClosedJson, VotingOpenedJson, VotingResumedJson, VotingStoppedJson } from "./decision_pb";
 import type { VoteReleasedJson, WordingForgottenJson } from "./wording_pb";
+import type { OutcomeComparedJson } from "./comparison_pb";
 import type { BallotPaperTakenJson, BoxUnlockedJson } from "./blind_pb";
 import type { AnswerBoxReplacedJson, AnswerCodesGivenJson, AnswersForgottenJson, AnswersSubmittedJson, AnswersWithdrawnJson, AnswerTextDeletedJson, ClosingTimeMovedJson, QuestionnaireCancelledJson, QuestionnaireClosedJson, QuestionnaireCreatedJson, QuestionnaireOpenedJson, QuestionsSetJson, RecipientsAddedJson, ReminderRequestedJson, ReplyPublishedJson, SourcesConsultedJson, ThemesRecordedJson, WordingCorrectedJson } from "./questionnaire_pb";
 import type { EndorsementStatedJson, JointDocumentCreatedJson, PassageMovedJson, PassageRemovedJson, PassageTabledJson, PassageWrittenJson, VersionPublishedJson } from "./jointdocument_pb";
@@ -968,6 +969,13 @@ export declare type EventJson = {
    * @generated from field: tavolo.event.v1.VoteReleased vote_released = 1000;
    */
   voteReleased?: VoteReleasedJson;
+
+  /**
+   * See OutcomeCompared.
+   *
+   * @generated from field: tavolo.event.v1.OutcomeCompared outcome_compared = 1510;
+   */
+  outcomeCompared?: OutcomeComparedJson;
 
   /**
    * See RestoreReported.
