@@ -94,6 +94,7 @@ func (r *Record) Recorded(decrypt Open) *Recorded {
 		const forImportDiff = true
 		omitNothing := func(string, string) bool { return false } // a comparison needs all names and texts
 		baseline.Session = r.buildFile(decrypt, forImportDiff, omitNothing)
+		baseline.formerGroups, baseline.appliedCharters = r.formerGroups(decrypt), r.appliedCharters(shortIDs, decrypt)
 		baseline.Notes, baseline.MarkedNotes = r.paragraphs(decrypt)
 		baseline.Acts = r.actOrigins(shortIDs, baseline.Session.sessionEnd())
 		for _, seat := range r.extraAttendanceEntries(forImportDiff) {
@@ -229,13 +230,23 @@ func (r *Record) extraAttendanceEntries(includeUnclosed bool) []session.Seat {
 		isMentioned := namedInMinutes[member.Participant]
 		if isMentioned || disputants[member.Participant] {
 			seats = append(seats, session.Seat{
-				Participant: member.Participant, Capacity: member.Capacity(),
+				Participant: member.Participant, Capacity: r.sideAsElector(member),
 				Absent: !isMentioned, // a person who only disputed the minutes afterwards is listed as absent
 			})
 		}
 	}
 
 	return seats
+}
+
+// sideAsElector returns today's side for a member whom no decision of the meeting counts.
+func (r *Record) sideAsElector(member initiative.Member) decision.Capacity {
+	for _, d := range r.Decisions {
+		if elector := d.ElectorOf(member.Participant); elector != nil {
+			return decision.StatedCapacity(elector)
+		}
+	}
+	return member.Capacity()
 }
 
 func (r *Record) peopleInMinutes(includeUnclosed bool) (mentioned, disputants map[string]bool) {
@@ -293,7 +304,7 @@ func (r *Record) buildFile(decrypt Open, forImportDiff bool, refusesConsent cons
 	allParticipants := append(r.attendeeSeats(), r.extraAttendanceEntries(forImportDiff)...)
 	f := &File{
 		Format:     Format,
-		Department: Department{ID: r.WorkspaceID, Name: decrypt(r.Workspace.Name), Region: r.Workspace.Region},
+		Department: Department{ID: r.WorkspaceID, Name: decrypt(r.Workspace.Name)},
 		Initiative: r.exportInitiative(decrypt),
 		Session: Session{
 			ID: r.SessionID, Title: decrypt(r.Session.Title), Kind: fromProto[SessionKind](r.Session.Kind),
@@ -305,6 +316,7 @@ func (r *Record) buildFile(decrypt Open, forImportDiff bool, refusesConsent cons
 	if f.Session.OpenedAt.IsZero() { // not opened yet, so use the planned start
 		f.Session.OpenedAt = r.Session.StartsAt
 	}
+	f.Department.Region = exportedRegion(r.Workspace, f.Session.OpenedAt)
 
 	defaultRule := r.sharedDefaultRule(forImportDiff)
 	if defaultRule != nil && !forImportDiff {

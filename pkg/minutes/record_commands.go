@@ -35,6 +35,8 @@ type Recorded struct {
 	// Department and Initiative are the versions in the event log. Each is nil if the log does not have it yet.
 	Department *Department
 	Initiative *Initiative
+	// formerGroups holds the earlier descriptions of Initiative, oldest first.
+	formerGroups []formerGroup
 	// Members are the initiative's members, by the short id that minutes files use.
 	Members map[string]Member
 	// Items holds the agenda items that the event log already has, by short id, without contributions and decisions.
@@ -47,6 +49,9 @@ type Recorded struct {
 	// Frozen holds the voters of each decision as they were when voting opened, with their constituency and employment.
 	// Its keys are Frozen[decision id][voter's short id].
 	Frozen map[string]map[string]Member
+	// appliedCharters holds, by decision id, each charter that the standing rule completed, encoded as in a file. An export
+	// has it in place of the written one if the file's standing rule cannot give it.
+	appliedCharters map[string]json.RawMessage
 	// StandingRules are the group's recorded default voting rules, each encoded as in a JSON minutes file.
 	StandingRules []json.RawMessage
 	// Decided lists the full ids of all the working group's decisions in the event log, finished or not. An import
@@ -149,6 +154,7 @@ func Steps(f *File, recorded *Recorded, pseudonyms map[string]string) []Step {
 		p.recordNewSession()
 	} else {
 		p.correctSession(normalize(recorded.Session))
+		p.stateSides()
 	}
 
 	return p.steps
@@ -246,6 +252,10 @@ func (p *importPlan) recordDepartment() {
 		return
 	}
 
+	if session := p.baseline.Session; session != nil && inFile.Region == session.Department.Region {
+		inFile.Region = ""
+	}
+
 	region := recorded.Region
 	if len(p.baseline.regionHistory) > 0 {
 		pastRegions := workspace.State{Places: p.baseline.regionHistory}
@@ -274,7 +284,7 @@ func (p *importPlan) recordInitiative() {
 			Workspace: p.workspaceID(), Initiative: inFile.ID, Title: plaintext(inFile.Title),
 			Scope: scope, Area: area, Stage: stage,
 		})
-	case *initiativeInLog != inFile:
+	case *initiativeInLog != inFile && !p.baseline.isOutdated(formerGroup{Title: inFile.Title, Scope: scope, Area: area, Stage: stage}):
 		p.add("initiative", p.openedAt, &commandv1.DescribeInitiative{
 			Workspace: p.workspaceID(), Initiative: inFile.ID, Title: plaintext(inFile.Title),
 			Scope: scope, Area: area, Stage: stage,
@@ -309,11 +319,7 @@ func (p *importPlan) recordMembers() {
 			}))
 		}
 
-		// Do not update a member if the file only repeats what is recorded for this session. Otherwise, importing an
-		// old file again would undo a later change.
-		attendeeInLog, attended := recordedAttendees[participant.ID]
-		affiliationUnchanged := attended && attendeeInLog.sameAffiliation(participant)
-		if !member.matches(participant) && !affiliationUnchanged {
+		if p.changesSideToday(member, participant, recordedAttendees[participant.ID]) {
 			memberType := cmp.Or(string(participant.Body), initiative.Person)
 			updates = append(updates, newStep(path, p.openedAt, &commandv1.DeclareCapacity{
 				Workspace: p.workspaceID(), Initiative: p.file.Initiative.ID, Participant: member.Participant,

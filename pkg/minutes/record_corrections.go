@@ -133,9 +133,12 @@ func (p *importPlan) correctDecision(itemIndex, decisionIndex int, recorded reco
 	fileDecision.Disputes = recorded.Disputes // importing a file never changes recorded disputes
 	fileDecision.CorrectedBecause = recorded.CorrectedBecause
 	fileDecision.Acts = recorded.Acts // compared by mergeActs
+	if applied, ok := p.baseline.appliedCharters[fileDecision.ID]; ok && equalJSON(applied, fileDecision.Charter) {
+		fileDecision.Charter = recorded.Charter
+	}
 	isRedated := p.changesDay() && !slices.Contains(p.baseline.HeldHere, fileDecision.ID)
 	isRestUnchanged := changedSources == nil && !isRedated && item.ID == recorded.itemID &&
-		equalJSON(recorded.Decision, fileDecision) && p.sameVoterAffiliations(fileDecision)
+		equalJSON(recorded.Decision, fileDecision) && !p.changesVotersSide(fileDecision.ID)
 
 	inFile := &item.Decisions[decisionIndex]
 	acts := mergeActs(inFile.Acts, recorded.Acts, p.baseline.Acts[inFile.ID])
@@ -143,6 +146,9 @@ func (p *importPlan) correctDecision(itemIndex, decisionIndex int, recorded reco
 		return
 	}
 	inFile.Acts = slices.Concat(acts.stated, acts.later)
+	if !slices.Contains(p.baseline.HeldHere, inFile.ID) { // past minutes go on following the standing rule
+		inFile.Charter = fileDecision.Charter
+	}
 
 	if len(newReasons) == 0 {
 		newReasons = []string{""} // one correction without a reason
@@ -224,18 +230,4 @@ func equalJSON(a, b any) bool {
 	jsonA, errA := json.Marshal(a)
 	jsonB, errB := json.Marshal(b)
 	return errA == nil && errB == nil && string(jsonA) == string(jsonB)
-}
-
-func (p *importPlan) sameVoterAffiliations(d Decision) bool {
-	participants := p.file.participantsByID()
-	for id, atOpening := range p.baseline.Frozen[d.ID] {
-		fileParticipant := participants[id]
-		if fileParticipant.Constituency != atOpening.Constituency ||
-			fileParticipant.EmployedByDepartment != atOpening.EmployedByDepartment ||
-			!slices.Equal(fileParticipant.SpeaksFor, atOpening.SpeaksFor) {
-			return false
-		}
-	}
-
-	return true
 }

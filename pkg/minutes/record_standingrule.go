@@ -66,6 +66,22 @@ func (r *Record) standingRules(decrypt Open) (rules []json.RawMessage) {
 	return rules
 }
 
+func (r *Record) appliedCharters(shortIDs map[string]string, decrypt Open) map[string]json.RawMessage {
+	charters := map[string]json.RawMessage{}
+	for _, d := range r.Decisions {
+		if !d.Charter.GetStandingRule() {
+			continue
+		}
+
+		charter := exportCharter(d.Charter, shortIDs)
+		charter.Ratifier = decrypt(d.Ratifier)
+		if encoded, err := json.Marshal(charter); err == nil {
+			charters[localIDOf(d.ID)] = encoded
+		}
+	}
+	return charters
+}
+
 func exportStandingRule(s *initiative.StandingRule, decrypt Open) StandingRule {
 	shortIDByPerson := map[string]string{} // stays empty, because a default rule names no people
 	rule := StandingRule{Source: decrypt(s.Source), Since: toDay(s.Since), Rule: exportRule(s.Rule, shortIDByPerson)}

@@ -37,7 +37,9 @@ type loggedStateJSON struct {
 	MarkedTexts   []markedtext.Text              `json:",omitempty"`
 	AsApproved    *Recorded                      `json:",omitempty"`
 
-	Replaced map[string][]replacedDescription `json:",omitempty"`
+	Replaced        map[string][]replacedDescription `json:",omitempty"`
+	FormerGroups    []formerGroup                    `json:",omitempty"`
+	AppliedCharters map[string]json.RawMessage       `json:",omitempty"`
 }
 
 // MarshalJSON encodes r, including its unexported fields, so that it can be sent to the importer. It copies the fields
@@ -49,6 +51,7 @@ func (r *Recorded) MarshalJSON() ([]byte, error) {
 		FixedSources: r.FixedSources, HeldHere: r.HeldHere, Places: r.regionHistory, Notes: r.Notes,
 		Acts: r.Acts, OnlyMentioned: r.OnlyMentioned, MarkedNames: r.MarkedNames, AsApproved: r.AsApproved,
 		MarkedTexts: r.MarkedTexts, MarkedNotes: r.MarkedNotes, Replaced: r.replacedDescriptions,
+		FormerGroups: r.formerGroups, AppliedCharters: r.appliedCharters,
 	}
 
 	if r.Session != nil {
@@ -77,6 +80,7 @@ func (r *Recorded) UnmarshalJSON(data []byte) error {
 		HeldHere: state.HeldHere, regionHistory: state.Places, Notes: state.Notes, AsApproved: state.AsApproved,
 		Acts: state.Acts, OnlyMentioned: state.OnlyMentioned, MarkedNames: state.MarkedNames, MarkedTexts: state.MarkedTexts,
 		MarkedNotes: state.MarkedNotes, replacedDescriptions: state.Replaced,
+		formerGroups: state.FormerGroups, appliedCharters: state.AppliedCharters,
 	}
 
 	if len(state.Session) == 0 {

@@ -194,6 +194,7 @@ func decideVoteCommand(
 	}
 
 	voteContext := roomAsWritten(VoteContext(group, meeting), meeting.Session, cmd, now)
+	voteContext.Roll = withSidesThen(voteContext.Roll, cmd)
 	// Counts below a privacy threshold are hidden. Pass on every threshold that has applied since the group's creation.
 	voteContext.SmallCells = workspaceState.ThresholdsSince(group.Initiative.BegunSeq)
 	if voteContext, err = withLateChange(voteContext, vote, meeting, cmd, load, now); err != nil {

@@ -17,8 +17,9 @@ func sessionRoll(cmd *commandv1.Command, group *initiative.State) decision.Roll 
 		return group.LookUpMember
 	}
 
+	lookUp := withSidesThen(group.LookUpPerson, cmd)
 	return func(participant string) (decision.Capacity, bool) {
-		capacity, isKnown := group.LookUpPerson(participant)
+		capacity, isKnown := lookUp(participant)
 		capacity.Guest = capacity.Guest || isImport(cmd) && slices.ContainsFunc(seats,
 			func(seat *eventv1.ParticipantSeated) bool { return seat.Participant == participant && seat.Guest })
 		return capacity, isKnown

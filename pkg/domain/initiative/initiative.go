@@ -31,6 +31,12 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
+type formerDescription struct {
+	Title  decider.Words
+	Labels Classification
+	Until  time.Time
+}
+
 // State is the result of folding an initiative's events. It must be changed only through Evolve.
 type State struct {
 	// Opened is true if the initiative exists, that is, once its InitiativeOpened event has been folded.
@@ -44,6 +50,8 @@ type State struct {
 	// DescriptionChangedSeq is the log sequence of the last commit that changed the title, scope, area or stage. It is
 	// 0 if they never changed.
 	DescriptionChangedSeq uint64
+	// FormerDescriptions lists what each of those changes replaced, oldest first.
+	FormerDescriptions []formerDescription
 	// Classifications is the history of the group's Scope, Area and Stage.
 	Classifications ClassificationHistory
 	// PublicPlaces is true if the locations of the group's meetings may be published. It applies only to a public
@@ -220,6 +228,9 @@ func Evolve(s *State, f decider.Fact) {
 		s.recordClassification(f)
 	case *eventv1.Event_InitiativeDescribed:
 		described := e.InitiativeDescribed
+		s.FormerDescriptions = append(slices.Clip(s.FormerDescriptions), formerDescription{
+			Title: s.Title, Labels: s.Classifications.At(f.Seq), Until: f.Event.OccurredAt.AsTime(),
+		})
 		s.Title, s.DescriptionChangedSeq = f.SealedText("title", described.Title), f.Seq
 		s.Scope, s.Area, s.Stage = described.Scope, described.Area, described.Stage
 		s.recordClassification(f)

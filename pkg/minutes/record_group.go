@@ -1,0 +1,49 @@
+package minutes
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"tavolo/pkg/domain/workspace"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// Every file describes its group and its department. When it corrects a meeting, it leaves what has changed since.
+
+// formerGroup is an earlier description of the group.
+type formerGroup struct {
+	Title string
+	Scope eventv1.Scope
+	Area  eventv1.Area
+	Stage eventv1.Stage
+	// Until is the time of the change. An import dates it at the opening of the file's meeting.
+	Until time.Time
+}
+
+func (r *Record) formerGroups(decrypt Open) (former []formerGroup) {
+	for _, d := range r.Initiative.FormerDescriptions {
+		former = append(former, formerGroup{decrypt(d.Title), d.Labels.Scope, d.Labels.Area, d.Labels.Stage, d.Until})
+	}
+	return former
+}
+
+// isOutdated reports whether the group once had this description, and lost it to another meeting or to an edit in
+// Tavolo. A file can still undo its own correction.
+func (r *Recorded) isOutdated(inFile formerGroup) bool {
+	if r.Session == nil {
+		return false
+	}
+
+	for _, former := range slices.Backward(r.formerGroups) {
+		if inFile.Until = former.Until; inFile == former {
+			return !former.Until.Equal(r.Session.Session.OpenedAt)
+		}
+	}
+	return false
+}
+
+// exportedRegion returns the region of a meeting's day, or today's if the department had none then.
+func exportedRegion(department *workspace.State, openedAt time.Time) string {
+	return cmp.Or(department.At(openedAt).Region, department.Region)
+}

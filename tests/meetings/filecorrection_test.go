@@ -1,0 +1,147 @@
+package meetings
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"google.golang.org/protobuf/testing/protocmp"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/internal/testclock"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	. "tavolo/tests/systemtest"
+)
+
+func (e *notedMeeting) exported(session string) string {
+	return string(MustCallAs[apiv1.ExportMinutesResponse](e.devices["Marta"],
+		&apiv1.ExportMinutesRequest{Workspace: DSM, Session: session}).File)
+}
+
+func (e *notedMeeting) importFile(name, file string) *commandv1.Receipt {
+	e.t.Helper()
+	return MustCallAs[commandv1.Receipt](e.devices["Marta"],
+		&apiv1.ImportMinutesRequest{Name: name, File: []byte(file), Because: "Un refuso."})
+}
+
+// sidesAndRoles returns the seats of a meeting, and the roles in each of its decisions.
+func (e *notedMeeting) sidesAndRoles(session string) map[string]string {
+	marta, found := e.devices["Marta"], map[string]string{}
+	for _, seat := range MustCallAs[apiv1.SessionView](marta, &apiv1.GetSessionRequest{Workspace: DSM, Session: session}).Seats {
+		found["seats"] += fmt.Sprintln(seat.Participant, seat.Constituency, seat.EmployedByDepartment)
+	}
+	for _, decision := range MustCallAs[apiv1.ListRolesResponse](marta, &apiv1.ListRolesRequest{Workspace: DSM, Session: session}).Decisions {
+		found[decision.Decision] = fmt.Sprintln(decision.Matter, decision.Summary.Label)
+		for _, role := range decision.Roles {
+			found[decision.Decision] += fmt.Sprintln(role.Who, role.Role, role.Reason)
+		}
+	}
+	return found
+}
+
+// changeGroup changes the department's region, and the group's description and rule.
+func (e *notedMeeting) changeGroup() {
+	e.send(e.operator,
+		&commandv1.DescribeWorkspace{Workspace: DSM, Name: ClearText("DSM"), Region: "Toscana"},
+		&commandv1.DescribeInitiative{
+			Workspace: DSM, Initiative: Orari, Title: ClearText("Consulta"), Scope: eventv1.Scope_SCOPE_STRATEGIC_PLANNING,
+		},
+		&commandv1.SetStandingRule{
+			Workspace: DSM, Initiative: Orari, Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_UNANIMITY},
+			LastWord: eventv1.LastWord_LAST_WORD_ADVICE, Source: ClearText("Statuto"), Since: timestamppb.New(testclock.Now()),
+		})
+}
+
+func becomesPeerSupporter(participant string) *commandv1.DeclareCapacity {
+	return &commandv1.DeclareCapacity{
+		Workspace: DSM, Initiative: Orari, Participant: participant, Constituency: "psw", EmployedByDepartment: true,
+	}
+}
+
+func TestFileChangesOnlyWhatItChanges(t *testing.T) {
+	t.Parallel()
+
+	const session = Orari + ":vecchio"
+	e := openNotedMeeting(t)
+	e.send(e.operator, &apiv1.ImportMinutesRequest{Name: "vecchio.yaml", File: []byte(wrongYear)})
+	for _, person := range e.operator.Initiative().Participants {
+		e.ids[person.Name] = person.Participant
+	}
+	e.changeGroup()
+	e.send(e.operator, becomesPeerSupporter(e.ids["Lia"]), becomesPeerSupporter(e.ids["Tea"]),
+		&commandv1.EndMembership{Workspace: DSM, Initiative: Orari, Participant: e.ids["Ugo"], Reason: ClearText("Trasferito.")})
+
+	today := func() []any {
+		group := e.operator.Initiative()
+		return []any{group.Initiative.Title, group.Initiative.Scope, group.Participants, group.StandingRules}
+	}
+	meeting, group := e.sidesAndRoles(session), today()
+	compare := func(correction string) {
+		t.Helper()
+		if d := cmp.Diff(meeting, e.sidesAndRoles(session)); d != "" {
+			t.Fatalf("the meeting after %s (-want +got):\n%s", correction, d)
+		}
+		if d := cmp.Diff(group, today(), protocmp.Transform()); d != "" {
+			t.Fatalf("the group after %s (-want +got):\n%s", correction, d)
+		}
+	}
+
+	e.importFile("vecchio.yaml", strings.Replace(wrongYear, "Si cammina", "Si corre", 1))
+	compare("a word in the first file")
+
+	e.importFile("vecchio.yaml", strings.Replace(wrongYear, "id: d1", "id: d2", 1))
+	meeting[session+":d2"] = meeting[session+":d1"]
+	delete(meeting, session+":d1")
+	compare("a new decision")
+
+	e.devices["Marta"].ExpectPage("/w/"+DSM+"/s/"+session+"/minutes/day",
+		url.Values{"command": {NewID()}, "when": {"2025-03-05"}, "text": {"Era il 2025."}}, http.StatusOK, "2025")
+	compare("the day")
+
+	e.importFile("vecchio.json", strings.Replace(e.exported(session), `"user"`, `"family"`, 1))
+	if meeting = e.sidesAndRoles(session); !strings.Contains(meeting["seats"], e.ids["Lia"]+" family") {
+		t.Errorf("got the seats %s, want Lia as a family member", meeting["seats"])
+	}
+	compare("a side")
+}
+
+func TestExportOfHeldMeetingChangesNothing(t *testing.T) {
+	t.Parallel()
+
+	for _, method := range []eventv1.Method{0, eventv1.Method_METHOD_AGREEMENT, eventv1.Method_METHOD_MAJORITY} {
+		t.Run(method.String(), func(t *testing.T) {
+			t.Parallel()
+
+			e := openNotedMeeting(t)
+			marta, second := e.devices["Marta"], e.showOfHands("Si parte alle otto.")
+			second.Decision, second.Hands = agreementID(1), nil
+			if method != 0 {
+				e.operator.AddByName("Assente", "family")
+				e.send(marta, &commandv1.SetStandingRule{
+					Workspace: DSM, Initiative: Orari, Rule: &eventv1.Rule{Method: method, Quorum: &eventv1.Quorum{Count: 2}},
+					LastWord: eventv1.LastWord_LAST_WORD_MANAGEMENT, Source: ClearText("Regolamento"),
+				})
+			}
+			e.send(marta, e.showOfHands("Andiamo al lago.", "Ada"))
+			e.send(e.devices["Olga"], becomesPeerSupporter(e.ids["Olga"]))
+			e.send(marta, second, &commandv1.CloseSession{Workspace: DSM, Session: notedSession})
+			e.send(e.devices["Ada"], becomesPeerSupporter(e.ids["Ada"]))
+			e.changeGroup()
+
+			before, file := e.sidesAndRoles(notedSession), e.exported(notedSession)
+			if e.importFile("sera.json", file).GetCorrection() {
+				t.Errorf("the unchanged export was recorded as a correction:\n%s", file)
+			}
+
+			e.importFile("sera.json", strings.NewReplacer("al lago", "al mare", "alle otto", "alle nove").Replace(file))
+			if d := cmp.Diff(before, e.sidesAndRoles(notedSession)); d != "" {
+				t.Errorf("the meeting after two corrected words (-want +got):\n%s", d)
+			}
+		})
+	}
+}
