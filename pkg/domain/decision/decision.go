@@ -219,6 +219,8 @@ type State struct {
 	CorrectedBecause []decider.Words
 	// Repeats is the full id of an earlier decision whose question is asked again here, or empty for a new question.
 	Repeats string
+	// Passages are those of joint documents that the outcome decides. If it is nil, they are all that its item has.
+	Passages *eventv1.ChosenPassages
 	// Stopped is true if the meeting ended while the vote was open. No more ballots are accepted.
 	Stopped bool
 	// CancelledAt is when the vote was cancelled, or zero.
