@@ -43,6 +43,7 @@ func (s *State) asCommand(actor *eventv1.Actor) *commandv1.Command {
 			Item: s.Item, Wording: wording, LastWord: s.lastWord(), Implementer: terms.Implementer, Due: terms.Due,
 			ConfirmWithinDays: terms.ConfirmWithinDays, OtherBody: otherBody, OpenQuestion: terms.OpenQuestion,
 			Matter: terms.Matter, Hands: s.hands(), VoteWithoutTotals: s.ShowOfHands && s.OnlyTotals(),
+			Totals: s.ReportedTotals().GetTotal(),
 		}}
 	}
 	return cmd
@@ -100,6 +101,7 @@ func (s *State) withKeptTerms(correction *commandv1.Command) *commandv1.Command 
 			counted = kept.GetRecordAgreement()
 		}
 		c.Hands, c.VoteWithoutTotals = proto.CloneOf(counted.GetHands()), counted.GetVoteWithoutTotals()
+		c.Totals = counted.GetTotals()
 		if c.Hands != nil && s.ShowOfHands {
 			c.Hands.ByMajority = true
 		}

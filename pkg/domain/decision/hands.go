@@ -61,8 +61,11 @@ func (s *State) recordShowOfHands(
 	opened.ShowOfHands, opened.AnswersUntil = true, nil // members answer only about agreements
 
 	opening := decider.Events(at, append(facts, proto.Message(opened))...)
-	if !c.VoteWithoutTotals {
+	switch {
+	case !c.VoteWithoutTotals:
 		return s.countHands(opening, c.Hands, actor, room, at)
+	case c.Totals != nil:
+		return s.countTotals(opening, c.Totals, actor, at)
 	}
 
 	const adopted = eventv1.Outcome_OUTCOME_ADOPTED
@@ -75,12 +78,7 @@ func (s *State) countHands(
 	opening []*eventv1.Event, hands *commandv1.ShowOfHands, actor *eventv1.Actor, room Room, at *timestamppb.Timestamp,
 ) ([]*eventv1.Event, error) {
 	vote := s.Clone()
-	fold := func(events []*eventv1.Event) {
-		for _, event := range events {
-			Evolve(vote, decider.Fact{Event: event, Actor: actor})
-		}
-	}
-	fold(opening)
+	vote.foldUnstored(opening, actor)
 
 	ballots, err := vote.ballotsOfHands(hands, room)
 	if err != nil {
@@ -90,10 +88,40 @@ func (s *State) countHands(
 	if err != nil {
 		return nil, err
 	}
-	fold(cast)
+	vote.foldUnstored(cast, actor)
 
 	closing, err := closeVoting(vote, &commandv1.CloseVoting{}, nil, actor, at)
 	return slices.Concat(opening, cast, closing), err
+}
+
+// countTotals is countHands for totals without names, which give the events that past minutes have for them.
+func (s *State) countTotals(
+	opening []*eventv1.Event, totals *eventv1.Tally, actor *eventv1.Actor, at *timestamppb.Timestamp,
+) ([]*eventv1.Event, error) {
+	vote := s.Clone()
+	vote.foldUnstored(opening, actor)
+
+	present, _ := vote.Poll().presentWeight()
+	switch rule := vote.Charter.GetRule(); {
+	case CountsSides(rule), needsIndividualVotes(rule):
+		return nil, decider.Refuse("decision/totals-need-no-names")
+	case !fitsWeight(totals, present):
+		return nil, decider.Refuse("decision/more-ballots-than-voters")
+	case tallyWeight(totals) == 0, totals.AbstainUnknown && totals.Abstain > 0:
+		return nil, decider.Refuse("command/malformed")
+	}
+
+	reported := decider.Events(at, &eventv1.TallyReported{Total: totals})
+	vote.foldUnstored(reported, actor)
+
+	closing, err := closeVoting(vote, &commandv1.CloseVoting{}, nil, actor, at)
+	return slices.Concat(opening, reported, closing), err
+}
+
+func (s *State) foldUnstored(events []*eventv1.Event, actor *eventv1.Actor) {
+	for _, event := range events {
+		Evolve(s, decider.Fact{Event: event, Actor: actor})
+	}
 }
 
 func (s *State) ballotsOfHands(hands *commandv1.ShowOfHands, room Room) (ballots []*eventv1.BallotCast, err error) {

@@ -72,13 +72,14 @@ func (c *codec) readOrWriteDecision(d *decisionFacts) {
 	c.flags(&d.adopted, &d.amended,
 		&d.implementation.done, &d.implementation.refused, &d.implementation.explained, &d.implementation.calledOff,
 		&d.implementation.isToBeDone)
-	c.flags(&d.heldInTavolo, &d.isRequestOverdue, &d.hasOptions, &d.peers.decided, &d.peers.areEnough)
+	c.flags(&d.heldInTavolo, &d.hasOptions, &d.peers.decided, &d.peers.areEnough)
 	c.flags(&d.denial.isDenied, &d.denial.takesAnswers, &d.denial.fewCouldAnswer)
 	c.text(&d.denial.askedAgainIn)
 	readOrWriteNumber(c, &d.matterClaim)
 	readOrWriteNumber(c, &d.request)
 	readOrWriteNumber(c, &d.fate)
 	c.instant(&d.fateSince)
+	c.instant(&d.missedSendBy)
 	readOrWriteNumber(c, &d.firstSeq)
 	c.instant(&d.implementation.due)
 	c.instant(&d.implementation.doneAt)

@@ -67,12 +67,12 @@ func (d *decisionFacts) lateConfirmationFindings(asOf time.Time) []Finding {
 	return []Finding{finding}
 }
 
-// isRequestOverdue reports whether the request to the management is unsent, or was sent too late. Only decisions whose
-// deadline counts from the sending record it reliably.
-func isRequestOverdue(vote *decision.State) bool {
+// missedSendBy returns the time for sending a request to the management that is unsent or was sent too late, and
+// otherwise zero. Only decisions whose deadline counts from the sending record it reliably.
+func missedSendBy(vote *decision.State) time.Time {
 	request := managementRequest(vote)
 	if request == nil || !vote.Charter.ConfirmFromSending {
-		return false
+		return time.Time{}
 	}
 
 	h, askedAt := decision.HistoryOf(vote), request.SentAt
@@ -81,12 +81,16 @@ func isRequestOverdue(vote *decision.State) bool {
 	} else if askedAt.IsZero() && h.FirstReply != nil {
 		askedAt = earliestTime(h.FirstReply)
 	}
-	deadline := vote.ClosedAt.Add(decision.SendWithin)
-	return request.Unsent && h.LackedAnswerAt(deadline) || askedAt.After(deadline)
+
+	deadline := vote.SendBy()
+	if staysUnsent := request.Unsent && h.LackedAnswerAt(deadline); staysUnsent || askedAt.After(deadline) {
+		return deadline
+	}
+	return time.Time{}
 }
 
 func (d *decisionFacts) unsentRequestFindings(asOf time.Time) []Finding {
-	if !d.isRequestOverdue || asOf.Sub(d.closedAt) <= decision.SendWithin {
+	if d.missedSendBy.IsZero() || !asOf.After(d.missedSendBy) {
 		return nil
 	}
 	return []Finding{{

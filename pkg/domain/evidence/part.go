@@ -46,8 +46,8 @@ type decisionFacts struct {
 	fate                 fate
 	fateSince            time.Time
 	hasOptions           bool
-	// isRequestOverdue is true if the request to the management is unsent, or was sent too late.
-	isRequestOverdue bool
+	// missedSendBy is zero unless the request to the management is unsent, or was sent too late.
+	missedSendBy     time.Time
 	answersCountedAt time.Time
 	matterClaim      decision.MatterClaim
 	request          requestState
@@ -363,7 +363,7 @@ func OfDecision(
 		confirmation:     missingOrLateConfirmation(vote),
 		heldInTavolo:     vote.TakenInTavolo(),
 		hasOptions:       len(vote.Options) > 0,
-		isRequestOverdue: isRequestOverdue(vote),
+		missedSendBy:     missedSendBy(vote),
 		answersCountedAt: vote.AnswersCountedAt,
 		matterClaim:      vote.MatterClaim(),
 		request:          requestStateOf(vote),

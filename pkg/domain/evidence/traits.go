@@ -121,9 +121,10 @@ func voteTraits(vote *decision.State, poll *decision.Poll, users role.Party) (tr
 	traits.setIf(vote.IsOutside(), WasDecidedElsewhere)
 
 	wasImportedLate := !vote.HeldLive() && vote.RuleRecordedAt.Sub(vote.ClosedAt) > maxImportDelay
+	wasWrittenUpLate := vote.WrittenUpAt.After(vote.ClosedAt.Add(maxImportDelay))
 	listsSecretVoters := vote.Charter.GetSecret() && len(vote.ReportedTotals().GetTookPart()) > 0
 	hasVoterDetails := len(vote.Ballots) > 0 || listsSecretVoters || decision.WithoutVote(vote.Charter.GetRule())
-	traits.setIf(wasImportedLate && !hasVoterDetails, WasLateTotalsImport)
+	traits.setIf((wasImportedLate || wasWrittenUpLate) && !hasVoterDetails, WasLateTotalsImport)
 
 	return traits | vouchingTraits(vote, users)
 }

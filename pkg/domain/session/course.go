@@ -41,9 +41,21 @@ func (s *State) callOff(c *commandv1.CallOffSession) (proto.Message, error) {
 	return &eventv1.SessionCalledOff{Reason: c.Reason.GetSealed()}, nil
 }
 
+// checkTookPlace leaves the day of the previous meeting to the gateway, because no aggregate lists a group's meetings.
+func (s *State) checkTookPlace(c *commandv1.DescribeSession, now time.Time) error {
+	switch {
+	case !c.TookPlace:
+	case s.Phase != Prepared:
+		return decider.Refuse("session/day-fixed")
+	case c.StartsAt == nil, c.StartsAt.AsTime().After(now):
+		return decider.Refuse("session/planned-day-ahead")
+	}
+	return nil
+}
+
 // MayReopen reports whether the end can still be undone. No one has relied on an end that is not confirmed.
 func (s *State) MayReopen(now time.Time) bool {
-	return s.HasEnded() && (!s.IsReleased() || now.Sub(s.ClosedAt) <= undoWindow)
+	return s.HasEnded() && (!s.IsReleased() || now.Sub(cmp.Or(s.closeWrittenAt, s.ClosedAt)) <= undoWindow)
 }
 
 func (s *State) reopen(now time.Time) (proto.Message, error) {

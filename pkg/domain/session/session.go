@@ -57,6 +57,8 @@ type State struct {
 	// OpenedAt, and lastWrittenAt is when the latest was really made.
 	WrittenLater  bool
 	lastWrittenAt time.Time
+	// closeWrittenAt is when the close of such a meeting was recorded, or zero.
+	closeWrittenAt time.Time
 	// Unnamed counts the attendees whom imported minutes mention without a name. Its keys are codes of stakeholder
 	// groups.
 	Unnamed map[string]uint32
@@ -180,7 +182,7 @@ func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time)
 		}
 		return emit(s.prepare(c.PrepareSession))
 	case *commandv1.Command_DescribeSession:
-		return s.rescheduling(at)(s.describe(c.DescribeSession))
+		return s.rescheduling(at)(s.describe(c.DescribeSession, now))
 	case *commandv1.Command_SetAgenda:
 		return emit(s.setAgenda(c.SetAgenda))
 	case *commandv1.Command_OpenSession:
@@ -301,8 +303,8 @@ func (s *State) prepare(c *commandv1.PrepareSession) (proto.Message, error) {
 	}, nil
 }
 
-func (s *State) describe(c *commandv1.DescribeSession) (proto.Message, error) {
-	if err := cmp.Or(s.requireNotOver(), checkDuration(c.Minutes)); err != nil {
+func (s *State) describe(c *commandv1.DescribeSession, now time.Time) (proto.Message, error) {
+	if err := cmp.Or(s.requireNotOver(), checkDuration(c.Minutes), s.checkTookPlace(c, now)); err != nil {
 		return nil, err
 	}
 	return &eventv1.SessionDescribed{
@@ -352,8 +354,9 @@ func (s *State) open(c *commandv1.OpenSession, roll decision.Roll, at *timestamp
 func (s *State) close(
 	c *commandv1.CloseSession, commandTime *timestamppb.Timestamp, now time.Time,
 ) ([]*eventv1.Event, error) {
+	closed := &eventv1.SessionClosed{}
 	if s.WrittenLater { // an unknown end is recorded as equal to the start
-		commandTime = timestamppb.New(s.OpenedAt)
+		commandTime, closed.WrittenUpAt = timestamppb.New(s.OpenedAt), timestamppb.New(now)
 	}
 
 	endedAt := cmp.Or(c.EndedAt, commandTime)
@@ -368,7 +371,7 @@ func (s *State) close(
 		return nil, decider.Refuse("session/closed-before-opened")
 	}
 
-	return decider.Events(endedAt, &eventv1.SessionClosed{}), nil
+	return decider.Events(endedAt, closed), nil
 }
 
 func correctSession(c *commandv1.CorrectSession, lookUpMember decision.Roll) (proto.Message, error) {
@@ -488,7 +491,7 @@ func (s *State) evolveSessionRecord(f decider.Fact) bool {
 		s.Reached, s.Adoption, s.Lapse, s.End, s.LastEntryAt = nil, Adoption{}, nil, End{}, time.Time{}
 		s.stopProceedings(at)
 	case *eventv1.Event_SessionClosed:
-		s.Phase, s.ClosedAt = Closed, at
+		s.Phase, s.ClosedAt, s.closeWrittenAt = Closed, at, timeOrZero(e.SessionClosed.WrittenUpAt)
 		s.End = End{AtLastEntry: e.SessionClosed.AtLastEntry, Unconfirmed: e.SessionClosed.Unconfirmed}
 		s.Lead, s.Asks = "", nil
 		s.stopProceedings(at)
