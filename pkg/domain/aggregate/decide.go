@@ -183,6 +183,7 @@ func decideVoteCommand(
 	err = cmp.Or(
 		decision.CheckMeetingNotEnded(vote.Decision, meeting.Session.Meeting(), cmd),
 		checkOutcomeInMeeting(meeting.Session, cmd),
+		checkTotals(vote, meeting, cmd.GetRecordAgreement(), load),
 	)
 	if err != nil {
 		return nil, err
@@ -209,6 +210,9 @@ func decideVoteCommand(
 	}
 	if corrects(cmd) {
 		return completeCorrection(vote, meeting, group, cmd.Actor, events, load)
+	}
+	if err := stampWrittenUp(vote, meeting, cmd, events, load, now); err != nil {
+		return nil, err
 	}
 	events = append(events, releaseProgramsVote(vote, meeting, cmd, events)...)
 
