@@ -53,6 +53,7 @@ func TestTemporaryLeaderLeadsOnlyTheirSession(t *testing.T) {
 		{apipath.SessionServiceCorrectSession, inSession},
 		{apipath.ItemServiceRefuseItem, inItem + reason},
 		{apipath.DecisionServiceStrikeDecision, inDecision + reason},
+		{apipath.DecisionServiceStrikeDecision, inDecision + `,"miscounted":true`},
 		{apipath.InitiativeServiceDescribeInitiative, inGroup},
 		{apipath.AccountServiceInvite, inGroup},
 		{apipath.AccountServiceInvite, inGroup + `,"session":"orari:t"`},

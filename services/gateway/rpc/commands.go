@@ -22,8 +22,8 @@ import (
 // This file contains the pipeline hooks of individual commands. The table in methods.go attaches them to their methods.
 
 // removesDraft reports whether cmd only deletes a decision that is still a draft. That is the case if cmd gives no
-// reason. With a reason, the same command annuls a recorded decision.
-func removesDraft(cmd *commandv1.StrikeDecision) bool { return cmd.Reason == nil }
+// reason. With a reason, or as miscounted, the same command annuls a recorded decision.
+func removesDraft(cmd *commandv1.StrikeDecision) bool { return cmd.Reason == nil && !cmd.Miscounted }
 
 // requireWebAddress returns the error command/url unless the attached link is an http or https URL, because other
 // schemes could run code. The gateway must check this, because the other services receive the URL encrypted.
