@@ -207,8 +207,9 @@ func (c *presenceCorrection) isNewlyListed() bool {
 	return isCorrected && !isAbsent && !slices.ContainsFunc(c.before.Session.AttendanceCorrections, removedHer)
 }
 
-// checkSideStaysSecret refuses to add a person if members could tell her side from what changes. Her seat alone gives
-// her side a role, also in an outcome that she missed. A stand-in in a reopened meeting could tell it from the refusal.
+// checkSideStaysSecret refuses to add a person if members could tell her side from what changes, unless she agrees.
+// Her seat alone gives her side a role, also in an outcome that she missed. A stand-in in a reopened meeting could tell
+// it from the refusal.
 func (c *presenceCorrection) checkSideStaysSecret(was, is *Aggregate) error {
 	joins := is.Decision.ElectorOf(c.person()).GetPresent() && !was.Decision.ElectorOf(c.person()).GetPresent()
 	if !c.before.conduct.wasReleased || was.Decision.Phase != decision.Closed || !joins && !c.isNewlyListed() {
@@ -233,10 +234,27 @@ func (c *presenceCorrection) checkSideStaysSecret(was, is *Aggregate) error {
 	rolesOf := func(vote, meeting *Aggregate) []sideroles.Role {
 		return sideroles.Of(role.NewCase(vote.Decision, agendaItem.Item, meeting.Session, c.now), c.group.Initiative.Public)
 	}
-	if !slices.Equal(rolesOf(was, c.before), rolesOf(is, c.after)) {
+	switch {
+	case slices.Equal(rolesOf(was, c.before), rolesOf(is, c.after)):
+		return nil
+	case !c.cmd.GetCorrectAttendance().ByOutcome.GetAcceptsShownSide():
 		return decider.Refuse("decision/would-tell-side")
+	case decision.CountsSides(was.Decision.Charter.GetRule()):
+		return decider.Refuse("decision/side-counted")
+	case c.keepsSidePrivate():
+		return decider.Refuse("decision/side-kept-private")
 	}
 	return nil
+}
+
+// keepsSidePrivate ignores a no that a facilitator entered, which comes with every side that she enters.
+func (c *presenceCorrection) keepsSidePrivate() bool {
+	const consent = initiative.CapacityBesideName
+	return slices.ContainsFunc(c.group.Initiative.Members, func(m initiative.Member) bool {
+		source := m.ConsentSource(consent).Kind
+		isOwn := source == initiative.OwnAnswer || source == initiative.CardAnswer
+		return m.Participant == c.person() && (m.Forgotten || (isOwn && m.SaysNo(consent)))
+	})
 }
 
 func hasVotedOrAdvised(vote *decision.State, participant string) bool {
