@@ -75,7 +75,8 @@ func continuesDecision(before []*apiv1.UnusedText, text string) bool {
 }
 
 // membersPattern matches a name for people who may be the whole meeting, or only some of it.
-var membersPattern = lazy(`(?i)\b(?:(?:tutti )?i (?:consiglieri|membri|familiari)(?: presenti)?|tutti i presenti)\b`)
+var membersPattern = lazy(`(?i)\b(?:(?:tutti )?i (?:consiglieri|membri|componenti|familiari)(?: presenti)?|tutti i presenti)` +
+	`(?: del(?: |la |l')(?:comitato|gruppo|tavolo|consulta|assemblea|commissione|consiglio(?: direttivo)?|direttivo))?\b`)
 
 // withMeetingAsSubject reads such a name as the meeting. That is good enough for a suggestion, which a person checks.
 func withMeetingAsSubject(text string) string {
