@@ -525,10 +525,14 @@ test("People who are named later are not counted again among those without a nam
   assert.deepEqual(votes(["Ada"], { total: undefined }), [{ for: 4, against: 0 }, 3]);
 });
 
-test("A doubted agreement and a majority invent no assent", () => {
+test("A doubted agreement, a majority and an election invent no assent", () => {
   const decisions: GuessedDecisionJson[] = [
     { words: "Approvata quasi all'unanimità.", how: "HOW_DECIDED_AGREED", doubts: ["DOUBT_WORDS_UNCLEAR"] },
     { words: "La gita è approvata a larga maggioranza." },
+    { words: "È eletta Ada Riva." },
+    { words: "Ada 5 voti, Bruno 3, Enzo 1: la portavoce è Ada." },
+    { words: "Elezione del portavoce: Ada 5, Bruno 3, Enzo 1." },
+    { words: "The lake won by 5 to 3 to 1." },
   ];
 
   for (const d of read({ items: [{ decisions }] }, []).points[0]?.decisions ?? []) {

@@ -1,6 +1,7 @@
 // Converts the response of the document reader into a draft.
 import type { GuessedDecisionJson, GuessJson, ReadDocumentResponseJson } from "../gen/tavolo/api/v1/draft_pb";
 import type { ParticipantViewJson, SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
+import { typedTotals } from "../record/totals";
 import type { Ballot } from "../sheets/vote";
 import {
   type Decided,
@@ -157,17 +158,24 @@ function unusedOf(d: ReadDocumentResponseJson): Unused[] {
 
 const counts: Record<string, How> = { HOW_DECIDED_COUNTED: "counted", HOW_DECIDED_NAMED: "named" };
 
+// A majority, an election or counted votes mean that some may have wanted otherwise, also in a group that usually agrees.
+const signsOfVote = [
+  /\b(?:maggioranza|majority|scrutinio|ballottaggio)\b/i,
+  /\b(?:(?:ri)?ele(?:tt[oaie]|gge|ggono|ggiamo)|(?:re)?elect(?:s|ed))\b/i,
+  /\b(?:voti|votes|\d+ preferenze)\b/i,
+  /\b(?:elezione|election|si vota|votazione)\b.*\b\d{1,3}[,;] \D+\d/i,
+  /\b\d+ (a|to) \d+ \1 \d+\b/i,
+];
+
 // hintIn takes a doubted agreement, such as "almost unanimously", for a vote without totals, which invents no assent.
 function hintIn({ how, words = "", doubts = [] }: GuessedDecisionJson): Decided["hint"] {
-  if (how !== "HOW_DECIDED_AGREED") return /\b(?:maggioranza|majority)\b/i.test(words) ? "majority" : undefined;
+  if (how !== "HOW_DECIDED_AGREED") return signsOfVote.some((sign) => sign.test(words)) ? "majority" : undefined;
   if (doubts.length > 0) return "majority";
   return /unanim/i.test(words) ? "unanimous" : "agreed";
 }
 
 function decisionOf(x: GuessedDecisionJson, people: Person[]): Decided {
-  const t = x.tally,
-    n = (v: string | number | undefined) => String(v ?? 0),
-    words = x.words ?? "";
+  const words = x.words ?? "";
 
   return {
     ...decided(words),
@@ -178,13 +186,7 @@ function decisionOf(x: GuessedDecisionJson, people: Person[]): Decided {
     doubts: (x.doubts ?? []).map(String),
     outcome: outcomes[String(x.outcome)] ?? "",
     ...(x.partialTally && { tally: { for: "", against: "", abstain: "", ...x.partialTally } }),
-    ...(t && {
-      tally: {
-        for: n(t.for),
-        against: n(t.against),
-        abstain: t.abstainUnknown ? "" : n(t.abstain),
-      },
-    }),
+    ...(x.tally && { tally: typedTotals(x.tally) }),
     ballots: Object.fromEntries(
       (x.ballots ?? []).map((b) => [people[b.person ?? 0]?.id ?? "", choices[String(b.choice)] ?? "for"]),
     ),
