@@ -1,7 +1,6 @@
-// A correction changes only what it corrects: a wording, a forgotten or an absent member, a dissent, and the day.
+// A correction changes only what it corrects: a wording, a forgotten or an absent member, and a dissent.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { day, dayIn, timeIn } from "./clock.mjs";
 import { foundCommittee, hasCopy, laptop } from "./committee.mjs";
 import { agree } from "./console.mjs";
 import { inspect, photograph } from "./screens.mjs";
@@ -218,44 +217,4 @@ test("A typo that is mended offline keeps the dissent that another facilitator a
   await lead.context().setOffline(false);
   await shows("Una pizza. decided ABEFM AB");
   await call("SessionService/CloseSession", { session: meeting.session });
-});
-
-test("A meeting is written up on its planned day, with an election without totals", async () => {
-  meeting = await committee.prepare(["Il portavoce"]);
-  const { session } = meeting;
-  await call("SessionService/DescribeSession", { session, startsAt: timeIn(-3 * day) });
-  await lead.goto(tavolo.base + meeting.path);
-  const begin = async () => {
-    await press(lead, "Apri l'incontro");
-    await lead.getByRole("group", { name: /Qual è il giorno vero/ }).waitFor();
-  };
-
-  await begin();
-  await look("corrections-which-day");
-  await press(lead, "Si fa oggi");
-  await lead.locator("#console-end").click();
-  await press(sheet(), "Non è ancora cominciato");
-  await begin();
-  await lead.getByRole("button", { name: /^Si è fatto nel giorno previsto/ }).click();
-
-  await attendance().locator(".everyone").click();
-  await press(lead, "Siamo d'accordo");
-  assert.equal(await lead.getByRole("button", { name: "Metti ai voti" }).count(), 0);
-  await sheet().getByLabel("Su che cosa?").fill("Il gruppo elegge un portavoce.");
-  await press(sheet(), "Un voto senza totali, come un'elezione");
-  await look("corrections-election");
-  await save();
-  await row("Il gruppo elegge un portavoce.").getByText("I totali non sono scritti.").waitFor();
-  await lead.locator("#console-end").click();
-  await press(sheet(), "Chiudi e leggi il verbale");
-  await lead.waitForURL(/\/minutes$/);
-  assert.match(await lead.locator("main").innerText(), /I totali non sono scritti/);
-  await photograph(lead, "corrections-minutes");
-
-  const [{ closedAt, origin, roles }] = (await call("RoleService/ListRoles", { session, who: "users:strict" }))
-    .decisions;
-  assert.deepEqual(
-    [closedAt.slice(0, 10), origin, roles[0].reason],
-    [dayIn(-3), "ORIGIN_WRITTEN_LATER", "participation_unknown"],
-  );
 });

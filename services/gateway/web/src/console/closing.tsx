@@ -26,18 +26,21 @@ import { refusedEntries } from "./refused";
 import { closeTool } from "./tool";
 
 const weeksAhead = [1, 2, 3, 4, 5];
+const week = 7 * dayLength;
 const anotherDay = "another";
 const quarterHour = 15 * 60_000; // milliseconds
 
 const stayingOpen = (book: Book): ItemViewJson[] => agendaOf(book.view).filter((item) => isUnfinished(book, item));
 
-// nextStarts offers the same weekday and hour in the coming weeks, also across a change to summer time.
+// nextStarts offers the meeting's weekday and hour in the coming weeks, also across a change to summer time.
 function nextStarts({ view: { session } }: Book): string[] {
   const start = Math.round(Date.parse(session?.startsAt ?? session?.openedAt ?? "") / quarterHour) * quarterHour;
   const inItaly = (at: number) => new Date(at).toLocaleString("sv", { timeZone: zone });
   const hour = inItaly(start).slice(11, 16);
-  const today = Date.parse(`${inItaly(now()).slice(0, 10)}T12:00Z`);
-  return weeksAhead.flatMap((weeks) => momentOf(inItaly(today + weeks * 7 * dayLength).slice(0, 10), hour) ?? []);
+  const noonOf = (at: number) => Date.parse(`${inItaly(at).slice(0, 10)}T12:00Z`);
+  const held = noonOf(Date.parse(session?.openedAt ?? "") || now());
+  const weeksSince = Math.floor((noonOf(now()) - held) / week);
+  return weeksAhead.flatMap((weeks) => momentOf(inItaly(held + (weeksSince + weeks) * week).slice(0, 10), hour) ?? []);
 }
 
 // planNext announces the next meeting if a day was chosen, and puts the items that stay open on its agenda. It returns

@@ -4,7 +4,8 @@ import type { CorrectablePartsJson } from "../gen/tavolo/command/v1/agreement_pb
 import { runs } from "../me";
 import type { Here } from "../meeting/here";
 import { isAdopted } from "../parts/outcomelabel";
-import { type Hands, type HandsRoom, handsResult } from "../record/handsresult";
+import type { HandsResult } from "../record/handsresult";
+import { totalsOf } from "../record/showofhands";
 import { type Key, t } from "../words";
 import { type OutcomeDraft, isRequest } from "./outcomedraft";
 
@@ -23,9 +24,9 @@ export function allowedFor({ workspace, initiative, closed }: Here, d: DecisionV
   return { ...parts, people: Boolean(parts.people) && !countsSides };
 }
 
-// resultChange says what a correction does to the result, or nothing if it stays. Without hands, no one was against.
-export function resultChange(d: DecisionViewJson, room: HandsRoom, hands: Hands | undefined): Key | undefined {
-  const outcome = hands ? handsResult(room, hands).outcome : "adopted";
+// resultChange says what a correction does to the result, or nothing if it stays. Without a count, it passes.
+export function resultChange(d: DecisionViewJson, count: HandsResult | undefined): Key | undefined {
+  const outcome = count ? count.outcome : "adopted";
   if (!outcome) return "web/change-may-turn";
   if ((outcome === "adopted") === isAdopted(d.summary)) return undefined;
   return outcome === "adopted" ? "web/change-now-passes" : "web/change-now-fails";
@@ -41,6 +42,7 @@ export function taskLoss(change: Key): string {
 export function lossBy(d: DecisionViewJson, allowed: Allowed, was: OutcomeDraft, is: OutcomeDraft): Key | undefined {
   const changesKind = isRequest(was) !== isRequest(is) || (was.way === "elsewhere") !== (is.way === "elsewhere");
   if (changesKind && !allowed.result) return "web/change-drops-steps";
+  if (totalsOf(d) && is.way !== "voted") return "web/change-drops-totals";
   if (!was.hands || is.way === "agreement") return undefined;
   return isAdopted(d.summary) ? "web/change-drops-hands" : "web/change-now-passes";
 }

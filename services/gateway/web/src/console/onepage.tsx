@@ -1,9 +1,10 @@
-// An outcome of the group on one page: to correct it, or to write down a vote without totals.
+// An outcome of the group on one page: to correct it, or to write down a vote without names.
 import type { ComponentChildren } from "preact";
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { Check, Form, type Problems } from "../parts/form";
 import { type Hands, handsResult, talksUntilAgreed } from "../record/handsresult";
-import { handsOf } from "../record/showofhands";
+import { handsOf, totalsOf } from "../record/showofhands";
+import { tallyOf } from "../record/totals";
 import { Dialog } from "../sheets/dialog";
 import { HandsFields, type Voting } from "../sheets/hands";
 import { KindField } from "../sheets/kindfield";
@@ -13,7 +14,8 @@ import { type SheetProps, TakeBack, Wording, useAnswers } from "../sheets/outcom
 import { own } from "../typed";
 import { t } from "../words";
 import { type Allowed, isRefused, resultChange, taskLoss } from "./correctable";
-import type { OutcomeDraft } from "./outcomedraft";
+import { type OutcomeDraft, countOf } from "./outcomedraft";
+import { PaperTotals, totalsProblems } from "./papertotals";
 
 interface Props extends SheetProps<OutcomeDraft> {
   voting: Voting;
@@ -23,6 +25,10 @@ interface Props extends SheetProps<OutcomeDraft> {
   replaces: boolean;
   allowed: Allowed;
   hasTasks: boolean;
+  // A vote without names can have totals.
+  takesTotals: boolean;
+  // Members may have read its count, which therefore cannot go.
+  keepsCount: boolean;
   children: ComponentChildren;
 }
 
@@ -47,7 +53,9 @@ export function OnePage(props: Props) {
   const asksHands = way === "agreement" && allowed.people && !replaces;
   const asksMajority = asksHands && hands && !recorded?.showOfHands && talksUntilAgreed(voting.room.rule);
   const isRecounted = recorded && asksHands && JSON.stringify(hands) !== JSON.stringify(handsOf(recorded));
-  const effect = isRecounted ? resultChange(recorded, voting.room, hands) : undefined;
+  const asksTotals = way === "voted" && props.takesTotals && allowed.people && !replaces;
+  const isRetotalled = recorded && (asksTotals || totalsOf(recorded));
+  const effect = isRecounted || isRetotalled ? resultChange(recorded, countOf(draft, voting.room)) : undefined;
 
   const check = (): Problems => ({
     ...(!recorded && voting.people.length === 0 && { "sheet-present": { key: "web/sheet-lacks-present" } }),
@@ -56,6 +64,7 @@ export function OnePage(props: Props) {
     ...(asksMatter && matterProblems(id, claim)),
     ...(asksMajority && !hands.byMajority && { [`${id}-majority`]: { key: "web/change-lacks-majority" } }),
     ...(isRefused(allowed, effect) && { [`${id}-against`]: { key: "web/change-result-fixed" } }),
+    ...(asksTotals && totalsProblems(id, draft.totals, voting.room, props.keepsCount)),
     ...props.checkMore?.(),
   });
 
@@ -77,7 +86,12 @@ export function OnePage(props: Props) {
             <p class="hint">{t("web/change-wording-fixed")}</p>
           </>
         )}
-        {way === "voted" && <p class="hint">{t("web/voted-without-totals-what")}</p>}
+        {asksTotals && (
+          <PaperTotals id={id} room={voting.room} value={draft.totals} set={(totals) => change({ totals })} />
+        )}
+        {way === "voted" && !asksTotals && !tallyOf(draft.totals) && (
+          <p class="hint">{t("web/voted-without-totals-what")}</p>
+        )}
         {isGroups && allowed.kind && <KindField id={`${id}-kind`} value={kind} set={(kind) => change({ kind })} />}
         {asksMatter && <MatterField id={id} value={claim} change={change} />}
         {asksHands && (

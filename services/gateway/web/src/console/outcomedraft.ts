@@ -7,14 +7,15 @@ import { hasNewMarks, textOf } from "../marks/fields";
 import { type Task, newTaskFields } from "../parts/task";
 import { type Answer, grants, stepOfAnswer } from "../record/answer";
 import type { OutsideDecision } from "../sheets/elsewhere";
-import type { Hands } from "../record/handsresult";
+import { type Hands, type HandsResult, type HandsRoom, handsResult, totalsResult } from "../record/handsresult";
 import { type Kind, kindOf, lastWordOf } from "../sheets/kind";
 import { hasMatter, matterTerms, recordedAbout } from "../sheets/matter";
 import { type RequestTerms, daysToAnswer, inDays, usualDays, usualTerms } from "../record/requestterms";
 import { type TaskRef, taskRef } from "../record/openpoints";
-import { handsOf, lacksTotals } from "../record/showofhands";
+import { handsOf, lacksNames, totalsOf } from "../record/showofhands";
+import { type TypedTotals, tallyOf, typedTotals } from "../record/totals";
 
-// voted is a vote of the group whose totals are not recorded.
+// voted is a vote of the group that does not say who voted.
 export type Way = "agreement" | "voted" | "member" | "elsewhere";
 
 // Steps are what the meeting itself writes down about a request.
@@ -27,6 +28,7 @@ export interface OutcomeDraft extends OutsideDecision, Steps {
   way: Way;
   kind: Kind | undefined;
   hands?: Hands | undefined;
+  totals: TypedTotals;
   askedBy: string;
   terms: RequestTerms;
   // A task that the sheet adds. Once it is written, it has a row and a sheet of its own.
@@ -36,12 +38,20 @@ export interface OutcomeDraft extends OutsideDecision, Steps {
 export const isRequest = ({ way, kind }: OutcomeDraft): boolean =>
   way === "member" || (way !== "elsewhere" && kind === "asked");
 
+// countOf returns what the hands or the totals of a draft give, or nothing if it has neither.
+export function countOf({ way, hands, totals }: OutcomeDraft, room: HandsRoom): HandsResult | undefined {
+  const tally = way === "voted" && tallyOf(totals);
+  if (tally) return totalsResult(room, tally);
+  return way === "agreement" && hands ? handsResult(room, hands) : undefined;
+}
+
 export function newDraft(view: SessionViewJson, way: Way, wording: string): OutcomeDraft {
   const kind = kindOf(view.usualRule?.lastWord);
   return {
     way,
     wording,
     kind,
+    totals: typedTotals(undefined),
     askedBy: "",
     terms: usualTerms(),
     handedOver: false,
@@ -70,7 +80,7 @@ export function chosenIn({ kind: recordedKind, matter, request }: SummaryJson = 
 export function draftOf(view: SessionViewJson, d: DecisionViewJson): OutcomeDraft {
   const { kind, wording = "", outside } = d.summary ?? {};
   const way =
-    kind === "outside" ? "elsewhere" : kind === "member_request" ? "member" : lacksTotals(d) ? "voted" : "agreement";
+    kind === "outside" ? "elsewhere" : kind === "member_request" ? "member" : lacksNames(d) ? "voted" : "agreement";
   const usual = newDraft(view, way, wording);
   const chosen = chosenIn(d.summary, d.charter?.confirmWithinDays);
 
@@ -85,6 +95,7 @@ export function draftOf(view: SessionViewJson, d: DecisionViewJson): OutcomeDraf
     }),
     ...stepsOf(d),
     hands: handsOf(d),
+    totals: typedTotals(totalsOf(d)),
     askedBy: d.askedBy ?? "",
   };
 }
@@ -136,7 +147,11 @@ function outcomeEntry(
 
   const lastWord = draft.kind && { lastWord: lastWordOf(draft.kind, view.usualRule?.lastWord) };
   const matter = hasMatter(draft) && matterTerms(draft);
-  const votes = draft.way === "voted" ? { voteWithoutTotals: true } : draft.hands && { hands: draft.hands };
+  const totals = tallyOf(draft.totals);
+  const votes =
+    draft.way === "voted"
+      ? { voteWithoutTotals: true, ...(totals && { totals }) }
+      : draft.hands && { hands: draft.hands };
   const asked = { present, ...(samePeopleAs && { samePeopleAs }), ...votes };
   return ["DecisionService/RecordAgreement", { ...outcome, ...asked, ...request, ...lastWord, ...matter }, wording];
 }
@@ -205,7 +220,7 @@ export function correctionEntries(
 ): Entry[] {
   const [name, is, text] = outcomeEntry(target, after);
   const [nameBefore, was] = outcomeEntry({ ...target, item: itemBefore }, before);
-  const { present: _, lastWord, confirmWithinDays, matter, hands, voteWithoutTotals, ...stated } = is;
+  const { present: _, lastWord, confirmWithinDays, matter, hands, totals, voteWithoutTotals, ...stated } = is;
   const { workspace, decision, item } = is;
   const differs = (...fields: (keyof Recording)[]) =>
     name !== nameBefore || fields.some((f) => JSON.stringify(is[f]) !== JSON.stringify(was[f]));
@@ -218,10 +233,10 @@ export function correctionEntries(
   const words = isReworded
     ? { ...stated, ...(isRekinded && { lastWord }), ...(differs("confirmWithinDays") && { confirmWithinDays }) }
     : { workspace, decision, item };
-  const keepsHands = name === "DecisionService/RecordAgreement" && !differs("hands", "voteWithoutTotals");
-  const votes = keepsHands ? { keepsHands } : { hands, voteWithoutTotals };
+  const keepsHands = name === "DecisionService/RecordAgreement" && !differs("hands", "totals", "voteWithoutTotals");
+  const votes = keepsHands ? { keepsHands } : { hands, totals, voteWithoutTotals };
   const correction = { ...words, ...votes, ...(differs("matter") && { matter }) };
-  const isChanged = isReworded || differs("item", "matter", "hands", "voteWithoutTotals");
+  const isChanged = isReworded || differs("item", "matter", "hands", "totals", "voteWithoutTotals");
 
   const asksTheSame = isRequest(before) && (before.terms.body === undefined) === (after.terms.body === undefined);
   return [

@@ -16,7 +16,7 @@ import { hasOwnAnswer } from "../record/answer";
 import { nearDay } from "../record/weekday";
 import { address } from "../route";
 import { taskKey } from "../record/openpoints";
-import { lacksTotals } from "../record/showofhands";
+import { lacksNames, totalsOf } from "../record/showofhands";
 import { own } from "../typed";
 import { list, quoted, t } from "../words";
 import { postpone } from "./agenda";
@@ -80,7 +80,7 @@ function DecisionRow({ book, item, d, activate }: Of & { d: DecisionViewJson; ac
   const keepsWording = book.closed && isVote(d) && !allowed.change && !allowed.replacement;
   const lines = [reason && quoted(reason), result, keepsWording ? t("web/row-vote-stays") : ""];
   const sheet = d.summary?.way === "elsewhere" ? "elsewhere" : "agreement";
-  const votes = lacksTotals(d) ? t("web/row-without-totals") : tallyWords(d);
+  const votes = lacksNames(d) && !totalsOf(d) ? t("web/row-without-totals") : tallyWords(d);
   const how = d.summary?.way === "agreement" ? t("web/row-agreed") : votes;
   const facts = (
     <>

@@ -14,7 +14,6 @@ import { AgreementSheet } from "../sheets/agreement";
 import { answerProblems } from "../sheets/answerfields";
 import { ElsewhereSheet } from "../sheets/elsewhere";
 import { type Alternative, ShowOfHands, type Voting } from "../sheets/hands";
-import { handsResult } from "../record/handsresult";
 import { MemberRequestSheet } from "../sheets/member";
 import { Optional } from "../sheets/optional";
 import { RequestFields } from "../sheets/requestfields";
@@ -32,6 +31,7 @@ import {
   type OutcomeDraft,
   type Way,
   correctionEntries,
+  countOf,
   draftOf,
   isRequest,
   newDraft,
@@ -75,11 +75,9 @@ function votingIn(book: Book, recorded: DecisionViewJson | undefined): Voting {
   return { room: handsRoom(book.view, voters, book.members, recorded), people };
 }
 
-// withoutSequel leaves out the task and the steps of a show of hands that fails.
+// withoutSequel leaves out the task and the steps of a vote that fails.
 function withoutSequel(draft: OutcomeDraft, { room }: Voting): OutcomeDraft {
-  if (draft.way !== "agreement" || !draft.hands) return { ...draft, hands: undefined };
-
-  const { outcome = "adopted" } = handsResult(room, draft.hands);
+  const { outcome = "adopted" } = countOf(draft, room) ?? {};
   return outcome === "adopted" ? draft : { ...draft, task: undefined, handedOver: false, answer: undefined };
 }
 
@@ -99,7 +97,8 @@ export function OutcomeSheet(props: ItemSheetProps) {
   const allowed = recorded ? allowedFor(book, recorded) : inNewOutcome;
   const hasTasks = Boolean(recorded && openTasksOf(book.view, recorded).length);
   const replaces = Boolean(replaced?.correctable?.inNotebook);
-  const keepsWay = Boolean(book.closed && (replaces ? first : before)?.hands);
+  const read = replaces ? first : before;
+  const keepsWay = Boolean(book.closed && read && countOf(read, voting.room));
   const loss = recorded && before && lossBy(recorded, allowed, before, draft);
 
   const finish = () => {
@@ -156,7 +155,15 @@ export function OutcomeSheet(props: ItemSheetProps) {
 
   if (!allowed.kind || draft.way === "voted" || ((recorded || replaces) && draft.way === "agreement")) {
     return (
-      <OnePage {...common} voting={voting} recorded={recorded} replaces={replaces} allowed={allowed}>
+      <OnePage
+        {...common}
+        voting={voting}
+        recorded={recorded}
+        replaces={replaces}
+        allowed={allowed}
+        takesTotals={isWrittenUp(book) && !read?.hands}
+        keepsCount={keepsWay}
+      >
         {preamble}
       </OnePage>
     );
@@ -177,7 +184,7 @@ export function OutcomeSheet(props: ItemSheetProps) {
   }
 
   const withoutTotals: Alternative = {
-    label: "web/voted-without-totals",
+    label: votedLabel(book),
     run: () => change({ way: "voted", hands: undefined }),
   };
   return (
@@ -211,9 +218,13 @@ function ItemField({ book, id, value, set }: { book: Book; id: string; value: st
   );
 }
 
-const ways: [Way, Key][] = [
+const isWrittenUp = ({ view }: Book): boolean => Boolean(view.session?.writtenLater);
+
+const votedLabel = (book: Book): Key => (isWrittenUp(book) ? "web/voted-without-names" : "web/voted-without-totals");
+
+const waysIn = (book: Book): [Way, Key][] => [
   ["agreement", "web/way-group"],
-  ["voted", "web/voted-without-totals"],
+  ["voted", votedLabel(book)],
   ["member", "web/way-member"],
   ["elsewhere", "web/elsewhere-title"],
 ];
@@ -224,14 +235,14 @@ interface DetailsProps {
   draft: OutcomeDraft;
   change: (changed: Partial<OutcomeDraft>) => void;
   allowed: Allowed;
-  // It is a show of hands that members may have read.
+  // It has a count that members may have read.
   keepsWay: boolean;
 }
 
 function Details({ book, id, draft, change, allowed, keepsWay }: DetailsProps) {
   const { terms, task } = draft;
   const nextMeeting = nextMeetingDay(book);
-  const otherWays = ways.filter(([way]) => way !== draft.way);
+  const otherWays = waysIn(book).filter(([way]) => way !== draft.way);
 
   return (
     <>

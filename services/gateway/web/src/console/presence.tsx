@@ -8,7 +8,8 @@ import { Choice, Field, Form, type Problems } from "../parts/form";
 import { named } from "../parts/people";
 import { asks } from "../parts/summary";
 import { openTasksOf } from "../record/tasks";
-import { choiceIn, handsOf, handsRoom, peopleWith, withChoice } from "../record/showofhands";
+import { choiceIn, handsOf, handsRoom, peopleWith, totalsOf, withChoice } from "../record/showofhands";
+import { handsResult, totalsResult } from "../record/handsresult";
 import { PeopleChips } from "../sheets/chips";
 import { Hand } from "../sheets/hand";
 import { own } from "../typed";
@@ -64,10 +65,12 @@ const choiceOf = (answer: Answer): ChoiceJson | undefined =>
 
 function effectOn(book: Book, d: DecisionViewJson, who: string, answer: Answer | undefined): Key | undefined {
   const shown = handsOf(d);
-  if (!shown || !answer || answer === recordedAnswer(d, who)) return undefined;
+  const totals = totalsOf(d);
+  if (!answer || answer === recordedAnswer(d, who)) return undefined;
 
   const room = handsRoom(book.view, peopleWith(d, who, answer !== "away"), book.members, d);
-  return resultChange(d, room, withChoice(shown, who, choiceOf(answer)));
+  if (totals) return resultChange(d, totalsResult(room, totals));
+  return shown && resultChange(d, handsResult(room, withChoice(shown, who, choiceOf(answer))));
 }
 
 interface PersonProps {

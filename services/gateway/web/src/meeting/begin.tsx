@@ -11,9 +11,11 @@ interface Props {
   look?: "main" | "plain";
   busy?: boolean;
   begin: (onPlannedDay: boolean) => void;
+  // Leads to where the day is changed. Absent: this screen cannot change it.
+  changeDay?: () => void;
 }
 
-export function BeginButton({ view, look = "main", busy = false, begin }: Props) {
+export function BeginButton({ view, look = "main", busy = false, begin, changeDay }: Props) {
   const [asks, setAsks] = useState(false);
   const question = useRef<HTMLFieldSetElement>(null);
   useEffect(() => question.current?.focus(), [asks]);
@@ -37,6 +39,11 @@ export function BeginButton({ view, look = "main", busy = false, begin }: Props)
         <Button look="plain" busy={busy} onClick={() => begin(false)}>
           {t("web/begin-today")}
         </Button>
+        {changeDay && (
+          <Button look="plain" onClick={changeDay}>
+            {t("web/begin-other-day")}
+          </Button>
+        )}
       </div>
     </fieldset>
   );

@@ -1,5 +1,6 @@
 // Converts a draft into a minutes file (tavolo-minutes/1), which is previewed and imported like any other.
 import type { InitiativeViewJson } from "../gen/tavolo/api/v1/record_pb";
+import { isCount } from "../record/totals";
 import type { Ballot } from "../sheets/vote";
 import { matterIn } from "./kind";
 import {
@@ -9,7 +10,6 @@ import {
   type Point,
   hasSay,
   hasTotals,
-  isCount,
   isVisitor,
   knownIn,
   newMembersIn,

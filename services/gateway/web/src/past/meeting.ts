@@ -4,6 +4,7 @@ import { me } from "../me";
 import { readPastMeeting, writePastMeeting } from "../offline/drafts";
 import type { OutsideDecision } from "../sheets/elsewhere";
 import { type Kind, type LastWord, kindOf } from "../sheets/kind";
+import { isCount } from "../record/totals";
 import type { Ballot } from "../sheets/vote";
 import { newId } from "../uuid";
 
@@ -287,7 +288,6 @@ export const isRequest = (d: Decided): boolean => d.kind === "asked" && d.how !=
 
 export const otherBody = (d: Decided): string => (isRequest(d) && d.body?.trim()) || "";
 
-export const isCount = (s: string): boolean => /^\d+$/.test(s.trim());
 export const number = (s: string): number => (isCount(s) ? Number(s) : 0);
 
 // unnamedIn does not count again those of the document's total who have been named since.

@@ -18,7 +18,7 @@ import { type Matter, Matters, recorded } from "./matter";
 import { regions } from "./regions";
 import { type Every, mostMeetings, repeated } from "./repeat";
 import { takeSeat } from "./takeseat";
-import { dateProblems } from "./when";
+import { dateProblems, movesToPast } from "./when";
 
 // idKept gives what is created one id for as long as its title stays: sent again after a lost answer, it is the same thing.
 function useIdKept(letter: "w" | "i" | "s"): (title: string) => string {
@@ -125,7 +125,7 @@ export function SessionForm({ workspace, initiative, session, cancel }: {
       ...title.trim() && { title: textOf(title.trim()) }, kind: kind as SessionKindJson, ...at && { startsAt: at }, minutes: Math.round(Number(minutes)), ...place.trim() && { place: { clear: place.trim() } },
     };
     if (session) {
-      await tell("SessionService/DescribeSession", { workspace, session: session.id ?? "", ...said });
+      await tell("SessionService/DescribeSession", { workspace, session: session.id ?? "", ...said, tookPlace: movesToPast(session, day) });
       announce({ key: "web/saved" });
       cancel();
       return;

@@ -87,13 +87,15 @@ export function Plan({ here }: { here: Here }) {
   );
 }
 
+const focusDay = () => document.getElementById("plan-day")?.focus();
+
 function Begin({ here: { workspace, session, view, all }, look }: { here: Here; look: "main" | "plain" }) {
   const doing = useDoing();
   const begin = (onPlannedDay: boolean) =>
     void doing.work(async () => (await loadDevice()).beginMeeting(workspace, session, { onPlannedDay }));
   return (
     <>
-      <BeginButton view={view} look={look} busy={doing.busy} begin={begin} />
+      <BeginButton view={view} look={look} busy={doing.busy} begin={begin} changeDay={focusDay} />
       <Trouble of={doing} all={all} />
     </>
   );

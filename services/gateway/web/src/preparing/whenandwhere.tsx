@@ -1,12 +1,11 @@
 // The day, hour and place of a meeting, which save by themselves.
 import { useEffect, useRef, useState } from "preact/hooks";
 import { tell } from "../api";
-import { now } from "../clock";
 import { abroad, dayAndHour, momentOf } from "../hours";
 import type { Here } from "../meeting/here";
 import { Refused, useSending } from "../parts/form";
 import { type Key, say, t } from "../words";
-import { dateProblems } from "./when";
+import { dateProblems, mayHaveBeenOn, movesToPast } from "./when";
 
 type Fields = Record<"day" | "hour" | "place", string>;
 
@@ -25,11 +24,12 @@ export function WhenAndWhere({ here: { workspace, session, view } }: { here: Her
   const shown = { ...recorded, ...edits };
   const isMoved = shown.day !== day || shown.hour !== hour;
   const isChanged = isMoved || shown.place.trim() !== place;
-  // While a year is typed, the field passes through years such as 0002.
-  const isPast = shown.day !== day && shown.day !== "" && shown.day < dayAndHour(new Date(now()).toISOString())[0];
+  const tookPlace = movesToPast(view.session ?? {}, shown.day);
+  const isPast = tookPlace && !mayHaveBeenOn(view.session ?? {}, shown.day);
   const [problem] = isPast ? [{ key: "web/plan-past" as Key }] : Object.values(dateProblems("", shown.day, shown.hour));
 
   const lastSent = useRef("");
+  const lastTried = useRef(edits);
   const save = useRef(() => {});
   save.current = () => {
     const fields = JSON.stringify(shown);
@@ -37,6 +37,7 @@ export function WhenAndWhere({ here: { workspace, session, view } }: { here: Her
 
     const start = isMoved ? momentOf(shown.day, shown.hour) : startsAt;
     void sending.send(async () => {
+      if (tookPlace) lastTried.current = edits;
       await tell("SessionService/DescribeSession", {
         workspace,
         session,
@@ -44,6 +45,7 @@ export function WhenAndWhere({ here: { workspace, session, view } }: { here: Her
         minutes,
         ...(kind && { kind }),
         ...(start && { startsAt: start }),
+        ...(tookPlace && { tookPlace }),
         ...(shown.place.trim() && { place: { clear: shown.place.trim() } }),
       });
       lastSent.current = fields;
@@ -52,6 +54,8 @@ export function WhenAndWhere({ here: { workspace, session, view } }: { here: Her
   };
 
   useEffect(() => {
+    if (lastTried.current === edits) return; // a refused day is not sent again and again
+
     const timer = setTimeout(() => save.current(), pause);
     return () => clearTimeout(timer);
   }, [edits, sending.busy]);

@@ -1,6 +1,6 @@
 // What a show of hands will give, so that the room hears it before it is written down, also without a connection. The
 // server's count is the record. pkg/domain/decision/testdata/hands.json keeps the two alike.
-import type { RuleJson } from "../gen/tavolo/event/v1/decision_pb";
+import type { RuleJson, TallyJson } from "../gen/tavolo/event/v1/decision_pb";
 
 export interface Hands {
   against: string[];
@@ -33,9 +33,9 @@ export const countsSides = ({ constituencies = [], quorum }: RuleJson = {}): boo
 export const goesByObjection = (rule: RuleJson | undefined): boolean =>
   rule?.method === "METHOD_CONSENT" || rule?.method === "METHOD_CONSENSUS";
 
-function tieOutcome({ tie }: RuleJson, { voters, chair = "" }: HandsRoom, hands: Hands): HandsResult["outcome"] {
+function tieOutcome({ tie }: RuleJson, { voters, chair = "" }: HandsRoom, hands?: Hands): HandsResult["outcome"] {
   if (tie === "TIE_DEFER") return "undecided";
-  if (tie !== "TIE_CHAIR") return "rejected";
+  if (tie !== "TIE_CHAIR" || !hands) return "rejected";
   if (!voters.includes(chair)) return undefined;
   return [...hands.against, ...hands.abstaining].includes(chair) ? "rejected" : "adopted";
 }
@@ -48,14 +48,28 @@ function votesNeeded({ method, threshold: { votes, fraction } = {} }: RuleJson, 
 }
 
 export function handsResult(room: HandsRoom, hands: Hands): HandsResult {
+  const [against, abstaining] = [hands.against.length, hands.abstaining.length];
+  return resultOf(room, { inFavour: room.voters.length - against - abstaining, against, abstaining }, hands);
+}
+
+// totalsResult is handsResult for a vote without names, in which some of those present may not have voted.
+export function totalsResult(
+  room: HandsRoom,
+  { for: yes = "0", against = "0", abstain = "0" }: TallyJson,
+): HandsResult {
+  return resultOf(room, { inFavour: Number(yes), against: Number(against), abstaining: Number(abstain) });
+}
+
+type Count = Record<"inFavour" | "against" | "abstaining", number>;
+
+function resultOf(room: HandsRoom, { inFavour, against, abstaining }: Count, hands?: Hands): HandsResult {
   const present = room.voters.length;
-  const against = hands.against.length;
-  const inFavour = present - against - hands.abstaining.length;
   if (countsSides(room.rule)) return { inFavour, outcome: undefined };
 
   const rule: RuleJson = talksUntilAgreed(room.rule) ? {} : (room.rule ?? {});
   const { minMembersFor = 0, threshold } = rule;
   if (goesByObjection(rule)) {
+    if (against === 0 && inFavour + abstaining < present) return { inFavour, outcome: "undecided" };
     return { inFavour, outcome: against === 0 && inFavour >= minMembersFor ? "adopted" : "rejected" };
   }
 

@@ -1,7 +1,8 @@
 // A show of hands in the notebook: who votes in it, and how it reads before the server has counted it.
 import type { DecisionViewJson, ParticipantViewJson, SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
-import type { ChoiceJson } from "../gen/tavolo/event/v1/decision_pb";
-import { type Hands, type HandsRoom, handsResult } from "./handsresult";
+import type { ChoiceJson, TallyJson } from "../gen/tavolo/event/v1/decision_pb";
+import { type Hands, type HandsResult, type HandsRoom, handsResult, totalsResult } from "./handsresult";
+import { votesIn } from "./totals";
 
 // handsRoom takes the rule of `recorded` if that is a show of hands, because a correction keeps it.
 export function handsRoom(
@@ -17,8 +18,12 @@ export function handsRoom(
   return { rule, voters, absent: members.filter(isAbsent).length, chair };
 }
 
-// lacksTotals reports whether an outcome is a vote of which only the result was written down.
-export const lacksTotals = (d: DecisionViewJson): boolean => Boolean(d.showOfHands) && !d.ballots?.length;
+// lacksNames reports whether an outcome is a vote of which only the result or the totals were written down.
+export const lacksNames = (d: DecisionViewJson): boolean => Boolean(d.showOfHands) && !d.ballots?.length;
+
+// totalsOf returns the totals of such a vote, if it has any.
+export const totalsOf = (d: DecisionViewJson): TallyJson | undefined =>
+  lacksNames(d) && votesIn(d.tally) > 0 ? d.tally : undefined;
 
 export function handsOf({ showOfHands, ballots = [] }: DecisionViewJson): Hands | undefined {
   const chose = (choice: ChoiceJson) => ballots.filter((b) => b.choice === choice).map((b) => b.participant ?? "");
@@ -50,14 +55,24 @@ export function peopleWith({ correctable }: DecisionViewJson, who: string, wasTh
 
 const labels = { rejected: "rejected", undecided: "no_decision", unknown: "voting" };
 
+const withResult = (d: DecisionViewJson, { outcome }: HandsResult): DecisionViewJson => ({
+  ...d,
+  showOfHands: true,
+  summary: { ...d.summary, way: "", ...(outcome !== "adopted" && { label: labels[outcome ?? "unknown"] }) },
+});
+
 // withHands returns an outcome as an unsent show of hands. Its summary must be that of an outcome that passed.
 export function withHands(d: DecisionViewJson, room: HandsRoom, hands: Hands): DecisionViewJson {
-  const { inFavour, outcome = "unknown" } = handsResult(room, hands);
+  const result = handsResult(room, hands);
   return {
-    ...d,
-    showOfHands: true,
+    ...withResult(d, result),
     ballots: room.voters.map((participant) => ({ participant, choice: choiceIn(hands, participant) })),
-    tally: { for: `${inFavour}`, against: `${hands.against.length}`, abstain: `${hands.abstaining.length}` },
-    summary: { ...d.summary, way: "", ...(outcome !== "adopted" && { label: labels[outcome] }) },
+    tally: { for: `${result.inFavour}`, against: `${hands.against.length}`, abstain: `${hands.abstaining.length}` },
   };
 }
+
+// withTotals is withHands for a vote without names.
+export const withTotals = (d: DecisionViewJson, room: HandsRoom, tally: TallyJson): DecisionViewJson => ({
+  ...withResult(d, totalsResult(room, tally)),
+  tally,
+});

@@ -40,7 +40,7 @@ const rows = [
   ["abstaining", "CHOICE_ABSTAIN", "web/hands-abstaining"],
 ] as const;
 
-const verdicts = {
+export const verdicts = {
   adopted: "web/hands-adopted",
   rejected: "web/hands-rejected",
   undecided: "web/hands-undecided",
@@ -143,7 +143,7 @@ function actionKey({ outcome }: HandsResult, isRequest: boolean): Key {
   return outcome === "rejected" ? "web/hands-write-rejected" : "web/hands-write";
 }
 
-function ruleWords({ rule }: HandsRoom, { needs }: HandsResult): string {
+export function ruleWords({ rule }: HandsRoom, { needs }: HandsResult): string {
   if (countsSides(rule)) return t("web/hands-rule-sides");
   if (talksUntilAgreed(rule)) return t("web/hands-rule-this-time");
   if (goesByObjection(rule)) return t("web/hands-rule-consent");

@@ -1,6 +1,7 @@
 // A vote that is over: its wording, what is known of the ballots, and whether the group decided or asked.
-import { Button, Choice, Field, Form, type Problems } from "../parts/form";
+import { Button, Choice, Form, type Problems } from "../parts/form";
 import { Many } from "../parts/many";
+import type { TypedTotals } from "../record/totals";
 import { t } from "../words";
 import { Dialog } from "./dialog";
 import { Hand } from "./hand";
@@ -10,14 +11,14 @@ import { type About, hasMatter, matterProblems } from "./matter";
 import { MatterField } from "./matterfield";
 import { type SheetProps, TakeBack, Wording, useAnswers } from "./outcome";
 import { TakesNote } from "./takesnote";
+import { Totals, choices } from "./totals";
 
 export type Ballot = "for" | "against" | "abstain";
 
 export interface Vote extends About {
   wording: string;
   known: "all" | "counted" | "named";
-  // An empty total is unknown.
-  tally: Record<Ballot, string>;
+  tally: TypedTotals;
   ballots: Record<string, Ballot>;
   kind: Kind | undefined;
 }
@@ -26,8 +27,6 @@ interface Voter {
   id: string;
   name: string;
 }
-
-const choices = ["for", "against", "abstain"] as const;
 
 interface Props extends SheetProps<Vote> {
   voters: Voter[];
@@ -83,27 +82,6 @@ export function VoteSheet(props: Props) {
       </Form>
       <TakeBack run={props.takeBack} />
     </Dialog>
-  );
-}
-
-function Totals({ id, tally, set }: { id: string; tally: Vote["tally"]; set: (tally: Vote["tally"]) => void }) {
-  return (
-    <>
-      <div class="over-totals">
-        {choices.map((choice) => (
-          <Field
-            key={choice}
-            id={`${id}-${choice}`}
-            type="number"
-            draft={false}
-            label={t(`choice/${choice}`)}
-            value={tally[choice]}
-            set={(n) => set({ ...tally, [choice]: n })}
-          />
-        ))}
-      </div>
-      <p class="hint">{t("web/voted-totals-hint")}</p>
-    </>
   );
 }
 

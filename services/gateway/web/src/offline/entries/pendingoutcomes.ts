@@ -12,7 +12,16 @@ import { spliced } from "../../record/lists";
 import { isOpenTask } from "../../record/tasks";
 import type { People } from "../../record/people";
 import { inDays, usualDays } from "../../record/requestterms";
-import { handsOf, handsRoom, lacksTotals, peopleWith, withChoice, withHands } from "../../record/showofhands";
+import {
+  handsOf,
+  handsRoom,
+  lacksNames,
+  peopleWith,
+  totalsOf,
+  withChoice,
+  withHands,
+  withTotals,
+} from "../../record/showofhands";
 import { dayOf } from "../../record/weekday";
 import type { Unsent } from "../outbox";
 
@@ -86,16 +95,33 @@ function correctableAtFirst(view: SessionViewJson, command: Recording): Correcta
 const presentIn = ({ seats = [] }: SessionViewJson): string[] =>
   seats.filter((seat) => seat.present).map((seat) => seat.participant ?? "");
 
-function counted(view: SessionViewJson, d: DecisionViewJson, hands: Hands, members: People): DecisionViewJson {
+interface Votes {
+  hands: Partial<Hands> | undefined;
+  totals: Recording["totals"];
+}
+
+function counted(
+  view: SessionViewJson,
+  d: DecisionViewJson,
+  { hands, totals }: Votes,
+  members: People,
+): DecisionViewJson {
   const room = handsRoom(view, d.correctable?.people ?? [], [...members.values()], d);
-  return withHands({ ...d, summary: asPassed(d) }, room, hands);
+  const passed = { ...d, summary: asPassed(d) };
+  if (hands) return withHands(passed, room, { against: [], abstaining: [], ...hands });
+  return totals ? withTotals(passed, room, totals) : d;
 }
 
 function outcomeOf(view: SessionViewJson, name: Unsent["name"], command: Recording, members: People): DecisionViewJson {
   const { decision: id = "", item = "", wording, by = "" } = command;
   const old = command.corrects ? view.items?.flatMap((i) => i.decisions ?? []).find((d) => d.id === id) : undefined;
-  const { hands, voteWithoutTotals = false } =
-    old && command.keepsHands ? { hands: handsOf(old), voteWithoutTotals: lacksTotals(old) } : command;
+  const {
+    hands,
+    totals,
+    voteWithoutTotals = false,
+  } = old && command.keepsHands
+    ? { hands: handsOf(old), totals: totalsOf(old), voteWithoutTotals: lacksNames(old) }
+    : command;
   const stated = kindIn(view, name, command, old?.summary);
   const kind = !old ? stated : wording ? correctedSummary(asPassed(old), stated) : asPassed(old);
   const isMembers = kind.kind === "member_request";
@@ -114,10 +140,10 @@ function outcomeOf(view: SessionViewJson, name: Unsent["name"], command: Recordi
       confirmWithinDays: command.confirmWithinDays ?? old?.charter?.confirmWithinDays ?? usualDays,
     },
     askedBy: wording ? by : (old?.askedBy ?? ""),
-    showOfHands: voteWithoutTotals || Boolean(hands && old?.showOfHands),
+    showOfHands: hands || totals ? Boolean(old?.showOfHands) : voteWithoutTotals,
     correctable: { ...correctable, people: isMembers ? [] : people },
   };
-  return hands ? counted(view, outcome, { against: [], abstaining: [], ...hands }, members) : outcome;
+  return counted(view, outcome, { hands, totals }, members);
 }
 
 // withOutcome puts an outcome under its item. Its tasks move with it, and the open ones go if it failed.
@@ -156,10 +182,8 @@ export function withPresence(
       const changed = { ...d, correctable: { ...d.correctable, people } };
       const hands = handsOf(d);
       const choice = stated?.present ? stated.choice : undefined;
-      return withOutcome(
-        before,
-        hands ? counted(view, changed, withChoice(hands, participant, choice), members) : changed,
-      );
+      const votes = { hands: hands && withChoice(hands, participant, choice), totals: totalsOf(d) };
+      return withOutcome(before, counted(view, changed, votes, members));
     }, view);
 }
 
