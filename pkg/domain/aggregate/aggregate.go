@@ -77,7 +77,7 @@ func New(key Key) *Aggregate {
 	case Questionnaire:
 		a.Questionnaire = &questionnaire.State{}
 	case JointDocument:
-		a.JointDocument = &jointdocument.State{}
+		a.JointDocument = &jointdocument.State{ID: a.ID}
 	}
 
 	return a

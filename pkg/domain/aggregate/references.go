@@ -52,6 +52,9 @@ func (r referenceChecker) check(cmd *commandv1.Command) error {
 	case Item:
 		return r.checkItemCommand(cmd)
 	}
+	if err := r.checkChosenPassages(cmd); err != nil {
+		return err
+	}
 	return r.checkDecisionCommand(cmd)
 }
 

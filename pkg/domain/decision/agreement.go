@@ -56,6 +56,7 @@ type wordingCommand interface {
 	GetReplace() bool
 	GetInPlaceOf() string
 	GetCorrects() bool
+	GetPassages() *eventv1.ChosenPassages
 }
 
 // outcomeCommand is what RecordAgreement and RecordOutsideDecision have in common.
@@ -256,7 +257,7 @@ func (s *State) beginOutcome(
 	}
 
 	return append(facts,
-		&eventv1.DecisionPosed{Item: c.GetItem(), Question: c.GetWording().GetSealed()},
+		&eventv1.DecisionPosed{Item: c.GetItem(), Question: c.GetWording().GetSealed(), Passages: c.GetPassages()},
 		&eventv1.CharterWritten{Charter: charter, Ratifier: otherBody.GetSealed()},
 	), nil
 }

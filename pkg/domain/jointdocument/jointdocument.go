@@ -21,6 +21,8 @@ import (
 
 // State is the result of folding a joint document's events. It must be changed only through Evolve.
 type State struct {
+	// ID is the full id by which outcomes name the document. No event sets it.
+	ID      string
 	Created bool
 	Title   decider.Words
 	// Source is an encrypted citation that says where an imported document came from. It is empty if the group wrote

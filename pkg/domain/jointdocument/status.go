@@ -89,6 +89,9 @@ func (s *State) DecidedBy(p Passage, decisions map[string]*decision.State) (vote
 		// A vote concerns the passage's current text if it opened after the last edit. It also does if the text was
 		// imported with the vote's agenda item.
 		concernsCurrentText := startSeq > currentText.Seq || d.Item == currentText.Item
+		if d.Passages != nil {
+			concernsCurrentText = s.isChosen(p.CurrentRevisions()[0], d) && d.Progress() != decision.LabelReplaced
+		}
 		winsTie := startSeq == latestSeq && id > voteID // keeps the result independent of map order
 		if concernsCurrentText && (startSeq > latestSeq || winsTie) {
 			voteID, latestSeq = id, startSeq
@@ -121,7 +124,7 @@ func (s *State) Disputed(p Passage, decisions map[string]*decision.State, isWith
 			return false
 		}
 		for _, d := range decisions {
-			isFinishedVoteOnPassage := hasEnded(d) && slices.Contains(agendaItems, d.Item)
+			isFinishedVoteOnPassage := hasEnded(d) && slices.Contains(agendaItems, d.Item) && !s.leavesAside(p, d)
 			// The vote settles the objection if it began after the objection or after the last edit, whichever was
 			// first.
 			if isFinishedVoteOnPassage && voteStartSeq(d) > min(request.Seq, lastEditSeq) {
@@ -134,7 +137,7 @@ func (s *State) Disputed(p Passage, decisions map[string]*decision.State, isWith
 }
 
 // VotedOn returns the numbers of the passage revisions that the decision d is about, in document order. These are the
-// revisions that were current when voting began, for each passage on d's agenda item.
+// revisions that were current when voting began, for each passage on d's agenda item, or those that d chose.
 func (s *State) VotedOn(d *decision.State) (revisions []uint32) {
 	startSeq := voteStartSeq(d)
 	if d.Phase == decision.Posed {
@@ -151,13 +154,29 @@ func (s *State) VotedOn(d *decision.State) (revisions []uint32) {
 		for i, revision := range s.Revisions() {
 			existedBeforeVote := revision.Seq < startSeq
 			wasReplacedOrRemoved := revision.Until != 0 && revision.Until <= startSeq
-			if revision.Passage == passage.Number && existedBeforeVote && !wasReplacedOrRemoved {
+			isVotedOn := existedBeforeVote && !wasReplacedOrRemoved
+			if d.Passages != nil {
+				isVotedOn = s.isChosen(uint32(i+1), d)
+			}
+			if revision.Passage == passage.Number && isVotedOn {
 				revisions = append(revisions, uint32(i+1))
 			}
 		}
 	}
 
 	return revisions
+}
+
+func (s *State) isChosen(revision uint32, d *decision.State) bool {
+	return slices.ContainsFunc(d.Passages.GetTexts(), func(text *eventv1.ChosenPassage) bool {
+		return text.Jointdocument == s.ID && text.Number == revision
+	})
+}
+
+// leavesAside reports whether an outcome chose its passages, and no text of this one.
+func (s *State) leavesAside(p Passage, d *decision.State) bool {
+	isOfPassage := func(revision uint32) bool { return s.Revision(revision).Passage == p.Number }
+	return d.Passages != nil && !slices.ContainsFunc(s.VotedOn(d), isOfPassage)
 }
 
 func hasEnded(d *decision.State) bool {
