@@ -108,6 +108,7 @@ func pseudonymize(person *apiv1.ParticipantView) {
 // that would reveal an individual vote. It keeps the fact that a participant voted or advised. See readers.md, "What
 // evaluators read".
 func hideVoters(decision *apiv1.DecisionView) {
+	decision.Passages = nil
 	WithholdCounts(decision)
 	decision.Headcount = countHeads(decision)
 	if ballotBox := decision.Box; ballotBox != nil {

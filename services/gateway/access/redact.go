@@ -62,6 +62,7 @@ func (r Reader) RedactSession(view *apiv1.SessionView) {
 		view.LateChanges, view.ChangesToApprove, view.LaterNotes = nil, nil, nil
 		for _, item := range view.Items {
 			item.Attachments, item.Sources, item.PostponedIn = nil, nil, nil
+			item.FromCalledOff, item.Passages = nil, nil
 			clearContributions(item.Contributions)
 			for _, decision := range item.Decisions {
 				hideVoters(decision)
@@ -87,6 +88,7 @@ func (r Reader) RedactSession(view *apiv1.SessionView) {
 
 	for _, item := range view.Items {
 		r.redactHiddenReasons(item.Contributions)
+		r.redactHiddenReasons(item.FromCalledOff)
 	}
 }
 

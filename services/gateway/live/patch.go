@@ -99,7 +99,7 @@ func countErasures(response proto.Message) (count int) {
 	case *apiv1.SessionView:
 		participants = slices.Concat(view.Seats, view.Guests)
 		for _, item := range view.Items {
-			for _, contribution := range item.Contributions {
+			for _, contribution := range slices.Concat(item.FromCalledOff, item.Contributions) {
 				count += int(contribution.Corrections)
 				if contribution.WordsGone != apiv1.WordsGone_WORDS_GONE_UNSPECIFIED {
 					count++

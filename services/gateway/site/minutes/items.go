@@ -50,14 +50,7 @@ func (b builder) contributionLine(contribution *apiv1.ContributionView, allOnIte
 		kindLabel = b.Say("page/kind-beforehand", "kind", kindLabel)
 	}
 
-	line = line.Add(" (" + kindLabel + "): ")
-	if whyMissing := b.MissingWords(contribution.WordsGone); whyMissing != "" {
-		line = line.Add(whyMissing)
-	} else if words := b.Quote(contribution.By, contribution.Text); words != nil {
-		line = append(line, words...)
-	} else {
-		line = line.Add(b.Say("page/no-words"))
-	}
+	line = line.Add(" ("+kindLabel+"): ", b.wordsOf(contribution)...)
 
 	repliedToNumber := contribution.Answers
 	for _, original := range allOnItem {
@@ -84,6 +77,16 @@ func (b builder) contributionLine(contribution *apiv1.ContributionView, allOnIte
 	}
 
 	return line
+}
+
+func (b builder) wordsOf(contribution *apiv1.ContributionView) doc.Line {
+	if whyMissing := b.MissingWords(contribution.WordsGone); whyMissing != "" {
+		return doc.Plain(whyMissing)
+	}
+	if words := b.Quote(contribution.By, contribution.Text); words != nil {
+		return words
+	}
+	return b.Plain("page/no-words")
 }
 
 func (b builder) decisionSection(decision *apiv1.DecisionView) doc.Block {

@@ -95,7 +95,7 @@ func (b builder) items() (blocks []doc.Block) {
 			title = title.Add(" ", doc.Piece{Text: proposer, Quiet: true})
 		}
 
-		content := slices.Concat(b.notes(item), b.wordsSaid(item), outcomeList(b.outcomes(item)))
+		content := slices.Concat(b.wordsFromCalledOff(item), b.notes(item), b.wordsSaid(item), outcomeList(b.outcomes(item)))
 		if len(content) == 0 && b.input.Session.GetSession().GetOpenedAt() != nil {
 			content = append(content, doc.Note(capitalized(b.emptyItemText(item))))
 		}

@@ -77,6 +77,9 @@ func (b builder) decisionOutcome(view *apiv1.DecisionView) doc.Fact {
 	if len(view.Options) > 0 {
 		fact.Values = append(fact.Values, renderer.Result())
 	}
+	if view.PassagesChosen && view.Proposal != "" {
+		fact.Values = append(fact.Values, b.Plain("page/passage-decided").Add(" ", doc.UserText(view.Proposal)...))
+	}
 
 	voteKey, sentences := b.howDecided(renderer)
 	if voteKey != "" {

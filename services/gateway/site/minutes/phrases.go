@@ -54,6 +54,9 @@ func hasResult(decision *apiv1.DecisionView) bool {
 
 // decisionWording returns the adopted text in full. The summary has only its first line.
 func decisionWording(decision *apiv1.DecisionView) string {
+	if decision.PassagesChosen {
+		return cmp.Or(decision.Question, decision.Summary.GetWording())
+	}
 	return cmp.Or(decision.Proposal, decision.Question, decision.Summary.GetWording())
 }
 

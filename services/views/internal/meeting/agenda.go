@@ -173,6 +173,12 @@ func (r *sessionRecord) agendaItemView(
 		view.ReachedAt = present.Time(reachedAt)
 	}
 
+	if !r.meeting.Session.MinutesApproved() {
+		onItem := &decision.State{Phase: decision.Posed, Item: entry.ID}
+		view.Passages = present.PassagesOf(onItem, r.jointDocuments, r.group.Initiative, decrypt)
+	}
+
+	view.FromCalledOff = r.wordsFromCalledOff(entry.Item, decrypt)
 	for _, c := range entry.contributions {
 		view.Contributions = append(view.Contributions, c.view(r.group.Initiative, decrypt))
 	}

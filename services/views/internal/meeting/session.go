@@ -50,6 +50,9 @@ type sessionRecord struct {
 	// postponedIn has the meeting that postponed an item to this one, by the item's id.
 	postponedIn map[string]*aggregate.Aggregate
 
+	// calledOff holds the meetings that were called off after people had written on these items for them.
+	calledOff []*aggregate.Aggregate
+
 	// withLaterNotes holds the meetings whose approved minutes got a note after laterNotesSince.
 	withLaterNotes  []*aggregate.Aggregate
 	laterNotesSince time.Time
@@ -82,7 +85,7 @@ func readSession(ctx context.Context, ws *store.Workspace, id string, forMinutes
 		return nil, err
 	}
 
-	var errs [7]error
+	var errs [8]error
 	r.privacyThreshold, errs[0] = ws.PrivacyThreshold(ctx, r.group.ID)
 	r.decisions, errs[1] = ws.List(ctx, aggregate.Decision, id)
 	r.jointDocuments, errs[2] = ws.DocumentsVotedOn(ctx, id, r.meeting.Session.Items...)
@@ -92,6 +95,7 @@ func readSession(ctx context.Context, ws *store.Workspace, id string, forMinutes
 		r.disputedDecisions, errs[5] = ws.Linked(ctx, tables.DisputedDecisionToGroup, r.group.ID)
 	}
 	errs[6] = cmp.Or(r.loadMinutesApproval(ctx, ws), r.loadOpenPoints(ctx, ws), r.loadLateChanges(ctx, ws))
+	errs[7] = r.loadCalledOff(ctx, ws)
 	if !forMinutes {
 		errs[6] = cmp.Or(errs[6], r.loadPostponements(ctx, ws), r.loadLaterNotes(ctx, ws))
 	}

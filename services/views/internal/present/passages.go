@@ -3,9 +3,26 @@ package present
 import (
 	"tavolo/internal/audience"
 	"tavolo/internal/gaptext"
+	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/jointdocument"
+	apiv1 "tavolo/proto/tavolo/api/v1"
 )
+
+// PassagesOf returns the passages that a decision is about, without those that were erased entirely.
+func PassagesOf(
+	vote *decision.State, documents []*aggregate.Aggregate, group *initiative.State, decrypt Decrypt,
+) (passages []*apiv1.TabledPassage) {
+	for _, document := range documents {
+		for _, revision := range document.JointDocument.VotedOn(vote) {
+			if text := PassageWording(document.JointDocument, group, revision, decrypt).Text; text != "" {
+				passages = append(passages, &apiv1.TabledPassage{Jointdocument: document.ID, Number: revision, Text: text})
+			}
+		}
+	}
+	return passages
+}
 
 // PassageWording decrypts one version (wording) of a passage in a document that the group writes together. number
 // identifies the version. Text by authors whose personal data was erased is omitted.

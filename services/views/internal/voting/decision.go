@@ -91,6 +91,9 @@ func (d ViewInput) View(detail Detail, seq uint64, decrypt present.Decrypt) *api
 		Contested: vote.Disputed, ContestedBy: vote.DisputedBy, Contest: decrypt(vote.Dispute),
 	}
 
+	if vote.IsRecordedWhole() && vote.Proposal.Sealed == nil {
+		view.Passages, view.PassagesChosen = present.PassagesOf(vote, d.documents, d.group, decrypt), vote.Passages != nil
+	}
 	if vote.Confirmation() != nil {
 		view.Confirmation = present.Request(vote, d.group, decrypt)
 	}
@@ -135,12 +138,8 @@ func (d ViewInput) votedText(decrypt present.Decrypt) string {
 	}
 
 	var texts []string
-	for _, document := range d.documents {
-		for _, revision := range document.JointDocument.VotedOn(d.Decision) {
-			if text := present.PassageWording(document.JointDocument, d.group, revision, decrypt).Text; text != "" {
-				texts = append(texts, text)
-			}
-		}
+	for _, passage := range present.PassagesOf(d.Decision, d.documents, d.group, decrypt) {
+		texts = append(texts, passage.Text)
 	}
 
 	return strings.Join(texts, "\n\n")

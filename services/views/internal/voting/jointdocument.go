@@ -156,13 +156,22 @@ func (d *discussedDocument) addPassages(
 		view.Changed = view.Changed && d.differsFromLastVersion()
 	} else {
 		for _, passage := range d.Versions[req.Version-1].Passages {
-			view.Passages = append(view.Passages, d.passageView([]uint32{passage.Text}, passage.Decision, decrypt))
+			view.Passages = append(view.Passages, d.passageView([]uint32{passage.Text}, d.stillDecidedBy(passage), decrypt))
 		}
 	}
 
 	if req.Since != 0 {
 		view.Passages = d.markChanges(view.Passages, req.Since, req.Version, decrypt)
 	}
+}
+
+// stillDecidedBy returns "" if a correction has taken a published text out of its outcome.
+func (d *discussedDocument) stillDecidedBy(published *eventv1.PublishedPassage) (decisionID string) {
+	outcome := d.decisions[published.Decision]
+	if outcome != nil && outcome.Passages != nil && !slices.Contains(d.VotedOn(outcome), published.Text) {
+		return ""
+	}
+	return published.Decision
 }
 
 func (d *discussedDocument) differsFromLastVersion() bool {

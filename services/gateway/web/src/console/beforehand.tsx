@@ -11,9 +11,10 @@ import { t } from "../words";
 const maxOtherMeetings = 4; // each costs a request when an item begins
 
 export const writtenBeforehand = ({
+  fromCalledOff = [],
   contributions = [],
-}: Pick<ItemViewJson, "contributions">): ContributionViewJson[] =>
-  contributions.filter((c) => c.beforehand && !isGone(c));
+}: Pick<ItemViewJson, "fromCalledOff" | "contributions">): ContributionViewJson[] =>
+  [...fromCalledOff, ...contributions.filter((c) => c.beforehand)].filter((c) => !isGone(c));
 
 // loadFromOtherMeetings returns what was written on an item for the nearest other meetings, because an item can be
 // postponed or brought forward.
@@ -21,7 +22,7 @@ async function loadFromOtherMeetings({ workspace, initiative, session }: Here, i
   const group = await ask("InitiativeService/GetInitiative", groupOf(workspace, initiative), signal);
   const distance = (s: SessionSummaryJson) => Math.abs(Date.parse(moment(s) ?? "") - now()) || 0;
   const nearest = (group.sessions ?? [])
-    .filter((s) => s.id !== session)
+    .filter((s) => s.id !== session && s.phase !== "SESSION_PHASE_CALLED_OFF")
     .sort((a, b) => distance(a) - distance(b))
     .slice(0, maxOtherMeetings);
 

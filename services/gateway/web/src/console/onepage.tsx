@@ -14,7 +14,7 @@ import { type SheetProps, TakeBack, Wording, useAnswers } from "../sheets/outcom
 import { own } from "../typed";
 import { t } from "../words";
 import { type Allowed, isRefused, resultChange, taskLoss } from "./correctable";
-import { type OutcomeDraft, countOf } from "./outcomedraft";
+import { type OutcomeDraft, countOf, isOfGroup } from "./outcomedraft";
 import { PaperTotals, totalsProblems } from "./papertotals";
 
 interface Props extends SheetProps<OutcomeDraft> {
@@ -47,7 +47,7 @@ export function OnePage(props: Props) {
   const { change, close } = useAnswers(props);
   const { way, kind, hands } = draft;
   const wording = draft.wording.trim();
-  const isGroups = way === "agreement" || way === "voted";
+  const isGroups = isOfGroup(draft);
   const claim = { ...draft, kind: isGroups ? kind : undefined };
   const asksMatter = way !== "member" && hasMatter(claim);
   const asksHands = way === "agreement" && allowed.people && !replaces;

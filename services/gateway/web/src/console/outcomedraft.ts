@@ -1,7 +1,7 @@
 // What the sheets of an outcome hold, read from the meeting's view, and the entries that record a change of it.
 import type { Command, Commands } from "../api";
 import type { ChosenKind } from "../deciding/votekind";
-import type { DecisionViewJson, SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
+import type { DecisionViewJson, SessionViewJson, TabledPassageJson } from "../gen/tavolo/api/v1/record_pb";
 import type { SummaryJson } from "../gen/tavolo/feed/v1/summary_pb";
 import { hasNewMarks, textOf } from "../marks/fields";
 import { type Task, newTaskFields } from "../parts/task";
@@ -30,6 +30,7 @@ export interface OutcomeDraft extends OutsideDecision, Steps {
   hands?: Hands | undefined;
   totals: TypedTotals;
   askedBy: string;
+  passages: TabledPassageJson[];
   terms: RequestTerms;
   // A task that the sheet adds. Once it is written, it has a row and a sheet of its own.
   task: Task | undefined;
@@ -45,6 +46,8 @@ export function countOf({ way, hands, totals }: OutcomeDraft, room: HandsRoom): 
   return way === "agreement" && hands ? handsResult(room, hands) : undefined;
 }
 
+export const isOfGroup = ({ way }: OutcomeDraft): boolean => way === "agreement" || way === "voted";
+
 export function newDraft(view: SessionViewJson, way: Way, wording: string): OutcomeDraft {
   const kind = kindOf(view.usualRule?.lastWord);
   return {
@@ -53,6 +56,7 @@ export function newDraft(view: SessionViewJson, way: Way, wording: string): Outc
     kind,
     totals: typedTotals(undefined),
     askedBy: "",
+    passages: [],
     terms: usualTerms(),
     handedOver: false,
     answer: undefined,
@@ -97,6 +101,7 @@ export function draftOf(view: SessionViewJson, d: DecisionViewJson): OutcomeDraf
     hands: handsOf(d),
     totals: typedTotals(totalsOf(d)),
     askedBy: d.askedBy ?? "",
+    passages: d.passages ?? [],
   };
 }
 
@@ -128,7 +133,9 @@ function outcomeEntry(
   draft: OutcomeDraft,
 ): [Command, Recording, string] {
   const { wording, terms, hearing, followed } = draft;
-  const outcome = { workspace, decision, item, wording: textOf(wording), ...(inPlaceOf && { inPlaceOf }) };
+  const ticked = isOfGroup(draft) ? draft.passages : [];
+  const passages = { texts: ticked.map(({ text: _, ...passage }) => passage) };
+  const outcome = { workspace, decision, item, wording: textOf(wording), passages, ...(inPlaceOf && { inPlaceOf }) };
   const request = isRequest(draft) && {
     ...(terms.body !== undefined && { otherBody: textOf(terms.body.trim()) }),
     openQuestion: terms.isQuestion,
@@ -220,7 +227,7 @@ export function correctionEntries(
 ): Entry[] {
   const [name, is, text] = outcomeEntry(target, after);
   const [nameBefore, was] = outcomeEntry({ ...target, item: itemBefore }, before);
-  const { present: _, lastWord, confirmWithinDays, matter, hands, totals, voteWithoutTotals, ...stated } = is;
+  const { present: _, passages, lastWord, confirmWithinDays, matter, hands, totals, voteWithoutTotals, ...stated } = is;
   const { workspace, decision, item } = is;
   const differs = (...fields: (keyof Recording)[]) =>
     name !== nameBefore || fields.some((f) => JSON.stringify(is[f]) !== JSON.stringify(was[f]));
@@ -228,14 +235,19 @@ export function correctionEntries(
   const isRekinded = differs("lastWord", "otherBody", "openQuestion");
   const isReworded =
     isRekinded ||
-    differs("wording", "confirmWithinDays", "by", "byManagement", "hearing", "followed") ||
+    differs("wording", "passages", "confirmWithinDays", "by", "byManagement", "hearing", "followed") ||
     [after.wording, after.terms.body].some(hasNewMarks);
   const words = isReworded
     ? { ...stated, ...(isRekinded && { lastWord }), ...(differs("confirmWithinDays") && { confirmWithinDays }) }
     : { workspace, decision, item };
   const keepsHands = name === "DecisionService/RecordAgreement" && !differs("hands", "totals", "voteWithoutTotals");
   const votes = keepsHands ? { keepsHands } : { hands, totals, voteWithoutTotals };
-  const correction = { ...words, ...votes, ...(differs("matter") && { matter }) };
+  const correction = {
+    ...words,
+    ...votes,
+    ...(differs("matter") && { matter }),
+    ...(differs("passages") && { passages }),
+  };
   const isChanged = isReworded || differs("item", "matter", "hands", "totals", "voteWithoutTotals");
 
   const asksTheSame = isRequest(before) && (before.terms.body === undefined) === (after.terms.body === undefined);

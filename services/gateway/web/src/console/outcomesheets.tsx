@@ -33,10 +33,12 @@ import {
   correctionEntries,
   countOf,
   draftOf,
+  isOfGroup,
   isRequest,
   newDraft,
   newEntries,
 } from "./outcomedraft";
+import { PassagesField } from "./passages";
 import { itemsOf } from "./phase";
 import { refusedWith } from "./refused";
 import { type ItemSheetProps, fieldsId, targetOf, writeAll } from "./sheetentries";
@@ -101,6 +103,12 @@ export function OutcomeSheet(props: ItemSheetProps) {
   const keepsWay = Boolean(book.closed && read && countOf(read, voting.room));
   const loss = recorded && before && lossBy(recorded, allowed, before, draft);
 
+  const tickedOn = (other: string) => (other === item.id ? first.passages : []);
+  const offered = [...(itemsOf(book).find((other) => other.id === itemId)?.passages ?? []), ...tickedOn(itemId)];
+  const moveTo = (other: string) => {
+    setItem(other);
+    if (allowed.wording) change({ passages: tickedOn(other) });
+  };
   const finish = () => {
     for (const entry of refusedWith(session, tool.retries)) outbox().drop(entry.id);
     keep(fieldKey(`${id}-task-text`), undefined);
@@ -140,7 +148,10 @@ export function OutcomeSheet(props: ItemSheetProps) {
     close: closeTool,
     more: (
       <>
-        {recorded && <ItemField book={book} id={id} value={itemId} set={setItem} />}
+        {isOfGroup(draft) && allowed.wording && (
+          <PassagesField id={id} offered={offered} value={draft.passages} set={(passages) => change({ passages })} />
+        )}
+        {recorded && <ItemField book={book} id={id} value={itemId} set={moveTo} />}
         <Details book={book} id={id} draft={draft} change={change} allowed={allowed} keepsWay={keepsWay} />
         <div role="status">{loss && <p class="notice know">{t(loss)}</p>}</div>
       </>

@@ -10,6 +10,7 @@ import type {
   ParticipantViewJson,
   SessionSummaryJson,
   SessionViewJson,
+  TabledPassageJson,
   TaskViewJson,
 } from "../../gen/tavolo/api/v1/record_pb";
 import type { CorrectablePartsJson } from "../../gen/tavolo/command/v1/agreement_pb";
@@ -117,6 +118,8 @@ const correctableParts = only<CorrectablePartsJson>([
 ]);
 
 // A decision keeps what its row shows. Its voters and quorums have sides.
+const passage = only<TabledPassageJson>(["jointdocument", "number", "text"]);
+
 const decisionFields = only<DecisionViewJson>(
   [
     "id",
@@ -133,6 +136,7 @@ const decisionFields = only<DecisionViewJson>(
   ],
   {
     summary,
+    passages: passage,
     ballots: only(["participant", "choice"]),
     tally: only(["for", "against", "abstain", "abstainUnknown"]),
     charter: only(["confirmWithinDays", "onSlips"], { rule }),
@@ -156,13 +160,19 @@ const itemFields = only<ItemViewJson>(
     decisions: decision,
     postponedIn: meeting,
     contributions: contribution,
+    fromCalledOff: contribution,
+    passages: passage,
     sources: only(["questionnaire", "title", "open", "session", "answered", "focusGroup"]),
   },
 );
 
 // A contribution without its words would tell that its author refuses to be quoted.
-const item: Filter<ItemViewJson> = ({ contributions = [], ...rest }) =>
-  itemFields({ ...rest, contributions: contributions.filter((c) => c.beforehand && c.text) });
+const item: Filter<ItemViewJson> = ({ contributions = [], fromCalledOff = [], ...rest }) =>
+  itemFields({
+    ...rest,
+    contributions: contributions.filter((c) => c.beforehand && c.text),
+    fromCalledOff: fromCalledOff.filter((c) => c.text),
+  });
 
 const lateChange = only<LateChangeJson>(
   ["session", "kind", "at", "by", "item", "itemTitle", "decision", "task", "wording"],

@@ -112,6 +112,15 @@ function counted(
   return totals ? withTotals(passed, room, totals) : d;
 }
 
+function passagesIn(view: SessionViewJson, { item, passages }: Recording, old: DecisionViewJson | undefined) {
+  if (!passages) return old?.passages ?? [];
+
+  const known = [...(view.items?.find(({ id }) => id === item)?.passages ?? []), ...(old?.passages ?? [])];
+  return (passages.texts ?? []).flatMap(
+    ({ jointdocument, number }) => known.find((p) => p.jointdocument === jointdocument && p.number === number) ?? [],
+  );
+}
+
 function outcomeOf(view: SessionViewJson, name: Unsent["name"], command: Recording, members: People): DecisionViewJson {
   const { decision: id = "", item = "", wording, by = "" } = command;
   const old = command.corrects ? view.items?.flatMap((i) => i.decisions ?? []).find((d) => d.id === id) : undefined;
@@ -139,6 +148,7 @@ function outcomeOf(view: SessionViewJson, name: Unsent["name"], command: Recordi
       ...old?.charter,
       confirmWithinDays: command.confirmWithinDays ?? old?.charter?.confirmWithinDays ?? usualDays,
     },
+    passages: passagesIn(view, command, old),
     askedBy: wording ? by : (old?.askedBy ?? ""),
     showOfHands: hands || totals ? Boolean(old?.showOfHands) : voteWithoutTotals,
     correctable: { ...correctable, people: isMembers ? [] : people },

@@ -1,0 +1,21 @@
+package minutes
+
+import (
+	"testing"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/internal/doctest"
+)
+
+func TestMinutes_EarlierApprovalGainsNoCalledOffWords(t *testing.T) {
+	t.Parallel()
+
+	const words = "Preferisco il treno"
+	input := demoInput(t)
+	item := input.Session.Items[0]
+	item.FromCalledOff = []*apiv1.ContributionView{{By: item.Contributions[0].By, Text: words}}
+	doctest.WantTexts(t, "minutes", doctest.Markdown(t, buildMinutesAlone("it", input)), words)
+
+	input.Session.MinutesFrame = &apiv1.MinutesFrame{Unexplained: true}
+	doctest.WantNoTexts(t, "minutes", doctest.Markdown(t, buildMinutesAlone("it", input)), words)
+}
