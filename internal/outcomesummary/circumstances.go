@@ -50,7 +50,7 @@ func circumstances(vote *decision.State, h followup.History) (codes []string) {
 	return codes
 }
 
-func overrules(act decision.Act) bool {
+func overrules(act followup.Act) bool {
 	differs := act.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT && !act.SameAsOutcome
 	return !act.ByElectorate && (differs || act.Kind == eventv1.ActKind_ACT_KIND_REVERSED)
 }
