@@ -17,6 +17,14 @@ import (
 // admittedExports gives the reason for each exported name that testdata/exports.txt lacks.
 var admittedExports = map[string]string{
 	"backup.Store.Leftovers":                           "the command names folders whose pattern only the store knows",
+	"domain/aggregate.Aggregate.InFigures":             "the views and the evidence must count a questioned outcome alike",
+	"domain/decision.Compare":                          "only package aggregate has all events of a correction, and its predecessor",
+	"domain/decision.Comparison":                       "the views and the findings say what a correction changed",
+	"domain/decision.Comparison.Fact":                  "a finding cites the commit, and the notebook names its author",
+	"domain/decision.Comparison.LateChange":            "the views list one correction once",
+	"domain/decision.InFigures":                        "package aggregate cannot rebuild a decision's earlier state",
+	"domain/decision.State.Comparisons":                "the views and the findings say what a correction changed",
+	"domain/evidence.OutcomeChanged":                   "each finding has a named code",
 	"domain/decision.Room.SamePeopleAs":                "a correction must not change who voted or agreed",
 	"domain/decision.Removal.Miscounted":               "the minutes say why a count of slips is gone",
 	"domain/decision.State.CorrectPresence":            "one command corrects the attendance and the outcomes, which are other aggregates",

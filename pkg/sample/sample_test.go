@@ -306,7 +306,7 @@ func TestMake_ContainsAllReasonsAndFindings(t *testing.T) {
 		string(evidence.Rewritten), "entered_by_staff", "arrival_tipped", "vote_cancelled", "vote_repeated", "closed_early",
 		string(evidence.AnswerLate), string(evidence.PeopleRemoved), string(evidence.RequestUnsent),
 		"reply_missing", string(evidence.Relabelled), string(evidence.SideChanged), string(evidence.AttendanceCorrected),
-		string(evidence.AnswerChanged),
+		string(evidence.AnswerChanged), string(evidence.OutcomeChanged),
 	}
 
 	for _, want := range evidence.Codes {

@@ -180,6 +180,11 @@ func (c *presenceCorrection) eventsOf(vote *Aggregate) ([]*eventv1.Event, error)
 		return nil, err
 	}
 
+	change := outcomeChange{cmd: c.cmd, before: c.before, after: c.after, room: c.room, load: c.load, now: c.now}
+	if events, err = change.compare(vote, events); err != nil {
+		return nil, err
+	}
+
 	wasAbsent := func(participant string) bool { return c.absent[c.group.Initiative.CanonicalID(participant)] }
 	facts, err := vote.after(events).Decision.RemoveAbsent(wasAbsent)
 	return append(events, decider.Events(timestamppb.New(vote.Decision.ClosedAt), facts...)...), err

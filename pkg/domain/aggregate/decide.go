@@ -208,6 +208,18 @@ func decideVoteCommand(
 	if err != nil || len(events) == 0 {
 		return events, err
 	}
+	if events, err = completeVoteEvents(vote, meeting, group, cmd, events, load, now); err != nil || !changesOutcome(cmd) {
+		return events, err
+	}
+
+	change := outcomeChange{cmd: cmd, before: meeting, after: meeting, room: voteContext, load: load, now: now}
+	return change.compare(vote, events)
+}
+
+// completeVoteEvents adds what a decision gets from other aggregates.
+func completeVoteEvents(
+	vote, meeting, group *Aggregate, cmd *commandv1.Command, events []*eventv1.Event, load Load, now time.Time,
+) (_ []*eventv1.Event, err error) {
 	if corrects(cmd) {
 		return completeCorrection(vote, meeting, group, cmd.Actor, events, load)
 	}

@@ -28,6 +28,8 @@ type conduct struct {
 	// wasReleased stays true for a meeting that is reopened. isReplaced is true if a person has corrected the released
 	// vote, or another outcome has taken its id.
 	wasReleased, isReplaced bool
+	// releasedSeq is the last commit that closed a meeting with a confirmed end.
+	releasedSeq uint64
 }
 
 func (c *conduct) apply(kind Kind, seq uint64, commit *eventv1.Commit) {
@@ -42,7 +44,9 @@ func (c *conduct) apply(kind Kind, seq uint64, commit *eventv1.Commit) {
 		case *eventv1.Event_SessionOpened:
 			c.openedByProgram = isProgram
 		case *eventv1.Event_SessionClosed:
-			c.wasReleased = c.wasReleased || !event.GetSessionClosed().Unconfirmed
+			if !event.GetSessionClosed().Unconfirmed {
+				c.wasReleased, c.releasedSeq = true, seq
+			}
 		case *eventv1.Event_DecisionCorrected:
 			isCorrection = true
 		case *eventv1.Event_DecisionPosed:

@@ -135,7 +135,6 @@ func TestUnsentRequestKeepsItsFinding(t *testing.T) {
 	e := begunEvening(t)
 	e.must(writtenIn(first, firstHours, agreement(managementDecides)), writtenIn(first, firstHours-1, closeEvening))
 
-	e.try(t, correcting(agreement(groupDecides))).Refused("decision/kind-fixed")
 	e.try(t, recounting("u1", "p1")).Refused("decision/result-fixed")
 	e.try(t, correcting(agreement(managementDecides))).Accepted()
 	if got := e.findings(decidertest.Now); !slices.Contains(got, evidence.RequestUnsent) {

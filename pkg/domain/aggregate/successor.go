@@ -74,6 +74,11 @@ func giveWay(
 		replaced[0].OccurredAt, replaced[0].GetActRecorded().WrittenAt = ownEvents[0].OccurredAt, at
 	}
 
+	if old.Decision.Disputed { // it stays in the figures until the dispute ends
+		compared := &eventv1.OutcomeCompared{Item: old.Decision.Item}
+		replaced = append(replaced, eventv1.NewEvent(timestamppb.New(old.Decision.ClosedAt), compared))
+	}
+
 	changes := []SideEffect{{Key: old.Key, Events: replaced}}
 	if tasks := group.Initiative.TasksOf(old.ID); len(tasks) > 0 && successor.IsAdopted() {
 		changes = append(changes, SideEffect{Key: groupKey, Events: marked(moveTasks(vote.ID, at, tasks...), ownEvents[0].AfterClose)})

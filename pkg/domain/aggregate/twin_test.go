@@ -23,7 +23,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Two groups hold the same drawn evening. One note-taker makes a mistake and corrections it at a drawn moment, and her twin
+// Two groups hold the same drawn evening. One note-taker makes a mistake and corrects it at a drawn moment, and her twin
 // makes none.
 func TestCorrectedEveningEqualsItsTwin(t *testing.T) {
 	t.Parallel()
@@ -31,6 +31,7 @@ func TestCorrectedEveningEqualsItsTwin(t *testing.T) {
 	results := map[string]int{}
 	for seed := range everycheck.Choose[uint64](600, 30_000) {
 		twins := drawTwins(t, seed)
+		twins.seed, twins.seen = seed, results
 		result := twins.play()
 		results[twins.mistake+" "+result]++
 		if result != "corrected" {
@@ -42,6 +43,11 @@ func TestCorrectedEveningEqualsItsTwin(t *testing.T) {
 	}
 
 	t.Log(results)
+	for _, name := range []string{"raised role", "reopened", "block", "answer", "doubt", "denial", "dispute", "sending"} {
+		if results[name] == 0 {
+			t.Errorf("no correction after the close met %q", name)
+		}
+	}
 	for _, mistake := range slices.Concat(mistakesInOutcome, mistakesInAttendance) {
 		if results[mistake+" corrected"] < 30 {
 			t.Errorf("%q was corrected in only %d evenings", mistake, results[mistake+" corrected"])
@@ -77,6 +83,9 @@ type twins struct {
 	right, wrong evening
 	steps        []eveningStep
 	closeAt      int
+	seed         uint64
+	// seen counts the circumstances of the corrections in all evenings.
+	seen map[string]int
 
 	mistake string
 	// The mistake concerns person, or else the outcome of step madeAt, which was written as written.
@@ -108,11 +117,17 @@ func drawTwins(t *testing.T, seed uint64) *twins {
 		tw.steps = append(tw.steps, eveningStep{outcome: &outcome, there: there})
 		tw.steps, later = append(tw.steps, tw.drawSequel(outcome.id, first)...), append(later, tw.drawSequel(outcome.id, "")...)
 	}
+	if tw.IntN(3) == 0 {
+		later = slices.Insert(later, tw.IntN(len(later)+1), eveningStep{body: reopenEvening})
+	}
 	tw.closeAt = len(tw.steps)
 	tw.steps = slices.Concat(tw.steps, []eveningStep{{body: closeEvening}}, later)
 
 	tw.madeAt = pick(tw.Rand, outcomes...)
 	tw.written, tw.correctAt = tw.miswrite(tw.steps[tw.madeAt]), tw.madeAt+tw.IntN(len(tw.steps)-tw.madeAt)
+	if step, _ := tw.steps[tw.correctAt].body.(*commandv1.RecordFollowUp); step.GetStep() == carriedOut {
+		tw.correctAt++ // wait for the doubt, because another kind drops a "done" that the twin keeps
+	}
 	return tw
 }
 
@@ -147,12 +162,24 @@ func (tw *twins) drawSequel(id, inSession string) (steps []eveningStep) {
 	letter := &commandv1.SendLetter{Workspace: "dsm", Initiative: "csm", Letter: "l" + id[len(id)-1:], Requests: []string{id}}
 	done := &commandv1.EndTask{Workspace: "dsm", Initiative: "csm", End: eventv1.TaskEnd_TASK_END_DONE, TakenIn: id}
 
-	possible := []proto.Message{task, task, sending, answer}
-	if inSession == "" {
-		possible = []proto.Message{letter, letter, answer, done}
+	calledDone := report("", carriedOut)
+	calledDone.Decision = id
+	denial := []proto.Message{
+		&commandv1.AnswerAgreement{Workspace: "dsm", Decision: id, Participant: "u1", Answer: reason},
+		&commandv1.CountAgreementAnswers{Workspace: "dsm", Decision: id, Answers: []string{decision.AnswerText("u1", false)}},
 	}
-	for _, body := range possible {
-		if tw.IntN(4) == 0 {
+
+	possible := [][]proto.Message{{task}, {task}, {sending}, {answer}}
+	if inSession == "" {
+		possible = [][]proto.Message{
+			{letter}, {letter}, {answer}, {done}, {blockOf(id, "")}, {calledDone, doubtOf(id)}, denial, {disputeOf(id)},
+		}
+	}
+	for _, bodies := range possible {
+		if tw.IntN(4) > 0 {
+			continue
+		}
+		for _, body := range bodies {
 			steps = append(steps, eveningStep{body: body})
 		}
 	}
@@ -242,8 +269,14 @@ func (tw *twins) play() string {
 			return "people unknown"
 		}
 		if i == tw.correctAt {
+			before := evening{tw.wrong.clone(), tw.t}
 			if err := tw.wrong.send(atMinute(minute+2, tw.correction())); err != nil {
 				return tw.listedRefusal(decider.CodeOf(err))
+			}
+			if i >= tw.closeAt {
+				tw.seen["reopened"] += boolIndex(before.session().Phase == session.Open)
+				tw.checkRaisedRolesAreFound(before)
+				tw.checkReverseLosesNothing(before, minute+2)
 			}
 		}
 	}
@@ -333,8 +366,12 @@ func (tw *twins) listedRefusal(code string) string {
 		history := decision.HistoryOf(is)
 		switch code {
 		case "decision/result-fixed":
-			isActedOn := history.Sending != nil || history.Answer != nil || history.Done != nil
+			isActedOn := history.Sending != nil || history.Answer != nil || history.Done != nil || history.Ending != nil
 			isListed = isListed || isActedOn && is.IsAdopted() != should.IsAdopted()
+		case "decision/block-stays", "decision/doubt-stays", "decision/answer-stays":
+			isBlock := func(a decision.Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED }
+			hasWordOfOthers := slices.ContainsFunc(is.Acts, isBlock) || history.IsDoubted || history.Answer != nil
+			isListed = isListed || isLate && hasWordOfOthers && is.Kind() != should.Kind()
 		case "decision/hands-stay":
 			isListed = isListed || isLate && len(is.Ballots) > 0 && len(should.Ballots) == 0 && !should.IsAgreement()
 		case "decision/wording-fixed":

@@ -45,6 +45,9 @@ func (s *State) AtClose(sessionID string, closedAt time.Time) *State {
 	if s.confirmationEdits.SentAt.After(closedAt) {
 		then.confirmationEdits = ConfirmationRequest{}
 	}
+	if s.firstSending().GetAt().AsTime().After(closedAt) {
+		then.firstSendings = nil
+	}
 	if s.AnswersCountedAt.After(closedAt) {
 		then.AnswersCounted = nil
 	}

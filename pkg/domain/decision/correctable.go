@@ -22,6 +22,9 @@ func (s *State) Correctable(id string, now time.Time) *commandv1.Correctable {
 	_, removalErr := takeBackOutcome(s, id)
 	_, lateRemovalErr := s.takeBackLate()
 	inMeeting, afterClose := s.correctableParts(false, now), s.correctableParts(true, now)
+	_, sessionID, _ := Split(id)
+	comparing{was: s, session: sessionID, isLate: len(s.LateChanges) > 0, now: now}.narrow(inMeeting)
+	comparing{was: s, session: sessionID, isLate: true, now: now}.narrow(afterClose)
 	inMeeting.Removal, afterClose.Removal = removalErr == nil && len(s.LateChanges) == 0, lateRemovalErr == nil
 	if s.isOnSlips() {
 		inMeeting.Removal, afterClose.Removal = s.checkMiscount(false) == nil, s.checkMiscount(true) == nil
@@ -37,6 +40,15 @@ func (s *State) Correctable(id string, now time.Time) *commandv1.Correctable {
 		correctable.CountsSides = CountsSides(s.Charter.GetRule())
 	}
 	return correctable
+}
+
+// narrow takes from the parts what the comparison would refuse. Another kind or result leaves an outcome no steps.
+func (c comparing) narrow(parts *commandv1.CorrectableParts) {
+	c.is, c.heir = &State{}, &State{}
+	if err := c.checkNothingIsLost(); err != nil && parts.Kind {
+		parts.Kind, parts.Result, parts.KindRefusal = false, false, decider.CodeOf(err)
+		parts.Addressee = c.was.isOnlyOnStartPage() && c.checkStepsStand(c.heir) == nil
+	}
 }
 
 // isOfNotebook reports whether one command recorded the outcome in Tavolo, and no minutes file has changed it.
@@ -58,7 +70,7 @@ func (s *State) correctableParts(isLate bool, now time.Time) *commandv1.Correcta
 	isWordingOpen, hasFinding := !slices.ContainsFunc(s.Acts, fixesWording), s.mayHaveFinding(now)
 
 	return &commandv1.CorrectableParts{
-		Wording: isWordingOpen, Kind: isWordingOpen && !hasFinding,
+		Wording: isWordingOpen, Kind: isWordingOpen,
 		AnswerDays: isWordingOpen && !hasFinding && !s.hasLeftMeeting(isLate),
 		// Members have read the count by side, and a second one would show the side of the person who was corrected.
 		People: !(isLate && s.ReleasesFiguresBySide()),
@@ -72,7 +84,8 @@ func (s *State) hasLeftMeeting(isLate bool) bool {
 	if request == nil || request.Unsent {
 		return false
 	}
-	return isLate || !s.confirmationEdits.SentAt.IsZero() || request.Sending != nil && request.Sending.InSession == ""
+	isSentOutside := request.Sending != nil && request.Sending.InSession == ""
+	return isLate || isSentOutside || !s.confirmationEdits.SentAt.IsZero() || s.firstSending() != nil
 }
 
 // isActedOn reports whether the outcome was sent, answered, begun or ended.
@@ -122,9 +135,7 @@ func (s *State) checkCorrection(
 		return decider.Refuse("decision/hands-stay")
 	case diff.wording && !may.Wording:
 		return decider.Refuse("decision/wording-fixed")
-	case diff.kind && !may.Kind:
-		return decider.Refuse("decision/kind-fixed")
-	case diff.answerDays && !may.AnswerDays:
+	case diff.answerDays && !may.AnswerDays && s.sharesStepsWith(changed):
 		return decider.Refuse("decision/answer-day-fixed")
 	case diff.result && !may.Result:
 		return decider.Refuse("decision/result-fixed")

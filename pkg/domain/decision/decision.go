@@ -177,6 +177,10 @@ type State struct {
 	WrittenUpAt time.Time
 	// LateChanges lists the changes in the notebook after the meeting closed, oldest first.
 	LateChanges []LateChange
+	// Comparisons says what the corrections changed, oldest first. Those of version 1.4.0 and before have none.
+	Comparisons []Comparison
+	// firstSendings are the sendings that have outlasted a correction.
+	firstSendings []*eventv1.FirstSending
 	// InPlaceOf is the id of the outcome of the same meeting that this one replaced after the close, or empty.
 	InPlaceOf string
 	// CorrectedTotals says whether the corrections in the notebook withhold the totals from outsiders.

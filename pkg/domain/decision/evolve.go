@@ -139,6 +139,8 @@ func evolveFact(s *State, f decider.Fact) {
 		s.foldMissedDeadline(e.DeadlineMissed)
 	case *eventv1.Event_DecisionCorrected:
 		s.foldCorrection(e.DecisionCorrected, f)
+	case *eventv1.Event_OutcomeCompared:
+		s.foldComparison(e.OutcomeCompared, f)
 	case *eventv1.Event_DecisionStruck:
 		s.foldRemoval(e.DecisionStruck, at, f)
 	case *eventv1.Event_MinutesContested, *eventv1.Event_SettlementProposed, *eventv1.Event_SettlementDeclined,
@@ -163,5 +165,6 @@ func (s *State) foldRemoval(e *eventv1.DecisionStruck, at time.Time, f decider.F
 
 	*s = State{
 		Phase: Struck, Corrections: s.Corrections, FirstSeq: s.FirstSeq, Removed: removalHistory, LateChanges: s.LateChanges,
+		Comparisons: s.Comparisons,
 	}
 }

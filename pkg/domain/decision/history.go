@@ -63,11 +63,12 @@ func termsOf(s *State) followup.Terms {
 	isPresumedSent := !charter.GetConfirmFromSending() && NeedsConfirmation(charter) &&
 		(s.isImported || s.confirmationEdits.Links > 0)
 
+	wasSent := !s.confirmationEdits.SentAt.IsZero() || s.firstSending() != nil
 	return followup.Terms{
 		IsAdopted: s.IsAdopted(), IsRejected: s.Final() == eventv1.Outcome_OUTCOME_REJECTED,
 		IsOwn: kind == KindDecision, IsOutside: kind == KindOutside,
 		ExpectsAnswer: ExpectsAnswer(charter), NeedsYes: NeedsConfirmation(charter), IsQuestion: charter.GetOpenQuestion(),
-		IsSent:          charter.GetConfirmer() != "" || !s.confirmationEdits.SentAt.IsZero() || isPresumedSent,
+		IsSent:          charter.GetConfirmer() != "" || wasSent || isPresumedSent,
 		MayHaveFollowed: !ExpectsAnswer(charter) && charter.GetFollowed() == 0 && s.WasHeard(),
 		Owner:           charter.GetImplementer(), Due: charter.GetDue(),
 	}

@@ -86,6 +86,9 @@ func (s *State) Request() *Confirmation {
 		request.Due = cmp.Or(request.Due, request.Sending.Due)
 	}
 
+	if first := s.firstSending(); first != nil {
+		request.SentAt, request.Due = first.At.AsTime(), cmp.Or(first.Due, request.Due)
+	}
 	if h.StoppedWaiting != nil {
 		request.StoppedAt = h.StoppedWaiting.At
 	}

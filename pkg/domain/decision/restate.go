@@ -189,7 +189,7 @@ func (s *State) compare(changed *State, keepsWording bool) difference {
 	was, is := s.Charter, changed.Charter
 	return difference{
 		wording: !keepsWording, item: s.Item != changed.Item, matter: was.Matter != is.Matter,
-		kind:       !s.asksTheSamePeople(changed) || was.OpenQuestion != is.OpenQuestion,
+		kind:       !s.hasKindOf(changed),
 		answerDays: ExpectsAnswer(was) && ExpectsAnswer(is) && was.ConfirmWithinDays != is.ConfirmWithinDays,
 		way:        s.way() != changed.way() || s.StatedOutcome != changed.StatedOutcome,
 		people:     !slices.Equal(sortedPeople(s), sortedPeople(changed)),

@@ -17,8 +17,11 @@ import (
 
 // CorrectsWording reports whether an outcome in place of another is the same outcome in other words.
 func CorrectsWording(old, successor *State) bool {
-	return successor.IsAdopted() && old.asksTheSamePeople(successor) &&
-		old.Charter.GetOpenQuestion() == successor.Charter.GetOpenQuestion()
+	return successor.IsAdopted() && old.hasKindOf(successor)
+}
+
+func (s *State) hasKindOf(other *State) bool {
+	return s.asksTheSamePeople(other) && s.Charter.GetOpenQuestion() == other.Charter.GetOpenQuestion()
 }
 
 // IsTakenOver reports whether a corrected wording has the outcome's history. Earlier versions handed none over.
@@ -26,9 +29,9 @@ func IsTakenOver(s *State) bool {
 	return slices.ContainsFunc(s.Acts, func(a Act) bool { return followup.HasSuccessor(a) && a.WrittenAt != nil })
 }
 
-// Counts reports whether a decision gives roles and enters figures. A new wording must not make a denial disappear.
+// Counts reports whether a decision gives roles and enters figures. A new wording must hide no denial or dispute.
 func Counts(s *State) bool {
-	return s.Phase == Closed && (!IsTakenOver(s) || s.AnswersCounted.GetAnswers().GetAnyDenied())
+	return s.Phase == Closed && (!IsTakenOver(s) || s.isQuestioned())
 }
 
 // IsCarriedOver reports whether an act was written about an earlier wording.

@@ -77,6 +77,9 @@ const (
 	AttendanceCorrected Code = "attendance_corrected"
 	// AnswerChanged means that an answer to a request was taken back, or that another followed it.
 	AnswerChanged Code = "answer_changed"
+	// OutcomeChanged means that a correction after the close changed an outcome's kind, addressee, matter, result or
+	// count, or raised a side's role.
+	OutcomeChanged Code = "outcome_changed"
 )
 
 // Codes lists the codes of all kinds of audit findings, in display order.
@@ -85,7 +88,7 @@ var Codes = []Code{
 	NotCarriedOut, RuleChanged, PeopleAdded, EnteredByStaff, ArrivalTipped, Rerun, VoteCancelled, VoteRepeated,
 	OutcomeDiffers, Rewritten, Relabelled, UnloggedDecision, ClosedEarly, ReplyMissing, AnswerLate, PeopleRemoved,
 	RequestUnsent,
-	SideChanged, AttendanceCorrected, AnswerChanged,
+	SideChanged, AttendanceCorrected, AnswerChanged, OutcomeChanged,
 }
 
 // Finding is a case that an auditor should look at, such as a vote whose rule was changed shortly before it opened.
@@ -422,7 +425,7 @@ func (d *decisionFacts) hasOutcome() bool {
 func OfUndecided(a *aggregate.Aggregate) Part {
 	initiativeKey, _ := a.InitiativeKey()
 	vote := a.Decision
-	findings := removedVoteFindings(a)
+	findings := append(removedVoteFindings(a), changedOutcomeFindings(a)...)
 	if vote.Phase == decision.Cancelled {
 		findings = append(findings, Finding{
 			Code: VoteCancelled, Decisions: []string{a.ID}, Item: vote.Item, Initiative: initiativeKey.ID,

@@ -44,7 +44,7 @@ func NewRecord(workspace string, asOf time.Time, aggregates []*aggregate.Aggrega
 		case aggregate.Item:
 			r.Items = append(r.Items, a)
 		case aggregate.Decision:
-			if decision.Counts(a.Decision) {
+			if a = a.InFigures(); decision.Counts(a.Decision) {
 				r.Decisions = append(r.Decisions, a)
 			} else {
 				r.Undecided = append(r.Undecided, a)

@@ -124,6 +124,10 @@ func (b *batch) loadOutdatedDecision(ctx context.Context, rowID int64) (*outdate
 		agg: decisionAgg, withAttendance: decisionAgg.Decision, agendaItem: emptyItem, earlierRoles: b.EarlierRoles,
 	}
 
+	// Lists show the outcome as it stands, which withAttendance keeps.
+	decisionAgg.Aggregate = decisionAgg.InFigures()
+	outdated.agg = decisionAgg
+
 	if decisionAgg.Decision.Item != "" { // a deleted ("struck") decision has no agenda item
 		itemRowID, agendaItem, err := b.load(ctx, aggregate.Key{Kind: aggregate.Item, ID: decisionAgg.Decision.Item})
 		if err != nil {

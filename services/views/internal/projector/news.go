@@ -21,7 +21,7 @@ func entryKind(commit *eventv1.Commit) (kind feedv1.EntryKind) {
 		case *eventv1.Event_DecisionCorrected, *eventv1.Event_BallotCorrected:
 			return feedv1.EntryKind_ENTRY_KIND_CORRECTED // the rest of the commit is the correction
 		case *eventv1.Event_DecisionStruck:
-			if len(commit.Events) > 1 { // the rest of the commit replaces an outcome
+			if len(commit.Events) > 1 && commit.Events[1].GetOutcomeCompared() == nil { // the rest of the commit replaces an outcome
 				return feedv1.EntryKind_ENTRY_KIND_CORRECTED
 			}
 			return feedv1.EntryKind_ENTRY_KIND_STRUCK

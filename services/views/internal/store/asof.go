@@ -121,8 +121,11 @@ func (h *History) Find(ctx context.Context, kind aggregate.Kind, id string) (*ag
 // returns nil if the decision was not closed by h.AsOf.
 func (h *History) Case(ctx context.Context, decisionID string) (*role.Case, error) {
 	vote, err := h.Find(ctx, aggregate.Decision, decisionID)
-	if err != nil || vote == nil || !decision.Counts(vote.Decision) {
+	if err != nil || vote == nil {
 		return nil, err
+	}
+	if vote = vote.InFigures(); !decision.Counts(vote.Decision) {
+		return nil, nil
 	}
 
 	agendaItem, meeting, err := h.itemAndSession(ctx, vote)
@@ -159,7 +162,8 @@ func (h *History) ReportSummary(ctx context.Context, rowID int64, sessionID stri
 		return evidence.Part{}, nil
 	case agg.Kind != aggregate.Decision:
 		return projector.ReportSummary(agg.Aggregate, sessionID), nil
-	case !decision.Counts(agg.Decision):
+	}
+	if agg.Aggregate = agg.InFigures(); !decision.Counts(agg.Decision) {
 		return evidence.OfUndecided(agg.Aggregate), nil
 	}
 

@@ -140,7 +140,7 @@ func Links(agg *aggregate.Aggregate) []Link {
 		if agg.Decision.WasAgreed() && agg.Decision.HeldLive() {
 			add(AgreementToSession, sessionID)
 		}
-		if len(agg.Decision.LateChanges) > 0 || agg.Decision.AskedAgainIn() == sessionID {
+		if len(agg.Decision.LateChanges)+len(agg.Decision.Comparisons) > 0 || agg.Decision.AskedAgainIn() == sessionID {
 			add(ChangedLateInSession, sessionID)
 		}
 		if agg.Decision.TakesAnswers() {
