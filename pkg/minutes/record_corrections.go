@@ -92,7 +92,7 @@ func (p *importPlan) correctSessionDetails(recorded *File) {
 
 	command := &commandv1.CorrectSession{
 		Workspace: p.workspaceID(), Session: p.sessionID(), Title: plaintext(session.Title),
-		Kind: toProto[eventv1.SessionKind](session.Kind), OpenedAt: p.openedAt, Seats: p.attendance(), Items: p.agendaIDs(),
+		Kind: toProto[eventv1.SessionKind](session.Kind), OpenedAt: p.openedAt, Seats: p.correctedAttendance(recorded), Items: p.agendaIDs(),
 		WholeDay: session.WholeDay, Unnamed: headCountMap(session.PresentCount), Place: plaintext(session.Place),
 	}
 	if !session.ClosedAt.IsZero() {
@@ -100,6 +100,20 @@ func (p *importPlan) correctSessionDetails(recorded *File) {
 	}
 
 	p.add("session", p.openedAt, command)
+}
+
+// correctedAttendance does not seat a person whom an export lists only because it mentions her, such as an absent member
+// who counted for a quorum.
+func (p *importPlan) correctedAttendance(recorded *File) (seats []*eventv1.ParticipantSeated) {
+	exported := recorded.participantsByID()
+	for i, seat := range p.attendance() {
+		person := p.file.Participants[i]
+		person.Name = exported[person.ID].Name
+		if !slices.Contains(p.baseline.OnlyMentioned, person.ID) || !equalJSON(person, exported[person.ID]) {
+			seats = append(seats, seat)
+		}
+	}
+	return seats
 }
 
 // changesDay reports whether the file gives the meeting another day, which its decisions and contributions must follow.

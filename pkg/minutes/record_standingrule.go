@@ -74,7 +74,7 @@ func (r *Record) appliedCharters(shortIDs map[string]string, decrypt Open) map[s
 		}
 
 		charter := exportCharter(d.Charter, shortIDs)
-		charter.Ratifier = decrypt(d.Ratifier)
+		charter.Rule, charter.Ratifier = asParsed(charter.Rule), decrypt(d.Ratifier)
 		if encoded, err := json.Marshal(charter); err == nil {
 			charters[localIDOf(d.ID)] = encoded
 		}
@@ -82,9 +82,14 @@ func (r *Record) appliedCharters(shortIDs map[string]string, decrypt Open) map[s
 	return charters
 }
 
+// asParsed fills in the defaults that a rule has once it was written to a file and read again.
+func asParsed(rule *Rule) *Rule {
+	return new(ruleCodec.read(&reader{}, ruleCodec.write(rule)))
+}
+
 func exportStandingRule(s *initiative.StandingRule, decrypt Open) StandingRule {
 	shortIDByPerson := map[string]string{} // stays empty, because a default rule names no people
-	rule := StandingRule{Source: decrypt(s.Source), Since: toDay(s.Since), Rule: exportRule(s.Rule, shortIDByPerson)}
+	rule := StandingRule{Source: decrypt(s.Source), Since: toDay(s.Since), Rule: asParsed(exportRule(s.Rule, shortIDByPerson))}
 	rule.LastWord = fromProto[LastWord](s.LastWord)
 	if rule.Source == "" {
 		rule.Source = "?" // the text was erased or never given, but the key is required

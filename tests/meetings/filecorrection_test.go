@@ -36,9 +36,9 @@ func (e *notedMeeting) sidesAndRoles(session string) map[string]string {
 		found["seats"] += fmt.Sprintln(seat.Participant, seat.Constituency, seat.EmployedByDepartment)
 	}
 	for _, decision := range MustCallAs[apiv1.ListRolesResponse](marta, &apiv1.ListRolesRequest{Workspace: DSM, Session: session}).Decisions {
-		found[decision.Decision] = fmt.Sprintln(decision.Matter, decision.Summary.Label)
+		found[decision.Id] = fmt.Sprintln(decision.Matter, decision.Summary.Label)
 		for _, role := range decision.Roles {
-			found[decision.Decision] += fmt.Sprintln(role.Who, role.Role, role.Reason)
+			found[decision.Id] += fmt.Sprintln(role.Who, role.Role, role.Reason, role.Flags)
 		}
 	}
 	return found
@@ -95,8 +95,8 @@ func TestFileChangesOnlyWhatItChanges(t *testing.T) {
 	compare("a word in the first file")
 
 	e.importFile("vecchio.yaml", strings.Replace(wrongYear, "id: d1", "id: d2", 1))
-	meeting[session+":d2"] = meeting[session+":d1"]
-	delete(meeting, session+":d1")
+	meeting["d2"] = meeting["d1"]
+	delete(meeting, "d1")
 	compare("a new decision")
 
 	e.devices["Marta"].ExpectPage("/w/"+DSM+"/s/"+session+"/minutes/day",
@@ -113,20 +113,25 @@ func TestFileChangesOnlyWhatItChanges(t *testing.T) {
 func TestExportOfHeldMeetingChangesNothing(t *testing.T) {
 	t.Parallel()
 
-	for _, method := range []eventv1.Method{0, eventv1.Method_METHOD_AGREEMENT, eventv1.Method_METHOD_MAJORITY} {
-		t.Run(method.String(), func(t *testing.T) {
+	for name, usual := range map[string]struct {
+		method   eventv1.Method
+		lastWord eventv1.LastWord
+	}{
+		"talks until it agrees": {eventv1.Method_METHOD_AGREEMENT, eventv1.LastWord_LAST_WORD_GROUP},
+		"votes and decides":     {eventv1.Method_METHOD_MAJORITY, eventv1.LastWord_LAST_WORD_GROUP},
+		"votes and asks":        {eventv1.Method_METHOD_MAJORITY, eventv1.LastWord_LAST_WORD_MANAGEMENT},
+	} {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 
 			e := openNotedMeeting(t)
 			marta, second := e.devices["Marta"], e.showOfHands("Si parte alle otto.")
 			second.Decision, second.Hands = agreementID(1), nil
-			if method != 0 {
-				e.operator.AddByName("Assente", "family")
-				e.send(marta, &commandv1.SetStandingRule{
-					Workspace: DSM, Initiative: Orari, Rule: &eventv1.Rule{Method: method, Quorum: &eventv1.Quorum{Count: 2}},
-					LastWord: eventv1.LastWord_LAST_WORD_MANAGEMENT, Source: ClearText("Regolamento"),
-				})
-			}
+			e.operator.AddByName("Assente", "family")
+			e.send(marta, &commandv1.SetStandingRule{
+				Workspace: DSM, Initiative: Orari, Rule: &eventv1.Rule{Method: usual.method, Quorum: &eventv1.Quorum{Count: 2}},
+				LastWord: usual.lastWord, Source: ClearText("Regolamento"),
+			})
 			e.send(marta, e.showOfHands("Andiamo al lago.", "Ada"))
 			e.send(e.devices["Olga"], becomesPeerSupporter(e.ids["Olga"]))
 			e.send(marta, second, &commandv1.CloseSession{Workspace: DSM, Session: notedSession})
@@ -135,12 +140,12 @@ func TestExportOfHeldMeetingChangesNothing(t *testing.T) {
 
 			before, file := e.sidesAndRoles(notedSession), e.exported(notedSession)
 			if e.importFile("sera.json", file).GetCorrection() {
-				t.Errorf("the unchanged export was recorded as a correction:\n%s", file)
+				t.Error("the unchanged export was recorded as a correction")
 			}
 
-			e.importFile("sera.json", strings.NewReplacer("al lago", "al mare", "alle otto", "alle nove").Replace(file))
+			e.importFile("sera.json", strings.NewReplacer("al lago", "al mare", "alle otto", "alle nove", "febbraio", "marzo").Replace(file))
 			if d := cmp.Diff(before, e.sidesAndRoles(notedSession)); d != "" {
-				t.Errorf("the meeting after two corrected words (-want +got):\n%s", d)
+				t.Errorf("the meeting after three corrected words (-want +got):\n%s", d)
 			}
 		})
 	}
