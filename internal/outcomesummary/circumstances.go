@@ -41,13 +41,19 @@ func circumstances(vote *decision.State, h followup.History) (codes []string) {
 
 	isRejected, isDenied := vote.Final() == eventv1.Outcome_OUTCOME_REJECTED, vote.AnswersCounted.GetAnswers().GetAnyDenied()
 	_, isRuleReplaced := vote.SettledCharter()
-	add(Claimed, vote.OutcomeReason == eventv1.OutcomeReason_OUTCOME_REASON_CLAIMED && !decision.WithoutVote(vote.Charter.GetRule()))
+	add(Claimed, isOnlyClaimed(vote))
 	add(Veto, isRejected && vote.OutcomeReason == eventv1.OutcomeReason_OUTCOME_REASON_VETO)
 	add(Overruled, isRejected && slices.ContainsFunc(h.Standing, overrules))
 	add(RuleReplaced, isRuleReplaced)
 	add(Denied, isDenied)
-	add(AskedAgain, isDenied && h.Stage == followup.Replaced && vote.AskedAgainIn() != "")
+	add(AskedAgain, isDenied && h.Stage == followup.Replaced && vote.AskedAgainIn() != "" && !decision.IsTakenOver(vote))
 	return codes
+}
+
+func isOnlyClaimed(vote *decision.State) bool {
+	isObjection := func(act decision.Act) bool { return decision.IsObjection(act.Kind) }
+	return vote.DeclaredConsensus() != eventv1.Outcome_OUTCOME_UNSPECIFIED && !decision.WithoutVote(vote.Charter.GetRule()) &&
+		len(vote.Ballots) == 0 && vote.ReportedTotals() == nil && !slices.ContainsFunc(vote.Acts, isObjection)
 }
 
 func overrules(act followup.Act) bool {

@@ -227,14 +227,18 @@ func (o outcome) whose() string {
 	return ""
 }
 
-func (o outcome) outside() string {
-	who := o.say("page/outcome-others-decided")
-	if o.Outside.GetByManagement() {
-		who = o.say("page/outcome-management-decided")
-	} else if o.Way != decision.WayElsewhere {
-		who = o.say("page/outcome-one-decided")
+func (o outcome) outsideDecider() string {
+	switch {
+	case o.Outside.GetByManagement():
+		return o.say("page/outcome-management-decided")
+	case o.Way != decision.WayElsewhere:
+		return o.say("page/outcome-one-decided")
 	}
+	return o.say("page/outcome-others-decided")
+}
 
+func (o outcome) outside() string {
+	who := o.outsideDecider()
 	switch _, followed := catalogue.EnumCode(o.Outside.GetFollowed()); {
 	case o.Outside.GetHeard() && followed != "":
 		return join(who, o.say("page/outcome-heard"), o.say("followed/"+followed)+".")

@@ -49,6 +49,7 @@ func (p *person) mark(d *Decision) *apiv1.RoleMark {
 	mark := &apiv1.RoleMark{Kind: string(r), Role: string(r), Reason: string(reason)}
 	switch isInRoom := p.wasInRoom(d); {
 	case r != role.None:
+		mark.Rule = judgement.Rule
 	case isInRoom && (reason == role.Absent || p.electors[d].GetRecused()):
 		mark.Kind = DidNotVote
 	case isInRoom:

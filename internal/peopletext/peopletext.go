@@ -8,9 +8,8 @@ import (
 
 	"tavolo/internal/outcometext"
 	"tavolo/internal/peopletable"
+	"tavolo/internal/roletext"
 	"tavolo/pkg/catalogue"
-	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -31,12 +30,11 @@ func (w Writer) say(key string, pairs ...any) string {
 	return catalogue.Pages.Say(w.Language, key, texts...)
 }
 
-// about says something about the person. A sentence in which the person does not occur has no form for "you".
 func (w Writer) about(code string, pairs ...any) string {
-	if w.IsOwn && catalogue.Pages.Has("page/part-you-"+code) {
-		return w.say("page/part-you-"+code, pairs...)
+	if w.IsOwn {
+		return w.say("page/marks-you-"+code, pairs...)
 	}
-	return w.say("page/part-they-"+code, pairs...)
+	return w.say("page/marks-they-"+code, pairs...)
 }
 
 var wordKeys = map[string]string{
@@ -45,7 +43,7 @@ var wordKeys = map[string]string{
 	peopletable.Absent: "page/mark-absent", peopletable.Questioned: "page/first-word-questioned",
 }
 
-// Word names a kind of mark in the terminal.
+// Word names a kind of mark in the terminal's table format, which scripts read.
 func (w Writer) Word(kind string) string { return w.say(wordKeys[kind]) }
 
 // Name returns "Person" and the number.
@@ -81,78 +79,19 @@ func largestFirst(cell *apiv1.MarkCell) []*apiv1.MarkCount {
 	})
 }
 
-// Counts returns texts such as "Decisive in 4", the largest first.
-func (w Writer) Counts(cell *apiv1.MarkCell) (counts []string) {
+// Counts returns texts such as "Decisive in 4", the largest first. word names a kind of mark.
+func (w Writer) Counts(cell *apiv1.MarkCell, word func(kind string) string) (counts []string) {
 	for _, count := range largestFirst(cell) {
-		counts = append(counts, w.say("page/marks-count", "word", w.Word(count.Kind), "n", count.Decisions))
+		counts = append(counts, w.say("page/marks-count", "word", word(count.Kind), "n", count.Decisions))
 	}
 	return counts
 }
 
-// Reason says in one sentence why a person has a mark. Their own year first says if they proposed the item.
-func (w Writer) Reason(mark *apiv1.RoleMark, summary *feedv1.Summary) string {
-	reason := w.about(reasonCode(mark, summary))
-	if mark.Excused {
-		reason = w.say("page/own-excused")
-	}
-	if mark.Proposed {
-		return w.say("page/own-proposed") + " " + reason
-	}
-	return reason
-}
-
-// SideReason explains the role of a side, and claims no more than the record.
-func (w Writer) SideReason(reason string, summary *feedv1.Summary) string {
-	return w.roleReason("page/part-side-", reason, summary)
-}
-
-// PersonReason is SideReason for a person.
-func (w Writer) PersonReason(reason string, summary *feedv1.Summary) string {
-	if w.IsOwn {
-		return w.roleReason("page/part-you-", reason, summary)
-	}
-	return w.roleReason("page/part-they-", reason, summary)
-}
-
-// roleReason falls back on the sentence of the API.
-func (w Writer) roleReason(prefix, reason string, summary *feedv1.Summary) string {
-	// A mark's sentences for these two reasons say that the person was there, which a role alone does not tell.
-	codes := []string{reasonCode(&apiv1.RoleMark{Reason: reason}, summary), reason}
-	switch role.Reason(reason) {
-	case role.Absent:
-		codes = []string{"vote_unused"}
-	case role.NotInvited:
-		codes = nil
-	}
-
-	for _, code := range codes {
-		if catalogue.Pages.Has(prefix + code) {
-			return w.say(prefix + code)
-		}
-	}
-	return w.say("reason/" + reason)
-}
-
-// reasonCode tells apart what the rules give one reason.
-func reasonCode(mark *apiv1.RoleMark, summary *feedv1.Summary) string {
-	reason, outside := role.Reason(mark.Reason), summary.GetOutside()
-	isRequest := reason == role.NeedsRatification ||
-		reason == role.AdviceGiven && decision.Kind(summary.GetKind()) == decision.KindRequest
-	switch {
-	case mark.Kind == peopletable.Questioned && decision.Label(summary.GetLabel()) == decision.LabelReplaced:
-		return "asked_again"
-	case mark.Kind == peopletable.DidNotVote:
-		return string(role.Absent)
-	case isRequest && summary.GetRequest().GetToOtherBody():
-		return "asked_others"
-	case isRequest:
-		return string(role.NeedsRatification)
-	case outside == nil || reason != role.AdviceGiven && reason != role.InformedOnly:
-		return mark.Reason
-	case outside.ByManagement:
-		return mark.Reason + "-management"
-	}
-	return mark.Reason + "-others"
+// Explain says why a person has a mark.
+func (w Writer) Explain(mark *apiv1.RoleMark, summary *feedv1.Summary) roletext.Explanation {
+	c := roletext.OfMark(mark, summary)
+	c.IsOwn = w.IsOwn
+	return roletext.Explain(w.Language, c)
 }
 
 // Unmarked counts the decisions of a table that have no marks. It is "" if there are none.

@@ -45,7 +45,8 @@ func TestEveryTextExistsAndIsUsed(t *testing.T) {
 	used := map[string]bool{}
 	keyLiteral := regexp.MustCompile(`"(page/[a-z0-9-]+)"`)
 	sources := readSources(t, "services/gateway") + readSources(t, "pkg/headlinetext") + readSources(t, "internal/outcometext") +
-		readSources(t, "internal/firstpagetext") + readSources(t, "internal/peopletext") + readSources(t, "internal/table3text")
+		readSources(t, "internal/firstpagetext") + readSources(t, "internal/peopletext") + readSources(t, "internal/table3text") +
+		readSources(t, "internal/roletext")
 	for _, match := range keyLiteral.FindAllStringSubmatch(sources, -1) {
 		used[match[1]] = true
 	}
@@ -56,7 +57,7 @@ func TestEveryTextExistsAndIsUsed(t *testing.T) {
 		}
 	}
 
-	computedKey := regexp.MustCompile(`^page/(month|weekday|means|erase-kind|part-(they|you|side)|` +
+	computedKey := regexp.MustCompile(`^page/(month|weekday|means|erase-kind|(part|marks)-(they|you)|` +
 		`band|blind|caution|check|direction|path)-`)
 	for _, key := range catalogue.Pages.Codes("it") {
 		if !used[key] && !computedKey.MatchString(key) {

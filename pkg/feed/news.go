@@ -7,7 +7,9 @@ import (
 	"tavolo/internal/daywords"
 	"tavolo/internal/followup"
 	"tavolo/internal/outcometext"
+	"tavolo/internal/roletext"
 	"tavolo/pkg/domain/decision"
+	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
@@ -118,12 +120,10 @@ func (l translator) roleOfUsers(entry *feedv1.Entry) (sentence, reason string) {
 			continue
 		}
 
-		// The reasons of this role speak of the past, which can contradict a request's wait.
-		sentence = l.text("feed/role", "role", l.text("role/"+role.Role))
-		if role.Role == "consultative" && decision.Kind(Summary(entry).Kind) == decision.KindRequest {
-			return sentence, ""
+		c := roletext.Case{
+			Judgement: &apiv1.Judgement{Who: role.Who, Role: role.Role, Rule: role.Rule, Reason: role.Reason}, Summary: Summary(entry),
 		}
-		return sentence, l.text("reason/" + role.Reason)
+		return l.text("feed/role", "role", roletext.Word(string(l), c)), roletext.Explain(string(l), c).String()
 	}
 
 	return "", ""

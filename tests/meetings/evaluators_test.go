@@ -47,9 +47,9 @@ func TestCoding_HidesRolesUntilFinished(t *testing.T) {
 	}
 
 	var reasons []string // the sentence for every reason
-	for _, code := range catalogue.Codes("en") {
-		if strings.HasPrefix(code, "reason/") {
-			reasons = append(reasons, catalogue.Sentence(code, "en", nil))
+	for _, code := range catalogue.Pages.Codes("en") {
+		if strings.HasPrefix(code, "page/part-they-") {
+			reasons = append(reasons, catalogue.Pages.Say("en", code))
 		}
 	}
 

@@ -346,22 +346,26 @@ func asBody(who string, speaksFor ...string) func(*role.Case) {
 	}
 }
 
+func reasonCase(t *testing.T, i int) *role.Case {
+	c := reasonCases[i]
+	ledger := record(t, parseMinutes(t, meetingYAML(c.people, c.item)))
+	if c.after != nil {
+		c.after(ledger)
+	}
+
+	judgedCase := ledger.caseAt(recordedAt)
+	if c.change != nil {
+		c.change(judgedCase)
+	}
+	return judgedCase
+}
+
 func TestJudge_ReasonsAndFlags(t *testing.T) {
 	t.Parallel()
 
-	for _, c := range reasonCases {
+	for i, c := range reasonCases {
 		t.Run(c.name, func(t *testing.T) {
-			ledger := record(t, parseMinutes(t, meetingYAML(c.people, c.item)))
-			if c.after != nil {
-				c.after(ledger)
-			}
-
-			judgedCase := ledger.caseAt(recordedAt)
-			if c.change != nil {
-				c.change(judgedCase)
-			}
-
-			byParty := judgeByParty(judgedCase)
+			byParty := judgeByParty(reasonCase(t, i))
 			for _, m := range c.want {
 				m.check(t, byParty)
 			}

@@ -95,7 +95,7 @@ func (api *API) serveAlias(w http.ResponseWriter, r *http.Request, method *Metho
 		return nil
 	}
 
-	api.addSentences(response, r.Header)
+	api.addSentences(r.Context(), req.Message, response, r.Header)
 	return reply.WriteMessage(w, response)
 }
 

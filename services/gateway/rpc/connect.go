@@ -83,7 +83,7 @@ func (api *API) serveConnect(
 	if receipt, ok := result.(*commandv1.Receipt); ok && method.isCommand() {
 		receipt.Warning = api.warnOfSides(req.Message, r.Header())
 	}
-	api.addSentences(result, r.Header())
+	api.addSentences(ctx, req.Message, result, r.Header())
 
 	response := connect.NewResponse(&envelope{Message: result})
 	setCommandID(response.Header(), cmdID)

@@ -1,6 +1,7 @@
 package rpc
 
 import (
+	"context"
 	"net/http"
 	"strings"
 
@@ -14,14 +15,15 @@ import (
 
 // addSentences puts a response's codes into words for a program. It runs after the redaction, so that a sentence says
 // no more than the codes.
-func (api *API) addSentences(response proto.Message, request http.Header) {
+func (api *API) addSentences(ctx context.Context, request, response proto.Message, header http.Header) {
 	say := func(key string, args map[string]string) string {
-		return api.Replies.Sentence(key, reply.Language(request), args)
+		return api.Replies.Sentence(key, reply.Language(header), args)
 	}
 
+	api.explainRoles(ctx, reply.Language(header), request, response)
 	switch response := response.(type) {
 	case *apiv1.WhyResponse:
-		response.Sentence = roletext.Reason(response, func(key string) string { return say(key, nil) })
+		response.Sentence = roletext.Legend(response, func(key string) string { return say(key, nil) })
 	case *commandv1.Receipt:
 		if warning := response.Warning; warning != nil && warning.Message == "" {
 			var sentences []string

@@ -5,8 +5,8 @@ export const languages = ["it", "en", "it-x-facile"];
 
 // Areas of the Go catalogue that a reader of the record meets; the others are about commands, files and the inside of the house.
 const areas = [
-  "account", "act", "area", "ballot_origin", "base", "bus", "catalogue", "choice", "circle_form", "constituency", "counting", "dispute_end", "electorate_rule", "flag", "followed", "gateway", "item_purpose", "kind", "method", "office", "outcome", "outcome_reason",
-  "ratification", "reason", "reply", "role", "scope", "session_kind", "stage", "standing", "telling", "tie", "why",
+  "account", "act", "area", "ballot_origin", "base", "bus", "catalogue", "choice", "circle_form", "constituency", "counting", "dispute_end", "electorate_rule", "followed", "gateway", "item_purpose", "kind", "method", "office", "outcome", "outcome_reason",
+  "ratification", "reply", "role", "scope", "session_kind", "stage", "standing", "telling", "tie",
 ];
 const single = ["workspace/unknown", "initiative/unknown", "session/unknown", "decision/unknown", "decision/not-closed"];
 // Refusals of these areas that only a program, or whoever installs Tavolo, can meet.
@@ -30,7 +30,7 @@ export const bookOf = (book, language, keep = () => true) => Object.assign({}, .
 const codes = cached((language) => Object.entries(bookOf("codes", language)).sort(([a], [b]) => a < b ? -1 : 1));
 const pagesOf = cached((language) => bookOf("page", language));
 // These parts come with the screens that say them, so that the meeting does not wait for them.
-export const partsApart = ["attendance", "behind", "charter", "choosing", "comparing", "correcting", "documents", "entering", "events", "findings", "following", "forgetting", "group", "hands", "important", "inquiring", "leading", "passkeys", "past", "preparing", "profile", "refusals", "tasks", "blind", "home", "notebook", "since", "unsent"];
+export const partsApart = ["attendance", "behind", "charter", "choosing", "comparing", "correcting", "documents", "entering", "following", "forgetting", "group", "hands", "important", "inquiring", "leading", "passkeys", "past", "preparing", "profile", "refusals", "tasks", "blind", "home", "notebook", "since", "unsent"];
 // own gives the client's texts of the parts that pass keep. "@:<key>" stands for a text of the pages; its easy Italian is that of the pages too.
 function own(language, keep) {
   const texts = bookOf("web", language, keep), pages = pagesOf(language);
@@ -48,25 +48,20 @@ const refusals = (language) => Object.fromEntries(codes(language).filter(([key])
 // What the feeds refuse, and why an address gets nothing any more: said where subscriptions are managed.
 const ofFeeds = /^feeds\/(webhook-|webhooks-|label-|days-|scope-|replay-|unknown$)/;
 const feeds = (language) => Object.fromEntries(codes(language).filter(([key]) => ofFeeds.test(key)));
-// The client explains only the reader's own role, and has sentences of its own for most reasons (src/deciding/ownreason.ts).
-const hasOwnSentence = (key) => key === "reason/absent" || key.startsWith("reason/") && `page/part-you-${key.slice("reason/".length)}` in pagesOf("it") && key !== "reason/not_invited";
 const catalogue = (language) =>
   Object.fromEntries(codes(language)
-    .filter(([key]) => single.includes(key) || voting.test(key) || room.test(key) || areas.includes(key.split("/")[0]) && !inside.test(key) && !entering.test(key) && !hasOwnSentence(key)));
+    .filter(([key]) => single.includes(key) || voting.test(key) || room.test(key) || areas.includes(key.split("/")[0]) && !inside.test(key) && !entering.test(key)));
 
 const overItalian = (language, of) => language === "it-x-facile" ? { ...of("it"), ...of(language) } : of(language);
 
 // Why a document cannot be read: said where one is brought.
 const drafts = (language) => Object.fromEntries(codes(language).filter(([key]) => key.startsWith("draft/") || key === "minutes/refused"));
 
-// What happened, as the proof of a role tells it, and what would have made the role decisive: both are said behind "why?" alone.
-const events = (language) => Object.fromEntries(codes(language).filter(([key]) => /^(event|remedy)\//.test(key)));
-
 // wordsOf gives all texts of a language; easy Italian falls back to Italian.
-export const wordsOf = cached((language) => overItalian(language, (l) => ({ ...catalogue(l), ...refusals(l), ...feeds(l), ...drafts(l), ...events(l), ...own(l) })));
+export const wordsOf = cached((language) => overItalian(language, (l) => ({ ...catalogue(l), ...refusals(l), ...feeds(l), ...drafts(l), ...own(l) })));
 
 // wordsApart gives those of one part, and without a part those that come at the start.
-export const wordsApart = (language, part) => overItalian(language, (l) => part ? { ...(part === "refusals" ? refusals(l) : part === "following" ? feeds(l) : part === "past" ? drafts(l) : part === "events" ? events(l) : {}), ...own(l, (file) => file === part) } : { ...catalogue(l), ...own(l, (file) => !partsApart.includes(file)) });
+export const wordsApart = (language, part) => overItalian(language, (l) => part ? { ...(part === "refusals" ? refusals(l) : part === "following" ? feeds(l) : part === "past" ? drafts(l) : {}), ...own(l, (file) => file === part) } : { ...catalogue(l), ...own(l, (file) => !partsApart.includes(file)) });
 
 export const ownWordsOf = own;
 

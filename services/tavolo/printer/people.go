@@ -31,7 +31,7 @@ func People(
 		if format == "json" {
 			err = WriteMessage(w, department)
 		} else {
-			err = printPeople(w, department, overviews[department.Workspace])
+			err = printPeople(w, format, department, overviews[department.Workspace])
 		}
 		if err != nil {
 			return err
@@ -40,8 +40,13 @@ func People(
 	return nil
 }
 
-func printPeople(w io.Writer, department *apiv1.PeopleTable, overview *apiv1.ListHeadlinesResponse) error {
+func printPeople(w io.Writer, format string, department *apiv1.PeopleTable, overview *apiv1.ListHeadlinesResponse) error {
 	words, out := peopletext.Writer{Language: terminal.Language()}, terminal.NewTable(w)
+	name := words.Word
+	if format == "words" {
+		name = roleWord
+	}
+
 	printRow(out, department.Workspace)
 	locale, titles := doc.Locale(terminal.Language()), map[string]string{}
 	for _, group := range department.Groups {
@@ -66,7 +71,7 @@ func printPeople(w io.Writer, department *apiv1.PeopleTable, overview *apiv1.Lis
 		for _, person := range table.People {
 			printRow(out, "\n  "+strings.TrimSuffix(words.Name(person)+", "+words.Attendance(person), ", "))
 			for i, column := range table.Columns {
-				printRow(out, "    "+words.Title(column.Matter), cmp.Or(strings.Join(words.Counts(person.Cells[i]), ", "), "-"))
+				printRow(out, "    "+words.Title(column.Matter), cmp.Or(strings.Join(words.Counts(person.Cells[i], name), ", "), "-"))
 			}
 		}
 	}

@@ -23,14 +23,15 @@ func PersonRoles(w io.Writer, format string, departments []*apiv1.ListPersonRole
 		return nil
 	}
 
-	headings := []string{"", "", ""}
+	headings, name := []string{"", "", ""}, roleLabel
 	if format == "words" {
+		name = roleWord
 		headings = []string{terminal.Text("cli/roles-group"), terminal.Text("cli/roles-who"), terminal.Text("cli/roles-year")}
 	}
 
 	table := terminal.NewTable(w)
-	printRow(table, append(headings, roleLabel("decisive"), roleLabel("consultative"), roleLabel("none"),
-		roleLabel("other"), terminal.Text("cli/roles-missed"))...)
+	printRow(table, append(headings, name("decisive"), name("consultative"), name("none"),
+		name("other"), terminal.Text("cli/roles-missed"))...)
 	for _, department := range departments {
 		for _, p := range department.People {
 			printRow(table, department.Workspace+"/"+p.Initiative, p.Who, fmt.Sprint(p.Year), fmt.Sprint(p.Decisive),

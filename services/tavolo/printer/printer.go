@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/roletext"
 	"tavolo/services/tavolo/terminal"
 )
 
@@ -33,12 +34,20 @@ func printRow(table io.Writer, cells ...string) {
 	_, _ = fmt.Fprintln(table, strings.Join(cells, "\t"))
 }
 
+// roleWord names a role or a mark as the pages do.
+func roleWord(code string) string { return roletext.MarkWord(terminal.Language(), code) }
+
+// roleLabel names a role in the tables that scripts read.
 func roleLabel(code string) string { return terminal.Sentence("role/" + code) }
 
 func formatDistribution(counts map[string]uint32, roles ...string) string {
+	return distributionAs(roleLabel, counts, roles...)
+}
+
+func distributionAs(name func(string) string, counts map[string]uint32, roles ...string) string {
 	var parts []string
 	for _, code := range roles {
-		parts = append(parts, fmt.Sprintf("%s %d", roleLabel(code), counts[code]))
+		parts = append(parts, fmt.Sprintf("%s %d", name(code), counts[code]))
 	}
 	return strings.Join(parts, ", ")
 }

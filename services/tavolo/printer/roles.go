@@ -44,7 +44,7 @@ func Roles(w io.Writer, format string, list *apiv1.ListRolesResponse) error {
 			_, _ = fmt.Fprintln(w)
 		}
 
-		printRow(w, strings.Join(decisionHeading(list.Decisions[i]), "\n"))
+		printRow(w, strings.Join(decisionHeading(list.Decisions[i], format), "\n"))
 
 		table := terminal.NewTable(w)
 		for _, row := range decision.Roles {
@@ -82,7 +82,7 @@ func appendNew(list []string, codes ...string) []string {
 	return list
 }
 
-func decisionHeading(decision *apiv1.DecisionRoles) []string {
+func decisionHeading(decision *apiv1.DecisionRoles, format string) []string {
 	summary := cmp.Or(decision.Summary, &feedv1.Summary{State: feedv1.State(decision)})
 	words := outcometext.AsPublished(terminal.Language(), summary, outcometext.Names{})
 	result := words.Label
@@ -95,6 +95,9 @@ func decisionHeading(decision *apiv1.DecisionRoles) []string {
 	lines := []string{
 		DecisionID(decision) + "  " + typed.Isolate(feedv1.Wording(decision)),
 		result + ", " + italy.Day(decision.ClosedAt.AsTime()),
+	}
+	if format == "words" && summary.Kind == "decision" { // the line below the table says who settled it
+		words.Whose = ""
 	}
 	if sentences := words.Sentences(); sentences != "" {
 		lines = append(lines, typed.Isolate(sentences))

@@ -20,7 +20,8 @@ import (
 // was consulted or had no part in a decision.
 type roleExplanationJSON struct {
 	minutes.AnswerRole
-	Sentence string `json:"sentence"`
+	Sentence    string `json:"sentence"`
+	Explanation string `json:"explanation"`
 	// RuleSays is the text of the rule that determined the role.
 	RuleSays  string                 `json:"rule_says"`
 	Proof     []supportingCommitJSON `json:"proof"`
@@ -50,6 +51,7 @@ func WhyJSON(w io.Writer, why *apiv1.WhyResponse) error {
 	document := roleExplanationJSON{
 		AnswerRole: minutes.RoleOf(why.Judgement), RuleSays: why.RuleSays, DecisiveWithout: why.DecisiveWithout,
 		Sentence: reasonSentence(why), Strength: why.Strength, Proof: []supportingCommitJSON{}, Obstacles: []obstacleJSON{},
+		Explanation: roletext.Explain(terminal.Language(), roletext.OfWhy(why)).String(),
 	}
 	for _, commit := range why.Proof {
 		document.Proof = append(document.Proof,
@@ -68,9 +70,13 @@ func WhyJSON(w io.Writer, why *apiv1.WhyResponse) error {
 // Why prints an explanation of the role that a person or a group had in a decision. It shows the rule that applied, the
 // vote calculations, any obstacles, and the supporting commits.
 func Why(w io.Writer, decisionID string, why *apiv1.WhyResponse) error {
-	judgement := why.Judgement
-	_, _ = fmt.Fprintf(w, "%s  %s: %s\n", decisionID, judgement.Who, roleLabel(judgement.Role))
-	_, _ = fmt.Fprintf(w, "R%d %s: %s\n", judgement.Rule, judgement.Reason, reasonSentence(why))
+	judgement, c := why.Judgement, roletext.OfWhy(why)
+	name, remarks := roleLabel(judgement.Role), role.Observations(judgement.Flags, judgement.CanStop) // as scripts read them
+	if terminal.IsScreen(w) {
+		name, remarks = roletext.Word(terminal.Language(), c), roletext.Remarks(c)
+	}
+	_, _ = fmt.Fprintf(w, "%s  %s: %s\n", decisionID, judgement.Who, name)
+	_, _ = fmt.Fprintf(w, "R%d %s: %s\n", judgement.Rule, judgement.Reason, roletext.Explain(terminal.Language(), c))
 
 	if why.Call == decision.SecondCall {
 		_, _ = fmt.Fprintln(w, terminal.Sentence("outcome_reason/second_call")+".")
@@ -84,7 +90,7 @@ func Why(w io.Writer, decisionID string, why *apiv1.WhyResponse) error {
 	if judgement.Power != "" {
 		printSentence(w, "why/power", "power", judgement.Power)
 	}
-	for _, remark := range role.Observations(judgement.Flags, judgement.CanStop) {
+	for _, remark := range remarks {
 		_, _ = fmt.Fprintf(w, "%s: %s\n", remark, terminal.Sentence("flag/"+remark))
 	}
 
@@ -102,7 +108,7 @@ func Why(w io.Writer, decisionID string, why *apiv1.WhyResponse) error {
 }
 
 func reasonSentence(why *apiv1.WhyResponse) string {
-	return roletext.Reason(why, func(key string) string { return terminal.Sentence(key) })
+	return roletext.Legend(why, func(key string) string { return terminal.Sentence(key) })
 }
 
 func printCalculations(w io.Writer, explanation *apiv1.WhyResponse) {
@@ -129,15 +135,16 @@ func printCalculations(w io.Writer, explanation *apiv1.WhyResponse) {
 }
 
 func printObstacles(w io.Writer, why *apiv1.WhyResponse) {
-	if len(why.Obstacles) == 0 {
+	obstacles, wouldBeDecisive := roletext.Obstacles(terminal.Language(), roletext.OfWhy(why), why)
+	if len(obstacles) == 0 {
 		return
 	}
 
 	printHeading(w, "why/in-the-way")
-	for _, obstacle := range why.Obstacles {
-		_, _ = fmt.Fprintf(w, "  R%d %s: %s\n", obstacle.Rule, obstacle.Reason, terminal.Sentence("remedy/"+obstacle.Remedy))
+	for _, obstacle := range obstacles {
+		_, _ = fmt.Fprintf(w, "  R%d %s: %s\n", obstacle.Rule, obstacle.Reason, obstacle.Text)
 	}
-	if why.DecisiveWithout {
+	if wouldBeDecisive {
 		printSentence(w, "why/otherwise-decisive")
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"tavolo/internal/roletext"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
@@ -35,13 +36,15 @@ func RolesInWords(w io.Writer, decisions []*apiv1.DecisionRoles, sides map[strin
 	}
 
 	for _, decision := range decisions {
-		for _, paragraph := range decisionHeading(decision) {
+		for _, paragraph := range decisionHeading(decision, "words") {
 			printRow(w, strings.Join(wrap(paragraph, terminal.Width(w)), "\n"))
 		}
 		printRow(w)
-		printRow(w, wrappedTable(wordRows(decision.Roles, sides), terminal.Width(w)))
-		if text := remarks(decision.Roles); text != "" {
-			printRow(w, strings.Join(wrap(text, terminal.Width(w)), "\n")+"\n")
+		printRow(w, wrappedTable(wordRows(decision, sides), terminal.Width(w)))
+		for _, text := range []string{roletext.Settlement(terminal.Language(), decision.Roles, decision.Summary), remarks(decision)} {
+			if text != "" {
+				printRow(w, strings.Join(wrap(text, terminal.Width(w)), "\n")+"\n")
+			}
 		}
 	}
 
@@ -55,9 +58,9 @@ type sideBlock struct {
 	people []*apiv1.Judgement
 }
 
-func blocksBySide(roles []*apiv1.Judgement, sides map[string]string) map[string]sideBlock {
+func blocksBySide(d *apiv1.DecisionRoles, sides map[string]string) map[string]sideBlock {
 	blocks := map[string]sideBlock{}
-	for _, judgement := range roles {
+	for _, judgement := range d.Roles {
 		if role.IsGroup(judgement.Who) {
 			blocks[judgement.Who] = sideBlock{judgement, blocks[judgement.Who].people}
 		} else {
@@ -67,29 +70,34 @@ func blocksBySide(roles []*apiv1.Judgement, sides map[string]string) map[string]
 	}
 
 	// Service users get a second row only if those whom the department employs change their role.
-	if users, exists := blocks[allUsers]; exists && (users.own == nil || sameRole(users.own, blocks[evidence.Strict].own)) {
+	if users, exists := blocks[allUsers]; exists && (users.own == nil || sameRole(d, users.own, blocks[evidence.Strict].own)) {
 		blocks[evidence.Strict] = sideBlock{blocks[evidence.Strict].own, users.people}
 		delete(blocks, allUsers)
 	}
 	return blocks
 }
 
-func sameRole(a, b *apiv1.Judgement) bool {
-	return a.GetRole() == b.GetRole() && a.GetReason() == b.GetReason()
+func roleRow(d *apiv1.DecisionRoles, who string, judgement *apiv1.Judgement) wordRow {
+	c, lang := roletext.Case{Judgement: judgement, Summary: d.Summary}, terminal.Language()
+	return wordRow{who, roletext.Word(lang, c), roletext.Explain(lang, c).Part}
 }
 
-func wordRows(roles []*apiv1.Judgement, sides map[string]string) []wordRow {
+func sameRole(d *apiv1.DecisionRoles, a, b *apiv1.Judgement) bool {
+	return a != nil && b != nil && roleRow(d, "", a) == roleRow(d, "", b)
+}
+
+func wordRows(d *apiv1.DecisionRoles, sides map[string]string) []wordRow {
 	rows := []wordRow{{terminal.Text("cli/roles-who"), terminal.Text("cli/roles-role"), terminal.Text("cli/roles-why")}}
 	var previous *apiv1.Judgement
 	add := func(who string, judgement *apiv1.Judgement) {
-		why := terminal.Sentence("reason/" + judgement.Reason)
-		if sameRole(judgement, previous) {
-			why = terminal.Text("cli/roles-same-reason")
+		row := roleRow(d, who, judgement)
+		if sameRole(d, judgement, previous) {
+			row.detail = terminal.Text("cli/roles-same-reason")
 		}
-		rows, previous = append(rows, wordRow{who, roleLabel(judgement.Role), why}), judgement
+		rows, previous = append(rows, row), judgement
 	}
 
-	blocks := blocksBySide(roles, sides)
+	blocks := blocksBySide(d, sides)
 	for _, side := range slices.SortedFunc(maps.Keys(blocks), compareSides) {
 		block := blocks[side]
 		if block.own != nil {
@@ -102,10 +110,10 @@ func wordRows(roles []*apiv1.Judgement, sides map[string]string) []wordRow {
 			first := people[0]
 			var ids []string
 			people = slices.DeleteFunc(people, func(person *apiv1.Judgement) bool {
-				if sameRole(person, first) {
+				if sameRole(d, person, first) {
 					ids = append(ids, person.Who)
 				}
-				return sameRole(person, first)
+				return sameRole(d, person, first)
 			})
 			add("  "+strings.Join(ids, ", "), first)
 		}
@@ -115,7 +123,8 @@ func wordRows(roles []*apiv1.Judgement, sides map[string]string) []wordRow {
 }
 
 // remarks are about service users, or about the one person or side that was asked for.
-func remarks(roles []*apiv1.Judgement) string {
+func remarks(d *apiv1.DecisionRoles) string {
+	roles := d.Roles
 	i := slices.IndexFunc(roles, func(j *apiv1.Judgement) bool { return j.Who == evidence.Strict || len(roles) == 1 })
 	if i < 0 {
 		return ""
@@ -125,7 +134,7 @@ func remarks(roles []*apiv1.Judgement) string {
 	if power, ok := new(big.Rat).SetString(roles[i].Power); ok {
 		sentences = append(sentences, terminal.Text("cli/roles-power", "share", percent(power)))
 	}
-	for _, flag := range role.Observations(roles[i].Flags, roles[i].CanStop) {
+	for _, flag := range roletext.Remarks(roletext.Case{Judgement: roles[i], Summary: d.Summary}) {
 		sentences = append(sentences, terminal.Sentence("flag/"+flag))
 	}
 
@@ -173,9 +182,9 @@ func sideLabel(who string) string {
 func summaryInWords(w io.Writer, summaries []*apiv1.RoleSummary) error {
 	rows := []wordRow{{terminal.Text("cli/roles-who"), terminal.Text("cli/roles-median"), terminal.Text("cli/roles-decisions")}}
 	for _, summary := range summaries {
-		counts := formatDistribution(summary.Distribution, "decisive", "consultative", "none") + ", " +
+		counts := distributionAs(roleWord, summary.Distribution, "decisive", "consultative", "none") + ", " +
 			terminal.Text("cli/roles-excluded", "n", sum(summary.Excluded))
-		rows = append(rows, wordRow{sideLabel(summary.Who), roleLabel(summary.Role), counts})
+		rows = append(rows, wordRow{sideLabel(summary.Who), roleWord(summary.Role), counts})
 	}
 
 	_, err := io.WriteString(w, wrappedTable(rows, terminal.Width(w)))

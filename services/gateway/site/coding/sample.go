@@ -8,7 +8,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/peopletext"
+	"tavolo/internal/roletext"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -96,6 +96,7 @@ type SampledDecision struct {
 	Judgements []ManualJudgement
 	// Computed is the role that Tavolo's rules computed. It is nil until the evaluator has finished the sample.
 	Computed *apiv1.Judgement
+	summary  *feedv1.Summary
 }
 
 // ManualJudgement is an evaluator's judgement of a decision.
@@ -377,7 +378,8 @@ func (decision SampledDecision) judgementLine(loc doc.Locale, rater int) doc.Lin
 	if rater != tavoloRater {
 		return line.Add(". ", doc.UserText(decision.Judgements[rater].Reason)...)
 	}
-	return line.Add(". " + peopletext.Writer{Language: string(loc)}.SideReason(decision.Computed.GetReason(), nil))
+	c := roletext.Case{Judgement: decision.Computed, Summary: decision.summary}
+	return line.Add(". " + roletext.Explain(string(loc), c).String())
 }
 
 // sampleTable has one row per decision and rater; the raters are Tavolo and the evaluators. It contains the evaluators'

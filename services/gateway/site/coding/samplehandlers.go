@@ -125,7 +125,9 @@ func (s *DecisionSample) draw(r *site.Request, size int) error {
 		if i := slices.IndexFunc(decision.Roles, isForServiceUsers); i >= 0 {
 			id := decision.Initiative + ":" + decision.Session + ":" + decision.Id
 			candidateIDs = append(candidateIDs, id)
-			candidatesByID[id] = SampledDecision{ID: id, Question: feedv1.Wording(decision), Computed: decision.Roles[i]}
+			candidatesByID[id] = SampledDecision{
+				ID: id, Question: feedv1.Wording(decision), Computed: decision.Roles[i], summary: decision.Summary,
+			}
 		}
 	}
 

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"tavolo/internal/outcometext"
+	"tavolo/internal/roletext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
@@ -37,8 +38,8 @@ type Input struct {
 	Matter eventv1.Matter
 	// Me is the reader's participant id, or "" if the reader is not a participant.
 	Me string
-	// OwnAbsence tells a reader without a role that they missed the meeting, and whether the item was theirs.
-	OwnAbsence string
+	// OwnRole says whether a reader without a role missed the meeting, and whether the item was theirs.
+	OwnRole roletext.Case
 	// Public is true if anyone may read the page. It then contains no names of people.
 	Public bool
 	// MayTakePart is true if the reader may take part in the group. Leads is true if the reader leads the meeting.
@@ -125,7 +126,7 @@ func newBuilder(loc doc.Locale, input Input) Builder {
 	people.Anonymous = input.Public
 
 	builder := Builder{People: people, Decision: input.Decision, Roles: input.Roles, isPage: true}
-	builder.reader, builder.ownAbsence = input.Me, input.OwnAbsence
+	builder.reader, builder.ownRole = input.Me, input.OwnRole
 	builder.facilitates, builder.mayWrite = input.Facilitates, input.MayTakePart && !input.GroupHasEnded
 	if input.Public {
 		builder.Roles = access.PublicRoles(input.Decision, input.Roles)
@@ -137,7 +138,7 @@ func newBuilder(loc doc.Locale, input Input) Builder {
 // labelExplanationKeys has a sentence for each label that the outcome's own words do not explain.
 var labelExplanationKeys = map[decision.Label]string{
 	decision.LabelPreparing: "page/means-preparing", decision.LabelVoting: "page/means-voting",
-	decision.LabelNoDecision: "page/means-no-decision", decision.LabelRejected: "page/means-rejected",
+	decision.LabelNoDecision: "page/means-no-decision", decision.LabelRejected: "page/settled-rejected",
 	decision.LabelReplaced: "page/means-replaced", decision.LabelReversed: "page/means-reversed",
 	decision.LabelNotDone: "page/means-not-done", decision.LabelStruck: "page/struck",
 	decision.LabelQuestioned: "page/agreement-denied",
@@ -155,13 +156,16 @@ func (b Builder) stateSummary() string {
 	} else if answer != "" {
 		words.Course = ""
 	}
+	if words.Whose != "" && decision.Kind(b.Decision.Summary.GetKind()) == decision.KindDecision && !b.hadNoVote() {
+		words.Whose = b.Say("page/decided-by-vote") // the voters may be only a part of the group
+	}
 	if b.Decision.Summary.GetDoubted() { // see topNotices
 		words.Result = ""
 	}
 
 	text := words.SentencesIn(string(b.Locale))
 	if b.WasAskedAgain() {
-		text += " " + b.Say("page/part-they-asked_again")
+		text += " " + b.Say("page/part-they-asked-again")
 	} else if key := labelExplanationKeys[b.label()]; key != "" {
 		text += " " + b.Say(key)
 	}
@@ -206,7 +210,7 @@ func (b Builder) sidePanelRoles(readerID string) (roles []sidePanelRole) {
 	addFirstMatch := func(labelKey string, matches func(*apiv1.Judgement) bool) {
 		if i := slices.IndexFunc(b.Roles, matches); i >= 0 {
 			judgement := b.Roles[i]
-			role := sidePanelRole{Label: b.Say(labelKey), Reason: doc.Plain(b.roleReason(judgement))}
+			role := sidePanelRole{Label: b.Say(labelKey), Reason: doc.Plain(b.explain(b.roleCase(judgement)).String())}
 			if judgement.Role != "other" { // the word explains nothing, and its reason says what happened
 				role.Role = b.roleWord(judgement)
 			}
@@ -313,9 +317,10 @@ func (b Builder) technicalIDs(input Input) doc.Block {
 		}
 	}
 
+	rules := input.RoleRulesVersion + ". " + roletext.RulesNote(string(b.Locale), input.RoleRulesVersion)
 	return doc.Facts(
 		b.Fact("page/code-id", b.Decision.Id), b.Fact("page/state", feedv1.State(b.Decision)),
-		b.Fact("page/code-rules", input.RoleRulesVersion), b.FactLines("page/code-roles", groupRoleLines),
+		b.Fact("page/code-rules", strings.TrimSuffix(rules, ". ")), b.FactLines("page/code-roles", groupRoleLines),
 	)
 }
 
@@ -411,9 +416,12 @@ type Builder struct {
 	Roles []*apiv1.Judgement
 	// KeepsFormerWords is true in minutes that were approved before version 1.3.0.
 	KeepsFormerWords bool
+	// IsUnexplained is true in minutes that version 1.4.0 or an earlier one approved.
+	IsUnexplained bool
 
-	// reader and ownAbsence are empty in the minutes, which read the same for everyone.
-	reader, ownAbsence    string
+	// reader and ownRole are empty in the minutes, which read the same for everyone.
+	reader                string
+	ownRole               roletext.Case
 	facilitates, mayWrite bool
 	// isPage is false in the minutes.
 	isPage bool

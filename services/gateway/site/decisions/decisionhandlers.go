@@ -9,8 +9,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/laternotes"
-	"tavolo/internal/personroles"
 	"tavolo/internal/requeststage"
+	"tavolo/internal/roletext"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -105,7 +105,7 @@ func loadForMember(r *site.Request) (input Input, err error) {
 	input.MayErase = r.Caller().GrantIn(groupRef) >= apiv1.Grant_GRANT_ADMINISTER
 	input.GroupHasEnded = group.Group.GetInitiative().GetEndedAt() != nil
 
-	if input.OwnAbsence, err = loadOwnAbsence(r, input); err != nil {
+	if input.OwnRole, err = loadOwnRole(r, input); err != nil {
 		return input, err
 	}
 	if input.IsAddressee, err = isAddressee(r, input); err != nil {
@@ -131,17 +131,13 @@ func loadForMember(r *site.Request) (input Input, err error) {
 	return input, err
 }
 
-func loadOwnAbsence(r *site.Request, input Input) (string, error) {
-	tookNoPart := func(j *apiv1.Judgement) bool { return j.Participant == input.Me && !personroles.TookPart(j) }
-	if input.Me == "" || !slices.ContainsFunc(input.Roles, tookNoPart) {
-		return "", nil
+func loadOwnRole(r *site.Request, input Input) (c roletext.Case, err error) {
+	i := slices.IndexFunc(input.Roles, func(j *apiv1.Judgement) bool { return j.Participant == input.Me })
+	if input.Me != "" && i >= 0 {
+		c.Judgement = input.Roles[i]
+		err = r.API.AddOwnAbsence(r.Context(), input.Workspace, input.Decision.Id, &c)
 	}
-
-	absence, err := site.LoadOwnAbsence(r, doc.SessionOf(input.Decision.Id), input.Me)
-	if absence != "" && input.Origin.GetProposedBy() == input.Me {
-		absence = r.Say("page/own-proposed") + " " + absence
-	}
-	return absence, err
+	return c, err
 }
 
 // hasLaterNote shows no words, so it does not count as a read of the meeting. Evaluators get no notes.

@@ -163,7 +163,7 @@ func (b Builder) Result() doc.Line {
 	case len(b.Decision.Options) > 0 && b.Decision.Outcome == eventv1.Outcome_OUTCOME_REJECTED:
 		return doc.Strong(b.Say("page/chosen-nothing"))
 	case b.LaterState(b.Decision) != "":
-		return b.WithLaterState(doc.Strong(b.Say("page/group-said-yes")), b.Decision)
+		return b.WithLaterState(doc.Strong(b.passed()), b.Decision)
 	}
 
 	return doc.Strong(b.DecisionState(b.Decision))

@@ -27,7 +27,7 @@ func (b Builder) Outcome() (blocks []doc.Block) {
 	isYesNo := len(decision.Options) == 0
 	headline := b.Result()
 	if isYesNo && b.LaterState(decision) != "" { // omit a later state such as "in progress", which is shown above
-		headline = doc.Strong(b.Say("page/group-said-yes"))
+		headline = doc.Strong(b.passed())
 	}
 	if slices.ContainsFunc(decision.Options, isWinner) {
 		headline = b.Labelled("page/chosen", headline...)
@@ -51,6 +51,14 @@ func (b Builder) Outcome() (blocks []doc.Block) {
 	}
 
 	return blocks
+}
+
+// passed does not credit the group with a vote, whose voters may be only a part of it.
+func (b Builder) passed() string {
+	if b.IsUnexplained || b.hadNoVote() {
+		return b.Say("page/group-said-yes")
+	}
+	return b.Say("page/proposal-passed")
 }
 
 func (b Builder) countFacts() (facts []doc.Fact) {

@@ -74,7 +74,7 @@ func personProofPage(loc doc.Locale, input Input, part people.Part, proof []*api
 	page.Add(doc.Paragraph(doc.UserText(feedv1.Wording(b.Decision))))
 	page.Add(input.ForEvaluators...)
 	page.Add(
-		doc.Block{Para: &doc.Para{Line: part.Word, Class: "lead"}}, doc.Paragraph(doc.Plain(part.Reason)),
+		doc.Block{Para: &doc.Para{Line: part.Word, Class: "lead"}}, doc.Paragraph(doc.Plain(part.Reason.String())),
 		loc.Section("rule", "page/marks-proof-rule", b.Charter()),
 		loc.Section("entries", "page/marks-proof-entries", loc.BulletsOr(entries, "page/why-no-proof")),
 	)

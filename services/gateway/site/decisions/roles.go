@@ -6,8 +6,7 @@ import (
 
 	"tavolo/internal/followup"
 	"tavolo/internal/peopletable"
-	"tavolo/internal/peopletext"
-	"tavolo/internal/requeststage"
+	"tavolo/internal/roletext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
@@ -43,7 +42,7 @@ func (b Builder) GroupRoles(readerID string) []doc.Block {
 		return []doc.Block{b.Empty("page/no-roles-yet")}
 	}
 
-	return []doc.Block{b.Note("page/users-what"), b.roleTable(b.Say("page/roles-caption"), rows)}
+	return append([]doc.Block{b.Note("page/users-what"), b.roleTable(b.Say("page/roles-caption"), rows)}, b.Settlement()...)
 }
 
 // RolesOfSides leaves out single people, because a person with the same reason as one side belongs to that side.
@@ -78,49 +77,42 @@ func (b Builder) WasAskedAgain() bool {
 }
 
 func (b Builder) roleWord(judgement *apiv1.Judgement) doc.Line {
-	if b.WasAskedAgain() {
-		return doc.Strong(b.MarkWord(string(decision.LabelQuestioned)))
-	}
-	isReader := b.reader != "" && judgement.Participant == b.reader
-	if isReader && role.Reason(judgement.Reason) == role.Absent && !b.isOwnAbsence(judgement) {
+	c := b.roleCase(judgement)
+	if c.IsOwn && role.Reason(judgement.Reason) == role.Absent && c.Absence == "" && !b.hadNoVote() {
 		return doc.Strong(b.MarkWord(peopletable.DidNotVote))
 	}
 	return b.RoleIn(b.Decision.Summary, judgement.Role)
 }
 
-// isOwnAbsence reports whether the reader had no role because they missed the meeting. The rules have one reason for
-// that and for being left out.
-func (b Builder) isOwnAbsence(judgement *apiv1.Judgement) bool {
-	return b.ownAbsence != "" && judgement.Participant == b.reader
+func (b Builder) roleCase(judgement *apiv1.Judgement) (c roletext.Case) {
+	if b.reader != "" && judgement.Participant == b.reader {
+		c = b.ownRole
+		c.IsOwn = true
+	}
+	c.Judgement, c.Summary = judgement, b.Decision.Summary
+	return c
 }
 
-func (b Builder) roleReason(judgement *apiv1.Judgement) string {
-	if b.isOwnAbsence(judgement) {
-		return b.ownAbsence
-	}
-	if b.WasAskedAgain() {
-		return b.Say("page/part-they-asked_again")
-	}
-
-	text := b.reasonSentence(judgement)
-	if judgement.Reason == "no_decision" && b.Decision.GetUndecided() != "" {
-		text += " " + b.OutcomeReason() + "."
-	}
-	return text
+func (b Builder) explain(c roletext.Case) roletext.Explanation {
+	explanation := roletext.Explain(string(b.Locale), c)
+	explanation.Part += b.whyUndecided(c.Judgement)
+	return explanation
 }
 
-// reasonSentence keeps the sentence of the API in the minutes, because groups have approved it.
-func (b Builder) reasonSentence(judgement *apiv1.Judgement) string {
-	if !b.isPage {
-		return b.Say("reason/" + judgement.Reason)
+func (b Builder) whyUndecided(judgement *apiv1.Judgement) string {
+	if role.Reason(judgement.Reason) != role.NoDecision || b.Decision.GetUndecided() == "" {
+		return ""
 	}
+	return " " + b.OutcomeReason() + "."
+}
 
-	words := peopletext.Writer{Language: string(b.Locale)}
-	if judgement.Participant == "" {
-		return words.SideReason(judgement.Reason, b.Decision.Summary)
+// Settlement says who settled the matter, once for a table of roles.
+func (b Builder) Settlement() []doc.Block {
+	text := roletext.Settlement(string(b.Locale), b.Roles, b.Decision.Summary)
+	if text == "" || b.IsUnexplained {
+		return nil
 	}
-	words.IsOwn = judgement.Participant == b.reader
-	return words.PersonReason(judgement.Reason, b.Decision.Summary)
+	return []doc.Block{doc.Paragraph(doc.Plain(text))}
 }
 
 // showsPower is false for a member, who reads what she did and who had the last word. A facilitator chooses the rules,
@@ -130,30 +122,30 @@ func (b Builder) showsPower() bool { return b.reader == "" || b.Anonymous || b.f
 // chanceFlags are about voting power, which assumes random ballots. Pages have them only beside that assumption.
 var chanceFlags = []string{role.Weak, role.PowerEstimated, role.PowerLater}
 
-var powerFlags = []string{role.CanStop, role.PivotalUniform, "power_by_participation", "zero_power"}
+var powerFlags = []string{role.CanStop, role.PivotalUniform, "power_by_participation"}
 
-// RoleReason explains a role, and adds a sentence for each noteworthy circumstance. If later events changed the
-// role, it also gives the role at the time of the vote.
+// RoleReason explains a role in a table, which Settlement completes.
 func (b Builder) RoleReason(judgement *apiv1.Judgement) string {
-	text := b.roleReason(judgement)
-	if b.WasAskedAgain() {
-		return text
+	if b.IsUnexplained {
+		return b.formerRoleReason(judgement)
 	}
 
-	for _, circumstance := range role.Observations(judgement.Flags, judgement.CanStop) {
-		if b.isPage && slices.Contains(chanceFlags, circumstance) || !b.showsPower() && slices.Contains(powerFlags, circumstance) {
-			continue
-		}
-		// Citations keep this flag on what is no longer to be done, and so cannot be late.
-		if circumstance != "not_implemented" || requeststage.Of(b.Decision.GetSummary()).IsToBeDone() {
-			text += " " + b.Say("flag/"+circumstance)
+	c := b.roleCase(judgement)
+	return b.explain(c).Part + b.remarks(judgement, roletext.Remarks(c))
+}
+
+// remarks words flags and, if later events changed the role, gives the one at the close. Each sentence follows a space.
+func (b Builder) remarks(judgement *apiv1.Judgement, flags []string) (text string) {
+	for _, flag := range flags {
+		lacksAssumption := b.isPage && slices.Contains(chanceFlags, flag)
+		if !lacksAssumption && (b.showsPower() || !slices.Contains(powerFlags, flag)) {
+			text += " " + b.Say("flag/"+flag)
 		}
 	}
 
 	if judgement.RoleAtDecision != "" && judgement.RoleAtDecision != judgement.Role {
 		text += " " + b.Say("why/at-decision", "role", strings.ToLower(b.MarkWord(judgement.RoleAtDecision)))
 	}
-
 	return text
 }
 

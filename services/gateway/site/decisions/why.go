@@ -1,6 +1,7 @@
 package decisions
 
 import (
+	"cmp"
 	"math"
 	"math/big"
 	"net/url"
@@ -10,6 +11,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/roletext"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/typed"
@@ -134,24 +136,28 @@ func roleExplanationsPage(loc doc.Locale, input Input, explanations []*apiv1.Why
 
 func (b Builder) roleExplanation(response *apiv1.WhyResponse) []doc.Block {
 	assignedRole := response.Judgement
+	c := b.roleCase(assignedRole)
+	c.Summary = cmp.Or(response.Summary, c.Summary) // the response can be about an earlier day
+	c.Absence = cmp.Or(c.Absence, roletext.OfWhy(response).Absence)
+
 	blocks := []doc.Block{
 		{Para: &doc.Para{Line: b.roleWord(assignedRole), Class: "lead"}},
-		doc.Paragraph(doc.Plain(b.RoleReason(assignedRole))),
+		doc.Paragraph(doc.Plain(b.explain(c).String() + b.remarks(assignedRole, roletext.Remarks(c)))),
 	}
 	if source := response.StandingRule.GetSource(); source != "" {
 		blocks = append(blocks, b.Paragraph("page/why-standing", "source", typed.Isolate(source)))
 	}
 
 	var remedies []doc.Line
-	for _, obstacle := range response.Obstacles {
-		remedies = append(remedies, b.Plain("remedy/"+obstacle.Remedy))
+	obstacles, wouldBeDecisive := roletext.Obstacles(string(b.Locale), c, response)
+	for _, obstacle := range obstacles {
+		remedies = append(remedies, doc.Plain(obstacle.Text))
 	}
-	// The remedy for "not invited" blames the rule, which did not keep an absent reader out.
-	if len(remedies) > 0 && (!b.isOwnAbsence(assignedRole) || role.Reason(assignedRole.Reason) != role.NotInvited) {
-		blocks = append(blocks, b.Paragraph("page/why-in-the-way"), doc.Bullets(remedies))
-		if response.DecisiveWithout {
-			blocks = append(blocks, b.Paragraph("page/why-otherwise-decisive"))
-		}
+	if len(remedies) > 0 && c.Absence == "" {
+		blocks = append(blocks, b.Paragraph("why/in-the-way"), doc.Bullets(remedies))
+	}
+	if wouldBeDecisive {
+		blocks = append(blocks, b.Paragraph("why/otherwise-decisive"))
 	}
 
 	for _, calculation := range response.Calculations {

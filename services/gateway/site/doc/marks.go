@@ -3,6 +3,8 @@ package doc
 import (
 	"strings"
 
+	"tavolo/internal/outcomesummary"
+	"tavolo/internal/roletext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -11,14 +13,8 @@ import (
 
 // This file gives each role one word, and one way to be counted, on all pages.
 
-var markKeys = map[string]string{
-	"decisive": "role/decisive", "consultative": "role/consultative", "other": "role/other",
-	"none": "page/no-say", "left_out": "page/no-say", "absent": "page/mark-absent",
-	"did_not_vote": "page/mark-did-not-vote", "questioned": "page/first-word-questioned",
-}
-
 // MarkWord names a role, a part of a matter's decisions, or a person's mark.
-func (l Locale) MarkWord(kind string) string { return l.Say(markKeys[kind]) }
+func (l Locale) MarkWord(kind string) string { return roletext.MarkWord(string(l), kind) }
 
 // RoleOnPage returns the word of a role in bold. Web pages show the role's icon before it.
 func (l Locale) RoleOnPage(code string) Line {
@@ -30,15 +26,15 @@ func (l Locale) RoleOnPage(code string) Line {
 
 // RoleIn is RoleOnPage for one outcome. A questioned agreement reads as on the overview, and not by its role.
 func (l Locale) RoleIn(outcome *feedv1.Summary, code string) Line {
-	if decision.Label(outcome.GetLabel()) == decision.LabelQuestioned {
-		code = outcome.Label
+	if outcomesummary.IsQuestioned(outcome) {
+		code = string(decision.LabelQuestioned)
 	}
 	return l.RoleOnPage(code)
 }
 
 // ListedMark returns the kind of mark that a list of decisions gives service users.
 func ListedMark(entry *apiv1.GroupDecision) string {
-	if entry.AskedAgain || decision.Label(entry.Decision.GetSummary().GetLabel()) == decision.LabelQuestioned {
+	if entry.AskedAgain || outcomesummary.IsQuestioned(entry.Decision.GetSummary()) {
 		return string(decision.LabelQuestioned)
 	}
 	return entry.UsersRole

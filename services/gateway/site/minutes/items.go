@@ -89,8 +89,12 @@ func (b builder) wordsOf(contribution *apiv1.ContributionView) doc.Line {
 	return b.Plain("page/no-words")
 }
 
+func (b builder) renderer(decision *apiv1.DecisionView) decisions.Builder {
+	return decisions.Builder{People: b.People, Decision: decision, IsUnexplained: b.input.Session.GetMinutesFrame().GetUnexplained()}
+}
+
 func (b builder) decisionSection(decision *apiv1.DecisionView) doc.Block {
-	renderer := decisions.Builder{People: b.People, Decision: decision}
+	renderer := b.renderer(decision)
 	renderer.Roles = b.roles(decision)
 	renderer.KeepsFormerWords = !b.input.Session.GetMinutesFrame().GetRolesAsOnPages()
 
@@ -137,7 +141,8 @@ func (b builder) decisionSection(decision *apiv1.DecisionView) doc.Block {
 	if !decision.ShowOfHands { // its minutes have counts, and never names
 		blocks = append(blocks, b.Section(sectionID+"-electorate", "page/electorate", electorate...))
 	}
-	blocks = append(blocks, b.Section(sectionID+"-roles", "page/roles", b.roleTable(renderer)), followUp)
+	roles := append([]doc.Block{b.roleTable(renderer)}, renderer.Settlement()...)
+	blocks = append(blocks, b.Section(sectionID+"-roles", "page/roles", roles...), followUp)
 
 	return doc.NewSection(sectionID, title, blocks...)
 }

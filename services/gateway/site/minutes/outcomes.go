@@ -62,7 +62,7 @@ func (b builder) outcomeWords(view *apiv1.DecisionView) outcometext.Words {
 }
 
 func (b builder) decisionOutcome(view *apiv1.DecisionView) doc.Fact {
-	renderer := decisions.Builder{People: b.People, Decision: view}
+	renderer := b.renderer(view)
 	wording := doc.Line{{Text: decisionWording(view), Verbatim: true, Strong: hasResult(view)}}
 	if !hasResult(view) {
 		why := doc.Line{{Text: b.whyUndecided(renderer), Quiet: true}}

@@ -2,7 +2,6 @@ package minutes
 
 import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/gateway/site/decisions"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -68,7 +67,7 @@ func (b builder) outsideOutcome(view *apiv1.DecisionView, wording doc.Line) doc.
 	words := b.outcomeWords(view)
 	fact := doc.Fact{Name: words.Label, Values: []doc.Line{wording}}
 	if len(view.Options) > 0 {
-		fact.Values = append(fact.Values, decisions.Builder{People: b.People, Decision: view}.Result())
+		fact.Values = append(fact.Values, b.renderer(view).Result())
 	}
 
 	sentences := []string{words.Whose, words.Course, b.quoted(words.Reason), words.Result}

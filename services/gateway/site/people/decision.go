@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/italy"
+	"tavolo/internal/roletext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
@@ -16,10 +17,11 @@ import (
 
 // Part is one service user's mark in one decision, in words.
 type Part struct {
-	Person       *apiv1.MarkRow
-	Mark         *apiv1.RoleMark
-	Name, Reason string
-	Word         doc.Line
+	Person *apiv1.MarkRow
+	Mark   *apiv1.RoleMark
+	Name   string
+	Reason roletext.Explanation
+	Word   doc.Line
 }
 
 // LoadParts returns the marks that the tab People has for a decision. period gives the view of service users and the
@@ -63,7 +65,7 @@ func (w writer) parts(table *apiv1.MarkTable, decisionID string) (parts []Part) 
 			if mark := person.Cells[i].Marks[j]; mark.Kind != "" {
 				drawn := w.mark(mark.Kind)
 				parts = append(parts, Part{
-					Person: person, Mark: mark, Name: w.words.Name(person), Reason: w.words.Reason(mark, column.Decisions[j].Summary),
+					Person: person, Mark: mark, Name: w.words.Name(person), Reason: w.words.Explain(mark, column.Decisions[j].Summary),
 					Word: doc.Line{{Text: drawn.Word, Strong: true, Role: "role-sign round " + drawn.Kind}},
 				})
 			}
@@ -87,9 +89,14 @@ func InDecision(r *site.Request, decisionID string, period *apiv1.EvidencePeriod
 	table := r.Locale().Table("page/marks-in-decision", "page/who", "page/role", "page/why")
 	for _, part := range parts {
 		proof := proofAddress(r.Workspace(), decisionID, proofQuery(r.URL.Query(), part.Person))
-		table.AddRow(doc.Line{{Text: part.Name, Href: proof}}, part.Word, doc.Plain(part.Reason))
+		table.AddRow(doc.Line{{Text: part.Name, Href: proof}}, part.Word, doc.Plain(part.Reason.Part))
 	}
-	return []doc.Block{{Table: table}}, nil
+
+	blocks := []doc.Block{{Table: table}}
+	if settlement := parts[0].Reason.Settlement; settlement != "" {
+		blocks = append(blocks, doc.Paragraph(doc.Plain(settlement)))
+	}
+	return blocks, nil
 }
 
 func proofQuery(filters url.Values, person *apiv1.MarkRow) url.Values {

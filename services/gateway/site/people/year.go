@@ -111,7 +111,7 @@ func (w writer) year(workspace string, table *apiv1.MarkTable, person *apiv1.Mar
 func (w writer) decisionRow(workspace string, d *apiv1.MarkedDecision, mark *apiv1.RoleMark, proof url.Values) decisionRow {
 	row := decisionRow{
 		Day: w.ShortDate(d.Summary.GetDecidedAt()), Wording: w.Say("page/year-no-title"), Status: w.OutcomeAndDeed(d.Summary),
-		Mark: w.mark(mark.Kind), Reason: w.words.Reason(mark, d.Summary),
+		Mark: w.mark(mark.Kind), Reason: w.words.Explain(mark, d.Summary).String(),
 		Href: doc.DecisionAddress(workspace, d.Id), Proof: proofAddress(workspace, d.Id, proof),
 	}
 	if w.words.IsOwn { // her other screens have this label

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"tavolo/internal/roletext"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -18,5 +19,10 @@ func (r report) method() doc.Block {
 }
 
 func (r report) rulesFact() doc.Fact {
-	return r.FactLines("page/report-rules", doc.OptionalLine(doc.Line{{Text: r.input.Rules, Code: true}}))
+	line, period := doc.Line{{Text: r.input.Rules, Code: true}}, r.input.Filter.GetPeriod()
+	isJudgedAsCited := period.GetEarlierRoles() && period.GetKnownAt() != nil
+	if note := roletext.RulesNote(string(r.Locale), r.input.Rules); note != "" && !isJudgedAsCited {
+		line = line.Add(". " + note)
+	}
+	return r.FactLines("page/report-rules", doc.OptionalLine(line))
 }

@@ -5,11 +5,11 @@ import (
 
 	"tavolo/internal/firstpagetext"
 	"tavolo/internal/outcometext"
-	"tavolo/internal/peopletext"
-	"tavolo/pkg/domain/evidence"
+	"tavolo/internal/roletext"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/tabs"
 )
@@ -35,13 +35,10 @@ func (r report) decisionRow(evaluated *apiv1.EvaluatedDecision) decisionRow {
 	row := decisionRow{
 		Day: r.ShortDate(d.ClosedAt), Wording: r.quote(d.Summary.GetWording()), Href: r.rowAddress(d),
 		Status: r.OutcomeAndDeed(d.Summary), Matter: tabs.ShortMatter(r.Locale, d.Matter), Mark: tabs.Mark{Word: r.Say("page/not-counted")},
-		Reason: peopletext.Writer{Language: string(r.Locale)}.SideReason(d.Roles[0].Reason, d.Summary), Result: r.Result(d),
+		Reason: roletext.Explain(string(r.Locale), rpc.CaseOfEvaluated(evaluated)).String(), Result: r.Result(d),
 	}
 	if evaluated.Kind != "" {
 		row.Mark = tabs.NewMark(r.Locale, evaluated.Kind)
-	}
-	if evidence.RowWord(evaluated.Kind) == evidence.WordQuestioned {
-		row.Reason = r.Say("page/part-they-questioned")
 	}
 	if r.hasSeveralGroups() {
 		row.Where = r.groupTitle(d.Initiative)

@@ -30,7 +30,7 @@ import type {
   DecisionViewJson, GetDecisionRequestJson, GetInitiativeRequestJson, GetOwnBallotsRequestJson, GetOwnBallotsResponseJson, GetSessionRequestJson, GetTutoringRequestJson, GetTutoringResponseJson, ImportMinutesRequestJson, InitiativeViewJson, ListContributionsRequestJson,
   ListContributionsResponseJson, ListWorkspacesRequestJson, ListWorkspacesResponseJson, SessionViewJson,
 } from "./gen/tavolo/api/v1/record_pb";
-import type { PowerRequestJson, PowerResponseJson, ListRolesRequestJson, ListRolesResponseJson, WhyRequestJson, WhyResponseJson } from "./gen/tavolo/api/v1/roles_pb";
+import type { PowerRequestJson, PowerResponseJson, ListRolesRequestJson, ListRolesResponseJson } from "./gen/tavolo/api/v1/roles_pb";
 import type { DeadLettersResponseJson, ReplayResponseJson, SubscriptionJson, WebhookAddedJson, WebhookJson, WebhookTestedJson } from "./gen/tavolo/feed/v1/subscription_pb";
 import type { ListProposalsRequestJson, ListVoteRulesRequestJson, ListVoteRulesResponseJson, ProposalsViewJson } from "./gen/tavolo/api/v1/console_pb";
 import type { ListQuestionnairesRequestJson, ListQuestionnairesResponseJson } from "./gen/tavolo/api/v1/asking_pb";
@@ -47,7 +47,7 @@ import { heard } from "./clock";
 import { notesInLanguage } from "./notetexts";
 import { hearClient, renew } from "./renew";
 import { uuid } from "./uuid";
-import { type Arguments, type Message, has, withWords } from "./words";
+import { type Arguments, type Message, has, spoken, withWords } from "./words";
 
 interface Questions {
   "AccountService/GetMe": [GetMeRequestJson, MeViewJson];
@@ -111,7 +111,6 @@ interface Questions {
   "DecisionService/GetDecision": [GetDecisionRequestJson, DecisionViewJson];
   "QuestionnaireService/ListQuestionnaires": [ListQuestionnairesRequestJson, ListQuestionnairesResponseJson];
   "RoleService/ListRoles": [ListRolesRequestJson, ListRolesResponseJson];
-  "RoleService/Why": [WhyRequestJson, WhyResponseJson];
   "HeadlineService/GetOwnMark": [GetOwnMarkRequestJson, GetOwnMarkResponseJson];
   "EvidenceService/CompareShares": [CompareSharesRequestJson, CompareSharesResponseJson];
   "FeedService/CreateSubscription": [CreateSubscriptionRequestJson, SubscriptionMadeJson];
@@ -271,7 +270,7 @@ export const isOfTheHouse = (connect: string, code: string): boolean => passing.
 
 // ask puts a question. It throws a Refusal, or an AbortError when the signal says that nobody waits any more.
 export async function ask<Q extends Question>(question: Q, request: Asks<Q>, signal?: AbortSignal, person?: string): Promise<Answers<Q>> {
-  const same = `${question} ${JSON.stringify(request)}`, answer = early.get(same) ?? post(question, request, {}, signal, person);
+  const same = `${question} ${JSON.stringify(request)}`, answer = early.get(same) ?? post(question, request, { "Accept-Language": spoken.peek().language }, signal, person);
   early.delete(same);
   return await answer as Answers<Q>;
 }

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/outcomesummary"
 	"tavolo/internal/sqlq"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
@@ -130,7 +131,9 @@ func explain(decisionFacts *role.Case, party role.Party) *apiv1.WhyResponse {
 	resp := &apiv1.WhyResponse{
 		Judgement: present.Judgements([]role.Judgement{judgement})[0],
 		Undecided: vote.NoDecisionReason(), Call: vote.Charter.GetRule().GetCall(), // Call: 2 for a second attempt
+		Summary: outcomesummary.Of(vote),
 	}
+	present.SetLateness(resp.Summary, decisionFacts.AsOf)
 
 	if recordedAt := vote.RuleRecordedAt; vote.Charter.GetRule() != nil && !recordedAt.IsZero() {
 		resp.RuleRecordedAt, resp.RuleRecordedAfter = timestamppb.New(recordedAt), recordedAt.After(vote.OpenedAt)

@@ -21,8 +21,6 @@ export interface Desk {
   sides: SideViewJson[];
   // Pseudonym of the person here. Undefined: no seat.
   mine: string | undefined;
-  // Pseudonym of the person who proposed the item.
-  proposer: string | undefined;
   takesPart: boolean;
   // They lead, and the lists of the vote are here whole: before, nothing is done with it. Where it is folded, lists come when they are needed (listing.tsx).
   facilitates: boolean;
@@ -48,7 +46,7 @@ export function deskOf(workspace: string, d: DecisionViewJson, view: SessionView
     takesPart: mine !== undefined && may("GRANT_TAKE_PART", workspace, initiative), facilitates: (!d.turnout || folded) && may("GRANT_FACILITATE", workspace, initiative),
     over: view?.session?.phase === "SESSION_PHASE_CLOSED", begunAgain: (view?.items ?? []).some((i) => i.decisions?.some((o) => o.repeats === id)),
     hasHands: (view?.items ?? []).some((i) => i.decisions?.some((other) => other.showOfHands)),
-    hasAgreements: hasAgreements(view), proposer: view?.items?.find((i) => i.id === d.item)?.proposedBy,
+    hasAgreements: hasAgreements(view),
     again: d.cancelledAt ? votesAgain((view?.items ?? []).flatMap((i) => i.decisions ?? []), id, mine) : undefined,
   };
 }

@@ -1,29 +1,42 @@
-// One's own role in a decision, at once when it is closed: what, why, and what stood in the way of deciding.
-import { useState } from "preact/hooks";
+// One's own role in a closed decision, with the server's explanation.
 import { ask, useAsked } from "../api";
+import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { RoleName } from "../parts/badges";
 import { Problem } from "../parts/screen";
-import { Why } from "../parts/why";
-import { Act } from "../meeting/doing";
-import { t } from "../words";
-import { ownAbsence } from "./absence";
+import { address } from "../route";
+import { spoken, t } from "../words";
 import type { Desk } from "./desk";
-import { ownReason } from "./ownreason";
+
+export function useOwnRole(workspace: string, d: DecisionViewJson, who: string, atLeastSequence: string) {
+  const decision = d.id ?? "";
+  const asked = useAsked(`${decision} ${who} ${atLeastSequence} ${spoken.value.language}`, (signal) =>
+    who && d.phase === "DECISION_PHASE_CLOSED" // one member's request gives no role
+      ? ask("RoleService/ListRoles", { workspace, decision, who, atLeastSequence }, signal)
+      : Promise.resolve(undefined),
+  );
+
+  const judged = asked.data?.decisions?.[0]?.roles?.[0];
+  // "Other" explains nothing, and pages name no role in an agreement that a member denied.
+  const hasName = judged?.role !== "other" && !d.summary?.circumstances?.includes("denied");
+  return { asked, judged, hasName };
+}
 
 export function OwnRole({ desk }: { desk: Desk }) {
-  const { workspace, id, mine = "", d } = desk, [open, setOpen] = useState(false), sequence = d.sequence ?? desk.sequence;
-  const asked = useAsked(`${id} ${mine} ${sequence}`, (signal) => ask("RoleService/ListRoles", { workspace, decision: id, who: mine, atLeastSequence: sequence }, signal));
-  if (!mine || !desk.all.has(mine)) return null;
+  const { workspace, id, mine = "", d } = desk;
+  const { asked, judged, hasName } = useOwnRole(workspace, d, mine, d.sequence ?? desk.sequence);
+  if (!desk.all.has(mine)) return null;
   if (asked.problem) return <Problem asked={asked} />;
-  const judged = asked.data?.decisions?.[0]?.roles?.[0];
-  if (!judged || (d.answers?.anyDenied && d.summary?.label === "replaced")) return null; // the decision's page says that it was asked again
-  const part = `own-${id.replaceAll(":", "-")}`, absence = ownAbsence(desk, judged);
+  if (!judged) return null;
+
   return (
     <div class="own-role" role="status">
-      {judged.role !== "other" && <p class="median"><span>{t("web/own-role")}</span> <RoleName role={judged.role} /></p>}
-      {judged.reason === "no_decision" && d.undecided ? null : <p>{absence ?? ownReason(d, judged.reason)}</p>}
-      {!absence && <Act look="small" expanded={open} controls={part} onClick={() => setOpen(!open)}>{t(judged.role === "decisive" ? "web/own-why" : "web/own-why-not")}</Act>}
-      <div id={part}>{open && <Why workspace={workspace} decision={id} sequence={sequence} who={mine} />}</div>
+      {hasName && (
+        <p class="median">
+          <span>{t("web/own-role")}</span> <RoleName role={judged.role} />
+        </p>
+      )}
+      <p>{judged.explanation}</p>
+      <a class="link" href={`${address.decision(workspace, id)}/why`}>{t("web/own-why")}</a>
     </div>
   );
 }

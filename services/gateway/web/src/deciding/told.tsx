@@ -1,6 +1,5 @@
 // The result of a vote and one's own role in it, in words. Numbers, rule and explanation are on the page of the
 // decision.
-import { ask, useAsked } from "../api";
 import { Chosen, several } from "../choosing/later";
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { Here } from "../meeting/here";
@@ -13,22 +12,14 @@ import { address } from "../route";
 import { own } from "../typed";
 import { t } from "../words";
 import { asks } from "../parts/summary";
-import { ownAbsence } from "./absence";
-import { deskOf } from "./desk";
-import { ownReason } from "./ownreason";
+import { useOwnRole } from "./ownrole";
 import { Unconfirmed } from "./unconfirmed";
 import { whoLeads } from "./voting";
 
 export function Told({ here, d }: { here: Here; d: DecisionViewJson }) {
   const { workspace, mine = "" } = here,
-    id = d.id ?? "",
-    sequence = d.sequence ?? "0";
-  const asked = useAsked(`told ${id} ${mine} ${sequence}`, (signal) =>
-    mine && d.phase === "DECISION_PHASE_CLOSED" // one member's request gives no role
-      ? ask("RoleService/ListRoles", { workspace, decision: id, who: mine, atLeastSequence: sequence }, signal)
-      : Promise.resolve(undefined),
-  );
-  const judged = asked.data?.decisions?.[0]?.roles?.[0];
+    id = d.id ?? "";
+  const { judged, hasName } = useOwnRole(workspace, d, mine, d.sequence ?? "0");
   return (
     <div class="told" role="status">
       <Unconfirmed d={d} leads={whoLeads({ seats: here.view.seats ?? [], all: here.all })} />
@@ -51,14 +42,12 @@ export function Told({ here, d }: { here: Here; d: DecisionViewJson }) {
       {d.summary?.kind !== "decision" && <p>{sentences(wordsInGroup(d, here.all))}</p>}
       {judged && (
         <p>
-          {judged.role !== "other" && (
+          {hasName && (
             <>
               {t("web/own-role")} <RoleName role={judged.role} />{" "}
             </>
           )}
-          {judged.reason === "no_decision"
-            ? `${whyOutcome(d) ?? t("web/outcome-none-what")}.`
-            : (ownAbsence(deskOf(workspace, d, here.view, [], sequence), judged) ?? ownReason(d, judged.reason))}
+          {judged.reason === "no_decision" ? `${whyOutcome(d) ?? t("web/outcome-none-what")}.` : judged.explanation}
         </p>
       )}
     </div>

@@ -1,11 +1,5 @@
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
-import { has, type Key, label, t } from "../words";
-
-// sentence says a reason or a remedy that the rules give as a code.
-export function sentence(area: "reason" | "remedy", code: string | undefined): string {
-  const key = `${area}/${code}`;
-  return has(key) ? t(key) : t("catalogue/missing", { code: code ?? "" });
-}
+import { type Key, label, t } from "../words";
 
 // lacksSide reports whether a proposal failed for want of one side, which the totals alone do not show.
 const lacksSide = (d: DecisionViewJson): boolean =>

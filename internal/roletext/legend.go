@@ -1,0 +1,31 @@
+package roletext
+
+import (
+	"tavolo/pkg/catalogue"
+	"tavolo/pkg/domain/role"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+)
+
+// Legend returns WhyResponse.sentence, which says what a code means and may not fit the case. say translates a key of the
+// catalogue.
+func Legend(why *apiv1.WhyResponse, say func(key string) string) string {
+	switch reason := why.Judgement.GetReason(); {
+	case reason == "":
+		return ""
+	case !why.Absent:
+		return say("reason/" + reason)
+	case role.Reason(reason) == role.NotInvited: // whose sentence leaves open whether the person was there
+		return say("why/absent")
+	default:
+		return say("why/absent") + " " + say("reason/"+reason)
+	}
+}
+
+// RulesNote says that today's rules give the same roles as version, which must be the earliest edition that gives them.
+// It is empty for today's version.
+func RulesNote(lang, version string) string {
+	if version == "" || version == role.LatestVersion {
+		return ""
+	}
+	return catalogue.Pages.Say(lang, "page/same-under-latest-rules", "latest", role.LatestVersion)
+}
