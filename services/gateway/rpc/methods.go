@@ -204,6 +204,7 @@ var (
 // Commands of sessions.
 var (
 	_ = command[*commandv1.PrepareSession](writtenOffline)
+	_ = command[*commandv1.DescribeSession]().preparedBy((*API).checkAfterPreviousMeeting)
 	_ = command[*commandv1.OpenSession](allowTempLeader, writtenOffline)
 	_ = command[*commandv1.TakeBackOpening](allowTempLeader)
 	_ = command[*commandv1.CloseSession](allowTempLeader, writtenOffline)
