@@ -22,6 +22,7 @@ var admittedExports = map[string]string{
 	"domain/decision.Comparison":                       "the views and the findings say what a correction changed",
 	"domain/decision.Comparison.Fact":                  "a finding cites the commit, and the notebook names its author",
 	"domain/decision.Comparison.LateChange":            "the views list one correction once",
+	"domain/decision.Comparison.OutcomeCompared":       "the views and the findings read the event",
 	"domain/decision.InFigures":                        "package aggregate cannot rebuild a decision's earlier state",
 	"domain/decision.State.Comparisons":                "the views and the findings say what a correction changed",
 	"domain/evidence.OutcomeChanged":                   "each finding has a named code",

@@ -20,7 +20,7 @@ var resetByCorrection = strings.Fields(`
 	StatedOutcome Claimed ClaimedSeq Outcome OutcomeReason Tally ClosedAt ClosedSeq Acts AskedBy Repeats Stopped
 	CancelledAt CancelledSeq CancelledBecause KeyLost sessionSeqAtOpening presenceSeq departed tracksPresence
 	electorIndex room questionReplaced statedByImport standingLastWord isImported unnamedElectors hasRevokedProxy
-	ballotsBeforeCorrection secretOptionResult
+	secretOptionResult
 `)
 
 func TestCorrectionKeepsOrResetsEveryField(t *testing.T) {
@@ -32,7 +32,7 @@ func TestCorrectionKeepsOrResetsEveryField(t *testing.T) {
 	s.CorrectedTotals = eventv1.CorrectedTotals_CORRECTED_TOTALS_WITHHELD
 	s.Disputes = make([]decision.Dispute, 1)
 	setNonZero(reflect.ValueOf(&s.Disputes[0]).Elem())
-	s.Ballots["u1"] = decision.Ballot{Origin: eventv1.BallotOrigin_BALLOT_ORIGIN_OWN}
+	s.Ballots["u1"] = decision.Ballot{Signed: true}
 
 	decision.Evolve(s, decider.Fact{Seq: 2, Event: eventv1.NewEvent(nil, &eventv1.DecisionCorrected{KeepsDisputes: true})})
 	for i := range fields.NumField() {

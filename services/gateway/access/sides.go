@@ -137,6 +137,10 @@ func (r Reader) redactGroupFindings(list *apiv1.ListFindingsResponse) {
 
 	var visible []*apiv1.FindingView
 	for _, finding := range list.Findings {
+		if evidence.Code(finding.Code) == evidence.OutcomeChanged && r.isPlainMember() {
+			continue // it can follow from the role of a side that members do not read yet
+		}
+
 		hasHeadCount, hasGroupName := finding.People != 0, len(finding.Groups) > 0
 		isAboutGroup := hasHeadCount || hasGroupName
 		if isAboutGroup {

@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/outcometext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
@@ -51,6 +52,10 @@ func loadEvaluatorsNotices(r *site.Request, input Input, chosen *apiv1.EvidenceP
 		}
 	}
 	for _, evaluated := range list.Decisions {
+		if len(evaluated.Changes) > 0 && doc.FullID(evaluated.Decision) == id {
+			changed := outcometext.Changed(string(r.Locale()), evaluated.Changes)
+			notices = append(notices, doc.Block{Para: &doc.Para{Line: doc.Plain(changed), Class: "notice"}})
+		}
 		if evaluated.Deciders != nil && doc.FullID(evaluated.Decision) == id {
 			notices = append(notices, doc.Block{Para: &doc.Para{Line: doc.Plain(figures.Deciders(evaluated.Deciders)), Class: "on-screen"}})
 		}

@@ -3,6 +3,7 @@ package minutes
 import (
 	"slices"
 
+	"tavolo/internal/outcometext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
 )
@@ -27,13 +28,28 @@ var lateChangeKeys = map[apiv1.LateChangeKind]string{
 }
 
 func lateSentence(loc doc.Locale, change *apiv1.LateChange) string {
-	return loc.Say(lateChangeKeys[change.Kind], "day", loc.Date(change.At))
+	return joinSentences(loc.Say(lateChangeKeys[change.Kind], "day", loc.Date(change.At)),
+		outcometext.Former(string(loc), change.Change))
+}
+
+// sentenceInMinutes is "" for a lesser change. A corrected count needs no day, which the shared line has.
+func (b builder) sentenceInMinutes(change *apiv1.LateChange) string {
+	former := outcometext.Former(string(b.Locale), change.Change)
+	switch shown := change.Change; {
+	case !b.isInSharedLine(change):
+		return lateSentence(b.Locale, change)
+	case !b.isOwnOutcome(change.Decision):
+		return ""
+	case shown.GetKindBefore() != 0, shown.GetMatter(), shown.GetResult():
+		return joinSentences(b.Say("page/late-corrected", "day", b.Date(change.At)), former)
+	}
+	return former
 }
 
 func (b builder) lateSentences(matches func(*apiv1.LateChange) bool) string {
 	var sentences []string
 	for _, change := range b.input.Session.GetLateChanges() {
-		if sentence := lateSentence(b.Locale, change); matches(change) && !slices.Contains(sentences, sentence) {
+		if sentence := b.sentenceInMinutes(change); matches(change) && !slices.Contains(sentences, sentence) {
 			sentences = append(sentences, sentence)
 		}
 	}

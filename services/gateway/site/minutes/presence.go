@@ -46,11 +46,7 @@ func (b builder) presence() (blocks []doc.Block) {
 		b.Fact("page/were-guests", b.listPeople(b.attendees(view.GetGuests()), 0)),
 		b.Fact("page/written-by", b.Names(slices.DeleteFunc(slices.Clone(b.input.Notes.GetWrittenBy()), b.HidesName))),
 	)
-	if corrections := view.GetAttendanceCorrections(); len(corrections) > 0 {
-		blocks = append(blocks, b.Note("page/presence-corrected", "day", b.Date(corrections[len(corrections)-1].At)))
-	}
-
-	return blocks
+	return slices.Concat(blocks, b.presenceCorrection(), b.sharedLineOfChanges())
 }
 
 func (b builder) attendees(seats []*apiv1.ParticipantView) (names []string) {

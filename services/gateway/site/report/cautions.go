@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"tavolo/internal/cautiontext"
+	"tavolo/internal/outcometext"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -63,7 +64,7 @@ func (r report) cautions(links cautionLinks) doc.Collapsible {
 			lines = append(lines, append(r.Plain("finding/"+string(code)), r.caseLinks(behind, links)...))
 		}
 	}
-	return r.cautionList(lines, r.replacements()...)
+	return r.cautionList(lines, append(r.replacements(), r.changedOutcomes()...)...)
 }
 
 // cautionList never says that there are no cautions, because most need more cases than a small group has.
@@ -189,6 +190,16 @@ func (r report) replacements() (blocks []doc.Block) {
 					"before", r.MarkWord(roles.Before), "after", r.MarkWord(roles.After),
 					"when", r.Moment(change.RecordedAt), "by", author, "reason", reason))
 			}
+		}
+	}
+	return blocks
+}
+
+// changedOutcomes says what outcomes were before their corrections, also those that have no row any more.
+func (r report) changedOutcomes() (blocks []doc.Block) {
+	for _, finding := range r.input.findings.GetFindings() {
+		if changed := outcometext.Changed(string(r.Locale), finding.Changes); changed != "" {
+			blocks = append(blocks, doc.Paragraph(doc.Plain(r.findingLink(finding).Text+" – "+changed)))
 		}
 	}
 	return blocks

@@ -25,6 +25,8 @@ type decisionRow struct {
 	// Progress says what became of a request.
 	Progress string
 	Matter   string
+	// Changed says what the decision was before a correction after its meeting.
+	Changed string
 	// Mark has no Kind if the role counts in no figure.
 	Mark   tabs.Mark
 	Reason string
@@ -37,6 +39,7 @@ func (r report) decisionRow(evaluated *apiv1.EvaluatedDecision) decisionRow {
 		Status: r.OutcomeAndDeed(d.Summary), Matter: tabs.ShortMatter(r.Locale, d.Matter), Mark: tabs.Mark{Word: r.Say("page/not-counted")},
 		Reason: roletext.Explain(string(r.Locale), rpc.CaseOfEvaluated(evaluated)).String(), Result: r.Result(d),
 	}
+	row.Changed = outcometext.Changed(string(r.Locale), evaluated.Changes)
 	if evaluated.Kind != "" {
 		row.Mark = tabs.NewMark(r.Locale, evaluated.Kind)
 	}

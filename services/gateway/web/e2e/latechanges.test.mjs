@@ -141,7 +141,7 @@ test("The next meeting hears the changes, corrects once more and approves, witho
   await lead.goto(`${tavolo.base}${march.path}/minutes`);
   const minutes = await lead.locator("main").innerText();
   await photograph(lead, "minutes-corrected");
-  assert.match(minutes, /Andiamo al lago il 24 aprile\..{0,60}Corretto (il |l').*, dopo l.incontro/s);
-  assert.match(minutes, /Appunti corretti (il |l')\d/);
+  assert.match(minutes, /Andiamo al lago il 24 aprile\./);
+  assert.match(minutes, /Correzioni dopo l.incontro \([^)]+\): [^.]*appunti/);
   assert.doesNotMatch(minutes, /il 1[07] aprile\./);
 });

@@ -8,6 +8,7 @@ import (
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
 )
@@ -38,7 +39,12 @@ func addQuestions(ctx context.Context, ws *store.Workspace, findings []*apiv1.Fi
 	if err != nil {
 		return err
 	}
-	isNotClosed := func(vote *aggregate.Aggregate) bool { return !decision.Counts(vote.Decision) }
+	changesByID := map[string][]*eventv1.OutcomeChange{}
+	for _, vote := range votes {
+		changesByID[vote.ID] = changesOf(vote.Decision)
+	}
+
+	isNotClosed := func(vote *aggregate.Aggregate) bool { return !decision.Counts(vote.InFigures().Decision) }
 	votes = slices.DeleteFunc(votes, isNotClosed)
 
 	questionsByID := map[string]string{}
@@ -52,6 +58,9 @@ func addQuestions(ctx context.Context, ws *store.Workspace, findings []*apiv1.Fi
 		finding.Questions = map[string]string{}
 		for _, id := range finding.Decisions {
 			finding.Questions[id] = questionsByID[id]
+			if evidence.Code(finding.Code) == evidence.OutcomeChanged {
+				finding.Changes = changesByID[id]
+			}
 		}
 	}
 

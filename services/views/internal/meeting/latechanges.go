@@ -11,6 +11,7 @@ import (
 	"tavolo/pkg/domain/late"
 	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
 	"tavolo/services/views/internal/tables"
@@ -23,6 +24,8 @@ type lateChange struct {
 	item, outcome *aggregate.Aggregate
 	before        *decision.State
 	task          *initiative.Task
+	// shown is nil for a lesser change.
+	shown *eventv1.OutcomeChange
 }
 
 func (r *sessionRecord) loadLateChanges(ctx context.Context, ws *store.Workspace) (err error) {
@@ -65,9 +68,9 @@ func (r *sessionRecord) lateChangesOf(
 		}
 	}
 
-	// What was changed before a reopened meeting closed again is part of the meeting.
+	// A lesser change before a reopened meeting closed again is part of the meeting.
 	changes = slices.DeleteFunc(changes, func(c lateChange) bool {
-		return c.Session != meeting.ID || c.At.Before(meeting.Session.ClosedAt)
+		return c.Session != meeting.ID || (c.shown == nil && c.At.Before(meeting.Session.ClosedAt))
 	})
 	slices.SortStableFunc(changes, func(a, b lateChange) int { return a.At.Compare(b.At) })
 
@@ -100,14 +103,38 @@ func changesOfItemOrOutcome(agg *aggregate.Aggregate, all []*aggregate.Aggregate
 		}
 		changes = append(changes, lateChange{Change: change.Change, outcome: agg, before: before})
 	}
-	return changes
+	return withComparisons(changes, agg)
+}
+
+// withComparisons takes one change for each of an outcome's LateChanges. It adds those of files and reopened meetings,
+// and drops those that only repeat a corrected attendance.
+func withComparisons(changes []lateChange, outcome *aggregate.Aggregate) []lateChange {
+	_, sessionID, _ := decision.Split(outcome.ID)
+	for _, comparison := range outcome.Decision.Comparisons {
+		switch i, shown := comparison.LateChange, comparison.Change; {
+		case i >= 0 && shown == nil && comparison.ByAttendance:
+			changes[i] = lateChange{}
+		case i >= 0:
+			changes[i].shown = shown
+		case shown != nil:
+			change := late.Change{
+				Kind: late.OutcomeChanged, Session: sessionID, Item: comparison.Item, At: shown.At.AsTime(),
+				By: comparison.Fact.Actor.GetParticipant(),
+			}
+			if shown.TakenBack {
+				change.Kind = late.OutcomeTakenBack
+			}
+			changes = append(changes, lateChange{Change: change, outcome: outcome, shown: shown})
+		}
+	}
+	return slices.DeleteFunc(changes, func(c lateChange) bool { return c.outcome == nil })
 }
 
 func (r *sessionRecord) lateChangeViews(changes []lateChange, decrypt present.Decrypt) (views []*apiv1.LateChange) {
 	for _, change := range changes {
 		view := &apiv1.LateChange{
 			Session: change.Session, Kind: apiv1.LateChangeKind(change.Kind), At: present.Time(change.At),
-			By: r.group.Initiative.CanonicalID(change.By), Item: change.Item,
+			By: r.group.Initiative.CanonicalID(change.By), Item: change.Item, Change: change.shown,
 		}
 		if change.item != nil {
 			view.ItemTitle = decrypt(change.item.Item.Title)

@@ -100,7 +100,7 @@ func (f Figures) row(evaluated *apiv1.EvaluatedDecision, isOnUsersItem bool) doc
 			proposer = loc.Say("page/overview-by-user-broad")
 		}
 	}
-	row.Sides = sentences(proposer, f.Deciders(evaluated.Deciders))
+	row.Sides = sentences(proposer, f.Deciders(evaluated.Deciders), outcometext.Changed(string(loc), evaluated.Changes))
 	return row
 }
 

@@ -24,6 +24,16 @@ export function allowedFor({ workspace, initiative, closed }: Here, d: DecisionV
   return { ...parts, people: Boolean(parts.people) && !countsSides };
 }
 
+const kindRefusals: Record<string, Key> = {
+  "decision/kind-fixed": "web/change-kind-late",
+  "decision/answer-stays": "web/change-kind-answer",
+  "decision/block-stays": "web/change-kind-block",
+  "decision/doubt-stays": "web/change-kind-doubt",
+  "decision/delay-stays": "web/change-kind-delay",
+};
+
+export const whyKindStays = ({ kindRefusal = "" }: Allowed): Key | undefined => kindRefusals[kindRefusal];
+
 // resultChange says what a correction does to the result, or nothing if it stays. Without a count, it passes.
 export function resultChange(d: DecisionViewJson, count: HandsResult | undefined): Key | undefined {
   const outcome = count ? count.outcome : "adopted";
@@ -38,10 +48,13 @@ export function taskLoss(change: Key): string {
   return t(change === "web/change-now-fails" ? "web/change-drops-tasks" : "web/change-may-drop-tasks");
 }
 
-// lossBy warns of what another kind or way does to an outcome. An outcome whose result is fixed has steps.
+// lossBy warns of what another kind or way does to an outcome. An outcome whose result is fixed has steps, unless it
+// is a request that no one sent in time.
 export function lossBy(d: DecisionViewJson, allowed: Allowed, was: OutcomeDraft, is: OutcomeDraft): Key | undefined {
   const changesKind = isRequest(was) !== isRequest(is) || (was.way === "elsewhere") !== (is.way === "elsewhere");
-  if (changesKind && !allowed.result) return "web/change-drops-steps";
+  const changesAddressee = isRequest(was) && (was.terms.body === undefined) !== (is.terms.body === undefined);
+  const hasSteps = !allowed.result && (d.summary?.stage || d.summary?.label) !== "unsent";
+  if ((changesKind || changesAddressee) && hasSteps) return "web/change-drops-steps";
   if (totalsOf(d) && is.way !== "voted") return "web/change-drops-totals";
   if (!was.hands || is.way === "agreement") return undefined;
   return isAdopted(d.summary) ? "web/change-drops-hands" : "web/change-now-passes";

@@ -13,7 +13,7 @@ import { MatterField } from "../sheets/matterfield";
 import { type SheetProps, TakeBack, Wording, useAnswers } from "../sheets/outcome";
 import { own } from "../typed";
 import { t } from "../words";
-import { type Allowed, isRefused, resultChange, taskLoss } from "./correctable";
+import { type Allowed, isRefused, resultChange, taskLoss, whyKindStays } from "./correctable";
 import { type OutcomeDraft, countOf, isOfGroup } from "./outcomedraft";
 import { PaperTotals, totalsProblems } from "./papertotals";
 
@@ -56,6 +56,7 @@ export function OnePage(props: Props) {
   const asksTotals = way === "voted" && props.takesTotals && allowed.people && !replaces;
   const isRetotalled = recorded && (asksTotals || totalsOf(recorded));
   const effect = isRecounted || isRetotalled ? resultChange(recorded, countOf(draft, voting.room)) : undefined;
+  const kindHint = whyKindStays(allowed);
 
   const check = (): Problems => ({
     ...(!recorded && voting.people.length === 0 && { "sheet-present": { key: "web/sheet-lacks-present" } }),
@@ -93,6 +94,7 @@ export function OnePage(props: Props) {
           <p class="hint">{t("web/voted-without-totals-what")}</p>
         )}
         {isGroups && allowed.kind && <KindField id={`${id}-kind`} value={kind} set={(kind) => change({ kind })} />}
+        {kindHint && <p class="hint">{t(kindHint)}</p>}
         {asksMatter && <MatterField id={id} value={claim} change={change} />}
         {asksHands && (
           <HandsFields

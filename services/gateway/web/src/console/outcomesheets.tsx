@@ -267,11 +267,13 @@ function Details({ book, id, draft, change, allowed, keepsWay }: DetailsProps) {
           ))}
         </p>
       )}
-      {isRequest(draft) && allowed.answerDays && (
+      {isRequest(draft) && (allowed.kind || allowed.addressee) && (
         <RequestFields
           id={id}
           value={terms}
           set={(terms) => change({ terms })}
+          keepsDay={!allowed.answerDays}
+          keepsKind={!allowed.kind}
           reachesManagement={Boolean(book.view.management?.participant)}
         />
       )}

@@ -13,11 +13,14 @@ interface Props {
   set: (terms: RequestTerms) => void;
   // A member answers for the management, so a request to it needs no sending.
   reachesManagement: boolean;
+  // A correction cannot change the time for the answer, or whether it is a question.
+  keepsDay?: boolean;
+  keepsKind?: boolean;
   // Further questions, which appear with the others.
   children?: ComponentChildren;
 }
 
-export function RequestFields({ id, value, set, reachesManagement, children }: Props) {
+export function RequestFields({ id, value, set, reachesManagement, keepsDay, keepsKind, children }: Props) {
   const [isOpened, setOpened] = useState(false);
   const { body, isQuestion, answerBy } = value;
   const open = () => {
@@ -36,7 +39,7 @@ export function RequestFields({ id, value, set, reachesManagement, children }: P
         <span>
           <b>{body === undefined ? t("web/ask-to-management") : t("web/ask-to-body", { body })}</b>{" "}
           {isQuestion && `${t("web/ask-question")}. `}
-          {t(isSentAtOnce ? "web/ask-by" : "web/ask-by-if-sent", { day: nearDay(answerBy) })}
+          {!keepsDay && t(isSentAtOnce ? "web/ask-by" : "web/ask-by-if-sent", { day: nearDay(answerBy) })}
         </span>
         <Button look="small" class="as-text" name={t("web/ask-change")} onClick={open}>
           {t("web/sheet-change")}
@@ -70,22 +73,26 @@ export function RequestFields({ id, value, set, reachesManagement, children }: P
         />
       )}
       {body !== undefined && <FieldNames field={`${id}-body`} text={body} />}
-      <Field
-        id={`${id}-day`}
-        type="date"
-        draft={false}
-        label={t("web/ask-day")}
-        hint={!isSentAtOnce && t("web/ask-day-hint")}
-        value={answerBy}
-        set={(answerBy) => change({ answerBy })}
-      />
-      <Check
-        id={`${id}-question`}
-        label={t("web/ask-question")}
-        hint={t("web/ask-question-hint")}
-        value={isQuestion}
-        set={(isQuestion) => change({ isQuestion })}
-      />
+      {!keepsDay && (
+        <Field
+          id={`${id}-day`}
+          type="date"
+          draft={false}
+          label={t("web/ask-day")}
+          hint={!isSentAtOnce && t("web/ask-day-hint")}
+          value={answerBy}
+          set={(answerBy) => change({ answerBy })}
+        />
+      )}
+      {!keepsKind && (
+        <Check
+          id={`${id}-question`}
+          label={t("web/ask-question")}
+          hint={t("web/ask-question-hint")}
+          value={isQuestion}
+          set={(isQuestion) => change({ isQuestion })}
+        />
+      )}
       {children}
     </>
   );

@@ -1,6 +1,7 @@
 // What was changed in a notebook after its meeting. It is read out before the minutes are approved.
 import type { LateChangeJson, LateChangeKindJson } from "../gen/tavolo/api/v1/latechange_pb";
 import { type Key, day, quoted, t } from "../words";
+import { formerWords } from "./former";
 import "./changes.css";
 
 const sentences: Partial<Record<LateChangeKindJson, Key>> = {
@@ -31,6 +32,7 @@ export function LateChanges({ changes }: { changes: LateChangeJson[] }) {
     const parts = [
       subject && quoted(subject),
       lateSentence(change),
+      formerWords(change.change),
       before && `${t("web/late-before")} ${quoted(before)}`,
     ];
     return parts.filter(Boolean).join(" ");

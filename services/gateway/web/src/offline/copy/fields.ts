@@ -115,6 +115,8 @@ const correctableParts = only<CorrectablePartsJson>([
   "result",
   "removal",
   "replacement",
+  "kindRefusal",
+  "addressee",
 ]);
 
 // A decision keeps what its row shows. Its voters and quorums have sides.
@@ -176,7 +178,7 @@ const item: Filter<ItemViewJson> = ({ contributions = [], fromCalledOff = [], ..
 
 const lateChange = only<LateChangeJson>(
   ["session", "kind", "at", "by", "item", "itemTitle", "decision", "task", "wording"],
-  { before: summary },
+  { before: summary, change: only(["kindBefore", "matter", "matterBefore", "result", "outcomeBefore", "count"]) },
 );
 
 // The room has no sequence, so the server sends all of it again when the connection returns.
