@@ -49,9 +49,8 @@ type Recorded struct {
 	// Frozen holds the voters of each decision as they were when voting opened, with their constituency and employment.
 	// Its keys are Frozen[decision id][voter's short id].
 	Frozen map[string]map[string]Member
-	// appliedCharters holds, by decision id, each charter that the standing rule completed, encoded as in a file. An export
-	// has it in place of the written one if the file's standing rule cannot give it.
-	appliedCharters map[string]json.RawMessage
+	// appliedCharters has an entry for each decision with a rule, by its local id.
+	appliedCharters map[string]appliedCharter
 	// StandingRules are the group's recorded default voting rules, each encoded as in a JSON minutes file.
 	StandingRules []json.RawMessage
 	// Decided lists the full ids of all the working group's decisions in the event log, finished or not. An import

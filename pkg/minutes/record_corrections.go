@@ -147,7 +147,7 @@ func (p *importPlan) correctDecision(itemIndex, decisionIndex int, recorded reco
 	fileDecision.Disputes = recorded.Disputes // importing a file never changes recorded disputes
 	fileDecision.CorrectedBecause = recorded.CorrectedBecause
 	fileDecision.Acts = recorded.Acts // compared by mergeActs
-	if applied, ok := p.baseline.appliedCharters[fileDecision.ID]; ok && equalJSON(applied, fileDecision.Charter) {
+	if applied, ok := p.baseline.appliedCharters[fileDecision.ID]; ok && equalJSON(applied.Charter, fileDecision.Charter) {
 		fileDecision.Charter = recorded.Charter
 	}
 	isRedated := p.changesDay() && !slices.Contains(p.baseline.HeldHere, fileDecision.ID)

@@ -92,6 +92,7 @@ func (p *decisionImport) charterCommand() *commandv1.WriteCharter {
 	}
 
 	command.Charter = p.charterMessage(d.Charter)
+	command.Charter.Rule = cmp.Or(p.baseline.storedRule(d), command.Charter.Rule)
 	command.Ratifier = plaintext(d.Charter.Ratifier)
 	if d.Lot != nil && d.Lot.Seed != "" { // commit to the seed of the random tie-break before the vote
 		command.LotHash = options.SeedHash(d.Lot.Seed)

@@ -66,27 +66,6 @@ func (r *Record) standingRules(decrypt Open) (rules []json.RawMessage) {
 	return rules
 }
 
-func (r *Record) appliedCharters(shortIDs map[string]string, decrypt Open) map[string]json.RawMessage {
-	charters := map[string]json.RawMessage{}
-	for _, d := range r.Decisions {
-		if !d.Charter.GetStandingRule() {
-			continue
-		}
-
-		charter := exportCharter(d.Charter, shortIDs)
-		charter.Rule, charter.Ratifier = asParsed(charter.Rule), decrypt(d.Ratifier)
-		if encoded, err := json.Marshal(charter); err == nil {
-			charters[localIDOf(d.ID)] = encoded
-		}
-	}
-	return charters
-}
-
-// asParsed fills in the defaults that a rule has once it was written to a file and read again.
-func asParsed(rule *Rule) *Rule {
-	return new(ruleCodec.read(&reader{}, ruleCodec.write(rule)))
-}
-
 func exportStandingRule(s *initiative.StandingRule, decrypt Open) StandingRule {
 	shortIDByPerson := map[string]string{} // stays empty, because a default rule names no people
 	rule := StandingRule{Source: decrypt(s.Source), Since: toDay(s.Since), Rule: asParsed(exportRule(s.Rule, shortIDByPerson))}

@@ -39,7 +39,7 @@ type loggedStateJSON struct {
 
 	Replaced        map[string][]replacedDescription `json:",omitempty"`
 	FormerGroups    []formerGroup                    `json:",omitempty"`
-	AppliedCharters map[string]json.RawMessage       `json:",omitempty"`
+	AppliedCharters map[string]appliedCharter        `json:",omitempty"`
 }
 
 // MarshalJSON encodes r, including its unexported fields, so that it can be sent to the importer. It copies the fields

@@ -36,7 +36,7 @@ func (e *notedMeeting) sidesAndRoles(session string) map[string]string {
 		found["seats"] += fmt.Sprintln(seat.Participant, seat.Constituency, seat.EmployedByDepartment)
 	}
 	for _, decision := range MustCallAs[apiv1.ListRolesResponse](marta, &apiv1.ListRolesRequest{Workspace: DSM, Session: session}).Decisions {
-		found[decision.Id] = fmt.Sprintln(decision.Matter, decision.Summary.Label)
+		found[decision.Id] = fmt.Sprintln(decision.Matter, decision.Summary.Label, decision.SmallCells)
 		for _, role := range decision.Roles {
 			found[decision.Id] += fmt.Sprintln(role.Who, role.Role, role.Reason, role.Flags)
 		}
@@ -127,6 +127,7 @@ func TestExportOfHeldMeetingChangesNothing(t *testing.T) {
 			e := openNotedMeeting(t)
 			marta, second := e.devices["Marta"], e.showOfHands("Si parte alle otto.")
 			second.Decision, second.Hands = agreementID(1), nil
+			e.send(e.operator, &commandv1.SetSmallCells{Workspace: DSM, Threshold: 7})
 			e.operator.AddByName("Assente", "family")
 			e.send(marta, &commandv1.SetStandingRule{
 				Workspace: DSM, Initiative: Orari, Rule: &eventv1.Rule{Method: usual.method, Quorum: &eventv1.Quorum{Count: 2}},

@@ -53,7 +53,7 @@ func correct(
 
 	earlier := s.earlierActs()
 	// The steps may use the group's roster, default rule and chair, but not the meeting's current attendance.
-	groupContext := Room{Roll: room.Roll, StandingRule: room.StandingRule, Chair: room.Chair}
+	groupContext := Room{Roll: room.Roll, StandingRule: room.StandingRule, Chair: room.Chair, SmallCells: s.SmallCells}
 	for _, step := range c.Steps {
 		if !isCorrectionStep(step) {
 			return nil, decider.Refuse("decision/not-its-command")
