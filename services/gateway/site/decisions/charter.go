@@ -30,7 +30,7 @@ func (b Builder) Charter() doc.Block {
 		ballotSecrecy = b.Say("page/ballots-slips")
 	case voteSettings.Secret:
 		ballotSecrecy = b.Say("page/ballots-secret")
-	case b.Decision.ShowOfHands && len(b.Decision.Ballots) == 0 && b.Decision.Headcount.GetBallots() == 0: // the notebook does not ask how such a vote was held
+	case b.isVoteWithoutNames(): // the notebook does not ask how such a vote was held
 		ballotSecrecy = ""
 	}
 

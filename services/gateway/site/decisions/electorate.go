@@ -184,11 +184,15 @@ func (b Builder) electorBallotText(elector *eventv1.Elector) string {
 	}
 
 	mayHaveVoted := elector.Standing == eventv1.Standing_STANDING_BINDING_VOTE && !elector.Recused
-	if mayHaveVoted && b.hasOnlyOutcome() && !b.hadNoVote() {
+	if mayHaveVoted && (b.hasOnlyOutcome() || b.isVoteWithoutNames()) && !b.hadNoVote() {
 		return b.Say("figure/unknown")
 	}
 
 	return b.Say("page/no-ballot")
+}
+
+func (b Builder) isVoteWithoutNames() bool {
+	return b.Decision.ShowOfHands && len(b.Decision.Ballots) == 0 && b.Decision.Headcount.GetBallots() == 0
 }
 
 // A person's stakeholder group (such as service user) is health data, and minutes get printed and passed on. So pages

@@ -100,7 +100,7 @@ func loadSessionFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, e
 				return &commandv1.DescribeSession{
 					Workspace: workspace, Session: session.GetId(), Title: title, Kind: session.GetKind(),
 					StartsAt: start, Minutes: session.GetMinutes(), Place: rpc.ClearText(session.GetPlace()),
-					TookPlace: start != nil && start.AsTime().Before(r.Now()),
+					TookPlace: session.GetForgotten() && start != nil && start.AsTime().Before(r.Now()),
 				}
 			case actionCallOff:
 				return &commandv1.CallOffSession{Workspace: workspace, Session: session.GetId(), Reason: rpc.ClearText(form.Text)}

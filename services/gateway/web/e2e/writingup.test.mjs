@@ -4,7 +4,7 @@ import { after, before, test } from "node:test";
 import { day, dayIn, timeIn } from "./clock.mjs";
 import { foundCommittee, laptop } from "./committee.mjs";
 import { inspect, photograph } from "./screens.mjs";
-import { becomes, startBrowser, startTavolo } from "./tavolo.mjs";
+import { becomes, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 let tavolo, browser;
 before(async () => {
@@ -122,7 +122,10 @@ test("A moved meeting is written up from paper, five weeks late", async () => {
   assert.equal(suggested.slice(0, 10), dayIn(-36 + 6 * 7));
   await press(sheet, "Chiudi e leggi il verbale");
   await page.waitForURL(/\/minutes$/);
-  assert.match(await page.locator("main").innerText(), /Votato: no\nAndiamo al lago.\nA favore 3, contro 5, astenuti non indicati.*I totali non sono scritti/s);
+  assert.match(
+    await page.locator("main").innerText(),
+    /Votato: no\nAndiamo al lago.\nA favore 3, contro 5, astenuti non indicati.*I totali non sono scritti/s,
+  );
   await photograph(page, "writingup-minutes");
 
   const view = await meeting.view();
@@ -138,4 +141,7 @@ test("A moved meeting is written up from paper, five weeks late", async () => {
     Array(3).fill([dayIn(-36), "ORIGIN_WRITTEN_LATER"]),
   );
   assert.equal(decisions.filter(({ roles }) => roles[0].reason === "participation_unknown").length, 1);
+
+  await page.goto(`${tavolo.base}/w/${workspace}/d/${lake.id}`);
+  assert.match(await page.locator("tr", { hasText: "Ada" }).textContent(), /non si sa/);
 });

@@ -88,7 +88,13 @@ export function OnePage(props: Props) {
           </>
         )}
         {asksTotals && (
-          <PaperTotals id={id} room={voting.room} value={draft.totals} set={(totals) => change({ totals })} />
+          <PaperTotals
+            isNew={!recorded}
+            id={id}
+            room={voting.room}
+            value={draft.totals}
+            set={(totals) => change({ totals })}
+          />
         )}
         {way === "voted" && !asksTotals && !tallyOf(draft.totals) && (
           <p class="hint">{t("web/voted-without-totals-what")}</p>

@@ -19,29 +19,31 @@ export function totalsProblems(id: string, typed: TypedTotals, { voters }: Hands
 interface Props {
   id: string;
   room: HandsRoom;
+  // A recorded vote has its own rule, which must not be called the group's.
+  isNew: boolean;
   value: TypedTotals;
   set: (totals: TypedTotals) => void;
 }
 
-export function PaperTotals({ id, room, value, set }: Props) {
+export function PaperTotals({ id, room, isNew, value, set }: Props) {
   if (countsSides(room.rule)) return <p class="hint">{t("web/totals-count-sides")}</p>;
 
   const tally = tallyOf(value);
   const result = tally && totalsResult(room, tally);
   const lacksAnswers = result?.outcome === "undecided" && goesByObjection(room.rule);
   return (
-    <>
+    <div class="ask">
       <Totals id={id} tally={value} set={set} />
       <div class="over-panel" role="status">
         {result ? (
           <p>
             <b>{t(lacksAnswers ? "web/totals-not-all" : verdicts[result.outcome ?? "unknown"])}</b>{" "}
-            {ruleWords(room, result)}
+            {isNew && ruleWords(room, result)}
           </p>
         ) : (
           <p>{t("web/totals-none")}</p>
         )}
       </div>
-    </>
+    </div>
   );
 }
