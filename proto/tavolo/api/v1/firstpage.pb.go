@@ -412,7 +412,10 @@ type RowPart struct {
 	// Number of those that service users confirmed. Absent: withheld, or the kind is not decisive or consultative.
 	Confirmed *uint32 `protobuf:"varint,3,opt,name=confirmed,proto3,oneof" json:"confirmed,omitempty"`
 	// The latest two that may be quoted, the latest first.
-	Latest        []*Quote `protobuf:"bytes,4,rep,name=latest,proto3" json:"latest,omitempty"`
+	Latest []*Quote `protobuf:"bytes,4,rep,name=latest,proto3" json:"latest,omitempty"`
+	// What came of the decisions, without zeros. The counts add up to `decisions`. Empty: the kind is not decisive or
+	// consultative, or a signed file does not say.
+	Results       []*ResultCount `protobuf:"bytes,5,rep,name=results,proto3" json:"results,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -475,6 +478,244 @@ func (x *RowPart) GetLatest() []*Quote {
 	return nil
 }
 
+func (x *RowPart) GetResults() []*ResultCount {
+	if x != nil {
+		return x.Results
+	}
+	return nil
+}
+
+// ResultCount is the decisions of which the same has come.
+type ResultCount struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A stable code: done, done_in_part, followed, followed_in_part, answered, in_progress, answer_overdue, unanswered,
+	// overdue, blocked, reversed, not_followed, refused, rejected, called_off, replaced, unsent, waiting, passed_on,
+	// decided_by_others, to_do (decided or accepted, and not recorded as done).
+	Code string `protobuf:"bytes,1,opt,name=code,proto3" json:"code,omitempty"`
+	// Number of decisions.
+	Decisions     uint32 `protobuf:"varint,2,opt,name=decisions,proto3" json:"decisions,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ResultCount) Reset() {
+	*x = ResultCount{}
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ResultCount) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ResultCount) ProtoMessage() {}
+
+func (x *ResultCount) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ResultCount.ProtoReflect.Descriptor instead.
+func (*ResultCount) Descriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *ResultCount) GetCode() string {
+	if x != nil {
+		return x.Code
+	}
+	return ""
+}
+
+func (x *ResultCount) GetDecisions() uint32 {
+	if x != nil {
+		return x.Decisions
+	}
+	return 0
+}
+
+// YearsWanted selects whole calendar years, up to the one in which the period ends.
+type YearsWanted struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Only decisions on this matter. Unset: each matter.
+	Matter v1.Matter `protobuf:"varint,1,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
+	// Only this many of the latest years with such decisions. 0: all.
+	Latest        uint32 `protobuf:"varint,2,opt,name=latest,proto3" json:"latest,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *YearsWanted) Reset() {
+	*x = YearsWanted{}
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *YearsWanted) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*YearsWanted) ProtoMessage() {}
+
+func (x *YearsWanted) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use YearsWanted.ProtoReflect.Descriptor instead.
+func (*YearsWanted) Descriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *YearsWanted) GetMatter() v1.Matter {
+	if x != nil {
+		return x.Matter
+	}
+	return v1.Matter(0)
+}
+
+func (x *YearsWanted) GetLatest() uint32 {
+	if x != nil {
+		return x.Latest
+	}
+	return 0
+}
+
+// YearCounts counts the decisions of one calendar year.
+type YearCounts struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The Italian calendar year.
+	Year uint32 `protobuf:"varint,1,opt,name=year,proto3" json:"year,omitempty"`
+	// One for each department and matter. A department lacks them only if its signed file does not say.
+	Rows          []*YearRow `protobuf:"bytes,2,rep,name=rows,proto3" json:"rows,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *YearCounts) Reset() {
+	*x = YearCounts{}
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *YearCounts) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*YearCounts) ProtoMessage() {}
+
+func (x *YearCounts) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use YearCounts.ProtoReflect.Descriptor instead.
+func (*YearCounts) Descriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *YearCounts) GetYear() uint32 {
+	if x != nil {
+		return x.Year
+	}
+	return 0
+}
+
+func (x *YearCounts) GetRows() []*YearRow {
+	if x != nil {
+		return x.Rows
+	}
+	return nil
+}
+
+// YearRow is a department's decisions on one matter in one year.
+type YearRow struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Id of the workspace.
+	Workspace string `protobuf:"bytes,1,opt,name=workspace,proto3" json:"workspace,omitempty"`
+	// The matter.
+	Matter v1.Matter `protobuf:"varint,2,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
+	// As in MatterRow, without confirmations and quotes.
+	Parts         []*RowPart `protobuf:"bytes,3,rep,name=parts,proto3" json:"parts,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *YearRow) Reset() {
+	*x = YearRow{}
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *YearRow) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*YearRow) ProtoMessage() {}
+
+func (x *YearRow) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use YearRow.ProtoReflect.Descriptor instead.
+func (*YearRow) Descriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *YearRow) GetWorkspace() string {
+	if x != nil {
+		return x.Workspace
+	}
+	return ""
+}
+
+func (x *YearRow) GetMatter() v1.Matter {
+	if x != nil {
+		return x.Matter
+	}
+	return v1.Matter(0)
+}
+
+func (x *YearRow) GetParts() []*RowPart {
+	if x != nil {
+		return x.Parts
+	}
+	return nil
+}
+
 // Quote is a decision in its own words.
 type Quote struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -494,7 +735,7 @@ type Quote struct {
 
 func (x *Quote) Reset() {
 	*x = Quote{}
-	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[5]
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -506,7 +747,7 @@ func (x *Quote) String() string {
 func (*Quote) ProtoMessage() {}
 
 func (x *Quote) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[5]
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -519,7 +760,7 @@ func (x *Quote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Quote.ProtoReflect.Descriptor instead.
 func (*Quote) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{5}
+	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Quote) GetDecision() string {
@@ -588,7 +829,7 @@ type RequestCounts struct {
 
 func (x *RequestCounts) Reset() {
 	*x = RequestCounts{}
-	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[6]
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -600,7 +841,7 @@ func (x *RequestCounts) String() string {
 func (*RequestCounts) ProtoMessage() {}
 
 func (x *RequestCounts) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[6]
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -613,7 +854,7 @@ func (x *RequestCounts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RequestCounts.ProtoReflect.Descriptor instead.
 func (*RequestCounts) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{6}
+	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *RequestCounts) GetSent() uint32 {
@@ -714,7 +955,7 @@ type UsersProposals struct {
 
 func (x *UsersProposals) Reset() {
 	*x = UsersProposals{}
-	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[7]
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -726,7 +967,7 @@ func (x *UsersProposals) String() string {
 func (*UsersProposals) ProtoMessage() {}
 
 func (x *UsersProposals) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[7]
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -739,7 +980,7 @@ func (x *UsersProposals) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UsersProposals.ProtoReflect.Descriptor instead.
 func (*UsersProposals) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{7}
+	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *UsersProposals) GetRaised() uint32 {
@@ -822,7 +1063,7 @@ type VisitView struct {
 
 func (x *VisitView) Reset() {
 	*x = VisitView{}
-	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[8]
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -834,7 +1075,7 @@ func (x *VisitView) String() string {
 func (*VisitView) ProtoMessage() {}
 
 func (x *VisitView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[8]
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -847,7 +1088,7 @@ func (x *VisitView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VisitView.ProtoReflect.Descriptor instead.
 func (*VisitView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{8}
+	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *VisitView) GetInitiative() string {
@@ -964,7 +1205,7 @@ type NextStep struct {
 
 func (x *NextStep) Reset() {
 	*x = NextStep{}
-	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[9]
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -976,7 +1217,7 @@ func (x *NextStep) String() string {
 func (*NextStep) ProtoMessage() {}
 
 func (x *NextStep) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[9]
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -989,7 +1230,7 @@ func (x *NextStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NextStep.ProtoReflect.Descriptor instead.
 func (*NextStep) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{9}
+	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *NextStep) GetCode() string {
@@ -1050,14 +1291,29 @@ const file_tavolo_api_v1_firstpage_proto_rawDesc = "" +
 	"AnswersDue\x12\x10\n" +
 	"\x03day\x18\x01 \x01(\tR\x03day\x12!\n" +
 	"\fawaits_count\x18\x02 \x01(\bR\vawaitsCount\x12+\n" +
-	"\x11awaits_agreements\x18\x03 \x01(\bR\x10awaitsAgreements\"\x9a\x01\n" +
+	"\x11awaits_agreements\x18\x03 \x01(\bR\x10awaitsAgreements\"\xd0\x01\n" +
 	"\aRowPart\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x1c\n" +
 	"\tdecisions\x18\x02 \x01(\rR\tdecisions\x12!\n" +
 	"\tconfirmed\x18\x03 \x01(\rH\x00R\tconfirmed\x88\x01\x01\x12,\n" +
-	"\x06latest\x18\x04 \x03(\v2\x14.tavolo.api.v1.QuoteR\x06latestB\f\n" +
+	"\x06latest\x18\x04 \x03(\v2\x14.tavolo.api.v1.QuoteR\x06latest\x124\n" +
+	"\aresults\x18\x05 \x03(\v2\x1a.tavolo.api.v1.ResultCountR\aresultsB\f\n" +
 	"\n" +
-	"_confirmed\"\xad\x01\n" +
+	"_confirmed\"?\n" +
+	"\vResultCount\x12\x12\n" +
+	"\x04code\x18\x01 \x01(\tR\x04code\x12\x1c\n" +
+	"\tdecisions\x18\x02 \x01(\rR\tdecisions\"V\n" +
+	"\vYearsWanted\x12/\n" +
+	"\x06matter\x18\x01 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\x12\x16\n" +
+	"\x06latest\x18\x02 \x01(\rR\x06latest\"L\n" +
+	"\n" +
+	"YearCounts\x12\x12\n" +
+	"\x04year\x18\x01 \x01(\rR\x04year\x12*\n" +
+	"\x04rows\x18\x02 \x03(\v2\x16.tavolo.api.v1.YearRowR\x04rows\"\x86\x01\n" +
+	"\aYearRow\x12\x1c\n" +
+	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12/\n" +
+	"\x06matter\x18\x02 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\x12,\n" +
+	"\x05parts\x18\x03 \x03(\v2\x16.tavolo.api.v1.RowPartR\x05parts\"\xad\x01\n" +
 	"\x05Quote\x12\x1a\n" +
 	"\bdecision\x18\x01 \x01(\tR\bdecision\x12\x18\n" +
 	"\awording\x18\x02 \x01(\tR\awording\x12*\n" +
@@ -1127,48 +1383,57 @@ func file_tavolo_api_v1_firstpage_proto_rawDescGZIP() []byte {
 	return file_tavolo_api_v1_firstpage_proto_rawDescData
 }
 
-var file_tavolo_api_v1_firstpage_proto_msgTypes = make([]protoimpl.MessageInfo, 10)
+var file_tavolo_api_v1_firstpage_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
 var file_tavolo_api_v1_firstpage_proto_goTypes = []any{
 	(*FirstPage)(nil),             // 0: tavolo.api.v1.FirstPage
 	(*MatterRow)(nil),             // 1: tavolo.api.v1.MatterRow
 	(*RowProgress)(nil),           // 2: tavolo.api.v1.RowProgress
 	(*AnswersDue)(nil),            // 3: tavolo.api.v1.AnswersDue
 	(*RowPart)(nil),               // 4: tavolo.api.v1.RowPart
-	(*Quote)(nil),                 // 5: tavolo.api.v1.Quote
-	(*RequestCounts)(nil),         // 6: tavolo.api.v1.RequestCounts
-	(*UsersProposals)(nil),        // 7: tavolo.api.v1.UsersProposals
-	(*VisitView)(nil),             // 8: tavolo.api.v1.VisitView
-	(*NextStep)(nil),              // 9: tavolo.api.v1.NextStep
-	(v1.Matter)(0),                // 10: tavolo.event.v1.Matter
-	(*timestamppb.Timestamp)(nil), // 11: google.protobuf.Timestamp
-	(*v1.Tally)(nil),              // 12: tavolo.event.v1.Tally
-	(*OwnProposal)(nil),           // 13: tavolo.api.v1.OwnProposal
-	(*v1.MissingDecisions)(nil),   // 14: tavolo.event.v1.MissingDecisions
+	(*ResultCount)(nil),           // 5: tavolo.api.v1.ResultCount
+	(*YearsWanted)(nil),           // 6: tavolo.api.v1.YearsWanted
+	(*YearCounts)(nil),            // 7: tavolo.api.v1.YearCounts
+	(*YearRow)(nil),               // 8: tavolo.api.v1.YearRow
+	(*Quote)(nil),                 // 9: tavolo.api.v1.Quote
+	(*RequestCounts)(nil),         // 10: tavolo.api.v1.RequestCounts
+	(*UsersProposals)(nil),        // 11: tavolo.api.v1.UsersProposals
+	(*VisitView)(nil),             // 12: tavolo.api.v1.VisitView
+	(*NextStep)(nil),              // 13: tavolo.api.v1.NextStep
+	(v1.Matter)(0),                // 14: tavolo.event.v1.Matter
+	(*timestamppb.Timestamp)(nil), // 15: google.protobuf.Timestamp
+	(*v1.Tally)(nil),              // 16: tavolo.event.v1.Tally
+	(*OwnProposal)(nil),           // 17: tavolo.api.v1.OwnProposal
+	(*v1.MissingDecisions)(nil),   // 18: tavolo.event.v1.MissingDecisions
 }
 var file_tavolo_api_v1_firstpage_proto_depIdxs = []int32{
 	1,  // 0: tavolo.api.v1.FirstPage.rows:type_name -> tavolo.api.v1.MatterRow
-	6,  // 1: tavolo.api.v1.FirstPage.requests:type_name -> tavolo.api.v1.RequestCounts
-	5,  // 2: tavolo.api.v1.FirstPage.longest_waits:type_name -> tavolo.api.v1.Quote
-	7,  // 3: tavolo.api.v1.FirstPage.proposals:type_name -> tavolo.api.v1.UsersProposals
-	8,  // 4: tavolo.api.v1.FirstPage.visits:type_name -> tavolo.api.v1.VisitView
-	9,  // 5: tavolo.api.v1.FirstPage.next_steps:type_name -> tavolo.api.v1.NextStep
-	10, // 6: tavolo.api.v1.MatterRow.matter:type_name -> tavolo.event.v1.Matter
+	10, // 1: tavolo.api.v1.FirstPage.requests:type_name -> tavolo.api.v1.RequestCounts
+	9,  // 2: tavolo.api.v1.FirstPage.longest_waits:type_name -> tavolo.api.v1.Quote
+	11, // 3: tavolo.api.v1.FirstPage.proposals:type_name -> tavolo.api.v1.UsersProposals
+	12, // 4: tavolo.api.v1.FirstPage.visits:type_name -> tavolo.api.v1.VisitView
+	13, // 5: tavolo.api.v1.FirstPage.next_steps:type_name -> tavolo.api.v1.NextStep
+	14, // 6: tavolo.api.v1.MatterRow.matter:type_name -> tavolo.event.v1.Matter
 	4,  // 7: tavolo.api.v1.MatterRow.parts:type_name -> tavolo.api.v1.RowPart
 	2,  // 8: tavolo.api.v1.MatterRow.progress:type_name -> tavolo.api.v1.RowProgress
 	3,  // 9: tavolo.api.v1.MatterRow.answers_due:type_name -> tavolo.api.v1.AnswersDue
-	5,  // 10: tavolo.api.v1.RowPart.latest:type_name -> tavolo.api.v1.Quote
-	11, // 11: tavolo.api.v1.Quote.at:type_name -> google.protobuf.Timestamp
-	12, // 12: tavolo.api.v1.Quote.tally:type_name -> tavolo.event.v1.Tally
-	13, // 13: tavolo.api.v1.UsersProposals.listed:type_name -> tavolo.api.v1.OwnProposal
-	10, // 14: tavolo.api.v1.VisitView.confirmed:type_name -> tavolo.event.v1.Matter
-	10, // 15: tavolo.api.v1.VisitView.denied:type_name -> tavolo.event.v1.Matter
-	14, // 16: tavolo.api.v1.VisitView.missing:type_name -> tavolo.event.v1.MissingDecisions
-	5,  // 17: tavolo.api.v1.NextStep.decision:type_name -> tavolo.api.v1.Quote
-	18, // [18:18] is the sub-list for method output_type
-	18, // [18:18] is the sub-list for method input_type
-	18, // [18:18] is the sub-list for extension type_name
-	18, // [18:18] is the sub-list for extension extendee
-	0,  // [0:18] is the sub-list for field type_name
+	9,  // 10: tavolo.api.v1.RowPart.latest:type_name -> tavolo.api.v1.Quote
+	5,  // 11: tavolo.api.v1.RowPart.results:type_name -> tavolo.api.v1.ResultCount
+	14, // 12: tavolo.api.v1.YearsWanted.matter:type_name -> tavolo.event.v1.Matter
+	8,  // 13: tavolo.api.v1.YearCounts.rows:type_name -> tavolo.api.v1.YearRow
+	14, // 14: tavolo.api.v1.YearRow.matter:type_name -> tavolo.event.v1.Matter
+	4,  // 15: tavolo.api.v1.YearRow.parts:type_name -> tavolo.api.v1.RowPart
+	15, // 16: tavolo.api.v1.Quote.at:type_name -> google.protobuf.Timestamp
+	16, // 17: tavolo.api.v1.Quote.tally:type_name -> tavolo.event.v1.Tally
+	17, // 18: tavolo.api.v1.UsersProposals.listed:type_name -> tavolo.api.v1.OwnProposal
+	14, // 19: tavolo.api.v1.VisitView.confirmed:type_name -> tavolo.event.v1.Matter
+	14, // 20: tavolo.api.v1.VisitView.denied:type_name -> tavolo.event.v1.Matter
+	18, // 21: tavolo.api.v1.VisitView.missing:type_name -> tavolo.event.v1.MissingDecisions
+	9,  // 22: tavolo.api.v1.NextStep.decision:type_name -> tavolo.api.v1.Quote
+	23, // [23:23] is the sub-list for method output_type
+	23, // [23:23] is the sub-list for method input_type
+	23, // [23:23] is the sub-list for extension type_name
+	23, // [23:23] is the sub-list for extension extendee
+	0,  // [0:23] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_firstpage_proto_init() }
@@ -1178,14 +1443,14 @@ func file_tavolo_api_v1_firstpage_proto_init() {
 	}
 	file_tavolo_api_v1_ownyear_proto_init()
 	file_tavolo_api_v1_firstpage_proto_msgTypes[4].OneofWrappers = []any{}
-	file_tavolo_api_v1_firstpage_proto_msgTypes[8].OneofWrappers = []any{}
+	file_tavolo_api_v1_firstpage_proto_msgTypes[12].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_api_v1_firstpage_proto_rawDesc), len(file_tavolo_api_v1_firstpage_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   10,
+			NumMessages:   14,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -62,8 +62,10 @@ type ListHeadlinesRequest struct {
 	WithSmallCounts bool `protobuf:"varint,12,opt,name=with_small_counts,json=withSmallCounts,proto3" json:"with_small_counts,omitempty"`
 	// Only with a workspace: fills VisitView.denied_decisions.
 	WithDeniedDecisions bool `protobuf:"varint,13,opt,name=with_denied_decisions,json=withDeniedDecisions,proto3" json:"with_denied_decisions,omitempty"`
-	unknownFields       protoimpl.UnknownFields
-	sizeCache           protoimpl.SizeCache
+	// Fills ListHeadlinesResponse.years.
+	Years         *YearsWanted `protobuf:"bytes,14,opt,name=years,proto3" json:"years,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ListHeadlinesRequest) Reset() {
@@ -201,6 +203,13 @@ func (x *ListHeadlinesRequest) GetWithDeniedDecisions() bool {
 	return false
 }
 
+func (x *ListHeadlinesRequest) GetYears() *YearsWanted {
+	if x != nil {
+		return x.Years
+	}
+	return nil
+}
+
 // ListHeadlinesResponse lists headlines by workspace.
 type ListHeadlinesResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -224,7 +233,9 @@ type ListHeadlinesResponse struct {
 	// files do not answer the request.
 	ReceivedLeftOut uint32 `protobuf:"varint,175,opt,name=received_left_out,json=receivedLeftOut,proto3" json:"received_left_out,omitempty"`
 	// The departments that received_left_out counts, sorted by name and without a role.
-	LeftOut       []*ReceivedDepartment `protobuf:"bytes,850,rep,name=left_out,json=leftOut,proto3" json:"left_out,omitempty"`
+	LeftOut []*ReceivedDepartment `protobuf:"bytes,850,rep,name=left_out,json=leftOut,proto3" json:"left_out,omitempty"`
+	// Only with `years`: the years with decisions, the earliest first, for the departments in headlines and left_out.
+	Years         []*YearCounts `protobuf:"bytes,851,rep,name=years,proto3" json:"years,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -325,6 +336,13 @@ func (x *ListHeadlinesResponse) GetReceivedLeftOut() uint32 {
 func (x *ListHeadlinesResponse) GetLeftOut() []*ReceivedDepartment {
 	if x != nil {
 		return x.LeftOut
+	}
+	return nil
+}
+
+func (x *ListHeadlinesResponse) GetYears() []*YearCounts {
+	if x != nil {
+		return x.Years
 	}
 	return nil
 }
@@ -1954,7 +1972,7 @@ var File_tavolo_api_v1_headline_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/api/v1/headline.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a tavolo/api/v1/decisionlist.proto\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x1dtavolo/api/v1/firstpage.proto\x1a\x19tavolo/api/v1/group.proto\x1a\x18tavolo/api/v1/path.proto\x1a\x1ftavolo/api/v1/personroles.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ftavolo/command/v1/command.proto\x1a tavolo/command/v1/headline.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\x87\x05\n" +
+	"\x1ctavolo/api/v1/headline.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a tavolo/api/v1/decisionlist.proto\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x1dtavolo/api/v1/firstpage.proto\x1a\x19tavolo/api/v1/group.proto\x1a\x18tavolo/api/v1/path.proto\x1a\x1ftavolo/api/v1/personroles.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ftavolo/command/v1/command.proto\x1a tavolo/command/v1/headline.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xb9\x05\n" +
 	"\x14ListHeadlinesRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x125\n" +
 	"\x06period\x18\x02 \x01(\v2\x1d.tavolo.api.v1.EvidencePeriodR\x06period\x12\x1e\n" +
@@ -1975,7 +1993,8 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"namedCases\x12'\n" +
 	"\x0fwith_attendance\x18\v \x01(\bR\x0ewithAttendance\x12*\n" +
 	"\x11with_small_counts\x18\f \x01(\bR\x0fwithSmallCounts\x122\n" +
-	"\x15with_denied_decisions\x18\r \x01(\bR\x13withDeniedDecisions\"\xd8\x03\n" +
+	"\x15with_denied_decisions\x18\r \x01(\bR\x13withDeniedDecisions\x120\n" +
+	"\x05years\x18\x0e \x01(\v2\x1a.tavolo.api.v1.YearsWantedR\x05years\"\x8a\x04\n" +
 	"\x15ListHeadlinesResponse\x12\x14\n" +
 	"\x05rules\x18\x01 \x01(\tR\x05rules\x12/\n" +
 	"\x05as_of\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x125\n" +
@@ -1986,7 +2005,8 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\tdirection\x18\a \x01(\v2\x18.tavolo.api.v1.DirectionR\tdirection\x12(\n" +
 	"\x04path\x18\xa5\x01 \x01(\v2\x13.tavolo.api.v1.PathR\x04path\x12+\n" +
 	"\x11received_left_out\x18\xaf\x01 \x01(\rR\x0freceivedLeftOut\x12=\n" +
-	"\bleft_out\x18\xd2\x06 \x03(\v2!.tavolo.api.v1.ReceivedDepartmentR\aleftOut\"\xb9\b\n" +
+	"\bleft_out\x18\xd2\x06 \x03(\v2!.tavolo.api.v1.ReceivedDepartmentR\aleftOut\x120\n" +
+	"\x05years\x18\xd3\x06 \x03(\v2\x19.tavolo.api.v1.YearCountsR\x05years\"\xb9\b\n" +
 	"\bHeadline\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12.\n" +
 	"\x05roles\x18\x02 \x01(\v2\x18.tavolo.api.v1.RoleCountR\x05roles\x12*\n" +
@@ -2198,25 +2218,27 @@ var file_tavolo_api_v1_headline_proto_goTypes = []any{
 	(v1.Stage)(0),                          // 25: tavolo.event.v1.Stage
 	(v1.SessionKind)(0),                    // 26: tavolo.event.v1.SessionKind
 	(v1.Matter)(0),                         // 27: tavolo.event.v1.Matter
-	(*timestamppb.Timestamp)(nil),          // 28: google.protobuf.Timestamp
-	(*Path)(nil),                           // 29: tavolo.api.v1.Path
-	(*ReceivedDepartment)(nil),             // 30: tavolo.api.v1.ReceivedDepartment
-	(*BallotSpan)(nil),                     // 31: tavolo.api.v1.BallotSpan
-	(*TableShare)(nil),                     // 32: tavolo.api.v1.TableShare
-	(*BlindSpot)(nil),                      // 33: tavolo.api.v1.BlindSpot
-	(*FirstPage)(nil),                      // 34: tavolo.api.v1.FirstPage
-	(*Quote)(nil),                          // 35: tavolo.api.v1.Quote
-	(*Spread)(nil),                         // 36: tavolo.api.v1.Spread
-	(*ShareDifference)(nil),                // 37: tavolo.api.v1.ShareDifference
-	(Origin)(0),                            // 38: tavolo.api.v1.Origin
-	(*ListPage)(nil),                       // 39: tavolo.api.v1.ListPage
-	(*ListEvaluatedDecisionsRequest)(nil),  // 40: tavolo.api.v1.ListEvaluatedDecisionsRequest
-	(*ListYearsRequest)(nil),               // 41: tavolo.api.v1.ListYearsRequest
-	(*v11.AnswerCaution)(nil),              // 42: tavolo.command.v1.AnswerCaution
-	(*v11.MarkItem)(nil),                   // 43: tavolo.command.v1.MarkItem
-	(*ListEvaluatedDecisionsResponse)(nil), // 44: tavolo.api.v1.ListEvaluatedDecisionsResponse
-	(*ListYearsResponse)(nil),              // 45: tavolo.api.v1.ListYearsResponse
-	(*v11.Receipt)(nil),                    // 46: tavolo.command.v1.Receipt
+	(*YearsWanted)(nil),                    // 28: tavolo.api.v1.YearsWanted
+	(*timestamppb.Timestamp)(nil),          // 29: google.protobuf.Timestamp
+	(*Path)(nil),                           // 30: tavolo.api.v1.Path
+	(*ReceivedDepartment)(nil),             // 31: tavolo.api.v1.ReceivedDepartment
+	(*YearCounts)(nil),                     // 32: tavolo.api.v1.YearCounts
+	(*BallotSpan)(nil),                     // 33: tavolo.api.v1.BallotSpan
+	(*TableShare)(nil),                     // 34: tavolo.api.v1.TableShare
+	(*BlindSpot)(nil),                      // 35: tavolo.api.v1.BlindSpot
+	(*FirstPage)(nil),                      // 36: tavolo.api.v1.FirstPage
+	(*Quote)(nil),                          // 37: tavolo.api.v1.Quote
+	(*Spread)(nil),                         // 38: tavolo.api.v1.Spread
+	(*ShareDifference)(nil),                // 39: tavolo.api.v1.ShareDifference
+	(Origin)(0),                            // 40: tavolo.api.v1.Origin
+	(*ListPage)(nil),                       // 41: tavolo.api.v1.ListPage
+	(*ListEvaluatedDecisionsRequest)(nil),  // 42: tavolo.api.v1.ListEvaluatedDecisionsRequest
+	(*ListYearsRequest)(nil),               // 43: tavolo.api.v1.ListYearsRequest
+	(*v11.AnswerCaution)(nil),              // 44: tavolo.command.v1.AnswerCaution
+	(*v11.MarkItem)(nil),                   // 45: tavolo.command.v1.MarkItem
+	(*ListEvaluatedDecisionsResponse)(nil), // 46: tavolo.api.v1.ListEvaluatedDecisionsResponse
+	(*ListYearsResponse)(nil),              // 47: tavolo.api.v1.ListYearsResponse
+	(*v11.Receipt)(nil),                    // 48: tavolo.command.v1.Receipt
 }
 var file_tavolo_api_v1_headline_proto_depIdxs = []int32{
 	22, // 0: tavolo.api.v1.ListHeadlinesRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
@@ -2225,66 +2247,68 @@ var file_tavolo_api_v1_headline_proto_depIdxs = []int32{
 	25, // 3: tavolo.api.v1.ListHeadlinesRequest.stage:type_name -> tavolo.event.v1.Stage
 	26, // 4: tavolo.api.v1.ListHeadlinesRequest.kind:type_name -> tavolo.event.v1.SessionKind
 	27, // 5: tavolo.api.v1.ListHeadlinesRequest.matter:type_name -> tavolo.event.v1.Matter
-	28, // 6: tavolo.api.v1.ListHeadlinesResponse.as_of:type_name -> google.protobuf.Timestamp
-	28, // 7: tavolo.api.v1.ListHeadlinesResponse.known_at:type_name -> google.protobuf.Timestamp
-	2,  // 8: tavolo.api.v1.ListHeadlinesResponse.headlines:type_name -> tavolo.api.v1.Headline
-	6,  // 9: tavolo.api.v1.ListHeadlinesResponse.basis:type_name -> tavolo.api.v1.Basis
-	10, // 10: tavolo.api.v1.ListHeadlinesResponse.direction:type_name -> tavolo.api.v1.Direction
-	29, // 11: tavolo.api.v1.ListHeadlinesResponse.path:type_name -> tavolo.api.v1.Path
-	30, // 12: tavolo.api.v1.ListHeadlinesResponse.left_out:type_name -> tavolo.api.v1.ReceivedDepartment
-	5,  // 13: tavolo.api.v1.Headline.roles:type_name -> tavolo.api.v1.RoleCount
-	6,  // 14: tavolo.api.v1.Headline.basis:type_name -> tavolo.api.v1.Basis
-	8,  // 15: tavolo.api.v1.Headline.checks:type_name -> tavolo.api.v1.RoleCheck
-	9,  // 16: tavolo.api.v1.Headline.cautions:type_name -> tavolo.api.v1.Caution
-	10, // 17: tavolo.api.v1.Headline.direction:type_name -> tavolo.api.v1.Direction
-	31, // 18: tavolo.api.v1.Headline.ballots:type_name -> tavolo.api.v1.BallotSpan
-	19, // 19: tavolo.api.v1.Headline.groups:type_name -> tavolo.api.v1.Headline.GroupsEntry
-	11, // 20: tavolo.api.v1.Headline.votes:type_name -> tavolo.api.v1.VoteRow
-	12, // 21: tavolo.api.v1.Headline.proposals:type_name -> tavolo.api.v1.ProposalRow
-	32, // 22: tavolo.api.v1.Headline.new_users:type_name -> tavolo.api.v1.TableShare
-	29, // 23: tavolo.api.v1.Headline.path:type_name -> tavolo.api.v1.Path
-	33, // 24: tavolo.api.v1.Headline.blind_spots:type_name -> tavolo.api.v1.BlindSpot
-	34, // 25: tavolo.api.v1.Headline.first_page:type_name -> tavolo.api.v1.FirstPage
-	35, // 26: tavolo.api.v1.Headline.public_plans:type_name -> tavolo.api.v1.Quote
-	36, // 27: tavolo.api.v1.Headline.spread:type_name -> tavolo.api.v1.Spread
-	3,  // 28: tavolo.api.v1.Headline.attendance:type_name -> tavolo.api.v1.MeetingAttendance
-	4,  // 29: tavolo.api.v1.MeetingAttendance.users:type_name -> tavolo.api.v1.UsersAttendance
-	20, // 30: tavolo.api.v1.RoleCount.distribution:type_name -> tavolo.api.v1.RoleCount.DistributionEntry
-	7,  // 31: tavolo.api.v1.Basis.vouching:type_name -> tavolo.api.v1.Vouching
-	5,  // 32: tavolo.api.v1.RoleCheck.roles:type_name -> tavolo.api.v1.RoleCount
-	32, // 33: tavolo.api.v1.Caution.share:type_name -> tavolo.api.v1.TableShare
-	32, // 34: tavolo.api.v1.Caution.others:type_name -> tavolo.api.v1.TableShare
-	28, // 35: tavolo.api.v1.Caution.answered_at:type_name -> google.protobuf.Timestamp
-	21, // 36: tavolo.api.v1.Caution.wordings:type_name -> tavolo.api.v1.Caution.WordingsEntry
-	37, // 37: tavolo.api.v1.Direction.difference:type_name -> tavolo.api.v1.ShareDifference
-	28, // 38: tavolo.api.v1.Direction.split:type_name -> google.protobuf.Timestamp
-	28, // 39: tavolo.api.v1.VoteRow.closed_at:type_name -> google.protobuf.Timestamp
-	38, // 40: tavolo.api.v1.VoteRow.origin:type_name -> tavolo.api.v1.Origin
-	28, // 41: tavolo.api.v1.VoteRow.done_on:type_name -> google.protobuf.Timestamp
-	27, // 42: tavolo.api.v1.VoteRow.matter:type_name -> tavolo.event.v1.Matter
-	28, // 43: tavolo.api.v1.PublicMeetingsRequest.from:type_name -> google.protobuf.Timestamp
-	17, // 44: tavolo.api.v1.PublicMeetingsResponse.meetings:type_name -> tavolo.api.v1.PublicMeeting
-	28, // 45: tavolo.api.v1.PublicMeeting.starts_at:type_name -> google.protobuf.Timestamp
-	39, // 46: tavolo.api.v1.PublicDecisionsRequest.page:type_name -> tavolo.api.v1.ListPage
-	24, // 47: tavolo.api.v1.PublicDecisionsRequest.area:type_name -> tavolo.event.v1.Area
-	6,  // 48: tavolo.api.v1.Headline.GroupsEntry.value:type_name -> tavolo.api.v1.Basis
-	0,  // 49: tavolo.api.v1.HeadlineService.ListHeadlines:input_type -> tavolo.api.v1.ListHeadlinesRequest
-	40, // 50: tavolo.api.v1.HeadlineService.ListEvaluatedDecisions:input_type -> tavolo.api.v1.ListEvaluatedDecisionsRequest
-	41, // 51: tavolo.api.v1.HeadlineService.ListYears:input_type -> tavolo.api.v1.ListYearsRequest
-	42, // 52: tavolo.api.v1.HeadlineService.AnswerCaution:input_type -> tavolo.command.v1.AnswerCaution
-	43, // 53: tavolo.api.v1.HeadlineService.MarkItem:input_type -> tavolo.command.v1.MarkItem
-	13, // 54: tavolo.api.v1.HeadlineService.GetOwnMark:input_type -> tavolo.api.v1.GetOwnMarkRequest
-	1,  // 55: tavolo.api.v1.HeadlineService.ListHeadlines:output_type -> tavolo.api.v1.ListHeadlinesResponse
-	44, // 56: tavolo.api.v1.HeadlineService.ListEvaluatedDecisions:output_type -> tavolo.api.v1.ListEvaluatedDecisionsResponse
-	45, // 57: tavolo.api.v1.HeadlineService.ListYears:output_type -> tavolo.api.v1.ListYearsResponse
-	46, // 58: tavolo.api.v1.HeadlineService.AnswerCaution:output_type -> tavolo.command.v1.Receipt
-	46, // 59: tavolo.api.v1.HeadlineService.MarkItem:output_type -> tavolo.command.v1.Receipt
-	14, // 60: tavolo.api.v1.HeadlineService.GetOwnMark:output_type -> tavolo.api.v1.GetOwnMarkResponse
-	55, // [55:61] is the sub-list for method output_type
-	49, // [49:55] is the sub-list for method input_type
-	49, // [49:49] is the sub-list for extension type_name
-	49, // [49:49] is the sub-list for extension extendee
-	0,  // [0:49] is the sub-list for field type_name
+	28, // 6: tavolo.api.v1.ListHeadlinesRequest.years:type_name -> tavolo.api.v1.YearsWanted
+	29, // 7: tavolo.api.v1.ListHeadlinesResponse.as_of:type_name -> google.protobuf.Timestamp
+	29, // 8: tavolo.api.v1.ListHeadlinesResponse.known_at:type_name -> google.protobuf.Timestamp
+	2,  // 9: tavolo.api.v1.ListHeadlinesResponse.headlines:type_name -> tavolo.api.v1.Headline
+	6,  // 10: tavolo.api.v1.ListHeadlinesResponse.basis:type_name -> tavolo.api.v1.Basis
+	10, // 11: tavolo.api.v1.ListHeadlinesResponse.direction:type_name -> tavolo.api.v1.Direction
+	30, // 12: tavolo.api.v1.ListHeadlinesResponse.path:type_name -> tavolo.api.v1.Path
+	31, // 13: tavolo.api.v1.ListHeadlinesResponse.left_out:type_name -> tavolo.api.v1.ReceivedDepartment
+	32, // 14: tavolo.api.v1.ListHeadlinesResponse.years:type_name -> tavolo.api.v1.YearCounts
+	5,  // 15: tavolo.api.v1.Headline.roles:type_name -> tavolo.api.v1.RoleCount
+	6,  // 16: tavolo.api.v1.Headline.basis:type_name -> tavolo.api.v1.Basis
+	8,  // 17: tavolo.api.v1.Headline.checks:type_name -> tavolo.api.v1.RoleCheck
+	9,  // 18: tavolo.api.v1.Headline.cautions:type_name -> tavolo.api.v1.Caution
+	10, // 19: tavolo.api.v1.Headline.direction:type_name -> tavolo.api.v1.Direction
+	33, // 20: tavolo.api.v1.Headline.ballots:type_name -> tavolo.api.v1.BallotSpan
+	19, // 21: tavolo.api.v1.Headline.groups:type_name -> tavolo.api.v1.Headline.GroupsEntry
+	11, // 22: tavolo.api.v1.Headline.votes:type_name -> tavolo.api.v1.VoteRow
+	12, // 23: tavolo.api.v1.Headline.proposals:type_name -> tavolo.api.v1.ProposalRow
+	34, // 24: tavolo.api.v1.Headline.new_users:type_name -> tavolo.api.v1.TableShare
+	30, // 25: tavolo.api.v1.Headline.path:type_name -> tavolo.api.v1.Path
+	35, // 26: tavolo.api.v1.Headline.blind_spots:type_name -> tavolo.api.v1.BlindSpot
+	36, // 27: tavolo.api.v1.Headline.first_page:type_name -> tavolo.api.v1.FirstPage
+	37, // 28: tavolo.api.v1.Headline.public_plans:type_name -> tavolo.api.v1.Quote
+	38, // 29: tavolo.api.v1.Headline.spread:type_name -> tavolo.api.v1.Spread
+	3,  // 30: tavolo.api.v1.Headline.attendance:type_name -> tavolo.api.v1.MeetingAttendance
+	4,  // 31: tavolo.api.v1.MeetingAttendance.users:type_name -> tavolo.api.v1.UsersAttendance
+	20, // 32: tavolo.api.v1.RoleCount.distribution:type_name -> tavolo.api.v1.RoleCount.DistributionEntry
+	7,  // 33: tavolo.api.v1.Basis.vouching:type_name -> tavolo.api.v1.Vouching
+	5,  // 34: tavolo.api.v1.RoleCheck.roles:type_name -> tavolo.api.v1.RoleCount
+	34, // 35: tavolo.api.v1.Caution.share:type_name -> tavolo.api.v1.TableShare
+	34, // 36: tavolo.api.v1.Caution.others:type_name -> tavolo.api.v1.TableShare
+	29, // 37: tavolo.api.v1.Caution.answered_at:type_name -> google.protobuf.Timestamp
+	21, // 38: tavolo.api.v1.Caution.wordings:type_name -> tavolo.api.v1.Caution.WordingsEntry
+	39, // 39: tavolo.api.v1.Direction.difference:type_name -> tavolo.api.v1.ShareDifference
+	29, // 40: tavolo.api.v1.Direction.split:type_name -> google.protobuf.Timestamp
+	29, // 41: tavolo.api.v1.VoteRow.closed_at:type_name -> google.protobuf.Timestamp
+	40, // 42: tavolo.api.v1.VoteRow.origin:type_name -> tavolo.api.v1.Origin
+	29, // 43: tavolo.api.v1.VoteRow.done_on:type_name -> google.protobuf.Timestamp
+	27, // 44: tavolo.api.v1.VoteRow.matter:type_name -> tavolo.event.v1.Matter
+	29, // 45: tavolo.api.v1.PublicMeetingsRequest.from:type_name -> google.protobuf.Timestamp
+	17, // 46: tavolo.api.v1.PublicMeetingsResponse.meetings:type_name -> tavolo.api.v1.PublicMeeting
+	29, // 47: tavolo.api.v1.PublicMeeting.starts_at:type_name -> google.protobuf.Timestamp
+	41, // 48: tavolo.api.v1.PublicDecisionsRequest.page:type_name -> tavolo.api.v1.ListPage
+	24, // 49: tavolo.api.v1.PublicDecisionsRequest.area:type_name -> tavolo.event.v1.Area
+	6,  // 50: tavolo.api.v1.Headline.GroupsEntry.value:type_name -> tavolo.api.v1.Basis
+	0,  // 51: tavolo.api.v1.HeadlineService.ListHeadlines:input_type -> tavolo.api.v1.ListHeadlinesRequest
+	42, // 52: tavolo.api.v1.HeadlineService.ListEvaluatedDecisions:input_type -> tavolo.api.v1.ListEvaluatedDecisionsRequest
+	43, // 53: tavolo.api.v1.HeadlineService.ListYears:input_type -> tavolo.api.v1.ListYearsRequest
+	44, // 54: tavolo.api.v1.HeadlineService.AnswerCaution:input_type -> tavolo.command.v1.AnswerCaution
+	45, // 55: tavolo.api.v1.HeadlineService.MarkItem:input_type -> tavolo.command.v1.MarkItem
+	13, // 56: tavolo.api.v1.HeadlineService.GetOwnMark:input_type -> tavolo.api.v1.GetOwnMarkRequest
+	1,  // 57: tavolo.api.v1.HeadlineService.ListHeadlines:output_type -> tavolo.api.v1.ListHeadlinesResponse
+	46, // 58: tavolo.api.v1.HeadlineService.ListEvaluatedDecisions:output_type -> tavolo.api.v1.ListEvaluatedDecisionsResponse
+	47, // 59: tavolo.api.v1.HeadlineService.ListYears:output_type -> tavolo.api.v1.ListYearsResponse
+	48, // 60: tavolo.api.v1.HeadlineService.AnswerCaution:output_type -> tavolo.command.v1.Receipt
+	48, // 61: tavolo.api.v1.HeadlineService.MarkItem:output_type -> tavolo.command.v1.Receipt
+	14, // 62: tavolo.api.v1.HeadlineService.GetOwnMark:output_type -> tavolo.api.v1.GetOwnMarkResponse
+	57, // [57:63] is the sub-list for method output_type
+	51, // [51:57] is the sub-list for method input_type
+	51, // [51:51] is the sub-list for extension type_name
+	51, // [51:51] is the sub-list for extension extendee
+	0,  // [0:51] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_headline_proto_init() }

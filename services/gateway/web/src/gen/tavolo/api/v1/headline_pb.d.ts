@@ -8,9 +8,9 @@ import type { BallotSpanJson, EvidencePeriodJson, ReceivedDepartmentJson, ShareD
 import type { AreaJson, ScopeJson, StageJson } from "../../event/v1/initiative_pb";
 import type { SessionKindJson } from "../../event/v1/session_pb";
 import type { MatterJson } from "../../event/v1/decision_pb";
+import type { FirstPageJson, QuoteJson, YearCountsJson, YearsWantedJson } from "./firstpage_pb";
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
 import type { BlindSpotJson, PathJson } from "./path_pb";
-import type { FirstPageJson, QuoteJson } from "./firstpage_pb";
 import type { SpreadJson } from "./personroles_pb";
 import type { OriginJson } from "./roles_pb";
 import type { ListPageJson } from "./group_pb";
@@ -128,6 +128,13 @@ export declare type ListHeadlinesRequestJson = {
    * @generated from field: bool with_denied_decisions = 13;
    */
   withDeniedDecisions?: boolean;
+
+  /**
+   * Fills ListHeadlinesResponse.years.
+   *
+   * @generated from field: tavolo.api.v1.YearsWanted years = 14;
+   */
+  years?: YearsWantedJson;
 };
 
 /**
@@ -206,6 +213,13 @@ export declare type ListHeadlinesResponseJson = {
    * @generated from field: repeated tavolo.api.v1.ReceivedDepartment left_out = 850;
    */
   leftOut?: ReceivedDepartmentJson[];
+
+  /**
+   * Only with `years`: the years with decisions, the earliest first, for the departments in headlines and left_out.
+   *
+   * @generated from field: repeated tavolo.api.v1.YearCounts years = 851;
+   */
+  years?: YearCountsJson[];
 };
 
 /**
