@@ -58,8 +58,10 @@ type ListEvaluatedDecisionsRequest struct {
 	// A request of a public group has the reason of its answer, as the public reads it. An answer that has changed since
 	// as_of or known_at has none.
 	WithPublicReasons bool `protobuf:"varint,15,opt,name=with_public_reasons,json=withPublicReasons,proto3" json:"with_public_reasons,omitempty"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	// Returns all decisions as one page. Without effect if they are more than 10,000, or take more than 7 MiB.
+	AsOnePage     bool `protobuf:"varint,16,opt,name=as_one_page,json=asOnePage,proto3" json:"as_one_page,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ListEvaluatedDecisionsRequest) Reset() {
@@ -193,6 +195,13 @@ func (x *ListEvaluatedDecisionsRequest) GetWithDeciders() bool {
 func (x *ListEvaluatedDecisionsRequest) GetWithPublicReasons() bool {
 	if x != nil {
 		return x.WithPublicReasons
+	}
+	return false
+}
+
+func (x *ListEvaluatedDecisionsRequest) GetAsOnePage() bool {
+	if x != nil {
+		return x.AsOnePage
 	}
 	return false
 }
@@ -570,7 +579,7 @@ var File_tavolo_api_v1_decisionlist_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_decisionlist_proto_rawDesc = "" +
 	"\n" +
-	" tavolo/api/v1/decisionlist.proto\x12\rtavolo.api.v1\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x19tavolo/api/v1/roles.proto\x1a tavolo/event/v1/comparison.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xd0\x04\n" +
+	" tavolo/api/v1/decisionlist.proto\x12\rtavolo.api.v1\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x19tavolo/api/v1/roles.proto\x1a tavolo/event/v1/comparison.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xf0\x04\n" +
 	"\x1dListEvaluatedDecisionsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x125\n" +
 	"\x06period\x18\x02 \x01(\v2\x1d.tavolo.api.v1.EvidencePeriodR\x06period\x12\x1e\n" +
@@ -589,7 +598,8 @@ const file_tavolo_api_v1_decisionlist_proto_rawDesc = "" +
 	"\x05words\x18\f \x01(\tR\x05words\x12\x12\n" +
 	"\x04page\x18\r \x01(\rR\x04page\x12#\n" +
 	"\rwith_deciders\x18\x0e \x01(\bR\fwithDeciders\x12.\n" +
-	"\x13with_public_reasons\x18\x0f \x01(\bR\x11withPublicReasons\"\xfa\x01\n" +
+	"\x13with_public_reasons\x18\x0f \x01(\bR\x11withPublicReasons\x12\x1e\n" +
+	"\vas_one_page\x18\x10 \x01(\bR\tasOnePage\"\xfa\x01\n" +
 	"\x1eListEvaluatedDecisionsResponse\x12>\n" +
 	"\tdecisions\x18\x01 \x03(\v2 .tavolo.api.v1.EvaluatedDecisionR\tdecisions\x12\x12\n" +
 	"\x04page\x18\x02 \x01(\rR\x04page\x12\x14\n" +

@@ -1466,7 +1466,7 @@ func (x *VoteRow) GetQuestioned() bool {
 // ProposalRow is what cautions use of one item.
 type ProposalRow struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Full id of the item.
+	// Full id of the item. Empty: the reader is an ordinary member of its initiative.
 	Item string `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"`
 	// A user proposed it.
 	ByUser bool `protobuf:"varint,2,opt,name=by_user,json=byUser,proto3" json:"by_user,omitempty"`

@@ -881,7 +881,7 @@ export declare type VoteRowJson = {
  */
 export declare type ProposalRowJson = {
   /**
-   * Full id of the item.
+   * Full id of the item. Empty: the reader is an ordinary member of its initiative.
    *
    * @generated from field: string item = 1;
    */

@@ -134,6 +134,13 @@ export declare type ListPersonRolesResponseJson = {
    * @generated from field: repeated tavolo.api.v1.UserRoles users = 850;
    */
   users?: UserRolesJson[];
+
+  /**
+   * Initiatives are left out of `people` and `users`, because the reader is an ordinary member of them.
+   *
+   * @generated from field: bool withheld = 8;
+   */
+  withheld?: boolean;
 };
 
 /**
