@@ -43,7 +43,7 @@ func circumstances(vote *decision.State, h followup.History) (codes []string) {
 	_, isRuleReplaced := vote.SettledCharter()
 	add(Claimed, isOnlyClaimed(vote))
 	add(Veto, isRejected && vote.OutcomeReason == eventv1.OutcomeReason_OUTCOME_REASON_VETO)
-	add(Overruled, isRejected && slices.ContainsFunc(h.Standing, overrules))
+	add(Overruled, h.IsOverruled())
 	add(RuleReplaced, isRuleReplaced)
 	add(Denied, isDenied)
 	add(AskedAgain, isDenied && h.Stage == followup.Replaced && vote.AskedAgainIn() != "" && !decision.IsTakenOver(vote))
@@ -54,9 +54,4 @@ func isOnlyClaimed(vote *decision.State) bool {
 	isObjection := func(act decision.Act) bool { return decision.IsObjection(act.Kind) }
 	return vote.DeclaredConsensus() != eventv1.Outcome_OUTCOME_UNSPECIFIED && !decision.WithoutVote(vote.Charter.GetRule()) &&
 		len(vote.Ballots) == 0 && vote.ReportedTotals() == nil && !slices.ContainsFunc(vote.Acts, isObjection)
-}
-
-func overrules(act followup.Act) bool {
-	differs := act.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT && !act.SameAsOutcome
-	return !act.ByElectorate && (differs || act.Kind == eventv1.ActKind_ACT_KIND_REVERSED)
 }

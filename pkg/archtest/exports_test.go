@@ -36,6 +36,8 @@ var admittedExports = map[string]string{
 	"domain/decision.State.Passages":                   "a joint document is another aggregate, and takes its status from the outcome",
 	"domain/initiative.State.FormerDescriptions":       "an import recognises an older file by its description of the group",
 	"domain/jointdocument.State.ID":                    "an outcome names the document of each passage that it decides",
+	"domain/evidence.Reading.PartsByYear":              "a first page for each year would triple the cost of the country's page",
+	"domain/evidence.RowPart.Results":                  "tables and signed files say what came of the decisions",
 	"domain/evidence.RequestCounts.CalledOff":          "evaluators see these requests counted beside the others",
 	"domain/evidence.Visit.DeniedDecisions":            "a visit's no stands on the pages of the decisions that it covers",
 	"domain/evidence.Vote.Rule":                        "several rules give one reason, and each has its own sentence",

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/followup"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/typed"
@@ -86,7 +87,7 @@ func isValidRow(row *apiv1.MatterRow) bool {
 	laterKinds := evidence.PartKinds()
 	for _, part := range row.Parts {
 		i := slices.Index(laterKinds, evidence.RowWord(part.Kind))
-		if i < 0 || part.Decisions == 0 || part.GetConfirmed() > part.Decisions {
+		if i < 0 || part.Decisions == 0 || part.GetConfirmed() > part.Decisions || !hasValidResults(part) {
 			return false
 		}
 		laterKinds, decisions = laterKinds[i+1:], decisions+part.Decisions
@@ -95,6 +96,20 @@ func isValidRow(row *apiv1.MatterRow) bool {
 	word := evidence.RowWord(row.Word)
 	return decisions == row.Decisions && slices.Contains(rowWords, word) && (word == evidence.WordNothing) == (decisions == 0) &&
 		(row.Role == "" || isRole(row.Role)) && max(row.PeersDecided, row.Progress.GetInForce()) <= decisions
+}
+
+// hasValidResults accepts a part without results, as earlier versions signed it.
+func hasValidResults(part *apiv1.RowPart) bool {
+	var sum uint64
+	for _, result := range part.Results {
+		if !slices.Contains(followup.Results, followup.Result(result.Code)) {
+			return false
+		}
+		sum += uint64(result.Decisions)
+	}
+
+	hadSay := part.Kind == string(evidence.WordDecisive) || part.Kind == string(evidence.WordConsultative)
+	return len(part.Results) == 0 || hadSay && sum == uint64(part.Decisions)
 }
 
 func hasInvalidOutcome(quote *apiv1.Quote) bool {

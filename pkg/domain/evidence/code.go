@@ -79,6 +79,8 @@ func (c *codec) readOrWriteDecision(d *decisionFacts) {
 	readOrWriteNumber(c, &d.request)
 	readOrWriteNumber(c, &d.fate)
 	c.instant(&d.fateSince)
+	c.text((*string)(&d.result.inTime))
+	c.instant(&d.result.lateFrom)
 	c.instant(&d.missedSendBy)
 	readOrWriteNumber(c, &d.firstSeq)
 	c.instant(&d.implementation.due)

@@ -71,6 +71,8 @@ type RowPart struct {
 	Kind                 RowWord
 	Decisions, Confirmed int
 	Latest               []Quote
+	// Results counts the decisions by the API's ResultCount.code. It is nil unless service users had a say.
+	Results map[string]int
 }
 
 // PartKinds returns the kinds of a row's parts, in the order in which pages count them.
@@ -157,8 +159,7 @@ func matterRow(matter eventv1.Matter, latestFirst []*Vote, asOf time.Time) Matte
 		row.Peers.add(v)
 		isDeniedAtVisit = isDeniedAtVisit || v.isDeniedAtVisit
 		part := parts[v.partKind()]
-		part.Kind = v.partKind()
-		part.Decisions++
+		part.count(v)
 		if v.isConfirmed && part.CanBeConfirmed() {
 			part.Confirmed++
 		}

@@ -51,6 +51,7 @@ type decisionFacts struct {
 	answersCountedAt time.Time
 	matterClaim      decision.MatterClaim
 	request          requestState
+	result           resultFacts
 	denial           denialFacts
 	peers            peerFacts
 
@@ -367,6 +368,7 @@ func OfDecision(
 		answersCountedAt: vote.AnswersCountedAt,
 		matterClaim:      vote.MatterClaim(),
 		request:          requestStateOf(vote),
+		result:           resultOf(vote),
 		denial:           denialOf(vote),
 		peers:            peersIn(roleInput, judgements),
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/followup"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -60,6 +61,7 @@ type Vote struct {
 	isReplaced, fewCouldAnswer, awaitsAnswers, isDeniedAtVisit bool
 	isForOtherBody                                             bool
 	due                                                        time.Time
+	result                                                     followup.Result
 	peers                                                      peerFacts
 	answersDue                                                 *AnswersDue
 	// lacksUsersBallots is true for a yes-or-no vote in which the record has no service user's ballot.
@@ -230,7 +232,7 @@ func (d *decisionFacts) asVote(whoCountsAsUser string, findings []Finding, asOf 
 		Decision: d.id, Item: d.item, Session: d.sessionID(), Initiative: initiativeOf(d.id), ClosedAt: d.closedAt,
 		Role: influence.role, Rule: influence.roleRule, Reason: influence.roleReason,
 		Power: influence.power, HeldLive: d.heldInTavolo,
-		Effect: d.implementationStatus(asOf), due: d.implementation.due, peers: d.peers,
+		Effect: d.implementationStatus(asOf), due: d.implementation.due, peers: d.peers, result: d.result.at(asOf),
 		Traits: influence.traits, important: influence.markedImportant,
 		Matter: d.matter, isForOtherBody: d.matterClaim == decision.ForOtherBody,
 		MatterAssumed: !d.matterClaim.IsStated() && d.matter != eventv1.Matter_MATTER_UNSPECIFIED,

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/followup"
 	"tavolo/internal/gaptext"
 	"tavolo/internal/italy"
 	"tavolo/internal/paths"
@@ -94,11 +95,21 @@ func rowMessage(row evidence.MatterRow) *apiv1.MatterRow {
 		},
 	}
 	for _, part := range row.Parts {
-		partMessage := &apiv1.RowPart{Kind: string(part.Kind), Decisions: uint32(part.Decisions)}
+		partMessage := partCounts(part)
 		if part.CanBeConfirmed() {
 			partMessage.Confirmed = proto.Uint32(uint32(part.Confirmed))
 		}
 		message.Parts = append(message.Parts, partMessage)
+	}
+	return message
+}
+
+func partCounts(part evidence.RowPart) *apiv1.RowPart {
+	message := &apiv1.RowPart{Kind: string(part.Kind), Decisions: uint32(part.Decisions)}
+	for _, result := range followup.Results {
+		if n := part.Results[string(result)]; n > 0 {
+			message.Results = append(message.Results, &apiv1.ResultCount{Code: string(result), Decisions: uint32(n)})
+		}
 	}
 	return message
 }

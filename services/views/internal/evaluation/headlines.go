@@ -83,7 +83,8 @@ func (q *Queries) listHeadlines(
 
 	resp.Path = paths.OfHeadlines(resp.Headlines)
 	resp.Basis, resp.Direction = sumBases(resp.Headlines), trendMessage(evidence.DirectionOver(roles...))
-	return resp, nil
+	resp.Years, err = s.countYears(ctx, req.Years)
+	return resp, err
 }
 
 // mainResult computes the median role of service users in one department's decisions, with its trend, sensitivity

@@ -40,10 +40,6 @@ func (s *selection) addReceived(need needs) (leftOut uint32, err error) {
 		return 0, err
 	}
 
-	hasUnsignedFilter := s.Initiative != "" || s.Session != "" || s.Stage != 0 || s.Kind != 0 || s.Period.GetOrigin() != 0
-	isAnswerable := !need.decisions && !hasUnsignedFilter && !s.reader.IsPast() && !(need.year && s.filtersByLabel())
-	isAboutNow := s.reader.Now().Sub(s.asOf) < pinnedNow
-
 	for _, d := range received {
 		regionName := d.RegionAt(s.periodEnd())
 		if !isListed(s.Period.Only, d.ID) || !isInRegions(regionName, s.Period.Regions) {
@@ -55,7 +51,7 @@ func (s *selection) addReceived(need needs) (leftOut uint32, err error) {
 		switch {
 		case hasExcerpt && len(excerpt.Quarters) == 0:
 			continue
-		case !isAnswerable, !isAboutNow && d.SignedAt.After(s.asOf):
+		case !s.isAnsweredBy(d, need):
 			s.leftOut = append(s.leftOut, d)
 			continue
 		case hasExcerpt && (excerpt.Year != nil || !need.year):
@@ -73,6 +69,14 @@ func (s *selection) addReceived(need needs) (leftOut uint32, err error) {
 
 	slices.SortFunc(s.departments, func(a, b department) int { return cmp.Compare(a.ID, b.ID) })
 	return uint32(len(s.leftOut)), nil
+}
+
+// isAnsweredBy reports whether a file can answer the request's filters and instant, whatever its period.
+func (s *selection) isAnsweredBy(file *region.Department, need needs) bool {
+	hasUnsignedFilter := s.Initiative != "" || s.Session != "" || s.Stage != 0 || s.Kind != 0 || s.Period.GetOrigin() != 0
+	isAnswerable := !need.decisions && !hasUnsignedFilter && !s.reader.IsPast() && !(need.year && s.filtersByLabel())
+	isAboutNow := s.reader.Now().Sub(s.asOf) < pinnedNow
+	return isAnswerable && (isAboutNow || !file.SignedAt.After(s.asOf))
 }
 
 func medianRole(d *signedDepartment) role.Role {
