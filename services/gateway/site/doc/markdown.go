@@ -88,10 +88,19 @@ func markdownTable(buffer *bytes.Buffer, table *Table) {
 	for _, row := range table.Rows {
 		buffer.WriteByte('|')
 		for _, cell := range row {
-			fmt.Fprintf(buffer, " %s |", oneLine(markdownLine(cell)))
+			fmt.Fprintf(buffer, " %s |", markdownCell(cell))
 		}
 		buffer.WriteByte('\n')
 	}
+}
+
+// markdownCell keeps the breaks between a cell's lines, for which Markdown has no syntax of its own.
+func markdownCell(cell Line) string {
+	i := slices.Index(cell, lineBreak)
+	if i < 0 {
+		return oneLine(markdownLine(cell))
+	}
+	return markdownCell(cell[:i]) + "<br>" + markdownCell(cell[i+1:])
 }
 
 // markdownHeading turns a leading `1\.` back into "1.", because a number cannot start a list inside a heading and so

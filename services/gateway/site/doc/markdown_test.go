@@ -17,6 +17,21 @@ import (
 // tags matches HTML tags.
 var tags = regexp.MustCompile(`<[^>]*>`)
 
+func TestMarkdownKeepsTheLinesOfACellApart(t *testing.T) {
+	t.Parallel()
+
+	table := &doc.Table{Columns: []string{"Requests"}}
+	line := doc.Plain("2 of 4").Add("\n", doc.Strong("Accepted")...)
+	table.AddRow(line)
+
+	got := doctest.Markdown(t, doc.Document{Blocks: []doc.Block{{Table: table}, doc.Paragraph(line)}})
+	for _, want := range []string{"| 2 of 4<br>**Accepted** |", "2 of 4\\\n**Accepted**"} {
+		if !strings.Contains(got, want) {
+			t.Errorf("got %q, want it to have %q", got, want)
+		}
+	}
+}
+
 func TestMarkdownInputRendersUnchanged(t *testing.T) {
 	t.Parallel()
 

@@ -12,6 +12,9 @@ import (
 
 const hardLineBreak = "\\\n"
 
+// lineBreak is a break of the layout, and not one that a person typed.
+var lineBreak = Piece{Text: "\n"}
+
 // multiline converts a line to Markdown and keeps its line breaks. Each continuation line starts with linePrefix, so
 // that it stays inside its list item or quote.
 func multiline(line Line, linePrefix string) string {
@@ -71,6 +74,10 @@ var addressEscaper = strings.NewReplacer(
 	"<", "%3C", ">", "%3E", "|", "%7C", `\`, "%5C", " ", "%20", "\n", "%0A", "\r", "%0D", "`", "%60", "&", `\&`)
 
 func markdownPiece(piece Piece) string {
+	if piece == lineBreak {
+		return piece.Text
+	}
+
 	markdown := escapeMarkdown(piece.Text)
 	if piece.TypedLink {
 		var label strings.Builder
