@@ -69,20 +69,6 @@ func (in *Input) loadCautions(r *site.Request) (err error) {
 	return err
 }
 
-// loadList returns the first page of decisions or, for whole lists, all pages as one.
-func (in *Input) loadList(
-	r *site.Request, request *apiv1.ListEvaluatedDecisionsRequest,
-) (*apiv1.ListEvaluatedDecisionsResponse, error) {
-	request.WithPublicReasons = true
-	list, err := rpc.ListEvaluatedDecisions.Call(r.Context(), r.API, request)
-	for request.Page = 2; err == nil && in.hasWholeLists && request.Page <= list.Pages; request.Page++ {
-		var next *apiv1.ListEvaluatedDecisionsResponse
-		next, err = rpc.ListEvaluatedDecisions.Call(r.Context(), r.API, request)
-		list.Decisions = append(list.Decisions, next.GetDecisions()...)
-	}
-	return list, err
-}
-
 // loadLatest follows loadHeadlines.
 func (in *Input) loadLatest(
 	ctx context.Context, api overview.DecisionLister, filter *apiv1.ListEvaluatedDecisionsRequest,

@@ -6,9 +6,11 @@ import (
 	"slices"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/audience"
+	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
@@ -18,7 +20,11 @@ import (
 	"tavolo/services/views/internal/store"
 )
 
-const decisionsPerPage = 50
+const (
+	decisionsPerPage = 50
+	// These limit as_one_page, so that the response comes in time and fits one message of the bus.
+	maxOnOnePage, maxBytesOnOnePage = 10_000, bus.MaxPayload - 1<<20
+)
 
 type listedDecision struct {
 	*evidence.ListedVote
@@ -62,6 +68,13 @@ func (q *Queries) listEvaluatedDecisions(
 	}
 
 	resp.Total = uint32(len(all))
+	if req.AsOnePage && len(all) <= maxOnOnePage {
+		resp.Page, resp.Pages = 1, 1
+		if resp.Decisions, err = s.describeDecisions(ctx, all); err != nil || proto.Size(resp) <= maxBytesOnOnePage {
+			return resp, err
+		}
+	}
+
 	resp.Pages = max(1, (resp.Total+decisionsPerPage-1)/decisionsPerPage)
 	resp.Page = min(max(req.Page, 1), resp.Pages)
 	resp.Decisions, err = s.describeDecisions(ctx, paginate(all, (resp.Page-1)*decisionsPerPage, decisionsPerPage))
