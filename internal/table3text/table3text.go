@@ -9,6 +9,9 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
+// NoTools says what the record's "no" on tools means, wherever it is still counted.
+func NoTools(lang string) string { return catalogue.Pages.Say(lang, "page/t3-tools-no") }
+
 // Apart says how many of a row's departments are not confirmed or questioned. It is empty if none is.
 func Apart(lang string, row *apiv1.Table3Row) string {
 	var sentences []string

@@ -196,6 +196,7 @@ func printTable3(w io.Writer, table3 *apiv1.GetTable3Response) error {
 		printRow(w, "  "+terminal.Text("cli/report-received", "name", department.Name, "day", day))
 	}
 	printSentence(w, "report/columns")
+	printRow(w, table3text.NoTools(terminal.Language()))
 
 	return nil
 }

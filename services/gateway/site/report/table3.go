@@ -25,7 +25,7 @@ import (
 
 // Table 3 of the national survey, answered from the record, beside the published one.
 
-const table3Path = "/table3"
+const table3Path, toolsQuestion = "/table3", "tools"
 
 // notInTable3 are the filters that do not apply, because the survey asks about whole departments.
 var notInTable3 = []string{"initiative", "matter", "scope", "area", "stage", "kind"}
@@ -137,6 +137,12 @@ func (r report) isAnswered(row *apiv1.Table3Row) bool {
 	return row.Evidenced.GetOf() > 0 && (row.Answerable || citation.BeforeFifthVersion(r.input.Filter.GetPeriod()))
 }
 
+// knowsOnlyYes reports whether the record cannot answer "no": a focus group may be held outside Tavolo. A citation
+// keeps the counts of its file.
+func (r report) knowsOnlyYes(row *apiv1.Table3Row) bool {
+	return row.Item == toolsQuestion && r.input.Filter.GetPeriod().GetKnownAt() == nil
+}
+
 func (r territoryReport) table3Question(rows []*apiv1.Table3Row, whole *apiv1.GetTable3Response) []doc.Block {
 	table := r.Table("page/t3-caption", "page/ask-option")
 	for _, row := range rows {
@@ -149,14 +155,19 @@ func (r territoryReport) table3Question(rows []*apiv1.Table3Row, whole *apiv1.Ge
 		}
 	}
 
-	isRecorded := slices.ContainsFunc(rows, r.isAnswered)
-	if isRecorded {
+	isRecorded, isMinimum := slices.ContainsFunc(rows, r.isAnswered), slices.ContainsFunc(rows, r.knowsOnlyYes)
+	if isMinimum {
+		addColumn("page/territory-record", r.recordedMinimum)
+	} else if isRecorded {
 		addColumn("page/territory-record", func(row *apiv1.Table3Row) doc.Line { return r.recordedShare(row, whole.TooFew) })
 	}
 	if slices.ContainsFunc(rows, func(row *apiv1.Table3Row) bool { return row.Declared != nil }) {
 		addColumn("page/t3-declared", func(row *apiv1.Table3Row) doc.Line { return r.surveyShare(row.Declared) })
 	}
 	addColumn("page/territory-published", func(row *apiv1.Table3Row) doc.Line { return r.surveyShare(row.Published) })
+	if isMinimum {
+		return []doc.Block{{Table: table}, r.Note("page/t3-tools-elsewhere")}
+	}
 	if !isRecorded {
 		return []doc.Block{doc.Note(r.Say("page/t3-not-here") + "."), {Table: table}}
 	}
@@ -167,6 +178,9 @@ func (r territoryReport) table3Question(rows []*apiv1.Table3Row, whole *apiv1.Ge
 	blocks := []doc.Block{{Table: table}}
 	if slices.ContainsFunc(rows, func(row *apiv1.Table3Row) bool { return row.NotConfirmed+row.Questioned > 0 }) {
 		blocks = append(blocks, r.Note("page/table3-apart"))
+	}
+	if rows[0].Item == toolsQuestion {
+		blocks = append(blocks, doc.Note(table3text.NoTools(string(r.Locale))))
 	}
 	return append(blocks, r.table3Intervals(rows, whole.Population))
 }
@@ -186,11 +200,7 @@ func (r territoryReport) recordedShare(row *apiv1.Table3Row, tooFew uint32) doc.
 		return doc.Line{{Text: r.Say("page/t3-not-here"), Quiet: true}}
 	}
 
-	line := doc.Plain(r.shareText(row.Evidenced))
-	if len(row.Departments) > 0 {
-		line[0].Href = r.input.links.With("answer", row.Item+"/"+row.Option).Page(tabs.Overview)
-		line = line.Add(" ", quiet(r.namesOf(row.Departments))...)
-	}
+	line := r.withDepartments(r.shareText(row.Evidenced), row)
 	if row.Item == "role" && row.Option == string(evidence.WordOther) && tooFew > 0 {
 		line = line.Add(" ", doc.Strong(r.Say("page/table3-too-few", "n", tooFew))...)
 	}
@@ -202,6 +212,30 @@ func (r territoryReport) recordedShare(row *apiv1.Table3Row, tooFew uint32) doc.
 		line = line.Add(" ", doc.Piece{Text: missing + " " + r.Say("page/t3-possible", "percent", r.interval(row.Possible)), Quiet: true})
 	}
 	return line
+}
+
+func (r territoryReport) recordedMinimum(row *apiv1.Table3Row) doc.Line {
+	if row.Option != "yes" || row.Evidenced.GetN() == 0 {
+		return quiet(r.Say("page/t3-not-recorded"))
+	}
+	return r.withDepartments(r.Say("page/t3-at-least", "n", row.Evidenced.N, "all", row.Evidenced.Of+row.Missing), row)
+}
+
+func (r territoryReport) withDepartments(figure string, row *apiv1.Table3Row) doc.Line {
+	if len(row.Departments) == 0 {
+		return doc.Plain(figure)
+	}
+
+	link := doc.Line{{Text: figure, Href: r.input.links.With("answer", row.Item+"/"+row.Option).Page(tabs.Overview)}}
+	return link.Add(" ", quiet(r.namesOf(row.Departments))...)
+}
+
+// recordedAnswer words what the records of a row's departments say.
+func (r report) recordedAnswer(row *apiv1.Table3Row) string {
+	if r.knowsOnlyYes(row) && row.Option == "no" {
+		return r.Say("page/t3-not-recorded")
+	}
+	return r.optionName(row)
 }
 
 // namesOf leaves a long list to the figure's link, because naming only the first would single them out by the alphabet.

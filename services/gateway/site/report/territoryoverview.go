@@ -65,7 +65,7 @@ func (r territoryReport) answering(
 
 	row := table.Rows[i]
 	notice := r.Labelled("page/t3-answer-of", doc.Piece{
-		Text: r.Say(questionKeys[row.Item]) + " " + r.optionName(row), Href: table3Address(s.Links),
+		Text: r.Say(questionKeys[row.Item]) + " " + r.recordedAnswer(row), Href: table3Address(s.Links),
 	})
 	return slices.DeleteFunc(departments, func(d firstpagetext.Department) bool { return !slices.Contains(row.Departments, d.ID) }),
 		notice, nil
