@@ -19,14 +19,20 @@ var kindKeys = map[Kind]string{
 func WriteCodebook(w io.Writer, document *Document, lang string) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "# %s\n\n%s\n", document.Title.In(lang), document.At.UTC().Format(time.RFC3339))
+	for _, paragraph := range document.guideParagraphs(lang) {
+		fmt.Fprintf(&b, "\n%s\n", paragraph)
+	}
 	for _, paragraph := range document.Method {
 		fmt.Fprintf(&b, "\n%s\n", paragraph.In(lang))
 	}
 
 	fmt.Fprintf(&b, "\n%s\n", LabelsFor("codebook/missing-values").In(lang))
 
-	for _, table := range document.Tables {
+	for _, table := range document.tablesInCodebookOrder() {
 		fmt.Fprintf(&b, "\n## %s: %s (n = %d)\n", table.Name, table.In(lang), len(table.Rows))
+		if advice := document.advice(table, lang); advice != "" {
+			fmt.Fprintf(&b, "\n%s\n", advice)
+		}
 		for _, column := range table.Columns {
 			typeName := LabelsFor(kindKeys[column.Kind]).In(lang)
 			fmt.Fprintf(&b, "\n### %s\n\n%s. %s.", column.Name, column.Labels.In(lang), typeName)

@@ -82,7 +82,7 @@ func (e *Evaluation) Document() *Document { return e.DocumentOf("") }
 // DocumentOf builds a document with only the named table, or with all tables if tableName is "". Building a table takes
 // about as long as writing it, so ask only for what is needed.
 func (e *Evaluation) DocumentOf(tableName string) *Document {
-	document := e.newDocument("tavolo_evidence", "document/evidence")
+	document := e.newDocument(evaluationName, "document/evidence")
 	roles := sync.OnceValue(e.rolesTable) // built once, although two tables need it
 	decisions := func() Table { return decisionsTable(roles()) }
 

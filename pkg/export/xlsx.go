@@ -235,6 +235,9 @@ func (b *workbook) addMethod(document *Document) error {
 	for _, paragraph := range document.Method {
 		rows = append(rows, []any{b.wrappedCell(paragraph.In(b.lang))})
 	}
+	for _, paragraph := range document.guideParagraphs(b.lang) {
+		rows = append(rows, []any{b.wrappedCell(paragraph)})
+	}
 	if checkpoints := document.Sealed; checkpoints != "" {
 		rows = append(rows, []any{b.wrappedCell(checkpoints)})
 	}

@@ -91,10 +91,7 @@ func (r report) downloads(s *tabs.Selection) doc.Block {
 		table.AddRow(r.Plain(main.nameKey), r.Plain(main.contentKey), r.formats(main.file))
 	}
 
-	more := []doc.Line{
-		{r.fileLink("page/file-xlsx", "tavolo.xlsx")}, {r.fileLink("page/file-zip", "tavolo-data.zip")},
-		r.Labelled("page/file-roles", r.formats("roles")...),
-	}
+	more := []doc.Line{{r.fileLink("page/file-xlsx", "tavolo.xlsx")}, {r.fileLink("page/file-zip", "tavolo-data.zip")}}
 	notes := allMattersNote(s)
 	if s.Territory == nil {
 		more = append(more, doc.Line{r.fileLink("page/file-popolo", "tavolo-votes.json")})
