@@ -96,8 +96,19 @@ func TestOnlyTheEvaluationsOverviewTellsWhoProposed(t *testing.T) {
 	invitation = MustCallAs[apiv1.InvitationMade](operator, &apiv1.InviteRequest{Workspace: DSM, Grant: apiv1.Grant_GRANT_READ})
 	MustCallAs[apiv1.MeView](member, &apiv1.EnterRequest{Secret: invitation.Secret, Id: NewID()})
 	member.ExpectPage(departmentPage, nil, http.StatusOK, "Who was there", "Plan 0", "!Proposed by", "!people who decided")
-	member.ExpectPage(departmentPage+"/proposals", nil, http.StatusOK, "!<table")
-	operator.ExpectPage(departmentPage+"/proposals", nil, http.StatusOK, "<table")
+	member.ExpectPage(departmentPage+"/proposals", nil, http.StatusOK, "!<table", "your own groups")
+	operator.ExpectPage(departmentPage+"/proposals", nil, http.StatusOK, "<table", "!your own groups")
+
+	const files = "/v1/workspaces/" + DSM + "/export/"
+	for reader, want := range map[*Browser]int{eva: 10, member: 0} {
+		list := MustCallAs[apiv1.ListPersonRolesResponse](reader, &apiv1.ListPersonRolesRequest{Workspace: DSM})
+		marks := csvRecords(t, reader.ExpectPage(files+"marks.csv", nil, http.StatusOK))
+		if len(list.People) != want || len(list.Users) != want || len(marks) != want {
+			t.Errorf("got the people %v and %d marks, want %d of each", list, len(marks), want)
+		}
+		data := Unzip(t, []byte(reader.ExpectPage(files+"tavolo-data.zip", nil, http.StatusOK)))
+		ExpectTexts(t, "the count of proposals", data, DSM+",yes,failed,1")
+	}
 }
 
 func TestOnlyEvaluatorsLearnThatOneSideSufficed(t *testing.T) {

@@ -54,13 +54,11 @@ func RedactHeadlinesForMembers(list *apiv1.ListHeadlinesResponse) {
 	list.Path = paths.OfHeadlines(list.Headlines)
 }
 
-// RedactEvaluatedDecisions is like RedactRoles. Members know who decided, so they get no count of the sides, even if
-// they evaluate other groups.
+// RedactEvaluatedDecisions is like RedactRoles. Members know who decided, so they get no count of the sides.
 func (r Reader) RedactEvaluatedDecisions(list *apiv1.ListEvaluatedDecisionsResponse) {
 	for _, evaluated := range list.Decisions {
 		r.redactDecisionRoles(evaluated.Decision)
-		group := InitiativeRef{Workspace: evaluated.Decision.GetWorkspace(), Initiative: evaluated.Decision.GetInitiative()}
-		if !r.caller.Evaluates(group) && !r.caller.Facilitates(group) {
+		if r.isPlainMember() {
 			evaluated.Deciders = nil
 		}
 	}

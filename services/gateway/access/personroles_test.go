@@ -7,23 +7,6 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-func TestPeopleTable_OmitsAnEvaluatorsOwnGroup(t *testing.T) {
-	t.Parallel()
-
-	caller := Caller{Memberships: []*apiv1.Membership{
-		{Workspace: "dsm", Grant: apiv1.Grant_GRANT_READ},
-		{Workspace: "dsm", Initiative: "own", Participant: "ada", Grant: apiv1.Grant_GRANT_TAKE_PART},
-	}}
-	table := &apiv1.PeopleTable{Workspace: "dsm", Groups: []*apiv1.PeopleOfGroup{
-		{Table: &apiv1.MarkTable{Initiative: "other"}}, {Table: &apiv1.MarkTable{Initiative: "own"}},
-	}}
-
-	NewRequest(caller, nil, &apiv1.GetPeopleTableRequest{Workspace: "dsm"}).Reader().RedactPeopleTable(table)
-	if len(table.Groups) != 1 || table.Groups[0].Table.Initiative != "other" || !table.Withheld {
-		t.Errorf("got %v, want only the other group, and withheld", table)
-	}
-}
-
 func TestPersonsProof_HidesTheObjectionFromEvaluators(t *testing.T) {
 	t.Parallel()
 

@@ -25,10 +25,6 @@ func showOverview(s *tabs.Selection) error {
 		return err
 	}
 
-	if headline := r.headline(); headline != nil {
-		headline.Proposals = readableProposals(s, headline)
-	}
-
 	figures, links := r.figures(), addresses{s.Links}
 	figures.Links = overview.Links{
 		Decision: r.rowAddress, Matter: links.matter, Requests: links.requests(), Proposals: links.Page(proposalsPage),

@@ -25,7 +25,14 @@ func showProposals(s *tabs.Selection) error {
 		return err
 	}
 
-	own := slices.DeleteFunc(readableProposals(s, r.headline()), func(p *apiv1.ProposalRow) bool { return !p.ByUser })
+	own := slices.DeleteFunc(slices.Clone(r.headline().GetProposals()), func(p *apiv1.ProposalRow) bool { return !p.ByUser })
+	total := len(own)
+	own = slices.DeleteFunc(own, func(p *apiv1.ProposalRow) bool { return p.Item == "" })
+	notes := allMattersNote(s)
+	if len(own) < total {
+		notes = append(notes, r.Note("page/proposals-own-groups"))
+	}
+
 	own, pager := onPage(s.URL, own, proposalsPerPage)
 	var items []string
 	for _, proposal := range own {
@@ -45,24 +52,14 @@ func showProposals(s *tabs.Selection) error {
 	}
 
 	list := r.tableOrEmpty(table)
-	areAllOmitted := len(own) == 0 && slices.ContainsFunc(r.headline().GetProposals(), (*apiv1.ProposalRow).GetByUser)
-	if r.headline().GetSidesWithheld() || areAllOmitted {
+	if r.headline().GetSidesWithheld() || len(own) == 0 && total > 0 {
 		list = r.Empty("page/figure-withheld")
 	}
-	content := newSheet(r.Section("proposals", "page/first-proposals", append(allMattersNote(s), list)...))
+	content := newSheet(r.Section("proposals", "page/first-proposals", append(notes, list)...))
 	content.Pager = pager
 	page := s.Page(tabs.Overview, sheetTemplate, content)
 	page.Name = r.Say("page/first-proposals")
 	return s.ShowPage(http.StatusOK, page)
-}
-
-// readableProposals omits the own groups of a member who also evaluates. She knows who proposed what there, and would
-// learn their sides.
-func readableProposals(s *tabs.Selection, headline *apiv1.Headline) []*apiv1.ProposalRow {
-	return slices.DeleteFunc(slices.Clone(headline.GetProposals()), func(proposal *apiv1.ProposalRow) bool {
-		group := s.InitiativeOf(proposal.Item)
-		return !s.Caller().Evaluates(group) && !s.Caller().Facilitates(group)
-	})
 }
 
 func loadItemTitles(r *site.Request, items []string) (map[string]string, error) {

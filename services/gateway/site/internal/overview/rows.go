@@ -45,7 +45,7 @@ func mayBeQuoted(d *apiv1.EvaluatedDecision, row *apiv1.MatterRow) bool {
 func (f Figures) decisionsOnUsersItems() map[string]bool {
 	items, decisions := map[string]bool{}, map[string]bool{}
 	for _, proposal := range f.Headline.GetProposals() {
-		items[proposal.Item] = proposal.ByUser
+		items[proposal.Item] = proposal.ByUser && proposal.Item != ""
 	}
 	for _, vote := range f.Headline.GetVotes() {
 		decisions[vote.Decision] = items[vote.Item]
