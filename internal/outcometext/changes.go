@@ -3,22 +3,9 @@ package outcometext
 import (
 	"slices"
 
+	"tavolo/pkg/catalogue"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
-
-var formerKindKeys = map[eventv1.FormerKind]string{
-	eventv1.FormerKind_FORMER_KIND_DECISION:                 "page/former-decision",
-	eventv1.FormerKind_FORMER_KIND_REQUEST:                  "page/former-request",
-	eventv1.FormerKind_FORMER_KIND_REQUEST_TO_OTHERS:        "page/former-request-others",
-	eventv1.FormerKind_FORMER_KIND_QUESTION:                 "page/former-question",
-	eventv1.FormerKind_FORMER_KIND_QUESTION_TO_OTHERS:       "page/former-question-others",
-	eventv1.FormerKind_FORMER_KIND_MEMBER_REQUEST:           "page/former-member",
-	eventv1.FormerKind_FORMER_KIND_MEMBER_REQUEST_TO_OTHERS: "page/former-member-others",
-	eventv1.FormerKind_FORMER_KIND_MANAGEMENT_TOLD:          "page/former-management-told",
-	eventv1.FormerKind_FORMER_KIND_MANAGEMENT_HEARD:         "page/former-management-heard",
-	eventv1.FormerKind_FORMER_KIND_OTHERS_TOLD:              "page/former-others-told",
-	eventv1.FormerKind_FORMER_KIND_OTHERS_HEARD:             "page/former-others-heard",
-}
 
 var formerMatterKeys = map[eventv1.Matter]string{
 	eventv1.Matter_MATTER_UNSPECIFIED: "page/former-no-matter",
@@ -37,20 +24,20 @@ var formerResultKeys = map[eventv1.Outcome]string{
 // Former says what an outcome was before some corrections, and each thing once. The client has the same sentences.
 func Former(lang string, changes ...*eventv1.OutcomeChange) string {
 	var sentences []string
-	add := func(applies bool, key string) {
-		if !applies || key == "" {
-			return
-		}
-		if sentence := (outcome{lang: lang}).say(key); !slices.Contains(sentences, sentence) {
+	add := func(applies bool, sentence string) {
+		if applies && !slices.Contains(sentences, sentence) {
 			sentences = append(sentences, sentence)
 		}
 	}
 
+	o := outcome{lang: lang}
 	for _, change := range changes {
-		add(change.GetKindBefore() != 0, formerKindKeys[change.GetKindBefore()])
-		add(change.GetMatter(), formerMatterKeys[change.GetMatterBefore()])
-		add(change.GetResult(), formerResultKeys[change.GetOutcomeBefore()])
-		add(change.GetCount(), "page/former-count")
+		if prefix, kind := catalogue.EnumCode(change.GetKindBefore()); kind != "" {
+			add(true, catalogue.Sentence(prefix+"/"+kind, lang, nil))
+		}
+		add(change.GetMatter(), o.say(formerMatterKeys[change.GetMatterBefore()]))
+		add(change.GetResult(), o.say(formerResultKeys[change.GetOutcomeBefore()]))
+		add(change.GetCount(), o.say("page/former-count"))
 	}
 	return join(sentences...)
 }
