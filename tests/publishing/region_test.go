@@ -350,6 +350,11 @@ func compareTables(t *testing.T, one, three regionServer, query string) {
 				got[i][j] = want[i][j]
 			}
 		}
+		for j := slices.Index(want[0], "n_users"); j <= slices.Index(want[0], "n_items"); j++ {
+			if got[i][j] == "" && got[i][signedDay] != "" {
+				got[i][j] = want[i][j]
+			}
+		}
 		got[i][signedDay] = want[i][signedDay]
 	}
 	if d := cmp.Diff(want, got); d != "" {

@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"io"
+	"slices"
 
 	"google.golang.org/protobuf/proto"
 
@@ -22,8 +23,8 @@ import (
 	"tavolo/services/gateway/site/internal/tabs"
 )
 
-// The table of a territory and the tab Decisions download as CSV. Both files are for people: they have the words of the
-// page, hold only what a report may say, and are in no citation.
+// The table of a territory and the tab Decisions download as CSV. Both files have the words of the page, and then
+// plainColumns. They hold only what a report may say, and are in no citation.
 
 const departmentsFile, decisionsFile = "/departments.csv", "/decisions.csv"
 
@@ -91,10 +92,13 @@ func (r territoryReport) departmentInCSV(d firstpagetext.Department) (headings, 
 	add("page/csv-later", counts.WrittenLater)
 	add("page/csv-confirmed", counts.Confirmed)
 	add("page/csv-visits", counts.Contradictions)
-	return append(headings, r.Say("page/report-whose")), append(cells, r.Users(r.input.Who))
+	headings, cells = append(headings, r.Say("page/report-whose")), append(cells, r.Users(r.input.Who))
+
+	plain := plainDepartment(d, r.input.Filter.GetPeriod())
+	return append(headings, plain.headings...), append(cells, plain.cells...)
 }
 
-// downloadDecisions asks one department after the other, because each page of a whole territory would sort it anew.
+// downloadDecisions asks one department after the other, because a whole territory may not fit one response.
 func downloadDecisions(s *tabs.Selection) error {
 	selected, err := readDecisionsRequest(s)
 	if err != nil {
@@ -132,7 +136,8 @@ func downloadDecisions(s *tabs.Selection) error {
 	columns := r.Table("page/report-decisions-caption", "page/territory-department", "page/first-group", "page/date-day",
 		"page/decision", "page/marks-outcome", "page/csv-result", "page/csv-answer-reason", "page/filter-matter",
 		"page/group-users-role", "page/reason", "page/csv-written-later", "page/csv-denied", "page/report-whose").Columns
-	return downloadCSV(s, "decisions", columns, rows)
+	plain := plainDecision(&apiv1.EvaluatedDecision{Decision: &apiv1.DecisionRoles{}}, nil)
+	return downloadCSV(s, "decisions", append(columns, plain.headings...), rows)
 }
 
 func loadDenied(s *tabs.Selection, listed *apiv1.ListEvaluatedDecisionsRequest) (map[string]bool, error) {
@@ -160,9 +165,10 @@ func (r report) decisionInCSV(evaluated *apiv1.EvaluatedDecision, isDenied bool)
 	d, row := evaluated.Decision, r.decisionRow(evaluated)
 	yesOrNo := map[bool]string{true: r.Say("page/csv-yes"), false: r.Say("page/csv-no")}
 
-	return []string{
+	words := []string{
 		export.DepartmentName(r.input.Workspace), r.groupTitle(d.Initiative), italy.Day(d.ClosedAt.AsTime()),
 		cmp.Or(d.Summary.GetWording(), row.Wording), row.outcome(), row.Result, d.Summary.GetRequest().GetReason(), row.Matter,
 		row.Mark.Word, row.Reason, yesOrNo[d.Origin == apiv1.Origin_ORIGIN_WRITTEN_LATER], yesOrNo[isDenied], r.Users(r.input.Who),
 	}
+	return slices.Concat(words, plainDecision(evaluated, r.input.Filter.GetPeriod()).cells)
 }
