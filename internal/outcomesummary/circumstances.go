@@ -12,6 +12,7 @@ import (
 // The codes of Summary.circumstances, where the contract describes them.
 const (
 	Claimed      = "claimed"
+	Consent      = "consent"
 	Veto         = "veto"
 	Overruled    = "overruled"
 	RuleReplaced = "rule_replaced"
@@ -42,6 +43,7 @@ func circumstances(vote *decision.State, h followup.History) (codes []string) {
 	isRejected, isDenied := vote.Final() == eventv1.Outcome_OUTCOME_REJECTED, vote.AnswersCounted.GetAnswers().GetAnyDenied()
 	_, isRuleReplaced := vote.SettledCharter()
 	add(Claimed, isOnlyClaimed(vote))
+	add(Consent, decision.ByObjection(vote.Charter.GetRule()) && !vote.IsAgreement())
 	add(Veto, isRejected && vote.OutcomeReason == eventv1.OutcomeReason_OUTCOME_REASON_VETO)
 	add(Overruled, h.IsOverruled())
 	add(RuleReplaced, isRuleReplaced)

@@ -35,8 +35,10 @@ func Settlement(lang string, summary *feedv1.Summary) string {
 	}
 
 	switch kind := decision.Kind(o.Kind); {
+	case o.Way == decision.WayElsewhere && !o.Outside.GetHeard():
+		return join(o.outsideDecider(), o.say("page/outcome-only-told"), ending)
 	case kind == decision.KindOutside:
-		return join(o.outsideDecider(), o.hearing(), ending, o.legalCheck())
+		return join(o.outsideDecider(), ending, o.legalCheck())
 	case ending != "":
 		return ending
 	case kind == decision.KindRequest:
@@ -47,6 +49,8 @@ func Settlement(lang string, summary *feedv1.Summary) string {
 		return o.say("page/settled-group")
 	case outcomesummary.Has(summary, outcomesummary.Claimed):
 		return o.say("page/settled-claimed")
+	case outcomesummary.Has(summary, outcomesummary.Consent): // someone may have set an objection aside
+		return o.say("page/proposal-passed") + "."
 	}
 	return o.say("page/settled-vote")
 }
@@ -63,17 +67,6 @@ func (o outcome) rejection() string {
 		return join(text, o.say("page/settled-reversed"))
 	}
 	return text
-}
-
-// hearing is empty if one person decided, because she may have heard only some of the group.
-func (o outcome) hearing() string {
-	switch {
-	case o.Way != decision.WayElsewhere:
-		return ""
-	case o.Outside.GetHeard():
-		return o.say("page/outcome-heard")
-	}
-	return o.say("page/outcome-only-told")
 }
 
 // legalCheck is for an outcome that is no request, and so awaits no other answer.

@@ -4,6 +4,7 @@ import (
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
 // Legend returns WhyResponse.sentence, which says what a code means and may not fit the case. say translates a key of the
@@ -19,6 +20,16 @@ func Legend(why *apiv1.WhyResponse, say func(key string) string) string {
 	default:
 		return say("why/absent") + " " + say("reason/"+reason)
 	}
+}
+
+// AsApproved returns the key of the legend and the flags that stand beside a role in minutes that version 1.4.0 or an
+// earlier one approved. Their words must not change.
+func AsApproved(judgement *apiv1.Judgement, summary *feedv1.Summary) (key string, flags []string) {
+	key = "reason/" + judgement.Reason
+	if role.Reason(judgement.Reason) == role.VoiceOnly {
+		key = "page/voice-only-formerly"
+	}
+	return key, Case{Judgement: judgement, Summary: summary}.observations()
 }
 
 // RulesNote says that today's rules give the same roles as version, which must be the earliest edition that gives them.

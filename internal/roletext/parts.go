@@ -94,7 +94,7 @@ func (c Case) part() string {
 
 func (c Case) way() way {
 	switch {
-	case c.Summary.GetWay() == decision.WayElsewhere:
+	case c.Summary.GetWay() == decision.WayElsewhere, decision.Kind(c.Summary.GetKind()) == decision.KindOutside:
 		return byOthers
 	case c.Summary.GetWay() == decision.WayAgreement, outcomesummary.Has(c.Summary, outcomesummary.Claimed):
 		return byAgreement

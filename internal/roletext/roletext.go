@@ -52,8 +52,8 @@ func (e Explanation) String() string { return strings.TrimSpace(e.Part + " " + e
 // Explain words a role.
 func Explain(lang string, c Case) (e Explanation) {
 	part := c.part()
-	if part == "" {
-		return e
+	if part == "" { // a program that calls package feed may give a reason without its rule
+		return Explanation{Part: catalogue.Pages.Say(lang, "reason/"+string(c.reason()))}
 	}
 
 	e.Part = catalogue.Pages.Say(lang, "page/part-they-"+part)
@@ -101,17 +101,22 @@ func Remarks(c Case) []string {
 		return nil
 	}
 
-	flags := slices.Clone(role.Observations(c.Judgement.Flags, c.Judgement.CanStop))
-	return slices.DeleteFunc(flags, func(flag string) bool {
+	return slices.DeleteFunc(c.observations(), func(flag string) bool {
 		switch flag {
-		case "not_implemented": // citations keep it on what is no longer to be done, and so cannot be late
-			return !requeststage.Of(c.Summary).IsToBeDone()
 		case "recused":
 			return c.part() == partRecused
 		case role.CanStop:
-			return c.way() == byAgreement
+			return c.way() == byAgreement || c.reason() == role.ByVeto
 		}
 		return slices.Contains(explainedFlags, flag)
+	})
+}
+
+// Citations keep not_implemented on what is no longer to be done, and so cannot be late.
+func (c Case) observations() []string {
+	flags := slices.Clone(role.Observations(c.Judgement.Flags, c.Judgement.CanStop))
+	return slices.DeleteFunc(flags, func(flag string) bool {
+		return flag == "not_implemented" && !requeststage.Of(c.Summary).IsToBeDone()
 	})
 }
 

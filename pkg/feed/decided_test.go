@@ -97,14 +97,14 @@ func TestLines_ReadLikeANewsItem(t *testing.T) {
 		Summary:  &feedv1.Summary{State: "adopted", WaitsFor: "implementation", Until: "2026-04-11"},
 	}
 	for _, who := range []string{"users:broad", "users:strict", "constituency:user", "constituency:professional"} {
-		entry.Roles = append(entry.Roles, &feedv1.GroupRole{Who: who, Role: "decisive", Reason: "binding_vote"})
+		entry.Roles = append(entry.Roles, &feedv1.GroupRole{Who: who, Role: "decisive", Rule: 13, Reason: "binding_vote"})
 	}
 
 	want := []string{
 		"Result: Decided.",
 		"The group decided. From the minutes of 5 March 2026: Day centre, DSM Nord.",
 		"To be done by 11 April 2026.",
-		"Role of service users: Decisive. The vote could change the result, and nobody outside changed the outcome.",
+		"Role of service users: Decisive. Took part in a vote that counted. The vote settled the matter.",
 	}
 	if got := feed.Lines("en", entry); !slices.Equal(got, want) {
 		t.Errorf("Lines = %q, want %q", got, want)

@@ -6,6 +6,7 @@ import (
 
 	"tavolo/internal/daywords"
 	"tavolo/internal/followup"
+	"tavolo/internal/outcomesummary"
 	"tavolo/internal/outcometext"
 	"tavolo/internal/roletext"
 	"tavolo/pkg/domain/decision"
@@ -123,7 +124,11 @@ func (l translator) roleOfUsers(entry *feedv1.Entry) (sentence, reason string) {
 		c := roletext.Case{
 			Judgement: &apiv1.Judgement{Who: role.Who, Role: role.Role, Rule: role.Rule, Reason: role.Reason}, Summary: Summary(entry),
 		}
-		return l.text("feed/role", "role", roletext.Word(string(l), c)), roletext.Explain(string(l), c).String()
+		reason = roletext.Explain(string(l), c).String()
+		if c.Summary.Way == decision.WayAgreement && !outcomesummary.IsQuestioned(c.Summary) { // a denial causes no entry
+			reason = sentences(l.text("feed/by-the-minutes"), reason)
+		}
+		return l.text("feed/role", "role", roletext.Word(string(l), c)), reason
 	}
 
 	return "", ""

@@ -98,7 +98,7 @@ func TestSourcesOnPaperReachEveryReader(t *testing.T) {
 		"Most chosen: Alle 13 (11 of 17)", "Da maggio si pranza alle 13", "Focus group, I familiari e il pranzo – 5 people spoke.")
 	server.mustShow(server.token, decision+"/page?lang=en", "Where it comes from", "Tre domande sul pranzo",
 		"17 of 20 people answered.",
-		"This side gave an opinion")
+		"Was asked for an opinion")
 
 	audit := RunProgram(t, "audit", exampleWithSources, "--format", "json")
 	if got := firstDecisionRoles(t, audit)["users:strict"]; got != "consultative advice_given" ||

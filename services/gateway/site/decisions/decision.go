@@ -157,7 +157,7 @@ func (b Builder) stateSummary() string {
 		words.Course = ""
 	}
 	if words.Whose != "" && decision.Kind(b.Decision.Summary.GetKind()) == decision.KindDecision && !b.hadNoVote() {
-		words.Whose = b.Say("page/decided-by-vote") // the voters may be only a part of the group
+		words.Whose = b.passed() + "."
 	}
 	if b.Decision.Summary.GetDoubted() { // see topNotices
 		words.Result = ""

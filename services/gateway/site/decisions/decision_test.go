@@ -260,18 +260,28 @@ func TestRoles_QuestionedAgreementIsNotCalledDecisive(t *testing.T) {
 	}
 }
 
+func TestEarlierApprovalsKeepTheirReasons(t *testing.T) {
+	t.Parallel()
+
+	b := Builder{People: doc.NewGroupPeople("en", nil), Decision: recordedDecision(t).Decision, IsUnexplained: true}
+	b.Roles = []*apiv1.Judgement{{Who: evidence.Strict, Role: "consultative", Rule: 5, Reason: "voice_only", Flags: []string{"entitled_absent"}}}
+	doctest.Want(t, "reason", b.RoleReason(b.Roles[0]),
+		"Contributions are in the minutes, but there was no right to vote. Others decided. There was a right to vote, but nobody used it.")
+	doctest.Want(t, "paragraphs below the table", len(b.Settlement()), 0)
+}
+
 func TestRoleReason_ClaimsNoMoreThanTheRecord(t *testing.T) {
 	t.Parallel()
 
 	for _, c := range []struct{ name, reader, participant, want string }{
-		{"her own role", "ada", "ada", "You voted, and the group had the last word."},
-		{"a side", "ada", "", "This side voted, and the group had the last word."},
-		{"a reader outside the group", "", "", "This side voted, and the group had the last word."},
-		{"another person's role", "", "ada", "Voted, and the group had the last word."},
+		{"her own role", "ada", "ada", "You took part in a vote that counted."},
+		{"a side", "ada", "", "Took part in a vote that counted."},
+		{"a reader outside the group", "", "", "Took part in a vote that counted."},
+		{"another person's role", "", "ada", "Took part in a vote that counted."},
 	} {
 		input := recordedDecision(t)
 		input.Me = c.reader
-		judgement := &apiv1.Judgement{Participant: c.participant, Role: "decisive", Reason: "binding_vote", Flags: []string{"weak"}}
+		judgement := &apiv1.Judgement{Participant: c.participant, Role: "decisive", Rule: 13, Reason: "binding_vote", Flags: []string{"weak"}}
 
 		if got := newBuilder("en", input).RoleReason(judgement); got != c.want {
 			t.Errorf("RoleReason for %s = %q, want %q", c.name, got, c.want)

@@ -332,3 +332,11 @@ func (b Builder) optionConditions(rule *eventv1.Rule) (lines []doc.Line) {
 
 	return lines
 }
+
+// passed does not credit the group with a vote, whose voters may be only a part of it.
+func (b Builder) passed() string {
+	if b.IsUnexplained || b.hadNoVote() {
+		return b.Say("page/group-said-yes")
+	}
+	return b.Say("page/proposal-passed")
+}

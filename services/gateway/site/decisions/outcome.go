@@ -53,14 +53,6 @@ func (b Builder) Outcome() (blocks []doc.Block) {
 	return blocks
 }
 
-// passed does not credit the group with a vote, whose voters may be only a part of it.
-func (b Builder) passed() string {
-	if b.IsUnexplained || b.hadNoVote() {
-		return b.Say("page/group-said-yes")
-	}
-	return b.Say("page/proposal-passed")
-}
-
 func (b Builder) countFacts() (facts []doc.Fact) {
 	if b.hadNoVote() {
 		return nil

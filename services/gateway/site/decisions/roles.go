@@ -126,8 +126,12 @@ var powerFlags = []string{role.CanStop, role.PivotalUniform, "power_by_participa
 
 // RoleReason explains a role in a table, which Settlement completes.
 func (b Builder) RoleReason(judgement *apiv1.Judgement) string {
+	if b.IsUnexplained && b.WasAskedAgain() {
+		return b.Say("page/part-they-asked-again")
+	}
 	if b.IsUnexplained {
-		return b.formerRoleReason(judgement)
+		key, flags := roletext.AsApproved(judgement, b.Decision.Summary)
+		return b.Say(key) + b.whyUndecided(judgement) + b.remarks(judgement, flags)
 	}
 
 	c := b.roleCase(judgement)

@@ -11,7 +11,7 @@ import (
 func TestQuestionedRowGivesTheDoubtAsItsReason(t *testing.T) {
 	t.Parallel()
 
-	agreed := &apiv1.DecisionRoles{Summary: &feedv1.Summary{}, Roles: []*apiv1.Judgement{{Reason: "agreed"}}}
+	agreed := &apiv1.DecisionRoles{Summary: &feedv1.Summary{Label: "questioned"}, Roles: []*apiv1.Judgement{{Reason: "agreed"}}}
 	row := report{"en", sampleReport()}.decisionRow(&apiv1.EvaluatedDecision{Kind: "questioned", Decision: agreed})
 	doctest.WantTexts(t, "reason", row.Reason, "was not so")
 }

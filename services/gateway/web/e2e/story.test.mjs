@@ -204,7 +204,7 @@ test("An invited evaluator reads each role by matter, and a reason within three 
   await look(t, paola, "people");
 
   await follow(paola, "Persona 4");
-  await becomes(() => text(paola), /ad agosto.*Consultivo\s+Ha preso parte alla richiesta, ma decide la direzione/s);
+  await becomes(() => text(paola), /ad agosto.*Consultivo\s+C'era quando il gruppo ha deciso di fare una richiesta.*L'ultima parola è della direzione/s);
   assert.doesNotMatch(await text(paola), new RegExp(Object.keys(answers).join("|")));
   await look(t, paola, "person");
 

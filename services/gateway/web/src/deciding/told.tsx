@@ -44,7 +44,8 @@ export function Told({ here, d }: { here: Here; d: DecisionViewJson }) {
         <p>
           {hasName && (
             <>
-              {t("web/own-role")} <RoleName role={judged.role} />{" "}
+              {t("web/own-role")} <RoleName role={judged.role} />
+              <br />
             </>
           )}
           {judged.reason === "no_decision" ? `${whyOutcome(d) ?? t("web/outcome-none-what")}.` : judged.explanation}
