@@ -7,7 +7,7 @@ import (
 	"tavolo/services/gateway/internal/doctest"
 )
 
-func TestMinutes_EarlierApprovalGainsNoCalledOffWords(t *testing.T) {
+func TestMinutes_CalledOffWordsNeedDecisionAndNewApproval(t *testing.T) {
 	t.Parallel()
 
 	const words = "Preferisco il treno"
@@ -17,5 +17,8 @@ func TestMinutes_EarlierApprovalGainsNoCalledOffWords(t *testing.T) {
 	doctest.WantTexts(t, "minutes", doctest.Markdown(t, buildMinutesAlone("it", input)), words)
 
 	input.Session.MinutesFrame = &apiv1.MinutesFrame{Unexplained: true}
-	doctest.WantNoTexts(t, "minutes", doctest.Markdown(t, buildMinutesAlone("it", input)), words)
+	doctest.WantNoTexts(t, "earlier minutes", doctest.Markdown(t, buildMinutesAlone("it", input)), words)
+
+	input.Session.MinutesFrame, item.Decisions = nil, nil
+	doctest.WantNoTexts(t, "minutes without a decision", doctest.Markdown(t, buildMinutesAlone("it", input)), words)
 }

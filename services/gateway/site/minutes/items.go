@@ -22,6 +22,8 @@ func (b builder) itemBlocks(item *apiv1.ItemView) (blocks []doc.Block) {
 		blocks = append(blocks, doc.Paragraph(b.Plain("page/attachment").Add(" ", link...)))
 	}
 
+	blocks = append(blocks, b.wordsFromCalledOff(item, b.wordsOf)...)
+
 	var lines []doc.Line
 	for _, contribution := range item.Contributions {
 		lines = append(lines, b.contributionLine(contribution, item.Contributions))

@@ -95,7 +95,7 @@ func (b builder) items() (blocks []doc.Block) {
 			title = title.Add(" ", doc.Piece{Text: proposer, Quiet: true})
 		}
 
-		content := slices.Concat(b.wordsFromCalledOff(item), b.notes(item), b.wordsSaid(item), outcomeList(b.outcomes(item)))
+		content := slices.Concat(b.wordsFromCalledOff(item, b.quotableWords), b.notes(item), b.wordsSaid(item), outcomeList(b.outcomes(item)))
 		if len(content) == 0 && b.input.Session.GetSession().GetOpenedAt() != nil {
 			content = append(content, doc.Note(capitalized(b.emptyItemText(item))))
 		}
@@ -127,16 +127,19 @@ func (b builder) items() (blocks []doc.Block) {
 // annex lists them all.
 func (b builder) wordsSaid(item *apiv1.ItemView) (blocks []doc.Block) {
 	for _, contribution := range item.Contributions {
-		words := b.Quote(contribution.By, contribution.Text)
-		isErased := contribution.WordsGone == apiv1.WordsGone_WORDS_GONE_FORGOTTEN
-		if isErased {
-			words = doc.Plain(b.MissingWords(contribution.WordsGone))
-		}
-		if isErased || len(words) > 0 && words[0].Verbatim {
+		if words := b.quotableWords(contribution); words != nil {
 			blocks = append(blocks, doc.Paragraph(doc.Strong(b.nameAtStart(contribution.By)).Add(": ", words...)))
 		}
 	}
 	return blocks
+}
+
+func (b builder) quotableWords(contribution *apiv1.ContributionView) doc.Line {
+	words := b.wordsOf(contribution)
+	if (len(words) > 0 && words[0].Verbatim) || contribution.WordsGone == apiv1.WordsGone_WORDS_GONE_FORGOTTEN {
+		return words
+	}
+	return nil
 }
 
 func (b builder) nextSession() doc.Fact {

@@ -77,9 +77,7 @@ func (b builder) decisionOutcome(view *apiv1.DecisionView) doc.Fact {
 	if len(view.Options) > 0 {
 		fact.Values = append(fact.Values, renderer.Result())
 	}
-	if view.PassagesChosen && view.Proposal != "" {
-		fact.Values = append(fact.Values, b.Plain("page/passage-decided").Add(" ", doc.UserText(view.Proposal)...))
-	}
+	fact.Values = append(fact.Values, b.chosenPassages(view)...)
 
 	voteKey, sentences := b.howDecided(renderer)
 	if voteKey != "" {
@@ -97,6 +95,13 @@ func (b builder) decisionOutcome(view *apiv1.DecisionView) doc.Fact {
 		fact.Values = append(fact.Values, doc.Line{{Text: details, Quiet: true}})
 	}
 	return fact
+}
+
+func (b builder) chosenPassages(view *apiv1.DecisionView) []doc.Line {
+	if !view.PassagesChosen || view.Proposal == "" {
+		return nil
+	}
+	return []doc.Line{b.Plain("page/passage-decided").Add(" ", doc.UserText(view.Proposal)...)}
 }
 
 // howDecided returns no key if there was no vote.

@@ -69,6 +69,7 @@ func (b builder) outsideOutcome(view *apiv1.DecisionView, wording doc.Line) doc.
 	if len(view.Options) > 0 {
 		fact.Values = append(fact.Values, b.renderer(view).Result())
 	}
+	fact.Values = append(fact.Values, b.chosenPassages(view)...)
 
 	sentences := []string{words.Whose, words.Course, b.quoted(words.Reason), words.Result}
 	if view.Contested {
