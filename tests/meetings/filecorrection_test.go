@@ -36,7 +36,8 @@ func (e *notedMeeting) sidesAndRoles(session string) map[string]string {
 		found["seats"] += fmt.Sprintln(seat.Participant, seat.Constituency, seat.EmployedByDepartment)
 	}
 	for _, decision := range MustCallAs[apiv1.ListRolesResponse](marta, &apiv1.ListRolesRequest{Workspace: DSM, Session: session}).Decisions {
-		found[decision.Id] = fmt.Sprintln(decision.Matter, decision.Summary.Label, decision.SmallCells)
+		view := MustCallAs[apiv1.DecisionView](marta, &apiv1.GetDecisionRequest{Workspace: DSM, Decision: session + ":" + decision.Id})
+		found[decision.Id] = fmt.Sprintln(decision.Matter, decision.Summary.Label, view.SmallCells)
 		for _, role := range decision.Roles {
 			found[decision.Id] += fmt.Sprintln(role.Who, role.Role, role.Reason, role.Flags)
 		}
