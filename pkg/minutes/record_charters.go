@@ -27,6 +27,7 @@ func (r *Record) appliedCharters(shortIDs map[string]string, decrypt Open) map[s
 
 		exported := exportCharter(d.Charter, shortIDs)
 		exported.Rule, exported.Ratifier = asParsed(exported.Rule), decrypt(d.Ratifier)
+		exported.Ratification = cmp.Or(exported.Ratification, DefaultRatification)
 		charter, charterErr := json.Marshal(exported)
 		rule, ruleErr := json.Marshal(exported.Rule)
 		stored, storedErr := proto.Marshal(d.Charter.Rule)

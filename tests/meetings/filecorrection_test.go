@@ -120,6 +120,7 @@ func TestExportOfHeldMeetingChangesNothing(t *testing.T) {
 	}{
 		"talks until it agrees": {eventv1.Method_METHOD_AGREEMENT, eventv1.LastWord_LAST_WORD_GROUP},
 		"votes and decides":     {eventv1.Method_METHOD_MAJORITY, eventv1.LastWord_LAST_WORD_GROUP},
+		"talks and advises":     {eventv1.Method_METHOD_AGREEMENT, eventv1.LastWord_LAST_WORD_ADVICE},
 		"votes and asks":        {eventv1.Method_METHOD_MAJORITY, eventv1.LastWord_LAST_WORD_MANAGEMENT},
 	} {
 		t.Run(name, func(t *testing.T) {
