@@ -68,8 +68,10 @@ func TestManagement_OwesOnlyItsOwnWaits(t *testing.T) {
 			Requests:     &apiv1.RequestCounts{Sent: 3, Yes: 1, No: 1, Waiting: 1},
 			LongestWaits: []*apiv1.Quote{since(9, "passed_on"), since(7, "waiting")},
 		},
-		"The longest wait, here or at another body, has gone on *for 9 months*.": {LongestWaits: []*apiv1.Quote{since(9, "")}},
-		"An earlier request has been waiting *for 22 months*.":                   {LongestWaits: []*apiv1.Quote{since(22, "waiting")}},
+		"The oldest open request has waited *for 9 months* for an answer from the management or another body.": {
+			LongestWaits: []*apiv1.Quote{since(9, "")},
+		},
+		"An earlier request has been waiting *for 22 months*.": {LongestWaits: []*apiv1.Quote{since(22, "waiting")}},
 	} {
 		if got := marked(writer.Management(page)); got != want {
 			t.Errorf("Management = %q, want %q", got, want)

@@ -21,7 +21,8 @@ func firstPage() *apiv1.FirstPage {
 	return &apiv1.FirstPage{
 		Rows: []*apiv1.MatterRow{
 			{Matter: eventv1.Matter_MATTER_PLANS, Word: "consultative", Role: "consultative", Decisions: 5, Parts: []*apiv1.RowPart{
-				{Kind: "consultative", Decisions: 4, Confirmed: proto.Uint32(0)}, {Kind: "questioned", Decisions: 1},
+				{Kind: "consultative", Decisions: 4, Confirmed: proto.Uint32(0), Results: []*apiv1.ResultCount{{Code: "done", Decisions: 4}}},
+				{Kind: "questioned", Decisions: 1},
 			}},
 			{Matter: eventv1.Matter_MATTER_SERVICE, Word: "nothing"}, {Matter: eventv1.Matter_MATTER_GROUP, Word: "nothing"},
 		},
@@ -99,6 +100,9 @@ func TestOpen_RefusesImpossibleFirstPages(t *testing.T) {
 		"an unknown part":        func(p *apiv1.FirstPage) { p.Rows[0].Parts[1].Kind = "new" },
 		"a repeated part":        func(p *apiv1.FirstPage) { p.Rows[0].Parts[1].Kind = "consultative" },
 		"parts that do not add":  func(p *apiv1.FirstPage) { p.Rows[0].Decisions++ },
+		"an unknown result":      func(p *apiv1.FirstPage) { p.Rows[0].Parts[0].Results[0].Code = "new" },
+		"too few results":        func(p *apiv1.FirstPage) { p.Rows[0].Parts[0].Results[0].Decisions-- },
+		"results without a say":  func(p *apiv1.FirstPage) { p.Rows[0].Parts[0].Kind = "none" },
 		"too many confirmed":     func(p *apiv1.FirstPage) { p.Rows[0].Parts[0].Confirmed = proto.Uint32(5) },
 		"more answers than sent": func(p *apiv1.FirstPage) { p.Requests.No = 1 },
 		"a wait without a day":   func(p *apiv1.FirstPage) { p.LongestWaits[0].At = nil },

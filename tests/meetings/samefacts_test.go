@@ -6,6 +6,8 @@ import (
 	"html"
 	"math/rand/v2"
 	"net/http"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -15,6 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"tavolo/internal/everycheck"
+	"tavolo/internal/region"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -27,14 +30,25 @@ import (
 var (
 	drawnMatters = []string{"plans", "service", "group"}
 	drawnRoles   = []string{"Decisive", "Consultative", "No say"}
+	drawnResults = []string{
+		"done", "done in part", "followed", "without an answer", "overdue", "not followed", "refused", "did not pass",
+		"not recorded as done",
+	}
 )
+
+// The first meeting is in the year before the second.
+type drawnDecision struct {
+	meeting, matter, role int
+	result                string
+}
 
 type drawnDepartment struct {
 	id                                     string
 	users, people, proposed, items         int
 	sent, answered, accepted, inPart, done int
 	// roles is indexed like drawnMatters and drawnRoles.
-	roles [3][3]int
+	roles     [3][3]int
+	decisions []drawnDecision
 	// deciders has the sentence of each Decisive row.
 	deciders  []string
 	plans     []string
@@ -54,8 +68,8 @@ func drawDepartment(id string, random *rand.Rand) *drawnDepartment {
 		}
 
 		file := fmt.Sprintf("format: tavolo-minutes/1\ndepartment: {id: %s, name: %[1]s}\ninitiative: {id: g}\n"+
-			"session: {id: s%[2]d, opened_at: 2026-0%[3]d-05T16:00:00Z, closed_at: 2026-0%[3]d-05T18:00:00Z}\nparticipants:\n",
-			id, meeting, meeting+3)
+			"session: {id: s%[2]d, opened_at: %[3]d-03-05T16:00:00Z, closed_at: %[3]d-03-05T18:00:00Z}\nparticipants:\n",
+			id, meeting, 2025+meeting)
 		for _, person := range present {
 			file += fmt.Sprintf("  - {id: %s, constituency: %s}\n", person, map[bool]string{true: "user", false: "professional"}[isUser(person)])
 			came[person] = true
@@ -91,15 +105,25 @@ func (d *drawnDepartment) drawItem(meeting int, present []string, random *rand.R
 	}
 
 	charter, elector, role := "rule: {method: majority}", "standing: binding_vote, ballot: for", 0
-	switch random.IntN(5) {
+	acts, result := "", "not recorded as done"
+	switch random.IntN(10) {
 	case 0:
 		charter, elector = "rule: {method: agreement}", "standing: binding_vote"
 	case 1:
-		charter, elector, role = "rule: {method: elsewhere, by_management: true}", "standing: informed", 2
-	case 2, 3:
+		charter, elector, role, result = "rule: {method: elsewhere, by_management: true}", "standing: informed", 2, ""
+	case 2, 3, 4:
 		charter, elector, role = "rule: {method: agreement}, ratification: merit", "standing: binding_vote", 1
-		d.drawAnswer(fmt.Sprintf("g:s%d:d%d", meeting, d.items), random)
+		result = d.drawAnswer(fmt.Sprintf("g:s%d:d%d", meeting, d.items), random)
+	case 5:
+		charter, elector, role, result = `rule: {method: elsewhere}, followed: "yes"`, "standing: consulted", 1, "followed"
+	case 6:
+		charter, elector, role, result = `rule: {method: elsewhere}, followed: "no"`, "standing: consulted", 1, "not followed"
+	case 7:
+		acts, result = "      acts: [{kind: implementation_due, owner: "+proposer+", due: 2026-06-30}]\n", "overdue"
+	case 8:
+		elector, result = "standing: binding_vote, ballot: against", "did not pass"
 	}
+	d.decisions = append(d.decisions, drawnDecision{meeting, matter, role, result})
 	d.roles[matter][role]++
 	if role == 0 {
 		users := len(slices.DeleteFunc(slices.Clone(present), func(person string) bool { return !isUser(person) }))
@@ -111,21 +135,23 @@ func (d *drawnDepartment) drawItem(meeting int, present []string, random *rand.R
 	for _, person := range present {
 		item += fmt.Sprintf("        - {participant: %s, %s}\n", person, elector)
 	}
-	return item
+	return item + acts
 }
 
-func (d *drawnDepartment) drawAnswer(decision string, random *rand.Rand) {
+func (d *drawnDepartment) drawAnswer(decision string, random *rand.Rand) (result string) {
+	n := random.IntN(6)
 	steps := [][]eventv1.FollowUpStep{
 		nil, {stepNo}, {stepYes}, {stepInPart}, {stepYes, stepDone}, {stepInPart, stepDone},
-	}[random.IntN(6)]
+	}[n]
 
 	d.sent, d.answered = d.sent+1, d.answered+oneIf(steps != nil)
 	d.inPart, d.done = d.inPart+oneIf(slices.Contains(steps, stepInPart)), d.done+oneIf(slices.Contains(steps, stepDone))
 	d.accepted += oneIf(steps != nil && steps[0] != stepNo)
-	for _, step := range append([]eventv1.FollowUpStep{stepSent}, steps...) {
+	for _, step := range steps {
 		d.followUps = append(d.followUps,
 			&commandv1.RecordFollowUp{Workspace: d.id, Decision: decision, Step: step, Reason: ClearText("Motivo")})
 	}
+	return []string{"without an answer", "refused", "not recorded as done", "not recorded as done", "done", "done in part"}[n]
 }
 
 func (d *drawnDepartment) record(operator *Browser) {
@@ -137,8 +163,8 @@ func (d *drawnDepartment) record(operator *Browser) {
 	}
 }
 
-// roleCounts returns the texts of one matter, such as "Decisive in 2 of 3" and "No say in 1".
-func (d *drawnDepartment) roleCounts(matter int, withNoun bool) (texts []string) {
+// roleCounts returns the texts of one matter, such as "Decisive in 2 decisions of 3".
+func (d *drawnDepartment) roleCounts(matter int) (texts []string) {
 	counts := d.roles[matter]
 	for role, n := range counts {
 		if n == 0 {
@@ -146,9 +172,7 @@ func (d *drawnDepartment) roleCounts(matter int, withNoun bool) (texts []string)
 		}
 
 		text := fmt.Sprintf("%s in %d", drawnRoles[role], n)
-		if withNoun {
-			text += map[bool]string{true: " decision", false: " decisions"}[n == 1]
-		}
+		text += map[bool]string{true: " decision", false: " decisions"}[n == 1]
 		if texts == nil {
 			text += fmt.Sprint(" of ", counts[0]+counts[1]+counts[2])
 		}
@@ -177,25 +201,59 @@ func (d *drawnDepartment) facts() []string {
 func (d *drawnDepartment) overview() []string {
 	texts := append(d.facts(), fmt.Sprintf("%d decisions were written down later", d.items))
 	for matter := range drawnMatters {
-		texts = append(texts, strings.Join(d.roleCounts(matter, true), " · "))
+		texts = append(texts, strings.Join(d.roleCounts(matter), " · "))
 	}
 	return append(texts, d.plans...)
 }
 
+// cell returns a pattern for the roles and results of some meetings' decisions on a matter.
+func (d *drawnDepartment) cell(matter int, meetings ...int) string {
+	counts := map[string]int{}
+	for _, decision := range d.decisions {
+		if decision.matter == matter && slices.Contains(meetings, decision.meeting) {
+			counts[drawnRoles[decision.role]]++
+			counts[decision.result]++
+		}
+	}
+	if len(counts) == 0 {
+		return "No decision counted"
+	}
+
+	var texts []string
+	for _, role := range drawnRoles {
+		if counts[role] > 0 {
+			texts = append(texts, fmt.Sprint(role, " in ", counts[role]))
+		}
+	}
+	for _, result := range drawnResults {
+		if counts[result] > 0 {
+			texts = append(texts, fmt.Sprint(counts[result], " ", result))
+		}
+	}
+	return strings.Join(texts, "[ ,·]+")
+}
+
+// years returns a pattern for a matter's two cells. Word does not repeat the year in each.
+func (d *drawnDepartment) years(matter int) string {
+	return `(2025 ?)?` + d.cell(matter, 0) + ` (2026 \(so far\) ?)?` + d.cell(matter, 1)
+}
+
+func (d *drawnDepartment) yearByYear() string {
+	return "plans " + d.years(0) + " The services " + d.years(1) + " The group and its activities " + d.years(2)
+}
+
+func (d *drawnDepartment) cells() string {
+	return d.cell(0, 0, 1) + `\D+` + d.cell(1, 0, 1) + `\D+` + d.cell(2, 0, 1)
+}
+
 // row returns a pattern for the department's row in a territory, with anything but another number between its cells.
 func (d *drawnDepartment) row() string {
-	cells := []string{d.id, fmt.Sprintf("%d of %d", d.users, d.people), fmt.Sprintf(`%d of %d(\D+Passed: \d+)?`, d.proposed, d.items)}
-	for matter := range drawnMatters {
-		cells = append(cells, d.roleCounts(matter, false)...)
+	name := d.id
+	if waiting := d.sent - d.answered; waiting > 0 {
+		name += fmt.Sprintf(`\D+%d requests? \w+ still waiting\D+\d+ months for an answer`, waiting)
 	}
-	if d.sent > 0 {
-		cells = append(cells, fmt.Sprintf("Answered: %d of %d", d.answered, d.sent), fmt.Sprint("Accepted: ", d.accepted))
-		if d.inPart > 0 {
-			cells = append(cells, fmt.Sprint(d.inPart, " in part"))
-		}
-		cells = append(cells, fmt.Sprint("Done: ", d.done))
-	}
-	return strings.Join(append(cells, fmt.Sprintf("Written later: %[1]d of %[1]d", d.items), "Confirmed: 0"), `\D+`)
+	cells := []string{name, fmt.Sprintf("%d of %d", d.users, d.people), fmt.Sprintf(`%d of %d(\D+Passed: \d+)?`, d.proposed, d.items)}
+	return strings.Join(append(cells, d.cells(), fmt.Sprintf("Written later: %[1]d of %[1]d", d.items), "Confirmed: 0"), `\D+`)
 }
 
 func (d *drawnDepartment) inCSV() map[string]string {
@@ -272,6 +330,17 @@ func TestEveryReaderGetsTheCountsOfDrawnDepartments(t *testing.T) {
 		return withoutMarkup(ExpectCommand(t, 0, "", args...))
 	}
 
+	const definition = "No say: others decided without service users"
+	command := []string{"report"}
+	for _, d := range departments {
+		path := filepath.Join(t.TempDir(), d.id+".txt")
+		if err := os.WriteFile(path, []byte(raw(region.FilePath(d.id))), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		command = append(command, path)
+	}
+	signed, onServices := withoutMarkup(ExpectCommand(t, 0, "", command...)), page("/territory?matter=service")
+
 	territory := map[string]string{
 		"the territory": page("/territory"), "the territory's report": page("/report"),
 		"the territory in Word": word("/v1/report.docx"), "the territory in the terminal": terminal("report"),
@@ -280,17 +349,20 @@ func TestEveryReaderGetsTheCountsOfDrawnDepartments(t *testing.T) {
 	for i, d := range departments {
 		overview := page("/w/" + d.id + "/audit")
 		expectPatterns(t, "the overview", overview, append(d.overview(), d.deciders...)...)
+		expectPatterns(t, "Groups and years", page("/w/"+d.id+"/audit/groups"), d.cells(), d.yearByYear())
+		expectPatterns(t, "the territory on services", onServices, d.id+`\D+`+d.years(1))
+		expectPatterns(t, "the signed files", signed, d.cells(), d.id+` · File of \d+ \w+ \d+\D+`+d.years(0))
 		expectPatterns(t, "People", page("/w/"+d.id+"/audit/people"), d.facts()...)
 		expectPatterns(t, "roles --people", terminal("roles", "--people", "--workspace", d.id), d.facts()...)
 		for reader, text := range map[string]string{
 			"the report": page("/w/" + d.id + "/report"), "Word": word("/v1/workspaces/" + d.id + "/report.docx"),
 			"the terminal": terminal("report", "--workspace", d.id),
 		} {
-			expectPatterns(t, reader, text, d.overview()...)
+			expectPatterns(t, reader, text, append(d.overview(), d.yearByYear(), definition)...)
 			ExpectTexts(t, reader, text, "!people who decided", "!Proposed by")
 		}
 		for reader, text := range territory {
-			expectPatterns(t, reader, text, append(slices.Clone(d.plans), d.row())...)
+			expectPatterns(t, reader, text, append(slices.Clone(d.plans), d.row(), d.id+`\D+`+d.years(0), definition)...)
 			ExpectTexts(t, reader, text, "!people who decided", "!Proposed by")
 		}
 

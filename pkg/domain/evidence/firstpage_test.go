@@ -359,3 +359,13 @@ func TestConfirmedDecisionIsNotFoundUnconfirmed(t *testing.T) {
 		}
 	}
 }
+
+func TestYearsAreItalianAndOmitQuestionedResults(t *testing.T) {
+	t.Parallel()
+
+	newYear := time.Date(2026, time.December, 31, 23, 30, 0, 0, time.UTC)
+	years := table().agree(2, newYear, denied).reading().PartsByYear(Strict, plans, nextSpring)
+	if parts := years[2027]; len(parts) != 1 || parts[0].Kind != WordQuestioned || parts[0].Results != nil {
+		t.Errorf("years = %+v, want questioned agreements in 2027 without results", years)
+	}
+}

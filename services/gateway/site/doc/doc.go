@@ -17,6 +17,10 @@ type Piece struct {
 	Text string
 	// Strong emphasizes the text.
 	Strong bool
+	// Class is a CSS class for Strong text.
+	Class string
+	// Tally stands above the text on web pages. It may be nil.
+	Tally *Tally
 	// Quiet sets the text in small, grey type.
 	Quiet bool
 	// Code marks an identifier, such as a version or an address, on web pages.
@@ -53,7 +57,7 @@ type Block struct {
 	// Signatures has the label below each line on which a person signs.
 	Signatures []Line
 	Overview   *Overview
-	// Key explains the marks of roles. Only web pages, which draw the marks, show it.
+	// Key defines the roles, and explains their marks on web pages.
 	Key []KeyEntry
 	// Picture is an image, and Link is a link on a line of its own. Both appear only on web pages.
 	Picture *Picture

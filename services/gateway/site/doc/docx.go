@@ -69,6 +69,8 @@ func (f *docx) blocks(blocks []Block) {
 		case block.Section != nil: // Level starts at 2, as in HTML, but Word's heading styles start at 1
 			f.paragraph("Heading"+strconv.Itoa(block.Section.Level-1), block.Section.Title, "")
 			f.blocks(block.Section.Blocks)
+		case block.Key != nil:
+			f.blocks(keyInWords(block.Key))
 		case block.Overview != nil:
 			f.blocks(block.Overview.asFile())
 		case block.Fold != nil:

@@ -36,6 +36,8 @@ func markdownBlocks(buffer *bytes.Buffer, blocks []Block) {
 		case block.Section != nil:
 			fmt.Fprintf(buffer, "\n%s %s\n", strings.Repeat("#", block.Section.Level), markdownHeading(block.Section.Title))
 			markdownBlocks(buffer, block.Section.Blocks)
+		case block.Key != nil:
+			markdownBlocks(buffer, keyInWords(block.Key))
 		case block.Overview != nil:
 			markdownBlocks(buffer, block.Overview.asFile())
 		case block.Fold != nil:

@@ -63,6 +63,8 @@ func (f *odt) blocks(blocks []Block) {
 			f.line(block.Section.Title)
 			f.Body.WriteString(`</text:h>`)
 			f.blocks(block.Section.Blocks)
+		case block.Key != nil:
+			f.blocks(keyInWords(block.Key))
 		case block.Overview != nil:
 			f.blocks(block.Overview.asFile())
 		case block.Fold != nil:

@@ -95,13 +95,7 @@ func (o *Overview) asBlocks(layOut func([]OverviewRow) Block) (blocks []Block) {
 		blocks = append(blocks, Paragraph(Strong(fact.Name+".").Add(" ", withoutLinks(slices.Concat(fact.Values...))...)))
 	}
 
-	var key []string
-	for _, entry := range o.Key {
-		key = append(key, entry.Word+": "+entry.Meaning)
-	}
-	if len(key) > 0 {
-		blocks = append(blocks, Note(strings.Join(key, " ")))
-	}
+	blocks = append(blocks, keyInWords(o.Key)...)
 
 	for _, matter := range o.Matters {
 		content := []Block{Paragraph(Strong(matter.Counts))}
@@ -112,6 +106,20 @@ func (o *Overview) asBlocks(layOut func([]OverviewRow) Block) (blocks []Block) {
 	}
 	SetLevels(blocks, 2)
 	return append(blocks, Block{Para: &Para{Line: withoutLinks(o.Closing), Class: "note"}})
+}
+
+// keyInWords omits an entry without a word, which explains only something that is drawn.
+func keyInWords(key []KeyEntry) []Block {
+	var definitions []string
+	for _, entry := range key {
+		if entry.Word != "" {
+			definitions = append(definitions, entry.Word+": "+entry.Meaning)
+		}
+	}
+	if len(definitions) == 0 {
+		return nil
+	}
+	return []Block{Note(strings.Join(definitions, " "))}
 }
 
 func withoutLinks(line Line) Line {

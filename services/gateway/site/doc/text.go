@@ -43,6 +43,8 @@ func textBlocks(text *strings.Builder, blocks []Block) {
 			}
 		case block.Table != nil:
 			textTable(text, block.Table)
+		case block.Key != nil:
+			textBlocks(text, keyInWords(block.Key))
 		case block.Overview != nil:
 			textBlocks(text, block.Overview.asText())
 		}

@@ -14,7 +14,7 @@ import (
 	"tavolo/services/gateway/site/internal/tabs"
 )
 
-// A department's report is its overview, the list of decisions and the method. Every report is for outsiders,
+// A department's report is its overview, its years, the list of decisions and the method. Every report is for outsiders,
 // whoever prints it.
 
 // annexesParameter, with the value "all", makes a report list every decision, and every case of a caution.
@@ -48,6 +48,10 @@ func loadDepartmentReport(r *site.Request) (in Input, err error) {
 	filter.Period.ForOutsiders, filter.Period.ForEvaluators = true, true
 	in = newInput(tabs.Links{Workspace: r.Workspace(), Query: r.URL.Query()}.Without("lang", annexesParameter), filter)
 	in.hasWholeLists = r.URL.Query().Get(annexesParameter) == "all"
+	in.years = &apiv1.YearsWanted{Latest: latestYears}
+	if in.hasWholeLists {
+		in.years.Latest = 0
+	}
 
 	if err := in.loadCautions(r); err != nil {
 		return in, err
@@ -69,16 +73,19 @@ func loadDepartmentReport(r *site.Request) (in Input, err error) {
 	return in, err
 }
 
-// DepartmentOverview returns a department's report without its annexes, for the terminal. The input needs its
+// DepartmentOverview returns a department's overview and its years, for the terminal. The input needs its
 // department, its period and its filter.
 func DepartmentOverview(ctx context.Context, loc doc.Locale, input Input, api TerritoryQueries) (_ doc.Document, err error) {
-	if input.MainResults, err = api.ListHeadlines(ctx, headlinesRequest(input.Filter)); err != nil {
+	request := headlinesRequest(input.Filter)
+	request.Years = &apiv1.YearsWanted{Latest: latestYears}
+	if input.MainResults, err = api.ListHeadlines(ctx, request); err != nil {
 		return doc.Document{}, err
 	}
 	err = input.loadLatest(ctx, api, decisionsRequest(input.Filter))
 
 	r := report{loc, input}
-	return r.document(append(r.dateLines(), doc.Block{Overview: r.figures().Overview()})), err
+	blocks := append(r.dateLines(), doc.Block{Overview: r.figures().Overview()})
+	return r.document(append(blocks, r.reportedYears(input.Filter.Workspace, nil)...)), err
 }
 
 // overviewPoints is the size of the type in which an overview fits two sheets.
@@ -118,7 +125,8 @@ func (r report) annexes() []doc.Block {
 		list = append(list, doc.Paragraph(note.Add(" ", r.Link("page/report-whole-list", wholeLists+"#decisions"))))
 	}
 
-	blocks := append(r.citedFigures(), r.Section("decisions", "page/report-decisions", list...))
+	blocks := append(r.citedFigures(), r.reportedYears(r.input.links.Workspace, &r.input.links)...)
+	blocks = append(blocks, r.Section("decisions", "page/report-decisions", list...))
 	if visits := r.headline().GetFirstPage().GetVisits(); len(visits) > 0 {
 		var lines []doc.Line
 		for _, visit := range visits {

@@ -8,7 +8,6 @@ import (
 	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site/doc"
-	"tavolo/services/gateway/site/internal/overview"
 	"tavolo/services/gateway/site/internal/tabs"
 )
 
@@ -17,43 +16,46 @@ const groupsPerPage = 12
 
 // showGroups shows the counts of the overview for each year and for each group.
 func showGroups(s *tabs.Selection) error {
-	r := newReport(s)
-	years := r.mattersTable("page/report-period", s.Matters())
-	groups := r.mattersTable("page/first-group", s.Matters())
-
-	var pages []*apiv1.FirstPage
-	add := func(table *doc.Table, name string, links tabs.Links) error {
-		page, err := loadFirstPage(s, links)
-		pages = append(pages, page)
-		table.AddRow(append([]doc.Line{{{Text: name, Href: links.Page(tabs.Overview)}}}, r.countCells(page, s.Matters())...)...)
+	r, request := newReport(s), headlinesRequest(s.Filter)
+	shownYears := max(latestYears, len(comparedYears(s.Years, r.input.From, r.input.To)))
+	request.Years = &apiv1.YearsWanted{Matter: s.Matter, Latest: uint32(shownYears)}
+	if err := r.input.loadHeadlines(s.Request, request); err != nil {
 		return err
 	}
 
+	var pages []*apiv1.FirstPage
+	groups := r.mattersTable("page/first-group", s.Matters())
 	listed, pager := onPage(s.URL, selectedGroups(s), groupsPerPage)
 	for _, group := range listed {
-		if err := add(groups, r.groupTitle(group.Id), s.Links.With("initiative", group.Id)); err != nil {
+		links := s.Links.With("initiative", group.Id)
+		page, err := loadFirstPage(s, links)
+		if err != nil {
 			return err
 		}
+
+		name := doc.Line{{Text: r.groupTitle(group.Id), Href: links.Page(tabs.Overview)}}
 		if s.Caller().Evaluates(s.InitiativeOf(group.Id)) {
-			name := &groups.Rows[len(groups.Rows)-1][0]
-			*name = name.Add(" ", r.Link("page/first-visit-column", addresses{s.Links}.visit(group.Id)))
+			name = name.Add(" ", r.Link("page/first-visit-column", addresses{s.Links}.visit(group.Id)))
 		}
-	}
-	for _, year := range comparedYears(s.Years, r.input.From, r.input.To) {
-		if err := add(years, doc.Itoa(year), s.Links.InYear(year)); err != nil {
-			return err
-		}
+		pages = append(pages, page)
+		groups.AddRow(append([]doc.Line{name}, r.countCells(page, s.Matters(), &links)...)...)
 	}
 
-	byYear := []doc.Block{r.tableOrEmpty(years)}
-	if len(years.Rows) < len(s.Years) {
-		allYears := s.Links.With("from", "", "to", "", "period", tabs.WholeRecord).Page(tabs.Groups) + "#years"
-		byYear = append(byYear, doc.Block{Link: new(r.Link("page/group-all-years", allYears))})
-	}
-	key := doc.Block{Key: overview.Key(r.Locale, pages...)}
-	content := newSheet(key, r.Section("groups", "page/first-by-group", r.tableOrEmpty(groups)))
-	content.Pager, content.After = pager, newSheet(r.Section("years", "page/first-by-year", byYear...)).Blocks
+	content := newSheet(r.cellKey(pages...), r.Section("groups", "page/first-by-group", r.tableOrEmpty(groups)))
+	content.Pager, content.After = pager, newSheet(r.yearsOfTab(s)).Blocks
 	return s.ShowTab(tabs.Groups, sheetTemplate, content)
+}
+
+func (r report) yearsOfTab(s *tabs.Selection) doc.Block {
+	blocks := r.yearByYear(s.Workspace(), s.Matters(), &s.Links)
+	if len(blocks) == 0 {
+		blocks = []doc.Block{r.Empty("page/first-list-empty")}
+	}
+	if hasPeriod := r.input.From != "" || r.input.To != ""; hasPeriod && len(r.input.MainResults.Years) < len(s.Years) {
+		allYears := s.Links.With("from", "", "to", "", "period", tabs.WholeRecord).Page(tabs.Groups) + "#years"
+		blocks = append(blocks, doc.Block{Link: new(r.Link("page/group-all-years", allYears))})
+	}
+	return r.Section("years", "page/first-by-year", blocks...)
 }
 
 func selectedGroups(s *tabs.Selection) []*apiv1.InitiativeSummary {

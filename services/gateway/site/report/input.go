@@ -34,6 +34,8 @@ type Input struct {
 	cited *apiv1.LedgerRow
 	// hasWholeLists is false if lists end after their latest entries, so that ten years are no longer than one.
 	hasWholeLists bool
+	// years is what loadCautions asks for. It may be nil.
+	years *apiv1.YearsWanted
 	// cautionsOn narrows the cautions of a department to one matter.
 	cautionsOn eventv1.Matter
 }

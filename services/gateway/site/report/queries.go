@@ -46,6 +46,7 @@ func (in *Input) loadHeadlines(r *site.Request, request *apiv1.ListHeadlinesRequ
 // by meeting, because members read reports, and know who missed which meeting.
 func (in *Input) loadCautions(r *site.Request) (err error) {
 	headlines, findings := headlinesRequest(in.Filter), findingsRequest(in.Filter)
+	headlines.Years = in.years
 	cases := uint32(in.maxCases())
 	if in.cautionsOn != 0 {
 		cases, headlines.WithRows = math.MaxInt32, true

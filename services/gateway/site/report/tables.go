@@ -3,7 +3,6 @@ package report
 import (
 	"strings"
 
-	"tavolo/internal/firstpagetext"
 	"tavolo/internal/outcometext"
 	"tavolo/internal/roletext"
 	"tavolo/pkg/typed"
@@ -111,22 +110,6 @@ func (r report) mattersTable(nameKey string, matters []eventv1.Matter) *doc.Tabl
 		table.Columns = append(table.Columns, r.words().Title(matter))
 	}
 	return table
-}
-
-// countCells returns the counts of each matter, with a line for each role.
-func (r report) countCells(page *apiv1.FirstPage, matters []eventv1.Matter) (cells []doc.Line) {
-	for _, matter := range matters {
-		var cell doc.Line
-		parts := firstpagetext.PartsOn(matter, page)
-		for i, text := range doc.Counts(r.Locale, parts) {
-			cell = stacked(cell, doc.Line{{Text: text, Role: "role-sign round " + parts[i].Kind}})
-		}
-		if cell == nil {
-			cell = quiet(r.Say("page/first-word-nothing"))
-		}
-		cells = append(cells, cell)
-	}
-	return cells
 }
 
 func quiet(text string) doc.Line { return doc.Line{{Text: text, Quiet: true}} }

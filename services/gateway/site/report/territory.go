@@ -9,6 +9,7 @@ import (
 
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
@@ -57,7 +58,9 @@ func newTerritoryInput(loc doc.Locale, in Input, place *files.Territory) Territo
 func loadTerritoryTab(s *tabs.Selection) (territoryReport, error) {
 	s.Filter.Period.ForOutsiders, s.Filter.Period.ForEvaluators = true, true
 	input := newTerritoryInput(s.Locale(), newInput(s.Links, s.Filter), s.Territory)
-	err := input.loadHeadlines(s.Request, headlinesRequest(s.Filter))
+	request := headlinesRequest(s.Filter)
+	request.Years = &apiv1.YearsWanted{Matter: s.Matters()[0], Latest: latestYears}
+	err := input.loadHeadlines(s.Request, request)
 	return newTerritoryReport(s.Locale(), input), err
 }
 
@@ -119,7 +122,12 @@ func (in *TerritoryInput) Load(ctx context.Context, api TerritoryQueries) (err e
 		in.Departments = list.Workspaces
 	}
 
-	if in.MainResults, err = api.ListHeadlines(ctx, headlinesRequest(in.Filter)); err != nil {
+	request := headlinesRequest(in.Filter)
+	request.Years = &apiv1.YearsWanted{Latest: latestYears}
+	if !in.IsOneDepartment {
+		request.Years.Matter = eventv1.Matter_MATTER_PLANS
+	}
+	if in.MainResults, err = api.ListHeadlines(ctx, request); err != nil {
 		return err
 	}
 	if in.IsOneDepartment {

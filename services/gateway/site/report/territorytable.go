@@ -6,14 +6,13 @@ import (
 
 	"tavolo/internal/firstpagetext"
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/overview"
 )
 
-// This file builds the overview of a territory: a row for each department, with the numbers of its own report.
+// This file builds the overview of a territory: its years, and then each department with the numbers of its own report.
 
 // overview passes the table of each region through enclose, if there are several. belowTable follows the notes.
 func (r territoryReport) overview(
@@ -35,9 +34,16 @@ func (r territoryReport) overview(
 		blocks = []doc.Block{{Para: &doc.Para{Line: warning, Class: "notice"}}}
 	}
 
-	tables, regions := []doc.Block{{Key: overview.Key(r.Locale, pages...)}}, r.regions(departments)
+	var tables []doc.Block
+	regions, years := r.regions(departments), r.yearsWithDecisions(departments, matters[0])
+	if key := r.cellKey(pages...); len(years) > 0 {
+		blocks = append(blocks, r.yearsSection(regions, matters[0], years, key))
+	} else {
+		tables = []doc.Block{key}
+	}
+
 	for _, region := range regions {
-		table := doc.Block{Table: r.departmentsTable(region.departments, matters)}
+		table := doc.Block{Table: r.departmentsTable(region.departments, matters, len(years) == 0)}
 		if region.code != "" {
 			table = enclose(region, table)
 		}
@@ -52,7 +58,7 @@ func (r territoryReport) overview(
 	if slices.Contains(matters, eventv1.Matter_MATTER_PLANS) {
 		blocks = append(blocks, r.plansSection(departments))
 	}
-	return append(blocks, r.OptionalList("further", "page/region-further", r.furtherFacts(departments))...)
+	return blocks
 }
 
 func (r territoryReport) tableNotes(departments []firstpagetext.Department, pages []*apiv1.FirstPage) doc.Block {
@@ -74,15 +80,18 @@ func (r territoryReport) printedRegion(region region, table doc.Block) doc.Block
 	return doc.NewSection("region-"+region.code, doc.Plain(r.regionTitle(region)), table)
 }
 
-func (r territoryReport) departmentsTable(departments []firstpagetext.Department, matters []eventv1.Matter) *doc.Table {
+func (r territoryReport) departmentsTable(departments []firstpagetext.Department, matters []eventv1.Matter, withCautions bool) *doc.Table {
 	table := r.mattersTable("page/territory-department", matters)
-	table.Caption, table.Class = r.Say("page/region-table"), table.Class+" departments"
+	table.Caption, table.Class = r.Say("page/region-table")+" · "+r.period(), table.Class+" departments"
 	table.Columns = append(slices.Insert(table.Columns, 1, r.Say("page/region-came"), r.Say("page/region-proposed")),
-		r.Say("page/region-requests"), r.Say("page/region-decisions"))
+		r.Say("page/region-decisions"))
 
 	words := r.words()
 	for _, d := range departments {
-		name := stacked(doc.Line{{Text: typed.Line(d.Name), Href: r.departmentAddress(d.ID)}}, quiet(words.Signed(d)))
+		name := stacked(r.nameCell(d), r.furtherFacts(d))
+		if withCautions {
+			name = stacked(name, r.cautionsUnderName(d))
+		}
 		if d.Headline == nil {
 			lacking := slices.Repeat([]doc.Line{quiet(words.Figure(firstpagetext.Figure{}))}, len(table.Columns)-1)
 			table.AddRow(append([]doc.Line{name}, lacking...)...)
@@ -90,11 +99,8 @@ func (r territoryReport) departmentsTable(departments []firstpagetext.Department
 		}
 
 		counts := d.Counts()
-		if !counts.Contradictions.IsZero() {
-			name = stacked(name, doc.Strong(r.Say("page/region-contradicted")))
-		}
-		table.AddRow(slices.Concat([]doc.Line{name, r.cameCell(counts), r.proposedCell(counts)}, r.countCells(d.Page(), matters),
-			[]doc.Line{r.requestsCell(counts), r.recordCell(counts)})...)
+		table.AddRow(slices.Concat([]doc.Line{name, r.cameCell(counts), r.proposedCell(counts)},
+			r.countCells(d.Page(), matters, r.linksOf(d.ID)), []doc.Line{r.recordCell(counts)})...)
 	}
 	return table
 }
@@ -118,20 +124,6 @@ func (r territoryReport) proposedCell(counts firstpagetext.Counts) doc.Line {
 	return cell
 }
 
-func (r territoryReport) requestsCell(counts firstpagetext.Counts) doc.Line {
-	if counts.Sent.IsZero() {
-		return quiet(r.Say("page/region-none-sent"))
-	}
-
-	words := r.words()
-	accepted := r.Say("page/region-cell-accepted", "count", words.Figure(counts.Accepted))
-	if !counts.InPart.IsZero() {
-		accepted += " " + r.Say("page/region-cell-in-part", "count", words.Figure(counts.InPart))
-	}
-	return stacked(r.Plain("page/region-cell-answered", "count", words.FigureOf(counts.Answered, counts.Sent)),
-		doc.Plain(accepted), r.Plain("page/region-cell-done", "count", words.Figure(counts.Done)))
-}
-
 func (r territoryReport) recordCell(counts firstpagetext.Counts) doc.Line {
 	if counts.Decisions.IsZero() {
 		return quiet(r.Say("page/first-word-nothing"))
@@ -142,19 +134,14 @@ func (r territoryReport) recordCell(counts firstpagetext.Counts) doc.Line {
 		r.Plain("page/region-cell-confirmed", "count", words.Figure(counts.Confirmed)))
 }
 
-// furtherFacts has the lines of each department's overview that the table has no number for.
-func (r territoryReport) furtherFacts(departments []firstpagetext.Department) (lines []doc.Line) {
-	for _, d := range departments {
-		words := r.words().AsOf(d)
-		facts := slices.DeleteFunc([]string{
-			words.Gap(d), overview.LostVotes(r.Locale, d.Headline), words.PeersDecided(d.Page()).String(),
-			words.WithoutAnswer(d.Page()).String(),
-		}, func(fact string) bool { return fact == "" })
-		if len(facts) > 0 {
-			lines = append(lines, doc.Strong(typed.Isolate(typed.Line(d.Name))+".").Add(" "+strings.Join(facts, " ")))
-		}
-	}
-	return lines
+// furtherFacts has the lines of a department's overview that the table has no number for.
+func (r territoryReport) furtherFacts(d firstpagetext.Department) doc.Line {
+	words := r.words().AsOf(d)
+	facts := slices.DeleteFunc([]string{
+		words.Gap(d), overview.LostVotes(r.Locale, d.Headline), words.PeersDecided(d.Page()).String(),
+		words.WithoutAnswer(d.Page()).String(),
+	}, func(fact string) bool { return fact == "" })
+	return quiet(strings.Join(facts, " "))
 }
 
 // printedOverview gives a department that was asked for by itself the overview of a department, because one on another
@@ -169,8 +156,9 @@ func (r territoryReport) printedOverview() (blocks []doc.Block) {
 	if signed := figures.Words.Signed(d); signed != "" {
 		blocks = append(blocks, doc.Note(signed))
 	}
+	years := r.reportedYears(d.ID, r.linksOf(d.ID))
 	if d.Headline == nil {
-		return append(blocks, doc.Notice(figures.Words.Gap(d)))
+		return slices.Concat(blocks, []doc.Block{doc.Notice(figures.Words.Gap(d))}, years)
 	}
 
 	figures.Words = figures.Words.AsOf(d)
@@ -179,5 +167,5 @@ func (r territoryReport) printedOverview() (blocks []doc.Block) {
 	if visits := drawn.Visits; visits != nil { // this report has no annex of visits
 		blocks, drawn.Visits = append(blocks, doc.NewSection("visits", doc.Plain(visits.Title), visits.Blocks...)), nil
 	}
-	return append(blocks, r.Section("plans", "page/region-plans", r.plans(d)...))
+	return slices.Concat(blocks, years, []doc.Block{r.Section("plans", "page/region-plans", r.plans(d)...)})
 }

@@ -39,7 +39,7 @@ func TestTerritoryHasOneTableInEveryForm(t *testing.T) {
 	doctest.Want(t, "error", doc.Text(&terminal, TerritoryOverview("en", input)), nil)
 
 	for name, page := range map[string]string{"paper": paper, "file": file, "terminal": terminal.String()} {
-		doctest.WantTexts(t, name, page, "Consultative in 6 of 6", "Answered: 12 of 17", "Accepted: 8", "3 in part", "Done: 6",
+		doctest.WantTexts(t, name, page, "Consultative in 6", "Still waiting: 5", "others decided without service users",
 			"Confirmed: 12", "total withheld", "Contradicted at a visit", "not in the file", "File without matters",
 			"It has sent nothing", "Decisions listed: 1 of 6")
 		doctest.WantNoTexts(t, name, page, "Not for the region", "Paola Neri", "Two seats")

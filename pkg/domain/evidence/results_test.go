@@ -1,0 +1,85 @@
+package evidence_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"tavolo/internal/followup"
+	"tavolo/pkg/domain/evidence"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+func TestEachDecisionWithASayHasOneResult(t *testing.T) {
+	t.Parallel()
+
+	const plans, early, late = eventv1.Matter_MATTER_PLANS, "2026-02-05", "2026-02-06"
+	decide := func(i liveItem) {
+		i.agree(&commandv1.RecordAgreement{Matter: plans, LastWord: eventv1.LastWord_LAST_WORD_GROUP, Due: early})
+	}
+	advise := func(i liveItem) {
+		i.agree(&commandv1.RecordAgreement{Matter: plans, LastWord: eventv1.LastWord_LAST_WORD_ADVICE})
+	}
+	hear := func(followed eventv1.Followed) func(liveItem) {
+		return func(i liveItem) {
+			i.on(meetingDay, &commandv1.RecordOutsideDecision{
+				Workspace: "dsm", Decision: i.decision, Item: i.id, Wording: someWords, Matter: plans,
+				Hearing: commandv1.Hearing_HEARING_HEARD_FIRST, Followed: followed,
+			})
+		}
+	}
+
+	type steps = []eventv1.FollowUpStep
+	for _, c := range []struct {
+		settle     func(liveItem)
+		steps      steps
+		asOf, want string
+	}{
+		{decide, nil, early, "to_do"},
+		{decide, nil, late, "overdue"},
+		{decide, steps{followup.StepBegun}, early, "in_progress"},
+		{decide, steps{done}, late, "done"},
+		{decide, steps{followup.StepBlocked}, late, "blocked"},
+		{decide, steps{followup.StepReversed}, late, "reversed"},
+		{decide, steps{followup.StepCalledOff}, late, "called_off"},
+		{advise, nil, late, "unsent"},
+		{advise, steps{handedOver}, early, "waiting"},
+		{advise, steps{handedOver}, late, "answer_overdue"},
+		{advise, steps{handedOver, stopped}, late, "unanswered"},
+		{advise, steps{handedOver, no}, late, "refused"},
+		{advise, steps{handedOver, yes}, late, "to_do"}, // its role's reason says that the advice was adopted
+		{advise, steps{handedOver, inPart, done}, late, "done_in_part"},
+		{hear(eventv1.Followed_FOLLOWED_YES), nil, late, "followed"},
+		{hear(eventv1.Followed_FOLLOWED_YES), steps{followup.StepReversed}, late, "reversed"},
+		{hear(eventv1.Followed_FOLLOWED_IN_PART), nil, late, "followed_in_part"},
+		{hear(eventv1.Followed_FOLLOWED_NO), steps{done}, late, "not_followed"},
+		{hear(eventv1.Followed_FOLLOWED_UNSPECIFIED), nil, late, "decided_by_others"},
+	} {
+		t.Run(c.want, func(t *testing.T) {
+			w := liveMeeting(t, func(i liveItem) {
+				c.settle(i)
+				for _, step := range c.steps {
+					command := &commandv1.RecordFollowUp{Workspace: "dsm", Decision: i.decision, Step: step, Reason: someWords}
+					if followup.NamesOthers(step) {
+						command.OtherBody = someWords
+					}
+					i.on("2026-01-06", command)
+				}
+			})
+			asOf, _ := time.Parse(time.DateOnly, c.asOf)
+			record, timeline := w.asOf(asOf)
+			facts := record.Reading(timeline)
+
+			for name, parts := range map[string][]evidence.RowPart{
+				"first page": facts.PeriodData(evidence.Strict, time.Time{}, time.Time{}, asOf).FirstPage(asOf).Plans().Parts,
+				"year":       facts.PartsByYear(evidence.Strict, plans, asOf)[2026],
+			} {
+				if len(parts) != 1 || !cmp.Equal(parts[0].Results, map[string]int{c.want: 6}) {
+					t.Errorf("%s has the parts %+v, want 6 %s", name, parts, c.want)
+				}
+			}
+		})
+	}
+}

@@ -1,0 +1,91 @@
+package report
+
+import (
+	"slices"
+
+	"tavolo/internal/italy"
+	"tavolo/pkg/domain/decision"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/tabs"
+)
+
+const (
+	// latestYears is the number of years that a territory and a report show.
+	latestYears = 3
+	// maxYearColumns is the number of years that fit beside each other on A4.
+	maxYearColumns = 4
+)
+
+// yearRow is a row of a table with a column for each year.
+type yearRow struct {
+	heading    doc.Line
+	department string
+	matter     eventv1.Matter
+	// links is nil if this server does not have the decisions.
+	links *tabs.Links
+}
+
+// in returns nil if the department's signed file does not have the year.
+func (row yearRow) in(year *apiv1.YearCounts) *apiv1.YearRow {
+	for _, counted := range year.Rows {
+		if counted.Workspace == row.department && counted.Matter == row.matter {
+			return counted
+		}
+	}
+	return nil
+}
+
+func (r report) yearsTable(nameKey string, rows []yearRow, years []*apiv1.YearCounts) doc.Block {
+	table := r.Table("page/years-caption", nameKey)
+	table.Class = "by-matter by-year"
+	for _, year := range years {
+		heading := doc.Itoa(year.Year)
+		if int(year.Year) >= r.input.AsOf.AsTime().In(italy.Zone).Year() {
+			heading = r.Say("page/years-not-ended", "year", heading)
+		}
+		table.Columns = append(table.Columns, heading)
+	}
+
+	for _, row := range rows {
+		cells := []doc.Line{row.heading}
+		for _, year := range years {
+			cells = append(cells, r.yearCell(row, year))
+		}
+		table.AddRow(cells...)
+	}
+	return doc.Block{Table: table}
+}
+
+func (r report) yearCell(row yearRow, year *apiv1.YearCounts) doc.Line {
+	switch counted := row.in(year); {
+	case counted == nil:
+		return quiet(r.Say("page/region-figure-not-in-file"))
+	case row.links == nil:
+		return r.cell(counted.Parts, "")
+	default:
+		return r.cell(counted.Parts, addresses{row.links.InYear(int(year.Year))}.matter(row.matter))
+	}
+}
+
+// yearByYear returns the tables of one department, with a row for each matter.
+func (r report) yearByYear(department string, matters []eventv1.Matter, links *tabs.Links) (tables []doc.Block) {
+	var rows []yearRow
+	for _, matter := range matters {
+		rows = append(rows, yearRow{doc.Plain(r.words().Title(matter)), department, matter, links})
+	}
+	for years := range slices.Chunk(r.input.MainResults.GetYears(), maxYearColumns) {
+		tables = append(tables, r.yearsTable("page/filter-matter", rows, years))
+	}
+	return tables
+}
+
+// reportedYears is yearByYear as a section of a report. It is empty without decisions.
+func (r report) reportedYears(department string, links *tabs.Links) []doc.Block {
+	tables := r.yearByYear(department, decision.Matters(), links)
+	if len(tables) == 0 {
+		return nil
+	}
+	return []doc.Block{r.Section("years", "page/first-by-year", slices.Insert(tables, 0, r.cellKey())...)}
+}
