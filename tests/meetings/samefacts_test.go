@@ -269,6 +269,13 @@ func (d *drawnDepartment) inCSV() map[string]string {
 		}
 	}
 
+	codes := strings.NewReplacer("without an answer", "answer_overdue", "did not pass", "rejected", "not recorded as done", "to_do", " ", "_")
+	for _, decision := range d.decisions {
+		for _, result := range drawnResults {
+			cells["n_"+drawnMatters[decision.matter]+"_"+codes.Replace(result)] += oneIf(result == decision.result)
+		}
+	}
+
 	texts := map[string]string{}
 	for heading, n := range cells {
 		texts[heading] = strconv.Itoa(n)
