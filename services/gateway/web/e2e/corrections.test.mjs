@@ -199,6 +199,36 @@ test("A sent request keeps its letter and its deadline, and its result can no lo
   await lead.getByText("Una sala più grande.").first().waitFor();
 });
 
+test("A sent request gets another addressee, and a blocked decision says why its kind stays", async () => {
+  meeting = undefined; // the last one is closed
+  await hold("Marta", "Ada", "Bruno", "Enzo", "Franca");
+  const bus = await showOfHands("bus", "Una fermata del bus.", ["Ada"], { lastWord: "LAST_WORD_MANAGEMENT" });
+  const decision = await showOfHands("festa", "Una festa.", ["Ada"]);
+  await call("SessionService/CloseSession", { session: meeting.session });
+  await call("DecisionService/RecordFollowUp", { decision: bus, step: "FOLLOW_UP_STEP_SENT" });
+  const otherBody = { clear: "La direzione" };
+  await call("DecisionService/RecordFollowUp", { decision, step: "FOLLOW_UP_STEP_BLOCKED", otherBody });
+  await lead.goto(`${tavolo.base}${meeting.path}?notes`);
+
+  await press(lead, "Cambia: Una fermata del bus.");
+  await sheet().locator(".over-fact", { hasText: "direzione" }).getByRole("button").click();
+  await sheet().locator('input[value="others"]').check();
+  await sheet().locator('[id$="-body"]').fill("Il Comune");
+  await sheet().getByText("Il giorno dell'invio resta.").waitFor();
+  await look("corrections-addressee");
+  await save();
+
+  await press(lead, "Cambia: Una festa.");
+  await sheet().getByText("Altri hanno bloccato questa cosa.").waitFor();
+  await look("corrections-blocked");
+  await shows("Una fermata del bus. unsent ABEFM A", "Una festa. not_done ABEFM A");
+
+  meeting = undefined;
+  await hold("Marta", "Ada", "Bruno");
+  await lead.getByText(/Una fermata del bus.*Era una richiesta alla direzione/).waitFor();
+  await call("SessionService/CloseSession", { session: meeting.session });
+});
+
 test("A typo that is mended offline keeps the dissent that another facilitator added", async () => {
   meeting = undefined; // the last one is closed
   await hold("Marta", "Ada", "Bruno", "Enzo", "Franca");

@@ -83,6 +83,13 @@ function withoutSequel(draft: OutcomeDraft, { room }: Voting): OutcomeDraft {
   return outcome === "adopted" ? draft : { ...draft, task: undefined, handedOver: false, answer: undefined };
 }
 
+// withOwnSending changes a draft. A recorded request has not been handed over to the addressee that it gets now.
+function withOwnSending(before: OutcomeDraft | undefined, old: OutcomeDraft, changed: Partial<OutcomeDraft>) {
+  const draft = { ...old, ...changed };
+  const asksAs = ({ terms }: OutcomeDraft) => (terms.body === undefined) === (draft.terms.body === undefined);
+  return !before || asksAs(old) ? draft : { ...draft, handedOver: before.handedOver && asksAs(before) };
+}
+
 const inNewOutcome: Allowed = { wording: true, kind: true, answerDays: true, people: true, result: true };
 
 export function OutcomeSheet(props: ItemSheetProps) {
@@ -92,7 +99,7 @@ export function OutcomeSheet(props: ItemSheetProps) {
   const [{ before, first }] = useState(() => firstDrafts(props));
   const [draft, setDraft] = useState(first);
   const [itemId, setItem] = useState(item.id ?? "");
-  const change = (changed: Partial<OutcomeDraft>) => setDraft((old) => ({ ...old, ...changed }));
+  const change = (changed: Partial<OutcomeDraft>) => setDraft((old) => withOwnSending(before, old, changed));
   const recorded = findDecision(book.view, tool.changes);
   const replaced = findDecision(book.view, tool.inPlaceOf);
   const voting = votingIn(book, recorded ?? replaced);
