@@ -188,7 +188,7 @@ func TestVisitsNoStandsOnEveryTabAndOnWhatItCovers(t *testing.T) {
 	for _, address := range []string{decisionPage, decisionPage + "/why", decisionPage + "/why?person=1"} {
 		eva.ExpectPage(address, nil, http.StatusOK, denial)
 	}
-	eva.ExpectPage(departmentPage+"/people/"+Orari+"/1", nil, http.StatusOK, denial, "is wrong. The record says: Voted")
+	eva.ExpectPage(departmentPage+"/people/"+Orari+"/1", nil, http.StatusOK, denial, "is wrong. The record says: Took part in a vote")
 	row := csvRecords(t, eva.ExpectPage(departmentPage+"/decisions.csv?lang=en", nil, http.StatusOK))[0]
 	if got := row["Service users told a visitor that such decisions are recorded wrongly"]; got != "yes" {
 		t.Errorf("the CSV has the row %v, want it marked as denied", row)

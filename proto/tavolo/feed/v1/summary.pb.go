@@ -71,9 +71,10 @@ type Summary struct {
 	Stage string `protobuf:"bytes,1001,opt,name=stage,proto3" json:"stage,omitempty"`
 	// It is called done, and a member doubts that.
 	Doubted bool `protobuf:"varint,1002,opt,name=doubted,proto3" json:"doubted,omitempty"`
-	// What `label` and `way` do not tell, as stable codes: claimed (minutes claim a consensus, without ballots), veto (it
-	// stopped the proposal), overruled (it did not pass, and others decided otherwise), rule_replaced (after the vote),
-	// denied (a member questions the agreement), asked_again (so a later meeting agreed anew).
+	// What `label` and `way` do not tell, as stable codes: claimed (minutes claim a consensus, without ballots), consent
+	// (the rule asks each voter for objections), veto (it stopped the proposal), overruled (it did not pass, and others
+	// decided otherwise), rule_replaced (after the vote), denied (a member questions the agreement), asked_again (so a
+	// later meeting agreed anew).
 	Circumstances []string `protobuf:"bytes,1500,rep,name=circumstances,proto3" json:"circumstances,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

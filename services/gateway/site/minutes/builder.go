@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/site/decisions"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
 )
@@ -47,4 +48,8 @@ func newBuilder(loc doc.Locale, input Input) builder {
 		b.keepOnlyAgreed()
 	}
 	return b
+}
+
+func (b builder) renderer(decision *apiv1.DecisionView) decisions.Builder {
+	return decisions.Builder{People: b.People, Decision: decision, IsUnexplained: b.input.Session.GetMinutesFrame().GetUnexplained()}
 }

@@ -91,10 +91,6 @@ func (b builder) wordsOf(contribution *apiv1.ContributionView) doc.Line {
 	return b.Plain("page/no-words")
 }
 
-func (b builder) renderer(decision *apiv1.DecisionView) decisions.Builder {
-	return decisions.Builder{People: b.People, Decision: decision, IsUnexplained: b.input.Session.GetMinutesFrame().GetUnexplained()}
-}
-
 func (b builder) decisionSection(decision *apiv1.DecisionView) doc.Block {
 	renderer := b.renderer(decision)
 	renderer.Roles = b.roles(decision)

@@ -36,7 +36,9 @@ export function OwnRole({ desk }: { desk: Desk }) {
         </p>
       )}
       <p>{judged.explanation}</p>
-      <a class="link" href={`${address.decision(workspace, id)}/why`}>{t("web/own-why")}</a>
+      <a class="link" href={`${address.decision(workspace, id)}/why`}>
+        {t("web/own-why")}
+      </a>
     </div>
   );
 }

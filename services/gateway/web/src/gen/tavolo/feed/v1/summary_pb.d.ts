@@ -152,9 +152,10 @@ export declare type SummaryJson = {
   doubted?: boolean;
 
   /**
-   * What `label` and `way` do not tell, as stable codes: claimed (minutes claim a consensus, without ballots), veto (it
-   * stopped the proposal), overruled (it did not pass, and others decided otherwise), rule_replaced (after the vote),
-   * denied (a member questions the agreement), asked_again (so a later meeting agreed anew).
+   * What `label` and `way` do not tell, as stable codes: claimed (minutes claim a consensus, without ballots), consent
+   * (the rule asks each voter for objections), veto (it stopped the proposal), overruled (it did not pass, and others
+   * decided otherwise), rule_replaced (after the vote), denied (a member questions the agreement), asked_again (so a
+   * later meeting agreed anew).
    *
    * @generated from field: repeated string circumstances = 1500;
    */
