@@ -125,7 +125,7 @@ func isAboutOneDecision(statement *html.Node) bool {
 	return false
 }
 
-// tableLabels returns the caption and the column's heading for a statement in a table.
+// tableLabels returns the caption and the headings of the row and the column for a statement in a table.
 func tableLabels(statement *html.Node) (labels []string) {
 	column := func(cell *html.Node) (n int) {
 		for ; cell != nil; cell = cell.PrevSibling {
@@ -141,7 +141,8 @@ func tableLabels(statement *html.Node) (labels []string) {
 		return nil
 	}
 	for node := range closest(cell, "table").Descendants() {
-		if isElement(node, "caption") || attribute(node, "scope") == "col" && column(node) == column(cell) {
+		headsRow := attribute(node, "scope") == "row" && node.Parent == cell.Parent
+		if isElement(node, "caption") || headsRow || attribute(node, "scope") == "col" && column(node) == column(cell) {
 			labels = append(labels, nodeText(node))
 		}
 	}
