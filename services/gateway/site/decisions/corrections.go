@@ -24,6 +24,8 @@ func (b Builder) correctionsSection() (blocks []doc.Block) {
 			author = b.Name(correction.By)
 		case correction.Capacity == eventv1.Capacity_CAPACITY_IMPORT:
 			author = b.Say("page/correction-import")
+		case correction.Capacity == eventv1.Capacity_CAPACITY_FACILITATOR:
+			author = b.Say("page/correction-facilitator")
 		default:
 			author = b.Say("page/correction-operator")
 		}
@@ -38,6 +40,10 @@ func (b Builder) correctionsSection() (blocks []doc.Block) {
 			line = line.Add(b.Say("page/correction-no-reason"))
 		} else {
 			line = line.Add(b.Say("page/correction-why")+" ", reason...)
+		}
+
+		if correction.TallyBefore != nil || correction.TallyAfter != nil { // two totals would show how a person voted
+			line = line.Add(" " + b.Say("page/former-count"))
 		}
 
 		blocks = append(blocks, doc.Paragraph(line))
@@ -69,9 +75,6 @@ func (b Builder) correctedFieldsTable(c *apiv1.CorrectionView) *doc.Table {
 	}
 	if c.OutcomeBefore != c.OutcomeAfter {
 		addRow("page/outcome", doc.Plain, b.Label(c.OutcomeBefore), b.Label(c.OutcomeAfter))
-	}
-	if c.TallyBefore != nil || c.TallyAfter != nil {
-		addRow("page/votes", doc.Plain, b.tallyText(c.TallyBefore), b.tallyText(c.TallyAfter))
 	}
 	if c.RuleChanged {
 		addRow("page/charter", doc.Plain, b.ruleText(c.RuleBefore), b.ruleText(c.RuleAfter))

@@ -38,16 +38,18 @@ func TestDecisionPageShowsCorrectionsAndInquiries(t *testing.T) {
 	input := Input{Workspace: "w", Decision: decision, Initiative: ballotInput(decision).Initiative}
 	for lang, sentences := range map[doc.Locale][]string{
 		"it": {
-			"Il verbale era incompleto.", "A favore 3", "A favore 6", "14", "importando un verbale", "Nessun motivo indicato.",
+			"Il verbale era incompleto.", "14", "importando un verbale", "Nessun motivo indicato.",
 			"Panca?",
 			"Motivo: Il testo è stato cancellato.", "Chi mancava?", "Due persone.", "Perché di sera?", "Aspetta una risposta.",
 			"La direzione decide sul contenuto", "Nessuno da fuori ha l",
 		},
-		"en":          {"No reason was given.", "Waiting for an answer."},
+		"en":          {"No reason was given.", "The count was corrected.", "Waiting for an answer."},
 		"it-x-facile": {"Non si sa perché."},
 	} {
 		doctest.WantTexts(t, string(lang), doctest.HTML(t, lang, Decision(lang, input)), sentences...)
 	}
+
+	doctest.WantNoTexts(t, "former totals", doctest.HTML(t, "it", Decision("it", input)), newBuilder("it", input).tallyText(decision.RecordCorrections[0].TallyBefore))
 
 	input.Public = true
 	public := doctest.HTML(t, "it", Decision("it", input))
