@@ -7,6 +7,7 @@ import (
 	"tavolo/internal/firstpagetext"
 	"tavolo/internal/followup"
 	"tavolo/internal/italy"
+	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -90,6 +91,9 @@ func plainDecision(evaluated *apiv1.EvaluatedDecision, period *apiv1.EvidencePer
 	c.addIf(d.Matter != 0, "matter_code", tabs.MatterCode(d.Matter))
 	c.add("role_code", evaluated.Kind)
 	c.add("outcome_code", d.Summary.GetLabel())
+	_, followed := catalogue.EnumCode(d.Summary.GetOutside().GetFollowed())
+	c.add("followed_code", followed)
+	c.add("answer_due", d.Summary.GetRequest().GetAnswerDue())
 
 	tally := d.Summary.GetTally()
 	hasVotes := tally.GetFor()+tally.GetAgainst()+tally.GetAbstain() > 0

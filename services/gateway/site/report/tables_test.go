@@ -1,9 +1,11 @@
 package report
 
 import (
+	"slices"
 	"testing"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/internal/doctest"
 )
@@ -14,4 +16,16 @@ func TestQuestionedRowGivesTheDoubtAsItsReason(t *testing.T) {
 	agreed := &apiv1.DecisionRoles{Summary: &feedv1.Summary{Label: "questioned"}, Roles: []*apiv1.Judgement{{Reason: "agreed"}}}
 	row := report{"en", sampleReport()}.decisionRow(&apiv1.EvaluatedDecision{Kind: "questioned", Decision: agreed})
 	doctest.WantTexts(t, "reason", row.Reason, "was not so")
+}
+
+func TestPlainColumnsTellWhyACellIsRed(t *testing.T) {
+	t.Parallel()
+
+	summary := &feedv1.Summary{
+		Outside: &feedv1.OutsideSummary{Followed: eventv1.Followed_FOLLOWED_NO}, Request: &feedv1.RequestSummary{AnswerDue: "2026-03-01"},
+	}
+	row := plainDecision(&apiv1.EvaluatedDecision{Decision: &apiv1.DecisionRoles{Summary: summary}}, nil)
+	for heading, want := range map[string]string{"followed_code": "no", "answer_due": "2026-03-01"} {
+		doctest.Want(t, heading, row.cells[slices.Index(row.headings, heading)], want)
+	}
 }
