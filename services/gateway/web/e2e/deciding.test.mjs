@@ -174,7 +174,7 @@ for (const [choice, { votes, outcome, ada: own, rule }] of tried) {
     if (!own) return;
     await card(ada, question).getByText("Decisa", { exact: true }).waitFor();
     await card(ada, question).locator(".own-role").waitFor();
-    const answer = card(ada, question).locator(".own-role", { hasText: /Hai preso parte|Hai avuto il compito/ });
+    const answer = card(ada, question).locator(".own-role", { hasText: /Hai preso parte|Hai avuto il potere/ });
     assert.match(await answer.getByRole("link", { name: "Perché questo ruolo" }).getAttribute("href"), /\/d\/.+\/why$/);
     assert.doesNotMatch(await answer.innerText(), /R\d+:|[a-z]_[a-z]/, "a participant's reason shows a code");
     await card(ada, question).getByText("Come si è contato").click();
