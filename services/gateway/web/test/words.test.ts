@@ -65,6 +65,10 @@ test("A rule is said in the same words here and on the pages that need no script
   }
 });
 
+test("The hint for ticking a passage names both results", () => {
+  for (const l of languages) assert.match(String(own[l]!["web/passages-hint"]), /approv.*(reject|respin)/, l);
+});
+
 test("Nobody is called a patient", () => {
   for (const l of languages) for (const [key, text] of Object.entries(own[l]!)) for (const f of forms(text)) assert.doesNotMatch(f, /pazient|patient|malat/i, key);
 });
