@@ -339,6 +339,16 @@ func TestStatusFollowsFromTheDecision(t *testing.T) {
 		return &eventv1.ActRecorded{Kind: kind, Objector: "u1"}
 	}
 
+	withoutAbstentions := func(inFavour uint64) *decision.State {
+		d := adopted(&eventv1.Tally{For: inFavour, AbstainUnknown: true})
+		for _, id := range []string{"u1", "u2", "u3"} {
+			d.Electors = append(d.Electors, &eventv1.Elector{
+				Participant: id, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true,
+			})
+		}
+		return d
+	}
+
 	contested, secret := adopted(unanimous), adopted(unanimous)
 	contested.Disputed, secret.Charter = true, &eventv1.Charter{Secret: true}
 	for name, c := range map[string]struct {
@@ -348,6 +358,8 @@ func TestStatusFollowsFromTheDecision(t *testing.T) {
 		"no decision":                {nil, "OPEN"},
 		"all in favour":              {adopted(unanimous), "UNANIMOUS"},
 		"one against, without words": {adopted(oneAgainst), "AGREED"},
+		"one may have abstained":     {withoutAbstentions(2), "AGREED"},
+		"nobody left to abstain":     {withoutAbstentions(3), "UNANIMOUS"},
 		"no votes, claimed":          {adopted(nil), "AGREED"},
 		"secret":                     {secret, "AGREED"},
 		"contested":                  {contested, "OPEN"},

@@ -36,7 +36,22 @@ func StatusOf(d *decision.State) eventv1.PassageStatus {
 func allInFavour(d *decision.State) bool {
 	isSecret := d.Charter.GetSecret() || d.Box != nil
 	anyAgainstOrAbstaining := d.Tally.GetAgainst() != 0 || d.Tally.GetAbstain() != 0
-	return !isSecret && d.Tally.GetFor() > 0 && !anyAgainstOrAbstaining
+	return !isSecret && d.Tally.GetFor() > 0 && !anyAgainstOrAbstaining && !mayHideAbstentions(d)
+}
+
+// mayHideAbstentions reports whether the totals omit the abstentions, and do not account for every voter present.
+func mayHideAbstentions(d *decision.State) bool {
+	if !d.Tally.GetAbstainUnknown() {
+		return false
+	}
+
+	var present uint64
+	for _, voter := range d.Poll().Voters {
+		if voter.Here {
+			present += voter.Weight
+		}
+	}
+	return d.Tally.For+d.Tally.Against != present
 }
 
 // An objection ends if it is withdrawn, if it is integrated into the text, or if the objector votes again in a later
