@@ -533,6 +533,9 @@ test("A doubted agreement, a majority and an election invent no assent", () => {
     { words: "Ada 5 voti, Bruno 3, Enzo 1: la portavoce è Ada." },
     { words: "Elezione del portavoce: Ada 5, Bruno 3, Enzo 1." },
     { words: "The lake won by 5 to 3 to 1." },
+    { words: "Si decide di votare e viene eletta Ada." },
+    { words: "Il comitato nomina Franca tesoriera (Franca 5, Irene 3, Giorgio 1)." },
+    { words: "Si decide per Irene come vice, 5-3-1." },
   ];
 
   for (const d of read({ items: [{ decisions }] }, []).points[0]?.decisions ?? []) {
@@ -541,6 +544,23 @@ test("A doubted agreement, a majority and an election invent no assent", () => {
       matter: "group",
     });
     assert.doesNotMatch(JSON.stringify(decision(meeting(d, { way: "voted" }))), /ballot|tally/, d.words);
+  }
+});
+
+test("An earlier election, a date and an hour are no signs of a vote", () => {
+  for (const words of [
+    "Si decide di invitare il sindaco appena eletto.",
+    "Si decide di scrivere ai consiglieri eletti a maggio.",
+    "We will invite the newly elected mayor.",
+    "Si decide per la gita, 5-3-27.",
+    "Si decide per la gita, 25-03-2027.",
+    "Si decide per la gita il 5-3.",
+    "Si decide per il mattino, 9-12.",
+    "Si decide per Sabato 5, Domenica 6.",
+    "Si scelgono i turni: Franca 9.30, Irene 11.30.",
+  ]) {
+    const hints = read({ items: [{ decisions: [{ words }] }] }, []).points[0]?.decisions.map((d) => d.hint);
+    assert.deepEqual(hints, [undefined], words);
   }
 });
 

@@ -161,15 +161,39 @@ const counts: Record<string, How> = { HOW_DECIDED_COUNTED: "counted", HOW_DECIDE
 // A majority, an election or counted votes mean that some may have wanted otherwise, also in a group that usually agrees.
 const signsOfVote = [
   /\b(?:maggioranza|majority|scrutinio|ballottaggio)\b/i,
-  /\b(?:(?:ri)?ele(?:tt[oaie]|gge|ggono|ggiamo)|(?:re)?elect(?:s|ed))\b/i,
+  /\b(?:(?:ri)?elegg(?:e|ono|iamo)|(?:re)?elects)\b/i,
   /\b(?:voti|votes|\d+ preferenze)\b/i,
   /\b(?:elezione|election|si vota|votazione)\b.*\b\d{1,3}[,;] \D+\d/i,
   /\b\d+ (a|to) \d+ \1 \d+\b/i,
 ];
 
+// "Elected" only describes somebody after a word such as "newly", or within what the group decides to do.
+const elected = /\b(?:(?:ri)?elett[oaie]|(?:re)?elected)\b/i,
+  electedEarlier =
+    /\b(?:(?:appena|neo|già|newly|recently|the|an)[ -]|(?:deci[ds]|concord|agree)\w* (?:di|to) (?:(?! (?:è|viene|risulta|is|was) )[^.:;])*)(?:ri|re-?)?ele[ct]t\w+/gi;
+
+// Bare numbers are votes only beside a choice, and only in a form that dates and hours lack: "Ada 5, Leo 3" or ", 5-3-1".
+const choosing = /\b(?:nomin|design|sce[lg]|vin[ct]|deci[ds]\w* per|appoint|cho[os]|w[io]ns?\b)/i,
+  namesWithCounts =
+    /\p{Lu}\p{L}+:? \d{1,3}(?:[,;]| e| and)(?: \p{Lu}[\p{L}']+)+:? \d{1,3}(?:[,;.)](?!\d)|$| e | and )/u,
+  dashedCounts = /(?:[,:] |\(|\b(?:con|per|by) )(\d{1,3}(?:[-–](?:0|[1-9]\d{0,2}))+)(?:[,;.)](?!\d)|$)/,
+  weekday = /\b(?:(?:lune|marte|mercole|giove|vener)d[iì]|sabato|domenica|[a-z]+day) \d+/gi;
+
+function hasBareCounts(words: string): boolean {
+  // Votes begin with the winner's, whereas a span of hours rises, and a year exceeds its month.
+  const numbers = dashedCounts.exec(words)?.[1]?.split(/\D/).map(Number),
+    isFalling = numbers?.every((n, i) => n <= (numbers[i - 1] ?? n));
+  return isFalling || namesWithCounts.test(words.replace(weekday, ""));
+}
+
+const reportsVote = (words: string): boolean =>
+  signsOfVote.some((sign) => sign.test(words)) ||
+  elected.test(words.replace(electedEarlier, "")) ||
+  (choosing.test(words) && hasBareCounts(words));
+
 // hintIn takes a doubted agreement, such as "almost unanimously", for a vote without totals, which invents no assent.
 function hintIn({ how, words = "", doubts = [] }: GuessedDecisionJson): Decided["hint"] {
-  if (how !== "HOW_DECIDED_AGREED") return signsOfVote.some((sign) => sign.test(words)) ? "majority" : undefined;
+  if (how !== "HOW_DECIDED_AGREED") return reportsVote(words) ? "majority" : undefined;
   if (doubts.length > 0) return "majority";
   return /unanim/i.test(words) ? "unanimous" : "agreed";
 }
