@@ -78,8 +78,12 @@ func continuesDecision(before []*apiv1.UnusedText, text string) bool {
 var membersPattern = lazy(`(?i)\b(?:(?:tutti )?i (?:consiglieri|membri|componenti|familiari)(?: presenti)?|tutti i presenti)` +
 	`(?: del(?: |la |l')(?:comitato|gruppo|tavolo|consulta|assemblea|commissione|consiglio(?: direttivo)?|direttivo))?\b`)
 
+// participationBodyPattern matches the name of a committee of users, which is usually the group that meets.
+var participationBodyPattern = lazy(`(?i)\bcomitato (?:di partecipazione|(?:degli )?utenti(?: e (?:dei )?familiari)?)\b`)
+
 // withMeetingAsSubject reads such a name as the meeting. That is good enough for a suggestion, which a person checks.
 func withMeetingAsSubject(text string) string {
+	text = participationBodyPattern().ReplaceAllString(text, "gruppo")
 	return membersPattern().ReplaceAllString(text, "i presenti")
 }
 
