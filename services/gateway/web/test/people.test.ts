@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { missing } from "../src/deciding/missing";
 import { together } from "../src/meeting/waiting";
 import { has } from "../src/parts/find";
-import { seen } from "../src/parts/many";
+import { moreLabel, seen } from "../src/parts/many";
 import { people, toChoose } from "../src/parts/people";
 import { type Text, spoken } from "../src/words";
 // @ts-expect-error: a plain script of the build
@@ -54,4 +54,10 @@ test("Hands on one item are one signal, proposals are not", () => {
     together([...hands, ...rest]).map(({ who }) => who.length),
     [40, 1, 1, 1],
   );
+});
+
+test("The button of a long list calls only people people", () => {
+  spoken.value = { language: "it", texts: wordsOf("it") as Record<string, Text> };
+  assert.equal(moreLabel("people", 7), "Mostra altre 7 persone");
+  assert.equal(moreLabel("texts", 7), "Mostra il resto (7)");
 });

@@ -118,7 +118,7 @@ function Heard({ book, item, source }: Of & { source: ItemSourceJson }) {
       ) : null}
       <Problem asked={asked} />
       <Texts themes={themes} texts={texts} />
-      <Many all={questions} first={firstTexts}>
+      <Many all={questions} first={firstTexts} of="texts">
         {(some) => some.map((question) => <Answers key={question.code} question={question} />)}
       </Many>
     </>
@@ -150,7 +150,7 @@ function Texts({
   if (lines.length === 0) return null;
 
   return (
-    <Many all={[...new Set(lines)]} first={firstTexts}>
+    <Many all={[...new Set(lines)]} first={firstTexts} of="texts">
       {(some) => (
         <ul>
           {some.map((line) => (

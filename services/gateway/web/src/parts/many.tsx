@@ -1,4 +1,4 @@
-// Long lists of people: the first entries, a button for the others, and a field to search by name.
+// Long lists: the first entries, a button for the others, and a field to search by name.
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { list, t } from "../words";
@@ -21,10 +21,15 @@ interface ManyProps<T> {
   name?: (one: T) => string;
   // The number of entries shown at first.
   first?: number;
+  // What the button calls the entries.
+  of?: "people" | "texts";
   children: (some: T[]) => ComponentChildren;
 }
 
-export function Many<T>({ all, name, first = few, children }: ManyProps<T>) {
+export const moreLabel = (of: ManyProps<unknown>["of"], n: number): string =>
+  t(of === "texts" ? "web/entries-more" : "web/people-more", { n });
+
+export function Many<T>({ all, name, first = few, of = "people", children }: ManyProps<T>) {
   const [keep, find] = useState<((name: string) => boolean) | undefined>(),
     [whole, show] = useState(false),
     some = name && keep ? all.filter((one) => keep(name(one))) : all,
@@ -38,7 +43,7 @@ export function Many<T>({ all, name, first = few, children }: ManyProps<T>) {
       {children(whole ? some : begin)}
       {rest > 0 && (
         <Button look="small" expanded={whole} onClick={() => show(!whole)}>
-          {whole ? t("web/text-less") : t("web/people-more", { n: rest })}
+          {whole ? t("web/text-less") : moreLabel(of, rest)}
         </Button>
       )}
     </>

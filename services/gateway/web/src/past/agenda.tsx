@@ -57,7 +57,7 @@ function Likely({ draft }: { draft: Draft }) {
         {t("web/past-likely")}
       </h2>
       <p class="hint">{t("web/past-likely-what")}</p>
-      <Many all={likely} first={6}>
+      <Many all={likely} first={6} of="texts">
         {(some) => some.map((u) => <Suggestion key={`${u.line} ${u.words}`} draft={draft} suggestion={u} />)}
       </Many>
     </section>
