@@ -108,7 +108,7 @@ func sideEffectsByCommand(
 	case *commandv1.Command_SendLetter:
 		return sendRequests(ownEvents[0], load)
 	case *commandv1.Command_TakeBackLetter:
-		return unsendRequests(target.Initiative.Letters, c.TakeBackLetter.Letter, load, at)
+		return unsendRequests(target.Initiative.Letters, c.TakeBackLetter.Letter, load, at, now)
 	case *commandv1.Command_AnswerCircle:
 		return noteTurnInRound(target, c.AnswerCircle, ownEvents[0].OccurredAt, load)
 	case *commandv1.Command_OpenVoting, *commandv1.Command_RecordAgreement, *commandv1.Command_RecordOutsideDecision,

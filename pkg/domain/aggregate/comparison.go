@@ -26,11 +26,19 @@ type outcomeChange struct {
 func changesOutcome(cmd *commandv1.Command) bool {
 	_, recordsOutcome := outcomeItem(cmd)
 	return recordsOutcome || cmd.GetCorrectDecision() != nil || cmd.GetTakeBackOutcome() != nil ||
-		cmd.GetStrikeDecision() != nil
+		cmd.GetStrikeDecision() != nil || changesSteps(cmd)
+}
+
+func changesSteps(cmd *commandv1.Command) bool {
+	return cmd.GetRecordFollowUp() != nil || cmd.GetTakeBackStep() != nil
 }
 
 // compare completes the events of vote, or refuses them.
 func (c outcomeChange) compare(vote *Aggregate, events []*eventv1.Event) (_ []*eventv1.Event, err error) {
+	if changesSteps(c.cmd) {
+		return c.reportLostSteps(vote, events)
+	}
+
 	was := vote
 	if id := decision.InPlaceOf(c.cmd); id != "" {
 		if was, err = predecessor(vote, id, c.load); err != nil {

@@ -155,11 +155,16 @@ func TestNoWayToCorrectLosesWhatOthersSaid(t *testing.T) {
 			t.Errorf("the notebook offers %v, want the kind refused with %s", got, want)
 		}
 		agreed.try(t, correcting(agreement(groupDecides))).Accepted()
-
-		voted := oldEvening(t, append([]proto.Message{hands([]string{"u1"})}, sequel...)...)
-		voted.try(t, inPlaceOfFirst(agreement(groupAdvises))).Refused(want)
-		voted.try(t, inPlaceOfFirst(hands([]string{"u1"}))).Accepted()
 	}
+
+	requestInPlaceOfVote := func(sequel ...proto.Message) outcome {
+		voted := oldEvening(t, append([]proto.Message{hands([]string{"u1"})}, sequel...)...)
+		evening{voted.clone(), t}.try(t, inPlaceOfFirst(hands([]string{"u1"}))).Accepted()
+		return voted.try(t, inPlaceOfFirst(agreement(groupAdvises)))
+	}
+	requestInPlaceOfVote(blockedByAct).Refused("decision/block-stays")
+	requestInPlaceOfVote(report("", carriedOut), doubtOf(d1)).Refused("decision/doubt-stays")
+	requestInPlaceOfVote(overdue).Refused("decision/delay-stays")
 }
 
 func TestOnlyRunningMeetingCorrectsItsOwnAnswer(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"slices"
 	"strconv"
+	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
@@ -160,14 +161,18 @@ func sendRequests(event *eventv1.Event, load Load) (changes []SideEffect, err er
 
 // unsendRequests leaves a request sent that a later letter has too.
 func unsendRequests(
-	letters initiative.Letters, id string, load Load, at *timestamppb.Timestamp,
+	letters initiative.Letters, id string, load Load, at *timestamppb.Timestamp, now time.Time,
 ) (changes []SideEffect, err error) {
 	letter := letters.ByID(id)
 	requests, err := StandingRequests(letter.Requests, load)
 	for _, request := range requests {
 		latest, facts := letters.ByRequest(request.ID), decision.TakeBackSending(request.Decision, letter.SentAt)
 		if len(facts) > 0 && (latest == nil || latest == letter) {
-			changes = append(changes, SideEffect{Key: request.Key, Events: decider.Events(at, facts...)})
+			events := decider.Events(at, facts...)
+			if !isSameDay(letter.SentAt, now) {
+				events = append(events, lostStepEvent(request.Decision, "", now))
+			}
+			changes = append(changes, SideEffect{Key: request.Key, Events: events})
 		}
 	}
 	return changes, err

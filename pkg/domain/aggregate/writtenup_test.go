@@ -95,16 +95,15 @@ func TestTotalsNeedAPaperMeetingAndAPlainRule(t *testing.T) {
 func TestTotalsNeverReplaceBallots(t *testing.T) {
 	t.Parallel()
 
-	const refusal = "decision/totals-replace-ballots"
 	e, successor := paperEvening(t, hands([]string{"u1"})), onlyTotals(3, 0)
-	e.try(t, correcting(onlyTotals(3, 0))).Refused(refusal)
-	e.try(t, replacing(onlyTotals(3, 0))).Refused(refusal)
+	e.try(t, correcting(onlyTotals(3, 0))).Refused("decision/totals-replace-ballots")
+	e.try(t, replacing(onlyTotals(3, 0))).Refused("decision/totals-replace-ballots")
 
 	e.writeUp(closeEvening)
 	successor.Decision, successor.InPlaceOf = first+":d2", d1
-	e.try(t, successor).Refused(refusal)
+	e.try(t, successor).Refused("decision/totals-replace-ballots")
 	e.must(correcting(agreement(groupDecides)))
-	e.try(t, correcting(onlyTotals(3, 0))).Refused(refusal)
+	e.try(t, correcting(onlyTotals(3, 0))).Refused("decision/totals-replace-ballots")
 }
 
 func TestTotalsAreCorrectedLikeBallots(t *testing.T) {

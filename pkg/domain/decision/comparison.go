@@ -198,7 +198,7 @@ func (s *State) kindAndAddressee() eventv1.FormerKind {
 
 func (s *State) foldComparison(e *eventv1.OutcomeCompared, f decider.Fact) {
 	comparison := Comparison{OutcomeCompared: e, Fact: f, LateChange: -1}
-	if f.Event.AfterClose != nil {
+	if f.Event.AfterClose != nil && e.Item != "" { // a lost step is a late change of its meeting
 		comparison.LateChange = len(s.LateChanges) - 1
 	}
 

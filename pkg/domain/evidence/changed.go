@@ -1,12 +1,17 @@
 package evidence
 
-import "tavolo/pkg/domain/aggregate"
+import (
+	"cmp"
+
+	"tavolo/pkg/domain/aggregate"
+)
 
 // changedOutcomeFindings returns one finding for all corrections that mattered, also if a later one undid them.
 func changedOutcomeFindings(d *aggregate.Aggregate) []Finding {
 	finding := newFinding(OutcomeChanged, d)
 	for _, comparison := range d.Decision.Comparisons {
-		finding.Item, finding.At = comparison.Item, comparison.Fact.Event.OccurredAt.AsTime() // a struck outcome has neither
+		// A struck outcome has neither item nor time.
+		finding.Item, finding.At = cmp.Or(comparison.Item, finding.Item), comparison.Fact.Event.OccurredAt.AsTime()
 		if comparison.Change != nil || comparison.RaisesRole {
 			finding.Evidence = append(finding.Evidence, comparison.Fact.Seq)
 		}

@@ -78,7 +78,7 @@ const (
 	// AnswerChanged means that an answer to a request was taken back, or that another followed it.
 	AnswerChanged Code = "answer_changed"
 	// OutcomeChanged means that a correction after the close changed an outcome's kind, addressee, matter, result or
-	// count, or raised a side's role.
+	// count, raised a side's role, or removed a step on which roles or findings rest.
 	OutcomeChanged Code = "outcome_changed"
 )
 

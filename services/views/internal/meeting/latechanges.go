@@ -116,7 +116,7 @@ func withComparisons(changes []lateChange, outcome *aggregate.Aggregate) []lateC
 			changes[i] = lateChange{}
 		case i >= 0:
 			changes[i].shown = shown
-		case shown != nil:
+		case shown != nil && comparison.Item != "": // without an item, it needs no mark in these minutes
 			change := late.Change{
 				Kind: late.OutcomeChanged, Session: sessionID, Item: comparison.Item, At: shown.At.AsTime(),
 				By: comparison.Fact.Actor.GetParticipant(),

@@ -79,7 +79,9 @@ func ActEntryKind(act *eventv1.ActRecorded) feedv1.EntryKind {
 // undo it, so it is news only by comparison with the last entry. No commit from earlier versions is a step, and their
 // entries so stay the same in a rebuild.
 func IsStep(commit *eventv1.Commit) bool {
-	isOtherFact := func(e *eventv1.Event) bool { return e.GetActRecorded() == nil && e.GetActTakenBack() == nil }
+	isOtherFact := func(e *eventv1.Event) bool {
+		return e.GetActRecorded() == nil && e.GetActTakenBack() == nil && e.GetOutcomeCompared() == nil
+	}
 	return !slices.ContainsFunc(commit.Events, isOtherFact) && slices.ContainsFunc(commit.Events, func(e *eventv1.Event) bool {
 		act := e.GetActRecorded()
 		return act == nil || act.WrittenAt != nil || act.InSession != "" || act.FromTasks ||
