@@ -35,6 +35,7 @@ var admittedExports = map[string]string{
 	"domain/decision.State.WrittenUpAt":                "an outcome that takes the place of another keeps its deadlines",
 	"domain/decision.State.Passages":                   "a joint document is another aggregate, and takes its status from the outcome",
 	"domain/initiative.State.FormerDescriptions":       "an import recognises an older file by its description of the group",
+	"domain/workspace.State.FormerNames":               "an import recognises an older file by its name for the department",
 	"domain/jointdocument.State.ID":                    "an outcome names the document of each passage that it decides",
 	"domain/evidence.Reading.PartsByYear":              "a first page for each year would triple the cost of the country's page",
 	"domain/evidence.RowPart.Results":                  "tables and signed files say what came of the decisions",

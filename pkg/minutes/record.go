@@ -95,6 +95,7 @@ func (r *Record) Recorded(decrypt Open) *Recorded {
 		omitNothing := func(string, string) bool { return false } // a comparison needs all names and texts
 		baseline.Session = r.buildFile(decrypt, forImportDiff, omitNothing)
 		baseline.formerGroups, baseline.appliedCharters = r.formerGroups(decrypt), r.appliedCharters(shortIDs, decrypt)
+		baseline.outdatedNames = r.outdatedNames(decrypt)
 		baseline.Notes, baseline.MarkedNotes = r.paragraphs(decrypt)
 		baseline.Acts = r.actOrigins(shortIDs, baseline.Session.sessionEnd())
 		for _, seat := range r.extraAttendanceEntries(forImportDiff) {

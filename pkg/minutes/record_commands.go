@@ -35,6 +35,8 @@ type Recorded struct {
 	// Department and Initiative are the versions in the event log. Each is nil if the log does not have it yet.
 	Department *Department
 	Initiative *Initiative
+	// outdatedNames holds the earlier names of Department that a correction does not bring back.
+	outdatedNames []string
 	// formerGroups holds the earlier descriptions of Initiative, oldest first.
 	formerGroups []formerGroup
 	// Members are the initiative's members, by the short id that minutes files use.
@@ -253,6 +255,9 @@ func (p *importPlan) recordDepartment() {
 
 	if session := p.baseline.Session; session != nil && inFile.Region == session.Department.Region {
 		inFile.Region = ""
+	}
+	if slices.Contains(p.baseline.outdatedNames, inFile.Name) {
+		inFile.Name = ""
 	}
 
 	region := recorded.Region

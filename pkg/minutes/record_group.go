@@ -43,6 +43,16 @@ func (r *Recorded) isOutdated(inFile formerGroup) bool {
 	return false
 }
 
+// outdatedNames leaves out a name that this meeting's file replaced, so that the file can undo its own correction.
+func (r *Record) outdatedNames(decrypt Open) (names []string) {
+	for _, former := range r.Workspace.FormerNames {
+		if !former.Until.Equal(r.Session.OpenedAt) {
+			names = append(names, decrypt(former.Name))
+		}
+	}
+	return names
+}
+
 // exportedRegion returns the region of a meeting's day, or today's if the department had none then.
 func exportedRegion(department *workspace.State, openedAt time.Time) string {
 	return cmp.Or(department.At(openedAt).Region, department.Region)

@@ -39,6 +39,7 @@ type loggedStateJSON struct {
 
 	Replaced        map[string][]replacedDescription `json:",omitempty"`
 	FormerGroups    []formerGroup                    `json:",omitempty"`
+	OutdatedNames   []string                         `json:",omitempty"`
 	AppliedCharters map[string]appliedCharter        `json:",omitempty"`
 }
 
@@ -51,7 +52,7 @@ func (r *Recorded) MarshalJSON() ([]byte, error) {
 		FixedSources: r.FixedSources, HeldHere: r.HeldHere, Places: r.regionHistory, Notes: r.Notes,
 		Acts: r.Acts, OnlyMentioned: r.OnlyMentioned, MarkedNames: r.MarkedNames, AsApproved: r.AsApproved,
 		MarkedTexts: r.MarkedTexts, MarkedNotes: r.MarkedNotes, Replaced: r.replacedDescriptions,
-		FormerGroups: r.formerGroups, AppliedCharters: r.appliedCharters,
+		FormerGroups: r.formerGroups, AppliedCharters: r.appliedCharters, OutdatedNames: r.outdatedNames,
 	}
 
 	if r.Session != nil {
@@ -80,7 +81,7 @@ func (r *Recorded) UnmarshalJSON(data []byte) error {
 		HeldHere: state.HeldHere, regionHistory: state.Places, Notes: state.Notes, AsApproved: state.AsApproved,
 		Acts: state.Acts, OnlyMentioned: state.OnlyMentioned, MarkedNames: state.MarkedNames, MarkedTexts: state.MarkedTexts,
 		MarkedNotes: state.MarkedNotes, replacedDescriptions: state.Replaced,
-		formerGroups: state.FormerGroups, appliedCharters: state.AppliedCharters,
+		formerGroups: state.FormerGroups, appliedCharters: state.AppliedCharters, outdatedNames: state.OutdatedNames,
 	}
 
 	if len(state.Session) == 0 {

@@ -59,7 +59,9 @@ func (d *Decision) completeMemberRequest(n *node) {
 
 // The keys of a member's request and of its charter. All others describe a question to the group.
 var (
-	memberRequestKeys = []string{"id", "question", "member_request", "asked_by", "charter", "acts", "corrected_because"}
+	memberRequestKeys = []string{
+		"id", "question", "member_request", "asked_by", "charter", "acts", "disputes", "corrected_because",
+	}
 	memberCharterKeys = []string{
 		"only_advises", "to_other_body", "ratifier", "open_question", "confirmer", "confirm_within_days",
 		"confirm_from_sending",
@@ -91,6 +93,7 @@ func (c *checker) checkMemberRequest(d *Decision, n *node) {
 
 	c.checkParticipant(d.AskedBy, n.get("asked_by"))
 	c.checkActs(d.Acts, n.get("acts"))
+	c.checkDisputes(d, n)
 	if d.Charter.Ratification == DefaultRatification && d.Charter.PrecommittedBy == "" {
 		c.checkRatifier(d.Charter, n.get("charter"))
 	}

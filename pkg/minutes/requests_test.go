@@ -139,6 +139,32 @@ func TestFileCorrectsWhoseRequestItWas(t *testing.T) {
 	}
 }
 
+func TestMemberRequestKeepsItsDisputeInFiles(t *testing.T) {
+	t.Parallel()
+	record := importFile(t, minutesWith(t, theDecision))
+	record.facilitate(&commandv1.ContestMinutes{Workspace: "dsm", Decision: outcomeID, By: "u1", Text: sealedText("Not so")})
+	record.correctWith(t, minutesWith(t, "asked_by: u1"))
+
+	checkNoSteps(t, "the export", record.export(), record.recorded())
+	if !importFile(t, record.export()).outcome().Disputed {
+		t.Error("another record imports the export without its dispute")
+	}
+}
+
+func TestOlderFileKeepsTheDepartmentsNewName(t *testing.T) {
+	t.Parallel()
+	f := minutesWith(t, theDecision)
+	f.Department.Name = "North"
+	record := importFile(t, f)
+	for _, name := range []string{"Nord", "North"} { // a file corrects the name, and undoes that
+		f.Department.Name = name
+		record.correctWith(t, f)
+	}
+
+	record.run(&commandv1.DescribeWorkspace{Workspace: "dsm", Name: sealedText("North-East"), Region: "Umbria"})
+	checkNoSteps(t, "the original file", f, record.recorded())
+}
+
 func TestOlderFileKeepsLaterSteps(t *testing.T) {
 	t.Parallel()
 	record := importFile(t, minutesWith(t, theOpinion))

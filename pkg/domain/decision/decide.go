@@ -115,6 +115,8 @@ func concernsMemberRequest(cmd *commandv1.Command) bool {
 		*commandv1.Command_RecordFollowUp, *commandv1.Command_TakeBackStep, *commandv1.Command_DoubtOutcome,
 		*commandv1.Command_NoteMissedDeadline:
 		return true
+	case *commandv1.Command_ContestMinutes: // an export has the disputes from before a correction of the kind
+		return isImport(cmd.Actor)
 	case *commandv1.Command_RecordAct:
 		kind := c.RecordAct.GetAct().GetKind()
 		return !IsObjection(kind) && kind != eventv1.ActKind_ACT_KIND_DEFERRED

@@ -99,7 +99,7 @@ func (s *State) disputeIndex(authorID string) int {
 
 // Each participant can have one open dispute per decision.
 func contestMinutes(s *State, c *commandv1.ContestMinutes, actor *eventv1.Actor, roster Roll) (proto.Message, error) {
-	if s.Phase != Closed {
+	if !s.hasOutcome() {
 		return nil, decider.Refuse("decision/not-closed")
 	}
 	if _, enrolled := roster(c.By); !enrolled {

@@ -24,6 +24,8 @@ type State struct {
 	Founded bool
 	Name    decider.Words
 	Region  string
+	// FormerNames lists the names that later descriptions replaced or repeated, oldest first.
+	FormerNames []formerName
 	// Contact is whom the public page names as the department's contact.
 	Contact decider.Words
 	// Notice is the controller's part of the privacy notice.
@@ -42,6 +44,11 @@ type State struct {
 	Restores []Restore
 	// Answers lists the department's written responses to the warnings in its evaluation, oldest first.
 	Answers []Answer
+}
+
+type formerName struct {
+	Name  decider.Words
+	Until time.Time
 }
 
 // Place is an entry in a department's history. It says which region the department is in, and whether it has closed.
@@ -183,6 +190,7 @@ func Evolve(s *State, f decider.Fact) {
 		s.addToRegionHistory(Place{From: f.Event.OccurredAt.AsTime(), Region: e.WorkspaceFounded.Region})
 	case *eventv1.Event_WorkspaceDescribed:
 		updateEvent := e.WorkspaceDescribed
+		s.FormerNames = append(slices.Clip(s.FormerNames), formerName{s.Name, f.Event.OccurredAt.AsTime()})
 		s.Name = f.SealedText("name", updateEvent.Name)
 		s.addToRegionHistory(Place{
 			From: f.Event.OccurredAt.AsTime(), Region: updateEvent.Region,
