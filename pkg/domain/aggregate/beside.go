@@ -37,6 +37,7 @@ import (
 //	OpenQuestionnaire  links the questionnaire to its agenda item, if it has one
 //	DeclareCapacity    records a participant's first stakeholder group in the current session and its votes
 //	CorrectDecision    ends the approval of the minutes, like the other corrections
+//	CorrectSession     marks the outcomes in which it raises a role, and so does CorrectContributions
 //	AdoptMinutes       gives agreements the sides that were stated since, as several commands do (addedsides.go)
 //
 // The count of an agreement's answers can let an approval lapse (minutesread.go), and a command that was written without
@@ -88,9 +89,16 @@ func sideEffectsByCommand(
 		return followCorrection(target, ownEvents, load, cmp.Or(cmd.OccurredAt, at))
 	case cmd.GetStrikeDecision().GetMiscounted():
 		return takeBackTasks(target, load, at)
+	case cmd.GetCorrectSession() != nil:
+		return markRaisedRoles(target, target.Key, cmd, ownEvents, load, now)
 	}
 	if corrected, ok := correctedSession(target.Key, cmd); ok {
-		return endApproval(target, cmd, corrected, load, at)
+		ended, err := endApproval(target, cmd, corrected, load, at)
+		if err != nil || target.Kind != Item {
+			return ended, err
+		}
+		raised, err := markRaisedRoles(target, corrected, cmd, ownEvents, load, now)
+		return append(ended, raised...), err
 	}
 
 	switch c := cmd.Of.(type) {
@@ -266,7 +274,7 @@ func involvesOthers(cmd *commandv1.Command) bool {
 		return true
 	case *commandv1.Command_RecordFollowUp, *commandv1.Command_TakeBackStep:
 		return reportingSession(cmd) != "" || mayGiveUpOrResume(cmd)
-	case *commandv1.Command_CorrectAttendance:
+	case *commandv1.Command_CorrectAttendance, *commandv1.Command_CorrectSession:
 		return true
 	case *commandv1.Command_AnswerCircle:
 		return !cmd.GetAnswerCircle().Passed

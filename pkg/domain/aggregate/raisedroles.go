@@ -1,0 +1,63 @@
+package aggregate
+
+import (
+	"cmp"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/internal/sideroles"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/session"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// Roles also follow from a meeting's seats and contributions, which a file can correct without touching an outcome.
+
+// markRaisedRoles marks the held outcomes of a meeting in which a correction of target raises a side's role. target is
+// the meeting or one of its items.
+func markRaisedRoles(
+	target *Aggregate, meetingKey Key, cmd *commandv1.Command, ownEvents []*eventv1.Event, load Load, now time.Time,
+) (changes []SideEffect, err error) {
+	corrected := target.Clone()
+	for _, event := range ownEvents {
+		corrected.Evolve(decider.Fact{Event: event, Actor: cmd.Actor, Seq: ^uint64(0), RecordedAt: now})
+	}
+	loadCorrected := func(key Key) (*Aggregate, error) {
+		if key == target.Key {
+			return corrected, nil
+		}
+		return load(key)
+	}
+
+	before, beforeErr := loadWithin(target.Key, meetingKey, load)
+	after, afterErr := loadWithin(target.Key, meetingKey, loadCorrected)
+	if err := cmp.Or(beforeErr, afterErr); err != nil {
+		return nil, err
+	}
+	was, is := outcomeChange{cmd: cmd, before: before, load: load, now: now}, outcomeChange{load: loadCorrected, now: now}
+
+	for _, key := range voteKeys(before) {
+		vote, err := load(key)
+		if err != nil {
+			return nil, err
+		}
+		isLate := before.Session.Phase == session.Closed || was.isLate(vote.Decision)
+		if !isLate || !vote.Decision.HeldLive() {
+			continue
+		}
+
+		outcome := vote.InFigures().Decision
+		oldRoles, oldErr := was.sideRoles(outcome, before)
+		newRoles, newErr := is.sideRoles(outcome, after)
+		if err := cmp.Or(oldErr, newErr); err != nil {
+			return nil, err
+		}
+		if sideroles.AnyRises(oldRoles, newRoles) {
+			found := &eventv1.OutcomeCompared{Item: outcome.Item, RaisesRole: true}
+			changes = append(changes, SideEffect{key, decider.Events(timestamppb.New(outcome.ClosedAt), found)})
+		}
+	}
+	return changes, nil
+}
