@@ -3,6 +3,7 @@ package decision
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -53,6 +54,10 @@ func Compare(
 	if err := c.apply(cmd, events); err != nil {
 		return nil, err
 	}
+	if cmd.GetStrikeDecision() != nil && isImport(cmd.Actor) && !c.mayFileOmit() {
+		return nil, decider.Refuse("decision/missing-from-file", "decision", strings.TrimPrefix(id, c.session+":"))
+	}
+
 	found, err := c.find(room)
 	if err != nil {
 		return nil, err
@@ -105,7 +110,8 @@ func (c comparing) find(room Room) (*eventv1.OutcomeCompared, error) {
 	}
 
 	found := &eventv1.OutcomeCompared{FirstSendings: c.firstSendings()}
-	mayBeQuestioned := c.was.Phase == Closed && c.is.Phase == Asked && c.was.hasReaders()
+	leavesAnswers := len(c.is.Answers) > 0 && !c.is.WasAgreed()
+	mayBeQuestioned := leavesAnswers || (c.was.Phase == Closed && c.is.Phase == Asked && c.was.hasReaders())
 	switch {
 	case c.isLate:
 		found.Change = c.change(room)
@@ -113,6 +119,18 @@ func (c comparing) find(room Room) (*eventv1.OutcomeCompared, error) {
 		return nil, nil
 	}
 	return found, nil
+}
+
+// mayFileOmit is false for every uncounted agreement, so that the refusal tells nothing about its answers.
+func (c comparing) mayFileOmit() bool {
+	if !c.was.heldInTavolo {
+		return true
+	}
+
+	c.byFile = true
+	wasAgreement := func(r Rewrite) bool { return r.Was.IsAgreement() }
+	mayBeDenied := c.was.AnswersCounted == nil && (c.was.WasAgreed() || slices.ContainsFunc(c.was.Corrected, wasAgreement))
+	return !mayBeDenied && !c.was.isQuestioned() && c.checkNothingIsLost() == nil
 }
 
 // findRemoval reports a removal that nothing else reports, or an outcome could be taken back and recorded anew unseen.
@@ -203,6 +221,8 @@ func (s *State) foldComparison(e *eventv1.OutcomeCompared, f decider.Fact) {
 	}
 
 	s.Comparisons = append(slices.Clip(s.Comparisons), comparison)
+	// Not in foldCorrection, because the files that earlier versions imported must keep their figures.
+	s.hasAnswersAsAgreement = s.hasAnswersAsAgreement || len(s.Answers) > 0
 	if len(e.FirstSendings) > 0 {
 		s.firstSendings = e.FirstSendings
 	}

@@ -1,0 +1,116 @@
+package aggregate_test
+
+import (
+	"testing"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/evidence"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// byFile dates a command as an import does.
+func (e evening) byFile(body proto.Message) *commandv1.Command {
+	cmd := sentBy(eventv1.Capacity_CAPACITY_IMPORT, "", body)
+	cmd.OccurredAt = timestamppb.New(e.session().OpenedAt)
+	return cmd
+}
+
+func TestFileThatRaisesRoleBesideTheOutcomeIsFound(t *testing.T) {
+	t.Parallel()
+
+	proposes := func(by string) proto.Message {
+		return &commandv1.CorrectContributions{Workspace: "dsm", Item: "csm:i1", Session: first, Contributions: []*commandv1.Contribution{
+			{By: by, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_PROPOSAL, Text: reason},
+		}}
+	}
+	seats := func(side string) proto.Message {
+		return &commandv1.CorrectSession{
+			Workspace: "dsm", Session: first, Items: []string{"csm:i1"},
+			OpenedAt: timestamppb.New(ago(2)), ClosedAt: timestamppb.New(ago(1)),
+			Seats: []*eventv1.ParticipantSeated{{Participant: "u1"}, {Participant: "p1"}, {Participant: side}},
+		}
+	}
+	consulted := voter("u1")
+	consulted.Standing = eventv1.Standing_STANDING_CONSULTED
+
+	for name, c := range map[string]struct {
+		harmless, raising proto.Message
+	}{
+		"a contribution": {proposes("p1"), proposes("u1")},
+		"a seat":         {seats("p2"), seats("f1")},
+	} {
+		e := newEvening(t, members("u1", "f1", "p1", "p2"), "u1", "p1")
+		for _, body := range []proto.Message{
+			proposes("f1"),
+			&commandv1.PoseDecision{Workspace: "dsm", Decision: d1, Item: "csm:i1", Question: reason},
+			&commandv1.WriteCharter{Workspace: "dsm", Decision: d1, Charter: &eventv1.Charter{
+				Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY},
+			}},
+			&commandv1.OpenVoting{Workspace: "dsm", Decision: d1, Electors: []*eventv1.Elector{consulted, voter("p1")}},
+			&commandv1.CastBallots{Workspace: "dsm", Decision: d1, Ballots: []*eventv1.BallotCast{
+				{Participant: "p1", Choice: eventv1.Choice_CHOICE_FOR},
+			}},
+			&commandv1.CloseVoting{Workspace: "dsm", Decision: d1},
+			closeEvening,
+		} {
+			e.must(hoursAgo(1, body))
+		}
+
+		if e.must(e.byFile(c.harmless)); e.hasFinding(d1, evidence.OutcomeChanged) {
+			t.Errorf("%s that raises no role is a finding", name)
+		}
+		if e.must(e.byFile(c.raising)); !e.hasFinding(d1, evidence.OutcomeChanged) {
+			t.Errorf("%s raises a role without a finding", name)
+		}
+	}
+}
+
+func TestDenialOutlastsFileThatMakesItOneMembersRequest(t *testing.T) {
+	t.Parallel()
+
+	file := correctionFromFile(true)
+	correction := file.GetCorrectDecision()
+	correction.Steps[1].GetWriteCharter().Charter.Rule = nil
+	correction.Steps = append(correction.Steps[:2], decidertest.Command(&commandv1.RecordMemberRequest{Decision: d1, Item: "csm:i1"}))
+	for _, step := range correction.Steps {
+		step.Actor = nil
+	}
+
+	for _, confirms := range []bool{true, false} {
+		e := closedEvening(t, agreement(groupDecides))
+		e.answersAbout("u1")
+		e.must(file)
+		e.countOf(decision.AnswerText("u1", confirms))
+		if counts := decision.Counts(decision.InFigures(e.decision(d1))); counts == confirms {
+			t.Errorf("with the answer %v, it counts: %v", confirms, counts)
+		}
+	}
+}
+
+func TestFileOmitsNoOutcomeThatOthersRespondedTo(t *testing.T) {
+	t.Parallel()
+
+	answered := func(confirms bool) evening {
+		e := closedEvening(t, agreement(groupDecides))
+		e.answersAbout("u1")
+		e.countOf(decision.AnswerText("u1", confirms))
+		return e
+	}
+	omit := func(e evening) outcome {
+		return e.try(t, e.byFile(&commandv1.StrikeDecision{Workspace: "dsm", Decision: d1, Reason: reason}))
+	}
+	voted := hands([]string{"u1"})
+
+	omit(closedEvening(t, voted)).Accepted()
+	omit(closedEvening(t, voted, blockOf(d1, ""))).Refused("decision/missing-from-file")
+	omit(closedEvening(t, voted, disputeOf(d1))).Refused("decision/contested")
+
+	omit(answered(true)).Accepted()
+	omit(answered(false)).Refused("decision/missing-from-file")
+	omit(closedEvening(t, agreement(groupDecides))).Refused("decision/missing-from-file")
+}
