@@ -123,7 +123,7 @@ type OutcomeCompared struct {
 	RaisesRole bool `protobuf:"varint,2,opt,name=raises_role,json=raisesRole,proto3" json:"raises_role,omitempty"`
 	// The correction follows from a corrected attendance.
 	ByAttendance bool `protobuf:"varint,3,opt,name=by_attendance,json=byAttendance,proto3" json:"by_attendance,omitempty"`
-	// Full id of the outcome's item.
+	// Full id of the outcome's item. Empty: no minutes get a mark.
 	Item string `protobuf:"bytes,4,opt,name=item,proto3" json:"item,omitempty"`
 	// All sendings that corrections have taken from the outcome, at most one for each addressee.
 	FirstSendings []*FirstSending `protobuf:"bytes,5,rep,name=first_sendings,json=firstSendings,proto3" json:"first_sendings,omitempty"`
@@ -196,7 +196,8 @@ func (x *OutcomeCompared) GetFirstSendings() []*FirstSending {
 	return nil
 }
 
-// OutcomeChange says what an outcome was before a correction that came after its meeting had closed.
+// OutcomeChange says what an outcome was before a correction that came after its meeting had closed. If it has
+// only a time, the correction removed a step that others took, or a sending.
 type OutcomeChange struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// When the correction was made.

@@ -36,7 +36,7 @@ export declare type OutcomeComparedJson = {
   byAttendance?: boolean;
 
   /**
-   * Full id of the outcome's item.
+   * Full id of the outcome's item. Empty: no minutes get a mark.
    *
    * @generated from field: string item = 4;
    */
@@ -51,7 +51,8 @@ export declare type OutcomeComparedJson = {
 };
 
 /**
- * OutcomeChange says what an outcome was before a correction that came after its meeting had closed.
+ * OutcomeChange says what an outcome was before a correction that came after its meeting had closed. If it has
+ * only a time, the correction removed a step that others took, or a sending.
  *
  * @generated from message tavolo.event.v1.OutcomeChange
  */
