@@ -220,7 +220,7 @@ test("The next meeting begins with the approval of the minutes", async () => {
   assert.match(await visit("bruno", `${group.path}/minutes`), /Bozza, da approvare/);
   await becomes(feed, /Giovedì alle 15/);
   assert.doesNotMatch(await feed(), /Lunedì alle 9/);
-  assert.match(await feed(), /Ruolo di chi usa i servizi: Decisionale\. La proposta passava solo senza obiezioni/);
+  assert.match(await feed(), /Ruolo di chi usa i servizi: Decisionale\. Ha preso parte a un voto che contava/);
 
   const session = `${initiative}:dopo`;
   const next = `${root}/s/${session}`;

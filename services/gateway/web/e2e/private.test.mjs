@@ -176,7 +176,7 @@ test("Only the proposer reads that she had sent her apologies", async () => {
   for (const [name, address] of Object.entries(pages)) {
     await phone.goto(tavolo.base + address);
     await becomes(() => text(phone), /Hai proposto tu questo punto. Non eri all.incontro, e avevi avvisato/);
-    assert.doesNotMatch(await text(phone), /né un parere|mancava un voto/, name);
+    assert.doesNotMatch(await text(phone), /tra chi poteva votare|la regola dava il voto/, name);
     await photograph(phone, `excused-${name}`);
   }
 

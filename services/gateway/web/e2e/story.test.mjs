@@ -209,7 +209,7 @@ test("An invited evaluator reads each role by matter, and a reason within three 
   await look(t, paola, "person");
 
   await follow(paola, /Che cosa dice il verbale.*calcetto/);
-  await becomes(() => text(paola), /Ha votato.*La regola di questa decisione.*Che cosa dice il registro/s);
+  await becomes(() => text(paola), /Ha preso parte a un voto.*La regola di questa decisione.*Che cosa dice il registro/s);
   await look(t, paola, "proof");
 });
 
@@ -386,7 +386,7 @@ test("A member without a phone reads her own year in the evaluator's form", asyn
   const hanna = await signInByCard("Hanna");
   await hanna.goto(tavolo.base);
   await follow(hanna, "Il tuo ruolo");
-  await becomes(() => text(hanna), /ad agosto.*Consultivo\s+Hai fatto la richiesta/s);
+  await becomes(() => text(hanna), /ad agosto.*Consultivo\s+C'eri quando il gruppo ha deciso di fare una richiesta/s);
   await hanna.close();
 });
 
