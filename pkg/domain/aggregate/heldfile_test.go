@@ -81,6 +81,8 @@ func TestDenialOutlastsFileThatMakesItOneMembersRequest(t *testing.T) {
 		step.Actor = nil
 	}
 
+	closedEvening(t, agreement(groupDecides), blockOf(d1, "")).try(t, file).Refused("decision/block-stays")
+
 	for _, confirms := range []bool{true, false} {
 		e := closedEvening(t, agreement(groupDecides))
 		e.answersAbout("u1")

@@ -35,7 +35,8 @@ func (c comparing) checkStepsStand(heir *State) error {
 	}
 	isStopped := func(h followup.History) bool { return h.Stage == followup.Blocked || h.Stage == followup.Reversed }
 	wasStopped := c.was.IsAdopted() && isStopped(before) && !c.isOwn(Act(*before.Ending))
-	staysStopped := heir.IsAdopted() && (isStopped(after) || after.Stage == followup.Refused)
+	leavesFigures := c.was.Phase == Closed && heir.Phase == Asked
+	staysStopped := heir.IsAdopted() && !leavesFigures && (isStopped(after) || after.Stage == followup.Refused)
 
 	switch {
 	case loses(isWordOfAddressee):
