@@ -204,12 +204,18 @@ test("An invited evaluator reads each role by matter, and a reason within three 
   await look(t, paola, "people");
 
   await follow(paola, "Persona 4");
-  await becomes(() => text(paola), /ad agosto.*Consultivo\s+C'era quando il gruppo ha deciso di fare una richiesta.*L'ultima parola è della direzione/s);
+  await becomes(
+    () => text(paola),
+    /ad agosto.*Consultivo\s+C'era quando il gruppo ha deciso di fare una richiesta.*L'ultima parola è della direzione/s,
+  );
   assert.doesNotMatch(await text(paola), new RegExp(Object.keys(answers).join("|")));
   await look(t, paola, "person");
 
   await follow(paola, /Che cosa dice il verbale.*calcetto/);
-  await becomes(() => text(paola), /Ha preso parte a un voto.*La regola di questa decisione.*Che cosa dice il registro/s);
+  await becomes(
+    () => text(paola),
+    /Ha preso parte a un voto.*La regola di questa decisione.*Che cosa dice il registro/s,
+  );
   await look(t, paola, "proof");
 });
 

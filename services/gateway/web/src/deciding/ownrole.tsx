@@ -28,6 +28,7 @@ export function OwnRole({ desk }: { desk: Desk }) {
   if (asked.problem) return <Problem asked={asked} />;
   if (!judged) return null;
 
+  const isToldByOutcome = judged.reason === "no_decision" && Boolean(d.undecided);
   return (
     <div class="own-role" role="status">
       {hasName && (
@@ -35,7 +36,7 @@ export function OwnRole({ desk }: { desk: Desk }) {
           <span>{t("web/own-role")}</span> <RoleName role={judged.role} />
         </p>
       )}
-      <p>{judged.explanation}</p>
+      {!isToldByOutcome && <p>{judged.explanation}</p>}
       <a class="link" href={`${address.decision(workspace, id)}/why`}>
         {t("web/own-why")}
       </a>
