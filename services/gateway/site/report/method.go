@@ -1,7 +1,10 @@
 package report
 
 import (
+	"strings"
+
 	"tavolo/internal/roletext"
+	"tavolo/pkg/domain/role"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -22,7 +25,8 @@ func (r report) rulesFact() doc.Fact {
 	line, period := doc.Line{{Text: r.input.Rules, Code: true}}, r.input.Filter.GetPeriod()
 	isJudgedAsCited := period.GetEarlierRoles() && period.GetKnownAt() != nil
 	if note := roletext.RulesNote(string(r.Locale), r.input.Rules); note != "" && !isJudgedAsCited {
-		line = line.Add(". " + note)
+		before, after, _ := strings.Cut(note, role.LatestVersion)
+		line = line.Add(". "+before, doc.Piece{Text: role.LatestVersion, Code: true}).Add(after)
 	}
 	return r.FactLines("page/report-rules", doc.OptionalLine(line))
 }
