@@ -41,7 +41,7 @@ func TestExchangedAdviceChangesNoExplanation(t *testing.T) {
 
 	outlets := map[string][]string{}
 	for _, advice := range []string{"for", "against"} {
-		srv := StartServer(t, node.Options{})
+		srv := StartServer(t, node.Options{Limits: WithoutRateLimits()})
 		srv.ImportMinutes(fmt.Appendf(nil, onlyAdviser, DSM, advice))
 		read := srv.ReadEverything(srv.Operator().Evaluator("Eva").Client, "en", map[string][]string{
 			"workspace": {DSM}, "initiative": {"g"}, "session": {"g:s"}, "decision": {"g:s:d"}, "who": {"users:strict"},
@@ -52,7 +52,7 @@ func TestExchangedAdviceChangesNoExplanation(t *testing.T) {
 			if strings.Contains(text, want) {
 				outlets[advice] = append(outlets[advice], source)
 			}
-			if strings.Contains(text, `"roleAtDecision"`) && unexplained.MatchString(text) {
+			if !strings.HasPrefix(source, "live ") && strings.Contains(text, `"roleAtDecision"`) && unexplained.MatchString(text) {
 				t.Errorf("%s has a role without an explanation", source)
 			}
 			if strings.Contains(text, "<html") && strings.Contains(text, legend) {

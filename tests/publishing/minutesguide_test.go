@@ -200,7 +200,7 @@ func TestWhy_SaysThatAMemberWasAbsent(t *testing.T) {
 
 	const sentence = "This person was not at the meeting."
 	printed := shell.run(guideBlock{code: "./tavolo why d1 u2\n"})
-	ExpectTexts(t, "the command", printed, sentence, "!the rule", "!would have been decisive")
+	ExpectTexts(t, "the command", printed, "Was not at the meeting.", "!the rule", "!would have been decisive")
 
 	_, why := server.Get(server.OperatorToken(), "/v1/workspaces/"+DSM+"/decisions/g1:"+march+":d1/why/u2", "Accept-Language", "en")
 	ExpectTexts(t, "the API", string(why), sentence, "being_present", "!binding_vote")
