@@ -7515,6 +7515,8 @@ type CorrectContributions struct {
 	Session string `protobuf:"bytes,3,opt,name=session,proto3" json:"session,omitempty"`
 	// The contributions that are valid from now on. May be empty.
 	Contributions []*Contribution `protobuf:"bytes,4,rep,name=contributions,proto3" json:"contributions,omitempty"`
+	// Full ids of the decisions in which these contributions may count, also those of later sessions. The gateway sets them.
+	Decisions     []string `protobuf:"bytes,5,rep,name=decisions,proto3" json:"decisions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7573,6 +7575,13 @@ func (x *CorrectContributions) GetSession() string {
 func (x *CorrectContributions) GetContributions() []*Contribution {
 	if x != nil {
 		return x.Contributions
+	}
+	return nil
+}
+
+func (x *CorrectContributions) GetDecisions() []string {
+	if x != nil {
+		return x.Decisions
 	}
 	return nil
 }
@@ -13450,12 +13459,13 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x12\n" +
 	"\x04item\x18\x02 \x01(\tR\x04item\x12\x18\n" +
 	"\asession\x18\x03 \x01(\tR\asession\x12E\n" +
-	"\rcontributions\x18\x04 \x03(\v2\x1f.tavolo.command.v1.ContributionR\rcontributions\"\xa9\x01\n" +
+	"\rcontributions\x18\x04 \x03(\v2\x1f.tavolo.command.v1.ContributionR\rcontributions\"\xc7\x01\n" +
 	"\x14CorrectContributions\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x12\n" +
 	"\x04item\x18\x02 \x01(\tR\x04item\x12\x18\n" +
 	"\asession\x18\x03 \x01(\tR\asession\x12E\n" +
-	"\rcontributions\x18\x04 \x03(\v2\x1f.tavolo.command.v1.ContributionR\rcontributions\"\xfe\x02\n" +
+	"\rcontributions\x18\x04 \x03(\v2\x1f.tavolo.command.v1.ContributionR\rcontributions\x12\x1c\n" +
+	"\tdecisions\x18\x05 \x03(\tR\tdecisions\"\xfe\x02\n" +
 	"\fContribution\x12\x0e\n" +
 	"\x02by\x18\x01 \x01(\tR\x02by\x125\n" +
 	"\x04kind\x18\x02 \x01(\x0e2!.tavolo.event.v1.ContributionKindR\x04kind\x12\x18\n" +

@@ -1698,7 +1698,9 @@ type SessionCorrected struct {
 	// People who attended and are not named. See SessionOpened.unnamed.
 	Unnamed map[string]uint32 `protobuf:"bytes,8,rep,name=unnamed,proto3" json:"unnamed,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	// Where the session took place. Absent: the recorded place stays.
-	Place         *Sealed `protobuf:"bytes,9,opt,name=place,proto3" json:"place,omitempty"`
+	Place *Sealed `protobuf:"bytes,9,opt,name=place,proto3" json:"place,omitempty"`
+	// The session stays one that was written up later. See SessionOpened.written_later.
+	WrittenLater  bool `protobuf:"varint,10,opt,name=written_later,json=writtenLater,proto3" json:"written_later,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1794,6 +1796,13 @@ func (x *SessionCorrected) GetPlace() *Sealed {
 		return x.Place
 	}
 	return nil
+}
+
+func (x *SessionCorrected) GetWrittenLater() bool {
+	if x != nil {
+		return x.WrittenLater
+	}
+	return false
 }
 
 // ClarityAsked says that a participant did not understand something. The log does not record which participant.
@@ -2778,7 +2787,7 @@ const file_tavolo_event_v1_session_proto_rawDesc = "" +
 	"\x06reason\x18\x02 \x01(\v2\x17.tavolo.event.v1.SealedR\x06reason\x12\x14\n" +
 	"\x05shown\x18\x03 \x01(\bR\x05shown\"'\n" +
 	"\tVoteBegun\x12\x1a\n" +
-	"\bdecision\x18\x01 \x01(\tR\bdecision\"\x87\x04\n" +
+	"\bdecision\x18\x01 \x01(\tR\bdecision\"\xac\x04\n" +
 	"\x10SessionCorrected\x12-\n" +
 	"\x05title\x18\x01 \x01(\v2\x17.tavolo.event.v1.SealedR\x05title\x120\n" +
 	"\x04kind\x18\x02 \x01(\x0e2\x1c.tavolo.event.v1.SessionKindR\x04kind\x127\n" +
@@ -2788,7 +2797,9 @@ const file_tavolo_event_v1_session_proto_rawDesc = "" +
 	"\x05items\x18\x06 \x03(\tR\x05items\x12\x1b\n" +
 	"\twhole_day\x18\a \x01(\bR\bwholeDay\x12H\n" +
 	"\aunnamed\x18\b \x03(\v2..tavolo.event.v1.SessionCorrected.UnnamedEntryR\aunnamed\x12-\n" +
-	"\x05place\x18\t \x01(\v2\x17.tavolo.event.v1.SealedR\x05place\x1a:\n" +
+	"\x05place\x18\t \x01(\v2\x17.tavolo.event.v1.SealedR\x05place\x12#\n" +
+	"\rwritten_later\x18\n" +
+	" \x01(\bR\fwrittenLater\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\"\n" +

@@ -3519,6 +3519,13 @@ export declare type CorrectContributionsJson = {
    * @generated from field: repeated tavolo.command.v1.Contribution contributions = 4;
    */
   contributions?: ContributionJson[];
+
+  /**
+   * Full ids of the decisions in which these contributions may count, also those of later sessions. The gateway sets them.
+   *
+   * @generated from field: repeated string decisions = 5;
+   */
+  decisions?: string[];
 };
 
 /**

@@ -669,6 +669,13 @@ export declare type SessionCorrectedJson = {
    * @generated from field: tavolo.event.v1.Sealed place = 9;
    */
   place?: SealedJson;
+
+  /**
+   * The session stays one that was written up later. See SessionOpened.written_later.
+   *
+   * @generated from field: bool written_later = 10;
+   */
+  writtenLater?: boolean;
 };
 
 /**
