@@ -1126,9 +1126,12 @@ type ListGroupItemsRequest struct {
 	// The page.
 	Page *ListPage `protobuf:"bytes,4,opt,name=page,proto3" json:"page,omitempty"`
 	// Full id of the only item to return. Empty: all.
-	Item          string `protobuf:"bytes,5,opt,name=item,proto3" json:"item,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Item string `protobuf:"bytes,5,opt,name=item,proto3" json:"item,omitempty"`
+	// Leaves out the items that were withdrawn before a meeting took them up. Always applies to readers who neither
+	// facilitate nor evaluate.
+	WithoutWithdrawnEarly bool `protobuf:"varint,6,opt,name=without_withdrawn_early,json=withoutWithdrawnEarly,proto3" json:"without_withdrawn_early,omitempty"`
+	unknownFields         protoimpl.UnknownFields
+	sizeCache             protoimpl.SizeCache
 }
 
 func (x *ListGroupItemsRequest) Reset() {
@@ -1194,6 +1197,13 @@ func (x *ListGroupItemsRequest) GetItem() string {
 		return x.Item
 	}
 	return ""
+}
+
+func (x *ListGroupItemsRequest) GetWithoutWithdrawnEarly() bool {
+	if x != nil {
+		return x.WithoutWithdrawnEarly
+	}
+	return false
 }
 
 // ListGroupItemsResponse is a page of agenda items.
@@ -1826,6 +1836,9 @@ type SearchGroupRequest struct {
 	TitlesOnly bool `protobuf:"varint,6,opt,name=titles_only,json=titlesOnly,proto3" json:"titles_only,omitempty"`
 	// Leaves out joint documents. Always applies to readers who are not participants.
 	WithoutJointDocuments bool `protobuf:"varint,7,opt,name=without_joint_documents,json=withoutJointDocuments,proto3" json:"without_joint_documents,omitempty"`
+	// Leaves out the items that were withdrawn before a meeting took them up. Always applies to readers who neither
+	// facilitate nor evaluate.
+	WithoutWithdrawnEarly bool `protobuf:"varint,8,opt,name=without_withdrawn_early,json=withoutWithdrawnEarly,proto3" json:"without_withdrawn_early,omitempty"`
 	unknownFields         protoimpl.UnknownFields
 	sizeCache             protoimpl.SizeCache
 }
@@ -1905,6 +1918,13 @@ func (x *SearchGroupRequest) GetTitlesOnly() bool {
 func (x *SearchGroupRequest) GetWithoutJointDocuments() bool {
 	if x != nil {
 		return x.WithoutJointDocuments
+	}
+	return false
+}
+
+func (x *SearchGroupRequest) GetWithoutWithdrawnEarly() bool {
+	if x != nil {
+		return x.WithoutWithdrawnEarly
 	}
 	return false
 }
@@ -2152,7 +2172,7 @@ const file_tavolo_api_v1_group_proto_rawDesc = "" +
 	"\asession\x18\x01 \x01(\v2\x1d.tavolo.api.v1.SessionSummaryR\asession\x12\x14\n" +
 	"\x05items\x18\x02 \x01(\rR\x05items\x12\x1c\n" +
 	"\tdecisions\x18\x03 \x01(\rR\tdecisions\x12\x14\n" +
-	"\x05files\x18\x04 \x01(\rR\x05files\"\xc2\x01\n" +
+	"\x05files\x18\x04 \x01(\rR\x05files\"\xfa\x01\n" +
 	"\x15ListGroupItemsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -2160,7 +2180,8 @@ const file_tavolo_api_v1_group_proto_rawDesc = "" +
 	"initiative\x12*\n" +
 	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\x12+\n" +
 	"\x04page\x18\x04 \x01(\v2\x17.tavolo.api.v1.ListPageR\x04page\x12\x12\n" +
-	"\x04item\x18\x05 \x01(\tR\x04item\"{\n" +
+	"\x04item\x18\x05 \x01(\tR\x04item\x126\n" +
+	"\x17without_withdrawn_early\x18\x06 \x01(\bR\x15withoutWithdrawnEarly\"{\n" +
 	"\x16ListGroupItemsResponse\x12.\n" +
 	"\x05items\x18\x01 \x03(\v2\x18.tavolo.api.v1.GroupItemR\x05items\x121\n" +
 	"\x06extent\x18\x02 \x01(\v2\x19.tavolo.api.v1.ListExtentR\x06extent\"\x8f\x01\n" +
@@ -2207,7 +2228,7 @@ const file_tavolo_api_v1_group_proto_rawDesc = "" +
 	"\x04page\x18\x04 \x01(\v2\x17.tavolo.api.v1.ListPageR\x04page\"\x89\x01\n" +
 	"\x1dListUnloggedDecisionsResponse\x125\n" +
 	"\areports\x18\x01 \x03(\v2\x1b.tavolo.api.v1.UnloggedViewR\areports\x121\n" +
-	"\x06extent\x18\x02 \x01(\v2\x19.tavolo.api.v1.ListExtentR\x06extent\"\x81\x02\n" +
+	"\x06extent\x18\x02 \x01(\v2\x19.tavolo.api.v1.ListExtentR\x06extent\"\xb9\x02\n" +
 	"\x12SearchGroupRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -2218,7 +2239,8 @@ const file_tavolo_api_v1_group_proto_rawDesc = "" +
 	"\x04most\x18\x05 \x01(\rR\x04most\x12\x1f\n" +
 	"\vtitles_only\x18\x06 \x01(\bR\n" +
 	"titlesOnly\x126\n" +
-	"\x17without_joint_documents\x18\a \x01(\bR\x15withoutJointDocuments\"`\n" +
+	"\x17without_joint_documents\x18\a \x01(\bR\x15withoutJointDocuments\x126\n" +
+	"\x17without_withdrawn_early\x18\b \x01(\bR\x15withoutWithdrawnEarly\"`\n" +
 	"\x13SearchGroupResponse\x125\n" +
 	"\aresults\x18\x01 \x03(\v2\x1b.tavolo.api.v1.SearchResultR\aresults\x12\x12\n" +
 	"\x04more\x18\x02 \x01(\bR\x04more\"\xc1\x01\n" +

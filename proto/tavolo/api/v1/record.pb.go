@@ -3353,7 +3353,9 @@ type DatesAnswerView struct {
 	// Ids of responses with similar names, which could come from the same person.
 	Alike []string `protobuf:"bytes,141,rep,name=alike,proto3" json:"alike,omitempty"`
 	// The responses were merged because their two participants were merged as one person.
-	BySeat        bool `protobuf:"varint,142,opt,name=by_seat,json=bySeat,proto3" json:"by_seat,omitempty"`
+	BySeat bool `protobuf:"varint,142,opt,name=by_seat,json=bySeat,proto3" json:"by_seat,omitempty"`
+	// The start times that were proposed after this response, so that it says nothing about them.
+	Unanswered    []*timestamppb.Timestamp `protobuf:"bytes,1600,rep,name=unanswered,proto3" json:"unanswered,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3428,6 +3430,13 @@ func (x *DatesAnswerView) GetBySeat() bool {
 		return x.BySeat
 	}
 	return false
+}
+
+func (x *DatesAnswerView) GetUnanswered() []*timestamppb.Timestamp {
+	if x != nil {
+		return x.Unanswered
+	}
+	return nil
 }
 
 // WritingView is silent writing in progress.
@@ -4091,9 +4100,11 @@ type ItemView struct {
 	FromCalledOff []*ContributionView `protobuf:"bytes,1530,rep,name=from_called_off,json=fromCalledOff,proto3" json:"from_called_off,omitempty"`
 	// Only in a SessionView, until the minutes are approved, and not for evaluators: the passages of joint documents that
 	// were brought to the item, as they read now.
-	Passages      []*TabledPassage `protobuf:"bytes,1531,rep,name=passages,proto3" json:"passages,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Passages []*TabledPassage `protobuf:"bytes,1531,rep,name=passages,proto3" json:"passages,omitempty"`
+	// Only in an InitiativeView: it was withdrawn before a meeting took it up. Only facilitators and evaluators get it.
+	WithdrawnEarly bool `protobuf:"varint,1600,opt,name=withdrawn_early,json=withdrawnEarly,proto3" json:"withdrawn_early,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *ItemView) Reset() {
@@ -4278,6 +4289,13 @@ func (x *ItemView) GetPassages() []*TabledPassage {
 		return x.Passages
 	}
 	return nil
+}
+
+func (x *ItemView) GetWithdrawnEarly() bool {
+	if x != nil {
+		return x.WithdrawnEarly
+	}
+	return false
 }
 
 // TabledPassage is a text of a passage that was brought to an agenda item.
@@ -10834,7 +10852,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\bDateView\x127\n" +
 	"\tstarts_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\bstartsAt\x12\x10\n" +
 	"\x03can\x18\x02 \x01(\rR\x03can\x12\x14\n" +
-	"\x05asked\x18\x03 \x01(\rR\x05asked\"\xbe\x01\n" +
+	"\x05asked\x18\x03 \x01(\rR\x05asked\"\xfb\x01\n" +
 	"\x0fDatesAnswerView\x12\x16\n" +
 	"\x06answer\x18\x01 \x01(\tR\x06answer\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12,\n" +
@@ -10842,7 +10860,10 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\vmerged_into\x18\x8c\x01 \x01(\tR\n" +
 	"mergedInto\x12\x15\n" +
 	"\x05alike\x18\x8d\x01 \x03(\tR\x05alike\x12\x18\n" +
-	"\aby_seat\x18\x8e\x01 \x01(\bR\x06bySeat\"#\n" +
+	"\aby_seat\x18\x8e\x01 \x01(\bR\x06bySeat\x12;\n" +
+	"\n" +
+	"unanswered\x18\xc0\f \x03(\v2\x1a.google.protobuf.TimestampR\n" +
+	"unanswered\"#\n" +
 	"\vWritingView\x12\x14\n" +
 	"\x05notes\x18\x01 \x01(\rR\x05notes\"\x92\x02\n" +
 	"\bFormView\x12\x12\n" +
@@ -10890,7 +10911,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\treturn_id\x18\x05 \x01(\tR\breturnId\x12\x12\n" +
 	"\x04name\x18\x06 \x01(\tR\x04name\x12*\n" +
 	"\x02at\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x13\n" +
-	"\x04with\x18\x8c\x01 \x01(\tR\x04with\"\xaa\b\n" +
+	"\x04with\x18\x8c\x01 \x01(\tR\x04with\"\xd4\b\n" +
 	"\bItemView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
 	"\x05title\x18\x02 \x01(\tR\x05title\x12\x1f\n" +
@@ -10920,7 +10941,8 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tmiscounts\x18\xf8\n" +
 	" \x01(\rR\tmiscounts\x12H\n" +
 	"\x0ffrom_called_off\x18\xfa\v \x03(\v2\x1f.tavolo.api.v1.ContributionViewR\rfromCalledOff\x129\n" +
-	"\bpassages\x18\xfb\v \x03(\v2\x1c.tavolo.api.v1.TabledPassageR\bpassages\"a\n" +
+	"\bpassages\x18\xfb\v \x03(\v2\x1c.tavolo.api.v1.TabledPassageR\bpassages\x12(\n" +
+	"\x0fwithdrawn_early\x18\xc0\f \x01(\bR\x0ewithdrawnEarly\"a\n" +
 	"\rTabledPassage\x12$\n" +
 	"\rjointdocument\x18\x01 \x01(\tR\rjointdocument\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\rR\x06number\x12\x12\n" +
@@ -11800,174 +11822,175 @@ var file_tavolo_api_v1_record_proto_depIdxs = []int32{
 	31,  // 89: tavolo.api.v1.DatesView.answers:type_name -> tavolo.api.v1.DatesAnswerView
 	107, // 90: tavolo.api.v1.DateView.starts_at:type_name -> google.protobuf.Timestamp
 	107, // 91: tavolo.api.v1.DatesAnswerView.can:type_name -> google.protobuf.Timestamp
-	107, // 92: tavolo.api.v1.FormView.at:type_name -> google.protobuf.Timestamp
-	107, // 93: tavolo.api.v1.FormView.until:type_name -> google.protobuf.Timestamp
-	126, // 94: tavolo.api.v1.DocumentView.kind:type_name -> tavolo.event.v1.DocumentKind
-	107, // 95: tavolo.api.v1.DocumentView.at:type_name -> google.protobuf.Timestamp
-	3,   // 96: tavolo.api.v1.DocumentView.gone:type_name -> tavolo.api.v1.WordsGone
-	36,  // 97: tavolo.api.v1.LeadView.asks:type_name -> tavolo.api.v1.LeadAsk
-	37,  // 98: tavolo.api.v1.LeadView.changes:type_name -> tavolo.api.v1.LeadChange
-	107, // 99: tavolo.api.v1.LeadChange.at:type_name -> google.protobuf.Timestamp
-	1,   // 100: tavolo.api.v1.Waiting.kind:type_name -> tavolo.api.v1.WaitingKind
-	107, // 101: tavolo.api.v1.Waiting.at:type_name -> google.protobuf.Timestamp
-	2,   // 102: tavolo.api.v1.ItemView.phase:type_name -> tavolo.api.v1.ItemPhase
-	43,  // 103: tavolo.api.v1.ItemView.contributions:type_name -> tavolo.api.v1.ContributionView
-	47,  // 104: tavolo.api.v1.ItemView.decisions:type_name -> tavolo.api.v1.DecisionView
-	87,  // 105: tavolo.api.v1.ItemView.wordings:type_name -> tavolo.api.v1.WordingView
-	88,  // 106: tavolo.api.v1.ItemView.attachments:type_name -> tavolo.api.v1.AttachmentView
-	127, // 107: tavolo.api.v1.ItemView.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	107, // 108: tavolo.api.v1.ItemView.reached_at:type_name -> google.protobuf.Timestamp
-	107, // 109: tavolo.api.v1.ItemView.answered_at:type_name -> google.protobuf.Timestamp
-	42,  // 110: tavolo.api.v1.ItemView.replies:type_name -> tavolo.api.v1.ReceivedReply
-	41,  // 111: tavolo.api.v1.ItemView.sources:type_name -> tavolo.api.v1.ItemSource
-	24,  // 112: tavolo.api.v1.ItemView.postponed_in:type_name -> tavolo.api.v1.SessionSummary
-	43,  // 113: tavolo.api.v1.ItemView.from_called_off:type_name -> tavolo.api.v1.ContributionView
-	40,  // 114: tavolo.api.v1.ItemView.passages:type_name -> tavolo.api.v1.TabledPassage
-	128, // 115: tavolo.api.v1.ItemSource.stated:type_name -> tavolo.api.v1.QuestionnaireView
-	107, // 116: tavolo.api.v1.ReceivedReply.at:type_name -> google.protobuf.Timestamp
-	129, // 117: tavolo.api.v1.ContributionView.kind:type_name -> tavolo.event.v1.ContributionKind
-	130, // 118: tavolo.api.v1.ContributionView.reply:type_name -> tavolo.event.v1.Reply
-	107, // 119: tavolo.api.v1.ContributionView.at:type_name -> google.protobuf.Timestamp
-	107, // 120: tavolo.api.v1.ContributionView.corrected_at:type_name -> google.protobuf.Timestamp
-	3,   // 121: tavolo.api.v1.ContributionView.words_gone:type_name -> tavolo.api.v1.WordsGone
-	43,  // 122: tavolo.api.v1.ListContributionsResponse.contributions:type_name -> tavolo.api.v1.ContributionView
-	107, // 123: tavolo.api.v1.GetDecisionRequest.known_at:type_name -> google.protobuf.Timestamp
-	4,   // 124: tavolo.api.v1.DecisionView.phase:type_name -> tavolo.api.v1.DecisionPhase
-	131, // 125: tavolo.api.v1.DecisionView.charter:type_name -> tavolo.event.v1.Charter
-	132, // 126: tavolo.api.v1.DecisionView.electors:type_name -> tavolo.event.v1.Elector
-	133, // 127: tavolo.api.v1.DecisionView.ballots:type_name -> tavolo.event.v1.BallotCast
-	134, // 128: tavolo.api.v1.DecisionView.advice:type_name -> tavolo.event.v1.AdviceGiven
-	135, // 129: tavolo.api.v1.DecisionView.outcome:type_name -> tavolo.event.v1.Outcome
-	136, // 130: tavolo.api.v1.DecisionView.outcome_reason:type_name -> tavolo.event.v1.OutcomeReason
-	137, // 131: tavolo.api.v1.DecisionView.tally:type_name -> tavolo.event.v1.Tally
-	107, // 132: tavolo.api.v1.DecisionView.opened_at:type_name -> google.protobuf.Timestamp
-	107, // 133: tavolo.api.v1.DecisionView.closes_at:type_name -> google.protobuf.Timestamp
-	107, // 134: tavolo.api.v1.DecisionView.closed_at:type_name -> google.protobuf.Timestamp
-	63,  // 135: tavolo.api.v1.DecisionView.acts:type_name -> tavolo.api.v1.ActView
-	132, // 136: tavolo.api.v1.DecisionView.planned_electors:type_name -> tavolo.event.v1.Elector
-	138, // 137: tavolo.api.v1.DecisionView.round:type_name -> tavolo.event.v1.Round
-	92,  // 138: tavolo.api.v1.DecisionView.amendments:type_name -> tavolo.api.v1.AmendmentView
-	93,  // 139: tavolo.api.v1.DecisionView.count:type_name -> tavolo.api.v1.CountView
-	61,  // 140: tavolo.api.v1.DecisionView.disputes:type_name -> tavolo.api.v1.DisputeView
-	58,  // 141: tavolo.api.v1.DecisionView.open_disputes:type_name -> tavolo.api.v1.OpenDisputeView
-	107, // 142: tavolo.api.v1.DecisionView.cancelled_at:type_name -> google.protobuf.Timestamp
-	20,  // 143: tavolo.api.v1.DecisionView.sides:type_name -> tavolo.api.v1.SideView
-	19,  // 144: tavolo.api.v1.DecisionView.standing_rule:type_name -> tavolo.api.v1.StandingRuleView
-	139, // 145: tavolo.api.v1.DecisionView.answers:type_name -> tavolo.event.v1.AgreementAnswers
-	135, // 146: tavolo.api.v1.DecisionView.stated_outcome:type_name -> tavolo.event.v1.Outcome
-	105, // 147: tavolo.api.v1.DecisionView.unnamed:type_name -> tavolo.api.v1.DecisionView.UnnamedEntry
-	57,  // 148: tavolo.api.v1.DecisionView.options:type_name -> tavolo.api.v1.OptionView
-	55,  // 149: tavolo.api.v1.DecisionView.lot:type_name -> tavolo.api.v1.LotView
-	56,  // 150: tavolo.api.v1.DecisionView.box:type_name -> tavolo.api.v1.BoxView
-	54,  // 151: tavolo.api.v1.DecisionView.paper_codes:type_name -> tavolo.api.v1.PaperCodeView
-	95,  // 152: tavolo.api.v1.DecisionView.quorums_now:type_name -> tavolo.api.v1.QuorumNowView
-	52,  // 153: tavolo.api.v1.DecisionView.turnout:type_name -> tavolo.api.v1.TurnoutView
-	53,  // 154: tavolo.api.v1.DecisionView.headcount:type_name -> tavolo.api.v1.Headcount
-	60,  // 155: tavolo.api.v1.DecisionView.corrected_ballots:type_name -> tavolo.api.v1.CorrectedBallotView
-	50,  // 156: tavolo.api.v1.DecisionView.asked_again:type_name -> tavolo.api.v1.AskedAgainView
-	48,  // 157: tavolo.api.v1.DecisionView.inquiries:type_name -> tavolo.api.v1.InquiryView
-	49,  // 158: tavolo.api.v1.DecisionView.record_corrections:type_name -> tavolo.api.v1.CorrectionView
-	140, // 159: tavolo.api.v1.DecisionView.confirmation:type_name -> tavolo.api.v1.ConfirmationView
-	85,  // 160: tavolo.api.v1.DecisionView.lapsed_proxies:type_name -> tavolo.api.v1.LapsedProxy
-	41,  // 161: tavolo.api.v1.DecisionView.sources:type_name -> tavolo.api.v1.ItemSource
-	141, // 162: tavolo.api.v1.DecisionView.summary:type_name -> tavolo.feed.v1.Summary
-	140, // 163: tavolo.api.v1.DecisionView.request:type_name -> tavolo.api.v1.ConfirmationView
-	18,  // 164: tavolo.api.v1.DecisionView.tasks:type_name -> tavolo.api.v1.TaskView
-	63,  // 165: tavolo.api.v1.DecisionView.corrected_acts:type_name -> tavolo.api.v1.ActView
-	142, // 166: tavolo.api.v1.DecisionView.next_steps:type_name -> tavolo.event.v1.FollowUpStep
-	107, // 167: tavolo.api.v1.DecisionView.reminded_at:type_name -> google.protobuf.Timestamp
-	143, // 168: tavolo.api.v1.DecisionView.correctable:type_name -> tavolo.command.v1.Correctable
-	144, // 169: tavolo.api.v1.DecisionView.corrected_totals:type_name -> tavolo.event.v1.CorrectedTotals
-	40,  // 170: tavolo.api.v1.DecisionView.passages:type_name -> tavolo.api.v1.TabledPassage
-	107, // 171: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
-	107, // 172: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
-	107, // 173: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
-	145, // 174: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
-	135, // 175: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	135, // 176: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
-	137, // 177: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
-	137, // 178: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
-	112, // 179: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
-	112, // 180: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
-	146, // 181: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
-	146, // 182: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
-	147, // 183: tavolo.api.v1.CorrectionView.matter_before:type_name -> tavolo.event.v1.Matter
-	147, // 184: tavolo.api.v1.CorrectionView.matter_after:type_name -> tavolo.event.v1.Matter
-	51,  // 185: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
-	107, // 186: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
-	148, // 187: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
-	149, // 188: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
-	107, // 189: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
-	107, // 190: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
-	107, // 191: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
-	59,  // 192: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
-	150, // 193: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
-	151, // 194: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
-	150, // 195: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
-	151, // 196: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
-	135, // 197: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
-	150, // 198: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
-	151, // 199: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
-	150, // 200: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
-	151, // 201: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
-	135, // 202: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	135, // 203: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
-	137, // 204: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
-	137, // 205: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
-	107, // 206: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
-	107, // 207: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
-	152, // 208: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
-	153, // 209: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
-	141, // 210: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
-	18,  // 211: tavolo.api.v1.OpenPoint.task:type_name -> tavolo.api.v1.TaskView
-	154, // 212: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
-	155, // 213: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
-	107, // 214: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
-	142, // 215: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
-	156, // 216: tavolo.api.v1.ActView.origin:type_name -> tavolo.api.v1.AnswerOrigin
-	126, // 217: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
-	24,  // 218: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
-	29,  // 219: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
-	76,  // 220: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
-	75,  // 221: tavolo.api.v1.OfOneResponse.mentions:type_name -> tavolo.api.v1.OfOneMention
-	107, // 222: tavolo.api.v1.OfOneMention.at:type_name -> google.protobuf.Timestamp
-	107, // 223: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
-	77,  // 224: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
-	106, // 225: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
-	4,   // 226: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
-	135, // 227: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
-	107, // 228: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
-	107, // 229: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
-	5,   // 230: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
-	107, // 231: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
-	107, // 232: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
-	86,  // 233: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
-	140, // 234: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
-	141, // 235: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
-	107, // 236: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
-	107, // 237: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
-	107, // 238: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
-	157, // 239: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
-	107, // 240: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
-	107, // 241: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
-	94,  // 242: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
-	96,  // 243: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
-	102, // 244: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
-	101, // 245: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
-	132, // 246: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
-	133, // 247: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
-	134, // 248: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
-	150, // 249: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
-	158, // 250: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
-	151, // 251: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
-	150, // 252: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
-	151, // 253: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
-	117, // 254: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
-	255, // [255:255] is the sub-list for method output_type
-	255, // [255:255] is the sub-list for method input_type
-	255, // [255:255] is the sub-list for extension type_name
-	255, // [255:255] is the sub-list for extension extendee
-	0,   // [0:255] is the sub-list for field type_name
+	107, // 92: tavolo.api.v1.DatesAnswerView.unanswered:type_name -> google.protobuf.Timestamp
+	107, // 93: tavolo.api.v1.FormView.at:type_name -> google.protobuf.Timestamp
+	107, // 94: tavolo.api.v1.FormView.until:type_name -> google.protobuf.Timestamp
+	126, // 95: tavolo.api.v1.DocumentView.kind:type_name -> tavolo.event.v1.DocumentKind
+	107, // 96: tavolo.api.v1.DocumentView.at:type_name -> google.protobuf.Timestamp
+	3,   // 97: tavolo.api.v1.DocumentView.gone:type_name -> tavolo.api.v1.WordsGone
+	36,  // 98: tavolo.api.v1.LeadView.asks:type_name -> tavolo.api.v1.LeadAsk
+	37,  // 99: tavolo.api.v1.LeadView.changes:type_name -> tavolo.api.v1.LeadChange
+	107, // 100: tavolo.api.v1.LeadChange.at:type_name -> google.protobuf.Timestamp
+	1,   // 101: tavolo.api.v1.Waiting.kind:type_name -> tavolo.api.v1.WaitingKind
+	107, // 102: tavolo.api.v1.Waiting.at:type_name -> google.protobuf.Timestamp
+	2,   // 103: tavolo.api.v1.ItemView.phase:type_name -> tavolo.api.v1.ItemPhase
+	43,  // 104: tavolo.api.v1.ItemView.contributions:type_name -> tavolo.api.v1.ContributionView
+	47,  // 105: tavolo.api.v1.ItemView.decisions:type_name -> tavolo.api.v1.DecisionView
+	87,  // 106: tavolo.api.v1.ItemView.wordings:type_name -> tavolo.api.v1.WordingView
+	88,  // 107: tavolo.api.v1.ItemView.attachments:type_name -> tavolo.api.v1.AttachmentView
+	127, // 108: tavolo.api.v1.ItemView.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	107, // 109: tavolo.api.v1.ItemView.reached_at:type_name -> google.protobuf.Timestamp
+	107, // 110: tavolo.api.v1.ItemView.answered_at:type_name -> google.protobuf.Timestamp
+	42,  // 111: tavolo.api.v1.ItemView.replies:type_name -> tavolo.api.v1.ReceivedReply
+	41,  // 112: tavolo.api.v1.ItemView.sources:type_name -> tavolo.api.v1.ItemSource
+	24,  // 113: tavolo.api.v1.ItemView.postponed_in:type_name -> tavolo.api.v1.SessionSummary
+	43,  // 114: tavolo.api.v1.ItemView.from_called_off:type_name -> tavolo.api.v1.ContributionView
+	40,  // 115: tavolo.api.v1.ItemView.passages:type_name -> tavolo.api.v1.TabledPassage
+	128, // 116: tavolo.api.v1.ItemSource.stated:type_name -> tavolo.api.v1.QuestionnaireView
+	107, // 117: tavolo.api.v1.ReceivedReply.at:type_name -> google.protobuf.Timestamp
+	129, // 118: tavolo.api.v1.ContributionView.kind:type_name -> tavolo.event.v1.ContributionKind
+	130, // 119: tavolo.api.v1.ContributionView.reply:type_name -> tavolo.event.v1.Reply
+	107, // 120: tavolo.api.v1.ContributionView.at:type_name -> google.protobuf.Timestamp
+	107, // 121: tavolo.api.v1.ContributionView.corrected_at:type_name -> google.protobuf.Timestamp
+	3,   // 122: tavolo.api.v1.ContributionView.words_gone:type_name -> tavolo.api.v1.WordsGone
+	43,  // 123: tavolo.api.v1.ListContributionsResponse.contributions:type_name -> tavolo.api.v1.ContributionView
+	107, // 124: tavolo.api.v1.GetDecisionRequest.known_at:type_name -> google.protobuf.Timestamp
+	4,   // 125: tavolo.api.v1.DecisionView.phase:type_name -> tavolo.api.v1.DecisionPhase
+	131, // 126: tavolo.api.v1.DecisionView.charter:type_name -> tavolo.event.v1.Charter
+	132, // 127: tavolo.api.v1.DecisionView.electors:type_name -> tavolo.event.v1.Elector
+	133, // 128: tavolo.api.v1.DecisionView.ballots:type_name -> tavolo.event.v1.BallotCast
+	134, // 129: tavolo.api.v1.DecisionView.advice:type_name -> tavolo.event.v1.AdviceGiven
+	135, // 130: tavolo.api.v1.DecisionView.outcome:type_name -> tavolo.event.v1.Outcome
+	136, // 131: tavolo.api.v1.DecisionView.outcome_reason:type_name -> tavolo.event.v1.OutcomeReason
+	137, // 132: tavolo.api.v1.DecisionView.tally:type_name -> tavolo.event.v1.Tally
+	107, // 133: tavolo.api.v1.DecisionView.opened_at:type_name -> google.protobuf.Timestamp
+	107, // 134: tavolo.api.v1.DecisionView.closes_at:type_name -> google.protobuf.Timestamp
+	107, // 135: tavolo.api.v1.DecisionView.closed_at:type_name -> google.protobuf.Timestamp
+	63,  // 136: tavolo.api.v1.DecisionView.acts:type_name -> tavolo.api.v1.ActView
+	132, // 137: tavolo.api.v1.DecisionView.planned_electors:type_name -> tavolo.event.v1.Elector
+	138, // 138: tavolo.api.v1.DecisionView.round:type_name -> tavolo.event.v1.Round
+	92,  // 139: tavolo.api.v1.DecisionView.amendments:type_name -> tavolo.api.v1.AmendmentView
+	93,  // 140: tavolo.api.v1.DecisionView.count:type_name -> tavolo.api.v1.CountView
+	61,  // 141: tavolo.api.v1.DecisionView.disputes:type_name -> tavolo.api.v1.DisputeView
+	58,  // 142: tavolo.api.v1.DecisionView.open_disputes:type_name -> tavolo.api.v1.OpenDisputeView
+	107, // 143: tavolo.api.v1.DecisionView.cancelled_at:type_name -> google.protobuf.Timestamp
+	20,  // 144: tavolo.api.v1.DecisionView.sides:type_name -> tavolo.api.v1.SideView
+	19,  // 145: tavolo.api.v1.DecisionView.standing_rule:type_name -> tavolo.api.v1.StandingRuleView
+	139, // 146: tavolo.api.v1.DecisionView.answers:type_name -> tavolo.event.v1.AgreementAnswers
+	135, // 147: tavolo.api.v1.DecisionView.stated_outcome:type_name -> tavolo.event.v1.Outcome
+	105, // 148: tavolo.api.v1.DecisionView.unnamed:type_name -> tavolo.api.v1.DecisionView.UnnamedEntry
+	57,  // 149: tavolo.api.v1.DecisionView.options:type_name -> tavolo.api.v1.OptionView
+	55,  // 150: tavolo.api.v1.DecisionView.lot:type_name -> tavolo.api.v1.LotView
+	56,  // 151: tavolo.api.v1.DecisionView.box:type_name -> tavolo.api.v1.BoxView
+	54,  // 152: tavolo.api.v1.DecisionView.paper_codes:type_name -> tavolo.api.v1.PaperCodeView
+	95,  // 153: tavolo.api.v1.DecisionView.quorums_now:type_name -> tavolo.api.v1.QuorumNowView
+	52,  // 154: tavolo.api.v1.DecisionView.turnout:type_name -> tavolo.api.v1.TurnoutView
+	53,  // 155: tavolo.api.v1.DecisionView.headcount:type_name -> tavolo.api.v1.Headcount
+	60,  // 156: tavolo.api.v1.DecisionView.corrected_ballots:type_name -> tavolo.api.v1.CorrectedBallotView
+	50,  // 157: tavolo.api.v1.DecisionView.asked_again:type_name -> tavolo.api.v1.AskedAgainView
+	48,  // 158: tavolo.api.v1.DecisionView.inquiries:type_name -> tavolo.api.v1.InquiryView
+	49,  // 159: tavolo.api.v1.DecisionView.record_corrections:type_name -> tavolo.api.v1.CorrectionView
+	140, // 160: tavolo.api.v1.DecisionView.confirmation:type_name -> tavolo.api.v1.ConfirmationView
+	85,  // 161: tavolo.api.v1.DecisionView.lapsed_proxies:type_name -> tavolo.api.v1.LapsedProxy
+	41,  // 162: tavolo.api.v1.DecisionView.sources:type_name -> tavolo.api.v1.ItemSource
+	141, // 163: tavolo.api.v1.DecisionView.summary:type_name -> tavolo.feed.v1.Summary
+	140, // 164: tavolo.api.v1.DecisionView.request:type_name -> tavolo.api.v1.ConfirmationView
+	18,  // 165: tavolo.api.v1.DecisionView.tasks:type_name -> tavolo.api.v1.TaskView
+	63,  // 166: tavolo.api.v1.DecisionView.corrected_acts:type_name -> tavolo.api.v1.ActView
+	142, // 167: tavolo.api.v1.DecisionView.next_steps:type_name -> tavolo.event.v1.FollowUpStep
+	107, // 168: tavolo.api.v1.DecisionView.reminded_at:type_name -> google.protobuf.Timestamp
+	143, // 169: tavolo.api.v1.DecisionView.correctable:type_name -> tavolo.command.v1.Correctable
+	144, // 170: tavolo.api.v1.DecisionView.corrected_totals:type_name -> tavolo.event.v1.CorrectedTotals
+	40,  // 171: tavolo.api.v1.DecisionView.passages:type_name -> tavolo.api.v1.TabledPassage
+	107, // 172: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
+	107, // 173: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
+	107, // 174: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
+	145, // 175: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
+	135, // 176: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	135, // 177: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
+	137, // 178: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
+	137, // 179: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
+	112, // 180: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
+	112, // 181: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
+	146, // 182: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
+	146, // 183: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
+	147, // 184: tavolo.api.v1.CorrectionView.matter_before:type_name -> tavolo.event.v1.Matter
+	147, // 185: tavolo.api.v1.CorrectionView.matter_after:type_name -> tavolo.event.v1.Matter
+	51,  // 186: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
+	107, // 187: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
+	148, // 188: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
+	149, // 189: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
+	107, // 190: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
+	107, // 191: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
+	107, // 192: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
+	59,  // 193: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
+	150, // 194: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
+	151, // 195: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
+	150, // 196: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
+	151, // 197: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
+	135, // 198: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
+	150, // 199: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
+	151, // 200: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
+	150, // 201: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
+	151, // 202: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
+	135, // 203: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	135, // 204: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
+	137, // 205: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
+	137, // 206: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
+	107, // 207: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
+	107, // 208: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
+	152, // 209: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
+	153, // 210: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
+	141, // 211: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
+	18,  // 212: tavolo.api.v1.OpenPoint.task:type_name -> tavolo.api.v1.TaskView
+	154, // 213: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
+	155, // 214: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
+	107, // 215: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
+	142, // 216: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
+	156, // 217: tavolo.api.v1.ActView.origin:type_name -> tavolo.api.v1.AnswerOrigin
+	126, // 218: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
+	24,  // 219: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
+	29,  // 220: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
+	76,  // 221: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
+	75,  // 222: tavolo.api.v1.OfOneResponse.mentions:type_name -> tavolo.api.v1.OfOneMention
+	107, // 223: tavolo.api.v1.OfOneMention.at:type_name -> google.protobuf.Timestamp
+	107, // 224: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
+	77,  // 225: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
+	106, // 226: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
+	4,   // 227: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
+	135, // 228: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
+	107, // 229: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
+	107, // 230: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
+	5,   // 231: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
+	107, // 232: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
+	107, // 233: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
+	86,  // 234: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
+	140, // 235: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
+	141, // 236: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
+	107, // 237: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
+	107, // 238: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
+	107, // 239: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
+	157, // 240: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
+	107, // 241: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
+	107, // 242: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
+	94,  // 243: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
+	96,  // 244: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
+	102, // 245: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
+	101, // 246: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
+	132, // 247: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
+	133, // 248: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
+	134, // 249: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
+	150, // 250: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
+	158, // 251: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
+	151, // 252: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
+	150, // 253: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
+	151, // 254: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
+	117, // 255: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
+	256, // [256:256] is the sub-list for method output_type
+	256, // [256:256] is the sub-list for method input_type
+	256, // [256:256] is the sub-list for extension type_name
+	256, // [256:256] is the sub-list for extension extendee
+	0,   // [0:256] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_record_proto_init() }

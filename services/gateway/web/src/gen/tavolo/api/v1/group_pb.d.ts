@@ -546,6 +546,14 @@ export declare type ListGroupItemsRequestJson = {
    * @generated from field: string item = 5;
    */
   item?: string;
+
+  /**
+   * Leaves out the items that were withdrawn before a meeting took them up. Always applies to readers who neither
+   * facilitate nor evaluate.
+   *
+   * @generated from field: bool without_withdrawn_early = 6;
+   */
+  withoutWithdrawnEarly?: boolean;
 };
 
 /**
@@ -883,6 +891,14 @@ export declare type SearchGroupRequestJson = {
    * @generated from field: bool without_joint_documents = 7;
    */
   withoutJointDocuments?: boolean;
+
+  /**
+   * Leaves out the items that were withdrawn before a meeting took them up. Always applies to readers who neither
+   * facilitate nor evaluate.
+   *
+   * @generated from field: bool without_withdrawn_early = 8;
+   */
+  withoutWithdrawnEarly?: boolean;
 };
 
 /**

@@ -1804,6 +1804,13 @@ export declare type DatesAnswerViewJson = {
    * @generated from field: bool by_seat = 142;
    */
   bySeat?: boolean;
+
+  /**
+   * The start times that were proposed after this response, so that it says nothing about them.
+   *
+   * @generated from field: repeated google.protobuf.Timestamp unanswered = 1600;
+   */
+  unanswered?: TimestampJson[];
 };
 
 /**
@@ -2292,6 +2299,13 @@ export declare type ItemViewJson = {
    * @generated from field: repeated tavolo.api.v1.TabledPassage passages = 1531;
    */
   passages?: TabledPassageJson[];
+
+  /**
+   * Only in an InitiativeView: it was withdrawn before a meeting took it up. Only facilitators and evaluators get it.
+   *
+   * @generated from field: bool withdrawn_early = 1600;
+   */
+  withdrawnEarly?: boolean;
 };
 
 /**
