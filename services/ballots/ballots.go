@@ -134,7 +134,7 @@ func Start(ctx context.Context, o Options) (_ *Service, err error) {
 		return nil, err
 	}
 	s.aggregates = newAggregateCache(log)
-	s.identifiedBatcher.run = s.castBatch
+	s.identifiedBatcher.run, s.identifiedBatcher.arrivesBatched = s.castBatch, true
 	s.anonymousBatcher.run = s.putBlindBallots
 
 	if s.stream, err = openBallotStream(ctx, o); err != nil {

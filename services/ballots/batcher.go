@@ -29,6 +29,8 @@ type batcher[Key comparable, Request, Result any] struct {
 	// run handles one batch. It returns one result for each request, in the same order, or an error that fails them
 	// all.
 	run func(context.Context, Key, []Request) ([]Result, error)
+	// arrivesBatched omits batchPause. A sender of whole batches waits for each result, so a pause would collect nothing.
+	arrivesBatched bool
 
 	mu sync.Mutex // guards queues
 	// queues has the waiting requests of each key. An entry exists, possibly empty, exactly while runAll is running for
@@ -87,7 +89,7 @@ func (b *batcher[Key, Request, Result]) enqueue(
 func (b *batcher[Key, Request, Result]) runAll(key Key) {
 	for batch := b.take(key); batch != nil; batch = b.take(key) {
 		b.runBatch(key, batch)
-		if len(batch) > 1 && b.queueLength(key) < largeBatch { // under load, let the next batch fill up
+		if !b.arrivesBatched && len(batch) > 1 && b.queueLength(key) < largeBatch {
 			time.Sleep(batchPause)
 		}
 	}
