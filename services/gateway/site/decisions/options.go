@@ -335,7 +335,12 @@ func (b Builder) optionConditions(rule *eventv1.Rule) (lines []doc.Line) {
 
 // passed does not credit the group with a vote, whose voters may be only a part of it.
 func (b Builder) passed() string {
-	if b.IsUnexplained || b.hadNoVote() {
+	switch {
+	case !b.IsUnexplained && len(b.Decision.Options) > 0:
+		return b.Say("page/proposal-chosen")
+	case !b.IsUnexplained && b.label() == decision.LabelQuestioned:
+		return b.Say("page/proposal-passed-on-record")
+	case b.IsUnexplained || b.hadNoVote():
 		return b.Say("page/group-said-yes")
 	}
 	return b.Say("page/proposal-passed")
