@@ -56,7 +56,8 @@ type Recorded struct {
 	// StandingRules are the group's recorded default voting rules, each encoded as in a JSON minutes file.
 	StandingRules []json.RawMessage
 	// Decided lists the full ids of all the working group's decisions in the event log, finished or not. An import
-	// needs the list when it adds a default voting rule, because that rule may apply to existing decisions.
+	// needs the list when it adds a default voting rule, because that rule may apply to existing decisions. Otherwise
+	// those on the meeting's items are enough, because its corrected contributions count only in them.
 	Decided []string
 	// regionHistory lists the department's regions over time; each Place is one period. It is nil if only the latest
 	// region is known.

@@ -128,7 +128,7 @@ func (p *importPlan) correctContributions(item, recorded Item, path string) {
 	if isRedated || !equalJSON(contributions, recorded.Contributions) {
 		p.add(path, p.openedAt, &commandv1.CorrectContributions{
 			Workspace: p.workspaceID(), Item: p.itemID(item.ID), Session: p.sessionID(),
-			Contributions: p.contributionMessages(contributions),
+			Contributions: p.contributionMessages(contributions), Decisions: p.baseline.Decided,
 		})
 	}
 }

@@ -28,6 +28,11 @@ func TestFileThatRaisesRoleBesideTheOutcomeIsFound(t *testing.T) {
 			{By: by, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_PROPOSAL, Text: reason},
 		}}
 	}
+	proposedEarlier := func(by string) proto.Message {
+		c := proposes(by).(*commandv1.CorrectContributions)
+		c.Session, c.Decisions = "csm:s0", []string{d1}
+		return c
+	}
 	seats := func(side string) proto.Message {
 		return &commandv1.CorrectSession{
 			Workspace: "dsm", Session: first, Items: []string{"csm:i1"},
@@ -41,11 +46,13 @@ func TestFileThatRaisesRoleBesideTheOutcomeIsFound(t *testing.T) {
 	for name, c := range map[string]struct {
 		harmless, raising proto.Message
 	}{
-		"a contribution": {proposes("p1"), proposes("u1")},
-		"a seat":         {seats("p2"), seats("f1")},
+		"a contribution":                    {proposes("p1"), proposes("u1")},
+		"an earlier meeting's contribution": {proposedEarlier("p1"), proposedEarlier("u1")},
+		"a seat":                            {seats("p2"), seats("f1")},
 	} {
 		e := newEvening(t, members("u1", "f1", "p1", "p2"), "u1", "p1")
 		for _, body := range []proto.Message{
+			&commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s0"},
 			proposes("f1"),
 			&commandv1.PoseDecision{Workspace: "dsm", Decision: d1, Item: "csm:i1", Question: reason},
 			&commandv1.WriteCharter{Workspace: "dsm", Decision: d1, Charter: &eventv1.Charter{
@@ -114,5 +121,30 @@ func TestFileOmitsNoOutcomeThatOthersRespondedTo(t *testing.T) {
 
 	omit(answered(true)).Accepted()
 	omit(answered(false)).Refused("decision/missing-from-file")
-	omit(closedEvening(t, agreement(groupDecides))).Refused("decision/missing-from-file")
+
+	uncounted := closedEvening(t, agreement(groupDecides))
+	uncounted.answersAbout("u1")
+	omit(uncounted).Accepted()
+}
+
+func TestFileKeepsWhatItCannotState(t *testing.T) {
+	t.Parallel()
+
+	e := newEvening(t, members("u1", "p1"), "u1", "p1")
+	e.must(pose, &commandv1.WriteCharter{Workspace: "dsm", Decision: d1, Charter: &eventv1.Charter{
+		Rule: byMajority, RolePromised: eventv1.Role_ROLE_DECISIVE, RoleAsked: eventv1.Role_ROLE_CONSULTATIVE,
+	}}, &commandv1.OpenVoting{Workspace: "dsm", Decision: d1, Electors: []*eventv1.Elector{voter("u1")}}, closeVoting)
+	e.must(correctionFromFile(false))
+	if got := e.decision(d1).Charter; got.RolePromised != eventv1.Role_ROLE_DECISIVE || got.RoleAsked != eventv1.Role_ROLE_CONSULTATIVE {
+		t.Errorf("the terms are %v, want the promised and the asked role", got)
+	}
+
+	e = paperEvening(t, onlyTotals(2, 1), closeEvening)
+	day := timestamppb.New(e.session().OpenedAt)
+	e.must(e.byFile(&commandv1.CorrectSession{
+		Workspace: "dsm", Session: first, Title: reason, Items: []string{"csm:i1"}, OpenedAt: day, ClosedAt: day,
+		Seats: []*eventv1.ParticipantSeated{{Participant: "p1"}, {Participant: "u1"}, {Participant: "u2"}},
+	}))
+	e.try(t, correcting(onlyTotals(3, 0))).Accepted()
+	e.try(t, reopenEvening).Accepted()
 }

@@ -2,6 +2,7 @@ package aggregate
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -15,8 +16,8 @@ import (
 
 // Roles also follow from a meeting's seats and contributions, which a file can correct without touching an outcome.
 
-// markRaisedRoles marks the held outcomes of a meeting in which a correction of target raises a side's role. target is
-// the meeting or one of its items.
+// markRaisedRoles marks the held outcomes in which a correction of target raises a side's role. target is a meeting or
+// one of its items. What was said on an item also counts in later meetings, whose outcomes the command lists.
 func markRaisedRoles(
 	target *Aggregate, meetingKey Key, cmd *commandv1.Command, ownEvents []*eventv1.Event, load Load, now time.Time,
 ) (changes []SideEffect, err error) {
@@ -31,18 +32,21 @@ func markRaisedRoles(
 		return load(key)
 	}
 
-	before, beforeErr := loadWithin(target.Key, meetingKey, load)
-	after, afterErr := loadWithin(target.Key, meetingKey, loadCorrected)
-	if err := cmp.Or(beforeErr, afterErr); err != nil {
+	meeting, err := loadWithin(target.Key, meetingKey, load)
+	if err != nil {
 		return nil, err
 	}
-	was, is := outcomeChange{cmd: cmd, before: before, load: load, now: now}, outcomeChange{load: loadCorrected, now: now}
+	ids := slices.Concat(meeting.Session.Votes, cmd.GetCorrectContributions().GetDecisions())
 
-	for _, key := range voteKeys(before) {
-		vote, err := load(key)
-		if err != nil {
+	for _, key := range keysWithin(target.Key, Decision, ids) {
+		vote, voteErr := load(key)
+		before, beforeErr := load(key.sessionKey())
+		after, afterErr := loadCorrected(key.sessionKey())
+		if err := cmp.Or(voteErr, beforeErr, afterErr); err != nil {
 			return nil, err
 		}
+
+		was, is := outcomeChange{cmd: cmd, before: before, load: load, now: now}, outcomeChange{load: loadCorrected, now: now}
 		isLate := before.Session.Phase == session.Closed || was.isLate(vote.Decision)
 		if !isLate || !vote.Decision.HeldLive() {
 			continue

@@ -121,16 +121,10 @@ func (c comparing) find(room Room) (*eventv1.OutcomeCompared, error) {
 	return found, nil
 }
 
-// mayFileOmit is false for every uncounted agreement, so that the refusal tells nothing about its answers.
+// mayFileOmit ignores answers that are not counted yet, because a refusal would tell them.
 func (c comparing) mayFileOmit() bool {
-	if !c.was.heldInTavolo {
-		return true
-	}
-
 	c.byFile = true
-	wasAgreement := func(r Rewrite) bool { return r.Was.IsAgreement() }
-	mayBeDenied := c.was.AnswersCounted == nil && (c.was.WasAgreed() || slices.ContainsFunc(c.was.Corrected, wasAgreement))
-	return !mayBeDenied && !c.was.isQuestioned() && c.checkNothingIsLost() == nil
+	return !c.was.heldInTavolo || (!c.was.isQuestioned() && c.checkNothingIsLost() == nil)
 }
 
 // findRemoval reports a removal that nothing else reports, or an outcome could be taken back and recorded anew unseen.

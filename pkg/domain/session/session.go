@@ -193,7 +193,7 @@ func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time)
 	case *commandv1.Command_CloseSession:
 		return s.close(c.CloseSession, at, now)
 	case *commandv1.Command_CorrectSession:
-		return emit(correctSession(c.CorrectSession, roll))
+		return emit(s.correct(c.CorrectSession, roll))
 
 	case *commandv1.Command_CallOffSession:
 		return emit(s.callOff(c.CallOffSession))
@@ -374,7 +374,7 @@ func (s *State) close(
 	return decider.Events(endedAt, closed), nil
 }
 
-func correctSession(c *commandv1.CorrectSession, lookUpMember decision.Roll) (proto.Message, error) {
+func (s *State) correct(c *commandv1.CorrectSession, lookUpMember decision.Roll) (proto.Message, error) {
 	attendance, err := checkAttendanceEntries(c.Seats, lookUpMember)
 	if err != nil {
 		return nil, err
@@ -393,6 +393,7 @@ func correctSession(c *commandv1.CorrectSession, lookUpMember decision.Roll) (pr
 	return &eventv1.SessionCorrected{
 		Title: c.Title.GetSealed(), Kind: c.Kind, OpenedAt: c.OpenedAt, ClosedAt: c.ClosedAt, Seats: attendance,
 		Items: c.Items, WholeDay: c.WholeDay, Unnamed: c.Unnamed, Place: c.Place.GetSealed(),
+		WrittenLater: s.WrittenLater && c.OpenedAt != nil,
 	}, nil
 }
 
@@ -519,6 +520,9 @@ func (s *State) evolveCorrected(e *eventv1.SessionCorrected, f decider.Fact) {
 		AttendanceCorrections: old.AttendanceCorrections, LateChanges: old.LateChanges, MinutesSent: old.MinutesSent,
 	}
 
+	if e.WrittenLater {
+		s.WrittenLater, s.lastWrittenAt, s.closeWrittenAt = true, old.lastWrittenAt, old.closeWrittenAt
+	}
 	if e.OpenedAt != nil && old.StartsAt.Equal(old.OpenedAt) { // past minutes have no plan of their own
 		s.StartsAt = e.OpenedAt.AsTime()
 	}

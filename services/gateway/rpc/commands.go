@@ -106,6 +106,23 @@ func (api *API) addClosedDecisions(ctx context.Context, _ *access.Request, cmd *
 	return nil
 }
 
+// addDecisionsOnItem lets the ledger see whether corrected contributions raise a role in a later meeting.
+func (api *API) addDecisionsOnItem(ctx context.Context, req *access.Request, cmd *commandv1.CorrectContributions) error {
+	group, err := bus.Call(ctx, api.Conn, query.GetInitiative,
+		&apiv1.GetInitiativeRequest{Workspace: cmd.Workspace, Initiative: req.Target().Initiative, WithoutLists: true})
+	if code := decider.CodeOf(err); code == "workspace/unknown" || code == "initiative/unknown" {
+		err = nil // the views may lag behind a program that has just founded the group
+	}
+
+	cmd.Decisions = nil
+	for _, decision := range group.GetDecisions() {
+		if decision.Item == cmd.Item {
+			cmd.Decisions = append(cmd.Decisions, decision.Id)
+		}
+	}
+	return err
+}
+
 // assignParticipantIDs accepts only the people service's pseudonyms as ids, because a real name used as an id would
 // stay in the event log forever.
 func (api *API) assignParticipantIDs(ctx context.Context, _ *access.Request, cmd *commandv1.EnrolParticipants) error {

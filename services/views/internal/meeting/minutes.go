@@ -75,14 +75,8 @@ func getRecorded(
 		return nil, err
 	}
 
-	if req.WithDecisions {
-		decisionSummaries, err := ws.Listings(ctx, req.Initiative)
-		if err != nil {
-			return nil, err
-		}
-		for _, entry := range decisionSummaries {
-			aggregates.Decided = append(aggregates.Decided, entry.Summary.Id)
-		}
+	if aggregates.Decided, err = affectedDecisions(ctx, ws, aggregates, req); err != nil {
+		return nil, err
 	}
 
 	// The event log no longer has the short ids (such as "u1") of erased members, so use those from the imported file.
@@ -106,6 +100,33 @@ func getRecorded(
 	existing.MarkedNames, existing.MarkedTexts = decrypter.MarkedNames(), decrypter.MarkedTexts()
 	encoded, err := json.Marshal(existing)
 	return &apiv1.RecordedResponse{Recorded: encoded, Sequence: ws.Sequence()}, err
+}
+
+// affectedDecisions returns the ids for minutes.Recorded.Decided.
+func affectedDecisions(
+	ctx context.Context, ws *store.Workspace, record *minutes.Record, req *apiv1.RecordedRequest,
+) (ids []string, err error) {
+	if req.WithDecisions {
+		listings, err := ws.Listings(ctx, req.Initiative)
+		for _, entry := range listings {
+			ids = append(ids, entry.Summary.Id)
+		}
+		return ids, err
+	}
+	if record.Session == nil {
+		return nil, nil
+	}
+
+	for _, item := range record.Items {
+		votes, err := ws.DecisionsOn(ctx, item.ID)
+		if err != nil {
+			return nil, err
+		}
+		for _, vote := range votes {
+			ids = append(ids, vote.ID)
+		}
+	}
+	return ids, nil
 }
 
 // readApprovedMinutes returns nil unless the minutes in current are approved.
