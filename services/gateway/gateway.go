@@ -254,7 +254,7 @@ func (g *Gateway) buildAPI(limits edge.Limits) error {
 	g.api = rpc.New(rpc.Config{
 		Conn: options.Conn, Logger: options.Logger, Limits: limits, Replies: g.replies, Guard: g.guard, Edge: g.edge,
 		Methods: methods, Version: options.Version, Import: options.Import, ExtractMinutes: options.ExtractMinutes,
-		BlindVotes: options.BlindVotes, Now: options.Clock,
+		BlindVotes: options.BlindVotes, HasDemoLinks: options.DemoLink != nil, Now: options.Clock,
 	})
 
 	return nil

@@ -61,7 +61,7 @@ func (api *API) syncAndLoadMe(ctx context.Context, device string, mode ledgerFai
 	}
 
 	me := response.Me
-	me.BlindVotes = api.BlindVotes
+	me.BlindVotes, me.Demo = api.BlindVotes, api.HasDemoLinks
 	if me.Administers {
 		return me, api.addAdminMemberships(ctx, me)
 	}

@@ -41,6 +41,8 @@ type Config struct {
 	ExtractMinutes func(ctx context.Context, req *apiv1.ReadDocumentRequest) (*apiv1.ReadDocumentResponse, error)
 	// BlindVotes tells the web client to offer secret votes in which ballots are authorized by blind signatures.
 	BlindVotes bool
+	// HasDemoLinks tells the web client to send newcomers to the links in the terminal.
+	HasDemoLinks bool
 }
 
 // API executes the API's methods. Its function fields must be set before the first request.

@@ -235,6 +235,8 @@ type MeView struct {
 	Login *LoginView `protobuf:"bytes,210,opt,name=login,proto3" json:"login,omitempty"`
 	// This server offers blind votes.
 	BlindVotes bool `protobuf:"varint,220,opt,name=blind_votes,json=blindVotes,proto3" json:"blind_votes,omitempty"`
+	// This server is the demo, and has printed links that sign its invented people in.
+	Demo bool `protobuf:"varint,221,opt,name=demo,proto3" json:"demo,omitempty"`
 	// The language that this person chose: it, en or it-x-facile (easy Italian). Empty: none yet.
 	Language string `protobuf:"bytes,600,opt,name=language,proto3" json:"language,omitempty"`
 	// This person's personal card. Absent: there is none, or the person has replaced its words.
@@ -397,6 +399,13 @@ func (x *MeView) GetLogin() *LoginView {
 func (x *MeView) GetBlindVotes() bool {
 	if x != nil {
 		return x.BlindVotes
+	}
+	return false
+}
+
+func (x *MeView) GetDemo() bool {
+	if x != nil {
+		return x.Demo
 	}
 	return false
 }
@@ -3875,7 +3884,7 @@ var File_tavolo_api_v1_account_proto protoreflect.FileDescriptor
 const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\n" +
 	"\x1btavolo/api/v1/account.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x1btavolo/api/v1/arrival.proto\x1a\x1ctavolo/api/v1/handover.proto\x1a\x19tavolo/api/v1/login.proto\x1a\x1btavolo/api/v1/passkey.proto\x1a\x1atavolo/api/v1/person.proto\x1a\x19tavolo/api/v1/right.proto\x1a\x19tavolo/api/v1/token.proto\"\x0e\n" +
-	"\fGetMeRequest\"\xae\b\n" +
+	"\fGetMeRequest\"\xc3\b\n" +
 	"\x06MeView\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\tR\aaccount\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12;\n" +
@@ -3897,7 +3906,8 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\x10forgotten_unused\x18\xc8\x01 \x01(\bR\x0fforgottenUnused\x12/\n" +
 	"\x05login\x18\xd2\x01 \x01(\v2\x18.tavolo.api.v1.LoginViewR\x05login\x12 \n" +
 	"\vblind_votes\x18\xdc\x01 \x01(\bR\n" +
-	"blindVotes\x12\x1b\n" +
+	"blindVotes\x12\x13\n" +
+	"\x04demo\x18\xdd\x01 \x01(\bR\x04demo\x12\x1b\n" +
 	"\blanguage\x18\xd8\x04 \x01(\tR\blanguage\x12+\n" +
 	"\x04card\x18x \x01(\v2\x17.tavolo.api.v1.CardViewR\x04card\x125\n" +
 	"\badmitted\x18\xa2\a \x01(\v2\x18.tavolo.api.v1.AdmissionR\badmitted\x129\n" +

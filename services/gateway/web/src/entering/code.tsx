@@ -1,6 +1,7 @@
 // The field for the six-character code. It takes the six words to come back with, too: people type what they wrote down where they first see a field.
 import { useState } from "preact/hooks";
 import { ask } from "../api";
+import { me } from "../me";
 import { Field, Form } from "../parts/form";
 import { go, secret, address } from "../route";
 import { t } from "../words";
@@ -13,6 +14,7 @@ export function Code({ look }: { look?: (code: string) => Promise<unknown> }) {
   return (
     <Form action={t("web/code-send")} check={() => isCode(code) || isWords(code) ? {} : { code: { key: "web/code-wrong" } }}
       send={async () => { if (isWords(code)) cameBack(await ask("AccountService/ComeBack", { words: code }), undefined); else if (look) await look(tidy(code)); else { secret.value = tidy(code); go(address.enter()); } }}>
+      {me.value?.demo && !me.value.account && <p class="notice">{t("web/code-demo")}</p>}
       <WhySignedOut />
       <Field id="code" draft={false} class={isWords(code) ? "" : "code"} label={t("web/code")} hint={t("web/code-hint")} value={code} set={(v) => set(v.toUpperCase())} />
     </Form>

@@ -147,6 +147,13 @@ export declare type MeViewJson = {
   blindVotes?: boolean;
 
   /**
+   * This server is the demo, and has printed links that sign its invented people in.
+   *
+   * @generated from field: bool demo = 221;
+   */
+  demo?: boolean;
+
+  /**
    * The language that this person chose: it, en or it-x-facile (easy Italian). Empty: none yet.
    *
    * @generated from field: string language = 600;
