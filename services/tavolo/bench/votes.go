@@ -3,6 +3,7 @@ package bench
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -111,6 +112,11 @@ func measureVotes(
 		return nil, nil, err
 	}
 
+	smallRoom, err := measureSmallRoom(ctx, meeting, tavolo, fileServer, rounds)
+	if err != nil {
+		return nil, nil, err
+	}
+
 	prefix := fmt.Sprintf("ballots of %d people with open pages, %d at a time, ", people, ConcurrentBallots)
 
 	comparisonNote := func(withoutLiveUpdates, librariesOnly, sqlBaseline []float64) string {
@@ -134,6 +140,7 @@ func measureVotes(
 	return slices.Concat(rows,
 		compareToSecret(fmt.Sprintf("open ballots of %d people without pages, ", people), open, secret),
 		compareToSecret(fmt.Sprintf("open ballots of %d people with open pages, ", people), openWithPages, secretWithPages),
+		smallRoom,
 	), open.cpu, nil
 }
 
@@ -175,6 +182,7 @@ type ballotScenario struct {
 	server          *childServer
 	withLiveUpdates bool
 	secret          bool
+	inFlight        int // 0: ConcurrentBallots
 	samples         *ballotSamples
 }
 
@@ -215,7 +223,7 @@ func (c ballotScenario) measure(ctx context.Context, meeting *VotingMeeting, pro
 	var latencies []float64
 	var lastSequence uint64
 	for _, id := range voteIDs {
-		millis, sequence, err := meeting.castAllBallots(id, c.secret)
+		millis, sequence, err := meeting.castAllBallots(id, c.secret, cmp.Or(c.inFlight, ConcurrentBallots))
 		if err != nil {
 			return err
 		}

@@ -162,7 +162,7 @@ func (v *VotingMeeting) openVote(ctx context.Context, secret bool) (id string, e
 }
 
 func (v *VotingMeeting) castAllBallots(
-	decision string, secret bool,
+	decision string, secret bool, inFlight int,
 ) (millis []float64, lastSequence uint64, err error) {
 	procedure, buildRequest := apipath.DecisionServiceCastBallots, BallotRequest
 	if secret {
@@ -170,7 +170,7 @@ func (v *VotingMeeting) castAllBallots(
 	}
 
 	sequences := make([]uint64, len(v.people))
-	millis, err = v.RunParallel(func(i int, device *Device) error {
+	millis, err = v.timeEach(inFlight, func(i int, device *Device) error {
 		receipt, err := device.Call(procedure, NewCommandID(), buildRequest(decision, device.Participant, i))
 		sequences[i], _ = strconv.ParseUint(JSONString(receipt, "sequence"), 10, 64) // 0 for a secret ballot
 		return err
@@ -222,8 +222,12 @@ func (v *VotingMeeting) Connect(ctx context.Context, address string) error {
 
 // RunParallel calls do for every device, ConcurrentBallots at a time, and returns how long each call took, in ms.
 func (v *VotingMeeting) RunParallel(do func(i int, device *Device) error) (millis []float64, err error) {
+	return v.timeEach(ConcurrentBallots, do)
+}
+
+func (v *VotingMeeting) timeEach(inFlight int, do func(i int, device *Device) error) (millis []float64, err error) {
 	millis = make([]float64, len(v.people))
-	return millis, inParallel(len(v.people), ConcurrentBallots, func(i int) error {
+	return millis, inParallel(len(v.people), inFlight, func(i int) error {
 		began := time.Now()
 		err := do(i, v.people[i])
 		millis[i] = millisecondsSince(began)
