@@ -4,6 +4,7 @@ import { after, before, test } from "node:test";
 import { now } from "./clock.mjs";
 import { foundCommittee, hasCopy, laptop, phone, withoutOfflineCopy } from "./committee.mjs";
 import { activeItem, notesOf, readNotes } from "./console.mjs";
+import { byKeyboard } from "./keyboard.mjs";
 import { everyCheck, inspect, inspectInEachLanguage, photograph, tidy } from "./screens.mjs";
 import { startBrowser, startTavolo, until } from "./tavolo.mjs";
 import { watch } from "./typed.mjs";
@@ -37,28 +38,6 @@ after(async () => {
 const button = (where, name) => where.getByRole("button", { name, exact: true });
 
 const byFinger = (control) => control.click();
-
-// byKeyboard reaches a control with Tab alone, forwards or backwards, and presses it with Enter.
-async function byKeyboard(control) {
-  const { keyboard } = control.page();
-  const direction = (target) => {
-    if (!target.isConnected) return "gone";
-    if (target === document.activeElement) return "";
-    return target.compareDocumentPosition(document.activeElement) & Node.DOCUMENT_POSITION_FOLLOWING
-      ? "Shift+Tab"
-      : "Tab";
-  };
-  // Finding a control by its role costs more than a key, so it is found again only if the page replaced it.
-  let element = await control.elementHandle();
-  for (let keys = 0; ; keys++) {
-    const key = await element.evaluate(direction);
-    if (!key) break;
-    assert.ok(keys < 40, `Tab does not reach ${control}`);
-    if (key === "gone") element = await control.elementHandle();
-    else await keyboard.press(key);
-  }
-  if (await element.evaluate((e) => e.matches("button"))) await keyboard.press("Enter");
-}
 
 // noteIfNotebookGoes runs in the page. The closed meeting must not show between the notebook and the minutes.
 function noteIfNotebookGoes() {

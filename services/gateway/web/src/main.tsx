@@ -5,6 +5,7 @@ import { loadDevice } from "./notetaker/device";
 import { recognise } from "./me";
 import { openStore, unlessSlow } from "./offline/drafts";
 import { startOutbox } from "./offline/outbox";
+import { keepFocus } from "./parts/focus";
 import { keepLong } from "./parts/form";
 import { watch } from "./renew";
 import { start } from "./route";
@@ -20,6 +21,7 @@ async function begin(): Promise<void> {
   const stored = unlessSlow(openStore());
   startOutbox();
   addEventListener("submit", keepLong, true);
+  keepFocus();
   watch();
   if (document.body.dataset.copy) await (await stored.then(loadDevice)).openCopy();
   const screen = fetchScreen();

@@ -187,7 +187,7 @@ export function Attendance({ book }: { book: Book }) {
 
   return (
     <section class={isOpen ? "attendance" : "attendance is-folded"} aria-labelledby="there">
-      <h2 id="there" tabIndex={-1}>
+      <h2 id="there">
         {t("web/there")}{" "}
         <span class="small">
           {t("web/here-count", count)}

@@ -63,7 +63,6 @@ export function QuestionSheet({ book }: { book: Book }) {
     const heard = people.map(({ participant = "" }) => participant);
     write(session, "InitiativeService/AskRoom", { workspace, initiative, heard, told: isTold, agreed, objected });
     closeTool();
-    requestAnimationFrame(() => document.getElementById("there")?.focus()); // the button that had the focus is gone
   };
 
   if (asksWho) {

@@ -1,6 +1,6 @@
 // Counting a secret vote on slips: the facilitator types the totals, says who handed one in, and checks both before
 // the vote closes. The totals stay in the page's memory, because the server may withhold them.
-import { useEffect, useId, useRef, useState } from "preact/hooks";
+import { useId, useState } from "preact/hooks";
 import type { ElectorJson } from "../gen/tavolo/event/v1/decision_pb";
 import { Act, Trouble, useDoing } from "../meeting/doing";
 import { Check, Field, Form, type Problems } from "../parts/form";
@@ -39,15 +39,8 @@ export function CountSlips({ desk }: { desk: Desk }) {
   const [count, setCount] = useState<Count>();
 
   const step = isOpen ? (count ? "check" : "type") : "wait";
-  const area = useRef<HTMLDivElement>(null);
-  const hasBegun = useRef(false);
-  useEffect(() => {
-    if (hasBegun.current) area.current?.focus();
-    hasBegun.current = true;
-  }, [step]);
-
   return (
-    <div ref={area} tabIndex={-1}>
+    <div>
       <Settle by={step}>
         {isOpen ? (
           <Listed desk={desk}>

@@ -135,7 +135,6 @@ interface QuestionProps {
 
 function IsThatYou({ question, yes, no, rename }: QuestionProps) {
   const sending = useSending();
-  useEffect(() => document.querySelector("h1")?.focus(), []);
   return (
     <Screen kind={question} back={false}>
       <p class="buttons">

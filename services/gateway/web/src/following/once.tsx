@@ -10,17 +10,11 @@ interface Props {
   // What is to be copied, each under its own name.
   secrets: { id: string; label: string; value: string }[];
   close: () => void;
-  // The id of what has the focus afterwards.
-  back: string;
 }
 
-export function Once({ title, what, secrets, close, back }: Props) {
+export function Once({ title, what, secrets, close }: Props) {
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => heading.current?.focus(), []);
-  const leave = () => {
-    close();
-    setTimeout(() => document.getElementById(back)?.focus()); // once it is there again
-  };
   return (
     <article class="block">
       <h3 ref={heading} tabIndex={-1}>{title}</h3>
@@ -32,7 +26,7 @@ export function Once({ title, what, secrets, close, back }: Props) {
           <p class="buttons"><Button name={t("web/following-copy-of", { what: s.label })} onClick={() => void copy(s.id, "web/following-copied", "web/following-copy-yourself")}>{t("web/following-copy")}</Button></p>
         </div>
       ))}
-      <p class="buttons"><Button look="plain" onClick={leave}>{t("web/following-kept")}</Button></p>
+      <p class="buttons"><Button look="plain" onClick={close}>{t("web/following-kept")}</Button></p>
     </article>
   );
 }

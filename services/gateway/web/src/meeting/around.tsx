@@ -20,7 +20,6 @@ import { course } from "./course";
 import { BeginButton } from "./begin";
 import { Trouble, useDoing } from "./doing";
 import { Unheard } from "./floor";
-import { KeepFocus } from "./focus";
 import type { Here } from "./here";
 import { Hint } from "./hint";
 import { WhoLeads } from "./lead";
@@ -54,17 +53,17 @@ export function Around({ workspace, view, news }: { workspace: string; view: Ses
     (session?.movedFrom ?? []).length > 0) && <Loaded file={course}>{(m) => <m.Otherwise here={here} />}</Loaded>;
   if (here.prepared && runs(workspace, here.initiative)) {
     return (
-      <KeepFocus>
+      <div>
         {otherwise}
         <WhoLeads here={here} />
         <Loaded file={plan}>{(m) => <m.Plan here={here} />}</Loaded>
         <LiveNote news={news} />
-      </KeepFocus>
+      </div>
     );
   }
 
   return (
-    <KeepFocus>
+    <div>
       <p class="under">
         {facts.filter(Boolean).join(" · ")} <Phase phase={session?.phase} />
       </p>
@@ -91,7 +90,7 @@ export function Around({ workspace, view, news }: { workspace: string; view: Ses
         <Loaded file={since}>{(m) => <m.SinceLastTime here={here} />}</Loaded>
       )}
       <Rest here={here} />
-    </KeepFocus>
+    </div>
   );
 }
 

@@ -15,24 +15,25 @@ import { useOpened } from "../parts/opened";
 import { useHeading } from "../parts/screen";
 import { say, t, withWords } from "../words";
 import { Aside } from "./aside";
-import { KeepFocus } from "./focus";
 import type { Here } from "./here";
 import { roomNews } from "./news";
 import { Stage } from "./stage";
 import { useHere } from "./usehere";
 
 // useNews returns the latest changes for screen readers.
-export function useNews(view: SessionViewJson | undefined, mine: string | undefined): News[] {
+export function useNews(view: SessionViewJson | undefined, mine: string | undefined, facilitates: boolean): News[] {
   const before = useRef(view),
     [news, set] = useState<News[]>([]);
   useEffect(() => {
     const was = before.current;
     before.current = view;
     if (!was || !view) return;
-    const latest = roomNews(was, view, mine),
+    const latest = roomNews(was, view, mine, facilitates),
       names = (v: SessionViewJson) => (v.seats ?? []).map((s) => s.name).join();
     const renamed = names(was) !== names(view); // old news must not keep naming a person who withdrew that consent
-    if (latest.length > 0 || renamed) set(latest);
+    // A screen reader announces the same hand again only if its words were removed in between.
+    const lowered = facilitates && was.floor?.hands?.some((who) => !view.floor?.hands?.includes(who));
+    if (latest.length > 0 || renamed || lowered) set(latest);
   }, [view]);
   return news;
 }
@@ -72,21 +73,19 @@ export function Room({ workspace, view, news }: { workspace: string; view: Sessi
     <Loaded file={questions}>{(m) => <m.Questions here={here} />}</Loaded>
   );
   return (
-    <KeepFocus>
-      <div class="room">
-        {!here.facilitates && <Thin title={title} />}
-        <Heard news={news} />
-        {here.facilitates ? (
-          <Loaded file={facilitator}>{(m) => <m.Console here={here} title={title} questionnaires={asked} />}</Loaded>
-        ) : (
-          <>
-            <Stage here={here} />
-            <Ways here={here}>{asked}</Ways>
-          </>
-        )}
-        <Above />
-      </div>
-    </KeepFocus>
+    <div class="room">
+      {!here.facilitates && <Thin title={title} />}
+      <Heard news={news} />
+      {here.facilitates ? (
+        <Loaded file={facilitator}>{(m) => <m.Console here={here} title={title} questionnaires={asked} />}</Loaded>
+      ) : (
+        <>
+          <Stage here={here} />
+          <Ways here={here}>{asked}</Ways>
+        </>
+      )}
+      <Above />
+    </div>
   );
 }
 

@@ -26,7 +26,7 @@ export function Stage({ here }: { here: Here }) {
   return (
     <div class="beside-agenda">
       <section class="stage" aria-label={t("web/room-now")}>
-        <Item item={item} />
+        <Item item={item} isWhole={open === vote?.d.id} />
         <Settle by={vote ? `${vote.d.id} ${vote.d.consentRound} ${open}` : ""}>
           {vote && open === vote.d.id ? (
             <Sheet key={vote.d.consentRound} here={here} vote={vote} close={() => show("")} />
@@ -64,10 +64,11 @@ function needsNotice(here: Here, d: DecisionViewJson, canVote: boolean): boolean
   return !canVote || Boolean(isEntered || wasMerged);
 }
 
-// Item shows the current agenda item. Its height is always three lines, so that a new item moves nothing.
-function Item({ item }: { item: ItemViewJson | undefined }) {
+// Item shows the current agenda item. Its height is three lines, so that a new item moves nothing. Above an open
+// ballot it is whole, because the title may be the question.
+function Item({ item, isWhole }: { item: ItemViewJson | undefined; isWhole: boolean }) {
   return (
-    <div class="at">
+    <div class={isWhole ? "at whole" : "at"}>
       <h2 id="now">{item ? titleOf(item) : t("web/room-no-item")}</h2>
       <p class="asked">{label("item_purpose", item?.purpose)}</p>
     </div>

@@ -1,6 +1,6 @@
 // The agenda put in order: by buttons, which the keyboard and a screen reader can use, or by dragging with a finger or a mouse. The order shows at once;
 // it is sent behind, the latest wish last, and goes back when it was refused.
-import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { tell } from "../api";
 import type { ItemViewJson, SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { announce } from "../parts/announce";
@@ -18,14 +18,8 @@ export function Agenda({ table, view }: { table: Table; view: SessionViewJson })
   const items = view.items ?? [], { order, put, sending } = useOrder(table);
   const list = order.map((id) => items.find((i) => i.id === id)).filter((i) => i !== undefined);
   const drag = useDrag((from, to) => put(moved(order, from, to)));
-  const focus = useRef<string | undefined>(undefined);
-  useLayoutEffect(() => { // a button that moved with its item keeps the focus
-    if (focus.current) document.getElementById(focus.current)?.focus();
-    focus.current = undefined;
-  });
-  const step = (item: ItemViewJson, from: number, to: number, button: string) => {
+  const step = (item: ItemViewJson, from: number, to: number) => {
     if (to < 0 || to >= order.length) return;
-    focus.current = button;
     put(moved(order, from, to));
     announce({ key: "web/moved", with: { title: item.title ?? "", n: to + 1, all: order.length } });
   };
@@ -44,8 +38,8 @@ export function Agenda({ table, view }: { table: Table; view: SessionViewJson })
                 {table.facilitates && markButton(item)}
                 {table.facilitates && list.length > 1 && (
                   <>
-                    <Button look="plain" id={`up-${item.id}`} disabled={n === 0} name={t("web/up-of", { title: item.title ?? "" })} onClick={() => step(item, n, n - 1, `up-${item.id}`)}>{t("web/up")}</Button>
-                    <Button look="plain" id={`down-${item.id}`} disabled={n === list.length - 1} name={t("web/down-of", { title: item.title ?? "" })} onClick={() => step(item, n, n + 1, `down-${item.id}`)}>{t("web/down")}</Button>
+                    <Button look="plain" id={`up-${item.id}`} disabled={n === 0} name={t("web/up-of", { title: item.title ?? "" })} onClick={() => step(item, n, n - 1)}>{t("web/up")}</Button>
+                    <Button look="plain" id={`down-${item.id}`} disabled={n === list.length - 1} name={t("web/down-of", { title: item.title ?? "" })} onClick={() => step(item, n, n + 1)}>{t("web/down")}</Button>
                   </>
                 )}
                 {table.facilitates && <Button look="away" name={t("web/off-of", { title: item.title ?? "" })} onClick={() => {

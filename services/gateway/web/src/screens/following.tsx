@@ -32,7 +32,7 @@ export function Following() {
           <Section id="new" title={t("web/following-new")}>
             {made ? (
               <Once title={t("web/following-made")} what={t("web/following-token-what", { when: made.subscription?.expiresAt ? dayAndTime(made.subscription.expiresAt) : "" })}
-                secrets={[{ id: "token", label: t("web/following-token"), value: made.token ?? "" }]} close={() => setMade(undefined)} back="new-subscription" />
+                secrets={[{ id: "token", label: t("web/following-token"), value: made.token ?? "" }]} close={() => setMade(undefined)} />
             ) : <Fold id="new-subscription" look="main" label={t("web/following-add")}>{(close) => <New all={d.all} cancel={close} done={(m) => { setMade(m); changed(); }} />}</Fold>}
           </Section>
           <Section id="held" title={t("web/following-held")}>

@@ -34,7 +34,7 @@ function useMeeting(workspace: string, id: string) {
 export function Session({ workspace, id }: { workspace: string; id: string }) {
   const asked = useMeeting(workspace, id), KeptPlan = asked.isHere && device.value?.KeptPlan,
     view = useOwnLines(workspace, asked.data),
-    news = useNews(view, seat(workspace, initiativeOf(id))); // also that it has begun, when one screen takes the place of the other
+    news = useNews(view, seat(workspace, initiativeOf(id)), runs(workspace, initiativeOf(id))); // also that it has begun, when one screen takes the place of the other
   const open = view?.session?.phase === "SESSION_PHASE_OPEN" || closingMeeting.value === id || (asked.isHere && Boolean(view?.session?.openedAt)), was = useRef(open);
   useLayoutEffect(() => { // what came of a meeting that ends is at the top
     if (was.current && !open) scrollTo(0, 0);
