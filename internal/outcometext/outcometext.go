@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/daywords"
+	"tavolo/internal/outcomesummary"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/decision"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -54,9 +55,21 @@ func (w Words) SentencesIn(lang string) string {
 	return join(w.Whose, w.Course, reason, w.Result)
 }
 
-// Of words an outcome. Without a summary, all words are empty.
+// Of words an outcome for a page. Without a summary, all words are empty.
 func Of(lang string, summary *feedv1.Summary, names Names) Words {
-	return wordsOf(lang, summary, names, outcome.course)
+	words := wordsOf(lang, summary, names, outcome.course)
+	o := outcome{Summary: summary, lang: lang, label: LabelOf(summary)}
+	switch {
+	case o.label == decision.LabelUnsent:
+		words.Label = LabelOnPage(lang, o.label)
+	case o.label == decision.LabelReplaced && outcomesummary.Has(summary, outcomesummary.AskedAgain):
+		words.Label = o.say("page/outcome-asked-again")
+	}
+
+	if words.Whose != "" && o.isForAddresseeToDecide() {
+		words.Whose = o.say("page/outcome-group-spoke", "to", o.addressee())
+	}
+	return words
 }
 
 // AsPublished is Of for texts that must not change: feeds, the commands' output, and minutes that version 1.1.0 approved.
@@ -106,7 +119,7 @@ func LabelOf(summary *feedv1.Summary) decision.Label {
 	return decision.Label(cmp.Or(summary.GetLabel(), summary.GetState()))
 }
 
-// Label returns the name of a label by itself, as for a filter.
+// Label returns the name of a label by itself, as files and feeds have it.
 func Label(lang string, label decision.Label) string {
 	// Files keep the released Italian of these two, which reads as an order.
 	switch label {
@@ -116,6 +129,14 @@ func Label(lang string, label decision.Label) string {
 		return catalogue.Pages.Say(lang, "page/outcome-waits-management")
 	}
 	return catalogue.Pages.Say(lang, "outcome/"+string(label))
+}
+
+// LabelOnPage is Label for a page, where the released Italian of an unsent request would read as an order.
+func LabelOnPage(lang string, label decision.Label) string {
+	if label == decision.LabelUnsent {
+		return catalogue.Pages.Say(lang, "page/outcome-not-sent")
+	}
+	return Label(lang, label)
 }
 
 // FilterLabels returns what a filter offers, in the usual order: the labels that occur, and the chosen one.
@@ -206,6 +227,10 @@ func (o outcome) addressee() string {
 		return cmp.Or(o.Request.Body, o.say("page/outcome-other-body"))
 	}
 	return o.say("page/outcome-management")
+}
+
+func (o outcome) isForAddresseeToDecide() bool {
+	return decision.Kind(o.Kind) == decision.KindRequest && !o.Request.GetOpenQuestion() && o.Request.GetPassedOnAt() == nil
 }
 
 func (o outcome) whose() string {

@@ -40,6 +40,18 @@ func TestOutcomesAreWordedAsInTheSharedCases(t *testing.T) {
 	}
 }
 
+func TestMinutesAndFeedsKeepTheReleasedWords(t *testing.T) {
+	const whose = "Richiesta o parere del gruppo, per la direzione."
+	for label, want := range map[string]string{"unsent": "Da mandare", "replaced": "Sostituita"} {
+		summary := &feedv1.Summary{Kind: "request", Label: label, Circumstances: []string{"asked_again"}}
+		for _, got := range []Words{AsPublished("it", summary, Names{}), InMinutes("it", summary, Names{})} {
+			if got.Label != want || got.Whose != whose {
+				t.Errorf("%s reads %q, %q; want %q, %q", label, got.Label, got.Whose, want, whose)
+			}
+		}
+	}
+}
+
 func TestOnlyItsOwnDecisionIsCalledTheGroups(t *testing.T) {
 	claimsDecision := regexp.MustCompile(`(?i)approv|proposta è passata|group decided|ha deciso il gruppo|^(decided|decisa)$`)
 	for _, lang := range catalogue.Languages() {

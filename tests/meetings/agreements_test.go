@@ -267,7 +267,7 @@ func TestBasisSaysWhoVouchesForAgreements(t *testing.T) {
 	e.devices["Piero"].ExpectPage("/w/"+DSM+"/i/"+Orari+"/roles", nil, http.StatusOK, "The group and its activities",
 		"Decisive in 3 decisions of 4 · Questioned in 1 decision")
 	e.devices["Piero"].ExpectPage("/w/"+DSM+"/i/"+Orari+"/people/"+e.ids["Piero"]+"/year", nil, http.StatusOK,
-		"Decisive in 3 decisions of 4 · Questioned in 1 decision")
+		"Decisive in 3 decisions of 4 · Agreement in doubt in 1 decision")
 
 	archive := e.operator.ExpectPage("/v1/workspaces/"+DSM+"/export/tavolo-data.zip", nil, http.StatusOK)
 	RecomputeArchive(t, []byte(archive))

@@ -128,7 +128,8 @@ func TestAgreementAskedAgainIsNoReversal(t *testing.T) {
 
 	for _, page := range []string{"/w/" + DSM + "/d/" + agreementID(0), groupPages + "/people/" + e.ids["Ada"] + "/year"} {
 		e.devices["Ada"].ExpectPage(page+"?lang=en", nil, http.StatusOK,
-			"Questioned", "the group was asked again", "!decided otherwise", "!changed the decision", "!Decisive")
+			"Agreement in doubt", "Asked again", "the group was asked again",
+			"!Questioned", "!decided otherwise", "!changed the decision", "!Decisive")
 	}
 
 	list := MustCallAs[apiv1.ListGroupDecisionsResponse](e.devices["Ada"], &apiv1.ListGroupDecisionsRequest{Workspace: DSM, Initiative: Orari})

@@ -118,7 +118,7 @@ func TestPublicChannelsTellRequestsAndTheirAnswers(t *testing.T) {
 			"The group decided.", "!Approved", "!Ada", "for the management")
 
 		upToReason, _, _ := strings.Cut(text, "The pavement is too narrow")
-		refusal := upToReason[max(0, strings.LastIndex(upToReason, "Request or opinion")):]
+		refusal := upToReason[max(0, strings.LastIndex(upToReason, "Request or opinion"), strings.LastIndex(upToReason, "had its say")):]
 		ExpectTexts(t, "the town council's refusal in "+channel, refusal, "town council", "!management")
 	}
 

@@ -215,7 +215,7 @@ func (n News) rowItem(lang string, row *apiv1.GroupDecision) item {
 	id, summary := row.Decision.GetId(), row.Decision.GetSummary()
 	wording := typed.Isolate(gaptext.Wording(lang, summary.GetWording()))
 	return newItem(n.origin(row.Workspace, id), wording, n.Base+feed.Page(row.Workspace, id),
-		outcometext.Of(lang, summary, outcometext.Names{}).Whose+" "+outcometext.Progress(lang, summary, n.Now),
+		outcometext.AsPublished(lang, summary, outcometext.Names{}).Whose+" "+outcometext.Progress(lang, summary, n.Now),
 		n.dayIfEarlier(lang, summary.GetDecidedAt()))
 }
 

@@ -23,7 +23,7 @@ type Decision struct {
 
 func (d Decision) addTo(calendar *ics.Calendar, loc doc.Locale, stamp, now time.Time) {
 	summary := d.Decision.GetSummary()
-	words := outcometext.Of(string(loc), summary, outcometext.Names{})
+	words := outcometext.AsPublished(string(loc), summary, outcometext.Names{})
 	wording := gaptext.Wording(string(loc), summary.GetWording())
 	day, title := d.At.AsTime().In(doc.Rome), words.Label+": "+wording
 	progress := outcometext.Progress(string(loc), summary, now)

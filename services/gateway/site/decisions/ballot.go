@@ -206,7 +206,7 @@ func newBallotForm(people doc.People, input BallotInput, ownBallot *apiv1.OwnBal
 	form.Consent, form.Round = usesConsentRule(decision), decision.ConsentRound
 	for _, value := range choiceValues {
 		choice := choiceByFormValue[value]
-		radio := Choice{Value: value, Text: choiceName(people.Locale, decision, choice), Chosen: ownBallot.Choice == choice}
+		radio := Choice{Value: value, Text: choiceOnBallot(people.Locale, decision, choice), Chosen: ownBallot.Choice == choice}
 		if form.Consent {
 			radio.Hint = people.Say("page/means-" + value)
 		}
@@ -336,7 +336,7 @@ func ballotRetryPage(loc doc.Locale, workspace, decisionID string, sent Submitte
 	}
 	for _, value := range choiceValues {
 		form.Choices = append(form.Choices, Choice{
-			Value: value, Text: choiceName(loc, minimalDecision, choiceByFormValue[value]), Chosen: value == sent.Choice,
+			Value: value, Text: choiceOnBallot(loc, minimalDecision, choiceByFormValue[value]), Chosen: value == sent.Choice,
 		})
 	}
 

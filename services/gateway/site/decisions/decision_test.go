@@ -251,7 +251,7 @@ func TestRoles_QuestionedAgreementIsNotCalledDecisive(t *testing.T) {
 
 	input := recordedDecision(t)
 	input.Roles = []*apiv1.Judgement{{Who: evidence.Strict, Role: "decisive", Reason: "agreed"}}
-	for label, want := range map[string]string{"decided": "Decisive", "questioned": "Questioned"} {
+	for label, want := range map[string]string{"decided": "Decisive", "questioned": "Agreement in doubt"} {
 		input.Decision.Summary = &feedv1.Summary{Kind: "decision", Label: label}
 		doctest.Want(t, "role if "+label, doc.PlainText(newBuilder("en", input).sidePanelRoles("")[0].Role), want)
 

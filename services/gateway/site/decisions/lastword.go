@@ -6,6 +6,7 @@ import (
 
 	"tavolo/internal/outcometext"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/disclosure"
 	"tavolo/pkg/typed"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
@@ -26,6 +27,8 @@ func (b Builder) RuleAndFinalDecider() string {
 		return b.Words().Whose
 	case charter.OnlyAdvises:
 		return b.ruleSummary(rule) + ". " + b.ratificationKind() + "."
+	case charter.Ratification == eventv1.Ratification_RATIFICATION_LEGALITY:
+		return b.ruleSummary(rule) + ". " + b.Say("page/last-check", "who", b.addresseeLabel(charter.Confirmer))
 	case decision.NeedsConfirmation(charter):
 		finalDecider = b.addresseeLabel(charter.Confirmer)
 	case rule.Method == eventv1.Method_METHOD_SOLE:
@@ -49,6 +52,10 @@ func (b Builder) ruleSummary(rule *eventv1.Rule) string {
 		return b.Say("page/needs-sides", "who", strings.Join(requiredGroupNames, "; "))
 	}
 
+	tieCanPass := rule.Tie == eventv1.Tie_TIE_CHAIR || rule.Tie == eventv1.Tie_TIE_LOT
+	if disclosure.IsSimpleMajority(rule) && !tieCanPass {
+		return b.Say("page/needs-more-for")
+	}
 	if share := rule.Threshold.GetFraction(); share != nil {
 		return b.Label(rule.Method) + " (" + fractionText(share) + ")"
 	}

@@ -97,6 +97,13 @@ func replacementVoteLink(loc doc.Locale, workspace, replacementID string) doc.Li
 	return doc.Line{loc.Link("page/vote-again", decisionPath(workspace, replacementID)+"/ballot")}
 }
 
+func choiceOnBallot(loc doc.Locale, view *apiv1.DecisionView, choice eventv1.Choice) string {
+	if choice == eventv1.Choice_CHOICE_ABSTAIN && !usesConsentRule(view) {
+		return loc.Say("page/i-abstain")
+	}
+	return choiceName(loc, view, choice)
+}
+
 func choiceName(loc doc.Locale, view *apiv1.DecisionView, choice eventv1.Choice) string {
 	if !usesConsentRule(view) {
 		return loc.Label(choice)

@@ -19,7 +19,7 @@ func TestDecisionsWithoutVoteMentionNoBallots(t *testing.T) {
 		"Someone who was present says that it was not so.": {
 			&eventv1.Charter{Rule: agreement}, &feedv1.Summary{Kind: "decision", Label: "questioned"},
 		},
-		"Request or opinion of the group": {
+		"This is for the management to decide.": {
 			&eventv1.Charter{Rule: agreement, OnlyAdvises: true}, &feedv1.Summary{Kind: "request", Label: "unsent"},
 		},
 		"The group was heard first.": {

@@ -16,15 +16,23 @@ import (
 // MarkWord names a role, a part of a matter's decisions, or a person's mark.
 func (l Locale) MarkWord(kind string) string { return roletext.MarkWord(string(l), kind) }
 
+// MemberMarkWord is MarkWord where a member may read it as her own role, and must not take a doubt personally.
+func (l Locale) MemberMarkWord(kind string) string {
+	if decision.Label(kind) == decision.LabelQuestioned {
+		return l.Say("page/outcome-in-doubt")
+	}
+	return l.MarkWord(kind)
+}
+
 // RoleOnPage returns the word of a role in bold. Web pages show the role's icon before it.
 func (l Locale) RoleOnPage(code string) Line {
 	if decision.Label(code) == decision.LabelQuestioned {
-		return Strong(l.MarkWord(code))
+		return Strong(l.MemberMarkWord(code))
 	}
 	return Line{{Text: l.MarkWord(code), Strong: true, Role: code}}
 }
 
-// RoleIn is RoleOnPage for one outcome. A questioned agreement reads as on the overview, and not by its role.
+// RoleIn is RoleOnPage for one outcome. A questioned agreement reads as such, and not by its role.
 func (l Locale) RoleIn(outcome *feedv1.Summary, code string) Line {
 	if outcomesummary.IsQuestioned(outcome) {
 		code = string(decision.LabelQuestioned)
@@ -48,22 +56,22 @@ type Counted interface {
 
 // Counts returns texts such as "Decisive in 1 of 4" and "Absent from 3". Only the first has the total.
 func Counts[T Counted](l Locale, counts []T) []string {
-	return countsAs(l, counts, func(n uint32) any { return n })
+	return countsAs(l, counts, l.MarkWord, func(n uint32) any { return n })
 }
 
 // CountsOfDecisions is Counts with the noun, as in "Decisive in 1 decision of 4", for places without a column's heading.
-func CountsOfDecisions[T Counted](l Locale, counts []T) []string {
-	return countsAs(l, counts, func(n uint32) any { return l.Say("page/n-decisions", "n", n) })
+func CountsOfDecisions[T Counted](l Locale, counts []T, word func(kind string) string) []string {
+	return countsAs(l, counts, word, func(n uint32) any { return l.Say("page/n-decisions", "n", n) })
 }
 
-func countsAs[T Counted](l Locale, counts []T, number func(uint32) any) (texts []string) {
+func countsAs[T Counted](l Locale, counts []T, word func(string) string, number func(uint32) any) (texts []string) {
 	var all uint32
 	for _, count := range counts {
 		key := "page/marks-count"
 		if count.GetKind() == "absent" {
 			key = "page/count-absent"
 		}
-		texts = append(texts, l.Say(key, "word", l.MarkWord(count.GetKind()), "n", number(count.GetDecisions())))
+		texts = append(texts, l.Say(key, "word", word(count.GetKind()), "n", number(count.GetDecisions())))
 		all += count.GetDecisions()
 	}
 

@@ -62,13 +62,14 @@ func (l Locale) DecisionState(d feedv1.Summarized) string {
 }
 
 // LaterState returns a decision's label if it says more than that the group said yes or no, and otherwise "".
+// Approved minutes print it, so it has the published words.
 func (l Locale) LaterState(d feedv1.Summarized) string {
 	label := outcometext.LabelOf(summaryOf(d))
 	saysOnlyYes := label == decision.LabelDecided || label == decision.Label(decision.StatusAdopted)
 	if saysOnlyYes || !label.IsAdopted() && label != decision.LabelStruck {
 		return ""
 	}
-	return l.DecisionState(d)
+	return outcometext.AsPublished(string(l), summaryOf(d), outcometext.Names{}).Label
 }
 
 func summaryOf(d feedv1.Summarized) *feedv1.Summary {

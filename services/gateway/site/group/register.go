@@ -96,7 +96,7 @@ func (s pageState) newDecisionsTab(
 
 	for _, label := range outcometext.FilterLabels(list.Labels, request.Label) {
 		page.Labels = append(page.Labels, forms.Option{
-			Value: string(label), Text: outcometext.Label(string(s.Locale), label), Chosen: string(label) == request.Label,
+			Value: string(label), Text: outcometext.LabelOnPage(string(s.Locale), label), Chosen: string(label) == request.Label,
 		})
 	}
 

@@ -178,7 +178,7 @@ func (s pageState) taskPage(group *apiv1.InitiativeView, task *apiv1.TaskView, o
 	backLink := &doc.Piece{Text: s.Say("page/group-open-tasks"), Href: s.address("/tasks")}
 	page.Blocks = append(page.Blocks, doc.Block{Link: backLink})
 	if task.Decision != "" {
-		page.Links = doc.Line{s.Link("page/register-what", doc.DecisionAddress(s.Workspace, task.Decision))}
+		page.Links = doc.Line{s.Link("page/task-origin", doc.DecisionAddress(s.Workspace, task.Decision))}
 	}
 
 	isOpen, isAssigned := followup.IsOpenTask(task.End), task.Participant != ""

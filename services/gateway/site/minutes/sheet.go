@@ -90,7 +90,7 @@ func minutesPage(loc doc.Locale, input Input, withAnnex bool) Sheet {
 	case withAnnex:
 		sheet.Annex = []doc.Block{b.annexFold()}
 	case input.Checkpoint != nil: // `tavolo verify --earlier` reads it from a saved page
-		sheet.Panel.Proof = []doc.Block{b.checkpointText("page/checkpoint")}
+		sheet.Panel.Proof = []doc.Block{b.checkpointText("page/check-code")}
 	}
 
 	return sheet

@@ -60,7 +60,7 @@ func (b builder) stepLine(point *apiv1.OpenPoint, step *apiv1.ReportedStep) doc.
 	if step.Corrected {
 		corrected = b.Say("page/since-corrected")
 	}
-	whose := b.OutcomeWords(point.Summary, outcometext.Names{}).Whose
+	whose := b.wordsAsApproved(point.Summary, outcometext.Names{}).Whose
 	return reportLine(what, point.Summary.GetWording(), whose, b.quoted(step.Reason), writer, corrected)
 }
 

@@ -53,8 +53,11 @@ func (b builder) usersRoles() []doc.Block {
 	}
 
 	line = line.Add(".")
-	if hasOther {
+	switch {
+	case hasOther && b.input.Session.GetMinutesFrame().GetUnexplained():
 		line = line.Add(" " + b.Say("page/users-role-other"))
+	case hasOther:
+		line = line.Add(" " + b.Say("page/users-role-unclear"))
 	}
 	return []doc.Block{doc.Paragraph(line)}
 }

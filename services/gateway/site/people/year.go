@@ -99,13 +99,21 @@ func (w writer) year(workspace string, table *apiv1.MarkTable, person *apiv1.Mar
 		}
 
 		if folded := max(0, len(rows)-unfolded); len(rows) > 0 {
+			counts := doc.CountsOfDecisions(w.Locale, person.Cells[i].Counts, w.markWord)
 			page.Matters = append(page.Matters, matterPart{
-				Title: w.words.Title(column.Matter), Counts: strings.Join(doc.CountsOfDecisions(w.Locale, person.Cells[i].Counts), " · "),
+				Title: w.words.Title(column.Matter), Counts: strings.Join(counts, " · "),
 				Earlier: rows[:folded], Latest: rows[folded:],
 			})
 		}
 	}
 	return page
+}
+
+func (w writer) markWord(kind string) string {
+	if w.words.IsOwn {
+		return w.MemberMarkWord(kind)
+	}
+	return w.MarkWord(kind)
 }
 
 func (w writer) decisionRow(workspace string, d *apiv1.MarkedDecision, mark *apiv1.RoleMark, proof url.Values) decisionRow {
@@ -114,8 +122,8 @@ func (w writer) decisionRow(workspace string, d *apiv1.MarkedDecision, mark *api
 		Mark: w.mark(mark.Kind), Reason: w.words.Explain(mark, d.Summary).String(),
 		Href: doc.DecisionAddress(workspace, d.Id), Proof: proofAddress(workspace, d.Id, proof),
 	}
-	if w.words.IsOwn { // her other screens have this label
-		row.Status = w.Outcome(d.Summary)
+	if w.words.IsOwn { // her other screens have these words, and the decision's page explains her role
+		row.Status, row.Mark.Word, row.Proof = w.Outcome(d.Summary), w.markWord(mark.Kind), ""
 	}
 	if w.isDenied[d.Id] {
 		row.Reason = w.Say("page/marks-denied-at-visit", "reason", row.Reason)

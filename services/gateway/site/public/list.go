@@ -187,7 +187,7 @@ func newListPage(
 	}
 	for _, label := range outcometext.FilterLabels(labels, filter.Label) {
 		page.Labels = append(page.Labels, option{
-			Value: string(label), Text: outcometext.Label(string(loc), label), Selected: string(label) == filter.Label,
+			Value: string(label), Text: outcometext.LabelOnPage(string(loc), label), Selected: string(label) == filter.Label,
 		})
 	}
 	if filter.State != "" {

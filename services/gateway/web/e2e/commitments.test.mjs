@@ -70,7 +70,7 @@ const feed = () => fetch(`${tavolo.base}/public/${workspace}/feed.atom?lang=it`)
 test("The ballot and the wall state rule and last word, and the director refuses with a reason", async () => {
   const charter = { ratification: "RATIFICATION_MERIT", confirmer: group.of.franco, confirmWithinDays: 20 };
   const vote = await openVote("sabato", "Aprire il sabato?", charter, { ratifier: { clear: "la direttrice" } });
-  const terms = /Ultima parola: la direttrice/;
+  const terms = /Alla fine decide la direttrice/;
 
   await phone.locator(".dock .btn-primary").click();
   const choice = phone.locator(".sheet").getByText("A favore").first();

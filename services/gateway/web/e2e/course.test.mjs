@@ -166,7 +166,7 @@ test("Whoever leads cannot close a dispute; whoever raised it can", async () => 
 test("A counted vote that is wrong is corrected when somebody who was there confirms it, and both counts stay readable", async () => {
   const question = "Comprare due panchine?", of = card(ada, question), { id } = await decided(question);
   await of.getByText("Hai votato: A favore.").waitFor();
-  await press(of, "Il mio voto è sbagliato");
+  await press(of, "Non hai votato così?");
   await inspect(ada, "it");
   await press(of, "Contro");
   await of.getByText("Hai chiesto di correggere il tuo voto.").waitFor();

@@ -253,7 +253,7 @@ test("A broken line and a reload in mid-vote: the ballot goes out once, and two 
   const there = card(second, question).locator(".ballot");
   await there.getByText("Il tuo voto è registrato: A favore.").waitFor();
   await press(there, "Cambia il voto");
-  await there.getByRole("radio", { name: "Astensione" }).check();
+  await there.getByRole("radio", { name: "Mi astengo" }).check();
   await press(there, "Conferma il voto");
   await there.getByText("Il tuo voto è registrato: Astensione.").waitFor();
   await showsLater(own.getByText("Il tuo voto è registrato: Astensione.")); // the first tab says the same
@@ -409,7 +409,7 @@ test("A request says on top that it is not sent yet, and then that the managemen
   await ballots(decision, { giulia: "FOR", bruno: "FOR" });
   await asLead("CloseVoting", decision);
   const result = card(ada, question).locator(".came-out");
-  await result.getByText("Da mandare").waitFor();
+  await result.getByText("Non ancora mandata").waitFor();
   await call("RecordAct", { decision, act: { kind: "ACT_KIND_FINAL_ACT", by: group.of.franco }, reason: { clear: "Manca il personale." } });
   await result.getByText("Rifiutata").waitFor();
   await result.getByText("Manca il personale.").waitFor();

@@ -43,16 +43,16 @@ test("Nobody is here yet: the first screen says what this is, and the way in for
   await look(t, page, "home-outside");
   await page.getByRole("link", { name: "Entra" }).click();
   await page.getByRole("heading", { level: 1, name: "Entra in Tavolo" }).waitFor();
-  await page.getByLabel("Codice di sei caratteri").fill("k7m");
+  await page.getByLabel("Il tuo codice").fill("k7m");
   await page.getByRole("button", { name: "Avanti" }).click();
   await until("the focus to be on what is wrong", () => page.evaluate(() => document.activeElement?.classList.contains("problem")));
-  await becomes(() => page.getByLabel("Codice di sei caratteri").getAttribute("aria-invalid"), "true");
-  await becomes(() => page.getByLabel("Codice di sei caratteri").inputValue(), "K7M", "what was typed stays");
-  await page.getByLabel("Codice di sei caratteri").fill("k7m 2qx");
+  await becomes(() => page.getByLabel("Il tuo codice").getAttribute("aria-invalid"), "true");
+  await becomes(() => page.getByLabel("Il tuo codice").inputValue(), "K7M", "what was typed stays");
+  await page.getByLabel("Il tuo codice").fill("k7m 2qx");
   await page.getByRole("button", { name: "Avanti" }).click();
   await page.getByRole("alert").getByText("Non c'è un invito con questo link o codice.").waitFor();
   await page.getByRole("link", { name: "Tavolo", exact: true }).click();
-  await page.getByLabel("Codice di sei caratteri").fill("k7m 2qx"); // from the first screen it is looked at on the next
+  await page.getByLabel("Il tuo codice").fill("k7m 2qx"); // from the first screen it is looked at on the next
   await page.getByRole("button", { name: "Avanti" }).click();
   await page.getByText("Hai un altro codice?").waitFor();
   await page.getByRole("alert").getByText("Non c'è un invito con questo link o codice.").waitFor();
@@ -60,7 +60,7 @@ test("Nobody is here yet: the first screen says what this is, and the way in for
   await page.goto(`${tavolo.base}/w/none/s/none:none`); // who may not see it is led to the way in
   await page.getByText("Per vedere quella pagina serve un invito.").waitFor();
   assert.match(page.url(), /\/enter\?back=/);
-  await page.getByLabel("Codice di sei caratteri").fill("k7m");
+  await page.getByLabel("Il tuo codice").fill("k7m");
   await page.getByRole("button", { name: "Avanti" }).click();
   await page.locator(".problem").first().waitFor();
   await look(t, page, "enter-code", inspectInEachLanguage);
@@ -155,7 +155,7 @@ async function enters(page, name) {
 test("One comes in by the code, another by the link, with a name and nothing else", async (t) => {
   const page = adaPage;
   await page.goto(tavolo.base);
-  await page.getByLabel("Codice di sei caratteri").fill(` ${invitation.code.slice(0, 3).toLowerCase()} ${invitation.code.slice(3)}`);
+  await page.getByLabel("Il tuo codice").fill(` ${invitation.code.slice(0, 3).toLowerCase()} ${invitation.code.slice(3)}`);
   await page.getByRole("button", { name: "Avanti" }).click();
   await page.getByText("Salute mentale di Vallechiara").waitFor();
   assert.deepEqual([await page.locator("main form input:not([type=checkbox])").count(), await page.locator("main input[type=radio]").count()], [1, 0], "one answer is needed");

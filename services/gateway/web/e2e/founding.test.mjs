@@ -115,12 +115,12 @@ test("The room reads an election before it opens, and the group's quorum applies
   for (const [i, name] of ["Ada", "Bruno"].entries()) await page.getByLabel(`Opzione ${i + 1}`).fill(name);
   await press("Avanti");
   for (const screen of [lia, wall]) {
-    for (const text of ["Chi va in cucina?", /Ultima parola: la direzione/, "Si può ancora cambiare."]) {
+    for (const text of ["Chi va in cucina?", /Alla fine decide la direzione/, "Si può ancora cambiare."]) {
       await screen.getByText(text).first().waitFor();
     }
   }
   await page.getByRole("radio", { name: "Lo decidiamo noi", exact: true }).check();
-  await lia.getByText(/Ultima parola: il gruppo/).waitFor();
+  await lia.getByText(/Alla fine decide il gruppo/).waitFor();
   await page.getByRole("radio", { name: "Lo chiediamo" }).check();
   await page.getByRole("radio", { name: "Un servizio" }).check();
   await press("Apri il voto");
@@ -139,7 +139,7 @@ test("A request reads as not sent until the facilitator has sent it", async () =
   await call("DecisionService/CloseVoting", { decision });
   await call("SessionService/CloseSession", { session });
   await visit("/", lia);
-  await lia.getByText("Da mandare").waitFor();
+  await lia.getByText("Non ancora mandata").waitFor();
 
   await page.getByRole("link", { name: "Apri la lettera" }).click();
   await page.getByRole("heading", { name: /Chi va in cucina\? – / }).waitFor();

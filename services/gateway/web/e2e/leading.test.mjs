@@ -2,6 +2,7 @@
 // are told apart. Each has a browser of their own, against the real program.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { passesAxe } from "./axe.mjs";
 import { beginVote, finishVote, fromMenu, openGuide } from "./console.mjs";
 import { inspect, photograph, turn } from "./screens.mjs";
 import { becomes, initiative, open, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
@@ -200,16 +201,17 @@ test("Who comes in finds six words on the start page, and with them is the same 
   await sees(anew, "Servono sei parole, e qui ce ne sono 5.");
   // The field of the first page takes them too.
   await turn(anew, "/");
-  await anew.getByLabel("Codice di sei caratteri").fill(`${words.join(" ").toUpperCase()}.`);
+  await anew.getByLabel("Il tuo codice").fill(`${words.join(" ").toUpperCase()}.`);
   await photograph(anew, "back-words-start");
   await anew.getByRole("button", { name: "Avanti" }).click();
-  await sees(anew, "Ciao Rosa, ora sei di nuovo in Tavolo.");
+  await sees(anew, "Ciao Rosa, ora sei in Tavolo.");
   // The old phone is told when it looks, and the new one can sign it out.
   await page.goto(`${tavolo.base}/me`);
-  await sees(page, "Un altro dispositivo è entrato come te");
+  await sees(page, "qualcuno è entrato a tuo nome");
+  await passesAxe(page, "a red button on a notice");
   await photograph(page, "device-new");
   await page.getByRole("button", { name: "Sì, sono io" }).click();
-  await page.getByText("Un altro dispositivo è entrato come te").waitFor({ state: "detached" });
+  await page.getByText("qualcuno è entrato a tuo nome").waitFor({ state: "detached" });
   await turn(anew, "/me?show=devices");
   await anew.getByRole("button", { name: /^Fai uscire/ }).click();
   await until("the old phone to be out", async () => !(await me()).account);
@@ -224,7 +226,7 @@ test("Without words the facilitator confirms a person, whose own phone names her
   const { code } = await tavolo.call("AccountService/Invite", { workspace, initiative, session });
   const fresh = await browser.newContext({ viewport: { width: 360, height: 740 } });
   const anew = await open(fresh, tavolo.base, "/enter", "it");
-  await anew.getByLabel("Codice di sei caratteri").fill(code);
+  await anew.getByLabel("Il tuo codice").fill(code);
   await anew.getByRole("button", { name: "Avanti" }).click();
   await anew.getByLabel("Come ti chiami?").fill("Elietto");
   await anew.getByText("Hai già usato Tavolo?").click();
@@ -234,14 +236,14 @@ test("Without words the facilitator confirms a person, whose own phone names her
   await sees(giulia.page, "entra già da un altro telefono");
   await photograph(giulia.page, "back-confirm");
   await press(giulia.page, "Fai entrare");
-  await sees(anew, "Ciao Elio, ora sei di nuovo in Tavolo.");
+  await sees(anew, "Ciao Elio, ora sei in Tavolo.");
   assert.ok(anew.url().endsWith(path), anew.url());
   await turn(anew, "/me");
   await sees(anew, "Qui non si vede");
   await anew.getByText("Perché qui alcune cose non si vedono?").click();
   await photograph(anew, "me-admitted");
   await inspect(anew, "it", (m) => t.diagnostic(m));
-  await sees(elio.page, "Un altro dispositivo è entrato come te");
+  await sees(elio.page, "qualcuno è entrato a tuo nome");
   await sees(elio.page, "Giulia ha fatto entrare un dispositivo a tuo nome");
   await photograph(elio.page, "device-admitted");
   await elio.page.getByRole("button", { name: "Non sono io: fallo uscire" }).click();

@@ -129,7 +129,7 @@ test("The director learns that the group has called a request off", async () => 
 
 test("The undo ends the link, and another body's letter has none", async () => {
   await press("Annulla: non la mando oggi");
-  await becomes(text, /2 nuove richieste.*Da mandare/s);
+  await becomes(text, /2 nuove richieste.*Non ancora mandata/s);
   assert.equal(await statusOf(link), 404);
 
   await page.goto(tavolo.base);

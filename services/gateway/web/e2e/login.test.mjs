@@ -86,5 +86,5 @@ test("People link the department's login and come back with it", async (t) => {
   await there.getByText("Qui nessuno ha ancora questo accesso.").waitFor();
   await comeBack(there);
   await logInAs(there, "ada");
-  await there.getByText("Ciao Ada, ora sei di nuovo in Tavolo.").waitFor();
+  await there.getByText("Ciao Ada, ora sei in Tavolo.").waitFor();
 });

@@ -136,13 +136,13 @@ test("Hands go up, somebody is suggested and not forced, and a turn becomes a co
 
   // Piero asks first, but Ada's perspective was heard less. She is suggested; Giulia may give the floor to either.
   await press(piero.page, "Alza la mano");
-  await sees(piero.page, "Sei al posto 1.");
+  await sees(piero.page, "Hai il numero 1 nella fila");
   await piero.page.locator(".line > [role=status]").last().evaluate((e) => {
     globalThis.readAgain = 0;
     new MutationObserver(() => { globalThis.readAgain++; }).observe(e, { subtree: true, childList: true, characterData: true });
   });
   await press(ada.page, "Alza la mano");
-  await sees(ada.page, "Sei al posto 2.");
+  await sees(ada.page, "Hai il numero 2 nella fila");
   await giulia.page.locator(".hands li", { hasText: "Ada Neri" }).waitFor();
   assert.equal(await piero.page.evaluate(() => globalThis.readAgain), 0, "one's own place is read again at another's hand");
   const suggested = giulia.page.locator("li.suggested");
@@ -202,8 +202,8 @@ test("What others say is written down with who wrote it; proposals are amended, 
 test("Anybody pauses the meeting without a reason, and whoever facilitates goes on", async (t) => {
   const { giulia, ada, piero } = people;
   await hand(ada, "RaiseHand"); // so that one inspection covers the pause, the hand and what was said
-  await sees(ada.page, "Sei al posto 1.");
-  await press(ada.page, "Pausa");
+  await sees(ada.page, "Hai il numero 1 nella fila");
+  await press(ada.page, "Pausa per tutti");
   await everybody((page) => page.getByRole("heading", { name: "Siamo in pausa" }).waitFor());
   await becomes(() => ada.page.getByRole("button", { name: "Riprendi l'incontro" }).count(), 0);
   await look(t, ada.page, "room-paused");
@@ -332,7 +332,7 @@ test("The projector shows how many have voted and not how, and then what came ou
   assert.deepEqual((await sizes(page)).filter(([, size]) => size < 24), [], "texts that are too small for a wall");
   await tavolo.call("DecisionService/CastBallots", { workspace, decision, ballots: [{ participant: voters[1], choice: "CHOICE_FOR" }, { participant: voters[2], choice: "CHOICE_FOR" }] });
   await sees(page, "Voti dati: 2 su 3");
-  await page.getByText("Maggioranza. Ultima parola: il gruppo.").waitFor();
+  await page.getByText("Servono più voti a favore che contro. Alla fine decide il gruppo.").waitFor();
   assert.equal(await page.locator(".wall-next").count(), 0, "while people vote, hands are hidden");
   assert.doesNotMatch(await page.locator("main").innerText(), /A favore|Contro/);
   await tavolo.call("DecisionService/CloseVoting", { workspace, decision });

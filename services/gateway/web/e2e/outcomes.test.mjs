@@ -116,10 +116,10 @@ test("A task has its own words, and its page asks whether the decision is done t
     await look("task-last");
     await page.getByRole("radio", { name: answer }).check();
     await press("Fatto", page);
-    await page.getByRole("button", { name: "Non è ancora fatto" }).waitFor();
+    await page.getByRole("button", { name: "Rimetti tra le cose da fare" }).waitFor();
     return (await committee.call("DecisionService/GetDecision", { decision })).summary.label;
   };
-  assert.equal(await finish(1, "È fatto solo l'impegno"), "decided");
+  assert.equal(await finish(1, "Sì, resta altro"), "decided");
 
   await page.goto(`${tasks}/new?decision=${decision}`);
   assert.equal(await page.getByLabel(whatToDo).inputValue(), "");
@@ -128,7 +128,7 @@ test("A task has its own words, and its page asks whether the decision is done t
   await look("task-page");
   await press("Salva", page);
   await page.waitForURL(/\/d\//);
-  assert.equal(await finish(2, "È fatta anche la decisione"), "done");
+  assert.equal(await finish(2, "No, è tutto fatto"), "done");
 });
 
 test("A member says in the room whether her last task finishes the decision", async (t) => {
@@ -146,10 +146,10 @@ test("A member says in the room whether her last task finishes the decision", as
   await phone.evaluate(() => localStorage.setItem("tavolo-open", '["more","tasks"]'));
   await phone.reload();
   await press("Fatto", phone);
-  await phone.getByText(/è fatta anche la decisione\?.*panchina/).waitFor();
+  await phone.getByText(/resta altro da fare per questa decisione\?.*panchina/).waitFor();
   await inspect(phone, "it");
   await photograph(phone, "task-member");
-  await press("È fatta anche la decisione", phone);
+  await press("No, è tutto fatto", phone);
   await page.bringToFront();
   await row("Compriamo una panchina.").getByText("Fatta", { exact: true }).waitFor();
 });
@@ -385,7 +385,7 @@ test("When someone disagrees, the vote keeps the request", async (t) => {
   const ballots = (await committee.members()).map(({ participant }) => ({ participant, choice: "CHOICE_FOR" }));
   await committee.call("DecisionService/CastBallots", { decision, ballots });
   await committee.call("DecisionService/CloseVoting", { decision });
-  await page.getByText("Richiesta o parere del gruppo, per il Comune.").waitFor();
+  await page.getByText("Su questo decide il Comune.").waitFor();
   await look("outcome-voted");
 
   await press(addTask, activeItem(page));

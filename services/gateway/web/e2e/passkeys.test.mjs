@@ -89,7 +89,7 @@ test("A department that requires passkeys asks for one, and a copied cookie is n
   const secondKeys = await second.withKeys(there);
   await there.getByText("Hai già usato Tavolo?").click();
   await button(there, "Torna con la passkey").click();
-  await there.getByText("Ciao Bruno, ora sei di nuovo in Tavolo.").waitFor();
+  await there.getByText("Ciao Bruno, ora sei in Tavolo.").waitFor();
 
   // He loses the first phone, and signs it out from the second.
   const post = (context, method, data = {}) =>

@@ -107,7 +107,7 @@ test("No event in the room moves a button", async () => {
   await ada.getByText("Parla Dario. Poi Elena.").waitFor();
   assert.deepEqual(await places(), was, "somebody speaks");
   await one(ada).click();
-  await ada.getByText("La mano è alzata. Sei al posto 2.").waitFor();
+  await ada.getByText("Hai il numero 2 nella fila").waitFor();
   assert.deepEqual(await places(), was, "one's own hand is up");
   await call("ItemService/ReturnFloor", { item, session, participant: of.dario, mistaken: true });
   await one(ada).click();
@@ -178,7 +178,7 @@ test("Notes of the facilitator stay in place when a turn ends", async () => {
 
 test("A pause takes one tap and needs no reason", async () => {
   const was = await places();
-  await ada.getByRole("button", { name: "Pausa" }).click();
+  await ada.getByRole("button", { name: "Pausa per tutti" }).click();
   await ada.locator(".paused").waitFor();
   assert.deepEqual(await places(), was);
   const { y, height } = await lead.locator(".paused").boundingBox();

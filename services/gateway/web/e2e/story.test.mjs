@@ -125,7 +125,7 @@ test("A secretary founds a group of nine, asks each in private, and begins withi
       for (const name of Object.keys(answers)) await press(marta.getByRole("dialog"), name);
     });
     await press(marta, "Salva");
-    await marta.locator("#there:focus").waitFor();
+    await marta.locator(".console :focus").waitFor();
   });
 
   const taps = all - ownAnswers;
@@ -302,7 +302,7 @@ test("A listed member enters by phone, proposes an item, and sends an apology", 
     () => text(ada),
     /15 febbraio.*Hai avvisato.*Ti aspetta.*Leggi il verbale.*Le nostre richieste.*doccia/s,
   );
-  assert.doesNotMatch(await text(ada), /Un orto|Approva|Richiesta o parere/);
+  assert.doesNotMatch(await text(ada), /Un orto|Approva|ha detto la sua/);
   await look(t, ada, "story-start");
 
   await follow(ada, "Leggi il verbale: è scritto tutto bene?");

@@ -164,7 +164,7 @@ test("reporting a wrong vote takes two taps", async () => {
   await call("DecisionService/CloseVoting", { decision });
   const ada = await show("ada");
   await ada.getByText("Hai votato: A favore.").waitFor();
-  const wrong = ada.getByRole("button", { name: "Il mio voto è sbagliato" }),
+  const wrong = ada.getByRole("button", { name: "Non hai votato così?" }),
     { y, height } = await wrong.boundingBox();
   assert.ok(y + height < phone.height, `the button ends at ${y + height} px`);
   const reported = await taps(ada, async () => {

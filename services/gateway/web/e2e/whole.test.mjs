@@ -83,7 +83,7 @@ test("Giulia prepares the meeting by the first link", async () => {
 test("Thirteen others come in by the code, two of them on one tablet", async () => {
   const comeIn = async (name) => {
     const page = pages[name] = await open(await browse(name), tavolo.base, "/", "it", name === "Ada" ? ["more", "said", "decisions"] : ["more", "decisions"]);
-    await page.getByLabel("Codice di sei caratteri").fill(code);
+    await page.getByLabel("Il tuo codice").fill(code);
     await press(page, "Avanti");
     if (name === "Dina") await page.getByLabel("Questo dispositivo lo usano più persone").check();
     await enters(page, name);
@@ -97,7 +97,7 @@ test("Thirteen others come in by the code, two of them on one tablet", async () 
   await Promise.all(["Ada", "Bruno", "Dina"].map(comeIn));
   const tablet = pages.Dina;
   await turn(tablet, "/enter");
-  await tablet.getByLabel("Codice di sei caratteri").fill(code);
+  await tablet.getByLabel("Il tuo codice").fill(code);
   await press(tablet, "Avanti");
   await enters(tablet, "Elio");
   const enrolled = async () => (await tavolo.call("InitiativeService/GetInitiative", { workspace, initiative })).participants;

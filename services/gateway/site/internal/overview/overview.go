@@ -159,7 +159,7 @@ func RoleCounts(loc doc.Locale, row *apiv1.MatterRow) string {
 	if row.Decisions == 0 {
 		return loc.Say("page/first-word-nothing")
 	}
-	return strings.Join(doc.CountsOfDecisions(loc, row.Parts), " · ")
+	return strings.Join(doc.CountsOfDecisions(loc, row.Parts, loc.MarkWord), " · ")
 }
 
 // Warnings returns the visits that contradict the record.

@@ -71,7 +71,7 @@ func (f Figures) row(evaluated *apiv1.EvaluatedDecision, isOnUsersItem bool) doc
 		Note: f.note(d), Day: quote.Day,
 	}
 
-	words := loc.OutcomeWords(summary, outcometext.Names{})
+	words := outcometext.AsPublished(string(loc), summary, outcometext.Names{}) // reports print these rows
 	row.Outcome = words.Label
 	if accepted, deed := f.Words.Deed(label, summary.GetRequest().GetAnswer()); accepted != "" {
 		row.Outcome, row.Detail = accepted, ", "+deed

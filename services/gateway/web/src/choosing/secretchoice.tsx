@@ -100,7 +100,7 @@ export function Choose({ desk, who, voted, busy = false, limit, trouble, cast, l
                   noteChoice(desk.id, voted);
                 }}
               />{" "}
-              <span>{label("choice", c)}</span>
+              <span>{c === "CHOICE_ABSTAIN" ? t("web/i-abstain") : label("choice", c)}</span>
             </label>
           ))
         )}

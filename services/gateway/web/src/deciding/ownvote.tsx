@@ -64,7 +64,7 @@ function Wrong({ desk, counted }: { desk: Desk; counted: OwnBallotJson }) {
       <p>
         {!me.value?.shared && t(enteredBy ? "web/own-vote-entered" : "web/own-vote", { choice, who: enteredBy })}{" "}
         <Act look="small" expanded={open} controls={id} onClick={() => show(!open)}>
-          {t("web/own-vote-wrong")}
+          {t(me.value?.shared ? "web/own-vote-unseen" : "web/own-vote-wrong")}
         </Act>
       </p>
       <fieldset id={id} hidden={!open}>

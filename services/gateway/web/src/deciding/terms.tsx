@@ -14,11 +14,12 @@ export function Terms({ d, all }: { d: DecisionViewJson; all?: People }) {
   if (!rule) return null;
 
   const removed = d.removed?.length ?? 0;
+  const lastStep = d.charter?.ratification === "RATIFICATION_LEGALITY" ? "web/last-check" : "web/last-word";
   return (
     <>
       <p class="note d-block terms">
         {ruleInShort(rule)}. {d.charter?.electorate?.othersAdvise && `${t("web/terms-users")} `}
-        {isLastWordOpen(d) ? t("web/terms-last-open") : t("web/last-word", { who: lastWord(d, all) })}{" "}
+        {isLastWordOpen(d) ? t("web/terms-last-open") : t(lastStep, { who: lastWord(d, all) })}{" "}
         {aboutWords(d.charter?.matter)}
       </p>
       {removed > 0 && <p class="note d-block terms">{t("web/removed-before", { n: removed })}</p>}
@@ -55,16 +56,25 @@ export function WallTerms({ d, all }: { d: DecisionViewJson; all: People }) {
 }
 
 // ruleInShort names the method, or the sides if each of them must agree.
-function ruleInShort({ method, threshold, constituencies = [] }: RuleJson): string {
+function ruleInShort(rule: RuleJson): string {
+  const { method, threshold, constituencies = [] } = rule;
   if (method === "METHOD_CONSTITUENCIES") {
     const sides = constituencies.map((side) => list((side.of ?? []).map(constituency)));
     return t("web/needs-sides", { who: [...sides, ...(threshold ? [t("web/all-together")] : [])].join("; ") });
   }
 
   if (method === "METHOD_CONSENT") return t("web/terms-consent");
+  if (needsOnlyMoreFor(rule)) return t("web/needs-more-for");
 
   const share = threshold?.fraction;
   return `${label("method", method)}${share ? ` (${share.numerator}/${share.denominator})` : ""}`;
+}
+
+function needsOnlyMoreFor({ method, threshold, base = "BASE_CAST", tie, ...more }: RuleJson): boolean {
+  const isMajority = method === "METHOD_MAJORITY" && !threshold?.fraction && !threshold?.votes;
+  const tieCanPass = tie === "TIE_CHAIR" || tie === "TIE_LOT";
+  const hasConditions = more.veto?.length || more.requiresFor?.length || more.minMembersFor;
+  return isMajority && /CAST|UNSPECIFIED/.test(base) && !tieCanPass && !hasConditions;
 }
 
 function lastWord({ charter, ratifier }: DecisionViewJson, all: People | undefined): string {

@@ -165,7 +165,7 @@ function Choose({ desk, who, about, consulted, objected, voted, finish, leave }:
         <legend>{t(consulted ? "web/advice-question" : "web/vote-question")}</legend>
         {lacks === "choice" && <p class="wrong" id={`${id}-wrong`}>{t("web/vote-lacks-choice")}</p>}
         {choicesOf(desk, consulted).map((c, i) => (
-          <label key={c} class="big-choice"><input ref={i === 0 ? first : null} type="radio" name={id} value={c} checked={choice === c} onChange={() => { choose(c); noteChoice(desk.id, voted); }} /> <span>{choiceName(desk, c, consulted)}</span></label>
+          <label key={c} class="big-choice"><input ref={i === 0 ? first : null} type="radio" name={id} value={c} checked={choice === c} onChange={() => { choose(c); noteChoice(desk.id, voted); }} /> <span>{c === "CHOICE_ABSTAIN" && !rounds ? t("web/i-abstain") : choiceName(desk, c, consulted)}</span></label>
         ))}
       </fieldset>
       {objects && (

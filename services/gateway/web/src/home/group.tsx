@@ -8,7 +8,7 @@ import { LiveNote } from "../parts/livenote";
 import { Loaded } from "../parts/loaded";
 import { Screen } from "../parts/screen";
 import { address } from "../route";
-import { withWords } from "../words";
+import { t, withWords } from "../words";
 import { NextMeeting } from "./meetings";
 import { More } from "./more";
 import { News, Requests } from "./news";
@@ -51,6 +51,13 @@ export function GroupStart({ start, group }: { start: Start; group: GroupRef }) 
         </Loaded>
       ) : (
         <Screen kind={groupTitle(start, group)}>
+          {mine && (
+            <p class="to-own-role">
+              <a class="link" href={`${path}/people/${mine}/year`}>
+                {t("web/home-own-role")}
+              </a>
+            </p>
+          )}
           <Notices start={start} />
           {summary?.ended && <Loaded file={end}>{(m) => <m.Ended {...group} />}</Loaded>}
           {summary && !summary.ended && <NextMeeting start={start} group={group} />}
@@ -63,7 +70,6 @@ export function GroupStart({ start, group }: { start: Start; group: GroupRef }) 
       <More
         start={start}
         links={[
-          mine && !hasFirstSteps && ["web/home-own-role", `${path}/people/${mine}/year`],
           summary?.lastMeeting && [
             "web/home-last-minutes",
             `${address.session(workspace, summary.lastMeeting)}/minutes`,

@@ -30,5 +30,9 @@ export function outcomeLabel(summary: SummaryJson | undefined): OutcomeLabel {
   if (code === "waiting" && !toOtherBody) return { label: t("web/outcome-waits-management"), tone };
   if (/waiting|passed_on/.test(code) && body) return { label: t("web/outcome-waits-for", { body }), tone };
   if (code === "waiting") return { label: t("web/outcome-waits-answer"), tone };
+  if (code === "unsent") return { label: t("web/outcome-not-sent"), tone };
+  if (code === "replaced" && summary?.circumstances?.includes("asked_again")) {
+    return { label: t("web/outcome-asked-again"), tone };
+  }
   return { label: code && t(`outcome/${code}` as Key), tone };
 }

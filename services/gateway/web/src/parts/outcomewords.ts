@@ -67,7 +67,8 @@ function whose(summary: SummaryJson, { askedBy }: Names = {}): string {
     case "outside":
       return outside(summary);
     case "request":
-      return t(isQuestion ? "web/outcome-group-question" : "web/outcome-group-request", people);
+      if (isQuestion) return t("web/outcome-group-question", people);
+      return t(summary.request?.passedOnAt ? "web/outcome-group-request" : "web/outcome-group-spoke", people);
     case "member_request":
       return t(isQuestion ? "web/outcome-member-question" : "web/outcome-member-request", people);
     default:
