@@ -47,6 +47,9 @@ func TestReadmeShowsTheOutputOfItsCommands(t *testing.T) {
 		if err := os.Symlink(ProgramPath(t), filepath.Join(dir, "tavolo")); err != nil {
 			t.Fatal(err)
 		}
+		if err := os.CopyFS(filepath.Join(dir, "examples/audit"), os.DirFS("../../examples/audit")); err != nil {
+			t.Fatal(err)
+		}
 		startDemo(t, dir, language, "--tour")
 
 		blocks := readmeCommand.FindAllStringSubmatch(string(ReadFile(t, "../../"+readme)), -1)
@@ -54,7 +57,7 @@ func TestReadmeShowsTheOutputOfItsCommands(t *testing.T) {
 			t.Errorf("%s has %d commands with output, want 3", readme, len(blocks))
 		}
 		for _, block := range blocks {
-			cmd := exec.Command("sh", "-c", strings.Replace(block[1], "| jq", "| jq --monochrome-output", 1))
+			cmd := exec.Command("sh", "-c", block[1])
 			cmd.Dir, cmd.Env = dir, append(os.Environ(), "TAVOLO_LANG="+language)
 
 			got := demoDate.ReplaceAllString(RunAtTerminal(t, cmd, ""), "DATE")
@@ -116,6 +119,10 @@ func TestDemo_KeepsItsRecordAndRenewsItsLinks(t *testing.T) {
 
 	for _, flags := range []string{"--demo", "--tour --trusted-proxy 127.0.0.1", "--tour --public-url http://localhost"} {
 		server := startDemo(t, dir, "it", strings.Fields(flags)...)
+		me := &apiv1.MeView{}
+		if MustCall(t, NewPhone(), server.base, &apiv1.GetMeRequest{}, me); me.Demo {
+			t.Errorf("%s sends newcomers to links in the terminal, want no such advice", flags)
+		}
 		if err := server.Stop(os.Interrupt); err != nil || len(server.links) > 0 {
 			t.Errorf("%s printed the links %q and ended with %v, want neither", flags, server.links, err)
 		}

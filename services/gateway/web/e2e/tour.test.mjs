@@ -93,6 +93,12 @@ test("The demo's year of requests and answers prints on one page", async () => {
   }
 });
 
+test("The demo's first address sends a newcomer to the terminal", async () => {
+  const page = await (await browser.newContext({ locale: "en" })).newPage();
+  await page.goto(tavolo.base);
+  await visibleText(page, "Open one of the links in the terminal").waitFor();
+});
+
 test("The README's tour leads from a meeting to one person's role", () => followTour(english, tavolo));
 
 test("The Italian README's tour leads there too", { skip: !process.env.EVERY_CHECK }, async (t) => {
