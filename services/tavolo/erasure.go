@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -136,17 +135,17 @@ func (c *forgetCmd) awaitErasure(ctx context.Context, pseudonym string) error {
 }
 
 func (c *forgetCmd) findParticipant(ctx context.Context, id string) (pseudonym string, isErased bool, err error) {
-	request := &apiv1.GetInitiativeRequest{Workspace: c.Workspace, Initiative: c.Initiative}
-	initiative := &apiv1.InitiativeView{}
-	if err := c.server().Call(ctx, apipath.InitiativeServiceGetInitiative, request, initiative); err != nil {
+	seats, err := listSeats(ctx, c.server(), c.Workspace, c.Initiative)
+	if err != nil {
 		return "", false, err
 	}
 
-	for _, member := range slices.Concat(initiative.Participants, initiative.Guests) {
+	for _, member := range seats {
 		if pseudonym := member.Participant; pseudonym == id || (member.Ref != "" && member.Ref == id) {
 			return pseudonym, member.Forgotten, nil
 		}
 	}
 
-	return "", false, terminal.Refuse("cli/forget-person-unknown", "id", strconv.Quote(id), "initiative", c.Initiative)
+	return "", false, terminal.Refuse("cli/forget-person-unknown",
+		"id", strconv.Quote(id), "workspace", c.Workspace, "initiative", c.Initiative)
 }

@@ -21,13 +21,18 @@ type userCmd struct {
 	Name       string `arg:"" optional:""`
 	Initiative string `help:"help/shared/initiative" placeholder:"ID"`
 	// SignOut is the short id of the device to sign out, or "all".
-	SignOut        string `name:"sign-out" placeholder:"DEVICE"`
-	RemovePasskeys bool   `name:"remove-passkeys"`
+	SignOut        string `name:"sign-out" placeholder:"DEVICE" xor:"devices"`
+	RemovePasskeys bool   `name:"remove-passkeys" xor:"passkeys"`
+	Seats          bool   `xor:"devices,passkeys"`
 	serverAccessFlags
 }
 
 // Run lists the members. Given a member's name, it manages that member's devices or passkeys instead.
 func (c *userCmd) Run(ctx context.Context, t *terminal.Terminal) error {
+	if c.Seats {
+		return c.printSeats(ctx, t)
+	}
+
 	list, err := listMembers(ctx, c.server(), c.Workspace, c.Initiative)
 	if err != nil {
 		return err
@@ -40,6 +45,9 @@ func (c *userCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	if c.Name == "" {
 		if c.isUnknownDepartment(ctx, members) {
 			return terminal.Refuse("cli/department-unknown", "workspace", c.Workspace)
+		}
+		if terminal.IsScreen(t.Out) {
+			t.Warn("cli/user-only-accounts", "workspace", c.Workspace)
 		}
 		return printMembers(t.Out, members)
 	}
