@@ -149,7 +149,7 @@ func TestExplain_FindsValuesOfAWrongForm(t *testing.T) {
 		{&apiv1.GetDecisionRequest{}, decider.Refuse("workspace/unknown"), "workspace id"},
 		{&commandv1.RecordAgreement{Decision: "g:s:d1"}, decider.Refuse("session/unknown"), ""},
 		{&commandv1.ProposeItem{ProposedBy: "u1"}, decider.Refuse("item/not-enrolled", "participant", "u1"), "proposedBy pseudonym"},
-		{&commandv1.ProposeItem{ProposedBy: ada}, decider.Refuse("item/not-enrolled", "participant", ada), ""},
+		{&commandv1.ProposeItem{ProposedBy: ada}, decider.Refuse("item/not-enrolled", "participant", ada), "proposedBy pseudonym"},
 		{&commandv1.ProposeItem{Purpose: 99}, decider.Refuse("command/malformed"), "purpose enum"},
 		{&commandv1.ProposeItem{Minutes: 9999}, decider.Refuse("item/too-long"), "minutes integer"},
 		{&commandv1.ProposeItem{Title: mark}, decider.Refuse("command/too-many"), "title.runs[0].name.participants shorter"},

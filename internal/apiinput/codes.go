@@ -61,6 +61,7 @@ var missingFields = map[string]string{
 	"evidence/workspace-missing":              "workspace",
 	"feeds/scope-without-workspace":           "workspace",
 	"feeds/unknown":                           "webhook subscription",
+	"gateway/words-of-speaker":                "by",
 	"influence/not-at-the-meeting":            "participant",
 	"initiative/end-without-reason":           "reason",
 	"initiative/no-consent-named":             "consents",
@@ -112,6 +113,7 @@ var missingFields = map[string]string{
 // unsuitableFields lists, for each code, the fields whose value it refuses.
 var unsuitableFields = map[string]string{
 	"account/hours-out-of-range":       "hours",
+	"account/invitation-unknown":       "secret",
 	"account/name-too-long":            "name",
 	"command/malformed":                "StateSources.sources",
 	"command/url":                      "url",
@@ -134,6 +136,7 @@ var unsuitableFields = map[string]string{
 	"feeds/scope-malformed":            "scope",
 	"feeds/webhook-url":                "url",
 	"influence/closing-time":           "closes_at",
+	"initiative/already-enrolled":      "Enrolment.ref",
 	"initiative/body-unknown":          "body",
 	"initiative/consent-malformed":     "consents",
 	"initiative/delegate-malformed":    "delegates",

@@ -20,7 +20,7 @@ func Explain(request proto.Message, err error) error {
 	}
 
 	s := suspects{request, refusal}
-	for _, search := range []func() *Fault{s.id, s.missing, s.person, s.oversized, s.unsuitable, s.malformed} {
+	for _, search := range []func() *Fault{s.id, s.missing, s.person, s.oversized, s.unsuitable, s.malformed, s.entry} {
 		if fault := search(); fault != nil {
 			return fault
 		}
@@ -136,6 +136,19 @@ func (s suspects) person() *Fault {
 	return alone(s.first(func(p place) bool { return p.holds(participant) && p.isMalformed() }))
 }
 
+// entry finds the person whom the refusal names, because one entry is enough to refuse a whole list.
+func (s suspects) entry() *Fault {
+	participant := s.refusal.Args["participant"]
+	if participant == "" {
+		return nil
+	}
+	return s.first(func(p place) bool { return p.holds(participant) && !p.isNamed("entered_by") })
+}
+
+func (s suspects) isCommand() bool {
+	return proto.MessageName(s.request).Parent() == proto.MessageName(&commandv1.Command{}).Parent()
+}
+
 // oversized blames the longest text or list for a limit.
 func (s suspects) oversized() (longest *Fault) {
 	form, greatest := limitedForms[s.refusal.Code], 1
@@ -165,7 +178,7 @@ func (s suspects) oversized() (longest *Fault) {
 
 // malformed finds any value of a wrong form. Queries are left out, because some of their filters take a short id.
 func (s suspects) malformed() *Fault {
-	if proto.MessageName(s.request).Parent() != proto.MessageName(&commandv1.Command{}).Parent() {
+	if !s.isCommand() {
 		return nil
 	}
 	return s.first(place.isMalformed)

@@ -26,6 +26,9 @@ type Form struct {
 // Once is the form of a field that was sent twice, or together with its alternative.
 var Once = Form{Name: "once"}
 
+// UUIDv7 is the form of the id under which a request can be repeated.
+var UUIDv7 = Form{Name: "uuid7", Example: `"019d0650-7c80-7a3e-9b41-5be3b81d06c8"`}
+
 func (f Form) key() string {
 	if f.Name == knownField {
 		return "gateway/unreadable-field"

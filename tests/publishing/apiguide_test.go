@@ -38,7 +38,7 @@ func TestAPIGuide_RunsAndGivesTheExamples(t *testing.T) {
 	front := httptest.NewServer(recorder)
 	defer front.Close()
 
-	shell := guideShell{t: t, env: []string{"TAVOLO=" + front.URL, "TOKEN=" + server.OperatorToken()}}
+	shell := guideShell{t: t, env: []string{"TAVOLO=" + front.URL, "TOKEN=" + server.OperatorToken(), "TMPDIR=" + t.TempDir()}}
 	printed := shell.run(append(guideBlocks(t, "api.md", "sh"), guideBlock{code: `echo "$feed_token" "$next"` + "\n"})...)
 	recorded := recorder.examples(t, server)
 	if *recordExamples {
@@ -63,7 +63,7 @@ func TestAPIGuide_RunsAndGivesTheExamples(t *testing.T) {
 	ExpectTexts(t, "the reason by GET, in the default language", string(why), "Il voto")
 }
 
-// requestRecorder keeps the calls that the gateway accepts.
+// requestRecorder keeps the operator's calls that the gateway accepts. Those with a cookie would not work on another server.
 type requestRecorder struct {
 	gateway  http.Handler
 	mu       sync.Mutex
@@ -71,6 +71,11 @@ type requestRecorder struct {
 }
 
 func (rec *requestRecorder) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if r.Method != http.MethodPost || r.Header.Get("Authorization") == "" {
+		rec.gateway.ServeHTTP(w, r)
+		return
+	}
+
 	rec.mu.Lock()
 	defer rec.mu.Unlock()
 
@@ -79,7 +84,7 @@ func (rec *requestRecorder) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	copied.Body = io.NopCloser(io.TeeReader(r.Body, &body))
 	rec.gateway.ServeHTTP(w, copied)
 
-	if r.Method == http.MethodPost && w.Header().Get("Tavolo-Code") == "" {
+	if w.Header().Get("Tavolo-Code") == "" {
 		rec.accepted = append(rec.accepted, guideRequest{r.URL.Path, body.Bytes()})
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/apiinput"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
@@ -145,6 +146,9 @@ func parseClientMessage(data []byte) (message clientMessage, since uint64, err e
 	decoder.DisallowUnknownFields()
 
 	decodeErr := decoder.Decode(&message)
+	if mistyped, ok := errors.AsType[*json.UnmarshalTypeError](decodeErr); ok && mistyped.Field != "" {
+		return clientMessage{}, 0, badField(mistyped.Field)
+	}
 	hasMoreValues := !errors.Is(decoder.Decode(&struct{}{}), io.EOF)
 	if decodeErr != nil || hasMoreValues || message.countSetFields() != 1 {
 		return clientMessage{}, 0, decider.Refuse("gateway/message")
@@ -156,15 +160,23 @@ func parseClientMessage(data []byte) (message clientMessage, since uint64, err e
 	body := cmp.Or(message.Subscribe, message.Unsubscribe)
 	if body.Since != "" {
 		if since, err = strconv.ParseUint(body.Since, 10, 64); err != nil {
-			return clientMessage{}, 0, decider.Refuse("gateway/message")
+			return clientMessage{}, 0, badField("since")
 		}
 	}
 
-	if !isValidID(body.Workspace) || !isValidID(body.Topic) {
-		return clientMessage{}, 0, decider.Refuse("gateway/message")
+	switch {
+	case !isValidID(body.Workspace):
+		return clientMessage{}, 0, badField("workspace")
+	case !isValidID(body.Topic):
+		return clientMessage{}, 0, badField("topic")
 	}
 
 	return message, since, nil
+}
+
+// badField gives no form, because the refusal's sentence shows a whole message.
+func badField(name string) error {
+	return &apiinput.Fault{Refusal: decider.Refuse("gateway/message"), Field: name, HasForm: true}
 }
 
 func isValidID(id string) bool { return id != "" && len(id) <= maxIDLength && utf8.ValidString(id) }

@@ -206,7 +206,7 @@ func (s *socket) handle(data []byte) {
 	message, since, err := parseClientMessage(data)
 	switch {
 	case err != nil:
-		s.sendError(asRefusal(err), topicKey{})
+		s.sendError(err, topicKey{})
 	case message.Ping != nil:
 		s.push(pong)
 	case message.Subscribe != nil:
@@ -260,7 +260,7 @@ func (s *socket) subscribe(key topicKey, since uint64) {
 	joinedTopic, err := s.hub.subscribe(s, key, since)
 	if err != nil {
 		s.leave(key) // also ends an earlier subscription to the same topic
-		s.sendError(asRefusal(err), key)
+		s.sendError(err, key)
 		return
 	}
 

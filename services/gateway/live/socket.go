@@ -121,7 +121,7 @@ func (s *socket) subscriptions() (topics []*topic) {
 	return topics
 }
 
-func (s *socket) sendError(refusal *decider.Refusal, key topicKey) {
+func (s *socket) sendError(err error, key topicKey) {
 	type body struct {
 		Code      string `json:"code"`
 		Sentence  string `json:"sentence"`
@@ -129,7 +129,8 @@ func (s *socket) sendError(refusal *decider.Refusal, key topicKey) {
 		Topic     string `json:"topic,omitempty"`
 	}
 
-	sentence := s.hub.Replies.SentenceFor(refusal, s.lang)
+	refusal := asRefusal(err)
+	sentence, _ := s.hub.Replies.Describe(err, refusal, s.lang, nil)
 	content := body{Code: refusal.Code, Sentence: sentence, Workspace: key.workspace, Topic: key.name}
 	s.push(newFrame(map[string]body{"error": content}))
 }

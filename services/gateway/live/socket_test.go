@@ -136,8 +136,17 @@ func TestInvalidMessagesKeepTheSocketOpen(t *testing.T) {
 	} {
 		socket.Send(message)
 		got := socket.Next()
-		if got.Kind != "error" || got.Code != "gateway/message" || got.Sentence != "en: gateway/message" {
+		if got.Kind != "error" || got.Code != "gateway/message" || !strings.HasPrefix(got.Sentence, "en: program/message") {
 			t.Errorf("%.60s: got %v, want gateway/message in English", message, got)
+		}
+	}
+
+	for body, field := range map[string]string{
+		`"topic":"roles:orari"`: "workspace", `"workspace":"dsm"`: "topic", roles + `,"since":7`: "subscribe.since",
+	} {
+		socket.Send(`{"subscribe":{` + body + `}}`)
+		if got := socket.Next().Sentence; !strings.HasSuffix(got, "field="+field) {
+			t.Errorf("sentence for %s = %q, want it to name %s", body, got, field)
 		}
 	}
 

@@ -72,18 +72,24 @@ func (rp *Replies) SentenceFor(refusal *decider.Refusal, lang string) string {
 	return refusal.Code
 }
 
+// Describe is SentenceFor for a program. refusal is that of err, and the detail names the field or header at fault.
+func (rp *Replies) Describe(
+	err error, refusal *decider.Refusal, lang string, request http.Header,
+) (message string, detail map[string]any) {
+	say := func(key string, args map[string]string) string { return rp.Sentence(key, lang, args) }
+	return apiinput.Describe(err, request, rp.SentenceFor(refusal, lang), say)
+}
+
 // ConnectError converts err to a Connect error. The message is in the language that the request's header asks for, and
 // the stable error code is in the metadata and the details. Both message and details name a field that is at fault.
 func (rp *Replies) ConnectError(ctx context.Context, header http.Header, err error) *connect.Error {
 	refusal, lang := rp.RefusalFor(ctx, err), Language(header)
-	connectCode, message := statusForCode(refusal.Code).code, rp.SentenceFor(refusal, lang)
-	detail := map[string]any{}
-	if fault, ok := errors.AsType[*apiinput.Fault](err); ok {
-		say := func(key string, args map[string]string) string { return rp.Sentence(key, lang, args) }
-		message, detail = fault.Sentence(message, say), fault.Detail()
+	message, detail := rp.Describe(err, refusal, lang, header)
+	if strings.Contains(header.Get("Accept"), "text/html") { // a person has followed a link, or sent a form
+		message = rp.SentenceFor(refusal, lang)
 	}
 
-	connectErr := connect.NewError(connectCode, errors.New(message))
+	connectErr := connect.NewError(statusForCode(refusal.Code).code, errors.New(message))
 	connectErr.Meta().Set(HeaderCode, refusal.Code)
 	connectErr.Meta().Set("Content-Language", lang)
 

@@ -85,7 +85,7 @@ func (api *API) serveAlias(w http.ResponseWriter, r *http.Request, method *Metho
 	req := api.newRequest(r.Context(), message.Interface())
 	response, err := api.run(r.Context(), method, req, noCommandID)
 	if err != nil {
-		return nameField(req.Message, err)
+		return method.nameField(req.Message, err)
 	}
 
 	api.SetFreshness(w.Header(), req.Target().Workspace)

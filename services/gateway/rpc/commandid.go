@@ -5,6 +5,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"tavolo/internal/apiinput"
 	"tavolo/pkg/decider"
 )
 
@@ -21,7 +22,7 @@ func commandID(method *Method, header http.Header) (string, error) {
 	if id == "" {
 		return newCommandID(), nil
 	}
-	if err := checkCommandID(id); err != nil {
+	if err := checkCommandID(headerCommandID, id); err != nil {
 		return "", err
 	}
 
@@ -31,9 +32,12 @@ func commandID(method *Method, header http.Header) (string, error) {
 // Time-ordered ids keep the indexes of the log and its tables fast.
 func newCommandID() string { return uuid.Must(uuid.NewV7()).String() }
 
-func checkCommandID(id string) error {
+func checkCommandID(field, id string) error {
 	if parsed, err := uuid.Parse(id); err != nil || parsed.Version() != 7 || parsed.String() != id {
-		return decider.Refuse("gateway/command-id")
+		return &apiinput.Fault{
+			Refusal: decider.Refuse("gateway/command-id"), Field: field, Form: apiinput.UUIDv7,
+			IsMissing: id == "", StandsAlone: true,
+		}
 	}
 	return nil
 }

@@ -78,7 +78,7 @@ func (api *API) serveConnect(
 	req.WrittenIn = r.Header().Get(headerWrittenIn)
 	result, err := api.run(ctx, method, req, cmdID)
 	if err != nil {
-		return nil, toConnectError(nameField(req.Message, err))
+		return nil, toConnectError(method.nameField(req.Message, err))
 	}
 	if receipt, ok := result.(*commandv1.Receipt); ok && method.isCommand() {
 		receipt.Warning = api.warnOfSides(req.Message, r.Header())

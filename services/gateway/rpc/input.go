@@ -16,11 +16,17 @@ import (
 
 const codeMisspeltSide = "input/misspelt-side"
 
-// nameField leaves failures and denied access as they are, because no field would mend them.
-func nameField(request proto.Message, err error) error {
+// nameField leaves failures as they are, because no field would mend them.
+func (m *Method) nameField(request proto.Message, err error) error {
 	switch reply.Status(decider.CodeOf(err)) {
 	case http.StatusBadRequest, http.StatusNotFound, http.StatusRequestEntityTooLarge:
 		return apiinput.Explain(request, err)
+	case http.StatusForbidden:
+		var speakers []string
+		if m.OnBehalf != nil {
+			speakers = m.OnBehalf.Fields
+		}
+		return apiinput.ExplainDenial(request, err, speakers)
 	}
 	return err
 }

@@ -294,7 +294,7 @@ func DrawQRAsPNG(text string) ([]byte, error) {
 func (api *API) enter(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.EnterRequest,
 ) (me *apiv1.MeView, err error) {
-	if err := checkCommandID(req.Id); err != nil {
+	if err := checkCommandID("id", req.Id); err != nil {
 		return nil, err
 	}
 	if err := checkEnrolment(req.Constituency, req.ConsentsGiven, req.ConsentsRefused, req.ConsentsUnasked); err != nil {
