@@ -137,7 +137,7 @@ var (
 		apipath.DecisionServiceAnswerSettlement, apipath.DecisionServiceWithdrawDispute,
 	}
 	withoutSpeaker = []string{
-		apipath.DecisionServiceTakeBackStep,
+		apipath.DecisionServiceTakeBackStep, apipath.AccountServiceGetReaders,
 		apipath.QuestionnaireServiceGetMeetingInfluence, apipath.JointDocumentServiceListJointDocuments,
 		apipath.SessionServiceListWorkingGroups, apipath.SessionServicePauseSession,
 		apipath.SessionServiceAskClarity, apipath.SessionServiceWriteNote,

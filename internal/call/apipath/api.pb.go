@@ -34,6 +34,7 @@ const (
 	AccountServiceListInvitations   = "/tavolo.api.v1.AccountService/ListInvitations"
 	AccountServiceRevokeInvitation  = "/tavolo.api.v1.AccountService/RevokeInvitation"
 	AccountServiceListGrants        = "/tavolo.api.v1.AccountService/ListGrants"
+	AccountServiceGetReaders        = "/tavolo.api.v1.AccountService/GetReaders"
 	AccountServiceSetGrant          = "/tavolo.api.v1.AccountService/SetGrant"
 	AccountServiceHandOver          = "/tavolo.api.v1.AccountService/HandOver"
 	AccountServiceAnswerHandover    = "/tavolo.api.v1.AccountService/AnswerHandover"

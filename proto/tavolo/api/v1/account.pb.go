@@ -3883,7 +3883,7 @@ var File_tavolo_api_v1_account_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\n" +
-	"\x1btavolo/api/v1/account.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x1btavolo/api/v1/arrival.proto\x1a\x1ctavolo/api/v1/handover.proto\x1a\x19tavolo/api/v1/login.proto\x1a\x1btavolo/api/v1/passkey.proto\x1a\x1atavolo/api/v1/person.proto\x1a\x19tavolo/api/v1/right.proto\x1a\x19tavolo/api/v1/token.proto\"\x0e\n" +
+	"\x1btavolo/api/v1/account.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x1btavolo/api/v1/arrival.proto\x1a\x1ctavolo/api/v1/handover.proto\x1a\x19tavolo/api/v1/login.proto\x1a\x1btavolo/api/v1/passkey.proto\x1a\x1atavolo/api/v1/person.proto\x1a\x1btavolo/api/v1/readers.proto\x1a\x19tavolo/api/v1/right.proto\x1a\x19tavolo/api/v1/token.proto\"\x0e\n" +
 	"\fGetMeRequest\"\xc3\b\n" +
 	"\x06MeView\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\tR\aaccount\x12\x12\n" +
@@ -4198,7 +4198,7 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\x10RETURNED_BY_ICON\x10\x03\x12\x17\n" +
 	"\x13RETURNED_BY_PASSKEY\x10\x04\x12\x15\n" +
 	"\x11RETURNED_BY_LOGIN\x10\x05\x12\x14\n" +
-	"\x10RETURNED_BY_CARD\x10x2\xee\x1f\n" +
+	"\x10RETURNED_BY_CARD\x10x2\xc2 \n" +
 	"\x0eAccountService\x12C\n" +
 	"\x05GetMe\x12\x1b.tavolo.api.v1.GetMeRequest\x1a\x15.tavolo.api.v1.MeView\"\x06\xea\xf9\x18\x02\x10\x01\x12a\n" +
 	"\x10LookAtInvitation\x12&.tavolo.api.v1.LookAtInvitationRequest\x1a\x1d.tavolo.api.v1.InvitationView\"\x06\xea\xf9\x18\x02\x10\x01\x12C\n" +
@@ -4234,7 +4234,9 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\x0fListInvitations\x12%.tavolo.api.v1.ListInvitationsRequest\x1a&.tavolo.api.v1.ListInvitationsResponse\"\x06\xea\xf9\x18\x02\b\x03\x12j\n" +
 	"\x10RevokeInvitation\x12&.tavolo.api.v1.RevokeInvitationRequest\x1a&.tavolo.api.v1.ListInvitationsResponse\"\x06\xea\xf9\x18\x02\b\x03\x12Y\n" +
 	"\n" +
-	"ListGrants\x12 .tavolo.api.v1.ListGrantsRequest\x1a!.tavolo.api.v1.ListGrantsResponse\"\x06\xea\xf9\x18\x02\b\x03\x12U\n" +
+	"ListGrants\x12 .tavolo.api.v1.ListGrantsRequest\x1a!.tavolo.api.v1.ListGrantsResponse\"\x06\xea\xf9\x18\x02\b\x03\x12R\n" +
+	"\n" +
+	"GetReaders\x12 .tavolo.api.v1.GetReadersRequest\x1a\x1a.tavolo.api.v1.ReadersView\"\x06\xea\xf9\x18\x02\b\x02\x12U\n" +
 	"\bSetGrant\x12\x1e.tavolo.api.v1.SetGrantRequest\x1a!.tavolo.api.v1.ListGrantsResponse\"\x06\xea\xf9\x18\x02\b\x03\x12S\n" +
 	"\bHandOver\x12\x1e.tavolo.api.v1.HandOverRequest\x1a\x1f.tavolo.api.v1.HandOverResponse\"\x06\xea\xf9\x18\x02\b\x03\x12U\n" +
 	"\x0eAnswerHandover\x12$.tavolo.api.v1.AnswerHandoverRequest\x1a\x15.tavolo.api.v1.MeView\"\x06\xea\xf9\x18\x02\x10\x01\x12Y\n" +
@@ -4334,30 +4336,32 @@ var file_tavolo_api_v1_account_proto_goTypes = []any{
 	(Grant)(0),                       // 58: tavolo.api.v1.Grant
 	(*MakeCardRequest)(nil),          // 59: tavolo.api.v1.MakeCardRequest
 	(*ListArrivalsRequest)(nil),      // 60: tavolo.api.v1.ListArrivalsRequest
-	(*HandOverRequest)(nil),          // 61: tavolo.api.v1.HandOverRequest
-	(*AnswerHandoverRequest)(nil),    // 62: tavolo.api.v1.AnswerHandoverRequest
-	(*ListRightsRequest)(nil),        // 63: tavolo.api.v1.ListRightsRequest
-	(*WithdrawRightRequest)(nil),     // 64: tavolo.api.v1.WithdrawRightRequest
-	(*RenewRightRequest)(nil),        // 65: tavolo.api.v1.RenewRightRequest
-	(*CreateTokenRequest)(nil),       // 66: tavolo.api.v1.CreateTokenRequest
-	(*ListTokensRequest)(nil),        // 67: tavolo.api.v1.ListTokensRequest
-	(*WithdrawTokenRequest)(nil),     // 68: tavolo.api.v1.WithdrawTokenRequest
-	(*AskPasskeyRequest)(nil),        // 69: tavolo.api.v1.AskPasskeyRequest
-	(*UsePasskeyRequest)(nil),        // 70: tavolo.api.v1.UsePasskeyRequest
-	(*ListPasskeysRequest)(nil),      // 71: tavolo.api.v1.ListPasskeysRequest
-	(*RemovePasskeyRequest)(nil),     // 72: tavolo.api.v1.RemovePasskeyRequest
-	(*RequirePasskeysRequest)(nil),   // 73: tavolo.api.v1.RequirePasskeysRequest
-	(*AskLoginRequest)(nil),          // 74: tavolo.api.v1.AskLoginRequest
-	(*UseLoginRequest)(nil),          // 75: tavolo.api.v1.UseLoginRequest
-	(*RemoveLoginRequest)(nil),       // 76: tavolo.api.v1.RemoveLoginRequest
-	(*ListArrivalsResponse)(nil),     // 77: tavolo.api.v1.ListArrivalsResponse
-	(*HandOverResponse)(nil),         // 78: tavolo.api.v1.HandOverResponse
-	(*ListRightsResponse)(nil),       // 79: tavolo.api.v1.ListRightsResponse
-	(*CreateTokenResponse)(nil),      // 80: tavolo.api.v1.CreateTokenResponse
-	(*ListTokensResponse)(nil),       // 81: tavolo.api.v1.ListTokensResponse
-	(*PasskeyChallenge)(nil),         // 82: tavolo.api.v1.PasskeyChallenge
-	(*ListPasskeysResponse)(nil),     // 83: tavolo.api.v1.ListPasskeysResponse
-	(*AskLoginResponse)(nil),         // 84: tavolo.api.v1.AskLoginResponse
+	(*GetReadersRequest)(nil),        // 61: tavolo.api.v1.GetReadersRequest
+	(*HandOverRequest)(nil),          // 62: tavolo.api.v1.HandOverRequest
+	(*AnswerHandoverRequest)(nil),    // 63: tavolo.api.v1.AnswerHandoverRequest
+	(*ListRightsRequest)(nil),        // 64: tavolo.api.v1.ListRightsRequest
+	(*WithdrawRightRequest)(nil),     // 65: tavolo.api.v1.WithdrawRightRequest
+	(*RenewRightRequest)(nil),        // 66: tavolo.api.v1.RenewRightRequest
+	(*CreateTokenRequest)(nil),       // 67: tavolo.api.v1.CreateTokenRequest
+	(*ListTokensRequest)(nil),        // 68: tavolo.api.v1.ListTokensRequest
+	(*WithdrawTokenRequest)(nil),     // 69: tavolo.api.v1.WithdrawTokenRequest
+	(*AskPasskeyRequest)(nil),        // 70: tavolo.api.v1.AskPasskeyRequest
+	(*UsePasskeyRequest)(nil),        // 71: tavolo.api.v1.UsePasskeyRequest
+	(*ListPasskeysRequest)(nil),      // 72: tavolo.api.v1.ListPasskeysRequest
+	(*RemovePasskeyRequest)(nil),     // 73: tavolo.api.v1.RemovePasskeyRequest
+	(*RequirePasskeysRequest)(nil),   // 74: tavolo.api.v1.RequirePasskeysRequest
+	(*AskLoginRequest)(nil),          // 75: tavolo.api.v1.AskLoginRequest
+	(*UseLoginRequest)(nil),          // 76: tavolo.api.v1.UseLoginRequest
+	(*RemoveLoginRequest)(nil),       // 77: tavolo.api.v1.RemoveLoginRequest
+	(*ListArrivalsResponse)(nil),     // 78: tavolo.api.v1.ListArrivalsResponse
+	(*ReadersView)(nil),              // 79: tavolo.api.v1.ReadersView
+	(*HandOverResponse)(nil),         // 80: tavolo.api.v1.HandOverResponse
+	(*ListRightsResponse)(nil),       // 81: tavolo.api.v1.ListRightsResponse
+	(*CreateTokenResponse)(nil),      // 82: tavolo.api.v1.CreateTokenResponse
+	(*ListTokensResponse)(nil),       // 83: tavolo.api.v1.ListTokensResponse
+	(*PasskeyChallenge)(nil),         // 84: tavolo.api.v1.PasskeyChallenge
+	(*ListPasskeysResponse)(nil),     // 85: tavolo.api.v1.ListPasskeysResponse
+	(*AskLoginResponse)(nil),         // 86: tavolo.api.v1.AskLoginResponse
 }
 var file_tavolo_api_v1_account_proto_depIdxs = []int32{
 	20, // 0: tavolo.api.v1.MeView.memberships:type_name -> tavolo.api.v1.Membership
@@ -4432,72 +4436,74 @@ var file_tavolo_api_v1_account_proto_depIdxs = []int32{
 	35, // 69: tavolo.api.v1.AccountService.ListInvitations:input_type -> tavolo.api.v1.ListInvitationsRequest
 	38, // 70: tavolo.api.v1.AccountService.RevokeInvitation:input_type -> tavolo.api.v1.RevokeInvitationRequest
 	39, // 71: tavolo.api.v1.AccountService.ListGrants:input_type -> tavolo.api.v1.ListGrantsRequest
-	43, // 72: tavolo.api.v1.AccountService.SetGrant:input_type -> tavolo.api.v1.SetGrantRequest
-	61, // 73: tavolo.api.v1.AccountService.HandOver:input_type -> tavolo.api.v1.HandOverRequest
-	62, // 74: tavolo.api.v1.AccountService.AnswerHandover:input_type -> tavolo.api.v1.AnswerHandoverRequest
-	63, // 75: tavolo.api.v1.AccountService.ListRights:input_type -> tavolo.api.v1.ListRightsRequest
-	64, // 76: tavolo.api.v1.AccountService.WithdrawRight:input_type -> tavolo.api.v1.WithdrawRightRequest
-	65, // 77: tavolo.api.v1.AccountService.RenewRight:input_type -> tavolo.api.v1.RenewRightRequest
-	66, // 78: tavolo.api.v1.AccountService.CreateToken:input_type -> tavolo.api.v1.CreateTokenRequest
-	67, // 79: tavolo.api.v1.AccountService.ListTokens:input_type -> tavolo.api.v1.ListTokensRequest
-	68, // 80: tavolo.api.v1.AccountService.WithdrawToken:input_type -> tavolo.api.v1.WithdrawTokenRequest
-	69, // 81: tavolo.api.v1.AccountService.AskPasskey:input_type -> tavolo.api.v1.AskPasskeyRequest
-	70, // 82: tavolo.api.v1.AccountService.UsePasskey:input_type -> tavolo.api.v1.UsePasskeyRequest
-	71, // 83: tavolo.api.v1.AccountService.ListPasskeys:input_type -> tavolo.api.v1.ListPasskeysRequest
-	72, // 84: tavolo.api.v1.AccountService.RemovePasskey:input_type -> tavolo.api.v1.RemovePasskeyRequest
-	73, // 85: tavolo.api.v1.AccountService.RequirePasskeys:input_type -> tavolo.api.v1.RequirePasskeysRequest
-	74, // 86: tavolo.api.v1.AccountService.AskLogin:input_type -> tavolo.api.v1.AskLoginRequest
-	75, // 87: tavolo.api.v1.AccountService.UseLogin:input_type -> tavolo.api.v1.UseLoginRequest
-	76, // 88: tavolo.api.v1.AccountService.RemoveLogin:input_type -> tavolo.api.v1.RemoveLoginRequest
-	3,  // 89: tavolo.api.v1.AccountService.GetMe:output_type -> tavolo.api.v1.MeView
-	23, // 90: tavolo.api.v1.AccountService.LookAtInvitation:output_type -> tavolo.api.v1.InvitationView
-	3,  // 91: tavolo.api.v1.AccountService.Enter:output_type -> tavolo.api.v1.MeView
-	3,  // 92: tavolo.api.v1.AccountService.BecomeParticipant:output_type -> tavolo.api.v1.MeView
-	3,  // 93: tavolo.api.v1.AccountService.Rename:output_type -> tavolo.api.v1.MeView
-	3,  // 94: tavolo.api.v1.AccountService.SetLanguage:output_type -> tavolo.api.v1.MeView
-	3,  // 95: tavolo.api.v1.AccountService.SwitchPerson:output_type -> tavolo.api.v1.MeView
-	3,  // 96: tavolo.api.v1.AccountService.SignOut:output_type -> tavolo.api.v1.MeView
-	31, // 97: tavolo.api.v1.AccountService.ListDevices:output_type -> tavolo.api.v1.ListDevicesResponse
-	6,  // 98: tavolo.api.v1.AccountService.MakeWayBack:output_type -> tavolo.api.v1.WayBack
-	6,  // 99: tavolo.api.v1.AccountService.MakeCard:output_type -> tavolo.api.v1.WayBack
-	3,  // 100: tavolo.api.v1.AccountService.ComeBack:output_type -> tavolo.api.v1.MeView
-	3,  // 101: tavolo.api.v1.AccountService.AskBack:output_type -> tavolo.api.v1.MeView
-	77, // 102: tavolo.api.v1.AccountService.ListArrivals:output_type -> tavolo.api.v1.ListArrivalsResponse
-	11, // 103: tavolo.api.v1.AccountService.ConfirmReturn:output_type -> tavolo.api.v1.ConfirmReturnResponse
-	3,  // 104: tavolo.api.v1.AccountService.KnowDevice:output_type -> tavolo.api.v1.MeView
-	3,  // 105: tavolo.api.v1.AccountService.DismissAdmission:output_type -> tavolo.api.v1.MeView
-	14, // 106: tavolo.api.v1.AccountService.MergeSeats:output_type -> tavolo.api.v1.MergeSeatsResponse
-	14, // 107: tavolo.api.v1.AccountService.SplitSeats:output_type -> tavolo.api.v1.MergeSeatsResponse
-	3,  // 108: tavolo.api.v1.AccountService.KnowSeat:output_type -> tavolo.api.v1.MeView
-	45, // 109: tavolo.api.v1.AccountService.GetNews:output_type -> tavolo.api.v1.NewsView
-	45, // 110: tavolo.api.v1.AccountService.AskForNews:output_type -> tavolo.api.v1.NewsView
-	45, // 111: tavolo.api.v1.AccountService.StopNews:output_type -> tavolo.api.v1.NewsView
-	3,  // 112: tavolo.api.v1.AccountService.AskToBeForgotten:output_type -> tavolo.api.v1.MeView
-	3,  // 113: tavolo.api.v1.AccountService.Stay:output_type -> tavolo.api.v1.MeView
-	53, // 114: tavolo.api.v1.AccountService.ForgetPerson:output_type -> tavolo.api.v1.ForgetPersonResponse
-	34, // 115: tavolo.api.v1.AccountService.Invite:output_type -> tavolo.api.v1.InvitationMade
-	36, // 116: tavolo.api.v1.AccountService.ListInvitations:output_type -> tavolo.api.v1.ListInvitationsResponse
-	36, // 117: tavolo.api.v1.AccountService.RevokeInvitation:output_type -> tavolo.api.v1.ListInvitationsResponse
-	40, // 118: tavolo.api.v1.AccountService.ListGrants:output_type -> tavolo.api.v1.ListGrantsResponse
-	40, // 119: tavolo.api.v1.AccountService.SetGrant:output_type -> tavolo.api.v1.ListGrantsResponse
-	78, // 120: tavolo.api.v1.AccountService.HandOver:output_type -> tavolo.api.v1.HandOverResponse
-	3,  // 121: tavolo.api.v1.AccountService.AnswerHandover:output_type -> tavolo.api.v1.MeView
-	79, // 122: tavolo.api.v1.AccountService.ListRights:output_type -> tavolo.api.v1.ListRightsResponse
-	79, // 123: tavolo.api.v1.AccountService.WithdrawRight:output_type -> tavolo.api.v1.ListRightsResponse
-	79, // 124: tavolo.api.v1.AccountService.RenewRight:output_type -> tavolo.api.v1.ListRightsResponse
-	80, // 125: tavolo.api.v1.AccountService.CreateToken:output_type -> tavolo.api.v1.CreateTokenResponse
-	81, // 126: tavolo.api.v1.AccountService.ListTokens:output_type -> tavolo.api.v1.ListTokensResponse
-	81, // 127: tavolo.api.v1.AccountService.WithdrawToken:output_type -> tavolo.api.v1.ListTokensResponse
-	82, // 128: tavolo.api.v1.AccountService.AskPasskey:output_type -> tavolo.api.v1.PasskeyChallenge
-	3,  // 129: tavolo.api.v1.AccountService.UsePasskey:output_type -> tavolo.api.v1.MeView
-	83, // 130: tavolo.api.v1.AccountService.ListPasskeys:output_type -> tavolo.api.v1.ListPasskeysResponse
-	83, // 131: tavolo.api.v1.AccountService.RemovePasskey:output_type -> tavolo.api.v1.ListPasskeysResponse
-	83, // 132: tavolo.api.v1.AccountService.RequirePasskeys:output_type -> tavolo.api.v1.ListPasskeysResponse
-	84, // 133: tavolo.api.v1.AccountService.AskLogin:output_type -> tavolo.api.v1.AskLoginResponse
-	3,  // 134: tavolo.api.v1.AccountService.UseLogin:output_type -> tavolo.api.v1.MeView
-	3,  // 135: tavolo.api.v1.AccountService.RemoveLogin:output_type -> tavolo.api.v1.MeView
-	89, // [89:136] is the sub-list for method output_type
-	42, // [42:89] is the sub-list for method input_type
+	61, // 72: tavolo.api.v1.AccountService.GetReaders:input_type -> tavolo.api.v1.GetReadersRequest
+	43, // 73: tavolo.api.v1.AccountService.SetGrant:input_type -> tavolo.api.v1.SetGrantRequest
+	62, // 74: tavolo.api.v1.AccountService.HandOver:input_type -> tavolo.api.v1.HandOverRequest
+	63, // 75: tavolo.api.v1.AccountService.AnswerHandover:input_type -> tavolo.api.v1.AnswerHandoverRequest
+	64, // 76: tavolo.api.v1.AccountService.ListRights:input_type -> tavolo.api.v1.ListRightsRequest
+	65, // 77: tavolo.api.v1.AccountService.WithdrawRight:input_type -> tavolo.api.v1.WithdrawRightRequest
+	66, // 78: tavolo.api.v1.AccountService.RenewRight:input_type -> tavolo.api.v1.RenewRightRequest
+	67, // 79: tavolo.api.v1.AccountService.CreateToken:input_type -> tavolo.api.v1.CreateTokenRequest
+	68, // 80: tavolo.api.v1.AccountService.ListTokens:input_type -> tavolo.api.v1.ListTokensRequest
+	69, // 81: tavolo.api.v1.AccountService.WithdrawToken:input_type -> tavolo.api.v1.WithdrawTokenRequest
+	70, // 82: tavolo.api.v1.AccountService.AskPasskey:input_type -> tavolo.api.v1.AskPasskeyRequest
+	71, // 83: tavolo.api.v1.AccountService.UsePasskey:input_type -> tavolo.api.v1.UsePasskeyRequest
+	72, // 84: tavolo.api.v1.AccountService.ListPasskeys:input_type -> tavolo.api.v1.ListPasskeysRequest
+	73, // 85: tavolo.api.v1.AccountService.RemovePasskey:input_type -> tavolo.api.v1.RemovePasskeyRequest
+	74, // 86: tavolo.api.v1.AccountService.RequirePasskeys:input_type -> tavolo.api.v1.RequirePasskeysRequest
+	75, // 87: tavolo.api.v1.AccountService.AskLogin:input_type -> tavolo.api.v1.AskLoginRequest
+	76, // 88: tavolo.api.v1.AccountService.UseLogin:input_type -> tavolo.api.v1.UseLoginRequest
+	77, // 89: tavolo.api.v1.AccountService.RemoveLogin:input_type -> tavolo.api.v1.RemoveLoginRequest
+	3,  // 90: tavolo.api.v1.AccountService.GetMe:output_type -> tavolo.api.v1.MeView
+	23, // 91: tavolo.api.v1.AccountService.LookAtInvitation:output_type -> tavolo.api.v1.InvitationView
+	3,  // 92: tavolo.api.v1.AccountService.Enter:output_type -> tavolo.api.v1.MeView
+	3,  // 93: tavolo.api.v1.AccountService.BecomeParticipant:output_type -> tavolo.api.v1.MeView
+	3,  // 94: tavolo.api.v1.AccountService.Rename:output_type -> tavolo.api.v1.MeView
+	3,  // 95: tavolo.api.v1.AccountService.SetLanguage:output_type -> tavolo.api.v1.MeView
+	3,  // 96: tavolo.api.v1.AccountService.SwitchPerson:output_type -> tavolo.api.v1.MeView
+	3,  // 97: tavolo.api.v1.AccountService.SignOut:output_type -> tavolo.api.v1.MeView
+	31, // 98: tavolo.api.v1.AccountService.ListDevices:output_type -> tavolo.api.v1.ListDevicesResponse
+	6,  // 99: tavolo.api.v1.AccountService.MakeWayBack:output_type -> tavolo.api.v1.WayBack
+	6,  // 100: tavolo.api.v1.AccountService.MakeCard:output_type -> tavolo.api.v1.WayBack
+	3,  // 101: tavolo.api.v1.AccountService.ComeBack:output_type -> tavolo.api.v1.MeView
+	3,  // 102: tavolo.api.v1.AccountService.AskBack:output_type -> tavolo.api.v1.MeView
+	78, // 103: tavolo.api.v1.AccountService.ListArrivals:output_type -> tavolo.api.v1.ListArrivalsResponse
+	11, // 104: tavolo.api.v1.AccountService.ConfirmReturn:output_type -> tavolo.api.v1.ConfirmReturnResponse
+	3,  // 105: tavolo.api.v1.AccountService.KnowDevice:output_type -> tavolo.api.v1.MeView
+	3,  // 106: tavolo.api.v1.AccountService.DismissAdmission:output_type -> tavolo.api.v1.MeView
+	14, // 107: tavolo.api.v1.AccountService.MergeSeats:output_type -> tavolo.api.v1.MergeSeatsResponse
+	14, // 108: tavolo.api.v1.AccountService.SplitSeats:output_type -> tavolo.api.v1.MergeSeatsResponse
+	3,  // 109: tavolo.api.v1.AccountService.KnowSeat:output_type -> tavolo.api.v1.MeView
+	45, // 110: tavolo.api.v1.AccountService.GetNews:output_type -> tavolo.api.v1.NewsView
+	45, // 111: tavolo.api.v1.AccountService.AskForNews:output_type -> tavolo.api.v1.NewsView
+	45, // 112: tavolo.api.v1.AccountService.StopNews:output_type -> tavolo.api.v1.NewsView
+	3,  // 113: tavolo.api.v1.AccountService.AskToBeForgotten:output_type -> tavolo.api.v1.MeView
+	3,  // 114: tavolo.api.v1.AccountService.Stay:output_type -> tavolo.api.v1.MeView
+	53, // 115: tavolo.api.v1.AccountService.ForgetPerson:output_type -> tavolo.api.v1.ForgetPersonResponse
+	34, // 116: tavolo.api.v1.AccountService.Invite:output_type -> tavolo.api.v1.InvitationMade
+	36, // 117: tavolo.api.v1.AccountService.ListInvitations:output_type -> tavolo.api.v1.ListInvitationsResponse
+	36, // 118: tavolo.api.v1.AccountService.RevokeInvitation:output_type -> tavolo.api.v1.ListInvitationsResponse
+	40, // 119: tavolo.api.v1.AccountService.ListGrants:output_type -> tavolo.api.v1.ListGrantsResponse
+	79, // 120: tavolo.api.v1.AccountService.GetReaders:output_type -> tavolo.api.v1.ReadersView
+	40, // 121: tavolo.api.v1.AccountService.SetGrant:output_type -> tavolo.api.v1.ListGrantsResponse
+	80, // 122: tavolo.api.v1.AccountService.HandOver:output_type -> tavolo.api.v1.HandOverResponse
+	3,  // 123: tavolo.api.v1.AccountService.AnswerHandover:output_type -> tavolo.api.v1.MeView
+	81, // 124: tavolo.api.v1.AccountService.ListRights:output_type -> tavolo.api.v1.ListRightsResponse
+	81, // 125: tavolo.api.v1.AccountService.WithdrawRight:output_type -> tavolo.api.v1.ListRightsResponse
+	81, // 126: tavolo.api.v1.AccountService.RenewRight:output_type -> tavolo.api.v1.ListRightsResponse
+	82, // 127: tavolo.api.v1.AccountService.CreateToken:output_type -> tavolo.api.v1.CreateTokenResponse
+	83, // 128: tavolo.api.v1.AccountService.ListTokens:output_type -> tavolo.api.v1.ListTokensResponse
+	83, // 129: tavolo.api.v1.AccountService.WithdrawToken:output_type -> tavolo.api.v1.ListTokensResponse
+	84, // 130: tavolo.api.v1.AccountService.AskPasskey:output_type -> tavolo.api.v1.PasskeyChallenge
+	3,  // 131: tavolo.api.v1.AccountService.UsePasskey:output_type -> tavolo.api.v1.MeView
+	85, // 132: tavolo.api.v1.AccountService.ListPasskeys:output_type -> tavolo.api.v1.ListPasskeysResponse
+	85, // 133: tavolo.api.v1.AccountService.RemovePasskey:output_type -> tavolo.api.v1.ListPasskeysResponse
+	85, // 134: tavolo.api.v1.AccountService.RequirePasskeys:output_type -> tavolo.api.v1.ListPasskeysResponse
+	86, // 135: tavolo.api.v1.AccountService.AskLogin:output_type -> tavolo.api.v1.AskLoginResponse
+	3,  // 136: tavolo.api.v1.AccountService.UseLogin:output_type -> tavolo.api.v1.MeView
+	3,  // 137: tavolo.api.v1.AccountService.RemoveLogin:output_type -> tavolo.api.v1.MeView
+	90, // [90:138] is the sub-list for method output_type
+	42, // [42:90] is the sub-list for method input_type
 	42, // [42:42] is the sub-list for extension type_name
 	42, // [42:42] is the sub-list for extension extendee
 	0,  // [0:42] is the sub-list for field type_name
@@ -4514,6 +4520,7 @@ func file_tavolo_api_v1_account_proto_init() {
 	file_tavolo_api_v1_login_proto_init()
 	file_tavolo_api_v1_passkey_proto_init()
 	file_tavolo_api_v1_person_proto_init()
+	file_tavolo_api_v1_readers_proto_init()
 	file_tavolo_api_v1_right_proto_init()
 	file_tavolo_api_v1_token_proto_init()
 	type x struct{}

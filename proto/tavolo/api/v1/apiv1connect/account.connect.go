@@ -114,6 +114,9 @@ const (
 	// AccountServiceListGrantsProcedure is the fully-qualified name of the AccountService's ListGrants
 	// RPC.
 	AccountServiceListGrantsProcedure = "/tavolo.api.v1.AccountService/ListGrants"
+	// AccountServiceGetReadersProcedure is the fully-qualified name of the AccountService's GetReaders
+	// RPC.
+	AccountServiceGetReadersProcedure = "/tavolo.api.v1.AccountService/GetReaders"
 	// AccountServiceSetGrantProcedure is the fully-qualified name of the AccountService's SetGrant RPC.
 	AccountServiceSetGrantProcedure = "/tavolo.api.v1.AccountService/SetGrant"
 	// AccountServiceHandOverProcedure is the fully-qualified name of the AccountService's HandOver RPC.
@@ -235,6 +238,8 @@ type AccountServiceClient interface {
 	RevokeInvitation(context.Context, *v1.RevokeInvitationRequest) (*v1.ListInvitationsResponse, error)
 	// ListGrants lists the people of an initiative and their permissions.
 	ListGrants(context.Context, *v1.ListGrantsRequest) (*v1.ListGrantsResponse, error)
+	// GetReaders tells a member who can facilitate or administer their initiative, and which of their own refusals apply.
+	GetReaders(context.Context, *v1.GetReadersRequest) (*v1.ReadersView, error)
 	// SetGrant changes a person's permission in an initiative. Callers cannot grant more than they have.
 	SetGrant(context.Context, *v1.SetGrantRequest) (*v1.ListGrantsResponse, error)
 	// HandOver makes a participant the facilitator of an initiative in the caller's place.
@@ -464,6 +469,12 @@ func NewAccountServiceClient(httpClient connect.HTTPClient, baseURL string, opts
 			connect.WithSchema(accountServiceMethods.ByName("ListGrants")),
 			connect.WithClientOptions(opts...),
 		),
+		getReaders: connect.NewClient[v1.GetReadersRequest, v1.ReadersView](
+			httpClient,
+			baseURL+AccountServiceGetReadersProcedure,
+			connect.WithSchema(accountServiceMethods.ByName("GetReaders")),
+			connect.WithClientOptions(opts...),
+		),
 		setGrant: connect.NewClient[v1.SetGrantRequest, v1.ListGrantsResponse](
 			httpClient,
 			baseURL+AccountServiceSetGrantProcedure,
@@ -601,6 +612,7 @@ type accountServiceClient struct {
 	listInvitations   *connect.Client[v1.ListInvitationsRequest, v1.ListInvitationsResponse]
 	revokeInvitation  *connect.Client[v1.RevokeInvitationRequest, v1.ListInvitationsResponse]
 	listGrants        *connect.Client[v1.ListGrantsRequest, v1.ListGrantsResponse]
+	getReaders        *connect.Client[v1.GetReadersRequest, v1.ReadersView]
 	setGrant          *connect.Client[v1.SetGrantRequest, v1.ListGrantsResponse]
 	handOver          *connect.Client[v1.HandOverRequest, v1.HandOverResponse]
 	answerHandover    *connect.Client[v1.AnswerHandoverRequest, v1.MeView]
@@ -890,6 +902,15 @@ func (c *accountServiceClient) ListGrants(ctx context.Context, req *v1.ListGrant
 	return nil, err
 }
 
+// GetReaders calls tavolo.api.v1.AccountService.GetReaders.
+func (c *accountServiceClient) GetReaders(ctx context.Context, req *v1.GetReadersRequest) (*v1.ReadersView, error) {
+	response, err := c.getReaders.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
 // SetGrant calls tavolo.api.v1.AccountService.SetGrant.
 func (c *accountServiceClient) SetGrant(ctx context.Context, req *v1.SetGrantRequest) (*v1.ListGrantsResponse, error) {
 	response, err := c.setGrant.CallUnary(ctx, connect.NewRequest(req))
@@ -1115,6 +1136,8 @@ type AccountServiceHandler interface {
 	RevokeInvitation(context.Context, *v1.RevokeInvitationRequest) (*v1.ListInvitationsResponse, error)
 	// ListGrants lists the people of an initiative and their permissions.
 	ListGrants(context.Context, *v1.ListGrantsRequest) (*v1.ListGrantsResponse, error)
+	// GetReaders tells a member who can facilitate or administer their initiative, and which of their own refusals apply.
+	GetReaders(context.Context, *v1.GetReadersRequest) (*v1.ReadersView, error)
 	// SetGrant changes a person's permission in an initiative. Callers cannot grant more than they have.
 	SetGrant(context.Context, *v1.SetGrantRequest) (*v1.ListGrantsResponse, error)
 	// HandOver makes a participant the facilitator of an initiative in the caller's place.
@@ -1340,6 +1363,12 @@ func NewAccountServiceHandler(svc AccountServiceHandler, opts ...connect.Handler
 		connect.WithSchema(accountServiceMethods.ByName("ListGrants")),
 		connect.WithHandlerOptions(opts...),
 	)
+	accountServiceGetReadersHandler := connect.NewUnaryHandlerSimple(
+		AccountServiceGetReadersProcedure,
+		svc.GetReaders,
+		connect.WithSchema(accountServiceMethods.ByName("GetReaders")),
+		connect.WithHandlerOptions(opts...),
+	)
 	accountServiceSetGrantHandler := connect.NewUnaryHandlerSimple(
 		AccountServiceSetGrantProcedure,
 		svc.SetGrant,
@@ -1504,6 +1533,8 @@ func NewAccountServiceHandler(svc AccountServiceHandler, opts ...connect.Handler
 			accountServiceRevokeInvitationHandler.ServeHTTP(w, r)
 		case AccountServiceListGrantsProcedure:
 			accountServiceListGrantsHandler.ServeHTTP(w, r)
+		case AccountServiceGetReadersProcedure:
+			accountServiceGetReadersHandler.ServeHTTP(w, r)
 		case AccountServiceSetGrantProcedure:
 			accountServiceSetGrantHandler.ServeHTTP(w, r)
 		case AccountServiceHandOverProcedure:
@@ -1665,6 +1696,10 @@ func (UnimplementedAccountServiceHandler) RevokeInvitation(context.Context, *v1.
 
 func (UnimplementedAccountServiceHandler) ListGrants(context.Context, *v1.ListGrantsRequest) (*v1.ListGrantsResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.AccountService.ListGrants is not implemented"))
+}
+
+func (UnimplementedAccountServiceHandler) GetReaders(context.Context, *v1.GetReadersRequest) (*v1.ReadersView, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.AccountService.GetReaders is not implemented"))
 }
 
 func (UnimplementedAccountServiceHandler) SetGrant(context.Context, *v1.SetGrantRequest) (*v1.ListGrantsResponse, error) {

@@ -2113,6 +2113,16 @@ export declare const AccountService: GenService<{
     output: typeof ListGrantsResponseSchema;
   },
   /**
+   * GetReaders tells a member who can facilitate or administer their initiative, and which of their own refusals apply.
+   *
+   * @generated from rpc tavolo.api.v1.AccountService.GetReaders
+   */
+  getReaders: {
+    methodKind: "unary";
+    input: typeof GetReadersRequestSchema;
+    output: typeof ReadersViewSchema;
+  },
+  /**
    * SetGrant changes a person's permission in an initiative. Callers cannot grant more than they have.
    *
    * @generated from rpc tavolo.api.v1.AccountService.SetGrant
