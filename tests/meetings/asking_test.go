@@ -65,6 +65,7 @@ func TestAsking(t *testing.T) {
 		"exported rows equal the answers":  testExportedRows,
 		"unsent answers survive":           testUnsentAnswers,
 		"unsent answers with a code":       testUnsentAnswersWithCode,
+		"sheets for everyone":              testSheetsForEveryone,
 		"own words come back":              testOwnWordsComeBack,
 		"an old draft replaces nothing":    testOutdatedDraft,
 		"long answers fit a proxy":         testLongAnswersFitProxies,
@@ -241,6 +242,32 @@ func testUnsentAnswersWithCode(g *askingGroup) {
 	page.ExpectNo(secret)
 	page.Answer("next", "1")
 	page.Expect("Le tue risposte sono arrivate")
+}
+
+func testSheetsForEveryone(g *askingGroup) {
+	const id = "casa:tutti"
+	g.ask(id, eventv1.Anonymity_ANONYMITY_TOTALS, DraftQuestion(KindOne, 0))
+	g.open(g.ada, "/ask/W/"+id).Answer("next", "1") // her sheet replaces this answer
+
+	sheets := g.open(g.gino, "/w/W/q/"+id+"/paper")
+	sheets.Expect("Quattro e quattro non bastano", "Chi ricopia un foglio legge")
+	ExpectTexts(g.T, "the form", sheets.Source, "! checked")
+	SetAttribute(sheets.First("input", "name", "everyone"), "checked", "", true)
+	sheets.Press(sheets.First("button", "class", "btn btn-primary"))
+
+	for _, code := range regexp.MustCompile(`class="paper-code">([^<]+)<`).FindAllStringSubmatch(sheets.Source, -1) {
+		page := g.open(g.Browser(), "/rispondi")
+		Fill(page.First("input", "name", "code"), code[1])
+		page.Press(page.DefaultButton(page.First("input", "name", "code")))
+		page.Answer("next", "1")
+	}
+
+	g.gino.SendAll(&commandv1.CloseQuestionnaire{Workspace: g.Room.Workspace, Questionnaire: id})
+	result := MustCallAs[apiv1.ListQuestionnairesResponse](g.gino,
+		&apiv1.ListQuestionnairesRequest{Workspace: g.Room.Workspace, Questionnaire: id}).Questionnaires[0]
+	if want := len(g.Room.People); int(result.Answered) != want || result.LeftOut != 0 {
+		g.T.Errorf("%d answers, of which %d are left out; want %d and 0", result.Answered, result.LeftOut, want)
+	}
 }
 
 func testDraft(g *askingGroup) {

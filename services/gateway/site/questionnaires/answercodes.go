@@ -17,6 +17,8 @@ type CodeSheetPage struct {
 	Layout
 	// People has a checkbox for each respondent who can be given a printed access code.
 	People []forms.Option
+	// CountsSheetsApart is true if answers with a code do not count towards the five that hide the others.
+	CountsSheetsApart bool
 	// Printouts contains one printable sheet for each newly issued code.
 	Printouts []Printout
 	// Address is the URL at which respondents enter their code, and QR is its QR code as a data URL.
@@ -77,6 +79,7 @@ func answerCodesPage(
 	}
 
 	isNamed := view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
+	page.CountsSheetsApart = !isNamed && !asksOrganisations(view)
 	if len(view.Recipients) == 0 {
 		for _, member := range doc.Members(participants) {
 			addRespondent(member.Participant, people.Name(member.Participant), false)

@@ -52,13 +52,20 @@ func printCodes(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	survey, _, err := loadFacilitatorSurvey(r, 0, &commandv1.GiveAnswerCodes{})
+	survey, group, err := loadFacilitatorSurvey(r, 0, &commandv1.GiveAnswerCodes{})
 	if err != nil {
 		return err
 	}
 
 	showProblem := func(status int, problem string) error { return showCodesWith(r, status, problem, nil) }
 	respondents := form["who"]
+	if form.Has("everyone") {
+		respondents = nil
+		for _, person := range answerCodesPage(r.Locale(), r.Workspace(), survey, group.Participants, nil).People {
+			respondents = append(respondents, person.Value)
+		}
+	}
+
 	commandID, valid := forms.CommandID(form.Get("command"), "codes", strings.Join(respondents, "\n"))
 	switch {
 	case len(respondents) == 0:
