@@ -5,7 +5,7 @@ import { me } from "../me";
 import { Loaded } from "../parts/loaded";
 import { Section } from "../parts/screen";
 import { t, withWords } from "../words";
-import { WayBack, needsWords } from "./wayback";
+import { WayBack, needsWords, offersWordsFirst } from "./wayback";
 
 const arrivals = () => withWords(import("./arrivals"), "leading");
 const handover = () => withWords(import("./handover"), "leading");
@@ -49,7 +49,7 @@ export function AccountCards() {
 }
 
 export function OwnWords() {
-  return needsWords() ? (
+  return needsWords() && !offersWordsFirst() ? (
     <Section id="way" title={t("web/way")}>
       <WayBack />
     </Section>

@@ -5,17 +5,18 @@ import { t } from "../words";
 import { Admissions } from "./admissions";
 import { Leaving } from "./leaving";
 import { MergedSeats } from "./merged";
-import { WayBack } from "./wayback";
+import { WayBack, offersWordsFirst } from "./wayback";
 
 export function Notices() {
   const isShowingData = route.value.screen === "me" && route.value.show === "data";
+  const isOfferHere = offersWordsFirst() ? route.value.screen !== "me" : route.value.screen === "session";
   return (
     <>
       {me.value?.forgottenAt && !isShowingData && <Leaving />}
       <MergedSeats />
       <Admissions />
-      {entered.value && signedIn() && route.value.screen === "session" && (
-        <details class="fold">
+      {entered.value && signedIn() && isOfferHere && (
+        <details class="fold" open={offersWordsFirst()}>
           <summary>{t("web/way-fold")}</summary>
           <WayBack />
         </details>

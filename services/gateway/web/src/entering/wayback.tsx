@@ -30,6 +30,12 @@ const isMaking = signal(false);
 export const needsWords = (): boolean =>
   Boolean(shownWords() || isMaking.value || kept(undismissedKey) || !me.value?.hasWayBack);
 
+// A facilitator cannot let a person back in who also belongs to another facilitator's group.
+const hasSeveralGroups = (): boolean => (me.value?.memberships ?? []).filter((m) => m.initiative).length > 1;
+
+// offersWordsFirst reports whether a person without words has just joined a further group.
+export const offersWordsFirst = (): boolean => entered.value && hasSeveralGroups();
+
 async function make(): Promise<void> {
   isMaking.value = true;
   try {
@@ -53,6 +59,7 @@ export function WayBack() {
 
   return (
     <>
+      {!hasWords && hasSeveralGroups() && <p>{t("web/way-groups")}</p>}
       <p>{t(me.value?.card ? "web/card-words" : hasWords ? "web/way-have" : "web/way-offer")}</p>
       <div class="acts">
         <Button look="plain" busy={sending.busy} onClick={() => void sending.send(make)}>
