@@ -1,6 +1,7 @@
 package audience
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -11,6 +12,9 @@ import (
 
 // mask fills the bytes of a name in a passage. It occurs in no text, because it is not valid in UTF-8.
 const mask = "\xff"
+
+// webAddress also finds an address that was typed without its scheme, such as "meet.example.org/abc".
+var webAddress = regexp.MustCompile(`(?i:https?://|\bwww\.)|\w\w\.[a-z]{2,3}/\w`)
 
 // Source says where in a group's record a text stands.
 type Source struct {
@@ -48,6 +52,8 @@ func (a Audience) ShowOutside(text markedtext.Text, source Source, members *mark
 	switch {
 	case len(text) == 0 || IsPersonsName(source.Kind, source.Field):
 		return ""
+	case RuleOf(source.Kind, source.Field) == AsPlace && webAddress.MatchString(text.Typed()):
+		return "" // any word beside the address of a call can be its passcode
 	case source.Waits && !a.IsAddressee():
 		return gaptext.Waiting
 	}

@@ -114,7 +114,8 @@ func invitation(loc doc.Locale, input Input) Sheet {
 		when = b.weekday(start) + " " + b.Start(session)
 	}
 	opening := []doc.Block{doc.Facts(
-		b.FactLines("page/when", []doc.Line{doc.Strong(when)}), b.UserTextFact("page/where", session.GetPlace()),
+		b.FactLines("page/when", []doc.Line{doc.Strong(when)}),
+		b.FactLines("page/where", doc.OptionalLine(doc.Place(session.GetPlace()))),
 	)}
 	if session.GetPhase() == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF {
 		opening = append(opening, b.Notice("page/session-called-off"))

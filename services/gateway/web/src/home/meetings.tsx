@@ -5,6 +5,7 @@ import { may, runs } from "../me";
 import { meetingTitle } from "../notetexts";
 import { Apology } from "../parts/apology";
 import { Phase } from "../parts/badges";
+import { OnlinePlace, plainPlace } from "../parts/place";
 import { A, Section } from "../parts/screen";
 import { formatDay } from "../record/weekday";
 import { address } from "../route";
@@ -78,14 +79,17 @@ export function NextMeeting({ start: { view, reload }, group }: { start: Start; 
 export function Running({ meeting, isNextStep }: { meeting: HomeMeetingJson; isNextStep?: boolean }) {
   const { workspace = "", session = {} } = meeting;
   return (
-    <Row
-      href={address.session(workspace, session.id ?? "")}
-      mark={<Disc icon="i-calendar" />}
-      heading={t("web/home-running")}
-      button={isNextStep ? t("web/next-go") : undefined}
-    >
-      <Details parts={[own(meetingTitle(session)), session.place && own(session.place)]} />
-    </Row>
+    <>
+      <Row
+        href={address.session(workspace, session.id ?? "")}
+        mark={<Disc icon="i-calendar" />}
+        heading={t("web/home-running")}
+        button={isNextStep ? t("web/next-go") : undefined}
+      >
+        <Details parts={[own(meetingTitle(session)), plainPlace(session.place)]} />
+      </Row>
+      <OnlinePlace place={session.place} />
+    </>
   );
 }
 
@@ -93,12 +97,19 @@ function Planned({ meeting }: { meeting: HomeMeetingJson }) {
   const { workspace = "", session: { id = "", title = "", untitled, place, phase } = {} } = meeting;
   const start = startOf(meeting);
   return (
-    <Row href={address.session(workspace, id)} mark={start && <Day at={Date.parse(start)} />} heading={whenOf(meeting)}>
-      <span>
-        <Details parts={[!untitled && own(title), place && own(place)]} />{" "}
-        {phase === "SESSION_PHASE_CALLED_OFF" && <Phase phase={phase} />}
-      </span>
-    </Row>
+    <>
+      <Row
+        href={address.session(workspace, id)}
+        mark={start && <Day at={Date.parse(start)} />}
+        heading={whenOf(meeting)}
+      >
+        <span>
+          <Details parts={[!untitled && own(title), plainPlace(place)]} />{" "}
+          {phase === "SESSION_PHASE_CALLED_OFF" && <Phase phase={phase} />}
+        </span>
+      </Row>
+      <OnlinePlace place={place} />
+    </>
   );
 }
 

@@ -9,9 +9,9 @@ import { Phase } from "../parts/badges";
 import { LiveNote } from "../parts/livenote";
 import { Loaded } from "../parts/loaded";
 import type { News } from "../parts/news";
+import { OnlinePlace, plainPlace } from "../parts/place";
 import { Section } from "../parts/screen";
 import { moment } from "../parts/sessions";
-import { own } from "../typed";
 import { day, dayAndTime, label, t, time, withWords } from "../words";
 import { Agenda, prepare, prepares, since } from "./agenda";
 import { leftOver } from "./aside";
@@ -45,7 +45,7 @@ export function Around({ workspace, view, news }: { workspace: string; view: Ses
     label("session_kind", session?.kind),
     began && (session?.wholeDay ? day : dayAndTime)(began),
     ended && t("web/until", { time: time(ended) }),
-    session?.place && own(session.place),
+    plainPlace(session?.place),
   ];
   const otherwise = (here.off ||
     session?.forgotten ||
@@ -67,6 +67,7 @@ export function Around({ workspace, view, news }: { workspace: string; view: Ses
       <p class="under">
         {facts.filter(Boolean).join(" · ")} <Phase phase={session?.phase} />
       </p>
+      <OnlinePlace place={session?.place} />
       {otherwise}
       <LiveNote news={news} />
       <OwnApology here={here} />

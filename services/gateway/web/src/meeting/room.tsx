@@ -12,6 +12,7 @@ import { inRoom, loadFrame } from "../parts/frame";
 import { Loaded } from "../parts/loaded";
 import type { News } from "../parts/news";
 import { useOpened } from "../parts/opened";
+import { OnlinePlace } from "../parts/place";
 import { useHeading } from "../parts/screen";
 import { say, t, withWords } from "../words";
 import { Aside } from "./aside";
@@ -84,6 +85,7 @@ export function Room({ workspace, view, news }: { workspace: string; view: Sessi
           <Ways here={here}>{asked}</Ways>
         </>
       )}
+      <OnlinePlace place={view.session?.place} />
       <Above />
     </div>
   );

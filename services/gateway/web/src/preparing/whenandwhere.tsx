@@ -4,6 +4,7 @@ import { tell } from "../api";
 import { abroad, dayAndHour, momentOf } from "../hours";
 import type { Here } from "../meeting/here";
 import { Refused, useSending } from "../parts/form";
+import { OnlinePlace } from "../parts/place";
 import { type Key, say, t } from "../words";
 import { dateProblems, mayHaveBeenOn, movesToPast } from "./when";
 
@@ -96,6 +97,7 @@ export function WhenAndWhere({ here: { workspace, session, view } }: { here: Her
         {field("hour", "web/hour", "time")}
         {field("place", "web/place", "text")}
       </div>
+      <OnlinePlace place={place} />
       <p id="plan-state" class="small" role="status">
         {state} {isChanged && problem && say(problem)} {abroad() && t("web/hour-of-italy")}
       </p>

@@ -1,0 +1,27 @@
+package audience
+
+import (
+	"testing"
+
+	"tavolo/internal/markedtext"
+	"tavolo/pkg/domain/aggregate"
+)
+
+func TestOutsidersGetNoPlaceWithWebAddress(t *testing.T) {
+	t.Parallel()
+
+	source := Source{Kind: aggregate.Session, Field: "place"}
+	for place, isShown := range map[string]bool{
+		"Sala blu": true, "V.le Roma 3/b, Osp.Civile/pad. 2": true,
+		"https://meet.example/a?pwd=1": false, "Codice 4711 (Http://meet.example)": false,
+		"meet.example.org/abc, codice 4711": false, "www.example.org 4711": false,
+	} {
+		want := ""
+		if isShown {
+			want = place
+		}
+		if got := (Audience{}).ShowOutside(markedtext.Plain(place), source, markedtext.NewNames(nil)); got != want {
+			t.Errorf("ShowOutside(%q) = %q, want %q", place, got, want)
+		}
+	}
+}
