@@ -34,6 +34,16 @@ type DatePollInput struct {
 	Now                    time.Time
 }
 
+// newDays returns the days to come that were proposed after the visitor's answer.
+func (input DatePollInput) newDays() (values []string) {
+	for _, day := range input.OwnAnswer.GetUnanswered() {
+		if !day.AsTime().Before(input.Now) {
+			values = append(values, dateValue(day))
+		}
+	}
+	return values
+}
+
 // SubmittedAvailability is a submitted answer to a date poll.
 type SubmittedAvailability struct {
 	Name       string
@@ -52,7 +62,7 @@ const (
 // DatePollPage is the template data of the page for finding a date.
 type DatePollPage struct {
 	Kind, Title string
-	Facts       []string
+	Facts       []doc.Line
 	// Status is a sentence about the state of the poll or of the user's answer. Problem is an error message.
 	Status, Problem string
 	Open            bool
@@ -87,10 +97,10 @@ func datePollPage(loc doc.Locale, input DatePollInput) DatePollPage {
 		HasAnswered: input.OwnAnswer != nil, SharedDevice: input.SharedDevice,
 	}
 	if session.GetPlace() != "" {
-		page.Facts = append(page.Facts, session.Place)
+		page.Facts = append(page.Facts, doc.Place(session.Place))
 	}
 	if session.GetMinutes() > 0 {
-		page.Facts = append(page.Facts, loc.Say("page/minutes-n", "n", session.Minutes))
+		page.Facts = append(page.Facts, loc.Plain("page/minutes-n", "n", session.Minutes))
 	}
 
 	switch {
@@ -114,6 +124,8 @@ func (d *DatePollPage) addAnswerForm(loc doc.Locale, input DatePollInput) {
 	d.FormID, d.Name = input.FormID, input.Name
 	d.Button = loc.Say("page/dates-send")
 	switch {
+	case len(input.newDays()) > 0:
+		d.Status = loc.Say("page/dates-again", "who", input.OwnAnswer.Name)
 	case input.OwnAnswer != nil:
 		d.Status = loc.Say("page/dates-yours", "who", input.OwnAnswer.Name)
 		d.Button = loc.Say("page/dates-change")
@@ -136,7 +148,7 @@ func (d *DatePollPage) addAnswerForm(loc doc.Locale, input DatePollInput) {
 // preselected instead.
 func (d *DatePollPage) addDayCheckboxes(loc doc.Locale, input DatePollInput) {
 	chosenDays := dateValues(input.OwnAnswer.GetCan())
-	d.NoDaySuits = input.OwnAnswer != nil && len(chosenDays) == 0
+	d.NoDaySuits = input.OwnAnswer != nil && len(chosenDays) == 0 && len(input.newDays()) == 0
 	if refused := input.RefusedAnswer; refused != nil {
 		chosenDays, d.NoDaySuits = refused.Days, refused.NoDaySuits
 	}
@@ -147,7 +159,9 @@ func (d *DatePollPage) addDayCheckboxes(loc doc.Locale, input DatePollInput) {
 		}
 		checkbox := DayCheckbox{Value: dateValue(day.StartsAt), Text: startText(loc, day.StartsAt, input.Now)}
 		checkbox.Chosen = slices.Contains(chosenDays, checkbox.Value)
-		if day.Asked > 0 {
+		if slices.Contains(input.newDays(), checkbox.Value) {
+			checkbox.AvailabilityText = loc.Say("page/dates-new")
+		} else if day.Asked > 0 {
 			checkbox.AvailabilityText = loc.Say("page/dates-can", "can", day.Can, "asked", day.Asked)
 		}
 		d.Days = append(d.Days, checkbox)

@@ -84,10 +84,13 @@ func (p *groupPage) addDatePoll(agg *aggregate.Aggregate) {
 	}
 
 	datePoll := meeting.Dates
-	// The field Answer is the id of the answer. For a signed-in member, it equals their participant id.
-	isMyAnswer := func(answer session.DatesAnswer) bool { return p.isMe(answer.Answer) }
+	awaitsMyAnswer := func(day session.Day) bool {
+		return !slices.ContainsFunc(datePoll.Answers, func(answer session.DatesAnswer) bool {
+			return p.isMe(answer.Answer) && present.AnswersDay(answer, day) // a member's answer has her participant id
+		})
+	}
 	firstFutureDay := slices.IndexFunc(datePoll.Days, func(day session.Day) bool { return day.StartsAt.After(p.now) })
-	if firstFutureDay < 0 || slices.ContainsFunc(datePoll.Answers, isMyAnswer) {
+	if firstFutureDay < 0 || !slices.ContainsFunc(datePoll.Days[firstFutureDay:], awaitsMyAnswer) {
 		return
 	}
 

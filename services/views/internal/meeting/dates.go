@@ -29,7 +29,7 @@ func datesView(meeting *session.State, group *initiative.State, decrypt present.
 	for _, day := range datePoll.Days {
 		date := &apiv1.DateView{StartsAt: present.Time(day.StartsAt)}
 		for _, answer := range countedAnswers {
-			if answer.Seq > day.Seq { // the person answered after this date was proposed
+			if present.AnswersDay(answer, day) {
 				date.Asked++
 			}
 			if slices.ContainsFunc(answer.Can, day.StartsAt.Equal) {
@@ -65,6 +65,11 @@ func dateAnswerViews(
 		for _, date := range answer.Can {
 			if slices.ContainsFunc(poll.Days, func(day session.Day) bool { return day.StartsAt.Equal(date) }) {
 				view.Can = append(view.Can, timestamppb.New(date))
+			}
+		}
+		for _, day := range poll.Days {
+			if !present.AnswersDay(answer, day) {
+				view.Unanswered = append(view.Unanswered, timestamppb.New(day.StartsAt))
 			}
 		}
 		views = append(views, view)

@@ -85,6 +85,9 @@ function Days({ of, dates, prepares }: { of: Of; dates: DatesViewJson; prepares:
   const all = dates.dates ?? [],
     sending = useSending(),
     best = Math.max(1, ...all.map((d) => d.can ?? 0));
+  const unanswered = (d: DateViewJson) => (dates.answered ?? 0) - (d.asked ?? 0);
+  const canBeOvertaken = (d: DateViewJson) =>
+    all.some((other) => other !== d && (other.can ?? 0) + unanswered(other) > best);
   const choose = (d: DateViewJson) =>
     void sending.send(async () => {
       await tell("SessionService/ChooseDate", { ...of, startsAt: d.startsAt ?? "" });
@@ -104,10 +107,13 @@ function Days({ of, dates, prepares }: { of: Of; dates: DatesViewJson; prepares:
                 {chosen ? (
                   <strong> – {t("web/dates-this")}</strong>
                 ) : (
-                  can === best && <strong> – {t("web/dates-best")}</strong>
+                  can === best && !canBeOvertaken(d) && <strong> – {t("web/dates-best")}</strong>
+                )}
+                {dates.open && unanswered(d) > 0 && (
+                  <span class="note d-block">{t("web/dates-unanswered", { count: unanswered(d) })}</span>
                 )}
               </span>
-              <span class="n">{t("web/dates-can", { n: can, of: d.asked ?? 0 })}</span>
+              <span class="n">{d.asked ? t("web/dates-can", { n: can, of: d.asked }) : ""}</span>
               <svg viewBox="0 0 100 4" preserveAspectRatio="none" aria-hidden="true" focusable="false">
                 <rect x="0" y="0" width={(can / Math.max(1, dates.answered ?? 0)) * 100} height="4" />
               </svg>
@@ -172,7 +178,10 @@ function Answers({ of, dates }: { of: Of; dates: DatesViewJson }) {
           <li key={a.answer} class="with-button">
             <div>
               <strong>{own(a.name ?? "")}</strong>
-              <span class="under d-block">{(a.can ?? []).map(weekdayAndTime).join(" · ") || t("web/dates-never")}</span>
+              <span class="under d-block">
+                {(a.can ?? []).map(weekdayAndTime).join(" · ") || (!a.unanswered?.length && t("web/dates-never"))}
+              </span>
+              {!!a.unanswered?.length && <span class="note d-block">{t("web/dates-not-seen")}</span>}
               {a.mergedInto && <span class="note d-block">{t("web/dates-once")}</span>}
             </div>
             {a.mergedInto && !a.bySeat && (
@@ -224,6 +233,7 @@ function Ask({ of, dates, close }: { of: Of; dates?: DatesViewJson; close: () =>
       lines.map((line, i) => (i === at ? [day, hour] : i > at && line[0] === "" && line[1] === "" ? ["", hour] : line)),
     );
   const filled = lines.filter(([day]) => day);
+  const hasNewDay = filled.some((line) => !before.some((old) => old.join() === line.join()));
   const check = (): Problems => {
     const wrong: Problems = {};
     lines.forEach(([day, hour], i) => {
@@ -277,6 +287,7 @@ function Ask({ of, dates, close }: { of: Of; dates?: DatesViewJson; close: () =>
           </Button>
         </p>
       )}
+      <div role="status">{hasNewDay && !!dates?.answered && <p class="notice">{t("web/dates-ask-again")}</p>}</div>
       {dates?.open && <Check id="dates-new-link" label={t("web/dates-new-link")} value={newLink} set={setNewLink} />}
     </Form>
   );
