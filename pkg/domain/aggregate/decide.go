@@ -165,7 +165,11 @@ func decideSession(
 		cmd.GetAssignWorkingGroups().People = peopleToAssign(a.Session, group)
 	}
 
-	return session.Decide(sessionAsWritten(a, cmd), cmd, sessionRoll(cmd, group), now)
+	events, err := session.Decide(sessionAsWritten(a, cmd), cmd, sessionRoll(cmd, group), now)
+	if err != nil || cmd.GetOpenSession() == nil || isImport(cmd) {
+		return events, err
+	}
+	return dropWithdrawnItems(a, events, group, load)
 }
 
 func decideVoteCommand(

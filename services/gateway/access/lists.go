@@ -73,9 +73,15 @@ func RestrictDocuments(reader *Reader, req *apiv1.ListGroupDocumentsRequest) {
 	req.Questionnaires = req.Questionnaires || reader.IsReadOnly
 }
 
+// RestrictItems keeps from members the items that were withdrawn before a meeting took them up.
+func RestrictItems(reader *Reader, req *apiv1.ListGroupItemsRequest) {
+	req.WithoutWithdrawnEarly = req.WithoutWithdrawnEarly || reader.isPlainMember()
+}
+
 // RestrictSearch excludes from a search the texts that the reader may not read, because a match would reveal their
 // content.
 func RestrictSearch(reader *Reader, req *apiv1.SearchGroupRequest) {
+	req.WithoutWithdrawnEarly = req.WithoutWithdrawnEarly || reader.isPlainMember()
 	req.TitlesOnly = req.TitlesOnly || reader.IsEvaluator
 	req.WithoutJointDocuments = req.WithoutJointDocuments || reader.IsReadOnly
 }

@@ -50,6 +50,9 @@ func (r Reader) RedactInitiative(view *apiv1.InitiativeView) {
 		clearTextForEvaluator(view.ProtoReflect())
 	}
 
+	if r.isPlainMember() {
+		view.Items = slices.DeleteFunc(view.Items, (*apiv1.ItemView).GetWithdrawnEarly)
+	}
 	r.redactPeople(view.Participants)
 	view.Guests = r.redactGuests(view.Guests)
 }

@@ -107,8 +107,9 @@ var (
 		logOutsiders(access.ReadOfDecision))
 	ListGroupDecisions = apiQuery(query.ListGroupDecisions, access.Reader.RedactDecisionList,
 		logOutsiders(access.ReadOfGroup))
-	ListGroupMeetings  = apiQuery(query.ListGroupMeetings, access.Reader.RedactMeetings, logOutsiders(access.ReadOfGroup))
-	ListGroupItems     = apiQuery(query.ListGroupItems, noRedaction, logOutsiders(access.ReadOfGroup))
+	ListGroupMeetings = apiQuery(query.ListGroupMeetings, access.Reader.RedactMeetings, logOutsiders(access.ReadOfGroup))
+	ListGroupItems    = apiQuery(query.ListGroupItems, noRedaction, logOutsiders(access.ReadOfGroup)).
+				restrictedBy(access.RestrictItems)
 	ListGroupTasks     = apiQuery(query.ListGroupTasks, access.Reader.RedactTasks, logOutsiders(access.ReadOfGroup))
 	ListGroupDocuments = apiQuery(query.ListGroupDocuments, noRedaction, logOutsiders(access.ReadOfGroup)).
 				restrictedBy(access.RestrictDocuments)

@@ -2,6 +2,7 @@ package lists
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -95,6 +96,14 @@ func listItems(
 	if req.Item != "" {
 		filter.where("aggregate = (SELECT id FROM aggregate a WHERE a.kind = ? AND a.key = ?)",
 			string(aggregate.Item), req.Item)
+	}
+	if req.WithoutWithdrawnEarly {
+		ids, err := ws.AllWithdrawnEarly(ctx, req.Initiative)
+		if err != nil {
+			return nil, err
+		}
+		list, _ := json.Marshal(append([]string{}, ids...)) // cannot fail for strings; nil would give null
+		filter.where("key NOT IN (SELECT value FROM json_each(?))", string(list))
 	}
 
 	page, err := filter.read(ctx, ws, req.Page)

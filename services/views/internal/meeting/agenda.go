@@ -67,7 +67,7 @@ func (r *sessionRecord) buildAgenda(withoutLists bool) (agenda []*agendaItem) {
 	entriesByItemID := map[string]*agendaItem{}
 	for _, id := range r.meeting.Session.Items {
 		storedItem := findByID(r.items, id)
-		if storedItem == nil {
+		if storedItem == nil || r.leavesAtOpening(storedItem) {
 			continue
 		}
 
@@ -93,6 +93,17 @@ func (r *sessionRecord) buildAgenda(withoutLists bool) (agenda []*agendaItem) {
 	limitContributions(agenda)
 	limitDecisions(agenda)
 	return agenda
+}
+
+// leavesAtOpening reports whether a withdrawn item is on the agenda only because the meeting has not begun.
+func (r *sessionRecord) leavesAtOpening(topic *aggregate.Aggregate) bool {
+	meeting := r.meeting.Session
+	if topic.Item.Phase != item.Withdrawn || !meeting.OpenedAt.IsZero() || r.isOver() {
+		return false
+	}
+
+	isOnTopic := func(vote *aggregate.Aggregate) bool { return vote.Decision.Item == topic.ID }
+	return !meeting.HasNotes(topic.ID) && !slices.ContainsFunc(r.decisions, isOnTopic)
 }
 
 // limitContributions keeps the latest contributions.

@@ -65,6 +65,11 @@ func getInitiative(
 		return nil, err
 	}
 
+	withdrawnEarly, err := ws.WithdrawnEarly(ctx, history.items)
+	if err != nil {
+		return nil, err
+	}
+
 	var view *apiv1.InitiativeView
 	now := ws.Now()
 	err = ws.Decrypter().In(group).Truncating().Build(ctx, func(decrypt present.Decrypt) {
@@ -85,6 +90,7 @@ func getInitiative(
 		for _, storedItem := range history.items {
 			agendaItemView := itemView(storedItem.ID, storedItem.Item, decrypt)
 			agendaItemView.Replies = replyViews(storedItem.Item)
+			agendaItemView.WithdrawnEarly = slices.Contains(withdrawnEarly, storedItem.ID)
 			view.Items = append(view.Items, agendaItemView)
 		}
 

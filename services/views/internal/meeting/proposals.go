@@ -42,6 +42,10 @@ func listProposals(
 
 	refused = slices.DeleteFunc(refused, func(agg *aggregate.Aggregate) bool { return agg.Item.Phase != item.Refused })
 
+	onAgenda = slices.DeleteFunc(onAgenda, func(agg *aggregate.Aggregate) bool {
+		return agg.Item.Phase == item.Withdrawn && meeting.Session.OpenedAt.IsZero()
+	})
+
 	view := &apiv1.ProposalsView{Sequence: seq}
 	authors := authorsOf(slices.Concat(onAgenda, waiting, accepted, discussed, refused))
 	return view, ws.Decrypter().In(group.Initiative).Truncating().Build(ctx, func(decrypt present.Decrypt) {

@@ -106,13 +106,24 @@ func getPersonalRecord(
 	}
 	slices.SortStableFunc(entries, func(a, b personalEntry) int { return cmp.Compare(a.seq, b.seq) })
 
+	withdrawnEarly, err := ws.WithdrawnEarly(ctx, written.items)
+	if err != nil {
+		return nil, err
+	}
+	isTakenBackByOther := func(agg *aggregate.Aggregate) bool {
+		return agg.Kind == aggregate.Item && slices.Contains(withdrawnEarly, agg.ID) && agg.Item.ProposedBy != req.Participant
+	}
+	written.items = slices.DeleteFunc(written.items, isTakenBackByOther)
+
 	resp, decrypter := &apiv1.OfOneResponse{}, ws.Decrypter()
 	return resp, decrypter.Build(ctx, func(decrypt present.Decrypt) {
 		resp.Title = decrypt(group.Initiative.Title)
 		resp.Mentions = written.mentions(req.Participant, group.Initiative, decrypter, decrypt)
 		resp.Entries = nil // Build runs this twice: to collect the encrypted texts, then to fill them in
 		for _, entry := range entries {
-			entry.Title = decrypt(entry.agg.Title())
+			if !isTakenBackByOther(entry.agg) {
+				entry.Title = decrypt(entry.agg.Title())
+			}
 			if vote := entry.agg.Decision; vote != nil && vote.Summary().Amendment.Sealed != nil {
 				entry.Title = decrypt(vote.Summary().Amendment) // an amendment replaces the original question
 			}

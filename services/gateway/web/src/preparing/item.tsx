@@ -189,5 +189,11 @@ function Withdraw({ item, table }: { item: ItemViewJson; table: Table }) {
     await tell("ItemService/WithdrawItem", { workspace: table.workspace, item: item.id ?? "" });
     announce({ key: "web/withdrawn", with: { title: item.title ?? "" } });
   });
-  return <><Button look="away" busy={sending.busy} name={t("web/withdraw-of", { title: item.title ?? "" })} onClick={withdraw}>{t("web/withdraw")}</Button><Refused sending={sending} /></>;
+  return (
+    <div>
+      <Readers says={t("web/withdraw-readers")} />
+      <Button look="away" busy={sending.busy} name={t("web/withdraw-of", { title: item.title ?? "" })} onClick={withdraw}>{t("web/withdraw")}</Button>
+      <Refused sending={sending} />
+    </div>
+  );
 }

@@ -1,0 +1,43 @@
+package aggregate
+
+import (
+	"slices"
+
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/domain/item"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// dropWithdrawnItems adds an agenda without the withdrawn items to the events that begin a meeting, because the minutes
+// follow the agenda. An item under which the meeting has already recorded something stays.
+func dropWithdrawnItems(
+	meeting *Aggregate, opening []*eventv1.Event, group *initiative.State, load Load,
+) ([]*eventv1.Event, error) {
+	if len(opening) == 0 || !meeting.Session.OpenedAt.IsZero() {
+		return opening, nil
+	}
+
+	agenda := meeting.Session.Items
+	for _, key := range keysWithin(meeting.Key, Item, agenda) {
+		topic, err := load(key)
+		if err != nil {
+			return nil, err
+		}
+		if topic.Item.Phase != item.Withdrawn {
+			continue
+		}
+
+		shorter := slices.DeleteFunc(slices.Clone(agenda), func(id string) bool { return id == key.ID })
+		if err := checkRecordsStay(meeting, shorter, group, load); err == nil {
+			agenda = shorter
+		} else if decider.CodeOf(err) == "" {
+			return nil, err
+		}
+	}
+
+	if len(agenda) == len(meeting.Session.Items) {
+		return opening, nil
+	}
+	return append(opening, eventv1.NewEvent(opening[0].OccurredAt, &eventv1.AgendaSet{Items: agenda})), nil
+}
