@@ -1832,7 +1832,7 @@ type SearchGroupRequest struct {
 	Words string `protobuf:"bytes,4,opt,name=words,proto3" json:"words,omitempty"`
 	// Maximum number of results, at most 200. 0: 10.
 	Most uint32 `protobuf:"varint,5,opt,name=most,proto3" json:"most,omitempty"`
-	// Searches only wordings and titles, without contributions and tasks. Always applies to evaluators.
+	// Searches only wordings and titles, without contributions, tasks, answers and attachments. Always for evaluators.
 	TitlesOnly bool `protobuf:"varint,6,opt,name=titles_only,json=titlesOnly,proto3" json:"titles_only,omitempty"`
 	// Leaves out joint documents. Always applies to readers who are not participants.
 	WithoutJointDocuments bool `protobuf:"varint,7,opt,name=without_joint_documents,json=withoutJointDocuments,proto3" json:"without_joint_documents,omitempty"`
@@ -1987,7 +1987,7 @@ func (x *SearchGroupResponse) GetMore() bool {
 // SearchResult is one thing that contains the words.
 type SearchResult struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// A stable code: decision, item, minutes, task, jointdocument.
+	// A stable code: decision, item, minutes, task, jointdocument, attachment (with the id of its session).
 	Kind string `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
 	// Full id of the decision, item, session or joint document, or the number of the task.
 	Id string `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`

@@ -163,7 +163,7 @@ func search(r *site.Request, groups []searchedGroup, words string) (section, err
 // resultKindKeys maps the kind of a search hit to the catalogue key of its label.
 var resultKindKeys = map[string]string{
 	"decision": "page/decision", "item": "page/search-item", "minutes": "page/minutes", "task": "page/search-task",
-	"jointdocument": "page/search-text",
+	"jointdocument": "page/search-text", "attachment": "page/search-attachment",
 }
 
 func (r searchResult) row() doc.Row {
@@ -197,6 +197,8 @@ func (r searchResult) address() string {
 		return r.group.address("/items") + "?" + url.Values{"item": {r.Id}}.Encode()
 	case "minutes":
 		return doc.SessionAddress(r.group.Workspace, r.Id) + "/minutes"
+	case "attachment":
+		return doc.SessionAddress(r.group.Workspace, r.Id) + "/minutes/annex"
 	case "task":
 		return r.group.address("/tasks/" + r.Id)
 	default:

@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"time"
 
+	"tavolo/internal/followup"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -20,6 +21,7 @@ const (
 	kindMinutes       = "minutes"
 	kindTask          = "task"
 	kindJointDocument = "jointdocument"
+	kindAttachment    = "attachment"
 )
 
 // entry is one searchable object, such as a decision or a task. It is immutable once it is in the index.
@@ -27,6 +29,8 @@ type entry struct {
 	kind, id string
 	// rowID is the row id of the aggregate that this entry was built from. For a task, that is its initiative.
 	rowID int64
+	// item is the id of the agenda item that this entry was built from, or "".
+	item string
 	// date is the time by which results are sorted.
 	date  time.Time
 	texts []indexedText
@@ -46,7 +50,18 @@ type indexedText struct {
 	terms     termSet
 	// onlyStartSearchable limits the search to the start of the text, because lists shorten the text to one line.
 	onlyStartSearchable bool
+	reach               reach
 }
+
+// reach says which of the readers of an entry read one of its texts.
+type reach int
+
+const (
+	everyReader reach = iota
+	// alsoPublic is insideOnly, unless the group is public.
+	alsoPublic
+	insideOnly
+)
 
 func (t indexedText) decryptWith(decrypt present.Decrypt) string {
 	if t.onlyStartSearchable {
@@ -55,10 +70,12 @@ func (t indexedText) decryptWith(decrypt present.Decrypt) string {
 	return decrypt(t.encrypted)
 }
 
-func (e *entry) add(texts ...decider.Words) *entry {
+func (e *entry) add(texts ...decider.Words) *entry { return e.addFor(everyReader, texts...) }
+
+func (e *entry) addFor(readers reach, texts ...decider.Words) *entry {
 	for _, sealed := range texts {
 		if sealed.Sealed != nil {
-			e.texts = append(e.texts, indexedText{encrypted: sealed})
+			e.texts = append(e.texts, indexedText{encrypted: sealed, reach: readers})
 		}
 	}
 	return e
@@ -80,11 +97,23 @@ func newEntries(agg *aggregate.Aggregate, listedAt time.Time) (entries []*entry)
 		if len(agg.Session.Notes) > 0 {
 			entries = append(entries, aggregateEntry(kindMinutes).addNotes(agg.Session))
 		}
+		for _, file := range agg.Session.Documents {
+			if !file.Withdrawn && !file.Hidden && !file.Forgotten {
+				entries = append(entries, aggregateEntry(kindAttachment).addFor(insideOnly, file.Title))
+			}
+		}
 	case aggregate.Item:
-		entries = append(contributionEntries(agg.Item), aggregateEntry(kindItem).add(agg.Item.Title))
+		itemEntry := aggregateEntry(kindItem).add(agg.Item.Title)
+		for _, link := range agg.Item.Attachments {
+			itemEntry.addFor(insideOnly, link.Title)
+		}
+		entries = append(contributionEntries(agg.Item), itemEntry)
+		for _, e := range entries {
+			e.item = agg.ID
+		}
 	case aggregate.Decision:
 		if agg.Decision.Summary().Status != decision.StatusStruck {
-			entries = append(entries, aggregateEntry(kindDecision).addDecision(agg.Decision))
+			entries = append(entries, aggregateEntry(kindDecision).addDecision(agg.Decision).addAnswers(agg.Decision))
 		}
 	case aggregate.JointDocument:
 		documentEntry := aggregateEntry(kindJointDocument).add(agg.JointDocument.Title)
@@ -121,6 +150,22 @@ func (e *entry) addDecision(vote *decision.State) *entry {
 		e.add(option.Title)
 	}
 
+	return e
+}
+
+// addAnswers adds the words of the answer and of the other steps that stand, but no member's objection or doubt.
+func (e *entry) addAnswers(vote *decision.State) *entry {
+	for _, act := range decision.StandingActs(vote) {
+		if act.Words.Sealed == nil || decision.IsObjection(act.Kind) || followup.IsDoubt(act) {
+			continue
+		}
+
+		if act.Words.Sealed == present.SealedRequestTexts(vote).Reason.Sealed {
+			e.addFor(alsoPublic, act.Words)
+		} else {
+			e.addFor(insideOnly, act.Words)
+		}
+	}
 	return e
 }
 

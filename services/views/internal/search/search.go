@@ -1,4 +1,4 @@
-// Package search finds decisions, agenda items, minutes, tasks and joint documents by their words.
+// Package search finds decisions with their answers, agenda items, minutes, attachments, tasks and joint documents.
 //
 // The index exists only in memory, and holds hashes of word stems instead of words. It yields only candidates. Each
 // candidate's text is then decrypted again under the current consents, so erased, hidden or withheld words are never
@@ -38,6 +38,8 @@ type searcher struct {
 	reader     audience.Audience
 	queryWords []wordTerms
 	candidates []*entry
+	// reach is that of the most private texts that the search covers.
+	reach reach
 }
 
 // match is a search hit: an object, such as a decision, whose visible texts contain all the search words.
@@ -63,6 +65,11 @@ func (x *Index) startSearch(
 		ws: ws, groupID: audience.Group{Workspace: ws.ID, Initiative: initiativeID}, group: group.Initiative,
 		reader: audience.From(ctx), queryWords: parseQuery(query),
 	}
+	if s.reader.IsInside(s.groupID) {
+		s.reach = insideOnly
+	} else if s.group.Public {
+		s.reach = alsoPublic
+	}
 	if len(s.queryWords) == 0 {
 		return s, nil
 	}
@@ -86,10 +93,11 @@ func (s *searcher) allWordsIn(texts []indexedText) bool {
 	return true
 }
 
-// relevantTexts omits texts whose author was erased or does not consent to being quoted.
+// relevantTexts omits texts beyond the reader's reach, and those whose author was erased or refuses to be quoted.
 func (s *searcher) relevantTexts(e *entry) (texts []indexedText) {
 	for _, t := range e.texts {
-		if !s.isWithheld(e, t.encrypted.Author()) && slices.ContainsFunc(s.queryWords, t.terms.containsWord) {
+		isReadable := t.reach <= s.reach && !s.isWithheld(e, t.encrypted.Author())
+		if isReadable && slices.ContainsFunc(s.queryWords, t.terms.containsWord) {
 			texts = append(texts, t)
 		}
 	}
@@ -252,6 +260,17 @@ func (x *Index) Search(
 		return nil, err
 	}
 
+	if req.TitlesOnly {
+		s.reach = everyReader
+	}
+	if req.WithoutWithdrawnEarly {
+		ids, err := ws.AllWithdrawnEarly(ctx, req.Initiative)
+		if err != nil {
+			return nil, err
+		}
+		s.candidates = slices.DeleteFunc(s.candidates, func(e *entry) bool { return slices.Contains(ids, e.item) })
+	}
+
 	limit := int(min(cmp.Or(req.Most, defaultResultCount), maxResultCount))
 	matches, err := s.firstMatches(ctx, limit+1) // the extra match shows whether there are more
 	if err != nil {
@@ -271,7 +290,7 @@ var aggregateKinds = map[string]aggregate.Kind{
 func (s *searcher) buildResults(ctx context.Context, matches []match) (results []*apiv1.SearchResult, err error) {
 	aggregates := make([]*aggregate.Aggregate, len(matches))
 	for i, m := range matches {
-		if m.kind == kindTask {
+		if m.kind == kindTask || m.kind == kindAttachment {
 			continue
 		}
 		if aggregates[i], err = s.ws.Get(ctx, aggregateKinds[m.kind], m.id); err != nil {
@@ -289,6 +308,8 @@ func (s *searcher) buildResults(ctx context.Context, matches []match) (results [
 				result.Title = result.Summary.Wording
 			case kindMinutes:
 				result.Title = present.MeetingTitle(aggregates[i].Session, decrypt)
+			case kindItem:
+				result.Title = decision.ShortenAmendment(decrypt(aggregates[i].Item.Title))
 			case kindJointDocument:
 				result.Title = decrypt(aggregates[i].JointDocument.Title)
 			default:

@@ -879,7 +879,7 @@ export declare type SearchGroupRequestJson = {
   most?: number;
 
   /**
-   * Searches only wordings and titles, without contributions and tasks. Always applies to evaluators.
+   * Searches only wordings and titles, without contributions, tasks, answers and attachments. Always for evaluators.
    *
    * @generated from field: bool titles_only = 6;
    */
@@ -929,7 +929,7 @@ export declare type SearchGroupResponseJson = {
  */
 export declare type SearchResultJson = {
   /**
-   * A stable code: decision, item, minutes, task, jointdocument.
+   * A stable code: decision, item, minutes, task, jointdocument, attachment (with the id of its session).
    *
    * @generated from field: string kind = 1;
    */
