@@ -152,11 +152,11 @@ func TestDisputeSaysThatRefusedWordsAreNotRead(t *testing.T) {
 
 	for _, form := range []string{notedMinutes + "/wrong?lang=en", page + "/change?lang=en"} {
 		ada.ExpectPage(form, nil, http.StatusOK, unread)
-		mino.ExpectPage(form, nil, http.StatusOK, "!"+unread, "reads your name and what you write")
+		mino.ExpectPage(form, nil, http.StatusOK, "!"+unread, "read what you write at once")
 	}
 
 	e.send(ada, &commandv1.ContestMinutes{Workspace: DSM, Decision: agreementID(0), By: e.ids["Ada"], Text: ClearText("Avevo paura.")})
-	mino.ExpectPage(page+"?lang=en", nil, http.StatusOK, "Words kept private", "!Avevo paura")
+	mino.ExpectPage(page+"?lang=en", nil, http.StatusOK, "Words not reported", "!Avevo paura")
 
 	// A settlement is read in spite of a refusal, because the other person has to answer it.
 	marta := e.devices["Marta"]

@@ -377,6 +377,7 @@ var (
 	ListTokens    = apiHandler(viaPeopleService(peoplecall.ListTokens), noRedaction)
 	WithdrawToken = apiHandler(viaPeopleService(peoplecall.WithdrawToken), noRedaction)
 
+	GetReaders = apiHandler((*API).getReaders, noRedaction, allowParticipants, calledAutomatically)
 	ListGrants = apiHandler(viaPeopleService(peoplecall.ListGrants), noRedaction, logAdministrator(access.ReadOfPeople))
 	SetGrant   = apiHandler((*API).setGrant, noRedaction, logAdministrator(access.ReadOfPeople))
 	HandOver   = apiHandler((*API).handOver, noRedaction)

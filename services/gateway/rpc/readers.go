@@ -11,9 +11,6 @@ import (
 	"tavolo/services/gateway/access"
 )
 
-// GetReaders tells a member who reads her entries.
-var GetReaders = apiHandler((*API).getReaders, noRedaction, allowParticipants, calledAutomatically)
-
 // getReaders reads the caller's consents through the pipeline, which withholds them from a device that another person
 // let in.
 func (api *API) getReaders(

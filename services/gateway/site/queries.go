@@ -136,6 +136,7 @@ func LoadViewer(r *Request) (forms.Viewer, error) {
 	viewer := forms.Viewer{
 		Workspace: r.Workspace(), Facilitates: caller.Facilitates(group), Leads: caller.Facilitates(group),
 		AdministersData: caller.GrantIn(group) >= apiv1.Grant_GRANT_ADMINISTER, NewCommandID: NewFormID,
+		Readership: r.Readership(pathID),
 	}
 	if caller.GrantIn(group) >= apiv1.Grant_GRANT_TAKE_PART {
 		viewer.Me = caller.ParticipantIn(group)

@@ -24,7 +24,7 @@ var (
 	})
 	actionDisputeMinutes = forms.DeclareAct("contest", forms.TextKeys{
 		Title: "page/do-contest", Explanation: "page/do-contest-what", TextLabel: "page/do-contest-text",
-		Button: "page/do-contest-yes", IfEmpty: "page/lacks-wrong",
+		Button: "page/do-contest-yes", IfEmpty: "page/lacks-wrong", Readers: "page/who-reads-dispute",
 	})
 	actionProposeSettlement = forms.DeclareAct("settle", forms.TextKeys{
 		Title: "page/do-settle", Explanation: "page/do-settle-what", TextLabel: "page/do-settle-text",
@@ -35,7 +35,7 @@ var (
 	})
 	actionDeclineSettlement = forms.DeclareAct("decline", forms.TextKeys{
 		Title: "page/do-decline", TextLabel: "page/do-decline-text", Button: "page/do-decline-yes",
-		IfEmpty: "page/lacks-wrong",
+		IfEmpty: "page/lacks-wrong", Readers: "page/who-reads-dispute",
 	})
 	actionWithdrawDispute = forms.DeclareAct("take-back", forms.TextKeys{
 		Title: "page/do-take-back", Explanation: "page/do-take-back-what", Button: "page/do-take-back-yes",
@@ -71,10 +71,7 @@ func changePage(
 		Links: doc.Line{loc.Link("page/to-decision", doc.DecisionAddress(reader.Workspace, decision.Id))},
 	}
 	addForm := func(form changeForm) {
-		added := page.AddForm(loc, reader, form.action, form.subject, form.quote, form.initialText, form.placeholders...)
-		if form.action == actionDisputeMinutes || form.action == actionDeclineSettlement {
-			added.Readers = builder.DisputeReaders(reader.Me)
-		}
+		page.AddForm(loc, reader, form.action, form.subject, form.quote, form.initialText, form.placeholders...)
 	}
 
 	if reader.Leads {

@@ -94,6 +94,7 @@ type BallotInput struct {
 	Workspace  string
 	Decision   *apiv1.DecisionView
 	Initiative *apiv1.InitiativeView
+	Readership doc.Readership
 	// Me is the reader's participant id.
 	Me string
 	// OwnBallots lists the reader's ballots in this meeting, cast or not, including proxy ballots.
@@ -193,7 +194,7 @@ func newBallotForm(people doc.People, input BallotInput, ownBallot *apiv1.OwnBal
 		return form
 	}
 	form.Command = input.NewCommandID()
-	form.Notes, form.Readers = ballotHints(people.Locale, decision), ballotReaders(people.Locale, decision)
+	form.Notes, form.Readers = ballotHints(people.Locale, decision), ballotReaders(people.Locale, input, byProxy)
 	form.Secret, form.FewCanVote = decision.Charter.GetBoxed(), decision.GetBox().GetFewCanVote()
 
 	if len(decision.Options) > 0 {
@@ -265,13 +266,18 @@ func ballotHints(loc doc.Locale, decision *apiv1.DecisionView) (hints []string) 
 	return hints
 }
 
-func ballotReaders(loc doc.Locale, decision *apiv1.DecisionView) *doc.Readers {
+func ballotReaders(loc doc.Locale, input BallotInput, byProxy bool) *doc.Readers {
+	decision := input.Decision
 	switch {
 	case decision.Charter.GetBoxed():
+	case byProxy && usesConsentRule(decision):
+		return doc.Named(loc.Say("page/who-reads-proxy-objection"))
+	case byProxy:
+		return doc.Named(loc.Say("page/who-reads-proxy-ballot"))
 	case usesConsentRule(decision):
-		return doc.Named(loc.Say("page/who-reads-objection"))
+		return doc.Named(input.Readership.Line(loc, "page/who-reads-objection"))
 	default:
-		return doc.Named(loc.Say("page/who-reads-open-ballot"))
+		return doc.Named(input.Readership.Line(loc, "page/who-reads-open-ballot"))
 	}
 
 	sentences := []string{loc.Say("page/who-reads-secret-ballot")}
@@ -332,7 +338,8 @@ func ballotRetryPage(loc doc.Locale, workspace, decisionID string, sent Submitte
 	form := BallotForm{
 		Participant: sent.Participant, Open: true, Title: loc.Say("page/not-sent-choice"), Command: sent.FormID,
 		Consent: usesConsent, Round: parseConsentRound(sent.ConsentRound), Button: loc.Say("page/send-again"),
-		Secret: sent.Secret, FewCanVote: sent.FewCanVote, Readers: ballotReaders(loc, minimalDecision),
+		Secret: sent.Secret, FewCanVote: sent.FewCanVote,
+		Readers: ballotReaders(loc, BallotInput{Decision: minimalDecision}, false),
 	}
 	for _, value := range choiceValues {
 		form.Choices = append(form.Choices, Choice{

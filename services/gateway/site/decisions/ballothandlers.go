@@ -23,6 +23,7 @@ func loadBallotInput(r *site.Request) (input BallotInput, err error) {
 	decisionID := r.PathValue("decision")
 	participantID := r.Caller().ParticipantIn(r.InitiativeOf(decisionID))
 	input = BallotInput{Workspace: r.Workspace(), Me: participantID, NewCommandID: site.NewFormID}
+	input.Readership = r.Readership(r.PathValue("decision"))
 	if input.Decision, input.Initiative, err = loadDecision(r); err != nil {
 		return input, err
 	}

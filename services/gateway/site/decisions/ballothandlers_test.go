@@ -30,9 +30,9 @@ func TestSlipWarnsThatObjectionsAppearAtOnce(t *testing.T) {
 			Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: method}}})
 
 		for lang, note := range map[string]string{
-			"it":          "tutto il gruppo legge subito il tuo nome e il tuo motivo",
-			"it-x-facile": "il gruppo legge subito il tuo nome e il motivo",
-			"en":          "the whole group reads your name and your reason at once",
+			"it":          "Se ti opponi, il gruppo legge subito anche il motivo",
+			"it-x-facile": "Se dici no, il gruppo legge subito anche il motivo",
+			"en":          "the group reads your reason too, at once",
 		} {
 			body := server.Get(BallotPage+"?lang="+lang, Ada...).Body
 			note, confirm := strings.Index(body, note), strings.Index(body, `type="submit"`)
@@ -205,7 +205,7 @@ func TestBlindVoteShowsAFormOnlyWithoutAPaper(t *testing.T) {
 	}{
 		{false, false, "The box is still locked"},
 		{true, true, "on the device that took it"},
-		{true, false, "the person who runs the server could read the votes"},
+		{true, false, "technicians could read your vote"},
 	} {
 		server := StartVoting(t)
 		Return(server, query.GetDecision, &apiv1.DecisionView{
@@ -248,7 +248,9 @@ func expectOnEveryBallot(t *testing.T, box *apiv1.BoxView, wanted, unwanted stri
 	Return(server, query.GetDecision, &apiv1.DecisionView{
 		Id: "orari:s:d", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN, Charter: &eventv1.Charter{Boxed: true}, Box: box,
 	})
-	afterLead := func(loc doc.Locale, key string) string { return html.EscapeString(doc.Private(loc.Say(key)).Rest) }
+	afterLead := func(loc doc.Locale, key string) string {
+		return html.EscapeString(doc.Private(doc.Readership(nil).Line(loc, key)).Rest)
+	}
 	page := server.Get(BallotPage, Ada...).WantOK()
 	page.WantBody(afterLead("it", wanted))
 	Refuse(server, query.GetDecision, "bus/unavailable", "service", "views")

@@ -30,6 +30,7 @@ type Input struct {
 	// Roles lists the role that each person and stakeholder group had in the decision.
 	Roles            []*apiv1.Judgement
 	RoleRulesVersion string
+	Readership       doc.Readership
 	// ServiceUsers has their marks, for an administrator who is not in the group.
 	ServiceUsers []doc.Block
 	// ForEvaluators says what a visit found, and who took the decision.

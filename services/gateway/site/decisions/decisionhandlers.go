@@ -100,7 +100,7 @@ func loadForMember(r *site.Request) (input Input, err error) {
 	input.Roles, input.RoleRulesVersion = firstDecision(roles).GetRoles(), roles.Rules
 	input.Matter = firstDecision(roles).GetMatter()
 	input.Me, input.Leads = r.Caller().ParticipantIn(groupRef), reader.Leads
-	input.Facilitates, input.FormID = reader.Facilitates, site.NewFormID()
+	input.Facilitates, input.FormID, input.Readership = reader.Facilitates, site.NewFormID(), reader.Readership
 	input.MayTakePart = r.Caller().GrantIn(groupRef) >= apiv1.Grant_GRANT_TAKE_PART
 	input.MayErase = r.Caller().GrantIn(groupRef) >= apiv1.Grant_GRANT_ADMINISTER
 	input.GroupHasEnded = group.Group.GetInitiative().GetEndedAt() != nil

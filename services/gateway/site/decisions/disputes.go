@@ -59,7 +59,7 @@ func (b Builder) attributedQuote(introKey, authorID, text string) doc.Line {
 func (b Builder) disputeLine(dispute *apiv1.OpenDisputeView) doc.Line {
 	line := b.attributedQuote("page/contested-by", dispute.By, dispute.Text)
 	if dispute.Text == "" && !b.Anonymous {
-		line = line.Add(b.Say("page/words-withheld"))
+		line = line.Add(b.MissingWords(apiv1.WordsGone_WORDS_GONE_WITHHELD))
 	}
 	if dispute.Ballot != nil {
 		line = append(doc.Plain(b.miscountClaimText(dispute)+" "), b.Quote(dispute.By, dispute.Text)...)

@@ -226,10 +226,10 @@ func (f happenedForm) page(formID, problem string) happenedPage {
 		Title: f.Say("page/happened"), Wording: f.title(), Problem: problem, Command: formID,
 		AnswerSequence: view.Request.GetAnswerSequence(),
 		FirstDay:       italy.Day(view.ClosedAt.AsTime()), Today: f.today, Names: []string{f.Say("page/step-management")},
-		Readers: doc.Named(f.Say("page/who-reads-named")),
+		Readers: doc.Named(f.viewer.Readership.Line(f.Locale, "page/who-reads-named")),
 	}
 	if f.viewer.Facilitates {
-		page.Readers = doc.Named(f.Say("page/who-reads-leaving"))
+		page.Readers = doc.Named(f.viewer.Readership.Line(f.Locale, "page/who-reads-leaving"))
 	}
 	if words := f.Words(); page.AnswerSequence != 0 {
 		words.Whose = outcometext.Answer(string(f.Locale), view.Summary.Request.GetAnswer())

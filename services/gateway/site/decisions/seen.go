@@ -30,9 +30,10 @@ func (b Builder) seenQuestion(input Input) *seenQuestion {
 	}
 
 	vouched := witnesses(view)
-	question := &seenQuestion{Readers: doc.Named(b.Say("page/do-seen-what")), HasVouched: slices.Contains(vouched, input.Me)}
+	question := &seenQuestion{HasVouched: slices.Contains(vouched, input.Me)}
+	question.Readers = doc.Named(input.Readership.Line(b.Locale, "page/do-seen-what"))
 	if view.FewCanDoubt {
-		question.Readers = doc.Named(b.Say("page/do-seen-few"))
+		question.Readers = doc.Named(input.Readership.Line(b.Locale, "page/do-seen-few"))
 	}
 
 	for _, member := range doc.Members(input.Initiative.GetParticipants()) {

@@ -10,9 +10,10 @@ import (
 )
 
 // missingTextKeys maps each reason why a contribution's text is unavailable to the catalogue key of its placeholder.
+// Refused and withdrawn words read alike, because a consent is private.
 var missingTextKeys = map[apiv1.WordsGone]string{
-	apiv1.WordsGone_WORDS_GONE_WITHDRAWN: "page/words-withdrawn", apiv1.WordsGone_WORDS_GONE_HIDDEN: "page/words-hidden",
-	apiv1.WordsGone_WORDS_GONE_WITHHELD:  "page/words-withheld",
+	apiv1.WordsGone_WORDS_GONE_WITHDRAWN: "page/words-not-reported", apiv1.WordsGone_WORDS_GONE_HIDDEN: "page/words-hidden",
+	apiv1.WordsGone_WORDS_GONE_WITHHELD:  "page/words-not-reported",
 	apiv1.WordsGone_WORDS_GONE_OF_GROUP:  "page/words-of-group",
 	apiv1.WordsGone_WORDS_GONE_FORGOTTEN: "page/words-forgotten",
 }

@@ -31,6 +31,8 @@ type People struct {
 	Unnamed bool
 	// WithoutAliases calls everyone whose name is not shown "a person", as the minutes do.
 	WithoutAliases bool
+	// TellsWhyUnreported is true in minutes that version 1.4.0 or an earlier one approved, which keep their text.
+	TellsWhyUnreported bool
 }
 
 // NewPeople returns a formatter of participants' names and quotations, for a document that outsiders may read, such as
@@ -146,24 +148,20 @@ func (p People) Quote(authorID, text string) Line {
 		return nil
 	}
 	if author := p.ByID[authorID]; author != nil && p.refusedConsent(author, initiative.WordsInMinutes) {
-		return p.Plain("page/words-withheld")
+		return Plain(p.MissingWords(apiv1.WordsGone_WORDS_GONE_WITHHELD))
 	}
 	return UserText(text)
 }
 
-// refusesWords reports whether a member has said no to being quoted, so that no reader gets her texts.
-func (p People) refusesWords(id string) bool {
-	return slices.ContainsFunc(p.ByID[id].GetConsents(), func(c *eventv1.ConsentStated) bool {
-		return c.Consent == initiative.WordsInMinutes && !c.Given && !c.Unasked
-	})
-}
-
-// DisputeReaders says who reads a member's dispute.
-func (p People) DisputeReaders(id string) *Readers {
-	if p.refusesWords(id) {
-		return Named(p.Say("page/who-reads-dispute-unquoted"))
+// MissingWords is Locale.MissingWords, unless TellsWhyUnreported is set.
+func (p People) MissingWords(reason apiv1.WordsGone) string {
+	switch {
+	case p.TellsWhyUnreported && reason == apiv1.WordsGone_WORDS_GONE_WITHDRAWN:
+		return p.Say("page/words-withdrawn")
+	case p.TellsWhyUnreported && reason == apiv1.WordsGone_WORDS_GONE_WITHHELD:
+		return p.Say("page/words-withheld")
 	}
-	return Named(p.Say("page/who-reads-dispute"))
+	return p.Locale.MissingWords(reason)
 }
 
 // refusedConsent reports whether a participant has refused a consent, such as being named in the minutes. A consent that

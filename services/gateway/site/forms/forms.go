@@ -196,6 +196,7 @@ type Viewer struct {
 	Facilitates, Leads bool
 	// AdministersData is true if the viewer may redact texts and documents that identify a person.
 	AdministersData bool
+	Readership      doc.Readership
 	// Problem is the error message to show to this user because their form was just rejected, or "".
 	Problem       string
 	RejectedInput Submission
@@ -215,7 +216,7 @@ func (r Viewer) Form(loc doc.Locale, action, subject, quote, initialValue string
 		form.Explanation = loc.Say(textKeys.Explanation)
 	}
 	if textKeys.Readers != "" {
-		form.Readers = doc.Named(loc.Say(textKeys.Readers))
+		form.Readers = doc.Named(r.Readership.Line(loc, textKeys.Readers))
 	}
 
 	submitted := r.RejectedInput

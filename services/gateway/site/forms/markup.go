@@ -33,6 +33,8 @@ type element struct{ start, end *token }
 type markupForm struct {
 	*token
 	controls []*control
+	// readers has the start tags of the lines that say who reads the entry.
+	readers []*token
 	// enclosingDetails lists the <details> elements around the form.
 	enclosingDetails []*token
 }
@@ -82,6 +84,8 @@ func parseMarkup(page []byte) *markup {
 		case openForm != nil && slices.Contains([]string{"input", "textarea", "select", "button"}, tag):
 			lastControl = &control{token: t}
 			openForm.controls = append(openForm.controls, lastControl)
+		case openForm != nil && slices.Contains(strings.Fields(t.attr("class")), "readers"):
+			openForm.readers = append(openForm.readers, t)
 		case lastControl != nil && tag == "option":
 			lastControl.options = append(lastControl.options, t)
 		case lastControl != nil && t.Type == html.TextToken && previousTag == "textarea":

@@ -12,7 +12,7 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// Every page goes through RewriteForms after it is rendered, so that all forms get four guarantees without code of
+// Every page goes through RewriteForms after it is rendered, so that all forms get five guarantees without code of
 // their own:
 //
 //   - Pressing Enter in a field does not submit the form. A field can opt out with the attribute enterkeyhint, if its
@@ -21,6 +21,7 @@ import (
 //   - A rejected form keeps what was typed. If the page no longer has the field, the text is shown for copying.
 //   - The browser keeps a draft of each text of more than a line (see drafts.go), and nothing of a secret form
 //     (see secrets.go).
+//   - A screen reader says who reads the entry (see readers.go).
 //
 // A form that cannot be rebuilt by a GET request has the id "unsent" (see doc.UnsentForm). Its own handler provides the
 // first two guarantees.
@@ -93,6 +94,7 @@ func RewriteForms(page []byte, opts RewriteOptions) []byte {
 			form.restoreInput(unsavedForms[i])
 		}
 	}
+	parsed.describeByReaders()
 	parsed.markDraftFields(opts)
 	parsed.protectSecretForms(opts)
 

@@ -37,7 +37,28 @@ func buildPeopleTab(req groupRequest) (doc.Page, error) {
 		}
 	}
 
-	return req.peoplePage(view.Group, access, req.http.URL, req.requestedPage().Number), nil
+	readers, err := req.http.LoadReaders(req.http.Context(), req.groupID)
+	if err != nil {
+		return nil, err
+	}
+
+	page := req.peoplePage(view.Group, access, req.http.URL, req.requestedPage().Number)
+	if rows := req.readerRows(readers); len(rows) > 0 {
+		page.Sections = append(page.Sections, section{Title: req.Say("page/readers-who"), Rows: rows})
+	}
+	return page, nil
+}
+
+func (s pageState) readerRows(readers *apiv1.ReadersView) (rows []doc.Row) {
+	add := func(names []string, rightKey string) {
+		for _, name := range names {
+			rows = append(rows, doc.Row{Title: cmp.Or(name, s.Say("page/somebody")), Icon: "person", Note: s.Say(rightKey)})
+		}
+	}
+
+	add(readers.GetFacilitators(), "page/person-facilitates")
+	add(readers.GetAdministrators(), "page/readers-administers")
+	return rows
 }
 
 func (s pageState) peopleInCounts(group *apiv1.InitiativeView) listPage {

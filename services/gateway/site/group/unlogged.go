@@ -20,7 +20,7 @@ import (
 var actionReportMissingDecision = forms.DeclareAct("unlogged-report", forms.TextKeys{
 	Title: "page/unlogged-report", TextLabel: "page/unlogged-text",
 	Button: "page/unlogged-send", IfEmpty: "page/unlogged-missing",
-	Readers: "page/who-reads-leaving",
+	Readers: "page/who-reads-report",
 })
 
 func buildMissingDecisionReports(req groupRequest) (doc.Page, error) {

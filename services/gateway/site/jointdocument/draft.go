@@ -41,7 +41,7 @@ var (
 	actionRaiseObjection = forms.DeclareAct("passage-dispute", forms.TextKeys{
 		Title: "page/text-dispute", Explanation: "page/text-dispute-what", TextLabel: "page/text-dispute-text",
 		Button: "page/text-dispute-yes", IfEmpty: "page/lacks-reason",
-		Readers: "page/who-reads-named",
+		Readers: "page/who-reads-dispute",
 	})
 	actionWithdrawObjection = forms.DeclareAct("passage-agree", forms.TextKeys{
 		Title: "page/text-agree", Button: "page/text-agree-yes",

@@ -25,7 +25,7 @@ var (
 	actionReport = forms.DeclareAct("group-report", forms.TextKeys{
 		Title: "page/groups-report", TextLabel: "page/groups-report-text", Button: "page/groups-report-yes",
 		IfEmpty: "page/lacks-text",
-		Readers: "page/who-reads-named",
+		Readers: "page/who-reads-words",
 	})
 )
 

@@ -54,6 +54,7 @@ func contributionsPage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionV
 					noQuote, contribution.Text, titleArgs...)
 				if typedForOther {
 					form.Explanation = loc.Say("page/do-correct-typing", "who", people.Name(contribution.By))
+					form.Readers = nil // the speaker's consents apply, not the typist's
 				}
 			}
 

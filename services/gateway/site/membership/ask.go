@@ -85,24 +85,25 @@ func (p askPage) showUnanswered(r *site.Request) error {
 
 const otherSide = "other"
 
-func (q question) radioGroup(loc doc.Locale, value string) radioGroup {
+func (p roster) radioGroup(q question, value string) radioGroup {
+	loc := p.Locale
 	group := radioGroup{Name: q.code, Legend: loc.Say(q.legend)}
 	isSide := q.code == sideQuestion.code
 	value, employed := strings.CutSuffix(value, employedSuffix)
 	switch q.code {
 	case sideQuestion.code:
 		group.Employed, group.IsOther = &employed, value == otherSide
-		group.Lead, group.Readers = loc.Say("page/side-why"), doc.Private(loc.Say("page/who-reads-side"))
+		group.Lead, group.Readers = loc.Say("page/side-why"), doc.Private(p.readership.Line(loc, "page/who-reads-side"))
 		group.FoldTitle, group.FoldText = loc.Say("page/side-guess"), loc.Say("page/side-guess-how")
 	case researchQuestion.code:
 		group.Lead, group.Note, group.InRow = loc.Say("page/research-what"), loc.Say("page/research-free"), true
 		for _, key := range []string{"page/research-side", "page/research-came", "page/research-spoke", "page/research-role"} {
 			group.Points = append(group.Points, loc.Say(key))
 		}
-		group.Readers = doc.Private(loc.Say("page/who-reads-research"))
+		group.Readers = doc.Private(p.readership.Line(loc, "page/who-reads-research"))
 		group.FoldTitle, group.FoldText = loc.Say("page/research-if-no"), loc.Say("page/research-if-no-what")
 	case minutesQuestion.code:
-		group.Readers = doc.Named(loc.Say("page/who-reads-minutes"))
+		group.Readers = doc.Named(p.readership.Line(loc, "page/who-reads-minutes"))
 	}
 
 	for _, c := range q.choices {
@@ -138,10 +139,10 @@ func (q question) submitted(form url.Values) (choice, bool) {
 }
 
 // radioGroups returns the questions with the answers of a refused form. Without a form nothing is chosen.
-func radioGroups(loc doc.Locale, form url.Values, asked ...question) (groups []radioGroup) {
+func (p roster) radioGroups(form url.Values, asked ...question) (groups []radioGroup) {
 	for _, q := range asked {
 		chosen, _ := q.submitted(form)
-		groups = append(groups, q.radioGroup(loc, cmp.Or(chosen.value, form.Get(q.code))))
+		groups = append(groups, p.radioGroup(q, cmp.Or(chosen.value, form.Get(q.code))))
 	}
 	return groups
 }
@@ -164,7 +165,7 @@ func (p roster) newPersonPage(form url.Values) askPage {
 	return askPage{
 		Title: p.Say("page/person-add"), Lead: []string{p.Say("page/person-add-what")}, Command: site.NewFormID(),
 		Name:      p.nameField(form.Get("name")),
-		Questions: radioGroups(p.Locale, form, minutesQuestion, sideQuestion, researchQuestion), IsPrivate: true,
+		Questions: p.radioGroups(form, minutesQuestion, sideQuestion, researchQuestion), IsPrivate: true,
 		Button: p.Say("page/person-add-send"), Note: p.Say("page/person-told-today"),
 	}
 }
@@ -225,7 +226,7 @@ func (p roster) answerPage(member *apiv1.ParticipantView, code string, form url.
 	if chosen, ok := q.submitted(form); ok {
 		value = chosen.value
 	}
-	page.Title, page.Questions = title(q.label), []radioGroup{q.radioGroup(p.Locale, value)}
+	page.Title, page.Questions = title(q.label), []radioGroup{p.radioGroup(q, value)}
 	page.Note = p.Say("page/person-told-today")
 
 	return page, nil

@@ -25,8 +25,8 @@ var withdrawable = [][2]string{
 func withdrawalPage(r *site.Request) askPage {
 	page := askPage{
 		Title: r.Say("page/withdraw"), Lead: []string{r.Say("page/withdraw-what")}, Command: site.NewFormID(),
-		Readers: doc.Private(r.Say("page/who-reads-withdrawal")), Button: r.Say("page/person-save"),
-		Links: doc.Line{r.Locale().Link("page/to-start", "/")},
+		Readers: doc.Private(r.Readership(r.PathValue("initiative")).Line(r.Locale(), "page/who-reads-withdrawal")),
+		Button:  r.Say("page/person-save"), Links: doc.Line{r.Locale().Link("page/to-start", "/")},
 	}
 	for _, consent := range withdrawable {
 		page.Checkboxes = append(page.Checkboxes, forms.Option{Name: consent[0], Text: r.Say(consent[1])})

@@ -118,7 +118,7 @@ func (p privateRound) page(member *apiv1.ParticipantView, form url.Values) askPa
 		page.Lead = append(page.Lead, p.Say("page/question-of", "number", 1, "all", 2))
 		page.Links = append(doc.Line{p.Link("page/question-skip", p.atSecond(member).stepAddress())}, page.Links...)
 	}
-	if page.Questions = radioGroups(p.Locale, form, due...); len(due) > 0 && due[0].code == sideQuestion.code {
+	if page.Questions = p.radioGroups(form, due...); len(due) > 0 && due[0].code == sideQuestion.code {
 		page.Note = p.Say("page/sides-check")
 	}
 

@@ -14,7 +14,8 @@ import (
 // roster is a group's members as a facilitator reads them, with the accounts behind them.
 type roster struct {
 	doc.Locale
-	workspace string
+	workspace  string
+	readership doc.Readership
 	// me is the facilitator's participant id, or "".
 	me     string
 	caller access.Caller
@@ -41,7 +42,7 @@ func loadRoster(r *site.Request) (roster, error) {
 	group, err := rpc.GetInitiative.Call(r.Context(), r.API, groupQuery(r))
 	return roster{
 		Locale: r.Locale(), workspace: target.Workspace, me: r.Caller().ParticipantIn(target), caller: r.Caller(),
-		group: group, access: accounts,
+		group: group, access: accounts, readership: r.Readership(target.Initiative),
 	}, err
 }
 

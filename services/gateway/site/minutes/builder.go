@@ -36,6 +36,7 @@ type builder struct {
 func newBuilder(loc doc.Locale, input Input) builder {
 	people := doc.NewPeople(loc, slices.Concat(input.Initiative.GetParticipants(), input.Initiative.GetGuests()))
 	people.Unnamed, people.WithoutAliases = input.Initiative.GetMinutesWithoutNames(), true
+	people.TellsWhyUnreported = input.Session.GetMinutesFrame().GetUnexplained()
 
 	input.Session, input.Current = withSomebody(loc, input.Session), withSomebody(loc, input.Current)
 	input.Sources = slices.Clone(input.Sources)

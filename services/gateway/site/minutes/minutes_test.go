@@ -67,7 +67,7 @@ func TestMinutesOmitWordsWithoutConsent(t *testing.T) {
 	t.Parallel()
 	for _, lang := range doctest.Locales() {
 		text := doctest.HTML(t, lang, buildMinutes(lang, demoInput(t)))
-		doctest.WantTexts(t, string(lang), text, lang.Say("page/words-withheld"))
+		doctest.WantTexts(t, string(lang), text, lang.Say("page/words-not-reported"))
 		doctest.WantNoTexts(t, string(lang), text, "non devono comparire")
 	}
 }

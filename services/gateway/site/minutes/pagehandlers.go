@@ -45,7 +45,7 @@ func loadQuestion(r *site.Request, input Input, step questionStep) (*Question, e
 	}
 
 	list, err := loadOwnAgreements(r)
-	own := ownAgreements{list: list, isShared: r.MayBeSharedDevice(), areWithheld: r.Caller().MissesSecrets(group)}
+	own := ownAgreements{list: list, isShared: r.MayBeSharedDevice()}
 	return newQuestion(r.Locale(), input, own, step), err
 }
 

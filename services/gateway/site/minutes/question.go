@@ -31,8 +31,8 @@ type questionStep struct {
 
 type ownAgreements struct {
 	list []*apiv1.OwnAgreement
-	// isShared hides the answers from the next person at the device. areWithheld means that it may not read them.
-	isShared, areWithheld bool
+	// isShared hides the answers from the next person at the device.
+	isShared bool
 }
 
 // formValue has the version, so that no answer counts for a wording that the member has not read.
@@ -51,7 +51,7 @@ func newQuestion(loc doc.Locale, input Input, own ownAgreements, step questionSt
 
 	secrecy := loc.Say("page/was-so-secret")
 	if slices.ContainsFunc(own.list, (*apiv1.OwnAgreement).GetFewCanAnswer) {
-		secrecy = loc.Say("page/few-may-guess")
+		secrecy = joinSentences(loc.Say("page/few-may-guess"), loc.Say("page/was-so-no-shows"))
 	}
 	question := &Question{
 		questionStep: step, Action: sessionPath(input.Workspace, input.Session.Session) + "/minutes#answer",
@@ -72,8 +72,6 @@ func newQuestion(loc doc.Locale, input Input, own ownAgreements, step questionSt
 
 	isOpen := slices.ContainsFunc(own.list, func(agreement *apiv1.OwnAgreement) bool { return agreement.Confirmed == nil })
 	switch {
-	case isOpen && own.areWithheld:
-		question.Readers = doc.Private(secrecy, loc.Say("page/was-so-withheld"))
 	case isOpen, step.AsksWhich, step.Problem != "":
 	case own.isShared:
 		question.Answer = loc.Say("page/was-so-answered")

@@ -6,7 +6,6 @@ import (
 	"net/url"
 	"slices"
 
-	"tavolo/pkg/domain/initiative"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -57,38 +56,51 @@ func (b builder) remedies(question *Question) (rows []doc.Row) {
 	add := func(titleKey, href string, readers *doc.Readers) {
 		rows = append(rows, doc.Row{Title: b.Say(titleKey), Href: href, Readers: readers})
 	}
+	line := func(key string) string { return b.input.Reader.Readership.Line(b.Locale, key) }
 	me := b.input.Reader.Me
 
 	if question != nil {
 		add("page/wrong-answer", b.path("/minutes#answer"), question.Readers)
 	}
+	if me != "" {
+		rows = append(rows, b.leavingOutParagraph())
+	}
 	if b.mayKeepMoreOut() {
 		query := url.Values{"show": {"minutes"}, "seat": {me}}
-		add("page/wrong-about-me", "/me?"+query.Encode(), doc.Private(b.Say("page/wrong-about-me-what")))
+		add("page/wrong-refuse", "/me?"+query.Encode(), doc.Private(line("page/wrong-about-me-what")))
 	}
 	if b.hasWords(func(c *apiv1.ContributionView) bool { return me != "" && c.By == me }) {
-		add("page/to-words", b.path("/words"), doc.Named(b.Say("page/wrong-words-what")))
+		add("page/to-words", b.path("/words"), doc.Named(line("page/wrong-words-what")))
 	}
 
 	switch contestable := b.contestable(); {
 	case len(contestable) == 1:
-		add("page/wrong-contest", contestable[0].Href, b.DisputeReaders(me))
+		add("page/wrong-contest", contestable[0].Href, doc.Named(line("page/who-reads-dispute")))
 	case len(contestable) > 1:
-		add("page/wrong-contest", b.path("/minutes/wrong?contest"), b.DisputeReaders(me))
+		add("page/wrong-contest", b.path("/minutes/wrong?contest"), doc.Named(line("page/who-reads-dispute")))
 	}
 	return rows
 }
 
+// leavingOutParagraph names all who can do it, so that she can choose whom she trusts.
+func (b builder) leavingOutParagraph() doc.Row {
+	readers := b.input.Reader.Readership.View()
+	advice, helpers := "page/wrong-ask-administrator", readers.GetAdministrators()
+	if b.current().GetSession().GetApproval().GetApprovedAt() == nil && !b.groupHasEnded() {
+		advice, helpers = "page/wrong-ask-writer", slices.Concat(readers.GetFacilitators(), helpers)
+	}
+
+	row := doc.Row{Title: b.Say("page/wrong-about-me"), Lines: []string{b.Say(advice)}}
+	if len(helpers) > 0 {
+		row.Lines = append(row.Lines, b.Say("page/wrong-ask-whom", "names", b.ReaderNames(helpers)))
+	}
+	return row
+}
+
 // mayKeepMoreOut is false for a member who has refused both her name and her words.
 func (b builder) mayKeepMoreOut() bool {
-	refusals := 0
-	for _, consent := range b.ByID[b.input.Reader.Me].GetConsents() {
-		isAboutMinutes := consent.Consent == initiative.NameInMinutes || consent.Consent == initiative.WordsInMinutes
-		if isAboutMinutes && !consent.Given && !consent.Unasked {
-			refusals++
-		}
-	}
-	return b.input.Reader.Me != "" && refusals < 2
+	own := b.input.Reader.Readership.View()
+	return b.input.Reader.Me != "" && !(own.GetRefusesName() && own.GetRefusesWords())
 }
 
 func (b builder) contestable() (rows []doc.Row) {

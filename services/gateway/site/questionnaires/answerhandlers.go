@@ -197,9 +197,16 @@ func (p *respondent) questionPage(r *site.Request, draft *draftAnswers) Question
 	page.addProblem(draft.Problem)
 	page.Carried = append(page.Carried, p.carriedFields(draft)...)
 	page.Notes, page.KeepsDraft = slices.Concat(draft.Notes, page.Notes), p.isParticipant
+
+	var readership doc.Readership
 	if p.isParticipant {
 		page.LinkToGroup(r)
 	}
+	if p.id == r.Caller().ParticipantIn(r.InitiativeOf(p.view.Id)) { // a code can be another person's
+		readership = r.Readership(p.view.Id)
+	}
+	page.Readers = doc.Private(privacyNotes(r.Locale(), readership, p.view, index)...)
+	page.Readers.IsNamed = !page.Anonymous
 
 	if p.view.Repeats != "" {
 		page.EarlierResults = p.loadEarlierResult(r, p.view.Questions[index].Text)

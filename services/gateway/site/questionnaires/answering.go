@@ -27,8 +27,6 @@ func questionPage(loc doc.Locale, view *apiv1.QuestionnaireView, index int, answ
 	if index == 0 {
 		page.Notes = introduction(loc, view)
 	}
-	page.Readers = doc.Private(privacyNotes(loc, view, index)...)
-	page.Readers.IsNamed = !page.Anonymous
 
 	return page
 }
@@ -104,10 +102,10 @@ func introduction(loc doc.Locale, view *apiv1.QuestionnaireView) (notes []string
 	return notes
 }
 
-func privacyNotes(loc doc.Locale, view *apiv1.QuestionnaireView, index int) (notes []string) {
+func privacyNotes(loc doc.Locale, readers doc.Readership, view *apiv1.QuestionnaireView, index int) (notes []string) {
 	switch {
 	case view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED:
-		notes = append(notes, loc.Say("page/ask-with-name"))
+		notes = append(notes, readers.Line(loc, "page/ask-with-name"))
 	case view.Questions[index].Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT:
 		notes = append(notes, loc.Say("page/ask-text-without-name"))
 	default:

@@ -32,7 +32,7 @@ func previewQuestions(loc doc.Locale, group *apiv1.InitiativeView, form url.Valu
 
 	const outsiderCount = 0 // recipients outside the group do not affect the preview
 	view := draftView(parseQuestionnaire(group, form, questions, outsiderCount))
-	preview := &Preview{Title: view.Title, Notes: append(introduction(loc, view), privacyNotes(loc, view, 0)...)}
+	preview := &Preview{Title: view.Title, Notes: append(introduction(loc, view), privacyNotes(loc, nil, view, 0)...)}
 	for i, question := range view.Questions {
 		item := PreviewQuestion{QuestionForm: questionForm(loc, view, i, nil)}
 		if showIf := conditionOf(loc, view, question); showIf.question > 0 {

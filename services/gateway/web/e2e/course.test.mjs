@@ -122,13 +122,13 @@ test("A vote that a program leaves open when it ends the meeting takes no ballot
 
 test("Whoever leads cannot close a dispute; whoever raised it can", async () => {
   const question = "Comprare due panchine?", of = card(ada, question);
-  const everyoneReads = "Tutto il gruppo legge subito il tuo nome";
+  const everyoneReads = "leggono subito quello che scrivi";
   // It opens a form while its writer refuses to be quoted, and then takes the refusal back.
   const readsWhileRefusing = async (who, where, opens, line) => {
     const participant = group.of[who];
     const allowWords = (given) => call("InitiativeService/StateConsents", { initiative, participant, consents: [{ consent: "words_in_minutes", version: 1, given }] });
     await allowWords(false);
-    const consents = where.page().waitForResponse((response) => response.url().includes("GetInitiative"));
+    const consents = where.page().waitForResponse((response) => response.url().includes("GetReaders"));
     await press(where, opens);
     await (await consents).finished();
     await where.getByRole("textbox").fill("Una prova.");
@@ -137,7 +137,7 @@ test("Whoever leads cannot close a dispute; whoever raised it can", async () => 
     await press(where, opens);
     await allowWords(true);
   };
-  await readsWhileRefusing("ada", of, "Contesta il verbale di questa decisione", /che tu contesti\. Nessuno legge/);
+  await readsWhileRefusing("ada", of, "Contesta il verbale di questa decisione", /che tu contesti.*Nessuno legge/);
   await press(of, "Contesta il verbale di questa decisione");
   await of.getByText(everyoneReads).waitFor();
   await press(of, "Contesta");

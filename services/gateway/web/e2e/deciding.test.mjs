@@ -298,7 +298,7 @@ test("Consent: the steps, an objection with its reason, integrated, and everyone
   const where = card(ada, question);
   await press(where, "Vota");
   await becomes(() => where.getByRole("radio").count(), 2, "in consent nobody stands aside");
-  await where.getByText("tutto il gruppo legge subito il tuo nome e il tuo motivo").waitFor(); // before the choice is confirmed
+  await where.getByText("il gruppo legge subito anche il motivo").waitFor(); // before the choice is confirmed
   await where.getByRole("radio", { name: "Ho un'obiezione" }).check();
   await press(where, "Conferma il voto");
   await where.getByText("Manca il motivo.").waitFor();

@@ -58,7 +58,7 @@ test("Nearly unanimous slips leave no totals, also after a lost connection", asy
   await look(t, lead, "slips-open");
 
   const room = await meeting.show(ugo, phone);
-  await shows(room, /Scrivi sì o no sul foglietto.*conosce i totali/s);
+  await shows(room, /scrivi sì o no sul foglietto.*conta i foglietti/s);
   assert.equal(await room.getByRole("button", { name: "Vota", exact: true }).count(), 0);
   await look(t, room, "slips-room");
   const wall = await meeting.show(committee.marta, laptop, `${meeting.path}/projector`);

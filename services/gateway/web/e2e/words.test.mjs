@@ -97,7 +97,7 @@ test("Withdrawn words disappear everywhere, but the turn stays recorded", async 
   await said(ada, n).getByText("Di notte non dormo.").waitFor();
   await does(bruno, n, "Ritira le parole");
   await press(said(bruno, n), "Sì, ritirale");
-  await said(ada, n).getByText("Ha ritirato le sue parole. Resta scritto che ha parlato.").waitFor();
+  await said(ada, n).getByText("Parole non riportate.").waitFor();
   await gone("Di notte non dormo.");
 });
 
@@ -115,7 +115,7 @@ test("Withdrawing a consent updates every open screen at once", async () => {
   await press(me, "Avanti");
   await me.getByRole("group", { name: "Vuoi le tue parole" }).getByLabel("No, non voglio").check();
   await press(me, "Salva");
-  await said(ada, n).getByText("Ha parlato. Non vuole che le sue parole si leggano.").waitFor();
+  await said(ada, n).getByText("Parole non riportate.").waitFor();
   await becomes(() => wall.getByText("Bruno").count(), 0, "the wall does not name him");
   await gone("Mio fratello viene volentieri.");
   await gone("Bruno");

@@ -8,6 +8,7 @@ import type {
   SwitchPersonRequestJson, MergeSeatsRequestJson, MergeSeatsResponseJson, SplitSeatsRequestJson, KnowSeatRequestJson, GetNewsRequestJson, AskForNewsRequestJson, StopNewsRequestJson, NewsViewJson,
 } from "./gen/tavolo/api/v1/account_pb";
 import type { ListArrivalsRequestJson, ListArrivalsResponseJson } from "./gen/tavolo/api/v1/arrival_pb";
+import type { GetReadersRequestJson, ReadersViewJson } from "./gen/tavolo/api/v1/readers_pb";
 import type { AnswerHandoverRequestJson } from "./gen/tavolo/api/v1/handover_pb";
 import type { AskPasskeyRequestJson, ListPasskeysRequestJson, ListPasskeysResponseJson, PasskeyChallengeJson, RemovePasskeyRequestJson, RequirePasskeysRequestJson, UsePasskeyRequestJson } from "./gen/tavolo/api/v1/passkey_pb";
 import type { GetBallotPapersRequestJson, GetBallotPapersResponseJson } from "./gen/tavolo/api/v1/blind_pb";
@@ -89,6 +90,7 @@ interface Questions {
   "AccountService/ListInvitations": [ListInvitationsRequestJson, ListInvitationsResponseJson];
   "AccountService/RevokeInvitation": [RevokeInvitationRequestJson, ListInvitationsResponseJson];
   "AccountService/ListGrants": [ListGrantsRequestJson, ListGrantsResponseJson];
+  "AccountService/GetReaders": [GetReadersRequestJson, ReadersViewJson];
   "AccountService/ListArrivals": [ListArrivalsRequestJson, ListArrivalsResponseJson];
   "AccountService/AnswerHandover": [AnswerHandoverRequestJson, MeViewJson];
   "DecisionService/GetOwnBallots": [GetOwnBallotsRequestJson, GetOwnBallotsResponseJson];

@@ -16,7 +16,7 @@ import { Heading } from "../parts/heading";
 import { useInPlace } from "../deciding/inplace";
 import { Loaded } from "../parts/loaded";
 import { named } from "../parts/people";
-import { Readers } from "../parts/readers";
+import { OwnReaders } from "../parts/ownreaders";
 import { type Key, say, t, withWords } from "../words";
 import { type Marks, marksOf, said, same, selectionOf, shuffled } from "./marks";
 import { Picker } from "./picker";
@@ -248,7 +248,7 @@ function Choose({ desk, who, was, voted, busy, cast, leave }: ChooseProps) {
         />
       </fieldset>
       {d.closesAt && <p class="note d-block">{closes(d)}</p>}
-      <Readers named says={t(who === desk.mine ? "web/who-reads-open-ballot" : "web/who-reads-proxy-ballot")} />
+      <OwnReaders named line={who === desk.mine ? "web/who-reads-open-ballot" : "web/who-reads-proxy-ballot"} />
       <div class="acts">
         <Act look="main" class="wide" submit busy={busy}>
           {t("web/choice-confirm")}

@@ -13,7 +13,7 @@ import type { SelectionJson, TallyJson } from "../gen/tavolo/event/v1/decision_p
 import { Act, Trouble, useDoing } from "../meeting/doing";
 import { Field, Form } from "../parts/form";
 import { named } from "../parts/people";
-import { Readers } from "../parts/readers";
+import { OwnReaders } from "../parts/ownreaders";
 import { day, label, list, number, t } from "../words";
 import type { Given } from "./ballots";
 import { choiceName } from "./choicename";
@@ -84,7 +84,7 @@ export function WrongBallot({ desk, counted }: { desk: Desk; counted: OwnBallotJ
             <Field id={`${id}-text`} lines={2} max={4000} label={t("web/claim-text")} value={text} set={write} />
             <p class="note d-block">{t("web/claim-how")}</p>
             <Trouble of={doing} all={desk.all} />
-            <Readers named says={t("web/who-reads-claim")} />
+            <OwnReaders named line="web/who-reads-claim" unquoted="web/who-reads-claim-unquoted" />
           </Form>
         )}
       </div>

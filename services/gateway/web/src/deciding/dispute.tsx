@@ -1,11 +1,10 @@
 // Minutes that somebody contests: what they say is wrong and what is proposed stand side by side. Only whoever contests ends it.
 import { useState } from "preact/hooks";
-import { ask, useAsked } from "../api";
 import type { OpenDisputeViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { Act, Trouble, useDoing } from "../meeting/doing";
 import { Field, Form } from "../parts/form";
 import { named } from "../parts/people";
-import { Readers } from "../parts/readers";
+import { OwnReaders } from "../parts/ownreaders";
 import { type Key, t } from "../words";
 import { type Desk, of } from "./desk";
 
@@ -49,10 +48,6 @@ function Says({ desk, id: own, opens, label, what, hint, lacks, action, alwaysQu
   desk: Desk; id: string; opens: string; label: Key; what: Key; hint: Key; lacks: Key; action: Key; alwaysQuoted?: boolean; send: (text: Words) => [Command, { workspace: string; decision: string; by: string }];
 }) {
   const [open, setOpen] = useState(false), [text, set] = useState(""), doing = useDoing(), id = `${own}-${desk.id.split(":").at(-1)}`;
-  const { workspace, initiative, mine = "" } = desk;
-  const group = useAsked(open ? mine : "", async () => open ? ask("InitiativeService/GetInitiative", { workspace, initiative, people: [mine], withoutNamesakes: true }) : undefined);
-  const consents = group.data?.participants?.find((p) => p.participant === mine)?.consents;
-  const refusesWords = consents?.some((c) => c.consent === "words_in_minutes" && !c.given && !c.unasked);
   const save = async () => {
     const [command, request] = send({ clear: text.trim() });
     if (await doing.tell(command, request)) { set(""); setOpen(false); }
@@ -65,7 +60,7 @@ function Says({ desk, id: own, opens, label, what, hint, lacks, action, alwaysQu
           <Form check={() => text.trim() ? {} : { [id]: { key: lacks } }} send={save} action={t(action)} cancel={() => setOpen(false)} label={t(label)}>
             <Field id={id} lines={3} max={4000} label={t(what)} hint={t(hint)} value={text} set={set} />
             <Trouble of={doing} all={desk.all} />
-            <Readers named says={t(refusesWords && !alwaysQuoted ? "web/who-reads-dispute-unquoted" : "web/who-reads-dispute")} />
+            <OwnReaders named line="web/who-reads-dispute" unquoted={alwaysQuoted ? undefined : "web/who-reads-dispute-unquoted"} />
           </Form>
         )}
       </div>

@@ -6,7 +6,7 @@ import type { OwnBallotJson } from "../gen/tavolo/api/v1/record_pb";
 import { Act, Trouble, useDoing } from "../meeting/doing";
 import { me } from "../me";
 import { named } from "../parts/people";
-import { Readers } from "../parts/readers";
+import { OwnReaders } from "../parts/ownreaders";
 import { t } from "../words";
 import { choiceName } from "./choicename";
 import { Claim, WrongBallot } from "./claim";
@@ -70,7 +70,7 @@ function Wrong({ desk, counted }: { desk: Desk; counted: OwnBallotJson }) {
       <fieldset id={id} hidden={!open}>
         <legend class="h6">{t("web/claim-question")}</legend>
         <p>{t("web/claim-how")}</p>
-        <Readers named says={t("web/who-reads-claim")} />
+        <OwnReaders named line="web/who-reads-claim" unquoted="web/who-reads-claim-unquoted" />
         <div class="acts">
           {choicesOf(desk, false)
             .filter((c) => c !== counted.choice)

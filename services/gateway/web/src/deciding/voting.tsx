@@ -15,7 +15,7 @@ import { Loaded } from "../parts/loaded";
 import { choiceName } from "./choicename";
 import { useInPlace } from "./inplace";
 import { named } from "../parts/people";
-import { Readers } from "../parts/readers";
+import { OwnReaders } from "../parts/ownreaders";
 import { list, say, t, withWords } from "../words";
 import { type Given, type Sent, aboutAdvice, aboutBallot, aboutObjection, shownOf, standingOf } from "./ballots";
 import { ballotsOf, boxed, noteInBox } from "./box";
@@ -173,7 +173,8 @@ function Choose({ desk, who, about, consulted, objected, voted, finish, leave }:
           wrong={lacks === "reason" ? { key: "web/vote-lacks-reason" } : undefined} value={reason} set={(now) => { if (!doing.busy) write(now); }} />
       )}
       <Trouble of={doing} all={desk.all} />
-      <Readers named says={t(consulted ? "web/who-reads-advice" : rounds ? "web/who-reads-objection" : own ? "web/who-reads-open-ballot" : "web/who-reads-proxy-ballot")} />
+      <OwnReaders named line={consulted ? "web/who-reads-advice" : rounds ? (own ? "web/who-reads-objection" : "web/who-reads-proxy-objection") : own ? "web/who-reads-open-ballot" : "web/who-reads-proxy-ballot"}
+        unquoted={rounds && own && !consulted ? "web/who-reads-objection-unquoted" : undefined} />
       <div class="acts">
         <Act look="main" class="wide" submit busy={doing.busy}>{t(consulted ? "web/advice-confirm" : "web/vote-confirm")}</Act>
         <Act look="small" onClick={() => { forgetChoice(desk.id); keep(fieldKey(`${id}-reason`), undefined); leave(); }}>{t("web/form-cancel")}</Act>

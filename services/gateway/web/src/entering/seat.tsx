@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks";
 import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { Choice } from "../parts/form";
-import { Readers } from "../parts/readers";
+import { OwnReaders } from "../parts/ownreaders";
 import { type Key, t } from "../words";
 import { nameInMinutes } from "./answer";
 import { besideName, research } from "./unasked";
@@ -60,7 +60,7 @@ export function Consent({ code, ...props }: Props) {
           set={(value) => set(value === "true")}
         />
       </div>
-      <Readers named says={t(readers)} />
+      <OwnReaders named line={code !== nameInMinutes && !answer ? "web/who-reads-quoted-no" : readers} />
     </>
   );
 }

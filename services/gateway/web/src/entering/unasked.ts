@@ -20,17 +20,22 @@ export const postponed = signal<Member["mine"][]>([]);
 export const open = signal<Record<string, string[]>>({});
 const asking = new Set<string>();
 
+// loadUnasked reopens no question, because the response may be older than an answer that was just given here.
+export async function loadUnasked({ workspace, initiative, mine = "" }: Member): Promise<void> {
+  const request = { workspace, initiative, people: [mine], withoutNamesakes: true };
+  const { participants = [], minutesWithoutNames } = await ask("InitiativeService/GetInitiative", request);
+  const due = (participants.find((p) => p.participant === mine)?.consents ?? [])
+    .filter((c) => c.unasked && !(minutesWithoutNames && c.consent === "name_in_minutes"))
+    .map((c) => c.consent ?? "");
+  open.value = { ...open.value, [mine]: due.filter((code) => open.value[mine]?.includes(code) ?? true) };
+}
+
 export function useUnasked({ workspace, initiative, mine = "", takesPart }: Member): string[] {
   const known = open.value[mine];
   useEffect(() => {
     if (!mine || !takesPart || known || asking.has(mine)) return;
     asking.add(mine);
-    ask("InitiativeService/GetInitiative", { workspace, initiative, people: [mine], withoutNamesakes: true })
-      .then(({ participants = [], minutesWithoutNames }) => {
-        const stated = participants.find((p) => p.participant === mine)?.consents ?? [],
-          due = stated.filter((c) => c.unasked && !(minutesWithoutNames && c.consent === "name_in_minutes"));
-        open.value = { ...open.value, [mine]: due.map((c) => c.consent ?? "") };
-      })
+    loadUnasked({ workspace, initiative, mine, takesPart })
       .catch(() => {}) // the next render tries again
       .finally(() => asking.delete(mine));
   }, [mine, takesPart]);

@@ -3,7 +3,7 @@
 import { useState } from "preact/hooks";
 import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { Check, Choice, type Problems, Select } from "../parts/form";
-import { Readers } from "../parts/readers";
+import { OwnReaders } from "../parts/ownreaders";
 import { type Key, t } from "../words";
 import "../parts/radiocards.css";
 
@@ -93,7 +93,7 @@ export function Whom({ id, answer: { side, employed }, set }: Props<WhomAnswer>)
   );
 }
 
-export const SideReaders = () => <Readers says={t("web/who-reads-side")} />;
+export const SideReaders = () => <OwnReaders line="web/who-reads-side" />;
 export const sideFold: [Key, Key] = ["web/side-guess", "web/side-guess-how"];
 export const researchFold: [Key, Key] = ["web/research-if-no", "web/research-if-no-what"];
 
@@ -113,7 +113,7 @@ export function Research({ id, answer, set }: Omit<Props<boolean>, "answer"> & {
                 <li key={key}>{t(key)}</li>
               ))}
             </ul>
-            <Readers says={t("web/who-reads-research")} />
+            <OwnReaders line="web/who-reads-research" />
           </>
         }
         options={options({ yes: "web/yes", no: "web/no" })}

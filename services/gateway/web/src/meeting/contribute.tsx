@@ -6,7 +6,7 @@ import type { ReplyJson } from "../gen/tavolo/event/v1/item_pb";
 import { send } from "../offline/outbox";
 import { Choice, Field, Form, type Problems, Select, since } from "../parts/form";
 import { called, named, toChoose } from "../parts/people";
-import { Readers } from "../parts/readers";
+import { OwnReaders } from "../parts/ownreaders";
 import { type Key, t } from "../words";
 import { naming } from "./doing";
 import { type Writing, draftKey, forgetWordsLeft, useDraft, wordsLeft } from "./draft";
@@ -47,7 +47,7 @@ export function Contribute({ here, item, what, c, done }: { here: Here; item: It
         {asksReply && <Choice id={is.reply} label={t("web/room-reply")} options={replies()} value={draft.reply} set={(reply) => change({ reply })} />}
         <Field id={is.text} label={t(labels[what])} hint={asksReply && t("web/room-reply-hint")} lines={3} max={8000} value={draft.text} set={(now) => change({ text: now })} />
         {what === "amend" && <TakesUp id={`${id}-takes`} here={here} said={(item.contributions ?? []).filter((o) => o.number !== c?.number)} value={draft.takesUp} choose={(takesUp) => change({ takesUp })} />}
-        {(what === "word" ? c?.by : draft.by) === here.mine && <Readers named says={t("web/who-reads-words")} />}
+        {(what === "word" ? c?.by : draft.by) === here.mine && <OwnReaders named line="web/who-reads-words" unquoted="web/who-reads-words-unquoted" />}
       </Form>
     </div>
   );

@@ -10,7 +10,7 @@ import { Empty } from "../parts/screen";
 import { Fold } from "../preparing/fold";
 import { own } from "../typed";
 import { uuid } from "../uuid";
-import { Readers } from "../parts/readers";
+import { OwnReaders } from "../parts/ownreaders";
 import { t } from "../words";
 import { Trouble, useDoing } from "./doing";
 import type { Here } from "./here";
@@ -208,7 +208,7 @@ function Add({ here, done }: { here: Here; done: () => void }) {
         set={set}
         max={200}
       />
-      <Readers named says={t("web/who-reads-document")} />
+      <OwnReaders named line="web/who-reads-document" />
     </Form>
   );
 }

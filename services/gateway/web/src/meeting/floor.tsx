@@ -4,7 +4,7 @@ import type { ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { Button, Field } from "../parts/form";
 import { kept } from "../parts/kept";
 import { named } from "../parts/people";
-import { Readers } from "../parts/readers";
+import { OwnReaders } from "../parts/ownreaders";
 import { t } from "../words";
 import { Clock } from "./clock";
 import { Trouble, useDoing } from "./doing";
@@ -38,7 +38,7 @@ export function TurnWords({ here, item, who }: Of) {
     <>
       <Kinds id="turn-kind" value={turn.kind} choose={(kind) => change({ kind })} />
       <Field id="turn-text" label={t("web/room-turn-words")} hint={t("web/room-turn-hint")} lines={3} draft={false} max={turnMax} value={turn.text} set={(text) => change({ text })} />
-      {who === here.mine && <Readers named says={t("web/who-reads-words")} />}
+      {who === here.mine && <OwnReaders named line="web/who-reads-words" unquoted="web/who-reads-words-unquoted" />}
     </>
   );
 }

@@ -1,11 +1,12 @@
 // Asks at the end of a session whether the person's name and words may appear in its minutes. They see their words
 // first. If the group chose minutes without names, it asks only for the words.
 import { answer, nameInMinutes, wordsInMinutes } from "../entering/answer";
-import { useUnasked } from "../entering/unasked";
+import { loadUnasked, useUnasked } from "../entering/unasked";
 import { announce } from "../parts/announce";
 import { Button, Notice, Refused, useSending } from "../parts/form";
 import { own } from "../typed";
-import { Readers } from "../parts/readers";
+import { OwnReaders } from "../parts/ownreaders";
+import { useRenewed } from "../parts/renewed";
 import { type Key, t } from "../words";
 import type { Here } from "./here";
 
@@ -15,7 +16,10 @@ export function InMinutes({ here }: { here: Here }) {
   const open = useUnasked(here),
     names = open.includes(nameInMinutes),
     sending = useSending();
-  if (!here.all.has(here.mine ?? "") || !(names || open.includes(wordsInMinutes))) return null;
+  const asks = here.all.has(here.mine ?? "") && (names || open.includes(wordsInMinutes));
+  // A facilitator can record her answer at any time, which ends the promise below.
+  useRenewed(asks ? `${here.mine} ${here.view.sequence}` : "", () => loadUnasked(here));
+  if (!asks) return null;
   const said = (here.view.items ?? [])
     .flatMap((i) => i.contributions ?? [])
     .filter((c) => c.by === here.mine && c.text);
@@ -46,7 +50,7 @@ export function InMinutes({ here }: { here: Here }) {
           ))}
         </ul>
       )}
-      <Readers named says={t("web/who-reads-minutes")} />
+      <OwnReaders named line="web/who-reads-minutes" />
       <div class="acts">
         {names ? (
           <>

@@ -10,7 +10,7 @@ import { Trouble, useDoing } from "./doing";
 import { type Here, where } from "./here";
 import type { Said } from "./said";
 
-const gone: Record<string, Key> = { WORDS_GONE_WITHDRAWN: "web/words-gone-withdrawn", WORDS_GONE_HIDDEN: "web/words-gone-hidden", WORDS_GONE_WITHHELD: "web/words-gone-withheld", WORDS_GONE_OF_GROUP: "web/words-gone-of-group", WORDS_GONE_FORGOTTEN: "web/words-gone-forgotten" };
+const gone: Record<string, Key> = { WORDS_GONE_WITHDRAWN: "web/words-gone-withheld", WORDS_GONE_HIDDEN: "web/words-gone-hidden", WORDS_GONE_WITHHELD: "web/words-gone-withheld", WORDS_GONE_OF_GROUP: "web/words-gone-of-group", WORDS_GONE_FORGOTTEN: "web/words-gone-forgotten" };
 
 // wordsGone says why words that there were are not shown. Undefined: they are, or there were none.
 const wordsGone = (c: Said): Key | undefined => gone[String(c.wordsGone ?? "")];

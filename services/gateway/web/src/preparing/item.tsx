@@ -10,7 +10,7 @@ import { Button, Field, Form, type Problems, Refused, Select, useSending } from 
 import { Phase } from "../parts/badges";
 import { named } from "../parts/people";
 import { titleOf } from "../parts/summary";
-import { Readers } from "../parts/readers";
+import { OwnReaders } from "../parts/ownreaders";
 import { day, label, t } from "../words";
 import { Fold } from "./fold";
 import { Proposer } from "./proposer";
@@ -178,7 +178,7 @@ function LinkForm({ item, table, close }: { item: ItemViewJson; table: Table; cl
     <Form action={t("web/document-send")} label={t("web/document-add-of", { title: item.title ?? "" })} cancel={close} check={check} send={send}>
       <Field id={`${id}-title`} label={t("web/document-title")} value={title} set={setTitle} max={200} />
       <Field id={`${id}-url`} type="url" label={t("web/document-url")} hint={t("web/document-url-hint")} value={url} set={setUrl} max={2000} />
-      <Readers named says={t("web/who-reads-link")} />
+      <OwnReaders named line="web/who-reads-link" />
     </Form>
   );
 }
@@ -191,7 +191,7 @@ function Withdraw({ item, table }: { item: ItemViewJson; table: Table }) {
   });
   return (
     <div>
-      <Readers says={t("web/withdraw-readers")} />
+      <OwnReaders line="web/withdraw-readers" />
       <Button look="away" busy={sending.busy} name={t("web/withdraw-of", { title: item.title ?? "" })} onClick={withdraw}>{t("web/withdraw")}</Button>
       <Refused sending={sending} />
     </div>

@@ -10,7 +10,7 @@ import { Field, Form, type Problems, since } from "../parts/form";
 import { fieldKey, kept as keptDraft } from "../parts/kept";
 import { people } from "../parts/people";
 import { newId } from "../uuid";
-import { Readers } from "../parts/readers";
+import { OwnReaders } from "../parts/ownreaders";
 import { t } from "../words";
 import { Words, minutesWrong } from "./item";
 import { Proposer } from "./proposer";
@@ -70,7 +70,7 @@ export function Propose({ table, folded = false, inLine = false }: Props) {
     <Form action={t("web/plan-add")} label={t("web/propose")} check={check} send={propose} goesOn>
       <Field id="propose-title" label={t("web/plan-another")} value={title} set={setTitle} max={400} />
       <FieldNames field="propose-title" text={title} />
-      {whose || <Readers named says={t("web/who-reads-item")} />}
+      {whose || <OwnReaders named line="web/who-reads-item" />}
     </Form>
   ) : (
     <Form action={t("web/propose-send")} label={t("web/propose")} check={check} send={propose} goesOn>
@@ -84,7 +84,7 @@ export function Propose({ table, folded = false, inLine = false }: Props) {
         setPurpose={setPurpose}
         folded={!isFolded}
       />
-      {whose || <Readers named says={t("web/who-reads-item")} />}
+      {whose || <OwnReaders named line="web/who-reads-item" />}
     </Form>
   );
 
