@@ -1,0 +1,99 @@
+// A member's path and a whole vote for people who use a keyboard or a screen reader.
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { activeItem } from "./console.mjs";
+import { gather } from "./group.mjs";
+import { byKeyboard } from "./keyboard.mjs";
+import { photograph } from "./screens.mjs";
+import { becomes, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
+
+const title = "Aprire il giardino del Centro anche il sabato pomeriggio, ma solo quando ci sono almeno due volontari";
+
+let tavolo, browser, group, lead, ada;
+
+before(async () => {
+  [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
+  group = await gather(tavolo, browser, { title });
+  [lead, ada] = await Promise.all(["giulia", "ada"].map((who) => group.at(who, "it", group.path, [])));
+});
+after(async () => {
+  await browser?.close();
+  await tavolo?.end();
+});
+
+// focusedText runs in the page.
+function focusedText() {
+  const active = document.activeElement;
+  return active === document.body ? "nothing" : (active.labels?.[0] ?? active).textContent.trim();
+}
+
+const hasFocus = (page, wanted) => becomes(() => page.evaluate(focusedText), wanted);
+
+async function press(page, name, focusAfterwards, within = page) {
+  await byKeyboard(within.getByRole("button", { name, exact: true }));
+  await hasFocus(page, focusAfterwards);
+}
+
+test("Only the facilitator hears each raised hand", async () => {
+  const heard = (page) => page.locator(".news[role=status]").getByText("Mano alzata: Ada.");
+  for (let times = 0; times < 2; times++) {
+    await press(ada, "Alza la mano", "Abbassa la mano");
+    await heard(lead).waitFor();
+    assert.equal(await heard(ada).count(), 0);
+    await press(ada, "Abbassa la mano", "Alza la mano");
+    await heard(lead).waitFor({ state: "detached" });
+  }
+});
+
+test("A whole vote by keyboard keeps the focus", async () => {
+  await press(lead, "Metti ai voti", "Metti ai voti", activeItem(lead));
+  await press(lead, "Avanti", /2 di 2/);
+  await byKeyboard(lead.getByRole("radio", { name: "Lo decidiamo noi", exact: true }));
+  await lead.keyboard.press("Space");
+  await hasFocus(lead, "Lo decidiamo noi");
+  await press(lead, "Apri il voto", "Impegno"); // the neighbour of the button that opened the sheet
+
+  await hasFocus(ada, "Vota");
+  await press(ada, "Vota", "A favore");
+  await press(ada, "Lascia stare", "Vota");
+  await press(ada, "Vota", "A favore");
+  const cut = await ada.getByRole("heading", { name: title }).evaluate((h) => h.scrollHeight - h.clientHeight);
+  assert.ok(cut < 10, `the ballot cuts ${cut} px of its question`);
+  await photograph(ada, "long-question");
+  for (const [key, choice] of [
+    ["ArrowUp", "Mi astengo: né sì né no"],
+    ["ArrowDown", "A favore"],
+  ]) {
+    await ada.keyboard.press(key);
+    await hasFocus(ada, choice);
+  }
+  await press(ada, "Conferma il voto", "Hai votato: A favore. Cambia");
+
+  await press(lead, "Chiudi il voto", "Chiudere il voto?");
+  await press(lead, "Non ancora", "Chiudi il voto", lead.locator(".sure"));
+  await press(lead, "Chiudi il voto", "Chiudere il voto?");
+  await press(lead, "Sì, chiudi il voto", "Come si è contato");
+  await ada.locator(".told").getByText("Decisa", { exact: true }).waitFor();
+  await hasFocus(ada, "Alza la mano");
+});
+
+test("A tap beside a button gives the focus up", async () => {
+  await ada.locator("#now").click();
+  const turn = { workspace, item: group.item, session: group.session, participant: group.of.ada };
+  await tavolo.call("ItemService/GiveFloor", turn);
+  await ada.getByRole("button", { name: "Fine intervento" }).waitFor();
+  assert.equal(await ada.locator("button:focus").count(), 0);
+});
+
+test("Your role is on a phone's first screen", async () => {
+  const page = await group.at("ada", "it", "/", []);
+  const link = page.getByRole("link", { name: "Il tuo ruolo" });
+  const { y, height } = await link.boundingBox();
+  assert.ok(y + height < page.viewportSize().height / 2, `the link ends at ${y + height} px`);
+  await photograph(page, "start-with-role");
+
+  await link.click();
+  await page.getByRole("rowheader").getByRole("link", { name: title }).waitFor();
+  assert.equal(await page.getByRole("table").getByRole("link").count(), 1, "her row has one link");
+  await photograph(page, "own-role");
+});
