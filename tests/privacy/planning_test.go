@@ -44,13 +44,13 @@ func TestTopicWithdrawnEarlyReachesNoOtherMember(t *testing.T) {
 		&commandv1.SetAgenda{Workspace: DSM, Session: plannedSession, Items: []string{early, late}})
 	nadia.SendAll(&commandv1.RecordContributions{
 		Workspace: DSM, Item: early, Session: plannedSession, Contributions: []*commandv1.Contribution{
-			{By: her, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE, Text: ClearText("Mi zittisce sempre")},
+			{By: her, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE, Text: ClearText("Sbuffa"), Beforehand: true},
 		},
 	})
 	piero.SendAll(&commandv1.LinkAttachment{
 		Workspace: DSM, Item: early, By: him, Title: ClearText("Regole"), Url: ClearText("https://example.org/regole"),
 	})
-	ExpectTexts(t, "his search", piero.SearchKinds("zittisce"), "item")
+	ExpectTexts(t, "his search", piero.SearchKinds("zittisce")+piero.SearchKinds("sbuffa"), "item", "minutes")
 
 	expectGone := func(when string) {
 		t.Helper()
@@ -59,7 +59,7 @@ func TestTopicWithdrawnEarlyReachesNoOtherMember(t *testing.T) {
 			"participant": {her, him},
 		})
 		ExpectHidden(t, when, read, AnyWordOf("zittisce"), "Le zattere")
-		ExpectCode(t, "his search "+when, piero.SearchKinds("zittisce"), "")
+		ExpectCode(t, "his search "+when, piero.SearchKinds("zittisce")+piero.SearchKinds("sbuffa"), "")
 	}
 
 	nadia.SendAll(&commandv1.WithdrawItem{Workspace: DSM, Item: early})
@@ -100,8 +100,8 @@ func TestPlaceWithWebAddressStaysInTheGroup(t *testing.T) {
 		marta.ExpectPage(page, nil, http.StatusOK, `href="https://meet.example/zzstanza"`, "codice zzchiave")
 	}
 
-	for name, reader := range map[string]*Browser{"visitor": srv.Browser(), "evaluator": srv.Operator().Evaluator("Eva")} {
-		read := srv.ReadEverything(reader.Client, "en", map[string][]string{
+	for name, reader := range map[string]*http.Client{"visitor": {}, "evaluator": srv.Operator().Evaluator("Eva").Client} {
+		read := srv.ReadEverything(reader, "en", map[string][]string{
 			"workspace": {DSM}, "initiative": {Orari}, "session": {plannedSession}, "link": {link},
 		})
 		ExpectHidden(t, name, read, AnyWordOf("zzstanza", "zzchiave"), "Sala lilla", "When shall we meet?")

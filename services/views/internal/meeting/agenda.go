@@ -103,7 +103,9 @@ func (r *sessionRecord) leavesAtOpening(topic *aggregate.Aggregate) bool {
 	}
 
 	isOnTopic := func(vote *aggregate.Aggregate) bool { return vote.Decision.Item == topic.ID }
-	return !meeting.HasNotes(topic.ID) && !slices.ContainsFunc(r.decisions, isOnTopic)
+	wasSpoken := func(c item.Contribution) bool { return !c.Beforehand && !c.Withdrawn }
+	return !meeting.HasNotes(topic.ID) && !slices.ContainsFunc(r.decisions, isOnTopic) &&
+		!slices.ContainsFunc(topic.Item.ContributionsIn(r.meeting.ID), wasSpoken)
 }
 
 // limitContributions keeps the latest contributions.
