@@ -142,7 +142,7 @@ func TestAgreementAskedAgainIsNoReversal(t *testing.T) {
 func TestDisputeSaysThatRefusedWordsAreNotRead(t *testing.T) {
 	t.Parallel()
 
-	const unread = "No one reads what you write"
+	const unread = "administrators can read what you write"
 	e, page := openNotedMeeting(t), "/w/"+DSM+"/d/"+agreementID(0)
 	ada, mino := e.devices["Ada"], e.devices["Mino"]
 	e.agree(0)

@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"golang.org/x/net/html"
 	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/testing/protocmp"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
@@ -26,7 +27,7 @@ import (
 const consentVote, doneAgreement = exchangeSession + ":assenso", exchangeSession + ":fatto"
 
 // linedForms has each line on readers, a page that shows it to Ada, and the text that she enters under it. A ballot has
-// no text, and a form that only the client shows has no page.
+// no text, and a line that this meeting's pages do not show her has no page.
 var linedForms = []struct{ line, page, text string }{
 	{"page/who-reads-words", "/s/casa:poi/beforehand", "Xcontribution"},
 	{"page/wrong-words-what", "/s/casa:dopo/minutes/wrong", "Xcontribution"},
@@ -43,7 +44,7 @@ var linedForms = []struct{ line, page, text string }{
 	{"page/who-reads-leaving", "", "Xstep"}, // only a facilitator gets this line
 	{"page/who-reads-open-ballot", "/d/casa:dopo:aperto/ballot", ""},
 	{"page/who-reads-advice", "", ""},
-	{"page/do-seen-what", "", ""},
+	{"page/do-seen-what", "/d/" + doneAgreement, ""},
 	{"page/do-seen-few", "", ""},
 }
 
@@ -78,6 +79,7 @@ func TestEveryLineOnReadersIsTrue(t *testing.T) {
 	parameters := srv.addSubjectsOfForms(group.parameters())
 	parameters["decision"] = append(parameters["decision"], consentVote, doneAgreement)
 	srv.fillInEveryForm()
+	MustCallAs[apiv1.MeView](srv.browserOf("member"), &apiv1.SetLanguageRequest{Language: "en"})
 
 	var paths []string
 	for _, route := range gateway.PageRoutes(true) {
@@ -104,7 +106,7 @@ func TestEveryLineOnReadersIsTrue(t *testing.T) {
 
 		shown := map[string][]string{}
 		paths = slices.DeleteFunc(paths, func(path string) bool {
-			shown[path] = linesOnReaders(srv.browserOf("member").OpenTab(path + "?lang=en"))
+			shown[path] = linesOnReaders(srv.browserOf("member").OpenTab(path))
 			for _, line := range shown[path] {
 				if !slices.ContainsFunc(keys, func(key string) bool { return strings.HasPrefix(line, word(key)) }) {
 					t.Errorf("%s: %s says %q, want a line for these consents", state, path, line)
@@ -114,7 +116,7 @@ func TestEveryLineOnReadersIsTrue(t *testing.T) {
 		})
 
 		read := map[string]string{}
-		for _, reader := range []string{"stand-in and companion", "observer", "facilitator", "administrator", "evaluator", "public"} {
+		for _, reader := range []string{"stand-in and companion", "facilitator", "administrator", "evaluator", "public"} {
 			read[reader] = srv.readEntries(reader)
 		}
 		for _, form := range linedForms {
@@ -149,6 +151,9 @@ func expectLineHolds(t *testing.T, state, line, text string, read map[string]str
 	for reader, all := range read {
 		gotText, gotName := strings.Contains(all, text), strings.Contains(all, `"Ada"`)
 		wantText, wantName := !says("No one reads"), says("with your name")
+		if says("Only Tavolo's administrators") {
+			wantText = reader == "administrator"
+		}
 		switch {
 		case reader == "evaluator" || reader == "public":
 			wantText, wantName = gotText && (says("Other people may") || says("People outside")), false
@@ -173,12 +178,17 @@ func (srv *exchangeServer) readEntries(reader string) string {
 	}
 
 	var all strings.Builder
+	read := func(request proto.Message) {
+		all.WriteString(srv.Read(srv.group.readers[reader], "en", http.MethodPost, Procedure(request), protojson.Format(request)))
+	}
+
+	read(&apiv1.ListWordingsRequest{Workspace: exchangeWorkspace, Initiative: exchangeGroup, OfSession: exchangeSession})
 	for _, method := range APIMethods() {
 		if !method.ReadOnly() {
 			continue
 		}
 		for _, request := range RequestsFor(method.Descriptor.Input(), parameters) {
-			all.WriteString(srv.Read(srv.group.readers[reader], "en", http.MethodPost, method.Procedure, protojson.Format(request)))
+			read(request)
 		}
 	}
 	return all.String()

@@ -13,13 +13,14 @@ import (
 // refusal, so that it never promises too much. The client's counterpart is parts/ownreaders.tsx.
 type Readership func() *apiv1.ReadersView
 
-// unquotedLines replaces the line of each text that no one reads while its writer refuses her words.
+// unquotedLines replaces the line of each text that the group does not read while its writer refuses her words.
+// Administrators still find reasons, disputes and reports among the texts that they can erase.
 var unquotedLines = map[string]string{
 	"page/ask-with-name":       "page/who-reads-answers-unquoted",
 	"page/who-reads-claim":     "page/who-reads-claim-unquoted",
 	"page/who-reads-dispute":   "page/who-reads-dispute-unquoted",
 	"page/who-reads-objection": "page/who-reads-objection-unquoted",
-	"page/who-reads-report":    "page/who-reads-words-unquoted",
+	"page/who-reads-report":    "page/who-reads-report-unquoted",
 	"page/who-reads-words":     "page/who-reads-words-unquoted",
 	"page/wrong-words-what":    "page/who-reads-words-unquoted",
 }

@@ -137,7 +137,7 @@ test("Whoever leads cannot close a dispute; whoever raised it can", async () => 
     await press(where, opens);
     await allowWords(true);
   };
-  await readsWhileRefusing("ada", of, "Contesta il verbale di questa decisione", /che tu contesti.*Nessuno legge/);
+  await readsWhileRefusing("ada", of, "Contesta il verbale di questa decisione", /che tu contesti.*Solo chi amministra/);
   await press(of, "Contesta il verbale di questa decisione");
   await of.getByText(everyoneReads).waitFor();
   await press(of, "Contesta");

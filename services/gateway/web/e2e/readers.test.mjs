@@ -1,7 +1,7 @@
 // The client's lines on readers follow rights and consents that other people change (docs/rules/promises.md).
 import { after, before, test } from "node:test";
 import { gather } from "./group.mjs";
-import { becomes, initiative, signIn, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
+import { becomes, initiative, photograph, signIn, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 let tavolo, browser, group;
 before(async () => {
@@ -37,6 +37,7 @@ test("A private question names a new facilitator at its button", async () => {
   await signIn(await browser.newContext(), tavolo, { name: "Dott. Neri", grant: "GRANT_FACILITATE" });
   await lookAgain(ada);
   await becomes(() => description(save), /today: Dott\.\sNeri.*Giulia/);
+  await photograph(ada, "readers-side");
   await ada.close();
 });
 
@@ -57,6 +58,7 @@ test("The room follows the consents that a facilitator records", async () => {
   await recordConsents(of.ada, { given: false });
   await lookAgain(ada);
   await becomes(() => description(said.getByRole("textbox")), /No one reads what you write.*a number in place/);
+  await photograph(ada, "readers-refused");
   await ada.close();
 
   await tavolo.call("SessionService/CloseSession", { workspace, session });
