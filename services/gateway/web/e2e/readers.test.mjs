@@ -1,7 +1,8 @@
 // The client's lines on readers follow rights and consents that other people change (docs/rules/promises.md).
 import { after, before, test } from "node:test";
 import { gather } from "./group.mjs";
-import { becomes, initiative, photograph, signIn, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
+import { photograph } from "./screens.mjs";
+import { becomes, initiative, signIn, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 let tavolo, browser, group;
 before(async () => {
