@@ -31,15 +31,15 @@ const recordConsents = (participant, answer) =>
   });
 
 test("A private question names a new facilitator at its button", async () => {
-  const ada = await group.at("ada", "en", "/me?show=side");
-  const save = ada.getByRole("button", { name: "Save", exact: true });
+  const carla = await group.at("carla", "en", "/me?show=side");
+  const save = carla.getByRole("button", { name: "Save", exact: true });
   await becomes(() => description(save), /now or later \(today: Giulia/);
 
   await signIn(await browser.newContext(), tavolo, { name: "Dott. Neri", grant: "GRANT_FACILITATE" });
-  await lookAgain(ada);
+  await lookAgain(carla);
   await becomes(() => description(save), /today: Dott\.\sNeri.*Giulia/);
-  await photograph(ada, "readers-side");
-  await ada.close();
+  await photograph(carla, "readers-side");
+  await carla.close();
 });
 
 test("The room follows the consents that a facilitator records", async () => {
@@ -67,5 +67,5 @@ test("The room follows the consents that a facilitator records", async () => {
   const promise = elena.getByText("Until you answer");
   await promise.waitFor();
   await recordConsents(of.elena, { given: true });
-  await promise.waitFor({ state: "detached" });
+  await becomes(() => lookAgain(elena).then(() => promise.count()), 0);
 });

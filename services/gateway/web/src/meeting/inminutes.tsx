@@ -18,7 +18,7 @@ export function InMinutes({ here }: { here: Here }) {
     sending = useSending();
   const asks = here.all.has(here.mine ?? "") && (names || open.includes(wordsInMinutes));
   // A facilitator can record her answer at any time, which ends the promise below.
-  useRenewed(asks ? `${here.mine} ${here.view.sequence}` : "", () => loadUnasked(here));
+  useRenewed(asks ? (here.mine ?? "") : "", () => loadUnasked(here));
   if (!asks) return null;
   const said = (here.view.items ?? [])
     .flatMap((i) => i.contributions ?? [])
