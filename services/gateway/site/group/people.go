@@ -43,8 +43,14 @@ func buildPeopleTab(req groupRequest) (doc.Page, error) {
 	}
 
 	page := req.peoplePage(view.Group, access, req.http.URL, req.requestedPage().Number)
-	if rows := req.readerRows(readers); len(rows) > 0 {
-		page.Sections = append(page.Sections, section{Title: req.Say("page/readers-who"), Rows: rows})
+	named := section{Title: req.Say("page/readers-who"), Rows: req.readerRows(readers)}
+	switch {
+	case named.Rows == nil:
+	case req.Facilitates: // she comes for the members
+		page.Sections = append(page.Sections, named)
+	default:
+		page.Sections[0].Title = req.Say("page/readers-members")
+		page.Sections = slices.Insert(page.Sections, 0, named)
 	}
 	return page, nil
 }
