@@ -56,11 +56,15 @@ func TestAPIGuide_RunsAndGivesTheExamples(t *testing.T) {
 	server.Stop()
 	server.Start()
 	feedToken, next, _ := strings.Cut(strings.TrimSpace(printed), " ")
-	_, page := server.Get(feedToken, next[strings.Index(next, "/v1/"):])
-	ExpectTexts(t, "the next page after a restart", string(page), `"entries":[]`)
+	var page []byte
+	Until(t, "the feed has the reversal", func() bool {
+		_, page = server.Get(feedToken, next[strings.Index(next, "/v1/"):])
+		return bytes.Contains(page, []byte("ENTRY_KIND_REVERSED"))
+	})
+	ExpectTexts(t, "the next page after a restart", string(page), "!centre:m1:d3")
 
 	_, why := server.Get(server.OperatorToken(), "/v1/workspaces/dsm-lago/decisions/centre:m1:d1/why/u1")
-	ExpectTexts(t, "the reason by GET, in the default language", string(why), "Il voto")
+	ExpectTexts(t, "the reason by GET, in the default language", string(why), "Il gruppo aveva deciso")
 }
 
 // requestRecorder keeps the operator's calls that the gateway accepts. Those with a cookie would not work on another server.

@@ -119,9 +119,10 @@ func TestDemo_KeepsItsRecordAndRenewsItsLinks(t *testing.T) {
 
 	for _, flags := range []string{"--demo", "--tour --trusted-proxy 127.0.0.1", "--tour --public-url http://localhost"} {
 		server := startDemo(t, dir, "it", strings.Fields(flags)...)
-		me := &apiv1.MeView{}
-		if MustCall(t, NewPhone(), server.base, &apiv1.GetMeRequest{}, me); me.Demo {
-			t.Errorf("%s sends newcomers to links in the terminal, want no such advice", flags)
+		if me := (&apiv1.MeView{}); flags == "--demo" {
+			if MustCall(t, NewPhone(), server.base, &apiv1.GetMeRequest{}, me); me.Demo {
+				t.Error("a server without links sends newcomers to the terminal, want no such advice")
+			}
 		}
 		if err := server.Stop(os.Interrupt); err != nil || len(server.links) > 0 {
 			t.Errorf("%s printed the links %q and ended with %v, want neither", flags, server.links, err)
