@@ -57,7 +57,7 @@ func TestEveryMethodReachesItsService(t *testing.T) {
 		}
 	}
 
-	const preparingQueries = 12 // of the commands that the gateway completes from the record, such as AskToLead
+	const preparingQueries = 13 // of the commands that the gateway completes from the record, such as AskToLead
 	const awaitingQueries = 26  // of the commands whose receipt waits for the list of erasures
 	commands, queries := server.ReceivedCommands(), server.QueryCount()-preparingQueries-awaitingQueries
 	if len(commands)+queries+imports+reads != calls || imports != 1 || reads != 1 || calls < 130 {

@@ -254,8 +254,8 @@ var (
 	_ = command[*commandv1.GiveFloor](allowTempLeader)
 	_ = command[*commandv1.ReturnFloor](onBehalfOf("participant"), allowSecretary, allowTempLeader)
 	_ = command[*commandv1.RecordContributions](onBehalfOf("contributions.by"), allowSecretary, allowTempLeader)
-	// The ledger checks who wrote the contribution.
 	_ = command[*commandv1.CorrectContributions]().preparedBy((*API).addDecisionsOnItem)
+	// The ledger checks who wrote the contribution.
 	_ = command[*commandv1.WordContribution](onBehalfOf("by"), allowSecretary, allowTempLeader)
 	_ = command[*commandv1.WithdrawContribution](onBehalfOf("by"), denyFacilitator,
 		denyWithCode("gateway/words-of-speaker"))
