@@ -136,7 +136,7 @@ func TestAgreementAskedAgainIsNoReversal(t *testing.T) {
 	if first := list.Decisions[len(list.Decisions)-1]; !first.AskedAgain || first.UsersRole != "decisive" {
 		t.Errorf("the list has %v, want it asked again, with its role as it was", first)
 	}
-	e.devices["Ada"].ExpectPage(groupPages+"/decisions?lang=en", nil, http.StatusOK, ">Questioned<")
+	e.devices["Ada"].ExpectPage(groupPages+"/decisions?lang=en", nil, http.StatusOK, ">Agreement in doubt<")
 }
 
 func TestDisputeSaysThatRefusedWordsAreNotRead(t *testing.T) {
@@ -171,7 +171,7 @@ func TestSomethingWrongOffersWhatSheCanDoNow(t *testing.T) {
 	t.Parallel()
 
 	const wrong = notedMinutes + "/wrong?lang=en"
-	const secret, keepOut, words, contest = "did not happen as the minutes say", "something about me", "Correct your words", "contest a decision"
+	const secret, keepOut, words, contest = "did not happen as the minutes say", "out of all minutes", "Correct your words", "contest a decision"
 	e := openNotedMeeting(t)
 	ada, mino, marta := e.devices["Ada"], e.devices["Mino"], e.devices["Marta"]
 	e.agree(0)
@@ -191,7 +191,7 @@ func TestSomethingWrongOffersWhatSheCanDoNow(t *testing.T) {
 	e.send(ada, &commandv1.ContestMinutes{Workspace: DSM, Decision: agreementID(0), By: e.ids["Ada"], Text: ClearText("No.")},
 		&commandv1.StateConsents{Workspace: DSM, Initiative: Orari, Participant: e.ids["Ada"],
 			Consents: []*eventv1.ConsentStated{refusal("name_in_minutes"), refusal("words_in_minutes")}})
-	ada.ExpectPage(wrong, nil, http.StatusOK, "!"+keepOut, "!"+contest, "another mistake")
+	ada.ExpectPage(wrong, nil, http.StatusOK, "!"+keepOut, "!"+contest, "leave that paragraph out", "another mistake")
 }
 
 func TestOwnWordsOutlastAMerge(t *testing.T) {

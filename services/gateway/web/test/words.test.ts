@@ -93,6 +93,7 @@ test("Every code of the contract has a word in every language", () => {
     const prefix = name!.replace(/\B([A-Z])/g, "_$1").toUpperCase() + "_";
     for (const [, value] of body!.matchAll(/^\s+(\w+) = [1-9]/gm)) {
       if (value === "WAITING_KIND_RETURN") continue; // shown as a card with its own sentences
+      if (value === "WORDS_GONE_WITHDRAWN") continue; // reads as refused words do
       assert.ok(value!.startsWith(prefix), value);
       const key: string = list === "web" ? `web/${value!.toLowerCase().replaceAll("_", "-")}` : `${list}/${value!.slice(prefix.length).toLowerCase()}`;
       for (const l of languages) assert.ok(all[l]![key], `${key} in ${l}`);
