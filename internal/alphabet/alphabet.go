@@ -1,4 +1,4 @@
-// Package alphabet orders names as an Italian index does.
+// Package alphabet orders and finds names as an Italian index does.
 package alphabet
 
 import (
@@ -21,15 +21,28 @@ func Compare(a, b string) int {
 	return cmp.Or(cmp.Compare(sortKey(a), sortKey(b)), cmp.Compare(a, b))
 }
 
-func sortKey(name string) string {
-	letters := strings.Map(func(r rune) rune {
+// Matches reports whether a name contains each word of the query, in any order and without regard to case and accents.
+func Matches(name, query string) bool {
+	name = plainLetters(name)
+	for word := range strings.FieldsSeq(strings.ReplaceAll(plainLetters(query), "'", " ")) {
+		if !strings.Contains(name, word) {
+			return false
+		}
+	}
+	return true
+}
+
+func plainLetters(name string) string {
+	return strings.Map(func(r rune) rune {
 		if unicode.Is(unicode.Mn, r) {
 			return -1
 		}
 		return unicode.ToLower(r)
 	}, norm.NFD.String(strings.ReplaceAll(name, "’", "'")))
+}
 
-	return numberPattern.ReplaceAllStringFunc(letters, func(number string) string {
+func sortKey(name string) string {
+	return numberPattern.ReplaceAllStringFunc(plainLetters(name), func(number string) string {
 		return strings.Repeat("0", max(0, numberWidth-len(number))) + number
 	})
 }

@@ -20,3 +20,16 @@ func TestCompare_IgnoresCaseAndAccents(t *testing.T) {
 		t.Errorf("sorted names (-want +got):\n%s", d)
 	}
 }
+
+func TestMatches(t *testing.T) {
+	t.Parallel()
+
+	const name = "Niccolò D’Amico"
+	for query, want := range map[string]bool{
+		"": true, "niccolo": true, "Niccolo'": true, "D'Amico": true, "amico NICCOLÒ": true, "Niccolò Rossi": false,
+	} {
+		if got := Matches(name, query); got != want {
+			t.Errorf("Matches(%q, %q) = %v, want %v", name, query, got, want)
+		}
+	}
+}

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
+	"tavolo/internal/alphabet"
 	"tavolo/internal/call/apipath"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/tavolo/apiclient"
@@ -29,7 +29,7 @@ func (c *userCmd) printSeats(ctx context.Context, t *terminal.Terminal) error {
 		}
 
 		for _, seat := range seats {
-			if !seat.Forgotten && strings.Contains(strings.ToLower(seat.Name), strings.ToLower(strings.TrimSpace(c.Name))) {
+			if !seat.Forgotten && alphabet.Matches(seat.Name, c.Name) {
 				_, _ = fmt.Fprintf(table, "%s\t%s\t%s\n", group, cmp.Or(seat.Ref, seat.Participant), seat.Name)
 				found = true
 			}
