@@ -1,5 +1,5 @@
 # Invented minutes. Everyone agrees, but the management has the last word.
-# With "ratification: none" the group has it, and the roles become decisive.
+# With "ratification: none" and without "acts", the roles become decisive.
 format: tavolo-minutes/1
 department: {id: dsm-lago, name: Lakeside mental health department, region: Lombardia}
 initiative: {id: garden, title: Garden committee}

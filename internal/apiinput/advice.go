@@ -15,6 +15,7 @@ import (
 // programSentences maps a code to the text that replaces its sentence.
 var programSentences = map[string]string{
 	"decision/absent":                "program/absent",
+	"decision/not-in-electorate":     "program/not-in-electorate",
 	"gateway/for-oneself":            "program/for-oneself",
 	"gateway/message":                "program/message",
 	"gateway/not-a-socket":           "program/not-a-socket",
@@ -22,6 +23,7 @@ var programSentences = map[string]string{
 	"gateway/too-many-subscriptions": "program/too-many-subscriptions",
 	"gateway/topic":                  "program/topic",
 	"initiative/already-enrolled":    "program/already-enrolled",
+	"role/not-judged":                "program/not-judged",
 	"session/not-here":               "program/not-here",
 	"token/not-allowed":              "program/token-limited",
 }

@@ -179,6 +179,16 @@ func badField(name string) error {
 	return &apiinput.Fault{Refusal: decider.Refuse("gateway/message"), Field: name, HasForm: true}
 }
 
+// explainDenial blames the topic if its id is incomplete, because it then seems to name another group.
+func explainDenial(query proto.Message, err error) error {
+	err = apiinput.ExplainDenial(query, err, nil)
+	if fault, ok := errors.AsType[*apiinput.Fault](err); ok && fault.Field != "workspace" {
+		fault.Example = strconv.Quote(fault.Field + ":" + strings.Trim(fault.Example, `"`))
+		fault.Field = "topic"
+	}
+	return err
+}
+
 func isValidID(id string) bool { return id != "" && len(id) <= maxIDLength && utf8.ValidString(id) }
 
 // topicKind describes one kind of query that clients can subscribe to, such as "session" or "decision".

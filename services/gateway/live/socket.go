@@ -125,13 +125,15 @@ func (s *socket) sendError(err error, key topicKey) {
 	type body struct {
 		Code      string `json:"code"`
 		Sentence  string `json:"sentence"`
+		Field     string `json:"field,omitempty"`
 		Workspace string `json:"workspace,omitempty"`
 		Topic     string `json:"topic,omitempty"`
 	}
 
 	refusal := asRefusal(err)
-	sentence, _ := s.hub.Replies.Describe(err, refusal, s.lang, nil)
+	sentence, detail := s.hub.Replies.Describe(err, refusal, s.lang, nil)
 	content := body{Code: refusal.Code, Sentence: sentence, Workspace: key.workspace, Topic: key.name}
+	content.Field, _ = detail["field"].(string)
 	s.push(newFrame(map[string]body{"error": content}))
 }
 

@@ -145,8 +145,8 @@ func TestInvalidMessagesKeepTheSocketOpen(t *testing.T) {
 		`"topic":"roles:orari"`: "workspace", `"workspace":"dsm"`: "topic", roles + `,"since":7`: "subscribe.since",
 	} {
 		socket.Send(`{"subscribe":{` + body + `}}`)
-		if got := socket.Next().Sentence; !strings.HasSuffix(got, "field="+field) {
-			t.Errorf("sentence for %s = %q, want it to name %s", body, got, field)
+		if got := socket.Next(); got.Field != field || !strings.HasSuffix(got.Sentence, "field="+field) {
+			t.Errorf("error for %s = %v, want it to name %s", body, got, field)
 		}
 	}
 

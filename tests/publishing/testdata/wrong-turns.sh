@@ -34,7 +34,7 @@ ballot $dora | sed s/centre:m1:// | as dora $cast | refused gateway/not-permitte
 echo {} | as dora RoleService/ListRoles | refused gateway/not-permitted 'workspace' 'is missing'
 echo "{$vote}" | as dora DecisionService/CloseVoting | refused gateway/not-permitted 'null' 'permission'
 ballot $ada | call $cast | refused decision/absent 'ballots[0].participant' 'NotePresence'
-ballot $bruno | call $cast | refused decision/not-in-electorate 'ballots[0].participant' 'Check the field'
+ballot $bruno | call $cast | refused decision/not-in-electorate 'ballots[0].participant' 'SeatParticipants'
 echo '{"workspace": "dsm-lago", "initiative": "centre", "enrolments": [{"ref": {"clear": "new"}}, {"ref": {"clear": "u1"}}]}' |
   call InitiativeService/EnrolParticipants | refused initiative/already-enrolled 'enrolments[1].ref' 'no one was added'
 

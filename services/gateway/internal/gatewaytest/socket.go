@@ -19,9 +19,9 @@ type Socket struct {
 
 // Message is a decoded WebSocket message from the gateway. Kind is its top-level key, such as "patch" or "error".
 type Message struct {
-	Kind                                       string
-	Workspace, Topic, Sequence, Code, Sentence string
-	Data                                       json.RawMessage
+	Kind                                              string
+	Workspace, Topic, Sequence, Code, Sentence, Field string
+	Data                                              json.RawMessage
 }
 
 func (m Message) String() string {

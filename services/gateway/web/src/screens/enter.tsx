@@ -79,7 +79,7 @@ function ByCode({ back, hasSignedIn }: Props & { hasSignedIn: boolean }) {
         </Notice>
       )}
       <Left />
-      <p class="lead">{t("web/enter-what")}</p>
+      {!me.value?.demo && <p class="lead">{t("web/enter-what")}</p>}
       <Code look={lookAtCode} />
       <p>{t("web/enter-link")}</p>
       <Been back={back} />
