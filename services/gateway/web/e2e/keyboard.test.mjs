@@ -56,9 +56,12 @@ test("A whole vote by keyboard keeps the focus", async () => {
   await hasFocus(ada, "Vota");
   await press(ada, "Vota", "A favore");
   await press(ada, "Lascia stare", "Vota");
+  await ada.setViewportSize({ width: 360, height: 560 });
   await press(ada, "Vota", "A favore");
   const cut = await ada.getByRole("heading", { name: title }).evaluate((h) => h.scrollHeight - h.clientHeight);
   assert.ok(cut < 10, `the ballot cuts ${cut} px of its question`);
+  const { y } = await ada.getByRole("heading", { name: title }).boundingBox();
+  assert.ok(y > -1, `the question begins ${-y} px above the screen`);
   await photograph(ada, "long-question");
   for (const [key, choice] of [
     ["ArrowUp", "Mi astengo: né sì né no"],

@@ -136,9 +136,10 @@ function Choose({ desk, who, about, consulted, objected, voted, finish, leave }:
   const doing = useDoing(), id = `ballot-${desk.id}-${who}`, first = useRef<HTMLInputElement>(null), inPlace = useInPlace();
   // Whoever carries the ballot of somebody else gives their reason too: the record says who said it, and for whom.
   const rounds = !consulted && inRounds(desk.d.charter?.rule), own = who === desk.mine, objects = choice === "CHOICE_AGAINST" && rounds;
-  useLayoutEffect(() => { // on a phone the choices and what confirms them are seen together
-    first.current?.focus();
-    first.current?.form?.scrollIntoView({ block: "nearest" });
+  useLayoutEffect(() => { // on a phone the choices and what confirms them are seen together, unless that would hide the question
+    const stage = first.current?.closest(".stage"), question = stage?.querySelector(".sheet .asks") ?? stage?.querySelector("#now");
+    first.current?.focus({ preventScroll: true });
+    for (const part of [first.current?.form, question]) part?.scrollIntoView({ block: "nearest", behavior: "instant" });
   }, []);
   const confirm = async () => {
     const missing = !choice ? "choice" : objects && !reason.trim() ? "reason" : undefined;

@@ -52,10 +52,7 @@ function check(): void {
 
 function restore({ control, range }: Place): void {
   const same = control.isConnected ? control : document.getElementById(control.id);
-  if (same && tryFocus(same)) {
-    if (same.matches("button:focus-visible")) same.scrollIntoView({ block: "nearest" });
-    return;
-  }
+  if (same && tryFocus(same)) return;
 
   // A person who was typing would press a button with her next space.
   const wanted = control.matches(`${texts}, ${controls}`) ? `${texts}, ${controls}` : texts;
@@ -70,5 +67,6 @@ function tryFocus(element: HTMLElement): boolean {
   if (!isUsable(element)) return false;
   if (element.matches(texts)) element.tabIndex = -1;
   element.focus({ preventScroll: true });
+  if (element.matches(controls) && element.matches(":focus-visible")) element.scrollIntoView({ block: "nearest" });
   return document.activeElement === element;
 }
