@@ -28,7 +28,7 @@ func TestMatches(t *testing.T) {
 	for query, want := range map[string]bool{
 		"": true, "niccolo": true, "Niccolo'": true, "D'Amico": true, "amico NICCOLÒ": true, "Niccolò Rossi": false,
 	} {
-		if got := Matches(name, query); got != want {
+		if got := alphabet.Matches(name, query); got != want {
 			t.Errorf("Matches(%q, %q) = %v, want %v", name, query, got, want)
 		}
 	}

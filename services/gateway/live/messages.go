@@ -180,11 +180,11 @@ func badField(name string) error {
 }
 
 // explainDenial blames the topic if its id is incomplete, because it then seems to name another group.
-func explainDenial(query proto.Message, err error) error {
+func explainDenial(topic string, query proto.Message, err error) error {
 	err = apiinput.ExplainDenial(query, err, nil)
 	if fault, ok := errors.AsType[*apiinput.Fault](err); ok && fault.Field != "workspace" {
-		fault.Example = strconv.Quote(fault.Field + ":" + strings.Trim(fault.Example, `"`))
-		fault.Field = "topic"
+		kind, _, _ := strings.Cut(topic, ":")
+		fault.Field, fault.Example = "topic", strconv.Quote(kind+":"+strings.Trim(fault.Example, `"`))
 	}
 	return err
 }

@@ -213,6 +213,11 @@ func TestSocketShowsOnlyWhatItsPersonMaySee(t *testing.T) {
 		socket.Subscribe(topic)
 		socket.ExpectError(topic, "gateway/not-permitted")
 	}
+
+	socket.Subscribe("room:s1")
+	if got := socket.Next(); got.Code != "gateway/not-permitted" || !strings.Contains(got.Sentence, "room:INITIATIVE:SESSION") {
+		t.Errorf("an id without its group gets %v, want the form of the topic", got)
+	}
 	expectWorking(socket)
 }
 

@@ -270,6 +270,19 @@ func TestEarlierApprovalsKeepTheirReasons(t *testing.T) {
 	doctest.Want(t, "paragraphs below the table", len(b.Settlement()), 0)
 }
 
+func TestPassed_ClaimsNoMoreThanTheRecord(t *testing.T) {
+	t.Parallel()
+
+	b := Builder{People: doc.NewGroupPeople("en", nil), Decision: recordedDecision(t).Decision}
+	doctest.Want(t, "a vote", b.passed(), "The proposal passed")
+
+	b.Decision.Summary.Label = "questioned"
+	doctest.Want(t, "a questioned outcome", b.passed(), "According to the minutes, the proposal passed")
+
+	b.Decision.Options = []*apiv1.OptionView{{}, {}}
+	doctest.Want(t, "a choice", b.passed(), "The vote chose among the options")
+}
+
 func TestRoleReason_ClaimsNoMoreThanTheRecord(t *testing.T) {
 	t.Parallel()
 
