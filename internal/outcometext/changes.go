@@ -38,6 +38,7 @@ func Former(lang string, changes ...*eventv1.OutcomeChange) string {
 		add(change.GetMatter(), o.say(formerMatterKeys[change.GetMatterBefore()]))
 		add(change.GetResult(), o.say(formerResultKeys[change.GetOutcomeBefore()]))
 		add(change.GetCount(), o.say("page/former-count"))
+		add(change.GetWording(), o.say("page/former-wording"))
 	}
 	return join(sentences...)
 }

@@ -169,6 +169,13 @@ func (p *importPlan) correctDecision(itemIndex, decisionIndex int, recorded reco
 	}
 	steps := withSources(p.decisionSteps(itemIndex, decisionIndex), changedSources)
 	p.replaceDecision(itemIndex, decisionIndex, steps, newReasons)
+	p.steps[len(p.steps)-1].Command.GetCorrectDecision().Rewords = !sameWording(fileDecision, recorded.Decision)
+}
+
+func sameWording(a, b Decision) bool {
+	return a.Question == b.Question &&
+		slices.EqualFunc(a.Amendments, b.Amendments, func(a, b Amendment) bool { return a.Text == b.Text }) &&
+		slices.EqualFunc(a.Options, b.Options, func(a, b Option) bool { return a.Title == b.Title })
 }
 
 // An import must not change who entered a ballot.

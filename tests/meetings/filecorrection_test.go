@@ -153,3 +153,78 @@ func TestExportOfHeldMeetingChangesNothing(t *testing.T) {
 		})
 	}
 }
+
+func TestFileKeepsInstantAndWriterOfHands(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	e.send(e.devices["Marta"], e.showOfHands("Andiamo al lago.", "Ada"), &commandv1.CloseSession{Workspace: DSM, Session: notedSession})
+	facts := func() []string {
+		vote := e.agreement(0)
+		facts := []string{vote.ClosedAt.AsTime().String()}
+		for _, ballot := range vote.Ballots {
+			facts = append(facts, fmt.Sprintln(ballot.Participant, ballot.Origin, ballot.EnteredBy))
+		}
+		return facts
+	}
+
+	before := facts()
+	e.importFile("sera.json", strings.ReplaceAll(e.exported(notedSession), "al lago", "al mare"))
+	if d := cmp.Diff(before, facts()); d != "" {
+		t.Errorf("the vote after a corrected word (-want +got):\n%s", d)
+	}
+	e.devices["Ada"].ExpectPage(notedMinutes+"?lang=en", nil, http.StatusOK, "al mare", "Corrected after the meeting")
+}
+
+func TestFileThatRewordsFormalVoteIsShown(t *testing.T) {
+	t.Parallel()
+
+	e, id := openNotedMeeting(t), agreementID(0)
+	e.send(e.devices["Marta"],
+		&commandv1.PoseDecision{Workspace: DSM, Decision: id, Item: tripItem, Question: ClearText("Andiamo al lago?")},
+		&commandv1.WriteCharter{Workspace: DSM, Decision: id, Charter: &eventv1.Charter{
+			Rule:       &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY},
+			Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE},
+		}},
+		&commandv1.OpenVoting{Workspace: DSM, Decision: id},
+		&commandv1.CastBallots{Workspace: DSM, Decision: id, Ballots: []*eventv1.BallotCast{
+			{Participant: e.ids["Ada"], Choice: eventv1.Choice_CHOICE_FOR},
+		}},
+		&commandv1.CloseVoting{Workspace: DSM, Decision: id}, &commandv1.CloseSession{Workspace: DSM, Session: notedSession})
+
+	e.importFile("sera.json", strings.ReplaceAll(e.exported(notedSession), "al lago", "al mare"))
+	e.devices["Ada"].ExpectPage(notedMinutes+"?lang=en", nil, http.StatusOK, "The wording was changed after the vote.")
+	if !hasFinding(e.operator.Evaluator("Eva"), "outcome_changed") {
+		t.Error("the evaluator has no finding outcome_changed")
+	}
+}
+
+func TestNewIDInPastMinutesShedsNoDoubt(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	e.send(e.operator, &commandv1.DescribeWorkspace{Workspace: DSM, Name: ClearText("DSM")})
+	e.importFile("vecchio.yaml", wrongYear)
+	e.send(e.devices["Ada"], &commandv1.DoubtOutcome{Workspace: DSM, Decision: Orari + ":vecchio:d1", Participant: e.ids["Ada"]})
+
+	renamed := strings.Replace(wrongYear, "id: d1", "id: d2", 1)
+	code := e.devices["Marta"].Call(&apiv1.ImportMinutesRequest{Name: "vecchio.yaml", File: []byte(renamed), Because: "Un refuso."}, &commandv1.Receipt{})
+	if code != "minutes/refused" {
+		t.Errorf("the import ends with %q, want minutes/refused", code)
+	}
+}
+
+func TestFacilitatorImportsTieSettledByLot(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	e.send(e.operator, &commandv1.DescribeWorkspace{Workspace: DSM, Name: ClearText("DSM")})
+	e.importFile("vecchio.yaml", strings.NewReplacer("method: agreement", "method: majority, tie: lot",
+		"x1, standing", "x1, ballot: for, standing", "x2, standing", "x2, ballot: against, standing",
+		"acts: [{kind: implemented}]", "lot: {drawn: [for]}").Replace(wrongYear))
+
+	vote := MustCallAs[apiv1.DecisionView](e.operator, &apiv1.GetDecisionRequest{Workspace: DSM, Decision: Orari + ":vecchio:d1"})
+	if vote.Outcome != eventv1.Outcome_OUTCOME_ADOPTED || vote.OutcomeReason != eventv1.OutcomeReason_OUTCOME_REASON_TIE_LOT {
+		t.Errorf("the vote is %v by %v, want it adopted by the lot", vote.Outcome, vote.OutcomeReason)
+	}
+}

@@ -88,7 +88,9 @@ func TestDenialOutlastsFileThatMakesItOneMembersRequest(t *testing.T) {
 		step.Actor = nil
 	}
 
-	closedEvening(t, agreement(groupDecides), blockOf(d1, "")).try(t, file).Refused("decision/block-stays")
+	for _, request := range []*commandv1.Command{file, correctionFromFile(true)} {
+		closedEvening(t, agreement(groupDecides), blockOf(d1, "")).try(t, request).Refused("decision/block-stays")
+	}
 
 	for _, confirms := range []bool{true, false} {
 		e := closedEvening(t, agreement(groupDecides))

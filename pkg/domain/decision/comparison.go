@@ -33,6 +33,7 @@ type comparing struct {
 	session string
 	// isLate is true from the first close that followed the outcome.
 	isLate, byFile bool
+	rewords        bool
 	now            time.Time
 }
 
@@ -50,6 +51,7 @@ func Compare(
 	}
 
 	c := comparing{was: was, isLate: isLate, byFile: cmd.GetCorrectDecision() != nil, now: now}
+	c.rewords = cmd.GetCorrectDecision().GetRewords()
 	_, c.session, _ = Split(id)
 	if err := c.apply(cmd, events); err != nil {
 		return nil, err
@@ -124,7 +126,7 @@ func (c comparing) find(room Room) (*eventv1.OutcomeCompared, error) {
 // mayFileOmit ignores answers that are not counted yet, because a refusal would tell them.
 func (c comparing) mayFileOmit() bool {
 	c.byFile = true
-	return !c.was.heldInTavolo || (!c.was.isQuestioned() && c.checkNothingIsLost() == nil)
+	return !c.was.isQuestioned() && c.checkNothingIsLost() == nil
 }
 
 // findRemoval reports a removal that nothing else reports, or an outcome could be taken back and recorded anew unseen.
@@ -138,7 +140,7 @@ func (c comparing) findRemoval() *eventv1.OutcomeCompared {
 // change returns nil for a lesser change.
 func (c comparing) change(room Room) *eventv1.OutcomeChange {
 	was, is := c.was, c.is
-	change := &eventv1.OutcomeChange{Count: hasOtherCount(was, is, room)}
+	change := &eventv1.OutcomeChange{Count: hasOtherCount(was, is, room), Wording: c.rewords && was.isFormalVote()}
 	if before := was.kindAndAddressee(); before != is.kindAndAddressee() {
 		change.KindBefore = before
 	}
@@ -153,7 +155,7 @@ func (c comparing) change(room Room) *eventv1.OutcomeChange {
 	}
 	change.Result = change.Result || !slices.Equal(was.Winners, is.Winners)
 
-	if change.KindBefore == 0 && !change.Matter && !change.Result && !change.Count {
+	if change.KindBefore == 0 && !change.Matter && !change.Result && !change.Count && !change.Wording {
 		return nil
 	}
 	return change

@@ -31,8 +31,7 @@ func (s *State) Correctable(id string, now time.Time) *commandv1.Correctable {
 	}
 
 	// Members voted on the words of a formal vote, so nothing takes its place.
-	isFormalVote := s.heldInTavolo && s.Phase == Closed && !s.IsRecordedWhole()
-	afterClose.Replacement = !afterClose.Wording && !isFormalVote && s.mayGiveWay()
+	afterClose.Replacement = !afterClose.Wording && !s.isFormalVote() && s.mayGiveWay()
 
 	correctable := &commandv1.Correctable{InMeeting: inMeeting, AfterClose: afterClose}
 	if s.isOfNotebook() {
@@ -40,6 +39,10 @@ func (s *State) Correctable(id string, now time.Time) *commandv1.Correctable {
 		correctable.CountsSides = CountsSides(s.Charter.GetRule())
 	}
 	return correctable
+}
+
+func (s *State) isFormalVote() bool {
+	return s.heldInTavolo && s.Phase == Closed && !s.IsRecordedWhole()
 }
 
 // narrow takes from the parts what the comparison would refuse. Another kind or result leaves an outcome no steps.

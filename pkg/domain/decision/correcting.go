@@ -84,25 +84,10 @@ func correct(
 		return nil, err
 	}
 
-	for _, event := range events {
-		if written := event.GetCharterWritten(); written.GetCharter() != nil && s.heldInTavolo && isImport(actor) {
-			written.Charter = s.withTermsBeyondFiles(written.Charter, corrected.Acts)
-		}
+	if s.heldInTavolo && isImport(actor) {
+		s.keepWhatFilesLack(events, corrected)
 	}
 	return events, nil
-}
-
-// withTermsBeyondFiles adds the terms for which a file has no key, as far as they fit its other terms and its acts.
-func (s *State) withTermsBeyondFiles(stated *eventv1.Charter, acts []Act) *eventv1.Charter {
-	terms, old := proto.CloneOf(stated), s.Charter
-	terms.RolePromised, terms.RoleAsked = old.GetRolePromised(), old.GetRoleAsked()
-	terms.OnSlips = old.GetOnSlips() && terms.Secret
-
-	statesDue := func(a Act) bool { return a.Due == old.GetDue() && a.Owner == old.GetImplementer() }
-	if old.GetDue() == "" || slices.ContainsFunc(acts, statesDue) {
-		terms.Implementer, terms.Due = old.GetImplementer(), old.GetDue()
-	}
-	return terms
 }
 
 // isCorrectionStep excludes nested corrections, and commands that only make sense live, such as giving a proxy or

@@ -35,7 +35,9 @@ func (c comparing) checkStepsStand(heir *State) error {
 	}
 	isStopped := func(h followup.History) bool { return h.Stage == followup.Blocked || h.Stage == followup.Reversed }
 	wasStopped := c.was.IsAdopted() && isStopped(before) && !c.isOwn(Act(*before.Ending))
-	leavesFigures := c.was.Phase == Closed && heir.Phase == Asked
+	// A request has nothing to carry out until it is accepted, so its block gives no finding.
+	losesFinding := before.Stage == followup.Blocked && c.was.Request() == nil && heir.Request() != nil
+	leavesFigures := losesFinding || (c.was.Phase == Closed && heir.Phase == Asked)
 	staysStopped := heir.IsAdopted() && !leavesFigures && (isStopped(after) || after.Stage == followup.Refused)
 
 	switch {

@@ -40,6 +40,10 @@ func (api *API) importMinutes(
 
 		// The caller must also be allowed to send each of the file's commands through the public API.
 		for _, cmd := range commands {
+			if cmd.GetDrawLot() != nil { // no method has it, because only the clerk draws for a live vote
+				continue
+			}
+
 			bodyField := cmd.ProtoReflect().WhichOneof(commandFields())
 			isPublicCommand := bodyField != nil && api.byRequest[bodyField.Message().FullName()] != nil
 			if !isPublicCommand {

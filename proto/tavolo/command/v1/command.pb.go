@@ -9194,7 +9194,9 @@ type CorrectDecision struct {
 	// Reason for the correction.
 	Reason *Text `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
 	// Commands that rebuild the decision, starting with PoseDecision. They need no ids and no actors.
-	Steps         []*Command `protobuf:"bytes,4,rep,name=steps,proto3" json:"steps,omitempty"`
+	Steps []*Command `protobuf:"bytes,4,rep,name=steps,proto3" json:"steps,omitempty"`
+	// The steps change the question, an amendment or an option. The ledger cannot compare texts, so an import says it.
+	Rewords       bool `protobuf:"varint,5,opt,name=rewords,proto3" json:"rewords,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9255,6 +9257,13 @@ func (x *CorrectDecision) GetSteps() []*Command {
 		return x.Steps
 	}
 	return nil
+}
+
+func (x *CorrectDecision) GetRewords() bool {
+	if x != nil {
+		return x.Rewords
+	}
+	return false
 }
 
 // CancelVoting cancels a vote that was opened by mistake, before its result is known. Nothing is decided, and no
@@ -13592,12 +13601,13 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x16\n" +
 	"\x06number\x18\x03 \x01(\rR\x06number\x12+\n" +
-	"\x04text\x18\x04 \x01(\v2\x17.tavolo.command.v1.TextR\x04text\"\xae\x01\n" +
+	"\x04text\x18\x04 \x01(\v2\x17.tavolo.command.v1.TextR\x04text\"\xc8\x01\n" +
 	"\x0fCorrectDecision\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12/\n" +
 	"\x06reason\x18\x03 \x01(\v2\x17.tavolo.command.v1.TextR\x06reason\x120\n" +
-	"\x05steps\x18\x04 \x03(\v2\x1a.tavolo.command.v1.CommandR\x05steps\"y\n" +
+	"\x05steps\x18\x04 \x03(\v2\x1a.tavolo.command.v1.CommandR\x05steps\x12\x18\n" +
+	"\arewords\x18\x05 \x01(\bR\arewords\"y\n" +
 	"\fCancelVoting\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12/\n" +

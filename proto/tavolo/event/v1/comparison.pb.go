@@ -215,7 +215,9 @@ type OutcomeChange struct {
 	// Ballots or totals changed. Nothing says whose, how many or which way.
 	Count bool `protobuf:"varint,7,opt,name=count,proto3" json:"count,omitempty"`
 	// The outcome was taken back.
-	TakenBack     bool `protobuf:"varint,8,opt,name=taken_back,json=takenBack,proto3" json:"taken_back,omitempty"`
+	TakenBack bool `protobuf:"varint,8,opt,name=taken_back,json=takenBack,proto3" json:"taken_back,omitempty"`
+	// A file changed the words on which members had voted.
+	Wording       bool `protobuf:"varint,9,opt,name=wording,proto3" json:"wording,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -306,6 +308,13 @@ func (x *OutcomeChange) GetTakenBack() bool {
 	return false
 }
 
+func (x *OutcomeChange) GetWording() bool {
+	if x != nil {
+		return x.Wording
+	}
+	return false
+}
+
 // FirstSending is when a request first went to an addressee. It holds whenever the outcome is a request to them.
 type FirstSending struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -381,7 +390,7 @@ const file_tavolo_event_v1_comparison_proto_rawDesc = "" +
 	"raisesRole\x12#\n" +
 	"\rby_attendance\x18\x03 \x01(\bR\fbyAttendance\x12\x12\n" +
 	"\x04item\x18\x04 \x01(\tR\x04item\x12D\n" +
-	"\x0efirst_sendings\x18\x05 \x03(\v2\x1d.tavolo.event.v1.FirstSendingR\rfirstSendings\"\xdd\x02\n" +
+	"\x0efirst_sendings\x18\x05 \x03(\v2\x1d.tavolo.event.v1.FirstSendingR\rfirstSendings\"\xf7\x02\n" +
 	"\rOutcomeChange\x12*\n" +
 	"\x02at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12<\n" +
 	"\vkind_before\x18\x02 \x01(\x0e2\x1b.tavolo.event.v1.FormerKindR\n" +
@@ -392,7 +401,8 @@ const file_tavolo_event_v1_comparison_proto_rawDesc = "" +
 	"\x0eoutcome_before\x18\x06 \x01(\x0e2\x18.tavolo.event.v1.OutcomeR\routcomeBefore\x12\x14\n" +
 	"\x05count\x18\a \x01(\bR\x05count\x12\x1d\n" +
 	"\n" +
-	"taken_back\x18\b \x01(\bR\ttakenBack\"p\n" +
+	"taken_back\x18\b \x01(\bR\ttakenBack\x12\x18\n" +
+	"\awording\x18\t \x01(\bR\awording\"p\n" +
 	"\fFirstSending\x12\"\n" +
 	"\rto_other_body\x18\x01 \x01(\bR\vtoOtherBody\x12*\n" +
 	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x10\n" +

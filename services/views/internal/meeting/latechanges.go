@@ -111,17 +111,21 @@ func changesOfItemOrOutcome(agg *aggregate.Aggregate, all []*aggregate.Aggregate
 func withComparisons(changes []lateChange, outcome *aggregate.Aggregate) []lateChange {
 	_, sessionID, _ := decision.Split(outcome.ID)
 	for _, comparison := range outcome.Decision.Comparisons {
+		isFileOnHeld := outcome.Decision.HeldLive() && comparison.Fact.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT
 		switch i, shown := comparison.LateChange, comparison.Change; {
 		case i >= 0 && shown == nil && comparison.ByAttendance:
 			changes[i] = lateChange{}
 		case i >= 0:
 			changes[i].shown = shown
-		case shown != nil && comparison.Item != "": // without an item, it needs no mark in these minutes
+		case (shown != nil || isFileOnHeld) && comparison.Item != "": // without an item, it needs no mark in these minutes
 			change := late.Change{
-				Kind: late.OutcomeChanged, Session: sessionID, Item: comparison.Item, At: shown.At.AsTime(),
+				Kind: late.OutcomeChanged, Session: sessionID, Item: comparison.Item, At: comparison.Fact.RecordedAt,
 				By: comparison.Fact.Actor.GetParticipant(),
 			}
-			if shown.TakenBack {
+			if shown != nil {
+				change.At = shown.At.AsTime()
+			}
+			if shown.GetTakenBack() {
 				change.Kind = late.OutcomeTakenBack
 			}
 			changes = append(changes, lateChange{Change: change, outcome: outcome, shown: shown})

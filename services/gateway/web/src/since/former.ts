@@ -37,6 +37,7 @@ export function formerWords(change: OutcomeChangeJson = {}): string {
     change.matter && matters[change.matterBefore ?? "MATTER_UNSPECIFIED"],
     change.result && results[change.outcomeBefore ?? "OUTCOME_UNSPECIFIED"],
     change.count && "web/former-count",
+    change.wording && "web/former-wording",
   ];
   return keys.flatMap((key) => (key ? t(key) : [])).join(" ");
 }

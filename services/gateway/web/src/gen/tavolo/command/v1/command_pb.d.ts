@@ -4371,6 +4371,13 @@ export declare type CorrectDecisionJson = {
    * @generated from field: repeated tavolo.command.v1.Command steps = 4;
    */
   steps?: CommandJson[];
+
+  /**
+   * The steps change the question, an amendment or an option. The ledger cannot compare texts, so an import says it.
+   *
+   * @generated from field: bool rewords = 5;
+   */
+  rewords?: boolean;
 };
 
 /**

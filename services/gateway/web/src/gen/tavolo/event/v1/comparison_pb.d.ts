@@ -112,6 +112,13 @@ export declare type OutcomeChangeJson = {
    * @generated from field: bool taken_back = 8;
    */
   takenBack?: boolean;
+
+  /**
+   * A file changed the words on which members had voted.
+   *
+   * @generated from field: bool wording = 9;
+   */
+  wording?: boolean;
 };
 
 /**
