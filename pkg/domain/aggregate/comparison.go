@@ -82,6 +82,9 @@ func (c outcomeChange) sideRoles(outcome *decision.State, meeting *Aggregate) ([
 
 	undisputed := *outcome
 	undisputed.Disputed = false
+	if wasDrawn := len(outcome.Lot.Among) > 0; wasDrawn { // a draw that is not appended yet has no sequence
+		undisputed.Lot.Seq = max(outcome.Lot.Seq, 1)
+	}
 	const isPublicGroup = false
 	return sideroles.Of(role.NewCase(&undisputed, agendaItem.Item, meeting.Session, c.now), isPublicGroup), nil
 }

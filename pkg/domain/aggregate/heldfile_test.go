@@ -9,6 +9,7 @@ import (
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/options"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -149,4 +150,32 @@ func TestFileKeepsWhatItCannotState(t *testing.T) {
 	}))
 	e.try(t, correcting(onlyTotals(3, 0))).Accepted()
 	e.try(t, reopenEvening).Accepted()
+}
+
+func TestFileThatRepeatsLotRaisesNoRole(t *testing.T) {
+	t.Parallel()
+
+	const seed = "f3Zk0"
+	steps := []proto.Message{
+		pose,
+		&commandv1.WriteCharter{
+			Workspace: "dsm", Decision: d1, LotSeed: reason, LotHash: options.SeedHash(seed),
+			Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY, Tie: eventv1.Tie_TIE_LOT}},
+		},
+		&commandv1.OpenVoting{Workspace: "dsm", Decision: d1, Electors: []*eventv1.Elector{voter("u1"), voter("p1")}},
+		&commandv1.CastBallots{Workspace: "dsm", Decision: d1, Ballots: []*eventv1.BallotCast{
+			{Participant: "u1", Choice: eventv1.Choice_CHOICE_FOR}, {Participant: "p1", Choice: eventv1.Choice_CHOICE_AGAINST},
+		}},
+		closeVoting,
+		&commandv1.DrawLot{Workspace: "dsm", Decision: d1, Seed: seed},
+	}
+
+	e, file := newEvening(t, members("u1", "p1"), "u1", "p1"), &commandv1.CorrectDecision{Workspace: "dsm", Decision: d1}
+	for _, step := range steps {
+		e.must(step)
+		file.Steps = append(file.Steps, commandv1.NewCommand(step))
+	}
+	if e.must(closeEvening, e.byFile(file)); e.hasFinding(d1, evidence.OutcomeChanged) {
+		t.Error("a file that repeats the vote and its lot gives a finding")
+	}
 }
