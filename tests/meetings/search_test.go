@@ -74,3 +74,20 @@ func TestSearchFindsAnswersAndAttachmentsForTheirReaders(t *testing.T) {
 		return giulia.SearchKinds("preventivo")+giulia.SearchKinds("listino")+giulia.SearchKinds("Ada collaudo") == ""
 	})
 }
+
+func TestSearchGivesEvaluatorsNoReasonsOrTotals(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	request := e.showOfHands("Chiediamo il pulmino.", "Ada")
+	request.LastWord = eventv1.LastWord_LAST_WORD_MANAGEMENT
+	e.send(e.devices["Marta"], request, &commandv1.CloseSession{Workspace: DSM, Session: notedSession}, &commandv1.RecordFollowUp{
+		Workspace: DSM, Decision: request.Decision, Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_NO, Reason: ClearText("Costa troppo."),
+	})
+
+	search := func(reader *Browser) string {
+		return MustCallAs[apiv1.SearchGroupResponse](reader, &apiv1.SearchGroupRequest{Workspace: DSM, Initiative: Orari, Words: "pulmino"}).String()
+	}
+	ExpectTexts(t, "a member's search", search(e.devices["Ada"]), "pulmino", "Costa troppo")
+	ExpectTexts(t, "an evaluator's search", search(e.operator.Evaluator("Eva")), "pulmino", "!Costa troppo", "!tally")
+}

@@ -44,6 +44,16 @@ func (r Reader) RedactDecisionList(list *apiv1.ListGroupDecisionsResponse) {
 	}
 }
 
+// RedactSearch gives evaluators no more of a decision than RedactDecisionList does.
+func (r Reader) RedactSearch(found *apiv1.SearchGroupResponse) {
+	for _, result := range found.Results {
+		if r.IsEvaluator && result.Summary != nil {
+			clearTextForEvaluator(result.Summary.ProtoReflect())
+			result.Summary.Tally = nil
+		}
+	}
+}
+
 // RedactMeetings removes the texts that evaluators may not read from a group's list of meetings.
 func (r Reader) RedactMeetings(list *apiv1.ListGroupMeetingsResponse) {
 	if !r.IsEvaluator {

@@ -113,7 +113,7 @@ var (
 	ListGroupTasks     = apiQuery(query.ListGroupTasks, access.Reader.RedactTasks, logOutsiders(access.ReadOfGroup))
 	ListGroupDocuments = apiQuery(query.ListGroupDocuments, noRedaction, logOutsiders(access.ReadOfGroup)).
 				restrictedBy(access.RestrictDocuments)
-	SearchGroup = apiQuery(query.SearchGroup, noRedaction, asInMinutes, logOutsiders(access.ReadOfGroup)).
+	SearchGroup = apiQuery(query.SearchGroup, access.Reader.RedactSearch, asInMinutes, logOutsiders(access.ReadOfGroup)).
 			restrictedBy(access.RestrictSearch)
 
 	// ListUnloggedDecisions returns members' reports of decisions that were taken without being recorded in Tavolo.
