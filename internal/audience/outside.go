@@ -14,7 +14,7 @@ import (
 const mask = "\xff"
 
 // webAddress also finds an address that was typed without its scheme, such as "meet.example.org/abc".
-var webAddress = regexp.MustCompile(`(?i:https?://|\bwww\.)|\w\w\.[a-z]{2,3}/\w`)
+var webAddress = regexp.MustCompile(`(?i)https?://|\bwww\.|\w\w\.([a-z]{2,3}|[\w-]+\.[a-z]+)/\w`)
 
 // Source says where in a group's record a text stands.
 type Source struct {

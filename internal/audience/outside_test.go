@@ -15,6 +15,7 @@ func TestOutsidersGetNoPlaceWithWebAddress(t *testing.T) {
 		"Sala blu": true, "V.le Roma 3/b, Osp.Civile/pad. 2": true,
 		"https://meet.example/a?pwd=1": false, "Codice 4711 (Http://meet.example)": false,
 		"meet.example.org/abc, codice 4711": false, "www.example.org 4711": false,
+		"meet.example.cloud/abc": false, "EXAMPLE.ORG/J/1": false,
 	} {
 		want := ""
 		if isShown {
