@@ -166,7 +166,7 @@ func decideSession(
 	}
 
 	events, err := session.Decide(sessionAsWritten(a, cmd), cmd, sessionRoll(cmd, group), now)
-	if err != nil || cmd.GetOpenSession() == nil || isImport(cmd) {
+	if err != nil || !cmd.GetOpenSession().GetWithoutWithdrawn() {
 		return events, err
 	}
 	return dropWithdrawnItems(a, events, group, load)

@@ -322,6 +322,7 @@ func RestrictSession(reader *Reader, req *apiv1.GetSessionRequest) {
 
 	// Always fetch the voter lists for evaluators, because the lists determine which vote counts may be disclosed.
 	req.WithoutLists = req.WithoutLists && !reader.IsEvaluator
+	req.WithWithdrawn = reader.caller.Operator // as released programs expect
 }
 
 // RestrictFigures rewrites a statistics request from a non-facilitator. It sets a flag in the request's filter

@@ -5376,9 +5376,11 @@ type OpenSession struct {
 	Unnamed map[string]uint32 `protobuf:"bytes,4,rep,name=unnamed,proto3" json:"unnamed,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	// The session took place at its planned start, and is written up now. The opening gets that time, and so does each
 	// command with the header Tavolo-Written-In. Its outcomes count as written down later, and no vote can be opened.
-	OnPlannedDay  bool `protobuf:"varint,1400,opt,name=on_planned_day,json=onPlannedDay,proto3" json:"on_planned_day,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	OnPlannedDay bool `protobuf:"varint,1400,opt,name=on_planned_day,json=onPlannedDay,proto3" json:"on_planned_day,omitempty"`
+	// Takes the withdrawn items off the agenda, unless the session has already recorded something under them.
+	WithoutWithdrawn bool `protobuf:"varint,1500,opt,name=without_withdrawn,json=withoutWithdrawn,proto3" json:"without_withdrawn,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *OpenSession) Reset() {
@@ -5442,6 +5444,13 @@ func (x *OpenSession) GetUnnamed() map[string]uint32 {
 func (x *OpenSession) GetOnPlannedDay() bool {
 	if x != nil {
 		return x.OnPlannedDay
+	}
+	return false
+}
+
+func (x *OpenSession) GetWithoutWithdrawn() bool {
+	if x != nil {
+		return x.WithoutWithdrawn
 	}
 	return false
 }
@@ -13303,14 +13312,15 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x12 \n" +
 	"\vparticipant\x18\x03 \x01(\tR\vparticipant\x12\x14\n" +
-	"\x05group\x18\x04 \x01(\tR\x05group\"\x8c\x02\n" +
+	"\x05group\x18\x04 \x01(\tR\x05group\"\xba\x02\n" +
 	"\vOpenSession\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x12\x1b\n" +
 	"\twhole_day\x18\x03 \x01(\bR\bwholeDay\x12E\n" +
 	"\aunnamed\x18\x04 \x03(\v2+.tavolo.command.v1.OpenSession.UnnamedEntryR\aunnamed\x12%\n" +
 	"\x0eon_planned_day\x18\xf8\n" +
-	" \x01(\bR\fonPlannedDay\x1a:\n" +
+	" \x01(\bR\fonPlannedDay\x12,\n" +
+	"\x11without_withdrawn\x18\xdc\v \x01(\bR\x10withoutWithdrawn\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\x83\x01\n" +

@@ -63,11 +63,11 @@ type agendaDecision struct {
 	detail      voting.Detail
 }
 
-func (r *sessionRecord) buildAgenda(withoutLists bool) (agenda []*agendaItem) {
+func (r *sessionRecord) buildAgenda(req *apiv1.GetSessionRequest) (agenda []*agendaItem) {
 	entriesByItemID := map[string]*agendaItem{}
 	for _, id := range r.meeting.Session.Items {
 		storedItem := findByID(r.items, id)
-		if storedItem == nil || r.leavesAtOpening(storedItem) {
+		if storedItem == nil || (!req.GetWithWithdrawn() && r.leavesAtOpening(storedItem)) {
 			continue
 		}
 
@@ -80,7 +80,7 @@ func (r *sessionRecord) buildAgenda(withoutLists bool) (agenda []*agendaItem) {
 	}
 
 	detailLevel := voting.Complete
-	if withoutLists {
+	if req.GetWithoutLists() {
 		detailLevel = voting.WithoutLists
 	}
 	for _, vote := range r.decisions {

@@ -43,7 +43,7 @@ func TestAgendaKeepsTheLatestWords(t *testing.T) {
 	t.Parallel()
 
 	half := maxTextBytes / 2
-	agenda := recordWithContributions([]int{10, half, half + 1}, []int{20, half, 30}).buildAgenda(false)
+	agenda := recordWithContributions([]int{10, half, half + 1}, []int{20, half, 30}).buildAgenda(nil)
 
 	// Starting with the latest: 30 and half+1 fit, neither half fits into the rest, and 20 and 10 do.
 	for _, entry := range agenda {
@@ -61,7 +61,7 @@ func TestAgendaCountsOmittedContributions(t *testing.T) {
 
 	record := recordWithContributions(make([]int, maxContributions), make([]int, 3))
 	record.items[1].Item.Contributions[2].Seq = 1 << 20 // the last contribution was on the second item
-	agenda := record.buildAgenda(false)
+	agenda := record.buildAgenda(nil)
 
 	first, second := agenda[0], agenda[1]
 	viewstest.Equal(t, "shown contributions", len(first.contributions)+len(second.contributions), maxContributions)
@@ -93,7 +93,7 @@ func TestAgendaKeepsOpenDecisionsComplete(t *testing.T) {
 	record.decisions[0].Decision.Phase = decision.Open
 
 	got := ""
-	for _, d := range record.buildAgenda(false)[0].decisions {
+	for _, d := range record.buildAgenda(nil)[0].decisions {
 		got += map[voting.Detail]string{voting.Complete: "C", voting.Brief: "b"}[d.detail]
 	}
 	if want := regexp.MustCompile(`^Cb+C{39,99}$`); !want.MatchString(got) {

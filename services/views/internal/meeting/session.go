@@ -138,7 +138,7 @@ func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionR
 	}
 
 	meeting, group := record.meeting.Session, record.group.Initiative
-	agenda := record.buildAgenda(req.WithoutLists)
+	agenda := record.buildAgenda(req)
 	todos := record.facilitatorTodos(ctx, ws)
 	now := record.now
 	view := record.viewWithoutTexts()

@@ -55,6 +55,7 @@ export function beginMeeting(
   const opening = newEntry(session, "SessionService/OpenSession", {
     workspace,
     session,
+    withoutWithdrawn: true,
     ...(onPlannedDay && { onPlannedDay }),
   });
   if (!isCopy) return outbox().submit(opening);

@@ -2512,6 +2512,13 @@ export declare type OpenSessionJson = {
    * @generated from field: bool on_planned_day = 1400;
    */
   onPlannedDay?: boolean;
+
+  /**
+   * Takes the withdrawn items off the agenda, unless the session has already recorded something under them.
+   *
+   * @generated from field: bool without_withdrawn = 1500;
+   */
+  withoutWithdrawn?: boolean;
 };
 
 /**
