@@ -37,6 +37,7 @@ var frozenSets = map[string]string{
 	"1.2.0":              "82866fde9bd667c6a3309748",
 	"1.3.0":              "40a060ce5c7de8ae58271b97",
 	"1.4.0":              "ce737a0f1817126d42015e96",
+	"1.5.0":              "fd9846a0898d9408813b9a9b",
 }
 
 func TestReleasedPrograms_Run(t *testing.T) {
