@@ -159,7 +159,7 @@ func TestFileThatRepeatsLotRaisesNoRole(t *testing.T) {
 	steps := []proto.Message{
 		pose,
 		&commandv1.WriteCharter{
-			Workspace: "dsm", Decision: d1, LotSeed: reason, LotHash: options.SeedHash(seed),
+			Workspace: "dsm", Decision: d1, Lot: reason, LotHash: options.SeedHash(seed),
 			Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY, Tie: eventv1.Tie_TIE_LOT}},
 		},
 		&commandv1.OpenVoting{Workspace: "dsm", Decision: d1, Electors: []*eventv1.Elector{voter("u1"), voter("p1")}},

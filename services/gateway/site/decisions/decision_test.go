@@ -276,7 +276,7 @@ func TestPassed_ClaimsNoMoreThanTheRecord(t *testing.T) {
 	b := Builder{People: doc.NewGroupPeople("en", nil), Decision: recordedDecision(t).Decision}
 	doctest.Want(t, "a vote", b.passed(), "The proposal passed")
 
-	b.Decision.Summary.Label = "questioned"
+	b.Decision.Summary = &feedv1.Summary{Label: "questioned"}
 	doctest.Want(t, "a questioned outcome", b.passed(), "According to the minutes, the proposal passed")
 
 	b.Decision.Options = []*apiv1.OptionView{{}, {}}

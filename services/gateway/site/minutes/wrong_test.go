@@ -19,7 +19,7 @@ func TestRemediesBeginWithOneParagraph(t *testing.T) {
 		return &apiv1.ReadersView{Facilitators: []string{"Marta"}, Administrators: []string{"Ivo"}}
 	}}
 	for want, approvedAt := range map[string]*timestamppb.Timestamp{
-		"leave that paragraph out. Your other words stay. You can ask: Marta and Ivo.": nil,
+		"until the minutes are approved. Your other words stay. You can ask: Marta and Ivo.": nil,
 		"erase that paragraph. Your other words stay. You can ask: Ivo.":               {Seconds: 1},
 	} {
 		meeting := &apiv1.SessionView{Session: &apiv1.SessionSummary{Approval: &apiv1.MinutesView{ApprovedAt: approvedAt}}}
