@@ -80,8 +80,11 @@ func (h History) Result(followed eventv1.Followed) Result {
 }
 
 // IsOverruled reports whether others have set aside the rejection of a proposal.
-func (h History) IsOverruled() bool {
-	return h.terms.IsRejected && slices.ContainsFunc(h.Standing, func(act Act) bool {
+func (h History) IsOverruled() bool { return h.terms.IsRejected && h.WasSetAside() }
+
+// WasSetAside reports whether others have ever decided against the result, even if a later step agrees with it.
+func (h History) WasSetAside() bool {
+	return slices.ContainsFunc(h.Standing, func(act Act) bool {
 		differs := act.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT && !act.SameAsOutcome
 		return !act.ByElectorate && (differs || act.Kind == eventv1.ActKind_ACT_KIND_REVERSED)
 	})

@@ -42,10 +42,11 @@ func circumstances(vote *decision.State, h followup.History) (codes []string) {
 
 	isRejected, isDenied := vote.Final() == eventv1.Outcome_OUTCOME_REJECTED, vote.AnswersCounted.GetAnswers().GetAnyDenied()
 	_, isRuleReplaced := vote.SettledCharter()
+	seemsToStand := vote.IsAdopted() && vote.Kind() == decision.KindDecision && !h.Stage.HasEnded() && h.Stage != followup.Refused
 	add(Claimed, isOnlyClaimed(vote))
 	add(Consent, decision.ByObjection(vote.Charter.GetRule()) && !vote.IsAgreement())
 	add(Veto, isRejected && vote.OutcomeReason == eventv1.OutcomeReason_OUTCOME_REASON_VETO)
-	add(Overruled, h.IsOverruled())
+	add(Overruled, h.IsOverruled() || (seemsToStand && h.WasSetAside()))
 	add(RuleReplaced, isRuleReplaced)
 	add(Denied, isDenied)
 	add(AskedAgain, isDenied && h.Stage == followup.Replaced && vote.AskedAgainIn() != "" && !decision.IsTakenOver(vote))

@@ -32,6 +32,8 @@ func Settlement(lang string, summary *feedv1.Summary) string {
 	var ending string
 	if key := endingKeys[o.label]; key != "" {
 		ending = o.say(key)
+	} else if outcomesummary.Has(summary, outcomesummary.Overruled) { // a file can state both a no and a yes
+		ending = o.say("page/settled-reversed")
 	}
 
 	switch kind := decision.Kind(o.Kind); {

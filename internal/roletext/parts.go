@@ -51,9 +51,9 @@ var parts = map[ruleAndReason][byOthers + 1]string{
 	{4, role.NotInvited}:           {"no-vote", "not-agreeing", "no-part"},
 
 	{5, role.ParticipationUnknown}: {"voters-unknown"},
-	{5, role.AdviceGiven}:          {"asked-vote-unused", "asked-not-agreeing"},
-	{5, role.VoiceOnly}:            {"heard-vote-unused", "heard-not-agreeing"},
-	{5, role.Absent}:               {"vote-unused", "not-agreeing"},
+	{5, role.AdviceGiven}:          {"asked-vote-unused", "asked-not-agreeing", "asked"},
+	{5, role.VoiceOnly}:            {"heard-vote-unused", "heard-not-agreeing", "heard"},
+	{5, role.Absent}:               {"vote-unused", "not-agreeing", "no-part"},
 
 	{6, role.UnverifiedConsensus}:    {"consensus-claimed"},
 	{7, role.ProxyOutOfConstituency}: {"proxy-of-other-side"},

@@ -107,7 +107,7 @@ var truth = map[string]claim{
 	"the last word on the content was not the group's":              request,
 	"the decision was for others to take":                           func(s story) bool { return request(s) || (elsewhere(s) && !(byManagement(s) && s.Who == "dir")) },
 	"the objection was set aside by someone with no right to do so": dismissed,
-	"the management or others changed or stopped the decision":      all(reversed, not(all(request, answered, not(saidYes)))),
+	"the management or others changed or stopped the decision":      all(reversed, not(all(adopted, request, answered, not(saidYes)))),
 	"there was a refusal to carry it out":                           blocked,
 	"would have been decisive":                                      all(tookPart, not(claimed), not(denied), not(contested)),
 }
@@ -244,6 +244,12 @@ func gaveVoteAway(s story) bool {
 func couldTurnResult(s story) bool {
 	if len(s.Decision.Options) > 0 {
 		return false // TestInvariantsHoldAmongOptions removes such voters
+	}
+
+	// R8 misses the power that an abstention gives under this rule (docs/rules/roles.md, "Power in R8").
+	rule := s.Decision.Charter.GetRule()
+	if rule.GetBase() == eventv1.Base_BASE_MEMBERS && rule.GetTie() == eventv1.Tie_TIE_CHAIR && s.Decision.Tally.GetAbstain() > 0 {
+		return false
 	}
 
 	poll := s.Decision.Poll()

@@ -72,7 +72,7 @@ type Summary struct {
 	// It is called done, and a member doubts that.
 	Doubted bool `protobuf:"varint,1002,opt,name=doubted,proto3" json:"doubted,omitempty"`
 	// What `label` and `way` do not tell, as stable codes: claimed (minutes claim a consensus, without ballots), consent
-	// (the rule asks each voter for objections), veto (it stopped the proposal), overruled (it did not pass, and others
+	// (the rule asks each voter for objections), veto (it stopped the proposal), overruled (whatever the label, others
 	// decided otherwise), rule_replaced (after the vote), denied (a member questions the agreement), asked_again (so a
 	// later meeting agreed anew).
 	Circumstances []string `protobuf:"bytes,1500,rep,name=circumstances,proto3" json:"circumstances,omitempty"`
