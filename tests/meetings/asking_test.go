@@ -65,7 +65,6 @@ func TestAsking(t *testing.T) {
 		"exported rows equal the answers":  testExportedRows,
 		"unsent answers survive":           testUnsentAnswers,
 		"unsent answers with a code":       testUnsentAnswersWithCode,
-		"sheets for everyone":              testSheetsForEveryone,
 		"own words come back":              testOwnWordsComeBack,
 		"an old draft replaces nothing":    testOutdatedDraft,
 		"long answers fit a proxy":         testLongAnswersFitProxies,
@@ -244,8 +243,12 @@ func testUnsentAnswersWithCode(g *askingGroup) {
 	page.Expect("Le tue risposte sono arrivate")
 }
 
-func testSheetsForEveryone(g *askingGroup) {
+// It has its own group, because TestAsking changes the members.
+func TestSheetsForEveryone(t *testing.T) {
+	t.Parallel()
+
 	const id = "casa:tutti"
+	g := startAsking(t)
 	g.ask(id, eventv1.Anonymity_ANONYMITY_TOTALS, DraftQuestion(KindOne, 0))
 	g.open(g.ada, "/ask/W/"+id).Answer("next", "1") // her sheet replaces this answer
 
