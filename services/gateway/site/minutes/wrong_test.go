@@ -20,7 +20,7 @@ func TestRemediesBeginWithOneParagraph(t *testing.T) {
 	}}
 	for want, approvedAt := range map[string]*timestamppb.Timestamp{
 		"until the minutes are approved. Your other words stay. You can ask: Marta and Ivo.": nil,
-		"erase that paragraph. Your other words stay. You can ask: Ivo.":               {Seconds: 1},
+		"erase that paragraph. Your other words stay. You can ask: Ivo.":                     {Seconds: 1},
 	} {
 		meeting := &apiv1.SessionView{Session: &apiv1.SessionSummary{Approval: &apiv1.MinutesView{ApprovedAt: approvedAt}}}
 		rows := newBuilder("en", Input{Reader: reader, Session: meeting}).remedies(nil)

@@ -73,7 +73,7 @@ test("The ballot and the wall state rule and last word, and the director refuses
   const terms = /Alla fine decide la direttrice/;
 
   await phone.locator(".dock .btn-primary").click();
-  const choice = phone.locator(".sheet").getByText("A favore").first();
+  const choice = phone.locator(".sheet").getByRole("radio", { name: "A favore" });
   await choice.waitFor();
   const [rule, button] = [await phone.getByText(terms).boundingBox(), await choice.boundingBox()];
   assert.ok(rule.y < button.y, "the rule stands below the choices");
