@@ -27,6 +27,9 @@ var notFromMinutes = []string{
 	"page/part-they-excused", "page/part-they-not-in-room", "page/settled-rule-replaced",
 }
 
+// rareSeeds draw what the quick run would miss, such as a no and a yes in one file, or a sole decider's claimed consensus.
+var rareSeeds = []int{2265, 2732, 6754, 8804}
+
 func TestExplanationsAreTrueOfTheRecord(t *testing.T) {
 	t.Parallel()
 
@@ -48,7 +51,10 @@ func TestExplanationsAreTrueOfTheRecord(t *testing.T) {
 	for i, worked := range reasonCases {
 		check(worked.name, reasonCase(t, i))
 	}
-	for seed := range everycheck.Choose(1500, 15000) {
+	for seed := range 15000 {
+		if seed >= everycheck.Choose(1500, 15000) && !slices.Contains(rareSeeds, seed) {
+			continue
+		}
 		f := rapid.Custom(drawAnyWay).Example(seed)
 		c := caseOf(t, f)
 		c.OnlyRoles = true

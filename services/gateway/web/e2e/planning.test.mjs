@@ -80,6 +80,26 @@ test("A call's address is a link for members", async () => {
   await look(ada, "place-room");
 });
 
+test("Opening the meeting does not bring a withdrawn proposal back", async () => {
+  const [session, item] = [`${initiative}:autunno`, `${initiative}:rumore`];
+  await call("SessionService/CloseSession", { session: group.session });
+  await call("SessionService/PrepareSession", { session, kind: "SESSION_KIND_MEETING" });
+  await call("ItemService/ProposeItem", { item, title: { clear: "Troppo rumore" }, proposedBy: group.of.ada });
+  await call("SessionService/SetAgenda", { session, items: [item, group.item] });
+  await Promise.all([lead, ada].map((page) => page.goto(`${tavolo.base}/w/${workspace}/s/${session}`)));
+  await ada.locator(".item-head", { hasText: "Troppo rumore" }).getByRole("button").click();
+  await press(ada, "Ritira la mia proposta");
+  await ada.getByRole("heading", { name: "Troppo rumore" }).waitFor({ state: "detached" });
+
+  await press(lead, "Apri l'incontro");
+  await ada.locator(".room").waitFor();
+  const { items } = await call("SessionService/GetSession", { session });
+  assert.deepEqual(
+    items.map(({ title }) => title),
+    ["Il giardino"],
+  );
+});
+
 test("Joining a second group offers the six words", async () => {
   await call("InitiativeService/OpenInitiative", { initiative: "orto", title: { clear: "Gruppo orto" } });
   const { secret } = await call("AccountService/Invite", { initiative: "orto", grant: "GRANT_TAKE_PART" });
