@@ -308,7 +308,7 @@ func (h *Hub) subscribe(s *socket, key topicKey, since uint64) (*topic, error) {
 	const anySequence = 0
 	query := kind.Request(key.workspace, id, anySequence)
 	if err := h.API.AuthorizeSubscription(context.Background(), s.caller, query); err != nil {
-		return nil, explainDenial(key.name, query, err)
+		return nil, err
 	}
 
 	h.mu.Lock()

@@ -179,14 +179,28 @@ func badField(name string) error {
 	return &apiinput.Fault{Refusal: decider.Refuse("gateway/message"), Field: name, HasForm: true}
 }
 
-// explainDenial blames the topic if its id is incomplete, because it then seems to name another group.
-func explainDenial(topic string, query proto.Message, err error) error {
-	err = apiinput.ExplainDenial(query, err, nil)
-	if fault, ok := errors.AsType[*apiinput.Fault](err); ok && fault.Field != "workspace" {
-		kind, _, _ := strings.Cut(topic, ":")
-		fault.Field, fault.Example = "topic", strconv.Quote(kind+":"+strings.Trim(fault.Example, `"`))
+// blameTopic names the topic as the cause of a refusal if its id has the wrong form. Such an id otherwise seems to
+// belong to another group, or to something that was removed.
+func blameTopic(key topicKey, err error) error {
+	if decider.CodeOf(err) == "gateway/topic" {
+		return &apiinput.Fault{Refusal: asRefusal(err), Field: "topic", HasForm: true}
 	}
-	return err
+	kind, id, _, ok := splitTopic(key.name)
+	if !ok {
+		return err
+	}
+
+	query := kind.Request(key.workspace, id, 0)
+	explained := apiinput.ExplainDenial(query, err, nil)
+	if strings.HasSuffix(decider.CodeOf(err), "/unknown") {
+		explained = apiinput.Explain(query, err)
+	}
+	if fault, ok := errors.AsType[*apiinput.Fault](explained); ok && fault.Field != "workspace" {
+		prefix, _, _ := strings.Cut(key.name, ":")
+		fault.Field, fault.Example = "topic", strconv.Quote(prefix+":"+strings.Trim(fault.Example, `"`))
+		fault.StandsAlone = !fault.HasForm
+	}
+	return explained
 }
 
 func isValidID(id string) bool { return id != "" && len(id) <= maxIDLength && utf8.ValidString(id) }

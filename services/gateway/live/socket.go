@@ -131,7 +131,7 @@ func (s *socket) sendError(err error, key topicKey) {
 	}
 
 	refusal := asRefusal(err)
-	sentence, detail := s.hub.Replies.Describe(err, refusal, s.lang, nil)
+	sentence, detail := s.hub.Replies.Describe(blameTopic(key, err), refusal, s.lang, nil)
 	content := body{Code: refusal.Code, Sentence: sentence, Workspace: key.workspace, Topic: key.name}
 	content.Field, _ = detail["field"].(string)
 	s.push(newFrame(map[string]body{"error": content}))

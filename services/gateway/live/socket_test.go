@@ -466,3 +466,24 @@ func TestStop_DoesNotWaitForSilentClients(t *testing.T) {
 
 	Eventually(t, "Stop returns", stopped.Load)
 }
+
+func TestRefusalNamesTheTopicWhoseIDHasTheWrongForm(t *testing.T) {
+	t.Parallel()
+
+	server := Start(t)
+	Refuse(server, query.GetDecision, "decision/unknown")
+	Refuse(server, query.GetSession, "session/unknown")
+	member := server.Dial(server.SignIn("anna", Member(TakePart, "me"))...)
+	for who, socket := range map[string]*Socket{"operator": server.Dial(), "member": member} {
+		for topic, want := range map[string]string{
+			"decision:d1": "topic", "decision:s:d1": "topic", "decision:orari:s": "topic", "session:s": "topic",
+			"room:orari:s:d1": "topic", "vote:orari:s:d1": "topic", "decision:orari:s:no": "", "session:altro:s": "",
+		} {
+			socket.Subscribe(topic)
+			got := socket.Next()
+			if got.Kind != "error" || got.Field != want || (want != "" && strings.Contains(got.Sentence, got.Code)) {
+				t.Errorf("%s, %s: got the field %q and %q, want the field %q as the only cause", who, topic, got.Field, got.Sentence, want)
+			}
+		}
+	}
+}
