@@ -4,6 +4,7 @@ package alphabet
 import (
 	"cmp"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -21,15 +22,19 @@ func Compare(a, b string) int {
 	return cmp.Or(cmp.Compare(sortKey(a), sortKey(b)), cmp.Compare(a, b))
 }
 
-// Matches reports whether a name contains each word of the query, in any order and without regard to case and accents.
+// Matches reports whether a name contains each word of the query, in any order. It ignores case, accents, punctuation and
+// the name's spaces, so "deluca, lucja" finds Łucja De Luca.
 func Matches(name, query string) bool {
-	name = plainLetters(name)
-	for word := range strings.FieldsSeq(strings.ReplaceAll(plainLetters(query), "'", " ")) {
-		if !strings.Contains(name, word) {
-			return false
-		}
-	}
-	return true
+	name = strings.Join(typedWords(name), "")
+	return !slices.ContainsFunc(typedWords(query), func(word string) bool { return !strings.Contains(name, word) })
+}
+
+// keyboardLetters replaces the letters that Unicode does not split into a plain letter and an accent.
+var keyboardLetters = strings.NewReplacer("ł", "l", "ø", "o", "đ", "d", "ı", "i", "ß", "ss", "æ", "ae", "œ", "oe")
+
+func typedWords(text string) []string {
+	isGap := func(r rune) bool { return unicode.IsSpace(r) || unicode.IsPunct(r) }
+	return strings.FieldsFunc(keyboardLetters.Replace(plainLetters(text)), isGap)
 }
 
 func plainLetters(name string) string {

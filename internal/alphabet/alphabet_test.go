@@ -24,9 +24,10 @@ func TestCompare_IgnoresCaseAndAccents(t *testing.T) {
 func TestMatches(t *testing.T) {
 	t.Parallel()
 
-	const name = "Niccolò D’Amico"
+	const name = "Niccolò Łukasz D’Amico De Weiß"
 	for query, want := range map[string]bool{
 		"": true, "niccolo": true, "Niccolo'": true, "D'Amico": true, "amico NICCOLÒ": true, "Niccolò Rossi": false,
+		"Amico, Niccolò": true, "damico": true, "deweiss": true, "lukasz": true,
 	} {
 		if got := alphabet.Matches(name, query); got != want {
 			t.Errorf("Matches(%q, %q) = %v, want %v", name, query, got, want)
