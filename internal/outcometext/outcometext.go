@@ -108,10 +108,18 @@ func InList(lang string, summary *feedv1.Summary) Words {
 	if kind == decision.KindRequest && !summary.Request.GetToOtherBody() || LabelOf(summary) == decision.LabelDecided {
 		words.Whose = ""
 	}
-	if answer := summary.GetRequest().GetAnswer(); answer == "in_part" && !labelTellsAnswer(LabelOf(summary)) {
-		words.Course = join(Answer(lang, answer), words.Course) // "Done" alone would claim the whole request
+	if summary.GetRequest().GetAnswer() == "in_part" {
+		words.Course = join(UntoldAnswer(lang, summary), words.Course) // "Done" alone would claim the whole request
 	}
 	return words
+}
+
+// UntoldAnswer words a request's answer if a later label, such as "Done", no longer tells it. Otherwise it returns "".
+func UntoldAnswer(lang string, summary *feedv1.Summary) string {
+	if labelTellsAnswer(LabelOf(summary)) {
+		return ""
+	}
+	return Answer(lang, summary.GetRequest().GetAnswer())
 }
 
 // LabelOf returns the label of a summary, or the state of one that an earlier version stored.

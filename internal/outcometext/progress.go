@@ -44,10 +44,7 @@ func InFeed(lang string, summary *feedv1.Summary) string {
 		words.Course = ""
 	}
 
-	if labelTellsAnswer(label) {
-		return words.Sentences()
-	}
-	return join(Answer(lang, summary.GetRequest().GetAnswer()), words.Sentences())
+	return join(UntoldAnswer(lang, summary), words.Sentences())
 }
 
 // WaitingSince says since when a request has waited. It is empty if the day of the sending is unknown.

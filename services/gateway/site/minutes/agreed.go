@@ -25,6 +25,15 @@ func (b builder) wordsAsApproved(summary *feedv1.Summary, names outcometext.Name
 	return outcometext.AsPublished(string(b.Locale), summary, names)
 }
 
+// wordsAfterLabel states the answer where a later label, such as "Done", would otherwise read as the answer.
+func (b builder) wordsAfterLabel(summary *feedv1.Summary, names outcometext.Names) outcometext.Words {
+	words := b.wordsAsApproved(summary, names)
+	if words.Course != "" && !b.input.Session.GetMinutesFrame().GetUnexplained() {
+		words.Course = joinSentences(outcometext.UntoldAnswer(string(b.Locale), summary), words.Course)
+	}
+	return words
+}
+
 // atClose returns an outcome as the meeting knew it, and who wrote down its answer or its sending.
 func (b builder) atClose(view *apiv1.DecisionView) (summary *feedv1.Summary, recordedBy string) {
 	for _, outcome := range b.input.Session.GetMinutesFrame().GetOutcomesAtClose() {
@@ -71,7 +80,7 @@ func (b builder) answerInAnnex(renderer decisions.Builder) []doc.Block {
 	if b.isOnlyAsked(renderer.Decision.Summary) {
 		return nil
 	}
-	return renderer.ConfirmationStatus(b.wordsAsApproved(renderer.Decision.Summary, renderer.KnownNames()))
+	return renderer.ConfirmationStatus(b.wordsAfterLabel(renderer.Decision.Summary, renderer.KnownNames()))
 }
 
 func isSendingOrOfTasks(act *apiv1.ActView) bool {

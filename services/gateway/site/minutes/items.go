@@ -102,13 +102,18 @@ func (b builder) decisionSection(decision *apiv1.DecisionView) doc.Block {
 		title, whose = append(doc.Plain(b.Say("page/decision")+": "), title...), ""
 	}
 
+	laterState := b.stateInAnnex(decision)
+	if !renderer.IsUnexplained {
+		laterState = asSentence(laterState)
+	}
+
 	followUp := b.Section(sectionID+"-follow-up", "page/follow-up", renderer.FollowUpActions()...)
 	if decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_ASKED { // there was no vote, and there are no roles
-		state := joinSentences(whose, b.stateInAnnex(decision))
+		state := joinSentences(whose, laterState)
 		return doc.NewSection(sectionID, title, doc.Facts(b.Fact("page/state", state)), followUp)
 	}
 
-	state := joinSentences(renderer.State(), whose, b.stateInAnnex(decision), renderer.About(b.assumedMatter(decision)))
+	state := joinSentences(renderer.State(), whose, laterState, renderer.About(b.assumedMatter(decision)))
 	blocks := slices.Concat(
 		[]doc.Block{doc.Facts(b.Fact("page/state", state))},
 		b.answerInAnnex(renderer), renderer.DisputeWarnings(), b.prematureVoteNote(decision),

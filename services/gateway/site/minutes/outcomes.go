@@ -54,7 +54,7 @@ func (b builder) outcomeWords(view *apiv1.DecisionView) outcometext.Words {
 		names.AskedBy = b.shownName(view.AskedBy)
 	}
 
-	words := b.wordsAsApproved(cmp.Or(summary, &feedv1.Summary{State: feedv1.State(view)}), names)
+	words := b.wordsAfterLabel(cmp.Or(summary, &feedv1.Summary{State: feedv1.State(view)}), names)
 	if b.isOnlyAsked(summary) {
 		words.Label, words.Course = b.Say("page/minutes-request"), ""
 	}
