@@ -83,6 +83,15 @@ func InMinutes(lang string, summary *feedv1.Summary, names Names) Words {
 	return wordsOf(lang, summary, names, outcome.courseInMinutes)
 }
 
+// AfterLabelInMinutes is InMinutes with the answer itself, wherever a later label or the passing on would read as the answer.
+func AfterLabelInMinutes(lang string, summary *feedv1.Summary, names Names) Words {
+	answer := untoldAnswer(lang, summary)
+	if summary.GetRequest().GetPassedOnAt() != nil {
+		answer = Answer(lang, summary.Request.Answer)
+	}
+	return wordsOf(lang, summary, names, func(o outcome) string { return join(answer, o.courseInMinutes()) })
+}
+
 func wordsOf(lang string, summary *feedv1.Summary, names Names, course func(outcome) string) Words {
 	label := LabelOf(summary)
 	if label == "" {
@@ -109,13 +118,13 @@ func InList(lang string, summary *feedv1.Summary) Words {
 		words.Whose = ""
 	}
 	if summary.GetRequest().GetAnswer() == "in_part" {
-		words.Course = join(UntoldAnswer(lang, summary), words.Course) // "Done" alone would claim the whole request
+		words.Course = join(untoldAnswer(lang, summary), words.Course) // "Done" alone would claim the whole request
 	}
 	return words
 }
 
-// UntoldAnswer words a request's answer if a later label, such as "Done", no longer tells it. Otherwise it returns "".
-func UntoldAnswer(lang string, summary *feedv1.Summary) string {
+// untoldAnswer words a request's answer if a later label, such as "Done", no longer tells it. Otherwise it returns "".
+func untoldAnswer(lang string, summary *feedv1.Summary) string {
 	if labelTellsAnswer(LabelOf(summary)) {
 		return ""
 	}

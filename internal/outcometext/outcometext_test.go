@@ -4,9 +4,11 @@ import (
 	"encoding/json"
 	"os"
 	"regexp"
+	"strings"
 	"testing"
 
 	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/decision"
@@ -48,6 +50,16 @@ func TestMinutesAndFeedsKeepTheReleasedWords(t *testing.T) {
 			if got.Label != want || got.Whose != whose {
 				t.Errorf("%s reads %q, %q; want %q, %q", label, got.Label, got.Whose, want, whose)
 			}
+		}
+	}
+}
+
+func TestMinutesTellThePassingOnBeforeTheAnswer(t *testing.T) {
+	for label, answer := range map[string]string{"done": "yes", "refused": "no"} {
+		request := &feedv1.RequestSummary{Answer: answer, WrittenDown: true, Body: "Comune", PassedOnAt: &timestamppb.Timestamp{}}
+		got := AfterLabelInMinutes("en", &feedv1.Summary{Kind: "request", Label: label, Request: request}, Names{}).Course
+		if want := "passed on to: Comune. The answer is " + answer + ". That is the answer of Comune."; !strings.Contains(got, want) {
+			t.Errorf("%s reads %q, want it to contain %q", label, got, want)
 		}
 	}
 }

@@ -44,7 +44,7 @@ func InFeed(lang string, summary *feedv1.Summary) string {
 		words.Course = ""
 	}
 
-	return join(UntoldAnswer(lang, summary), words.Sentences())
+	return join(untoldAnswer(lang, summary), words.Sentences())
 }
 
 // WaitingSince says since when a request has waited. It is empty if the day of the sending is unknown.

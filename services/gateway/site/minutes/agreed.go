@@ -25,13 +25,11 @@ func (b builder) wordsAsApproved(summary *feedv1.Summary, names outcometext.Name
 	return outcometext.AsPublished(string(b.Locale), summary, names)
 }
 
-// wordsAfterLabel states the answer where a later label, such as "Done", would otherwise read as the answer.
 func (b builder) wordsAfterLabel(summary *feedv1.Summary, names outcometext.Names) outcometext.Words {
-	words := b.wordsAsApproved(summary, names)
-	if words.Course != "" && !b.input.Session.GetMinutesFrame().GetUnexplained() {
-		words.Course = joinSentences(outcometext.UntoldAnswer(string(b.Locale), summary), words.Course)
+	if !b.saysOnlyAgreed() || b.input.Session.GetMinutesFrame().GetUnexplained() {
+		return b.wordsAsApproved(summary, names)
 	}
-	return words
+	return outcometext.AfterLabelInMinutes(string(b.Locale), summary, names)
 }
 
 // atClose returns an outcome as the meeting knew it, and who wrote down its answer or its sending.
