@@ -25,15 +25,25 @@ func Compare(a, b string) int {
 // Matches reports whether a name contains each word of the query, in any order. It ignores case, accents, punctuation and
 // the name's spaces, so "deluca, lucja" finds Łucja De Luca.
 func Matches(name, query string) bool {
-	name = strings.Join(typedWords(name), "")
-	return !slices.ContainsFunc(typedWords(query), func(word string) bool { return !strings.Contains(name, word) })
+	parts := typedWords(name)
+	return !slices.ContainsFunc(typedWords(query), func(word string) bool { return !hasWord(parts, word) })
+}
+
+// hasWord lets a word span several parts only from the start of one, or "anna" would find Ivan Nardi.
+func hasWord(parts []string, word string) bool {
+	for i, part := range parts {
+		if strings.Contains(part, word) || strings.HasPrefix(strings.Join(parts[i:], ""), word) {
+			return true
+		}
+	}
+	return false
 }
 
 // keyboardLetters replaces the letters that Unicode does not split into a plain letter and an accent.
 var keyboardLetters = strings.NewReplacer("ł", "l", "ø", "o", "đ", "d", "ı", "i", "ß", "ss", "æ", "ae", "œ", "oe")
 
 func typedWords(text string) []string {
-	isGap := func(r rune) bool { return unicode.IsSpace(r) || unicode.IsPunct(r) }
+	isGap := func(r rune) bool { return unicode.IsSpace(r) || unicode.In(r, unicode.Punct, unicode.Sk) }
 	return strings.FieldsFunc(keyboardLetters.Replace(plainLetters(text)), isGap)
 }
 

@@ -27,7 +27,7 @@ func TestMatches(t *testing.T) {
 	const name = "Niccolò Łukasz D’Amico De Weiß"
 	for query, want := range map[string]bool{
 		"": true, "niccolo": true, "Niccolo'": true, "D'Amico": true, "amico NICCOLÒ": true, "Niccolò Rossi": false,
-		"Amico, Niccolò": true, "damico": true, "deweiss": true, "lukasz": true,
+		"Amico, Niccolò": true, "damico": true, "deweiss": true, "lukasz": true, "D´Amico": true, "code": false,
 	} {
 		if got := alphabet.Matches(name, query); got != want {
 			t.Errorf("Matches(%q, %q) = %v, want %v", name, query, got, want)
