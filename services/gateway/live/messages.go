@@ -183,7 +183,7 @@ func badField(name string) error {
 // belong to another group, or to something that was removed.
 func blameTopic(key topicKey, err error) error {
 	if decider.CodeOf(err) == "gateway/topic" {
-		return &apiinput.Fault{Refusal: asRefusal(err), Field: "topic", HasForm: true}
+		return &apiinput.Fault{Refusal: decider.Refuse("gateway/topic"), Field: "topic", HasForm: true}
 	}
 	kind, id, _, ok := splitTopic(key.name)
 	if !ok {
