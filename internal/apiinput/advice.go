@@ -60,7 +60,14 @@ func Describe(
 		if request.Get(cause.header) == "" {
 			key = cause.ifMissing
 		}
-		return say(key, nil), map[string]any{"field": cause.header, "expected": "header"}
+		return say(key, nil), headerDetail(cause.header)
+	}
+
+	if refusal.Code == "account/token-unknown" {
+		if sent := request.Get("Authorization"); sent != "" && !strings.HasPrefix(sent, "Bearer ") {
+			general = say("program/bearer-missing", nil)
+		}
+		return general, headerDetail("Authorization")
 	}
 
 	if key, ok := programSentences[refusal.Code]; ok {
@@ -74,4 +81,8 @@ func Describe(
 		return fault.Sentence(general, say), fault.Detail()
 	}
 	return general, map[string]any{}
+}
+
+func headerDetail(header string) map[string]any {
+	return map[string]any{"field": header, "expected": "header"}
 }

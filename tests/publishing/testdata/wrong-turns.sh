@@ -26,6 +26,8 @@ ballot $dora | post $cast -b "$jars/dora" | refused gateway/cross-origin 'Origin
 ballot $dora | post $cast -H 'Origin: https://example.org' | refused gateway/cross-origin 'Origin' 'another site'
 ballot $dora | post $cast | refused account/signed-out 'Authorization' 'Bearer'
 ballot $dora | post $cast -H 'Accept: text/html' | refused account/signed-out 'Authorization' 'invitation link'
+ballot $dora | post $cast -H "Authorization: $TOKEN" | refused account/token-unknown 'Authorization' 'Bearer'
+ballot $dora | post $cast -H "Authorization: Bearer ${TOKEN%?}" | refused account/token-unknown 'Authorization' 'copied all'
 echo {} | call AccountService/Rename | refused account/signed-out 'Authorization' 'no account'
 ballot "" | as dora $cast | refused gateway/for-oneself 'ballots[0].participant' 'is missing'
 ballot Dora | as dora $cast | refused gateway/for-oneself 'ballots[0].participant' 'not a short id or a name'
