@@ -28,15 +28,17 @@ var programSentences = map[string]string{
 	"token/not-allowed":              "program/token-limited",
 }
 
-// staleScreenCodes give the cause in their first sentence, and then advise reloading a page.
+// staleScreenCodes give the cause in their first sentence, and then advise reloading or leaving a page.
 var staleScreenCodes = strings.Fields(`
-	account/back-unknown account/consent-malformed account/device-unknown account/handover-unknown account/person-unknown
-	ballots/codes-shown ballots/paper-invalid command/unreadable decision/no-box decision/no-claim decision/no-inquiry
-	decision/not-blind decision/option-unknown decision/paper-malformed decision/step-does-not-fit feeds/unknown
-	initiative/task-unknown initiative/wording-unknown item/no-words-to-hide jointdocument/not-its-command
-	jointdocument/passage-unknown options/ballot-length query/unreadable questionnaire/answer-malformed
-	questionnaire/no-such-text questionnaire/not-a-participant questionnaire/not-its-command questionnaire/with-names
-	questionnaire/without-names themes/done visit/not-yours`)
+	account/back-unknown account/consent-malformed account/device-unknown account/handover-unknown
+	account/person-unknown ballots/codes-shown ballots/paper-invalid command/unreadable decision/no-box
+	decision/no-claim decision/no-inquiry decision/not-blind decision/option-unknown decision/paper-malformed
+	decision/step-does-not-fit decision/unknown feeds/unknown initiative/task-unknown initiative/unknown
+	initiative/wording-unknown item/no-words-to-hide item/unknown jointdocument/not-its-command
+	jointdocument/passage-unknown options/ballot-length query/unreadable questionnaire/already-open
+	questionnaire/answer-malformed questionnaire/no-such-text questionnaire/not-a-participant
+	questionnaire/not-its-command questionnaire/with-names questionnaire/without-names session/no-such-document
+	session/unknown themes/done visit/not-yours`)
 
 // headerCauses lists the codes that a header causes, with the texts for a request that lacks it and for one that has it.
 var headerCauses = map[string]struct{ header, ifMissing, ifSent string }{

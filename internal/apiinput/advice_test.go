@@ -12,7 +12,8 @@ import (
 func TestDescribe_SendsNoProgramToAScreen(t *testing.T) {
 	t.Parallel()
 
-	forScreens := regexp.MustCompile(`(?i)reload|\btap\b|\btabs\b|open your invitation|ricaric|aggiorna(re)? la pagina|tocca «`)
+	forScreens := regexp.MustCompile(`(?i)reload|\btap\b|\btabs\b|open your invitation|back to the list|` +
+		`ricaric|aggiorna(re)? la pagina|tocca «|tornare all'elenco`)
 	replaced := 0
 	for _, lang := range []string{"en", "it"} {
 		say := func(key string, args map[string]string) string { return catalogue.Sentence(key, lang, args) }

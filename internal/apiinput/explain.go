@@ -100,12 +100,15 @@ func (s suspects) ofAnotherGroup(isOfKind func(place) bool) *Fault {
 // missing tries the fields in the order of their row, which names the likeliest first.
 func (s suspects) missing() *Fault {
 	names := missingFields[s.refusal.Code]
-	if participant, isAboutPerson := s.refusal.Args["participant"]; isAboutPerson && participant == "" {
+	participant, isAboutPerson := s.refusal.Args["participant"]
+	lacksPerson := isAboutPerson && participant == ""
+	if lacksPerson {
 		names = requiredPeople
 	}
 
 	for name := range strings.FieldsSeq(names) {
 		if fault := s.first(func(p place) bool { return p.isNamed(name) && !p.isSet() && s.concerns(p) }); fault != nil {
+			fault.StandsAlone = lacksPerson // the refusal's own sentence describes a person whom the request never named
 			return fault
 		}
 	}

@@ -165,7 +165,7 @@ func TestConnectClientWorksWithGETAndBothEncodings(t *testing.T) {
 	Refuse(server, query.Why, "decision/unknown", "decision", "orari:s:d")
 	_, err := why(&apiv1.WhyRequest{Decision: "orari:s:d"})
 
-	const want = "not_found: it: decision/unknown decision=orari:s:d"
+	const want = "not_found: it: decision/unknown decision=orari:s:d. it: program/read-again"
 	var refusal *connect.Error
 	if !errors.As(err, &refusal) || err.Error() != want || refusal.Meta().Get("Tavolo-Code") != "decision/unknown" {
 		t.Errorf("Why: error %v, want %s with its code in the header", err, want)
@@ -199,7 +199,7 @@ func TestRefusalsHaveACodeAndASentence(t *testing.T) {
 		connectCode string
 		status      int
 	}{
-		{decider.Refuse("decision/unknown", "decision", "orari:s:d"), "not_found", 404},
+		{decider.Refuse("workspace/unknown", "workspace", "dsm"), "not_found", 404},
 		{decider.Refuse("decision/not-open"), "failed_precondition", 400},
 		{decider.Refuse("eventlog/conflict"), "aborted", 409},
 		{decider.Refuse("id/malformed", "kind", "session"), "invalid_argument", 400},

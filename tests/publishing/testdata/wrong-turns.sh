@@ -35,6 +35,7 @@ ballot $ada | as dora $cast | refused gateway/for-oneself 'ballots[0].participan
 ballot $dora | sed s/centre:m1:// | as dora $cast | refused gateway/not-permitted 'decision' 'full id'
 echo {} | as dora RoleService/ListRoles | refused gateway/not-permitted 'workspace' 'is missing'
 echo "{$vote}" | as dora DecisionService/CloseVoting | refused gateway/not-permitted 'null' 'permission'
+ballot "" | call $cast | jq -er '.message | startswith("The field \"ballots[0].participant\" is missing")'
 ballot $ada | call $cast | refused decision/absent 'ballots[0].participant' 'NotePresence'
 ballot $bruno | call $cast | refused decision/not-in-electorate 'ballots[0].participant' 'SeatParticipants'
 echo '{"workspace": "dsm-lago", "initiative": "centre", "enrolments": [{"ref": {"clear": "new"}}, {"ref": {"clear": "u1"}}]}' |
