@@ -30,7 +30,7 @@ func (c *userCmd) printSeats(ctx context.Context, t *terminal.Terminal) error {
 
 		for _, seat := range seats {
 			if !seat.Forgotten && alphabet.Matches(seat.Name, c.Name) {
-				_, _ = fmt.Fprintf(table, "%s\t%s\t%s\n", group, cmp.Or(seat.Ref, seat.Participant), seat.Name)
+				_, _ = fmt.Fprintf(table, "%s\t%s\t%s\n", group, cmp.Or(seat.Ref, seat.Participant), numberedName(seat))
 				found = true
 			}
 		}
@@ -40,6 +40,14 @@ func (c *userCmd) printSeats(ctx context.Context, t *terminal.Terminal) error {
 		return terminal.Refuse("cli/user-no-seat", "name", strconv.Quote(c.Name), "workspace", c.Workspace)
 	}
 	return table.Flush()
+}
+
+// numberedName tells namesakes apart by the number that their group sees, so that the operator can ask who is meant.
+func numberedName(seat *apiv1.ParticipantView) string {
+	if seat.Namesake == 0 {
+		return seat.Name
+	}
+	return fmt.Sprintf("%s (%d)", seat.Name, seat.Namesake)
 }
 
 func (c *userCmd) selectedGroups(ctx context.Context) (ids []string, err error) {

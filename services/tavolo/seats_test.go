@@ -24,7 +24,11 @@ func TestUserSeats_FindsAMemberWithoutAccountToErase(t *testing.T) {
 	// A member who is added by name has not yet allowed it in the minutes.
 	MustCall(t, OperatorClient(t, data), base, &commandv1.EnrolParticipants{
 		Workspace: DSM, Initiative: Orari, ByName: true,
-		Enrolments: []*commandv1.Enrolment{{Name: importer.ClearText("Nadia Verdi")}},
+		Enrolments: []*commandv1.Enrolment{
+			{Name: importer.ClearText("Nadia Verdi")},
+			{Ref: importer.ClearText("elder"), Name: importer.ClearText("Ilda Moro")},
+			{Ref: importer.ClearText("younger"), Name: importer.ClearText("Ilda Moro")},
+		},
 	}, &commandv1.Receipt{})
 	Until(t, "Nadia is listed", func() bool { return strings.Contains(expect(0, "", "user", DSM, "--seats"), "Nadia") })
 
@@ -33,6 +37,7 @@ func TestUserSeats_FindsAMemberWithoutAccountToErase(t *testing.T) {
 	}
 	expect(terminal.ExitRefused, "--seats", "user", DSM, "Nadia Verdi", "--initiative", Orari)
 	expect(terminal.ExitRefused, "no department", "user", "dsm-mistyped", "--seats")
+	expect(0, "younger  Ilda Moro (2)", "user", DSM, "moro", "--seats")
 
 	line := strings.Fields(expect(0, "Nadia Verdi", "user", DSM, "verdi", "--seats"))
 	expect(0, "They are forgotten", "forget", DSM, line[0], line[1], "--reason", "Her letter", "--at-once")
