@@ -27,6 +27,7 @@ func TestUserSeats_FindsAMemberWithoutAccountToErase(t *testing.T) {
 		Enrolments: []*commandv1.Enrolment{
 			{Name: importer.ClearText("Nadia Verdi")},
 			{Ref: importer.ClearText("elder"), Name: importer.ClearText("Ilda Moro")},
+			{Ref: importer.ClearText("middle"), Name: importer.ClearText("Ilda Moro")},
 			{Ref: importer.ClearText("younger"), Name: importer.ClearText("Ilda Moro")},
 		},
 	}, &commandv1.Receipt{})
@@ -37,7 +38,13 @@ func TestUserSeats_FindsAMemberWithoutAccountToErase(t *testing.T) {
 	}
 	expect(terminal.ExitRefused, "--seats", "user", DSM, "Nadia Verdi", "--initiative", Orari)
 	expect(terminal.ExitRefused, "no department", "user", "dsm-mistyped", "--seats")
-	expect(0, "younger  Ilda Moro (2)", "user", DSM, "moro", "--seats")
+
+	// The manual warns that the numbers of namesakes shift.
+	expect(0, "younger  Ilda Moro (3)", "user", DSM, "moro", "--seats")
+	expect(0, "They are forgotten", "forget", DSM, Orari, "elder", "--reason", "Her letter", "--at-once")
+	Until(t, "the namesakes are numbered again", func() bool {
+		return strings.Contains(expect(0, "", "user", DSM, "moro", "--seats"), "younger  Ilda Moro (2)")
+	})
 
 	line := strings.Fields(expect(0, "Nadia Verdi", "user", DSM, "verdi", "--seats"))
 	expect(0, "They are forgotten", "forget", DSM, line[0], line[1], "--reason", "Her letter", "--at-once")
