@@ -26,7 +26,7 @@ ballot $dora | post $cast -b "$jars/dora" | refused gateway/cross-origin 'Origin
 ballot $dora | post $cast -H 'Origin: https://example.org' | refused gateway/cross-origin 'Origin' 'another site'
 ballot $dora | post $cast | refused account/signed-out 'Authorization' 'Bearer'
 ballot $dora | post $cast -H 'Accept: text/html' | refused account/signed-out 'Authorization' 'invitation link'
-ballot $dora | post $cast -H "Authorization: $TOKEN" | refused account/token-unknown 'Authorization' 'Bearer'
+ballot $dora | post $cast -H "Authorization: $TOKEN" | refused account/token-unknown 'Authorization' 'Bearer …'
 ballot $dora | post $cast -H "Authorization: Bearer ${TOKEN%?}" | refused account/token-unknown 'Authorization' 'copied all'
 echo {} | call AccountService/Rename | refused account/signed-out 'Authorization' 'no account'
 ballot "" | as dora $cast | refused gateway/for-oneself 'ballots[0].participant' 'is missing'
@@ -39,7 +39,7 @@ ballot "" | call $cast | jq -er '.message | startswith("The field \"ballots[0].p
 ballot $ada | call $cast | refused decision/absent 'ballots[0].participant' 'NotePresence'
 ballot $bruno | call $cast | refused decision/not-in-electorate 'ballots[0].participant' 'SeatParticipants'
 echo '{"workspace": "dsm-lago", "initiative": "centre", "enrolments": [{"ref": {"clear": "new"}}, {"ref": {"clear": "u1"}}]}' |
-  call InitiativeService/EnrolParticipants | refused initiative/already-enrolled 'enrolments[1].ref' 'no one was added'
+  call InitiativeService/EnrolParticipants | refused initiative/already-enrolled 'enrolments[1].ref' 'A person in the list'
 
 # The advice for Ada's ballot works.
 echo "{$vote, \"participant\": \"$ada\", \"present\": true}" | call DecisionService/NotePresence
