@@ -56,7 +56,7 @@ var allowedImports = []struct {
 	{"tavolo/proto/", []string{"tavolo/proto/"}, "the contract depends on nothing of ours"},
 	{"tavolo/pkg/decider", []string{"tavolo/proto/tavolo/event/"}, "the shape of a decider knows events and nothing else"},
 	{"tavolo/pkg/decider/decidertest", []string{"tavolo/pkg/decider", "tavolo/proto/"}, "given, when, then: events and commands"},
-	{"tavolo/pkg/domain", []string{"tavolo/pkg/domain", "tavolo/pkg/decider", "tavolo/proto/tavolo/event/", "tavolo/proto/tavolo/command/", "tavolo/internal/italy", "tavolo/internal/followup", "tavolo/internal/sideroles"}, "the rules are pure: they know events and commands, no storage and no transport"},
+	{"tavolo/pkg/domain", []string{"tavolo/pkg/domain", "tavolo/pkg/decider", "tavolo/proto/tavolo/event/", "tavolo/proto/tavolo/command/", "tavolo/internal/italy", "tavolo/internal/followup", "tavolo/internal/sideroles", "tavolo/internal/edition"}, "the rules are pure: they know events and commands, no storage and no transport"},
 	{"tavolo/internal/followup", []string{"tavolo/pkg/decider", "tavolo/proto/tavolo/event/", "tavolo/internal/italy"}, "the fold of steps is pure"},
 	{"tavolo/internal/sideroles", []string{"tavolo/pkg/domain/role"}, "what members read about sides is pure"},
 	{"tavolo/internal/", sharedAnd(), "a package that services share knows no service"},

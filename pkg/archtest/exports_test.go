@@ -44,6 +44,7 @@ var admittedExports = map[string]string{
 	"domain/evidence.Vote.Rule":                        "several rules give one reason, and each has its own sentence",
 	"domain/initiative.Member.EnrolledAt":              "approved minutes must not take a member who returns for a newcomer",
 	"domain/item.Wording.ProposedBy":                   "an import recognises an older file by its item's title and proposer",
+	"domain/session.Adoption.Edition":                  "approved minutes keep the words that the group approved",
 	"domain/session.Adoption.HasFormerRoleNames":       "approved minutes keep the words that the group approved",
 	"domain/session.Adoption.IsUnexplained":            "approved minutes keep the words that the group approved",
 	"domain/session.AttendanceCorrection.OnlyOutcomes": "the annex must not say that a listed person was added",

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/edition"
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -214,6 +215,9 @@ func TestMostOfThosePresentApproveTheMinutes(t *testing.T) {
 	ledger.accept(t, approve("p1"), &commandv1.RecordAct{Workspace: "dsm", Decision: d1, Act: carriedOut})
 	if !ledger.minutes().MinutesApproved() {
 		t.Fatal("the minutes are a draft after two of three approved them and a follow-up, want them approved")
+	}
+	if got := ledger.minutes().Adoption.Edition; got != edition.Current {
+		t.Errorf("edition of the approval = %d, want %d", got, edition.Current)
 	}
 
 	ledger.accept(t, &commandv1.ReopenSession{Workspace: "dsm", Session: s1})

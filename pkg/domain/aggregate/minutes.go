@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/edition"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
@@ -96,7 +97,9 @@ func approveMinutes(
 	lastChangeSeq = max(lastChangeSeq, group.TasksChangedSeq(meeting.ID))
 	if !hasDispute && meeting.Session.MajorityApprovesWith(approver, lastChangeSeq) {
 		at := events[0].OccurredAt
-		adopted := &eventv1.MinutesAdopted{ApprovedAt: at, OnlyAgreed: true, RolesAsOnPages: true, Explained: true}
+		adopted := &eventv1.MinutesAdopted{
+			ApprovedAt: at, OnlyAgreed: true, RolesAsOnPages: true, Explained: true, Edition: edition.Current,
+		}
 		events = append(events, eventv1.NewEvent(at, adopted))
 	}
 

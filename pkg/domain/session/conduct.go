@@ -70,6 +70,7 @@ func (s *State) evolveProgress(f decider.Fact) {
 			At: e.MinutesAdopted.ApprovedAt.AsTime(), BySession: e.MinutesAdopted.InSession,
 			Seq: f.Seq, RecordedAt: f.RecordedAt, IsOfEarlierVersion: !e.MinutesAdopted.OnlyAgreed,
 			HasFormerRoleNames: !e.MinutesAdopted.RolesAsOnPages, IsUnexplained: !e.MinutesAdopted.Explained,
+			Edition: e.MinutesAdopted.Edition,
 		}
 		s.UnreadAnswers, s.Lapse = e.MinutesAdopted.UnreadAnswers, nil
 	case *eventv1.Event_ApprovalLapsed:

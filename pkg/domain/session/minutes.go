@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/edition"
 	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -30,6 +31,8 @@ type Adoption struct {
 	HasFormerRoleNames bool
 	// IsUnexplained is true of minutes that version 1.4.0 or an earlier one approved. See MinutesAdopted.Explained.
 	IsUnexplained bool
+	// Edition numbers the wording that the group approved. See MinutesAdopted.Edition.
+	Edition uint32
 }
 
 // MinutesApproved reports whether the group has approved the minutes.
@@ -110,6 +113,7 @@ func (s *State) AdoptMinutes(laterID string, later *State, now time.Time) (proto
 	}
 	return &eventv1.MinutesAdopted{
 		InSession: laterID, ApprovedAt: timestamppb.New(approvedAt), OnlyAgreed: true, RolesAsOnPages: true, Explained: true,
+		Edition: edition.Current,
 	}, nil
 }
 

@@ -2612,7 +2612,9 @@ type MinutesFrame struct {
 	// The minutes do not print `next`, because they were imported and the following record may be years later.
 	OmitsNext bool `protobuf:"varint,1201,opt,name=omits_next,json=omitsNext,proto3" json:"omits_next,omitempty"`
 	// Version 1.4.0 or an earlier one approved the minutes, so they lack what MinutesAdopted.explained describes.
-	Unexplained   bool `protobuf:"varint,1500,opt,name=unexplained,proto3" json:"unexplained,omitempty"`
+	Unexplained bool `protobuf:"varint,1500,opt,name=unexplained,proto3" json:"unexplained,omitempty"`
+	// MinutesAdopted.edition, or the latest edition for a draft.
+	Edition       uint32 `protobuf:"varint,1600,opt,name=edition,proto3" json:"edition,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2715,6 +2717,13 @@ func (x *MinutesFrame) GetUnexplained() bool {
 		return x.Unexplained
 	}
 	return false
+}
+
+func (x *MinutesFrame) GetEdition() uint32 {
+	if x != nil {
+		return x.Edition
+	}
+	return 0
 }
 
 // SessionView is a session with its participants and its agenda.
@@ -10771,7 +10780,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\aseat_of\x18\xed\x04 \x01(\tR\x06seatOf\x12\x1f\n" +
 	"\vfor_minutes\x18i \x01(\bR\n" +
 	"forMinutes\x12&\n" +
-	"\x0ewith_withdrawn\x18\xdc\v \x01(\bR\rwithWithdrawn\"\xd3\x03\n" +
+	"\x0ewith_withdrawn\x18\xdc\v \x01(\bR\rwithWithdrawn\"\xee\x03\n" +
 	"\fMinutesFrame\x12\x1e\n" +
 	"\n" +
 	"department\x18\x01 \x01(\tR\n" +
@@ -10790,7 +10799,8 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\x11roles_as_on_pages\x18\xb0\t \x01(\bR\x0erolesAsOnPages\x12\x1e\n" +
 	"\n" +
 	"omits_next\x18\xb1\t \x01(\bR\tomitsNext\x12!\n" +
-	"\vunexplained\x18\xdc\v \x01(\bR\vunexplained\"\xa7\x11\n" +
+	"\vunexplained\x18\xdc\v \x01(\bR\vunexplained\x12\x19\n" +
+	"\aedition\x18\xc0\f \x01(\rR\aedition\"\xa7\x11\n" +
 	"\vSessionView\x127\n" +
 	"\asession\x18\x01 \x01(\v2\x1d.tavolo.api.v1.SessionSummaryR\asession\x124\n" +
 	"\x05seats\x18\x02 \x03(\v2\x1e.tavolo.api.v1.ParticipantViewR\x05seats\x12-\n" +

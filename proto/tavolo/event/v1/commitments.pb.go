@@ -233,7 +233,9 @@ type MinutesAdopted struct {
 	RolesAsOnPages bool `protobuf:"varint,1200,opt,name=roles_as_on_pages,json=rolesAsOnPages,proto3" json:"roles_as_on_pages,omitempty"`
 	// The minutes explain each role by its case, say what a correction changed, and have the words that were written for
 	// a cancelled meeting. Those that version 1.4.0 or an earlier one approved keep their text.
-	Explained     bool `protobuf:"varint,1500,opt,name=explained,proto3" json:"explained,omitempty"`
+	Explained bool `protobuf:"varint,1500,opt,name=explained,proto3" json:"explained,omitempty"`
+	// The edition of Tavolo's own words in the minutes, which they keep. 0: version 1.5.0 or an earlier one approved them.
+	Edition       uint32 `protobuf:"varint,1600,opt,name=edition,proto3" json:"edition,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -308,6 +310,13 @@ func (x *MinutesAdopted) GetExplained() bool {
 		return x.Explained
 	}
 	return false
+}
+
+func (x *MinutesAdopted) GetEdition() uint32 {
+	if x != nil {
+		return x.Edition
+	}
+	return 0
 }
 
 // ApprovalLapsed says that a later session's approval does not count, because it read another version of the minutes.
@@ -487,7 +496,7 @@ const file_tavolo_event_v1_commitments_proto_rawDesc = "" +
 	"\x04sent\x18} \x01(\bR\x04sent\"@\n" +
 	"\x0eDeadlineMissed\x12\x10\n" +
 	"\x03due\x18\x01 \x01(\tR\x03due\x12\x1c\n" +
-	"\tlong_wait\x18\xa0\x06 \x01(\bR\blongWait\"\x81\x02\n" +
+	"\tlong_wait\x18\xa0\x06 \x01(\bR\blongWait\"\x9c\x02\n" +
 	"\x0eMinutesAdopted\x12\x1d\n" +
 	"\n" +
 	"in_session\x18\x01 \x01(\tR\tinSession\x12;\n" +
@@ -497,7 +506,8 @@ const file_tavolo_event_v1_commitments_proto_rawDesc = "" +
 	"\vonly_agreed\x18\xcc\b \x01(\bR\n" +
 	"onlyAgreed\x12*\n" +
 	"\x11roles_as_on_pages\x18\xb0\t \x01(\bR\x0erolesAsOnPages\x12\x1d\n" +
-	"\texplained\x18\xdc\v \x01(\bR\texplained\"G\n" +
+	"\texplained\x18\xdc\v \x01(\bR\texplained\x12\x19\n" +
+	"\aedition\x18\xc0\f \x01(\rR\aedition\"G\n" +
 	"\x0eApprovalLapsed\x12\x1d\n" +
 	"\n" +
 	"in_session\x18\x01 \x01(\tR\tinSession\x12\x16\n" +

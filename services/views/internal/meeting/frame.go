@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/edition"
 	"tavolo/internal/gaptext"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
@@ -28,6 +29,7 @@ type minutesFrame struct {
 	omitsNext              bool
 	rolesAsOnPages         bool
 	isUnexplained          bool
+	edition                uint32
 }
 
 // readMinutesFrame also returns the workspace from which the rest of the minutes must be read.
@@ -57,7 +59,10 @@ func readMinutesFrame(
 		department: department.Workspace.Name, groupTitle: group.Initiative.Title, groupNow: groupNow.Initiative,
 		letterhead: group.Initiative.Letterhead, next: nextSession(meeting.Session, sessions, ws.Now()),
 		tellsSending: meeting.Session.Adoption.IsOfEarlierVersion, rolesAsOnPages: !meeting.Session.Adoption.HasFormerRoleNames,
-		isUnexplained: meeting.Session.Adoption.IsUnexplained,
+		isUnexplained: meeting.Session.Adoption.IsUnexplained, edition: edition.Current,
+	}
+	if meeting.Session.MinutesApproved() {
+		frame.edition = meeting.Session.Adoption.Edition
 	}
 	frame.omitsNext = frame.rolesAsOnPages && !meeting.Session.HeldLive() // what earlier versions approved keeps its line
 	if ws.ApprovalSeq() > 0 {
@@ -127,7 +132,7 @@ func (f *minutesFrame) view(decrypt present.Decrypt, now time.Time) *apiv1.Minut
 
 	view := &apiv1.MinutesFrame{
 		Department: decrypt(f.department), Initiative: decrypt(f.groupTitle), TellsSending: f.tellsSending,
-		RolesAsOnPages: f.rolesAsOnPages, OmitsNext: f.omitsNext, Unexplained: f.isUnexplained,
+		RolesAsOnPages: f.rolesAsOnPages, OmitsNext: f.omitsNext, Unexplained: f.isUnexplained, Edition: f.edition,
 		Letterhead: letterheadView(f.letterhead, decrypt), LaterTasks: present.Tasks(f.groupNow, f.laterTasks, decrypt),
 	}
 	if f.next != nil {

@@ -1357,6 +1357,13 @@ export declare type MinutesFrameJson = {
    * @generated from field: bool unexplained = 1500;
    */
   unexplained?: boolean;
+
+  /**
+   * MinutesAdopted.edition, or the latest edition for a draft.
+   *
+   * @generated from field: uint32 edition = 1600;
+   */
+  edition?: number;
 };
 
 /**

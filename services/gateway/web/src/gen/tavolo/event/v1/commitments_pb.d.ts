@@ -115,6 +115,13 @@ export declare type MinutesAdoptedJson = {
    * @generated from field: bool explained = 1500;
    */
   explained?: boolean;
+
+  /**
+   * The edition of Tavolo's own words in the minutes, which they keep. 0: version 1.5.0 or an earlier one approved them.
+   *
+   * @generated from field: uint32 edition = 1600;
+   */
+  edition?: number;
 };
 
 /**

@@ -1,0 +1,40 @@
+// Package edition numbers the wordings of the minutes, so that approved minutes and exports keep their words when the
+// pages get new ones. The catalogue has the former texts in <language>/edition-<number>.json.
+package edition
+
+import (
+	"strconv"
+	"strings"
+)
+
+// An approval stores its edition, so a number never changes its meaning.
+const (
+	// Original is the wording up to version 1.5.0, whose approvals have no number.
+	Original uint32 = 0
+	// Formal has the words of an Italian office, and counts requests to other bodies apart.
+	Formal uint32 = 1
+
+	// Current is the edition of drafts and of new approvals.
+	Current = Formal
+)
+
+const suffix = "-edition-"
+
+// Language returns the name under which the catalogue has lang in the given edition. It is no language tag, and
+// belongs in no address or lang attribute.
+func Language(lang string, number uint32) string {
+	lang = Tag(lang)
+	if number >= Current {
+		return lang
+	}
+	return lang + suffix + strconv.Itoa(int(number))
+}
+
+// OfExports returns the Language of exports and codebooks. It never advances, because scripts compare their words.
+func OfExports(lang string) string { return Language(lang, Original) }
+
+// Tag returns the language tag of a result of Language.
+func Tag(lang string) string {
+	tag, _, _ := strings.Cut(lang, suffix)
+	return tag
+}
