@@ -11,6 +11,9 @@
 // client's build reads (services/gateway/web/words.mjs). In that book, a text "@:<key>" stands for the text of another
 // key.
 //
+// The file edition-<number>.json has the texts that the next edition reworded, for approved minutes and for exports (see
+// package tavolo/internal/edition).
+//
 // The files use the format of go-i18n v2, which translation tools support. A key maps to a text, or to {one, other} if
 // the text depends on a count. {{.name}} is a placeholder for an argument. In a text with {one, other}, the first
 // placeholder in other is the count. Keys are sorted, so that two languages can be compared side by side.
@@ -62,7 +65,7 @@ func Languages() []string { return []string{Italian, English, EasyItalian} }
 
 // FrozenVariant returns a language tag, such as "it-x-released", whose texts keep the wording of earlier releases
 // (<language>/released.json). lang must be Italian or English. Use the tag for API texts that programs may compare,
-// never for screens. A text that is missing from released.json falls back to lang.
+// never for screens. A text that is missing from released.json has the wording of exports.
 func FrozenVariant(lang string) string { return lang + "-x-released" }
 
 // Codes returns the sorted keys of the shared messages, such as error messages, that are translated into lang. Keys

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"tavolo/internal/edition"
 )
 
 // translation holds one set of messages, such as the e-mail texts, in one language.
@@ -25,20 +27,46 @@ func embeddedTranslations(name string) Book {
 }
 
 func newBook(files fs.FS, globFor func(lang string) string) Book {
-	italian := sync.OnceValue(func() *translation { return load(files, globFor(Italian), nil) })
-	english := sync.OnceValue(func() *translation { return load(files, globFor(English), nil) })
 	// A variant, such as easy Italian, has only some texts, and takes the others from its fallback language.
-	variant := func(glob string, fallback func() *translation) func() *translation {
-		return sync.OnceValue(func() *translation { return load(files, glob, fallback()) })
+	translations := map[string]func() *translation{}
+	add := func(name, fallbackName string, read func() map[string]text) {
+		translations[name] = sync.OnceValue(func() *translation {
+			texts := read()
+			t := &translation{texts: texts, sortedKeys: sync.OnceValue(func() []string { return slices.Sorted(maps.Keys(texts)) })}
+			if fallback, found := translations[fallbackName]; found {
+				t.fallback = fallback()
+			}
+			return t
+		})
 	}
 
-	return Book{translations: map[string]func() *translation{
-		Italian:                italian,
-		English:                english,
-		EasyItalian:            variant(globFor(EasyItalian), italian),
-		FrozenVariant(Italian): variant(Italian+"/released.json", italian),
-		FrozenVariant(English): variant(English+"/released.json", english),
-	}}
+	for lang, fallback := range map[string]string{Italian: "", English: "", EasyItalian: Italian} {
+		add(lang, fallback, func() map[string]text { return load(files, globFor(lang)) })
+
+		for number := range edition.Current {
+			add(edition.Language(lang, number), edition.Language(fallback, number), func() map[string]text {
+				former := load(files, fmt.Sprintf("%s/edition-%d.json", lang, number))
+				return translations[edition.Language(lang, number+1)]().replaced(former)
+			})
+		}
+	}
+	for _, lang := range []string{Italian, English} {
+		add(FrozenVariant(lang), edition.OfExports(lang), func() map[string]text { return load(files, lang+"/released.json") })
+	}
+
+	return Book{translations: translations}
+}
+
+// replaced returns the texts of t with the former ones in their place. It skips the keys of other books, which would
+// hide the easy Italian of a shared message.
+func (t *translation) replaced(former map[string]text) map[string]text {
+	texts := maps.Clone(t.texts)
+	for key, text := range former {
+		if _, isOfBook := t.find(key); isOfBook {
+			texts[key] = text
+		}
+	}
+	return texts
 }
 
 // translation returns the book's texts in lang. It falls back to the base language, such as "it" for "it-IT", and then
@@ -56,7 +84,7 @@ func (b Book) translation(lang string) *translation {
 }
 
 // load panics on an error, because the files are embedded and tested.
-func load(files fs.FS, pattern string, fallback *translation) *translation {
+func load(files fs.FS, pattern string) map[string]text {
 	names, err := fs.Glob(files, pattern)
 	must("list "+pattern, err)
 
@@ -67,9 +95,7 @@ func load(files fs.FS, pattern string, fallback *translation) *translation {
 		must("decode "+name, json.Unmarshal(data, &texts))
 	}
 
-	codes := sync.OnceValue(func() []string { return slices.Sorted(maps.Keys(texts)) })
-
-	return &translation{texts: texts, sortedKeys: codes, fallback: fallback}
+	return texts
 }
 
 func (t *translation) find(code string) (text, bool) {

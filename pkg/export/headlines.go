@@ -120,7 +120,7 @@ func optionalCounts(share *apiv1.TableShare, fallback any) []any {
 // cautionsTable builds the table "cautions", with one row for each warning about a department's statistics. A warning
 // gives a reason why the department's main result, the typical role of its service users, may be misleading.
 func (e *Evaluation) cautionsTable() Table {
-	italian, english := headlinetext.Writer{Language: Italian}, headlinetext.Writer{Language: English}
+	italian, english := headlinetext.Writer{Language: releasedItalian}, headlinetext.Writer{Language: releasedEnglish}
 	var cautionValues []Value
 	for _, code := range evidence.CautionCodes {
 		labels := Labels{italian.CautionName(string(code)), english.CautionName(string(code))}
@@ -165,7 +165,7 @@ func (e *Evaluation) dayCell(t *timestamppb.Timestamp) any {
 // checksTable builds the table "checks", which has robustness checks. A department's main result is the median role of
 // service users over its decisions. A check recomputes that median in another way, for example over meetings.
 func (e *Evaluation) checksTable() Table {
-	italian, english := headlinetext.Writer{Language: Italian}, headlinetext.Writer{Language: English}
+	italian, english := headlinetext.Writer{Language: releasedItalian}, headlinetext.Writer{Language: releasedEnglish}
 	var checkKinds []Value
 	for _, code := range evidence.CheckCodes {
 		const anyGroup = "…" // one check's name mentions a group

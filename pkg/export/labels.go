@@ -3,13 +3,21 @@ package export
 import (
 	"strings"
 
+	"tavolo/internal/edition"
 	"tavolo/pkg/catalogue"
 )
+
+// Exports share keys with the pages, but keep their released words, because scripts compare them.
+var releasedItalian, releasedEnglish = edition.OfExports(Italian), edition.OfExports(English)
+
+func inBothLanguages(say func(lang string) string) Labels {
+	return Labels{It: say(releasedItalian), En: say(releasedEnglish)}
+}
 
 // LabelsFor returns the Italian and English text for a key of catalogue.Exports. pairs are alternating placeholder
 // names and values; the values are inserted without escaping.
 func LabelsFor(key string, pairs ...string) Labels {
-	labels := Labels{It: catalogue.Exports.Template(Italian, key), En: catalogue.Exports.Template(English, key)}
+	labels := inBothLanguages(func(lang string) string { return catalogue.Exports.Template(lang, key) })
 	for i := 0; i+1 < len(pairs); i += 2 {
 		placeholder, value := "{{."+pairs[i]+"}}", pairs[i+1]
 		labels.It = strings.ReplaceAll(labels.It, placeholder, value)

@@ -9,7 +9,7 @@ import (
 )
 
 func stepValues() (values []Value) {
-	italian, english := headlinetext.Writer{Language: Italian}, headlinetext.Writer{Language: English}
+	italian, english := headlinetext.Writer{Language: releasedItalian}, headlinetext.Writer{Language: releasedEnglish}
 	for _, step := range evidence.Steps {
 		code := string(step)
 		values = append(values, Value{code, Labels{italian.StepName(code), english.StepName(code)}})
@@ -50,7 +50,7 @@ func (e *Evaluation) monthsTable() Table {
 }
 
 func (e *Evaluation) blindSpotsTable() Table {
-	italian, english := headlinetext.Writer{Language: Italian}, headlinetext.Writer{Language: English}
+	italian, english := headlinetext.Writer{Language: releasedItalian}, headlinetext.Writer{Language: releasedEnglish}
 	table := *NewTable("blind_spots", slices.Concat(
 		columns(Text, "workspace", "blind_spot"), columns(Integer, "n", "base"), columns(Text, "sentence_it", "sentence_en"),
 	))

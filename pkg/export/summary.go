@@ -19,10 +19,6 @@ func stateValues(states ...decision.Status) []Value {
 	return values
 }
 
-func inBothLanguages(say func(lang string) string) Labels {
-	return Labels{It: say(Italian), En: say(English)}
-}
-
 func outcomeColumns() []Column {
 	var labels, answers []Value
 	for _, label := range decision.Labels() {

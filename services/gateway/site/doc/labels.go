@@ -20,7 +20,7 @@ var missingTextKeys = map[apiv1.WordsGone]string{
 
 // InLanguage chooses between an Italian and an English text.
 func (l Locale) InLanguage(it, en string) string {
-	if l == "en" {
+	if l.Tag() == "en" {
 		return en
 	}
 	return it

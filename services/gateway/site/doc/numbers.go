@@ -11,7 +11,7 @@ import (
 // ParseNumber parses a whole number, allowing the thousands separator of the language. For example, "2.500" is valid in
 // Italian but not in English.
 func (l Locale) ParseNumber(text string) (number uint32, ok bool) {
-	if l == "en" {
+	if l.Tag() == "en" {
 		return questionnaire.WholeNumber(text, ",")
 	}
 	return questionnaire.WholeNumber(text, ".")
@@ -24,7 +24,7 @@ func (l Locale) Decimal(number float64) string {
 
 // LocalizeDecimal replaces the point in a formatted number by the decimal separator of the language.
 func (l Locale) LocalizeDecimal(formatted string) string {
-	if l == "en" {
+	if l.Tag() == "en" {
 		return formatted
 	}
 	return strings.ReplaceAll(formatted, ".", ",")

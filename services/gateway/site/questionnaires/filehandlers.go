@@ -110,6 +110,7 @@ func addRestoreWarning(loc doc.Locale, table *export.Table, view *apiv1.Question
 		return
 	}
 
+	loc = loc.OfExports()
 	note := loc.Say("page/ask-restored-result", "when", loc.Moment(restoredAt))
 	column := export.Column{Name: "restore_note", Labels: export.LabelsFor("column/restore_note")}
 	addColumn(table, column, func(int) any { return note })

@@ -19,6 +19,8 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
+var fileItalian, fileEnglish = doc.Locale(export.Italian).OfExports(), doc.Locale(export.English).OfExports()
+
 // This file builds a questionnaire's downloadable data files: the answers per respondent, the frequency tables, the
 // codebook, the questions and the free-text answers.
 
@@ -264,7 +266,7 @@ func answerColumn(view *apiv1.QuestionnaireView, source questionnaire.Column) ex
 
 	labelValue := func(code string, label func(loc doc.Locale) string) {
 		column.Values = append(column.Values, export.Value{Code: code, Labels: export.Labels{
-			It: label("it"), En: label("en"),
+			It: label(fileItalian), En: label(fileEnglish),
 		}})
 	}
 
@@ -279,8 +281,8 @@ func answerColumn(view *apiv1.QuestionnaireView, source questionnaire.Column) ex
 		if !isOptionColumn {
 			labelValue(option.Code, func(loc doc.Locale) string { return OptionText(loc, question.Kind, option) })
 		} else if option.Code == source.Option {
-			column.It = question.Text + ": " + OptionText(doc.Locale("it"), question.Kind, option)
-			column.En = question.Text + ": " + OptionText(doc.Locale("en"), question.Kind, option)
+			column.It = question.Text + ": " + OptionText(fileItalian, question.Kind, option)
+			column.En = question.Text + ": " + OptionText(fileEnglish, question.Kind, option)
 		}
 	}
 
@@ -391,7 +393,7 @@ func frequenciesFile(view *apiv1.QuestionnaireView, rows []questionnaire.Row) *e
 			}
 
 			table.Rows = append(table.Rows, []any{
-				question.Code, question.Text, OptionText(doc.Locale("it"), question.Kind, option), count, answeredCount, share,
+				question.Code, question.Text, OptionText(fileItalian, question.Kind, option), count, answeredCount, share,
 				notAskedCount, notAnswered, lowestShare, highestShare, publishedCount, publishedBase,
 			})
 		}
@@ -425,7 +427,7 @@ func questionsFile(view *apiv1.QuestionnaireView) *export.Table {
 
 	for _, kind := range questionKinds {
 		kindColumn.Values = append(kindColumn.Values, export.Value{Code: kindCode(kind), Labels: export.Labels{
-			It: doc.Locale("it").Label(kind), En: doc.Locale("en").Label(kind),
+			It: fileItalian.Label(kind), En: fileEnglish.Label(kind),
 		}})
 	}
 
@@ -443,7 +445,7 @@ func questionsFile(view *apiv1.QuestionnaireView) *export.Table {
 		}
 
 		for _, o := range question.Options {
-			addRow(o.Code, OptionText(doc.Locale("it"), question.Kind, o))
+			addRow(o.Code, OptionText(fileItalian, question.Kind, o))
 		}
 
 		if len(question.Options) == 0 {
