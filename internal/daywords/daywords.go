@@ -1,4 +1,4 @@
-// Package daywords writes days and times in words, for texts outside the pages.
+// Package daywords writes days and times in words.
 package daywords
 
 import (
@@ -17,7 +17,15 @@ func Day(lang string, instant time.Time) string {
 // DayAndMonth is Day without the year.
 func DayAndMonth(lang string, instant time.Time) string {
 	_, month, day := instant.In(italy.Zone).Date()
-	return strconv.Itoa(day) + " " + catalogue.Pages.Say(lang, "page/month-"+strconv.Itoa(int(month)))
+	return Number(lang, day) + " " + catalogue.Pages.Say(lang, "page/month-"+strconv.Itoa(int(month)))
+}
+
+// Number returns the day of a month as it stands before the month's name. Italian writes the first as "1°".
+func Number(lang string, day int) string {
+	if day == 1 {
+		return catalogue.Pages.Say(lang, "page/first-of-month")
+	}
+	return strconv.Itoa(day)
 }
 
 // Moment returns the Italian day and time of an instant.

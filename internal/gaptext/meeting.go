@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"tavolo/internal/daywords"
+	"tavolo/internal/edition"
 	"tavolo/internal/italy"
 	"tavolo/pkg/catalogue"
 )
@@ -25,9 +26,11 @@ func Meeting(start time.Time) string {
 	return meetingOf + start.In(italy.Zone).Format(time.DateOnly)
 }
 
-// IsMeeting reports whether a title is Meeting(start), or one of its translations.
+// IsMeeting reports whether a title is Meeting(start), or one of its translations, which may lack the sign in "1°".
 func IsMeeting(title string, start time.Time) bool {
-	isTranslation := func(lang string) bool { return title == meetingInLanguage(lang, start) }
+	isTranslation := func(lang string) bool {
+		return title == meetingInLanguage(lang, start) || title == meetingInLanguage(edition.OfExports(lang), start)
+	}
 	return title == Meeting(start) || !start.IsZero() && slices.ContainsFunc(catalogue.Languages(), isTranslation)
 }
 

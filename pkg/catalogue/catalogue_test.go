@@ -168,7 +168,7 @@ func TestSentence_UsesSingularForCountOfOne(t *testing.T) {
 func TestSentence_NamesUnknownCode(t *testing.T) {
 	t.Parallel()
 	for lang, want := range map[string]string{
-		"it":          "Per questo non c'è ancora una spiegazione (decision/never-heard). Farlo sapere a chi gestisce il sistema.",
+		"it":          "Per questo non c'è ancora una spiegazione (decision/never-heard). Farlo sapere a chi gestisce Tavolo.",
 		"en":          "There is no explanation for this yet (decision/never-heard). Tell the operator.",
 		"it-x-facile": "Qui manca la spiegazione (decision/never-heard). Dillo a chi ti aiuta con Tavolo.",
 	} {

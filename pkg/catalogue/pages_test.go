@@ -46,7 +46,7 @@ func TestEveryTextExistsAndIsUsed(t *testing.T) {
 	keyLiteral := regexp.MustCompile(`"(page/[a-z0-9-]+)"`)
 	sources := readSources(t, "services/gateway") + readSources(t, "pkg/headlinetext") + readSources(t, "internal/outcometext") +
 		readSources(t, "internal/firstpagetext") + readSources(t, "internal/peopletext") + readSources(t, "internal/table3text") +
-		readSources(t, "internal/roletext")
+		readSources(t, "internal/roletext") + readSources(t, "internal/daywords")
 	for _, match := range keyLiteral.FindAllStringSubmatch(sources, -1) {
 		used[match[1]] = true
 	}

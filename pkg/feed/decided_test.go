@@ -18,7 +18,7 @@ func TestDecided_NamesDecidingGroup(t *testing.T) {
 	t.Parallel()
 
 	e := feed.Sample().Entries[1].Entry
-	if got, want := feed.Title("it", e), "Decisa: Aprire il Centro diurno il sabato mattina, per tre mesi di prova? – Orari del Centro diurno, DSM Esempio"; got != want {
+	if got, want := feed.Title("it", e), "Approvata: Aprire il Centro diurno il sabato mattina, per tre mesi di prova? – Orari del Centro diurno, DSM Esempio"; got != want {
 		t.Errorf("Title = %q, want %q", got, want)
 	}
 
@@ -56,10 +56,10 @@ func TestTitle_NamesChosenOption(t *testing.T) {
 		title   string
 		line    string
 	}{
-		{eventv1.Outcome_OUTCOME_ADOPTED, []string{"Sabato"}, "Sabato: In quale giorno?", "Risultato: Sabato."},
-		{eventv1.Outcome_OUTCOME_ADOPTED, []string{"Sabato", "Domenica"}, "Sabato, Domenica: In quale giorno?", "Risultato: Sabato, Domenica."},
-		{eventv1.Outcome_OUTCOME_REJECTED, nil, "Nessuna delle opzioni: In quale giorno?", "Risultato: Nessuna delle opzioni."},
-		{eventv1.Outcome_OUTCOME_NO_DECISION, nil, "Nessuna decisione: In quale giorno?", "Risultato: Nessuna decisione."},
+		{eventv1.Outcome_OUTCOME_ADOPTED, []string{"Sabato"}, "Sabato: In quale giorno?", "Esito: Sabato."},
+		{eventv1.Outcome_OUTCOME_ADOPTED, []string{"Sabato", "Domenica"}, "Sabato, Domenica: In quale giorno?", "Esito: Sabato, Domenica."},
+		{eventv1.Outcome_OUTCOME_REJECTED, nil, "Nessuna delle opzioni: In quale giorno?", "Esito: Nessuna delle opzioni."},
+		{eventv1.Outcome_OUTCOME_NO_DECISION, nil, "Nessuna decisione: In quale giorno?", "Esito: Nessuna decisione."},
 	} {
 		e.Outcome, e.Chosen = c.outcome, c.chosen
 		if got := feed.Title("it", e); !strings.HasPrefix(got, c.title) {

@@ -90,6 +90,15 @@ func (e *notedMeeting) minutes() map[string]string {
 	}
 }
 
+func TestNewApprovalKeepsTheWordsOfItsDraft(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	e.approve()
+	minutes := e.devices["Marta"].ExpectPage(notedFile+"md?lang=it", nil, http.StatusOK)
+	ExpectTexts(t, "approved minutes", minutes, "Approvato ", "Favorevoli 3, contrari 0", "Nessun contrario.")
+}
+
 const (
 	isOwnRight   = "a person's right over their name or their words outranks the approval"
 	isProtection = "it removes what harms a person"

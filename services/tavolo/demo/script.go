@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/daywords"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/workspace"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -97,8 +98,7 @@ func (b *commandBuilder) dateInWeeks(weeks int) string {
 func sessionID(meetingIndex int) string { return fmt.Sprint(Initiative, ":s", meetingIndex+1) }
 
 func (b *commandBuilder) meetingTitle(startsAt time.Time) string {
-	month := catalogue.Pages.Say(string(b.language), "page/month-"+strconv.Itoa(int(startsAt.Month())))
-	return fmt.Sprintf("%s, %d %s", b.Title, startsAt.Day(), month)
+	return b.Title + ", " + daywords.DayAndMonth(string(b.language), startsAt)
 }
 
 func (b *commandBuilder) createGroup() {

@@ -24,20 +24,20 @@ func TestCancelledVoteExplainsWhyAndLinksRepeat(t *testing.T) {
 	decision.Electors = []*eventv1.Elector{{Participant: "a", Standing: eventv1.Standing_STANDING_BINDING_VOTE}}
 
 	input := ballotInput(decision, &apiv1.OwnBallot{Participant: "a"})
-	doctest.Want(t, "status", ballotPage("it", input).BallotForms[0].Status, "Il voto è stato annullato e non ha deciso nulla.")
+	doctest.Want(t, "status", ballotPage("it", input).BallotForms[0].Status, "La votazione è stata annullata e non ha deciso nulla.")
 
 	for _, replacementID := range []string{"", "i:s:e"} {
 		input.ReplacementID = replacementID
 		ballot, recorded := ballotPage("it", input), doctest.Markdown(t, recordedBallotsPage("it", input))
-		doctest.WantTexts(t, "the ballot", ballot.Deadline, "Voto annullato: Domanda sbagliata.")
-		doctest.WantTexts(t, "the page of what is recorded", recorded, "Voto annullato: Domanda sbagliata.")
+		doctest.WantTexts(t, "the ballot", ballot.Deadline, "Votazione annullata: Domanda sbagliata.")
+		doctest.WantTexts(t, "the page of what is recorded", recorded, "Votazione annullata: Domanda sbagliata.")
 		doctest.WantNoTexts(t, "the page of what is recorded", recorded, "Il voto è registrato")
 		doctest.Want(t, "the ballot links to the repeated vote", len(ballot.ReplacementLink) > 0, replacementID != "")
 
 		page := doctest.HTML(t, "it", Decision("it", Input{
 			Workspace: "w", Decision: decision, Initiative: input.Initiative, Me: "a", ReplacementID: replacementID,
 		}))
-		doctest.WantTexts(t, "the decision", page, "Voto annullato: Domanda sbagliata.")
+		doctest.WantTexts(t, "the decision", page, "Votazione annullata: Domanda sbagliata.")
 		doctest.WantNoTexts(t, "the decision", page, "Nessun voto")
 		doctest.Want(t, "the decision links to it", strings.Contains(page, "Puoi votare di nuovo"), replacementID != "")
 	}
@@ -100,7 +100,7 @@ func TestCorrectedBallotIsAnonymousOnPublicPages(t *testing.T) {
 	input := Input{Workspace: "w", Decision: decision, Initiative: ballotInput(decision).Initiative, Me: "a"}
 	doctest.WantTexts(
 		t, "the decision", pageText(t, Decision("it", input)), "Ada aveva votato «A favore», non «Contro».",
-		"Conto di prima: Respinta. A favore 2, contro 3", "Conto giusto: Approvata. A favore 3, contro 2",
+		"Conto di prima: Respinta. Favorevoli 2, contrari 3", "Conto giusto: Approvata. Favorevoli 3, contrari 2",
 		"Hanno confermato: Bruno.",
 	)
 

@@ -1,11 +1,11 @@
 package doc
 
 import (
-	"strconv"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/daywords"
 	"tavolo/internal/italy"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
@@ -14,10 +14,7 @@ import (
 var Rome = italy.Zone
 
 // Day formats the Italian day of an instant with the month's full name, as in "5 March 2026".
-func (l Locale) Day(t time.Time) string {
-	t = t.In(Rome)
-	return strconv.Itoa(t.Day()) + " " + l.monthName(t.Month()) + " " + strconv.Itoa(t.Year())
-}
+func (l Locale) Day(t time.Time) string { return daywords.Day(string(l), t) }
 
 func (l Locale) monthName(month time.Month) string { return l.Say("page/month-" + Itoa(int(month))) }
 

@@ -170,7 +170,7 @@ func (b builder) agenda() []doc.Block {
 		items = append(items, line)
 	}
 
-	if line := previousMinutesLine(b.Locale, b.input.Session); line != nil {
+	if line := b.previousMinutesLine(); line != nil {
 		return []doc.Block{doc.Paragraph(line), doc.Numbered(items)} // unnumbered, as on the meeting's screen
 	}
 	if len(items) == 0 {

@@ -38,7 +38,8 @@ func State(loc doc.Locale, approval *apiv1.MinutesView) string {
 	return ""
 }
 
-func previousMinutesLine(loc doc.Locale, view *apiv1.SessionView) doc.Line {
+func (b builder) previousMinutesLine() doc.Line {
+	view := b.input.Session
 	previous := view.GetPreviousMinutes()
 	if previous == nil {
 		return nil
@@ -47,15 +48,19 @@ func previousMinutesLine(loc doc.Locale, view *apiv1.SessionView) doc.Line {
 	if hasEnded := view.GetSession().GetClosedAt() != nil; hasEnded && previous.Approval.GetApprovedIn() == "" {
 		return nil
 	}
-	return approvalLine(loc, previous)
+	return b.approvalLine(previous)
 }
 
-func approvalLine(loc doc.Locale, earlier *apiv1.SessionSummary) doc.Line {
-	title := loc.Plain("page/previous-minutes", "day", loc.Date(earlier.OpenedAt))
-	if earlier.Approval.GetApprovedIn() != "" { // say "approved" even if the minutes were disputed later
-		return title.Add(" – " + loc.Say("page/minutes-approved-on", "day", loc.Date(earlier.Approval.ApprovedAt)))
+// approvalLine says "approved" even if the minutes were disputed later.
+func (b builder) approvalLine(earlier *apiv1.SessionSummary) doc.Line {
+	title := b.Plain("page/previous-minutes", "day", b.Date(earlier.OpenedAt))
+	switch approvedIn := earlier.Approval.GetApprovedIn(); {
+	case approvedIn == "":
+		return title.Add(" – " + State(b.Locale, earlier.Approval))
+	case b.isFormal() && approvedIn == b.input.Session.GetSession().GetId():
+		return b.Plain("page/earlier-approved", "day", b.Date(earlier.OpenedAt))
 	}
-	return title.Add(" – " + State(loc, earlier.Approval))
+	return title.Add(" – " + b.Say("page/minutes-approved-on", "day", b.Date(earlier.Approval.ApprovedAt)))
 }
 
 func (b builder) approvalExplanation() []doc.Block {

@@ -3,6 +3,7 @@ package minutes
 import (
 	"slices"
 
+	"tavolo/internal/edition"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/decisions"
 	"tavolo/services/gateway/site/doc"
@@ -33,7 +34,9 @@ type builder struct {
 	input Input
 }
 
+// newBuilder writes in the edition of the minutes.
 func newBuilder(loc doc.Locale, input Input) builder {
+	loc = loc.InEdition(input.Session.GetMinutesFrame().GetEdition())
 	people := doc.NewPeople(loc, slices.Concat(input.Initiative.GetParticipants(), input.Initiative.GetGuests()))
 	people.Unnamed, people.WithoutAliases = input.Initiative.GetMinutesWithoutNames(), true
 	people.TellsWhyUnreported = input.Session.GetMinutesFrame().GetUnexplained()
@@ -49,6 +52,16 @@ func newBuilder(loc doc.Locale, input Input) builder {
 		b.keepOnlyAgreed()
 	}
 	return b
+}
+
+// inCurrentWords returns a builder for what stands around the minutes, and is no part of what the group approved.
+func (b builder) inCurrentWords() builder {
+	b.Locale = b.InEdition(edition.Current)
+	return b
+}
+
+func (b builder) isFormal() bool {
+	return b.input.Session.GetMinutesFrame().GetEdition() >= edition.Formal
 }
 
 func (b builder) renderer(decision *apiv1.DecisionView) decisions.Builder {

@@ -196,7 +196,7 @@ func (b builder) shortenTables(sectionID string, blocks ...doc.Block) []doc.Bloc
 		}
 		fullTableLink := doc.Piece{
 			Text: b.Say("page/all-names", "n", len(block.Table.Rows)),
-			Href: "?all&lang=" + string(b.Locale) + "#" + sectionID,
+			Href: "?all&lang=" + b.Tag() + "#" + sectionID,
 		}
 		blocks[i] = doc.Paragraph(append(doc.Plain(block.Table.Caption+": "), fullTableLink))
 	}

@@ -23,6 +23,7 @@ func demoInput(t *testing.T) Input {
 	return Input{Workspace: "dsm-esempio", Session: session, Initiative: doctest.Initiative(t), Roles: doctest.Roles(t)}
 }
 
+// These are minutes that an earlier version approved, so the words of the sheet and its annex must not change.
 func TestMinutesMatchTheGoldenFile(t *testing.T) {
 	t.Parallel()
 	for _, lang := range doctest.Locales() {

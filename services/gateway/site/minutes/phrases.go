@@ -27,7 +27,7 @@ func (b builder) filePath(name string) string {
 }
 
 func (b builder) fileLink(key, name string) doc.Piece {
-	return b.Link(key, b.filePath(name)+"?lang="+string(b.Locale))
+	return b.Link(key, b.filePath(name)+"?lang="+b.Tag())
 }
 
 func itemTitle(index int, item *apiv1.ItemView) doc.Line {
@@ -66,10 +66,16 @@ func (b builder) groupName() string {
 
 func (b builder) title(kindKey string) doc.Line {
 	session := b.input.Session.GetSession()
-	if start := doc.SessionStart(session); session.GetUntitled() && start != nil && kindKey == "page/minutes" {
-		return b.Plain("page/minutes-of", "day", daywords.DayAndMonth(string(b.Locale), start.AsTime()))
+	title := session.GetTitle()
+	if start := doc.SessionStart(session); session.GetUntitled() && start != nil {
+		day := daywords.DayAndMonth(string(b.Locale), start.AsTime())
+		if kindKey == "page/minutes" {
+			return b.Plain("page/minutes-of", "day", day)
+		}
+		title = b.Say("page/session-of", "day", day) // the response has it in today's edition
 	}
-	if title := session.GetTitle(); title != "" {
+
+	if title != "" {
 		return append(doc.Plain(b.Say(kindKey)+": "), doc.UserText(title)...)
 	}
 	return b.Plain(kindKey)

@@ -79,7 +79,7 @@ func (s Sheet) document() doc.Document {
 func minutesPage(loc doc.Locale, input Input, withAnnex bool) Sheet {
 	b := newBuilder(loc, input)
 	sheet := b.minutes()
-	sheet.Crumb, sheet.Later, sheet.Panel = loc.Say("page/minutes"), b.laterChanges(), b.panel()
+	sheet.Crumb, sheet.Later, sheet.Panel = loc.Say("page/minutes"), b.laterChanges(), b.inCurrentWords().panel()
 	sheet.End, sheet.IsApproved = b.unconfirmedEnd(), b.current().GetSession().GetApproval().GetApprovedAt() != nil
 	sheet.ExplainsRoles = len(sheet.Roles) > 0
 	if b.asksWhatIsWrong() {
@@ -106,7 +106,7 @@ func largeMinutes(loc doc.Locale, input Input) Sheet {
 }
 
 func invitation(loc doc.Locale, input Input) Sheet {
-	b := newBuilder(loc.Easy(), input)
+	b := newBuilder(loc.Easy(), input).inCurrentWords()
 	session := b.input.Session.GetSession()
 
 	when := b.Say("page/invitation-no-day")
@@ -123,24 +123,31 @@ func invitation(loc doc.Locale, input Input) Sheet {
 		opening = append(opening, b.movedNote()...)
 	}
 
-	var agenda []doc.Line
-	if previous := b.input.Session.GetPreviousMinutes(); previous != nil {
-		agenda = append(agenda, b.Plain("page/invitation-minutes", "day", b.Date(previous.OpenedAt)))
-	}
-	for _, item := range b.input.Session.GetItems() {
-		agenda = append(agenda, doc.UserText(item.Title))
-	}
-	list := b.Empty("page/no-agenda")
-	if len(agenda) > 0 {
-		list = doc.Numbered(agenda)
-	}
-
 	return Sheet{
 		Heading: b.heading(b.input.Session.GetMinutesFrame().GetLetterhead()), Title: b.title("page/invitation"),
 		Crumb: loc.Say("page/invitation"), Language: loc.Easy(), Opening: opening,
-		Items: []doc.Block{b.Section("agenda", "page/agenda", list, b.Paragraph("page/invitation-more"))},
+		Items: []doc.Block{b.Section("agenda", "page/agenda", b.invitationAgenda()...)},
 		Panel: Panel{Links: doc.Line{loc.Link("page/to-session", b.path(""))}},
 	}
+}
+
+// invitationAgenda gives the approval no number, so that the items have those of the notebook and the minutes.
+func (b builder) invitationAgenda() (blocks []doc.Block) {
+	if previous := b.input.Session.GetPreviousMinutes(); previous != nil {
+		blocks = append(blocks, b.Paragraph("page/invitation-minutes", "day", b.Date(previous.OpenedAt)))
+	}
+
+	var items []doc.Line
+	for _, item := range b.input.Session.GetItems() {
+		items = append(items, doc.UserText(item.Title))
+	}
+	if items != nil {
+		blocks = append(blocks, doc.Numbered(items))
+	} else if blocks == nil {
+		blocks = append(blocks, b.Empty("page/no-agenda"))
+	}
+
+	return append(blocks, b.Paragraph("page/invitation-more"))
 }
 
 // buildMinutes returns the minutes with their annex.

@@ -18,7 +18,7 @@ func (b builder) sinceLastTime() []doc.Block {
 	var lines []doc.Line
 	for _, earlier := range append(slices.Clone(view.GetEarlierMinutes()), view.GetPreviousMinutes()) {
 		if earlier.GetApproval().GetApprovedIn() != "" {
-			lines = append(lines, approvalLine(b.Locale, earlier).Add("."))
+			lines = append(lines, b.approvalLine(earlier).Add("."))
 		}
 	}
 
@@ -46,12 +46,7 @@ func (b builder) answerLine(summary *feedv1.Summary) doc.Line {
 }
 
 func (b builder) stepLine(point *apiv1.OpenPoint, step *apiv1.ReportedStep) doc.Line {
-	writer := b.Say("page/since-written-by-group")
-	if name := b.shownName(step.RecordedBy); name != "" {
-		writer = b.Say("page/since-written-by", "who", name)
-	}
-
-	what := outcometext.Step(string(b.Locale), step.Step, step.Due)
+	writer, what := b.stepWriter(step.RecordedBy), outcometext.Step(string(b.Locale), step.Step, step.Due)
 	if point.Task != nil {
 		return reportLine(what, point.Task.Text, b.whoAndWhen(point.Task), writer)
 	}
@@ -62,6 +57,18 @@ func (b builder) stepLine(point *apiv1.OpenPoint, step *apiv1.ReportedStep) doc.
 	}
 	whose := b.wordsAsApproved(point.Summary, outcometext.Names{}).Whose
 	return reportLine(what, point.Summary.GetWording(), whose, b.quoted(step.Reason), writer, corrected)
+}
+
+// stepWriter returns "" for the one person whom the head of the minutes names as their writer.
+func (b builder) stepWriter(participant string) string {
+	name := b.shownName(participant)
+	switch {
+	case name == "":
+		return b.Say("page/since-written-by-group")
+	case b.isFormal() && slices.Equal(b.input.Notes.GetWrittenBy(), []string{participant}):
+		return ""
+	}
+	return b.Say("page/since-written-by", "who", name)
 }
 
 func reportLine(what, wording string, details ...string) doc.Line {

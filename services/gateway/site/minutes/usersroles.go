@@ -13,17 +13,14 @@ import (
 // usersRoles counts the meeting's decisions by matter and by the role of service users. Minutes that an earlier
 // version approved name no matter, and keep their words.
 func (b builder) usersRoles() []doc.Block {
-	counts, hasOther := map[eventv1.Matter]map[string]int{}, false
+	counts, hasOther := map[string]map[string]int{}, false
 	for _, item := range b.input.Session.GetItems() {
 		for _, d := range item.Decisions {
 			for _, judgement := range b.roles(d) {
 				if judgement.Who != evidence.Strict || !hasResult(d) || d.Contested {
 					continue
 				}
-				var matter eventv1.Matter
-				if b.saysOnlyAgreed() {
-					matter = b.judged(d).Matter
-				}
+				matter := b.matterKey(d)
 				if counts[matter] == nil {
 					counts[matter] = map[string]int{}
 				}
@@ -38,17 +35,17 @@ func (b builder) usersRoles() []doc.Block {
 	}
 
 	line, separator := b.Plain("page/users-role"), " "
-	for _, matter := range append(decision.Matters(), eventv1.Matter_MATTER_UNSPECIFIED) {
+	for _, matter := range []string{onPlans, onService, onGroup, onOtherBodies, onUnknown} {
 		if counts[matter] == nil {
 			continue
 		}
 		for _, role := range slices.Concat(doc.RoleOrder, []string{questioned}) {
 			if n := counts[matter][role]; n > 0 {
-				line, separator = line.Add(separator, b.roleName(role)...).Add(" "+b.Say("page/times", "n", n)), ", "
+				line, separator = line.Add(separator, b.roleInSentence(role)...).Add(" "+b.Say("page/times", "n", n)), ", "
 			}
 		}
 		if b.saysOnlyAgreed() {
-			line, separator = line.Add(" "+b.Say(onMatterKeys[matter])), "; "
+			line, separator = line.Add(" "+b.Say(matter)), "; "
 		}
 	}
 
@@ -81,7 +78,36 @@ func (b builder) roleName(shownRole string) doc.Line {
 	return b.RoleName(shownRole)
 }
 
-var onMatterKeys = map[eventv1.Matter]string{
-	eventv1.Matter_MATTER_PLANS: "page/first-on-plans", eventv1.Matter_MATTER_SERVICE: "page/first-on-service",
-	eventv1.Matter_MATTER_GROUP: "page/first-on-group", eventv1.Matter_MATTER_UNSPECIFIED: "page/on-unknown-matter",
+func (b builder) roleInSentence(shownRole string) doc.Line {
+	name := b.roleName(shownRole)
+	if b.isFormal() {
+		name[0].Text = b.Say(roleInSentenceKeys[shownRole])
+	}
+	return name
+}
+
+var roleInSentenceKeys = map[string]string{
+	"decisive": "page/users-were-decisive", "consultative": "page/users-were-consultative", "none": "page/users-were-none",
+	"other": "page/users-were-other", questioned: "page/users-were-questioned",
+}
+
+const (
+	onPlans, onService, onGroup = "page/first-on-plans", "page/first-on-service", "page/first-on-group"
+	onOtherBodies, onUnknown    = "page/on-other-bodies", "page/on-unknown-matter"
+)
+
+func (b builder) matterKey(outcome *apiv1.DecisionView) string {
+	switch matter := b.judged(outcome).GetMatter(); {
+	case !b.saysOnlyAgreed():
+		return onUnknown
+	case matter == eventv1.Matter_MATTER_PLANS:
+		return onPlans
+	case matter == eventv1.Matter_MATTER_SERVICE:
+		return onService
+	case matter == eventv1.Matter_MATTER_GROUP:
+		return onGroup
+	case b.isFormal() && outcome.GetCharter().GetToOtherBody():
+		return onOtherBodies
+	}
+	return onUnknown
 }

@@ -42,7 +42,7 @@ func showWrong(r *site.Request) error {
 		return err
 	}
 
-	b := newBuilder(r.Locale(), input)
+	b := newBuilder(r.Locale(), input).inCurrentWords()
 	page := wrongPage{Title: b.Say("page/wrong-title"), Back: b.Link("page/to-minutes", b.path("/minutes"))}
 	if contestable := b.contestable(); r.URL.Query().Has("contest") && len(contestable) > 0 {
 		page.Title, page.Rows = b.Say("page/wrong-which"), contestable

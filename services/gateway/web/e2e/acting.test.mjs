@@ -111,7 +111,7 @@ test("The facilitator rewords, cancels and discards votes without JavaScript", a
   assert.match(await page.getByRole("alert").textContent(), /voto/);
   await go("giulia", `/w/${workspace}/d/${first}/change`, "vote");
   await page.getByLabel("Perché lo annulli?").fill("Aperto per errore");
-  await page.getByRole("button", { name: "Sì, annulla il voto" }).click();
+  await page.getByRole("button", { name: "Sì, annulla la votazione" }).click();
   await page.getByText("Qui adesso non puoi cambiare nulla.").waitFor();
   assert.equal(await phase(first), "DECISION_PHASE_CANCELLED");
 

@@ -130,8 +130,8 @@ test("The management corrects an answer that was written down for it", async () 
 });
 
 test("Between meetings the facilitator marks a request done, or stops waiting", async () => {
-  await tell("fontanella", "È fatta");
-  assert.match(await text(), /Fatta/);
+  await tell("fontanella", "È attuata");
+  assert.match(await text(), /Attuata/);
 
   await tell("pensilina", "L'abbiamo consegnata");
   await tell("pensilina", "Non aspettiamo più");

@@ -418,7 +418,7 @@ test("A team of eight rates statements and decides what stays", async () => {
   if (process.env.SHOTS) await lead.screenshot({ path: `${process.env.SHOTS}/keep.png`, fullPage: true });
 
   await press(lead, "Portale all'incontro");
-  await press(lead, "Apri il voto");
+  await press(lead, "Apri la votazione");
   await room.getByText("Teniamo queste frasi?").first().waitFor();
   if (process.env.SHOTS) await room.screenshot({ path: `${process.env.SHOTS}/vote.png`, fullPage: true });
 });

@@ -104,7 +104,7 @@ test("People vote with blindly signed papers, and check them", async () => {
     await lead.getByRole("radio", { name, exact: true }).check();
   await lead.getByLabel("Voto cieco").check();
   await look(lead, "blind-option");
-  await lead.getByRole("button", { name: "Apri il voto" }).click();
+  await lead.getByRole("button", { name: "Apri la votazione" }).click();
   const read = async () => (await tavolo.call("SessionService/GetSession", of)).items[0].decisions?.[0];
   const { id: decision } = await until("the vote", async () => (await read())?.box?.blind && read());
 
@@ -169,7 +169,7 @@ test("People vote with blindly signed papers, and check them", async () => {
   // From here on the test reads everything that Pia's phone sends. A request with her cookie would tell when she votes.
   const sent = [];
   pia.page.on("request", (request) => sent.push(request));
-  await button(pia.page, "Torna alla stanza").click();
+  await button(pia.page, "Torna all'incontro").click();
   await openSheet(pia.page);
   await pia.page.route(/ballot-box/, (route) => route.abort(), { times: 1 });
   await put(pia.page, "Contro");

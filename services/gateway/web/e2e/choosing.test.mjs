@@ -100,7 +100,7 @@ test("Eleven people choose among four options", async () => {
   await look(lead, "choosing-begin");
   await lead.getByRole("button", { name: "Avanti" }).click();
   await lead.getByRole("radio", { name: "Lo decidiamo noi", exact: true }).check();
-  await lead.getByRole("button", { name: "Apri il voto" }).click();
+  await lead.getByRole("button", { name: "Apri la votazione" }).click();
   await lead.getByText("Voti dati:").waitFor();
   await leave(lead);
 
@@ -111,11 +111,11 @@ test("Eleven people choose among four options", async () => {
     first = one.locator(".sheet .big-choice").first();
   await first.waitFor();
   assert.ok((await asks.boundingBox()).y < (await first.boundingBox()).y, "the question stands above the options");
-  await one.getByRole("button", { name: "Torna alla stanza" }).click();
+  await one.getByRole("button", { name: "Torna all'incontro" }).click();
   await one.locator(".sheet").waitFor({ state: "hidden" });
   await one.getByRole("button", { name: "Scegli", exact: true }).click();
   await look(one, "choosing-ballot");
-  await one.getByRole("button", { name: "Lascia stare" }).click();
+  await one.getByRole("button", { name: "Annulla" }).click();
   await lia.context.setOffline(true);
   await choose(one, "Scegli", "Domenica");
   await becomes(() => given(one), /Hai scelto: Domenica/);
@@ -339,7 +339,7 @@ test("Eleven people choose in secret among four options", async () => {
   await look(lead, "secret-begin");
   await lead.getByRole("button", { name: "Avanti" }).click();
   await lead.getByRole("radio", { name: "Lo decidiamo noi", exact: true }).check();
-  await lead.getByRole("button", { name: "Apri il voto" }).click();
+  await lead.getByRole("button", { name: "Apri la votazione" }).click();
 
   const { id: decision } = await until("the vote", async () => {
     const { items } = await tavolo.call("SessionService/GetSession", of);

@@ -96,8 +96,8 @@ test("The ballot and the wall state rule and last word, and the director refuses
   await tab.getByRole("radio", { name: "No", exact: true }).check();
   await tab.getByRole("textbox", { name: "Perché no?" }).fill("Manca un operatore.");
   await press("Invia la risposta");
-  assert.match(await text(tab), /Rifiutata.*Manca un operatore/s);
-  await becomes(() => text(phone), /Rifiutata/);
+  assert.match(await text(tab), /Non accolta.*Manca un operatore/s);
+  await becomes(() => text(phone), /Non accolta/);
 });
 
 test("A director without a seat confirms by one request's link, until it is revoked", async () => {
@@ -112,7 +112,7 @@ test("A director without a seat confirms by one request's link, until it is revo
   const link = `/confirm/${workspace}/${vote.decision}/secret`;
   const request = await visit(undefined, link);
   assert.match(request, /Fare un orto\?.*Risposta attesa entro (il |l')/s);
-  assert.doesNotMatch(request, /Ada|Giulia|A favore 7/);
+  assert.doesNotMatch(request, /Ada|Giulia|Favorevoli 7/);
   await tab.getByRole("radio", { name: "Sì", exact: true }).check();
   await tab.getByLabel("Non c'è ancora un giorno").check();
   await press("Invia la risposta");
@@ -197,7 +197,7 @@ test("Who leaves or is removed has no vote, and the group sees it", async () => 
     ["Carla", "Dario", "Elena", "sole"],
   );
   assert.match(await visit("bruno", `${vote.path}/ballot`), /tolte dal gruppo 2 persone/);
-  assert.match(await visit("giulia", `${membership}/${group.of.bruno}`), /C'è un voto aperto/);
+  assert.match(await visit("giulia", `${membership}/${group.of.bruno}`), /C'è una votazione aperta/);
   await vote.send("CancelVoting", { reason: { clear: "Era una prova." } });
 
   const list = await visit("bruno", membership);
@@ -220,7 +220,7 @@ test("The next meeting begins with the approval of the minutes", async () => {
   assert.match(await visit("bruno", `${group.path}/minutes`), /Bozza, da approvare/);
   await becomes(feed, /Giovedì alle 15/);
   assert.doesNotMatch(await feed(), /Lunedì alle 9/);
-  assert.match(await feed(), /Ruolo di chi usa i servizi: Decisionale\. Ha preso parte a un voto che contava/);
+  assert.match(await feed(), /Ruolo di chi usa i servizi: Decisionale\. Ha partecipato a una votazione valida per decidere/);
 
   const session = `${initiative}:dopo`;
   const next = `${root}/s/${session}`;

@@ -64,7 +64,7 @@ export async function finishVote(page, { question, rule, secret, kind = "Lo deci
 
   if (secret) for (const name of ["Segreto", secret]) await choose(name);
   await choose(kind);
-  await press(page, "Apri il voto");
+  await press(page, "Apri la votazione");
   await page.locator(".vote-sheet").waitFor({ state: "detached" });
 }
 

@@ -97,7 +97,7 @@ test("A vote under another rule, with the management's last word, opens within t
   await lead.getByRole("radio", { name: "Doppia maggioranza" }).check();
   await fitsScreen("vote-step-1");
   await press(lead, "Avanti");
-  await press(lead, "Apri il voto");
+  await press(lead, "Apri la votazione");
   await lead.getByRole("link", { name: "Scegli se lo decidete voi o lo chiedete." }).waitFor();
   await press(lead, "Indietro");
   await press(lead, "Avanti");
@@ -108,7 +108,7 @@ test("A vote under another rule, with the management's last word, opens within t
   await press(lead, "Cambia a chi va, ed entro quando");
   await lead.getByLabel("Chi risponde?").selectOption({ label: "Franco" });
   await inspect(lead, "it");
-  await press(lead, "Apri il voto");
+  await press(lead, "Apri la votazione");
 
   await lead.locator(".tally").waitFor();
   const { charter } = (await view()).items[0].decisions[0];
@@ -120,7 +120,7 @@ test("A vote under another rule, with the management's last word, opens within t
 
 test("After a wrong tap on the agenda, a signal leads back to the open vote", async () => {
   await turnTo(lead, titles[2]);
-  await press(lead, "Torna al voto");
+  await press(lead, "Torna alla votazione");
   await lead.locator(".tally").waitFor();
   assert.equal(await lead.locator(".topic.is-done").count(), 0, "the visited item is not done");
 });
@@ -131,7 +131,7 @@ test("The start page lists what waits, each one tap away, and follows the meetin
   await call("InitiativeService/TakeTask", { ...task, due: inDays(3).slice(0, 10) });
   const franco = await group.at("franco", "it", "/", []);
   const acts = () => franco.locator("#waiting b").allTextContents();
-  await franco.getByRole("link", { name: "Vai al voto" }).waitFor();
+  await franco.getByRole("link", { name: "Vai alla votazione" }).waitFor();
   assert.deepEqual(await acts(), ["Vota", task.text.clear]);
   await tidy(franco, "home-vote");
 
@@ -152,9 +152,9 @@ test("The start page lists what waits, each one tap away, and follows the meetin
   await beginVote(lead);
   await finishVote(lead, { rule: "Consenso" });
   await lead.locator(".stepper").waitFor();
-  await fromMenu(lead, "Annulla il voto");
-  await press(lead, "Sì, annulla il voto");
-  await lead.getByText("Voto annullato").first().waitFor();
+  await fromMenu(lead, "Annulla la votazione");
+  await press(lead, "Sì, annulla la votazione");
+  await lead.getByText("Votazione annullata").first().waitFor();
   await turn(lead, unknown); // a page in the room renders each change
   await as("giulia", "SessionService/CloseSession", { session: group.session });
 

@@ -129,7 +129,7 @@ test("A forgotten member joins the outcomes that he was there for, without a con
   await look("corrections-forgotten");
   await save();
   await row("Piantiamo le fave.")
-    .getByText(/Voti a favore: 4\. Voti contro: 2/)
+    .getByText(/Favorevoli 4, contrari 2/)
     .waitFor();
 
   await lead.context().setOffline(false);
@@ -145,7 +145,7 @@ test("A member who never came leaves the vote, and the sheet says that it then f
   await press(attendance(), "Franca");
   await press(attendance(), "No, non c'era");
   await sheet()
-    .getByText(/la proposta non passa più.*impegni aperti vengono tolti/)
+    .getByText(/la proposta non è più approvata.*impegni aperti vengono tolti/)
     .waitFor();
   await look("corrections-never-came");
   await save();
@@ -240,7 +240,7 @@ test("A typo that is mended offline keeps the dissent that another facilitator a
   await press(lead, "Cambia: Una piza.");
   await sheet().getByLabel("Su che cosa?").fill("Una pizza.");
   await save();
-  await row("Una pizza.").getByText("Voti contro: 1").waitFor();
+  await row("Una pizza.").getByText("contrari 1").waitFor();
   const hands = { against: [ids.Ada, ids.Bruno] };
   await call("DecisionService/RecordAgreement", { decision, item: meeting.items[0], corrects: true, hands });
 

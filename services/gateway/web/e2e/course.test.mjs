@@ -45,11 +45,11 @@ test("A vote opened by mistake is cancelled, and begun again with other words", 
   const first = await openVote("d1", wrong, { participant: group.of.carla, standing: "STANDING_BINDING_VOTE", weight: "1", proxy: { to: group.of.ada } });
   await vote(card(ada, wrong).locator(".ballot").first(), "A favore");
   await card(lead, wrong).getByText("Voti dati: 1").waitFor();
-  await fromMenu(lead, "Annulla il voto");
+  await fromMenu(lead, "Annulla la votazione");
   await lead.getByLabel("Perché lo annulli?").fill("La domanda era scritta al contrario.");
   await inspect(lead, "it");
-  await press(lead, "Sì, annulla il voto");
-  await card(ada, wrong).getByText("Voto annullato: La domanda era scritta al contrario.").waitFor();
+  await press(lead, "Sì, annulla la votazione");
+  await card(ada, wrong).getByText("Votazione annullata: La domanda era scritta al contrario.").waitFor();
   assert.equal(await card(ada, wrong).getByText("Puoi votare di nuovo").count(), 0, "there is no other vote yet");
   const was = await call("DecisionService/GetDecision", { decision: first });
   assert.deepEqual([was.phase, was.outcome, was.ballots], ["DECISION_PHASE_CANCELLED", "OUTCOME_UNSPECIFIED", []]); // nobody reads how Ada voted
@@ -69,8 +69,8 @@ test("A vote opened by mistake is cancelled, and begun again with other words", 
   await press(card(lead, wrong), "Ricomincia con questa domanda");
   await card(lead, wrong).locator("textarea").fill(third);
   await press(card(lead, wrong), "Ricomincia");
-  await press(card(lead, third), "Apri il voto");
-  await press(card(lead, third), "Sì, apri il voto");
+  await press(card(lead, third), "Apri la votazione");
+  await press(card(lead, third), "Sì, apri la votazione");
   await card(lead, third).getByText("Voti dati:").waitFor();
   await call("DecisionService/CancelVoting", { decision: (await decided(third)).id, reason: { clear: "Basta così." } });
   const { decisions = [] } = await call("RoleService/ListRoles", { initiative, session: group.session.split(":")[1] });
@@ -90,10 +90,10 @@ test("Whoever ends the meeting while people vote is asked what becomes of the vo
   await press(lead, "Chiudi l'incontro");
   const ending = lead.locator("form", { hasText: "Si sta ancora votando" });
   await press(ending, "Chiudi e leggi il verbale");
-  await ending.getByText(/^Scegli che cosa fare del voto/).first().waitFor();
+  await ending.getByText(/^Scegli che cosa fare della votazione/).first().waitFor();
   await inspect(lead, "it");
-  await ending.getByRole("group", { name: counted }).getByRole("radio", { name: "Chiudi il voto e conta" }).check();
-  await ending.getByRole("group", { name: late }).getByRole("radio", { name: "Annulla il voto" }).check();
+  await ending.getByRole("group", { name: counted }).getByRole("radio", { name: "Chiudi la votazione e conta" }).check();
+  await ending.getByRole("group", { name: late }).getByRole("radio", { name: "Annulla la votazione" }).check();
   await press(ending, "Chiudi e leggi il verbale");
   await lead.waitForURL(/\/minutes$/);
   await lead.goto(tavolo.base + group.path);
@@ -112,12 +112,12 @@ test("A vote that a program leaves open when it ends the meeting takes no ballot
   const question = "Dipingere il cancello?", decision = await openVote("d5", question);
   await card(ada, question).getByRole("button", { name: "Vota", exact: true }).waitFor();
   await call("SessionService/CloseSession", { session: group.session });
-  await card(ada, question).getByText("L'incontro è finito con questo voto aperto.").waitFor();
+  await card(ada, question).getByText("L'incontro è finito con questa votazione aperta.").waitFor();
   await assert.rejects(call("DecisionService/CastBallots", { decision, ballots: [{ participant: group.of.bruno, choice: "CHOICE_FOR" }] }), /L'incontro è finito|meeting is over/);
-  await press(card(lead, question), "Annulla il voto");
+  await press(card(lead, question), "Annulla la votazione");
   await card(lead, question).getByLabel("Perché lo annulli?").fill("L'incontro era finito.");
-  await press(card(lead, question), "Sì, annulla il voto");
-  await card(ada, question).getByText("Voto annullato: L'incontro era finito.").waitFor();
+  await press(card(lead, question), "Sì, annulla la votazione");
+  await card(ada, question).getByText("Votazione annullata: L'incontro era finito.").waitFor();
 });
 
 test("Whoever leads cannot close a dispute; whoever raised it can", async () => {

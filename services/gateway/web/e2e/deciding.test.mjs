@@ -105,7 +105,7 @@ async function prepare(own, question, charter = {}) {
   return decision;
 }
 
-// asLead sends the request behind the facilitator's "Apri il voto" or "Chiudi il voto", and waits until reads show its effect.
+// asLead sends the request behind the facilitator's "Apri la votazione" or "Chiudi la votazione", and waits until reads show its effect.
 async function asLead(method, decision) {
   const { sequence } = await tavolo.callAs(group.contexts.giulia, `DecisionService/${method}`, { workspace, decision });
   return call("GetDecision", { decision, atLeastSequence: sequence });
@@ -117,8 +117,8 @@ async function idOf(question) {
 }
 
 async function openVote(question) {
-  await press(card(lead, question), "Apri il voto");
-  await press(card(lead, question), "Sì, apri il voto");
+  await press(card(lead, question), "Apri la votazione");
+  await press(card(lead, question), "Sì, apri la votazione");
   await card(lead, question).getByText("Voti dati:").waitFor();
   await becomes(() => lead.locator(".console-stage .decided > h3").first().textContent(), question, "the open vote stands first");
 }
@@ -135,7 +135,7 @@ const ballots = (decision, choices) => call("CastBallots", { decision, ballots: 
 
 // ballotsDuringTap presses the button that closes a vote, and releases it after ballots have moved the page.
 async function ballotsDuringTap(decision, question, choices) {
-  const button = card(lead, question).getByRole("button", { name: "Chiudi il voto", exact: true }), own = /DecisionService.GetOwnBallots/;
+  const button = card(lead, question).getByRole("button", { name: "Chiudi la votazione", exact: true }), own = /DecisionService.GetOwnBallots/;
   let answer;
   const answered = new Promise((go) => { answer = go; });
   await lead.route(own, async (route) => { await answered; await route.continue(); }); // the card is lower once it shows the facilitator's own ballot
@@ -146,7 +146,7 @@ async function ballotsDuringTap(decision, question, choices) {
   await ballots(decision, choices);
   await card(lead, question).getByText("Voti dati: 2 su 6.").waitFor();
   await lead.mouse.up();
-  await card(lead, question).getByText("Chiudere il voto?").waitFor();
+  await card(lead, question).getByText("Chiudere la votazione?").waitFor();
   answer();
   await lead.unroute(own, { behavior: "wait" });
 }
@@ -172,7 +172,7 @@ for (const [choice, { votes, outcome, ada: own, rule }] of tried) {
     await ballots(decision, votes);
     assert.equal((await asLead("CloseVoting", decision)).outcome, `OUTCOME_${outcome}`);
     if (!own) return;
-    await card(ada, question).getByText("Decisa", { exact: true }).waitFor();
+    await card(ada, question).getByText("Approvata", { exact: true }).waitFor();
     await card(ada, question).locator(".own-role").waitFor();
     const answer = card(ada, question).locator(".own-role", { hasText: /Hai preso parte|Hai avuto il potere/ });
     assert.match(await answer.getByRole("link", { name: "Perché questo ruolo" }).getAttribute("href"), /\/d\/.+\/why$/);
@@ -281,9 +281,9 @@ test("A ballot that comes too late is refused in plain words", async () => {
   await where.getByText("Non ancora inviato").waitFor();
   await asLead("CloseVoting", decision);
   await group.contexts.ada.unroute(cast);
-  await where.getByText("In questo momento il voto non è aperto.").waitFor();
+  await where.getByText("In questo momento la votazione non è aperta.").waitFor();
   await press(where, "Ho capito");
-  await where.getByText("In questo momento il voto non è aperto.").waitFor({ state: "detached" });
+  await where.getByText("In questo momento la votazione non è aperta.").waitFor({ state: "detached" });
 });
 
 test("Consent: the steps, an objection with its reason, integrated, and everyone asked again", async () => {
@@ -335,7 +335,7 @@ test("Consent: the steps, an objection with its reason, integrated, and everyone
   await vote(where, "Va bene per me");
   await ballots(decision, { giulia: "FOR", bruno: "FOR", dario: "FOR", elena: "FOR", franco: "FOR" });
   await asLead("CloseVoting", decision);
-  await where.getByText("Decisa", { exact: true }).waitFor();
+  await where.getByText("Approvata", { exact: true }).waitFor();
   await where.locator(".own-role", { hasText: "Decisionale" }).waitFor();
   const listed = await group.contexts.ada.request.get(`${tavolo.base}/w/${workspace}/i/${initiative}/decisions`);
   assert.match(await listed.text(), /<a [^>]*>(?:(?!<\/a>).)*Si prova un orto nel giardino, vicino al rubinetto\./s);
@@ -383,13 +383,13 @@ test("Whoever carries a decision out says what became of it", async () => {
   const decision = await prepare("dipingere", question, { implementer: group.of.ada, due: "2099-01-31" });
   await openVote(question);
   await ballotsDuringTap(decision, question, { giulia: "FOR", bruno: "FOR" });
-  await press(card(lead, question), "Sì, chiudi il voto");
+  await press(card(lead, question), "Sì, chiudi la votazione");
   const where = card(ada, question);
-  await where.getByText("Si fa entro il 31 gennaio 2099.").waitFor();
+  await where.getByText("Da attuare entro il 31 gennaio 2099.").waitFor();
   const path = await where.getByRole("link", { name: "Vedi che cosa è successo" }).getAttribute("href");
   const form = await group.at("ada", "it", `${path}/happened`, []);
   assert.equal(await form.getByRole("radio").count(), 2, "she can say that it is done, or why it is late");
-  await form.getByRole("radio", { name: "È fatta" }).check();
+  await form.getByRole("radio", { name: "È attuata" }).check();
   await press(form, "Salva");
   await card(lead, question).locator(".came-out", { hasText: /Fatt[ao]/ }).waitFor();
 
@@ -409,11 +409,11 @@ test("A request says on top that it is not sent yet, and then that the managemen
   await ballots(decision, { giulia: "FOR", bruno: "FOR" });
   await asLead("CloseVoting", decision);
   const result = card(ada, question).locator(".came-out");
-  await result.getByText("Non ancora mandata").waitFor();
+  await result.getByText("Non ancora inviata").waitFor();
   await call("RecordAct", { decision, act: { kind: "ACT_KIND_FINAL_ACT", by: group.of.franco }, reason: { clear: "Manca il personale." } });
-  await result.getByText("Rifiutata").waitFor();
+  await result.getByText("Non accolta").waitFor();
   await result.getByText("Manca il personale.").waitFor();
-  assert.doesNotMatch(await result.innerText(), /Decisa|è passata/);
+  assert.doesNotMatch(await result.innerText(), /Approvata|è passata/);
 });
 
 test("Closing a vote by consent says that silence is no agreement", async () => {
@@ -423,7 +423,7 @@ test("Closing a vote by consent says that silence is no agreement", async () => 
   await ballots(decision, { giulia: "FOR", bruno: "FOR" });
   const desk = card(lead, question);
   await desk.locator(".tally", { hasText: /\b2\b/ }).waitFor();
-  await press(desk, "Chiudi il voto");
+  await press(desk, "Chiudi la votazione");
   await desk.getByText("Se si chiude ora, non c'è accordo").waitFor();
   await photograph(lead, "close-silence");
   await asLead("CloseVoting", decision);
@@ -505,7 +505,7 @@ test("In a vote of all who are enrolled, whoever comes in can vote, and whoever 
   const carla = await group.at("carla", "it", group.path, cards);
   carla.setDefaultTimeout(60_000);
   const where = card(carla, question);
-  await where.getByText("Non risulti nella stanza.").waitFor();
+  await where.getByText("Non risulti presente.").waitFor();
   await carla.getByRole("button", { name: "Sono qui", exact: true }).first().click();
   await card(lead, question).getByText(/Carla( \(\d\))? è qui: può votare\./).waitFor();
   await vote(where, "A favore");
@@ -572,17 +572,17 @@ test("In a full hall names come when whoever leads opens them, and everything ca
   await press(where, "Registra i voti");
   await becomes(voted, /^Voti dati: 1 su 4\d/);
   await missing.getByText(/Persona 2,/).waitFor({ state: "detached" });
-  await press(where, "Chiudi il voto");
+  await press(where, "Chiudi la votazione");
   await where.getByText(/^Mancano ancora 4\d voti: /).waitFor();
   // While others vote the names above go, and what is about to be pressed stays where it is.
-  const yes = where.getByRole("button", { name: "Sì, chiudi il voto", exact: true }), [place, height] = [() => yes.evaluate((e) => Math.round(e.getBoundingClientRect().top)), () => where.evaluate((e) => e.offsetHeight)];
+  const yes = where.getByRole("button", { name: "Sì, chiudi la votazione", exact: true }), [place, height] = [() => yes.evaluate((e) => Math.round(e.getBoundingClientRect().top)), () => where.evaluate((e) => e.offsetHeight)];
   await yes.scrollIntoViewIfNeeded();
   const [was, tall] = [await place(), await height()];
   await call("CastBallots", { decision, ballots: participants.filter((p) => refs.slice(2).includes(p.ref)).map(({ participant }) => ({ participant, choice: "CHOICE_FOR" })) });
   await becomes(voted, /^Voti dati: 40 su 4\d/);
   assert.ok(await height() < tall);
   assert.equal(await place(), was);
-  await press(where, "Sì, chiudi il voto");
+  await press(where, "Sì, chiudi la votazione");
   await where.locator(".came-out").waitFor();
   assert.deepEqual(complaints, []);
 });

@@ -128,7 +128,7 @@ test("A page that the browser translates follows the meeting", async (t) => {
   await same("the ballot is in", "You voted: For");
   await speak("it");
   await call("DecisionService/CloseVoting", { decision });
-  await same("what came out", "Decisa");
+  await same("what came out", "Approvata");
   assert.deepEqual(complaints, []);
 });
 
@@ -200,7 +200,7 @@ for (const [where, minutes] of wrongDevices) test(`A device set to ${where} whos
     electors: [ada.who, lead.who].map((participant) => ({ participant, standing: "STANDING_BINDING_VOTE", weight: "1", present: true })),
   });
   const card = desk.locator(".decided", { hasText: where }), at = now() + 5 * 60_000, hour = rome(at).slice(11);
-  await card.getByRole("button", { name: "Apri il voto" }).click();
+  await card.getByRole("button", { name: "Apri la votazione" }).click();
   await card.getByText("Vale l'ora italiana.").waitFor();
   await card.getByLabel(/Il voto si chiude da solo/).fill(rome(at - 10 * 60_000));
   await card.getByRole("button", { name: /^Sì/ }).click();

@@ -91,7 +91,7 @@ test("By the first link: a name, a workspace, an initiative, a seat, a session",
   assert.equal(await deletes.isChecked(), false, "only a tap decides how long data are kept");
   await deletes.check();
   await page.getByRole("button", { name: "Crea", exact: true }).click();
-  await page.getByRole("button", { name: "Di' in che regione è" }).click();
+  await page.getByRole("button", { name: "Indica la regione" }).click();
   await page.getByLabel("Regione o provincia autonoma").selectOption("Veneto");
   await page.getByRole("button", { name: "Salva", exact: true }).click();
   const founded = await until("the region", async () => (await tavolo.call("WorkspaceService/ListWorkspaces", {})).workspaces.find((w) => w.region === "Veneto"));
@@ -106,9 +106,9 @@ test("By the first link: a name, a workspace, an initiative, a seat, a session",
 
   await page.getByRole("heading", { level: 1, name: "Tre passi per cominciare" }).waitFor();
   assert.match(page.url(), /\/w\/w-[0-9a-f]{10}\/i\/i-[0-9a-f]{10}$/, "an address says nothing");
-  await page.getByRole("link", { name: "Prendi un posto" }).click();
-  await page.getByRole("button", { name: "Prendi un posto" }).click();
-  await said(page, "Ora hai un posto al tavolo.");
+  await page.getByRole("link", { name: "Entra nel gruppo" }).click();
+  await page.getByRole("button", { name: "Entra nel gruppo" }).click();
+  await said(page, "Ora fai parte del gruppo.");
 
   await page.getByRole("link", { name: "Incontri", exact: true }).click();
   await page.getByRole("link", { name: "Nuovo incontro" }).click();
@@ -283,7 +283,7 @@ test("Two people share a tablet, and each sees their own page", async (t) => {
   await stale.getByLabel("Carla: la tua pagina").waitFor(); // the browser did not tell this tab that it is shown again
   await stale.getByRole("button", { name: "Che cosa succede, se lo chiedo" }).click();
   await stale.getByLabel("Ho capito").check();
-  await stale.getByRole("button", { name: "Sì, dimenticatemi" }).click();
+  await stale.getByRole("button", { name: "Sì, cancella i miei dati" }).click();
   await said(stale, "Ora su questo dispositivo c'è Dario.");
   await stale.getByLabel("Dario: la tua pagina").waitFor();
   assert.equal(await stale.getByText(/Tavolo ti dimentica (il |l')/).count(), 0, "nobody is forgotten");
@@ -315,7 +315,7 @@ test("Two people share a tablet, and each sees their own page", async (t) => {
 });
 
 test("Whoever asks to be forgotten reads what it means first, and stops it on another device", async () => {
-  const page = adaPage, yes = page.getByRole("button", { name: "Sì, dimenticatemi" });
+  const page = adaPage, yes = page.getByRole("button", { name: "Sì, cancella i miei dati" });
   const opens = page.getByRole("button", { name: "Che cosa succede, se lo chiedo" });
   await turn(page, "/me?show=data");
   await opens.click();
@@ -360,7 +360,7 @@ test("Whoever runs it ends an invitation and opens the decisions; at home the ne
   await page.locator(".summary-list").getByText("Le decisioni le può leggere chiunque.", { exact: true }).waitFor();
   await turn(page, at.replace(/\/s\/([^:]+):.*/, "/i/$1/people"));
   await page.getByRole("link", { name: /Bruno/ }).first().click();
-  const erases = page.getByRole("link", { name: /^Fai dimenticare .?Bruno/ });
+  const erases = page.getByRole("link", { name: /^Cancella i dati di .?Bruno/ });
   await erases.waitFor();
   await photograph(page, "person");
   await erases.click();
@@ -368,7 +368,7 @@ test("Whoever runs it ends an invitation and opens the decisions; at home the ne
   assert.match(await chosen.textContent(), /Bruno/);
   await page.getByLabel("Perché", { exact: true }).fill("Lo ha chiesto con una lettera");
   await look(t, page, "erasure");
-  await page.getByRole("button", { name: "Fai dimenticare", exact: true }).click();
+  await page.getByRole("button", { name: "Cancella i dati di", exact: true }).click();
   await said(page, /Succederà (il |l')\d/);
   await settings("invitations");
   await page.getByRole("button", { name: /^Ritira: / }).click();

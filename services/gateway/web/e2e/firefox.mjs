@@ -55,7 +55,7 @@ test("A vote that opens reaches the page, and the ballot the record", async () =
   await until("the ballot", async () => (await call("DecisionService/GetDecision", { decision })).ballots?.length);
 
   await call("DecisionService/CloseVoting", { decision });
-  await find('//*[@class="told"]//*[.="Decisa"]');
+  await find('//*[@class="told"]//*[.="Approvata"]');
 });
 
 test("Each tab of the group opens from the start page", async () => {

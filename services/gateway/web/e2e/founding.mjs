@@ -17,7 +17,7 @@ export async function createGroup(page, { founder = "Marta", group = "Comitato",
 // followChecklist ends on the page of the first meeting, and returns its ids. Without a day the meeting has none yet,
 // and with the day "now" it is open. `look` is called at each step.
 export async function followChecklist(page, choices = {}) {
-  const { rule = "Parliamo finché siamo d'accordo", lastWord = "Il gruppo", names = [], day, place, look } = choices;
+  const { rule = "Parliamo fino a trovare un accordo", lastWord = "Il gruppo", names = [], day, place, look } = choices;
   for (const name of [rule, lastWord]) await page.getByRole("radio", { name, exact: true }).check();
   await look?.("rule");
   await press(page, "Avanti");

@@ -123,7 +123,7 @@ test("The room reads an election before it opens, and the group's quorum applies
   await lia.getByText(/Alla fine decide il gruppo/).waitFor();
   await page.getByRole("radio", { name: "Lo chiediamo" }).check();
   await page.getByRole("radio", { name: "Un servizio" }).check();
-  await press("Apri il voto");
+  await press("Apri la votazione");
 
   const vote = await until("the vote", async () => (await meeting()).items[0].decisions.find((d) => d.openedAt));
   assert.deepEqual([vote.charter.rule.quorum.count, vote.electors.length], [2, 10]);
@@ -139,7 +139,7 @@ test("A request reads as not sent until the facilitator has sent it", async () =
   await call("DecisionService/CloseVoting", { decision });
   await call("SessionService/CloseSession", { session });
   await visit("/", lia);
-  await lia.getByText("Non ancora mandata").waitFor();
+  await lia.getByText("Non ancora inviata").waitFor();
 
   await page.getByRole("link", { name: "Apri la lettera" }).click();
   await page.getByRole("heading", { name: /Chi va in cucina\? – / }).waitFor();

@@ -140,7 +140,7 @@ test("From home, one tap leads to a waiting vote, and one to a task", async () =
   await call("InitiativeService/TakeTask", { initiative, participant: ada, text: { clear: "Comprare i semi" } });
 
   for (const [link, heading] of [
-    ["Vai al voto", "Un orto nel cortile"],
+    ["Vai alla votazione", "Un orto nel cortile"],
     ["Comprare i semi", "Comprare i semi"],
   ]) {
     await visit("/");

@@ -64,19 +64,19 @@ test("A dissenter and an abstention are recorded without a connection, and corre
   await sheet.getByText("stavolta decide la maggioranza?").waitFor();
   assert.equal(await sheet.getByLabel("Su che cosa?").count(), 0, "no field appears and moves the names");
   await press("Sì, decide la maggioranza", sheet);
-  await sheet.getByText("Così passa.").waitFor();
+  await sheet.getByText("Così è approvata.").waitFor();
   await look("hands-against");
-  await press("Scrivi che è decisa", sheet);
+  await press("Scrivi che è approvata", sheet);
 
   const row = page.locator(".topic-outcomes > li", { hasText: "Andiamo al lago." });
-  assert.match(await row.innerText(), /Decisa.*7.*1.*1.*Da salvare/s);
+  assert.match(await row.innerText(), /Approvata.*7.*1.*1.*Da salvare/s);
   await page.context().setOffline(false);
   await becomes(counted, "OUTCOME_ADOPTED 7 1 1");
   await row.getByText("Da salvare").waitFor({ state: "detached" });
 
   await row.getByRole("button", { name: /^Cambia/ }).click();
   for (const name of ["Ada", "Franca", "Mino"]) await tap("Chi è contrario?", name);
-  await sheet.getByText("la proposta non passa più").waitFor();
+  await sheet.getByText("la proposta non è più approvata").waitFor();
   await press("Salva", sheet);
   await becomes(counted, "OUTCOME_REJECTED 4 4 1");
   await row.getByText("Respinta").waitFor();

@@ -65,7 +65,7 @@ test("A trip that the group calls off keeps its roles, unlike one that others st
   assert.match(await tab.getByRole("alert").innerText(), /Manca chi/);
   await tab.getByLabel("Chi?").fill("La ASL");
   await press("Salva");
-  assert.match(await visit("ada", pageOf("lago")), /Non sarà fatta.*pulmino.*La ASL.*Consultivo/s);
+  assert.match(await visit("ada", pageOf("lago")), /Non sarà attuata.*pulmino.*La ASL.*Consultivo/s);
   assert.doesNotMatch(await text(), /Ritira|Scrivi che cosa/);
 
   await visit("giulia", pageOf("lago"));
@@ -101,16 +101,16 @@ test("The director corrects a wrong tap, passes a request on, and shuts the link
 });
 
 test("What was called done is opened again, and a corrected wording takes the history over", async () => {
-  await begin("computer", "È fatta");
+  await begin("computer", "È attuata");
   await press("Salva");
-  await begin("computer", "Non è ancora fatta");
+  await begin("computer", "Non è ancora attuata");
   await fill(tab, "Che cosa manca?", "Manca la stampante.");
   await press("Salva");
   await photograph(tab, "history");
 
   const { sequence } = await agree("nuovo", "Un computer da 350 euro", "MANAGEMENT", { inPlaceOf: idOf("computer") });
   const page = await visit("ada", `${pageOf("nuovo")}?at=${sequence}`);
-  assert.match(page, /Accolta.*Ritirato.*dice sì.*Fatta.*Non ancora fatta.*stampante.*testo di prima/s);
+  assert.match(page, /Accolta.*Ritirato.*dice sì.*Attuata.*Non ancora attuata.*stampante.*testo di prima/s);
   const { decisions } = await call("RoleService/ListRoles", { session: group.session });
   assert.equal(decisions.length, 4);
 });
@@ -124,7 +124,7 @@ test("A member doubts without a name, and the next meeting is asked", async () =
   await begin("doccia", "La direzione ha dato un'altra risposta");
   await choose(tab, "In parte");
   await press("Salva");
-  await begin("doccia", "È fatta");
+  await begin("doccia", "È attuata");
   await press("Salva");
 
   await tab.getByText("Rispondi per chi non ha il telefono").click();
@@ -134,12 +134,12 @@ test("A member doubts without a name, and the next meeting is asked", async () =
   await press("Non ancora");
   await press("Ritira: ho sbagliato");
 
-  assert.match(await visit("bruno", pageOf("doccia")), /dice no.*Riferito da Giulia.*È stata fatta davvero/s);
+  assert.match(await visit("bruno", pageOf("doccia")), /dice no.*Riferito da Giulia.*È stata attuata davvero/s);
   await photograph(tab, "history-member");
   await readable(group.contexts.bruno, tab.url(), "history-page");
   await press("Non ancora");
   await tab.getByRole("link", { name: "Va bene così" }).click();
-  assert.match(await visit("giulia", pageOf("doccia")), /Qualcuno dice che non è ancora fatta/);
+  assert.match(await visit("giulia", pageOf("doccia")), /Qualcuno dice che non è ancora attuata/);
   assert.doesNotMatch(await text(), /Bruno|fatta davvero/);
 
   const session = `${initiative}:dopo`;

@@ -51,11 +51,11 @@ test("A whole vote by keyboard keeps the focus", async () => {
   await byKeyboard(lead.getByRole("radio", { name: "Lo decidiamo noi", exact: true }));
   await lead.keyboard.press("Space");
   await hasFocus(lead, "Lo decidiamo noi");
-  await press(lead, "Apri il voto", "Impegno"); // the neighbour of the button that opened the sheet
+  await press(lead, "Apri la votazione", "Impegno"); // the neighbour of the button that opened the sheet
 
   await hasFocus(ada, "Vota");
   await press(ada, "Vota", "A favore");
-  await press(ada, "Lascia stare", "Vota");
+  await press(ada, "Annulla", "Vota");
   await ada.setViewportSize({ width: 360, height: 560 });
   await press(ada, "Vota", "A favore");
   const cut = await ada.getByRole("heading", { name: title }).evaluate((h) => h.scrollHeight - h.clientHeight);
@@ -72,11 +72,11 @@ test("A whole vote by keyboard keeps the focus", async () => {
   }
   await press(ada, "Conferma il voto", "Hai votato: A favore. Cambia");
 
-  await press(lead, "Chiudi il voto", "Chiudere il voto?");
-  await press(lead, "Non ancora", "Chiudi il voto", lead.locator(".sure"));
-  await press(lead, "Chiudi il voto", "Chiudere il voto?");
-  await press(lead, "Sì, chiudi il voto", "Come si è contato");
-  await ada.locator(".told").getByText("Decisa", { exact: true }).waitFor();
+  await press(lead, "Chiudi la votazione", "Chiudere la votazione?");
+  await press(lead, "Non ancora", "Chiudi la votazione", lead.locator(".sure"));
+  await press(lead, "Chiudi la votazione", "Chiudere la votazione?");
+  await press(lead, "Sì, chiudi la votazione", "Come si è contato");
+  await ada.locator(".told").getByText("Approvata", { exact: true }).waitFor();
   await hasFocus(ada, "Alza la mano");
 });
 

@@ -61,7 +61,7 @@ test("The lead is handed over in two taps, and works at once on the open screens
   await press(bruno.page, "Salva e vai avanti");
   await bruno.page.locator(".wizard").getByText(/^Qui non vedi il potere di ogni parte/).waitFor();
   await photograph(bruno.page, "lead-power");
-  await press(bruno.page, "Lascia stare");
+  await press(bruno.page, "Annulla");
   const [posed] = (await view()).items.flatMap((i) => i.decisions ?? []);
   await tavolo.call("DecisionService/StrikeDecision", { workspace, decision: posed.id });
   // The two steps apply the group's rule, although he may not read who sits for whom.
@@ -101,8 +101,8 @@ test("Two people of one name are told apart wherever somebody is chosen, and eac
   await successors(giulia.page).getByRole("button", { name: "dina (2)", exact: true }).waitFor();
   await press(giulia.page, "Cambia chi facilita");
   await fromMenu(giulia.page, "Dai la parola a un'altra persona");
-  await giulia.page.getByLabel("Un'altra persona nella stanza").waitFor();
-  const offered = await giulia.page.getByLabel("Un'altra persona nella stanza").locator("option").allTextContents();
+  await giulia.page.getByLabel("Un'altra persona presente").waitFor();
+  const offered = await giulia.page.getByLabel("Un'altra persona presente").locator("option").allTextContents();
   assert.deepEqual(offered.filter((o) => /dina/i.test(o)), ["Dina (1)", "dina (2)"]);
   await press(giulia.page, "Annulla");
   await sees(dina.page, "Negli elenchi sei: Dina (1).");

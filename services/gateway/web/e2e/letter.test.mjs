@@ -129,12 +129,12 @@ test("The director learns that the group has called a request off", async () => 
 
 test("The undo ends the link, and another body's letter has none", async () => {
   await press("Annulla: non la mando oggi");
-  await becomes(text, /2 nuove richieste.*Non ancora mandata/s);
+  await becomes(text, /2 nuove richieste.*Non ancora inviata/s);
   assert.equal(await statusOf(link), 404);
 
   await page.goto(tavolo.base);
-  await page.getByRole("link", { name: "Manda la lettera con 2 richieste" }).waitFor();
-  await follow(/Manda la lettera con 1 richiesta.*pensilina/);
+  await page.getByRole("link", { name: "Invia la lettera con 2 richieste" }).waitFor();
+  await follow(/Invia la lettera con 1 richiesta.*pensilina/);
   await press("Copia per un messaggio");
   await becomes(text, /Ora consegna la lettera.*Per il Comune: 1 nuova richiesta/s);
   assert.doesNotMatch(await page.content(), /\/confirm\//);

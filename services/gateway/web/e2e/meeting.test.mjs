@@ -336,8 +336,8 @@ test("The projector shows how many have voted and not how, and then what came ou
   assert.equal(await page.locator(".wall-next").count(), 0, "while people vote, hands are hidden");
   assert.doesNotMatch(await page.locator("main").innerText(), /A favore|Contro/);
   await tavolo.call("DecisionService/CloseVoting", { workspace, decision });
-  await page.locator(".wall-count", { hasText: "Decisa" }).waitFor();
-  await sees(page, "Voti a favore: 2.");
+  await page.locator(".wall-count", { hasText: "Approvata" }).waitFor();
+  await sees(page, "Favorevoli 2,");
   const result = await page.locator(".wall-count").boundingBox(), hands = await page.locator(".wall-next").boundingBox();
   assert.ok(result.y < hands.y, "the result stands above the hands");
   assert.deepEqual((await sizes(page)).filter(([, size]) => size < 24), [], "texts that are too small for a wall");

@@ -105,7 +105,7 @@ test("The ballot of a person who leaves still counts", async () => {
   await cast("dario", decision, "CHOICE_FOR");
   await press(pages.ada, "Vado via");
   await card(pages.ada)
-    .getByText("Il tuo voto è registrato: A favore. Il tuo voto vale anche se non sei più nella stanza.")
+    .getByText("Il tuo voto è registrato: A favore. Il tuo voto vale anche se non sei più presente.")
     .waitFor();
   await pages.ada.close();
 });

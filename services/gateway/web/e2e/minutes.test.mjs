@@ -126,9 +126,9 @@ test("The minutes have every note and outcome, and print on one page", async () 
   for (const wanted of [
     "Presenti\nAlda, Berto, Enzo, Giorgio, Hanna, Irene, Marta e un'altra persona\nHa scritto\nMarta",
     "Una persona ne ha vista una nuova a 120.",
-    "Nessuno era contrario.",
+    "Nessun contrario.",
     "Chiedere i prezzi del treno. Berto, entro il 19 febbraio 2099.",
-    "Ne riparliamo al prossimo incontro.",
+    "Il punto è rinviato al prossimo incontro.",
     "Richiesta: Chiedere una navetta per il sabato.",
     "Decisionale 2 volte, Consultivo 1 volta sui servizi.",
   ]) {

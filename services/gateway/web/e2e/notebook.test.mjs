@@ -290,10 +290,10 @@ test("A show of hands starts with all in favour, and keeps a member's own vote",
   await lead.getByRole("group", { name: "Irene" }).getByRole("radio", { name: "Astensione" }).check();
   await tidy(lead, "hands");
   await press(lead, "Tutti a favore");
-  await lead.getByText("A favore: 8. Contro: 0. Astensioni: 1.").waitFor();
+  await lead.getByText("Favorevoli 8, contrari 0, astenuti 1.").waitFor();
   await inspect(lead, "it");
   await tidy(lead, "hands-counted");
-  await press(lead, "Registra e chiudi il voto");
+  await press(lead, "Registra e chiudi la votazione");
 
   await lead.locator(".came-out").waitFor();
   const { tally } = await call("DecisionService/GetDecision", { decision });

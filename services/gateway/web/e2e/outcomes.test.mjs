@@ -151,7 +151,7 @@ test("A member says in the room whether her last task finishes the decision", as
   await photograph(phone, "task-member");
   await press("No, è tutto fatto", phone);
   await page.bringToFront();
-  await row("Compriamo una panchina.").getByText("Fatta", { exact: true }).waitFor();
+  await row("Compriamo una panchina.").getByText("Attuata", { exact: true }).waitFor();
 });
 
 test("A guest's task belongs to the item's one decision, and stays in the minutes as agreed", async (t) => {
@@ -181,7 +181,7 @@ test("A guest's task belongs to the item's one decision, and stays in the minute
   const minutes = `${meeting.path}/minutes`;
   const agreed = await read(minutes, await committee.call("SessionService/CloseSession", { session: meeting.session }));
   const done = await committee.call("InitiativeService/EndTask", { ...its, end: "TASK_END_DONE" });
-  assert.match(await read(`/w/${workspace}/d/${decision}`, done), /Fatta.*Elena Sarti/s);
+  assert.match(await read(`/w/${workspace}/d/${decision}`, done), /Attuata.*Elena Sarti/s);
 
   await committee.call("InitiativeService/ChangeTask", { ...its, people: {}, due: "2099-05-06" });
   const dropped = await committee.call("InitiativeService/EndTask", { ...its, end: "TASK_END_DROPPED" });
@@ -199,7 +199,7 @@ test("On a phone a request is sent, answered on the spot, and corrected", async 
   await choose(service);
   await look("outcome-ask");
   await press("Nessuno è contrario");
-  await press(`Manda: ${wording}`, page);
+  await press(`Invia: ${wording}`, page);
   await look("outcome-send");
   await press("È stata consegnata");
   await row(wording).getByText("In attesa della direzione").waitFor();
@@ -385,7 +385,7 @@ test("When someone disagrees, the vote keeps the request", async (t) => {
   const ballots = (await committee.members()).map(({ participant }) => ({ participant, choice: "CHOICE_FOR" }));
   await committee.call("DecisionService/CastBallots", { decision, ballots });
   await committee.call("DecisionService/CloseVoting", { decision });
-  await page.getByText("Su questo decide il Comune.").waitFor();
+  await page.getByText("Decide il Comune.").waitFor();
   await look("outcome-voted");
 
   await press(addTask, activeItem(page));

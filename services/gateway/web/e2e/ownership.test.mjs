@@ -63,7 +63,7 @@ test("Whoever comes late votes on her phone, without anybody doing anything", as
   const question = "Aprire anche la sera?", decision = await asked("sera", question);
   const carla = await group.at("carla", "it", group.path, cards);
   carla.setDefaultTimeout(60_000);
-  await card(carla, question).getByText(/^Per votare, vai nella stanza e tocca «Sono qui»\./).waitFor();
+  await card(carla, question).getByText(/^Per votare, vai all'incontro e tocca «Sono qui»\./).waitFor();
   await carla.getByRole("button", { name: "Sono qui", exact: true }).first().click();
   await card(lead, question).getByText("Carla è qui: può votare.").waitFor();
   await vote(card(carla, question), "A favore");

@@ -62,7 +62,7 @@ test("A ballot is cast with JavaScript off, counts once, can be changed, and is 
   const late = page.locator("form", { has: page.getByRole("heading", { name: "Il mio voto" }) });
   await late.getByLabel("Obiezione motivata").check();
   await late.getByRole("button", { name: "Cambia il voto" }).click();
-  await becomes(() => page.getByRole("alert").textContent(), /Il voto è già chiuso\. Questa scelta non è stata contata\./);
+  await becomes(() => page.getByRole("alert").textContent(), /La votazione è già chiusa\. Questa scelta non è stata contata\./);
   await becomes(() => page.locator("form").count(), 0, "nothing is left to send");
   const closed = await tavolo.call("DecisionService/GetDecision", { workspace, decision });
   assert.equal(closed.ballots.find((b) => b.participant !== withProxy)?.choice, "CHOICE_FOR");

@@ -58,7 +58,7 @@ test("by hand, the page names the one answer that a role still lacks", async () 
   await page.keyboard.press("Enter");
   await page.getByLabel("Appunti: Macchina del caffè").fill("È rotta. Compriamo la macchina.");
   await button(page, "Si è votato").click();
-  await sheet.getByLabel("Com'è finita?").selectOption("adopted");
+  await sheet.getByLabel("Con quale esito?").selectOption("adopted");
   await look("past-vote");
   await button(sheet, "Scrivi la decisione").click();
 
@@ -108,7 +108,7 @@ Presenti: Lidia Monte (utente), Piero Valle (utente), Sandra Roccia (familiare),
 1. Nuovi orari dello sportello
 La consulta esprime all'unanimità parere favorevole. La scelta spetta al direttore.`);
   await button(page, "Scrivi la regola").click();
-  await sheetOf(page).getByLabel("Parliamo finché siamo d'accordo").check();
+  await sheetOf(page).getByLabel("Parliamo fino a trovare un accordo").check();
   await sheetOf(page).getByLabel("Il gruppo", { exact: true }).check();
   await button(sheetOf(page), "Salva").click();
   await page.getByText("Le risposte partono dalla regola del gruppo.").waitFor();
@@ -359,7 +359,7 @@ Via libera per i grembiuli nuovi.`);
   await onLaptop();
   assert.doesNotMatch(
     await page.locator("main").textContent(),
-    /non è stato usato|nessuno lo ha usato|Voto aperto|Voto chiuso/,
+    /non è stato usato|nessuno lo ha usato|Votazione aperta|Votazione chiusa/,
   );
 
   await turn(page, `/w/${workspace}/d/${bench}`);

@@ -131,7 +131,7 @@ test("The start page leads a member to her role and her proposals", async () => 
 
   const phone = await group.at("ada", "it", "/");
   await follow("Il tuo ruolo", phone);
-  await becomes(() => text(phone), /Decisionale in 1 decisione su 1.*Fare un.aiuola.*Il giardino\s+Decisa/s);
+  await becomes(() => text(phone), /Decisionale in 1 decisione su 1.*Fare un.aiuola.*Il giardino\s+Approvata/s);
   await photograph(phone, "own-year");
   await reader(group.contexts.ada, phone.url(), "own-year");
   await phone.close();
@@ -151,13 +151,13 @@ test("Before silence blocks a consent, the facilitator marks the silent person a
   });
 
   const lead = await showLead();
-  await press("Chiudi il voto", lead);
+  await press("Chiudi la votazione", lead);
   const markAbsent = lead.getByRole("button", { name: "Franco non è qui" });
   await markAbsent.waitFor();
   await photograph(lead, "mark-absent");
   await markAbsent.click();
   await markAbsent.waitFor({ state: "detached" });
-  await press("Sì, chiudi il voto", lead);
+  await press("Sì, chiudi la votazione", lead);
   await becomes(async () => (await send("GetDecision")).outcome, "OUTCOME_ADOPTED");
 });
 
@@ -171,7 +171,7 @@ test("Before a vote by sides, the facilitator reads whose side is unstated", asy
   await send("WriteCharter", { charter: { rule: { method: "METHOD_MAJORITY" }, electorate } });
 
   const lead = await showLead();
-  await press("Apri il voto", lead);
+  await press("Apri la votazione", lead);
   await lead.locator(':has(> a[href*="/people/sides"])', { hasText: "Nora" }).waitFor();
   await photograph(lead, "sides-unstated");
 });
@@ -190,7 +190,7 @@ test("A show of hands takes the advice of people without a phone", async () => {
   await lead.getByRole("group", { name: "Nora", exact: true }).getByRole("radio", { name: "Contro" }).check();
   await press("Tutti a favore", lead);
   await photograph(lead, "hands-advice");
-  await press("Registra e chiudi il voto", lead);
+  await press("Registra e chiudi la votazione", lead);
   await becomes(async () => (await send("GetDecision")).outcome, "OUTCOME_ADOPTED");
 
   const who = (await member("Nora")).participant;

@@ -65,7 +65,7 @@ test("A step starts empty, and saves nothing unfinished", async () => {
 });
 
 test("A wrong tap is corrected, and the next person cannot read the answers", async () => {
-  await askInPrivate(lead, { Anna: ["Faccio supporto tra pari", "Lavoro anche per il dipartimento", "No"] });
+  await askInPrivate(lead, { Anna: ["Faccio supporto tra pari (ESP)", "Lavoro anche per il dipartimento", "No"] });
   await becomes(() => answersOf("Anna"), "psw employed, no to wording 5");
 
   await follow(/Chiedi di nuovo ad .?Anna/);

@@ -104,8 +104,8 @@ test("What is said and decided shows at once, to two who look, and nothing is lo
   await phone.locator(".news", { hasText: "Nuovo intervento di Ada." }).waitFor({ state: "attached" }); // a notice that is there already speaks the new language
 
   await vote(tavolo, seated);
-  await page.getByText("Decisa").first().waitFor();
-  await page.locator(".news", { hasText: "Il voto è chiuso" }).waitFor({ state: "attached" });
+  await page.getByText("Approvata").first().waitFor();
+  await page.locator(".news", { hasText: "La votazione è chiusa" }).waitFor({ state: "attached" });
   assert.equal(reloaded, false);
 
   await tavolo.stop();
@@ -142,7 +142,7 @@ test("An error says what to do, and trying again works", async () => {
   await context.route(/tavolo\.api\.v1/, (r) => r.abort());
   await turn(page, meeting);
   const alert = page.getByRole("alert");
-  await alert.getByText("Tavolo non risponde. Controllare la connessione e riprovare.").waitFor();
+  await alert.getByText("Tavolo non risponde. Controlla la connessione e riprova.").waitFor();
   await page.getByLabel("Lingua: Italiano").click();
   await page.getByRole("button", { name: "English" }).click();
   await alert.getByText("Tavolo is not responding.").waitFor();
@@ -220,8 +220,8 @@ test("Each screen of a meeting has one filled button and no texts that overlap",
   await call("DecisionService/OpenVoting", { decision: question, electors: voters.map((participant) => ({ participant, standing: "STANDING_BINDING_VOTE", weight: "1", present: true })) });
   await then("vote");
   await (await enter("facilitator without a seat, coming to a vote", unseated)).close();
-  await rooms.facilitator.getByRole("button", { name: "Chiudi il voto" }).click(); // her own ballot is still missing
-  await rooms.facilitator.getByRole("button", { name: "Sì, chiudi il voto" }).waitFor();
+  await rooms.facilitator.getByRole("button", { name: "Chiudi la votazione" }).click(); // her own ballot is still missing
+  await rooms.facilitator.getByRole("button", { name: "Sì, chiudi la votazione" }).waitFor();
   await look("facilitator, closing", rooms.facilitator);
   await rooms.participant.locator(".dock .one").click();
   await rooms.participant.getByText("A favore", { exact: true }).click();

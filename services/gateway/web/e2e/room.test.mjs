@@ -313,7 +313,7 @@ test("A new participant votes after six taps", async () => {
   // A person who chose the wrong way to attend can change it without leaving.
   await page.getByRole("button", { name: "Altro", exact: true }).click();
   await page.locator("#there").click();
-  await page.getByRole("button", { name: "Ora sono nella stanza" }).click();
+  await page.getByRole("button", { name: "Ora sono qui di persona" }).click();
   await page.getByRole("button", { name: "Ora partecipo da lontano" }).waitFor();
   assert.equal(await afar(), "");
   await one(page).getByText("Hai votato: A favore. Cambia").waitFor();
@@ -361,7 +361,7 @@ test("The result replaces the text and names one's role", async () => {
   });
   await call("DecisionService/CloseVoting", { decision });
   await ada.locator(".told .role-name").waitFor();
-  assert.match(await ada.locator(".told").innerText(), /Decisa.*Il tuo ruolo/s);
+  assert.match(await ada.locator(".told").innerText(), /Approvata.*Il tuo ruolo/s);
   assert.doesNotMatch(await ada.locator(".told").innerText(), /%|su 100|R\d/);
   assert.deepEqual(await places(), was);
 });

@@ -138,7 +138,7 @@ test("The last choice counts, or she is asked again", async (t) => {
   await becomes(() => page.locator(".sheet .given").innerText(), keepOpen);
   await accessible(page, "a secret ballot that waits");
   await photograph(page, "secret-waits");
-  await press(page, "Torna alla stanza");
+  await press(page, "Torna all'incontro");
   await becomes(() => page.locator(".line").innerText(), keepOpen);
   await photograph(page, "secret-waits-room");
 
@@ -283,7 +283,7 @@ for (const javaScriptEnabled of [true, false]) {
     await press(page, "Ritira: ho sbagliato");
     await press(page, "Non ancora");
     await page.getByRole("link", { name: "Va bene così" }).click();
-    await shows(page, /Qualcuno dice che non è ancora fatta/);
+    await shows(page, /Qualcuno dice che non è ancora attuata/);
 
     const secrets =
       /choice=against|choiceradio|do=(ask-which|deny)|denied(=|checkbox)|seen=(no|undo)|macchina\/page\?at=/;

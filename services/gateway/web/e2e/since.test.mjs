@@ -132,9 +132,9 @@ test("The second evening takes at most 22 taps, and its minutes say what came of
   assert.equal(lines.length, 4, lines.join("\n"));
   for (const want of [
     /^Approvazione del verbale .* Approvato/,
-    /^La risposta è sì, in parte\. Una navetta.*«Un sabato al mese, da aprile\.» Lo ha scritto Marta\.$/,
-    /^La risposta è no\. Un armadietto.* Lo ha scritto Marta\.$/,
-    /^Fatto\. Chiedere i prezzi del treno\. Bruno, entro .* Lo ha scritto Marta\.$/,
+    /^La risposta è sì, in parte\. Una navetta.*«Un sabato al mese, da aprile\.» Ne ha preso nota Marta\.$/,
+    /^La risposta è no\. Un armadietto.* Ne ha preso nota Marta\.$/,
+    /^Fatto\. Chiedere i prezzi del treno\. Bruno, entro .* Ne ha preso nota Marta\.$/,
   ]) {
     assert.match(lines.join("\n"), new RegExp(want, "m"));
   }
@@ -262,7 +262,7 @@ test("Without a connection, a decision's last task asks about it, and a second t
   const label = async () => (await committee.call("DecisionService/GetDecision", { decision })).summary.label;
 
   const page = await (await committee.hold(["Varie"])).show(committee.marta, phone);
-  const yes = button(block(page), "È fatta anche la decisione");
+  const yes = button(block(page), "Anche la decisione è attuata");
   await until("the copy of the page", () => hasCopy(page, order));
   await page.context().setOffline(true);
   await button(row(page, order), "Fatto").click();

@@ -37,8 +37,8 @@ async function hold(title) {
 }
 
 async function typeTotals(page, inFavour, against) {
-  await page.getByLabel("A favore").fill(inFavour);
-  await page.getByLabel("Contro").fill(against);
+  await page.getByLabel("Favorevoli").fill(inFavour);
+  await page.getByLabel("Contrari").fill(against);
   await press(page, "Avanti");
 }
 
@@ -49,11 +49,11 @@ test("Nearly unanimous slips leave no totals, also after a lost connection", asy
   await beginVote(lead);
   await press(lead, "Avanti");
   for (const name of ["Segreto", "Lo decidiamo noi"]) await choose(lead, name);
-  await press(lead, "Apri il voto");
+  await press(lead, "Apri la votazione");
   await lead.getByRole("link", { name: "Scegli i foglietti o i telefoni." }).waitFor();
   await choose(lead, "Su foglietti di carta");
   await look(t, lead, "slips-way");
-  await press(lead, "Apri il voto");
+  await press(lead, "Apri la votazione");
   await shows(lead, /Dai un foglietto a chi vota/);
   await look(t, lead, "slips-open");
 
@@ -69,16 +69,16 @@ test("Nearly unanimous slips leave no totals, also after a lost connection", asy
   await press(lead, "Conta i foglietti");
   await lead.getByRole("checkbox", { name: "Mino" }).uncheck();
   await typeTotals(lead, "1", "8");
-  await shows(lead, /giusti\?\s+A favore\s+1\s+Contro\s+8.*con il no sono più/s);
+  await shows(lead, /giusti\?\s+Favorevoli\s+1\s+Contrari\s+8.*con il no sono più/s);
   await look(t, lead, "slips-check");
   await press(lead, "Cambia il conteggio");
   await typeTotals(lead, "8", "1");
 
   await lead.route(/CloseVoting/, (route) => route.abort(), { times: 1 });
-  await press(lead, "Sì, chiudi il voto");
+  await press(lead, "Sì, chiudi la votazione");
   await lead.locator(".sure .notice.bad").waitFor();
   assert.doesNotMatch(await everythingStored(lead), /inFavour|"8"\]/);
-  await press(lead, "Sì, chiudi il voto");
+  await press(lead, "Sì, chiudi la votazione");
   await shows(lead, /A larga maggioranza/);
 
   const [{ id: decision }] = (await meeting.view()).items[0].decisions;
@@ -118,13 +118,13 @@ test("Slips are counted after their meeting has ended without a connection, and 
   await closedHere.waitFor({ state: "detached" });
 
   await lead.goto(tavolo.base);
-  await lead.getByRole("link", { name: /Conta o annulla il voto/ }).click();
+  await lead.getByRole("link", { name: /Conta o annulla la votazione/ }).click();
   await press(lead, "Conta i foglietti");
   await look(t, lead, "slips-later");
   const voters = await lead.locator(".slip-voters input:checked").count();
   await typeTotals(lead, `${voters - 3}`, "3");
-  await press(lead, "Sì, chiudi il voto");
-  await shows(lead, /Voti contro: 3\. Astensioni: 0/);
+  await press(lead, "Sì, chiudi la votazione");
+  await shows(lead, /contrari 3, astenuti 0/);
 
   await lead.goto(`${tavolo.base}${meeting.path}?notes`);
   await press(lead, "I totali sono sbagliati");

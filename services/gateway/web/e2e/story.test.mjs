@@ -144,14 +144,14 @@ test("The group agrees, votes, asks and is told, in three meetings", async () =>
   await startMeeting("Secondo incontro");
   await press(marta, "Ci sono tutti");
   await press(marta.getByRole("group", { name: "Chiedere tre prezzi" }), "Fatto");
-  await marta.getByText(/È fatta anche la decisione\?.*al lago/).waitFor();
+  await marta.getByText(/Anche la decisione è attuata\?.*al lago/).waitFor();
   await beginItem("La cassa comune");
   await openVote(marta, { question: "Comprare un calcetto?" });
   await press(marta, "Per alzata di mano");
   for (const name of ["Enzo", "Luca"]) await choose(marta.getByRole("group", { name, exact: true }), "Contro");
   await press(marta, "Tutti a favore");
-  await press(marta, "Registra e chiudi il voto");
-  await activeItem(marta).getByText("Decisa").first().waitFor();
+  await press(marta, "Registra e chiudi la votazione");
+  await activeItem(marta).getByText("Approvata").first().waitFor();
   await endMeeting(marta);
 
   await startMeeting("Terzo incontro");
@@ -169,8 +169,8 @@ test("The group agrees, votes, asks and is told, in three meetings", async () =>
 test("A task that was only a first step leaves its decision open", async () => {
   await toGroup(marta);
   await openOutcome("al lago");
-  await becomes(() => text(marta), /Chiedere tre prezzi.*Fatta/s);
-  assert.equal(await label(marta), "Decisa");
+  await becomes(() => text(marta), /Chiedere tre prezzi.*Attuata/s);
+  assert.equal(await label(marta), "Approvata");
 });
 
 test("An invited evaluator reads each role by matter, and a reason within three taps", async (t) => {
@@ -241,7 +241,7 @@ test("The director answers one wrongly, and corrects it", async () => {
   await choose(august, /^No$/);
   await august.getByRole("textbox", { name: "Perché no?" }).fill("Manca l'idraulico.");
   await press(director, "Invia le risposte");
-  await becomes(() => text(director), /Rifiutata/);
+  await becomes(() => text(director), /Non accolta/);
 
   await follow(director, "Correggi una risposta");
   await august.getByText("Correggi la risposta").click();
@@ -262,9 +262,9 @@ test("The other is answered on paper, called done, and opened again", async (t) 
   await becomes(() => label(marta), "Accolta");
   assert.match(await text(marta), /Riferito da/);
 
-  await tellWhatHappened(/^È fatta/);
-  await becomes(() => label(marta), "Fatta");
-  await tellWhatHappened("Non è ancora fatta");
+  await tellWhatHappened(/^È attuata/);
+  await becomes(() => label(marta), "Attuata");
+  await tellWhatHappened("Non è ancora attuata");
   await becomes(() => label(marta), "Accolta");
   await look(t, marta, "story-history");
 });
@@ -300,7 +300,7 @@ test("A listed member enters by phone, proposes an item, and sends an apology", 
   for (const name of ["Annulla: posso venire", "Non posso venire"]) await press(ada, name);
   await becomes(
     () => text(ada),
-    /15 febbraio.*Hai avvisato.*Ti aspetta.*Leggi il verbale.*Le nostre richieste.*doccia/s,
+    /15 febbraio.*Hai avvisato.*Da fare.*Leggi il verbale.*Le nostre richieste.*doccia/s,
   );
   assert.doesNotMatch(await text(ada), /Un orto|Approva|ha detto la sua/);
   await look(t, ada, "story-start");
@@ -404,19 +404,19 @@ test("The group votes on slips, and a wrong total is noticed before the close", 
   await openVote(marta, { question: "Lasciare le chiavi al bar?", secret: "Su foglietti di carta" });
 
   await press(marta, "Conta i foglietti");
-  await marta.getByLabel("A favore").fill("6");
-  await marta.getByLabel("Contro").fill("2");
+  await marta.getByLabel("Favorevoli").fill("6");
+  await marta.getByLabel("Contrari").fill("2");
   await press(marta, "Avanti");
   await marta.getByText("Foglietti: 8. Persone segnate: 9.").waitFor();
   await marta.getByRole("checkbox", { name: "Mino" }).uncheck();
   await look(t, marta, "story-slips");
   await press(marta, "Avanti");
   await marta.getByText("Nessun foglietto da: Mino.").waitFor();
-  await press(marta, "Sì, chiudi il voto");
-  await activeItem(marta).getByText("Decisa").first().waitFor();
+  await press(marta, "Sì, chiudi la votazione");
+  await activeItem(marta).getByText("Approvata").first().waitFor();
 
   await endMeeting(marta);
-  await becomes(() => text(marta), /al bar\?\s+Il voto è stato segreto, su carta\. A favore 6, contro 2, astenuti 0/);
+  await becomes(() => text(marta), /al bar\?\s+Votazione a scrutinio segreto, su carta\. Favorevoli 6, contrari 2, astenuti 0/);
 });
 
 test("After four months her phone is still signed in", async () => {

@@ -153,7 +153,7 @@ test("the facilitator adds a person without a device in one step", async () => {
   await page.getByRole("button", { name: "Una persona nuova" }).click();
   await page.getByRole("textbox", { name: "Nome", exact: true }).fill("Elvira");
   await page.keyboard.press("Enter");
-  await page.getByText("Elvira è nella stanza.").waitFor();
+  await page.getByText("Elvira è presente.").waitFor();
   await becomes(async () => (await meeting()).seats.length, there + 1);
 });
 

@@ -212,7 +212,7 @@ async function holdSecond() {
   await press(sheet(), "Qualcuno non è d'accordo");
   await press(sheet().getByRole("group", { name: "Chi è contrario?" }), "Enzo");
   await press(sheet(), "Sì, decide la maggioranza");
-  await press(sheet(), "Scrivi che è decisa");
+  await press(sheet(), "Scrivi che è approvata");
   await page.locator(".topic-outcomes").getByText(machine).waitFor();
   await photograph(page, "offline-second");
 

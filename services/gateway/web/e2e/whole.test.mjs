@@ -168,14 +168,14 @@ async function turnTo(title, speaker, words) {
 }
 
 async function openVote(question) {
-  await press(card(pages.Giulia, question), "Apri il voto");
-  await press(card(pages.Giulia, question), "Sì, apri il voto");
+  await press(card(pages.Giulia, question), "Apri la votazione");
+  await press(card(pages.Giulia, question), "Sì, apri la votazione");
   await card(pages.Giulia, question).getByText(/^(Voti|Pareri) dati:/).first().waitFor();
 }
 
 async function closeVote(question, outcome) {
-  await press(card(pages.Giulia, question), "Chiudi il voto");
-  await press(card(pages.Giulia, question), "Sì, chiudi il voto");
+  await press(card(pages.Giulia, question), "Chiudi la votazione");
+  await press(card(pages.Giulia, question), "Sì, chiudi la votazione");
   await card(pages.Giulia, question).locator(".came-out", { hasText: outcome }).waitFor();
 }
 

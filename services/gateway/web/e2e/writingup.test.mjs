@@ -71,7 +71,7 @@ test("A moved meeting is written up from paper, five weeks late", async () => {
   const beginVote = async (wording) => {
     await press(page, "Siamo d'accordo");
     await sheet.getByLabel("Su che cosa?").fill(wording);
-    await press(sheet, "Un voto senza nomi, o un'elezione");
+    await press(sheet, "Una votazione senza nomi, o un'elezione");
   };
   const type = (choice, votes) => sheet.locator(`.over-totals [id$="-${choice}"]`).fill(votes);
   const save = async () => {
@@ -100,10 +100,10 @@ test("A moved meeting is written up from paper, five weeks late", async () => {
   await row("Andiamo al lago.").getByRole("button").click();
   await type("for", "3");
   await type("against", "5");
-  await sheet.getByText("Così non passa.").waitFor();
+  await sheet.getByText("Così è respinta.").waitFor();
   await look("totals");
   await save();
-  await row("Andiamo al lago.").getByText("Voti a favore: 3. Voti contro: 5. Astensioni: non si sa.").waitFor();
+  await row("Andiamo al lago.").getByText("Favorevoli 3, contrari 5, astenuti non si sa.").waitFor();
 
   await beginVote("Il gruppo elegge un portavoce.");
   await look("election");
@@ -124,7 +124,7 @@ test("A moved meeting is written up from paper, five weeks late", async () => {
   await page.waitForURL(/\/minutes$/);
   assert.match(
     await page.locator("main").innerText(),
-    /Votato: no\nAndiamo al lago.\nA favore 3, contro 5, astenuti non indicati.*I totali non sono scritti/s,
+    /Respinta\nAndiamo al lago.\nFavorevoli 3, contrari 5, astenuti non indicati.*I totali non sono scritti/s,
   );
   await photograph(page, "writingup-minutes");
 

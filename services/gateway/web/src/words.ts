@@ -179,8 +179,13 @@ export const quoted = (text: string): string => spoken.value.language === "en" ?
 
 export const list = (parts: string[]): string => new Intl.ListFormat(region(spoken.value.language), { type: "conjunction" }).format(parts);
 
-export const day = (moment: string): string =>
-  new Intl.DateTimeFormat(region(spoken.value.language), { dateStyle: "long", timeZone: moment.length === 10 ? "UTC" : zone }).format(new Date(moment));
+// formatDate writes the first of an Italian month as "1°", which Intl does not.
+export function formatDate(at: number | Date, how: Intl.DateTimeFormatOptions): string {
+  const { language } = spoken.value, text = new Intl.DateTimeFormat(region(language), how).format(at);
+  return language === "en" ? text : text.replace(/\b1 /, "1° ");
+}
+
+export const day = (moment: string): string => formatDate(new Date(moment), { dateStyle: "long", timeZone: moment.length === 10 ? "UTC" : zone });
 
 export const dayAndTime = (moment: string): string => italian(moment, { dateStyle: "long", timeStyle: "short" });
 // weekdayAndTime is how people agree on a day that is near.
@@ -189,7 +194,7 @@ export const time = (moment: string): string => italian(moment, { timeStyle: "sh
 
 // italian says an hour as it is in Italy, and that it is that of Italy where the device's own clock shows another one.
 function italian(moment: string, how: Intl.DateTimeFormatOptions): string {
-  const at = new Date(moment), say = (timeZone?: string) => new Intl.DateTimeFormat(region(spoken.value.language), { ...how, ...timeZone && { timeZone } }).format(at);
+  const at = new Date(moment), say = (timeZone?: string) => formatDate(at, { ...how, ...timeZone && { timeZone } });
   const there = say(zone);
   return there === say() ? there : t("web/hour-italian", { when: there });
 }

@@ -161,7 +161,7 @@ test("A fraction in hundredths is never rounded to never or to always", () => {
   assert.equal(said(`${2n ** 119n - 1n}/${2n ** 119n}`), "più di 99");
   for (const none of [undefined, "", "a/b", "3/2", "1/0"]) assert.equal(hundredOf(none), undefined);
   assert.ok(width(hundredOf("1/1000")) > 0 && width(hundredOf("999/1000")) < 100);
-  assert.equal(render((wordsOf("it") as Texts)["web/power-change"]!, "it", { n: said("627/1024") }), "Chi usa i servizi, tutti insieme, cambia il risultato in 61 voti possibili su 100.");
+  assert.equal(render((wordsOf("it") as Texts)["web/power-change"]!, "it", { n: said("627/1024") }), "Chi usa i servizi, tutti insieme, cambia il risultato in 61 votazioni possibili su 100.");
 });
 
 const waiting = (by: Partial<Unsent> = {}): Unsent => ({ id: "1", name: "DecisionService/CastBallots", request: { ballots: [{ participant: "u1", choice: "CHOICE_AGAINST" }] }, about: "ballot:d:u1", text: "", state: "waiting", ...by });

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { Parser } from "acorn";
 import acornJsx from "acorn-jsx";
 import { transformSync } from "esbuild";
-import { type Text, render } from "../src/words";
+import { type Text, day, render, spoken } from "../src/words";
 // @ts-expect-error: a plain script of the build
 import { bookOf, languages, longKeys, ownWordsOf, partsApart, shortKeys, wordsApart, wordsModule, wordsOf } from "../words.mjs";
 
@@ -21,6 +21,15 @@ const forms = (text: Text) => typeof text === "string" ? [text] : Object.values(
 test("Italian and English say the same things, easy Italian nothing of its own", () => {
   assert.deepEqual(Object.keys(own.en!).sort(), Object.keys(own.it!).sort());
   for (const key of Object.keys(own["it-x-facile"]!)) assert.ok(key in own.it!, key);
+});
+
+test("Only the first of an Italian month is an ordinal", () => {
+  const before = spoken.value;
+  for (const [language, first, later] of [["it", "1° marzo 2031", "21 marzo 2031"], ["en", "1 March 2031", "21 March 2031"]] as const) {
+    spoken.value = { ...before, language };
+    assert.deepEqual([day("2031-03-01"), day("2031-03-21")], [first, later]);
+  }
+  spoken.value = before;
 });
 
 test("A key stands in one part only", () => {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"tavolo/internal/daywords"
 	"tavolo/internal/italy"
 	"tavolo/internal/outcometext"
 	"tavolo/pkg/catalogue"
@@ -180,10 +181,8 @@ func groupByFour(code string) string {
 }
 
 func formatDay(language string, t time.Time) string {
-	translate := translator(language)
-	local := t.In(italy.Zone)
-	weekday, month := strconv.Itoa(int(local.Weekday())), strconv.Itoa(int(local.Month()))
-	return translate("news/day-"+weekday) + " " + strconv.Itoa(local.Day()) + " " + translate("news/month-"+month)
+	weekday := strconv.Itoa(int(t.In(italy.Zone).Weekday()))
+	return translator(language)("news/day-"+weekday) + " " + daywords.DayAndMonth(language, t)
 }
 
 func formatTime(t time.Time) string { return t.In(italy.Zone).Format("15:04") }

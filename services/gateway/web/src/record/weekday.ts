@@ -1,13 +1,12 @@
 // Days as people name them when they are near.
 import { now } from "../clock";
-import { spoken, zone } from "../words";
+import { formatDate, zone } from "../words";
 
 export const dayLength = 24 * 3600_000; // milliseconds
 
 // formatDay formats the day of an instant in Italy.
 export function formatDay(at: number, parts: Intl.DateTimeFormatOptions): string {
-  const { language } = spoken.value;
-  return new Intl.DateTimeFormat(language === "en" ? "en-GB" : language, { ...parts, timeZone: zone }).format(at);
+  return formatDate(at, { ...parts, timeZone: zone });
 }
 
 const isFar = (at: number): boolean => Math.abs(at - now()) > 180 * dayLength;
