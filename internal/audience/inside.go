@@ -2,7 +2,6 @@ package audience
 
 import (
 	"slices"
-	"strings"
 
 	"tavolo/internal/gaptext"
 	"tavolo/internal/markedtext"
@@ -115,23 +114,12 @@ func (a Audience) ShowInside(group *initiative.State) func(markedtext.Text, Rule
 }
 
 // WithVisibleNames is ShowInside for a writer, who needs the marks. A hidden name has neither words nor people.
-func (p Place) WithVisibleNames(group *initiative.State, text markedtext.Text) (visible markedtext.Text) {
-	privacy := p.Privacy(group)
-	for _, run := range text {
-		if markedtext.Strictest(run.People, privacy) == markedtext.Named {
-			run.People = slices.Clone(run.People)
-			for i, person := range run.People {
-				run.People[i] = group.CanonicalID(person)
-			}
-			visible = append(visible, run)
-			continue
-		}
-
-		last := len(visible) - 1
-		if last > 0 && visible[last-1].Typed == "" && !visible[last].IsName && strings.Trim(visible[last].Typed, " ") == "" {
-			visible = visible[:last] // names that follow each other share a gap
-		} else {
-			visible = append(visible, markedtext.Run{IsName: true})
+func (p Place) WithVisibleNames(group *initiative.State, text markedtext.Text) markedtext.Text {
+	visible := text.WithoutTitlesAt(markedtext.Ellipsis).WithGaps(hiddenBy(p.Privacy(group)))
+	for i, run := range visible {
+		visible[i].People = slices.Clone(run.People)
+		for j, person := range run.People {
+			visible[i].People[j] = group.CanonicalID(person)
 		}
 	}
 	return visible

@@ -37,7 +37,7 @@ func (m Mentions) InText(text markedtext.Text) string {
 	if !m.namesHer(text) {
 		return ""
 	}
-	return hideNames(text, m.privacy)
+	return hideNames(text.WithoutTitlesAt(markedtext.Ellipsis), m.privacy)
 }
 
 // InNotes returns the passages of a meeting's notes that are about her, also those that the writer keeps out of the

@@ -96,7 +96,9 @@ func maskNames(text markedtext.Text, isHidden func(name markedtext.Run) bool) st
 }
 
 // FinishPassage returns a passage that was put together from masked texts, with a gap for each hidden name.
-func FinishPassage(text string) string { return strings.ToValidUTF8(text, markedtext.Ellipsis) }
+func FinishPassage(text string) string {
+	return markedtext.Plain(strings.ToValidUTF8(text, mask)).WithoutTitlesAt(mask).Typed()
+}
 
 // HasGap reports whether a name may have been taken out of a text.
 func HasGap(shown string) bool {

@@ -26,3 +26,18 @@ func TestOutsidersGetNoPlaceWithWebAddress(t *testing.T) {
 		}
 	}
 }
+
+func TestPassagesAndOptionsLoseTitles(t *testing.T) {
+	t.Parallel()
+
+	members := markedtext.NewNames([]markedtext.Person{{ID: "luca", Name: "Luca Di Maio"}})
+	for source, want := range map[Source]string{
+		{Kind: aggregate.JointDocument, Field: "text"}:        "Le chiavi a […]",
+		{Kind: aggregate.Decision, Field: "title", Option: 2}: "Le chiavi a candidate 2",
+	} {
+		shown := Audience{}.ShowOutside(markedtext.Plain("Le chiavi al dott. Di Maio"), source, members)
+		if got := FinishPassage(shown); got != want {
+			t.Errorf("%s: got %q, want %q", source.Kind, got, want)
+		}
+	}
+}

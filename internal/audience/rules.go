@@ -56,6 +56,12 @@ func RuleOf(kind aggregate.Kind, field string) Rule {
 // HidesNames reports whether a text of this rule loses names as it is decrypted for a reader inside the group.
 func (r Rule) HidesNames() bool { return r != AsTyped && r != AsNotes }
 
+// SealsNamesApart reports whether a text can have an Ellipsis for an erased name as soon as it is decrypted. The reason
+// for a request can, although it is AsProse.
+func (r Rule) SealsNamesApart(field string) bool {
+	return r == AsTitle || r == AsProse && field == "reason"
+}
+
 // WithPositions returns a sealed text of a group with those marks at its positions that count for the reader. It calls
 // members only if it needs their present names.
 func (a Audience) WithPositions(
@@ -82,7 +88,7 @@ func (a Audience) WithPositions(
 	if rule == AsPassage {
 		fill = mask
 	}
-	text := names.WithoutFormerNames(sealed.WithOwners(positions, fill), fill)
+	text := names.WithoutFormerNames(sealed.WithOwners(positions, fill), fill).WithoutErasedTitles()
 	if a.place != Minutes {
 		text = text.Unmark(func(name markedtext.Run) bool { return len(name.People) > 0 })
 	}

@@ -11,14 +11,14 @@ import (
 
 func TestErasedNamesLeaveProseButNotFiles(t *testing.T) {
 	members := func() (*markedtext.Names, error) { return markedtext.NewNames(people), nil }
-	plain := markedtext.Plain("Mino e Annetta Zorzelli tornano")
+	plain := markedtext.Plain("Mino e la sig.ra Annetta Zorzelli tornano")
 	marked := markedtext.Text{
-		{Typed: "Mino", IsName: true, LacksOwner: true}, {Typed: " e "},
+		{Typed: "Mino", IsName: true, LacksOwner: true}, {Typed: " e la sig.ra "},
 		{Typed: "Annetta Zorzelli", IsName: true, LacksOwner: true}, {Typed: " tornano"},
 	}
-	ownerless := []*peoplev1.NamePosition{{Word: 0, Words: 1}, {Word: 2, Words: 2}}
+	ownerless := []*peoplev1.NamePosition{{Word: 0, Words: 1}, {Word: 5, Words: 2}}
 	owned := []*peoplev1.NamePosition{
-		{Word: 0, Words: 1, Participants: []string{"no-name"}}, {Word: 2, Words: 2, Participants: []string{"gone"}, Erased: true},
+		{Word: 0, Words: 1, Participants: []string{"no-name"}}, {Word: 5, Words: 2, Participants: []string{"gone"}, Erased: true},
 	}
 
 	for name, stored := range map[string]struct {

@@ -60,11 +60,11 @@ func carry(earlier, corrected Text, shown string) (carried Text) {
 	return carried
 }
 
-// addHiddenName also adds the neighbouring names that shared the gap.
+// addHiddenName also adds the title and the neighbouring names that shared the gap.
 func (t Text) addHiddenName(before []token, matches []int, matched int) Text {
 	sharesGap := func(i, later int) bool {
 		return i >= 0 && i < len(before) && before[i].run.IsName && !slices.Contains(matches, i) &&
-			strings.Trim(before[later].lead.Typed, " ") == ""
+			joinsNames(before[later].lead.Typed)
 	}
 
 	first, last := matched, matched
@@ -75,7 +75,7 @@ func (t Text) addHiddenName(before []token, matches []int, matched int) Text {
 		last++
 	}
 
-	t = t.add(before[first].run)
+	t = t.addTitle(before[first]).add(before[first].run)
 	for _, name := range before[first+1 : last+1] {
 		t = t.add(name.lead).add(name.run)
 	}
@@ -89,6 +89,8 @@ type token struct {
 	key         string
 	isGap       bool
 	wasReadable bool
+	// preceding is the text before a marked run.
+	preceding Text
 }
 
 func keyOf(words []word) string {
@@ -112,9 +114,10 @@ func tokensOf(t Text, marked map[string][]string) (tokens []token) {
 		lead = run
 	}
 
-	for _, run := range t {
+	for at, run := range t {
 		if run.IsName || run.NotAName {
-			add(token{run: run, key: keyOf(splitWords(run.Typed)), isGap: run.Typed == "" && len(run.People) == 0})
+			isGap := run.Typed == "" && len(run.People) == 0
+			add(token{run: run, key: keyOf(splitWords(run.Typed)), isGap: isGap, preceding: t[:at]})
 			continue
 		}
 

@@ -21,6 +21,9 @@ type sharedCases struct {
 	Surnames  []string
 	Sentences [][]string
 	Notes     [][]json.RawMessage
+
+	TitledPeople []string
+	Titles       map[string]string
 }
 
 func readCases(t *testing.T) (cases sharedCases, names *markedtext.Names) {

@@ -8,7 +8,7 @@ import (
 // Mark returns t with a mark on each name that has none and was not dismissed, for example because its owner joined
 // after t was written. It searches across the marks that t has, so that it finds the rest of a name of which only one
 // word is marked.
-func (n *Names) Mark(t Text) Text { return t.withMarks(n.find(t.Typed())) }
+func (n *Names) Mark(t Text) Text { return n.WithParticles(t.withMarks(n.find(t.Typed()))) }
 
 func (t Text) withMarks(found []foundName) (marked Text) {
 	start := 0

@@ -42,17 +42,21 @@ type Form struct {
 
 // Names recognises the names of a group's members.
 type Names struct {
-	forms       []*Form
-	byFirstWord map[string][]*Form
-	people      []Person
-	byID        map[string]Person
+	forms         []*Form
+	byFirstWord   map[string][]*Form
+	people        []Person
+	byID          map[string]Person
+	bearersByPair map[wordPair][]string
 }
 
 // NewNames returns the forms of these people's names.
 func NewNames(people []Person) *Names {
-	names := &Names{byFirstWord: map[string][]*Form{}, people: people, byID: map[string]Person{}}
+	names := &Names{
+		byFirstWord: map[string][]*Form{}, people: people, byID: map[string]Person{}, bearersByPair: map[wordPair][]string{},
+	}
 	for _, person := range people {
 		names.byID[person.ID] = person
+		names.addPairs(person)
 		for _, form := range formsOf(person.Name) {
 			if len(form.words) > 1 || !person.OnlyFullName {
 				names.add(form, person)
@@ -179,8 +183,9 @@ func (w word) isEveryday() bool {
 	return w.letters() < minWordLetters || everydayNames[w.folded] || notNames[w.folded]
 }
 
+func inWord(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) || unicode.IsMark(r) }
+
 func splitWords(text string) (words []word) {
-	inWord := func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) || unicode.IsMark(r) }
 	for at := 0; ; {
 		skipped := strings.IndexFunc(text[at:], inWord)
 		if skipped < 0 {

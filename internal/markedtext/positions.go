@@ -55,7 +55,8 @@ func (t Text) runsAt(words []span) (runs []int) {
 // the words at the known positions.
 func (n *Names) Positions(sealed Text, known []*peoplev1.NamePosition) (found []*peoplev1.NamePosition) {
 	typed := sealed.Typed()
-	words, marked := sealed.countedWords(), n.Mark(n.KeepFullNames(sealed)).withMarks(n.findOverlapping(typed))
+	// A particle gets no position, because beside a sealed surname it would read as a second name.
+	words, marked := sealed.countedWords(), n.KeepFullNames(sealed).withMarks(n.find(typed)).withMarks(n.findOverlapping(typed))
 	covering, sealedRuns, markedRuns := byWord(known, len(words)), sealed.runsAt(words), marked.runsAt(words)
 
 	// A name goes on across a change of style, but not into the next cell of a table.

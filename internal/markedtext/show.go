@@ -48,6 +48,7 @@ func (t Text) Show(privacyOf func(person string) Privacy) (parts Parts) {
 		hiddenLinks[name.Style.Link] = hiddenLinks[name.Style.Link] || name.Typed == "" || isHidden(name)
 	}
 
+	var quoted Text // since the last withheld words
 	withholding, lostSpace := false, false
 	for _, sentence := range t.Sentences() {
 		if people := sentence.People(); len(people) > 0 {
@@ -56,6 +57,7 @@ func (t Text) Show(privacyOf func(person string) Privacy) (parts Parts) {
 
 		for _, run := range sentence {
 			if withholding || run.Style.KeptOut {
+				parts, quoted = parts.addText(quoted, isHidden), nil
 				if len(parts) == 0 || parts[len(parts)-1].Gap != Withheld {
 					parts = append(parts, Part{Gap: Withheld})
 				}
@@ -69,23 +71,19 @@ func (t Text) Show(privacyOf func(person string) Privacy) (parts Parts) {
 			if hiddenLinks[run.Style.Link] {
 				run.Style.Link = ""
 			}
-			parts = parts.addText(Text{run}, isHidden)
+			quoted = append(quoted, run)
 		}
 	}
 
-	return parts
+	return parts.addText(quoted, isHidden)
 }
 
 func (p Parts) addText(t Text, isHidden func(name Run) bool) Parts {
-	for _, run := range t {
-		last := len(p) - 1
-		switch {
-		case !run.IsName || run.Typed != "" && !isHidden(run):
+	for _, run := range t.WithGaps(isHidden) {
+		if run.isGap() {
+			p = append(p, Part{Gap: Anonymous, Style: run.Style})
+		} else {
 			p = p.addWords(run)
-		case last > 0 && p[last-1].Gap == Anonymous && p[last].Gap == Named && strings.Trim(p[last].Text, " ") == "":
-			p = p[:last] // the previous name goes on
-		default:
-			p = append(p, Part{Gap: Anonymous, Style: Style{Bold: run.Style.Bold}})
 		}
 	}
 	return p
@@ -113,24 +111,4 @@ func (p Parts) String() string {
 		}
 	}
 	return text.String()
-}
-
-// Fills reports whether whole is the text with gaps, with anything in place of each Ellipsis. A text that is only a gap
-// matches only itself.
-func Fills(whole, withGaps string) bool {
-	pieces := strings.Split(withGaps, Ellipsis)
-	if len(pieces) == 1 || withGaps == Ellipsis {
-		return whole == withGaps
-	}
-
-	rest, hasStart := strings.CutPrefix(whole, pieces[0])
-	rest, hasEnd := strings.CutSuffix(rest, pieces[len(pieces)-1])
-	for _, piece := range pieces[1 : len(pieces)-1] {
-		var found bool
-		if _, rest, found = strings.Cut(rest, piece); !found {
-			return false
-		}
-	}
-
-	return hasStart && hasEnd
 }

@@ -36,7 +36,7 @@ func (r *Recorded) wasReplacedElsewhere(item Item) bool {
 
 	for _, earlier := range slices.Backward(r.replacedDescriptions[item.ID]) {
 		title := item.Title
-		keepRecordedText(&title, earlier.Title)
+		r.keepText(&title, earlier.Title)
 		if title == earlier.Title && item.ProposedBy == earlier.ProposedBy {
 			return !earlier.Until.Equal(r.Session.Session.OpenedAt)
 		}

@@ -36,7 +36,7 @@ func Marker(
 	return func(typed string, mayNameMembers bool) markedtext.Text {
 		text := markedtext.Plain(typed)
 		if mayNameMembers || !text.HasGap() {
-			text, _ = markedtext.Correct(recorded.withMarks(cmp.Or(replaced[typed], typed)), text)
+			text, _ = markedtext.Correct(recorded.withMarks(cmp.Or(replaced[typed], typed), members()), text)
 		}
 
 		text = names().Mark(members().KeepFullNames(text))
@@ -53,24 +53,28 @@ func Marker(
 
 // withMarks returns the recorded text that has these words. It returns none if several have them with different marks,
 // because recognition is then the safer guess.
-func (r *Recorded) withMarks(typed string) (found []markedtext.Earlier) {
+func (r *Recorded) withMarks(typed string, members *markedtext.Names) (found []markedtext.Earlier) {
 	for _, text := range r.MarkedTexts {
 		if text.Typed() != typed {
 			continue
 		}
 
-		text = text.Unmark(func(name markedtext.Run) bool { return name.LacksOwner })
+		text = members.WithParticles(text.Unmark(func(name markedtext.Run) bool { return name.LacksOwner }))
 		if len(found) > 0 && !reflect.DeepEqual(text, found[0].Text) {
 			return nil
 		}
-		found = []markedtext.Earlier{{Text: text, Shown: text.Hide(func(markedtext.Run) bool { return true }).String()}}
+		found = []markedtext.Earlier{{Text: text, Shown: withoutNames(text)}}
 	}
 	return found
 }
 
+func withoutNames(text markedtext.Text) string {
+	return text.WithoutTitlesAt(markedtext.Ellipsis).Hide(func(markedtext.Run) bool { return true }).String()
+}
+
 // keepRecordedNames gives the texts of f their recorded wording if the two differ only by hidden names,
 // because consents change and names are erased between an export and an import. f must be a copy from normalize.
-func keepRecordedNames(f *File, recorded *Recorded) { eachRecordedText(f, recorded, keepRecordedText) }
+func keepRecordedNames(f *File, recorded *Recorded) { eachRecordedText(f, recorded, recorded.keepText) }
 
 // eachRecordedText visits the titles, wording and reasons of f, each with the text that it would replace.
 func eachRecordedText(f *File, recorded *Recorded, visit func(text *string, recorded string)) {
@@ -123,8 +127,17 @@ func withVisitedReasons(acts, recorded []Act, visit func(text *string, recorded 
 	return acts
 }
 
-func keepRecordedText(text *string, recorded string) {
-	if markedtext.Fills(*text, recorded) || markedtext.Fills(recorded, *text) {
+func (r *Recorded) keepText(text *string, recorded string) {
+	if markedtext.Fills(*text, recorded) || markedtext.Fills(recorded, *text) ||
+		*text == markedtext.Ellipsis && r.isOnlyAName(recorded) {
 		*text = recorded
 	}
+}
+
+// isOnlyAName reports whether one gap can stand for all of a recorded text, such as "Dott.ssa Gallotti".
+func (r *Recorded) isOnlyAName(typed string) bool {
+	isName := func(text markedtext.Text) bool {
+		return text.Typed() == typed && withoutNames(text) == markedtext.Ellipsis
+	}
+	return isName(markedtext.Plain(typed)) || slices.ContainsFunc(r.MarkedTexts, isName)
 }

@@ -199,7 +199,7 @@ func TestMarksDecideWhatEachReaderGets(t *testing.T) {
 			"Pranzo sul fiume Ada con una persona e don Piero, coro Giuseppe Verdi, una persona")
 		Until(t, "the public page has the wording", func() bool {
 			body, _, _ := e.server.Browser().Page("/public/"+DSM, nil)
-			return strings.Contains(body, "Pranzo sul fiume Ada con […] e don […], coro […], […]")
+			return strings.Contains(body, "Pranzo sul fiume Ada con […] e […], coro […], […]")
 		})
 	}
 	expectReaders()

@@ -150,7 +150,7 @@ func storedTexts(
 		}
 
 		decrypter.Add(text.words)
-		recorded := decrypter.Marked(text.words)
+		recorded := members.WithParticles(decrypter.Marked(text.words))
 		if len(recorded) == 0 || !recorded.HasMarks() && !recorded.HasGap() && !slices.Contains(req.TextsOf, text.of) {
 			continue
 		}
@@ -181,7 +181,7 @@ func markedTexts(
 		decrypter.Add(text.words)
 		recorded := decrypter.Marked(text.words).Unmark(func(name markedtext.Run) bool { return name.LacksOwner })
 		if recorded.HasMarks() {
-			visible := audience.Room.WithVisibleNames(group, members.WithNewNames(recorded))
+			visible := audience.Room.WithVisibleNames(group, members.WithNewNames(members.WithParticles(recorded)))
 			views = append(views, &apiv1.MarkedText{Of: text.of, Runs: visible.Runs()})
 		}
 	}

@@ -30,7 +30,7 @@ func listUncutNotes(ctx context.Context, ws *store.Workspace, req *apiv1.WordsOf
 		for _, meeting := range meetings {
 			for _, p := range markedtext.OpenNotes(group.Initiative, meeting.Session, decrypt) {
 				cut := p.Names.Mark(p.Stored)
-				if countNames(cut, req.Participant) == countNames(p.Sealed, req.Participant) {
+				if markedLength(cut, req.Participant) == markedLength(p.Sealed, req.Participant) {
 					continue
 				}
 
@@ -44,13 +44,14 @@ func listUncutNotes(ctx context.Context, ws *store.Workspace, req *apiv1.WordsOf
 	})
 }
 
-func countNames(p markedtext.Text, participant string) (count int) {
+// markedLength also grows when a mark takes in the particle of a surname.
+func markedLength(p markedtext.Text, participant string) (length int) {
 	for _, name := range p.Names() {
 		if slices.Contains(name.People, participant) {
-			count++
+			length += len(name.String())
 		}
 	}
-	return count
+	return length
 }
 
 // expiringNotes returns the notes of a meeting as one piece of data, whose period starts with the meeting.

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"tavolo/internal/audience"
 	"tavolo/internal/markedtext"
@@ -73,8 +74,9 @@ func commitList(texts []*peoplev1.SealedWords) string {
 func (d *Decrypter) show(
 	ctx context.Context, sealed *peoplev1.SealedWords, opened *peoplev1.OpenedWords, origins origins,
 ) (string, error) {
+	hasGap := !d.reader.IsProgram() && strings.Contains(opened.Text, markedtext.Ellipsis)
 	switch {
-	case audience.IsVerbatim(sealed.Field), origins == nil && len(opened.Names) == 0:
+	case audience.IsVerbatim(sealed.Field), origins == nil && len(opened.Names) == 0 && !hasGap:
 		return opened.Text, nil
 	case len(origins[sealed.Commit]) == 0 && !d.reader.IsInside(audience.Group{Workspace: d.ws.ID}):
 		return "", nil
@@ -83,6 +85,16 @@ func (d *Decrypter) show(
 	text, groupID := markedtext.FromOffsets(opened), ""
 	if len(opened.Names) > 0 {
 		groupID = opened.Names[0].Initiative
+	}
+
+	if hasGap {
+		rule, err := d.ruleOf(ctx, sealed, origins)
+		if err != nil {
+			return "", err
+		}
+		if rule.SealsNamesApart(sealed.Field) {
+			text = text.WithoutTitlesAt(markedtext.Ellipsis)
+		}
 	}
 
 	keys, err := d.withConcernedGroups(ctx, origins[sealed.Commit], sealed.Field)

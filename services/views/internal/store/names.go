@@ -115,11 +115,11 @@ func (d *Decrypter) showInside(
 		d.showByGroup[groupID] = d.reader.ShowInside(group)
 	}
 
-	if d.reader.ReadsNewNames(rule) {
-		members, err := d.currentNames(ctx, groupID)
-		if err != nil {
-			return "", err
-		}
+	members, err := d.currentNames(ctx, groupID)
+	if err != nil {
+		return "", err
+	}
+	if text = members.WithParticles(text); d.reader.ReadsNewNames(rule) {
 		text = members.WithNewNames(text)
 	}
 	return d.showByGroup[groupID](text, rule), nil
