@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import cases from "../../../../internal/markedtext/testdata/cases.json";
+import { forOutsiders } from "../src/marks/outside";
+import { finderOfNames, isShownAs } from "../src/record/names";
 import { markNames, nameFinder } from "../src/record/recognise";
 import { type Run, plainOf } from "../src/record/runs";
 import { sentencesOf } from "../src/record/sentences";
@@ -39,6 +41,16 @@ test("A mark takes in the surname as on the server", () => {
     assert.equal(runs.map(({ text, name }) => (name ? `⟦${text}⟧` : text)).join(""), wanted);
     assert.deepEqual(withSurnames(runs), runs);
   }
+});
+
+test("A hidden name takes its title as on the server", () => {
+  const findNames = finderOfNames(cases.titledPeople);
+  for (const [text, wanted] of Object.entries(cases.titles)) {
+    assert.equal(forOutsiders([{ text }], findNames), wanted);
+    assert.equal(forOutsiders(withSurnames(markNames([{ text }], findNames)), findNames), wanted);
+    assert.ok(isShownAs(text, wanted), text);
+  }
+  assert.ok(!isShownAs("Una lettera al sig. Bassi", "Una lettera di […]"));
 });
 
 test("Sentences end as on the server", () => {

@@ -4,6 +4,7 @@ import type { NoteParagraphJson } from "../gen/tavolo/api/v1/notes_pb";
 import type { ItemViewJson, SessionSummaryJson } from "../gen/tavolo/api/v1/record_pb";
 import { eveningsAround, isFromCopy, keptMeetingOf } from "../offline/copy";
 import { entriesAfter, notesWith, viewWith } from "../offline/entries";
+import { withGaps } from "../marks/titles";
 import { markNames } from "../record/recognise";
 import { withheldRanges } from "../record/withheld";
 import { shownNotes } from "../meeting/wallnotes";
@@ -40,7 +41,7 @@ function saidOnDevice({ book, item }: Of, session: string): NoteParagraphJson[] 
     .map(writtenOf)
     .map(({ runs, layout }) => ({
       layout,
-      parts: markNames(runs, book.findNames).map(({ name, text = "", bold = false }) =>
+      parts: withGaps(markNames(runs, book.findNames), book.findNames).map(({ name, text = "", bold = false }) =>
         name ? { gap: "NOTE_GAP_NAME" } : { text, bold },
       ),
     }));

@@ -1,21 +1,20 @@
 // What people outside the group read of a title, a wording or a task (docs/rules/names.md).
 import type { Range } from "./edits";
 import { type NameFinder, markNames } from "../record/recognise";
-import { type Run, gap, plainOf, wordsOfRun } from "../record/runs";
+import { type Run, plainOf, wordsOfRun } from "../record/runs";
+import { withGaps } from "./titles";
 
-// forOutsiders returns a text as the server shows it outside the group. Names that follow each other share one gap. A
-// member's full name is hidden even if the writer has dismissed it.
+// forOutsiders returns a text as the server shows it outside the group. A member's full name is hidden even if the
+// writer has dismissed it.
 export function forOutsiders(runs: Run[], findNames: NameFinder): string {
   const fullNames = fullNamesIn(plainOf(runs), findNames);
-  let shown = "";
   let end = 0;
-  for (const run of markNames(runs, findNames)) {
+  const marked = markNames(runs, findNames).map((run) => {
     const start = end;
     end += wordsOfRun(run).length;
-    const isHidden = run.name || (run.notAName && fullNames.some(([from, to]) => from < end && start < to));
-    shown = isHidden ? shown.replace(/\[…\] *$/, "") + gap : shown + run.text;
-  }
-  return shown;
+    return run.notAName && fullNames.some(([from, to]) => from < end && start < to) ? { ...run, name: {} } : run;
+  });
+  return plainOf(withGaps(marked, findNames));
 }
 
 // fullNamesIn is the twin of findFullNames in internal/markedtext.

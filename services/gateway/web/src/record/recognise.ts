@@ -8,6 +8,8 @@ export interface Mention {
   end: number;
   name: NoteNameJson;
   isNickname: boolean;
+  // Where the words begin that also stand before it in the member's full name, such as the "De" of "De Santis".
+  ownStart: number;
 }
 
 export type NameFinder = (text: string) => Mention[];
@@ -58,6 +60,9 @@ export function nameFinder(names: NoteNameJson[], nicknames: NoteNameJson[] = []
     byFirstWord.set(first, [...(byFirstWord.get(first) ?? []), form]);
   }
 
+  const pairAt = (words: Word[], i: number) => `${words[i - 1]?.folded} ${words[i]?.folded}`;
+  const pairs = new Set(forms.flatMap(({ words }) => words.slice(1).map((_, i) => pairAt(words, i + 1))));
+
   // Notes repeat their words, and a long paragraph is searched again after each key.
   const spellings = new Map<string, Spelling>();
   const spell = (typed: string): Spelling => {
@@ -69,7 +74,9 @@ export function nameFinder(names: NoteNameJson[], nicknames: NoteNameJson[] = []
   return (text) => {
     const words = wordsIn(text, spell);
     const mentions: Mention[] = [];
+    let ownStart = 0;
     for (const [i, { start, folded }] of words.entries()) {
+      if (!pairs.has(pairAt(words, i))) ownStart = start;
       if (start < (mentions.at(-1)?.end ?? 0)) continue;
 
       const form = byFirstWord.get(folded)?.find(({ name, isNickname, words: wanted }) =>
@@ -85,7 +92,7 @@ export function nameFinder(names: NoteNameJson[], nicknames: NoteNameJson[] = []
         }),
       );
       const last = form && words[i + form.words.length - 1];
-      if (last) mentions.push({ start, end: last.end, name: form.name, isNickname: form.isNickname });
+      if (last) mentions.push({ start, end: last.end, name: form.name, isNickname: form.isNickname, ownStart });
     }
     return mentions;
   };
