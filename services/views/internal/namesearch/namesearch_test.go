@@ -119,7 +119,7 @@ func (r *record) endName(id string, fact proto.Message) {
 
 func (r *record) readOutside(sealed *eventv1.Sealed) string {
 	source := audience.Source{Kind: aggregate.Decision, Field: "question"}
-	return audience.Audience{}.ShowOutside(r.read(sealed), source, r.names())
+	return audience.Audience{}.ShowOutside(r.read(sealed).WithoutTitlesAt(markedtext.Ellipsis), source, r.names())
 }
 
 // hasMoreWords reports whether after has a word that does not stand in before, in that order.
@@ -209,7 +209,7 @@ func TestNameThatOverlapsAnotherStaysHidden(t *testing.T) {
 	r.enrol("c", "Costa Nicolò")
 	r.endName("n", &eventv1.ParticipantForgotten{Participant: "n"})
 
-	if got, want := r.readOutside(wording), "[…] viene"; got != want {
+	if got, want := r.readOutside(wording), "[…] […] […] viene"; got != want {
 		t.Errorf("outsiders read %q, want %q", got, want)
 	}
 }
