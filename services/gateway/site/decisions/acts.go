@@ -77,7 +77,10 @@ func changePage(
 	if reader.Leads {
 		switch decision.Phase {
 		case apiv1.DecisionPhase_DECISION_PHASE_POSED:
-			addForm(changeForm{action: actionReword, initialText: decision.Question})
+			reword := page.AddForm(loc, reader, actionReword, "", "", decision.Question)
+			if group.GetPublic() {
+				reword.Text.Hint = loc.Say("page/do-reword-public")
+			}
 			addForm(changeForm{action: actionDiscardQuestion})
 		case apiv1.DecisionPhase_DECISION_PHASE_OPEN:
 			addForm(changeForm{action: actionCancelVote})

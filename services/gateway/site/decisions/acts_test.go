@@ -2,6 +2,7 @@ package decisions
 
 import (
 	"encoding/json"
+	"strings"
 	"testing"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -33,4 +34,15 @@ func TestFacilitatorReadsTheSettlementThatHeAnswers(t *testing.T) {
 		t.Fatal(err)
 	}
 	doctest.WantTexts(t, "his forms", string(page), proposal)
+}
+
+func TestRewordingWarnsOnlyAPublicGroup(t *testing.T) {
+	decision := &apiv1.DecisionView{Id: "g:s:d", Phase: apiv1.DecisionPhase_DECISION_PHASE_POSED}
+	leader := forms.Viewer{Leads: true, NewCommandID: func() string { return "id" }}
+	for _, isPublic := range []bool{true, false} {
+		page := changePage("en", leader, decision, &apiv1.InitiativeView{Public: isPublic})
+		if hint := page.Forms[0].Text.Hint; strings.Contains(hint, "This group is public") != isPublic {
+			t.Errorf("public = %t: the hint is %q", isPublic, hint)
+		}
+	}
 }

@@ -4,7 +4,7 @@ import { after, before, test } from "node:test";
 import { foundCommittee, laptop, phone } from "./committee.mjs";
 import { activeItem, turnTo } from "./console.mjs";
 import { inspect, photograph } from "./screens.mjs";
-import { becomes, startBrowser, startTavolo } from "./tavolo.mjs";
+import { becomes, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 let tavolo, browser, committee;
 before(async () => {
@@ -133,4 +133,35 @@ test("The reason of an answer has its line of names", async () => {
   await choose(page, "Un'altra persona");
   await photograph(page, "name-since");
   await becomes(async () => JSON.stringify((await second.view()).openPoints), /Lo chiede Mino/, "the reason");
+});
+
+test("A public group is told who reads its wording", async () => {
+  const { call, marta } = committee;
+  const meeting = await committee.hold(["Notti"]);
+  const page = await meeting.show(marta, phone);
+  const warning = page.getByText("Il gruppo è pubblico: chiunque potrà leggere questo testo.");
+  await turnTo(page, "Notti");
+
+  await press(activeItem(page), "Siamo d'accordo");
+  await page.getByLabel("Su che cosa?").fill("Chiediamo al dott. Verdi che l'infermiere Baldi non faccia più le notti");
+  await page.getByText("«Chiediamo a […] che l'infermiere Baldi non faccia più le notti»").waitFor();
+  assert.equal(await warning.count(), 0);
+
+  await call("InitiativeService/SetPublication", { initiative: "comitato", public: true });
+  await warning.waitFor();
+  await photograph(page, "public-wording");
+  await page.getByLabel("Su che cosa?").fill("Chiediamo che l'infermiere Baldi non faccia più le notti");
+  await inspect(page, "it");
+  assert.ok(await warning.isVisible(), "the warning needs no member's name");
+
+  const decision = `${meeting.session}:vote`;
+  await call("DecisionService/PoseDecision", { decision, item: meeting.items[0], question: { clear: "Le notti?" } });
+  await call("DecisionService/WriteCharter", {
+    decision,
+    withGroupTerms: true,
+    charter: { rule: { method: "METHOD_CONSENT" } },
+  });
+  await page.goto(`${tavolo.base}/w/${workspace}/d/${decision}/live`);
+  await press(page, "Cambia il testo");
+  await warning.waitFor();
 });

@@ -30,6 +30,7 @@ export function BookNames({ book, children }: { book: Book; children: ComponentC
     <NameChips
       {...field}
       findNames={book.findNames}
+      groupIsPublic={!!book.isPublic}
       members={nameableIn(book)}
       stored={storedTexts(book)}
       passesOn={() => tool.peek() !== undefined}

@@ -17,6 +17,7 @@ import "./chips.css";
 
 interface Props extends FieldText {
   findNames: NameFinder;
+  groupIsPublic: boolean;
   members: ParticipantViewJson[];
   // The recorded texts that the field may begin with. The first that has its words gives it its marks.
   stored: MarkedTextJson[];
@@ -100,7 +101,7 @@ function useSelection(field: string, text: string): Range | undefined {
 }
 
 export function NameChips(props: Props) {
-  const { field, text, members, findNames, isPublished } = props;
+  const { field, text, members, findNames, isPublished, groupIsPublic } = props;
   const { runs, mark } = useMarks(props);
   const selected = useSelection(field, text);
   const [open, setOpen] = useState<number>();
@@ -160,7 +161,7 @@ export function NameChips(props: Props) {
           leave={() => setOpen(undefined)}
         />
       )}
-      {isPublished && <OutsidersRead runs={trimmed(runs)} findNames={findNames} />}
+      {isPublished && <OutsidersRead runs={trimmed(runs)} findNames={findNames} groupIsPublic={groupIsPublic} />}
     </>
   );
 }

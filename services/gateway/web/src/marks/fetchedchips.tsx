@@ -17,7 +17,11 @@ async function fetchNames({ workspace, initiative, session }: GroupProps, signal
   const group = await ask("InitiativeService/GetInitiative", { workspace, initiative, recent: true }, signal);
   const meeting = session ?? group.sessions?.at(-1)?.id;
   const notebook = meeting ? await ask("SessionService/GetNotebook", { workspace, session: meeting }, signal) : {};
-  return { members: [...(group.participants ?? []), ...(group.guests ?? [])].filter(isMember), ...notebook };
+  return {
+    members: [...(group.participants ?? []), ...(group.guests ?? [])].filter(isMember),
+    isPublic: group.public,
+    ...notebook,
+  };
 }
 
 export function FetchedChips({ workspace, initiative, session, ...field }: GroupProps & FieldText) {
@@ -25,5 +29,13 @@ export function FetchedChips({ workspace, initiative, session, ...field }: Group
     fetchNames({ workspace, initiative, session }, signal),
   );
   const findNames = useMemo(() => nameFinder(data?.names ?? [], data?.nicknames), [data]);
-  return <NameChips {...field} findNames={findNames} members={data?.members ?? []} stored={data?.markedTexts ?? []} />;
+  return (
+    <NameChips
+      {...field}
+      groupIsPublic={!!data?.isPublic}
+      findNames={findNames}
+      members={data?.members ?? []}
+      stored={data?.markedTexts ?? []}
+    />
+  );
 }

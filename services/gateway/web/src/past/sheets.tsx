@@ -143,7 +143,11 @@ function DecisionSheet(props: DecisionProps) {
   const findNames = finderOfNames(props.draft.m.people.map((p) => p.name));
   const line = ({ text, isPublished }: FieldText) =>
     isPublished && (
-      <OutsidersRead runs={withSurnames(markNames([{ text: text.trim() }], findNames))} findNames={findNames} />
+      <OutsidersRead
+        runs={withSurnames(markNames([{ text: text.trim() }], findNames))}
+        findNames={findNames}
+        groupIsPublic={!!props.draft.view.public}
+      />
     );
   return (
     <NamesLine.Provider value={line}>

@@ -6,6 +6,7 @@ import { After } from "../deciding/later";
 import { Standing } from "../deciding/stands";
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { useLive } from "../live";
+import { GroupNames } from "../marks/ofgroup";
 import { evaluates } from "../me";
 import { Phase } from "../parts/badges";
 import { closes } from "../parts/closes";
@@ -42,7 +43,7 @@ function Content({ workspace, id, d }: { workspace: string; id: string; d: Decis
 
   const desk = deskOf(workspace, d, room.data[0], roll.data.group?.participants ?? [], d.sequence ?? "0"), closed = d.phase === "DECISION_PHASE_CLOSED";
   return (
-    <>
+    <GroupNames workspace={workspace} initiative={initiative} session={session}>
       <p class="under">{!d.summary?.way && <Phase phase={d.phase} />} {d.closedAt ? t("web/closed-at", { when: dayAndTime(d.closedAt) }) : closes(d)}</p>
       <LiveNote />
       {sourceLinks(workspace, d.sources)}
@@ -50,6 +51,6 @@ function Content({ workspace, id, d }: { workspace: string; id: string; d: Decis
       {isOutcome(d) && (desk.takesPart || desk.facilitates) && <Section id="acts" title={t("web/what-became")}><After desk={desk} /></Section>}
       {closed && ((d.inquiries ?? []).length > 0 || !desk.takesPart) && <Loaded file={inquiries}>{(m) => <m.Inquiries desk={desk} />}</Loaded>}
       <p><A class="link" href={address.decision(workspace, id)}>{t("web/decision-page")}</A></p>
-    </>
+    </GroupNames>
   );
 }

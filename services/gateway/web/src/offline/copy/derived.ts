@@ -24,14 +24,14 @@ const personIn = ({ awaitsRoomQuestion = false, guest = false, ...p }: Participa
 });
 
 export function groupIn({ participants = [], sessions = [], ...view }: InitiativeViewJson): Group {
-  const { guests = [], roomIsTold = false, sequence = "0" } = view;
+  const { guests = [], roomIsTold = false, public: isPublic = false, sequence = "0" } = view;
   const members = participants.filter(isMember).map(personIn);
   const [nextMeeting] = sessions
     .filter((s) => s.phase === "SESSION_PHASE_PREPARED" && Date.parse(s.startsAt ?? "") > now())
     .map(({ id = "", startsAt = "" }) => ({ id, startsAt }))
     .sort((a, b) => a.startsAt.localeCompare(b.startsAt));
 
-  return { members, guests: guests.filter(isMember).map(personIn), roomIsTold, sequence, nextMeeting };
+  return { members, guests: guests.filter(isMember).map(personIn), roomIsTold, isPublic, sequence, nextMeeting };
 }
 
 // greyIn returns the ids of the paragraphs of which the minutes leave out more than the writer's own marks say.

@@ -223,12 +223,13 @@ export interface Group {
   // The guests of any meeting. Those of this one are in its view.
   guests?: ParticipantViewJson[];
   roomIsTold?: boolean;
+  isPublic?: boolean;
   sequence?: string;
   // Absent: no later meeting has a day.
   nextMeeting?: { id: string; startsAt: string } | undefined;
 }
 
-export const groupFields = only<Group>(["roomIsTold"], {
+export const groupFields = only<Group>(["roomIsTold", "isPublic"], {
   members: person,
   guests: person,
   nextMeeting: only(["id", "startsAt"]),
