@@ -10,6 +10,7 @@ import (
 	"net"
 	netmail "net/mail"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -45,11 +46,18 @@ func (m *Mail) Status() Deliveries { return m.queue.status() }
 // mailTimeout is the network timeout for the connection to the mail server.
 const mailTimeout = 30 * time.Second
 
-// signInMethods leaves out NTLM, which the library would prefer to PLAIN although it needs a Windows domain.
-var signInMethods = []gomail.SMTPAuthType{
-	gomail.SMTPAuthSCRAMSHA256PLUS, gomail.SMTPAuthSCRAMSHA256, gomail.SMTPAuthSCRAMSHA1PLUS, gomail.SMTPAuthSCRAMSHA1,
-	gomail.SMTPAuthCramMD5, gomail.SMTPAuthPlain, gomail.SMTPAuthLogin,
-}
+// The ways to sign in leave out NTLM, which the library would prefer to PLAIN although it needs a Windows domain.
+var (
+	passwordMethods  = []gomail.SMTPAuthType{gomail.SMTPAuthPlain, gomail.SMTPAuthLogin}
+	challengeMethods = []gomail.SMTPAuthType{
+		gomail.SMTPAuthSCRAMSHA256PLUS, gomail.SMTPAuthSCRAMSHA256, gomail.SMTPAuthSCRAMSHA1PLUS, gomail.SMTPAuthSCRAMSHA1,
+		gomail.SMTPAuthCramMD5,
+	}
+
+	// A server that stores only hashes of passwords may offer challenges that it cannot verify.
+	signInOverTLS    = gomail.WithOpportunisticSMTPAuth(slices.Concat(passwordMethods, challengeMethods)...)
+	signInWithoutTLS = gomail.WithOpportunisticSMTPAuth(slices.Concat(challengeMethods, passwordMethods)...)
+)
 
 type smtpServer struct {
 	host string
@@ -109,7 +117,7 @@ func (m *Mail) domain() string {
 }
 
 // newClient returns an SMTP client for m. It requires TLS unless the server is on this machine.
-func (m *Mail) newClient() (*gomail.Client, error) {
+func (m *Mail) newClient() (client *gomail.Client, err error) {
 	if err := m.Hold.Err(); err != nil {
 		return nil, err
 	}
@@ -124,16 +132,18 @@ func (m *Mail) newClient() (*gomail.Client, error) {
 		policy = gomail.TLSOpportunistic
 	}
 
+	tlsConfig := m.tlsConfig(server.host)
 	options := []gomail.Option{
 		gomail.WithPort(server.port), gomail.WithTimeout(mailTimeout), gomail.WithTLSPolicy(policy),
-		gomail.WithHELO(m.domain()), gomail.WithTLSConfig(m.tlsConfig(server.host)),
+		gomail.WithHELO(m.domain()), gomail.WithTLSConfig(tlsConfig),
 	}
 	if server.implicitTLS {
 		options = append(options, gomail.WithSSL())
 	}
 	if m.User != "" {
-		options = append(options, gomail.WithOpportunisticSMTPAuth(signInMethods...),
-			gomail.WithUsername(m.User), gomail.WithPassword(m.Password))
+		options = append(options, signInWithoutTLS, gomail.WithUsername(m.User), gomail.WithPassword(m.Password))
+		// Only the handshake shows whether a server on this machine has TLS.
+		tlsConfig.VerifyConnection = func(tls.ConnectionState) error { return signInOverTLS(client) }
 	}
 
 	return gomail.NewClient(server.host, options...)
@@ -214,9 +224,10 @@ func (m *Mail) send(ctx context.Context, to string, content message, markSent fu
 	return classifyMailError(err, bodySent)
 }
 
-// Notify sends an alert to the operator. After an error the caller calls it again later.
+// Notify sends an alert to the operator. After an error the caller calls it again later, so an alert that may have
+// arrived is no error. Status reports it.
 func (m *Mail) Notify(ctx context.Context, to, title, text string) error {
-	_, err := m.queue.attempt("alert to "+to, to, func() (outcome, error) {
+	result, err := m.queue.attempt("alert to "+to, to, func() (outcome, error) {
 		result, err := m.send(ctx, to, message{title: title, text: text}, func() error { return nil })
 		if rejection, ok := errors.AsType[rejectionError](err); ok && strings.HasPrefix(rejection.codes, "5") {
 			rejection.needsOperator = true // who would otherwise miss every alert
@@ -227,5 +238,8 @@ func (m *Mail) Notify(ctx context.Context, to, title, text string) error {
 		}
 		return result, err
 	})
+	if result == sentOrUnknown {
+		return nil
+	}
 	return err
 }

@@ -1,12 +1,17 @@
 package notify
 
 import (
+	"crypto/tls"
 	"crypto/x509"
 	"fmt"
 	"io"
 	"net"
+	"net/http/httptest"
+	"strings"
+	"sync/atomic"
 	"testing"
 
+	"github.com/emersion/go-sasl"
 	"github.com/emersion/go-smtp"
 )
 
@@ -20,19 +25,25 @@ func (r refuser) Data(text io.Reader) error                   { _, _ = io.Copy(i
 func (refuser) Reset()                                        {}
 func (refuser) Logout() error                                 { return nil }
 
-func (r refuser) start(t *testing.T) *Mail {
+func (r refuser) start(t *testing.T) *Mail { return startMailServer(t, r, "smtp", nil) }
+
+func startMailServer(t *testing.T, backend smtp.Backend, scheme string, config *tls.Config) *Mail {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	server := smtp.NewServer(r)
-	server.Domain = "mail.example.it"
+	if scheme == "smtps" {
+		listener = tls.NewListener(listener, config)
+	}
+
+	server := smtp.NewServer(backend)
+	server.Domain, server.TLSConfig, server.AllowInsecureAuth = "mail.example.it", config, true
 	go func() { _ = server.Serve(listener) }()
 	t.Cleanup(func() { _ = server.Close() })
 
-	return &Mail{Server: "smtp://" + listener.Addr().String(), From: "avvisi@casa.example.it"}
+	return &Mail{Server: scheme + "://" + listener.Addr().String(), From: "avvisi@casa.example.it"}
 }
 
 func reply(code int, enhanced ...int) *smtp.SMTPError {
@@ -122,6 +133,89 @@ func TestMailTLS_SkipsVerificationOnLoopbackOnly(t *testing.T) {
 		}
 		if (&Mail{Roots: x509.NewCertPool()}).tlsConfig(host).InsecureSkipVerify {
 			t.Errorf("%q with its own authorities is not verified, want it verified", host)
+		}
+	}
+}
+
+// dropper is a mail session that closes its connection after the text.
+type dropper struct {
+	refuser
+	conn *smtp.Conn
+}
+
+func (d dropper) Data(text io.Reader) error { _ = d.refuser.Data(text); return d.conn.Conn().Close() }
+
+func TestMailStatus_FailsWhileTextsAreDropped(t *testing.T) {
+	t.Parallel()
+
+	var sessions atomic.Int32
+	mail := startMailServer(t, smtp.BackendFunc(func(conn *smtp.Conn) (smtp.Session, error) {
+		drops, typo := dropper{conn: conn}, refuser{rcpt: reply(550, 5, 1, 1)}
+		return []smtp.Session{refuser{}, drops, typo, refuser{}, drops}[sessions.Add(1)-1], nil
+	}), "smtp", nil)
+
+	for _, step := range []struct {
+		name   string
+		want   outcome
+		isDown bool
+	}{
+		{"accepted", sentOrUnknown, false},
+		{"dropped", sentOrUnknown, true},
+		{"mistyped", retryLater, true},
+		{"mended", sentOrUnknown, false},
+	} {
+		to := step.name + "@posta.example.it"
+		got, err := mail.queue.attempt(to, to, func() (outcome, error) {
+			return mail.send(t.Context(), to, message{title: "x", text: "x"}, func() error { return nil })
+		})
+		if status := mail.Status(); got != step.want || status.isDown() != step.isDown {
+			t.Errorf("%s: outcome = %d (%v), status = %+v; want %d, down = %t", step.name, got, err, status, step.want, step.isDown)
+		}
+	}
+
+	if err := mail.Notify(t.Context(), "tecnico@example.it", "x", "x"); err != nil || !mail.Status().isDown() {
+		t.Errorf("a dropped alert = %v, status = %+v; want no retry, and down", err, mail.Status())
+	}
+}
+
+// signInServer offers several ways to sign in, and accepts one.
+type signInServer struct {
+	refuser
+	offers, verifies string
+}
+
+func (s signInServer) NewSession(*smtp.Conn) (smtp.Session, error) { return s, nil }
+func (s signInServer) AuthMechanisms() []string                    { return strings.Fields(s.offers) }
+func (signInServer) Next([]byte) ([]byte, bool, error)             { return nil, true, nil }
+
+func (s signInServer) Auth(method string) (sasl.Server, error) {
+	if method != s.verifies {
+		return nil, smtp.ErrAuthFailed
+	}
+	return s, nil
+}
+
+func TestMailSignIn_PrefersPasswordOnlyOverTLS(t *testing.T) {
+	t.Parallel()
+
+	web := httptest.NewTLSServer(nil)
+	web.Close()
+	withTLS := &tls.Config{Certificates: web.TLS.Certificates}
+
+	for _, c := range []struct {
+		scheme       string
+		config       *tls.Config
+		offers, want string
+	}{
+		{"smtp", withTLS, "CRAM-MD5 LOGIN PLAIN", "PLAIN"},
+		{"smtps", withTLS, "SCRAM-SHA-256 CRAM-MD5 LOGIN", "LOGIN"},
+		{"smtp", withTLS, "NTLM CRAM-MD5", "CRAM-MD5"},
+		{"smtp", nil, "PLAIN LOGIN CRAM-MD5", "CRAM-MD5"},
+	} {
+		mail := startMailServer(t, signInServer{offers: c.offers, verifies: c.want}, c.scheme, c.config)
+		mail.User, mail.Password = "avvisi", "segreta"
+		if err := mail.Probe(t.Context()); err != nil {
+			t.Errorf("%s that offers %s: %v, want a sign-in with %s", c.scheme, c.offers, err, c.want)
 		}
 	}
 }

@@ -30,7 +30,8 @@ const (
 type Deliveries struct {
 	// Sent is when a server last accepted a message. Zero means never.
 	Sent time.Time
-	// Failed is when a server was last out of reach or refused the sender. Zero means never, or that this has passed.
+	// Failed is when a server was last out of reach, refused the sender or did not confirm a message. Zero means never,
+	// or that this has passed.
 	Failed time.Time
 	// RejectionCodes is the status of a rejection that only the operator can end, such as "550 5.7.1". Even such a
 	// message is retried. The field is empty if no such message is waiting.
@@ -82,6 +83,9 @@ type queue struct {
 	sent, failed time.Time
 	waiting      map[string]waitingMessage // by key
 	accepted     int                       // number of messages
+	// unconfirmed is when a server last took a message without a reply. Unlike failed, it outlasts the refusal of a
+	// recipient, which comes before the text.
+	unconfirmed time.Time
 }
 
 type waitingMessage struct {
@@ -96,7 +100,8 @@ type waitingMessage struct {
 func (q *queue) reset(firstPause time.Duration) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.firstPause, q.sent, q.failed, q.waiting = firstPause, time.Time{}, time.Time{}, nil
+	q.firstPause, q.waiting = firstPause, nil
+	q.sent, q.failed, q.unconfirmed = time.Time{}, time.Time{}, time.Time{}
 }
 
 // attempt calls send unless the message is pausing. It returns recipientUnknown only when it gives the address up, and
@@ -118,7 +123,11 @@ func (q *queue) record(key, address string, result outcome, err error) outcome {
 
 	now := time.Now()
 	if result == sentOrUnknown || result == channelGone {
-		q.sent, q.accepted = now, q.accepted+1
+		if err == nil {
+			q.sent, q.accepted = now, q.accepted+1
+		} else {
+			q.unconfirmed = now
+		}
 		delete(q.waiting, key)
 		return result
 	}
@@ -207,6 +216,10 @@ func (q *queue) summarize() Deliveries {
 	maps.DeleteFunc(q.waiting, func(_ string, m waitingMessage) bool { return m.nextAttempt.Before(cutoff) })
 
 	status := Deliveries{Sent: q.sent, Failed: q.failed}
+	if q.unconfirmed.After(q.failed) {
+		status.Failed = q.unconfirmed
+	}
+
 	// An address is overtaken once another message has passed. Its further refusals say nothing about the server.
 	refused, overtaken, codes := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	for _, m := range q.waiting {

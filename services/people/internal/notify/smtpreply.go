@@ -59,7 +59,7 @@ func classifyMailError(err error, bodySent bool) (outcome, error) {
 	case bodySent && failedStep == gomail.ErrSMTPReset: // the message was accepted; only the final RSET failed
 		return sentOrUnknown, nil
 	case bodySent && code == 0: // no reply: the server may have accepted the message
-		return sentOrUnknown, rejection
+		return sentOrUnknown, errors.New("people: the mail server did not confirm the text")
 	case isBadRecipient:
 		return recipientUnknown, rejection
 	default:
