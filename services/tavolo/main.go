@@ -119,9 +119,7 @@ func run(args []string, stdout, stderr io.Writer) (status int) {
 
 	command.BindTo(ctx, (*context.Context)(nil))
 	if err := command.Run(t); err != nil {
-		message, status := terminal.DescribeError(err)
-		_, _ = fmt.Fprintln(stderr, message)
-		return status
+		return t.ReportError(err)
 	}
 
 	return 0

@@ -75,6 +75,10 @@ type serveCmd struct {
 
 // Run starts the services and serves until ctx ends.
 func (c *serveCmd) Run(ctx context.Context, t *terminal.Terminal) (err error) {
+	if c.LogFormat == "json" {
+		t.UseJSON()
+	}
+
 	unknown := unknownVariables(os.Environ())
 	for _, finding := range monitor.CheckVariables(unknown) {
 		_, _ = fmt.Fprintln(t.Err, terminal.Explain(finding.Says))

@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"errors"
-	"log/slog"
 	"maps"
 	"net/netip"
 	"net/url"
@@ -34,7 +33,7 @@ func (c *serveCmd) nodeOptions(t *terminal.Terminal) (options node.Options, err 
 	options = node.Options{
 		Dir: c.Data, Services: c.Services, Version: version, Accept: c.AcceptedLosses,
 		OtherDirs: slices.Collect(maps.Values(c.DataOf)), SaveLastRun: true, ConfirmedDate: c.ConfirmDate,
-		Logger: slog.New(slog.NewTextHandler(t.Err, nil)), LogRequests: c.LogRequests,
+		Logger: t.Logger(), LogRequests: c.LogRequests,
 		NATS: c.NATS, NATSReaders: c.NATSReaders, FeedsNATS: c.FeedsNATS, FeedsNATSURL: c.FeedsNATSURL,
 		Listen: c.Listen, PublicURL: c.PublicURL, Proxies: c.Proxies, TLSCert: c.TLSCert, TLSKey: c.TLSKey,
 		MaxPages: c.MaxConnectedPages, BlindVotes: c.BlindVotes, AlertTo: c.AlertTo, ErasureListCopy: c.ErasureListCopy,
@@ -44,9 +43,6 @@ func (c *serveCmd) nodeOptions(t *terminal.Terminal) (options node.Options, err 
 	}
 	if len(c.Services) == 0 {
 		options.Services = node.AllServices
-	}
-	if c.LogFormat == "json" {
-		options.Logger = slog.New(slog.NewJSONHandler(t.Err, nil))
 	}
 
 	for _, receiver := range c.WebhookReceivers {

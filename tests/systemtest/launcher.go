@@ -110,7 +110,7 @@ func (l *Launcher) Start(data string, args ...string) *ServerProcess {
 	l.t.Cleanup(func() { _ = server.cmd.Process.Kill(); _ = server.cmd.Wait() })
 
 	for lines := bufio.NewScanner(out); lines.Scan(); {
-		if strings.HasPrefix(lines.Text(), "Tavolo is ready") {
+		if strings.Contains(lines.Text(), "Tavolo is ready") {
 			server.URL = ServerAddress.FindString(lines.Text())
 			go func() { _, _ = io.Copy(io.Discard, out) }()
 			return server

@@ -124,7 +124,7 @@ func Serve(t *testing.T, args ...string) (cmd *exec.Cmd, url string) {
 
 	lines := bufio.NewScanner(out)
 	for lines.Scan() {
-		if strings.HasPrefix(lines.Text(), "Tavolo is ready") {
+		if strings.Contains(lines.Text(), "Tavolo is ready") {
 			return cmd, ServerAddress.FindString(lines.Text())
 		}
 	}

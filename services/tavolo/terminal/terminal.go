@@ -32,6 +32,8 @@ type Terminal struct {
 	In *bufio.Reader
 	// Clock replaces the system clock in tests. It is usually nil.
 	Clock func() time.Time
+
+	jsonLog *slog.Logger // set by UseJSON
 }
 
 // Now returns the time by which a command dates what it does.
