@@ -15,6 +15,12 @@ services:
       # The proxy on the host arrives from the gateway of the network below. Without this all visitors share one limit.
       TAVOLO_TRUSTED_PROXY: ${TAVOLO_NETWORK:-172.30.84}.1
       TAVOLO_LANG: ${TAVOLO_LANG:-it}
+      # For notices and alerts by e-mail. Each is passed on if the shell, or the file .env beside this one, sets it.
+      TAVOLO_SMTP:
+      TAVOLO_SMTP_FROM:
+      TAVOLO_SMTP_USER:
+      TAVOLO_SMTP_PASSWORD:
+      TAVOLO_ALERT_TO:
     volumes:
       - data:/var/lib/tavolo
       - record-backup:/var/backups/tavolo

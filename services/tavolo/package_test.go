@@ -33,6 +33,18 @@ func TestPackage_TrustsOnlyLocalProxy(t *testing.T) {
 	}
 }
 
+func TestCompose_PassesOnMailSettings(t *testing.T) {
+	t.Parallel()
+
+	compose := string(ReadFile(t, "../../deploy/container/compose.yaml"))
+	for _, name := range []string{"SMTP", "SMTP_FROM", "SMTP_USER", "SMTP_PASSWORD", "ALERT_TO"} {
+		ExpectTexts(t, "the compose file", compose, "\n      TAVOLO_"+name+":\n")
+	}
+	if unknown := unknownVariables(regexp.MustCompile(`TAVOLO_\w+`).FindAllString(compose, -1)); len(unknown) > 0 {
+		t.Errorf("unknown variables in the compose file = %v, want none", unknown)
+	}
+}
+
 // The test runs only the script's loop over the settings, in a folder of its own.
 func TestPackage_UpgradeHidesSettings(t *testing.T) {
 	t.Parallel()
