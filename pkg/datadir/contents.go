@@ -219,9 +219,15 @@ func (c Contents) HasLostCommits(dir string, manifest *Manifest) bool {
 
 func (c Contents) verifyLogs(logDir string, manifest *Manifest) error {
 	for _, stream := range c.scannedStreams {
-		if stream.Fault != "" {
-			return decider.Refuse("folder/log-damaged", "file", stream.Fault)
+		if stream.Fault == "" {
+			continue
 		}
+
+		command := "tavolo restore"
+		if stream.Log {
+			command += " --department " + strings.TrimPrefix(stream.Name, "LOG_")
+		}
+		return decider.Refuse("folder/log-damaged", "file", stream.Fault, "command", command)
 	}
 	if !c.hasLogFolder && c.keysWereUsed { // used keys prove that a log once existed
 		return decider.Refuse("folder/log-missing", "folder", logDir)
@@ -231,11 +237,11 @@ func (c Contents) verifyLogs(logDir string, manifest *Manifest) error {
 	for _, ws := range slices.Sorted(maps.Keys(required)) {
 		folder := streamFolder(logDir, ws)
 		if c.lastSeqs[ws] < required[ws] {
-			return decider.Refuse("folder/log-shorter", "folder", folder,
+			return decider.Refuse("folder/log-shorter", "folder", folder, "workspace", ws,
 				"found", strconv.FormatUint(c.lastSeqs[ws], 10), "had", strconv.FormatUint(required[ws], 10))
 		}
 		if c.differsFromCheckpoint[ws] {
-			return decider.Refuse("folder/log-changed", "folder", folder, "day", c.checkpointDay(ws))
+			return decider.Refuse("folder/log-changed", "folder", folder, "workspace", ws, "day", c.checkpointDay(ws))
 		}
 	}
 

@@ -11,8 +11,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-
-	"tavolo/pkg/decider"
 )
 
 // CopyLogs can run while the server is writing, because the files of a log are append-only. A copy looks like the log
@@ -137,7 +135,7 @@ func copyLog(name, folder string, put func(path string, content []byte) error) (
 		isLastBlock := i == len(blocks)-1
 		tornInMiddle := stopReason == stoppedAtDamage && !isLastBlock // only the last file may end in a partial write
 		if stopReason == stoppedAtGap || tornInMiddle {
-			return 0, decider.Refuse("folder/log-damaged", "file", path)
+			return 0, damagedLogError(name, path)
 		}
 
 		if seq, offset := lastCompleteCommit(data[:intactBytes]); seq > 0 {
@@ -181,7 +179,7 @@ func copyMetaFiles(folder string, put func(path string, content []byte) error) e
 		}
 
 		if attempt == metadataReadAttempts {
-			return decider.Refuse("folder/log-damaged", "file", filepath.Join(folder, "meta.inf"))
+			return damagedLogError(filepath.Base(folder), filepath.Join(folder, "meta.inf"))
 		}
 
 		time.Sleep(metadataRetryDelay)

@@ -2,8 +2,10 @@ package natsfiles
 
 import (
 	"bytes"
-
 	"strconv"
+	"strings"
+
+	"tavolo/pkg/decider"
 )
 
 // This file distinguishes a corrupted message from a write that a power cut interrupted. The server syncs each message
@@ -45,6 +47,11 @@ func damageWasAcknowledged(checksumKey string, data []byte, lastSeq uint64) bool
 	}
 
 	return false
+}
+
+func damagedLogError(stream, file string) error {
+	return decider.Refuse("folder/log-damaged", "file", file,
+		"command", "tavolo restore --department "+strings.TrimPrefix(stream, logStreamPrefix))
 }
 
 // batchStart returns the sequence of the first message in the record's atomic batch. seq is the record's own sequence.

@@ -8,8 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-
-	"tavolo/pkg/decider"
 )
 
 // ErrReplaced means that a log no longer has the last commit that a reader got from it, as after a restore.
@@ -68,7 +66,7 @@ func (t *Tail) Read(each func(seq uint64, commit []byte) error) (lastSeq uint64,
 			t.end = tailPosition{number, start.offset + size, seq, string(data[size-checksumSize : size])}
 		}
 		if stop != stoppedAtEOF && !isBeingWritten {
-			return 0, decider.Refuse("folder/log-damaged", "file", path)
+			return 0, damagedLogError(stream, path)
 		}
 	}
 

@@ -159,6 +159,25 @@ func (k *keyStore) destroy(ctx context.Context, boxID string) error {
 	return k.db.Rewrite(ctx)
 }
 
+// DestroyKeys destroys the keys of a workspace's ballot boxes, and its printed codes, in a folder on which no service
+// runs. The service then treats those boxes as after any restore.
+func DestroyKeys(ctx context.Context, dir, workspace string) (err error) {
+	keys, err := openKeys(dir, nil, nil)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, keys.db.Close()) }()
+
+	err = sqlq.Write(ctx, keys.db, func(tx sqlq.Conn) error {
+		return errors.Join(tx.Exec(`DELETE FROM vote WHERE workspace = ?`, workspace),
+			tx.Exec(`DELETE FROM code WHERE workspace = ?`, workspace))
+	})
+	if err != nil {
+		return fmt.Errorf("ballots: destroy the keys of a workspace: %w", err)
+	}
+	return keys.db.Rewrite(ctx)
+}
+
 // ballotBoxSecrets holds the cryptographic keys of one ballot box, all derived from one stored secret.
 type ballotBoxSecrets struct {
 	private      hpke.PrivateKey

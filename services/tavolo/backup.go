@@ -74,15 +74,16 @@ func (c *backupCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 
 // restoreCmd implements `tavolo restore`, which restores, tests or lists backups.
 type restoreCmd struct {
-	From           string `required:"" type:"path"`
-	KeysFrom       string `name:"keys-from" required:"" type:"path"`
-	Data           string `default:"./tavolo-data" type:"path"`
-	Backup         string `placeholder:"NAME"`
-	WithoutAnswers bool   `name:"without-answers"`
-	Replacement    *bool
-	TakeOver       bool `name:"take-over" xor:"only"`
-	Drill          bool `xor:"only"`
-	List           bool `xor:"only"`
+	From           string  `required:"" type:"path"`
+	KeysFrom       string  `name:"keys-from" required:"" type:"path"`
+	Data           string  `default:"./tavolo-data" type:"path"`
+	Backup         string  `placeholder:"NAME"`
+	WithoutAnswers bool    `name:"without-answers"`
+	Department     *string `placeholder:"ID" xor:"only,whole"`
+	Replacement    *bool   `xor:"whole"`
+	TakeOver       bool    `name:"take-over" xor:"only"`
+	Drill          bool    `xor:"only"`
+	List           bool    `xor:"only"`
 	layoutFlags
 }
 
@@ -108,6 +109,8 @@ func (c *restoreCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		return restore.List(t)
 	case c.TakeOver:
 		return restore.TakeOver(ctx, t)
+	case c.Department != nil:
+		return restore.Department(ctx, t, *c.Department, version)
 	case c.Drill:
 		return restore.Drill(ctx, t, version)
 	}

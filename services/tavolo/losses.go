@@ -18,7 +18,8 @@ import (
 func findLoss(losses *datadir.AcceptedLosses, code string) (field *bool, flag string) {
 	switch code {
 	case "folder/log-changed", "folder/log-damaged", "folder/log-missing", "folder/log-outside", "folder/log-shorter",
-		"folder/behind-backup", "folder/outside-log-changed", "folder/outside-log-empty", "folder/outside-log-missing":
+		"folder/behind-backup", "folder/outside-log-changed", "folder/outside-log-empty", "folder/outside-log-missing",
+		"folder/restore-unfinished":
 		return &losses.LostLog, "--accept-lost-log"
 	case "folder/keys-missing", "folder/keys-older", "standby/started-first":
 		return &losses.LostKeys, "--accept-lost-keys"

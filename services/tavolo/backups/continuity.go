@@ -115,6 +115,17 @@ type predecessor struct {
 	dir         string
 	list        backup.List
 	checkpoints checkpoints
+	// isPartlySuperseded is set if a department was restored since. checkpoints then lacks that department.
+	isPartlySuperseded bool
+}
+
+func (p *predecessor) omitRestored(departments monitor.RestoredDepartments) {
+	for workspace, restored := range departments {
+		if restored.Supersedes(p.list) {
+			delete(p.checkpoints, workspace)
+			p.isPartlySuperseded = true
+		}
+	}
 }
 
 // continuity decides whether a new backup may follow the earlier ones.
@@ -126,6 +137,8 @@ type continuity struct {
 	own          checkpoints
 	predecessors []predecessor
 	digest       *logDigest
+	// unfinished is a department whose restore was interrupted, or "".
+	unfinished string
 }
 
 // newContinuity reads what the new backup must continue. Call it before the log is copied, because the server goes on
@@ -142,10 +155,21 @@ func newContinuity(layout Layout, earlier map[string][]backup.List) (c *continui
 		return nil, err
 	}
 
+	departments := monitor.ReadRestoredDepartments(layout.statusDir())
+	for workspace, restored := range departments {
+		if restored.Step == monitor.RestoreBegun {
+			c.unfinished = workspace
+		}
+		if restored.Step == monitor.RestoreInPlace && c.own != nil {
+			c.own[workspace] = history.Checkpoint{Size: restored.Commits}
+		}
+	}
+
 	expected := []checkpoints{c.own}
 	for _, dir := range slices.Sorted(maps.Keys(earlier)) {
 		if lists := earlier[dir]; len(lists) > 0 {
 			previous := predecessor{dir: dir, list: lists[0], checkpoints: c.checkpointsOf(dir, lists[0])}
+			previous.omitRestored(departments)
 			c.predecessors, expected = append(c.predecessors, previous), append(expected, previous.checkpoints)
 		}
 	}
@@ -211,6 +235,10 @@ func (c *continuity) checkpointsOf(dir string, list backup.List) checkpoints {
 // check refuses the copied log unless it continues what it must. newLine is true for the first backup after a
 // deliberate restore.
 func (c *continuity) check() (newLine bool, err error) {
+	if c.unfinished != "" {
+		return false, decider.Refuse("folder/restore-unfinished", "workspace", c.unfinished)
+	}
+
 	logDir := filepath.Join(c.layout.DataDir, datadir.LogFolder)
 	lostLogFolder := c.layout.holdsLog() && !localfile.Exists(filepath.Join(logDir, "jetstream"))
 	if lostLogFolder || c.digest.firstBreak(c.own) != "" {
@@ -227,6 +255,8 @@ func (c *continuity) check() (newLine bool, err error) {
 		case workspace != "":
 			return false, decider.Refuse("backup/does-not-continue",
 				"workspace", workspace, "name", previous.list.Name, "folder", previous.dir)
+		case previous.isPartlySuperseded:
+			newLine = true
 		}
 	}
 

@@ -190,6 +190,12 @@ func (f *filler) isErasedPerson(workspace, participant string) bool {
 	return f.erased.HasParticipant(workspace, participant) || f.later.erasedPeople[[2]string{workspace, participant}]
 }
 
+func (f *filler) isErased(gap inventory.Gap) bool {
+	isErasedPerson := func(owner string) bool { return f.isErasedPerson(gap.Workspace, owner) }
+	return gap.IsErased(f.erased.List) || f.later.erasedKeys[string(gap.KeyID)] ||
+		slices.ContainsFunc(gap.Owners, isErasedPerson)
+}
+
 // fillInTextsAndFiles works in rounds, because the keys of a text's names and of a file show only once the text opens.
 func (f *filler) fillInTextsAndFiles(ctx context.Context) error {
 	soughtKeys, erasedKeys, triedVersions := map[string]bool{}, map[string]bool{}, map[backup.File]bool{}
@@ -255,8 +261,7 @@ func (f *filler) findGaps(ctx context.Context) (gaps []inventory.Gap, err error)
 	}
 	gaps = slices.DeleteFunc(found.Gaps, func(gap inventory.Gap) bool {
 		key := string(gap.KeyID)
-		isErasedPerson := func(owner string) bool { return f.isErasedPerson(gap.Workspace, owner) }
-		if gap.IsErased(f.erased.List) || f.later.erasedKeys[key] || slices.ContainsFunc(gap.Owners, isErasedPerson) {
+		if f.isErased(gap) {
 			return true
 		}
 

@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
@@ -21,7 +20,7 @@ import (
 
 // leavesDecisionToStart is false if the chosen backup is that of a test copy, which carries the original's address too.
 func (r Restore) leavesDecisionToStart(t *terminal.Terminal, chosen *archive) bool {
-	return !t.CanAsk() && !r.Replacement && !r.TestCopy && !strings.HasPrefix(chosen.info.Address, testCopyAddressPrefix)
+	return !t.CanAsk() && !r.Replacement && !r.TestCopy && !chosen.isOfTestCopy()
 }
 
 func (r Restore) noteUndecided(restored monitor.Restored, former monitor.FormerFolders) (err error) {

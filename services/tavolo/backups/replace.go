@@ -41,12 +41,8 @@ func (r *Restore) prepareFolders(ctx context.Context, t *terminal.Terminal, chos
 			return err
 		}
 
-		leftovers, _ := filepath.Glob(filepath.Join(dir, monitor.RestoringPrefix+"*"))
 		names, err := entriesInTheWay(dir)
-		for _, leftover := range leftovers {
-			err = errors.Join(err, removeRestored(leftover))
-		}
-		if err != nil {
+		if err := errors.Join(err, removeStagingFolders(dir)); err != nil {
 			return err
 		}
 		if len(names) > 0 {
@@ -63,17 +59,30 @@ func (r *Restore) prepareFolders(ctx context.Context, t *terminal.Terminal, chos
 		return terminal.Refuse("cli/restore-still-running", "folder", r.runningFolder())
 	}
 
+	r.replacedFolder = monitor.ReplacedPrefix + backup.Name(time.Now())
+	return r.confirmLoss(ctx, t, chosen, "cli/restore-ask-replace",
+		"folder", strings.Join(occupied, ", "), "name", r.replacedFolder)
+}
+
+func (r Restore) confirmLoss(
+	ctx context.Context, t *terminal.Terminal, chosen backup.List, question string, args ...any,
+) error {
 	if lost := r.lostCommits(chosen); lost > 0 {
 		_ = t.Say("cli/restore-would-lose", "commits", terminal.Count("cli/n-commits", lost))
 	}
-	name := monitor.ReplacedPrefix + backup.Name(time.Now())
-	agrees, err := t.Confirm(ctx, "cli/restore-ask-replace",
-		"folder", strings.Join(occupied, ", "), "name", name, "time", terminal.Minute(chosen.TakenAt))
+
+	agrees, err := t.Confirm(ctx, question, append(args, "time", terminal.Minute(chosen.TakenAt))...)
 	if err == nil && !agrees {
 		return terminal.Refuse("cli/restore-declined")
 	}
+	return err
+}
 
-	r.replacedFolder = name
+func removeStagingFolders(dir string) (err error) {
+	leftovers, _ := filepath.Glob(filepath.Join(dir, monitor.RestoringPrefix+"*"))
+	for _, leftover := range leftovers {
+		err = errors.Join(err, removeRestored(leftover))
+	}
 	return err
 }
 

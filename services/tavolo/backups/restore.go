@@ -45,6 +45,8 @@ type Restore struct {
 	// Systemctl controls that service. It is nil if this process cannot.
 	Systemctl func(ctx context.Context, args ...string) error
 
+	// workspace is the only department to restore, or "" for all.
+	workspace string
 	// replacedFolder is the name of the subfolder to which the present data are moved. It is empty unless the operator
 	// has agreed to that.
 	replacedFolder string
@@ -218,7 +220,9 @@ func (r Restore) lostCommits(list backup.List) (lost int) {
 	}
 
 	for workspace, checkpoint := range last.Of {
-		lost += max(0, int(checkpoint.Size)-int(list.Logs[workspace]))
+		if r.workspace == "" || r.workspace == workspace {
+			lost += max(0, int(checkpoint.Size)-int(list.Logs[workspace]))
+		}
 	}
 	return lost
 }

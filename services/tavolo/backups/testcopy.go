@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"tavolo/internal/erased"
@@ -19,6 +20,10 @@ import (
 // replaces the original. No later start changes that, because a copy may run under the original's address.
 
 const testCopyAddressPrefix = "test copy of "
+
+func (a *archive) isOfTestCopy() bool {
+	return strings.HasPrefix(a.info.Address, testCopyAddressPrefix)
+}
 
 // address returns the name under which a data folder makes backups. Each test copy has its own.
 func (l Layout) address() string {

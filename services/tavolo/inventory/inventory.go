@@ -70,8 +70,13 @@ func (g Gap) IsErased(list *erased.List) bool {
 // takes back or erases is no gap. Take does not read the list of everything erased. No service may run on dir.
 //
 // The keys of the names in a text are known only once that text opens, so filling a gap can uncover others.
-func Take(ctx context.Context, dir string) (inventory Inventory, err error) {
-	keys, err := people.InspectKeys(filepath.Join(dir, datadir.KeysFolder))
+func Take(ctx context.Context, dir string) (Inventory, error) {
+	return TakeWithKeys(ctx, dir, filepath.Join(dir, datadir.KeysFolder))
+}
+
+// TakeWithKeys is like Take, with the keys of another data folder.
+func TakeWithKeys(ctx context.Context, dir, keysDir string) (inventory Inventory, err error) {
+	keys, err := people.InspectKeys(keysDir)
 	if err != nil {
 		return Inventory{}, err
 	}

@@ -52,6 +52,8 @@ const (
 	formerFolders StatusFile = "former-backup-folders"
 	// restoredFile holds the last Restored, as JSON.
 	restoredFile StatusFile = "restored"
+	// departmentsFile holds the RestoredDepartments, as JSON.
+	departmentsFile StatusFile = "restored-departments"
 	// UndecidedFile holds an UndecidedRestore, as JSON.
 	UndecidedFile StatusFile = "undecided-restore"
 	// freeSpaceFile names the file that lists the free disk space of recent days.

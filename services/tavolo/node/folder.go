@@ -88,9 +88,13 @@ func (n *Node) checkFolder() (err error) {
 		treeSizes[workspace] = tree.Size()
 	}
 	acceptedLosses.LostLog = acceptedLosses.LostLog || n.restoreAcceptsLoss(treeSizes)
-	n.lostCommits = n.contents.HasLostCommits(o.Dir, n.manifest)
+	contents, err := n.acceptRestoredDepartments()
+	if err != nil {
+		return err
+	}
+	n.lostCommits = contents.HasLostCommits(o.Dir, n.manifest)
 
-	missingOptionalStores, err := n.contents.Verify(o.Dir, n.manifest, acceptedLosses)
+	missingOptionalStores, err := contents.Verify(o.Dir, n.manifest, acceptedLosses)
 	for _, part := range missingOptionalStores {
 		o.Logger.Warn("serve: a database or folder is missing from the data folder and will be created empty; "+
 			"to keep its data, stop the server and restore it from a backup", "part", part)

@@ -1,0 +1,279 @@
+package operations
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/internal/everycheck"
+	"tavolo/pkg/faults"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/tavolo/monitor"
+	"tavolo/services/tavolo/terminal"
+	. "tavolo/tests/systemtest"
+)
+
+// otherDepartment is founded by beginOperation.
+const otherDepartment = "dsm-vero"
+
+// flipRecordBit damages a department's first commit. A second call undoes that.
+func flipRecordBit(t *testing.T, data, workspace string) {
+	path := filepath.Join(data, "log/jetstream/LOG/streams/LOG_"+workspace, "msgs/1.blk")
+	content := ReadFile(t, path)
+	content[40] ^= 1
+	WriteFile(t, path, content)
+}
+
+func (o *operation) departmentRestore(workspace string, more ...string) []string {
+	return append([]string{"restore", "--from", o.recordDir, "--keys-from", o.keysDir, "--department", workspace}, more...)
+}
+
+// loseDepartment damages a department, follows the advice of the refused start, and starts again.
+func (o *operation) loseDepartment(workspace string, flags ...string) {
+	o.t.Helper()
+	only := o.hosts[0]
+	only.front.stop()
+	flipRecordBit(o.t, only.front.data, workspace)
+	only.front.start().await("`tavolo restore --department " + workspace + "`").stop()
+
+	only.expect(0, "Restored the department "+workspace, o.departmentRestore(workspace, flags...)...)
+	only.front.start().await(readyText)
+}
+
+func TestRestoreDepartment_UndoesCorrectionsButNoErasure(t *testing.T) {
+	t.Parallel()
+
+	o := beginOperation(t, 1)
+	for _, kind := range kindNames() {
+		o.add(kind)
+	}
+	o.backUp()
+	correctAll := func() {
+		for _, e := range o.erasables {
+			if e.correct != nil {
+				e.correct()
+			}
+		}
+	}
+	restore := func() {
+		o.loseDepartment(DSM, "--backup", o.backups[0].name)
+		o.continueFrom(o.compare("the restored department", o.afterRestore(o.backups[0].snapshot, o.snapshot())))
+		o.backUp() // its drill opens every text and file
+	}
+
+	correctAll()
+	restore()
+
+	correctAll()
+	o.erase(o.erasables...)
+	restore()
+}
+
+func (o *operation) openVote(id string, isSecret bool, lasts time.Duration) {
+	opening := &commandv1.OpenVoting{Workspace: DSM, Decision: id}
+	for _, voter := range append([]elector{{person: o.enter()}, {person: o.enter()}}, o.electors...) {
+		opening.Electors = append(opening.Electors, BindingElector(voter.participant))
+	}
+	o.record(&commandv1.PoseDecision{Workspace: DSM, Decision: id, Item: slipsItem, Question: ClearText("Chi?")},
+		&commandv1.WriteCharter{Workspace: DSM, Decision: id, Charter: &eventv1.Charter{Rule: majority.Rule, Boxed: isSecret}})
+
+	o.repeat(anew(func() attempt {
+		opening.ClosesAt = timestamppb.New(time.Now().Add(lasts))
+		return o.request(o.operator, opening)
+	}))
+}
+
+func TestRestoreDepartment_TouchesOnlyItsVotesAndFeed(t *testing.T) {
+	t.Parallel()
+
+	const secretVote, lostVote = slipsSession + ":segreto", Orari + ":persa:voto"
+	o := beginOperation(t, 1)
+	only := o.hosts[0]
+	castSecret := func() string {
+		code, _ := Call(o.electors[0].phone, o.base, &commandv1.CastSecretBallot{
+			Workspace: DSM, Decision: secretVote, Participant: o.electors[0].participant, Choice: eventv1.Choice_CHOICE_FOR,
+		}, &commandv1.Receipt{})
+		return code
+	}
+	answer := func(by elector, questionnaire string) {
+		o.send(by.phone, &commandv1.SubmitSecretAnswers{
+			Workspace: DSM, Questionnaire: questionnaire, Respondent: by.participant,
+			Answers: []*commandv1.SecretAnswer{{Question: "q1", Words: "Niente"}},
+		})
+	}
+
+	for range 10 { // a questionnaire without names needs a larger group
+		o.enter()
+	}
+	o.openVote(secretVote, true, time.Hour)
+	open := o.openQuestionnaire(eventv1.Anonymity_ANONYMITY_ANONYMOUS).Questionnaire
+	closed := o.openQuestionnaire(eventv1.Anonymity_ANONYMITY_ANONYMOUS).Questionnaire
+	answer(o.electors[0], open)
+	answer(o.electors[0], closed)
+	o.backUp()
+
+	answer(o.electors[1], open)
+	o.record(&commandv1.CloseQuestionnaire{Workspace: DSM, Questionnaire: closed})
+	o.add("photo erased")
+	o.watchPhone(o.enter())
+	o.castBallot()
+	o.decide(lostVote)
+	o.subscriber.await(lostVote, 1)
+	only.expect(terminal.ExitRefused, "Tavolo is running", o.departmentRestore(DSM)...)
+
+	o.loseDepartment(otherDepartment)
+	o.check()
+	ExpectCode(t, "a secret ballot after another department's restore", castSecret(), "")
+
+	o.loseDepartment(DSM)
+	o.compare("the restored department", o.afterRestore(o.backups[0].snapshot, o.snapshot()))
+	if code := castSecret(); code != "ballots/key-lost" && code != "decision/cancelled" {
+		t.Errorf("a secret ballot after the restore = %q, want an annulled vote", code)
+	}
+	for questionnaire, want := range map[string]int{open: 2, closed: 1} {
+		if files, err := os.ReadDir(filepath.Join(only.front.data, "answers", DSM, questionnaire)); len(files) != want {
+			t.Errorf("answers = %d, %v; want %d", len(files), err, want)
+		}
+	}
+
+	o.subscriber.await(restoreSubject, 1)
+	o.decide(lostVote)
+	o.subscriber.await(lostVote, 2)
+	only.expect(0, "begins a new line", o.nightlyJob()...)
+
+	only.front.stop()
+	if entries := RestoreEntries(t, only.front.data); len(entries) != 2 || entries[0].Checkpoint == "" {
+		t.Errorf("entries about a restore = %v, want one in each department, with its last checkpoint", entries)
+	}
+}
+
+func TestRestoreDepartment_RepeatsDeadlineThatHasPassed(t *testing.T) {
+	t.Parallel()
+
+	const id = slipsSession + ":scade"
+	o := beginOperation(t, 1)
+	only := o.hosts[0]
+	isClosed := func() bool {
+		return slices.ContainsFunc(o.send(o.operator, getMeeting).(*apiv1.SessionView).Items[0].Decisions,
+			func(d *apiv1.DecisionView) bool { return d.Id == id && d.ClosedAt != nil })
+	}
+
+	o.openVote(id, false, 3*time.Second)
+	only.expect(0, "", "backup", "--to", o.recordDir, "--keys-to", o.keysDir)
+	Until(t, "the vote closes", isClosed)
+
+	o.loseDepartment(DSM)
+	Until(t, "the vote closes again", isClosed)
+}
+
+func TestRestoreDepartment_ExcusesNoOtherLoss(t *testing.T) {
+	t.Parallel()
+
+	o := beginOperation(t, 1)
+	only, data := o.hosts[0], o.hosts[0].front.data
+	o.backUp()
+	o.castBallot()
+	only.front.stop()
+
+	foreign, record, keys, empty := BackupFolders(t)
+	backUpExample(t, firstExample, foreign, record, keys)
+	for want, args := range map[string][]string{
+		"backup/department-missing":           o.departmentRestore("../keys"),
+		"It has: " + DSM:                      o.departmentRestore(""),
+		"backup/department-of-other":          o.departmentRestore(DSM, "--data", foreign),
+		"backup/department-needs-one-machine": o.departmentRestore(DSM, "--data", empty),
+		"--replacement":                       o.departmentRestore(DSM, "--replacement=false"),
+	} {
+		only.expect(terminal.ExitRefused, want, args...)
+	}
+
+	flipRecordBit(t, data, otherDepartment)
+	only.expect(0, "It lacks", o.departmentRestore(DSM)...)
+	only.expect(terminal.ExitRefused, "folder/restore-needs-start", "replay")
+	only.expect(terminal.ExitRefused, "backup/record-incomplete", o.nightlyJob()...)
+	only.front.start().await("--department " + otherDepartment).stop()
+
+	flipRecordBit(t, data, otherDepartment)
+	only.expect(0, "can be restored", o.nightlyJob()...)
+	log, restoredLog := filepath.Join(data, "log"), filepath.Join(only.dir, "restored-log")
+	NewLauncher(t).MustRun("cp", "-a", log, restoredLog)
+	only.front.start().await(readyText).stop()
+
+	o.rename(log, filepath.Join(only.dir, "later-log"))
+	o.rename(restoredLog, log)
+	only.front.start().await("folder/log-shorter")
+}
+
+func TestRestoreDepartment_CanBeRepeatedAfterKill(t *testing.T) {
+	t.Parallel()
+
+	original, record, keys, _ := BackupFolders(t)
+	launcher := NewLauncher(t)
+	backUpExample(t, firstExample, original, record, keys)
+	server := launcher.Start(original)
+	want := server.Roles()
+	server.Propose("perso")
+	server.Stop()
+	flipRecordBit(t, original, DSM)
+
+	stride := int64(2)
+	if everycheck.Enabled() {
+		stride = 1
+	}
+	for step := int64(2); ; step += stride { // the first rename stores the note
+		data := fmt.Sprint(original, step)
+		launcher.MustRun("cp", "-a", original, data)
+		restore := []string{"restore", "--from", record, "--keys-from", keys, "--data", data, "--department", DSM}
+		if !killAtRename(t, step, data, restore) {
+			if step < 6 {
+				t.Errorf("the restore ended before rename %d, want more steps", step)
+			}
+			return
+		}
+
+		launcher.ExpectRefusal(data, "folder/restore-unfinished", "--department "+DSM)
+		ExpectCommand(t, 0, "", restore...)
+		server := launcher.Start(data)
+		if got := server.Roles(); got != want {
+			t.Errorf("roles after a kill at rename %d = %s, want %s", step, got, want)
+		}
+		server.Stop()
+
+		if aside, _ := filepath.Glob(data + "/replaced-*/log/jetstream/LOG/streams/LOG_" + DSM); len(aside) == 0 {
+			t.Errorf("after a kill at rename %d the damaged record is gone, want it set aside", step)
+		}
+	}
+}
+
+// killAtRename does not count the renames within the staging folder.
+func killAtRename(t *testing.T, step int64, data string, args []string) (wasKilled bool) {
+	cmd := HelperProgram(t, "watched", append([]string{ProgramPath(t)}, args...)...)
+	disk, err := faults.Run(cmd, data)
+	if errors.Is(err, faults.ErrNowhere) {
+		t.Skip(err)
+	} else if err != nil {
+		t.Fatal(err)
+	}
+
+	var renames atomic.Int64
+	disk.Refuse(func(op faults.Op) syscall.Errno {
+		if op.Kind == faults.Rename && !strings.HasPrefix(op.To, monitor.RestoringPrefix) && renames.Add(1) >= step {
+			_ = cmd.Process.Kill()
+			return syscall.EIO
+		}
+		return 0
+	})
+	_ = cmd.Wait()
+	return renames.Load() >= step
+}
