@@ -299,7 +299,7 @@ func SurveyServer(
 		}
 
 		scanned := &scannedLog{checkpoint: c.lastCheckpoint(ws)}
-		for recorded, err := range log.Read(ctx, ws, 1, lastSeq) {
+		for recorded, err := range log.ReadBytes(ctx, ws, 1, lastSeq) {
 			if err != nil {
 				return c, err
 			}

@@ -151,6 +151,19 @@ func (l *Log) readAggregateCommits(
 // It stops with CodeHole at the first gap, and with CodeUnknownEvent at the first commit that it cannot decode. It also
 // reports CodeHole if the log ends before fromSeq-1 or before toSeq, because the log must then have lost commits.
 func (l *Log) Read(ctx context.Context, workspace string, fromSeq, toSeq uint64) iter.Seq2[Recorded, error] {
+	return l.read(ctx, workspace, fromSeq, toSeq, decodeStoredCommit)
+}
+
+// ReadBytes is like Read, but leaves Recorded.Commit nil, and so also returns the commits that it could not decode.
+func (l *Log) ReadBytes(ctx context.Context, workspace string, fromSeq, toSeq uint64) iter.Seq2[Recorded, error] {
+	return l.read(ctx, workspace, fromSeq, toSeq, func(seq uint64, msg *nats.Msg) (Recorded, error) {
+		return Recorded{Seq: seq, Data: msg.Data}, nil
+	})
+}
+
+func (l *Log) read(
+	ctx context.Context, workspace string, fromSeq, toSeq uint64, decode func(uint64, *nats.Msg) (Recorded, error),
+) iter.Seq2[Recorded, error] {
 	return func(yield func(Recorded, error) bool) {
 		logLastSeq, err := l.Last(ctx, workspace)
 		if err != nil {
@@ -168,7 +181,7 @@ func (l *Log) Read(ctx context.Context, workspace string, fromSeq, toSeq uint64)
 		}
 
 		err = l.readMessages(ctx, workspace, firstSeq, toSeq, func(seq uint64, msg *nats.Msg) error {
-			storedCommit, err := decodeStoredCommit(seq, msg)
+			storedCommit, err := decode(seq, msg)
 			if err != nil {
 				return err
 			}

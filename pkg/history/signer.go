@@ -205,7 +205,7 @@ func (s *Signer) updateTree(ctx context.Context, workspace string) (size uint64,
 	}
 
 	if lastSeq != logTree.Size() {
-		for commit, err := range s.log.Read(ctx, workspace, logTree.Size()+1, lastSeq) {
+		for commit, err := range s.log.ReadBytes(ctx, workspace, logTree.Size()+1, lastSeq) {
 			if err != nil {
 				return 0, root, err
 			}
@@ -340,7 +340,7 @@ func (s *Signer) ProveCurrent(ctx context.Context, workspace string, earlierSize
 }
 
 func (s *Signer) readLeaves(ctx context.Context, workspace string, afterSeq, count uint64) (hashes []Hash, err error) {
-	for commit, err := range s.log.Read(ctx, workspace, afterSeq+1, afterSeq+count) {
+	for commit, err := range s.log.ReadBytes(ctx, workspace, afterSeq+1, afterSeq+count) {
 		if err != nil {
 			return nil, err
 		}
