@@ -13,6 +13,8 @@ import (
 	"strings"
 
 	"github.com/google/renameio/v2"
+
+	"tavolo/internal/atomicfile/failedwrites"
 )
 
 // Write creates or replaces the file at path.
@@ -25,7 +27,9 @@ func Write(path string, content []byte) error {
 
 // WriteFunc atomically creates or replaces the file at path. fill writes the new content to a temporary file in the
 // same directory. If fill fails, the file at path is unchanged.
-func WriteFunc(path string, fill func(*os.File) error) error {
+func WriteFunc(path string, fill func(*os.File) error) (err error) {
+	defer func() { failedwrites.NoteFile(path, 0, err) }()
+
 	pending, err := newPendingFile(path)
 	if err != nil {
 		return err

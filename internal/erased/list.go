@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"tavolo/internal/atomicfile"
+	"tavolo/internal/atomicfile/failedwrites"
 	"tavolo/pkg/decider"
 )
 
@@ -253,7 +254,9 @@ func joinLines(lines []string) (content []byte) {
 	return content
 }
 
-func appendLines(path string, lines []string) error {
+func appendLines(path string, lines []string) (err error) {
+	defer func() { failedwrites.NoteFile(path, 0, err) }()
+
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return fmt.Errorf("open list of erasures: %w", err)

@@ -180,7 +180,7 @@ var libraryUsers = []struct {
 		[]string{
 			"tavolo/pkg/bus", "tavolo/pkg/eventlog", "tavolo/pkg/projection", "tavolo/services/ballots", "tavolo/services/clerk",
 			"tavolo/services/tavolo/bench", "tavolo/pkg/standby", "tavolo/internal/messaging", "tavolo/tests/systemtest",
-			"tavolo/examples/projection",
+			"tavolo/examples/projection", "tavolo/internal/atomicfile/failedwrites/streamwrite",
 		},
 		"the log is read and written through eventlog; the bench measures its floor without it",
 	},

@@ -43,6 +43,8 @@ var admittedExports = map[string]string{
 	"domain/evidence.Visit.DeniedDecisions":            "a visit's no stands on the pages of the decisions that it covers",
 	"domain/evidence.Vote.Rule":                        "several rules give one reason, and each has its own sentence",
 	"domain/initiative.Member.EnrolledAt":              "approved minutes must not take a member who returns for a newcomer",
+	"eventlog.Log.ReadBytes":                           "checkpoints must cover a commit that this version cannot decode",
+	"sqlite.IsDamaged":                                 "the views rebuild a corrupt file, and only this package knows the driver",
 	"domain/item.Wording.ProposedBy":                   "an import recognises an older file by its item's title and proposer",
 	"domain/session.Adoption.Edition":                  "approved minutes keep the words that the group approved",
 	"domain/session.Adoption.HasFormerRoleNames":       "approved minutes keep the words that the group approved",

@@ -13,6 +13,7 @@ import (
 	"github.com/nats-io/nats.go/micro"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/atomicfile/failedwrites"
 	"tavolo/pkg/decider"
 )
 
@@ -39,6 +40,8 @@ const (
 	headerAudience = "Tavolo-Audience"
 	// headerCaughtUp asks the views to answer only when they have every commit that the log has.
 	headerCaughtUp = "Tavolo-Caught-Up"
+	// headerFailedWrites asks a service for its failed writes, in place of the response to the request.
+	headerFailedWrites = "Tavolo-Failed-Writes"
 	// HeaderCalm is the NATS header that means "not urgent". Subscribers may debounce a change notification that has
 	// it. It is set for frequent events such as ballots and raised hands.
 	HeaderCalm = "Tavolo-Calm"
@@ -171,6 +174,9 @@ func Request(ctx context.Context, nc *nats.Conn, subject string, req, resp proto
 	}
 	if CaughtUp(ctx) {
 		msg.Header.Set(headerCaughtUp, "1")
+	}
+	if failedwrites.IsInquiry(ctx) {
+		msg.Header.Set(headerFailedWrites, "1")
 	}
 
 	send := requestOnce

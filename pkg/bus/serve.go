@@ -17,6 +17,7 @@ import (
 	"github.com/nats-io/nats.go/micro"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/atomicfile/failedwrites"
 	"tavolo/pkg/decider"
 )
 
@@ -129,6 +130,10 @@ func (s *dispatcher) startRequest(request micro.Request, handler Handler) {
 		slog.Warn("bus: dropped a request whose reply subject is not an inbox",
 			"service", s.name, "subject", request.Subject())
 		return
+	}
+
+	if request.Headers().Get(headerFailedWrites) != "" {
+		handler = func(ctx context.Context, _ []byte) ([]byte, error) { return nil, failedwrites.Check(ctx, s.nc) }
 	}
 
 	s.semaphore <- struct{}{}

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"tavolo/internal/atomicfile"
+	"tavolo/internal/atomicfile/failedwrites"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/vault"
 )
@@ -38,6 +39,8 @@ func (s *Store) Put(workspace, session string, content []byte) (name, key string
 	encryptionKey := vault.NewKey()
 	name = strings.ToLower(rand.Text())
 	path := s.path(workspace, session, name)
+	defer func() { failedwrites.NoteFile(path, len(content), err) }()
+
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return "", "", fmt.Errorf("documents: create folder: %w", err)
 	}

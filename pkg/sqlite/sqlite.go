@@ -216,6 +216,9 @@ func DiskRefused(err error) bool {
 	return hasCode(err, sqlite3.ErrFull, sqlite3.ErrIoErr, sqlite3.ErrCantOpen, sqlite3.ErrBusy)
 }
 
+// IsDamaged reports whether SQLite has found the database's file corrupt.
+func IsDamaged(err error) bool { return hasCode(err, sqlite3.ErrNotADB, sqlite3.ErrCorrupt) }
+
 func hasCode(err error, codes ...sqlite3.ErrNo) bool {
 	sqliteErr, ok := errors.AsType[sqlite3.Error](err)
 	return ok && slices.Contains(codes, sqliteErr.Code)
@@ -226,6 +229,7 @@ func hasCode(err error, codes ...sqlite3.ErrNo) bool {
 // unchanged, except that a full disk gets the error code sqlite/no-room.
 func (db *DB) Write(ctx context.Context, fn func(tx *sql.Tx) error) error {
 	err := db.mirror.writeAndSend(func() error { return db.write(ctx, fn) })
+	db.noteFailedWrite(err)
 	if hasCode(err, sqlite3.ErrFull) {
 		return fmt.Errorf("%w: write to a full disk: %w", decider.Refuse("sqlite/no-room"), err)
 	}
@@ -462,7 +466,7 @@ func prepareFile(path string, options Options) error {
 }
 
 func openError(path string, err error) error {
-	if errors.Is(err, errIntegrityCheck) || hasCode(err, sqlite3.ErrNotADB, sqlite3.ErrCorrupt) {
+	if errors.Is(err, errIntegrityCheck) || IsDamaged(err) {
 		return decider.Refuse("sqlite/damaged", "file", filepath.Base(path))
 	}
 	return fmt.Errorf("sqlite: open %s: %w", filepath.Base(path), err)

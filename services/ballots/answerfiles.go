@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"tavolo/internal/atomicfile"
+	"tavolo/internal/atomicfile/failedwrites"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/erase"
@@ -105,6 +106,7 @@ func (a *answerFiles) put(file answerFile, answers *ballotsv1.StoredAnswers, siz
 // write sets the file's times to 1970, so that they do not reveal when the respondent answered.
 func (a *answerFiles) write(file answerFile, wrappedKey, encryptedAnswers []byte) error {
 	if err := os.MkdirAll(a.folder(file.aggregateRef), 0o700); err != nil {
+		failedwrites.NoteFile(a.path(file), 0, err)
 		return fmt.Errorf("ballots: create directory for answer files: %w", err)
 	}
 

@@ -7,8 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"tavolo/internal/atomicfile/failedwrites/streamwrite"
 	"tavolo/pkg/bus"
 )
 
@@ -35,8 +37,9 @@ const (
 
 // ballotStream reads and writes the JetStream stream BOX, which holds the encrypted ballots.
 type ballotStream struct {
-	js     jetstream.JetStream
-	stream jetstream.Stream
+	js          jetstream.JetStream
+	stream      jetstream.Stream
+	serviceConn *nats.Conn
 }
 
 func allSubjects(boxID string) string { return "box." + boxID + ".>" }
@@ -60,7 +63,7 @@ func openBallotStream(ctx context.Context, o Options) (*ballotStream, error) {
 			return js.Stream(ctx, streamName)
 		})
 		if err == nil {
-			return &ballotStream{js, stream}, nil
+			return &ballotStream{js, stream, o.Conn}, nil
 		}
 	}
 
@@ -79,7 +82,7 @@ func openBallotStream(ctx context.Context, o Options) (*ballotStream, error) {
 		}
 	}
 
-	return &ballotStream{js, stream}, err
+	return &ballotStream{js, stream, o.Conn}, err
 }
 
 func (s *ballotStream) next(ctx context.Context, boxID string, from uint64) (*jetstream.RawStreamMsg, error) {
@@ -92,7 +95,10 @@ func (s *ballotStream) next(ctx context.Context, boxID string, from uint64) (*je
 // acknowledgement, the precondition fails with a conflict.
 func (s *ballotStream) publish(
 	ctx context.Context, subject string, data []byte, precondition jetstream.PublishOpt,
-) (*jetstream.PubAck, error) {
+) (_ *jetstream.PubAck, err error) {
+	attempt := streamwrite.Begin(s.serviceConn, s.js.Conn(), streamName)
+	defer func() { attempt.End(err) }()
+
 	if !bus.InCluster(s.js.Conn()) {
 		return s.js.Publish(ctx, subject, data, precondition)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"tavolo/internal/atomicfile/failedwrites/streamwrite"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 )
@@ -246,11 +247,18 @@ func (ts *timers) set(ctx context.Context, t timer, deadline time.Time) error {
 	msg.Header.Set(jetstream.ScheduleHeader, "@at "+deadline.UTC().Format(time.RFC3339Nano))
 	msg.Header.Set(jetstream.ScheduleTargetHeader, firedSubjectPrefix+t.subjectSuffix())
 
-	if _, err := ts.js.PublishMsg(ctx, msg); err != nil {
+	if err := ts.publish(ctx, msg); err != nil {
 		return fmt.Errorf("clerk: schedule deadline timer %s on the NATS server: %w", t.id(), err)
 	}
 
 	return nil
+}
+
+func (ts *timers) publish(ctx context.Context, msg *nats.Msg) error {
+	attempt := streamwrite.Begin(ts.js.Conn(), ts.js.Conn(), streamTimers)
+	_, err := ts.js.PublishMsg(ctx, msg)
+	attempt.End(err)
+	return err
 }
 
 func (ts *timers) storePosition(ctx context.Context, ws string, p position) error {
@@ -259,7 +267,7 @@ func (ts *timers) storePosition(ctx context.Context, ws string, p position) erro
 		return fmt.Errorf("clerk: encode event log position: %w", err)
 	}
 
-	if _, err := ts.js.Publish(ctx, positionPrefix+ws, data); err != nil {
+	if err := ts.publish(ctx, &nats.Msg{Subject: positionPrefix + ws, Data: data}); err != nil {
 		return fmt.Errorf("clerk: store the event log position of workspace %s: %w", ws, err)
 	}
 

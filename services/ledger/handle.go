@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/atomicfile/failedwrites/streamwrite"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/eventlog"
@@ -325,11 +326,13 @@ func (l *Ledger) appendTransaction(ctx context.Context, workspace string, tx *tr
 		p.Commit.RecordedAt = timestamppb.New(tx.now)
 	}
 
+	attempt := streamwrite.Begin(l.conn, l.conn, eventlog.Stream(workspace))
 	if len(tx.pending) == 1 {
 		lastSeq, err = l.log.Append(ctx, workspace, tx.pending[0].Commit, tx.pending[0].After)
 	} else {
 		lastSeq, err = l.log.AppendAll(ctx, workspace, tx.pending)
 	}
+	attempt.End(err)
 	if err != nil {
 		return 0, err
 	}

@@ -42,6 +42,7 @@ type Options struct {
 
 // Ledger is a running ledger service.
 type Ledger struct {
+	conn           *nats.Conn
 	log            *eventlog.Log
 	clock          func() time.Time
 	logger         *slog.Logger
@@ -64,7 +65,7 @@ func Start(o Options) (*Ledger, error) {
 
 	l := &Ledger{
 		log: log, clock: o.Clock, logger: o.Logger, cache: newAggregateCache(), checkDiskSpace: o.CheckDiskSpace,
-		queues: queues{byAggregate: map[aggregateRef]*[]*queuedCommand{}},
+		conn: o.Conn, queues: queues{byAggregate: map[aggregateRef]*[]*queuedCommand{}},
 	}
 	if l.checkDiskSpace == nil {
 		l.checkDiskSpace = func() error { return nil }

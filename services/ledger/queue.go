@@ -10,6 +10,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/atomicfile/failedwrites/streamwrite"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
@@ -255,7 +256,9 @@ func (l *Ledger) decideAndStoreQueued(
 		}
 	}
 
+	attempt := streamwrite.Begin(l.conn, l.conn, eventlog.Stream(target.workspace))
 	storedSeqs, err := l.log.AppendEach(ctx, target.workspace, commitsToAppend)
+	attempt.End(err)
 	l.cache.applyStored(target.workspace, cached, commitsToAppend, storedSeqs)
 
 	return finishStored(commands, storedSeqs), err

@@ -5,7 +5,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/nats-io/nats.go"
+
+	"tavolo/internal/atomicfile/failedwrites"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/datadir"
 	"tavolo/services/tavolo/monitor"
 	"tavolo/services/tavolo/natsconfig"
 )
@@ -23,6 +27,27 @@ const (
 
 // isPlannedCluster reports whether `tavolo cluster` wrote the settings, because only it shares a signing key.
 func (o Options) isPlannedCluster() bool { return o.Secrets[natsconfig.SigningKey] != "" }
+
+// storesByService lists what each service writes in its data folder. The views report on their tables themselves.
+var storesByService = map[string][]string{
+	bus.People:  {datadir.KeysFolder},
+	bus.Views:   {datadir.FiguresFolder},
+	bus.Ballots: {datadir.BallotsFolder, datadir.AnswersFolder},
+	bus.Feeds:   {"feeds"},
+	bus.Gateway: {datadir.FilesFolder, datadir.CheckpointsFolder, "releases.db"},
+}
+
+func (n *Node) watchWrites(service string, nc *nats.Conn) {
+	if service == bus.Views && n.leadership != nil {
+		nc = n.leadership.viewsConn
+	}
+
+	var paths []string
+	for _, store := range storesByService[service] {
+		paths = append(paths, n.options.path(store))
+	}
+	n.stopOnClose(failedwrites.Watch(nc, service, paths...))
+}
 
 func (n *Node) startMonitor(metricsToken string) error {
 	o := n.options

@@ -100,6 +100,7 @@ func (n *Node) startService(ctx context.Context, service string) error {
 		bus.Guard(nc, n.leadership.leader.Check) // rejects requests once the standby machine may have taken over
 	}
 
+	n.watchWrites(service, nc)
 	switch service {
 	case bus.People:
 		return n.startPeople(ctx, nc)
