@@ -56,6 +56,9 @@ func (s *Service) gatherNews(ctx context.Context, follower followerRow, newest u
 	}
 
 	all, err := bus.Call(ctx, s.options.Conn, query.ListWorkspaces, &apiv1.ListWorkspacesRequest{})
+	if err == nil {
+		err = publiclist.RequireReadable(all.Workspaces, filter.GetWorkspace())
+	}
 	if news.Departments = publiclist.Departments(filter, all.Workspaces); err != nil || len(news.Departments) == 0 {
 		return news, err
 	}

@@ -103,7 +103,7 @@ func (v *Views) serve(ctx context.Context, r routes) (err error) {
 
 	runningQueries := &queryCounter{}
 	for i := range r.endpoints {
-		r.endpoints[i].Handler = runningQueries.wrap(withQueryLog(v.store.Logger, r.endpoints[i]))
+		r.endpoints[i].Handler = runningQueries.wrap(v.store.WithRepair(withQueryLog(v.store.Logger, r.endpoints[i])))
 	}
 
 	v.store.Activate(ctx)

@@ -182,7 +182,7 @@ func (fl *Files) feedCalendar(w http.ResponseWriter, r *http.Request, tokenHash 
 	isSubscribed := func(workspace string, group *apiv1.InitiativeSummary) bool {
 		return feed.Matches(scope, workspace, group.Id, int32(group.Area), noOutcome)
 	}
-	content, err := fl.buildSubscribedCalendar(r, fl.feedTitle(r.Context(), page.Scope), isSubscribed)
+	content, err := fl.buildSubscribedCalendar(r, fl.feedTitle(r.Context(), page.Scope), scope, isSubscribed)
 	if err != nil {
 		return err
 	}

@@ -63,7 +63,7 @@ func (fl *Files) publicCacheKey(ctx context.Context, workspace string, requestKe
 	var positions strings.Builder
 	for _, position := range viewProgress.Standings {
 		if workspace == "" || position.Workspace == workspace {
-			fmt.Fprintf(&positions, "%s@%d ", position.Workspace, position.Sequence)
+			fmt.Fprintf(&positions, "%s@%d%s ", position.Workspace, position.Sequence, position.ErrorCode())
 		}
 	}
 

@@ -64,10 +64,19 @@ func (fl *Files) publicCalendar(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (fl *Files) buildSubscribedCalendar(
-	r *http.Request, title string, includes func(workspace string, group *apiv1.InitiativeSummary) bool,
+	r *http.Request, title string, scope *feedv1.FeedScope,
+	includes func(workspace string, group *apiv1.InitiativeSummary) bool,
 ) ([]byte, error) {
 	all, err := fl.API.Workspaces(r.Context())
 	if err != nil {
+		return nil, err
+	}
+
+	var needed []string
+	for _, place := range scope.Places {
+		needed = append(needed, place.Workspace)
+	}
+	if err := publiclist.RequireReadable(all, needed...); err != nil {
 		return nil, err
 	}
 

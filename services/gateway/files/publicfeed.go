@@ -46,6 +46,9 @@ func (fl *Files) followedDepartments(ctx context.Context, filter *feedv1.PublicF
 	if err != nil {
 		return nil, err
 	}
+	if err := publiclist.RequireReadable(all, filter.Workspace); err != nil {
+		return nil, err
+	}
 
 	named := &feedv1.PublicFilter{Workspace: filter.Workspace, Initiative: filter.Initiative}
 	departments := publiclist.Departments(named, all)

@@ -92,6 +92,9 @@ func loadList(r *site.Request, workspace string) (*feedv1.PublicFilter, []*apiv1
 	if err != nil {
 		return nil, nil, err
 	}
+	if err := publiclist.RequireReadable(all.Workspaces, workspace); err != nil {
+		return nil, nil, err
+	}
 
 	departments := publiclist.Departments(&feedv1.PublicFilter{Workspace: workspace}, all.Workspaces)
 	if workspace != "" && len(departments) == 0 {

@@ -37,6 +37,9 @@ func Endpoints(s *store.Store) []bus.Endpoint {
 func listEntries(
 	ctx context.Context, ws *store.Workspace, req *feedv1.FeedEntriesRequest,
 ) (*feedv1.FeedEntriesResponse, error) {
+	if err := ws.RequireFollowing(); err != nil {
+		return nil, err
+	}
 	if req.WaitingVotes {
 		return listWaitingVotes(ctx, ws)
 	}

@@ -23,6 +23,10 @@ import (
 func publicMeetings(
 	ctx context.Context, ws *store.Workspace, req *apiv1.PublicMeetingsRequest,
 ) (*apiv1.PublicMeetingsResponse, error) {
+	if err := ws.RequireFollowing(); err != nil {
+		return nil, err
+	}
+
 	from := req.From.AsTime()
 	// The table "facet" has a row for each meeting, whose opened_at is 0 until the meeting begins. The last condition
 	// skips the table's other rows, which describe the groups (initiatives) themselves.

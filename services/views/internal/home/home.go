@@ -127,7 +127,8 @@ type membership struct {
 
 func groupsOnHome(ctx context.Context, reader *store.Reader, req *apiv1.GetHomeRequest) ([]membership, error) {
 	const wholeDepartment = ""
-	workspaces, err := reader.Workspaces(ctx, req.Only.GetWorkspace(), store.Freshness{AtLeast: req.Only.GetAtLeastSequence()})
+	freshness := store.Freshness{AtLeast: req.Only.GetAtLeastSequence()}
+	workspaces, err := reader.Workspaces(store.DespiteStopped(ctx), req.Only.GetWorkspace(), freshness)
 	if err != nil {
 		return nil, err
 	}

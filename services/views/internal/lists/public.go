@@ -158,6 +158,9 @@ func (r decisionLister) findEntries(
 	if err != nil {
 		return nil, err
 	}
+	if err := ws.RequireFollowing(); err != nil {
+		return nil, err
+	}
 
 	groupIDs, err := publicGroups(ctx, ws, req.Filter)
 	if err != nil {

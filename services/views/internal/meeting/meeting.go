@@ -22,7 +22,7 @@ import (
 // Endpoints returns the queries of this package.
 func Endpoints(s *store.Store) []bus.Endpoint {
 	return []bus.Endpoint{
-		bus.Handle(query.ListWorkspaces, store.WithReader(s, listWorkspaces)),
+		bus.Handle(query.ListWorkspaces, store.EvenIfStopped(store.WithReader(s, listWorkspaces))),
 		bus.Handle(query.GetInitiative, store.AtSequence(s, getInitiative)),
 		bus.Handle(query.GetTutoring, store.WithWorkspace(s, tutoringFreshness, getTutoring)),
 		bus.Handle(query.GetSession, store.AtSequence(s, getSession)),
@@ -70,6 +70,9 @@ func listWorkspaces(
 
 	for _, ws := range workspaces {
 		macroAreasView, err := workspaceView(ctx, ws, reader.AsOf(req.AsOf))
+		if ws.NoteDamage(err) {
+			continue
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -77,6 +80,8 @@ func listWorkspaces(
 			resp.Workspaces = append(resp.Workspaces, macroAreasView)
 		}
 	}
+
+	resp.Workspaces = withUnreadable(resp.Workspaces, reader.Store)
 
 	if req.OtherMachines {
 		received, err := reader.Store.Inbox.Departments()
@@ -86,11 +91,22 @@ func listWorkspaces(
 		for _, department := range received {
 			resp.Workspaces = append(resp.Workspaces, department.View(reader.AsOf(req.AsOf)))
 		}
-		slices.SortFunc(resp.Workspaces, func(a, b *apiv1.WorkspaceView) int { return cmp.Compare(a.Id, b.Id) })
 	}
 
+	slices.SortFunc(resp.Workspaces, func(a, b *apiv1.WorkspaceView) int { return cmp.Compare(a.Id, b.Id) })
 	labelSameNamedDepartments(resp.Workspaces)
 	return resp, nil
+}
+
+// withUnreadable adds the departments that views lacks because of a fault, each with only its id and the cause.
+func withUnreadable(views []*apiv1.WorkspaceView, s *store.Store) []*apiv1.WorkspaceView {
+	for _, ws := range s.Workspaces() {
+		isSame := func(view *apiv1.WorkspaceView) bool { return view.Id == ws.ID }
+		if ws.RequireFollowing() != nil && !slices.ContainsFunc(views, isSame) {
+			views = append(views, &apiv1.WorkspaceView{Id: ws.ID, Name: ws.ID, Unverified: ws.Progress().ErrorCode()})
+		}
+	}
+	return views
 }
 
 func workspaceView(ctx context.Context, ws *store.Workspace, asOf time.Time) (*apiv1.WorkspaceView, error) {

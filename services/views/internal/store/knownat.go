@@ -174,6 +174,10 @@ func (s *Store) acquireAll(
 	}
 
 	for _, ws := range workspaces {
+		if ctx.Value(despiteStoppedKey{}) != nil && ws.RequireFollowing() != nil {
+			continue
+		}
+
 		seq, err := s.lastCommitRecordedBy(ctx, ws.ID, knownAt)
 		if err != nil {
 			return databases, err

@@ -70,7 +70,7 @@ func (w *Workspace) Progress() *apiv1.Standing {
 	}
 
 	clockLag := w.Reader.Store.steadyClock.Behind()
-	appliedSeq, errorCode := w.database.runner.Position(w.ID)
+	appliedSeq, errorCode := w.database.position(w.ID)
 	progress := &apiv1.Standing{
 		Workspace: w.ID, Sequence: appliedSeq, Unverified: errorCode, ClockBehindSeconds: int64(clockLag / time.Second),
 	}

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -69,7 +70,7 @@ func (r *Reader) Workspace(ctx context.Context, id string, freshness Freshness) 
 		return nil, decider.Refuse("workspace/unknown", "workspace", id)
 	}
 
-	workspaces, err := r.Workspaces(ctx, id, freshness)
+	workspaces, err := r.Workspaces(DespiteStopped(ctx), id, freshness)
 	if err != nil {
 		return nil, err
 	}
@@ -78,7 +79,7 @@ func (r *Reader) Workspace(ctx context.Context, id string, freshness Freshness) 
 }
 
 // Workspaces returns the workspace with the given id, or all workspaces if id is empty. It waits until their tables
-// have reached the log position that freshness demands.
+// have reached the log position that freshness demands. It fails if one of their views has stopped.
 func (r *Reader) Workspaces(ctx context.Context, id string, freshness Freshness) ([]*Workspace, error) {
 	if r.IsPast() {
 		return r.pastWorkspaces(id)
@@ -100,12 +101,22 @@ func (r *Reader) Workspaces(ctx context.Context, id string, freshness Freshness)
 		}
 	}
 
-	workspaces := make([]*Workspace, len(wantedIDs))
-	for i, id := range wantedIDs {
-		workspaces[i] = r.workspace(id, r.Store.database(id))
-		if err := workspaces[i].waitFor(ctx, freshness); err != nil {
+	acceptsStopped := ctx.Value(despiteStoppedKey{}) != nil
+	workspaces := make([]*Workspace, 0, len(wantedIDs))
+	for _, wantedID := range wantedIDs {
+		ws := r.workspace(wantedID, r.Store.database(wantedID))
+		if id == "" && acceptsStopped && ws.isDamaged() {
+			continue
+		}
+
+		err := ws.waitFor(ctx, freshness)
+		if !acceptsStopped || ws.isDamaged() {
+			err = cmp.Or(ws.RequireFollowing(), err)
+		}
+		if err != nil {
 			return nil, err
 		}
+		workspaces = append(workspaces, ws)
 	}
 
 	if id != "" && bus.CaughtUp(ctx) && !freshness.WaitForLogEnd {

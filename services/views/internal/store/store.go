@@ -28,7 +28,6 @@ import (
 	"tavolo/internal/region"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/clock"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/territory"
 	"tavolo/pkg/eventlog"
 	"tavolo/pkg/projection"
@@ -94,6 +93,8 @@ type Store struct {
 	unannounced sync.Map    // the notifications held back until Activate: the last log sequence by NATS subject
 	standingBy  atomic.Bool
 
+	closedDatabases atomic.Uint64 // how many were replaced while the store ran
+
 	largeAggregates *lru.Cache[largeAggregateKey, sizedAggregate]
 	pastDatabases   *pastDatabasePool
 	clockWarned     bool
@@ -121,6 +122,7 @@ type database struct {
 	textFacts       resultCache
 	writingUpTo     atomic.Uint64       // the sequence of the last commit that the projector has begun to write
 	lag             atomic.Pointer[lag] // nil while the tables are current
+	damage          damage
 	logEndAtOpen    uint64
 	catchUpDeadline time.Time // until then, queries wait for the tables to reach logEndAtOpen
 }
@@ -158,6 +160,7 @@ func Open(ctx context.Context, options Options) (*Store, error) {
 		return nil, errors.Join(err, s.Close())
 	}
 	s.tasks.Go(s.maintain)
+	s.tasks.Go(s.watchIntegrity)
 
 	return s, nil
 }
@@ -238,6 +241,7 @@ func (s *Store) maintain() {
 		case <-ticker.C:
 		}
 
+		s.rebuildDamaged()
 		if err := s.rebuildRestored(); err != nil {
 			s.Logger.Warn("views: failed to rebuild the read model after the event log was restored", "error", err)
 		}
@@ -273,15 +277,8 @@ func (s *Store) rebuildRestored() error {
 			continue
 		}
 
-		s.Logger.Warn("views: a workspace's event log was replaced by a restore; rebuilding its read model",
-			"workspace", workspaceID, "because", projection.CodeRewritten)
 		delete(s.databases, workspaceID)
-		outdated.runner.Stop()
-		if err := errors.Join(outdated.db.Close(), tables.Remove(s.Dir, workspaceID)); err != nil {
-			return err
-		}
-
-		rebuilt, err := s.startProjection(workspaceID)
+		rebuilt, err := s.replace(workspaceID, outdated, projection.CodeRewritten)
 		if err != nil {
 			return err
 		}
@@ -378,8 +375,8 @@ func (s *Store) followNew(ctx context.Context) ([]string, error) {
 	return workspaceIDs, nil
 }
 
-func (s *Store) startProjection(workspaceID string) (*database, error) {
-	db, err := s.openOrRecreate(workspaceID)
+func (s *Store) openAndFollow(workspaceID string) (*database, error) {
+	db, err := tables.Open(s.Dir, workspaceID)
 	if err != nil {
 		return nil, err
 	}
@@ -389,7 +386,7 @@ func (s *Store) startProjection(workspaceID string) (*database, error) {
 
 	names, err := projector.FormerNamesAfter(s.ctx, db.Read(), 0)
 	if err != nil {
-		return nil, errors.Join(err, db.Close())
+		return nil, errors.Join(errUnreadable, err, db.Close())
 	}
 	d.formerNames.turn = make(chan struct{}, 1)
 	d.formerNames.add(names)
@@ -397,11 +394,11 @@ func (s *Store) startProjection(workspaceID string) (*database, error) {
 	// Queue the encryption keys of all withdrawn texts for destruction again, in case an older key store was restored.
 	destroyed, err := projector.AllToDestroy(s.ctx, db.Read())
 	if err != nil {
-		return nil, errors.Join(err, db.Close())
+		return nil, errors.Join(errUnreadable, err, db.Close())
 	}
 	d.keysToDestroy.add(destroyed)
 	if err := d.erased.load(s.ctx, db.Read()); err != nil {
-		return nil, errors.Join(err, db.Close())
+		return nil, errors.Join(errUnreadable, err, db.Close())
 	}
 
 	// Note where the log ends now, so that the first queries can wait for the tables to catch up. Errors in reading the
@@ -427,25 +424,6 @@ func (s *Store) startProjection(workspaceID string) (*database, error) {
 	return d, nil
 }
 
-// If the file is damaged or has the schema of another program version, it is replaced by an empty database, because all
-// of its data can be read from the log again.
-func (s *Store) openOrRecreate(workspaceID string) (*sqlite.DB, error) {
-	db, err := tables.Open(s.Dir, workspaceID)
-	errorCode := decider.CodeOf(err)
-	isUnusable := errorCode == "sqlite/other-schema" || errorCode == "sqlite/damaged"
-	if !isUnusable {
-		return db, err
-	}
-
-	s.Logger.Warn("views: rebuilding a workspace's read model from the event log", "workspace", workspaceID,
-		"because", errorCode)
-	if err := tables.Remove(s.Dir, workspaceID); err != nil {
-		return nil, err
-	}
-
-	return tables.Open(s.Dir, workspaceID)
-}
-
 func (s *Store) projectionView(d *database) projection.View {
 	view := d.projector.View()
 	projectBatch := view.Apply
@@ -460,6 +438,7 @@ func (s *Store) projectionView(d *database) projection.View {
 			d.erased.note(recorded.Commit)
 		}
 		if err := projectBatch(ctx, tx, id, batch); err != nil {
+			d.damage.note(err)
 			return err
 		}
 
