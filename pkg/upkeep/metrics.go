@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 )
 
-// metric is a Prometheus gauge that is computed from a State. Gauges have no labels, because labels could reveal ids.
+// metric is a Prometheus gauge that is computed from a State. These have no labels, because labels could reveal ids.
 type metric struct {
 	name, help string
 	// value returns the gauge's value. If ok is false, the metric is omitted.
@@ -73,6 +73,11 @@ var metrics = []metric{
 		func(s State) (float64, bool) { return float64(s.Witness.Broken), s.Witness.Kept > 0 }},
 }
 
+// failingCheck has only labels that are constants of the program, and none of a message's arguments.
+var failingCheck = prometheus.NewDesc("tavolo_check_failing",
+	"Number of problems on /status, by check and by code of the message. Absent while a check passes.",
+	[]string{"check", "code"}, nil)
+
 // stateCollector is a prometheus.Collector that gets a fresh State for each scrape.
 type stateCollector struct {
 	state func() State
@@ -80,6 +85,7 @@ type stateCollector struct {
 }
 
 func (c *stateCollector) Describe(ch chan<- *prometheus.Desc) {
+	ch <- failingCheck
 	for _, d := range c.descs {
 		ch <- d
 	}
@@ -91,6 +97,14 @@ func (c *stateCollector) Collect(ch chan<- prometheus.Metric) {
 		if value, ok := metric.value(state); ok {
 			ch <- prometheus.MustNewConstMetric(c.descs[i], prometheus.GaugeValue, value)
 		}
+	}
+
+	problems := map[[2]string]float64{}
+	for _, problem := range state.Todo() {
+		problems[[2]string{problem.Of, problem.Says.Code}]++
+	}
+	for labels, count := range problems {
+		ch <- prometheus.MustNewConstMetric(failingCheck, prometheus.GaugeValue, count, labels[:]...)
 	}
 }
 

@@ -5,7 +5,7 @@
 //	                                                    └─► Metrics: /metrics
 //
 // A State describes the server as a whole. It contains no ids, names or counts of people, so neither output can
-// reveal them.
+// reveal them. A sentence may have the id of a department, and a metric never does.
 package upkeep
 
 import (
@@ -69,6 +69,14 @@ type State struct {
 
 // Findings are results of checks that do not follow from the other fields of a State.
 type Findings struct{ Matters []Matter }
+
+// supersede reports whether a finding repeats result, or names the view of which result speaks only in general.
+func (f *Findings) supersede(result Matter) bool {
+	return slices.ContainsFunc(f.Matters, func(finding Matter) bool {
+		namesView := finding.Of == "views" && result.Of == "views"
+		return finding.Todo && finding.Machine == "" && (namesView || finding.saysSame(result))
+	})
+}
 
 // URLChange records that the host name in the server's public URL has changed. The zero value means no change.
 type URLChange struct {
@@ -253,7 +261,7 @@ func (s State) RunChecks() []Matter {
 		results = append(results, s.checkForeignCheckpoints())
 	}
 	if s.Findings != nil {
-		results = append(results, s.Findings.Matters...)
+		results = append(slices.DeleteFunc(results, s.Findings.supersede), s.Findings.Matters...)
 	}
 
 	return s.withServices(results)

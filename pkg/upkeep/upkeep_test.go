@@ -138,14 +138,15 @@ func TestLasts_NeedsEnoughDays(t *testing.T) {
 }
 
 // allowedMetric matches all permitted gauges of /metrics. A new one must reveal nothing about people, groups or
-// departments, so labels are forbidden.
+// departments, so only failing checks have labels.
 var allowedMetric = regexp.MustCompile(`^(tavolo_(todo|recording|disk_free_bytes|disk_size_bytes|disk_lasts_seconds|` +
 	`clock_behind_seconds|views_behind_seconds|backup_timestamp_seconds|restore_drill_timestamp_seconds|` +
 	`mail_failing|push_failing|witness_broken|pages_used_ratio|certificate_expires_timestamp_seconds)|` +
+	`tavolo_check_failing\{check="[a-z]+",code="[a-z]+/[a-z-]+"\}|` +
 	`process_(cpu_seconds_total|max_fds|open_fds|resident_memory_bytes|start_time_seconds|virtual_memory_bytes|` +
 	`virtual_memory_max_bytes|network_(receive|transmit)_bytes_total)) [0-9.e+-]+$`)
 
-func TestMetrics_HaveAllowedNamesAndNoLabels(t *testing.T) {
+func TestMetrics_HaveAllowedNamesAndLabels(t *testing.T) {
 	t.Parallel()
 
 	s := healthyState()
@@ -156,7 +157,7 @@ func TestMetrics_HaveAllowedNamesAndNoLabels(t *testing.T) {
 	lines := 0
 	for _, line := range regexp.MustCompile(`(?m)^[^#].*$`).FindAllString(w.Body.String(), -1) {
 		if lines++; !allowedMetric.MatchString(line) {
-			t.Errorf("got the line %q, want only allowed metrics without labels", line)
+			t.Errorf("got the line %q, want only allowed metrics and labels", line)
 		}
 	}
 

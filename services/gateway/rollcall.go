@@ -3,10 +3,12 @@ package gateway
 import (
 	"cmp"
 	"context"
+	"errors"
 	"sync"
 
 	"google.golang.org/protobuf/types/known/emptypb"
 
+	"tavolo/internal/atomicfile/failedwrites"
 	"tavolo/internal/call/ballotcall"
 	"tavolo/internal/call/clerkcall"
 	"tavolo/internal/call/feedcall"
@@ -28,12 +30,20 @@ type rollCall struct {
 	mail     *peoplev1.MailAvailableResponse
 	errs     map[string]error // by service
 	silent   []string
+	// failedWrites has a refusal for each service that cannot write to one of its stores.
+	failedWrites []*decider.Refusal
 }
 
 // stopsMeetings returns the error of a service that every meeting needs. Without the ballots service only secret votes
 // stop, so a proxy must keep sending the rest.
 func (r *rollCall) stopsMeetings() error {
-	return cmp.Or(r.errs[bus.Views], r.errs[bus.Ledger], r.errs[bus.People])
+	err := cmp.Or(r.errs[bus.Views], r.errs[bus.Ledger], r.errs[bus.People])
+	for _, failure := range r.failedWrites {
+		if service := failure.Args["service"]; service == bus.Ledger || service == bus.People {
+			return cmp.Or(err, error(failure))
+		}
+	}
+	return err
 }
 
 // callRoll asks the services side by side, so that a frozen one does not use up the time of the others.
@@ -42,11 +52,20 @@ func (g *Gateway) callRoll(ctx context.Context, services ...string) *rollCall {
 	defer cancel()
 
 	roll, errs := &rollCall{errs: map[string]error{}}, make([]error, len(services))
+	writeErrs := make([]error, len(services))
 	var requests sync.WaitGroup
 	for i, service := range services {
 		requests.Go(func() { errs[i] = g.askService(ctx, service, roll) })
+		requests.Go(func() { writeErrs[i] = g.askService(failedwrites.Inquire(ctx), service, &rollCall{}) })
 	}
+	ownWriteErr := failedwrites.Check(ctx, g.options.Conn)
 	requests.Wait()
+
+	for _, err := range append(writeErrs, ownWriteErr) {
+		if failure, ok := errors.AsType[*decider.Refusal](err); ok && failure.Code == failedwrites.Code {
+			roll.failedWrites = append(roll.failedWrites, failure)
+		}
+	}
 
 	for i, service := range services {
 		roll.errs[service] = errs[i]

@@ -52,7 +52,7 @@ func (g *Gateway) healthForAdmin(r *http.Request) (zero upkeep.State, err error)
 }
 
 // Health returns the server's health. It takes the report from Options.Health, and adds the WebSocket usage, how far
-// the read models (views) lag behind the event log, whether the ledger can write, and which services answer.
+// the read models (views) lag behind the event log, which stores fail, and which services answer.
 func (g *Gateway) Health(ctx context.Context) upkeep.State {
 	report := g.options.Health()
 	report.Pages = g.hub.Usage()
@@ -70,6 +70,12 @@ func (g *Gateway) Health(ctx context.Context) upkeep.State {
 			report.ViewsBehind = max(report.ViewsBehind, viewLag, time.Second) // never 0, which would mean up to date
 		}
 	}
+
+	findings := roll.failingStores()
+	if report.Findings != nil {
+		findings = append(findings, report.Findings.Matters...)
+	}
+	report.Findings = &upkeep.Findings{Matters: findings}
 
 	report.Mail = addMailOfPeopleService(report.Mail, roll.mail)
 	return report
@@ -110,22 +116,27 @@ func reportAlive(w http.ResponseWriter, _ *http.Request) {
 	reply.WriteJSON(w, http.StatusOK, map[string]string{"status": "ok"})
 }
 
-// serveReadiness serves /readyz. It responds with "ready" if a meeting can be held and all views are up to date, and adds
+// serveReadiness serves /readyz. It responds with "ready" if a meeting can be held and the views keep up, and adds
 // a warning if the operator should fix something. Its errors contain no personal data.
 func (g *Gateway) serveReadiness(w http.ResponseWriter, r *http.Request) error {
 	roll := g.callRoll(r.Context(), bus.Ledger, bus.Views, bus.People, bus.Ballots)
 	if err := roll.stopsMeetings(); err != nil {
-		return err
+		return withoutStore(err)
 	}
 
 	response := map[string]string{"status": "ready"}
 	warn := func(err error) {
 		sentence := g.replies.SentenceFor(g.replies.RefusalFor(r.Context(), err), reply.Language(r.Header))
-		response["warning"] = strings.TrimSpace(response["warning"] + " " + sentence)
+		if !strings.Contains(response["warning"], sentence) {
+			response["warning"] = strings.TrimSpace(response["warning"] + " " + sentence)
+		}
 	}
 
 	if len(roll.silent) > 0 {
 		warn(decider.Refuse("upkeep/services-silent", "services", strings.Join(roll.silent, ", ")))
+	}
+	for _, failure := range roll.failedWrites {
+		warn(withoutStore(failure))
 	}
 	if g.options.Warn != nil {
 		if err := g.options.Warn(); err != nil {
@@ -134,8 +145,9 @@ func (g *Gateway) serveReadiness(w http.ResponseWriter, r *http.Request) error {
 	}
 
 	for _, workspace := range roll.progress.Standings {
-		viewHasStopped, viewLags := workspace.ErrorCode() != "", workspace.CurrentUntil != nil
-		if viewHasStopped || viewLags {
+		if code := workspace.ErrorCode(); isFaultOfOneWorkspace(code) { // a proxy must keep serving the others
+			warn(decider.Refuse("gateway/view-stopped"))
+		} else if code != "" || workspace.CurrentUntil != nil {
 			return decider.Refuse("gateway/views-behind")
 		}
 		if workspace.ClockBehindSeconds > 0 { // everything works, but the operator should set the clock

@@ -62,6 +62,7 @@ var connectStatuses = map[string]connectStatus{
 	"gateway/busy":                   {connect.CodeUnavailable, 0},
 	"gateway/exports-busy":           {connect.CodeUnavailable, 0},
 	"gateway/stopping":               {connect.CodeUnavailable, 0},
+	"gateway/write-failed":           {connect.CodeUnavailable, 0},
 	"gateway/views-behind":           {connect.CodeUnavailable, 0},
 	"gateway/too-fast":               {connect.CodeResourceExhausted, 0},
 	"gateway/file-too-large":         {connect.CodeResourceExhausted, http.StatusRequestEntityTooLarge},

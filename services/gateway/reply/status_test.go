@@ -13,7 +13,7 @@ import (
 // refusals by domain rules, a few examples represent all.
 var expectedCodes = map[string]string{
 	"unavailable": `bus/unavailable eventlog/unavailable eventlog/storage projection/not-yet
-		projection/not-followed projection/stopped projection/not-stored projection/disconnected
+		projection/not-followed projection/stopped projection/not-stored projection/disconnected gateway/write-failed
 		sqlite/checkpoint-busy gateway/busy gateway/exports-busy evidence/being-prepared gateway/stopping
 		gateway/behind feeds/not-ready eventlog/no-room sqlite/no-room gateway/views-behind clock/unconfirmed
 		eventlog/files-gone figures/busy`,
