@@ -108,6 +108,28 @@
       <w:rPr><w:b/><w:sz w:val="{{$size}}"/></w:rPr>
     </w:style>
   {{end}}
+  <w:style w:type="paragraph" w:styleId="Subject">
+    <w:name w:val="Subject"/><w:basedOn w:val="Heading1"/><w:next w:val="Normal"/>
+    <w:pPr><w:spacing w:before="160" w:after="160"/></w:pPr><w:rPr><w:sz w:val="24"/></w:rPr>
+  </w:style>
+  <w:style w:type="paragraph" w:styleId="Request">
+    <w:name w:val="Request"/><w:basedOn w:val="Heading2"/><w:next w:val="Normal"/>
+    <w:pPr><w:spacing w:before="180" w:after="20"/></w:pPr><w:rPr><w:sz w:val="22"/></w:rPr>
+  </w:style>
+  <w:style w:type="paragraph" w:styleId="Slip">
+    <w:name w:val="Slip"/><w:basedOn w:val="Normal"/>
+    <w:pPr>
+      <w:keepLines/>
+      <w:pBdr>
+        <w:top w:val="single" w:sz="4" w:space="1" w:color="000000"/>
+        <w:left w:val="single" w:sz="4" w:space="5" w:color="000000"/>
+        <w:bottom w:val="single" w:sz="4" w:space="4" w:color="000000"/>
+        <w:right w:val="single" w:sz="4" w:space="5" w:color="000000"/>
+      </w:pBdr>
+      <w:tabs><w:tab w:val="right" w:leader="dot" w:pos="9438"/></w:tabs>
+      <w:spacing w:after="0" w:line="440" w:lineRule="atLeast"/><w:ind w:left="110" w:right="110"/>
+    </w:pPr>
+  </w:style>
   <w:style w:type="paragraph" w:styleId="Caption">
     <w:name w:val="caption"/><w:basedOn w:val="Normal"/><w:next w:val="Normal"/>
     <w:pPr><w:keepNext/></w:pPr><w:rPr><w:i/></w:rPr>

@@ -96,22 +96,30 @@ func (f *docx) grid(grid *Grid) {
 	f.paragraph("Gap", nil, "") // Word joins tables that touch
 }
 
+// lastParagraphXML is there because neither a document nor a cell can end with a table. It is too low to begin a page.
+const lastParagraphXML = `<w:p><w:pPr><w:spacing w:after="0" w:line="1" w:lineRule="exact"/></w:pPr></w:p>`
+
+// signatureRuleXML draws the line to sign on above a paragraph.
+const signatureRuleXML = `<w:pBdr><w:top w:val="single" w:sz="6" w:space="1" w:color="000000"/></w:pBdr>`
+
 func (f *docx) signatures(labels []Line) {
-	const rule = `<w:tcBorders><w:top w:val="single" w:sz="6" w:space="0" w:color="000000"/></w:tcBorders>`
+	const label = keepWithNextXML + signatureRuleXML + `<w:spacing w:before="640"/>`
+
+	f.keepEndingWithNext()
+	f.beginFixedTable([]int{signatureWidth, signatureGap, signatureWidth}, "")
 	for row := range slices.Chunk(labels, signaturesPerRow) {
-		f.paragraph("Gap", nil, `<w:keepNext/><w:spacing w:before="560"/>`)
-		f.beginFixedTable([]int{signatureWidth, signatureGap, signatureWidth}, "")
 		f.Body.WriteString(`<w:tr><w:trPr><w:cantSplit/></w:trPr>`)
-		f.cell(signatureWidth, rule, row[0], "")
-		f.cell(signatureGap, "", nil, "")
+		f.cell(signatureWidth, "", row[0], label)
+		f.cell(signatureGap, "", nil, keepWithNextXML)
 		if len(row) > 1 {
-			f.cell(signatureWidth, rule, row[1], "")
+			f.cell(signatureWidth, "", row[1], label)
 		} else {
-			f.cell(signatureWidth, "", nil, "")
+			f.cell(signatureWidth, "", nil, keepWithNextXML)
 		}
-		f.Body.WriteString(`</w:tr></w:tbl>`)
+		f.Body.WriteString(`</w:tr>`)
 	}
-	f.paragraph("Gap", nil, "") // a document cannot end with a table
+
+	f.Body.WriteString(`</w:tbl>` + lastParagraphXML)
 }
 
 func (f *docx) beginFixedTable(widths []int, borders string) {
@@ -124,8 +132,8 @@ func (f *docx) beginFixedTable(widths []int, borders string) {
 	f.Body.WriteString(`</w:tblGrid>`)
 }
 
-func (f *docx) cell(width int, borders string, line Line, alignment string) {
+func (f *docx) cell(width int, borders string, line Line, properties string) {
 	fmt.Fprintf(f.Body, `<w:tc><w:tcPr><w:tcW w:w="%d" w:type="dxa"/>%s</w:tcPr>`, width, borders)
-	f.paragraph("Prose", line, alignment)
+	f.paragraph("Prose", line, properties)
 	f.Body.WriteString(`</w:tc>`)
 }

@@ -4,15 +4,19 @@ import "strings"
 
 // Letter asks for answers, and has room for them. Its page, its Word file and its plain text say the same.
 type Letter struct {
-	Heading     []Line
-	Title, Date string
-	Opening     []Line
+	Heading                  []Line
+	Date, Addressee, Subject string
+	Opening                  []Line
+	Requests                 []LetterRequest
+	Greeting                 string
 	// Sender labels the line on which a person signs for the group by hand, because Tavolo prints no name.
-	Sender     string
-	Requests   []LetterRequest
-	Signatures []Line
-	// Closing says how the answers get back.
-	Closing string
+	Sender string
+	// SenderInMessage signs with the name of the group.
+	SenderInMessage string
+	// Return says how the answers get back, and Respondent is where the reader signs them. Both are empty if the letter
+	// no longer asks for anything.
+	Return     string
+	Respondent [][]SlipField
 	// Strip is nil for a letter without a link.
 	Strip *LinkStrip
 }
@@ -33,6 +37,8 @@ type SlipField struct {
 // LinkStrip is cut off before a Letter goes back, so that its link stays with the reader.
 type LinkStrip struct {
 	Title, Address, Note, Cut string
+	// TitleInMessage replaces Title where there is no paper to answer on.
+	TitleInMessage string
 	// QR is a PNG of the address, and QRName its text for screen readers.
 	QR     []byte
 	QRName string
@@ -52,13 +58,16 @@ func (l Letter) Message() string {
 	}
 
 	add(plain(l.Heading)...)
-	add(l.Title, l.Date)
+	add(l.Date, l.Addressee)
+	add(l.Subject)
 	add(plain(l.Opening)...)
 	for _, request := range l.Requests {
 		add(request.Title, request.Note, request.Reason)
 	}
 	if l.Strip != nil {
-		add(l.Strip.Title, l.Strip.Address, l.Strip.Note)
+		add(l.Strip.TitleInMessage, l.Strip.Address, l.Strip.Note)
 	}
+	add(l.Greeting)
+	add(l.SenderInMessage)
 	return strings.Join(paragraphs, "\n\n")
 }

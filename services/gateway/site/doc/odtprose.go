@@ -5,20 +5,6 @@ import (
 	"slices"
 )
 
-// automaticStyle returns the name of a style with these properties, which it defines if the file has none yet.
-func (f *odt) automaticStyle(attributes, properties string) string {
-	definition := attributes + ">" + properties
-	if f.styleNames[definition] == "" {
-		f.styleNames[definition] = "A" + Itoa(len(f.styleNames))
-		fmt.Fprintf(f.Styles, `<style:style style:name="%s" %s</style:style>`, f.styleNames[definition], definition)
-	}
-	return f.styleNames[definition]
-}
-
-func (f *odt) proseStyle(properties string) string {
-	return f.automaticStyle(`style:family="paragraph" style:parent-style-name="Prose"`, properties)
-}
-
 // points converts twentieths of a point.
 func points(twentieths int) string { return fmt.Sprintf("%.2fpt", float64(twentieths)/20) }
 
@@ -94,8 +80,10 @@ func (f *odt) grid(grid *Grid) {
 }
 
 func (f *odt) signatures(labels []Line) {
+	f.keepEndingWithNext()
 	for row := range slices.Chunk(labels, signaturesPerRow) {
-		f.beginFixedTable([]int{signatureWidth, signatureGap, signatureWidth}, `fo:margin-top="1.1cm"`)
+		f.beginFixedTable([]int{signatureWidth, signatureGap, signatureWidth},
+			`fo:margin-top="1.1cm" style:may-break-between-rows="false" `+odtKeepWithNext)
 		f.Body.WriteString(`<table:table-row>`)
 		f.cell("Signature", "Prose", row[0])
 		f.cell("Blank", "Prose", nil)
@@ -106,12 +94,15 @@ func (f *odt) signatures(labels []Line) {
 		}
 		f.Body.WriteString(`</table:table-row></table:table>`)
 	}
+
+	// Otherwise LibreOffice adds a paragraph of full height, which can begin an empty page.
+	f.paragraph(f.proseStyle(`<style:paragraph-properties fo:line-height="1pt" fo:margin-bottom="0cm"/>`), nil)
 }
 
-func (f *odt) beginFixedTable(widths []int, margins string) {
+func (f *odt) beginFixedTable(widths []int, properties string) {
 	style := f.automaticStyle(`style:family="table"`,
 		`<style:table-properties style:width="`+points(sumOf(widths))+`" table:align="left" table:border-model="collapsing" `+
-			margins+`/>`)
+			properties+`/>`)
 	f.Body.WriteString(`<table:table table:style-name="` + style + `">`)
 	for _, width := range widths {
 		style := f.automaticStyle(`style:family="table-column"`,

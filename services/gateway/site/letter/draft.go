@@ -65,13 +65,13 @@ func showDraftWith(r *site.Request, status int, problem string) error {
 
 	for _, request := range selected.others {
 		p.Others = append(p.Others, doc.Row{
-			Title: addressLine(loc, request.Summary.Request), Status: loc.Status("unsent"),
+			Title: shortAddress(loc, request.Summary.Request), Status: loc.Status("unsent"),
 			Href: address(r, "/letter") + draftQuery(request.Id),
 		})
 	}
 	for _, sent := range rec.Letters {
 		p.Sent = append(p.Sent, doc.Row{
-			Title: title(loc, sent, len(sent.Requests), len(sent.Reminders)), Note: loc.Date(sent.SentAt),
+			Title: listTitle(loc, sent, len(sent.Requests), len(sent.Reminders)), Note: loc.Date(sent.SentAt),
 			Href: address(r, "/letters/"+sent.Id),
 		})
 	}

@@ -25,7 +25,8 @@ func testRecord() record {
 		return &apiv1.RequestInLetter{Id: id, ItemTitle: "Hours", AnswerDue: due, Reminder: terms.SentAt != nil, Summary: summary}
 	}
 
-	return record{LettersResponse: &apiv1.LettersResponse{
+	group := &apiv1.InitiativeView{Initiative: &apiv1.InitiativeSummary{Title: "Faro"}}
+	return record{group: group, LettersResponse: &apiv1.LettersResponse{
 		Now: timestamppb.New(now), Department: "Valleverde", Letters: []*apiv1.LetterView{{Requests: []string{"late", "sent"}}},
 		Requests: []*apiv1.RequestInLetter{
 			request("dormant", "2027-02-11", &feedv1.RequestSummary{Dormant: true}),
@@ -103,7 +104,9 @@ func TestLetterDoesNotAskForWhatWasCalledOff(t *testing.T) {
 	}
 
 	want = &doc.Letter{
-		Heading: want.Heading, Title: "To the management", Date: want.Date, Sender: want.Sender,
+		Heading: want.Heading, Date: want.Date, Addressee: want.Addressee, Subject: "Subject: notice of withdrawal from “Faro”",
+		Opening:  []doc.Line{want.Opening[0], doc.Plain("Please note that the following no longer needs an answer.")},
+		Greeting: want.Greeting, Sender: want.Sender, SenderInMessage: "Faro",
 		Requests: []doc.LetterRequest{notice},
 	}
 	if diff := cmp.Diff(want, write(calledOff)); diff != "" {

@@ -41,6 +41,6 @@ func linkStrip(r *site.Request, letter *apiv1.LetterView) (*doc.LinkStrip, error
 	picture, err := rpc.DrawQRAsPNG(address)
 	return &doc.LinkStrip{
 		Title: r.Say("page/letter-link"), Address: address, Note: r.Say("page/letter-link-note"), Cut: r.Say("page/letter-cut"),
-		QR: picture, QRName: r.Say("page/letter-qr"),
+		QR: picture, QRName: r.Say("page/letter-qr"), TitleInMessage: r.Say("page/letter-link-only"),
 	}, err
 }

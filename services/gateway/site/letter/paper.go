@@ -17,26 +17,6 @@ import (
 
 // This file words a letter.
 
-// addressee is a letter or the summary of a request.
-type addressee interface {
-	GetToOtherBody() bool
-	GetBody() string
-}
-
-func addressLine(loc doc.Locale, to addressee) string {
-	if !to.GetToOtherBody() {
-		return loc.Say("page/letter-to-management")
-	}
-	return loc.Say("page/letter-to", "body", typed.Isolate(cmp.Or(to.GetBody(), loc.Say("page/outcome-other-body"))))
-}
-
-func title(loc doc.Locale, to addressee, newRequests, reminders int) string {
-	if newRequests == 0 && reminders > 0 {
-		return addressLine(loc, to) + ": " + loc.Say("page/letter-title-reminders", "n", reminders)
-	}
-	return addressLine(loc, to) + ": " + loc.Say("page/letter-title", "n", newRequests)
-}
-
 func splitReminders(requests []*apiv1.RequestInLetter) (newRequests, reminders []*apiv1.RequestInLetter) {
 	for _, request := range requests {
 		if request.Reminder {
@@ -54,11 +34,24 @@ type writer struct {
 }
 
 func (w writer) letter(rec record, to addressee, requests []*apiv1.RequestInLetter) *doc.Letter {
+	newRequests, reminders := splitReminders(slices.DeleteFunc(slices.Clone(requests), isCalledOff))
+	// What all new requests share stands once, in the opening.
+	meetingDay, due := shared(newRequests, w.meetingDay), shared(newRequests, w.comingDue)
+	group := rec.group.GetInitiative().GetTitle()
+	subject, opening := w.introduce(group, len(newRequests), len(reminders), meetingDay)
+
 	letter := &doc.Letter{
-		Heading: heading(rec), Title: addressLine(w.Locale, to), Date: w.Day(w.date), Sender: w.Say("page/letter-sender"),
+		Heading: heading(rec), Date: w.Day(w.date), Addressee: w.addressLine(to, rec.Department), Subject: subject,
+		Opening:  []doc.Line{w.salutation(to), doc.Plain(opening)},
+		Requests: w.numbered(newRequests, meetingDay, due),
+		Greeting: w.Say("page/letter-greeting"), Sender: w.Say("page/letter-sender"), SenderInMessage: typed.Isolate(group),
 	}
-	if asked := slices.DeleteFunc(slices.Clone(requests), isCalledOff); len(asked) > 0 {
-		w.ask(letter, to, asked)
+	for _, request := range reminders {
+		letter.Requests = append(letter.Requests, w.request(w.Say("page/letter-reminder"), request, w.wait(request)))
+	}
+	if len(letter.Requests) > 0 {
+		letter.Opening, letter.Return = append(letter.Opening, w.plea(due)), w.Say("page/letter-return")
+		letter.Respondent = [][]doc.SlipField{{w.line("page/letter-signature"), w.line("page/letter-answer-date")}}
 	}
 
 	// The addressee may have an earlier print that still asks for these.
@@ -75,16 +68,7 @@ func isCalledOff(request *apiv1.RequestInLetter) bool {
 	return requeststage.Of(request.Summary) == followup.CalledOff
 }
 
-func (w writer) ask(letter *doc.Letter, to addressee, requests []*apiv1.RequestInLetter) {
-	newRequests, reminders := splitReminders(requests)
-	letter.Title = title(w.Locale, to, len(newRequests), len(reminders))
-	letter.Signatures = w.Lines("page/letter-answer-date", "page/letter-signature")
-	letter.Closing = w.Say("page/letter-return")
-
-	// What all new requests share stands once, in the opening.
-	meetingDay, due := shared(newRequests, w.meetingDay), shared(newRequests, w.comingDue)
-	letter.Opening = []doc.Line{w.greeting(to, len(newRequests), meetingDay), w.plea(due)}
-
+func (w writer) numbered(newRequests []*apiv1.RequestInLetter, meetingDay, due string) (list []doc.LetterRequest) {
 	for i, request := range newRequests {
 		notes := []string{w.item(request)}
 		if meetingDay == "" {
@@ -93,11 +77,9 @@ func (w writer) ask(letter *doc.Letter, to addressee, requests []*apiv1.RequestI
 		if own := w.comingDue(request); own != due {
 			notes = append(notes, w.Say("page/outcome-answer-due", "day", own))
 		}
-		letter.Requests = append(letter.Requests, w.request(doc.Itoa(i+1)+".", request, notes))
+		list = append(list, w.request(doc.Itoa(i+1)+".", request, notes))
 	}
-	for _, request := range reminders {
-		letter.Requests = append(letter.Requests, w.request(w.Say("page/letter-reminder"), request, w.wait(request)))
-	}
+	return list
 }
 
 // heading is the names of the group and its department, until the group writes its own.
@@ -131,29 +113,11 @@ func (w writer) comingDue(request *apiv1.RequestInLetter) string {
 	return w.FormatDay(request.AnswerDue)
 }
 
-func (w writer) greeting(to addressee, newRequests int, meetingDay string) doc.Line {
-	dear := w.Say("page/letter-dear-management")
-	if to.GetToOtherBody() {
-		dear = w.Say("page/letter-dear")
-	}
-
-	switch {
-	case newRequests == 0:
-		return w.Plain("page/letter-opening-reminders", "dear", dear)
-	case newRequests == 1:
-		return w.Plain("page/letter-opening-one", "dear", dear, "day", meetingDay)
-	case meetingDay == "":
-		return w.Plain("page/letter-opening-meetings", "dear", dear)
-	}
-	return w.Plain("page/letter-opening", "dear", dear, "day", meetingDay)
-}
-
 func (w writer) plea(due string) doc.Line {
-	line := w.Plain("page/letter-please")
-	if due != "" {
-		line = line.Add(" ", doc.Strong(w.Say("page/task-due", "day", due))...)
+	if due == "" {
+		return w.Plain("page/letter-please-undated")
 	}
-	return line.Add(". " + w.Say("page/letter-thanks"))
+	return w.Plain("page/letter-please").Add(" ", doc.Strong(w.Say("page/task-due", "day", due))...).Add(".")
 }
 
 func (w writer) item(request *apiv1.RequestInLetter) string {
@@ -197,21 +161,24 @@ func (w writer) request(prefix string, request *apiv1.RequestInLetter, notes []s
 	}
 }
 
+func (w writer) line(key string) doc.SlipField {
+	return doc.SlipField{Label: w.Say(key), HasLine: true}
+}
+
 func (w writer) slip(summary *feedv1.Summary) [][]doc.SlipField {
 	box := func(key string) doc.SlipField { return doc.SlipField{Label: w.Say(key), HasBox: true} }
-	line := func(key string) doc.SlipField { return doc.SlipField{Label: w.Say(key), HasLine: true} }
 	blank := doc.SlipField{HasLine: true}
 
 	switch {
 	case summary.GetRequest().GetOpenQuestion():
-		return [][]doc.SlipField{{line("page/letter-answer")}, {blank}, {blank}}
+		return [][]doc.SlipField{{w.line("page/letter-answer")}, {blank}, {blank}}
 	case summary.GetKind() == string(decision.KindDecision): // a check of legality is passed or not
-		return [][]doc.SlipField{{box("page/confirm-yes"), box("page/confirm-no")}, {line("page/confirm-reason-no")}, {blank}}
+		return [][]doc.SlipField{{box("page/confirm-yes"), box("page/confirm-no")}, {w.line("page/letter-why-no")}, {blank}}
 	}
 
 	passedOn := doc.SlipField{Label: w.Say("page/letter-passed-on"), HasBox: true, HasLine: true}
 	return [][]doc.SlipField{
 		{box("page/confirm-yes"), box("page/confirm-in-part"), box("page/confirm-no"), passedOn},
-		{line("page/letter-why")}, {blank, line("page/letter-by-when")},
+		{w.line("page/letter-why")}, {blank, w.line("page/letter-by-when")},
 	}
 }

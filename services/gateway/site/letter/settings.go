@@ -79,7 +79,7 @@ func (s settings) page(reader forms.Viewer) forms.Page {
 	for _, letter := range s.letters {
 		if len(letter.LinkHashes) > 0 {
 			addLink(actionRevokeLetter, letter.Id, loc.Say("page/management-letter-link", "day", loc.Moment(letter.SentAt)),
-				title(loc, letter, len(letter.Requests), len(letter.Reminders)))
+				listTitle(loc, letter, len(letter.Requests), len(letter.Reminders)))
 		}
 	}
 	if len(management.GetLinkHash()) > 0 {
