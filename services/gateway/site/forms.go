@@ -58,6 +58,8 @@ type FormPage struct {
 	Check func(forms.Submission) string
 	// Next is the address to redirect to after the command succeeds. If it is "", the same page is shown again.
 	Next string
+	// NextByAct replaces Next for some of the page's forms.
+	NextByAct map[string]string
 }
 
 // SendCommand sends one command. FormPage.Before uses it for commands that must precede a form's main command.
@@ -176,5 +178,5 @@ func (load FormPageLoader) submit(r *Request, form forms.Submission) error {
 		}
 	}
 
-	return r.RedirectAfter(receipt, cmp.Or(formPage.Next, r.URL.Path))
+	return r.RedirectAfter(receipt, cmp.Or(formPage.NextByAct[form.Act], formPage.Next, r.URL.Path))
 }

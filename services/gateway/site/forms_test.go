@@ -17,6 +17,7 @@ import (
 	"tavolo/internal/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/gateway"
 	. "tavolo/services/gateway/internal/gatewaytest"
 )
 
@@ -82,6 +83,8 @@ func TestActsWithoutJavaScript(t *testing.T) {
 		anna, elio, giulia []string
 		as, send, text     string
 		want               string
+		// wantScreen is set if the form leads into the web client.
+		wantScreen string
 	}{
 		"a question that was begun": {
 			page: change, decision: &apiv1.DecisionView{Phase: posed, Question: "Q", Item: "orari:i"},
@@ -141,7 +144,7 @@ func TestActsWithoutJavaScript(t *testing.T) {
 		},
 		"closed by mistake": {
 			page: meeting, session: inPhase(apiv1.SessionPhase_SESSION_PHASE_CLOSED), giulia: []string{"reopen"}, as: "giulia",
-			send: "reopen", want: `reopen_session:{workspace:"dsm" session:"orari:s"}`,
+			send: "reopen", want: `reopen_session:{workspace:"dsm" session:"orari:s"}`, wantScreen: "/w/dsm/s/orari:s",
 		},
 		"begun by mistake": {
 			page: meeting, session: inPhase(apiv1.SessionPhase_SESSION_PHASE_OPEN), elio: []string{"not-begun"},
@@ -160,7 +163,10 @@ func TestActsWithoutJavaScript(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			server := StartVoting(t)
+			server := StartWith(t, gateway.Options{Web: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				w.Header().Set("Client-Path", r.URL.Path)
+			})})
+			server.SetInitiative(false)
 			Respond(server, query.LedSessions, func(q *apiv1.LeadsRequest) (*apiv1.LeadsResponse, error) {
 				if q.Participant == "elio" {
 					return &apiv1.LeadsResponse{Sessions: []string{"orari:s"}}, nil
@@ -196,7 +202,7 @@ func TestActsWithoutJavaScript(t *testing.T) {
 				form.Set("when", "2026-03-05T18:00") // in Italian time
 			}
 
-			server.Submit(c.page, form, people[c.as]...).WantOK()
+			server.Submit(c.page, form, people[c.as]...).WantOK().WantHeader("Client-Path", c.wantScreen)
 			server.Submit(c.page, form, people[c.as]...)
 			commands := server.WantCommands(2)
 			if commands[0].Id != commands[1].Id {

@@ -115,6 +115,7 @@ func loadSessionFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, e
 			}
 			return nil
 		},
-		Next: next,
+		Next:      next,
+		NextByAct: map[string]string{actionReopenMeeting: doc.SessionAddress(workspace, session.GetId())},
 	}, err
 }
