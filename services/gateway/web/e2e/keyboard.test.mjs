@@ -88,11 +88,12 @@ test("A tap beside a button gives the focus up", async () => {
   assert.equal(await ada.locator("button:focus").count(), 0);
 });
 
-test("Your role is on a phone's first screen", async () => {
+test("Your role is a row on a phone's first screen", async () => {
   const page = await group.at("ada", "it", "/", []);
-  const link = page.getByRole("link", { name: "Il tuo ruolo" });
+  await page.setViewportSize({ width: 360, height: 560 }); // what a small phone's browser leaves to the page
+  const link = page.locator("a.row", { hasText: "Il tuo ruolo" });
   const { y, height } = await link.boundingBox();
-  assert.ok(y + height < page.viewportSize().height / 2, `the link ends at ${y + height} px`);
+  assert.ok(y + height < page.viewportSize().height, `the row ends at ${y + height} px`);
   await photograph(page, "start-with-role");
 
   await link.click();

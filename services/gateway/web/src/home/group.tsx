@@ -13,6 +13,7 @@ import { NextMeeting } from "./meetings";
 import { More } from "./more";
 import { News, Requests } from "./news";
 import { Notices } from "./notices";
+import { Disc, Row } from "./row";
 import { type GroupRef, type Start, groupTitle, waitingIn } from "./start";
 import { Waiting } from "./waiting";
 
@@ -51,16 +52,18 @@ export function GroupStart({ start, group }: { start: Start; group: GroupRef }) 
         </Loaded>
       ) : (
         <Screen kind={groupTitle(start, group)}>
-          {mine && (
-            <p class="to-own-role">
-              <a class="link" href={`${path}/people/${mine}/year`}>
-                {t("web/home-own-role")}
-              </a>
-            </p>
-          )}
           <Notices start={start} />
           {summary?.ended && <Loaded file={end}>{(m) => <m.Ended {...group} />}</Loaded>}
           {summary && !summary.ended && <NextMeeting start={start} group={group} />}
+          {mine && (
+            <div class="part to-own-role">
+              <Row
+                href={`${path}/people/${mine}/year`}
+                mark={<Disc icon="i-person" />}
+                heading={t("web/home-own-role")}
+              />
+            </div>
+          )}
           {waiting}
         </Screen>
       )}
