@@ -30,7 +30,7 @@ func (r *Request) frame() doc.Frame {
 	return doc.Frame{
 		Lang: r.Locale(), Here: pageURL, Style: r.Style, FrameStyle: web.FrameStyle(), DeviceScript: web.DeviceScript(),
 		MinutesStyle: web.MinutesStyle(), Person: accountID, Reader: r.headerUser(), Trail: r.trail(),
-		Workspace: r.Workspace(),
+		Workspace: r.Workspace(), Voice: r.voice(),
 	}
 }
 

@@ -34,7 +34,7 @@ func (r *Request) IsTemporary(err error) bool { return reply.IsTemporary(r.Refus
 // language.
 func (r *Request) ReportRefusal(refusal *decider.Refusal) string {
 	r.Writer.Header().Set(reply.HeaderCode, refusal.Code)
-	return r.Replies.SentenceFor(refusal, string(r.Locale()))
+	return r.Replies.SentenceFor(refusal, r.refusalLanguage())
 }
 
 // ShowFormError shows a rejected form again: it calls show with the user-facing message for err. If status is 0, the

@@ -78,7 +78,7 @@ func (r *Request) render(status int, page doc.Page) ([]byte, error) {
 	}
 
 	return forms.RewriteForms(body.Bytes(), forms.RewriteOptions{
-		Lang: r.Locale(), RequestURL: r.URL, PageURL: r.pageAddress(), Unsaved: r.unsavedInput(status),
+		Lang: r.Locale(), Voice: frame.Voice, RequestURL: r.URL, PageURL: r.pageAddress(), Unsaved: r.unsavedInput(status),
 		Drafts: forms.Drafts{Script: web.DraftsScript(), Account: frame.Person, SharedDevice: frame.Reader.Shared},
 	}), nil
 }

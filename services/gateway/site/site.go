@@ -65,6 +65,7 @@ type Route struct {
 	// Path is a pattern of http.ServeMux, without a method.
 	Path      string
 	Kind      Kind
+	Voice     doc.Voice
 	Get, Post Handler
 	// RefusePost writes the error response for a failed POST. If it is nil, the default for the route's Kind is used.
 	RefusePost func(*Request, error)
@@ -89,10 +90,10 @@ const (
 func (s *Site) Register(handle func(pattern string, handler http.Handler), routes []Route) {
 	for _, route := range routes {
 		if route.Get != nil {
-			handle("GET "+route.Path, s.Handler(route.Kind, route.Get, nil))
+			handle("GET "+route.Path, withVoice(route.Voice, s.Handler(route.Kind, route.Get, nil)))
 		}
 		if route.Post != nil {
-			handle("POST "+route.Path, s.Handler(route.Kind, route.Post, route.RefusePost))
+			handle("POST "+route.Path, withVoice(route.Voice, s.Handler(route.Kind, route.Post, route.RefusePost)))
 		}
 	}
 }

@@ -28,7 +28,7 @@ type answerPage struct {
 	Problems []doc.Link
 	// Recorded lists what the last form has recorded. StillWaiting and Again follow it if the form was recorded whole.
 	Recorded     []doc.Row
-	StillWaiting []string
+	StillWaiting []requestFields
 	Again        string
 
 	// Written are the requests that no longer wait for the management, which can correct how they ended.
@@ -40,10 +40,10 @@ type answerPage struct {
 // requestFields is a request with its part of the form.
 type requestFields struct {
 	entry
-	Key, Wording, Explanation, About, Href, Problem string
-	Status                                          *doc.Status
-	Choices                                         []forms.Option
-	TakesDay                                        bool
+	Key, Wording, Explanation, About, Deadline, Href, Problem string
+	Status                                                    *doc.Status
+	Choices                                                   []forms.Option
+	TakesDay                                                  bool
 	// AsksArrival is true if the group wrote down that it handed the request over. ArrivedOnlyNow contradicts that.
 	AsksArrival, ArrivedOnlyNow bool
 	// Mistake is the label of the tick that takes the answer back, or "". WasMistake is that tick.
@@ -120,7 +120,7 @@ func (p *answerPage) addFields(loc doc.Locale, box inbox, request *apiv1.ListedO
 
 	summary, words := request.Summary, box.words(loc, request)
 	fields := requestFields{
-		entry: answer, Key: fieldKey(request.Id), Wording: wording(loc, summary), Explanation: request.Explanation,
+		entry: answer, Key: fieldKey(request.Id), Wording: wording(loc, summary),
 		Problem: cmp.Or(answer.problem, arrival.problem, mistake.problem),
 		Choices: answerChoices(loc, summary, answer.Choice), TakesDay: !isLegalityCheck(summary),
 		AsksArrival: requeststage.HasWrittenSending(summary) && !arrival.recorded, ArrivedOnlyNow: arrival.Choice != "",
@@ -130,6 +130,7 @@ func (p *answerPage) addFields(loc doc.Locale, box inbox, request *apiv1.ListedO
 	}
 	if box.decision == nil {
 		fields.About, fields.Href = words.SentencesIn(string(loc)), box.address(request.Id)
+		fields.Explanation, fields.Deadline = request.Explanation, deadline(loc, summary, box.now)
 	} else {
 		fields.Wording = loc.Say("page/confirm-question")
 	}
@@ -152,7 +153,7 @@ func (p *answerPage) addFields(loc doc.Locale, box inbox, request *apiv1.ListedO
 	case summary.Request.WrittenDown:
 		fields.Fold, fields.Mistake = loc.Say("page/confirm-correct"), loc.Say("page/confirm-never-said")
 	default:
-		fields.Fold, fields.Mistake = loc.Say("page/confirm-correct"), loc.Say("page/step-take-back")
+		fields.Fold, fields.Mistake = loc.Say("page/confirm-correct"), loc.Say("page/confirm-take-back")
 	}
 
 	// After an answer that she has not read, the tick must not take that one back.
@@ -167,7 +168,7 @@ func (p *answerPage) addOutcomeOfEntry(loc doc.Locale, request *apiv1.ListedOutc
 	if answer.recorded {
 		step := outcometext.Step(string(loc), stepOfChoice[answer.Choice], answer.day())
 		if answer.Choice == choiceMistake {
-			step = loc.Say("page/step-taken-back")
+			step = loc.Say("page/confirm-taken-back")
 		}
 		p.Recorded = append(p.Recorded, doc.Row{Title: title, Lines: []string{step}})
 	}
@@ -195,6 +196,9 @@ func (p *answerPage) describeOne(loc doc.Locale, box inbox) {
 	p.Kind, p.Title = cmp.Or(groupLabel(box), loc.Say("page/confirm-answer")), wording(loc, view.Summary)
 	if view.Proposal != "" && view.Proposal != p.Title {
 		p.Blocks = append(p.Blocks, doc.Paragraph(doc.UserText(view.Proposal)))
+	}
+	if explanation := box.requests[0].Explanation; explanation != "" {
+		p.Blocks = append(p.Blocks, doc.Paragraph(doc.UserText(explanation)))
 	}
 
 	var chosen []doc.Line
@@ -233,7 +237,9 @@ func buildReceiptPage(loc doc.Locale, box inbox, sentIDs []string, path string) 
 			})
 		}
 		if requeststage.IsWaiting(summary) {
-			page.StillWaiting = append(page.StillWaiting, wording(loc, summary))
+			page.StillWaiting = append(page.StillWaiting, requestFields{
+				Wording: wording(loc, summary), Deadline: deadline(loc, summary, box.now),
+			})
 		}
 	}
 
@@ -247,7 +253,7 @@ func buildReceiptPage(loc doc.Locale, box inbox, sentIDs []string, path string) 
 // to send again.
 func buildUnsentPage(loc doc.Locale, formID string, entries []*entry) answerPage {
 	page := answerPage{
-		Kind: "Tavolo", Title: loc.Say("page/unsent"), Problem: loc.Say("page/unsent-what"),
+		Kind: "Tavolo", Title: loc.Say("page/unsent"), Problem: loc.Say("page/confirm-unsent"),
 		Command: formID, Effect: loc.Say("page/confirm-effect-link"), Button: loc.Say("page/send-again"),
 	}
 
@@ -263,7 +269,7 @@ func buildUnsentPage(loc doc.Locale, formID string, entries []*entry) answerPage
 			continue
 		}
 		if answer.Choice == choiceMistake {
-			fields.Mistake, fields.WasMistake, fields.After = loc.Say("page/step-take-back"), true, answer.After
+			fields.Mistake, fields.WasMistake, fields.After = loc.Say("page/confirm-take-back"), true, answer.After
 			continue
 		}
 		summary := &feedv1.Summary{Request: &feedv1.RequestSummary{OpenQuestion: answer.Choice == choiceAnswered}}

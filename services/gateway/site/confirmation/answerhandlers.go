@@ -17,7 +17,7 @@ import (
 )
 
 func answerRoute(path string, load inboxLoader) site.Route {
-	return site.Route{Path: path, Get: load.show, Post: load.handleAnswers}
+	return site.Route{Path: path, Voice: doc.Impersonal, Get: load.show, Post: load.handleAnswers}
 }
 
 func (load inboxLoader) show(r *site.Request) error {
@@ -57,7 +57,7 @@ func (load inboxLoader) handleAnswers(r *site.Request) error {
 	}
 	if _, isValid := forms.CommandID(formID, "", ""); !isValid {
 		formID = site.NewFormID()
-		return r.Show(http.StatusUnprocessableEntity, pageWith(r.Say("page/stale")))
+		return r.Show(http.StatusUnprocessableEntity, pageWith(r.Say("page/confirm-stale")))
 	}
 	if len(entries) == 0 {
 		return r.Show(http.StatusUnprocessableEntity, pageWith(r.Say("page/confirm-lacks-answer")))

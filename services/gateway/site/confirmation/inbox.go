@@ -3,6 +3,7 @@ package confirmation
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"tavolo/internal/audience"
 	"tavolo/internal/outcometext"
@@ -21,6 +22,7 @@ import (
 // inbox holds the requests of one page.
 type inbox struct {
 	workspace string
+	now       time.Time
 	group     *apiv1.InitiativeView
 	// requests are oldest first.
 	requests   []*apiv1.ListedOutcome
@@ -41,7 +43,7 @@ type inbox struct {
 type inboxLoader func(*site.Request) (inbox, error)
 
 func loadAllAsMember(r *site.Request) (box inbox, err error) {
-	box = inbox{workspace: r.Workspace(), isAddressee: true}
+	box = inbox{workspace: r.Workspace(), now: r.Now(), isAddressee: true}
 	groupID := r.PathValue("initiative")
 	if box.group, err = site.LoadInitiative(r, groupID); err != nil {
 		return box, err
@@ -61,7 +63,7 @@ func loadAllAsMember(r *site.Request) (box inbox, err error) {
 }
 
 func loadOneAsMember(r *site.Request) (box inbox, err error) {
-	box.workspace = r.Workspace()
+	box.workspace, box.now = r.Workspace(), r.Now()
 	if box.decision, err = rpc.GetDecision.Call(r.Context(), r.API, decisionQuery(r)); err != nil {
 		return box, err
 	}
@@ -125,7 +127,7 @@ func openLink(r *site.Request, id string) (inbox, error) {
 	r.ReadAs(audience.ForAddressee)
 	list, err := listRequests(r, id)
 	return inbox{
-		workspace: r.Workspace(), link: r.PathValue("link"), isAddressee: true,
+		workspace: r.Workspace(), now: r.Now(), link: r.PathValue("link"), isAddressee: true,
 		requests: list.GetOutcomes(), management: list.GetManagement(),
 		linkOpensList: list.GetOfLetter() || decision.IsLinkSecret(r.PathValue("link"), list.GetManagement().GetLinkHash()),
 	}, err
@@ -193,6 +195,7 @@ func (b inbox) words(loc doc.Locale, outcome *apiv1.ListedOutcome) outcometext.W
 
 	names := outcometext.Names{AskedBy: name(b.decision.GetAskedBy()), RecordedBy: name(requeststage.Writer(outcome.Request))}
 	words := loc.OutcomeWords(outcome.Summary, names)
+	words.Course = withoutDeadline(loc, words.Course, outcome.Summary)
 	// The summary lacks a reason that stays in the group. A link's holder can still read their own.
 	if b.link == "" || b.decision.GetRequest().GetOrigin() == apiv1.AnswerOrigin_ANSWER_ORIGIN_LINK {
 		words.Reason = cmp.Or(words.Reason, b.decision.GetRequest().GetReason())
@@ -204,5 +207,8 @@ func (b inbox) words(loc doc.Locale, outcome *apiv1.ListedOutcome) outcometext.W
 func (b inbox) status(loc doc.Locale) doc.Block {
 	words := b.words(loc, b.requests[0])
 	line := append(doc.Strong(words.Label+". "), doc.UserText(words.SentencesIn(string(loc)))...)
+	if due := deadline(loc, b.requests[0].Summary, b.now); due != "" {
+		line = line.Add(" ", doc.Strong(due)...)
+	}
 	return doc.Block{Para: &doc.Para{Line: line, Class: "notice"}}
 }

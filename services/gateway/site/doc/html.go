@@ -28,7 +28,8 @@ type Page interface {
 // Frame is the data for the page layout: the header, navigation and footer around a page's content. It differs for each
 // request.
 type Frame struct {
-	Lang Locale
+	Lang  Locale
+	Voice Voice
 	// Here is the URL of the current page, including its query. The links to other languages are built from it.
 	Here *url.URL
 	// Style is the URL of the general style sheet. FrameStyle is the URL of the style sheet for the page layout and its

@@ -74,6 +74,8 @@ func draftsScript(opts RewriteOptions) string {
 	return fmt.Sprintf(`<script type="module" id="drafts" src="%s" data-account="%s" data-restored="%s"`+
 		` data-discard="%s"%s></script>`,
 		html.EscapeString(opts.Drafts.Script), html.EscapeString(opts.Drafts.Account),
-		html.EscapeString(opts.Lang.Say("page/draft-restored")), html.EscapeString(opts.Lang.Say("page/draft-discard")),
+		html.EscapeString(opts.say("page/draft-restored")), html.EscapeString(opts.say("page/draft-discard")),
 		shared)
 }
+
+func (o RewriteOptions) say(key string) string { return o.Lang.Say(o.Voice.Key(key)) }

@@ -36,7 +36,8 @@ const (
 
 // RewriteOptions describes the request for which RewriteForms rewrites a page.
 type RewriteOptions struct {
-	Lang doc.Locale
+	Lang  doc.Locale
+	Voice doc.Voice
 	// RequestURL is the URL that the browser requested. PageURL is the URL at which a GET request renders this page.
 	// They differ if a form is posted to another URL than that of its page.
 	RequestURL, PageURL *url.URL
@@ -60,7 +61,7 @@ func RewriteForms(page []byte, opts RewriteOptions) []byte {
 	parsed := parseMarkup(page)
 	unsavedIndexByForm := parsed.matchSentForms(unsavedForms)
 	if orphaned := parsed.orphanedTexts(unsavedForms, unsavedIndexByForm); len(orphaned) > 0 && parsed.titleEnd != nil {
-		parsed.titleEnd.htmlAfter = unsavedTextsPanel(opts.Lang, orphaned)
+		parsed.titleEnd.htmlAfter = unsavedTextsPanel(opts, orphaned)
 		parsed = parseMarkup(parsed.bytes()) // parse again, because the panel is a new form
 		unsavedIndexByForm = parsed.matchSentForms(unsavedForms)
 	}
@@ -322,10 +323,10 @@ func (m *markup) orphanedTexts(sentForms []sentForm, sentIndexByForm map[*markup
 
 // unsavedTextsPanel returns the HTML of a panel that shows unsaved texts in read-only fields, from which the user can
 // copy them. The panel is a form, so that the texts also survive a language switch.
-func unsavedTextsPanel(loc doc.Locale, texts []string) string {
+func unsavedTextsPanel(opts RewriteOptions, texts []string) string {
 	var panel strings.Builder
 	panel.WriteString(`<form method="post" class="slip"><p id="unsent-texts">`)
-	panel.WriteString(html.EscapeString(loc.Say("page/unsent-texts")) + `</p>`)
+	panel.WriteString(html.EscapeString(opts.say("page/unsent-texts")) + `</p>`)
 	for _, text := range texts {
 		panel.WriteString(`<div class="ask"><textarea class="form-control" name="unsent" rows="4" dir="auto" readonly`)
 		panel.WriteString(` aria-labelledby="unsent-texts">` + "\n" + html.EscapeString(text) + `</textarea></div>`)

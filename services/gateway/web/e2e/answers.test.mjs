@@ -53,7 +53,7 @@ test("The facilitator sends a letter, and names who answers the rest", async () 
   await advise("domenica", "Il Centro aperto la domenica");
   await visit("giulia", `${pageOf("navetta")}/request`);
   await press("Copia per un messaggio");
-  assert.match(await visit(undefined, (await text()).match(/http\S+/)[0]), /2 richieste aspettano/);
+  assert.match(await visit(undefined, (await text()).match(/http\S+/)[0]), /2 richieste in attesa/);
 
   // Earlier versions made one link for all requests.
   const linkHash = createHash("sha256").update("secret").digest("base64");
@@ -68,10 +68,10 @@ test("The facilitator sends a letter, and names who answers the rest", async () 
   await advise("pensilina", "Una pensilina", { otherBody: { clear: "il Comune" } });
 
   const duringMeeting = await visit(undefined, link);
-  assert.match(duringMeeting, /2 richieste aspettano.*Una navetta per.*la domenica/s);
+  assert.match(duringMeeting, /2 richieste in attesa.*Una navetta per.*la domenica/s);
   assert.doesNotMatch(duringMeeting, /Ada|Giulia|fontanella/);
   await tavolo.call("SessionService/CloseSession", { workspace, session: group.session });
-  assert.match(await visit(undefined, link), /4 richieste aspettano.*Richiesta di una persona del gruppo/s);
+  assert.match(await visit(undefined, link), /4 richieste in attesa.*Richiesta di una persona del gruppo/s);
 });
 
 test("The director answers several requests at once, and loses nothing to an error", async () => {
@@ -85,40 +85,37 @@ test("The director answers several requests at once, and loses nothing to an err
 
   const [bus, sunday, water] = ["navetta", "domenica", "fontanella"].map(fieldsOf);
   await choose(bus, "In parte");
-  await bus.getByRole("textbox", { name: "Che cosa si fa, e perché non tutto?" }).fill("Un sabato al mese.");
-  await bus.getByLabel("Entro quando si fa?").fill("2099-04-03");
+  await bus.getByRole("textbox", { name: "Che cosa sarà attuato" }).fill("Un sabato al mese.");
+  await bus.getByLabel("Da attuare entro il").fill("2099-04-03");
   await choose(sunday, "No");
   await choose(water, "Sì");
-  await water.getByLabel("Entro quando si fa?").fill("2001-05-31");
+  await water.getByLabel("Da attuare entro il").fill("2001-05-31");
   await choose(fieldsOf("sportello"), "Non ancora");
-  await choose(fieldsOf("sportello"), "Rispondo più tardi");
+  await choose(fieldsOf("sportello"), "Annulla la scelta");
   await press("Invia le risposte");
-  assert.match(await tab.getByRole("alert").innerText(), /Non è partito niente.*domenica: .*serve un motivo/s);
+  assert.match(await tab.getByRole("alert").innerText(), /Nessuna risposta è stata inviata.*domenica: .*il motivo/s);
 
-  await sunday.getByRole("textbox", { name: "Perché no?" }).fill("Mancano gli operatori.");
+  await sunday.getByRole("textbox", { name: "Motivazione" }).fill("Mancano gli operatori.");
   await photograph(tab, "answers-filled");
   await press("Invia le risposte");
-  assert.match(await text(), /Solo alcune.*fontanella.*già passata.*Queste sono arrivate.*domenica.*navetta/s);
+  assert.match(await text(), /Solo alcune.*fontanella.*già passata.*Risposte registrate.*domenica.*navetta/s);
   assert.doesNotMatch(await tab.content(), /Un sabato al mese/);
   await photograph(tab, "answers-partly");
 
-  await water.getByLabel("Entro quando si fa?").fill("2099-05-31");
+  await water.getByLabel("Da attuare entro il").fill("2099-05-31");
   await press("Invia le risposte");
-  assert.match(await text(), /Hai inviato 1 risposta.*Accolta.*31 maggio 2099.*aspetta ancora.*sportello/s);
+  assert.match(await text(), /1 risposta inviata.*Accolta.*31 maggio 2099.*ancora in attesa.*sportello/s);
   await readable(group.contexts.franco, tab.url(), "answers-sent");
 });
 
 test("The management corrects an answer that was written down for it", async () => {
   await tell("orari", "La direzione ha risposto", "A marzo.");
-  assert.match(
-    await visit("franco", allRequests),
-    /Qui non devi più rispondere.*Giulia.* ha scritto .*ha risposto.*A marzo/s,
-  );
+  assert.match(await visit("franco", allRequests), /non più in attesa.*Giulia.* ha scritto .*ha risposto.*A marzo/s);
   await readable(group.contexts.franco, tab.url(), "answers-written");
 
   assert.doesNotMatch(await visit(undefined, link), /Giulia/);
   await fieldsOf("sportello").getByText("Correggi la risposta").click();
-  await choose(tab, "Ecco la risposta");
+  await choose(tab, "Risposta scritta");
   await tab.locator("textarea:visible").fill("Ad aprile.");
   await press("Invia la risposta");
   assert.match(await visit("giulia", pageOf("orari")), /La direzione risponde.*Ad aprile/s);

@@ -91,10 +91,10 @@ test("The ballot and the wall state rule and last word, and the director refuses
   await readable(group.contexts.franco, `${tavolo.base}${vote.path}/confirm`, "confirm");
   assert.match(
     await visit("franco", await homeLink("franco", "Rispondi a 1 richiesta")),
-    /aspetta la tua risposta.*Risposta attesa entro (il |l')/is,
+    /in attesa di risposta.*Risposta attesa entro (il |l')/is,
   );
   await tab.getByRole("radio", { name: "No", exact: true }).check();
-  await tab.getByRole("textbox", { name: "Perché no?" }).fill("Manca un operatore.");
+  await tab.getByRole("textbox", { name: "Motivazione" }).fill("Manca un operatore.");
   await press("Invia la risposta");
   assert.match(await text(tab), /Non accolta.*Manca un operatore/s);
   await becomes(() => text(phone), /Non accolta/);
@@ -114,7 +114,7 @@ test("A director without a seat confirms by one request's link, until it is revo
   assert.match(request, /Fare un orto\?.*Risposta attesa entro (il |l')/s);
   assert.doesNotMatch(request, /Ada|Giulia|Favorevoli 7/);
   await tab.getByRole("radio", { name: "Sì", exact: true }).check();
-  await tab.getByLabel("Non c'è ancora un giorno").check();
+  await tab.getByLabel("Data da definire").check();
   await press("Invia la risposta");
 
   await visit("giulia", `${root}/i/${initiative}/management`);

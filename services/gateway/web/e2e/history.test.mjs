@@ -81,21 +81,21 @@ test("A trip that the group calls off keeps its roles, unlike one that others st
 test("The director corrects a wrong tap, passes a request on, and shuts the link out", async () => {
   await visit(undefined, link);
   await choose(fieldsOf("computer"), "No");
-  await fill(fieldsOf("computer"), "Perché no?", "Non tocca a noi.");
+  await fill(fieldsOf("computer"), "Motivazione", "Non tocca a noi.");
   await sendAnswers();
 
   await tab.getByRole("link", { name: "Correggi una risposta" }).click();
   await fieldsOf("computer").getByText("Correggi la risposta").click();
-  await fieldsOf("computer").getByLabel("Ritira: ho sbagliato").check();
+  await fieldsOf("computer").getByLabel("Risposta errata, da ritirare").check();
   await choose(fieldsOf("computer"), "Sì");
-  await fieldsOf("computer").getByLabel("Entro quando si fa?").fill("2099-02-28");
+  await fieldsOf("computer").getByLabel("Da attuare entro il").fill("2099-02-28");
   await photograph(tab, "history-correcting");
   await sendAnswers();
   assert.match(await visit("ada", pageOf("computer")), /Accolta.*dice no\. Ritirato.*dice sì.*28 febbraio 2099/s);
 
   await visit("franco", `/w/${workspace}/i/${initiative}/requests`);
   await choose(fieldsOf("pensilina"), "Decide un altro ente");
-  await fill(fieldsOf("pensilina"), "Chi decide adesso?", "il Comune");
+  await fill(fieldsOf("pensilina"), "Ente competente", "il Comune");
   await sendAnswers();
   assert.match(await visit(undefined, link), /In attesa di: il Comune.*Con il link non si può cambiare/s);
 });

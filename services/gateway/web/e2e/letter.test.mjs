@@ -50,17 +50,20 @@ test("The secretary reads the letter without names, and prints it on one sheet",
   const { sequence } = await call("SessionService/CloseSession", { session: group.session });
 
   await page.goto(`${tavolo.base}${group.path}/minutes?at=${sequence}`);
-  assert.doesNotMatch(await page.getByRole("article").innerText(), /mandare|mandata|partita|consegnata|Aspetta/i);
-  assert.match(await text(), /2 richieste da mandare, per la direzione.*1 richiesta da mandare, per il Comune/s);
+  assert.doesNotMatch(
+    await page.getByRole("article").innerText(),
+    /inviare|inviata|mandare|mandata|partita|consegnata|Aspetta/i,
+  );
+  assert.match(await text(), /2 richieste da inviare, per la direzione.*1 richiesta da inviare, per il Comune/s);
   await photograph(page, "letter-minutes");
   await follow("Apri la lettera");
   await page.getByText("Aggiungi pareri e richieste di prima").click();
   await page.getByRole("checkbox", { name: "Riparare la doccia" }).click();
-  await page.getByRole("heading", { name: "Aspettiamo ancora" }).waitFor();
+  await page.getByRole("heading", { name: "Sollecito:" }).waitFor();
   await follow("Aggiungi il motivo");
   await page.getByLabel("Perché lo chiedete?").fill("Elena ci aiuta con <moduli> e domande di lavoro.");
   await press("Salva il motivo");
-  await becomes(text, /2 nuove richieste.*ci aiuta con <moduli>.*Aspettiamo ancora: Riparare/s);
+  await becomes(text, /Oggetto: richieste.*ci aiuta con <moduli>.*Sollecito: Riparare/s);
   assert.doesNotMatch(await text(), /Bruno|Elena|pensilina|\/confirm\//);
   await look("letter");
 
@@ -70,7 +73,7 @@ test("The secretary reads the letter without names, and prints it on one sheet",
   const pdf = await page.pdf({ preferCSSPageSize: true, path: shot("letter.pdf") });
   assert.equal(pdf.toString("latin1").match(/\/Type \/Page\b/g).length, 1);
   link = await page.locator("#link").textContent();
-  assert.match(await (await fetch(`${link}?lang=it`)).text(), /3 richieste aspettano.*ci aiuta con/s);
+  assert.match(await (await fetch(`${link}?lang=it`)).text(), /3 richieste in attesa.*ci aiuta con.*attesa entro/s);
 });
 
 test("The message and the Word file have the same link, until it is revoked", async () => {
@@ -82,6 +85,7 @@ test("The message and the Word file have the same link, until it is revoked", as
   await look("letter-copied");
   const message = await page.evaluate(() => navigator.clipboard.readText());
   assert.ok(message.includes("2. Quando riapre lo sportello?") && message.includes(link), message);
+  assert.match(message, /Potete rispondere da qui.*cordiali saluti/s);
 
   await follow("Riapri la lettera");
   const [file] = await Promise.all([page.waitForEvent("download"), press("Scarica per Word")]);
@@ -116,26 +120,32 @@ test("The director learns that the group has called a request off", async () => 
   await photograph(other, "letter-called-off");
   await other.close();
 
-  assert.match(
-    await (await fetch(`${link}?lang=it`)).text(),
-    /2 richieste aspettano.*non chiede più questo.*la doccia/s,
-  );
+  assert.match(await (await fetch(`${link}?lang=it`)).text(), /2 richieste in attesa.*ha ritirato.*la doccia/s);
 
   await page.goto(`${tavolo.base}/w/${workspace}/d/${group.session}:doccia/request`);
-  await becomes(text, /non chiede più questo.*la doccia/s);
-  assert.doesNotMatch(await text(), /Aspettiamo ancora/);
-  assert.equal(await page.locator(".answer-slip").count(), 2);
+  await becomes(text, /ha ritirato.*la doccia/s);
+  assert.doesNotMatch(await text(), /Sollecito/);
+  assert.equal(await page.locator("section .answer-slip").count(), 2);
 });
 
 test("The undo ends the link, and another body's letter has none", async () => {
-  await press("Annulla: non la mando oggi");
-  await becomes(text, /2 nuove richieste.*Non ancora inviata/s);
+  await press("Annulla: non la invio oggi");
+  await becomes(text, /Oggetto: richieste.*Non ancora inviata/s);
   assert.equal(await statusOf(link), 404);
 
   await page.goto(tavolo.base);
   await page.getByRole("link", { name: "Invia la lettera con 2 richieste" }).waitFor();
   await follow(/Invia la lettera con 1 richiesta.*pensilina/);
   await press("Copia per un messaggio");
-  await becomes(text, /Ora consegna la lettera.*Per il Comune: 1 nuova richiesta/s);
+  await becomes(text, /Ora consegna la lettera.*Destinatario: il Comune.*Oggetto: richiesta/s);
   assert.doesNotMatch(await page.content(), /\/confirm\//);
+});
+
+test("Reopening from the minutes leads to the notebook", async () => {
+  await page.goto(`${tavolo.base}${group.path}/minutes`);
+  await page.goto(await page.locator("a", { hasText: "Riapri l'incontro" }).evaluate((link) => link.href));
+  await press("Riapri l'incontro");
+  await page.locator(".console-top").waitFor();
+  assert.equal(decodeURIComponent(new URL(page.url()).pathname), decodeURIComponent(group.path));
+  await photograph(page, "reopened");
 });

@@ -228,26 +228,26 @@ test("Two requests reach the director within three taps from the minutes", async
   await endMeeting(marta);
 
   await follow(marta, "Apri la lettera");
-  await becomes(() => text(marta), /2 nuove richieste.*ad agosto.*la doccia/s);
+  await becomes(() => text(marta), /Oggetto: richieste.*ad agosto.*la doccia/s);
   await look(t, marta, "story-letter");
   await press(marta, "Stampa");
   director = await onNewLaptop(await marta.locator("#link").textContent());
   await follow(marta, "Torna al verbale");
-  await becomes(() => text(director), /2 richieste aspettano la tua risposta/);
+  await becomes(() => text(director), /2 richieste in attesa di risposta/);
 });
 
 test("The director answers one wrongly, and corrects it", async () => {
   const august = director.getByRole("group", { name: "ad agosto" });
   await choose(august, /^No$/);
-  await august.getByRole("textbox", { name: "Perché no?" }).fill("Manca l'idraulico.");
+  await august.getByRole("textbox", { name: "Motivazione" }).fill("Manca l'idraulico.");
   await press(director, "Invia le risposte");
   await becomes(() => text(director), /Non accolta/);
 
   await follow(director, "Correggi una risposta");
   await august.getByText("Correggi la risposta").click();
-  await august.getByLabel("Ritira: ho sbagliato").check();
+  await august.getByLabel("Risposta errata, da ritirare").check();
   await choose(august, /^Sì$/);
-  await august.getByLabel("Non c'è ancora un giorno").check();
+  await august.getByLabel("Data da definire").check();
   await press(director, "Invia la risposta");
   await becomes(() => text(director), /Accolta/);
 
