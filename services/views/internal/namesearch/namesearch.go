@@ -55,7 +55,8 @@ func New(groupID string, changes []Change) *Search {
 	}
 }
 
-// Add takes the next commit of the workspace itself, of the group, or of something in the group.
+// Add takes the next commit of the workspace itself, of the group, or of something in the group. It needs all commits
+// of the group and its meetings, and otherwise those with texts.
 func (s *Search) Add(seq uint64, commit *eventv1.Commit) error {
 	key := aggregate.Key{Kind: aggregate.Kind(commit.Aggregate), ID: commit.AggregateId}
 	s.addTexts(key.Kind, commit)

@@ -11,13 +11,14 @@ import (
 )
 
 // writeOrigin notes the aggregate of a commit that may have texts, because a sealed text names only its commit.
-func (b *batch) writeOrigin(ctx context.Context, rowID int64, commit *eventv1.Commit) error {
+func (b *batch) writeOrigin(ctx context.Context, rowID int64, seq uint64, commit *eventv1.Commit) error {
 	mayHaveText := func(event *eventv1.Event) bool { return eventsWithText[event.Name()] }
 	if !slices.ContainsFunc(commit.Events, mayHaveText) {
 		return nil
 	}
 
-	return sqlq.On(ctx, b.tx).Exec(`INSERT OR IGNORE INTO origin (commit_id, aggregate) VALUES (?, ?)`, commit.Id, rowID)
+	return sqlq.On(ctx, b.tx).Exec(`INSERT INTO origin (commit_id, aggregate, seq) VALUES (?, ?, ?)`,
+		commit.Id, rowID, int64(seq))
 }
 
 // eventsWithText comes from the contract, so that a new event needs no entry.

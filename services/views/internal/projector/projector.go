@@ -189,7 +189,7 @@ func (b *batch) project(
 	if err := b.markAffectedDecisions(ctx, rowID, agg.Aggregate, commit); err != nil {
 		return err
 	}
-	if err := b.writeOrigin(ctx, rowID, commit); err != nil {
+	if err := b.writeOrigin(ctx, rowID, seq, commit); err != nil {
 		return err
 	}
 	if err := b.writeFeedEntry(ctx, rowID, agg.Aggregate, recorded); err != nil {

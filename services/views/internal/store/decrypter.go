@@ -137,6 +137,7 @@ func (d *Decrypter) Fetch(ctx context.Context) error {
 	}
 
 	// If a member's name changes meanwhile, a text may have been opened without its position, and searched without it.
+	// Only a new position repeats the work: names may change faster than they are searched for.
 	for unfetched := *d; ; *d = unfetched {
 		before, err := d.ws.awaitPositions(ctx, pending)
 		if err != nil {

@@ -1,6 +1,27 @@
 package store
 
+import (
+	"testing"
+
+	"tavolo/internal/sqlq"
+)
+
 const MaxFoldBytes = maxSmallAggregateBytes
 
 // ForgetAggregates does what a query about many other decisions would do to the cache.
 func (w *Workspace) ForgetAggregates() { w.database.aggregates.Purge() }
+
+func (w *Workspace) RowsOfNameSearch(t *testing.T, groupID string) int64 {
+	var reads sqlq.Reads
+	if _, err := w.findPositions(sqlq.CountReads(t.Context(), &reads), groupID, nil); err != nil {
+		t.Fatal(err)
+	}
+	rows, _ := reads.Totals()
+	return rows
+}
+
+// HoldNameSearch acts as a search that runs until release is called.
+func (w *Workspace) HoldNameSearch() (release func()) {
+	w.database.formerNames.turn <- struct{}{}
+	return func() { <-w.database.formerNames.turn }
+}

@@ -24,16 +24,26 @@ import (
 // No text of her group is decrypted for a reader between the first step and the second. Each start searches again for
 // the former names whose keys still exist, so a crash between the steps loses nothing.
 
-// nameSearchTimeout is far above the time for a group's ten years, because a search that never ends would stop all reading.
-const nameSearchTimeout = 5 * time.Minute
+const (
+	// nameSearchTimeout is far above the time for a group's ten years. A search that never ends would stop all reading.
+	nameSearchTimeout = 5 * time.Minute
+	// maxPatientQueries may wait for a workspace's search as long as their callers do. Further ones give up after
+	// crowdedWait, because they occupy the handlers that all workspaces share.
+	maxPatientQueries, crowdedWait = bus.Concurrency / 2, time.Second
+)
 
-// formerNames says how far a workspace's former names have been searched for. Both counters are log sequences.
+// formerNames says how far a workspace's former names have been searched for.
 type formerNames struct {
-	latest, searched atomic.Uint64
+	latest, searched atomic.Uint64 // log sequences
+	// listings counts the ended searches that have listed a position.
+	listings atomic.Uint64
+	waiting  atomic.Int64
 	// keys has the ids of the keys of the names that are not searched for yet.
 	keys sync.Map
-	// turn has room for the one search that may run.
+	// turn has room for the one search that may run, and guards isListing.
 	turn chan struct{}
+	// isListing outlasts a failed search, whose positions the people service may have stored.
+	isListing bool
 }
 
 // add must be called before the names' commits become visible, and before their keys are queued for destruction.
@@ -51,16 +61,17 @@ func (f *formerNames) needsKey(id []byte) bool {
 
 // AwaitNameSearch returns once the positions of all former names in the current tables are listed.
 func (w *Workspace) AwaitNameSearch(ctx context.Context) error {
-	_, err := w.Reader.Store.awaitNameSearch(ctx, w.ID, w.Current().database)
-	return err
+	return w.Reader.Store.awaitNameSearch(ctx, w.ID, w.Current().database)
 }
 
 // awaitPositions is AwaitNameSearch, but does not wait for groups that have none of the texts. The result grows with each
-// search that has ended.
-func (w *Workspace) awaitPositions(ctx context.Context, texts []*peoplev1.SealedWords) (searched uint64, err error) {
+// search that has listed a position.
+func (w *Workspace) awaitPositions(ctx context.Context, texts []*peoplev1.SealedWords) (listings uint64, err error) {
 	today := w.Current()
-	if searched = today.database.formerNames.searched.Load(); searched >= today.database.formerNames.latest.Load() {
-		return searched, nil
+	names := &today.database.formerNames
+	searched := names.searched.Load()
+	if searched >= names.latest.Load() {
+		return names.listings.Load(), nil
 	}
 
 	concernsAll := func(text *peoplev1.SealedWords) bool {
@@ -71,23 +82,36 @@ func (w *Workspace) awaitPositions(ctx context.Context, texts []*peoplev1.Sealed
 		WHERE commit_id IN (SELECT value FROM json_each(?))
 			AND (key || ':' BETWEEN initiative || ':' AND initiative || ';' OR kind = ? AND ?)`,
 		int64(searched), commitList(texts), string(aggregate.Workspace), slices.ContainsFunc(texts, concernsAll)).Exists()
-	if err != nil || !isConcerned {
-		return searched, err
+	if err == nil && isConcerned {
+		err = w.AwaitNameSearch(ctx)
 	}
-	return w.Reader.Store.awaitNameSearch(ctx, w.ID, today.database)
+	return names.listings.Load(), err
 }
 
-func (s *Store) awaitNameSearch(ctx context.Context, workspaceID string, d *database) (searched uint64, err error) {
+// awaitNameSearch waits for the names that have ended by now, and so for two searches at most.
+func (s *Store) awaitNameSearch(ctx context.Context, workspaceID string, d *database) error {
 	names := &d.formerNames
-	if searched := names.searched.Load(); searched >= names.latest.Load() {
-		return searched, nil
+	latest := names.latest.Load()
+	if names.searched.Load() >= latest {
+		return nil
+	}
+
+	defer names.waiting.Add(-1)
+	if names.waiting.Add(1) > maxPatientQueries {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, crowdedWait)
+		defer cancel()
 	}
 
 	tooLate := decider.Refuse(bus.CodeTimeout, "service", bus.Views)
 	select {
 	case names.turn <- struct{}{}:
 	case <-ctx.Done():
-		return 0, tooLate
+		return tooLate
+	}
+	if names.searched.Load() >= latest {
+		<-names.turn
+		return nil
 	}
 
 	result := make(chan error, 1)
@@ -98,9 +122,9 @@ func (s *Store) awaitNameSearch(ctx context.Context, workspaceID string, d *data
 
 	select {
 	case err := <-result:
-		return names.searched.Load(), err
+		return err
 	case <-ctx.Done():
-		return 0, tooLate
+		return tooLate
 	}
 }
 
@@ -116,6 +140,11 @@ func (s *Store) searchFormerNames(workspaceID string, d *database) error {
 		return err
 	}
 
+	if d.formerNames.isListing {
+		d.formerNames.isListing = false
+		d.formerNames.listings.Add(1)
+	}
+
 	for _, former := range names {
 		d.formerNames.keys.Delete(string(former.Name.Sealed.KeyId))
 	}
@@ -124,13 +153,15 @@ func (s *Store) searchFormerNames(workspaceID string, d *database) error {
 	return nil
 }
 
-// startNameSearch waits at most destroyTimeout, after which the search goes on in the background.
-func (s *Store) startNameSearch(ctx context.Context, workspaceID string, d *database) {
-	searchCtx, cancel := context.WithTimeout(ctx, destroyTimeout)
-	defer cancel()
+// startNameSearch returns at once, because other groups and workspaces must not wait for a search.
+func (s *Store) startNameSearch(workspaceID string, d *database) {
+	go func() {
+		ctx, cancel := context.WithTimeout(s.ctx, discoveryInterval) // maintain then starts the next attempt
+		defer cancel()
 
-	if _, err := s.awaitNameSearch(searchCtx, workspaceID, d); err != nil && searchCtx.Err() == nil {
-		s.Logger.Warn("views: failed to search the texts for a member's former name; will retry",
-			"workspace", workspaceID, "error", err)
-	}
+		if err := s.awaitNameSearch(ctx, workspaceID, d); err != nil && ctx.Err() == nil {
+			s.Logger.Warn("views: failed to search the texts for a member's former name; will retry",
+				"workspace", workspaceID, "error", err)
+		}
+	}()
 }

@@ -17,7 +17,7 @@ import (
 	"tavolo/services/views/internal/projector"
 )
 
-// listPositions reads and decrypts the whole record of each group in which one of the names can still be read.
+// listPositions reads and decrypts the texts of each group in which one of the names can still be read.
 func (w *Workspace) listPositions(ctx context.Context, names []projector.FormerName) error {
 	var sealed []*peoplev1.SealedWords
 	for _, former := range names {
@@ -42,6 +42,7 @@ func (w *Workspace) listPositions(ctx context.Context, names []projector.FormerN
 			return err
 		}
 		for batch := range slices.Chunk(positions, maxKeysPerRequest) {
+			w.database.formerNames.isListing = true
 			req := &peoplev1.DestroyRequest{FoundNames: batch}
 			if _, err := bus.Call(ctx, w.Reader.Store.Conn, peoplecall.Destroy, req); err != nil {
 				return err
@@ -54,9 +55,14 @@ func (w *Workspace) listPositions(ctx context.Context, names []projector.FormerN
 func (w *Workspace) findPositions(
 	ctx context.Context, groupID string, changes []namesearch.Change,
 ) ([]*peoplev1.NamePosition, error) {
-	query := sqlq.On(ctx, w.DB).Query(`SELECT seq, body FROM aggregate CROSS JOIN record ON record.aggregate = aggregate.id
-		WHERE kind = ?2 OR key = ?1 OR key > ?1 || ':' AND key < ?1 || ';' ORDER BY aggregate.id, seq`,
-		groupID, string(aggregate.Workspace))
+	// The search folds the group and its meetings. Of everything else, such as a vote, it needs only the texts.
+	query := sqlq.On(ctx, w.DB).Query(`WITH searched AS (SELECT id, kind IN (?3, ?4) AS is_folded FROM aggregate
+			WHERE kind = ?2 OR key = ?1 OR key > ?1 || ':' AND key < ?1 || ';')
+		SELECT seq, body FROM record WHERE (aggregate, seq) IN (SELECT id, seq FROM (
+			SELECT id, seq FROM searched CROSS JOIN record ON aggregate = id WHERE is_folded
+			UNION ALL SELECT id, seq FROM searched CROSS JOIN origin ON aggregate = id))
+		ORDER BY aggregate, seq`,
+		groupID, string(aggregate.Workspace), string(aggregate.Initiative), string(aggregate.Session))
 
 	search := namesearch.New(groupID, changes)
 	var seq uint64

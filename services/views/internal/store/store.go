@@ -173,7 +173,7 @@ func (s *Store) Activate(ctx context.Context) {
 	// Destroy the encryption keys of all withdrawn texts again, in case an older key store was restored.
 	for id, d := range s.allDatabases() {
 		s.destroyKeysWithTimeout(ctx, id, d)
-		s.startNameSearch(ctx, id, d)
+		s.startNameSearch(id, d)
 	}
 }
 
@@ -253,7 +253,7 @@ func (s *Store) maintain() {
 		if s.serving.Load() {
 			for id, d := range s.allDatabases() {
 				s.destroyKeys(ctx, id, d)
-				s.startNameSearch(ctx, id, d)
+				s.startNameSearch(id, d)
 			}
 		}
 		cancel()
@@ -463,7 +463,7 @@ func (s *Store) projectionView(d *database) projection.View {
 			s.destroyKeysWithTimeout(s.ctx, id, d)
 		}
 		if len(d.projector.FormerNames) > 0 && s.serving.Load() {
-			go s.startNameSearch(s.ctx, id, d) // the commits of other groups must not wait for it
+			s.startNameSearch(id, d)
 		}
 		s.announce(id, d.projector, seq)
 	}

@@ -20,8 +20,10 @@ CREATE TABLE IF NOT EXISTS record (
 CREATE TABLE IF NOT EXISTS origin (
   commit_id TEXT NOT NULL,
   aggregate INTEGER NOT NULL,
-  PRIMARY KEY (commit_id, aggregate)
+  seq       INTEGER NOT NULL,
+  PRIMARY KEY (commit_id, seq)
 ) STRICT, WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS origin_by_aggregate ON origin (aggregate, seq);
 
 -- Finds aggregates by a fact of their current state; see tables.Links.
 CREATE TABLE IF NOT EXISTS link (
