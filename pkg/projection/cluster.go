@@ -13,6 +13,9 @@ import (
 // In a cluster, a consumer lives on one server and stops delivering when that server fails. Creating a new consumer
 // requires the cluster's leader, which may have failed too. A follower whose consumer delivers nothing therefore also
 // reads the log directly, from any server. It skips those commits if a consumer delivers them later.
+//
+// A server with a slow disk is never silent, but its copy of the log falls further and further behind. The follower then
+// replaces its consumer, which the cluster places on a random server.
 
 const (
 	// consumerIdleWait is how long the follower waits for its consumer before it also reads the log directly.
@@ -26,6 +29,10 @@ const (
 	// staleLeaderWait is the pause before asking again when a cluster reports fewer commits than the view has applied.
 	// The answer may come from a former leader that has not yet learned of the election.
 	staleLeaderWait = 3 * time.Second
+	// maxReplicaLag is how long the consumer's server may lack a commit of the log's leader.
+	maxReplicaLag = 2 * time.Second
+	// lagCheckTimeout is short, because a batch waits for the leader's response.
+	lagCheckTimeout = 250 * time.Millisecond
 )
 
 func (f *follower) clusterConsumeOptions() []jetstream.PullConsumeOpt {
@@ -55,6 +62,10 @@ func (f *follower) nextBatch(ctx context.Context) ([]eventlog.Recorded, error) {
 		cancel()
 		if !consumerIsSilent {
 			f.readsDirectly = false
+			if err == nil && f.replicaLags(ctx) {
+				f.logger.Warn("projection: a NATS server lags behind the cluster; replacing the log consumer on it")
+				return nil, errConsumerReplaced
+			}
 			return commits, err
 		}
 
@@ -67,6 +78,25 @@ func (f *follower) nextBatch(ctx context.Context) ([]eventlog.Recorded, error) {
 			return commits, nil
 		}
 	}
+}
+
+// replicaLags reports whether the consumer's server still lacks a commit that the leader had at the previous check.
+func (f *follower) replicaLags(ctx context.Context) bool {
+	if time.Since(f.lagCheckedAt) < maxReplicaLag {
+		return false
+	}
+	lags := f.buffer.replicaEndsBefore(f.leaderSeq)
+
+	ctx, cancel := context.WithTimeout(ctx, lagCheckTimeout)
+	defer cancel()
+	leaderSeq, err := f.log.Last(ctx, f.workspace)
+	f.lagCheckedAt = time.Now()
+	if err != nil { // during an election, a slow consumer is better than none
+		return false
+	}
+
+	f.leaderSeq = leaderSeq
+	return lags
 }
 
 // lastLogSequence returns the last sequence of the workspace's log. appliedSeq is the last commit that the view has

@@ -60,7 +60,9 @@ type follower struct {
 	consumer          jetstream.Consumer
 	consumeCtx        jetstream.ConsumeContext
 	fullBatchesInARow int
-	readsDirectly     bool // the last batch came from a direct read, not from the consumer
+	readsDirectly     bool   // the last batch came from a direct read, not from the consumer
+	leaderSeq         uint64 // the end of the log at the last check of the consumer's lag
+	lagCheckedAt      time.Time
 }
 
 // startReading creates a JetStream consumer that starts at the view's stored position, and a buffer for its commits. If

@@ -148,6 +148,13 @@ func (b *commitBuffer) hasFullBatch() bool {
 	return len(b.commits) >= b.batchSize || b.commitBytes >= maxBatchBytes
 }
 
+// replicaEndsBefore reports whether the consumer's server has delivered all that it has, and that lacks seq.
+func (b *commitBuffer) replicaEndsBefore(seq uint64) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return !b.morePending && b.nextSeq <= seq
+}
+
 // fullOrEnded reports whether waiting for more commits is pointless: the batch is full, or none will follow.
 func (b *commitBuffer) fullOrEnded() bool {
 	b.mu.Lock()
