@@ -313,7 +313,7 @@ func (s *site) takeover(fault time.Time) string {
 }
 
 var leaderLine = regexp.MustCompile(`(new metadata leader|new stream leader for '(BOX|LOG > LOG_dsm-esempio)|` +
-	`this machine|lost the leader's lease|cannot write|failed to start|voting has resumed).*`)
+	`this machine|lost the leader's lease|cannot write|failed to start|voting has resumed|lags behind the cluster).*`)
 
 func logTime(line string) time.Time {
 	if _, rest, found := strings.Cut(line, "] "); found && len(rest) > 26 {

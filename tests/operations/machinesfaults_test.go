@@ -25,6 +25,8 @@ const (
 	// resumeLimit is how long a ballot may wait. In the usual tests, which run beside others, a cluster may have to repeat
 	// an election.
 	resumeLimit, busyResumeLimit = 15 * time.Second, 25 * time.Second
+	// screenLimit allows for one query that a failed machine never answers, and for its repetition.
+	screenLimit = 30 * time.Second
 	// faultDuration is how long a machine stays away with -machines, and returnDuration how long its return is observed.
 	faultDuration, returnDuration = 15 * time.Second, 5 * time.Second
 	// aloneDuration is how long one machine runs alone after a power cut.
@@ -188,6 +190,7 @@ func (v *vote) injectFault(m *machine, f fault, faultTime, returnTime time.Durat
 	s.t.Helper()
 
 	result := outage{machine: m.number, wasLeader: s.leader() == m, fault: f.name}
+	s.t.Logf("machine %d: %s, at commit %d", m.number, f.name, v.recorded.Load())
 	end := f.begin(s, m)
 	failed := time.Now()
 	v.awaitResumed()
@@ -206,6 +209,7 @@ func (v *vote) injectFault(m *machine, f fault, faultTime, returnTime time.Durat
 	time.Sleep(returnTime)
 	v.awaitResumed()
 	result.afterReturn = max(v.openBallots.longestWait(returned), v.secretBallots.longestWait(returned))
+	result.screenAfterReturn = v.screen.longestWait(returned)
 	s.t.Log(result.row())
 
 	if testing.Verbose() {
@@ -241,6 +245,7 @@ func measureMachines(s *site) {
 	voting := s.openVote(phonesMeasured)
 	voting.run()
 	var outages []outage
+	defer func() { s.t.Logf("the longest waits:\n%s", outageTable(outages)) }()
 
 	for _, f := range machineFaults {
 		if *machinesFaults != "" && !slices.Contains(strings.Split(*machinesFaults, ","), f.name) {
@@ -251,12 +256,15 @@ func measureMachines(s *site) {
 			if outages = append(outages, o); o.longest() > resumeLimit {
 				s.t.Errorf("voting was interrupted for too long: %s", o.row())
 			}
+			if max(o.screen, o.screenAfterReturn) > screenLimit {
+				s.t.Errorf("a screen waited too long: %s", o.row())
+			}
 		}
 	}
 
 	voting.check()
 	ballots := voting.openBallots.confirmed() + voting.secretBallots.confirmed()
-	s.t.Logf("%d ballots confirmed\n%s", ballots, outageTable(outages))
+	s.t.Logf("%d ballots confirmed", ballots)
 }
 
 // Each phone casts its next ballot as soon as the last one is confirmed.

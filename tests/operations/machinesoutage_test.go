@@ -117,8 +117,8 @@ type outage struct {
 	fault     string
 	// open, secret and screen are the longest waits during the fault.
 	open, secret, screen time.Duration
-	// afterReturn is the longest wait for a ballot while the machine returned.
-	afterReturn time.Duration
+	// afterReturn and screenAfterReturn are the longest waits of a ballot and a screen while the machine returned.
+	afterReturn, screenAfterReturn time.Duration
 }
 
 func (o outage) longest() time.Duration { return max(o.open, o.secret, o.afterReturn) }
@@ -130,7 +130,7 @@ func (o outage) row() string {
 	}
 
 	cells := []string{machine, o.fault}
-	for _, d := range []time.Duration{o.open, o.secret, o.screen, o.afterReturn} {
+	for _, d := range []time.Duration{o.open, o.secret, o.screen, o.afterReturn, o.screenAfterReturn} {
 		cells = append(cells, fmt.Sprintf("%.1f s", d.Seconds()))
 	}
 
@@ -139,8 +139,8 @@ func (o outage) row() string {
 
 func outageTable(outages []outage) string {
 	lines := []string{
-		"| machine | fault | open ballots | secret ballots | screen | longest wait during its return |",
-		"|---|---|---|---|---|---|",
+		"| machine | fault | open ballots | secret ballots | screen | ballots during its return | screen during its return |",
+		"|---|---|---|---|---|---|---|",
 	}
 
 	for _, o := range outages {

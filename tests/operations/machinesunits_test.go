@@ -99,7 +99,7 @@ func (s *service) launch() *exec.Cmd {
 func (s *service) signal(sig syscall.Signal) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.stopped = s.stopped || sig == syscall.SIGKILL || sig == syscall.SIGTERM
+	s.stopped = s.stopped || sig == syscall.SIGKILL || sig == syscall.SIGTERM || sig == syscall.SIGQUIT
 	if s.cmd != nil {
 		_ = s.cmd.Process.Signal(sig)
 	}

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/bus"
@@ -54,6 +55,7 @@ func (p *voter) note(decision string, confirmed eventv1.Choice) {
 // vote is the decisions that are open during the faults.
 type vote struct {
 	site      *site
+	observer  *nats.Conn
 	openID    string
 	secretIDs []string
 	voters    []*voter
@@ -113,6 +115,7 @@ func (s *site) openVote(phones int) *vote {
 	operator := s.operator(s.machines[0])
 	s.machines[0].expect(0, "", "import", "../../examples/1-apertura-del-sabato.yaml")
 	v := &vote{site: s, openID: LifeSession + ":aperto", end: make(chan struct{})}
+	v.observer = s.machines[0].dial("front.yaml", bus.Operator)
 	for len(v.secretIDs) == 0 || *allMachineFaults && len(v.secretIDs) < secretVotesMeasured {
 		v.secretIDs = append(v.secretIDs, fmt.Sprint(LifeSession, ":segreto-", len(v.secretIDs)))
 	}
@@ -327,9 +330,14 @@ func (s *site) foundDepartments(n int) {
 // awaitResumed waits until all requests that began before now, and a later one of each kind, are confirmed.
 func (v *vote) awaitResumed() {
 	v.site.t.Helper()
-	now := time.Now()
+	now, nextReport := time.Now(), positionsInterval
 	for !v.openBallots.resumed(now) || !v.secretBallots.resumed(now) || !v.screen.resumed(now) {
+		if waited := time.Since(now); waited > nextReport {
+			v.site.logPositions(v.observer, waited)
+			nextReport += positionsInterval
+		}
 		if time.Since(now) > 2*busyResumeLimit {
+			defer v.site.logGoroutines()
 			v.site.t.Fatalf("voting does not resume; open ballots wait after %v, secret ones after %v, the screen after %v",
 				v.openBallots.waiting(), v.secretBallots.waiting(), v.screen.waiting())
 		}
