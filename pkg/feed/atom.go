@@ -12,7 +12,7 @@ import (
 
 // This file writes Atom (RFC 4287) with paging as in RFC 5005. Readers subscribe to the newest page, and prev-archive
 // links lead to older pages, so a reader can catch up after a long absence. An entry that refers to an earlier entry
-// links to it with rel=related. In every format, the publication time of an entry is when it was recorded; the date of
+// links to it with rel=related. As in JSON Feed, the publication time of an entry is when it was released; the date of
 // the decision is in its text.
 
 type atomFeed struct {
@@ -104,7 +104,7 @@ func Atom(site Site, lang string, page *feedv1.PullResponse, before, limit uint6
 			atomLink{Rel: "next", Type: mediaType, Href: olderPage})
 	}
 
-	for _, combined := range combineFollowUps(page.Entries) {
+	for _, combined := range combineFollowUps(page) {
 		entry := newAtomEntry(site, lang, combined)
 		document.Updated = max(document.Updated, entry.Updated)
 		document.Entries = append(document.Entries, entry)

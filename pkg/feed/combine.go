@@ -21,10 +21,21 @@ const combineWithin = time.Minute
 // combinedEntry is a feed entry about a decision, possibly merged with later entries about the same decision.
 type combinedEntry struct {
 	*feedv1.NumberedEntry
-	published, updated time.Time
+	// The times of recording decide which entries merge. Readers get the times of release.
+	firstRecorded, lastRecorded time.Time
+	published, updated          time.Time
 }
 
-func (c *combinedEntry) amend(correction *feedv1.Entry) {
+func newCombinedEntry(page *feedv1.PullResponse, numbered *feedv1.NumberedEntry) combinedEntry {
+	recorded := numbered.Entry.RecordedAt.AsTime()
+	released := cmp.Or(page.ReleasedAt[numbered.N], numbered.Entry.RecordedAt).AsTime()
+	return combinedEntry{
+		NumberedEntry: numbered, firstRecorded: recorded, lastRecorded: recorded, published: released, updated: released,
+	}
+}
+
+func (c *combinedEntry) amend(later combinedEntry) {
+	correction := later.Entry
 	corrected := proto.CloneOf(correction)
 	uncorrectedEntry := c.Entry
 	// Keep the entry's id and links, so that feed readers show the same entry as updated.
@@ -37,7 +48,7 @@ func (c *combinedEntry) amend(correction *feedv1.Entry) {
 	}
 
 	c.NumberedEntry = &feedv1.NumberedEntry{N: c.N, Entry: corrected}
-	c.updated = correction.RecordedAt.AsTime()
+	c.lastRecorded, c.updated = later.lastRecorded, later.updated
 }
 
 // isTakenBackBy reports whether c tells of a follow-up, such as an answer, that a correction no longer has.
@@ -61,14 +72,14 @@ func (c *combinedEntry) isOutdatedBy(e *feedv1.Entry) bool {
 // canMerge returns false if c's decision was struck from the record.
 func (c *combinedEntry) canMerge(e *feedv1.Entry) bool {
 	isFollowUp := e.Kind == feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP || e.Kind == feedv1.EntryKind_ENTRY_KIND_REVERSED
-	isImmediate := e.RecordedAt.AsTime().Sub(c.published) <= combineWithin
+	isImmediate := e.RecordedAt.AsTime().Sub(c.firstRecorded) <= combineWithin
 	return isFollowUp && isImmediate && c.Entry.Kind != feedv1.EntryKind_ENTRY_KIND_STRUCK
 }
 
 // merge copies the decision's latest state from a follow-up entry into c. The other fields of c stay unchanged, because
 // only the original entry has the vote totals.
-func (c *combinedEntry) merge(followUp *feedv1.Entry) {
-	merged := proto.CloneOf(c.Entry)
+func (c *combinedEntry) merge(later combinedEntry) {
+	followUp, merged := later.Entry, proto.CloneOf(c.Entry)
 	merged.Became = followUp.Became
 	merged.Proof = followUp.Proof
 	merged.Outcome, merged.Summary = followUp.Outcome, followUp.Summary
@@ -78,15 +89,15 @@ func (c *combinedEntry) merge(followUp *feedv1.Entry) {
 	}
 
 	c.NumberedEntry = &feedv1.NumberedEntry{N: c.N, Entry: merged}
-	c.updated = followUp.RecordedAt.AsTime()
+	c.lastRecorded, c.updated = later.lastRecorded, later.updated
 }
 
 // replace makes c tell the follow-ups of a correction, as if it had never told others.
-func (c *combinedEntry) replace(correction *feedv1.Entry) {
+func (c *combinedEntry) replace(correction combinedEntry) {
 	c.merge(correction)
 
 	switch {
-	case correction.Summary.GetLabel() == string(decision.LabelRefused):
+	case correction.Entry.Summary.GetLabel() == string(decision.LabelRefused):
 		c.Entry.Kind = feedv1.EntryKind_ENTRY_KIND_REVERSED
 	case c.Entry.Kind != feedv1.EntryKind_ENTRY_KIND_REVERSED:
 	case c.Entry.Id == c.Entry.About:
@@ -98,14 +109,12 @@ func (c *combinedEntry) replace(correction *feedv1.Entry) {
 
 // withCorrectedFollowUp tells a corrected follow-up, such as an answer, once. An immediate correction updates the entry
 // that it outdates. A later one is news, and takes the place of that entry unless it is the decision's first.
-func withCorrectedFollowUp(combined []combinedEntry, numbered *feedv1.NumberedEntry) []combinedEntry {
-	correction, recordedAt := numbered.Entry, numbered.Entry.RecordedAt.AsTime()
-
+func withCorrectedFollowUp(combined []combinedEntry, correction combinedEntry) []combinedEntry {
 	var kept []combinedEntry
 	isNews := false
 	for _, c := range combined {
-		if c.isOutdatedBy(correction) {
-			isImmediate := recordedAt.Sub(c.updated) <= combineWithin
+		if c.isOutdatedBy(correction.Entry) {
+			isImmediate := correction.firstRecorded.Sub(c.lastRecorded) <= combineWithin
 			isNews = isNews || !isImmediate
 			if !isImmediate && c.Entry.Id != c.Entry.About {
 				continue
@@ -116,7 +125,7 @@ func withCorrectedFollowUp(combined []combinedEntry, numbered *feedv1.NumberedEn
 	}
 
 	if isNews {
-		kept = append(kept, combinedEntry{NumberedEntry: numbered, published: recordedAt, updated: recordedAt})
+		kept = append(kept, correction)
 	}
 	return kept
 }
@@ -124,35 +133,34 @@ func withCorrectedFollowUp(combined []combinedEntry, numbered *feedv1.NumberedEn
 // combineFollowUps shortens a feed for human readers. A follow-up (such as an implementation) that was recorded right
 // after its decision is merged into the decision's entry. A correction of the minutes stays a separate entry, but also
 // updates the decision's entry and the follow-ups that it takes back. The input and the result are sorted newest first.
-func combineFollowUps(entries []*feedv1.NumberedEntry) (combined []combinedEntry) {
-	for _, numbered := range slices.Backward(entries) {
-		entry := numbered.Entry
+func combineFollowUps(page *feedv1.PullResponse) (combined []combinedEntry) {
+	for _, numbered := range slices.Backward(page.Entries) {
+		entry, next := numbered.Entry, newCombinedEntry(page, numbered)
 		// The decision's first entry is not found if it is on another page.
 		firstEntryIndex := slices.IndexFunc(combined, func(c combinedEntry) bool { return c.Entry.Id == entry.About })
 		if firstEntryIndex >= 0 && combined[firstEntryIndex].canMerge(entry) {
-			combined[firstEntryIndex].merge(entry)
+			combined[firstEntryIndex].merge(next)
 			continue
 		}
 
 		if slices.ContainsFunc(combined, func(c combinedEntry) bool { return c.isOutdatedBy(entry) }) {
-			combined = withCorrectedFollowUp(combined, numbered)
+			combined = withCorrectedFollowUp(combined, next)
 			continue
 		}
 
 		isCorrection := entry.Kind == feedv1.EntryKind_ENTRY_KIND_CORRECTED ||
 			entry.Kind == feedv1.EntryKind_ENTRY_KIND_STRUCK
 		if firstEntryIndex >= 0 && isCorrection {
-			combined[firstEntryIndex].amend(entry)
+			combined[firstEntryIndex].amend(next)
 		}
 
 		for i := range combined {
 			if combined[i].isTakenBackBy(entry) {
-				combined[i].amend(entry)
+				combined[i].amend(next)
 			}
 		}
 
-		recordedAt := entry.RecordedAt.AsTime()
-		combined = append(combined, combinedEntry{NumberedEntry: numbered, published: recordedAt, updated: recordedAt})
+		combined = append(combined, next)
 	}
 
 	slices.Reverse(combined)

@@ -58,6 +58,16 @@ func TestAtom_CombinesImmediateFollowUps(t *testing.T) {
 		t.Errorf("Atom entries = %+v, want 4, the last being d:1 with the time of its follow-up as update", atom.Entry)
 	}
 
+	// Entries that one commit releases get its time, and merge as before.
+	released := &feedv1.PullResponse{Entries: page.Entries, ReleasedAt: map[uint64]*timestamppb.Timestamp{}}
+	for _, e := range page.Entries {
+		released.ReleasedAt[e.N] = timestamppb.New(start.Add(72 * time.Hour))
+	}
+	data, err = feed.Atom(feed.Site{}, "en", released, 0, 0)
+	if err != nil || strings.Count(string(data), ">2026-12-04T09:00:00.000Z<") != 1+4*2 {
+		t.Errorf("Atom = %s, %v; want the time of the release on the feed, and twice on each of 4 entries", data, err)
+	}
+
 	if data, err = feed.JSONFeed(feed.Site{Path: "/public/dsm/feed", Home: "/public/dsm", Of: "DSM"}, "en", page, 0, 0); err != nil {
 		t.Fatal(err)
 	}

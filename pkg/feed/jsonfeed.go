@@ -61,7 +61,7 @@ func JSONFeed(site Site, lang string, page *feedv1.PullResponse, before, limit u
 		document.NextURL = pageURL(page.Entries[len(page.Entries)-1].N)
 	}
 
-	for _, combined := range combineFollowUps(page.Entries) {
+	for _, combined := range combineFollowUps(page) {
 		entryJSON, err := JSON(combined.NumberedEntry)
 		if err != nil {
 			return nil, err

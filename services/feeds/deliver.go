@@ -170,15 +170,16 @@ func (s *Service) resendDeadLetter(ctx context.Context, webhookID string) (found
 		return false, wrap("find dead letter", err)
 	}
 
-	entries, countKnownToViews, err := s.index.loadEntries(ctx, []entryRef{ref})
+	var loaded page
+	countKnownToViews, err := s.index.loadEntries(ctx, []entryRef{ref}, &loaded)
 	switch {
 	case err != nil || countKnownToViews == 0: // 0: the views service does not have the entry yet
 		return false, err
-	case len(entries) == 0: // no longer public; it can be resent once its initiative is public again
+	case len(loaded.entries) == 0: // no longer public; it can be resent once its initiative is public again
 		return true, s.store.exec(ctx, "cancel resend",
 			`UPDATE dead_letter SET again = 0 WHERE webhook = ? AND n = ?`, webhookID, int64(ref.number))
 	default:
-		return true, s.attemptDelivery(ctx, webhookID, entries[0], resendRequestCount)
+		return true, s.attemptDelivery(ctx, webhookID, loaded.entries[0], resendRequestCount)
 	}
 }
 

@@ -93,6 +93,26 @@ func TestWebhookPausesWhileTheViewsAreRebuilt(t *testing.T) {
 	}
 }
 
+func TestSubscriptionLastsUntilRevoked(t *testing.T) {
+	t.Parallel()
+
+	server, receiver := newTestServer(t), newReceiver(t, accept)
+	subscription := mustSend(server, feedcall.Subscribe, &feedv1.SubscribeRequest{Token: hash("t"), UntilRevoked: true})
+	if subscription.ExpiresAt != nil {
+		t.Errorf("the subscription expires at %v, want no end", subscription.ExpiresAt.AsTime())
+	}
+	mustSend(server, feedcall.AddWebhook, &feedv1.WebhookRequest{Subscription: subscription.Id, Url: receiver.URL})
+
+	server.advanceClock(20 * 366 * 24 * time.Hour)
+	server.release("a", 1)
+	eventually(t, "a delivery after twenty years", func() bool { return len(receiver.acceptedIDs()) == 1 })
+	readEntries(t, server.connectReader("t", subscription.Id), subscription.Id, 0, 1)
+
+	server.revoke(subscription.Id)
+	_, err := send(server, feedcall.Pull, &feedv1.PullRequest{Token: hash("t")})
+	wantCode(t, err, "feeds/token-revoked")
+}
+
 func TestTokenExpiresAndCanBeRevoked(t *testing.T) {
 	t.Parallel()
 
@@ -114,6 +134,7 @@ func TestTokenExpiresAndCanBeRevoked(t *testing.T) {
 	for want, request := range map[string]*feedv1.SubscribeRequest{
 		"feeds/label-too-long":          {Label: strings.Repeat("x", 81)},
 		"feeds/days-out-of-range":       {Days: 367},
+		"feeds/days-and-until-revoked":  {Days: 30, UntilRevoked: true},
 		"feeds/scope-without-workspace": {Scope: &feedv1.FeedScope{Places: []*feedv1.FeedPlace{{Initiative: "i"}}}},
 		"feeds/scope-malformed":         {Scope: &feedv1.FeedScope{Areas: []eventv1.Area{77}}},
 		"feeds/scope-too-large":         {Scope: &feedv1.FeedScope{Places: tooManyPlaces}},

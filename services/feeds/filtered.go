@@ -27,7 +27,9 @@ func (s *Service) listFiltered(ctx context.Context, request *feedv1.EntriesReque
 	}
 
 	authority, err := s.entryIDHost(ctx)
-	return &feedv1.PullResponse{Entries: page.entries, More: page.hasMore, Authority: authority}, err
+	return &feedv1.PullResponse{
+		Entries: page.entries, ReleasedAt: page.releasedAt, More: page.hasMore, Authority: authority,
+	}, err
 }
 
 // filteredPage returns up to limit entries about the filter's decisions, newest first, whose numbers are below before.
@@ -63,9 +65,9 @@ func (idx *entryIndex) filteredPage(
 	}
 	slices.SortFunc(refs, func(a, b entryRef) int { return cmp.Compare(b.number, a.number) })
 
-	hasMore := len(refs) > limit
+	result := page{hasMore: len(refs) > limit}
 	refs = refs[:min(limit, len(refs))]
-	entries, resolvedCount, err := idx.loadEntries(ctx, refs)
+	resolvedCount, err := idx.loadEntries(ctx, refs, &result)
 	if err != nil {
 		return page{}, err
 	}
@@ -73,7 +75,7 @@ func (idx *entryIndex) filteredPage(
 		return page{}, decider.Refuse("feeds/not-ready")
 	}
 
-	return page{entries: entries, hasMore: hasMore}, nil
+	return result, nil
 }
 
 // workspacesWithEntries seeks from one workspace to the next, because DISTINCT would read every entry.

@@ -17,7 +17,7 @@ import (
 
 const (
 	// subscriptionsPerWorkspace limits the active subscriptions of a department. It suffices for a dozen associations
-	// with two tokens each. That holds even while old and new tokens overlap, as they do every 90 days.
+	// with two tokens each. That holds even while old and new tokens overlap.
 	subscriptionsPerWorkspace = 50
 	// webhooksPerWorkspace limits the webhooks of a department, because each webhook has a goroutine. For example, an
 	// installation with 61 departments needs at most 3,050 goroutines for them.

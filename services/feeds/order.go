@@ -14,6 +14,7 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/call/query"
 	"tavolo/internal/sqlq"
@@ -66,7 +67,7 @@ type entryIndex struct {
 }
 
 type cachedEntry struct {
-	entry    *feedv1.Entry
+	entry    *feedv1.ReleasedEntry
 	cachedAt time.Time
 	// validAt is the last log sequence at which the views have confirmed the entry's texts.
 	validAt uint64
@@ -215,7 +216,7 @@ func (idx *entryIndex) assignNumbers(ctx context.Context, response *feedv1.FeedE
 
 	for i, published := range entries {
 		if !published.Withheld {
-			idx.entryCache.Add(numbers[i], cachedEntry{published.Entry, fetchedAt, response.Sequence})
+			idx.entryCache.Add(numbers[i], cachedEntry{published, fetchedAt, response.Sequence})
 		}
 	}
 
@@ -239,8 +240,21 @@ type entryRef struct {
 // whether further entries may exist.
 type page struct {
 	entries     []*feedv1.NumberedEntry
+	releasedAt  map[uint64]*timestamppb.Timestamp // see PullResponse
 	resumeAfter uint64
 	hasMore     bool
+}
+
+func (p *page) add(entry *feedv1.NumberedEntry, releasedAt *timestamppb.Timestamp) {
+	p.entries = append(p.entries, entry)
+	if releasedAt == nil {
+		return
+	}
+
+	if p.releasedAt == nil {
+		p.releasedAt = map[uint64]*timestamppb.Timestamp{}
+	}
+	p.releasedAt[entry.N] = releasedAt
 }
 
 // The page's resumeAfter is the last number that was examined, even if no entry matched.
@@ -250,15 +264,16 @@ func (idx *entryIndex) pageAfter(ctx context.Context, scope *feedv1.FeedScope, a
 		return page{}, err
 	}
 
-	entries, resolvedCount, err := idx.loadEntries(ctx, refs)
+	result := page{resumeAfter: max(after, lastScanned), hasMore: hasMore}
+	resolvedCount, err := idx.loadEntries(ctx, refs, &result)
 	if err != nil {
 		return page{}, err
 	}
 	if resolvedCount < len(refs) { // the views are being rebuilt: stop before the first missing entry
-		return page{entries: entries, resumeAfter: refs[resolvedCount].number - 1, hasMore: true}, nil
+		result.resumeAfter, result.hasMore = refs[resolvedCount].number-1, true
 	}
 
-	return page{entries: entries, resumeAfter: max(after, lastScanned), hasMore: hasMore}, nil
+	return result, nil
 }
 
 // pageBefore returns up to limit feed entries that match scope, newest first. All of them have a number below before.
@@ -266,14 +281,14 @@ func (idx *entryIndex) pageAfter(ctx context.Context, scope *feedv1.FeedScope, a
 func (idx *entryIndex) pageBefore(
 	ctx context.Context, scope *feedv1.FeedScope, before uint64, limit int,
 ) (page, error) {
-	var collected []*feedv1.NumberedEntry
+	var result page
 	for { // loadEntries drops entries that are no longer public, so one round may not fill the page
 		candidates, err := idx.findPage(ctx, scope, before, limit)
 		if err != nil {
 			return page{}, err
 		}
 
-		entries, resolvedCount, err := idx.loadEntries(ctx, candidates.refs)
+		resolvedCount, err := idx.loadEntries(ctx, candidates.refs, &result)
 		if err != nil {
 			return page{}, err
 		}
@@ -281,12 +296,11 @@ func (idx *entryIndex) pageBefore(
 			return page{}, decider.Refuse("feeds/not-ready")
 		}
 
-		collected = append(collected, entries...)
 		isExhausted := !candidates.hasMore || len(candidates.refs) == 0
-		if len(collected) >= limit || isExhausted {
-			hasMore := candidates.hasMore || len(collected) > limit
-			collected = collected[:min(limit, len(collected))]
-			return page{entries: collected, hasMore: hasMore}, nil
+		if len(result.entries) >= limit || isExhausted {
+			result.hasMore = candidates.hasMore || len(result.entries) > limit
+			result.entries = result.entries[:min(limit, len(result.entries))]
+			return result, nil
 		}
 
 		before = candidates.refs[len(candidates.refs)-1].number
@@ -364,16 +378,14 @@ func (idx *entryIndex) scan(
 
 var errMoreRows = errors.New("more rows than one scan reads")
 
-// loadEntries returns the content of the referenced feed entries, but omits entries that are no longer public. Because
+// loadEntries adds the referenced feed entries to a page, but omits entries that are no longer public. Because
 // an entry can become private at any time, every call checks with the views service, even for cached entries. While the
 // views are rebuilt, an entry may be missing there, and loadEntries stops at that entry. resolvedCount is the number of
 // refs before the missing entry, or len(refs).
-func (idx *entryIndex) loadEntries(
-	ctx context.Context, refs []entryRef,
-) (entries []*feedv1.NumberedEntry, resolvedCount int, err error) {
+func (idx *entryIndex) loadEntries(ctx context.Context, refs []entryRef, into *page) (resolvedCount int, err error) {
 	idHost, err := idx.entryIDHost(ctx)
 	if err != nil {
-		return nil, 0, err
+		return 0, err
 	}
 
 	indexesByWorkspace := map[string][]int{}
@@ -385,7 +397,7 @@ func (idx *entryIndex) loadEntries(
 	for ws, indexes := range indexesByWorkspace {
 		for chunk := range slices.Chunk(indexes, pageSize) {
 			if err := idx.loadWorkspaceEntries(ctx, ws, refs, chunk, entriesByIndex); err != nil {
-				return nil, 0, err
+				return 0, err
 			}
 		}
 	}
@@ -393,13 +405,13 @@ func (idx *entryIndex) loadEntries(
 	for i, published := range entriesByIndex {
 		switch {
 		case published == nil: // the views do not have it yet
-			return entries, i, nil
+			return i, nil
 		case !published.Withheld:
-			entries = append(entries, withPublicIDs(idHost, refs[i].number, published.Entry))
+			into.add(withPublicIDs(idHost, refs[i].number, published.Entry), published.ReleasedAt)
 		}
 	}
 
-	return entries, len(refs), nil
+	return len(refs), nil
 }
 
 func (idx *entryIndex) loadWorkspaceEntries(
@@ -433,9 +445,9 @@ func (idx *entryIndex) loadWorkspaceEntries(
 		cached, isCached := cachedByIndex[i]
 		if fetched := bySequence[refs[i].logSequence]; fetched != nil {
 			entriesByIndex[i] = fetched
-			cached, isCached = cachedEntry{entry: fetched.Entry, cachedAt: idx.clock()}, !fetched.Withheld
+			cached, isCached = cachedEntry{entry: fetched, cachedAt: idx.clock()}, !fetched.Withheld
 		} else if isCached {
-			entriesByIndex[i] = &feedv1.ReleasedEntry{Entry: cached.entry}
+			entriesByIndex[i] = cached.entry
 		}
 
 		if isCached {

@@ -22,6 +22,8 @@ const (
 	// defaultLifetimeDays and maxLifetimeDays are the default and the longest lifetime of a subscription's token.
 	defaultLifetimeDays, maxLifetimeDays = 90, 366
 	maxLabelLength                       = 80
+	// neverExpires is stored for a subscription that lasts until it is revoked. It is the last day of the year 9999.
+	neverExpires = 253402214400
 	// maxScopeItems limits the departments and groups that the scope of a subscription lists.
 	maxScopeItems = 500
 	// defaultEntries is the default number of entries in a response, and maxEntries the maximum.
@@ -41,7 +43,7 @@ type tokenUses struct {
 // subscribe creates a subscription. The caller generates the token and sends only its hash.
 //
 // Refusals: feeds/label-too-long, feeds/days-out-of-range, feeds/scope-too-large, feeds/scope-without-workspace,
-// feeds/scope-malformed, feeds/subscriptions-too-many.
+// feeds/scope-malformed, feeds/subscriptions-too-many, feeds/days-and-until-revoked.
 func (s *Service) subscribe(ctx context.Context, request *feedv1.SubscribeRequest) (*feedv1.Subscription, error) {
 	lifetimeDays := cmp.Or(request.Days, defaultLifetimeDays)
 	label := typed.Line(request.Label)
@@ -54,6 +56,8 @@ func (s *Service) subscribe(ctx context.Context, request *feedv1.SubscribeReques
 	case excessCharacters > 0:
 		return nil, decider.Refuse("feeds/label-too-long",
 			"over", fmt.Sprint(excessCharacters), "most", fmt.Sprint(maxLabelLength))
+	case request.UntilRevoked && request.Days > 0:
+		return nil, decider.Refuse("feeds/days-and-until-revoked")
 	case lifetimeDays > maxLifetimeDays:
 		return nil, decider.Refuse("feeds/days-out-of-range",
 			"found", fmt.Sprint(lifetimeDays), "most", fmt.Sprint(maxLifetimeDays))
@@ -84,6 +88,10 @@ func (s *Service) subscribe(ctx context.Context, request *feedv1.SubscribeReques
 
 	now := s.clock()
 	expiresAt := now.AddDate(0, 0, int(lifetimeDays))
+	if request.UntilRevoked {
+		expiresAt = time.Unix(neverExpires, 0)
+	}
+
 	err = sqlq.Write(ctx, s.store.db, func(tx sqlq.Conn) error {
 		if err := s.checkSubscriptionLimit(tx, scope); err != nil {
 			return err
@@ -163,6 +171,10 @@ func (s *Service) scanSubscription(row *sql.Rows, subscription *feedv1.Subscript
 		sqlq.Time(&subscription.UsedAt), &subscription.Uses)
 	if err != nil {
 		return err
+	}
+
+	if subscription.ExpiresAt.GetSeconds() == neverExpires {
+		subscription.ExpiresAt = nil
 	}
 
 	label, labelErr := s.store.unseal(subscription.Id, "label", sealedLabel)
@@ -311,7 +323,7 @@ func (s *Service) readPage(
 
 	page, err := loadPage(ctx, scope, cursor, int(min(cmp.Or(limit, defaultEntries), maxEntries)))
 	return &feedv1.PullResponse{
-		Entries: page.entries, Scope: scope, CompleteTo: page.resumeAfter, More: page.hasMore,
+		Entries: page.entries, ReleasedAt: page.releasedAt, Scope: scope, CompleteTo: page.resumeAfter, More: page.hasMore,
 	}, err
 }
 

@@ -1,6 +1,8 @@
 package files
 
 import (
+	"cmp"
+	"maps"
 	"net/http"
 	"slices"
 	"time"
@@ -28,7 +30,9 @@ func (fl *Files) recentEntries(
 	}
 
 	since := fl.Now().Add(-recentPeriod)
-	isRecent := func(e *feedv1.NumberedEntry) bool { return e.Entry.RecordedAt.AsTime().After(since) }
+	isRecent := func(e *feedv1.NumberedEntry) bool {
+		return cmp.Or(page.ReleasedAt[e.N], e.Entry.RecordedAt).AsTime().After(since)
+	}
 	lastBatch := page.Entries
 	for page.More && len(page.Entries) < maxRecentEntries && slices.ContainsFunc(lastBatch, isRecent) {
 		next, err := fetchPage(lastBatch[len(lastBatch)-1].N)
@@ -37,6 +41,11 @@ func (fl *Files) recentEntries(
 		}
 		lastBatch = next.Entries
 		page.Entries, page.More = append(page.Entries, lastBatch...), next.More
+		if page.ReleasedAt == nil {
+			page.ReleasedAt = next.ReleasedAt
+		} else {
+			maps.Copy(page.ReleasedAt, next.ReleasedAt)
+		}
 	}
 
 	return page, nil

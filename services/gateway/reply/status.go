@@ -120,6 +120,7 @@ var connectStatuses = map[string]connectStatus{
 	"feeds/key-missing":              {connect.CodeUnknown, 0},
 	"feeds/label-too-long":           {connect.CodeInvalidArgument, 0},
 	"feeds/days-out-of-range":        {connect.CodeInvalidArgument, 0},
+	"feeds/days-and-until-revoked":   {connect.CodeInvalidArgument, 0},
 	"feeds/scope-too-large":          {connect.CodeInvalidArgument, 0},
 	"feeds/webhook-url":              {connect.CodeInvalidArgument, 0},
 	"feeds/webhook-address":          {connect.CodeInvalidArgument, 0},

@@ -42,7 +42,7 @@ var expectedCodes = map[string]string{
 	"invalid_argument": `bus/too-large
 		id/malformed initiative/constituency-malformed decision/act-without-kind
 		item/reason-missing command/empty query/unreadable gateway/command-id gateway/unreadable
-		gateway/content-type gateway/not-a-socket feeds/days-out-of-range feeds/label-too-long feeds/scope-too-large
+		gateway/content-type gateway/not-a-socket feeds/days-out-of-range feeds/days-and-until-revoked feeds/label-too-long feeds/scope-too-large
 		feeds/webhook-url feeds/webhook-address feeds/replay-too-many account/name-missing account/name-too-long
 		account/hours-out-of-range eventlog/malformed eventlog/too-large people/id-malformed people/text-empty
 		people/text-too-long people/too-many-words people/answer-too-large vault/not-text session/document-too-large

@@ -60,7 +60,7 @@ func (api *API) createSubscription(
 
 	token := NewToken()
 	subscription, err := bus.Call(ctx, api.Conn, feedcall.Subscribe, &feedv1.SubscribeRequest{
-		Scope: req.Scope, Label: req.Label, Days: req.Days, Token: access.HashSecret(token),
+		Scope: req.Scope, Label: req.Label, Days: req.Days, UntilRevoked: req.UntilRevoked, Token: access.HashSecret(token),
 	})
 
 	return &apiv1.SubscriptionMade{Token: token, Subscription: subscription}, err

@@ -33,7 +33,9 @@ type CreateSubscriptionRequest struct {
 	// Name for those who manage it, such as the association's name. At most 80 characters.
 	Label string `protobuf:"bytes,2,opt,name=label,proto3" json:"label,omitempty"`
 	// Validity of the token in days, 1 to 366. 0: 90.
-	Days          uint32 `protobuf:"varint,3,opt,name=days,proto3" json:"days,omitempty"`
+	Days uint32 `protobuf:"varint,3,opt,name=days,proto3" json:"days,omitempty"`
+	// The subscription lasts until it is revoked. `days` must then be 0.
+	UntilRevoked  bool `protobuf:"varint,1600,opt,name=until_revoked,json=untilRevoked,proto3" json:"until_revoked,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -87,6 +89,13 @@ func (x *CreateSubscriptionRequest) GetDays() uint32 {
 		return x.Days
 	}
 	return 0
+}
+
+func (x *CreateSubscriptionRequest) GetUntilRevoked() bool {
+	if x != nil {
+		return x.UntilRevoked
+	}
+	return false
 }
 
 // SubscriptionMade is a new subscription.
@@ -745,11 +754,12 @@ var File_tavolo_api_v1_feed_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_feed_proto_rawDesc = "" +
 	"\n" +
-	"\x18tavolo/api/v1/feed.proto\x12\rtavolo.api.v1\x1a\x1atavolo/api/v1/access.proto\x1a\x19tavolo/feed/v1/feed.proto\x1a!tavolo/feed/v1/subscription.proto\"v\n" +
+	"\x18tavolo/api/v1/feed.proto\x12\rtavolo.api.v1\x1a\x1atavolo/api/v1/access.proto\x1a\x19tavolo/feed/v1/feed.proto\x1a!tavolo/feed/v1/subscription.proto\"\x9c\x01\n" +
 	"\x19CreateSubscriptionRequest\x12/\n" +
 	"\x05scope\x18\x01 \x01(\v2\x19.tavolo.feed.v1.FeedScopeR\x05scope\x12\x14\n" +
 	"\x05label\x18\x02 \x01(\tR\x05label\x12\x12\n" +
-	"\x04days\x18\x03 \x01(\rR\x04days\"j\n" +
+	"\x04days\x18\x03 \x01(\rR\x04days\x12$\n" +
+	"\runtil_revoked\x18\xc0\f \x01(\bR\funtilRevoked\"j\n" +
 	"\x10SubscriptionMade\x12@\n" +
 	"\fsubscription\x18\x01 \x01(\v2\x1c.tavolo.feed.v1.SubscriptionR\fsubscription\x12\x14\n" +
 	"\x05token\x18\x02 \x01(\tR\x05token\"\x1a\n" +

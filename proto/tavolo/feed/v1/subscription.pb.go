@@ -216,7 +216,7 @@ type Subscription struct {
 	Scope *FeedScope `protobuf:"bytes,3,opt,name=scope,proto3" json:"scope,omitempty"`
 	// When it was created.
 	CreatedAt *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"`
-	// When its token expires.
+	// When its token expires. Unset: it lasts until it is revoked.
 	ExpiresAt *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
 	// When it was revoked. Unset: it was not.
 	RevokedAt *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=revoked_at,json=revokedAt,proto3" json:"revoked_at,omitempty"`
@@ -884,7 +884,9 @@ type ReleasedEntry struct {
 	Entry *Entry `protobuf:"bytes,2,opt,name=entry,proto3" json:"entry,omitempty"`
 	// The initiative is not public any more, so readers do not get the entry. It keeps its number, and `entry` only has
 	// the fields that determine its position.
-	Withheld      bool `protobuf:"varint,3,opt,name=withheld,proto3" json:"withheld,omitempty"`
+	Withheld bool `protobuf:"varint,3,opt,name=withheld,proto3" json:"withheld,omitempty"`
+	// When the log accepted the commit `released`. Unset: that is the entry's own commit.
+	ReleasedAt    *timestamppb.Timestamp `protobuf:"bytes,1600,opt,name=released_at,json=releasedAt,proto3" json:"released_at,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -940,6 +942,13 @@ func (x *ReleasedEntry) GetWithheld() bool {
 	return false
 }
 
+func (x *ReleasedEntry) GetReleasedAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.ReleasedAt
+	}
+	return nil
+}
+
 // SubscribeRequest creates a subscription.
 type SubscribeRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -950,7 +959,9 @@ type SubscribeRequest struct {
 	// SHA-256 of the token.
 	Token []byte `protobuf:"bytes,3,opt,name=token,proto3" json:"token,omitempty"`
 	// Validity of the token in days. 0: 90.
-	Days          uint32 `protobuf:"varint,4,opt,name=days,proto3" json:"days,omitempty"`
+	Days uint32 `protobuf:"varint,4,opt,name=days,proto3" json:"days,omitempty"`
+	// The token does not expire. `days` must then be 0.
+	UntilRevoked  bool `protobuf:"varint,1600,opt,name=until_revoked,json=untilRevoked,proto3" json:"until_revoked,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1011,6 +1022,13 @@ func (x *SubscribeRequest) GetDays() uint32 {
 		return x.Days
 	}
 	return 0
+}
+
+func (x *SubscribeRequest) GetUntilRevoked() bool {
+	if x != nil {
+		return x.UntilRevoked
+	}
+	return false
 }
 
 // SubscriptionsRequest asks for subscriptions.
@@ -1350,7 +1368,9 @@ type PullResponse struct {
 	// More entries are available now.
 	More bool `protobuf:"varint,5,opt,name=more,proto3" json:"more,omitempty"`
 	// Authority in the tag: URIs of this server.
-	Authority     string `protobuf:"bytes,6,opt,name=authority,proto3" json:"authority,omitempty"`
+	Authority string `protobuf:"bytes,6,opt,name=authority,proto3" json:"authority,omitempty"`
+	// ReleasedEntry.released_at of the entries that have one, by their numbers.
+	ReleasedAt    map[uint64]*timestamppb.Timestamp `protobuf:"bytes,1600,rep,name=released_at,json=releasedAt,proto3" json:"released_at,omitempty" protobuf_key:"varint,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1425,6 +1445,13 @@ func (x *PullResponse) GetAuthority() string {
 		return x.Authority
 	}
 	return ""
+}
+
+func (x *PullResponse) GetReleasedAt() map[uint64]*timestamppb.Timestamp {
+	if x != nil {
+		return x.ReleasedAt
+	}
+	return nil
 }
 
 // EntriesRequest asks for entries without a token, for the managers of subscriptions and for public feeds.
@@ -2046,16 +2073,19 @@ const file_tavolo_feed_v1_subscription_proto_rawDesc = "" +
 	"\x15WithdrawnVotesRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\"6\n" +
 	"\x16WithdrawnVotesResponse\x12\x1c\n" +
-	"\tdecisions\x18\x01 \x03(\tR\tdecisions\"t\n" +
+	"\tdecisions\x18\x01 \x03(\tR\tdecisions\"\xb2\x01\n" +
 	"\rReleasedEntry\x12\x1a\n" +
 	"\breleased\x18\x01 \x01(\x04R\breleased\x12+\n" +
 	"\x05entry\x18\x02 \x01(\v2\x15.tavolo.feed.v1.EntryR\x05entry\x12\x1a\n" +
-	"\bwithheld\x18\x03 \x01(\bR\bwithheld\"\x83\x01\n" +
+	"\bwithheld\x18\x03 \x01(\bR\bwithheld\x12<\n" +
+	"\vreleased_at\x18\xc0\f \x01(\v2\x1a.google.protobuf.TimestampR\n" +
+	"releasedAt\"\xa9\x01\n" +
 	"\x10SubscribeRequest\x12/\n" +
 	"\x05scope\x18\x01 \x01(\v2\x19.tavolo.feed.v1.FeedScopeR\x05scope\x12\x14\n" +
 	"\x05label\x18\x02 \x01(\tR\x05label\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\fR\x05token\x12\x12\n" +
-	"\x04days\x18\x04 \x01(\rR\x04days\"@\n" +
+	"\x04days\x18\x04 \x01(\rR\x04days\x12$\n" +
+	"\runtil_revoked\x18\xc0\f \x01(\bR\funtilRevoked\"@\n" +
 	"\x14SubscriptionsRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x18\n" +
 	"\awebhook\x18\x02 \x01(\tR\awebhook\"[\n" +
@@ -2072,7 +2102,7 @@ const file_tavolo_feed_v1_subscription_proto_rawDesc = "" +
 	"\anetwork\x18\x06 \x01(\tR\anetwork\"&\n" +
 	"\x0eRefusedRequest\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\fR\x05token\"\x11\n" +
-	"\x0fRefusedResponse\"\xef\x01\n" +
+	"\x0fRefusedResponse\"\x9a\x03\n" +
 	"\fPullResponse\x127\n" +
 	"\aentries\x18\x01 \x03(\v2\x1d.tavolo.feed.v1.NumberedEntryR\aentries\x12\"\n" +
 	"\fsubscription\x18\x02 \x01(\tR\fsubscription\x12/\n" +
@@ -2080,7 +2110,12 @@ const file_tavolo_feed_v1_subscription_proto_rawDesc = "" +
 	"\vcomplete_to\x18\x04 \x01(\x04R\n" +
 	"completeTo\x12\x12\n" +
 	"\x04more\x18\x05 \x01(\bR\x04more\x12\x1c\n" +
-	"\tauthority\x18\x06 \x01(\tR\tauthority\"\xc7\x01\n" +
+	"\tauthority\x18\x06 \x01(\tR\tauthority\x12N\n" +
+	"\vreleased_at\x18\xc0\f \x03(\v2,.tavolo.feed.v1.PullResponse.ReleasedAtEntryR\n" +
+	"releasedAt\x1aY\n" +
+	"\x0fReleasedAtEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\x04R\x03key\x120\n" +
+	"\x05value\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x05value:\x028\x01\"\xc7\x01\n" +
 	"\x0eEntriesRequest\x12/\n" +
 	"\x05scope\x18\x01 \x01(\v2\x19.tavolo.feed.v1.FeedScopeR\x05scope\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\x04R\x05after\x12\x14\n" +
@@ -2132,7 +2167,7 @@ func file_tavolo_feed_v1_subscription_proto_rawDescGZIP() []byte {
 }
 
 var file_tavolo_feed_v1_subscription_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_tavolo_feed_v1_subscription_proto_msgTypes = make([]protoimpl.MessageInfo, 31)
+var file_tavolo_feed_v1_subscription_proto_msgTypes = make([]protoimpl.MessageInfo, 32)
 var file_tavolo_feed_v1_subscription_proto_goTypes = []any{
 	(NoticeKind)(0),                // 0: tavolo.feed.v1.NoticeKind
 	(*FeedScope)(nil),              // 1: tavolo.feed.v1.FeedScope
@@ -2166,45 +2201,49 @@ var file_tavolo_feed_v1_subscription_proto_goTypes = []any{
 	(*KeysResponse)(nil),           // 29: tavolo.feed.v1.KeysResponse
 	nil,                            // 30: tavolo.feed.v1.FeedEntriesResponse.LinesEntry
 	nil,                            // 31: tavolo.feed.v1.FeedEntriesResponse.WaitingVotesEntry
-	(v1.Area)(0),                   // 32: tavolo.event.v1.Area
-	(v1.Outcome)(0),                // 33: tavolo.event.v1.Outcome
-	(*timestamppb.Timestamp)(nil),  // 34: google.protobuf.Timestamp
-	(*Entry)(nil),                  // 35: tavolo.feed.v1.Entry
-	(*NumberedEntry)(nil),          // 36: tavolo.feed.v1.NumberedEntry
-	(*PublicFilter)(nil),           // 37: tavolo.feed.v1.PublicFilter
+	nil,                            // 32: tavolo.feed.v1.PullResponse.ReleasedAtEntry
+	(v1.Area)(0),                   // 33: tavolo.event.v1.Area
+	(v1.Outcome)(0),                // 34: tavolo.event.v1.Outcome
+	(*timestamppb.Timestamp)(nil),  // 35: google.protobuf.Timestamp
+	(*Entry)(nil),                  // 36: tavolo.feed.v1.Entry
+	(*NumberedEntry)(nil),          // 37: tavolo.feed.v1.NumberedEntry
+	(*PublicFilter)(nil),           // 38: tavolo.feed.v1.PublicFilter
 }
 var file_tavolo_feed_v1_subscription_proto_depIdxs = []int32{
 	2,  // 0: tavolo.feed.v1.FeedScope.places:type_name -> tavolo.feed.v1.FeedPlace
-	32, // 1: tavolo.feed.v1.FeedScope.areas:type_name -> tavolo.event.v1.Area
-	33, // 2: tavolo.feed.v1.FeedScope.outcomes:type_name -> tavolo.event.v1.Outcome
+	33, // 1: tavolo.feed.v1.FeedScope.areas:type_name -> tavolo.event.v1.Area
+	34, // 2: tavolo.feed.v1.FeedScope.outcomes:type_name -> tavolo.event.v1.Outcome
 	1,  // 3: tavolo.feed.v1.Subscription.scope:type_name -> tavolo.feed.v1.FeedScope
-	34, // 4: tavolo.feed.v1.Subscription.created_at:type_name -> google.protobuf.Timestamp
-	34, // 5: tavolo.feed.v1.Subscription.expires_at:type_name -> google.protobuf.Timestamp
-	34, // 6: tavolo.feed.v1.Subscription.revoked_at:type_name -> google.protobuf.Timestamp
-	34, // 7: tavolo.feed.v1.Subscription.used_at:type_name -> google.protobuf.Timestamp
+	35, // 4: tavolo.feed.v1.Subscription.created_at:type_name -> google.protobuf.Timestamp
+	35, // 5: tavolo.feed.v1.Subscription.expires_at:type_name -> google.protobuf.Timestamp
+	35, // 6: tavolo.feed.v1.Subscription.revoked_at:type_name -> google.protobuf.Timestamp
+	35, // 7: tavolo.feed.v1.Subscription.used_at:type_name -> google.protobuf.Timestamp
 	5,  // 8: tavolo.feed.v1.Subscription.webhooks:type_name -> tavolo.feed.v1.Webhook
 	4,  // 9: tavolo.feed.v1.Subscription.notices:type_name -> tavolo.feed.v1.Notice
 	0,  // 10: tavolo.feed.v1.Notice.kind:type_name -> tavolo.feed.v1.NoticeKind
-	34, // 11: tavolo.feed.v1.Notice.at:type_name -> google.protobuf.Timestamp
-	34, // 12: tavolo.feed.v1.Webhook.next_try_at:type_name -> google.protobuf.Timestamp
-	34, // 13: tavolo.feed.v1.DeadLetter.at:type_name -> google.protobuf.Timestamp
+	35, // 11: tavolo.feed.v1.Notice.at:type_name -> google.protobuf.Timestamp
+	35, // 12: tavolo.feed.v1.Webhook.next_try_at:type_name -> google.protobuf.Timestamp
+	35, // 13: tavolo.feed.v1.DeadLetter.at:type_name -> google.protobuf.Timestamp
 	11, // 14: tavolo.feed.v1.FeedEntriesResponse.entries:type_name -> tavolo.feed.v1.ReleasedEntry
 	30, // 15: tavolo.feed.v1.FeedEntriesResponse.lines:type_name -> tavolo.feed.v1.FeedEntriesResponse.LinesEntry
 	31, // 16: tavolo.feed.v1.FeedEntriesResponse.waiting_votes:type_name -> tavolo.feed.v1.FeedEntriesResponse.WaitingVotesEntry
-	35, // 17: tavolo.feed.v1.ReleasedEntry.entry:type_name -> tavolo.feed.v1.Entry
-	1,  // 18: tavolo.feed.v1.SubscribeRequest.scope:type_name -> tavolo.feed.v1.FeedScope
-	3,  // 19: tavolo.feed.v1.SubscriptionsResponse.subscriptions:type_name -> tavolo.feed.v1.Subscription
-	36, // 20: tavolo.feed.v1.PullResponse.entries:type_name -> tavolo.feed.v1.NumberedEntry
-	1,  // 21: tavolo.feed.v1.PullResponse.scope:type_name -> tavolo.feed.v1.FeedScope
-	1,  // 22: tavolo.feed.v1.EntriesRequest.scope:type_name -> tavolo.feed.v1.FeedScope
-	37, // 23: tavolo.feed.v1.EntriesRequest.filter:type_name -> tavolo.feed.v1.PublicFilter
-	5,  // 24: tavolo.feed.v1.WebhookAdded.webhook:type_name -> tavolo.feed.v1.Webhook
-	6,  // 25: tavolo.feed.v1.DeadLettersResponse.dead_letters:type_name -> tavolo.feed.v1.DeadLetter
-	26, // [26:26] is the sub-list for method output_type
-	26, // [26:26] is the sub-list for method input_type
-	26, // [26:26] is the sub-list for extension type_name
-	26, // [26:26] is the sub-list for extension extendee
-	0,  // [0:26] is the sub-list for field type_name
+	36, // 17: tavolo.feed.v1.ReleasedEntry.entry:type_name -> tavolo.feed.v1.Entry
+	35, // 18: tavolo.feed.v1.ReleasedEntry.released_at:type_name -> google.protobuf.Timestamp
+	1,  // 19: tavolo.feed.v1.SubscribeRequest.scope:type_name -> tavolo.feed.v1.FeedScope
+	3,  // 20: tavolo.feed.v1.SubscriptionsResponse.subscriptions:type_name -> tavolo.feed.v1.Subscription
+	37, // 21: tavolo.feed.v1.PullResponse.entries:type_name -> tavolo.feed.v1.NumberedEntry
+	1,  // 22: tavolo.feed.v1.PullResponse.scope:type_name -> tavolo.feed.v1.FeedScope
+	32, // 23: tavolo.feed.v1.PullResponse.released_at:type_name -> tavolo.feed.v1.PullResponse.ReleasedAtEntry
+	1,  // 24: tavolo.feed.v1.EntriesRequest.scope:type_name -> tavolo.feed.v1.FeedScope
+	38, // 25: tavolo.feed.v1.EntriesRequest.filter:type_name -> tavolo.feed.v1.PublicFilter
+	5,  // 26: tavolo.feed.v1.WebhookAdded.webhook:type_name -> tavolo.feed.v1.Webhook
+	6,  // 27: tavolo.feed.v1.DeadLettersResponse.dead_letters:type_name -> tavolo.feed.v1.DeadLetter
+	35, // 28: tavolo.feed.v1.PullResponse.ReleasedAtEntry.value:type_name -> google.protobuf.Timestamp
+	29, // [29:29] is the sub-list for method output_type
+	29, // [29:29] is the sub-list for method input_type
+	29, // [29:29] is the sub-list for extension type_name
+	29, // [29:29] is the sub-list for extension extendee
+	0,  // [0:29] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_feed_v1_subscription_proto_init() }
@@ -2220,7 +2259,7 @@ func file_tavolo_feed_v1_subscription_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_feed_v1_subscription_proto_rawDesc), len(file_tavolo_feed_v1_subscription_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   31,
+			NumMessages:   32,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

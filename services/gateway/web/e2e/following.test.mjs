@@ -67,6 +67,7 @@ test("A subscription from the form to its end", async (t) => {
   await until("the focus to be back", () => page.evaluate(() => document.activeElement?.id === "new-subscription"));
   const block = page.getByRole("article").filter({ has: page.getByRole("heading", { name: /^Associazione Arcobaleno/ }) });
   await block.getByText("Nessuno l'ha ancora usata.").waitFor();
+  await block.getByText("Vale finché non la ritiri.").waitFor();
 
   const entries = await until("entries to be released", async () => { const r = await feed(token); const { entries } = await r.json(); return entries?.length >= 4 && entries; });
   assert.ok(entries.length >= 4);
@@ -137,6 +138,7 @@ test("A subscription from the form to its end", async (t) => {
   await page.getByText("L'iscrizione è ritirata.").waitFor();
   assert.equal((await feed(token)).status, 403);
   await block.getByText("Ritirata", { exact: true }).waitFor();
+  await block.getByText(/^L'iscrizione è finita/).waitFor();
   assert.equal(await block.getByRole("button").count(), 0, "nothing more can be done with it");
   assert.deepEqual(complaints.map((c) => /status of 400/.test(c)), [true], `${complaints}`); // the address that was none
   await context.close();

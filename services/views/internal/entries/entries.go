@@ -9,6 +9,9 @@ import (
 	"context"
 	"slices"
 	"strconv"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/audience"
 	"tavolo/internal/call/query"
@@ -71,7 +74,7 @@ func listEntries(
 
 		rowsToReturn = append(rowsToReturn, row)
 		resp.Entries = append(resp.Entries, &feedv1.ReleasedEntry{
-			Released: uint64(row.releasedSeq), Withheld: !group.Initiative.Public,
+			Released: uint64(row.releasedSeq), ReleasedAt: row.releaseTime(), Withheld: !group.Initiative.Public,
 		})
 	}
 
@@ -112,11 +115,19 @@ func pageLimit(req *feedv1.FeedEntriesRequest) int {
 type entryRow struct {
 	seq           int64
 	releasedSeq   int64 // the log sequence at which the entry became public
+	releasedAt    int64 // unix ns; 0 unless a later commit released the entry
 	firstSeq      int64 // the log sequence of the first public feed entry about the same decision
 	kind          feedv1.EntryKind
 	decisionRowID int64
 	decisionID    string
 	decisionSeq   uint64 // the log sequence of the decision's last commit
+}
+
+func (r entryRow) releaseTime() *timestamppb.Timestamp {
+	if r.releasedAt == 0 {
+		return nil
+	}
+	return timestamppb.New(time.Unix(0, r.releasedAt))
 }
 
 // readRows reads the rows of the requested feed entries. If the request lists log sequences (in Sequences, or in Cached
@@ -141,11 +152,11 @@ func readRows(ctx context.Context, ws *store.Workspace, req *feedv1.FeedEntriesR
 		}
 	}
 
-	query := sqlq.On(ctx, ws.DB).Query(`SELECT entry.seq, released, about, entry.kind, decision, key,
+	query := sqlq.On(ctx, ws.DB).Query(`SELECT entry.seq, released, released_at, about, entry.kind, decision, key,
 		(SELECT max(record.seq) FROM record WHERE record.aggregate = decision)
 		FROM entry JOIN aggregate ON aggregate.id = decision WHERE `+condition, queryArgs...)
 	var r entryRow
-	rows, err := sqlq.Select(query, &r, &r.seq, &r.releasedSeq, &r.firstSeq, &r.kind, &r.decisionRowID,
+	rows, err := sqlq.Select(query, &r, &r.seq, &r.releasedSeq, &r.releasedAt, &r.firstSeq, &r.kind, &r.decisionRowID,
 		&r.decisionID, &r.decisionSeq)
 
 	// Return the entries in the order of requestedSeqs. With a cursor that list is empty, so the SQL order remains.

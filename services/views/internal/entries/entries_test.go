@@ -290,3 +290,20 @@ func TestFeedEntriesRevealNoIndividuals(t *testing.T) {
 
 	viewstest.Equal(t, "entries if another user voted against", encodings[1], encodings[0])
 }
+
+func TestFeedEntries_HaveTheTimeOfTheirRelease(t *testing.T) {
+	t.Parallel()
+
+	electors := pseudonyms(map[string]int{"user": 3})
+	server := viewstest.MeetingWithVoters(t, electors, features...)
+	server.Do(viewstest.Publish(true))
+	server.Decide("d1", viewstest.Majority(), electors, nil)
+	server.Do(report("csm:s1", done))
+	typed := server.Now
+	server.Do(&commandv1.CloseSession{Workspace: "dsm", Session: "csm:s1"})
+	server.CatchUp("dsm")
+
+	released := viewstest.Call(server, query.FeedEntries, &feedv1.FeedEntriesRequest{Workspace: "dsm"}).Entries[1]
+	viewstest.Equal(t, "recorded", released.Entry.RecordedAt.AsTime(), typed)
+	viewstest.Equal(t, "released", released.ReleasedAt.AsTime(), server.Now)
+}

@@ -43,15 +43,15 @@ func (b *batch) writeFeedEntry(
 	case agg.Kind == aggregate.Decision && slices.ContainsFunc(recorded.Commit.Events, releasesVote):
 		return b.publishReleasedVote(ctx, rowID, agg, recorded)
 	case agg.Kind == aggregate.Decision:
-		return b.writeDecisionEntry(ctx, rowID, agg, recorded.Commit, int64(recorded.Seq))
+		return b.writeDecisionEntry(ctx, rowID, agg, recorded)
 	case agg.Kind == aggregate.Initiative && slices.ContainsFunc(recorded.Commit.Events, makesPublic):
-		return b.publishInitiativeEntries(ctx, rowID, int64(recorded.Seq))
+		return b.publishInitiativeEntries(ctx, rowID, recorded)
 	case agg.Kind == aggregate.Session && slices.ContainsFunc(recorded.Commit.Events, closesMeeting) &&
 		agg.Session.IsReleased():
-		return b.publishWaitingEntries(ctx, rowID, agg, int64(recorded.Seq))
+		return b.publishWaitingEntries(ctx, rowID, agg, recorded)
 	case agg.Kind == aggregate.Session && slices.ContainsFunc(recorded.Commit.Events, correctsMeeting) &&
 		!holdsSteps(agg.Session):
-		return b.publishHeldEntries(ctx, rowID, agg, nil, int64(recorded.Seq))
+		return b.publishHeldEntries(ctx, rowID, agg, nil, recorded)
 	}
 
 	return nil
@@ -59,8 +59,9 @@ func (b *batch) writeFeedEntry(
 
 // A decision's first entry always has the kind RECORDED. A step has no kind until it is chosen.
 func (b *batch) writeDecisionEntry(
-	ctx context.Context, decisionRowID int64, agg *aggregate.Aggregate, commit *eventv1.Commit, seq int64,
+	ctx context.Context, decisionRowID int64, agg *aggregate.Aggregate, recorded eventlog.Recorded,
 ) error {
+	seq, commit := int64(recorded.Seq), recorded.Commit
 	kind, isStep := entryKind(commit), IsStep(commit)
 	if isStep {
 		kind = noEntry
@@ -112,7 +113,7 @@ func (b *batch) writeDecisionEntry(
 		return err
 	}
 
-	return b.publishLatestEntry(ctx, decisionRowID, seq)
+	return b.publishLatestEntry(ctx, decisionRowID, recorded)
 }
 
 func (b *batch) publishReleasedVote(
@@ -122,7 +123,7 @@ func (b *batch) publishReleasedVote(
 		return err
 	}
 	if closesVote := entryKind(recorded.Commit) != noEntry; closesVote {
-		return b.writeDecisionEntry(ctx, decisionRowID, vote, recorded.Commit, int64(recorded.Seq))
+		return b.writeDecisionEntry(ctx, decisionRowID, vote, recorded)
 	}
 
 	groupKey, _ := vote.InitiativeKey()
@@ -130,7 +131,7 @@ func (b *batch) publishReleasedVote(
 	if err != nil || !group.Initiative.Public {
 		return err
 	}
-	return b.publishLatestEntry(ctx, decisionRowID, int64(recorded.Seq))
+	return b.publishLatestEntry(ctx, decisionRowID, recorded)
 }
 
 func holdsSteps(meeting *session.State) bool {
@@ -182,7 +183,7 @@ func meetingsOfTasks(tasks []initiative.Task) (sessionIDs []string) {
 	return sessionIDs
 }
 
-func (b *batch) publishInitiativeEntries(ctx context.Context, initiativeRowID, commitSeq int64) error {
+func (b *batch) publishInitiativeEntries(ctx context.Context, initiativeRowID int64, by eventlog.Recorded) error {
 	query := sqlq.On(ctx, b.tx).Query(
 		`SELECT DISTINCT decision FROM entry WHERE initiative = ?`, initiativeRowID)
 	decisionRowIDs, err := sqlq.Column[int64](query)
@@ -190,11 +191,11 @@ func (b *batch) publishInitiativeEntries(ctx context.Context, initiativeRowID, c
 		return err
 	}
 
-	return b.publishLatestEntries(ctx, decisionRowIDs, commitSeq)
+	return b.publishLatestEntries(ctx, decisionRowIDs, by)
 }
 
 func (b *batch) publishWaitingEntries(
-	ctx context.Context, meetingRowID int64, meeting *aggregate.Aggregate, commitSeq int64,
+	ctx context.Context, meetingRowID int64, meeting *aggregate.Aggregate, by eventlog.Recorded,
 ) error {
 	query := sqlq.On(ctx, b.tx).Query(`UPDATE entry SET waits = 0 WHERE waits AND decision IN (
 		SELECT id FROM aggregate WHERE kind = 'decision' AND key > ?1 || ':' AND key < ?1 || ';') RETURNING decision`,
@@ -204,12 +205,12 @@ func (b *batch) publishWaitingEntries(
 		return err
 	}
 
-	return b.publishHeldEntries(ctx, meetingRowID, meeting, decisionRowIDs, commitSeq)
+	return b.publishHeldEntries(ctx, meetingRowID, meeting, decisionRowIDs, by)
 }
 
 // publishHeldEntries publishes the steps that a meeting wrote down, together with the entries of decisionRowIDs.
 func (b *batch) publishHeldEntries(
-	ctx context.Context, meetingRowID int64, meeting *aggregate.Aggregate, decisionRowIDs []int64, commitSeq int64,
+	ctx context.Context, meetingRowID int64, meeting *aggregate.Aggregate, decisionRowIDs []int64, by eventlog.Recorded,
 ) error {
 	query := sqlq.On(ctx, b.tx).Query(`UPDATE entry SET held = 0 WHERE held = ? AND held > 0 RETURNING decision`,
 		meetingRowID)
@@ -224,12 +225,12 @@ func (b *batch) publishHeldEntries(
 		return err
 	}
 
-	return b.publishLatestEntries(ctx, decisionRowIDs, commitSeq)
+	return b.publishLatestEntries(ctx, decisionRowIDs, by)
 }
 
-func (b *batch) publishLatestEntries(ctx context.Context, decisionRowIDs []int64, commitSeq int64) error {
+func (b *batch) publishLatestEntries(ctx context.Context, decisionRowIDs []int64, by eventlog.Recorded) error {
 	for _, decisionRowID := range slices.Compact(slices.Sorted(slices.Values(decisionRowIDs))) {
-		if err := b.publishLatestEntry(ctx, decisionRowID, commitSeq); err != nil {
+		if err := b.publishLatestEntry(ctx, decisionRowID, by); err != nil {
 			return err
 		}
 	}
@@ -247,7 +248,7 @@ type entryRow struct {
 	acts            publishedActs
 }
 
-func (b *batch) publishLatestEntry(ctx context.Context, decisionRowID, commitSeq int64) error {
+func (b *batch) publishLatestEntry(ctx context.Context, decisionRowID int64, by eventlog.Recorded) error {
 	// The rows begin with the last chosen entry, if there is one.
 	query := sqlq.On(ctx, b.tx).Query(`SELECT seq, about, entry.kind, stands, waits, acts, key
 		FROM entry JOIN aggregate ON aggregate.id = decision WHERE decision = ?1 AND held = 0
@@ -276,9 +277,10 @@ func (b *batch) publishLatestEntry(ctx context.Context, decisionRowID, commitSeq
 		}
 	}
 
-	return sqlq.On(ctx, b.tx).Exec(`UPDATE entry SET released = ?1 WHERE decision = ?2 AND about > 0 AND released = 0
+	return sqlq.On(ctx, b.tx).Exec(`UPDATE entry SET released = ?1, released_at = iif(seq = ?1, 0, ?4)
+		WHERE decision = ?2 AND about > 0 AND released = 0
 		AND NOT waits AND (?3 OR EXISTS (SELECT 1 FROM entry WHERE decision = ?2 AND released > 0))`,
-		commitSeq, decisionRowID, latest.isClosed)
+		int64(by.Seq), decisionRowID, latest.isClosed, by.Commit.RecordedAt.AsTime().UnixNano())
 }
 
 // kindToChoose returns the kind with which the last of rows becomes an entry, or noEntry.

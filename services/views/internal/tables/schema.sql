@@ -119,6 +119,7 @@ CREATE TABLE IF NOT EXISTS entry (
   held     INTEGER NOT NULL,            -- aggregate of the open meeting that can still undo this step, 0: none
   acts     TEXT NOT NULL,               -- the follow-ups that it tells of, to compare with the last entry
   released INTEGER NOT NULL,            -- sequence of the commit that released it, 0: none
+  released_at INTEGER NOT NULL DEFAULT 0, -- unix ns at which that commit was recorded; 0 unless it is a later one
   about    INTEGER NOT NULL             -- seq of the first entry chosen for release about the decision, 0 while this one is not chosen
 ) STRICT;
 CREATE INDEX IF NOT EXISTS entry_by_release ON entry (released, seq);

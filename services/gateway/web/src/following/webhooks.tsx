@@ -50,7 +50,7 @@ function Webhook({ w, ended, changed }: { w: WebhookJson; ended: boolean; change
   return (
     <li>
       <strong>{url}</strong> <span class={w.enabled ? "state soon" : "state late"}>{t(w.enabled ? "web/webhook-on" : "web/webhook-off")}</span>
-      {w.reason && <p class="notice bad">{why(w.reason)}</p>}
+      {w.reason && <p class="notice bad">{w.reason.startsWith("feeds/token-") ? t("web/webhook-over") : why(w.reason)}</p>}
       <span class="under d-block">{t("web/webhook-cursor", { n: Number(w.cursor ?? 0) })}</span>
       {w.status ? <span class="under d-block">{t("web/webhook-status", { status: String(w.status) })}</span> : null}
       {failures > 0 && <span class="under d-block">{t("web/webhook-failures", { n: failures })} {w.nextTryAt && t("web/webhook-next", { when: dayAndTime(w.nextTryAt) })}</span>}

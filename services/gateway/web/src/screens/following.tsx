@@ -31,7 +31,7 @@ export function Following() {
         <>
           <Section id="new" title={t("web/following-new")}>
             {made ? (
-              <Once title={t("web/following-made")} what={t("web/following-token-what", { when: made.subscription?.expiresAt ? dayAndTime(made.subscription.expiresAt) : "" })}
+              <Once title={t("web/following-made")} what={made.subscription?.expiresAt ? t("web/following-token-what", { when: dayAndTime(made.subscription.expiresAt) }) : t("web/following-token-what-open")}
                 secrets={[{ id: "token", label: t("web/following-token"), value: made.token ?? "" }]} close={() => setMade(undefined)} />
             ) : <Fold id="new-subscription" look="main" label={t("web/following-add")}>{(close) => <New all={d.all} cancel={close} done={(m) => { setMade(m); changed(); }} />}</Fold>}
           </Section>
@@ -44,24 +44,32 @@ export function Following() {
   );
 }
 
+const noEnd = "0";
+
 function New({ all, cancel, done }: { all: WorkspaceViewJson[]; cancel: () => void; done: (made: SubscriptionMadeJson) => void }) {
-  const [name, setName] = useState(""), [days, setDays] = useState("90"), [c, set] = useState<Chosen>(nothing);
+  const [name, setName] = useState(""), [days, setDays] = useState(noEnd), [c, set] = useState<Chosen>(nothing);
   return (
     <Form action={t("web/following-add")} label={t("web/following-new")} cancel={cancel}
       check={() => ({ ...!name.trim() && { "subscription-name": { key: "web/following-name-missing" as const } }, ...!c.all && c.places.length === 0 && { places: { key: "web/following-places-missing" as const } } })}
-      send={async () => done(await ask("FeedService/CreateSubscription", { label: name.trim(), days: Number(days), scope: scopeOf(c) }))}>
+      send={async () => done(await ask("FeedService/CreateSubscription", { label: name.trim(), days: Number(days), untilRevoked: days === noEnd, scope: scopeOf(c) }))}>
       <Field id="subscription-name" label={t("web/following-name")} hint={t("web/following-name-hint")} value={name} set={setName} max={80} />
       <Places all={all} chosen={c} set={set} />
       {(c.all || c.places.length > 0) && silent(scopeOf(c), all) && <p class="notice" role="status">{t("web/following-silent")}</p>}
       <Codes id="areas" of="area" says={t("web/following-areas")} codes={areas} chosen={c.areas} set={(list) => set({ ...c, areas: list })} />
       <Codes id="outcomes" of="outcome" says={t("web/following-outcomes")} codes={outcomes} chosen={c.outcomes} set={(list) => set({ ...c, outcomes: list })} />
-      <Select id="days" label={t("web/following-days")} value={days} set={setDays} options={["30", "90", "180", "366"].map((n) => ({ value: n, label: t("web/following-days-n", { n: Number(n) }) }))} />
+      <Select id="days" label={t("web/following-days")} value={days} set={setDays} options={[noEnd, "30", "90", "180", "366"].map((n) => ({ value: n, label: n === noEnd ? t("web/following-days-open") : t("web/following-days-n", { n: Number(n) }) }))} />
     </Form>
   );
 }
 
 // ended tells whether a token opens nothing any more.
 const ended = (s: SubscriptionJson): boolean => Boolean(s.revokedAt) || Boolean(s.expiresAt && Date.parse(s.expiresAt) < now());
+
+function validity(s: SubscriptionJson): string {
+  if (s.revokedAt) return t("web/following-revoked-at", { when: dayAndTime(s.revokedAt) });
+  if (!s.expiresAt) return t("web/following-until-revoked");
+  return t(ended(s) ? "web/following-expired-at" : "web/following-until", { when: dayAndTime(s.expiresAt) });
+}
 
 function Held({ s, all, changed }: { s: SubscriptionJson; all: WorkspaceViewJson[]; changed: () => void }) {
   const sending = useSending(), over = ended(s), uses = Number(s.uses ?? 0), name = s.label || t("web/following-nameless");
@@ -72,7 +80,7 @@ function Held({ s, all, changed }: { s: SubscriptionJson; all: WorkspaceViewJson
       <ul class="plain">{about(s.scope, all).map((line) => <li key={line}>{line}</li>)}</ul>
       {!over && silent(s.scope, all) && <p class="notice">{t("web/following-silent")}</p>}
       <p class="under">
-        {s.createdAt && t("web/following-since", { when: dayAndTime(s.createdAt) })} {s.revokedAt ? t("web/following-revoked-at", { when: dayAndTime(s.revokedAt) }) : s.expiresAt && t("web/following-until", { when: dayAndTime(s.expiresAt) })}
+        {s.createdAt && t("web/following-since", { when: dayAndTime(s.createdAt) })} {validity(s)}
       </p>
       <p class="under">{s.usedAt ? t("web/following-used", { n: uses, when: dayAndTime(s.usedAt) }) : t("web/following-unused")}</p>
       <Webhooks of={s} ended={over} changed={changed} />

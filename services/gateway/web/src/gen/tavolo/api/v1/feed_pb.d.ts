@@ -34,6 +34,13 @@ export declare type CreateSubscriptionRequestJson = {
    * @generated from field: uint32 days = 3;
    */
   days?: number;
+
+  /**
+   * The subscription lasts until it is revoked. `days` must then be 0.
+   *
+   * @generated from field: bool until_revoked = 1600;
+   */
+  untilRevoked?: boolean;
 };
 
 /**

@@ -94,7 +94,7 @@ export declare type SubscriptionJson = {
   createdAt?: TimestampJson;
 
   /**
-   * When its token expires.
+   * When its token expires. Unset: it lasts until it is revoked.
    *
    * @generated from field: google.protobuf.Timestamp expires_at = 5;
    */
@@ -434,6 +434,13 @@ export declare type ReleasedEntryJson = {
    * @generated from field: bool withheld = 3;
    */
   withheld?: boolean;
+
+  /**
+   * When the log accepted the commit `released`. Unset: that is the entry's own commit.
+   *
+   * @generated from field: google.protobuf.Timestamp released_at = 1600;
+   */
+  releasedAt?: TimestampJson;
 };
 
 /**
@@ -469,6 +476,13 @@ export declare type SubscribeRequestJson = {
    * @generated from field: uint32 days = 4;
    */
   days?: number;
+
+  /**
+   * The token does not expire. `days` must then be 0.
+   *
+   * @generated from field: bool until_revoked = 1600;
+   */
+  untilRevoked?: boolean;
 };
 
 /**
@@ -640,6 +654,13 @@ export declare type PullResponseJson = {
    * @generated from field: string authority = 6;
    */
   authority?: string;
+
+  /**
+   * ReleasedEntry.released_at of the entries that have one, by their numbers.
+   *
+   * @generated from field: map<uint64, google.protobuf.Timestamp> released_at = 1600;
+   */
+  releasedAt?: { [key: string]: TimestampJson };
 };
 
 /**
