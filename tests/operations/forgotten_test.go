@@ -496,6 +496,11 @@ func TestForgottenPersonStaysForgotten(t *testing.T) {
 	}, &apiv1.ForgetPersonResponse{})
 	Until(t, "the person is erased", func() bool { return group.countKeys(group.data) == 0 })
 	group.waitUntilForgotten()
+	Until(t, "the account is deleted, which follows the keys", func() bool {
+		grants := &apiv1.ListGrantsResponse{}
+		group.mustCall(group.operator, &apiv1.ListGrantsRequest{Workspace: DSM, Initiative: Orari}, grants)
+		return !strings.Contains(grants.String(), "zzcanarino")
+	})
 
 	expectErased := func(c *canary, label string) {
 		t.Helper()
@@ -505,7 +510,7 @@ func TestForgottenPersonStaysForgotten(t *testing.T) {
 				t.Errorf("%s: a response still contains %s", label, w)
 			}
 		}
-		if !strings.Contains(text, `"forgotten":true`) || !strings.Contains(text, "chiesto di essere dimenticata") &&
+		if !strings.Contains(text, `"forgotten":true`) || !strings.Contains(text, "i cui dati sono stati cancellati") &&
 			!strings.Contains(text, "asked to be forgotten") {
 			t.Errorf("%s: no response mentions the erasure", label)
 		}

@@ -41,11 +41,12 @@ func TestStatusShowsBackupsAndMetricsHaveNoIDs(t *testing.T) {
 		t.Fatalf("/metrics: status %d, want 200", status)
 	}
 
+	const figure = `^(tavolo|process)_[a-z_]+(\{check="[a-z_-]+",code="upkeep/[a-z-]+"\})? [0-9.e+-]+$`
 	figures := regexp.MustCompile(`(?m)^[^#].*$`).FindAllString(body, -1)
 	for _, line := range figures {
 		// Pkg/upkeep tests the names, and the gateway the labels of requests.
-		if !strings.HasPrefix(line, "tavolo_request") && !regexp.MustCompile(`^(tavolo|process)_[a-z_]+ [0-9.e+-]+$`).MatchString(line) {
-			t.Errorf("%q is no figure without a label", line)
+		if !strings.HasPrefix(line, "tavolo_request") && !regexp.MustCompile(figure).MatchString(line) {
+			t.Errorf("%q is no figure, or has other labels than a check and its code", line)
 		}
 	}
 
