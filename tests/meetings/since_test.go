@@ -71,7 +71,7 @@ func TestStandInsReportsAreLinesOfTheMinutes(t *testing.T) {
 	for _, address := range []string{
 		"/w/" + DSM + "/s/" + nextSession + "/minutes", "/v1/workspaces/" + DSM + "/sessions/" + nextSession + "/minutes.md",
 	} {
-		marta.ExpectPage(address, nil, http.StatusOK, "Since last time", "Approved on",
+		marta.ExpectPage(address, nil, http.StatusOK, "Since last time", "are approved",
 			"The answer is yes, in part.", "Una navetta.", "“Una al mese, dice someone” Written down by Piero.", "!Mino",
 			"Scrivere la lettera.", "Ada and Piero. Written down by Piero.",
 			"The answer is no.", "Un armadietto.", "Request of one member")

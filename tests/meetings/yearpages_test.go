@@ -225,7 +225,7 @@ func (r *yearReading) minutes() {
 
 		for _, o := range r.earlierOutcomes(meeting) {
 			for _, f := range matching(o.steps, func(f followUp) bool { return f.in == meeting && f.step != stepSent }) {
-				r.expect(o, strings.Join(lines[o.mark], " "), stepWords[f.step], f.reason, r.people[0].name())
+				r.expect(o, strings.Join(lines[o.mark], " "), stepWords[f.step], f.reason)
 			}
 		}
 		for _, task := range matching(r.tasks, func(t *modelTask) bool { return t.mark != "" }) {

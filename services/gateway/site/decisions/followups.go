@@ -54,6 +54,7 @@ func (b Builder) taskRows(workspace string) (rows []doc.Row) {
 
 		if task.End == eventv1.TaskEnd_TASK_END_DONE {
 			row.Status = b.Status(string(decision.LabelDone))
+			row.Status.Text = b.Label(task.End) // Italian has another word for a task
 		} else if task.Due != "" {
 			row.Lines = []string{b.Say("page/act-due", "day", b.FormatDay(task.Due))}
 		}

@@ -6,6 +6,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/daywords"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
@@ -49,11 +50,11 @@ func (l Locale) CalendarIcon(instant *timestamppb.Timestamp) *CalendarIcon {
 
 // ShortDate formats an instant's date in the Italian time zone, as in "5 mar 2026". It returns "" for nil.
 func (l Locale) ShortDate(instant *timestamppb.Timestamp) string {
-	dayAndMonth := l.CalendarIcon(instant)
-	if dayAndMonth == nil {
+	if instant == nil {
 		return ""
 	}
-	return dayAndMonth.Day + " " + dayAndMonth.Month + " " + strconv.Itoa(instant.AsTime().In(Rome).Year())
+	year, month, day := instant.AsTime().In(Rome).Date()
+	return daywords.Number(string(l), day) + " " + l.monthName(month)[:3] + " " + strconv.Itoa(year)
 }
 
 // Pager contains the pagination links of a list. The template "pager" renders it.

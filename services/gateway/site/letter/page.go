@@ -61,7 +61,7 @@ func (p page) Render(w io.Writer, frame doc.Frame) error {
 	if p.Receipt != nil {
 		heading = p.Receipt.Title
 	} else if p.Letter != nil {
-		heading = p.Letter.Addressee
+		heading = p.Letter.Subject
 	}
 	return frame.Write(w, pageTemplate, doc.Head{Title: heading, Script: true, IsMinutes: true}, p)
 }

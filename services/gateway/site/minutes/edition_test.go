@@ -10,6 +10,7 @@ import (
 	"tavolo/internal/edition"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/internal/doctest"
 	"tavolo/services/gateway/site/doc"
 )
@@ -63,6 +64,15 @@ func TestMinutes_HaveTheWordsOfTheirEdition(t *testing.T) {
 
 	annex := buildAnnex("it", meetingInEdition(t, edition.Original))
 	doctest.Want(t, "title of the former annex", doc.PlainText(annex.Title), "Allegato: Incontro del 1 marzo")
+}
+
+func TestMinutes_CallAVotedRequestARequest(t *testing.T) {
+	t.Parallel()
+
+	input := meetingInEdition(t, edition.Formal)
+	input.Session.Items[0].Decisions[0].Summary = &feedv1.Summary{Kind: "request", Label: "unsent", Request: &feedv1.RequestSummary{}}
+	doctest.WantTexts(t, "minutes", doctest.Markdown(t, buildMinutesAlone("it", input)),
+		"**Richiesta**:\n  - **Aprire il sabato", "Approvata dal gruppo. Favorevoli 6, contrari 1, astenuti 1. Destinatario: la direzione.")
 }
 
 // Once this edition is released, other words need a new one.

@@ -80,7 +80,10 @@ func (b builder) decisionOutcome(view *apiv1.DecisionView) doc.Fact {
 	fact.Values = append(fact.Values, b.chosenPassages(view)...)
 
 	voteKey, sentences := b.howDecided(renderer)
-	if voteKey != "" {
+	isRequest := view.Summary.GetKind() == string(decision.KindRequest)
+	if b.isFormal() && isRequest && voteKey == "page/outcome-yes" { // the label "Approved" would read as the answer
+		sentences = slices.Insert(sentences, 0, b.Say("page/request-approved"))
+	} else if voteKey != "" {
 		fact.Name = b.Say(voteKey)
 		summary, _ := b.atClose(view)
 		sentences = append(sentences, asSentence(b.laterState(summary)))

@@ -87,7 +87,7 @@ func (r report) decisionsTable() *doc.Table {
 	for _, evaluated := range r.input.decisions.GetDecisions() {
 		row := r.decisionRow(evaluated)
 		if evaluated.Decision.Summary.GetRequest() != nil {
-			row.Result = strings.TrimSpace(row.Result + " " + r.progress(evaluated))
+			row.Result = strings.TrimSpace(strings.TrimPrefix(row.Result+". "+r.progress(evaluated), ". "))
 		}
 		table.AddRow(row.subject(), doc.Plain(row.outcome()).Add(" ", quiet(row.Result)...),
 			doc.Plain(row.Matter), doc.Strong(row.Mark.Word+".").Add(" ", doc.Piece{Text: row.Reason, Quiet: true}))

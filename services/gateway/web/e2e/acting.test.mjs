@@ -108,7 +108,7 @@ test("The facilitator rewords, cancels and discards votes without JavaScript", a
   // The vote opened after this form was loaded: the form reports it and keeps the typed text.
   await page.getByLabel("La domanda", { exact: true }).fill("Aprire sempre il giardino?");
   await page.getByRole("button", { name: "Salva la domanda" }).click();
-  assert.match(await page.getByRole("alert").textContent(), /voto/);
+  assert.match(await page.getByRole("alert").textContent(), /votazione/);
   await go("giulia", `/w/${workspace}/d/${first}/change`, "vote");
   await page.getByLabel("Perché lo annulli?").fill("Aperto per errore");
   await page.getByRole("button", { name: "Sì, annulla la votazione" }).click();

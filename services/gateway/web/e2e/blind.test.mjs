@@ -192,7 +192,7 @@ test("People vote with blindly signed papers, and check them", async () => {
 
   await vote(nora.page, "A favore");
   for (const [i, paper] of papers.entries()) await castPaper(paper, decision, i < 1 ? "CHOICE_FOR" : "CHOICE_AGAINST");
-  await shows(tablet, "i tecnici di Tavolo potrebbero leggere il tuo voto");
+  await shows(tablet, "il tecnico che gestisce Tavolo potrebbe leggere il tuo voto");
   await vote(tablet, "A favore");
   await becomes(async () => (await read()).box.ballots, 6);
   await tablet.close();

@@ -174,7 +174,7 @@ for (const [choice, { votes, outcome, ada: own, rule }] of tried) {
     if (!own) return;
     await card(ada, question).getByText("Approvata", { exact: true }).waitFor();
     await card(ada, question).locator(".own-role").waitFor();
-    const answer = card(ada, question).locator(".own-role", { hasText: /Hai preso parte|Hai avuto il potere/ });
+    const answer = card(ada, question).locator(".own-role", { hasText: /Hai partecipato|Hai avuto il potere/ });
     assert.match(await answer.getByRole("link", { name: "Perché questo ruolo" }).getAttribute("href"), /\/d\/.+\/why$/);
     assert.doesNotMatch(await answer.innerText(), /R\d+:|[a-z]_[a-z]/, "a participant's reason shows a code");
     await card(ada, question).getByText("Come si è contato").click();
@@ -391,14 +391,14 @@ test("Whoever carries a decision out says what became of it", async () => {
   assert.equal(await form.getByRole("radio").count(), 2, "she can say that it is done, or why it is late");
   await form.getByRole("radio", { name: "È attuata" }).check();
   await press(form, "Salva");
-  await card(lead, question).locator(".came-out", { hasText: /Fatt[ao]/ }).waitFor();
+  await card(lead, question).locator(".came-out", { hasText: "Attuata" }).waitFor();
 
   const seen = { name: "Sì, l'ho visto" };
   await form.getByText("scritto da te").waitFor();
   assert.equal(await form.getByRole("button", seen).count(), 0, "she has reported it herself");
   const bruno = await group.at("bruno", "it", path, []);
   await bruno.getByRole("button", seen).click();
-  await bruno.getByText("l'ha vista fatta").waitFor();
+  await bruno.getByText("l'ha vista attuata").waitFor();
   await Promise.all([form.close(), bruno.close()]);
 });
 
@@ -413,7 +413,7 @@ test("A request says on top that it is not sent yet, and then that the managemen
   await call("RecordAct", { decision, act: { kind: "ACT_KIND_FINAL_ACT", by: group.of.franco }, reason: { clear: "Manca il personale." } });
   await result.getByText("Non accolta").waitFor();
   await result.getByText("Manca il personale.").waitFor();
-  assert.doesNotMatch(await result.innerText(), /Approvata|è passata/);
+  assert.doesNotMatch(await result.innerText(), /Approvata|è stata approvata/);
 });
 
 test("Closing a vote by consent says that silence is no agreement", async () => {

@@ -202,10 +202,10 @@ for (const [where, minutes] of wrongDevices) test(`A device set to ${where} whos
   const card = desk.locator(".decided", { hasText: where }), at = now() + 5 * 60_000, hour = rome(at).slice(11);
   await card.getByRole("button", { name: "Apri la votazione" }).click();
   await card.getByText("Vale l'ora italiana.").waitFor();
-  await card.getByLabel(/Il voto si chiude da solo/).fill(rome(at - 10 * 60_000));
+  await card.getByLabel(/La votazione si chiude da sola/).fill(rome(at - 10 * 60_000));
   await card.getByRole("button", { name: /^Sì/ }).click();
   await card.getByText("Questa ora è già passata.").waitFor();
-  await card.getByLabel(/Il voto si chiude da solo/).fill(rome(at));
+  await card.getByLabel(/La votazione si chiude da sola/).fill(rome(at));
   await card.getByRole("button", { name: /^Sì/ }).click();
   const { closesAt } = await until("the vote to be open", async () => {
     const d = await call("DecisionService/GetDecision", { decision });
@@ -213,7 +213,7 @@ for (const [where, minutes] of wrongDevices) test(`A device set to ${where} whos
   });
   assert.equal(Date.parse(closesAt), Math.floor(at / 60_000) * 60_000);
   // Everybody reads when: in the room, on the ballot, on the wall; and abroad, that it is the hour of Italy.
-  const says = new RegExp(`Il voto si chiude .*${hour}`), theirs = phone.locator(".decided", { hasText: where });
+  const says = new RegExp(`La votazione si chiude .*${hour}`), theirs = phone.locator(".decided", { hasText: where });
   await theirs.getByText(says).first().waitFor();
   await theirs.getByRole("button", { name: "Vota" }).click();
   await theirs.locator("form").getByText(says).waitFor();

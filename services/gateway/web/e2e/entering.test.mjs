@@ -286,7 +286,7 @@ test("Two people share a tablet, and each sees their own page", async (t) => {
   await stale.getByRole("button", { name: "Sì, cancella i miei dati" }).click();
   await said(stale, "Ora su questo dispositivo c'è Dario.");
   await stale.getByLabel("Dario: la tua pagina").waitFor();
-  assert.equal(await stale.getByText(/Tavolo ti dimentica (il |l')/).count(), 0, "nobody is forgotten");
+  assert.equal(await stale.getByText(/Tavolo cancella i tuoi dati (il |l')/).count(), 0, "nobody is forgotten");
   await page.getByRole("button", { name: "Passa a…" }).click();
   await page.getByRole("button", { name: "Carla", exact: true }).click();
   await page.getByLabel("Carla: la tua pagina").waitFor();
@@ -324,11 +324,11 @@ test("Whoever asks to be forgotten reads what it means first, and stops it on an
   await photograph(page, "forgetting");
   await page.getByLabel("Ho capito").check();
   await yes.click();
-  await page.getByText(/Tavolo ti dimentica (il |l')/).waitFor();
+  await page.getByText(/Tavolo cancella i tuoi dati (il |l')/).waitFor();
   const { link } = await tavolo.callAs(ada, "AccountService/MakeWayBack", {}), elsewhere = await person();
   await tavolo.callAs(elsewhere, "AccountService/ComeBack", { words: secretOf(link) });
   const other = await open(elsewhere, tavolo.base, "/", "it");
-  await other.getByText(/Tavolo ti dimentica (il |l')/).waitFor();
+  await other.getByText(/Tavolo cancella i tuoi dati (il |l')/).waitFor();
   await photograph(other, "forgetting-elsewhere");
   await other.getByRole("button", { name: "No, voglio restare" }).click();
   await said(other, "Resti. Non si cancella nulla.");
@@ -368,7 +368,7 @@ test("Whoever runs it ends an invitation and opens the decisions; at home the ne
   assert.match(await chosen.textContent(), /Bruno/);
   await page.getByLabel("Perché", { exact: true }).fill("Lo ha chiesto con una lettera");
   await look(t, page, "erasure");
-  await page.getByRole("button", { name: "Cancella i dati di", exact: true }).click();
+  await page.getByRole("button", { name: "Cancella i suoi dati", exact: true }).click();
   await said(page, /Succederà (il |l')\d/);
   await settings("invitations");
   await page.getByRole("button", { name: /^Ritira: / }).click();

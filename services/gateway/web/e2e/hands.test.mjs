@@ -93,6 +93,6 @@ test("The minutes lead to the missing sides, which then give the agreement its r
 
   await page.waitForURL(/\/minutes/);
   const minutes = await page.locator("main").innerText();
-  assert.match(minutes, /Ruolo di chi usa i servizi: Decisionale/);
+  assert.match(minutes, /Ruolo di chi usa i servizi: decisionale/);
   assert.doesNotMatch(minutes, /Non tutti hanno detto|Chiedi in privato/);
 });

@@ -130,7 +130,7 @@ test("A member doubts without a name, and the next meeting is asked", async () =
   await tab.getByText("Rispondi per chi non ha il telefono").click();
   await tab.getByRole("combobox").selectOption(group.of.carla);
   await press("Sì, l'ho visto");
-  assert.match(await visit("carla", pageOf("doccia")), /da Giulia.*vista fatta.*Chi: .?Carla.*cambiare idea/s);
+  assert.match(await visit("carla", pageOf("doccia")), /da Giulia.*vista attuata.*Chi: .?Carla.*cambiare idea/s);
   await press("Non ancora");
   await press("Ritira: ho sbagliato");
 

@@ -110,7 +110,7 @@ test("The message and the Word file have the same link, until it is revoked", as
 test("The director learns that the group has called a request off", async () => {
   const other = await group.contexts.giulia.newPage();
   await other.goto(`${tavolo.base}/w/${workspace}/d/${group.session}:doccia`);
-  await other.getByText("Il gruppo ha mandato un sollecito.").waitFor();
+  await other.getByText("Il gruppo ha inviato un sollecito.").waitFor();
   await other.getByRole("link", { name: "Scrivi che cosa è successo" }).click();
   await other.getByRole("radio", { name: "Abbiamo rinunciato noi" }).check();
   await other.getByRole("textbox", { name: "Perché?" }).fill("L'ha riparata un volontario.");

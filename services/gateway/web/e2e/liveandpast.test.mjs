@@ -110,7 +110,7 @@ async function recordOf({ call, members }, { page, session }) {
 
   await page.goto(`${tavolo.base}/w/${workspace}/s/${session}/minutes`);
   const minutes = await page.locator("main").innerText();
-  for (const words of [/(Franca e Irene|Irene e Franca).*avvisato/, /Una persona conosce il posto/])
+  for (const words of [/Assenti giustificati\s+Franca e Irene/, /Una persona conosce il posto/])
     assert.match(minutes, words);
 
   return {

@@ -124,13 +124,13 @@ test("The minutes have every note and outcome, and print on one page", async () 
   await page.goto(address(session, "/minutes?lang=it"));
   const text = await page.getByRole("article").innerText();
   for (const wanted of [
-    "Presenti\nAlda, Berto, Enzo, Giorgio, Hanna, Irene, Marta e un'altra persona\nHa scritto\nMarta",
+    "Presenti\nAlda, Berto, Enzo, Giorgio, Hanna, Irene, Marta e un'altra persona\nVerbalizza\nMarta",
     "Una persona ne ha vista una nuova a 120.",
     "Nessun contrario.",
     "Chiedere i prezzi del treno. Berto, entro il 19 febbraio 2099.",
     "Il punto è rinviato al prossimo incontro.",
     "Richiesta: Chiedere una navetta per il sabato.",
-    "Decisionale 2 volte, Consultivo 1 volta sui servizi.",
+    "decisionale in 2 decisioni, consultivo in 1 decisione sui servizi.",
   ]) {
     assert.ok(text.includes(wanted), `${wanted} in ${text}`);
   }

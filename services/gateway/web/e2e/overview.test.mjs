@@ -128,7 +128,7 @@ test("Forty people fit two sheets, and those who stopped coming are last", async
   await recordMeeting({ workspace, group: 1, month: 3, people: 40, decisions: 6 });
   await recordMeeting({ workspace, group: 1, month: 9, people: 4, decisions: 3 });
 
-  const { sheets, text } = await print(`/w/${workspace}/audit/people`, "A ogni incontro erano 2");
+  const { sheets, text } = await print(`/w/${workspace}/audit/people`, "incontri registrati: 2");
   assert.ok(sheets <= 2, `the people take ${sheets} sheets`);
   assert.deepEqual(text.match(/5 (set|mar) 2025/g), [...Array(4).fill("5 set 2025"), ...Array(36).fill("5 mar 2025")]);
 });

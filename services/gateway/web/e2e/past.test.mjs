@@ -71,7 +71,7 @@ test("by hand, the page names the one answer that a role still lacks", async () 
   await button(sheet, "Fatto").click();
   await coffee.getByText("Come si è deciso?").waitFor();
   await page.reload();
-  await button(page, /^Con un voto/).click();
+  await button(page, /^Con una votazione/).click();
   await button(coffee, /^All'unanimità/).click();
   assert.deepEqual(await previewed(page), ["Decisionale"]);
 

@@ -131,10 +131,10 @@ test("The second evening takes at most 22 taps, and its minutes say what came of
   const lines = await page.locator("dl", { hasText: "Dall'ultima volta" }).locator("dd").allInnerTexts();
   assert.equal(lines.length, 4, lines.join("\n"));
   for (const want of [
-    /^Approvazione del verbale .* Approvato/,
-    /^La risposta è sì, in parte\. Una navetta.*«Un sabato al mese, da aprile\.» Ne ha preso nota Marta\.$/,
-    /^La risposta è no\. Un armadietto.* Ne ha preso nota Marta\.$/,
-    /^Fatto\. Chiedere i prezzi del treno\. Bruno, entro .* Ne ha preso nota Marta\.$/,
+    /^Il verbale del .* è approvato/,
+    /^Accolta in parte\. Una navetta.*«Un sabato al mese, da aprile\.»$/,
+    /^Non accolta\. Un armadietto.* Destinatario: la direzione\./,
+    /^Fatto\. Chiedere i prezzi del treno\. Bruno, entro .* \d{4}\.$/,
   ]) {
     assert.match(lines.join("\n"), new RegExp(want, "m"));
   }

@@ -144,7 +144,7 @@ test("The group agrees, votes, asks and is told, in three meetings", async () =>
   await startMeeting("Secondo incontro");
   await press(marta, "Ci sono tutti");
   await press(marta.getByRole("group", { name: "Chiedere tre prezzi" }), "Fatto");
-  await marta.getByText(/Anche la decisione è attuata\?.*al lago/).waitFor();
+  await marta.getByText(/Anche la decisione è stata attuata\?.*al lago/).waitFor();
   await beginItem("La cassa comune");
   await openVote(marta, { question: "Comprare un calcetto?" });
   await press(marta, "Per alzata di mano");
@@ -169,7 +169,7 @@ test("The group agrees, votes, asks and is told, in three meetings", async () =>
 test("A task that was only a first step leaves its decision open", async () => {
   await toGroup(marta);
   await openOutcome("al lago");
-  await becomes(() => text(marta), /Chiedere tre prezzi.*Attuata/s);
+  await becomes(() => text(marta), /Chiedere tre prezzi.*Fatto/s);
   assert.equal(await label(marta), "Approvata");
 });
 
@@ -214,7 +214,7 @@ test("An invited evaluator reads each role by matter, and a reason within three 
   await follow(paola, /Che cosa dice il verbale.*calcetto/);
   await becomes(
     () => text(paola),
-    /Ha preso parte a un voto.*La regola di questa decisione.*Che cosa dice il registro/s,
+    /Ha partecipato a una votazione.*La regola di questa decisione.*Che cosa dice il registro/s,
   );
   await look(t, paola, "proof");
 });
@@ -358,7 +358,7 @@ test("The minutes are sent, and the member reads them through either link", asyn
   for (const address of [invitation, link]) {
     await ada.goto(address);
     await ada.getByRole("heading", { name: /^Verbale del/ }).waitFor();
-    await becomes(() => text(ada), /Ada, che ha avvisato.*La festa è a giugno/s);
+    await becomes(() => text(ada), /Assenti giustificati\s+Ada.*La festa è a giugno/s);
     assert.equal(await ada.locator("#answer").count(), 0, "an absent member is asked");
   }
 });

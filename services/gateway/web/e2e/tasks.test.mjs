@@ -206,7 +206,7 @@ test("tasks appear in the minutes and at the next meeting", async () => {
   await ada.getByLabel("Entro quando?").fill("2031-04-01");
   await photograph(ada, "task-form");
   await ada.getByRole("button", { name: "Salva" }).click();
-  await ada.getByText("Lo fai tu · entro il 1 aprile 2031").waitFor();
+  await ada.getByText("Lo fai tu · entro il 1° aprile 2031").waitFor();
 
   // The facilitator records a task for Bruno that he never accepted, and he returns it.
   await giulia.getByText("Telefonare al Comune <per la sala>").waitFor();
@@ -217,7 +217,7 @@ test("tasks appear in the minutes and at the next meeting", async () => {
   await photograph(giulia, "tasks-leader");
   const bruno = await show("bruno", group.path, folds);
   await bruno.getByRole("button", { name: "Non posso farlo" }).click();
-  await ada.getByText("Serve qualcuno").waitFor();
+  await ada.getByText("Serve un volontario").waitFor();
   await becomes(() => ada.getByRole("button", { name: "Lo faccio io" }).count(), 1);
   await photograph(ada, "tasks");
 
@@ -268,7 +268,7 @@ test("tasks appear in the minutes and at the next meeting", async () => {
   await minutes.goto(`${tavolo.base}${group.path}/minutes`);
   assert.match(
     await minutes.getByRole("article").innerText(),
-    /Impegno\s+Telefonare al Comune <per la sala>\. Ada \(2\), entro il 1 aprile 2031\./,
+    /Impegno\s+Telefonare al Comune <per la sala>\. Ada \(2\), entro il 1° aprile 2031\./,
   );
   await photograph(minutes, "minutes-first-page");
   await minutes.getByRole("link", { name: /^Allegato/ }).click();
@@ -281,7 +281,7 @@ test("tasks appear in the minutes and at the next meeting", async () => {
   // Between meetings the start page has her tasks and the date poll.
   await call("SessionService/AskDates", { session: next, startsAt: ["2099-08-01T15:00:00Z", "2099-08-02T15:00:00Z"] });
   const home = await show("ada", "/");
-  await home.getByRole("link", { name: /^Telefonare al Comune.*1 aprile 2031/ }).waitFor();
+  await home.getByRole("link", { name: /^Telefonare al Comune.*1° aprile 2031/ }).waitFor();
   await home.getByRole("link", { name: /^Scegli le date Incontro dopo/ }).waitFor();
   await accessible(home, "the start page between meetings");
   await photograph(home, "home-between");

@@ -84,7 +84,7 @@ test("A moved meeting is written up from paper, five weeks late", async () => {
   await type("for", "5");
   await press(sheet, "Salva");
   await sheet
-    .getByText(/sia i voti a favore sia i voti contro/)
+    .getByText(/sia i favorevoli sia i contrari/)
     .first()
     .waitFor();
   await type("against", "30");

@@ -31,15 +31,15 @@ func TestChangeAfterReminder_IsToldInTime(t *testing.T) {
 		"to next week": {
 			{&meeting{Phase: prepared, StartsAt: inDays(8), Place: "Centro"}, "moved s1!", "ora è lunedì 9 marzo"},
 			{&meeting{Phase: prepared, StartsAt: inDays(9), Place: "Parco"}, "moved-place s1", "ora è martedì 10 marzo"},
-			{atCentre, "moved-place s1!", "ora è domenica 1 marzo, alle 18:00"},
+			{atCentre, "moved-place s1!", "ora è domenica 1° marzo, alle 18:00"},
 		},
 		"called off and announced again": {
-			{&meeting{Phase: calledOff, StartsAt: inDays(8)}, "off s1!", "domenica 1 marzo, alle 18:00, è annullato"},
-			{atCentre, "on-again s1!", "si fa: è domenica 1 marzo, alle 18:00"},
+			{&meeting{Phase: calledOff, StartsAt: inDays(8)}, "off s1!", "domenica 1° marzo, alle 18:00, è annullato"},
+			{atCentre, "on-again s1!", "si fa: è domenica 1° marzo, alle 18:00"},
 			{&meeting{Phase: calledOff, StartsAt: tonight}, "off s1!", "è annullato"},
 		},
 		"without a day": {
-			{&meeting{Phase: prepared, Place: "Centro"}, "undated s1!", "domenica 1 marzo si farà un altro giorno"},
+			{&meeting{Phase: prepared, Place: "Centro"}, "undated s1!", "domenica 1° marzo si farà un altro giorno"},
 			{&meeting{Phase: prepared, StartsAt: inDays(20), Place: "Centro"}, "found s1!", "sabato 21 marzo"},
 		},
 	} {
@@ -51,7 +51,7 @@ func TestChangeAfterReminder_IsToldInTime(t *testing.T) {
 				return sortAndDeduplicate(meetingNotices(&apiv1.InitiativeView{Sessions: []*meeting{m}}, told, now))
 			}
 
-			for _, s := range append([]step{{atCentre, "comes s1!", "L'incontro è domenica 1 marzo"}}, steps...) {
+			for _, s := range append([]step{{atCentre, "comes s1!", "L'incontro è domenica 1° marzo"}}, steps...) {
 				notices := derive(s.meeting)
 				wantNotices(t, notices, s.notice)
 				wantMessage(t, notices, "s/"+group+":s1", s.text)

@@ -77,11 +77,13 @@ export function ToolSheet({ book, tool }: { book: Book; tool: Tool }) {
     return item ? <Sheet book={book} item={item} tool={tool} /> : null;
   }
 
+  // The sheet that ends a meeting can cancel a vote, so its way out needs another word.
+  const goesBack = name === "end" || sendingAtOnce.includes(name);
   return (
     <Dialog
       title={t(toolTitles[name])}
       close={closeTool}
-      leave={sendingAtOnce.includes(name) ? { label: t("web/console-back"), run: closeTool } : undefined}
+      leave={goesBack ? { label: t("web/console-back"), run: closeTool } : undefined}
     >
       <div class="console-tool">
         <MeetingTool book={book} tool={tool} />
