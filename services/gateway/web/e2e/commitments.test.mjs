@@ -220,7 +220,10 @@ test("The next meeting begins with the approval of the minutes", async () => {
   assert.match(await visit("bruno", `${group.path}/minutes`), /Bozza, da approvare/);
   await becomes(feed, /Giovedì alle 15/);
   assert.doesNotMatch(await feed(), /Lunedì alle 9/);
-  assert.match(await feed(), /Ruolo di chi usa i servizi: Decisionale\. Ha partecipato a una votazione valida per decidere/);
+  assert.match(
+    await feed(),
+    /Ruolo di chi usa i servizi: Decisionale\. Ha partecipato a una votazione valida per decidere/,
+  );
 
   const session = `${initiative}:dopo`;
   const next = `${root}/s/${session}`;

@@ -298,10 +298,7 @@ test("A listed member enters by phone, proposes an item, and sends an apology", 
   await ada.waitForURL(/items\?/);
   await toGroup(ada);
   for (const name of ["Annulla: posso venire", "Non posso venire"]) await press(ada, name);
-  await becomes(
-    () => text(ada),
-    /15 febbraio.*Hai avvisato.*Da fare.*Leggi il verbale.*Le nostre richieste.*doccia/s,
-  );
+  await becomes(() => text(ada), /15 febbraio.*Hai avvisato.*Da fare.*Leggi il verbale.*Le nostre richieste.*doccia/s);
   assert.doesNotMatch(await text(ada), /Un orto|Approva|ha detto la sua/);
   await look(t, ada, "story-start");
 
@@ -416,7 +413,10 @@ test("The group votes on slips, and a wrong total is noticed before the close", 
   await activeItem(marta).getByText("Approvata").first().waitFor();
 
   await endMeeting(marta);
-  await becomes(() => text(marta), /al bar\?\s+Votazione a scrutinio segreto, su carta\. Favorevoli 6, contrari 2, astenuti 0/);
+  await becomes(
+    () => text(marta),
+    /al bar\?\s+Votazione a scrutinio segreto, su carta\. Favorevoli 6, contrari 2, astenuti 0/,
+  );
 });
 
 test("After four months her phone is still signed in", async () => {
