@@ -55,13 +55,25 @@ func proposeIn(server *NodeServer, workspace, item string) (ok bool) {
 func TestCorruptViewsAreRebuiltByThemselves(t *testing.T) {
 	t.Parallel()
 
+	damages := map[string]func(t *testing.T, path string){}
 	for _, table := range []string{"projection_position", "aggregate", "record", "decision"} {
-		t.Run(table, func(t *testing.T) {
+		damages[table] = func(t *testing.T, path string) { flipPageTypes(t, path, table) }
+	}
+	for field, offset := range map[string]int{"write version": 18, "schema format": 47} {
+		damages[field] = func(t *testing.T, path string) {
+			content := ReadFile(t, path)
+			content[offset] ^= 8
+			WriteFile(t, path, content)
+		}
+	}
+
+	for name, damage := range damages {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 
 			server, log := startTwoDepartments(t, node.Options{})
 			server.Stop()
-			flipPageTypes(t, filepath.Join(server.Options.Dir, "views", faultyDSM+".db"), table)
+			damage(t, filepath.Join(server.Options.Dir, "views", faultyDSM+".db"))
 			server.Start()
 
 			ExpectTexts(t, "departments", readAsOperator(server, "/v1/workspaces"), "200 {", DSM)

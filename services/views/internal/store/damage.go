@@ -156,6 +156,10 @@ var errUnreadable = errors.New("read the stored tables")
 
 // startProjection replaces a file that is damaged, or has the schema of another version.
 func (s *Store) startProjection(workspaceID string) (*database, error) {
+	if tables.HasDamagedHeader(s.Dir, workspaceID) {
+		return s.startFromScratch(workspaceID, codeDamaged)
+	}
+
 	d, err := s.openAndFollow(workspaceID)
 	hasBadContent := errors.Is(err, errUnreadable) && !sqlite.DiskRefused(err) && s.ctx.Err() == nil
 	switch code := decider.CodeOf(err); {
