@@ -72,7 +72,7 @@ func logReplacedError(ws string, seq uint64) error {
 }
 
 func applyFailedError(ws string, seq uint64, err error) error {
-	return fmt.Errorf("%w: this version of Tavolo cannot apply a commit to its read model; upgrade Tavolo: %w",
+	return fmt.Errorf("%w: cannot apply a commit to the read model; rebuild it, and if that fails, upgrade Tavolo: %w",
 		decider.Refuse(CodePoisoned, "workspace", ws, "seq", formatUint(seq)), err)
 }
 
