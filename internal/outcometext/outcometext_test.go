@@ -43,7 +43,7 @@ func TestOutcomesAreWordedAsInTheSharedCases(t *testing.T) {
 }
 
 func TestMinutesAndFeedsKeepTheReleasedWords(t *testing.T) {
-	const whose = "Destinatario: la direzione."
+	const whose = "Richiesta o parere del gruppo, per la direzione."
 	for label, want := range map[string]string{"unsent": "Da inviare", "replaced": "Sostituita"} {
 		summary := &feedv1.Summary{Kind: "request", Label: label, Circumstances: []string{"asked_again"}}
 		for _, got := range []Words{AsPublished("it", summary, Names{}), InMinutes("it", summary, Names{})} {

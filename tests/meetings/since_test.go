@@ -82,7 +82,7 @@ func TestStandInsReportsAreLinesOfTheMinutes(t *testing.T) {
 	marta.ExpectPage("/w/"+DSM+"/report?initiative="+Orari, nil, http.StatusOK, "“Una navetta”", "!Una al mese")
 
 	// The first minutes were approved after the answer had been written down.
-	ExpectTexts(t, "the first minutes", e.minutes()["page"], "Request or opinion of the group", "Request of Ada",
+	ExpectTexts(t, "the first minutes", e.minutes()["page"], "Addressed to", "Request of Ada",
 		"Ada and Piero.", "!in part", "!The group decided", "!Not decided")
 }
 

@@ -20,7 +20,7 @@ func (b builder) saysOnlyAgreed() bool { return !b.input.Session.GetMinutesFrame
 
 func (b builder) wordsAsApproved(summary *feedv1.Summary, names outcometext.Names) outcometext.Words {
 	if b.saysOnlyAgreed() {
-		return outcometext.InMinutes(string(b.Locale), summary, names)
+		return b.withAddressee(summary, outcometext.InMinutes(string(b.Locale), summary, names))
 	}
 	return outcometext.AsPublished(string(b.Locale), summary, names)
 }
@@ -29,7 +29,16 @@ func (b builder) wordsAfterLabel(summary *feedv1.Summary, names outcometext.Name
 	if !b.saysOnlyAgreed() || b.input.Session.GetMinutesFrame().GetUnexplained() {
 		return b.wordsAsApproved(summary, names)
 	}
-	return outcometext.AfterLabelInMinutes(string(b.Locale), summary, names)
+	return b.withAddressee(summary, outcometext.AfterLabelInMinutes(string(b.Locale), summary, names))
+}
+
+// withAddressee replaces "request or opinion", because signed minutes should not say one or the other.
+func (b builder) withAddressee(summary *feedv1.Summary, words outcometext.Words) outcometext.Words {
+	isGroupRequest := summary.GetKind() == string(decision.KindRequest) && !summary.Request.GetOpenQuestion()
+	if b.isFormal() && isGroupRequest && words.Whose != "" && words.To != "" {
+		words.Whose = b.Say("page/request-addressee", "to", words.To)
+	}
+	return words
 }
 
 // atClose returns an outcome as the meeting knew it, and who wrote down its answer or its sending.

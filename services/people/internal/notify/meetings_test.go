@@ -25,7 +25,7 @@ func TestChangeAfterReminder_IsToldInTime(t *testing.T) {
 
 	for name, steps := range map[string][]step{
 		"place": {
-			{&meeting{Phase: prepared, StartsAt: tonight, Place: "Parco"}, "place s1!", "1 marzo, alle 18:00, cambia posto"},
+			{&meeting{Phase: prepared, StartsAt: tonight, Place: "Parco"}, "place s1!", "1° marzo, alle 18:00, cambia posto"},
 			{atCentre, "place s1!", "cambia posto"},
 		},
 		"to next week": {
