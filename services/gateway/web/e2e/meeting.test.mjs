@@ -347,7 +347,7 @@ test("The session is closed after one more question, and the minutes are approve
   const { giulia, ada, piero } = people;
   for (const { page } of [giulia, ada]) await turn(page, path);
   await press(giulia.page, "Chiudi l'incontro");
-  await press(giulia.page, "Annulla");
+  await press(giulia.page, "Torna agli appunti");
   await endMeeting(giulia.page);
   await giulia.page.close();
   await sees(ada.page, "L'incontro è finito.");
