@@ -3,7 +3,6 @@ package minutes
 import (
 	"slices"
 
-	"tavolo/internal/edition"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/decisions"
 	"tavolo/services/gateway/site/doc"
@@ -52,16 +51,6 @@ func newBuilder(loc doc.Locale, input Input) builder {
 		b.keepOnlyAgreed()
 	}
 	return b
-}
-
-// inCurrentWords returns a builder for what stands around the minutes, and is no part of what the group approved.
-func (b builder) inCurrentWords() builder {
-	b.Locale = b.InEdition(edition.Current)
-	return b
-}
-
-func (b builder) isFormal() bool {
-	return b.input.Session.GetMinutesFrame().GetEdition() >= edition.Formal
 }
 
 func (b builder) renderer(decision *apiv1.DecisionView) decisions.Builder {
