@@ -261,7 +261,7 @@ func killAtRename(t *testing.T, step int64, data string, args []string) (wasKill
 	cmd := HelperProgram(t, "watched", append([]string{ProgramPath(t)}, args...)...)
 	disk, err := faults.Run(cmd, data)
 	if errors.Is(err, faults.ErrNowhere) {
-		t.Skip(err)
+		t.Skipf("a kill at each rename needs a system on which the test can intercept file operations: %v", err)
 	} else if err != nil {
 		t.Fatal(err)
 	}
