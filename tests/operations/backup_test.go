@@ -63,11 +63,8 @@ func TestBackupDuringWritesHasAcknowledgedCommands(t *testing.T) {
 	})
 
 	acknowledged := proposed.Load()
-	for range 3 { // backups within one second have the same name, and all but the first are refused
-		if status, printed := RunCommand(t, "backup", "--data", data, "--to", record, "--keys-to", keys); status != 0 &&
-			!strings.Contains(printed, "backup/in-use") {
-			t.Fatalf("backup failed: %s", printed)
-		}
+	for range 3 { // several start within one second, after which a backup is named
+		ExpectCommand(t, 0, "", "backup", "--data", data, "--to", record, "--keys-to", keys)
 	}
 
 	close(stop)

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"tavolo/services/tavolo/backups"
 	. "tavolo/tests/systemtest"
@@ -40,15 +39,8 @@ func TestBackup_WorksAsServiceUserAfterRoot(t *testing.T) {
 
 	ExpectCommand(t, 0, "", backup...)
 
-	// Backups of the same second have the same name.
-	for end := time.Now().Add(TestTimeout); ; time.Sleep(100 * time.Millisecond) {
-		printed, err := asUser(backup...)
-		if err == nil {
-			break
-		}
-		if !strings.Contains(printed, "backup/in-use") || time.Now().After(end) {
-			t.Fatalf("the user's backup after one by root failed: %v %s", err, printed)
-		}
+	if printed, err := asUser(backup...); err != nil {
+		t.Fatalf("the user's backup after one by root failed: %v %s", err, printed)
 	}
 
 	if printed, err := asUser(drill...); err != nil {

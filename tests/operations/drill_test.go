@@ -13,7 +13,6 @@ import (
 	"tavolo/internal/erased"
 	"tavolo/pkg/backup"
 	"tavolo/pkg/datadir"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/sqlite"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -66,17 +65,14 @@ func holdMeeting(b *Browser, session string, paragraphs int) {
 
 // backUp has a terminal only if there are answers.
 func (d drilled) backUp(answers string) (printed string, err error) {
-	Until(d.t, "the backup has a name of its own", func() bool {
-		var out strings.Builder
-		t := &terminal.Terminal{Out: &out, Err: &out}
-		if answers != "" {
-			t.In = bufio.NewReader(strings.NewReader(answers))
-		}
-		err = d.Run(d.t.Context(), t)
-		printed = out.String()
-		return decider.CodeOf(err) != "backup/in-use"
-	})
-	return printed, err
+	var out strings.Builder
+	t := &terminal.Terminal{Out: &out, Err: &out}
+	if answers != "" {
+		t.In = bufio.NewReader(strings.NewReader(answers))
+	}
+
+	err = d.Run(d.t.Context(), t)
+	return out.String(), err
 }
 
 func (d drilled) expectState(what string, wantBackups int, wantFailedDrill bool) {
@@ -232,9 +228,9 @@ func TestDoctor_KnowsBackupThatWasNotNoted(t *testing.T) {
 			_, findings = RunCommand(t, "doctor", "--data", d.DataDir)
 		}
 	})
-	Until(t, "the backup has a name of its own", func() bool {
-		return d.Run(t.Context(), &terminal.Terminal{Out: afterFinish, Err: os.Stderr}) == nil
-	})
+	if err := d.Run(t.Context(), &terminal.Terminal{Out: afterFinish, Err: os.Stderr}); err != nil {
+		t.Fatal(err)
+	}
 	ExpectTexts(t, "doctor", findings, "same disk", "!did not make the backup")
 }
 

@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
 	"tavolo/internal/erased"
@@ -47,13 +46,7 @@ func hangUp(listener net.Listener) {
 func (c *canary) backUpInto(record, keys string) (name string) {
 	c.t.Helper()
 
-	Until(c.t, "the backup has a name of its own", func() bool {
-		status, printed := RunCommand(c.t, "backup", "--data", c.data, "--to", record, "--keys-to", keys)
-		if status != 0 && !strings.Contains(printed, "backup/in-use") {
-			c.t.Fatalf("backup = %d, %s", status, printed)
-		}
-		return status == 0
-	})
+	ExpectCommand(c.t, 0, "", "backup", "--data", c.data, "--to", record, "--keys-to", keys)
 
 	names, _ := backup.Read(record).Names()
 	return names[len(names)-1]

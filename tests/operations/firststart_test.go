@@ -4,13 +4,11 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"slices"
 	"syscall"
 	"testing"
 	"time"
 
 	"tavolo/internal/erased"
-	"tavolo/pkg/backup"
 	"tavolo/pkg/datadir"
 	"tavolo/services/tavolo/monitor"
 	"tavolo/services/tavolo/terminal"
@@ -50,10 +48,6 @@ func (s *scriptedRestore) restore(flags ...string) (printed string) {
 
 func (s *scriptedRestore) backUp(data string, wantStatus int, wantText string) {
 	s.t.Helper()
-	names, _ := backup.Read(s.record).Names()
-	Until(s.t, "the backup has a name of its own", func() bool {
-		return wantStatus != 0 || !slices.Contains(names, backup.Name(time.Now()))
-	})
 	s.expect(wantStatus, wantText, "backup", "--data", data, "--to", s.record, "--keys-to", s.keys)
 }
 

@@ -73,15 +73,11 @@ func TestRestore_AsksStopsReplacesAndStarts(t *testing.T) {
 	only.front.start().await("folder/log-missing")
 }
 
-// backUpExample imports minutes into data, and makes a backup that has a name of its own.
+// backUpExample imports minutes into data, and makes a backup.
 func backUpExample(t *testing.T, file, data, record, keys string, flags ...string) (status int, printed string) {
 	t.Helper()
 	ExpectCommand(t, 0, "", "import", "--data", data, "../../examples/"+file)
-	Until(t, "the backup has a name of its own", func() bool {
-		status, printed = RunCommand(t, append([]string{"backup", "--data", data, "--to", record, "--keys-to", keys}, flags...)...)
-		return !strings.Contains(printed, "backup/in-use")
-	})
-	return status, printed
+	return RunCommand(t, append([]string{"backup", "--data", data, "--to", record, "--keys-to", keys}, flags...)...)
 }
 
 const firstExample, secondExample = "1-apertura-del-sabato.yaml", "2-trasporto.yaml"

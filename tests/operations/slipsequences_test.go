@@ -251,7 +251,8 @@ func (o *operation) keyHolders() (leader, standby *unit) {
 	}
 }
 
-// nightlyJob returns the command of the nightly backup, once a backup would get a name of its own.
+// nightlyJob returns the command of the nightly backup, once a backup would get a name of its own. Programs before
+// 1.6.0, which -slips-program can name, do not wait for that.
 func (o *operation) nightlyJob(more ...string) []string {
 	names, _ := backup.Read(o.recordDir).Names() // an unmounted disk has none
 	Until(o.t, "the backup has a name of its own", func() bool { return !slices.Contains(names, backup.Name(time.Now())) })

@@ -53,10 +53,7 @@ func TestStart_RefusesDataOfNewerVersion(t *testing.T) {
 	}
 	ExpectCommand(t, terminal.ExitRefused, "folder/newer-version", "serve", "--data", data, "--listen", "127.0.0.1:0")
 
-	Until(t, "the backup has a name of its own", func() bool {
-		status, _ := RunCommand(t, "backup", "--data", data, "--to", record, "--keys-to", keys)
-		return status == 0
-	})
+	ExpectCommand(t, 0, "", "backup", "--data", data, "--to", record, "--keys-to", keys)
 	restore := []string{"restore", "--from", record, "--keys-from", keys, "--data", restored}
 	ExpectCommand(t, terminal.ExitRefused, "folder/newer-version", append(restore, "--drill")...)
 	ExpectCommand(t, 0, "", append(restore, "--backup", before)...)

@@ -173,10 +173,11 @@ func (b Backup) write(ctx context.Context, t *terminal.Terminal, data, keys *arc
 		return err
 	}
 
-	startedAt := time.Now().UTC()
+	existing := slices.Concat(earlier[b.DataBackupDir], earlier[b.KeysDir])
+	startedAt := awaitUnusedName(existing)
 	data.info = backup.List{
 		Name: backup.Name(startedAt), TakenAt: startedAt, Address: b.address(),
-		Rank: backup.NextRank(startedAt, slices.Concat(earlier[b.DataBackupDir], earlier[b.KeysDir])),
+		Rank: backup.NextRank(startedAt, existing),
 	}
 
 	finishProgress := b.showProgress(t, data.store, keys.store)
@@ -210,6 +211,18 @@ func (b Backup) write(ctx context.Context, t *terminal.Terminal, data, keys *arc
 
 	b.reportSuccess(t, data, keys)
 	return errors.Join(data.setDamagedListsAside(t), keys.setDamagedListsAside(t))
+}
+
+// awaitUnusedName returns the time at which a new backup starts. Backups are named after the second of their start,
+// and a small one ends within that second.
+func awaitUnusedName(existing []backup.List) time.Time {
+	for {
+		now := time.Now().UTC()
+		if !slices.ContainsFunc(existing, func(list backup.List) bool { return list.Name == backup.Name(now) }) {
+			return now
+		}
+		time.Sleep(time.Second - time.Duration(now.Nanosecond()))
+	}
 }
 
 // drillAndPrune removes older backups only after the new one has passed a drill. Where the record and the keys are
