@@ -7,7 +7,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -221,14 +221,6 @@ func flipBit(dir string, seed uint64) (position string, err error) {
 	return fmt.Sprintf("%s, byte %d of %d, bit %d", relative, offset, len(data), bit), os.WriteFile(path, data, 0o600)
 }
 
-// trialResults has the outcome of all trials of one kind.
-type trialResults struct {
-	kind       string
-	lives      int
-	trials     int
-	violations []string
-}
-
 func (r *trialResults) runTrials(trials []trial) {
 	const sideBySide = 6 // a start mostly waits
 	var mu sync.Mutex
@@ -240,9 +232,7 @@ func (r *trialResults) runTrials(trials []trial) {
 			for i := int(next.Add(1)) - 1; i < len(trials); i = int(next.Add(1)) - 1 {
 				violations := trials[i].run()
 				mu.Lock()
-				if r.trials++; len(violations) > 0 {
-					r.violations = append(r.violations, trials[i].description+":\n\t"+strings.Join(violations, "\n\t"))
-				}
+				r.add(trials[i].description, violations)
 				mu.Unlock()
 			}
 		})
@@ -284,7 +274,7 @@ func TestAcknowledgedWritesSurviveDiskFaults(t *testing.T) {
 			}
 
 			results = append(results, r)
-			t.Logf("%d lives, %d trials, %d violations, %v", r.lives, r.trials, len(r.violations),
+			t.Logf("%d lives, %d trials, %d losses, %d time-outs, %v", r.lives, r.trials, r.losses, r.timeouts,
 				time.Since(began).Round(time.Second))
 		})
 	}
@@ -324,8 +314,8 @@ func TestFaultLaboratoryFindsUnsyncedStores(t *testing.T) {
 				At: life.firstAcknowledgement(fact), Lies: func(path string) bool { return strings.Contains("/"+path, store) },
 			}
 			violations := lab.checkAfterCut(life, cut)
-			if len(violations) == 0 {
-				t.Errorf("no violation is found although %s is never synced", store)
+			if !slices.ContainsFunc(violations, isLoss) {
+				t.Errorf("%s is never synced: got %q, want a loss", store, violations)
 				return
 			}
 			t.Logf("%s: %.150s", store, violations[0])
@@ -333,36 +323,4 @@ func TestFaultLaboratoryFindsUnsyncedStores(t *testing.T) {
 	}
 
 	trials.Wait()
-}
-
-const figuresBegin, figuresEnd = "<!-- figures: task faults writes them -->\n", "<!-- end of figures -->\n"
-
-// writeFigures replaces the table in a document. If none of n trials failed, at most 3 in n fail, with 95 %
-// certainty.
-func writeFigures(path string, results []trialResults, day time.Time) error {
-	text, err := os.ReadFile(path)
-	if err != nil {
-		return err
-	}
-
-	before, rest, found := strings.Cut(string(text), figuresBegin)
-	_, after, ends := strings.Cut(rest, figuresEnd)
-	if !found || !ends {
-		return fmt.Errorf("%s has no place for figures", path)
-	}
-
-	var b strings.Builder
-	fmt.Fprintf(&b, "%s, %s/%s, %d processors, lives from seed %d on:\n\n", day.Format(time.DateOnly), runtime.GOOS,
-		runtime.GOARCH, runtime.NumCPU(), *faultsSeed)
-	b.WriteString("| fault | lives | trials | something was lost | so it happens at most |\n|---|---|---|---|---|\n")
-
-	for _, r := range results {
-		bound := "see above"
-		if len(r.violations) == 0 {
-			bound = fmt.Sprintf("in %.2g of 100 cases", 300/float64(r.trials))
-		}
-		fmt.Fprintf(&b, "| %s | %d | %d | %d | %s |\n", r.kind, r.lives, r.trials, len(r.violations), bound)
-	}
-
-	return os.WriteFile(path, []byte(before+figuresBegin+b.String()+figuresEnd+after), 0o644)
 }

@@ -74,8 +74,8 @@ func (l *laboratory) refusedWriteTrial(seed uint64) trial {
 		disk.Refuse(nil)
 
 		if !server.recovers(life) {
-			violations = append(violations, fmt.Sprintf("no recovery within a minute after the disk accepts writes: %.2000s",
-				server.stderr))
+			violations = append(violations, fmt.Sprintf("%s no recovery after the disk accepts writes: %.2000s",
+				timedOut, server.stderr))
 		}
 
 		server.kill()

@@ -20,6 +20,7 @@ import (
 	"tavolo/pkg/faults"
 	"tavolo/pkg/history"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
 	. "tavolo/tests/systemtest"
 )
 
@@ -111,6 +112,9 @@ func (l *laboratory) serve(data string, watch bool, args ...string) (server *lab
 	}
 
 	err = server.cmd.Wait()
+	if !watchdog.Stop() {
+		err = fmt.Errorf("%s not ready after %v", timedOut, readyTimeout)
+	}
 	return nil, disk, fmt.Errorf("%w: %s", err, server.stderr)
 }
 
@@ -125,10 +129,11 @@ type reopened struct {
 	operator  *http.Client
 	sequence  uint64 // sequence that the record must have reached
 
-	sessionView   *apiv1.SessionView
-	seatCounts    map[string]int
-	sessionCounts map[string]int // sessions
-	historyFile   *history.Found
+	sessionView    *apiv1.SessionView
+	sessionRefusal string
+	seatCounts     map[string]int
+	sessionCounts  map[string]int // sessions
+	historyFile    *history.Found
 }
 
 // catchUpTimeout is how long the views may take to read the whole record.
@@ -139,7 +144,8 @@ func (r *reopened) session() *apiv1.SessionView {
 		r.sessionView = &apiv1.SessionView{}
 		// The views may still be reading the record.
 		for end := time.Now().Add(catchUpTimeout); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
-			if _, ok := Call(r.operator, r.base, &apiv1.GetSessionRequest{
+			var ok bool
+			if r.sessionRefusal, ok = Call(r.operator, r.base, &apiv1.GetSessionRequest{
 				Workspace: DSM, Session: LifeSession, AtLeastSequence: r.sequence,
 			}, r.sessionView); ok || r.sequence == 0 {
 				break
@@ -148,6 +154,19 @@ func (r *reopened) session() *apiv1.SessionView {
 	}
 
 	return r.sessionView
+}
+
+// isOnlySlow tells views that are late from views that wait for lost commits: a new commit shows how long the record is.
+func (r *reopened) isOnlySlow() bool {
+	if r.sessionRefusal != "projection/not-yet" && r.sessionRefusal != unansweredCode {
+		return false
+	}
+
+	receipt := &commandv1.Receipt{}
+	propose := &commandv1.ProposeItem{Workspace: DSM, Item: Orari + ":" + NewID(), Title: ClearText("Dopo")}
+	code, err := TryCall(r.operator, r.base, propose, receipt)
+
+	return os.IsTimeout(err) || code == unansweredCode || receipt.Sequence > r.sequence
 }
 
 func (r *reopened) contributions(text string) []*apiv1.ContributionView {
@@ -223,6 +242,9 @@ func (l *laboratory) findViolations(life *life, c faults.Cut, s *labServer, data
 		sequence: sequence,
 	}
 	restarted.session() // the checks read this state of the record
+	if restarted.isOnlySlow() {
+		return []string{fmt.Sprintf("%s the views have not read the record after %v", timedOut, catchUpTimeout)}
+	}
 
 	for _, f := range facts {
 		if problem := f.check(restarted); problem != "" {
