@@ -105,7 +105,9 @@ export const hasCopy = (page, text = "") =>
     const isCurrent = ({ room }) =>
       room.session.id === session && (room.session.openedAt || !document.querySelector(".console"));
     const hasMeeting = !session || JSON.parse(kept || "{}").groups?.some((group) => group.meetings.some(isCurrent));
-    return Boolean(navigator.serviceWorker.controller && client && hasMeeting) && kept.includes(wanted);
+    // A page that loads while the worker activates has no controller, but the worker serves the next one.
+    const worker = (await navigator.serviceWorker.getRegistration("/"))?.active;
+    return Boolean(worker?.state === "activated" && client && hasMeeting) && kept.includes(wanted);
   }, text);
 
 // withoutOfflineCopy takes service workers from a context, as plain HTTP does. Its notebooks then save the work of
