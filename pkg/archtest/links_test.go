@@ -60,11 +60,12 @@ func TestIndexLeadsToEveryDocument(t *testing.T) {
 	}
 }
 
-func TestOnlyUpgradingSpeaksOfEarlierVersions(t *testing.T) {
+func TestOnlyUpgradingAndCompatibilityNameEarlierVersions(t *testing.T) {
 	for _, path := range manual(t) {
 		found := earlierVersion.FindAllString(proseOf(t, path), -1)
-		if want := strings.HasPrefix(path, "docs/upgrading."); len(found) > 0 != want {
-			t.Errorf("%s speaks of the versions %q, want them on the page on upgrading, and only there", path, found)
+		want := strings.HasPrefix(path, "docs/upgrading.") || path == "docs/compatibility.md"
+		if len(found) > 0 != want {
+			t.Errorf("%s speaks of the versions %q, want them in upgrading.md and compatibility.md only", path, found)
 		}
 	}
 }

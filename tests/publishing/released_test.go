@@ -23,7 +23,7 @@ var volatileFields = []string{"asOf", "next"}
 // afterReleasedFolders is later than everything that the released data folders have recorded or cite.
 var afterReleasedFolders = time.Date(2027, time.January, 15, 11, 0, 0, 0, time.UTC)
 
-// correctedResults matches, for a folder, the released results that the changelog names as wrong. The department in
+// correctedResults matches, for a folder, the released results that compatibility.md names as wrong. The department in
 // "phones" has no decision on planning, and Table 3 counted it as the answer "Other". It also has a decision that
 // still waits for the management, and was counted as due later. Its groups have no area, which the rows on areas
 // counted as a no.

@@ -92,7 +92,7 @@ func RecomputeArchive(t *testing.T, archive []byte) (files string, recompute fun
 // them completely and return the same, or more. Never regenerate a folder. In `phones` people vote on their own
 // devices while a facilitator changes a vote, enters others after the end and settles a dispute alone, as 0.1.0-dev
 // allowed; 24 random meetings cover every rule. 0.1.0-dev recorded the responses itself, except where it was wrong,
-// as docs/upgrading.md says: groups of which no person's capacity is known, words that their speakers refuse to have
+// as docs/compatibility.md says: groups of which no person's capacity is known, words that their speakers refuse to have
 // shown, and the people present in a vote that is still open.
 const ReleasedFolders = "../testdata/released"
 
