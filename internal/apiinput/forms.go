@@ -1,16 +1,11 @@
 package apiinput
 
 import (
-	"crypto/sha256"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
-	"github.com/google/uuid"
 	"google.golang.org/protobuf/reflect/protoreflect"
-
-	"tavolo/pkg/domain/aggregate"
 )
 
 // Form is what a field takes.
@@ -165,27 +160,4 @@ func fieldNames(fields protoreflect.FieldDescriptors) (names []string) {
 		names = append(names, fields.Get(i).JSONName())
 	}
 	return slices.DeleteFunc(names, func(name string) bool { return name == "sealed" }) // which no client may send
-}
-
-// isMalformed reports whether a value was sent that its field never takes, whatever the record holds.
-func (p place) isMalformed() bool {
-	if !p.isSet() || p.isCollection() {
-		return false
-	}
-
-	switch content := contentOf(p.field); content {
-	case "":
-		return p.field.Enum() != nil && p.field.Enum().Values().ByNumber(p.value.Enum()) == nil
-	case side: // a department can have codes of its own
-		return strings.Trim(p.value.String(), "abcdefghijklmnopqrstuvwxyz0123456789-_") != ""
-	case pseudonym:
-		return uuid.Validate(p.value.String()) != nil
-	case day:
-		_, err := time.Parse(time.DateOnly, p.value.String())
-		return err != nil && p.value.String() != ""
-	case hash:
-		return len(p.value.Bytes()) != sha256.Size
-	default:
-		return !aggregate.Key{Kind: aggregate.Kind(content), ID: p.value.String()}.IsWellFormed()
-	}
 }

@@ -1,10 +1,16 @@
 package apiinput
 
 import (
+	"crypto/sha256"
+	"github.com/google/uuid"
 	"iter"
 	"strconv"
+	"strings"
+	"time"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"tavolo/pkg/domain/aggregate"
 )
 
 // maxDepth ends the search in a request that nests commands without end.
@@ -88,4 +94,27 @@ func visit(p place, depth int, yield func(place) bool) bool {
 		return visitFields(p.value.Message(), p.path(), depth+1, yield)
 	}
 	return true
+}
+
+// isMalformed reports whether a value was sent that its field never takes, whatever the record holds.
+func (p place) isMalformed() bool {
+	if !p.isSet() || p.isCollection() {
+		return false
+	}
+
+	switch content := contentOf(p.field); content {
+	case "":
+		return p.field.Enum() != nil && p.field.Enum().Values().ByNumber(p.value.Enum()) == nil
+	case side: // a department can have codes of its own
+		return strings.Trim(p.value.String(), "abcdefghijklmnopqrstuvwxyz0123456789-_") != ""
+	case pseudonym:
+		return uuid.Validate(p.value.String()) != nil
+	case day:
+		_, err := time.Parse(time.DateOnly, p.value.String())
+		return err != nil && p.value.String() != ""
+	case hash:
+		return len(p.value.Bytes()) != sha256.Size
+	default:
+		return !aggregate.Key{Kind: aggregate.Kind(content), ID: p.value.String()}.IsWellFormed()
+	}
 }
