@@ -27,6 +27,8 @@ type Case struct {
 	HasProposed bool
 	// IsQuestioned is true if figures count the outcome as questioned, as they also do after a denial of its predecessor.
 	IsQuestioned bool
+	// HasDismissal is true if anyone's objection was set aside. It is the same for all sides, so that it points at none.
+	HasDismissal bool
 }
 
 // Absence is how a person missed a decision.
@@ -73,7 +75,7 @@ func Explain(lang string, c Case) (e Explanation) {
 
 // OfWhy returns the case of a response of Why.
 func OfWhy(why *apiv1.WhyResponse) Case {
-	c := Case{Judgement: why.Judgement, Summary: why.Summary}
+	c := Case{Judgement: why.Judgement, Summary: why.Summary, HasDismissal: IsDismissed(why.Judgement)}
 	if why.Absent {
 		c.Absence = NotAtMeeting
 	}
@@ -106,10 +108,15 @@ func Remarks(c Case) []string {
 		case "recused":
 			return c.part() == partRecused
 		case role.CanStop:
-			return c.way() == byAgreement || c.reason() == role.ByVeto
+			return c.way() == byAgreement || c.reason() == role.ByVeto || c.HasDismissal
 		}
 		return slices.Contains(explainedFlags, flag)
 	})
+}
+
+// IsDismissed reports whether a role comes from an objection that was set aside.
+func IsDismissed(j *apiv1.Judgement) bool {
+	return role.Reason(j.GetReason()) == role.ObjectionDismissed
 }
 
 // Citations keep not_implemented on what is no longer to be done, and so cannot be late.

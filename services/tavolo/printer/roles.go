@@ -12,6 +12,7 @@ import (
 	"tavolo/internal/italy"
 	"tavolo/internal/outcometext"
 	"tavolo/pkg/catalogue"
+	rules "tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/minutes"
 	"tavolo/pkg/typed"
@@ -94,7 +95,7 @@ func decisionHeading(decision *apiv1.DecisionRoles, format string) []string {
 
 	lines := []string{
 		DecisionID(decision) + "  " + typed.Isolate(feedv1.Wording(decision)),
-		result + ", " + italy.Day(decision.ClosedAt.AsTime()),
+		result + dayAfterLabel(summary, italy.Day(decision.ClosedAt.AsTime()), format),
 	}
 	if format == "words" && summary.Kind == "decision" { // the line below the table says who settled it
 		words.Whose = ""
@@ -107,6 +108,22 @@ func decisionHeading(decision *apiv1.DecisionRoles, format string) []string {
 		lines = append(lines, terminal.Sentence("cli/stated-otherwise", "outcome", terminal.Sentence("outcome/"+code)))
 	}
 	return lines
+}
+
+// dayAfterLabel says what the day is of if the label tells a later step. Scripts read the table, which keeps its form.
+func dayAfterLabel(summary *feedv1.Summary, day, format string) string {
+	if label := outcometext.LabelOf(summary); format != "words" || !label.IsAdopted() || label == rules.LabelDecided {
+		return ", " + day
+	}
+
+	key := "cli/day-of-decision"
+	switch rules.Kind(summary.Kind) {
+	case rules.KindRequest, rules.KindMemberRequest:
+		key = "cli/day-of-request"
+	case rules.KindOutside:
+		key = "cli/day-of-report"
+	}
+	return " (" + terminal.Text(key, "day", day) + ")"
 }
 
 // DecisionID returns the full id of a decision.

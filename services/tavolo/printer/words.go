@@ -134,7 +134,9 @@ func remarks(d *apiv1.DecisionRoles) string {
 	if power, ok := new(big.Rat).SetString(roles[i].Power); ok {
 		sentences = append(sentences, terminal.Text("cli/roles-power", "share", percent(power)))
 	}
-	for _, flag := range roletext.Remarks(roletext.Case{Judgement: roles[i], Summary: d.Summary}) {
+	c := roletext.Case{Judgement: roles[i], Summary: d.Summary}
+	c.HasDismissal = slices.ContainsFunc(roles, roletext.IsDismissed)
+	for _, flag := range roletext.Remarks(c) {
 		sentences = append(sentences, terminal.Sentence("flag/"+flag))
 	}
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"tavolo/internal/edition"
 	"tavolo/internal/followup"
 	"tavolo/internal/peopletable"
 	"tavolo/internal/roletext"
@@ -11,6 +12,7 @@ import (
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/site/doc"
 )
@@ -90,7 +92,14 @@ func (b Builder) roleCase(judgement *apiv1.Judgement) (c roletext.Case) {
 		c.IsOwn = true
 	}
 	c.Judgement, c.Summary = judgement, b.Decision.Summary
+	if b.Locale != b.InEdition(edition.Original) { // approved minutes keep their sentences
+		c.HasDismissal = slices.ContainsFunc(b.Decision.Acts, isDismissal)
+	}
 	return c
+}
+
+func isDismissal(step *apiv1.ActView) bool {
+	return step.GetAct().GetKind() == eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED
 }
 
 func (b Builder) explain(c roletext.Case) roletext.Explanation {

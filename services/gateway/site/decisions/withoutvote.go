@@ -64,6 +64,8 @@ func (b Builder) evidenceWithoutVote(commit *apiv1.Proof) []string {
 		return nil
 	case b.isOutside():
 		return []string{b.methodName()}
+	case b.hadNoVote() && b.Decision.Outcome == eventv1.Outcome_OUTCOME_NO_DECISION:
+		return []string{b.Say("page/means-no-decision")}
 	case b.hadNoVote():
 		return []string{b.Say("page/step-agreed")}
 	case b.hasOnlyOutcome():
