@@ -1,5 +1,7 @@
 package minutes
 
+import "slices"
+
 func (c *checker) checkDecision(d *Decision, n *node) {
 	if d.MemberRequest || d.AskedBy != "" {
 		c.checkMemberRequest(d, n)
@@ -24,6 +26,7 @@ func (c *checker) checkDecision(d *Decision, n *node) {
 
 	c.checkTallies(d, n)
 	c.checkClaimedConsensus(d, n)
+	c.warnOfIgnoredOutcome(d, n)
 	c.checkFollowed(d, n)
 	c.checkActs(d.Acts, n.get("acts"))
 	if d.Charter != nil {
@@ -126,5 +129,20 @@ func (c *checker) checkClaimedConsensus(d *Decision, n *node) {
 		c.report(n.get("claimed_consensus"), "minutes/claim-without-outcome")
 	case !d.ClaimedConsensus && d.ClaimedOutcome != "":
 		c.report(n.get("claimed_outcome"), "minutes/outcome-without-claim")
+	}
+}
+
+// A decision without a vote is adopted whatever `stated_outcome` says. Released versions accept such a file, so it is
+// no error.
+func (c *checker) warnOfIgnoredOutcome(d *Decision, n *node) {
+	rule := d.rule()
+	if rule == nil || rule.Method != MethodAgreement && rule.Method != MethodElsewhere {
+		return
+	}
+
+	isDeferred := slices.ContainsFunc(d.Acts, func(act Act) bool { return act.Kind == ActDeferred })
+	if !isDeferred && d.StatedOutcome != "" && d.StatedOutcome != OutcomeAdopted {
+		c.warn(n.get("stated_outcome"), "minutes/outcome-without-vote",
+			"method", string(rule.Method), "outcome", string(d.StatedOutcome))
 	}
 }

@@ -109,6 +109,17 @@ var remarkCases = []struct{ text, code, path, phrase string }{
 		"counts-not-recorded", "items[0].sources[0].questions[0]", "senza i numeri",
 	},
 	{strings.Replace(withManyVotes, "%s", "", 1), "more-votes-than-people", "items[0].decisions[0].present_count", "43 voti"},
+	{withAgreement("stated_outcome: no_decision"), "outcome-without-vote", "items[0].decision.stated_outcome", "deferred"},
+	{withAgreement("stated_outcome: rejected"), "outcome-without-vote", "items[0].decision.stated_outcome", "rejected"},
+}
+
+func withAgreement(keys string) string {
+	return `format: tavolo-minutes/1
+department: {id: dsm}
+initiative: {id: csm}
+session: {id: s1, opened_at: 2026-03-05, closed_at: 2026-03-05}
+participants: [{id: a}, {id: b}]
+items: [{id: i1, title: Orto, decision: {id: d1, charter: {rule: {method: agreement}}, ` + keys + "}}]\n"
 }
 
 func TestRemarks_PointOutProbableMistakes(t *testing.T) {
@@ -124,6 +135,7 @@ func TestRemarks_PointOutProbableMistakes(t *testing.T) {
 	}
 
 	for _, text := range []string{
+		withAgreement("stated_outcome: adopted"), withAgreement("stated_outcome: no_decision, acts: [{kind: deferred}]"),
 		fileWithSession("Estate", "2026-07-09T16:00:00+02:00"), fileWithSession("London", "2026-07-09T16:00:00Z"),
 		fileWithSession("Inverno   # una nota", "2026-03-05T16:00:00+01:00 # una nota"), fileWithSession(`"Aula #3"`, "2026-03-05T16:00:00+01:00"),
 	} {
