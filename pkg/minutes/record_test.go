@@ -35,6 +35,7 @@ type testRecord struct {
 	t          reporter
 	aggregates map[aggregate.Key]*aggregate.Aggregate
 	seq        uint64
+	events     []*eventv1.Event
 }
 
 func newTestRecord(t reporter) *testRecord {
@@ -69,6 +70,7 @@ func (record *testRecord) execute(commands ...*commandv1.Command) {
 		if err := a.Apply(record.seq, &eventv1.Commit{Id: fmt.Sprint("c", record.seq), Version: a.Version + 1, Actor: c.Actor, Events: events}); err != nil {
 			record.t.Fatal(err)
 		}
+		record.events = append(record.events, events...)
 	}
 }
 
