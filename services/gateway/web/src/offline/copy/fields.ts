@@ -1,5 +1,6 @@
 // The fields that the offline copy keeps. A field that is not listed stays off the device, so a new one is safe by
 // default. List none that tells a member's side, consent or refusal, or that is computed from them.
+// test/fields.test.ts lists all other fields of the contract.
 import type { MeViewJson } from "../../gen/tavolo/api/v1/account_pb";
 import type { LateChangeJson } from "../../gen/tavolo/api/v1/latechange_pb";
 import type { NotebookViewJson } from "../../gen/tavolo/api/v1/notes_pb";
@@ -75,8 +76,23 @@ const task = only<TaskViewJson>([
   "erased",
 ]);
 
-const summary = only<SummaryJson>(
-  ["wording", "state", "decidedAt", "waitsFor", "until", "late", "way", "kind", "label", "due", "doneAt", "matter"],
+const summaryFields = only<SummaryJson>(
+  [
+    "wording",
+    "state",
+    "decidedAt",
+    "waitsFor",
+    "until",
+    "late",
+    "way",
+    "kind",
+    "label",
+    "due",
+    "doneAt",
+    "matter",
+    "stage",
+    "doubted",
+  ],
   {
     request: only([
       "toOtherBody",
@@ -91,10 +107,18 @@ const summary = only<SummaryJson>(
       "stoppedAt",
       "dormant",
       "handedOver",
+      "passedOnAt",
+      "answerWrittenAt",
     ]),
     outside: only(["byManagement", "heard", "followed"]),
   },
 );
+
+// The label needs one circumstance. Another one, the veto, can tell a ballot.
+const summary: Filter<SummaryJson> = (whole) => ({
+  ...summaryFields(whole),
+  ...(whole.circumstances?.includes("asked_again") && { circumstances: ["asked_again"] }),
+});
 
 const ruleFields = only<RuleJson>(["method", "base", "tie", "minMembersFor"], {
   threshold: only(["votes"], { fraction: only(["numerator", "denominator"]) }),
@@ -178,7 +202,10 @@ const item: Filter<ItemViewJson> = ({ contributions = [], fromCalledOff = [], ..
 
 const lateChange = only<LateChangeJson>(
   ["session", "kind", "at", "by", "item", "itemTitle", "decision", "task", "wording"],
-  { before: summary, change: only(["kindBefore", "matter", "matterBefore", "result", "outcomeBefore", "count"]) },
+  {
+    before: summary,
+    change: only(["kindBefore", "matter", "matterBefore", "result", "outcomeBefore", "count", "wording"]),
+  },
 );
 
 // The room has no sequence, so the server sends all of it again when the connection returns.
