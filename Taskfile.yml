@@ -50,7 +50,20 @@ tasks:
       - echo "Building the web client. The first time, npm downloads its libraries."
       - test -d node_modules && test node_modules/.package-lock.json -nt package-lock.json || npm ci --ignore-scripts --no-audit --no-fund
       - npm run --silent build
-    sources: [package.json, package-lock.json, browsers.mjs, build.mjs, copies.mjs, words.mjs, tsconfig.json, "src/**/*", ../../../internal/*/*.json, ../../../pkg/catalogue/*/*.json]
+    sources:
+      - package.json
+      - package-lock.json
+      - browsers.mjs
+      - build.mjs
+      - copies.mjs
+      - words.mjs
+      - tsconfig.json
+      - src/**/*
+      - ../site/*/*.html
+      - ../internal/owndata/*.html
+      - ../../../internal/**/*.json
+      - ../../../pkg/catalogue/*/*.json
+      - ../../../pkg/domain/workspace/suggested.json
     generates: [dist/index.html]
 
   # These packages do not embed the client, so they use the processors while npm waits for the network.
