@@ -247,8 +247,13 @@ func (s *selection) redactForCaller(facts *evidence.Reading, wholeQuarters bool)
 	}
 
 	readsPastLogState := s.Period.GetKnownAt() != nil
-	if s.filtersDecisions() || readsPastLogState || !wholeQuarters {
+	if s.filtersDecisions() || s.onlyPublic || readsPastLogState || !wholeQuarters {
 		return facts.ForEvaluators(s.from, s.to, time.Time{}) // no quarter is complete at time zero: no ballots
+	}
+
+	// A day in the future must not end a quarter or a year, whose figures could then be read after each vote.
+	if now := s.queries.store.Now(); s.asOf.After(now) {
+		return facts.ForEvaluators(s.from, s.to, now)
 	}
 	return facts.ForEvaluators(s.from, s.to, s.asOf)
 }
