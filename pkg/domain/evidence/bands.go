@@ -1,7 +1,6 @@
 package evidence
 
 import (
-	"maps"
 	"slices"
 	"time"
 )
@@ -147,13 +146,14 @@ func (q *ballotTotals) add(other ballotTotals) {
 // the totals allow for such abstentions in at least 5 + 2 votes, so that no one can tell which 5 they were.
 const abstentionPrivacyMargin = 2
 
-// ratingRules says how to rate each statistic on ballots for evaluators, who see only low, middle or high. An entry's
-// callback returns the rating of a time span, or "" if there are too few votes. isSafeToPublish is false if the rating
-// could reveal ballots.
-var ratingRules = []struct {
+// ratingRule says how to rate a statistic on ballots for evaluators, who see only low, middle or high.
+type ratingRule struct {
 	measure Measure
-	band    func(ballotTotals) (band Band, isSafeToPublish bool)
-}{
+	// band returns "" if there are too few votes. isSafeToPublish is false if the rating could reveal ballots.
+	band func(ballotTotals) (band Band, isSafeToPublish bool)
+}
+
+var ratingRules = []ratingRule{
 	{VotesWon, func(q ballotTotals) (Band, bool) {
 		// Enough votes must hide which side service users took, even without the quarter that has the most of them.
 		secretVotesInOtherQuarters := q.secretSideVotes - q.maxSecretSideVotes
@@ -173,37 +173,21 @@ var ratingRules = []struct {
 	}},
 }
 
-// publishableRatings rates the service users' win and abstention rates as low, middle or high, for evaluators. It pools
-// consecutive quarters of one year until their rating no longer reveals any ballot. It returns only the time spans that
-// lie between from and to and have ended by asOf.
+// publishableRatings rates the service users' win and abstention rates as low, middle or high, for evaluators. It
+// returns only the time spans that lie between from and to and have ended by asOf.
 //
 // isExact reports whether a quarter's win rate is published as exact numbers. Such a win rate needs no rating.
 func (facts *Reading) publishableRatings(
 	whoCountsAsUser string, isExact func(quarter time.Time) bool, from, to, asOf time.Time,
 ) []BallotSpan {
 	ballotsByQuarter := facts.countBallotsByQuarter(whoCountsAsUser, isExact)
-	quarterStarts := slices.SortedFunc(maps.Keys(ballotsByQuarter), time.Time.Compare)
 
 	var spans []BallotSpan
 	for _, rule := range ratingRules {
-		var spanStart time.Time
-		var pooledBallots ballotTotals
-		for _, start := range quarterStarts {
-			if spanStart.Year() != start.Year() {
-				spanStart, pooledBallots = start, ballotTotals{}
+		for _, span := range rule.spans(ballotsByQuarter) {
+			if span.Band != "" && liesWithin(span.From, span.To, from, to, asOf) {
+				spans = append(spans, span)
 			}
-			pooledBallots.add(ballotsByQuarter[start])
-
-			rating, isSafeToPublish := rule.band(pooledBallots)
-			if !isSafeToPublish {
-				continue
-			}
-
-			spanEnd := start.AddDate(0, monthsPerQuarter, 0)
-			if rating != "" && liesWithin(spanStart, spanEnd, from, to, asOf) {
-				spans = append(spans, BallotSpan{Measure: rule.measure, From: spanStart, To: spanEnd, Band: rating})
-			}
-			spanStart = time.Time{}
 		}
 	}
 

@@ -26,6 +26,10 @@ func quarterStart(at time.Time) time.Time {
 	return month.AddDate(0, -int(month.Month()-time.January)%monthsPerQuarter, 0)
 }
 
+func yearStart(at time.Time) time.Time {
+	return time.Date(at.In(italy.Zone).Year(), time.January, 1, 0, 0, 0, 0, italy.Zone)
+}
+
 // Quarter returns the quarter that contains at, in the form "2026-Q1".
 func Quarter(at time.Time) string {
 	start := quarterStart(at)

@@ -9,11 +9,17 @@ import (
 )
 
 // During returns the facts that PeriodData and Findings need for any period between from and to, so that their cost
-// does not grow with other years. Each end is zero or the start of an Italian year, because bands span a year.
+// does not grow with other years. Each end is zero or the start of an Italian year, because bands need whole years.
+// An excerpt of several years also keeps the earlier open votes, which determine the years that a band joins.
 func (facts *Reading) During(from, to time.Time) *Reading {
+	hasSeveralYears := to.IsZero() || to.After(yearStart(from).AddDate(1, 0, 0))
+	determinesSpans := func(d *decisionFacts) bool {
+		return hasSeveralYears && d.closedAt.Before(from) && d.userInfluence.get(Broad).castNonSecretBallot
+	}
+
 	excerpt := *facts
 	excerpt.decisions = filter(facts.decisions, func(d *decisionFacts) bool {
-		return inPeriod(d.closedAt, from, to) || d.request.waits()
+		return inPeriod(d.closedAt, from, to) || d.request.waits() || determinesSpans(d)
 	})
 	excerpt.items = filter(facts.items, func(i *itemFacts) bool { return inPeriod(i.proposedAt, from, to) })
 	excerpt.advice = filter(facts.advice, func(a *adviceFacts) bool { return inPeriod(a.At, from, to) })
