@@ -20,7 +20,8 @@ func Shown(headline *apiv1.Headline) []*apiv1.Caution {
 	return slices.DeleteFunc(slices.Clone(headline.GetCautions()), func(caution *apiv1.Caution) bool {
 		code := evidence.CautionCode(caution.Code)
 		isOfPath := caution.Step != "" && code != evidence.UsersAbsent
-		return isOfPath || caution.Inconclusive || code == evidence.FrequentFinding || slices.Contains(aboutOverallRole, code)
+		mayBeHarmless := caution.Inconclusive || caution.FollowedGroup
+		return isOfPath || mayBeHarmless || code == evidence.FrequentFinding || slices.Contains(aboutOverallRole, code)
 	})
 }
 

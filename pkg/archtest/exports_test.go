@@ -41,6 +41,7 @@ var admittedExports = map[string]string{
 	"domain/evidence.RowPart.Results":                  "tables and signed files say what came of the decisions",
 	"domain/evidence.RequestCounts.CalledOff":          "evaluators see these requests counted beside the others",
 	"domain/evidence.Visit.DeniedDecisions":            "a visit's no stands on the pages of the decisions that it covers",
+	"domain/evidence.Caution.FollowedGroup":            "pages omit a caution that the API and the files keep",
 	"domain/evidence.Vote.Rule":                        "several rules give one reason, and each has its own sentence",
 	"domain/initiative.Member.EnrolledAt":              "approved minutes must not take a member who returns for a newcomer",
 	"eventlog.Log.ReadBytes":                           "checkpoints must cover a commit that this version cannot decode",

@@ -6,19 +6,27 @@ import (
 	"testing"
 	"time"
 
+	"tavolo/internal/cautiontext"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/sample"
+	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
 var honestYears = flag.Int("honest-years", 0, "measure the rate of false cautions over this many years of 60 departments")
 
 var honestPractices = []sample.Practice{sample.Honest, sample.HonestByAgreement}
 
-// countCautioned adds the honest departments of a year to the shares with a caution, and logs each caution.
-func countCautioned(t *testing.T, year sample.Year, byTemper map[string]evidence.Share) {
+// countCautioned adds the honest departments of a year to the shares with a caution, and logs each caution. It returns
+// how many of them have one on an evaluator's pages.
+func countCautioned(t *testing.T, year sample.Year, byTemper map[string]evidence.Share) (onPages int) {
 	year.Calendar, year.Roles = 2025, sample.Survey
 	for _, d := range recordYear(t, year.Make()) {
-		rows := d.Reading(d.timeline).PeriodData(evidence.Strict, time.Time{}, time.Time{}, d.AsOf)
+		facts := d.Reading(d.timeline)
+		if showsCaution(facts.ForEvaluators(time.Time{}, time.Time{}, d.AsOf), d.AsOf) {
+			onPages++
+		}
+
+		rows := facts.PeriodData(evidence.Strict, time.Time{}, time.Time{}, d.AsOf)
 		cautions := evidence.Cautions(rows, rows.Checks())
 		for _, c := range cautions {
 			t.Logf("seed %d, %s with %d votes: %s %s %+v", year.Seed, d.Workspace, len(rows.Votes), c.Code, c.Subject, c.Share)
@@ -27,6 +35,17 @@ func countCautioned(t *testing.T, year sample.Year, byTemper map[string]evidence
 		temper := strings.Split(d.Workspace, "-")[1]
 		byTemper[temper] = evidence.Share{Part: byTemper[temper].Part + min(len(cautions), 1), Whole: byTemper[temper].Whole + 1}
 	}
+	return onPages
+}
+
+func showsCaution(facts *evidence.Reading, asOf time.Time) bool {
+	rows, headline := facts.PeriodData(evidence.Strict, time.Time{}, time.Time{}, asOf), &apiv1.Headline{}
+	for _, c := range evidence.Cautions(rows, rows.Checks()) {
+		headline.Cautions = append(headline.Cautions, &apiv1.Caution{
+			Code: string(c.Code), Step: string(c.Step), Inconclusive: c.Code.IsInconclusive(), FollowedGroup: c.FollowedGroup,
+		})
+	}
+	return len(cautiontext.Shown(headline)) > 0
 }
 
 func TestHonestDepartmentsRarelyGetACaution(t *testing.T) {
@@ -52,10 +71,10 @@ func TestRateOfFalseCautions(t *testing.T) {
 	}
 
 	for _, practice := range honestPractices {
-		byTemper := map[string]evidence.Share{}
+		byTemper, onPages := map[string]evidence.Share{}, 0
 		for seed := range uint64(*honestYears) {
-			countCautioned(t, sample.Year{Departments: 60, Decisions: 2000, Seed: seed + 1, Practice: practice}, byTemper)
+			onPages += countCautioned(t, sample.Year{Departments: 60, Decisions: 2000, Seed: seed + 1, Practice: practice}, byTemper)
 		}
-		t.Logf("%s departments with a caution: %+v", practice, byTemper)
+		t.Logf("%s departments with a caution: %+v; on an evaluator's pages: %d", practice, byTemper, onPages)
 	}
 }

@@ -83,6 +83,8 @@ type Caution struct {
 	Decisions, Items []string
 	// Step is where on the items' path the caution arises, or empty. Pages show those of one step as one caution.
 	Step Step
+	// FollowedGroup is true for DecidedAlone if each decision behind it followed the group. Pages then omit it.
+	FollowedGroup bool
 }
 
 const (
@@ -292,10 +294,14 @@ func (r PeriodData) decidedAloneCautions() []Caution {
 		return isAFifthOfDecisions && isSignificant
 	}
 
-	return r.applyWarningRules(warningRule{
+	cautions := r.applyWarningRules(warningRule{
 		code: DecidedAlone, appliesTo: (*Vote).CountsInRoleStats, hasProblem: hasTrait(withoutTheGroup),
 		warnIf: tooManySoloDecisions,
 	})
+	for i := range cautions {
+		cautions[i].FollowedGroup = ignoredAdviceRate.Part == 0
+	}
+	return cautions
 }
 
 // robustnessCautions returns a warning for each robustness check that contradicts the service users' median role. A

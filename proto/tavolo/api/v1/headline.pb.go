@@ -1099,7 +1099,10 @@ type Caution struct {
 	// The pattern is normal in some groups, so pages list it with the blind spots and do not count it.
 	Inconclusive bool `protobuf:"varint,166,opt,name=inconclusive,proto3" json:"inconclusive,omitempty"`
 	// Only with named_cases: the wordings of the first of its decisions, and the titles of the first of its items, by id.
-	Wordings      map[string]string `protobuf:"bytes,11,rep,name=wordings,proto3" json:"wordings,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	Wordings map[string]string `protobuf:"bytes,11,rep,name=wordings,proto3" json:"wordings,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	// Only for decided_alone: each decision behind it followed the group, so pages omit it. A file that was signed before
+	// version 1.6 never says so.
+	FollowedGroup bool `protobuf:"varint,1610,opt,name=followed_group,json=followedGroup,proto3" json:"followed_group,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1223,6 +1226,13 @@ func (x *Caution) GetWordings() map[string]string {
 		return x.Wordings
 	}
 	return nil
+}
+
+func (x *Caution) GetFollowedGroup() bool {
+	if x != nil {
+		return x.FollowedGroup
+	}
+	return false
 }
 
 // Direction compares the later half of a period's quarters with the earlier half.
@@ -2080,7 +2090,7 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\x05roles\x18\x02 \x01(\v2\x18.tavolo.api.v1.RoleCountR\x05roles\x12\x1e\n" +
 	"\n" +
 	"initiative\x18\x03 \x01(\tR\n" +
-	"initiative\"\x91\x04\n" +
+	"initiative\"\xb9\x04\n" +
 	"\aCaution\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12\x18\n" +
 	"\asubject\x18\x02 \x01(\tR\asubject\x12/\n" +
@@ -2098,7 +2108,8 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"answeredAt\x12\x13\n" +
 	"\x04step\x18\xa5\x01 \x01(\tR\x04step\x12#\n" +
 	"\finconclusive\x18\xa6\x01 \x01(\bR\finconclusive\x12@\n" +
-	"\bwordings\x18\v \x03(\v2$.tavolo.api.v1.Caution.WordingsEntryR\bwordings\x1a;\n" +
+	"\bwordings\x18\v \x03(\v2$.tavolo.api.v1.Caution.WordingsEntryR\bwordings\x12&\n" +
+	"\x0efollowed_group\x18\xca\f \x01(\bR\rfollowedGroup\x1a;\n" +
 	"\rWordingsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xa5\x01\n" +

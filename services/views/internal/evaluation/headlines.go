@@ -226,7 +226,7 @@ func cautionMessage(caution evidence.Caution, withIDs bool) *apiv1.Caution {
 	message := &apiv1.Caution{
 		Code: string(caution.Code), Subject: caution.Subject, Role: string(caution.Role), Initiative: caution.Initiative,
 		Share: optionalShare(caution.Share), Others: optionalShare(caution.NonUserShare),
-		Step: string(caution.Step), Inconclusive: caution.Code.IsInconclusive(),
+		Step: string(caution.Step), Inconclusive: caution.Code.IsInconclusive(), FollowedGroup: caution.FollowedGroup,
 	}
 	if withIDs {
 		message.Decisions = paginate(caution.Decisions, 0, maxIDsPerCaution)

@@ -730,6 +730,14 @@ export declare type CautionJson = {
    * @generated from field: map<string, string> wordings = 11;
    */
   wordings?: { [key: string]: string };
+
+  /**
+   * Only for decided_alone: each decision behind it followed the group, so pages omit it. A file that was signed before
+   * version 1.6 never says so.
+   *
+   * @generated from field: bool followed_group = 1610;
+   */
+  followedGroup?: boolean;
 };
 
 /**
