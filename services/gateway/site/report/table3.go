@@ -67,6 +67,10 @@ func loadTable3(s *tabs.Selection) (*apiv1.GetTable3Response, error) {
 }
 
 func renderTable3(s *tabs.Selection) error {
+	if err := s.DefaultToFullYear(citeParameter); err != nil {
+		return err
+	}
+
 	table, err := loadTable3(s)
 	if err != nil {
 		return err

@@ -18,7 +18,8 @@ func (s *Selection) notices(kept Links) (notices []doc.Line) {
 	}
 
 	if period.From != nil && period.To != nil && !period.From.AsTime().Before(period.To.AsTime()) {
-		add(s.Say("page/filters-turned"), "page/report-ever", "from", "to")
+		whole := kept.Without("from", "to").With("period", WholeRecord).At(s.URL.Path)
+		notices = append(notices, loc.Plain("page/filters-turned").Add(" ", loc.Link("page/report-ever", whole)))
 	}
 
 	var names, choices []string

@@ -1,0 +1,39 @@
+package publishing
+
+import (
+	"fmt"
+	"net/http"
+	"testing"
+
+	"tavolo/internal/testclock"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/tavolo/node"
+	. "tavolo/tests/systemtest"
+)
+
+func TestTable3_OpensOnTheLatestFullYear(t *testing.T) {
+	t.Parallel()
+
+	server := StartServer(t, node.Options{Limits: WithoutRateLimits()})
+	importPlanning(server, 0, 1, staffOutvoteUsers)
+	evaluator := admit(server, apiv1.Grant_GRANT_READ, "dsm")
+	expect := func(address string, period any, texts ...string) string {
+		t.Helper()
+		return evaluator.ExpectPage(address, nil, http.StatusOK, append(texts, fmt.Sprintf(`value="%v" selected`, period))...)
+	}
+	expect("/table3", "all")
+
+	importPlanning(server, 3, 1, staffOutvoteUsers)
+	importPlanning(server, 2, 1, staffOutvoteUsers)
+	const decisive, citedPage = "answer=role%2Fdecisive", `href="http://[^/]+([^"]+)">The page`
+	year := testclock.Now().Year() - 2
+	opened := expect("/table3", year, "!"+decisive, fmt.Sprintf("table3.csv?from=%d-01-01", year))
+	expect(find(t, citedPage, expect(find(t, `href="([^"]*cite=1[^"#]*)`, opened), year)), year)
+	expect(find(t, `href="(/table3[^"#]*)`, expect("/territory", "all")), year)
+	expect(fmt.Sprint("/table3?period=", year-1), year-1)
+
+	expect("/table3?period=all", "all", decisive)
+	expect("/table3?from=&to=&who=users:broad", "all", decisive, `href="/table3?period=all"`)
+	expect("/table3?from=2099-12-31&to=2099-01-01", "", `href="/table3?period=all"`)
+	expect(find(t, citedPage, expect("/table3?cite=1", "all")), "all", decisive)
+}
