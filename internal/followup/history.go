@@ -57,6 +57,8 @@ type History struct {
 	IsClosedToLinks bool
 
 	terms Terms
+	// grantedAt is the first yes since the last no, so that repeating a yes gains no time.
+	grantedAt time.Time
 }
 
 // Fold returns the history of an outcome, given its acts in the order of the log.
@@ -83,6 +85,12 @@ func Fold(terms Terms, acts []Act) History {
 			h.FirstReply = &acts[i]
 		}
 		h.IsClosedToLinks = h.IsClosedToLinks || act.InPerson() && !act.WithLink
+
+		if !isGrant(act) {
+			h.grantedAt = time.Time{}
+		} else if h.grantedAt.IsZero() || act.At.Before(h.grantedAt) {
+			h.grantedAt = act.At
+		}
 	}
 	return h
 }

@@ -2,7 +2,9 @@ package followup
 
 import (
 	"slices"
+	"time"
 
+	"tavolo/internal/italy"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -77,6 +79,23 @@ func (h History) Result(followed eventv1.Followed) Result {
 		return ResultDoneInPart
 	}
 	return stageResults[h.Stage]
+}
+
+// NotYetAfterAYear returns when the group first wrote "not yet" more than a year after the yes or, if the outcome
+// needed none, after the decision. It is zero if the group never did.
+func (h History) NotYetAfterAYear(decidedAt time.Time) time.Time {
+	since := decidedAt
+	if h.terms.ExpectsAnswer && h.grantedAt.After(since) {
+		since = h.grantedAt
+	}
+
+	anniversary := italy.Day(since.In(italy.Zone).AddDate(1, 0, 0))
+	for _, act := range h.Standing {
+		if act.Kind == eventv1.ActKind_ACT_KIND_NOT_YET && act.IsWrittenDown() && italy.Day(act.At) > anniversary {
+			return act.At
+		}
+	}
+	return time.Time{}
 }
 
 // IsOverruled reports whether others have set aside the rejection of a proposal.

@@ -38,6 +38,7 @@ var admittedExports = map[string]string{
 	"domain/workspace.State.FormerNames":               "an import recognises an older file by its name for the department",
 	"domain/jointdocument.State.ID":                    "an outcome names the document of each passage that it decides",
 	"domain/evidence.Reading.PartsByYear":              "a first page for each year would triple the cost of the country's page",
+	"domain/evidence.ListedVote.Result":                "a list says of each decision what its cell counts",
 	"domain/evidence.RowPart.Results":                  "tables and signed files say what came of the decisions",
 	"domain/evidence.RequestCounts.CalledOff":          "evaluators see these requests counted beside the others",
 	"domain/evidence.Visit.DeniedDecisions":            "a visit's no stands on the pages of the decisions that it covers",

@@ -70,6 +70,8 @@ type ListedVote struct {
 	Vote
 	// Kind is one of PartKinds. It is empty if the role counts in no figure, or if a later outcome takes its place.
 	Kind RowWord
+	// Result is the key of RowPart.Results under which it counts, or "".
+	Result string
 	// IsRequest is true for a request or an opinion to the management, and IsWaiting until that is answered.
 	IsRequest, IsWaiting bool
 }
@@ -88,7 +90,7 @@ func (facts *Reading) List(whoCountsAsUser string, from, to, asOf time.Time) []L
 			IsRequest: d.request != noRequest, IsWaiting: d.request.waits(),
 		}
 		if listed.CountsInRoleStats() && !listed.isReplaced {
-			listed.Kind = listed.partKind()
+			listed.Kind, listed.Result = listed.partKind(), string(listed.countedResult())
 		}
 		list = append(list, listed)
 	}

@@ -31,7 +31,7 @@ func resultOf(vote *decision.State) resultFacts {
 	case result.inTime == followup.ResultWaiting:
 		result.lateFrom = deadlineOr(vote.Request().Due, fateSince(vote).Add(decision.LongWait))
 	case vote.IsAdopted() && h.Stage.IsToBeDone() && result.inTime != followup.ResultNotFollowed:
-		result.lateFrom = deadlineOr(h.Due, time.Time{})
+		result.lateFrom = deadlineOr(h.Due, h.NotYetAfterAYear(vote.ClosedAt))
 	}
 	return result
 }
@@ -46,18 +46,25 @@ func (r resultFacts) at(asOf time.Time) followup.Result {
 	return followup.ResultOverdue
 }
 
-// count gives a questioned agreement no result, which could tell which one it is.
+// countedResult gives a questioned agreement no result, which could tell which one it is.
+func (v *Vote) countedResult() followup.Result {
+	switch kind := v.partKind(); {
+	case kind != WordDecisive && kind != WordConsultative:
+		return ""
+	case kind == WordDecisive && v.result == followup.ResultDecidedByOthers: // a service user decided alone
+		return followup.ResultToDo
+	}
+	return v.result
+}
+
 func (p *RowPart) count(v *Vote) {
 	p.Kind = v.partKind()
 	p.Decisions++
-	if p.Kind != WordDecisive && p.Kind != WordConsultative {
+	result := v.countedResult()
+	if result == "" {
 		return
 	}
 
-	result := v.result
-	if p.Kind == WordDecisive && result == followup.ResultDecidedByOthers { // a service user decided alone
-		result = followup.ResultToDo
-	}
 	if p.Results == nil {
 		p.Results = map[string]int{}
 	}

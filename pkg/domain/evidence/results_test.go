@@ -83,3 +83,49 @@ func TestEachDecisionWithASayHasOneResult(t *testing.T) {
 		})
 	}
 }
+
+func TestNotYetAfterAYearIsOverdue(t *testing.T) {
+	t.Parallel()
+
+	const plans, notYet = eventv1.Matter_MATTER_PLANS, followup.StepNotYet
+	const accepted, anniversary, dayAfter, later = "2026-03-01", "2027-03-01", "2027-03-02", "2027-06-01"
+	type step struct {
+		day  string
+		step followup.Step
+		due  string
+	}
+	granted, putOff := step{accepted, yes, ""}, step{dayAfter, notYet, ""}
+	for name, c := range map[string]struct {
+		isOwn bool
+		steps []step
+		want  string
+	}{
+		"silence":            {false, []step{granted}, "to_do"},
+		"exactly a year":     {false, []step{granted, {anniversary, notYet, ""}}, "to_do"},
+		"more than a year":   {false, []step{granted, putOff}, "overdue"},
+		"before the yes":     {false, []step{{accepted, handedOver, ""}, putOff, {later, yes, ""}}, "to_do"},
+		"a later day is set": {false, []step{granted, putOff, {later, followup.StepPromised, "2030-01-01"}}, "to_do"},
+		"done in the end":    {false, []step{granted, putOff, {later, done, ""}}, "done"},
+		"the group's own":    {true, []step{putOff}, "overdue"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			agreement := map[bool]eventv1.LastWord{true: eventv1.LastWord_LAST_WORD_GROUP, false: eventv1.LastWord_LAST_WORD_MANAGEMENT}
+			w := liveMeeting(t, func(i liveItem) {
+				i.agree(&commandv1.RecordAgreement{Matter: plans, LastWord: agreement[c.isOwn]})
+				for _, s := range c.steps {
+					i.on(s.day, &commandv1.RecordFollowUp{Workspace: "dsm", Decision: i.decision, Step: s.step, Due: s.due, Reason: someWords})
+				}
+			})
+			asOf := time.Date(2029, time.January, 1, 0, 0, 0, 0, time.UTC)
+			record, timeline := w.asOf(asOf)
+			facts := record.Reading(timeline)
+
+			if d := cmp.Diff(map[string]int{c.want: 6}, facts.PartsByYear(evidence.Strict, plans, asOf)[2026][0].Results); d != "" {
+				t.Errorf("results (-want +got):\n%s", d)
+			}
+			if got := facts.List(evidence.Strict, time.Time{}, time.Time{}, asOf)[0].Result; got != c.want {
+				t.Errorf("listed result = %q, want %q", got, c.want)
+			}
+		})
+	}
+}

@@ -320,8 +320,10 @@ type EvaluatedDecision struct {
 	Deciders *Deciders `protobuf:"bytes,3,opt,name=deciders,proto3" json:"deciders,omitempty"`
 	// Number of the rule that determined the role. The judgement in `decision` leaves it at 0.
 	Rule uint32 `protobuf:"varint,1500,opt,name=rule,proto3" json:"rule,omitempty"`
-	// What it was before the corrections that came after its meeting, oldest first. Empty in a list for outsiders.
-	Changes       []*v1.OutcomeChange `protobuf:"bytes,1510,rep,name=changes,proto3" json:"changes,omitempty"`
+	// What it was before the corrections that came after its meeting, oldest first.
+	Changes []*v1.OutcomeChange `protobuf:"bytes,1510,rep,name=changes,proto3" json:"changes,omitempty"`
+	// What came of it, as in ResultCount.code. Only for the kinds decisive and consultative.
+	Result        string `protobuf:"bytes,1620,opt,name=result,proto3" json:"result,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -389,6 +391,13 @@ func (x *EvaluatedDecision) GetChanges() []*v1.OutcomeChange {
 		return x.Changes
 	}
 	return nil
+}
+
+func (x *EvaluatedDecision) GetResult() string {
+	if x != nil {
+		return x.Result
+	}
+	return ""
 }
 
 // Deciders counts the people who took a decision: those who voted, or who were there when the group agreed.
@@ -607,13 +616,14 @@ const file_tavolo_api_v1_decisionlist_proto_rawDesc = "" +
 	"\x05total\x18\x04 \x01(\rR\x05total\x12\x12\n" +
 	"\x04done\x18\x05 \x01(\rR\x04done\x12\x18\n" +
 	"\awaiting\x18\x06 \x01(\rR\awaiting\x12*\n" +
-	"\x11received_left_out\x18\a \x01(\rR\x0freceivedLeftOut\"\xe6\x01\n" +
+	"\x11received_left_out\x18\a \x01(\rR\x0freceivedLeftOut\"\xff\x01\n" +
 	"\x11EvaluatedDecision\x128\n" +
 	"\bdecision\x18\x01 \x01(\v2\x1c.tavolo.api.v1.DecisionRolesR\bdecision\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x123\n" +
 	"\bdeciders\x18\x03 \x01(\v2\x17.tavolo.api.v1.DecidersR\bdeciders\x12\x13\n" +
 	"\x04rule\x18\xdc\v \x01(\rR\x04rule\x129\n" +
-	"\achanges\x18\xe6\v \x03(\v2\x1e.tavolo.event.v1.OutcomeChangeR\achanges\"\x8c\x01\n" +
+	"\achanges\x18\xe6\v \x03(\v2\x1e.tavolo.event.v1.OutcomeChangeR\achanges\x12\x17\n" +
+	"\x06result\x18\xd4\f \x01(\tR\x06result\"\x8c\x01\n" +
 	"\bDeciders\x12\x16\n" +
 	"\x06people\x18\x01 \x01(\rR\x06people\x12\x14\n" +
 	"\x05users\x18\x02 \x01(\rR\x05users\x12)\n" +

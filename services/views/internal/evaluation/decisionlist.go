@@ -204,9 +204,8 @@ func (s *selection) describeDecision(
 		Roles: []*apiv1.Judgement{{Who: s.stakeholders, Role: string(d.Role), Reason: string(d.Reason)}},
 	}
 	message.WinnerTitles, message.TiedTitles = present.SealedTitles(vote).Decrypt(len(message.Winners), decrypt)
-	evaluated := &apiv1.EvaluatedDecision{Decision: message, Kind: string(d.Kind), Rule: uint32(d.Rule)}
-	if !s.Period.GetForOutsiders() {
-		evaluated.Changes = changesOf(vote)
+	evaluated := &apiv1.EvaluatedDecision{
+		Decision: message, Kind: string(d.Kind), Rule: uint32(d.Rule), Result: d.Result, Changes: changesOf(vote),
 	}
 	if s.withDeciders && d.Kind == evidence.WordDecisive {
 		evaluated.Deciders = countDeciders(vote, s.stakeholders)
