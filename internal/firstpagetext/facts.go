@@ -165,15 +165,13 @@ func (w Writer) PeersDecided(page *apiv1.FirstPage) Text {
 	return emphasized(join(" ", sentences...))
 }
 
-// Confirmed says how many decisions service users confirmed. It is "" if that is withheld, or if none could be.
+// Confirmed says how many decisions service users confirmed. It never says "none", because small sets of answers do not count.
 func (w Writer) Confirmed(page *apiv1.FirstPage) string {
 	switch sum := vouchingOf(page); {
 	case sum.confirmed > 0 && page.AnswersWithheld:
 		return w.say("page/overview-confirmed-at-least", "n", sum.confirmed)
 	case sum.confirmed > 0:
 		return w.say("page/overview-confirmed", "n", sum.confirmed)
-	case sum.unconfirmed > 0:
-		return w.say("page/overview-unconfirmed")
 	}
 	return ""
 }
@@ -193,8 +191,8 @@ func (w Writer) Deciders(deciders *apiv1.Deciders) string {
 
 // vouching adds up the parts of a department's rows.
 type vouching struct {
-	confirmed, unconfirmed uint32
-	isWithheld             bool
+	confirmed  uint32
+	isWithheld bool
 }
 
 func vouchingOf(page *apiv1.FirstPage) (sum vouching) {
@@ -202,10 +200,7 @@ func vouchingOf(page *apiv1.FirstPage) (sum vouching) {
 		for _, part := range row.Parts {
 			canBeConfirmed := evidence.RowPart{Kind: evidence.RowWord(part.Kind)}.CanBeConfirmed()
 			sum.isWithheld = sum.isWithheld || canBeConfirmed && part.Confirmed == nil
-			if part.Confirmed != nil {
-				sum.confirmed += *part.Confirmed
-				sum.unconfirmed += part.Decisions - min(part.Decisions, *part.Confirmed)
-			}
+			sum.confirmed += part.GetConfirmed()
 		}
 	}
 	return sum

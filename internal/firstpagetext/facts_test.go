@@ -78,3 +78,15 @@ func TestManagement_OwesOnlyItsOwnWaits(t *testing.T) {
 		}
 	}
 }
+
+func TestNoSentenceSaysThatNoneWasConfirmed(t *testing.T) {
+	t.Parallel()
+
+	for confirmed, wantSentence := range map[uint32]bool{0: false, 3: true} {
+		parts := []*apiv1.RowPart{{Kind: "decisive", Decisions: 8, Confirmed: &confirmed}}
+		got := Writer{Language: "en"}.Confirmed(&apiv1.FirstPage{Rows: []*apiv1.MatterRow{{Parts: parts}}})
+		if (got != "") != wantSentence {
+			t.Errorf("with %d confirmed, Confirmed = %q, want a sentence: %t", confirmed, got, wantSentence)
+		}
+	}
+}

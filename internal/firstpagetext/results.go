@@ -1,7 +1,11 @@
 package firstpagetext
 
 import (
+	"strings"
+
 	"tavolo/internal/followup"
+	"tavolo/internal/outcometext"
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
@@ -25,6 +29,22 @@ func Results(parts ...*apiv1.RowPart) (counts map[followup.Result]uint32, isKnow
 // Result returns a text such as "2 done".
 func (w Writer) Result(result followup.Result, n uint32) string {
 	return w.count(resultKeys[result], n)
+}
+
+// ResultOf words one decision as its cell counts it, such as "Accepted in part, overdue". It is "" if no cell does,
+// and for a questioned outcome, which keeps its label.
+func (w Writer) ResultOf(evaluated *apiv1.EvaluatedDecision) string {
+	result, summary := followup.Result(evaluated.Result), evaluated.Decision.GetSummary()
+	label := outcometext.LabelOf(summary)
+	if resultKeys[result] == "" || label == "" || label == decision.LabelQuestioned {
+		return ""
+	}
+
+	lead, _ := w.Deed(label, summary.GetRequest().GetAnswer())
+	if label == decision.LabelDecided || result == followup.ResultReversed && label == decision.LabelRejected {
+		lead = outcometext.Label(w.Language, label)
+	}
+	return capitalized(join(", ", lead, strings.TrimPrefix(w.Result(result, 1), "1 ")))
 }
 
 var resultKeys = map[followup.Result]string{

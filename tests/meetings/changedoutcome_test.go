@@ -2,9 +2,11 @@ package meetings
 
 import (
 	"net/http"
+	"path/filepath"
 	"strings"
 	"testing"
 
+	"tavolo/internal/region"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -31,6 +33,15 @@ func TestChangeInReopenedMeetingReachesItsReaders(t *testing.T) {
 	for _, page := range []string{evaluationPage, evaluationPage + "/decisions", "/w/" + DSM + "/d/" + agreementID(0)} {
 		evaluator.ExpectPage(page+"?lang=en", nil, http.StatusOK, former, count, "!"+result, "!Una sala.")
 	}
+	const belowName = "1 outcome changed after its meeting."
+	for _, page := range []string{"/territory", "/report"} {
+		evaluator.ExpectPage(page+"?lang=en", nil, http.StatusOK, belowName, former, "!"+result, "!Una sala.")
+	}
+	evaluator.ExpectPage("/w/"+DSM+"/report?lang=en", nil, http.StatusOK, "Changed after the meeting. "+former, "!"+result)
+
+	signed := e.operator.ExpectPage(region.FilePath(DSM), nil, http.StatusOK)
+	printed := ExpectCommand(t, 0, "", "report", WriteFile(t, filepath.Join(t.TempDir(), "dsm.txt"), []byte(signed)))
+	ExpectTexts(t, "the signed file's report", withoutMarkup(printed), belowName)
 	if !hasFinding(evaluator, "outcome_changed") {
 		t.Error("the evaluator has no finding outcome_changed")
 	}

@@ -246,6 +246,54 @@ func (d *drawnDepartment) cells() string {
 	return d.cell(0, 0, 1) + `\D+` + d.cell(1, 0, 1) + `\D+` + d.cell(2, 0, 1)
 }
 
+// heading returns a pattern for the department's name in the table of years, and the lines below it.
+func (d *drawnDepartment) heading() string {
+	name := d.id
+	if d.sent > d.answered {
+		name += `\D+A request has waited for \d+ months`
+	}
+	return name + fmt.Sprintf(`\D+present: %d of %d\. Items that they proposed: %d of %d\. `, d.users, d.people, d.proposed, d.items)
+}
+
+// expectResults compares the badges of a list with what its cells count.
+func (d *drawnDepartment) expectResults(t *testing.T, list string) {
+	t.Helper()
+
+	for _, decision := range d.decisions {
+		tone := "(go |wait )?"
+		if decision.isRed() {
+			tone = "stop "
+		}
+		expectPatterns(t, "the list", list, `(?i)"status `+tone+`i-\w+">[^<]*`+decision.result+`<`)
+	}
+}
+
+func (d drawnDecision) isRed() bool {
+	return d.result == "without an answer" || d.result == "overdue" || d.result == "not followed"
+}
+
+// expectOneOpenTable checks the order of a territory's page, its totals, and the red of its list.
+func expectOneOpenTable(t *testing.T, page string, departments []*drawnDepartment) {
+	t.Helper()
+
+	all, red := &drawnDepartment{}, 0
+	for _, d := range departments {
+		all.decisions = append(all.decisions, d.decisions...)
+	}
+	for _, decision := range all.decisions {
+		red += oneIf(decision.matter == 0 && decision.isRed())
+	}
+
+	top, rest, _ := strings.Cut(page, `id="departments"`)
+	folded, list, _ := strings.Cut(rest, "</details>")
+	ExpectTexts(t, "the filter", top, `value="plans" selected`)
+	expectPatterns(t, "the table of years", withoutMarkup(top), "Total "+all.years(0))
+	expectPatterns(t, "the second table", folded, `(?s)<details class="rest">.*<table`)
+	if got := strings.Count(list, `class="stalled"`); got != red || red == 0 {
+		t.Errorf("the list of plans has %d red marks, want %d, and some", got, red)
+	}
+}
+
 // row returns a pattern for the department's row in a territory, with anything but another number between its cells.
 func (d *drawnDepartment) row() string {
 	name := d.id
@@ -253,7 +301,7 @@ func (d *drawnDepartment) row() string {
 		name += fmt.Sprintf(`\D+%d requests? \w+ still waiting\D+\d+ months for an answer`, waiting)
 	}
 	cells := []string{name, fmt.Sprintf("%d of %d", d.users, d.people), fmt.Sprintf(`%d of %d(\D+Passed: \d+)?`, d.proposed, d.items)}
-	return strings.Join(append(cells, d.cells(), fmt.Sprintf("Written later: %[1]d of %[1]d", d.items), "Confirmed: 0"), `\D+`)
+	return strings.Join(append(cells, d.cells(), fmt.Sprintf("Written later: %[1]d of %[1]d", d.items)), `\D+`)
 }
 
 func (d *drawnDepartment) inCSV() map[string]string {
@@ -353,12 +401,14 @@ func TestEveryReaderGetsTheCountsOfDrawnDepartments(t *testing.T) {
 		"the territory in Word": word("/v1/report.docx"), "the territory in the terminal": terminal("report"),
 	}
 	table, decisions := csvRecords(t, raw("/territory/departments.csv?lang=en")), csvRecords(t, raw("/territory/decisions.csv?lang=en"))
+	expectOneOpenTable(t, raw("/territory"), departments)
 	for i, d := range departments {
+		d.expectResults(t, raw("/w/"+d.id+"/audit/decisions"))
 		overview := page("/w/" + d.id + "/audit")
 		expectPatterns(t, "the overview", overview, append(d.overview(), d.deciders...)...)
 		expectPatterns(t, "Groups and years", page("/w/"+d.id+"/audit/groups"), d.cells(), d.yearByYear())
-		expectPatterns(t, "the territory on services", onServices, d.id+`\D+`+d.years(1))
-		expectPatterns(t, "the signed files", signed, d.cells(), d.id+` · File of \d+ \w+ \d+\D+`+d.years(0))
+		expectPatterns(t, "the territory on services", onServices, d.heading()+d.years(1))
+		expectPatterns(t, "the signed files", signed, d.cells(), d.id+` · File of \d+ \w+ \d+[^:]+(:[^:]+){1,3}proposed: [^.]+\. `+d.years(0))
 		expectPatterns(t, "People", page("/w/"+d.id+"/audit/people"), d.facts()...)
 		expectPatterns(t, "roles --people", terminal("roles", "--people", "--workspace", d.id), d.facts()...)
 		for reader, text := range map[string]string{
@@ -369,7 +419,7 @@ func TestEveryReaderGetsTheCountsOfDrawnDepartments(t *testing.T) {
 			ExpectTexts(t, reader, text, "!people who decided", "!Proposed by")
 		}
 		for reader, text := range territory {
-			expectPatterns(t, reader, text, append(slices.Clone(d.plans), d.row(), d.id+`\D+`+d.years(0), definition)...)
+			expectPatterns(t, reader, text, append(slices.Clone(d.plans), d.row(), d.heading()+d.years(0), definition)...)
 			ExpectTexts(t, reader, text, "!people who decided", "!Proposed by")
 		}
 

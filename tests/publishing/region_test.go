@@ -315,7 +315,8 @@ var (
 	tagPattern = regexp.MustCompile(`<[^>]*>`)
 	// unreleasedText matches what a report says about files, and what a file may withhold: people, proposals and wordings.
 	unreleasedText = regexp.MustCompile(`(?s)\n<span class="small">File of [^<]*|<section[^>]*"(received|plans)".*?</section>|` +
-		` A signed file withholds[^.]*\.|>(Service users among|Items that service users)[^<]*</span>.*?</td`)
+		`<span class="small">Service users among those present[^<]*| A signed file withholds[^.]*\.|` +
+		`>(Service users among|Items that service users)[^<]*</span>.*?</td`)
 )
 
 func compareReports(t *testing.T, one, three regionServer, address string) {
@@ -419,7 +420,7 @@ func compareCommands(t *testing.T, one regionServer, files []string) {
 
 	mayDiffer := regexp.MustCompile(` · File of .*|  (Service users among|Items that service users).*`)
 	table := func(printed string) string {
-		return mayDiffer.ReplaceAllString(find(t, `(?s)(\n5 departments\n.*Confirmed: [^\n]*)`, printed), "")
+		return mayDiffer.ReplaceAllString(find(t, `(?s)(\n5 departments\n.*Written later: [^\n]*)`, printed), "")
 	}
 	offline := ExpectCommand(t, 0, "File of", withFiles...)
 	online := ExpectCommand(t, 0, "/report", append(year, "--server", one.URL, "--token", one.OperatorToken())...)

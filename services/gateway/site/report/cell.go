@@ -20,14 +20,17 @@ func (r report) cell(parts []*apiv1.RowPart, address string) doc.Line {
 	if len(parts) == 0 {
 		return quiet(r.Say("page/first-word-nothing"))
 	}
+	return stacked(r.roleMarks(parts, address), r.results(parts))
+}
 
+func (r report) roleMarks(parts []*apiv1.RowPart, address string) doc.Line {
 	marks := &doc.Tally{}
 	var roles []string
 	for _, part := range parts {
 		marks.Add(part.Kind, part.Decisions, countStalled(part))
 		roles = append(roles, r.Say("page/marks-count", "word", r.MarkWord(part.Kind), "n", part.Decisions))
 	}
-	return stacked(doc.Line{{Tally: marks, Text: strings.Join(roles, ", "), Href: address}}, r.results(parts))
+	return doc.Line{{Tally: marks, Text: strings.Join(roles, ", "), Href: address}}
 }
 
 func countStalled(part *apiv1.RowPart) (n uint32) {
@@ -52,10 +55,7 @@ func (r report) results(parts []*apiv1.RowPart) (line doc.Line) {
 		}
 
 		// A number at the end of a line would seem to belong to the words before it.
-		piece := doc.Piece{Text: strings.Replace(words.Result(result, counts[result]), " ", "\u00a0", 1)}
-		if result.IsStalled() {
-			piece.Strong, piece.Class = true, doc.Stalled
-		}
+		piece := resultPiece(strings.Replace(words.Result(result, counts[result]), " ", "\u00a0", 1), result)
 		if len(line) > 0 {
 			line[len(line)-1].Text += ", "
 		}

@@ -167,7 +167,8 @@ func (r report) decisionInCSV(evaluated *apiv1.EvaluatedDecision, isDenied bool)
 
 	words := []string{
 		export.DepartmentName(r.input.Workspace), r.groupTitle(d.Initiative), italy.Day(d.ClosedAt.AsTime()),
-		cmp.Or(d.Summary.GetWording(), row.Wording), row.outcome(), row.Result, d.Summary.GetRequest().GetReason(), row.Matter,
+		cmp.Or(d.Summary.GetWording(), row.Wording), statusText(r.OutcomeAndDeed(d.Summary)), row.Result,
+		d.Summary.GetRequest().GetReason(), row.Matter,
 		row.Mark.Word, row.Reason, yesOrNo[d.Origin == apiv1.Origin_ORIGIN_WRITTEN_LATER], yesOrNo[isDenied], r.Users(r.input.Who),
 	}
 	return slices.Concat(words, plainDecision(evaluated, r.input.Filter.GetPeriod()).cells)

@@ -6,6 +6,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
@@ -60,7 +63,7 @@ func (in *Input) loadCautions(r *site.Request) (err error) {
 		return err
 	}
 	if in.Filter.Workspace == "" {
-		return nil
+		return in.loadChangedOutcomes(r.Context(), rpc.Queries{API: r.API})
 	}
 
 	in.findings, err = rpc.ListFindings.Call(r.Context(), r.API, findings)
@@ -76,6 +79,16 @@ func (in *Input) loadLatest(
 ) (err error) {
 	for _, headline := range in.MainResults.GetHeadlines() {
 		in.latest, err = overview.LoadDecisions(ctx, api, filter, headline.FirstPage.GetRows())
+	}
+	return err
+}
+
+func (in *Input) loadChangedOutcomes(ctx context.Context, api export.Asker) (err error) {
+	request := findingsRequest(in.Filter)
+	request.Code = string(evidence.OutcomeChanged)
+	in.findings, err = api.ListFindings(ctx, request)
+	if decider.CodeOf(err) == "gateway/not-permitted" { // a token for figures gets no findings
+		return nil
 	}
 	return err
 }

@@ -1,8 +1,11 @@
 package report
 
 import (
+	"cmp"
 	"strings"
 
+	"tavolo/internal/firstpagetext"
+	"tavolo/internal/followup"
 	"tavolo/internal/outcometext"
 	"tavolo/internal/roletext"
 	"tavolo/pkg/typed"
@@ -35,7 +38,7 @@ func (r report) decisionRow(evaluated *apiv1.EvaluatedDecision) decisionRow {
 	d := evaluated.Decision
 	row := decisionRow{
 		Day: r.ShortDate(d.ClosedAt), Wording: r.quote(d.Summary.GetWording()), Href: r.rowAddress(d),
-		Status: r.OutcomeAndDeed(d.Summary), Matter: tabs.ShortMatter(r.Locale, d.Matter), Mark: tabs.Mark{Word: r.Say("page/not-counted")},
+		Status: r.statusAsInCell(evaluated), Matter: tabs.ShortMatter(r.Locale, d.Matter), Mark: tabs.Mark{Word: r.Say("page/not-counted")},
 		Reason: roletext.Explain(string(r.Locale), rpc.CaseOfEvaluated(evaluated)).String(), Result: r.Result(d),
 	}
 	row.Changed = outcometext.Changed(string(r.Locale), evaluated.Changes)
@@ -70,15 +73,18 @@ func (r report) progress(request *apiv1.EvaluatedDecision) string {
 	return outcometext.Progress(string(r.Locale), request.Decision.Summary, r.input.AsOf.AsTime())
 }
 
-func (row decisionRow) outcome() string {
-	if row.Status == nil {
+func statusText(status *doc.Status) string {
+	if status == nil {
 		return ""
 	}
-	return row.Status.Text
+	return status.Text
 }
 
 func (row decisionRow) subject() doc.Line {
 	about := strings.TrimSuffix(row.Day+" · "+typed.Isolate(row.Where), " · ")
+	if row.Changed != "" {
+		about += " · " + row.Changed
+	}
 	return doc.Line{{Text: row.Wording, Href: row.Href}, {Text: " " + about, Quiet: true}}
 }
 
@@ -89,7 +95,8 @@ func (r report) decisionsTable() *doc.Table {
 		if evaluated.Decision.Summary.GetRequest() != nil {
 			row.Result = strings.TrimSpace(strings.TrimPrefix(row.Result+". "+r.progress(evaluated), ". "))
 		}
-		table.AddRow(row.subject(), doc.Plain(row.outcome()).Add(" ", quiet(row.Result)...),
+		outcome := resultPiece(statusText(row.Status), followup.Result(evaluated.Result))
+		table.AddRow(row.subject(), doc.Line{outcome}.Add(" ", quiet(row.Result)...),
 			doc.Plain(row.Matter), doc.Strong(row.Mark.Word+".").Add(" ", doc.Piece{Text: row.Reason, Quiet: true}))
 	}
 	return table
@@ -126,4 +133,27 @@ func stacked(lines ...doc.Line) (cell doc.Line) {
 		}
 	}
 	return cell
+}
+
+func resultPiece(text string, result followup.Result) doc.Piece {
+	if result.IsStalled() {
+		return doc.Piece{Text: text, Strong: true, Class: doc.Stalled}
+	}
+	return doc.Piece{Text: text}
+}
+
+// statusAsInCell gives a listed decision the words and the red of the cell that counts it.
+func (r report) statusAsInCell(evaluated *apiv1.EvaluatedDecision) *doc.Status {
+	status := r.OutcomeAndDeed(evaluated.Decision.Summary)
+	if status == nil {
+		return nil
+	}
+
+	status.Text = cmp.Or(firstpagetext.Writer{Language: string(r.Locale)}.ResultOf(evaluated), status.Text)
+	if followup.Result(evaluated.Result).IsStalled() {
+		status.Tone, status.Icon = "stop", "warn"
+	} else if status.Tone == "stop" {
+		status.Tone = ""
+	}
+	return status
 }

@@ -131,9 +131,12 @@ func (in *TerritoryInput) Load(ctx context.Context, api TerritoryQueries) (err e
 		return err
 	}
 	if in.IsOneDepartment {
-		if in.findings, err = api.ListFindings(ctx, findingsRequest(in.Filter)); err != nil {
-			return err
-		}
+		in.findings, err = api.ListFindings(ctx, findingsRequest(in.Filter))
+	} else {
+		err = in.loadChangedOutcomes(ctx, api)
+	}
+	if err != nil {
+		return err
 	}
 	return in.loadPlans(ctx, api)
 }

@@ -12,7 +12,7 @@ import (
 type caution struct{ kind, department string }
 
 // cautions has an entry for each kind of caution. It leads to the departments' own lists, which name the decisions.
-// Findings are about single decisions, so only the report of one department has them.
+// Findings are about single decisions, so several departments have only that of a changed outcome.
 func (r territoryReport) cautions() doc.Collapsible {
 	writer := r.textWriter(nil)
 	var found []caution

@@ -20,8 +20,12 @@ func showTerritoryOverview(s *tabs.Selection) error {
 		return err
 	}
 
-	if slices.Contains(s.Matters(), eventv1.Matter_MATTER_PLANS) {
-		if err := r.input.loadPlans(s.Context(), rpc.Queries{API: s.API}); err != nil {
+	api, matter := rpc.Queries{API: s.API}, s.Matters()[0]
+	if err := r.input.loadChangedOutcomes(s.Context(), api); err != nil {
+		return err
+	}
+	if matter == eventv1.Matter_MATTER_PLANS {
+		if err := r.input.loadPlans(s.Context(), api); err != nil {
 			return err
 		}
 	}
@@ -36,12 +40,7 @@ func showTerritoryOverview(s *tabs.Selection) error {
 		blocks = []doc.Block{{Para: &doc.Para{Line: notice, Class: "notice"}}}
 	}
 
-	file := r.Link("page/departments-as-csv", s.Links.With("lang", string(r.Locale)).Page(departmentsFile))
-	belowTable := []doc.Block{{Link: &file}}
-	if s.Matter != eventv1.Matter_MATTER_UNSPECIFIED {
-		belowTable = slices.Insert(belowTable, 0, r.Note("page/region-only-roles-filtered"))
-	}
-	blocks = append(blocks, r.overview(departments, s.Matters(), r.foldedRegion, belowTable...)...)
+	blocks = append(blocks, r.overview(departments, matter, onScreen)...)
 	if len(departments) > 0 && answer == "" && !s.Links.Query.Has("ws") && !strings.HasPrefix(s.Links.Place, "region/") {
 		blocks = append(blocks, r.places(s.Territory, departments))
 	}

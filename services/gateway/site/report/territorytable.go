@@ -14,11 +14,15 @@ import (
 
 // This file builds the overview of a territory: its years, and then each department with the numbers of its own report.
 
-// overview passes the table of each region through enclose, if there are several. belowTable follows the notes.
-func (r territoryReport) overview(
-	departments []firstpagetext.Department, matters []eventv1.Matter, enclose func(region, doc.Block) doc.Block,
-	belowTable ...doc.Block,
-) (blocks []doc.Block) {
+type medium int
+
+const (
+	onPaper medium = iota
+	onScreen
+)
+
+// overview has one matter in its table of years, and all matters in the second table, which a screen folds.
+func (r territoryReport) overview(departments []firstpagetext.Department, matter eventv1.Matter, medium medium) (blocks []doc.Block) {
 	if len(departments) == 0 {
 		return []doc.Block{r.Empty("page/region-no-departments")}
 	}
@@ -34,31 +38,39 @@ func (r territoryReport) overview(
 		blocks = []doc.Block{{Para: &doc.Para{Line: warning, Class: "notice"}}}
 	}
 
+	regions, years := r.regions(departments), r.yearsWithDecisions(departments, matter)
+	key, hasYears := r.cellKey(pages...), len(years) > 0
 	var tables []doc.Block
-	regions, years := r.regions(departments), r.yearsWithDecisions(departments, matters[0])
-	if key := r.cellKey(pages...); len(years) > 0 {
-		blocks = append(blocks, r.yearsSection(regions, matters[0], years, key))
-	} else {
-		tables = []doc.Block{key}
-	}
-
 	for _, region := range regions {
-		table := doc.Block{Table: r.departmentsTable(region.departments, matters, len(years) == 0)}
-		if region.code != "" {
-			table = enclose(region, table)
-		}
-		tables = append(tables, table)
+		tables = append(tables, r.inRegion(region, doc.Block{Table: r.departmentsTable(region.departments, !hasYears)}, medium))
 	}
-	tables = slices.Concat(tables, []doc.Block{r.tableNotes(departments, pages)}, belowTable)
+	tables = append(tables, r.tableNotes(departments, pages))
+
+	if hasYears {
+		blocks = append(blocks, r.yearsSection(regions, matter, years, key))
+	} else {
+		tables = slices.Insert(tables, 0, key)
+	}
+	if medium == onScreen {
+		tables = r.tablesOnScreen(tables, matter, hasYears)
+	}
 	blocks = append(blocks, doc.NewSection("departments", r.Plain("page/region-n-departments", "n", len(departments)), tables...))
 
-	if len(regions) > 1 { // the page of each region has the rest
-		return blocks
-	}
-	if slices.Contains(matters, eventv1.Matter_MATTER_PLANS) {
+	if len(regions) == 1 && matter == eventv1.Matter_MATTER_PLANS { // otherwise the page of each region has the plans
 		blocks = append(blocks, r.plansSection(departments))
 	}
 	return blocks
+}
+
+// tablesOnScreen leaves the tables open if the page has no other.
+func (r territoryReport) tablesOnScreen(tables []doc.Block, matter eventv1.Matter, hasYears bool) []doc.Block {
+	file := r.Link("page/departments-as-csv", r.input.links.With("lang", string(r.Locale)).Page(departmentsFile))
+	if hasYears {
+		return []doc.Block{{Fold: &doc.Collapsible{Title: r.Say("page/region-table"), Blocks: tables}}, {Link: &file}}
+	}
+
+	note := doc.Note(r.Say("page/years-none", "on", r.words().On(matter)))
+	return slices.Concat([]doc.Block{note}, tables, []doc.Block{{Link: &file}})
 }
 
 func (r territoryReport) tableNotes(departments []firstpagetext.Department, pages []*apiv1.FirstPage) doc.Block {
@@ -72,15 +84,18 @@ func (r territoryReport) tableNotes(departments []firstpagetext.Department, page
 	return doc.Note(strings.TrimSpace(strings.Join(notes, " ")))
 }
 
-func (r territoryReport) foldedRegion(region region, table doc.Block) doc.Block {
-	return doc.Block{Fold: &doc.Collapsible{Title: r.regionTitle(region), Blocks: []doc.Block{table}}}
-}
-
-func (r territoryReport) printedRegion(region region, table doc.Block) doc.Block {
+func (r territoryReport) inRegion(region region, table doc.Block, medium medium) doc.Block {
+	switch {
+	case region.code == "":
+		return table
+	case medium == onScreen:
+		return doc.Block{Fold: &doc.Collapsible{Title: r.regionTitle(region), Blocks: []doc.Block{table}}}
+	}
 	return doc.NewSection("region-"+region.code, doc.Plain(r.regionTitle(region)), table)
 }
 
-func (r territoryReport) departmentsTable(departments []firstpagetext.Department, matters []eventv1.Matter, withCautions bool) *doc.Table {
+func (r territoryReport) departmentsTable(departments []firstpagetext.Department, withCautions bool) *doc.Table {
+	matters := decision.Matters()
 	table := r.mattersTable("page/territory-department", matters)
 	table.Caption, table.Class = r.Say("page/region-table")+" · "+r.period(), table.Class+" departments"
 	table.Columns = append(slices.Insert(table.Columns, 1, r.Say("page/region-came"), r.Say("page/region-proposed")),
@@ -105,13 +120,6 @@ func (r territoryReport) departmentsTable(departments []firstpagetext.Department
 	return table
 }
 
-func (r territoryReport) cameCell(counts firstpagetext.Counts) doc.Line {
-	if counts.Decisions.IsZero() {
-		return quiet(r.Say("page/region-figure-unknown"))
-	}
-	return doc.Plain(r.words().FigureOf(counts.Users, counts.People))
-}
-
 func (r territoryReport) proposedCell(counts firstpagetext.Counts) doc.Line {
 	if counts.Items.IsZero() {
 		return quiet(r.Say("page/region-no-items"))
@@ -128,10 +136,7 @@ func (r territoryReport) recordCell(counts firstpagetext.Counts) doc.Line {
 	if counts.Decisions.IsZero() {
 		return quiet(r.Say("page/first-word-nothing"))
 	}
-
-	words := r.words()
-	return stacked(r.Plain("page/region-cell-later", "count", words.FigureOf(counts.WrittenLater, counts.Decisions)),
-		r.Plain("page/region-cell-confirmed", "count", words.Figure(counts.Confirmed)))
+	return r.Plain("page/region-cell-later", "count", r.words().FigureOf(counts.WrittenLater, counts.Decisions))
 }
 
 // furtherFacts has the lines of a department's overview that the table has no number for.
@@ -149,7 +154,7 @@ func (r territoryReport) furtherFacts(d firstpagetext.Department) doc.Line {
 func (r territoryReport) printedOverview() (blocks []doc.Block) {
 	departments := r.departments()
 	if len(departments) == 0 || !r.input.IsOneDepartment {
-		return r.overview(departments, decision.Matters(), r.printedRegion)
+		return r.overview(departments, eventv1.Matter_MATTER_PLANS, onPaper)
 	}
 
 	d, figures := departments[0], r.figures()

@@ -40,9 +40,9 @@ func TestTerritoryHasOneTableInEveryForm(t *testing.T) {
 
 	for name, page := range map[string]string{"paper": paper, "file": file, "terminal": terminal.String()} {
 		doctest.WantTexts(t, name, page, "Consultative in 6", "Still waiting: 5", "others decided without service users",
-			"Confirmed: 12", "total withheld", "Contradicted at a visit", "not in the file", "File without matters",
+			"total withheld", "Contradicted at a visit", "not in the file", "File without matters",
 			"It has sent nothing", "Decisions listed: 1 of 6")
-		doctest.WantNoTexts(t, name, page, "Not for the region", "Paola Neri", "Two seats")
+		doctest.WantNoTexts(t, name, page, "Confirmed", "Not for the region", "Paola Neri", "Two seats")
 		positions := []int{strings.Index(page, "Alba"), strings.Index(page, "èboli"), strings.Index(page, "Zocca")}
 		doctest.Want(t, name+" sorts by name", slices.IsSorted(positions), true)
 	}
@@ -60,7 +60,7 @@ func TestCountryFoldsItsDepartmentsByRegion(t *testing.T) {
 	}
 
 	r := newTerritoryReport("en", input)
-	screen := doctest.HTML(t, "en", doc.Document{Blocks: r.overview(r.departments(), decision.Matters(), r.foldedRegion)})
+	screen := doctest.HTML(t, "en", doc.Document{Blocks: r.overview(r.departments(), decision.Matters()[0], onScreen)})
 	doctest.WantTexts(t, "screen", screen, "135 departments", "Umbria: 7 departments", "DSM 134")
 	doctest.Want(t, "folded regions", strings.Count(screen, `<details class="rest">`), 20)
 	doctest.Want(t, "regions on paper", strings.Count(doctest.HTML(t, "en", TerritoryDocument("en", input)), `<h3 id="region-`), 20)

@@ -6,6 +6,7 @@ import (
 
 	"tavolo/internal/cautiontext"
 	"tavolo/internal/firstpagetext"
+	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -28,15 +29,22 @@ func (r territoryReport) yearsSection(regions []region, matter eventv1.Matter, y
 	for _, region := range regions {
 		var rows []yearRow
 		for _, d := range region.departments {
-			rows = append(rows, yearRow{stacked(r.nameCell(d), r.cautionsUnderName(d)), d.ID, matter, r.linksOf(d.ID)})
+			heading := stacked(r.nameCell(d), r.cautionsUnderName(d), r.longestWait(d), r.cameAndProposed(d))
+			rows = append(rows, yearRow{heading, d.ID, matter, r.linksOf(d.ID)})
 		}
 
 		table := r.yearsTable("page/territory-department", rows, years)
+		table.Table.Class += " with-facts"
+		if len(rows) > 1 {
+			r.addTotals(table.Table, rows, years)
+		}
 		if region.code != "" {
 			table = doc.NewSection("years-"+region.code, doc.Plain(r.regionName(region.code)), table)
 		}
 		blocks = append(blocks, table)
 	}
+
+	blocks = append(blocks, doc.Note(r.Say("page/years-under-name", "period", r.forPeriod())))
 	return doc.NewSection("years", r.Plain("page/years-on", "on", r.words().On(matter)), blocks...)
 }
 
@@ -68,17 +76,54 @@ func (r territoryReport) cautionsUnderName(d firstpagetext.Department) doc.Line 
 	for _, caution := range cautiontext.Shown(headlines[i]) {
 		names = append(names, r.textWriter(nil).CautionName(caution.Code)+".")
 	}
+	for _, count := range r.input.findings.GetCounts() {
+		if count.Workspace == d.ID && evidence.Code(count.Code) == evidence.OutcomeChanged {
+			names = append(names, r.Say("page/years-changed", "n", count.N))
+		}
+	}
 	if names = slices.Compact(names); len(names) == 0 {
 		return nil
 	}
 
-	period := r.Say("page/years-in-period")
+	text := r.Say("page/years-cautions", "period", r.forPeriod(), "list", strings.Join(names, " "))
+	return doc.Line{{Text: text, Strong: true, Class: "cautioned"}}
+}
+
+func (r territoryReport) forPeriod() string {
 	switch year, beginsYear := strings.CutSuffix(r.input.From, "-01-01"); {
 	case r.input.From == "" && r.input.To == "":
-		period = r.Say("page/years-in-record")
+		return r.Say("page/years-in-record")
 	case beginsYear && r.input.To == year+"-12-31":
-		period = r.Say("page/years-in-year", "year", year)
+		return r.Say("page/years-in-year", "year", year)
 	}
-	text := r.Say("page/years-cautions", "period", period, "list", strings.Join(names, " "))
-	return doc.Line{{Text: text, Strong: true, Class: "cautioned"}}
+	return r.Say("page/years-in-period")
+}
+
+func (r territoryReport) longestWait(d firstpagetext.Department) doc.Line {
+	waits := d.Page().GetLongestWaits()
+	if len(waits) == 0 {
+		return nil
+	}
+	return quiet(r.Say("page/years-wait", "wait", r.words().AsOf(d).Waited(waits[0].At)))
+}
+
+func (r territoryReport) cameAndProposed(d firstpagetext.Department) doc.Line {
+	if d.Headline == nil {
+		return quiet(r.words().Gap(d))
+	}
+
+	counts := d.Counts()
+	unbroken := strings.NewReplacer(" ", "\u00a0").Replace
+	proposed := r.Say("page/years-proposed", "count", unbroken(r.words().FigureOf(counts.Proposed, counts.Items)))
+	if counts.Items.IsZero() {
+		proposed = r.Say("page/region-no-items") + "."
+	}
+	return quiet(r.Say("page/years-came", "count", unbroken(doc.PlainText(r.cameCell(counts)))) + " " + proposed)
+}
+
+func (r territoryReport) cameCell(counts firstpagetext.Counts) doc.Line {
+	if counts.Decisions.IsZero() {
+		return quiet(r.Say("page/region-figure-unknown"))
+	}
+	return doc.Plain(r.words().FigureOf(counts.Users, counts.People))
 }

@@ -4,8 +4,10 @@ import (
 	"strings"
 	"testing"
 
+	"tavolo/internal/followup"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/internal/doctest"
 	"tavolo/services/gateway/site/doc"
 )
@@ -51,10 +53,30 @@ func TestTerritoryOpensWithItsYearsAndCautions(t *testing.T) {
 	doctest.Want(t, "error", doc.Text(&text, TerritoryOverview("en", input)), nil)
 	doctest.WantTexts(t, "terminal", strings.Join(strings.Fields(text.String()), " "),
 		"Decisions on the department's plans Decisive: the minutes count",
-		"Caution for 2026: Few service users vote. 2025 No decision counted 2026 (so far) Consultative in 3, No say in 1 · 2 without",
-		"Cautions: not in the file 2025 Decisive in 2 · What came of it: not in the file 2026 (so far) not in the file")
+		"Caution for 2026: Few service users vote. · A request has waited",
+		"2025 No decision counted 2026 (so far) Consultative in 3, No say in 1 · 2 without",
+		"Cautions: not in the file · Its file has no figures for this choice. 2025 Decisive in 2 · What came of it: not in the file",
+		"2026 (so far) not in the file", "Total 2025 Decisive in 2 · What came of 2 decisions is not in the file.",
+		"2 without an answer, 1 refused · 1 department is missing.")
 
 	page := doctest.HTML(t, "en", TerritoryDocument("en", input))
 	doctest.WantTexts(t, "page", page, "/w/a/audit/decisions?from=2026-01-01&amp;matter=plans&amp;to=2026-12-31")
 	doctest.WantNoTexts(t, "page", page, "/w/b/")
+}
+
+func TestListHasTheWordsAndRedOfItsCell(t *testing.T) {
+	t.Parallel()
+
+	for _, lang := range []doc.Locale{"it", "it-x-facile", "en"} {
+		for _, result := range followup.Results {
+			r := report{Locale: lang}
+			cell := r.results([]*apiv1.RowPart{{Results: []*apiv1.ResultCount{{Code: string(result), Decisions: 1}}}})[0]
+			status := r.statusAsInCell(&apiv1.EvaluatedDecision{
+				Result: string(result), Decision: &apiv1.DecisionRoles{Summary: &feedv1.Summary{Label: "refused"}},
+			})
+
+			doctest.Want(t, "words", "1\u00a0"+strings.ToLower(status.Text), cell.Text)
+			doctest.Want(t, status.Text+" is red", status.Tone == "stop", cell.Class == doc.Stalled)
+		}
+	}
 }

@@ -72,7 +72,7 @@ test("An evaluator adds another server's department, and finds it on every page"
   await inspect(page, "it");
   await photograph(page, "territory-received");
 
-  await page.locator("table.departments").getByRole("link", { name: department.name, exact: true }).click();
+  await page.locator("table.by-year").getByRole("link", { name: department.name, exact: true }).click();
   await page.waitForURL(/\/report\?departments=/);
   await read(page);
   assert.equal(await page.locator("h1").innerText(), department.name);

@@ -3,6 +3,7 @@ package overview
 import (
 	"slices"
 
+	"tavolo/internal/followup"
 	"tavolo/internal/gaptext"
 	"tavolo/internal/outcometext"
 	"tavolo/pkg/catalogue"
@@ -68,28 +69,26 @@ func (f Figures) row(evaluated *apiv1.EvaluatedDecision, isOnUsersItem bool) doc
 	quote := f.Words.Quote(&apiv1.Quote{Wording: summary.GetWording(), At: d.ClosedAt})
 	row := doc.OverviewRow{
 		Kind: evaluated.Kind, Role: loc.MarkWord(evaluated.Kind), Wording: doc.Link{Text: quote.Text, Href: f.Links.Decision(d)},
-		Note: f.note(d), Day: quote.Day,
+		Note: sentences(outcometext.Changed(string(loc), evaluated.Changes), f.note(d)), Day: quote.Day,
 	}
 
-	words := outcometext.AsPublished(string(loc), summary, outcometext.Names{}) // reports print these rows
-	row.Outcome = words.Label
+	row.Outcome = outcometext.AsPublished(string(loc), summary, outcometext.Names{}).Label // reports print these rows
 	if accepted, deed := f.Words.Deed(label, summary.GetRequest().GetAnswer()); accepted != "" {
 		row.Outcome, row.Detail = accepted, ", "+deed
 	}
-	sentAt := summary.GetRequest().GetSentAt()
-	isWaiting := label == decision.LabelWaiting && sentAt != nil
-	if isWaiting {
+	if counted := f.Words.ResultOf(evaluated); counted != "" && followup.Result(evaluated.Result).IsStalled() {
+		row.Outcome, row.Detail, row.Tone = counted, "", doc.Stalled
+	} else if label == decision.LabelRejected {
+		row.Tone = "mild"
+	}
+	if sentAt := summary.GetRequest().GetSentAt(); label == decision.LabelWaiting && sentAt != nil {
 		row.Detail = " " + f.Words.Waited(sentAt)
+		if row.Tone == doc.Stalled { // the wait is longer than the delay
+			row.Detail = "; " + loc.Say("page/overview-waited", "wait", f.Words.Waited(sentAt))
+		}
 	}
 	if result := loc.Result(d); result != "" {
 		row.Detail += "; " + result
-	}
-
-	switch {
-	case words.Tone == "stop", isWaiting && summary.Late:
-		row.Tone = "bad"
-	case label == decision.LabelRejected:
-		row.Tone = "mild"
 	}
 
 	// What outsiders decided about an item is not what its proposer asked for.
@@ -100,7 +99,7 @@ func (f Figures) row(evaluated *apiv1.EvaluatedDecision, isOnUsersItem bool) doc
 			proposer = loc.Say("page/overview-by-user-broad")
 		}
 	}
-	row.Sides = sentences(proposer, f.Deciders(evaluated.Deciders), outcometext.Changed(string(loc), evaluated.Changes))
+	row.Sides = sentences(proposer, f.Deciders(evaluated.Deciders))
 	return row
 }
 

@@ -59,12 +59,15 @@ func (s *Selection) form(kept Links, fields ...field) Form {
 // PeriodForm returns the choice of the period alone, for a page below a tab.
 func (s *Selection) PeriodForm() Form { return s.form(s.Links, s.periodField()) }
 
-func (s *Selection) mainFields() []field {
+func (s *Selection) mainFields(tab string) []field {
 	matter := s.list("matter", "page/filter-matter", "page/filter-all-matters")
 	for _, m := range decision.Matters() {
 		matter.Options = append(matter.Options, option{MatterCode(m), ShortMatter(s.Locale(), m)})
 	}
 	if s.Territory != nil {
+		if tab == Overview { // its table has one matter
+			matter.Value, matter.Options = MatterCode(s.Matters()[0]), matter.Options[1:]
+		}
 		return []field{s.periodField(), matter}
 	}
 	return []field{s.periodField(), s.groupField(), matter}

@@ -81,7 +81,7 @@ func (s *Selection) ShowPage(status int, page Page) error {
 func (s *Selection) Page(tab string, template doc.Template, content any, own ...string) Page {
 	kept := s.Links.With(own...)
 	page := Page{
-		Title: s.Name(), Filters: s.form(kept, s.mainFields()...),
+		Title: s.Name(), Filters: s.form(kept, s.mainFields(tab)...),
 		More:   s.form(kept, append(s.recordFields(), s.labelFields()...)...),
 		Report: s.Links.Report(), Notices: s.notices(kept), Content: content, Access: s.accessNote(),
 		TabsLabel: s.Say("page/first-pages"), Name: s.Say(tabKeys[tab].long), crumbs: s.territoryCrumbs(), template: template,
