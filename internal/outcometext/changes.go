@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"tavolo/pkg/catalogue"
+	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -19,6 +20,18 @@ var formerResultKeys = map[eventv1.Outcome]string{
 	eventv1.Outcome_OUTCOME_ADOPTED:     "page/former-adopted",
 	eventv1.Outcome_OUTCOME_REJECTED:    "page/former-rejected",
 	eventv1.Outcome_OUTCOME_NO_DECISION: "page/former-undecided",
+}
+
+var formerFollowedKeys = map[eventv1.Followed]string{
+	eventv1.Followed_FOLLOWED_YES:     "page/former-followed",
+	eventv1.Followed_FOLLOWED_IN_PART: "page/former-followed-in-part",
+	eventv1.Followed_FOLLOWED_NO:      "page/former-not-followed",
+}
+
+var addedKeys = map[apiv1.LateChangeKind]string{
+	apiv1.LateChangeKind_LATE_CHANGE_KIND_OUTCOME_ADDED:           "page/former-added",
+	apiv1.LateChangeKind_LATE_CHANGE_KIND_OUTCOME_REPLACED:        "page/former-in-place",
+	apiv1.LateChangeKind_LATE_CHANGE_KIND_OUTCOME_AFTER_REOPENING: "page/late-outcome-reopened",
 }
 
 // Former says what an outcome was before some corrections, and each thing once. The client has the same sentences.
@@ -37,6 +50,9 @@ func Former(lang string, changes ...*eventv1.OutcomeChange) string {
 		}
 		add(change.GetMatter(), o.say(formerMatterKeys[change.GetMatterBefore()]))
 		add(change.GetResult(), o.say(formerResultKeys[change.GetOutcomeBefore()]))
+		if key := formerFollowedKeys[change.GetFollowedBefore()]; key != "" {
+			add(true, o.say(key))
+		}
 		add(change.GetCount(), o.say("page/former-count"))
 		add(change.GetWording(), o.say("page/former-wording"))
 	}
@@ -54,4 +70,13 @@ func Changed(lang string, changes []*eventv1.OutcomeChange) string {
 		key = "page/former-taken-back"
 	}
 	return join(outcome{lang: lang}.say(key), Former(lang, changes...))
+}
+
+// Marks says whether a decision was added or changed after its meeting. It is "" if it was neither.
+func Marks(lang string, evaluated *apiv1.EvaluatedDecision) string {
+	changed := Changed(lang, evaluated.Changes)
+	if key := addedKeys[evaluated.Added]; key != "" {
+		return join(outcome{lang: lang}.say(key), changed)
+	}
+	return changed
 }

@@ -24,6 +24,8 @@ var admittedExports = map[string]string{
 	"domain/decision.Comparison.LateChange":            "the views list one correction once",
 	"domain/decision.Comparison.OutcomeCompared":       "the views and the findings read the event",
 	"domain/decision.InFigures":                        "package aggregate cannot rebuild a decision's earlier state",
+	"domain/decision.State.AfterReopeningAt":           "the views mark an outcome from the reopened part of a meeting",
+	"domain/session.State.FirstClosedAt":               "the rules of outcomes and the views must know that a meeting had closed before",
 	"domain/decision.State.Comparisons":                "the views and the findings say what a correction changed",
 	"domain/evidence.OutcomeChanged":                   "each finding has a named code",
 	"domain/decision.Room.SamePeopleAs":                "a correction must not change who voted or agreed",

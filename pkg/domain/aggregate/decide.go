@@ -212,6 +212,9 @@ func decideVoteCommand(
 	if err != nil || len(events) == 0 {
 		return events, err
 	}
+	if !meeting.Session.FirstClosedAt.IsZero() && !isImport(cmd) {
+		markAfterReopening(vote.Decision, events)
+	}
 	if events, err = completeVoteEvents(vote, meeting, group, cmd, events, load, now); err != nil || !changesOutcome(cmd) {
 		return events, err
 	}

@@ -125,6 +125,20 @@ func marked(events []*eventv1.Event, mark *eventv1.AfterClose) []*eventv1.Event 
 	return events
 }
 
+// markAfterReopening marks the event that gives a decision a new outcome. A correction gives none, but replace strikes
+// the outcome first, and must not lose its mark with that.
+func markAfterReopening(vote *decision.State, events []*eventv1.Event) {
+	isNew := vote.Phase != decision.Closed && vote.Phase != decision.Asked
+	for _, event := range events {
+		switch event.Fact.(type) {
+		case *eventv1.Event_DecisionStruck:
+			isNew = isNew || !vote.AfterReopeningAt.IsZero()
+		case *eventv1.Event_VotingClosed, *eventv1.Event_MemberAsked:
+			event.AfterReopening = isNew && event.AfterClose == nil
+		}
+	}
+}
+
 // withLateChange tells the rules of an outcome that it comes after the close. A change that is written in the next
 // meeting would be counted minutes later, before any member could answer.
 func withLateChange(

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider"
@@ -155,7 +156,11 @@ func (c comparing) change(room Room) *eventv1.OutcomeChange {
 	}
 	change.Result = change.Result || !slices.Equal(was.Winners, is.Winners)
 
-	if change.KindBefore == 0 && !change.Matter && !change.Result && !change.Count && !change.Wording {
+	if before := was.Followed(); is.WasHeard() && before != is.Followed() {
+		change.FollowedBefore = before
+	}
+
+	if proto.Equal(change, &eventv1.OutcomeChange{}) {
 		return nil
 	}
 	return change

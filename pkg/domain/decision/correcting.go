@@ -128,7 +128,7 @@ func (s *State) foldCorrection(e *eventv1.DecisionCorrected, f decider.Fact) {
 		WrittenLater: old.WrittenLater, LateChanges: old.LateChanges, InPlaceOf: old.InPlaceOf,
 		ShowOfHands: old.ShowOfHands, AddedSides: old.AddedSides, AwaitsSides: old.AwaitsSides,
 		AnswersCountedSeq: old.AnswersCountedSeq, hasAnswersAsAgreement: old.hasAnswersAsAgreement,
-		Comparisons: old.Comparisons, firstSendings: old.firstSendings,
+		Comparisons: old.Comparisons, firstSendings: old.firstSendings, AfterReopeningAt: old.AfterReopeningAt,
 		CorrectedTotals: old.totalsAfter(e), Passages: old.Passages, WrittenUpAt: old.WrittenUpAt,
 	}
 	if e.Restatement != nil && s.pendingCorrection != nil {

@@ -175,6 +175,8 @@ type State struct {
 	WrittenLater bool
 	// WrittenUpAt is when the outcome of a meeting that was written up later was first recorded, and otherwise zero.
 	WrittenUpAt time.Time
+	// AfterReopeningAt is when the outcome was recorded, if its meeting had been reopened by then, and otherwise zero.
+	AfterReopeningAt time.Time
 	// LateChanges lists the changes in the notebook after the meeting closed, oldest first.
 	LateChanges []LateChange
 	// Comparisons says what the corrections changed, oldest first. Those of version 1.4.0 and before have none.

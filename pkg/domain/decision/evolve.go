@@ -53,6 +53,10 @@ func evolve(s *State, f decider.Fact) {
 	} else {
 		evolveFact(s, f)
 	}
+
+	if f.Event.AfterReopening {
+		s.AfterReopeningAt = f.RecordedAt
+	}
 }
 
 func evolveFact(s *State, f decider.Fact) {

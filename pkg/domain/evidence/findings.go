@@ -49,7 +49,7 @@ const (
 	ArrivalTipped Code = "arrival_tipped"
 	// Rerun means that a later vote on an agenda item had a different outcome than the previous one.
 	Rerun Code = "rerun"
-	// VoteCancelled means that a vote was cancelled before the count, or that it was later withdrawn from the minutes.
+	// VoteCancelled means that a vote was cancelled before the count, or that an outcome was removed from the minutes.
 	VoteCancelled Code = "vote_cancelled"
 	// VoteRepeated means that the question of an earlier vote was asked again, whatever the outcome.
 	VoteRepeated Code = "vote_repeated"

@@ -132,6 +132,10 @@ func (s *State) evolveReopened() {
 		s.CalledOffAt, s.CalledOffBecause = time.Time{}, decider.Words{}
 		return
 	}
+
+	if s.IsReleased() {
+		s.FirstClosedAt = cmp.Or(s.FirstClosedAt, s.ClosedAt)
+	}
 	s.Phase, s.ClosedAt, s.End = Open, time.Time{}, End{}
 	s.Adoption = Adoption{} // reopening voids the group's approval of the minutes
 }

@@ -49,6 +49,8 @@ type State struct {
 	OpenedAt   time.Time
 	ClosedAt   time.Time
 	End        End
+	// FirstClosedAt is the first confirmed end that a reopening has undone, or zero.
+	FirstClosedAt time.Time
 	// LastEntryAt is the time of the last entry in the open session itself, or zero if only an import wrote it.
 	LastEntryAt time.Time
 	// WholeDay is true if only the date of the meeting is known. Its start and end times are then noon, Italian time.
@@ -488,7 +490,7 @@ func (s *State) evolveSessionRecord(f decider.Fact) bool {
 		s.evolveReopened()
 	case *eventv1.Event_OpeningTakenBack:
 		s.Phase, s.WrittenLater, s.lastWrittenAt = Prepared, false, time.Time{}
-		s.OpenedAt, s.ClosedAt, s.OpenedSeq = time.Time{}, time.Time{}, 0
+		s.OpenedAt, s.ClosedAt, s.FirstClosedAt, s.OpenedSeq = time.Time{}, time.Time{}, time.Time{}, 0
 		s.Reached, s.Adoption, s.Lapse, s.End, s.LastEntryAt = nil, Adoption{}, nil, End{}, time.Time{}
 		s.stopProceedings(at)
 	case *eventv1.Event_SessionClosed:
@@ -516,7 +518,7 @@ func (s *State) evolveCorrected(e *eventv1.SessionCorrected, f decider.Fact) {
 		PreparedAt: old.PreparedAt, StartsAt: old.StartsAt, MovedFrom: old.MovedFrom, Dates: old.Dates,
 		Minutes: old.Minutes, Place: old.Place, Votes: old.Votes, Documents: old.Documents, Themes: old.Themes,
 		Forms: old.Forms, Reached: old.Reached, Leads: old.Leads, PartOf: old.PartOf, Groups: old.Groups,
-		Notes: old.Notes, Postponed: old.Postponed, RoundSpeakers: old.RoundSpeakers,
+		Notes: old.Notes, Postponed: old.Postponed, RoundSpeakers: old.RoundSpeakers, FirstClosedAt: old.FirstClosedAt,
 		AttendanceCorrections: old.AttendanceCorrections, LateChanges: old.LateChanges, MinutesSent: old.MinutesSent,
 	}
 

@@ -323,7 +323,10 @@ type EvaluatedDecision struct {
 	// What it was before the corrections that came after its meeting, oldest first.
 	Changes []*v1.OutcomeChange `protobuf:"bytes,1510,rep,name=changes,proto3" json:"changes,omitempty"`
 	// What came of it, as in ResultCount.code. Only for the kinds decisive and consultative.
-	Result        string `protobuf:"bytes,1620,opt,name=result,proto3" json:"result,omitempty"`
+	Result string `protobuf:"bytes,1620,opt,name=result,proto3" json:"result,omitempty"`
+	// How it entered the record after its meeting's first close: added, in place of another, or after a reopening.
+	// Unset: in none of these ways.
+	Added         LateChangeKind `protobuf:"varint,1640,opt,name=added,proto3,enum=tavolo.api.v1.LateChangeKind" json:"added,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -398,6 +401,13 @@ func (x *EvaluatedDecision) GetResult() string {
 		return x.Result
 	}
 	return ""
+}
+
+func (x *EvaluatedDecision) GetAdded() LateChangeKind {
+	if x != nil {
+		return x.Added
+	}
+	return LateChangeKind_LATE_CHANGE_KIND_UNSPECIFIED
 }
 
 // Deciders counts the people who took a decision: those who voted, or who were there when the group agreed.
@@ -588,7 +598,7 @@ var File_tavolo_api_v1_decisionlist_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_decisionlist_proto_rawDesc = "" +
 	"\n" +
-	" tavolo/api/v1/decisionlist.proto\x12\rtavolo.api.v1\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x19tavolo/api/v1/roles.proto\x1a tavolo/event/v1/comparison.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xf0\x04\n" +
+	" tavolo/api/v1/decisionlist.proto\x12\rtavolo.api.v1\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x1etavolo/api/v1/latechange.proto\x1a\x19tavolo/api/v1/roles.proto\x1a tavolo/event/v1/comparison.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xf0\x04\n" +
 	"\x1dListEvaluatedDecisionsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x125\n" +
 	"\x06period\x18\x02 \x01(\v2\x1d.tavolo.api.v1.EvidencePeriodR\x06period\x12\x1e\n" +
@@ -616,14 +626,15 @@ const file_tavolo_api_v1_decisionlist_proto_rawDesc = "" +
 	"\x05total\x18\x04 \x01(\rR\x05total\x12\x12\n" +
 	"\x04done\x18\x05 \x01(\rR\x04done\x12\x18\n" +
 	"\awaiting\x18\x06 \x01(\rR\awaiting\x12*\n" +
-	"\x11received_left_out\x18\a \x01(\rR\x0freceivedLeftOut\"\xff\x01\n" +
+	"\x11received_left_out\x18\a \x01(\rR\x0freceivedLeftOut\"\xb5\x02\n" +
 	"\x11EvaluatedDecision\x128\n" +
 	"\bdecision\x18\x01 \x01(\v2\x1c.tavolo.api.v1.DecisionRolesR\bdecision\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x123\n" +
 	"\bdeciders\x18\x03 \x01(\v2\x17.tavolo.api.v1.DecidersR\bdeciders\x12\x13\n" +
 	"\x04rule\x18\xdc\v \x01(\rR\x04rule\x129\n" +
 	"\achanges\x18\xe6\v \x03(\v2\x1e.tavolo.event.v1.OutcomeChangeR\achanges\x12\x17\n" +
-	"\x06result\x18\xd4\f \x01(\tR\x06result\"\x8c\x01\n" +
+	"\x06result\x18\xd4\f \x01(\tR\x06result\x124\n" +
+	"\x05added\x18\xe8\f \x01(\x0e2\x1d.tavolo.api.v1.LateChangeKindR\x05added\"\x8c\x01\n" +
 	"\bDeciders\x12\x16\n" +
 	"\x06people\x18\x01 \x01(\rR\x06people\x12\x14\n" +
 	"\x05users\x18\x02 \x01(\rR\x05users\x12)\n" +
@@ -666,6 +677,7 @@ var file_tavolo_api_v1_decisionlist_proto_goTypes = []any{
 	(v1.Matter)(0),                         // 11: tavolo.event.v1.Matter
 	(*DecisionRoles)(nil),                  // 12: tavolo.api.v1.DecisionRoles
 	(*v1.OutcomeChange)(nil),               // 13: tavolo.event.v1.OutcomeChange
+	(LateChangeKind)(0),                    // 14: tavolo.api.v1.LateChangeKind
 }
 var file_tavolo_api_v1_decisionlist_proto_depIdxs = []int32{
 	6,  // 0: tavolo.api.v1.ListEvaluatedDecisionsRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
@@ -678,12 +690,13 @@ var file_tavolo_api_v1_decisionlist_proto_depIdxs = []int32{
 	12, // 7: tavolo.api.v1.EvaluatedDecision.decision:type_name -> tavolo.api.v1.DecisionRoles
 	3,  // 8: tavolo.api.v1.EvaluatedDecision.deciders:type_name -> tavolo.api.v1.Deciders
 	13, // 9: tavolo.api.v1.EvaluatedDecision.changes:type_name -> tavolo.event.v1.OutcomeChange
-	6,  // 10: tavolo.api.v1.ListYearsRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
-	11, // [11:11] is the sub-list for method output_type
-	11, // [11:11] is the sub-list for method input_type
-	11, // [11:11] is the sub-list for extension type_name
-	11, // [11:11] is the sub-list for extension extendee
-	0,  // [0:11] is the sub-list for field type_name
+	14, // 10: tavolo.api.v1.EvaluatedDecision.added:type_name -> tavolo.api.v1.LateChangeKind
+	6,  // 11: tavolo.api.v1.ListYearsRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
+	12, // [12:12] is the sub-list for method output_type
+	12, // [12:12] is the sub-list for method input_type
+	12, // [12:12] is the sub-list for extension type_name
+	12, // [12:12] is the sub-list for extension extendee
+	0,  // [0:12] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_decisionlist_proto_init() }
@@ -692,6 +705,7 @@ func file_tavolo_api_v1_decisionlist_proto_init() {
 		return
 	}
 	file_tavolo_api_v1_evidence_proto_init()
+	file_tavolo_api_v1_latechange_proto_init()
 	file_tavolo_api_v1_roles_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{

@@ -2215,7 +2215,8 @@ type FindingView struct {
 	// late without an explanation), rule_changed (shortly before the vote), people_added (voters, shortly before the
 	// vote), entered_by_staff (staff entered most of the users' ballots, without their confirmation), arrival_tipped
 	// (arrivals during the vote changed which side could win), rerun (a second vote on the item had another outcome),
-	// vote_cancelled, vote_repeated, outcome_differs (the minutes state another outcome than the votes give),
+	// vote_cancelled (or any outcome was removed),
+	// vote_repeated, outcome_differs (the minutes state another outcome than the votes give),
 	// rewritten (the rule or the votes were replaced after the vote),
 	// unlogged_decision (a participant reported a decision that is not in the record), closed_early (the vote was closed
 	// before its announced time), reply_missing (the group has not replied to the respondents of a questionnaire for more
@@ -2224,7 +2225,8 @@ type FindingView struct {
 	// request_unsent (the request to the management was not sent within
 	// 30 days), side_changed (a voter's stated constituency was replaced in the 48 hours before the vote),
 	// attendance_corrected (after the session was closed), outcome_changed (after the session was closed, the kind,
-	// addressee, matter, result or count of an outcome changed, or a correction raised a role).
+	// addressee, matter, result or count of an outcome changed, or whether it followed the group, or a correction raised
+	// a role).
 	Code string `protobuf:"bytes,2,opt,name=code,proto3" json:"code,omitempty"`
 	// Full ids of the decisions that it is about.
 	Decisions []string `protobuf:"bytes,3,rep,name=decisions,proto3" json:"decisions,omitempty"`
@@ -2251,7 +2253,8 @@ type FindingView struct {
 	ScopeAfter v1.Scope `protobuf:"varint,586,opt,name=scope_after,json=scopeAfter,proto3,enum=tavolo.event.v1.Scope" json:"scope_after,omitempty"`
 	// Only with ListFindingsRequest.with_questions: the current wording of each closed decision in `decisions`, by id.
 	Questions map[string]string `protobuf:"bytes,620,rep,name=questions,proto3" json:"questions,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// Only with with_questions, for the code outcome_changed: what the outcome was, oldest first.
+	// Only with with_questions, for the code outcome_changed: what the outcome was, oldest first. For vote_cancelled:
+	// that it was taken back after the close, if it was.
 	Changes       []*v1.OutcomeChange `protobuf:"bytes,1510,rep,name=changes,proto3" json:"changes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -58,41 +58,45 @@ const (
 	LateChangeKind_LATE_CHANGE_KIND_TASK_DROPPED LateChangeKind = 12
 	// What the session wrote down about an answer, a sending or an earlier task was changed.
 	LateChangeKind_LATE_CHANGE_KIND_STEPS LateChangeKind = 13
+	// An outcome was recorded after the session was reopened.
+	LateChangeKind_LATE_CHANGE_KIND_OUTCOME_AFTER_REOPENING LateChangeKind = 1640
 )
 
 // Enum value maps for LateChangeKind.
 var (
 	LateChangeKind_name = map[int32]string{
-		0:  "LATE_CHANGE_KIND_UNSPECIFIED",
-		1:  "LATE_CHANGE_KIND_NOTES",
-		2:  "LATE_CHANGE_KIND_ATTENDANCE",
-		3:  "LATE_CHANGE_KIND_ITEM_ADDED",
-		4:  "LATE_CHANGE_KIND_ITEM_CHANGED",
-		5:  "LATE_CHANGE_KIND_ITEM_REMOVED",
-		6:  "LATE_CHANGE_KIND_OUTCOME_ADDED",
-		7:  "LATE_CHANGE_KIND_OUTCOME_CHANGED",
-		8:  "LATE_CHANGE_KIND_OUTCOME_REPLACED",
-		9:  "LATE_CHANGE_KIND_OUTCOME_TAKEN_BACK",
-		10: "LATE_CHANGE_KIND_TASK_ADDED",
-		11: "LATE_CHANGE_KIND_TASK_CHANGED",
-		12: "LATE_CHANGE_KIND_TASK_DROPPED",
-		13: "LATE_CHANGE_KIND_STEPS",
+		0:    "LATE_CHANGE_KIND_UNSPECIFIED",
+		1:    "LATE_CHANGE_KIND_NOTES",
+		2:    "LATE_CHANGE_KIND_ATTENDANCE",
+		3:    "LATE_CHANGE_KIND_ITEM_ADDED",
+		4:    "LATE_CHANGE_KIND_ITEM_CHANGED",
+		5:    "LATE_CHANGE_KIND_ITEM_REMOVED",
+		6:    "LATE_CHANGE_KIND_OUTCOME_ADDED",
+		7:    "LATE_CHANGE_KIND_OUTCOME_CHANGED",
+		8:    "LATE_CHANGE_KIND_OUTCOME_REPLACED",
+		9:    "LATE_CHANGE_KIND_OUTCOME_TAKEN_BACK",
+		10:   "LATE_CHANGE_KIND_TASK_ADDED",
+		11:   "LATE_CHANGE_KIND_TASK_CHANGED",
+		12:   "LATE_CHANGE_KIND_TASK_DROPPED",
+		13:   "LATE_CHANGE_KIND_STEPS",
+		1640: "LATE_CHANGE_KIND_OUTCOME_AFTER_REOPENING",
 	}
 	LateChangeKind_value = map[string]int32{
-		"LATE_CHANGE_KIND_UNSPECIFIED":        0,
-		"LATE_CHANGE_KIND_NOTES":              1,
-		"LATE_CHANGE_KIND_ATTENDANCE":         2,
-		"LATE_CHANGE_KIND_ITEM_ADDED":         3,
-		"LATE_CHANGE_KIND_ITEM_CHANGED":       4,
-		"LATE_CHANGE_KIND_ITEM_REMOVED":       5,
-		"LATE_CHANGE_KIND_OUTCOME_ADDED":      6,
-		"LATE_CHANGE_KIND_OUTCOME_CHANGED":    7,
-		"LATE_CHANGE_KIND_OUTCOME_REPLACED":   8,
-		"LATE_CHANGE_KIND_OUTCOME_TAKEN_BACK": 9,
-		"LATE_CHANGE_KIND_TASK_ADDED":         10,
-		"LATE_CHANGE_KIND_TASK_CHANGED":       11,
-		"LATE_CHANGE_KIND_TASK_DROPPED":       12,
-		"LATE_CHANGE_KIND_STEPS":              13,
+		"LATE_CHANGE_KIND_UNSPECIFIED":             0,
+		"LATE_CHANGE_KIND_NOTES":                   1,
+		"LATE_CHANGE_KIND_ATTENDANCE":              2,
+		"LATE_CHANGE_KIND_ITEM_ADDED":              3,
+		"LATE_CHANGE_KIND_ITEM_CHANGED":            4,
+		"LATE_CHANGE_KIND_ITEM_REMOVED":            5,
+		"LATE_CHANGE_KIND_OUTCOME_ADDED":           6,
+		"LATE_CHANGE_KIND_OUTCOME_CHANGED":         7,
+		"LATE_CHANGE_KIND_OUTCOME_REPLACED":        8,
+		"LATE_CHANGE_KIND_OUTCOME_TAKEN_BACK":      9,
+		"LATE_CHANGE_KIND_TASK_ADDED":              10,
+		"LATE_CHANGE_KIND_TASK_CHANGED":            11,
+		"LATE_CHANGE_KIND_TASK_DROPPED":            12,
+		"LATE_CHANGE_KIND_STEPS":                   13,
+		"LATE_CHANGE_KIND_OUTCOME_AFTER_REOPENING": 1640,
 	}
 )
 
@@ -123,7 +127,7 @@ func (LateChangeKind) EnumDescriptor() ([]byte, []int) {
 	return file_tavolo_api_v1_latechange_proto_rawDescGZIP(), []int{0}
 }
 
-// LateChange is a change to the record of a session between its close and the approval of its minutes.
+// LateChange is a change to the record of a session between its first close and the approval of its minutes.
 type LateChange struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Full id of the session.
@@ -146,7 +150,7 @@ type LateChange struct {
 	Wording string `protobuf:"bytes,9,opt,name=wording,proto3" json:"wording,omitempty"`
 	// Only for an outcome that was changed, replaced or taken back: what it was before.
 	Before *v1.Summary `protobuf:"bytes,10,opt,name=before,proto3" json:"before,omitempty"`
-	// Only for an outcome: how its kind, addressee, matter, result or count changed. Absent: none of them did.
+	// Only for an outcome: what it was before a change that readers are shown. Absent: the change is a lesser one.
 	Change        *v11.OutcomeChange `protobuf:"bytes,11,opt,name=change,proto3" json:"change,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -278,7 +282,7 @@ const file_tavolo_api_v1_latechange_proto_rawDesc = "" +
 	"\awording\x18\t \x01(\tR\awording\x12/\n" +
 	"\x06before\x18\n" +
 	" \x01(\v2\x17.tavolo.feed.v1.SummaryR\x06before\x126\n" +
-	"\x06change\x18\v \x01(\v2\x1e.tavolo.event.v1.OutcomeChangeR\x06change*\xf3\x03\n" +
+	"\x06change\x18\v \x01(\v2\x1e.tavolo.event.v1.OutcomeChangeR\x06change*\xa2\x04\n" +
 	"\x0eLateChangeKind\x12 \n" +
 	"\x1cLATE_CHANGE_KIND_UNSPECIFIED\x10\x00\x12\x1a\n" +
 	"\x16LATE_CHANGE_KIND_NOTES\x10\x01\x12\x1f\n" +
@@ -294,7 +298,8 @@ const file_tavolo_api_v1_latechange_proto_rawDesc = "" +
 	"\x12!\n" +
 	"\x1dLATE_CHANGE_KIND_TASK_CHANGED\x10\v\x12!\n" +
 	"\x1dLATE_CHANGE_KIND_TASK_DROPPED\x10\f\x12\x1a\n" +
-	"\x16LATE_CHANGE_KIND_STEPS\x10\rB\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"
+	"\x16LATE_CHANGE_KIND_STEPS\x10\r\x12-\n" +
+	"(LATE_CHANGE_KIND_OUTCOME_AFTER_REOPENING\x10\xe8\fB\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"
 
 var (
 	file_tavolo_api_v1_latechange_proto_rawDescOnce sync.Once

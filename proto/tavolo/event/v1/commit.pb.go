@@ -312,6 +312,9 @@ type Event struct {
 	OccurredAt *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=occurred_at,json=occurredAt,proto3" json:"occurred_at,omitempty"`
 	// Present if the event changes the notebook of a meeting between its close and the approval of its minutes.
 	AfterClose *AfterClose `protobuf:"bytes,931,opt,name=after_close,json=afterClose,proto3" json:"after_close,omitempty"`
+	// The event gives a decision its outcome, in a session that was reopened after a confirmed end. It is never set
+	// together with after_close.
+	AfterReopening bool `protobuf:"varint,1640,opt,name=after_reopening,json=afterReopening,proto3" json:"after_reopening,omitempty"`
 	// What happened.
 	//
 	// Types that are valid to be assigned to Fact:
@@ -551,6 +554,13 @@ func (x *Event) GetAfterClose() *AfterClose {
 		return x.AfterClose
 	}
 	return nil
+}
+
+func (x *Event) GetAfterReopening() bool {
+	if x != nil {
+		return x.AfterReopening
+	}
+	return false
 }
 
 func (x *Event) GetFact() isEvent_Fact {
@@ -3678,12 +3688,13 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x125\n" +
 	"\bcapacity\x18\x02 \x01(\x0e2\x19.tavolo.event.v1.CapacityR\bcapacity\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\tR\x05token\x12\x17\n" +
-	"\aby_card\x18x \x01(\bR\x06byCard\"\x85t\n" +
+	"\aby_card\x18x \x01(\bR\x06byCard\"\xaft\n" +
 	"\x05Event\x12;\n" +
 	"\voccurred_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"occurredAt\x12=\n" +
 	"\vafter_close\x18\xa3\a \x01(\v2\x1b.tavolo.event.v1.AfterCloseR\n" +
-	"afterClose\x12P\n" +
+	"afterClose\x12(\n" +
+	"\x0fafter_reopening\x18\xe8\f \x01(\bR\x0eafterReopening\x12P\n" +
 	"\x11workspace_founded\x18\n" +
 	" \x01(\v2!.tavolo.event.v1.WorkspaceFoundedH\x00R\x10workspaceFounded\x12V\n" +
 	"\x13workspace_described\x18\v \x01(\v2#.tavolo.event.v1.WorkspaceDescribedH\x00R\x12workspaceDescribed\x12P\n" +

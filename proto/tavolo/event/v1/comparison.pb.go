@@ -217,9 +217,11 @@ type OutcomeChange struct {
 	// The outcome was taken back.
 	TakenBack bool `protobuf:"varint,8,opt,name=taken_back,json=takenBack,proto3" json:"taken_back,omitempty"`
 	// A file changed the words on which members had voted.
-	Wording       bool `protobuf:"varint,9,opt,name=wording,proto3" json:"wording,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Wording bool `protobuf:"varint,9,opt,name=wording,proto3" json:"wording,omitempty"`
+	// Whether a decision of others had followed the group. Unset: that did not change, or was not stated.
+	FollowedBefore Followed `protobuf:"varint,1640,opt,name=followed_before,json=followedBefore,proto3,enum=tavolo.event.v1.Followed" json:"followed_before,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *OutcomeChange) Reset() {
@@ -315,6 +317,13 @@ func (x *OutcomeChange) GetWording() bool {
 	return false
 }
 
+func (x *OutcomeChange) GetFollowedBefore() Followed {
+	if x != nil {
+		return x.FollowedBefore
+	}
+	return Followed_FOLLOWED_UNSPECIFIED
+}
+
 // FirstSending is when a request first went to an addressee. It holds whenever the outcome is a request to them.
 type FirstSending struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -390,7 +399,7 @@ const file_tavolo_event_v1_comparison_proto_rawDesc = "" +
 	"raisesRole\x12#\n" +
 	"\rby_attendance\x18\x03 \x01(\bR\fbyAttendance\x12\x12\n" +
 	"\x04item\x18\x04 \x01(\tR\x04item\x12D\n" +
-	"\x0efirst_sendings\x18\x05 \x03(\v2\x1d.tavolo.event.v1.FirstSendingR\rfirstSendings\"\xf7\x02\n" +
+	"\x0efirst_sendings\x18\x05 \x03(\v2\x1d.tavolo.event.v1.FirstSendingR\rfirstSendings\"\xbc\x03\n" +
 	"\rOutcomeChange\x12*\n" +
 	"\x02at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12<\n" +
 	"\vkind_before\x18\x02 \x01(\x0e2\x1b.tavolo.event.v1.FormerKindR\n" +
@@ -402,7 +411,8 @@ const file_tavolo_event_v1_comparison_proto_rawDesc = "" +
 	"\x05count\x18\a \x01(\bR\x05count\x12\x1d\n" +
 	"\n" +
 	"taken_back\x18\b \x01(\bR\ttakenBack\x12\x18\n" +
-	"\awording\x18\t \x01(\bR\awording\"p\n" +
+	"\awording\x18\t \x01(\bR\awording\x12C\n" +
+	"\x0ffollowed_before\x18\xe8\f \x01(\x0e2\x19.tavolo.event.v1.FollowedR\x0efollowedBefore\"p\n" +
 	"\fFirstSending\x12\"\n" +
 	"\rto_other_body\x18\x01 \x01(\bR\vtoOtherBody\x12*\n" +
 	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x10\n" +
@@ -445,6 +455,7 @@ var file_tavolo_event_v1_comparison_proto_goTypes = []any{
 	(*timestamppb.Timestamp)(nil), // 4: google.protobuf.Timestamp
 	(Matter)(0),                   // 5: tavolo.event.v1.Matter
 	(Outcome)(0),                  // 6: tavolo.event.v1.Outcome
+	(Followed)(0),                 // 7: tavolo.event.v1.Followed
 }
 var file_tavolo_event_v1_comparison_proto_depIdxs = []int32{
 	2, // 0: tavolo.event.v1.OutcomeCompared.change:type_name -> tavolo.event.v1.OutcomeChange
@@ -453,12 +464,13 @@ var file_tavolo_event_v1_comparison_proto_depIdxs = []int32{
 	0, // 3: tavolo.event.v1.OutcomeChange.kind_before:type_name -> tavolo.event.v1.FormerKind
 	5, // 4: tavolo.event.v1.OutcomeChange.matter_before:type_name -> tavolo.event.v1.Matter
 	6, // 5: tavolo.event.v1.OutcomeChange.outcome_before:type_name -> tavolo.event.v1.Outcome
-	4, // 6: tavolo.event.v1.FirstSending.at:type_name -> google.protobuf.Timestamp
-	7, // [7:7] is the sub-list for method output_type
-	7, // [7:7] is the sub-list for method input_type
-	7, // [7:7] is the sub-list for extension type_name
-	7, // [7:7] is the sub-list for extension extendee
-	0, // [0:7] is the sub-list for field type_name
+	7, // 6: tavolo.event.v1.OutcomeChange.followed_before:type_name -> tavolo.event.v1.Followed
+	4, // 7: tavolo.event.v1.FirstSending.at:type_name -> google.protobuf.Timestamp
+	8, // [8:8] is the sub-list for method output_type
+	8, // [8:8] is the sub-list for method input_type
+	8, // [8:8] is the sub-list for extension type_name
+	8, // [8:8] is the sub-list for extension extendee
+	0, // [0:8] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_comparison_proto_init() }

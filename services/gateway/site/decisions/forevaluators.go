@@ -52,9 +52,8 @@ func loadEvaluatorsNotices(r *site.Request, input Input, chosen *apiv1.EvidenceP
 		}
 	}
 	for _, evaluated := range list.Decisions {
-		if len(evaluated.Changes) > 0 && doc.FullID(evaluated.Decision) == id {
-			changed := outcometext.Changed(string(r.Locale()), evaluated.Changes)
-			notices = append(notices, doc.Block{Para: &doc.Para{Line: doc.Plain(changed), Class: "notice"}})
+		if marks := outcometext.Marks(string(r.Locale()), evaluated); marks != "" && doc.FullID(evaluated.Decision) == id {
+			notices = append(notices, doc.Block{Para: &doc.Para{Line: doc.Plain(marks), Class: "notice"}})
 		}
 		if evaluated.Deciders != nil && doc.FullID(evaluated.Decision) == id {
 			notices = append(notices, doc.Block{Para: &doc.Para{Line: doc.Plain(figures.Deciders(evaluated.Deciders)), Class: "on-screen"}})

@@ -25,6 +25,8 @@ var lateChangeKeys = map[apiv1.LateChangeKind]string{
 	apiv1.LateChangeKind_LATE_CHANGE_KIND_TASK_CHANGED:       "page/late-task-changed",
 	apiv1.LateChangeKind_LATE_CHANGE_KIND_TASK_DROPPED:       "page/late-task-dropped",
 	apiv1.LateChangeKind_LATE_CHANGE_KIND_STEPS:              "page/late-steps",
+
+	apiv1.LateChangeKind_LATE_CHANGE_KIND_OUTCOME_AFTER_REOPENING: "page/late-outcome-reopened",
 }
 
 func lateSentence(loc doc.Locale, change *apiv1.LateChange) string {
@@ -40,7 +42,7 @@ func (b builder) sentenceInMinutes(change *apiv1.LateChange) string {
 		return lateSentence(b.Locale, change)
 	case !b.isOwnOutcome(change.Decision):
 		return ""
-	case shown.GetKindBefore() != 0, shown.GetMatter(), shown.GetResult():
+	case shown.GetKindBefore() != 0, shown.GetMatter(), shown.GetResult(), shown.GetFollowedBefore() != 0:
 		return joinSentences(b.Say("page/late-corrected", "day", b.Date(change.At)), former)
 	}
 	return former

@@ -48,7 +48,8 @@ func (b builder) sharedLineOfChanges() []doc.Block {
 	return []doc.Block{b.Note("page/late-parts", "days", b.List(slices.Compact(days)), "parts", strings.Join(parts, ", "))}
 }
 
-// presenceCorrection is for what the shared line lacks. Outsiders do not get that line, and a reopening starts it anew.
+// presenceCorrection is for what the shared line lacks. Outsiders do not get that line, and it can omit what preceded
+// a reopening.
 func (b builder) presenceCorrection() []doc.Block {
 	corrections := b.input.Session.GetAttendanceCorrections()
 	if len(corrections) == 0 {

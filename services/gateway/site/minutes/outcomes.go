@@ -69,6 +69,9 @@ func (b builder) decisionOutcome(view *apiv1.DecisionView) doc.Fact {
 		if tied := renderer.TiedOptions(); tied != nil {
 			why = why.Add(" ", tied...).Add(".")
 		}
+		if marks := b.lateChangesOfOutcome(view); marks != "" && b.isFormal() {
+			why = why.Add(" ", doc.Piece{Text: marks, Quiet: true})
+		}
 		return b.FactLines("page/outcome-open", []doc.Line{wording, why})
 	}
 

@@ -41,7 +41,7 @@ func (r report) decisionRow(evaluated *apiv1.EvaluatedDecision) decisionRow {
 		Status: r.statusAsInCell(evaluated), Matter: tabs.ShortMatter(r.Locale, d.Matter), Mark: tabs.Mark{Word: r.Say("page/not-counted")},
 		Reason: roletext.Explain(string(r.Locale), rpc.CaseOfEvaluated(evaluated)).String(), Result: r.Result(d),
 	}
-	row.Changed = outcometext.Changed(string(r.Locale), evaluated.Changes)
+	row.Changed = outcometext.Marks(string(r.Locale), evaluated)
 	if evaluated.Kind != "" {
 		row.Mark = tabs.NewMark(r.Locale, evaluated.Kind)
 	}

@@ -145,3 +145,28 @@ test("The next meeting hears the changes, corrects once more and approves, witho
   assert.match(minutes, /Correzioni dopo l.incontro \([^)]+\): [^.]*appunti/);
   assert.doesNotMatch(minutes, /il 1[07] aprile\./);
 });
+
+test("The marks of a reopened meeting reach its notebook and the next meeting", async () => {
+  const may = await committee.hold([trip]);
+  const { session, items } = may;
+  const record = (method, id, clear, terms) =>
+    call(`DecisionService/${method}`, { decision: `${session}:${id}`, item: items[0], wording: { clear }, ...terms });
+  const heard = (terms) =>
+    record("RecordOutsideDecision", "pulmino", "Niente pulmino.", { hearing: "HEARING_HEARD_FIRST", ...terms });
+  await heard({ followed: "FOLLOWED_NO" });
+  await call("SessionService/CloseSession", { session });
+  await heard({ followed: "FOLLOWED_YES", corrects: true });
+  await record("RecordAgreement", "treno", "Andiamo in treno.");
+  await call("SessionService/ReopenSession", { session });
+  await record("RecordAgreement", "pranzo", "Pranzo al sacco.");
+  await call("SessionService/CloseSession", { session });
+
+  await lead.goto(`${tavolo.base}${may.path}/attendance`);
+  await topic(trip).getByText("Esito registrato dopo la riapertura").waitFor();
+  await photograph(lead, "notebook-reopened");
+
+  const june = await committee.hold([news]);
+  await lead.goto(`${tavolo.base}${june.path}`);
+  await becomes(() => lead.locator(".late-changes").innerText(), /non seguito.*treno.*Aggiunto.*sacco.*riapertura/s);
+  await photograph(lead, "notebook-announces-reopened");
+});

@@ -1,9 +1,14 @@
 package evaluation
 
 import (
+	"slices"
+
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/late"
+	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -17,4 +22,32 @@ func changesOf(vote *decision.State) (changes []*eventv1.OutcomeChange) {
 		}
 	}
 	return changes
+}
+
+// howAdded says how an outcome entered the record, if that was after the first close of its meeting.
+func howAdded(vote *decision.State) apiv1.LateChangeKind {
+	if !vote.AfterReopeningAt.IsZero() {
+		return apiv1.LateChangeKind_LATE_CHANGE_KIND_OUTCOME_AFTER_REOPENING
+	}
+	for _, change := range slices.Backward(vote.LateChanges) {
+		if change.Kind == late.OutcomeAdded || change.Kind == late.OutcomeReplaced {
+			return apiv1.LateChangeKind(change.Kind)
+		}
+	}
+	return apiv1.LateChangeKind_LATE_CHANGE_KIND_UNSPECIFIED
+}
+
+// changesBehind tells a removed outcome from a cancelled vote, because both have the same code.
+func changesBehind(finding *apiv1.FindingView, vote *decision.State) []*eventv1.OutcomeChange {
+	isThisRemoval := func(change decision.LateChange) bool {
+		return change.Kind == late.OutcomeTakenBack && change.At.Equal(finding.At.AsTime())
+	}
+
+	switch code := evidence.Code(finding.Code); {
+	case code == evidence.OutcomeChanged:
+		return changesOf(vote)
+	case code == evidence.VoteCancelled && slices.ContainsFunc(vote.LateChanges, isThisRemoval):
+		return []*eventv1.OutcomeChange{{At: finding.At, TakenBack: true}}
+	}
+	return nil
 }

@@ -205,7 +205,8 @@ func (s *selection) describeDecision(
 	}
 	message.WinnerTitles, message.TiedTitles = present.SealedTitles(vote).Decrypt(len(message.Winners), decrypt)
 	evaluated := &apiv1.EvaluatedDecision{
-		Decision: message, Kind: string(d.Kind), Rule: uint32(d.Rule), Result: d.Result, Changes: changesOf(vote),
+		Decision: message, Kind: string(d.Kind), Rule: uint32(d.Rule), Result: d.Result,
+		Added: howAdded(vote), Changes: changesOf(vote),
 	}
 	if s.withDeciders && d.Kind == evidence.WordDecisive {
 		evaluated.Deciders = countDeciders(vote, s.stakeholders)

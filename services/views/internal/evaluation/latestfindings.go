@@ -8,7 +8,6 @@ import (
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
 )
@@ -39,9 +38,9 @@ func addQuestions(ctx context.Context, ws *store.Workspace, findings []*apiv1.Fi
 	if err != nil {
 		return err
 	}
-	changesByID := map[string][]*eventv1.OutcomeChange{}
+	votesByID := map[string]*decision.State{}
 	for _, vote := range votes {
-		changesByID[vote.ID] = changesOf(vote.Decision)
+		votesByID[vote.ID] = vote.Decision
 	}
 
 	isNotClosed := func(vote *aggregate.Aggregate) bool { return !decision.Counts(vote.InFigures().Decision) }
@@ -58,8 +57,8 @@ func addQuestions(ctx context.Context, ws *store.Workspace, findings []*apiv1.Fi
 		finding.Questions = map[string]string{}
 		for _, id := range finding.Decisions {
 			finding.Questions[id] = questionsByID[id]
-			if evidence.Code(finding.Code) == evidence.OutcomeChanged {
-				finding.Changes = changesByID[id]
+			if vote := votesByID[id]; vote != nil {
+				finding.Changes = changesBehind(finding, vote)
 			}
 		}
 	}

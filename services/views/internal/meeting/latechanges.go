@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
+	"tavolo/internal/edition"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
@@ -18,6 +20,9 @@ import (
 )
 
 // This file collects what was changed in a notebook after its meeting had closed (docs/rules/notes.md).
+
+// afterReopening is no late change for the rules: such an outcome is recorded and corrected as in any running meeting.
+const afterReopening = late.Kind(apiv1.LateChangeKind_LATE_CHANGE_KIND_OUTCOME_AFTER_REOPENING)
 
 type lateChange struct {
 	late.Change
@@ -46,7 +51,7 @@ func (r *sessionRecord) loadLateChanges(ctx context.Context, ws *store.Workspace
 func (r *sessionRecord) lateChangesOf(
 	ctx context.Context, ws *store.Workspace, meeting *aggregate.Aggregate,
 ) (changes []lateChange, err error) {
-	if meeting.Session.Phase != session.Closed {
+	if meeting.Session.Phase != session.Closed && meeting.Session.FirstClosedAt.IsZero() {
 		return nil, nil
 	}
 
@@ -68,9 +73,9 @@ func (r *sessionRecord) lateChangesOf(
 		}
 	}
 
-	// A lesser change before a reopened meeting closed again is part of the meeting.
+	since := markedSince(meeting.Session)
 	changes = slices.DeleteFunc(changes, func(c lateChange) bool {
-		return c.Session != meeting.ID || (c.shown == nil && c.At.Before(meeting.Session.ClosedAt))
+		return c.Session != meeting.ID || (c.shown == nil && c.Kind != afterReopening && c.At.Before(since))
 	})
 	slices.SortStableFunc(changes, func(a, b lateChange) int { return a.At.Compare(b.At) })
 
@@ -85,6 +90,15 @@ func (r *sessionRecord) lateChangesOf(
 		changes[i].item = findByID(items, change.Item)
 	}
 	return changes, err
+}
+
+// markedSince returns the time before which a lesser change is part of the meeting. Minutes of the original edition
+// were approved without the marks from before a reopening.
+func markedSince(meeting *session.State) time.Time {
+	if meeting.MinutesApproved() && meeting.Adoption.Edition == edition.Original {
+		return meeting.ClosedAt
+	}
+	return cmp.Or(meeting.FirstClosedAt, meeting.ClosedAt)
 }
 
 func changesOfItemOrOutcome(agg *aggregate.Aggregate, all []*aggregate.Aggregate) (changes []lateChange) {
@@ -103,7 +117,14 @@ func changesOfItemOrOutcome(agg *aggregate.Aggregate, all []*aggregate.Aggregate
 		}
 		changes = append(changes, lateChange{Change: change.Change, outcome: agg, before: before})
 	}
-	return withComparisons(changes, agg)
+	changes = withComparisons(changes, agg)
+
+	if at := agg.Decision.AfterReopeningAt; !at.IsZero() {
+		_, sessionID, _ := decision.Split(agg.ID)
+		change := late.Change{Kind: afterReopening, Session: sessionID, Item: agg.Decision.Item, At: at}
+		changes = slices.Insert(changes, 0, lateChange{Change: change, outcome: agg})
+	}
+	return changes
 }
 
 // withComparisons takes one change for each of an outcome's LateChanges. It adds those of files and reopened meetings,

@@ -140,7 +140,8 @@ func Links(agg *aggregate.Aggregate) []Link {
 		if agg.Decision.WasAgreed() && agg.Decision.HeldLive() {
 			add(AgreementToSession, sessionID)
 		}
-		if len(agg.Decision.LateChanges)+len(agg.Decision.Comparisons) > 0 || agg.Decision.AskedAgainIn() == sessionID {
+		isMarked := len(agg.Decision.LateChanges)+len(agg.Decision.Comparisons) > 0 || !agg.Decision.AfterReopeningAt.IsZero()
+		if isMarked || agg.Decision.AskedAgainIn() == sessionID {
 			add(ChangedLateInSession, sessionID)
 		}
 		if agg.Decision.TakesAnswers() {

@@ -69,7 +69,7 @@ func (f Figures) row(evaluated *apiv1.EvaluatedDecision, isOnUsersItem bool) doc
 	quote := f.Words.Quote(&apiv1.Quote{Wording: summary.GetWording(), At: d.ClosedAt})
 	row := doc.OverviewRow{
 		Kind: evaluated.Kind, Role: loc.MarkWord(evaluated.Kind), Wording: doc.Link{Text: quote.Text, Href: f.Links.Decision(d)},
-		Note: sentences(outcometext.Changed(string(loc), evaluated.Changes), f.note(d)), Day: quote.Day,
+		Note: sentences(outcometext.Marks(string(loc), evaluated), f.note(d)), Day: quote.Day,
 	}
 
 	row.Outcome = outcometext.AsPublished(string(loc), summary, outcometext.Names{}).Label // reports print these rows

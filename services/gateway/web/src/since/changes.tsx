@@ -14,6 +14,7 @@ const sentences: Partial<Record<LateChangeKindJson, Key>> = {
   LATE_CHANGE_KIND_OUTCOME_CHANGED: "web/late-outcome-changed",
   LATE_CHANGE_KIND_OUTCOME_REPLACED: "web/late-outcome-replaced",
   LATE_CHANGE_KIND_OUTCOME_TAKEN_BACK: "web/late-outcome-taken-back",
+  LATE_CHANGE_KIND_OUTCOME_AFTER_REOPENING: "web/late-outcome-reopened",
   LATE_CHANGE_KIND_TASK_ADDED: "web/late-task-added",
   LATE_CHANGE_KIND_TASK_CHANGED: "web/late-task-changed",
   LATE_CHANGE_KIND_TASK_DROPPED: "web/late-task-dropped",

@@ -1,6 +1,6 @@
 // Says what an outcome was before a correction, like outcometext.Former.
 import type { FormerKindJson, OutcomeChangeJson } from "../gen/tavolo/event/v1/comparison_pb";
-import type { MatterJson, OutcomeJson } from "../gen/tavolo/event/v1/decision_pb";
+import type { FollowedJson, MatterJson, OutcomeJson } from "../gen/tavolo/event/v1/decision_pb";
 import { type Key, t } from "../words";
 
 const kinds: Partial<Record<FormerKindJson, Key>> = {
@@ -31,11 +31,18 @@ const results: Partial<Record<OutcomeJson, Key>> = {
   OUTCOME_NO_DECISION: "web/former-undecided",
 };
 
+const followed: Partial<Record<FollowedJson, Key>> = {
+  FOLLOWED_YES: "web/former-followed",
+  FOLLOWED_IN_PART: "web/former-followed-in-part",
+  FOLLOWED_NO: "web/former-not-followed",
+};
+
 export function formerWords(change: OutcomeChangeJson = {}): string {
   const keys: (Key | false | undefined)[] = [
     change.kindBefore && kinds[change.kindBefore],
     change.matter && matters[change.matterBefore ?? "MATTER_UNSPECIFIED"],
     change.result && results[change.outcomeBefore ?? "OUTCOME_UNSPECIFIED"],
+    change.followedBefore && followed[change.followedBefore],
     change.count && "web/former-count",
     change.wording && "web/former-wording",
   ];

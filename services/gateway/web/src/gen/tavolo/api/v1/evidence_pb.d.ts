@@ -1265,7 +1265,8 @@ export declare type FindingViewJson = {
    * late without an explanation), rule_changed (shortly before the vote), people_added (voters, shortly before the
    * vote), entered_by_staff (staff entered most of the users' ballots, without their confirmation), arrival_tipped
    * (arrivals during the vote changed which side could win), rerun (a second vote on the item had another outcome),
-   * vote_cancelled, vote_repeated, outcome_differs (the minutes state another outcome than the votes give),
+   * vote_cancelled (or any outcome was removed),
+   * vote_repeated, outcome_differs (the minutes state another outcome than the votes give),
    * rewritten (the rule or the votes were replaced after the vote),
    * unlogged_decision (a participant reported a decision that is not in the record), closed_early (the vote was closed
    * before its announced time), reply_missing (the group has not replied to the respondents of a questionnaire for more
@@ -1274,7 +1275,8 @@ export declare type FindingViewJson = {
    * request_unsent (the request to the management was not sent within
    * 30 days), side_changed (a voter's stated constituency was replaced in the 48 hours before the vote),
    * attendance_corrected (after the session was closed), outcome_changed (after the session was closed, the kind,
-   * addressee, matter, result or count of an outcome changed, or a correction raised a role).
+   * addressee, matter, result or count of an outcome changed, or whether it followed the group, or a correction raised
+   * a role).
    *
    * @generated from field: string code = 2;
    */
@@ -1366,7 +1368,8 @@ export declare type FindingViewJson = {
   questions?: { [key: string]: string };
 
   /**
-   * Only with with_questions, for the code outcome_changed: what the outcome was, oldest first.
+   * Only with with_questions, for the code outcome_changed: what the outcome was, oldest first. For vote_cancelled:
+   * that it was taken back after the close, if it was.
    *
    * @generated from field: repeated tavolo.event.v1.OutcomeChange changes = 1510;
    */

@@ -9,7 +9,7 @@ import type { SummaryJson } from "../../feed/v1/summary_pb";
 import type { OutcomeChangeJson } from "../../event/v1/comparison_pb";
 
 /**
- * LateChange is a change to the record of a session between its close and the approval of its minutes.
+ * LateChange is a change to the record of a session between its first close and the approval of its minutes.
  *
  * @generated from message tavolo.api.v1.LateChange
  */
@@ -85,7 +85,7 @@ export declare type LateChangeJson = {
   before?: SummaryJson;
 
   /**
-   * Only for an outcome: how its kind, addressee, matter, result or count changed. Absent: none of them did.
+   * Only for an outcome: what it was before a change that readers are shown. Absent: the change is a lesser one.
    *
    * @generated from field: tavolo.event.v1.OutcomeChange change = 11;
    */
@@ -97,5 +97,5 @@ export declare type LateChangeJson = {
  *
  * @generated from enum tavolo.api.v1.LateChangeKind
  */
-export declare type LateChangeKindJson = "LATE_CHANGE_KIND_UNSPECIFIED" | "LATE_CHANGE_KIND_NOTES" | "LATE_CHANGE_KIND_ATTENDANCE" | "LATE_CHANGE_KIND_ITEM_ADDED" | "LATE_CHANGE_KIND_ITEM_CHANGED" | "LATE_CHANGE_KIND_ITEM_REMOVED" | "LATE_CHANGE_KIND_OUTCOME_ADDED" | "LATE_CHANGE_KIND_OUTCOME_CHANGED" | "LATE_CHANGE_KIND_OUTCOME_REPLACED" | "LATE_CHANGE_KIND_OUTCOME_TAKEN_BACK" | "LATE_CHANGE_KIND_TASK_ADDED" | "LATE_CHANGE_KIND_TASK_CHANGED" | "LATE_CHANGE_KIND_TASK_DROPPED" | "LATE_CHANGE_KIND_STEPS";
+export declare type LateChangeKindJson = "LATE_CHANGE_KIND_UNSPECIFIED" | "LATE_CHANGE_KIND_NOTES" | "LATE_CHANGE_KIND_ATTENDANCE" | "LATE_CHANGE_KIND_ITEM_ADDED" | "LATE_CHANGE_KIND_ITEM_CHANGED" | "LATE_CHANGE_KIND_ITEM_REMOVED" | "LATE_CHANGE_KIND_OUTCOME_ADDED" | "LATE_CHANGE_KIND_OUTCOME_CHANGED" | "LATE_CHANGE_KIND_OUTCOME_REPLACED" | "LATE_CHANGE_KIND_OUTCOME_TAKEN_BACK" | "LATE_CHANGE_KIND_TASK_ADDED" | "LATE_CHANGE_KIND_TASK_CHANGED" | "LATE_CHANGE_KIND_TASK_DROPPED" | "LATE_CHANGE_KIND_STEPS" | "LATE_CHANGE_KIND_OUTCOME_AFTER_REOPENING";
 

@@ -172,6 +172,14 @@ export declare type EventJson = {
   afterClose?: AfterCloseJson;
 
   /**
+   * The event gives a decision its outcome, in a session that was reopened after a confirmed end. It is never set
+   * together with after_close.
+   *
+   * @generated from field: bool after_reopening = 1640;
+   */
+  afterReopening?: boolean;
+
+  /**
    * A workspace was created.
    *
    * @generated from field: tavolo.event.v1.WorkspaceFounded workspace_founded = 10;

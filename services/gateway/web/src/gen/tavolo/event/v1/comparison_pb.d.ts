@@ -5,7 +5,7 @@
 /* eslint-disable */
 
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
-import type { MatterJson, OutcomeJson } from "./decision_pb";
+import type { FollowedJson, MatterJson, OutcomeJson } from "./decision_pb";
 
 /**
  * OutcomeCompared ends a correction with what the ledger found when it compared the outcome before and after. From then
@@ -119,6 +119,13 @@ export declare type OutcomeChangeJson = {
    * @generated from field: bool wording = 9;
    */
   wording?: boolean;
+
+  /**
+   * Whether a decision of others had followed the group. Unset: that did not change, or was not stated.
+   *
+   * @generated from field: tavolo.event.v1.Followed followed_before = 1640;
+   */
+  followedBefore?: FollowedJson;
 };
 
 /**
