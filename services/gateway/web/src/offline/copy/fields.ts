@@ -204,7 +204,16 @@ const lateChange = only<LateChangeJson>(
   ["session", "kind", "at", "by", "item", "itemTitle", "decision", "task", "wording"],
   {
     before: summary,
-    change: only(["kindBefore", "matter", "matterBefore", "result", "outcomeBefore", "count", "wording"]),
+    change: only([
+      "kindBefore",
+      "matter",
+      "matterBefore",
+      "result",
+      "outcomeBefore",
+      "followedBefore",
+      "count",
+      "wording",
+    ]),
   },
 );
 
