@@ -7,5 +7,5 @@ plugins:
     out: proto
     opt: [paths=source_relative, simple]
   - local: [go, run, ./deploy/protoc-gen-queries]
-    out: internal/call
+    out: internal/transport/call
     strategy: all

@@ -15,7 +15,7 @@ import (
 	"google.golang.org/protobuf/testing/protocmp"
 	"google.golang.org/protobuf/types/descriptorpb"
 
-	"tavolo/internal/call/apipath"
+	"tavolo/internal/transport/call/apipath"
 	"tavolo/pkg/apidoc"
 	_ "tavolo/proto/tavolo/ballots/v1" // registers the package for the comparison
 	_ "tavolo/proto/tavolo/people/v1"

@@ -12,11 +12,11 @@ import (
 	"google.golang.org/protobuf/reflect/protoregistry"
 	"google.golang.org/protobuf/types/known/emptypb"
 
-	"tavolo/internal/call"
-	"tavolo/internal/call/announce"
-	"tavolo/internal/call/ledgercall"
-	"tavolo/internal/call/peoplecall"
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call"
+	"tavolo/internal/transport/call/announce"
+	"tavolo/internal/transport/call/ledgercall"
+	"tavolo/internal/transport/call/peoplecall"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/feed"
 )
 

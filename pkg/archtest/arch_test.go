@@ -56,15 +56,15 @@ var allowedImports = []struct {
 	{"tavolo/proto/", []string{"tavolo/proto/"}, "the contract depends on nothing of ours"},
 	{"tavolo/pkg/decider", []string{"tavolo/proto/tavolo/event/"}, "the shape of a decider knows events and nothing else"},
 	{"tavolo/pkg/decider/decidertest", []string{"tavolo/pkg/decider", "tavolo/proto/"}, "given, when, then: events and commands"},
-	{"tavolo/pkg/domain", []string{"tavolo/pkg/domain", "tavolo/pkg/decider", "tavolo/proto/tavolo/event/", "tavolo/proto/tavolo/command/", "tavolo/internal/italy", "tavolo/internal/followup", "tavolo/internal/sideroles", "tavolo/internal/edition"}, "the rules are pure: they know events and commands, no storage and no transport"},
-	{"tavolo/internal/followup", []string{"tavolo/pkg/decider", "tavolo/proto/tavolo/event/", "tavolo/internal/italy"}, "the fold of steps is pure"},
-	{"tavolo/internal/sideroles", []string{"tavolo/pkg/domain/role"}, "what members read about sides is pure"},
+	{"tavolo/pkg/domain", []string{"tavolo/pkg/domain", "tavolo/pkg/decider", "tavolo/proto/tavolo/event/", "tavolo/proto/tavolo/command/", "tavolo/internal/locale/italy", "tavolo/internal/outcomes/followup", "tavolo/internal/privacy/sideroles", "tavolo/internal/wording/edition"}, "the rules are pure: they know events and commands, no storage and no transport"},
+	{"tavolo/internal/outcomes/followup", []string{"tavolo/pkg/decider", "tavolo/proto/tavolo/event/", "tavolo/internal/locale/italy"}, "the fold of steps is pure"},
+	{"tavolo/internal/privacy/sideroles", []string{"tavolo/pkg/domain/role"}, "what members read about sides is pure"},
 	{"tavolo/internal/", sharedAnd(), "a package that services share knows no service"},
-	{"tavolo/internal/call", []string{"tavolo/internal/call", "tavolo/proto/"}, "declarations of requests send nothing"},
-	{"tavolo/internal/messaging", []string{"tavolo/pkg/decider", "tavolo/pkg/eventlog"}, "it delivers commits undecoded"},
+	{"tavolo/internal/transport/call", []string{"tavolo/internal/transport/call", "tavolo/proto/"}, "declarations of requests send nothing"},
+	{"tavolo/internal/transport/messaging", []string{"tavolo/pkg/decider", "tavolo/pkg/eventlog"}, "it delivers commits undecoded"},
 	{"tavolo/pkg/", sharedAnd(), "a package that services share knows no service"},
 	{
-		"tavolo/pkg/natsfiles", []string{"tavolo/pkg/decider", "tavolo/internal/atomicfile", "tavolo/internal/filelock"},
+		"tavolo/pkg/natsfiles", []string{"tavolo/pkg/decider", "tavolo/internal/storage/atomicfile", "tavolo/internal/storage/filelock"},
 		"files can be read without a server; package bus uses this one",
 	},
 	{"tavolo/services/tavolo", sharedAnd("tavolo/services/", "tavolo/examples"), "the program is the one place where the services meet"},
@@ -84,7 +84,7 @@ var allowedImports = []struct {
 	{"tavolo/services/gateway/internal/calendar", sharedAnd("tavolo/services/gateway/site/doc"), "so are calendars"},
 	{"tavolo/services/gateway/internal/owndata", sharedAnd("tavolo/services/gateway/site/doc"), "so is a person's file"},
 	{
-		"tavolo/services/gateway/reply", sharedAnd(),
+		"tavolo/services/gateway/reply", sharedAnd("tavolo/services/gateway/apiinput"),
 		"every package of the gateway writes refusals",
 	},
 	{
@@ -99,14 +99,17 @@ var allowedImports = []struct {
 	},
 	{
 		"tavolo/services/gateway/live",
-		sharedAnd("tavolo/services/gateway/access", "tavolo/services/gateway/reply", "tavolo/services/gateway/rpc"),
+		sharedAnd(
+			"tavolo/services/gateway/access", "tavolo/services/gateway/apiinput",
+			"tavolo/services/gateway/reply", "tavolo/services/gateway/rpc",
+		),
 		"live documents are responses of the API",
 	},
 	{
 		"tavolo/services/gateway/rpc",
 		sharedAnd(
 			"tavolo/services/gateway/access", "tavolo/services/gateway/edge",
-			"tavolo/services/gateway/reply",
+			"tavolo/services/gateway/apiinput", "tavolo/services/gateway/reply",
 		),
 		"the API knows no pages and no files",
 	},
@@ -129,6 +132,7 @@ var allowedImports = []struct {
 		),
 		"pages show answers of the API and link to files",
 	},
+	{"tavolo/services/gateway/apiinput", sharedAnd(), "a request is explained from the contract alone"},
 	{"tavolo/services/ledger", sharedAnd("tavolo/services/ledger"), "services talk over NATS, never by import"},
 	{"tavolo/services/people", sharedAnd("tavolo/services/people"), "services talk over NATS, never by import"},
 	{"tavolo/services/views", sharedAnd("tavolo/services/views"), "services talk over NATS, never by import"},
@@ -151,7 +155,7 @@ var libraryUsers = []struct {
 	{"github.com/mattn/go-sqlite3", []string{"tavolo/pkg/sqlite", "tavolo/examples/projection"}, "SQLite is opened the one right way"},
 	{
 		"github.com/ThreeDotsLabs/watermill",
-		[]string{"tavolo/internal/messaging", "tavolo/services/clerk", "tavolo/services/feeds", "tavolo/examples/association"},
+		[]string{"tavolo/internal/transport/messaging", "tavolo/services/clerk", "tavolo/services/feeds", "tavolo/examples/association"},
 		"the clerk and the feeds have handlers; the router, the subscriber and the log adapter exist once",
 	},
 	{
@@ -164,7 +168,7 @@ var libraryUsers = []struct {
 	},
 	{"github.com/minio/highwayhash", []string{"tavolo/pkg/natsfiles"}, "the checksum that the server keeps of a stream"},
 	{"golang.org/x/mod/sumdb", []string{"tavolo/pkg/history"}, "trees and signatures that others can check"},
-	{"github.com/google/renameio", []string{"tavolo/internal/atomicfile"}, "one way to write a file atomically"},
+	{"github.com/google/renameio", []string{"tavolo/internal/storage/atomicfile"}, "one way to write a file atomically"},
 	{"tavolo/proto/tavolo/api/v1/apiv1connect", nil, "it takes half a minute to compile; package apipath has the paths"},
 	{"rsc.io/qr", []string{"tavolo/services/gateway/rpc"}, "links as pictures"},
 	{
@@ -179,8 +183,8 @@ var libraryUsers = []struct {
 		"github.com/nats-io/nats.go/jetstream",
 		[]string{
 			"tavolo/pkg/bus", "tavolo/pkg/eventlog", "tavolo/pkg/projection", "tavolo/services/ballots", "tavolo/services/clerk",
-			"tavolo/services/tavolo/bench", "tavolo/pkg/standby", "tavolo/internal/messaging", "tavolo/tests/systemtest",
-			"tavolo/examples/projection", "tavolo/internal/atomicfile/failedwrites/streamwrite",
+			"tavolo/services/tavolo/bench", "tavolo/pkg/standby", "tavolo/internal/transport/messaging", "tavolo/tests/systemtest",
+			"tavolo/examples/projection", "tavolo/internal/storage/failedwrites/streamwrite",
 		},
 		"the log is read and written through eventlog; the bench measures its floor without it",
 	},
@@ -298,7 +302,7 @@ func TestImportRulesDetectViolations(t *testing.T) {
 			ImportPath: "tavolo/services/ledger", Doc: "x", Imports: []string{"tavolo/services/tavolo/node"},
 		},
 		"internal imports a service": {
-			ImportPath: "tavolo/internal/region", Doc: "x", Imports: []string{"tavolo/services/tavolo/terminal"},
+			ImportPath: "tavolo/internal/figures/region", Doc: "x", Imports: []string{"tavolo/services/tavolo/terminal"},
 		},
 		"the program imports the helpers of tests": {
 			ImportPath: "tavolo/services/tavolo/node", Doc: "x", Imports: []string{"tavolo/tests/systemtest"},

@@ -14,18 +14,18 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/reflect/protoregistry"
 
-	"tavolo/internal/call"
-	"tavolo/internal/call/ballotcall"
-	"tavolo/internal/call/feedcall"
-	"tavolo/internal/call/peoplecall"
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call"
+	"tavolo/internal/transport/call/ballotcall"
+	"tavolo/internal/transport/call/feedcall"
+	"tavolo/internal/transport/call/peoplecall"
+	"tavolo/internal/transport/call/query"
 	_ "tavolo/proto/tavolo/api/v1" // registers the services of the API
 )
 
 // testsWireFormat reports whether a file may spell subjects and method names: it declares them, or it tests that
 // they stay as other programs know them.
 func testsWireFormat(file string) bool {
-	return strings.HasPrefix(file, "internal/call/") || path.Base(file) == "wire_test.go" ||
+	return strings.HasPrefix(file, "internal/transport/call/") || path.Base(file) == "wire_test.go" ||
 		strings.HasPrefix(file, "pkg/bus/") && isTest(file) || strings.HasPrefix(file, "pkg/archtest/")
 }
 

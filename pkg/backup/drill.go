@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"tavolo/internal/atomicfile"
+	"tavolo/internal/storage/atomicfile"
 )
 
 // Drill is the result of a test restore. The zero value means that there was none.

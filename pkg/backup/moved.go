@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"tavolo/internal/atomicfile"
+	"tavolo/internal/storage/atomicfile"
 )
 
 const moveFile = "moved"

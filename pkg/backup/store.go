@@ -26,8 +26,8 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/atomicfile"
-	"tavolo/internal/filelock"
+	"tavolo/internal/storage/atomicfile"
+	"tavolo/internal/storage/filelock"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/erase"
 )

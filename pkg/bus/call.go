@@ -7,7 +7,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/call"
+	"tavolo/internal/transport/call"
 	"tavolo/pkg/decider"
 )
 

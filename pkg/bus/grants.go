@@ -5,14 +5,14 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/call"
-	"tavolo/internal/call/announce"
-	"tavolo/internal/call/ballotcall"
-	"tavolo/internal/call/clerkcall"
-	"tavolo/internal/call/feedcall"
-	"tavolo/internal/call/ledgercall"
-	"tavolo/internal/call/peoplecall"
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call"
+	"tavolo/internal/transport/call/announce"
+	"tavolo/internal/transport/call/ballotcall"
+	"tavolo/internal/transport/call/clerkcall"
+	"tavolo/internal/transport/call/feedcall"
+	"tavolo/internal/transport/call/ledgercall"
+	"tavolo/internal/transport/call/peoplecall"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/natsfiles"
 )
 

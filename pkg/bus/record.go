@@ -6,8 +6,8 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/call/ballotcall"
-	"tavolo/internal/call/ledgercall"
+	"tavolo/internal/transport/call/ballotcall"
+	"tavolo/internal/transport/call/ledgercall"
 	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )

@@ -9,8 +9,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/call/ballotcall"
-	"tavolo/internal/call/ledgercall"
+	"tavolo/internal/transport/call/ballotcall"
+	"tavolo/internal/transport/call/ledgercall"
 	"tavolo/pkg/decider"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"

@@ -6,7 +6,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/call"
+	"tavolo/internal/transport/call"
 	"tavolo/pkg/decider"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/nats-io/nats.go/micro"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/atomicfile/failedwrites"
+	"tavolo/internal/storage/failedwrites"
 	"tavolo/pkg/decider"
 )
 
@@ -112,7 +112,7 @@ func Member(ctx context.Context) (participant string, ok bool) {
 
 type audienceKey struct{}
 
-// WithAudience returns a context whose requests carry the place of their reader. Only package internal/audience reads
+// WithAudience returns a context whose requests carry the place of their reader. Only package internal/privacy/audience reads
 // and writes the value.
 func WithAudience(ctx context.Context, place string) context.Context {
 	return context.WithValue(ctx, audienceKey{}, place)

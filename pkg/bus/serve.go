@@ -17,7 +17,7 @@ import (
 	"github.com/nats-io/nats.go/micro"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/atomicfile/failedwrites"
+	"tavolo/internal/storage/failedwrites"
 	"tavolo/pkg/decider"
 )
 

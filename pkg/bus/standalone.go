@@ -8,7 +8,7 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 
-	"tavolo/internal/filelock"
+	"tavolo/internal/storage/filelock"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/natsfiles"
 )

@@ -12,7 +12,7 @@
 // key.
 //
 // The file edition-<number>.json has the texts that the next edition reworded, for approved minutes and for exports (see
-// package tavolo/internal/edition).
+// package tavolo/internal/wording/edition).
 //
 // The files use the format of go-i18n v2, which translation tools support. A key maps to a text, or to {one, other} if
 // the text depends on a count. {{.name}} is a placeholder for an argument. In a text with {one, other}, the first

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"tavolo/internal/edition"
+	"tavolo/internal/wording/edition"
 	"tavolo/pkg/catalogue"
 )
 

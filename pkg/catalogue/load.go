@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync"
 
-	"tavolo/internal/edition"
+	"tavolo/internal/wording/edition"
 )
 
 // translation holds one set of messages, such as the e-mail texts, in one language.

@@ -44,9 +44,9 @@ func TestEveryTextExistsAndIsUsed(t *testing.T) {
 
 	used := map[string]bool{}
 	keyLiteral := regexp.MustCompile(`"(page/[a-z0-9-]+)"`)
-	sources := readSources(t, "services/gateway") + readSources(t, "pkg/headlinetext") + readSources(t, "internal/outcometext") +
-		readSources(t, "internal/firstpagetext") + readSources(t, "internal/peopletext") + readSources(t, "internal/table3text") +
-		readSources(t, "internal/roletext") + readSources(t, "internal/daywords")
+	sources := readSources(t, "services/gateway") + readSources(t, "pkg/headlinetext") + readSources(t, "internal/wording/outcometext") +
+		readSources(t, "internal/wording/firstpagetext") + readSources(t, "internal/wording/peopletext") + readSources(t, "internal/wording/table3text") +
+		readSources(t, "internal/wording/roletext") + readSources(t, "internal/locale/daywords")
 	for _, match := range keyLiteral.FindAllStringSubmatch(sources, -1) {
 		used[match[1]] = true
 	}

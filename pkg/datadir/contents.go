@@ -16,7 +16,7 @@ import (
 	"strconv"
 	"strings"
 
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/eventlog"
 	"tavolo/pkg/history"

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/atomicfile"
+	"tavolo/internal/storage/atomicfile"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"tavolo/internal/atomicfile"
+	"tavolo/internal/storage/atomicfile"
 )
 
 // UnreadableFile repeats Manifest.Unreadable beside the keys. A standby and the backup of a cluster get no manifest, and

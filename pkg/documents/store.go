@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"tavolo/internal/atomicfile"
-	"tavolo/internal/atomicfile/failedwrites"
+	"tavolo/internal/storage/atomicfile"
+	"tavolo/internal/storage/failedwrites"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/vault"
 )

@@ -6,7 +6,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	sentenceend "tavolo/internal/sentence"
+	sentenceend "tavolo/internal/locale/sentence"
 )
 
 // blockKind says how a line is formatted: as a paragraph, a heading, a list entry or a table row.

@@ -6,7 +6,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	sentenceend "tavolo/internal/sentence"
+	sentenceend "tavolo/internal/locale/sentence"
 )
 
 // Text that was copied from a PDF viewer or saved by a mail program has a line break wherever the page ended a line.

@@ -3,9 +3,9 @@ package export
 import (
 	"slices"
 
-	"tavolo/internal/firstpagetext"
-	"tavolo/internal/italy"
-	"tavolo/internal/outcometext"
+	"tavolo/internal/locale/italy"
+	"tavolo/internal/wording/firstpagetext"
+	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"

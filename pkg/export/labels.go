@@ -3,7 +3,7 @@ package export
 import (
 	"strings"
 
-	"tavolo/internal/edition"
+	"tavolo/internal/wording/edition"
 	"tavolo/pkg/catalogue"
 )
 

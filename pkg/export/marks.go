@@ -6,8 +6,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/italy"
-	"tavolo/internal/peopletable"
+	"tavolo/internal/figures/peopletable"
+	"tavolo/internal/locale/italy"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )

@@ -557,7 +557,7 @@ func TestWords_AreUsedAndTranslated(t *testing.T) {
 	var source []byte
 	for _, file := range []string{
 		"words.go", "news.go",
-		"../../internal/publiclist/title.go", "../../services/feeds/internal/summary/summary.go",
+		"../../internal/privacy/publiclist/title.go", "../../services/feeds/internal/summary/summary.go",
 		"../../services/gateway/files/publicfeed.go",
 	} {
 		content, err := os.ReadFile(file)

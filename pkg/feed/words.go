@@ -8,8 +8,8 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"tavolo/internal/gaptext"
-	"tavolo/internal/outcometext"
+	"tavolo/internal/wording/gaptext"
+	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/ruletext"

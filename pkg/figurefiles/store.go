@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/history"
 	"tavolo/pkg/wayback"

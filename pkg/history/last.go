@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/atomicfile"
+	"tavolo/internal/storage/atomicfile"
 )
 
 // lastFile contains the public key and the last checkpoint of every workspace as plain text, separated by empty lines.

@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"time"
 
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
 )
 
 // This file has the fields (see keys.go) for dates, times and head counts.

@@ -11,8 +11,8 @@ import (
 	"golang.org/x/text/transform"
 	"golang.org/x/text/unicode/norm"
 
-	"tavolo/internal/italy"
-	"tavolo/internal/typo"
+	"tavolo/internal/locale/italy"
+	"tavolo/internal/locale/typo"
 )
 
 // A short id such as "u1" identifies one person, and a session id identifies one meeting. Authors often start from a

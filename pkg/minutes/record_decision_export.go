@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/followup"
+	"tavolo/internal/outcomes/followup"
 	"tavolo/pkg/domain/decision"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )

@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"strconv"
 
-	"tavolo/internal/gaptext"
+	"tavolo/internal/wording/gaptext"
 )
 
 // This file keeps an import from bringing back a text that an administrator has erased. Tavolo cannot tell the old

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"tavolo/internal/markedtext"
+	"tavolo/internal/privacy/markedtext"
 )
 
 // Marker returns a function that marks the names in a text of f. A text keeps the marks of the recorded one that it

@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/markedtext"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/privacy/markedtext"
 	"tavolo/pkg/domain/session"
 	"tavolo/pkg/typed"
 	commandv1 "tavolo/proto/tavolo/command/v1"

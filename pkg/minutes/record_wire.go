@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"tavolo/internal/markedtext"
+	"tavolo/internal/privacy/markedtext"
 	"tavolo/pkg/domain/workspace"
 )
 

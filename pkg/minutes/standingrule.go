@@ -3,7 +3,7 @@ package minutes
 import (
 	"time"
 
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
 )
 
 // StandingRule is a group's default voting rule, like a standing order of an assembly. It takes effect on the date in

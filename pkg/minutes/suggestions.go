@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/typo"
+	"tavolo/internal/locale/typo"
 )
 
 // italianWords maps words that authors often write by mistake, mostly Italian, to the words that minutes files require.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
 )
 
 // This file parses and formats the basic values of a minutes file: fractions, thresholds, times and deadlines.

@@ -15,7 +15,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"pgregory.net/rapid"
 
-	"tavolo/internal/everycheck"
+	"tavolo/internal/testkit/everycheck"
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/minutes"
 	eventv1 "tavolo/proto/tavolo/event/v1"

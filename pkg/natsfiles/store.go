@@ -6,7 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"tavolo/internal/filelock"
+	"tavolo/internal/storage/filelock"
 	"tavolo/pkg/decider"
 )
 

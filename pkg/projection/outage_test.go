@@ -13,7 +13,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/testport"
+	"tavolo/internal/testkit/testport"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/eventlog"
 	"tavolo/pkg/projection"

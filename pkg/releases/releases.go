@@ -16,7 +16,7 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/disclosure"
 	"tavolo/pkg/sqlite"
 )

@@ -8,7 +8,7 @@ import (
 
 	"github.com/mattn/go-sqlite3"
 
-	"tavolo/internal/atomicfile/failedwrites"
+	"tavolo/internal/storage/failedwrites"
 )
 
 func (db *DB) noteFailedWrite(err error) {

@@ -28,7 +28,7 @@ import (
 
 	"github.com/mattn/go-sqlite3"
 
-	"tavolo/internal/atomicfile"
+	"tavolo/internal/storage/atomicfile"
 	"tavolo/pkg/decider"
 )
 

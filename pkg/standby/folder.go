@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/atomicfile"
+	"tavolo/internal/storage/atomicfile"
 )
 
 // The names of the files that this package keeps in a data folder.

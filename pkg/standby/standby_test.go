@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/testport"
+	"tavolo/internal/testkit/testport"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/sqlite"

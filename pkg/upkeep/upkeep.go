@@ -14,7 +14,7 @@ import (
 	"strconv"
 	"time"
 
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
 	"tavolo/pkg/decider"
 )
 

@@ -14,8 +14,8 @@ import (
 	"sync"
 	"time"
 
-	"tavolo/internal/atomicfile"
-	"tavolo/internal/atomicfile/failedwrites"
+	"tavolo/internal/storage/atomicfile"
+	"tavolo/internal/storage/failedwrites"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/erase"

@@ -30,9 +30,9 @@ import (
 	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/call/announce"
-	"tavolo/internal/call/ballotcall"
-	"tavolo/internal/call/ledgercall"
+	"tavolo/internal/transport/call/announce"
+	"tavolo/internal/transport/call/ballotcall"
+	"tavolo/internal/transport/call/ledgercall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"tavolo/internal/call/ledgercall"
+	"tavolo/internal/transport/call/ledgercall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/decision"

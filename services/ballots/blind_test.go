@@ -18,7 +18,7 @@ import (
 
 	"github.com/cloudflare/circl/blindsign/blindrsa"
 
-	"tavolo/internal/call/ballotcall"
+	"tavolo/internal/transport/call/ballotcall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"

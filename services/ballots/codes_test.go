@@ -5,7 +5,7 @@ import (
 	"crypto/sha256"
 	"testing"
 
-	"tavolo/internal/call/ballotcall"
+	"tavolo/internal/transport/call/ballotcall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"

@@ -7,7 +7,7 @@ import (
 	"errors"
 	"log/slog"
 
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/vault"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )

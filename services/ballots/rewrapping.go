@@ -6,7 +6,7 @@ import (
 	"errors"
 	"io/fs"
 
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/vault"
 )

@@ -22,8 +22,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/testing/protocmp"
 
-	"tavolo/internal/call/ballotcall"
-	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/transport/call/ballotcall"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/decider/decidertest"

@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/call/ballotcall"
+	"tavolo/internal/transport/call/ballotcall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider/decidertest"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"

@@ -10,7 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"tavolo/internal/atomicfile/failedwrites/streamwrite"
+	"tavolo/internal/storage/failedwrites/streamwrite"
 	"tavolo/pkg/bus"
 )
 

@@ -31,7 +31,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"tavolo/internal/messaging"
+	"tavolo/internal/transport/messaging"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/clock"
 	"tavolo/pkg/eventlog"

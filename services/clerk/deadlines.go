@@ -11,8 +11,8 @@ import (
 	"github.com/google/uuid"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/call/query"
-	"tavolo/internal/messaging"
+	"tavolo/internal/transport/call/query"
+	"tavolo/internal/transport/messaging"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"

@@ -10,7 +10,7 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 
-	"tavolo/internal/testport"
+	"tavolo/internal/testkit/testport"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/eventlog"
 	"tavolo/services/clerk"

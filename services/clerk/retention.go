@@ -8,8 +8,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/call/peoplecall"
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call/peoplecall"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/sealing"

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"tavolo/internal/call/feedcall"
+	"tavolo/internal/transport/call/feedcall"
 	"tavolo/pkg/bus"
 )
 

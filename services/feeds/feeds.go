@@ -39,11 +39,11 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/call/announce"
-	"tavolo/internal/call/feedcall"
-	"tavolo/internal/erased"
-	"tavolo/internal/messaging"
-	"tavolo/internal/outgoing"
+	"tavolo/internal/storage/erased"
+	"tavolo/internal/transport/call/announce"
+	"tavolo/internal/transport/call/feedcall"
+	"tavolo/internal/transport/messaging"
+	"tavolo/internal/transport/outgoing"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/sqlite"
 )

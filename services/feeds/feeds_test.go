@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/call/feedcall"
+	"tavolo/internal/transport/call/feedcall"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/feeds"

@@ -9,8 +9,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/call/query"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	feedv1 "tavolo/proto/tavolo/feed/v1"

@@ -9,8 +9,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"tavolo/internal/call/peoplecall"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	peoplev1 "tavolo/proto/tavolo/people/v1"

@@ -15,8 +15,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/types/known/durationpb"
 
-	"tavolo/internal/call/feedcall"
-	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/transport/call/feedcall"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"

@@ -10,8 +10,8 @@ import (
 
 	"google.golang.org/protobuf/encoding/protojson"
 
-	"tavolo/internal/erased"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/erased"
+	"tavolo/internal/storage/sqlq"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 

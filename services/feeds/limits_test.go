@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/call/feedcall"
+	"tavolo/internal/transport/call/feedcall"
 	"tavolo/pkg/sqlite"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )

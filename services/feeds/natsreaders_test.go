@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/call/feedcall"
+	"tavolo/internal/transport/call/feedcall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/feed"
 	feedv1 "tavolo/proto/tavolo/feed/v1"

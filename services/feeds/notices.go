@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/sqlite"
 	feedv1 "tavolo/proto/tavolo/feed/v1"

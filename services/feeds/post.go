@@ -17,8 +17,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message/router/middleware"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/messaging"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
+	"tavolo/internal/transport/messaging"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/feed"
 	"tavolo/pkg/outside"

@@ -8,8 +8,8 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/call/feedcall"
-	"tavolo/internal/outgoing"
+	"tavolo/internal/transport/call/feedcall"
+	"tavolo/internal/transport/outgoing"
 	"tavolo/pkg/feed"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )

@@ -21,8 +21,8 @@ import (
 	"github.com/google/uuid"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/atomicfile"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/atomicfile"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/sqlite"
 	"tavolo/pkg/vault"

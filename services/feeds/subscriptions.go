@@ -11,8 +11,8 @@ import (
 	"github.com/google/uuid"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/erased"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/erased"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/typed"
 	feedv1 "tavolo/proto/tavolo/feed/v1"

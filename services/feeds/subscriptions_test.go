@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
 )
 
 func TestFlushUses_CountsOnceAfterAFailedWrite(t *testing.T) {

@@ -3,8 +3,8 @@ package feeds
 import (
 	"context"
 
-	"tavolo/internal/erased"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/erased"
+	"tavolo/internal/storage/sqlq"
 )
 
 // repeatWithdrawals ends again the subscriptions, webhooks and followers that the list of erasures has, because a

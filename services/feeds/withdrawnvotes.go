@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )

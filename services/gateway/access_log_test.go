@@ -3,8 +3,8 @@ package gateway_test
 import (
 	"testing"
 
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/transport/call/apipath"
+	"tavolo/internal/transport/call/peoplecall"
 	. "tavolo/services/gateway/internal/gatewaytest"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call/query"
 	. "tavolo/services/gateway/internal/gatewaytest"
 	"tavolo/services/gateway/rpc"
 )

@@ -15,8 +15,8 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call/apipath"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/draft"
 	"tavolo/pkg/minutes"
 	apiv1 "tavolo/proto/tavolo/api/v1"

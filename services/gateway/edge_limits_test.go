@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call/apipath"
+	"tavolo/internal/transport/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway"
 	. "tavolo/services/gateway/internal/gatewaytest"

@@ -11,8 +11,8 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/call/ledgercall"
+	"tavolo/internal/transport/call/apipath"
+	"tavolo/internal/transport/call/ledgercall"
 	"tavolo/pkg/bus"
 	"tavolo/services/gateway"
 	. "tavolo/services/gateway/internal/gatewaytest"

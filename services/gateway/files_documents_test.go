@@ -16,8 +16,8 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call/apipath"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/documents"
 	apiv1 "tavolo/proto/tavolo/api/v1"

@@ -11,9 +11,9 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/call/feedcall"
-	"tavolo/internal/call/query"
-	"tavolo/internal/testclock"
+	"tavolo/internal/testkit/testclock"
+	"tavolo/internal/transport/call/feedcall"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"

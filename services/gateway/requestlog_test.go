@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call/apipath"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/upkeep"
 	"tavolo/services/gateway"
 	. "tavolo/services/gateway/internal/gatewaytest"

@@ -4,8 +4,8 @@ import (
 	"net/http"
 	"testing"
 
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call/apipath"
+	"tavolo/internal/transport/call/query"
 	. "tavolo/services/gateway/internal/gatewaytest"
 )
 

@@ -4,9 +4,9 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/call/peoplecall"
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call/apipath"
+	"tavolo/internal/transport/call/peoplecall"
+	"tavolo/internal/transport/call/query"
 	. "tavolo/services/gateway/internal/gatewaytest"
 )
 

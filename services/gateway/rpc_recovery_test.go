@@ -10,8 +10,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/transport/call/apipath"
+	"tavolo/internal/transport/call/peoplecall"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	. "tavolo/services/gateway/internal/gatewaytest"

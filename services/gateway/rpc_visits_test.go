@@ -6,8 +6,8 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/transport/call/apipath"
+	"tavolo/internal/transport/call/peoplecall"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	. "tavolo/services/gateway/internal/gatewaytest"
 )

@@ -1,7 +1,7 @@
 package gateway
 
 import (
-	"tavolo/internal/atomicfile/failedwrites"
+	"tavolo/internal/storage/failedwrites"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/eventlog"

@@ -7,12 +7,12 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/call/ballotcall"
-	"tavolo/internal/call/clerkcall"
-	"tavolo/internal/call/peoplecall"
-	"tavolo/internal/call/query"
-	"tavolo/internal/testclock"
+	"tavolo/internal/testkit/testclock"
+	"tavolo/internal/transport/call/apipath"
+	"tavolo/internal/transport/call/ballotcall"
+	"tavolo/internal/transport/call/clerkcall"
+	"tavolo/internal/transport/call/peoplecall"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/upkeep"
 	apiv1 "tavolo/proto/tavolo/api/v1"

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"testing"
 
-	"tavolo/internal/call/ledgercall"
+	"tavolo/internal/transport/call/ledgercall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"

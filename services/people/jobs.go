@@ -6,7 +6,7 @@ import (
 	"log/slog"
 	"time"
 
-	"tavolo/internal/outgoing"
+	"tavolo/internal/transport/outgoing"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/services/people/internal/notify"

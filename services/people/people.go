@@ -42,8 +42,8 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/erased"
-	"tavolo/internal/outgoing"
+	"tavolo/internal/storage/erased"
+	"tavolo/internal/transport/outgoing"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/sqlite"
 	"tavolo/services/people/internal/accountdb"

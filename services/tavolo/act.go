@@ -3,7 +3,7 @@ package main
 import (
 	"context"
 
-	"tavolo/internal/call/apipath"
+	"tavolo/internal/transport/call/apipath"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/tavolo/terminal"

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/atomicfile"
+	"tavolo/internal/storage/atomicfile"
 	"tavolo/pkg/export"
 	"tavolo/pkg/releases"
 	apiv1 "tavolo/proto/tavolo/api/v1"

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"tavolo/internal/call/apipath"
+	"tavolo/internal/transport/call/apipath"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/tavolo/terminal"
 )

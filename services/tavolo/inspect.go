@@ -7,7 +7,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
 	"tavolo/services/tavolo/apiclient"
 	"tavolo/services/tavolo/idscan"
 	"tavolo/services/tavolo/localfile"

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"

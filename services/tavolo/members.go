@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"tavolo/internal/call/apipath"
+	"tavolo/internal/transport/call/apipath"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/tavolo/apiclient"
 	"tavolo/services/tavolo/terminal"

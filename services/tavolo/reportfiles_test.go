@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/testclock"
+	"tavolo/internal/testkit/testclock"
+	"tavolo/internal/transport/call/apipath"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/figurefiles"
 	"tavolo/pkg/history"

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strconv"
 
-	"tavolo/internal/alphabet"
-	"tavolo/internal/call/apipath"
+	"tavolo/internal/locale/alphabet"
+	"tavolo/internal/transport/call/apipath"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/tavolo/apiclient"
 	"tavolo/services/tavolo/terminal"

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/call/apipath"
+	"tavolo/internal/transport/call/apipath"
 	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"
 )

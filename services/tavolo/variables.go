@@ -6,7 +6,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"tavolo/internal/typo"
+	"tavolo/internal/locale/typo"
 )
 
 // otherVariables belong to no flag. The program, its units, its compose file or its tests read them.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/call/apipath"
+	"tavolo/internal/transport/call/apipath"
 	"tavolo/pkg/datadir"
 	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"

@@ -4,7 +4,7 @@ import (
 	"context"
 	"log/slog"
 
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/bus"
 )
 

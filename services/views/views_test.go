@@ -9,8 +9,8 @@ import (
 	"slices"
 	"testing"
 
-	"tavolo/internal/call"
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/sqlite"

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/everycheck"
+	"tavolo/internal/testkit/everycheck"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/faults"
 )

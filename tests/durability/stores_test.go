@@ -16,8 +16,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/testport"
+	"tavolo/internal/testkit/testport"
+	"tavolo/internal/transport/call/apipath"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/faults"

@@ -8,9 +8,9 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/everycheck"
-	"tavolo/internal/testport"
+	"tavolo/internal/testkit/everycheck"
+	"tavolo/internal/testkit/testport"
+	"tavolo/internal/transport/call/apipath"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/eventlog"
 	"tavolo/services/tavolo/bench"

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/testclock"
+	"tavolo/internal/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"

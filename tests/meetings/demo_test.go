@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/internal/testclock"
+	"tavolo/internal/testkit/testclock"
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/tavolo/demo"

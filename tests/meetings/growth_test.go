@@ -9,7 +9,7 @@ import (
 	"sync"
 	"testing"
 
-	"tavolo/internal/everycheck"
+	"tavolo/internal/testkit/everycheck"
 	"tavolo/pkg/sample"
 	"tavolo/services/tavolo/bench"
 	"tavolo/services/tavolo/benchhost"

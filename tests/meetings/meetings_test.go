@@ -15,9 +15,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/everycheck"
-	"tavolo/internal/gaptext"
-	"tavolo/internal/markedtext"
+	"tavolo/internal/privacy/markedtext"
+	"tavolo/internal/testkit/everycheck"
+	"tavolo/internal/wording/gaptext"
 	"tavolo/pkg/minutes"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"

@@ -16,8 +16,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/internal/everycheck"
-	"tavolo/internal/region"
+	"tavolo/internal/figures/region"
+	"tavolo/internal/testkit/everycheck"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

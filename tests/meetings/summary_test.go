@@ -17,9 +17,9 @@ import (
 	"google.golang.org/protobuf/types/descriptorpb"
 	"google.golang.org/protobuf/types/dynamicpb"
 
-	"tavolo/internal/everycheck"
-	"tavolo/internal/outcometext"
-	"tavolo/internal/testclock"
+	"tavolo/internal/testkit/everycheck"
+	"tavolo/internal/testkit/testclock"
+	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/catalogue"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"

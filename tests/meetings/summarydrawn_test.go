@@ -16,9 +16,9 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/everycheck"
-	"tavolo/internal/followup"
-	"tavolo/internal/outcometext"
+	"tavolo/internal/outcomes/followup"
+	"tavolo/internal/testkit/everycheck"
+	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/catalogue"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"

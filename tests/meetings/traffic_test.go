@@ -4,7 +4,7 @@ import (
 	"io"
 	"testing"
 
-	"tavolo/internal/everycheck"
+	"tavolo/internal/testkit/everycheck"
 	"tavolo/services/tavolo/bench"
 	"tavolo/services/tavolo/benchhost"
 	. "tavolo/tests/systemtest"

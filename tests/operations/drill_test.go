@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/erased"
+	"tavolo/internal/storage/erased"
 	"tavolo/pkg/backup"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/sqlite"

@@ -6,7 +6,7 @@ import (
 	"syscall"
 	"testing"
 
-	"tavolo/internal/erased"
+	"tavolo/internal/storage/erased"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

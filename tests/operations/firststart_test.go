@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/erased"
+	"tavolo/internal/storage/erased"
 	"tavolo/pkg/datadir"
 	"tavolo/services/tavolo/monitor"
 	"tavolo/services/tavolo/terminal"

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/gaptext"
+	"tavolo/internal/wording/gaptext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

@@ -13,7 +13,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	viewquery "tavolo/internal/call/query"
+	viewquery "tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/eventlog"
 	apiv1 "tavolo/proto/tavolo/api/v1"

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/erased"
+	"tavolo/internal/storage/erased"
 	"tavolo/pkg/backup"
 	"tavolo/pkg/datadir"
 	commandv1 "tavolo/proto/tavolo/command/v1"

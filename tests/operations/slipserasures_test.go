@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/erased"
+	"tavolo/internal/storage/erased"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 

@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"testing"
 
-	"tavolo/internal/everycheck"
+	"tavolo/internal/testkit/everycheck"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/sqlite"
 	. "tavolo/tests/systemtest"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
 	"tavolo/pkg/datadir"
 	"tavolo/services/tavolo/monitor"
 	. "tavolo/tests/systemtest"

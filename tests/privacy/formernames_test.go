@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	erasures "tavolo/internal/erased"
-	"tavolo/internal/testclock"
+	erasures "tavolo/internal/storage/erased"
+	"tavolo/internal/testkit/testclock"
 	"tavolo/pkg/datadir"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"

@@ -11,8 +11,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/examples"
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/testclock"
+	"tavolo/internal/testkit/testclock"
+	"tavolo/internal/transport/call/apipath"
 	"tavolo/pkg/natsfiles"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

@@ -16,7 +16,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/internal/call/apipath"
+	"tavolo/internal/transport/call/apipath"
 	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )

@@ -13,8 +13,8 @@ import (
 	"github.com/gorilla/websocket"
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/testport"
+	"tavolo/internal/testkit/testport"
+	"tavolo/internal/transport/call/apipath"
 	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )

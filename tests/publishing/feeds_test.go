@@ -20,9 +20,9 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/call/query"
-	"tavolo/internal/everycheck"
+	"tavolo/internal/testkit/everycheck"
+	"tavolo/internal/transport/call/apipath"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"tavolo/internal/call/apipath"
+	"tavolo/internal/transport/call/apipath"
 	. "tavolo/tests/systemtest"
 )
 

@@ -15,7 +15,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/internal/call/apipath"
+	"tavolo/internal/transport/call/apipath"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/testclock"
+	"tavolo/internal/testkit/testclock"
+	"tavolo/internal/transport/call/apipath"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"

@@ -15,8 +15,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"go.yaml.in/yaml/v3"
 
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/testport"
+	"tavolo/internal/testkit/testport"
+	"tavolo/internal/transport/call/apipath"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	"tavolo/services/tavolo/natsconfig"

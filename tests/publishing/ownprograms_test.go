@@ -15,7 +15,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/internal/testport"
+	"tavolo/internal/testkit/testport"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/tavolo/importer"
 	. "tavolo/tests/systemtest"

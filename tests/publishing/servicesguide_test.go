@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/testport"
+	"tavolo/internal/testkit/testport"
 	. "tavolo/tests/systemtest"
 )
 

@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"tavolo/examples"
-	"tavolo/internal/call/apipath"
+	"tavolo/internal/transport/call/apipath"
 	. "tavolo/tests/systemtest"
 )
 

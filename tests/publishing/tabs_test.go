@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/testclock"
+	"tavolo/internal/testkit/testclock"
 	"tavolo/pkg/sample"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"testing"
 
-	"tavolo/internal/testclock"
+	"tavolo/internal/testkit/testclock"
 	"tavolo/pkg/sample"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/tavolo/node"

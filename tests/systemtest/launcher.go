@@ -16,7 +16,7 @@ import (
 	"syscall"
 	"testing"
 
-	"tavolo/internal/call/apipath"
+	"tavolo/internal/transport/call/apipath"
 	"tavolo/pkg/datadir"
 	"tavolo/services/tavolo/monitor"
 )

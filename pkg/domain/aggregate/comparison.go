@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"tavolo/internal/sideroles"
+	"tavolo/internal/privacy/sideroles"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/domain/session"

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/followup"
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
+	"tavolo/internal/outcomes/followup"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"

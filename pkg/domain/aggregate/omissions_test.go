@@ -10,10 +10,10 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/reflect/protoregistry"
 
-	"tavolo/internal/apiinput"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/decider/decidertest"
 	_ "tavolo/proto/tavolo/api/v1" // registers the services of the API
+	"tavolo/services/gateway/apiinput"
 )
 
 // optionalFields can be left out. The command then means something else, which the tour's record happens to refuse.
@@ -48,7 +48,7 @@ func TestRefusalNamesTheFieldThatWasLeftOut(t *testing.T) {
 			refused++
 			fault, isNamed := errors.AsType[*apiinput.Fault](apiinput.Explain(body.Interface(), err))
 			if !isNamed || !strings.HasPrefix(path, fault.Field) {
-				t.Errorf("without %s: %s does not name it; add a row to internal/apiinput/codes.go", name, decider.CodeOf(err))
+				t.Errorf("without %s: %s does not name it; add a row to services/gateway/apiinput/codes.go", name, decider.CodeOf(err))
 			}
 		})
 		ledger.accept(t, step)

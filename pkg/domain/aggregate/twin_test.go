@@ -12,7 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/everycheck"
+	"tavolo/internal/testkit/everycheck"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"

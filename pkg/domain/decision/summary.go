@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/followup"
+	"tavolo/internal/outcomes/followup"
 	"tavolo/pkg/decider"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
 )
 
 // This file decides to which month and quarter of the figures a moment belongs. Both begin at midnight in Italy.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/followup"
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
+	"tavolo/internal/outcomes/followup"
 	"tavolo/pkg/domain/decision"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )

@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
 )
 
 const drawnQuarters = 24

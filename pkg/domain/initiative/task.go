@@ -8,7 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/followup"
+	"tavolo/internal/outcomes/followup"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/late"
 	commandv1 "tavolo/proto/tavolo/command/v1"

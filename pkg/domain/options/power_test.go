@@ -13,7 +13,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"tavolo/internal/everycheck"
+	"tavolo/internal/testkit/everycheck"
 	"tavolo/pkg/domain/options"
 )
 

@@ -5,7 +5,7 @@ import (
 	"math/big"
 	"testing"
 
-	"tavolo/internal/everycheck"
+	"tavolo/internal/testkit/everycheck"
 	"tavolo/pkg/domain/power"
 )
 

@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"pgregory.net/rapid"
 
-	"tavolo/internal/everycheck"
+	"tavolo/internal/testkit/everycheck"
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"

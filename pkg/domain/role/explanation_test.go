@@ -9,9 +9,9 @@ import (
 
 	"pgregory.net/rapid"
 
-	"tavolo/internal/everycheck"
-	"tavolo/internal/outcomesummary"
-	"tavolo/internal/roletext"
+	"tavolo/internal/outcomes/outcomesummary"
+	"tavolo/internal/testkit/everycheck"
+	"tavolo/internal/wording/roletext"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/minutes"
@@ -19,9 +19,9 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// The sentences of internal/roletext are tested here, because the cases of the rules are.
+// The sentences of internal/wording/roletext are tested here, because the cases of the rules are.
 
-// notFromMinutes need a meeting held in Tavolo, or the table of people. The tests of internal/roletext have them.
+// notFromMinutes need a meeting held in Tavolo, or the table of people. The tests of internal/wording/roletext have them.
 var notFromMinutes = []string{
 	"page/part-they-asked-again", "page/part-they-questioned-before", "page/part-they-not-at-meeting",
 	"page/part-they-excused", "page/part-they-not-in-room", "page/settled-rule-replaced",

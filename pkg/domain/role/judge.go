@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/followup"
+	"tavolo/internal/outcomes/followup"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/item"
 	"tavolo/pkg/domain/power"

@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/audience"
+	"tavolo/internal/privacy/audience"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 

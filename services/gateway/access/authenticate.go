@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	peoplev1 "tavolo/proto/tavolo/people/v1"

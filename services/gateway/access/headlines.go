@@ -3,7 +3,7 @@ package access
 import (
 	"slices"
 
-	"tavolo/internal/paths"
+	"tavolo/internal/figures/paths"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )

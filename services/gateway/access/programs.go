@@ -4,8 +4,8 @@ import (
 	"context"
 	"net/http"
 
-	"tavolo/internal/call/peoplecall"
-	"tavolo/internal/region"
+	"tavolo/internal/figures/region"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/gaptext"
+	"tavolo/internal/wording/gaptext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"

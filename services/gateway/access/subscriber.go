@@ -3,7 +3,7 @@ package access
 import (
 	"context"
 
-	"tavolo/internal/call/feedcall"
+	"tavolo/internal/transport/call/feedcall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	feedv1 "tavolo/proto/tavolo/feed/v1"

@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"strings"
 
-	"tavolo/internal/audience"
+	"tavolo/internal/privacy/audience"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/access"

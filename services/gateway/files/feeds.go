@@ -6,7 +6,7 @@ import (
 	"errors"
 	"net/http"
 
-	"tavolo/internal/call/feedcall"
+	"tavolo/internal/transport/call/feedcall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/feed"

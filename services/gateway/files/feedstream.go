@@ -16,9 +16,9 @@ import (
 	"github.com/gorilla/websocket"
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/call/announce"
-	"tavolo/internal/call/feedcall"
-	"tavolo/internal/feedcursor"
+	"tavolo/internal/transport/call/announce"
+	"tavolo/internal/transport/call/feedcall"
+	"tavolo/internal/transport/feedcursor"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/feed"

@@ -14,8 +14,8 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/testclock"
+	"tavolo/internal/testkit/testclock"
 )
 
 func TestPublicCache_FiltersDisplaceNoOtherPage(t *testing.T) {

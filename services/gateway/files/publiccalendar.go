@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"slices"
 
-	"tavolo/internal/publiclist"
+	"tavolo/internal/privacy/publiclist"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/feed"
 	apiv1 "tavolo/proto/tavolo/api/v1"

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/call/feedcall"
-	"tavolo/internal/publiclist"
+	"tavolo/internal/privacy/publiclist"
+	"tavolo/internal/transport/call/feedcall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/decider"

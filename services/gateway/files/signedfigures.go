@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/figurefiles"

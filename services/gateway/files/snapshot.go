@@ -12,7 +12,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"

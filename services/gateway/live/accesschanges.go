@@ -7,7 +7,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/call/announce"
+	"tavolo/internal/transport/call/announce"
 )
 
 // handleAccessChange handles two kinds of NATS message from the people service. A change notification says that a

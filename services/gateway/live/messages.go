@@ -13,9 +13,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/apiinput"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/apiinput"
 )
 
 // Live documents: one WebSocket at /v1/live carries any number of documents as they change. Each text frame is a

@@ -12,8 +12,8 @@ import (
 	"github.com/gorilla/websocket"
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/call/announce"
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call/announce"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway"

@@ -18,8 +18,8 @@ import (
 
 	"github.com/gorilla/websocket"
 
-	"tavolo/internal/call/announce"
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call/announce"
+	"tavolo/internal/transport/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway"
 	. "tavolo/services/gateway/internal/gatewaytest"

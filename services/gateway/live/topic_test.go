@@ -13,7 +13,7 @@ import (
 	"go.uber.org/goleak"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/apidoc"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway"

@@ -14,10 +14,10 @@ import (
 	"connectrpc.com/connect"
 	"google.golang.org/protobuf/types/known/structpb"
 
-	"tavolo/internal/apiinput"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/decider"
+	"tavolo/services/gateway/apiinput"
 )
 
 // An error response (a refusal) contains a Connect code and HTTP status for generic clients, a translated message for

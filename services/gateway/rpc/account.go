@@ -7,9 +7,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/call"
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/transport/call"
+	"tavolo/internal/transport/call/apipath"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"

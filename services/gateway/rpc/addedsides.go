@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/call/query"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"

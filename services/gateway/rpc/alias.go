@@ -14,12 +14,12 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/apiinput"
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
+	"tavolo/internal/transport/call/apipath"
 	"tavolo/pkg/apidoc"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/apiinput"
 	"tavolo/services/gateway/reply"
 )
 

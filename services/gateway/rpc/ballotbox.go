@@ -3,12 +3,12 @@ package rpc
 import (
 	"net/http"
 
-	"tavolo/internal/apiinput"
-	"tavolo/internal/call/ballotcall"
+	"tavolo/internal/transport/call/ballotcall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/apiinput"
 	"tavolo/services/gateway/reply"
 )
 

@@ -5,9 +5,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/apiinput"
 	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/gateway/apiinput"
 	"tavolo/services/gateway/reply"
 )
 

@@ -10,8 +10,8 @@ import (
 	"golang.org/x/time/rate"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/call"
-	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/transport/call"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	peoplev1 "tavolo/proto/tavolo/people/v1"

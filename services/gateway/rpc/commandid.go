@@ -5,8 +5,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"tavolo/internal/apiinput"
 	"tavolo/pkg/decider"
+	"tavolo/services/gateway/apiinput"
 )
 
 // noCommandID is passed as the command id of a request that is not a command.

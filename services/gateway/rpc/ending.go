@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/call/peoplecall"
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call/peoplecall"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"

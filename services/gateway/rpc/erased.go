@@ -5,8 +5,8 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/call/query"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"

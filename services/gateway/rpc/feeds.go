@@ -6,9 +6,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/call"
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/call/feedcall"
+	"tavolo/internal/transport/call"
+	"tavolo/internal/transport/call/apipath"
+	"tavolo/internal/transport/call/feedcall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"

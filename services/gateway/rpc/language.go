@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/gaptext"
+	"tavolo/internal/wording/gaptext"
 )
 
 type languageKey struct{}

@@ -9,9 +9,9 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/call/query"
-	"tavolo/internal/markedtext"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/privacy/markedtext"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"

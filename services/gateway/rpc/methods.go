@@ -1,8 +1,8 @@
 package rpc
 
 import (
-	"tavolo/internal/call/peoplecall"
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call/peoplecall"
+	"tavolo/internal/transport/call/query"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/access"
 )

@@ -8,8 +8,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"tavolo/internal/call/ledgercall"
-	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/transport/call/ledgercall"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/initiative"

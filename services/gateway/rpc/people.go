@@ -6,8 +6,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/call"
-	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/transport/call"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"

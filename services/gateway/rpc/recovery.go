@@ -8,7 +8,7 @@ import (
 
 	"rsc.io/qr"
 
-	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/wayback"
 	apiv1 "tavolo/proto/tavolo/api/v1"

@@ -3,8 +3,8 @@ package rpc
 import (
 	"context"
 
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/transport/call/apipath"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"

@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/call/query"
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"

@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"time"
 
-	"tavolo/internal/call/peoplecall"
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"

@@ -6,7 +6,7 @@ import (
 	"math/big"
 	"strings"
 
-	"tavolo/internal/call/ballotcall"
+	"tavolo/internal/transport/call/ballotcall"
 	"tavolo/pkg/bus"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"

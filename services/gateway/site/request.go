@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/transport/call/peoplecall"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"

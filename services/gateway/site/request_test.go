@@ -10,7 +10,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"tavolo/internal/call/apipath"
+	"tavolo/internal/transport/call/apipath"
 	. "tavolo/services/gateway/internal/gatewaytest"
 	"tavolo/services/gateway/web"
 )

@@ -6,7 +6,7 @@ import (
 	"io"
 	"net/http"
 
-	"tavolo/internal/audience"
+	"tavolo/internal/privacy/audience"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"

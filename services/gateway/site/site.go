@@ -13,7 +13,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/audience"
+	"tavolo/internal/privacy/audience"
 	"tavolo/pkg/upkeep"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/edge"

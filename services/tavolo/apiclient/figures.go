@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/region"
+	"tavolo/internal/figures/region"
+	"tavolo/internal/transport/call/apipath"
 	"tavolo/pkg/figurefiles"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/tavolo/terminal"

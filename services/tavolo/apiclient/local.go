@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"tavolo/internal/filelock"
+	"tavolo/internal/storage/filelock"
 	"tavolo/pkg/datadir"
 	"tavolo/services/gateway/access"
 	"tavolo/services/tavolo/localfile"

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/atomicfile"
+	"tavolo/internal/storage/atomicfile"
 	"tavolo/pkg/backup"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/sqlite"

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"time"
 
-	"tavolo/internal/erased"
+	"tavolo/internal/storage/erased"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
 	"tavolo/services/people"

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/erased"
+	"tavolo/internal/storage/erased"
 	"tavolo/pkg/decider"
 	"tavolo/services/tavolo/inventory"
 	"tavolo/services/tavolo/monitor"

@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"time"
 
-	"tavolo/internal/erased"
+	"tavolo/internal/storage/erased"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	"tavolo/services/tavolo/localfile"

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"tavolo/internal/erased"
+	"tavolo/internal/storage/erased"
 )
 
 func TestLastProvenMoment_IgnoresTheTimeOfTheFile(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/erased"
+	"tavolo/internal/storage/erased"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/natsfiles"
 	eventv1 "tavolo/proto/tavolo/event/v1"

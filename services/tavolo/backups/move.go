@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"syscall"
 
-	"tavolo/internal/atomicfile"
+	"tavolo/internal/storage/atomicfile"
 )
 
 // moveEntry durably moves a file or a folder to the same relative path below toDir, also to another disk. A missing

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/backup"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"

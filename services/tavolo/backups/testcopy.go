@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/erased"
+	"tavolo/internal/storage/erased"
 	"tavolo/pkg/backup"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"

@@ -13,7 +13,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
-	"tavolo/internal/call/apipath"
+	"tavolo/internal/transport/call/apipath"
 )
 
 // enteringPeople is the size of the assembly that benchEntering lets in.

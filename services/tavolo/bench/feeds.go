@@ -13,7 +13,7 @@ import (
 	"sync"
 	"time"
 
-	"tavolo/internal/call/feedcall"
+	"tavolo/internal/transport/call/feedcall"
 	"tavolo/pkg/bus"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"

@@ -13,9 +13,9 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/call"
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/call/ledgercall"
+	"tavolo/internal/transport/call"
+	"tavolo/internal/transport/call/apipath"
+	"tavolo/internal/transport/call/ledgercall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/eventlog"
 	"tavolo/pkg/sqlite"

@@ -11,9 +11,9 @@ import (
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/call/ledgercall"
-	"tavolo/internal/call/peoplecall"
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call/ledgercall"
+	"tavolo/internal/transport/call/peoplecall"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/sealing"
 	apiv1 "tavolo/proto/tavolo/api/v1"

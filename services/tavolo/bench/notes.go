@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"strings"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/call/query"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/transport/call/apipath"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/eventlog"

@@ -10,7 +10,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
-	"tavolo/internal/call/apipath"
+	"tavolo/internal/transport/call/apipath"
 )
 
 // mobileBytesPerSecond is the speed of a poor phone connection in bytes a second: 1 Mbit/s.

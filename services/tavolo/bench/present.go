@@ -10,7 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/call/apipath"
+	"tavolo/internal/transport/call/apipath"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/sample"
 	commandv1 "tavolo/proto/tavolo/command/v1"

@@ -17,7 +17,7 @@ import (
 	"google.golang.org/protobuf/types/dynamicpb"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/call/apipath"
+	"tavolo/internal/transport/call/apipath"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/sample"
 	apiv1 "tavolo/proto/tavolo/api/v1"

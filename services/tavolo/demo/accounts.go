@@ -8,7 +8,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"go.yaml.in/yaml/v3"
 
-	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/eventlog"

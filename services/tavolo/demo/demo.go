@@ -13,8 +13,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"go.yaml.in/yaml/v3"
 
-	"tavolo/internal/call/ledgercall"
-	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/transport/call/ledgercall"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/sealing"

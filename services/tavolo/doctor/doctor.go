@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/outgoing"
+	"tavolo/internal/transport/outgoing"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/upkeep"

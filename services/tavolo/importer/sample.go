@@ -9,8 +9,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/call/ledgercall"
-	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/transport/call/ledgercall"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/minutes"
 	"tavolo/pkg/sample"

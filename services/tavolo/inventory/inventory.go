@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/erased"
+	"tavolo/internal/storage/erased"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/documents"
 	"tavolo/pkg/natsfiles"

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"syscall"
 
-	"tavolo/internal/atomicfile"
+	"tavolo/internal/storage/atomicfile"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
 	"tavolo/services/tavolo/terminal"

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"syscall"
 
-	"tavolo/internal/filelock"
+	"tavolo/internal/storage/filelock"
 	"tavolo/services/tavolo/terminal"
 )
 

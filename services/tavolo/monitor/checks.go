@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/standby"

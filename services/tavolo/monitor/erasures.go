@@ -4,7 +4,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"tavolo/internal/erased"
+	"tavolo/internal/storage/erased"
 	"tavolo/pkg/backup"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"

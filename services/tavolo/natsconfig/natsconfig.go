@@ -12,7 +12,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"tavolo/internal/atomicfile"
+	"tavolo/internal/storage/atomicfile"
 	"tavolo/pkg/bus"
 	"tavolo/services/tavolo/localfile"
 	"tavolo/services/tavolo/terminal"

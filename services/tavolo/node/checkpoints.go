@@ -9,8 +9,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"tavolo/internal/atomicfile"
-	"tavolo/internal/call/ledgercall"
+	"tavolo/internal/storage/atomicfile"
+	"tavolo/internal/transport/call/ledgercall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"

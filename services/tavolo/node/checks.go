@@ -7,7 +7,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/atomicfile/failedwrites"
+	"tavolo/internal/storage/failedwrites"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	"tavolo/services/tavolo/monitor"

@@ -5,8 +5,8 @@ import (
 	"sync"
 	"time"
 
-	"tavolo/internal/filelock"
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
+	"tavolo/internal/storage/filelock"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"

@@ -3,7 +3,7 @@ package node
 import (
 	"fmt"
 
-	"tavolo/internal/outgoing"
+	"tavolo/internal/transport/outgoing"
 	"tavolo/services/tavolo/monitor"
 	"tavolo/services/tavolo/terminal"
 )

@@ -12,8 +12,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/types/known/emptypb"
 
-	"tavolo/internal/call/clerkcall"
-	"tavolo/internal/region"
+	"tavolo/internal/figures/region"
+	"tavolo/internal/transport/call/clerkcall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/datadir"

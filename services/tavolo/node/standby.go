@@ -14,8 +14,8 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/call/peoplecall"
-	"tavolo/internal/filelock"
+	"tavolo/internal/storage/filelock"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"

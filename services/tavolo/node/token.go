@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"tavolo/internal/atomicfile"
+	"tavolo/internal/storage/atomicfile"
 	"tavolo/pkg/datadir"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/tavolo/localfile"

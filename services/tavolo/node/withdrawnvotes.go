@@ -9,8 +9,8 @@ import (
 	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/call/feedcall"
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call/feedcall"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"

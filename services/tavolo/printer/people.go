@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"tavolo/internal/peopletext"
+	"tavolo/internal/wording/peopletext"
 	"tavolo/pkg/export"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"

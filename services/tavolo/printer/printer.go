@@ -10,7 +10,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/roletext"
+	"tavolo/internal/wording/roletext"
 	"tavolo/services/tavolo/terminal"
 )
 

@@ -15,8 +15,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/italy"
-	"tavolo/internal/table3text"
+	"tavolo/internal/locale/italy"
+	"tavolo/internal/wording/table3text"
 	"tavolo/pkg/export"
 	"tavolo/pkg/headlinetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"

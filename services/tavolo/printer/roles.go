@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/italy"
-	"tavolo/internal/outcometext"
+	"tavolo/internal/locale/italy"
+	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/catalogue"
 	rules "tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"

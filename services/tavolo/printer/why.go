@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/roletext"
+	"tavolo/internal/wording/roletext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/minutes"

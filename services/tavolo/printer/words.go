@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync"
 
-	"tavolo/internal/roletext"
+	"tavolo/internal/wording/roletext"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"

@@ -3,7 +3,7 @@ package summary
 import (
 	"time"
 
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 

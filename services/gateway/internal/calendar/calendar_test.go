@@ -11,7 +11,7 @@ import (
 	ics "github.com/arran4/golang-ical"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/testclock"
+	"tavolo/internal/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/internal/doctest"

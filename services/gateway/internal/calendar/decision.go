@@ -6,8 +6,8 @@ import (
 
 	ics "github.com/arran4/golang-ical"
 
-	"tavolo/internal/gaptext"
-	"tavolo/internal/outcometext"
+	"tavolo/internal/wording/gaptext"
+	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"

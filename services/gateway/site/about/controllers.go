@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"slices"
 
-	"tavolo/internal/publiclist"
+	"tavolo/internal/privacy/publiclist"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

@@ -5,9 +5,9 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/call/apipath"
-	"tavolo/internal/italy"
-	"tavolo/internal/region"
+	"tavolo/internal/figures/region"
+	"tavolo/internal/locale/italy"
+	"tavolo/internal/transport/call/apipath"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/export"
 	"tavolo/pkg/figurefiles"

@@ -6,7 +6,7 @@ import (
 	"net/url"
 	"slices"
 
-	"tavolo/internal/call/apipath"
+	"tavolo/internal/transport/call/apipath"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/workspace"
 	"tavolo/pkg/typed"

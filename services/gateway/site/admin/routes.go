@@ -7,7 +7,7 @@ import (
 	"embed"
 	"strings"
 
-	"tavolo/internal/region"
+	"tavolo/internal/figures/region"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"

@@ -4,7 +4,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	. "tavolo/services/gateway/internal/gatewaytest"
 )

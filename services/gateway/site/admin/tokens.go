@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/call/apipath"
+	"tavolo/internal/transport/call/apipath"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"

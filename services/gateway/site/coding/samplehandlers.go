@@ -13,8 +13,8 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/call/peoplecall"
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"

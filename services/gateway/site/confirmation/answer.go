@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/followup"
-	"tavolo/internal/outcometext"
-	"tavolo/internal/requeststage"
+	"tavolo/internal/outcomes/followup"
+	"tavolo/internal/outcomes/requeststage"
+	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"

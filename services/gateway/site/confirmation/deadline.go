@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/requeststage"
+	"tavolo/internal/outcomes/requeststage"
 	"tavolo/pkg/domain/decision"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/doc"

@@ -10,7 +10,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/requeststage"
+	"tavolo/internal/outcomes/requeststage"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
 	commandv1 "tavolo/proto/tavolo/command/v1"

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/outcometext"
-	"tavolo/internal/requeststage"
+	"tavolo/internal/outcomes/requeststage"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"

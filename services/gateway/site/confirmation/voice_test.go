@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/catalogue"
 	. "tavolo/services/gateway/internal/gatewaytest"
 )

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"tavolo/internal/outcometext"
+	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/ruletext"
 	"tavolo/pkg/typed"

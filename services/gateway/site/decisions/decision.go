@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/outcometext"
-	"tavolo/internal/roletext"
+	"tavolo/internal/wording/outcometext"
+	"tavolo/internal/wording/roletext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"

@@ -8,9 +8,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/laternotes"
-	"tavolo/internal/requeststage"
-	"tavolo/internal/roletext"
+	"tavolo/internal/outcomes/requeststage"
+	"tavolo/internal/privacy/laternotes"
+	"tavolo/internal/wording/roletext"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"

@@ -6,7 +6,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call/query"
 	. "tavolo/services/gateway/internal/gatewaytest"
 )
 

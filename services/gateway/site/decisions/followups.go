@@ -3,8 +3,8 @@ package decisions
 import (
 	"cmp"
 
-	"tavolo/internal/followup"
-	"tavolo/internal/requeststage"
+	"tavolo/internal/outcomes/followup"
+	"tavolo/internal/outcomes/requeststage"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

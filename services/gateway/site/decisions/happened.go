@@ -10,10 +10,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/followup"
-	"tavolo/internal/italy"
-	"tavolo/internal/outcometext"
-	"tavolo/internal/requeststage"
+	"tavolo/internal/locale/italy"
+	"tavolo/internal/outcomes/followup"
+	"tavolo/internal/outcomes/requeststage"
+	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"tavolo/internal/outcometext"
+	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/disclosure"
 	"tavolo/pkg/typed"

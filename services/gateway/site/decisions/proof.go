@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/peopletable"
+	"tavolo/internal/figures/peopletable"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/edition"
+	"tavolo/internal/wording/edition"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

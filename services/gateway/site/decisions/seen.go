@@ -4,8 +4,8 @@ import (
 	"io"
 	"slices"
 
-	"tavolo/internal/followup"
-	"tavolo/internal/requeststage"
+	"tavolo/internal/outcomes/followup"
+	"tavolo/internal/outcomes/requeststage"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"

@@ -3,8 +3,8 @@ package decisions
 import (
 	"cmp"
 
-	"tavolo/internal/outcometext"
-	"tavolo/internal/requeststage"
+	"tavolo/internal/outcomes/requeststage"
+	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"

@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/daywords"
+	"tavolo/internal/locale/daywords"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 

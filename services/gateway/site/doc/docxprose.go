@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"tavolo/internal/numbering"
+	"tavolo/internal/locale/numbering"
 )
 
 // indentStep is one level of a list or an indent, in twentieths of a point. docx.xml and odt.xml use the same.

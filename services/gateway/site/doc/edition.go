@@ -1,6 +1,6 @@
 package doc
 
-import "tavolo/internal/edition"
+import "tavolo/internal/wording/edition"
 
 // InEdition returns the locale with the words of an edition of the minutes.
 func (l Locale) InEdition(number uint32) Locale { return Locale(edition.Language(string(l), number)) }

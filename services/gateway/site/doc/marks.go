@@ -3,8 +3,8 @@ package doc
 import (
 	"strings"
 
-	"tavolo/internal/outcomesummary"
-	"tavolo/internal/roletext"
+	"tavolo/internal/outcomes/outcomesummary"
+	"tavolo/internal/wording/roletext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"

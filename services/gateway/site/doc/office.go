@@ -11,7 +11,7 @@ import (
 	"sync"
 	"text/template"
 
-	"tavolo/internal/numbering"
+	"tavolo/internal/locale/numbering"
 )
 
 // This file contains the code that the DOCX and ODT writers share. Both formats are ZIP archives of a few XML files,

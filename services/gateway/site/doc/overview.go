@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/firstpagetext"
+	"tavolo/internal/wording/firstpagetext"
 )
 
 // Overview is some lines of facts, and then the latest decisions on each matter. The template "overview" draws it, and

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/numbering"
+	"tavolo/internal/locale/numbering"
 )
 
 // This file puts the flat paragraphs of a person's notes together as lists and tables. web/src/meeting/wallnotes.tsx

@@ -5,8 +5,8 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/daywords"
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/daywords"
+	"tavolo/internal/locale/italy"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/outcometext"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"

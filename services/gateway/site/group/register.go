@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"strings"
 
-	"tavolo/internal/outcometext"
+	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"

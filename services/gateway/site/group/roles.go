@@ -6,8 +6,8 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/firstpagetext"
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
+	"tavolo/internal/wording/firstpagetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/access"

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/followup"
-	"tavolo/internal/requeststage"
+	"tavolo/internal/outcomes/followup"
+	"tavolo/internal/outcomes/requeststage"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"

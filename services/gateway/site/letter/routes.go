@@ -5,7 +5,7 @@ package letter
 import (
 	"cmp"
 
-	"tavolo/internal/audience"
+	"tavolo/internal/privacy/audience"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/rpc"

@@ -3,7 +3,7 @@ package letter
 import (
 	"slices"
 
-	"tavolo/internal/requeststage"
+	"tavolo/internal/outcomes/requeststage"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"

@@ -6,8 +6,8 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/call/query"
-	"tavolo/internal/testclock"
+	"tavolo/internal/testkit/testclock"
+	"tavolo/internal/transport/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/internal/doctest"
 	. "tavolo/services/gateway/internal/gatewaytest"

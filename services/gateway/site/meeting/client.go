@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/call/apipath"
+	"tavolo/internal/transport/call/apipath"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/rpc"

@@ -4,7 +4,7 @@ import (
 	"net/url"
 	"testing"
 
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/internal/doctest"
 	. "tavolo/services/gateway/internal/gatewaytest"

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"strconv"
 
-	"tavolo/internal/outcometext"
+	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/access"

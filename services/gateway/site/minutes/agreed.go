@@ -3,8 +3,8 @@ package minutes
 import (
 	"slices"
 
-	"tavolo/internal/outcometext"
-	"tavolo/internal/requeststage"
+	"tavolo/internal/outcomes/requeststage"
+	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/markedtext"
+	"tavolo/internal/privacy/markedtext"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/session"

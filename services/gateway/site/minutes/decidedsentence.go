@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode"
 
-	"tavolo/internal/sentence"
+	"tavolo/internal/locale/sentence"
 	"tavolo/services/gateway/site/doc"
 )
 

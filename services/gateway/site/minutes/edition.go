@@ -1,6 +1,6 @@
 package minutes
 
-import "tavolo/internal/edition"
+import "tavolo/internal/wording/edition"
 
 // inCurrentWords returns a builder for what stands around the minutes, and is no part of what the group approved.
 func (b builder) inCurrentWords() builder {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/markedtext"
+	"tavolo/internal/privacy/markedtext"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"

@@ -3,7 +3,7 @@ package minutes
 import (
 	"slices"
 
-	"tavolo/internal/outcometext"
+	"tavolo/internal/wording/outcometext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
 )

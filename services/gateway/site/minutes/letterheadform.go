@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"net/url"
 
-	"tavolo/internal/markedtext"
+	"tavolo/internal/privacy/markedtext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/gaptext"
-	"tavolo/internal/numbering"
+	"tavolo/internal/locale/numbering"
+	"tavolo/internal/wording/gaptext"
 	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

@@ -3,9 +3,9 @@ package minutes
 import (
 	"slices"
 
-	"tavolo/internal/laternotes"
-	"tavolo/internal/outcometext"
-	"tavolo/internal/requeststage"
+	"tavolo/internal/outcomes/requeststage"
+	"tavolo/internal/privacy/laternotes"
+	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"

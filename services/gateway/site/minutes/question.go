@@ -3,8 +3,8 @@ package minutes
 import (
 	"slices"
 
-	"tavolo/internal/daywords"
-	"tavolo/internal/outcometext"
+	"tavolo/internal/locale/daywords"
+	"tavolo/internal/wording/outcometext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/audience"
+	"tavolo/internal/privacy/audience"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"

@@ -5,7 +5,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	. "tavolo/services/gateway/internal/gatewaytest"
 )

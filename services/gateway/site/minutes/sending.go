@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/daywords"
+	"tavolo/internal/locale/daywords"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"

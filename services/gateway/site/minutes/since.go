@@ -3,8 +3,8 @@ package minutes
 import (
 	"slices"
 
-	"tavolo/internal/followup"
-	"tavolo/internal/outcometext"
+	"tavolo/internal/outcomes/followup"
+	"tavolo/internal/wording/outcometext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/doc"

@@ -6,7 +6,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"tavolo/internal/markedtext"
+	"tavolo/internal/privacy/markedtext"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/site/doc"
 )

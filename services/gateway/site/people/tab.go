@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strconv"
 
-	"tavolo/internal/peopletable"
-	"tavolo/internal/peopletext"
+	"tavolo/internal/figures/peopletable"
+	"tavolo/internal/wording/peopletext"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"

@@ -3,7 +3,7 @@ package people
 import (
 	"embed"
 
-	"tavolo/internal/peopletext"
+	"tavolo/internal/wording/peopletext"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/web"
 )

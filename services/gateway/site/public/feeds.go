@@ -6,7 +6,7 @@ import (
 	"net/url"
 	"slices"
 
-	"tavolo/internal/call/apipath"
+	"tavolo/internal/transport/call/apipath"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"

@@ -4,14 +4,14 @@ import (
 	"cmp"
 	"io"
 
-	"tavolo/internal/cautiontext"
-	"tavolo/internal/paths"
-	"tavolo/internal/publiclist"
+	"tavolo/internal/figures/paths"
+	"tavolo/internal/privacy/publiclist"
 	"tavolo/pkg/headlinetext"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/cautiontext"
 )
 
 var figuresTemplate = doc.NewTemplate(listFiles, "figures.html", "roles.html")

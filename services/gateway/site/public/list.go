@@ -13,9 +13,9 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/call/peoplecall"
-	"tavolo/internal/outcometext"
-	"tavolo/internal/publiclist"
+	"tavolo/internal/privacy/publiclist"
+	"tavolo/internal/transport/call/peoplecall"
+	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/decider"

@@ -7,9 +7,9 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/call/query"
-	"tavolo/internal/publiclist"
-	"tavolo/internal/testclock"
+	"tavolo/internal/privacy/publiclist"
+	"tavolo/internal/testkit/testclock"
+	"tavolo/internal/transport/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	. "tavolo/services/gateway/internal/gatewaytest"

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"net/url"
 
-	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/transport/call/peoplecall"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"

@@ -3,7 +3,7 @@ package public
 import (
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/publiclist"
+	"tavolo/internal/privacy/publiclist"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site"

@@ -5,8 +5,8 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/firstpagetext"
-	"tavolo/internal/publiclist"
+	"tavolo/internal/privacy/publiclist"
+	"tavolo/internal/wording/firstpagetext"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/outcometext"
-	"tavolo/internal/publiclist"
+	"tavolo/internal/privacy/publiclist"
+	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/call/feedcall"
-	"tavolo/internal/publiclist"
+	"tavolo/internal/privacy/publiclist"
+	"tavolo/internal/transport/call/feedcall"
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"time"
 
-	"tavolo/internal/call/apipath"
+	"tavolo/internal/transport/call/apipath"
 	"tavolo/pkg/export"
 	"tavolo/pkg/limesurvey"
 	apiv1 "tavolo/proto/tavolo/api/v1"

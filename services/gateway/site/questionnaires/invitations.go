@@ -4,7 +4,7 @@ import (
 	"net/url"
 	"slices"
 
-	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/draft"
 	apiv1 "tavolo/proto/tavolo/api/v1"

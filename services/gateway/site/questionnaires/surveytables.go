@@ -9,7 +9,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/firstpagetext"
+	"tavolo/internal/wording/firstpagetext"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/domain/survey2025"

@@ -15,7 +15,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/xuri/excelize/v2"
 
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/domain/survey2025"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	. "tavolo/services/gateway/internal/gatewaytest"

@@ -6,13 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/cautiontext"
-	"tavolo/internal/outcometext"
+	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/cautiontext"
 )
 
 // This file makes one list of a department's cautions and findings.

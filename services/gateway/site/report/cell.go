@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/firstpagetext"
-	"tavolo/internal/followup"
+	"tavolo/internal/outcomes/followup"
+	"tavolo/internal/wording/firstpagetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"

@@ -7,9 +7,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/firstpagetext"
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/wording/firstpagetext"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"

@@ -4,9 +4,9 @@ import (
 	"strconv"
 	"time"
 
-	"tavolo/internal/firstpagetext"
-	"tavolo/internal/followup"
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
+	"tavolo/internal/outcomes/followup"
+	"tavolo/internal/wording/firstpagetext"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"

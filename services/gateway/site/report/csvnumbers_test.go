@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/prototext"
 
-	"tavolo/internal/firstpagetext"
+	"tavolo/internal/wording/firstpagetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 

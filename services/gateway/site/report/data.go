@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/call/apipath"
+	"tavolo/internal/transport/call/apipath"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/typed"
 	"tavolo/services/gateway/access"

@@ -4,7 +4,7 @@ import (
 	"context"
 	"net/http"
 
-	"tavolo/internal/audience"
+	"tavolo/internal/privacy/audience"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/files"

@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 
-	"tavolo/internal/alphabet"
-	"tavolo/internal/firstpagetext"
+	"tavolo/internal/locale/alphabet"
+	"tavolo/internal/wording/firstpagetext"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )

@@ -3,7 +3,7 @@ package report
 import (
 	"slices"
 
-	"tavolo/internal/alphabet"
+	"tavolo/internal/locale/alphabet"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/rpc"

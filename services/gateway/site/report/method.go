@@ -3,7 +3,7 @@ package report
 import (
 	"strings"
 
-	"tavolo/internal/roletext"
+	"tavolo/internal/wording/roletext"
 	"tavolo/pkg/domain/role"
 	"tavolo/services/gateway/site/doc"
 )

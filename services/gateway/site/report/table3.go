@@ -8,9 +8,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/alphabet"
-	"tavolo/internal/citation"
-	"tavolo/internal/table3text"
+	"tavolo/internal/figures/citation"
+	"tavolo/internal/locale/alphabet"
+	"tavolo/internal/wording/table3text"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
 	"tavolo/pkg/typed"

@@ -3,9 +3,9 @@ package report
 import (
 	"slices"
 
-	"tavolo/internal/alphabet"
-	"tavolo/internal/cautiontext"
+	"tavolo/internal/locale/alphabet"
 	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/cautiontext"
 )
 
 // caution is a kind of caution or finding in one department.

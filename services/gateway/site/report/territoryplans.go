@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/firstpagetext"
+	"tavolo/internal/wording/firstpagetext"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"

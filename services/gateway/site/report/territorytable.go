@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/firstpagetext"
+	"tavolo/internal/wording/firstpagetext"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

@@ -1,7 +1,7 @@
 package report
 
 import (
-	"tavolo/internal/firstpagetext"
+	"tavolo/internal/wording/firstpagetext"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"

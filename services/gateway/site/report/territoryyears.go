@@ -4,13 +4,13 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/cautiontext"
-	"tavolo/internal/firstpagetext"
+	"tavolo/internal/wording/firstpagetext"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/cautiontext"
 	"tavolo/services/gateway/site/internal/tabs"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"testing"
 
-	"tavolo/internal/testclock"
+	"tavolo/internal/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 

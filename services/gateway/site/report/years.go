@@ -3,7 +3,7 @@ package report
 import (
 	"slices"
 
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

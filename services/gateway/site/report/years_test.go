@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/followup"
+	"tavolo/internal/outcomes/followup"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"

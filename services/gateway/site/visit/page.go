@@ -6,8 +6,8 @@ import (
 	"io"
 	"slices"
 
-	"tavolo/internal/firstpagetext"
-	"tavolo/internal/outcometext"
+	"tavolo/internal/wording/firstpagetext"
+	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"

@@ -1,5 +1,5 @@
 // The clock of the browser tests, their servers and their pages. Each file of tests begins at the same noon, which is
-// that of internal/testclock. A test takes every date from here, so that it does not depend on the day on which it runs.
+// that of internal/testkit/testclock. A test takes every date from here, so that it does not depend on the day on which it runs.
 const noon = Date.parse("2026-11-17T12:00:00+01:00");
 
 export const day = 86_400_000; // milliseconds

@@ -1,5 +1,5 @@
 // Translates what readers outside a group get in place of a text that waits, or of a candidate's name. This is the twin
-// of internal/gaptext.
+// of internal/wording/gaptext.
 import { t } from "./words";
 
 export const wordingInLanguage = (text = ""): string =>

@@ -1,5 +1,5 @@
 // Translates the notes that replace a withdrawn, erased or lost text, and the titles that follow a meeting's day
-// (internal/gaptext). Any title or wording can be one, so a response is translated as a whole, before it is parsed.
+// (internal/wording/gaptext). Any title or wording can be one, so a response is translated as a whole, before it is parsed.
 import type { SessionSummaryJson } from "./gen/tavolo/api/v1/record_pb";
 import { day, has, t } from "./words";
 

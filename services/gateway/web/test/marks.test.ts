@@ -1,7 +1,7 @@
-// The server's rules run the same cases (internal/markedtext/cases_test.go).
+// The server's rules run the same cases (internal/privacy/markedtext/cases_test.go).
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import cases from "../../../../internal/markedtext/testdata/cases.json";
+import cases from "../../../../internal/privacy/markedtext/testdata/cases.json";
 import { forOutsiders } from "../src/marks/outside";
 import { finderOfNames, isShownAs } from "../src/record/names";
 import { markNames, nameFinder } from "../src/record/recognise";

@@ -12,7 +12,7 @@ function speak(language: Language): void {
 }
 
 test("Outcomes are worded as the server words them", () => {
-  const file = join(import.meta.dirname, "../../../internal/outcometext/testdata/cases.json");
+  const file = join(import.meta.dirname, "../../../internal/wording/outcometext/testdata/cases.json");
   for (const { lang, summary, names, ...want } of JSON.parse(readFileSync(file, "utf8"))) {
     speak(lang);
     const words = outcomeWords(summary, names);

@@ -3,7 +3,7 @@ package accountdb
 import (
 	"database/sql"
 
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 

@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"strings"
 
-	"tavolo/internal/erased"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/erased"
+	"tavolo/internal/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/erased"
+	"tavolo/internal/storage/erased"
 )
 
 const withdrawableRows = `

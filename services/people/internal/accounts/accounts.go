@@ -3,7 +3,7 @@
 package accounts
 
 import (
-	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/people/internal/accountdb"

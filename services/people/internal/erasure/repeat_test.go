@@ -3,8 +3,8 @@ package erasure_test
 import (
 	"testing"
 
-	"tavolo/internal/call/peoplecall"
-	"tavolo/internal/erased"
+	"tavolo/internal/storage/erased"
+	"tavolo/internal/transport/call/peoplecall"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	. "tavolo/services/people/internal/peopletest"

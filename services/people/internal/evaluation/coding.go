@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"tavolo/internal/call/peoplecall"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/typed"

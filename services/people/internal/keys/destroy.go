@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 

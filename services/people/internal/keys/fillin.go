@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/vault"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 

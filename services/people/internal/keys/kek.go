@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/atomicfile"
+	"tavolo/internal/storage/atomicfile"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/erase"
 	"tavolo/pkg/vault"

@@ -3,7 +3,7 @@ package keys
 import (
 	"slices"
 
-	"tavolo/internal/erased"
+	"tavolo/internal/storage/erased"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 

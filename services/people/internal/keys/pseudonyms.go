@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/vault"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"database/sql"
 
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/vault"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/call/peoplecall"
-	"tavolo/internal/erased"
+	"tavolo/internal/storage/erased"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/typed"

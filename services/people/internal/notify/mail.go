@@ -18,7 +18,7 @@ import (
 	"github.com/google/uuid"
 	gomail "github.com/wneessen/go-mail"
 
-	"tavolo/internal/outgoing"
+	"tavolo/internal/transport/outgoing"
 	"tavolo/pkg/typed"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"github.com/google/uuid"
 
-	"tavolo/internal/daywords"
-	"tavolo/internal/italy"
-	"tavolo/internal/outcometext"
+	"tavolo/internal/locale/daywords"
+	"tavolo/internal/locale/italy"
+	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/catalogue"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

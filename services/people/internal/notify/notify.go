@@ -19,9 +19,9 @@ import (
 	"golang.org/x/time/rate"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/call"
-	"tavolo/internal/call/peoplecall"
-	"tavolo/internal/outgoing"
+	"tavolo/internal/transport/call"
+	"tavolo/internal/transport/call/peoplecall"
+	"tavolo/internal/transport/outgoing"
 	"tavolo/pkg/bus"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/accountdb"

@@ -16,7 +16,7 @@ import (
 
 	webpush "github.com/SherClockHolmes/webpush-go"
 
-	"tavolo/internal/outgoing"
+	"tavolo/internal/transport/outgoing"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/outside"
 	apiv1 "tavolo/proto/tavolo/api/v1"

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"tavolo/internal/outgoing"
+	"tavolo/internal/transport/outgoing"
 	"tavolo/pkg/upkeep"
 )
 

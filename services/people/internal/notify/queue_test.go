@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/internal/outgoing"
+	"tavolo/internal/transport/outgoing"
 )
 
 var (

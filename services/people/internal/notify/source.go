@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/call/query"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/transport/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/people/internal/accountdb"
 	"tavolo/services/people/internal/erasure"

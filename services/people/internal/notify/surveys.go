@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"tavolo/internal/call/query"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/questionnaire"
 	apiv1 "tavolo/proto/tavolo/api/v1"

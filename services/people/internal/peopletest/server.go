@@ -18,9 +18,9 @@ import (
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/call"
-	"tavolo/internal/call/announce"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
+	"tavolo/internal/transport/call"
+	"tavolo/internal/transport/call/announce"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/sqlite"
 	"tavolo/services/people"

@@ -7,8 +7,8 @@ import (
 	"database/sql"
 	"time"
 
-	"tavolo/internal/call/peoplecall"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"

@@ -7,8 +7,8 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/outcomesummary"
-	"tavolo/internal/sideroles"
+	"tavolo/internal/outcomes/outcomesummary"
+	"tavolo/internal/privacy/sideroles"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/feed"

@@ -13,9 +13,9 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/call/query"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/storage/sqlq"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"

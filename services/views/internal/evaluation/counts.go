@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"

@@ -19,9 +19,9 @@ import (
 
 	lru "github.com/hashicorp/golang-lru/v2"
 
-	"tavolo/internal/call/query"
-	"tavolo/internal/region"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/figures/region"
+	"tavolo/internal/storage/sqlq"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"

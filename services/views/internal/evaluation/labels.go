@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/services/views/internal/store"
 )

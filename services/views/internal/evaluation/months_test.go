@@ -8,8 +8,8 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/call/query"
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
+	"tavolo/internal/transport/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/viewstest"
 )

@@ -3,8 +3,8 @@ package evaluation
 import (
 	"testing"
 
-	"tavolo/internal/call/query"
-	"tavolo/internal/paths"
+	"tavolo/internal/figures/paths"
+	"tavolo/internal/transport/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/viewstest"
 )

@@ -6,8 +6,8 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/peopletable"
+	"tavolo/internal/figures/peopletable"
+	"tavolo/internal/privacy/audience"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"

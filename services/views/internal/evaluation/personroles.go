@@ -10,8 +10,8 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/italy"
-	"tavolo/internal/personroles"
+	"tavolo/internal/figures/personroles"
+	"tavolo/internal/locale/italy"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/citation"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/figures/citation"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"

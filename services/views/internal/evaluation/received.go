@@ -8,8 +8,8 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/alphabet"
-	"tavolo/internal/region"
+	"tavolo/internal/figures/region"
+	"tavolo/internal/locale/alphabet"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/domain/territory"
 	apiv1 "tavolo/proto/tavolo/api/v1"

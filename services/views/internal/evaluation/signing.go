@@ -9,9 +9,9 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/italy"
-	"tavolo/internal/paths"
-	"tavolo/internal/region"
+	"tavolo/internal/figures/paths"
+	"tavolo/internal/figures/region"
+	"tavolo/internal/locale/italy"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"

@@ -6,9 +6,9 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/citation"
-	"tavolo/internal/region"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/figures/citation"
+	"tavolo/internal/figures/region"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/questionnaire"

@@ -7,8 +7,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/call"
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider/decidertest"
 	apiv1 "tavolo/proto/tavolo/api/v1"

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/italy"
-	"tavolo/internal/region"
+	"tavolo/internal/figures/region"
+	"tavolo/internal/locale/italy"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"

@@ -8,8 +8,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/italy"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/locale/italy"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/store"

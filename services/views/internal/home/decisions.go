@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/outcomesummary"
-	"tavolo/internal/requeststage"
+	"tavolo/internal/outcomes/outcomesummary"
+	"tavolo/internal/outcomes/requeststage"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/call/query"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
 	apiv1 "tavolo/proto/tavolo/api/v1"

@@ -5,8 +5,8 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/outcomesummary"
-	"tavolo/internal/requeststage"
+	"tavolo/internal/outcomes/outcomesummary"
+	"tavolo/internal/outcomes/requeststage"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"

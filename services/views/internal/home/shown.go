@@ -7,8 +7,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/outcomesummary"
-	"tavolo/internal/requeststage"
+	"tavolo/internal/outcomes/outcomesummary"
+	"tavolo/internal/outcomes/requeststage"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/followup"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/outcomes/followup"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"

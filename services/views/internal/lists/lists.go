@@ -5,8 +5,8 @@ package lists
 import (
 	"context"
 
-	"tavolo/internal/call/query"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"

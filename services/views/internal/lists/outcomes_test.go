@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/call/query"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/decider/decidertest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"

@@ -7,8 +7,8 @@ import (
 	"time"
 	_ "time/tzdata" // embeds the time zones for machines without them
 
-	"tavolo/internal/italy"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/locale/italy"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/store"

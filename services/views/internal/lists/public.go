@@ -9,9 +9,9 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/publiclist"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/privacy/publiclist"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"testing"
 
-	"tavolo/internal/audience"
+	"tavolo/internal/privacy/audience"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/projection"

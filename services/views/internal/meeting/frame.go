@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/edition"
-	"tavolo/internal/gaptext"
+	"tavolo/internal/wording/edition"
+	"tavolo/internal/wording/gaptext"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/initiative"

@@ -1,7 +1,7 @@
 package meeting
 
 import (
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/domain/session"
 )
 

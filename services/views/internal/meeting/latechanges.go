@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/edition"
+	"tavolo/internal/wording/edition"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/edition"
+	"tavolo/internal/wording/edition"
 	"tavolo/pkg/domain/session"
 )
 

@@ -5,8 +5,8 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/laternotes"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/privacy/laternotes"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"

@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/initiative"

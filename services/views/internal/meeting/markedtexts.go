@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/markedtext"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/privacy/markedtext"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"

@@ -6,8 +6,8 @@ import (
 	"encoding/hex"
 	"slices"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/markedtext"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/privacy/markedtext"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/session"

@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"tavolo/internal/audience"
+	"tavolo/internal/privacy/audience"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/markedtext"
-	"tavolo/internal/sealedtext"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/privacy/markedtext"
+	"tavolo/internal/privacy/sealedtext"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/initiative"

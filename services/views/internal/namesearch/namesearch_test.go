@@ -11,9 +11,9 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 	"pgregory.net/rapid"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/everycheck"
-	"tavolo/internal/markedtext"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/privacy/markedtext"
+	"tavolo/internal/testkit/everycheck"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/session"

@@ -8,7 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/outcomesummary"
+	"tavolo/internal/outcomes/outcomesummary"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"

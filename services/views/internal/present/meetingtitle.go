@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/gaptext"
+	"tavolo/internal/wording/gaptext"
 	"tavolo/pkg/domain/session"
 )
 

@@ -1,8 +1,8 @@
 package present
 
 import (
-	"tavolo/internal/audience"
-	"tavolo/internal/gaptext"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/wording/gaptext"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"

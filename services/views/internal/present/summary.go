@@ -3,7 +3,7 @@ package present
 import (
 	"time"
 
-	"tavolo/internal/outcomesummary"
+	"tavolo/internal/outcomes/outcomesummary"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
 	feedv1 "tavolo/proto/tavolo/feed/v1"

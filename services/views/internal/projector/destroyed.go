@@ -6,8 +6,8 @@ import (
 	"encoding/json"
 	"slices"
 
-	"tavolo/internal/erased"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/erased"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/eventlog"
 	peoplev1 "tavolo/proto/tavolo/people/v1"

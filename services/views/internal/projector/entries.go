@@ -7,7 +7,7 @@ import (
 	"errors"
 	"slices"
 
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"

@@ -4,7 +4,7 @@ import (
 	"context"
 	"math"
 
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
 )
 

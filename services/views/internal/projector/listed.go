@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/outcomesummary"
-	"tavolo/internal/publiclist"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/outcomes/outcomesummary"
+	"tavolo/internal/privacy/publiclist"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/questionnaire"

@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 

@@ -7,7 +7,7 @@ import (
 	"math"
 	"slices"
 
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"
 	eventv1 "tavolo/proto/tavolo/event/v1"

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/call/announce"
-	"tavolo/internal/call/query"
+	"tavolo/internal/transport/call/announce"
+	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"

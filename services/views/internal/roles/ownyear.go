@@ -10,9 +10,9 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/italy"
-	"tavolo/internal/peopletable"
-	"tavolo/internal/personroles"
+	"tavolo/internal/figures/peopletable"
+	"tavolo/internal/figures/personroles"
+	"tavolo/internal/locale/italy"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"

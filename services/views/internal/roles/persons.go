@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/personroles"
+	"tavolo/internal/figures/personroles"
+	"tavolo/internal/privacy/audience"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/initiative"

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/peopletable"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/figures/peopletable"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/session"

@@ -9,8 +9,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/outcomesummary"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/outcomes/outcomesummary"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"

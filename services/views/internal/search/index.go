@@ -10,8 +10,8 @@ import (
 
 	lru "github.com/hashicorp/golang-lru/v2"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/services/views/internal/store"
 	"tavolo/services/views/internal/tables"

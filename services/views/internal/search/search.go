@@ -12,8 +12,8 @@ import (
 	"strconv"
 	"unicode/utf8"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/gaptext"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/wording/gaptext"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"

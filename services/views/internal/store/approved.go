@@ -4,7 +4,7 @@ import (
 	"context"
 	"strings"
 
-	"tavolo/internal/audience"
+	"tavolo/internal/privacy/audience"
 	"tavolo/pkg/domain/aggregate"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/tables"

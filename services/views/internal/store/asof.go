@@ -7,7 +7,7 @@ import (
 	"encoding/json"
 	"time"
 
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/markedtext"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/privacy/markedtext"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"

@@ -6,10 +6,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/call/peoplecall"
-	"tavolo/internal/gaptext"
-	"tavolo/internal/markedtext"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/privacy/markedtext"
+	"tavolo/internal/transport/call/peoplecall"
+	"tavolo/internal/wording/gaptext"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/initiative"

@@ -3,7 +3,7 @@ package store
 import (
 	"testing"
 
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
 )
 
 const MaxFoldBytes = maxSmallAggregateBytes

@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )

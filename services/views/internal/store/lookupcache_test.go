@@ -3,7 +3,7 @@ package store_test
 import (
 	"testing"
 
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/views/internal/store"

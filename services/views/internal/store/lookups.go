@@ -4,8 +4,8 @@ import (
 	"context"
 	"database/sql"
 
-	"tavolo/internal/call/ballotcall"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/storage/sqlq"
+	"tavolo/internal/transport/call/ballotcall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"

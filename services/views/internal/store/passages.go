@@ -3,7 +3,7 @@ package store
 import (
 	"context"
 
-	"tavolo/internal/audience"
+	"tavolo/internal/privacy/audience"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/services/views/internal/tables"
 )

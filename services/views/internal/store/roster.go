@@ -5,8 +5,8 @@ import (
 	"context"
 	"sync"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/markedtext"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/privacy/markedtext"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/session"

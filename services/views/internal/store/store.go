@@ -24,8 +24,8 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/call/announce"
-	"tavolo/internal/region"
+	"tavolo/internal/figures/region"
+	"tavolo/internal/transport/call/announce"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/clock"
 	"tavolo/pkg/domain/territory"

@@ -3,9 +3,9 @@ package store_test
 import (
 	"testing"
 
-	"tavolo/internal/audience"
-	"tavolo/internal/gaptext"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/privacy/audience"
+	"tavolo/internal/storage/sqlq"
+	"tavolo/internal/wording/gaptext"
 	"tavolo/pkg/domain/aggregate"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/views/internal/viewstest"

@@ -3,7 +3,7 @@ package tables
 import (
 	"time"
 
-	"tavolo/internal/followup"
+	"tavolo/internal/outcomes/followup"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/item"

@@ -15,8 +15,8 @@ import (
 
 	lru "github.com/hashicorp/golang-lru/v2"
 
-	"tavolo/internal/italy"
-	"tavolo/internal/sqlq"
+	"tavolo/internal/locale/italy"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/sqlite"

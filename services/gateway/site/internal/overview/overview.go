@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/alphabet"
-	"tavolo/internal/firstpagetext"
+	"tavolo/internal/locale/alphabet"
+	"tavolo/internal/wording/firstpagetext"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
 	"tavolo/pkg/headlinetext"

@@ -3,9 +3,9 @@ package overview
 import (
 	"slices"
 
-	"tavolo/internal/followup"
-	"tavolo/internal/gaptext"
-	"tavolo/internal/outcometext"
+	"tavolo/internal/outcomes/followup"
+	"tavolo/internal/wording/gaptext"
+	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"

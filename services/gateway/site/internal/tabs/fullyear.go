@@ -3,7 +3,7 @@ package tabs
 import (
 	"slices"
 
-	"tavolo/internal/italy"
+	"tavolo/internal/locale/italy"
 )
 
 // timeParameters count even if they are empty, which is how the folded filters ask for the whole record.

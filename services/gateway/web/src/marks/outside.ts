@@ -17,7 +17,7 @@ export function forOutsiders(runs: Run[], findNames: NameFinder): string {
   return plainOf(withGaps(marked, findNames));
 }
 
-// fullNamesIn is the twin of findFullNames in internal/markedtext.
+// fullNamesIn is the twin of findFullNames in internal/privacy/markedtext.
 function fullNamesIn(text: string, findNames: NameFinder): Range[] {
   const mentions = findNames(text).filter(({ isNickname }) => !isNickname);
   const ranges = mentions.map(({ start, end, name }, i): Range => {

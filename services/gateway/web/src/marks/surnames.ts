@@ -1,6 +1,6 @@
-// A member who is listed as Enzo is often written "Enzo Trabucchi". This is the twin of internal/markedtext/surnames.go,
+// A member who is listed as Enzo is often written "Enzo Trabucchi". This is the twin of internal/privacy/markedtext/surnames.go,
 // and test/marks.test.ts gives both the same cases.
-import { beforePlaces, commonSurnames, noSurnames } from "../../../../../internal/markedtext/surnames.json";
+import { beforePlaces, commonSurnames, noSurnames } from "../../../../../internal/privacy/markedtext/surnames.json";
 import { type Run, joinRuns, plainOf, sliceRuns } from "../record/runs";
 
 const capitalised = /\p{Lu}[\p{L}\p{M}]*(?:['’-]\p{Lu}[\p{L}\p{M}]*)*/u.source;

@@ -1,5 +1,5 @@
 // A hidden name takes its title, that title's article and the particle of its surname with it. This is the twin of
-// titles.go, particles.go and gaps.go in internal/markedtext, and test/marks.test.ts gives both the same cases.
+// titles.go, particles.go and gaps.go in internal/privacy/markedtext, and test/marks.test.ts gives both the same cases.
 import {
   ambiguousParticles,
   articles,
@@ -7,7 +7,7 @@ import {
   particles,
   titles,
   trades,
-} from "../../../../../internal/markedtext/titles.json";
+} from "../../../../../internal/privacy/markedtext/titles.json";
 import type { NameFinder } from "../record/recognise";
 import { type Run, joinRuns, plainOf, sliceRuns, wordsOfRun } from "../record/runs";
 

@@ -1,4 +1,4 @@
-// Words an outcome, also without a connection. It is the twin of internal/outcometext, with the same texts, and both
+// Words an outcome, also without a connection. It is the twin of internal/wording/outcometext, with the same texts, and both
 // must pass that package's testdata/cases.json.
 import type { SummaryJson } from "../gen/tavolo/feed/v1/summary_pb";
 import { type Key, day, label, quoted, t } from "../words";

@@ -1,5 +1,5 @@
 // Compares and shortens texts that name members. recognise.ts finds the names.
-import { articles } from "../../../../../internal/markedtext/titles.json";
+import { articles } from "../../../../../internal/privacy/markedtext/titles.json";
 import { type NameFinder, nameFinder } from "./recognise";
 
 const word = /[\p{L}\p{N}\p{M}]+/gu;

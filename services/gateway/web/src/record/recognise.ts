@@ -1,4 +1,4 @@
-// Finds members' names in typed text. It is the twin of internal/markedtext/names.go, and test/marks.test.ts gives both
+// Finds members' names in typed text. It is the twin of internal/privacy/markedtext/names.go, and test/marks.test.ts gives both
 // the same cases.
 import type { NoteNameJson } from "../gen/tavolo/api/v1/notes_pb";
 import { type Run, joinRuns, plainOf, wordsOfRun } from "./runs";

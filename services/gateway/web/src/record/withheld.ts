@@ -1,4 +1,4 @@
-// Says which words the minutes leave out. It is the twin of ShowNotes in internal/markedtext, and test/marks.test.ts
+// Says which words the minutes leave out. It is the twin of ShowNotes in internal/privacy/markedtext, and test/marks.test.ts
 // gives both the same cases.
 import type { ParagraphLayoutJson } from "../gen/tavolo/event/v1/notes_pb";
 import { type Run, plainOf, wordsOfRun } from "./runs";

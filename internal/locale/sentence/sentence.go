@@ -1,0 +1,58 @@
+// Package sentence says where a sentence ends. The web client has a twin (src/record/sentences.ts), which reads the same
+// abbreviations and is tested with the same cases (internal/privacy/markedtext/testdata/cases.json).
+package sentence
+
+import (
+	_ "embed"
+	"encoding/json"
+	"slices"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+//go:embed abbreviations.json
+var abbreviationsFile []byte
+
+var abbreviations = func() (words []string) {
+	if err := json.Unmarshal(abbreviationsFile, &words); err != nil {
+		panic(err) // the file is embedded and tested
+	}
+	return words
+}()
+
+// Breaks returns the offset of each sentence but the first. It does not break when in doubt, so that the minutes
+// withhold more rather than less.
+func Breaks(text string) (offsets []int) {
+	start, ended, inSpace := 0, false, false
+	for i, r := range text {
+		isSpace := unicode.IsSpace(r)
+		switch {
+		case isSpace && !inSpace:
+			ended = Ends(text[start:i])
+		case !isSpace && inSpace && ended && !unicode.IsLower(r):
+			offsets, start = append(offsets, i), i
+		}
+		inSpace = isSpace
+	}
+	return offsets
+}
+
+// Ends reports whether a text stops at the end of a sentence. The full stop of an initial or an abbreviation is none.
+func Ends(text string) bool {
+	text = strings.TrimRight(text, `"'»”’)`)
+	stem, hasStop := strings.CutSuffix(text, ".")
+	if !hasStop {
+		return strings.HasSuffix(text, "!") || strings.HasSuffix(text, "?") || strings.HasSuffix(text, "…")
+	}
+
+	lastWord := stem[len(strings.TrimRightFunc(stem, unicode.IsLetter)):]
+	letters := strings.Map(func(r rune) rune {
+		if unicode.IsMark(r) {
+			return -1
+		}
+		return unicode.ToLower(r)
+	}, norm.NFD.String(lastWord))
+	return len([]rune(letters)) != 1 && !slices.Contains(abbreviations, letters)
+}

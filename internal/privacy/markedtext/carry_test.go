@@ -1,0 +1,68 @@
+package markedtext_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"pgregory.net/rapid"
+
+	"tavolo/internal/privacy/markedtext"
+)
+
+func name(typed string, people ...string) markedtext.Run {
+	return markedtext.Run{Typed: typed, IsName: true, People: people}
+}
+
+func TestACorrectionKeepsItsMarks(t *testing.T) {
+	earlier := markedtext.Text{
+		name("Gigi", "luigi"), {Typed: " e "}, name("Anna", "anna1"), {Typed: " "}, name("Rossi", "anna1"), {Typed: " prtano "},
+		{Typed: "Massimo", NotAName: true}, {Typed: " 50 euro a "}, name("", "erased"), {Typed: "."},
+	}
+	names := markedtext.NewNames([]markedtext.Person{{ID: "max", Name: "Massimo"}, {ID: "ada", Name: "Ada"}})
+
+	const asBefore = "Gigi=luigi Anna=anna1 Rossi=anna1 […]=erased"
+	for corrected, want := range map[string]string{
+		"Gigi e Anna Rossi portano Massimo 50 euro a […].": asBefore,
+		"[…] e […] portano Massimo 50 euro a […].":         asBefore,
+		"Gigi e […] portano Massimo 60 euro ad Ada":        "Gigi=luigi Anna=anna1 Rossi=anna1 Ada=ada",
+		"Massimo 50 euro a […], da Gigi":                   "[…]=erased Gigi=luigi",
+		"Gigi e Massimo portano Massimo 50 euro":           "Gigi=luigi Massimo=max",
+	} {
+		if got := namesIn(names.Mark(markedtext.Carry(earlier, markedtext.Plain(corrected)))); got != want {
+			t.Errorf("Carry(%q) marks %q, want %q", corrected, got, want)
+		}
+	}
+}
+
+func TestAGapWithoutAnEarlierNameStaysAsTyped(t *testing.T) {
+	want := markedtext.Plain("«Il Centro […] riapre»")
+	if d := cmp.Diff(want, markedtext.Carry(markedtext.Plain("«Il Centro riapre»"), want)); d != "" {
+		t.Errorf("Carry (-want +got):\n%s", d)
+	}
+}
+
+func TestCorrectingALetterKeepsEveryMark(t *testing.T) {
+	pieces := rapid.SampledFrom([]markedtext.Run{
+		name("Gigi", "luigi"), name("Anna Rossi", "anna1"), name("", "erased"), name("Rosa"), {Typed: "Rosa", NotAName: true},
+		{Typed: "lago"}, {Typed: "va,"}, {Typed: "sì."}, {Typed: "50", Style: markedtext.Style{Bold: true}},
+	})
+	rapid.Check(t, func(t *rapid.T) {
+		runs := rapid.SliceOf(pieces).Draw(t, "runs")
+		typo := rapid.IntRange(0, len(runs)).Draw(t, "typo")
+		with := func(word string) (text markedtext.Text) {
+			for i, run := range append(runs, markedtext.Run{Typed: "fine"}) {
+				if i == typo {
+					text = text.Append(markedtext.Plain(word + " "))
+				}
+				text = text.Append(markedtext.Text{run, {Typed: " e "}})
+			}
+			return text
+		}
+
+		got := markedtext.Carry(with("gtia"), markedtext.Plain(strings.Replace(with("gtia").Typed(), "gtia", "gita", 1)))
+		if d := cmp.Diff(with("gita"), got); d != "" {
+			t.Fatalf("Carry (-want +got):\n%s", d)
+		}
+	})
+}

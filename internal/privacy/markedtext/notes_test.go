@@ -1,0 +1,191 @@
+package markedtext_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"pgregory.net/rapid"
+
+	"tavolo/internal/privacy/markedtext"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/domain/session"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// sealed stands in for the people service: a text is its own key and its own ciphertext.
+func sealed(text string) decider.Words {
+	return decider.Words{Sealed: &eventv1.Sealed{KeyId: []byte(text), Ciphertext: []byte(text)}}
+}
+
+func decrypt(words decider.Words) string { return string(words.Sealed.GetCiphertext()) }
+
+type notebook struct {
+	group   initiative.State
+	meeting session.State
+}
+
+func newNotebook(names ...string) *notebook {
+	b := &notebook{}
+	for _, name := range names {
+		b.join(name, time.Time{})
+	}
+	return b
+}
+
+func (b *notebook) join(name string, at time.Time) {
+	id, _, _ := strings.Cut(strings.ToLower(name), " ")
+	b.group.Members = append(b.group.Members, initiative.Member{Participant: id, Name: sealed(name), EnrolledAt: at})
+}
+
+func (b *notebook) write(runs ...*commandv1.TextRun) markedtext.Text {
+	names := markedtext.NewNames(markedtext.Members(&b.group, &b.meeting, decrypt))
+	text, edit := names.Mark(names.Accept(runs)), &commandv1.ParagraphEdit{Layout: &eventv1.ParagraphLayout{}}
+	text.Fill(edit)
+
+	p := session.Paragraph{Text: sealed(edit.Text.GetClear()), Layout: edit.Layout}
+	for _, name := range edit.Names {
+		p.Names = append(p.Names, session.NameInNotes{
+			Participant: name.Participant, Name: sealed(name.Name.GetClear()), Positions: name.Positions, NicknameFor: name.NicknameFor,
+		})
+	}
+	b.meeting.Notes = append(b.meeting.Notes, p)
+	return text
+}
+
+func (b *notebook) notes() []markedtext.Note {
+	return markedtext.OpenNotes(&b.group, &b.meeting, decrypt)
+}
+
+func (b *notebook) expect(t *testing.T, privacy markedtext.Privacy, want ...string) {
+	t.Helper()
+	var got []string
+	for _, parts := range markedtext.ShowNotes(b.notes(), func(string) markedtext.Privacy { return privacy }) {
+		got = append(got, parts.String())
+	}
+	if d := cmp.Diff(want, got); d != "" {
+		t.Errorf("notes (-want +got):\n%s", d)
+	}
+}
+
+func words(text string) *commandv1.TextRun { return &commandv1.TextRun{Text: text} }
+
+func nickname(text, participant string) *commandv1.TextRun {
+	return &commandv1.TextRun{Text: text, Name: &commandv1.NameMark{Participants: []string{participant}, Nickname: true}}
+}
+
+func TestAParagraphSurvivesStoring(t *testing.T) {
+	runs := rapid.Custom(func(t *rapid.T) *commandv1.TextRun {
+		run := rapid.SampledFrom([]func() *commandv1.TextRun{
+			func() *commandv1.TextRun { return words("è \"<b>\"\t👩‍🦽 ") },
+			func() *commandv1.TextRun { return words(" Ada\uFFFC\uFDD0[1], ") },
+			func() *commandv1.TextRun { return nickname("Gigi", "luigi") },
+			func() *commandv1.TextRun { return nickname("", "erased") },
+			func() *commandv1.TextRun { return &commandv1.TextRun{Text: " Ada ", NotAName: true} },
+			func() *commandv1.TextRun { return &commandv1.TextRun{Text: "Neri", Name: &commandv1.NameMark{}} },
+		}).Draw(t, "kind")()
+		run.Bold, run.KeptOut = rapid.Bool().Draw(t, "bold"), rapid.Bool().Draw(t, "keptOut")
+		run.Link = rapid.SampledFrom([]string{"", "https://example.org/?a=1&b=\"2\""}).Draw(t, "link")
+		return run
+	})
+	rapid.Check(t, func(t *rapid.T) {
+		b := newNotebook("Ada", "Luigi")
+		want := b.write(rapid.SliceOfN(runs, 1, 8).Draw(t, "runs")...)
+		if d := cmp.Diff(want, b.notes()[0].Stored); d != "" {
+			t.Fatalf("after storing (-want +got):\n%s", d)
+		}
+	})
+}
+
+func TestOnlyWebAddressesBecomeLinks(t *testing.T) {
+	for link, want := range map[string]string{
+		"https://example.org/a": "https://example.org/a", "javascript:alert(1)": "", "//example.org": "", "http:///x": "",
+	} {
+		if got := markedtext.FromRuns([]*commandv1.TextRun{{Text: "qui", Link: link}})[0].Style.Link; got != want {
+			t.Errorf("link %q became %q, want %q", link, got, want)
+		}
+	}
+}
+
+func TestALinkGoesWithTheNameInIt(t *testing.T) {
+	b := newNotebook("Ada")
+	b.write(&commandv1.TextRun{Text: "il sito di Ada", Link: "https://example.org/ada"})
+
+	shown := markedtext.ShowNotes(b.notes(), func(string) markedtext.Privacy { return markedtext.Anonymous })
+	if d := cmp.Diff(markedtext.Parts{{Text: "il sito di "}, {Gap: markedtext.Anonymous}}, shown[0]); d != "" {
+		t.Errorf("ShowNotes (-want +got):\n%s", d)
+	}
+}
+
+func TestANicknameStandsForItsMemberUntilSheTakesAnotherName(t *testing.T) {
+	b := newNotebook("Luigi", "Massimo")
+	b.write(words("Gigi ride, e lui pure."))
+	b.write(nickname("Gigi", "luigi"), words(" paga "), &commandv1.TextRun{Text: "Massimo", NotAName: true}, words(" 5."))
+	b.write(nickname("Lui", "luigi"), words(" saluta."))
+	b.write(words("Lui no."))
+
+	b.expect(t, markedtext.Named, "Gigi ride, e lui pure.", "Gigi paga Massimo 5.", "Lui saluta.", "Lui no.")
+	b.expect(t, markedtext.Anonymous, "[…] ride, e lui pure.", "[…] paga Massimo 5.", "[…] saluta.", "Lui no.")
+
+	b.group.Members[0].Name = sealed("Gelso")
+	b.expect(t, markedtext.Named, "Gelso ride, e lui pure.", "Gelso paga Massimo 5.", "Gelso saluta.", "Lui no.")
+}
+
+func TestANewcomerChangesApprovedNotesOnlyByHerFullName(t *testing.T) {
+	approval := time.Date(2027, 3, 4, 0, 0, 0, 0, time.UTC)
+	b := newNotebook()
+	b.write(words("Piazza Rosa, con Paola e Rosa Neri."))
+	b.meeting.Adoption = session.Adoption{At: approval, RecordedAt: approval}
+	b.join("Paola", approval.Add(-time.Hour))
+	b.join("Rosa Neri", approval.Add(time.Hour))
+
+	b.expect(t, markedtext.Anonymous, "Piazza Rosa, con […] e […].")
+}
+
+func TestTheListBelowADeletedParagraphStaysWithheld(t *testing.T) {
+	b := newNotebook("Mino")
+	b.write(words("- dorme poco"))
+	deleted := session.Paragraph{Forgotten: true, Names: []session.NameInNotes{{Participant: "mino"}}}
+	b.meeting.Notes = append([]session.Paragraph{deleted}, b.meeting.Notes...)
+
+	b.expect(t, markedtext.Withheld, "", "[…]")
+	b.expect(t, markedtext.Anonymous, "", "- dorme poco")
+}
+
+func TestPlainTextHasBulletsAndNumbers(t *testing.T) {
+	const bullet, number = eventv1.ParagraphKind_PARAGRAPH_KIND_BULLET, eventv1.ParagraphKind_PARAGRAPH_KIND_NUMBER
+	var notes []markedtext.Note
+	for _, layout := range []*eventv1.ParagraphLayout{
+		{Kind: number, FirstNumber: 3}, {Kind: bullet, Depth: 1}, {Kind: number, KeptOut: true}, {Kind: number}, nil, {Kind: number},
+	} {
+		notes = append(notes, markedtext.Note{Paragraph: session.Paragraph{Layout: layout}, Today: markedtext.Plain("x")})
+	}
+
+	got := markedtext.Bullets(notes, markedtext.ShowNotes(notes, minoIsNotQuoted))
+	if d := cmp.Diff([]string{"3. ", "  - ", "", "4. ", "", "1. "}, got); d != "" {
+		t.Errorf("Bullets (-want +got):\n%s", d)
+	}
+}
+
+func TestAListKeepsItsStartWithoutItsFirstPoint(t *testing.T) {
+	const number = eventv1.ParagraphKind_PARAGRAPH_KIND_NUMBER
+	for isOfEarlierVersion, want := range map[bool]string{false: "5. 6. 9. ", true: "1. 2. 9. "} {
+		var notes []markedtext.Note
+		for _, layout := range []*eventv1.ParagraphLayout{
+			{Kind: number, FirstNumber: 5, KeptOut: true}, {Kind: number, Depth: 1}, {Kind: number, KeptOut: true},
+			{Kind: number}, {Kind: number}, {Kind: number, KeptOut: true}, {Kind: number, FirstNumber: 9},
+		} {
+			notes = append(notes, markedtext.Note{Paragraph: session.Paragraph{Layout: layout}, Today: markedtext.Plain("x")})
+		}
+		meeting, shown := &session.State{}, markedtext.ShowNotes(notes, minoIsNotQuoted)
+		meeting.Adoption.IsOfEarlierVersion = isOfEarlierVersion
+
+		markedtext.CloseUp(meeting, notes, shown)
+		if got := strings.Join(markedtext.Bullets(notes, shown), ""); got != want {
+			t.Errorf("numbers, approved by an earlier version: %t = %q, want %q", isOfEarlierVersion, got, want)
+		}
+	}
+}

@@ -1,0 +1,49 @@
+package firstpagetext
+
+import (
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/internal/wording/outcometext"
+	"tavolo/pkg/domain/decision"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+)
+
+// accepted returns the number of requests that were accepted, wholly or in part.
+func accepted(counts *apiv1.RequestCounts) uint32 { return counts.GetYes() + counts.GetInPart() }
+
+// Answered returns the number of requests that got any answer.
+func Answered(counts *apiv1.RequestCounts) uint32 {
+	return counts.GetYes() + counts.GetInPart() + counts.GetNo() + counts.GetQuestionsAnswered()
+}
+
+// Deed tells a yes from what was done about it, as in "Accepted in part" and "not done yet". answer is a code of
+// RequestSummary.answer, or "" if only the label is known. Both results are "" where the label says it all.
+func (w Writer) Deed(label decision.Label, answer string) (word, deed string) {
+	isInPart := answer == "in_part" || label == decision.LabelAcceptedInPart
+	isAccepted := isInPart || answer == "yes" || label == decision.LabelAccepted
+	key := deedKeys[label]
+	switch {
+	case key == "" || !isAccepted || label == decision.LabelDone && !isInPart:
+		return "", ""
+	case isInPart:
+		return outcometext.Label(w.Language, decision.LabelAcceptedInPart), w.say(key)
+	}
+	return outcometext.Label(w.Language, decision.LabelAccepted), w.say(key)
+}
+
+var deedKeys = map[decision.Label]string{
+	decision.LabelAccepted: "page/overview-deed-none", decision.LabelAcceptedInPart: "page/overview-deed-none",
+	decision.LabelInProgress: "page/overview-deed-begun", decision.LabelOverdue: "page/overview-deed-overdue",
+	decision.LabelDone: "page/overview-deed-part",
+}
+
+// Waited says how long a request has waited, such as "for 7 months".
+func (w Writer) Waited(sentAt *timestamppb.Timestamp) string {
+	switch n, inMonths := outcometext.WaitLength(sentAt.AsTime(), w.Now); {
+	case inMonths:
+		return w.say("page/first-for-months", "n", n)
+	case n > 0:
+		return w.say("page/first-for-days", "n", n)
+	}
+	return w.say("page/first-since-today")
+}
