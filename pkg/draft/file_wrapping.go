@@ -82,7 +82,7 @@ func joinLines(above, line string) string {
 }
 
 func endsSentence(line string) bool {
-	return strings.HasSuffix(line, ":") || sentenceend.Ends(line)
+	return strings.HasSuffix(line, ":") || sentenceend.EndsSentence(line)
 }
 
 func startsLower(text string) bool {

@@ -182,7 +182,7 @@ func parseCursor(data []byte) (after uint64, err error) {
 		return 0, nil
 	}
 
-	if after, err = feedcursor.Parse(data); err != nil {
+	if after, err = feedcursor.ParseCursor(data); err != nil {
 		return 0, decider.Refuse("query/unreadable")
 	}
 

@@ -17,11 +17,11 @@ func Day(lang string, instant time.Time) string {
 // DayAndMonth is Day without the year.
 func DayAndMonth(lang string, instant time.Time) string {
 	_, month, day := instant.In(italy.Zone).Date()
-	return Number(lang, day) + " " + catalogue.Pages.Say(lang, "page/month-"+strconv.Itoa(int(month)))
+	return DayNumber(lang, day) + " " + catalogue.Pages.Say(lang, "page/month-"+strconv.Itoa(int(month)))
 }
 
-// Number returns the day of a month as it stands before the month's name. Italian writes the first as "1°".
-func Number(lang string, day int) string {
+// DayNumber returns the day of a month as it stands before the month's name. Italian writes the first as "1°".
+func DayNumber(lang string, day int) string {
 	if day == 1 {
 		return catalogue.Pages.Say(lang, "page/first-of-month")
 	}

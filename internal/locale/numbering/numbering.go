@@ -7,17 +7,17 @@ import (
 	"strings"
 )
 
-// Style is how a list writes the number one: 1, a, A, i or I, and then "." or ")". The zero value means "1.".
-type Style string
+// Numbering is how a list writes the number one: 1, a, A, i or I, and then "." or ")". The zero value means "1.".
+type Numbering string
 
 // One returns the style without its Suffix. HTML and OpenDocument name their kinds of numbers so.
-func (s Style) One() string { return string(cmp.Or(s, "1.")[:1]) }
+func (s Numbering) One() string { return string(cmp.Or(s, "1.")[:1]) }
 
 // Suffix returns the sign after each number.
-func (s Style) Suffix() string { return string(cmp.Or(s, "1.")[1:]) }
+func (s Numbering) Suffix() string { return string(cmp.Or(s, "1.")[1:]) }
 
 // Label returns what stands before a point, such as "c)" for 3.
-func (s Style) Label(number int) string {
+func (s Numbering) Label(number int) string {
 	label := strconv.Itoa(number)
 	switch s.One() {
 	case "a":

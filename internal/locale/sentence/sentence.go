@@ -22,15 +22,15 @@ var abbreviations = func() (words []string) {
 	return words
 }()
 
-// Breaks returns the offset of each sentence but the first. It does not break when in doubt, so that the minutes
+// SentenceBreaks returns the offset of each sentence but the first. It does not break when in doubt, so that the minutes
 // withhold more rather than less.
-func Breaks(text string) (offsets []int) {
+func SentenceBreaks(text string) (offsets []int) {
 	start, ended, inSpace := 0, false, false
 	for i, r := range text {
 		isSpace := unicode.IsSpace(r)
 		switch {
 		case isSpace && !inSpace:
-			ended = Ends(text[start:i])
+			ended = EndsSentence(text[start:i])
 		case !isSpace && inSpace && ended && !unicode.IsLower(r):
 			offsets, start = append(offsets, i), i
 		}
@@ -39,8 +39,8 @@ func Breaks(text string) (offsets []int) {
 	return offsets
 }
 
-// Ends reports whether a text stops at the end of a sentence. The full stop of an initial or an abbreviation is none.
-func Ends(text string) bool {
+// EndsSentence reports whether a text stops at the end of a sentence. The full stop of an initial or an abbreviation is none.
+func EndsSentence(text string) bool {
 	text = strings.TrimRight(text, `"'»”’)`)
 	stem, hasStop := strings.CutSuffix(text, ".")
 	if !hasStop {

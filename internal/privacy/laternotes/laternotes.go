@@ -9,8 +9,8 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// Readable returns the later notes that have words left. One that is withheld or deleted must leave no trace.
-func Readable(notes *apiv1.NotesView) (paragraphs []*apiv1.NoteParagraph) {
+// ReadableLaterNotes returns the later notes that have words left. One that is withheld or deleted must leave no trace.
+func ReadableLaterNotes(notes *apiv1.NotesView) (paragraphs []*apiv1.NoteParagraph) {
 	hasWords := func(part *apiv1.NotePart) bool { return strings.TrimSpace(part.Text) != "" }
 	for _, paragraph := range notes.GetParagraphs() {
 		if paragraph.Item == session.Later && slices.ContainsFunc(paragraph.Parts, hasWords) {

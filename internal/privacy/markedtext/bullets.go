@@ -62,7 +62,7 @@ func Bullets(notes []Note, shown []Parts) []string {
 			if numbers[depth]++; note.Layout.FirstNumber > 0 {
 				numbers[depth] = note.Layout.FirstNumber
 			}
-			bullets[i] += numbering.Style(note.Layout.Numbering).Label(int(numbers[depth])) + " "
+			bullets[i] += numbering.Numbering(note.Layout.Numbering).Label(int(numbers[depth])) + " "
 		case eventv1.ParagraphKind_PARAGRAPH_KIND_BULLET:
 			bullets[i], numbers[depth] = bullets[i]+"- ", 0
 		default:

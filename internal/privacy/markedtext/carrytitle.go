@@ -34,7 +34,7 @@ func joinArticle(text string, column int) (rest, article string) {
 	}
 
 	model := "il"
-	if last := lastField(text); last == "" || sentence.Ends(last) {
+	if last := lastField(text); last == "" || sentence.EndsSentence(last) {
 		model = "Il"
 	}
 	return text, spellLike(model, titleWords.Articles[""][column])

@@ -149,7 +149,7 @@ func (t Text) Sentences() []Text {
 		}
 	}
 
-	breaks := sentence.Breaks(masked.String())
+	breaks := sentence.SentenceBreaks(masked.String())
 	sentences := make([]Text, len(breaks)+1)
 	current, offset := 0, 0
 	for _, run := range t {

@@ -7,8 +7,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Text is an encrypted field of an event.
-type Text struct {
+// SealedText is an encrypted field of an event.
+type SealedText struct {
 	Sealed *eventv1.Sealed
 	// Field is the name to which the ciphertext is bound.
 	Field string
@@ -16,17 +16,17 @@ type Text struct {
 	Parent protoreflect.Message
 }
 
-// In returns the encrypted fields of a commit. It finds them by their type, so a new event needs no code here.
-func In(commit *eventv1.Commit) []Text { return appendTexts(nil, commit.ProtoReflect()) }
+// SealedTexts returns the encrypted fields of a commit. It finds them by their type, so a new event needs no code here.
+func SealedTexts(commit *eventv1.Commit) []SealedText { return appendTexts(nil, commit.ProtoReflect()) }
 
-func appendTexts(texts []Text, parent protoreflect.Message) []Text {
+func appendTexts(texts []SealedText, parent protoreflect.Message) []SealedText {
 	parent.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
 		visit := func(child protoreflect.Message) {
 			sealed, isText := child.Interface().(*eventv1.Sealed)
 			if !isText {
 				texts = appendTexts(texts, child)
 			} else if len(sealed.KeyId) > 0 {
-				texts = append(texts, Text{Sealed: sealed, Field: string(field.Name()), Parent: parent})
+				texts = append(texts, SealedText{Sealed: sealed, Field: string(field.Name()), Parent: parent})
 			}
 		}
 

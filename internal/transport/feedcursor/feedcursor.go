@@ -10,15 +10,15 @@ import (
 
 var paddedCursor = regexp.MustCompile(`("after"\s*:\s*")0+(\d+")`)
 
-// Unpad removes the leading zeros from the field "after" of a request in JSON.
-func Unpad(request []byte) []byte { return paddedCursor.ReplaceAll(request, []byte("$1$2")) }
+// UnpadCursor removes the leading zeros from the field "after" of a request in JSON.
+func UnpadCursor(request []byte) []byte { return paddedCursor.ReplaceAll(request, []byte("$1$2")) }
 
-// Parse returns the cursor of a request such as {"after":"17"}, or 0 if it has none.
-func Parse(request []byte) (uint64, error) {
+// ParseCursor returns the cursor of a request such as {"after":"17"}, or 0 if it has none.
+func ParseCursor(request []byte) (uint64, error) {
 	var body struct {
 		After json.Number `json:"after"`
 	}
-	if err := json.Unmarshal(Unpad(request), &body); err != nil || body.After == "" {
+	if err := json.Unmarshal(UnpadCursor(request), &body); err != nil || body.After == "" {
 		return 0, err
 	}
 	return strconv.ParseUint(body.After.String(), 10, 63) // SQLite's integers are signed

@@ -12,8 +12,8 @@ import (
 // NoTools says what the record's "no" on tools means, wherever it is still counted.
 func NoTools(lang string) string { return catalogue.Pages.Say(lang, "page/t3-tools-no") }
 
-// Apart says how many of a row's departments are not confirmed or questioned. It is empty if none is.
-func Apart(lang string, row *apiv1.Table3Row) string {
+// ApartFromTable3 says how many of a row's departments are not confirmed or questioned. It is empty if none is.
+func ApartFromTable3(lang string, row *apiv1.Table3Row) string {
 	var sentences []string
 	if row.NotConfirmed > 0 {
 		sentences = append(sentences, catalogue.Pages.Say(lang, "page/table3-not-confirmed", "n", fmt.Sprint(row.NotConfirmed)))

@@ -26,7 +26,7 @@ var (
 func DecodeJSON(data []byte, request proto.Message) error {
 	cursor := request.ProtoReflect().Descriptor().Fields().ByName("after")
 	if cursor != nil && cursor.Kind() == protoreflect.Uint64Kind {
-		data = feedcursor.Unpad(data)
+		data = feedcursor.UnpadCursor(data)
 	}
 
 	err := protojson.Unmarshal(data, request)

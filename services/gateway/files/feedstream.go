@@ -297,7 +297,7 @@ func readCursor(conn *websocket.Conn) (after uint64, err error) {
 		return 0, err
 	}
 
-	if after, err = feedcursor.Parse(data); err != nil {
+	if after, err = feedcursor.ParseCursor(data); err != nil {
 		return 0, err
 	}
 

@@ -40,7 +40,7 @@ type workspaceScan struct {
 }
 
 type recordedText struct {
-	sealedtext.Text
+	sealedtext.SealedText
 	seq    uint64
 	commit *eventv1.Commit
 }
@@ -67,7 +67,7 @@ func (s *workspaceScan) addCommit(ctx context.Context, seq uint64, encoded []byt
 		return err
 	}
 
-	for _, text := range sealedtext.In(commit) {
+	for _, text := range sealedtext.SealedTexts(commit) {
 		s.batch = append(s.batch, recordedText{text, seq, commit})
 	}
 	if len(s.batch) < textsPerBatch {

@@ -135,7 +135,7 @@ func firstKeyIDs(commits [][]byte) [][]byte {
 }
 
 func keyIDs(commit *eventv1.Commit) (ids [][]byte) {
-	for _, text := range sealedtext.In(commit) {
+	for _, text := range sealedtext.SealedTexts(commit) {
 		ids = append(ids, text.Sealed.KeyId)
 	}
 	return ids

@@ -182,7 +182,7 @@ func printTable3(w io.Writer, table3 *apiv1.GetTable3Response) error {
 			percent, confidenceInterval, finiteInterval = "-", "-", "-"
 		}
 		printRow(table, "    "+answer, formatFraction(measured), percent,
-			confidenceInterval, finiteInterval, sharePercent(surveyed), table3text.Apart(terminal.Language(), row))
+			confidenceInterval, finiteInterval, sharePercent(surveyed), table3text.ApartFromTable3(terminal.Language(), row))
 	}
 	if err := table.Flush(); err != nil {
 		return err

@@ -148,7 +148,7 @@ func hasLaterNote(r *site.Request, input Input) (bool, error) {
 
 	notes, err := rpc.GetNotes.Unredacted(access.AsCaller(r.Context()), r.API,
 		&apiv1.GetNotesRequest{Workspace: input.Workspace, Session: doc.SessionOf(input.Decision.Id), ForMinutes: true})
-	return laternotes.Readable(notes) != nil, err
+	return laternotes.ReadableLaterNotes(notes) != nil, err
 }
 
 func isAddressee(r *site.Request, input Input) (bool, error) {

@@ -54,7 +54,7 @@ func (l Locale) ShortDate(instant *timestamppb.Timestamp) string {
 		return ""
 	}
 	year, month, day := instant.AsTime().In(Rome).Date()
-	return daywords.Number(string(l), day) + " " + l.monthName(month)[:3] + " " + strconv.Itoa(year)
+	return daywords.DayNumber(string(l), day) + " " + l.monthName(month)[:3] + " " + strconv.Itoa(year)
 }
 
 // Pager contains the pagination links of a list. The template "pager" renders it.

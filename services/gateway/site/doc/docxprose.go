@@ -24,10 +24,10 @@ var wordNumberFormats = map[string]string{
 }
 
 // NumberFormat returns Word's name for a kind of numbers.
-func (*docx) NumberFormat(style numbering.Style) string { return wordNumberFormats[style.One()] }
+func (*docx) NumberFormat(style numbering.Numbering) string { return wordNumberFormats[style.One()] }
 
 // listXML returns the properties of the paragraphs of a new list, which has bullets if firstNumber is 0.
-func (f *docx) listXML(level, firstNumber int, style numbering.Style) string {
+func (f *docx) listXML(level, firstNumber int, style numbering.Numbering) string {
 	id, level := bulletNumberingID, min(level, maxListLevel)
 	if firstNumber > 0 {
 		id = bulletNumberingID + 1 + len(f.NumberedLists)

@@ -95,18 +95,18 @@ type officeDocument struct {
 	Body                     *strings.Builder
 	Paper                    *Paper
 	// Numberings are the styles of the numbered lists, beginning with the usual one.
-	Numberings []numbering.Style
+	Numberings []numbering.Numbering
 	locale     Locale
 }
 
 func newOfficeDocument(loc Locale, document Document) officeDocument {
 	return officeDocument{
 		Title: PlainText(document.Title), Language: loc.InLanguage("it", "en"), Country: loc.InLanguage("IT", "GB"),
-		Body: &strings.Builder{}, Paper: document.Paper, Numberings: []numbering.Style{""}, locale: loc,
+		Body: &strings.Builder{}, Paper: document.Paper, Numberings: []numbering.Numbering{""}, locale: loc,
 	}
 }
 
-func (d *officeDocument) numberingIndex(style numbering.Style) int {
+func (d *officeDocument) numberingIndex(style numbering.Numbering) int {
 	if !slices.Contains(d.Numberings, style) {
 		d.Numberings = append(d.Numberings, style)
 	}

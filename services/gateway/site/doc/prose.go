@@ -30,7 +30,7 @@ type TypedLine struct {
 	Depth, BlankLines int
 	// FirstNumber begins a numbered list. 0: the line continues its list, or is number 1.
 	FirstNumber int
-	Numbering   numbering.Style
+	Numbering   numbering.Numbering
 }
 
 // IsPoint reports whether the line belongs to a list.
@@ -70,7 +70,7 @@ type ProsePart struct {
 type Outline struct {
 	// FirstNumber is 0 for a list with bullets.
 	FirstNumber int
-	Numbering   numbering.Style
+	Numbering   numbering.Numbering
 	Points      []Point
 }
 

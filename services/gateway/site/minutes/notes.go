@@ -58,7 +58,7 @@ func (b builder) paragraphs(isOfItem func(id string) bool) (paragraphs []doc.Typ
 		typed := doc.TypedLine{
 			Line: b.noteLine(paragraph.Parts), Kind: typedKinds[layout.GetKind()], Depth: int(layout.GetDepth()),
 			BlankLines: int(layout.GetBlankLines()), FirstNumber: int(layout.GetFirstNumber()),
-			Numbering: numbering.Style(layout.GetNumbering()),
+			Numbering: numbering.Numbering(layout.GetNumbering()),
 		}
 		if layout == nil {
 			typed.Line = trimmed(typed.Line)

@@ -65,7 +65,7 @@ func (b builder) panel() Panel {
 	if session.GetApproval().GetApprovedAt() != nil && b.input.Reader.Facilitates && !b.groupHasEnded() {
 		panel.Links = append(panel.Links, b.Link("page/correction-add", b.path("/minutes/correction")))
 	}
-	if laternotes.Readable(b.input.Notes) != nil {
+	if laternotes.ReadableLaterNotes(b.input.Notes) != nil {
 		panel.Links = append(doc.Line{b.Link("page/correction-read", "#after-approval")}, panel.Links...)
 	}
 	panel.Links = slices.Concat(panel.Links, b.missingSidesLinks(), b.reviewLinks())

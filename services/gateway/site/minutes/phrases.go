@@ -126,7 +126,7 @@ func capitalized(text string) string {
 // isSentenceStart also holds at the start of a line or of a table's cell.
 func isSentenceStart(before string) bool {
 	text := strings.TrimRightFunc(before, unicode.IsSpace)
-	return text == "" || sentence.Ends(text) || strings.ContainsAny(before[len(text):], "\n\t")
+	return text == "" || sentence.EndsSentence(text) || strings.ContainsAny(before[len(text):], "\n\t")
 }
 
 // asSentence lets the full stop of an abbreviation serve for both.

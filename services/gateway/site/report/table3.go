@@ -208,7 +208,7 @@ func (r territoryReport) recordedShare(row *apiv1.Table3Row, tooFew uint32) doc.
 	if row.Item == "role" && row.Option == string(evidence.WordOther) && tooFew > 0 {
 		line = line.Add(" ", doc.Strong(r.Say("page/table3-too-few", "n", tooFew))...)
 	}
-	if apart := table3text.Apart(string(r.Locale), row); apart != "" {
+	if apart := table3text.ApartFromTable3(string(r.Locale), row); apart != "" {
 		line = line.Add(" ", doc.Strong(apart)...)
 	}
 	if row.Missing > 0 {

@@ -45,7 +45,7 @@ func (r *sessionRecord) laterNoteViews(ctx context.Context, ws *store.Workspace)
 			return nil, err
 		}
 
-		if paragraphs := slices.DeleteFunc(laternotes.Readable(notes), isOld); len(paragraphs) > 0 {
+		if paragraphs := slices.DeleteFunc(laternotes.ReadableLaterNotes(notes), isOld); len(paragraphs) > 0 {
 			views = append(views, &apiv1.LaterNotes{
 				Session: earlier.ID, OpenedAt: present.Time(earlier.Session.OpenedAt), Paragraphs: paragraphs,
 			})

@@ -78,7 +78,7 @@ func (s *Search) Add(seq uint64, commit *eventv1.Commit) error {
 }
 
 func (s *Search) addTexts(kind aggregate.Kind, commit *eventv1.Commit) {
-	for _, text := range sealedtext.In(commit) {
+	for _, text := range sealedtext.SealedTexts(commit) {
 		if audience.IsVerbatim(text.Field) || kind == aggregate.Workspace && !audience.ConcernsAllGroups(kind, text.Field) {
 			continue
 		}
