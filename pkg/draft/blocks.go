@@ -6,7 +6,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	sentenceend "tavolo/internal/locale/sentence"
+	"tavolo/internal/locale"
 )
 
 // blockKind says how a line is formatted: as a paragraph, a heading, a list entry or a table row.
@@ -163,7 +163,7 @@ func (b block) asSentence() sentence {
 
 func (b block) sentences() (sentences []sentence) {
 	start := 0
-	for _, end := range append(sentenceend.SentenceBreaks(b.text), len(b.text)) {
+	for _, end := range append(locale.SentenceBreaks(b.text), len(b.text)) {
 		if first, _ := utf8.DecodeRuneInString(b.text[end:]); end < len(b.text) && unicode.IsDigit(first) {
 			continue // a number after a stop usually belongs to it, as in "tel. 0461" and "Contr. 2"
 		}

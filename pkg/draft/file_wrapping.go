@@ -6,7 +6,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	sentenceend "tavolo/internal/locale/sentence"
+	"tavolo/internal/locale"
 )
 
 // Text that was copied from a PDF viewer or saved by a mail program has a line break wherever the page ended a line.
@@ -82,7 +82,7 @@ func joinLines(above, line string) string {
 }
 
 func endsSentence(line string) bool {
-	return strings.HasSuffix(line, ":") || sentenceend.EndsSentence(line)
+	return strings.HasSuffix(line, ":") || locale.EndsSentence(line)
 }
 
 func startsLower(text string) bool {

@@ -10,7 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/figures/citation"
+	"tavolo/internal/figures"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
@@ -42,8 +42,8 @@ func GatherFor(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerReque
 	period := filter.Period
 	evaluation := &Evaluation{
 		KnownAt: period.KnownAt, From: timeOrZero(period.From), To: timeOrZero(period.To),
-		daysInUTC: period.DaysInUtc, beforeMatters: citation.BeforeMatters(period),
-		beforeFifthVersion: citation.BeforeFifthVersion(period),
+		daysInUTC: period.DaysInUtc, beforeMatters: figures.BeforeMatters(period),
+		beforeFifthVersion: figures.BeforeFifthVersion(period),
 		Regional:           len(period.Regions) > 0, Chosen: describeFilter(filter),
 	}
 	if table == "decisions" { // this table is derived from the table "roles"

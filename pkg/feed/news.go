@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/locale/daywords"
+	"tavolo/internal/locale"
 	"tavolo/internal/outcomes/followup"
 	"tavolo/internal/outcomes/outcomesummary"
 	"tavolo/internal/wording/outcometext"
@@ -79,7 +79,7 @@ func (l translator) origin(entry *feedv1.Entry) string {
 		return ""
 	}
 
-	day := daywords.Day(string(l), entry.ClosedAt.AsTime())
+	day := locale.Day(string(l), entry.ClosedAt.AsTime())
 	sentence := l.text("feed/closed-on", "day", day)
 	if group := groupAndDepartment(entry); group != "" {
 		sentence = l.text("feed/closed-by", "group", group, "day", day)
@@ -141,6 +141,6 @@ func (l translator) ending(entry *feedv1.Entry) string {
 		return ""
 	}
 
-	day := daywords.Day(string(l), entry.Became[len(entry.Became)-1].At.AsTime())
+	day := locale.Day(string(l), entry.Became[len(entry.Became)-1].At.AsTime())
 	return l.text("feed/state-since", "state", outcometext.Label(string(l), label), "day", day)
 }

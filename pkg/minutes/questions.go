@@ -11,8 +11,8 @@ import (
 	"golang.org/x/text/transform"
 	"golang.org/x/text/unicode/norm"
 
+	"tavolo/internal/locale/alphabet"
 	"tavolo/internal/locale/italy"
-	"tavolo/internal/locale/typo"
 )
 
 // A short id such as "u1" identifies one person, and a session id identifies one meeting. Authors often start from a
@@ -114,7 +114,7 @@ func sameName(a, b string) bool {
 
 	for _, word := range shorter {
 		isSimilar := func(other string) bool {
-			return typo.Distance(word, other) <= allowedTypos(min(len(word), len(other)))
+			return alphabet.Distance(word, other) <= allowedTypos(min(len(word), len(other)))
 		}
 		if !slices.ContainsFunc(longer, isSimilar) {
 			return false

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/locale/typo"
+	"tavolo/internal/locale/alphabet"
 )
 
 // italianWords maps words that authors often write by mistake, mostly Italian, to the words that minutes files require.
@@ -52,7 +52,7 @@ func closestWord(input string, candidates []string) string {
 			return candidate
 		}
 
-		typos := typo.Distance(normalInput, normalCandidate)
+		typos := alphabet.Distance(normalInput, normalCandidate)
 		isClosestSoFar := best == "" || typos < bestTypos
 		if isClosestSoFar && typos <= allowedTypos(len(normalCandidate)) {
 			best, bestTypos = candidate, typos

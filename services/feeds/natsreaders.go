@@ -11,7 +11,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"golang.org/x/time/rate"
 
-	"tavolo/internal/transport/feedcursor"
+	"tavolo/internal/transport/call/feedcall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/feed"
@@ -182,7 +182,7 @@ func parseCursor(data []byte) (after uint64, err error) {
 		return 0, nil
 	}
 
-	if after, err = feedcursor.ParseCursor(data); err != nil {
+	if after, err = feedcall.ParseCursor(data); err != nil {
 		return 0, decider.Refuse("query/unreadable")
 	}
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"tavolo/internal/locale/typo"
+	"tavolo/internal/locale/alphabet"
 )
 
 // otherVariables belong to no flag. The program, its units, its compose file or its tests read them.
@@ -38,7 +38,7 @@ func unknownVariables(environment []string) map[string]string {
 func closestVariable(name string, known []string) (closest string) {
 	limit := min(2, (len(name)-len("TAVOLO_"))/4)
 	for _, candidate := range known {
-		if distance := typo.Distance(strings.ToUpper(name), candidate); distance <= limit {
+		if distance := alphabet.Distance(strings.ToUpper(name), candidate); distance <= limit {
 			closest, limit = candidate, distance-1
 		}
 	}

@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/locale/numbering"
+	"tavolo/internal/locale"
 	"tavolo/pkg/domain/session"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -62,7 +62,7 @@ func Bullets(notes []Note, shown []Parts) []string {
 			if numbers[depth]++; note.Layout.FirstNumber > 0 {
 				numbers[depth] = note.Layout.FirstNumber
 			}
-			bullets[i] += numbering.Numbering(note.Layout.Numbering).Label(int(numbers[depth])) + " "
+			bullets[i] += locale.Numbering(note.Layout.Numbering).Label(int(numbers[depth])) + " "
 		case eventv1.ParagraphKind_PARAGRAPH_KIND_BULLET:
 			bullets[i], numbers[depth] = bullets[i]+"- ", 0
 		default:

@@ -3,7 +3,7 @@ package markedtext
 import (
 	"strings"
 
-	"tavolo/internal/locale/sentence"
+	"tavolo/internal/locale"
 )
 
 // addTitle adds the title that a gap hid from the writer of t, unless she has typed one herself.
@@ -34,7 +34,7 @@ func joinArticle(text string, column int) (rest, article string) {
 	}
 
 	model := "il"
-	if last := lastField(text); last == "" || sentence.EndsSentence(last) {
+	if last := lastField(text); last == "" || locale.EndsSentence(last) {
 		model = "Il"
 	}
 	return text, spellLike(model, titleWords.Articles[""][column])

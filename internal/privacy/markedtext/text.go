@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/locale/sentence"
+	"tavolo/internal/locale"
 )
 
 // Ellipsis stands for a missing name or sentence where no language is known, such as in a minutes file.
@@ -149,7 +149,7 @@ func (t Text) Sentences() []Text {
 		}
 	}
 
-	breaks := sentence.SentenceBreaks(masked.String())
+	breaks := locale.SentenceBreaks(masked.String())
 	sentences := make([]Text, len(breaks)+1)
 	current, offset := 0, 0
 	for _, run := range t {

@@ -3,7 +3,7 @@ package firstpagetext
 import (
 	"time"
 
-	"tavolo/internal/locale/daywords"
+	"tavolo/internal/locale"
 	"tavolo/internal/locale/italy"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
@@ -42,7 +42,7 @@ func (w Writer) Signed(d Department) string {
 	if d.SignedAt.IsZero() {
 		return ""
 	}
-	return w.say("page/region-signed", "day", daywords.Deadline(w.Language, italy.Day(d.SignedAt)))
+	return w.say("page/region-signed", "day", locale.Deadline(w.Language, italy.Day(d.SignedAt)))
 }
 
 // Gap says why the department has no figures, or is "".

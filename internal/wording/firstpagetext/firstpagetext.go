@@ -11,7 +11,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"tavolo/internal/locale/daywords"
+	"tavolo/internal/locale"
 	"tavolo/internal/locale/italy"
 	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/catalogue"
@@ -71,7 +71,7 @@ func (w Writer) Quote(quote *apiv1.Quote) Quote {
 	}
 
 	year, month, day := quote.At.AsTime().In(italy.Zone).Date()
-	worded.Day = fmt.Sprintf("%s %.3s", daywords.DayNumber(w.Language, day), w.say(fmt.Sprint("page/month-", int(month))))
+	worded.Day = fmt.Sprintf("%s %.3s", locale.DayNumber(w.Language, day), w.say(fmt.Sprint("page/month-", int(month))))
 	if year != w.Now.In(italy.Zone).Year() {
 		worded.Day += fmt.Sprint(" ", year)
 	}

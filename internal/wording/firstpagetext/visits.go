@@ -3,7 +3,7 @@ package firstpagetext
 import (
 	"cmp"
 
-	"tavolo/internal/locale/daywords"
+	"tavolo/internal/locale"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -12,7 +12,7 @@ import (
 // Visit says when an evaluator asked service users, what they said, and who gave her the right. It emphasizes the day
 // and whatever contradicts the record.
 func (w Writer) Visit(visit *apiv1.VisitView) Text {
-	text := Text{{Text: w.say("page/first-visit", "day", daywords.Deadline(w.Language, visit.Day)), Strong: true}}
+	text := Text{{Text: w.say("page/first-visit", "day", locale.Deadline(w.Language, visit.Day)), Strong: true}}
 	add := func(sentence string, strong bool) {
 		text = append(text, Span{Text: " "}, Span{Text: sentence, Strong: strong})
 	}

@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"tavolo/internal/locale/daywords"
+	"tavolo/internal/locale"
 	"tavolo/internal/locale/italy"
 	"tavolo/internal/wording/edition"
 	"tavolo/pkg/catalogue"
@@ -38,7 +38,7 @@ func meetingInLanguage(lang string, start time.Time) string {
 	if start.IsZero() {
 		return catalogue.Pages.Say(lang, "page/session")
 	}
-	return catalogue.Pages.Say(lang, "page/session-of", "day", daywords.DayAndMonth(lang, start))
+	return catalogue.Pages.Say(lang, "page/session-of", "day", locale.DayAndMonth(lang, start))
 }
 
 func parseMeeting(field protoreflect.FieldDescriptor, text string) (start time.Time, ok bool) {

@@ -9,7 +9,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/locale/daywords"
+	"tavolo/internal/locale"
 	"tavolo/internal/outcomes/outcomesummary"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/decision"
@@ -169,7 +169,7 @@ func Step(lang string, step eventv1.FollowUpStep, due string) string {
 	if due == "" {
 		return o.say(stepKeys[step])
 	}
-	return join(o.say(stepKeys[step]), o.say("page/outcome-due", "day", daywords.Deadline(lang, due)))
+	return join(o.say(stepKeys[step]), o.say("page/outcome-due", "day", locale.Deadline(lang, due)))
 }
 
 // Answer words a code of RequestSummary.answer. It returns "" for none.
@@ -221,7 +221,7 @@ func (o outcome) say(key string, pairs ...string) string {
 	return catalogue.Pages.Say(o.lang, key, pairs...)
 }
 
-func (o outcome) day(at *timestamppb.Timestamp) string { return daywords.Day(o.lang, at.AsTime()) }
+func (o outcome) day(at *timestamppb.Timestamp) string { return locale.Day(o.lang, at.AsTime()) }
 
 func (o outcome) labelText() string {
 	switch {
@@ -366,7 +366,7 @@ func (o outcome) answerDue() string {
 	if o.Request.GetAnswerDue() == "" {
 		return ""
 	}
-	return o.say("page/outcome-answer-due", "day", daywords.Deadline(o.lang, o.Request.AnswerDue))
+	return o.say("page/outcome-answer-due", "day", locale.Deadline(o.lang, o.Request.AnswerDue))
 }
 
 func (o outcome) result() string {
@@ -376,9 +376,9 @@ func (o outcome) result() string {
 	case o.label == decision.LabelDone && o.DoneAt != nil:
 		return o.say("page/outcome-done", "day", o.day(o.DoneAt))
 	case o.label == decision.LabelOverdue && o.Due != "":
-		return o.say("page/outcome-overdue", "day", daywords.Deadline(o.lang, o.Due))
+		return o.say("page/outcome-overdue", "day", locale.Deadline(o.lang, o.Due))
 	case o.label.CanBeOverdue() && o.Due != "":
-		return o.say("page/outcome-due", "day", daywords.Deadline(o.lang, o.Due))
+		return o.say("page/outcome-due", "day", locale.Deadline(o.lang, o.Due))
 	}
 	return ""
 }

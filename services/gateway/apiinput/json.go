@@ -12,7 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"tavolo/internal/transport/feedcursor"
+	"tavolo/internal/transport/call/feedcall"
 	"tavolo/pkg/decider"
 )
 
@@ -26,7 +26,7 @@ var (
 func DecodeJSON(data []byte, request proto.Message) error {
 	cursor := request.ProtoReflect().Descriptor().Fields().ByName("after")
 	if cursor != nil && cursor.Kind() == protoreflect.Uint64Kind {
-		data = feedcursor.UnpadCursor(data)
+		data = feedcall.UnpadCursor(data)
 	}
 
 	err := protojson.Unmarshal(data, request)

@@ -18,7 +18,6 @@ import (
 
 	"tavolo/internal/transport/call/announce"
 	"tavolo/internal/transport/call/feedcall"
-	"tavolo/internal/transport/feedcursor"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/feed"
@@ -297,7 +296,7 @@ func readCursor(conn *websocket.Conn) (after uint64, err error) {
 		return 0, err
 	}
 
-	if after, err = feedcursor.ParseCursor(data); err != nil {
+	if after, err = feedcall.ParseCursor(data); err != nil {
 		return 0, err
 	}
 

@@ -10,7 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/locale/daywords"
+	"tavolo/internal/locale"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/workspace"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -98,7 +98,7 @@ func (b *commandBuilder) dateInWeeks(weeks int) string {
 func sessionID(meetingIndex int) string { return fmt.Sprint(Initiative, ":s", meetingIndex+1) }
 
 func (b *commandBuilder) meetingTitle(startsAt time.Time) string {
-	return b.Title + ", " + daywords.DayAndMonth(string(b.language), startsAt)
+	return b.Title + ", " + locale.DayAndMonth(string(b.language), startsAt)
 }
 
 func (b *commandBuilder) createGroup() {

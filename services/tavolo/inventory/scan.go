@@ -11,7 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"tavolo/internal/privacy/sealedtext"
+	"tavolo/internal/privacy"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/documents"
@@ -40,7 +40,7 @@ type workspaceScan struct {
 }
 
 type recordedText struct {
-	sealedtext.SealedText
+	privacy.SealedText
 	seq    uint64
 	commit *eventv1.Commit
 }
@@ -67,7 +67,7 @@ func (s *workspaceScan) addCommit(ctx context.Context, seq uint64, encoded []byt
 		return err
 	}
 
-	for _, text := range sealedtext.SealedTexts(commit) {
+	for _, text := range privacy.SealedTexts(commit) {
 		s.batch = append(s.batch, recordedText{text, seq, commit})
 	}
 	if len(s.batch) < textsPerBatch {

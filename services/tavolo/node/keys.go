@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/privacy/sealedtext"
+	"tavolo/internal/privacy"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/eventlog"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -135,7 +135,7 @@ func firstKeyIDs(commits [][]byte) [][]byte {
 }
 
 func keyIDs(commit *eventv1.Commit) (ids [][]byte) {
-	for _, text := range sealedtext.SealedTexts(commit) {
+	for _, text := range privacy.SealedTexts(commit) {
 		ids = append(ids, text.Sealed.KeyId)
 	}
 	return ids

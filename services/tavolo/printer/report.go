@@ -16,7 +16,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/locale/italy"
-	"tavolo/internal/wording/table3text"
+	"tavolo/internal/wording/firstpagetext"
 	"tavolo/pkg/export"
 	"tavolo/pkg/headlinetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -182,7 +182,7 @@ func printTable3(w io.Writer, table3 *apiv1.GetTable3Response) error {
 			percent, confidenceInterval, finiteInterval = "-", "-", "-"
 		}
 		printRow(table, "    "+answer, formatFraction(measured), percent,
-			confidenceInterval, finiteInterval, sharePercent(surveyed), table3text.ApartFromTable3(terminal.Language(), row))
+			confidenceInterval, finiteInterval, sharePercent(surveyed), firstpagetext.ApartFromTable3(terminal.Language(), row))
 	}
 	if err := table.Flush(); err != nil {
 		return err
@@ -196,7 +196,7 @@ func printTable3(w io.Writer, table3 *apiv1.GetTable3Response) error {
 		printRow(w, "  "+terminal.Text("cli/report-received", "name", department.Name, "day", day))
 	}
 	printSentence(w, "report/columns")
-	printRow(w, table3text.NoTools(terminal.Language()))
+	printRow(w, firstpagetext.NoTools(terminal.Language()))
 
 	return nil
 }

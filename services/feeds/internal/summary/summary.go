@@ -11,7 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/locale/daywords"
+	"tavolo/internal/locale"
 	"tavolo/internal/privacy/publiclist"
 	"tavolo/internal/wording/gaptext"
 	"tavolo/internal/wording/outcometext"
@@ -69,7 +69,7 @@ func (n News) Write(lang, pageLink string) (Message, error) {
 	say := func(key string, pairs ...string) string { return catalogue.Feeds.Say(lang, key, pairs...) }
 
 	summary := content{
-		Lang: lang, Title: say("feed/title"), Intro: say("feed/summary-intro", "day", daywords.Day(lang, n.Since)),
+		Lang: lang, Title: say("feed/title"), Intro: say("feed/summary-intro", "day", locale.Day(lang, n.Since)),
 		Links: []link{
 			{say("feed/summary-all"), n.Base + publiclist.Address(n.Filter, "")}, {say("feed/summary-stop"), pageLink},
 		},
@@ -208,7 +208,7 @@ func (n News) dayIfEarlier(lang string, decidedAt *timestamppb.Timestamp) string
 	if decidedAt == nil || !decidedAt.AsTime().Before(n.Since) {
 		return ""
 	}
-	return catalogue.Feeds.Say(lang, "feed/closed-on", "day", daywords.Day(lang, decidedAt.AsTime()))
+	return catalogue.Feeds.Say(lang, "feed/closed-on", "day", locale.Day(lang, decidedAt.AsTime()))
 }
 
 func (n News) rowItem(lang string, row *apiv1.GroupDecision) item {
@@ -221,7 +221,7 @@ func (n News) rowItem(lang string, row *apiv1.GroupDecision) item {
 
 func (n News) meetingItems(lang string) (items []item) {
 	for _, meeting := range n.Meetings {
-		when := daywords.Moment(lang, meeting.StartsAt.AsTime())
+		when := locale.Moment(lang, meeting.StartsAt.AsTime())
 		items = append(items, newItem(n.origin(meeting.Workspace, meeting.Session), when, "", typed.Isolate(meeting.Place)))
 	}
 	return items

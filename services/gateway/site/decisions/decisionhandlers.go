@@ -9,7 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/outcomes/requeststage"
-	"tavolo/internal/privacy/laternotes"
+	"tavolo/internal/privacy/audience"
 	"tavolo/internal/wording/roletext"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -148,7 +148,7 @@ func hasLaterNote(r *site.Request, input Input) (bool, error) {
 
 	notes, err := rpc.GetNotes.Unredacted(access.AsCaller(r.Context()), r.API,
 		&apiv1.GetNotesRequest{Workspace: input.Workspace, Session: doc.SessionOf(input.Decision.Id), ForMinutes: true})
-	return laternotes.ReadableLaterNotes(notes) != nil, err
+	return audience.ReadableLaterNotes(notes) != nil, err
 }
 
 func isAddressee(r *site.Request, input Input) (bool, error) {

@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/locale/daywords"
+	"tavolo/internal/locale"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
@@ -54,7 +54,7 @@ func (l Locale) ShortDate(instant *timestamppb.Timestamp) string {
 		return ""
 	}
 	year, month, day := instant.AsTime().In(Rome).Date()
-	return daywords.DayNumber(string(l), day) + " " + l.monthName(month)[:3] + " " + strconv.Itoa(year)
+	return locale.DayNumber(string(l), day) + " " + l.monthName(month)[:3] + " " + strconv.Itoa(year)
 }
 
 // Pager contains the pagination links of a list. The template "pager" renders it.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"tavolo/internal/locale/numbering"
+	"tavolo/internal/locale"
 )
 
 // indentStep is one level of a list or an indent, in twentieths of a point. docx.xml and odt.xml use the same.
@@ -24,10 +24,10 @@ var wordNumberFormats = map[string]string{
 }
 
 // NumberFormat returns Word's name for a kind of numbers.
-func (*docx) NumberFormat(style numbering.Numbering) string { return wordNumberFormats[style.One()] }
+func (*docx) NumberFormat(style locale.Numbering) string { return wordNumberFormats[style.One()] }
 
 // listXML returns the properties of the paragraphs of a new list, which has bullets if firstNumber is 0.
-func (f *docx) listXML(level, firstNumber int, style numbering.Numbering) string {
+func (f *docx) listXML(level, firstNumber int, style locale.Numbering) string {
 	id, level := bulletNumberingID, min(level, maxListLevel)
 	if firstNumber > 0 {
 		id = bulletNumberingID + 1 + len(f.NumberedLists)

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"text/template"
 
-	"tavolo/internal/locale/numbering"
+	"tavolo/internal/locale"
 )
 
 // This file contains the code that the DOCX and ODT writers share. Both formats are ZIP archives of a few XML files,
@@ -95,18 +95,18 @@ type officeDocument struct {
 	Body                     *strings.Builder
 	Paper                    *Paper
 	// Numberings are the styles of the numbered lists, beginning with the usual one.
-	Numberings []numbering.Numbering
+	Numberings []locale.Numbering
 	locale     Locale
 }
 
 func newOfficeDocument(loc Locale, document Document) officeDocument {
 	return officeDocument{
 		Title: PlainText(document.Title), Language: loc.InLanguage("it", "en"), Country: loc.InLanguage("IT", "GB"),
-		Body: &strings.Builder{}, Paper: document.Paper, Numberings: []numbering.Numbering{""}, locale: loc,
+		Body: &strings.Builder{}, Paper: document.Paper, Numberings: []locale.Numbering{""}, locale: loc,
 	}
 }
 
-func (d *officeDocument) numberingIndex(style numbering.Numbering) int {
+func (d *officeDocument) numberingIndex(style locale.Numbering) int {
 	if !slices.Contains(d.Numberings, style) {
 		d.Numberings = append(d.Numberings, style)
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/locale/numbering"
+	"tavolo/internal/locale"
 )
 
 // This file puts the flat paragraphs of a person's notes together as lists and tables. web/src/meeting/wallnotes.tsx
@@ -30,7 +30,7 @@ type TypedLine struct {
 	Depth, BlankLines int
 	// FirstNumber begins a numbered list. 0: the line continues its list, or is number 1.
 	FirstNumber int
-	Numbering   numbering.Numbering
+	Numbering   locale.Numbering
 }
 
 // IsPoint reports whether the line belongs to a list.
@@ -70,7 +70,7 @@ type ProsePart struct {
 type Outline struct {
 	// FirstNumber is 0 for a list with bullets.
 	FirstNumber int
-	Numbering   numbering.Numbering
+	Numbering   locale.Numbering
 	Points      []Point
 }
 

@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/locale/daywords"
+	"tavolo/internal/locale"
 	"tavolo/internal/locale/italy"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
@@ -14,7 +14,7 @@ import (
 var Rome = italy.Zone
 
 // Day formats the Italian day of an instant with the month's full name, as in "5 March 2026".
-func (l Locale) Day(t time.Time) string { return daywords.Day(string(l), t) }
+func (l Locale) Day(t time.Time) string { return locale.Day(string(l), t) }
 
 func (l Locale) monthName(month time.Month) string { return l.Say("page/month-" + Itoa(int(month))) }
 

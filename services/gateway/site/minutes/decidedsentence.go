@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode"
 
-	"tavolo/internal/locale/sentence"
+	"tavolo/internal/locale"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -53,7 +53,7 @@ func withSentence(line doc.Line, start, end int, text string) doc.Line {
 
 // findLastSentence includes the blanks after the sentence.
 func findLastSentence(text, wording string) (start, end int, found bool) {
-	isEndMark := func(r rune) bool { return sentence.EndsSentence(string(r)) }
+	isEndMark := func(r rune) bool { return locale.EndsSentence(string(r)) }
 	wording = strings.TrimRightFunc(strings.TrimSpace(wording), isEndMark)
 	start = strings.LastIndex(text, wording)
 	if wording == "" || start < 0 || !isSentenceStart(text[:start]) {

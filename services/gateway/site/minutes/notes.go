@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/locale/numbering"
+	"tavolo/internal/locale"
 	"tavolo/internal/wording/gaptext"
 	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -58,7 +58,7 @@ func (b builder) paragraphs(isOfItem func(id string) bool) (paragraphs []doc.Typ
 		typed := doc.TypedLine{
 			Line: b.noteLine(paragraph.Parts), Kind: typedKinds[layout.GetKind()], Depth: int(layout.GetDepth()),
 			BlankLines: int(layout.GetBlankLines()), FirstNumber: int(layout.GetFirstNumber()),
-			Numbering: numbering.Numbering(layout.GetNumbering()),
+			Numbering: locale.Numbering(layout.GetNumbering()),
 		}
 		if layout == nil {
 			typed.Line = trimmed(typed.Line)

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"tavolo/internal/outcomes/requeststage"
-	"tavolo/internal/privacy/laternotes"
+	"tavolo/internal/privacy/audience"
 	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -65,7 +65,7 @@ func (b builder) panel() Panel {
 	if session.GetApproval().GetApprovedAt() != nil && b.input.Reader.Facilitates && !b.groupHasEnded() {
 		panel.Links = append(panel.Links, b.Link("page/correction-add", b.path("/minutes/correction")))
 	}
-	if laternotes.ReadableLaterNotes(b.input.Notes) != nil {
+	if audience.ReadableLaterNotes(b.input.Notes) != nil {
 		panel.Links = append(doc.Line{b.Link("page/correction-read", "#after-approval")}, panel.Links...)
 	}
 	panel.Links = slices.Concat(panel.Links, b.missingSidesLinks(), b.reviewLinks())

@@ -9,8 +9,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/locale/daywords"
-	"tavolo/internal/locale/sentence"
+	"tavolo/internal/locale"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
@@ -68,7 +67,7 @@ func (b builder) title(kindKey string) doc.Line {
 	session := b.input.Session.GetSession()
 	title := session.GetTitle()
 	if start := doc.SessionStart(session); session.GetUntitled() && start != nil {
-		day := daywords.DayAndMonth(string(b.Locale), start.AsTime())
+		day := locale.DayAndMonth(string(b.Locale), start.AsTime())
 		if kindKey == "page/minutes" {
 			return b.Plain("page/minutes-of", "day", day)
 		}
@@ -126,7 +125,7 @@ func capitalized(text string) string {
 // isSentenceStart also holds at the start of a line or of a table's cell.
 func isSentenceStart(before string) bool {
 	text := strings.TrimRightFunc(before, unicode.IsSpace)
-	return text == "" || sentence.EndsSentence(text) || strings.ContainsAny(before[len(text):], "\n\t")
+	return text == "" || locale.EndsSentence(text) || strings.ContainsAny(before[len(text):], "\n\t")
 }
 
 // asSentence lets the full stop of an abbreviation serve for both.

@@ -3,7 +3,7 @@ package minutes
 import (
 	"slices"
 
-	"tavolo/internal/locale/daywords"
+	"tavolo/internal/locale"
 	"tavolo/internal/wording/outcometext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -102,7 +102,7 @@ func consequence(loc doc.Locale, view *apiv1.SessionView, agreements []*apiv1.Ow
 		}
 	}
 	if next := view.GetMinutesFrame().GetNext().GetStartsAt(); next != nil {
-		return loc.Say("page/was-so-again-on", "day", daywords.DayAndMonth(string(loc), next.AsTime()))
+		return loc.Say("page/was-so-again-on", "day", locale.DayAndMonth(string(loc), next.AsTime()))
 	}
 	return loc.Say("page/was-so-again")
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/locale/daywords"
+	"tavolo/internal/locale"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -124,7 +124,7 @@ func (s sending) page(link string) forms.Page {
 
 // message says nothing of what the minutes contain, because it travels through other people's servers.
 func (s sending) message(link string) string {
-	day := daywords.DayAndMonth(string(s.Locale), s.session.OpenedAt.AsTime())
+	day := locale.DayAndMonth(string(s.Locale), s.session.OpenedAt.AsTime())
 	return strings.Join([]string{s.Say("page/minutes-of", "day", day), s.Say("page/send-minutes-link"), link}, "\n")
 }
 

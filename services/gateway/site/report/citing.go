@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/figures/citation"
+	"tavolo/internal/figures"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
@@ -41,7 +41,7 @@ func citeSection(s *tabs.Selection, here tabs.Links) (doc.Block, error) {
 }
 
 func (in *Input) loadCited(r *site.Request) error {
-	if !citation.BeforeMatters(in.Filter.Period) {
+	if !figures.BeforeMatters(in.Filter.Period) {
 		return nil
 	}
 

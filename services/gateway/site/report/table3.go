@@ -8,9 +8,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/figures/citation"
+	"tavolo/internal/figures"
 	"tavolo/internal/locale/alphabet"
-	"tavolo/internal/wording/table3text"
+	"tavolo/internal/wording/firstpagetext"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
 	"tavolo/pkg/typed"
@@ -125,7 +125,7 @@ func (r report) table3Basis(table *apiv1.GetTable3Response) []doc.Block {
 		read = r.Note("page/table3-read", "n", table.Departments, "population", table.Population, "when", r.Moment(table.AsOf))
 	}
 	rule := r.Paragraph("page/table3-note-planning")
-	if citation.BeforeMatters(r.input.Filter.GetPeriod()) {
+	if figures.BeforeMatters(r.input.Filter.GetPeriod()) {
 		rule = r.Notice("page/table3-before-matters")
 	}
 
@@ -138,7 +138,7 @@ func (r report) table3Basis(table *apiv1.GetTable3Response) []doc.Block {
 
 // isAnswered reports whether the page shows the record's share in a row. An earlier citation showed every share.
 func (r report) isAnswered(row *apiv1.Table3Row) bool {
-	return row.Evidenced.GetOf() > 0 && (row.Answerable || citation.BeforeFifthVersion(r.input.Filter.GetPeriod()))
+	return row.Evidenced.GetOf() > 0 && (row.Answerable || figures.BeforeFifthVersion(r.input.Filter.GetPeriod()))
 }
 
 // knowsOnlyYes reports whether the record cannot answer "no": a focus group may be held outside Tavolo. A citation
@@ -175,7 +175,7 @@ func (r territoryReport) table3Question(rows []*apiv1.Table3Row, whole *apiv1.Ge
 	if !isRecorded {
 		return []doc.Block{doc.Note(r.Say("page/t3-not-here") + "."), {Table: table}}
 	}
-	if citation.BeforeFifthVersion(r.input.Filter.GetPeriod()) {
+	if figures.BeforeFifthVersion(r.input.Filter.GetPeriod()) {
 		addColumn("page/t3-cited-difference", r.citedDifference)
 	}
 
@@ -184,7 +184,7 @@ func (r territoryReport) table3Question(rows []*apiv1.Table3Row, whole *apiv1.Ge
 		blocks = append(blocks, r.Note("page/table3-apart"))
 	}
 	if rows[0].Item == toolsQuestion {
-		blocks = append(blocks, doc.Note(table3text.NoTools(string(r.Locale))))
+		blocks = append(blocks, doc.Note(firstpagetext.NoTools(string(r.Locale))))
 	}
 	return append(blocks, r.table3Intervals(rows, whole.Population))
 }
@@ -208,7 +208,7 @@ func (r territoryReport) recordedShare(row *apiv1.Table3Row, tooFew uint32) doc.
 	if row.Item == "role" && row.Option == string(evidence.WordOther) && tooFew > 0 {
 		line = line.Add(" ", doc.Strong(r.Say("page/table3-too-few", "n", tooFew))...)
 	}
-	if apart := table3text.ApartFromTable3(string(r.Locale), row); apart != "" {
+	if apart := firstpagetext.ApartFromTable3(string(r.Locale), row); apart != "" {
 		line = line.Add(" ", doc.Strong(apart)...)
 	}
 	if row.Missing > 0 {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"tavolo/internal/locale/daywords"
+	"tavolo/internal/locale"
 	"tavolo/internal/locale/italy"
 	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/catalogue"
@@ -182,7 +182,7 @@ func groupByFour(code string) string {
 
 func formatDay(language string, t time.Time) string {
 	weekday := strconv.Itoa(int(t.In(italy.Zone).Weekday()))
-	return translator(language)("news/day-"+weekday) + " " + daywords.DayAndMonth(language, t)
+	return translator(language)("news/day-"+weekday) + " " + locale.DayAndMonth(language, t)
 }
 
 func formatTime(t time.Time) string { return t.In(italy.Zone).Format("15:04") }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/figures/citation"
+	"tavolo/internal/figures"
 	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
@@ -138,7 +138,7 @@ func (s *selection) departmentFacts(ctx context.Context, d department) (*evidenc
 	if origin := s.Period.GetOrigin(); origin != apiv1.Origin_ORIGIN_UNSPECIFIED {
 		facts = facts.FilterByOrigin(origin == apiv1.Origin_ORIGIN_HELD_HERE)
 	}
-	if citation.BeforeFifthVersion(s.Period) {
+	if figures.BeforeFifthVersion(s.Period) {
 		facts = facts.BeforeFifthVersion()
 	}
 

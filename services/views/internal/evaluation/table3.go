@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/figures/citation"
+	"tavolo/internal/figures"
 	"tavolo/internal/figures/region"
 	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
@@ -26,7 +26,7 @@ func (q *Queries) getTable3(
 	ctx context.Context, reader *store.Reader, req *apiv1.GetTable3Request,
 ) (*apiv1.GetTable3Response, error) {
 	filter := &apiv1.ListRoleLedgerRequest{Workspace: req.Workspace, Period: req.Period}
-	if citation.BeforeMatters(req.Period) {
+	if figures.BeforeMatters(req.Period) {
 		filter.Scope = eventv1.Scope_SCOPE_STRATEGIC_PLANNING
 	}
 	s, err := q.selectForUsers(ctx, reader, filter)
@@ -64,7 +64,7 @@ func (q *Queries) getTable3(
 	table3 := evidence.Table3
 	if req.Period.GetEarlierRoles() || req.Period.GetLatestLabels() {
 		table3 = evidence.Table3BeforeThirdVersion
-	} else if citation.BeforeFifthVersion(req.Period) {
+	} else if figures.BeforeFifthVersion(req.Period) {
 		table3 = evidence.Table3BeforeFifthVersion
 	}
 	surveyTable, err := table3(departments, population, int(req.Least))

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"tavolo/internal/privacy/audience"
-	"tavolo/internal/privacy/laternotes"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
@@ -45,7 +44,7 @@ func (r *sessionRecord) laterNoteViews(ctx context.Context, ws *store.Workspace)
 			return nil, err
 		}
 
-		if paragraphs := slices.DeleteFunc(laternotes.ReadableLaterNotes(notes), isOld); len(paragraphs) > 0 {
+		if paragraphs := slices.DeleteFunc(audience.ReadableLaterNotes(notes), isOld); len(paragraphs) > 0 {
 			views = append(views, &apiv1.LaterNotes{
 				Session: earlier.ID, OpenedAt: present.Time(earlier.Session.OpenedAt), Paragraphs: paragraphs,
 			})

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/privacy"
 	"tavolo/internal/privacy/audience"
 	"tavolo/internal/privacy/markedtext"
-	"tavolo/internal/privacy/sealedtext"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/initiative"
@@ -78,7 +78,7 @@ func (s *Search) Add(seq uint64, commit *eventv1.Commit) error {
 }
 
 func (s *Search) addTexts(kind aggregate.Kind, commit *eventv1.Commit) {
-	for _, text := range sealedtext.SealedTexts(commit) {
+	for _, text := range privacy.SealedTexts(commit) {
 		if audience.IsVerbatim(text.Field) || kind == aggregate.Workspace && !audience.ConcernsAllGroups(kind, text.Field) {
 			continue
 		}

@@ -1,4 +1,4 @@
-// A list's numbering is how it writes the number one, such as "a)". The usual "1." is empty. internal/locale/numbering is the
+// A list's numbering is how it writes the number one, such as "a)". The usual "1." is empty. internal/locale/numbering.go is the
 // twin of labelOf.
 
 export interface Numbered {

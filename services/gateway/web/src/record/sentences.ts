@@ -1,5 +1,5 @@
-// Says where a sentence ends. It is the twin of internal/locale/sentence, and test/marks.test.ts gives both the same cases.
-import abbreviations from "../../../../../internal/locale/sentence/abbreviations.json";
+// Says where a sentence ends. It is the twin of internal/locale/sentence.go, and test/marks.test.ts gives both the same cases.
+import abbreviations from "../../../../../internal/locale/abbreviations.json";
 import { type Run, sliceRuns, wordsOfRun } from "./runs";
 
 const longestEnding = 40; // characters that can decide whether a sentence ends

@@ -1,5 +1,4 @@
-// Package laternotes says which notes below approved minutes other pages may point to (docs/rules/notes.md).
-package laternotes
+package audience
 
 import (
 	"slices"
@@ -8,6 +7,8 @@ import (
 	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
+
+// This file says which notes below approved minutes other pages may point to (docs/rules/notes.md).
 
 // ReadableLaterNotes returns the later notes that have words left. One that is withheld or deleted must leave no trace.
 func ReadableLaterNotes(notes *apiv1.NotesView) (paragraphs []*apiv1.NoteParagraph) {

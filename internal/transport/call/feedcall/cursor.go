@@ -1,12 +1,13 @@
-// Package feedcursor reads the position that a follower of a feed sends back. A CloudEvent's sequence has leading zeros,
-// which a JSON number cannot have.
-package feedcursor
+package feedcall
 
 import (
 	"encoding/json"
 	"regexp"
 	"strconv"
 )
+
+// This file reads the position that a follower of a feed sends back. A CloudEvent's sequence has leading zeros,
+// which a JSON number cannot have.
 
 var paddedCursor = regexp.MustCompile(`("after"\s*:\s*")0+(\d+")`)
 

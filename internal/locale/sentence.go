@@ -1,6 +1,4 @@
-// Package sentence says where a sentence ends. The web client has a twin (src/record/sentences.ts), which reads the same
-// abbreviations and is tested with the same cases (internal/privacy/markedtext/testdata/cases.json).
-package sentence
+package locale
 
 import (
 	_ "embed"
@@ -11,6 +9,9 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 )
+
+// This file says where a sentence ends. The web client has a twin (src/record/sentences.ts), which reads the same
+// abbreviations and is tested with the same cases (internal/privacy/markedtext/testdata/cases.json).
 
 //go:embed abbreviations.json
 var abbreviationsFile []byte

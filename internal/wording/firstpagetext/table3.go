@@ -1,5 +1,4 @@
-// Package table3text words what pages show apart from the counts of the survey's Table 3.
-package table3text
+package firstpagetext
 
 import (
 	"fmt"

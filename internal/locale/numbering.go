@@ -1,5 +1,4 @@
-// Package numbering writes the numbers of a list as digits, letters or Roman numerals.
-package numbering
+package locale
 
 import (
 	"cmp"

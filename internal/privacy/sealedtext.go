@@ -1,5 +1,4 @@
-// Package sealedtext finds the encrypted fields of a commit.
-package sealedtext
+package privacy
 
 import (
 	"google.golang.org/protobuf/reflect/protoreflect"

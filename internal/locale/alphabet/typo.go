@@ -1,5 +1,4 @@
-// Package typo measures how far a typed word is from another.
-package typo
+package alphabet
 
 // Distance returns the number of insertions, deletions, substitutions and swaps of adjacent letters between two
 // words (optimal string alignment).

@@ -1,5 +1,4 @@
-// Package daywords writes days and times in words.
-package daywords
+package locale
 
 import (
 	"strconv"
