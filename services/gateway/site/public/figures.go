@@ -10,8 +10,8 @@ import (
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/cautiontext"
 	"tavolo/services/gateway/site/doc"
-	"tavolo/services/gateway/site/internal/cautiontext"
 )
 
 var figuresTemplate = doc.NewTemplate(listFiles, "figures.html", "roles.html")

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"tavolo/internal/locale/alphabet"
+	"tavolo/services/gateway/site/cautiontext"
 	"tavolo/services/gateway/site/doc"
-	"tavolo/services/gateway/site/internal/cautiontext"
 )
 
 // caution is a kind of caution or finding in one department.

@@ -9,8 +9,8 @@ import (
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/site/cautiontext"
 	"tavolo/services/gateway/site/doc"
-	"tavolo/services/gateway/site/internal/cautiontext"
 	"tavolo/services/gateway/site/internal/tabs"
 )
 
