@@ -17,6 +17,8 @@ var titlesJSON []byte
 var titleWords = func() (words struct {
 	// Trades count only with an article or a capital, so that "Diventa direttore Bassi" keeps its meaning.
 	Titles, Trades []string
+	// Offices count only with an article, because notes also use them as labels, as in "Responsabile Anna".
+	Offices []string
 	// AmbiguousParticles are also prepositions or articles. OtherParticles count only in a member's own name.
 	Particles, AmbiguousParticles, OtherParticles []string
 	// Articles has the forms in which each preposition joins an article, and the bare articles under "".
@@ -52,6 +54,8 @@ func findTitle(before, name string) title {
 		rest, found = cutWord(rest, titleWords.Titles...)
 	}
 	if lead, found := cutWord(rest, titleWords.Trades...); found && (hasCapital(rest[len(lead):]) || findArticle(lead).article != "") {
+		rest = lead
+	} else if lead, found := cutWord(rest, titleWords.Offices...); found && findArticle(lead).article != "" {
 		rest = lead
 	}
 	if rest == before && !includesTitle(name) {

@@ -3,6 +3,7 @@
 import {
   ambiguousParticles,
   articles,
+  offices,
   otherParticles,
   particles,
   titles,
@@ -70,8 +71,9 @@ function cutArticle(text: string): Cut {
 
 function cutTitle(before: string, name: string, ownFrom: number): Cut {
   let rest = cutWords(cutParticles(before, ownFrom), titles);
-  const lead = cutWord(rest, trades);
-  if (hasCapital(rest.slice(lead.length)) || cutArticle(lead)[0] !== lead) rest = lead;
+  const lead = cutWord(rest, [...trades, ...offices]);
+  const isCapitalTrade = hasCapital(rest.slice(lead.length)) && endsWith(rest, trades);
+  if (isCapitalTrade || cutArticle(lead)[0] !== lead) rest = lead;
 
   const includesTitle = endsWith(name.slice(0, name.search(/[ '’]/) + 1), [...anyTitle, ...anyParticle]);
   return rest !== before || includesTitle ? cutArticle(rest) : [before, ""];
