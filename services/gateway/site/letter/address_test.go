@@ -28,17 +28,28 @@ func letterOf(loc doc.Locale, ids string) *doc.Letter {
 func TestAddresseeAndSubjectFitTheRequests(t *testing.T) {
 	const management, meeting = "Alla Direzione – Valleverde", ", incontro del 12 novembre 2026"
 	for _, c := range []struct{ requests, addressee, subject string }{
-		{"new", management, "richiesta di «Faro»" + meeting},
-		{"new question", management, "richieste di «Faro»" + meeting},
-		{"new dormant", management, "richieste di «Faro»"},
-		{"new late", management, "richiesta di «Faro»" + meeting + ", e un sollecito"},
-		{"late handed", management, "sollecito, 2 richieste di «Faro» senza risposta"},
-		{"sent", management, "ritiro di quanto richiesto da «Faro»"},
-		{"bus bench", "Destinatario: the Town", "richieste di «Faro»" + meeting},
+		{"new", management, "richiesta del gruppo «Faro»" + meeting},
+		{"new question", management, "richieste del gruppo «Faro»" + meeting},
+		{"new dormant", management, "richieste del gruppo «Faro»"},
+		{"new late", management, "richiesta del gruppo «Faro»" + meeting + ", e un sollecito"},
+		{"late handed", management, "sollecito, 2 richieste del gruppo «Faro» senza risposta"},
+		{"sent", management, "ritiro di quanto richiesto dal gruppo «Faro»"},
+		{"bus bench", "Destinatario: the Town", "richieste del gruppo «Faro»" + meeting},
 	} {
 		letter := letterOf("it", c.requests)
 		doctest.Want(t, "addressee of "+c.requests, letter.Addressee, c.addressee)
 		doctest.Want(t, "subject of "+c.requests, letter.Subject, "Oggetto: "+c.subject)
+	}
+}
+
+func TestOpeningAnnouncesRemindersBesideNewRequests(t *testing.T) {
+	for requests, want := range map[string]string{
+		"new late":        "Sollecitiamo inoltre la risposta a una richiesta precedente.",
+		"new late handed": "Sollecitiamo inoltre la risposta a 2 richieste precedenti.",
+		"late":            "Vi preghiamo di dare riscontro a quanto segue.",
+	} {
+		opening := letterOf("it", requests).Opening
+		doctest.Want(t, "end of the opening of "+requests, doc.PlainText(opening[len(opening)-1]), want)
 	}
 }
 

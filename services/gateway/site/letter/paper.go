@@ -53,6 +53,10 @@ func (w writer) letter(rec record, to addressee, requests []*apiv1.RequestInLett
 		letter.Opening, letter.Return = append(letter.Opening, w.plea(due)), w.Say("page/letter-return")
 		letter.Respondent = [][]doc.SlipField{{w.line("page/letter-signature"), w.line("page/letter-answer-date")}}
 	}
+	// This follows the plea, whose day is only that of the new requests.
+	if len(newRequests) > 0 && len(reminders) > 0 {
+		letter.Opening = append(letter.Opening, doc.Plain(w.Say("page/letter-opening-also-reminds", "n", len(reminders))))
+	}
 
 	// The addressee may have an earlier print that still asks for these.
 	for _, request := range requests {
