@@ -6,6 +6,7 @@ import (
 	"tavolo/internal/outcomes/followup"
 	"tavolo/internal/wording/outcometext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/doc"
 )
@@ -48,6 +49,9 @@ func (b builder) answerLine(summary *feedv1.Summary) doc.Line {
 func (b builder) stepLine(point *apiv1.OpenPoint, step *apiv1.ReportedStep) doc.Line {
 	writer, what := b.stepWriter(step.RecordedBy), outcometext.Step(string(b.Locale), step.Step, step.Due)
 	if point.Task != nil {
+		if step.Step == eventv1.FollowUpStep_FOLLOW_UP_STEP_DONE {
+			what = b.Say("page/since-task-done")
+		}
 		return reportLine(what, point.Task.Text, b.whoAndWhen(point.Task), writer)
 	}
 
