@@ -240,7 +240,7 @@ func (b Builder) detailSections(input Input) (folds []doc.Collapsible) {
 	var how []doc.Block
 	if b.hadNoVote() {
 		how = b.detailsWithoutVote()
-	} else if !b.isMemberRequest() {
+	} else if !b.isMemberRequest() && !b.isStruck() {
 		how = []doc.Block{
 			b.Section("outcome", "page/outcome", b.Outcome()...), b.Section("charter", "page/charter", b.Charter()),
 			b.Section("electorate", "page/electorate", b.Electorate()...),

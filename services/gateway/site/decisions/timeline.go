@@ -19,9 +19,6 @@ func (b Builder) timeline(input Input) []timelineStep {
 	}
 
 	steps := slices.Concat(b.originSteps(input.Origin), b.amendmentSteps(), []timelineStep{decided}, b.followUpSteps())
-	if b.label() == decision.LabelStruck {
-		steps = append(steps, newStep(b.Words().Label))
-	}
 	for i, step := range slices.Backward(steps) {
 		if step.Struck == "" && !step.isWitness {
 			steps[i].Current = true
@@ -109,6 +106,8 @@ func (b Builder) quoteResolvedObjection(amendment *apiv1.AmendmentView) (quotati
 func (b Builder) voteStep() timelineStep {
 	view := b.Decision
 	switch {
+	case b.isStruck():
+		return newStep(b.Words().Label)
 	case view.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED:
 		return datedStep(b.Say("page/step-cancelled"), doc.Plain(b.Date(view.CancelledAt)))
 	case view.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN:

@@ -18,6 +18,11 @@ func (b Builder) isMemberRequest() bool {
 	return b.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_ASKED
 }
 
+// A struck decision keeps nothing of how it was made, so its page cannot tell whether there was a vote.
+func (b Builder) isStruck() bool {
+	return b.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_STRUCK
+}
+
 func (b Builder) hasOnlyOutcome() bool {
 	view := b.Decision
 	isStated := view.StatedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED ||

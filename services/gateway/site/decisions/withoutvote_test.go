@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
@@ -35,5 +36,27 @@ func TestDecisionsWithoutVoteMentionNoBallots(t *testing.T) {
 		if !strings.Contains(text, want) || strings.Contains(text, "Voting") || strings.Contains(text, "could vote") {
 			t.Errorf("page = %s, want %q and no word of voting", text, want)
 		}
+	}
+}
+
+func TestStruckDecisionSpeaksOfNoVote(t *testing.T) {
+	t.Parallel()
+
+	pageIn := func(phase apiv1.DecisionPhase, label string) string {
+		input := recordedDecision(t)
+		input.Decision = &apiv1.DecisionView{Id: input.Decision.Id, Phase: phase, Summary: &feedv1.Summary{Label: label}}
+		input.Roles = nil
+		return pageText(t, Decision("it", input))
+	}
+	posed := pageIn(apiv1.DecisionPhase_DECISION_PHASE_POSED, "preparing")
+	struck := pageIn(apiv1.DecisionPhase_DECISION_PHASE_STRUCK, "struck")
+
+	for _, ofVote := range []string{"Pronta per la votazione", "nessuno ha scritto la regola", "chi vota"} {
+		if !strings.Contains(posed, ofVote) || strings.Contains(struck, ofVote) {
+			t.Errorf("want %q only before a vote\nposed: %s\nstruck: %s", ofVote, posed, struck)
+		}
+	}
+	if want := "è stata tolta dal verbale"; !strings.Contains(struck, want) {
+		t.Errorf("page = %s, want %q", struck, want)
 	}
 }
