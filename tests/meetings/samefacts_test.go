@@ -432,10 +432,15 @@ func TestEveryReaderGetsTheCountsOfDrawnDepartments(t *testing.T) {
 		}
 
 		var roles [3][3]int
+		var outcomes string
 		for _, record := range decisions {
 			if record["Department"] == d.id {
+				outcomes += strings.ToLower(record["Outcome"]) + "\n"
 				roles[slices.Index([]string{"Plans", "Services", "Activities"}, record["Matter"])][slices.Index(drawnRoles, record["Role of service users"])]++
 			}
+		}
+		for _, decision := range d.decisions {
+			ExpectTexts(t, "the outcomes in the CSV of decisions", outcomes, decision.result+"\n")
 		}
 		if roles != d.roles {
 			t.Errorf("the CSV of decisions has the roles %v in %s, want %v", roles, d.id, d.roles)

@@ -89,7 +89,7 @@ func (e evaluation) countsLeadToTheirLists(t *testing.T) {
 	}
 	e.read("/territory/decisions?page=999", `rel="prev"`, `!rel="next"`)
 
-	table := e.read("/table3", "133 departments of 135 are missing", "2 to 135 of 135", "Of these, not confirmed", "!chance", "!0 of 0")
+	table := e.read("/table3", "133 departments of 135 are missing", "2 to 135 of 135", "without a counted confirmation", "!chance", "!0 of 0")
 	e.read(find(t, `href="([^"]*answer=engages[^"]*)">2 of 2`, table), "/w/"+e.departments[0], "/w/"+e.departments[1])
 	find(t, `>2 of 2[^<]*</a> <span class="small">(Dipartimento di [^<]+ · Dipartimento di)`, table)
 	e.read("/territory/departments?answer=engages/no", "!/w/"+e.departments[0])
@@ -148,7 +148,7 @@ func (e evaluation) citationsShowTheirFigures(t *testing.T) {
 	for _, version := range []string{"", "&figures=3"} {
 		cited := "?asOf=" + now + "&knownAt=" + now + version
 		e.read(e.audit+cited, "The cited figures", "Decisive in half or more")
-		e.read("/table3"+cited, "follows the earlier rules", "!not confirmed")
+		e.read("/table3"+cited, "follows the earlier rules", "!counted confirmation")
 	}
 	e.read(find(t, `class="what"><a href="([^"]+)"`, e.read(e.audit+"/decisions?asOf=2025-06-30")), "are those of 30 June 2025")
 }

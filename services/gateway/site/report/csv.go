@@ -90,7 +90,7 @@ func (r territoryReport) departmentInCSV(d firstpagetext.Department) (headings, 
 	add("page/csv-done", counts.Done)
 	add("page/csv-decisions", counts.Decisions)
 	add("page/csv-later", counts.WrittenLater)
-	add("page/csv-confirmed", counts.Confirmed)
+	add("page/csv-confirmed", d.CountsToCompute().Confirmed) // a zero is unknown while answers are withheld
 	add("page/csv-visits", counts.Contradictions)
 	headings, cells = append(headings, r.Say("page/report-whose")), append(cells, r.Users(r.input.Who))
 
@@ -167,7 +167,7 @@ func (r report) decisionInCSV(evaluated *apiv1.EvaluatedDecision, isDenied bool)
 
 	words := []string{
 		export.DepartmentName(r.input.Workspace), r.groupTitle(d.Initiative), italy.Day(d.ClosedAt.AsTime()),
-		cmp.Or(d.Summary.GetWording(), row.Wording), statusText(r.OutcomeAndDeed(d.Summary)), row.Result,
+		cmp.Or(d.Summary.GetWording(), row.Wording), statusText(row.Status), row.Result,
 		d.Summary.GetRequest().GetReason(), row.Matter,
 		row.Mark.Word, row.Reason, yesOrNo[d.Origin == apiv1.Origin_ORIGIN_WRITTEN_LATER], yesOrNo[isDenied], r.Users(r.input.Who),
 	}

@@ -47,3 +47,17 @@ func TestPlainColumnsNeverGiveZeroForUnknown(t *testing.T) {
 		}
 	}
 }
+
+func TestWithheldConfirmationsAreNoZeroInWords(t *testing.T) {
+	t.Parallel()
+
+	for isWithheld, want := range map[bool]string{true: "withheld", false: "0"} {
+		r := newTerritoryReport("en", sampleTerritory())
+		headline := &apiv1.Headline{FirstPage: &apiv1.FirstPage{AnswersWithheld: isWithheld}}
+
+		headings, cells := r.departmentInCSV(firstpagetext.Department{Headline: headline})
+		if got := cells[slices.Index(headings, r.Say("page/csv-confirmed"))]; got != want {
+			t.Errorf("confirmed decisions with answers withheld %t = %q, want %q", isWithheld, got, want)
+		}
+	}
+}

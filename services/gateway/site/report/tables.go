@@ -95,8 +95,8 @@ func (r report) decisionsTable() *doc.Table {
 		if evaluated.Decision.Summary.GetRequest() != nil {
 			row.Result = strings.TrimSpace(strings.TrimPrefix(row.Result+". "+r.progress(evaluated), ". "))
 		}
-		outcome := resultPiece(statusText(row.Status), followup.Result(evaluated.Result))
-		table.AddRow(row.subject(), doc.Line{outcome}.Add(" ", quiet(row.Result)...),
+		outcome := doc.Line{resultPiece(statusText(row.Status), followup.Result(evaluated.Result))}
+		table.AddRow(row.subject(), stacked(outcome, quiet(row.Result)),
 			doc.Plain(row.Matter), doc.Strong(row.Mark.Word+".").Add(" ", doc.Piece{Text: row.Reason, Quiet: true}))
 	}
 	return table

@@ -108,7 +108,8 @@ func (r territoryReport) longestWait(d firstpagetext.Department) doc.Line {
 }
 
 func (r territoryReport) cameAndProposed(d firstpagetext.Department) doc.Line {
-	if d.Headline == nil {
+	// The cells beside the name can have years of a file that lacks the chosen period.
+	if d.Headline == nil && d.Gap != firstpagetext.NotInFile {
 		return quiet(r.words().Gap(d))
 	}
 

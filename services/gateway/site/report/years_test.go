@@ -55,7 +55,8 @@ func TestTerritoryOpensWithItsYearsAndCautions(t *testing.T) {
 		"Decisions on the department's plans Decisive: the minutes count",
 		"Caution for 2026: Few service users vote. · A request has waited",
 		"2025 No decision counted 2026 (so far) Consultative in 3, No say in 1 · 2 without",
-		"Cautions: not in the file · Its file has no figures for this choice. 2025 Decisive in 2 · What came of it: not in the file",
+		"Cautions: not in the file · Service users among those present: not in the file. Items that they proposed: not in the file.",
+		"2025 Decisive in 2 · What came of it: not in the file",
 		"2026 (so far) not in the file", "Total 2025 Decisive in 2 · What came of 2 decisions is not in the file.",
 		"2 without an answer, 1 refused · 1 department is missing.")
 

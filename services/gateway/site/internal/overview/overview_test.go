@@ -80,7 +80,7 @@ func TestRowsTellRoleWordingAndOutcome(t *testing.T) {
 		"Consultative in 4 decisions of 5 · No say in 1 decision",
 		"Consultative | “Hiring” | Refused | The management: “It is frozen.”",
 		"Consultative | “Draft” | Waiting for management for 7 months | ",
-		"Consultative | “Lunch” | Accepted, not done yet | The answer, as written down: “Soon.”",
+		"Consultative | “Lunch” | Accepted, not recorded as done | The answer, as written down: “Soon.”",
 		"Consultative | “Grants” | Accepted in part, and that part is done | ",
 		"No say | “Closing” | Decided by others | The management decided.",
 		"No decision counted",
