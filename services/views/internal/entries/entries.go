@@ -96,8 +96,21 @@ func listEntries(
 	if len(restoreEntries) > 0 {
 		resp.Entries = mergeEntries(req, resp.Entries, restoreEntries)
 	}
+	if err == nil && lacksAppliedEntry(req, resp) {
+		ws.SuspectDamage()
+	}
 
 	return resp, err
+}
+
+// lacksAppliedEntry reports whether the tables miss a requested entry of a commit that they have applied. The feeds of
+// all departments wait for such an entry.
+func lacksAppliedEntry(req *feedv1.FeedEntriesRequest, resp *feedv1.FeedEntriesResponse) bool {
+	isFound := map[uint64]bool{}
+	for _, released := range resp.Entries {
+		isFound[released.Entry.GetSequence()] = true
+	}
+	return slices.ContainsFunc(req.Sequences, func(seq uint64) bool { return seq <= resp.Sequence && !isFound[seq] })
 }
 
 func positionOnly(entry *feedv1.Entry) *feedv1.Entry {

@@ -14,7 +14,7 @@ import (
 )
 
 // Tables that SQLite finds corrupt are replaced and filled from the log. Checking every file at the start would take
-// too long, so a file is checked once its projection has stopped or a query has met damage.
+// too long, so a file is checked once its projection has stopped, or a query has met damage or missed a row.
 
 const (
 	codeDamaged = "sqlite/damaged"
@@ -44,6 +44,13 @@ func (d *damage) note(err error) bool {
 // NoteDamage reports whether a query has failed with err because the tables are damaged, and has them rebuilt.
 func (w *Workspace) NoteDamage(err error) bool {
 	return err != nil && !w.Reader.IsPast() && (w.database.damage.note(err) || w.database.damage.isFound.Load())
+}
+
+// SuspectDamage has the tables checked soon. SQLite can skip a damaged row without an error.
+func (w *Workspace) SuspectDamage() {
+	if !w.Reader.IsPast() {
+		w.database.damage.isSuspected.Store(true)
+	}
 }
 
 // WithRepair has the tables checked if handler meets damage, and tells its caller to try again. SQLite's error names no
