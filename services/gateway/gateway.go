@@ -270,7 +270,7 @@ func (g *Gateway) startServing(limits Limits) (err error) {
 		return err
 	}
 	g.guard.OpenMeetings = g.hub
-	g.api.SetFreshness = g.hub.SetFreshness
+	g.api.SetFreshness, g.api.HasStopped = g.hub.SetFreshness, g.hub.HasStopped
 
 	g.files, err = files.New(files.Config{
 		Ctx: g.ctx, Conn: options.Conn, Logger: options.Logger, Replies: g.replies, Guard: g.guard, Edge: g.edge, API: g.api,

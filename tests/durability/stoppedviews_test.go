@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
@@ -57,7 +58,7 @@ func TestCorruptViewsAreRebuiltByThemselves(t *testing.T) {
 
 	damages := map[string]func(t *testing.T, path string){}
 	for _, table := range []string{"projection_position", "aggregate", "record", "decision"} {
-		damages[table] = func(t *testing.T, path string) { flipPageTypes(t, path, table) }
+		damages[table] = func(t *testing.T, path string) { damageFirstPages(t, path, table, flipPageType) }
 	}
 	for field, offset := range map[string]int{"write version": 18, "schema format": 47} {
 		damages[field] = func(t *testing.T, path string) {
@@ -65,6 +66,11 @@ func TestCorruptViewsAreRebuiltByThemselves(t *testing.T) {
 			content[offset] ^= 8
 			WriteFile(t, path, content)
 		}
+	}
+
+	// SQLite skips the rows beyond a page's count, and reports no error.
+	damages["count of feed entries"] = func(t *testing.T, path string) {
+		damageFirstPages(t, path, "entry", func(page []byte) { page[4] &= page[4] - 1 })
 	}
 
 	for name, damage := range damages {
@@ -104,8 +110,10 @@ func TestCorruptViewsAreRebuiltByThemselves(t *testing.T) {
 	}
 }
 
-// flipPageTypes flips one bit in the first page of a table, and of each of its indexes.
-func flipPageTypes(t *testing.T, path, table string) {
+func flipPageType(page []byte) { page[0] ^= 0x40 }
+
+// damageFirstPages damages the first page of a table, and of each of its indexes.
+func damageFirstPages(t *testing.T, path, table string, damage func(page []byte)) {
 	db, err := sqlite.Open(path, sqlite.Options{})
 	if err != nil {
 		t.Fatal(err)
@@ -120,7 +128,7 @@ func flipPageTypes(t *testing.T, path, table string) {
 	const pageSize = 4096
 	content := ReadFile(t, path)
 	for _, page := range pages {
-		content[(page-1)*pageSize] ^= 0x40
+		damage(content[(page-1)*pageSize:])
 	}
 	WriteFile(t, path, content)
 }
@@ -144,6 +152,7 @@ func TestStoppedViewSparesOtherDepartments(t *testing.T) {
 func testStoppedView(t *testing.T, options node.Options) {
 	server, log := startTwoDepartments(t, options)
 	appendUnknownEvent(server)
+	stoppedAt := time.Now()
 
 	for _, round := range []string{"running", "restarted"} {
 		if round == "restarted" {
@@ -167,6 +176,16 @@ func testStoppedView(t *testing.T, options node.Options) {
 		} {
 			ExpectTexts(t, path, readAsOperator(server, path), "503 ", "projection/stopped")
 		}
+		const notice = "pages have stopped"
+		decisionsOf := func(workspace string) string { return readAsOperator(server, "/w/"+workspace+"/i/"+Orari+"/decisions") }
+		Until(t, "the group's page says so", func() bool { return strings.Contains(decisionsOf(faultyDSM), notice) })
+		ExpectTexts(t, "the other department's page", decisionsOf(DSM), "200 ", "!"+notice)
+
+		response, _ := server.Get(server.OperatorToken(), "/v1/workspaces/"+faultyDSM+"/initiatives/"+Orari)
+		if until, err := time.Parse(time.RFC3339, response.Header.Get("Tavolo-Current-Until")); err != nil || until.After(stoppedAt) {
+			t.Errorf("%s: current until %v (%v), want no later than %v", round, until, err, stoppedAt)
+		}
+
 		if !proposeIn(server, DSM, round) {
 			t.Errorf("%s: the other department cannot record", round)
 		}

@@ -187,3 +187,8 @@ func (h *Hub) SetFreshness(header http.Header, workspace string) {
 		header.Set(headerCurrentUntil, state.behindSince.UTC().Format(time.RFC3339))
 	}
 }
+
+// HasStopped reports whether a workspace's views lag because of a fault, and not only because they are busy.
+func (h *Hub) HasStopped(workspace string) bool {
+	return workspace != "" && h.viewLags.get(workspace).code != ""
+}

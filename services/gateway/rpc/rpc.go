@@ -50,6 +50,8 @@ type API struct {
 	Config
 	// SetFreshness sets the response header that says how up to date a workspace's read models are.
 	SetFreshness func(header http.Header, workspace string)
+	// HasStopped reports whether a fault keeps a workspace's read models from following the log.
+	HasStopped func(workspace string) bool
 	// RemoveWithdrawnFiles deletes the files of the withdrawn documents of a session.
 	RemoveWithdrawnFiles func(ctx context.Context, workspace, session string)
 

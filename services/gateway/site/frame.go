@@ -30,8 +30,13 @@ func (r *Request) frame() doc.Frame {
 	return doc.Frame{
 		Lang: r.Locale(), Here: pageURL, Style: r.Style, FrameStyle: web.FrameStyle(), DeviceScript: web.DeviceScript(),
 		MinutesStyle: web.MinutesStyle(), Person: accountID, Reader: r.headerUser(), Trail: r.trail(),
-		Workspace: r.Workspace(), Voice: r.voice(),
+		Workspace: r.Workspace(), Voice: r.voice(), IsOutdated: r.isOutdated(),
 	}
+}
+
+// isOutdated is false for visitors, whose pages are cached and would keep the notice.
+func (r *Request) isOutdated() bool {
+	return r.API != nil && r.Caller().Authenticated() && r.API.HasStopped(r.Workspace())
 }
 
 // headerUser offers no sign-in link if it is unknown whether the caller is signed in.

@@ -45,6 +45,8 @@ type Frame struct {
 	Workspace string
 	Reader    User
 	Trail     Trail
+	// IsOutdated is true if the views of the workspace have stopped.
+	IsOutdated bool
 }
 
 // NoticeAddress returns the address of the privacy notice that applies to the page.

@@ -8,6 +8,8 @@ import (
 
 	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/eventlog"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
@@ -56,6 +58,9 @@ func (s *Store) recordingTime(ctx context.Context, id string, seq uint64, fallba
 	for recorded, err := range s.log.Read(ctx, id, seq, seq) {
 		if err == nil {
 			return recorded.Commit.GetRecordedAt().AsTime()
+		}
+		if decider.CodeOf(err) == eventlog.CodeUnknownEvent && seq > 1 { // the commit before it has been applied
+			return s.recordingTime(ctx, id, seq-1, fallback)
 		}
 	}
 
