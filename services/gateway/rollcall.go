@@ -62,7 +62,8 @@ func (g *Gateway) callRoll(ctx context.Context, services ...string) *rollCall {
 	requests.Wait()
 
 	for _, err := range append(writeErrs, ownWriteErr) {
-		if failure, ok := errors.AsType[*decider.Refusal](err); ok && failure.Code == failedwrites.Code {
+		failure, ok := errors.AsType[*decider.Refusal](err)
+		if ok && (failure.Code == failedwrites.Code || failure.Code == failedwrites.CodeDamagedRecord) {
 			roll.failedWrites = append(roll.failedWrites, failure)
 		}
 	}

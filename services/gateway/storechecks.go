@@ -48,5 +48,8 @@ func withoutStore(err error) error {
 	if failure, ok := err.(*decider.Refusal); ok && failure.Code == failedwrites.Code {
 		return decider.Refuse("gateway/write-failed", "service", failure.Args["service"])
 	}
+	if decider.CodeOf(err) == failedwrites.CodeDamagedRecord {
+		return decider.Refuse("gateway/record-damaged")
+	}
 	return err
 }

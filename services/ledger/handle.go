@@ -71,6 +71,13 @@ func (l *Ledger) Handle(ctx context.Context, batch *commandv1.CommandBatch) (*co
 		return nil, err
 	}
 
+	receipt, err := l.dispatch(ctx, workspace, batch, targets)
+	return receipt, l.explainByDamage(ctx, workspace, err)
+}
+
+func (l *Ledger) dispatch(
+	ctx context.Context, workspace string, batch *commandv1.CommandBatch, targets []aggregate.Key,
+) (*commandv1.Receipt, error) {
 	// Queue a simple command, so that concurrent commands to its aggregate share one append. A command to the workspace
 	// itself is not queued, because it may have to create the log.
 	if isSingleAggregateCommand(batch) && targets[0].Kind != aggregate.Workspace {

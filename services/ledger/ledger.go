@@ -11,8 +11,10 @@
 package ledger
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
+	"sync"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -52,6 +54,7 @@ type Ledger struct {
 	timestamps     commitTimestamper // gives commits their timestamps, which never run backwards
 	checkDiskSpace func() error
 	lastDiskCheck  testWriteResult // the cached outcome of the latest test write to the event log's disk
+	gapSearch      sync.Mutex      // one search at a time, because each reads a whole log
 
 	stop func()
 }
@@ -64,8 +67,9 @@ func Start(o Options) (*Ledger, error) {
 	}
 
 	l := &Ledger{
-		log: log, clock: o.Clock, logger: o.Logger, cache: newAggregateCache(), checkDiskSpace: o.CheckDiskSpace,
-		conn: o.Conn, queues: queues{byAggregate: map[aggregateRef]*[]*queuedCommand{}},
+		log: log, clock: o.Clock, cache: newAggregateCache(), checkDiskSpace: o.CheckDiskSpace,
+		logger: cmp.Or(o.Logger, slog.Default()), conn: o.Conn,
+		queues: queues{byAggregate: map[aggregateRef]*[]*queuedCommand{}},
 	}
 	if l.checkDiskSpace == nil {
 		l.checkDiskSpace = func() error { return nil }

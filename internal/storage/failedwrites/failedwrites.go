@@ -6,7 +6,6 @@ package failedwrites
 
 import (
 	"context"
-	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -18,6 +17,10 @@ import (
 
 // Code is the error code of Check. Its arguments are "service" and "store".
 const Code = "upkeep/write-failed"
+
+// CodeDamagedRecord is the error code of Check if only records fail, each of which stops one workspace. Its argument
+// "workspace" lists them.
+const CodeDamagedRecord = "upkeep/record-damaged"
 
 const (
 	// retestInterval is the least time between two retests of a store, because anyone may request /readyz.
@@ -39,6 +42,7 @@ type service struct {
 
 type failure struct {
 	store    string // what the operator reads; a file's own name could identify a person
+	isRecord bool   // store is the id of a workspace whose record is damaged
 	retest   Retest
 	testedAt time.Time
 	testing  chan struct{} // nil unless a retest is running
@@ -75,6 +79,16 @@ func NoteStream(conn any, stream string, retest Retest) {
 
 	if owner := services[conn]; owner != nil {
 		owner.failures[stream] = &failure{store: "NATS (" + stream + ")", retest: retest}
+	}
+}
+
+// NoteDamagedRecord records that the service on conn cannot write to a workspace, because its record has a gap.
+func NoteDamagedRecord(conn any, workspace string, retest Retest) {
+	mu.Lock()
+	defer mu.Unlock()
+
+	if owner := services[conn]; owner != nil {
+		owner.failures["record of "+workspace] = &failure{store: workspace, isRecord: true, retest: retest}
 	}
 }
 
@@ -119,8 +133,11 @@ func Check(ctx context.Context, conn any) error {
 		}
 	}
 
-	if stores := watched.failingStores(); len(stores) > 0 {
+	switch stores, records := watched.failingStores(); {
+	case len(stores) > 0:
 		return decider.Refuse(Code, "service", watched.name, "store", strings.Join(stores, ", "))
+	case len(records) > 0:
+		return decider.Refuse(CodeDamagedRecord, "workspace", strings.Join(records, ", "))
 	}
 	return nil
 }
@@ -156,15 +173,21 @@ func (s *service) retest(key string, failed *failure) {
 	failed.testing, failed.testedAt = nil, time.Now()
 }
 
-func (s *service) failingStores() []string {
+func (s *service) failingStores() (stores, records []string) {
 	mu.Lock()
 	defer mu.Unlock()
 
-	stores := map[string]bool{}
 	for _, failed := range s.failures {
-		stores[failed.store] = true
+		if failed.isRecord {
+			records = append(records, failed.store)
+		} else {
+			stores = append(stores, failed.store)
+		}
 	}
-	return slices.Sorted(maps.Keys(stores))
+
+	slices.Sort(stores)
+	slices.Sort(records)
+	return slices.Compact(stores), records
 }
 
 type inquiryKey struct{}
