@@ -96,7 +96,10 @@ func (r report) decisionsTable() *doc.Table {
 			row.Result = strings.TrimSpace(strings.TrimPrefix(row.Result+". "+r.progress(evaluated), ". "))
 		}
 		outcome := doc.Line{resultPiece(statusText(row.Status), followup.Result(evaluated.Result))}
-		table.AddRow(row.subject(), stacked(outcome, quiet(row.Result)),
+		if row.Result != "" {
+			outcome = outcome.Add(" · ", quiet(row.Result)...)
+		}
+		table.AddRow(row.subject(), outcome,
 			doc.Plain(row.Matter), doc.Strong(row.Mark.Word+".").Add(" ", doc.Piece{Text: row.Reason, Quiet: true}))
 	}
 	return table
