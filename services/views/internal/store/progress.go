@@ -79,7 +79,7 @@ func (w *Workspace) Progress() *apiv1.Standing {
 	progress := &apiv1.Standing{
 		Workspace: w.ID, Sequence: appliedSeq, Unverified: errorCode, ClockBehindSeconds: int64(clockLag / time.Second),
 	}
-	if l := w.database.lag.Load(); l != nil && time.Since(l.noticedAt) > maxLag {
+	if l := w.database.lag.Load(); l != nil && (hasStopped(errorCode) || time.Since(l.noticedAt) > maxLag) {
 		progress.CurrentUntil = timestamppb.New(l.oldestUnappliedAt)
 	}
 
