@@ -271,8 +271,12 @@ func (l *decisionLife) checkPages(t *testing.T) (mentions int) {
 
 		isForm := route.Post != nil || strings.Contains(path, "/ballot")
 		omitsSending := strings.Contains(path, "/minutes") && (label == "Not sent yet" || label == "Waiting for management")
-		if !isForm && !omitsSending && !strings.Contains(page, label) {
-			t.Errorf("%s lacks the state, want %q", path, label)
+		want := label
+		if strings.HasSuffix(path, "/decisions.csv") { // its words are those of the cell that counts the decision
+			want = "," + view.Summary.Label + ","
+		}
+		if !isForm && !omitsSending && !strings.Contains(page, want) {
+			t.Errorf("%s lacks the state, want %q", path, want)
 		}
 	}
 

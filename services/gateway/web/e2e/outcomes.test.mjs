@@ -283,7 +283,7 @@ test("Without a connection all kinds are written, changed and taken back", async
 
   const rows = async () => {
     const texts = await page.locator(".topic-outcomes > li").allInnerTexts();
-    return texts.map((text) => text.replace(/Da salvare/, "").replace(/Il gruppo ha scritto/, "Marta ha scritto"));
+    return texts.map((text) => text.replace(/Da salvare/, "").replace(/Il gruppo (ha registrato)/, "Marta $1"));
   };
   await page.reload();
   await row("Domanda di Ada, per la direzione.").getByText("Mi informo.").waitFor();
