@@ -8,6 +8,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/internal/doctest"
+	"tavolo/services/gateway/site/doc"
 )
 
 func TestQuestionedRowGivesTheDoubtAsItsReason(t *testing.T) {
@@ -16,6 +17,22 @@ func TestQuestionedRowGivesTheDoubtAsItsReason(t *testing.T) {
 	agreed := &apiv1.DecisionRoles{Summary: &feedv1.Summary{Label: "questioned"}, Roles: []*apiv1.Judgement{{Reason: "agreed"}}}
 	row := report{"en", sampleReport()}.decisionRow(&apiv1.EvaluatedDecision{Kind: "questioned", Decision: agreed})
 	doctest.WantTexts(t, "reason", row.Reason, "was not so")
+}
+
+func TestOutcomeStandsApartFromItsDetails(t *testing.T) {
+	t.Parallel()
+
+	voted := &feedv1.Summary{Kind: "decision", Label: "rejected", Tally: &eventv1.Tally{For: 2, Against: 6}}
+	r := report{"it", sampleReport()}
+	r.input.decisions = &apiv1.ListEvaluatedDecisionsResponse{}
+	for _, summary := range []*feedv1.Summary{voted, {Kind: "decision", Label: "rejected"}} {
+		listed := &apiv1.EvaluatedDecision{Decision: &apiv1.DecisionRoles{Summary: summary, Roles: []*apiv1.Judgement{{}}}}
+		r.input.decisions.Decisions = append(r.input.decisions.Decisions, listed)
+	}
+
+	for i, want := range []string{"Respinta · favorevoli 2, contrari 6", "Respinta"} {
+		doctest.Want(t, "outcome", doc.PlainText(r.decisionsTable().Rows[i][1]), want)
+	}
 }
 
 func TestPlainColumnsTellWhyACellIsRed(t *testing.T) {
