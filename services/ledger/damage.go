@@ -10,8 +10,8 @@ import (
 	"tavolo/pkg/eventlog"
 )
 
-// The NATS server skips a commit whose checksum is wrong, and tells no client. If that was an aggregate's first commit,
-// the aggregate seems not to exist; if it was the last, every append conflicts.
+// The NATS server skips a commit whose checksum is wrong, and tells no client. If that was the workspace's own commit,
+// the workspace seems not to exist; if it was an aggregate's last, every append to it conflicts.
 var signsOfDamage = []string{eventlog.CodeHole, eventlog.CodeVersionGap, eventlog.CodeConflict, "workspace/unknown"}
 
 // explainByDamage searches a workspace's log for a gap if a command has failed in a way that a gap explains. It reports
