@@ -30,6 +30,15 @@ func ZoneOfDays(isEarlierCitation bool) *time.Location {
 	return Zone
 }
 
+// DaysBetween counts the midnights from one moment to another, as a reader does with a calendar.
+func DaysBetween(from, to time.Time) int {
+	dayNumber := func(moment time.Time) int64 {
+		year, month, day := moment.In(Zone).Date()
+		return time.Date(year, month, day, 0, 0, 0, 0, time.UTC).Unix() / (24 * 60 * 60)
+	}
+	return int(dayNumber(to) - dayNumber(from))
+}
+
 // EndOfDay returns the first moment of the day after that of a moment.
 func EndOfDay(moment time.Time) time.Time {
 	year, month, day := moment.In(Zone).Date()

@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"time"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/internal/wording/gaptext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
@@ -108,11 +109,11 @@ func (o outcome) wait(now time.Time) string {
 	}
 }
 
-// WaitLength returns the whole days between two instants or, from the third month on, the whole months.
+// WaitLength returns the calendar days between two instants or, from the third month on, the whole months.
 func WaitLength(since, now time.Time) (n int, inMonths bool) {
 	const daysPerMonth, maxDays = 30, 59
 
-	days := int(now.Sub(since) / (24 * time.Hour))
+	days := italy.DaysBetween(since, now)
 	if days <= maxDays {
 		return days, false
 	}

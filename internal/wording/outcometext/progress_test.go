@@ -48,6 +48,26 @@ func TestProgressGivesOneDay(t *testing.T) {
 	}
 }
 
+func TestWaitLength_CountsAsTheCalendar(t *testing.T) {
+	for _, test := range []struct {
+		name, since, now string
+		want             int
+	}{
+		{"the same day", "2026-11-24T00:10:00+01:00", "2026-11-24T23:50:00+01:00", 0},
+		{"the next morning", "2026-11-24T18:00:00+01:00", "2026-11-25T09:00:00+01:00", 1},
+		{"midnight in Italy, but not in UTC", "2026-11-24T22:50:00Z", "2026-11-24T23:10:00Z", 1},
+		{"a new year", "2026-11-24T18:00:00+01:00", "2027-01-02T09:00:00+01:00", 39},
+		{"the start of summer time", "2026-03-28T12:00:00+01:00", "2026-03-30T12:00:00+02:00", 2},
+		{"a day of 25 hours", "2026-10-25T00:10:00+02:00", "2026-10-25T23:50:00+01:00", 0},
+	} {
+		since, _ := time.Parse(time.RFC3339, test.since)
+		now, _ := time.Parse(time.RFC3339, test.now)
+		if got, inMonths := WaitLength(since, now); got != test.want || inMonths {
+			t.Errorf("%s: WaitLength = %d (in months: %t), want %d days", test.name, got, inMonths, test.want)
+		}
+	}
+}
+
 func TestInListSaysOnceThatPartWasAccepted(t *testing.T) {
 	for _, label := range []string{"accepted_in_part", "in_progress", "overdue", "done"} {
 		words := InList("en", &feedv1.Summary{Kind: "request", Label: label, Request: &feedv1.RequestSummary{Answer: "in_part"}})

@@ -108,8 +108,7 @@ func importOnDay(r *site.Request, day time.Time, reason string) (*commandv1.Rece
 // moveToDay moves what happened during the meeting, and keeps its times of day. Later steps have days of their own.
 func moveToDay(file *minutes.File, day time.Time) {
 	session := &file.Session
-	oldDay, _ := italy.ParseDay(italy.Day(session.OpenedAt))
-	days := int(day.Sub(oldDay).Round(24*time.Hour) / (24 * time.Hour))
+	days := italy.DaysBetween(session.OpenedAt, day)
 	end := italy.EndOfDay(session.OpenedAt)
 	if session.ClosedAt.After(end) {
 		end = italy.EndOfDay(session.ClosedAt)
