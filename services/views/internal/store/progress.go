@@ -27,6 +27,11 @@ type lag struct {
 	noticedAt         time.Time
 }
 
+// isOutdated waits for maxLag only if the view can still catch up by itself.
+func (l *lag) isOutdated(errorCode string, now time.Time) bool {
+	return hasStopped(errorCode) || now.Sub(l.noticedAt) > maxLag
+}
+
 // pollProgress records for each workspace whether its tables lag behind its event log, and since when. It also logs an
 // error, once, if the system clock is behind the time of the last commit.
 func (s *Store) pollProgress() {
@@ -79,7 +84,7 @@ func (w *Workspace) Progress() *apiv1.Standing {
 	progress := &apiv1.Standing{
 		Workspace: w.ID, Sequence: appliedSeq, Unverified: errorCode, ClockBehindSeconds: int64(clockLag / time.Second),
 	}
-	if l := w.database.lag.Load(); l != nil && (hasStopped(errorCode) || time.Since(l.noticedAt) > maxLag) {
+	if l := w.database.lag.Load(); l != nil && l.isOutdated(errorCode, time.Now()) {
 		progress.CurrentUntil = timestamppb.New(l.oldestUnappliedAt)
 	}
 
