@@ -101,6 +101,9 @@ func roleExplanationsPage(loc doc.Locale, input Input, explanations []*apiv1.Why
 	decisionText, state := doc.UserText(feedv1.Wording(b.Decision)), doc.Strong(b.DecisionState(b.Decision))
 	page.Add(doc.Paragraph(decisionText.Add(" – ", state...)))
 	page.Add(input.ForEvaluators...)
+	if b.isStruck() && len(explanations) == 0 {
+		return page
+	}
 
 	var evidenceTables []doc.Block
 	for i, explanation := range explanations {

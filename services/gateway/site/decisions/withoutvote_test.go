@@ -7,6 +7,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
+	"tavolo/services/gateway/internal/doctest"
 )
 
 func TestDecisionsWithoutVoteMentionNoBallots(t *testing.T) {
@@ -42,16 +43,16 @@ func TestDecisionsWithoutVoteMentionNoBallots(t *testing.T) {
 func TestStruckDecisionSpeaksOfNoVote(t *testing.T) {
 	t.Parallel()
 
-	pageIn := func(phase apiv1.DecisionPhase, label string) string {
+	pagesIn := func(phase apiv1.DecisionPhase, label string) string {
 		input := recordedDecision(t)
 		input.Decision = &apiv1.DecisionView{Id: input.Decision.Id, Phase: phase, Summary: &feedv1.Summary{Label: label}}
 		input.Roles = nil
-		return pageText(t, Decision("it", input))
+		return pageText(t, Decision("it", input)) + doctest.Markdown(t, roleExplanationsPage("it", input, nil))
 	}
-	posed := pageIn(apiv1.DecisionPhase_DECISION_PHASE_POSED, "preparing")
-	struck := pageIn(apiv1.DecisionPhase_DECISION_PHASE_STRUCK, "struck")
+	posed := pagesIn(apiv1.DecisionPhase_DECISION_PHASE_POSED, "preparing")
+	struck := pagesIn(apiv1.DecisionPhase_DECISION_PHASE_STRUCK, "struck")
 
-	for _, ofVote := range []string{"Pronta per la votazione", "nessuno ha scritto la regola", "chi vota"} {
+	for _, ofVote := range []string{"Pronta per la votazione", "nessuno ha scritto la regola", "chi vota", "votazione è chiusa"} {
 		if !strings.Contains(posed, ofVote) || strings.Contains(struck, ofVote) {
 			t.Errorf("want %q only before a vote\nposed: %s\nstruck: %s", ofVote, posed, struck)
 		}
