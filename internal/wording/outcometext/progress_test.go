@@ -1,6 +1,8 @@
 package outcometext
 
 import (
+	"encoding/json"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -49,21 +51,23 @@ func TestProgressGivesOneDay(t *testing.T) {
 }
 
 func TestWaitLength_CountsAsTheCalendar(t *testing.T) {
-	for _, test := range []struct {
-		name, since, now string
-		want             int
-	}{
-		{"the same day", "2026-11-24T00:10:00+01:00", "2026-11-24T23:50:00+01:00", 0},
-		{"the next morning", "2026-11-24T18:00:00+01:00", "2026-11-25T09:00:00+01:00", 1},
-		{"midnight in Italy, but not in UTC", "2026-11-24T22:50:00Z", "2026-11-24T23:10:00Z", 1},
-		{"a new year", "2026-11-24T18:00:00+01:00", "2027-01-02T09:00:00+01:00", 39},
-		{"the start of summer time", "2026-03-28T12:00:00+01:00", "2026-03-30T12:00:00+02:00", 2},
-		{"a day of 25 hours", "2026-10-25T00:10:00+02:00", "2026-10-25T23:50:00+01:00", 0},
-	} {
-		since, _ := time.Parse(time.RFC3339, test.since)
-		now, _ := time.Parse(time.RFC3339, test.now)
-		if got, inMonths := WaitLength(since, now); got != test.want || inMonths {
-			t.Errorf("%s: WaitLength = %d (in months: %t), want %d days", test.name, got, inMonths, test.want)
+	file, err := os.ReadFile("testdata/waits.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var waits []struct {
+		Name       string
+		Since, Now time.Time
+		N          int
+		InMonths   bool
+	}
+	if err := json.Unmarshal(file, &waits); err != nil {
+		t.Fatal(err)
+	}
+
+	for _, want := range waits {
+		if n, inMonths := WaitLength(want.Since, want.Now); n != want.N || inMonths != want.InMonths {
+			t.Errorf("%s: WaitLength = %d, %t, want %d, %t", want.Name, n, inMonths, want.N, want.InMonths)
 		}
 	}
 }

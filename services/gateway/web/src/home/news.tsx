@@ -6,10 +6,10 @@ import { Came } from "../parts/badges";
 import { addressee, partAccepted, sentences, wordsInList } from "../parts/outcomewords";
 import { Section } from "../parts/screen";
 import { titleOf } from "../parts/summary";
-import { dayLength } from "../record/weekday";
 import { type Key, day, t } from "../words";
 import { addressOf } from "./address";
 import { Details, Row } from "./row";
+import { waitLength } from "./waitlength";
 
 const reports: Partial<Record<HomeEntryKindJson, Key>> = {
   HOME_ENTRY_KIND_WRITTEN_FOR_MANAGEMENT: "web/home-written",
@@ -70,11 +70,10 @@ export function Requests({ entries = [] }: { entries: HomeEntryJson[] | undefine
 // progress adds to a request's label who refused it or how long it has waited, the reason, and the day.
 function progress(summary: SummaryJson = {}): string {
   const { answer, sentAt = "", passedOnAt, body } = summary.request ?? {};
-  const days = /waiting|passed_on/.test(summary.label ?? "") ? Math.floor((now() - Date.parse(sentAt)) / dayLength) : 0;
+  const wait = sentAt && /waiting|passed_on/.test(summary.label ?? "") ? waitLength(Date.parse(sentAt), now()) : null;
 
   let course = "";
-  if (days >= 60) course = t("web/home-waited-months", { n: Math.floor(days / 30) });
-  else if (days > 0) course = t("web/home-waited-days", { n: days });
+  if (wait && wait.n > 0) course = t(wait.inMonths ? "web/home-waited-months" : "web/home-waited-days", { n: wait.n });
   else if (answer === "no") course = t("web/home-answered-by", { to: (passedOnAt && body) || addressee(summary) });
   else course = partAccepted(summary);
   return sentences({ ...wordsInList(summary), whose: "", course });
