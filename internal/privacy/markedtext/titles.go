@@ -19,6 +19,8 @@ var titleWords = func() (words struct {
 	Titles, Trades []string
 	// Offices count only with an article, because notes also use them as labels, as in "Responsabile Anna".
 	Offices []string
+	// Prefixes belong to the trade or office that follows, as in "vice direttore".
+	Prefixes []string
 	// AmbiguousParticles are also prepositions or articles. OtherParticles count only in a member's own name.
 	Particles, AmbiguousParticles, OtherParticles []string
 	// Articles has the forms in which each preposition joins an article, and the bare articles under "".
@@ -53,11 +55,7 @@ func findTitle(before, name string) title {
 	for found := true; found; {
 		rest, found = cutWord(rest, titleWords.Titles...)
 	}
-	if lead, found := cutWord(rest, titleWords.Trades...); found && (hasCapital(rest[len(lead):]) || findArticle(lead).article != "") {
-		rest = lead
-	} else if lead, found := cutWord(rest, titleWords.Offices...); found && findArticle(lead).article != "" {
-		rest = lead
-	}
+	rest = withoutPost(rest)
 	if rest == before && !includesTitle(name) {
 		return title{}
 	}
@@ -65,6 +63,23 @@ func findTitle(before, name string) title {
 	found := findArticle(rest)
 	found.words = before[len(rest):]
 	return found
+}
+
+// withoutPost returns a text without the trade or office with which it ends.
+func withoutPost(text string) string {
+	lead, isTrade := cutWord(text, titleWords.Trades...)
+	if !isTrade {
+		lead, _ = cutWord(text, titleWords.Offices...)
+	}
+	if lead == text {
+		return text
+	}
+
+	isCapitalTrade := isTrade && hasCapital(text[len(lead):])
+	if lead, _ = cutWord(lead, titleWords.Prefixes...); isCapitalTrade || findArticle(lead).article != "" {
+		return lead
+	}
+	return text
 }
 
 // withoutParticle judges by the spelling alone, because an erased name cannot be looked up. See also Names.WithParticles.

@@ -6,6 +6,7 @@ import {
   offices,
   otherParticles,
   particles,
+  prefixes,
   titles,
   trades,
 } from "../../../../../internal/privacy/markedtext/titles.json";
@@ -69,12 +70,18 @@ function cutArticle(text: string): Cut {
   return [rest, word && `${word.slice(0, capitals).toUpperCase()}${word.slice(capitals)} `];
 }
 
-function cutTitle(before: string, name: string, ownFrom: number): Cut {
-  let rest = cutWords(cutParticles(before, ownFrom), titles);
-  const lead = cutWord(rest, [...trades, ...offices]);
-  const isCapitalTrade = hasCapital(rest.slice(lead.length)) && endsWith(rest, trades);
-  if (isCapitalTrade || cutArticle(lead)[0] !== lead) rest = lead;
+// cutPost returns a text without the trade or office with which it ends.
+function cutPost(text: string): string {
+  const beforePost = cutWord(text, [...trades, ...offices]);
+  if (beforePost === text) return text;
 
+  const isCapitalTrade = hasCapital(text.slice(beforePost.length)) && endsWith(text, trades);
+  const lead = cutWord(beforePost, prefixes);
+  return isCapitalTrade || cutArticle(lead)[0] !== lead ? lead : text;
+}
+
+function cutTitle(before: string, name: string, ownFrom: number): Cut {
+  const rest = cutPost(cutWords(cutParticles(before, ownFrom), titles));
   const includesTitle = endsWith(name.slice(0, name.search(/[ '’]/) + 1), [...anyTitle, ...anyParticle]);
   return rest !== before || includesTitle ? cutArticle(rest) : [before, ""];
 }
