@@ -134,6 +134,18 @@ func TestRolesOfSidesWaitForTheMeetingsClose(t *testing.T) {
 	ExpectCode(t, "an agreement before it was taken back", ada.Call(why(1, evidence.Strict), &apiv1.WhyResponse{}), "decision/not-closed")
 }
 
+func TestLinkToRoleSaysThatOutcomeWasRemoved(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	marta := e.devices["Marta"]
+	e.agree(0)
+	e.send(marta, &commandv1.CloseSession{Workspace: DSM, Session: notedSession})
+	e.send(marta, &commandv1.TakeBackOutcome{Workspace: DSM, Decision: agreementID(0)})
+
+	marta.ExpectPage("/w/"+DSM+"/d/"+agreementID(0)+"/why?lang=it&who="+evidence.Strict, nil, http.StatusOK, "olta dal verbale", "!votazione")
+}
+
 func TestAnswersAboutAnAgreementStaySecret(t *testing.T) {
 	t.Parallel()
 

@@ -64,6 +64,9 @@ func showRoleExplanations(r *site.Request) error {
 		}
 		slices.Reverse(roleHolderIDs)
 	}
+	if newBuilder(r.Locale(), input).isStruck() {
+		roleHolderIDs = nil
+	}
 
 	if evidence.IsUserGroup(filter.Period.Who) {
 		if input.ServiceUsers, err = people.InDecision(r, input.Decision.Id, filter.Period); err != nil {
@@ -101,7 +104,7 @@ func roleExplanationsPage(loc doc.Locale, input Input, explanations []*apiv1.Why
 	decisionText, state := doc.UserText(feedv1.Wording(b.Decision)), doc.Strong(b.DecisionState(b.Decision))
 	page.Add(doc.Paragraph(decisionText.Add(" – ", state...)))
 	page.Add(input.ForEvaluators...)
-	if b.isStruck() && len(explanations) == 0 {
+	if b.isStruck() {
 		return page
 	}
 
