@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -141,13 +142,23 @@ func (s *checkedSystem) begin(url string) {
 
 func (s *checkedSystem) failAndRecover(store checkedStore, disk *faults.Disk, repair func()) {
 	s.t.Logf("%s cannot write to %s", store.service, store.path)
+	var refused atomic.Bool
 	disk.Refuse(func(op faults.Op) syscall.Errno {
 		if op.Kind == faults.Write && strings.Contains(op.Path, store.path) {
+			refused.Store(true)
 			return syscall.ENOSPC
 		}
 		return 0
 	})
-	store.write(s)
+
+	// After a restart of NATS, the act can fail at a service that has not reconnected, before it reaches the store.
+	Until(s.t, "the disk refuses a write to "+store.path, func() bool {
+		if !refused.Load() {
+			store.write(s)
+			time.Sleep(PollPause)
+		}
+		return refused.Load()
+	})
 
 	service := "service " + store.service + " cannot save to "
 	s.expectProblem("upkeep/write-failed", service, store.name+".")
@@ -182,10 +193,19 @@ func (s *checkedSystem) moveAwayAndBack(dir, code, name string) {
 
 func (s *checkedSystem) expectProblem(code string, texts ...string) {
 	s.t.Helper()
-	Until(s.t, fmt.Sprint("the metrics have ", code, " for ", texts), func() bool {
-		return strings.Contains(scrape(s.t, s.base, s.data), `code="`+code+`"}`)
+	Until(s.t, fmt.Sprint("the metrics have ", code, ", and the doctor fails with ", texts), func() bool {
+		if !strings.Contains(scrape(s.t, s.base, s.data), `code="`+code+`"}`) {
+			return false
+		}
+
+		// The metrics do not name the store, so their code can come from another one.
+		status, printed := RunCommand(s.t, "doctor", "--data", s.data)
+		if status != 1 || slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(printed, text) }) {
+			s.t.Logf("doctor = %d, %s", status, printed)
+			return false
+		}
+		return true
 	})
-	ExpectTexts(s.t, "doctor", ExpectCommand(s.t, 1, "", "doctor", "--data", s.data), texts...)
 }
 
 func (s *checkedSystem) expectRecovery(code string) {
