@@ -278,6 +278,7 @@ func (s *State) foldBallotCorrection(e *eventv1.BallotCorrected, f decider.Fact)
 
 	s.Outcome, s.OutcomeReason, s.Tally = e.Count.GetOutcome(), e.Count.GetReason(), e.Count.GetTally()
 	s.Winners, s.Tied = e.Count.GetWinners(), e.Count.GetTied()
+	s.CorrectedTotals = eventv1.CorrectedTotals_CORRECTED_TOTALS_WITHHELD // two totals would differ by this ballot
 
 	// A settled dispute names who proposed its settlement. Use the first person who confirmed the correction.
 	if i := s.openClaimIndex(e.Participant); i >= 0 && len(e.Agreed) > 0 {

@@ -185,7 +185,7 @@ type State struct {
 	firstSendings []*eventv1.FirstSending
 	// InPlaceOf is the id of the outcome of the same meeting that this one replaced after the close, or empty.
 	InPlaceOf string
-	// CorrectedTotals says whether the corrections in the notebook withhold the totals from outsiders.
+	// CorrectedTotals says whether a correction, in the notebook or of a ballot, withholds the totals from outsiders.
 	CorrectedTotals eventv1.CorrectedTotals
 	// hasAnswersAsAgreement is true if members answered before a correction made the agreement something else.
 	hasAnswersAsAgreement bool

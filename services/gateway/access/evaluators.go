@@ -207,7 +207,7 @@ func WithholdCounts(decision *apiv1.DecisionView) {
 
 	weightsUnknown := len(decision.Electors) == 0 // the view of a very long meeting omits the voters and their weights
 	isRecounted := decision.CorrectedTotals == eventv1.CorrectedTotals_CORRECTED_TOTALS_WITHHELD
-	if weightsUnknown || isRecounted || len(decision.CorrectedBallots) > 0 {
+	if weightsUnknown || isRecounted {
 		visibility = disclosure.Counts{}
 	}
 

@@ -90,7 +90,7 @@ const (
 	CorrectedTotals_CORRECTED_TOTALS_UNSPECIFIED CorrectedTotals = 0
 	// No correction lets a reader compare two counts.
 	CorrectedTotals_CORRECTED_TOTALS_KEPT CorrectedTotals = 1
-	// A correction withholds them for good.
+	// A correction withholds them for good. A corrected ballot always does.
 	CorrectedTotals_CORRECTED_TOTALS_WITHHELD CorrectedTotals = 2
 )
 

@@ -30,8 +30,7 @@ func ReadableTally(ctx context.Context, workspace string, d *aggregate.Aggregate
 		All:      disclosure.Tally{For: int(tally.For), Against: int(tally.Against), Abstain: int(tally.Abstain)},
 		Weighted: slices.ContainsFunc(vote.Poll().Voters, func(voter decision.Voter) bool { return voter.Weight != 1 }),
 	}
-	isCorrected := !vote.CorrectedTotals.StayPublic(vote.Corrections) || len(vote.CorrectedBallots) > 0
-	if isCorrected || !counts.ForEvaluators(vote.SmallCells.Current()).Total {
+	if !vote.CorrectedTotals.StayPublic(vote.Corrections) || !counts.ForEvaluators(vote.SmallCells.Current()).Total {
 		return nil
 	}
 	return tally
