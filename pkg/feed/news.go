@@ -3,6 +3,7 @@ package feed
 import (
 	"slices"
 	"strings"
+	"unicode"
 
 	"tavolo/internal/locale"
 	"tavolo/internal/outcomes/followup"
@@ -17,9 +18,19 @@ import (
 // serviceUsers excludes people whom the department employs or manages.
 const serviceUsers = "users:strict"
 
+// contentText ends each line as a sentence, because some news readers show a line break as a space.
 func contentText(lang string, entry *feedv1.Entry) string {
-	return strings.Join(append([]string{Title(lang, entry)}, Lines(lang, entry)...), "\n")
+	lines := append([]string{Title(lang, entry)}, Lines(lang, entry)...)
+	for i, line := range lines {
+		if visible := strings.TrimRightFunc(line, isInvisible); !strings.HasSuffix(visible, ".") && !locale.EndsSentence(visible) {
+			lines[i] += "."
+		}
+	}
+	return strings.Join(lines, "\n")
 }
+
+// isInvisible finds the marks with which typed.Isolate encloses a text.
+func isInvisible(r rune) bool { return unicode.Is(unicode.Cf, r) }
 
 // Lines returns the body of an entry as a short news item: the result, whose outcome it is, what has come of it, and the
 // role of service users with its reason. The roles of other sides and the voting rule are only in the structured fields.
@@ -88,9 +99,6 @@ func (l translator) origin(entry *feedv1.Entry) string {
 		sentence = whose + " " + sentence
 	}
 
-	if entry.Rule.GetHolder() != "" {
-		sentence += " " + l.text("feed/holder", "who", l.constituencyName(entry.Rule.Holder))
-	}
 	if len(entry.Asked) > 0 {
 		sentence += " " + l.text("feed/asked", "who", l.constituencyNames(entry.Asked))
 	}
@@ -125,7 +133,7 @@ func (l translator) roleOfUsers(entry *feedv1.Entry) (sentence, reason string) {
 			Judgement: &apiv1.Judgement{Who: role.Who, Role: role.Role, Rule: role.Rule, Reason: role.Reason}, Summary: Summary(entry),
 		}
 		reason = roletext.Explain(string(l), c).String()
-		if c.Summary.Way == decision.WayAgreement && !outcomesummary.IsQuestioned(c.Summary) { // a denial causes no entry
+		if c.Summary.Way == decision.WayAgreement && !outcomesummary.IsQuestioned(c.Summary) { // a denial may still come
 			reason = sentences(l.text("feed/by-the-minutes"), reason)
 		}
 		return l.text("feed/role", "role", roletext.Word(string(l), c)), reason

@@ -350,6 +350,6 @@ func nextCommit(
 	return &eventv1.Commit{
 		Id: id, Aggregate: string(state.Kind), AggregateId: state.ID, Version: state.Version + 1,
 		Actor: cmd.Actor, Correlation: cmd.Correlation, Causation: causation, Schema: logSchema, Events: events,
-		Method: cmd.Method(),
+		Method: cmd.Method(), FeedRules: eventv1.LatestFeedRules,
 	}
 }

@@ -1,7 +1,10 @@
 // Package sideroles says what members and the public read about the sides in a decision (docs/rules/readers.md).
 package sideroles
 
-import "tavolo/pkg/domain/role"
+import (
+	"tavolo/pkg/domain/role"
+	"tavolo/pkg/domain/session"
+)
 
 // Role is what a member reads about one side.
 type Role struct {
@@ -13,25 +16,17 @@ type Role struct {
 }
 
 // Of returns the roles of all sides in a closed decision.
-func Of(decided *role.Case, isPublicGroup bool) (roles []Role) {
+func Of(decided *role.Case, meeting *session.State, isPublicGroup bool) (roles []Role) {
 	decided.OnlyRoles = true
+	public := NewPublic(decided, meeting)
 	for _, party := range decided.Parties() {
 		if !party.Group {
 			continue
 		}
 
 		judgement, _ := role.JudgeOf(decided, party.Who)
-		isPublic := isPublicGroup && IsPublic(&party, decided.Decision.SmallCells.Current())
+		isPublic := isPublicGroup && public.Reads(party.Who)
 		roles = append(roles, Role{Who: party.Who, Role: judgement.Role, Reason: judgement.Reason, IsPublic: isPublic})
 	}
 	return roles
-}
-
-// IsPublic reports whether a side is large enough to publish its role. That of service users is withheld only if there
-// is exactly one of them.
-func IsPublic(side *role.Party, threshold int) bool {
-	if side.Users {
-		return len(side.Members) != 1
-	}
-	return len(side.Members) >= threshold
 }

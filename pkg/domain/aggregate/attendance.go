@@ -237,7 +237,8 @@ func (c *presenceCorrection) checkSideStaysSecret(was, is *Aggregate) error {
 		return err
 	}
 	rolesOf := func(vote, meeting *Aggregate) []sideroles.Role {
-		return sideroles.Of(role.NewCase(vote.Decision, agendaItem.Item, meeting.Session, c.now), c.group.Initiative.Public)
+		decided := role.NewCase(vote.Decision, agendaItem.Item, meeting.Session, c.now)
+		return sideroles.Of(decided, meeting.Session, c.group.Initiative.Public)
 	}
 	switch {
 	case slices.Equal(rolesOf(was, c.before), rolesOf(is, c.after)):

@@ -86,7 +86,7 @@ func (c outcomeChange) sideRoles(outcome *decision.State, meeting *Aggregate) ([
 		undisputed.Lot.Seq = max(outcome.Lot.Seq, 1)
 	}
 	const isPublicGroup = false
-	return sideroles.Of(role.NewCase(&undisputed, agendaItem.Item, meeting.Session, c.now), isPublicGroup), nil
+	return sideroles.Of(role.NewCase(&undisputed, agendaItem.Item, meeting.Session, c.now), meeting.Session, isPublicGroup), nil
 }
 
 // InFigures returns a decision with the state that decision.InFigures gives it.

@@ -2,12 +2,8 @@ package access
 
 import (
 	"slices"
-	"strings"
 
 	"tavolo/internal/wording/gaptext"
-	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/evidence"
-	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -30,39 +26,15 @@ func WordingWaits(decision *apiv1.DecisionView, meeting *apiv1.SessionSummary) b
 	return (meeting.GetClosedAt() == nil || meeting.EndUnconfirmed) && gaptext.IsWaiting(decision.GetQuestion())
 }
 
-// PublicRoles returns copies of the assessed roles (Judgements) in a decision that may be published. Only stakeholder
-// groups' roles are published, and only if the group is so large that no person can be identified. The copies omit the
-// flags, because some flags reveal how a group voted.
-func PublicRoles(decision *apiv1.DecisionView, roles []*apiv1.Judgement) (public []*apiv1.Judgement) {
-	for _, role := range roles {
-		// A group needs this many voters to be published. Two are enough for service users, because the public page is
-		// about their influence. Any other group must reach the decision's privacy threshold.
-		minGroupSize := 2
-		if strings.HasPrefix(role.Who, "constituency:") {
-			minGroupSize = export.Thresholds(decision).Current()
-		}
-
-		isGroup := role.Participant == ""
-		if isGroup && groupSize(decision.Electors, role.Who) >= minGroupSize {
-			public = append(public, &apiv1.Judgement{Who: role.Who, Role: role.Role, Rule: role.Rule, Reason: role.Reason})
+// RedactPublicRoles returns copies of the roles from the query PublicRoles, apart from those that it withholds. The copies
+// have no figures and no flags, because some reveal how a side voted.
+func RedactPublicRoles(roles []*apiv1.Judgement) (public []*apiv1.Judgement) {
+	for _, j := range roles {
+		if j.Participant == "" && j.Role != "" {
+			public = append(public, &apiv1.Judgement{Who: j.Who, Role: j.Role, Rule: j.Rule, Reason: j.Reason})
 		}
 	}
-
 	return public
-}
-
-func groupSize(electors []*eventv1.Elector, group string) (size int) {
-	for _, elector := range electors {
-		isMember := group == "constituency:"+elector.Constituency
-		if evidence.IsUserGroup(group) {
-			isMember = evidence.IsServiceUser(group, decision.StatedCapacity(elector))
-		}
-		if isMember {
-			size++
-		}
-	}
-
-	return size
 }
 
 // RedactPublicEntry removes from a public feed entry the role flags that could reveal a person's stakeholder group.

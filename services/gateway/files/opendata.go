@@ -232,7 +232,7 @@ func (fl *Files) collectOpenData(
 			meetings[meeting.Id] = meeting
 		}
 
-		list, err := rpc.ListRoles.Unredacted(access.Reader{}.HideSides(ctx), fl.API, &apiv1.ListRolesRequest{
+		list, err := rpc.PublicRoles.Unredacted(ctx, fl.API, &apiv1.ListRolesRequest{
 			Workspace: department.Id, Initiative: group.Initiative.GetId(),
 		})
 		if err != nil {
@@ -255,7 +255,7 @@ func (fl *Files) collectOpenData(
 				continue
 			}
 
-			decision.Roles = access.PublicRoles(details, decision.Roles) // drops groups so small that they identify a person
+			decision.Roles = access.RedactPublicRoles(decision.Roles)
 			evaluation.Roles.Decisions = append(evaluation.Roles.Decisions, decision)
 			vote := export.VoteOf(decision, details)
 			vote.Question, vote.Told = feedv1.Wording(details), export.PublicFigures(details)

@@ -119,7 +119,11 @@ type Commit struct {
 	Events []*Event `protobuf:"bytes,10,rep,name=events,proto3" json:"events,omitempty"`
 	// The kind of command, as the number of its field in tavolo.command.v1.Command. The ledger refuses another kind under
 	// the same id. 0: version 1.1.0 or an earlier one wrote the commit.
-	Method        uint32 `protobuf:"varint,11,opt,name=method,proto3" json:"method,omitempty"`
+	Method uint32 `protobuf:"varint,11,opt,name=method,proto3" json:"method,omitempty"`
+	// Version of the rules by which this commit gives or releases feed entries, so that a rebuild repeats what subscribers
+	// got. 0: version 1.6.0 or an earlier one wrote the commit. 1: a counted denial gives an entry, and no entry is
+	// released while its meeting is reopened.
+	FeedRules     uint32 `protobuf:"varint,12,opt,name=feed_rules,json=feedRules,proto3" json:"feed_rules,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -227,6 +231,13 @@ func (x *Commit) GetEvents() []*Event {
 func (x *Commit) GetMethod() uint32 {
 	if x != nil {
 		return x.Method
+	}
+	return 0
+}
+
+func (x *Commit) GetFeedRules() uint32 {
+	if x != nil {
+		return x.FeedRules
 	}
 	return 0
 }
@@ -3669,7 +3680,7 @@ var File_tavolo_event_v1_commit_proto protoreflect.FileDescriptor
 
 const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/event/v1/commit.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a tavolo/event/v1/attendance.proto\x1a\x1btavolo/event/v1/blind.proto\x1a!tavolo/event/v1/commitments.proto\x1a tavolo/event/v1/comparison.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1ctavolo/event/v1/ending.proto\x1a\x1etavolo/event/v1/headline.proto\x1a\x1ftavolo/event/v1/influence.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/jointdocument.proto\x1a\x1ctavolo/event/v1/letter.proto\x1a tavolo/event/v1/letterhead.proto\x1a\x1btavolo/event/v1/notes.proto\x1a\x1ctavolo/event/v1/notice.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/request.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/event/v1/source.proto\x1a\x1btavolo/event/v1/visit.proto\x1a\x1dtavolo/event/v1/wording.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xfe\x02\n" +
+	"\x1ctavolo/event/v1/commit.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a tavolo/event/v1/attendance.proto\x1a\x1btavolo/event/v1/blind.proto\x1a!tavolo/event/v1/commitments.proto\x1a tavolo/event/v1/comparison.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1ctavolo/event/v1/ending.proto\x1a\x1etavolo/event/v1/headline.proto\x1a\x1ftavolo/event/v1/influence.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/jointdocument.proto\x1a\x1ctavolo/event/v1/letter.proto\x1a tavolo/event/v1/letterhead.proto\x1a\x1btavolo/event/v1/notes.proto\x1a\x1ctavolo/event/v1/notice.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/request.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/event/v1/source.proto\x1a\x1btavolo/event/v1/visit.proto\x1a\x1dtavolo/event/v1/wording.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\x9d\x03\n" +
 	"\x06Commit\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1c\n" +
 	"\taggregate\x18\x02 \x01(\tR\taggregate\x12!\n" +
@@ -3683,7 +3694,9 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\x06schema\x18\t \x01(\rR\x06schema\x12.\n" +
 	"\x06events\x18\n" +
 	" \x03(\v2\x16.tavolo.event.v1.EventR\x06events\x12\x16\n" +
-	"\x06method\x18\v \x01(\rR\x06method\"\x8f\x01\n" +
+	"\x06method\x18\v \x01(\rR\x06method\x12\x1d\n" +
+	"\n" +
+	"feed_rules\x18\f \x01(\rR\tfeedRules\"\x8f\x01\n" +
 	"\x05Actor\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x125\n" +
 	"\bcapacity\x18\x02 \x01(\x0e2\x19.tavolo.event.v1.CapacityR\bcapacity\x12\x14\n" +

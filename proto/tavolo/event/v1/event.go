@@ -98,3 +98,6 @@ func (e *Event) DestroyedKeys() [][]byte {
 func (t CorrectedTotals) StayPublic(corrections int) bool {
 	return t == CorrectedTotals_CORRECTED_TOTALS_KEPT || t == CorrectedTotals_CORRECTED_TOTALS_UNSPECIFIED && corrections == 0
 }
+
+// LatestFeedRules is the value of Commit.FeedRules in a new commit.
+const LatestFeedRules = 1

@@ -153,7 +153,7 @@ type Entry struct {
 	ClosedAt *timestamppb.Timestamp `protobuf:"bytes,18,opt,name=closed_at,json=closedAt,proto3" json:"closed_at,omitempty"`
 	// A dispute about the minutes of this decision is open.
 	Contested bool `protobuf:"varint,19,opt,name=contested,proto3" json:"contested,omitempty"`
-	// The role of each group.
+	// The role of each group that may be published. If `summary.label` is questioned, that overrides them.
 	Roles []*GroupRole `protobuf:"bytes,20,rep,name=roles,proto3" json:"roles,omitempty"`
 	// Version of the role rules.
 	RoleRules string `protobuf:"bytes,21,opt,name=role_rules,json=roleRules,proto3" json:"role_rules,omitempty"`
@@ -180,7 +180,8 @@ type Entry struct {
 	Asked []string `protobuf:"bytes,32,rep,name=asked,proto3" json:"asked,omitempty"`
 	// Wording and state after this commit. Show these instead of `question` and `outcome`.
 	Summary *Summary `protobuf:"bytes,33,opt,name=summary,proto3" json:"summary,omitempty"`
-	// Only with ENTRY_KIND_CORRECTED: what came of the outcome has changed, and its minutes have not.
+	// Only with ENTRY_KIND_CORRECTED: what came of the outcome has changed, or a member has denied the agreement. Its
+	// minutes have not changed.
 	CorrectsStep  bool `protobuf:"varint,34,opt,name=corrects_step,json=correctsStep,proto3" json:"corrects_step,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -447,8 +448,8 @@ func (x *Entry) GetCorrectsStep() bool {
 	return false
 }
 
-// DecisionRule is a charter without people: where the charter names a participant, this message has the code of their
-// constituency.
+// DecisionRule is a charter without people. It does not give the constituency of a participant whom the charter names,
+// because others may know who that is.
 type DecisionRule struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The voting method.
@@ -463,15 +464,15 @@ type DecisionRule struct {
 	Quorum *v1.Quorum `protobuf:"bytes,5,opt,name=quorum,proto3" json:"quorum,omitempty"`
 	// Thresholds of constituencies, each of which must be reached.
 	Constituencies []*v1.ConstituencyRule `protobuf:"bytes,6,rep,name=constituencies,proto3" json:"constituencies,omitempty"`
-	// Constituencies of the participants whose vote against rejects the proposal.
+	// Always empty. It had the constituencies of the participants whose vote against rejects the proposal.
 	Veto []string `protobuf:"bytes,7,rep,name=veto,proto3" json:"veto,omitempty"`
-	// Constituencies of the participants whose vote in favour is required.
+	// Always empty. It had the constituencies of the participants whose vote in favour is required.
 	RequiresFor []string `protobuf:"bytes,8,rep,name=requires_for,json=requiresFor,proto3" json:"requires_for,omitempty"`
 	// Minimum number of voters in favour. 0: no minimum.
 	MinMembersFor uint32 `protobuf:"varint,9,opt,name=min_members_for,json=minMembersFor,proto3" json:"min_members_for,omitempty"`
-	// Constituency of the participant with the casting vote.
+	// Always empty. It had the constituency of the participant with the casting vote.
 	Chair string `protobuf:"bytes,10,opt,name=chair,proto3" json:"chair,omitempty"`
-	// Constituency of the participant who decides alone.
+	// Always empty. It had the constituency of the participant who decides alone.
 	Holder string `protobuf:"bytes,11,opt,name=holder,proto3" json:"holder,omitempty"`
 	// The ballots are secret.
 	Secret bool `protobuf:"varint,12,opt,name=secret,proto3" json:"secret,omitempty"`
@@ -670,7 +671,7 @@ type GroupRole struct {
 	// The role when voting closed, without later events such as a reversal.
 	RoleAtDecision string `protobuf:"bytes,5,opt,name=role_at_decision,json=roleAtDecision,proto3" json:"role_at_decision,omitempty"`
 	// Absolute Banzhaf power as an exact fraction, such as 5/16. Empty: not defined, cannot be published, or the
-	// decision is no vote whose rule counts constituencies.
+	// decision is no vote whose rule counts constituencies and names no participant.
 	Power string `protobuf:"bytes,6,opt,name=power,proto3" json:"power,omitempty"`
 	// Further observations about the rule and later events, as stable codes. They never reveal how a person voted.
 	Flags         []string `protobuf:"bytes,7,rep,name=flags,proto3" json:"flags,omitempty"`

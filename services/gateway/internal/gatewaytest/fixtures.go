@@ -172,7 +172,7 @@ func (s *Server) SetReportFixtures() {
 	Return(s, query.ListFindings, &apiv1.ListFindingsResponse{AsOf: FixtureTime, Findings: []*apiv1.FindingView{
 		{Workspace: "dsm", Code: "entitled_absent", Decisions: []string{"orari:s:d"}, People: 2, At: FixtureTime},
 	}})
-	Return(s, query.ListRoles, &apiv1.ListRolesResponse{
+	roles := &apiv1.ListRolesResponse{
 		Rules: "roles/1", AsOf: FixtureTime,
 		Decisions: []*apiv1.DecisionRoles{{
 			Workspace: "dsm", Initiative: "orari", Session: "s", Id: "d", Question: Canary + " question?",
@@ -185,7 +185,9 @@ func (s *Server) SetReportFixtures() {
 				{Who: Canary, Participant: Canary, Role: "none", RoleAtDecision: "none", Reason: "absent"},
 			},
 		}},
-	})
+	}
+	Return(s, query.ListRoles, roles)
+	Return(s, query.PublicRoles, roles)
 	Return(s, query.ListEvaluatedDecisions, &apiv1.ListEvaluatedDecisionsResponse{
 		Decisions: []*apiv1.EvaluatedDecision{{Kind: "decisive", Decision: &apiv1.DecisionRoles{
 			Workspace: "dsm", Initiative: "orari", Session: "s", Id: "d", Roles: []*apiv1.Judgement{{Reason: "binding_vote"}},

@@ -130,7 +130,8 @@ func newBuilder(loc doc.Locale, input Input) Builder {
 	builder.reader, builder.ownRole = input.Me, input.OwnRole
 	builder.facilitates, builder.mayWrite = input.Facilitates, input.MayTakePart && !input.GroupHasEnded
 	if input.Public {
-		builder.Roles = access.PublicRoles(input.Decision, input.Roles)
+		builder.Roles = access.RedactPublicRoles(input.Roles)
+		builder.withholdsUsersRole = slices.ContainsFunc(input.Roles, func(j *apiv1.Judgement) bool { return j.Role == "" })
 	}
 
 	return builder
@@ -224,6 +225,12 @@ func (b Builder) sidePanelRoles(readerID string) (roles []sidePanelRole) {
 	addFirstMatch("page/your-role", isReader)
 	if len(roles) == 0 {
 		addFirstMatch("page/group-users-role", isServiceUsers)
+	}
+	if b.withholdsUsersRole {
+		roles = append(roles, sidePanelRole{
+			Label: b.Say("page/group-users-role"), Role: doc.Strong(b.Say("page/figure-withheld")),
+			Reason: b.Plain("page/public-role-withheld"),
+		})
 	}
 
 	return roles
@@ -426,6 +433,8 @@ type Builder struct {
 	facilitates, mayWrite bool
 	// isPage is false in the minutes.
 	isPage bool
+	// withholdsUsersRole is true on a public page where that role would describe one person.
+	withholdsUsersRole bool
 }
 
 // Proposal returns the section with the proposal, and what changed in it since the last round.

@@ -1,6 +1,7 @@
 package decisions
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -135,7 +136,16 @@ func TestDecisionMatchesTheGoldenFile(t *testing.T) {
 	input.Decision.Summary = &feedv1.Summary{State: "done", Kind: "decision", Label: "done"}
 	doctest.Golden(t, "decision.it.html.golden", doctest.HTML(t, "it", Decision("it", input)))
 	input.Public = true
+	input.Roles = slices.DeleteFunc(input.Roles, func(j *apiv1.Judgement) bool { return strings.HasPrefix(j.Who, "constituency:") })
 	doctest.Golden(t, "public.it.html.golden", doctest.HTML(t, "it", Decision("it", input)))
+}
+
+func TestPublicPage_SaysThatARoleIsWithheld(t *testing.T) {
+	t.Parallel()
+
+	input := recordedDecision(t)
+	input.Public, input.Roles = true, []*apiv1.Judgement{{Who: "users:strict"}}
+	doctest.WantTexts(t, "the public page", doctest.HTML(t, "it", Decision("it", input)), "Riservato", "di una persona sola")
 }
 
 // A public page contains nothing of a person: no name, no short id, no participant id, no words.

@@ -178,11 +178,10 @@ func loadForPublic(r *site.Request) (Input, error) {
 
 	// The data is unredacted. Input.Public makes the page hide names and small counts.
 	// Members can watch this page too, so it has figures by side only once they get the roles of sides.
-	asMember := access.Reader{}.HideSides(ctx)
-	roles, rolesErr := rpc.ListRoles.Unredacted(asMember, r.API, queries.listRoles)
+	roles, rolesErr := rpc.PublicRoles.Unredacted(ctx, r.API, queries.listRoles)
 	origin, originErr := rpc.GetDecisionOrigin.Unredacted(ctx, r.API, queries.getOrigin)
 	if !access.HasRolesOfSides(firstDecision(roles).GetRoles()) {
-		ctx = asMember
+		ctx = access.Reader{}.HideSides(ctx)
 	}
 	decision, decisionErr := rpc.GetDecision.Unredacted(ctx, r.API, queries.getDecision)
 	if access.WordingWaits(decision, origin.GetSession()) {

@@ -21,8 +21,7 @@ type decisionRow struct {
 	Status *doc.Status
 	// Story says whose outcome it is, and what has come of it.
 	Story string
-	// Role is that of service users, and RoleKind its mark. They are empty if only one took part, because they would then
-	// describe that person.
+	// Role is that of service users, and RoleKind its mark. They are empty if they would describe one person.
 	Role, RoleKind string
 	// HasRoles is false for a member's request.
 	HasRoles bool

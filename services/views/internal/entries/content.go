@@ -1,9 +1,7 @@
 package entries
 
 import (
-	"cmp"
 	"slices"
-	"strings"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
@@ -43,7 +41,8 @@ func (r *decisionSnapshot) buildEntry(workspaceID string, decrypt present.Decryp
 	if r.isFirst() {
 		entry.Kind = feedv1.EntryKind_ENTRY_KIND_RECORDED
 	}
-	entry.CorrectsStep = entry.Kind == feedv1.EntryKind_ENTRY_KIND_CORRECTED && projector.IsStep(r.commit)
+	keepsMinutes := projector.IsStep(r.commit) || projector.AnnouncesDenial(r.commit)
+	entry.CorrectsStep = entry.Kind == feedv1.EntryKind_ENTRY_KIND_CORRECTED && keepsMinutes
 
 	switch r.vote.Phase {
 	case decision.Struck: // withdrawn from the minutes, so the summary has no text
@@ -132,19 +131,25 @@ func (r *decisionSnapshot) addRoles(entry *feedv1.Entry) {
 	}
 	entry.RoleRules = r.roleFacts.Version()
 
-	privacyThreshold := r.vote.SmallCells.Current()
+	public := sideroles.NewPublic(r.roleFacts, r.meeting)
 	isPrivateFlag := func(flag string) bool {
-		return !slices.Contains(publishedFlags, flag) || role.FollowsFromSize(flag) && !r.vote.ReleasesFiguresBySide()
+		return !slices.Contains(publishedFlags, flag) || role.FollowsFromSize(flag) && !public.ReadsPower()
 	}
 	peopleAndGroups := r.roleFacts.Parties() // in the same order as r.computedRoles
 	for i, computed := range r.computedRoles {
-		if party := &peopleAndGroups[i]; party.Group && sideroles.IsPublic(party, privacyThreshold) {
-			entry.Roles = append(entry.Roles, &feedv1.GroupRole{
-				Who: computed.Who, Role: string(computed.Role), Rule: uint32(computed.Rule), Reason: string(computed.Reason),
-				RoleAtDecision: string(computed.RoleAtDecision), Power: publicCounts.publishablePower(party, computed.Power),
-				Flags: slices.DeleteFunc(slices.Clone(computed.Flags), isPrivateFlag),
-			})
+		if !public.Reads(computed.Who) {
+			continue
 		}
+
+		side := &feedv1.GroupRole{
+			Who: computed.Who, Role: string(computed.Role), Rule: uint32(computed.Rule),
+			Reason: string(public.Reason(computed.Reason)), RoleAtDecision: string(computed.RoleAtDecision),
+			Flags: slices.DeleteFunc(slices.Clone(computed.Flags), isPrivateFlag),
+		}
+		if public.ReadsPower() {
+			side.Power = publicCounts.publishablePower(&peopleAndGroups[i], computed.Power)
+		}
+		entry.Roles = append(entry.Roles, side)
 	}
 }
 
@@ -155,43 +160,20 @@ var publishedFlags = []string{
 	"superseded_by_electorate", "agenda_others", "consensus_unverified",
 }
 
-// publishedRule returns the decision's voting rule for publication. Each person whom the rule names, such as the chair,
-// is replaced by their constituency (stakeholder group). It returns nil if the decision has no rule.
+// publishedRule returns the decision's voting rule for publication, or nil if it has none. It says nothing about a
+// person whom the rule names, such as the chair, because members know who that is.
 func (r *decisionSnapshot) publishedRule() *feedv1.DecisionRule {
 	charter, rule := r.vote.Charter, r.vote.Charter.GetRule()
 	if rule == nil {
 		return nil
 	}
 
-	constituencyOf := func(participant string) string { return strings.Join(r.constituencies(participant), "") }
 	return &feedv1.DecisionRule{
 		Method: rule.Method, Threshold: rule.Threshold, Base: rule.Base, Tie: rule.Tie, Quorum: rule.Quorum,
 		Constituencies: rule.Constituencies, MinMembersFor: rule.MinMembersFor,
-		Call: rule.Call, // 2 if the vote is a second attempt, with a lower quorum
-		Veto: r.constituencies(rule.Veto...), RequiresFor: r.constituencies(rule.RequiresFor...),
-		Chair: constituencyOf(rule.Chair), Holder: constituencyOf(rule.Holder),
+		Call:   rule.Call, // 2 if the vote is a second attempt, with a lower quorum
 		Secret: charter.Secret, Ratification: charter.Ratification, Precommitted: charter.PrecommittedBy != "",
 		RolePromised: charter.RolePromised, RoleAsked: charter.RoleAsked,
 		ByManagement: rule.ByManagement, OnlyAdvises: charter.OnlyAdvises,
 	}
-}
-
-// The result is sorted and has no duplicates, so that its order identifies no one.
-func (r *decisionSnapshot) constituencies(participants ...string) (codes []string) {
-	for _, id := range participants {
-		if id == "" {
-			continue
-		}
-
-		constituencyCode := ""
-		if elector := r.vote.ElectorOf(id); elector != nil {
-			constituencyCode = elector.Constituency
-		} else if member, enrolled := r.group.LookUpMember(id); enrolled {
-			constituencyCode = member.Constituency
-		}
-		codes = append(codes, cmp.Or(constituencyCode, present.Undeclared))
-	}
-
-	slices.Sort(codes)
-	return slices.Compact(codes)
 }

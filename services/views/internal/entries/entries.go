@@ -1,6 +1,6 @@
 // Package entries answers the query for feed entries. An entry is one commit of a decision. The projector stores which
 // commits are entries and when each was released, that is, when it became public. The content of an entry is derived on
-// request from the commits up to the entry's own commit, so it never changes, except that its texts are those that
+// request from the commits up to its release, so it never changes, except that its texts are those that
 // stand now.
 package entries
 

@@ -279,10 +279,8 @@ func TestFeedEntriesRevealNoIndividuals(t *testing.T) {
 			t.Errorf("entries: got %q, want no pseudonym and no words", encoded)
 		}
 
-		for _, code := range []string{"director", "user", "professional"} {
-			if !strings.Contains(encoded, code) {
-				t.Errorf("entries lack the constituency %s, want it in their rule", code)
-			}
+		if strings.Contains(encoded, "director") {
+			t.Errorf("entries: got %q, want nothing about the chair's side", encoded)
 		}
 
 		encodings = append(encodings, encoded)

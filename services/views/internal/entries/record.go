@@ -23,6 +23,7 @@ import (
 )
 
 // decisionSnapshot holds a decision and its related aggregates as they were just after the commit of a feed entry.
+// The agenda item and the meeting are as they were at the entry's release.
 type decisionSnapshot struct {
 	entryRow
 	commit     *eventv1.Commit
@@ -30,7 +31,7 @@ type decisionSnapshot struct {
 	agendaItem *item.State
 	meeting    *session.State
 	// group is the working group (initiative) that took the decision. Only its title, scope, area and stage are sure to
-	// be as of the entry's commit. Its member list is rewound only if the voting rule names a non-voter.
+	// be as of the entry's commit, because replaying a group is expensive.
 	group      *initiative.State
 	department *workspace.State
 	// closedBeforeStrike is set for a struck decision, whose state has no day.
@@ -117,34 +118,26 @@ func (rr *snapshotReader) read(ctx context.Context, r *decisionSnapshot) (errs e
 		return state
 	}
 
+	// Roles also depend on who came later, and on what the meeting wrote down while the entry waited.
+	loadAtRelease := func(kind aggregate.Kind, id string) *aggregate.Aggregate {
+		state, err := rr.stateAt(ctx, aggregate.Key{Kind: kind, ID: id}, max(r.seq, r.releasedSeq), lastCommit)
+		errs = errors.Join(errs, err)
+		return state
+	}
+
 	initiativeID, sessionID, _ := decision.Split(r.decisionID)
 	r.vote = loadPast(aggregate.Decision, r.decisionID, lastCommit).Decision
 	if r.vote.Phase == decision.Struck {
 		before, err := rr.stateAt(ctx, aggregate.Key{Kind: aggregate.Decision, ID: r.decisionID}, r.seq-1, lastCommit)
 		r.closedBeforeStrike, errs = before.Decision.ClosedAt, errors.Join(errs, err)
 	}
-	r.agendaItem = loadPast(aggregate.Item, r.vote.Item, lastCommit).Item
-	r.meeting = loadPast(aggregate.Session, sessionID, lastCommit).Session
+	r.agendaItem = loadAtRelease(aggregate.Item, r.vote.Item).Item
+	r.meeting = loadAtRelease(aggregate.Session, sessionID).Session
 	r.department = loadPast(aggregate.Workspace, rr.ws.ID, lastCommit).Workspace
-	// Replaying the group is expensive. Its past member list is needed only if the voting rule names a person outside
-	// the electorate. Otherwise only changes to its description, such as its title, are relevant.
-	if ruleMentionsNonElector(r.vote) {
-		r.group = loadPast(aggregate.Initiative, initiativeID, lastCommit).Initiative
-	} else {
-		r.group = loadPast(aggregate.Initiative, initiativeID, lastDescriptionChange).Initiative
-	}
+	r.group = loadPast(aggregate.Initiative, initiativeID, lastDescriptionChange).Initiative
 
 	const query = `SELECT body FROM record WHERE aggregate = ? AND seq = ?`
 	var body []byte
 	err := sqlq.On(ctx, rr.ws.DB).Query(query, r.decisionRowID, r.seq).Scan(&body)
 	return errors.Join(errs, err, proto.Unmarshal(body, r.commit))
-}
-
-// ruleMentionsNonElector reports whether the decision's rule gives a special right, such as a veto, to a person outside
-// the electorate. That person's constituency must then be looked up in the group's member list.
-func ruleMentionsNonElector(vote *decision.State) bool {
-	rule := vote.Charter.GetRule()
-	// RequiresFor lists the people whose vote in favour is required. Holder is the person who decides alone.
-	peopleInRule := slices.Concat(rule.GetVeto(), rule.GetRequiresFor(), []string{rule.GetChair(), rule.GetHolder()})
-	return slices.ContainsFunc(peopleInRule, func(id string) bool { return id != "" && vote.ElectorOf(id) == nil })
 }

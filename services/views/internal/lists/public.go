@@ -11,6 +11,7 @@ import (
 
 	"tavolo/internal/privacy/audience"
 	"tavolo/internal/privacy/publiclist"
+	"tavolo/internal/privacy/sideroles"
 	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -308,8 +309,7 @@ func (f *listFilter) whereIn(column string, values any) error {
 	return nil
 }
 
-// publicRole returns the role that service users had in a decision. If only one service user was involved, it returns
-// "", because the role would then disclose information about that individual.
+// publicRole returns the role that service users had in a decision, or "" if the public does not read it.
 func publicRole(ctx context.Context, ws *store.Workspace, row listEntry) (string, error) {
 	_, sessionID, _ := decision.Split(row.ID)
 	meeting, err := ws.Get(ctx, aggregate.Session, sessionID)
@@ -317,13 +317,10 @@ func publicRole(ctx context.Context, ws *store.Workspace, row listEntry) (string
 		return "", err
 	}
 
-	// A party is a person or a group of people whose role in the decision is assessed.
-	for _, party := range role.NewCase(row.Decision, nil, meeting.Session, ws.Now()).Parties() {
-		if isServiceUsers := party.Who == evidence.Strict; isServiceUsers && len(party.Members) == 1 {
-			return "", nil
-		}
+	public := sideroles.NewPublic(role.NewCase(row.Decision, nil, meeting.Session, ws.Now()), meeting.Session)
+	if !public.Reads(evidence.Strict) {
+		return "", nil
 	}
-
 	return serviceUsersRole(ctx, ws, row)
 }
 

@@ -277,10 +277,34 @@ func (b *batch) publishLatestEntry(ctx context.Context, decisionRowID int64, by 
 		}
 	}
 
+	// What was struck has no wording, and its meeting may never close. It only must not overtake an entry that waits.
+	mayHaveToWait := latest.isClosed || rows[0].waits
+	if mayHaveToWait && followsDenialsAndReopenings(by.Commit) {
+		if err := b.keepBackInReopenedMeeting(ctx, decisionRowID, key); err != nil {
+			return err
+		}
+	}
+
 	return sqlq.On(ctx, b.tx).Exec(`UPDATE entry SET released = ?1, released_at = iif(seq = ?1, 0, ?4)
 		WHERE decision = ?2 AND about > 0 AND released = 0
 		AND NOT waits AND (?3 OR EXISTS (SELECT 1 FROM entry WHERE decision = ?2 AND released > 0))`,
 		int64(by.Seq), decisionRowID, latest.isClosed, by.Commit.RecordedAt.AsTime().UnixNano())
+}
+
+// keepBackInReopenedMeeting lets a decision's unreleased entries wait if its wording does. Subscribers would otherwise
+// keep the note that stands in for the wording.
+func (b *batch) keepBackInReopenedMeeting(ctx context.Context, decisionRowID int64, key aggregate.Key) error {
+	_, sessionID, _ := decision.Split(key.ID)
+	_, meeting, err := b.load(ctx, aggregate.Key{Kind: aggregate.Session, ID: sessionID})
+	if err != nil || meeting.Session.IsReleased() {
+		return err
+	}
+
+	_, vote, err := b.load(ctx, key)
+	if err != nil || !vote.WordingWaits(meeting.Session) {
+		return err
+	}
+	return sqlq.On(ctx, b.tx).Exec(`UPDATE entry SET waits = 1 WHERE decision = ? AND released = 0`, decisionRowID)
 }
 
 // kindToChoose returns the kind with which the last of rows becomes an entry, or noEntry.

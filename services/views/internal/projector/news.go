@@ -15,7 +15,23 @@ import (
 // noEntry is the entry kind of a commit that is no news by itself.
 const noEntry = feedv1.EntryKind_ENTRY_KIND_UNSPECIFIED
 
+// followsDenialsAndReopenings reports whether the version that wrote a commit announced a denial, and kept entries back
+// in a reopened meeting. Applied to earlier commits, these rules would move entries that subscribers have.
+func followsDenialsAndReopenings(commit *eventv1.Commit) bool { return commit.FeedRules >= 1 }
+
+// AnnouncesDenial reports whether a commit gives an entry because it counts the answers about an agreement, and one is
+// a no. A single answer never does, because the time of the entry would tell whose it was.
+func AnnouncesDenial(commit *eventv1.Commit) bool {
+	return followsDenialsAndReopenings(commit) && slices.ContainsFunc(commit.Events, func(e *eventv1.Event) bool {
+		return e.GetAgreementAnswersCounted().GetAnswers().GetAnyDenied()
+	})
+}
+
 func entryKind(commit *eventv1.Commit) (kind feedv1.EntryKind) {
+	if AnnouncesDenial(commit) {
+		return feedv1.EntryKind_ENTRY_KIND_CORRECTED
+	}
+
 	for _, event := range commit.Events {
 		switch fact := event.Fact.(type) {
 		case *eventv1.Event_DecisionCorrected, *eventv1.Event_BallotCorrected:

@@ -39,6 +39,7 @@ func New(s *store.Store) *Queries {
 func (q *Queries) Endpoints() []bus.Endpoint {
 	return []bus.Endpoint{
 		bus.Handle(query.ListRoles, store.WithReader(q.store, q.List)),
+		bus.Handle(query.PublicRoles, store.WithReader(q.store, q.listPublic)),
 		bus.Handle(query.SummariseRoles, store.WithReader(q.store, q.summarise)),
 		bus.Handle(query.Why, store.AtSequence(q.store, q.explainRole)),
 		bus.Handle(query.Power, store.WithReader(q.store, getPower)),

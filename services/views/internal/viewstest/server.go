@@ -219,12 +219,19 @@ type recorder struct {
 	log        *eventlog.Log
 	workspace  string
 	aggregates map[aggregate.Key]*aggregate.Aggregate
+	feedRules  uint32
 }
 
 func newRecorder(t fataler, log *eventlog.Log, workspace string) *recorder {
 	must(t, log.Create(context.Background(), workspace))
-	return &recorder{t: t, log: log, workspace: workspace, aggregates: map[aggregate.Key]*aggregate.Aggregate{}}
+	return &recorder{
+		t: t, log: log, workspace: workspace, aggregates: map[aggregate.Key]*aggregate.Aggregate{},
+		feedRules: eventv1.LatestFeedRules,
+	}
 }
+
+// UseFeedRules lets the next commits look like those of the version that had these rules.
+func (s *Server) UseFeedRules(version uint32) { s.recorder.feedRules = version }
 
 func (r *recorder) load(key aggregate.Key) (*aggregate.Aggregate, error) {
 	if r.aggregates[key] == nil {
@@ -246,7 +253,7 @@ func (r *recorder) execute(command *commandv1.Command, now time.Time) (seq uint6
 
 	commit := &eventv1.Commit{
 		Id: uuid.Must(uuid.NewV7()).String(), Aggregate: string(key.Kind), AggregateId: key.ID, Version: agg.Version + 1,
-		Actor: command.Actor, RecordedAt: timestamppb.New(now), Schema: 1, Events: events,
+		Actor: command.Actor, RecordedAt: timestamppb.New(now), Schema: 1, Events: events, FeedRules: r.feedRules,
 	}
 	seq, err = r.log.Append(context.Background(), r.workspace, commit, agg.Seq)
 	must(r.t, errors.Join(err, agg.Apply(seq, commit)))

@@ -113,6 +113,15 @@ export declare type CommitJson = {
    * @generated from field: uint32 method = 11;
    */
   method?: number;
+
+  /**
+   * Version of the rules by which this commit gives or releases feed entries, so that a rebuild repeats what subscribers
+   * got. 0: version 1.6.0 or an earlier one wrote the commit. 1: a counted denial gives an entry, and no entry is
+   * released while its meeting is reopened.
+   *
+   * @generated from field: uint32 feed_rules = 12;
+   */
+  feedRules?: number;
 };
 
 /**

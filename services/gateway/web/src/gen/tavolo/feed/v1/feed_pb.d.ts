@@ -154,7 +154,7 @@ export declare type EntryJson = {
   contested?: boolean;
 
   /**
-   * The role of each group.
+   * The role of each group that may be published. If `summary.label` is questioned, that overrides them.
    *
    * @generated from field: repeated tavolo.feed.v1.GroupRole roles = 20;
    */
@@ -246,7 +246,8 @@ export declare type EntryJson = {
   summary?: SummaryJson;
 
   /**
-   * Only with ENTRY_KIND_CORRECTED: what came of the outcome has changed, and its minutes have not.
+   * Only with ENTRY_KIND_CORRECTED: what came of the outcome has changed, or a member has denied the agreement. Its
+   * minutes have not changed.
    *
    * @generated from field: bool corrects_step = 34;
    */
@@ -254,8 +255,8 @@ export declare type EntryJson = {
 };
 
 /**
- * DecisionRule is a charter without people: where the charter names a participant, this message has the code of their
- * constituency.
+ * DecisionRule is a charter without people. It does not give the constituency of a participant whom the charter names,
+ * because others may know who that is.
  *
  * @generated from message tavolo.feed.v1.DecisionRule
  */
@@ -303,14 +304,14 @@ export declare type DecisionRuleJson = {
   constituencies?: ConstituencyRuleJson[];
 
   /**
-   * Constituencies of the participants whose vote against rejects the proposal.
+   * Always empty. It had the constituencies of the participants whose vote against rejects the proposal.
    *
    * @generated from field: repeated string veto = 7;
    */
   veto?: string[];
 
   /**
-   * Constituencies of the participants whose vote in favour is required.
+   * Always empty. It had the constituencies of the participants whose vote in favour is required.
    *
    * @generated from field: repeated string requires_for = 8;
    */
@@ -324,14 +325,14 @@ export declare type DecisionRuleJson = {
   minMembersFor?: number;
 
   /**
-   * Constituency of the participant with the casting vote.
+   * Always empty. It had the constituency of the participant with the casting vote.
    *
    * @generated from field: string chair = 10;
    */
   chair?: string;
 
   /**
-   * Constituency of the participant who decides alone.
+   * Always empty. It had the constituency of the participant who decides alone.
    *
    * @generated from field: string holder = 11;
    */
@@ -437,7 +438,7 @@ export declare type GroupRoleJson = {
 
   /**
    * Absolute Banzhaf power as an exact fraction, such as 5/16. Empty: not defined, cannot be published, or the
-   * decision is no vote whose rule counts constituencies.
+   * decision is no vote whose rule counts constituencies and names no participant.
    *
    * @generated from field: string power = 6;
    */
