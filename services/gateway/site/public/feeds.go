@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"tavolo/internal/transport/call/apipath"
+	"tavolo/pkg/feed"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
@@ -36,6 +37,7 @@ func feedsPage(loc doc.Locale, base, natsURL string, offersMail bool) doc.Docume
 	}, natsInstructions(loc, natsURL), []doc.Block{
 		paragraph("page/feeds-webhook-add"),
 		curl("webhook", apipath.FeedServiceAddWebhook, `--json '{"url":"https://example.org/tavolo"}' `),
+		paragraph("page/feeds-webhook-type"), codeBlock("type", feed.CloudEventType),
 		paragraph("page/feeds-webhooks"), curl("keys", "/v1/feeds/keys", ""),
 	})
 

@@ -31,7 +31,7 @@ func TestFeedsPageIsPublic(t *testing.T) {
 	} {
 		page := server.Get("/feeds?lang="+lang, Anonymous...).WantOK()
 		page.WantBody(title, `<html lang="`+lang+`">`, "curl -N -H", server.URL("/v1/feeds/atom"))
-		page.WantBody(server.URL("/public/calendar.ics?decisions=true"))
+		page.WantBody(server.URL("/public/calendar.ics?decisions=true"), "application/cloudevents&#43;json")
 		page.WantBodyWithout("{{", "…", "page/", "onclick", "<script>", "style=")
 		doctest.WantUniqueIDs(t, page.Body)
 

@@ -3,6 +3,7 @@ package public
 import (
 	"cmp"
 	"embed"
+	"html/template"
 	"io"
 	"maps"
 	"net/url"
@@ -80,6 +81,13 @@ func (p listPage) Render(w io.Writer, frame doc.Frame) error {
 	}
 	head.Feed = p.FeedAddress
 	return frame.Write(w, listTemplate, head, p)
+}
+
+// CalendarSubscription returns the address at which a calendar program subscribes. With https, a browser would download a
+// copy, in which a meeting never moves.
+func (p listPage) CalendarSubscription() template.URL {
+	_, host, _ := strings.Cut(p.Base, "://")
+	return template.URL("webcal://" + host + p.CalendarAddress) // templates would refuse the scheme
 }
 
 func showPublicDecisions(r *site.Request) error {

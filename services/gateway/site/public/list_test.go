@@ -2,6 +2,7 @@ package public_test
 
 import (
 	"net/http"
+	"strings"
 	"testing"
 	"time"
 
@@ -40,7 +41,10 @@ func TestPublicPage_ListsOnlyPublicDecisions(t *testing.T) {
 	}})
 
 	for path, want := range map[string][]string{
-		"/public": {"DSM Nord", `href="/public/dsm"`, `href="/feeds"`},
+		"/public": {
+			"DSM Nord", `href="/public/dsm"`, `href="/feeds"`, "<code>" + server.URL("/public/calendar.ics?decisions=true"),
+			`href="webcal` + strings.TrimPrefix(server.URL("/public/calendar.ics?decisions=true"), "http"),
+		},
 		"/public/dsm": {
 			"Aprire il sabato?", `href="/w/dsm/d/orari:s:d1/page"`, `href="/open-data/dsm/download"`, `href="/feeds"`,
 			"role-sign round consultative", "ha fatto una richiesta", "i-wait", "Biblioteca", "/public/dsm?page=31", `class="brand" href="/public"`,
