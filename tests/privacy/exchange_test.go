@@ -85,6 +85,16 @@ func TestExchangedSecretsChangeNothingForReaders(t *testing.T) {
 		t.Parallel()
 		group.compareCorrectedBallots(t)
 	})
+	t.Run("what follows a decision", func(t *testing.T) {
+		t.Parallel()
+		group.compareSequels(t)
+	})
+	for _, side := range []string{"user", "family"} {
+		t.Run("a rule names a "+side, func(t *testing.T) {
+			t.Parallel()
+			group.compareRules(t, side, "professional")
+		})
+	}
 	for seed := range uint64(1 + *exchangeSeeds) {
 		for _, promise := range exchanges {
 			readers := table.readersWithoutRight(promise.column, promise.speaker == thirdPerson)

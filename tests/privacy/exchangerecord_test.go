@@ -145,6 +145,15 @@ func (srv *exchangeServer) asFacilitator(commands ...proto.Message) {
 	}
 }
 
+func (srv *exchangeServer) declareSides(sides []string) {
+	srv.T.Helper()
+	for i, person := range srv.group.people {
+		srv.as(person, &commandv1.DeclareCapacity{
+			Workspace: exchangeWorkspace, Initiative: exchangeGroup, Participant: person, Constituency: sides[i],
+		})
+	}
+}
+
 // discuss declares the sides and opens the meeting. The speaker proposes an item, speaks about it, and chooses a
 // companion.
 func (srv *exchangeServer) discuss(secrets secrets) {
@@ -153,12 +162,10 @@ func (srv *exchangeServer) discuss(secrets secrets) {
 	const workspace = exchangeWorkspace
 	people := srv.group.people
 	var seats []*eventv1.ParticipantSeated
-	for i, person := range people {
+	for _, person := range people {
 		seats = append(seats, &eventv1.ParticipantSeated{Participant: person})
-		srv.as(person, &commandv1.DeclareCapacity{
-			Workspace: workspace, Initiative: exchangeGroup, Participant: person, Constituency: secrets.sides[i],
-		})
 	}
+	srv.declareSides(secrets.sides)
 
 	srv.asFacilitator(
 		&commandv1.PrepareSession{

@@ -55,20 +55,26 @@ func (srv *MeetingServer) Enter(grant, name string) *Browser {
 // RecordAs records a command for another person, without the authorization of the gateway.
 func (srv *MeetingServer) RecordAs(actor *eventv1.Actor, command proto.Message) {
 	srv.T.Helper()
+	if err := srv.tryAs(actor, command); err != nil {
+		srv.T.Fatal(err)
+	}
+}
+
+func (srv *MeetingServer) tryAs(actor *eventv1.Actor, command proto.Message) error {
+	srv.T.Helper()
 	nc, err := srv.Node.Dial(bus.Gateway)
 	if err != nil {
 		srv.T.Fatal(err)
 	}
+	defer nc.Close()
 
 	c := commandv1.NewCommand(command)
 	c.Id, c.Actor = NewID(), actor
 	if err = sealing.Seal(srv.T.Context(), srv.Room.Conn, srv.Room.Workspace, c); err == nil {
 		_, err = bus.Record(srv.T.Context(), nc, srv.Room.Workspace, c)
 	}
-	if err != nil {
-		srv.T.Fatal(err)
-	}
 	awaitViews(srv.T, srv.operator, srv.Room.Workspace)
+	return err
 }
 
 // LastSequence is the sequence of the last commit.
