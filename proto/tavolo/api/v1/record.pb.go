@@ -5147,8 +5147,10 @@ type DecisionView struct {
 	Passages []*TabledPassage `protobuf:"bytes,1530,rep,name=passages,proto3" json:"passages,omitempty"`
 	// Its command chose the passages, so `question` is what was agreed, and `proposal` only adds to it.
 	PassagesChosen bool `protobuf:"varint,1531,opt,name=passages_chosen,json=passagesChosen,proto3" json:"passages_chosen,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// The terms of the vote that its method does not tell. They cover all voters, also where the lists are left out.
+	RuleNotes     []v11.RuleNote `protobuf:"varint,700,rep,packed,name=rule_notes,json=ruleNotes,proto3,enum=tavolo.feed.v1.RuleNote" json:"rule_notes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *DecisionView) Reset() {
@@ -5732,6 +5734,13 @@ func (x *DecisionView) GetPassagesChosen() bool {
 		return x.PassagesChosen
 	}
 	return false
+}
+
+func (x *DecisionView) GetRuleNotes() []v11.RuleNote {
+	if x != nil {
+		return x.RuleNotes
+	}
+	return nil
 }
 
 // InquiryView is a question of an evaluator about the record of a decision, with the department's answer.
@@ -10558,7 +10567,7 @@ var File_tavolo_api_v1_record_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\n" +
-	"\x1atavolo/api/v1/record.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1dtavolo/api/v1/agreement.proto\x1a\x1atavolo/api/v1/asking.proto\x1a\x19tavolo/api/v1/blind.proto\x1a\x1ftavolo/api/v1/commitments.proto\x1a\x1etavolo/api/v1/latechange.proto\x1a\x19tavolo/api/v1/notes.proto\x1a\x1atavolo/api/v1/person.proto\x1a\x1btavolo/api/v1/request.proto\x1a\x1atavolo/api/v1/themes.proto\x1a!tavolo/command/v1/agreement.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a\x1dtavolo/event/v1/request.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xd0\x01\n" +
+	"\x1atavolo/api/v1/record.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1dtavolo/api/v1/agreement.proto\x1a\x1atavolo/api/v1/asking.proto\x1a\x19tavolo/api/v1/blind.proto\x1a\x1ftavolo/api/v1/commitments.proto\x1a\x1etavolo/api/v1/latechange.proto\x1a\x19tavolo/api/v1/notes.proto\x1a\x1atavolo/api/v1/person.proto\x1a\x1btavolo/api/v1/request.proto\x1a\x1atavolo/api/v1/themes.proto\x1a!tavolo/command/v1/agreement.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a\x1dtavolo/event/v1/request.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1dtavolo/feed/v1/rulenote.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xd0\x01\n" +
 	"\x15ListWorkspacesRequest\x12'\n" +
 	"\x0fwith_partitions\x18\x01 \x01(\bR\x0ewithPartitions\x125\n" +
 	"\bknown_at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\x12/\n" +
@@ -11021,7 +11030,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12*\n" +
 	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\x125\n" +
-	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\x98\x1e\n" +
+	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xd2\x1e\n" +
 	"\fDecisionView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04item\x18\x02 \x01(\tR\x04item\x12\x1a\n" +
@@ -11117,7 +11126,9 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\x10corrected_totals\x18\xf9\n" +
 	" \x01(\x0e2 .tavolo.event.v1.CorrectedTotalsR\x0fcorrectedTotals\x129\n" +
 	"\bpassages\x18\xfa\v \x03(\v2\x1c.tavolo.api.v1.TabledPassageR\bpassages\x12(\n" +
-	"\x0fpassages_chosen\x18\xfb\v \x01(\bR\x0epassagesChosen\x1a:\n" +
+	"\x0fpassages_chosen\x18\xfb\v \x01(\bR\x0epassagesChosen\x128\n" +
+	"\n" +
+	"rule_notes\x18\xbc\x05 \x03(\x0e2\x18.tavolo.feed.v1.RuleNoteR\truleNotes\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\xc5\x01\n" +
@@ -11735,20 +11746,21 @@ var file_tavolo_api_v1_record_proto_goTypes = []any{
 	(v1.FollowUpStep)(0),              // 142: tavolo.event.v1.FollowUpStep
 	(*v12.Correctable)(nil),           // 143: tavolo.command.v1.Correctable
 	(v1.CorrectedTotals)(0),           // 144: tavolo.event.v1.CorrectedTotals
-	(v1.Capacity)(0),                  // 145: tavolo.event.v1.Capacity
-	(v1.Ratification)(0),              // 146: tavolo.event.v1.Ratification
-	(v1.Matter)(0),                    // 147: tavolo.event.v1.Matter
-	(v1.Telling)(0),                   // 148: tavolo.event.v1.Telling
-	(*BlindView)(nil),                 // 149: tavolo.api.v1.BlindView
-	(v1.Choice)(0),                    // 150: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),              // 151: tavolo.event.v1.Selection
-	(v1.DisputeEnd)(0),                // 152: tavolo.event.v1.DisputeEnd
-	(OpenPointKind)(0),                // 153: tavolo.api.v1.OpenPointKind
-	(*ReportedStep)(nil),              // 154: tavolo.api.v1.ReportedStep
-	(*v1.ActRecorded)(nil),            // 155: tavolo.event.v1.ActRecorded
-	(AnswerOrigin)(0),                 // 156: tavolo.api.v1.AnswerOrigin
-	(v1.CircleForm)(0),                // 157: tavolo.event.v1.CircleForm
-	(v1.BallotOrigin)(0),              // 158: tavolo.event.v1.BallotOrigin
+	(v11.RuleNote)(0),                 // 145: tavolo.feed.v1.RuleNote
+	(v1.Capacity)(0),                  // 146: tavolo.event.v1.Capacity
+	(v1.Ratification)(0),              // 147: tavolo.event.v1.Ratification
+	(v1.Matter)(0),                    // 148: tavolo.event.v1.Matter
+	(v1.Telling)(0),                   // 149: tavolo.event.v1.Telling
+	(*BlindView)(nil),                 // 150: tavolo.api.v1.BlindView
+	(v1.Choice)(0),                    // 151: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),              // 152: tavolo.event.v1.Selection
+	(v1.DisputeEnd)(0),                // 153: tavolo.event.v1.DisputeEnd
+	(OpenPointKind)(0),                // 154: tavolo.api.v1.OpenPointKind
+	(*ReportedStep)(nil),              // 155: tavolo.api.v1.ReportedStep
+	(*v1.ActRecorded)(nil),            // 156: tavolo.event.v1.ActRecorded
+	(AnswerOrigin)(0),                 // 157: tavolo.api.v1.AnswerOrigin
+	(v1.CircleForm)(0),                // 158: tavolo.event.v1.CircleForm
+	(v1.BallotOrigin)(0),              // 159: tavolo.event.v1.BallotOrigin
 }
 var file_tavolo_api_v1_record_proto_depIdxs = []int32{
 	107, // 0: tavolo.api.v1.ListWorkspacesRequest.known_at:type_name -> google.protobuf.Timestamp
@@ -11923,95 +11935,96 @@ var file_tavolo_api_v1_record_proto_depIdxs = []int32{
 	143, // 169: tavolo.api.v1.DecisionView.correctable:type_name -> tavolo.command.v1.Correctable
 	144, // 170: tavolo.api.v1.DecisionView.corrected_totals:type_name -> tavolo.event.v1.CorrectedTotals
 	40,  // 171: tavolo.api.v1.DecisionView.passages:type_name -> tavolo.api.v1.TabledPassage
-	107, // 172: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
-	107, // 173: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
-	107, // 174: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
-	145, // 175: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
-	135, // 176: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	135, // 177: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
-	137, // 178: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
-	137, // 179: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
-	112, // 180: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
-	112, // 181: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
-	146, // 182: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
-	146, // 183: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
-	147, // 184: tavolo.api.v1.CorrectionView.matter_before:type_name -> tavolo.event.v1.Matter
-	147, // 185: tavolo.api.v1.CorrectionView.matter_after:type_name -> tavolo.event.v1.Matter
-	51,  // 186: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
-	107, // 187: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
-	148, // 188: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
-	149, // 189: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
-	107, // 190: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
-	107, // 191: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
-	107, // 192: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
-	59,  // 193: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
-	150, // 194: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
-	151, // 195: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
-	150, // 196: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
-	151, // 197: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
-	135, // 198: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
-	150, // 199: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
-	151, // 200: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
-	150, // 201: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
-	151, // 202: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
-	135, // 203: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	135, // 204: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
-	137, // 205: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
-	137, // 206: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
-	107, // 207: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
-	107, // 208: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
-	152, // 209: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
-	153, // 210: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
-	141, // 211: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
-	18,  // 212: tavolo.api.v1.OpenPoint.task:type_name -> tavolo.api.v1.TaskView
-	154, // 213: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
-	155, // 214: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
-	107, // 215: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
-	142, // 216: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
-	156, // 217: tavolo.api.v1.ActView.origin:type_name -> tavolo.api.v1.AnswerOrigin
-	126, // 218: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
-	24,  // 219: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
-	29,  // 220: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
-	76,  // 221: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
-	75,  // 222: tavolo.api.v1.OfOneResponse.mentions:type_name -> tavolo.api.v1.OfOneMention
-	107, // 223: tavolo.api.v1.OfOneMention.at:type_name -> google.protobuf.Timestamp
-	107, // 224: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
-	77,  // 225: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
-	106, // 226: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
-	4,   // 227: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
-	135, // 228: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
-	107, // 229: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
-	107, // 230: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
-	5,   // 231: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
-	107, // 232: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
-	107, // 233: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
-	86,  // 234: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
-	140, // 235: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
-	141, // 236: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
-	107, // 237: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
-	107, // 238: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
-	107, // 239: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
-	157, // 240: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
-	107, // 241: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
-	107, // 242: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
-	94,  // 243: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
-	96,  // 244: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
-	102, // 245: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
-	101, // 246: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
-	132, // 247: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
-	133, // 248: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
-	134, // 249: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
-	150, // 250: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
-	158, // 251: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
-	151, // 252: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
-	150, // 253: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
-	151, // 254: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
-	117, // 255: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
-	256, // [256:256] is the sub-list for method output_type
-	256, // [256:256] is the sub-list for method input_type
-	256, // [256:256] is the sub-list for extension type_name
-	256, // [256:256] is the sub-list for extension extendee
-	0,   // [0:256] is the sub-list for field type_name
+	145, // 172: tavolo.api.v1.DecisionView.rule_notes:type_name -> tavolo.feed.v1.RuleNote
+	107, // 173: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
+	107, // 174: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
+	107, // 175: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
+	146, // 176: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
+	135, // 177: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	135, // 178: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
+	137, // 179: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
+	137, // 180: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
+	112, // 181: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
+	112, // 182: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
+	147, // 183: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
+	147, // 184: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
+	148, // 185: tavolo.api.v1.CorrectionView.matter_before:type_name -> tavolo.event.v1.Matter
+	148, // 186: tavolo.api.v1.CorrectionView.matter_after:type_name -> tavolo.event.v1.Matter
+	51,  // 187: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
+	107, // 188: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
+	149, // 189: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
+	150, // 190: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
+	107, // 191: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
+	107, // 192: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
+	107, // 193: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
+	59,  // 194: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
+	151, // 195: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
+	152, // 196: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
+	151, // 197: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
+	152, // 198: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
+	135, // 199: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
+	151, // 200: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
+	152, // 201: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
+	151, // 202: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
+	152, // 203: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
+	135, // 204: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	135, // 205: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
+	137, // 206: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
+	137, // 207: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
+	107, // 208: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
+	107, // 209: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
+	153, // 210: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
+	154, // 211: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
+	141, // 212: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
+	18,  // 213: tavolo.api.v1.OpenPoint.task:type_name -> tavolo.api.v1.TaskView
+	155, // 214: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
+	156, // 215: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
+	107, // 216: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
+	142, // 217: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
+	157, // 218: tavolo.api.v1.ActView.origin:type_name -> tavolo.api.v1.AnswerOrigin
+	126, // 219: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
+	24,  // 220: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
+	29,  // 221: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
+	76,  // 222: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
+	75,  // 223: tavolo.api.v1.OfOneResponse.mentions:type_name -> tavolo.api.v1.OfOneMention
+	107, // 224: tavolo.api.v1.OfOneMention.at:type_name -> google.protobuf.Timestamp
+	107, // 225: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
+	77,  // 226: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
+	106, // 227: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
+	4,   // 228: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
+	135, // 229: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
+	107, // 230: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
+	107, // 231: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
+	5,   // 232: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
+	107, // 233: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
+	107, // 234: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
+	86,  // 235: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
+	140, // 236: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
+	141, // 237: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
+	107, // 238: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
+	107, // 239: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
+	107, // 240: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
+	158, // 241: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
+	107, // 242: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
+	107, // 243: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
+	94,  // 244: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
+	96,  // 245: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
+	102, // 246: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
+	101, // 247: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
+	132, // 248: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
+	133, // 249: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
+	134, // 250: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
+	151, // 251: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
+	159, // 252: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
+	152, // 253: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
+	151, // 254: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
+	152, // 255: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
+	117, // 256: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
+	257, // [257:257] is the sub-list for method output_type
+	257, // [257:257] is the sub-list for method input_type
+	257, // [257:257] is the sub-list for extension type_name
+	257, // [257:257] is the sub-list for extension extendee
+	0,   // [0:257] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_record_proto_init() }

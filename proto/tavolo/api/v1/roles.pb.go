@@ -444,7 +444,9 @@ type DecisionRoles struct {
 	// The stage at that time.
 	Stage v1.Stage `protobuf:"varint,588,opt,name=stage,proto3,enum=tavolo.event.v1.Stage" json:"stage,omitempty"`
 	// Its matter. It is assumed if the summary states none. Unset: unknown, or a request to another body.
-	Matter        v1.Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
+	Matter v1.Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
+	// An objection was set aside, so `can_stop` did not hold for everyone. Evaluators do not get it.
+	HasDismissal  bool `protobuf:"varint,700,opt,name=has_dismissal,json=hasDismissal,proto3" json:"has_dismissal,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -624,6 +626,13 @@ func (x *DecisionRoles) GetMatter() v1.Matter {
 		return x.Matter
 	}
 	return v1.Matter(0)
+}
+
+func (x *DecisionRoles) GetHasDismissal() bool {
+	if x != nil {
+		return x.HasDismissal
+	}
+	return false
 }
 
 // Judgement is the role of one participant or group in a decision, by docs/rules/roles.md. A decision without a vote
@@ -951,7 +960,9 @@ type WhyResponse struct {
 	// 2: the vote was the second call, with a lower quorum. 0: it was the first call, or the only one.
 	Call uint32 `protobuf:"varint,182,opt,name=call,proto3" json:"call,omitempty"`
 	// The outcome, without its texts and totals.
-	Summary       *v11.Summary `protobuf:"bytes,1500,opt,name=summary,proto3" json:"summary,omitempty"`
+	Summary *v11.Summary `protobuf:"bytes,1500,opt,name=summary,proto3" json:"summary,omitempty"`
+	// An objection was set aside, so `can_stop` did not hold for everyone. Evaluators do not get it.
+	HasDismissal  bool `protobuf:"varint,700,opt,name=has_dismissal,json=hasDismissal,proto3" json:"has_dismissal,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1091,6 +1102,13 @@ func (x *WhyResponse) GetSummary() *v11.Summary {
 	return nil
 }
 
+func (x *WhyResponse) GetHasDismissal() bool {
+	if x != nil {
+		return x.HasDismissal
+	}
+	return false
+}
+
 // Calculation compares the votes of a group with those that a threshold needs, if everyone who is there votes.
 type Calculation struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1098,7 +1116,7 @@ type Calculation struct {
 	Of []string `protobuf:"bytes,1,rep,name=of,proto3" json:"of,omitempty"`
 	// Votes that the group had in it.
 	Votes uint64 `protobuf:"varint,2,opt,name=votes,proto3" json:"votes,omitempty"`
-	// Votes that were needed.
+	// Votes that are needed if everyone present votes for or against. Abstentions can lower the number.
 	Needed uint64 `protobuf:"varint,3,opt,name=needed,proto3" json:"needed,omitempty"`
 	// All votes in it.
 	All uint64 `protobuf:"varint,4,opt,name=all,proto3" json:"all,omitempty"`
@@ -2094,7 +2112,7 @@ const file_tavolo_api_v1_roles_proto_rawDesc = "" +
 	"\x05rules\x18\x01 \x01(\tR\x05rules\x12/\n" +
 	"\x05as_of\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x12:\n" +
 	"\tdecisions\x18\x03 \x03(\v2\x1c.tavolo.api.v1.DecisionRolesR\tdecisions\x125\n" +
-	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xe4\x06\n" +
+	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\x8a\a\n" +
 	"\rDecisionRoles\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -2120,7 +2138,8 @@ const file_tavolo_api_v1_roles_proto_rawDesc = "" +
 	"\x05scope\x18\xca\x04 \x01(\x0e2\x16.tavolo.event.v1.ScopeR\x05scope\x12*\n" +
 	"\x04area\x18\xcb\x04 \x01(\x0e2\x15.tavolo.event.v1.AreaR\x04area\x12-\n" +
 	"\x05stage\x18\xcc\x04 \x01(\x0e2\x16.tavolo.event.v1.StageR\x05stage\x120\n" +
-	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\"\xe0\x03\n" +
+	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\x12$\n" +
+	"\rhas_dismissal\x18\xbc\x05 \x01(\bR\fhasDismissal\"\xe0\x03\n" +
 	"\tJudgement\x12\x10\n" +
 	"\x03who\x18\x01 \x01(\tR\x03who\x12 \n" +
 	"\vparticipant\x18\x02 \x01(\tR\vparticipant\x12\x12\n" +
@@ -2147,7 +2166,7 @@ const file_tavolo_api_v1_roles_proto_rawDesc = "" +
 	"\x03who\x18\x03 \x01(\tR\x03who\x12/\n" +
 	"\x05as_of\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x12*\n" +
 	"\x11at_least_sequence\x18\x05 \x01(\x04R\x0fatLeastSequence\x125\n" +
-	"\bknown_at\x18\x06 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xbf\x05\n" +
+	"\bknown_at\x18\x06 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xe5\x05\n" +
 	"\vWhyResponse\x126\n" +
 	"\tjudgement\x18\x01 \x01(\v2\x18.tavolo.api.v1.JudgementR\tjudgement\x12\x1b\n" +
 	"\trule_says\x18\x02 \x01(\tR\bruleSays\x12\x1b\n" +
@@ -2166,7 +2185,8 @@ const file_tavolo_api_v1_roles_proto_rawDesc = "" +
 	" \x01(\bR\x11ruleRecordedAfter\x12\x1d\n" +
 	"\tundecided\x18\xb5\x01 \x01(\tR\tundecided\x12\x13\n" +
 	"\x04call\x18\xb6\x01 \x01(\rR\x04call\x122\n" +
-	"\asummary\x18\xdc\v \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\"\xad\x01\n" +
+	"\asummary\x18\xdc\v \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\x12$\n" +
+	"\rhas_dismissal\x18\xbc\x05 \x01(\bR\fhasDismissal\"\xad\x01\n" +
 	"\vCalculation\x12\x0e\n" +
 	"\x02of\x18\x01 \x03(\tR\x02of\x12\x14\n" +
 	"\x05votes\x18\x02 \x01(\x04R\x05votes\x12\x16\n" +

@@ -488,7 +488,19 @@ type DecisionRule struct {
 	// Only with METHOD_ELSEWHERE: the management decided, not others.
 	ByManagement bool `protobuf:"varint,100,opt,name=by_management,json=byManagement,proto3" json:"by_management,omitempty"`
 	// The group only advises.
-	OnlyAdvises   bool `protobuf:"varint,101,opt,name=only_advises,json=onlyAdvises,proto3" json:"only_advises,omitempty"`
+	OnlyAdvises bool `protobuf:"varint,101,opt,name=only_advises,json=onlyAdvises,proto3" json:"only_advises,omitempty"`
+	// Constituencies to which the rule gives the vote. Empty: it names none.
+	VotingConstituencies []string `protobuf:"bytes,700,rep,name=voting_constituencies,json=votingConstituencies,proto3" json:"voting_constituencies,omitempty"`
+	// Only with `voting_constituencies`: the others are asked for their advice.
+	OthersAdvise bool `protobuf:"varint,701,opt,name=others_advise,json=othersAdvise,proto3" json:"others_advise,omitempty"`
+	// Constituencies of which at least half must approve an option, or it cannot win.
+	Requires []string `protobuf:"bytes,702,rep,name=requires,proto3" json:"requires,omitempty"`
+	// The terms that the method does not tell.
+	Notes []RuleNote `protobuf:"varint,703,rep,packed,name=notes,proto3,enum=tavolo.feed.v1.RuleNote" json:"notes,omitempty"`
+	// The rule names participants whose vote against rejects the proposal.
+	NamesVeto bool `protobuf:"varint,704,opt,name=names_veto,json=namesVeto,proto3" json:"names_veto,omitempty"`
+	// The rule names participants whose vote in favour is required.
+	NamesRequired bool `protobuf:"varint,705,opt,name=names_required,json=namesRequired,proto3" json:"names_required,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -652,6 +664,48 @@ func (x *DecisionRule) GetByManagement() bool {
 func (x *DecisionRule) GetOnlyAdvises() bool {
 	if x != nil {
 		return x.OnlyAdvises
+	}
+	return false
+}
+
+func (x *DecisionRule) GetVotingConstituencies() []string {
+	if x != nil {
+		return x.VotingConstituencies
+	}
+	return nil
+}
+
+func (x *DecisionRule) GetOthersAdvise() bool {
+	if x != nil {
+		return x.OthersAdvise
+	}
+	return false
+}
+
+func (x *DecisionRule) GetRequires() []string {
+	if x != nil {
+		return x.Requires
+	}
+	return nil
+}
+
+func (x *DecisionRule) GetNotes() []RuleNote {
+	if x != nil {
+		return x.Notes
+	}
+	return nil
+}
+
+func (x *DecisionRule) GetNamesVeto() bool {
+	if x != nil {
+		return x.NamesVeto
+	}
+	return false
+}
+
+func (x *DecisionRule) GetNamesRequired() bool {
+	if x != nil {
+		return x.NamesRequired
 	}
 	return false
 }
@@ -981,7 +1035,7 @@ var File_tavolo_feed_v1_feed_proto protoreflect.FileDescriptor
 
 const file_tavolo_feed_v1_feed_proto_rawDesc = "" +
 	"\n" +
-	"\x19tavolo/feed/v1/feed.proto\x12\x0etavolo.feed.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xd1\n" +
+	"\x19tavolo/feed/v1/feed.proto\x12\x0etavolo.feed.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/feed/v1/rulenote.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xd1\n" +
 	"\n" +
 	"\x05Entry\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
@@ -1027,7 +1081,7 @@ const file_tavolo_feed_v1_feed_proto_rawDesc = "" +
 	"\rcorrects_step\x18\" \x01(\bR\fcorrectsStep\x1a>\n" +
 	"\x10RuleInWordsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xa2\x06\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x94\b\n" +
 	"\fDecisionRule\x12/\n" +
 	"\x06method\x18\x01 \x01(\x0e2\x17.tavolo.event.v1.MethodR\x06method\x128\n" +
 	"\tthreshold\x18\x02 \x01(\v2\x1a.tavolo.event.v1.ThresholdR\tthreshold\x12)\n" +
@@ -1049,7 +1103,14 @@ const file_tavolo_feed_v1_feed_proto_rawDesc = "" +
 	"role_asked\x18\x10 \x01(\x0e2\x15.tavolo.event.v1.RoleR\troleAsked\x12\x12\n" +
 	"\x04call\x18\x11 \x01(\rR\x04call\x12#\n" +
 	"\rby_management\x18d \x01(\bR\fbyManagement\x12!\n" +
-	"\fonly_advises\x18e \x01(\bR\vonlyAdvises\"\xb3\x01\n" +
+	"\fonly_advises\x18e \x01(\bR\vonlyAdvises\x124\n" +
+	"\x15voting_constituencies\x18\xbc\x05 \x03(\tR\x14votingConstituencies\x12$\n" +
+	"\rothers_advise\x18\xbd\x05 \x01(\bR\fothersAdvise\x12\x1b\n" +
+	"\brequires\x18\xbe\x05 \x03(\tR\brequires\x12/\n" +
+	"\x05notes\x18\xbf\x05 \x03(\x0e2\x18.tavolo.feed.v1.RuleNoteR\x05notes\x12\x1e\n" +
+	"\n" +
+	"names_veto\x18\xc0\x05 \x01(\bR\tnamesVeto\x12&\n" +
+	"\x0enames_required\x18\xc1\x05 \x01(\bR\rnamesRequired\"\xb3\x01\n" +
 	"\tGroupRole\x12\x10\n" +
 	"\x03who\x18\x01 \x01(\tR\x03who\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\tR\x04role\x12\x12\n" +
@@ -1132,8 +1193,9 @@ var file_tavolo_feed_v1_feed_proto_goTypes = []any{
 	(*v1.ConstituencyRule)(nil),   // 22: tavolo.event.v1.ConstituencyRule
 	(v1.Ratification)(0),          // 23: tavolo.event.v1.Ratification
 	(v1.Role)(0),                  // 24: tavolo.event.v1.Role
-	(*v1.Tally)(nil),              // 25: tavolo.event.v1.Tally
-	(v1.ActKind)(0),               // 26: tavolo.event.v1.ActKind
+	(RuleNote)(0),                 // 25: tavolo.feed.v1.RuleNote
+	(*v1.Tally)(nil),              // 26: tavolo.event.v1.Tally
+	(v1.ActKind)(0),               // 27: tavolo.event.v1.ActKind
 }
 var file_tavolo_feed_v1_feed_proto_depIdxs = []int32{
 	0,  // 0: tavolo.feed.v1.Entry.kind:type_name -> tavolo.feed.v1.EntryKind
@@ -1160,18 +1222,19 @@ var file_tavolo_feed_v1_feed_proto_depIdxs = []int32{
 	23, // 21: tavolo.feed.v1.DecisionRule.ratification:type_name -> tavolo.event.v1.Ratification
 	24, // 22: tavolo.feed.v1.DecisionRule.role_promised:type_name -> tavolo.event.v1.Role
 	24, // 23: tavolo.feed.v1.DecisionRule.role_asked:type_name -> tavolo.event.v1.Role
-	8,  // 24: tavolo.feed.v1.Figures.voters_by_constituency:type_name -> tavolo.feed.v1.Figures.VotersByConstituencyEntry
-	25, // 25: tavolo.feed.v1.Figures.tally:type_name -> tavolo.event.v1.Tally
-	9,  // 26: tavolo.feed.v1.Figures.tally_by_constituency:type_name -> tavolo.feed.v1.Figures.TallyByConstituencyEntry
-	26, // 27: tavolo.feed.v1.Became.kind:type_name -> tavolo.event.v1.ActKind
-	13, // 28: tavolo.feed.v1.Became.at:type_name -> google.protobuf.Timestamp
-	1,  // 29: tavolo.feed.v1.NumberedEntry.entry:type_name -> tavolo.feed.v1.Entry
-	25, // 30: tavolo.feed.v1.Figures.TallyByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
-	31, // [31:31] is the sub-list for method output_type
-	31, // [31:31] is the sub-list for method input_type
-	31, // [31:31] is the sub-list for extension type_name
-	31, // [31:31] is the sub-list for extension extendee
-	0,  // [0:31] is the sub-list for field type_name
+	25, // 24: tavolo.feed.v1.DecisionRule.notes:type_name -> tavolo.feed.v1.RuleNote
+	8,  // 25: tavolo.feed.v1.Figures.voters_by_constituency:type_name -> tavolo.feed.v1.Figures.VotersByConstituencyEntry
+	26, // 26: tavolo.feed.v1.Figures.tally:type_name -> tavolo.event.v1.Tally
+	9,  // 27: tavolo.feed.v1.Figures.tally_by_constituency:type_name -> tavolo.feed.v1.Figures.TallyByConstituencyEntry
+	27, // 28: tavolo.feed.v1.Became.kind:type_name -> tavolo.event.v1.ActKind
+	13, // 29: tavolo.feed.v1.Became.at:type_name -> google.protobuf.Timestamp
+	1,  // 30: tavolo.feed.v1.NumberedEntry.entry:type_name -> tavolo.feed.v1.Entry
+	26, // 31: tavolo.feed.v1.Figures.TallyByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
+	32, // [32:32] is the sub-list for method output_type
+	32, // [32:32] is the sub-list for method input_type
+	32, // [32:32] is the sub-list for extension type_name
+	32, // [32:32] is the sub-list for extension extendee
+	0,  // [0:32] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_feed_v1_feed_proto_init() }
@@ -1179,6 +1242,7 @@ func file_tavolo_feed_v1_feed_proto_init() {
 	if File_tavolo_feed_v1_feed_proto != nil {
 		return
 	}
+	file_tavolo_feed_v1_rulenote_proto_init()
 	file_tavolo_feed_v1_summary_proto_init()
 	file_tavolo_feed_v1_feed_proto_msgTypes[3].OneofWrappers = []any{}
 	type x struct{}

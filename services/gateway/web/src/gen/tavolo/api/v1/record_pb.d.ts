@@ -21,6 +21,7 @@ import type { AgreementAnswersJson } from "../../event/v1/agreement_pb";
 import type { SummaryJson } from "../../feed/v1/summary_pb";
 import type { FollowUpStepJson } from "../../event/v1/request_pb";
 import type { CorrectableJson } from "../../command/v1/agreement_pb";
+import type { RuleNoteJson } from "../../feed/v1/rulenote_pb";
 import type { CapacityJson } from "../../event/v1/commit_pb";
 import type { BlindViewJson } from "./blind_pb";
 
@@ -3252,6 +3253,13 @@ export declare type DecisionViewJson = {
    * @generated from field: bool passages_chosen = 1531;
    */
   passagesChosen?: boolean;
+
+  /**
+   * The terms of the vote that its method does not tell. They cover all voters, also where the lists are left out.
+   *
+   * @generated from field: repeated tavolo.feed.v1.RuleNote rule_notes = 700;
+   */
+  ruleNotes?: RuleNoteJson[];
 };
 
 /**

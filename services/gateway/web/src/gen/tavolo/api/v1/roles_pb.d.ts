@@ -371,6 +371,13 @@ export declare type DecisionRolesJson = {
    * @generated from field: tavolo.event.v1.Matter matter = 850;
    */
   matter?: MatterJson;
+
+  /**
+   * An objection was set aside, so `can_stop` did not hold for everyone. Evaluators do not get it.
+   *
+   * @generated from field: bool has_dismissal = 700;
+   */
+  hasDismissal?: boolean;
 };
 
 /**
@@ -670,6 +677,13 @@ export declare type WhyResponseJson = {
    * @generated from field: tavolo.feed.v1.Summary summary = 1500;
    */
   summary?: SummaryJson;
+
+  /**
+   * An objection was set aside, so `can_stop` did not hold for everyone. Evaluators do not get it.
+   *
+   * @generated from field: bool has_dismissal = 700;
+   */
+  hasDismissal?: boolean;
 };
 
 /**
@@ -693,7 +707,7 @@ export declare type CalculationJson = {
   votes?: string;
 
   /**
-   * Votes that were needed.
+   * Votes that are needed if everyone present votes for or against. Abstentions can lower the number.
    *
    * @generated from field: uint64 needed = 3;
    */

@@ -10,6 +10,7 @@ import type { AreaJson, ScopeJson, StageJson } from "../../event/v1/initiative_p
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
 import type { ActKindJson, BaseJson, ConstituencyRuleJson, MethodJson, OutcomeJson, OutcomeReasonJson, QuorumJson, RatificationJson, RoleJson, TallyJson, ThresholdJson, TieJson } from "../../event/v1/decision_pb";
 import type { SummaryJson } from "./summary_pb";
+import type { RuleNoteJson } from "./rulenote_pb";
 
 /**
  * Entry reports one commit of a decision, with everything that was true when the commit was recorded. Later events
@@ -392,6 +393,48 @@ export declare type DecisionRuleJson = {
    * @generated from field: bool only_advises = 101;
    */
   onlyAdvises?: boolean;
+
+  /**
+   * Constituencies to which the rule gives the vote. Empty: it names none.
+   *
+   * @generated from field: repeated string voting_constituencies = 700;
+   */
+  votingConstituencies?: string[];
+
+  /**
+   * Only with `voting_constituencies`: the others are asked for their advice.
+   *
+   * @generated from field: bool others_advise = 701;
+   */
+  othersAdvise?: boolean;
+
+  /**
+   * Constituencies of which at least half must approve an option, or it cannot win.
+   *
+   * @generated from field: repeated string requires = 702;
+   */
+  requires?: string[];
+
+  /**
+   * The terms that the method does not tell.
+   *
+   * @generated from field: repeated tavolo.feed.v1.RuleNote notes = 703;
+   */
+  notes?: RuleNoteJson[];
+
+  /**
+   * The rule names participants whose vote against rejects the proposal.
+   *
+   * @generated from field: bool names_veto = 704;
+   */
+  namesVeto?: boolean;
+
+  /**
+   * The rule names participants whose vote in favour is required.
+   *
+   * @generated from field: bool names_required = 705;
+   */
+  namesRequired?: boolean;
 };
 
 /**
