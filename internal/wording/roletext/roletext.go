@@ -75,7 +75,7 @@ func Explain(lang string, c Case) (e Explanation) {
 
 // OfWhy returns the case of a response of Why.
 func OfWhy(why *apiv1.WhyResponse) Case {
-	c := Case{Judgement: why.Judgement, Summary: why.Summary, HasDismissal: IsDismissed(why.Judgement)}
+	c := Case{Judgement: why.Judgement, Summary: why.Summary, HasDismissal: why.HasDismissal || IsDismissed(why.Judgement)}
 	if why.Absent {
 		c.Absence = NotAtMeeting
 	}

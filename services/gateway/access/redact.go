@@ -259,7 +259,7 @@ func (r Reader) redactDecisionRoles(decision *apiv1.DecisionRoles) {
 		return
 	}
 	if r.IsEvaluator {
-		decision.Roles = withholdPersonRoles(decision.Roles)
+		decision.Roles, decision.HasDismissal = withholdPersonRoles(decision.Roles), false
 	}
 
 	for _, judgement := range decision.Roles {
@@ -271,6 +271,7 @@ func (r Reader) redactDecisionRoles(decision *apiv1.DecisionRoles) {
 // the details about a person's stakeholder group or vote that this reader may not see.
 func (r Reader) RedactRoleExplanation(explanation *apiv1.WhyResponse) {
 	if r.IsEvaluator {
+		explanation.HasDismissal = false
 		aboutPerson := explanation.Judgement.GetParticipant() != ""
 		removeSensitiveMeasures(explanation.Strength, aboutPerson)
 		if aboutPerson {

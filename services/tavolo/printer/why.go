@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -74,6 +75,8 @@ func Why(w io.Writer, decisionID string, why *apiv1.WhyResponse) error {
 	name, remarks := roleLabel(judgement.Role), role.Observations(judgement.Flags, judgement.CanStop) // as scripts read them
 	if terminal.IsScreen(w) {
 		name, remarks = roletext.Word(terminal.Language(), c), roletext.Remarks(c)
+	} else if c.HasDismissal {
+		remarks = slices.DeleteFunc(slices.Clone(remarks), func(remark string) bool { return remark == role.CanStop })
 	}
 	_, _ = fmt.Fprintf(w, "%s  %s: %s\n", decisionID, judgement.Who, name)
 	_, _ = fmt.Fprintf(w, "R%d %s: %s\n", judgement.Rule, judgement.Reason, roletext.Explain(terminal.Language(), c))

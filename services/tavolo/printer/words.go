@@ -135,7 +135,7 @@ func remarks(d *apiv1.DecisionRoles) string {
 		sentences = append(sentences, terminal.Text("cli/roles-power", "share", percent(power)))
 	}
 	c := roletext.Case{Judgement: roles[i], Summary: d.Summary}
-	c.HasDismissal = slices.ContainsFunc(roles, roletext.IsDismissed)
+	c.HasDismissal = d.HasDismissal || slices.ContainsFunc(roles, roletext.IsDismissed)
 	for _, flag := range roletext.Remarks(c) {
 		sentences = append(sentences, terminal.Sentence("flag/"+flag))
 	}

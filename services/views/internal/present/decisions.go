@@ -163,6 +163,13 @@ func Electors(vote *decision.State) []*eventv1.Elector {
 	return vote.Electors
 }
 
+// HasDismissal reports whether an objection was set aside, by anyone and whether or not the rule allowed it.
+func HasDismissal(vote *decision.State) bool {
+	return slices.ContainsFunc(vote.Acts, func(act decision.Act) bool {
+		return act.Kind == eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED
+	})
+}
+
 func recordedProxies(vote *decision.State) (proxies []*apiv1.RecordedProxy) {
 	isUpcomingOrOpen := vote.Phase == decision.Posed || vote.Phase == decision.Open
 	if !isUpcomingOrOpen {

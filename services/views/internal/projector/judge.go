@@ -200,7 +200,7 @@ func (d *outdatedDecision) computeRows() {
 		roleFacts.BeforeThirdVersion = d.earlierRoles
 		d.roles, d.rulesVersion = role.Judge(roleFacts), roleFacts.Version()
 
-		roles := &apiv1.DecisionRoles{Roles: present.Judgements(d.roles)}
+		roles := &apiv1.DecisionRoles{Roles: present.Judgements(d.roles), HasDismissal: present.HasDismissal(vote)}
 		encoded, err := proto.MarshalOptions{Deterministic: true}.Marshal(roles)
 		d.encodedRoles = encoded
 		d.err = errors.Join(d.err, err)

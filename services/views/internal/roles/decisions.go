@@ -75,7 +75,7 @@ func (q *Queries) readDecisions(
 		if dependsOnLaterEvents || history.PowerInAgreements && d.Summary.GetWay() != "" {
 			err = q.recomputeRoles(ctx, ws, d, history, powerDeadline)
 		} else {
-			d.Roles, err = row.decodeRoles(wantsRoleOf, asOf)
+			err = row.decodeRoles(d.DecisionRoles, wantsRoleOf, asOf)
 			if err == nil {
 				err = q.votingPowerWorker.addPostponedPower(ctx, ws, d.fullID, d.Roles, nil, powerDeadline)
 			}
@@ -208,7 +208,7 @@ func (q *Queries) recomputeRoles(
 	}
 
 	vote := decisionFacts.Decision
-	d.Outcome, d.StatedOutcome = vote.Final(), vote.StatedOutcome
+	d.Outcome, d.StatedOutcome, d.HasDismissal = vote.Final(), vote.StatedOutcome, present.HasDismissal(vote)
 	d.Winners, d.Tied, d.titles = present.Winners(vote), vote.Tied, present.SealedTitles(vote)
 	d.Summary, d.amendment = outcomesummary.Of(vote), vote.Summary().Amendment
 	d.Roles, d.countsSides = present.Judgements(role.Judge(decisionFacts)), decision.CountsSides(vote.Charter.GetRule())
@@ -232,15 +232,19 @@ func roleFilter(req *apiv1.ListRolesRequest) func(id string) bool {
 
 // The protobuf field numbers that decodeRoles needs to skip unwanted roles without decoding them.
 var (
-	rolesField = tables.FieldNumber(&apiv1.DecisionRoles{}, "roles")
-	whoField   = tables.FieldNumber(&apiv1.Judgement{}, "who")
+	rolesField     = tables.FieldNumber(&apiv1.DecisionRoles{}, "roles")
+	dismissalField = tables.FieldNumber(&apiv1.DecisionRoles{}, "has_dismissal")
+	whoField       = tables.FieldNumber(&apiv1.Judgement{}, "who")
 )
 
 // decodeRoles skips the roles that are not wanted, which saves much time in a large group. If the decision's
 // implementation is overdue at asOf, each role gets the flag not_implemented.
-func (r decisionRow) decodeRoles(isWanted func(who string) bool, asOf time.Time) (roles []*apiv1.Judgement, err error) {
+func (r decisionRow) decodeRoles(into *apiv1.DecisionRoles, isWanted func(who string) bool, asOf time.Time) error {
 	isOverdue := r.overdueAt != 0 && r.overdueAt <= asOf.UnixMilli()
-	err = tables.EachField(r.encodedRoles, func(number protowire.Number, encoded []byte) error {
+	return tables.EachField(r.encodedRoles, func(number protowire.Number, encoded []byte) error {
+		if number == dismissalField { // false is not encoded
+			into.HasDismissal = true
+		}
 		if number != rolesField {
 			return nil
 		}
@@ -253,11 +257,9 @@ func (r decisionRow) decodeRoles(isWanted func(who string) bool, asOf time.Time)
 		if isOverdue {
 			judgement.Flags = append(judgement.Flags, "not_implemented")
 		}
-		roles = append(roles, judgement)
+		into.Roles = append(into.Roles, judgement)
 		return err
 	})
-
-	return roles, err
 }
 
 // peekWho returns the field who of an encoded Judgement without decoding the rest. It relies on Go's encoder writing

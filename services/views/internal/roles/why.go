@@ -131,7 +131,7 @@ func explain(decisionFacts *role.Case, party role.Party) *apiv1.WhyResponse {
 	resp := &apiv1.WhyResponse{
 		Judgement: present.Judgements([]role.Judgement{judgement})[0],
 		Undecided: vote.NoDecisionReason(), Call: vote.Charter.GetRule().GetCall(), // Call: 2 for a second attempt
-		Summary: outcomesummary.Of(vote),
+		Summary: outcomesummary.Of(vote), HasDismissal: present.HasDismissal(vote),
 	}
 	present.SetLateness(resp.Summary, decisionFacts.AsOf)
 
