@@ -534,7 +534,7 @@ func TestRuleInWords_DescribesEveryField(t *testing.T) {
 	for i := range fields.Len() {
 		f, described := fields.Get(i), false
 		for method := range eventv1.Method_name {
-			rule := &feedv1.DecisionRule{Method: eventv1.Method(method), Tie: eventv1.Tie_TIE_CHAIR}
+			rule := &feedv1.DecisionRule{Method: eventv1.Method(method), Tie: eventv1.Tie_TIE_CHAIR, VotingConstituencies: []string{"family"}}
 			without := feed.RuleInWords("it", rule)
 			if f.IsList() {
 				rule.ProtoReflect().Mutable(f).List().Append(sample(f))

@@ -22,7 +22,8 @@ func contentText(lang string, entry *feedv1.Entry) string {
 }
 
 // Lines returns the body of an entry as a short news item: the result, whose outcome it is, what has come of it, and the
-// role of service users with its reason. The roles of other sides and the voting rule are only in the structured fields.
+// role of service users with its reason. Of the voting rule it gives only the notes. The whole rule and the roles of other
+// sides are in the structured fields.
 func Lines(lang string, entry *feedv1.Entry) []string {
 	l := translator(lang)
 	if entry.Kind == feedv1.EntryKind_ENTRY_KIND_RECORD_RESTORED {
@@ -35,7 +36,8 @@ func Lines(lang string, entry *feedv1.Entry) []string {
 	}
 
 	role, reason := l.roleOfUsers(entry)
-	return withoutEmpty(l.resultLine(entry), l.origin(entry), sentences(progress...), l.totals(entry), sentences(role, reason))
+	vote := sentences(l.ruleLine(entry.Rule), l.totals(entry))
+	return withoutEmpty(l.resultLine(entry), l.origin(entry), sentences(progress...), vote, sentences(role, reason))
 }
 
 // Brief returns at most two lines about an entry, for a list that gives its wording and its group: what happened, and

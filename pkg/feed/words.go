@@ -10,6 +10,7 @@ import (
 
 	"tavolo/internal/wording/gaptext"
 	"tavolo/internal/wording/outcometext"
+	"tavolo/internal/wording/rulenotes"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/ruletext"
@@ -155,6 +156,9 @@ func Decided(lang string, entry *feedv1.Entry) string {
 	if deciderGroup := entry.Rule.GetHolder(); deciderGroup != "" {
 		return locale.text("feed/decided-holder", "who", locale.constituencyName(deciderGroup))
 	}
+	if entry.Rule.GetMethod() == eventv1.Method_METHOD_SOLE {
+		return locale.text("feed/decided-alone")
+	}
 
 	for _, role := range entry.Roles {
 		if role.Who != serviceUsers {
@@ -196,13 +200,37 @@ func (l translator) outcomeSentence(e *feedv1.Entry) string {
 // may compare these sentences, so their wording stays as it was in earlier releases of Tavolo.
 func FrozenRuleInWords(rule *feedv1.DecisionRule) map[string]string {
 	return map[string]string{
-		catalogue.Italian: RuleInWords(catalogue.FrozenVariant(catalogue.Italian), rule),
-		catalogue.English: RuleInWords(catalogue.FrozenVariant(catalogue.English), rule),
+		catalogue.Italian: ruleWithoutNotes(catalogue.FrozenVariant(catalogue.Italian), rule),
+		catalogue.English: ruleWithoutNotes(catalogue.FrozenVariant(catalogue.English), rule),
 	}
 }
 
 // RuleInWords describes a voting rule in sentences. It returns "" if rule is nil.
 func RuleInWords(lang string, rule *feedv1.DecisionRule) string {
+	return sentences(ruleWithoutNotes(lang, rule), translator(lang).ruleNotes(rule))
+}
+
+func (l translator) ruleNotes(rule *feedv1.DecisionRule) string {
+	return sentences(rulenotes.InFeed(rule).Sentences(string(l), l.constituencyNames)...)
+}
+
+// ruleLine has what a reader would not expect of a vote, and is empty for an ordinary one.
+func (l translator) ruleLine(rule *feedv1.DecisionRule) string {
+	if rule.GetMethod() == eventv1.Method_METHOD_SOLE && rule.Holder == "" {
+		return sentences(l.label(rule.Method)+".", l.ruleNotes(rule))
+	}
+	return l.ruleNotes(rule)
+}
+
+// namedPeople stands for the people whom a rule names. It gives their sides only if the entry has them.
+func (l translator) namedPeople(areNamed bool, sides []string) string {
+	if areNamed && len(sides) == 0 {
+		return rulenotes.NamedPeople(string(l))
+	}
+	return l.constituencyNames(sides)
+}
+
+func ruleWithoutNotes(lang string, rule *feedv1.DecisionRule) string {
 	if rule == nil {
 		return ""
 	}
@@ -227,7 +255,8 @@ func RuleInWords(lang string, rule *feedv1.DecisionRule) string {
 		sentences = append(sentences, ruletext.Threshold(lang, rule.Threshold, rule.Base))
 	}
 
-	vetoGroups, requiredSupporters := locale.constituencyNames(rule.Veto), locale.constituencyNames(rule.RequiresFor)
+	vetoGroups := locale.namedPeople(rule.NamesVeto, rule.Veto)
+	requiredSupporters := locale.namedPeople(rule.NamesRequired, rule.RequiresFor)
 	sentences = append(sentences, ruletext.Conditions(lang, vetoGroups, requiredSupporters, rule.MinMembersFor)...)
 	if rule.Call == decision.SecondCall {
 		sentences = append(sentences, locale.text("outcome_reason/second_call")+".")

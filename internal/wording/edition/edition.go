@@ -13,9 +13,11 @@ const (
 	Original uint32 = 0
 	// Formal has the words of an Italian office, and counts requests to other bodies apart.
 	Formal uint32 = 1
+	// WithRuleNotes says who voted if not everyone did, and has the other notes on a vote's rule.
+	WithRuleNotes uint32 = 2
 
 	// Current is the edition of drafts and of new approvals.
-	Current = Formal
+	Current = WithRuleNotes
 )
 
 const suffix = "-edition-"
@@ -32,6 +34,16 @@ func Language(lang string, number uint32) string {
 
 // OfExports returns the Language of exports and codebooks. It never advances, because scripts compare their words.
 func OfExports(lang string) string { return Language(lang, Original) }
+
+// Number returns the edition of a result of Language.
+func Number(lang string) uint32 {
+	_, digits, _ := strings.Cut(lang, suffix)
+	number, err := strconv.ParseUint(digits, 10, 32)
+	if err != nil {
+		return Current
+	}
+	return uint32(number)
+}
 
 // Tag returns the language tag of a result of Language.
 func Tag(lang string) string {

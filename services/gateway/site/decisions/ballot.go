@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/wording/rulenotes"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -208,7 +209,7 @@ func newBallotForm(people doc.People, input BallotInput, ownBallot *apiv1.OwnBal
 	for _, value := range choiceValues {
 		choice := choiceByFormValue[value]
 		radio := Choice{Value: value, Text: choiceOnBallot(people.Locale, decision, choice), Chosen: ownBallot.Choice == choice}
-		if form.Consent {
+		if form.Consent && (choice != eventv1.Choice_CHOICE_ABSTAIN || rulenotes.InView(decision).IsAbstentionNeutral()) {
 			radio.Hint = people.Say("page/means-" + value)
 		}
 		form.Choices = append(form.Choices, radio)
@@ -341,9 +342,9 @@ func ballotRetryPage(loc doc.Locale, workspace, decisionID string, sent Submitte
 		Secret: sent.Secret, FewCanVote: sent.FewCanVote,
 		Readers: ballotReaders(loc, BallotInput{Decision: minimalDecision}, false),
 	}
-	for _, value := range choiceValues {
+	for _, value := range choiceValues { // the form does not say what an abstention does, so neither does its label
 		form.Choices = append(form.Choices, Choice{
-			Value: value, Text: choiceOnBallot(loc, minimalDecision, choiceByFormValue[value]), Chosen: value == sent.Choice,
+			Value: value, Text: choiceName(loc, minimalDecision, choiceByFormValue[value]), Chosen: value == sent.Choice,
 		})
 	}
 

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"tavolo/internal/wording/outcometext"
+	"tavolo/internal/wording/rulenotes"
+	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/ruletext"
 	"tavolo/pkg/typed"
@@ -52,7 +54,7 @@ func (b Builder) Charter() doc.Block {
 		b.FactLines("page/options", b.optionTitles()),
 		b.FactLines("page/conditions", b.optionConditions(rule)),
 		b.FactLines("page/standing-rule", doc.OptionalLine(standingRuleOrigin)),
-		b.Fact("page/who-votes", b.Label(voteSettings.GetElectorate().GetRule())),
+		b.FactLines("page/who-votes", b.voterLines()),
 		b.Fact("page/holder", b.optionalName(rule.Holder)),
 		b.FactLines("page/threshold", b.thresholdLines(rule)),
 		b.FactLines("page/conditions", b.extraConditions(rule)),
@@ -101,13 +103,27 @@ func (b Builder) thresholdLines(rule *eventv1.Rule) (lines []doc.Line) {
 	if isPlainMajority || alsoHasOverallThreshold {
 		lines = append(lines, doc.Plain(ruletext.Threshold(string(b.Locale), rule.Threshold, rule.Base)))
 	}
+	if rule.Method == eventv1.Method_METHOD_UNANIMITY && rule.Base != eventv1.Base_BASE_UNSPECIFIED && b.hasRuleNotes() {
+		lines = append(lines, doc.Plain(catalogue.Rules.Say(string(b.Locale), "rule/base", "base", b.Label(rule.Base))))
+	}
 
 	return lines
 }
 
 func (b Builder) extraConditions(rule *eventv1.Rule) []doc.Line {
+	lang, terms := string(b.Locale), b.terms()
+	terms.ApprovingSides = nil // they stand beside the options
+
 	vetoHolders, requiredSupporters := b.Names(rule.Veto), b.Names(rule.RequiresFor)
-	return plainLines(ruletext.Conditions(string(b.Locale), vetoHolders, requiredSupporters, rule.MinMembersFor))
+	if b.Anonymous && b.hasRuleNotes() { // a placeholder for each person would tell their number
+		vetoHolders = ""
+		if requiredSupporters != "" {
+			requiredSupporters = rulenotes.NamedPeople(lang)
+		}
+	}
+
+	named := ruletext.Conditions(lang, vetoHolders, requiredSupporters, rule.MinMembersFor)
+	return plainLines(append(terms.Conditions(lang, b.Constituencies), named...))
 }
 
 // Some rules allow a "second call", which repeats the vote after a missed quorum. The quorum of the second call is then
@@ -167,6 +183,9 @@ func (b Builder) completeQuorumLines(rule *eventv1.Rule, lines []doc.Line) []doc
 }
 
 func (b Builder) tieRuleText(rule *eventv1.Rule) string {
+	if decision.AmongOptions(rule.Method) && b.hasRuleNotes() {
+		return b.Label(rule.Tie)
+	}
 	if !usesThreshold(rule) {
 		return ""
 	}

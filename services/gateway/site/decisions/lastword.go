@@ -9,6 +9,7 @@ import (
 	"tavolo/pkg/domain/disclosure"
 	"tavolo/pkg/typed"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -21,14 +22,17 @@ func (b Builder) RuleAndFinalDecider() string {
 		return ""
 	}
 
+	notes := b.terms().Sentences(string(b.Locale), b.Constituencies)
+	summary := strings.Join(append([]string{b.ruleSummary(rule) + "."}, notes...), " ") + " "
+
 	var finalDecider string
 	switch {
 	case b.isOutside():
 		return b.Words().Whose
 	case charter.OnlyAdvises:
-		return b.ruleSummary(rule) + ". " + b.ratificationKind() + "."
+		return summary + b.ratificationKind() + "."
 	case charter.Ratification == eventv1.Ratification_RATIFICATION_LEGALITY:
-		return b.ruleSummary(rule) + ". " + b.Say("page/last-check", "who", b.addresseeLabel(charter.Confirmer))
+		return summary + b.Say("page/last-check", "who", b.addresseeLabel(charter.Confirmer))
 	case decision.NeedsConfirmation(charter):
 		finalDecider = b.addresseeLabel(charter.Confirmer)
 	case rule.Method == eventv1.Method_METHOD_SOLE:
@@ -37,7 +41,7 @@ func (b Builder) RuleAndFinalDecider() string {
 		finalDecider = b.Say("page/opened-group")
 	}
 
-	return b.ruleSummary(rule) + ". " + b.Say("page/last-word", "who", finalDecider)
+	return summary + b.Say("page/last-word", "who", finalDecider)
 }
 
 func (b Builder) ruleSummary(rule *eventv1.Rule) string {
@@ -53,7 +57,7 @@ func (b Builder) ruleSummary(rule *eventv1.Rule) string {
 	}
 
 	tieCanPass := rule.Tie == eventv1.Tie_TIE_CHAIR || rule.Tie == eventv1.Tie_TIE_LOT
-	if disclosure.IsSimpleMajority(rule) && !tieCanPass {
+	if disclosure.IsSimpleMajority(rule) && !tieCanPass && !b.terms().Has(feedv1.RuleNote_RULE_NOTE_VETO) {
 		return b.Say("page/needs-more-for")
 	}
 	if share := rule.Threshold.GetFraction(); share != nil {

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tavolo/internal/wording/rulenotes"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -312,9 +313,7 @@ func (b Builder) optionTitles() (lines []doc.Line) {
 }
 
 func (b Builder) optionConditions(rule *eventv1.Rule) (lines []doc.Line) {
-	if groupsThatMustApprove := rule.Requires; len(groupsThatMustApprove) > 0 {
-		lines = append(lines, b.Plain("page/requires-side", "who", b.Constituencies(groupsThatMustApprove)))
-	}
+	lines = plainLines(rulenotes.Terms{ApprovingSides: rule.Requires}.Conditions(string(b.Locale), b.Constituencies))
 	if share := rule.MinSupport; share != nil {
 		lines = append(lines, b.Plain("page/min-support", "share", fractionText(share)))
 	}

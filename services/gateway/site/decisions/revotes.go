@@ -1,6 +1,7 @@
 package decisions
 
 import (
+	"tavolo/internal/wording/rulenotes"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
@@ -99,7 +100,7 @@ func replacementVoteLink(loc doc.Locale, workspace, replacementID string) doc.Li
 
 func choiceOnBallot(loc doc.Locale, view *apiv1.DecisionView, choice eventv1.Choice) string {
 	if choice == eventv1.Choice_CHOICE_ABSTAIN && !usesConsentRule(view) {
-		return loc.Say("page/i-abstain")
+		return rulenotes.InView(view).Abstain(string(loc))
 	}
 	return choiceName(loc, view, choice)
 }

@@ -75,6 +75,7 @@ func (r *decisionSnapshot) addResult(entry *feedv1.Entry, decrypt present.Decryp
 	entry.ClosedAt, entry.Contested = present.Time(vote.ClosedAt), vote.Disputed
 
 	if entry.Rule = r.publishedRule(); entry.Rule != nil {
+		r.addRuleNotes(entry.Rule)
 		entry.RuleInWords = feed.FrozenRuleInWords(entry.Rule)
 	}
 

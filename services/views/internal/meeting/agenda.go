@@ -85,7 +85,7 @@ func (r *sessionRecord) buildAgenda(req *apiv1.GetSessionRequest) (agenda []*age
 	}
 	for _, vote := range r.decisions {
 		if entry := entriesByItemID[vote.Decision.Item]; entry != nil {
-			countedVote := voting.Prepare(vote, r.group.Initiative, r.jointDocuments, r.now)
+			countedVote := voting.Prepare(vote, r.group.Initiative, r.meeting.Session, r.jointDocuments, r.now)
 			entry.decisions = append(entry.decisions, &agendaDecision{countedVote: countedVote, detail: detailLevel})
 		}
 	}

@@ -11,11 +11,13 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/outcomes/followup"
+	"tavolo/internal/wording/rulenotes"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/role"
+	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/present"
@@ -37,6 +39,7 @@ const (
 type ViewInput struct {
 	*aggregate.Aggregate
 	group       *initiative.State
+	meeting     *session.State
 	documents   []*aggregate.Aggregate // includes every joint document that is discussed under the agenda item
 	countResult *apiv1.CountView       // nil if the vote was not counted
 	// released has the sides of all voters. It is nil if the reader gets no figures by side.
@@ -47,9 +50,10 @@ type ViewInput struct {
 // Prepare counts the votes of a decision, and returns the input for its view. Counting is a separate step because
 // it is expensive, and View runs twice: once to collect the encrypted texts, and once with the decrypted ones.
 func Prepare(
-	vote *aggregate.Aggregate, group *initiative.State, documents []*aggregate.Aggregate, now time.Time,
+	vote *aggregate.Aggregate, group *initiative.State, meeting *session.State, documents []*aggregate.Aggregate,
+	now time.Time,
 ) ViewInput {
-	input := ViewInput{Aggregate: vote, group: group, documents: documents, now: now}
+	input := ViewInput{Aggregate: vote, group: group, meeting: meeting, documents: documents, now: now}
 	if released := vote.Release(); released != nil {
 		input.released, input.countResult = released.Decision, countResultView(released.Decision)
 	} else if !decision.WithoutVote(vote.Decision.Charter.GetRule()) && !vote.Decision.ReleasesFiguresBySide() {
@@ -91,6 +95,7 @@ func (d ViewInput) View(detail Detail, seq uint64, decrypt present.Decrypt) *api
 		Contested: vote.Disputed, ContestedBy: vote.DisputedBy, Contest: decrypt(vote.Dispute),
 	}
 
+	view.RuleNotes = rulenotes.Of(cmp.Or(vote.Charter.GetRule(), view.StandingRule.GetRule()), vote, d.meeting)
 	if vote.IsRecordedWhole() && vote.Proposal.Sealed == nil {
 		view.Passages, view.PassagesChosen = present.PassagesOf(vote, d.documents, d.group, decrypt), vote.Passages != nil
 	}

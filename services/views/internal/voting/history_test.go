@@ -26,7 +26,7 @@ func viewAfter(facts ...proto.Message) (*apiv1.DecisionView, *apiv1.DecisionSumm
 	}
 
 	decrypt := func(text decider.Words) string { return string(text.Sealed.GetCiphertext()) }
-	return voting.Prepare(vote, &initiative.State{}, nil, time.Time{}).View(voting.Complete, uint64(len(facts)),
+	return voting.Prepare(vote, &initiative.State{}, nil, nil, time.Time{}).View(voting.Complete, uint64(len(facts)),
 		decrypt), present.DecisionSummary(d1, vote.Decision)
 }
 

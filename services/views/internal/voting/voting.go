@@ -48,8 +48,13 @@ func getDecision(ctx context.Context, ws *store.Workspace, req *apiv1.GetDecisio
 		return nil, err
 	}
 
+	meeting, err := ws.Get(ctx, aggregate.Session, sessionID)
+	if err != nil {
+		return nil, err
+	}
+
 	var view *apiv1.DecisionView
-	viewInput := Prepare(vote, group.Initiative, documents, ws.Now())
+	viewInput := Prepare(vote, group.Initiative, meeting.Session, documents, ws.Now())
 	err = ws.Decrypter().In(group.Initiative).Truncating().Build(ctx, func(decrypt present.Decrypt) {
 		view = viewInput.View(Complete, seq, decrypt)
 		for _, source := range sources {

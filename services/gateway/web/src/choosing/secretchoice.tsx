@@ -4,6 +4,7 @@ import { useEffect, useState } from "preact/hooks";
 import type { Given } from "../deciding/ballots";
 import type { Desk } from "../deciding/desk";
 import { useInPlace } from "../deciding/inplace";
+import { abstainLabel } from "../deciding/rulenotes";
 import { forgetChoice, noteChoice } from "../deciding/unconfirmed";
 import { Act } from "../meeting/doing";
 import { closes } from "../parts/closes";
@@ -100,7 +101,7 @@ export function Choose({ desk, who, voted, busy = false, limit, trouble, cast, l
                   noteChoice(desk.id, voted);
                 }}
               />{" "}
-              <span>{c === "CHOICE_ABSTAIN" ? t("web/i-abstain") : label("choice", c)}</span>
+              <span>{c === "CHOICE_ABSTAIN" ? abstainLabel(d) : label("choice", c)}</span>
             </label>
           ))
         )}

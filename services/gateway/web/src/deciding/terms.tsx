@@ -7,6 +7,7 @@ import { type People, named } from "../parts/people";
 import { own } from "../typed";
 import { constituency, label, list, t } from "../words";
 import { standing } from "./objections";
+import { conditionNotes, hasNote, voterNotes } from "./rulenotes";
 
 // Terms states the rule, the last word and the matter in one line, and whether members were removed shortly before the vote.
 export function Terms({ d, all }: { d: DecisionViewJson; all?: People }) {
@@ -18,7 +19,7 @@ export function Terms({ d, all }: { d: DecisionViewJson; all?: People }) {
   return (
     <>
       <p class="note d-block terms">
-        {ruleInShort(rule)}. {d.charter?.electorate?.othersAdvise && `${t("web/terms-users")} `}
+        {[`${ruleInShort(rule, d)}.`, ...voterNotes(d), ...conditionNotes(d)].join(" ")}{" "}
         {isLastWordOpen(d) ? t("web/terms-last-open") : t(lastStep, { who: lastWord(d, all) })}{" "}
         {aboutWords(d.charter?.matter)}
       </p>
@@ -56,7 +57,7 @@ export function WallTerms({ d, all }: { d: DecisionViewJson; all: People }) {
 }
 
 // ruleInShort names the method, or the sides if each of them must agree.
-function ruleInShort(rule: RuleJson): string {
+function ruleInShort(rule: RuleJson, d: DecisionViewJson): string {
   const { method, threshold, constituencies = [] } = rule;
   if (method === "METHOD_CONSTITUENCIES") {
     const sides = constituencies.map((side) => list((side.of ?? []).map(constituency)));
@@ -64,7 +65,7 @@ function ruleInShort(rule: RuleJson): string {
   }
 
   if (method === "METHOD_CONSENT") return t("web/terms-consent");
-  if (needsOnlyMoreFor(rule)) return t("web/needs-more-for");
+  if (needsOnlyMoreFor(rule) && !hasNote(d, "RULE_NOTE_VETO")) return t("web/needs-more-for");
 
   const share = threshold?.fraction;
   return `${label("method", method)}${share ? ` (${share.numerator}/${share.denominator})` : ""}`;

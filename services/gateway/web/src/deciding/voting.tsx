@@ -22,6 +22,7 @@ import { ballotsOf, boxed, noteInBox } from "./box";
 import { type Desk, inRounds, of, recorderOf, roundOf } from "./desk";
 import { insist } from "./lists";
 import { standing } from "./objections";
+import { abstainLabel } from "./rulenotes";
 import { forgetChoice, noteChoice } from "./unconfirmed";
 
 const twice = () => withWords(import("./twice"), "entering");
@@ -166,7 +167,7 @@ function Choose({ desk, who, about, consulted, objected, voted, finish, leave }:
         <legend>{t(consulted ? "web/advice-question" : "web/vote-question")}</legend>
         {lacks === "choice" && <p class="wrong" id={`${id}-wrong`}>{t("web/vote-lacks-choice")}</p>}
         {choicesOf(desk, consulted).map((c, i) => (
-          <label key={c} class="big-choice"><input ref={i === 0 ? first : null} type="radio" name={id} value={c} checked={choice === c} onChange={() => { choose(c); noteChoice(desk.id, voted); }} /> <span>{c === "CHOICE_ABSTAIN" && !rounds ? t("web/i-abstain") : choiceName(desk, c, consulted)}</span></label>
+          <label key={c} class="big-choice"><input ref={i === 0 ? first : null} type="radio" name={id} value={c} checked={choice === c} onChange={() => { choose(c); noteChoice(desk.id, voted); }} /> <span>{c === "CHOICE_ABSTAIN" && !rounds ? (consulted ? t("web/i-abstain") : abstainLabel(desk.d)) : choiceName(desk, c, consulted)}</span></label>
         ))}
       </fieldset>
       {objects && (

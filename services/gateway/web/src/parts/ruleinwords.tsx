@@ -1,5 +1,6 @@
 // The charter of a decision in words, with the figures that came of it.
 import type { ComponentChildren } from "preact";
+import { conditionNotes, voterNotes } from "../deciding/rulenotes";
 import type { ConditionViewJson, DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { RuleJson, ThresholdJson } from "../gen/tavolo/event/v1/decision_pb";
 import { votersN } from "../rule";
@@ -14,14 +15,16 @@ export function RuleInWords({ d, all }: { d: DecisionViewJson; all: People }) {
   const names = (ids: string[] | undefined) => list((ids ?? []).map((p) => named(all, p)));
   const promised = label("role", charter.rolePromised), asked = label("role", charter.roleAsked);
   const conditions = conditionsOf(rule), quorum = quorumsOf(d), options = (d.options ?? []).filter((o) => o.id !== "none"), over = d.phase === "DECISION_PHASE_CLOSED";
+  const voters = voterLines(d), notes = conditionNotes(d);
   return (
     <dl class="facts">
       <Fact of={t("web/rule-method")}>{label("method", rule.method)}</Fact>
       {options.length > 0 && <Fact of={t("web/rule-options")}>{list(options.map((o) => own(o.title || o.id || "")))}</Fact>}
       {d.standingRule && <Fact of={t("web/rule-standing")}>{d.standingRule.source}</Fact>}
-      {charter.electorate?.rule && <Fact of={t("web/rule-electorate")}>{label("electorate_rule", charter.electorate.rule)}</Fact>}
+      {voters.length > 0 && <Fact of={t("web/rule-electorate")}>{voters.map((line) => <p key={line}>{line}</p>)}</Fact>}
       {rule.holder && <Fact of={t("web/rule-holder")}>{named(all, rule.holder)}</Fact>}
       {conditions.length > 0 && <Fact of={t("web/rule-threshold")}>{conditions.map((c) => <Threshold key={c.of.join()} c={c} abstainUnknown={d.tally?.abstainUnknown} counted={d.count?.conditions?.find((x) => (x.of ?? []).join() === c.of.join())} />)}</Fact>}
+      {notes.length > 0 && <Fact of={t("web/rule-conditions")}>{notes.map((line) => <p key={line}>{line}</p>)}</Fact>}
       {(rule.veto ?? []).length > 0 && <Fact of={t("web/rule-veto")}>{names(rule.veto)}</Fact>}
       {(rule.requiresFor ?? []).length > 0 && <Fact of={t("web/rule-requires")}>{names(rule.requiresFor)}</Fact>}
       {(rule.minMembersFor ?? 0) > 0 && <Fact of={t("web/rule-members")}>{t("web/at-least-people", { n: rule.minMembersFor ?? 0 })}</Fact>}
@@ -40,6 +43,13 @@ export function RuleInWords({ d, all }: { d: DecisionViewJson; all: People }) {
       {asked && <Fact of={t("web/role-asked")}>{asked}</Fact>}
     </dl>
   );
+}
+
+// voterLines says "everyone" only if no note restricts it.
+function voterLines(d: DecisionViewJson): string[] {
+  const electorate = d.charter?.electorate?.rule, name = label("electorate_rule", electorate), notes = voterNotes(d);
+  if (name && (notes.length === 0 || electorate === "ELECTORATE_RULE_LISTED")) return [name, ...notes];
+  return electorate === "ELECTORATE_RULE_GROUP" ? [...notes, t("web/note-absent-have-vote")] : notes;
 }
 
 function Fact({ of, children }: { of: string; children: ComponentChildren }) {

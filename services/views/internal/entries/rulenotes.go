@@ -1,0 +1,15 @@
+package entries
+
+import (
+	"tavolo/internal/wording/rulenotes"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+)
+
+// addRuleNotes completes a published rule with the terms that reveal no person's side.
+func (r *decisionSnapshot) addRuleNotes(published *feedv1.DecisionRule) {
+	rule, electorate := r.vote.Charter.GetRule(), r.vote.Charter.GetElectorate()
+
+	published.VotingConstituencies, published.OthersAdvise = electorate.GetConstituencies(), electorate.GetOthersAdvise()
+	published.Requires, published.Notes = rule.Requires, rulenotes.Of(rule, r.vote, r.meeting)
+	published.NamesVeto, published.NamesRequired = len(rule.Veto) > 0, len(rule.RequiresFor) > 0
+}
