@@ -158,13 +158,6 @@ func (b Builder) quorumLines(quorum *eventv1.Quorum) []doc.Line {
 	return plainLines(ruletext.Quorum(string(b.Locale), quorum, b.Constituency))
 }
 
-func plainLines(sentences []string) (lines []doc.Line) {
-	for _, sentence := range sentences {
-		lines = append(lines, doc.Plain(sentence))
-	}
-	return lines
-}
-
 func (b Builder) completeQuorumLines(rule *eventv1.Rule, lines []doc.Line) []doc.Line {
 	for _, bloc := range rule.Constituencies {
 		if bloc.MinPresent > 0 && len(bloc.Of) > 0 {

@@ -21,6 +21,13 @@ func usesConsentRule(view *apiv1.DecisionView) bool {
 // is needed. It returns nil if the text is empty or the page is public.
 func (b Builder) quoteWithoutAuthor(text string) doc.Line { return b.Quote("", text) }
 
+func plainLines(sentences []string) (lines []doc.Line) {
+	for _, sentence := range sentences {
+		lines = append(lines, doc.Plain(sentence))
+	}
+	return lines
+}
+
 func fractionText(f *eventv1.Fraction) string {
 	return doc.Itoa(f.Numerator) + "/" + doc.Itoa(f.Denominator)
 }

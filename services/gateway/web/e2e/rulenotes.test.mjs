@@ -44,8 +44,8 @@ test("Both ballots state the rarer rules alike", async (t) => {
   await phone.getByRole("button", { name: "Vota", exact: true }).click();
   await phone.getByRole("radio", abstain).waitFor();
   await phone.getByText(terms).waitFor();
-  await inspectInEachLanguage(phone, (text) => t.diagnostic(text));
   await photograph(phone, "rule-notes");
+  await inspectInEachLanguage(phone, (text) => t.diagnostic(text));
 
   const form = await group.at("ada", "it", `/w/${workspace}/d/${decision}/ballot`, []);
   await form.getByRole("radio", abstain).waitFor();
