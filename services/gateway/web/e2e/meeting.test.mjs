@@ -332,7 +332,7 @@ test("The projector shows how many have voted and not how, and then what came ou
   assert.deepEqual((await sizes(page)).filter(([, size]) => size < 24), [], "texts that are too small for a wall");
   await tavolo.call("DecisionService/CastBallots", { workspace, decision, ballots: [{ participant: voters[1], choice: "CHOICE_FOR" }, { participant: voters[2], choice: "CHOICE_FOR" }] });
   await sees(page, "Voti dati: 2 su 3");
-  await page.getByText("Servono più voti a favore che contro. Alla fine decide il gruppo.").waitFor();
+  await page.getByText("Servono più voti a favore che contro. Non tutti i partecipanti hanno diritto di voto. Alla fine decide il gruppo.").waitFor();
   assert.equal(await page.locator(".wall-next").count(), 0, "while people vote, hands are hidden");
   assert.doesNotMatch(await page.locator("main").innerText(), /A favore|Contro/);
   await tavolo.call("DecisionService/CloseVoting", { workspace, decision });
