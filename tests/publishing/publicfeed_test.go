@@ -79,7 +79,7 @@ func TestPublicFeedsNeedNoToken(t *testing.T) {
 	if strings.Contains(page, `<b class="text">csm-orari:`) || !strings.Contains(page, `<b class="text">`) {
 		t.Errorf("the department's page does not name its decisions by their wording:\n%s", page)
 	}
-	if n := strings.Count(page, `href="`+departmentPath+"calendar.ics"); n != 1 {
+	if n := strings.Count(page, `href="webcal`+strings.TrimPrefix(server.URL, "http")+departmentPath+"calendar.ics"); n != 1 {
 		t.Errorf("the department's page links its calendar %d times, want once", n)
 	}
 
