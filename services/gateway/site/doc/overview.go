@@ -52,7 +52,7 @@ type OverviewRow struct {
 // AsLine returns the row for a list. Its role and its address may be unknown.
 func (r OverviewRow) AsLine() (line Line) {
 	if r.Role != "" {
-		line = Line{{Text: r.Role, Role: "role-sign round " + r.Kind}, {Text: ": "}}
+		line = Line{{Text: r.Role, Role: r.Kind}, {Text: ": "}}
 	}
 	line = append(line, Piece{Text: r.Wording.Text, Href: r.Wording.Href}).Add(" ", Piece{Text: r.Outcome, Strong: true, Class: r.Tone})
 	return line.Add(r.Detail+". ", Piece{Text: strings.TrimSpace(r.Day + ". " + r.Note), Quiet: true})

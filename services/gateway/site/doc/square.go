@@ -1,0 +1,24 @@
+package doc
+
+import (
+	"html/template"
+
+	"tavolo/internal/outcomes/followup"
+)
+
+// Square is the mark of one decision. Its fill is a role, and its sign is what came of the decision. Screen readers skip
+// it, so the words beside it, or the name of its link, must say the same. The style sheets size it by --square.
+type Square struct {
+	// Kind is decisive, consultative, none, other, questioned, did_not_vote or absent. Any other leaves a blank.
+	Kind string
+	Sign followup.Sign
+}
+
+// HTML needs no template, because the country's page has thousands of squares.
+func (s Square) HTML() template.HTML {
+	class := "square " + s.Kind
+	if s.Sign != followup.NoSign {
+		class += " sign-" + string(s.Sign)
+	}
+	return template.HTML(`<i class="` + template.HTMLEscapeString(class) + `" aria-hidden="true"></i>`)
+}
