@@ -46,7 +46,7 @@ func TestEveryTextExistsAndIsUsed(t *testing.T) {
 	keyLiteral := regexp.MustCompile(`"(page/[a-z0-9-]+)"`)
 	sources := readSources(t, "services/gateway") + readSources(t, "pkg/headlinetext") + readSources(t, "internal/wording/outcometext") +
 		readSources(t, "internal/wording/firstpagetext") + readSources(t, "internal/wording/peopletext") +
-		readSources(t, "internal/wording/roletext") + readSources(t, "internal/locale")
+		readSources(t, "internal/wording/roletext") + readSources(t, "internal/wording/squaretext") + readSources(t, "internal/locale")
 	for _, match := range keyLiteral.FindAllStringSubmatch(sources, -1) {
 		used[match[1]] = true
 	}

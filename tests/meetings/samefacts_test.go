@@ -198,10 +198,15 @@ func (d *drawnDepartment) facts() []string {
 	return facts
 }
 
-func (d *drawnDepartment) overview() []string {
+// overview returns the patterns of a web page, which has the counts as its squares' names, or else those of a file.
+func (d *drawnDepartment) overview(isPage bool) []string {
 	texts := append(d.facts(), fmt.Sprintf("%d decisions were written down later", d.items))
 	for matter := range drawnMatters {
-		texts = append(texts, strings.Join(d.roleCounts(matter), " · "))
+		if isPage {
+			texts = append(texts, d.cell(matter, 0, 1))
+		} else {
+			texts = append(texts, strings.Join(d.roleCounts(matter), " · "))
+		}
 	}
 	return append(texts, d.plans...)
 }
@@ -246,13 +251,66 @@ func (d *drawnDepartment) cells() string {
 	return d.cell(0, 0, 1) + `\D+` + d.cell(1, 0, 1) + `\D+` + d.cell(2, 0, 1)
 }
 
-// heading returns a pattern for the department's name in the table of years, and the lines below it.
+// heading returns a pattern for the department's name in the terminal's table of years, and the lines after it.
 func (d *drawnDepartment) heading() string {
 	name := d.id
 	if d.sent > d.answered {
 		name += `\D+A request has waited for \d+ months`
 	}
 	return name + fmt.Sprintf(`\D+present: %d of %d\. Items that they proposed: %d of %d\. `, d.users, d.people, d.proposed, d.items)
+}
+
+// yearsRow returns a pattern for the department's row in the table of years.
+func (d *drawnDepartment) yearsRow(matter int) string {
+	row := fmt.Sprintf(`%s %s\D+%d of %d\D+%d of %d`, d.id, d.years(matter), d.users, d.people, d.proposed, d.items)
+	if d.sent > d.answered {
+		row += `.{1,200}A request has waited for \d+ months`
+	}
+	return row
+}
+
+var drawnSquare = regexp.MustCompile(`<i class="square ((?:decisive|consultative|none)[^"]*)"`)
+
+// expectSquares compares the squares in a part of a page with the decisions on some matters.
+func expectSquares(t *testing.T, reader, part string, decisions []drawnDecision, matters ...int) {
+	t.Helper()
+
+	signs := map[string]string{
+		"done": " sign-done", "followed": " sign-done", "done in part": " sign-in-part", "not recorded as done": " sign-waiting",
+		"without an answer": " sign-overdue", "overdue": " sign-overdue", "not followed": " sign-stopped", "refused": " sign-stopped",
+	}
+	want, got := map[string]int{}, map[string]int{}
+	for _, decision := range decisions {
+		if slices.Contains(matters, decision.matter) {
+			want[[]string{"decisive", "consultative", "none"}[decision.role]+signs[decision.result]]++
+		}
+	}
+	for _, square := range drawnSquare.FindAllStringSubmatch(part, -1) {
+		got[square[1]]++
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("squares of %s (-want +got):\n%s", reader, diff)
+	}
+}
+
+func between(page, start, end string) string {
+	_, rest, _ := strings.Cut(page, start)
+	part, _, _ := strings.Cut(rest, end)
+	return part
+}
+
+func (d *drawnDepartment) expectSquaresOnPages(t *testing.T, page func(address string) string) {
+	t.Helper()
+
+	for _, place := range []struct{ address, start, end string }{
+		{"/audit", `class="answer"`, "</section>"}, {"/audit", `class="subject"`, `class="source"`},
+		{"/i/g/roles?year=all", `class="answer"`, "</section>"}, {"/audit/decisions", "<tbody", "</tbody>"},
+		{"/audit/groups", `id="groups"`, "</table>"}, {"/audit/groups", `id="years"`, "</table>"},
+		{"/report", `class="answer"`, "</section>"}, {"/report", `id="decisions"`, "</table>"},
+	} {
+		part := between(page("/w/"+d.id+place.address), place.start, place.end)
+		expectSquares(t, d.id+place.address+" at "+place.start, part, d.decisions, 0, 1, 2)
+	}
 }
 
 // expectResults compares the badges of a list with what its cells count.
@@ -272,7 +330,7 @@ func (d drawnDecision) isRed() bool {
 	return d.result == "without an answer" || d.result == "overdue" || d.result == "not followed"
 }
 
-// expectOneOpenTable checks the order of a territory's page, its totals, and the red of its list.
+// expectOneOpenTable checks the order of a territory's page, its totals, its squares, and the red of its list.
 func expectOneOpenTable(t *testing.T, page string, departments []*drawnDepartment) {
 	t.Helper()
 
@@ -289,6 +347,9 @@ func expectOneOpenTable(t *testing.T, page string, departments []*drawnDepartmen
 	ExpectTexts(t, "the filter", top, `value="plans" selected`)
 	expectPatterns(t, "the table of years", withoutMarkup(top), "Total "+all.years(0))
 	expectPatterns(t, "the second table", folded, `(?s)<details class="rest">.*<table`)
+	expectSquares(t, "the table of years", between(top, "<tbody", "</tbody>"), all.decisions, 0)
+	expectSquares(t, "the second table", folded, all.decisions, 0, 1, 2)
+	expectSquares(t, "the list of plans", list, all.decisions, 0)
 	if got := strings.Count(list, `class="stalled"`); got != red || red == 0 {
 		t.Errorf("the list of plans has %d red marks, want %d, and some", got, red)
 	}
@@ -385,7 +446,7 @@ func TestEveryReaderGetsTheCountsOfDrawnDepartments(t *testing.T) {
 		return withoutMarkup(ExpectCommand(t, 0, "", args...))
 	}
 
-	const definition = "No say: others decided without service users"
+	definition := func(d *drawnDepartment) string { return drawnRoles[d.decisions[0].role] + ": [a-z]+" }
 	command := []string{"report"}
 	for _, d := range departments {
 		path := filepath.Join(t.TempDir(), d.id+".txt")
@@ -404,10 +465,11 @@ func TestEveryReaderGetsTheCountsOfDrawnDepartments(t *testing.T) {
 	expectOneOpenTable(t, raw("/territory"), departments)
 	for i, d := range departments {
 		d.expectResults(t, raw("/w/"+d.id+"/audit/decisions"))
+		d.expectSquaresOnPages(t, raw)
 		overview := page("/w/" + d.id + "/audit")
-		expectPatterns(t, "the overview", overview, append(d.overview(), d.deciders...)...)
+		expectPatterns(t, "the overview", overview, append(d.overview(true), d.deciders...)...)
 		expectPatterns(t, "Groups and years", page("/w/"+d.id+"/audit/groups"), d.cells(), d.yearByYear())
-		expectPatterns(t, "the territory on services", onServices, d.heading()+d.years(1))
+		expectPatterns(t, "the territory on services", onServices, d.yearsRow(1))
 		expectPatterns(t, "the signed files", signed, d.cells(), d.id+` · File of \d+ \w+ \d+[^:]+(:[^:]+){1,3}proposed: [^.]+\. `+d.years(0))
 		expectPatterns(t, "People", page("/w/"+d.id+"/audit/people"), d.facts()...)
 		expectPatterns(t, "roles --people", terminal("roles", "--people", "--workspace", d.id), d.facts()...)
@@ -415,11 +477,15 @@ func TestEveryReaderGetsTheCountsOfDrawnDepartments(t *testing.T) {
 			"the report": page("/w/" + d.id + "/report"), "Word": word("/v1/workspaces/" + d.id + "/report.docx"),
 			"the terminal": terminal("report", "--workspace", d.id),
 		} {
-			expectPatterns(t, reader, text, append(d.overview(), d.yearByYear(), definition)...)
+			expectPatterns(t, reader, text, append(d.overview(reader == "the report"), d.yearByYear(), definition(d))...)
 			ExpectTexts(t, reader, text, "!people who decided", "!Proposed by")
 		}
 		for reader, text := range territory {
-			expectPatterns(t, reader, text, append(slices.Clone(d.plans), d.row(), d.heading()+d.years(0), definition)...)
+			years := d.yearsRow(0)
+			if reader == "the territory in the terminal" {
+				years = d.heading() + d.years(0)
+			}
+			expectPatterns(t, reader, text, append(slices.Clone(d.plans), d.row(), years, definition(d))...)
 			ExpectTexts(t, reader, text, "!people who decided", "!Proposed by")
 		}
 

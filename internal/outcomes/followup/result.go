@@ -8,7 +8,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Result is what has come of a decision, as tables count it (docs/rules/figures.md, "A cell of a table"). Its values are
+// Result is what has come of a decision, as tables count it (docs/rules/figures.md, "The squares"). Its values are
 // part of the API and of signed files.
 type Result string
 
@@ -45,7 +45,7 @@ var Results = []Result{
 	ResultDecidedByOthers, ResultToDo,
 }
 
-// IsStalled reports whether pages mark the result in red. A refusal is an answer, so they do not mark it.
+// IsStalled reports whether lists print the result in red. A refusal is an answer, so they do not mark it.
 func (r Result) IsStalled() bool {
 	switch r {
 	case ResultAnswerOverdue, ResultUnanswered, ResultOverdue, ResultBlocked, ResultReversed, ResultNotFollowed:

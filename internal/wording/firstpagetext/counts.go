@@ -115,6 +115,26 @@ func PartsOn(matter eventv1.Matter, page *apiv1.FirstPage) []*apiv1.RowPart {
 	return nil
 }
 
+// Parts returns the decisions of some first pages on all matters, by kind and row.
+func Parts(pages ...*apiv1.FirstPage) (parts []*apiv1.RowPart) {
+	for _, page := range pages {
+		for _, row := range page.GetRows() {
+			parts = append(parts, row.Parts...)
+		}
+	}
+	return parts
+}
+
+// KnownProposals returns the service users' part of the items with a known proposer, and the number of the other items.
+// Where Counts has no number for all items, or no item has a known proposer, it returns what Counts has.
+func (d Department) KnownProposals() (proposed, known Figure, unknown uint32) {
+	counts, items := d.Counts(), d.Page().GetProposals()
+	if !counts.Items.IsNumber() || items.Unattributed >= items.AllItems {
+		return counts.Proposed, counts.Items, 0
+	}
+	return exactly(items.Raised), exactly(items.AllItems - items.Unattributed), items.Unattributed
+}
+
 // Figure returns a text such as "7", "at least 7" or "withheld".
 func (w Writer) Figure(f Figure) string {
 	switch {

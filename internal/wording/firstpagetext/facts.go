@@ -128,7 +128,7 @@ func (w Writer) WithoutAnswer(page *apiv1.FirstPage) Text { return emphasized(w.
 
 func (w Writer) withoutAnswer(page *apiv1.FirstPage) string {
 	counts := page.GetRequests()
-	return join(" ", w.longestWait(page), w.count("page/first-passed-on", counts.GetPassedOn()),
+	return join(" ", w.longestWait(page), w.passedOn(page),
 		w.count("page/first-unanswered", counts.GetUnanswered()), w.count("page/first-unsent", counts.GetUnsent()),
 		w.count("page/first-called-off", counts.GetCalledOff()))
 }
@@ -152,6 +152,20 @@ func (w Writer) longestWait(page *apiv1.FirstPage) string {
 		return w.say("page/overview-waiting", "n", waiting, "wait", w.Waited(waits[i].At))
 	}
 	return ""
+}
+
+func (w Writer) passedOn(page *apiv1.FirstPage) string {
+	waits, n := page.GetLongestWaits(), page.GetRequests().GetPassedOn()
+	i := slices.IndexFunc(waits, func(wait *apiv1.Quote) bool { return decision.Label(wait.Label) == decision.LabelPassedOn })
+	if i < 0 {
+		return w.count("page/first-passed-on", n)
+	}
+
+	wait := w.say("page/overview-waiting-passed-on", "wait", w.Waited(waits[i].At))
+	if isTheOnlyOne := n == 1 && !waits[i].At.AsTime().Before(w.From); isTheOnlyOne {
+		return wait
+	}
+	return join(" ", w.count("page/first-passed-on", n), wait)
 }
 
 // PeersDecided counts the decisions that peer support workers took and service users did not, matter by matter.

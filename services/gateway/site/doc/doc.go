@@ -19,8 +19,10 @@ type Piece struct {
 	Strong bool
 	// Class is a CSS class for Strong text.
 	Class string
-	// Tally stands above the text on web pages. It may be nil.
+	// Tally takes the place of the text on web pages, where the text becomes its name. It may be nil.
 	Tally *Tally
+	// Square stands before the text on web pages. It may be nil.
+	Square *Square
 	// Quiet sets the text in small, grey type.
 	Quiet bool
 	// Code marks an identifier, such as a version or an address, on web pages.
@@ -57,7 +59,7 @@ type Block struct {
 	// Signatures has the label below each line on which a person signs.
 	Signatures []Line
 	Overview   *Overview
-	// Key defines the roles, and explains their marks on web pages.
+	// Key defines the roles, and explains their squares on web pages.
 	Key []KeyEntry
 	// Picture is an image, and Link is a link on a line of its own. Both appear only on web pages.
 	Picture *Picture

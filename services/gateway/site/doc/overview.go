@@ -5,10 +5,14 @@ import (
 	"strings"
 
 	"tavolo/internal/wording/firstpagetext"
+	"tavolo/internal/wording/squaretext"
 )
 
-// Overview is some lines of facts, and then the latest decisions on each matter. The template "overview" draws it, and
-// files get the same words without marks and links.
+// Stalled is the class of an outcome that a list prints in red.
+const Stalled = "stalled"
+
+// Overview is a row of squares for each matter, some lines of facts, and the latest decisions on each matter. The template
+// "overview" draws it, and files get the same words without squares and links.
 type Overview struct {
 	// Warnings are the visits that contradict the record.
 	Warnings []Line
@@ -23,23 +27,31 @@ type Overview struct {
 	Columns []string
 }
 
-// KeyEntry explains a mark.
-type KeyEntry struct{ Kind, Word, Meaning string }
+// KeyEntry explains a square.
+type KeyEntry = squaretext.KeyEntry
 
 // OverviewMatter is the counts of one matter, with its latest decisions.
 type OverviewMatter struct {
-	ID, Title, Examples, Counts string
-	Rows                        []OverviewRow
-	// More is set if Rows lacks some decisions.
-	More Link
+	ID, Title, Examples string
+	// Squares is empty without decisions, and Roles stands beside it. Files have Counts instead of both.
+	Squares       Line
+	Roles, Counts string
+	Rows          []OverviewRow
+	// More is set if Rows lacks some decisions, and Listed says so if they have no list.
+	More   Link
+	Listed string
 }
+
+// HasSection reports whether a web page has more to say about the matter than its squares.
+func (m OverviewMatter) HasSection() bool { return len(m.Rows) > 0 || m.More.Href != "" }
 
 // OverviewRow is one decision.
 type OverviewRow struct {
-	Kind, Role string
-	Wording    Link
-	Note, Day  string
-	Outcome    string
+	Square    Square
+	Role      string
+	Wording   Link
+	Note, Day string
+	Outcome   string
 	// Tone is the CSS class of Outcome, or "".
 	Tone string
 	// Detail continues Outcome, and begins with its own separator.
@@ -52,7 +64,7 @@ type OverviewRow struct {
 // AsLine returns the row for a list. Its role and its address may be unknown.
 func (r OverviewRow) AsLine() (line Line) {
 	if r.Role != "" {
-		line = Line{{Text: r.Role, Role: r.Kind}, {Text: ": "}}
+		line = Line{{Text: r.Role, Square: &r.Square}, {Text: ": "}}
 	}
 	line = append(line, Piece{Text: r.Wording.Text, Href: r.Wording.Href}).Add(" ", Piece{Text: r.Outcome, Strong: true, Class: r.Tone})
 	return line.Add(r.Detail+". ", Piece{Text: strings.TrimSpace(r.Day + ". " + r.Note), Quiet: true})
@@ -98,7 +110,7 @@ func (o *Overview) asBlocks(layOut func([]OverviewRow) Block) (blocks []Block) {
 	blocks = append(blocks, keyInWords(o.Key)...)
 
 	for _, matter := range o.Matters {
-		content := []Block{Paragraph(Strong(matter.Counts))}
+		content := []Block{Paragraph(Strong(strings.TrimSpace(matter.Counts + " " + matter.Listed)))}
 		if len(matter.Rows) > 0 {
 			content = append(content, layOut(matter.Rows))
 		}

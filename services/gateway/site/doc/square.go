@@ -4,6 +4,7 @@ import (
 	"html/template"
 
 	"tavolo/internal/outcomes/followup"
+	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
 // Square is the mark of one decision. Its fill is a role, and its sign is what came of the decision. Screen readers skip
@@ -13,6 +14,14 @@ type Square struct {
 	Kind string
 	Sign followup.Sign
 }
+
+// SquareOf returns the square that a listed decision has in its cell.
+func SquareOf(evaluated *apiv1.EvaluatedDecision) Square {
+	return Square{evaluated.Kind, followup.Result(evaluated.Result).Sign()}
+}
+
+// BareSign returns a sign without a fill.
+func BareSign(sign followup.Sign) Square { return Square{"bare", sign} }
 
 // HTML needs no template, because the country's page has thousands of squares.
 func (s Square) HTML() template.HTML {

@@ -3,48 +3,60 @@ package doc
 import (
 	"fmt"
 	"html/template"
+	"strconv"
 	"strings"
+
+	"tavolo/internal/wording/squaretext"
+	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// maxSingleMarks is the number of decisions above which their marks merge into a bar.
-const maxSingleMarks = 12
-
-// Stalled is the class of what is marked in red: a mark, a count, and their entry in a key.
-const Stalled = "stalled"
-
-// Tally draws a mark for each of some decisions. Only web pages show it, so the words beside it must say the same.
+// Tally is the squares of some decisions.
 type Tally struct {
-	runs  []markRun
-	total uint32
+	Runs []squaretext.Run
+	// IsBar draws a part for each role instead, and counts the signs below it.
+	IsBar bool
 }
 
-type markRun struct {
-	class string
-	n     uint32
+// Squares returns the one cell of all tables that count decisions. address leads to their list, and may be empty.
+func (l Locale) Squares(parts []*apiv1.RowPart, address string) Piece {
+	runs := squaretext.Runs(parts...)
+	return Piece{
+		Text:  strings.TrimSpace(squaretext.Roles(string(l), runs) + "\n" + squaretext.Results(string(l), parts...)),
+		Tally: &Tally{Runs: runs, IsBar: squaretext.Total(runs) > squaretext.MaxSquares}, Href: address,
+	}
 }
 
-// Add appends n marks of one kind, of which the last few can be stalled.
-func (t *Tally) Add(kind string, n, stalled uint32) {
-	stalled, kind = min(stalled, n), template.HTMLEscapeString(kind)
-	t.runs, t.total = append(t.runs, markRun{kind, n - stalled}, markRun{kind + " " + Stalled, stalled}), t.total+n
-}
+// InOneLine returns the words of a Tally as a link's name.
+func (p Piece) InOneLine() string { return strings.ReplaceAll(p.Text, "\n", " · ") }
 
-// HTML needs no template, because the country's page has thousands of marks. A bar's widths are attributes, because the
-// content security policy forbids inline styles.
+// HTML returns the squares, or the bar.
 func (t *Tally) HTML() template.HTML {
-	var marks strings.Builder
-	class := "role-tally"
-	if t.total > maxSingleMarks {
-		class += " merged"
+	if t.IsBar {
+		return template.HTML(t.bar() + t.signCounts())
 	}
 
-	for _, run := range t.runs {
-		switch {
-		case t.total <= maxSingleMarks:
-			marks.WriteString(strings.Repeat(`<i class="role-sign round `+run.class+`"></i>`, int(run.n)))
-		case run.n > 0:
-			fmt.Fprintf(&marks, `<svg class="role-sign %s" width="%.1f%%"></svg>`, run.class, 100*float64(run.n)/float64(t.total))
-		}
+	var squares strings.Builder
+	for _, run := range t.Runs {
+		squares.WriteString(strings.Repeat(string(Square{run.Kind, run.Sign}.HTML()), int(run.N)))
 	}
-	return template.HTML(`<span class="` + class + `" aria-hidden="true">` + marks.String() + `</span>`)
+	return template.HTML(squares.String())
+}
+
+// bar has its widths in attributes, because the content security policy forbids inline styles.
+func (t *Tally) bar() string {
+	var parts strings.Builder
+	for _, role := range squaretext.ByRole(t.Runs) {
+		number, share := strconv.Itoa(int(role.N)), float64(role.N)/float64(squaretext.Total(t.Runs))
+		fmt.Fprintf(&parts, `<svg class="square %s digits-%d" width="%.1f%%"><text x="50%%" y="50%%">%s</text></svg>`,
+			template.HTMLEscapeString(role.Kind), len(number), 100*share, number)
+	}
+	return `<span class="role-bar" aria-hidden="true">` + parts.String() + `</span>`
+}
+
+func (t *Tally) signCounts() string {
+	var counts strings.Builder
+	for _, sign := range squaretext.BySign(t.Runs) {
+		fmt.Fprintf(&counts, `<span>%s%d</span> `, BareSign(sign.Sign).HTML(), sign.N)
+	}
+	return `<span class="sign-counts" aria-hidden="true">` + counts.String() + `</span>`
 }

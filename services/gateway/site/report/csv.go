@@ -169,7 +169,7 @@ func (r report) decisionInCSV(evaluated *apiv1.EvaluatedDecision, isDenied bool)
 		export.DepartmentName(r.input.Workspace), r.groupTitle(d.Initiative), italy.Day(d.ClosedAt.AsTime()),
 		cmp.Or(d.Summary.GetWording(), row.Wording), statusText(row.Status), row.Result,
 		d.Summary.GetRequest().GetReason(), row.Matter,
-		row.Mark.Word, row.Reason, yesOrNo[d.Origin == apiv1.Origin_ORIGIN_WRITTEN_LATER], yesOrNo[isDenied], r.Users(r.input.Who),
+		row.Role.Text, row.Reason, yesOrNo[d.Origin == apiv1.Origin_ORIGIN_WRITTEN_LATER], yesOrNo[isDenied], r.Users(r.input.Who),
 	}
 	return slices.Concat(words, plainDecision(evaluated, r.input.Filter.GetPeriod()).cells)
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"tavolo/internal/locale/alphabet"
+	"tavolo/internal/wording/firstpagetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/rpc"
@@ -23,7 +24,7 @@ func showGroups(s *tabs.Selection) error {
 		return err
 	}
 
-	var pages []*apiv1.FirstPage
+	var drawn []*apiv1.RowPart
 	groups := r.mattersTable("page/first-group", s.Matters())
 	listed, pager := onPage(s.URL, selectedGroups(s), groupsPerPage)
 	for _, group := range listed {
@@ -37,11 +38,13 @@ func showGroups(s *tabs.Selection) error {
 		if s.Caller().Evaluates(s.InitiativeOf(group.Id)) {
 			name = name.Add(" ", r.Link("page/first-visit-column", addresses{s.Links}.visit(group.Id)))
 		}
-		pages = append(pages, page)
+		for _, matter := range s.Matters() {
+			drawn = append(drawn, firstpagetext.PartsOn(matter, page)...)
+		}
 		groups.AddRow(append([]doc.Line{name}, r.countCells(page, s.Matters(), &links)...)...)
 	}
 
-	content := newSheet(r.cellKey(pages...), r.Section("groups", "page/first-by-group", r.tableOrEmpty(groups)))
+	content := newSheet(r.cellKey(drawn...), r.Section("groups", "page/first-by-group", r.tableOrEmpty(groups)))
 	content.Pager, content.After = pager, newSheet(r.yearsOfTab(s)).Blocks
 	return s.ShowTab(tabs.Groups, sheetTemplate, content)
 }

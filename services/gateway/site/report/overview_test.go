@@ -60,7 +60,11 @@ func TestReportCountsAndConcludesNothing(t *testing.T) {
 	doctest.Want(t, "error", doc.Text(&terminal, departmentReport("en", input)), nil)
 
 	for name, page := range map[string]string{"paper": paper, "file": file, "terminal": terminal.String()} {
-		doctest.WantTexts(t, name, page, "Consultative in 6 decisions of 12 · No say in 6 decisions", "12 of 17 requests", "“Close", "2 for, 8 against",
+		counts := "Consultative in 6 decisions of 12 · No say in 6 decisions"
+		if name == "paper" {
+			counts = "Consultative in 6 of 12, no say in 6"
+		}
+		doctest.WantTexts(t, name, page, counts, "12 of 17 requests", "“Close", "2 for, 8 against",
 			"Paola Neri", "For 4 decisions, Tavolo assumes", "confirmed 12 decisions")
 		doctest.WantNoTexts(t, name, page, "gave opinions", "To do now", "Done:", "Two seats for us", "«")
 	}

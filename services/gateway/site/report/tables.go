@@ -29,8 +29,8 @@ type decisionRow struct {
 	Matter   string
 	// Changed says what the decision was before a correction after its meeting.
 	Changed string
-	// Mark has no Kind if the role counts in no figure.
-	Mark   tabs.Mark
+	// Role has no square if it counts in no figure.
+	Role   doc.Piece
 	Reason string
 }
 
@@ -38,12 +38,13 @@ func (r report) decisionRow(evaluated *apiv1.EvaluatedDecision) decisionRow {
 	d := evaluated.Decision
 	row := decisionRow{
 		Day: r.ShortDate(d.ClosedAt), Wording: r.quote(d.Summary.GetWording()), Href: r.rowAddress(d),
-		Status: r.statusAsInCell(evaluated), Matter: tabs.ShortMatter(r.Locale, d.Matter), Mark: tabs.Mark{Word: r.Say("page/not-counted")},
+		Status: r.statusAsInCell(evaluated), Matter: tabs.ShortMatter(r.Locale, d.Matter),
+		Role:   doc.Piece{Text: r.Say("page/not-counted"), Quiet: true},
 		Reason: roletext.Explain(string(r.Locale), rpc.CaseOfEvaluated(evaluated)).String(), Result: r.Result(d),
 	}
 	row.Changed = outcometext.Marks(string(r.Locale), evaluated)
 	if evaluated.Kind != "" {
-		row.Mark = tabs.NewMark(r.Locale, evaluated.Kind)
+		row.Role = doc.Piece{Text: r.MarkWord(evaluated.Kind), Square: new(doc.SquareOf(evaluated))}
 	}
 	if r.hasSeveralGroups() {
 		row.Where = r.groupTitle(d.Initiative)
@@ -99,8 +100,8 @@ func (r report) decisionsTable() *doc.Table {
 		if row.Result != "" {
 			outcome = outcome.Add(" · ", quiet(row.Result)...)
 		}
-		table.AddRow(row.subject(), outcome,
-			doc.Plain(row.Matter), doc.Strong(row.Mark.Word+".").Add(" ", doc.Piece{Text: row.Reason, Quiet: true}))
+		role := doc.Line{{Text: row.Role.Text + ".", Strong: true, Square: row.Role.Square}}
+		table.AddRow(row.subject(), outcome, doc.Plain(row.Matter), role.Add(" ", quiet(row.Reason)...))
 	}
 	return table
 }
@@ -145,7 +146,7 @@ func resultPiece(text string, result followup.Result) doc.Piece {
 	return doc.Piece{Text: text}
 }
 
-// statusAsInCell gives a listed decision the words and the red of the cell that counts it.
+// statusAsInCell gives a listed decision the words of the cell that counts it.
 func (r report) statusAsInCell(evaluated *apiv1.EvaluatedDecision) *doc.Status {
 	status := r.OutcomeAndDeed(evaluated.Decision.Summary)
 	if status == nil {

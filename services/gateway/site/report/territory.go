@@ -35,6 +35,8 @@ type TerritoryInput struct {
 
 	// plans has the latest decisions on plans of the departments of this server, by id.
 	plans map[string][]*apiv1.EvaluatedDecision
+	// bySpan has the headlines whose cautions stand in the table of years.
+	bySpan map[yearSpan][]*apiv1.Headline
 }
 
 type territoryReport struct {
@@ -133,12 +135,20 @@ func (in *TerritoryInput) Load(ctx context.Context, api TerritoryQueries) (err e
 	if in.IsOneDepartment {
 		in.findings, err = api.ListFindings(ctx, findingsRequest(in.Filter))
 	} else {
-		err = in.loadChangedOutcomes(ctx, api)
+		err = in.loadRowNotes(ctx, api, eventv1.Matter_MATTER_PLANS)
 	}
 	if err != nil {
 		return err
 	}
 	return in.loadPlans(ctx, api)
+}
+
+// loadRowNotes loads what the table of years has beside the headlines.
+func (in *TerritoryInput) loadRowNotes(ctx context.Context, api TerritoryQueries, matter eventv1.Matter) error {
+	if err := in.loadChangedOutcomes(ctx, api); err != nil {
+		return err
+	}
+	return in.loadRowCautions(ctx, api, matter)
 }
 
 // loadSources loads the version of the rules and the signed files that count, and pins the filter to that instant.
@@ -159,14 +169,14 @@ func (in *TerritoryInput) loadSources(ctx context.Context, api TerritoryQueries)
 // TerritoryOverview returns a territory's report without its annexes, for the terminal.
 func TerritoryOverview(loc doc.Locale, input TerritoryInput) doc.Document {
 	r := newTerritoryReport(loc, input)
-	return r.document(r.printedOverview())
+	return r.document(r.printedOverview(inTerminal))
 }
 
 // TerritoryDocument returns a territory's report.
 func TerritoryDocument(loc doc.Locale, input TerritoryInput) doc.Document {
 	r := newTerritoryReport(loc, input)
 	annexes := append(r.remoteDepartmentsSection(), r.Section("cautions", "page/cautions", r.cautions().Blocks...), r.method())
-	return r.document(append(r.printedOverview(), r.annexesFold(annexes)))
+	return r.document(append(r.printedOverview(onPaper), r.annexesFold(annexes)))
 }
 
 func (r territoryReport) document(blocks []doc.Block) doc.Document {

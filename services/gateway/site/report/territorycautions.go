@@ -39,17 +39,13 @@ func (r territoryReport) cautions() doc.Collapsible {
 }
 
 func (r territoryReport) byKind(found []caution) (entries []doc.Line) {
-	var kinds []string
-	departments := map[string][]string{}
+	var departments orderedLists
 	for _, c := range found {
-		if departments[c.kind] == nil {
-			kinds = append(kinds, c.kind)
-		}
-		departments[c.kind] = append(departments[c.kind], c.department)
+		departments.add(c.kind, c.department)
 	}
 
-	for _, kind := range kinds {
-		entries = append(entries, append(doc.Strong(kind), r.departmentLinks(departments[kind])...))
+	for _, kind := range departments.keys {
+		entries = append(entries, append(doc.Strong(kind), r.departmentLinks(departments.lists[kind])...))
 	}
 	return entries
 }
@@ -60,7 +56,7 @@ func (r territoryReport) departmentLinks(ids []string) doc.Line {
 	}
 
 	var named []doc.Piece
-	for _, id := range slices.Compact(ids) {
+	for _, id := range ids {
 		link := doc.Piece{Text: r.departmentName(id), Href: cautionsAddress(r.input.links.InDepartment(id), openCautions)}
 		if r.isRemote(id) {
 			link.Href = r.departmentAddress(id) + "#cautions"

@@ -21,7 +21,7 @@ func showTerritoryOverview(s *tabs.Selection) error {
 	}
 
 	api, matter := rpc.Queries{API: s.API}, s.Matters()[0]
-	if err := r.input.loadChangedOutcomes(s.Context(), api); err != nil {
+	if err := r.input.loadRowNotes(s.Context(), api, matter); err != nil {
 		return err
 	}
 	if matter == eventv1.Matter_MATTER_PLANS {

@@ -19,6 +19,7 @@ type medium int
 const (
 	onPaper medium = iota
 	onScreen
+	inTerminal
 )
 
 // overview has one matter in its table of years, and all matters in the second table, which a screen folds.
@@ -39,17 +40,20 @@ func (r territoryReport) overview(departments []firstpagetext.Department, matter
 	}
 
 	regions, years := r.regions(departments), r.yearsWithDecisions(departments, matter)
-	key, hasYears := r.cellKey(pages...), len(years) > 0
+	key, hasYears := r.cellKey(firstpagetext.Parts(pages...)...), len(years) > 0
 	var tables []doc.Block
 	for _, region := range regions {
 		tables = append(tables, r.inRegion(region, doc.Block{Table: r.departmentsTable(region.departments, !hasYears)}, medium))
 	}
 	tables = append(tables, r.tableNotes(departments, pages))
 
-	if hasYears {
-		blocks = append(blocks, r.yearsSection(regions, matter, years, key))
-	} else {
+	switch {
+	case !hasYears:
 		tables = slices.Insert(tables, 0, key)
+	case medium == inTerminal:
+		blocks = append(blocks, r.yearsInTerminal(regions, matter, years, key))
+	default:
+		blocks = append(blocks, r.yearsOverview(regions, matter, years, key)...)
 	}
 	if medium == onScreen {
 		tables = r.tablesOnScreen(tables, matter, hasYears)
@@ -105,7 +109,7 @@ func (r territoryReport) departmentsTable(departments []firstpagetext.Department
 	for _, d := range departments {
 		name := stacked(r.nameCell(d), r.furtherFacts(d))
 		if withCautions {
-			name = stacked(name, r.cautionsUnderName(d))
+			name = stacked(name, r.cautionsOf(yearRow{department: d.ID}, nil))
 		}
 		if d.Headline == nil {
 			lacking := slices.Repeat([]doc.Line{quiet(words.Figure(firstpagetext.Figure{}))}, len(table.Columns)-1)
@@ -114,18 +118,14 @@ func (r territoryReport) departmentsTable(departments []firstpagetext.Department
 		}
 
 		counts := d.Counts()
-		table.AddRow(slices.Concat([]doc.Line{name, r.cameCell(counts), r.proposedCell(counts)},
+		table.AddRow(slices.Concat([]doc.Line{name, r.cameCell(counts), r.proposedCell(d)},
 			r.countCells(d.Page(), matters, r.linksOf(d.ID)), []doc.Line{r.recordCell(counts)})...)
 	}
 	return table
 }
 
-func (r territoryReport) proposedCell(counts firstpagetext.Counts) doc.Line {
-	if counts.Items.IsZero() {
-		return quiet(r.Say("page/region-no-items"))
-	}
-
-	cell := doc.Plain(r.words().FigureOf(counts.Proposed, counts.Items))
+func (r territoryReport) proposedCell(d firstpagetext.Department) doc.Line {
+	cell, counts := r.proposalsCell(d), d.Counts()
 	if counts.Proposed.IsNumber() && !counts.Proposed.IsZero() {
 		cell = stacked(cell, r.Plain("page/region-cell-adopted", "count", r.words().Figure(counts.Adopted)))
 	}
@@ -151,10 +151,10 @@ func (r territoryReport) furtherFacts(d firstpagetext.Department) doc.Line {
 
 // printedOverview gives a department that was asked for by itself the overview of a department, because one on another
 // server has no other.
-func (r territoryReport) printedOverview() (blocks []doc.Block) {
+func (r territoryReport) printedOverview(medium medium) (blocks []doc.Block) {
 	departments := r.departments()
 	if len(departments) == 0 || !r.input.IsOneDepartment {
-		return r.overview(departments, eventv1.Matter_MATTER_PLANS, onPaper)
+		return r.overview(departments, eventv1.Matter_MATTER_PLANS, medium)
 	}
 
 	d, figures := departments[0], r.figures()

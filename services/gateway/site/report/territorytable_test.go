@@ -39,7 +39,7 @@ func TestTerritoryHasOneTableInEveryForm(t *testing.T) {
 	doctest.Want(t, "error", doc.Text(&terminal, TerritoryOverview("en", input)), nil)
 
 	for name, page := range map[string]string{"paper": paper, "file": file, "terminal": terminal.String()} {
-		doctest.WantTexts(t, name, page, "Consultative in 6", "Still waiting: 5", "others decided without service users",
+		doctest.WantTexts(t, name, page, "Consultative in 6", "Still waiting: 5", "made a request or gave a view",
 			"total withheld", "Contradicted at a visit", "not in the file", "File without matters",
 			"It has sent nothing", "Decisions listed: 1 of 6")
 		doctest.WantNoTexts(t, name, page, "Confirmed", "Not for the region", "Paola Neri", "Two seats")
@@ -79,6 +79,6 @@ func TestReceivedDepartmentHasItsOwnOverview(t *testing.T) {
 	input.IsOneDepartment, input.MainResults = true, &apiv1.ListHeadlinesResponse{Headlines: []*apiv1.Headline{headline}}
 
 	page := doctest.HTML(t, "en", TerritoryDocument("en", input))
-	doctest.WantTexts(t, "report", page, "Consultative in 6 decisions of 6", "“Second plan”")
+	doctest.WantTexts(t, "report", page, "Consultative in 6 of 6", "“Second plan”")
 	doctest.WantNoTexts(t, "report", page, "National survey", "Of 20 service users")
 }

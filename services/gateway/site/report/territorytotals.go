@@ -1,33 +1,67 @@
 package report
 
 import (
+	"strings"
+
 	"tavolo/internal/wording/firstpagetext"
-	"tavolo/pkg/domain/evidence"
+	"tavolo/internal/wording/squaretext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
 )
 
-func (r report) addTotals(table *doc.Table, rows []yearRow, years []*apiv1.YearCounts) {
-	cells := []doc.Line{r.Plain("page/total")}
-	for _, year := range years {
-		cells = append(cells, r.totalCell(rows, year))
-	}
-	table.AddRow(cells...)
-	table.Class += " with-totals"
+// yearTotal is the decisions of some departments in one year.
+type yearTotal struct {
+	parts []*apiv1.RowPart
+	// missingDepartments counts the signed files that lack the year, which is not zero.
+	missingDepartments uint32
 }
 
-// totalCell says what signed files lack, which is not zero. It has no link, because no list has their decisions.
-func (r report) totalCell(rows []yearRow, year *apiv1.YearCounts) doc.Line {
-	var all, withResults []*apiv1.RowPart
-	var missingDepartments, missingResults uint32
+func totalOf(rows []yearRow, year *apiv1.YearCounts) (total yearTotal) {
 	for _, row := range rows {
 		counted := row.in(year)
 		if counted == nil {
-			missingDepartments++
+			total.missingDepartments++
 		}
-		all = append(all, counted.GetParts()...)
+		total.parts = append(total.parts, counted.GetParts()...)
 	}
-	for _, part := range all {
+	return total
+}
+
+func (r report) missingFrom(total yearTotal) string {
+	if total.missingDepartments == 0 {
+		return ""
+	}
+	return r.Say("page/years-lacks-departments", "n", total.missingDepartments)
+}
+
+// openingSentence counts the roles in one year. The rows are on the same matter.
+func (r report) openingSentence(rows []yearRow, year *apiv1.YearCounts) doc.Block {
+	total := totalOf(rows, year)
+	sentence := doc.Emphasized(r.words().RolesInYear(r.yearName(year), rows[0].matter, total.parts))
+	if missing := r.missingFrom(total); missing != "" {
+		sentence = sentence.Add(" " + missing)
+	}
+	return doc.Block{Para: &doc.Para{Line: sentence, Class: "lead"}}
+}
+
+func (r report) totalsRow(rows []yearRow, years []*apiv1.YearCounts) []doc.Line {
+	cells := []doc.Line{r.Plain("page/total")}
+	for _, year := range years {
+		total := totalOf(rows, year)
+		cells = append(cells, stacked(r.totalBar(total.parts), quiet(r.missingFrom(total))))
+	}
+	return cells
+}
+
+// totalBar has no link, because no list has the decisions of signed files.
+func (r report) totalBar(parts []*apiv1.RowPart) doc.Line {
+	if len(parts) == 0 {
+		return r.cell(nil, "")
+	}
+
+	var withResults []*apiv1.RowPart
+	var missingResults uint32
+	for _, part := range parts {
 		if _, isKnown := firstpagetext.Results(part); isKnown {
 			withResults = append(withResults, part)
 		} else {
@@ -35,30 +69,13 @@ func (r report) totalCell(rows []yearRow, year *apiv1.YearCounts) doc.Line {
 		}
 	}
 
-	cell := r.cell(nil, "")
-	if len(all) > 0 {
-		cell = stacked(r.roleMarks(sumByKind(all), ""), r.results(withResults))
-	}
+	lang, runs := string(r.Locale), squaretext.Runs(parts...)
+	bar := doc.Line{{
+		Text:  strings.TrimSpace(squaretext.Roles(lang, runs) + "\n" + squaretext.Results(lang, withResults...)),
+		Tally: &doc.Tally{Runs: runs, IsBar: true},
+	}}
 	if missingResults > 0 {
-		cell = stacked(cell, quiet(r.Say("page/years-lacks-results", "n", missingResults)))
+		return stacked(bar, quiet(r.Say("page/years-lacks-results", "n", missingResults)))
 	}
-	if missingDepartments > 0 {
-		cell = stacked(cell, quiet(r.Say("page/years-lacks-departments", "n", missingDepartments)))
-	}
-	return cell
-}
-
-func sumByKind(parts []*apiv1.RowPart) (sums []*apiv1.RowPart) {
-	for _, kind := range evidence.PartKinds() {
-		sum := &apiv1.RowPart{Kind: string(kind)}
-		for _, part := range parts {
-			if part.Kind == sum.Kind {
-				sum.Decisions, sum.Results = sum.Decisions+part.Decisions, append(sum.Results, part.Results...)
-			}
-		}
-		if sum.Decisions > 0 {
-			sums = append(sums, sum)
-		}
-	}
-	return sums
+	return bar
 }

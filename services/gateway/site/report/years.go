@@ -41,11 +41,7 @@ func (r report) yearsTable(nameKey string, rows []yearRow, years []*apiv1.YearCo
 	table := r.Table("page/years-caption", nameKey)
 	table.Class = "by-matter by-year"
 	for _, year := range years {
-		heading := doc.Itoa(year.Year)
-		if int(year.Year) >= r.input.AsOf.AsTime().In(italy.Zone).Year() {
-			heading = r.Say("page/years-not-ended", "year", heading)
-		}
-		table.Columns = append(table.Columns, heading)
+		table.Columns = append(table.Columns, r.yearName(year))
 	}
 
 	for _, row := range rows {
@@ -56,6 +52,13 @@ func (r report) yearsTable(nameKey string, rows []yearRow, years []*apiv1.YearCo
 		table.AddRow(cells...)
 	}
 	return doc.Block{Table: table}
+}
+
+func (r report) yearName(year *apiv1.YearCounts) string {
+	if int(year.Year) >= r.input.AsOf.AsTime().In(italy.Zone).Year() {
+		return r.Say("page/years-not-ended", "year", doc.Itoa(year.Year))
+	}
+	return doc.Itoa(year.Year)
 }
 
 func (r report) yearCell(row yearRow, year *apiv1.YearCounts) doc.Line {

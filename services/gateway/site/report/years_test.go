@@ -17,19 +17,25 @@ func adviceWith(refused uint32) []*apiv1.RowPart {
 	return []*apiv1.RowPart{{Kind: "consultative", Decisions: refused + 2, Results: results}, {Kind: "none", Decisions: 1}}
 }
 
-func TestCellMergesItsMarksAboveTwelve(t *testing.T) {
+func TestCellBecomesABarAboveThirty(t *testing.T) {
 	t.Parallel()
 
 	draw := func(refused uint32) string {
-		return doctest.HTML(t, "en", doc.Document{Blocks: []doc.Block{doc.Paragraph(report{Locale: "en"}.cell(adviceWith(refused), ""))}})
+		cell := report{Locale: "en"}.cell(adviceWith(refused), "/list")
+		return doctest.HTML(t, "en", doc.Document{Blocks: []doc.Block{doc.Paragraph(cell)}})
 	}
-	twelve, thirteen := draw(9), draw(10)
+	thirty, more := draw(27), draw(28)
 
-	doctest.Want(t, "marks of twelve", strings.Count(twelve, `<i class="role-sign`), 12)
-	doctest.Want(t, "red marks", strings.Count(twelve, "consultative stalled"), 2)
-	doctest.WantTexts(t, "twelve", twelve, "Consultative in 11, No say in 1", "\"stalled\">2\u00a0without an answer, </strong>9\u00a0refused")
-	doctest.Want(t, "marks of thirteen", strings.Count(thirteen, `<i class="role-sign`), 0)
-	doctest.WantTexts(t, "thirteen", thirteen, `consultative" width="76.9%"`, `consultative stalled" width="15.4%"`)
+	for square, want := range map[string]int{"consultative sign-overdue": 2, "consultative sign-stopped": 27, "none": 1} {
+		doctest.Want(t, square, strings.Count(thirty, `<i class="square `+square+`"`), want)
+	}
+	const name = "Consultative in 29, No say in 1 · 2\u00a0without an answer, 27\u00a0refused"
+	doctest.WantTexts(t, "thirty", thirty, `href="/list" title="`+name+`"><span class="visually-hidden">`+name+"<")
+	doctest.Want(t, "links", strings.Count(thirty, `href="/list"`), 1)
+
+	doctest.WantNoTexts(t, "more", more, `<i class="square consultative`)
+	doctest.WantTexts(t, "more", more, `width="96.8%"><text x="50%" y="50%">30<`, `width="3.2%"><text x="50%" y="50%">1<`,
+		`sign-overdue" aria-hidden="true"></i>2<`, `sign-stopped" aria-hidden="true"></i>28<`)
 }
 
 func TestTerritoryOpensWithItsYearsAndCautions(t *testing.T) {
@@ -53,7 +59,7 @@ func TestTerritoryOpensWithItsYearsAndCautions(t *testing.T) {
 	doctest.Want(t, "error", doc.Text(&text, TerritoryOverview("en", input)), nil)
 	doctest.WantTexts(t, "terminal", strings.Join(strings.Fields(text.String()), " "),
 		"Decisions on the department's plans Decisive: the minutes count",
-		"Caution for 2026: Few service users vote. · A request has waited",
+		"Caution for 2026: Few of those who decided were service users. · A request has waited",
 		"2025 No decision counted 2026 (so far) Consultative in 3, No say in 1 · 2 without",
 		"Cautions: not in the file · Service users among those present: not in the file. Items that they proposed: not in the file.",
 		"2025 Decisive in 2 · What came of it: not in the file",
@@ -63,21 +69,26 @@ func TestTerritoryOpensWithItsYearsAndCautions(t *testing.T) {
 	page := doctest.HTML(t, "en", TerritoryDocument("en", input))
 	doctest.WantTexts(t, "page", page, "/w/a/audit/decisions?from=2026-01-01&amp;matter=plans&amp;to=2026-12-31")
 	doctest.WantNoTexts(t, "page", page, "/w/b/")
+	doctest.WantTexts(t, "page", page, "In 2026 (so far), the role of service users on the department&#39;s plans was "+
+		"<strong>consultative in 3 of 4 decisions</strong> and none in 1. 1 department is missing.",
+		"Service users, of all who came (2026)", "Their items, of all proposed (2026)", "or the file does not say",
+		`<tbody role="rowgroup">`+"\n"+`<tr role="row"><th scope="row" role="rowheader">Total<`)
 }
 
-func TestListHasTheWordsAndRedOfItsCell(t *testing.T) {
+func TestListHasTheWordsAndSquareOfItsCell(t *testing.T) {
 	t.Parallel()
 
 	for _, lang := range []doc.Locale{"it", "it-x-facile", "en"} {
 		for _, result := range followup.Results {
-			r := report{Locale: lang}
-			cell := r.results([]*apiv1.RowPart{{Results: []*apiv1.ResultCount{{Code: string(result), Decisions: 1}}}})[0]
-			status := r.statusAsInCell(&apiv1.EvaluatedDecision{
-				Result: string(result), Decision: &apiv1.DecisionRoles{Summary: &feedv1.Summary{Label: "refused"}},
-			})
+			r, counted := report{Locale: lang}, []*apiv1.ResultCount{{Code: string(result), Decisions: 1}}
+			cell := r.cell([]*apiv1.RowPart{{Kind: "consultative", Decisions: 1, Results: counted}}, "")[0]
+			evaluated := &apiv1.EvaluatedDecision{
+				Kind: "consultative", Result: string(result), Decision: &apiv1.DecisionRoles{Summary: &feedv1.Summary{Label: "refused"}},
+			}
 
-			doctest.Want(t, "words", "1\u00a0"+strings.ToLower(status.Text), cell.Text)
-			doctest.Want(t, status.Text+" is red", status.Tone == "stop", cell.Class == doc.Stalled)
+			_, words, _ := strings.Cut(cell.Text, "\n")
+			doctest.Want(t, "words", "1\u00a0"+strings.ToLower(r.statusAsInCell(evaluated).Text), words)
+			doctest.Want(t, "square", doc.SquareOf(evaluated).HTML(), cell.Tally.HTML())
 		}
 	}
 }

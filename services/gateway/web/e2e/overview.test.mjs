@@ -51,6 +51,20 @@ test("The overview reads well with a year of decisions", async (t) => {
   await photograph(page, "overview");
 });
 
+test("A phone's first screen has the squares of plans, as one named link", async () => {
+  const page = await open(evaluator, tavolo.base, `${department}/audit`, "it");
+  await page.setViewportSize({ width: 390, height: 844 });
+  const plans = page.locator(".answer").getByRole("link", { name: /^(Decisionale|Consultivo|Senza voce) in \d+/ });
+  const { y, height } = await plans.first().boundingBox();
+  assert.ok(y + height <= 844, `the squares end at ${y + height} px`);
+
+  const squares = await plans.first().locator(".square").count();
+  await plans.first().click();
+  await page.waitForURL(/decisions\?.*matter=plans/);
+  assert.equal(await page.locator(".evaluated .square").count(), squares);
+  await page.close();
+});
+
 const wording = "Chiediamo di tenere aperto il centro diurno anche il sabato pomeriggio. ".repeat(3);
 
 // recordMeeting imports a meeting of service users, who vote on each matter in turn. Some of them have no vote.

@@ -1,6 +1,6 @@
-// Package overview lays out what a department or a group decided: some lines of facts, and the latest decisions on each
-// matter (docs/rules/figures.md, "The overview"). It counts and quotes what the reader's responses have, and concludes
-// nothing.
+// Package overview lays out what a department or a group decided: its squares, some lines of facts, and the latest
+// decisions on each matter (docs/rules/figures.md, "The overview"). It counts and quotes what the reader's responses have,
+// and concludes nothing.
 package overview
 
 import (
@@ -9,6 +9,7 @@ import (
 
 	"tavolo/internal/locale/alphabet"
 	"tavolo/internal/wording/firstpagetext"
+	"tavolo/internal/wording/squaretext"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
 	"tavolo/pkg/headlinetext"
@@ -26,12 +27,6 @@ var exampleKeys = map[eventv1.Matter]string{
 	eventv1.Matter_MATTER_GROUP: "page/overview-about-group",
 }
 
-var meaningKeys = map[evidence.RowWord]string{
-	evidence.WordDecisive: "page/overview-key-decisive", evidence.WordConsultative: "page/overview-key-consultative",
-	evidence.WordNone: "page/overview-key-none", evidence.WordOther: "page/overview-key-other",
-	evidence.WordQuestioned: "page/overview-key-questioned",
-}
-
 // Overview words the figures.
 func (f Figures) Overview() *doc.Overview {
 	loc, page := f.locale(), f.Headline.GetFirstPage()
@@ -44,7 +39,7 @@ func (f Figures) Overview() *doc.Overview {
 	for _, row := range page.GetRows() {
 		overview.Matters = append(overview.Matters, f.matter(row))
 	}
-	overview.Key = Key(loc, page)
+	overview.Key = squaretext.Key(string(loc), firstpagetext.Parts(page)...)
 	return overview
 }
 
@@ -68,6 +63,7 @@ func (f Figures) Facts() []doc.Fact {
 
 func (f Figures) furtherFacts() []doc.Fact {
 	return doc.Facts(
+		f.fact("page/overview-advice", doc.Emphasized(f.Words.Advice(f.Headline.GetFirstPage()))),
 		f.fact("page/overview-votes", doc.Plain(LostVotes(f.locale(), f.Headline))),
 		f.fact("page/overview-peers", doc.Emphasized(f.Words.PeersDecided(f.Headline.GetFirstPage()))),
 	).Facts
@@ -140,16 +136,24 @@ func (f Figures) matter(row *apiv1.MatterRow) doc.OverviewMatter {
 	loc := f.locale()
 	matter := doc.OverviewMatter{
 		ID: strings.ToLower(row.Matter.String()), Title: f.Words.Title(row.Matter), Examples: loc.Say(exampleKeys[row.Matter]),
-		Counts: RoleCounts(loc, row), Rows: f.Rows(row),
+		Roles: loc.Say("page/first-word-nothing"), Counts: RoleCounts(loc, row), Rows: f.Rows(row),
 	}
+	if row.Decisions == 0 {
+		return matter
+	}
+
+	var list string
+	if f.Links.Matter != nil {
+		list = f.Links.Matter(row.Matter)
+	}
+	matter.Squares, matter.Roles = doc.Line{loc.Squares(row.Parts, list)}, doc.CountsInOneLine(loc, row.Parts)
+
 	switch listed := len(matter.Rows); {
 	case listed == int(row.Decisions):
-	case f.Links.Matter != nil:
-		matter.More = doc.Link{
-			Text: loc.Say("page/overview-all", "n", row.Decisions, "on", f.Words.On(row.Matter)), Href: f.Links.Matter(row.Matter),
-		}
+	case list != "":
+		matter.More = doc.Link{Text: loc.Say("page/overview-all", "n", row.Decisions, "on", f.Words.On(row.Matter)), Href: list}
 	case listed > 0:
-		matter.Counts += " (" + loc.Say("page/overview-listed", "n", listed) + ")"
+		matter.Listed = "(" + loc.Say("page/overview-listed", "n", listed) + ")"
 	}
 	return matter
 }
@@ -186,24 +190,7 @@ func TerritoryWarning(loc doc.Locale, headlines []*apiv1.Headline, departments [
 	return doc.Strong(loc.Say("page/region-visits-contradict")).Add(" " + loc.Say("page/region-visits-where", "names", loc.List(names)))
 }
 
-// Key explains the marks of some first pages. It is empty without decisions.
-func Key(loc doc.Locale, pages ...*apiv1.FirstPage) (key []doc.KeyEntry) {
-	occurs := map[evidence.RowWord]bool{}
-	for _, page := range pages {
-		for _, row := range page.GetRows() {
-			for _, part := range row.Parts {
-				occurs[evidence.RowWord(part.Kind)] = true
-			}
-		}
-	}
-	if len(occurs) == 0 {
-		return nil
-	}
-
-	for _, kind := range evidence.PartKinds() {
-		if occurs[kind] || kind != evidence.WordOther && kind != evidence.WordQuestioned {
-			key = append(key, doc.KeyEntry{Kind: string(kind), Word: loc.MarkWord(string(kind)), Meaning: loc.Say(meaningKeys[kind])})
-		}
-	}
-	return key
+// Key explains the fills of some first pages, for squares without signs. It is empty without decisions.
+func Key(loc doc.Locale, pages ...*apiv1.FirstPage) []doc.KeyEntry {
+	return squaretext.RoleKey(string(loc), firstpagetext.Parts(pages...)...)
 }

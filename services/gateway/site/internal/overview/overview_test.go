@@ -159,7 +159,7 @@ func TestContradictingVisitsStandAtTheTop(t *testing.T) {
 	for _, day := range []string{"2026-08-01", "2026-07-01", "2026-06-01"} {
 		page.Visits = append(page.Visits, &apiv1.VisitView{Day: day, Denied: []eventv1.Matter{plans}})
 	}
-	top, rest, _ := strings.Cut(doctest.HTML(t, "en", doc.Document{Blocks: []doc.Block{{Overview: figures.Overview()}}}), `class="subject"`)
+	top, rest, _ := strings.Cut(doctest.HTML(t, "en", doc.Document{Blocks: []doc.Block{{Overview: figures.Overview()}}}), `class="answer"`)
 	doctest.WantTexts(t, "top", top, "1 August", "1 July", "1 more visit contradicts")
 	doctest.WantTexts(t, "fold", rest, "1 September", "1 June")
 }

@@ -68,8 +68,9 @@ func (f Figures) row(evaluated *apiv1.EvaluatedDecision, isOnUsersItem bool) doc
 	summary, label := d.Summary, outcometext.LabelOf(d.Summary)
 	quote := f.Words.Quote(&apiv1.Quote{Wording: summary.GetWording(), At: d.ClosedAt})
 	row := doc.OverviewRow{
-		Kind: evaluated.Kind, Role: loc.MarkWord(evaluated.Kind), Wording: doc.Link{Text: quote.Text, Href: f.Links.Decision(d)},
-		Note: sentences(outcometext.Marks(string(loc), evaluated), f.note(d)), Day: quote.Day,
+		Square: doc.SquareOf(evaluated), Role: loc.MarkWord(evaluated.Kind),
+		Wording: doc.Link{Text: quote.Text, Href: f.Links.Decision(d)},
+		Note:    sentences(outcometext.Marks(string(loc), evaluated), f.note(d)), Day: quote.Day,
 	}
 
 	row.Outcome = outcometext.AsPublished(string(loc), summary, outcometext.Names{}).Label // reports print these rows

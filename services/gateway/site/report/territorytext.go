@@ -1,0 +1,45 @@
+package report
+
+import (
+	"strings"
+
+	"tavolo/internal/wording/firstpagetext"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/site/doc"
+)
+
+// yearsInTerminal is yearsOverview in the order in which scripts find it: the facts follow each name, and the totals the
+// departments.
+func (r territoryReport) yearsInTerminal(regions []region, matter eventv1.Matter, years []*apiv1.YearCounts, key doc.Block) doc.Block {
+	blocks := []doc.Block{key}
+	for _, region := range regions {
+		rows := r.yearRows(region.departments, matter)
+		for i, d := range region.departments {
+			rows[i].heading = stacked(rows[i].heading, r.cautionsOf(rows[i], years), r.longestWait(d), r.cameAndProposed(d))
+		}
+
+		table := r.yearsTable("page/territory-department", rows, years)
+		if len(rows) > 1 {
+			table.Table.AddRow(r.totalsRow(rows, years)...)
+		}
+		blocks = append(blocks, r.regionYears(region, table))
+	}
+
+	period := r.Say("page/years-in-terminal", "period", r.forPeriod(r.input.From, r.input.To))
+	return r.yearsSection(matter, append(blocks, doc.Note(period+" "+r.Say("page/years-under-name"))))
+}
+
+func (r territoryReport) cameAndProposed(d firstpagetext.Department) doc.Line {
+	if gap := r.gapInYears(d); doc.PlainText(gap) != "" {
+		return gap
+	}
+
+	unbroken := strings.NewReplacer(" ", "\u00a0").Replace
+	proposed, known, _ := d.KnownProposals()
+	items := r.Say("page/years-proposed", "count", unbroken(r.words().FigureOf(proposed, known)))
+	if known.IsZero() {
+		items = r.Say("page/region-no-items") + "."
+	}
+	return quiet(r.Say("page/years-came", "count", unbroken(doc.PlainText(r.cameCell(d.Counts())))) + " " + items)
+}
