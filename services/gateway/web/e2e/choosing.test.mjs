@@ -513,4 +513,10 @@ test("A prepared vote is changed, and options are ordered by keyboard", async ()
     "the wall has to be scrolled",
   );
   await accessible(wall, "the wall");
+
+  await tavolo.call("DecisionService/CloseVoting", dots);
+  await wall.locator(".option-bars .won", { hasText: "Coro" }).waitFor();
+  if (process.env.SHOTS) await wall.screenshot({ path: join(process.env.SHOTS, "choosing-wall-result.png") });
+  const lastBar = await wall.locator(".option-bars li").last().boundingBox();
+  assert.ok(lastBar.y + lastBar.height <= 720, "the last bar is below the wall");
 });

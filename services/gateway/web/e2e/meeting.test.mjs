@@ -337,10 +337,31 @@ test("The projector shows how many have voted and not how, and then what came ou
   assert.doesNotMatch(await page.locator("main").innerText(), /A favore|Contro/);
   await tavolo.call("DecisionService/CloseVoting", { workspace, decision });
   await page.locator(".wall-count", { hasText: "Approvata" }).waitFor();
-  await sees(page, "Favorevoli 2,");
+  const bars = () => page.locator(".option-bars li").evaluateAll((rows) => rows.map((row) => [row.innerText.replace(/\s+/g, " "), row.querySelector("rect").getAttribute("width")]));
+  assert.deepEqual(await bars(), [["Favorevoli 2", "100"], ["Contrari 0", "0"], ["Astenuti 0", "0"]]);
   const result = await page.locator(".wall-count").boundingBox(), hands = await page.locator(".wall-next").boundingBox();
   assert.ok(result.y < hands.y, "the result stands above the hands");
   assert.deepEqual((await sizes(page)).filter(([, size]) => size < 24), [], "texts that are too small for a wall");
+});
+
+test("The projector says beside the bars why more votes in favour were not enough", async (t) => {
+  const { giulia, ada, piero } = people, { page } = giulia, voters = [giulia, ada, piero].map((p) => p.participant);
+  for (const [id, rule, reason] of [
+    ["domenica", { veto: [voters[2]] }, "Un veto ha fermato la proposta"],
+    ["notte", { threshold: { votes: "3" } }, "Voti necessari: 3"],
+  ]) {
+    const send = (method, request) => tavolo.call(`DecisionService/${method}`, { workspace, decision: `${session}:${id}`, ...request });
+    await send("PoseDecision", { item: `${initiative}:sei-orari`, question: { clear: `Aprire la ${id}?` } });
+    await send("WriteCharter", { charter: { rule: { method: "METHOD_MAJORITY", ...rule }, ratification: "RATIFICATION_NONE" } });
+    await send("OpenVoting", { electors: voters.map((participant) => ({ participant, standing: "STANDING_BINDING_VOTE", weight: "1", present: true })) });
+    await send("CastBallots", { ballots: voters.map((participant, i) => ({ participant, choice: i < 2 ? "CHOICE_FOR" : "CHOICE_AGAINST" })) });
+    await send("CloseVoting");
+    await becomes(() => page.locator(".wall-vote").innerText(), new RegExp(`Respinta\\s+${reason}\\s+Favorevoli\\s+2\\s+Contrari\\s+1`));
+  }
+  const lastBar = await page.locator(".option-bars li").last().boundingBox();
+  assert.ok(lastBar.y + lastBar.height <= 720, "the bars are in view");
+  await photograph(page, "wall-result");
+  await inspect(page, "it", (text) => t.diagnostic(text));
 });
 
 test("The session is closed after one more question, and the minutes are approved", async (t) => {

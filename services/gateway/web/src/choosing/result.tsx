@@ -1,8 +1,9 @@
 // The result of a vote among several options: one sentence, and a bar for each option.
 import type { DecisionViewJson, OptionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { RuleJson } from "../gen/tavolo/event/v1/decision_pb";
+import { OptionBar } from "../parts/optionbar";
 import { untold } from "../parts/result";
-import { type Key, label, list, number, t } from "../words";
+import { type Key, label, list, t } from "../words";
 import { titled, titleOf } from "./marks";
 
 const votes = (o: OptionViewJson): number => Number(o.votes ?? 0);
@@ -45,16 +46,10 @@ export function Chosen({ d }: { d: DecisionViewJson }) {
       <p class="note d-block">{t(whatBarsSay(rule))}</p>
       <ul class="option-bars">
         {options.map((o) => (
-          <li key={o.id} class={(o.place ?? 0) > 0 ? "won" : o.tied ? "level" : ""}>
-            <span class="what">
-              {titleOf(o)}
-              {(o.place ?? 0) > 0 && <strong> – {t("web/option-won")}</strong>}
-            </span>
-            <span class="n">{number(votes(o))}</span>
-            <svg viewBox="0 0 100 4" preserveAspectRatio="none" aria-hidden="true" focusable="false">
-              <rect x="0" y="0" width={(votes(o) / most) * 100} height="4" />
-            </svg>
-          </li>
+          <OptionBar key={o.id} look={(o.place ?? 0) > 0 ? "won" : o.tied ? "level" : ""} votes={votes(o)} most={most}>
+            {titleOf(o)}
+            {(o.place ?? 0) > 0 && <strong> – {t("web/option-won")}</strong>}
+          </OptionBar>
         ))}
       </ul>
       {advised.length > 0 && (

@@ -1,23 +1,37 @@
 // An outcome on the projector, without names. Its code is loaded when there is one.
+import { shortfall, tallyBars } from "../deciding/tallybars";
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { StateName } from "../parts/badges";
+import { OptionBar } from "../parts/optionbar";
 import { outcomeWords, sentences } from "../parts/outcomewords";
-import { tallyWords, untold } from "../parts/result";
+import { untold } from "../parts/result";
 import { whyOutcome } from "../parts/sentence";
+import { number, t } from "../words";
 
 export function WallResult({ d }: { d: DecisionViewJson }) {
   const reason = whyOutcome(d),
     withheld = untold(d),
-    totals = tallyWords(d);
+    bars = withheld ? [] : tallyBars(d.tally),
+    needed = bars.length > 0 && !reason ? shortfall(d) : undefined,
+    most = Math.max(...bars.map(({ votes = 0 }) => votes));
   return (
     <>
       <p class="wall-count">
         <StateName d={d} />
       </p>
       {d.summary?.kind !== "decision" && <p>{sentences(outcomeWords(d.summary))}</p>}
-      {reason && <p>{reason}</p>}
+      {reason && <p class="wall-reason">{reason}</p>}
+      {needed && <p class="wall-reason">{`${t("web/count-needed")}: ${number(needed)}`}</p>}
       {withheld && <p>{withheld}</p>}
-      {totals && <p>{totals}</p>}
+      {bars.length > 0 && (
+        <ul class="option-bars">
+          {bars.map(({ choice, label, votes }) => (
+            <OptionBar key={choice} look={choice} votes={votes} most={most}>
+              {t(label)}
+            </OptionBar>
+          ))}
+        </ul>
+      )}
     </>
   );
 }

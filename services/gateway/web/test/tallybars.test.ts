@@ -1,0 +1,26 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { shortfall, tallyBars } from "../src/deciding/tallybars";
+import type { DecisionViewJson } from "../src/gen/tavolo/api/v1/record_pb";
+
+test("Unknown abstentions are no zero", () => {
+  const votes = (abstainUnknown: boolean) => tallyBars({ for: "5", against: "2", abstainUnknown }).map((b) => b.votes);
+  assert.deepEqual(votes(false), [5, 2, 0]);
+  assert.deepEqual(votes(true), [5, 2, undefined]);
+});
+
+test("An outcome without totals has no bars", () => {
+  for (const tally of [undefined, {}, { abstainUnknown: true }]) assert.deepEqual(tallyBars(tally), []);
+});
+
+test("Only a missed threshold of everyone is named", () => {
+  const rejected = (against: string, needed: string, of: string[] = []): DecisionViewJson => ({
+    outcome: "OUTCOME_REJECTED",
+    tally: { for: "5", against },
+    count: { conditions: [{ of, needed }] },
+  });
+  assert.equal(shortfall(rejected("3", "6")), 6);
+  assert.equal(shortfall(rejected("7", "8")), undefined, "the bars explain it");
+  assert.equal(shortfall(rejected("1", "4")), undefined, "something else stopped it");
+  assert.equal(shortfall(rejected("3", "6", ["user"])), undefined, "a side's threshold");
+});
