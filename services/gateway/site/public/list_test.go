@@ -43,7 +43,7 @@ func TestPublicPage_ListsOnlyPublicDecisions(t *testing.T) {
 		"/public": {"DSM Nord", `href="/public/dsm"`, `href="/feeds"`},
 		"/public/dsm": {
 			"Aprire il sabato?", `href="/w/dsm/d/orari:s:d1/page"`, `href="/open-data/dsm/download"`, `href="/feeds"`,
-			"role-sign round consultative", "ha fatto una richiesta", "i-wait", "Biblioteca", "/public/dsm?page=31", `class="brand" href="/public"`,
+			"role-name consultative", "ha fatto una richiesta", "i-wait", "Biblioteca", "/public/dsm?page=31", `class="brand" href="/public"`,
 		},
 		"/feeds": {`href="/public"`},
 	} {
