@@ -88,7 +88,8 @@ func TestDemoYear_FillsTheTabPeopleOnAnyDay(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		server.Operator().ExpectPage("/w/"+demo.Workspace+"/audit/people", nil, http.StatusOK,
+		people := server.Operator().ExpectPage("/w/"+demo.Workspace+"/audit/people", nil, http.StatusOK,
 			">11 of 11<", ">4 of 11<", ">3 of 3<", "Decisive in 5 of 7, consultative in 1", "questioned in 1", "Everyone is shown")
+		expectSquaresOfMarks(t, people, server.Operator().ExpectPage("/v1/workspaces/"+demo.Workspace+"/export/marks.csv", nil, http.StatusOK))
 	}
 }

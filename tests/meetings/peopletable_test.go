@@ -3,14 +3,47 @@ package meetings
 import (
 	"fmt"
 	"net/http"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	. "tavolo/tests/systemtest"
 )
+
+var personOrSquare = regexp.MustCompile(`/audit/people/([^/"]+/\d+)|class="square (\w+)|</table>`)
+
+// expectSquaresOfMarks compares each person's squares in the tab People with her rows in marks.csv, by matter and date.
+func expectSquaresOfMarks(t *testing.T, page, file string) {
+	t.Helper()
+
+	rows, want := csvRecords(t, file), map[string][]string{}
+	slices.SortStableFunc(rows, func(a, b map[string]string) int { return strings.Compare(a["closed_on"], b["closed_on"]) })
+	for _, matter := range []string{"plans", "service", "group", ""} {
+		for _, row := range rows {
+			if person := row["initiative"] + "/" + row["person"]; row["matter"] == matter {
+				want[person] = append(want[person], strings.Replace(row["mark"], "left_out", "none", 1))
+			}
+		}
+	}
+
+	person, got := "", map[string][]string{}
+	for _, match := range personOrSquare.FindAllStringSubmatch(page, -1) {
+		if match[2] == "" {
+			person = match[1]
+		} else if person != "" {
+			got[person] = append(got[person], match[2])
+		}
+	}
+	if d := cmp.Diff(want, got); d != "" || len(got) == 0 {
+		t.Errorf("the squares of %d people (-file +page):\n%s", len(got), d)
+	}
+}
 
 func TestPeopleTable_FollowsTodaysConsentForEveryReader(t *testing.T) {
 	t.Parallel()

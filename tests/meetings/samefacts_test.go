@@ -181,7 +181,7 @@ func (d *drawnDepartment) roleCounts(matter int) (texts []string) {
 	return texts
 }
 
-// facts returns patterns for the lines that the overview, People, the report and the terminal share.
+// facts returns patterns for the lines that the overview, the report and the terminal share.
 func (d *drawnDepartment) facts() []string {
 	facts := []string{
 		fmt.Sprintf(`Service users were %d of (the )?%d people who came`, d.users, d.people),
@@ -409,7 +409,7 @@ func TestEveryReaderGetsTheCountsOfDrawnDepartments(t *testing.T) {
 		expectPatterns(t, "Groups and years", page("/w/"+d.id+"/audit/groups"), d.cells(), d.yearByYear())
 		expectPatterns(t, "the territory on services", onServices, d.heading()+d.years(1))
 		expectPatterns(t, "the signed files", signed, d.cells(), d.id+` · File of \d+ \w+ \d+[^:]+(:[^:]+){1,3}proposed: [^.]+\. `+d.years(0))
-		expectPatterns(t, "People", page("/w/"+d.id+"/audit/people"), d.facts()...)
+		expectSquaresOfMarks(t, raw("/w/"+d.id+"/audit/people"), raw("/v1/workspaces/"+d.id+"/export/marks.csv"))
 		expectPatterns(t, "roles --people", terminal("roles", "--people", "--workspace", d.id), d.facts()...)
 		for reader, text := range map[string]string{
 			"the report": page("/w/" + d.id + "/report"), "Word": word("/v1/workspaces/" + d.id + "/report.docx"),

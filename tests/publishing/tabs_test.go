@@ -103,7 +103,7 @@ func (e evaluation) filtersHold(*testing.T) {
 			`value="2025" selected`, `value="plans" selected`, "Families and peer", "!The group and its activities")
 	}
 
-	e.read(e.audit+"/people", `value="all" selected`, "Who was there", `href="`+e.audit+`"`, "!from=2025")
+	e.read(e.audit+"/people", `value="all" selected`, "people-tab", `href="`+e.audit+`"`, "!from=2025")
 	e.read(e.audit+"/decisions?from=2099-12-31&to=2099-01-01", "before the start date", "No decision matches")
 	e.read("/territory/region/unknown/decisions", "do not have access")
 	for _, query := range []string{"matter=coffee", "period=soon", "from=2025-02-30"} {

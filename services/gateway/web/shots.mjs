@@ -368,11 +368,11 @@ async function paper(tavolo, language) {
   if (!suffix) await shootScreens(reader, tavolo, { decisions: "/w/dsm-valle/audit/decisions" });
 
   const page = await open(reader, tavolo.base, "/w/dsm-valle/audit/people");
-  const from = page.locator(".overview-facts");
+  const from = page.getByRole("table").first();
   await page.setViewportSize({ ...laptop, width: 1200 });
   await page.evaluate(() => document.fonts.ready);
-  const [facts, table] = await Promise.all([from.boundingBox(), page.getByRole("table").first().boundingBox()]);
-  await page.setViewportSize({ width: 1200, height: Math.round(table.y + table.height - facts.y) + 16 });
+  const [table, key] = await Promise.all([from.boundingBox(), page.locator(".everyone + *").first().boundingBox()]);
+  await page.setViewportSize({ width: 1200, height: Math.round(key.y + key.height - table.y) + 16 });
   await shoot(page, `people${suffix}`, { from });
 }
 

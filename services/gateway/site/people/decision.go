@@ -63,10 +63,9 @@ func (w writer) parts(table *apiv1.MarkTable, decisionID string) (parts []Part) 
 
 		for _, person := range table.People {
 			if mark := person.Cells[i].Marks[j]; mark.Kind != "" {
-				drawn := w.mark(mark.Kind)
 				parts = append(parts, Part{
 					Person: person, Mark: mark, Name: w.words.Name(person), Reason: w.words.Explain(mark, column.Decisions[j].Summary),
-					Word: doc.Line{{Text: drawn.Word, Strong: true, Role: "role-sign round " + drawn.Kind}},
+					Word: w.markName(mark.Kind),
 				})
 			}
 		}

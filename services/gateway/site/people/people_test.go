@@ -7,8 +7,10 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/figures/peopletable"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/internal/doctest"
+	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/tabs"
 )
 
@@ -34,24 +36,70 @@ func TestYear_FoldsAllButTheLatestTen(t *testing.T) {
 	}
 }
 
+// row returns a person with one matter. An empty kind is a decision outside her membership.
+func row(number uint32, kinds ...string) *apiv1.MarkRow {
+	marks := &apiv1.MarkCell{}
+	for _, kind := range kinds {
+		marks.Marks = append(marks.Marks, &apiv1.RoleMark{Kind: kind})
+	}
+	for _, kind := range peopletable.Kinds() {
+		if n := len(slices.DeleteFunc(slices.Clone(kinds), func(k string) bool { return k != kind })); n > 0 {
+			marks.Counts = append(marks.Counts, &apiv1.MarkCount{Kind: kind, Decisions: uint32(n)})
+		}
+	}
+	return &apiv1.MarkRow{Number: number, Cells: []*apiv1.MarkCell{marks}}
+}
+
+func tableOf(people ...*apiv1.MarkRow) groupTable {
+	return newWriter("en").groupTable(&apiv1.MarkTable{Columns: []*apiv1.MarkColumn{{}}, People: people}, nil, tabs.Links{})
+}
+
 func TestTable_CountsAndSortsByAttendance(t *testing.T) {
 	t.Parallel()
 
-	march := timestamppb.New(time.Date(2026, time.March, 5, 15, 0, 0, 0, time.UTC))
-	once := &apiv1.MarkCell{Counts: []*apiv1.MarkCount{{Kind: "decisive", Decisions: 1}, {Kind: "absent", Decisions: 3}}}
-	never := &apiv1.MarkCell{Counts: []*apiv1.MarkCount{{Kind: "left_out", Decisions: 1}, {Kind: "absent", Decisions: 3}}}
-	table := newWriter("en").groupTable(&apiv1.MarkTable{Columns: []*apiv1.MarkColumn{{}}, People: []*apiv1.MarkRow{
-		{Number: 1, Meetings: 4, Cells: []*apiv1.MarkCell{never}},
-		{Number: 2, Meetings: 4, Attended: 1, LastAttended: march, Cells: []*apiv1.MarkCell{once}},
-		{Number: 3, Cells: []*apiv1.MarkCell{{}}},
-	}}, nil, tabs.Links{})
+	never, once := row(1, "left_out", "absent", "absent", "absent"), row(2, "decisive", "absent", "absent", "absent")
+	never.Meetings, once.Meetings, once.Attended = 4, 4, 1
+	once.LastAttended = timestamppb.New(time.Date(2026, time.March, 5, 15, 0, 0, 0, time.UTC))
 
 	var got [][3]string
-	for _, person := range table.People {
+	for _, person := range tableOf(never, once, row(3, "", "", "", "")).People {
 		got = append(got, [3]string{person.Text, person.LastCame, person.Cells[0].Counts})
 	}
 	doctest.Want(t, "rows", got, [][3]string{
 		{"Person 2", "5 Mar 2026", "Decisive in 1 of 4, absent from 3"}, {"Person 1", "Never", "No say in 1 of 4, absent from 3"},
 		{"Person 3", "–", ""},
 	})
+}
+
+func TestTable_HasAColumnForEachMarkedDecision(t *testing.T) {
+	t.Parallel()
+
+	table := tableOf(row(1, "", "left_out", "decisive", "absent"), row(2, "", "", "did_not_vote", "other"))
+	doctest.Want(t, "the first row", table.People[0].Cells[0].Squares, []doc.Square{{Kind: "none"}, {Kind: "decisive"}, {Kind: "absent"}})
+	doctest.Want(t, "the newcomer's row", table.People[1].Cells[0].Squares, []doc.Square{{}, {Kind: "did_not_vote"}, {Kind: "other"}})
+}
+
+func TestTable_HasABarAboveTwentyDecisions(t *testing.T) {
+	t.Parallel()
+
+	twenty := slices.Repeat([]string{"decisive"}, 20)
+	squares := tableOf(row(1, append(twenty, "")...)).People[0].Cells[0]
+	doctest.Want(t, "squares and shares of twenty", []int{len(squares.Squares), len(squares.Bar)}, []int{20, 0})
+
+	doctest.Want(t, "the cell of twenty-one", tableOf(row(1, append(twenty, "left_out")...)).People[0].Cells[0], cell{
+		Counts: "Decisive in 20 of 21, no say in 1", Bar: []share{{"decisive", "95.2%"}, {"none", "4.8%"}},
+	})
+}
+
+func TestKey_ListsOnlyWhatThePageHas(t *testing.T) {
+	t.Parallel()
+
+	words := func(people ...*apiv1.MarkRow) (words []string) {
+		for _, entry := range newWriter("en").key([]groupTable{tableOf(people...)}) {
+			words = append(words, entry.Word)
+		}
+		return words
+	}
+	doctest.Want(t, "key", words(row(1, "", "did_not_vote", "left_out")), []string{"No say", "Did not vote"})
+	doctest.Want(t, "key with a newcomer", words(row(1, "other", "other"), row(2, "", "other")), []string{"Other", "Blank"})
 }

@@ -9,7 +9,6 @@ import (
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
-	"tavolo/services/gateway/site/internal/overview"
 	"tavolo/services/gateway/site/internal/tabs"
 )
 
@@ -32,24 +31,7 @@ func showTab(s *tabs.Selection) error {
 		return err
 	}
 
-	page := newWriter(s.Locale()).tab(table, s.Matters(), s.Links)
-	if page.Facts, err = loadFacts(s); err != nil {
-		return err
-	}
-	return s.ShowTab(tabs.People, tabTemplate, page)
-}
-
-func loadFacts(s *tabs.Selection) ([]doc.Fact, error) {
-	list, err := rpc.ListHeadlines.Call(s.Context(), s.API, &apiv1.ListHeadlinesRequest{
-		Workspace: s.Workspace(), Period: s.Filter.Period, Initiative: s.Filter.Initiative, Matter: s.Matter,
-		Scope: s.Filter.Scope, Area: s.Filter.Area, Stage: s.Filter.Stage, Kind: s.Filter.Kind, WithAttendance: true,
-	})
-	if err != nil || len(list.Headlines) == 0 {
-		return nil, err
-	}
-
-	words := overview.NewWriter(s.Locale(), list, s.Links.Query.Get("from"))
-	return overview.Figures{Words: words, Headline: list.Headlines[0]}.Facts(), nil
+	return s.ShowTab(tabs.People, tabTemplate, newWriter(s.Locale()).tab(table, s.Matters(), s.Links))
 }
 
 // A number that is refused, unknown or no service user's gets the same page.

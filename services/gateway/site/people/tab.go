@@ -3,7 +3,6 @@ package people
 import (
 	"cmp"
 	"slices"
-	"strconv"
 
 	"tavolo/internal/figures/peopletable"
 	"tavolo/internal/wording/peopletext"
@@ -19,8 +18,7 @@ var tabTemplate = tabs.NewTemplate(templates, "tab.html")
 
 type tab struct {
 	styled
-	Facts []doc.Fact
-	Key   []doc.KeyEntry
+	Key []doc.KeyEntry
 	// Whose is the heading of the first column.
 	Whose  string
 	Groups []groupTable
@@ -32,8 +30,10 @@ type tab struct {
 
 type groupTable struct {
 	Title, Unmarked string
-	Columns         []column
-	People          []personRow
+	// Density is the class that sizes the squares. It is "" if every matter has a bar or nothing.
+	Density string
+	Columns []column
+	People  []personRow
 }
 
 type column struct{ Title, Short, Decisions string }
@@ -44,15 +44,6 @@ type personRow struct {
 	Cells                []cell
 }
 
-// cell is empty if the person was no service user of the group at any of the column's decisions.
-type cell struct {
-	Counts string
-	Bar    []share
-}
-
-// share has its width as an attribute, because the content security policy forbids inline styles.
-type share struct{ Kind, Width string }
-
 var meaningKeys = map[string]string{
 	peopletable.Decisive: "page/marks-key-decisive", peopletable.Consultative: "page/marks-key-consultative",
 	peopletable.LeftOut: "page/marks-key-left-out", peopletable.Absent: "page/marks-key-absent",
@@ -61,7 +52,7 @@ var meaningKeys = map[string]string{
 
 func (w writer) tab(table *apiv1.PeopleTable, matters []eventv1.Matter, links tabs.Links) tab {
 	page := tab{
-		Key: w.key(table), Notes: w.words.Notes(table), Whose: w.Say("page/marks-users"),
+		Notes: w.words.Notes(table), Whose: w.Say("page/marks-users"),
 		Onward: doc.Link{Text: w.Say("page/marks-to-overview"), Href: links.Page(tabs.Overview)},
 		CanAsk: table.Decisions > 0 && !table.Withheld,
 	}
@@ -75,37 +66,39 @@ func (w writer) tab(table *apiv1.PeopleTable, matters []eventv1.Matter, links ta
 	for _, group := range table.Groups {
 		page.Groups = append(page.Groups, w.groupTable(group.Table, matters, links))
 	}
+	page.Key = w.key(page.Groups)
 	return page
 }
 
-func (w writer) key(table *apiv1.PeopleTable) (key []doc.KeyEntry) {
-	isShown := map[string]bool{peopletable.Decisive: true, peopletable.Consultative: true, peopletable.LeftOut: true}
-	for _, group := range table.Groups {
-		for _, person := range group.Table.People {
+func (w writer) key(groups []groupTable) (key []doc.KeyEntry) {
+	isShown := map[string]bool{}
+	for _, group := range groups {
+		for _, person := range group.People {
 			for _, cell := range person.Cells {
-				for _, count := range cell.Counts {
-					isShown[count.Kind] = true
+				for _, square := range cell.Squares {
+					isShown[square.Kind] = true
+				}
+				for _, share := range cell.Bar {
+					isShown[share.Kind] = true
 				}
 			}
 		}
 	}
 
-	for _, kind := range slices.DeleteFunc(peopletable.Kinds(), func(kind string) bool { return !isShown[kind] }) {
-		mark := w.mark(kind)
-		entry := doc.KeyEntry{Kind: mark.Kind, Word: mark.Word}
+	for _, kind := range peopletable.Kinds() {
+		if !isShown[fill(kind)] {
+			continue
+		}
+		entry := doc.KeyEntry{Kind: fill(kind), Word: w.MarkWord(kind)}
 		if meaningKeys[kind] != "" {
 			entry.Meaning = w.Say(meaningKeys[kind]) + "."
 		}
 		key = append(key, entry)
 	}
-	return key
-}
-
-func (w writer) mark(kind string) tabs.Mark {
-	if kind == peopletable.LeftOut {
-		kind = string(evidence.WordNone)
+	if isShown[""] {
+		key = append(key, doc.KeyEntry{Word: w.Say("page/marks-blank"), Meaning: w.Say("page/marks-key-blank") + "."})
 	}
-	return tabs.NewMark(w.Locale, kind)
+	return key
 }
 
 // A matter without decisions keeps its column, because that nothing was decided on plans is a result too.
@@ -120,10 +113,10 @@ func (w writer) groupTable(table *apiv1.MarkTable, matters []eventv1.Matter, lin
 	}
 
 	for _, matter := range append(slices.Clone(matters), eventv1.Matter_MATTER_UNSPECIFIED) {
-		var decisions int
+		decisions, cells := 0, make([]cell, len(people))
 		i := slices.IndexFunc(table.Columns, func(c *apiv1.MarkColumn) bool { return c.Matter == matter })
 		if i >= 0 {
-			decisions = len(table.Columns[i].Decisions)
+			decisions, cells = len(table.Columns[i].Decisions), w.cells(people, i)
 		} else if matter == eventv1.Matter_MATTER_UNSPECIFIED {
 			break
 		}
@@ -131,13 +124,13 @@ func (w writer) groupTable(table *apiv1.MarkTable, matters []eventv1.Matter, lin
 		drawn.Columns = append(drawn.Columns, column{
 			Title: w.words.Title(matter), Short: tabs.ShortMatter(w.Locale, matter), Decisions: w.Say("page/basis-decisions", "n", decisions),
 		})
-		for j, person := range people {
-			var counts []*apiv1.MarkCount
-			if i >= 0 {
-				counts = person.Cells[i].Counts
-			}
-			drawn.People[j].Cells = append(drawn.People[j].Cells, w.cell(counts))
+		for j, cell := range cells {
+			drawn.People[j].Cells = append(drawn.People[j].Cells, cell)
 		}
+	}
+
+	if len(drawn.People) > 0 {
+		drawn.Density = density(drawn.People[0].Cells)
 	}
 	return drawn
 }
@@ -153,18 +146,4 @@ func (w writer) personRow(person *apiv1.MarkRow, address string) personRow {
 		row.LastCame = cmp.Or(w.ShortDate(person.LastAttended), w.Say("page/marks-never"))
 	}
 	return row
-}
-
-func (w writer) cell(counts []*apiv1.MarkCount) cell {
-	var all uint32
-	for _, count := range counts {
-		all += count.Decisions
-	}
-
-	drawn := cell{Counts: doc.CountsInOneLine(w.Locale, counts)}
-	for _, count := range counts {
-		width := strconv.FormatFloat(100*float64(count.Decisions)/float64(all), 'f', 1, 64) + "%"
-		drawn.Bar = append(drawn.Bar, share{w.mark(count.Kind).Kind, width})
-	}
-	return drawn
 }

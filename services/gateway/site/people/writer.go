@@ -3,7 +3,9 @@ package people
 import (
 	"embed"
 
+	"tavolo/internal/figures/peopletable"
 	"tavolo/internal/wording/peopletext"
+	"tavolo/pkg/domain/evidence"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/web"
 )
@@ -26,4 +28,24 @@ type writer struct {
 
 func newWriter(loc doc.Locale) writer {
 	return writer{Locale: loc, words: peopletext.Writer{Language: string(loc)}}
+}
+
+func (w writer) markWord(kind string) string {
+	if w.words.IsOwn {
+		return w.MemberMarkWord(kind)
+	}
+	return w.MarkWord(kind)
+}
+
+// markName returns the word of a mark after its square.
+func (w writer) markName(kind string) doc.Line {
+	return doc.Line{{Text: w.markWord(kind), Strong: true, Role: fill(kind)}}
+}
+
+// fill returns the kind of square that draws a kind of mark.
+func fill(kind string) string {
+	if kind == peopletable.LeftOut {
+		return string(evidence.WordNone)
+	}
+	return kind
 }

@@ -42,7 +42,7 @@ type decisionRow struct {
 	Day, Wording, Totals, Reason string
 	Href, Proof                  string
 	Status                       *doc.Status
-	Mark                         tabs.Mark
+	Mark                         doc.Line
 }
 
 // Render implements doc.Page.
@@ -109,21 +109,14 @@ func (w writer) year(workspace string, table *apiv1.MarkTable, person *apiv1.Mar
 	return page
 }
 
-func (w writer) markWord(kind string) string {
-	if w.words.IsOwn {
-		return w.MemberMarkWord(kind)
-	}
-	return w.MarkWord(kind)
-}
-
 func (w writer) decisionRow(workspace string, d *apiv1.MarkedDecision, mark *apiv1.RoleMark, proof url.Values) decisionRow {
 	row := decisionRow{
 		Day: w.ShortDate(d.Summary.GetDecidedAt()), Wording: w.Say("page/year-no-title"), Status: w.OutcomeAndDeed(d.Summary),
-		Mark: w.mark(mark.Kind), Reason: w.words.Explain(mark, d.Summary).String(),
+		Mark: w.markName(mark.Kind), Reason: w.words.Explain(mark, d.Summary).String(),
 		Href: doc.DecisionAddress(workspace, d.Id), Proof: proofAddress(workspace, d.Id, proof),
 	}
 	if w.words.IsOwn { // her other screens have these words, and the decision's page explains her role
-		row.Status, row.Mark.Word, row.Proof = w.Outcome(d.Summary), w.markWord(mark.Kind), ""
+		row.Status, row.Proof = w.Outcome(d.Summary), ""
 	}
 	if w.isDenied[d.Id] {
 		row.Reason = w.Say("page/marks-denied-at-visit", "reason", row.Reason)

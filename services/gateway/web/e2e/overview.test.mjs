@@ -123,14 +123,42 @@ for (const [total, groups, meetings] of [
   });
 }
 
-test("Forty people fit two sheets, and those who stopped coming are last", async () => {
-  const workspace = "dsm-of-forty";
-  await recordMeeting({ workspace, group: 1, month: 3, people: 40, decisions: 6 });
-  await recordMeeting({ workspace, group: 1, month: 9, people: 4, decisions: 3 });
+// Sixty decisions are the most that get squares, and three more give each matter a bar.
+for (const decisions of [60, 63]) {
+  test(`Forty people and ${decisions} decisions fit two sheets, and those who stopped coming are last`, async () => {
+    const workspace = `dsm-of-forty-${decisions}`;
+    await recordMeeting({ workspace, group: 1, month: 3, people: 40, decisions: 6 });
+    await recordMeeting({ workspace, group: 1, month: 9, people: 4, decisions: decisions - 6 });
 
-  const { sheets, text } = await print(`/w/${workspace}/audit/people`, "incontri registrati: 2");
-  assert.ok(sheets <= 2, `the people take ${sheets} sheets`);
-  assert.deepEqual(text.match(/5 (set|mar) 2025/g), [...Array(4).fill("5 set 2025"), ...Array(36).fill("5 mar 2025")]);
+    const { sheets, text } = await print(`/w/${workspace}/audit/people`, "Persona 40");
+    assert.ok(sheets <= 2, `the people take ${sheets} sheets`);
+    const lastDays = [...Array(4).fill("5 set 2025"), ...Array(36).fill("5 mar 2025")];
+    assert.deepEqual(text.match(/5 (set|mar) 2025/g), lastDays);
+  });
+}
+
+test("Without JavaScript, People opens with a person, and a decision's squares stand in a column", async () => {
+  const storageState = await evaluator.storageState();
+  const plain = await browser.newContext({ javaScriptEnabled: false, storageState });
+  const page = await plain.newPage();
+  await page.setViewportSize({ width: 390, height: 844 });
+  await page.goto(`${tavolo.base}${department}/audit/people?lang=it`);
+  const rows = page.locator(".everyone").first().locator("tbody tr");
+  const { y, height } = await rows.first().boundingBox();
+  assert.ok(y + height <= 844, `the first person ends at ${y + height} px`);
+
+  for (const width of [320, 390, 1280]) {
+    await page.setViewportSize({ width, height: 844 });
+    const columns = await rows.evaluateAll((rows) =>
+      rows.map((row) => [...row.querySelectorAll(".square")].map((square) => square.getBoundingClientRect().x)),
+    );
+    const longest = columns.reduce((a, b) => (b.length > a.length ? b : a));
+    const fullRows = columns.filter((row) => row.length === longest.length);
+    assert.ok(longest.length > 0 && fullRows.length > 1, "too few squares to compare");
+    for (const row of fullRows) assert.deepEqual(row, longest, `at ${width} px`);
+    assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), `fits ${width} px`);
+  }
+  await plain.close();
 });
 
 test("A signed-out reader returns to the cited figures", async () => {

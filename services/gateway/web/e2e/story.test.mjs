@@ -191,16 +191,19 @@ test("An invited evaluator reads each role by matter, and a reason within three 
     .locator(".everyone tbody tr")
     .evaluateAll((rows) =>
       rows.map((row) =>
-        [...row.querySelectorAll("th, .came, .counts")].map((cell) => cell.textContent.replace(/.*: /, "")),
+        [...row.querySelectorAll("th, .came, .square")].map(
+          (part) => part.textContent.replace(/.*: /, "") || part.classList[1],
+        ),
       ),
     );
-  const present = ["3 su 3", "Senza voce in 1 su 1", "Consultivo in 1 su 1", "Decisionale in 2 su 2"];
+  const present = ["3 su 3", "none", "consultative", "decisive", "decisive"];
   assert.deepEqual(rows, [
     ["Persona 2", ...present],
     ["Persona 4", ...present],
     ["Persona 5", ...present],
-    ["Persona 3", "2 su 3", "Senza voce in 1 su 1", "Assente in 1 su 1", "Decisionale in 2 su 2"],
+    ["Persona 3", "2 su 3", "none", "absent", "decisive", "decisive"],
   ]);
+  await paola.getByRole("cell", { name: "Assente in 1 su 1", exact: true }).waitFor();
   await look(t, paola, "people");
 
   await follow(paola, "Persona 4");
@@ -211,7 +214,7 @@ test("An invited evaluator reads each role by matter, and a reason within three 
   assert.doesNotMatch(await text(paola), new RegExp(Object.keys(answers).join("|")));
   await look(t, paola, "person");
 
-  await follow(paola, /Che cosa dice il verbale.*calcetto/);
+  await follow(paola.getByRole("row", { name: /calcetto/ }), /Ha partecipato a una votazione/);
   await becomes(
     () => text(paola),
     /Ha partecipato a una votazione.*La regola di questa decisione.*Che cosa dice il registro/s,
