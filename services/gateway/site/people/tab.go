@@ -96,7 +96,7 @@ func (w writer) key(groups []groupTable) (key []doc.KeyEntry) {
 		key = append(key, entry)
 	}
 	if isShown[""] {
-		key = append(key, doc.KeyEntry{Word: w.Say("page/marks-blank"), Meaning: w.Say("page/marks-key-blank") + "."})
+		key = append(key, doc.KeyEntry{Kind: "blank", Word: w.Say("page/marks-blank"), Meaning: w.Say("page/marks-key-blank") + "."})
 	}
 	return key
 }
