@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { shortfall, tallyBars } from "../src/deciding/tallybars";
+import { shortfall, tallyBars } from "../src/choosing/tallybars";
 import type { DecisionViewJson } from "../src/gen/tavolo/api/v1/record_pb";
 
 test("Unknown abstentions are no zero", () => {

@@ -22,7 +22,7 @@ import { own } from "../typed";
 import { t, withWords } from "../words";
 import "./projector.css";
 
-const notes = () => withWords(import("../meeting/wallnotes"), "notebook"), questions = () => withWords(import("../meeting/questions"), "tasks"), joining = () => import("../meeting/joining"), result = () => withWords(import("../meeting/wallresult"), "choosing"), terms = () => import("../deciding/terms"), since = () => withWords(import("../since/block"), "since");
+const notes = () => withWords(import("../meeting/wallnotes"), "notebook"), questions = () => withWords(import("../meeting/questions"), "tasks"), joining = () => import("../meeting/joining"), result = () => withWords(import("../choosing/wallresult"), "choosing"), terms = () => import("../deciding/terms"), since = () => withWords(import("../since/block"), "since");
 
 export function Projector({ workspace, id }: { workspace: string; id: string }) {
   const asked = useRoom(workspace, id);

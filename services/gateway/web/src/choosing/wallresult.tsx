@@ -1,5 +1,4 @@
 // An outcome on the projector, without names. Its code is loaded when there is one.
-import { shortfall, tallyBars } from "../deciding/tallybars";
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { StateName } from "../parts/badges";
 import { OptionBar } from "../parts/optionbar";
@@ -7,6 +6,7 @@ import { outcomeWords, sentences } from "../parts/outcomewords";
 import { untold } from "../parts/result";
 import { whyOutcome } from "../parts/sentence";
 import { number, t } from "../words";
+import { shortfall, tallyBars } from "./tallybars";
 
 export function WallResult({ d }: { d: DecisionViewJson }) {
   const reason = whyOutcome(d),
