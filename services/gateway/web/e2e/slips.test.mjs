@@ -80,6 +80,8 @@ test("Nearly unanimous slips leave no totals, also after a lost connection", asy
   assert.doesNotMatch(await everythingStored(lead), /inFavour|"8"\]/);
   await press(lead, "Sì, chiudi la votazione");
   await shows(lead, /A larga maggioranza/);
+  await shows(wall, /A larga maggioranza/);
+  assert.equal(await wall.locator(".option-bars").count(), 0, "withheld totals have a bar");
 
   const [{ id: decision }] = (await meeting.view()).items[0].decisions;
   const view = await call("DecisionService/GetDecision", { decision });
