@@ -16,7 +16,7 @@ import (
 	. "tavolo/tests/systemtest"
 )
 
-var personOrSquare = regexp.MustCompile(`/audit/people/([^/"]+/\d+)|class="square (\w+)|</table>`)
+var personOrSquare = regexp.MustCompile(`/audit/people/([^/"]+/\d+)|<i class="square (\w+)|</table>`)
 
 // expectSquaresOfMarks compares each person's squares in the tab People with her rows in marks.csv, by matter and date.
 func expectSquaresOfMarks(t *testing.T, page, file string) {
