@@ -277,7 +277,7 @@ func TestBasisSaysWhoVouchesForAgreements(t *testing.T) {
 	e.operator.ExpectPage("/w/"+DSM+"/report", nil, http.StatusOK, "For 1 of 4 agreements")
 
 	e.devices["Piero"].ExpectPage("/w/"+DSM+"/i/"+Orari+"/roles", nil, http.StatusOK, "The group and its activities",
-		"Decisive in 3 decisions of 4 · Questioned in 1 decision")
+		"Decisive in 3 of 4, questioned in 1")
 	e.devices["Piero"].ExpectPage("/w/"+DSM+"/i/"+Orari+"/people/"+e.ids["Piero"]+"/year", nil, http.StatusOK,
 		"Decisive in 3 decisions of 4 · Agreement in doubt in 1 decision")
 

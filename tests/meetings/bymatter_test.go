@@ -125,8 +125,13 @@ func isAboutOneDecision(statement *html.Node) bool {
 	return false
 }
 
-// tableLabels returns the caption and the headings of the row and the column for a statement in a table.
+// tableLabels returns the caption and the headings of the row and the column for a statement in a table, and
+// the term for one in a description list.
 func tableLabels(statement *html.Node) (labels []string) {
+	if first := statement.Parent.FirstChild; isElement(statement, "dd") && isElement(first, "dt") {
+		return []string{nodeText(first)}
+	}
+
 	column := func(cell *html.Node) (n int) {
 		for ; cell != nil; cell = cell.PrevSibling {
 			if isElement(cell, "td", "th") {

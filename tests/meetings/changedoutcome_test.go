@@ -90,7 +90,7 @@ func TestDeniedAgreementStaysAsOnePersonsRequest(t *testing.T) {
 	if len(list.Decisions) != 1 || list.Decisions[0].Kind != "questioned" {
 		t.Fatalf("the evaluator's decisions = %v, want one that is questioned", list.Decisions)
 	}
-	evaluator.ExpectPage(evaluationPage+"?lang=en", nil, http.StatusOK, "Questioned in 1 decision of 1")
+	evaluator.ExpectPage(evaluationPage+"?lang=en", nil, http.StatusOK, "Questioned in 1 of 1")
 	for _, page := range []string{evaluationPage + "/decisions", "/w/" + DSM + "/d/" + agreementID(0)} {
 		evaluator.ExpectPage(page+"?lang=en", nil, http.StatusOK, "Andiamo al mare.", "!Andiamo al lago.")
 	}

@@ -61,8 +61,8 @@ func TestQuotationsHaveOutcomesAndReadableTotals(t *testing.T) {
 
 	operator.ExpectPage(departmentPage, nil, http.StatusOK, "Rejected</b>; 2 for, 8 against", "Decided</b>; 10 for, 0 against")
 	eva.ExpectPage(departmentPage, nil, http.StatusOK, "Rejected</b>; 2 for, 8 against", "Decided</b></span>", "!10 for",
-		"Decisive in 2 decisions of 2", "<strong>3 of 10</strong> people who came", "<strong>0 of 2 items")
-	eva.ExpectPage("/territory", nil, http.StatusOK, "Rejected</strong>; 2 for, 8 against", "!10 for", ">Decisive in 2<", "1\u00a0did not pass", "3 of 10")
+		"Decisive in 2 of 2", "<strong>3 of 10</strong> people who came", "<strong>0 of 2 items")
+	eva.ExpectPage("/territory", nil, http.StatusOK, "Rejected</strong>; 2 for, 8 against", "!10 for", ">Decisive in 2 ·", "1\u00a0did not pass", "3 of 10")
 	stranger.ExpectPage(publicPage, nil, http.StatusOK, "Rejected", "!Too few to say", "!Done:", "!of 10", "!Decisive in", "!of 2 items")
 }
 
@@ -81,7 +81,7 @@ func TestOnlyTheEvaluationsOverviewTellsWhoProposed(t *testing.T) {
 		reader.ExpectPage("/w/"+DSM+"/report", nil, http.StatusOK, "Plan 0", "Who was there", "!Proposed by", "!people who decided")
 	}
 
-	asMember := []string{"Plan 0", "Decisive in 1 decision of 1", "!Proposed by", "!people who decided", "!Who was there", "!Who proposed", "!confirm"}
+	asMember := []string{"Plan 0", "Decisive in 1 of 1", "!Proposed by", "!people who decided", "!Who was there", "!Who proposed", "!confirm"}
 	member.ExpectPage(departmentPage+"?initiative="+Orari, nil, http.StatusOK, asMember...)
 	for _, reader := range []*Browser{operator, eva, member} {
 		reader.ExpectPage(groupAddress+"/roles?year=2026", nil, http.StatusOK, asMember...)
@@ -147,7 +147,7 @@ items: [{id: i, decision: {id: d, question: Plan, charter: {matter: plans, rule:
 	for against, want := range []string{"!people who decided", "3 of the 4 people who decided"} {
 		department := fmt.Sprint("dsm-", against)
 		MustCallAs[commandv1.Receipt](operator, &apiv1.ImportMinutesRequest{Name: "a.yaml", File: fmt.Appendf(nil, file, department, against)})
-		operator.ExpectPage("/w/"+department+"/audit", nil, http.StatusOK, "Decisive in 1 decision of 1", want)
+		operator.ExpectPage("/w/"+department+"/audit", nil, http.StatusOK, "Decisive in 1 of 1", want)
 	}
 }
 
@@ -250,7 +250,7 @@ func TestPublicPageNamesPeersOnlyFromTheThreshold(t *testing.T) {
 		operator, stranger := publicPlans(t, "psw", peers, 10, 10, 10)
 		eva := operator.Evaluator("Eva")
 
-		eva.ExpectPage(departmentPage, nil, http.StatusOK, "No say in 3 decisions of 3", peersDecided, "In 3 decisions")
+		eva.ExpectPage(departmentPage, nil, http.StatusOK, "No say in 3 of 3", peersDecided, "In 3 decisions")
 		eva.ExpectPage("/territory", nil, http.StatusOK, ">No say in 3<", peersDecided)
 		for _, reader := range []*Browser{stranger, operator} {
 			reader.ExpectPage(publicPage, nil, http.StatusOK, ">No say<", inPublic, "!10 for, 0")

@@ -394,7 +394,11 @@ func (d *drawnDepartment) inCSV() map[string]string {
 
 var markup, blockEnd = regexp.MustCompile(`<[^>]*>`), regexp.MustCompile(`</(td|th|dt|dd|p|li|w:p)>|<w:br/>`)
 
+// numbersOfBars are drawn, and the words before them say the same.
+var numbersOfBars = regexp.MustCompile(`<text [^>]*>\d+</text>|</i>\d+</span>`)
+
 func withoutMarkup(document string) string {
+	document = numbersOfBars.ReplaceAllString(document, "")
 	text := markup.ReplaceAllString(blockEnd.ReplaceAllString(document, " "), "")
 	return strings.Join(strings.Fields(html.UnescapeString(text)), " ")
 }

@@ -315,7 +315,8 @@ var (
 	tagPattern = regexp.MustCompile(`<[^>]*>`)
 	// unreleasedText matches what a report says about files, and what a file may withhold: people, proposals and wordings.
 	unreleasedText = regexp.MustCompile(`(?s)\n<span class="small">File of [^<]*|<section[^>]*"(received|plans)".*?</section>|` +
-		`<span class="small">Service users among those present[^<]*| A signed file withholds[^.]*\.|` +
+		`<span class="of"[^>]*>(Service users, of all who came|Their items, of all proposed).*?</td>|` +
+		` A signed file withholds[^.]*\.|` +
 		`>(Service users among|Items that service users)[^<]*</span>.*?</td`)
 )
 
