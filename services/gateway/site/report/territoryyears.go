@@ -12,15 +12,6 @@ import (
 	"tavolo/services/gateway/site/internal/tabs"
 )
 
-// yearsWithDecisions returns the years in which one of the departments decided on a matter.
-func (r territoryReport) yearsWithDecisions(departments []firstpagetext.Department, matter eventv1.Matter) []*apiv1.YearCounts {
-	return slices.DeleteFunc(slices.Clone(r.input.MainResults.GetYears()), func(year *apiv1.YearCounts) bool {
-		return !slices.ContainsFunc(departments, func(d firstpagetext.Department) bool {
-			return len(yearRow{department: d.ID, matter: matter}.in(year).GetParts()) > 0
-		})
-	})
-}
-
 // yearsOverview opens a territory with one matter of its departments: a sentence, the totals, and a table for each region.
 func (r territoryReport) yearsOverview(regions []region, matter eventv1.Matter, years []*apiv1.YearCounts, key doc.Block) []doc.Block {
 	var all []yearRow

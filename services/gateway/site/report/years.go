@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"tavolo/internal/locale/italy"
+	"tavolo/internal/wording/firstpagetext"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -35,6 +36,15 @@ func (row yearRow) in(year *apiv1.YearCounts) *apiv1.YearRow {
 		}
 	}
 	return nil
+}
+
+// yearsWithDecisions returns the years in which one of the departments decided on a matter.
+func (r report) yearsWithDecisions(departments []firstpagetext.Department, matter eventv1.Matter) []*apiv1.YearCounts {
+	return slices.DeleteFunc(slices.Clone(r.input.MainResults.GetYears()), func(year *apiv1.YearCounts) bool {
+		return !slices.ContainsFunc(departments, func(d firstpagetext.Department) bool {
+			return len(yearRow{department: d.ID, matter: matter}.in(year).GetParts()) > 0
+		})
+	})
 }
 
 func (r report) yearsTable(nameKey string, rows []yearRow, years []*apiv1.YearCounts) doc.Block {
