@@ -89,7 +89,7 @@ func (c *reportCmd) writeDocument(ctx context.Context, t *terminal.Terminal) err
 
 	err := c.withSource(ctx, t, func(client apiclient.Client) error {
 		return atomicfile.WriteFunc(c.Out, func(file *os.File) error {
-			return c.printer(client).WriteTerritory(ctx, file, format)
+			return c.printer(client).WriteTerritory(ctx, file, format, version)
 		})
 	})
 	if err != nil {

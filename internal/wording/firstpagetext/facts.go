@@ -36,6 +36,9 @@ func (w Writer) WhoWasAtDecisions(basis *apiv1.Basis) Text {
 	if basis.GetPeople() == 0 || basis.Users == nil {
 		return nil
 	}
+	if *basis.Users < w.SmallCells {
+		return emphasized(capitalized(w.fewCame(basis)))
+	}
 	return emphasized(w.share("page/overview-people-deciding", *basis.Users, *basis.People, basis.UsersIncomplete))
 }
 

@@ -33,6 +33,8 @@ type Writer struct {
 	Now time.Time
 	// MaxQuote is the number of characters after which a wording ends in "…". 0: no limit.
 	MaxQuote int
+	// SmallCells is the threshold below which the number of service users who came reads "fewer than". 0: none.
+	SmallCells uint32
 }
 
 // Text is plain text of which some spans are emphasized.

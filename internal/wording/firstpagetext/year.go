@@ -13,6 +13,22 @@ var roleInKeys = map[evidence.RowWord]string{
 
 // RolesInYear is the sentence that opens a territory. parts has the year's decisions on the matter, of any departments.
 func (w Writer) RolesInYear(year string, matter eventv1.Matter, parts []*apiv1.RowPart) Text {
+	roles := w.roleList(parts)
+	if roles == "" {
+		return nil
+	}
+
+	key := "page/year-roles"
+	if w.Broad {
+		key = "page/year-roles-broad"
+	}
+	return emphasized(w.say(key, "year", year, "on", w.On(matter), "list", roles))
+}
+
+// Roles returns a text such as "decisive in 2 of 3 decisions and consultative in 1". It is "" without decisions.
+func (w Writer) Roles(parts []*apiv1.RowPart) string { return emphasized(w.roleList(parts)).String() }
+
+func (w Writer) roleList(parts []*apiv1.RowPart) string {
 	var all uint32
 	byKind := map[evidence.RowWord]uint32{}
 	for _, part := range parts {
@@ -31,13 +47,5 @@ func (w Writer) RolesInYear(year string, matter eventv1.Matter, parts []*apiv1.R
 			roles = append(roles, w.say(roleInKeys[kind], "count", n))
 		}
 	}
-	if roles == nil {
-		return nil
-	}
-
-	key := "page/year-roles"
-	if w.Broad {
-		key = "page/year-roles-broad"
-	}
-	return emphasized(w.say(key, "year", year, "on", w.On(matter), "list", w.list(roles)))
+	return w.list(roles)
 }

@@ -126,7 +126,7 @@ const [kit] = await new PurgeCSS().purge({
 const own = readFileSync("src/style.css", "utf8");
 const { code } = await esbuild.transform(fonts + kit.css + own, { loader: "css", minify: true, ...forOldest, legalComments: "none" });
 const style = hashed("app.css", code);
-const frameRules = ["icons", "screens", "frame", "pages", "squares", "overview", "evaluation"].map((name) => readFileSync(`src/${name}.css`, "utf8")).join("");
+const frameRules = ["icons", "screens", "frame", "pages", "squares", "overview", "evaluation", "report"].map((name) => readFileSync(`src/${name}.css`, "utf8")).join("");
 const frameStyle = hashed("frame.css", (await esbuild.transform(frameRules, { loader: "css", minify: true, ...forOldest })).code);
 for (const names of [["minutes.css", "numbering.css"], ["people.css"]]) {
   const rules = names.map((name) => readFileSync(`src/${name}`, "utf8")).join("");

@@ -57,8 +57,8 @@ func (p SummaryPagePrinter) Print(ctx context.Context, w io.Writer) error {
 		path = "/w/" + url.PathEscape(workspace) + path
 		page, err = p.departmentPage(ctx, workspace, input)
 	} else {
-		var input report.TerritoryInput
-		if input, err = p.territoryInput(ctx); err == nil {
+		input := p.territoryInput()
+		if err = input.Load(ctx, p.Queries); err == nil {
 			page = report.TerritoryOverview(doc.Locale(terminal.Language()), input)
 		}
 	}
@@ -96,25 +96,23 @@ func (p SummaryPagePrinter) departmentPage(
 	return report.DepartmentOverview(ctx, doc.Locale(terminal.Language()), input, p.Queries)
 }
 
-func (p SummaryPagePrinter) territoryInput(ctx context.Context) (input report.TerritoryInput, err error) {
-	input = report.TerritoryInput{Name: territoryName(p.Period.Regions), Input: report.Input{
+func (p SummaryPagePrinter) territoryInput() report.TerritoryInput {
+	return report.TerritoryInput{Name: territoryName(p.Period.Regions), Input: report.Input{
 		From: p.From, To: p.To, Who: cmp.Or(p.Period.Who, evidence.Strict),
 		Filter: &apiv1.ListRoleLedgerRequest{Period: p.Period},
 	}}
-
-	err = input.Load(ctx, p.Queries)
-	return input, err
 }
 
-// WriteTerritory writes the whole report of the selected territory, without links, in one of doc.Formats.
-func (p SummaryPagePrinter) WriteTerritory(ctx context.Context, w io.Writer, format doc.Format) error {
-	input, err := p.territoryInput(ctx)
-	if err != nil {
+// WriteTerritory writes the report of the selected territory in one of doc.Formats. version is that of the program.
+func (p SummaryPagePrinter) WriteTerritory(ctx context.Context, w io.Writer, format doc.Format, version string) error {
+	input := p.territoryInput()
+	input.Version = version
+	if err := input.LoadReport(ctx, p.Queries); err != nil {
 		return err
 	}
 
 	locale := doc.Locale(terminal.Language())
-	return format.Write(w, locale, report.TerritoryDocument(locale, input).WithoutLinks())
+	return format.Write(w, locale, report.TerritoryDocument(locale, input))
 }
 
 func territoryName(regions []string) string {

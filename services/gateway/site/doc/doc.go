@@ -9,7 +9,6 @@ package doc
 import (
 	"html/template"
 	"slices"
-	"strings"
 )
 
 // Piece is a span of text with uniform formatting. A Line consists of pieces.
@@ -19,9 +18,9 @@ type Piece struct {
 	Strong bool
 	// Class is a CSS class for Strong text.
 	Class string
-	// Tally takes the place of the text on web pages, where the text becomes its name. It may be nil.
+	// Tally is drawn in place of the text, which becomes its name. Markdown and the terminal keep the text. It may be nil.
 	Tally *Tally
-	// Square stands before the text on web pages. It may be nil.
+	// Square stands before the text, except in Markdown and the terminal. It may be nil.
 	Square *Square
 	// Quiet sets the text in small, grey type.
 	Quiet bool
@@ -59,8 +58,14 @@ type Block struct {
 	// Signatures has the label below each line on which a person signs.
 	Signatures []Line
 	Overview   *Overview
-	// Key defines the roles, and explains their squares on web pages.
+	// Key defines the roles, and explains their squares where these are drawn.
 	Key []KeyEntry
+	// Charts stand side by side. Only a report has them.
+	Charts []Chart
+	// Blanks are two labels, each before a line that a person fills in. Only a report has them.
+	Blanks []string
+	// IsBox is an empty frame in which a person writes. Only a report has one.
+	IsBox bool
 	// Picture is an image, and Link is a link on a line of its own. Both appear only on web pages.
 	Picture *Picture
 	Link    *Piece
@@ -98,6 +103,14 @@ type Section struct {
 	Blocks []Block
 	// Level is the level of the heading, 2 to 6. SetLevels sets it.
 	Level int
+	// StartsPage applies to the files and the printout of a report.
+	StartsPage bool
+}
+
+// Chart has a label and a bar in each row.
+type Chart struct {
+	Title string
+	Rows  []Fact
 }
 
 // Para is a paragraph.
@@ -126,6 +139,8 @@ type Table struct {
 	Rows    [][]Line
 	// Class has further CSS classes.
 	Class string
+	// Widths has each column's share of the page in the files of a report. Without it, the columns are equally wide.
+	Widths []int
 }
 
 // AddRow appends a row.
@@ -147,9 +162,7 @@ type Document struct {
 	Renews bool
 	// Feed is the address of a feed on the same subject, which feed readers detect; "" if there is none.
 	Feed string
-	// OpeningPoints is the size of the type of the blocks before the first Fold, in a Word file. 0: the usual one.
-	OpeningPoints int
-	// Paper applies only to files. It can be nil.
+	// Paper applies to files, and to the page of a report. It can be nil.
 	Paper *Paper
 }
 
@@ -211,77 +224,6 @@ func SetLevels(blocks []Block, level int) {
 			SetLevels(b.Fold.Blocks, level)
 		}
 	}
-}
-
-// WithAbsoluteLinks returns a copy of the document in which relative links are prefixed with serverURL, so that they
-// work in a downloaded file.
-func (d Document) WithAbsoluteLinks(serverURL string) Document {
-	d.Blocks = replaceLinks(d.Blocks, func(path string) string { return serverURL + path })
-	return d
-}
-
-// WithoutLinks returns a copy of the document without links to the server, for a file that was made without one.
-func (d Document) WithoutLinks() Document {
-	d.Blocks, d.Actions = replaceLinks(d.Blocks, func(string) string { return "" }), nil
-	return d
-}
-
-// replaceLinks returns a copy of blocks in which replace has changed every link that begins with "/". Nested
-// values are copied before they are changed, so the original blocks stay intact.
-func replaceLinks(blocks []Block, replace func(path string) string) []Block {
-	replaceIn := func(line Line) Line {
-		line = slices.Clone(line)
-		for i := range line {
-			if strings.HasPrefix(line[i].Href, "/") {
-				line[i].Href = replace(line[i].Href)
-			}
-		}
-		return line
-	}
-
-	replaceInAll := func(lines []Line) (replaced []Line) {
-		for _, line := range lines {
-			replaced = append(replaced, replaceIn(line))
-		}
-		return replaced
-	}
-
-	blocks = slices.Clone(blocks)
-	for i := range blocks {
-		block := &blocks[i]
-		switch {
-		case block.Section != nil:
-			section := *block.Section
-			section.Blocks = replaceLinks(section.Blocks, replace)
-			block.Section = &section
-		case block.Fold != nil:
-			collapsible := *block.Fold
-			collapsible.Blocks = replaceLinks(collapsible.Blocks, replace)
-			block.Fold = &collapsible
-		case block.Para != nil:
-			paragraph := *block.Para
-			paragraph.Line = replaceIn(paragraph.Line)
-			block.Para = &paragraph
-		case block.List != nil:
-			list := *block.List
-			list.Items = replaceInAll(list.Items)
-			block.List = &list
-		case block.Table != nil:
-			table := *block.Table
-			table.Rows = slices.Clone(table.Rows)
-			for n := range table.Rows {
-				table.Rows[n] = replaceInAll(table.Rows[n])
-			}
-			block.Table = &table
-		}
-
-		block.Facts = slices.Clone(block.Facts)
-		for n := range block.Facts {
-			block.Facts[n].Values = replaceInAll(block.Facts[n].Values)
-		}
-	}
-
-	return blocks
 }
 
 // OptionalLine wraps line in a slice, or returns nil if line is empty. Use it for the values of a description list

@@ -25,7 +25,7 @@ type docx struct {
 	NumberedLists []numberedList
 	// Picture has the bytes of the file's one PNG, if it has one.
 	Picture string
-	// fontSizeXML is added to every text run while a table or a first page with a reduced font size is being written.
+	// fontSizeXML is added to every text run while a table with a reduced font size is being written.
 	fontSizeXML string
 }
 
@@ -35,6 +35,11 @@ const bulletNumberingID = 1
 // DOCX writes a document as a Word file.
 func DOCX(w io.Writer, loc Locale, document Document) error {
 	file := &docx{officeDocument: newOfficeDocument(loc, document)}
+	if document.IsReport() {
+		writeReport(file, document)
+		return docxFormat.Write(w, file)
+	}
+
 	if document.Paper != nil {
 		for _, line := range document.Paper.Heading {
 			file.paragraph("Letterhead", line, "")
@@ -42,10 +47,6 @@ func DOCX(w io.Writer, loc Locale, document Document) error {
 	}
 	file.paragraph("Title", document.Title, "")
 
-	// Word sets lines further apart than the web page does, so its type is one point smaller.
-	if size := 2 * (document.OpeningPoints - 1); size > 0 && size < bodyFontSize {
-		file.fontSizeXML = `<w:sz w:val="` + strconv.Itoa(size) + `"/>`
-	}
 	if document.Paper == nil {
 		file.paragraph("Subtitle", Plain(document.Kind), "")
 	}
@@ -69,12 +70,7 @@ func (f *docx) blocks(blocks []Block) {
 		case block.Section != nil: // Level starts at 2, as in HTML, but Word's heading styles start at 1
 			f.paragraph("Heading"+strconv.Itoa(block.Section.Level-1), block.Section.Title, "")
 			f.blocks(block.Section.Blocks)
-		case block.Key != nil:
-			f.blocks(keyInWords(block.Key))
-		case block.Overview != nil:
-			f.blocks(block.Overview.asFile())
 		case block.Fold != nil:
-			f.fontSizeXML = ""
 			f.paragraph("Subtitle", Plain(block.Fold.Title), `<w:pageBreakBefore/>`)
 			f.blocks(block.Fold.Blocks)
 		case block.Para != nil && block.Para.Class == "notice":

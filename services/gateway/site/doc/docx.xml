@@ -173,8 +173,35 @@
     </w:pPr>
     <w:rPr><w:sz w:val="20"/></w:rPr>
   </w:style>
+  {{range $style := .ReportStyles}}
+    <w:style w:type="paragraph" w:styleId="{{.Name}}">
+      <w:name w:val="{{.Name}}"/><w:basedOn w:val="Normal"/>
+      <w:pPr>
+        {{if .IsKept}}<w:keepNext/>{{end}}
+        {{if .StartsPage}}<w:pageBreakBefore/>{{end}}
+        <w:widowControl/>
+        {{if .IsFramed}}
+          <w:pBdr>
+            <w:top w:val="single" w:sz="4" w:space="4" w:color="90A4AE"/>
+            <w:left w:val="single" w:sz="4" w:space="4" w:color="90A4AE"/>
+            <w:bottom w:val="single" w:sz="4" w:space="4" w:color="90A4AE"/>
+            <w:right w:val="single" w:sz="4" w:space="4" w:color="90A4AE"/>
+          </w:pBdr>
+        {{end}}
+        {{with .Tabs}}
+          <w:tabs>
+            {{range .}}<w:tab w:val="left" w:leader="{{if $style.HasDots}}dot{{else}}none{{end}}" w:pos="{{.}}"/>{{end}}
+          </w:tabs>
+        {{end}}
+        <w:spacing w:before="{{.Before}}" w:after="{{.After}}"/>
+        {{if .IsFramed}}<w:ind w:left="90" w:right="90"/>{{end}}
+      </w:pPr>
+      <w:rPr>{{if .IsTitle}}<w:b/><w:color w:val="17324D"/>{{end}}<w:sz w:val="{{.Size}}"/></w:rPr>
+    </w:style>
+  {{end}}
   <w:style w:type="character" w:styleId="Quiet">
-    <w:name w:val="Quiet"/><w:rPr><w:b w:val="0"/><w:color w:val="455A64"/><w:sz w:val="20"/></w:rPr>
+    <w:name w:val="Quiet"/>
+    <w:rPr><w:b w:val="0"/><w:color w:val="455A64"/>{{if not .ReportStyles}}<w:sz w:val="20"/>{{end}}</w:rPr>
   </w:style>
 </w:styles>
 {{end}}

@@ -29,13 +29,3 @@ func TestDOCX_LetterheadReplacesTheKind(t *testing.T) {
 	doctest.WantTexts(t, "with a letterhead", wordXML(t, document), "Day centre")
 	doctest.WantNoTexts(t, "with a letterhead", wordXML(t, document), "Minutes")
 }
-
-func TestDOCX_ShrinksOnlyAFullFirstPage(t *testing.T) {
-	t.Parallel()
-
-	document := doc.Document{Blocks: []doc.Block{doc.Paragraph(doc.Plain("Text"))}}
-	doctest.WantNoTexts(t, "an ordinary page", wordXML(t, document), "<w:sz ")
-
-	document.OpeningPoints = 9
-	doctest.WantTexts(t, "a page in 9 points", wordXML(t, document), `<w:sz w:val="16"/>`)
-}

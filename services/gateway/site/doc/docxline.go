@@ -18,6 +18,12 @@ func (f *docx) paragraph(style string, line Line, extraProperties string) {
 // Only absolute URLs become hyperlinks.
 func (f *docx) line(line Line) {
 	for _, piece := range line {
+		f.marks(marksOf(piece))
+		if piece.Tally != nil { // a reader who cannot see the marks can display their words
+			f.Body.WriteString(`<w:r><w:rPr><w:vanish/></w:rPr><w:t xml:space="preserve"> ` + escapeXML(piece.InOneLine()) + `</w:t></w:r>`)
+			continue
+		}
+
 		properties := ""
 		if piece.Strong {
 			properties = `<w:b/>`
@@ -46,5 +52,19 @@ func (f *docx) line(line Line) {
 		if isLink {
 			f.Body.WriteString(`</w:hyperlink>`)
 		}
+	}
+}
+
+func (f *docx) marks(marks []mark) {
+	for _, m := range marks {
+		f.Body.WriteString(`<w:r><w:rPr>`)
+		if m.isSquare {
+			fmt.Fprintf(f.Body, `<w:rFonts w:ascii=%[1]q w:eastAsia=%[1]q w:hAnsi=%[1]q w:cs=%[1]q/>`, squareFont)
+		}
+		if paint, isPainted := paints[m.kind]; isPainted {
+			fmt.Fprintf(f.Body, `<w:noProof/><w:color w:val=%q/><w:bdr w:val="single" w:sz="%d" w:space="0" w:color=%q/>`+
+				`<w:shd w:val="clear" w:color="auto" w:fill=%q/>`, paint.ink, paint.rimWidth, paint.rim, paint.fill)
+		}
+		f.Body.WriteString(`</w:rPr><w:t xml:space="preserve">` + m.text + `</w:t></w:r>`)
 	}
 }

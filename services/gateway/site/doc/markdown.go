@@ -16,7 +16,7 @@ import (
 func Markdown(w io.Writer, d Document) error {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "# %s\n", markdownHeading(d.Title))
-	if d.Paper == nil {
+	if d.Paper == nil || d.Paper.IsReport {
 		fmt.Fprintf(&b, "\n%s\n", escapeMarkdown(d.Kind))
 	} else {
 		for _, line := range append(slices.Clone(d.Paper.Heading), Plain(d.Paper.Footer)) {
@@ -38,8 +38,14 @@ func markdownBlocks(buffer *bytes.Buffer, blocks []Block) {
 			markdownBlocks(buffer, block.Section.Blocks)
 		case block.Key != nil:
 			markdownBlocks(buffer, keyInWords(block.Key))
-		case block.Overview != nil:
-			markdownBlocks(buffer, block.Overview.asFile())
+		case block.Charts != nil:
+			for _, chart := range block.Charts {
+				markdownBlocks(buffer, []Block{Paragraph(Strong(chart.Title)), Facts(chart.Rows...)})
+			}
+		case block.Blanks != nil:
+			for _, label := range block.Blanks {
+				markdownBlank(buffer, Plain(label))
+			}
 		case block.Fold != nil:
 			fmt.Fprintf(buffer, "\n---\n\n*%s*\n", escapeMarkdown(block.Fold.Title))
 			markdownBlocks(buffer, block.Fold.Blocks)
@@ -60,7 +66,7 @@ func markdownBlocks(buffer *bytes.Buffer, blocks []Block) {
 			markdownProse(buffer, block.Prose, "")
 		case block.Signatures != nil:
 			for _, label := range block.Signatures {
-				fmt.Fprintf(buffer, "\n%s %s\n", multiline(label, ""), strings.Repeat(`\_`, 20))
+				markdownBlank(buffer, label)
 			}
 		case block.Table != nil:
 			markdownTable(buffer, block.Table)
@@ -78,6 +84,10 @@ func markdownBlocks(buffer *bytes.Buffer, blocks []Block) {
 			}
 		}
 	}
+}
+
+func markdownBlank(buffer *bytes.Buffer, label Line) {
+	fmt.Fprintf(buffer, "\n%s %s\n", multiline(label, ""), strings.Repeat(`\_`, 20))
 }
 
 func markdownTable(buffer *bytes.Buffer, table *Table) {

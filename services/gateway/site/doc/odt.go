@@ -33,6 +33,11 @@ type odt struct {
 // ODT writes a document as a LibreOffice file.
 func ODT(w io.Writer, loc Locale, document Document) error {
 	file := &odt{newOfficeDocument(loc, document), &strings.Builder{}, map[string]string{}}
+	if document.IsReport() {
+		writeReport(file, document)
+		return odtFormat.Write(w, file)
+	}
+
 	if document.Paper != nil {
 		for _, line := range document.Paper.Heading {
 			file.paragraph("Letterhead", line)
@@ -63,10 +68,6 @@ func (f *odt) blocks(blocks []Block) {
 			f.line(block.Section.Title)
 			f.Body.WriteString(`</text:h>`)
 			f.blocks(block.Section.Blocks)
-		case block.Key != nil:
-			f.blocks(keyInWords(block.Key))
-		case block.Overview != nil:
-			f.blocks(block.Overview.asFile())
 		case block.Fold != nil:
 			f.paragraph("Rest", Plain(block.Fold.Title)) // a collapsible section; its style starts a new page
 			f.blocks(block.Fold.Blocks)

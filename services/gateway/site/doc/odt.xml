@@ -71,6 +71,22 @@
       </style:paragraph-properties>
       <style:text-properties fo:font-size="10pt"/>
     </style:style>
+    {{range $style := .ReportStyles}}
+      <style:style style:name="{{.Name}}" style:family="paragraph">
+        <style:paragraph-properties fo:margin-top="{{points .Before}}" fo:margin-bottom="{{points .After}}"
+          fo:orphans="2" fo:widows="2" fo:keep-with-next="{{if .IsKept}}always{{else}}auto{{end}}"
+          {{if .StartsPage}} fo:break-before="page"{{end}}
+          {{if .IsFramed}} fo:border="0.5pt solid #90a4ae" fo:padding="4pt"{{end}}>
+          <style:tab-stops>
+            {{range .Tabs}}
+              <style:tab-stop style:position="{{points .}}"
+                {{if $style.HasDots}} style:leader-style="dotted" style:leader-text="."{{end}}/>
+            {{end}}
+          </style:tab-stops>
+        </style:paragraph-properties>
+        <style:text-properties fo:font-size="{{.Points}}pt"{{if .IsTitle}} fo:font-weight="bold" fo:color="#17324d"{{end}}/>
+      </style:style>
+    {{end}}
   </office:styles>
   <office:automatic-styles>
     <style:page-layout style:name="A4">
@@ -96,7 +112,7 @@
   <office:automatic-styles>
     <style:style style:name="Strong" style:family="text"><style:text-properties fo:font-weight="bold"/></style:style>
     <style:style style:name="Quiet" style:family="text">
-      <style:text-properties fo:font-weight="normal" fo:font-size="10pt" fo:color="#455a64"/>
+      <style:text-properties fo:font-weight="normal"{{if not .ReportStyles}} fo:font-size="10pt"{{end}} fo:color="#455a64"/>
     </style:style>
     <style:style style:name="Rest" style:family="paragraph" style:parent-style-name="Subtitle">
       <style:paragraph-properties fo:break-before="page"/>

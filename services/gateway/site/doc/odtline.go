@@ -1,6 +1,7 @@
 package doc
 
 import (
+	"fmt"
 	"strings"
 )
 
@@ -16,6 +17,12 @@ func (f *odt) paragraph(style string, line Line) {
 // Only absolute URLs become hyperlinks.
 func (f *odt) line(line Line) {
 	for _, piece := range line {
+		f.marks(marksOf(piece))
+		if piece.Tally != nil { // a reader who cannot see the marks can display their words
+			f.span(`text:display="none"`, " "+piece.InOneLine())
+			continue
+		}
+
 		openTags, closeTags := "", ""
 		if piece.Strong {
 			openTags, closeTags = `<text:span text:style-name="Strong">`, `</text:span>`
@@ -37,4 +44,23 @@ func (f *odt) line(line Line) {
 
 		f.Body.WriteString(closeTags)
 	}
+}
+
+func (f *odt) marks(marks []mark) {
+	for _, m := range marks {
+		var properties string
+		if m.isSquare {
+			properties = `fo:font-family="'` + squareFont + `'" style:font-family-generic="swiss"`
+		}
+		if paint, isPainted := paints[m.kind]; isPainted {
+			properties += fmt.Sprintf(` fo:color="#%s" fo:background-color="#%s" fo:border="%gpt solid #%s" fo:padding="0pt"`,
+				paint.ink, paint.fill, float64(paint.rimWidth)/8, paint.rim)
+		}
+		f.span(properties, m.text)
+	}
+}
+
+func (f *odt) span(properties, text string) {
+	style := f.automaticStyle(`style:family="text"`, `<style:text-properties `+properties+`/>`)
+	f.Body.WriteString(`<text:span text:style-name="` + style + `">` + odtBlanks.Replace(escapeXML(text)) + `</text:span>`)
 }

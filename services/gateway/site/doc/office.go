@@ -101,7 +101,8 @@ type officeDocument struct {
 
 func newOfficeDocument(loc Locale, document Document) officeDocument {
 	return officeDocument{
-		Title: PlainText(document.Title), Language: loc.InLanguage("it", "en"), Country: loc.InLanguage("IT", "GB"),
+		Title:    strings.ReplaceAll(PlainText(document.Title), "\n", " "),
+		Language: loc.InLanguage("it", "en"), Country: loc.InLanguage("IT", "GB"),
 		Body: &strings.Builder{}, Paper: document.Paper, Numberings: []locale.Numbering{""}, locale: loc,
 	}
 }

@@ -12,7 +12,7 @@ import (
 const Stalled = "stalled"
 
 // Overview is a row of squares for each matter, some lines of facts, and the latest decisions on each matter. The template
-// "overview" draws it, and files get the same words without squares and links.
+// "overview" draws it, and the terminal gets the same words without squares and links.
 type Overview struct {
 	// Warnings are the visits that contradict the record.
 	Warnings []Line
@@ -22,9 +22,6 @@ type Overview struct {
 	Closing  Line
 	// Visits has the other visits. It is only for screens, and may be nil.
 	Visits *Collapsible
-
-	// Columns heads the role, the wording, the outcome and the day in a file.
-	Columns []string
 }
 
 // KeyEntry explains a square.
@@ -33,7 +30,7 @@ type KeyEntry = squaretext.KeyEntry
 // OverviewMatter is the counts of one matter, with its latest decisions.
 type OverviewMatter struct {
 	ID, Title, Examples string
-	// Squares is empty without decisions, and Roles stands beside it. Files have Counts instead of both.
+	// Squares is empty without decisions, and Roles stands beside it. The terminal has Counts instead of both.
 	Squares       Line
 	Roles, Counts string
 	Rows          []OverviewRow
@@ -70,26 +67,6 @@ func (r OverviewRow) AsLine() (line Line) {
 	return line.Add(r.Detail+". ", Piece{Text: strings.TrimSpace(r.Day + ". " + r.Note), Quiet: true})
 }
 
-func (o *Overview) asFile() []Block {
-	return o.asBlocks(func(rows []OverviewRow) Block {
-		table := &Table{Columns: o.Columns}
-		for _, row := range rows {
-			table.AddRow(Plain(row.Role), Plain(row.Wording.Text).Add(" ", Piece{Text: row.Note, Quiet: true}),
-				Strong(row.Outcome).Add(row.Detail), Plain(row.Day))
-		}
-		return Block{Table: table}
-	})
-}
-
-// asText has lists, because a table of wordings is too wide for a terminal.
-func (o *Overview) asText() []Block {
-	blocks := o.asBlocks(RowsAsList)
-	if o.Visits != nil {
-		blocks = append(blocks, Block{Fold: o.Visits})
-	}
-	return blocks
-}
-
 // RowsAsList returns a list with a line for each decision.
 func RowsAsList(rows []OverviewRow) Block {
 	var lines []Line
@@ -99,12 +76,13 @@ func RowsAsList(rows []OverviewRow) Block {
 	return Bullets(lines)
 }
 
-func (o *Overview) asBlocks(layOut func([]OverviewRow) Block) (blocks []Block) {
+// asText has lists, because a table of wordings is too wide for a terminal.
+func (o *Overview) asText() (blocks []Block) {
 	for _, warning := range o.Warnings {
 		blocks = append(blocks, Block{Para: &Para{Line: warning, Class: "notice"}})
 	}
 	for _, fact := range o.Facts {
-		blocks = append(blocks, Paragraph(Strong(fact.Name+".").Add(" ", withoutLinks(slices.Concat(fact.Values...))...)))
+		blocks = append(blocks, Paragraph(Strong(fact.Name+".").Add(" ", slices.Concat(fact.Values...)...)))
 	}
 
 	blocks = append(blocks, keyInWords(o.Key)...)
@@ -112,12 +90,16 @@ func (o *Overview) asBlocks(layOut func([]OverviewRow) Block) (blocks []Block) {
 	for _, matter := range o.Matters {
 		content := []Block{Paragraph(Strong(strings.TrimSpace(matter.Counts + " " + matter.Listed)))}
 		if len(matter.Rows) > 0 {
-			content = append(content, layOut(matter.Rows))
+			content = append(content, RowsAsList(matter.Rows))
 		}
 		blocks = append(blocks, NewSection(matter.ID, Plain(matter.Title), content...))
 	}
 	SetLevels(blocks, 2)
-	return append(blocks, Block{Para: &Para{Line: withoutLinks(o.Closing), Class: "note"}})
+	blocks = append(blocks, Block{Para: &Para{Line: o.Closing, Class: "note"}})
+	if o.Visits != nil {
+		blocks = append(blocks, Block{Fold: o.Visits})
+	}
+	return blocks
 }
 
 // keyInWords omits an entry without a word, which explains only something that is drawn.
@@ -132,14 +114,6 @@ func keyInWords(key []KeyEntry) []Block {
 		return nil
 	}
 	return []Block{Note(strings.Join(definitions, " "))}
-}
-
-func withoutLinks(line Line) Line {
-	line = slices.Clone(line)
-	for i := range line {
-		line[i].Href = ""
-	}
-	return line
 }
 
 // Emphasized converts a text of a first page.

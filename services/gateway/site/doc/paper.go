@@ -8,7 +8,12 @@ type Paper struct {
 	Heading []Line
 	// Footer stands on every page, beside its number.
 	Footer string
+	// IsReport selects the layout of a report, which has Document.Kind above its title and no Heading.
+	IsReport bool
 }
+
+// IsReport reports whether the document has the layout of a report.
+func (d Document) IsReport() bool { return d.Paper != nil && d.Paper.IsReport }
 
 // PageNumber returns "Page {page} of {pages}" in the locale's language.
 func (l Locale) PageNumber() string { return l.Say("page/pager-of", "n", "{page}", "all", "{pages}") }

@@ -15,6 +15,8 @@ type Tally struct {
 	Runs []squaretext.Run
 	// IsBar draws a part for each role instead, and counts the signs below it.
 	IsBar bool
+	// Scale is the number of decisions that fill the width of a chart. Such a bar counts no signs. 0: not in a chart.
+	Scale uint32
 }
 
 // Squares returns the one cell of all tables that count decisions. address leads to their list, and may be empty.
@@ -26,11 +28,24 @@ func (l Locale) Squares(parts []*apiv1.RowPart, address string) Piece {
 	}
 }
 
+// Bar returns a bar of a chart, in which scale decisions fill the width.
+func (l Locale) Bar(parts []*apiv1.RowPart, scale uint32) Piece {
+	runs := squaretext.Runs(parts...)
+	return Piece{Text: squaretext.Roles(string(l), runs), Tally: &Tally{Runs: runs, IsBar: true, Scale: scale}}
+}
+
+func (t *Tally) share(role squaretext.Run) float64 {
+	return float64(role.N) / float64(max(t.Scale, squaretext.Total(t.Runs)))
+}
+
 // InOneLine returns the words of a Tally as a link's name.
 func (p Piece) InOneLine() string { return strings.ReplaceAll(p.Text, "\n", " · ") }
 
 // HTML returns the squares, or the bar.
 func (t *Tally) HTML() template.HTML {
+	if t.Scale > 0 {
+		return template.HTML(t.bar())
+	}
 	if t.IsBar {
 		return template.HTML(t.bar() + t.signCounts())
 	}
@@ -46,7 +61,7 @@ func (t *Tally) HTML() template.HTML {
 func (t *Tally) bar() string {
 	var parts strings.Builder
 	for _, role := range squaretext.ByRole(t.Runs) {
-		number, share := strconv.Itoa(int(role.N)), float64(role.N)/float64(squaretext.Total(t.Runs))
+		number, share := strconv.Itoa(int(role.N)), t.share(role)
 		fmt.Fprintf(&parts, `<svg class="square %s digits-%d" width="%.1f%%"><text x="50%%" y="50%%">%s</text></svg>`,
 			template.HTMLEscapeString(role.Kind), len(number), 100*share, number)
 	}

@@ -43,7 +43,24 @@ type cases struct {
 	total int
 }
 
+// cautionList has an entry for each caution or kind of finding, and paragraphs on single cases.
+type cautionList struct {
+	entries []doc.Line
+	details []doc.Block
+}
+
+func (l cautionList) blocks() []doc.Block {
+	if len(l.entries) == 0 {
+		return l.details
+	}
+	return append([]doc.Block{doc.Bullets(l.entries)}, l.details...)
+}
+
 func (r report) cautions(links cautionLinks) doc.Collapsible {
+	return r.cautionsFold(r.listCautions(links))
+}
+
+func (r report) listCautions(links cautionLinks) cautionList {
 	headline, writer := r.headline(), r.textWriter(r.input.Workspace)
 	byFinding := r.casesByFinding()
 
@@ -64,26 +81,23 @@ func (r report) cautions(links cautionLinks) doc.Collapsible {
 			lines = append(lines, append(r.Plain("finding/"+string(code)), r.caseLinks(behind, links)...))
 		}
 	}
-	return r.cautionList(lines, append(r.replacements(), r.changedOutcomes()...)...)
+	return cautionList{lines, slices.Concat(r.replacements(), r.changedOutcomes(), r.erasures())}
 }
 
-// cautionList never says that there are no cautions, because most need more cases than a small group has.
-func (r report) cautionList(entries []doc.Line, details ...doc.Block) doc.Collapsible {
-	title, closing := r.Say("page/cautions-n", "n", len(entries)), r.Note("page/cautions-what")
-	if len(entries) == 0 {
+// cautionsFold never says that there are no cautions, because most need more cases than a small group has.
+func (r report) cautionsFold(list cautionList) doc.Collapsible {
+	title, closing := r.Say("page/cautions-n", "n", len(list.entries)), r.Note("page/cautions-what")
+	if len(list.entries) == 0 {
 		title, closing = r.Say("page/cautions"), r.Note("page/cautions-none-found")
 	}
-	return doc.Collapsible{Title: title, Blocks: append(r.cautionBlocks(entries, details...), closing)}
+	return doc.Collapsible{Title: title, Blocks: append(list.blocks(), closing)}
 }
 
-func (r report) cautionBlocks(entries []doc.Line, details ...doc.Block) (blocks []doc.Block) {
-	if len(entries) > 0 {
-		blocks = append([]doc.Block{doc.Bullets(entries)}, details...)
-	}
+func (r report) erasures() []doc.Block {
 	if n := r.input.findings.GetWordingErasures(); n > 0 {
-		blocks = append(blocks, r.Paragraph("page/report-erasures", "n", n))
+		return []doc.Block{r.Paragraph("page/report-erasures", "n", n)}
 	}
-	return blocks
+	return nil
 }
 
 func (r report) decisionLink(id, wording string) doc.Piece {

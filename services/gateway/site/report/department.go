@@ -14,11 +14,7 @@ import (
 	"tavolo/services/gateway/site/internal/tabs"
 )
 
-// A department's report is its overview, its years, the list of decisions and the method. Every report is for outsiders,
-// whoever prints it.
-
-// annexesParameter, with the value "all", makes a report list every decision, and every case of a caution.
-const annexesParameter = "annexes"
+// This file loads the report of a department or a group. Every report is for outsiders, whoever prints it.
 
 func showDepartmentReport(r *site.Request) error {
 	input, err := loadDepartmentReport(r)
@@ -28,16 +24,16 @@ func showDepartmentReport(r *site.Request) error {
 	return r.Show(http.StatusOK, departmentReport(r.Locale(), input))
 }
 
-func downloadDepartmentReport(r *site.Request) error {
-	input, err := loadDepartmentReport(r)
-	if err != nil {
-		return err
-	}
-	return download(r, r.Workspace(), departmentReport(r.Locale(), input))
-}
+func downloadDepartmentReport(extension string) site.Handler {
+	return func(r *site.Request) error {
+		input, err := loadDepartmentReport(r)
+		if err != nil {
+			return err
+		}
 
-func download(r *site.Request, name string, document doc.Document) error {
-	return r.DownloadDocument(name+"-report", "docx", document.WithAbsoluteLinks(r.AccessContext().Base))
+		named := report{r.Locale(), input}
+		return r.DownloadDocument(named.fileName(named.namesInFile()...), extension, departmentReport(r.Locale(), input))
+	}
 }
 
 func loadDepartmentReport(r *site.Request) (in Input, err error) {
@@ -48,7 +44,7 @@ func loadDepartmentReport(r *site.Request) (in Input, err error) {
 	filter.Period.ForOutsiders, filter.Period.ForEvaluators = true, true
 	in = newInput(tabs.Links{Workspace: r.Workspace(), Query: r.URL.Query()}.Without("lang", annexesParameter), filter)
 	in.hasWholeLists = r.URL.Query().Get(annexesParameter) == "all"
-	in.years = &apiv1.YearsWanted{Latest: latestYears}
+	in.Version, in.years = r.API.Version, &apiv1.YearsWanted{Latest: latestYears}
 	if in.hasWholeLists {
 		in.years.Latest = 0
 	}
@@ -60,9 +56,6 @@ func loadDepartmentReport(r *site.Request) (in Input, err error) {
 		return in, err
 	}
 	if in.decisions, err = in.loadList(r, decisionsRequest(filter)); err != nil {
-		return in, err
-	}
-	if err := in.loadLatest(r.Context(), rpc.Queries{API: r.API}, decisionsRequest(filter)); err != nil {
 		return in, err
 	}
 
@@ -86,55 +79,4 @@ func DepartmentOverview(ctx context.Context, loc doc.Locale, input Input, api Te
 	r := report{loc, input}
 	blocks := append(r.dateLines(), doc.Block{Overview: r.figures().Overview()})
 	return r.document(append(blocks, r.reportedYears(input.Filter.Workspace, nil)...)), err
-}
-
-// overviewPoints is the size of the type in which an overview fits two sheets.
-const overviewPoints = 10
-
-func departmentReport(loc doc.Locale, input Input) doc.Document {
-	r := report{loc, input}
-	overview := r.figures().Overview()
-	overview.Visits = nil // an annex has all
-
-	document := r.document(append(r.dateLines(), doc.Block{Overview: overview}, r.annexesFold(r.annexes())))
-	document.OpeningPoints, document.Actions = overviewPoints, r.reportActions()
-	return document
-}
-
-func (r report) annexesFold(blocks []doc.Block) doc.Block {
-	return doc.Block{Fold: &doc.Collapsible{Title: r.Say("page/territory-annexes"), Open: true, Blocks: blocks}}
-}
-
-func (r report) reportActions() doc.Line {
-	links := r.input.links
-	if r.input.hasWholeLists {
-		links = links.With(annexesParameter, "all")
-	}
-	return doc.Line{
-		r.Link("page/as-docx", links.File("report.docx", r.Locale)),
-		r.Link("page/tab-data-method", r.input.links.Page(tabs.Data)),
-	}
-}
-
-func (r report) annexes() []doc.Block {
-	wholeLists := r.input.links.With(annexesParameter, "all").Report()
-	table := r.decisionsTable()
-	list := []doc.Block{r.tableOrEmpty(table)}
-	if total := r.input.decisions.GetTotal(); len(table.Rows) < int(total) {
-		note := r.Plain("page/report-shortened", "n", len(table.Rows), "all", total)
-		list = append(list, doc.Paragraph(note.Add(" ", r.Link("page/report-whole-list", wholeLists+"#decisions"))))
-	}
-
-	blocks := append(r.citedFigures(), r.reportedYears(r.input.links.Workspace, &r.input.links)...)
-	blocks = append(blocks, r.Section("decisions", "page/report-decisions", list...))
-	if visits := r.headline().GetFirstPage().GetVisits(); len(visits) > 0 {
-		var lines []doc.Line
-		for _, visit := range visits {
-			lines = append(lines, doc.Emphasized(r.words().Visit(visit)))
-		}
-		blocks = append(blocks, r.Section("visits", "page/first-visits", doc.Bullets(lines)))
-	}
-
-	cautions := r.cautions(cautionLinks{allCases: wholeLists + "#cautions"})
-	return append(blocks, r.Section("cautions", "page/cautions", cautions.Blocks...), r.method())
 }

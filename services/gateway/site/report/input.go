@@ -25,6 +25,9 @@ type Input struct {
 	// MainResults has each department's first page and cautions.
 	MainResults *apiv1.ListHeadlinesResponse
 
+	// Version is that of the program, which a report names.
+	Version string
+
 	links     tabs.Links
 	findings  *apiv1.ListFindingsResponse
 	decisions *apiv1.ListEvaluatedDecisionsResponse
@@ -36,6 +39,8 @@ type Input struct {
 	hasWholeLists bool
 	// years is what loadCautions asks for. It may be nil.
 	years *apiv1.YearsWanted
+	// smallCells is the threshold of a report, and 0 for a screen.
+	smallCells uint32
 	// cautionsOn narrows the cautions of a department to one matter.
 	cautionsOn eventv1.Matter
 }
@@ -55,3 +60,5 @@ func newReport(s *tabs.Selection) report {
 	input.Workspace = s.Department
 	return report{s.Locale(), input}
 }
+
+func (in *Input) isReport() bool { return in.smallCells > 0 }

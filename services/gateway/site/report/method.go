@@ -8,7 +8,6 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// method is the same in the tab Data and in the report.
 func (r report) method() doc.Block {
 	lines := r.Lines("page/report-method-role", "page/overview-method-counts", "page/overview-method-confirmed",
 		"page/overview-method-unknowable", "page/report-method-limits")

@@ -35,12 +35,20 @@ func (r territoryReport) remoteDepartmentText(department *apiv1.ReceivedDepartme
 
 	text := r.Say("page/territory-received-one", "name", name, "day", r.Date(department.AsOf))
 	if department.Rules != r.input.Rules {
-		text += " (" + department.Rules + ")"
+		text += " (" + r.rulesName(department.Rules) + ")"
 	}
 	if department.SummaryOnly {
 		text += ". " + r.Say("page/territory-received-summary")
 	}
 	return text
+}
+
+// rulesName has no id in a report, whose readers cannot look one up.
+func (r territoryReport) rulesName(rules string) string {
+	if r.input.isReport() {
+		return r.Say("page/report-other-rules")
+	}
+	return rules
 }
 
 func (r territoryReport) isRemote(id string) bool { return r.view(id).GetSignedAt() != nil }

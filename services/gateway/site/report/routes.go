@@ -1,5 +1,5 @@
 // Package report serves the evaluation of a department or a territory: its tabs except People, Table 3, and its report
-// as a printable page and as a Word file. The views compute the figures, and this package lays them out. It names no
+// as a printable page and as a file. The views compute the figures, and this package lays them out. It names no
 // member, and never adds the roles of several matters together, except to show an earlier citation.
 package report
 
@@ -30,9 +30,11 @@ var Routes = slices.Concat(territoryRoutes("/territory"), territoryRoutes("/terr
 	{Path: table3Path, Get: showTable3},
 
 	{Path: "/w/{workspace}/report", Get: showDepartmentReport},
-	{Path: "/v1/workspaces/{workspace}/report.docx", Kind: site.FileRoute, Get: downloadDepartmentReport},
+	{Path: "/v1/workspaces/{workspace}/report.docx", Kind: site.FileRoute, Get: downloadDepartmentReport("docx")},
+	{Path: "/v1/workspaces/{workspace}/report.odt", Kind: site.FileRoute, Get: downloadDepartmentReport("odt")},
 	{Path: "/report", Get: showTerritoryReport},
-	{Path: "/v1/report.docx", Kind: site.FileRoute, Get: downloadTerritoryReport},
+	{Path: "/v1/report.docx", Kind: site.FileRoute, Get: downloadTerritoryReport("docx")},
+	{Path: "/v1/report.odt", Kind: site.FileRoute, Get: downloadTerritoryReport("odt")},
 })
 
 func territoryRoutes(path string) []site.Route {

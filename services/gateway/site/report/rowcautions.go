@@ -93,11 +93,18 @@ func (in *TerritoryInput) loadRowCautions(ctx context.Context, api export.Summar
 	return nil
 }
 
-// cautionsOf returns the cautions of a department's printed years, of which there may be none. Those of the chosen period
+func (r territoryReport) cautionsOf(row yearRow, years []*apiv1.YearCounts) doc.Line {
+	periodsByName, isKnown := r.cautionPeriods(row, years)
+	if !isKnown {
+		return stacked(r.cautionLines(periodsByName), quiet(r.Say("page/years-cautions-not-in-file")))
+	}
+	return r.cautionLines(periodsByName)
+}
+
+// cautionPeriods returns the cautions of a department's printed years, of which there may be none. Those of the chosen period
 // follow if these years lack them, because the band of a small group's votes can begin before the first.
-func (r territoryReport) cautionsOf(row yearRow, years []*apiv1.YearCounts) (lines doc.Line) {
-	var periodsByName orderedLists
-	isKnown := !r.isRemote(row.department)
+func (r territoryReport) cautionPeriods(row yearRow, years []*apiv1.YearCounts) (periodsByName orderedLists, isKnown bool) {
+	isKnown = !r.isRemote(row.department)
 	for _, span := range cautionSpans(row, years, r.isRemote(row.department)) {
 		names, isCounted := r.cautionNames(r.input.bySpan[span], row.department)
 		isKnown = isKnown || isCounted
@@ -119,10 +126,7 @@ func (r territoryReport) cautionsOf(row yearRow, years []*apiv1.YearCounts) (lin
 		}
 	}
 
-	if !isKnown && !isCounted {
-		lines = quiet(r.Say("page/years-cautions-not-in-file"))
-	}
-	return stacked(r.cautionLines(periodsByName), lines)
+	return periodsByName, isKnown || isCounted
 }
 
 func (r territoryReport) cautionNames(headlines []*apiv1.Headline, department string) (names []string, isCounted bool) {

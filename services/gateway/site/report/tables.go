@@ -2,13 +2,11 @@ package report
 
 import (
 	"cmp"
-	"strings"
 
 	"tavolo/internal/outcomes/followup"
 	"tavolo/internal/wording/firstpagetext"
 	"tavolo/internal/wording/outcometext"
 	"tavolo/internal/wording/roletext"
-	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/rpc"
@@ -79,31 +77,6 @@ func statusText(status *doc.Status) string {
 		return ""
 	}
 	return status.Text
-}
-
-func (row decisionRow) subject() doc.Line {
-	about := strings.TrimSuffix(row.Day+" · "+typed.Isolate(row.Where), " · ")
-	if row.Changed != "" {
-		about += " · " + row.Changed
-	}
-	return doc.Line{{Text: row.Wording, Href: row.Href}, {Text: " " + about, Quiet: true}}
-}
-
-func (r report) decisionsTable() *doc.Table {
-	table := r.Table("page/report-decisions-caption", "page/decision", "page/marks-outcome", "page/filter-matter", "page/group-users-role")
-	for _, evaluated := range r.input.decisions.GetDecisions() {
-		row := r.decisionRow(evaluated)
-		if evaluated.Decision.Summary.GetRequest() != nil {
-			row.Result = strings.TrimSpace(strings.TrimPrefix(row.Result+". "+r.progress(evaluated), ". "))
-		}
-		outcome := doc.Line{resultPiece(statusText(row.Status), followup.Result(evaluated.Result))}
-		if row.Result != "" {
-			outcome = outcome.Add(" · ", quiet(row.Result)...)
-		}
-		role := doc.Line{{Text: row.Role.Text + ".", Strong: true, Square: row.Role.Square}}
-		table.AddRow(row.subject(), outcome, doc.Plain(row.Matter), role.Add(" ", quiet(row.Reason)...))
-	}
-	return table
 }
 
 func (r report) tableOrEmpty(table *doc.Table) doc.Block {

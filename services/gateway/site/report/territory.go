@@ -3,7 +3,6 @@ package report
 import (
 	"context"
 	"net/http"
-	"strings"
 
 	"google.golang.org/protobuf/proto"
 
@@ -18,8 +17,7 @@ import (
 	"tavolo/services/gateway/site/internal/tabs"
 )
 
-// A territory is a region, a macro area or the country. Its report is its overview (territorytable.go), the cautions and
-// the method.
+// A territory is a region, a macro area or the country.
 
 // TerritoryInput is what the pages and the report of a territory are built from.
 type TerritoryInput struct {
@@ -35,6 +33,8 @@ type TerritoryInput struct {
 
 	// plans has the latest decisions on plans of the departments of this server, by id.
 	plans map[string][]*apiv1.EvaluatedDecision
+	// table3 is nil unless the report can stand beside the survey.
+	table3 *apiv1.GetTable3Response
 	// bySpan has the headlines whose cautions stand in the table of years.
 	bySpan map[yearSpan][]*apiv1.Headline
 }
@@ -67,38 +67,46 @@ func loadTerritoryTab(s *tabs.Selection) (territoryReport, error) {
 }
 
 func showTerritoryReport(r *site.Request) error {
-	document, _, err := loadTerritoryReport(r)
+	input, err := loadTerritoryReport(r)
 	if err != nil {
 		return err
-	}
-	return r.Show(http.StatusOK, document)
-}
-
-func downloadTerritoryReport(r *site.Request) error {
-	document, place, err := loadTerritoryReport(r)
-	if err != nil {
-		return err
-	}
-	return download(r, "tavolo-"+strings.ReplaceAll(strings.ToLower(place.En), " ", "-"), document)
-}
-
-func loadTerritoryReport(r *site.Request) (doc.Document, *files.Territory, error) {
-	filter, place, err := r.Files.ParseTerritoryRequest(r.Request)
-	if err != nil {
-		return doc.Document{}, nil, err
-	}
-	filter.Period.ForOutsiders, filter.Period.ForEvaluators = true, true
-
-	query := r.URL.Query()
-	links := tabs.Links{Place: place.Code, Query: query}.With("ws", query.Get("departments")).Without("departments", "place", "lang")
-	input := newTerritoryInput(r.Locale(), newInput(links, filter), place)
-	if err := input.Load(r.Context(), rpc.Queries{API: r.API}); err != nil {
-		return doc.Document{}, nil, err
 	}
 
 	document := TerritoryDocument(r.Locale(), input)
 	document.Actions = newTerritoryReport(r.Locale(), input).reportActions()
-	return document, place, nil
+	return r.Show(http.StatusOK, document)
+}
+
+func downloadTerritoryReport(extension string) site.Handler {
+	return func(r *site.Request) error {
+		input, err := loadTerritoryReport(r)
+		if err != nil {
+			return err
+		}
+
+		named, names := newTerritoryReport(r.Locale(), input), []string{input.Name}
+		if input.IsOneDepartment {
+			named.report.input.Workspace = input.Departments[0]
+			names = named.namesInFile()
+		}
+		return r.DownloadDocument(named.fileName(names...), extension, TerritoryDocument(r.Locale(), input))
+	}
+}
+
+func loadTerritoryReport(r *site.Request) (TerritoryInput, error) {
+	filter, place, err := r.Files.ParseTerritoryRequest(r.Request)
+	if err != nil {
+		return TerritoryInput{}, err
+	}
+
+	filter.Period.ForOutsiders, filter.Period.ForEvaluators = true, true
+	query := r.URL.Query()
+	links := tabs.Links{Place: place.Code, Query: query}.With("ws", query.Get("departments")).Without("departments", "place", "lang")
+	input := newTerritoryInput(r.Locale(), newInput(links, filter), place)
+	input.Version = r.API.Version
+
+	err = input.LoadReport(r.Context(), rpc.Queries{API: r.API})
+	return input, err
 }
 
 // TerritoryQueries are the queries of the API that a territory's report needs.
@@ -109,10 +117,53 @@ type TerritoryQueries interface {
 }
 
 // Load queries the figures of the departments that in.Filter selects, all as of one instant.
-func (in *TerritoryInput) Load(ctx context.Context, api TerritoryQueries) (err error) {
+func (in *TerritoryInput) Load(ctx context.Context, api TerritoryQueries) error {
 	if err := in.loadSources(ctx, api); err != nil {
 		return err
 	}
+	if err := in.loadDepartments(ctx, api, eventv1.Matter_MATTER_PLANS); err != nil {
+		return err
+	}
+	return in.loadNotesAndPlans(ctx, api, eventv1.Matter_MATTER_PLANS)
+}
+
+// LoadReport is Load with Table 3, and with the years of the first matter that has decisions.
+func (in *TerritoryInput) LoadReport(ctx context.Context, api TerritoryQueries) error {
+	loadSources := in.loadSources
+	if in.isLikeSurvey() {
+		loadSources = in.loadSurvey
+	}
+	if err := loadSources(ctx, api); err != nil {
+		return err
+	}
+	if err := in.loadDepartments(ctx, api, eventv1.Matter_MATTER_PLANS); err != nil {
+		return err
+	}
+
+	matter := tallyOf(newTerritoryReport("", *in).departments()).matter
+	if matter != eventv1.Matter_MATTER_PLANS && !in.IsOneDepartment {
+		if err := in.loadDepartments(ctx, api, matter); err != nil {
+			return err
+		}
+	}
+	return in.loadNotesAndPlans(ctx, api, matter)
+}
+
+// loadSurvey replaces loadSources, because Table 3 names the same sources.
+func (in *TerritoryInput) loadSurvey(ctx context.Context, api TerritoryQueries) error {
+	table, err := api.GetTable3(ctx, &apiv1.GetTable3Request{Period: proto.CloneOf(in.Filter.Period), Regional: true})
+	if err != nil {
+		return err
+	}
+
+	in.table3, in.Rules, in.AsOf, in.KnownAt = table, table.Rules, table.AsOf, table.KnownAt
+	in.RemoteDepartments, in.OmittedRemoteCount = table.Received, table.ReceivedLeftOut
+	in.Filter.Period.AsOf, in.Filter.Period.CaughtUp = table.AsOf, false
+	return nil
+}
+
+// loadDepartments loads the years of one matter or, for a single department, of all.
+func (in *TerritoryInput) loadDepartments(ctx context.Context, api TerritoryQueries, matter eventv1.Matter) (err error) {
 	if in.Departments == nil {
 		period := in.Filter.Period
 		list, err := api.ListWorkspaces(ctx, &apiv1.ListWorkspacesRequest{
@@ -127,15 +178,17 @@ func (in *TerritoryInput) Load(ctx context.Context, api TerritoryQueries) (err e
 	request := headlinesRequest(in.Filter)
 	request.Years = &apiv1.YearsWanted{Latest: latestYears}
 	if !in.IsOneDepartment {
-		request.Years.Matter = eventv1.Matter_MATTER_PLANS
+		request.Years.Matter = matter
 	}
-	if in.MainResults, err = api.ListHeadlines(ctx, request); err != nil {
-		return err
-	}
+	in.MainResults, err = api.ListHeadlines(ctx, request)
+	return err
+}
+
+func (in *TerritoryInput) loadNotesAndPlans(ctx context.Context, api TerritoryQueries, matter eventv1.Matter) (err error) {
 	if in.IsOneDepartment {
 		in.findings, err = api.ListFindings(ctx, findingsRequest(in.Filter))
 	} else {
-		err = in.loadRowNotes(ctx, api, eventv1.Matter_MATTER_PLANS)
+		err = in.loadRowNotes(ctx, api, matter)
 	}
 	if err != nil {
 		return err
@@ -166,22 +219,11 @@ func (in *TerritoryInput) loadSources(ctx context.Context, api TerritoryQueries)
 	return nil
 }
 
-// TerritoryOverview returns a territory's report without its annexes, for the terminal.
+// TerritoryOverview returns a territory's tables for the terminal.
 func TerritoryOverview(loc doc.Locale, input TerritoryInput) doc.Document {
 	r := newTerritoryReport(loc, input)
-	return r.document(r.printedOverview(inTerminal))
-}
-
-// TerritoryDocument returns a territory's report.
-func TerritoryDocument(loc doc.Locale, input TerritoryInput) doc.Document {
-	r := newTerritoryReport(loc, input)
-	annexes := append(r.remoteDepartmentsSection(), r.Section("cautions", "page/cautions", r.cautions().Blocks...), r.method())
-	return r.document(append(r.printedOverview(onPaper), r.annexesFold(annexes)))
-}
-
-func (r territoryReport) document(blocks []doc.Block) doc.Document {
-	document := doc.Document{Kind: r.subtitle("page/territory-report"), Title: doc.UserText(r.input.Name)}
-	document.Add(append(r.dateLines(), blocks...)...)
+	document := doc.Document{Kind: r.subtitle("page/territory-report"), Title: doc.UserText(input.Name)}
+	document.Add(append(r.dateLines(), r.overview(r.departments(), eventv1.Matter_MATTER_PLANS, inTerminal)...)...)
 	doc.SetLevels(document.Blocks, 2)
 	return document
 }

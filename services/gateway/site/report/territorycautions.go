@@ -14,6 +14,14 @@ type caution struct{ kind, department string }
 // cautions has an entry for each kind of caution. It leads to the departments' own lists, which name the decisions.
 // Findings are about single decisions, so several departments have only that of a changed outcome.
 func (r territoryReport) cautions() doc.Collapsible {
+	list := r.cautionsFold(r.cautionsByKind())
+	if r.input.MainResults.GetReceivedLeftOut() > 0 {
+		list.Blocks = append(list.Blocks, r.Note("page/cautions-elsewhere"))
+	}
+	return list
+}
+
+func (r territoryReport) cautionsByKind() cautionList {
 	writer := r.textWriter(nil)
 	var found []caution
 	for _, headline := range r.input.MainResults.GetHeadlines() {
@@ -31,11 +39,7 @@ func (r territoryReport) cautions() doc.Collapsible {
 		}
 	}
 
-	list := r.cautionList(r.byKind(found))
-	if r.input.MainResults.GetReceivedLeftOut() > 0 {
-		list.Blocks = append(list.Blocks, r.Note("page/cautions-elsewhere"))
-	}
-	return list
+	return cautionList{r.byKind(found), r.erasures()}
 }
 
 func (r territoryReport) byKind(found []caution) (entries []doc.Line) {

@@ -17,8 +17,7 @@ import (
 type medium int
 
 const (
-	onPaper medium = iota
-	onScreen
+	onScreen medium = iota
 	inTerminal
 )
 
@@ -147,30 +146,4 @@ func (r territoryReport) furtherFacts(d firstpagetext.Department) doc.Line {
 		words.WithoutAnswer(d.Page()).String(),
 	}, func(fact string) bool { return fact == "" })
 	return quiet(strings.Join(facts, " "))
-}
-
-// printedOverview gives a department that was asked for by itself the overview of a department, because one on another
-// server has no other.
-func (r territoryReport) printedOverview(medium medium) (blocks []doc.Block) {
-	departments := r.departments()
-	if len(departments) == 0 || !r.input.IsOneDepartment {
-		return r.overview(departments, eventv1.Matter_MATTER_PLANS, medium)
-	}
-
-	d, figures := departments[0], r.figures()
-	if signed := figures.Words.Signed(d); signed != "" {
-		blocks = append(blocks, doc.Note(signed))
-	}
-	years := r.reportedYears(d.ID, r.linksOf(d.ID))
-	if d.Headline == nil {
-		return slices.Concat(blocks, []doc.Block{doc.Notice(figures.Words.Gap(d))}, years)
-	}
-
-	figures.Words = figures.Words.AsOf(d)
-	drawn := figures.Overview()
-	blocks = append(blocks, doc.Block{Overview: drawn})
-	if visits := drawn.Visits; visits != nil { // this report has no annex of visits
-		blocks, drawn.Visits = append(blocks, doc.NewSection("visits", doc.Plain(visits.Title), visits.Blocks...)), nil
-	}
-	return slices.Concat(blocks, years, []doc.Block{r.Section("plans", "page/region-plans", r.plans(d)...)})
 }

@@ -2,7 +2,6 @@ package report
 
 import (
 	"slices"
-	"strings"
 
 	"tavolo/internal/wording/firstpagetext"
 	"tavolo/pkg/typed"
@@ -18,7 +17,12 @@ func (r territoryReport) yearsOverview(regions []region, matter eventv1.Matter, 
 	var blocks []doc.Block
 	for _, region := range regions {
 		rows := r.yearRows(region.departments, matter)
-		all, blocks = append(all, rows...), append(blocks, r.regionYears(region, r.pictureTable(region.departments, rows, years)))
+		picture := r.pictureTable(region.departments, rows, years)
+		if table := picture.Table; len(rows) > 1 {
+			table.Rows = slices.Insert(table.Rows, 0, append(r.totalsRow(rows, years), nil, nil, nil))
+			table.Class += " with-totals"
+		}
+		all, blocks = append(all, rows...), append(blocks, r.regionYears(region, picture))
 	}
 	if len(regions) > 1 {
 		totals := r.yearsTable("page/territory-departments", nil, years)
@@ -60,18 +64,7 @@ func (r territoryReport) pictureTable(departments []firstpagetext.Department, ro
 		notes := stacked(r.cautionsOf(rows[i], years), r.longestWait(d), r.gapInYears(d))
 		table.Rows[i] = append(table.Rows[i], r.cameCell(d.Counts()), r.proposalsCell(d), notes)
 	}
-	if len(rows) > 1 {
-		table.Rows = slices.Insert(table.Rows, 0, append(r.totalsRow(rows, years), nil, nil, nil))
-		table.Class += " with-totals"
-	}
 	return block
-}
-
-func (r territoryReport) shortPeriod() string {
-	if year, beginsYear := strings.CutSuffix(r.input.From, "-01-01"); beginsYear && r.input.To == year+"-12-31" {
-		return year
-	}
-	return r.period()
 }
 
 // linksOf returns nil for a department on another server, which has no tabs here.
@@ -124,5 +117,5 @@ func (r territoryReport) cameCell(counts firstpagetext.Counts) doc.Line {
 	if counts.Decisions.IsZero() {
 		return quiet(r.Say("page/region-figure-unknown"))
 	}
-	return doc.Plain(r.words().FigureOf(counts.Users, counts.People))
+	return doc.Plain(r.words().Came(counts))
 }

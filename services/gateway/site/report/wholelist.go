@@ -13,12 +13,12 @@ import (
 	"tavolo/services/gateway/site/internal/overview"
 )
 
-// loadList returns the first page of decisions or, for whole lists, all of them.
+// loadList returns the first page of decisions or, for whole lists and for one year, all of them.
 func (in *Input) loadList(
 	r *site.Request, request *apiv1.ListEvaluatedDecisionsRequest,
 ) (*apiv1.ListEvaluatedDecisionsResponse, error) {
 	request.WithPublicReasons = true
-	if !in.hasWholeLists {
+	if !in.hasWholeLists && in.calendarYear() == "" {
 		return rpc.ListEvaluatedDecisions.Call(r.Context(), r.API, request)
 	}
 	return loadWholeList(r.Context(), rpc.Queries{API: r.API}, request, r.Now())

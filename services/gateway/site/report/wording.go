@@ -24,7 +24,7 @@ func (r report) textWriter(department *apiv1.WorkspaceView) headlinetext.Writer 
 func (r report) words() firstpagetext.Writer {
 	writer := overview.NewWriter(r.Locale, r.input.MainResults, r.input.From)
 	writer.Groups, writer.Broad = overview.GroupTitles(r.input.Workspace), r.input.Who == evidence.Broad
-	writer.Now = r.input.AsOf.AsTime()
+	writer.Now, writer.SmallCells = r.input.AsOf.AsTime(), r.input.smallCells
 	return writer
 }
 
@@ -62,15 +62,29 @@ func (r report) selection() string {
 
 func (r report) period() string { return r.DayRange(r.input.From, r.input.To) }
 
+// calendarYear returns the year that is the whole period, or "".
+func (in *Input) calendarYear() string {
+	if year, beginsYear := strings.CutSuffix(in.From, "-01-01"); beginsYear && in.To == year+"-12-31" {
+		return year
+	}
+	return ""
+}
+
+func (r report) shortPeriod() string { return cmp.Or(r.input.calendarYear(), r.period()) }
+
 func (r report) filterText() string {
+	parts := r.criteria()
+	if group := r.input.Filter.GetInitiative(); group != "" {
+		parts = slices.Insert(parts, 0, r.groupTitle(group))
+	}
+	return strings.Join(parts, ", ")
+}
+
+// criteria names the filters other than the group.
+func (r report) criteria() (parts []string) {
 	filter := r.input.Filter
 	if filter == nil {
-		return ""
-	}
-
-	var parts []string
-	if filter.Initiative != "" {
-		parts = append(parts, r.groupTitle(filter.Initiative))
+		return nil
 	}
 
 	for _, criterion := range []protoreflect.Enum{filter.Scope, filter.Area, filter.Stage, filter.Kind} {
@@ -86,7 +100,7 @@ func (r report) filterText() string {
 		parts = append(parts, r.Say("page/origin-written-later"))
 	}
 
-	return strings.Join(parts, ", ")
+	return parts
 }
 
 func (r report) regionName(code string) string {
@@ -113,14 +127,20 @@ func (r report) dateLines() []doc.Block {
 		blocks[0] = r.Note("page/report-date-as-of", "day", reportDay, "as_of", asOf)
 	}
 
-	// LatestLabels reproduces figures under the earlier rules. These applied a group's most recent scope even to its
-	// older decisions. Tell the reader about that.
-	if period := r.input.Filter.GetPeriod(); period.GetLatestLabels() && period.GetKnownAt() != nil {
-		blocks = append(blocks, r.Notice("page/report-latest-labels"))
-	} else if period.GetEarlierRoles() && period.GetKnownAt() != nil {
-		blocks = append(blocks, r.Notice("page/report-earlier-roles"))
+	return append(blocks, r.earlierRules()...)
+}
+
+// earlierRules says that a citation follows the rules of its time. LatestLabels applies a group's most recent scope
+// even to its older decisions.
+func (r report) earlierRules() []doc.Block {
+	switch period := r.input.Filter.GetPeriod(); {
+	case period.GetKnownAt() == nil:
+	case period.LatestLabels:
+		return []doc.Block{r.Notice("page/report-latest-labels")}
+	case period.EarlierRoles:
+		return []doc.Block{r.Notice("page/report-earlier-roles")}
 	}
-	return blocks
+	return nil
 }
 
 func (r report) percent(share *apiv1.TableShare) string {

@@ -64,11 +64,13 @@ func (r report) yearsTable(nameKey string, rows []yearRow, years []*apiv1.YearCo
 	return doc.Block{Table: table}
 }
 
-func (r report) yearName(year *apiv1.YearCounts) string {
-	if int(year.Year) >= r.input.AsOf.AsTime().In(italy.Zone).Year() {
-		return r.Say("page/years-not-ended", "year", doc.Itoa(year.Year))
+func (r report) yearName(year *apiv1.YearCounts) string { return r.nameOfYear(doc.Itoa(year.Year)) }
+
+func (r report) nameOfYear(year string) string {
+	if year >= doc.Itoa(r.input.AsOf.AsTime().In(italy.Zone).Year()) {
+		return r.Say("page/years-not-ended", "year", year)
 	}
-	return doc.Itoa(year.Year)
+	return year
 }
 
 func (r report) yearCell(row yearRow, year *apiv1.YearCounts) doc.Line {

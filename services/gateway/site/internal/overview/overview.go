@@ -31,8 +31,7 @@ var exampleKeys = map[eventv1.Matter]string{
 func (f Figures) Overview() *doc.Overview {
 	loc, page := f.locale(), f.Headline.GetFirstPage()
 	overview := &doc.Overview{
-		Facts: append(f.Facts(), f.furtherFacts()...), Closing: f.Closing(),
-		Columns: []string{loc.Say("page/role"), loc.Say("page/decision"), loc.Say("page/marks-outcome"), loc.Say("page/date-day")},
+		Facts: f.AllFacts(), Closing: f.Closing(),
 	}
 	overview.Warnings, overview.Visits = f.visits()
 
@@ -61,12 +60,13 @@ func (f Figures) Facts() []doc.Fact {
 	).Facts
 }
 
-func (f Figures) furtherFacts() []doc.Fact {
-	return doc.Facts(
+// AllFacts adds the lines that only some departments have.
+func (f Figures) AllFacts() []doc.Fact {
+	return append(f.Facts(), doc.Facts(
 		f.fact("page/overview-advice", doc.Emphasized(f.Words.Advice(f.Headline.GetFirstPage()))),
 		f.fact("page/overview-votes", doc.Plain(LostVotes(f.locale(), f.Headline))),
 		f.fact("page/overview-peers", doc.Emphasized(f.Words.PeersDecided(f.Headline.GetFirstPage()))),
-	).Facts
+	).Facts...)
 }
 
 // LostVotes says that service users are regularly outvoted. It is "" unless the reader gets that caution.

@@ -114,23 +114,39 @@ func (f Figures) Deciders(deciders *apiv1.Deciders) string {
 }
 
 func (f Figures) note(d *apiv1.DecisionRoles) string {
-	var notes []string
+	var group string
 	if f.NamesGroups {
-		notes = append(notes, f.Words.GroupTitle(d.Initiative)+".")
+		group = f.Words.GroupTitle(d.Initiative) + "."
 	}
-	if d.Summary.GetOutside().GetByManagement() {
-		notes = append(notes, f.locale().Say("page/overview-by-management"))
+	return sentences(group, f.ByManagement(d), f.Followed(d), f.Reason(d))
+}
+
+// ByManagement says that the management took an outside decision, or is "".
+func (f Figures) ByManagement(d *apiv1.DecisionRoles) string {
+	if !d.Summary.GetOutside().GetByManagement() {
+		return ""
 	}
+	return f.locale().Say("page/overview-by-management")
+}
+
+// Followed says whether an outside decision followed the group, or is "".
+func (f Figures) Followed(d *apiv1.DecisionRoles) string {
 	if _, followed := catalogue.EnumCode(d.Summary.GetOutside().GetFollowed()); followed != "" {
-		notes = append(notes, f.locale().Say("followed/"+followed)+".")
+		return f.locale().Say("followed/"+followed) + "."
+	}
+	return ""
+}
+
+// Reason quotes the reason for the answer to a request, or is "".
+func (f Figures) Reason(d *apiv1.DecisionRoles) string {
+	request := d.Summary.GetRequest()
+	if request.GetAnswer() == "" || request.Reason == "" || gaptext.IsWaiting(request.Reason) {
+		return ""
 	}
 
-	if request := d.Summary.GetRequest(); request.GetAnswer() != "" && request.Reason != "" && !gaptext.IsWaiting(request.Reason) {
-		key := "page/overview-reason"
-		if request.WrittenDown || request.PassedOnAt != nil {
-			key = "page/overview-reason-noted"
-		}
-		notes = append(notes, f.locale().Say(key, "reason", f.Words.Quote(&apiv1.Quote{Wording: request.Reason}).Text))
+	key := "page/overview-reason"
+	if request.WrittenDown || request.PassedOnAt != nil {
+		key = "page/overview-reason-noted"
 	}
-	return sentences(notes...)
+	return f.locale().Say(key, "reason", f.Words.Quote(&apiv1.Quote{Wording: request.Reason}).Text)
 }

@@ -1,0 +1,104 @@
+package doc
+
+import (
+	"math"
+	"strings"
+
+	"tavolo/internal/outcomes/followup"
+	"tavolo/internal/wording/squaretext"
+)
+
+// This file draws squares and bars with shaded characters, so that a Word or ODT file needs no picture.
+
+// mark is some characters. They are shaded if paints has their kind.
+type mark struct {
+	text, kind string
+	isSquare   bool
+}
+
+// paint has the colours of style.css. The fills differ in lightness, so that they survive a photocopy.
+type paint struct {
+	fill, ink, rim string
+	// rimWidth is in eighths of a point.
+	rimWidth int
+}
+
+var paints = map[string]paint{
+	"decisive": {"00664A", "FFFFFF", "00664A", 4}, "consultative": {"F7D48A", "17212B", "A86D00", 4},
+	"none": {"FFFFFF", "17212B", "A32032", 12}, "other": {"8C99A6", "17212B", "455B71", 4},
+	"questioned": {"EFEAFB", "4B2E9B", "4B2E9B", 4},
+}
+
+// squareFont comes with Windows and has every sign. Other systems substitute a font.
+const squareFont = "Segoe UI Symbol"
+
+const unbrokenSpace = "\u00a0"
+
+// signCharacters are padded to about the same width.
+var signCharacters = map[followup.Sign]string{
+	followup.SignDone: "✓", followup.SignInPart: "½", followup.SignWaiting: "…", followup.SignOverdue: "\u00a0!\u00a0",
+	followup.SignStopped: "✕", followup.NoSign: "\u00a0\u00a0\u00a0",
+}
+
+// The width of a whole bar, and of a digit, counted in spaces of Calibri.
+const spacesInChart, spacesInCell, spacesPerDigit = 56, 20, 2.25
+
+func marksOf(piece Piece) (marks []mark) {
+	switch tally := piece.Tally; {
+	case piece.Square != nil:
+		return []mark{squareMark(*piece.Square), {text: unbrokenSpace}}
+	case tally == nil:
+		return nil
+	case tally.IsBar:
+		return barMarks(tally)
+	}
+
+	for _, run := range piece.Tally.Runs {
+		for range run.N {
+			marks = append(marks, squareMark(Square{run.Kind, run.Sign}), mark{text: " "})
+		}
+	}
+	return marks
+}
+
+func squareMark(square Square) mark {
+	if square.Kind == "questioned" {
+		return mark{"\u202f?\u202f", square.Kind, true}
+	}
+	return mark{signCharacters[square.Sign], square.Kind, true}
+}
+
+func barMarks(tally *Tally) (marks []mark) {
+	width, signs := float64(spacesInCell), squaretext.BySign(tally.Runs)
+	if tally.Scale > 0 {
+		width, signs = spacesInChart, nil
+	}
+
+	for _, role := range squaretext.ByRole(tally.Runs) {
+		number := Itoa(role.N)
+		spaces := max(0, int(math.Round(width*tally.share(role)-spacesPerDigit*float64(len(number)))))
+		text := strings.Repeat(unbrokenSpace, spaces/2) + number + strings.Repeat(unbrokenSpace, spaces-spaces/2)
+		marks = append(marks, mark{text: text, kind: role.Kind}, mark{text: " "})
+	}
+	for _, sign := range signs {
+		marks = append(marks, squareMark(BareSign(sign.Sign)), mark{text: unbrokenSpace + Itoa(sign.N) + " "})
+	}
+	return marks
+}
+
+// keyLines returns a line for the fills, and one for the signs if there are any.
+func keyLines(key []KeyEntry) []Line {
+	var fills, signs Line
+	for _, entry := range key {
+		switch {
+		case entry.IsUnused:
+		case entry.Kind != "":
+			fills = append(fills, Piece{Text: entry.Word + ":", Strong: true, Square: &Square{Kind: entry.Kind}}).Add(" " + entry.Meaning + "  ")
+		case entry.Sign != followup.NoSign:
+			signs = append(signs, Piece{Text: entry.Meaning + ".  ", Square: new(BareSign(entry.Sign))})
+		default:
+			signs = signs.Add(entry.Meaning + ".  ")
+		}
+	}
+	return append(OptionalLine(fills), OptionalLine(signs)...)
+}

@@ -1,0 +1,118 @@
+package report
+
+import (
+	"slices"
+	"strings"
+
+	"tavolo/internal/outcomes/followup"
+	"tavolo/internal/wording/firstpagetext"
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/site/doc"
+)
+
+// This file lists each decision of a report once, with its outcome in the words of the summary.
+
+var resultsOfAdvice = []followup.Result{followup.ResultFollowed, followup.ResultFollowedInPart, followup.ResultNotFollowed}
+
+// departmentAnnex has a table for each matter, and one for the decisions that are in none.
+func (r report) departmentAnnex() []doc.Block {
+	listed := r.input.decisions.GetDecisions()
+	if len(listed) == 0 {
+		return nil
+	}
+
+	var blocks []doc.Block
+	if total := r.input.decisions.Total; len(listed) < int(total) {
+		blocks = append(blocks, r.Note("page/report-annex-latest", "n", len(listed), "all", total))
+	}
+
+	byMatter := map[eventv1.Matter][]*apiv1.EvaluatedDecision{}
+	for _, evaluated := range listed {
+		matter := evaluated.Decision.Matter
+		if evaluated.Kind == "" || !slices.Contains(decision.Matters(), matter) || evaluated.Decision.Summary.GetRequest().GetToOtherBody() {
+			matter = eventv1.Matter_MATTER_UNSPECIFIED
+		}
+		byMatter[matter] = append(byMatter[matter], evaluated)
+	}
+
+	for _, matter := range append(decision.Matters(), eventv1.Matter_MATTER_UNSPECIFIED) {
+		if len(byMatter[matter]) == 0 {
+			continue
+		}
+		title := r.Say("page/report-annex-uncounted")
+		if matter != eventv1.Matter_MATTER_UNSPECIFIED {
+			title = r.words().Title(matter)
+		}
+		table := r.annexTable(byMatter[matter], r.rowAddress, true)
+		blocks = append(blocks, doc.NewSection("decisions-"+doc.Itoa(int(matter)), doc.Plain(title), table))
+	}
+	return []doc.Block{r.Section("decisions", "page/report-annex", blocks...)}
+}
+
+// territoryAnnex is empty if loadPlans loaded nothing, or if no department decided on plans.
+func (r territoryReport) territoryAnnex(departments []firstpagetext.Department) []doc.Block {
+	var sections []doc.Block
+	for i, d := range departments {
+		total := d.Page().GetRows()
+		if r.input.plans == nil || len(total) == 0 || total[0].Decisions == 0 {
+			continue
+		}
+
+		var blocks []doc.Block
+		if listed := r.input.plans[d.ID]; len(listed) == 0 {
+			blocks = r.plans(d)
+		} else if blocks = []doc.Block{r.annexTable(listed, r.planAddress, false)}; len(listed) < int(total[0].Decisions) {
+			blocks = append(blocks, r.Note("page/report-annex-latest", "n", len(listed), "all", total[0].Decisions))
+		}
+		sections = append(sections, doc.NewSection("plans-"+doc.Itoa(i), doc.UserText(typed.Line(d.Name)), blocks...))
+	}
+
+	if len(sections) == 0 {
+		return nil
+	}
+	return []doc.Block{r.Section("plans", "page/report-annex-plans", sections...)}
+}
+
+func (r report) annexTable(listed []*apiv1.EvaluatedDecision, address func(*apiv1.DecisionRoles) string, explainsRoles bool) doc.Block {
+	table := r.Table("page/report-decisions", "page/decision", "page/marks-outcome", "page/group-users-role")
+	table.Class, table.Widths = "annex", []int{46, 35, 19}
+	if explainsRoles {
+		table.Class, table.Widths = "annex explained", []int{38, 31, 31}
+	}
+
+	for _, evaluated := range listed {
+		row := r.decisionRow(evaluated)
+		about := strings.Join(slices.DeleteFunc([]string{row.Day, typed.Isolate(row.Where), row.Changed},
+			func(text string) bool { return text == "" }), " · ")
+		role := doc.Line{row.Role}
+		if explainsRoles {
+			role = stacked(role, quiet(row.Reason))
+		}
+		table.AddRow(stacked(doc.Line{{Text: row.Wording, Href: address(evaluated.Decision)}}, quiet(about)),
+			r.outcomeCell(evaluated, row), role)
+	}
+	return doc.Block{Table: table}
+}
+
+func (r report) outcomeCell(evaluated *apiv1.EvaluatedDecision, row decisionRow) doc.Line {
+	d, result, figures := evaluated.Decision, followup.Result(evaluated.Result), r.figures()
+	figures.Words.MaxQuote = 0
+
+	var totals, progress, followed string
+	if row.Result != "" {
+		totals = row.Result + "."
+	}
+	if d.Summary.GetRequest() != nil {
+		progress = r.progress(evaluated)
+	}
+	if !slices.Contains(resultsOfAdvice, result) {
+		followed = figures.Followed(d)
+	}
+
+	name := resultPiece(statusText(row.Status), result)
+	name.Strong = true
+	return stacked(doc.Line{name}, quiet(sentences(totals, progress, figures.ByManagement(d), followed, figures.Reason(d))))
+}

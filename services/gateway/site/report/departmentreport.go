@@ -1,0 +1,96 @@
+package report
+
+import (
+	"slices"
+
+	"tavolo/internal/wording/firstpagetext"
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/export"
+	"tavolo/pkg/typed"
+	"tavolo/services/gateway/site/cautiontext"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/tabs"
+)
+
+// departmentReport is also that of a group, if the filter selects one.
+func departmentReport(loc doc.Locale, input Input) doc.Document {
+	input.smallCells = largestThreshold(input.Workspace)
+	r := report{loc, input}
+	department := firstpagetext.Department{ID: input.Workspace.GetId(), Headline: r.headline()}
+	cautions := r.listCautions(cautionLinks{})
+
+	content := paper{
+		kind: r.Say("page/report"), subject: export.DepartmentName(input.Workspace),
+		summary: r.departmentSummary(department, cautions), annex: r.departmentAnnex(),
+		details: append(r.departmentDetails(department, &input.links, cautions), r.citedFigures()...),
+		method:  r.reportMethod(doc.PlainText(r.figures().Closing())),
+	}
+	if group := input.Filter.GetInitiative(); group != "" {
+		content.kind = r.Say("page/report-of-group") + " · " + typed.Isolate(typed.Line(content.subject))
+		content.subject = r.groupTitle(group)
+	}
+
+	document := r.paperDocument(content)
+	document.Actions = r.reportActions()
+	return document
+}
+
+// namesInFile omits a department or a group that has only its id.
+func (r report) namesInFile() (names []string) {
+	if department := r.input.Workspace; department.GetName() != department.GetId() {
+		names = append(names, department.Name)
+	}
+	if group := r.input.Filter.GetInitiative(); r.groupTitle(group) != group {
+		names = append(names, r.groupTitle(group))
+	}
+	return names
+}
+
+func (r report) departmentSummary(d firstpagetext.Department, cautions cautionList) (blocks []doc.Block) {
+	counted := tallyOf([]firstpagetext.Department{d})
+	blocks = r.lead(counted, false)
+	for _, warning := range r.figures().Warnings() {
+		blocks = append(blocks, doc.Block{Para: &doc.Para{Line: warning, Class: "notice"}})
+	}
+
+	var wait, cautioned string
+	if waits := d.Page().GetLongestWaits(); len(waits) > 0 {
+		wait = r.Say("page/report-longest-wait", "wait", r.words().AsOf(d).Waited(waits[0].At))
+	}
+	if n := len(cautions.entries); n > 0 {
+		names := []string{r.Say("page/report-n-cautions", "n", n)}
+		for _, caution := range cautiontext.Shown(d.Headline) {
+			names = append(names, r.textWriter(nil).CautionName(caution.Code)+".")
+		}
+		cautioned = sentences(slices.Compact(names)...)
+	}
+
+	points := r.points(point{"page/report-results", r.results(counted.parts)}, point{"page/report-waits", wait},
+		point{"page/cautions", cautioned})
+	return slices.Concat(blocks, points, r.charts(counted))
+}
+
+// departmentDetails takes no links for a department on another server.
+func (r report) departmentDetails(d firstpagetext.Department, links *tabs.Links, cautions cautionList) (blocks []doc.Block) {
+	if tables := r.yearByYear(d.ID, decision.Matters(), links); len(tables) > 0 {
+		blocks = append(blocks, r.Section("years", "page/report-by-year", slices.Insert(tables, 0, r.cellKey())...))
+	}
+
+	figures := r.figures()
+	figures.Words = figures.Words.AsOf(d)
+	if facts := figures.AllFacts(); len(facts) > 0 {
+		title := r.Plain("page/report-facts", "period", r.shortPeriod())
+		blocks = append(blocks, doc.NewSection("facts", title, doc.Facts(facts...)))
+	}
+
+	var visits []doc.Line
+	for _, visit := range d.Page().GetVisits() {
+		visits = append(visits, doc.Emphasized(r.words().Visit(visit)))
+	}
+	blocks = append(blocks, r.OptionalList("visits", "page/first-visits", visits)...)
+
+	if listed := cautions.blocks(); len(listed) > 0 {
+		blocks = append(blocks, r.Section("cautions", "page/cautions", listed...))
+	}
+	return blocks
+}

@@ -1,0 +1,192 @@
+package report
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"tavolo/internal/outcomes/followup"
+	"tavolo/internal/wording/firstpagetext"
+	"tavolo/internal/wording/squaretext"
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/evidence"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/site/doc"
+)
+
+// This file words the answer on a report's first page. A sentence without facts is "".
+
+// tally is the decisions of some departments on the first matter that has any, or else on plans.
+type tally struct {
+	departments []firstpagetext.Department
+	matter      eventv1.Matter
+	parts       []*apiv1.RowPart
+}
+
+func tallyOf(departments []firstpagetext.Department) tally {
+	for _, matter := range decision.Matters() {
+		if parts := partsOn(matter, departments); len(parts) > 0 {
+			return tally{departments, matter, parts}
+		}
+	}
+	return tally{departments: departments, matter: eventv1.Matter_MATTER_PLANS}
+}
+
+func partsOn(matter eventv1.Matter, departments []firstpagetext.Department) (parts []*apiv1.RowPart) {
+	for _, d := range departments {
+		parts = append(parts, firstpagetext.PartsOn(matter, d.Page())...)
+	}
+	return parts
+}
+
+func decisionsIn(parts []*apiv1.RowPart) uint32 { return squaretext.Total(squaretext.Runs(parts...)) }
+
+func (t tally) where(holds func(firstpagetext.Department) bool) []firstpagetext.Department {
+	return slices.DeleteFunc(slices.Clone(t.departments), func(d firstpagetext.Department) bool { return !holds(d) })
+}
+
+func (t tally) in(year *apiv1.YearCounts) yearTotal {
+	var rows []yearRow
+	for _, d := range t.departments {
+		rows = append(rows, yearRow{department: d.ID, matter: t.matter})
+	}
+	return totalOf(rows, year)
+}
+
+var subjectKeys = map[eventv1.Matter]string{
+	eventv1.Matter_MATTER_PLANS: "page/report-on-plans", eventv1.Matter_MATTER_SERVICE: "page/report-on-service",
+	eventv1.Matter_MATTER_GROUP: "page/report-on-group",
+}
+
+func (r report) lead(t tally, countsDepartments bool) []doc.Block {
+	var filter, missing string
+	if criteria := r.criteria(); len(criteria) > 0 {
+		filter = r.Say("page/report-filter", "list", strings.Join(criteria, ", "))
+	}
+	withoutFigures := t.where(func(d firstpagetext.Department) bool { return d.Gap != "" })
+	if len(withoutFigures) > 0 {
+		missing = r.Say("page/report-without-figures", "n", len(withoutFigures))
+	}
+
+	var line doc.Line
+	switch {
+	case len(withoutFigures) > 0 && len(withoutFigures) == len(t.departments):
+		line = doc.Plain(sentences(missing, filter))
+	case len(t.parts) == 0:
+		line = doc.Plain(sentences(r.Say("page/report-no-decision", "when", r.when()), missing, filter))
+	default:
+		line = doc.Plain(r.decisionsCounted(t, countsDepartments)).Add(" ", doc.Strong(r.roles(t))...)
+		if rest := sentences(r.yearBefore(t), missing, filter); rest != "" {
+			line = line.Add(" " + rest)
+		}
+	}
+	return []doc.Block{{Para: &doc.Para{Line: line, Class: "lead"}}}
+}
+
+// when begins a sentence with the period.
+func (r report) when() string {
+	switch year := r.input.calendarYear(); {
+	case year != "":
+		return r.Say("page/report-in-year", "year", r.nameOfYear(year))
+	case r.input.From == "" && r.input.To == "":
+		return r.Say("page/report-in-record")
+	}
+	return r.period()
+}
+
+func (r report) decisionsCounted(t tally, countsDepartments bool) string {
+	subject := r.Say(subjectKeys[t.matter])
+	if countsDepartments {
+		deciding := t.where(func(d firstpagetext.Department) bool { return len(firstpagetext.PartsOn(t.matter, d.Page())) > 0 })
+		subject += ", " + r.Say("page/report-in-departments", "n", len(deciding))
+	}
+
+	text := r.Say("page/report-counted", "when", r.when(), "decisions", r.Say("page/report-n-counted", "n", decisionsIn(t.parts)),
+		"on", subject)
+	if t.matter != eventv1.Matter_MATTER_PLANS {
+		text = sentences(r.Say("page/region-no-plans"), text)
+	}
+	return text
+}
+
+func (r report) roles(t tally) string {
+	if r.input.Who == evidence.Broad {
+		return r.Say("page/report-roles-broad", "list", r.words().Roles(t.parts))
+	}
+	return r.Say("page/report-roles", "list", r.words().Roles(t.parts))
+}
+
+// yearBefore compares only a calendar year, because no other period has a like one before it.
+func (r report) yearBefore(t tally) string {
+	reported, _ := strconv.Atoi(r.input.calendarYear())
+	for _, year := range r.input.MainResults.GetYears() {
+		total := t.in(year)
+		if int(year.Year) != reported-1 || len(total.parts) == 0 {
+			continue
+		}
+
+		name := doc.Itoa(year.Year)
+		return sentences(r.Say("page/report-year-before", "year", name, "list", r.words().Roles(total.parts)), r.missingIn(year, total))
+	}
+	return ""
+}
+
+func (r report) missingIn(year *apiv1.YearCounts, total yearTotal) string {
+	if total.missingDepartments == 0 {
+		return ""
+	}
+	return r.Say("page/report-year-lacks", "n", total.missingDepartments, "year", doc.Itoa(year.Year))
+}
+
+// results has the words of the annex, in the order of the signs.
+func (r report) results(parts []*apiv1.RowPart) string {
+	var withSay, known uint32
+	counts := map[followup.Result]uint32{}
+	for _, part := range parts {
+		if kind := evidence.RowWord(part.Kind); kind == evidence.WordDecisive || kind == evidence.WordConsultative {
+			withSay += part.Decisions
+		}
+		for _, result := range part.Results {
+			counts[followup.Result(result.Code)] += result.Decisions
+		}
+	}
+
+	var texts []string
+	for _, sign := range followup.Signs {
+		for _, result := range followup.Results {
+			if n := counts[result]; n > 0 && result.Sign() == sign {
+				texts, known = append(texts, strings.Replace(r.words().Result(result, n), " ", "\u00a0", 1)), known+n
+			}
+		}
+	}
+
+	var listed, unknown string
+	if known > 0 {
+		listed = r.Say("page/report-results-of", "n", withSay, "list", r.List(texts))
+	}
+	if known < withSay {
+		unknown = r.Say("page/years-lacks-results", "n", withSay-known)
+	}
+	return sentences(listed, unknown)
+}
+
+// point is an entry of the summary's list.
+type point struct{ labelKey, text string }
+
+func (r report) points(points ...point) []doc.Block {
+	var lines []doc.Line
+	for _, p := range points {
+		if p.text != "" {
+			lines = append(lines, doc.Strong(r.Say(p.labelKey)+".").Add(" "+p.text))
+		}
+	}
+	if len(lines) == 0 {
+		return nil
+	}
+	return []doc.Block{doc.Bullets(lines)}
+}
+
+func sentences(texts ...string) string {
+	return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), " ")
+}

@@ -1,0 +1,64 @@
+package report
+
+import (
+	"slices"
+
+	"tavolo/internal/figures"
+	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/site/doc"
+)
+
+// minBesideSurvey is the number of departments that must answer before a territory is set beside the survey.
+const minBesideSurvey = 3
+
+var surveyedRoles = []string{"decisive", "consultative", "none", "other"}
+
+// isLikeSurvey reports whether the report asks what the survey did: about the plans of whole departments in one year.
+func (in *TerritoryInput) isLikeSurvey() bool {
+	filter := in.Filter
+	isFiltered := filter.Initiative != "" || filter.Scope != 0 || filter.Area != 0 || filter.Stage != 0 || filter.Kind != 0 ||
+		filter.Period.GetOrigin() != 0
+	return in.calendarYear() != "" && in.Who != evidence.Broad && !isFiltered && !in.IsOneDepartment &&
+		!figures.BeforeMatters(filter.Period)
+}
+
+// besideSurvey never says how many roles are not confirmed, because answers are secret.
+func (r territoryReport) besideSurvey() []doc.Block {
+	whole := r.input.table3
+	table := r.Table("page/report-survey-caption", "page/report-survey-caption")
+	table.Class, table.Widths = "beside-survey", []int{3, 1, 1, 1, 1}
+	recorded := []doc.Line{r.Plain("page/report-survey-recorded", "name", typed.Isolate(r.input.Name), "year", r.periodInTitle())}
+	published := []doc.Line{r.Plain("page/report-survey-published")}
+	share := func(s *apiv1.TableShare) doc.Line {
+		return r.Plain("page/count-of", "count", s.GetN(), "all", s.GetOf())
+	}
+
+	var missing, questioned uint32
+	for _, role := range surveyedRoles {
+		i := slices.IndexFunc(whole.GetRows(), func(row *apiv1.Table3Row) bool { return row.Item == "role" && row.Option == role })
+		if i < 0 || whole.Rows[i].Evidenced.GetOf() < minBesideSurvey {
+			return nil
+		}
+
+		row := whole.Rows[i]
+		table.Columns = append(table.Columns, r.optionName(row))
+		recorded, published = append(recorded, share(row.Evidenced)), append(published, share(row.Published))
+		missing, questioned = row.Missing+whole.ReceivedLeftOut, questioned+row.Questioned
+	}
+	table.Rows = [][]doc.Line{recorded, published}
+
+	note := sentences(r.Say("page/report-survey-rule"), r.counted("page/table3-too-few", whole.TooFew),
+		r.counted("page/report-survey-missing", missing), r.counted("page/report-survey-questioned", questioned),
+		r.Say("page/report-survey-sources"))
+	return []doc.Block{r.Section("survey", "page/report-survey", doc.Block{Table: table}, doc.Note(note))}
+}
+
+// counted returns "" for zero.
+func (r report) counted(key string, n uint32) string {
+	if n == 0 {
+		return ""
+	}
+	return r.Say(key, "n", n)
+}
