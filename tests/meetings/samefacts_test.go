@@ -198,7 +198,21 @@ func (d *drawnDepartment) facts() []string {
 	return facts
 }
 
-// overview returns the patterns of a web page, which has the counts as its squares' names, or else those of a file.
+// shadedRun is a square or a part of a bar in a Word file.
+var shadedRun = regexp.MustCompile(`<w:r><w:rPr>(<w:rFonts [^>]*>)?<w:noProof/>.*?</w:r>(<w:r><w:rPr></w:rPr><w:t [^>]*>\x{2007}</w:t></w:r>)?`)
+
+// published hides a small number of service users in the first pattern, as a report does.
+func (d *drawnDepartment) published(patterns ...string) []string {
+	if d.users < 5 {
+		patterns[0] = strings.NewReplacer(
+			fmt.Sprintf("were %d of", d.users), "were fewer than 5 of",
+			fmt.Sprintf(`\D+%d of %d\D+%d of`, d.users, d.people, d.proposed), fmt.Sprintf(`\D+fewer than 5 of %d\D+%d of`, d.people, d.proposed),
+		).Replace(patterns[0])
+	}
+	return patterns
+}
+
+// overview returns the patterns of a web page, which has the counts as its squares' names, or else those of the terminal.
 func (d *drawnDepartment) overview(isPage bool) []string {
 	texts := append(d.facts(), fmt.Sprintf("%d decisions were written down later", d.items))
 	for matter := range drawnMatters {
@@ -306,9 +320,12 @@ func (d *drawnDepartment) expectSquaresOnPages(t *testing.T, page func(address s
 		{"/audit", `class="answer"`, "</section>"}, {"/audit", `class="subject"`, `class="source"`},
 		{"/i/g/roles?year=all", `class="answer"`, "</section>"}, {"/audit/decisions", "<tbody", "</tbody>"},
 		{"/audit/groups", `id="groups"`, "</table>"}, {"/audit/groups", `id="years"`, "</table>"},
-		{"/report", `class="answer"`, "</section>"}, {"/report", `id="decisions"`, "</table>"},
+		{"/report", `id="years"`, "</section>"}, {"/report", `id="decisions"`, "</section>"},
 	} {
 		part := between(page("/w/"+d.id+place.address), place.start, place.end)
+		if place.address == "/report" { // its key comes first
+			_, part, _ = strings.Cut(part, "<table")
+		}
 		expectSquares(t, d.id+place.address+" at "+place.start, part, d.decisions, 0, 1, 2)
 	}
 }
@@ -444,7 +461,9 @@ func TestEveryReaderGetsTheCountsOfDrawnDepartments(t *testing.T) {
 
 	raw := func(address string) string { return operator.ExpectPage(address, nil, http.StatusOK) }
 	page := func(address string) string { return withoutMarkup(raw(address)) }
-	word := func(address string) string { return withoutMarkup(Unzip(t, []byte(raw(address+"?lang=en")))) }
+	word := func(address string) string {
+		return withoutMarkup(shadedRun.ReplaceAllString(Unzip(t, []byte(raw(address+"?lang=en"))), ""))
+	}
 	terminal := func(args ...string) string {
 		args = append(args, "--server", server.Browser().Server.URL(), "--token", server.OperatorToken())
 		return withoutMarkup(ExpectCommand(t, 0, "", args...))
@@ -481,15 +500,22 @@ func TestEveryReaderGetsTheCountsOfDrawnDepartments(t *testing.T) {
 			"the report": page("/w/" + d.id + "/report"), "Word": word("/v1/workspaces/" + d.id + "/report.docx"),
 			"the terminal": terminal("report", "--workspace", d.id),
 		} {
-			expectPatterns(t, reader, text, append(d.overview(reader == "the report"), d.yearByYear(), definition(d))...)
+			want := d.overview(false)
+			if reader != "the terminal" {
+				want = append(d.published(d.facts()...), d.plans...)
+			}
+			expectPatterns(t, reader, text, append(want, d.yearByYear(), definition(d))...)
 			ExpectTexts(t, reader, text, "!people who decided", "!Proposed by")
 		}
 		for reader, text := range territory {
-			years := d.yearsRow(0)
-			if reader == "the territory in the terminal" {
-				years = d.heading() + d.years(0)
+			want := d.published(d.yearsRow(0))
+			switch reader {
+			case "the territory":
+				want = []string{d.row(), d.yearsRow(0)}
+			case "the territory in the terminal":
+				want = []string{d.row(), d.heading() + d.years(0)}
 			}
-			expectPatterns(t, reader, text, append(slices.Clone(d.plans), d.row(), years, definition(d))...)
+			expectPatterns(t, reader, text, append(slices.Concat(d.plans, want), definition(d))...)
 			ExpectTexts(t, reader, text, "!people who decided", "!Proposed by")
 		}
 

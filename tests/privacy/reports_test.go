@@ -13,9 +13,9 @@ import (
 )
 
 var (
-	reportRoute    = regexp.MustCompile(`/report(\.docx)?($|\?)`)
+	reportRoute    = regexp.MustCompile(`/report(\.docx|\.odt)?($|\?)`)
 	unanimousTotal = regexp.MustCompile(`"for":\s*"12"`)
-	reportBody     = regexp.MustCompile(`(?s)<h1.*</main>|<w:body>.*</w:body>`)
+	reportBody     = regexp.MustCompile(`(?s)<h1.*</main>|<w:body>.*</w:body>|<office:body>.*</office:body>`)
 )
 
 func TestReportIsForOutsidersWhoeverPrintsIt(t *testing.T) {

@@ -193,7 +193,7 @@
             {{range .}}<w:tab w:val="left" w:leader="{{if $style.HasDots}}dot{{else}}none{{end}}" w:pos="{{.}}"/>{{end}}
           </w:tabs>
         {{end}}
-        <w:spacing w:before="{{.Before}}" w:after="{{.After}}"/>
+        <w:spacing w:before="{{.Before}}" w:after="{{.After}}"{{if .IsLoose}} w:line="288" w:lineRule="auto"{{end}}/>
         {{if .IsFramed}}<w:ind w:left="90" w:right="90"/>{{end}}
       </w:pPr>
       <w:rPr>{{if .IsTitle}}<w:b/><w:color w:val="17324D"/>{{end}}<w:sz w:val="{{.Size}}"/></w:rPr>

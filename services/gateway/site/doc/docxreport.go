@@ -33,7 +33,7 @@ func (f *docx) reportTable(style string, widths []int, rows [][]Line, hasHeading
 		f.Body.WriteString(`<w:tr><w:trPr><w:cantSplit/>` + repeated + `</w:trPr>`)
 		for i, cell := range row {
 			fmt.Fprintf(f.Body, `<w:tc><w:tcPr><w:tcW w:w="%d" w:type="dxa"/></w:tcPr>`, widths[i])
-			f.paragraph(style, cell, kept)
+			f.paragraph(styleOfCell(style, cell), cell, kept)
 			f.Body.WriteString(`</w:tc>`)
 		}
 		f.Body.WriteString(`</w:tr>`)

@@ -75,6 +75,7 @@
       <style:style style:name="{{.Name}}" style:family="paragraph">
         <style:paragraph-properties fo:margin-top="{{points .Before}}" fo:margin-bottom="{{points .After}}"
           fo:orphans="2" fo:widows="2" fo:keep-with-next="{{if .IsKept}}always{{else}}auto{{end}}"
+          {{if .IsLoose}} fo:line-height="120%"{{end}}
           {{if .StartsPage}} fo:break-before="page"{{end}}
           {{if .IsFramed}} fo:border="0.5pt solid #90a4ae" fo:padding="4pt"{{end}}>
           <style:tab-stops>

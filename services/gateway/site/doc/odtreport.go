@@ -30,7 +30,7 @@ func (f *odt) reportTable(style string, widths []int, rows [][]Line, hasHeadings
 	writeRow := func(row []Line) {
 		f.Body.WriteString(`<table:table-row table:style-name="` + rowStyle + `">`)
 		for _, cell := range row {
-			f.cell(cellStyle, style, cell)
+			f.cell(cellStyle, styleOfCell(style, cell), cell)
 		}
 		f.Body.WriteString(`</table:table-row>`)
 	}

@@ -32,21 +32,22 @@ var paints = map[string]paint{
 // squareFont comes with Windows and has every sign. Other systems substitute a font.
 const squareFont = "Segoe UI Symbol"
 
-const unbrokenSpace = "\u00a0"
+// Neither space breaks a line. LibreOffice would give the usual such space a shade of its own.
+const digitSpace, narrowSpace = "\u2007", "\u202f"
 
 // signCharacters are padded to about the same width.
 var signCharacters = map[followup.Sign]string{
-	followup.SignDone: "✓", followup.SignInPart: "½", followup.SignWaiting: "…", followup.SignOverdue: "\u00a0!\u00a0",
-	followup.SignStopped: "✕", followup.NoSign: "\u00a0\u00a0\u00a0",
+	followup.SignDone: "✓", followup.SignInPart: "½", followup.SignWaiting: "…", followup.SignStopped: "✕",
+	followup.SignOverdue: narrowSpace + "!" + narrowSpace, followup.NoSign: digitSpace + narrowSpace,
 }
 
-// The width of a whole bar, and of a digit, counted in spaces of Calibri.
-const spacesInChart, spacesInCell, spacesPerDigit = 56, 20, 2.25
+// The width of a whole bar, in digits.
+const digitsInChart, digitsInCell = 27, 8
 
 func marksOf(piece Piece) (marks []mark) {
 	switch tally := piece.Tally; {
 	case piece.Square != nil:
-		return []mark{squareMark(*piece.Square), {text: unbrokenSpace}}
+		return []mark{squareMark(*piece.Square), {text: digitSpace}}
 	case tally == nil:
 		return nil
 	case tally.IsBar:
@@ -63,25 +64,25 @@ func marksOf(piece Piece) (marks []mark) {
 
 func squareMark(square Square) mark {
 	if square.Kind == "questioned" {
-		return mark{"\u202f?\u202f", square.Kind, true}
+		return mark{narrowSpace + "?" + narrowSpace, square.Kind, true}
 	}
 	return mark{signCharacters[square.Sign], square.Kind, true}
 }
 
 func barMarks(tally *Tally) (marks []mark) {
-	width, signs := float64(spacesInCell), squaretext.BySign(tally.Runs)
+	width, signs := float64(digitsInCell), squaretext.BySign(tally.Runs)
 	if tally.Scale > 0 {
-		width, signs = spacesInChart, nil
+		width, signs = digitsInChart, nil
 	}
 
 	for _, role := range squaretext.ByRole(tally.Runs) {
 		number := Itoa(role.N)
-		spaces := max(0, int(math.Round(width*tally.share(role)-spacesPerDigit*float64(len(number)))))
-		text := strings.Repeat(unbrokenSpace, spaces/2) + number + strings.Repeat(unbrokenSpace, spaces-spaces/2)
+		spaces := max(0, int(math.Round(width*tally.share(role)))-len(number))
+		text := narrowSpace + strings.Repeat(digitSpace, spaces/2) + number + strings.Repeat(digitSpace, spaces-spaces/2) + narrowSpace
 		marks = append(marks, mark{text: text, kind: role.Kind}, mark{text: " "})
 	}
 	for _, sign := range signs {
-		marks = append(marks, squareMark(BareSign(sign.Sign)), mark{text: unbrokenSpace + Itoa(sign.N) + " "})
+		marks = append(marks, squareMark(BareSign(sign.Sign)), mark{text: narrowSpace + Itoa(sign.N) + "   "})
 	}
 	return marks
 }

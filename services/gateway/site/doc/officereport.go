@@ -23,6 +23,8 @@ type ReportStyle struct {
 	Size, Before, After  int
 	IsTitle, IsKept      bool
 	StartsPage, IsFramed bool
+	// IsLoose keeps rows of squares apart.
+	IsLoose bool
 	// Tabs are the positions of tab stops. HasDots fills the space before them.
 	Tabs    []int
 	HasDots bool
@@ -42,6 +44,7 @@ var reportStyles = []ReportStyle{
 	{Name: "ReportNote", Size: 18, Before: 60, After: 40},
 	{Name: "ReportKey", Size: 18, After: 60, IsKept: true},
 	{Name: "ReportCell", Size: 18, Before: 40, After: 40},
+	{Name: "ReportSquares", Size: 18, Before: 40, After: 40, IsLoose: true},
 	{Name: "ReportBar", Size: 20, Before: 70, Tabs: []int{1200}},
 	{Name: "ReportBox", Size: 21, IsFramed: true, IsKept: true},
 	{Name: "ReportBlanks", Size: 21, Before: 300, Tabs: []int{textWidth / 2, textWidth - 20}, HasDots: true},
@@ -97,6 +100,13 @@ func writeReportBlocks(file reportFile, blocks []Block) {
 			paragraphs("ReportText", factLines(block.Facts)...)
 		}
 	}
+}
+
+func styleOfCell(style string, cell Line) string {
+	if style == "ReportCell" && len(cell) > 0 && cell[0].Tally != nil {
+		return "ReportSquares"
+	}
+	return style
 }
 
 func headingStyle(section *Section) string {

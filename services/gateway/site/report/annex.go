@@ -11,6 +11,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/overview"
 )
 
 // This file lists each decision of a report once, with its outcome in the words of the summary.
@@ -56,16 +57,19 @@ func (r report) departmentAnnex() []doc.Block {
 func (r territoryReport) territoryAnnex(departments []firstpagetext.Department) []doc.Block {
 	var sections []doc.Block
 	for i, d := range departments {
-		total := d.Page().GetRows()
-		if r.input.plans == nil || len(total) == 0 || total[0].Decisions == 0 {
+		rows := d.Page().GetRows()
+		if r.input.plans == nil || len(rows) == 0 || rows[0].Decisions == 0 {
 			continue
 		}
 
-		var blocks []doc.Block
-		if listed := r.input.plans[d.ID]; len(listed) == 0 {
+		listed := slices.DeleteFunc(slices.Clone(r.input.plans[d.ID]), func(evaluated *apiv1.EvaluatedDecision) bool {
+			return !overview.MayBeQuoted(evaluated, rows[0])
+		})
+		blocks := []doc.Block{r.annexTable(listed, r.planAddress, false)}
+		if len(listed) == 0 {
 			blocks = r.plans(d)
-		} else if blocks = []doc.Block{r.annexTable(listed, r.planAddress, false)}; len(listed) < int(total[0].Decisions) {
-			blocks = append(blocks, r.Note("page/report-annex-latest", "n", len(listed), "all", total[0].Decisions))
+		} else if len(listed) < int(rows[0].Decisions) {
+			blocks = append(blocks, r.Note("page/region-plans-listed", "n", len(listed), "all", rows[0].Decisions))
 		}
 		sections = append(sections, doc.NewSection("plans-"+doc.Itoa(i), doc.UserText(typed.Line(d.Name)), blocks...))
 	}
@@ -92,27 +96,30 @@ func (r report) annexTable(listed []*apiv1.EvaluatedDecision, address func(*apiv
 			role = stacked(role, quiet(row.Reason))
 		}
 		table.AddRow(stacked(doc.Line{{Text: row.Wording, Href: address(evaluated.Decision)}}, quiet(about)),
-			r.outcomeCell(evaluated, row), role)
+			r.outcomeCell(evaluated, row, explainsRoles), role)
 	}
 	return doc.Block{Table: table}
 }
 
-func (r report) outcomeCell(evaluated *apiv1.EvaluatedDecision, row decisionRow) doc.Line {
-	d, result, figures := evaluated.Decision, followup.Result(evaluated.Result), r.figures()
-	figures.Words.MaxQuote = 0
+// outcomeCell leaves it to the explanation of the role, if there is one, to say that the management decided.
+func (r report) outcomeCell(evaluated *apiv1.EvaluatedDecision, row decisionRow, explainsRole bool) doc.Line {
+	d, result := evaluated.Decision, followup.Result(evaluated.Result)
 
-	var totals, progress, followed string
-	if row.Result != "" {
-		totals = row.Result + "."
-	}
+	var progress, decider, followed string
 	if d.Summary.GetRequest() != nil {
 		progress = r.progress(evaluated)
 	}
+	if !explainsRole {
+		decider = r.figures().ByManagement(d)
+	}
 	if !slices.Contains(resultsOfAdvice, result) {
-		followed = figures.Followed(d)
+		followed = r.figures().Followed(d)
 	}
 
-	name := resultPiece(statusText(row.Status), result)
-	name.Strong = true
-	return stacked(doc.Line{name}, quiet(sentences(totals, progress, figures.ByManagement(d), followed, figures.Reason(d))))
+	name := doc.Line{resultPiece(statusText(row.Status), result)}
+	name[0].Strong = true
+	if row.Result != "" {
+		name = name.Add(" ", quiet("("+row.Result+")")...)
+	}
+	return stacked(name, quiet(sentences(progress, decider, followed)))
 }

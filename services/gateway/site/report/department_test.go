@@ -2,7 +2,9 @@ package report
 
 import (
 	"bytes"
+	"encoding/xml"
 	"net/url"
+	"strings"
 	"testing"
 	"time"
 
@@ -30,7 +32,7 @@ func sampleReport() Input {
 	}
 	return Input{
 		Workspace: &apiv1.WorkspaceView{Id: "dsm", Name: "DSM <di prova>", Region: "Umbria"}, From: "2026-01-01",
-		Who: "users:strict", Rules: "roles/1", AsOf: march,
+		Who: "users:strict", Rules: "roles/1", Version: "9.8.7", AsOf: march,
 		links: tabs.Links{Workspace: "dsm", Query: url.Values{"from": {"2026-01-01"}}},
 		decisions: &apiv1.ListEvaluatedDecisionsResponse{
 			Total: 300, Decisions: []*apiv1.EvaluatedDecision{{Decision: rejected, Kind: "decisive"}},
@@ -46,27 +48,64 @@ func reportIn(t *testing.T, lang doc.Locale, input Input) string {
 func TestReportListsTheLatestDecisionsAndTheMethod(t *testing.T) {
 	t.Parallel()
 
-	doctest.WantTexts(t, "report", reportIn(t, "en", sampleReport()), "DSM &lt;di prova&gt;", "“Close &lt;north&gt;”",
-		"Rejected", "2 for, 8 against", "Plans", "latest 1 of 300", "/w/dsm/report?annexes=all&amp;from=2026-01-01#decisions", "roles/1")
+	page := reportIn(t, "en", sampleReport())
+	doctest.WantTexts(t, "report", page, "DSM &lt;di prova&gt;", "Rejected", "2 for, 8 against", "latest 1 of 300",
+		"/w/dsm/report?annexes=all&amp;from=2026-01-01#decisions", "Made with Tavolo 9.8.7. Figures and outcomes as of 5 March 2026.")
+	doctest.WantNoTexts(t, "report", page, sampleReport().Rules, `id="cautions"`)
+	doctest.Want(t, "times that the decision is listed", strings.Count(page, "“Close &lt;north&gt;”"), 1)
 	for _, lang := range doctest.Locales() {
-		doctest.WantNoTexts(t, string(lang), reportIn(t, lang, sampleReport()), "style=", "<script", "{{", "%!", ">page/")
+		doctest.WantNoTexts(t, string(lang), reportIn(t, lang, sampleReport()), "style=", "<script>", "{{", "%!", ">page/")
 	}
 }
 
-func TestReportWithoutDecisionsSaysSo(t *testing.T) {
+func TestReportNamesBothClocksIfTheyDiffer(t *testing.T) {
 	t.Parallel()
-	html := reportIn(t, "en", Input{Workspace: &apiv1.WorkspaceView{Id: "dsm"}, Who: "users:strict"})
-	doctest.WantTexts(t, "report", html, "Nothing is recorded", "does not rule one out", "The whole record")
+
+	input := sampleReport()
+	input.KnownAt = timestamppb.New(march.AsTime().AddDate(0, 1, 0))
+	doctest.WantTexts(t, "report", reportIn(t, "en", input), "happened until 5 March 2026 and was recorded until 5 April 2026.")
 }
 
-func TestReportForWordHasAbsoluteLinks(t *testing.T) {
+func TestReportFilesDrawSquaresAndLinkNowhere(t *testing.T) {
 	t.Parallel()
 
-	var file bytes.Buffer
-	document := departmentReport("it", sampleReport()).WithAbsoluteLinks("https://tavolo.example.org")
-	doctest.Want(t, "error", doc.DOCX(&file, "it", document), nil)
-	entries, _ := doctest.Unzip(t, file.Bytes())
-	doctest.WantTexts(t, "links", entries["word/_rels/document.xml.rels"], `"https://tavolo.example.org/w/dsm/d/csm:s:d1/page"`)
+	for format, texts := range map[string][]string{
+		"docx": {`w:fill="F7D48A"`, `w:instr="NUMPAGES"`}, "odt": {`fo:background-color="#F7D48A"`, "<text:page-count>"},
+	} {
+		var file bytes.Buffer
+		input := yearOf(departmentIn("<a>", advised(2, "refused"))).Input
+		input.Workspace.Id = "<a>"
+		doctest.Want(t, "error", doc.Formats[format].Write(&file, "it", departmentReport("it", input)), nil)
+
+		entries, _ := doctest.Unzip(t, file.Bytes())
+		var all string
+		for name, entry := range entries {
+			if name != "mimetype" {
+				doctest.Want(t, name, xml.Unmarshal([]byte(entry), new(struct{})), nil)
+			}
+			all += name + entry
+		}
+		doctest.WantTexts(t, format, all, texts...)
+		doctest.Want(t, format+": two squares and the key", strings.Count(all, "✕"), 3)
+		doctest.WantNoTexts(t, format, all, "/w/dsm", ".png")
+	}
+}
+
+func TestGroupsReportHasItsTitleAndFileName(t *testing.T) {
+	t.Parallel()
+
+	input := sampleReport()
+	input.To, input.Filter = "2026-12-31", &apiv1.ListRoleLedgerRequest{Initiative: "g1"}
+	input.Workspace.Initiatives = []*apiv1.InitiativeSummary{{Id: "g1", Title: "Città \"aperta\"/\r\n"}}
+	fileName := func() string { r := report{"it", input}; return r.fileName(r.namesInFile()...) }
+
+	document := departmentReport("it", input)
+	doctest.WantTexts(t, "title", doc.PlainText(document.Title), "Città", "2026 (finora)")
+	doctest.Want(t, "kind", document.Kind, "Rapporto del gruppo · DSM <di prova>")
+	doctest.Want(t, "file", fileName(), "rapporto-dsm-di-prova-citta-aperta-2026")
+
+	input.Workspace = &apiv1.WorkspaceView{Id: "w78ce8875a9", Name: "w78ce8875a9"}
+	doctest.Want(t, "file without names", fileName(), "rapporto-2026")
 }
 
 func TestYearsAreComparedWithTheOneBefore(t *testing.T) {

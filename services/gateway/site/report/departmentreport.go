@@ -46,28 +46,30 @@ func (r report) namesInFile() (names []string) {
 	return names
 }
 
-func (r report) departmentSummary(d firstpagetext.Department, cautions cautionList) (blocks []doc.Block) {
-	counted := tallyOf([]firstpagetext.Department{d})
-	blocks = r.lead(counted, false)
+func (r report) departmentSummary(d firstpagetext.Department, cautions cautionList) []doc.Block {
+	var warnings []doc.Block
 	for _, warning := range r.figures().Warnings() {
-		blocks = append(blocks, doc.Block{Para: &doc.Para{Line: warning, Class: "notice"}})
+		warnings = append(warnings, doc.Block{Para: &doc.Para{Line: warning, Class: "notice"}})
 	}
 
-	var wait, cautioned string
+	var wait string
 	if waits := d.Page().GetLongestWaits(); len(waits) > 0 {
 		wait = r.Say("page/report-longest-wait", "wait", r.words().AsOf(d).Waited(waits[0].At))
 	}
-	if n := len(cautions.entries); n > 0 {
-		names := []string{r.Say("page/report-n-cautions", "n", n)}
-		for _, caution := range cautiontext.Shown(d.Headline) {
-			names = append(names, r.textWriter(nil).CautionName(caution.Code)+".")
-		}
-		cautioned = sentences(slices.Compact(names)...)
+
+	var named []string
+	for _, caution := range cautiontext.Shown(d.Headline) {
+		named = append(named, r.textWriter(nil).CautionName(caution.Code)+".")
+	}
+	cautioned := r.counted("page/report-n-cautions", uint32(len(cautions.entries)))
+	if len(named) > 0 {
+		cautioned += " " + r.Say("page/report-cautions-named", "list", sentences(slices.Compact(named)...))
 	}
 
+	counted := tallyOf([]firstpagetext.Department{d})
 	points := r.points(point{"page/report-results", r.results(counted.parts)}, point{"page/report-waits", wait},
 		point{"page/cautions", cautioned})
-	return slices.Concat(blocks, points, r.charts(counted))
+	return slices.Concat(r.lead(counted, false), points, warnings, r.charts(counted))
 }
 
 // departmentDetails takes no links for a department on another server.

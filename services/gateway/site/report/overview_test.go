@@ -53,19 +53,11 @@ func TestReportCountsAndConcludesNothing(t *testing.T) {
 	t.Parallel()
 
 	input := departmentWith("Open on Saturdays", 1, "consultative", "none")
-	input.latest = input.decisions.Decisions
-	paper, _, _ := strings.Cut(reportIn(t, "en", input), `<details class="rest"`)
-	file, _, _ := strings.Cut(doctest.Markdown(t, departmentReport("en", input)), "\n---\n")
-	var terminal strings.Builder
-	doctest.Want(t, "error", doc.Text(&terminal, departmentReport("en", input)), nil)
+	file := doctest.Markdown(t, departmentReport("en", input))
 
-	for name, page := range map[string]string{"paper": paper, "file": file, "terminal": terminal.String()} {
-		counts := "Consultative in 6 decisions of 12 · No say in 6 decisions"
-		if name == "paper" {
-			counts = "Consultative in 6 of 12, no say in 6"
-		}
-		doctest.WantTexts(t, name, page, counts, "12 of 17 requests", "“Close", "2 for, 8 against",
-			"Paola Neri", "For 4 decisions, Tavolo assumes", "confirmed 12 decisions")
+	for name, page := range map[string]string{"paper": reportIn(t, "en", input), "file": file} {
+		doctest.WantTexts(t, name, page, "consultative in 6 of 12 decisions and none in 6", "Consultative in 6, No say in 6",
+			"12 of 17 requests", "“Close", "2 for, 8 against", "Paola Neri", "For 4 decisions, Tavolo assumes", "confirmed 12 decisions")
 		doctest.WantNoTexts(t, name, page, "gave opinions", "To do now", "Done:", "Two seats for us", "«")
 	}
 }
@@ -73,8 +65,8 @@ func TestReportCountsAndConcludesNothing(t *testing.T) {
 func TestPaperKeepsTheVisitThatContradicts(t *testing.T) {
 	t.Parallel()
 
-	first, annexes, _ := strings.Cut(reportIn(t, "en", departmentWith("Open", 4, "decisive")), `<details class="rest"`)
+	first, annexes, _ := strings.Cut(reportIn(t, "en", departmentWith("Open", 4, "decisive")), `id="conclusions"`)
 	doctest.WantTexts(t, "overview", first, "6 March 2026")
 	doctest.WantNoTexts(t, "overview", first, "8 March 2026")
-	doctest.WantTexts(t, "annexes", annexes, "8 March 2026", "No software can know")
+	doctest.WantTexts(t, "annexes", annexes, "8 March 2026", "It takes a visit")
 }

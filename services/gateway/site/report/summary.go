@@ -190,3 +190,11 @@ func (r report) points(points ...point) []doc.Block {
 func sentences(texts ...string) string {
 	return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), " ")
 }
+
+// counted returns "" for zero.
+func (r report) counted(key string, n uint32) string {
+	if n == 0 {
+		return ""
+	}
+	return r.Say(key, "n", n)
+}

@@ -54,11 +54,3 @@ func (r territoryReport) besideSurvey() []doc.Block {
 		r.Say("page/report-survey-sources"))
 	return []doc.Block{r.Section("survey", "page/report-survey", doc.Block{Table: table}, doc.Note(note))}
 }
-
-// counted returns "" for zero.
-func (r report) counted(key string, n uint32) string {
-	if n == 0 {
-		return ""
-	}
-	return r.Say(key, "n", n)
-}

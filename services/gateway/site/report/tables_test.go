@@ -30,8 +30,8 @@ func TestOutcomeStandsApartFromItsDetails(t *testing.T) {
 		r.input.decisions.Decisions = append(r.input.decisions.Decisions, listed)
 	}
 
-	for i, want := range []string{"Respinta · favorevoli 2, contrari 6", "Respinta"} {
-		doctest.Want(t, "outcome", doc.PlainText(r.decisionsTable().Rows[i][1]), want)
+	for i, want := range []string{"Respinta (favorevoli 2, contrari 6)", "Respinta"} {
+		doctest.Want(t, "outcome", doc.PlainText(r.annexTable(r.input.decisions.Decisions, r.rowAddress, true).Table.Rows[i][1]), want)
 	}
 }
 

@@ -33,6 +33,8 @@ type TerritoryInput struct {
 
 	// plans has the latest decisions on plans of the departments of this server, by id.
 	plans map[string][]*apiv1.EvaluatedDecision
+	// listsAllPlans is true for the report of one year.
+	listsAllPlans bool
 	// table3 is nil unless the report can stand beside the survey.
 	table3 *apiv1.GetTable3Response
 	// bySpan has the headlines whose cautions stand in the table of years.
@@ -129,6 +131,7 @@ func (in *TerritoryInput) Load(ctx context.Context, api TerritoryQueries) error 
 
 // LoadReport is Load with Table 3, and with the years of the first matter that has decisions.
 func (in *TerritoryInput) LoadReport(ctx context.Context, api TerritoryQueries) error {
+	in.listsAllPlans = in.calendarYear() != ""
 	loadSources := in.loadSources
 	if in.isLikeSurvey() {
 		loadSources = in.loadSurvey

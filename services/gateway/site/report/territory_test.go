@@ -5,6 +5,7 @@ import (
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/internal/doctest"
+	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/tabs"
 )
 
@@ -24,7 +25,8 @@ func TestTerritoryCautionsLeadToTheirDepartments(t *testing.T) {
 	input.MainResults = &apiv1.ListHeadlinesResponse{
 		Headlines: []*apiv1.Headline{{Workspace: "b", Cautions: outvoted}, {Workspace: "a", Cautions: outvoted}},
 	}
-	doctest.WantTexts(t, "report", doctest.HTML(t, "en", TerritoryDocument("en", input)), "Regularly outvoted",
+	list := doc.Document{Blocks: newTerritoryReport("en", input).cautions().Blocks}
+	doctest.WantTexts(t, "list", doctest.HTML(t, "en", list), "Regularly outvoted",
 		`"/w/a/audit/decisions?cautions=open#cautions">DSM (Perugia)`, `"/report?departments=b&amp;place=nation#cautions">DSM (Terni)`)
 }
 
@@ -32,7 +34,7 @@ func TestCautionsOfOtherMachinesAreUnknownNotAbsent(t *testing.T) {
 	t.Parallel()
 
 	input := sampleTerritory()
-	input.MainResults = &apiv1.ListHeadlinesResponse{ReceivedLeftOut: 1, Headlines: []*apiv1.Headline{{Path: &apiv1.Path{}}}}
+	input.MainResults = &apiv1.ListHeadlinesResponse{ReceivedLeftOut: 1, LeftOut: []*apiv1.ReceivedDepartment{{Id: "b"}}}
 	html := doctest.HTML(t, "en", TerritoryDocument("en", input))
 	doctest.WantTexts(t, "report", html, "are not known here")
 	doctest.WantNoTexts(t, "report", html, "no cautions")

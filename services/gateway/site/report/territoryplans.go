@@ -29,7 +29,9 @@ func (in *TerritoryInput) loadPlans(ctx context.Context, api overview.DecisionLi
 			continue
 		}
 
-		if in.plans[d.ID], err = overview.LoadDecisions(ctx, api, reportedDecisions(in.Filter, d.ID), d.Page().Rows[:1]); err != nil {
+		request := reportedDecisions(in.Filter, d.ID)
+		request.AsOnePage = in.listsAllPlans
+		if in.plans[d.ID], err = overview.LoadDecisions(ctx, api, request, d.Page().Rows[:1]); err != nil {
 			return err
 		}
 	}

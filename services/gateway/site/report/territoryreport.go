@@ -59,8 +59,8 @@ func (r territoryReport) summary(t tally) []doc.Block {
 	}
 
 	points := r.points(
-		point{"page/report-visits", r.named("page/report-contradicted", contradicted, nameOf)},
 		point{"page/report-results", r.results(t.parts)},
+		point{"page/report-visits", r.named("page/report-contradicted", contradicted, nameOf)},
 		point{"page/report-waits", r.named("page/report-waiting", waiting, withWait)},
 		point{"page/cautions", r.cautioned(t)},
 	)

@@ -32,13 +32,13 @@ func TestTerritoryHasOneTableInEveryForm(t *testing.T) {
 		LeftOut:   []*apiv1.ReceivedDepartment{{Id: "silent", Name: "Alba", AsOf: &timestamppb.Timestamp{}}},
 	}
 
-	paper, _, _ := strings.Cut(doctest.HTML(t, "en", TerritoryDocument("en", input)), `<details class="rest"`)
-	file, _, _ := strings.Cut(doctest.Markdown(t, TerritoryDocument("en", input)), "\n---\n")
-	doctest.WantTexts(t, "paper", paper, "“A &lt;b&gt;coffee", `href="/w/Zocca/audit"`)
+	r := newTerritoryReport("en", input)
+	screen := doctest.HTML(t, "en", doc.Document{Blocks: r.overview(r.departments(), decision.Matters()[0], onScreen)})
+	doctest.WantTexts(t, "screen", screen, "“A &lt;b&gt;coffee", `href="/w/Zocca/audit"`)
 	var terminal strings.Builder
 	doctest.Want(t, "error", doc.Text(&terminal, TerritoryOverview("en", input)), nil)
 
-	for name, page := range map[string]string{"paper": paper, "file": file, "terminal": terminal.String()} {
+	for name, page := range map[string]string{"screen": screen, "terminal": terminal.String()} {
 		doctest.WantTexts(t, name, page, "Consultative in 6", "Still waiting: 5", "made a request or gave a view",
 			"total withheld", "Contradicted at a visit", "not in the file", "File without matters",
 			"It has sent nothing", "Decisions listed: 1 of 6")
@@ -63,7 +63,7 @@ func TestCountryFoldsItsDepartmentsByRegion(t *testing.T) {
 	screen := doctest.HTML(t, "en", doc.Document{Blocks: r.overview(r.departments(), decision.Matters()[0], onScreen)})
 	doctest.WantTexts(t, "screen", screen, "135 departments", "Umbria: 7 departments", "DSM 134")
 	doctest.Want(t, "folded regions", strings.Count(screen, `<details class="rest">`), 20)
-	doctest.Want(t, "regions on paper", strings.Count(doctest.HTML(t, "en", TerritoryDocument("en", input)), `<h3 id="region-`), 20)
+	doctest.Want(t, "regions on paper", strings.Count(doctest.HTML(t, "en", TerritoryDocument("en", input)), `<h3 id="years-`), 20)
 }
 
 func TestReceivedDepartmentHasItsOwnOverview(t *testing.T) {
@@ -79,6 +79,6 @@ func TestReceivedDepartmentHasItsOwnOverview(t *testing.T) {
 	input.IsOneDepartment, input.MainResults = true, &apiv1.ListHeadlinesResponse{Headlines: []*apiv1.Headline{headline}}
 
 	page := doctest.HTML(t, "en", TerritoryDocument("en", input))
-	doctest.WantTexts(t, "report", page, "Consultative in 6 of 6", "“Second plan”")
-	doctest.WantNoTexts(t, "report", page, "National survey", "Of 20 service users")
+	doctest.WantTexts(t, "report", page, "consultative in 6 of 6", "“Second plan”")
+	doctest.WantNoTexts(t, "report", page, "national survey", "Of 20 service users")
 }

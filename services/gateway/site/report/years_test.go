@@ -66,7 +66,8 @@ func TestTerritoryOpensWithItsYearsAndCautions(t *testing.T) {
 		"2026 (so far) not in the file", "Total 2025 Decisive in 2 · What came of 2 decisions is not in the file.",
 		"2 without an answer, 1 refused · 1 department is missing.")
 
-	page := doctest.HTML(t, "en", TerritoryDocument("en", input))
+	r := newTerritoryReport("en", input)
+	page := doctest.HTML(t, "en", doc.Document{Blocks: r.overview(r.departments(), plans, onScreen)})
 	doctest.WantTexts(t, "page", page, "/w/a/audit/decisions?from=2026-01-01&amp;matter=plans&amp;to=2026-12-31")
 	doctest.WantNoTexts(t, "page", page, "/w/b/")
 	doctest.WantTexts(t, "page", page, "In 2026 (so far), the role of service users on the department&#39;s plans was "+

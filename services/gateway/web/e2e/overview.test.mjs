@@ -100,7 +100,7 @@ async function recordMeeting({ workspace, group, month, people, decisions }) {
   assert.ok(response.ok, await response.text());
 }
 
-// print opens a page once it says `expected`, and counts its A4 sheets without the annexes.
+// print opens a page once it says `expected`, and counts its A4 sheets. Of a report, it prints only what must fit the first.
 async function print(path, expected) {
   const context = await browser.newContext();
   const { secret } = await tavolo.call("AccountService/Invite", { workspace: path.split("/")[2], grant: "GRANT_READ" });
@@ -108,7 +108,9 @@ async function print(path, expected) {
   const page = await open(context, tavolo.base, path, "it");
   await page.getByText(expected).first().waitFor();
 
-  await page.evaluate(() => document.querySelector(".overview + .rest")?.remove());
+  await page.evaluate(() => {
+    for (const section of document.querySelectorAll(".new-page, .new-page ~ section")) section.remove();
+  });
   await page.emulateMedia({ media: "print" });
   const pdf = (await page.pdf({ preferCSSPageSize: true })).toString("latin1");
   const printed = { sheets: pdf.match(/\/Type\s*\/Page\b/g).length, text: await page.locator("main").innerText() };
@@ -128,10 +130,10 @@ for (const [total, groups, meetings] of [
       await recordMeeting({ workspace, group, month, people: 2, decisions: total / groups / meetings });
     }
 
-    for (const name of ["audit", "report"]) {
+    for (const [name, most] of Object.entries({ audit: 2, report: 1 })) {
       const { sheets, text } = await print(`/w/${workspace}/${name}`, `${total} punti su ${total}`);
       t.diagnostic(`${name}: ${sheets} sheets`);
-      assert.ok(sheets <= 2, `${name} takes ${sheets} sheets`);
+      assert.ok(sheets <= most, `${name} takes ${sheets} sheets`);
       assert.doesNotMatch(text, /Proposta da chi usa|persone che hanno deciso/);
     }
   });

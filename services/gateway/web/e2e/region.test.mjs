@@ -75,6 +75,6 @@ test("An evaluator adds another server's department, and finds it on every page"
   await page.locator("table.by-year").getByRole("link", { name: department.name, exact: true }).click();
   await page.waitForURL(/\/report\?departments=/);
   await read(page);
-  assert.equal(await page.locator("h1").innerText(), department.name);
+  assert.ok((await page.locator("h1").innerText()).includes(department.name));
   await photograph(page, "report-received");
 });

@@ -115,7 +115,7 @@ func TestDenialAmongFewIsOnlyCounted(t *testing.T) {
 	}
 }
 
-func TestSidesNeedRowsAndStayOffFiles(t *testing.T) {
+func TestSidesNeedRowsAndStayOffTheTerminal(t *testing.T) {
 	t.Parallel()
 
 	rejected := func(id string) *apiv1.EvaluatedDecision {
@@ -143,9 +143,10 @@ func TestSidesNeedRowsAndStayOffFiles(t *testing.T) {
 		"mild: Service users were 4 of the 11 people who decided. One side had enough votes to carry it alone: Professionals.",
 	})
 
-	file := doctest.Markdown(t, document())
-	doctest.WantTexts(t, "file", file, "dogs", "4 for, 7 against")
-	doctest.WantNoTexts(t, "file", file, "Proposed by", "of the 11", "One side")
+	var text strings.Builder
+	doctest.Want(t, "error", doc.Text(&text, document()), nil)
+	doctest.WantTexts(t, "terminal", text.String(), "dogs", "4 for, 7 against")
+	doctest.WantNoTexts(t, "terminal", text.String(), "Proposed by", "of the 11", "One side")
 }
 
 func TestContradictingVisitsStandAtTheTop(t *testing.T) {

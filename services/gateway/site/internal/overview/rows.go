@@ -24,15 +24,15 @@ func latestOn(row *apiv1.MatterRow, decisions []*apiv1.EvaluatedDecision) (lates
 	}
 
 	for _, d := range decisions {
-		if d.Decision.Matter == row.Matter && len(latest) < limit && mayBeQuoted(d, row) {
+		if d.Decision.Matter == row.Matter && len(latest) < limit && MayBeQuoted(d, row) {
 			latest = append(latest, d)
 		}
 	}
 	return latest
 }
 
-// mayBeQuoted admits a questioned agreement only if its row quotes it, which it does not where few could answer.
-func mayBeQuoted(d *apiv1.EvaluatedDecision, row *apiv1.MatterRow) bool {
+// MayBeQuoted admits a questioned agreement only if its row quotes it, which it does not where few could answer.
+func MayBeQuoted(d *apiv1.EvaluatedDecision, row *apiv1.MatterRow) bool {
 	if evidence.RowWord(d.Kind) != evidence.WordQuestioned {
 		return !gaptext.IsWaiting(d.Decision.Summary.GetWording())
 	}
@@ -118,7 +118,7 @@ func (f Figures) note(d *apiv1.DecisionRoles) string {
 	if f.NamesGroups {
 		group = f.Words.GroupTitle(d.Initiative) + "."
 	}
-	return sentences(group, f.ByManagement(d), f.Followed(d), f.Reason(d))
+	return sentences(group, f.ByManagement(d), f.Followed(d), f.reason(d))
 }
 
 // ByManagement says that the management took an outside decision, or is "".
@@ -137,8 +137,7 @@ func (f Figures) Followed(d *apiv1.DecisionRoles) string {
 	return ""
 }
 
-// Reason quotes the reason for the answer to a request, or is "".
-func (f Figures) Reason(d *apiv1.DecisionRoles) string {
+func (f Figures) reason(d *apiv1.DecisionRoles) string {
 	request := d.Summary.GetRequest()
 	if request.GetAnswer() == "" || request.Reason == "" || gaptext.IsWaiting(request.Reason) {
 		return ""

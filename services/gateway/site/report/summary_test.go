@@ -1,0 +1,216 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/pkg/domain/decision"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/internal/doctest"
+)
+
+func advised(n uint32, result string) *apiv1.RowPart {
+	return &apiv1.RowPart{Kind: "consultative", Decisions: n, Results: []*apiv1.ResultCount{{Code: result, Decisions: n}}}
+}
+
+// departmentIn returns a department with some decisions on plans.
+func departmentIn(name string, plans ...*apiv1.RowPart) *apiv1.Headline {
+	page := &apiv1.FirstPage{}
+	for _, matter := range decision.Matters() {
+		page.Rows = append(page.Rows, &apiv1.MatterRow{Matter: matter})
+	}
+	page.Rows[0].Parts, page.Rows[0].Decisions = plans, decisionsIn(plans)
+	return &apiv1.Headline{Workspace: name, Name: name, FirstPage: page}
+}
+
+// yearOf returns a territory's input for 2025, read in March 2026.
+func yearOf(departments ...*apiv1.Headline) TerritoryInput {
+	input, year := sampleTerritory(), &apiv1.YearCounts{Year: 2025}
+	for _, d := range departments {
+		for _, row := range d.FirstPage.GetRows() {
+			year.Rows = append(year.Rows, &apiv1.YearRow{Workspace: d.Workspace, Matter: row.Matter, Parts: row.Parts})
+		}
+	}
+
+	input.From, input.To, input.Departments = "2025-01-01", "2025-12-31", nil
+	input.Filter = &apiv1.ListRoleLedgerRequest{Period: &apiv1.EvidencePeriod{}}
+	input.MainResults = &apiv1.ListHeadlinesResponse{Headlines: departments, Years: []*apiv1.YearCounts{year}}
+	return input
+}
+
+func partOfReport(t *testing.T, input TerritoryInput, start, end string) string {
+	t.Helper()
+
+	_, rest, _ := strings.Cut(doctest.Markdown(t, TerritoryDocument("en", input)), start)
+	part, _, _ := strings.Cut(rest, end)
+	return strings.Join(strings.Fields(strings.NewReplacer("*", "", `\`, "").Replace(part)), " ")
+}
+
+func TestSummaryIsTrueOnEveryPath(t *testing.T) {
+	t.Parallel()
+
+	const (
+		plans   = " on plans (the budget, and which services exist), in 1 department. "
+		one     = ", the count has 1 decision" + plans + "The role of service users was consultative in 1 of 1 decision."
+		refused = " - What came of these decisions. Of 1 decision with a decisive or consultative role: 1 refused."
+	)
+	page := func(in *TerritoryInput) *apiv1.FirstPage { return in.MainResults.Headlines[0].FirstPage }
+	withYearBefore := func(in *TerritoryInput) {
+		in.MainResults.Years = append([]*apiv1.YearCounts{{Year: 2024, Rows: []*apiv1.YearRow{
+			{Workspace: "Alba", Matter: eventv1.Matter_MATTER_PLANS, Parts: []*apiv1.RowPart{{Kind: "none", Decisions: 2}}},
+		}}}, in.MainResults.Years...)
+	}
+
+	for name, test := range map[string]struct {
+		change func(*TerritoryInput)
+		want   string
+	}{
+		"one decision": {func(*TerritoryInput) {}, "In 2025" + one + refused},
+		"no decision":  {func(in *TerritoryInput) { *in = yearOf(departmentIn("Alba")) }, "In 2025, no decision is counted."},
+		"no plans": {
+			func(in *TerritoryInput) { rows := page(in).Rows; rows[0].Parts, rows[1].Parts = nil, rows[0].Parts },
+			"No decision on plans is counted. In 2025, the count has 1 decision on the services (hours, rooms, care), in 1 department. " +
+				"The role of service users was consultative in 1 of 1 decision." + refused,
+		},
+		"a questioned one": {
+			func(in *TerritoryInput) {
+				page(in).Rows[0].Parts = []*apiv1.RowPart{{Kind: "questioned", Decisions: 1}}
+			},
+			"In 2025" + strings.Replace(one, "consultative", "questioned", 1),
+		},
+		"a visit's no": {
+			func(in *TerritoryInput) { page(in).Visits = []*apiv1.VisitView{{DecidedWithoutThem: true}} },
+			"In 2025" + one + refused + " - Visits. In 1 department, service users said at a visit that the minutes are wrong or incomplete: Alba.",
+		},
+		"an unfinished year": {
+			func(in *TerritoryInput) { in.AsOf = timestamppb.New(march.AsTime().AddDate(-1, 0, 0)) }, "In 2025 (so far)" + one + refused,
+		},
+		"the year before": {
+			withYearBefore,
+			"In 2025" + one + " In 2024 it was none in 2 of 2 decisions. 1 department is missing from 2024." + refused,
+		},
+		"the whole record": {
+			func(in *TerritoryInput) { withYearBefore(in); in.From, in.To = "", "" }, "Since the record began" + one + refused,
+		},
+		"some months": {
+			func(in *TerritoryInput) { withYearBefore(in); in.To = "2025-06-30" }, "From 1 January 2025 to 30 June 2025" + one + refused,
+		},
+		"a filter": {
+			func(in *TerritoryInput) { in.Filter.Kind = eventv1.SessionKind_SESSION_KIND_ASSEMBLY },
+			"In 2025" + one + " The count is limited to: Assembly." + refused,
+		},
+		"the broad view": {
+			func(in *TerritoryInput) { in.Who = "users:broad" },
+			"In 2025" + strings.Replace(one, "users", "users, family members and peer support workers", 1) + refused,
+		},
+		"a file without results": {
+			func(in *TerritoryInput) { page(in).Rows[0].Parts[0].Results = nil },
+			"In 2025" + one + " - What came of these decisions. What came of 1 decision is not in the file.",
+		},
+		"a file without matters": {
+			func(in *TerritoryInput) { in.MainResults.Headlines[1].FirstPage = nil },
+			"In 2025" + one + " These figures are not available for 1 department." + refused,
+		},
+		"only such files": {
+			func(in *TerritoryInput) { *in = yearOf(&apiv1.Headline{Workspace: "Alba"}) }, "These figures are not available for 1 department.",
+		},
+	} {
+		input := yearOf(departmentIn("Alba", advised(1, "refused")), departmentIn("Zocca"))
+		test.change(&input)
+
+		got, _, _ := strings.Cut(partOfReport(t, input, "## Summary", "\n## "), " Decisions on")
+		got, _, _ = strings.Cut(got, " Decisions by matter")
+		doctest.Want(t, name, got, test.want)
+	}
+}
+
+func TestSummaryNamesAtMostFiveDepartments(t *testing.T) {
+	t.Parallel()
+
+	summary := func(n int) string {
+		var departments []*apiv1.Headline
+		for i := n; i > 0; i-- {
+			d := departmentIn(fmt.Sprint("D", i), advised(1, "waiting"))
+			d.Cautions = []*apiv1.Caution{{Code: "few_users"}}
+			d.FirstPage.LongestWaits = []*apiv1.Quote{{At: timestamppb.New(march.AsTime().AddDate(0, 0, -i))}}
+			departments = append(departments, d)
+		}
+		return partOfReport(t, yearOf(departments...), "## Summary", "\n## ")
+	}
+
+	doctest.WantTexts(t, "five", summary(5), "an answer: D1 (for 1 day), D2 (for 2 days),", "compared: D1, D2, D3, D4 and D5.")
+	doctest.WantTexts(t, "six", summary(6), "In 6 departments at least one request still awaits an answer.", "6 departments have cautions")
+	doctest.WantNoTexts(t, "six", summary(6), "D1")
+	if few, many := len(summary(6)), len(summary(61)); many > few+20 {
+		t.Errorf("the summary of 61 departments has %d characters, want about the %d of six", many, few)
+	}
+}
+
+func TestReportHidesOnlyASmallCountOfUsers(t *testing.T) {
+	t.Parallel()
+
+	for _, test := range []struct {
+		users, people, threshold uint32
+		isMinimum                bool
+		cell, sentence           string
+	}{
+		{1, 11, 0, false, "| fewer than 5 of 11 |", "were fewer than 5 of the 11 people"},
+		{0, 11, 0, false, "| fewer than 5 of 11 |", "were fewer than 5 of the 11 people"},
+		{5, 6, 0, false, "| 5 of 6 |", "were 5 of the 6 people"},
+		{7, 11, 8, false, "| fewer than 8 of 11 |", "were fewer than 8 of the 11 people"},
+		{2, 3, 0, false, "| fewer than 5 |", "Fewer than 5 people in all"},
+		{2, 11, 0, true, "| as far as is known, fewer than 5 of 11 |", "As far as is known, service users were fewer than 5"},
+	} {
+		d := departmentIn("Alba", advised(1, "done"))
+		d.Basis = &apiv1.Basis{Decisions: 1, Users: &test.users, People: &test.people, UsersIncomplete: test.isMinimum}
+		input := yearOf(d)
+		input.Departments = []*apiv1.WorkspaceView{{Id: "Alba", SmallCells: test.threshold}}
+
+		doctest.WantTexts(t, "territory", partOfReport(t, input, "## Summary", "## Method"), test.cell)
+		input.IsOneDepartment = true
+		doctest.WantTexts(t, "department", partOfReport(t, input, "## Summary", "## Method"), test.sentence)
+	}
+}
+
+func TestSurveyNeedsThreeDepartmentsAndKeepsSecrets(t *testing.T) {
+	t.Parallel()
+
+	section := func(answering uint32) string {
+		input := yearOf(departmentIn("Alba"))
+		input.table3 = &apiv1.GetTable3Response{TooFew: 1, ReceivedLeftOut: 1}
+		for _, role := range surveyedRoles {
+			input.table3.Rows = append(input.table3.Rows, &apiv1.Table3Row{
+				Item: "role", Option: role, Evidenced: shareOf(1, answering, ""), Published: shareOf(4, 61, ""), Missing: 2,
+				NotConfirmed: 7, Questioned: 1,
+			})
+		}
+		return partOfReport(t, input, "## Beside the national survey", "\n## ")
+	}
+
+	doctest.Want(t, "two departments", section(2), "")
+	doctest.WantTexts(t, "four departments", section(4), "| Umbria 2025, from the minutes | 1 of 4 |", "declared | 4 of 61 |",
+		"3 departments are missing", "In 4 of those counted, the minutes are questioned.", "different sources")
+	doctest.WantNoTexts(t, "four departments", section(4), "7", "confirm")
+}
+
+func TestOnlyAWholeStrictYearIsLikeTheSurvey(t *testing.T) {
+	t.Parallel()
+
+	whole := yearOf()
+	doctest.Want(t, "a whole year", whole.isLikeSurvey(), true)
+	for name, change := range map[string]func(*TerritoryInput){
+		"two years":      func(in *TerritoryInput) { in.To = "2026-12-31" },
+		"the broad view": func(in *TerritoryInput) { in.Who = "users:broad" },
+		"an area":        func(in *TerritoryInput) { in.Filter.Area = eventv1.Area_AREA_NEW_SERVICES },
+		"an origin":      func(in *TerritoryInput) { in.Filter.Period.Origin = apiv1.Origin_ORIGIN_HELD_HERE },
+		"one department": func(in *TerritoryInput) { in.IsOneDepartment = true },
+	} {
+		input := yearOf()
+		change(&input)
+		doctest.Want(t, name, input.isLikeSurvey(), false)
+	}
+}
