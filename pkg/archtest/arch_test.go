@@ -58,7 +58,7 @@ var allowedImports = []struct {
 	{"tavolo/pkg/decider/decidertest", []string{"tavolo/pkg/decider", "tavolo/proto/"}, "given, when, then: events and commands"},
 	{"tavolo/pkg/domain", []string{"tavolo/pkg/domain", "tavolo/pkg/decider", "tavolo/proto/tavolo/event/", "tavolo/proto/tavolo/command/", "tavolo/internal/locale/italy", "tavolo/internal/outcomes/followup", "tavolo/internal/privacy/sideroles", "tavolo/internal/wording/edition"}, "the rules are pure: they know events and commands, no storage and no transport"},
 	{"tavolo/internal/outcomes/followup", []string{"tavolo/pkg/decider", "tavolo/proto/tavolo/event/", "tavolo/internal/locale/italy"}, "the fold of steps is pure"},
-	{"tavolo/internal/privacy/sideroles", []string{"tavolo/pkg/domain/role", "tavolo/pkg/domain/session"}, "what members read about sides is pure"},
+	{"tavolo/internal/privacy/sideroles", []string{"tavolo/pkg/domain/", "tavolo/proto/tavolo/event/"}, "what members read about sides is pure"},
 	{"tavolo/internal/", sharedAnd(), "a package that services share knows no service"},
 	{"tavolo/internal/transport/call", []string{"tavolo/internal/transport/call", "tavolo/proto/"}, "declarations of requests send nothing"},
 	{"tavolo/internal/transport/messaging", []string{"tavolo/pkg/decider", "tavolo/pkg/eventlog"}, "it delivers commits undecoded"},

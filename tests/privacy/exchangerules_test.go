@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"tavolo/pkg/domain/decision"
@@ -58,9 +59,23 @@ func (g *preparedGroup) compareRules(t *testing.T, first, second string) {
 		rules = slices.DeleteFunc(rules, func(rule *eventv1.Rule) bool { return rule.Holder != "" })
 	}
 
+	var charters []*commandv1.WriteCharter
+	for _, rule := range rules {
+		charters = append(charters, &commandv1.WriteCharter{Charter: &eventv1.Charter{Rule: rule}})
+	}
+	for number := range int32(len(eventv1.Standing_name)) { // a line of the electorate names a person too
+		if right := eventv1.Standing(number); decision.CanVote(right) {
+			line := &eventv1.Elector{Participant: g.people[firstPerson], Standing: right, Weight: 1}
+			rule := &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}
+			charters = append(charters, &commandv1.WriteCharter{Charter: &eventv1.Charter{Rule: rule}, Electors: []*eventv1.Elector{line}})
+		}
+	}
+
 	var ids []string
-	for n := range rules {
-		ids = append(ids, fmt.Sprint(exchangeSession, ":regola-", n))
+	for n, charter := range charters {
+		charter.Workspace, charter.Decision = exchangeWorkspace, fmt.Sprint(exchangeSession, ":regola-", n)
+		charter.Charter.Electorate = &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}
+		ids = append(ids, charter.Decision)
 	}
 
 	var servers [2]*exchangeServer
@@ -68,8 +83,8 @@ func (g *preparedGroup) compareRules(t *testing.T, first, second string) {
 		srv := startFromCopy(t, g.options)
 		servers[i], srv.group = srv, g
 		srv.discuss(secrets{sides: sides, speaker: thirdPerson})
-		for n, rule := range rules {
-			srv.voteAlike(ids[n], rule)
+		for _, charter := range charters {
+			srv.voteAlike(proto.CloneOf(charter))
 		}
 		srv.asFacilitator(&commandv1.CloseSession{Workspace: exchangeWorkspace, Session: exchangeSession})
 		srv.AwaitFeeds()
@@ -78,19 +93,17 @@ func (g *preparedGroup) compareRules(t *testing.T, first, second string) {
 	for _, reader := range []string{"public", "association"} {
 		expectSameReading(t, reader, servers[0].readAbout(reader, ids...), servers[1].readAbout(reader, ids...))
 	}
-	if _, entries := servers[0].Get("", "/public/feed.json"); bytes.Count(entries, []byte(`"ruleInWords"`)) != len(rules) {
-		t.Errorf("the public feed = %s, want an entry for each of %d rules", entries, len(rules))
+	if _, entries := servers[0].Get("", "/public/feed.json"); bytes.Count(entries, []byte(`"ruleInWords"`)) != len(ids) {
+		t.Errorf("the public feed = %s, want an entry for each of %d rules", entries, len(ids))
 	}
 }
 
-func (srv *exchangeServer) voteAlike(id string, rule *eventv1.Rule) {
+func (srv *exchangeServer) voteAlike(charter *commandv1.WriteCharter) {
 	srv.T.Helper()
 
-	charter := &commandv1.WriteCharter{Workspace: exchangeWorkspace, Decision: id, Charter: &eventv1.Charter{
-		Rule: rule, Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE},
-	}}
+	id := charter.Decision
 	choice, selection := eventv1.Choice_CHOICE_FOR, (*eventv1.Selection)(nil)
-	if decision.AmongOptions(rule.Method) {
+	if decision.AmongOptions(charter.Charter.Rule.Method) {
 		charter.Options = []*commandv1.Option{{Id: "a", Title: ClearText("Il sabato")}, {Id: "b", Title: ClearText("La domenica")}}
 		choice, selection = 0, &eventv1.Selection{Marks: []*eventv1.Mark{{Option: "a", Number: 1}}}
 	}

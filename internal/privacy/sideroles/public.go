@@ -3,8 +3,10 @@ package sideroles
 import (
 	"slices"
 
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/domain/session"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 // Public says what the public reads about the sides in one closed decision. Its page, the lists, the feeds and the open
@@ -28,23 +30,42 @@ func NewPublic(decided *role.Case, meeting *session.State) Public {
 // Reads reports whether the public reads the role of a side, such as "users:strict". It reads no person's.
 func (p Public) Reads(who string) bool { return p.sides[who] }
 
-// Reason returns the reason that the public reads. A veto as the reason would tell the side of the person who has it.
+// Reason returns the reason that the public reads. A right that only some voters have, such as a veto, would tell the
+// side of those people, so the public reads the reason that every voter has.
 func (p Public) Reason(reason role.Reason) role.Reason {
-	switch charter := p.decided.Decision.Charter; {
-	case reason != role.ByVeto || len(charter.GetRule().GetVeto()) == 0:
+	right, isRight := rightsByReason[reason]
+	if !isRight || !p.someLack(right) {
 		return reason
-	case charter.PrecommittedBy != "":
+	}
+
+	switch charter := p.decided.Decision.Charter; {
+	case decision.ByObjection(charter.GetRule()):
+		return role.ByConsent
+	case charter.GetPrecommittedBy() != "":
 		return role.Precommitted
 	}
 	return role.BindingVote
 }
 
+var rightsByReason = map[role.Reason]eventv1.Standing{
+	role.ByVeto: eventv1.Standing_STANDING_VETO, role.ByConsent: eventv1.Standing_STANDING_CONSENT,
+	role.DelegatedPower: eventv1.Standing_STANDING_DELEGATED,
+}
+
+func (p Public) someLack(right eventv1.Standing) bool {
+	return slices.ContainsFunc(p.decided.Decision.Electors, func(e *eventv1.Elector) bool {
+		return decision.CanVote(e.Standing) && !e.Recused && e.Standing != right
+	})
+}
+
 // ReadsPower reports whether the public may read a side's power, and the flags that follow from it. They would tell the
-// side of a person whom the rule gives more than a vote.
+// side of a person who has more than a vote.
 func (p Public) ReadsPower() bool {
-	rule := p.decided.Decision.Charter.GetRule()
+	vote := p.decided.Decision
+	rule := vote.Charter.GetRule()
+	hasVeto := func(e *eventv1.Elector) bool { return e.Standing == eventv1.Standing_STANDING_VETO }
 	namesPerson := len(rule.GetVeto())+len(rule.GetRequiresFor()) > 0 || rule.GetChair() != "" || rule.GetHolder() != ""
-	return p.decided.Decision.ReleasesFiguresBySide() && !namesPerson
+	return vote.ReleasesFiguresBySide() && !namesPerson && !slices.ContainsFunc(vote.Electors, hasVeto)
 }
 
 // describesFew is false for service users if none came, because the public should learn that.
