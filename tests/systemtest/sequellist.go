@@ -163,6 +163,9 @@ var correctionSequels = []Sequel{
 	}},
 	{Name: "done while reopened", On: ByVote, play: func(s *stage) { s.reopened(func() { s.lead(s.step(followup.StepDone)) }) }},
 	{Name: "a voter was away", On: ByHands, play: func(s *stage) { s.correctPresence(s.People[0], false) }},
+	{Name: "most were away, says a program", On: ByAgreement, play: func(s *stage) {
+		s.lead(&commandv1.CorrectAttendance{Workspace: s.Workspace, Session: s.Session, Absent: s.People[1:]})
+	}},
 	{Name: "a voter was forgotten", On: ByHands, play: func(s *stage) { s.correctPresence(s.Absent, true) }},
 	{Name: "corrected by a file", On: ByVote, play: func(s *stage) {
 		correction := &commandv1.CorrectDecision{Workspace: s.Workspace, Decision: s.ID, Reason: ClearText("Un errore."), Rewords: true}

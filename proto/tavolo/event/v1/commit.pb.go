@@ -121,8 +121,8 @@ type Commit struct {
 	// the same id. 0: version 1.1.0 or an earlier one wrote the commit.
 	Method uint32 `protobuf:"varint,11,opt,name=method,proto3" json:"method,omitempty"`
 	// Version of the rules by which this commit gives or releases feed entries, so that a rebuild repeats what subscribers
-	// got. 0: version 1.6.0 or an earlier one wrote the commit. 1: a counted denial gives an entry, and no entry is
-	// released while its meeting is reopened.
+	// got. 0: version 1.6.0 or an earlier one wrote the commit. 1: a counted denial and a corrected absence give an
+	// entry, and no entry is released while its meeting is reopened.
 	FeedRules     uint32 `protobuf:"varint,12,opt,name=feed_rules,json=feedRules,proto3" json:"feed_rules,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

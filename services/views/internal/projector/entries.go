@@ -63,9 +63,12 @@ func (b *batch) writeDecisionEntry(
 ) error {
 	seq, commit := int64(recorded.Seq), recorded.Commit
 	kind, isStep := entryKind(commit), IsStep(commit)
-	if isStep {
+	switch {
+	case isStep:
 		kind = noEntry
-	} else if kind == noEntry {
+	case kind == noEntry && announcesAbsence(commit, agg.Decision):
+		kind = feedv1.EntryKind_ENTRY_KIND_CORRECTED
+	case kind == noEntry:
 		return nil
 	}
 
@@ -279,7 +282,7 @@ func (b *batch) publishLatestEntry(ctx context.Context, decisionRowID int64, by 
 
 	// What was struck has no wording, and its meeting may never close. It only must not overtake an entry that waits.
 	mayHaveToWait := latest.isClosed || rows[0].waits
-	if mayHaveToWait && followsDenialsAndReopenings(by.Commit) {
+	if mayHaveToWait && hasFeedRules(by.Commit) {
 		if err := b.keepBackInReopenedMeeting(ctx, decisionRowID, key); err != nil {
 			return err
 		}

@@ -15,16 +15,23 @@ import (
 // noEntry is the entry kind of a commit that is no news by itself.
 const noEntry = feedv1.EntryKind_ENTRY_KIND_UNSPECIFIED
 
-// followsDenialsAndReopenings reports whether the version that wrote a commit announced a denial, and kept entries back
+// hasFeedRules reports whether the version that wrote a commit announced denials and absences, and kept entries back
 // in a reopened meeting. Applied to earlier commits, these rules would move entries that subscribers have.
-func followsDenialsAndReopenings(commit *eventv1.Commit) bool { return commit.FeedRules >= 1 }
+func hasFeedRules(commit *eventv1.Commit) bool { return commit.FeedRules >= 1 }
 
 // AnnouncesDenial reports whether a commit gives an entry because it counts the answers about an agreement, and one is
 // a no. A single answer never does, because the time of the entry would tell whose it was.
 func AnnouncesDenial(commit *eventv1.Commit) bool {
-	return followsDenialsAndReopenings(commit) && slices.ContainsFunc(commit.Events, func(e *eventv1.Event) bool {
+	return hasFeedRules(commit) && slices.ContainsFunc(commit.Events, func(e *eventv1.Event) bool {
 		return e.GetAgreementAnswersCounted().GetAnswers().GetAnyDenied()
 	})
+}
+
+// announcesAbsence reports whether a corrected attendance takes people out of a decision without a vote, which can
+// change its roles. vote includes the commit.
+func announcesAbsence(commit *eventv1.Commit, vote *decision.State) bool {
+	return hasFeedRules(commit) && vote.Phase == decision.Closed &&
+		slices.ContainsFunc(commit.Events, func(e *eventv1.Event) bool { return e.GetPresenceNoted() != nil })
 }
 
 func entryKind(commit *eventv1.Commit) (kind feedv1.EntryKind) {
