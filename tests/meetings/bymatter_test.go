@@ -126,10 +126,14 @@ func isAboutOneDecision(statement *html.Node) bool {
 }
 
 // tableLabels returns the caption and the headings of the row and the column for a statement in a table, and
-// the term for one in a description list.
+// the term for one in a description list, with its chart's caption.
 func tableLabels(statement *html.Node) (labels []string) {
 	if first := statement.Parent.FirstChild; isElement(statement, "dd") && isElement(first, "dt") {
-		return []string{nodeText(first)}
+		labels = []string{nodeText(first)}
+		if chart := closest(statement, "figure"); chart != nil {
+			labels = append(labels, nodeText(chart.FirstChild))
+		}
+		return labels
 	}
 
 	column := func(cell *html.Node) (n int) {

@@ -20,7 +20,7 @@ func TestReportsFirstPageHasThePagesNumbers(t *testing.T) {
 	t.Parallel()
 
 	operator, random := StartServer(t, node.Options{Limits: WithoutRateLimits()}).Operator(), rand.New(rand.NewPCG(135, 1))
-	for n := range 8 {
+	for n := range 16 {
 		drawDepartment("dsm"+string(rune('a'+n)), random).record(operator)
 	}
 
@@ -60,7 +60,7 @@ func TestReportsFirstPageHasThePagesNumbers(t *testing.T) {
 	withSay, _ := sum(2026, "n_plans_decisive", "n_plans_consultative")
 	want := []string{
 		fmt.Sprintf(`the count has %d decisions on plans [^.]*, in %d departments\.`, all, deciding),
-		fmt.Sprintf("Of %d decisions with a decisive or consultative role", withSay),
+		fmt.Sprintf("Of %d decisions on the department.s plans with a decisive or consultative role", withSay),
 		bar("2025", 2025, "plans"), bar(`2026 \(so far\)`, 2026, "plans"),
 		bar("Plans", 2026, "plans"), bar("Services", 2026, "service"), bar("Activities", 2026, "group"),
 	}

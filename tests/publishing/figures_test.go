@@ -28,13 +28,13 @@ func TestFigures_PassBetweenMachinesWithoutPersonalData(t *testing.T) {
 	read := []string{"figures", "read", file, "--key", key, "--data", receiverDir}
 	checkNoPersonalData(t, sender, file)
 
-	receiver.ExpectPage("/report", ">2 departments<", "!another machine")
+	receiver.ExpectPage("/report", "covers 2 departments.", "!another machine")
 	ExpectCommand(t, 0, "dsm-esempio: figures of", read...)
-	receiver.ExpectPage("/report", ">3 departments<", "Includes 1 department on another machine", "!/w/dsm-esempio")
-	receiver.ExpectPage("/report?from=2025-01-01", ">3 departments<", "!is not counted here")
+	receiver.ExpectPage("/report", "covers 3 departments.", "Includes 1 department on another machine", "!/w/dsm-esempio")
+	receiver.ExpectPage("/report?from=2025-01-01", "covers 3 departments.", "!is not counted here")
 	receiver.ExpectPage("/report?origin=ORIGIN_WRITTEN_LATER", "Its file has no figures", "1 department on another machine is not counted here")
 	receiver.ExpectPage("/report?departments=dsm-001", "!another machine")
-	receiver.ExpectPage("/report?place=region/01", ">1 department<", "!another machine")
+	receiver.ExpectPage("/report?place=region/01", "covers 1 department.", "!another machine")
 	receiver.ExpectPage("/report?place=region/08", "Includes 1 department on another machine") // and none of this one
 	receiver.ExpectPage("/v1/export/table3.csv?place=nation", ",3,")
 	receiver.ExpectPage("/v1/export/departments.csv?place=nation", "dsm-esempio,DSM Esempio")
@@ -55,7 +55,7 @@ func TestFigures_PassBetweenMachinesWithoutPersonalData(t *testing.T) {
 
 	ExpectCommand(t, 0, "figures of 0 workspaces", append(write, "--without", "dsm-esempio")...)
 	ExpectCommand(t, 0, "The file has no department", read...)
-	receiver.ExpectPage("/report", ">2 departments<", "!another machine")
+	receiver.ExpectPage("/report", "covers 2 departments.", "!another machine")
 	sender.Stop()
 	receiver.Stop()
 }

@@ -248,3 +248,6 @@ type Checkpoint struct {
 	// Text contains the public key and the signed checkpoint; QR is a QR code of Text as a data URL.
 	Text, QR string
 }
+
+// IsReport reports whether the document has the layout of a report.
+func (d Document) IsReport() bool { return d.Paper != nil && d.Paper.IsReport }

@@ -12,9 +12,6 @@ type Paper struct {
 	IsReport bool
 }
 
-// IsReport reports whether the document has the layout of a report.
-func (d Document) IsReport() bool { return d.Paper != nil && d.Paper.IsReport }
-
 // PageNumber returns "Page {page} of {pages}" in the locale's language.
 func (l Locale) PageNumber() string { return l.Say("page/pager-of", "n", "{page}", "all", "{pages}") }
 

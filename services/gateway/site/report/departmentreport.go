@@ -67,7 +67,7 @@ func (r report) departmentSummary(d firstpagetext.Department, cautions cautionLi
 	}
 
 	counted := tallyOf([]firstpagetext.Department{d})
-	points := r.points(point{"page/report-results", r.results(counted.parts)}, point{"page/report-waits", wait},
+	points := r.points(point{"page/report-results", r.results(counted)}, point{"page/report-waits", wait},
 		point{"page/cautions", cautioned})
 	return slices.Concat(r.lead(counted, false), points, warnings, r.charts(counted))
 }

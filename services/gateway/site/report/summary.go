@@ -102,12 +102,12 @@ func (r report) decisionsCounted(t tally, countsDepartments bool) string {
 		subject += ", " + r.Say("page/report-in-departments", "n", len(deciding))
 	}
 
-	text := r.Say("page/report-counted", "when", r.when(), "decisions", r.Say("page/report-n-counted", "n", decisionsIn(t.parts)),
-		"on", subject)
+	noPlans, when := "", r.when()
 	if t.matter != eventv1.Matter_MATTER_PLANS {
-		text = sentences(r.Say("page/region-no-plans"), text)
+		noPlans, when = r.Say("page/report-no-plans", "when", when), r.Say("page/report-in-same-period")
 	}
-	return text
+	decisions := r.Say("page/report-n-counted", "n", decisionsIn(t.parts))
+	return sentences(noPlans, r.Say("page/report-counted", "when", when, "decisions", decisions, "on", subject))
 }
 
 func (r report) roles(t tally) string {
@@ -140,10 +140,10 @@ func (r report) missingIn(year *apiv1.YearCounts, total yearTotal) string {
 }
 
 // results has the words of the annex, in the order of the signs.
-func (r report) results(parts []*apiv1.RowPart) string {
+func (r report) results(t tally) string {
 	var withSay, known uint32
 	counts := map[followup.Result]uint32{}
-	for _, part := range parts {
+	for _, part := range t.parts {
 		if kind := evidence.RowWord(part.Kind); kind == evidence.WordDecisive || kind == evidence.WordConsultative {
 			withSay += part.Decisions
 		}
@@ -163,7 +163,7 @@ func (r report) results(parts []*apiv1.RowPart) string {
 
 	var listed, unknown string
 	if known > 0 {
-		listed = r.Say("page/report-results-of", "n", withSay, "list", r.List(texts))
+		listed = r.Say("page/report-results-of", "n", withSay, "on", r.words().On(t.matter), "list", r.List(texts))
 	}
 	if known < withSay {
 		unknown = r.Say("page/years-lacks-results", "n", withSay-known)

@@ -55,8 +55,8 @@ func TestSummaryIsTrueOnEveryPath(t *testing.T) {
 
 	const (
 		plans   = " on plans (the budget, and which services exist), in 1 department. "
-		one     = ", the count has 1 decision" + plans + "The role of service users was consultative in 1 of 1 decision."
-		refused = " - What came of these decisions. Of 1 decision with a decisive or consultative role: 1 refused."
+		one     = ", the count has 1 decision" + plans + "The role of service users was consultative in 1 decision of 1."
+		refused = " - Outcomes. Of 1 decision on the department's plans with a decisive or consultative role: 1 refused."
 	)
 	page := func(in *TerritoryInput) *apiv1.FirstPage { return in.MainResults.Headlines[0].FirstPage }
 	withYearBefore := func(in *TerritoryInput) {
@@ -73,8 +73,9 @@ func TestSummaryIsTrueOnEveryPath(t *testing.T) {
 		"no decision":  {func(in *TerritoryInput) { *in = yearOf(departmentIn("Alba")) }, "In 2025, no decision is counted."},
 		"no plans": {
 			func(in *TerritoryInput) { rows := page(in).Rows; rows[0].Parts, rows[1].Parts = nil, rows[0].Parts },
-			"No decision on plans is counted. In 2025, the count has 1 decision on the services (hours, rooms, care), in 1 department. " +
-				"The role of service users was consultative in 1 of 1 decision." + refused,
+			"In 2025, no decision on plans is counted. " +
+				"In the same period, the count has 1 decision on the services (hours, rooms, care), in 1 department. " +
+				"The role of service users was consultative in 1 decision of 1." + strings.Replace(refused, "department's plans", "services", 1),
 		},
 		"a questioned one": {
 			func(in *TerritoryInput) {
@@ -109,7 +110,7 @@ func TestSummaryIsTrueOnEveryPath(t *testing.T) {
 		},
 		"a file without results": {
 			func(in *TerritoryInput) { page(in).Rows[0].Parts[0].Results = nil },
-			"In 2025" + one + " - What came of these decisions. What came of 1 decision is not in the file.",
+			"In 2025" + one + " - Outcomes. What came of 1 decision is not in the file.",
 		},
 		"a file without matters": {
 			func(in *TerritoryInput) { in.MainResults.Headlines[1].FirstPage = nil },

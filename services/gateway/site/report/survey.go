@@ -3,8 +3,6 @@ package report
 import (
 	"slices"
 
-	"tavolo/internal/figures"
-	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
@@ -14,15 +12,6 @@ import (
 const minBesideSurvey = 3
 
 var surveyedRoles = []string{"decisive", "consultative", "none", "other"}
-
-// isLikeSurvey reports whether the report asks what the survey did: about the plans of whole departments in one year.
-func (in *TerritoryInput) isLikeSurvey() bool {
-	filter := in.Filter
-	isFiltered := filter.Initiative != "" || filter.Scope != 0 || filter.Area != 0 || filter.Stage != 0 || filter.Kind != 0 ||
-		filter.Period.GetOrigin() != 0
-	return in.calendarYear() != "" && in.Who != evidence.Broad && !isFiltered && !in.IsOneDepartment &&
-		!figures.BeforeMatters(filter.Period)
-}
 
 // besideSurvey never says how many roles are not confirmed, because answers are secret.
 func (r territoryReport) besideSurvey() []doc.Block {

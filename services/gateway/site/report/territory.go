@@ -2,16 +2,15 @@ package report
 
 import (
 	"context"
-	"net/http"
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/figures"
+	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/files"
-	"tavolo/services/gateway/rpc"
-	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/overview"
 	"tavolo/services/gateway/site/internal/tabs"
@@ -66,49 +65,6 @@ func loadTerritoryTab(s *tabs.Selection) (territoryReport, error) {
 	request.Years = &apiv1.YearsWanted{Matter: s.Matters()[0], Latest: latestYears}
 	err := input.loadHeadlines(s.Request, request)
 	return newTerritoryReport(s.Locale(), input), err
-}
-
-func showTerritoryReport(r *site.Request) error {
-	input, err := loadTerritoryReport(r)
-	if err != nil {
-		return err
-	}
-
-	document := TerritoryDocument(r.Locale(), input)
-	document.Actions = newTerritoryReport(r.Locale(), input).reportActions()
-	return r.Show(http.StatusOK, document)
-}
-
-func downloadTerritoryReport(extension string) site.Handler {
-	return func(r *site.Request) error {
-		input, err := loadTerritoryReport(r)
-		if err != nil {
-			return err
-		}
-
-		named, names := newTerritoryReport(r.Locale(), input), []string{input.Name}
-		if input.IsOneDepartment {
-			named.report.input.Workspace = input.Departments[0]
-			names = named.namesInFile()
-		}
-		return r.DownloadDocument(named.fileName(names...), extension, TerritoryDocument(r.Locale(), input))
-	}
-}
-
-func loadTerritoryReport(r *site.Request) (TerritoryInput, error) {
-	filter, place, err := r.Files.ParseTerritoryRequest(r.Request)
-	if err != nil {
-		return TerritoryInput{}, err
-	}
-
-	filter.Period.ForOutsiders, filter.Period.ForEvaluators = true, true
-	query := r.URL.Query()
-	links := tabs.Links{Place: place.Code, Query: query}.With("ws", query.Get("departments")).Without("departments", "place", "lang")
-	input := newTerritoryInput(r.Locale(), newInput(links, filter), place)
-	input.Version = r.API.Version
-
-	err = input.LoadReport(r.Context(), rpc.Queries{API: r.API})
-	return input, err
 }
 
 // TerritoryQueries are the queries of the API that a territory's report needs.
@@ -229,4 +185,13 @@ func TerritoryOverview(loc doc.Locale, input TerritoryInput) doc.Document {
 	document.Add(append(r.dateLines(), r.overview(r.departments(), eventv1.Matter_MATTER_PLANS, inTerminal)...)...)
 	doc.SetLevels(document.Blocks, 2)
 	return document
+}
+
+// isLikeSurvey reports whether the report asks what the survey did: about the plans of whole departments in one year.
+func (in *TerritoryInput) isLikeSurvey() bool {
+	filter := in.Filter
+	isFiltered := filter.Initiative != "" || filter.Scope != 0 || filter.Area != 0 || filter.Stage != 0 || filter.Kind != 0 ||
+		filter.Period.GetOrigin() != 0
+	return in.calendarYear() != "" && in.Who != evidence.Broad && !isFiltered && !in.IsOneDepartment &&
+		!figures.BeforeMatters(filter.Period)
 }

@@ -37,6 +37,9 @@ func TerritoryDocument(loc doc.Locale, input TerritoryInput) doc.Document {
 			content.summary = slices.Insert(content.summary, 1, doc.Note(sentences(signed+".", r.words().Gap(d))))
 		}
 	} else {
+		if input.links.Query.Has("ws") { // the title names the whole territory
+			content.kind += " · " + r.Say("page/report-chosen-departments")
+		}
 		counted := tallyOf(departments)
 		content.summary, content.survey, content.details = r.summary(counted), r.besideSurvey(), r.picture(counted)
 	}
@@ -59,7 +62,7 @@ func (r territoryReport) summary(t tally) []doc.Block {
 	}
 
 	points := r.points(
-		point{"page/report-results", r.results(t.parts)},
+		point{"page/report-results", r.results(t)},
 		point{"page/report-visits", r.named("page/report-contradicted", contradicted, nameOf)},
 		point{"page/report-waits", r.named("page/report-waiting", waiting, withWait)},
 		point{"page/cautions", r.cautioned(t)},
@@ -93,7 +96,7 @@ func (r territoryReport) cautioned(t tally) string {
 	years := r.yearsWithDecisions(t.departments, t.matter)
 	cautioned := t.where(func(d firstpagetext.Department) bool {
 		found, isKnown := r.cautionPeriods(yearRow{department: d.ID, matter: t.matter}, years)
-		if !isKnown {
+		if !isKnown || d.Gap == firstpagetext.NotInFile || d.Gap == firstpagetext.SignedEarlier {
 			unknown++
 		}
 		return len(found.keys) > 0
@@ -120,7 +123,10 @@ func (r territoryReport) picture(t tally) []doc.Block {
 		blocks = append(blocks, r.regionYears(region, picture))
 	}
 
-	notes := []string{r.Say("page/report-order"), r.Say("page/years-under-name"), r.Say("page/region-who-came")}
+	notes := []string{
+		r.Say("page/report-covers", "n", len(t.departments)), r.Say("page/report-order"), r.Say("page/years-under-name"),
+		r.Say("page/region-who-came"),
+	}
 	if len(r.input.RemoteDepartments) > 0 {
 		notes = append(notes, r.Say("page/overview-withheld"))
 	}

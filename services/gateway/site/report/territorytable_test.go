@@ -76,6 +76,7 @@ func TestReceivedDepartmentHasItsOwnOverview(t *testing.T) {
 		NeverDecisive: &apiv1.PeopleCount{AtLeast: 9, AtMost: 9},
 	}
 	input := sampleTerritory()
+	input.plans = map[string][]*apiv1.EvaluatedDecision{}
 	input.IsOneDepartment, input.MainResults = true, &apiv1.ListHeadlinesResponse{Headlines: []*apiv1.Headline{headline}}
 
 	page := doctest.HTML(t, "en", TerritoryDocument("en", input))

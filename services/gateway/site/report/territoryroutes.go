@@ -1,0 +1,52 @@
+package report
+
+import (
+	"net/http"
+
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/internal/tabs"
+)
+
+func showTerritoryReport(r *site.Request) error {
+	input, err := loadTerritoryReport(r)
+	if err != nil {
+		return err
+	}
+
+	document := TerritoryDocument(r.Locale(), input)
+	document.Actions = newTerritoryReport(r.Locale(), input).reportActions()
+	return r.Show(http.StatusOK, document)
+}
+
+func downloadTerritoryReport(extension string) site.Handler {
+	return func(r *site.Request) error {
+		input, err := loadTerritoryReport(r)
+		if err != nil {
+			return err
+		}
+
+		named, names := newTerritoryReport(r.Locale(), input), []string{input.Name}
+		if input.IsOneDepartment {
+			named.report.input.Workspace = input.Departments[0]
+			names = named.namesInFile()
+		}
+		return r.DownloadDocument(named.fileName(names...), extension, TerritoryDocument(r.Locale(), input))
+	}
+}
+
+func loadTerritoryReport(r *site.Request) (TerritoryInput, error) {
+	filter, place, err := r.Files.ParseTerritoryRequest(r.Request)
+	if err != nil {
+		return TerritoryInput{}, err
+	}
+
+	filter.Period.ForOutsiders, filter.Period.ForEvaluators = true, true
+	query := r.URL.Query()
+	links := tabs.Links{Place: place.Code, Query: query}.With("ws", query.Get("departments")).Without("departments", "place", "lang")
+	input := newTerritoryInput(r.Locale(), newInput(links, filter), place)
+	input.Version = r.API.Version
+
+	err = input.LoadReport(r.Context(), rpc.Queries{API: r.API})
+	return input, err
+}
