@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { shortfall, tallyBars } from "../src/choosing/tallybars";
+import { lacksRequiredYes, shortfall, tallyBars } from "../src/choosing/tallybars";
 import type { DecisionViewJson } from "../src/gen/tavolo/api/v1/record_pb";
 
 test("Unknown abstentions are no zero", () => {
@@ -23,4 +23,18 @@ test("Only a missed threshold of everyone is named", () => {
   assert.equal(shortfall(rejected("7", "8")), undefined, "the bars explain it");
   assert.equal(shortfall(rejected("1", "4")), undefined, "something else stopped it");
   assert.equal(shortfall(rejected("3", "6", ["user"])), undefined, "a side's threshold");
+});
+
+test("A rejected five to one always has a reason", () => {
+  const rejected = (rule: { requiresFor?: string[]; minMembersFor?: number }): DecisionViewJson => ({
+    outcome: "OUTCOME_REJECTED",
+    tally: { for: "5", against: "1" },
+    count: { conditions: [{ needed: "4" }] },
+    charter: { rule },
+  });
+  const reasons = (d: DecisionViewJson) => [shortfall(d), lacksRequiredYes(d)];
+  assert.deepEqual(reasons(rejected({ minMembersFor: 6 })), [6, false]);
+  assert.deepEqual(reasons(rejected({ requiresFor: ["ada"] })), [undefined, true]);
+  assert.deepEqual(reasons(rejected({ minMembersFor: 3 })), [undefined, true], "two people with five votes");
+  assert.deepEqual(reasons({ ...rejected({ requiresFor: ["ada"] }), outcome: "OUTCOME_ADOPTED" }), [undefined, false]);
 });

@@ -20,10 +20,18 @@ export function tallyBars(tally: TallyJson = {}): TallyBar[] {
   return bars.some(({ votes }) => votes) ? bars : [];
 }
 
+const looksAdopted = ({ outcome, tally }: DecisionViewJson): boolean =>
+  outcome === "OUTCOME_REJECTED" && Number(tally?.for ?? 0) > Number(tally?.against ?? 0);
+
 // shortfall returns the votes that a rejected proposal would have needed, if its bars alone would suggest that it passed.
-export function shortfall({ outcome, tally, count }: DecisionViewJson): number | undefined {
-  const inFavour = Number(tally?.for ?? 0);
-  const needed = Number(count?.conditions?.find(({ of }) => !of?.length)?.needed ?? 0);
-  const looksAdopted = outcome === "OUTCOME_REJECTED" && inFavour > Number(tally?.against ?? 0);
-  return looksAdopted && needed > inFavour ? needed : undefined;
+export function shortfall(d: DecisionViewJson): number | undefined {
+  const byThreshold = Number(d.count?.conditions?.find(({ of }) => !of?.length)?.needed ?? 0);
+  const needed = Math.max(byThreshold, d.charter?.rule?.minMembersFor ?? 0);
+  return looksAdopted(d) && needed > Number(d.tally?.for ?? 0) ? needed : undefined;
+}
+
+// lacksRequiredYes reports whether a proposal with enough votes failed for want of certain people's.
+export function lacksRequiredYes(d: DecisionViewJson): boolean {
+  const { requiresFor = [], minMembersFor = 0 } = d.charter?.rule ?? {};
+  return looksAdopted(d) && shortfall(d) === undefined && (requiresFor.length > 0 || minMembersFor > 0);
 }

@@ -6,10 +6,10 @@ import { outcomeWords, sentences } from "../parts/outcomewords";
 import { untold } from "../parts/result";
 import { whyOutcome } from "../parts/sentence";
 import { number, t } from "../words";
-import { shortfall, tallyBars } from "./tallybars";
+import { lacksRequiredYes, shortfall, tallyBars } from "./tallybars";
 
 export function WallResult({ d }: { d: DecisionViewJson }) {
-  const reason = whyOutcome(d),
+  const reason = whyOutcome(d) ?? (lacksRequiredYes(d) ? t("web/count-lacks-yes") : undefined),
     withheld = untold(d),
     bars = withheld ? [] : tallyBars(d.tally),
     needed = bars.length > 0 && !reason ? shortfall(d) : undefined,
@@ -32,6 +32,7 @@ export function WallResult({ d }: { d: DecisionViewJson }) {
           ))}
         </ul>
       )}
+      {bars.length > 0 && d.ruleNotes?.includes("RULE_NOTE_WEIGHTS_DIFFER") && <p>{t("web/note-weights-differ")}</p>}
     </>
   );
 }
