@@ -64,7 +64,7 @@ func TestManagement_OwesOnlyItsOwnWaits(t *testing.T) {
 		"It answered *5 of 5 requests*: it accepted 3 and accepted 2 in part. *2 of 5 accepted requests* are recorded as done.": {
 			Requests: &apiv1.RequestCounts{Sent: 5, Yes: 3, InPart: 2, Done: 2},
 		},
-		"It answered *2 of 3 requests*: it accepted 1 and refused 1. *No accepted request is recorded as done.* One has been waiting *for 7 months*. " +
+		"It answered *2 of 3 requests*: it accepted 1 and refused 1. *No accepted request is recorded as done.* One request has had no answer *for 7 months*. " +
 			"A request that was passed on to another body has been waiting *for 9 months*.": {
 			Requests:     &apiv1.RequestCounts{Sent: 3, Yes: 1, No: 1, Waiting: 1, PassedOn: 1},
 			LongestWaits: []*apiv1.Quote{since(9, "passed_on"), since(7, "waiting")},

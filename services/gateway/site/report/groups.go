@@ -44,7 +44,7 @@ func showGroups(s *tabs.Selection) error {
 		groups.AddRow(append([]doc.Line{name}, r.countCells(page, s.Matters(), &links)...)...)
 	}
 
-	content := newSheet(r.cellKey(drawn...), r.Section("groups", "page/first-by-group", r.tableOrEmpty(groups)))
+	content := newSheet(r.Section("groups", "page/first-by-group", r.tableOrEmpty(groups)), r.cellKey(drawn...))
 	content.Pager, content.After = pager, newSheet(r.yearsOfTab(s)).Blocks
 	return s.ShowTab(tabs.Groups, sheetTemplate, content)
 }
