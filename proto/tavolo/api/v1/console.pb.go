@@ -103,7 +103,10 @@ type ProposalsView struct {
 	// The people who proposed these items and those of the agenda, or linked documents to them.
 	Participants []*ParticipantView `protobuf:"bytes,5,rep,name=participants,proto3" json:"participants,omitempty"`
 	// Sequence number of the last commit that the response includes.
-	Sequence      uint64 `protobuf:"varint,6,opt,name=sequence,proto3" json:"sequence,omitempty"`
+	Sequence uint64 `protobuf:"varint,6,opt,name=sequence,proto3" json:"sequence,omitempty"`
+	// The items that one of the last twenty meetings left unfinished, and that none has finished since, oldest first. They
+	// can also be in `discussed`. Empty for a public event, and once the session has ended.
+	Unfinished    []*ItemView `protobuf:"bytes,1700,rep,name=unfinished,proto3" json:"unfinished,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -178,6 +181,13 @@ func (x *ProposalsView) GetSequence() uint64 {
 		return x.Sequence
 	}
 	return 0
+}
+
+func (x *ProposalsView) GetUnfinished() []*ItemView {
+	if x != nil {
+		return x.Unfinished
+	}
+	return nil
 }
 
 // ListVoteRulesRequest asks for the common ways to open a vote in a session now.
@@ -547,14 +557,17 @@ const file_tavolo_api_v1_console_proto_rawDesc = "" +
 	"\x14ListProposalsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x12*\n" +
-	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\"\xc1\x02\n" +
+	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\"\xfb\x02\n" +
 	"\rProposalsView\x121\n" +
 	"\awaiting\x18\x01 \x03(\v2\x17.tavolo.api.v1.ItemViewR\awaiting\x123\n" +
 	"\baccepted\x18\x02 \x03(\v2\x17.tavolo.api.v1.ItemViewR\baccepted\x125\n" +
 	"\tdiscussed\x18\x03 \x03(\v2\x17.tavolo.api.v1.ItemViewR\tdiscussed\x121\n" +
 	"\arefused\x18\x04 \x03(\v2\x17.tavolo.api.v1.ItemViewR\arefused\x12B\n" +
 	"\fparticipants\x18\x05 \x03(\v2\x1e.tavolo.api.v1.ParticipantViewR\fparticipants\x12\x1a\n" +
-	"\bsequence\x18\x06 \x01(\x04R\bsequence\"z\n" +
+	"\bsequence\x18\x06 \x01(\x04R\bsequence\x128\n" +
+	"\n" +
+	"unfinished\x18\xa4\r \x03(\v2\x17.tavolo.api.v1.ItemViewR\n" +
+	"unfinished\"z\n" +
 	"\x14ListVoteRulesRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x12*\n" +
@@ -616,14 +629,15 @@ var file_tavolo_api_v1_console_proto_depIdxs = []int32{
 	7,  // 2: tavolo.api.v1.ProposalsView.discussed:type_name -> tavolo.api.v1.ItemView
 	7,  // 3: tavolo.api.v1.ProposalsView.refused:type_name -> tavolo.api.v1.ItemView
 	8,  // 4: tavolo.api.v1.ProposalsView.participants:type_name -> tavolo.api.v1.ParticipantView
-	4,  // 5: tavolo.api.v1.ListVoteRulesResponse.rules:type_name -> tavolo.api.v1.VoteRule
-	9,  // 6: tavolo.api.v1.VoteRule.charter:type_name -> tavolo.event.v1.Charter
-	10, // 7: tavolo.api.v1.VoteRule.rule:type_name -> tavolo.event.v1.Rule
-	8,  // [8:8] is the sub-list for method output_type
-	8,  // [8:8] is the sub-list for method input_type
-	8,  // [8:8] is the sub-list for extension type_name
-	8,  // [8:8] is the sub-list for extension extendee
-	0,  // [0:8] is the sub-list for field type_name
+	7,  // 5: tavolo.api.v1.ProposalsView.unfinished:type_name -> tavolo.api.v1.ItemView
+	4,  // 6: tavolo.api.v1.ListVoteRulesResponse.rules:type_name -> tavolo.api.v1.VoteRule
+	9,  // 7: tavolo.api.v1.VoteRule.charter:type_name -> tavolo.event.v1.Charter
+	10, // 8: tavolo.api.v1.VoteRule.rule:type_name -> tavolo.event.v1.Rule
+	9,  // [9:9] is the sub-list for method output_type
+	9,  // [9:9] is the sub-list for method input_type
+	9,  // [9:9] is the sub-list for extension type_name
+	9,  // [9:9] is the sub-list for extension extendee
+	0,  // [0:9] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_console_proto_init() }

@@ -76,6 +76,8 @@ type Summary struct {
 	// decided otherwise), rule_replaced (after the vote), denied (a member questions the agreement), asked_again (so a
 	// later meeting agreed anew).
 	Circumstances []string `protobuf:"bytes,1500,rep,name=circumstances,proto3" json:"circumstances,omitempty"`
+	// `due` is the day of a task of the decision. The group has not decided that the whole is done by then.
+	DueOfTask     bool `protobuf:"varint,1700,opt,name=due_of_task,json=dueOfTask,proto3" json:"due_of_task,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -248,6 +250,13 @@ func (x *Summary) GetCircumstances() []string {
 		return x.Circumstances
 	}
 	return nil
+}
+
+func (x *Summary) GetDueOfTask() bool {
+	if x != nil {
+		return x.DueOfTask
+	}
+	return false
 }
 
 // RequestSummary says whom a request went to, and what came of it.
@@ -481,7 +490,7 @@ var File_tavolo_feed_v1_summary_proto protoreflect.FileDescriptor
 
 const file_tavolo_feed_v1_summary_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/feed/v1/summary.proto\x12\x0etavolo.feed.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\"\xa3\x05\n" +
+	"\x1ctavolo/feed/v1/summary.proto\x12\x0etavolo.feed.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\"\xc4\x05\n" +
 	"\aSummary\x12\x18\n" +
 	"\awording\x18\x01 \x01(\tR\awording\x12\x18\n" +
 	"\aamended\x18\x02 \x01(\bR\aamended\x12\x14\n" +
@@ -503,7 +512,8 @@ const file_tavolo_feed_v1_summary_proto_rawDesc = "" +
 	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\x12\x15\n" +
 	"\x05stage\x18\xe9\a \x01(\tR\x05stage\x12\x19\n" +
 	"\adoubted\x18\xea\a \x01(\bR\adoubted\x12%\n" +
-	"\rcircumstances\x18\xdc\v \x03(\tR\rcircumstances\"\xcf\x04\n" +
+	"\rcircumstances\x18\xdc\v \x03(\tR\rcircumstances\x12\x1f\n" +
+	"\vdue_of_task\x18\xa4\r \x01(\bR\tdueOfTask\"\xcf\x04\n" +
 	"\x0eRequestSummary\x12\"\n" +
 	"\rto_other_body\x18\x01 \x01(\bR\vtoOtherBody\x12\x12\n" +
 	"\x04body\x18\x02 \x01(\tR\x04body\x12#\n" +

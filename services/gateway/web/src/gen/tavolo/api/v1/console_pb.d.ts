@@ -83,6 +83,14 @@ export declare type ProposalsViewJson = {
    * @generated from field: uint64 sequence = 6;
    */
   sequence?: string;
+
+  /**
+   * The items that one of the last twenty meetings left unfinished, and that none has finished since, oldest first. They
+   * can also be in `discussed`. Empty for a public event, and once the session has ended.
+   *
+   * @generated from field: repeated tavolo.api.v1.ItemView unfinished = 1700;
+   */
+  unfinished?: ItemViewJson[];
 };
 
 /**

@@ -1666,6 +1666,14 @@ export declare type SessionViewJson = {
    * @generated from field: bool no_seats = 1341;
    */
   noSeats?: boolean;
+
+  /**
+   * When something was last entered in the session, its votes, its items or its tasks. Unset: it is not open, or the
+   * reader is an evaluator.
+   *
+   * @generated from field: google.protobuf.Timestamp last_entry_at = 1700;
+   */
+  lastEntryAt?: TimestampJson;
 };
 
 /**

@@ -160,6 +160,13 @@ export declare type SummaryJson = {
    * @generated from field: repeated string circumstances = 1500;
    */
   circumstances?: string[];
+
+  /**
+   * `due` is the day of a task of the decision. The group has not decided that the whole is done by then.
+   *
+   * @generated from field: bool due_of_task = 1700;
+   */
+  dueOfTask?: boolean;
 };
 
 /**
