@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { foundCommittee } from "./committee.mjs";
 import { gather } from "./group.mjs";
 import { accessible, photograph } from "./screens.mjs";
 import { becomes, initiative, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
@@ -148,4 +149,27 @@ test("Reopening from the minutes leads to the notebook", async () => {
   await page.locator(".console-top").waitFor();
   assert.equal(decodeURIComponent(new URL(page.url()).pathname), decodeURIComponent(group.path));
   await photograph(page, "reopened");
+});
+
+test("A request and a reminder keep their lines on paper", async () => {
+  const { marta, hold } = await foundCommittee(tavolo, browser);
+  const { session, items, path } = await hold(["Lavori"]);
+  const wordings = { sala: "Per la sala:\n- sedie\n- tende\n- una lampada", doccia: "Per la doccia:\n- il tubo" };
+  for (const [id, wording] of Object.entries(wordings)) {
+    await ask(id, wording, { decision: `${session}:${id}`, item: items[0] });
+  }
+  await call("DecisionService/RecordFollowUp", { decision: `${session}:doccia`, step: "FOLLOW_UP_STEP_SENT" });
+  const { sequence } = await call("SessionService/CloseSession", { session });
+
+  page = await marta.context.newPage();
+  await page.goto(`${tavolo.base}${path}/minutes?at=${sequence}`);
+  await follow("Apri la lettera");
+  await page.getByText("Aggiungi pareri e richieste di prima").click();
+  await page.getByRole("checkbox", { name: "Per la doccia" }).click();
+  await page.getByRole("heading", { name: "Sollecito:" }).waitFor();
+  await look("letter-lines");
+
+  await page.emulateMedia({ media: "print" });
+  const printed = await page.locator(".letter h2").allInnerTexts();
+  assert.deepEqual(printed, [`1. ${wordings.sala}`, `Sollecito: ${wordings.doccia}`]);
 });
