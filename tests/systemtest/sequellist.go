@@ -196,6 +196,16 @@ var otherSequels = []Sequel{
 			Workspace: s.Workspace, Initiative: s.Group, Number: uint32(len(group.Tasks) + 1), End: eventv1.TaskEnd_TASK_END_DONE,
 		})
 	}},
+	{Name: "a finished task that leaves the decision open", On: ByVote, play: func(s *stage) {
+		group := MustCallAs[apiv1.InitiativeView](s.srv.Operator(), &apiv1.GetInitiativeRequest{Workspace: s.Workspace, Initiative: s.Group})
+		s.lead(&commandv1.TakeTask{
+			Workspace: s.Workspace, Initiative: s.Group, Text: ClearText("I prezzi"), Participant: s.People[2], Decision: s.ID,
+			Due: s.inDays(daysToCarryOut),
+		}, &commandv1.EndTask{
+			Workspace: s.Workspace, Initiative: s.Group, Number: uint32(len(group.Tasks) + 1), End: eventv1.TaskEnd_TASK_END_DONE,
+			DecisionDone: new(false),
+		})
+	}},
 	{Name: "corrected contributions", On: ByVote, play: func(s *stage) {
 		s.lead(&commandv1.CorrectContributions{
 			Workspace: s.Workspace, Item: s.Item, Session: s.Session, Decisions: []string{s.ID},

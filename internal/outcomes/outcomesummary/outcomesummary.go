@@ -22,6 +22,7 @@ func Of(vote *decision.State) *feedv1.Summary {
 		Request: requestSummary(vote), Outside: outsideSummary(vote), Matter: vote.Charter.GetMatter(),
 		Doubted: h.IsDoubted, Circumstances: circumstances(vote, h),
 	}
+	stored.DueOfTask = summary.Due != "" && h.DueAct != nil && h.DueAct.FromTasks
 	if summary.Label == decision.LabelQuestioned {
 		stored.Stage = string(h.Stage)
 	}

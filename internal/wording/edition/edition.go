@@ -13,7 +13,8 @@ const (
 	Original uint32 = 0
 	// Formal has the words of an Italian office, and counts requests to other bodies apart.
 	Formal uint32 = 1
-	// WithRuleNotes says who voted if not everyone did, and has the other notes on a vote's rule.
+	// WithRuleNotes says who voted if not everyone did, and has the other notes on a vote's rule. It also tells
+	// a task's day from the decision's, keeps an item's title of the close, and lists only items as unfinished.
 	WithRuleNotes uint32 = 2
 
 	// Current is the edition of drafts and of new approvals.

@@ -11,6 +11,7 @@ import (
 
 	"tavolo/internal/locale"
 	"tavolo/internal/outcomes/outcomesummary"
+	"tavolo/internal/wording/edition"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/decision"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -75,7 +76,11 @@ func Of(lang string, summary *feedv1.Summary, names Names) Words {
 // AsPublished is Of for texts that must not change: feeds, the commands' output, and minutes that version 1.1.0 approved.
 // It does not say whose answer the group wrote down, so readers can take it for the group's own.
 func AsPublished(lang string, summary *feedv1.Summary, names Names) Words {
-	return wordsOf(lang, summary, names, outcome.courseAsPublished)
+	words := wordsOf(lang, summary, names, outcome.courseAsPublished)
+	if words.Result != "" {
+		words.Result = outcome{Summary: summary, lang: lang, label: LabelOf(summary)}.resultAsPublished()
+	}
+	return words
 }
 
 // InMinutes is Of for minutes, whose sentences a group approves. They have every day that the meeting knew.
@@ -370,6 +375,17 @@ func (o outcome) answerDue() string {
 }
 
 func (o outcome) result() string {
+	isDayOfTask := o.DueOfTask && !o.Doubted && edition.Number(o.lang) >= edition.WithRuleNotes
+	switch {
+	case isDayOfTask && o.label == decision.LabelOverdue:
+		return o.say("page/outcome-task-overdue", "day", locale.Deadline(o.lang, o.Due))
+	case isDayOfTask && o.label.CanBeOverdue():
+		return o.say("page/outcome-task-due", "day", locale.Deadline(o.lang, o.Due))
+	}
+	return o.resultAsPublished()
+}
+
+func (o outcome) resultAsPublished() string {
 	switch {
 	case o.Doubted:
 		return join(o.say("page/outcome-done", "day", o.day(o.DoneAt)), o.say("page/outcome-doubted"))

@@ -264,10 +264,32 @@ func TestOnlyAYesLetsATickFinishTheDecision(t *testing.T) {
 			e.must(command)
 		}
 
-		if h := e.history(d1); (h.Stage == followup.Done) != c.isDone || h.Due != "2099-01-01" {
-			t.Errorf("%s: stage %s and due %q, want done %t and the task's day", name, h.Stage, h.Due, c.isDone)
+		wantDue := ""
+		if c.isDone || e.task(2).Open() {
+			wantDue = "2099-01-01"
+		}
+		if h := e.history(d1); (h.Stage == followup.Done) != c.isDone || h.Due != wantDue {
+			t.Errorf("%s: stage %s and due %q, want done %t and due %q", name, h.Stage, h.Due, c.isDone, wantDue)
 		}
 	}
+}
+
+func TestLastTickEndsTheDayOfAnOpenDecision(t *testing.T) {
+	t.Parallel()
+	e := eveningWith(t, agreement(groupDecides))
+	e.must(taskOfDecision("2020-01-01"))
+	e.beginSecondMeeting()
+	e.wantLabel(decision.LabelOverdue)
+
+	tick := &commandv1.ReviewTask{
+		Workspace: "dsm", Initiative: "csm", Number: 1, InSession: "csm:s2", Step: carriedOut, DecisionDone: new(false),
+	}
+	e.must(tick)
+	e.wantLabel(decision.LabelDecided)
+
+	tick.Step = 0
+	e.must(tick)
+	e.wantLabel(decision.LabelOverdue)
 }
 
 func TestErasedMembersTaskNoLongerBindsItsDecision(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 
 // TaskProgress is what the tasks of a decision say about it. Dropped tasks do not count.
 type TaskProgress struct {
-	// Due is the latest day of any task, or empty.
+	// Due is the latest day of any task. It is empty if all are done and leave the decision open.
 	Due string
 	// AllDone is false if there is no task, or if the one that was finished last leaves the decision open.
 	AllDone bool

@@ -108,8 +108,15 @@ func (s *State) TaskProgress(decisionID string) decision.TaskProgress {
 
 	last := slices.MaxFunc(tasks, func(a, b Task) int { return a.doneRank - b.doneRank })
 	progress := decision.TaskProgress{AllDone: !last.leavesDecisionOpen}
+	hasOpenTask := false
 	for _, task := range tasks {
-		progress.Due, progress.AllDone = max(progress.Due, task.Due), progress.AllDone && !task.Open()
+		progress.Due, hasOpenTask = max(progress.Due, task.Due), hasOpenTask || task.Open()
+	}
+
+	if hasOpenTask {
+		progress.AllDone = false
+	} else if !progress.AllDone { // the day was that of the tasks, and the rest of the work has none
+		progress.Due = ""
 	}
 	return progress
 }

@@ -13,7 +13,7 @@ import { languages, partsApart, shortKeys, wordsModule, wordsOf } from "./words.
 // The most KB that a screen may load, compressed, without fonts. Phones on poor lines must not wait noticeably longer after an update.
 const most = {
   frame: 13,
-  decision: 63.2, enter: 59.5, following: 55.8, home: 68, settings: 62.1, me: 67.3, nowhere: 50, past: 89.8, projector: 62.2, session: 64.7,
+  decision: 63.2, enter: 59.5, following: 55.8, home: 68.2, settings: 62.1, me: 67.3, nowhere: 50, past: 89.8, projector: 62.2, session: 64.7,
   "session with preparing": 84, "session with charter": 84.8,
 };
 

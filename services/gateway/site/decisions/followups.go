@@ -25,7 +25,12 @@ func (b Builder) upcomingSteps() (steps []timelineStep) {
 		add(b.Words().Label, b.Plain("page/step-answers", "who", b.addresseeLabel(confirmer)))
 	}
 
-	switch plan := b.ownerAndDeadline(owner, view.Summary.GetDue()); {
+	due := view.Summary.GetDue()
+	if view.Summary.GetDueOfTask() { // the outcome's sentence and the task's own row have it
+		due = ""
+	}
+
+	switch plan := b.ownerAndDeadline(owner, due); {
 	case awaitsAnswer(view) && len(plan) > 0:
 		add(b.Say("page/step-then"), plan)
 	case stage.IsToBeDone() && owner != "":

@@ -282,6 +282,9 @@ func (s pageState) answersRow(summary *feedv1.Summary) answersRow {
 		row.Result, row.ResultNote = "", ""
 		if due, err := time.ParseInLocation(time.DateOnly, summary.Due, doc.Rome); err == nil {
 			row.ResultNote = s.Say("page/board-due", "day", s.ShortDate(timestamppb.New(due)))
+			if summary.DueOfTask {
+				row.ResultNote = s.Say("page/board-task-due", "day", s.ShortDate(timestamppb.New(due)))
+			}
 		}
 		if summary.Due != "" || request.GetSentAt() != nil {
 			row.Result = s.Say("page/board-not-done-yet")

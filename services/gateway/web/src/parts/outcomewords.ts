@@ -115,6 +115,8 @@ function result(summary: SummaryJson): string {
   const code = labelCode(summary);
   if (summary.doubted) return join(dated("web/outcome-done", summary.doneAt), t("web/outcome-doubted"));
   if (code === "done") return dated("web/outcome-done", summary.doneAt);
-  if (code === "overdue") return dated("web/outcome-overdue", summary.due);
-  return canBeOverdue.includes(code) ? dated("web/outcome-due", summary.due) : "";
+
+  const { due, dueOfTask } = summary;
+  if (code === "overdue") return dated(dueOfTask ? "web/outcome-task-overdue" : "web/outcome-overdue", due);
+  return canBeOverdue.includes(code) ? dated(dueOfTask ? "web/outcome-task-due" : "web/outcome-due", due) : "";
 }
