@@ -213,7 +213,7 @@ func TestMarksDecideWhatEachReaderGets(t *testing.T) {
 	expectReaders()
 
 	// This entry waited in an outbox during the erasure.
-	e.send(marta, &commandv1.DescribeItem{Workspace: DSM, Item: coffeeItem, Title: e.markedText("Gita")})
+	e.send(marta, &commandv1.DescribeItem{Workspace: DSM, Item: coffeeItem, Title: e.markedText("Gita"), InSession: notedSession})
 	ExpectTexts(t, "the room", jsonOf(e.room(marta)), inRoom("Gita"))
 }
 

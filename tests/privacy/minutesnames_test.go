@@ -390,7 +390,7 @@ func TestErasedTextsLeaveTheirMark(t *testing.T) {
 	// The task that the meeting itself dropped never stood in the minutes.
 	for session, want := range map[string]int{wordingSession: 3, next: 1} {
 		sources := readMinutes(r.NodeServer, r.operator.Client, DSM, session)
-		ExpectHidden(t, "the minutes", sources, regexp.MustCompile(`zzold|\[erased\]|Still open`))
+		ExpectHidden(t, "the minutes", sources, regexp.MustCompile(`zzold|\[erased\]|Unfinished items`))
 		for path, text := range sources {
 			if got := strings.Count(text, mark); wholeMinutes.MatchString(path) && got != want {
 				t.Errorf("%s has %d marks, want %d", path, got, want)

@@ -139,6 +139,8 @@ func sideEffectsByCommand(
 		ofGroup, groupErr := updateTasksOfOutcome(target, cmd, ownEvents, load, at)
 		ofMeeting, meetingErr := outdateApprovals(target.Key, cmd, ownEvents[0].AfterClose, load, at)
 		return append(ofGroup, ofMeeting...), cmp.Or(groupErr, meetingErr)
+	case *commandv1.Command_DescribeItem:
+		return outdateApprovalsOfDraft(ownEvents[0].AfterClose, at), nil
 	case *commandv1.Command_CountAgreementAnswers:
 		return lapseIfDenied(target, ownEvents, load, at)
 	case *commandv1.Command_CorrectAttendance:
@@ -269,6 +271,8 @@ func involvesOthers(cmd *commandv1.Command) bool {
 		return true
 	case *commandv1.Command_RecordMemberRequest:
 		return !isImport(cmd)
+	case *commandv1.Command_DescribeItem:
+		return cmd.GetDescribeItem().InSession != ""
 	case *commandv1.Command_TakeTask, *commandv1.Command_ChangeTask, *commandv1.Command_EndTask,
 		*commandv1.Command_ReviewTask, *commandv1.Command_ForgetParticipant:
 		return true

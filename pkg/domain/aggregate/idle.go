@@ -18,6 +18,12 @@ func IsIdle(meeting *Aggregate, load Load, now time.Time) (bool, error) {
 	return err == nil && meeting.Session.IsIdleAt(now, idleness), err
 }
 
+// LastEntryAt returns when something was last entered in an open meeting, its votes, its items or its tasks.
+func LastEntryAt(meeting *Aggregate, load Load) (time.Time, error) {
+	idleness, err := idlenessOf(meeting, load)
+	return idleness.LastEntryAt, err
+}
+
 func idlenessOf(meeting *Aggregate, load Load) (session.Idleness, error) {
 	idleness := session.Idleness{LastEntryAt: meeting.Session.ClosedAt}
 	if meeting.Session.Phase != session.Open {

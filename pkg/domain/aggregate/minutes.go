@@ -179,6 +179,14 @@ func outdateApprovals(
 	return []SideEffect{{Key: meeting.Key, Events: marked(decider.Events(at, &eventv1.ApprovalEnded{}), mark)}}, nil
 }
 
+// outdateApprovalsOfDraft is outdateApprovals for a change that carries its own mark, such as an item's new title.
+func outdateApprovalsOfDraft(mark *eventv1.AfterClose, at *timestamppb.Timestamp) []SideEffect {
+	if mark == nil {
+		return nil
+	}
+	return []SideEffect{{Key: Key{Session, mark.Session}, Events: decider.Events(at, &eventv1.ApprovalEnded{})}}
+}
+
 // AsApproved returns a filter for the events of one aggregate, in log order. It selects those that minutes show which
 // were approved at a log sequence.
 func AsApproved(approvalSeq uint64) func(seq uint64, event *eventv1.Event) bool {

@@ -98,6 +98,12 @@ type Wording struct {
 	ProposedBy string
 	// Until is when this title was replaced.
 	Until time.Time
+
+	minutes uint32
+	purpose eventv1.ItemPurpose
+	// untilSeq is the log sequence of the change, and correctedIn the closed session in whose notebook it was made.
+	untilSeq    uint64
+	correctedIn string
 }
 
 // Attachment is a link to an external document about an agenda item.
@@ -301,7 +307,10 @@ func Evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_ItemDescribed:
 		edit := e.ItemDescribed
 		s.LateChanges = s.LateChanges.With(f, late.ItemChanged, "")
-		s.Wordings = append(s.Wordings, Wording{Title: s.Title, ProposedBy: s.ProposedBy, Until: at})
+		s.Wordings = append(s.Wordings, Wording{
+			Title: s.Title, ProposedBy: s.ProposedBy, Until: at, minutes: s.Minutes, purpose: s.Purpose,
+			untilSeq: f.Seq, correctedIn: f.Event.GetAfterClose().GetSession(),
+		})
 		s.ProposedSeq, s.ProposedBy = f.Seq, edit.ProposedBy
 		s.Title, s.Minutes, s.Purpose = f.SealedText("title", edit.Title), edit.Minutes, edit.Purpose
 	case *eventv1.Event_AttachmentLinked:

@@ -126,7 +126,8 @@ func (s *State) TakeBackAdoption(laterID string) proto.Message {
 }
 
 // ReviewsPreviousMinutes reports whether this session should begin by approving the minutes of the previous session. It
-// is false for a cancelled session, and for a breakout session within a larger meeting.
+// is false for a cancelled session, and for a breakout session within a larger meeting. The views also leave out a
+// public event.
 func (s *State) ReviewsPreviousMinutes() bool { return s.PartOf == "" && s.Phase != CalledOff }
 
 // HeldLive reports whether the session was opened in Tavolo, and not by imported minutes.

@@ -88,6 +88,8 @@ type State struct {
 	Items []string
 	// OpenedSeq is the log sequence of the commit that opened the session.
 	OpenedSeq uint64
+	// ClosedSeq is that of the commit that last closed it. Confirming, moving or correcting the end does not change it.
+	ClosedSeq uint64
 	// Corrections is the number of times that the whole record of the session was replaced by a correction.
 	Corrections int
 	// CurrentItem is the agenda item under discussion, or empty. It is set only while the session is open.
@@ -494,6 +496,9 @@ func (s *State) evolveSessionRecord(f decider.Fact) bool {
 		s.Reached, s.Adoption, s.Lapse, s.End, s.LastEntryAt = nil, Adoption{}, nil, End{}, time.Time{}
 		s.stopProceedings(at)
 	case *eventv1.Event_SessionClosed:
+		if s.Phase != Closed {
+			s.ClosedSeq = f.Seq
+		}
 		s.Phase, s.ClosedAt, s.closeWrittenAt = Closed, at, timeOrZero(e.SessionClosed.WrittenUpAt)
 		s.End = End{AtLastEntry: e.SessionClosed.AtLastEntry, Unconfirmed: e.SessionClosed.Unconfirmed}
 		s.Lead, s.Asks = "", nil
@@ -537,6 +542,7 @@ func (s *State) evolveCorrected(e *eventv1.SessionCorrected, f decider.Fact) {
 	}
 	if e.ClosedAt != nil {
 		s.Phase, s.ClosedAt, s.End.Unconfirmed = Closed, e.ClosedAt.AsTime(), old.End.Unconfirmed
+		s.ClosedSeq = cmp.Or(old.ClosedSeq, f.Seq)
 	} else {
 		s.Lead, s.Asks = old.Lead, old.Asks
 	}

@@ -62,7 +62,7 @@ func (r Reader) RedactSession(view *apiv1.SessionView) {
 	if r.IsEvaluator {
 		view.Tasks, view.Documents, view.MinutesFrame = nil, nil, nil
 		view.Waiting, view.Dates, view.OpenPoints, view.Management = nil, nil, nil, nil
-		view.LateChanges, view.ChangesToApprove, view.LaterNotes = nil, nil, nil
+		view.LateChanges, view.ChangesToApprove, view.LaterNotes, view.LastEntryAt = nil, nil, nil, nil
 		for _, item := range view.Items {
 			item.Attachments, item.Sources, item.PostponedIn = nil, nil, nil
 			item.FromCalledOff, item.Passages = nil, nil

@@ -11,3 +11,9 @@ func (b builder) inCurrentWords() builder {
 func (b builder) isFormal() bool {
 	return b.input.Session.GetMinutesFrame().GetEdition() >= edition.Formal
 }
+
+// statesOnlyItsMeeting is false for earlier editions, which also list waiting requests as open, and have each item's
+// title of the day of their approval.
+func (b builder) statesOnlyItsMeeting() bool {
+	return b.input.Session.GetMinutesFrame().GetEdition() >= edition.WithRuleNotes
+}

@@ -94,3 +94,32 @@ func TestInvitation_NumbersItemsAsTheMinutesDo(t *testing.T) {
 	doctest.Want(t, "the first item has the number 1", found, true)
 	doctest.WantTexts(t, "invitation above the items", before, "il verbale dell'8 febbraio 2027")
 }
+
+func TestMinutes_ListOnlyItemsAsUnfinished(t *testing.T) {
+	t.Parallel()
+
+	outlook := func(number uint32) string {
+		input := meetingInEdition(t, number)
+		input.Session.Items[0].Decisions[0].Summary = &feedv1.Summary{Kind: "request", Label: "waiting", Request: &feedv1.RequestSummary{}}
+		input.Session.Items = append(input.Session.Items, &apiv1.ItemView{Id: "gita", Title: "La gita", Unfinished: true})
+		text := doctest.Markdown(t, buildMinutesAlone("it", input))
+		return text[strings.LastIndex(text, "## "):]
+	}
+
+	doctest.WantTexts(t, "formal minutes", outlook(edition.Formal), "**Resta aperto**", "Richiesta: Aprire il Centro")
+	doctest.WantTexts(t, "new minutes", outlook(edition.Current), "**Punti non conclusi**: La gita")
+	doctest.WantNoTexts(t, "new minutes", outlook(edition.Current), "Resta aperto", "Aprire il Centro")
+}
+
+func TestMinutes_CallADayTheTasksUnlessApprovedEarlier(t *testing.T) {
+	t.Parallel()
+
+	for number, want := range map[uint32]string{
+		edition.Formal:  "Da attuare entro il 15 dicembre 2027.",
+		edition.Current: "C'è un impegno da svolgere entro il 15 dicembre 2027.",
+	} {
+		input := meetingInEdition(t, number)
+		input.Session.Items[0].Decisions[0].Summary = &feedv1.Summary{Kind: "decision", Label: "decided", Due: "2027-12-15", DueOfTask: true}
+		doctest.WantTexts(t, "minutes", doctest.Markdown(t, buildMinutesAlone("it", input)), want)
+	}
+}

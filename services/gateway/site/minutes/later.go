@@ -45,8 +45,10 @@ func (b builder) laterChanges() []doc.Block {
 
 func (b builder) laterInItem(approved, now *apiv1.ItemView) (changes []laterChange) {
 	if now.Title != approved.Title && len(now.Wordings) > 0 {
-		retitled := b.Labelled("page/later-title", doc.UserText(now.Title)...)
-		changes = append(changes, laterChange{now.Wordings[len(now.Wordings)-1].Until, retitled})
+		at, approvedAt := now.Wordings[len(now.Wordings)-1].Until, b.input.Session.GetSession().GetApproval().GetApprovedAt()
+		if !b.statesOnlyItsMeeting() || at.AsTime().After(approvedAt.AsTime()) {
+			changes = append(changes, laterChange{at, b.Labelled("page/later-title", doc.UserText(now.Title)...)})
+		}
 	}
 
 	for _, contribution := range now.Contributions {

@@ -58,6 +58,14 @@ func (b builder) outcomeWords(view *apiv1.DecisionView) outcometext.Words {
 	if b.isOnlyAsked(summary) {
 		words.Label, words.Course = b.Say("page/minutes-request"), ""
 	}
+
+	printsTheDay := func(task *apiv1.TaskView) bool {
+		return task.Decision == view.Id && task.Due == summary.GetDue() && b.printsTask(task)
+	}
+	if b.statesOnlyItsMeeting() && summary.GetDueOfTask() && summary.DoneAt == nil &&
+		slices.ContainsFunc(b.input.Session.GetTasks(), printsTheDay) {
+		words.Result = ""
+	}
 	return words
 }
 
@@ -161,20 +169,21 @@ func (b builder) whyUndecided(renderer decisions.Builder) string {
 // tasks lists who does what by when. It does not repeat the wording of the outcome above.
 func (b builder) tasks(wordingAbove string, matches func(*apiv1.TaskView) bool) (tasks []doc.Fact) {
 	for _, task := range b.input.Session.GetTasks() {
-		if !matches(task) || task.End == eventv1.TaskEnd_TASK_END_DROPPED || b.isEarlier(task) {
+		if !matches(task) || !b.printsTask(task) {
 			continue
 		}
 
 		line := b.taskLine(task)
-		switch {
-		case task.Text == "":
-			continue
-		case task.Text == wordingAbove:
+		if task.Text == wordingAbove {
 			line = doc.Plain(b.whoAndWhen(task))
 		}
 		tasks = append(tasks, b.FactLines("page/outcome-task", []doc.Line{line}))
 	}
 	return tasks
+}
+
+func (b builder) printsTask(task *apiv1.TaskView) bool {
+	return task.Text != "" && task.End != eventv1.TaskEnd_TASK_END_DROPPED && !b.isEarlier(task)
 }
 
 // isEarlier reports whether a task is from another meeting. An open session's view has those too.
@@ -231,16 +240,25 @@ func (b builder) staysOpen() doc.Fact {
 		if item.Unfinished {
 			lines = append(lines, doc.UserText(item.Title))
 		}
-
-		for _, view := range item.Decisions {
-			summary, _ := b.atClose(view)
-			label := outcometext.LabelOf(summary)
-			if label == decision.LabelWaiting || label == decision.LabelUnsent && !summary.Request.GetDormant() {
-				line := doc.Plain(b.outcomeWords(view).Label+":").Add(" ", doc.UserText(feedv1.Wording(view))...)
-				lines = append(lines, line)
-			}
+		if !b.statesOnlyItsMeeting() {
+			lines = append(lines, b.waitingRequests(item)...)
 		}
 	}
 
+	if b.statesOnlyItsMeeting() {
+		return b.FactLines("page/unfinished-items", lines)
+	}
 	return b.FactLines("page/stays-open", lines)
+}
+
+func (b builder) waitingRequests(item *apiv1.ItemView) (lines []doc.Line) {
+	for _, view := range item.Decisions {
+		summary, _ := b.atClose(view)
+		label := outcometext.LabelOf(summary)
+		if label == decision.LabelWaiting || label == decision.LabelUnsent && !summary.Request.GetDormant() {
+			line := doc.Plain(b.outcomeWords(view).Label+":").Add(" ", doc.UserText(feedv1.Wording(view))...)
+			lines = append(lines, line)
+		}
+	}
+	return lines
 }

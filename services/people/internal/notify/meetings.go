@@ -4,12 +4,14 @@ import (
 	"time"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 func meetingNotices(initiative *apiv1.InitiativeView, h history, now time.Time) (notices []notice) {
 	var previousMinutesPaths []string
 	for _, session := range initiative.GetSessions() {
-		if session.Phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED {
+		isMeeting := session.Kind != eventv1.SessionKind_SESSION_KIND_PUBLIC_EVENT
+		if session.Phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED && isMeeting {
 			previousMinutesPaths = []string{minutesPagePath(session.Id)}
 		}
 	}
@@ -22,8 +24,11 @@ func meetingNotices(initiative *apiv1.InitiativeView, h history, now time.Time) 
 			hasClosingTime := !session.WholeDay && session.ClosedAt != nil // imported minutes have only a date
 			closedAt := session.ClosedAt.AsTime()
 			if hasClosingTime && !session.EndUnconfirmed && now.Sub(closedAt) < recentNewsLifetime {
-				notices = append(notices,
-					recentNotice(noticeMinutesReady, session.Id, closedAt, minutesPagePath(session.Id)))
+				ready := recentNotice(noticeMinutesReady, session.Id, closedAt, minutesPagePath(session.Id))
+				if session.OpenedAt != nil {
+					ready.heldAt = session.OpenedAt.AsTime()
+				}
+				notices = append(notices, ready)
 			}
 		}
 	}

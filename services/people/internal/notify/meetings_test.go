@@ -64,3 +64,13 @@ func TestChangeAfterReminder_IsToldInTime(t *testing.T) {
 		})
 	}
 }
+
+func TestMinutesNoticeNamesTheDayOfTheMeeting(t *testing.T) {
+	t.Parallel()
+
+	closedNextDay := &apiv1.SessionSummary{
+		Id: group + ":s1", Phase: apiv1.SessionPhase_SESSION_PHASE_CLOSED, OpenedAt: inDays(-1), ClosedAt: timestamppb.New(now),
+	}
+	notices := meetingNotices(&apiv1.InitiativeView{Sessions: []*apiv1.SessionSummary{closedNextDay}}, toldNothing(), now)
+	wantMessage(t, notices, "s/"+group+":s1/minutes", "incontro di sabato 28 febbraio")
+}

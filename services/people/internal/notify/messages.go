@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"cmp"
 	"crypto/hmac"
 	"encoding/base64"
 	"slices"
@@ -88,7 +89,7 @@ func (l messageBuilder) newsMessage(to channel, notices []notice) message {
 
 	var lines []string
 	for _, n := range notices {
-		when := n.when
+		when := cmp.Or(n.heldAt, n.when)
 		if n.kind == noticeQuestionnaireOpen {
 			when = n.obsoleteAt
 		}

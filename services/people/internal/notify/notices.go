@@ -22,6 +22,9 @@ import (
 
 // notice is one item in a notification, such as "a vote ends tomorrow". It is sent once to each channel.
 type notice struct {
+	// heldAt is the start of the meeting whose minutes are ready. It gives the day, because a close can come later.
+	heldAt time.Time
+
 	kind string
 	// subjectID is the id of the meeting, vote or other object that the notice is about. It does not appear in the
 	// text.

@@ -173,11 +173,11 @@ func limitDecisions(agenda []*agendaItem) {
 func (r *sessionRecord) agendaItemView(
 	entry *agendaItem, withoutLists bool, decrypt present.Decrypt, now time.Time,
 ) *apiv1.ItemView {
-	view := itemView(entry.ID, entry.Item, decrypt)
+	view := r.knownItemView(entry.Aggregate, decrypt)
 	view.EarlierContributions = entry.omittedContributions
 	view.Postponed = slices.Contains(r.meeting.Session.Postponed, entry.ID)
-	view.Unfinished = aggregate.RecordOfItem(entry.Aggregate, r.meeting, r.decisions, r.group.Initiative).IsUnfinished() &&
-		!r.isEmptyOtherBusiness(view)
+	record := aggregate.RecordOfItem(r.asKnown(entry.Aggregate), r.meeting, r.decisions, r.group.Initiative)
+	view.Unfinished = record.IsUnfinished() && !r.isEmptyOtherBusiness(view)
 	if earlier := r.postponedIn[entry.ID]; earlier != nil {
 		view.PostponedIn = sessionSummary(earlier.ID, earlier.Session, decrypt, now)
 	}

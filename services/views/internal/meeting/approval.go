@@ -55,8 +55,9 @@ func (r *sessionRecord) loadMinutesApproval(ctx context.Context, ws *store.Works
 			r.earlierSessions = append(r.earlierSessions, earlier)
 		}
 	}
-	if last := len(r.earlierSessions) - 1; last >= 0 {
-		r.previousSession, r.earlierSessions = r.earlierSessions[last], r.earlierSessions[:last]
+	if i := r.indexOfPrevious(); i >= 0 {
+		r.previousSession = r.earlierSessions[i]
+		r.earlierSessions = slices.Delete(r.earlierSessions, i, i+1)
 	}
 
 	denied, deniedErr := r.meetingsDeniedLate(ctx, ws)
@@ -65,6 +66,16 @@ func (r *sessionRecord) loadMinutesApproval(ctx context.Context, ws *store.Works
 		err = cmp.Or(err, r.loadPreviousAgreements(ctx, ws, earlier))
 	}
 	return err
+}
+
+// indexOfPrevious chooses a public event only if no meeting's minutes come up. It returns -1 if none do at all.
+func (r *sessionRecord) indexOfPrevious() int {
+	for i, earlier := range slices.Backward(r.earlierSessions) {
+		if !passesOver(r.meeting.Session, earlier.Session) {
+			return i
+		}
+	}
+	return len(r.earlierSessions) - 1
 }
 
 // earlierMeetings returns, oldest first, the meetings whose minutes this one has approved, the last one that closed
@@ -78,10 +89,10 @@ func (r *sessionRecord) earlierMeetings(ctx context.Context, ws *store.Workspace
 	approved, err := store.Union(linked, slices.DeleteFunc(changed, isApprovedElsewhere)), cmp.Or(linkedErr, changedErr)
 
 	var last, drafts []*aggregate.Aggregate
-	if err == nil && meeting.ReviewsPreviousMinutes() && (!isClosed || len(approved) == 0) {
-		last, err = ws.LastLinked(ctx, tables.ClosedSessionToGroup, r.group.ID, start)
+	if err == nil && r.reviewsLastMeeting() && (!isClosed || len(approved) == 0) {
+		last, err = r.lastMeeting(ctx, ws, start)
 	}
-	if err == nil && meeting.ReviewsPreviousMinutes() && !isClosed {
+	if err == nil && r.reviewsLastMeeting() && !isClosed {
 		drafts, err = ws.LinkedDuring(ctx, tables.DraftMinutesToGroup, r.group.ID, start.AddDate(-1, 0, 0), start)
 	}
 
@@ -96,11 +107,11 @@ func (r *sessionRecord) earlierMeetings(ctx context.Context, ws *store.Workspace
 // may have been approved before anyone could answer.
 func (r *sessionRecord) meetingsDeniedLate(ctx context.Context, ws *store.Workspace) ([]*aggregate.Aggregate, error) {
 	meeting := r.meeting.Session
-	if !meeting.ReviewsPreviousMinutes() || r.isOver() {
+	if !r.reviewsLastMeeting() || r.isOver() {
 		return nil, nil
 	}
 
-	last, err := ws.LastLinked(ctx, tables.ClosedSessionToGroup, r.group.ID, cmp.Or(meeting.OpenedAt, r.now))
+	last, err := r.lastMeeting(ctx, ws, cmp.Or(meeting.OpenedAt, r.now))
 	if err != nil || len(last) == 0 {
 		return nil, err
 	}

@@ -77,7 +77,7 @@ func nextSession(meeting *session.State, sessions []*aggregate.Aggregate, now ti
 	for _, other := range sessions {
 		s := other.Session
 		isAbandoned := s.Phase == session.CalledOff || s.Phase == session.Prepared && s.Forgotten(now)
-		if isAbandoned || s.PartOf != "" || !start(s).After(start(meeting)) {
+		if isAbandoned || s.PartOf != "" || passesOver(meeting, s) || !start(s).After(start(meeting)) {
 			continue
 		}
 		if next == nil || start(s).Before(start(next.Session)) {

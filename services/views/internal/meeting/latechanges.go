@@ -164,6 +164,9 @@ func (r *sessionRecord) lateChangeViews(changes []lateChange, decrypt present.De
 		if change.item != nil {
 			view.ItemTitle = decrypt(change.item.Item.Title)
 		}
+		if change.item != nil && change.Session == r.meeting.ID {
+			view.ItemTitle = r.knownItemView(change.item, decrypt).Title
+		}
 		if change.outcome != nil {
 			view.Decision, view.Wording = change.outcome.ID, decrypt(change.outcome.Decision.Question)
 		}

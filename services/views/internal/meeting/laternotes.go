@@ -16,11 +16,11 @@ import (
 // have come after its "Since last time".
 func (r *sessionRecord) loadLaterNotes(ctx context.Context, ws *store.Workspace) error {
 	meeting := r.meeting.Session
-	if !meeting.ReviewsPreviousMinutes() || r.isOver() {
+	if !r.reviewsLastMeeting() || r.isOver() {
 		return nil
 	}
 
-	last, err := ws.LastLinked(ctx, tables.ClosedSessionToGroup, r.group.ID, cmp.Or(meeting.OpenedAt, r.now))
+	last, err := r.lastMeeting(ctx, ws, cmp.Or(meeting.OpenedAt, r.now))
 	if err != nil || len(last) == 0 {
 		return err
 	}

@@ -58,7 +58,7 @@ func (r *sessionRecord) loadOpenPoints(ctx context.Context, ws *store.Workspace)
 	hasTask, tasks := map[string]bool{}, r.group.Initiative.Tasks
 	for i := range tasks {
 		task := &tasks[i]
-		isOpen, isReviewed := task.Open() && !r.isOver(), task.ReviewIn(r.meeting.ID).Step != 0
+		isOpen, isReviewed := task.Open() && !r.isOver() && r.reviewsLastMeeting(), task.ReviewIn(r.meeting.ID).Step != 0
 		if isOpen || isReviewed {
 			hasTask[task.Decision] = true
 		}
@@ -108,11 +108,11 @@ func (r *sessionRecord) earlierOutcomes(ctx context.Context, ws *store.Workspace
 		}
 	}
 
-	if !r.isOver() {
+	if r.reviewsLastMeeting() && !r.isOver() {
 		from := start.AddDate(-yearsOfSilence, 0, 0)
 		unfinished, errs[1] = ws.LinkedDuring(ctx, tables.UnfinishedOutcomeToGroup, r.group.ID, from, endOfTime)
 	}
-	if !r.isOver() || meeting.HeldLive() {
+	if r.reviewsLastMeeting() && (!r.isOver() || meeting.HeldLive()) {
 		answered, errs[2] = r.newsSinceLastMeeting(ctx, ws, changed)
 	}
 
@@ -132,7 +132,7 @@ func (r *sessionRecord) newsSinceLastMeeting(
 	ctx context.Context, ws *store.Workspace, changed []*aggregate.Aggregate,
 ) ([]*aggregate.Aggregate, error) {
 	start := cmp.Or(r.meeting.Session.OpenedAt, r.now)
-	earlier, err := ws.LastLinked(ctx, tables.ClosedSessionToGroup, r.group.ID, start)
+	earlier, err := r.lastMeeting(ctx, ws, start)
 	if err == nil && len(earlier) == 0 && ws.ApprovalSeq() > 0 {
 		// Approved minutes do not see a meeting that was entered afterwards.
 		from, until := start.AddDate(-yearsOfSilence, 0, 0), start.Add(-time.Millisecond)
@@ -263,8 +263,9 @@ func (r *sessionRecord) outcomesAtClose(decrypt present.Decrypt) (views []*apiv1
 	for _, outcome := range r.decisions {
 		if outcome.Decision.IsAdopted() && r.meeting.Session.Phase == session.Closed {
 			view := r.outcomeView(outcome, decrypt)
-			if r.frame.saysOnlyAgreed() && outcome.Decision.Kind() == decision.KindDecision {
-				view.Summary.Due = cmp.Or(r.agreedDue(outcome.ID), view.Summary.Due)
+			isOwn := outcome.Decision.Kind() == decision.KindDecision
+			if due := r.agreedDue(outcome.ID); due != "" && isOwn && r.frame.saysOnlyAgreed() {
+				view.Summary.Due, view.Summary.DueOfTask = due, true
 			}
 			views = append(views, view)
 		}

@@ -30,12 +30,14 @@ func listProposals(
 	}
 
 	var onAgenda, waiting, accepted, discussed, refused []*aggregate.Aggregate
-	var errs [5]error
+	var unfinished []unfinishedItem
+	var errs [6]error
 	onAgenda, errs[0] = ws.FindAll(ctx, aggregate.Item, meeting.Session.Items...)
 	waiting, errs[1] = ws.UndecidedProposals(ctx, group.ID)
 	accepted, errs[2] = ws.AdmittedItems(ctx, group.ID)
 	discussed, errs[3] = ws.DiscussedItems(ctx, group.ID, maxEarlierItems)
 	refused, errs[4] = ws.RefusedItems(ctx, group.ID, maxEarlierItems)
+	unfinished, errs[5] = unfinishedItems(ctx, ws, meeting, group)
 	if err := cmp.Or(errs[:]...); err != nil {
 		return nil, err
 	}
@@ -47,7 +49,11 @@ func listProposals(
 	})
 
 	view := &apiv1.ProposalsView{Sequence: seq}
-	authors := authorsOf(slices.Concat(onAgenda, waiting, accepted, discussed, refused))
+	listed := slices.Concat(onAgenda, waiting, accepted, discussed, refused)
+	for _, topic := range unfinished {
+		listed = append(listed, topic.Aggregate)
+	}
+	authors := authorsOf(listed)
 	return view, ws.Decrypter().In(group.Initiative).Truncating().Build(ctx, func(decrypt present.Decrypt) {
 		viewsUnlessOnAgenda := func(items []*aggregate.Aggregate) (views []*apiv1.ItemView) {
 			for _, agg := range items {
@@ -60,6 +66,7 @@ func listProposals(
 
 		view.Waiting, view.Accepted = viewsUnlessOnAgenda(waiting), viewsUnlessOnAgenda(accepted)
 		view.Discussed, view.Refused = viewsUnlessOnAgenda(discussed), viewsUnlessOnAgenda(refused)
+		view.Unfinished = unfinishedViews(unfinished, meeting.Session.Items, decrypt)
 		if len(authors) > 0 { // an empty list would select all members
 			view.Participants = membersWithNamesakes(group.Initiative, authors, decrypt)
 		}

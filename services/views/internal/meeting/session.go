@@ -59,6 +59,10 @@ type sessionRecord struct {
 
 	// frame is nil unless the session is read for its minutes.
 	frame *minutesFrame
+
+	hasItemsOfClose bool
+	// lastEntryAt is zero unless the session is open.
+	lastEntryAt time.Time
 }
 
 func readSession(ctx context.Context, ws *store.Workspace, id string, forMinutes bool) (*sessionRecord, error) {
@@ -85,7 +89,9 @@ func readSession(ctx context.Context, ws *store.Workspace, id string, forMinutes
 		return nil, err
 	}
 
-	var errs [8]error
+	r.hasItemsOfClose = r.keepsItemsOfClose(ctx, ws)
+
+	var errs [9]error
 	r.privacyThreshold, errs[0] = ws.PrivacyThreshold(ctx, r.group.ID)
 	r.decisions, errs[1] = ws.List(ctx, aggregate.Decision, id)
 	r.jointDocuments, errs[2] = ws.DocumentsVotedOn(ctx, id, r.meeting.Session.Items...)
@@ -96,6 +102,9 @@ func readSession(ctx context.Context, ws *store.Workspace, id string, forMinutes
 	}
 	errs[6] = cmp.Or(r.loadMinutesApproval(ctx, ws), r.loadOpenPoints(ctx, ws), r.loadLateChanges(ctx, ws))
 	errs[7] = r.loadCalledOff(ctx, ws)
+	if !forMinutes && r.meeting.Session.CanEndByItself() {
+		r.lastEntryAt, errs[8] = aggregate.LastEntryAt(r.meeting, ws.Loader(ctx))
+	}
 	if !forMinutes {
 		errs[6] = cmp.Or(errs[6], r.loadPostponements(ctx, ws), r.loadLaterNotes(ctx, ws))
 	}
@@ -232,7 +241,7 @@ func (r *sessionRecord) viewWithoutTexts() *apiv1.SessionView {
 		SmallCells: r.privacyThreshold, WithoutBreakSince: present.Time(meeting.WithoutBreakSince()),
 		MinutesSequence: r.minutesSequence(), Management: present.Management(r.group.Initiative),
 
-		MissingSides: uint32(aggregate.MissingSides(meeting, r.group.Initiative)),
+		MissingSides: uint32(aggregate.MissingSides(meeting, r.group.Initiative)), LastEntryAt: present.Time(r.lastEntryAt),
 
 		Unnamed: meeting.Unnamed,
 		Unclear: meeting.Unclear,

@@ -9,6 +9,7 @@ import (
 	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
 	"tavolo/services/views/internal/tables"
@@ -94,5 +95,6 @@ func dueAgreements(ctx context.Context, ws *store.Workspace, latestID string) (d
 
 // comesUpIn reports whether the minutes of a meeting come up for approval in a later one.
 func comesUpIn(meeting, later *session.State) bool {
-	return meeting.Phase == session.Closed && later.ReviewsPreviousMinutes() && meeting.OpenedAt.Before(later.OpenedAt)
+	isMeeting := later.ReviewsPreviousMinutes() && later.Kind != eventv1.SessionKind_SESSION_KIND_PUBLIC_EVENT
+	return meeting.Phase == session.Closed && isMeeting && meeting.OpenedAt.Before(later.OpenedAt)
 }

@@ -1,0 +1,183 @@
+package meetings
+
+import (
+	"net/http"
+	"slices"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/internal/locale/italy"
+	"tavolo/internal/testkit/testclock"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	. "tavolo/tests/systemtest"
+)
+
+// What a group does between two meetings must not make the minutes of the first untrue.
+
+const followingSession, partySession = Orari + ":dopo", Orari + ":festa"
+
+func (e *notedMeeting) sessionView(id string) *apiv1.SessionView {
+	e.t.Helper()
+	return MustCallAs[apiv1.SessionView](e.devices["Marta"], &apiv1.GetSessionRequest{Workspace: DSM, Session: id})
+}
+
+func (e *notedMeeting) expectUnfinished(session string, want ...string) {
+	e.t.Helper()
+	view := MustCallAs[apiv1.ProposalsView](e.devices["Ada"], &apiv1.ListProposalsRequest{Workspace: DSM, Session: session})
+
+	var got []string
+	for _, item := range view.Unfinished {
+		got = append(got, item.Title)
+	}
+	if d := cmp.Diff(want, got); d != "" {
+		e.t.Errorf("unfinished items for %s (-want +got):\n%s", session, d)
+	}
+}
+
+func retitle(title, proposer, inSession string) *commandv1.DescribeItem {
+	return &commandv1.DescribeItem{Workspace: DSM, Item: tripItem, Title: ClearText(title), ProposedBy: proposer, InSession: inSession}
+}
+
+func TestMinutesCallADayTheTasks(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	marta, course := e.devices["Marta"], e.showOfHands("Un corso da gennaio a marzo")
+	course.Hands = nil
+	takeTask := &commandv1.TakeTask{
+		Workspace: DSM, Initiative: Orari, Text: ClearText("Chiedere i prezzi"), Participant: e.ids["Ada"],
+		Due: italy.Day(testclock.Now().AddDate(0, 0, 28)), Session: notedSession, Item: tripItem, Decision: course.Decision,
+	}
+	e.send(marta, course, takeTask, &commandv1.CloseSession{Workspace: DSM, Session: notedSession})
+
+	const ofTask, ofDecision = "One of its tasks is due by 15 December", "To be done by"
+	page := "/w/" + DSM + "/d/" + course.Decision
+	expectMinutes := func() {
+		t.Helper()
+		marta.ExpectPage(notedMinutes, nil, http.StatusOK, "Ada, by 15 December", "!"+ofTask, "!"+ofDecision)
+		marta.ExpectPage(notedMinutes+"/outside", nil, http.StatusOK, "Un corso", "!"+ofDecision)
+	}
+	expectMinutes()
+	marta.ExpectPage(page, nil, http.StatusOK, ofTask, "!"+ofDecision)
+
+	e.send(e.devices["Ada"], &commandv1.EndTask{
+		Workspace: DSM, Initiative: Orari, Number: 1, End: eventv1.TaskEnd_TASK_END_DONE, DecisionDone: new(false),
+	})
+	expectMinutes()
+	marta.ExpectPage(page, nil, http.StatusOK, "!"+ofTask, "!"+ofDecision)
+	if summary := e.sessionView(notedSession).Items[0].Decisions[0].Summary; summary.Due != "" || summary.Label != "decided" {
+		t.Errorf("summary = %v, want a decision without a day", summary)
+	}
+}
+
+func TestMinutesKeepTheTitleOfTheirClose(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	marta, ada := e.devices["Marta"], e.devices["Ada"]
+	approval := &commandv1.ApproveMinutes{Workspace: DSM, Session: notedSession, Participant: e.ids["Ada"]}
+	expectApprovals := func(want int) {
+		t.Helper()
+		if got := len(e.sessionView(notedSession).ApprovedBy); got != want {
+			t.Errorf("%d members approve, want %d", got, want)
+		}
+	}
+	e.send(marta, retitle("Il lagho", e.ids["Ada"], notedSession),
+		&commandv1.PostponeItem{Workspace: DSM, Session: notedSession, Item: tripItem},
+		&commandv1.CloseSession{Workspace: DSM, Session: notedSession})
+
+	e.send(ada, approval)
+	e.send(marta, retitle("Gita al lago", e.ids["Ada"], notedSession))
+	expectApprovals(0)
+
+	e.send(ada, approval)
+	e.send(marta, &commandv1.PrepareSession{Workspace: DSM, Session: followingSession},
+		&commandv1.SetAgenda{Workspace: DSM, Session: followingSession, Items: []string{tripItem}},
+		retitle("Vacanze al mare", e.ids["Piero"], followingSession))
+	expectApprovals(1)
+	ExpectCode(t, "the next agenda", e.sessionView(followingSession).Items[0].Title, "Vacanze al mare")
+	ExpectCode(t, "the earlier proposer", e.sessionView(notedSession).Items[0].ProposedBy, e.ids["Ada"])
+
+	expectTitles := func() {
+		t.Helper()
+		ada.ExpectPage(notedMinutes, nil, http.StatusOK, "Gita al lago", "!Vacanze al mare", "!lagho")
+		ada.ExpectPage(notedMinutes+"/outside", nil, http.StatusOK, "Vacanze al mare", "!Gita al lago")
+	}
+	expectTitles()
+	e.send(marta, &commandv1.OpenSession{Workspace: DSM, Session: followingSession},
+		&commandv1.AdoptMinutes{Workspace: DSM, Session: notedSession, InSession: followingSession})
+	expectTitles()
+
+	wordings := MustCallAs[apiv1.ListWordingsResponse](e.operator,
+		&apiv1.ListWordingsRequest{Workspace: DSM, Initiative: Orari, OfSession: notedSession}).Wordings
+	i := slices.IndexFunc(wordings, func(w *apiv1.ErasableWording) bool { return w.Text == "Gita al lago" })
+	if i < 0 {
+		t.Fatalf("erasable wordings = %v, want the earlier title", wordings)
+	}
+	e.send(e.operator, &commandv1.ForgetWording{
+		Workspace: DSM, Initiative: Orari, Wordings: wordings[i].Ids, Reason: ClearText("Offende"),
+	})
+	Until(t, "the minutes have today's title", func() bool {
+		request := &apiv1.GetSessionRequest{Workspace: DSM, Session: notedSession, ForMinutes: true}
+		return MustCallAs[apiv1.SessionView](ada, request).Items[0].Title == "Vacanze al mare"
+	})
+}
+
+func TestWithdrawnItemKeepsNoEarlierTitle(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	marta := e.devices["Marta"]
+	e.send(marta, retitle("La mia crisi", "", notedSession), &commandv1.CloseSession{Workspace: DSM, Session: notedSession},
+		retitle("Un caso", "", ""))
+	marta.ExpectPage(notedMinutes, nil, http.StatusOK, "La mia crisi")
+
+	e.send(marta, &commandv1.WithdrawItem{Workspace: DSM, Item: tripItem})
+	marta.ExpectPage(notedMinutes, nil, http.StatusOK, "!La mia crisi")
+}
+
+func TestPublicEventIsNotTheNextMeeting(t *testing.T) {
+	t.Parallel()
+
+	const toast, calledOff = Orari + ":brindisi", Orari + ":neve"
+	inDays := func(n int) *timestamppb.Timestamp { return timestamppb.New(testclock.Now().AddDate(0, 0, n)) }
+	e := openNotedMeeting(t)
+	marta := e.devices["Marta"]
+	e.send(marta, e.showOfHands("Chiediamo i prezzi"),
+		&commandv1.PostponeItem{Workspace: DSM, Session: notedSession, Item: tripItem},
+		&commandv1.CloseSession{Workspace: DSM, Session: notedSession},
+		&commandv1.PrepareSession{
+			Workspace: DSM, Session: partySession, Kind: eventv1.SessionKind_SESSION_KIND_PUBLIC_EVENT, StartsAt: inDays(1),
+		},
+		&commandv1.PrepareSession{Workspace: DSM, Session: calledOff, StartsAt: inDays(2)},
+		&commandv1.SetAgenda{Workspace: DSM, Session: calledOff, Items: []string{tripItem, coffeeItem}},
+		&commandv1.CallOffSession{Workspace: DSM, Session: calledOff},
+		&commandv1.PrepareSession{Workspace: DSM, Session: followingSession, StartsAt: inDays(3)})
+
+	minutes := MustCallAs[apiv1.SessionView](marta, &apiv1.GetSessionRequest{Workspace: DSM, Session: notedSession, ForMinutes: true})
+	ExpectCode(t, "the next meeting in the minutes", minutes.MinutesFrame.Next.GetId(), followingSession)
+	if party := e.sessionView(partySession); party.PreviousMinutes != nil || len(party.OpenPoints) > 0 {
+		t.Errorf("the party has the minutes %v and the points %v, want neither", party.PreviousMinutes, party.OpenPoints)
+	}
+	e.expectUnfinished(partySession)
+	e.expectUnfinished(followingSession, "Gita", "Caffè")
+
+	e.send(marta, &commandv1.ProposeItem{Workspace: DSM, Item: toast, Title: ClearText("Brindisi")},
+		&commandv1.SetAgenda{Workspace: DSM, Session: partySession, Items: []string{toast, coffeeItem}},
+		&commandv1.OpenSession{Workspace: DSM, Session: partySession}, &commandv1.CloseSession{Workspace: DSM, Session: partySession})
+	ExpectCode(t, "the minutes to approve", e.sessionView(followingSession).PreviousMinutes.GetId(), notedSession)
+	e.expectUnfinished(followingSession, "Gita", "Caffè")
+
+	notes := takeNotes("Si va a maggio.")
+	notes.Session = followingSession
+	e.send(marta, &commandv1.SetAgenda{Workspace: DSM, Session: followingSession, Items: []string{tripItem}})
+	e.expectUnfinished(followingSession, "Caffè")
+	e.send(marta, &commandv1.OpenSession{Workspace: DSM, Session: followingSession}, notes,
+		&commandv1.CloseSession{Workspace: DSM, Session: followingSession},
+		&commandv1.PrepareSession{Workspace: DSM, Session: Orari + ":ultimo"})
+	e.expectUnfinished(Orari+":ultimo", "Caffè")
+}
