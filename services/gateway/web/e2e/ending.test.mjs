@@ -1,8 +1,10 @@
-// A meeting that no one ended, and entries that come home after its minutes were approved.
+// A meeting that was ended late or by no one, what it leaves to the next, and entries that come home after its minutes
+// were approved.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { now, timeIn } from "./clock.mjs";
+import { day, dayIn, now, timeIn } from "./clock.mjs";
 import { foundCommittee, laptop, phone, withoutOfflineCopy } from "./committee.mjs";
+import { endMeeting } from "./console.mjs";
 import { inspect } from "./screens.mjs";
 import { leaveAsReleased } from "./stored.mjs";
 import { startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
@@ -94,4 +96,77 @@ test("An end is confirmed with one tap, and late words become a note", async () 
     .locator(".later", { hasText: /Nota aggiunta.*Ada propone il lago\.\s*Una persona porta il tè\./s })
     .waitFor();
   await look(page, "added");
+});
+
+test("A meeting that is ended next morning keeps its true end", async () => {
+  const { call, marta, prepare } = await foundCommittee(tavolo, browser, "sera");
+  const { session, items, path, show } = await prepare(["Gita"]);
+  const start = Date.parse(`${dayIn(-1)}T13:30+01:00`);
+  const enter = async (method, minutes, request) => {
+    const ago = `${now() - start - minutes * 60_000}`;
+    const response = await marta.context.request.post(`${tavolo.base}/tavolo.api.v1.SessionService/${method}`, {
+      headers: { Origin: tavolo.base, "Tavolo-Written-In": session, "Tavolo-Written-Ago": ago },
+      data: { workspace, session, ...request },
+    });
+    assert.ok(response.ok(), await response.text());
+  };
+  await call("SessionService/DescribeSession", { session, startsAt: new Date(start).toISOString(), minutes: 90 });
+  await enter("OpenSession", 2);
+  await enter("SeatParticipants", 3, { seats: [{ participant: marta.participant }] });
+  await enter("TakeNotes", 75, { item: items[0], edits: [{ paragraph: "p1", text: { clear: "Si va al lago." } }] });
+
+  await withoutOfflineCopy(marta.context);
+  const page = await show(marta);
+  await page.locator("#console-end").click();
+  const [endDay, endHour] = [page.getByLabel("Giorno della fine"), page.getByLabel("Ora di fine")];
+  assert.deepEqual([await endDay.inputValue(), await endHour.inputValue()], [dayIn(-1), "14:45"]);
+  await look(page, "late-end");
+
+  const close = page.getByRole("button", { name: "Chiudi e leggi il verbale" });
+  await endHour.fill("13:00");
+  await close.click();
+  await page.getByText("Scegli un giorno e un'ora già passati").first().waitFor();
+  await endHour.fill("15:00");
+  await close.click();
+  await page.waitForURL(`**${path}/minutes`);
+  assert.match(await page.getByRole("article").innerText(), /16 novembre 2026, ore 13:32\s*–\s*15:00/);
+});
+
+test("Unfinished items pass a public event by, and are offered if they get lost", async () => {
+  const { initiative, call, marta, hold } = await foundCommittee(tavolo, browser, "natale");
+  const [party, snowedOff, january] = ["festa", "neve", "gennaio"].map((id) => `${initiative}:${id}`);
+  const plan = (session, days, more) =>
+    call("SessionService/PrepareSession", { session, startsAt: timeIn(days * day), ...more });
+  const titlesOf = async (session) =>
+    ((await call("SessionService/GetSession", { session })).items ?? []).map(({ title }) => title);
+  await plan(party, 10, { kind: "SESSION_KIND_PUBLIC_EVENT", title: { clear: "Festa di Natale" } });
+  await plan(snowedOff, 20);
+  await plan(january, 50);
+
+  await withoutOfflineCopy(marta.context);
+  const titles = ["Gita", "Caffè", "Orto"];
+  const page = await (await hold([...titles, "Varie ed eventuali"])).show(marta);
+  await endMeeting(page);
+  assert.match(await page.getByRole("article").innerText(), /Punti non conclusi.*7 dicembre/s);
+  await page.getByText("Punti non conclusi").scrollIntoViewIfNeeded();
+  await look(page, "unfinished-minutes");
+  assert.deepEqual([await titlesOf(party), await titlesOf(snowedOff)], [[], titles]);
+
+  await page.goto(`${tavolo.base}/w/${workspace}/s/${party}`);
+  await page.locator("#prepare").waitFor();
+  const minutes = page.getByRole("link", { name: /verbale del 17 novembre/i });
+  assert.equal(await minutes.count(), 0);
+
+  await call("SessionService/CallOffSession", { session: snowedOff });
+  await page.goto(`${tavolo.base}/w/${workspace}/s/${january}`);
+  await minutes.waitFor();
+  const offered = page.locator("#unfinished + ul > li");
+  await page.getByRole("heading", { name: "Punti rimasti aperti" }).scrollIntoViewIfNeeded();
+  assert.equal(await offered.count(), 3);
+  await look(page, "unfinished");
+  await offered
+    .first()
+    .getByRole("button", { name: /^(Aggiungi|Metti).*Gita/ })
+    .click();
+  await until("the item is on the agenda", async () => (await titlesOf(january)).includes("Gita"));
 });

@@ -14,12 +14,14 @@ import { outbox } from "../offline/outbox";
 import { Button, Field, Form, type Problems, Refused, Select, useSending } from "../parts/form";
 import { isAdopted } from "../parts/outcomelabel";
 import { isOutcome, titleOf } from "../parts/summary";
+import { isMeeting } from "../record/sessionkind";
 import { dayLength } from "../record/weekday";
 import { address } from "../route";
 import { newId } from "../uuid";
 import { list, quoted, t, weekdayAndTime, zone } from "../words";
 import { SidesOfRoom } from "./attendance";
 import { type Book, presentIn } from "./book";
+import { useEndTime } from "./endtime";
 import { useOpenVotes } from "./openvotes";
 import { decisionsOf, hasRecord, isUnfinished, tasksOn } from "./phase";
 import { refusedEntries } from "./refused";
@@ -51,7 +53,7 @@ export function planNext(book: Book, startsAt: string, enter: typeof writeUndate
 
   if (!next && startsAt) {
     next = `${initiative}:${newId("s")}`;
-    const { kind, minutes = 0, place } = view.session ?? {};
+    const { kind, minutes = 0, place } = isMeeting(view.session) ? (view.session ?? {}) : {};
     const details = { startsAt, minutes, ...(kind && { kind }), ...(place && { place: { clear: place } }) };
     const prepared = { workspace, session: next, ...details };
     enter(session, "SessionService/PrepareSession", prepared, meetingTitle({ startsAt }));
@@ -123,10 +125,12 @@ export function Closing({ book }: { book: Book }) {
   const asksDay = choice === anotherDay && !nextMeeting;
   const startsAt = asksDay ? (momentOf(day, hour) ?? "") : choice;
   const votes = useOpenVotes(book);
+  const end = useEndTime(book);
   const mayPlan = runs(workspace, initiative);
   const open = stayingOpen(book);
 
   const check = (): Problems => ({
+    ...end.check(),
     ...votes.check(),
     ...(asksDay && !(Date.parse(startsAt) > now()) && { "closing-day": { key: "web/closing-next-wrong" } }),
   });
@@ -136,7 +140,7 @@ export function Closing({ book }: { book: Book }) {
     await votes.end();
     if (mayPlan) planNext(book, startsAt);
     closingMeeting.value = session;
-    write(session, "SessionService/CloseSession", { workspace, session });
+    write(session, "SessionService/CloseSession", { workspace, session, ...(end.endedAt && { endedAt: end.endedAt }) });
 
     await outbox().flush();
     if (unsentEntries(session).length === 0) return showMinutes(book);
@@ -163,6 +167,7 @@ export function Closing({ book }: { book: Book }) {
         {view.floor?.speaking && <p>{t("web/closing-speaks")}</p>}
         {refusedEntries(session).length > 0 && <p class="wrong">{t("web/closing-refused")}</p>}
       </div>
+      {end.question}
       <SidesOfRoom book={book} />
       {votes.questions}
       {nextMeeting && <p>{t("web/closing-next-is", { when: weekdayAndTime(nextMeeting.startsAt) })}</p>}

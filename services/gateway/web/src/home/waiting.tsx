@@ -10,6 +10,7 @@ import { Loaded } from "../parts/loaded";
 import { maxPaperNames, useNeedsPaper } from "../parts/paper";
 import { titleOf } from "../parts/summary";
 import { dayLength, weekday } from "../record/weekday";
+import { isMeeting } from "../record/sessionkind";
 import { initiativeOf } from "../route";
 import { type Key, list, t, time, withWords } from "../words";
 import { addressOf } from "./address";
@@ -48,7 +49,8 @@ export const isVote = (entry: HomeEntryJson): boolean => entry.kind === "HOME_EN
 // The cards load by themselves, so home.css hides the section while it is empty.
 export function Waiting({ start, group, entries }: { start: Start; group: GroupRef; entries: HomeEntryJson[] }) {
   const firstVote = entries.find(isVote);
-  const next = start.view.meetings?.find(({ session }) => session?.phase !== "SESSION_PHASE_CALLED_OFF")?.session?.id;
+  const coming = (start.view.meetings ?? []).map(({ session }) => session).filter(isMeeting);
+  const next = coming.find((session) => session?.phase !== "SESSION_PHASE_CALLED_OFF")?.id;
 
   return (
     <section class="part to-do" aria-labelledby="to-do">

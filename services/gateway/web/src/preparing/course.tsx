@@ -3,14 +3,13 @@
 import { useState } from "preact/hooks";
 import { tell } from "../api";
 import { now } from "../clock";
-import { momentOf } from "../hours";
 import { runs } from "../me";
 import { prepare } from "../meeting/agenda";
 import { type Here } from "../meeting/here";
 import { Trouble, useDoing } from "../meeting/doing";
 import { more } from "../meeting/lead";
 import { announce } from "../parts/announce";
-import { Button, Field, Form, type Problems, Refused, useSending } from "../parts/form";
+import { Button, Field, Form, Refused, useSending } from "../parts/form";
 import { Loaded } from "../parts/loaded";
 import { A } from "../parts/screen";
 import { dayLength } from "../record/weekday";
@@ -60,7 +59,6 @@ export function Course({ here }: { here: Here }) {
   const voted = (here.view.items ?? []).some((i) => (i.decisions ?? []).some((d) => d.openedAt));
   return (
     <>
-      {s?.forgotten && here.open && <Fold id="ended-then" label={t("web/ended-then")}>{(close) => <EndedThen here={here} cancel={close} />}</Fold>}
       {here.prepared && <Fold id="call-off" look="away" label={t("web/call-off")}>{(close) => <CallOff here={here} cancel={close} />}</Fold>}
       {off && <Simply does={() => tell("SessionService/ReopenSession", of)} label="web/announce-again" />}
       {here.closed && s?.mayReopen && !s.endUnconfirmed && <Simply does={() => tell("SessionService/ReopenSession", of)} label="web/reopen" what="web/reopen-what" />}
@@ -83,21 +81,6 @@ function CallOff({ here, cancel }: { here: Here; cancel: () => void }) {
   return (
     <Form send={send} action={t("web/call-off-yes")} cancel={cancel} label={t("web/call-off")}>
       <Field id="call-off-why" label={t("web/call-off-why")} hint={t("web/call-off-hint")} value={reason} set={set} lines={2} max={1000} />
-    </Form>
-  );
-}
-
-// EndedThen closes a meeting that nobody closed, at the hour at which it ended.
-function EndedThen({ here, cancel }: { here: Here; cancel: () => void }) {
-  const [day, setDay] = useState(""), [hour, setHour] = useState(""), doing = useDoing(), at = momentOf(day, hour);
-  const send = () => tell("SessionService/CloseSession", { workspace: here.workspace, session: here.session, ...at && { endedAt: at } });
-  return (
-    <Form check={(): Problems => at ? {} : { "ended-day": { key: "web/ended-lacks" } }} send={send} action={t("web/end-close")} cancel={cancel} label={t("web/ended-then")}>
-      <div class="side">
-        <Field id="ended-day" type="date" label={t("web/day")} value={day} set={setDay} />
-        <Field id="ended-hour" type="time" label={t("web/hour")} value={hour} set={setHour} />
-      </div>
-      <Trouble of={doing} all={here.all} />
     </Form>
   );
 }

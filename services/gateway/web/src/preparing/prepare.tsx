@@ -112,10 +112,18 @@ function Proposals({ table, view }: { table: Table; view: ProposalsViewJson }) {
   const offAgenda = (items: ItemViewJson[] = []) => items.filter((i) => !table.agenda.includes(i.id ?? ""));
   const waiting = offAgenda(view.waiting);
   const accepted = offAgenda(view.accepted);
-  const earlier = offAgenda([...(view.discussed ?? []), ...(view.refused ?? [])]);
+  const unfinished = offAgenda(view.unfinished);
+  const discussed = (view.discussed ?? []).filter(({ id }) => !unfinished.some((item) => item.id === id));
+  const earlier = offAgenda([...discussed, ...(view.refused ?? [])]);
 
   return (
     <>
+      {unfinished.length > 0 && (
+        <>
+          <h3 id="unfinished">{t("web/items-unfinished")}</h3>
+          <Items table={table} items={unfinished} answers={false} />
+        </>
+      )}
       {waiting.length > 0 && (
         <>
           <h3 id="waiting">{t("web/items-waiting")}</h3>

@@ -4,6 +4,7 @@ import type { NotebookViewJson } from "../../gen/tavolo/api/v1/notes_pb";
 import type { InitiativeViewJson, ParticipantViewJson } from "../../gen/tavolo/api/v1/record_pb";
 import { writtenOf } from "../../record/paragraphs";
 import { isMember } from "../../record/people";
+import { isMeeting } from "../../record/sessionkind";
 import { withheldRanges } from "../../record/withheld";
 import { notesWith } from "../entries/pending";
 import type { Group } from "./fields";
@@ -27,7 +28,7 @@ export function groupIn({ participants = [], sessions = [], ...view }: Initiativ
   const { guests = [], roomIsTold = false, public: isPublic = false, sequence = "0" } = view;
   const members = participants.filter(isMember).map(personIn);
   const [nextMeeting] = sessions
-    .filter((s) => s.phase === "SESSION_PHASE_PREPARED" && Date.parse(s.startsAt ?? "") > now())
+    .filter((s) => s.phase === "SESSION_PHASE_PREPARED" && isMeeting(s) && Date.parse(s.startsAt ?? "") > now())
     .map(({ id = "", startsAt = "" }) => ({ id, startsAt }))
     .sort((a, b) => a.startsAt.localeCompare(b.startsAt));
 

@@ -7,6 +7,7 @@ import type { SessionSummaryJson, SessionViewJson } from "../../gen/tavolo/api/v
 import type { Unsent } from "../outbox";
 import { withReports } from "../entries/pendingreports";
 import { takenOverFrom } from "./takeover";
+import { isMeeting } from "../../record/sessionkind";
 
 // Entry has a sequence once it is in the log.
 export type Entry = Unsent & { sequence?: number };
@@ -59,8 +60,9 @@ function withPhase(room: SessionViewJson, entries: Entry[]): SessionSummaryJson 
   }
   if (!close) return session;
 
+  const { endedAt } = close.request as Commands["SessionService/CloseSession"];
   const {
-    closedAt = (session.writtenLater && session.openedAt) || instant(close),
+    closedAt = endedAt || (session.writtenLater && session.openedAt) || instant(close),
     approval = { state: "MINUTES_STATE_DRAFT" },
   } = session;
   return { ...session, phase: "SESSION_PHASE_CLOSED", closedAt, approval, endUnconfirmed: false };
@@ -104,7 +106,8 @@ export function eveningsOf(known: Known[], entries: Entry[], members: People, ti
     let view = own.length > 0 ? { ...room, session } : room;
 
     const missed = last ? lacking(ownOf(entries, last.id), sequence) : [];
-    if (last && (missed.length > 0 || !room.sequence) && room.session?.phase !== "SESSION_PHASE_CLOSED") {
+    const takesOver = isMeeting(session) && room.session?.phase !== "SESSION_PHASE_CLOSED";
+    if (last && (missed.length > 0 || !room.sequence) && takesOver) {
       view = { ...withPlannedItems(view, last.view, missed), ...takenOverFrom(last.view) };
     }
 
@@ -112,7 +115,8 @@ export function eveningsOf(known: Known[], entries: Entry[], members: People, ti
     const isOver = phase === "SESSION_PHASE_CLOSED" || (Boolean(openedAt) && time - lastSign > endsByItselfAfter);
     const isEndKnown =
       room.session?.phase === "SESSION_PHASE_CLOSED" && !room.session.endUnconfirmed && !endUnconfirmed;
-    if (isOver && !isEndKnown) last = { id, view: withReports(viewWith(view, own, members), own) };
+    if (isOver && !isEndKnown && isMeeting(session))
+      last = { id, view: withReports(viewWith(view, own, members), own) };
 
     return { id, view, isOver };
   });

@@ -88,6 +88,7 @@ const summaryFields = only<SummaryJson>(
     "kind",
     "label",
     "due",
+    "dueOfTask",
     "doneAt",
     "matter",
     "stage",
@@ -218,7 +219,7 @@ const lateChange = only<LateChangeJson>(
 );
 
 // The room has no sequence, so the server sends all of it again when the connection returns.
-export const roomFields = only<SessionViewJson>(["currentItem", "paused"], {
+export const roomFields = only<SessionViewJson>(["currentItem", "paused", "lastEntryAt"], {
   session: meeting,
   seats: person,
   guests: person,

@@ -10,6 +10,7 @@ import type { NotebookViewJson } from "../../gen/tavolo/api/v1/notes_pb";
 import type { SessionViewJson } from "../../gen/tavolo/api/v1/record_pb";
 import { state } from "../../live";
 import { me } from "../../me";
+import { isMeeting } from "../../record/sessionkind";
 import { isWaiting, outbox } from "../outbox";
 import { askToPersist } from "../entries/keeping";
 import { type Group, groupFields } from "./fields";
@@ -51,7 +52,7 @@ export function nextOnDevice({ workspace, session, view }: Meeting, known: Group
   if (!isCutOff(view)) return known;
 
   const prepared = eveningsAround(workspace, session)
-    .filter(({ view }) => view.session?.phase === "SESSION_PHASE_PREPARED")
+    .filter(({ view }) => view.session?.phase === "SESSION_PHASE_PREPARED" && isMeeting(view.session))
     .map(({ id, view }) => ({ id, startsAt: view.session?.startsAt ?? "" }));
   return [...prepared, known].find((next) => next && next.id !== session && Date.parse(next.startsAt) > now());
 }
