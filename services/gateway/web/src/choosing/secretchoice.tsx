@@ -4,7 +4,7 @@ import { useEffect, useState } from "preact/hooks";
 import type { Given } from "../deciding/ballots";
 import type { Desk } from "../deciding/desk";
 import { useInPlace } from "../deciding/inplace";
-import { abstainLabel } from "../deciding/rulenotes";
+import { abstainLabel } from "../parts/rulenotes";
 import { forgetChoice, noteChoice } from "../deciding/unconfirmed";
 import { Act } from "../meeting/doing";
 import { closes } from "../parts/closes";

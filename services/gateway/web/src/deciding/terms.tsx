@@ -7,7 +7,7 @@ import { type People, named } from "../parts/people";
 import { own } from "../typed";
 import { constituency, label, list, t } from "../words";
 import { standing } from "./objections";
-import { conditionNotes, hasNote, voterNotes } from "./rulenotes";
+import { conditionNotes, hasNote, voterNotes } from "../parts/rulenotes";
 
 // Terms states the rule, the last word and the matter in one line, and whether members were removed shortly before the vote.
 export function Terms({ d, all }: { d: DecisionViewJson; all?: People }) {

@@ -22,7 +22,7 @@ import { ballotsOf, boxed, noteInBox } from "./box";
 import { type Desk, inRounds, of, recorderOf, roundOf } from "./desk";
 import { insist } from "./lists";
 import { standing } from "./objections";
-import { abstainLabel } from "./rulenotes";
+import { abstainLabel } from "../parts/rulenotes";
 import { forgetChoice, noteChoice } from "./unconfirmed";
 
 const twice = () => withWords(import("./twice"), "entering");

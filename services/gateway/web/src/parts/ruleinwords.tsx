@@ -1,6 +1,6 @@
 // The charter of a decision in words, with the figures that came of it.
 import type { ComponentChildren } from "preact";
-import { conditionNotes, voterNotes } from "../deciding/rulenotes";
+import { conditionNotes, voterNotes } from "./rulenotes";
 import type { ConditionViewJson, DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { RuleJson, ThresholdJson } from "../gen/tavolo/event/v1/decision_pb";
 import { votersN } from "../rule";
