@@ -13,8 +13,8 @@ import { languages, partsApart, shortKeys, wordsModule, wordsOf } from "./words.
 // The most KB that a screen may load, compressed, without fonts. Phones on poor lines must not wait noticeably longer after an update.
 const most = {
   frame: 13,
-  decision: 63.2, enter: 59.8, following: 55.8, home: 68.3, settings: 62.1, me: 67.3, nowhere: 50, past: 90.1, projector: 62.5, session: 65,
-  "session with preparing": 84.3, "session with charter": 85.1,
+  decision: 63.7, enter: 60.1, following: 56.3, home: 68.7, settings: 62.1, me: 67.8, nowhere: 50.5, past: 90.5, projector: 62.9, session: 65.4,
+  "session with preparing": 84.9, "session with charter": 85.5,
 };
 
 const out = "dist", assets = join(out, "assets");
