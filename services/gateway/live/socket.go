@@ -257,7 +257,8 @@ func (s *socket) sendClose() {
 	}
 
 	_ = s.conn.WriteControl(websocket.CloseMessage, websocket.FormatCloseMessage(code, reason), s.writeDeadline())
-	_ = s.conn.SetReadDeadline(time.Now().Add(s.hub.Limits.CloseTimeout))
+	// Only the reader may call the WebSocket's own SetReadDeadline. That of the connection is safe for any goroutine.
+	_ = s.conn.NetConn().SetReadDeadline(time.Now().Add(s.hub.Limits.CloseTimeout))
 }
 
 // resumeReason returns the close reason that tells a slow client where to resume: "resume <topic> <sequence>". If that
