@@ -73,6 +73,25 @@ func TestCorruptViewsAreRebuiltByThemselves(t *testing.T) {
 		damageFirstPages(t, path, "entry", func(page []byte) { page[4] &= page[4] - 1 })
 	}
 
+	// SQLite finds nothing wrong with a value that only its reader cannot decode.
+	for name, statement := range map[string]string{
+		"commit of the department": `UPDATE record SET body = substr(body, 1, 9) WHERE seq = 1`,
+		"commit of the group": `UPDATE record SET body = substr(body, 1, 9)
+			WHERE aggregate IN (SELECT id FROM aggregate WHERE kind = 'initiative')`,
+		"roles of a decision": `UPDATE judged SET roles = substr(roles, 1, 9)`,
+	} {
+		damages[name] = func(t *testing.T, path string) {
+			db, err := sqlite.Open(path, sqlite.Options{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			err = sqlq.Write(t.Context(), db, func(tx sqlq.Conn) error { return tx.Exec(statement) })
+			if err := errors.Join(err, db.Close()); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+
 	for name, damage := range damages {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -3,6 +3,7 @@ package site
 import (
 	"cmp"
 	"net/http"
+	"slices"
 	"strings"
 
 	"google.golang.org/protobuf/proto"
@@ -55,7 +56,14 @@ func (r *Request) OfferRetry(refusal *decider.Refusal, page doc.Page) error {
 	return r.Show(reply.Status(refusal.Code), page)
 }
 
-// RefuseAsPage responds with an HTML error page for err, or with a JSON error if the page cannot be rendered.
+// preparingCodes are the refusals of views that are still building the tables that a page needs.
+var preparingCodes = []string{"projection/not-followed", "evidence/being-prepared"}
+
+// reloadSeconds is the pause after which a page that is being prepared asks again.
+const reloadSeconds = "10"
+
+// RefuseAsPage responds with an HTML error page for err, or with a JSON error if the page cannot be rendered. A page
+// that is only being prepared says so, and reloads itself.
 func (r *Request) RefuseAsPage(err error) {
 	refusal := r.Refusal(err)
 	isFollowedLink := r.Method == http.MethodGet && strings.Contains(r.Header.Get("Accept"), "text/html")
@@ -64,8 +72,13 @@ func (r *Request) RefuseAsPage(err error) {
 		return
 	}
 
-	message := r.ReportRefusal(refusal)
-	if r.Show(reply.Status(refusal.Code), doc.Problem(r.Locale(), message)) != nil {
+	page := doc.Problem(r.Locale(), r.ReportRefusal(refusal))
+	if r.Method == http.MethodGet && slices.Contains(preparingCodes, refusal.Code) {
+		page = doc.Preparing(r.Locale())
+		r.Writer.Header().Set("Refresh", reloadSeconds)
+		r.Writer.Header().Set("Retry-After", reloadSeconds)
+	}
+	if r.Show(reply.Status(refusal.Code), page) != nil {
 		r.Replies.Refuse(r.Writer, r.Request, err)
 	}
 }

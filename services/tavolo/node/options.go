@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"log/slog"
 	"net/http"
 	"net/netip"
@@ -17,6 +18,7 @@ import (
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/domain/territory"
+	"tavolo/pkg/eventlog"
 	"tavolo/services/gateway"
 	"tavolo/services/people"
 )
@@ -102,6 +104,7 @@ type Options struct {
 	FirstIdleCheck      time.Duration // how long after the start idle meetings are first ended
 	CheckpointInterval  time.Duration // how often checkpoints are signed and the manifest is written
 	ViewsDelay          time.Duration // how long the views wait before they apply new commits
+	BeforeViewsApply    func(ctx context.Context, workspace string, batch []eventlog.Recorded) error
 
 	Limits *gateway.Limits // overrides the gateway's rate limits if it is not nil
 

@@ -197,6 +197,7 @@ func (o Options) viewsOptions(conn, logReaderConn *nats.Conn) views.Options {
 	options := views.Options{
 		Conn: conn, Reader: logReaderConn, Dir: o.path("views"), Clock: o.Clock, Version: o.Version, Logger: o.Logger,
 		Partitions: o.Partitions, StatisticsDir: o.path(datadir.FiguresFolder), Delay: o.ViewsDelay,
+		BeforeApply: o.BeforeViewsApply,
 	}
 	if isServer := o.Listen != ""; isServer {
 		options.Fetcher = &region.Fetcher{

@@ -130,3 +130,11 @@ func Problem(loc Locale, sentence string) Document {
 		Blocks: []Block{Notice(sentence), Paragraph(Line{loc.Link("page/to-start", "/")})},
 	}
 }
+
+// Preparing returns the page that stands in for one that is not ready yet.
+func Preparing(loc Locale) Document {
+	return Document{
+		Title:  loc.Plain("page/preparing"),
+		Blocks: []Block{Paragraph(loc.Plain("page/preparing-what")), Paragraph(Line{loc.Link("page/to-start", "/")})},
+	}
+}

@@ -12,7 +12,9 @@ import (
 	"tavolo/internal/storage/sqlq"
 	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/projection"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/store"
 )
@@ -173,11 +175,27 @@ func groupsOnHome(ctx context.Context, reader *store.Reader, req *apiv1.GetHomeR
 		}
 	}
 
+	if len(joined)+len(supervised) == 0 {
+		return nil, requireOwnFollowed(reader.Store, req)
+	}
+
 	// Too many supervised groups would bury the person's own entries.
 	if len(supervised) > maxSupervisedGroups {
 		return joined, nil
 	}
 	return append(joined, supervised...), nil
+}
+
+// requireOwnFollowed keeps a department whose tables are being rebuilt from passing for one without groups.
+func requireOwnFollowed(s *store.Store, req *apiv1.GetHomeRequest) error {
+	for _, ws := range s.Workspaces() {
+		isOwn := req.Administers ||
+			slices.ContainsFunc(req.Memberships, func(m *apiv1.Membership) bool { return m.Workspace == ws.ID })
+		if err := ws.RequireFollowing(); isOwn && req.Only == nil && decider.CodeOf(err) == projection.CodeNotFollowed {
+			return err
+		}
+	}
+	return nil
 }
 
 func listGroupIDs(ctx context.Context, ws *store.Workspace) ([]string, error) {

@@ -12,6 +12,7 @@ import (
 
 	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/territory"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -98,12 +99,13 @@ func listWorkspaces(
 	return resp, nil
 }
 
-// withUnreadable adds the departments that views lacks because of a fault, each with only its id and the cause.
+// withUnreadable adds the departments that views lacks because of a fault or a rebuild, each with only its id and the cause.
 func withUnreadable(views []*apiv1.WorkspaceView, s *store.Store) []*apiv1.WorkspaceView {
 	for _, ws := range s.Workspaces() {
 		isSame := func(view *apiv1.WorkspaceView) bool { return view.Id == ws.ID }
-		if ws.RequireFollowing() != nil && !slices.ContainsFunc(views, isSame) {
-			views = append(views, &apiv1.WorkspaceView{Id: ws.ID, Name: ws.ID, Unverified: ws.Progress().ErrorCode()})
+		if err := ws.RequireFollowing(); err != nil && !slices.ContainsFunc(views, isSame) {
+			cause := cmp.Or(ws.Progress().ErrorCode(), decider.CodeOf(err))
+			views = append(views, &apiv1.WorkspaceView{Id: ws.ID, Name: ws.ID, Unverified: cause})
 		}
 	}
 	return views

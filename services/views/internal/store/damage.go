@@ -13,8 +13,9 @@ import (
 	"tavolo/services/views/internal/tables"
 )
 
-// Tables that SQLite finds corrupt are replaced and filled from the log. Checking every file at the start would take
-// too long, so a file is checked once its projection has stopped, or a query has met damage or missed a row.
+// Tables that SQLite finds corrupt, or with a message that cannot be decoded, are replaced and filled from the log.
+// Checking every file at the start would take too long, so a file is checked once its projection has stopped, or a
+// query has met damage or missed a row.
 
 const (
 	codeDamaged = "sqlite/damaged"
@@ -33,17 +34,17 @@ type damage struct {
 	checkedCode string // the projection's error code at the last look
 }
 
-func (d *damage) note(err error) bool {
-	isDamaged := sqlite.IsDamaged(err)
-	if isDamaged {
-		d.isFound.Store(true)
-	}
-	return isDamaged
-}
+func isDamage(err error) bool { return sqlite.IsDamaged(err) || tables.IsUndecodable(err) }
 
 // NoteDamage reports whether a query has failed with err because the tables are damaged, and has them rebuilt.
 func (w *Workspace) NoteDamage(err error) bool {
-	return err != nil && !w.Reader.IsPast() && (w.database.damage.note(err) || w.database.damage.isFound.Load())
+	if err == nil || w.Reader.IsPast() {
+		return false
+	}
+	if isDamage(err) {
+		w.database.damage.isFound.Store(true)
+	}
+	return w.database.damage.isFound.Load()
 }
 
 // SuspectDamage has the tables checked soon. SQLite can skip a damaged row without an error.
@@ -53,7 +54,7 @@ func (w *Workspace) SuspectDamage() {
 	}
 }
 
-// WithRepair has the tables checked if handler meets damage, and tells its caller to try again. SQLite's error names no
+// WithRepair has the tables checked if handler meets damage, and tells its caller to try again. The error names no
 // file, so all are suspected.
 func (s *Store) WithRepair(handler bus.Handler) bus.Handler {
 	return func(ctx context.Context, data []byte) ([]byte, error) {
@@ -64,7 +65,7 @@ func (s *Store) WithRepair(handler bus.Handler) bus.Handler {
 		}
 
 		mayHaveLostTables := decider.CodeOf(err) == "" && s.closedDatabases.Load() != closedBefore
-		if sqlite.IsDamaged(err) {
+		if isDamage(err) {
 			for _, d := range s.allDatabases() {
 				d.damage.isSuspected.Store(true)
 			}
@@ -112,7 +113,7 @@ func isCorrupt(ctx context.Context, db *sqlite.DB) bool {
 	if err := conn.QueryRowContext(ctx, "PRAGMA integrity_check(1)").Scan(&verdict); err != nil {
 		return sqlite.IsDamaged(err)
 	}
-	return verdict != "ok"
+	return verdict != "ok" || isDamage(tables.DecodeAll(ctx, conn))
 }
 
 // rebuildDamaged leaves damaged tables listed until their replacement is open. No query gets them meanwhile.

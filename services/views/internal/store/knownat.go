@@ -187,6 +187,8 @@ func (s *Store) acquireAll(
 		}
 	}
 
+	ctx, cancel := withTimeToRefuse(ctx)
+	defer cancel()
 	for _, pastDB := range databases {
 		select {
 		case <-pastDB.built:
@@ -331,7 +333,7 @@ func (s *Store) buildTables(ctx context.Context, position logPosition) (*databas
 		}
 		builder := projector.New()
 		builder.EarlierRoles = position.earlierRoles
-		if err := projection.RebuildTo(ctx, s.log, position.workspace, db, builder.View(), position.seq); err != nil {
+		if err := projection.RebuildTo(ctx, s.log, position.workspace, db, s.viewOf(builder), position.seq); err != nil {
 			return nil, errors.Join(err, db.Close(), tables.Remove(dir, name))
 		}
 	}

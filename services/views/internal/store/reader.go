@@ -105,12 +105,15 @@ func (r *Reader) Workspaces(ctx context.Context, id string, freshness Freshness)
 	workspaces := make([]*Workspace, 0, len(wantedIDs))
 	for _, wantedID := range wantedIDs {
 		ws := r.workspace(wantedID, r.Store.database(wantedID))
-		if id == "" && acceptsStopped && ws.isDamaged() {
-			continue
+		if id == "" && acceptsStopped {
+			if ws.awaitLogEndAtOpen(ctx); !ws.mayAnswer() {
+				continue
+			}
 		}
 
 		err := ws.waitFor(ctx, freshness)
-		if !acceptsStopped || ws.isDamaged() {
+		isAdvancing := decider.CodeOf(err) == projection.CodeNotYet // its position tells the caller to go on waiting
+		if !isAdvancing && (!acceptsStopped || !ws.mayAnswer()) {
 			err = cmp.Or(ws.RequireFollowing(), err)
 		}
 		if err != nil {
@@ -170,15 +173,7 @@ func (w *Workspace) waitFor(ctx context.Context, freshness Freshness) (err error
 		return err
 	}
 
-	// Right after the start, the tables may still be rebuilding, for example after an upgrade. Partial tables give
-	// wrong figures, so wait for the rebuild. After the deadline, the query uses the partial tables anyway, and its
-	// response reports how old the data is.
-	if w.Sequence() < w.database.logEndAtOpen {
-		ctx, cancel := context.WithDeadline(ctx, w.database.catchUpDeadline)
-		defer cancel()
-		_ = w.database.runner.Wait(ctx, w.ID, w.database.logEndAtOpen)
-	}
-
+	w.awaitLogEndAtOpen(ctx)
 	return nil
 }
 

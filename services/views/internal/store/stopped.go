@@ -9,13 +9,12 @@ import (
 )
 
 // The tables of a stopped view still answer for single groups and meetings, whose pages say how old they are. A list, a
-// feed or a figure would look complete, so it is refused. Tables that are rebuilt after damage answer nothing, because
-// halfway they would show what was withdrawn later.
+// feed or a figure would look complete, so it is refused.
 
 type despiteStoppedKey struct{}
 
 // DespiteStopped is for the queries through which people reach their own department. With this context,
-// Reader.Workspaces includes the stopped views, and omits those that are being rebuilt after damage.
+// Reader.Workspaces includes the stopped views, and omits those that are damaged or being rebuilt.
 func DespiteStopped(ctx context.Context) context.Context {
 	return context.WithValue(ctx, despiteStoppedKey{}, true)
 }
@@ -28,7 +27,7 @@ func EvenIfStopped[Req, Resp any](handle handler[Req, Resp]) handler[Req, Resp] 
 // position is that of the projection. Its code is codeDamaged until damaged tables are completely rebuilt.
 func (d *database) position(workspaceID string) (seq uint64, errorCode string) {
 	seq, errorCode = d.runner.Position(workspaceID)
-	isRefilling := d.damage.isReplacement && seq < d.logEndAtOpen && !hasStopped(errorCode)
+	isRefilling := d.damage.isReplacement && seq < d.rebuiltAt && !hasStopped(errorCode)
 	if d.damage.isFound.Load() || isRefilling {
 		return seq, codeDamaged
 	}
@@ -40,23 +39,22 @@ func hasStopped(errorCode string) bool {
 	return errorCode != "" && errorCode != projection.CodeNotStored
 }
 
-func (w *Workspace) isDamaged() bool {
-	_, errorCode := w.database.position(w.ID)
-	return errorCode == codeDamaged
+func (w *Workspace) mayAnswer() bool {
+	return !w.database.damage.isFound.Load() && w.Sequence() >= w.database.rebuiltAt
 }
 
-// RequireFollowing fails if the tables no longer follow the log.
+// RequireFollowing fails if the tables no longer follow the log, or are being rebuilt.
 func (w *Workspace) RequireFollowing() error {
 	if w.Reader.IsPast() {
 		return nil
 	}
 
 	switch seq, errorCode := w.database.position(w.ID); {
-	case errorCode == codeDamaged:
-		return decider.Refuse(projection.CodeNotFollowed)
-	case hasStopped(errorCode):
+	case hasStopped(errorCode) && errorCode != codeDamaged:
 		return decider.Refuse(projection.CodeStopped,
 			"workspace", w.ID, "position", strconv.FormatUint(seq, 10), "why", errorCode)
+	case !w.mayAnswer():
+		return decider.Refuse(projection.CodeNotFollowed)
 	}
 	return nil
 }

@@ -72,6 +72,8 @@ type Options struct {
 	Logger     *slog.Logger
 	// Delay holds back each batch of commits, so that a test meets views that lag behind the log.
 	Delay time.Duration
+	// BeforeApply lets a test stop tables at a commit, also those of an earlier time. It may be nil.
+	BeforeApply func(ctx context.Context, workspace string, batch []eventlog.Recorded) error
 }
 
 // Store projects every workspace into its tables.
@@ -125,6 +127,8 @@ type database struct {
 	damage          damage
 	logEndAtOpen    uint64
 	catchUpDeadline time.Time // until then, queries wait for the tables to reach logEndAtOpen
+	rebuiltAt       uint64    // the sequence from which new tables answer; 0 if they had caught up before
+	lacksMark       bool      // they had not caught up when they were opened
 }
 
 // Open returns a store that keeps the tables of every workspace up to date with the event log. Until Activate is
@@ -401,12 +405,11 @@ func (s *Store) openAndFollow(workspaceID string) (*database, error) {
 		return nil, errors.Join(errUnreadable, err, db.Close())
 	}
 
-	// Note where the log ends now, so that the first queries can wait for the tables to catch up. Errors in reading the
-	// log are ignored here, because the projection reports them.
 	ctx, cancel := context.WithTimeout(s.ctx, readTimeout)
 	defer cancel()
-	d.logEndAtOpen, _ = s.log.Last(ctx, workspaceID)
-	d.catchUpDeadline = time.Now().Add(readTimeout)
+	if err := s.noteLogEnd(ctx, workspaceID, d); err != nil {
+		return nil, errors.Join(err, db.Close())
+	}
 
 	// Advance the store's clock to the time of the last commit, in case the system clock was set back.
 	if lastCommitAt, err := s.log.Recorded(ctx, workspaceID); err == nil && !lastCommitAt.IsZero() {
@@ -421,11 +424,25 @@ func (s *Store) openAndFollow(workspaceID string) (*database, error) {
 		return nil, errors.Join(err, db.Close())
 	}
 
+	d.markIfCurrent(s.ctx, workspaceID)
 	return d, nil
 }
 
+func (s *Store) viewOf(p *projector.Projector) projection.View {
+	view := p.View()
+	if apply := view.Apply; s.BeforeApply != nil {
+		view.Apply = func(ctx context.Context, tx *sql.Tx, id string, batch []eventlog.Recorded) error {
+			if err := s.BeforeApply(ctx, id, batch); err != nil {
+				return err
+			}
+			return apply(ctx, tx, id, batch)
+		}
+	}
+	return view
+}
+
 func (s *Store) projectionView(d *database) projection.View {
-	view := d.projector.View()
+	view := s.viewOf(d.projector)
 	projectBatch := view.Apply
 
 	view.Apply = func(ctx context.Context, tx *sql.Tx, id string, batch []eventlog.Recorded) error {
@@ -438,7 +455,9 @@ func (s *Store) projectionView(d *database) projection.View {
 			d.erased.note(recorded.Commit)
 		}
 		if err := projectBatch(ctx, tx, id, batch); err != nil {
-			d.damage.note(err)
+			if sqlite.IsDamaged(err) { // after any other error the view stops, and watchIntegrity checks it
+				d.damage.isFound.Store(true)
+			}
 			return err
 		}
 
@@ -448,7 +467,7 @@ func (s *Store) projectionView(d *database) projection.View {
 		if changesList(d.projector.ToDestroy) && s.serving.Load() {
 			s.destroyKeysWithTimeout(s.ctx, id, d)
 		}
-		return nil
+		return d.markIfRebuilt(ctx, tx, batch)
 	}
 
 	view.After = func(id string, seq uint64) {

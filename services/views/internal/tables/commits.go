@@ -81,8 +81,8 @@ func EachCommit(
 
 // Apply decodes a stored commit, and applies the events that filter selects to target. It returns the filtered commit.
 func Apply(target *aggregate.Aggregate, seq uint64, body []byte, filter EventFilter) (*eventv1.Commit, error) {
-	commit := &eventv1.Commit{}
-	if err := proto.Unmarshal(body, commit); err != nil {
+	commit, err := decodeCommit(body)
+	if err != nil {
 		return nil, fmt.Errorf("decode commit %d: %w", seq, err)
 	}
 
@@ -106,13 +106,13 @@ func EachField(message []byte, read func(number protowire.Number, content []byte
 	for len(message) > 0 {
 		number, wireType, tagSize := protowire.ConsumeTag(message)
 		if tagSize < 0 {
-			return protowire.ParseError(tagSize)
+			return fmt.Errorf("%w: %w", errUndecodable, protowire.ParseError(tagSize))
 		}
 
 		value := message[tagSize:]
 		valueSize := protowire.ConsumeFieldValue(number, wireType, value)
 		if valueSize < 0 {
-			return protowire.ParseError(valueSize)
+			return fmt.Errorf("%w: %w", errUndecodable, protowire.ParseError(valueSize))
 		}
 
 		var content []byte
