@@ -292,5 +292,6 @@ func (s *Service) endpoints() []bus.Endpoint {
 		bus.Handle(feedcall.DeadLetters, s.listDeadLetters),
 		bus.Handle(feedcall.Replay, s.replayDeadLetters),
 		bus.Handle(feedcall.Keys, s.publicKeys),
+		bus.Handle(feedcall.Check, s.check),
 	}
 }

@@ -32,8 +32,34 @@ func (row followerRow) hasExpired(now time.Time) bool {
 	return !row.confirmed && row.created < now.Add(-confirmWithin).Unix()
 }
 
-// read returns the rows in the order in which they were first asked for.
+func (row followerRow) isDamaged() bool { return row.Follower == nil }
+
+// read returns the rows in the order in which they were first asked for. It omits damaged ones, which the check reports.
 func (f *followers) read(ctx context.Context, condition string, args ...any) ([]followerRow, error) {
+	rows, err := f.readWithDamaged(ctx, condition, args...)
+	return slices.DeleteFunc(rows, followerRow.isDamaged), err
+}
+
+func (f *followers) findDamaged(ctx context.Context, id string) (row followerRow, isDamaged bool, err error) {
+	rows, err := f.readWithDamaged(ctx, `id = ?`, id)
+	if err != nil || len(rows) == 0 {
+		return row, false, err
+	}
+	return rows[0], rows[0].isDamaged(), nil
+}
+
+func (f *followers) deleteDamaged(ctx context.Context, id string) (wasDamaged bool, err error) {
+	f.changing.Lock()
+	defer f.changing.Unlock()
+
+	row, isDamaged, err := f.findDamaged(ctx, id)
+	if err != nil || !isDamaged {
+		return false, err
+	}
+	return true, f.delete(ctx, row)
+}
+
+func (f *followers) readWithDamaged(ctx context.Context, condition string, args ...any) ([]followerRow, error) {
 	query := f.store.query(ctx, `SELECT id, address, list, follower, created, confirmed > 0, cursor, checked
 		FROM follower WHERE `+condition+` ORDER BY id`, args...)
 	rows, err := sqlq.Values(query, func(columns *sql.Rows, row *followerRow) error {
@@ -44,9 +70,9 @@ func (f *followers) read(ctx context.Context, condition string, args ...any) ([]
 			return err
 		}
 
-		encoded, err := f.store.unseal(row.id, "follower", sealed)
-		if err != nil {
-			return err
+		encoded := f.store.unsealOrEmpty(row.id, "follower", sealed)
+		if encoded == "" {
+			return nil
 		}
 
 		row.Follower = &feedv1.Follower{}
@@ -114,7 +140,7 @@ func (f *followers) deleteExpired(ctx context.Context) error {
 	f.changing.Lock()
 	defer f.changing.Unlock()
 
-	expired, err := f.read(ctx, `confirmed = 0 AND created < ?`, f.clock().Add(-confirmWithin).Unix())
+	expired, err := f.readWithDamaged(ctx, `confirmed = 0 AND created < ?`, f.clock().Add(-confirmWithin).Unix())
 	if err != nil || len(expired) == 0 {
 		return err
 	}

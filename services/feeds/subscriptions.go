@@ -152,6 +152,13 @@ func (s *Service) listSubscriptions(
 		return nil, wrap("list subscriptions", err)
 	}
 
+	if request.Id != "" && len(subscriptions) == 0 { // so that an administrator can revoke it
+		if _, isDamaged, err := s.followers.findDamaged(ctx, request.Id); err != nil || isDamaged {
+			standIn := &feedv1.Subscription{Id: request.Id, Scope: &feedv1.FeedScope{}}
+			return &feedv1.SubscriptionsResponse{Subscriptions: []*feedv1.Subscription{standIn}}, err
+		}
+	}
+
 	for _, subscription := range subscriptions {
 		if subscription.Notices, err = s.tokenMonitor.list(ctx, subscription.Id); err != nil {
 			return nil, err
@@ -177,11 +184,9 @@ func (s *Service) scanSubscription(row *sql.Rows, subscription *feedv1.Subscript
 		subscription.ExpiresAt = nil
 	}
 
-	label, labelErr := s.store.unseal(subscription.Id, "label", sealedLabel)
-	subscription.Label = typed.Line(label)
+	subscription.Label = typed.Line(s.store.unsealOrEmpty(subscription.Id, "label", sealedLabel))
 	subscription.Scope = &feedv1.FeedScope{}
-	scopeErr := proto.Unmarshal(encodedScope, subscription.Scope)
-	return cmp.Or(labelErr, scopeErr)
+	return proto.Unmarshal(encodedScope, subscription.Scope)
 }
 
 func (s *Service) endSubscription(tx sqlq.Conn, id string) (webhookIDs []string, err error) {
@@ -191,8 +196,13 @@ func (s *Service) endSubscription(tx sqlq.Conn, id string) (webhookIDs []string,
 	return s.wipeWebhooks(tx, id, "feeds/token-revoked")
 }
 
-// revoke ends a subscription, deletes the secrets of its webhooks and closes its streams. It is idempotent.
+// revoke ends a subscription, deletes the secrets of its webhooks and closes its streams. It is idempotent. It also
+// deletes a follower whose address is damaged, because her own link no longer opens.
 func (s *Service) revoke(ctx context.Context, request *feedv1.SubscriptionRequest) (*feedv1.Subscription, error) {
+	if wasDamaged, err := s.followers.deleteDamaged(ctx, request.Id); err != nil || wasDamaged {
+		return &feedv1.Subscription{Id: request.Id}, err
+	}
+
 	exists, err := s.store.query(ctx, `SELECT 1 FROM subscription WHERE id = ?`, request.Id).Exists()
 	if exists {
 		err = s.options.Erased.Add(erased.Withdrawal(erased.Subscription, request.Id))

@@ -102,10 +102,9 @@ func (s *Service) scanWebhook(rows *sql.Rows, webhook *feedv1.Webhook) error {
 	if nextAttemptMillis > 0 {
 		webhook.NextTryAt = timestamppb.New(time.UnixMilli(nextAttemptMillis))
 	}
-	decryptedURL, err := s.store.unseal(webhook.Id, "url", sealedURL)
-	webhook.Url = withoutQuery(decryptedURL) // the query may contain a secret
+	webhook.Url = withoutQuery(s.store.unsealOrEmpty(webhook.Id, "url", sealedURL)) // the query may contain a secret
 
-	return err
+	return nil
 }
 
 // loadActiveTarget reads and decrypts a webhook, and refuses it if its subscription was revoked or has expired.
@@ -278,7 +277,7 @@ func (s *Service) wipeWebhooks(tx sqlq.Conn, subscriptionID, reason string) (ids
 	webhooks, err := sqlq.Values(rows, func(row *sql.Rows, webhook *webhookTarget) (err error) {
 		var sealedURL []byte
 		if err = row.Scan(&webhook.id, &sealedURL); err == nil {
-			webhook.url, err = s.store.unseal(webhook.id, "url", sealedURL)
+			webhook.url = s.store.unsealOrEmpty(webhook.id, "url", sealedURL)
 		}
 		return err
 	})
@@ -293,7 +292,7 @@ func (s *Service) wipeWebhooks(tx sqlq.Conn, subscriptionID, reason string) (ids
 		}
 
 		err = tx.Exec(`UPDATE webhook
-			SET enabled = 0, reason = ?, next_try = 0, failures = 0, secret = x'', url = ? WHERE id = ?`,
+			SET enabled = 0, reason = ?, next_try = 0, failures = 0, secret = x'', url = coalesce(?, x'') WHERE id = ?`,
 			reason, sealedURL, webhook.id)
 		if err != nil {
 			return nil, wrap("delete secret of webhook", err)

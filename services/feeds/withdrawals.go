@@ -33,7 +33,7 @@ func (s *Service) repeatWithdrawals(ctx context.Context) error {
 
 	var restored []followerRow
 	for _, entry := range s.options.Erased.Latest(erased.Follower) {
-		rows, err := s.followers.read(ctx, `id = ?`, entry.IDs[0])
+		rows, err := s.followers.readWithDamaged(ctx, `id = ?`, entry.IDs[0])
 		if err != nil {
 			return err
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"sync"
 
 	"google.golang.org/protobuf/types/known/emptypb"
@@ -32,6 +33,8 @@ type rollCall struct {
 	silent   []string
 	// failedWrites has a refusal for each service that cannot write to one of its stores.
 	failedWrites []*decider.Refusal
+	// feedsDamage is the answer of the feeds to feedcall.Check.
+	feedsDamage error
 }
 
 // stopsMeetings returns the error of a service that every meeting needs. Without the ballots service only secret votes
@@ -57,6 +60,9 @@ func (g *Gateway) callRoll(ctx context.Context, services ...string) *rollCall {
 	for i, service := range services {
 		requests.Go(func() { errs[i] = g.askService(ctx, service, roll) })
 		requests.Go(func() { writeErrs[i] = g.askService(failedwrites.Inquire(ctx), service, &rollCall{}) })
+	}
+	if slices.Contains(services, bus.Feeds) {
+		requests.Go(func() { _, roll.feedsDamage = bus.Call(ctx, g.options.Conn, feedcall.Check, &emptypb.Empty{}) })
 	}
 	ownWriteErr := failedwrites.Check(ctx, g.options.Conn)
 	requests.Wait()

@@ -1,6 +1,9 @@
 package gateway
 
 import (
+	"errors"
+	"slices"
+
 	"tavolo/internal/storage/failedwrites"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
@@ -10,7 +13,11 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// failingStores returns a failed check for each service that cannot write, and for each view that has stopped.
+// feedsDamageCodes leaves out the failures of the bus, which the check of the services reports.
+var feedsDamageCodes = []string{"feeds/key-damaged", "feeds/key-missing", "upkeep/feeds-unreadable"}
+
+// failingStores returns a failed check for each service that cannot write, for each view that has stopped, and for
+// damage in the feeds.
 func (r *rollCall) failingStores() (problems []upkeep.Matter) {
 	for _, failure := range r.failedWrites {
 		problems = append(problems, upkeep.Matter{Of: "disk", Todo: true, Says: failure})
@@ -19,6 +26,9 @@ func (r *rollCall) failingStores() (problems []upkeep.Matter) {
 		if view.ErrorCode() != "" {
 			problems = append(problems, upkeep.Matter{Of: "views", Todo: true, Says: explainStoppedView(view)})
 		}
+	}
+	if damage, ok := errors.AsType[*decider.Refusal](r.feedsDamage); ok && slices.Contains(feedsDamageCodes, damage.Code) {
+		problems = append(problems, upkeep.Matter{Of: "disk", Todo: true, Says: damage})
 	}
 	return problems
 }

@@ -23,6 +23,8 @@ func (c *sendCommandCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	switch {
 	case err != nil:
 		return err
+	case receipt == nil:
+		return t.Say("cli/act-removed")
 	case receipt.GetAwaitsAnswer(): // the command was recorded only as a proposal; the other party of a dispute must agree
 		return t.Say("cli/act-proposed", "sequence", receipt.Sequence)
 	case receipt.Commits == 0:

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/reflect/protoregistry"
+	"google.golang.org/protobuf/types/dynamicpb"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/transport/call/apipath"
@@ -19,8 +20,11 @@ import (
 	"tavolo/services/tavolo/terminal"
 )
 
+// removals are no commands, but a check advises them for a damaged value of the feeds.
+var removals = []protoreflect.Name{"RevokeSubscription", "EndWebhook"}
+
 // SendCommand sends the API command with the given name, which is matched case-insensitively. fields are the command's
-// arguments, each written as name=value.
+// arguments, each written as name=value. One of the removals gives a nil receipt.
 func (s Server) SendCommand(ctx context.Context, name string, fields []string) (*commandv1.Receipt, error) {
 	var knownNames []string
 	for _, method := range commandMethods() {
@@ -34,6 +38,10 @@ func (s Server) SendCommand(ctx context.Context, name string, fields []string) (
 			return nil, err
 		}
 
+		if slices.Contains(removals, method.Name()) {
+			return nil, s.CallJSON(ctx, procedure(method), request, dynamicpb.NewMessage(method.Output()))
+		}
+
 		receipt := &commandv1.Receipt{}
 		return receipt, s.CallJSON(ctx, procedure(method), request, receipt)
 	}
@@ -42,8 +50,8 @@ func (s Server) SendCommand(ctx context.Context, name string, fields []string) (
 	return nil, terminal.Refuse("cli/act-unknown", "name", strconv.Quote(name), "names", strings.Join(knownNames, ", "))
 }
 
-// commandMethods returns the API methods that are commands, recognized by their Receipt response. It omits
-// ImportMinutes, which has its own subcommand.
+// commandMethods returns the API methods that are commands, recognized by their Receipt response, and the removals. It
+// omits ImportMinutes, which has its own subcommand.
 func commandMethods() (commands []protoreflect.MethodDescriptor) {
 	api := apiv1.File_tavolo_api_v1_services_proto.Package()
 	protoregistry.GlobalFiles.RangeFilesByPackage(api, func(file protoreflect.FileDescriptor) bool {
@@ -52,7 +60,8 @@ func commandMethods() (commands []protoreflect.MethodDescriptor) {
 			for j := range methods.Len() {
 				method := methods.Get(j)
 				isCommand := method.Output().FullName() == proto.MessageName(&commandv1.Receipt{})
-				if isCommand && procedure(method) != apipath.MinutesServiceImportMinutes {
+				isImport := procedure(method) == apipath.MinutesServiceImportMinutes
+				if (isCommand && !isImport) || slices.Contains(removals, method.Name()) {
 					commands = append(commands, method)
 				}
 			}

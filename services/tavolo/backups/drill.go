@@ -15,6 +15,7 @@ import (
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
+	"tavolo/services/feeds"
 	"tavolo/services/tavolo/apiclient"
 	"tavolo/services/tavolo/inventory"
 	"tavolo/services/tavolo/localfile"
@@ -99,6 +100,9 @@ func (r Restore) tryRestore(
 		return opened, err
 	}
 
+	if err := feeds.CheckKey(ctx, filepath.Join(drillDir, filepath.Dir(datadir.FeedsPart))); err != nil {
+		return opened, err
+	}
 	inAccounts, err := findAccountGaps(ctx, drillDir)
 	if err != nil {
 		return opened, err

@@ -3,6 +3,7 @@ package feedcall
 
 import (
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/emptypb"
 
 	"tavolo/internal/transport/call"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -39,6 +40,9 @@ var (
 	// Keys returns the public key that verifies the signatures of webhook requests.
 	Keys = declare[*feedv1.KeysRequest, *feedv1.KeysResponse]("keys")
 )
+
+// Check refuses if the key of the feeds is damaged, or a stored value cannot be decrypted.
+var Check = declare[*emptypb.Empty, *emptypb.Empty]("check")
 
 // The methods for summaries by e-mail.
 var (
