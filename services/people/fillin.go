@@ -53,6 +53,43 @@ func FillInAccounts(
 	return accounts, values, errors.Join(err, db.Close(), older.Close())
 }
 
+// EndLostSeats ends the seats in dir for which isLost is true, and returns how many gave access. It first destroys the
+// keys of their names and texts, which no erasure could find afterwards. It is idempotent.
+func EndLostSeats(ctx context.Context, dir string, isLost func(workspace, participant string) bool) (ended int, err error) {
+	db, err := accountdb.OpenStopped(ctx, dir)
+	if err != nil {
+		return 0, err
+	}
+	defer func() { err = errors.Join(err, db.Close()) }()
+
+	seats, err := db.Read(ctx).LostSeats(isLost)
+	if err != nil || len(seats) == 0 {
+		return 0, err
+	}
+
+	store, err := keys.Open(dir, nil)
+	if err != nil {
+		return 0, err
+	}
+	if err := errors.Join(store.DestroyParticipantKeys(ctx, seats), store.Close()); err != nil {
+		return 0, err
+	}
+
+	err = db.Write(ctx, func(tx accountdb.Conn) error {
+		for _, seat := range seats {
+			hadAccess, err := tx.EndSeat(seat)
+			if err != nil {
+				return err
+			}
+			if hadAccess {
+				ended++
+			}
+		}
+		return nil
+	})
+	return ended, err
+}
+
 // CheckAccounts fails if the database of the accounts in dir is damaged. It creates a missing one.
 func CheckAccounts(ctx context.Context, dir string) error {
 	db, err := accountdb.OpenStopped(ctx, dir)

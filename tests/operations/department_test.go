@@ -80,6 +80,74 @@ func TestRestoreDepartment_UndoesCorrectionsButNoErasure(t *testing.T) {
 	restore()
 }
 
+func TestRestore_EndsSeatsThatTheRecordLacks(t *testing.T) {
+	t.Parallel()
+
+	for name, restore := range map[string]func(o *operation) []string{
+		"one department": func(o *operation) []string { return o.departmentRestore(DSM) },
+		"everything": func(o *operation) []string {
+			o.remove(o.hosts[0].front.data)
+			return []string{"restore", "--from", o.recordDir, "--keys-from", o.keysDir, "--replacement"}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			o := beginOperation(t, 1)
+			only := o.hosts[0]
+			o.backUp()
+			nina := o.enter()
+			lead := o.enterWith(&apiv1.InviteRequest{Workspace: DSM, Initiative: Orari, Grant: apiv1.Grant_GRANT_FACILITATE})
+			o.backUp()
+
+			only.front.stop()
+			only.expect(0, "have therefore ended: 2.", append(restore(o), "--backup", o.backups[0].name)...)
+			only.front.start().await(readyText)
+			o.operator = OperatorClient(t, only.front.data)
+
+			memberships := func(p person) []*apiv1.Membership {
+				return o.send(p.phone, &apiv1.GetMeRequest{}).(*apiv1.MeView).Memberships
+			}
+			o.send(o.electors[0].phone, getGroup)
+			code, _ := Call(nina.phone, o.base, getGroup, &apiv1.InitiativeView{})
+			ExpectCode(t, "reading the group without a seat", code, "gateway/not-permitted")
+			if got := memberships(lead); len(got) != 1 || got[0].Participant != "" || got[0].Grant != apiv1.Grant_GRANT_FACILITATE {
+				t.Errorf("memberships of a facilitator = %v, want her right without a seat", got)
+			}
+
+			invitation := o.send(o.operator, &apiv1.InviteRequest{Workspace: DSM, Initiative: Orari}).(*apiv1.InvitationMade)
+			o.send(nina.phone, &apiv1.EnterRequest{Secret: invitation.Secret, Constituency: "user", Id: NewID()})
+			o.send(o.operator, &apiv1.ForgetPersonRequest{
+				Workspace: DSM, Initiative: Orari, Participant: memberships(nina)[0].Participant, Reason: "Chiesto", AtOnce: true,
+			})
+			only.front.await("clerk: erased a person")
+			o.backUp()
+		})
+	}
+}
+
+func TestDoctor_LeadsToRestoreOfVanishedDepartment(t *testing.T) {
+	t.Parallel()
+
+	o := beginOperation(t, 1)
+	only := o.hosts[0]
+	o.backUp()
+	later := &apiv1.GetInitiativeRequest{Workspace: otherDepartment, Initiative: "nuovo"}
+	o.send(o.operator, &commandv1.OpenInitiative{Workspace: otherDepartment, Initiative: "nuovo", Title: ClearText("Nuovo")})
+	o.remove(filepath.Join(only.front.data, "log/jetstream/LOG/streams/LOG_"+DSM))
+
+	Until(t, "the doctor advises a restart", func() bool {
+		_, findings := only.run("doctor")
+		return strings.Contains(findings, "restart Tavolo") && strings.Contains(findings, "tavolo restore --department")
+	})
+	only.front.stop()
+	only.front.start().await("`tavolo restore --department " + DSM + "`").stop()
+	only.expect(0, "Restored the department", o.departmentRestore(DSM)...)
+	only.front.start().await(readyText)
+	o.check()
+	o.send(o.operator, later)
+}
+
 func (o *operation) openVote(id string, isSecret bool, lasts time.Duration) {
 	opening := &commandv1.OpenVoting{Workspace: DSM, Decision: id}
 	for _, voter := range append([]elector{{person: o.enter()}, {person: o.enter()}}, o.electors...) {

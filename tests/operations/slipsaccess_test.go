@@ -149,9 +149,11 @@ func removedAddress(m *runningMeeting) erasable {
 }
 
 func (m *runningMeeting) watchGrant(p person, grant apiv1.Grant) *thing {
-	return m.watchAccount("grant of "+p.name, holds, func(r *reading) string {
+	held := m.watchAccount("grant of "+p.name, holds, func(r *reading) string {
 		return holdsIf(slices.ContainsFunc(r.me(p).Memberships, func(in *apiv1.Membership) bool { return in.Grant >= grant }))
 	})
+	held.needsSeat = grant == apiv1.Grant_GRANT_TAKE_PART
+	return held
 }
 
 func loweredGrant(m *runningMeeting) erasable {

@@ -25,6 +25,8 @@ type thing struct {
 	gone string
 	// inAccounts is set if a restore takes it from the newest backup, whichever record it restores.
 	inAccounts bool
+	// needsSeat is set if a restore ends it, unless both the record and the accounts have its person.
+	needsSeat bool
 }
 
 type change struct {
@@ -75,6 +77,12 @@ func (m *model) afterRestore(chosen, newest snapshot) expectation {
 	for t := range newest.values {
 		if t.inAccounts {
 			want[t] = m.valuesSince(newest, t)
+		}
+	}
+	for t := range want {
+		_, isInRecord := chosen.values[t]
+		if _, isInAccounts := newest.values[t]; t.needsSeat && !(isInRecord && isInAccounts) {
+			delete(want, t)
 		}
 	}
 	return want

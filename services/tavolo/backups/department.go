@@ -126,6 +126,7 @@ func (r Restore) reportDepartment(t *terminal.Terminal, staged *filler, aside st
 		_ = t.Say("cli/restore-lost", "commits", terminal.Count("cli/n-commits", lost))
 	}
 	staged.erased.report(t, staged.sources)
+	staged.reportEndedSeats(t)
 	if staged.lost > 0 {
 		t.Warn("cli/restore-gaps", "n", staged.lost)
 	}

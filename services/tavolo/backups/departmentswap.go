@@ -22,8 +22,8 @@ import (
 	"tavolo/services/tavolo/terminal"
 )
 
-// Accounts, subscriptions, published counts and checkpoints stay as they are. The next start records the restore and
-// repeats the erasures that the log has lost, and the feeds drop their lost entries.
+// Accounts, subscriptions, published counts and checkpoints stay as they are, except for the seats that the record lacks.
+// The next start records the restore and repeats the erasures that the log has lost, and the feeds drop their lost entries.
 
 // timersStream belongs to the clerk, which rebuilds it from all logs. A timer that fired after the backup must fire again.
 const timersStream = "TIMERS"
@@ -63,6 +63,9 @@ func (r Restore) installDepartment(
 	}
 
 	if err := r.reviveKeys(ctx, staged); err != nil {
+		return "", err
+	}
+	if err := r.endLostSeats(ctx, staged, r.path(datadir.KeysFolder)); err != nil {
 		return "", err
 	}
 	// A box may hold ballots whose voters, papers or codes the restored log does not know.

@@ -30,6 +30,7 @@ type filler struct {
 
 	// texts, files and accounts count what other backups have given, and lost what none has.
 	texts, files, accounts, lost int
+	endedSeats                   int
 }
 
 // extractAndFillIn writes a whole data folder into dir.
@@ -324,6 +325,7 @@ func (f *filler) tryOtherVersion(path string, tried map[backup.File]bool) (isRep
 
 func (f *filler) report(t *terminal.Terminal) {
 	f.erased.report(t, f.sources)
+	f.reportEndedSeats(t)
 	if f.base != f.keys[0] {
 		t.Warn("cli/restore-older-keys", "name", f.keys[0].info.Name, "time", terminal.Minute(f.base.info.TakenAt))
 	}

@@ -158,10 +158,15 @@ func (r Restore) install(ctx context.Context, t *terminal.Terminal, staged *fill
 			return err
 		}
 	}
-	if r.NATS != "" {
+	if r.NATS != "" { // that server may keep entries, and so seats, that the backup lacks
 		return r.restoreToExternalNATS(ctx, t, staged.data, staged.dir)
 	}
 
+	if staged.base.hasDecryptionKeys() && len(staged.data.info.Logs) > 0 {
+		if err := r.endLostSeats(ctx, staged, staged.keysFolder()); err != nil {
+			return err
+		}
+	}
 	if err := r.makeRoom(t); err != nil {
 		return err
 	}

@@ -1,0 +1,52 @@
+package accountdb
+
+import (
+	"database/sql"
+
+	"tavolo/internal/storage/sqlq"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+)
+
+// LostSeats returns the seats that the accounts have and a restored record lacks. A duplicate counts as the seat into
+// which it was merged, because its person takes part as that one.
+func (c Conn) LostSeats(isLost func(workspace, participant string) bool) (lost []*peoplev1.Seat, err error) {
+	var workspace, initiative, participant, first string
+	err = c.Query(`SELECT workspace, initiative, participant, coalesce(first, participant)
+		FROM membership LEFT JOIN merged USING (workspace, initiative, participant) WHERE participant <> ''`).
+		EachInto([]any{&workspace, &initiative, &participant, &first}, func() error {
+			if isLost(workspace, participant) && isLost(workspace, first) {
+				lost = append(lost, &peoplev1.Seat{Workspace: workspace, Initiative: initiative, Participant: participant})
+			}
+			return nil
+		})
+	return lost, err
+}
+
+// EndSeat takes a seat from its account, which can then be invited again. A block stays, and so does a right to lead,
+// which needs no seat and may be older than it. The result is false if the account was blocked.
+func (c Conn) EndSeat(seat *peoplev1.Seat) (hadAccess bool, err error) {
+	where := []any{seat.Workspace, seat.Initiative, seat.Participant}
+	query := c.Query(`SELECT account, may FROM membership WHERE workspace = ? AND initiative = ? AND participant = ?`, where...)
+	members, err := sqlq.Values(query, func(row *sql.Rows, m *Membership) error {
+		m.Workspace, m.Initiative, m.Exists = seat.Workspace, seat.Initiative, true
+		return row.Scan(&m.Account, &m.Grant)
+	})
+	if err != nil {
+		return false, err
+	}
+
+	for _, member := range members {
+		if member.Blocked() || member.Grant >= apiv1.Grant_GRANT_FACILITATE {
+			err = c.SaveMembership(member)
+		} else {
+			err = c.DeleteMembership(member)
+		}
+		if err != nil {
+			return false, err
+		}
+		hadAccess = hadAccess || !member.Blocked()
+	}
+
+	return hadAccess, c.Exec(`DELETE FROM merged WHERE workspace = ? AND initiative = ? AND ? IN (participant, first)`, where...)
+}
