@@ -201,3 +201,31 @@ test("Chrome 109 works, and older browsers are told", async (t) => {
   await sentence.waitFor();
   await photograph(page, "kept-old-browser");
 });
+
+test("Notes of a lost meeting can be copied", async (t) => {
+  const writer = await facilitator(t, "Rita");
+  const putBack = await tavolo.snapshot();
+  const meeting = await committee.hold([trip]);
+  const page = await meeting.show(writer);
+  const text = "Si parte alle nove.\nIl pranzo è al sacco.";
+  await cutOff(writer);
+  await writeNotes(page, trip, `${text}\n`);
+  await savedHere(page);
+
+  await putBack();
+  await reconnect(writer);
+  await writer.context.grantPermissions(["clipboard-read", "clipboard-write"]);
+  await page.goto(`${tavolo.base}/`);
+  await page.locator(".waiting summary").click();
+  await page.locator(".waiting a").click();
+
+  await becomes(() => page.getByLabel("Tavolo non ha questo incontro").inputValue(), text);
+  await page.getByRole("button", { name: "Copia le parole" }).press("Enter");
+  await becomes(() => page.evaluate(() => navigator.clipboard.readText()), text);
+  await inspect(page, "it");
+  await photograph(page, "lost-notes");
+
+  page.once("dialog", (dialog) => dialog.accept());
+  await page.getByRole("button", { name: "Butta via" }).click();
+  await page.getByText("Le tue parole sono ancora qui").waitFor({ state: "detached" });
+});

@@ -119,9 +119,20 @@ export async function startTavolo({ year, tour, demo = !year && !tour, more = []
     await stop();
     try { return nowhere(data, said); } finally { rmSync(folder, { recursive: true, force: true }); }
   };
+  // snapshot copies the data folder, and returns a function that puts that copy back.
+  const snapshot = async () => {
+    const replace = async (to, from) => {
+      await stop();
+      rmSync(to, { recursive: true, force: true });
+      await promisify(execFile)("cp", ["-a", from, to]);
+      await start();
+    };
+    await replace(join(folder, "snapshot"), data);
+    return () => replace(data, join(folder, "snapshot"));
+  };
   const linkOf = (name) => new RegExp(`${name}, .* (http\\S+)`).exec(said)[1];
   await start();
-  return { linkOf, base, port, start, stop, kill, call, callAs, token, get link() { return link; }, end };
+  return { linkOf, base, port, start, stop, kill, snapshot, call, callAs, token, get link() { return link; }, end };
 }
 
 // audit returns what `tavolo audit` finds in the content of a minutes file.

@@ -16,6 +16,7 @@ import { t, withWords } from "../words";
 
 const around = () => withWords(import("../meeting/around"), "behind");
 const counts = () => withWords(import("../meeting/counts"), "behind");
+const lostNotes = () => withWords(import("../notetaker/lostnotes"), "unsent");
 
 const retryAfter = 3_000; // milliseconds
 
@@ -46,12 +47,15 @@ export function Session({ workspace, id }: { workspace: string; id: string }) {
   const isDraft = view?.session?.phase === "SESSION_PHASE_CLOSED" && !view.session.approval?.approvedAt;
   if (view && (open || isDraft && runs(workspace, initiativeOf(id))) && !asked.problem) return <Room workspace={workspace} view={view} news={news} />;
   return (
-    <Screen
-      kind={t("web/session")}
-      title={view && meetingTitle(view.session)}
-      asked={asked}
-    >
-      {view && (KeptPlan ? <KeptPlan workspace={workspace} view={view} /> : <Loaded file={around}>{(m) => <m.Around workspace={workspace} view={view} news={news} />}</Loaded>)}
-    </Screen>
+    <>
+      <Screen
+        kind={t("web/session")}
+        title={view && meetingTitle(view.session)}
+        asked={asked}
+      >
+        {view && (KeptPlan ? <KeptPlan workspace={workspace} view={view} /> : <Loaded file={around}>{(m) => <m.Around workspace={workspace} view={view} news={news} />}</Loaded>)}
+      </Screen>
+      {asked.problem?.code === "session/unknown" && <Loaded file={lostNotes}>{(m) => <m.LostNotes session={id} />}</Loaded>}
+    </>
   );
 }
