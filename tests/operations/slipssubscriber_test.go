@@ -67,6 +67,14 @@ func (s *subscriber) ServeHTTP(_ http.ResponseWriter, r *http.Request) {
 
 func (s *subscriber) forbiddenDecision() string { return forbiddenPrefix + NewID() + ":voto" }
 
+// forget is for a test that sets the whole installation back, so that ids recur.
+func (s *subscriber) forget() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	clear(s.timeByID)
+	clear(s.bySubject)
+}
+
 func (s *subscriber) count(subject string) int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
