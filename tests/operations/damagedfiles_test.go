@@ -24,7 +24,7 @@ import (
 var damagedFiles = flag.String("damaged-files", "", "damage each kind of file whose path matches this pattern, such as .")
 
 // idInPath matches what distinguishes the files of one kind.
-var idInPath = regexp.MustCompile(`dsm-[a-z]+|` + Orari + `[^/]*|[0-9a-f-]{16,}|\d+|/obs/[^/]+`)
+var idInPath = regexp.MustCompile(`dsm-[a-z]+|` + Orari + `[^/]*|[0-9a-f-]{16,}|[a-z2-7]{24,}|\d+|/obs/[^/]+`)
 
 // largestOfEachKind returns one file below data for each kind. Files of zeros have nothing to damage.
 func largestOfEachKind(t *testing.T, data string) map[string]string {
