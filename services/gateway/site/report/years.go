@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"tavolo/internal/locale/italy"
+	"tavolo/internal/wording/firstpagetext"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -37,15 +38,20 @@ func (row yearRow) in(year *apiv1.YearCounts) *apiv1.YearRow {
 	return nil
 }
 
+// yearsWithDecisions returns the years in which one of the departments decided on a matter.
+func (r report) yearsWithDecisions(departments []firstpagetext.Department, matter eventv1.Matter) []*apiv1.YearCounts {
+	return slices.DeleteFunc(slices.Clone(r.input.MainResults.GetYears()), func(year *apiv1.YearCounts) bool {
+		return !slices.ContainsFunc(departments, func(d firstpagetext.Department) bool {
+			return len(yearRow{department: d.ID, matter: matter}.in(year).GetParts()) > 0
+		})
+	})
+}
+
 func (r report) yearsTable(nameKey string, rows []yearRow, years []*apiv1.YearCounts) doc.Block {
 	table := r.Table("page/years-caption", nameKey)
 	table.Class = "by-matter by-year"
 	for _, year := range years {
-		heading := doc.Itoa(year.Year)
-		if int(year.Year) >= r.input.AsOf.AsTime().In(italy.Zone).Year() {
-			heading = r.Say("page/years-not-ended", "year", heading)
-		}
-		table.Columns = append(table.Columns, heading)
+		table.Columns = append(table.Columns, r.yearName(year))
 	}
 
 	for _, row := range rows {
@@ -56,6 +62,13 @@ func (r report) yearsTable(nameKey string, rows []yearRow, years []*apiv1.YearCo
 		table.AddRow(cells...)
 	}
 	return doc.Block{Table: table}
+}
+
+func (r report) yearName(year *apiv1.YearCounts) string {
+	if int(year.Year) >= r.input.AsOf.AsTime().In(italy.Zone).Year() {
+		return r.Say("page/years-not-ended", "year", doc.Itoa(year.Year))
+	}
+	return doc.Itoa(year.Year)
 }
 
 func (r report) yearCell(row yearRow, year *apiv1.YearCounts) doc.Line {
