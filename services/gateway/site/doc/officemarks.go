@@ -77,6 +77,9 @@ func barMarks(tally *Tally) (marks []mark) {
 
 	for _, role := range squaretext.ByRole(tally.Runs) {
 		number := Itoa(role.N)
+		if role.Kind == "questioned" { // in black and white, its fill is close to that of a consultative role
+			number += "(?)"
+		}
 		spaces := max(0, int(math.Round(width*tally.share(role)))-len(number))
 		text := narrowSpace + strings.Repeat(digitSpace, spaces/2) + number + strings.Repeat(digitSpace, spaces-spaces/2) + narrowSpace
 		marks = append(marks, mark{text: text, kind: role.Kind}, mark{text: " "})
