@@ -21,6 +21,7 @@ var droppedByFiles = map[string]string{
 		Charter.due Charter.implementer Charter.role_asked Charter.role_promised Electorate.standing
 		Electorate.constituencies Electorate.others_advise ActRecorded.ratifier DecisionPosed.passages
 		MinutesContested.ballot ItemProposed.minutes ItemProposed.purpose ItemDescribed.minutes ItemDescribed.purpose
+		ItemDescribed.in_session ItemDescribed.keeps_wording ItemDescribed.keeps_proposer
 		SessionPrepared.minutes ParticipantSeated.elsewhere ContributionRecorded.beforehand`,
 	"it runs a vote or a meeting that is held in Tavolo": `
 		Charter.boxed Charter.on_slips CharterWritten.lot VotingOpened.answers_until VotingOpened.box

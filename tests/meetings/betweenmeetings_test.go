@@ -102,6 +102,11 @@ func TestMinutesKeepTheTitleOfTheirClose(t *testing.T) {
 	ExpectCode(t, "the next agenda", e.sessionView(followingSession).Items[0].Title, "Vacanze al mare")
 	ExpectCode(t, "the earlier proposer", e.sessionView(notedSession).Items[0].ProposedBy, e.ids["Ada"])
 
+	changes := e.sessionView(followingSession).ChangesToApprove
+	if len(changes) == 0 || changes[0].ItemTitle != "Gita al lago" {
+		t.Errorf("changes to approve = %v, want one under the title of their minutes", changes)
+	}
+
 	expectTitles := func() {
 		t.Helper()
 		ada.ExpectPage(notedMinutes, nil, http.StatusOK, "Gita al lago", "!Vacanze al mare", "!lagho")
@@ -125,6 +130,55 @@ func TestMinutesKeepTheTitleOfTheirClose(t *testing.T) {
 		request := &apiv1.GetSessionRequest{Workspace: DSM, Session: notedSession, ForMinutes: true}
 		return MustCallAs[apiv1.SessionView](ada, request).Items[0].Title == "Vacanze al mare"
 	})
+}
+
+func TestReopenedMeetingKeepsItsEndAndTitles(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	marta, closeMeeting := e.devices["Marta"], &commandv1.CloseSession{Workspace: DSM, Session: notedSession}
+	reopen := &commandv1.ReopenSession{Workspace: DSM, Session: notedSession}
+	e.send(marta, retitle("Ravenna", "", notedSession), closeMeeting, retitle("Rimini", "", ""))
+	end := e.sessionView(notedSession).Session.ClosedAt.AsTime()
+
+	e.send(marta, reopen)
+	if got := e.sessionView(notedSession).EarlierEndAt.AsTime(); !got.Equal(end) {
+		t.Errorf("earlier end = %v, want %v", got, end)
+	}
+	e.send(marta, closeMeeting)
+	marta.ExpectPage(notedMinutes, nil, http.StatusOK, "Ravenna", "!Rimini")
+
+	e.send(marta, reopen, retitle("Ferrara", "", notedSession), closeMeeting)
+	marta.ExpectPage(notedMinutes, nil, http.StatusOK, "Ferrara", "!Rimini")
+	marta.ExpectPage(notedMinutes+"/outside", nil, http.StatusOK, "Rimini", "!Ferrara", "!Ravenna")
+}
+
+func TestOldNotebookRestoresNoReplacedTitle(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	marta, anew := e.devices["Marta"], retitle("Rimini", e.ids["Ada"], followingSession)
+	anew.Purpose = eventv1.ItemPurpose_ITEM_PURPOSE_DECIDE
+	expectItem := func(session, title, proposer string, purpose eventv1.ItemPurpose) {
+		t.Helper()
+		item := e.sessionView(session).Items[0]
+		if d := cmp.Diff([]any{title, e.ids[proposer], purpose}, []any{item.Title, item.ProposedBy, item.Purpose}); d != "" {
+			t.Errorf("item in %s (-want +got):\n%s", session, d)
+		}
+	}
+	e.send(marta, retitle("Ravenna", "", notedSession), &commandv1.CloseSession{Workspace: DSM, Session: notedSession},
+		&commandv1.PrepareSession{Workspace: DSM, Session: followingSession},
+		&commandv1.SetAgenda{Workspace: DSM, Session: followingSession, Items: []string{tripItem}}, anew)
+
+	e.send(marta, retitle("Ravenna", e.ids["Piero"], notedSession))
+	expectItem(notedSession, "Ravenna", "Piero", 0)
+	expectItem(followingSession, "Rimini", "Piero", anew.Purpose)
+	marta.ExpectPage(notedMinutes+"/outside", nil, http.StatusOK, "Rimini", "!Ravenna")
+
+	e.send(marta, anew, retitle("Ferrara", e.ids["Piero"], notedSession))
+	expectItem(notedSession, "Ferrara", "Piero", 0)
+	expectItem(followingSession, "Rimini", "Ada", anew.Purpose)
+	marta.ExpectPage(notedMinutes+"/outside", nil, http.StatusOK, "Rimini", "!Ferrara")
 }
 
 func TestWithdrawnItemKeepsNoEarlierTitle(t *testing.T) {
@@ -163,21 +217,21 @@ func TestPublicEventIsNotTheNextMeeting(t *testing.T) {
 	if party := e.sessionView(partySession); party.PreviousMinutes != nil || len(party.OpenPoints) > 0 {
 		t.Errorf("the party has the minutes %v and the points %v, want neither", party.PreviousMinutes, party.OpenPoints)
 	}
-	e.expectUnfinished(partySession)
+	e.expectUnfinished(partySession, "Gita", "Caffè")
 	e.expectUnfinished(followingSession, "Gita", "Caffè")
 
 	e.send(marta, &commandv1.ProposeItem{Workspace: DSM, Item: toast, Title: ClearText("Brindisi")},
 		&commandv1.SetAgenda{Workspace: DSM, Session: partySession, Items: []string{toast, coffeeItem}},
 		&commandv1.OpenSession{Workspace: DSM, Session: partySession}, &commandv1.CloseSession{Workspace: DSM, Session: partySession})
 	ExpectCode(t, "the minutes to approve", e.sessionView(followingSession).PreviousMinutes.GetId(), notedSession)
-	e.expectUnfinished(followingSession, "Gita", "Caffè")
+	e.expectUnfinished(followingSession, "Gita", "Brindisi", "Caffè")
 
 	notes := takeNotes("Si va a maggio.")
 	notes.Session = followingSession
 	e.send(marta, &commandv1.SetAgenda{Workspace: DSM, Session: followingSession, Items: []string{tripItem}})
-	e.expectUnfinished(followingSession, "Caffè")
+	e.expectUnfinished(followingSession, "Brindisi", "Caffè")
 	e.send(marta, &commandv1.OpenSession{Workspace: DSM, Session: followingSession}, notes,
 		&commandv1.CloseSession{Workspace: DSM, Session: followingSession},
 		&commandv1.PrepareSession{Workspace: DSM, Session: Orari + ":ultimo"})
-	e.expectUnfinished(Orari+":ultimo", "Caffè")
+	e.expectUnfinished(Orari+":ultimo", "Brindisi", "Caffè")
 }

@@ -100,7 +100,11 @@ func decideInInitiative(
 		return jointdocument.Decide(a.JointDocument, cmd, documentContext, now)
 	case Item:
 		cmd = withPreMergeID(a.Item, cmd, group.Initiative)
-		return item.Decide(a.Item, cmd, group.Initiative.LookUpMember, now)
+		events, err := item.Decide(a.Item, cmd, group.Initiative.LookUpMember, now)
+		if err != nil || cmd.GetDescribeItem().GetInSession() == "" {
+			return events, err
+		}
+		return events, markCorrectionOfItem(a, cmd, events[0].GetItemDescribed(), group.Initiative, load)
 	default:
 		return decideVoteCommand(a, cmd, workspaceState, group, load, now)
 	}

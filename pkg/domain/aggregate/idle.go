@@ -1,6 +1,7 @@
 package aggregate
 
 import (
+	"slices"
 	"time"
 
 	"tavolo/pkg/domain/decision"
@@ -18,60 +19,61 @@ func IsIdle(meeting *Aggregate, load Load, now time.Time) (bool, error) {
 	return err == nil && meeting.Session.IsIdleAt(now, idleness), err
 }
 
-// LastEntryAt returns when something was last entered in an open meeting, its votes, its items or its tasks.
-func LastEntryAt(meeting *Aggregate, load Load) (time.Time, error) {
-	idleness, err := idlenessOf(meeting, load)
-	return idleness.LastEntryAt, err
+// LastEntryAt returns when something was last entered in an open meeting, its votes, its items or its tasks, and the
+// meeting's EarlierEnd.
+func LastEntryAt(meeting *Aggregate, load Load) (last, earlierEnd time.Time, err error) {
+	others, _, err := entriesBeside(meeting, load)
+	return lastEntry(meeting.Session, others), meeting.Session.EarlierEnd(others), err
 }
 
 func idlenessOf(meeting *Aggregate, load Load) (session.Idleness, error) {
-	idleness := session.Idleness{LastEntryAt: meeting.Session.ClosedAt}
 	if meeting.Session.Phase != session.Open {
-		return idleness, nil
+		return session.Idleness{LastEntryAt: meeting.Session.ClosedAt}, nil
 	}
 
-	note := func(at time.Time) {
-		if at.After(idleness.LastEntryAt) {
-			idleness.LastEntryAt = at
-		}
-	}
-	note(meeting.Session.OpenedAt)
-	note(meeting.Session.LastEntryAt)
+	others, hasOpenVote, err := entriesBeside(meeting, load)
+	return session.Idleness{LastEntryAt: lastEntry(meeting.Session, others), HasOpenVote: hasOpenVote}, err
+}
 
+func lastEntry(meeting *session.State, others []time.Time) time.Time {
+	return slices.MaxFunc(append([]time.Time{meeting.OpenedAt, meeting.LastEntryAt}, others...), time.Time.Compare)
+}
+
+// entriesBeside returns the times of a meeting's entries that other aggregates store. Some can be zero.
+func entriesBeside(meeting *Aggregate, load Load) (times []time.Time, hasOpenVote bool, err error) {
 	for _, key := range voteKeys(meeting) {
 		vote, err := load(key)
 		if err != nil {
-			return idleness, err
+			return nil, false, err
 		}
-		idleness.HasOpenVote = idleness.HasOpenVote || vote.Decision.Phase == decision.Open
+		hasOpenVote = hasOpenVote || vote.Decision.Phase == decision.Open
 		if outlastsMeeting := !vote.Decision.ClosesAt.IsZero(); !outlastsMeeting {
-			note(vote.Decision.ClosedAt)
-			note(vote.Decision.CancelledAt)
+			times = append(times, vote.Decision.ClosedAt, vote.Decision.CancelledAt)
 		}
 	}
 
 	for _, key := range keysWithin(meeting.Key, Item, meeting.Session.Items) {
 		agendaItem, err := load(key)
 		if err != nil {
-			return idleness, err
+			return nil, false, err
 		}
 		for _, contribution := range agendaItem.Item.ContributionsIn(meeting.ID) {
-			note(contribution.At)
+			times = append(times, contribution.At)
 		}
 	}
 
 	groupKey, _ := meeting.InitiativeKey()
 	group, err := load(groupKey)
 	if err != nil {
-		return idleness, err
+		return nil, false, err
 	}
 	for _, task := range group.Initiative.Tasks {
 		if task.Session == meeting.ID {
-			note(task.TakenAt)
+			times = append(times, task.TakenAt)
 		}
 	}
 
-	return idleness, nil
+	return times, hasOpenVote, nil
 }
 
 func closeSession(meeting *Aggregate, cmd *commandv1.Command, load Load, now time.Time) ([]*eventv1.Event, error) {

@@ -8,6 +8,8 @@ import (
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/domain/item"
 	"tavolo/pkg/domain/session"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -75,6 +77,27 @@ func markLaterTaskEvents(group *Aggregate, cmd *commandv1.Command, events []*eve
 			ended.AfterMeeting = isLater
 		}
 	}
+	return nil
+}
+
+// markCorrectionOfItem keeps an old notebook from undoing a later description. That notebook shows the title of its
+// close, which the group may have replaced to keep it from outsiders.
+func markCorrectionOfItem(
+	topic *Aggregate, cmd *commandv1.Command, edit *eventv1.ItemDescribed, group *initiative.State, load Load,
+) error {
+	keys := keysWithin(topic.Key, Session, []string{cmd.GetDescribeItem().InSession})
+	if len(keys) == 0 || topic.Item.Phase == item.Withdrawn {
+		return nil
+	}
+	meeting, err := load(keys[0])
+	if err != nil || meeting.Session.ClosedSeq == 0 || meeting.Session.MinutesApproved() {
+		return err
+	}
+
+	s := meeting.Session
+	known := topic.Item.AtClose(meeting.ID, cmp.Or(s.FirstClosedAt, s.ClosedAt), s.ClosedSeq)
+	edit.InSession, edit.KeepsWording = meeting.ID, known != topic.Item
+	edit.KeepsProposer = edit.KeepsWording && group.CanonicalID(edit.ProposedBy) == group.CanonicalID(known.ProposedBy)
 	return nil
 }
 

@@ -104,6 +104,8 @@ type Wording struct {
 	// untilSeq is the log sequence of the change, and correctedIn the closed session in whose notebook it was made.
 	untilSeq    uint64
 	correctedIn string
+	// onlyIn is set if this wording never was the item's, but corrects it for the minutes of that session.
+	onlyIn string
 }
 
 // Attachment is a link to an external document about an agenda item.
@@ -305,14 +307,7 @@ func Evolve(s *State, f decider.Fact) {
 		s.Phase = Withdrawn
 		s.speakerQueues = nil
 	case *eventv1.Event_ItemDescribed:
-		edit := e.ItemDescribed
-		s.LateChanges = s.LateChanges.With(f, late.ItemChanged, "")
-		s.Wordings = append(s.Wordings, Wording{
-			Title: s.Title, ProposedBy: s.ProposedBy, Until: at, minutes: s.Minutes, purpose: s.Purpose,
-			untilSeq: f.Seq, correctedIn: f.Event.GetAfterClose().GetSession(),
-		})
-		s.ProposedSeq, s.ProposedBy = f.Seq, edit.ProposedBy
-		s.Title, s.Minutes, s.Purpose = f.SealedText("title", edit.Title), edit.Minutes, edit.Purpose
+		s.evolveDescribed(e.ItemDescribed, f)
 	case *eventv1.Event_AttachmentLinked:
 		link := e.AttachmentLinked
 		s.lastAttachmentNumber = link.Number

@@ -136,6 +136,10 @@ func (s *State) evolveReopened() {
 	if s.IsReleased() {
 		s.FirstClosedAt = cmp.Or(s.FirstClosedAt, s.ClosedAt)
 	}
+	if s.FirstClosedAt.IsZero() {
+		s.ClosedSeq = 0
+	}
+	s.earlierEnd = s.ClosedAt
 	s.Phase, s.ClosedAt, s.End = Open, time.Time{}, End{}
 	s.Adoption = Adoption{} // reopening voids the group's approval of the minutes
 }

@@ -192,6 +192,7 @@ func (s *State) evolveLastEntry(f decider.Fact) {
 	if s.WrittenLater {
 		at, s.lastWrittenAt = s.OpenedAt, f.RecordedAt
 	}
+	s.evolveEarlierEnd(f, at)
 	if at.After(s.LastEntryAt) {
 		s.LastEntryAt = at
 	}

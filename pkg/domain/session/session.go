@@ -53,6 +53,8 @@ type State struct {
 	FirstClosedAt time.Time
 	// LastEntryAt is the time of the last entry in the open session itself, or zero if only an import wrote it.
 	LastEntryAt time.Time
+	// earlierEnd is EarlierEnd by the session's own entries. reopenedAt is zero unless it was reopened.
+	earlierEnd, reopenedAt time.Time
 	// WholeDay is true if only the date of the meeting is known. Its start and end times are then noon, Italian time.
 	WholeDay bool
 	// WrittenLater is true if the meeting was written up in the notebook after it took place. All its entries are dated at
@@ -88,7 +90,7 @@ type State struct {
 	Items []string
 	// OpenedSeq is the log sequence of the commit that opened the session.
 	OpenedSeq uint64
-	// ClosedSeq is that of the commit that last closed it. Confirming, moving or correcting the end does not change it.
+	// ClosedSeq is that of the commit that first closed it, or 0. Only a reopening before the end is confirmed resets it.
 	ClosedSeq uint64
 	// Corrections is the number of times that the whole record of the session was replaced by a correction.
 	Corrections int
@@ -494,11 +496,10 @@ func (s *State) evolveSessionRecord(f decider.Fact) bool {
 		s.Phase, s.WrittenLater, s.lastWrittenAt = Prepared, false, time.Time{}
 		s.OpenedAt, s.ClosedAt, s.FirstClosedAt, s.OpenedSeq = time.Time{}, time.Time{}, time.Time{}, 0
 		s.Reached, s.Adoption, s.Lapse, s.End, s.LastEntryAt = nil, Adoption{}, nil, End{}, time.Time{}
+		s.ClosedSeq, s.earlierEnd, s.reopenedAt = 0, time.Time{}, time.Time{}
 		s.stopProceedings(at)
 	case *eventv1.Event_SessionClosed:
-		if s.Phase != Closed {
-			s.ClosedSeq = f.Seq
-		}
+		s.ClosedSeq = cmp.Or(s.ClosedSeq, f.Seq)
 		s.Phase, s.ClosedAt, s.closeWrittenAt = Closed, at, timeOrZero(e.SessionClosed.WrittenUpAt)
 		s.End = End{AtLastEntry: e.SessionClosed.AtLastEntry, Unconfirmed: e.SessionClosed.Unconfirmed}
 		s.Lead, s.Asks = "", nil

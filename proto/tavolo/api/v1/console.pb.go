@@ -105,7 +105,7 @@ type ProposalsView struct {
 	// Sequence number of the last commit that the response includes.
 	Sequence uint64 `protobuf:"varint,6,opt,name=sequence,proto3" json:"sequence,omitempty"`
 	// The items that one of the last twenty meetings left unfinished, and that none has finished since, oldest first. They
-	// can also be in `discussed`. Empty for a public event, and once the session has ended.
+	// can also be in `discussed`. Empty once the session has ended.
 	Unfinished    []*ItemView `protobuf:"bytes,1700,rep,name=unfinished,proto3" json:"unfinished,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -2820,7 +2820,10 @@ type SessionView struct {
 	NoSeats bool `protobuf:"varint,1341,opt,name=no_seats,json=noSeats,proto3" json:"no_seats,omitempty"`
 	// When something was last entered in the session, its votes, its items or its tasks. Unset: it is not open, or the
 	// reader is an evaluator.
-	LastEntryAt   *timestamppb.Timestamp `protobuf:"bytes,1700,opt,name=last_entry_at,json=lastEntryAt,proto3" json:"last_entry_at,omitempty"`
+	LastEntryAt *timestamppb.Timestamp `protobuf:"bytes,1700,opt,name=last_entry_at,json=lastEntryAt,proto3" json:"last_entry_at,omitempty"`
+	// When the open session probably ended, if that was before `last_entry_at`: the end that a reopening undid, or the
+	// last entry before a long pause. Unset for an evaluator.
+	EarlierEndAt  *timestamppb.Timestamp `protobuf:"bytes,1710,opt,name=earlier_end_at,json=earlierEndAt,proto3" json:"earlier_end_at,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3145,6 +3148,13 @@ func (x *SessionView) GetNoSeats() bool {
 func (x *SessionView) GetLastEntryAt() *timestamppb.Timestamp {
 	if x != nil {
 		return x.LastEntryAt
+	}
+	return nil
+}
+
+func (x *SessionView) GetEarlierEndAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.EarlierEndAt
 	}
 	return nil
 }
@@ -10819,7 +10829,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\n" +
 	"omits_next\x18\xb1\t \x01(\bR\tomitsNext\x12!\n" +
 	"\vunexplained\x18\xdc\v \x01(\bR\vunexplained\x12\x19\n" +
-	"\aedition\x18\xc0\f \x01(\rR\aedition\"\xe8\x11\n" +
+	"\aedition\x18\xc0\f \x01(\rR\aedition\"\xab\x12\n" +
 	"\vSessionView\x127\n" +
 	"\asession\x18\x01 \x01(\v2\x1d.tavolo.api.v1.SessionSummaryR\asession\x124\n" +
 	"\x05seats\x18\x02 \x03(\v2\x1e.tavolo.api.v1.ParticipantViewR\x05seats\x12-\n" +
@@ -10872,7 +10882,8 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"laterNotes\x12\x1a\n" +
 	"\bno_seats\x18\xbd\n" +
 	" \x01(\bR\anoSeats\x12?\n" +
-	"\rlast_entry_at\x18\xa4\r \x01(\v2\x1a.google.protobuf.TimestampR\vlastEntryAt\x1a:\n" +
+	"\rlast_entry_at\x18\xa4\r \x01(\v2\x1a.google.protobuf.TimestampR\vlastEntryAt\x12A\n" +
+	"\x0eearlier_end_at\x18\xae\r \x01(\v2\x1a.google.protobuf.TimestampR\fearlierEndAt\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\x9d\x01\n" +
@@ -11860,183 +11871,184 @@ var file_tavolo_api_v1_record_proto_depIdxs = []int32{
 	22,  // 83: tavolo.api.v1.SessionView.guests:type_name -> tavolo.api.v1.ParticipantView
 	28,  // 84: tavolo.api.v1.SessionView.later_notes:type_name -> tavolo.api.v1.LaterNotes
 	107, // 85: tavolo.api.v1.SessionView.last_entry_at:type_name -> google.protobuf.Timestamp
-	107, // 86: tavolo.api.v1.LaterNotes.opened_at:type_name -> google.protobuf.Timestamp
-	125, // 87: tavolo.api.v1.LaterNotes.paragraphs:type_name -> tavolo.api.v1.NoteParagraph
-	30,  // 88: tavolo.api.v1.DatesView.dates:type_name -> tavolo.api.v1.DateView
-	107, // 89: tavolo.api.v1.DatesView.chosen:type_name -> google.protobuf.Timestamp
-	31,  // 90: tavolo.api.v1.DatesView.answers:type_name -> tavolo.api.v1.DatesAnswerView
-	107, // 91: tavolo.api.v1.DateView.starts_at:type_name -> google.protobuf.Timestamp
-	107, // 92: tavolo.api.v1.DatesAnswerView.can:type_name -> google.protobuf.Timestamp
-	107, // 93: tavolo.api.v1.DatesAnswerView.unanswered:type_name -> google.protobuf.Timestamp
-	107, // 94: tavolo.api.v1.FormView.at:type_name -> google.protobuf.Timestamp
-	107, // 95: tavolo.api.v1.FormView.until:type_name -> google.protobuf.Timestamp
-	126, // 96: tavolo.api.v1.DocumentView.kind:type_name -> tavolo.event.v1.DocumentKind
-	107, // 97: tavolo.api.v1.DocumentView.at:type_name -> google.protobuf.Timestamp
-	3,   // 98: tavolo.api.v1.DocumentView.gone:type_name -> tavolo.api.v1.WordsGone
-	36,  // 99: tavolo.api.v1.LeadView.asks:type_name -> tavolo.api.v1.LeadAsk
-	37,  // 100: tavolo.api.v1.LeadView.changes:type_name -> tavolo.api.v1.LeadChange
-	107, // 101: tavolo.api.v1.LeadChange.at:type_name -> google.protobuf.Timestamp
-	1,   // 102: tavolo.api.v1.Waiting.kind:type_name -> tavolo.api.v1.WaitingKind
-	107, // 103: tavolo.api.v1.Waiting.at:type_name -> google.protobuf.Timestamp
-	2,   // 104: tavolo.api.v1.ItemView.phase:type_name -> tavolo.api.v1.ItemPhase
-	43,  // 105: tavolo.api.v1.ItemView.contributions:type_name -> tavolo.api.v1.ContributionView
-	47,  // 106: tavolo.api.v1.ItemView.decisions:type_name -> tavolo.api.v1.DecisionView
-	87,  // 107: tavolo.api.v1.ItemView.wordings:type_name -> tavolo.api.v1.WordingView
-	88,  // 108: tavolo.api.v1.ItemView.attachments:type_name -> tavolo.api.v1.AttachmentView
-	127, // 109: tavolo.api.v1.ItemView.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	107, // 110: tavolo.api.v1.ItemView.reached_at:type_name -> google.protobuf.Timestamp
-	107, // 111: tavolo.api.v1.ItemView.answered_at:type_name -> google.protobuf.Timestamp
-	42,  // 112: tavolo.api.v1.ItemView.replies:type_name -> tavolo.api.v1.ReceivedReply
-	41,  // 113: tavolo.api.v1.ItemView.sources:type_name -> tavolo.api.v1.ItemSource
-	24,  // 114: tavolo.api.v1.ItemView.postponed_in:type_name -> tavolo.api.v1.SessionSummary
-	43,  // 115: tavolo.api.v1.ItemView.from_called_off:type_name -> tavolo.api.v1.ContributionView
-	40,  // 116: tavolo.api.v1.ItemView.passages:type_name -> tavolo.api.v1.TabledPassage
-	128, // 117: tavolo.api.v1.ItemSource.stated:type_name -> tavolo.api.v1.QuestionnaireView
-	107, // 118: tavolo.api.v1.ReceivedReply.at:type_name -> google.protobuf.Timestamp
-	129, // 119: tavolo.api.v1.ContributionView.kind:type_name -> tavolo.event.v1.ContributionKind
-	130, // 120: tavolo.api.v1.ContributionView.reply:type_name -> tavolo.event.v1.Reply
-	107, // 121: tavolo.api.v1.ContributionView.at:type_name -> google.protobuf.Timestamp
-	107, // 122: tavolo.api.v1.ContributionView.corrected_at:type_name -> google.protobuf.Timestamp
-	3,   // 123: tavolo.api.v1.ContributionView.words_gone:type_name -> tavolo.api.v1.WordsGone
-	43,  // 124: tavolo.api.v1.ListContributionsResponse.contributions:type_name -> tavolo.api.v1.ContributionView
-	107, // 125: tavolo.api.v1.GetDecisionRequest.known_at:type_name -> google.protobuf.Timestamp
-	4,   // 126: tavolo.api.v1.DecisionView.phase:type_name -> tavolo.api.v1.DecisionPhase
-	131, // 127: tavolo.api.v1.DecisionView.charter:type_name -> tavolo.event.v1.Charter
-	132, // 128: tavolo.api.v1.DecisionView.electors:type_name -> tavolo.event.v1.Elector
-	133, // 129: tavolo.api.v1.DecisionView.ballots:type_name -> tavolo.event.v1.BallotCast
-	134, // 130: tavolo.api.v1.DecisionView.advice:type_name -> tavolo.event.v1.AdviceGiven
-	135, // 131: tavolo.api.v1.DecisionView.outcome:type_name -> tavolo.event.v1.Outcome
-	136, // 132: tavolo.api.v1.DecisionView.outcome_reason:type_name -> tavolo.event.v1.OutcomeReason
-	137, // 133: tavolo.api.v1.DecisionView.tally:type_name -> tavolo.event.v1.Tally
-	107, // 134: tavolo.api.v1.DecisionView.opened_at:type_name -> google.protobuf.Timestamp
-	107, // 135: tavolo.api.v1.DecisionView.closes_at:type_name -> google.protobuf.Timestamp
-	107, // 136: tavolo.api.v1.DecisionView.closed_at:type_name -> google.protobuf.Timestamp
-	63,  // 137: tavolo.api.v1.DecisionView.acts:type_name -> tavolo.api.v1.ActView
-	132, // 138: tavolo.api.v1.DecisionView.planned_electors:type_name -> tavolo.event.v1.Elector
-	138, // 139: tavolo.api.v1.DecisionView.round:type_name -> tavolo.event.v1.Round
-	92,  // 140: tavolo.api.v1.DecisionView.amendments:type_name -> tavolo.api.v1.AmendmentView
-	93,  // 141: tavolo.api.v1.DecisionView.count:type_name -> tavolo.api.v1.CountView
-	61,  // 142: tavolo.api.v1.DecisionView.disputes:type_name -> tavolo.api.v1.DisputeView
-	58,  // 143: tavolo.api.v1.DecisionView.open_disputes:type_name -> tavolo.api.v1.OpenDisputeView
-	107, // 144: tavolo.api.v1.DecisionView.cancelled_at:type_name -> google.protobuf.Timestamp
-	20,  // 145: tavolo.api.v1.DecisionView.sides:type_name -> tavolo.api.v1.SideView
-	19,  // 146: tavolo.api.v1.DecisionView.standing_rule:type_name -> tavolo.api.v1.StandingRuleView
-	139, // 147: tavolo.api.v1.DecisionView.answers:type_name -> tavolo.event.v1.AgreementAnswers
-	135, // 148: tavolo.api.v1.DecisionView.stated_outcome:type_name -> tavolo.event.v1.Outcome
-	105, // 149: tavolo.api.v1.DecisionView.unnamed:type_name -> tavolo.api.v1.DecisionView.UnnamedEntry
-	57,  // 150: tavolo.api.v1.DecisionView.options:type_name -> tavolo.api.v1.OptionView
-	55,  // 151: tavolo.api.v1.DecisionView.lot:type_name -> tavolo.api.v1.LotView
-	56,  // 152: tavolo.api.v1.DecisionView.box:type_name -> tavolo.api.v1.BoxView
-	54,  // 153: tavolo.api.v1.DecisionView.paper_codes:type_name -> tavolo.api.v1.PaperCodeView
-	95,  // 154: tavolo.api.v1.DecisionView.quorums_now:type_name -> tavolo.api.v1.QuorumNowView
-	52,  // 155: tavolo.api.v1.DecisionView.turnout:type_name -> tavolo.api.v1.TurnoutView
-	53,  // 156: tavolo.api.v1.DecisionView.headcount:type_name -> tavolo.api.v1.Headcount
-	60,  // 157: tavolo.api.v1.DecisionView.corrected_ballots:type_name -> tavolo.api.v1.CorrectedBallotView
-	50,  // 158: tavolo.api.v1.DecisionView.asked_again:type_name -> tavolo.api.v1.AskedAgainView
-	48,  // 159: tavolo.api.v1.DecisionView.inquiries:type_name -> tavolo.api.v1.InquiryView
-	49,  // 160: tavolo.api.v1.DecisionView.record_corrections:type_name -> tavolo.api.v1.CorrectionView
-	140, // 161: tavolo.api.v1.DecisionView.confirmation:type_name -> tavolo.api.v1.ConfirmationView
-	85,  // 162: tavolo.api.v1.DecisionView.lapsed_proxies:type_name -> tavolo.api.v1.LapsedProxy
-	41,  // 163: tavolo.api.v1.DecisionView.sources:type_name -> tavolo.api.v1.ItemSource
-	141, // 164: tavolo.api.v1.DecisionView.summary:type_name -> tavolo.feed.v1.Summary
-	140, // 165: tavolo.api.v1.DecisionView.request:type_name -> tavolo.api.v1.ConfirmationView
-	18,  // 166: tavolo.api.v1.DecisionView.tasks:type_name -> tavolo.api.v1.TaskView
-	63,  // 167: tavolo.api.v1.DecisionView.corrected_acts:type_name -> tavolo.api.v1.ActView
-	142, // 168: tavolo.api.v1.DecisionView.next_steps:type_name -> tavolo.event.v1.FollowUpStep
-	107, // 169: tavolo.api.v1.DecisionView.reminded_at:type_name -> google.protobuf.Timestamp
-	143, // 170: tavolo.api.v1.DecisionView.correctable:type_name -> tavolo.command.v1.Correctable
-	144, // 171: tavolo.api.v1.DecisionView.corrected_totals:type_name -> tavolo.event.v1.CorrectedTotals
-	40,  // 172: tavolo.api.v1.DecisionView.passages:type_name -> tavolo.api.v1.TabledPassage
-	145, // 173: tavolo.api.v1.DecisionView.rule_notes:type_name -> tavolo.feed.v1.RuleNote
-	107, // 174: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
-	107, // 175: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
-	107, // 176: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
-	146, // 177: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
-	135, // 178: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	135, // 179: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
-	137, // 180: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
-	137, // 181: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
-	112, // 182: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
-	112, // 183: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
-	147, // 184: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
-	147, // 185: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
-	148, // 186: tavolo.api.v1.CorrectionView.matter_before:type_name -> tavolo.event.v1.Matter
-	148, // 187: tavolo.api.v1.CorrectionView.matter_after:type_name -> tavolo.event.v1.Matter
-	51,  // 188: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
-	107, // 189: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
-	149, // 190: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
-	150, // 191: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
-	107, // 192: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
-	107, // 193: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
-	107, // 194: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
-	59,  // 195: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
-	151, // 196: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
-	152, // 197: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
-	151, // 198: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
-	152, // 199: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
-	135, // 200: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
-	151, // 201: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
-	152, // 202: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
-	151, // 203: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
-	152, // 204: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
-	135, // 205: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	135, // 206: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
-	137, // 207: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
-	137, // 208: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
-	107, // 209: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
-	107, // 210: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
-	153, // 211: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
-	154, // 212: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
-	141, // 213: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
-	18,  // 214: tavolo.api.v1.OpenPoint.task:type_name -> tavolo.api.v1.TaskView
-	155, // 215: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
-	156, // 216: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
-	107, // 217: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
-	142, // 218: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
-	157, // 219: tavolo.api.v1.ActView.origin:type_name -> tavolo.api.v1.AnswerOrigin
-	126, // 220: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
-	24,  // 221: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
-	29,  // 222: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
-	76,  // 223: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
-	75,  // 224: tavolo.api.v1.OfOneResponse.mentions:type_name -> tavolo.api.v1.OfOneMention
-	107, // 225: tavolo.api.v1.OfOneMention.at:type_name -> google.protobuf.Timestamp
-	107, // 226: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
-	77,  // 227: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
-	106, // 228: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
-	4,   // 229: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
-	135, // 230: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
-	107, // 231: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
-	107, // 232: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
-	5,   // 233: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
-	107, // 234: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
-	107, // 235: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
-	86,  // 236: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
-	140, // 237: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
-	141, // 238: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
-	107, // 239: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
-	107, // 240: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
-	107, // 241: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
-	158, // 242: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
-	107, // 243: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
-	107, // 244: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
-	94,  // 245: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
-	96,  // 246: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
-	102, // 247: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
-	101, // 248: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
-	132, // 249: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
-	133, // 250: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
-	134, // 251: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
-	151, // 252: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
-	159, // 253: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
-	152, // 254: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
-	151, // 255: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
-	152, // 256: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
-	117, // 257: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
-	258, // [258:258] is the sub-list for method output_type
-	258, // [258:258] is the sub-list for method input_type
-	258, // [258:258] is the sub-list for extension type_name
-	258, // [258:258] is the sub-list for extension extendee
-	0,   // [0:258] is the sub-list for field type_name
+	107, // 86: tavolo.api.v1.SessionView.earlier_end_at:type_name -> google.protobuf.Timestamp
+	107, // 87: tavolo.api.v1.LaterNotes.opened_at:type_name -> google.protobuf.Timestamp
+	125, // 88: tavolo.api.v1.LaterNotes.paragraphs:type_name -> tavolo.api.v1.NoteParagraph
+	30,  // 89: tavolo.api.v1.DatesView.dates:type_name -> tavolo.api.v1.DateView
+	107, // 90: tavolo.api.v1.DatesView.chosen:type_name -> google.protobuf.Timestamp
+	31,  // 91: tavolo.api.v1.DatesView.answers:type_name -> tavolo.api.v1.DatesAnswerView
+	107, // 92: tavolo.api.v1.DateView.starts_at:type_name -> google.protobuf.Timestamp
+	107, // 93: tavolo.api.v1.DatesAnswerView.can:type_name -> google.protobuf.Timestamp
+	107, // 94: tavolo.api.v1.DatesAnswerView.unanswered:type_name -> google.protobuf.Timestamp
+	107, // 95: tavolo.api.v1.FormView.at:type_name -> google.protobuf.Timestamp
+	107, // 96: tavolo.api.v1.FormView.until:type_name -> google.protobuf.Timestamp
+	126, // 97: tavolo.api.v1.DocumentView.kind:type_name -> tavolo.event.v1.DocumentKind
+	107, // 98: tavolo.api.v1.DocumentView.at:type_name -> google.protobuf.Timestamp
+	3,   // 99: tavolo.api.v1.DocumentView.gone:type_name -> tavolo.api.v1.WordsGone
+	36,  // 100: tavolo.api.v1.LeadView.asks:type_name -> tavolo.api.v1.LeadAsk
+	37,  // 101: tavolo.api.v1.LeadView.changes:type_name -> tavolo.api.v1.LeadChange
+	107, // 102: tavolo.api.v1.LeadChange.at:type_name -> google.protobuf.Timestamp
+	1,   // 103: tavolo.api.v1.Waiting.kind:type_name -> tavolo.api.v1.WaitingKind
+	107, // 104: tavolo.api.v1.Waiting.at:type_name -> google.protobuf.Timestamp
+	2,   // 105: tavolo.api.v1.ItemView.phase:type_name -> tavolo.api.v1.ItemPhase
+	43,  // 106: tavolo.api.v1.ItemView.contributions:type_name -> tavolo.api.v1.ContributionView
+	47,  // 107: tavolo.api.v1.ItemView.decisions:type_name -> tavolo.api.v1.DecisionView
+	87,  // 108: tavolo.api.v1.ItemView.wordings:type_name -> tavolo.api.v1.WordingView
+	88,  // 109: tavolo.api.v1.ItemView.attachments:type_name -> tavolo.api.v1.AttachmentView
+	127, // 110: tavolo.api.v1.ItemView.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	107, // 111: tavolo.api.v1.ItemView.reached_at:type_name -> google.protobuf.Timestamp
+	107, // 112: tavolo.api.v1.ItemView.answered_at:type_name -> google.protobuf.Timestamp
+	42,  // 113: tavolo.api.v1.ItemView.replies:type_name -> tavolo.api.v1.ReceivedReply
+	41,  // 114: tavolo.api.v1.ItemView.sources:type_name -> tavolo.api.v1.ItemSource
+	24,  // 115: tavolo.api.v1.ItemView.postponed_in:type_name -> tavolo.api.v1.SessionSummary
+	43,  // 116: tavolo.api.v1.ItemView.from_called_off:type_name -> tavolo.api.v1.ContributionView
+	40,  // 117: tavolo.api.v1.ItemView.passages:type_name -> tavolo.api.v1.TabledPassage
+	128, // 118: tavolo.api.v1.ItemSource.stated:type_name -> tavolo.api.v1.QuestionnaireView
+	107, // 119: tavolo.api.v1.ReceivedReply.at:type_name -> google.protobuf.Timestamp
+	129, // 120: tavolo.api.v1.ContributionView.kind:type_name -> tavolo.event.v1.ContributionKind
+	130, // 121: tavolo.api.v1.ContributionView.reply:type_name -> tavolo.event.v1.Reply
+	107, // 122: tavolo.api.v1.ContributionView.at:type_name -> google.protobuf.Timestamp
+	107, // 123: tavolo.api.v1.ContributionView.corrected_at:type_name -> google.protobuf.Timestamp
+	3,   // 124: tavolo.api.v1.ContributionView.words_gone:type_name -> tavolo.api.v1.WordsGone
+	43,  // 125: tavolo.api.v1.ListContributionsResponse.contributions:type_name -> tavolo.api.v1.ContributionView
+	107, // 126: tavolo.api.v1.GetDecisionRequest.known_at:type_name -> google.protobuf.Timestamp
+	4,   // 127: tavolo.api.v1.DecisionView.phase:type_name -> tavolo.api.v1.DecisionPhase
+	131, // 128: tavolo.api.v1.DecisionView.charter:type_name -> tavolo.event.v1.Charter
+	132, // 129: tavolo.api.v1.DecisionView.electors:type_name -> tavolo.event.v1.Elector
+	133, // 130: tavolo.api.v1.DecisionView.ballots:type_name -> tavolo.event.v1.BallotCast
+	134, // 131: tavolo.api.v1.DecisionView.advice:type_name -> tavolo.event.v1.AdviceGiven
+	135, // 132: tavolo.api.v1.DecisionView.outcome:type_name -> tavolo.event.v1.Outcome
+	136, // 133: tavolo.api.v1.DecisionView.outcome_reason:type_name -> tavolo.event.v1.OutcomeReason
+	137, // 134: tavolo.api.v1.DecisionView.tally:type_name -> tavolo.event.v1.Tally
+	107, // 135: tavolo.api.v1.DecisionView.opened_at:type_name -> google.protobuf.Timestamp
+	107, // 136: tavolo.api.v1.DecisionView.closes_at:type_name -> google.protobuf.Timestamp
+	107, // 137: tavolo.api.v1.DecisionView.closed_at:type_name -> google.protobuf.Timestamp
+	63,  // 138: tavolo.api.v1.DecisionView.acts:type_name -> tavolo.api.v1.ActView
+	132, // 139: tavolo.api.v1.DecisionView.planned_electors:type_name -> tavolo.event.v1.Elector
+	138, // 140: tavolo.api.v1.DecisionView.round:type_name -> tavolo.event.v1.Round
+	92,  // 141: tavolo.api.v1.DecisionView.amendments:type_name -> tavolo.api.v1.AmendmentView
+	93,  // 142: tavolo.api.v1.DecisionView.count:type_name -> tavolo.api.v1.CountView
+	61,  // 143: tavolo.api.v1.DecisionView.disputes:type_name -> tavolo.api.v1.DisputeView
+	58,  // 144: tavolo.api.v1.DecisionView.open_disputes:type_name -> tavolo.api.v1.OpenDisputeView
+	107, // 145: tavolo.api.v1.DecisionView.cancelled_at:type_name -> google.protobuf.Timestamp
+	20,  // 146: tavolo.api.v1.DecisionView.sides:type_name -> tavolo.api.v1.SideView
+	19,  // 147: tavolo.api.v1.DecisionView.standing_rule:type_name -> tavolo.api.v1.StandingRuleView
+	139, // 148: tavolo.api.v1.DecisionView.answers:type_name -> tavolo.event.v1.AgreementAnswers
+	135, // 149: tavolo.api.v1.DecisionView.stated_outcome:type_name -> tavolo.event.v1.Outcome
+	105, // 150: tavolo.api.v1.DecisionView.unnamed:type_name -> tavolo.api.v1.DecisionView.UnnamedEntry
+	57,  // 151: tavolo.api.v1.DecisionView.options:type_name -> tavolo.api.v1.OptionView
+	55,  // 152: tavolo.api.v1.DecisionView.lot:type_name -> tavolo.api.v1.LotView
+	56,  // 153: tavolo.api.v1.DecisionView.box:type_name -> tavolo.api.v1.BoxView
+	54,  // 154: tavolo.api.v1.DecisionView.paper_codes:type_name -> tavolo.api.v1.PaperCodeView
+	95,  // 155: tavolo.api.v1.DecisionView.quorums_now:type_name -> tavolo.api.v1.QuorumNowView
+	52,  // 156: tavolo.api.v1.DecisionView.turnout:type_name -> tavolo.api.v1.TurnoutView
+	53,  // 157: tavolo.api.v1.DecisionView.headcount:type_name -> tavolo.api.v1.Headcount
+	60,  // 158: tavolo.api.v1.DecisionView.corrected_ballots:type_name -> tavolo.api.v1.CorrectedBallotView
+	50,  // 159: tavolo.api.v1.DecisionView.asked_again:type_name -> tavolo.api.v1.AskedAgainView
+	48,  // 160: tavolo.api.v1.DecisionView.inquiries:type_name -> tavolo.api.v1.InquiryView
+	49,  // 161: tavolo.api.v1.DecisionView.record_corrections:type_name -> tavolo.api.v1.CorrectionView
+	140, // 162: tavolo.api.v1.DecisionView.confirmation:type_name -> tavolo.api.v1.ConfirmationView
+	85,  // 163: tavolo.api.v1.DecisionView.lapsed_proxies:type_name -> tavolo.api.v1.LapsedProxy
+	41,  // 164: tavolo.api.v1.DecisionView.sources:type_name -> tavolo.api.v1.ItemSource
+	141, // 165: tavolo.api.v1.DecisionView.summary:type_name -> tavolo.feed.v1.Summary
+	140, // 166: tavolo.api.v1.DecisionView.request:type_name -> tavolo.api.v1.ConfirmationView
+	18,  // 167: tavolo.api.v1.DecisionView.tasks:type_name -> tavolo.api.v1.TaskView
+	63,  // 168: tavolo.api.v1.DecisionView.corrected_acts:type_name -> tavolo.api.v1.ActView
+	142, // 169: tavolo.api.v1.DecisionView.next_steps:type_name -> tavolo.event.v1.FollowUpStep
+	107, // 170: tavolo.api.v1.DecisionView.reminded_at:type_name -> google.protobuf.Timestamp
+	143, // 171: tavolo.api.v1.DecisionView.correctable:type_name -> tavolo.command.v1.Correctable
+	144, // 172: tavolo.api.v1.DecisionView.corrected_totals:type_name -> tavolo.event.v1.CorrectedTotals
+	40,  // 173: tavolo.api.v1.DecisionView.passages:type_name -> tavolo.api.v1.TabledPassage
+	145, // 174: tavolo.api.v1.DecisionView.rule_notes:type_name -> tavolo.feed.v1.RuleNote
+	107, // 175: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
+	107, // 176: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
+	107, // 177: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
+	146, // 178: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
+	135, // 179: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	135, // 180: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
+	137, // 181: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
+	137, // 182: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
+	112, // 183: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
+	112, // 184: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
+	147, // 185: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
+	147, // 186: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
+	148, // 187: tavolo.api.v1.CorrectionView.matter_before:type_name -> tavolo.event.v1.Matter
+	148, // 188: tavolo.api.v1.CorrectionView.matter_after:type_name -> tavolo.event.v1.Matter
+	51,  // 189: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
+	107, // 190: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
+	149, // 191: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
+	150, // 192: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
+	107, // 193: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
+	107, // 194: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
+	107, // 195: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
+	59,  // 196: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
+	151, // 197: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
+	152, // 198: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
+	151, // 199: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
+	152, // 200: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
+	135, // 201: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
+	151, // 202: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
+	152, // 203: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
+	151, // 204: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
+	152, // 205: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
+	135, // 206: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	135, // 207: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
+	137, // 208: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
+	137, // 209: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
+	107, // 210: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
+	107, // 211: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
+	153, // 212: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
+	154, // 213: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
+	141, // 214: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
+	18,  // 215: tavolo.api.v1.OpenPoint.task:type_name -> tavolo.api.v1.TaskView
+	155, // 216: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
+	156, // 217: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
+	107, // 218: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
+	142, // 219: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
+	157, // 220: tavolo.api.v1.ActView.origin:type_name -> tavolo.api.v1.AnswerOrigin
+	126, // 221: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
+	24,  // 222: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
+	29,  // 223: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
+	76,  // 224: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
+	75,  // 225: tavolo.api.v1.OfOneResponse.mentions:type_name -> tavolo.api.v1.OfOneMention
+	107, // 226: tavolo.api.v1.OfOneMention.at:type_name -> google.protobuf.Timestamp
+	107, // 227: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
+	77,  // 228: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
+	106, // 229: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
+	4,   // 230: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
+	135, // 231: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
+	107, // 232: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
+	107, // 233: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
+	5,   // 234: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
+	107, // 235: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
+	107, // 236: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
+	86,  // 237: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
+	140, // 238: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
+	141, // 239: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
+	107, // 240: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
+	107, // 241: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
+	107, // 242: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
+	158, // 243: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
+	107, // 244: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
+	107, // 245: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
+	94,  // 246: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
+	96,  // 247: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
+	102, // 248: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
+	101, // 249: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
+	132, // 250: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
+	133, // 251: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
+	134, // 252: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
+	151, // 253: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
+	159, // 254: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
+	152, // 255: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
+	151, // 256: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
+	152, // 257: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
+	117, // 258: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
+	259, // [259:259] is the sub-list for method output_type
+	259, // [259:259] is the sub-list for method input_type
+	259, // [259:259] is the sub-list for extension type_name
+	259, // [259:259] is the sub-list for extension extendee
+	0,   // [0:259] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_record_proto_init() }

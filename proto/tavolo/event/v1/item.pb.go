@@ -420,7 +420,14 @@ type ItemDescribed struct {
 	// Estimated time in minutes. 0: not estimated.
 	Minutes uint32 `protobuf:"varint,3,opt,name=minutes,proto3" json:"minutes,omitempty"`
 	// What the item asks of the participants.
-	Purpose       ItemPurpose `protobuf:"varint,4,opt,name=purpose,proto3,enum=tavolo.event.v1.ItemPurpose" json:"purpose,omitempty"`
+	Purpose ItemPurpose `protobuf:"varint,4,opt,name=purpose,proto3,enum=tavolo.event.v1.ItemPurpose" json:"purpose,omitempty"`
+	// Full id of the session whose draft minutes get this description, although it had closed before. Empty: none, or
+	// only `after_close` names it.
+	InSession string `protobuf:"bytes,1710,opt,name=in_session,json=inSession,proto3" json:"in_session,omitempty"`
+	// Only `in_session` gets the title, the time and the purpose, because the item was described anew after its close.
+	KeepsWording bool `protobuf:"varint,1711,opt,name=keeps_wording,json=keepsWording,proto3" json:"keeps_wording,omitempty"`
+	// With `keeps_wording`: only `in_session` gets the proposer too, because the change left it as it was there.
+	KeepsProposer bool `protobuf:"varint,1712,opt,name=keeps_proposer,json=keepsProposer,proto3" json:"keeps_proposer,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -481,6 +488,27 @@ func (x *ItemDescribed) GetPurpose() ItemPurpose {
 		return x.Purpose
 	}
 	return ItemPurpose_ITEM_PURPOSE_UNSPECIFIED
+}
+
+func (x *ItemDescribed) GetInSession() string {
+	if x != nil {
+		return x.InSession
+	}
+	return ""
+}
+
+func (x *ItemDescribed) GetKeepsWording() bool {
+	if x != nil {
+		return x.KeepsWording
+	}
+	return false
+}
+
+func (x *ItemDescribed) GetKeepsProposer() bool {
+	if x != nil {
+		return x.KeepsProposer
+	}
+	return false
 }
 
 // AttachmentLinked adds a link to a document that belongs to the item.
@@ -1424,13 +1452,17 @@ const file_tavolo_event_v1_item_proto_rawDesc = "" +
 	"\x06reason\x18\x01 \x01(\v2\x17.tavolo.event.v1.SealedR\x06reason\">\n" +
 	"\vItemRefused\x12/\n" +
 	"\x06reason\x18\x01 \x01(\v2\x17.tavolo.event.v1.SealedR\x06reason\"\x0f\n" +
-	"\rItemWithdrawn\"\xb1\x01\n" +
+	"\rItemWithdrawn\"\x9f\x02\n" +
 	"\rItemDescribed\x12-\n" +
 	"\x05title\x18\x01 \x01(\v2\x17.tavolo.event.v1.SealedR\x05title\x12\x1f\n" +
 	"\vproposed_by\x18\x02 \x01(\tR\n" +
 	"proposedBy\x12\x18\n" +
 	"\aminutes\x18\x03 \x01(\rR\aminutes\x126\n" +
-	"\apurpose\x18\x04 \x01(\x0e2\x1c.tavolo.event.v1.ItemPurposeR\apurpose\"\x94\x01\n" +
+	"\apurpose\x18\x04 \x01(\x0e2\x1c.tavolo.event.v1.ItemPurposeR\apurpose\x12\x1e\n" +
+	"\n" +
+	"in_session\x18\xae\r \x01(\tR\tinSession\x12$\n" +
+	"\rkeeps_wording\x18\xaf\r \x01(\bR\fkeepsWording\x12&\n" +
+	"\x0ekeeps_proposer\x18\xb0\r \x01(\bR\rkeepsProposer\"\x94\x01\n" +
 	"\x10AttachmentLinked\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12-\n" +
 	"\x05title\x18\x02 \x01(\v2\x17.tavolo.event.v1.SealedR\x05title\x12)\n" +

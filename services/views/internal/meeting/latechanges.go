@@ -31,6 +31,8 @@ type lateChange struct {
 	task          *initiative.Task
 	// shown is nil for a lesser change.
 	shown *eventv1.OutcomeChange
+	// knownItem is item as the changed minutes have it.
+	knownItem *aggregate.Aggregate
 }
 
 func (r *sessionRecord) loadLateChanges(ctx context.Context, ws *store.Workspace) (err error) {
@@ -86,8 +88,16 @@ func (r *sessionRecord) lateChangesOf(
 		}
 	}
 	items, err := ws.FindAll(ctx, aggregate.Item, itemIDs...)
+	hasItemsOfClose := r.hasItemsOfClose
+	if meeting.ID != r.meeting.ID {
+		hasItemsOfClose = r.isReadInside(ctx, ws) && !hasEarlierEdition(meeting.Session) && !hasEarlierEdition(r.meeting.Session)
+	}
 	for i, change := range changes {
-		changes[i].item = findByID(items, change.Item)
+		topic := findByID(items, change.Item)
+		changes[i].item, changes[i].knownItem = topic, topic
+		if topic != nil && hasItemsOfClose {
+			changes[i].knownItem = itemAtClose(topic, meeting)
+		}
 	}
 	return changes, err
 }
@@ -162,10 +172,7 @@ func (r *sessionRecord) lateChangeViews(changes []lateChange, decrypt present.De
 			By: r.group.Initiative.CanonicalID(change.By), Item: change.Item, Change: change.shown,
 		}
 		if change.item != nil {
-			view.ItemTitle = decrypt(change.item.Item.Title)
-		}
-		if change.item != nil && change.Session == r.meeting.ID {
-			view.ItemTitle = r.knownItemView(change.item, decrypt).Title
+			view.ItemTitle = knownTitle(change.knownItem, change.item, decrypt)
 		}
 		if change.outcome != nil {
 			view.Decision, view.Wording = change.outcome.ID, decrypt(change.outcome.Decision.Question)

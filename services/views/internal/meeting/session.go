@@ -61,8 +61,8 @@ type sessionRecord struct {
 	frame *minutesFrame
 
 	hasItemsOfClose bool
-	// lastEntryAt is zero unless the session is open.
-	lastEntryAt time.Time
+	// lastEntryAt and earlierEnd are zero unless the session is open.
+	lastEntryAt, earlierEnd time.Time
 }
 
 func readSession(ctx context.Context, ws *store.Workspace, id string, forMinutes bool) (*sessionRecord, error) {
@@ -103,7 +103,7 @@ func readSession(ctx context.Context, ws *store.Workspace, id string, forMinutes
 	errs[6] = cmp.Or(r.loadMinutesApproval(ctx, ws), r.loadOpenPoints(ctx, ws), r.loadLateChanges(ctx, ws))
 	errs[7] = r.loadCalledOff(ctx, ws)
 	if !forMinutes && r.meeting.Session.CanEndByItself() {
-		r.lastEntryAt, errs[8] = aggregate.LastEntryAt(r.meeting, ws.Loader(ctx))
+		r.lastEntryAt, r.earlierEnd, errs[8] = aggregate.LastEntryAt(r.meeting, ws.Loader(ctx))
 	}
 	if !forMinutes {
 		errs[6] = cmp.Or(errs[6], r.loadPostponements(ctx, ws), r.loadLaterNotes(ctx, ws))
@@ -242,6 +242,7 @@ func (r *sessionRecord) viewWithoutTexts() *apiv1.SessionView {
 		MinutesSequence: r.minutesSequence(), Management: present.Management(r.group.Initiative),
 
 		MissingSides: uint32(aggregate.MissingSides(meeting, r.group.Initiative)), LastEntryAt: present.Time(r.lastEntryAt),
+		EarlierEndAt: present.Time(r.earlierEnd),
 
 		Unnamed: meeting.Unnamed,
 		Unclear: meeting.Unclear,

@@ -27,7 +27,7 @@ type unfinishedItem struct {
 func unfinishedItems(
 	ctx context.Context, ws *store.Workspace, meeting, group *aggregate.Aggregate,
 ) (items []unfinishedItem, err error) {
-	if s := meeting.Session; s.PhaseAt(ws.Now()) == session.Closed || !s.ReviewsPreviousMinutes() || isPublicEvent(s) {
+	if s := meeting.Session; s.PhaseAt(ws.Now()) == session.Closed || !s.ReviewsPreviousMinutes() {
 		return nil, nil
 	}
 
@@ -55,12 +55,12 @@ func unfinishedItems(
 	return items, nil
 }
 
-// updateUnfinished applies what the session did with an item. A public event, a file and a running meeting can finish
-// one, but their silence about it says nothing.
+// updateUnfinished applies what the session did with an item. A file and a running meeting can finish one, but their
+// silence about it says nothing.
 func (r *sessionRecord) updateUnfinished(items []unfinishedItem, topic *aggregate.Aggregate) []unfinishedItem {
 	meeting := r.meeting.Session
 	isUnfinished := aggregate.RecordOfItem(topic, r.meeting, r.decisions, r.group.Initiative).IsUnfinished()
-	leavesItems := meeting.Phase == session.Closed && meeting.HeldLive() && !isPublicEvent(meeting)
+	leavesItems := meeting.Phase == session.Closed && meeting.HeldLive()
 	if isUnfinished && !leavesItems && !slices.Contains(meeting.Postponed, topic.ID) {
 		return items
 	}

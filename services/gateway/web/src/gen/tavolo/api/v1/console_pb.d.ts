@@ -86,7 +86,7 @@ export declare type ProposalsViewJson = {
 
   /**
    * The items that one of the last twenty meetings left unfinished, and that none has finished since, oldest first. They
-   * can also be in `discussed`. Empty for a public event, and once the session has ended.
+   * can also be in `discussed`. Empty once the session has ended.
    *
    * @generated from field: repeated tavolo.api.v1.ItemView unfinished = 1700;
    */

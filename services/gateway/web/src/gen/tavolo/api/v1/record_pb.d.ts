@@ -1674,6 +1674,14 @@ export declare type SessionViewJson = {
    * @generated from field: google.protobuf.Timestamp last_entry_at = 1700;
    */
   lastEntryAt?: TimestampJson;
+
+  /**
+   * When the open session probably ended, if that was before `last_entry_at`: the end that a reopening undid, or the
+   * last entry before a long pause. Unset for an evaluator.
+   *
+   * @generated from field: google.protobuf.Timestamp earlier_end_at = 1710;
+   */
+  earlierEndAt?: TimestampJson;
 };
 
 /**

@@ -111,6 +111,28 @@ export declare type ItemDescribedJson = {
    * @generated from field: tavolo.event.v1.ItemPurpose purpose = 4;
    */
   purpose?: ItemPurposeJson;
+
+  /**
+   * Full id of the session whose draft minutes get this description, although it had closed before. Empty: none, or
+   * only `after_close` names it.
+   *
+   * @generated from field: string in_session = 1710;
+   */
+  inSession?: string;
+
+  /**
+   * Only `in_session` gets the title, the time and the purpose, because the item was described anew after its close.
+   *
+   * @generated from field: bool keeps_wording = 1711;
+   */
+  keepsWording?: boolean;
+
+  /**
+   * With `keeps_wording`: only `in_session` gets the proposer too, because the change left it as it was there.
+   *
+   * @generated from field: bool keeps_proposer = 1712;
+   */
+  keepsProposer?: boolean;
 };
 
 /**
