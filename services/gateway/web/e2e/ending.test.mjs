@@ -114,6 +114,8 @@ test("A meeting that is ended next morning keeps its true end", async () => {
   await enter("OpenSession", 2);
   await enter("SeatParticipants", 3, { seats: [{ participant: marta.participant }] });
   await enter("TakeNotes", 75, { item: items[0], edits: [{ paragraph: "p1", text: { clear: "Si va al lago." } }] });
+  const nextMorning = [{ paragraph: "p2", text: { clear: "In treno." } }];
+  await call("SessionService/TakeNotes", { session, item: items[0], edits: nextMorning });
 
   await withoutOfflineCopy(marta.context);
   const page = await show(marta);
@@ -130,6 +132,11 @@ test("A meeting that is ended next morning keeps its true end", async () => {
   await close.click();
   await page.waitForURL(`**${path}/minutes`);
   assert.match(await page.getByRole("article").innerText(), /16 novembre 2026, ore 13:32\s*–\s*15:00/);
+
+  await call("SessionService/ReopenSession", { session });
+  await page.goto(`${tavolo.base}${path}`);
+  await page.locator("#console-end").click();
+  assert.deepEqual([await endDay.inputValue(), await endHour.inputValue()], [dayIn(-1), "15:00"]);
 });
 
 test("Unfinished items pass a public event by, and are offered if they get lost", async () => {
@@ -153,7 +160,7 @@ test("Unfinished items pass a public event by, and are offered if they get lost"
   assert.deepEqual([await titlesOf(party), await titlesOf(snowedOff)], [[], titles]);
 
   await page.goto(`${tavolo.base}/w/${workspace}/s/${party}`);
-  await page.locator("#prepare").waitFor();
+  await page.getByRole("heading", { name: "Punti rimasti aperti" }).waitFor();
   const minutes = page.getByRole("link", { name: /verbale del 17 novembre/i });
   assert.equal(await minutes.count(), 0);
 

@@ -19,6 +19,14 @@ test("An entry that waits on the device counts as the last", () => {
   assert.equal(endToConfirm(view(), [hoursIn(2)], hoursIn(4)), "2026-12-09T14:00:00.000Z");
 });
 
-test("An entry on the next morning does not hide the question", () => {
-  assert.ok(endToConfirm(view(), [hoursIn(20)], hoursIn(20)));
+test("An entry on the next morning is not offered as the end", () => {
+  assert.equal(endToConfirm(view(), [hoursIn(20)], hoursIn(20)), lastEntryAt);
+  const corrected = { ...view(), lastEntryAt: "2026-12-10T08:00:00Z", earlierEndAt: lastEntryAt };
+  assert.equal(endToConfirm(corrected, [], hoursIn(20)), lastEntryAt);
+});
+
+test("A reopened meeting is offered its end until it goes on", () => {
+  const reopened = { ...view(), lastEntryAt: "2026-12-09T13:30:00Z", earlierEndAt: lastEntryAt };
+  assert.equal(endToConfirm(reopened, [], hoursIn(1.5)), lastEntryAt);
+  assert.equal(endToConfirm(reopened, [hoursIn(1.6)], hoursIn(1.7)), undefined);
 });
