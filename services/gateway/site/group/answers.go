@@ -15,6 +15,7 @@ import (
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
@@ -90,7 +91,7 @@ func buildAnswersPage(req groupRequest) (doc.Page, error) {
 		&apiv1.ListOutcomesRequest{Workspace: req.Workspace, Initiative: req.groupID, Year: year})
 	titles, titlesErr := rpc.GetTitles.Unredacted(ctx, req.http.API,
 		&apiv1.GetTitlesRequest{Workspace: req.Workspace, Initiative: req.groupID})
-	upcoming, upcomingErr := req.loadMeetings(apiv1.MeetingSelection_MEETING_SELECTION_AHEAD, &apiv1.ListPage{Size: 2})
+	upcoming, upcomingErr := req.loadMeetings(apiv1.MeetingSelection_MEETING_SELECTION_AHEAD, &apiv1.ListPage{Size: 5})
 	meetings, meetingsErr := req.loadMeetingsLine(year)
 	if err := cmp.Or(listErr, titlesErr, upcomingErr, meetingsErr); err != nil {
 		return nil, err
@@ -100,7 +101,8 @@ func buildAnswersPage(req groupRequest) (doc.Page, error) {
 	page.Group, page.Meetings = req.displayTitle(titles.Group), meetings
 	for _, meeting := range upcoming.Meetings {
 		if session := meeting.Session; session.StartsAt.AsTime().After(req.now) && page.NextMeeting == "" &&
-			session.Phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED {
+			session.Phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED &&
+			session.Kind != eventv1.SessionKind_SESSION_KIND_PUBLIC_EVENT {
 			page.NextMeeting = req.Say("page/board-next", "when", req.Start(session))
 		}
 	}

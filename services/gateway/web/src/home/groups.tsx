@@ -4,6 +4,7 @@ import { runs } from "../me";
 import { LiveNote } from "../parts/livenote";
 import { Loaded } from "../parts/loaded";
 import { Empty, Screen } from "../parts/screen";
+import { isMeeting } from "../record/sessionkind";
 import { address } from "../route";
 import { own } from "../typed";
 import { t } from "../words";
@@ -49,7 +50,7 @@ function Group({ start, group, ended }: { start: Start; group: GroupRef; ended: 
   const title = groupTitle(start, group);
   const waiting = waitingIn(start, group);
   const meetings = (start.view.meetings ?? []).filter((m) => isIn(group, m.workspace, m.session?.id));
-  const next = meetings.find((m) => m.session?.phase === "SESSION_PHASE_PREPARED");
+  const next = meetings.find((m) => m.session?.phase === "SESSION_PHASE_PREPARED" && isMeeting(m.session));
   const department = start.workspaces.length > 1 && own(start.workspaces.find((w) => w.id === workspace)?.name ?? "");
 
   return (

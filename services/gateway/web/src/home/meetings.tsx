@@ -7,6 +7,7 @@ import { Apology } from "../parts/apology";
 import { Phase } from "../parts/badges";
 import { OnlinePlace, plainPlace } from "../parts/place";
 import { A, Section } from "../parts/screen";
+import { isMeeting } from "../record/sessionkind";
 import { formatDay } from "../record/weekday";
 import { address } from "../route";
 import { own } from "../typed";
@@ -60,7 +61,7 @@ export function NextMeeting({ start: { view, reload }, group }: { start: Start; 
   };
 
   return (
-    <Section id="next" title={t("web/next-meeting")}>
+    <Section id="next" title={t(isMeeting(next?.session) ? "web/next-meeting" : "session_kind/public_event")}>
       {meetings.map((meeting) => (
         <Planned key={meeting.session?.id} meeting={meeting} />
       ))}
