@@ -28,6 +28,15 @@ type LetterRequest struct {
 	Slip [][]SlipField
 }
 
+// FirstLine returns the part of the title that the page prints in bold.
+func (r LetterRequest) FirstLine() string {
+	first, _, _ := strings.Cut(r.Title, "\n")
+	return first
+}
+
+// FurtherLines returns the rest of the title, with its leading line break.
+func (r LetterRequest) FurtherLines() string { return r.Title[len(r.FirstLine()):] }
+
 // SlipField is a label with a box before it, a line after it, or both.
 type SlipField struct {
 	Label           string

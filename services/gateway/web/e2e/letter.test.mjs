@@ -172,4 +172,6 @@ test("A request and a reminder keep their lines on paper", async () => {
   await page.emulateMedia({ media: "print" });
   const printed = await page.locator(".letter h2").allInnerTexts();
   assert.deepEqual(printed, [`1. ${wordings.sala}`, `Sollecito: ${wordings.doccia}`]);
+  const list = page.locator(".letter h2").getByText("- sedie");
+  assert.equal(await list.evaluate((lines) => getComputedStyle(lines).fontWeight), "400");
 });
