@@ -53,8 +53,8 @@ func FillInAccounts(
 	return accounts, values, errors.Join(err, db.Close(), older.Close())
 }
 
-// EndLostSeats ends the seats in dir for which isLost is true, and returns how many gave access. It first destroys the
-// keys of their names and texts, which no erasure could find afterwards. It is idempotent.
+// EndLostSeats ends the seats in dir for which isLost is true, and returns how many gave access. It is idempotent. The
+// keys of their names and texts stay, because the operator may yet restore a newer record that has them.
 func EndLostSeats(ctx context.Context, dir string, isLost func(workspace, participant string) bool) (ended int, err error) {
 	db, err := accountdb.OpenStopped(ctx, dir)
 	if err != nil {
@@ -64,14 +64,6 @@ func EndLostSeats(ctx context.Context, dir string, isLost func(workspace, partic
 
 	seats, err := db.Read(ctx).LostSeats(isLost)
 	if err != nil || len(seats) == 0 {
-		return 0, err
-	}
-
-	store, err := keys.Open(dir, nil)
-	if err != nil {
-		return 0, err
-	}
-	if err := errors.Join(store.DestroyParticipantKeys(ctx, seats), store.Close()); err != nil {
 		return 0, err
 	}
 

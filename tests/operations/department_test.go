@@ -126,6 +126,34 @@ func TestRestore_EndsSeatsThatTheRecordLacks(t *testing.T) {
 	}
 }
 
+func TestRestore_OfATooOldBackupErasesNoOne(t *testing.T) {
+	t.Parallel()
+
+	o := beginOperation(t, 1)
+	only := o.hosts[0]
+	names := func() (names []string) {
+		for _, person := range o.send(o.operator, getGroup).(*apiv1.InitiativeView).Participants {
+			names = append(names, person.Name)
+		}
+		return names
+	}
+
+	o.backUp()
+	o.enter()
+	o.backUp()
+	want, tooOld, newer := names(), o.backups[0].name, o.backups[1].name
+
+	for _, name := range []string{tooOld, newer} {
+		only.front.stop()
+		only.expect(0, "Restored the department", o.departmentRestore(DSM, "--backup", name)...)
+		only.front.start().await(readyText)
+		o.backUp()
+	}
+	if got := names(); !slices.Equal(got, want) {
+		t.Errorf("names after the second restore = %q, want %q", got, want)
+	}
+}
+
 func TestDoctor_LeadsToRestoreOfVanishedDepartment(t *testing.T) {
 	t.Parallel()
 
