@@ -173,12 +173,18 @@ func (s *Store) acquireAll(
 		return nil, err
 	}
 
+	// The builds that have begun can slow down the search for the next department's last commit.
+	ctx, cancel := withTimeToRefuse(ctx)
+	defer cancel()
 	for _, ws := range workspaces {
 		if ctx.Value(despiteStoppedKey{}) != nil && ws.RequireFollowing() != nil {
 			continue
 		}
 
 		seq, err := s.lastCommitRecordedBy(ctx, ws.ID, knownAt)
+		if err != nil && ctx.Err() != nil {
+			return databases, decider.Refuse("evidence/being-prepared")
+		}
 		if err != nil {
 			return databases, err
 		}
@@ -187,8 +193,6 @@ func (s *Store) acquireAll(
 		}
 	}
 
-	ctx, cancel := withTimeToRefuse(ctx)
-	defer cancel()
 	for _, pastDB := range databases {
 		select {
 		case <-pastDB.built:

@@ -66,11 +66,14 @@ func (w *Workspace) awaitLogEndAtOpen(ctx context.Context) {
 	_ = w.database.runner.Wait(ctx, w.ID, w.database.logEndAtOpen)
 }
 
-// withTimeToRefuse returns a context that ends a tenth earlier than ctx, so that the caller learns why it has to wait
-// instead of timing out.
+// timeToRefuse is fixed, because a share of the remaining time would shrink with each department that a query waits for.
+const timeToRefuse = 1500 * time.Millisecond
+
+// withTimeToRefuse returns a context that ends earlier than ctx, so that the caller learns why it has to wait instead of
+// timing out.
 func withTimeToRefuse(ctx context.Context) (context.Context, context.CancelFunc) {
 	if deadline, ok := ctx.Deadline(); ok {
-		return context.WithDeadline(ctx, deadline.Add(-time.Until(deadline)/10))
+		return context.WithDeadline(ctx, deadline.Add(-timeToRefuse))
 	}
 	return context.WithCancel(ctx)
 }
