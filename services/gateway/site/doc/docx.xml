@@ -178,6 +178,7 @@
       <w:name w:val="{{.Name}}"/><w:basedOn w:val="Normal"/>
       <w:pPr>
         {{if .IsKept}}<w:keepNext/>{{end}}
+        {{if .IsFramed}}<w:keepLines/>{{end}}
         {{if .StartsPage}}<w:pageBreakBefore/>{{end}}
         <w:widowControl/>
         {{if .IsFramed}}

@@ -77,7 +77,7 @@
           fo:orphans="2" fo:widows="2" fo:keep-with-next="{{if .IsKept}}always{{else}}auto{{end}}"
           {{if .IsLoose}} fo:line-height="120%"{{end}}
           {{if .StartsPage}} fo:break-before="page"{{end}}
-          {{if .IsFramed}} fo:border="0.5pt solid #90a4ae" fo:padding="4pt"{{end}}>
+          {{if .IsFramed}} fo:keep-together="always" fo:border="0.5pt solid #90a4ae" fo:padding="4pt"{{end}}>
           <style:tab-stops>
             {{range .Tabs}}
               <style:tab-stop style:position="{{points .}}"

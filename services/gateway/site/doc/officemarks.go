@@ -2,6 +2,7 @@ package doc
 
 import (
 	"math"
+	"slices"
 	"strings"
 
 	"tavolo/internal/outcomes/followup"
@@ -42,7 +43,11 @@ var signCharacters = map[followup.Sign]string{
 }
 
 // The width of a whole bar, in digits.
-const digitsInChart, digitsInCell = 27, 8
+const digitsInChart, digitsInCell = 22, 8
+
+// A chart's column has room for maxDigitsInChart beside its labels. The rim of a part and the gap after it take
+// digitsAroundPart.
+const maxDigitsInChart, digitsAroundPart = 32, 2
 
 func marksOf(piece Piece) (marks []mark) {
 	switch tally := piece.Tally; {
@@ -75,12 +80,26 @@ func barMarks(tally *Tally) (marks []mark) {
 		width, signs = digitsInChart, nil
 	}
 
-	for _, role := range squaretext.ByRole(tally.Runs) {
+	var numbers []string
+	var paddings []int
+	roles, excess := squaretext.ByRole(tally.Runs), -maxDigitsInChart
+	for _, role := range roles {
 		number := Itoa(role.N)
 		if role.Kind == "questioned" { // in black and white, its fill is close to that of a consultative role
 			number += "(?)"
 		}
-		spaces := max(0, int(math.Round(width*tally.share(role)))-len(number))
+		padding := max(0, int(math.Round(width*tally.share(role)))-len(number))
+		numbers, paddings = append(numbers, number), append(paddings, padding)
+		excess += len(number) + padding + digitsAroundPart
+	}
+
+	// Small parts are wider than their share, so the widest gives way before the bar would wrap.
+	for ; excess > 0 && slices.Max(paddings) > 0; excess-- {
+		paddings[slices.Index(paddings, slices.Max(paddings))]--
+	}
+
+	for i, role := range roles {
+		number, spaces := numbers[i], paddings[i]
 		text := narrowSpace + strings.Repeat(digitSpace, spaces/2) + number + strings.Repeat(digitSpace, spaces-spaces/2) + narrowSpace
 		marks = append(marks, mark{text: text, kind: role.Kind}, mark{text: " "})
 	}

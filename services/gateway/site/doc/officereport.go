@@ -35,12 +35,12 @@ func (s ReportStyle) Points() float64 { return float64(s.Size) / 2 }
 
 var reportStyles = []ReportStyle{
 	{Name: "ReportKind", Size: 22, After: 40},
-	{Name: "ReportTitle", Size: 38, IsTitle: true},
-	{Name: "ReportHeading", Size: 26, Before: 180, After: 60, IsTitle: true, IsKept: true},
+	{Name: "ReportTitle", Size: 32, IsTitle: true},
+	{Name: "ReportHeading", Size: 26, Before: 140, After: 60, IsTitle: true, IsKept: true},
 	{Name: "ReportPage", Size: 26, After: 60, IsTitle: true, IsKept: true, StartsPage: true},
 	{Name: "ReportSubheading", Size: 22, Before: 160, After: 40, IsTitle: true, IsKept: true},
-	{Name: "ReportLead", Size: 24, After: 80},
-	{Name: "ReportText", Size: 21, After: 60},
+	{Name: "ReportLead", Size: 22, After: 80},
+	{Name: "ReportText", Size: 20, After: 50},
 	{Name: "ReportNote", Size: 18, Before: 60, After: 40},
 	{Name: "ReportKey", Size: 18, After: 60, IsKept: true},
 	{Name: "ReportCell", Size: 18, Before: 40, After: 40},
@@ -60,8 +60,9 @@ func (d officeDocument) ReportStyles() []ReportStyle {
 
 var reportStyleOfClass = map[string]string{"lead": "ReportLead", "note": "ReportNote", "notice": "Notice"}
 
-// linesInBox leaves room for a few sentences by hand. Typing makes the box grow.
-const linesInBox = 6
+// linesInBox leaves room for a few sentences by hand. Typing makes the box grow. The lines are one paragraph, which
+// no page break divides.
+const linesInBox = 4
 
 func writeReport(file reportFile, document Document) {
 	file.reportParagraph("ReportKind", Plain(document.Kind))
@@ -95,7 +96,7 @@ func writeReportBlocks(file reportFile, blocks []Block) {
 		case block.Blanks != nil:
 			paragraphs("ReportBlanks", Plain(strings.Join(block.Blanks, " \t  ")+" \t"))
 		case block.IsBox:
-			paragraphs("ReportBox", make([]Line, linesInBox)...)
+			paragraphs("ReportBox", slices.Repeat(Line{lineBreak}, linesInBox-1))
 		default:
 			paragraphs("ReportText", factLines(block.Facts)...)
 		}
