@@ -110,9 +110,20 @@ func markdownTable(buffer *bytes.Buffer, table *Table) {
 func markdownCell(cell Line) string {
 	i := slices.Index(cell, lineBreak)
 	if i < 0 {
-		return oneLine(markdownLine(cell))
+		return oneLine(markdownLine(withTalliesInOneLine(cell)))
 	}
 	return markdownCell(cell[:i]) + "<br>" + markdownCell(cell[i+1:])
+}
+
+// withTalliesInOneLine keeps the last number of the roles apart from the first of the results.
+func withTalliesInOneLine(cell Line) Line {
+	cell = slices.Clone(cell)
+	for i, piece := range cell {
+		if piece.Tally != nil {
+			cell[i].Text = piece.InOneLine()
+		}
+	}
+	return cell
 }
 
 // markdownHeading turns a leading `1\.` back into "1.", because a number cannot start a list inside a heading and so
