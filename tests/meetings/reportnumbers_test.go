@@ -75,7 +75,8 @@ func TestReportsFirstPageHasThePagesNumbers(t *testing.T) {
 		_, list, _ := strings.Cut(opening.FindString(withoutMarkup(read("/territory", year))), " was ")
 		return regexp.QuoteMeta(list)
 	}
-	want = append(want, "service users was "+roles(2026)+" In 2025 it was "+roles(2025))
+	_, before := sum(2025, "n_plans_decisive", "n_plans_consultative", "n_plans_none")
+	want = append(want, fmt.Sprintf("service users was %s In 2025, in %d departments, it was %s", roles(2026), before, roles(2025)))
 
 	table := between(read("/territory", 2026), `id="years"`, "</table>")
 	want = append(want, fmt.Sprintf("In %d departments? at least one request", strings.Count(table, "A request has waited")))

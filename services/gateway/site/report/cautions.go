@@ -72,7 +72,10 @@ func (r report) listCautions(links cautionLinks) cautionList {
 		}
 		delete(byFinding, finding)
 
-		line := doc.Strong(writer.CautionName(caution.Code) + ".").Add(" " + writer.DescribeWarning(caution))
+		line := doc.Strong(writer.CautionName(caution.Code) + ".")
+		if !r.hidesCounts(caution) {
+			line = line.Add(" " + writer.DescribeWarning(caution))
+		}
 		lines = append(lines, slices.Concat(line, r.caseLinks(behind, links), r.answer(caution, links)))
 	}
 
@@ -82,6 +85,12 @@ func (r report) listCautions(links cautionLinks) cautionList {
 		}
 	}
 	return cautionList{lines, slices.Concat(r.replacements(), r.changedOutcomes(), r.erasures())}
+}
+
+// hidesCounts reports whether a caution has only its name. "Only one, or at most 15%" would give away the count that
+// a report prints as "fewer than 5 of 11".
+func (r report) hidesCounts(caution *apiv1.Caution) bool {
+	return r.input.isReport() && evidence.CautionCode(caution.Code) == evidence.FewUsers
 }
 
 // cautionsFold never says that there are no cautions, because most need more cases than a small group has.

@@ -30,6 +30,11 @@ func (r report) charts(t tally) []doc.Block {
 		}
 	}
 
+	// A single year with just the period's decisions would repeat a bar of the other chart.
+	if len(byYear) == 1 && decisionsIn(byYear[0].parts) == decisionsIn(t.parts) {
+		byYear, missing = nil, nil
+	}
+
 	var scale uint32
 	var drawn []*apiv1.RowPart
 	for _, b := range slices.Concat(byYear, byMatter) {

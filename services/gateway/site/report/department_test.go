@@ -106,6 +106,9 @@ func TestGroupsReportHasItsTitleAndFileName(t *testing.T) {
 
 	input.Workspace = &apiv1.WorkspaceView{Id: "w78ce8875a9", Name: "w78ce8875a9"}
 	doctest.Want(t, "file without names", fileName(), "rapporto-2026")
+
+	input.From, input.To = "2026-03-01", "2026-06-30"
+	doctest.Want(t, "file of some months", fileName(), "rapporto-dal-1-marzo-2026-al-30-giugno-2026")
 }
 
 func TestYearsAreComparedWithTheOneBefore(t *testing.T) {

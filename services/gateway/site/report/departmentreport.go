@@ -23,7 +23,7 @@ func departmentReport(loc doc.Locale, input Input) doc.Document {
 		kind: r.Say("page/report"), subject: export.DepartmentName(input.Workspace),
 		summary: r.departmentSummary(department, cautions), annex: r.departmentAnnex(),
 		details: append(r.departmentDetails(department, &input.links, cautions), r.citedFigures()...),
-		method:  r.reportMethod(doc.PlainText(r.figures().Closing())),
+		method:  r.reportMethod(doc.PlainText(r.figures().Closing()), r.closingLine()),
 	}
 	if group := input.Filter.GetInitiative(); group != "" {
 		content.kind = r.Say("page/report-of-group") + " · " + typed.Isolate(typed.Line(content.subject))
@@ -61,14 +61,15 @@ func (r report) departmentSummary(d firstpagetext.Department, cautions cautionLi
 	for _, caution := range cautiontext.Shown(d.Headline) {
 		named = append(named, r.textWriter(nil).CautionName(caution.Code)+".")
 	}
-	cautioned := r.counted("page/report-n-cautions", uint32(len(cautions.entries)))
+	ofYears, _ := r.yearCautions()
+	cautioned := r.counted("page/report-n-cautions", uint32(len(cautions.entries)+len(ofYears)))
 	if len(named) > 0 {
 		cautioned += " " + r.Say("page/report-cautions-named", "list", sentences(slices.Compact(named)...))
 	}
 
 	counted := tallyOf([]firstpagetext.Department{d})
 	points := r.points(point{"page/report-results", r.results(counted)}, point{"page/report-waits", wait},
-		point{"page/cautions", cautioned})
+		point{"page/cautions", sentences(cautioned, sentences(ofYears...))})
 	return slices.Concat(r.lead(counted, false), points, warnings, r.charts(counted))
 }
 
@@ -91,6 +92,8 @@ func (r report) departmentDetails(d firstpagetext.Department, links *tabs.Links,
 	}
 	blocks = append(blocks, r.OptionalList("visits", "page/first-visits", visits)...)
 
+	_, ofYears := r.yearCautions()
+	cautions.entries = slices.Concat(cautions.entries, ofYears)
 	if listed := cautions.blocks(); len(listed) > 0 {
 		blocks = append(blocks, r.Section("cautions", "page/cautions", listed...))
 	}

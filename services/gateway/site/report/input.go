@@ -39,6 +39,8 @@ type Input struct {
 	hasWholeLists bool
 	// years is what loadCautions asks for. It may be nil.
 	years *apiv1.YearsWanted
+	// printedCautions has the cautions of the years that a department's report prints.
+	printedCautions []spanCautions
 	// smallCells is the threshold of a report, and 0 for a screen.
 	smallCells uint32
 	// cautionsOn narrows the cautions of a department to one matter.

@@ -98,6 +98,16 @@ func (r report) reportActions() doc.Line {
 
 // fileName has only the letters a to z, digits and hyphens, which every browser saves unchanged.
 func (r report) fileName(names ...string) string {
+	period := r.input.calendarYear()
+	if period == "" && r.input.From+r.input.To != "" {
+		period = plainWords(r.period())
+	}
+
+	plain := plainWords(r.Say("page/report-name") + " " + strings.Join(names, " "))
+	return strings.Join(strings.Fields(plain[:min(len(plain), maxNameInFile)]+" "+period), "-")
+}
+
+func plainWords(text string) string {
 	plain := strings.Map(func(c rune) rune {
 		switch {
 		case unicode.Is(unicode.Mn, c):
@@ -106,10 +116,8 @@ func (r report) fileName(names ...string) string {
 			return c
 		}
 		return ' '
-	}, norm.NFD.String(strings.ToLower(r.Say("page/report-name")+" "+strings.Join(names, " "))))
-
-	plain = strings.Join(strings.Fields(plain), " ")
-	return strings.Join(strings.Fields(plain[:min(len(plain), maxNameInFile)]+" "+r.input.calendarYear()), "-")
+	}, norm.NFD.String(strings.ToLower(text)))
+	return strings.Join(strings.Fields(plain), " ")
 }
 
 func largestThreshold(departments ...*apiv1.WorkspaceView) (threshold uint32) {

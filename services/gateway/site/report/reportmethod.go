@@ -3,13 +3,18 @@ package report
 import (
 	"cmp"
 	"slices"
+	"strings"
+	"time"
 
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/internal/wording/firstpagetext"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/services/gateway/site/doc"
 )
 
 // reportMethod has the method, the limits and the closing line. basis says what this report's figures leave out.
-func (r report) reportMethod(basis string) []doc.Block {
+func (r report) reportMethod(basis, closing string) []doc.Block {
 	whose := r.Say("page/report-how-strict")
 	if r.input.Who == evidence.Broad {
 		whose = r.Say("page/report-how-broad")
@@ -22,14 +27,44 @@ func (r report) reportMethod(basis string) []doc.Block {
 
 	return []doc.Block{
 		r.Section("method", "page/report-how-title", slices.Concat(method, r.earlierRules())...),
-		r.Section("limits", "page/report-limits", doc.Bullets(limits), r.closingLine()),
+		r.Section("limits", "page/report-limits", doc.Bullets(limits), doc.Note(closing)),
 	}
 }
 
-func (r report) closingLine() doc.Block {
+func (r report) closingLine() string {
 	happened, recorded := r.Date(r.input.AsOf), r.Date(cmp.Or(r.input.KnownAt, r.input.AsOf))
 	if happened != recorded {
-		return r.Note("page/report-made-two-clocks", "version", r.input.Version, "as_of", happened, "day", recorded)
+		return r.Say("page/report-made-two-clocks", "version", r.input.Version, "as_of", happened, "day", recorded)
 	}
-	return r.Note("page/report-made", "version", r.input.Version, "day", recorded)
+	return r.Say("page/report-made", "version", r.input.Version, "day", recorded)
+}
+
+// closingLineOf dates the figures of signed files by their files, which know nothing of later days.
+func (r territoryReport) closingLineOf(departments []firstpagetext.Department) string {
+	var signed []time.Time
+	for _, remote := range r.input.RemoteDepartments {
+		signed = append(signed, remote.AsOf.AsTime())
+	}
+
+	var hasLocal bool
+	for _, d := range departments {
+		if d.SignedAt.IsZero() {
+			hasLocal = true
+		} else {
+			signed = append(signed, d.SignedAt)
+		}
+	}
+	if len(signed) == 0 {
+		return r.closingLine()
+	}
+
+	first, last := slices.MinFunc(signed, time.Time.Compare), slices.MaxFunc(signed, time.Time.Compare)
+	days := strings.Join(slices.Compact([]string{r.Date(timestamppb.New(first)), r.Date(timestamppb.New(last))}), " – ")
+	switch {
+	case days == r.Date(r.input.AsOf):
+		return r.closingLine()
+	case hasLocal:
+		return sentences(r.closingLine(), r.Say("page/report-made-with-files", "days", days))
+	}
+	return r.Say("page/report-made-from-files", "version", r.input.Version, "days", days)
 }

@@ -40,15 +40,19 @@ func (s yearSpan) limit(period *apiv1.EvidencePeriod) {
 }
 
 // cautionSpans returns all the printed years, the row's latest one with decisions, and the table's latest. A signed
-// file has only single years, and the whole record.
+// file has only single years, and the whole record. One without matters has none of the printed years, so the whole
+// record stands in for them.
 func cautionSpans(row yearRow, years []*apiv1.YearCounts, isSigned bool) []yearSpan {
 	if len(years) == 0 {
+		if isSigned {
+			return []yearSpan{{}}
+		}
 		return nil
 	}
 
 	first, last := years[0].Year, years[len(years)-1].Year
 	spans := []yearSpan{{first, last}}
-	if isSigned && first < last {
+	if isSigned && (first < last || row.in(years[0]) == nil) {
 		spans = []yearSpan{{}}
 	}
 
@@ -156,7 +160,7 @@ func (r territoryReport) cautionLines(periodsByName orderedLists) (lines doc.Lin
 }
 
 // forPeriod takes days as yyyy-mm-dd, or "" for an open end.
-func (r territoryReport) forPeriod(from, to string) string {
+func (r report) forPeriod(from, to string) string {
 	first, beginsYear := strings.CutSuffix(from, "-01-01")
 	last, endsYear := strings.CutSuffix(to, "-12-31")
 	switch {

@@ -77,7 +77,7 @@ func (r report) lead(t tally, countsDepartments bool) []doc.Block {
 		line = doc.Plain(sentences(r.Say("page/report-no-decision", "when", r.when()), missing, filter))
 	default:
 		line = doc.Plain(r.decisionsCounted(t, countsDepartments)).Add(" ", doc.Strong(r.roles(t))...)
-		if rest := sentences(r.yearBefore(t), missing, filter); rest != "" {
+		if rest := sentences(r.yearBefore(t, countsDepartments), missing, filter); rest != "" {
 			line = line.Add(" " + rest)
 		}
 	}
@@ -118,7 +118,7 @@ func (r report) roles(t tally) string {
 }
 
 // yearBefore compares only a calendar year, because no other period has a like one before it.
-func (r report) yearBefore(t tally) string {
+func (r report) yearBefore(t tally, countsDepartments bool) string {
 	reported, _ := strconv.Atoi(r.input.calendarYear())
 	for _, year := range r.input.MainResults.GetYears() {
 		total := t.in(year)
@@ -126,8 +126,17 @@ func (r report) yearBefore(t tally) string {
 			continue
 		}
 
-		name := doc.Itoa(year.Year)
-		return sentences(r.Say("page/report-year-before", "year", name, "list", r.words().Roles(total.parts)), r.missingIn(year, total))
+		name, roles := doc.Itoa(year.Year), r.words().Roles(total.parts)
+		if !countsDepartments {
+			return sentences(r.Say("page/report-year-before", "year", name, "list", roles), r.missingIn(year, total))
+		}
+
+		deciding := t.where(func(d firstpagetext.Department) bool {
+			return len(yearRow{department: d.ID, matter: t.matter}.in(year).GetParts()) > 0
+		})
+		departments := r.Say("page/report-in-departments", "n", len(deciding))
+		return sentences(r.Say("page/report-year-before-in", "year", name, "departments", departments, "list", roles),
+			r.missingIn(year, total))
 	}
 	return ""
 }

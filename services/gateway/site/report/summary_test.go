@@ -1,6 +1,7 @@
 package report
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"testing"
@@ -8,9 +9,11 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/internal/doctest"
+	"tavolo/services/gateway/site/doc"
 )
 
 func advised(n uint32, result string) *apiv1.RowPart {
@@ -92,7 +95,7 @@ func TestSummaryIsTrueOnEveryPath(t *testing.T) {
 		},
 		"the year before": {
 			withYearBefore,
-			"In 2025" + one + " In 2024 it was none in 2 of 2 decisions. 1 department is missing from 2024." + refused,
+			"In 2025" + one + " In 2024, in 1 department, it was none in 2 of 2 decisions. 1 department is missing from 2024." + refused,
 		},
 		"the whole record": {
 			func(in *TerritoryInput) { withYearBefore(in); in.From, in.To = "", "" }, "Since the record began" + one + refused,
@@ -143,7 +146,7 @@ func TestSummaryNamesAtMostFiveDepartments(t *testing.T) {
 		return partOfReport(t, yearOf(departments...), "## Summary", "\n## ")
 	}
 
-	doctest.WantTexts(t, "five", summary(5), "an answer: D1 (for 1 day), D2 (for 2 days),", "compared: D1, D2, D3, D4 and D5.")
+	doctest.WantTexts(t, "five", summary(5), "an answer: D1 (for 1 day), D2 (for 2 days),", "table: D1, D2, D3, D4 and D5.")
 	doctest.WantTexts(t, "six", summary(6), "In 6 departments at least one request still awaits an answer.", "6 departments have cautions")
 	doctest.WantNoTexts(t, "six", summary(6), "D1")
 	if few, many := len(summary(6)), len(summary(61)); many > few+20 {
@@ -180,8 +183,9 @@ func TestReportHidesOnlyASmallCountOfUsers(t *testing.T) {
 func TestSurveyNeedsThreeDepartmentsAndKeepsSecrets(t *testing.T) {
 	t.Parallel()
 
+	var input TerritoryInput
 	section := func(answering uint32) string {
-		input := yearOf(departmentIn("Alba"))
+		input = yearOf(departmentIn("Alba"))
 		input.table3 = &apiv1.GetTable3Response{TooFew: 1, ReceivedLeftOut: 1}
 		for _, role := range surveyedRoles {
 			input.table3.Rows = append(input.table3.Rows, &apiv1.Table3Row{
@@ -193,9 +197,11 @@ func TestSurveyNeedsThreeDepartmentsAndKeepsSecrets(t *testing.T) {
 	}
 
 	doctest.Want(t, "two departments", section(2), "")
+	doctest.WantNoTexts(t, "method without the survey", partOfReport(t, input, "## Method", "\n## "), surveySource)
 	doctest.WantTexts(t, "four departments", section(4), "| Umbria 2025, from the minutes | 1 of 4 |", "declared | 4 of 61 |",
 		"3 departments are missing", "In 4 of those counted, the minutes are questioned.", "different sources")
 	doctest.WantNoTexts(t, "four departments", section(4), "7", "confirm")
+	doctest.WantTexts(t, "method", partOfReport(t, input, "## Method", "\n## "), surveySource)
 }
 
 func TestOnlyAWholeStrictYearIsLikeTheSurvey(t *testing.T) {
@@ -208,10 +214,92 @@ func TestOnlyAWholeStrictYearIsLikeTheSurvey(t *testing.T) {
 		"the broad view": func(in *TerritoryInput) { in.Who = "users:broad" },
 		"an area":        func(in *TerritoryInput) { in.Filter.Area = eventv1.Area_AREA_NEW_SERVICES },
 		"an origin":      func(in *TerritoryInput) { in.Filter.Period.Origin = apiv1.Origin_ORIGIN_HELD_HERE },
+		"a selection":    func(in *TerritoryInput) { in.links = in.links.With("ws", "a,b,c") },
 		"one department": func(in *TerritoryInput) { in.IsOneDepartment = true },
 	} {
 		input := yearOf()
 		change(&input)
 		doctest.Want(t, name, input.isLikeSurvey(), false)
 	}
+}
+
+func TestNoCautionGivesAwayTheHiddenCount(t *testing.T) {
+	t.Parallel()
+
+	d := departmentIn("Alba", advised(1, "done"))
+	d.Cautions = []*apiv1.Caution{{Code: "few_users", Share: shareOf(12, 12, "")}}
+	input := yearOf(d)
+	input.IsOneDepartment = true
+	onScreen := report{"en", input.Input}.listCautions(cautionLinks{})
+	doctest.WantTexts(t, "screen", doc.PlainText(onScreen.entries[0]), "only one service user")
+
+	for _, document := range []doc.Document{departmentReport("en", input.Input), TerritoryDocument("en", input)} {
+		_, cautions, _ := strings.Cut(doctest.Markdown(t, document), "## Cautions")
+		doctest.WantTexts(t, "report", cautions, "Few of those who decided were service users.")
+		doctest.WantNoTexts(t, "report", cautions, "only one service user")
+	}
+}
+
+func TestClosingLineDatesSignedFilesByTheirDays(t *testing.T) {
+	t.Parallel()
+
+	input := yearOf(departmentIn("Alba"), departmentIn("Zocca"))
+	sign := func(id string, monthsAgo int) string {
+		signedAt := timestamppb.New(march.AsTime().AddDate(0, -monthsAgo, 0))
+		input.Departments = append(input.Departments, &apiv1.WorkspaceView{Id: id, SignedAt: signedAt})
+		return partOfReport(t, input, "Made with Tavolo 9.8.7", "\n")
+	}
+
+	doctest.Want(t, "one of two", sign("Alba", 1),
+		". Figures and outcomes as of 5 March 2026. The figures of signed files have the date of their files instead: 5 February 2026.")
+	doctest.Want(t, "both", sign("Zocca", 2), ", from signed files. Date of the files: 5 January 2026 – 5 February 2026.")
+}
+
+func TestFileWithoutMattersKeepsItsRecordsCaution(t *testing.T) {
+	t.Parallel()
+
+	input := yearOf(&apiv1.Headline{Workspace: "Alba"})
+	input.Departments = []*apiv1.WorkspaceView{{Id: "Alba", Name: "Alba", SignedAt: march}}
+	input.bySpan = map[yearSpan][]*apiv1.Headline{{}: {{Workspace: "Alba", Cautions: []*apiv1.Caution{{Code: "outvoted"}}}}}
+
+	doctest.WantTexts(t, "report", partOfReport(t, input, "## Summary", "## Method"),
+		"1 department has cautions, for the periods in the table: Alba.", "Caution for the whole record: Regularly outvoted.")
+}
+
+// threeYears has a caution only for periods that begin before 2025.
+type threeYears struct{ export.SummaryClient }
+
+func (threeYears) ListHeadlines(_ context.Context, request *apiv1.ListHeadlinesRequest) (*apiv1.ListHeadlinesResponse, error) {
+	headline := &apiv1.Headline{Workspace: "Alba"}
+	if request.Period.From.AsTime().Year() < 2024 {
+		headline.Cautions = []*apiv1.Caution{{Code: "outvoted", Answer: "We changed the rule.", AnsweredAt: march}}
+	}
+	return &apiv1.ListHeadlinesResponse{Headlines: []*apiv1.Headline{headline}}, nil
+}
+
+func TestDepartmentNamesTheCautionsOfItsPrintedYears(t *testing.T) {
+	t.Parallel()
+
+	input := yearOf(departmentIn("Alba", advised(1, "done")))
+	input.IsOneDepartment = true
+	input.MainResults.Years = append([]*apiv1.YearCounts{{Year: 2023}}, input.MainResults.Years...)
+	doctest.Want(t, "error", input.loadPrintedCautions(t.Context(), threeYears{}, "Alba", false), nil)
+
+	const caution = "Caution for 2023–2025: Regularly outvoted."
+	doctest.WantTexts(t, "summary", partOfReport(t, input, "## Summary", "\n## "), "1 caution is listed below. "+caution)
+	doctest.WantTexts(t, "list", partOfReport(t, input, "## Cautions", "\n## "), caution, "We changed the rule.")
+
+	input.MainResults.Headlines[0].Cautions = []*apiv1.Caution{{Code: "outvoted"}}
+	doctest.WantNoTexts(t, "the period has it too", partOfReport(t, input, "## Summary", "## Method"), caution)
+}
+
+func TestSingleYearIsDrawnOnlyIfItDiffers(t *testing.T) {
+	t.Parallel()
+
+	input := yearOf(departmentIn("Alba", advised(30, "done")))
+	doctest.WantNoTexts(t, "the same decisions", partOfReport(t, input, "## Summary", "\n## "), "by year")
+	doctest.WantTexts(t, "cell", partOfReport(t, input, "## Summary", "## Method"), "| Consultative in 30 · 30 done |")
+
+	input.To, input.MainResults.Headlines[0] = "2025-06-30", departmentIn("Alba", advised(4, "done"))
+	doctest.WantTexts(t, "half of the year", partOfReport(t, input, "## Summary", "\n## "), "by year")
 }

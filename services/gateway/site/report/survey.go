@@ -11,6 +11,8 @@ import (
 // minBesideSurvey is the number of departments that must answer before a territory is set beside the survey.
 const minBesideSurvey = 3
 
+const surveySource = "Lasalvia, Bodini, Fin, Bonetto, BMC Health Services Research, 2025, doi 10.1186/s12913-025-13407-z"
+
 var surveyedRoles = []string{"decisive", "consultative", "none", "other"}
 
 // besideSurvey never says how many roles are not confirmed, because answers are secret.

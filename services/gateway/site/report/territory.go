@@ -99,6 +99,13 @@ func (in *TerritoryInput) LoadReport(ctx context.Context, api TerritoryQueries) 
 		return err
 	}
 
+	if in.IsOneDepartment {
+		department := in.Departments[0]
+		if err := in.loadPrintedCautions(ctx, api, department.Id, department.SignedAt != nil); err != nil {
+			return err
+		}
+	}
+
 	matter := tallyOf(newTerritoryReport("", *in).departments()).matter
 	if matter != eventv1.Matter_MATTER_PLANS && !in.IsOneDepartment {
 		if err := in.loadDepartments(ctx, api, matter); err != nil {
@@ -191,7 +198,7 @@ func TerritoryOverview(loc doc.Locale, input TerritoryInput) doc.Document {
 func (in *TerritoryInput) isLikeSurvey() bool {
 	filter := in.Filter
 	isFiltered := filter.Initiative != "" || filter.Scope != 0 || filter.Area != 0 || filter.Stage != 0 || filter.Kind != 0 ||
-		filter.Period.GetOrigin() != 0
+		filter.Period.GetOrigin() != 0 || in.links.Query.Has("ws")
 	return in.calendarYear() != "" && in.Who != evidence.Broad && !isFiltered && !in.IsOneDepartment &&
 		!figures.BeforeMatters(filter.Period)
 }

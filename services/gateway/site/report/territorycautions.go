@@ -27,7 +27,7 @@ func (r territoryReport) cautionsByKind() cautionList {
 	for _, headline := range r.input.MainResults.GetHeadlines() {
 		for _, shown := range cautiontext.Shown(headline) {
 			kind := writer.CautionName(shown.Code) + "."
-			if r.input.IsOneDepartment {
+			if r.input.IsOneDepartment && !r.hidesCounts(shown) {
 				kind = writer.DescribeWarning(shown)
 			}
 			found = append(found, caution{kind, headline.Workspace})

@@ -26,8 +26,8 @@ func TerritoryDocument(loc doc.Locale, input TerritoryInput) doc.Document {
 	}
 	content := paper{
 		kind: r.Say("page/report-of-territory"), subject: input.Name, annex: r.territoryAnnex(departments),
-		method: r.reportMethod(sentences(r.Say("page/overview-source"), r.words().Uncounted(pages...))),
 	}
+	basis := sentences(r.Say("page/overview-source"), r.words().Uncounted(pages...))
 
 	if input.IsOneDepartment && len(departments) == 1 {
 		d, cautions := departments[0], r.cautionsByKind()
@@ -44,6 +44,10 @@ func TerritoryDocument(loc doc.Locale, input TerritoryInput) doc.Document {
 		content.summary, content.survey, content.details = r.summary(counted), r.besideSurvey(), r.picture(counted)
 	}
 
+	if len(content.survey) > 0 {
+		basis = sentences(basis, r.Say("page/report-survey-citation", "source", surveySource))
+	}
+	content.method = r.reportMethod(basis, r.closingLineOf(departments))
 	content.details = append(content.details, r.remoteDepartmentsSection()...)
 	return r.paperDocument(content)
 }
