@@ -129,7 +129,8 @@ test("The minutes have every note and outcome, and print on one page", async () 
     "Nessun contrario.",
     "Chiedere i prezzi del treno. Berto, entro il 19 febbraio 2099.",
     "Il punto è rinviato al prossimo incontro.",
-    "Richiesta: Chiedere una navetta per il sabato.",
+    "Richiesta\nChiedere una navetta per il sabato.",
+    "Punti non conclusi\nTurni in cucina\nProssimo incontro",
     "decisionale in 2 decisioni, consultivo in 1 decisione sui servizi.",
   ]) {
     assert.ok(text.includes(wanted), `${wanted} in ${text}`);
