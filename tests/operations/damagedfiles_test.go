@@ -40,7 +40,7 @@ func largestOfEachKind(t *testing.T, data string) map[string]string {
 
 func TestDamagedFile_IsNoticedOrHarmless(t *testing.T) {
 	if *damagedFiles == "" {
-		t.Skip("needs -damaged-files")
+		t.Skip("a long run, with a backup for each kind of file; run it with -damaged-files .")
 	}
 
 	o := beginOperation(t, *slipsSeed)
