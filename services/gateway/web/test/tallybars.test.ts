@@ -38,3 +38,17 @@ test("A rejected five to one always has a reason", () => {
   assert.deepEqual(reasons(rejected({ minMembersFor: 3 })), [undefined, true], "two people with five votes");
   assert.deepEqual(reasons({ ...rejected({ requiresFor: ["ada"] }), outcome: "OUTCOME_ADOPTED" }), [undefined, false]);
 });
+
+test("A minimum of people is not shown as a number of weighted votes", () => {
+  const people = { for: "2", needed: "6" };
+  for (const threshold of [{ needed: "4" }, { of: ["user"], needed: "4" }]) {
+    const d: DecisionViewJson = {
+      outcome: "OUTCOME_REJECTED",
+      tally: { for: "5", against: "1" },
+      count: { conditions: [threshold, people] },
+      charter: { rule: { minMembersFor: 6 } },
+      ruleNotes: ["RULE_NOTE_WEIGHTS_DIFFER"],
+    };
+    assert.deepEqual([shortfall(d), lacksRequiredYes(d)], [undefined, true]);
+  }
+});

@@ -25,8 +25,11 @@ const looksAdopted = ({ outcome, tally }: DecisionViewJson): boolean =>
 
 // shortfall returns the votes that a rejected proposal would have needed, if its bars alone would suggest that it passed.
 export function shortfall(d: DecisionViewJson): number | undefined {
-  const byThreshold = Number(d.count?.conditions?.find(({ of }) => !of?.length)?.needed ?? 0);
-  const needed = Math.max(byThreshold, d.charter?.rule?.minMembersFor ?? 0);
+  const [threshold] = d.count?.conditions ?? [];
+  const byThreshold = threshold?.of?.length ? 0 : Number(threshold?.needed ?? 0);
+  // The minimum counts people, so it cannot stand beside bars of weighted votes.
+  const minimum = d.ruleNotes?.includes("RULE_NOTE_WEIGHTS_DIFFER") ? 0 : d.charter?.rule?.minMembersFor;
+  const needed = Math.max(byThreshold, minimum ?? 0);
   return looksAdopted(d) && needed > Number(d.tally?.for ?? 0) ? needed : undefined;
 }
 
