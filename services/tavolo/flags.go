@@ -82,6 +82,9 @@ func (f sourceFlags) withClientCreatingFolder(
 		}
 		return use(client)
 	}
+	if node.HasOutsideLog(f.Data) {
+		return terminal.Refuse("cli/log-outside-use-server", "folder", f.Data)
+	}
 
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(localGCPercent)

@@ -27,6 +27,9 @@ func (c *replayCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	if err := localfile.RequireDataFolder(c.Data); err != nil {
 		return err
 	}
+	if node.HasOutsideLog(c.Data) {
+		return terminal.Refuse("cli/replay-log-outside", "folder", c.Data)
+	}
 
 	var report views.ReplayReport
 	err := node.With(ctx, localOptions(c.Data, t, node.QueryServices...), func(nc *nats.Conn) (err error) {
@@ -60,6 +63,9 @@ type idsCmd struct {
 func (c *idsCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	if err := localfile.RequireDataFolder(c.Data); err != nil {
 		return err
+	}
+	if node.HasOutsideLog(c.Data) {
+		return terminal.Refuse("cli/ids-log-outside", "folder", c.Data)
 	}
 
 	var scan idscan.Result

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 
 	"tavolo/internal/storage/filelock"
 	"tavolo/pkg/bus"
@@ -61,12 +62,15 @@ func lockFolder(o Options) (*os.File, error) {
 	return lock, err
 }
 
+// HasOutsideLog reports whether a data folder was used with an external NATS server, and has no event log of its own.
+func HasOutsideLog(dir string) bool {
+	return localfile.Exists(filepath.Join(dir, datadir.OutsideFile)) &&
+		!localfile.Exists(filepath.Join(dir, datadir.LogFolder, "jetstream"))
+}
+
 func (n *Node) checkFolder() (err error) {
 	o := n.options
-	hasLocalEventLog := localfile.Exists(o.path(datadir.LogFolder, "jetstream"))
-	// OutsideFile exists if this folder was used with an external NATS server.
-	logIsOnExternalNATS := !hasLocalEventLog && localfile.Exists(o.path(datadir.OutsideFile))
-	if logIsOnExternalNATS && !o.Accept.LostLog {
+	if HasOutsideLog(o.Dir) && !o.Accept.LostLog {
 		return decider.Refuse("folder/log-outside", "folder", o.Dir) // starting would create an empty event log
 	}
 
