@@ -74,7 +74,7 @@ func TestPublicFeedsNeedNoToken(t *testing.T) {
 		server.Browser().ExpectPage(path+"calendar.ics", nil, http.StatusOK, "X-WR-CALNAME:Public meetings", "BEGIN:VEVENT")
 	}
 
-	feedLink := `<link rel="alternate" type="application/atom+xml" href="` + departmentPath + `feed.atom">`
+	feedLink := `<link rel="alternate" type="application/atom+xml" href="` + departmentPath + `feed.atom?lang=en">`
 	page := server.Browser().ExpectPage(strings.TrimSuffix(departmentPath, "/"), nil, http.StatusOK, feedLink)
 	if strings.Contains(page, `<b class="text">csm-orari:`) || !strings.Contains(page, `<b class="text">`) {
 		t.Errorf("the department's page does not name its decisions by their wording:\n%s", page)

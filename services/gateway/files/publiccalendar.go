@@ -14,15 +14,6 @@ import (
 	"tavolo/services/gateway/reply"
 )
 
-// CalendarAddress returns the path and query of the calendar with a list's meetings and decisions.
-func CalendarAddress(filter *feedv1.PublicFilter) string {
-	query := publiclist.Query(filter)
-	if len(query) == 0 {
-		query.Set("decisions", "true")
-	}
-	return publiclist.Path(filter) + "/calendar.ics?" + query.Encode()
-}
-
 // publicCalendar serves only meetings, as existing subscribers expect, unless the request has a filter or
 // ?decisions=true.
 func (fl *Files) publicCalendar(w http.ResponseWriter, r *http.Request) error {

@@ -48,13 +48,13 @@ func feedsPage(loc doc.Locale, base, natsURL string, offersMail bool) doc.Docume
 	}
 	publicBlocks = append(publicBlocks,
 		loc.Section("news", "page/feeds-reader",
-			paragraph("page/feeds-reader-free"), codeBlock("public-atom", base+"/public/feed.atom")),
+			paragraph("page/feeds-reader-free"), codeBlock("public-atom", base+feedAddress(loc, nil))),
 		loc.Section("calendar", "page/feeds-calendar",
-			paragraph("page/feeds-calendar-free"), codeBlock("public-ics", base+"/public/calendar.ics?decisions=true")))
+			paragraph("page/feeds-calendar-free"), codeBlock("public-ics", base+calendarAddress(loc, nil))))
 	guarantees := loc.Lines("page/feeds-promise-order", "page/feeds-promise-id", "page/feeds-promise-again",
 		"page/feeds-promise-people", "page/feeds-promise-recall")
 
-	document.Feed = "/public/feed.atom"
+	document.Feed = feedAddress(loc, nil)
 	document.Add(
 		paragraph("page/feeds-what"),
 		loc.Section("ways", "page/feeds-ways", publicBlocks...),

@@ -26,7 +26,6 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
-	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
@@ -179,7 +178,7 @@ func newListPage(
 ) listPage {
 	page := listPage{
 		Path: publiclist.Path(filter), SearchText: filter.Words,
-		FeedAddress: publiclist.Address(filter, "/feed.atom"), CalendarAddress: files.CalendarAddress(filter),
+		FeedAddress: feedAddress(loc, filter), CalendarAddress: calendarAddress(loc, filter),
 	}
 	if len(publiclist.Query(filter)) > 0 {
 		page.FilterTitle = publiclist.Title(string(loc), filter, departments)

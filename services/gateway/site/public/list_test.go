@@ -43,6 +43,7 @@ func TestPublicPage_ListsOnlyPublicDecisions(t *testing.T) {
 	for path, want := range map[string][]string{
 		"/public": {
 			"DSM Nord", `href="/public/dsm"`, `href="/feeds"`, "<code>" + server.URL("/public/calendar.ics?decisions=true"),
+			`href="/public/feed.atom?lang=it"`,
 			`href="webcal` + strings.TrimPrefix(server.URL("/public/calendar.ics?decisions=true"), "http"),
 		},
 		"/public/dsm": {
