@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -18,6 +19,9 @@ import (
 )
 
 var earlierWait = regexp.MustCompile(`An earlier request has been waiting <strong>for \d+ months`)
+
+var releasedDemoPeople = strings.Fields(`Anna Chiara Davide Elisa Franca Giulio Irene Karim Luca Marta Paolo Sergio Silvia
+	Teresa Ugo Zoe Nadia Omar`)
 
 func TestDemoYear_IsRecordedOnceWithItsStates(t *testing.T) {
 	t.Parallel()
@@ -40,6 +44,16 @@ func TestDemoYear_IsRecordedOnceWithItsStates(t *testing.T) {
 		const meetings = 12
 		return len(group.Sessions) == meetings
 	})
+
+	shortIDs := map[string]string{}
+	for _, member := range group.Participants {
+		shortIDs[member.Ref] = member.Name
+	}
+	for i, name := range releasedDemoPeople {
+		if id := fmt.Sprint("t", i+1); shortIDs[id] != name {
+			t.Errorf("%s is %q, want %s as in the released demos", id, shortIDs[id], name)
+		}
+	}
 
 	got := map[string]int{}
 	for _, decision := range group.Decisions {

@@ -365,15 +365,22 @@ async function paper(tavolo, language) {
     await page.close();
   }
 
-  if (!suffix) await shootScreens(reader, tavolo, { decisions: "/w/dsm-valle/audit/decisions" });
+  await shootWithKey(await open(reader, tavolo.base, "/w/dsm-valle/audit"), `overview${suffix}`, ".answer", 1000);
+  if (suffix) return;
 
-  const page = await open(reader, tavolo.base, "/w/dsm-valle/audit/people");
-  const from = page.getByRole("table").first();
-  await page.setViewportSize({ ...laptop, width: 1200 });
+  await shootScreens(reader, tavolo, { decisions: "/w/dsm-valle/audit/decisions" });
+  await shootWithKey(await open(reader, tavolo.base, "/w/dsm-valle/audit/people"), "people", ".everyone", 1200);
+}
+
+// shootWithKey photographs a picture of squares, and the key that follows it.
+async function shootWithKey(page, name, selector, width) {
+  const from = page.locator(selector).first();
+  await page.setViewportSize({ ...laptop, width });
   await page.evaluate(() => document.fonts.ready);
-  const [table, key] = await Promise.all([from.boundingBox(), page.locator(".everyone + *").first().boundingBox()]);
-  await page.setViewportSize({ width: 1200, height: Math.round(key.y + key.height - table.y) + 16 });
-  await shoot(page, `people${suffix}`, { from });
+
+  const [squares, key] = await Promise.all([from.boundingBox(), page.locator(`${selector} + *`).first().boundingBox()]);
+  await page.setViewportSize({ width, height: Math.round(key.y + key.height - squares.y) + 24 });
+  await shoot(page, name, { from });
 }
 
 const inGroup = (language, scene) => ({

@@ -40,6 +40,9 @@ type scenario struct {
 	Title, Place, Reason string
 	// People maps each constituency (stakeholder group) to the first names of its members.
 	People map[string][]string
+	// WithoutPhone lists the people who send no command, and get the last short ids. Scripts use the demo's ids and
+	// the numbers of its commits, which stay the same if a new person is listed here.
+	WithoutPhone []string `yaml:"withoutPhone"`
 	// FirstMeeting has those who joined late, and LastMeeting those who stopped coming, with that meeting's WeeksAgo.
 	FirstMeeting map[string]int `yaml:"firstMeeting"`
 	LastMeeting  map[string]int `yaml:"lastMeeting"`
@@ -85,8 +88,8 @@ type agendaItem struct {
 	// (passed when nobody objects) instead of a majority vote.
 	Amended   string
 	Objection struct{ By, Text string }
-	// VotingSide is the only constituency that has a vote. If it is empty, everyone who is present has one.
-	VotingSide string `yaml:"votingSide"`
+	// VotingSides are the only constituencies that have a vote. If it is empty, everyone who is present has one.
+	VotingSides []string `yaml:"votingSides"`
 	// Against lists the people who vote against. The other voters are in favour.
 	Against []string
 	// AdoptsHouseRules marks the item whose decision adopts the group's code of conduct, a jointly written document.

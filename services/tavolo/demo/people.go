@@ -14,16 +14,18 @@ const founders = 0
 
 func shortID(position int) string { return "t" + strconv.Itoa(position+1) }
 
-// names returns the names of all people in alphabetical order, so that a person's position does not reveal their
-// stakeholder group. A new name must sort last, because scripts use the short ids of the others.
+// names returns the names in the order of their short ids. It is alphabetical, so that a position does not reveal a
+// stakeholder group, and the people without a phone follow.
 func (s scenario) names() []string {
 	var names []string
 	for _, members := range s.People {
 		names = append(names, members...)
 	}
 	slices.Sort(names)
-	return names
+	return append(slices.DeleteFunc(names, s.lacksPhone), s.WithoutPhone...)
 }
+
+func (s scenario) lacksPhone(name string) bool { return slices.Contains(s.WithoutPhone, name) }
 
 func (s scenario) side(name string) string {
 	for constituency, people := range s.People {
@@ -47,26 +49,34 @@ func (b *commandBuilder) enrol(firstMeeting int) {
 	var names []string
 	command := &commandv1.EnrolParticipants{Workspace: Workspace, Initiative: Initiative}
 	for i, name := range b.names() {
-		if b.FirstMeeting[name] == firstMeeting {
-			names = append(names, name)
-			command.Enrolments = append(command.Enrolments, &commandv1.Enrolment{
-				Participant: b.pseudonyms[name], Ref: text(shortID(i)), Name: text(name), Constituency: b.side(name),
-			})
+		if b.FirstMeeting[name] != firstMeeting {
+			continue
 		}
+
+		enrolment := &commandv1.Enrolment{
+			Participant: b.pseudonyms[name], Ref: text(shortID(i)), Name: text(name), Constituency: b.side(name),
+		}
+		if b.lacksPhone(name) {
+			enrolment.Consents = allConsents()
+		}
+		names, command.Enrolments = append(names, name), append(command.Enrolments, enrolment)
 	}
 	if len(names) == 0 {
 		return
 	}
 
 	b.addAsFacilitator(command)
-	for _, name := range names {
+	for _, name := range slices.DeleteFunc(names, b.lacksPhone) {
 		b.addAs(name, &commandv1.StateConsents{
-			Workspace: Workspace, Initiative: Initiative, Participant: b.pseudonyms[name],
-			Consents: []*eventv1.ConsentStated{
-				{Consent: initiative.NameInMinutes, Version: 1, Given: true},
-				{Consent: initiative.WordsInMinutes, Version: 1, Given: true},
-				{Consent: initiative.Research, Version: initiative.ConsentsVersion, Given: true},
-			},
+			Workspace: Workspace, Initiative: Initiative, Participant: b.pseudonyms[name], Consents: allConsents(),
 		})
+	}
+}
+
+func allConsents() []*eventv1.ConsentStated {
+	return []*eventv1.ConsentStated{
+		{Consent: initiative.NameInMinutes, Version: 1, Given: true},
+		{Consent: initiative.WordsInMinutes, Version: 1, Given: true},
+		{Consent: initiative.Research, Version: initiative.ConsentsVersion, Given: true},
 	}
 }

@@ -238,9 +238,11 @@ func (b *commandBuilder) vote(decision, itemID string, item agendaItem, voters [
 	if item.Amended != "" {
 		charter.Charter.Rule.Method = eventv1.Method_METHOD_CONSENT
 	}
-	if item.VotingSide != "" {
-		charter.Charter.Electorate.Constituencies = []string{item.VotingSide}
-		voters = slices.DeleteFunc(slices.Clone(voters), func(name string) bool { return b.side(name) != item.VotingSide })
+	if len(item.VotingSides) > 0 {
+		charter.Charter.Electorate.Constituencies = item.VotingSides
+		voters = slices.DeleteFunc(slices.Clone(voters), func(name string) bool {
+			return !slices.Contains(item.VotingSides, b.side(name))
+		})
 	}
 
 	b.addAsFacilitator(charter, &commandv1.OpenVoting{Workspace: Workspace, Decision: decision})
@@ -248,17 +250,33 @@ func (b *commandBuilder) vote(decision, itemID string, item agendaItem, voters [
 		b.amend(decision, item)
 	}
 
-	for _, name := range voters {
-		ballot := &eventv1.BallotCast{Participant: b.pseudonyms[name], Choice: eventv1.Choice_CHOICE_FOR}
-		if slices.Contains(item.Against, name) {
-			ballot.Choice = eventv1.Choice_CHOICE_AGAINST
+	b.castBallots(decision, item, voters)
+	b.addAsFacilitator(&commandv1.CloseVoting{Workspace: Workspace, Decision: decision})
+}
+
+// castBallots lets each voter use her phone. The note-taker enters the hands of those without one, with her own ballot.
+func (b *commandBuilder) castBallots(decision string, item agendaItem, voters []string) {
+	ballotsOf := func(names ...string) *commandv1.CastBallots {
+		command := &commandv1.CastBallots{Workspace: Workspace, Decision: decision}
+		for _, name := range names {
+			ballot := &eventv1.BallotCast{Participant: b.pseudonyms[name], Choice: eventv1.Choice_CHOICE_FOR}
+			if slices.Contains(item.Against, name) {
+				ballot.Choice = eventv1.Choice_CHOICE_AGAINST
+			}
+			command.Ballots = append(command.Ballots, ballot)
 		}
-		b.addAs(name, &commandv1.CastBallots{
-			Workspace: Workspace, Decision: decision, Ballots: []*eventv1.BallotCast{ballot},
-		})
+		return command
 	}
 
-	b.addAsFacilitator(&commandv1.CloseVoting{Workspace: Workspace, Decision: decision})
+	hands := slices.DeleteFunc(slices.Clone(voters), func(name string) bool { return !b.lacksPhone(name) })
+	for _, name := range voters {
+		switch {
+		case name == b.NoteTaker:
+			b.addAsNoteTaker(ballotsOf(append(hands, name)...))
+		case !b.lacksPhone(name):
+			b.addAs(name, ballotsOf(name))
+		}
+	}
 }
 
 func (b *commandBuilder) amend(decision string, item agendaItem) {

@@ -8,8 +8,10 @@ reason: Riguarda tutta la casa.
 people:
   user: [Anna, Davide, Elisa, Karim, Marta, Paolo, Ugo, Zoe]
   family: [Franca, Sergio]
+  psw: [Nadia, Omar]
   professional: [Chiara, Giulio, Irene, Luca, Silvia]
   director: [Teresa]
+withoutPhone: [Nadia, Omar]
 firstMeeting: {Zoe: 11}
 lastMeeting: {Ugo: 34}
 noteTaker: Chiara
@@ -89,8 +91,8 @@ meetings:
         words: {Paolo: D'inverno fuori fa freddo., Elisa: Il fumo arriva fino in cucina.}
         question: Permettere di fumare nella veranda?
         matter: group
-        votingSide: professional
-        against: [Chiara, Irene, Silvia, Luca]
+        votingSides: [professional, psw]
+        against: [Chiara, Irene, Silvia, Luca, Nadia]
       - title: La fermata dell'autobus
         by: Karim
         notes:

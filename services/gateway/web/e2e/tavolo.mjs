@@ -132,7 +132,7 @@ export async function startTavolo({ year, tour, demo = !year && !tour, more = []
   };
   const linkOf = (name) => new RegExp(`${name}, .* (http\\S+)`).exec(said)[1];
   await start();
-  return { linkOf, base, port, start, stop, kill, snapshot, call, callAs, token, get link() { return link; }, end };
+  return { linkOf, base, port, start, stop, kill, snapshot, call, callAs, token, get link() { return link; }, get publicLink() { return /http\S+\/public\S*/.exec(said)[0]; }, end };
 }
 
 // audit returns what `tavolo audit` finds in the content of a minutes file.

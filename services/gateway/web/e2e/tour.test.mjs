@@ -1,5 +1,5 @@
 // Follows the tour of the README, and with EVERY_CHECK that of the Italian one too. The steps come from its text: the
-// test presses every name in italics, types what the README says to type, and looks for every quotation.
+// test presses the names in italics, types what the README says to type, and looks for every quotation.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, test } from "node:test";
@@ -11,19 +11,26 @@ const italian = { file: "README.it.md", heading: "Un giro di prova" };
 const step = new RegExp(
   [
     /(?:[Tt]ype|[Ss]crivi) `(?<typed>[^`]+)` in(?:to)? \*(?<field>[^*]+)\*/,
+    /(?:with|con) \*(?<mentioned>[^*]+)\*/,
     /\*(?<pressed>[^*]+)\*/,
     /["«](?<quoted>[^"»]+)["»]/,
-    /(?:Open the link of|Apri il link di) (?<person>\w+)/,
+    /(?<newWindow>a private window|una finestra privata)/,
+    /(?<=\s)(?<owner>\w+)'s window|finestra di (?<proprietaria>\w+)/,
+    /(?:[Oo]pen the link of|[Aa]pri il link di) (?<person>\w+)/,
+    /(?<publicPage>the public page|alla pagina pubblica)/,
   ]
     .map(({ source }) => source)
     .join("|"),
   "g",
 );
+const mostSteps = 6;
 
-function readSteps({ file, heading }) {
+function readActions({ file, heading }) {
   const readme = readFileSync(new URL(`../../../../${file}`, import.meta.url), "utf8");
-  const tour = new RegExp(`^## ${heading}\n(.*?)^## `, "ms").exec(readme)[1];
-  const text = tour.replace(/\*\*.*?\*\*/g, "").replace(/\s+/g, " ");
+  const list = new RegExp(`^## ${heading}\n.*?^(1\\. .*?)\n\n`, "ms").exec(readme)[1];
+  assert.ok(list.match(/^\d+\. /gm).length <= mostSteps, `${file} has more than ${mostSteps} steps`);
+
+  const text = list.replace(/\*\*.*?\*\*/g, "").replace(/\s+/g, " ");
   return [...text.matchAll(step)];
 }
 
@@ -38,47 +45,53 @@ after(async () => {
 
 const visibleText = (page, text, exact) => page.getByText(text, { exact }).filter({ visible: true });
 
-// A search for plain text ignores case, and would take the notebook's «È nel verbale: Il sabato…» for the minutes' heading.
+// A search for plain text ignores case.
 const withSameCase = (text) => new RegExp(text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"));
 
-async function follow(page, { typed, field, pressed, quoted }) {
-  if (field) {
-    const byPlaceholder = page.locator(`[placeholder="${field}"], [aria-placeholder="${field}"]`);
-    return page.getByLabel(field, { exact: true }).or(byPlaceholder).last().fill(typed);
-  }
+async function follow(page, { typed, field, pressed, mentioned, quoted }) {
+  if (field) return page.getByLabel(field, { exact: true }).fill(typed);
   if (quoted) return visibleText(page, withSameCase(quoted)).first().waitFor();
+  if (mentioned) return page.getByRole("button", { name: mentioned, exact: true }).waitFor();
 
-  // An open sheet covers the page, and an item that the note-taker is not working on has the same buttons as hers.
-  const controls = page
-    .locator(":is(dialog, body:not(:has(dialog))) :is(a, button, summary, label):not(.endings > .act)")
-    .filter({ visible: true });
-  // The small print of a row can repeat the name of its group, which is the label of another row.
-  const labelled = controls.filter({ has: visibleText(page, pressed, true).and(page.locator(":not(.small)")) });
-  return labelled
-    .or(controls.and(visibleText(page, pressed, true)))
+  return page
+    .locator(":is(dialog, body:not(:has(dialog))) :is(a, button, label)") // an open sheet covers the page
+    .filter({ visible: true })
+    .filter({ hasText: new RegExp(`^\\s*${withSameCase(pressed).source}\\s*$`) })
     .first()
     .click();
 }
 
-async function followTour(readme, demo) {
-  const steps = readSteps(readme);
-  assert.ok(steps.length >= 20, `got ${steps.length} steps in ${readme.file}, want at least 20`);
+const newWindow = async () => (await browser.newContext()).newPage();
+const countSquares = (page) => page.locator(".answer .square").count();
 
-  const page = await (await browser.newContext()).newPage();
-  for (const { 0: words, groups } of steps) {
-    await (groups.person ? page.goto(demo.linkOf(groups.person)) : follow(page, groups)).catch(async (cause) => {
+async function followTour(readme, demo) {
+  const overview = await newWindow();
+  await overview.goto(demo.linkOf("Vera"));
+  const squaresBefore = await countSquares(overview);
+
+  const windows = {};
+  let page = await newWindow();
+  const act = async ({ newWindow: opensWindow, owner, proprietaria, person, publicPage, ...onPage }) => {
+    if (opensWindow) page = await newWindow();
+    else if (owner ?? proprietaria) page = windows[owner ?? proprietaria];
+    else if (publicPage) await page.goto(demo.publicLink);
+    else if (person) {
+      windows[person] = page;
+      await page.goto(demo.linkOf(person));
+    } else await follow(page, onPage);
+  };
+  const actions = readActions(readme);
+  for (const { 0: words, groups } of actions) {
+    await act(groups).catch(async (cause) => {
       throw new Error(`cannot follow ${words}; the screen says:\n${await page.locator("body").innerText()}`, { cause });
     });
   }
 
-  const [decision, role, reason] = steps.slice(-3).map(({ groups }) => groups.quoted);
-  const row = await page.getByRole("row").filter({ hasText: decision }).innerText();
-  assert.ok(row.includes(role) && row.includes(reason), `the decision's row says: ${row}`);
-  assert.equal(
-    await page.locator("select[name=period]").inputValue(),
-    "all",
-    "in January, one year would be nearly empty",
-  );
+  assert.notEqual(windows.Anna, windows.Chiara, "Anna votes in a window of her own");
+  const [, firstEntry] = /<entry>.*?<title>(.*?)<\/title>/s.exec(await page.locator("body").innerText());
+  assert.ok(firstEntry.startsWith(actions.at(-1).groups.quoted), `the feed begins with: ${firstEntry}`);
+  await overview.reload();
+  assert.equal(await countSquares(overview), squaresBefore + 1, "squares on the overview");
 }
 
 test("The demo's year of requests and answers prints on one page", async () => {
@@ -99,7 +112,7 @@ test("The demo's first address sends a newcomer to the terminal", async () => {
   await visibleText(page, "Open one of the links in the terminal").waitFor();
 });
 
-test("The README's tour leads from a meeting to one person's role", () => followTour(english, tavolo));
+test("The README's tour leads from a vote to its role and its feed", () => followTour(english, tavolo));
 
 test("The Italian README's tour leads there too", { skip: !process.env.EVERY_CHECK }, async (t) => {
   const demo = await startTavolo({ tour: "it" });
