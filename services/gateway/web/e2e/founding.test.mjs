@@ -6,7 +6,7 @@ import { hasCopy } from "./committee.mjs";
 import { beginElection } from "./console.mjs";
 import { handOver } from "./entering.mjs";
 import { endGroup, found } from "./founding.mjs";
-import { inspect, listen, settled, tidy, turn } from "./screens.mjs";
+import { inspect, inspectInEachLanguage, listen, settled, tidy, turn } from "./screens.mjs";
 import { countTaps, tapsIn } from "./taps.mjs";
 import { becomes, enterAs, open, startBrowser, startTavolo, until } from "./tavolo.mjs";
 
@@ -39,7 +39,7 @@ after(async () => {
 
 async function look(name) {
   await tidy(page, `founding-${name}`);
-  await inspect(page, "it");
+  await (name === "rule" ? inspectInEachLanguage(page) : inspect(page, "it"));
 }
 
 test("From the first link to a meeting of nine named members in at most 15 taps", async (t) => {

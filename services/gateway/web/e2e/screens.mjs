@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { accessible, everyRule } from "./axe.mjs";
+import { brokenWords } from "./brokenwords.mjs";
 import { gulpease, isSentence, passages } from "./gulpease.mjs";
 import { holds, read } from "./tavolo.mjs";
 
@@ -249,6 +250,8 @@ export async function inspect(page, language, diagnostic = () => {}) {
   const [spoken, title] = await page.evaluate(() => [document.documentElement.lang, document.title]);
   assert.equal(spoken, language);
   assert.match(title, / – Tavolo$/);
+  await resize(page, 390);
+  assert.deepEqual(await page.evaluate(brokenWords), [], `words that break at 390 px (${language})`);
   await (language === "it" ? fitsAndIsAccessible(page) : fits(page, 320));
   const said = await page.evaluate(passages);
   if (least[language]) {
