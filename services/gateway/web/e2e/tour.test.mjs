@@ -6,8 +6,8 @@ import { after, before, test } from "node:test";
 import { languages } from "./screens.mjs";
 import { startBrowser, startTavolo } from "./tavolo.mjs";
 
-const english = { file: "README.md", heading: "A tour" };
-const italian = { file: "README.it.md", heading: "Un giro di prova" };
+const english = { file: "README.md", heading: "A tour", viewport: { width: 1280, height: 720 } };
+const italian = { file: "README.it.md", heading: "Un giro di prova", viewport: { width: 390, height: 844 } };
 const step = new RegExp(
   [
     /(?:[Tt]ype|[Ss]crivi) `(?<typed>[^`]+)` in(?:to)? \*(?<field>[^*]+)\*/,
@@ -17,7 +17,7 @@ const step = new RegExp(
     /(?<newWindow>a private window|una finestra privata)/,
     /(?<=\s)(?<owner>\w+)'s window|finestra di (?<proprietaria>\w+)/,
     /(?:[Oo]pen the link of|[Aa]pri il link di) (?<person>\w+)/,
-    /(?<publicPage>the public page|alla pagina pubblica)/,
+    /(?<publicPage>the public page|la pagina pubblica)/,
   ]
     .map(({ source }) => source)
     .join("|"),
@@ -57,14 +57,15 @@ async function follow(page, { typed, field, pressed, mentioned, quoted }) {
     .locator(":is(dialog, body:not(:has(dialog))) :is(a, button, label)") // an open sheet covers the page
     .filter({ visible: true })
     .filter({ hasText: new RegExp(`^\\s*${withSameCase(pressed).source}\\s*$`) })
+    .or(page.locator(`[data-number="${pressed}"]`)) // a style sheet draws the number of an item
     .first()
     .click();
 }
 
-const newWindow = async () => (await browser.newContext()).newPage();
 const countSquares = (page) => page.locator(".answer .square").count();
 
 async function followTour(readme, demo) {
+  const newWindow = async () => (await browser.newContext({ viewport: readme.viewport })).newPage();
   const overview = await newWindow();
   await overview.goto(demo.linkOf("Vera"));
   const squaresBefore = await countSquares(overview);
@@ -114,7 +115,7 @@ test("The demo's first address sends a newcomer to the terminal", async () => {
 
 test("The README's tour leads from a vote to its role and its feed", () => followTour(english, tavolo));
 
-test("The Italian README's tour leads there too", { skip: !process.env.EVERY_CHECK }, async (t) => {
+test("The Italian README's tour leads there on a phone", { skip: !process.env.EVERY_CHECK }, async (t) => {
   const demo = await startTavolo({ tour: "it" });
   t.after(() => demo.end());
   await followTour(italian, demo);
