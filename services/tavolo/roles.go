@@ -127,7 +127,7 @@ func (c *rolesCmd) summarise(ctx context.Context, t *terminal.Terminal) error {
 		return err
 	}
 	if len(departmentResults.GetHeadlines()) > 0 {
-		printer.PrintDepartmentSummaries(t.Out, departmentResults.Headlines)
+		printer.PrintDepartmentSummaries(t.Out, userGroup, departmentResults.Headlines)
 	}
 
 	return nil

@@ -17,6 +17,8 @@ import (
 
 	"tavolo/internal/locale/italy"
 	"tavolo/internal/wording/firstpagetext"
+	"tavolo/pkg/catalogue"
+	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
 	"tavolo/pkg/headlinetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -86,7 +88,7 @@ func (r Report) Print(w io.Writer, allFindings bool) error {
 	if err := printDepartments(w, departments.Rows); err != nil {
 		return err
 	}
-	PrintDepartmentSummaries(w, r.DepartmentSummaries)
+	PrintDepartmentSummaries(w, userDefinition, r.DepartmentSummaries)
 
 	if err := printTable3(w, r.Table3); err != nil {
 		return err
@@ -118,8 +120,11 @@ func printDepartments(w io.Writer, rows []*apiv1.LedgerRow) error {
 
 // PrintDepartmentSummaries prints, for each department, the evidence behind the overall role of its service users and
 // any cautions about that result.
-func PrintDepartmentSummaries(w io.Writer, headlines []*apiv1.Headline) {
+func PrintDepartmentSummaries(w io.Writer, who string, headlines []*apiv1.Headline) {
 	printHeading(w, "report/cautions")
+	if who == evidence.Broad { // the sentences below say "service users" in both views
+		printRow(w, "  "+catalogue.Pages.Say(terminal.Language(), "page/report-how-broad"))
+	}
 
 	sentences := headlinetext.Writer{Language: terminal.Language()}
 	for _, headline := range headlines {
