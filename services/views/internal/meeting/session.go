@@ -104,6 +104,8 @@ func readSession(ctx context.Context, ws *store.Workspace, id string, forMinutes
 	errs[7] = r.loadCalledOff(ctx, ws)
 	if !forMinutes && r.meeting.Session.CanEndByItself() {
 		r.lastEntryAt, r.earlierEnd, errs[8] = aggregate.LastEntryAt(r.meeting, ws.Loader(ctx))
+		// Each gesture sends this time to every phone, so it drops its fraction. It must not fall before the entry.
+		r.lastEntryAt = r.lastEntryAt.Add(time.Second - 1).Truncate(time.Second)
 	}
 	if !forMinutes {
 		errs[6] = cmp.Or(errs[6], r.loadPostponements(ctx, ws), r.loadLaterNotes(ctx, ws))
