@@ -4,6 +4,8 @@ import (
 	"archive/zip"
 	"bytes"
 	"encoding/xml"
+	"fmt"
+	"hash/crc32"
 	"io"
 	"regexp"
 	"slices"
@@ -52,30 +54,48 @@ func NewOfficeFormat(source string, entries ...string) OfficeFormat {
 // Write renders the format's XML templates with data, and writes the resulting ZIP archive to w.
 func (f OfficeFormat) Write(w io.Writer, data any) error {
 	archive := zip.NewWriter(w)
-	addEntry := func(name string, compression uint16, content []byte) error {
-		entry, err := archive.CreateHeader(&zip.FileHeader{Name: name, Method: compression})
-		if err != nil {
-			return err
-		}
-		_, err = entry.Write(content)
-		return err
-	}
 
 	for _, name := range f.entries {
-		content, compression := bytes.NewBufferString(xmlDeclaration), zip.Deflate
+		content, addEntry := bytes.NewBufferString(xmlDeclaration), addCompressed
 		// Programs read an OpenDocument type at a fixed offset, and a picture is compressed already.
 		if name == "mimetype" || strings.HasSuffix(name, ".png") {
-			content, compression = &bytes.Buffer{}, zip.Store
+			content, addEntry = &bytes.Buffer{}, addUncompressed
 		}
 		if err := f.templates().ExecuteTemplate(content, name, data); err != nil {
 			return err
 		}
-		if err := addEntry(name, compression, content.Bytes()); err != nil {
-			return err
+		if err := addEntry(archive, name, content.Bytes()); err != nil {
+			return fmt.Errorf("add %s to the archive: %w", name, err)
 		}
 	}
 
 	return archive.Close()
+}
+
+func addCompressed(archive *zip.Writer, name string, content []byte) error {
+	entry, err := archive.Create(name)
+	if err != nil {
+		return err
+	}
+	_, err = entry.Write(content)
+	return err
+}
+
+// addUncompressed puts the size and the checksum into the entry's header. CreateHeader would append them in a data
+// descriptor, and LibreOffice 24.8 and newer refuse a file with an uncompressed entry that has one.
+func addUncompressed(archive *zip.Writer, name string, content []byte) error {
+	const zipVersion = 20 // 2.0, as in the other entries
+
+	size := uint64(len(content))
+	entry, err := archive.CreateRaw(&zip.FileHeader{
+		Name: name, Method: zip.Store, CreatorVersion: zipVersion, ReaderVersion: zipVersion,
+		CRC32: crc32.ChecksumIEEE(content), CompressedSize64: size, UncompressedSize64: size,
+	})
+	if err != nil {
+		return err
+	}
+	_, err = entry.Write(content)
+	return err
 }
 
 const xmlDeclaration = `<?xml version="1.0" encoding="UTF-8" standalone="yes"?>` + "\n"
