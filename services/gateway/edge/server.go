@@ -1,12 +1,10 @@
 package edge
 
 import (
-	"bufio"
 	"fmt"
 	"io"
 	"log"
 	"maps"
-	"net"
 	"net/http"
 	"runtime"
 	"runtime/debug"
@@ -71,8 +69,6 @@ const (
 	maxHeaderBytes = 16 << 10
 	// idleTimeout is how long an unused connection stays open.
 	idleTimeout = 2 * time.Minute
-	// responseTimeout limits the time in which a client must read a response.
-	responseTimeout = 30 * time.Second
 )
 
 // contentSecurity allows the web client's resources from this origin only, and no inline script or style.
@@ -278,37 +274,3 @@ func (e *Edge) limitConcurrency(
 		next.ServeHTTP(w, r)
 	})
 }
-
-// responseWriter records whether the response headers were sent, and sets the write deadline when they are.
-type responseWriter struct {
-	http.ResponseWriter
-	request     *http.Request
-	headersSent bool
-}
-
-// WriteHeader sends the status and starts the write deadline.
-func (w *responseWriter) WriteHeader(status int) {
-	if !w.headersSent {
-		w.headersSent = true
-		// Ignore the error, which occurs only with test writers that do not support deadlines.
-		_ = http.NewResponseController(w.ResponseWriter).SetWriteDeadline(time.Now().Add(responseTimeout))
-	}
-	w.ResponseWriter.WriteHeader(status)
-}
-
-// Write sends the status first if that has not happened.
-func (w *responseWriter) Write(p []byte) (int, error) {
-	if !w.headersSent {
-		w.WriteHeader(http.StatusOK)
-	}
-	return w.ResponseWriter.Write(p)
-}
-
-// Hijack takes over the connection for a WebSocket.
-func (w *responseWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
-	w.headersSent = true
-	return http.NewResponseController(w.ResponseWriter).Hijack()
-}
-
-// Unwrap supports http.ResponseController.
-func (w *responseWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }

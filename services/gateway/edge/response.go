@@ -1,0 +1,66 @@
+package edge
+
+import (
+	"bufio"
+	"net"
+	"net/http"
+	"time"
+)
+
+// A client must read each write within writeTimeout, plus timePerByte for its size. One deadline for the whole response
+// would end a large download on a slow line.
+const (
+	writeTimeout = 30 * time.Second
+	timePerByte  = 8 * time.Second / 200_000 // 200 kbit/s
+)
+
+// responseWriter records whether the response headers were sent, and sets the deadline of each write.
+type responseWriter struct {
+	http.ResponseWriter
+	request        *http.Request
+	headersSent    bool
+	hasOwnDeadline bool
+}
+
+// WriteHeader sends the status and starts the write deadline.
+func (w *responseWriter) WriteHeader(status int) {
+	if !w.headersSent {
+		w.headersSent = true
+		w.allowTimeFor(0)
+	}
+	w.ResponseWriter.WriteHeader(status)
+}
+
+// Write sends the status first if that has not happened.
+func (w *responseWriter) Write(p []byte) (int, error) {
+	if !w.headersSent {
+		w.WriteHeader(http.StatusOK)
+	}
+	w.allowTimeFor(len(p))
+	return w.ResponseWriter.Write(p)
+}
+
+func (w *responseWriter) allowTimeFor(bytes int) {
+	if w.hasOwnDeadline {
+		return
+	}
+
+	// Ignore the error, which occurs only with test writers that do not support deadlines.
+	deadline := time.Now().Add(writeTimeout + time.Duration(bytes)*timePerByte)
+	_ = http.NewResponseController(w.ResponseWriter).SetWriteDeadline(deadline)
+}
+
+// SetWriteDeadline lets a stream choose its deadlines through http.ResponseController. Later writes do not move them.
+func (w *responseWriter) SetWriteDeadline(deadline time.Time) error {
+	w.hasOwnDeadline = true
+	return http.NewResponseController(w.ResponseWriter).SetWriteDeadline(deadline)
+}
+
+// Hijack takes over the connection for a WebSocket.
+func (w *responseWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
+	w.headersSent = true
+	return http.NewResponseController(w.ResponseWriter).Hijack()
+}
+
+// Unwrap supports http.ResponseController.
+func (w *responseWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
