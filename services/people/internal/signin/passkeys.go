@@ -321,6 +321,12 @@ func (p passkeys) verify(tx *accountdb.Tx, challenge answeredChallenge) (account
 		return "", err
 	}
 
+	// The library refuses a passkey whose flag "backup eligible" has changed, as it does when a phone begins to sync its
+	// passkeys. WebAuthn leaves that to the site, and no rule of Tavolo depends on the flag.
+	for i := range owner.passkeys {
+		owner.passkeys[i].Flags.BackupEligible = assertion.Response.AuthenticatorData.Flags.HasBackupEligible()
+	}
+
 	var credential *webauthn.Credential
 	if len(challenge.session.UserID) > 0 {
 		credential, err = challenge.relyingParty.ValidateLogin(owner, challenge.session, assertion)

@@ -154,3 +154,32 @@ func TestAPasskeyIsValidForItsPageAndPersonOnly(t *testing.T) {
 	s.AdvanceClock(6 * time.Minute)
 	WantCode(t, giulia.send(late), "account/wrong-passkey")
 }
+
+func TestAPasskeyMayChangeItsBackupEligibility(t *testing.T) {
+	t.Parallel()
+
+	for _, wasEligible := range []bool{false, true} {
+		s := StartWithLink(t)
+		giulia := newKeyHolder(s, "Giulia")
+		giulia.authenticator.Options.BackupEligible = wasEligible
+		NoError(t, giulia.use(toCreate))
+
+		giulia.authenticator.Options.BackupEligible = !wasEligible
+		secondPhone := giulia
+		secondPhone.person = &peoplev1.IdentifyResponse{}
+
+		forged := secondPhone
+		forged.key.Key = newCredential(s).Key
+		WantCode(t, forged.use(toSignIn), "account/wrong-passkey")
+
+		contradictory := secondPhone // backed up, although it cannot be
+		contradictory.authenticator.Options.BackupEligible, contradictory.authenticator.Options.BackupState = false, true
+		WantCode(t, contradictory.use(toSignIn), "account/wrong-passkey")
+
+		NoError(t, secondPhone.use(toSignIn))
+		wantSecondDevice(s, "second phone", giulia.person)
+
+		giulia.authenticator.Options.BackupEligible = wasEligible
+		NoError(t, giulia.use(toConfirm))
+	}
+}
