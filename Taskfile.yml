@@ -39,13 +39,18 @@ tasks:
     cmds: ["deploy/run-services.sh {{.CLI_ARGS}}"]
     interactive: true
 
+  node:
+    internal: true
+    run: once
+    silent: true
+    cmds: [deploy/need-node.sh]
+
   client:
     desc: Build the web client.
+    deps: [node]
     run: once
     silent: true
     dir: services/gateway/web
-    preconditions:
-      - {sh: "command -v npm", msg: "node is missing (20 or newer): the web client is built with it. On Debian: apt-get install nodejs npm"}
     cmds:
       - echo "Building the web client. The first time, npm downloads its libraries."
       - test -d node_modules && test node_modules/.package-lock.json -nt package-lock.json || npm ci --ignore-scripts --no-audit --no-fund
@@ -64,10 +69,11 @@ tasks:
       - ../../../internal/**/*.json
       - ../../../pkg/catalogue/*/*.json
       - ../../../pkg/domain/workspace/suggested.json
-    generates: [dist/index.html]
+    generates: [dist/index.html, .screens.json]
 
   # These packages do not embed the client, so they use the processors while npm waits for the network.
   libraries:
+    deps: [node] # so that the advice on node stands alone
     internal: true
     silent: true
     preconditions:
@@ -121,6 +127,7 @@ tasks:
 
   test-programs:
     desc: Install the browser, the proxies and the other programs that the tests need, or name what is missing.
+    deps: [node]
     run: when_changed
     interactive: true
     silent: true
@@ -199,7 +206,7 @@ tasks:
   check:
     desc: Every check of the source, the contract and the libraries. It goes on after a failure.
     deps: [client]
-    cmds: ["{{.TESTALL}} each format types biome imports proto-lint proto-breaking generated vulnerable vet staticcheck"]
+    cmds: ["{{.TESTALL}} each format types biome imports weights proto-lint proto-breaking generated vulnerable vet staticcheck"]
 
   vet:
     desc: Refuse what go vet finds.
@@ -227,6 +234,12 @@ tasks:
     dir: services/gateway/web
     cmds: ["{{.DEPCRUISE}} src"]
 
+  weights:
+    desc: Refuse a screen of the client that loads more than its budget, and list what each loads.
+    deps: [client]
+    dir: services/gateway/web
+    cmds: [node weights.mjs]
+
   format:
     desc: Refuse Go files that gofmt would change.
     cmds:
@@ -234,8 +247,7 @@ tasks:
 
   proto:
     desc: The contract. Lint, no breaking change against what was published, generated code is what the contract says.
-    preconditions:
-      - {sh: "command -v npx", msg: "node is missing (20 or newer): buf is fetched with npx. On Debian: apt-get install nodejs npm"}
+    deps: [node]
     cmds: [{task: proto-lint}, {task: proto-breaking}, {task: generated}]
 
   proto-lint:

@@ -3,19 +3,12 @@ import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { promisify } from "node:util";
-import { brotliCompress, constants, gzipSync } from "node:zlib";
+import { brotliCompress, constants } from "node:zlib";
 import * as esbuild from "esbuild";
 import { PurgeCSS } from "purgecss";
 import { forOldest, missingInScript, missingInStyle } from "./browsers.mjs";
 import { copies } from "./copies.mjs";
 import { languages, partsApart, shortKeys, wordsModule, wordsOf } from "./words.mjs";
-
-// The most KB that a screen may load, compressed, without fonts. Phones on poor lines must not wait noticeably longer after an update.
-const most = {
-  frame: 13,
-  decision: 63.7, enter: 60.1, following: 56.3, home: 68.7, settings: 62.1, me: 67.8, nowhere: 50.5, past: 90.5, projector: 62.9, session: 65.4,
-  "session with preparing": 84.9, "session with charter": 85.5,
-};
 
 const out = "dist", assets = join(out, "assets");
 for (const name of readdirSync(out)) if (name !== ".keep") rmSync(join(out, name), { recursive: true });
@@ -133,17 +126,11 @@ for (const names of [["minutes.css", "numbering.css"], ["people.css"]]) {
   hashed(names[0], (await esbuild.transform(rules, { loader: "css", minify: true, ...forOldest })).code);
 }
 
-// A screen loads the start, its own file, what these share with others, the style and the words of one language.
-const size = (file) => gzipSync(readFileSync(join(assets, basename(file)))).length;
 const outputs = scripts.metafile.outputs;
 const entry = basename(Object.keys(outputs).find((name) => Object.keys(outputs[name].inputs).includes("src/main.tsx")));
 const built = (source) => Object.keys(outputs).find((name) => outputs[name].entryPoint === source);
 rmSync(built("src/main.tsx")); // it only names the file in which the build put what begins
 const needs = (file, all) => needsOf(outputs, file, all);
-const kb = (bytes) => (bytes / 1024).toFixed(1);
-const sum = (files) => [...files].reduce((bytes, file) => bytes + size(file), 0);
-const css = size(style) + size(warm);
-const longest = (part = "") => Math.max(...languages.map((l) => size(wordsFile(l + part))));
 const apart = { following: ["-following"], past: ["-past", "-notebook", "-attendance"], home: ["-entering", "-home"], enter: ["-entering"], me: ["-entering", "-forgetting", "-profile"], settings: ["-entering", "-preparing"] };
 // The page, and one a screen and language which names at once all that it will need, so that nothing is asked for only when something else has come.
 const escape = (text) => text.replace(/&/g, "&amp;").replace(/</g, "&lt;");
@@ -186,21 +173,13 @@ await Promise.all(readdirSync(assets).filter((name) => /\.(css|js)$/.test(name))
   writeFileSync(join(assets, `${file}.br`), await promisify(brotliCompress)(data, { params: { [constants.BROTLI_PARAM_MODE]: constants.BROTLI_MODE_TEXT, [constants.BROTLI_PARAM_SIZE_HINT]: data.length } }));
 }));
 
-const weights = [`KB gzip: style ${kb(css)}, words ${kb(longest())} (${partsApart.map((p) => `${p} ${kb(longest(`-${p}`))}`).join(", ")})`];
-const tooHeavy = [];
-const weigh = (name, bytes, says = "") => {
-  weights.push(`${name.padEnd(10)} ${says}${kb(bytes)} of ${most[name]}`);
-  if (!(bytes <= most[name] * 1024)) tooHeavy.push(`${name} loads ${kb(bytes)} KB, more than ${most[name]}`);
-};
-weigh("frame", size(built("src/frame.tsx")) + size(frameStyle)); // in addition to every screen but the room and the projector
-for (const name of screens) {
-  const script = sum(scriptsOf(name));
-  const words = longest() + (apart[name] ?? []).reduce((bytes, part) => bytes + longest(part), 0);
-  weigh(name, script + css + words, `script ${kb(script)} + style + words ${kb(words)} = `);
-}
-// Before a meeting participants prepare on the same page, with what that needs; and while it goes on, the facilitator writes a charter.
-for (const [what, file, part] of [["preparing", "src/preparing/prepare.tsx", "-preparing"], ["charter", "src/deciding/wizard.tsx", "-charter"]]) {
-  weigh(`session with ${what}`, sum(needs(built(file), scriptsOf("session"))) + css + longest() + longest("-behind") + longest(part));
-}
-if (tooHeavy.length > 0 || process.argv.includes("--weights")) console.log(weights.join("\n"));
-if (tooHeavy.length > 0) throw new Error(tooHeavy.join("\n"));
+// For weights.mjs: a screen loads the start, its own file, what these share with others, the style and the words of one language.
+const loading = (files, parts) => ({ files: [...files, style, warm].map((file) => basename(file)), words: ["", ...parts].map((part) => languages.map((l) => wordsFile(l + part))) });
+const inSession = (file) => needs(built(file), scriptsOf("session"));
+writeFileSync(".screens.json", JSON.stringify({
+  frame: { files: [basename(built("src/frame.tsx")), frameStyle], words: [] }, // in addition to every screen but the room and the projector
+  ...Object.fromEntries(screens.map((name) => [name, loading(scriptsOf(name), apart[name] ?? [])])),
+  // Before a meeting participants prepare on the same page, with what that needs; and while it goes on, the facilitator writes a charter.
+  "session with preparing": loading(inSession("src/preparing/prepare.tsx"), ["-behind", "-preparing"]),
+  "session with charter": loading(inSession("src/deciding/wizard.tsx"), ["-behind", "-charter"]),
+}));

@@ -1,0 +1,43 @@
+// Lists what each screen of the built client loads, and fails if that is over its budget. It is no part of the build,
+// because the sizes depend on the zlib that node links.
+import { readFileSync } from "node:fs";
+import { gzipSync } from "node:zlib";
+
+/**
+ * The most KB that a screen may load, compressed, without fonts. Phones on poor lines must not wait noticeably longer
+ * after an update.
+ * @type {Record<string, number>}
+ */
+const budgets = {
+  frame: 13,
+  decision: 63.7,
+  enter: 60.1,
+  following: 56.3,
+  home: 68.7,
+  settings: 62.1,
+  me: 67.8,
+  nowhere: 50.5,
+  past: 90.5,
+  projector: 62.9,
+  session: 65.4,
+  "session with preparing": 84.9,
+  "session with charter": 85.5,
+};
+
+/**
+ * The build writes this list. Each part of the words has one file for each language, and the largest counts.
+ * @type {Record<string, {files: string[], words: string[][]}>}
+ */
+const screens = JSON.parse(readFileSync(".screens.json", "utf8"));
+
+/** @param {string} file */
+const kilobytes = (file) => gzipSync(readFileSync(`dist/assets/${file}`)).length / 1024;
+
+for (const [name, { files, words }] of Object.entries(screens)) {
+  const sizes = [...files.map(kilobytes), ...words.map((part) => Math.max(...part.map(kilobytes)))];
+  const weight = sizes.reduce((sum, size) => sum + size);
+  const fits = weight <= budgets[name];
+
+  console.log(`${name.padEnd(22)} ${weight.toFixed(2)} of ${budgets[name]} KB${fits ? "" : ": too heavy"}`);
+  if (!fits) process.exitCode = 1;
+}
