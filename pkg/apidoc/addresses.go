@@ -26,9 +26,9 @@ type address struct {
 	ID, Tag, Method, Path, Summary string
 	// Access is a grant, "anyone", or the kind of token: "subscription" or "metrics".
 	Access string
-	// Type is the media type of the response.
-	Type string
-	// Body names the schema of the response, if it lists feed entries: "feed" or "entries".
+	// Types are the media types that the response can have.
+	Types []string
+	// Body names the schema of the response, if it has one: "feed", "entries" or "status".
 	Body       string
 	Parameters []string
 }
@@ -49,7 +49,7 @@ func (b *openAPIBuilder) body(a address) object {
 	case "feed":
 		item := with(object{
 			"id": text, "url": text, "title": text, "content_text": text, "date_published": text,
-			"_tavolo": b.ref((*feedv1.Entry)(nil).ProtoReflect().Descriptor()),
+			"_tavolo": b.ref((*feedv1.NumberedEntry)(nil).ProtoReflect().Descriptor()),
 		})
 		return object{"schema": with(object{"version": text, "title": text, "next_url": text, "items": listOf(item)})}
 	case "entries":
@@ -57,6 +57,8 @@ func (b *openAPIBuilder) body(a address) object {
 			"subscription": text, "completeTo": text, "more": object{"type": "boolean"}, "next": text,
 			"entries": listOf(b.ref((*feedv1.NumberedEntry)(nil).ProtoReflect().Descriptor())),
 		})}
+	case "status":
+		return object{"schema": with(object{"status": text})}
 	}
 	return object{}
 }
@@ -67,11 +69,16 @@ func (b *openAPIBuilder) addressOperation(book addressBook, a address) object {
 		parameters = append(parameters, book.Parameters[key])
 	}
 
+	content := object{}
+	for _, mediaType := range a.Types {
+		content[mediaType] = b.body(a)
+	}
+
 	operation := object{
 		"operationId": a.ID, "tags": []string{a.Tag}, "summary": firstSentence(a.Summary), "description": a.Summary,
 		"parameters": parameters,
 		"responses": object{
-			"200":     object{"description": firstSentence(a.Summary), "content": object{a.Type: b.body(a)}},
+			"200":     object{"description": firstSentence(a.Summary), "content": content},
 			"default": b.Responses.Refusal,
 		},
 	}

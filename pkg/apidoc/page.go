@@ -140,7 +140,7 @@ func newPageAddress(book addressBook, a address) pageMethod {
 		return method
 	}
 
-	parameters := pageMessage{Name: "Parameters", Description: "The response is " + a.Type + "."}
+	parameters := pageMessage{Name: "Parameters", Description: "The response is " + strings.Join(a.Types, " or ") + "."}
 	for _, key := range a.Parameters {
 		parameter := book.Parameters[key]
 		description := fmt.Sprint(parameter["description"])

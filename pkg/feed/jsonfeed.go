@@ -9,7 +9,7 @@ import (
 )
 
 // JSON Feed 1.1 (jsonfeed.org/version/1.1), newest entry first; next_url leads to older ones. The extension
-// _tavolo contains the entry itself.
+// _tavolo of an item contains the entry with its number.
 
 const jsonFeedVersion = "https://jsonfeed.org/version/1.1"
 
