@@ -1,6 +1,5 @@
 # Tavolo in a container, with the defaults of the package. `docs/install.md`, "In a container", explains it.
-#
-#   TAVOLO_PUBLIC_URL=https://tavolo.example.it docker compose -f deploy/container/compose.yaml up -d
+# Put TAVOLO_PUBLIC_URL into the file .env beside this one, so that every `docker compose up` has it.
 services:
   tavolo:
     image: tavolo

@@ -85,10 +85,13 @@ func unquote(value string) string {
 	return value
 }
 
-// envVarByFlag maps a flag to the environment variable that supplies its default in the systemd service. A key such as
-// "data" applies to all commands. A key such as "backup to" applies only to that command's flag.
+// envVarByFlag maps a flag of any command to the variable that supplies its default in the systemd service.
 var envVarByFlag = map[string]string{
 	"data": "TAVOLO_DATA", "data-of": "TAVOLO_DATA_OF", "nats": "TAVOLO_NATS", "nats-secrets": "TAVOLO_NATS_SECRETS",
+}
+
+// backupVarByFlag does the same for the folders of backups, by command and flag.
+var backupVarByFlag = map[string]string{
 	"backup to": "TAVOLO_RECORD_BACKUP", "backup keys-to": "TAVOLO_KEYS_BACKUP",
 	"restore from": "TAVOLO_RECORD_BACKUP", "restore keys-from": "TAVOLO_KEYS_BACKUP",
 }
@@ -96,15 +99,24 @@ var envVarByFlag = map[string]string{
 // resolve takes a flag's value from the installed service's settings, if neither the command line nor the environment
 // sets the flag.
 func (env serviceEnvironment) resolve(ctx *kong.Context, _ *kong.Path, flag *kong.Flag) (any, error) {
-	if !env.appliesTo(ctx) || slices.ContainsFunc(flag.Envs, isSetInEnvironment) {
+	if ctx.Selected() == nil || slices.ContainsFunc(flag.Envs, isSetInEnvironment) {
 		return nil, nil
 	}
 
-	commandAndFlag := ctx.Selected().Name + " " + flag.Name
-	if value := env[cmp.Or(envVarByFlag[flag.Name], envVarByFlag[commandAndFlag])]; value != "" {
-		return value, nil
+	var value string
+	backupVar := backupVarByFlag[ctx.Selected().Name+" "+flag.Name]
+	switch {
+	case env.appliesTo(ctx):
+		value = env[cmp.Or(envVarByFlag[flag.Name], backupVar)]
+	case backupVar != "" && isSetInEnvironment("TAVOLO_DATA") && !isDataFlagTyped(ctx):
+		// The container's image names its data folder in this way, and `tavolo serve` finds the same backups.
+		value = serviceVariable(os.Getenv("TAVOLO_DATA"), backupVar)
 	}
-	return nil, nil
+
+	if value == "" {
+		return nil, nil
+	}
+	return value, nil
 }
 
 // appliesTo reports whether a command should use the installed service's settings. That is the case if the command
@@ -112,19 +124,22 @@ func (env serviceEnvironment) resolve(ctx *kong.Context, _ *kong.Path, flag *kon
 // these settings, because a server started by hand is not the installed service.
 func (env serviceEnvironment) appliesTo(ctx *kong.Context) bool {
 	command := ctx.Selected()
-	if env == nil || command == nil || command.Name == "serve" {
+	if env == nil || command.Name == "serve" {
 		return false
 	}
 
 	hasDataFlag := slices.ContainsFunc(command.Flags, func(flag *kong.Flag) bool {
 		return flag.Name == "data" && flag.Default == defaultDataDir // `tavolo generate` has another default
 	})
-	isDataFlagSet := slices.ContainsFunc(ctx.Path, func(path *kong.Path) bool {
-		return path.Flag != nil && path.Flag.Name == "data" && !path.Resolved // typed, not supplied by a resolver
-	})
-	userChoseFolder := isDataFlagSet || isSetInEnvironment("TAVOLO_DATA")
+	userChoseFolder := isDataFlagTyped(ctx) || isSetInEnvironment("TAVOLO_DATA")
 
 	return hasDataFlag && !userChoseFolder && !localfile.Exists(defaultDataDir)
+}
+
+func isDataFlagTyped(ctx *kong.Context) bool {
+	return slices.ContainsFunc(ctx.Path, func(path *kong.Path) bool {
+		return path.Flag != nil && path.Flag.Name == "data" && !path.Resolved
+	})
 }
 
 func isSetInEnvironment(variable string) bool { return os.Getenv(variable) != "" }

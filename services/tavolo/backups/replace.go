@@ -34,6 +34,19 @@ func entriesInTheWay(dir string) (names []string, err error) {
 	return names, err
 }
 
+// clearRefusedStart empties a folder that has only the lock and the note of a start that found no data, as a new volume
+// of a container has.
+func clearRefusedStart(dir string) error {
+	names, err := entriesInTheWay(dir)
+	notes, _ := os.ReadDir(filepath.Join(dir, monitor.StatusFolder))
+	hasOnlyNote := len(notes) == 1 && notes[0].Name() == string(monitor.RefusedStartFile)
+	if !hasOnlyNote || !slices.Equal(names, []string{datadir.LockFile, monitor.StatusFolder}) || apiclient.IsRunning(dir) {
+		return err
+	}
+
+	return errors.Join(os.RemoveAll(filepath.Join(dir, monitor.StatusFolder)), os.Remove(filepath.Join(dir, datadir.LockFile)))
+}
+
 func (r *Restore) prepareFolders(ctx context.Context, t *terminal.Terminal, chosen backup.List) error {
 	var occupied []string
 	for _, dir := range r.Dirs() {
@@ -41,6 +54,9 @@ func (r *Restore) prepareFolders(ctx context.Context, t *terminal.Terminal, chos
 			return err
 		}
 
+		if err := clearRefusedStart(dir); err != nil {
+			return err
+		}
 		names, err := entriesInTheWay(dir)
 		if err := errors.Join(err, removeStagingFolders(dir)); err != nil {
 			return err
