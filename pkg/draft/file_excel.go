@@ -16,6 +16,7 @@ func openExcel(data []byte, wanted string) (*document, error) {
 		return nil, errBroken
 	}
 	defer func() { _ = book.Close() }()
+	dropFarEmptyCells(book)
 
 	var sheets []sheet
 	for _, name := range book.GetSheetList() {
@@ -33,7 +34,22 @@ func openExcel(data []byte, wanted string) (*document, error) {
 	return doc, nil
 }
 
-// excelRows stops just beyond maxRows.
+// farEmptyCellPattern matches a cell without content in the column AAA or beyond, which is far beyond maxColumns.
+var farEmptyCellPattern = lazy(`<c (?:[^<>]* )?r="[A-Z]{3}\d+"[^<>]*(?:/>|></c>)`)
+
+// dropFarEmptyCells removes what is left of formatting whole rows. excelize would allocate every cell to the left of
+// such a cell, which takes 3 MB for each row.
+func dropFarEmptyCells(book *excelize.File) {
+	book.Pkg.Range(func(name, part any) bool {
+		path, _ := name.(string)
+		if content, isBytes := part.([]byte); isBytes && strings.HasPrefix(path, "xl/worksheets/") {
+			book.Pkg.Store(name, farEmptyCellPattern().ReplaceAll(content, nil))
+		}
+		return true
+	})
+}
+
+// excelRows stops just beyond maxRows and maxColumns.
 func excelRows(book *excelize.File, sheetName string) ([][]string, error) {
 	iterator, err := book.Rows(sheetName)
 	if err != nil {
@@ -48,10 +64,13 @@ func excelRows(book *excelize.File, sheetName string) ([][]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		if row = cleanRow(row); strings.Join(row, "") != "" {
+		if row = cleanRow(row); !isEmptyRow(row) {
 			filledRows++
 		}
 		rows = append(rows, row)
+		if len(row) > maxColumns {
+			return slices.DeleteFunc(rows, isEmptyRow), nil
+		}
 	}
 	if filledRows == 0 {
 		return nil, nil
@@ -71,8 +90,10 @@ func excelRows(book *excelize.File, sheetName string) ([][]string, error) {
 			}
 		}
 	}
-	return slices.DeleteFunc(rows, func(r []string) bool { return strings.Join(r, "") == "" }), nil
+	return slices.DeleteFunc(rows, isEmptyRow), nil
 }
+
+func isEmptyRow(row []string) bool { return countFilled(row) == 0 }
 
 // repeatMergedText copies the text of each cell that is merged over several rows into the lower rows.
 func repeatMergedText(rows [][]string, merged []excelize.MergeCell) {

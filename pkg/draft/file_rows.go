@@ -11,7 +11,7 @@ import (
 func Rows(data []byte) ([][]string, error) {
 	const name = "table.csv"
 
-	// A PDF never gives rows, and Rows runs in the server's process, which does not limit a parser's time or memory.
+	// A PDF never gives rows, and can take long to read.
 	if content, _ := withoutSignatures(data); isPDF(content) {
 		return nil, errFileType
 	}

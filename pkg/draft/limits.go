@@ -72,6 +72,8 @@ func checkTableSize(rows [][]string) error {
 
 // Said is the encoder for the errors of Read: it returns one line, such as "draft/too-long found 250 most 200", that a
 // child process can pass to its parent. Refusal decodes the line. Said returns "" if err is not a *decider.Refusal.
+//
+// Deprecated: encode the *decider.Refusal itself.
 func Said(err error) string {
 	var refusal *decider.Refusal
 	if !errors.As(err, &refusal) {
@@ -88,6 +90,8 @@ func Said(err error) string {
 
 // Refusal decodes an error of Read from a line such as "draft/too-long found 250 most 200", as encoded by the function
 // Said. It returns nil if the line has no known error code.
+//
+// Deprecated: encode the *decider.Refusal itself.
 func Refusal(encoded string) error {
 	// A line has up to 7 fields: the code and three name-value pairs, sorted by name. Padding makes all safe to index.
 	fields := append(strings.Fields(encoded), make([]string, 7)...)

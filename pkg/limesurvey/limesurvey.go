@@ -13,6 +13,7 @@ import (
 	"encoding/xml"
 	"errors"
 	"io"
+	"strconv"
 	"strings"
 
 	"golang.org/x/text/encoding"
@@ -23,8 +24,11 @@ import (
 	"tavolo/pkg/decider"
 )
 
-// maxUnpackedBytes limits the uncompressed size of each file in an archive.
-const maxUnpackedBytes = 64 << 20
+// Limits of an archive. docs/rules/asking.md states them.
+const (
+	maxUnpackedBytes = 64 << 20 // the questions and the responses together
+	maxResponses     = 50_000
+)
 
 // Survey is a survey that was read from a LimeSurvey file.
 type Survey struct {
@@ -113,10 +117,21 @@ const (
 	DroppedSurveySetting Reason = "survey"
 )
 
-var errUnreadable = decider.Refuse("limesurvey/unreadable")
+var (
+	errUnreadable       = decider.Refuse("limesurvey/unreadable")
+	errTooManyResponses = decider.Refuse("limesurvey/too-many-responses",
+		"found", strconv.Itoa(maxResponses+1), "most", strconv.Itoa(maxResponses))
+)
 
-// Read parses a .lss or .lsa file. It fails with the code limesurvey/unreadable for any other file, and with
-// limesurvey/no-questions for a survey without questions.
+// tooLarge states the size in mebibytes, rounded up.
+func tooLarge(bytes uint64) error {
+	return decider.Refuse("limesurvey/too-large",
+		"found", strconv.FormatUint((bytes-1)>>20+1, 10), "most", strconv.Itoa(maxUnpackedBytes>>20))
+}
+
+// Read parses a .lss or .lsa file. It fails with the code limesurvey/unreadable for any other file, with
+// limesurvey/no-questions for a survey without questions, and with limesurvey/too-large or
+// limesurvey/too-many-responses for an archive beyond its limits.
 func Read(data []byte) (*Survey, error) {
 	if isZIP := bytes.HasPrefix(data, []byte("PK")); !isZIP {
 		return readStructure(data)
@@ -129,6 +144,7 @@ func Read(data []byte) (*Survey, error) {
 
 	var survey *Survey
 	var responsesXML []byte
+	var unpackedBytes uint64
 	for _, f := range archive.File {
 		name := strings.ToLower(f.Name)
 		isStructure, isResponses := strings.HasSuffix(name, ".lss"), strings.HasSuffix(name, "_responses.lsr")
@@ -137,6 +153,11 @@ func Read(data []byte) (*Survey, error) {
 		}
 		if strings.HasPrefix(name, "__macosx/") { // attributes that macOS adds when it packs files
 			continue
+		}
+
+		unpackedBytes += f.UncompressedSize64
+		if size := max(unpackedBytes, f.UncompressedSize64); size > maxUnpackedBytes { // the sum may overflow
+			return nil, tooLarge(size)
 		}
 
 		content, err := unpack(f)
@@ -161,6 +182,7 @@ func Read(data []byte) (*Survey, error) {
 	return survey, err
 }
 
+// unpack needs no limit, because package zip fails on an entry that is larger than it declares.
 func unpack(f *zip.File) (content []byte, err error) {
 	r, err := f.Open()
 	if err != nil {
@@ -168,12 +190,7 @@ func unpack(f *zip.File) (content []byte, err error) {
 	}
 	defer func() { err = errors.Join(err, r.Close()) }()
 
-	content, err = io.ReadAll(io.LimitReader(r, maxUnpackedBytes+1))
-	if len(content) > maxUnpackedBytes {
-		return nil, errUnreadable
-	}
-
-	return content, err
+	return io.ReadAll(r)
 }
 
 // record is one row of a table in a LimeSurvey file, by field name.
@@ -232,6 +249,9 @@ func readTables(data []byte) (map[string][]record, error) {
 				table := path[len(path)-2]
 				tables[table] = append(tables[table], row)
 				row = nil
+				if len(tables["responses"]) > maxResponses {
+					return nil, errTooManyResponses
+				}
 			case isInRow:
 				row[name] = text.String()
 			case name == "fieldname" && len(path) >= 2: // <table><fields><fieldname> declares a column

@@ -78,6 +78,10 @@ type Options struct {
 	// ExtractMinutes extracts draft minutes from an uploaded document. If it is nil, ReadDocument fails with
 	// gateway/no-import.
 	ExtractMinutes func(ctx context.Context, req *apiv1.ReadDocumentRequest) (*apiv1.ReadDocumentResponse, error)
+	// CheckMinutes, if it is not nil, may refuse a minutes file before a service parses it.
+	CheckMinutes func(ctx context.Context, name string, file []byte) error
+	// Uploads read the files that pages receive. The forms of questionnaires need them.
+	Uploads site.UploadReaders
 	// Sentence translates an error code into a message for users. It takes the language (it, en or it-x-facile) and the
 	// error's arguments. If it returns "", the code itself is shown.
 	Sentence func(code, lang string, args map[string]string) string
@@ -254,7 +258,8 @@ func (g *Gateway) buildAPI(limits edge.Limits) error {
 	g.api = rpc.New(rpc.Config{
 		Conn: options.Conn, Logger: options.Logger, Limits: limits, Replies: g.replies, Guard: g.guard, Edge: g.edge,
 		Methods: methods, Version: options.Version, Import: options.Import, ExtractMinutes: options.ExtractMinutes,
-		BlindVotes: options.BlindVotes, HasDemoLinks: options.DemoLink != nil, Now: options.Clock,
+		CheckMinutes: options.CheckMinutes,
+		BlindVotes:   options.BlindVotes, HasDemoLinks: options.DemoLink != nil, Now: options.Clock,
 	})
 
 	return nil
@@ -285,7 +290,7 @@ func (g *Gateway) startServing(limits Limits) (err error) {
 	g.site = &site.Site{
 		Conn: options.Conn, Limits: limits.Edge, Replies: g.replies, Guard: g.guard, Edge: g.edge, API: g.api,
 		Files: g.files, Style: options.Style, ReadersURL: options.ReadersURL, Web: g.serveWebClient,
-		ServerState: g.healthForAdmin, Now: options.Clock,
+		ServerState: g.healthForAdmin, Now: options.Clock, Uploads: options.Uploads,
 		CodeKey: []byte(access.NewSecret(access.TokenBytes)),
 	}
 

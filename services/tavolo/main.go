@@ -142,8 +142,7 @@ func newParser(t *terminal.Terminal, exit func(int)) (*kong.Kong, error) {
 	return parser, err
 }
 
-// readDocumentCmd is a hidden command that extracts the text of one document from standard input. The server runs it as
-// a child process.
+// readDocumentCmd is a hidden command that reads one upload from standard input. The server runs it as a child process.
 type readDocumentCmd struct{}
 
 func (readDocumentCmd) Run(t *terminal.Terminal) error { return docreader.RunChild(os.Stdin, t.Out) }

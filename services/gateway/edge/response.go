@@ -45,9 +45,9 @@ func (w *responseWriter) allowTimeFor(bytes int) {
 		return
 	}
 
+	timeout := writeTimeout + time.Duration(bytes)*timePerByte
 	// Ignore the error, which occurs only with test writers that do not support deadlines.
-	deadline := time.Now().Add(writeTimeout + time.Duration(bytes)*timePerByte)
-	_ = http.NewResponseController(w.ResponseWriter).SetWriteDeadline(deadline)
+	_ = http.NewResponseController(w.ResponseWriter).SetWriteDeadline(time.Now().Add(timeout))
 }
 
 // SetWriteDeadline lets a stream choose its deadlines through http.ResponseController. Later writes do not move them.

@@ -403,5 +403,6 @@ var (
 var (
 	ImportMinutes = apiHandler((*API).importMinutes, noRedaction, withFile(16), allowMinutesToken, withoutTarget)
 	_             = apiHandler((*API).readDocument, noRedaction, withFile(8))
-	_             = apiQuery(query.PreviewMinutes, noRedaction, logAdministrator(access.ReadOfGroup))
+	_             = apiQuery(query.PreviewMinutes, noRedaction, logAdministrator(access.ReadOfGroup)).
+			preparedBy((*API).checkPreviewed)
 )

@@ -31,6 +31,9 @@ func (api *API) importMinutes(
 	if api.Import == nil {
 		return nil, decider.Refuse("gateway/no-import")
 	}
+	if err := api.checkMinutes(ctx, req.Name, req.File); err != nil {
+		return nil, err
+	}
 
 	method := api.method(req)
 	permit := func(workspace, initiative string, commands ...*commandv1.Command) error {
@@ -60,6 +63,17 @@ func (api *API) importMinutes(
 	}
 
 	return api.Import(ctx, req, permit)
+}
+
+func (api *API) checkPreviewed(ctx context.Context, _ *access.Request, preview *apiv1.PreviewMinutesRequest) error {
+	return api.checkMinutes(ctx, "minutes", preview.File)
+}
+
+func (api *API) checkMinutes(ctx context.Context, name string, file []byte) error {
+	if api.CheckMinutes == nil {
+		return nil
+	}
+	return api.CheckMinutes(ctx, name, file)
 }
 
 // Evaluators (outside readers) are rejected. Facilitators get the whole file. Everyone else gets it without the

@@ -39,6 +39,8 @@ type Config struct {
 	Import func(ctx context.Context, req *apiv1.ImportMinutesRequest, permit ImportPermit) (*commandv1.Receipt, error)
 	// ExtractMinutes extracts draft minutes from a document. If it is nil, ReadDocument fails with gateway/no-import.
 	ExtractMinutes func(ctx context.Context, req *apiv1.ReadDocumentRequest) (*apiv1.ReadDocumentResponse, error)
+	// CheckMinutes, if it is not nil, may refuse a minutes file before a service parses it.
+	CheckMinutes func(ctx context.Context, name string, file []byte) error
 	// BlindVotes tells the web client to offer secret votes in which ballots are authorized by blind signatures.
 	BlindVotes bool
 	// HasDemoLinks tells the web client to send newcomers to the links in the terminal.

@@ -32,6 +32,7 @@ type Site struct {
 	Edge    *edge.Edge
 	API     *rpc.API
 	Files   *files.Files
+	Uploads UploadReaders
 	// Now is the clock of the gateway.
 	Now func() time.Time
 	// Style is the address of the style sheet; "" for none.

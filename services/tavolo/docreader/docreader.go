@@ -1,135 +1,109 @@
-// Package docreader reads each uploaded document in a process of its own. If the parser hangs or runs out of memory,
-// only that process ends.
+// Package docreader reads each uploaded file in a process of its own. If the parser hangs or runs out of memory, only
+// that process ends. No part of a file is stored or logged, even if parsing fails.
 package docreader
 
 import (
-	"bytes"
 	"context"
-	"errors"
-	"io"
-	"os"
-	"os/exec"
-	"strconv"
-	"strings"
-	"time"
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/pkg/decider"
 	"tavolo/pkg/draft"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/tavolo/localfile"
-	"tavolo/services/tavolo/terminal"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/questionnaires"
+	"tavolo/services/tavolo/importer"
 )
+
+type fileKind int
 
 const (
-	readTimeout       = 20 * time.Second // enough for a hundred pages on a busy machine
-	maxChildMemory    = 1 << 30          // in bytes
-	maxChildProcesses = 2
+	document fileKind = iota // a ReadDocumentRequest
+	list
+	limeSurvey
+	minutesFile
 )
 
-// Subcommand is the command-line argument with which Read starts this program as a child process. The program must call
-// RunChild when it receives that argument.
-const Subcommand = "read-document"
+// job tells the child process how to read the file that follows it.
+type job struct {
+	Kind fileKind
+	// Name is the name of a minutes file, for its messages.
+	Name       string
+	LimeSurvey site.LimeSurveyOptions
+}
 
-// childProcessSlots is a semaphore that limits the number of child processes.
-var childProcessSlots = make(chan struct{}, maxChildProcesses)
+// result is what the child process has read, in the field of the file's kind.
+type result struct {
+	Document   []byte // a ReadDocumentResponse
+	List       string
+	LimeSurvey site.LimeSurveyImport
+}
 
-// Read parses an uploaded document in a child process, and returns the draft minutes that it extracts. No part of the
-// document is stored or logged, even if parsing fails.
+// Read returns the draft minutes that it extracts from a document.
 func Read(ctx context.Context, request *apiv1.ReadDocumentRequest) (*apiv1.ReadDocumentResponse, error) {
 	if len(request.File) > draft.MaxBytes {
 		return nil, draft.TooLarge(len(request.File), draft.MaxBytes)
 	}
-
-	select {
-	case childProcessSlots <- struct{}{}:
-		defer func() { <-childProcessSlots }()
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
-
-	input, err := proto.Marshal(request)
+	encoded, err := proto.Marshal(request)
 	if err != nil {
 		return nil, err
 	}
 
-	program := "/proc/self/exe" // this executable, even if its file was replaced meanwhile
-	if !localfile.Exists(program) {
-		if program, err = os.Executable(); err != nil {
-			return nil, err
-		}
-	}
-
-	ctx, cancel := context.WithTimeout(ctx, readTimeout)
-	defer cancel()
-
-	var stdout, stderr bytes.Buffer
-	child := exec.CommandContext(ctx, program, Subcommand)
-	child.Args[0] = "tavolo"
-	child.Env = []string{} // the parser needs no secrets of this process
-	child.Stdin, child.Stdout, child.Stderr = bytes.NewReader(input), &stdout, &stderr
-	runErr := child.Run()
-
-	// If the child rejects the document, it writes the encoded reason to stderr.
-	if refusal := draft.Refusal(strings.TrimSpace(stderr.String())); refusal != nil {
-		return nil, refusal
-	}
-	if runErr != nil {
-		return nil, explainFailure(runErr, ctx.Err(), stderr.String())
+	read, err := runInChild(ctx, job{Kind: document}, encoded)
+	if err != nil {
+		return nil, err
 	}
 
 	response := &apiv1.ReadDocumentResponse{}
-	return response, proto.Unmarshal(stdout.Bytes(), response)
+	return response, proto.Unmarshal(read.Document, response)
 }
 
-// If the process ran out of time or memory, the error names that limit, because the document is not necessarily
-// damaged.
-func explainFailure(runErr, contextErr error, stderr string) error {
-	var exitErr *exec.ExitError
-
-	switch {
-	case errors.Is(contextErr, context.DeadlineExceeded):
-		return decider.Refuse("draft/too-slow", "seconds", strconv.Itoa(int(readTimeout.Seconds())))
-	case contextErr != nil:
-		return contextErr
-	case !errors.As(runErr, &exitErr):
-		return runErr
-	case strings.Contains(stderr, "out of memory"), strings.Contains(stderr, "cannot allocate memory"):
-		return decider.Refuse("draft/too-complex", "megabytes", strconv.Itoa(maxChildMemory>>20))
-	}
-
-	return decider.Refuse("draft/broken")
+// Uploads reads the files of the pages' forms.
+var Uploads = site.UploadReaders{
+	List: func(ctx context.Context, file []byte) (string, error) {
+		read, err := runInChild(ctx, job{Kind: list}, file)
+		return read.List, err
+	},
+	LimeSurvey: func(ctx context.Context, file []byte, options site.LimeSurveyOptions) (site.LimeSurveyImport, error) {
+		read, err := runInChild(ctx, job{Kind: limeSurvey, LimeSurvey: options}, file)
+		return read.LimeSurvey, err
+	},
 }
 
-// RunChild is the main function of the child process. It limits the process's memory, reads one document from stdin,
-// parses it and writes the result to stdout.
-func RunChild(stdin io.Reader, stdout io.Writer) error {
-	limitMemory(maxChildMemory)
+// maxUncheckedBytes is the size of a minutes file that cannot cost the server more than 30 MB, whatever it contains.
+const maxUncheckedBytes = 64 << 10
 
-	input, err := io.ReadAll(io.LimitReader(stdin, 2*draft.MaxBytes)) // room for the file and the request's other fields
-	if err != nil {
-		return err
+// CheckMinutes returns the refusal of a large minutes file that has mistakes. The server parses a correct file again.
+func CheckMinutes(ctx context.Context, name string, file []byte) error {
+	if len(file) <= maxUncheckedBytes {
+		return nil
 	}
+	_, err := runInChild(ctx, job{Kind: minutesFile, Name: name}, file)
+	return err
+}
 
+func (j job) run(file []byte) (read result, err error) {
+	switch j.Kind {
+	case document:
+		read.Document, err = readDocument(file)
+	case list:
+		read.List, err = questionnaires.ReadList(file)
+	case limeSurvey:
+		read.LimeSurvey, err = questionnaires.ReadLimeSurvey(file, j.LimeSurvey)
+	case minutesFile:
+		_, err = importer.ParseUpload(j.Name, file)
+	}
+	return read, err
+}
+
+func readDocument(encodedRequest []byte) ([]byte, error) {
 	request := &apiv1.ReadDocumentRequest{}
-	if err := proto.Unmarshal(input, request); err != nil {
-		return err
+	if err := proto.Unmarshal(encodedRequest, request); err != nil {
+		return nil, err
 	}
 
 	response, err := draft.Answer(request)
-	if encodedRefusal := draft.Said(err); encodedRefusal != "" {
-		return terminal.Refusal(encodedRefusal)
-	}
 	if err != nil {
-		return err
+		return nil, err
 	}
-
-	output, err := proto.Marshal(response)
-	if err != nil {
-		return err
-	}
-
-	_, err = stdout.Write(output)
-	return err
+	return proto.Marshal(response)
 }

@@ -47,15 +47,23 @@ type Importer struct {
 // trusted.
 func PermitAll(string, string, ...*commandv1.Command) error { return nil }
 
+// ParseUpload parses a minutes file, and returns its mistakes as a refusal of the API.
+func ParseUpload(name string, file []byte) (*minutes.File, error) {
+	parsed, err := minutes.Parse(name, file)
+	if problems, hasProblems := errors.AsType[minutes.Problems](err); hasProblems {
+		return nil, fileError(problems.Text).forAPI()
+	}
+	return parsed, err
+}
+
 // ImportUpload records a file that was uploaded to the gateway. It calls permit to check that the sender may import
 // into the file's initiative. permit is called again later, to check the commands that are derived from the file.
 func (im Importer) ImportUpload(
 	ctx context.Context, request *apiv1.ImportMinutesRequest, permit gateway.ImportPermit,
 ) (*commandv1.Receipt, error) {
-	parsed, err := minutes.Parse(request.Name, request.File)
-	var problems minutes.Problems
-	if errors.As(err, &problems) {
-		return nil, fileError(problems.Text).forAPI()
+	parsed, err := ParseUpload(request.Name, request.File)
+	if err != nil {
+		return nil, err
 	}
 
 	if err := permit(parsed.Department.ID, parsed.Initiative.ID); err != nil {

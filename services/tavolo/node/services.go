@@ -324,7 +324,8 @@ func (n *Node) startGateway(nc *nats.Conn) (err error) {
 	gatewayOptions := o.baseGatewayOptions()
 	gatewayOptions.Conn = nc
 	gatewayOptions.DemoLink = o.DemoLink
-	gatewayOptions.ExtractMinutes = docreader.Read
+	gatewayOptions.ExtractMinutes, gatewayOptions.Uploads = docreader.Read, docreader.Uploads
+	gatewayOptions.CheckMinutes = docreader.CheckMinutes
 	gatewayOptions.Import = importer.Importer{Conn: nc}.ImportUpload
 
 	if gatewayOptions.OperatorToken, err = o.token(datadir.OperatorTokenFile, natsconfig.OperatorToken); err != nil {

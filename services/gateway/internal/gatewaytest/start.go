@@ -13,6 +13,8 @@ import (
 	"tavolo/pkg/bus"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/questionnaires"
 )
 
 // Start starts a gateway with fake services for a test. The optional functions modify the default limits.
@@ -41,6 +43,14 @@ func StartWith(t testing.TB, options gateway.Options, adjustLimits ...func(*gate
 	s.Conn, err = bus.Dial(s.bus.URL(), bus.Gateway, s.bus.Password(bus.Gateway))
 	s.must(err)
 	t.Cleanup(s.Conn.Close)
+
+	// A test program cannot play the child process that reads uploads.
+	options.Uploads = site.UploadReaders{
+		List: func(_ context.Context, file []byte) (string, error) { return questionnaires.ReadList(file) },
+		LimeSurvey: func(_ context.Context, file []byte, options site.LimeSurveyOptions) (site.LimeSurveyImport, error) {
+			return questionnaires.ReadLimeSurvey(file, options)
+		},
+	}
 
 	limits := gateway.DefaultLimits
 	for _, adjust := range adjustLimits {

@@ -11,7 +11,6 @@ import (
 
 	"tavolo/internal/transport/call/apipath"
 	"tavolo/pkg/export"
-	"tavolo/pkg/limesurvey"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -43,26 +42,22 @@ func importLimeSurvey(r *site.Request) error {
 		return err
 	}
 
-	showError := func(err error) error {
+	options := site.LimeSurveyOptions{Locale: r.Locale(), Now: r.Now(), WantsAnswers: form.Get("do") == "files"}
+	imported, err := r.Uploads.LimeSurvey(r.Context(), file, options)
+	if exceedsReader(err) {
+		err = errSurveyTooComplex
+	}
+	if err != nil {
 		problem := r.Replies.SentenceFor(r.Refusal(err), string(r.Locale()))
 		return showForm(r, group, url.Values{
 			fieldStatus: {strconv.Itoa(http.StatusUnprocessableEntity)}, fieldProblem: {problem},
 		})
 	}
 
-	survey, err := limesurvey.Read(file)
-	if err != nil {
-		return showError(err)
+	if options.WantsAnswers {
+		return r.Download("limesurvey", "zip", "application/zip", imported.Archive)
 	}
-	if form.Get("do") != "files" {
-		return saveAndShow(r, group, importedForm(survey), formFeedback{notes: importNotes(r.Locale(), survey)})
-	}
-
-	archive, err := limeSurveyFiles(r.Locale(), survey, r.Now())
-	if err != nil {
-		return showError(err)
-	}
-	return r.Download("limesurvey", "zip", "application/zip", archive)
+	return saveAndShow(r, group, imported.Form, formFeedback{notes: imported.Notes})
 }
 
 // tableFormats contains the file formats in which a questionnaire's data can be downloaded, keyed by file extension.

@@ -6,29 +6,30 @@ import (
 
 	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/domain/questionnaire"
-	"tavolo/pkg/draft"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
-	"tavolo/services/gateway/site/doc"
 )
 
 // This file handles the organisations that a survey is sent to, and their email invitations. The event log stores the
 // organisations' names and regions. The people service stores their email addresses.
 
 func parseOrganisationsForm(
-	loc doc.Locale, form url.Values, file []byte,
+	r *site.Request, form url.Values, file []byte,
 ) (list []questionnaire.Listed, problems []string) {
 	if file != nil {
-		rows, err := draft.Rows(file)
-		if err != nil {
-			return nil, []string{loc.Say("page/list-file")}
+		text, err := r.Uploads.List(r.Context(), file)
+		if exceedsReader(err) {
+			return nil, []string{r.Say("page/list-file-large")}
 		}
-		form.Set("organisations", joinRows(rows))
+		if err != nil {
+			return nil, []string{r.Say("page/list-file")}
+		}
+		form.Set("organisations", text)
 	}
-	return readOrganisations(loc, form.Get("organisations"))
+	return readOrganisations(r.Locale(), form.Get("organisations"))
 }
 
 func hasAddresses(list []questionnaire.Listed) bool {

@@ -3,11 +3,13 @@ package questionnaires
 import (
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/disclosure"
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/domain/survey2025"
@@ -67,6 +69,16 @@ func newQuestionnairePage(loc doc.Locale, group *apiv1.InitiativeView, form url.
 	}
 
 	return EditorPage{Layout: Layout{Kind: group.GetInitiative().GetTitle(), Title: loc.Say("page/ask-new")}, New: draft}
+}
+
+// checkDraftLength refuses a draft that is too long to show, because its page needs 70 kB of memory for each question.
+// A draft may exceed the limit of a questionnaire, so that a facilitator can shorten an imported survey.
+func checkDraftLength(questionCount int) error {
+	if questionCount <= 2*questionnaire.MostQuestions {
+		return nil
+	}
+	return decider.Refuse("questionnaire/how-many-questions",
+		"most", strconv.Itoa(questionnaire.MostQuestions), "found", strconv.Itoa(questionCount))
 }
 
 func draftQuestions(loc doc.Locale, form url.Values) (questions []QuestionEditor) {

@@ -89,6 +89,9 @@ func handleNewForm(r *site.Request) error {
 	if !facilitates(r) {
 		return site.NotPermitted(&commandv1.OpenQuestionnaire{})
 	}
+	if err := checkDraftLength(len(form["text"])); err != nil && form.Get("do") != "discard" {
+		return err
+	}
 
 	if form.Get("do") == "language" {
 		r.SaveLanguage()
@@ -99,7 +102,7 @@ func handleNewForm(r *site.Request) error {
 	var organisations []questionnaire.Listed
 	var problems []string
 	if form.Get("who") == "listed" {
-		organisations, problems = parseOrganisationsForm(r.Locale(), form, file)
+		organisations, problems = parseOrganisationsForm(r, form, file)
 	}
 
 	var feedback formFeedback

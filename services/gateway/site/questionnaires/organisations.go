@@ -26,7 +26,14 @@ var listErrorKeys = map[questionnaire.ListFault]string{
 	questionnaire.NameHasAddress: "page/list-name-address",
 }
 
+// maxListLines is the length, with empty lines, above which a list is refused without reading it.
+const maxListLines = 20 * questionnaire.MostRecipients
+
 func readOrganisations(loc doc.Locale, text string) (list []questionnaire.Listed, messages []string) {
+	if lines := strings.Count(text, "\n"); lines > maxListLines {
+		return nil, []string{loc.Say("page/list-long", "n", lines, "most", questionnaire.MostRecipients)}
+	}
+
 	list, problems := questionnaire.ReadList(splitList(text))
 	for _, problem := range problems[:min(len(problems), maxProblems)] {
 		message := loc.Say(listErrorKeys[problem.Fault], "row", problem.Row+1, "name", problem.Name, "found", problem.Found)
@@ -83,14 +90,6 @@ func splitList(text string) (rows [][]string) {
 	}
 
 	return rows
-}
-
-func joinRows(rows [][]string) string {
-	var b strings.Builder
-	for _, row := range rows {
-		b.WriteString(strings.TrimRight(strings.Join(row, "\t"), "\t") + "\n")
-	}
-	return b.String()
 }
 
 func sameName(a, b string) bool {

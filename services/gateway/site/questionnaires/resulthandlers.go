@@ -249,7 +249,7 @@ func changeOrganisations(r *site.Request) error {
 		return err
 	}
 
-	list, problems := parseOrganisationsForm(r.Locale(), form, file)
+	list, problems := parseOrganisationsForm(r, form, file)
 	isAlreadyRecipient := func(entry questionnaire.Listed) bool {
 		return slices.ContainsFunc(survey.Recipients, func(recipient *apiv1.RecipientView) bool {
 			return sameName(recipient.Organisation, entry.Name)
