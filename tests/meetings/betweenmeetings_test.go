@@ -42,36 +42,22 @@ func retitle(title, proposer, inSession string) *commandv1.DescribeItem {
 	return &commandv1.DescribeItem{Workspace: DSM, Item: tripItem, Title: ClearText(title), ProposedBy: proposer, InSession: inSession}
 }
 
-func TestMinutesCallADayTheTasks(t *testing.T) {
+func TestMinutesTellATasksDayFromTheDeadline(t *testing.T) {
 	t.Parallel()
 
 	e := openNotedMeeting(t)
 	marta, course := e.devices["Marta"], e.showOfHands("Un corso da gennaio a marzo")
-	course.Hands = nil
+	course.Hands, course.Due = nil, italy.Day(testclock.Now().AddDate(0, 4, 0))
 	takeTask := &commandv1.TakeTask{
 		Workspace: DSM, Initiative: Orari, Text: ClearText("Chiedere i prezzi"), Participant: e.ids["Ada"],
 		Due: italy.Day(testclock.Now().AddDate(0, 0, 28)), Session: notedSession, Item: tripItem, Decision: course.Decision,
 	}
 	e.send(marta, course, takeTask, &commandv1.CloseSession{Workspace: DSM, Session: notedSession})
 
-	const ofTask, ofDecision = "One of its tasks is due by 15 December", "To be done by"
-	page := "/w/" + DSM + "/d/" + course.Decision
-	expectMinutes := func() {
-		t.Helper()
-		marta.ExpectPage(notedMinutes, nil, http.StatusOK, "Ada, by 15 December", "!"+ofTask, "!"+ofDecision)
-		marta.ExpectPage(notedMinutes+"/outside", nil, http.StatusOK, "Un corso", "!"+ofDecision)
-	}
-	expectMinutes()
-	marta.ExpectPage(page, nil, http.StatusOK, ofTask, "!"+ofDecision)
-
-	e.send(e.devices["Ada"], &commandv1.EndTask{
-		Workspace: DSM, Initiative: Orari, Number: 1, End: eventv1.TaskEnd_TASK_END_DONE, DecisionDone: new(false),
-	})
-	expectMinutes()
-	marta.ExpectPage(page, nil, http.StatusOK, "!"+ofTask, "!"+ofDecision)
-	if summary := e.sessionView(notedSession).Items[0].Decisions[0].Summary; summary.Due != "" || summary.Label != "decided" {
-		t.Errorf("summary = %v, want a decision without a day", summary)
-	}
+	const deadline = "To be done by 17 March"
+	marta.ExpectPage(notedMinutes, nil, http.StatusOK, "Ada, by 15 December", deadline)
+	marta.ExpectPage(notedMinutes+"/outside", nil, http.StatusOK, deadline)
+	marta.ExpectPage("/w/"+DSM+"/d/"+course.Decision, nil, http.StatusOK, deadline)
 }
 
 func TestMinutesKeepTheTitleOfTheirClose(t *testing.T) {

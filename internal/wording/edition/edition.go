@@ -16,9 +16,11 @@ const (
 	// WithRuleNotes says who voted if not everyone did, and has the other notes on a vote's rule. It also tells
 	// a task's day from the decision's, keeps an item's title of the close, and lists only items as unfinished.
 	WithRuleNotes uint32 = 2
+	// WithOwnDeadlines gives a decision its own deadline, if it has one, instead of the day of its tasks.
+	WithOwnDeadlines uint32 = 3
 
 	// Current is the edition of drafts and of new approvals.
-	Current = WithRuleNotes
+	Current = WithOwnDeadlines
 )
 
 const suffix = "-edition-"

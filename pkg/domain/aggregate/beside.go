@@ -20,7 +20,7 @@ import (
 //	RecordAgreement    does the same, and so does RecordOutsideDecision
 //	in_place_of        marks the outcome whose place a new one takes as replaced, and moves its tasks
 //	TakeBackOutcome    drops the outcome's open tasks, destroys their texts, and undoes in_place_of
-//	TakeTask           gives the task's decision its due date and its result, like the other commands of tasks
+//	TakeTask           gives the task's decision its result, like the other commands of tasks
 //	ForgetParticipant  does the same for the tasks that it drops
 //	RecordFollowUp     ends the members' approvals if its meeting has closed, and so does ReviewTask
 //	calling off        drops the outcome's open tasks, and TakeBackStep undoes that

@@ -134,7 +134,9 @@ func TestEveryWayToCorrectShowsTheChange(t *testing.T) {
 func TestNoWayToCorrectLosesWhatOthersSaid(t *testing.T) {
 	t.Parallel()
 
-	overdue := taskOfDecision(ago(secondHours).Format(time.DateOnly))
+	overdue := &commandv1.RecordAct{Workspace: "dsm", Decision: d1, Act: &eventv1.ActRecorded{
+		Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE, Due: ago(secondHours).Format(time.DateOnly),
+	}}
 	blockedByAct := &commandv1.RecordAct{
 		Workspace: "dsm", Decision: d1, Act: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED},
 	}

@@ -106,7 +106,7 @@ func TestCorrectionCannotReplaceTheManagementsAnswer(t *testing.T) {
 func TestCorrectedDecisionStillFollowsItsTasks(t *testing.T) {
 	t.Parallel()
 	e := eveningWith(t, agreement(groupDecides))
-	e.must(taskOfDecision("2099-01-01"))
+	e.takeTaskAsEarlierVersion("2099-01-01")
 	e.beginSecondMeeting()
 	review := &commandv1.ReviewTask{Workspace: "dsm", Initiative: "csm", Number: 1, InSession: "csm:s2", Step: carriedOut}
 	e.must(review)
@@ -121,8 +121,7 @@ func TestCorrectedDecisionStillFollowsItsTasks(t *testing.T) {
 	if due := e.decision(d1).Summary().Due; due != "" {
 		t.Errorf("due date as a request = %q, want none", due)
 	}
-	e.must(correctionFromFile(false))
-	if due := e.decision(d1).Summary().Due; due != "2099-01-01" {
-		t.Errorf("due date as a decision again = %q, want that of the task", due)
-	}
+	review.Step = carriedOut
+	e.must(review, correctionFromFile(false))
+	e.wantLabel(decision.LabelDone)
 }

@@ -6,8 +6,10 @@ import (
 	"time"
 
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/outcomes/followup"
+	"tavolo/pkg/decider"
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -211,9 +213,6 @@ func TestDecisionIsDoneWhenItsTasksAre(t *testing.T) {
 	reworded := agreement(groupDecides)
 	reworded.Replace = true
 	e.must(reworded)
-	if due := e.decision(d1).Summary().Due; due != "2099-01-01" {
-		t.Errorf("due date = %q, want that of the task", due)
-	}
 
 	e.beginSecondMeeting()
 	review := &commandv1.ReviewTask{Workspace: "dsm", Initiative: "csm", Number: 1, InSession: "csm:s2", Step: carriedOut}
@@ -223,8 +222,43 @@ func TestDecisionIsDoneWhenItsTasksAre(t *testing.T) {
 	e.wantLabel(decision.LabelDone)
 
 	review.Step = 0
-	e.must(review, &commandv1.ChangeTask{Workspace: "dsm", Initiative: "csm", Number: 1, Due: new("2020-01-01")})
-	e.wantLabel(decision.LabelOverdue)
+	e.must(review)
+	e.wantLabel(decision.LabelDecided)
+}
+
+func TestTasksDueDateIsNotTheDecisions(t *testing.T) {
+	t.Parallel()
+
+	for _, ownDeadline := range []string{"", "2099-01-01"} {
+		choir := agreement(groupDecides)
+		choir.Due = ownDeadline
+		e := eveningWith(t, choir)
+		steps := len(e.decision(d1).Acts)
+
+		e.must(taskOfDecision("2020-01-01"))
+		e.wantLabel(decision.LabelDecided)
+		if due := e.history(d1).Due; due != ownDeadline {
+			t.Errorf("deadline = %q, want %q", due, ownDeadline)
+		}
+
+		e.must(&commandv1.EndTask{
+			Workspace: "dsm", Initiative: "csm", Number: 1, End: eventv1.TaskEnd_TASK_END_DONE, DecisionDone: new(false),
+		})
+		if acts := e.decision(d1).Acts; len(acts) != steps {
+			t.Errorf("acts = %v, want only the %d of the agreement", acts, steps)
+		}
+	}
+}
+
+// takeTaskAsEarlierVersion also gives the decision the task's day, as version 1.7.0 did.
+func (e evening) takeTaskAsEarlierVersion(due string) {
+	e.must(taskOfDecision(due))
+
+	act := &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE, Due: due, FromTasks: true}
+	events := decider.Events(timestamppb.New(decidertest.Now), act)
+	if err := e.append(aggregate.Key{Kind: aggregate.Decision, ID: d1}, events); err != nil {
+		e.t.Fatalf("append the task's day: %v", err)
+	}
 }
 
 func TestOnlyAYesLetsATickFinishTheDecision(t *testing.T) {
@@ -264,21 +298,18 @@ func TestOnlyAYesLetsATickFinishTheDecision(t *testing.T) {
 			e.must(command)
 		}
 
-		wantDue := ""
-		if c.isDone || e.task(2).Open() {
-			wantDue = "2099-01-01"
-		}
-		if h := e.history(d1); (h.Stage == followup.Done) != c.isDone || h.Due != wantDue {
-			t.Errorf("%s: stage %s and due %q, want done %t and due %q", name, h.Stage, h.Due, c.isDone, wantDue)
+		if stage := e.history(d1).Stage; (stage == followup.Done) != c.isDone {
+			t.Errorf("%s: stage %s, want done %t", name, stage, c.isDone)
 		}
 	}
 }
 
-func TestLastTickEndsTheDayOfAnOpenDecision(t *testing.T) {
+func TestStoredDayOfATaskFollowsItsTasks(t *testing.T) {
 	t.Parallel()
 	e := eveningWith(t, agreement(groupDecides))
-	e.must(taskOfDecision("2020-01-01"))
+	e.takeTaskAsEarlierVersion("2099-01-01")
 	e.beginSecondMeeting()
+	e.must(&commandv1.ChangeTask{Workspace: "dsm", Initiative: "csm", Number: 1, Due: new("2020-01-01")})
 	e.wantLabel(decision.LabelOverdue)
 
 	tick := &commandv1.ReviewTask{
@@ -287,15 +318,15 @@ func TestLastTickEndsTheDayOfAnOpenDecision(t *testing.T) {
 	e.must(tick)
 	e.wantLabel(decision.LabelDecided)
 
-	tick.Step = 0
+	tick.Step = 0 // a day that has ended does not return
 	e.must(tick)
-	e.wantLabel(decision.LabelOverdue)
+	e.wantLabel(decision.LabelDecided)
 }
 
 func TestErasedMembersTaskNoLongerBindsItsDecision(t *testing.T) {
 	t.Parallel()
 	e := eveningWith(t, agreement(groupDecides))
-	e.must(taskOfDecision("2020-01-01"))
+	e.takeTaskAsEarlierVersion("2020-01-01")
 	e.wantLabel(decision.LabelOverdue)
 
 	e.must(&commandv1.ForgetParticipant{Workspace: "dsm", Initiative: "csm", Participant: "u1"})

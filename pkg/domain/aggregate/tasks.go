@@ -67,7 +67,7 @@ func updateDecisionsOfTasks(
 	return changes, nil
 }
 
-// keepTasks returns the events that give a replaced or corrected outcome the due date and the result of its tasks.
+// keepTasks returns the events that give a replaced or corrected outcome the result of its tasks.
 func keepTasks(vote *Aggregate, group *initiative.State, replacement []*eventv1.Event) []*eventv1.Event {
 	facts := vote.after(replacement).Decision.FollowTasks(group.TaskProgress(vote.ID))
 	return decider.Events(replacement[0].OccurredAt, facts...)

@@ -14,15 +14,17 @@ type TaskProgress struct {
 	AllDone bool
 }
 
-// FollowTasks returns the facts that give the group's own decision the due date and the result of its tasks. The tasks
-// of a request, such as writing the letter, do not carry it out.
+// FollowTasks returns the facts that give the group's own decision the result of its tasks. The tasks of a request,
+// such as writing the letter, do not carry it out.
+//
+// A task's due date is not the decision's. Only a decision that got one from version 1.7.0 or earlier keeps following it.
 func (s *State) FollowTasks(tasks TaskProgress) []proto.Message {
 	if !s.followsTasks() {
 		return nil
 	}
 
 	var facts []proto.Message
-	h, isTold := HistoryOf(s), false
+	h, isTold, hasDueOfTask := HistoryOf(s), false, false
 	for _, act := range s.Acts {
 		isDone := act.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTED
 		if act.FromTasks && (isDone && !tasks.AllDone || !isDone && tasks.Due == "") {
@@ -30,9 +32,10 @@ func (s *State) FollowTasks(tasks TaskProgress) []proto.Message {
 		}
 		// Tasks say only once that they are done, or an edit would close what the group has opened again.
 		isTold = isTold || isDone && (act.FromTasks || act.WrittenAt == nil && h.Done != nil)
+		hasDueOfTask = hasDueOfTask || act.FromTasks && !isDone
 	}
 
-	if tasks.Due != "" && tasks.Due != h.Due {
+	if hasDueOfTask && tasks.Due != "" && tasks.Due != h.Due {
 		facts = append(facts, &eventv1.ActRecorded{
 			Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE, Due: tasks.Due, FromTasks: true,
 		})

@@ -102,6 +102,11 @@ func changedTasks(sessionID string, approved, current []initiative.Task) []initi
 // saysOnlyAgreed is false for a session that is not read for its minutes, and for minutes of an earlier version.
 func (f *minutesFrame) saysOnlyAgreed() bool { return f != nil && !f.tellsSending }
 
+// printsDueOfTask reports whether the minutes give a decision the day of its tasks, as earlier editions always do.
+func (f *minutesFrame) printsDueOfTask(hasDueOfTask bool) bool {
+	return f.saysOnlyAgreed() && (hasDueOfTask || f.edition < edition.WithOwnDeadlines)
+}
+
 // tasks returns those of the session as they are now, but for its minutes as they were agreed.
 func (r *sessionRecord) tasks() []initiative.Task {
 	tasks := meetingTasks(r.meeting, r.group.Initiative, r.now)

@@ -264,7 +264,7 @@ func (r *sessionRecord) outcomesAtClose(decrypt present.Decrypt) (views []*apiv1
 		if outcome.Decision.IsAdopted() && r.meeting.Session.Phase == session.Closed {
 			view := r.outcomeView(outcome, decrypt)
 			isOwn := outcome.Decision.Kind() == decision.KindDecision
-			if due := r.agreedDue(outcome.ID); due != "" && isOwn && r.frame.saysOnlyAgreed() {
+			if due := r.agreedDue(outcome.ID); due != "" && isOwn && r.frame.printsDueOfTask(view.Summary.DueOfTask) {
 				view.Summary.Due, view.Summary.DueOfTask = due, true
 			}
 			views = append(views, view)

@@ -30,15 +30,13 @@ function afterSteps(point: OpenPointJson, day: string): OpenPointJson[] {
   return [rows.hasStep(point, rows.sent) ? { ...open, kind: "OPEN_POINT_KIND_WAITING" } : open];
 }
 
-// leftOpen returns the decisions that have a day, and whose tasks were all ticked without a word about them.
+// leftOpen returns the decisions that have their own deadline, and whose tasks were all ticked without a word about them.
 function leftOpen(view: SessionViewJson): OpenPointJson[] {
   return (view.openPoints ?? []).flatMap((point): OpenPointJson[] => {
     const { decision = "", summary = {} } = point;
     const finished = rows.finishedTasks(view, point);
     const isOpen = finished[0] === point && !rows.saysDecisionDone(point);
-    return isOpen && (summary.due || finished.some(({ task }) => task?.due))
-      ? [{ kind: "OPEN_POINT_KIND_TO_DO", decision, summary }]
-      : [];
+    return isOpen && summary.due && !summary.dueOfTask ? [{ kind: "OPEN_POINT_KIND_TO_DO", decision, summary }] : [];
   });
 }
 
