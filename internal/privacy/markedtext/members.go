@@ -15,7 +15,9 @@ func Members(group *initiative.State, meeting *session.State, decrypt func(decid
 
 	isListed := map[string]bool{}
 	for _, seat := range slices.Concat(meeting.Seats, meeting.Guests) {
-		isListed[group.CanonicalID(seat.Participant)] = !seat.Absent
+		if !seat.Absent {
+			isListed[group.CanonicalID(seat.Participant)] = true
+		}
 	}
 
 	for _, m := range group.Members {

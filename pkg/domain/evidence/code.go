@@ -182,7 +182,7 @@ func (c *codec) readOrWriteSession(s *sessionExtract) {
 
 func (c *codec) readOrWriteMember(member *classifiedMember) {
 	c.text(&member.participant)
-	c.flags(&member.isServiceUser[0], &member.isServiceUser[1]) // 0 is the strict definition, and 1 the broad
+	c.flags(&member.isServiceUser[0], &member.isServiceUser[1], &member.isDuplicate) // 0 is the strict definition, and 1 the broad
 }
 
 func (c *codec) readOrWriteItem(item *itemFacts) {

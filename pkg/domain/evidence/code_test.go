@@ -29,7 +29,7 @@ func fullPart() Part {
 			item: "i", session: "n:s", speakers: []speakerTotals{{participant: "p1", turns: 2, seconds: 61}},
 			advice: []adviceFacts{{Advice: Advice{Number: 1, By: "p1", At: at, Seq: 5}, answered: true, reply: 1, answerDelay: 6}},
 		},
-		initiative: &initiativeFacts{id: "n", members: []classifiedMember{{participant: "p1"}}, findings: found},
+		initiative: &initiativeFacts{id: "n", members: []classifiedMember{{participant: "p1", isDuplicate: true}}, findings: found},
 	}
 }
 

@@ -9,8 +9,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/outcomes/followup"
+	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -74,6 +76,16 @@ func (i liveItem) hear(followed eventv1.Followed) {
 		Workspace: "dsm", Decision: i.decision, Item: i.id, Wording: someWords, ByManagement: true,
 		Hearing: commandv1.Hearing_HEARING_HEARD_FIRST, Followed: followed,
 	})
+}
+
+// decideWithDayOfTask records a decision and its task as version 1.7.0 did.
+func (i liveItem) decideWithDayOfTask(due string) {
+	i.decide()
+	i.addTask(meetingDay, due)
+
+	act := &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE, Due: due, FromTasks: true}
+	event := eventv1.NewEvent(timestamppb.New(day(meetingDay)), act)
+	i.w.commit(aggregate.Key{Kind: aggregate.Decision, ID: i.decision}, nil, []*eventv1.Event{event})
 }
 
 func (i liveItem) addTask(date, due string) (finish func(date string)) {
@@ -274,23 +286,20 @@ func TestFiguresFollowWhatCameOfAnOutcome(t *testing.T) {
 			},
 			"2026-03-01", followUpFigures{Path: "6 6 0+6 0 0 0"},
 		},
-		"a task has a day": {
-			func(i liveItem) { i.decide(); i.addTask(meetingDay, "2026-09-01") }, "2026-06-01", followUpFigures{Path: inForce},
+		"a task's day is not the decision's": {
+			func(i liveItem) { i.decide(); i.addTask(meetingDay, "2026-09-01") },
+			"2026-06-01", followUpFigures{Path: "6 6 6 6 0-6 0", Cautions: "no_due_date"},
 		},
 		"a task without a day is done": {
 			func(i liveItem) { i.decide(); i.addTask(meetingDay, "")("2026-05-01") },
 			"2026-06-01", followUpFigures{Path: seenByNoOne, CarriedOut: allDone},
 		},
 		"the meeting's second task postpones nothing": {
-			func(i liveItem) { i.decide(); i.addTask(meetingDay, "2026-02-01"); i.addTask(meetingDay, "2026-09-01") },
+			func(i liveItem) { i.decideWithDayOfTask("2026-02-01"); i.addTask(meetingDay, "2026-09-01") },
 			"2026-06-01", followUpFigures{Path: inForce},
 		},
 		"a later task hides no delay": {
-			func(i liveItem) {
-				i.decide()
-				i.addTask(meetingDay, "2026-02-01")
-				i.addTask("2026-05-01", "2026-09-01")
-			},
+			func(i liveItem) { i.decideWithDayOfTask("2026-02-01"); i.addTask("2026-05-01", "2026-09-01") },
 			"2026-06-01", followUpFigures{Path: "6 6 6 6 0-6 0"},
 		},
 	} {

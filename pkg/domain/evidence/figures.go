@@ -115,9 +115,9 @@ func (facts *Reading) Voice(whoCountsAsUser string, from, to time.Time) Voice {
 
 		speaking.Sessions++
 		speaking.Seconds = speaking.Seconds.plus(Share{meeting.usersSeconds.get(whoCountsAsUser), meeting.seconds})
-		serviceUserCount := meeting.userCount.get(whoCountsAsUser)
-		secondsIfAllEqual := float64(meeting.seconds) * float64(serviceUserCount) / float64(meeting.listedPeople)
-		speaking.Expected += secondsIfAllEqual
+		if users := len(meeting.attendance.get(whoCountsAsUser).Users); users > 0 {
+			speaking.Expected += float64(meeting.seconds) * float64(users) / float64(meeting.peoplePresent)
+		}
 		speakingTimes = append(speakingTimes, meeting.speakingTimes...)
 	}
 

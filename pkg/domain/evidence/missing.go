@@ -57,21 +57,19 @@ func (a *Aggregate) Span() (lowest, highest role.Role) {
 // tell. whoCountsAsUser is Strict or Broad.
 func UsersAttended(s *session.State, whoCountsAsUser string) string {
 	attendance := attendanceOf(s, whoCountsAsUser)
-	listsAttendees := slices.ContainsFunc(s.Seats, session.Seat.Attended) // false if it lists only absent people
 	switch {
 	case len(attendance.Users) > 0, attendance.Unnamed > 0:
 		return "yes"
-	case attendance.Incomplete, !listsAttendees:
+	case attendance.Incomplete, UserAttendanceUnknown(s):
 		return ""
 	}
 	return "no"
 }
 
-// UserAttendanceUnknown reports whether service users may have attended a session without being recorded as such. That
-// is the case if the attendance list is empty, or if someone's constituency (stakeholder group) is unknown.
+// UserAttendanceUnknown reports whether a session's attendance list is empty, or has a seat whose side is unknown. It
+// also counts absent and merged seats, because citations cover Table 3. Other figures use Attendance.Incomplete.
 func UserAttendanceUnknown(s *session.State) bool {
-	hasUnknownGroup := func(attendee session.Seat) bool {
-		return attendee.Constituency == "" && len(attendee.Sides()) == 0
-	}
-	return len(s.Seats) == 0 || slices.ContainsFunc(s.Seats, hasUnknownGroup)
+	return len(s.Seats) == 0 || slices.ContainsFunc(s.Seats, lacksSide)
 }
+
+func lacksSide(seat session.Seat) bool { return seat.Constituency == "" && len(seat.Sides()) == 0 }

@@ -139,11 +139,13 @@ type sessionExtract struct {
 type classifiedMember struct {
 	participant   string
 	isServiceUser perUserDefinition[bool]
+	// isDuplicate marks a merged seat, which stays because earlier entries name it.
+	isDuplicate bool
 }
 
 func classifyMember(participant string, c decision.Capacity) classifiedMember {
 	isUserByDefinition := perUserDefinition[bool]{IsServiceUser(Strict, c), IsServiceUser(Broad, c)}
-	return classifiedMember{participant, isUserByDefinition}
+	return classifiedMember{participant: participant, isServiceUser: isUserByDefinition}
 }
 
 func (s *sessionExtract) isUser(participant string) perUserDefinition[bool] {
@@ -225,10 +227,13 @@ type initiativeFacts struct {
 // OfInitiative extracts the facts about an initiative (a group) for the statistics and audit findings. These are its
 // members, and their reports of decisions taken outside Tavolo.
 func OfInitiative(a *aggregate.Aggregate) Part {
-	groupFacts := &initiativeFacts{id: a.ID, findings: unloggedDecisionFindings(a), statedSides: statedSides(a.Initiative)}
-	for _, m := range a.Initiative.Members {
+	members := withSidesOfFirstSeats(a.Initiative)
+	groupFacts := &initiativeFacts{id: a.ID, findings: unloggedDecisionFindings(a), statedSides: statedSides(members)}
+	for _, m := range members {
 		if !m.Guest {
-			groupFacts.members = append(groupFacts.members, classifyMember(m.Participant, m.Capacity()))
+			member := classifyMember(m.Participant, m.Capacity())
+			member.isDuplicate = a.Initiative.CanonicalID(m.Participant) != m.Participant
+			groupFacts.members = append(groupFacts.members, member)
 		}
 	}
 	groupFacts.visits = visitsOf(a)
@@ -277,9 +282,14 @@ func discussedItems(s *session.State) (items []string) {
 }
 
 func attendanceOf(s *session.State, whoCountsAsUser string) Attendance {
-	attendance := Attendance{Incomplete: UserAttendanceUnknown(s)}
+	attendance := Attendance{Incomplete: !slices.ContainsFunc(s.Seats, session.Seat.Attended)}
 	for _, seat := range s.Seats {
-		if seat.Attended() && IsServiceUser(whoCountsAsUser, seat.Capacity) {
+		if !seat.Attended() {
+			continue
+		}
+
+		attendance.Incomplete = attendance.Incomplete || lacksSide(seat)
+		if IsServiceUser(whoCountsAsUser, seat.Capacity) {
 			attendance.Users = append(attendance.Users, seat.Participant)
 		}
 	}

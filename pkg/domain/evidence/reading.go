@@ -51,11 +51,10 @@ type sessionFacts struct {
 	attendance                  perUserDefinition[Attendance]
 	openedAt                    time.Time
 	kind                        eventv1.SessionKind
-	listedPeople                int
+	peoplePresent               int
 	seconds                     int // total speaking time
 	turnCount                   int
 	speakingTimes               []int // seconds spoken by each person, sorted
-	userCount                   perUserDefinition[int]
 	usersSeconds, userTurnCount perUserDefinition[int]
 	statedSides                 []statedSide
 }
@@ -108,7 +107,7 @@ func (r *Record) Reading(timeline *Timeline) *Reading {
 // computed. It also derives the facts that span several aggregates, such as whether an agenda item was decided.
 func Assemble(parts []Part) *Reading {
 	allFacts := &Reading{}
-	isServiceUser := map[scopedID]perUserDefinition[bool]{}
+	isServiceUser, isDuplicate := map[scopedID]perUserDefinition[bool]{}, map[scopedID]bool{}
 	sessionsByID := map[string]*sessionExtract{}
 	sides := map[scopedID]statedSide{}
 	var discussions []*discussion
@@ -131,7 +130,8 @@ func Assemble(parts []Part) *Reading {
 			allFacts.otherFindings = append(allFacts.otherFindings, part.initiative.findings...)
 			allFacts.visits = append(allFacts.visits, part.initiative.visits...)
 			for _, m := range part.initiative.members {
-				isServiceUser[scopedID{part.initiative.id, m.participant}] = m.isServiceUser
+				id := scopedID{part.initiative.id, m.participant}
+				isServiceUser[id], isDuplicate[id] = m.isServiceUser, m.isDuplicate
 			}
 			for _, side := range part.initiative.statedSides {
 				sides[scopedID{part.initiative.id, side.participant}] = side
@@ -158,7 +158,7 @@ func Assemble(parts []Part) *Reading {
 	}
 
 	allFacts.traceItems(sessionsByID, discussions, isServiceUser)
-	allFacts.flagImportantDecisions(isServiceUser)
+	allFacts.flagImportantDecisions(isServiceUser, isDuplicate)
 	allFacts.addSpeakingTime(sessionsByID, discussions)
 	allFacts.addStatedSides(sessionsByID, sides)
 	return allFacts
@@ -167,7 +167,9 @@ func Assemble(parts []Part) *Reading {
 // flagImportantDecisions finds the decisions that service users cared about, and sets markedImportant on them. A
 // service user's "important to me" mark must have been on the agenda item when voting opened. Groups with only one
 // service user are skipped, because the statistics would reveal that person's marks.
-func (facts *Reading) flagImportantDecisions(isUserByMember map[scopedID]perUserDefinition[bool]) {
+func (facts *Reading) flagImportantDecisions(
+	isUserByMember map[scopedID]perUserDefinition[bool], isDuplicate map[scopedID]bool,
+) {
 	importanceMarksByItem := map[string][]item.Mark{}
 	for i := range facts.items {
 		if len(facts.items[i].importanceMarks) > 0 {
@@ -178,7 +180,7 @@ func (facts *Reading) flagImportantDecisions(isUserByMember map[scopedID]perUser
 	for definitionIndex := range userDefinitions {
 		userCountByInitiative := map[string]int{}
 		for member, isUser := range isUserByMember {
-			if isUser[definitionIndex] {
+			if isUser[definitionIndex] && !isDuplicate[member] {
 				userCountByInitiative[member.scope]++
 			}
 		}
@@ -279,30 +281,26 @@ func (i *itemFacts) addDecision(d *decisionFacts) {
 	i.sessionKinds |= 1 << d.sessionKind
 }
 
-// addSpeakingTime skips sessions that have not begun or have an empty attendance list.
+// addSpeakingTime skips sessions that have not begun or do not say who came.
 func (facts *Reading) addSpeakingTime(sessions map[string]*sessionExtract, discussions []*discussion) {
 	sessionIndexes := map[string]int{}
 	secondsByPerson := map[scopedID]int{}
 	for _, id := range slices.Sorted(maps.Keys(sessions)) {
 		meeting := sessions[id]
-		if meeting.openedAt.IsZero() || len(meeting.attendanceList) == 0 {
+		hasOnlyAbsences := len(meeting.attendees)+meeting.unnamedAttendees == 0
+		if meeting.openedAt.IsZero() || len(meeting.attendanceList) == 0 || hasOnlyAbsences {
 			continue
 		}
 
 		totals := sessionFacts{
 			id: id, openedAt: meeting.openedAt, openedSeq: meeting.openedSeq, kind: meeting.kind,
-			listedPeople: len(meeting.attendanceList), attendance: meeting.attendance,
+			peoplePresent: len(meeting.attendees), attendance: meeting.attendance,
 		}
 		for n := range totals.attendance {
 			totals.attendance[n].people, totals.attendance[n].unnamedPeople = meeting.attendees, meeting.unnamedAttendees
 		}
-		for _, attendee := range meeting.attendanceList {
-			secondsByPerson[scopedID{id, attendee.participant}] = 0 // people who never speak must be counted too
-			for n := range userDefinitions {
-				if attendee.isServiceUser[n] {
-					totals.userCount[n]++
-				}
-			}
+		for _, attendee := range meeting.attendees {
+			secondsByPerson[scopedID{id, attendee}] = 0 // people who never speak must be counted too
 		}
 
 		sessionIndexes[id] = len(facts.sessions)

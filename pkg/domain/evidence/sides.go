@@ -16,8 +16,25 @@ type statedSide struct {
 	isOwnAnswer bool
 }
 
-func statedSides(group *initiative.State) (sides []statedSide) {
-	for _, member := range group.Members {
+// withSidesOfFirstSeats returns a group's members. A merged duplicate without a side has that of the person's first seat.
+func withSidesOfFirstSeats(group *initiative.State) []initiative.Member {
+	members := slices.Clone(group.Members)
+	for i := range members {
+		duplicate := &members[i]
+		firstID := group.CanonicalID(duplicate.Participant)
+		if firstID == duplicate.Participant || duplicate.Constituency != "" {
+			continue
+		}
+
+		first := members[slices.IndexFunc(members, func(m initiative.Member) bool { return m.Participant == firstID })]
+		duplicate.Constituency, duplicate.EmployedByDepartment = first.Constituency, first.EmployedByDepartment
+		duplicate.SideSource = first.SideSource
+	}
+	return members
+}
+
+func statedSides(members []initiative.Member) (sides []statedSide) {
+	for _, member := range members {
 		if member.Constituency != "" && member.OrganisationKind() == "" {
 			sides = append(sides, statedSide{member.Participant, member.SideSource.Kind == initiative.OwnAnswer})
 		}

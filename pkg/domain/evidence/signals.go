@@ -113,7 +113,7 @@ func (r *Record) littleSpeakingSignal(participant string, attended []*aggregate.
 
 		attendeeCount := 0
 		for _, seat := range meeting.Session.Seats {
-			if !seat.Absent {
+			if seat.Attended() {
 				attendeeCount++
 			}
 		}
@@ -138,17 +138,10 @@ func (r *Record) littleSpeakingSignal(participant string, attended []*aggregate.
 func soleServiceUserSignal(participant string, attended []*aggregate.Aggregate) Signal {
 	alert := Signal{Code: OnlyExpert}
 	for _, meeting := range attended {
-		attendedAsUser, withOtherUsers := false, false
-		for _, attendee := range meeting.Session.Seats {
-			isPresentUser := !attendee.Absent && IsServiceUser(Broad, attendee.Capacity)
-			if isPresentUser && attendee.Participant == participant {
-				attendedAsUser = true
-			} else if isPresentUser {
-				withOtherUsers = true
-			}
-		}
-
-		if attendedAsUser && !withOtherUsers && len(meeting.Session.Seats) > 1 {
+		hasCompany := slices.ContainsFunc(meeting.Session.Seats, func(seat session.Seat) bool {
+			return seat.Attended() && seat.Participant != participant
+		})
+		if hasCompany && slices.Equal(attendanceOf(meeting.Session, Broad).Users, []string{participant}) {
 			alert.Sessions = append(alert.Sessions, meeting.ID)
 		}
 	}
@@ -232,7 +225,7 @@ func (r *Record) fewerInvitationsSignal(participant string) Signal {
 			continue
 		}
 		for _, invitee := range meeting.Session.Seats {
-			if invitee.Constituency == constituency {
+			if invitee.Constituency == constituency && invitee.MergedInto == "" {
 				invitations[invitee.Participant]++
 			}
 		}

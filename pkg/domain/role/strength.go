@@ -162,10 +162,14 @@ func (f *roleFacts) speakingTime() (seconds, totalSeconds int, ratio float64) {
 		}
 	}
 
-	// A participant counts as present unless their entry in the electorate says otherwise.
+	// The electorate says who was present, and the attendance list does for everyone else.
 	membersPresent, peoplePresent := 0, 0
 	for _, p := range f.input.Participants {
-		if e := f.input.findElector(p.ID); e != nil && !e.Present {
+		isPresent := !p.Away
+		if elector := f.input.findElector(p.ID); elector != nil {
+			isPresent = elector.Present
+		}
+		if !isPresent {
 			continue
 		}
 		peoplePresent++

@@ -13,7 +13,7 @@ export function handsRoom(
 ): HandsRoom {
   const isAbsent = ({ participant = "", body, guest }: ParticipantViewJson) =>
     !body && !guest && !voters.includes(participant);
-  const chair = view.seats?.find((seat) => seat.offices?.includes("OFFICE_CHAIR"))?.participant;
+  const chair = view.seats?.find((seat) => !seat.absent && seat.offices?.includes("OFFICE_CHAIR"))?.participant;
   const rule = (recorded?.showOfHands && recorded.charter?.rule) || view.usualRule?.rule;
   return { rule, voters, absent: members.filter(isAbsent).length, chair };
 }
