@@ -170,8 +170,13 @@ func decideSession(
 	}
 
 	events, err := session.Decide(sessionAsWritten(a, cmd), cmd, sessionRoll(cmd, group), now)
-	if err != nil || !cmd.GetOpenSession().GetWithoutWithdrawn() {
-		return events, err
+	if err != nil {
+		return nil, err
+	}
+
+	events = mergeSeatedDuplicates(a, cmd, events, group)
+	if !cmd.GetOpenSession().GetWithoutWithdrawn() {
+		return events, nil
 	}
 	return dropWithdrawnItems(a, events, group, load)
 }

@@ -75,6 +75,25 @@ func mergeOrSplitSideEffects(
 	return changes, nil
 }
 
+// mergeSeatedDuplicates adds to a meeting's events the merges that did not reach it, because it was not open yet, or a
+// device without a connection has seated the duplicate since.
+func mergeSeatedDuplicates(
+	meeting *Aggregate, cmd *commandv1.Command, events []*eventv1.Event, group *initiative.State,
+) []*eventv1.Event {
+	bringsPeopleIn := cmd.GetOpenSession() != nil || cmd.GetSeatParticipants() != nil
+	if !bringsPeopleIn || isImport(cmd) || len(events) == 0 || len(group.Merged()) == 0 {
+		return events
+	}
+
+	for _, seat := range meeting.after(events).Session.Seats {
+		if kept := group.CanonicalID(seat.Participant); kept != seat.Participant && !seat.Left {
+			facts := meeting.after(events).Session.Merge(seat.Participant, kept, group.LookUpMember)
+			events = append(events, decider.Events(events[0].OccurredAt, facts...)...)
+		}
+	}
+	return events
+}
+
 // lowerDuplicateHand keeps a person from queueing to speak twice after their two ids were merged. The person keeps one
 // id, and the other id is the duplicate. If the kept id is speaking or waiting to speak, the function returns the event
 // that removes the duplicate id from the queue.

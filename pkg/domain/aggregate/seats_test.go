@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"
@@ -95,5 +96,79 @@ func TestOnlyExpertSignalCountsPeopleWhoCame(t *testing.T) {
 func merging(duplicate, original string) *commandv1.MergeSeats {
 	return &commandv1.MergeSeats{
 		Workspace: "dsm", Initiative: "csm", Participant: duplicate, With: original, Sessions: []string{first},
+	}
+}
+
+func TestMergedDuplicateCountsInNoOutcome(t *testing.T) {
+	t.Parallel()
+
+	here := &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}
+	ballot := &eventv1.BallotCast{Participant: "p1", Choice: eventv1.Choice_CHOICE_FOR}
+	missedIt := &commandv1.CorrectAttendance{Workspace: "dsm", Session: first, ByOutcome: &commandv1.PresenceByOutcome{
+		Participant: "p4", Outcomes: []*commandv1.PresenceInOutcome{{Decision: d1}},
+	}}
+	for name, outcome := range map[string][]proto.Message{
+		"an agreement":           {agreement(groupDecides)},
+		"a show of hands":        {hands([]string{"p2"})},
+		"with a quorum":          {talkUntilAgreed(half, groupDecides), agreement(groupDecides)},
+		"an outside decision":    {outside(commandv1.Hearing_HEARING_HEARD_FIRST)},
+		"a corrected wording":    {agreement(groupDecides), closeEvening, correcting(agreement(groupDecides))},
+		"a corrected attendance": {agreement(groupDecides), missedIt},
+		"a vote": {
+			&commandv1.PoseDecision{Workspace: "dsm", Decision: d1, Item: "csm:i1", Question: reason},
+			&commandv1.WriteCharter{Workspace: "dsm", Decision: d1, Charter: &eventv1.Charter{
+				Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}, Electorate: here,
+			}},
+			&commandv1.OpenVoting{Workspace: "dsm", Decision: d1},
+			&commandv1.CastBallots{Workspace: "dsm", Decision: d1, Ballots: []*eventv1.BallotCast{ballot}},
+			&commandv1.CloseVoting{Workspace: "dsm", Decision: d1},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			seats := []string{"p1", "p2", "p3", "p4", "again"}
+			e := newEvening(t, members(seats...), seats...)
+			e.must(merging("again", "p2"))
+			e.must(outcome...)
+
+			if got, _ := role.JudgeOf(e.roleCase(d1), role.StrictUsers); got.Role != role.None {
+				t.Errorf("role of service users = %s (%s), want none", got.Role, got.Reason)
+			}
+			if people := e.roleCase(d1).Participants; len(people) != 4 {
+				t.Errorf("people = %v, want four", people)
+			}
+		})
+	}
+}
+
+func TestDuplicateLeavesMeetingThatOpensAfterMerge(t *testing.T) {
+	t.Parallel()
+
+	merge := merging("u2", "u1")
+	for name, story := range map[string][]proto.Message{
+		"seated before the start": {hoursAgo(firstHours, arrival("p1", "u2")), merge, hoursAgo(firstHours, opening(first))},
+		"seated offline":          {hoursAgo(firstHours, opening(first)), merge, writtenIn(first, firstHours, arrival("p1", "u2"))},
+	} {
+		e := plannedEvenings(t)
+		e.must(story...)
+		if d := cmp.Diff([]string{"u1"}, e.whoCame()[first].Users); d != "" {
+			t.Errorf("%s: service users (-want +got):\n%s", name, d)
+		}
+	}
+}
+
+func TestDuplicatesProposalCountsForHerSide(t *testing.T) {
+	t.Parallel()
+
+	e := newEvening(t, members("p1", "u1", "again"), "p1")
+	e.must(&commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i2", ProposedBy: "again"}, merging("again", "u1"))
+
+	facts := evidence.Assemble([]evidence.Part{
+		evidence.OfInitiative(e.aggregates[aggregate.Key{Kind: aggregate.Initiative, ID: "csm"}]),
+		evidence.OfItem(e.aggregates[aggregate.Key{Kind: aggregate.Item, ID: "csm:i2"}]),
+	})
+	proposals := facts.PeriodData(evidence.Strict, time.Time{}, time.Time{}, decidertest.Now).Proposals
+	if len(proposals) != 1 || !proposals[0].ByUser {
+		t.Errorf("proposals = %+v, want one of a service user", proposals)
 	}
 }

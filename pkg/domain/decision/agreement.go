@@ -277,7 +277,7 @@ func (s *State) openOutcome(
 		opened.RoomAsOf, opened.Removed = room.AsOf, room.recentlyRemoved(at.AsTime())
 	}
 	room.stateOrigin(opened)
-	return facts, opened, nil
+	return append(facts, room.earlierMerges()...), opened, nil
 }
 
 func (s *State) recordOutcome(

@@ -160,7 +160,7 @@ func (s *State) nameVoters(wanted restatement, room Room) {
 func (s *State) roomThen(room Room, people []string) Room {
 	then := Room{
 		AsOf: room.AsOf, Chair: cmp.Or(s.Charter.GetRule().GetChair(), room.Chair), Management: room.Management,
-		Members: slices.Clone(room.Members), SmallCells: room.SmallCells,
+		Members: slices.Clone(room.Members), SmallCells: room.SmallCells, Merged: map[string]string{},
 		Roll: func(participant string) (Capacity, bool) {
 			if elector := s.electorByID(participant); elector != nil {
 				return StatedCapacity(elector), true
@@ -171,6 +171,12 @@ func (s *State) roomThen(room Room, people []string) Room {
 	}
 	for _, participant := range people {
 		then.Seats = append(then.Seats, Attendance{Participant: participant, Here: true})
+	}
+	for _, merge := range s.Merged {
+		if !slices.Contains(people, merge.Participant) { // a merge that was undone can have made her a person of her own
+			then.Seats = append(then.Seats, Attendance{Participant: merge.Participant})
+			then.Merged[merge.Participant] = merge.Into
+		}
 	}
 
 	if s.Phase == Closed {

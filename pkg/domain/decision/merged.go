@@ -110,6 +110,17 @@ func (s *State) mergeEvents(room Room, at *timestamppb.Timestamp) (events []*eve
 	return events
 }
 
+// earlierMerges returns the facts that tell an outcome which seats of its meeting are duplicates. It is recorded whole,
+// so no later command copies them. They precede the opening, whose electors already have each person once.
+func (r *Room) earlierMerges() (facts []proto.Message) {
+	for _, seat := range r.Seats {
+		if into := r.Merged[seat.Participant]; into != "" {
+			facts = append(facts, &eventv1.ElectorMerged{Participant: seat.Participant, Into: into})
+		}
+	}
+	return facts
+}
+
 // mergedElector returns the single elector record for a person whose duplicate participant id is merged into their
 // original id. The person is present if either id was present.
 func (s *State) mergedElector(duplicateID, originalID string, room Room) *eventv1.Elector {
