@@ -48,6 +48,7 @@ var admittedExports = map[string]string{
 	"domain/evidence.Vote.Rule":                        "several rules give one reason, and each has its own sentence",
 	"domain/initiative.Member.EnrolledAt":              "approved minutes must not take a member who returns for a newcomer",
 	"domain/aggregate.LastEntryAt":                     "the closing sheet must offer the time at which a meeting would end by itself",
+	"domain/decision.Room.PeopleNeeded":                "the notebook must announce the number by which the ledger would refuse",
 	"domain/item.State.AtClose":                        "the minutes keep an item's description, which a later meeting may change",
 	"domain/session.State.ClosedSeq":                   "a stated end can precede changes that were made before the close",
 	"domain/session.State.EarlierEnd":                  "the closing sheet must not offer a correction of the next morning as the end",

@@ -139,6 +139,29 @@ func talkUntilAgreed(quorum *eventv1.Quorum, lastWord eventv1.LastWord) *command
 
 var closeEvening = &commandv1.CloseSession{Workspace: "dsm", Session: "csm:s1"}
 
+func TestPeopleNeededIsOnlyAPlainQuorum(t *testing.T) {
+	t.Parallel()
+
+	for name, c := range map[string]struct {
+		quorum *eventv1.Quorum
+		want   int
+	}{
+		"none":        {nil, 0},
+		"half of ten": {half, 5},
+		"a number":    {&eventv1.Quorum{Count: 7}, 7},
+		"by weight":   {&eventv1.Quorum{Count: 7, ByWeight: true}, 0},
+		"by side":     {&eventv1.Quorum{Count: 7, Constituencies: map[string]uint32{"user": 2}}, 0},
+	} {
+		e := newEvening(t, members("p1", "p2", "p3", "p4", "u1", "u2", "u3", "u4", "f1", "f2", "again"), "p1", "p2", "u1", "u2")
+		e.must(merging("again", "u1"), talkUntilAgreed(c.quorum, groupDecides))
+
+		room := aggregate.VoteContext(e.aggregates[aggregate.Key{Kind: aggregate.Initiative, ID: "csm"}], e.meetingAt(first))
+		if got := room.PeopleNeeded(decidertest.Now); got != c.want {
+			t.Errorf("%s: %d people are needed, want %d", name, got, c.want)
+		}
+	}
+}
+
 func TestAgreementGivesTheRolesOfUnanimousVote(t *testing.T) {
 	t.Parallel()
 

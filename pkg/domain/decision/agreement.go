@@ -221,6 +221,20 @@ func (r Room) picksPeople(c outcomeCommand, at time.Time) bool {
 	return !slices.EqualFunc(named.Seats, then.Seats, isAlike) && !slices.EqualFunc(named.Seats, r.Seats, isAlike)
 }
 
+// PeopleNeeded returns how many people must be present for an outcome under the group's usual rule at the given time. It
+// returns 0 if the rule has no quorum, or one that a single number of people cannot express.
+func (r *Room) PeopleNeeded(at time.Time) int {
+	rule := cmp.Or(r.defaultRuleAt(at), &StandingRule{}).Rule
+	quorum := rule.GetQuorum()
+	isBySide := len(quorum.GetConstituencies()) > 0 || slices.ContainsFunc(rule.GetConstituencies(), hasMinimum)
+	if quorum == nil || quorum.ByWeight || isBySide {
+		return 0
+	}
+
+	outcome := &State{Charter: &eventv1.Charter{Rule: rule, Electorate: usualElectorate(rule)}}
+	return NewPoll(rule, outcome.openingElectorate(nil, *r)).quorumNeeded()
+}
+
 // checkAgreementQuorum gives no numbers for the quorum of a side, because a note-taker may not know who sits for it.
 func checkAgreementQuorum(poll *Poll) error {
 	if needed, present := poll.quorumNeeded(), poll.attendance(); present < needed {

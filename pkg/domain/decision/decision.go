@@ -370,9 +370,10 @@ func checkEnrolled(lookUpMember Roll, participants ...string) error {
 }
 
 func requiresAttendance(r *eventv1.Rule) bool {
-	hasMinimum := func(c *eventv1.ConstituencyRule) bool { return c.MinPresent > 0 }
 	return r.GetQuorum() != nil || slices.ContainsFunc(r.GetConstituencies(), hasMinimum)
 }
+
+func hasMinimum(c *eventv1.ConstituencyRule) bool { return c.MinPresent > 0 }
 
 func (s *State) pollAtOpening() *Poll {
 	return NewPoll(s.Charter.GetRule(), s.withUnnamedVoters(s.AtOpening))

@@ -63,7 +63,7 @@ func (r Reader) RedactSession(view *apiv1.SessionView) {
 		view.Tasks, view.Documents, view.MinutesFrame = nil, nil, nil
 		view.Waiting, view.Dates, view.OpenPoints, view.Management = nil, nil, nil, nil
 		view.LateChanges, view.ChangesToApprove, view.LaterNotes, view.LastEntryAt = nil, nil, nil, nil
-		view.EarlierEndAt = nil
+		view.EarlierEndAt, view.PeopleNeeded = nil, 0
 		for _, item := range view.Items {
 			item.Attachments, item.Sources, item.PostponedIn = nil, nil, nil
 			item.FromCalledOff, item.Passages = nil, nil

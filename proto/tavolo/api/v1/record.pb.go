@@ -2823,7 +2823,10 @@ type SessionView struct {
 	LastEntryAt *timestamppb.Timestamp `protobuf:"bytes,1700,opt,name=last_entry_at,json=lastEntryAt,proto3" json:"last_entry_at,omitempty"`
 	// When the open session probably ended, if that was before `last_entry_at`: the end that a reopening undid, or the
 	// last entry before a long pause. Unset for an evaluator.
-	EarlierEndAt  *timestamppb.Timestamp `protobuf:"bytes,1710,opt,name=earlier_end_at,json=earlierEndAt,proto3" json:"earlier_end_at,omitempty"`
+	EarlierEndAt *timestamppb.Timestamp `protobuf:"bytes,1710,opt,name=earlier_end_at,json=earlierEndAt,proto3" json:"earlier_end_at,omitempty"`
+	// How many people must be there to decide under `usual_rule`. 0: the rule has no quorum, or one by weight or by side,
+	// or the reader is an evaluator. It does not say whether the quorum is met.
+	PeopleNeeded  uint32 `protobuf:"varint,1810,opt,name=people_needed,json=peopleNeeded,proto3" json:"people_needed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3157,6 +3160,13 @@ func (x *SessionView) GetEarlierEndAt() *timestamppb.Timestamp {
 		return x.EarlierEndAt
 	}
 	return nil
+}
+
+func (x *SessionView) GetPeopleNeeded() uint32 {
+	if x != nil {
+		return x.PeopleNeeded
+	}
+	return 0
 }
 
 // LaterNotes are notes that were added below the approved minutes of an earlier session.
@@ -10829,7 +10839,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\n" +
 	"omits_next\x18\xb1\t \x01(\bR\tomitsNext\x12!\n" +
 	"\vunexplained\x18\xdc\v \x01(\bR\vunexplained\x12\x19\n" +
-	"\aedition\x18\xc0\f \x01(\rR\aedition\"\xab\x12\n" +
+	"\aedition\x18\xc0\f \x01(\rR\aedition\"\xd1\x12\n" +
 	"\vSessionView\x127\n" +
 	"\asession\x18\x01 \x01(\v2\x1d.tavolo.api.v1.SessionSummaryR\asession\x124\n" +
 	"\x05seats\x18\x02 \x03(\v2\x1e.tavolo.api.v1.ParticipantViewR\x05seats\x12-\n" +
@@ -10883,7 +10893,8 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\bno_seats\x18\xbd\n" +
 	" \x01(\bR\anoSeats\x12?\n" +
 	"\rlast_entry_at\x18\xa4\r \x01(\v2\x1a.google.protobuf.TimestampR\vlastEntryAt\x12A\n" +
-	"\x0eearlier_end_at\x18\xae\r \x01(\v2\x1a.google.protobuf.TimestampR\fearlierEndAt\x1a:\n" +
+	"\x0eearlier_end_at\x18\xae\r \x01(\v2\x1a.google.protobuf.TimestampR\fearlierEndAt\x12$\n" +
+	"\rpeople_needed\x18\x92\x0e \x01(\rR\fpeopleNeeded\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\x9d\x01\n" +

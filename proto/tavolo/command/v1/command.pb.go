@@ -6306,7 +6306,8 @@ func (x *ReopenSession) GetSession() string {
 }
 
 // TakeBackOpening undoes a start that was recorded by mistake, so that the session is announced again. Only possible
-// within a day of the start and before the first vote.
+// within a day of the start and before the first outcome. Agreements that were taken back do not count, unless the
+// session was ever closed.
 type TakeBackOpening struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Id of the workspace.

@@ -76,7 +76,8 @@ type Summary struct {
 	// decided otherwise), rule_replaced (after the vote), denied (a member questions the agreement), asked_again (so a
 	// later meeting agreed anew).
 	Circumstances []string `protobuf:"bytes,1500,rep,name=circumstances,proto3" json:"circumstances,omitempty"`
-	// `due` is the day of a task of the decision. The group has not decided that the whole is done by then.
+	// `due` is the day of a task of the decision. The group has not decided that the whole is done by then. Only
+	// version 1.7.0 and earlier ones gave a decision such a day.
 	DueOfTask     bool `protobuf:"varint,1700,opt,name=due_of_task,json=dueOfTask,proto3" json:"due_of_task,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

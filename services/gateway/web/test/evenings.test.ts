@@ -49,6 +49,7 @@ test("A first try at opening does not open a meeting that Tavolo has just sent",
 
 const first = kept("g:1", 10, {
   items: [{ id: "g:a", title: "Gita" }],
+  peopleNeeded: 5,
   previousMinutes: { id: "g:0", approval: { state: "MINUTES_STATE_DRAFT" } },
   openPoints: ["granted", "refused", "silent"].map((decision) => ({ decision, kind: "OPEN_POINT_KIND_WAITING" })),
 });
@@ -75,6 +76,7 @@ test("A meeting that was planned on the device takes over what the unsent one le
   assert.deepEqual([view?.session?.title, view?.items], ["Marzo", [{ id: "g:a", title: "Gita" }]]);
   assert.deepEqual([view?.previousMinutes?.id, view?.earlierMinutes?.map(({ id }) => id)], ["g:1", ["g:0"]]);
   assert.deepEqual(points(view), ["granted TO_DO", "silent WAITING", "new UNSENT", "Prezzi TASK"]);
+  assert.equal(view?.peopleNeeded, 5);
 });
 
 test("A third meeting follows two unsent ones, of which the second was never ended", () => {
@@ -128,28 +130,20 @@ test("A correction that still waits is dated in the meeting that begins, behind 
   );
 });
 
-test("A decision stays for the next meeting unless the tick of its last task gets a yes", () => {
-  const bench = [
-    opening("g:1", 10),
-    entry("g:1", 10, "DecisionService/RecordAgreement", {
-      decision: "bench",
-      item: "g:a",
-      lastWord: "LAST_WORD_GROUP",
-    }),
-    entry("g:1", 10, "InitiativeService/TakeTask", { session: "g:1", decision: "bench", due: "2099-01-01" }),
-    closing("g:1", 10),
-    opening("g:2", 40),
-  ];
-  const isOpenAfter = (...answers: boolean[]) => {
-    const tick = { takenIn: bench[2]?.id, step: "FOLLOW_UP_STEP_DONE" };
+test("A decision with its own deadline stays unless the tick of its last task gets a yes", () => {
+  const isOpenAfter = (due: string, ...answers: boolean[]) => {
+    const task = { number: 1, decision: "bench", due: "2099-01-01" };
+    const summary = { kind: "decision", label: "decided", due };
+    const second = kept("g:2", 40, { openPoints: [{ kind: "OPEN_POINT_KIND_TASK", decision: "bench", task, summary }] });
     const ticks = answers.map((decisionDone) =>
-      entry("g:2", 40, "InitiativeService/ReviewTask", { ...tick, decisionDone }),
+      entry("g:2", 40, "InitiativeService/ReviewTask", { number: 1, step: "FOLLOW_UP_STEP_DONE", decisionDone }),
     );
-    const view = on(70, [first, kept("g:2", 40), kept("g:3", 70)], [...bench, ...ticks])[2]?.view;
+    const view = on(70, [second, kept("g:3", 70)], [opening("g:2", 40), ...ticks])[1]?.view;
     return points(view)?.includes("bench TO_DO");
   };
+  const own = "2099-06-01";
   assert.deepEqual(
-    [isOpenAfter(false), isOpenAfter(false, true), isOpenAfter(false, true, false)],
-    [true, false, true],
+    [isOpenAfter(own, false), isOpenAfter(own, false, true), isOpenAfter(own, false, true, false), isOpenAfter("", false)],
+    [true, false, true, false],
   );
 });

@@ -153,6 +153,7 @@ func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionR
 	todos := record.facilitatorTodos(ctx, ws)
 	now := record.now
 	view := record.viewWithoutTexts()
+	view.PeopleNeeded = uint32(attendance.PeopleNeeded(cmp.Or(meeting.OpenedAt, now)))
 
 	clientCacheSeq := bus.KnownSequence(ctx)                   // the sequence of the client's cached view, or 0
 	attendanceSeq := max(record.meeting.Seq, record.group.Seq) // ballots, for example, do not change the attendance

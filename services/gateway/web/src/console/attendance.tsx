@@ -179,6 +179,12 @@ const rollOf = (book: Book): Roll => ({
   addNew: (name, asGuest) => seatNewPerson(book, name, asGuest),
 });
 
+// The line stays when enough people have come, because only the server can say that a quorum is met.
+function PeopleNeeded({ book: { view, closed } }: { book: Book }) {
+  if (!view.peopleNeeded || closed) return null;
+  return <p class="hint">{t("web/here-needed", { n: view.peopleNeeded })}</p>;
+}
+
 // Attendance starts folded on a phone if it is marked already. It never folds by itself, which would move the notes.
 export function Attendance({ book }: { book: Book }) {
   const [isOpen, setOpen] = useState(() => !isMarked(book));
@@ -197,6 +203,7 @@ export function Attendance({ book }: { book: Book }) {
       <Button look="small" class="to-fold" expanded={isOpen} onClick={() => setOpen(!isOpen)}>
         {t(isOpen ? "web/here-hide" : "web/here-show")}
       </Button>
+      <PeopleNeeded book={book} />
       <div class="attendance-names">
         <AttendanceChips book={book} />
         <EarlierOutcomesHint book={book} />

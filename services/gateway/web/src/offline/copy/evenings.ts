@@ -37,11 +37,12 @@ const lacking = (entries: Entry[], sequence: number): Entry[] =>
 
 const ownOf = (entries: Entry[], id: string): Entry[] => entries.filter(({ about }) => about === `entry:${id}`);
 
-function prepared({ request, text }: Entry, { usualRule, management }: SessionViewJson = {}): Known {
+function prepared({ request, text }: Entry, { usualRule, management, peopleNeeded }: SessionViewJson = {}): Known {
   const { session: id = "", kind, startsAt, minutes = 0, place } = request as Commands["SessionService/PrepareSession"];
   const details = { minutes, ...(kind && { kind }), ...(startsAt && { startsAt }), place: place?.clear ?? "" };
   const session: SessionSummaryJson = { id, title: text, phase: "SESSION_PHASE_PREPARED", ...details };
-  return { room: { session, ...(usualRule && { usualRule }), ...(management && { management }) }, sequence: 0, at: 0 };
+  const ofGroup = { ...(usualRule && { usualRule }), ...(management && { management }), ...(peopleNeeded && { peopleNeeded }) };
+  return { room: { session, ...ofGroup }, sequence: 0, at: 0 };
 }
 
 // withPhase leaves a first try to the server, unless the room is a copy and no answer can be expected.

@@ -219,7 +219,7 @@ const lateChange = only<LateChangeJson>(
 );
 
 // The room has no sequence, so the server sends all of it again when the connection returns.
-export const roomFields = only<SessionViewJson>(["currentItem", "paused", "lastEntryAt", "earlierEndAt"], {
+export const roomFields = only<SessionViewJson>(["currentItem", "paused", "lastEntryAt", "earlierEndAt", "peopleNeeded"], {
   session: meeting,
   seats: person,
   guests: person,

@@ -1682,6 +1682,14 @@ export declare type SessionViewJson = {
    * @generated from field: google.protobuf.Timestamp earlier_end_at = 1710;
    */
   earlierEndAt?: TimestampJson;
+
+  /**
+   * How many people must be there to decide under `usual_rule`. 0: the rule has no quorum, or one by weight or by side,
+   * or the reader is an evaluator. It does not say whether the quorum is met.
+   *
+   * @generated from field: uint32 people_needed = 1810;
+   */
+  peopleNeeded?: number;
 };
 
 /**

@@ -2925,7 +2925,8 @@ export declare type ReopenSessionJson = {
 
 /**
  * TakeBackOpening undoes a start that was recorded by mistake, so that the session is announced again. Only possible
- * within a day of the start and before the first vote.
+ * within a day of the start and before the first outcome. Agreements that were taken back do not count, unless the
+ * session was ever closed.
  *
  * @generated from message tavolo.command.v1.TakeBackOpening
  */

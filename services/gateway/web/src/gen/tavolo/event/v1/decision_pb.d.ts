@@ -1260,7 +1260,8 @@ export declare type ElectorJoinedJson = {
 
 /**
  * ElectorMerged merges two lines of the electorate, because the two participants are one person with one vote. The
- * ledger records it with the first command on an open vote after SeatsMerged.
+ * ledger records it with the first command on an open vote after SeatsMerged. An outcome that one commit records whole
+ * has it before VotingOpened, without a line, for each duplicate on the session's attendance list.
  *
  * @generated from message tavolo.event.v1.ElectorMerged
  */

@@ -162,7 +162,8 @@ export declare type SummaryJson = {
   circumstances?: string[];
 
   /**
-   * `due` is the day of a task of the decision. The group has not decided that the whole is done by then.
+   * `due` is the day of a task of the decision. The group has not decided that the whole is done by then. Only
+   * version 1.7.0 and earlier ones gave a decision such a day.
    *
    * @generated from field: bool due_of_task = 1700;
    */
