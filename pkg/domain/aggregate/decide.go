@@ -160,6 +160,8 @@ func decideSession(
 		if a.Session.Phase != session.Unknown && !isImport(cmd) {
 			return closeSession(a, cmd, load, now)
 		}
+	case *commandv1.Command_TakeBackOpening:
+		return takeBackOpening(a, cmd, group.LookUpMember, load, now)
 	case *commandv1.Command_AdoptMinutes:
 		return adoptMinutes(a, cmd, load, now)
 	case *commandv1.Command_ApproveMinutes:

@@ -2,10 +2,14 @@ package aggregate
 
 import (
 	"slices"
+	"time"
 
 	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/item"
+	"tavolo/pkg/domain/session"
+	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -40,4 +44,24 @@ func dropWithdrawnItems(
 		return opening, nil
 	}
 	return append(opening, eventv1.NewEvent(opening[0].OccurredAt, &eventv1.AgendaSet{Items: agenda})), nil
+}
+
+// takeBackOpening passes over the outcomes of a meeting that was never closed, if all were agreements and are taken back.
+func takeBackOpening(
+	meeting *Aggregate, cmd *commandv1.Command, roll decision.Roll, load Load, now time.Time,
+) ([]*eventv1.Event, error) {
+	isTrial := meeting.Session.ClosedSeq == 0
+	for _, key := range voteKeys(meeting) {
+		vote, err := load(key)
+		if err != nil {
+			return nil, err
+		}
+		isTrial = isTrial && vote.Decision.Phase == decision.Struck && !vote.conduct.isMoreThanTrial
+	}
+
+	state := *meeting.Session
+	if isTrial {
+		state.Votes = nil
+	}
+	return session.Decide(&state, cmd, roll, now)
 }

@@ -30,6 +30,9 @@ type conduct struct {
 	wasReleased, isReplaced bool
 	// releasedSeq is the last commit that closed a meeting with a confirmed end.
 	releasedSeq uint64
+	// isMoreThanTrial is true if a decision was ever anything but an agreement, or was struck instead of taken back. Its
+	// state forgets both.
+	isMoreThanTrial bool
 }
 
 func (c *conduct) apply(kind Kind, seq uint64, commit *eventv1.Commit) {
@@ -52,6 +55,11 @@ func (c *conduct) apply(kind Kind, seq uint64, commit *eventv1.Commit) {
 		case *eventv1.Event_DecisionPosed:
 			c.wordedByPerson, c.isOfEarlierVersion = c.wordedByPerson || !isProgram, commit.Method == 0
 			c.isReplaced = c.isReplaced || c.wasReleased && (isPerson || !isCorrection)
+		case *eventv1.Event_CharterWritten:
+			isAgreement := event.GetCharterWritten().Charter.GetRule().GetMethod() == eventv1.Method_METHOD_AGREEMENT
+			c.isMoreThanTrial = c.isMoreThanTrial || !isAgreement
+		case *eventv1.Event_DecisionStruck:
+			c.isMoreThanTrial = c.isMoreThanTrial || !event.GetDecisionStruck().TakenBack
 		case *eventv1.Event_ProposalAmended:
 			c.wordedByPerson = c.wordedByPerson || !isProgram
 		case *eventv1.Event_VoteReleased:

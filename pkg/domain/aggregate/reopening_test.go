@@ -5,6 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -62,5 +63,53 @@ func TestUnconfirmedEndIsNoClose(t *testing.T) {
 	e.must(reopenEvening, agreement(groupDecides))
 	if at := e.decision(d1).AfterReopeningAt; !at.IsZero() {
 		t.Errorf("the outcome is marked at %v, want no mark", at)
+	}
+}
+
+func TestStartIsUndoneAfterAgreementsTakenBack(t *testing.T) {
+	t.Parallel()
+
+	const voted = "session/voted-already"
+	agreed, undoStart := agreement(groupDecides), &commandv1.TakeBackOpening{Workspace: "dsm", Session: first}
+	asked := &commandv1.RecordMemberRequest{Workspace: "dsm", Decision: d1, Item: "csm:i1", Wording: reason, By: "u1"}
+	for name, c := range map[string]struct {
+		story []proto.Message
+		want  string
+	}{
+		"taken back":           {[]proto.Message{agreed, takeBackFirst}, ""},
+		"closed without one":   {[]proto.Message{closeEvening}, ""},
+		"it stands":            {[]proto.Message{agreed}, voted},
+		"a show of hands":      {[]proto.Message{hands(nil), takeBackFirst}, voted},
+		"an outside decision":  {[]proto.Message{outside(commandv1.Hearing_HEARING_ONLY_TOLD), takeBackFirst}, voted},
+		"one person's request": {[]proto.Message{asked, takeBackFirst}, voted},
+		"struck": {
+			[]proto.Message{agreed, &commandv1.StrikeDecision{Workspace: "dsm", Decision: d1, Reason: reason}}, voted,
+		},
+		"closed":   {[]proto.Message{agreed, takeBackFirst, closeEvening}, voted},
+		"reopened": {[]proto.Message{agreed, closeEvening, reopenEvening, takeBackFirst}, voted},
+	} {
+		e := newEvening(t, members("p1", "u1"), "p1", "u1")
+		e.must(c.story...)
+		if got := decider.CodeOf(e.send(undoStart)); got != c.want {
+			t.Errorf("%s: refused with %q, want %q", name, got, c.want)
+		}
+	}
+
+	old := begunEvening(t)
+	old.must(hoursAgo(firstHours, agreed), takeBackFirst)
+	old.try(t, undoStart).Refused("session/opened-long-ago")
+}
+
+func TestStartAfterATrialHasNoOutcomeYet(t *testing.T) {
+	t.Parallel()
+
+	e := newEvening(t, members("p1", "u1"), "p1", "u1")
+	e.must(agreement(groupDecides), takeBackFirst, &commandv1.TakeBackOpening{Workspace: "dsm", Session: first})
+
+	inEarnest := agreement(groupDecides)
+	inEarnest.Decision = first + ":d2"
+	e.must(opening(first), statesSide("u1", "family"), inEarnest)
+	if got := e.seat("u1").Constituency; got != "family" {
+		t.Errorf("side in the attendance = %q, want the one that was corrected before the first outcome", got)
 	}
 }

@@ -68,7 +68,8 @@ func (s *State) reopen(now time.Time) (proto.Message, error) {
 	return &eventv1.SessionReopened{}, nil
 }
 
-// takeBackOpening is allowed only within undoWindow, and only if no vote was opened.
+// takeBackOpening is allowed only within undoWindow, and only if no vote was opened. Package aggregate first removes
+// the agreements that were taken back.
 func (s *State) takeBackOpening(now time.Time) (proto.Message, error) {
 	switch {
 	case s.Phase == Prepared, s.Phase == CalledOff:

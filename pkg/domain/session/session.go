@@ -72,7 +72,7 @@ type State struct {
 	CalledOffAt      time.Time
 	CalledOffBecause decider.Words
 	// Votes lists the full ids of the decisions whose voting was opened in this session, in order. It lacks votes from
-	// earlier versions of Tavolo, which did not record this.
+	// earlier versions of Tavolo, which did not record this, and agreements from before a start that was undone.
 	Votes []string
 	// Minutes is the planned duration of the meeting in minutes, or 0 if none was given.
 	Minutes uint32
@@ -496,7 +496,7 @@ func (s *State) evolveSessionRecord(f decider.Fact) bool {
 		s.Phase, s.WrittenLater, s.lastWrittenAt = Prepared, false, time.Time{}
 		s.OpenedAt, s.ClosedAt, s.FirstClosedAt, s.OpenedSeq = time.Time{}, time.Time{}, time.Time{}, 0
 		s.Reached, s.Adoption, s.Lapse, s.End, s.LastEntryAt = nil, Adoption{}, nil, End{}, time.Time{}
-		s.ClosedSeq, s.earlierEnd, s.reopenedAt = 0, time.Time{}, time.Time{}
+		s.ClosedSeq, s.earlierEnd, s.reopenedAt, s.Votes = 0, time.Time{}, time.Time{}, nil
 		s.stopProceedings(at)
 	case *eventv1.Event_SessionClosed:
 		s.ClosedSeq = cmp.Or(s.ClosedSeq, f.Seq)

@@ -95,7 +95,7 @@ function outcomeTotals({ view }: Book): string[] {
 const isEmpty = (book: Book): boolean =>
   !isFromCopy(book.view) &&
   ![...book.notes.values()].some((paragraphs) => paragraphs.length > 0) &&
-  !book.view.items?.some((item) => hasRecord(book, item) || item.decisions?.length || item.miscounts) &&
+  !book.view.items?.some((item) => hasRecord(book, item) || decisionsOf(item).length > 0 || item.miscounts) &&
   tasksOn(book.view).length === 0;
 
 function NotBegun({ book: { workspace, session } }: { book: Book }) {
