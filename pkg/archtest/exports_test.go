@@ -50,6 +50,7 @@ var admittedExports = map[string]string{
 	"domain/aggregate.LastEntryAt":                     "the closing sheet must offer the time at which a meeting would end by itself",
 	"domain/decision.Room.PeopleNeeded":                "the notebook must announce the number by which the ledger would refuse",
 	"domain/item.State.AtClose":                        "the minutes keep an item's description, which a later meeting may change",
+	"domain/session.Idleness.EarlierEnd":               "a reopened meeting that ends by itself keeps the end that it had",
 	"domain/session.State.ClosedSeq":                   "a stated end can precede changes that were made before the close",
 	"domain/session.State.EarlierEnd":                  "the closing sheet must not offer a correction of the next morning as the end",
 	"eventlog.Log.ReadBytes":                           "checkpoints must cover a commit that this version cannot decode",

@@ -32,7 +32,10 @@ func idlenessOf(meeting *Aggregate, load Load) (session.Idleness, error) {
 	}
 
 	others, hasOpenVote, err := entriesBeside(meeting, load)
-	return session.Idleness{LastEntryAt: lastEntry(meeting.Session, others), HasOpenVote: hasOpenVote}, err
+	return session.Idleness{
+		LastEntryAt: lastEntry(meeting.Session, others), EarlierEnd: meeting.Session.EarlierEnd(others),
+		HasOpenVote: hasOpenVote,
+	}, err
 }
 
 func lastEntry(meeting *session.State, others []time.Time) time.Time {

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/pkg/decider"
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -104,6 +105,29 @@ func TestIdleMeetingEndsAtItsLastEntry(t *testing.T) {
 		})
 		e.must(endIfIdle())
 		e.wantEnd(firstHours-2, unconfirmed)
+	}
+}
+
+func TestReopenedMeetingEndsByItselfAtItsOldEnd(t *testing.T) {
+	t.Parallel()
+
+	const lastNight = firstHours - 2
+	for name, c := range map[string]struct{ reopenedAt, wantEnd int }{
+		"a word on the next morning": {lastNight - 14, lastNight},
+		"the meeting goes on":        {lastNight - 1, lastNight - 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			e := begunEvening(t)
+			e.must(hoursAgo(lastNight, closeEvening))
+			reopened := decider.Events(timestamppb.New(ago(c.reopenedAt)), &eventv1.SessionReopened{})
+			if err := e.append(e.meetingAt(first).Key, reopened); err != nil { // the command refuses after a day
+				t.Fatal(err)
+			}
+
+			e.must(hoursAgo(c.reopenedAt, noteOn("csm:i1", "a")), endIfIdle(), closeEvening)
+			e.wantEnd(c.wantEnd, confirmed)
+		})
 	}
 }
 

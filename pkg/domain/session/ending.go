@@ -35,6 +35,8 @@ type End struct {
 type Idleness struct {
 	LastEntryAt time.Time
 	HasOpenVote bool
+	// EarlierEnd is the result of State.EarlierEnd.
+	EarlierEnd time.Time
 }
 
 // IsReleased reports whether the meeting's wording and roles may leave the room: it has closed, and the end is confirmed.
@@ -92,7 +94,11 @@ func closedEvents(at time.Time, end End) []*eventv1.Event {
 func (s *State) EndIfOver(at time.Time, idleness Idleness, confirms bool) []*eventv1.Event {
 	switch {
 	case s.CanEndByItself() && s.IsIdleAt(at, idleness):
-		return closedEvents(idleness.LastEntryAt, End{AtLastEntry: true, Unconfirmed: !confirms})
+		end := idleness.LastEntryAt
+		if !s.FirstClosedAt.IsZero() { // a reopening only to correct something does not prolong the meeting
+			end = cmp.Or(idleness.EarlierEnd, end)
+		}
+		return closedEvents(end, End{AtLastEntry: true, Unconfirmed: !confirms})
 	case s.End.Unconfirmed && confirms:
 		return closedEvents(s.ClosedAt, End{AtLastEntry: s.End.AtLastEntry})
 	}
