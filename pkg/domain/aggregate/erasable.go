@@ -92,12 +92,14 @@ type Wording struct {
 	Earlier bool
 
 	slot string
+	// onlyIn is the id of the session whose minutes alone have this title of an item, or empty.
+	onlyIn string
 }
 
 // ID returns the id by which ForgetWording names the copy.
 func (w Wording) ID() string { return hex.EncodeToString(w.Sealed.KeyId) }
 
-// Wordings are the texts of one aggregate, oldest first.
+// Wordings are the texts of one aggregate, each before the one that replaced it.
 type Wordings []Wording
 
 // FindWordings returns the erasable texts in the commits of one aggregate, including those that are gone.
@@ -133,10 +135,26 @@ func (ws *Wordings) add(commit *eventv1.Commit, event *eventv1.Event, message pr
 		}
 		if text.replaces {
 			wording.slot = text.kind + " " + slotWithinKind(message)
-			ws.markEarlier(func(w Wording) bool { return w.slot == wording.slot })
 		}
-		*ws = append(*ws, wording)
+		if edit := event.GetItemDescribed(); edit.GetKeepsWording() {
+			wording.onlyIn, wording.Earlier = edit.InSession, true
+		}
+		ws.insert(wording)
 	}
+}
+
+// insert puts the title of an old notebook before the item's present title, which it does not replace.
+func (ws *Wordings) insert(wording Wording) {
+	sharesSlot := func(w Wording) bool { return w.slot != "" && w.slot == wording.slot }
+	if wording.onlyIn == "" {
+		ws.markEarlier(sharesSlot)
+	}
+
+	position := slices.IndexFunc(*ws, func(w Wording) bool { return sharesSlot(w) && !w.Earlier })
+	if position < 0 {
+		position = len(*ws)
+	}
+	*ws = slices.Insert(*ws, position, wording)
 }
 
 func slotWithinKind(message protoreflect.Message) string {
@@ -163,8 +181,9 @@ func (ws Wordings) markEarlier(matches func(Wording) bool) {
 func (ws Wordings) WithEarlier(ids []string) (chosen Wordings) {
 	isReplaced := map[string]bool{}
 	for _, wording := range slices.Backward(ws) {
-		if isReplaced[wording.slot] || slices.Contains(ids, wording.ID()) {
-			chosen, isReplaced[wording.slot] = append(chosen, wording), wording.slot != ""
+		own := wording.slot + wording.onlyIn
+		if isReplaced[wording.slot] || isReplaced[own] || slices.Contains(ids, wording.ID()) {
+			chosen, isReplaced[own] = append(chosen, wording), wording.slot != ""
 		}
 	}
 	return chosen

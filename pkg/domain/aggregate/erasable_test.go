@@ -50,22 +50,55 @@ func TestErasureTakesEarlierWordingsAlong(t *testing.T) {
 		commit.Events = append(commit.Events, eventv1.NewEvent(nil, fact))
 	}
 
-	names := func(wordings Wordings) (keys []string) {
-		for _, wording := range wordings {
-			keys = append(keys, string(wording.Sealed.KeyId))
-		}
-		return slices.Sorted(slices.Values(keys))
-	}
 	id := func(name string) string { return Wording{Words: decider.Words{Sealed: key(name)}}.ID() }
 
 	all := FindWordings(commit)
 	chosen := all.WithEarlier([]string{id("q2"), id("a2"), id("i2")})
-	if d := cmp.Diff([]string{"a1", "a2", "i2", "q1", "q2"}, names(chosen)); d != "" {
+	if d := cmp.Diff([]string{"a1", "a2", "i2", "q1", "q2"}, keyNames(chosen)); d != "" {
 		t.Errorf("WithEarlier (-want +got):\n%s", d)
 	}
 
 	standing := slices.DeleteFunc(all, func(w Wording) bool { return w.Earlier })
-	if d := cmp.Diff([]string{"a2", "b2", "i1", "i2", "q3"}, names(standing)); d != "" {
+	if d := cmp.Diff([]string{"a2", "b2", "i1", "i2", "q3"}, keyNames(standing)); d != "" {
 		t.Errorf("texts that are not earlier (-want +got):\n%s", d)
 	}
+}
+
+func TestOldNotebooksTitleReplacesNoLaterOne(t *testing.T) {
+	t.Parallel()
+
+	title := func(id string) *eventv1.Sealed { return &eventv1.Sealed{KeyId: []byte(id)} }
+	commit := &eventv1.Commit{}
+	for _, fact := range []proto.Message{
+		&eventv1.ItemProposed{Title: title("old")}, &eventv1.ItemDescribed{Title: title("between")},
+		&eventv1.ItemDescribed{Title: title("today")},
+		&eventv1.ItemDescribed{Title: title("copy 1"), InSession: "g:s1", KeepsWording: true},
+		&eventv1.ItemDescribed{Title: title("copy 2"), InSession: "g:s1", KeepsWording: true},
+	} {
+		commit.Events = append(commit.Events, eventv1.NewEvent(nil, fact))
+	}
+
+	all := FindWordings(commit)
+	for erased, want := range map[string][]string{
+		"old":    {"old"},
+		"copy 2": {"copy 1", "copy 2"},
+		"today":  {"between", "copy 1", "copy 2", "old", "today"},
+	} {
+		chosen := all.WithEarlier([]string{Wording{Words: decider.Words{Sealed: title(erased)}}.ID()})
+		if d := cmp.Diff(want, keyNames(chosen)); d != "" {
+			t.Errorf("erasing %q (-want +got):\n%s", erased, d)
+		}
+	}
+
+	standing := slices.DeleteFunc(all, func(w Wording) bool { return w.Earlier })
+	if d := cmp.Diff([]string{"today"}, keyNames(standing)); d != "" {
+		t.Errorf("titles that are not earlier (-want +got):\n%s", d)
+	}
+}
+
+func keyNames(wordings Wordings) (keys []string) {
+	for _, wording := range wordings {
+		keys = append(keys, string(wording.Sealed.KeyId))
+	}
+	return slices.Sorted(slices.Values(keys))
 }
