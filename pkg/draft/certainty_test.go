@@ -47,6 +47,31 @@ func formatResults(parsed *apiv1.ReadDocumentResponse) string {
 	return strings.Join(all, "; ")
 }
 
+func TestBodyInTheTitleCanDecide(t *testing.T) {
+	t.Parallel()
+
+	const decides = "adopted; adopted; rejected"
+	for _, c := range []struct{ title, subject, want string }{
+		{"Verbale della riunione del Comitato", "Il Comitato", decides},
+		{"Verbale della riunione del CUFO", "Il CUFO", decides},
+		{"VERBALE DELLA RIUNIONE DEL CUF", "Il Cuf", decides},
+		{"Verbale n. 3 della seduta ordinaria del CCM del 4 marzo 2026", "Il CCM", decides},
+		{"Verbale dell'incontro dell'Osservatorio", "L'Osservatorio", decides},
+		{"Verbale della riunione del CUFO", "Il DSM", ""},
+		{"Verbale della riunione del CUFO del DSM", "Il DSM", ""},
+		{"Verbale della riunione con il direttore del DSM", "Il DSM", ""},
+		{"Verbale della riunione - Sala del Comune", "Il Comune", ""},
+		{"Azienda del DSM\nVerbale della riunione", "Il DSM", ""},
+	} {
+		text := c.title + "\n\n1. Coro\n" + c.subject + " ha approvato il progetto del coro.\n" +
+			"2. Gita\n" + c.subject + " ha deciso di organizzare la gita al lago.\n" +
+			"3. Orari\n" + c.subject + " ha respinto la proposta di chiudere il sabato."
+		if got := strings.TrimPrefix(formatResults(readText(t, text)), "suggested"); got != c.want {
+			t.Errorf("%q under %q: got %q, want %q", c.subject, c.title, got, c.want)
+		}
+	}
+}
+
 func TestVote_HasAllItsTotalsOrNone(t *testing.T) {
 	t.Parallel()
 

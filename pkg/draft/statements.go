@@ -1,6 +1,7 @@
 package draft
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -32,6 +33,8 @@ type decisionStatement struct {
 type meetingGroup struct {
 	nameWords    wordSet
 	hasGroupNoun bool // nameWords includes a noun such as "board"
+	// body is the name by which the title calls a group without such a noun, in lower case: "cufo".
+	body string
 }
 
 // newMeetingGroup collects the words, without punctuation, of the title lines and of sentences such as "The board
@@ -43,7 +46,9 @@ func newMeetingGroup(opening []sentence) meetingGroup {
 	for i, s := range opening {
 		isTitle := i < titleLines && !strings.HasSuffix(s.text, ".")
 		if isTitle || meetingHeldPattern().MatchString(s.text) || minutesTitlePattern().MatchString(s.text) {
-			for _, word := range newPhrase(s.text).words {
+			title := newPhrase(s.text)
+			group.body = cmp.Or(group.body, bodyInTitle(title))
+			for _, word := range title.words {
 				group.nameWords[word] = !isPunctuation(word)
 				group.hasGroupNoun = group.hasGroupNoun || groupNouns[word]
 			}
@@ -53,11 +58,39 @@ func newMeetingGroup(opening []sentence) meetingGroup {
 	return group
 }
 
+var ofWords = newWordSet("del dello della dell")
+
+// bodyInTitle returns the first capitalised word that says whose meeting it is, as "CUFO" does in "Verbale della riunione
+// del CUFO". It stops at any other preposition or sign, after which a title names a guest or a place.
+func bodyInTitle(title phrase) string {
+	isMeetingWord := meetingWordPattern().MatchString
+	start := slices.IndexFunc(title.words, isMeetingWord)
+	if start < 0 {
+		return ""
+	}
+
+	for i := start + 1; i < len(title.words); i++ {
+		word := title.at(i)
+		isOtherPreposition := (prepositions[word] || word == "presso") && !ofWords[word] && word != "di"
+		isSeparator := isPunctuation(word) && word != "." && word != "°" // as in "n. 3"
+		switch {
+		case isOtherPreposition, isSeparator:
+			return ""
+		case ofWords[title.at(i-1)] && !isMeetingWord(word) && startsUpper(title.textFrom(i)):
+			return word
+		}
+	}
+	return ""
+}
+
+// isBody reports whether a word is the name by which the title calls the group.
+func (g meetingGroup) isBody(word string) bool { return g.body != "" && word == g.body }
+
 // isMeeting reports whether a noun refers to the group that is meeting. A noun such as "council" does so if the title
 // of the minutes uses it, or if the title names no group at all.
 func (g meetingGroup) isMeeting(noun string) bool {
 	matchesTitle := g.nameWords[noun] || !g.hasGroupNoun
-	return attendeeNouns[noun] || (groupNouns[noun] && matchesTitle)
+	return attendeeNouns[noun] || g.isBody(noun) || (groupNouns[noun] && matchesTitle)
 }
 
 // statesResult reports whether a text on its own states a decision or a vote. Such a text cannot be a title.

@@ -308,7 +308,8 @@ func meetingActs(p phrase, meeting meetingGroup) bool {
 			start--
 		}
 		isListLabel := presentWords[word] && start == i // "Presenti", as opposed to "I presenti"
-		refersToMeeting := isGroupNoun(word) && meeting.isMeeting(word) && !isListLabel
+		namesGroup := isGroupNoun(word) || meeting.isBody(word)
+		refersToMeeting := namesGroup && meeting.isMeeting(word) && !isListLabel
 		if !refersToMeeting || !isPunctuation(p.at(start-1)) {
 			continue
 		}
