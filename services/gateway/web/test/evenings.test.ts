@@ -134,7 +134,9 @@ test("A decision with its own deadline stays unless the tick of its last task ge
   const isOpenAfter = (due: string, ...answers: boolean[]) => {
     const task = { number: 1, decision: "bench", due: "2099-01-01" };
     const summary = { kind: "decision", label: "decided", due };
-    const second = kept("g:2", 40, { openPoints: [{ kind: "OPEN_POINT_KIND_TASK", decision: "bench", task, summary }] });
+    const second = kept("g:2", 40, {
+      openPoints: [{ kind: "OPEN_POINT_KIND_TASK", decision: "bench", task, summary }],
+    });
     const ticks = answers.map((decisionDone) =>
       entry("g:2", 40, "InitiativeService/ReviewTask", { number: 1, step: "FOLLOW_UP_STEP_DONE", decisionDone }),
     );
@@ -143,7 +145,12 @@ test("A decision with its own deadline stays unless the tick of its last task ge
   };
   const own = "2099-06-01";
   assert.deepEqual(
-    [isOpenAfter(own, false), isOpenAfter(own, false, true), isOpenAfter(own, false, true, false), isOpenAfter("", false)],
+    [
+      isOpenAfter(own, false),
+      isOpenAfter(own, false, true),
+      isOpenAfter(own, false, true, false),
+      isOpenAfter("", false),
+    ],
     [true, false, true, false],
   );
 });

@@ -41,7 +41,11 @@ function prepared({ request, text }: Entry, { usualRule, management, peopleNeede
   const { session: id = "", kind, startsAt, minutes = 0, place } = request as Commands["SessionService/PrepareSession"];
   const details = { minutes, ...(kind && { kind }), ...(startsAt && { startsAt }), place: place?.clear ?? "" };
   const session: SessionSummaryJson = { id, title: text, phase: "SESSION_PHASE_PREPARED", ...details };
-  const ofGroup = { ...(usualRule && { usualRule }), ...(management && { management }), ...(peopleNeeded && { peopleNeeded }) };
+  const ofGroup = {
+    ...(usualRule && { usualRule }),
+    ...(management && { management }),
+    ...(peopleNeeded && { peopleNeeded }),
+  };
   return { room: { session, ...ofGroup }, sequence: 0, at: 0 };
 }
 

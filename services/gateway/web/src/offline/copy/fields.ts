@@ -219,37 +219,40 @@ const lateChange = only<LateChangeJson>(
 );
 
 // The room has no sequence, so the server sends all of it again when the connection returns.
-export const roomFields = only<SessionViewJson>(["currentItem", "paused", "lastEntryAt", "earlierEndAt", "peopleNeeded"], {
-  session: meeting,
-  seats: person,
-  guests: person,
-  items: item,
-  tasks: task,
-  lateChanges: lateChange,
-  changesToApprove: lateChange,
-  laterNotes: only(["session", "openedAt"], {
-    paragraphs: only(["id"], {
-      parts: only(["text", "gap", "bold"]),
-      layout: only(["kind", "depth", "firstNumber", "numbering"]),
+export const roomFields = only<SessionViewJson>(
+  ["currentItem", "paused", "lastEntryAt", "earlierEndAt", "peopleNeeded"],
+  {
+    session: meeting,
+    seats: person,
+    guests: person,
+    items: item,
+    tasks: task,
+    lateChanges: lateChange,
+    changesToApprove: lateChange,
+    laterNotes: only(["session", "openedAt"], {
+      paragraphs: only(["id"], {
+        parts: only(["text", "gap", "bold"]),
+        layout: only(["kind", "depth", "firstNumber", "numbering"]),
+      }),
     }),
-  }),
-  lead: only(["participant"]),
-  forms: only(["kind", "item", "at", "up", "between", "down"]),
-  usualRule: only(["lastWord"], { rule }),
-  previousMinutes: meeting,
-  earlierMinutes: meeting,
-  previousAgreements: only(["decision", "wording", "item", "itemTitle", "couldBeDenied"], {
-    summary,
-    answers: only(["anyDenied"]),
-  }),
-  openPoints: only(["kind", "decision", "late"], {
-    summary,
-    task,
-    steps: only(["step", "reason", "due", "corrected", "decisionDone"]),
-  }),
-  // The notebook needs to know only that a member answers for the management.
-  management: ({ participant }) => (participant ? { participant: "someone" } : {}),
-});
+    lead: only(["participant"]),
+    forms: only(["kind", "item", "at", "up", "between", "down"]),
+    usualRule: only(["lastWord"], { rule }),
+    previousMinutes: meeting,
+    earlierMinutes: meeting,
+    previousAgreements: only(["decision", "wording", "item", "itemTitle", "couldBeDenied"], {
+      summary,
+      answers: only(["anyDenied"]),
+    }),
+    openPoints: only(["kind", "decision", "late"], {
+      summary,
+      task,
+      steps: only(["step", "reason", "due", "corrected", "decisionDone"]),
+    }),
+    // The notebook needs to know only that a member answers for the management.
+    management: ({ participant }) => (participant ? { participant: "someone" } : {}),
+  },
+);
 
 export const meFields = only<MeViewJson>(["account", "name", "administers", "language", "forgottenAt"], {
   memberships: only(["workspace", "initiative", "participant", "grant"]),
