@@ -77,6 +77,9 @@ func (p Public) describesFew(side role.Party, came map[string]bool) bool {
 		}
 	}
 
+	if side.Undeclared && present == 0 { // absent people without a side are no side of this meeting
+		return true
+	}
 	if side.Users {
 		return present == 1 || len(side.Members) == 1
 	}
