@@ -1,10 +1,10 @@
 // Who is at a meeting: guests, apologies, coming late and leaving early, and the question to the room.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { foundCommittee, laptop } from "./committee.mjs";
+import { foundCommittee, hasCopy, laptop } from "./committee.mjs";
 import { agree, fromMenu, writeNotes } from "./console.mjs";
 import { inspect, photograph } from "./screens.mjs";
-import { becomes, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
+import { becomes, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 let tavolo, browser, committee, call, meeting, lead;
 before(async () => {
@@ -205,4 +205,36 @@ test("Replacing an answered request keeps the member who left early", async () =
   await becomes(async () => (await outcomes()).length, 2);
   const [old, corrected] = (await outcomes()).map((d) => d.electors.filter((e) => e.present).map((e) => e.participant));
   assert.deepEqual(corrected, old);
+});
+
+test("The notebook says how many people it takes to decide, also without a connection", async () => {
+  const rule = { method: "METHOD_AGREEMENT", quorum: { fraction: { numerator: 1, denominator: 2 } } };
+  await call("InitiativeService/SetStandingRule", {
+    initiative: committee.initiative,
+    rule,
+    lastWord: "LAST_WORD_GROUP",
+  });
+  await holdMeeting("Coro");
+  const needed = attendance().getByText(/^Per decidere servono almeno \d+ persone\.$/);
+  const half = Math.ceil((await group()).participants.filter((p) => !p.membershipEnd).length / 2);
+  assert.match(await needed.innerText(), new RegExp(` ${half} `));
+  await look("attendance-needed");
+
+  await until("the device has the meeting", () => hasCopy(lead));
+  await committee.marta.context.setOffline(true);
+  await lead.reload();
+  assert.match(await needed.innerText(), new RegExp(` ${half} `));
+  await committee.marta.context.setOffline(false);
+});
+
+test("A start can be undone after an agreement was taken back", async () => {
+  await holdMeeting("Prova");
+  await agree(lead, { wording: "Una prova." });
+  await becomes(async () => (await outcomes()).length, 1);
+  await press(lead, "Cambia: Una prova.");
+  await press(sheet(), "Togli dal verbale");
+
+  await lead.locator("#console-end").click();
+  await press(sheet(), "Non è ancora cominciato");
+  await becomes(async () => (await meeting.view()).session.phase, "SESSION_PHASE_PREPARED");
 });
