@@ -234,10 +234,7 @@ func (o *modelOutcome) work() (due string, done bool) {
 	}
 
 	tasks := matching(o.tasks, func(t *modelTask) bool { return !t.dropped })
-	for _, task := range tasks {
-		due = max(due, task.due)
-	}
-	return due, o.step(stepDone) != nil || len(tasks) > 0 && !slices.ContainsFunc(tasks, (*modelTask).isOpen)
+	return "", o.step(stepDone) != nil || len(tasks) > 0 && !slices.ContainsFunc(tasks, (*modelTask).isOpen)
 }
 
 // progress is the label as if no day had passed.
@@ -327,9 +324,6 @@ func (m *yearModel) observe() {
 			continue
 		}
 		o.labelAtClose = cmp.Or(o.labelAtClose, m.label(o))
-		if o.labelAtClose == "overdue" && o.kind == groupDecision && due == "" && o.meeting.approved == nil {
-			o.labelAtClose = "decided" // a draft loses a dropped task, and with it its day
-		}
 		o.firstPublishedMark = cmp.Or(o.firstPublishedMark, o.mark)
 
 		// Handing over is no news.
