@@ -65,7 +65,7 @@ func SessionJSON(title string, sequence int) string {
 		`"unnamed":{},"tasks":[],"unclear":0,"calls":0,"forms":[],"documents":[],"previousAgreements":[],`+
 		`"questionnaires":[],"smallCells":0,"seatsOmitted":false,"attendanceCorrections":[],`+
 		`"openPoints":[],"earlierMinutes":[],"lateChanges":[],"changesToApprove":[],"missingSides":0,"guests":[],`+
-		`"laterNotes":[],"noSeats":false}`,
+		`"laterNotes":[],"noSeats":false,"peopleNeeded":0}`,
 		title, sequence)
 }
 
