@@ -386,7 +386,7 @@ func (p *Page) addLinks(loc doc.Locale, input Input) {
 	addIf(input.IsAddressee && !awaitsAnswer(view), "page/confirm-correct", "/confirm")
 	if leadsMeeting && label.IsAdopted() && !input.GroupHasEnded {
 		groupID, _, _ := decision.Split(view.Id)
-		address := doc.InitiativeAddress(input.Workspace, groupID, "/tasks/new?"+url.Values{"decision": {view.Id}}.Encode())
+		address := doc.InitiativeAddress(input.Workspace, groupID, "/tasks/new") + "?" + url.Values{"decision": {view.Id}}.Encode()
 		p.Links = append(p.Links, doc.Link{Text: loc.Say("page/decision-add-task"), Href: address})
 	}
 	if view.Phase == apiv1.DecisionPhase_DECISION_PHASE_ASKED {

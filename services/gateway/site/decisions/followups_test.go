@@ -47,3 +47,13 @@ func TestMembersRequest_ShowsWhoAskedAndWhoWroteTheAnswer(t *testing.T) {
 	doctest.WantTexts(t, "public page", page, "Request of one member", "Reported by the group", "No money")
 	doctest.WantNoTexts(t, "public page", page, "Ada", "Marta", "Write the letter")
 }
+
+func TestAdoptedDecision_LinksToFormOfNewTask(t *testing.T) {
+	t.Parallel()
+
+	input := recordedDecision(t)
+	input.Leads, input.Decision.Id, input.Decision.Summary = true, "g:s:d", &feedv1.Summary{Label: "decided"}
+
+	doctest.WantTexts(t, "page", doctest.HTML(t, "en", Decision("en", input)),
+		`href="/w/dsm-esempio/i/g/tasks/new?decision=g%3As%3Ad"`)
+}
