@@ -60,6 +60,16 @@ func numberedOptions(n int) (options []Option) {
 type surveyFile struct {
 	tables   map[string][]record
 	language string
+	// These indexes keep the time for a survey proportional to its options.
+	optionsByQuestion, textsByOption map[string][]record
+}
+
+func groupBy(field string, rows []record) map[string][]record {
+	groups := map[string][]record{}
+	for _, row := range rows {
+		groups[row[field]] = append(groups[row[field]], row)
+	}
+	return groups
 }
 
 func readStructure(data []byte) (*Survey, error) {
@@ -74,7 +84,10 @@ func readStructure(data []byte) (*Survey, error) {
 		return nil, errUnreadable
 	}
 
-	file := surveyFile{tables: tables}
+	file := surveyFile{
+		tables: tables, optionsByQuestion: groupBy("qid", tables["answers"]),
+		textsByOption: groupBy("aid", tables["answer_l10ns"]), // since LimeSurvey 4, the texts have their own table
+	}
 	if surveys := tables["surveys"]; len(surveys) > 0 {
 		file.language = surveys[0]["language"]
 	}
@@ -162,21 +175,18 @@ func (file *surveyFile) attributes(qid string) record {
 }
 
 func (file *surveyFile) options(qid string) (options []Option) {
-	rows, seen := slices.Clone(file.tables["answers"]), map[string]bool{}
+	rows, seen := slices.Clone(file.optionsByQuestion[qid]), map[string]bool{}
 	slices.SortStableFunc(rows, byNumber("sortorder"))
 
 	for _, answer := range rows {
-		if answer["qid"] != qid || file.isTranslation(answer) || seen[answer["code"]] {
+		if file.isTranslation(answer) || seen[answer["code"]] {
 			continue
 		}
 
 		seen[answer["code"]] = true
 		text := answer["answer"]
-		for _, localized := range file.tables["answer_l10ns"] { // since LimeSurvey 4, the texts have their own table
-			if answer["aid"] == "" || localized["aid"] != answer["aid"] {
-				continue
-			}
-			if text == "" || localized["language"] == file.language {
+		for _, localized := range file.textsByOption[answer["aid"]] {
+			if answer["aid"] != "" && (text == "" || localized["language"] == file.language) {
 				text = localized["answer"]
 			}
 		}
