@@ -112,6 +112,10 @@ func (p SummaryPagePrinter) WriteTerritory(ctx context.Context, w io.Writer, for
 	}
 
 	locale := doc.Locale(terminal.Language())
+	if len(p.Period.Regions) == 0 {
+		name := files.SmallestPlace(input.Departments)
+		input.Name = locale.InLanguage(name.It, name.En)
+	}
 	return format.Write(w, locale, report.TerritoryDocument(locale, input))
 }
 

@@ -50,7 +50,8 @@ func newTerritoryReport(loc doc.Locale, input TerritoryInput) territoryReport {
 }
 
 func newTerritoryInput(loc doc.Locale, in Input, place *files.Territory) TerritoryInput {
-	input := TerritoryInput{Input: in, Name: loc.InLanguage(place.It, place.En), Departments: place.Departments}
+	name := place.DisplayName()
+	input := TerritoryInput{Input: in, Name: loc.InLanguage(name.It, name.En), Departments: place.Departments}
 	if input.IsOneDepartment = in.links.Query.Has("ws") && len(place.Departments) == 1; input.IsOneDepartment {
 		input.Name = export.DepartmentName(place.Departments[0])
 	}

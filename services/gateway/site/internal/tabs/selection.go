@@ -151,7 +151,8 @@ func (s *Selection) Matters() []eventv1.Matter {
 // Name returns the name of the department or the territory.
 func (s *Selection) Name() string {
 	if s.Territory != nil {
-		return s.Locale().InLanguage(s.Territory.It, s.Territory.En)
+		name := s.Territory.DisplayName()
+		return s.Locale().InLanguage(name.It, name.En)
 	}
 	return export.DepartmentName(s.Department)
 }
