@@ -125,14 +125,14 @@ func Parts(pages ...*apiv1.FirstPage) (parts []*apiv1.RowPart) {
 	return parts
 }
 
-// KnownProposals returns the service users' part of the items with a known proposer, and the number of the other items.
+// KnownProposals returns the service users' part of the items with a known proposer.
 // Where Counts has no number for all items, or no item has a known proposer, it returns what Counts has.
-func (d Department) KnownProposals() (proposed, known Figure, unknown uint32) {
+func (d Department) KnownProposals() (proposed, known Figure) {
 	counts, items := d.Counts(), d.Page().GetProposals()
 	if !counts.Items.IsNumber() || items.Unattributed >= items.AllItems {
-		return counts.Proposed, counts.Items, 0
+		return counts.Proposed, counts.Items
 	}
-	return exactly(items.Raised), exactly(items.AllItems - items.Unattributed), items.Unattributed
+	return exactly(items.Raised), exactly(items.AllItems - items.Unattributed)
 }
 
 // Figure returns a text such as "7", "at least 7" or "withheld".

@@ -11,8 +11,20 @@ var onMatterKeys = map[eventv1.Matter]string{
 	eventv1.Matter_MATTER_GROUP: "page/first-on-group",
 }
 
+var onMatterOfSeveralKeys = map[eventv1.Matter]string{
+	eventv1.Matter_MATTER_PLANS: "page/first-on-plans-of-several", eventv1.Matter_MATTER_GROUP: "page/first-on-group-of-several",
+}
+
 // On continues a sentence with a matter, such as "on the services".
 func (w Writer) On(matter eventv1.Matter) string { return w.say(onMatterKeys[matter]) }
+
+// OnOf is On for a number of departments.
+func (w Writer) OnOf(matter eventv1.Matter, departments int) string {
+	if key := onMatterOfSeveralKeys[matter]; key != "" && departments > 1 {
+		return w.say(key)
+	}
+	return w.On(matter)
+}
 
 func (w Writer) onMatters(matters []eventv1.Matter) string {
 	var parts []string

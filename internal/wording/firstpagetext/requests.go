@@ -1,6 +1,8 @@
 package firstpagetext
 
 import (
+	"slices"
+
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/wording/outcometext"
@@ -35,6 +37,26 @@ var deedKeys = map[decision.Label]string{
 	decision.LabelAccepted: "page/overview-deed-none", decision.LabelAcceptedInPart: "page/overview-deed-none",
 	decision.LabelInProgress: "page/overview-deed-begun", decision.LabelOverdue: "page/overview-deed-overdue",
 	decision.LabelDone: "page/overview-deed-part",
+}
+
+// OpenWaits gives the longest wait for the management, and the longest for another body. A signed file does not tell
+// them apart.
+func (w Writer) OpenWaits(page *apiv1.FirstPage) string {
+	var keys, sentences []string
+	for _, wait := range page.GetLongestWaits() {
+		key := "page/years-wait"
+		switch decision.Label(wait.Label) {
+		case "":
+			key = "page/years-wait-unknown"
+		case decision.LabelPassedOn:
+			key = "page/years-wait-passed-on"
+		}
+
+		if !slices.Contains(keys, key) {
+			keys, sentences = append(keys, key), append(sentences, w.say(key, "wait", w.Waited(wait.At)))
+		}
+	}
+	return join(" ", sentences...)
 }
 
 // Waited says how long a request has waited, such as "for 7 months".

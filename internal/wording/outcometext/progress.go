@@ -14,11 +14,30 @@ import (
 // Progress tells a reader outside the group what has come of an outcome by now, beside its label: the one day that
 // matters, the reason, and who wrote it down. It names no one.
 func Progress(lang string, summary *feedv1.Summary, now time.Time) string {
+	return progress(lang, summary, now, announcesAnyAnswer)
+}
+
+// ProgressInReport is Progress without the sentence that introduces an answer, unless the answer's words follow.
+func ProgressInReport(lang string, summary *feedv1.Summary, now time.Time) string {
+	return progress(lang, summary, now, announcesQuotedAnswer)
+}
+
+type announcing int
+
+const (
+	announcesAnyAnswer announcing = iota
+	announcesQuotedAnswer
+)
+
+func progress(lang string, summary *feedv1.Summary, now time.Time, announces announcing) string {
 	o, words := outcome{Summary: summary, lang: lang, label: LabelOf(summary)}, forOutsiders(Of(lang, summary, Names{}))
 	answer := summary.GetRequest().GetAnswer()
+	isOnlyAnnounced := answer != "" && summary.Request.WrittenDown && words.Reason == ""
 	switch {
 	case o.label.Waits():
 		words.Course = join(o.passingOn(), o.wait(now))
+	case isOnlyAnnounced && announces == announcesQuotedAnswer:
+		words.Course = o.passingOn()
 	case answer != "" && words.Result != "":
 		words.Course = join(o.passingOn(), o.answerWithoutDay())
 	}

@@ -20,7 +20,8 @@ func (f *docx) line(line Line) {
 	for _, piece := range line {
 		f.marks(marksOf(piece))
 		if piece.Tally != nil { // a reader who cannot see the marks can display their words
-			f.Body.WriteString(`<w:r><w:rPr><w:vanish/></w:rPr><w:t xml:space="preserve"> ` + escapeXML(piece.InOneLine()) + `</w:t></w:r>`)
+			f.line(piece.Tally.captionLine())
+			f.Body.WriteString(`<w:r><w:rPr><w:vanish/></w:rPr><w:t xml:space="preserve">` + escapeXML(piece.hiddenWords()) + `</w:t></w:r>`)
 			continue
 		}
 

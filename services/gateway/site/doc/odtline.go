@@ -19,7 +19,8 @@ func (f *odt) line(line Line) {
 	for _, piece := range line {
 		f.marks(marksOf(piece))
 		if piece.Tally != nil { // a reader who cannot see the marks can display their words
-			f.span(`text:display="none"`, " "+piece.InOneLine())
+			f.line(piece.Tally.captionLine())
+			f.span(`text:display="none"`, piece.hiddenWords())
 			continue
 		}
 

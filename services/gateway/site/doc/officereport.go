@@ -45,7 +45,7 @@ var reportStyles = []ReportStyle{
 	{Name: "ReportKey", Size: 18, After: 60, IsKept: true},
 	{Name: "ReportCell", Size: 18, Before: 40, After: 40},
 	{Name: "ReportSquares", Size: 18, Before: 40, After: 40, IsLoose: true},
-	{Name: "ReportBar", Size: 20, Before: 70, Tabs: []int{1200}},
+	{Name: "ReportBar", Size: 18, Before: 80, Tabs: []int{1100}},
 	{Name: "ReportBox", Size: 21, IsFramed: true, IsKept: true},
 	{Name: "ReportBlanks", Size: 21, Before: 300, Tabs: []int{textWidth / 2, textWidth - 20}, HasDots: true},
 }

@@ -17,6 +17,8 @@ type Tally struct {
 	IsBar bool
 	// Scale is the number of decisions that fill the width of a chart. Such a bar counts no signs. 0: not in a chart.
 	Scale uint32
+	// Caption names the roles below the drawing, for a reader who has no colours. It may be empty.
+	Caption string
 }
 
 // Squares returns the one cell of all tables that count decisions. address leads to their list, and may be empty.
@@ -32,6 +34,33 @@ func (l Locale) Squares(parts []*apiv1.RowPart, address string) Piece {
 func (l Locale) Bar(parts []*apiv1.RowPart, scale uint32) Piece {
 	runs := squaretext.Runs(parts...)
 	return Piece{Text: squaretext.Roles(string(l), runs), Tally: &Tally{Runs: runs, IsBar: true, Scale: scale}}
+}
+
+// Captioned makes the roles of a piece's Tally visible as words.
+func (p Piece) Captioned() Piece {
+	roles, _, _ := strings.Cut(p.Text, "\n")
+	first, rest, _ := strings.Cut(roles, " ")
+
+	tally := *p.Tally
+	tally.Caption = first + " " + strings.ToLower(rest)
+	p.Tally = &tally
+	return p
+}
+
+// hiddenWords returns the words of a Tally that its caption lacks, after a space.
+func (p Piece) hiddenWords() string {
+	if p.Tally.Caption == "" {
+		return " " + p.InOneLine()
+	}
+	_, results, _ := strings.Cut(p.Text, "\n")
+	return " " + results
+}
+
+func (t *Tally) captionLine() Line {
+	if t.Caption == "" {
+		return nil
+	}
+	return Line{{Text: "\n" + t.Caption, Quiet: true}}
 }
 
 func (t *Tally) share(role squaretext.Run) float64 {

@@ -6,6 +6,7 @@ import (
 
 	"tavolo/internal/outcomes/followup"
 	"tavolo/internal/wording/firstpagetext"
+	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -107,7 +108,7 @@ func (r report) outcomeCell(evaluated *apiv1.EvaluatedDecision, row decisionRow,
 
 	var progress, decider, followed string
 	if d.Summary.GetRequest() != nil {
-		progress = r.progress(evaluated)
+		progress = outcometext.ProgressInReport(string(r.Locale), d.Summary, r.input.AsOf.AsTime())
 	}
 	if !explainsRole {
 		decider = r.figures().ByManagement(d)

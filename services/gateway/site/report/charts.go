@@ -44,7 +44,7 @@ func (r report) charts(t tally) []doc.Block {
 		return nil
 	}
 
-	charts := slices.Concat(r.chart(r.Say("page/report-chart-years", "on", r.words().On(t.matter)), byYear, scale),
+	charts := slices.Concat(r.chart(r.Say("page/report-chart-years", "on", r.on(t)), byYear, scale),
 		r.chart(r.Say("page/report-chart-matters", "period", r.periodInTitle()), byMatter, scale))
 	blocks := []doc.Block{{Charts: charts}, {Key: squaretext.RoleKey(string(r.Locale), drawn...)}}
 	if note := sentences(missing...); note != "" {
@@ -63,7 +63,7 @@ func (r report) chart(title string, bars []bar, scale uint32) []doc.Chart {
 	for _, b := range bars {
 		line := r.cell(nil, "")
 		if len(b.parts) > 0 {
-			line = doc.Line{r.Bar(b.parts, scale)}
+			line = doc.Line{r.Bar(b.parts, scale).Captioned()}
 		}
 		chart.Rows = append(chart.Rows, doc.Fact{Name: b.label, Values: []doc.Line{line}})
 	}

@@ -52,7 +52,7 @@ func loadDepartmentReport(r *site.Request) (in Input, err error) {
 	if err := in.loadCautions(r); err != nil {
 		return in, err
 	}
-	if err := in.loadPrintedCautions(r.Context(), rpc.Queries{API: r.API}, r.Workspace(), false); err != nil {
+	if err := in.loadPrintedCautions(r.Context(), rpc.Queries{API: r.API}, rowOfPlans(r.Workspace()), false); err != nil {
 		return in, err
 	}
 	if err := in.loadCited(r); err != nil {

@@ -7,7 +7,6 @@ import (
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/export"
 	"tavolo/pkg/typed"
-	"tavolo/services/gateway/site/cautiontext"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/tabs"
 )
@@ -17,13 +16,12 @@ func departmentReport(loc doc.Locale, input Input) doc.Document {
 	input.smallCells = largestThreshold(input.Workspace)
 	r := report{loc, input}
 	department := firstpagetext.Department{ID: input.Workspace.GetId(), Headline: r.headline()}
-	cautions := r.listCautions(cautionLinks{})
 
 	content := paper{
 		kind: r.Say("page/report"), subject: export.DepartmentName(input.Workspace),
-		summary: r.departmentSummary(department, cautions), annex: r.departmentAnnex(),
-		details: append(r.departmentDetails(department, &input.links, cautions), r.citedFigures()...),
-		method:  r.reportMethod(doc.PlainText(r.figures().Closing()), r.closingLine()),
+		summary: r.departmentSummary(department), concerns: r.departmentConcerns(department), annex: r.departmentAnnex(),
+		details: append(r.departmentDetails(department, &input.links, r.listCautions(cautionLinks{})), r.citedFigures()...),
+		method:  r.reportMethod(doc.PlainText(r.figures().Closing()), r.closingLine(), r.limitOfAttendance()),
 	}
 	if group := input.Filter.GetInitiative(); group != "" {
 		content.kind = r.Say("page/report-of-group") + " · " + typed.Isolate(typed.Line(content.subject))
@@ -46,30 +44,15 @@ func (r report) namesInFile() (names []string) {
 	return names
 }
 
-func (r report) departmentSummary(d firstpagetext.Department, cautions cautionList) []doc.Block {
+func (r report) departmentSummary(d firstpagetext.Department) []doc.Block {
 	var warnings []doc.Block
 	for _, warning := range r.figures().Warnings() {
 		warnings = append(warnings, doc.Block{Para: &doc.Para{Line: warning, Class: "notice"}})
 	}
 
-	var wait string
-	if waits := d.Page().GetLongestWaits(); len(waits) > 0 {
-		wait = r.Say("page/report-longest-wait", "wait", r.words().AsOf(d).Waited(waits[0].At))
-	}
-
-	var named []string
-	for _, caution := range cautiontext.Shown(d.Headline) {
-		named = append(named, r.textWriter(nil).CautionName(caution.Code)+".")
-	}
-	ofYears, _ := r.yearCautions()
-	cautioned := r.counted("page/report-n-cautions", uint32(len(cautions.entries)+len(ofYears)))
-	if len(named) > 0 {
-		cautioned += " " + r.Say("page/report-cautions-named", "list", sentences(slices.Compact(named)...))
-	}
-
 	counted := tallyOf([]firstpagetext.Department{d})
-	points := r.points(point{"page/report-results", r.results(counted)}, point{"page/report-waits", wait},
-		point{"page/cautions", sentences(cautioned, sentences(ofYears...))})
+	points := r.points(point{"page/report-results", r.results(counted)},
+		point{"page/report-proposals", r.words().WhoProposed(d.Page().GetProposals()).String()})
 	return slices.Concat(r.lead(counted, false), points, warnings, r.charts(counted))
 }
 
@@ -80,7 +63,7 @@ func (r report) departmentDetails(d firstpagetext.Department, links *tabs.Links,
 	}
 
 	figures := r.figures()
-	figures.Words = figures.Words.AsOf(d)
+	figures.Words, figures.OmitsProposals = figures.Words.AsOf(d), true
 	if facts := figures.AllFacts(); len(facts) > 0 {
 		title := r.Plain("page/report-facts", "period", r.shortPeriod())
 		blocks = append(blocks, doc.NewSection("facts", title, doc.Facts(facts...)))
@@ -92,8 +75,7 @@ func (r report) departmentDetails(d firstpagetext.Department, links *tabs.Links,
 	}
 	blocks = append(blocks, r.OptionalList("visits", "page/first-visits", visits)...)
 
-	_, ofYears := r.yearCautions()
-	cautions.entries = slices.Concat(cautions.entries, ofYears)
+	cautions.entries = slices.Concat(cautions.entries, r.yearCautions())
 	if listed := cautions.blocks(); len(listed) > 0 {
 		blocks = append(blocks, r.Section("cautions", "page/cautions", listed...))
 	}

@@ -24,10 +24,11 @@ const annexesParameter = "annexes"
 // maxNameInFile keeps a file's name within what file systems and e-mail programs take.
 const maxNameInFile = 80
 
-// paper is the parts of a report. summary and survey are on its first page.
+// paper is the parts of a report. summary and concerns are on its first page, and so is survey if they leave it room.
 type paper struct {
 	kind, subject                           string
 	summary, survey, details, method, annex []doc.Block
+	concerns                                []doc.Line
 }
 
 func (r report) paperDocument(content paper) doc.Document {
@@ -44,7 +45,12 @@ func (r report) paperDocument(content paper) doc.Document {
 	}
 
 	document.Add(r.blanks("page/report-author", "page/report-office"), r.Section("summary", "page/report-summary", content.summary...))
-	document.Add(content.survey...)
+	document.Add(r.OptionalList("concerns", "page/report-concerns", content.concerns)...)
+	if heightOfList(content.concerns)+heightOfSurvey <= roomBelow(content.summary) {
+		document.Add(content.survey...)
+	} else {
+		content.details = slices.Concat(content.survey, content.details)
+	}
 	document.Add(r.Section("conclusions", "page/report-conclusions",
 		doc.Block{IsBox: true}, r.blanks("page/report-place-and-day", "page/report-signature")))
 

@@ -14,7 +14,7 @@ import (
 )
 
 // reportMethod has the method, the limits and the closing line. basis says what this report's figures leave out.
-func (r report) reportMethod(basis, closing string) []doc.Block {
+func (r report) reportMethod(basis, closing string, furtherLimits ...doc.Line) []doc.Block {
 	whose := r.Say("page/report-how-strict")
 	if r.input.Who == evidence.Broad {
 		whose = r.Say("page/report-how-broad")
@@ -23,13 +23,15 @@ func (r report) reportMethod(basis, closing string) []doc.Block {
 
 	limits := r.Lines("page/report-limit-record", "page/report-limit-decisive", "page/report-limit-results",
 		"page/report-limit-few", "page/report-limit-cautions")
-	limits = append(limits, r.Plain("page/report-limit-people", "n", r.input.smallCells))
+	limits = append(limits, furtherLimits...)
 
 	return []doc.Block{
 		r.Section("method", "page/report-how-title", slices.Concat(method, r.earlierRules())...),
 		r.Section("limits", "page/report-limits", doc.Bullets(limits), doc.Note(closing)),
 	}
 }
+
+func (r report) limitOfAttendance() doc.Line { return r.Plain("page/report-limit-people", "n", r.input.smallCells) }
 
 func (r report) closingLine() string {
 	happened, recorded := r.Date(r.input.AsOf), r.Date(cmp.Or(r.input.KnownAt, r.input.AsOf))

@@ -124,25 +124,49 @@ func (r territoryReport) cautionPeriods(row yearRow, years []*apiv1.YearCounts) 
 			periodsByName.add(name, chosen)
 		}
 	}
-	for _, count := range r.input.findings.GetCounts() {
-		if count.Workspace == row.department && evidence.Code(count.Code) == evidence.OutcomeChanged {
-			periodsByName.add(r.Say("page/years-changed", "n", count.N), chosen)
-		}
+	if changed := r.changedOutcomesOf(row.department); changed != "" {
+		periodsByName.add(changed, chosen)
 	}
 
 	return periodsByName, isKnown || isCounted
 }
 
-func (r territoryReport) cautionNames(headlines []*apiv1.Headline, department string) (names []string, isCounted bool) {
-	i := slices.IndexFunc(headlines, func(h *apiv1.Headline) bool { return h.Workspace == department })
-	if i < 0 {
-		return nil, false
+// rowCautions has each kind of caution that cautionPeriods has.
+func (r territoryReport) rowCautions(row yearRow, years []*apiv1.YearCounts) []datedCaution {
+	if r.input.IsOneDepartment {
+		return r.ownCautions()
 	}
 
-	for _, caution := range cautiontext.Shown(headlines[i]) {
+	var printed []spanCautions
+	for _, span := range cautionSpans(row, years, r.isRemote(row.department)) {
+		printed = append(printed, spanCautions{span, cautiontext.Shown(headlineIn(r.input.bySpan[span], row.department))})
+	}
+	return distinctCautions(headlineIn(r.input.MainResults.GetHeadlines(), row.department), printed)
+}
+
+// changedOutcomesOf counts the one finding that stands among the cautions.
+func (r report) changedOutcomesOf(department string) string {
+	for _, count := range r.input.findings.GetCounts() {
+		if count.Workspace == department && evidence.Code(count.Code) == evidence.OutcomeChanged {
+			return r.Say("page/years-changed", "n", count.N)
+		}
+	}
+	return ""
+}
+
+func headlineIn(headlines []*apiv1.Headline, department string) *apiv1.Headline {
+	if i := slices.IndexFunc(headlines, func(h *apiv1.Headline) bool { return h.Workspace == department }); i >= 0 {
+		return headlines[i]
+	}
+	return nil
+}
+
+func (r territoryReport) cautionNames(headlines []*apiv1.Headline, department string) (names []string, isCounted bool) {
+	headline := headlineIn(headlines, department)
+	for _, caution := range cautiontext.Shown(headline) {
 		names = append(names, r.textWriter(nil).CautionName(caution.Code)+".")
 	}
-	return names, true
+	return names, headline != nil
 }
 
 // cautionLines puts the cautions that have the same periods into one line.

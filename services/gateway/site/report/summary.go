@@ -40,6 +40,8 @@ func partsOn(matter eventv1.Matter, departments []firstpagetext.Department) (par
 	return parts
 }
 
+func (r report) on(t tally) string { return r.words().OnOf(t.matter, len(t.departments)) }
+
 func decisionsIn(parts []*apiv1.RowPart) uint32 { return squaretext.Total(squaretext.Runs(parts...)) }
 
 func (t tally) where(holds func(firstpagetext.Department) bool) []firstpagetext.Department {
@@ -74,7 +76,11 @@ func (r report) lead(t tally, countsDepartments bool) []doc.Block {
 	case len(withoutFigures) > 0 && len(withoutFigures) == len(t.departments):
 		line = doc.Plain(sentences(missing, filter))
 	case len(t.parts) == 0:
-		line = doc.Plain(sentences(r.Say("page/report-no-decision", "when", r.when()), missing, filter))
+		var covered string
+		if countsDepartments {
+			covered = r.Say("page/report-covers", "n", len(t.departments))
+		}
+		line = doc.Plain(sentences(r.Say("page/report-no-decision", "when", r.when()), covered, missing, filter))
 	default:
 		line = doc.Plain(r.decisionsCounted(t, countsDepartments)).Add(" ", doc.Strong(r.roles(t))...)
 		if rest := sentences(r.yearBefore(t, countsDepartments), missing, filter); rest != "" {
@@ -99,7 +105,11 @@ func (r report) decisionsCounted(t tally, countsDepartments bool) string {
 	subject := r.Say(subjectKeys[t.matter])
 	if countsDepartments {
 		deciding := t.where(func(d firstpagetext.Department) bool { return len(firstpagetext.PartsOn(t.matter, d.Page())) > 0 })
-		subject += ", " + r.Say("page/report-in-departments", "n", len(deciding))
+		where := r.Say("page/report-in-departments", "n", len(deciding))
+		if len(deciding) < len(t.departments) {
+			where = r.Say("page/report-in-departments-of", "n", len(deciding), "all", len(t.departments))
+		}
+		subject += ", " + where
 	}
 
 	noPlans, when := "", r.when()
@@ -148,31 +158,36 @@ func (r report) missingIn(year *apiv1.YearCounts, total yearTotal) string {
 	return r.Say("page/report-year-lacks", "n", total.missingDepartments, "year", doc.Itoa(year.Year))
 }
 
-// results has the words of the annex, in the order of the signs.
+var signCountKeys = map[followup.Sign]string{
+	followup.SignDone: "page/report-sign-done", followup.SignInPart: "page/report-sign-in-part",
+	followup.SignWaiting: "page/report-sign-waiting", followup.SignOverdue: "page/report-sign-overdue",
+	followup.SignStopped: "page/report-sign-stopped", followup.NoSign: "page/report-sign-none",
+}
+
+// results groups the outcomes by their signs.
 func (r report) results(t tally) string {
 	var withSay, known uint32
-	counts := map[followup.Result]uint32{}
+	counts := map[followup.Sign]uint32{}
 	for _, part := range t.parts {
 		if kind := evidence.RowWord(part.Kind); kind == evidence.WordDecisive || kind == evidence.WordConsultative {
 			withSay += part.Decisions
 		}
 		for _, result := range part.Results {
-			counts[followup.Result(result.Code)] += result.Decisions
+			counts[followup.Result(result.Code).Sign()] += result.Decisions
+			known += result.Decisions
 		}
 	}
 
 	var texts []string
 	for _, sign := range followup.Signs {
-		for _, result := range followup.Results {
-			if n := counts[result]; n > 0 && result.Sign() == sign {
-				texts, known = append(texts, strings.Replace(r.words().Result(result, n), " ", "\u00a0", 1)), known+n
-			}
+		if n := counts[sign]; n > 0 {
+			texts = append(texts, strings.Replace(r.counted(signCountKeys[sign], n), " ", "\u00a0", 1))
 		}
 	}
 
 	var listed, unknown string
 	if known > 0 {
-		listed = r.Say("page/report-results-of", "n", withSay, "on", r.words().On(t.matter), "list", r.List(texts))
+		listed = r.Say("page/report-results-of", "n", withSay, "on", r.on(t), "list", strings.Join(texts, "; "))
 	}
 	if known < withSay {
 		unknown = r.Say("page/years-lacks-results", "n", withSay-known)

@@ -102,7 +102,7 @@ func (in *TerritoryInput) LoadReport(ctx context.Context, api TerritoryQueries) 
 
 	if in.IsOneDepartment {
 		department := in.Departments[0]
-		if err := in.loadPrintedCautions(ctx, api, department.Id, department.SignedAt != nil); err != nil {
+		if err := in.loadPrintedCautions(ctx, api, rowOfPlans(department.Id), department.SignedAt != nil); err != nil {
 			return err
 		}
 	}
@@ -113,7 +113,10 @@ func (in *TerritoryInput) LoadReport(ctx context.Context, api TerritoryQueries) 
 			return err
 		}
 	}
-	return in.loadNotesAndPlans(ctx, api, matter)
+	if err := in.loadNotesAndPlans(ctx, api, matter); err != nil {
+		return err
+	}
+	return in.loadAnswers(ctx, api, matter)
 }
 
 // loadSurvey replaces loadSources, because Table 3 names the same sources.
@@ -158,6 +161,10 @@ func (in *TerritoryInput) loadNotesAndPlans(ctx context.Context, api TerritoryQu
 		err = in.loadRowNotes(ctx, api, matter)
 	}
 	if err != nil {
+		return err
+	}
+
+	if err := in.loadWaits(ctx, api); err != nil {
 		return err
 	}
 	return in.loadPlans(ctx, api)

@@ -24,6 +24,9 @@ func showTerritoryOverview(s *tabs.Selection) error {
 	if err := r.input.loadRowNotes(s.Context(), api, matter); err != nil {
 		return err
 	}
+	if err := r.input.loadWaits(s.Context(), api); err != nil {
+		return err
+	}
 	if matter == eventv1.Matter_MATTER_PLANS {
 		if err := r.input.loadPlans(s.Context(), api); err != nil {
 			return err

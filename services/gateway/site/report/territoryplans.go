@@ -41,8 +41,8 @@ func (in *TerritoryInput) loadPlans(ctx context.Context, api overview.DecisionLi
 // reportedDecisions asks for the decisions of one department, as its report has them.
 func reportedDecisions(filter *apiv1.ListRoleLedgerRequest, workspace string) *apiv1.ListEvaluatedDecisionsRequest {
 	request := decisionsRequest(filter)
-	request.Workspace, request.Period.ForOutsiders, request.Period.ForEvaluators = workspace, true, true
-	request.Period.Regions, request.Period.Departments, request.Period.OtherMachines = nil, nil, false
+	request.Workspace = workspace
+	asInOwnReport(request.Period)
 	return request
 }
 

@@ -29,10 +29,12 @@ func TerritoryDocument(loc doc.Locale, input TerritoryInput) doc.Document {
 	}
 	basis := sentences(r.Say("page/overview-source"), r.words().Uncounted(pages...))
 
+	var furtherLimits []doc.Line
 	if input.IsOneDepartment && len(departments) == 1 {
-		d, cautions := departments[0], r.cautionsByKind()
-		content.kind = r.Say("page/report")
-		content.summary, content.details = r.departmentSummary(d, cautions), r.departmentDetails(d, r.linksOf(d.ID), cautions)
+		d := departments[0]
+		content.kind, furtherLimits = r.Say("page/report"), []doc.Line{r.limitOfAttendance()}
+		content.summary, content.concerns = r.departmentSummary(d), r.departmentConcerns(d)
+		content.details = r.departmentDetails(d, r.linksOf(d.ID), r.cautionsByKind())
 		if signed := r.words().Signed(d); signed != "" {
 			content.summary = slices.Insert(content.summary, 1, doc.Note(sentences(signed+".", r.words().Gap(d))))
 		}
@@ -42,12 +44,13 @@ func TerritoryDocument(loc doc.Locale, input TerritoryInput) doc.Document {
 		}
 		counted := tallyOf(departments)
 		content.summary, content.survey, content.details = r.summary(counted), r.besideSurvey(), r.picture(counted)
+		content.concerns = r.territoryConcerns(counted, roomBelow(content.summary))
 	}
 
 	if len(content.survey) > 0 {
 		basis = sentences(basis, r.Say("page/report-survey-citation", "source", surveySource))
 	}
-	content.method = r.reportMethod(basis, r.closingLineOf(departments))
+	content.method = r.reportMethod(basis, r.closingLineOf(departments), furtherLimits...)
 	content.details = append(content.details, r.remoteDepartmentsSection()...)
 	return r.paperDocument(content)
 }
@@ -60,52 +63,27 @@ func (r territoryReport) summary(t tally) []doc.Block {
 	contradicted := t.where(func(d firstpagetext.Department) bool {
 		return slices.ContainsFunc(d.Page().GetVisits(), firstpagetext.Contradicts)
 	})
-	waiting := t.where(func(d firstpagetext.Department) bool { return len(d.Page().GetLongestWaits()) > 0 })
-	withWait := func(d firstpagetext.Department) string {
-		return nameOf(d) + " (" + r.words().AsOf(d).Waited(d.Page().LongestWaits[0].At) + ")"
-	}
-
-	points := r.points(
-		point{"page/report-results", r.results(t)},
-		point{"page/report-visits", r.named("page/report-contradicted", contradicted, nameOf)},
-		point{"page/report-waits", r.named("page/report-waiting", waiting, withWait)},
-		point{"page/cautions", r.cautioned(t)},
-	)
+	points := r.points(point{"page/report-results", r.results(t)}, point{"page/report-visits", r.contradictedIn(contradicted)})
 	return slices.Concat(r.lead(t, true), points, r.charts(t))
 }
 
 func nameOf(d firstpagetext.Department) string { return typed.Isolate(typed.Line(d.Name)) }
 
-// named ends the sentence that counts some departments, with their names if they are few.
-func (r report) named(key string, departments []firstpagetext.Department, name func(firstpagetext.Department) string) string {
+func (r report) contradictedIn(departments []firstpagetext.Department) string {
 	if len(departments) == 0 {
 		return ""
 	}
 
-	count := r.Say(key, "n", len(departments))
+	count := r.Say("page/report-contradicted", "n", len(departments))
 	if len(departments) > maxNamedInSummary {
 		return count + "."
 	}
 
 	var names []string
 	for _, d := range departments {
-		names = append(names, name(d))
+		names = append(names, nameOf(d))
 	}
 	return count + ": " + r.List(names) + "."
-}
-
-// cautioned counts the rows of the picture that have a caution.
-func (r territoryReport) cautioned(t tally) string {
-	var unknown uint32
-	years := r.yearsWithDecisions(t.departments, t.matter)
-	cautioned := t.where(func(d firstpagetext.Department) bool {
-		found, isKnown := r.cautionPeriods(yearRow{department: d.ID, matter: t.matter}, years)
-		if !isKnown || d.Gap == firstpagetext.NotInFile || d.Gap == firstpagetext.SignedEarlier {
-			unknown++
-		}
-		return len(found.keys) > 0
-	})
-	return sentences(r.named("page/report-cautioned", cautioned, nameOf), r.counted("page/report-cautions-unknown", unknown))
 }
 
 func (r territoryReport) picture(t tally) []doc.Block {
@@ -118,7 +96,7 @@ func (r territoryReport) picture(t tally) []doc.Block {
 	for _, region := range r.regions(t.departments) {
 		picture := r.pictureTable(region.departments, r.yearRows(region.departments, t.matter), years)
 		table := picture.Table
-		table.Widths = slices.Concat([]int{17}, slices.Repeat([]int{14}, len(years)), []int{12, 10, 21})
+		table.Widths = slices.Concat([]int{15}, slices.Repeat([]int{14}, len(years)), []int{17, 12, 20})
 		for i, d := range region.departments {
 			if notes := &table.Rows[i][len(table.Columns)-1]; d.Gap == firstpagetext.NotInFile {
 				*notes = stacked(*notes, quiet(r.words().Gap(d)))
@@ -129,11 +107,10 @@ func (r territoryReport) picture(t tally) []doc.Block {
 
 	notes := []string{
 		r.Say("page/report-covers", "n", len(t.departments)), r.Say("page/report-order"), r.Say("page/years-under-name"),
-		r.Say("page/region-who-came"),
 	}
 	if len(r.input.RemoteDepartments) > 0 {
 		notes = append(notes, r.Say("page/overview-withheld"))
 	}
-	title := r.Plain("page/report-by-department", "on", r.words().On(t.matter))
+	title := r.Plain("page/report-by-department", "on", r.on(t))
 	return []doc.Block{doc.NewSection("years", title, append(blocks, doc.Note(sentences(notes...)))...)}
 }

@@ -16,7 +16,7 @@ func (r territoryReport) yearsInTerminal(regions []region, matter eventv1.Matter
 	for _, region := range regions {
 		rows := r.yearRows(region.departments, matter)
 		for i, d := range region.departments {
-			rows[i].heading = stacked(rows[i].heading, r.cautionsOf(rows[i], years), r.longestWait(d), r.cameAndProposed(d))
+			rows[i].heading = stacked(rows[i].heading, r.cautionsOf(rows[i], years), quiet(r.openWaits(d)), r.cameAndProposed(d))
 		}
 
 		table := r.yearsTable("page/territory-department", rows, years)
@@ -36,7 +36,7 @@ func (r territoryReport) cameAndProposed(d firstpagetext.Department) doc.Line {
 	}
 
 	unbroken := strings.NewReplacer(" ", "\u00a0").Replace
-	proposed, known, _ := d.KnownProposals()
+	proposed, known := d.KnownProposals()
 	items := r.Say("page/years-proposed", "count", unbroken(r.words().FigureOf(proposed, known)))
 	if known.IsZero() {
 		items = r.Say("page/region-no-items") + "."

@@ -19,7 +19,7 @@ func (r territoryReport) yearsOverview(regions []region, matter eventv1.Matter, 
 		rows := r.yearRows(region.departments, matter)
 		picture := r.pictureTable(region.departments, rows, years)
 		if table := picture.Table; len(rows) > 1 {
-			table.Rows = slices.Insert(table.Rows, 0, append(r.totalsRow(rows, years), nil, nil, nil))
+			table.Rows = slices.Insert(table.Rows, 0, append(r.totalsRow(rows, years), nil, nil))
 			table.Class += " with-totals"
 		}
 		all, blocks = append(all, rows...), append(blocks, r.regionYears(region, picture))
@@ -40,7 +40,7 @@ func (r territoryReport) yearsSection(matter eventv1.Matter, blocks []doc.Block)
 
 func (r territoryReport) yearRows(departments []firstpagetext.Department, matter eventv1.Matter) (rows []yearRow) {
 	for _, d := range departments {
-		rows = append(rows, yearRow{r.nameCell(d), d.ID, matter, r.linksOf(d.ID)})
+		rows = append(rows, yearRow{heading: r.nameCell(d), department: d.ID, matter: matter, links: r.linksOf(d.ID)})
 	}
 	return rows
 }
@@ -52,19 +52,35 @@ func (r territoryReport) regionYears(region region, table doc.Block) doc.Block {
 	return doc.NewSection("years-"+region.code, doc.Plain(r.regionName(region.code)), table)
 }
 
-// pictureTable takes a row for each department, in the same order.
+// pictureTable takes a row for each department, in the same order. A report also has the period's roles in words.
 func (r territoryReport) pictureTable(departments []firstpagetext.Department, rows []yearRow, years []*apiv1.YearCounts) doc.Block {
 	block, period := r.yearsTable("page/territory-department", rows, years), r.shortPeriod()
 	table := block.Table
 	table.Class += " with-facts"
-	table.Columns = append(table.Columns, r.Say("page/years-column-came", "period", period),
-		r.Say("page/years-column-proposed", "period", period), r.Say("page/years-column-notes"))
+	if r.input.isReport() {
+		table.Columns = append(table.Columns, r.Say("page/years-column-roles", "period", period))
+	}
+	table.Columns = append(table.Columns, r.Say("page/years-column-proposed", "period", period), r.Say("page/years-column-notes"))
 
 	for i, d := range departments {
-		notes := stacked(r.cautionsOf(rows[i], years), r.longestWait(d), r.gapInYears(d))
-		table.Rows[i] = append(table.Rows[i], r.cameCell(d.Counts()), r.proposalsCell(d), notes)
+		if r.input.isReport() {
+			table.Rows[i] = append(table.Rows[i], r.rolesCell(d, rows[i].matter))
+		}
+		notes := stacked(r.cautionsOf(rows[i], years), quiet(r.openWaits(d)), r.gapInYears(d))
+		table.Rows[i] = append(table.Rows[i], r.proposalsCell(d), notes)
 	}
 	return block
+}
+
+func (r territoryReport) rolesCell(d firstpagetext.Department, matter eventv1.Matter) doc.Line {
+	switch parts := firstpagetext.PartsOn(matter, d.Page()); {
+	case d.Headline == nil:
+		return quiet(r.Say("page/region-figure-not-in-file"))
+	case len(parts) == 0:
+		return r.cell(nil, "")
+	default:
+		return doc.Plain(doc.CountsInOneLine(r.Locale, parts))
+	}
 }
 
 // linksOf returns nil for a department on another server, which has no tabs here.
@@ -83,12 +99,8 @@ func (r territoryReport) nameCell(d firstpagetext.Department) doc.Line {
 	return name
 }
 
-func (r territoryReport) longestWait(d firstpagetext.Department) doc.Line {
-	waits := d.Page().GetLongestWaits()
-	if len(waits) == 0 {
-		return nil
-	}
-	return quiet(r.Say("page/years-wait", "wait", r.words().AsOf(d).Waited(waits[0].At)))
+func (r report) openWaits(d firstpagetext.Department) string {
+	return r.words().AsOf(d).OpenWaits(d.Page())
 }
 
 // gapInYears is empty for a file that lacks only the chosen period, because it can still have the years.
@@ -101,16 +113,11 @@ func (r territoryReport) gapInYears(d firstpagetext.Department) doc.Line {
 
 // proposalsCell counts only the items with a known proposer, so that one item without cannot hide a share of zero.
 func (r territoryReport) proposalsCell(d firstpagetext.Department) doc.Line {
-	proposed, known, unknown := d.KnownProposals()
+	proposed, known := d.KnownProposals()
 	if known.IsZero() {
 		return quiet(r.Say("page/region-no-items"))
 	}
-
-	cell := doc.Plain(r.words().FigureOf(proposed, known))
-	if unknown > 0 {
-		cell = stacked(cell, quiet(r.Say("page/years-unattributed", "n", unknown)))
-	}
-	return cell
+	return doc.Plain(r.words().FigureOf(proposed, known))
 }
 
 func (r territoryReport) cameCell(counts firstpagetext.Counts) doc.Line {

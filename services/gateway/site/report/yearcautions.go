@@ -3,25 +3,31 @@ package report
 import (
 	"context"
 	"slices"
+	"strings"
 
+	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/cautiontext"
 	"tavolo/services/gateway/site/doc"
 )
 
-// This file gives a department's report the cautions of the years that it prints. A share needs five cases, so three
-// years can have a caution that the chosen one lacks.
+// This file gives a department's report and overview the cautions of the years that a table prints. A share needs five
+// cases, so three years can have a caution that the chosen one lacks.
 
 type spanCautions struct {
 	span     yearSpan
 	cautions []*apiv1.Caution
 }
 
+// datedCaution has no span if it is a caution of the chosen period.
+type datedCaution struct {
+	*apiv1.Caution
+	span *yearSpan
+}
+
 // loadPrintedCautions follows the headlines.
-func (in *Input) loadPrintedCautions(ctx context.Context, api export.SummaryClient, department string, isSigned bool) error {
-	row := yearRow{department: department, matter: eventv1.Matter_MATTER_PLANS}
+func (in *Input) loadPrintedCautions(ctx context.Context, api export.SummaryClient, row yearRow, isSigned bool) error {
 	for _, span := range cautionSpans(row, in.MainResults.GetYears(), isSigned) {
 		if from, to := span.days(); from == in.From && to == in.To {
 			continue
@@ -30,7 +36,7 @@ func (in *Input) loadPrintedCautions(ctx context.Context, api export.SummaryClie
 		request := headlinesRequest(in.Filter)
 		span.limit(request.Period)
 		if request.Workspace == "" {
-			request.Period.Only, request.Period.Regions = []string{department}, nil
+			request.Period.Only, request.Period.Regions = []string{row.department}, nil
 		}
 		list, err := api.ListHeadlines(ctx, request)
 		if err != nil {
@@ -44,24 +50,60 @@ func (in *Input) loadPrintedCautions(ctx context.Context, api export.SummaryClie
 	return nil
 }
 
-// yearCautions returns each caution that the chosen period lacks, once: as a sentence with its periods, and as an entry
-// that also has the department's answers.
-func (r report) yearCautions() (texts []string, entries []doc.Line) {
-	var periodsByCode orderedLists
-	answers, ofPeriod := map[string]doc.Line{}, cautiontext.Shown(r.headline())
-	for _, printed := range r.input.printedCautions {
-		for _, caution := range printed.cautions {
-			if !slices.ContainsFunc(ofPeriod, func(c *apiv1.Caution) bool { return c.Code == caution.Code }) {
-				periodsByCode.add(caution.Code, r.forPeriod(printed.span.days()))
-				answers[caution.Code] = append(answers[caution.Code], r.answer(caution, cautionLinks{})...)
+// distinctCautions returns each kind of caution once: for the chosen period, or else for the first span that has it.
+func distinctCautions(chosen *apiv1.Headline, printed []spanCautions) (distinct []datedCaution) {
+	add := func(cautions []*apiv1.Caution, span *yearSpan) {
+		for _, caution := range cautions {
+			if !slices.ContainsFunc(distinct, func(c datedCaution) bool { return c.Code == caution.Code }) {
+				distinct = append(distinct, datedCaution{caution, span})
 			}
 		}
 	}
 
-	for _, code := range periodsByCode.keys {
-		name := r.textWriter(nil).CautionName(code) + "."
-		text := r.Say("page/years-cautions", "period", r.List(periodsByCode.lists[code]), "list", name)
-		texts, entries = append(texts, text), append(entries, append(doc.Strong(text), answers[code]...))
+	add(cautiontext.Shown(chosen), nil)
+	for _, years := range printed {
+		add(years.cautions, &years.span)
 	}
-	return texts, entries
+	return distinct
+}
+
+func (r report) ownCautions() []datedCaution {
+	return distinctCautions(r.headline(), r.input.printedCautions)
+}
+
+// cautionSentence is safe to publish, whoever reads it: see hidesCounts, and "Bands" in docs/rules/readers.md.
+func (r report) cautionSentence(caution datedCaution) (sentence string) {
+	switch writer := r.textWriter(nil); evidence.CautionCode(caution.Code) {
+	case evidence.FewUsers:
+		sentence = writer.CautionName(caution.Code) + "."
+	case evidence.Outvoted, evidence.Abstained:
+		sentence = writer.DescribeWarning(&apiv1.Caution{Code: caution.Code})
+	default:
+		sentence = writer.DescribeWarning(caution.Caution)
+	}
+
+	if caution.span == nil {
+		return sentence
+	}
+	return r.Say("page/caution-of-years", "text", strings.TrimSuffix(sentence, "."), "period", r.forPeriod(caution.span.days()))
+}
+
+// cautionFact also says whether the department has answered.
+func (r report) cautionFact(caution datedCaution) string {
+	if caution.AnsweredAt == nil {
+		return r.cautionSentence(caution)
+	}
+	return sentences(r.cautionSentence(caution), r.Say("page/caution-is-answered"))
+}
+
+// yearCautions has an entry for each caution that the chosen period lacks, with the department's answer.
+func (r report) yearCautions() (entries []doc.Line) {
+	for _, caution := range r.ownCautions() {
+		if caution.span != nil {
+			name := r.textWriter(nil).CautionName(caution.Code) + "."
+			text := r.Say("page/years-cautions", "period", r.forPeriod(caution.span.days()), "list", name)
+			entries = append(entries, append(doc.Strong(text), r.answer(caution.Caution, cautionLinks{})...))
+		}
+	}
+	return entries
 }

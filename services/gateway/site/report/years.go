@@ -26,6 +26,12 @@ type yearRow struct {
 	matter     eventv1.Matter
 	// links is nil if this server does not have the decisions.
 	links *tabs.Links
+	// captionsSquares names the roles below the squares of a report, as below every bar.
+	captionsSquares bool
+}
+
+func rowOfPlans(department string) yearRow {
+	return yearRow{department: department, matter: eventv1.Matter_MATTER_PLANS}
 }
 
 // in returns nil if the department's signed file does not have the year.
@@ -74,21 +80,31 @@ func (r report) nameOfYear(year string) string {
 }
 
 func (r report) yearCell(row yearRow, year *apiv1.YearCounts) doc.Line {
-	switch counted := row.in(year); {
-	case counted == nil:
+	counted := row.in(year)
+	if counted == nil {
 		return quiet(r.Say("page/region-figure-not-in-file"))
-	case row.links == nil:
-		return r.cell(counted.Parts, "")
-	default:
-		return r.cell(counted.Parts, addresses{row.links.InYear(int(year.Year))}.matter(row.matter))
 	}
+
+	var address string
+	if row.links != nil {
+		address = addresses{row.links.InYear(int(year.Year))}.matter(row.matter)
+	}
+	cell := r.cell(counted.Parts, address)
+	if tally := cell[0].Tally; tally != nil && r.input.isReport() {
+		if tally.IsBar || row.captionsSquares {
+			cell[0] = cell[0].Captioned()
+		}
+	}
+	return cell
 }
 
 // yearByYear returns the tables of one department, with a row for each matter.
 func (r report) yearByYear(department string, matters []eventv1.Matter, links *tabs.Links) (tables []doc.Block) {
 	var rows []yearRow
 	for _, matter := range matters {
-		rows = append(rows, yearRow{doc.Plain(r.words().Title(matter)), department, matter, links})
+		rows = append(rows, yearRow{
+			heading: doc.Plain(r.words().Title(matter)), department: department, matter: matter, links: links, captionsSquares: true,
+		})
 	}
 	for years := range slices.Chunk(r.input.MainResults.GetYears(), maxYearColumns) {
 		tables = append(tables, r.yearsTable("page/filter-matter", rows, years))

@@ -19,7 +19,9 @@ type Figures struct {
 	Decisions []*apiv1.EvaluatedDecision
 	// NamesGroups puts its group under each decision.
 	NamesGroups bool
-	Links       Links
+	// OmitsProposals is for a report, which has that line in its summary.
+	OmitsProposals bool
+	Links          Links
 }
 
 // Links are the addresses to which an overview leads. All but Decision are optional.

@@ -49,13 +49,16 @@ func (f Figures) Facts() []doc.Fact {
 		there = f.Words.WhoWasAtDecisions(f.Headline.GetBasis())
 	}
 
-	proposals := f.Links.Proposals
+	proposed, proposals := f.Words.WhoProposed(page.GetProposals()), f.Links.Proposals
+	if f.OmitsProposals {
+		proposed = nil
+	}
 	if page.GetProposals().GetRaised() == 0 {
 		proposals = ""
 	}
 	return doc.Facts(
 		f.fact("page/overview-there", doc.Emphasized(there)),
-		f.fact("page/overview-proposed", linked(f.Words.WhoProposed(page.GetProposals()), proposals)),
+		f.fact("page/overview-proposed", linked(proposed, proposals)),
 		f.fact("page/overview-management", linked(f.Words.Management(page), f.Links.Requests)),
 	).Facts
 }

@@ -1,0 +1,111 @@
+package report
+
+import (
+	"maps"
+	"slices"
+
+	"tavolo/internal/wording/firstpagetext"
+	"tavolo/pkg/domain/evidence"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/site/doc"
+)
+
+// This file words the list "To look into" on a report's first page. It gives facts, and no verdict.
+
+// concern is a fact about one department. kind is the code of a caution, or one of the constants below.
+type concern struct{ kind, text string }
+
+const noSayKind, changedKind, waitKind = "no_say", "changed", "wait"
+
+// concernCountKeys count the departments that have a kind of fact other than a caution.
+var concernCountKeys = map[string]string{
+	noSayKind: "page/report-no-say-count", changedKind: "page/report-changed-count", waitKind: "page/report-waiting",
+}
+
+func (r report) concerns(d firstpagetext.Department, cautions []datedCaution) []concern {
+	concerns := []concern{{noSayKind, r.noSayInPlans(d)}}
+	for _, caution := range cautions {
+		concerns = append(concerns, concern{caution.Code, r.cautionFact(caution)})
+	}
+	concerns = append(concerns, concern{changedKind, r.changedOutcomesOf(d.ID)}, concern{waitKind, r.openWaits(d)})
+	return slices.DeleteFunc(concerns, func(c concern) bool { return c.text == "" })
+}
+
+func (r report) noSayInPlans(d firstpagetext.Department) string {
+	parts := firstpagetext.PartsOn(eventv1.Matter_MATTER_PLANS, d.Page())
+	mayHaveHadSay := slices.ContainsFunc(parts, func(part *apiv1.RowPart) bool { return part.Kind != string(evidence.WordNone) })
+	if mayHaveHadSay {
+		return ""
+	}
+	return r.counted("page/report-no-say", decisionsIn(parts))
+}
+
+func (r report) departmentConcerns(d firstpagetext.Department) (lines []doc.Line) {
+	for _, c := range r.concerns(d, r.ownCautions()) {
+		lines = append(lines, doc.Plain(c.text))
+	}
+	return lines
+}
+
+// territoryConcerns names fewer departments than maxNamedInSummary if the list would be higher than room.
+func (r territoryReport) territoryConcerns(t tally, room int) []doc.Line {
+	var byDepartment [][]concern
+	var unknown uint32
+	years := r.yearsWithDecisions(t.departments, t.matter)
+	for _, d := range t.departments {
+		row := yearRow{department: d.ID, matter: t.matter}
+		byDepartment = append(byDepartment, r.concerns(d, r.rowCautions(row, years)))
+		if _, isKnown := r.cautionPeriods(row, years); !isKnown || d.Gap == firstpagetext.NotInFile || d.Gap == firstpagetext.SignedEarlier {
+			unknown++
+		}
+	}
+
+	for maxNamed := maxNamedInSummary; ; maxNamed-- {
+		lines := r.concernLines(t.departments, byDepartment, maxNamed)
+		if unknown > 0 {
+			lines = append(lines, r.Plain("page/report-cautions-unknown", "n", unknown))
+		}
+		if maxNamed == 0 || heightOfList(lines) <= room {
+			return lines
+		}
+	}
+}
+
+// concernLines has a line for each department, and then counts the kinds of fact that more than maxNamed have.
+func (r report) concernLines(departments []firstpagetext.Department, byDepartment [][]concern, maxNamed int) (lines []doc.Line) {
+	counted := map[string]int{}
+	for _, c := range slices.Concat(byDepartment...) {
+		counted[c.kind]++
+	}
+	maps.DeleteFunc(counted, func(_ string, n int) bool { return n <= maxNamed })
+
+	for i, d := range departments {
+		var texts []string
+		for _, c := range byDepartment[i] {
+			if counted[c.kind] == 0 {
+				texts = append(texts, c.text)
+			}
+		}
+		if len(texts) > 0 {
+			lines = append(lines, doc.Strong(nameOf(d)+".").Add(" "+sentences(texts...)))
+		}
+	}
+	return append(lines, r.concernCounts(counted)...)
+}
+
+func (r report) concernCounts(departmentsByKind map[string]int) (lines []doc.Line) {
+	var cautions []string
+	for _, kind := range slices.Sorted(maps.Keys(departmentsByKind)) {
+		if n := departmentsByKind[kind]; concernCountKeys[kind] != "" {
+			lines = append(lines, r.Plain(concernCountKeys[kind], "n", n))
+		} else {
+			cautions = append(cautions, r.Quoted(r.textWriter(nil).CautionName(kind))+" "+r.Say("page/report-in-departments", "n", n))
+		}
+	}
+
+	if len(cautions) > 0 {
+		lines = append(lines, r.Plain("page/report-cautioned", "list", r.List(cautions)))
+	}
+	return lines
+}
