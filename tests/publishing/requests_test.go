@@ -104,7 +104,7 @@ func TestPublicChannelsTellRequestsAndTheirAnswers(t *testing.T) {
 	visitor.ExpectPage(summaryLinkPattern.FindString(texts.Next(t)), url.Values{"do": {"news-confirm"}}, http.StatusOK)
 
 	const firstPart = "2 requests are waiting for an answer."
-	_, page, _ := strings.Cut(awaitPage("/public/dsm?group=g", firstPart), firstPart)
+	_, page, _ := strings.Cut(awaitPage("/public/dsm?group=g", firstPart), "</h1>")
 	for channel, text := range map[string]string{
 		"the page": page, "the feed": feed, "the summary": texts.Next(t),
 		"the calendar": strings.ReplaceAll(awaitPage("/public/dsm/calendar.ics?group=g", "VEVENT"), `\,`, ","),

@@ -42,7 +42,7 @@ var totalsByBadge = map[string][]string{
 
 var (
 	totalPattern = regexp.MustCompile(`(\d+) (?:accepted )?requests? (?:has|have|is|are|was|were)? ?([a-z ]+)\.`)
-	sumPattern   = regexp.MustCompile(`The lists below have (\d+) request`)
+	sumPattern   = regexp.MustCompile(`The lists on this page have (\d+) request`)
 	totalLink    = regexp.MustCompile(`<a href="([^"#]+)#decisions">(\d+) request`)
 	rowPattern   = regexp.MustCompile(`(?s)<b class="text">(Request|Decision) \d+</b>.*?<span class="facts-line"><[^>]+>([^<]+)<`)
 )

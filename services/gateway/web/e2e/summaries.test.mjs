@@ -31,8 +31,15 @@ after(async () => {
 
 const phone = () => browser.newContext({ viewport: { width: 360, height: 740 }, locale: "en" });
 
+test("a phone's first screen of the public page has a decision", async () => {
+  await visitor.goto(`${tavolo.base}/public`);
+  const { y, height } = await visitor.locator(".rows .row b").first().boundingBox();
+  assert.ok(y + height <= 640, `the first decision's wording ends at ${y + height} px`);
+});
+
 test("a visitor gets the summary of a filtered list, and ends it", async () => {
   await visitor.goto(`${tavolo.base}/public`);
+  await visitor.getByText("Find a decision").click();
   await visitor.getByLabel("Search for a word").fill("navetta");
   await visitor.getByRole("button", { name: "Search" }).click();
   await visitor.getByText("You will follow this list: “navetta”.").waitFor();
