@@ -8,7 +8,9 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/figures/peopletable"
+	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/internal/doctest"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/tabs"
@@ -52,6 +54,18 @@ func row(number uint32, kinds ...string) *apiv1.MarkRow {
 
 func tableOf(people ...*apiv1.MarkRow) groupTable {
 	return newWriter("en").groupTable(&apiv1.MarkTable{Columns: []*apiv1.MarkColumn{{}}, People: people}, nil, tabs.Links{})
+}
+
+func TestTable_HasNoColumnWithoutDecisions(t *testing.T) {
+	t.Parallel()
+
+	table := &apiv1.MarkTable{
+		Columns: []*apiv1.MarkColumn{{Matter: eventv1.Matter_MATTER_SERVICE, Decisions: []*apiv1.MarkedDecision{{}}}},
+		People:  []*apiv1.MarkRow{row(1, "decisive")},
+	}
+	drawn := newWriter("en").groupTable(table, decision.Matters(), tabs.Links{})
+	doctest.Want(t, "columns", drawn.Columns, []column{{"The services", "Services", "1 decision"}})
+	doctest.Want(t, "cells", len(drawn.People[0].Cells), 1)
 }
 
 func TestTable_CountsAndSortsByAttendance(t *testing.T) {

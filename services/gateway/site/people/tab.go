@@ -101,7 +101,6 @@ func (w writer) key(groups []groupTable) (key []doc.KeyEntry) {
 	return key
 }
 
-// A matter without decisions keeps its column, because that nothing was decided on plans is a result too.
 func (w writer) groupTable(table *apiv1.MarkTable, matters []eventv1.Matter, links tabs.Links) groupTable {
 	people := slices.SortedStableFunc(slices.Values(table.People), func(a, b *apiv1.MarkRow) int {
 		return cmp.Compare(b.Attended, a.Attended)
@@ -113,18 +112,16 @@ func (w writer) groupTable(table *apiv1.MarkTable, matters []eventv1.Matter, lin
 	}
 
 	for _, matter := range append(slices.Clone(matters), eventv1.Matter_MATTER_UNSPECIFIED) {
-		decisions, cells := 0, make([]cell, len(people))
 		i := slices.IndexFunc(table.Columns, func(c *apiv1.MarkColumn) bool { return c.Matter == matter })
-		if i >= 0 {
-			decisions, cells = len(table.Columns[i].Decisions), w.cells(people, i)
-		} else if matter == eventv1.Matter_MATTER_UNSPECIFIED {
-			break
+		if i < 0 {
+			continue
 		}
 
+		decisions := len(table.Columns[i].Decisions)
 		drawn.Columns = append(drawn.Columns, column{
 			Title: w.words.Title(matter), Short: tabs.ShortMatter(w.Locale, matter), Decisions: w.Say("page/basis-decisions", "n", decisions),
 		})
-		for j, cell := range cells {
+		for j, cell := range w.cells(people, i) {
 			drawn.People[j].Cells = append(drawn.People[j].Cells, cell)
 		}
 	}
