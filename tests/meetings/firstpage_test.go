@@ -62,7 +62,7 @@ func TestQuotationsHaveOutcomesAndReadableTotals(t *testing.T) {
 	operator.ExpectPage(departmentPage, nil, http.StatusOK, "Rejected</b>; 2 for, 8 against", "Decided</b>; 10 for, 0 against")
 	eva.ExpectPage(departmentPage, nil, http.StatusOK, "Rejected</b>; 2 for, 8 against", "Decided</b></span>", "!10 for",
 		"Decisive in 2 of 2", "<strong>3 of 10</strong> people who came", "<strong>0 of 2 items")
-	eva.ExpectPage("/territory", nil, http.StatusOK, "Rejected</strong>; 2 for, 8 against", "!10 for", ">Decisive in 2 ·", "1\u00a0did not pass", "3 of 10")
+	eva.ExpectPage("/territory", nil, http.StatusOK, "Rejected</strong>; 2 for, 8 against", "!10 for", ">Decisive in 2 ·", "1\u00a0did not pass", "!3 of 10")
 	stranger.ExpectPage(publicPage, nil, http.StatusOK, "Rejected", "!Too few to say", "!Done:", "!of 10", "!Decisive in", "!of 2 items")
 }
 
@@ -251,7 +251,7 @@ func TestPublicPageNamesPeersOnlyFromTheThreshold(t *testing.T) {
 		eva := operator.Evaluator("Eva")
 
 		eva.ExpectPage(departmentPage, nil, http.StatusOK, "No say in 3 of 3", peersDecided, "In 3 decisions")
-		eva.ExpectPage("/territory", nil, http.StatusOK, ">No say in 3<", peersDecided)
+		eva.ExpectPage("/territory", nil, http.StatusOK, ">No say in 3<")
 		for _, reader := range []*Browser{stranger, operator} {
 			reader.ExpectPage(publicPage, nil, http.StatusOK, ">No say<", inPublic, "!10 for, 0")
 		}

@@ -5,13 +5,10 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
-	"tavolo/internal/outcomes/followup"
-	"tavolo/internal/wording/firstpagetext"
 	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
@@ -59,32 +56,31 @@ func TestReportsFirstPageHasThePagesNumbers(t *testing.T) {
 	all, deciding := sum(2026, "n_plans_decisive", "n_plans_consultative", "n_plans_none")
 	withSay, _ := sum(2026, "n_plans_decisive", "n_plans_consultative")
 	want := []string{
-		fmt.Sprintf(`the count has %d decisions on plans [^.]*, in %d departments\.`, all, deciding),
-		fmt.Sprintf("Of %d decisions on the department.s plans with a decisive or consultative role", withSay),
+		fmt.Sprintf(`the count has %d decisions on plans [^.]*, in %d of 16 departments\.`, all, deciding),
+		fmt.Sprintf("Of %d decisions on the departments. plans with a decisive or consultative role", withSay),
 		bar("2025", 2025, "plans"), bar(`2026 \(so far\)`, 2026, "plans"),
 		bar("Plans", 2026, "plans"), bar("Services", 2026, "service"), bar("Activities", 2026, "group"),
 	}
-	for _, result := range followup.Results {
-		if n, _ := sum(2026, "n_plans_"+string(result)); n > 0 {
-			want = append(want, `\D`+firstpagetext.Writer{Language: "en"}.Result(result, uint32(n)))
-		}
+	for words, results := range map[string][]string{
+		"done, followed or answered": {"n_plans_done", "n_plans_followed"}, "done in part": {"n_plans_done_in_part"},
+		"not yet done": {"n_plans_to_do"}, "overdue or never answered": {"n_plans_overdue", "n_plans_answer_overdue"},
+	} {
+		n, _ := sum(2026, results...)
+		want = append(want, fmt.Sprintf(`\D%d %s`, n, words))
 	}
 
-	opening := regexp.MustCompile(`on the department.s plans was [^.]+\.`)
+	opening := regexp.MustCompile(`on the plans of 16 departments was [^.]+\.`)
 	roles := func(year int) string {
 		_, list, _ := strings.Cut(opening.FindString(withoutMarkup(read("/territory", year))), " was ")
 		return regexp.QuoteMeta(list)
 	}
 	_, before := sum(2025, "n_plans_decisive", "n_plans_consultative", "n_plans_none")
-	want = append(want, fmt.Sprintf("service users was %s In 2025, in %d departments, it was %s", roles(2026), before, roles(2025)))
+	want = append(want, fmt.Sprintf("service users was %s In 2025, in %d departments, the role was %s", roles(2026), before, roles(2025)))
 
-	table := between(read("/territory", 2026), `id="years"`, "</table>")
-	want = append(want, fmt.Sprintf("In %d departments? at least one request", strings.Count(table, "A request has waited")))
-	isUncautioned := func(row string) bool { return !strings.Contains(row, `class="cautioned"`) }
-	if n := len(slices.DeleteFunc(strings.Split(table, "<tr"), isUncautioned)); n > 0 {
-		want = append(want, fmt.Sprintf("%d departments? ha(s|ve) cautions", n))
-	} else {
-		ExpectTexts(t, "the first page", first, "!cautions")
+	table := between(read("/territory", 2026), "<table", "</table>")
+	const wait = "A request has waited"
+	if got, inTable := strings.Count(first, wait), strings.Count(table, wait); got != inTable || got == 0 {
+		t.Errorf("the first page has %d waits, want the table's %d, and some", got, inTable)
 	}
 
 	recorded, published := "from the minutes", "directors declared"

@@ -204,10 +204,7 @@ var shadedRun = regexp.MustCompile(`<w:r><w:rPr>(<w:rFonts [^>]*>)?<w:noProof/>.
 // published hides a small number of service users in the first pattern, as a report does.
 func (d *drawnDepartment) published(patterns ...string) []string {
 	if d.users < 5 {
-		patterns[0] = strings.NewReplacer(
-			fmt.Sprintf("were %d of", d.users), "were fewer than 5 of",
-			fmt.Sprintf(`\D+%d of %d\D+%d of`, d.users, d.people, d.proposed), fmt.Sprintf(`\D+fewer than 5 of %d\D+%d of`, d.people, d.proposed),
-		).Replace(patterns[0])
+		patterns[0] = strings.Replace(patterns[0], fmt.Sprintf("were %d of", d.users), "were fewer than 5 of", 1)
 	}
 	return patterns
 }
@@ -238,18 +235,31 @@ func (d *drawnDepartment) cell(matter int, meetings ...int) string {
 		return "No decision counted"
 	}
 
-	var texts []string
+	var roles, results []string
 	for _, role := range drawnRoles {
 		if counts[role] > 0 {
-			texts = append(texts, fmt.Sprint(role, " in ", counts[role]))
+			roles = append(roles, fmt.Sprint(role, " in ", counts[role]))
 		}
 	}
 	for _, result := range drawnResults {
 		if counts[result] > 0 {
-			texts = append(texts, fmt.Sprint(counts[result], " ", result))
+			results = append(results, fmt.Sprint(counts[result], " ", result))
 		}
 	}
-	return strings.Join(texts, "[ ,·]+")
+
+	// Word has the roles as a caption, and a report's page repeats them in one.
+	const separator = "[ ,·]+"
+	caption := "(?i:" + strings.Join(roles, separator) + ")"
+	return strings.Join(append([]string{caption}, results...), separator) + "( ?" + caption + ")?"
+}
+
+// rolesInWords returns a pattern such as "Decisive in 2 of 3, consultative in 1".
+func (d *drawnDepartment) rolesInWords(matter int) string {
+	counts := strings.Join(d.roleCounts(matter), ", ")
+	if counts == "" {
+		return "No decision counted"
+	}
+	return "(?i:" + regexp.MustCompile(` decisions?`).ReplaceAllString(counts, "") + ")"
 }
 
 // years returns a pattern for a matter's two cells. Word does not repeat the year in each.
@@ -274,9 +284,9 @@ func (d *drawnDepartment) heading() string {
 	return name + fmt.Sprintf(`\D+present: %d of %d\. Items that they proposed: %d of %d\. `, d.users, d.people, d.proposed, d.items)
 }
 
-// yearsRow returns a pattern for the department's row in the table of years.
-func (d *drawnDepartment) yearsRow(matter int) string {
-	row := fmt.Sprintf(`%s %s\D+%d of %d\D+%d of %d`, d.id, d.years(matter), d.users, d.people, d.proposed, d.items)
+// yearsRow returns a pattern for the department's row in the table of years. roles is the column that only a report has.
+func (d *drawnDepartment) yearsRow(matter int, roles string) string {
+	row := fmt.Sprintf(`%s %s\D*%s\D+%d of %d`, d.id, d.years(matter), roles, d.proposed, d.items)
 	if d.sent > d.answered {
 		row += `.{1,200}A request has waited for \d+ months`
 	}
@@ -319,7 +329,7 @@ func (d *drawnDepartment) expectSquaresOnPages(t *testing.T, page func(address s
 	for _, place := range []struct{ address, start, end string }{
 		{"/audit", `class="answer"`, "</section>"}, {"/audit", `class="subject"`, `class="source"`},
 		{"/i/g/roles?year=all", `class="answer"`, "</section>"}, {"/audit/decisions", "<tbody", "</tbody>"},
-		{"/audit/groups", `id="groups"`, "</table>"}, {"/audit/groups", `id="years"`, "</table>"},
+		{"/audit/groups", `id="years"`, "</table>"},
 		{"/report", `id="years"`, "</section>"}, {"/report", `id="decisions"`, "</section>"},
 	} {
 		part := between(page("/w/"+d.id+place.address), place.start, place.end)
@@ -356,23 +366,30 @@ func expectOneOpenTable(t *testing.T, page string, departments []*drawnDepartmen
 		all.decisions = append(all.decisions, d.decisions...)
 	}
 	for _, decision := range all.decisions {
-		red += oneIf(decision.matter == 0 && decision.isRed())
+		red += oneIf(decision.matter == 0 && decision.meeting == 0 && decision.isRed())
 	}
 
-	top, rest, _ := strings.Cut(page, `id="departments"`)
-	folded, list, _ := strings.Cut(rest, "</details>")
+	top, list, _ := strings.Cut(page, `id="plans"`)
 	ExpectTexts(t, "the filter", top, `value="plans" selected`)
-	expectPatterns(t, "the table of years", withoutMarkup(top), "Total "+all.years(0))
-	expectPatterns(t, "the second table", folded, `(?s)<details class="rest">.*<table`)
+	if tables := strings.Count(page, "<table"); tables != 1 {
+		t.Errorf("the page has %d tables, want 1", tables)
+	}
+	rolesOnly := &drawnDepartment{}
+	for _, decision := range all.decisions {
+		decision.result = ""
+		rolesOnly.decisions = append(rolesOnly.decisions, decision)
+	}
+	expectPatterns(t, "the table of years", withoutMarkup(top), "Total "+rolesOnly.years(0))
 	expectSquares(t, "the table of years", between(top, "<tbody", "</tbody>"), all.decisions, 0)
-	expectSquares(t, "the second table", folded, all.decisions, 0, 1, 2)
-	expectSquares(t, "the list of plans", list, all.decisions, 0)
+
+	ofEndedYear := slices.DeleteFunc(all.decisions, func(decision drawnDecision) bool { return decision.meeting > 0 })
+	expectSquares(t, "the list of plans", list, ofEndedYear, 0)
 	if got := strings.Count(list, `class="stalled"`); got != red || red == 0 {
 		t.Errorf("the list of plans has %d red marks, want %d, and some", got, red)
 	}
 }
 
-// row returns a pattern for the department's row in a territory, with anything but another number between its cells.
+// row returns a pattern for the department's row in the terminal's second table, with anything but another number between its cells.
 func (d *drawnDepartment) row() string {
 	name := d.id
 	if waiting := d.sent - d.answered; waiting > 0 {
@@ -491,8 +508,8 @@ func TestEveryReaderGetsTheCountsOfDrawnDepartments(t *testing.T) {
 		d.expectSquaresOnPages(t, raw)
 		overview := page("/w/" + d.id + "/audit")
 		expectPatterns(t, "the overview", overview, append(d.overview(true), d.deciders...)...)
-		expectPatterns(t, "Groups and years", page("/w/"+d.id+"/audit/groups"), d.cells(), d.yearByYear())
-		expectPatterns(t, "the territory on services", onServices, d.yearsRow(1))
+		expectPatterns(t, "Groups and years", page("/w/"+d.id+"/audit/groups"), d.yearByYear())
+		expectPatterns(t, "the territory on services", onServices, d.yearsRow(1, ""))
 		expectPatterns(t, "the signed files", signed, d.cells(), d.id+` · File of \d+ \w+ \d+[^:]+(:[^:]+){1,3}proposed: [^.]+\. `+d.years(0))
 		expectSquaresOfMarks(t, raw("/w/"+d.id+"/audit/people"), raw("/v1/workspaces/"+d.id+"/export/marks.csv"))
 		expectPatterns(t, "roles --people", terminal("roles", "--people", "--workspace", d.id), d.facts()...)
@@ -508,14 +525,14 @@ func TestEveryReaderGetsTheCountsOfDrawnDepartments(t *testing.T) {
 			ExpectTexts(t, reader, text, "!people who decided", "!Proposed by")
 		}
 		for reader, text := range territory {
-			want := d.published(d.yearsRow(0))
+			want := append([]string{d.yearsRow(0, d.rolesInWords(0))}, d.plans...)
 			switch reader {
 			case "the territory":
-				want = []string{d.row(), d.yearsRow(0)}
+				want = []string{d.yearsRow(0, "")}
 			case "the territory in the terminal":
-				want = []string{d.row(), d.heading() + d.years(0)}
+				want = append([]string{d.row(), d.heading() + d.years(0)}, d.plans...)
 			}
-			expectPatterns(t, reader, text, append(slices.Concat(d.plans, want), definition(d))...)
+			expectPatterns(t, reader, text, append(want, definition(d))...)
 			ExpectTexts(t, reader, text, "!people who decided", "!Proposed by")
 		}
 

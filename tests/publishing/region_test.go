@@ -196,7 +196,7 @@ func TestRegion_ThreeServersCountLikeOne(t *testing.T) {
 	capital.evaluator.ExpectPage("/report?from=2025-02-01&to=2025-12-31", nil, http.StatusOK,
 		"4 departments on other machines are not counted here", "!no cautions")
 	capital.evaluator.ExpectPage("/territory?from=2025-02-01&to=2025-12-31", nil, http.StatusOK,
-		">5 departments<", "Its file has no figures for this choice")
+		"on the plans of 5 departments", "A signed file counts for one whole year")
 	capital.evaluator.ExpectPage("/report?departments="+ids[4], nil, http.StatusOK, "Includes 1 department", "File of")
 
 	t.Run("the report without a server", func(t *testing.T) {
@@ -313,11 +313,9 @@ func compareResponses(t *testing.T, one, three regionServer, period *apiv1.Evide
 
 var (
 	tagPattern = regexp.MustCompile(`<[^>]*>`)
-	// unreleasedText matches what a report says about files, and what a file may withhold: people, proposals and wordings.
+	// unreleasedText matches what a report says about files, and what a file may withhold: proposals and wordings.
 	unreleasedText = regexp.MustCompile(`(?s)\n<span class="small">File of [^<]*|<section[^>]*"(received|plans)".*?</section>|` +
-		`<span class="of"[^>]*>(Service users, of all who came|Their items, of all proposed).*?</td>|` +
-		` A signed file withholds[^.]*\.|` +
-		`>(Service users among|Items that service users)[^<]*</span>.*?</td`)
+		`<span class="of"[^>]*>Items proposed by service users.*?</td>| A signed file withholds[^.]*\.`)
 )
 
 func compareReports(t *testing.T, one, three regionServer, address string) {

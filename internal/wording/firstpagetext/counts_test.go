@@ -42,7 +42,7 @@ func TestOnlyItemsWithAKnownProposerCount(t *testing.T) {
 		"0 of 4": {AllItems: 5, Unattributed: 1}, "2 of 5": {AllItems: 5, Raised: 2},
 		"not known": {AllItems: 5, Unattributed: 5}, "withheld": nil,
 	} {
-		proposed, known, _ := Department{Headline: &apiv1.Headline{FirstPage: &apiv1.FirstPage{Proposals: items}}}.KnownProposals()
+		proposed, known := Department{Headline: &apiv1.Headline{FirstPage: &apiv1.FirstPage{Proposals: items}}}.KnownProposals()
 		if got := english.FigureOf(proposed, known); got != want {
 			t.Errorf("KnownProposals of %v = %q, want %q", items, got, want)
 		}

@@ -164,11 +164,14 @@ func (w Writer) passedOn(page *apiv1.FirstPage) string {
 		return w.count("page/first-passed-on", n)
 	}
 
-	wait := w.say("page/overview-waiting-passed-on", "wait", w.Waited(waits[i].At))
-	if isTheOnlyOne := n == 1 && !waits[i].At.AsTime().Before(w.From); isTheOnlyOne {
-		return wait
+	waited := w.Waited(waits[i].At)
+	switch {
+	case waits[i].At.AsTime().Before(w.From):
+		return join(" ", w.count("page/first-passed-on", n), w.say("page/overview-waiting-passed-on-earlier", "wait", waited))
+	case n == 1:
+		return w.say("page/overview-waiting-passed-on", "wait", waited)
 	}
-	return join(" ", w.count("page/first-passed-on", n), wait)
+	return join(" ", w.count("page/first-passed-on", n), w.say("page/overview-waiting-passed-on", "wait", waited))
 }
 
 // PeersDecided counts the decisions that peer support workers took and service users did not, matter by matter.

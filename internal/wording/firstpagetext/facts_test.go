@@ -69,7 +69,7 @@ func TestManagement_OwesOnlyItsOwnWaits(t *testing.T) {
 			Requests:     &apiv1.RequestCounts{Sent: 3, Yes: 1, No: 1, Waiting: 1, PassedOn: 1},
 			LongestWaits: []*apiv1.Quote{since(9, "passed_on"), since(7, "waiting")},
 		},
-		"1 request was passed on to another body. A request that was passed on to another body has been waiting *for 22 months*.": {
+		"1 request was passed on to another body. An earlier request that was passed on to another body has been waiting *for 22 months*.": {
 			Requests: &apiv1.RequestCounts{PassedOn: 1}, LongestWaits: []*apiv1.Quote{since(22, "passed_on")},
 		},
 		"The oldest open request has waited *for 9 months* for an answer from the management or another body.": {

@@ -41,9 +41,9 @@ var deedKeys = map[decision.Label]string{
 
 // OpenWaits gives the longest wait for the management, and the longest for another body. A signed file does not tell
 // them apart.
-func (w Writer) OpenWaits(page *apiv1.FirstPage) string {
+func (w Writer) OpenWaits(oldestFirst []*apiv1.Quote) string {
 	var keys, sentences []string
-	for _, wait := range page.GetLongestWaits() {
+	for _, wait := range oldestFirst {
 		key := "page/years-wait"
 		switch decision.Label(wait.Label) {
 		case "":

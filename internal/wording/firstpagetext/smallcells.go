@@ -2,20 +2,6 @@ package firstpagetext
 
 import apiv1 "tavolo/proto/tavolo/api/v1"
 
-// Came returns the service users' part of those who came, such as "7 of 14" or "fewer than 5 of 11".
-func (w Writer) Came(counts Counts) string {
-	users, people := counts.Users, counts.People
-	if !users.IsNumber() || users.n >= w.SmallCells {
-		return w.FigureOf(users, people)
-	}
-
-	text := w.fewer()
-	if people.IsNumber() && people.n >= w.SmallCells {
-		text = w.say("page/count-of", "count", text, "all", people.n)
-	}
-	return w.asFarAsKnown(users.state == minimum, text)
-}
-
 func (w Writer) fewCame(basis *apiv1.Basis) string {
 	if basis.GetPeople() < w.SmallCells {
 		return w.say("page/report-few-came", "n", w.SmallCells)

@@ -11,8 +11,13 @@ var roleInKeys = map[evidence.RowWord]string{
 	evidence.WordNone: "page/year-none", evidence.WordOther: "page/year-other", evidence.WordQuestioned: "page/year-questioned",
 }
 
-// RolesInYear is the sentence that opens a territory. parts has the year's decisions on the matter, of any departments.
-func (w Writer) RolesInYear(year string, matter eventv1.Matter, parts []*apiv1.RowPart) Text {
+var onMatterInDepartmentsKeys = map[eventv1.Matter]string{
+	eventv1.Matter_MATTER_PLANS: "page/year-on-plans", eventv1.Matter_MATTER_SERVICE: "page/year-on-service",
+	eventv1.Matter_MATTER_GROUP: "page/year-on-group",
+}
+
+// RolesInYear is the sentence that opens a territory. parts has the year's decisions on the matter, in all the departments.
+func (w Writer) RolesInYear(year string, matter eventv1.Matter, departments int, parts []*apiv1.RowPart) Text {
 	roles := w.roleList(parts)
 	if roles == "" {
 		return nil
@@ -22,7 +27,7 @@ func (w Writer) RolesInYear(year string, matter eventv1.Matter, parts []*apiv1.R
 	if w.Broad {
 		key = "page/year-roles-broad"
 	}
-	return emphasized(w.say(key, "year", year, "on", w.On(matter), "list", roles))
+	return emphasized(w.say(key, "year", year, "on", w.say(onMatterInDepartmentsKeys[matter], "n", departments), "list", roles))
 }
 
 // Roles returns a text such as "decisive in 2 of 3 decisions and consultative in 1". It is "" without decisions.

@@ -3,12 +3,15 @@ package squaretext
 import (
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
 	"tavolo/internal/outcomes/followup"
+	"tavolo/internal/wording/firstpagetext"
+	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
@@ -53,8 +56,11 @@ func TestKeyIsTrueOfEveryResultInTheContract(t *testing.T) {
 		{"answer_overdue overdue", followup.SignOverdue, [3]string{"in ritardo", "in ritardo", "overdue"}},
 		{"unanswered", followup.SignOverdue, [3]string{"mai arrivata", "mai arrivata", "never answered"}},
 		{"waiting passed_on", followup.SignWaiting, [3]string{"in attesa", "si aspetta", "waiting"}},
-		{"unsent in_progress to_do", followup.SignWaiting, [3]string{"non risulta attuata", "non risulta fatta", "not recorded as done"}},
-		{"rejected called_off replaced decided_by_others", followup.NoSign, [3]string{"altro caso", "altro caso", "anything else"}},
+		{"unsent in_progress to_do", followup.SignWaiting, [3]string{"non ancora attuata", "non è ancora fatta", "not yet done"}},
+		{"rejected", followup.NoSign, [3]string{"respinta", "il gruppo ha detto no", "rejected"}},
+		{"called_off", followup.NoSign, [3]string{"ritirata", "lasciato stare", "called off"}},
+		{"replaced", followup.NoSign, [3]string{"sostituita", "cambiato idea", "replaced"}},
+		{"decided_by_others", followup.NoSign, [3]string{"decisa da altri", "hanno deciso altri", "decided by others"}},
 	}
 
 	placed, inContract := map[string]bool{}, map[string]bool{}
@@ -74,6 +80,22 @@ func TestKeyIsTrueOfEveryResultInTheContract(t *testing.T) {
 	}
 	if diff := cmp.Diff(inContract, placed); diff != "" {
 		t.Errorf("codes with a place (-contract +test):\n%s", diff)
+	}
+}
+
+func TestSentencesUseTheWordsOfTheKey(t *testing.T) {
+	t.Parallel()
+
+	for _, lang := range []string{"it", "it-x-facile", "en"} {
+		for _, kind := range evidence.PartKinds() {
+			part := &apiv1.RowPart{Kind: string(kind), Decisions: 2}
+			key := RoleKey(lang, part)
+			word := key[slices.IndexFunc(key, func(entry KeyEntry) bool { return entry.Kind == part.Kind })].Word
+
+			if got := (firstpagetext.Writer{Language: lang}).Roles([]*apiv1.RowPart{part}); !strings.Contains(got, strings.ToLower(word)) {
+				t.Errorf("Roles in %s = %q, want the key's word %q", lang, got, word)
+			}
+		}
 	}
 }
 

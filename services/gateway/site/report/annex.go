@@ -15,7 +15,7 @@ import (
 	"tavolo/services/gateway/site/internal/overview"
 )
 
-// This file lists each decision of a report once, with its outcome in the words of the summary.
+// This file lists each decision of a report once, with its outcome in the words of its cell.
 
 var resultsOfAdvice = []followup.Result{followup.ResultFollowed, followup.ResultFollowedInPart, followup.ResultNotFollowed}
 
@@ -92,7 +92,7 @@ func (r report) annexTable(listed []*apiv1.EvaluatedDecision, address func(*apiv
 		row := r.decisionRow(evaluated)
 		about := strings.Join(slices.DeleteFunc([]string{row.Day, typed.Isolate(row.Where), row.Changed},
 			func(text string) bool { return text == "" }), " · ")
-		role := doc.Line{row.Role}
+		role := doc.Line{{Text: row.Role.Text, Quiet: row.Role.Quiet}}
 		if explainsRoles {
 			role = stacked(role, quiet(row.Reason))
 		}
@@ -119,6 +119,9 @@ func (r report) outcomeCell(evaluated *apiv1.EvaluatedDecision, row decisionRow,
 
 	name := doc.Line{resultPiece(statusText(row.Status), result)}
 	name[0].Strong = true
+	if row.Role.Square != nil { // before the role, a cross would read as its negation
+		name = slices.Insert(name, 0, doc.Piece{Square: row.Role.Square})
+	}
 	if row.Result != "" {
 		name = name.Add(" ", quiet("("+row.Result+")")...)
 	}

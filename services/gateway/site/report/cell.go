@@ -38,7 +38,10 @@ func (r report) cellKey(parts ...*apiv1.RowPart) doc.Block {
 			parts = append(parts, row.Parts...)
 		}
 	}
+	return r.keyOf(parts)
+}
 
+func (r report) keyOf(parts []*apiv1.RowPart) doc.Block {
 	key := squaretext.Key(string(r.Locale), parts...)
 	if len(key) > 0 {
 		key = append(key, doc.KeyEntry{Meaning: r.Say("page/years-squares")})

@@ -50,10 +50,15 @@ func (r report) departmentSummary(d firstpagetext.Department) []doc.Block {
 		warnings = append(warnings, doc.Block{Para: &doc.Para{Line: warning, Class: "notice"}})
 	}
 
+	var caveat string
+	if len(r.ownCautions()) > 0 {
+		caveat = r.Say("page/report-read-with-cautions")
+	}
+
 	counted := tallyOf([]firstpagetext.Department{d})
 	points := r.points(point{"page/report-results", r.results(counted)},
 		point{"page/report-proposals", r.words().WhoProposed(d.Page().GetProposals()).String()})
-	return slices.Concat(r.lead(counted, false), points, warnings, r.charts(counted))
+	return slices.Concat(r.lead(counted, false, caveat), points, warnings, r.charts(counted))
 }
 
 // departmentDetails takes no links for a department on another server.
@@ -63,7 +68,7 @@ func (r report) departmentDetails(d firstpagetext.Department, links *tabs.Links,
 	}
 
 	figures := r.figures()
-	figures.Words, figures.OmitsProposals = figures.Words.AsOf(d), true
+	figures.Words, figures.IsInReport = figures.Words.AsOf(d), true
 	if facts := figures.AllFacts(); len(facts) > 0 {
 		title := r.Plain("page/report-facts", "period", r.shortPeriod())
 		blocks = append(blocks, doc.NewSection("facts", title, doc.Facts(facts...)))

@@ -24,36 +24,68 @@ func showGroups(s *tabs.Selection) error {
 		return err
 	}
 
-	var drawn []*apiv1.RowPart
-	groups := r.mattersTable("page/first-group", s.Matters())
-	listed, pager := onPage(s.URL, selectedGroups(s), groupsPerPage)
-	for _, group := range listed {
-		links := s.Links.With("initiative", group.Id)
-		page, err := loadFirstPage(s, links)
-		if err != nil {
-			return err
-		}
-
-		name := doc.Line{{Text: r.groupTitle(group.Id), Href: links.Page(tabs.Overview)}}
-		if s.Caller().Evaluates(s.InitiativeOf(group.Id)) {
-			name = name.Add(" ", r.Link("page/first-visit-column", addresses{s.Links}.visit(group.Id)))
-		}
-		for _, matter := range s.Matters() {
-			drawn = append(drawn, firstpagetext.PartsOn(matter, page)...)
-		}
-		groups.AddRow(append([]doc.Line{name}, r.countCells(page, s.Matters(), &links)...)...)
+	groups := selectedGroups(s)
+	listed, pager := onPage(s.URL, groups, groupsPerPage)
+	byGroup, drawn, err := r.groupsOfTab(s, listed, len(groups))
+	if err != nil {
+		return err
 	}
 
-	content := newSheet(r.Section("groups", "page/first-by-group", r.tableOrEmpty(groups)), r.cellKey(drawn...))
+	key := r.keyOf(drawn)
+	if len(r.input.MainResults.Years) > 1 {
+		key = r.cellKey(drawn...)
+	}
+
+	content := newSheet(r.Section("groups", "page/first-by-group", byGroup...), key)
 	content.Pager, content.After = pager, newSheet(r.yearsOfTab(s)).Blocks
 	return s.ShowTab(tabs.Groups, sheetTemplate, content)
 }
 
-func (r report) yearsOfTab(s *tabs.Selection) doc.Block {
-	blocks := r.yearByYear(s.Workspace(), s.Matters(), &s.Links)
-	if len(blocks) == 0 {
-		blocks = []doc.Block{r.Empty("page/first-list-empty")}
+// groupsOfTab has no table for a single group, because that would repeat the overview.
+func (r report) groupsOfTab(
+	s *tabs.Selection, listed []*apiv1.InitiativeSummary, total int,
+) (blocks []doc.Block, drawn []*apiv1.RowPart, err error) {
+	if total == 1 {
+		return []doc.Block{doc.Paragraph(r.Plain("page/first-one-group").Add(" ", r.groupLinks(s, listed[0].Id, " · ")...))}, nil, nil
 	}
+
+	table := r.mattersTable("page/first-group", s.Matters())
+	for _, group := range listed {
+		links := s.Links.With("initiative", group.Id)
+		page, err := loadFirstPage(s, links)
+		if err != nil {
+			return nil, nil, err
+		}
+
+		for _, matter := range s.Matters() {
+			drawn = append(drawn, firstpagetext.PartsOn(matter, page)...)
+		}
+		table.AddRow(append([]doc.Line{r.groupLinks(s, group.Id, " ")}, r.countCells(page, s.Matters(), &links)...)...)
+	}
+	return []doc.Block{r.tableOrEmpty(table)}, drawn, nil
+}
+
+func (r report) groupLinks(s *tabs.Selection, group, separator string) doc.Line {
+	name := doc.Line{{Text: r.groupTitle(group), Href: s.Links.With("initiative", group).Page(tabs.Overview)}}
+	if s.Caller().Evaluates(s.InitiativeOf(group)) {
+		return name.Add(separator, r.Link("page/first-visit-column", addresses{s.Links}.visit(group)))
+	}
+	return name
+}
+
+// yearsOfTab has no table for a single year, because that would repeat the overview.
+func (r report) yearsOfTab(s *tabs.Selection) doc.Block {
+	var blocks []doc.Block
+	switch years := r.input.MainResults.Years; len(years) {
+	case 0:
+		blocks = []doc.Block{r.Empty("page/first-list-empty")}
+	case 1:
+		year := doc.Piece{Text: r.yearName(years[0]), Href: s.Links.InYear(int(years[0].Year)).Page(tabs.Overview)}
+		blocks = []doc.Block{doc.Paragraph(r.Plain("page/first-one-year").Add(" ", year))}
+	default:
+		blocks = r.yearByYear(s.Workspace(), s.Matters(), &s.Links)
+	}
+
 	if hasPeriod := r.input.From != "" || r.input.To != ""; hasPeriod && len(r.input.MainResults.Years) < len(s.Years) {
 		allYears := s.Links.With("from", "", "to", "", "period", tabs.WholeRecord).Page(tabs.Groups) + "#years"
 		blocks = append(blocks, doc.Block{Link: new(r.Link("page/group-all-years", allYears))})

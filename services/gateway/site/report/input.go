@@ -41,6 +41,8 @@ type Input struct {
 	years *apiv1.YearsWanted
 	// printedCautions has the cautions of the years that a department's report prints.
 	printedCautions []spanCautions
+	// ownWaits has the waits of a territory's departments as their own reports have them, by id.
+	ownWaits map[string][]*apiv1.Quote
 	// smallCells is the threshold of a report, and 0 for a screen.
 	smallCells uint32
 	// cautionsOn narrows the cautions of a department to one matter.

@@ -15,6 +15,7 @@ import (
 // loadWaits follows the headlines.
 func (in *TerritoryInput) loadWaits(ctx context.Context, api export.SummaryClient) error {
 	r := newTerritoryReport("", *in)
+	in.ownWaits = map[string][]*apiv1.Quote{}
 	for _, d := range r.departments() {
 		if len(d.Page().GetLongestWaits()) == 0 || r.isRemote(d.ID) {
 			continue
@@ -24,7 +25,7 @@ func (in *TerritoryInput) loadWaits(ctx context.Context, api export.SummaryClien
 		if err != nil {
 			return err
 		}
-		d.Page().LongestWaits = own.GetFirstPage().GetLongestWaits()
+		in.ownWaits[d.ID] = own.GetFirstPage().GetLongestWaits()
 	}
 	return nil
 }

@@ -11,8 +11,8 @@ import (
 
 const (
 	// roomOnFirstPage lies between the summary's heading and the conclusions, without the heading of the list.
-	roomOnFirstPage = 478
-	heightOfSurvey  = 115
+	roomOnFirstPage = 480
+	heightOfSurvey  = 135
 	heightOfBar     = 16
 
 	leadSize, textSize, noteSize = 11, 10, 9

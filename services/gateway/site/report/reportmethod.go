@@ -31,7 +31,9 @@ func (r report) reportMethod(basis, closing string, furtherLimits ...doc.Line) [
 	}
 }
 
-func (r report) limitOfAttendance() doc.Line { return r.Plain("page/report-limit-people", "n", r.input.smallCells) }
+func (r report) limitOfAttendance() doc.Line {
+	return r.Plain("page/report-limit-people", "n", r.input.smallCells)
+}
 
 func (r report) closingLine() string {
 	happened, recorded := r.Date(r.input.AsOf), r.Date(cmp.Or(r.input.KnownAt, r.input.AsOf))

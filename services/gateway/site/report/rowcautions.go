@@ -39,6 +39,12 @@ func (s yearSpan) limit(period *apiv1.EvidencePeriod) {
 	}
 }
 
+// limitTo names the departments, because one may have been in another region in these years.
+func (s yearSpan) limitTo(period *apiv1.EvidencePeriod, departments []string) {
+	s.limit(period)
+	period.Only, period.Regions = departments, nil
+}
+
 // cautionSpans returns all the printed years, the row's latest one with decisions, and the table's latest. A signed
 // file has only single years, and the whole record. One without matters has none of the printed years, so the whole
 // record stands in for them.
@@ -86,8 +92,7 @@ func (in *TerritoryInput) loadRowCautions(ctx context.Context, api export.Summar
 		}
 
 		request := headlinesRequest(in.Filter)
-		span.limit(request.Period)
-		request.Period.Only, request.Period.Regions = ids, nil // a department may have been in another region then
+		span.limitTo(request.Period, ids)
 		list, err := api.ListHeadlines(ctx, request)
 		if err != nil {
 			return err

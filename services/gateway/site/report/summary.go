@@ -61,7 +61,8 @@ var subjectKeys = map[eventv1.Matter]string{
 	eventv1.Matter_MATTER_GROUP: "page/report-on-group",
 }
 
-func (r report) lead(t tally, countsDepartments bool) []doc.Block {
+// lead has the caveat directly after the roles, which it qualifies.
+func (r report) lead(t tally, countsDepartments bool, caveat string) []doc.Block {
 	var filter, missing string
 	if criteria := r.criteria(); len(criteria) > 0 {
 		filter = r.Say("page/report-filter", "list", strings.Join(criteria, ", "))
@@ -83,7 +84,7 @@ func (r report) lead(t tally, countsDepartments bool) []doc.Block {
 		line = doc.Plain(sentences(r.Say("page/report-no-decision", "when", r.when()), covered, missing, filter))
 	default:
 		line = doc.Plain(r.decisionsCounted(t, countsDepartments)).Add(" ", doc.Strong(r.roles(t))...)
-		if rest := sentences(r.yearBefore(t, countsDepartments), missing, filter); rest != "" {
+		if rest := sentences(caveat, r.yearBefore(t, countsDepartments), missing, filter); rest != "" {
 			line = line.Add(" " + rest)
 		}
 	}
@@ -164,24 +165,43 @@ var signCountKeys = map[followup.Sign]string{
 	followup.SignStopped: "page/report-sign-stopped", followup.NoSign: "page/report-sign-none",
 }
 
+// signCount uses the words of a result if no other has its sign.
+func (r report) signCount(sign followup.Sign, counts map[followup.Result]uint32) string {
+	var n uint32
+	var results []followup.Result
+	for result, count := range counts {
+		if result.Sign() == sign {
+			n, results = n+count, append(results, result)
+		}
+	}
+
+	switch {
+	case len(results) != 1:
+		return r.counted(signCountKeys[sign], n)
+	case results[0] == followup.ResultToDo: // the words of the lists would read as a failure of work that is not due
+		return r.counted("page/report-sign-to-do", n)
+	}
+	return r.words().Result(results[0], n)
+}
+
 // results groups the outcomes by their signs.
 func (r report) results(t tally) string {
 	var withSay, known uint32
-	counts := map[followup.Sign]uint32{}
+	counts := map[followup.Result]uint32{}
 	for _, part := range t.parts {
 		if kind := evidence.RowWord(part.Kind); kind == evidence.WordDecisive || kind == evidence.WordConsultative {
 			withSay += part.Decisions
 		}
 		for _, result := range part.Results {
-			counts[followup.Result(result.Code).Sign()] += result.Decisions
+			counts[followup.Result(result.Code)] += result.Decisions
 			known += result.Decisions
 		}
 	}
 
 	var texts []string
 	for _, sign := range followup.Signs {
-		if n := counts[sign]; n > 0 {
-			texts = append(texts, strings.Replace(r.counted(signCountKeys[sign], n), " ", "\u00a0", 1))
+		if text := r.signCount(sign, counts); text != "" {
+			texts = append(texts, strings.Replace(text, " ", "\u00a0", 1))
 		}
 	}
 

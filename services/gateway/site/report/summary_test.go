@@ -2,12 +2,12 @@ package report
 
 import (
 	"context"
-	"fmt"
 	"strings"
 	"testing"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/outcomes/followup"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -57,9 +57,9 @@ func TestSummaryIsTrueOnEveryPath(t *testing.T) {
 	t.Parallel()
 
 	const (
-		plans   = " on plans (the budget, and which services exist), in 1 department. "
+		plans   = " on plans (the budget, and which services exist), in 1 department of 2. "
 		one     = ", the count has 1 decision" + plans + "The role of service users was consultative in 1 decision of 1."
-		refused = " - Outcomes. Of 1 decision on the department's plans with a decisive or consultative role: 1 refused."
+		refused = " - Outcomes. Of 1 decision on the departments' plans with a decisive or consultative role: 1 refused."
 	)
 	page := func(in *TerritoryInput) *apiv1.FirstPage { return in.MainResults.Headlines[0].FirstPage }
 	withYearBefore := func(in *TerritoryInput) {
@@ -73,12 +73,42 @@ func TestSummaryIsTrueOnEveryPath(t *testing.T) {
 		want   string
 	}{
 		"one decision": {func(*TerritoryInput) {}, "In 2025" + one + refused},
-		"no decision":  {func(in *TerritoryInput) { *in = yearOf(departmentIn("Alba")) }, "In 2025, no decision is counted."},
+		"no decision": {
+			func(in *TerritoryInput) { *in = yearOf(departmentIn("Alba")) },
+			"In 2025, no decision is counted. The report covers 1 department.",
+		},
+		"one department with every sign": {
+			func(in *TerritoryInput) {
+				*in = yearOf(departmentIn("Alba"))
+				for _, result := range followup.Results {
+					page(in).Rows[0].Parts = append(page(in).Rows[0].Parts, advised(1, string(result)))
+				}
+			},
+			"In 2025, the count has 21 decisions on plans (the budget, and which services exist), in 1 department. " +
+				"The role of service users was consultative in 21 of 21 decisions. - Outcomes. Of 21 decisions on the department's " +
+				"plans with a decisive or consultative role: 3 done, followed or answered; 2 done or followed in part; " +
+				"5 waiting or not yet done; 3 overdue or never answered; 4 refused, stopped or not followed; " +
+				"4 rejected, called off or replaced by the group, or decided by others.",
+		},
+		"work that is not due": {
+			func(in *TerritoryInput) { page(in).Rows[0].Parts[0] = advised(1, "to_do") },
+			"In 2025" + one + strings.Replace(refused, "refused", "not yet done", 1),
+		},
+		"a caution on some of the decisive roles": {
+			func(in *TerritoryInput) {
+				decisive := func(n uint32) *apiv1.RowPart { return &apiv1.RowPart{Kind: "decisive", Decisions: n} }
+				*in = yearOf(departmentIn("Alba", decisive(2), &apiv1.RowPart{Kind: "none", Decisions: 1}), departmentIn("Zocca", decisive(4)))
+				in.MainResults.Headlines[0].Cautions = []*apiv1.Caution{{Code: "outvoted"}}
+			},
+			"In 2025, the count has 7 decisions on plans (the budget, and which services exist), in 2 departments. " +
+				"The role of service users was decisive in 6 of 7 decisions and “no say” in 1. Of the decisive ones, 2 are from " +
+				"departments with a caution. - Outcomes. What came of 6 decisions is not in the file.",
+		},
 		"no plans": {
 			func(in *TerritoryInput) { rows := page(in).Rows; rows[0].Parts, rows[1].Parts = nil, rows[0].Parts },
 			"In 2025, no decision on plans is counted. " +
-				"In the same period, the count has 1 decision on the services (hours, rooms, care), in 1 department. " +
-				"The role of service users was consultative in 1 decision of 1." + strings.Replace(refused, "department's plans", "services", 1),
+				"In the same period, the count has 1 decision on the services (hours, rooms, care), in 1 department of 2. " +
+				"The role of service users was consultative in 1 decision of 1." + strings.Replace(refused, "departments' plans", "services", 1),
 		},
 		"a questioned one": {
 			func(in *TerritoryInput) {
@@ -95,7 +125,7 @@ func TestSummaryIsTrueOnEveryPath(t *testing.T) {
 		},
 		"the year before": {
 			withYearBefore,
-			"In 2025" + one + " In 2024, in 1 department, it was none in 2 of 2 decisions. 1 department is missing from 2024." + refused,
+			"In 2025" + one + " In 2024, in 1 department, the role was “no say” in 2 of 2 decisions. 1 department is missing from 2024." + refused,
 		},
 		"the whole record": {
 			func(in *TerritoryInput) { withYearBefore(in); in.From, in.To = "", "" }, "Since the record began" + one + refused,
@@ -132,49 +162,27 @@ func TestSummaryIsTrueOnEveryPath(t *testing.T) {
 	}
 }
 
-func TestSummaryNamesAtMostFiveDepartments(t *testing.T) {
-	t.Parallel()
-
-	summary := func(n int) string {
-		var departments []*apiv1.Headline
-		for i := n; i > 0; i-- {
-			d := departmentIn(fmt.Sprint("D", i), advised(1, "waiting"))
-			d.Cautions = []*apiv1.Caution{{Code: "few_users"}}
-			d.FirstPage.LongestWaits = []*apiv1.Quote{{At: timestamppb.New(march.AsTime().AddDate(0, 0, -i))}}
-			departments = append(departments, d)
-		}
-		return partOfReport(t, yearOf(departments...), "## Summary", "\n## ")
-	}
-
-	doctest.WantTexts(t, "five", summary(5), "an answer: D1 (for 1 day), D2 (for 2 days),", "table: D1, D2, D3, D4 and D5.")
-	doctest.WantTexts(t, "six", summary(6), "In 6 departments at least one request still awaits an answer.", "6 departments have cautions")
-	doctest.WantNoTexts(t, "six", summary(6), "D1")
-	if few, many := len(summary(6)), len(summary(61)); many > few+20 {
-		t.Errorf("the summary of 61 departments has %d characters, want about the %d of six", many, few)
-	}
-}
-
 func TestReportHidesOnlyASmallCountOfUsers(t *testing.T) {
 	t.Parallel()
 
 	for _, test := range []struct {
 		users, people, threshold uint32
 		isMinimum                bool
-		cell, sentence           string
+		sentence                 string
 	}{
-		{1, 11, 0, false, "| fewer than 5 of 11 |", "were fewer than 5 of the 11 people"},
-		{0, 11, 0, false, "| fewer than 5 of 11 |", "were fewer than 5 of the 11 people"},
-		{5, 6, 0, false, "| 5 of 6 |", "were 5 of the 6 people"},
-		{7, 11, 8, false, "| fewer than 8 of 11 |", "were fewer than 8 of the 11 people"},
-		{2, 3, 0, false, "| fewer than 5 |", "Fewer than 5 people in all"},
-		{2, 11, 0, true, "| as far as is known, fewer than 5 of 11 |", "As far as is known, service users were fewer than 5"},
+		{1, 11, 0, false, "were fewer than 5 of the 11 people"},
+		{0, 11, 0, false, "were fewer than 5 of the 11 people"},
+		{5, 6, 0, false, "were 5 of the 6 people"},
+		{7, 11, 8, false, "were fewer than 8 of the 11 people"},
+		{2, 3, 0, false, "Fewer than 5 people in all"},
+		{2, 11, 0, true, "As far as is known, service users were fewer than 5"},
 	} {
 		d := departmentIn("Alba", advised(1, "done"))
 		d.Basis = &apiv1.Basis{Decisions: 1, Users: &test.users, People: &test.people, UsersIncomplete: test.isMinimum}
 		input := yearOf(d)
 		input.Departments = []*apiv1.WorkspaceView{{Id: "Alba", SmallCells: test.threshold}}
 
-		doctest.WantTexts(t, "territory", partOfReport(t, input, "## Summary", "## Method"), test.cell)
+		doctest.WantNoTexts(t, "territory", partOfReport(t, input, "## Summary", "Made with"), "ewer than", "of 11", "5 of 6")
 		input.IsOneDepartment = true
 		doctest.WantTexts(t, "department", partOfReport(t, input, "## Summary", "## Method"), test.sentence)
 	}
@@ -263,7 +271,7 @@ func TestFileWithoutMattersKeepsItsRecordsCaution(t *testing.T) {
 	input.bySpan = map[yearSpan][]*apiv1.Headline{{}: {{Workspace: "Alba", Cautions: []*apiv1.Caution{{Code: "outvoted"}}}}}
 
 	doctest.WantTexts(t, "report", partOfReport(t, input, "## Summary", "## Method"),
-		"1 department has cautions, for the periods in the table: Alba.", "Caution for the whole record: Regularly outvoted.")
+		"Alba. "+lostVotes+" (a caution for the whole record).", "Caution for the whole record: Regularly outvoted.")
 }
 
 // threeYears has a caution only for periods that begin before 2025.
@@ -283,14 +291,15 @@ func TestDepartmentNamesTheCautionsOfItsPrintedYears(t *testing.T) {
 	input := yearOf(departmentIn("Alba", advised(1, "done")))
 	input.IsOneDepartment = true
 	input.MainResults.Years = append([]*apiv1.YearCounts{{Year: 2023}}, input.MainResults.Years...)
-	doctest.Want(t, "error", input.loadPrintedCautions(t.Context(), threeYears{}, "Alba", false), nil)
+	doctest.Want(t, "error", input.loadPrintedCautions(t.Context(), threeYears{}, rowOfPlans("Alba"), false), nil)
 
 	const caution = "Caution for 2023–2025: Regularly outvoted."
-	doctest.WantTexts(t, "summary", partOfReport(t, input, "## Summary", "\n## "), "1 caution is listed below. "+caution)
+	doctest.WantTexts(t, "summary", partOfReport(t, input, "## Summary", "\n## "), "Read this together with the cautions")
+	doctest.Want(t, "first page", concernsOf(t, input), "- "+lostVotes+" (a caution for 2023–2025). The department answered this caution on 5 March 2026.")
 	doctest.WantTexts(t, "list", partOfReport(t, input, "## Cautions", "\n## "), caution, "We changed the rule.")
 
 	input.MainResults.Headlines[0].Cautions = []*apiv1.Caution{{Code: "outvoted"}}
-	doctest.WantNoTexts(t, "the period has it too", partOfReport(t, input, "## Summary", "## Method"), caution)
+	doctest.WantNoTexts(t, "the period has it too", partOfReport(t, input, "## Summary", "## Method"), "aution for")
 }
 
 func TestSingleYearIsDrawnOnlyIfItDiffers(t *testing.T) {

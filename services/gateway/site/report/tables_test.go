@@ -35,6 +35,21 @@ func TestOutcomeStandsApartFromItsDetails(t *testing.T) {
 	}
 }
 
+func TestAnnexAnnouncesOnlyAnAnswerThatItQuotes(t *testing.T) {
+	t.Parallel()
+
+	for reason, want := range map[string]string{
+		"": "Refused", "No money.": "Refused\nThe group wrote down the answer from the management on 5 March 2026. “No money.”",
+	} {
+		request := &feedv1.RequestSummary{Answer: "no", WrittenDown: true, AnsweredAt: march, Reason: reason}
+		listed := []*apiv1.EvaluatedDecision{{Decision: &apiv1.DecisionRoles{
+			Summary: &feedv1.Summary{Kind: "request", Label: "refused", Request: request}, Roles: []*apiv1.Judgement{{}},
+		}}}
+		r := report{"en", sampleReport()}
+		doctest.Want(t, "outcome", doc.PlainText(r.annexTable(listed, r.rowAddress, true).Table.Rows[0][1]), want)
+	}
+}
+
 func TestPlainColumnsTellWhyACellIsRed(t *testing.T) {
 	t.Parallel()
 

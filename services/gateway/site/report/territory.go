@@ -32,6 +32,8 @@ type TerritoryInput struct {
 
 	// plans has the latest decisions on plans of the departments of this server, by id.
 	plans map[string][]*apiv1.EvaluatedDecision
+	// ofOpeningYear has the plans that a page lists, if they are not those of the chosen period.
+	ofOpeningYear *TerritoryInput
 	// listsAllPlans is true for the report of one year.
 	listsAllPlans bool
 	// table3 is nil unless the report can stand beside the survey.
@@ -197,7 +199,7 @@ func (in *TerritoryInput) loadSources(ctx context.Context, api TerritoryQueries)
 func TerritoryOverview(loc doc.Locale, input TerritoryInput) doc.Document {
 	r := newTerritoryReport(loc, input)
 	document := doc.Document{Kind: r.subtitle("page/territory-report"), Title: doc.UserText(input.Name)}
-	document.Add(append(r.dateLines(), r.overview(r.departments(), eventv1.Matter_MATTER_PLANS, inTerminal)...)...)
+	document.Add(append(r.dateLines(), r.overviewInTerminal(r.departments())...)...)
 	doc.SetLevels(document.Blocks, 2)
 	return document
 }

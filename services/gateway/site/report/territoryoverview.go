@@ -1,6 +1,7 @@
 package report
 
 import (
+	"context"
 	"net/http"
 	"slices"
 	"strings"
@@ -20,18 +21,11 @@ func showTerritoryOverview(s *tabs.Selection) error {
 		return err
 	}
 
-	api, matter := rpc.Queries{API: s.API}, s.Matters()[0]
-	if err := r.input.loadRowNotes(s.Context(), api, matter); err != nil {
+	input, matter := r.input, s.Matters()[0]
+	if err := input.loadOverview(s.Context(), rpc.Queries{API: s.API}, matter); err != nil {
 		return err
 	}
-	if err := r.input.loadWaits(s.Context(), api); err != nil {
-		return err
-	}
-	if matter == eventv1.Matter_MATTER_PLANS {
-		if err := r.input.loadPlans(s.Context(), api); err != nil {
-			return err
-		}
-	}
+	r = newTerritoryReport(r.Locale, input)
 
 	var blocks []doc.Block
 	departments, answer := r.departments(), s.URL.Query().Get("answer")
@@ -43,13 +37,30 @@ func showTerritoryOverview(s *tabs.Selection) error {
 		blocks = []doc.Block{{Para: &doc.Para{Line: notice, Class: "notice"}}}
 	}
 
-	blocks = append(blocks, r.overview(departments, matter, onScreen)...)
+	blocks = append(blocks, r.overview(departments, matter)...)
 	if len(departments) > 0 && answer == "" && !s.Links.Query.Has("ws") && !strings.HasPrefix(s.Links.Place, "region/") {
 		blocks = append(blocks, r.places(s.Territory, departments))
 	}
 	blocks = append(blocks, doc.Block{Link: new(r.Link("page/table3", table3Address(s.Links)))})
 	blocks = append(blocks, r.dateLines()...)
-	return s.Show(http.StatusOK, s.Page(tabs.Overview, sheetTemplate, newSheet(blocks...), "answer", answer))
+
+	page := s.Page(tabs.Overview, sheetTemplate, newSheet(blocks...), "answer", answer)
+	if years := r.yearsWithDecisions(departments, matter); len(years) > 0 {
+		if year := r.openingYear(years).Year; r.hasEnded(doc.Itoa(year)) {
+			page.Report = s.ReportOn(int(year))
+		}
+	}
+	return s.Show(http.StatusOK, page)
+}
+
+func (in *TerritoryInput) loadOverview(ctx context.Context, api TerritoryQueries, matter eventv1.Matter) error {
+	if err := in.loadRowNotes(ctx, api, matter); err != nil {
+		return err
+	}
+	if err := in.loadWaits(ctx, api); err != nil || matter != eventv1.Matter_MATTER_PLANS {
+		return err
+	}
+	return in.loadOpeningPlans(ctx, api)
 }
 
 // answering keeps the departments that Table 3 counts under an answer, such as "role/none".

@@ -5,9 +5,12 @@ import (
 	"slices"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
 	"tavolo/internal/wording/firstpagetext"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/overview"
 )
@@ -38,6 +41,32 @@ func (in *TerritoryInput) loadPlans(ctx context.Context, api overview.DecisionLi
 	return nil
 }
 
+// loadOpeningPlans is loadPlans for the year of a page's opening sentence. A chosen period within one year stays.
+func (in *TerritoryInput) loadOpeningPlans(ctx context.Context, api TerritoryQueries) (err error) {
+	r := newTerritoryReport("", *in)
+	departments := r.departments()
+	years := r.yearsWithDecisions(departments, eventv1.Matter_MATTER_PLANS)
+	if len(years) == 0 || in.isWithinOneYear() || len(r.regions(departments)) > 1 {
+		return in.loadPlans(ctx, api)
+	}
+
+	var ids []string
+	for _, d := range departments {
+		ids = append(ids, d.ID)
+	}
+	year, ofYear := r.openingYear(years).Year, *in
+	span := yearSpan{year, year}
+	ofYear.From, ofYear.To = span.days()
+	ofYear.Filter = proto.CloneOf(in.Filter)
+	span.limitTo(ofYear.Filter.Period, ids)
+	if ofYear.MainResults, err = api.ListHeadlines(ctx, headlinesRequest(ofYear.Filter)); err != nil {
+		return err
+	}
+
+	in.ofOpeningYear = &ofYear
+	return ofYear.loadPlans(ctx, api)
+}
+
 // reportedDecisions asks for the decisions of one department, as its report has them.
 func reportedDecisions(filter *apiv1.ListRoleLedgerRequest, workspace string) *apiv1.ListEvaluatedDecisionsRequest {
 	request := decisionsRequest(filter)
@@ -46,8 +75,22 @@ func reportedDecisions(filter *apiv1.ListRoleLedgerRequest, workspace string) *a
 	return request
 }
 
-func (r territoryReport) plansSection(departments []firstpagetext.Department) doc.Block {
-	var sections []doc.Block
+// openingPlans lists what loadOpeningPlans has loaded of some departments, and links to the other years.
+func (r territoryReport) openingPlans(departments []firstpagetext.Department) doc.Block {
+	listing := r
+	if r.input.ofOpeningYear != nil {
+		listing = newTerritoryReport(r.Locale, *r.input.ofOpeningYear)
+	}
+	listed := slices.DeleteFunc(listing.departments(), func(d firstpagetext.Department) bool {
+		return !slices.ContainsFunc(departments, func(shown firstpagetext.Department) bool { return shown.ID == d.ID })
+	})
+
+	rest := r.Link("page/region-plans-all", addresses{r.input.links}.matter(eventv1.Matter_MATTER_PLANS))
+	return doc.NewSection("plans", r.Plain("page/region-plans-in", "period", listing.shortPeriod()),
+		append(listing.plansByDepartment(listed), doc.Block{Link: &rest})...)
+}
+
+func (r territoryReport) plansByDepartment(departments []firstpagetext.Department) (sections []doc.Block) {
 	for i, d := range departments {
 		if d.Headline != nil {
 			sections = append(sections, doc.NewSection("plans-"+doc.Itoa(i), doc.UserText(typed.Line(d.Name)), r.plans(d)...))
@@ -56,7 +99,7 @@ func (r territoryReport) plansSection(departments []firstpagetext.Department) do
 	if len(sections) == 0 {
 		sections = []doc.Block{r.Empty("page/region-no-plans")}
 	}
-	return r.Section("plans", "page/region-plans", sections...)
+	return sections
 }
 
 // plans falls back on the public wordings, which are all that a signed file or a token for figures has.

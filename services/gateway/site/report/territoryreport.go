@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"tavolo/internal/wording/firstpagetext"
+	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/typed"
-	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -20,14 +20,10 @@ func TerritoryDocument(loc doc.Locale, input TerritoryInput) doc.Document {
 	r := territoryReport{report{loc, input.Input}, input}
 	departments := r.departments()
 
-	var pages []*apiv1.FirstPage
-	for _, d := range departments {
-		pages = append(pages, d.Page())
-	}
 	content := paper{
 		kind: r.Say("page/report-of-territory"), subject: input.Name, annex: r.territoryAnnex(departments),
 	}
-	basis := sentences(r.Say("page/overview-source"), r.words().Uncounted(pages...))
+	basis := sentences(r.Say("page/overview-source"), r.words().Uncounted(pagesOf(departments)...))
 
 	var furtherLimits []doc.Line
 	if input.IsOneDepartment && len(departments) == 1 {
@@ -64,7 +60,20 @@ func (r territoryReport) summary(t tally) []doc.Block {
 		return slices.ContainsFunc(d.Page().GetVisits(), firstpagetext.Contradicts)
 	})
 	points := r.points(point{"page/report-results", r.results(t)}, point{"page/report-visits", r.contradictedIn(contradicted)})
-	return slices.Concat(r.lead(t, true), points, r.charts(t))
+	return slices.Concat(r.lead(t, true, r.decisiveWithCaution(t)), points, r.charts(t))
+}
+
+// decisiveWithCaution keeps departments that only look decisive from flattering the total unnoticed.
+func (r territoryReport) decisiveWithCaution(t tally) string {
+	var n uint32
+	years := r.yearsWithDecisions(t.departments, t.matter)
+	for _, d := range t.departments {
+		if len(r.rowCautions(yearRow{department: d.ID, matter: t.matter}, years)) > 0 {
+			decisive, _ := d.WithRole(t.matter, string(evidence.WordDecisive)).Number()
+			n += uint32(decisive)
+		}
+	}
+	return r.counted("page/report-decisive-cautioned", n)
 }
 
 func nameOf(d firstpagetext.Department) string { return typed.Isolate(typed.Line(d.Name)) }

@@ -12,7 +12,8 @@ import (
 	"tavolo/services/gateway/site/internal/overview"
 )
 
-// This file builds the overview of a territory: its years, and then each department with the numbers of its own report.
+// This file builds the overview of a territory. A page has its years or, without any, each department with the numbers
+// of its own report. The terminal has both.
 
 type medium int
 
@@ -21,70 +22,100 @@ const (
 	inTerminal
 )
 
-// overview has one matter in its table of years, and all matters in the second table, which a screen folds.
-func (r territoryReport) overview(departments []firstpagetext.Department, matter eventv1.Matter, medium medium) (blocks []doc.Block) {
+func (r territoryReport) overview(departments []firstpagetext.Department, matter eventv1.Matter) []doc.Block {
 	if len(departments) == 0 {
 		return []doc.Block{r.Empty("page/region-no-departments")}
 	}
 
-	var pages []*apiv1.FirstPage
-	var headlines []*apiv1.Headline
-	for _, d := range departments {
-		if d.Headline != nil {
-			pages, headlines = append(pages, d.Page()), append(headlines, d.Headline)
-		}
+	blocks, regions := r.visitsWarning(departments), r.regions(departments)
+	if years := r.yearsWithDecisions(departments, matter); len(years) > 0 {
+		blocks = append(blocks, r.yearsOverview(regions, matter, years, r.cellKey())...)
+		blocks = append(blocks, doc.Note(sentences(r.Say("page/years-under-name"), r.fileNotes(departments))))
+	} else {
+		note := doc.Note(r.Say("page/years-none", "on", r.words().OnOf(matter, len(departments))))
+		blocks = append(blocks, r.numbersSection(departments, onScreen, note, r.keyOfPeriod(departments)))
 	}
-	if warning := overview.TerritoryWarning(r.Locale, headlines, r.input.Departments); warning != nil {
-		blocks = []doc.Block{{Para: &doc.Para{Line: warning, Class: "notice"}}}
-	}
-
-	regions, years := r.regions(departments), r.yearsWithDecisions(departments, matter)
-	key, hasYears := r.cellKey(firstpagetext.Parts(pages...)...), len(years) > 0
-	var tables []doc.Block
-	for _, region := range regions {
-		tables = append(tables, r.inRegion(region, doc.Block{Table: r.departmentsTable(region.departments, !hasYears)}, medium))
-	}
-	tables = append(tables, r.tableNotes(departments, pages))
-
-	switch {
-	case !hasYears:
-		tables = slices.Insert(tables, 0, key)
-	case medium == inTerminal:
-		blocks = append(blocks, r.yearsInTerminal(regions, matter, years, key))
-	default:
-		blocks = append(blocks, r.yearsOverview(regions, matter, years, key)...)
-	}
-	if medium == onScreen {
-		tables = r.tablesOnScreen(tables, matter, hasYears)
-	}
-	blocks = append(blocks, doc.NewSection("departments", r.Plain("page/region-n-departments", "n", len(departments)), tables...))
+	file := r.Link("page/departments-as-csv", r.input.links.With("lang", string(r.Locale)).Page(departmentsFile))
+	blocks = append(blocks, doc.Block{Link: &file})
 
 	if len(regions) == 1 && matter == eventv1.Matter_MATTER_PLANS { // otherwise the page of each region has the plans
-		blocks = append(blocks, r.plansSection(departments))
+		blocks = append(blocks, r.openingPlans(departments))
 	}
 	return blocks
 }
 
-// tablesOnScreen leaves the tables open if the page has no other.
-func (r territoryReport) tablesOnScreen(tables []doc.Block, matter eventv1.Matter, hasYears bool) []doc.Block {
-	file := r.Link("page/departments-as-csv", r.input.links.With("lang", string(r.Locale)).Page(departmentsFile))
-	if hasYears {
-		return []doc.Block{{Fold: &doc.Collapsible{Title: r.Say("page/region-table"), Blocks: tables}}, {Link: &file}}
+func (r territoryReport) overviewInTerminal(departments []firstpagetext.Department) []doc.Block {
+	if len(departments) == 0 {
+		return []doc.Block{r.Empty("page/region-no-departments")}
 	}
 
-	note := doc.Note(r.Say("page/years-none", "on", r.words().On(matter)))
-	return slices.Concat([]doc.Block{note}, tables, []doc.Block{{Link: &file}})
+	const plans = eventv1.Matter_MATTER_PLANS
+	blocks, regions, key := r.visitsWarning(departments), r.regions(departments), r.keyOfPeriod(departments)
+	if years := r.yearsWithDecisions(departments, plans); len(years) > 0 {
+		blocks = append(blocks, r.yearsInTerminal(regions, plans, years, key), r.numbersSection(departments, inTerminal))
+	} else {
+		blocks = append(blocks, r.numbersSection(departments, inTerminal, key))
+	}
+
+	if len(regions) == 1 {
+		blocks = append(blocks, r.Section("plans", "page/region-plans", r.plansByDepartment(departments)...))
+	}
+	return blocks
 }
 
-func (r territoryReport) tableNotes(departments []firstpagetext.Department, pages []*apiv1.FirstPage) doc.Block {
-	notes := []string{r.words().Uncounted(pages...), r.Say("page/overview-source"), r.Say("page/region-who-came")}
+func pagesOf(departments []firstpagetext.Department) (pages []*apiv1.FirstPage) {
+	for _, d := range departments {
+		pages = append(pages, d.Page())
+	}
+	return pages
+}
+
+func (r territoryReport) keyOfPeriod(departments []firstpagetext.Department) doc.Block {
+	return r.cellKey(firstpagetext.Parts(pagesOf(departments)...)...)
+}
+
+func (r territoryReport) visitsWarning(departments []firstpagetext.Department) []doc.Block {
+	var headlines []*apiv1.Headline
+	for _, d := range departments {
+		if d.Headline != nil {
+			headlines = append(headlines, d.Headline)
+		}
+	}
+	if warning := overview.TerritoryWarning(r.Locale, headlines, r.input.Departments); warning != nil {
+		return []doc.Block{{Para: &doc.Para{Line: warning, Class: "notice"}}}
+	}
+	return nil
+}
+
+// numbersSection has the tables of all matters, after some opening blocks. They have the cautions unless a table of
+// years does.
+func (r territoryReport) numbersSection(departments []firstpagetext.Department, medium medium, blocks ...doc.Block) doc.Block {
+	withCautions := medium == onScreen || len(r.yearsWithDecisions(departments, eventv1.Matter_MATTER_PLANS)) == 0
+	for _, region := range r.regions(departments) {
+		table := r.departmentsTable(region.departments, withCautions)
+		if medium == inTerminal {
+			r.addAttendance(table, region.departments)
+		}
+		blocks = append(blocks, r.inRegion(region, doc.Block{Table: table}, medium))
+	}
+
+	notes := sentences(r.words().Uncounted(pagesOf(departments)...), r.Say("page/overview-source"))
+	if medium == inTerminal {
+		notes = sentences(notes, r.Say("page/region-who-came"))
+	}
+	blocks = append(blocks, doc.Note(sentences(notes, r.fileNotes(departments))))
+	return doc.NewSection("departments", r.Plain("page/region-n-departments", "n", len(departments)), blocks...)
+}
+
+func (r territoryReport) fileNotes(departments []firstpagetext.Department) string {
+	var notes []string
 	if slices.ContainsFunc(departments, func(d firstpagetext.Department) bool { return !d.SignedAt.IsZero() }) {
 		notes = append(notes, r.Say("page/overview-withheld"))
 	}
 	if slices.ContainsFunc(departments, func(d firstpagetext.Department) bool { return d.Gap == firstpagetext.NotInFile }) {
 		notes = append(notes, r.Say("page/region-files-have-years"))
 	}
-	return doc.Note(strings.TrimSpace(strings.Join(notes, " ")))
+	return sentences(notes...)
 }
 
 func (r territoryReport) inRegion(region region, table doc.Block, medium medium) doc.Block {
@@ -101,8 +132,7 @@ func (r territoryReport) departmentsTable(departments []firstpagetext.Department
 	matters := decision.Matters()
 	table := r.mattersTable("page/territory-department", matters)
 	table.Caption, table.Class = r.Say("page/region-table")+" · "+r.period(), table.Class+" departments"
-	table.Columns = append(slices.Insert(table.Columns, 1, r.Say("page/region-came"), r.Say("page/region-proposed")),
-		r.Say("page/region-decisions"))
+	table.Columns = append(slices.Insert(table.Columns, 1, r.Say("page/region-proposed")), r.Say("page/region-decisions"))
 
 	words := r.words()
 	for _, d := range departments {
@@ -116,9 +146,8 @@ func (r territoryReport) departmentsTable(departments []firstpagetext.Department
 			continue
 		}
 
-		counts := d.Counts()
-		table.AddRow(slices.Concat([]doc.Line{name, r.cameCell(counts), r.proposedCell(d)},
-			r.countCells(d.Page(), matters, r.linksOf(d.ID)), []doc.Line{r.recordCell(counts)})...)
+		table.AddRow(slices.Concat([]doc.Line{name, r.proposedCell(d)},
+			r.countCells(d.Page(), matters, r.linksOf(d.ID)), []doc.Line{r.recordCell(d.Counts())})...)
 	}
 	return table
 }

@@ -33,14 +33,17 @@ func TestTerritoryHasOneTableInEveryForm(t *testing.T) {
 	}
 
 	r := newTerritoryReport("en", input)
-	screen := doctest.HTML(t, "en", doc.Document{Blocks: r.overview(r.departments(), decision.Matters()[0], onScreen)})
+	screen := doctest.HTML(t, "en", doc.Document{Blocks: r.overview(r.departments(), decision.Matters()[0])})
 	doctest.WantTexts(t, "screen", screen, "“A &lt;b&gt;coffee", `href="/w/Zocca/audit"`)
 	var terminal strings.Builder
 	doctest.Want(t, "error", doc.Text(&terminal, TerritoryOverview("en", input)), nil)
 
+	doctest.WantTexts(t, "terminal", terminal.String(), "14 (total withheld)")
+	doctest.WantNoTexts(t, "screen", screen, "14 (total withheld)")
+
 	for name, page := range map[string]string{"screen": screen, "terminal": terminal.String()} {
 		doctest.WantTexts(t, name, page, "Consultative in 6", "Still waiting: 5", "made a request or gave a view",
-			"total withheld", "Contradicted at a visit", "not in the file", "File without matters",
+			"Contradicted at a visit", "not in the file", "File without matters",
 			"It has sent nothing", "Decisions listed: 1 of 6")
 		doctest.WantNoTexts(t, name, page, "Confirmed", "Not for the region", "Paola Neri", "Two seats")
 		positions := []int{strings.Index(page, "Alba"), strings.Index(page, "èboli"), strings.Index(page, "Zocca")}
@@ -60,7 +63,7 @@ func TestCountryFoldsItsDepartmentsByRegion(t *testing.T) {
 	}
 
 	r := newTerritoryReport("en", input)
-	screen := doctest.HTML(t, "en", doc.Document{Blocks: r.overview(r.departments(), decision.Matters()[0], onScreen)})
+	screen := doctest.HTML(t, "en", doc.Document{Blocks: r.overview(r.departments(), decision.Matters()[0])})
 	doctest.WantTexts(t, "screen", screen, "135 departments", "Umbria: 7 departments", "DSM 134")
 	doctest.Want(t, "folded regions", strings.Count(screen, `<details class="rest">`), 20)
 	doctest.Want(t, "regions on paper", strings.Count(doctest.HTML(t, "en", TerritoryDocument("en", input)), `<h3 id="years-`), 20)

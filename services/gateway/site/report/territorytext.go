@@ -1,6 +1,7 @@
 package report
 
 import (
+	"slices"
 	"strings"
 
 	"tavolo/internal/wording/firstpagetext"
@@ -21,13 +22,14 @@ func (r territoryReport) yearsInTerminal(regions []region, matter eventv1.Matter
 
 		table := r.yearsTable("page/territory-department", rows, years)
 		if len(rows) > 1 {
-			table.Table.AddRow(r.totalsRow(rows, years)...)
+			table.Table.AddRow(r.totalsRow(rows, years, r.totalInWords)...)
 		}
 		blocks = append(blocks, r.regionYears(region, table))
 	}
 
 	period := r.Say("page/years-in-terminal", "period", r.forPeriod(r.input.From, r.input.To))
-	return r.yearsSection(matter, append(blocks, doc.Note(period+" "+r.Say("page/years-under-name"))))
+	blocks = append(blocks, doc.Note(period+" "+r.Say("page/years-under-name")))
+	return doc.NewSection("years", r.Plain("page/years-on", "on", r.words().On(matter)), blocks...)
 }
 
 func (r territoryReport) cameAndProposed(d firstpagetext.Department) doc.Line {
@@ -42,4 +44,19 @@ func (r territoryReport) cameAndProposed(d firstpagetext.Department) doc.Line {
 		items = r.Say("page/region-no-items") + "."
 	}
 	return quiet(r.Say("page/years-came", "count", unbroken(doc.PlainText(r.cameCell(d.Counts())))) + " " + items)
+}
+
+// addAttendance inserts the second column of the terminal's table, which has a row for each department.
+func (r territoryReport) addAttendance(table *doc.Table, departments []firstpagetext.Department) {
+	table.Columns = slices.Insert(table.Columns, 1, r.Say("page/region-came"))
+	for i, d := range departments {
+		table.Rows[i] = slices.Insert(table.Rows[i], 1, r.cameCell(d.Counts()))
+	}
+}
+
+func (r territoryReport) cameCell(counts firstpagetext.Counts) doc.Line {
+	if counts.Decisions.IsZero() {
+		return quiet(r.Say("page/region-figure-unknown"))
+	}
+	return doc.Plain(r.words().FigureOf(counts.Users, counts.People))
 }

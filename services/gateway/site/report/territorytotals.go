@@ -1,6 +1,7 @@
 package report
 
 import (
+	"slices"
 	"strings"
 
 	"tavolo/internal/wording/firstpagetext"
@@ -34,31 +35,49 @@ func (r report) missingFrom(total yearTotal) string {
 	return r.Say("page/years-lacks-departments", "n", total.missingDepartments)
 }
 
+// openingYear returns the latest of the years that has ended, so that one decision in January does not replace a whole
+// year. If the reader chose a period, or no year has ended, it returns the latest.
+func (r report) openingYear(years []*apiv1.YearCounts) *apiv1.YearCounts {
+	if r.input.From == "" && r.input.To == "" {
+		for _, year := range slices.Backward(years) {
+			if r.hasEnded(doc.Itoa(year.Year)) {
+				return year
+			}
+		}
+	}
+	return years[len(years)-1]
+}
+
 // openingSentence counts the roles in one year. The rows are on the same matter.
 func (r report) openingSentence(rows []yearRow, year *apiv1.YearCounts) doc.Block {
 	total := totalOf(rows, year)
-	sentence := doc.Emphasized(r.words().RolesInYear(r.yearName(year), rows[0].matter, total.parts))
+	covered := len(rows) - int(total.missingDepartments)
+	sentence := doc.Emphasized(r.words().RolesInYear(r.yearName(year), rows[0].matter, covered, total.parts))
 	if missing := r.missingFrom(total); missing != "" {
 		sentence = sentence.Add(" " + missing)
 	}
 	return doc.Block{Para: &doc.Para{Line: sentence, Class: "lead"}}
 }
 
-func (r report) totalsRow(rows []yearRow, years []*apiv1.YearCounts) []doc.Line {
+func (r report) totalsRow(rows []yearRow, years []*apiv1.YearCounts, draw func([]*apiv1.RowPart) doc.Line) []doc.Line {
 	cells := []doc.Line{r.Plain("page/total")}
 	for _, year := range years {
 		total := totalOf(rows, year)
-		cells = append(cells, stacked(r.totalBar(total.parts), quiet(r.missingFrom(total))))
+		cell := r.cell(nil, "")
+		if len(total.parts) > 0 {
+			cell = draw(total.parts)
+		}
+		cells = append(cells, stacked(cell, quiet(r.missingFrom(total))))
 	}
 	return cells
 }
 
 // totalBar has no link, because no list has the decisions of signed files.
 func (r report) totalBar(parts []*apiv1.RowPart) doc.Line {
-	if len(parts) == 0 {
-		return r.cell(nil, "")
-	}
+	return doc.Line{r.Bar(parts, decisionsIn(parts))}
+}
 
+func (r report) totalInWords(parts []*apiv1.RowPart) doc.Line {
 	var withResults []*apiv1.RowPart
 	var missingResults uint32
 	for _, part := range parts {
@@ -69,13 +88,7 @@ func (r report) totalBar(parts []*apiv1.RowPart) doc.Line {
 		}
 	}
 
-	lang, runs := string(r.Locale), squaretext.Runs(parts...)
-	bar := doc.Line{{
-		Text:  strings.TrimSpace(squaretext.Roles(lang, runs) + "\n" + squaretext.Results(lang, withResults...)),
-		Tally: &doc.Tally{Runs: runs, IsBar: true},
-	}}
-	if missingResults > 0 {
-		return stacked(bar, quiet(r.Say("page/years-lacks-results", "n", missingResults)))
-	}
-	return bar
+	lang := string(r.Locale)
+	words := doc.Plain(strings.TrimSpace(squaretext.Roles(lang, squaretext.Runs(parts...)) + "\n" + squaretext.Results(lang, withResults...)))
+	return stacked(words, quiet(r.counted("page/years-lacks-results", missingResults)))
 }

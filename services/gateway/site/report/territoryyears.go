@@ -1,6 +1,7 @@
 package report
 
 import (
+	"regexp"
 	"slices"
 
 	"tavolo/internal/wording/firstpagetext"
@@ -18,24 +19,21 @@ func (r territoryReport) yearsOverview(regions []region, matter eventv1.Matter, 
 	for _, region := range regions {
 		rows := r.yearRows(region.departments, matter)
 		picture := r.pictureTable(region.departments, rows, years)
+		picture.Table.Caption = r.Say("page/years-caption-on", "on", r.words().OnOf(matter, len(rows)))
 		if table := picture.Table; len(rows) > 1 {
-			table.Rows = slices.Insert(table.Rows, 0, append(r.totalsRow(rows, years), nil, nil))
+			table.Rows = slices.Insert(table.Rows, 0, append(r.totalsRow(rows, years, r.totalBar), nil, nil))
 			table.Class += " with-totals"
 		}
 		all, blocks = append(all, rows...), append(blocks, r.regionYears(region, picture))
 	}
 	if len(regions) > 1 {
 		totals := r.yearsTable("page/territory-departments", nil, years)
-		totals.Table.AddRow(r.totalsRow(all, years)...)
+		totals.Table.Caption = r.Say("page/years-on", "on", r.words().OnOf(matter, len(all)))
+		totals.Table.AddRow(r.totalsRow(all, years, r.totalBar)...)
 		blocks = slices.Insert(blocks, 0, totals)
 	}
 
-	blocks = append(slices.Insert(blocks, 1, key), r.Note("page/years-under-name"))
-	return []doc.Block{r.openingSentence(all, years[len(years)-1]), r.yearsSection(matter, blocks)}
-}
-
-func (r territoryReport) yearsSection(matter eventv1.Matter, blocks []doc.Block) doc.Block {
-	return doc.NewSection("years", r.Plain("page/years-on", "on", r.words().On(matter)), blocks...)
+	return slices.Concat([]doc.Block{r.openingSentence(all, r.openingYear(years)), blocks[0], key}, blocks[1:])
 }
 
 func (r territoryReport) yearRows(departments []firstpagetext.Department, matter eventv1.Matter) (rows []yearRow) {
@@ -72,6 +70,8 @@ func (r territoryReport) pictureTable(departments []firstpagetext.Department, ro
 	return block
 }
 
+var spaceBeforeNumber = regexp.MustCompile(` (\d)`)
+
 func (r territoryReport) rolesCell(d firstpagetext.Department, matter eventv1.Matter) doc.Line {
 	switch parts := firstpagetext.PartsOn(matter, d.Page()); {
 	case d.Headline == nil:
@@ -79,7 +79,7 @@ func (r territoryReport) rolesCell(d firstpagetext.Department, matter eventv1.Ma
 	case len(parts) == 0:
 		return r.cell(nil, "")
 	default:
-		return doc.Plain(doc.CountsInOneLine(r.Locale, parts))
+		return doc.Plain(spaceBeforeNumber.ReplaceAllString(doc.CountsInOneLine(r.Locale, parts), "\u00a0$1"))
 	}
 }
 
@@ -100,7 +100,11 @@ func (r territoryReport) nameCell(d firstpagetext.Department) doc.Line {
 }
 
 func (r report) openWaits(d firstpagetext.Department) string {
-	return r.words().AsOf(d).OpenWaits(d.Page())
+	waits, isOwn := r.input.ownWaits[d.ID]
+	if !isOwn {
+		waits = d.Page().GetLongestWaits()
+	}
+	return r.words().AsOf(d).OpenWaits(waits)
 }
 
 // gapInYears is empty for a file that lacks only the chosen period, because it can still have the years.
@@ -118,11 +122,4 @@ func (r territoryReport) proposalsCell(d firstpagetext.Department) doc.Line {
 		return quiet(r.Say("page/region-no-items"))
 	}
 	return doc.Plain(r.words().FigureOf(proposed, known))
-}
-
-func (r territoryReport) cameCell(counts firstpagetext.Counts) doc.Line {
-	if counts.Decisions.IsZero() {
-		return quiet(r.Say("page/region-figure-unknown"))
-	}
-	return doc.Plain(r.words().Came(counts))
 }

@@ -70,6 +70,11 @@ func (in *Input) calendarYear() string {
 	return ""
 }
 
+func (in *Input) isWithinOneYear() bool {
+	firstYear, _, _ := strings.Cut(in.From, "-")
+	return firstYear != "" && strings.HasPrefix(in.To, firstYear)
+}
+
 func (r report) shortPeriod() string { return cmp.Or(r.input.calendarYear(), r.period()) }
 
 func (r report) filterText() string {

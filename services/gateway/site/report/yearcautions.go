@@ -73,11 +73,11 @@ func (r report) ownCautions() []datedCaution {
 
 // cautionSentence is safe to publish, whoever reads it: see hidesCounts, and "Bands" in docs/rules/readers.md.
 func (r report) cautionSentence(caution datedCaution) (sentence string) {
-	switch writer := r.textWriter(nil); evidence.CautionCode(caution.Code) {
-	case evidence.FewUsers:
-		sentence = writer.CautionName(caution.Code) + "."
-	case evidence.Outvoted, evidence.Abstained:
+	switch writer, code := r.textWriter(nil), evidence.CautionCode(caution.Code); {
+	case code == evidence.Outvoted, code == evidence.Abstained:
 		sentence = writer.DescribeWarning(&apiv1.Caution{Code: caution.Code})
+	case code == evidence.FewUsers, caution.Share == nil:
+		sentence = writer.CautionName(caution.Code) + "."
 	default:
 		sentence = writer.DescribeWarning(caution.Caution)
 	}
@@ -93,7 +93,7 @@ func (r report) cautionFact(caution datedCaution) string {
 	if caution.AnsweredAt == nil {
 		return r.cautionSentence(caution)
 	}
-	return sentences(r.cautionSentence(caution), r.Say("page/caution-is-answered"))
+	return sentences(r.cautionSentence(caution), r.Say("page/caution-is-answered", "day", r.Date(caution.AnsweredAt)))
 }
 
 // yearCautions has an entry for each caution that the chosen period lacks, with the department's answer.

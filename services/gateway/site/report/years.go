@@ -73,10 +73,14 @@ func (r report) yearsTable(nameKey string, rows []yearRow, years []*apiv1.YearCo
 func (r report) yearName(year *apiv1.YearCounts) string { return r.nameOfYear(doc.Itoa(year.Year)) }
 
 func (r report) nameOfYear(year string) string {
-	if year >= doc.Itoa(r.input.AsOf.AsTime().In(italy.Zone).Year()) {
+	if !r.hasEnded(year) {
 		return r.Say("page/years-not-ended", "year", year)
 	}
 	return year
+}
+
+func (r report) hasEnded(year string) bool {
+	return year < doc.Itoa(r.input.AsOf.AsTime().In(italy.Zone).Year())
 }
 
 func (r report) yearCell(row yearRow, year *apiv1.YearCounts) doc.Line {

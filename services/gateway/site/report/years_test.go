@@ -1,6 +1,8 @@
 package report
 
 import (
+	"bytes"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -67,13 +69,34 @@ func TestTerritoryOpensWithItsYearsAndCautions(t *testing.T) {
 		"2 without an answer, 1 refused · 1 department is missing.")
 
 	r := newTerritoryReport("en", input)
-	page := doctest.HTML(t, "en", doc.Document{Blocks: r.overview(r.departments(), plans, onScreen)})
+	page := doctest.HTML(t, "en", doc.Document{Blocks: r.overview(r.departments(), plans)})
 	doctest.WantTexts(t, "page", page, "/w/a/audit/decisions?from=2026-01-01&amp;matter=plans&amp;to=2026-12-31")
-	doctest.WantNoTexts(t, "page", page, "/w/b/")
-	doctest.WantTexts(t, "page", page, "In 2026 (so far), the role of service users on the department&#39;s plans was "+
-		"<strong>consultative in 3 of 4 decisions</strong> and none in 1. 1 department is missing.",
-		"Service users, of all who came (2026)", "Their items, of all proposed (2026)", "or the file does not say",
+	doctest.WantNoTexts(t, "page", page, "/w/b/", `<details class="rest">`, "sign-counts", "who came")
+	doctest.WantTexts(t, "page", page, "In 2026 (so far), the role of service users on the plans of 1 department was "+
+		"<strong>consultative in 3 of 4 decisions</strong> and “no say” in 1. 1 department is missing.",
+		"Items proposed by service users (2026)", "or not in the file", "/departments.csv",
 		`<tbody role="rowgroup">`+"\n"+`<tr role="row"><th scope="row" role="rowheader">Total<`)
+}
+
+func TestReportNamesItsRolesInVisibleWords(t *testing.T) {
+	t.Parallel()
+
+	input := yearOf(departmentIn("Alba", adviceWith(1)...), departmentIn("Zocca", adviceWith(40)...))
+	hidden := regexp.MustCompile(`<w:vanish/></w:rPr><w:t[^>]*>[^<]*`)
+	visibleText := func(document doc.Document) string {
+		var file bytes.Buffer
+		doctest.Want(t, "error", doc.DOCX(&file, "en", document), nil)
+		entries, _ := doctest.Unzip(t, file.Bytes())
+		return hidden.ReplaceAllString(entries["word/document.xml"], "")
+	}
+
+	doctest.WantTexts(t, "territory", visibleText(TerritoryDocument("en", input)), ">Consultative in 45, no say in 2<",
+		">Consultative in\u00a03 of\u00a04, no say in\u00a01<", ">Consultative in 42, no say in 1<")
+
+	input = yearOf(departmentIn("Alba", adviceWith(1)...))
+	input.IsOneDepartment = true
+	_, years, _ := strings.Cut(visibleText(TerritoryDocument("en", input)), "by matter and year")
+	doctest.WantTexts(t, "department", years, ">Consultative in 3, no say in 1<")
 }
 
 func TestListHasTheWordsAndSquareOfItsCell(t *testing.T) {

@@ -19,9 +19,9 @@ type Figures struct {
 	Decisions []*apiv1.EvaluatedDecision
 	// NamesGroups puts its group under each decision.
 	NamesGroups bool
-	// OmitsProposals is for a report, which has that line in its summary.
-	OmitsProposals bool
-	Links          Links
+	// IsInReport omits the proposals and the lost votes, which a report has on its first page.
+	IsInReport bool
+	Links      Links
 }
 
 // Links are the addresses to which an overview leads. All but Decision are optional.

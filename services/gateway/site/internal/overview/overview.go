@@ -50,7 +50,7 @@ func (f Figures) Facts() []doc.Fact {
 	}
 
 	proposed, proposals := f.Words.WhoProposed(page.GetProposals()), f.Links.Proposals
-	if f.OmitsProposals {
+	if f.IsInReport {
 		proposed = nil
 	}
 	if page.GetProposals().GetRaised() == 0 {
@@ -65,9 +65,13 @@ func (f Figures) Facts() []doc.Fact {
 
 // AllFacts adds the lines that only some departments have.
 func (f Figures) AllFacts() []doc.Fact {
+	var lostVotes string
+	if !f.IsInReport {
+		lostVotes = LostVotes(f.locale(), f.Headline)
+	}
 	return append(f.Facts(), doc.Facts(
 		f.fact("page/overview-advice", doc.Emphasized(f.Words.Advice(f.Headline.GetFirstPage()))),
-		f.fact("page/overview-votes", doc.Plain(LostVotes(f.locale(), f.Headline))),
+		f.fact("page/overview-votes", doc.Plain(lostVotes)),
 		f.fact("page/overview-peers", doc.Emphasized(f.Words.PeersDecided(f.Headline.GetFirstPage()))),
 	).Facts...)
 }

@@ -34,7 +34,7 @@ type Page struct {
 	Filters, More Form
 	Tabs          []tabLink
 	TabsLabel     string
-	Report        string
+	Report        doc.Link
 	// Notices say what the folded filters have chosen.
 	Notices []doc.Line
 	Content any
@@ -83,7 +83,7 @@ func (s *Selection) Page(tab string, template doc.Template, content any, own ...
 	page := Page{
 		Title: s.Name(), Filters: s.form(kept, s.mainFields(tab)...),
 		More:   s.form(kept, append(s.recordFields(), s.labelFields()...)...),
-		Report: s.Links.Report(), Notices: s.notices(kept), Content: content, Access: s.accessNote(),
+		Report: s.ReportOn(0), Notices: s.notices(kept), Content: content, Access: s.accessNote(),
 		TabsLabel: s.Say("page/first-pages"), Name: s.Say(tabKeys[tab].long), crumbs: s.territoryCrumbs(), template: template,
 		query: s.URL.RawQuery,
 	}
@@ -91,6 +91,7 @@ func (s *Selection) Page(tab string, template doc.Template, content any, own ...
 	all := []string{Overview, People, Decisions, Groups, Data}
 	if s.Territory != nil {
 		all, page.TabsLabel = []string{Overview, Decisions, Data}, s.Say("page/region-pages")
+		page.Report = s.ReportOn(s.latestFullYear())
 	}
 	for _, t := range all {
 		link := tabLink{TabLink: doc.TabLink{Link: s.tabLink(t), Current: t == tab}}

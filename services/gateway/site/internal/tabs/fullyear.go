@@ -4,18 +4,35 @@ import (
 	"slices"
 
 	"tavolo/internal/locale/italy"
+	"tavolo/services/gateway/site/doc"
 )
 
 // timeParameters count even if they are empty, which is how the folded filters ask for the whole record.
 var timeParameters = []string{"period", "from", "to", "asOf", "as_of", "knownAt", "known_at"}
 
+// latestFullYear returns the latest year that has ended and has decisions, or 0.
+func (s *Selection) latestFullYear() int {
+	thisYear := s.Now().In(italy.Zone).Year()
+	if i := slices.IndexFunc(s.Years, func(year int) bool { return year < thisYear }); i >= 0 {
+		return s.Years[i]
+	}
+	return 0
+}
+
+// ReportOn returns the link to the report of a year or, if that is 0 or the reader chose a time, of what is selected.
+func (s *Selection) ReportOn(year int) doc.Link {
+	hasChosenTime := slices.ContainsFunc(timeParameters, s.URL.Query().Has) || slices.ContainsFunc(timeParameters, s.Links.Query.Has)
+	if year == 0 || hasChosenTime {
+		return doc.Link{Text: s.Say("page/overview-report"), Href: s.Links.Report()}
+	}
+	return doc.Link{Text: s.Say("page/overview-report-of", "year", year), Href: s.Links.InYear(year).Report()}
+}
+
 // DefaultToFullYear selects the latest year that has ended and has decisions, unless the address has a time or one of
 // the given parameters. If the whole record stays selected, the page's links say so.
 func (s *Selection) DefaultToFullYear(unless ...string) error {
-	thisYear := s.Now().In(italy.Zone).Year()
-	latest := slices.IndexFunc(s.Years, func(year int) bool { return year < thisYear })
-	if latest >= 0 && !slices.ContainsFunc(slices.Concat(timeParameters, unless), s.URL.Query().Has) {
-		s.Links = s.Links.InYear(s.Years[latest])
+	if year := s.latestFullYear(); year != 0 && !slices.ContainsFunc(slices.Concat(timeParameters, unless), s.URL.Query().Has) {
+		s.Links = s.Links.InYear(year)
 		return s.parseFilter()
 	}
 

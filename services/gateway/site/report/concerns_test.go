@@ -1,0 +1,150 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/internal/doctest"
+)
+
+const lostVotes = "Service users lost more than two thirds of the votes in which professionals wanted the opposite"
+
+func concernsOf(t *testing.T, input TerritoryInput) string {
+	t.Helper()
+	return partOfReport(t, input, "## To look into", "\n## ")
+}
+
+func waitOf(days int, label string) *apiv1.Quote {
+	return &apiv1.Quote{At: timestamppb.New(march.AsTime().AddDate(0, 0, -days)), Label: label}
+}
+
+func TestConcernsAreTheSameInEveryReport(t *testing.T) {
+	t.Parallel()
+
+	withCaution := func(caution *apiv1.Caution) func(*apiv1.Headline) {
+		return func(d *apiv1.Headline) { d.Cautions = []*apiv1.Caution{caution} }
+	}
+	withWaits := func(waits ...*apiv1.Quote) func(*apiv1.Headline) {
+		return func(d *apiv1.Headline) { d.FirstPage.LongestWaits = waits }
+	}
+	withPlans := func(parts ...*apiv1.RowPart) func(*apiv1.Headline) {
+		return func(d *apiv1.Headline) { d.FirstPage.Rows[0].Parts = parts }
+	}
+	noSay, nineOfTen := &apiv1.RowPart{Kind: "none", Decisions: 4}, shareOf(9, 10, "")
+
+	for name, test := range map[string]struct {
+		change func(*apiv1.Headline)
+		want   string
+	}{
+		"no say":           {withPlans(noSay), "Service users had no say in any of the 4 decisions on plans."},
+		"one unknown role": {withPlans(noSay, &apiv1.RowPart{Kind: "other", Decisions: 1}), ""},
+		"no plans":         {withPlans(), ""},
+		"lost votes":       {withCaution(&apiv1.Caution{Code: "outvoted", Share: nineOfTen}), lostVotes + "."},
+		"abstentions": {
+			withCaution(&apiv1.Caution{Code: "abstained", Share: nineOfTen}), "Service users abstained in at least half of the votes.",
+		},
+		"few users": {withCaution(&apiv1.Caution{Code: "few_users", Share: nineOfTen}), "Few of those who decided were service users."},
+		"an answer": {
+			withCaution(&apiv1.Caution{Code: "one_meeting", Share: nineOfTen, AnsweredAt: march}),
+			"9 of 10 decisions were taken in a single meeting. The department answered this caution on 5 March 2026.",
+		},
+		"a caution that no page shows": {withCaution(&apiv1.Caution{Code: "fragile", Share: nineOfTen}), ""},
+		"waits": {
+			withWaits(waitOf(40, "passed_on"), waitOf(20, "waiting"), waitOf(9, "waiting")),
+			"A request was passed on to another body, and has waited for 40 days for an answer. " +
+				"A request has waited for 20 days for an answer.",
+		},
+		"a signed file's wait": {
+			withWaits(waitOf(40, "")), "A request has waited for 40 days for an answer, from the management or another body.",
+		},
+	} {
+		d := departmentIn("Alba", advised(1, "done"))
+		test.change(d)
+		input := yearOf(d)
+
+		doctest.Want(t, name+" in a territory", strings.TrimPrefix(concernsOf(t, input), "- Alba. "), test.want)
+		input.IsOneDepartment = true
+		doctest.Want(t, name+" in a department", strings.TrimPrefix(concernsOf(t, input), "- "), test.want)
+	}
+}
+
+func TestOnlyAChangedOutcomeIsAConcerningFinding(t *testing.T) {
+	t.Parallel()
+
+	input := yearOf(departmentIn("Alba", advised(1, "done")))
+	input.IsOneDepartment, input.findings = true, &apiv1.ListFindingsResponse{Counts: []*apiv1.FindingCount{
+		{Workspace: "Alba", Code: "answer_late", N: 3}, {Workspace: "Alba", Code: "outcome_changed", N: 2},
+	}}
+	doctest.Want(t, "first page", concernsOf(t, input), "- 2 outcomes changed after their meeting.")
+}
+
+func TestProposalsStandOnlyOnTheFirstPage(t *testing.T) {
+	t.Parallel()
+
+	d := departmentIn("Alba", advised(1, "done"))
+	d.FirstPage.Proposals = &apiv1.UsersProposals{AllItems: 40, Raised: 27, Failed: 27}
+	first, rest, _ := strings.Cut(doctest.Markdown(t, departmentReport("en", yearOf(d).Input)), "conclusions")
+	doctest.WantTexts(t, "first page", first, "proposed 27 of 40 items", "27 were turned down")
+	doctest.WantNoTexts(t, "other pages", rest, "27")
+}
+
+func TestEachKindOfConcernNamesAtMostFive(t *testing.T) {
+	t.Parallel()
+
+	concerns := func(n int) string {
+		departments := []*apiv1.Headline{departmentIn("Zocca", &apiv1.RowPart{Kind: "none", Decisions: 1})}
+		departments[0].Cautions = []*apiv1.Caution{{Code: "outvoted"}}
+		for i := n; i > 0; i-- {
+			d := departmentIn(fmt.Sprint("D", i), advised(1, "waiting"))
+			d.Cautions, d.FirstPage.LongestWaits = []*apiv1.Caution{{Code: "few_users"}}, []*apiv1.Quote{waitOf(i, "waiting")}
+			departments = append(departments, d)
+		}
+		return concernsOf(t, yearOf(departments...))
+	}
+
+	const zocca = "- Zocca. Service users had no say in the only decision on plans. " + lostVotes + "."
+	doctest.WantTexts(t, "five", concerns(5),
+		"- D5. Few of those who decided were service users. A request has waited for 5 days for an answer. "+zocca)
+	doctest.Want(t, "six", concerns(6), zocca+
+		" - In 6 departments at least one request awaits an answer, from the management or another body."+
+		" - Cautions, whose departments the table names: “Few of those who decided were service users” in 6 departments.")
+}
+
+// crowded returns departments of which perKind have each of some cautions.
+func crowded(departments, perKind int) TerritoryInput {
+	codes := []string{"outvoted", "light_votes", "abstained", "one_meeting", "same_meeting", "totals_only", "left_out", "denied"}
+	var headlines []*apiv1.Headline
+	for i := range departments {
+		d := departmentIn(fmt.Sprint("DSM Valle Serena ", i), advised(3, "done"))
+		if kind := i / perKind; kind < len(codes) {
+			d.Cautions = []*apiv1.Caution{{Code: codes[kind], Share: shareOf(9, 10, "")}}
+		}
+		headlines = append(headlines, d)
+	}
+
+	input := yearOf(headlines...)
+	input.table3 = &apiv1.GetTable3Response{}
+	for _, role := range surveyedRoles {
+		input.table3.Rows = append(input.table3.Rows, &apiv1.Table3Row{Item: "role", Option: role, Evidenced: shareOf(1, 4, "")})
+	}
+	return input
+}
+
+func TestLongListKeepsTheSignatureOnItsPage(t *testing.T) {
+	t.Parallel()
+
+	for _, test := range []struct {
+		departments, perKind, named int
+		hasSurvey                   bool
+	}{{3, 1, 3, true}, {12, 2, 12, false}, {61, 5, 0, true}} {
+		first := partOfReport(t, crowded(test.departments, test.perKind), "## Summary", "## The signer's")
+		label := fmt.Sprint(test.departments, " departments")
+		doctest.Want(t, label+", named", strings.Count(first, "DSM Valle Serena"), test.named)
+		doctest.Want(t, label+", survey on the first page", strings.Contains(first, "national survey"), test.hasSurvey)
+		doctest.WantTexts(t, label, partOfReport(t, crowded(test.departments, test.perKind), "## Summary", "## Method"), "national survey")
+	}
+}
