@@ -48,3 +48,5 @@ func (r report) keyOf(parts []*apiv1.RowPart) doc.Block {
 	}
 	return doc.Block{Key: key}
 }
+
+func decisionsIn(parts []*apiv1.RowPart) uint32 { return squaretext.Total(squaretext.Runs(parts...)) }

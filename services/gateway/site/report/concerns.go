@@ -13,6 +13,10 @@ import (
 
 // This file words the list "To look into" on a report's first page. It gives facts, and no verdict.
 
+// maxNamedInSummary is the number of departments above which the summary only counts them. Naming the first few would
+// single them out by the alphabet.
+const maxNamedInSummary = 5
+
 // concern is a fact about one department. kind is the code of a caution, or one of the constants below.
 type concern struct{ kind, text string }
 

@@ -8,7 +8,9 @@ import (
 	"tavolo/internal/locale/alphabet"
 	"tavolo/internal/wording/firstpagetext"
 	"tavolo/pkg/export"
+	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/site/doc"
 )
 
 // maxInOneList is the number of departments above which those of several regions are listed by region.
@@ -19,6 +21,13 @@ type region struct {
 	code        string
 	departments []firstpagetext.Department
 }
+
+func newTerritoryReport(loc doc.Locale, input TerritoryInput) territoryReport {
+	return territoryReport{report: report{loc, input.Input}, input: input}
+}
+
+// unworded lets a loader use what a report derives from the input so far. It has no language.
+func (in *TerritoryInput) unworded() territoryReport { return newTerritoryReport("", *in) }
 
 // departments returns the departments of the period by name, also those whose files do not cover it.
 func (r territoryReport) departments() (departments []firstpagetext.Department) {
@@ -94,3 +103,5 @@ func (r territoryReport) regionTitle(region region) string {
 	}
 	return r.regionName(region.code) + ": " + r.Say("page/region-n-departments", "n", len(region.departments))
 }
+
+func nameOf(d firstpagetext.Department) string { return typed.Isolate(typed.Line(d.Name)) }

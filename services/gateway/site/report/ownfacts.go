@@ -14,7 +14,7 @@ import (
 
 // loadWaits follows the headlines.
 func (in *TerritoryInput) loadWaits(ctx context.Context, api export.SummaryClient) error {
-	r := newTerritoryReport("", *in)
+	r := in.unworded()
 	in.ownWaits = map[string][]*apiv1.Quote{}
 	for _, d := range r.departments() {
 		if len(d.Page().GetLongestWaits()) == 0 || r.isRemote(d.ID) {
@@ -32,7 +32,7 @@ func (in *TerritoryInput) loadWaits(ctx context.Context, api export.SummaryClien
 
 // loadAnswers follows the cautions of the printed years.
 func (in *TerritoryInput) loadAnswers(ctx context.Context, api export.SummaryClient, matter eventv1.Matter) error {
-	r := newTerritoryReport("", *in)
+	r := in.unworded()
 	departments := r.departments()
 	years := r.yearsWithDecisions(departments, matter)
 
@@ -66,9 +66,4 @@ func (in *TerritoryInput) loadOwnHeadline(
 
 	list, err := api.ListHeadlines(ctx, request)
 	return headlineIn(list.GetHeadlines(), department), err
-}
-
-func asInOwnReport(period *apiv1.EvidencePeriod) {
-	period.ForOutsiders, period.ForEvaluators = true, true
-	period.Regions, period.Departments, period.OtherMachines = nil, nil, false
 }

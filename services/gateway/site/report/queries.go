@@ -92,3 +92,8 @@ func (in *Input) loadChangedOutcomes(ctx context.Context, api export.Asker) (err
 	}
 	return err
 }
+
+func asInOwnReport(period *apiv1.EvidencePeriod) {
+	period.ForOutsiders, period.ForEvaluators = true, true
+	period.Regions, period.Departments, period.OtherMachines = nil, nil, false
+}

@@ -73,7 +73,7 @@ func cautionSpans(row yearRow, years []*apiv1.YearCounts, isSigned bool) []yearS
 
 // loadRowCautions follows the headlines.
 func (in *TerritoryInput) loadRowCautions(ctx context.Context, api export.SummaryClient, matter eventv1.Matter) error {
-	r := territoryReport{report: report{input: in.Input}, input: *in}
+	r := in.unworded()
 	departments := r.departments()
 	years := r.yearsWithDecisions(departments, matter)
 
@@ -134,19 +134,6 @@ func (r territoryReport) cautionPeriods(row yearRow, years []*apiv1.YearCounts) 
 	}
 
 	return periodsByName, isKnown || isCounted
-}
-
-// rowCautions has each kind of caution that cautionPeriods has.
-func (r territoryReport) rowCautions(row yearRow, years []*apiv1.YearCounts) []datedCaution {
-	if r.input.IsOneDepartment {
-		return r.ownCautions()
-	}
-
-	var printed []spanCautions
-	for _, span := range cautionSpans(row, years, r.isRemote(row.department)) {
-		printed = append(printed, spanCautions{span, cautiontext.Shown(headlineIn(r.input.bySpan[span], row.department))})
-	}
-	return distinctCautions(headlineIn(r.input.MainResults.GetHeadlines(), row.department), printed)
 }
 
 // changedOutcomesOf counts the one finding that stands among the cautions.

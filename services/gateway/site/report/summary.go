@@ -7,7 +7,6 @@ import (
 
 	"tavolo/internal/outcomes/followup"
 	"tavolo/internal/wording/firstpagetext"
-	"tavolo/internal/wording/squaretext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -41,8 +40,6 @@ func partsOn(matter eventv1.Matter, departments []firstpagetext.Department) (par
 }
 
 func (r report) on(t tally) string { return r.words().OnOf(t.matter, len(t.departments)) }
-
-func decisionsIn(parts []*apiv1.RowPart) uint32 { return squaretext.Total(squaretext.Runs(parts...)) }
 
 func (t tally) where(holds func(firstpagetext.Department) bool) []firstpagetext.Department {
 	return slices.DeleteFunc(slices.Clone(t.departments), func(d firstpagetext.Department) bool { return !holds(d) })
@@ -233,12 +230,4 @@ func (r report) points(points ...point) []doc.Block {
 
 func sentences(texts ...string) string {
 	return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), " ")
-}
-
-// counted returns "" for zero.
-func (r report) counted(key string, n uint32) string {
-	if n == 0 {
-		return ""
-	}
-	return r.Say(key, "n", n)
 }

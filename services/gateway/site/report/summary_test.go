@@ -295,7 +295,8 @@ func TestDepartmentNamesTheCautionsOfItsPrintedYears(t *testing.T) {
 
 	const caution = "Caution for 2023–2025: Regularly outvoted."
 	doctest.WantTexts(t, "summary", partOfReport(t, input, "## Summary", "\n## "), "Read this together with the cautions")
-	doctest.Want(t, "first page", concernsOf(t, input), "- "+lostVotes+" (a caution for 2023–2025). The department answered this caution on 5 March 2026.")
+	doctest.Want(t, "first page", concernsOf(t, input),
+		"- "+lostVotes+" (a caution for 2023–2025). The department answered this caution on 5 March 2026.")
 	doctest.WantTexts(t, "list", partOfReport(t, input, "## Cautions", "\n## "), caution, "We changed the rule.")
 
 	input.MainResults.Headlines[0].Cautions = []*apiv1.Caution{{Code: "outvoted"}}

@@ -47,10 +47,6 @@ type territoryReport struct {
 	input TerritoryInput
 }
 
-func newTerritoryReport(loc doc.Locale, input TerritoryInput) territoryReport {
-	return territoryReport{report: report{loc, input.Input}, input: input}
-}
-
 func newTerritoryInput(loc doc.Locale, in Input, place *files.Territory) TerritoryInput {
 	name := place.DisplayName()
 	input := TerritoryInput{Input: in, Name: loc.InLanguage(name.It, name.En), Departments: place.Departments}
@@ -109,7 +105,7 @@ func (in *TerritoryInput) LoadReport(ctx context.Context, api TerritoryQueries) 
 		}
 	}
 
-	matter := tallyOf(newTerritoryReport("", *in).departments()).matter
+	matter := tallyOf(in.unworded().departments()).matter
 	if matter != eventv1.Matter_MATTER_PLANS && !in.IsOneDepartment {
 		if err := in.loadDepartments(ctx, api, matter); err != nil {
 			return err

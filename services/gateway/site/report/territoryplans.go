@@ -20,7 +20,7 @@ import (
 
 // loadPlans follows the headlines. A territory of several regions quotes nothing.
 func (in *TerritoryInput) loadPlans(ctx context.Context, api overview.DecisionLister) (err error) {
-	r := territoryReport{report: report{input: in.Input}, input: *in}
+	r := in.unworded()
 	departments := r.departments()
 	if len(r.regions(departments)) > 1 {
 		return nil
@@ -43,7 +43,7 @@ func (in *TerritoryInput) loadPlans(ctx context.Context, api overview.DecisionLi
 
 // loadOpeningPlans is loadPlans for the year of a page's opening sentence. A chosen period within one year stays.
 func (in *TerritoryInput) loadOpeningPlans(ctx context.Context, api TerritoryQueries) (err error) {
-	r := newTerritoryReport("", *in)
+	r := in.unworded()
 	departments := r.departments()
 	years := r.yearsWithDecisions(departments, eventv1.Matter_MATTER_PLANS)
 	if len(years) == 0 || in.isWithinOneYear() || len(r.regions(departments)) > 1 {

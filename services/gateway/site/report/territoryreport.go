@@ -5,13 +5,8 @@ import (
 
 	"tavolo/internal/wording/firstpagetext"
 	"tavolo/pkg/domain/evidence"
-	"tavolo/pkg/typed"
 	"tavolo/services/gateway/site/doc"
 )
-
-// maxNamedInSummary is the number of departments above which the summary only counts them. Naming the first few would
-// single them out by the alphabet.
-const maxNamedInSummary = 5
 
 // TerritoryDocument returns a territory's report. A department that was asked for by itself gets the report of a
 // department, because one on another server has no other.
@@ -75,8 +70,6 @@ func (r territoryReport) decisiveWithCaution(t tally) string {
 	}
 	return r.counted("page/report-decisive-cautioned", n)
 }
-
-func nameOf(d firstpagetext.Department) string { return typed.Isolate(typed.Line(d.Name)) }
 
 func (r report) contradictedIn(departments []firstpagetext.Department) string {
 	if len(departments) == 0 {

@@ -174,3 +174,11 @@ func joinLinks(links []doc.Piece) (line doc.Line) {
 	}
 	return line
 }
+
+// counted returns "" for zero.
+func (r report) counted(key string, n uint32) string {
+	if n == 0 {
+		return ""
+	}
+	return r.Say(key, "n", n)
+}

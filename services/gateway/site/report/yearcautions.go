@@ -107,3 +107,16 @@ func (r report) yearCautions() (entries []doc.Line) {
 	}
 	return entries
 }
+
+// rowCautions has each kind of caution that cautionPeriods has.
+func (r territoryReport) rowCautions(row yearRow, years []*apiv1.YearCounts) []datedCaution {
+	if r.input.IsOneDepartment {
+		return r.ownCautions()
+	}
+
+	var printed []spanCautions
+	for _, span := range cautionSpans(row, years, r.isRemote(row.department)) {
+		printed = append(printed, spanCautions{span, cautiontext.Shown(headlineIn(r.input.bySpan[span], row.department))})
+	}
+	return distinctCautions(headlineIn(r.input.MainResults.GetHeadlines(), row.department), printed)
+}
