@@ -344,8 +344,10 @@ async function checkStandard(page, route, visit) {
 
   // The tabs of an evaluation share their heading, so their titles must differ.
   const name = (await page.locator(".evaluation").count()) > 0 ? title : `${kind}: ${heading}`;
-  assert.equal(routeByName.get(name) ?? route, route, `two pages are called "${name}"`);
-  routeByName.set(name, route);
+  // Without a place, a territory is named after the one region of this server, whose pages have the same figures.
+  const samePage = route.replace("/territory/{list}/{code}", "/territory");
+  assert.equal(routeByName.get(name) ?? samePage, samePage, `two pages are called "${name}"`);
+  routeByName.set(name, samePage);
 }
 
 async function unfold(page) {
