@@ -61,7 +61,8 @@ func newMeetingGroup(opening []sentence) meetingGroup {
 var ofWords = newWordSet("del dello della dell")
 
 // bodyInTitle returns the first capitalised word that says whose meeting it is, as "CUFO" does in "Verbale della riunione
-// del CUFO". It stops at any other preposition or sign, after which a title names a guest or a place.
+// del CUFO". It stops at any other preposition or sign, after which a title names a guest or a place, and at a noun such
+// as "comitato", after which it names the body that the group belongs to.
 func bodyInTitle(title phrase) string {
 	isMeetingWord := meetingWordPattern().MatchString
 	start := slices.IndexFunc(title.words, isMeetingWord)
@@ -74,7 +75,7 @@ func bodyInTitle(title phrase) string {
 		isOtherPreposition := (prepositions[word] || word == "presso") && !ofWords[word] && word != "di"
 		isSeparator := isPunctuation(word) && word != "." && word != "°" // as in "n. 3"
 		switch {
-		case isOtherPreposition, isSeparator:
+		case isOtherPreposition, isSeparator, groupNouns[word] && !isMeetingWord(word):
 			return ""
 		case ofWords[title.at(i-1)] && !isMeetingWord(word) && startsUpper(title.textFrom(i)):
 			return word
