@@ -51,7 +51,8 @@ func accessibilityPage(loc doc.Locale, contacts []doc.Block) doc.Document {
 		loc.Section("works", "page/access-works", doc.Bullets(loc.Lines(
 			"page/access-keyboard", "page/access-text", "page/access-easy", "page/access-script"))),
 		loc.Section("limits", "page/access-limits", doc.Bullets(loc.Lines(
-			"page/access-limit-files", "page/access-limit-script", "page/access-limit-tested"))),
+			"page/access-limit-files", "page/access-limit-script", "page/access-limit-tested",
+			"page/access-limit-tried", "page/access-limit-blind"))),
 		loc.Section("report", "page/access-report",
 			append([]doc.Block{loc.Paragraph("page/access-report-how")}, contacts...)...))
 }
