@@ -68,7 +68,8 @@ const press = (where, name) => where.getByRole("button", { name, exact: true }).
 const choose = (where, name) => where.getByRole("radio", { name, exact: true }).check();
 
 // A button ignores taps for a moment after it has moved or changed, and looks pale meanwhile.
-const untilEnabled = (page, name) => page.locator("button:not([aria-disabled])", { hasText: name }).first().waitFor();
+const untilEnabled = (page, name) =>
+  page.locator("button:not([aria-disabled], .settling)", { hasText: name }).first().waitFor();
 
 // Phones are photographed at one and a half times their size, so that small letters stay sharp.
 const newDevice = (viewport) =>

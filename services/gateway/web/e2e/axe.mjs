@@ -27,6 +27,7 @@ async function runAxe(rules) {
     const { color, fontSize, fontWeight, textShadow } = getComputedStyle(element);
     const look = `${color} ${fontSize} ${fontWeight} ${textShadow} ${behind(element)}`;
     const times = measured.get(look) ?? 0;
+    if (element.closest(".settling")) return false; // pale for a moment, while it takes no tap
     if (times === 2 || !hasText(element, ...more)) return false;
     measured.set(look, times + 1);
     return true;

@@ -15,7 +15,8 @@ const go = (path) => firefox.send("Navigate", { url: tavolo.base + path });
 // find waits for the element of an XPath, and returns its id.
 const find = async (value) => Object.values(await firefox.send("FindElement", { using: "xpath", value }))[0];
 const click = async (xpath) => firefox.send("ElementClick", { id: await find(xpath) });
-const button = (name) => `//button[normalize-space()="${name}" and not(@aria-disabled)]`;
+const button = (name) =>
+  `//button[normalize-space()="${name}" and not(@aria-disabled or contains(@class, "settling"))]`;
 const press = (name) => click(button(name));
 
 before(async () => {

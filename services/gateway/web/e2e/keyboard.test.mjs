@@ -4,6 +4,7 @@ import { after, before, test } from "node:test";
 import { activeItem } from "./console.mjs";
 import { gather } from "./group.mjs";
 import { byKeyboard } from "./keyboard.mjs";
+import { timesSpoken } from "./screenreader.mjs";
 import { photograph } from "./screens.mjs";
 import { becomes, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
@@ -35,13 +36,12 @@ async function press(page, name, focusAfterwards, within = page) {
 }
 
 test("Only the facilitator hears each raised hand", async () => {
-  const heard = (page) => page.locator(".news[role=status]").getByText("Mano alzata: Ada.");
-  for (let times = 0; times < 2; times++) {
+  const heard = (page) => timesSpoken(page, "Mano alzata: Ada.");
+  for (const times of [1, 2]) {
     await press(ada, "Alza la mano", "Abbassa la mano");
-    await heard(lead).waitFor();
-    assert.equal(await heard(ada).count(), 0);
+    await becomes(() => heard(lead), times);
+    assert.equal(await heard(ada), 0);
     await press(ada, "Abbassa la mano", "Alza la mano");
-    await heard(lead).waitFor({ state: "detached" });
   }
 });
 

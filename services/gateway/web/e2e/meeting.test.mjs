@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { endMeeting, fromMenu, markPresent } from "./console.mjs";
+import { timesSpoken } from "./screenreader.mjs";
 import { inspect, inspectInEachLanguage, languages, largest, photograph, sizes, speak, turn } from "./screens.mjs";
 import { becomes, holds, initiative, open, read, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
@@ -122,8 +123,7 @@ test("Hands go up, somebody is suggested and not forced, and a turn becomes a co
   await press(giulia.page, /^Dai la parola a Piero/);
   await sees(piero.page, "Ora parli tu");
   await sees(ada.page, "Parla Piero");
-  const repeated = ada.page.locator(".news span", { hasText: "Parla Piero" }); // who hears the screen is told; who looks at it reads it on the card, once
-  await becomes(() => repeated.evaluateAll((all) => all.map((e) => e.className).join()), "visually-hidden");
+  await becomes(() => timesSpoken(ada.page, "Parla Piero"), 1);
   await until("the clock to run", async () => await giulia.page.locator(".clock").innerText() !== "0:00");
   await press(piero.page, "Scrivi le parole");
   await piero.page.getByLabel("Che cosa vuoi fare").selectOption({ label: "Propongo una cosa" });

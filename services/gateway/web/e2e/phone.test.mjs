@@ -152,7 +152,7 @@ test("On a phone a vote is three taps without scrolling, from the first screen",
   const page = await open(context, tavolo.base, path, "it", []), own = page.locator(".sheet");
   await settled(page);
   const reach = async (what) => {
-    await until("the button to take a tap", () => what.isEnabled()); // one that has just changed its meaning takes none
+    await until("the button to take a tap", () => what.evaluate((e) => !e.matches(".settling"))); // one that has just changed its meaning takes none
     const box = await what.boundingBox();
     assert.ok(box.y >= 0 && box.y + box.height <= 740 && box.height >= 44, `${JSON.stringify(box)} is under the thumb`);
     await page.touchscreen.tap(box.x + box.width / 2, box.y + box.height / 2);

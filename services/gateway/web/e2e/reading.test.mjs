@@ -6,6 +6,7 @@ import { becomes, initiative, open, signIn, startBrowser, startTavolo, until, wo
 import { gather } from "./group.mjs";
 import { everyCheck, largest, settled, speak, tidy, turn } from "./screens.mjs";
 import { prepareRoom, session, decision, vote } from "./room.mjs";
+import { timesSpoken } from "./screenreader.mjs";
 
 const screens = {
   home: "/",
@@ -98,14 +99,12 @@ test("What is said and decided shows at once, to two who look, and nothing is lo
 
   await seated.say("La porta sul retro resta aperta?");
   await Promise.all(pages.map((p) => p.getByText("La porta sul retro resta aperta?").waitFor()));
-  await page.locator(".news", { hasText: "Nuovo intervento di Ada." }).waitFor({ state: "attached" });
-  await phone.locator(".news", { hasText: "Ada said something." }).waitFor({ state: "attached" });
-  await phone.getByRole("button", { name: "Italiano", exact: true }).click();
-  await phone.locator(".news", { hasText: "Nuovo intervento di Ada." }).waitFor({ state: "attached" }); // a notice that is there already speaks the new language
+  await becomes(() => timesSpoken(page, "Nuovo intervento di Ada."), 1);
+  await becomes(() => timesSpoken(phone, "Ada said something."), 1);
 
   await vote(tavolo, seated);
   await page.getByText("Approvata").first().waitFor();
-  await page.locator(".news", { hasText: "La votazione è chiusa" }).waitFor({ state: "attached" });
+  await becomes(() => timesSpoken(page, "La votazione è chiusa"), 1);
   assert.equal(reloaded, false);
 
   await tavolo.stop();

@@ -11,6 +11,7 @@ import { promisify } from "node:util";
 import { chromium } from "playwright-core";
 import { shareClock } from "./clock.mjs";
 import { findBrowser } from "./findbrowser.mjs";
+import { divertVoice } from "./screenreader.mjs";
 import { nowhere } from "./typed.mjs";
 
 const program = resolve(import.meta.dirname, process.env.TAVOLO_BIN ?? "../../../../tavolo");
@@ -172,6 +173,7 @@ async function launch(executablePath, more = []) {
   browser.newContext = async ({ offlineCopy = Boolean(process.env.EVERY_CHECK), ...options } = {}) => {
     const context = await make({ reducedMotion: "reduce", locale: "it-IT", ...options }); // drawing animations costs processor time
     await shareClock(context);
+    await context.addInitScript(divertVoice);
     // Without service workers, a facilitator's browser does not fetch the whole client for its copy.
     if (!offlineCopy) await context.addInitScript(() => delete Navigator.prototype.serviceWorker);
     return context;
@@ -189,6 +191,7 @@ export const startWholeBrowser = () => launch(findBrowser({ whole: true }));
 export async function startLaptop(profile, { whole = false, ...options } = {}) {
   const context = await chromium.launchPersistentContext(profile, { executablePath: findBrowser({ whole }), args: flags, reducedMotion: "reduce", locale: "it-IT", ...options });
   await shareClock(context);
+  await context.addInitScript(divertVoice);
   const devtools = await context.browser().newBrowserCDPSession();
   const kill = async () => {
     const closed = new Promise((resolve) => context.once("close", resolve));

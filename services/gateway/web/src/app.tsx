@@ -128,5 +128,5 @@ export async function fetchScreen(): Promise<void> {
 
 // Older says that this page is, when it could not be loaded anew by itself.
 function Older() {
-  return <div role="alert" class="older">{stuck.value && <div class="notice care"><p>{t("web/older")}</p><Button onClick={() => location.reload()}>{t("web/older-load")}</Button></div>}</div>;
+  return stuck.value ? <div role="alert" class="older"><div class="notice care"><p>{t("web/older")}</p><Button onClick={() => location.reload()}>{t("web/older-load")}</Button></div></div> : null;
 }

@@ -5,6 +5,7 @@ import { loadDevice } from "./notetaker/device";
 import { recognise } from "./me";
 import { openStore, unlessSlow } from "./offline/drafts";
 import { startOutbox } from "./offline/outbox";
+import { speakConnection } from "./parts/connection";
 import { keepFocus } from "./parts/focus";
 import { keepLong } from "./parts/form";
 import { watch } from "./renew";
@@ -22,6 +23,7 @@ async function begin(): Promise<void> {
   startOutbox();
   addEventListener("submit", keepLong, true);
   keepFocus();
+  speakConnection();
   watch();
   if (document.body.dataset.copy) await (await stored.then(loadDevice)).openCopy();
   const screen = fetchScreen();

@@ -175,6 +175,9 @@ const region = (language: Language): string => language === "en" ? "en-GB" : lan
 export const number = (n: number, language: Language = spoken.value.language, digits = 2): string =>
   new Intl.NumberFormat(region(language), { maximumFractionDigits: digits }).format(n);
 
+// capitalized is for a date that begins a line. With ::first-letter, screen readers would say that letter by itself.
+export const capitalized = (text: string): string => text.replace(/^./, (first) => first.toUpperCase());
+
 export const quoted = (text: string): string => spoken.value.language === "en" ? `“${own(text)}”` : `«${own(text)}»`;
 
 export const list = (parts: string[]): string => new Intl.ListFormat(region(spoken.value.language), { type: "conjunction" }).format(parts);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import type { SessionViewJson } from "../src/gen/tavolo/api/v1/record_pb";
 import { type Json, merge } from "../src/mergepatch";
-import { newsOf } from "../src/parts/news";
+import { newsOf } from "../src/meeting/news";
 import { address, initiativeOf, read, sessionOf } from "../src/route";
 
 // RFC 7386, appendix A.
@@ -65,6 +65,18 @@ test("News says what is new, once a kind", () => {
   assert.deepEqual(keys(before, view(2, "DECISION_PHASE_OPEN", true)), [["web/news-said", { who: "Ada" }]]);
   assert.deepEqual(keys(before, view(4, "DECISION_PHASE_CLOSED", false)),
     [["web/news-said-n", { n: 3 }], ["web/news-closed", { question: "Aprire?" }], ["web/news-there", { n: 0 }]]);
+});
+
+test("The result follows the close, and a correction", () => {
+  const view = (d: object): SessionViewJson => ({ items: [{ decisions: [{ id: "d", phase: "DECISION_PHASE_CLOSED", ...d }] }] });
+  const results = (d: object, before = view({ phase: "DECISION_PHASE_OPEN" })) => newsOf(before, view(d)).slice(1).map((m) => m.with?.result);
+  const adopted = { outcome: "OUTCOME_ADOPTED", summary: { label: "decided" } }, options = [{ title: "Lago", place: 2 }, { title: "Città" }, { title: "Mare", place: 1 }];
+  assert.deepEqual(results(adopted), ["outcome/adopted"]);
+  assert.deepEqual(results({ ...adopted, summary: { label: "unsent" } }), ["outcome/adopted. web/outcome-not-sent"]);
+  assert.deepEqual(results({ ...adopted, options }), ["Mare e Lago"]);
+  assert.deepEqual(results({ outcome: "OUTCOME_REJECTED", options: [{}] }), ["web/came-nothing"]);
+  assert.deepEqual(results({ outcome: "OUTCOME_REJECTED", correctedBallots: [{}] }, view(adopted)), ["outcome/rejected"]);
+  assert.deepEqual(results(adopted, view(adopted)), []);
 });
 
 test("An agreement is not announced as a vote", () => {

@@ -3,7 +3,9 @@
 import { useEffect, useId, useRef, useState } from "preact/hooks";
 import { ask, useAsked, useSlowly } from "../api";
 import { aboutAdvice, aboutBallot } from "../deciding/ballots";
+import { Choices } from "../deciding/choices";
 import { type Desk, castBy, of } from "../deciding/desk";
+import { NotYetSent } from "../deciding/sending";
 import { forgetChoice, noteChoice } from "../deciding/unconfirmed";
 import type { OwnBallotJson } from "../gen/tavolo/api/v1/record_pb";
 import type { ElectorJson, SelectionJson } from "../gen/tavolo/event/v1/decision_pb";
@@ -13,13 +15,13 @@ import { outbox, send, whyWaiting } from "../offline/outbox";
 import { closes } from "../parts/closes";
 import { focusOn } from "../parts/form";
 import { Heading } from "../parts/heading";
-import { useInPlace } from "../deciding/inplace";
 import { Loaded } from "../parts/loaded";
 import { named } from "../parts/people";
 import { OwnReaders } from "../parts/ownreaders";
-import { type Key, say, t, withWords } from "../words";
+import { useSpoken } from "../parts/voice";
+import { say, t, withWords } from "../words";
 import { type Marks, marksOf, said, same, selectionOf, shuffled } from "./marks";
-import { Picker } from "./picker";
+import { howToChoose, Picker } from "./picker";
 
 const twice = () => withWords(import("../deciding/twice"), "entering");
 
@@ -58,13 +60,6 @@ export function Choosing({ desk, at }: { desk: Desk; at?: string | undefined }) 
     </>
   );
 }
-
-const asks: Partial<Record<string, Key>> = {
-  METHOD_ONE: "web/choose-one",
-  METHOD_APPROVAL: "web/choose-all",
-  METHOD_DOTS: "web/choose-dots",
-  METHOD_RANKED: "web/choose-order",
-};
 
 interface SlipProps {
   desk: Desk;
@@ -111,6 +106,9 @@ function Slip({ desk, e, now, own }: SlipProps) {
   const unsent = waiting && !waiting.refused ? chosenIn(waiting.request) : undefined,
     why = waiting && whyWaiting(waiting),
     entered = !sent && !proxy && own?.origin === "BALLOT_ORIGIN_ENTERED" && !waiting;
+  const enteredBy = own?.enteredBy ? named(desk.all, own.enteredBy) : t("web/whoever-facilitates");
+  const enteredNote = entered && t("web/entered-for-you", { who: enteredBy });
+  useSpoken(enteredNote); // also while the choices are open, and hide it
   return (
     <article class={`ballot ${proxy ? "for-another" : ""}`} aria-labelledby={heading}>
       <Heading id={heading}>
@@ -120,10 +118,9 @@ function Slip({ desk, e, now, own }: SlipProps) {
       </Heading>
       <p role="status" ref={status} tabIndex={-1} class={`given ${unsent ? "unsent" : recorded ? "sent" : "none"}`}>
         {unsent ? (
-          <>
-            <strong class="state waits">{t("web/vote-unsent")}</strong>{" "}
+          <NotYetSent ballot={waiting}>
             {t("web/chosen-waits", { what: said(d, unsent) })} {why && t(why)}
-          </>
+          </NotYetSent>
         ) : recorded ? (
           t("web/chosen-is", { what: said(d, recorded) })
         ) : (
@@ -142,11 +139,7 @@ function Slip({ desk, e, now, own }: SlipProps) {
       )}
       {entered && !changing && own?.selection && (
         <div class="notice">
-          <p>
-            {t("web/entered-for-you", {
-              who: own.enteredBy ? named(desk.all, own.enteredBy) : t("web/whoever-facilitates"),
-            })}
-          </p>
+          <p>{enteredNote}</p>
           <Act look="main" class="wide" busy={doing.busy} onClick={() => void cast(own.selection ?? {})}>
             {t("web/entered-right")}
           </Act>
@@ -207,7 +200,6 @@ function Choose({ desk, who, was, voted, busy, cast, leave }: ChooseProps) {
   const { d } = desk,
     [marks, set] = useState(was),
     [lacks, setLacks] = useState(false),
-    inPlace = useInPlace(),
     id = `choice-${desk.id}-${who}`;
   useEffect(() => focusOn(id), []);
   const confirm = () => {
@@ -229,13 +221,7 @@ function Choose({ desk, who, was, voted, busy, cast, leave }: ChooseProps) {
         confirm();
       }}
     >
-      <fieldset class="big-choices" ref={inPlace} aria-describedby={lacks ? `${id}-wrong` : undefined}>
-        <legend>{t(asks[String(d.charter?.rule?.method)] ?? "web/choose-one")}</legend>
-        {lacks && (
-          <p class="wrong" id={`${id}-wrong`}>
-            {t("web/choice-lacks")}
-          </p>
-        )}
+      <Choices d={d} id={id} legend={howToChoose(d)} lacks={lacks && "web/choice-lacks"}>
         <Picker
           d={d}
           id={id}
@@ -246,7 +232,7 @@ function Choose({ desk, who, was, voted, busy, cast, leave }: ChooseProps) {
           }}
           options={shuffled(d.options ?? [], `${desk.id} ${who}`)}
         />
-      </fieldset>
+      </Choices>
       {d.closesAt && <p class="note d-block">{closes(d)}</p>}
       <OwnReaders named line={who === desk.mine ? "web/who-reads-open-ballot" : "web/who-reads-proxy-ballot"} />
       <div class="acts">

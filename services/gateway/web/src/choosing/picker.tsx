@@ -1,7 +1,7 @@
 // The options of a ballot, one a line. In a ranking they move by buttons or by dragging their handle.
 import { useRef } from "preact/hooks";
 import type { DecisionViewJson, OptionViewJson } from "../gen/tavolo/api/v1/record_pb";
-import { t } from "../words";
+import { type Key, t } from "../words";
 import { dotted, inOrder, type Marks, marked, moved, none, titleOf } from "./marks";
 
 interface PickerProps {
@@ -12,6 +12,15 @@ interface PickerProps {
   // The name of the inputs, and the id of the first one.
   id: string;
 }
+
+const instructions: Partial<Record<string, Key>> = {
+  METHOD_APPROVAL: "web/choose-all",
+  METHOD_DOTS: "web/choose-dots",
+  METHOD_RANKED: "web/choose-order",
+};
+
+export const howToChoose = (d: DecisionViewJson): Key =>
+  instructions[String(d.charter?.rule?.method)] ?? "web/choose-one";
 
 export function Picker(props: PickerProps) {
   const { d, options, marks, set, id } = props,

@@ -6,6 +6,7 @@ import { useEffect, useId, useRef, useState } from "preact/hooks";
 import { aboutBallot } from "../deciding/ballots";
 import { ballotsOf, isChanging, noteChanging, noteInBox } from "../deciding/box";
 import { type Desk, castBy, of } from "../deciding/desk";
+import { NotYetSent } from "../deciding/sending";
 import { forgetChoice } from "../deciding/unconfirmed";
 import { useOwn } from "../deciding/voting";
 import type { DecisionViewJson, OwnBallotJson } from "../gen/tavolo/api/v1/record_pb";
@@ -153,9 +154,9 @@ function Slip({ desk, e, now, own }: SlipProps) {
         class={`given ${waiting && !waiting.refused ? "unsent" : there ? "sent" : "none"}`}
       >
         {waiting && !waiting.refused ? (
-          <>
-            <strong class="state waits">{t("web/vote-unsent")}</strong> {t("web/secret-waits")} {why && t(why)}
-          </>
+          <NotYetSent ballot={waiting}>
+            {t("web/secret-waits")} {why && t(why)}
+          </NotYetSent>
         ) : there ? (
           t(proxy ? "web/secret-in-other" : "web/secret-in", name)
         ) : (

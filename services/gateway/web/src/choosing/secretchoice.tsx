@@ -3,7 +3,7 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import type { Given } from "../deciding/ballots";
 import type { Desk } from "../deciding/desk";
-import { useInPlace } from "../deciding/inplace";
+import { Choices } from "../deciding/choices";
 import { abstainLabel } from "../parts/rulenotes";
 import { forgetChoice, noteChoice } from "../deciding/unconfirmed";
 import { Act } from "../meeting/doing";
@@ -12,7 +12,7 @@ import { focusOn } from "../parts/form";
 import { Readers } from "../parts/readers";
 import { label, t } from "../words";
 import { type Marks, selectionOf, shuffled } from "./marks";
-import { Picker } from "./picker";
+import { howToChoose, Picker } from "./picker";
 
 const choices: Given[] = ["CHOICE_FOR", "CHOICE_AGAINST", "CHOICE_ABSTAIN"];
 
@@ -35,7 +35,6 @@ export function Choose({ desk, who, voted, busy = false, limit, trouble, cast, l
     [choice, choose] = useState<Given | undefined>(undefined),
     [marks, mark] = useState<Marks>({}),
     [lacks, setLacks] = useState(false),
-    inPlace = useInPlace(),
     id = `secret-${desk.id}-${who}`;
   useEffect(() => focusOn(id), []);
   const confirm = () => {
@@ -58,25 +57,12 @@ export function Choose({ desk, who, voted, busy = false, limit, trouble, cast, l
         confirm();
       }}
     >
-      <fieldset class="big-choices" ref={inPlace} aria-describedby={lacks ? `${id}-wrong` : undefined}>
-        <legend>
-          {t(
-            !among
-              ? "web/vote-question"
-              : d.charter?.rule?.method === "METHOD_ONE"
-                ? "web/choose-one"
-                : d.charter?.rule?.method === "METHOD_DOTS"
-                  ? "web/choose-dots"
-                  : d.charter?.rule?.method === "METHOD_RANKED"
-                    ? "web/choose-order"
-                    : "web/choose-all",
-          )}
-        </legend>
-        {lacks && (
-          <p class="wrong" id={`${id}-wrong`}>
-            {t(among ? "web/choice-lacks" : "web/vote-lacks-choice")}
-          </p>
-        )}
+      <Choices
+        d={d}
+        id={id}
+        legend={among ? howToChoose(d) : "web/vote-question"}
+        lacks={lacks && (among ? "web/choice-lacks" : "web/vote-lacks-choice")}
+      >
         {among ? (
           <Picker
             d={d}
@@ -105,7 +91,7 @@ export function Choose({ desk, who, voted, busy = false, limit, trouble, cast, l
             </label>
           ))
         )}
-      </fieldset>
+      </Choices>
       {trouble}
       <Readers
         says={`${t(d.box?.fewCanVote ? "web/secret-few" : "web/who-reads-secret-ballot")} ${d.comparable?.[0] ? t("web/secret-comparable") : ""}`}

@@ -20,7 +20,7 @@ import { Loading, useHeading } from "../parts/screen";
 import { moment } from "../parts/sessions";
 import { weekday } from "../record/weekday";
 import { own } from "../typed";
-import { t, time } from "../words";
+import { capitalized, t, time } from "../words";
 import { addItem } from "./agenda";
 import { Attendance } from "./attendance";
 import { type Book, useBook } from "./book";
@@ -98,7 +98,7 @@ function Notebook({ here, book, title, questionnaires }: Props & { book: Book })
             {title}
           </h1>
           <Line here={here} doing={doing} vote={undefined}>
-            {whenAndWhere(here)}
+            {capitalized(whenAndWhere(here))}
           </Line>
           <div class="console-acts">
             {here.closed ? !isFromCopy(here.view) && <ToMinutes book={book} /> : <AskPause here={here} />}

@@ -45,9 +45,11 @@ export function NewItem({ add }: { add: (title: string) => void }) {
         </Button>
       )}
       {title && <FieldNames field="new-item" text={title} />}
-      <p class="wrong" role="alert">
-        {excess > 0 && t("web/too-long", { n: excess, most: maxTitle })}
-      </p>
+      {excess > 0 && (
+        <p class="wrong" role="alert">
+          {t("web/too-long", { n: excess, most: maxTitle })}
+        </p>
+      )}
     </form>
   );
 }

@@ -2,6 +2,7 @@
 import type { ComponentChildren } from "preact";
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { Check, Form, type Problems } from "../parts/form";
+import { Spoken } from "../parts/voice";
 import { type Hands, handsResult, talksUntilAgreed } from "../record/handsresult";
 import { handsOf, totalsOf } from "../record/showofhands";
 import { tallyOf } from "../record/totals";
@@ -110,7 +111,11 @@ export function OnePage(props: Props) {
             set={(now) => change({ hands: namesAnyone(now) ? now : undefined })}
           />
         )}
-        {(asksHands || replaces) && hands && <p role="status">{totals(hands, voting)}</p>}
+        {(asksHands || replaces) && hands && (
+          <p>
+            <Spoken>{totals(hands, voting)}</Spoken>
+          </p>
+        )}
         {way === "agreement" && !allowed.people && <p class="hint">{t("web/presence-by-sides")}</p>}
         {asksMajority && (
           <Check

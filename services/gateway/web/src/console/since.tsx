@@ -12,6 +12,7 @@ import { entriesAfter, pendingChanges, replacedEntries, unsentEntries, withRepor
 import { outbox } from "../offline/outbox";
 import { Field } from "../parts/form";
 import { fieldKey, keep } from "../parts/kept";
+import { Spoken } from "../parts/voice";
 import { address } from "../route";
 import { grants } from "../record/answer";
 import { Chip } from "../sheets/chips";
@@ -136,7 +137,9 @@ function TaskReview({ book: { workspace, initiative, session, view }, row, point
       <Choices row={row} point={point} press={press} />
       {asking === point && (
         <div class="since-words">
-          <p role="status">{t("web/since-decision", { decision: wording || t("web/text-gone") })}</p>
+          <p>
+            <Spoken>{t("web/since-decision", { decision: wording || t("web/text-gone") })}</Spoken>
+          </p>
           <Chip on={isDone} press={answer}>
             {t("web/since-decision-done")}
           </Chip>

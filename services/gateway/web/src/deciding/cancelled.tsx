@@ -12,7 +12,7 @@ interface Props {
 
 export function Cancelled({ workspace, d, again }: Props) {
   return (
-    <div class="notice" role="status">
+    <div class="notice">
       <p>
         <strong>
           {d.keyLost

@@ -14,6 +14,7 @@ import { Act, Trouble, useDoing } from "../meeting/doing";
 import { Field, Form } from "../parts/form";
 import { named } from "../parts/people";
 import { OwnReaders } from "../parts/ownreaders";
+import { Spoken } from "../parts/voice";
 import { day, label, list, number, t } from "../words";
 import type { Given } from "./ballots";
 import { choiceName } from "./choicename";
@@ -122,7 +123,11 @@ export function Claim({ desk, dispute }: { desk: Desk; dispute: OpenDisputeViewJ
           ? `${t("web/claim-changes", { outcome: label("outcome", claim.outcome) ?? "" })} ${t("web/claim-needs", { needed: claim.needed ?? 0, n: agreed.length })}`
           : t("web/claim-same")}
       </p>
-      {answer && <p role="status">{t(answer === "yes" ? "web/claim-said-yes" : "web/claim-said-no")}</p>}
+      {answer && (
+        <p>
+          <Spoken>{t(answer === "yes" ? "web/claim-said-yes" : "web/claim-said-no")}</Spoken>
+        </p>
+      )}
       {(asked || leads) && (
         <div class="acts">
           {answer !== "yes" && (

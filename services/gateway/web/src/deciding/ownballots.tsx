@@ -2,6 +2,7 @@
 import { Fragment } from "preact";
 import { Choosing, Secret, several } from "../choosing/later";
 import { me } from "../me";
+import { Spoken } from "../parts/voice";
 import { t } from "../words";
 import { type Given, standingOf } from "./ballots";
 import { boxed, onSlips } from "./box";
@@ -28,8 +29,8 @@ export function Voting({ desk }: { desk: Desk }) {
     );
   if (d.reworded)
     return (
-      <p role="status" class="notice">
-        {t("web/reworded")}
+      <p class="notice">
+        <Spoken>{t("web/reworded")}</Spoken>
       </p>
     );
   if (onSlips(d) && cast.length > 0) return <Proxied desk={desk} />;

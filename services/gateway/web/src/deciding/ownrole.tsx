@@ -1,12 +1,16 @@
 // One's own role in a closed decision, with the server's explanation.
+import { useEffect } from "preact/hooks";
 import { ask, useAsked } from "../api";
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
-import { RoleName } from "../parts/badges";
+import { RoleName, roleWord } from "../parts/badges";
 import { Problem } from "../parts/screen";
+import { rolesToSpeak } from "../parts/news";
+import { speakAloud } from "../parts/voice";
 import { address } from "../route";
 import { spoken, t } from "../words";
 import type { Desk } from "./desk";
 
+// useOwnRole also speaks the role, if the decision has just got its result.
 export function useOwnRole(workspace: string, d: DecisionViewJson, who: string, atLeastSequence: string) {
   const decision = d.id ?? "";
   const asked = useAsked(`${decision} ${who} ${atLeastSequence} ${spoken.value.language}`, (signal) =>
@@ -18,6 +22,12 @@ export function useOwnRole(workspace: string, d: DecisionViewJson, who: string, 
   const judged = asked.data?.decisions?.[0]?.roles?.[0];
   // "Other" explains nothing, and pages name no role in an agreement that a member denied.
   const hasName = judged?.role !== "other" && !d.summary?.circumstances?.includes("denied");
+
+  useEffect(() => {
+    if (!judged || !rolesToSpeak.delete(decision)) return;
+    if (hasName) speakAloud(`${t("web/own-role")} ${roleWord(judged.role ?? "other")}`);
+    if (judged.explanation) speakAloud(judged.explanation);
+  }, [judged]);
   return { asked, judged, hasName };
 }
 
@@ -30,7 +40,7 @@ export function OwnRole({ desk }: { desk: Desk }) {
 
   const isToldByOutcome = judged.reason === "no_decision" && Boolean(d.undecided);
   return (
-    <div class="own-role" role="status">
+    <div class="own-role">
       {hasName && (
         <p class="median">
           <span>{t("web/own-role")}</span> <RoleName role={judged.role} />

@@ -10,6 +10,7 @@ import { Heading } from "../parts/heading";
 import { Loading, Problem } from "../parts/screen";
 import { Cell, Head, Row, Table } from "../parts/table";
 import { tone } from "../parts/tone";
+import { Spoken } from "../parts/voice";
 import { type Key, constituency, t } from "../words";
 import { type Desk, inRounds, votes } from "./desk";
 import { type Hundred, gain, hundredOf, inHundred, width } from "./hundred";
@@ -64,8 +65,8 @@ function Panel({ of, rule, electors, use }: { of: PowerResponseJson; rule: RuleJ
   return (
     <>
       {users && <p class="power-says">{usersSay(users, sides, all, rule, electors)}</p>}
-      {never && <div class="notice bad" role="status"><p><strong>{t("web/power-warning")}</strong> {t(users ? "web/power-never-what" : rule.method === "METHOD_SOLE" ? "web/power-advice-what" : "web/power-no-users")}</p></div>}
-      {onlyTogether && <div class="notice" role="status"><p>{t("web/power-blocs-warning")}</p></div>}
+      {never && <div class="notice bad"><p><strong>{t("web/power-warning")}</strong> <Spoken>{t(users ? "web/power-never-what" : rule.method === "METHOD_SOLE" ? "web/power-advice-what" : "web/power-no-users")}</Spoken></p></div>}
+      {onlyTogether && <div class="notice"><p><Spoken>{t("web/power-blocs-warning")}</Spoken></p></div>}
       {sides.length > 0 && !eachCanStop(rule) && <Picture sides={sides} />}
       {!eachCanStop(rule) && <Seats seats={of.seats ?? []} electors={electors} />}
       {(of.proposals ?? []).length > 0 && (

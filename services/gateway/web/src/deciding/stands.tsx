@@ -66,7 +66,7 @@ function Open({ desk, page }: { desk: Desk; page: boolean }) {
       <Rounds desk={desk} />
       {!page && d.closesAt && <p>{closes(d)}</p>}
       {!leads && <Voting desk={desk} />}
-      <p class="tally" role="status">
+      <p class="tally" role={desk.facilitates ? "status" : undefined}>
         {onSlips(d) ? t("web/slips-how") : t("web/voted-of", { n: n.voted, all: n.voted + n.awaited })}
         {n.consulted > 0 && ` ${t("web/advised-of", { n: n.advised, all: n.consulted })}`}
       </p>

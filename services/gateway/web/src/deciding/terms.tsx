@@ -1,4 +1,5 @@
 // What the room must know during a vote: its rule, who has the last word, and the objections that stand.
+import { useEffect, useRef, useState } from "preact/hooks";
 import { optionInLanguage } from "../gaps";
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { RuleJson } from "../gen/tavolo/event/v1/decision_pb";
@@ -8,6 +9,7 @@ import { own } from "../typed";
 import { constituency, label, list, t } from "../words";
 import { standing } from "./objections";
 import { conditionNotes, hasNote, voterNotes } from "../parts/rulenotes";
+import { sentence, useSpoken } from "../parts/voice";
 
 // Terms states the rule, the last word and the matter in one line, and whether members were removed shortly before the vote.
 export function Terms({ d, all }: { d: DecisionViewJson; all?: People }) {
@@ -36,8 +38,13 @@ const isLastWordOpen = ({ phase, charter }: DecisionViewJson): boolean =>
 // Announced is a vote that has not opened, on a phone.
 export function Announced({ d, all }: { d: DecisionViewJson; all: People }) {
   const options = (d.options ?? []).filter((o) => o.id !== "none").map((o) => own(optionInLanguage(o.title)));
+  const box = useRef<HTMLDivElement>(null);
+  const [shown, setShown] = useState<string>();
+  useEffect(() => setShown([...(box.current?.children ?? [])].map((p) => sentence(p.textContent.trim())).join(" ")));
+  useSpoken(shown);
+
   return (
-    <div role="status">
+    <div ref={box}>
       {options.length > 0 && <p>{options.join(" · ")}</p>}
       <Terms d={d} all={all} />
       <p class="note d-block">{t("web/terms-changeable")}</p>

@@ -21,7 +21,7 @@ export function Told({ here, d }: { here: Here; d: DecisionViewJson }) {
     id = d.id ?? "";
   const { judged, hasName } = useOwnRole(workspace, d, mine, d.sequence ?? "0");
   return (
-    <div class="told" role="status">
+    <div class="told">
       <Unconfirmed d={d} leads={whoLeads({ seats: here.view.seats ?? [], all: here.all })} />
       <p class="asks clipped">
         <A href={address.decision(workspace, id)}>{own(asks(d))}</A>

@@ -13,7 +13,8 @@ import { fieldKey, keep } from "../parts/kept";
 import { Heading } from "../parts/heading";
 import { Loaded } from "../parts/loaded";
 import { choiceName } from "./choicename";
-import { useInPlace } from "./inplace";
+import { Choices } from "./choices";
+import { NotYetSent } from "./sending";
 import { named } from "../parts/people";
 import { OwnReaders } from "../parts/ownreaders";
 import { list, say, t, withWords } from "../words";
@@ -23,6 +24,7 @@ import { type Desk, inRounds, of, recorderOf, roundOf } from "./desk";
 import { insist } from "./lists";
 import { standing } from "./objections";
 import { abstainLabel } from "../parts/rulenotes";
+import { useSpoken } from "../parts/voice";
 import { forgetChoice, noteChoice } from "./unconfirmed";
 
 const twice = () => withWords(import("./twice"), "entering");
@@ -63,7 +65,7 @@ export function Unsent({ desk }: { desk: Desk }) {
     <>
       {mine.map((u) => (
         <div key={u.id} role="alert" class="trouble">
-          {u.refused ? <p><strong>{t("web/vote-refused")}</strong> {say(u.refused)}</p> : <p><strong class="state waits">{t("web/vote-unsent")}</strong></p>}
+          {u.refused ? <p><strong>{t("web/vote-refused")}</strong> {say(u.refused)}</p> : <p><NotYetSent ballot={u} /></p>}
           {u.refused && <Act look="small" onClick={() => outbox().drop(u.id)}>{t("web/vote-understood")}</Act>}
         </div>
       ))}
@@ -96,7 +98,9 @@ export function Ballot({ desk, e, own, advice, answers, done: leave }: BallotPro
   const objection = standing(desk.d).some((o) => o.by === who);
   // Somebody else wrote it down: whoever it belongs to says whether it is right, with one tap.
   const entered = !consulted && !proxy && stands.is === "sent" && stands.origin === "BALLOT_ORIGIN_ENTERED", doing = useDoing();
-  const noRoom = stands.is === "unsent" ? whyWaiting(outbox().unsent.value.find((u) => u.id === stands.id)) : undefined;
+  const enteredNote = entered && t("web/entered-for-you", { who: stands.enteredBy ? named(desk.all, stands.enteredBy) : t("web/whoever-facilitates") });
+  useSpoken(enteredNote); // also while the choices are open, and hide it
+  const waiting = stands.is === "unsent" ? outbox().unsent.value.find((u) => u.id === stands.id) : undefined, noRoom = whyWaiting(waiting);
   const right = async (choice: Given) => {
     let arrived = false;
     if (await doing.work(async () => { arrived = await cast(desk, who, choice, false, about); })) finish(choice, arrived);
@@ -108,7 +112,7 @@ export function Ballot({ desk, e, own, advice, answers, done: leave }: BallotPro
       {e.mandate && <p class="note d-block">{t("web/mandate", { name: e.mandate })}</p>}
       <p role="status" ref={status} tabIndex={-1} class={`given ${stands.is}`}>
         {stands.is === "sent" && <><Tick /> {t(me.value?.shared ? "web/vote-recorded-shared" : consulted ? "web/advice-recorded" : proxy ? "web/vote-recorded-other" : "web/vote-recorded", { choice: choiceName(desk, stands.choice, consulted), who: named(desk.all, who) })}</>}
-        {stands.is === "unsent" && <><strong class="state waits">{t("web/vote-unsent")}</strong> {t("web/vote-unsent-what", { choice: choiceName(desk, stands.choice, consulted) })} {noRoom && t(noRoom)}</>}
+        {stands.is === "unsent" && <NotYetSent ballot={waiting}>{t("web/vote-unsent-what", { choice: choiceName(desk, stands.choice, consulted) })} {noRoom && t(noRoom)}</NotYetSent>}
         {stands.is === "none" && t(isWithheld ? "web/vote-withheld" : consulted ? "web/advice-none-yet" : "web/vote-none-yet")}
       </p>
       {stands.is === "refused" && (
@@ -119,7 +123,7 @@ export function Ballot({ desk, e, own, advice, answers, done: leave }: BallotPro
       )}
       {entered && !changing && (
         <div class="notice">
-          <p>{t("web/entered-for-you", { who: stands.enteredBy ? named(desk.all, stands.enteredBy) : t("web/whoever-facilitates") })}</p>
+          <p>{enteredNote}</p>
           <Act look="main" class="wide" busy={doing.busy} onClick={() => void right(stands.choice)}>{t("web/entered-right")}</Act>
           <Trouble of={doing} all={desk.all} />
         </div>
@@ -134,7 +138,7 @@ export function Ballot({ desk, e, own, advice, answers, done: leave }: BallotPro
 
 function Choose({ desk, who, about, consulted, objected, voted, finish, leave }: { desk: Desk; who: string; about: string; consulted: boolean; objected: boolean; voted: boolean; finish: (choice: Given, arrived: boolean) => void; leave: () => void }) {
   const [choice, choose] = useState<Given | undefined>(undefined), [reason, write] = useState(""), [lacks, setLacks] = useState<"choice" | "reason" | undefined>(undefined);
-  const doing = useDoing(), id = `ballot-${desk.id}-${who}`, first = useRef<HTMLInputElement>(null), inPlace = useInPlace();
+  const doing = useDoing(), id = `ballot-${desk.id}-${who}`, first = useRef<HTMLInputElement>(null);
   // Whoever carries the ballot of somebody else gives their reason too: the record says who said it, and for whom.
   const rounds = !consulted && inRounds(desk.d.charter?.rule), own = who === desk.mine, objects = choice === "CHOICE_AGAINST" && rounds;
   useLayoutEffect(() => { // on a phone the choices and what confirms them are seen together, unless that would hide the question
@@ -163,13 +167,11 @@ function Choose({ desk, who, about, consulted, objected, voted, finish, leave }:
   };
   return (
     <form noValidate class="choose" onSubmit={(event) => { event.preventDefault(); void confirm(); }}>
-      <fieldset class="big-choices" ref={inPlace} aria-describedby={lacks === "choice" ? `${id}-wrong` : undefined}>
-        <legend>{t(consulted ? "web/advice-question" : "web/vote-question")}</legend>
-        {lacks === "choice" && <p class="wrong" id={`${id}-wrong`}>{t("web/vote-lacks-choice")}</p>}
+      <Choices d={desk.d} id={id} legend={consulted ? "web/advice-question" : "web/vote-question"} lacks={lacks === "choice" && "web/vote-lacks-choice"}>
         {choicesOf(desk, consulted).map((c, i) => (
           <label key={c} class="big-choice"><input ref={i === 0 ? first : null} type="radio" name={id} value={c} checked={choice === c} onChange={() => { choose(c); noteChoice(desk.id, voted); }} /> <span>{c === "CHOICE_ABSTAIN" && !rounds ? (consulted ? t("web/i-abstain") : abstainLabel(desk.d)) : choiceName(desk, c, consulted)}</span></label>
         ))}
-      </fieldset>
+      </Choices>
       {objects && (
         <Field id={`${id}-reason`} lines={3} max={4000} label={own ? t("web/vote-reason") : t("web/vote-reason-other", { who: named(desk.all, who) })} hint={t("web/vote-reason-hint")}
           wrong={lacks === "reason" ? { key: "web/vote-lacks-reason" } : undefined} value={reason} set={(now) => { if (!doing.busy) write(now); }} />

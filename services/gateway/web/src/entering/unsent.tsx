@@ -78,11 +78,11 @@ function Question({ way, answer }: { way: Way; answer: (leaves: boolean) => void
         {!waiting.every(isSecret) && <p>{t("web/leave-waits")}</p>}
         {waiting.some(isSecret) && <p>{t("web/leave-secrets-go")}</p>}
         {work.some(isDraft) && <p>{t(way === "pass" ? "web/leave-drafts-wait" : "web/leave-drafts-go")}</p>}
-        <div role="alert">
-          {(hasFailed || needsMeeting) && (
+        {(hasFailed || needsMeeting) && (
+          <div role="alert">
             <p class="notice bad">{t(hasFailed ? "web/leave-failed" : "web/leave-refused")}</p>
-          )}
-        </div>
+          </div>
+        )}
         <div class="acts">
           {canSend && (
             <Button busy={attempt === "under way"} onClick={send}>

@@ -2,12 +2,13 @@
 import type { ComponentChildren } from "preact";
 import { A } from "../parts/screen";
 import { read } from "../route";
+import { capitalized } from "../words";
 
 interface Props {
   href: string;
   // A drawing or a date at the start of the row.
   mark?: ComponentChildren;
-  heading: ComponentChildren;
+  heading: string;
   // The text of a filled button below the row, which is then the link.
   button?: string | undefined;
   children?: ComponentChildren;
@@ -17,7 +18,7 @@ export function Row({ href, mark, heading, button, children }: Props) {
   const Link = read(href.split("#")[0] ?? "").screen === "nowhere" ? "a" : A; // the server renders all other pages
   const text = (
     <>
-      <b>{heading}</b> {children}
+      <b>{capitalized(heading)}</b> {children}
     </>
   );
 

@@ -5,6 +5,7 @@ import { ask, useAsked } from "../api";
 import type { GetTutoringResponseJson } from "../gen/tavolo/api/v1/record_pb";
 import { Button, Notice } from "../parts/form";
 import { named } from "../parts/people";
+import { Spoken } from "../parts/voice";
 import { t } from "../words";
 import { type Doing, Trouble, useDoing } from "./doing";
 import type { Here } from "./here";
@@ -30,7 +31,11 @@ export function Call({ here }: { here: Here }) {
   const name = named(here.all, known.tutor);
   return (
     <div class="acts">
-      {known.calls && <p role="status">{t("web/beside-called", { name })}</p>}
+      {known.calls && (
+        <p>
+          <Spoken>{t("web/beside-called", { name })}</Spoken>
+        </p>
+      )}
       <Button look="plain" busy={doing.busy} onClick={() => call(doing, here, here.mine ?? "", known.calls === true)}>
         {known.calls ? t("web/beside-over") : t("web/beside-call", { name })}
       </Button>
@@ -49,7 +54,9 @@ export function Called({ here }: { here: Here }) {
   if (!who) return null;
   return (
     <Notice look="know">
-      <p role="status">{t("web/beside-wanted", { name: named(here.all, who) })}</p>
+      <p>
+        <Spoken>{t("web/beside-wanted", { name: named(here.all, who) })}</Spoken>
+      </p>
       <Button busy={doing.busy} onClick={() => call(doing, here, who, true)}>
         {t("web/beside-coming")}
       </Button>

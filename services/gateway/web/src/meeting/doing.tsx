@@ -27,7 +27,7 @@ export function useDoing(): Doing {
 
 // Trouble says what went wrong, at once.
 export function Trouble({ of, all }: { of: { problem: Message | undefined }; all: People }) {
-  return <div role="alert">{of.problem && <p class="notice bad">{say(byName(of.problem, all))}</p>}</div>;
+  return of.problem ? <div role="alert"><p class="notice bad">{say(byName(of.problem, all))}</p></div> : null;
 }
 
 // byName has a message call people as the group does.

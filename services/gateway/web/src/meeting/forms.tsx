@@ -5,6 +5,7 @@ import { now } from "../clock";
 import type { CircleFormJson } from "../gen/tavolo/event/v1/session_pb";
 import { Button, Field, Form, Notice } from "../parts/form";
 import { named } from "../parts/people";
+import { Spoken } from "../parts/voice";
 import { label, t } from "../words";
 import { Trouble, useDoing } from "./doing";
 import type { Here } from "./here";
@@ -30,8 +31,8 @@ export function Round({ here }: { here: Here }) {
         <h3 class="h6" id="circle">
           {label("circle_form", circle?.form) ?? t("web/circle")}
         </h3>
-        <p class="speaks" role="status">
-          {t("web/circle-called", { who: named(here.all, called) })}
+        <p class="speaks">
+          <Spoken>{t("web/circle-called", { who: named(here.all, called) })}</Spoken>
         </p>
         <p class="note d-block">{t("web/circle-left", { n: circle?.next?.length ?? 0 })}</p>
         <div class="acts">
@@ -136,8 +137,11 @@ export function Signs({ here }: { here: Here }) {
     <>
       {unclear > 0 && (
         <Notice>
-          <p role="status">
-            <strong>{t("web/unclear-n", { n: unclear })}</strong> {t("web/unclear-what")}
+          <p>
+            <strong>
+              <Spoken>{t("web/unclear-n", { n: unclear })}</Spoken>
+            </strong>{" "}
+            {t("web/unclear-what")}
           </p>
           <Button busy={doing.busy} onClick={() => void doing.tell("SessionService/GiveClarity", of(here))}>
             {t("web/unclear-done")}

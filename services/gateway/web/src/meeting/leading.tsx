@@ -12,6 +12,7 @@ import { type Key, t } from "../words";
 import { Trouble, useDoing } from "./doing";
 import type { Here } from "./here";
 import { Settle } from "../parts/settle";
+import { Spoken } from "../parts/voice";
 import { TurnTo } from "./turnto";
 import { Proposed } from "./proposed";
 import { together } from "./waiting";
@@ -27,7 +28,7 @@ export function Leader({ here }: { here: Here }) {
   if (!who) return null;
   return (
     <Notice look="know">
-      <p role="status">{own ? t("web/lead-you") : t("web/lead-who", { who: named(here.all, who) })}</p>
+      <p><Spoken>{own ? t("web/lead-you") : t("web/lead-who", { who: named(here.all, who) })}</Spoken></p>
       {here.facilitates && <Button look="plain" busy={doing.busy} onClick={back}>{t(own && !runs(here.workspace, here.initiative) ? "web/lead-stop" : "web/lead-back")}</Button>}
       <Trouble of={doing} all={here.all} />
     </Notice>
@@ -50,7 +51,7 @@ function Asked({ here, a }: { here: Here; a: LeadAskJson }) {
   const agree = (participant: string) => void doing.tell("SessionService/AgreeToLead", { ...of(here), participant: mine, with: participant });
   return (
     <Notice look="know">
-      <p><strong>{own ? t("web/lead-asks-you") : t("web/lead-asks", { who: named(here.all, a.participant) })}</strong></p>
+      <p><strong><Spoken>{own ? t("web/lead-asks-you") : t("web/lead-asks", { who: named(here.all, a.participant) })}</Spoken></strong></p>
       <p role="status">{t("web/lead-agree-count", { n: agreed.length, needed: a.needed ?? 0, all: among.length })}{!own && agreed.includes(mine) && ` ${t("web/lead-agreed")}`}</p>
       <div class="acts">
         {runs(here.workspace, here.initiative) ? <Button busy={doing.busy} onClick={() => void doing.tell("SessionService/HandOverLead", { ...of(here), participant: "" })}>{t("web/lead-here")}</Button>

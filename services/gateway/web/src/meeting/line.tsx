@@ -4,6 +4,7 @@ import type { ComponentChildren } from "preact";
 import { state } from "../live";
 import { outbox } from "../offline/outbox";
 import { Announcer, said } from "../parts/announce";
+import { connectionWords } from "../parts/connection";
 import { named } from "../parts/people";
 import { Shown, isOld } from "../parts/shown";
 import { t } from "../words";
@@ -31,12 +32,7 @@ export function Line({ here, doing, vote, children }: Props) {
     <div class="line">
       <Trouble of={doing} all={here.all} />
       {!trouble && <Announcer />}
-      {old &&
-        (isOld() ? (
-          <Shown />
-        ) : (
-          <p role="status">{t(broken && state.value === "broken" ? "web/live-broken" : "web/live-behind")}</p>
-        ))}
+      {old && (isOld() ? <Shown /> : <p>{t(connectionWords[state.value])}</p>)}
       {!news && !old && <p>{children ?? speaksNow(here, vote)}</p>}
       <p role="status" class={news || old || place === 0 ? "visually-hidden" : ""}>
         {place > 0 && t("web/room-hand-place", { place })}
@@ -51,6 +47,7 @@ function speaksNow(here: Here, vote: Vote | undefined): string {
   const { speaking, hands = [] } = here.view.floor ?? {},
     mine = here.mine ?? "",
     next = hands.slice(0, 2).map((who) => named(here.all, who));
+  if (vote?.isSending) return t("web/vote-sending");
   if (vote?.unsent)
     return `${t("web/vote-unsent")}. ${t(vote.needsPage ? "web/secret-waits" : "web/room-unsent-what")}`;
   const called = here.view.circle?.next?.[0];

@@ -5,6 +5,7 @@ import { awaited, aboutBallot, aboutAdvice, standingOf, type Given } from "../de
 import { ballotsOf, onSlips } from "../deciding/box";
 import { choiceName } from "../deciding/choicename";
 import { type Desk, castBy, deskOf } from "../deciding/desk";
+import { useIsSending } from "../deciding/sending";
 import { useOwn } from "../deciding/voting";
 import type { DecisionViewJson, ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { ElectorJson } from "../gen/tavolo/event/v1/decision_pb";
@@ -26,6 +27,8 @@ export interface Vote {
   // The ballot has not been cast yet.
   owes: boolean;
   unsent: boolean;
+  // The unsent ballot has only just left.
+  isSending: boolean;
   // An unsent ballot is secret, and so lost if the page closes.
   needsPage: boolean;
 }
@@ -41,6 +44,8 @@ export const noteCast = ({ d, e }: Vote): void => {
 export function useVote(here: Here, item: ItemViewJson | undefined): Vote | undefined {
   const mine = here.mine ?? "",
     unsent = outbox().unsent.value;
+  const ballot = unsent.find((u) => !u.refused && u.about.startsWith("ballot:"));
+  const isSending = useIsSending(ballot);
   if (!here.takesPart || !mine) return undefined;
   for (const d of item?.decisions ?? []) {
     if (d.phase !== "DECISION_PHASE_OPEN" || d.stopped || d.reworded) continue;
@@ -64,7 +69,8 @@ export function useVote(here: Here, item: ItemViewJson | undefined): Vote | unde
       desk,
       e,
       owes: next !== undefined || (e === advises && !advised && !waits(e)),
-      unsent: unsent.some((u) => !u.refused && u.about.startsWith("ballot:")),
+      unsent: ballot !== undefined,
+      isSending,
       needsPage: unsent.some(isSecret),
     };
   }
@@ -158,7 +164,7 @@ function VoteOne({ here, vote, open }: Props & { vote: Vote }) {
           ? t(advises ? "web/advice-give" : "web/vote-now")
           : t("web/room-vote-for", { who: named(here.all, who) })
         : stands.is === "unsent"
-          ? t("web/vote-unsent")
+          ? t(vote.isSending ? "web/vote-sending" : "web/vote-unsent")
           : choice
             ? t("web/room-voted", { choice })
             : t(advises ? "web/advice-change" : stands.is === "none" && e.proxy ? "web/vote-now" : "web/vote-change")}

@@ -7,6 +7,7 @@ import type { DecisionViewJson, ItemViewJson } from "../gen/tavolo/api/v1/record
 import { Button } from "../parts/form";
 import { kept } from "../parts/kept";
 import { Loaded } from "../parts/loaded";
+import { Spoken } from "../parts/voice";
 import { own } from "../typed";
 import { t, withWords } from "../words";
 import { writingKey } from "./draft";
@@ -80,7 +81,11 @@ function Text({ item, d }: { item: ItemViewJson | undefined; d: DecisionViewJson
   return (
     <>
       {d && asks(d) !== text && <p class="asks">{own(asks(d))}</p>}
-      {d?.reworded && <p>{t("web/reworded")}</p>}
+      {d?.reworded && (
+        <p>
+          <Spoken>{t("web/reworded")}</Spoken>
+        </p>
+      )}
       {text && <p class={whole === text ? "text" : "text clipped"}>{text}</p>}
       {text.length > short && (
         <Button look="small" expanded={whole === text} onClick={() => show(whole === text ? "" : text)}>

@@ -2,7 +2,7 @@
 // on demand behind two links. Areas that change by themselves have a fixed height, so that a notice never moves the
 // rest. The facilitator has the console instead.
 import type { ComponentChildren } from "preact";
-import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { loadDevice } from "../notetaker/device";
 import { Above } from "../entering/above";
 import { Who } from "../entering/who";
@@ -10,32 +10,28 @@ import type { SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { meetingTitle } from "../notetexts";
 import { inRoom, loadFrame } from "../parts/frame";
 import { Loaded } from "../parts/loaded";
-import type { News } from "../parts/news";
+import { type News, speakNews, useChange } from "../parts/news";
 import { useOpened } from "../parts/opened";
 import { OnlinePlace } from "../parts/place";
 import { useHeading } from "../parts/screen";
-import { say, t, withWords } from "../words";
+import { t, withWords } from "../words";
 import { Aside } from "./aside";
 import type { Here } from "./here";
 import { roomNews } from "./news";
 import { Stage } from "./stage";
 import { useHere } from "./usehere";
 
-// useNews returns the latest changes for screen readers.
+// useNews speaks the changes of a meeting, and returns the latest.
 export function useNews(view: SessionViewJson | undefined, mine: string | undefined, facilitates: boolean): News[] {
-  const before = useRef(view),
-    [news, set] = useState<News[]>([]);
-  useEffect(() => {
-    const was = before.current;
-    before.current = view;
-    if (!was || !view) return;
-    const latest = roomNews(was, view, mine, facilitates),
-      names = (v: SessionViewJson) => (v.seats ?? []).map((s) => s.name).join();
-    const renamed = names(was) !== names(view); // old news must not keep naming a person who withdrew that consent
-    // A screen reader announces the same hand again only if its words were removed in between.
-    const lowered = facilitates && was.floor?.hands?.some((who) => !view.floor?.hands?.includes(who));
-    if (latest.length > 0 || renamed || lowered) set(latest);
-  }, [view]);
+  const [news, set] = useState<News[]>([]);
+  useChange(view, (before, after) => {
+    const latest = roomNews(before, after, mine, facilitates);
+    speakNews(latest);
+
+    const names = (v: SessionViewJson) => (v.seats ?? []).map((s) => s.name).join();
+    const renamed = names(before) !== names(after); // old news must not keep naming a person who withdrew that consent
+    if (latest.length > 0 || renamed) set(latest);
+  });
   return news;
 }
 
@@ -60,7 +56,7 @@ const facilitator = async () =>
     ])
   )[0];
 
-export function Room({ workspace, view, news }: { workspace: string; view: SessionViewJson; news: News[] }) {
+export function Room({ workspace, view }: { workspace: string; view: SessionViewJson }) {
   const here = useHere(workspace, view);
   useLayoutEffect(() => {
     inRoom.value = here.facilitates ? "console" : "room";
@@ -76,7 +72,6 @@ export function Room({ workspace, view, news }: { workspace: string; view: Sessi
   return (
     <div class="room">
       {!here.facilitates && <Thin title={title} />}
-      <Heard news={news} />
       {here.facilitates ? (
         <Loaded file={facilitator}>{(m) => <m.Console here={here} title={title} questionnaires={asked} />}</Loaded>
       ) : (
@@ -99,19 +94,6 @@ function Thin({ title }: { title: string }) {
       </h1>
       <Who />
     </div>
-  );
-}
-
-// Heard announces the latest changes to screen readers. The screen shows them in their own places.
-function Heard({ news }: { news: News[] }) {
-  return (
-    <p role="status" class="news">
-      {news.map((m) => (
-        <span key={m.key} class="visually-hidden">
-          {say(m)}{" "}
-        </span>
-      ))}
-    </p>
   );
 }
 

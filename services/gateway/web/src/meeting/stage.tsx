@@ -1,5 +1,5 @@
 // The live session for participants: the current item, the speaker, the main button, and the text under discussion.
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { listed } from "../deciding/desk";
 import type { DecisionViewJson, ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { me, membership } from "../me";
@@ -22,13 +22,15 @@ export function Stage({ here }: { here: Here }) {
     vote = useVote(here, item),
     [open, show] = useState("");
   useTouched(here, vote?.owes === true);
+  const isVoting = vote !== undefined && open === vote.d.id;
+  const stage = useBackInView(isVoting);
   const noteworthy = here.present && item?.decisions?.find((d) => needsNotice(here, d, vote?.d === d));
   return (
     <div class="beside-agenda">
-      <section class="stage" aria-label={t("web/room-now")}>
-        <Item item={item} isWhole={open === vote?.d.id} />
+      <section class="stage" ref={stage} aria-label={t("web/room-now")}>
+        <Item item={item} isWhole={isVoting} />
         <Settle by={vote ? `${vote.d.id} ${vote.d.consentRound} ${open}` : ""}>
-          {vote && open === vote.d.id ? (
+          {isVoting ? (
             <Sheet key={vote.d.consentRound} here={here} vote={vote} close={() => show("")} />
           ) : (
             <>
@@ -52,6 +54,21 @@ export function Stage({ here }: { here: Here }) {
       <Beside here={here} />
     </div>
   );
+}
+
+// useBackInView shows the status line and the main button when the ballot closes. With large text, the voter has
+// scrolled far below them to confirm.
+function useBackInView(isVoting: boolean) {
+  const stage = useRef<HTMLElement>(null);
+  const wasVoting = useRef(false);
+  useLayoutEffect(() => {
+    if (wasVoting.current && !isVoting) {
+      for (const part of [".one", ".line"])
+        stage.current?.querySelector(part)?.scrollIntoView({ block: "nearest", behavior: "instant" });
+    }
+    wasVoting.current = isVoting;
+  }, [isVoting]);
+  return stage;
 }
 
 const yourBallot = () => withWords(import("./yourballot"), "entering", "choosing");

@@ -13,6 +13,7 @@ import { announce } from "../parts/announce";
 import { Button } from "../parts/form";
 import { named } from "../parts/people";
 import { Readers } from "../parts/readers";
+import { Spoken, useSpoken } from "../parts/voice";
 import { type Key, t } from "../words";
 import { Trouble, useDoing } from "./doing";
 import type { Here } from "./here";
@@ -32,18 +33,14 @@ export function YourBallot({ here, d, openBallot }: Props) {
 
   const withoutVote = reasonWithoutVote(d, mine);
   if (withoutVote) return <p class="notice">{t(withoutVote, { who: whoLeads(desk) })}</p>;
-  if (onSlips(d)) {
-    return (
-      <div role="status">
-        <Readers says={`${t("web/slips-how")} ${d.comparable?.[0] ? t("web/slips-comparable") : ""}`} />
-      </div>
-    );
-  }
+  if (onSlips(d)) return <Slips d={d} />;
   if (!own || outbox().unsent.value.some((unsent) => unsent.about === aboutBallot(desk.id, mine))) return null;
   if (own.otherSelection || (own.otherChoice ?? "CHOICE_UNSPECIFIED") !== "CHOICE_UNSPECIFIED") {
     return (
-      <div class="notice" role="status">
-        <p>{t("web/room-voted-twice")}</p>
+      <div class="notice">
+        <p>
+          <Spoken>{t("web/room-voted-twice")}</Spoken>
+        </p>
         <Button look="plain" onClick={openBallot}>
           {t("web/room-voted-twice-choose")}
         </Button>
@@ -52,6 +49,17 @@ export function YourBallot({ here, d, openBallot }: Props) {
   }
 
   return own.origin === "BALLOT_ORIGIN_ENTERED" ? <Entered desk={desk} own={own} /> : null;
+}
+
+function Slips({ d }: { d: DecisionViewJson }) {
+  const how = `${t("web/slips-how")} ${d.comparable?.[0] ? t("web/slips-comparable") : ""}`;
+  useSpoken(how);
+  // Readers describes the buttons in its parent, so it needs one of its own.
+  return (
+    <div>
+      <Readers says={how} />
+    </div>
+  );
 }
 
 function reasonWithoutVote(d: DecisionViewJson, mine: string): Key | undefined {
@@ -73,13 +81,14 @@ function Entered({ desk, own }: { desk: Desk; own: OwnBallotJson }) {
   };
 
   const choice = own.selection ? said(desk.d, own.selection) : choiceName(desk, own.choice as Given);
+  const note = t("web/entered-for-you", {
+    who: own.enteredBy ? named(desk.all, own.enteredBy) : t("web/whoever-facilitates"),
+  });
+  useSpoken(me.value?.shared ? note : `${note} ${choice}`);
   return (
-    <div class="notice" role="status">
+    <div class="notice">
       <p>
-        {t("web/entered-for-you", {
-          who: own.enteredBy ? named(desk.all, own.enteredBy) : t("web/whoever-facilitates"),
-        })}{" "}
-        {!me.value?.shared && <strong>{choice}</strong>}
+        {note} {!me.value?.shared && <strong>{choice}</strong>}
       </p>
       <Button busy={doing.busy} onClick={() => void doing.work(confirm)}>
         {t("web/entered-right")}

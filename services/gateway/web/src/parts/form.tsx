@@ -135,7 +135,7 @@ export function Refused({ sending }: { sending: Sending }) {
   useEffect(() => { if (lacks) void supplied.passkeys?.().then(set); }, [lacks]);
   return (
     <>
-      <div role="alert">{refused && <p class="notice bad">{say(refused.says)}</p>}</div>
+      {refused && <div role="alert"><p class="notice bad">{say(refused.says)}</p></div>}
       {lacks && passkeys?.Confirm({ lacks, again: again! })}
     </>
   );
@@ -276,7 +276,7 @@ export function Button({ children, onClick, look = "main", submit, busy, disable
     else if (!busy && !disabled) onClick?.();
   };
   return (
-    <button type={submit ? "submit" : "button"} id={id} class={`${looks[look]} ${more}`} aria-label={name} aria-disabled={busy || disabled || settling ? true : undefined} aria-busy={busy ? true : undefined}
+    <button type={submit ? "submit" : "button"} id={id} class={`${looks[look]} ${more}${settling ? " settling" : ""}`} aria-label={name} aria-disabled={busy || disabled ? true : undefined} aria-busy={busy ? true : undefined}
       aria-expanded={expanded} aria-pressed={pressed} onClick={press}>
       {children}
     </button>

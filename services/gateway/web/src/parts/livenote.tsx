@@ -1,16 +1,13 @@
-// Says whether what is on the screen follows the record, and what is new. Both are messages, so that they change with the language.
+// Shows whether what is on the screen follows the record, and what is new. Both are messages, so that they change with the language.
 import { useEffect, useRef } from "preact/hooks";
 import { state } from "../live";
 import { may } from "../me";
 import { initiativeOf, route } from "../route";
-import { type Key, say, t } from "../words";
+import { say, t } from "../words";
+import { connectionWords } from "./connection";
 import type { News } from "./news";
 import { isOld } from "./shown";
-
-const says: Record<typeof state.value, Key> = { joining: "web/live-joining", live: "web/live-on", broken: "web/live-broken", behind: "web/live-behind" };
-
-// Several news at once are several sentences.
-const sentence = (text: string): string => /[.!?…]$/.test(text) ? text : `${text}.`;
+import { sentence } from "./voice";
 
 // useReader loads the page again when its reader may no longer read it. Then the server says so, and the page shows nothing old.
 function useReader(): void {
@@ -28,8 +25,8 @@ export function LiveNote({ news = [] }: { news?: News[] }) {
   return (
     <div class="live">
       {/* Not "live" beside a notice that what is shown is old. */}
-      <p role="status" class={old ? undefined : `live-state ${state.value}`}>{!old && t(says[state.value])}</p>
-      <p role="status" class="news">{news.map((m, i) => <span key={i} class={m.shown ? "visually-hidden" : undefined}>{sentence(say(m))} </span>)}</p>
+      <p class={old ? undefined : `live-state ${state.value}`}>{!old && t(connectionWords[state.value])}</p>
+      <p class="news">{news.map((m, i) => !m.shown && <span key={i}>{sentence(say(m))} </span>)}</p>
     </div>
   );
 }

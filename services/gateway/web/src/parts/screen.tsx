@@ -62,7 +62,7 @@ export function Screen({ kind, title, asked, back, children }: ScreenProps) {
 }
 
 export function Loading() {
-  return <p role="status" class="loading">{t("web/loading")}</p>;
+  return <p class="loading">{t("web/loading")}</p>;
 }
 
 // Problem says what happened and what to do.

@@ -3,6 +3,7 @@ import { currentUntil } from "../api";
 import { unseen } from "../live";
 import { now } from "../clock";
 import { day, dayAndTime, t, time } from "../words";
+import { Spoken } from "./voice";
 
 const isToday = (moment: string): boolean => day(moment) === day(new Date(now()).toISOString());
 
@@ -10,9 +11,5 @@ export const isOld = (): boolean => currentUntil.value !== "" || unseen.value;
 
 export function Shown() {
   const until = currentUntil.value;
-  return (
-    <div role="status">
-      {isOld() && <p class="notice care">{until ? t("web/shown-old", { when: isToday(until) ? time(until) : dayAndTime(until) }) : t("web/shown-unseen")}</p>}
-    </div>
-  );
+  return isOld() ? <p class="notice care"><Spoken>{until ? t("web/shown-old", { when: isToday(until) ? time(until) : dayAndTime(until) }) : t("web/shown-unseen")}</Spoken></p> : null;
 }

@@ -3,6 +3,7 @@
 import { ask, roomOf, useAsked, useSlowly } from "../api";
 import { deskOf } from "../deciding/desk";
 import { After } from "../deciding/later";
+import { decisionNews } from "../deciding/news";
 import { Standing } from "../deciding/stands";
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { useLive } from "../live";
@@ -15,6 +16,7 @@ import { LiveNote } from "../parts/livenote";
 import { Loaded } from "../parts/loaded";
 import { A, Loading, Problem, Screen, Section } from "../parts/screen";
 import { sourceLinks } from "../parts/sourcelinks";
+import { speakNews, useChange } from "../parts/news";
 import { asks, isOutcome } from "../parts/summary";
 import { address, initiativeOf, sessionOf } from "../route";
 import { dayAndTime, t, withWords } from "../words";
@@ -24,6 +26,7 @@ const inquiries = () => withWords(import("../deciding/inquiries"), "inquiring");
 export function Decision({ workspace, id }: { workspace: string; id: string }) {
   const asked = useLive("DecisionService/GetDecision", { workspace, decision: id }, workspace, `decision:${id}`);
   const d = asked.data;
+  useChange(evaluates(workspace, initiativeOf(id)) ? undefined : d, (before, after) => speakNews(decisionNews(before, after)));
   return (
     <Screen kind={t("web/decision")} title={d && asks(d)} asked={asked}>
       {d && <Content workspace={workspace} id={id} d={d} />}

@@ -11,6 +11,7 @@ import type { SubscriptionJson } from "../gen/tavolo/feed/v1/subscription_pb";
 import { announce } from "../parts/announce";
 import { Button, Field, Form, Refused, Select, useSending } from "../parts/form";
 import { Empty, Screen, Section } from "../parts/screen";
+import { Spoken } from "../parts/voice";
 import { Fold } from "../preparing/fold";
 import { dayAndTime, t } from "../words";
 
@@ -54,7 +55,7 @@ function New({ all, cancel, done }: { all: WorkspaceViewJson[]; cancel: () => vo
       send={async () => done(await ask("FeedService/CreateSubscription", { label: name.trim(), days: Number(days), untilRevoked: days === noEnd, scope: scopeOf(c) }))}>
       <Field id="subscription-name" label={t("web/following-name")} hint={t("web/following-name-hint")} value={name} set={setName} max={80} />
       <Places all={all} chosen={c} set={set} />
-      {(c.all || c.places.length > 0) && silent(scopeOf(c), all) && <p class="notice" role="status">{t("web/following-silent")}</p>}
+      {(c.all || c.places.length > 0) && silent(scopeOf(c), all) && <p class="notice"><Spoken>{t("web/following-silent")}</Spoken></p>}
       <Codes id="areas" of="area" says={t("web/following-areas")} codes={areas} chosen={c.areas} set={(list) => set({ ...c, areas: list })} />
       <Codes id="outcomes" of="outcome" says={t("web/following-outcomes")} codes={outcomes} chosen={c.outcomes} set={(list) => set({ ...c, outcomes: list })} />
       <Select id="days" label={t("web/following-days")} value={days} set={setDays} options={[noEnd, "30", "90", "180", "366"].map((n) => ({ value: n, label: n === noEnd ? t("web/following-days-open") : t("web/following-days-n", { n: Number(n) }) }))} />

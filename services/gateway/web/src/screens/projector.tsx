@@ -45,7 +45,7 @@ function Wall({ here }: { here: Here }) {
       <Shown />
       <header class="wall-head">
         <h1>{meetingTitle(session)}</h1>
-        {state.value === "broken" && <p class="notice bad" role="status">{t("web/room-wall-broken")}</p>}
+        {state.value === "broken" && <p class="notice bad">{t("web/room-wall-broken")}</p>}
         {here.open && <Loaded file={notes}>{(m) => <m.NotesSwitch state={notesShown} />}</Loaded>}
         {here.facilitates && !here.closed && <Loaded file={joining}>{(m) => <m.Invite here={here} made={made} set={setMade} />}</Loaded>}
       </header>

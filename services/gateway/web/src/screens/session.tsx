@@ -45,7 +45,7 @@ export function Session({ workspace, id }: { workspace: string; id: string }) {
     return <Screen kind={t("web/session")} title={view && meetingTitle(view.session)} asked={asked}>{view && <Loaded file={counts}>{(m) => <m.Counts workspace={workspace} view={view} />}</Loaded>}</Screen>;
   }
   const isDraft = view?.session?.phase === "SESSION_PHASE_CLOSED" && !view.session.approval?.approvedAt;
-  if (view && (open || isDraft && runs(workspace, initiativeOf(id))) && !asked.problem) return <Room workspace={workspace} view={view} news={news} />;
+  if (view && (open || isDraft && runs(workspace, initiativeOf(id))) && !asked.problem) return <Room workspace={workspace} view={view} />;
   return (
     <>
       <Screen

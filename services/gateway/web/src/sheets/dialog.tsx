@@ -3,6 +3,7 @@ import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { Button } from "../parts/form";
 import { Above } from "../parts/heading";
+import { DialogVoice } from "../parts/voice";
 import { t } from "../words";
 import "./sheets.css";
 
@@ -38,6 +39,7 @@ export function Dialog({ title, close, leave, focus, children }: Props) {
         </Button>
       </div>
       <Above.Provider value={2}>{children}</Above.Provider>
+      <DialogVoice />
     </dialog>
   );
 }
