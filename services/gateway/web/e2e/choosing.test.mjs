@@ -107,7 +107,7 @@ test("Eleven people choose among four options", async () => {
   // Lia chooses while she is offline, and later changes her choice.
   const one = await show(lia, path, cards);
   await one.locator(".dock").getByRole("button", { name: "Vota", exact: true }).click();
-  const asks = one.locator(".sheet").getByText("In quale giorno apriamo?"),
+  const asks = one.locator(".sheet .asks").getByText("In quale giorno apriamo?"),
     first = one.locator(".sheet .big-choice").first();
   await first.waitFor();
   assert.ok((await asks.boundingBox()).y < (await first.boundingBox()).y, "the question stands above the options");

@@ -45,6 +45,7 @@ const shown = async (page) => {
 };
 const press = (page, name) => page.getByRole("button", { name, exact: typeof name === "string" }).first().click();
 const sees = (page, text) => page.getByText(text).first().waitFor();
+const isTold = (page, words) => becomes(() => timesSpoken(page, words), 1, `"${words}" is not spoken once`);
 const everybody = (what) => Promise.all(Object.values(people).map(({ page }) => what(page)));
 const leave = (page) => turn(page, "/enter"); // a page in the room renders each change again
 const view = () => tavolo.call("SessionService/GetSession", { workspace, session });
@@ -65,7 +66,7 @@ test("The session is opened, and people say that they are there", async (t) => {
   const { giulia, ada, piero } = people;
   await everybody(shown);
   await press(giulia.page, "Apri l'incontro");
-  await everybody((page) => sees(page, "L'incontro è cominciato."));
+  await everybody((page) => isTold(page, "L'incontro è cominciato."));
   await markPresent(giulia.page, "Giulia");
   for (const { page } of [ada, piero]) await press(page, "Sono qui");
   await everybody((page) => sees(page, /^Ci sono 3 persone|^3 su \d+$/));
@@ -91,7 +92,7 @@ test("The current item shows at once, with the hand button, on a phone without s
   await press(giulia.page, "Passa al punto: Gli orari di apertura del centro");
   const heading = ada.page.getByRole("heading", { level: 2, name: "Gli orari di apertura del centro" });
   await heading.waitFor();
-  await sees(ada.page, "Ora si parla di: Gli orari di apertura del centro");
+  await isTold(ada.page, "Ora si parla di: Gli orari di apertura del centro");
   for (const part of [heading, ada.page.getByRole("button", { name: "Alza la mano" })]) {
     const box = await part.boundingBox();
     assert.ok(box.y >= 0 && box.y + box.height <= 740, `${JSON.stringify(box)} is on the first screen`);
@@ -123,7 +124,7 @@ test("Hands go up, somebody is suggested and not forced, and a turn becomes a co
   await press(giulia.page, /^Dai la parola a Piero/);
   await sees(piero.page, "Ora parli tu");
   await sees(ada.page, "Parla Piero");
-  await becomes(() => timesSpoken(ada.page, "Parla Piero"), 1);
+  await isTold(ada.page, "Parla Piero");
   await until("the clock to run", async () => await giulia.page.locator(".clock").innerText() !== "0:00");
   await press(piero.page, "Scrivi le parole");
   await piero.page.getByLabel("Che cosa vuoi fare").selectOption({ label: "Propongo una cosa" });
@@ -208,7 +209,7 @@ test("Anybody pauses the meeting without a reason, and whoever facilitates goes 
   await becomes(() => ada.page.getByRole("button", { name: "Riprendi l'incontro" }).count(), 0);
   await look(t, ada.page, "room-paused");
   await press(giulia.page, "Riprendi l'incontro");
-  await everybody((page) => sees(page, "Si riprende."));
+  await everybody((page) => isTold(page, "Si riprende."));
   await hand(ada, "LowerHand");
   await piero.page.close(); // no later test needs his screen
 });

@@ -10,6 +10,7 @@ import { after, before, test as always } from "node:test";
 import { found } from "./founding.mjs";
 import { request } from "playwright-core";
 import { endMeeting, markPresent } from "./console.mjs";
+import { timesSpoken } from "./screenreader.mjs";
 import { turn } from "./screens.mjs";
 import { audit, becomes, enterAs, open, startBrowser, startTavolo, until } from "./tavolo.mjs";
 
@@ -126,7 +127,7 @@ test("Five items are proposed, admitted, and the meeting begins", async () => {
   await press(page, "Aggiungi il punto"); // a facilitator's own proposal needs no acceptance
   await until("five items on the agenda", async () => (await room()).items?.length === items.length);
   await press(page, "Apri l'incontro");
-  await page.getByText("L'incontro è cominciato.").first().waitFor();
+  await until("the start to be spoken", () => timesSpoken(page, "L'incontro è cominciato."));
   await markPresent(page, "Giulia");
   for (const name of ["Ada", "Bruno", "Elio"]) await sitDown(name);
   await handOver("Dina");
