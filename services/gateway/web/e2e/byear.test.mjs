@@ -1,6 +1,7 @@
 // A member follows a meeting with a screen reader, or with large text.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { day, timeIn } from "./clock.mjs";
 import { activeItem } from "./console.mjs";
 import { gather } from "./group.mjs";
 import { hears, listenTo } from "./screenreader.mjs";
@@ -87,12 +88,12 @@ async function keys(page, ...pressed) {
 
 // This test comes first, because a running meeting takes the place of the next one.
 test("The start page has whole words", async (t) => {
-  const startsAt = new Date(Date.now() + 7 * 86_400_000).toISOString();
+  const startsAt = timeIn(7 * day);
   const group = await gather(tavolo, browser, { session: "presto", startsAt, waits: true });
   t.after(group.end);
   const ada = await group.at("ada", "it", "/");
   const heading = ada.locator(".row:has(.day) div > b");
-  assert.match(await heading.textContent(), /^[A-Z][a-zì]+ \d/);
+  assert.match(await heading.textContent(), /^Martedì 24 novembre/);
   assert.equal(await heading.evaluate((b) => getComputedStyle(b, "::first-letter").textTransform), "none");
 });
 
