@@ -1,7 +1,7 @@
 // The ballot of a blind vote: take the paper, wait until the box is unlocked, and cast it. From the unlocking on, a
 // voter with a paper sends no request with a cookie here, because its time would tell whose ballot follows.
 import type { ComponentChildren } from "preact";
-import { useEffect, useId, useRef, useState } from "preact/hooks";
+import { useEffect, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { useAsked } from "../api";
 import { OwnReceipt } from "../choosing/receipt";
 import { Choose } from "../choosing/secretchoice";
@@ -89,7 +89,7 @@ function Cast({ desk, who, slot, paper, now }: PaperProps & { paper: Signed; now
     [moves, setMoves] = useState(unlocked ? 0 : 1), // the button that was pressed is gone, so the focus moves here
     status = useRef<HTMLParagraphElement>(null),
     doing = useDoing();
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (moves > 0) status.current?.focus();
   }, [moves]);
   useEffect(() => {

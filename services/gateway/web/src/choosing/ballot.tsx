@@ -1,6 +1,6 @@
 // The ballot of a vote among several options, for the person here and for those who gave them a proxy. Like every
 // ballot it stays in the outbox until the server has recorded it.
-import { useEffect, useId, useRef, useState } from "preact/hooks";
+import { useEffect, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { ask, useAsked, useSlowly } from "../api";
 import { aboutAdvice, aboutBallot } from "../deciding/ballots";
 import { Choices } from "../deciding/choices";
@@ -84,7 +84,7 @@ function Slip({ desk, e, now, own }: SlipProps) {
       .unsent.value.filter((u) => u.about === about)
       .at(-1),
     recorded = sent ?? own?.selection;
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (done > 0) status.current?.focus();
   }, [done]);
   useEffect(() => {

@@ -2,7 +2,7 @@
 // shows its content, not even this one. It can be replaced until the close.
 import { effect, untracked } from "@preact/signals";
 import { Fragment } from "preact";
-import { useEffect, useId, useRef, useState } from "preact/hooks";
+import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { aboutBallot } from "../deciding/ballots";
 import { ballotsOf, isChanging, noteChanging, noteInBox } from "../deciding/box";
 import { type Desk, castBy, of } from "../deciding/desk";
@@ -131,7 +131,7 @@ function Slip({ desk, e, now, own }: SlipProps) {
     there = ballotsOf(desk.d).some((b) => b.participant === who),
     isUnsure = isChanging(desk.id, who),
     voted = there || isUnsure || waiting !== undefined;
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (done > 0) status.current?.focus();
   }, [done]);
   const dismiss = () => {

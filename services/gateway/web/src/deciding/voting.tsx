@@ -87,7 +87,7 @@ export function Ballot({ desk, e, own, advice, answers, done: leave }: BallotPro
   const stands = standingOf(outbox().unsent.value.filter((u) => u.about === about), shownOf(recorded, sent, answers));
   const isWithheld = (own as OwnBallotJson | undefined)?.withheld, isDue = stands.is === "none" && !isWithheld;
   const [done, setDone] = useState(0), heading = useId();
-  useEffect(() => { if (done > 0) status.current?.focus(); }, [done]);
+  useLayoutEffect(() => { if (done > 0) status.current?.focus(); }, [done]);
   const finish = (choice: Given, arrived: boolean) => {
     const before = (recorded as { choice?: Given } | undefined)?.choice;
     if (arrived) setSent({ choice, before: before === "CHOICE_UNSPECIFIED" ? undefined : before, answers });
