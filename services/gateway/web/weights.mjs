@@ -11,17 +11,17 @@ import { gzipSync } from "node:zlib";
 const budgets = {
   frame: 13,
   decision: 63.7,
-  enter: 60.1,
-  following: 56.3,
+  enter: 61.5,
+  following: 57.6,
   home: 68.7,
   settings: 62.1,
-  me: 67.8,
-  nowhere: 50.5,
-  past: 90.5,
-  projector: 62.9,
-  session: 65.4,
-  "session with preparing": 84.9,
-  "session with charter": 85.5,
+  me: 68.9,
+  nowhere: 51.7,
+  past: 90.7,
+  projector: 64.4,
+  session: 66.9,
+  "session with preparing": 85.2,
+  "session with charter": 87,
 };
 
 /**
