@@ -49,8 +49,10 @@ func TestDeviceKindFromUserAgent(t *testing.T) {
 		"Mozilla/5.0 (Linux; Android 14; Tab) Safari":                       "tablet",
 		"Mozilla/5.0 (iPad; CPU OS 17_0)":                                   "tablet",
 		"Mozilla/5.0 (X11; Linux x86_64)":                                   "computer",
-		"curl/8.5.0":                                                        "program",
-		"":                                                                  "program",
+		"Mozilla/5.0 (Tablet; rv:121.0) Firefox/121.0":                      "tablet",
+		"Mozilla/5.0 (iPhone; CPU iPhone OS 17_0)":                          "phone",
+		"curl/8.5.0": "program",
+		"":           "program",
 	} {
 		if got := deviceKind(agent); got != want {
 			t.Errorf("deviceKind(%q) = %s, want %s", agent, got, want)

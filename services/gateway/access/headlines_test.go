@@ -1,61 +1,74 @@
-package access_test
+package access
 
 import (
+	"strings"
 	"testing"
 
-	"google.golang.org/protobuf/proto"
-
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/gateway/access"
 )
 
-func TestProgramsReadCautionsWithoutDecisions(t *testing.T) {
+// See docs/rules/readers.md, "What members read".
+func TestMembersHeadlinesCountNoServiceUsers(t *testing.T) {
 	t.Parallel()
 
-	req := &apiv1.ListHeadlinesRequest{Workspace: "dsm", WithRows: true}
-	program := access.Caller{
-		APITokenID: "dashboard", Memberships: []*apiv1.Membership{{Workspace: "dsm", Grant: apiv1.Grant_GRANT_READ}},
+	const (
+		basis, bareBasis = `{decisions: 4 users: 3 people: 9 users_incomplete: true vouching: {}}`, `{decisions: 4}`
+		withheld         = ` blind_spots: {code: "sides"} sides_withheld: true ballots_withheld: true`
+	)
+	for _, test := range []struct{ name, given, want string }{
+		{"service users", `new_users: {} spread: {} ballots: {} attendance: {people: 9 users: {}}`, `attendance: {people: 9}`},
+		{
+			"the basis", `basis: ` + basis + ` groups: {key: "orari" value: ` + basis + `}`,
+			`basis: ` + bareBasis + ` groups: {key: "orari" value: ` + bareBasis + `}`,
+		},
+		{
+			"cautions",
+			`cautions: [{code: "not_in_time" subject: "users"}, {code: "fragile" subject: "important"}, {code: "not_in_time" subject: "all"}]` +
+				cautions("users_absent not_decided not_seen proposals_failed few_proposals vetoed unanswered few_users new_users "+
+					"light_votes few_turns abstained outvoted decided_alone side_changed no_role not_invited deferred denied"),
+			`cautions: {code: "not_in_time" subject: "all"}` + cautions("no_role not_invited deferred denied"),
+		},
+		{
+			"recounts", `checks: [{code: "important" roles: {}}, {code: "confirmed" roles: {}}, {code: "adopted" roles: {}}]`,
+			`checks: [{code: "important"}, {code: "confirmed"}, {code: "adopted" roles: {}}]`,
+		},
+		{"blind spots", `blind_spots: [{code: "months"}, {code: "few_items"}, {code: "unseen"}, {code: "proposers"}]`, `blind_spots: {code: "months"}`},
+		{
+			"the first page", `first_page: {proposals: {} answers_withheld: true rows: {word: "decisive" parts: {confirmed: 2}} visits: {asked: 3}}`,
+			`first_page: {rows: {word: "decisive" parts: {}} visits: {}}`,
+		},
+	} {
+		checkReaders(t, test.name, func(r Reader, list *apiv1.ListHeadlinesResponse) { r.RedactHeadlines(list); list.Path = nil },
+			`basis: `+basis+` headlines: {`+test.given+`}`, becomes{members: `basis: ` + bareBasis + ` headlines: {` + test.want + withheld + `}`})
 	}
-	reader := access.NewRequest(program, nil, req).Reader()
 
-	access.RestrictHeadlines(&reader, req)
-	if req.WithRows || !req.Period.GetForEvaluators() {
-		t.Errorf("request = %v, want one for evaluators, without rows", req)
-	}
-
-	share := &apiv1.TableShare{N: 18, Of: 18}
-	caution := &apiv1.Caution{
-		Code: "proposals_failed", Share: share, Decisions: []string{"csm:s:d"}, Items: []string{"csm:i"}, Answer: "Ada",
-	}
-	reader.RedactHeadlines(&apiv1.ListHeadlinesResponse{Headlines: []*apiv1.Headline{{Cautions: []*apiv1.Caution{caution}}}})
-	if want := (&apiv1.Caution{Code: "proposals_failed", Share: share}); !proto.Equal(caution, want) {
-		t.Errorf("caution = %v, want %v", caution, want)
-	}
+	const steps = `[{code: "raised" reached: 7}, {code: "seen" reached: 1}]`
+	const path, barePath = `path: {all: ` + steps + ` users: ` + steps + ` others: ` + steps + `}`,
+		`path: {all: {code: "raised" reached: 7} departments_without_sides: 1}`
+	checkReaders(t, "the path", Reader.RedactHeadlines, path+`headlines: {`+path+`}`,
+		becomes{members: barePath + `headlines: {` + barePath + withheld + `}`})
 }
 
-func TestMembersReadThePathWithoutSides(t *testing.T) {
+func cautions(codes string) string {
+	return ` cautions: {code: "` + strings.ReplaceAll(codes, " ", `"} cautions: {code: "`) + `"} `
+}
+
+func TestTokenReadsTotalsWithoutSingleDecisions(t *testing.T) {
 	t.Parallel()
 
-	steps := func() []*apiv1.PathStep {
-		return []*apiv1.PathStep{{Code: "raised", Reached: 7}, {Code: "seen", Reached: 1}}
-	}
-	headline := &apiv1.Headline{
-		Path: &apiv1.Path{All: steps(), Users: steps(), Others: steps()},
-		Cautions: []*apiv1.Caution{
-			{Code: "users_absent"}, {Code: "not_decided"}, {Code: "not_seen"},
-			{Code: "not_in_time", Subject: "users"}, {Code: "not_in_time", Subject: "all"},
-		},
-		BlindSpots: []*apiv1.BlindSpot{{Code: "months"}, {Code: "few_items"}, {Code: "unseen"}},
-	}
-	list := &apiv1.ListHeadlinesResponse{Headlines: []*apiv1.Headline{headline}, Path: proto.CloneOf(headline.Path)}
-	access.Reader{}.RedactHeadlines(list)
+	const given = `headlines: [{}, {first_page: {}}, {
+		cautions: {code: "proposals_failed" share: {n: 18 of: 18} decisions: "orari:s:d" items: "orari:i" wordings: {key: "orari:i"} answer: "Ada"}
+		first_page: {
+			rows: {parts: {decisions: 2 latest: {}}} next_steps: {code: "answer" decision: {}} proposals: {raised: 2 listed: {}}
+			longest_waits: {decision: "orari:s:d" wording: "Open" label: "D1" tally: {} at: {}}
+			visits: {day: "2026-03-05" evaluator: "Eva" organisation: "Region" right_given_by: "Ada" right_given_by_operator: true denied_decisions: "orari:s:d"}}}]`
+	const forTokens = `headlines: [{}, {first_page: {}}, {
+		cautions: {code: "proposals_failed" share: {n: 18 of: 18}}
+		first_page: {rows: {parts: {decisions: 2}} next_steps: {code: "answer"} proposals: {raised: 2} longest_waits: {at: {}} visits: {day: "2026-03-05"}}}]`
 
-	path := &apiv1.Path{All: steps()[:1], DepartmentsWithoutSides: 1}
-	want := &apiv1.ListHeadlinesResponse{Path: path, Headlines: []*apiv1.Headline{{
-		Path: path, Cautions: []*apiv1.Caution{{Code: "not_in_time", Subject: "all"}},
-		BlindSpots: []*apiv1.BlindSpot{{Code: "months"}, {Code: "sides"}}, SidesWithheld: true, BallotsWithheld: true,
-	}}}
-	if !proto.Equal(list, want) {
-		t.Errorf("headlines = %v, want %v", list, want)
+	for kind, want := range map[kinds]string{aFiguresToken: forTokens, anEvaluator: given, theOperator: given} {
+		list := parse[*apiv1.ListHeadlinesResponse](t, given)
+		kind.reader().RedactHeadlines(list)
+		checkMessage(t, kind.String(), list, want)
 	}
 }

@@ -3,9 +3,7 @@ package access
 import (
 	"testing"
 
-	"google.golang.org/protobuf/encoding/prototext"
 	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/types/known/timestamppb"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
@@ -54,6 +52,20 @@ func TestEvaluatorGetsNoListOfHerOwnGroup(t *testing.T) {
 			&apiv1.FirstPage{},
 			`proposals: {raised: 2 listed: [{item: "own:a"}, {item: "other:a"}]}`, `proposals: {raised: 2 listed: {item: "other:a"}}`,
 		},
+		"another department's table of people": {
+			&apiv1.PeopleTable{},
+			`workspace: "b" groups: {table: {initiative: "own"}}`, `workspace: "b" groups: {table: {initiative: "own"}}`,
+		},
+		"a table that was incomplete": {&apiv1.PeopleTable{}, `workspace: "b" incomplete: true`, `workspace: "b" incomplete: true`},
+		"another group's roles": {
+			&apiv1.LedgerRow{},
+			`roles: {initiative: "other" roles: {participant: "bea" flags: "agenda_others"}}`,
+			`roles: {initiative: "other" roles: {participant: "bea" flags: "agenda_others"}}`,
+		},
+		"another group's unanswered advice": {
+			&apiv1.ListFindingsResponse{},
+			`findings: {code: "advice_unanswered" item: "other:a"}`, `findings: {code: "advice_unanswered" item: "other:a"}`,
+		},
 		"refused proposals": {&apiv1.GetFiguresResponse{}, `refused_items: ["own:a", "other:a"]`, `refused_items: "other:a"`},
 		"cautions": {
 			&apiv1.Headline{},
@@ -65,29 +77,41 @@ func TestEvaluatorGetsNoListOfHerOwnGroup(t *testing.T) {
 			`findings: [{code: "advice_unanswered" item: "own:a"}, {code: "rerun" item: "own:a"}]`, `findings: {code: "rerun" item: "own:a"}`,
 		},
 	} {
-		got, want := proto.Clone(test.response), proto.Clone(test.response)
-		for text, message := range map[string]proto.Message{test.given: got, test.want: want} {
-			if err := prototext.Unmarshal([]byte(text), message); err != nil {
-				t.Fatalf("%s: %v", name, err)
-			}
-		}
-
+		got := parseLike(t, test.response, test.given)
 		request := &apiv1.ListHeadlinesRequest{Workspace: "dsm"}
 		NewRequest(evaluatorWithSeats, nil, request).Reader().LeaveOutOwnGroups(request, got)
-		if !proto.Equal(got, want) {
-			t.Errorf("%s: got %v, want %v", name, got, want)
-		}
+		checkMessage(t, name, got, test.want)
 	}
 }
 
-func TestCitedRolesKeepTheirFlags(t *testing.T) {
+func TestOnlyCitedRolesKeepWhoProposed(t *testing.T) {
 	t.Parallel()
 
-	request := &apiv1.ListRolesRequest{Workspace: "dsm", UsersOnly: true, KnownAt: &timestamppb.Timestamp{Seconds: 1}}
-	decision := &apiv1.DecisionRoles{Initiative: "own", Roles: []*apiv1.Judgement{{Flags: []string{"agenda_others"}}}}
-
-	NewRequest(evaluatorWithSeats, nil, request).Reader().LeaveOutOwnGroups(request, decision)
-	if got := decision.Roles[0].Flags; len(got) != 1 {
-		t.Errorf("flags = %v, want agenda_others, which the checksum covers", got)
+	const whole, bare = `initiative: "own" roles: {flags: "agenda_others"}`, `initiative: "own" roles: {}`
+	memberOnly := personWith(evaluatorWithSeats.Memberships[1])
+	for _, test := range []struct {
+		name          string
+		caller        Caller
+		request, want string
+	}{
+		{"a citation, whose checksum covers the flag", evaluatorWithSeats, `users_only: true known_at: {}`, whole},
+		{"today's roles", evaluatorWithSeats, `users_only: true`, bare},
+		{"everyone's roles", evaluatorWithSeats, `known_at: {}`, bare},
+		{"one person's roles", evaluatorWithSeats, `users_only: true known_at: {} who: "bea"`, bare},
+		{"a member is left to the method's redaction", memberOnly, `initiative: "own"`, whole},
+	} {
+		request := parse[*apiv1.ListRolesRequest](t, `workspace: "dsm" `+test.request)
+		decision := parse[*apiv1.DecisionRoles](t, whole)
+		NewRequest(test.caller, nil, request).Reader().LeaveOutOwnGroups(request, decision)
+		checkMessage(t, test.name, decision, test.want)
 	}
+}
+
+func TestEvaluatorWithoutASeatGetsTheWholeTable(t *testing.T) {
+	t.Parallel()
+
+	const whole = `groups: {table: {initiative: "orari"}}`
+	table := parse[*apiv1.PeopleTable](t, whole)
+	anEvaluator.reader().LeaveOutOwnGroups(aboutOurGroup(), table)
+	checkMessage(t, "table", table, whole)
 }

@@ -1,25 +1,16 @@
 package access
 
-import (
-	"slices"
-	"testing"
+import "testing"
 
-	apiv1 "tavolo/proto/tavolo/api/v1"
-)
-
-func TestPersonsProof_HidesTheObjectionFromEvaluators(t *testing.T) {
+func TestMembersReadNoTableOfPeople(t *testing.T) {
 	t.Parallel()
 
-	explanation := &apiv1.WhyResponse{Judgement: &apiv1.Judgement{Participant: "ada"}, Proof: []*apiv1.Proof{
-		{Events: []string{"ballot_cast", "act_recorded"}}, {Events: []string{"voting_closed"}}, {Events: []string{"act_recorded"}},
-	}}
-	Reader{Audience: Audience{IsEvaluator: true}}.RedactRoleExplanation(explanation)
-
-	var got []string
-	for _, commit := range explanation.Proof {
-		got = append(got, commit.Events...)
-	}
-	if want := []string{"ballot_cast", "voting_closed", "act_recorded"}; !slices.Equal(got, want) {
-		t.Errorf("events = %v, want %v", got, want)
-	}
+	const rest = ` users: {} spread: {} decisions_withheld: 2 workspace: "dsm"`
+	checkReaders(t, "people's roles", Reader.RedactPersonRoles, `people: {who: "u4" number: 7}`+rest, becomes{
+		members: `workspace: "dsm" withheld: true`, evaluators: `people: {who: "persona 7" number: 7}` + rest,
+	})
+	checkReaders(t, "table of people", Reader.RedactPeopleTable, `workspace: "dsm" groups: {} rows: {} decisions: 3 incomplete: true`,
+		becomes{members: `workspace: "dsm" withheld: true`})
+	checkReaders(t, "who decided", Reader.RedactEvaluatedDecisions, `decisions: {kind: "vote" deciders: {people: 5 users: 1}}`,
+		becomes{members: `decisions: {kind: "vote"}`})
 }

@@ -20,15 +20,79 @@ func TestHideSides_AppliesToMembersAndStandIns(t *testing.T) {
 		participant string
 		isHidden    bool
 	}{
-		"member":        {member, "me", true},
-		"stand-in":      {standIn.Reader(), "me", true},
-		"live document": {Reader{}, "", true},
-		"facilitator":   {facilitator, "", false},
-		"evaluator":     {evaluator, "", false},
+		"member":          {member, "me", true},
+		"stand-in":        {standIn.Reader(), "me", true},
+		"admitted device": {anAdmittedDevice.reader(), "", true},
+		"live document":   {Reader{}, "", true},
+		"facilitator":     {facilitator, "", false},
+		"evaluator":       {evaluator, "", false},
 	} {
 		participant, isHidden := bus.Member(test.reader.HideSides(t.Context()))
 		if participant != test.participant || isHidden != test.isHidden {
 			t.Errorf("%s: Member = %q, %v; want %q, %v", name, participant, isHidden, test.participant, test.isHidden)
 		}
 	}
+}
+
+// See docs/rules/promises.md, "What members read about sides".
+func TestMembersGetNumbersOnlyOfCountedSides(t *testing.T) {
+	t.Parallel()
+
+	const countsSides = `charter: {rule: {method: METHOD_CONSTITUENCIES constituencies: {}}} `
+	for vote, want := range map[string]kinds{
+		`charter: {rule: {method: METHOD_MAJORITY}} count: {}`: facilitators | evaluators,
+		countsSides:                                   readers,
+		countsSides + `show_of_hands: true`:           facilitators | evaluators,
+		countsSides + `show_of_hands: true count: {}`: readers,
+	} {
+		view := parse[*apiv1.DecisionView](t, vote)
+		checkWho(t, "gets numbers by side of "+vote, want, func(kind kinds) bool {
+			return kind&readers != 0 && kind.reader().GetsFiguresBySide(view)
+		})
+	}
+}
+
+func TestOwnRoleIsNoRoleOfASide(t *testing.T) {
+	t.Parallel()
+
+	own, side := &apiv1.Judgement{Participant: "me"}, &apiv1.Judgement{Who: "users:strict"}
+	if waiting, released := HasRolesOfSides([]*apiv1.Judgement{own}), HasRolesOfSides([]*apiv1.Judgement{own, side}); waiting || !released {
+		t.Errorf("HasRolesOfSides = %t without a side's role and %t with one, want false and true", waiting, released)
+	}
+}
+
+func TestFindingsCountNoPeopleForMembers(t *testing.T) {
+	t.Parallel()
+
+	for _, test := range []struct{ name, given, forMembers, forEvaluators string }{
+		{"about no side", `{code: "rerun" evidence: 3}`, `{code: "rerun" evidence: 3}`, `{code: "rerun" evidence: 3}`},
+		{
+			"what a side's role says anyway", `{code: "token_vote" groups: "users:strict" people: 1 evidence: 3}`,
+			`{code: "token_vote" groups: "users:strict"}`, `{code: "token_vote" groups: "users:strict" people: 1}`,
+		},
+		{"a count of people", `{code: "entitled_absent" people: 1 evidence: 3}`, ``, `{code: "entitled_absent" people: 1}`},
+		{"whose advice it was", `{code: "advice_unanswered" groups: "users:strict" evidence: 3}`, ``, `{code: "advice_unanswered" groups: "users:strict"}`},
+		{"an outcome that changed", `{code: "outcome_changed" evidence: 3}`, ``, `{code: "outcome_changed" evidence: 3}`},
+		{
+			"how many objected", `{code: "objection_dismissed" groups: "users:strict" people: 2 evidence: 3}`,
+			`{code: "objection_dismissed" groups: "users:strict"}`, `{code: "objection_dismissed" groups: "users:strict"}`,
+		},
+	} {
+		checkReaders(t, test.name, Reader.RedactFindings, `findings: [`+test.given+`]`, becomes{
+			members: `findings: [` + test.forMembers + `]`, evaluators: `findings: [` + test.forEvaluators + `]`,
+		})
+	}
+}
+
+func TestMembersFiguresAreAboutCarryingOut(t *testing.T) {
+	t.Parallel()
+
+	const carriedOut = `as_of: {seconds: 1} known_at: {seconds: 2} implemented: {n: 3} overdue: "a" implementation_refused: "b"
+		median_delay: 4 with_date: 5 due_later: 6 `
+	checkReaders(t, "figures", Reader.RedactFigures, carriedOut+`success: {} voice: 1 turns: {} agenda: {} refused_items: "orari:i"`,
+		becomes{members: carriedOut + `ballots_withheld: true success_withheld: true sides_withheld: true`})
+
+	checkReaders(t, "trends", Reader.RedactTrends,
+		`series: {points: {implemented: {} conditional_success: {} answered: {} turns: {} agenda: {} days_to_admission: 2 admitted: 1}}`,
+		becomes{members: `series: {points: {implemented: {} success_withheld: true sides_withheld: true}}`})
 }
