@@ -57,6 +57,7 @@ func TestStandInHasAFacilitatorsRightsInOneMeeting(t *testing.T) {
 			&commandv1.AdoptMinutes{Workspace: "dsm", Session: "orari:s", InSession: "orari:t"}, false, notPermitted,
 		},
 		{"her minutes, outside any meeting", leadsMeeting, standIn, leading, parse[*commandv1.AdoptMinutes](t, inMeeting), true, ""},
+		{"a task without a decision", leadsMeeting, standIn, leading, parse[*commandv1.TakeTask](t, inMeeting), true, ""},
 		{"an item, while she leads", leadsMeeting, standIn, leading, withdrawal, true, ""},
 		{"an item, without the lead", ``, standIn, leading, withdrawal, false, notPermitted},
 		{"a method for facilitators only", leadsMeeting, standIn, &Method{Grant: mayFacilitate}, closing, false, notPermitted},
@@ -216,8 +217,9 @@ func TestMemberAsksToLeadOnlyWithoutALeader(t *testing.T) {
 			guard.OpenMeetings = openPages{test.actor}
 		}
 		guard.RecordLeaderActivity(NewRequest(Caller{Account: test.actor}, &Method{Grant: test.needed}, aboutOurGroup()))
-		guard.setClock(test.ago)
+		guard.setClock(min(test.ago, 3*time.Minute))
 		guard.RecordLeaderActivity(NewRequest(Caller{Account: "someone else"}, &Method{Grant: mayFacilitate}, aboutOurGroup()))
+		guard.setClock(test.ago)
 		views.answer(test.meeting)
 
 		command, err := ask(guard)

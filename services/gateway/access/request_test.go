@@ -124,7 +124,10 @@ func TestQueryOfAllDepartmentsNeedsAllGrants(t *testing.T) {
 		"dsm/": {
 			&apiv1.ListRoleLedgerRequest{Workspace: "dsm"}, &apiv1.GetTable3Request{Workspace: "dsm"},
 			&apiv1.ListFindingsRequest{Workspace: "dsm"}, &apiv1.GetFiguresRequest{Workspace: "dsm"},
+			// The filter must not lend its rights to the department that is named.
+			&apiv1.GetFiguresRequest{Workspace: "dsm", Period: &apiv1.EvidencePeriod{Departments: []string{"other"}}},
 		},
+		"/orari": {&apiv1.ListRoleLedgerRequest{Initiative: "orari", Period: period}},
 		"dsm/orari": {
 			&apiv1.ListRoleLedgerRequest{Workspace: "dsm", Initiative: "orari"},
 			&apiv1.ListRoleLedgerRequest{Workspace: "dsm", Session: "orari:s1"},

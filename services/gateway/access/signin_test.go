@@ -242,6 +242,18 @@ func TestAnswerOlderThanAWithdrawalIsNotCached(t *testing.T) {
 	}
 }
 
+func TestCacheOfCallersHasALimit(t *testing.T) {
+	t.Parallel()
+
+	var cache callerCache
+	for i := range maxCachedCallers + 1 {
+		cache.put([32]byte{byte(i), byte(i >> 8)}, Caller{}, noon, 0)
+	}
+	if got := len(cache.byToken); got > maxCachedCallers {
+		t.Errorf("the cache has %d callers, want at most %d", got, maxCachedCallers)
+	}
+}
+
 func TestBearerTokenAllowsOneThing(t *testing.T) {
 	guard := newGuard(t)
 	guard.OperatorToken = "operator"
