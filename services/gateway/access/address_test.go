@@ -66,7 +66,7 @@ func TestPublicURLIsAPlainWebOrigin(t *testing.T) {
 	}
 }
 
-func TestOwnHostsAreThisMachineAndThePublicOne(t *testing.T) {
+func TestOwnHostsAreLocalOrThePublicOne(t *testing.T) {
 	t.Parallel()
 
 	local, public := &Guard{}, &Guard{PublicURL: &url.URL{Scheme: "https", Host: "tavolo.example.it:8443"}}

@@ -38,7 +38,7 @@ func TestOnlyThoseInsideAGroupReadItsNames(t *testing.T) {
 	})
 }
 
-func TestOwnGroupsQueryNeedsNoLookUpOfGroups(t *testing.T) {
+func TestQueryOfOwnGroupNeedsNoLookUp(t *testing.T) {
 	t.Parallel()
 
 	if ctx := aMember.request(nil, aboutOurGroup()).WithAudience(t.Context()); !audience.From(ctx).IsInside(audience.Everywhere) {

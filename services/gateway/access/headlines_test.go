@@ -15,6 +15,9 @@ func TestMembersHeadlinesCountNoServiceUsers(t *testing.T) {
 		basis, bareBasis = `{decisions: 4 users: 3 people: 9 users_incomplete: true vouching: {}}`, `{decisions: 4}`
 		withheld         = ` blind_spots: {code: "sides"} sides_withheld: true ballots_withheld: true`
 	)
+	ofTheGroup := cautions("no_role not_invited deferred denied not_carried_out no_due_date reversed left_out unrecorded " +
+		"one_meeting same_meeting fragile totals_only relabelled")
+
 	for _, test := range []struct{ name, given, want string }{
 		{"service users", `new_users: {} spread: {} ballots: {} attendance: {people: 9 users: {}}`, `attendance: {people: 9}`},
 		{
@@ -25,16 +28,20 @@ func TestMembersHeadlinesCountNoServiceUsers(t *testing.T) {
 			"cautions",
 			`cautions: [{code: "not_in_time" subject: "users"}, {code: "fragile" subject: "important"}, {code: "not_in_time" subject: "all"}]` +
 				cautions("users_absent not_decided not_seen proposals_failed few_proposals vetoed unanswered few_users new_users "+
-					"light_votes few_turns abstained outvoted decided_alone side_changed no_role not_invited deferred denied"),
-			`cautions: {code: "not_in_time" subject: "all"}` + cautions("no_role not_invited deferred denied"),
+					"light_votes few_turns abstained outvoted decided_alone side_changed") + ofTheGroup,
+			`cautions: {code: "not_in_time" subject: "all"}` + ofTheGroup,
 		},
 		{
 			"recounts", `checks: [{code: "important" roles: {}}, {code: "confirmed" roles: {}}, {code: "adopted" roles: {}}]`,
 			`checks: [{code: "important"}, {code: "confirmed"}, {code: "adopted" roles: {}}]`,
 		},
-		{"blind spots", `blind_spots: [{code: "months"}, {code: "few_items"}, {code: "unseen"}, {code: "proposers"}]`, `blind_spots: {code: "months"}`},
 		{
-			"the first page", `first_page: {proposals: {} answers_withheld: true rows: {word: "decisive" parts: {confirmed: 2}} visits: {asked: 3}}`,
+			"blind spots", `blind_spots: [{code: "months"}, {code: "few_items"}, {code: "unseen"}, {code: "proposers"}]`,
+			`blind_spots: {code: "months"}`,
+		},
+		{
+			"the first page", `first_page: {proposals: {} answers_withheld: true rows: {word: "decisive"
+				parts: {confirmed: 2}} visits: {asked: 3}}`,
 			`first_page: {rows: {word: "decisive" parts: {}} visits: {}}`,
 		},
 	} {
@@ -57,14 +64,17 @@ func TestTokenReadsTotalsWithoutSingleDecisions(t *testing.T) {
 	t.Parallel()
 
 	const given = `headlines: [{}, {first_page: {}}, {
-		cautions: {code: "proposals_failed" share: {n: 18 of: 18} decisions: "orari:s:d" items: "orari:i" wordings: {key: "orari:i"} answer: "Ada"}
+		cautions: {code: "proposals_failed" share: {n: 18 of: 18} decisions: "orari:s:d" items: "orari:i"
+			wordings: {key: "orari:i"} answer: "Ada"}
 		first_page: {
 			rows: {parts: {decisions: 2 latest: {}}} next_steps: {code: "answer" decision: {}} proposals: {raised: 2 listed: {}}
 			longest_waits: {decision: "orari:s:d" wording: "Open" label: "D1" tally: {} at: {}}
-			visits: {day: "2026-03-05" evaluator: "Eva" organisation: "Region" right_given_by: "Ada" right_given_by_operator: true denied_decisions: "orari:s:d"}}}]`
+			visits: {day: "2026-03-05" evaluator: "Eva" organisation: "Region" right_given_by: "Ada"
+				right_given_by_operator: true denied_decisions: "orari:s:d"}}}]`
 	const forTokens = `headlines: [{}, {first_page: {}}, {
 		cautions: {code: "proposals_failed" share: {n: 18 of: 18}}
-		first_page: {rows: {parts: {decisions: 2}} next_steps: {code: "answer"} proposals: {raised: 2} longest_waits: {at: {}} visits: {day: "2026-03-05"}}}]`
+		first_page: {rows: {parts: {decisions: 2}} next_steps: {code: "answer"} proposals: {raised: 2}
+			longest_waits: {at: {}} visits: {day: "2026-03-05"}}}]`
 
 	for kind, want := range map[kinds]string{aFiguresToken: forTokens, anEvaluator: given, theOperator: given} {
 		list := parse[*apiv1.ListHeadlinesResponse](t, given)

@@ -25,7 +25,7 @@ func forStandIns(grant apiv1.Grant, rules Rules) *Method {
 	return &Method{Grant: grant, Rules: rules}
 }
 
-func TestStandInHasAFacilitatorsRightsInOneMeeting(t *testing.T) {
+func TestStandInFacilitatesOnlyOneMeeting(t *testing.T) {
 	guard := newGuard(t)
 	views := serve(t, guard, query.LedSessions, "")
 	leading, closing := forStandIns(mayFacilitate, Rules{}), parse[*commandv1.CloseSession](t, inMeeting)
@@ -43,7 +43,10 @@ func TestStandInHasAFacilitatorsRightsInOneMeeting(t *testing.T) {
 		{"her meeting", leadsMeeting, standIn, leading, closing, true, ""},
 		{"without the lead", ``, standIn, leading, closing, false, notPermitted},
 		{"another meeting", `sessions: "orari:t"`, standIn, leading, closing, false, notPermitted},
-		{"a vote of her meeting", leadsMeeting, standIn, leading, &commandv1.CastBallots{Workspace: "dsm", Decision: "orari:s:d"}, true, ""},
+		{
+			"a vote of her meeting", leadsMeeting, standIn, leading,
+			&commandv1.CastBallots{Workspace: "dsm", Decision: "orari:s:d"}, true, "",
+		},
 		{
 			"a vote of another meeting", leadsMeeting, standIn, leading,
 			&commandv1.CastBallots{Workspace: "dsm", Decision: "orari:t:d"}, false, notPermitted,
@@ -63,7 +66,10 @@ func TestStandInHasAFacilitatorsRightsInOneMeeting(t *testing.T) {
 		{"a method for facilitators only", leadsMeeting, standIn, &Method{Grant: mayFacilitate}, closing, false, notPermitted},
 		{"a message for facilitators only", leadsMeeting, standIn, notThisMessage, closing, false, notPermitted},
 		{"a method for administrators", leadsMeeting, standIn, forStandIns(mayAdminister, Rules{}), closing, true, notPermitted},
-		{"after she lost the right to take part", leadsMeeting, personWith(seatIn(ourGroup, mayRead)), leading, closing, false, notPermitted},
+		{
+			"after she lost the right to take part", leadsMeeting, personWith(seatIn(ourGroup, mayRead)), leading,
+			closing, false, notPermitted,
+		},
 		{"without a seat", leadsMeeting, personWith(rightIn(ourGroup, mayTakePart)), leading, closing, false, notPermitted},
 		{
 			"together with another group's item", leadsMeeting,
@@ -71,7 +77,10 @@ func TestStandInHasAFacilitatorsRightsInOneMeeting(t *testing.T) {
 			parse[*commandv1.SetAgenda](t, inMeeting+`items: "cucina:i"`), false, notPermitted,
 		},
 		{"what any member may do", leadsMeeting, standIn, forStandIns(mayTakePart, Rules{}), closing, false, ""},
-		{"what members may do in part", leadsMeeting, standIn, forStandIns(mayTakePart, Rules{LimitsMembers: true}), closing, true, ""},
+		{
+			"what members may do in part", leadsMeeting, standIn, forStandIns(mayTakePart, Rules{LimitsMembers: true}),
+			closing, true, "",
+		},
 		{"the same without the lead", ``, standIn, forStandIns(mayTakePart, Rules{LimitsMembers: true}), closing, false, ""},
 	} {
 		views.answer(test.leads)
@@ -131,13 +140,28 @@ func TestStandInDeliversLittleAfterTheClose(t *testing.T) {
 		{"attendance", "orari:s", ledLast + stayed + closed, plain, attendance, false},
 		{"attendance until the end is confirmed", "orari:s", ledLast + stayed + unconfirmed, plain, attendance, true},
 		{"her close", "orari:s", ledLast + stayed + closed, plain, parse[*commandv1.CloseSession](t, inMeeting), true},
-		{"a close that moves the end", "orari:s", ledLast + stayed + closed, plain, parse[*commandv1.CloseSession](t, inMeeting+`ended_at: {}`), false},
-		{"an entry that did not wait", "", ledLast + stayed + closed, outlasting, &commandv1.WithdrawItem{Workspace: "dsm", Item: "orari:i"}, false},
+		{
+			"a close that moves the end", "orari:s", ledLast + stayed + closed, plain,
+			parse[*commandv1.CloseSession](t, inMeeting+`ended_at: {}`), false,
+		},
+		{
+			"an entry that did not wait", "", ledLast + stayed + closed, outlasting,
+			&commandv1.WithdrawItem{Workspace: "dsm", Item: "orari:i"}, false,
+		},
 		{"an entry about another meeting", "orari:t", ledLast + stayed + closed, plain, notes, false},
-		{"the meeting goes on without her lead", "orari:s", ledLast + stayed + `session: {phase: SESSION_PHASE_OPEN}`, plain, notes, false},
+		{
+			"the meeting goes on without her lead", "orari:s", ledLast + stayed + `session: {phase: SESSION_PHASE_OPEN}`,
+			plain, notes, false,
+		},
 		{"no one was a stand-in", "orari:s", stayed + closed, plain, notes, false},
-		{"she passed the lead on", "orari:s", `lead: {changes: [{participant: "me"}, {participant: "bea"}]}` + stayed + closed, plain, notes, false},
-		{"she left", "orari:s", ledLast + closed + `seats: [{participant: "bea" present: true}, {participant: "me"}]`, plain, notes, false},
+		{
+			"she passed the lead on", "orari:s",
+			`lead: {changes: [{participant: "me"}, {participant: "bea"}]}` + stayed + closed, plain, notes, false,
+		},
+		{
+			"she left", "orari:s", ledLast + closed + `seats: [{participant: "bea" present: true}, {participant: "me"}]`,
+			plain, notes, false,
+		},
 	} {
 		views.answer(test.meeting)
 		request := aMember.request(test.method, test.message)

@@ -69,7 +69,8 @@ func TestEvaluatorGetsNoListOfHerOwnGroup(t *testing.T) {
 		"refused proposals": {&apiv1.GetFiguresResponse{}, `refused_items: ["own:a", "other:a"]`, `refused_items: "other:a"`},
 		"cautions": {
 			&apiv1.Headline{},
-			`cautions: [{items: "own:a" decisions: "own:s:d" wordings: {key: "own:a"}}, {subject: "all" items: "own:a"}, {decisions: "own:s:d"}]`,
+			`cautions: [{items: "own:a" decisions: "own:s:d" wordings: {key: "own:a"}}, {subject: "all" items: "own:a"},
+				{decisions: "own:s:d"}]`,
 			`cautions: [{}, {subject: "all" items: "own:a"}, {decisions: "own:s:d"}]`,
 		},
 		"unanswered advice": {

@@ -128,7 +128,7 @@ func TestEvaluatorsLearnThatWordsStayInTheGroup(t *testing.T) {
 		becomes{evaluators: `contributions: [{words_gone: WORDS_GONE_OF_GROUP}, {words_gone: WORDS_GONE_OF_GROUP}, {seconds: 30}]`})
 }
 
-func TestListOfDepartmentsHasOnlyWhatOneMayRead(t *testing.T) {
+func TestDepartmentsListOnlyWhatOneMayRead(t *testing.T) {
 	t.Parallel()
 
 	const (

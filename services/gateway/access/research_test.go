@@ -66,7 +66,10 @@ func TestEvaluatorsFindOnlyWhoAgreesToResearch(t *testing.T) {
 		{"all agree", `{key: "ada" value: 1}, {key: "bea" value: 2}, {key: "carla" value: 3}`, ada + bea + carla, t.Context()},
 		{"one refuses", `{key: "ada" value: 1}, {key: "bea"}, {key: "carla" value: 3}`, ada + carla, t.Context()},
 		{"two refuse", `{key: "ada"}, {key: "bea"}, {key: "carla" value: 3}`, carla, t.Context()},
-		{"a page has no single people", `{key: "ada" value: 1}, {key: "bea"}, {key: "carla" value: 3}`, ``, WithCountsOnly(t.Context())},
+		{
+			"a page has no single people", `{key: "ada" value: 1}, {key: "bea"}, {key: "carla" value: 3}`, ``,
+			WithCountsOnly(t.Context()),
+		},
 	} {
 		views.answer(`numbers: [` + test.numbers + `]`)
 		checkReaders(t, test.name, leaveOut(test.ctx, aboutOurGroup()), ada+bea+carla, becomes{evaluators: test.want})

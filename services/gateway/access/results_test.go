@@ -132,7 +132,8 @@ func TestEvaluatorsReadResultsFromTheThresholdUpwards(t *testing.T) {
 		{"almost all has no counts to hide", ``, almostAll, almostAll},
 		{
 			"answers with names", `anonymity: ANONYMITY_NAMED`,
-			numbers + users + `answered: 20 options: {title: "Yes" people: 10 chosen_by: "ada" bound: COUNT_BOUND_ALMOST_ALL}`, `options: {title: "Yes"}`,
+			numbers + users + `answered: 20 options: {title: "Yes" people: 10 chosen_by: "ada"
+				bound: COUNT_BOUND_ALMOST_ALL}`, `options: {title: "Yes"}`,
 		},
 		{
 			"several options: five chose it, and five did not", ``,
@@ -155,12 +156,13 @@ func TestEvaluatorsReadResultsFromTheThresholdUpwards(t *testing.T) {
 	}
 }
 
-func TestFollowUpHasAResultOnlyAfterExactCounts(t *testing.T) {
+func TestFollowUpResultNeedsExactCounts(t *testing.T) {
 	t.Parallel()
 
 	const (
 		counts = `telling: ANSWER_TELLING_COUNTS `
-		parent = counts + `code: "q1" kind: QUESTION_KIND_SEVERAL answered: 20 options: [{code: "exact" people: 10}, {code: "hidden" people: 18}]`
+		parent = counts + `code: "q1" kind: QUESTION_KIND_SEVERAL answered: 20 options: [{code: "exact" people: 10},
+			{code: "hidden" people: 18}]`
 		result = counts + `answered: 10`
 		tooFew = `telling: ANSWER_TELLING_TOO_FEW`
 	)

@@ -13,7 +13,7 @@ const (
 	usedInGroup      = usedInDepartment + ` initiative: "orari"`
 )
 
-func TestUseOfARightIsNotedExceptForMembers(t *testing.T) {
+func TestUsedRightsAreNotedExceptForMembers(t *testing.T) {
 	people := serve(t, newGuard(t), peoplecall.RecordRightUse, "")
 
 	for kind := range callersByKind {
@@ -51,7 +51,7 @@ func TestOfTwoRightsTheHigherCountsAsUsed(t *testing.T) {
 	}
 }
 
-func TestUseOfARightIsStoredOnceADay(t *testing.T) {
+func TestUsedRightIsStoredOnceADay(t *testing.T) {
 	guard := newGuard(t)
 	people := serve(t, guard, peoplecall.RecordRightUse, "")
 	use := func() { guard.RecordRightsUsed(t.Context(), aFacilitator.request(nil, aboutOurGroup())) }

@@ -33,15 +33,17 @@ func TestRoleRevealsNeitherSideNorBallot(t *testing.T) {
 		power   = ` power: "1/2" shapley: "1/3" `
 		ofVote  = ` flags: ["outvoted", "abstained", "mandate_broken"] `
 		ofSide  = ` flags: ["dual_capacity", "power_by_participation", "weak", "quorum_critical"] `
-		neutral = ` flags: ["overridden", "not_implemented"] `
-		ofWho   = ` flags: ["agenda_others", "recused"] `
+		neutral = ` flags: ["overridden", "not_implemented", "implementation_refused", "superseded_by_electorate", "zero_power",
+			"entitled_absent", "consensus_unverified", "capacity_incomplete", "power_estimated", "power_later", "rule_rewritten"] `
+		ofWho = ` flags: ["agenda_others", "recused"] `
 
 		role          = ` role: "decisive" evidence: 3 `
 		whole         = role + power + ` who: "u4" pivotal: "yes" reason: "advice_adopted"` + ofVote + ofSide + neutral + `}`
 		forMembers    = role + ` reason: "advice_adopted"` + ofVote + neutral + `}`
-		forEvaluators = role + ` who: "persona 7" number: 7 pivotal_withheld: true reason: "advice_given" flags: ["weak", "quorum_critical"]` + neutral + `}`
-		ada, me       = `roles: {participant: "ada" `, `roles: {participant: "me" `
-		users         = `roles: {who: "users:strict" role: "consultative" reason: "advice_adopted"` + power + neutral
+		forEvaluators = role + ` who: "persona 7" number: 7 pivotal_withheld: true reason: "advice_given"
+			flags: ["weak", "quorum_critical"]` + neutral + `}`
+		ada, me = `roles: {participant: "ada" `, `roles: {participant: "me" `
+		users   = `roles: {who: "users:strict" role: "consultative" reason: "advice_adopted"` + power + neutral
 	)
 	checkRoles(t, "another's role", ada+`number: 7`+whole, becomes{
 		facilitators: ada + whole, members: ada + `who: "ada"` + forMembers, evaluators: ada + forEvaluators,
@@ -115,7 +117,8 @@ func TestExplanationRevealsNeitherSideNorBallot(t *testing.T) {
 
 		personForMembers    = ` strength: {` + success + spoke + `}` + rest
 		personForEvaluators = ` who: "persona" pivotal_withheld: true} strength: {` + spoke + `}
-			obstacles: [{reason: "advice_given"}, {reason: "no_vote"}]` + opened + `proof: {sequence: 2 events: "ballot_cast"}` + closed + afterwards
+			obstacles: [{reason: "advice_given"}, {reason: "no_vote"}]` + opened + `proof: {sequence: 2
+				events: "ballot_cast"}` + closed + afterwards
 		side = `judgement: {who: "users:strict" pivotal_withheld: true evidence: [1, 4, 5]}` + obstacles + opened +
 			`proof: [{sequence: 4 events: "voting_closed"}, {sequence: 5 events: "act_recorded"}]`
 	)
@@ -178,7 +181,10 @@ func TestEvaluatorsAskAboutNoObjectorOrRefuser(t *testing.T) {
 		roles, code, asked string
 	}{
 		{"no one objected", false, `decisions: {` + voter + `}`, "", when + `at_least_sequence: 3`},
-		{"someone else objected", false, `decisions: {` + voter + objector + `}`, "role/persons-withheld", when + `at_least_sequence: 3`},
+		{
+			"someone else objected", false, `decisions: {` + voter + objector + `}`, "role/persons-withheld",
+			when + `at_least_sequence: 3`,
+		},
 		{"she agrees to research", true, `decisions: {` + voter + `}`, "", when + `who: "ada" for_research: true`},
 		{"she stays out of research", true, ``, "role/not-judged", when + `who: "ada" for_research: true`},
 	} {

@@ -75,7 +75,10 @@ func TestAdmittedDeviceReadsOnlyWhatItSent(t *testing.T) {
 			"a mark", &apiv1.GetOwnMarkRequest{Workspace: "dsm", Item: "orari:i"}, &apiv1.GetOwnMarkResponse{}, `important: true`, ``,
 			&commandv1.MarkItem{Workspace: "dsm", Item: "orari:i"}, []proto.Message{&commandv1.MarkItem{Workspace: "dsm", Item: "orari:j"}},
 		},
-		{"her supporter", aboutOurGroup(), &apiv1.GetTutoringResponse{}, `tutor: "ada"`, ``, parse[*commandv1.ChooseTutor](t, inGroup), nil},
+		{
+			"her supporter", aboutOurGroup(), &apiv1.GetTutoringResponse{}, `tutor: "ada"`, ``,
+			parse[*commandv1.ChooseTutor](t, inGroup), nil,
+		},
 		{
 			"who chose her, but not who calls", aboutOurGroup(), &apiv1.GetTutoringResponse{},
 			`chosen_by: ["ada", "bea"] called_by: "ada"`, `called_by: "ada"`, nil, []proto.Message{parse[*commandv1.ChooseTutor](t, inGroup)},
@@ -134,7 +137,10 @@ func TestWhichBallotsALimitedDeviceChecks(t *testing.T) {
 	for _, test := range []struct{ name, seat, given, want string }{
 		{"a closed vote", admitted, `decision: "orari:s:e" ` + yes, `decision: "orari:s:e" ` + yes},
 		{"no ballot yet", admitted, open, open},
-		{"what a facilitator entered", admitted, open + yes + `origin: BALLOT_ORIGIN_ENTERED`, open + yes + `origin: BALLOT_ORIGIN_ENTERED`},
+		{
+			"what a facilitator entered", admitted, open + yes + `origin: BALLOT_ORIGIN_ENTERED`,
+			open + yes + `origin: BALLOT_ORIGIN_ENTERED`,
+		},
 		{"what it cast before a merge", admitted + merged, open + yes + `cast_as: "twin"`, open + yes + `cast_as: "twin"`},
 		{"what the first seat cast", admitted + agreed, open + yes + `cast_as: "me"`, open + `cast_as: "me" withheld: true`},
 		{"what the other seat cast", `second_withheld: true`, open + yes + `cast_as: "twin"`, open + `cast_as: "twin" withheld: true`},
@@ -182,7 +188,10 @@ func TestAdmittedDeviceChecksWhatOthersRecorded(t *testing.T) {
 		{"her own answers", own, nil, withheld},
 		{"her answer by card", side + `side_source: {by_card: true}`, nil, `side_source: {by_card: true} withheld: "side"`},
 		{"a question that is still open", unasked + ownResearch, nil, unasked + ownResearch},
-		{"a side that she shows", own + shows + ownShowing, nil, side + ownSide + ownResearch + shows + ownShowing + `withheld: "research"`},
+		{
+			"a side that she shows", own + shows + ownShowing, nil,
+			side + ownSide + ownResearch + shows + ownShowing + `withheld: "research"`,
+		},
 		{"her refusal to show it", hides + ownShowing, nil, ownShowing + `withheld: "capacity_beside_name"`},
 		{"the side that it sent", own, declared(aboutMe), side + ownSide + ownResearch + `withheld: "research"`},
 		{"the consent that it sent", own, stated(aboutMe + research), research + ownSide + ownResearch + `withheld: "side"`},

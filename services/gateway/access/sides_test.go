@@ -64,14 +64,20 @@ func TestOwnRoleIsNoRoleOfASide(t *testing.T) {
 func TestFindingsCountNoPeopleForMembers(t *testing.T) {
 	t.Parallel()
 
+	const ofRoles = `{code: "overridden" groups: "users:strict"}, {code: "unverified_consensus" groups: "users:strict"},
+		{code: "proxy_outside" groups: "users:strict"}, {code: "entitled_absent" groups: "users:strict"}`
 	for _, test := range []struct{ name, given, forMembers, forEvaluators string }{
 		{"about no side", `{code: "rerun" evidence: 3}`, `{code: "rerun" evidence: 3}`, `{code: "rerun" evidence: 3}`},
+		{"what a side's role says anyway", ofRoles, ofRoles, ofRoles},
 		{
-			"what a side's role says anyway", `{code: "token_vote" groups: "users:strict" people: 1 evidence: 3}`,
+			"the same with its people", `{code: "token_vote" groups: "users:strict" people: 1 evidence: 3}`,
 			`{code: "token_vote" groups: "users:strict"}`, `{code: "token_vote" groups: "users:strict" people: 1}`,
 		},
 		{"a count of people", `{code: "entitled_absent" people: 1 evidence: 3}`, ``, `{code: "entitled_absent" people: 1}`},
-		{"whose advice it was", `{code: "advice_unanswered" groups: "users:strict" evidence: 3}`, ``, `{code: "advice_unanswered" groups: "users:strict"}`},
+		{
+			"whose advice it was", `{code: "advice_unanswered" groups: "users:strict" evidence: 3}`, ``,
+			`{code: "advice_unanswered" groups: "users:strict"}`,
+		},
 		{"an outcome that changed", `{code: "outcome_changed" evidence: 3}`, ``, `{code: "outcome_changed" evidence: 3}`},
 		{
 			"how many objected", `{code: "objection_dismissed" groups: "users:strict" people: 2 evidence: 3}`,

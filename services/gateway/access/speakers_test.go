@@ -70,9 +70,15 @@ func TestRecordSaysWhoEnteredABallot(t *testing.T) {
 		ballots, want, refusal string
 	}{
 		{"her own, whatever it claims", aMember.caller(), `{participant: "me" entered_by: "bea"}`, `{participant: "me"}`, ""},
-		{"a proxy's", aMember.caller(), `{participant: "me"}, {participant: "ada" entered_by: "bea"}`, `{participant: "me"}, {participant: "ada"}`, ""},
+		{
+			"a proxy's", aMember.caller(), `{participant: "me"}, {participant: "ada" entered_by: "bea"}`,
+			`{participant: "me"}, {participant: "ada"}`, "",
+		},
 		{"another's proxy", aMember.caller(), `{participant: "bea"}`, ``, forOneself},
-		{"another's, behind her own", aMember.caller(), `{participant: "me"}, {participant: "ada"}, {participant: "carla"}`, ``, forOneself},
+		{
+			"another's, behind her own", aMember.caller(),
+			`{participant: "me"}, {participant: "ada"}, {participant: "carla"}`, ``, forOneself,
+		},
 		{"under her id from before a merge", merged, `{participant: "twin"}`, `{participant: "me"}`, ""},
 		{
 			"a facilitator's, for herself and another", aFacilitator.caller(),
@@ -80,7 +86,10 @@ func TestRecordSaysWhoEnteredABallot(t *testing.T) {
 		},
 		{"an administrator's, who has no seat", anAdministrator.caller(), `{participant: "bea"}`, ``, "gateway/without-seat"},
 		{"hers for no one", anAdministrator.caller(), `{entered_by: "bea"}`, `{}`, ""},
-		{"the operator's", theOperator.caller(), `{participant: "bea" entered_by: "ada"}`, `{participant: "bea" entered_by: "ada"}`, ""},
+		{
+			"the operator's", theOperator.caller(), `{participant: "bea" entered_by: "ada"}`,
+			`{participant: "bea" entered_by: "ada"}`, "",
+		},
 	} {
 		command := parse[*commandv1.CastBallots](t, inDecision+`ballots: [`+test.ballots+`]`)
 		err := guard.Authorize(t.Context(), NewRequest(test.caller, method, command))
@@ -117,7 +126,11 @@ func TestSecretaryWritesForOthersWhilePresent(t *testing.T) {
 		{"a facilitator without the office", aFacilitator, true, ``, ""},
 		{"the secretary, with a method that is not hers", aMember, false, secretary, forOneself},
 		{"the secretary who has left", aMember, true, `seats: {participant: "me" offices: OFFICE_SECRETARY}`, forOneself},
-		{"her neighbour", aMember, true, `seats: [{participant: "me" present: true}, {participant: "bea" present: true offices: OFFICE_SECRETARY}]`, forOneself},
+		{
+			"her neighbour", aMember, true,
+			`seats: [{participant: "me" present: true}, {participant: "bea" present: true offices: OFFICE_SECRETARY}]`,
+			forOneself,
+		},
 	} {
 		views.answer(test.seats)
 		command, err := write(test.kind, test.isForSecretary, "ada")
@@ -143,7 +156,7 @@ func TestFormerSupporterLosesAccessAtOnce(t *testing.T) {
 	views.checkAsked("who chose her", `workspace: "dsm" initiative: "orari" participant: "me" caught_up: true`)
 }
 
-func TestOnlyThoseAtAMeetingAskForABreak(t *testing.T) {
+func TestOnlyThoseAttendingAskForABreak(t *testing.T) {
 	guard := newGuard(t)
 	views := serve(t, guard, query.GetSession, "")
 	const notThere = "gateway/not-at-session"

@@ -15,17 +15,20 @@ func TestEvaluatorsReadWhoVotedButNotHow(t *testing.T) {
 	t.Parallel()
 
 	const voter = `participant: "ada" standing: STANDING_BINDING_VOTE present: true `
-	const side = `constituency: "user" employed_by_department: true speaks_for: "aps" mandate: "vote yes" proxy: {to: "bea" constituency: "user"}`
+	const side = `constituency: "user" employed_by_department: true speaks_for: "aps" mandate: "vote yes"
+		proxy: {to: "bea" constituency: "user"}`
 	for _, test := range []struct{ name, given, want string }{
 		{
 			"ballots and advice",
-			`ballots: {participant: "ada" choice: CHOICE_FOR selection: {} entered_by: "bea"} advice: {participant: "bea" advice: CHOICE_FOR selection: {}}`,
+			`ballots: {participant: "ada" choice: CHOICE_FOR selection: {} entered_by: "bea"}
+				advice: {participant: "bea" advice: CHOICE_FOR selection: {}}`,
 			`ballots: {participant: "ada"} advice: {participant: "bea"}`,
 		},
 		{
 			"electors, and their totals",
 			`electors: [{` + voter + side + `}, {` + voter + `}, {standing: STANDING_CONSULTED}] ballots: [{}, {}, {}] advice: [{}, {}, {}, {}]`,
-			`electors: [{` + voter + `proxy: {to: "bea"}}, {` + voter + `}, {standing: STANDING_CONSULTED}] ballots: [{}, {}, {}] advice: [{}, {}, {}, {}]
+			`electors: [{` + voter + `proxy: {to: "bea"}}, {` + voter + `}, {standing: STANDING_CONSULTED}]
+				ballots: [{}, {}, {}] advice: [{}, {}, {}, {}]
 			headcount: {voters: 2 present: 2 consulted: 1 ballots: 3 advised: 4}`,
 		},
 		{
@@ -45,14 +48,18 @@ func TestEvaluatorsReadWhoVotedButNotHow(t *testing.T) {
 			`open_disputes: {by: "ada"} record_corrections: {reason: "a slip"}`,
 		},
 		{
-			"the group's own", `question: "Open?" passages: {} box: {ballots: 4 blind: {}} lapsed_proxies: {} tasks: {} last_task: 1 correctable: {}`,
+			"the group's own", `question: "Open?" passages: {} box: {ballots: 4 blind: {}} lapsed_proxies: {} tasks: {}
+				last_task: 1 correctable: {}`,
 			`question: "Open?" box: {ballots: 4}`,
 		},
 		{
 			"votes for options", `phase: DECISION_PHASE_CLOSED options: {title: "Monday" votes: 6 advised: 2}`,
 			`phase: DECISION_PHASE_CLOSED options: {title: "Monday"} counts_withheld: true`,
 		},
-		{"an open vote on options withholds nothing yet", `phase: DECISION_PHASE_OPEN options: {}`, `phase: DECISION_PHASE_OPEN options: {}`},
+		{
+			"an open vote on options withholds nothing yet", `phase: DECISION_PHASE_OPEN options: {}`,
+			`phase: DECISION_PHASE_OPEN options: {}`,
+		},
 		{"nor does a decision without ballots", `phase: DECISION_PHASE_CLOSED tally: {}`, `phase: DECISION_PHASE_CLOSED`},
 		{"a single abstention", `tally: {abstain: 1}`, `counts_withheld: true`},
 	} {
