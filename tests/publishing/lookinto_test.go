@@ -71,3 +71,21 @@ func TestTerritoryTellsWhatADepartmentsReportDoes(t *testing.T) {
 		evaluator.ExpectPage(address, nil, http.StatusOK, ofYears+" "+answered)
 	}
 }
+
+func TestRequestsThatWerePassedOnHideNoWaitForTheManagement(t *testing.T) {
+	t.Parallel()
+
+	server, lastYear := StartServer(t, node.Options{Limits: WithoutRateLimits()}), testclock.Now().Year()-1
+	const request = "charter: {rule: {method: agreement}, ratification: merit}"
+	for month := 1; month <= 4; month++ {
+		importPlanning(server, 2, month, fmt.Sprintf("%s, acts: [{kind: passed_on, at: %[2]s, written_at: %[2]s}]",
+			request, fmt.Sprintf("%d-%02d-19T12:00:00Z", lastYear-1, month)))
+	}
+	importPlanning(server, 2, 5, request)
+	evaluator := admit(server, apiv1.Grant_GRANT_READ, "dsm")
+
+	inYear := fmt.Sprintf("?from=%[1]d-01-01&to=%[1]d-12-31", lastYear)
+	for _, address := range []string{"/report" + inYear, "/report" + inYear + "&departments=dsm", "/w/dsm/report" + inYear, "/territory"} {
+		evaluator.ExpectPage(address, nil, http.StatusOK, "A request was passed on to another body", "A request has waited for")
+	}
+}

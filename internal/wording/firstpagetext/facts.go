@@ -137,7 +137,7 @@ func (w Writer) withoutAnswer(page *apiv1.FirstPage) string {
 }
 
 func (w Writer) longestWait(page *apiv1.FirstPage) string {
-	waits, waiting := page.GetLongestWaits(), page.GetRequests().GetWaiting()
+	waits, waiting := KnownWaits(page), page.GetRequests().GetWaiting()
 	var count string
 	if waiting > 0 {
 		count = w.count("page/first-waiting", waiting) + "."

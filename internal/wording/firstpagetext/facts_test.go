@@ -75,6 +75,11 @@ func TestManagement_OwesOnlyItsOwnWaits(t *testing.T) {
 		"The oldest open request has waited *for 9 months* for an answer from the management or another body.": {
 			LongestWaits: []*apiv1.Quote{since(9, "")},
 		},
+		"An earlier request has been waiting *for 19 months*. " +
+			"An earlier request that was passed on to another body has been waiting *for 23 months*.": {
+			LongestWaits: []*apiv1.Quote{since(23, "passed_on"), since(22, "passed_on"), since(21, "passed_on")},
+			NextSteps:    []*apiv1.NextStep{{Code: "answer", Decision: since(19, "waiting")}},
+		},
 		"An earlier request has been waiting *for 22 months*.": {LongestWaits: []*apiv1.Quote{since(22, "waiting")}},
 	} {
 		if got := marked(writer.Management(page)); got != want {

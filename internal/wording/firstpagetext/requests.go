@@ -7,6 +7,7 @@ import (
 
 	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
@@ -37,6 +38,18 @@ var deedKeys = map[decision.Label]string{
 	decision.LabelAccepted: "page/overview-deed-none", decision.LabelAcceptedInPart: "page/overview-deed-none",
 	decision.LabelInProgress: "page/overview-deed-begun", decision.LabelOverdue: "page/overview-deed-overdue",
 	decision.LabelDone: "page/overview-deed-part",
+}
+
+// KnownWaits returns the waits that a first page tells of, the oldest first. Requests that were passed on can fill its
+// list of the longest, so this adds the one whose answer the page asks of the management. It may be there twice.
+func KnownWaits(page *apiv1.FirstPage) []*apiv1.Quote {
+	waits := slices.Clone(page.GetLongestWaits())
+	for _, step := range page.GetNextSteps() {
+		if step.Code == string(evidence.NextAnswer) && step.Decision != nil {
+			waits = append(waits, step.Decision)
+		}
+	}
+	return waits
 }
 
 // OpenWaits gives the longest wait for the management, and the longest for another body. A signed file does not tell

@@ -58,6 +58,11 @@ func TestConcernsAreTheSameInEveryReport(t *testing.T) {
 			"A request was passed on to another body, and has waited for 40 days for an answer. " +
 				"A request has waited for 20 days for an answer.",
 		},
+		"a decision to hear again is no wait": {
+			func(d *apiv1.Headline) {
+				d.FirstPage.NextSteps = []*apiv1.NextStep{{Code: "hear", Decision: waitOf(40, "done")}}
+			}, "",
+		},
 		"a signed file's wait": {
 			withWaits(waitOf(40, "")), "A request has waited for 40 days for an answer, from the management or another body.",
 		},

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"tavolo/internal/wording/firstpagetext"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -25,7 +26,7 @@ func (in *TerritoryInput) loadWaits(ctx context.Context, api export.SummaryClien
 		if err != nil {
 			return err
 		}
-		in.ownWaits[d.ID] = own.GetFirstPage().GetLongestWaits()
+		in.ownWaits[d.ID] = firstpagetext.KnownWaits(own.GetFirstPage())
 	}
 	return nil
 }

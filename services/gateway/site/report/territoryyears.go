@@ -102,7 +102,7 @@ func (r territoryReport) nameCell(d firstpagetext.Department) doc.Line {
 func (r report) openWaits(d firstpagetext.Department) string {
 	waits, isOwn := r.input.ownWaits[d.ID]
 	if !isOwn {
-		waits = d.Page().GetLongestWaits()
+		waits = firstpagetext.KnownWaits(d.Page())
 	}
 	return r.words().AsOf(d).OpenWaits(waits)
 }
