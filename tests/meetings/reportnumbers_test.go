@@ -69,7 +69,7 @@ func TestReportsFirstPageHasThePagesNumbers(t *testing.T) {
 		want = append(want, fmt.Sprintf(`\D%d %s`, n, words))
 	}
 
-	opening := regexp.MustCompile(`on the plans of 16 departments was [^.]+\.`)
+	opening := regexp.MustCompile(`on the plans of (\d+ of )?16 departments was [^.]+\.`)
 	roles := func(year int) string {
 		_, list, _ := strings.Cut(opening.FindString(withoutMarkup(read("/territory", year))), " was ")
 		return regexp.QuoteMeta(list)

@@ -16,8 +16,14 @@ var onMatterInDepartmentsKeys = map[eventv1.Matter]string{
 	eventv1.Matter_MATTER_GROUP: "page/year-on-group",
 }
 
-// RolesInYear is the sentence that opens a territory. parts has the year's decisions on the matter, in all the departments.
-func (w Writer) RolesInYear(year string, matter eventv1.Matter, departments int, parts []*apiv1.RowPart) Text {
+var onMatterInSomeDepartmentsKeys = map[eventv1.Matter]string{
+	eventv1.Matter_MATTER_PLANS: "page/year-on-plans-of", eventv1.Matter_MATTER_SERVICE: "page/year-on-service-of",
+	eventv1.Matter_MATTER_GROUP: "page/year-on-group-of",
+}
+
+// RolesInYear is the sentence that opens a territory. parts has the year's decisions on the matter, which some of all the
+// departments took.
+func (w Writer) RolesInYear(year string, matter eventv1.Matter, deciding, all int, parts []*apiv1.RowPart) Text {
 	roles := w.roleList(parts)
 	if roles == "" {
 		return nil
@@ -27,7 +33,11 @@ func (w Writer) RolesInYear(year string, matter eventv1.Matter, departments int,
 	if w.Broad {
 		key = "page/year-roles-broad"
 	}
-	return emphasized(w.say(key, "year", year, "on", w.say(onMatterInDepartmentsKeys[matter], "n", departments), "list", roles))
+	on := w.say(onMatterInDepartmentsKeys[matter], "n", all)
+	if deciding < all {
+		on = w.say(onMatterInSomeDepartmentsKeys[matter], "n", deciding, "all", all)
+	}
+	return emphasized(w.say(key, "year", year, "on", on, "list", roles))
 }
 
 // Roles returns a text such as "decisive in 2 of 3 decisions and consultative in 1". It is "" without decisions.

@@ -139,10 +139,7 @@ func (r report) yearBefore(t tally, countsDepartments bool) string {
 			return sentences(r.Say("page/report-year-before", "year", name, "list", roles), r.missingIn(year, total))
 		}
 
-		deciding := t.where(func(d firstpagetext.Department) bool {
-			return len(yearRow{department: d.ID, matter: t.matter}.in(year).GetParts()) > 0
-		})
-		departments := r.Say("page/report-in-departments", "n", len(deciding))
+		departments := r.Say("page/report-in-departments", "n", total.decidingDepartments)
 		return sentences(r.Say("page/report-year-before-in", "year", name, "departments", departments, "list", roles),
 			r.missingIn(year, total))
 	}

@@ -13,6 +13,8 @@ import (
 // yearTotal is the decisions of some departments in one year.
 type yearTotal struct {
 	parts []*apiv1.RowPart
+	// decidingDepartments counts those that have a decision.
+	decidingDepartments int
 	// missingDepartments counts the signed files that lack the year, which is not zero.
 	missingDepartments uint32
 }
@@ -22,6 +24,9 @@ func totalOf(rows []yearRow, year *apiv1.YearCounts) (total yearTotal) {
 		counted := row.in(year)
 		if counted == nil {
 			total.missingDepartments++
+		}
+		if len(counted.GetParts()) > 0 {
+			total.decidingDepartments++
 		}
 		total.parts = append(total.parts, counted.GetParts()...)
 	}
@@ -51,8 +56,7 @@ func (r report) openingYear(years []*apiv1.YearCounts) *apiv1.YearCounts {
 // openingSentence counts the roles in one year. The rows are on the same matter.
 func (r report) openingSentence(rows []yearRow, year *apiv1.YearCounts) doc.Block {
 	total := totalOf(rows, year)
-	covered := len(rows) - int(total.missingDepartments)
-	sentence := doc.Emphasized(r.words().RolesInYear(r.yearName(year), rows[0].matter, covered, total.parts))
+	sentence := doc.Emphasized(r.words().RolesInYear(r.yearName(year), rows[0].matter, total.decidingDepartments, len(rows), total.parts))
 	if missing := r.missingFrom(total); missing != "" {
 		sentence = sentence.Add(" " + missing)
 	}

@@ -72,10 +72,29 @@ func TestTerritoryOpensWithItsYearsAndCautions(t *testing.T) {
 	page := doctest.HTML(t, "en", doc.Document{Blocks: r.overview(r.departments(), plans)})
 	doctest.WantTexts(t, "page", page, "/w/a/audit/decisions?from=2026-01-01&amp;matter=plans&amp;to=2026-12-31")
 	doctest.WantNoTexts(t, "page", page, "/w/b/", `<details class="rest">`, "sign-counts", "who came")
-	doctest.WantTexts(t, "page", page, "In 2026 (so far), the role of service users on the plans of 1 department was "+
+	doctest.WantTexts(t, "page", page, "In 2026 (so far), the role of service users on the plans of 1 department of 2 was "+
 		"<strong>consultative in 3 of 4 decisions</strong> and “no say” in 1. 1 department is missing.",
 		"Items proposed by service users (2026)", "or not in the file", "/departments.csv",
 		`<tbody role="rowgroup">`+"\n"+`<tr role="row"><th scope="row" role="rowheader">Total<`)
+}
+
+func openingOf(input TerritoryInput) string {
+	r := newTerritoryReport("en", input)
+	return doc.PlainText(r.overview(r.departments(), eventv1.Matter_MATTER_PLANS)[0].Para.Line)
+}
+
+func TestOpeningCountsTheDepartmentsThatDecided(t *testing.T) {
+	t.Parallel()
+
+	alba, fermo := departmentIn("Alba", advised(1, "done")), departmentIn("Fermo", advised(2, "done"))
+	for want, input := range map[string]TerritoryInput{
+		"2 departments": yearOf(alba, fermo), "2 of 3 departments": yearOf(alba, fermo, departmentIn("Zocca")),
+	} {
+		want = "In 2025, the role of service users on the plans of " + want + " was consultative in 3 of 3 decisions."
+		doctest.Want(t, "chosen year", openingOf(input), want)
+		input.From, input.To = "", ""
+		doctest.Want(t, "no period", openingOf(input), want)
+	}
 }
 
 func TestReportNamesItsRolesInVisibleWords(t *testing.T) {
