@@ -196,7 +196,7 @@ func TestRegion_ThreeServersCountLikeOne(t *testing.T) {
 	capital.evaluator.ExpectPage("/report?from=2025-02-01&to=2025-12-31", nil, http.StatusOK,
 		"4 departments on other machines are not counted here", "!no cautions")
 	capital.evaluator.ExpectPage("/territory?from=2025-02-01&to=2025-12-31", nil, http.StatusOK,
-		"on the plans of 5 departments", "A signed file counts for one whole year")
+		"on the plans of 1 department of 5", "4 departments are missing", "A signed file counts for one whole year")
 	capital.evaluator.ExpectPage("/report?departments="+ids[4], nil, http.StatusOK, "Includes 1 department", "File of")
 
 	t.Run("the report without a server", func(t *testing.T) {

@@ -21,12 +21,12 @@ var onMatterInSomeDepartmentsKeys = map[eventv1.Matter]string{
 	eventv1.Matter_MATTER_GROUP: "page/year-on-group-of",
 }
 
-// RolesInYear is the sentence that opens a territory. parts has the year's decisions on the matter, which some of all the
-// departments took.
-func (w Writer) RolesInYear(year string, matter eventv1.Matter, deciding, all int, parts []*apiv1.RowPart) Text {
+// RolesInPeriod is the sentence that opens a territory. It begins with when, such as "In 2025". parts has the period's
+// decisions on the matter, which some of all the departments took.
+func (w Writer) RolesInPeriod(when string, matter eventv1.Matter, deciding, all int, parts []*apiv1.RowPart) Text {
 	roles := w.roleList(parts)
 	if roles == "" {
-		return nil
+		return emphasized(w.say("page/year-no-decision", "when", when, "on", w.OnOf(matter, all)))
 	}
 
 	key := "page/year-roles"
@@ -37,7 +37,7 @@ func (w Writer) RolesInYear(year string, matter eventv1.Matter, deciding, all in
 	if deciding < all {
 		on = w.say(onMatterInSomeDepartmentsKeys[matter], "n", deciding, "all", all)
 	}
-	return emphasized(w.say(key, "year", year, "on", on, "list", roles))
+	return emphasized(w.say(key, "when", when, "on", on, "list", roles))
 }
 
 // Roles returns a text such as "decisive in 2 of 3 decisions and consultative in 1". It is "" without decisions.

@@ -53,6 +53,12 @@ func (t tally) in(year *apiv1.YearCounts) yearTotal {
 	return totalOf(rows, year)
 }
 
+func (t tally) inPeriod() yearTotal {
+	deciding := t.where(func(d firstpagetext.Department) bool { return len(firstpagetext.PartsOn(t.matter, d.Page())) > 0 })
+	withoutFigures := t.where(func(d firstpagetext.Department) bool { return d.Gap != "" })
+	return yearTotal{parts: t.parts, decidingDepartments: len(deciding), missingDepartments: uint32(len(withoutFigures))}
+}
+
 var subjectKeys = map[eventv1.Matter]string{
 	eventv1.Matter_MATTER_PLANS: "page/report-on-plans", eventv1.Matter_MATTER_SERVICE: "page/report-on-service",
 	eventv1.Matter_MATTER_GROUP: "page/report-on-group",
@@ -64,14 +70,14 @@ func (r report) lead(t tally, countsDepartments bool, caveat string) []doc.Block
 	if criteria := r.criteria(); len(criteria) > 0 {
 		filter = r.Say("page/report-filter", "list", strings.Join(criteria, ", "))
 	}
-	withoutFigures := t.where(func(d firstpagetext.Department) bool { return d.Gap != "" })
-	if len(withoutFigures) > 0 {
-		missing = r.Say("page/report-without-figures", "n", len(withoutFigures))
+	withoutFigures := int(t.inPeriod().missingDepartments)
+	if withoutFigures > 0 {
+		missing = r.Say("page/report-without-figures", "n", withoutFigures)
 	}
 
 	var line doc.Line
 	switch {
-	case len(withoutFigures) > 0 && len(withoutFigures) == len(t.departments):
+	case withoutFigures > 0 && withoutFigures == len(t.departments):
 		line = doc.Plain(sentences(missing, filter))
 	case len(t.parts) == 0:
 		var covered string
@@ -102,10 +108,10 @@ func (r report) when() string {
 func (r report) decisionsCounted(t tally, countsDepartments bool) string {
 	subject := r.Say(subjectKeys[t.matter])
 	if countsDepartments {
-		deciding := t.where(func(d firstpagetext.Department) bool { return len(firstpagetext.PartsOn(t.matter, d.Page())) > 0 })
-		where := r.Say("page/report-in-departments", "n", len(deciding))
-		if len(deciding) < len(t.departments) {
-			where = r.Say("page/report-in-departments-of", "n", len(deciding), "all", len(t.departments))
+		deciding := t.inPeriod().decidingDepartments
+		where := r.Say("page/report-in-departments", "n", deciding)
+		if deciding < len(t.departments) {
+			where = r.Say("page/report-in-departments-of", "n", deciding, "all", len(t.departments))
 		}
 		subject += ", " + where
 	}

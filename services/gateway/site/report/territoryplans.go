@@ -41,7 +41,7 @@ func (in *TerritoryInput) loadPlans(ctx context.Context, api overview.DecisionLi
 	return nil
 }
 
-// loadOpeningPlans is loadPlans for the year of a page's opening sentence. A chosen period within one year stays.
+// loadOpeningPlans is loadPlans for a page's opening year. A chosen period within one year stays.
 func (in *TerritoryInput) loadOpeningPlans(ctx context.Context, api TerritoryQueries) (err error) {
 	r := in.unworded()
 	departments := r.departments()

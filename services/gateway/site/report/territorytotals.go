@@ -10,12 +10,12 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// yearTotal is the decisions of some departments in one year.
+// yearTotal is the decisions of some departments in one year, or in the chosen period.
 type yearTotal struct {
 	parts []*apiv1.RowPart
 	// decidingDepartments counts those that have a decision.
 	decidingDepartments int
-	// missingDepartments counts the signed files that lack the year, which is not zero.
+	// missingDepartments counts the signed files that lack that time, which is not zero.
 	missingDepartments uint32
 }
 
@@ -53,11 +53,19 @@ func (r report) openingYear(years []*apiv1.YearCounts) *apiv1.YearCounts {
 	return years[len(years)-1]
 }
 
-// openingSentence counts the roles in one year. The rows are on the same matter.
-func (r report) openingSentence(rows []yearRow, year *apiv1.YearCounts) doc.Block {
-	total := totalOf(rows, year)
-	sentence := doc.Emphasized(r.words().RolesInYear(r.yearName(year), rows[0].matter, total.decidingDepartments, len(rows), total.parts))
-	if missing := r.missingFrom(total); missing != "" {
+// openingSentence counts the roles in the chosen period as its report does or, without one, in the opening year.
+func (r report) openingSentence(t tally, years []*apiv1.YearCounts) doc.Block {
+	when, total := r.when(), t.inPeriod()
+	if r.input.From == "" && r.input.To == "" {
+		year := r.openingYear(years)
+		when, total = r.Say("page/report-in-year", "year", r.yearName(year)), t.in(year)
+	}
+
+	sentence := doc.Emphasized(r.words().RolesInPeriod(when, t.matter, total.decidingDepartments, len(t.departments), total.parts))
+	switch missing := r.missingFrom(total); {
+	case int(total.missingDepartments) == len(t.departments): // unknown is not "no decision"
+		sentence = r.Plain("page/report-without-figures", "n", total.missingDepartments)
+	case missing != "":
 		sentence = sentence.Add(" " + missing)
 	}
 	return doc.Block{Para: &doc.Para{Line: sentence, Class: "lead"}}

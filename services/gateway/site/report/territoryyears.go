@@ -15,6 +15,7 @@ import (
 // yearsOverview opens a territory with one matter of its departments: a sentence, the totals, and a table for each region.
 func (r territoryReport) yearsOverview(regions []region, matter eventv1.Matter, years []*apiv1.YearCounts, key doc.Block) []doc.Block {
 	var all []yearRow
+	var departments []firstpagetext.Department
 	var blocks []doc.Block
 	for _, region := range regions {
 		rows := r.yearRows(region.departments, matter)
@@ -24,6 +25,7 @@ func (r territoryReport) yearsOverview(regions []region, matter eventv1.Matter, 
 			table.Rows = slices.Insert(table.Rows, 0, append(r.totalsRow(rows, years, r.totalBar), nil, nil))
 			table.Class += " with-totals"
 		}
+		departments = append(departments, region.departments...)
 		all, blocks = append(all, rows...), append(blocks, r.regionYears(region, picture))
 	}
 	if len(regions) > 1 {
@@ -33,7 +35,8 @@ func (r territoryReport) yearsOverview(regions []region, matter eventv1.Matter, 
 		blocks = slices.Insert(blocks, 0, totals)
 	}
 
-	return slices.Concat([]doc.Block{r.openingSentence(all, r.openingYear(years)), blocks[0], key}, blocks[1:])
+	opening := r.openingSentence(tally{departments, matter, partsOn(matter, departments)}, years)
+	return slices.Concat([]doc.Block{opening, blocks[0], key}, blocks[1:])
 }
 
 func (r territoryReport) yearRows(departments []firstpagetext.Department, matter eventv1.Matter) (rows []yearRow) {

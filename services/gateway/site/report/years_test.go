@@ -73,7 +73,7 @@ func TestTerritoryOpensWithItsYearsAndCautions(t *testing.T) {
 	doctest.WantTexts(t, "page", page, "/w/a/audit/decisions?from=2026-01-01&amp;matter=plans&amp;to=2026-12-31")
 	doctest.WantNoTexts(t, "page", page, "/w/b/", `<details class="rest">`, "sign-counts", "who came")
 	doctest.WantTexts(t, "page", page, "In 2026 (so far), the role of service users on the plans of 1 department of 2 was "+
-		"<strong>consultative in 3 of 4 decisions</strong> and “no say” in 1. 1 department is missing.",
+		"<strong>decisive in 6 of 6 decisions</strong>. 1 department is missing.",
 		"Items proposed by service users (2026)", "or not in the file", "/departments.csv",
 		`<tbody role="rowgroup">`+"\n"+`<tr role="row"><th scope="row" role="rowheader">Total<`)
 }
@@ -94,6 +94,22 @@ func TestOpeningCountsTheDepartmentsThatDecided(t *testing.T) {
 		doctest.Want(t, "chosen year", openingOf(input), want)
 		input.From, input.To = "", ""
 		doctest.Want(t, "no period", openingOf(input), want)
+	}
+}
+
+func TestOpeningFollowsTheChosenPeriod(t *testing.T) {
+	t.Parallel()
+
+	const spring = "From 1 April 2025 to 30 June 2025, "
+	for want, inSpring := range map[string]*apiv1.Headline{
+		spring + "the role of service users on the plans of 1 department was consultative in 4 of 4 decisions.": departmentIn(
+			"Alba", advised(4, "done")),
+		spring + "no decision on the department's plans is counted.": departmentIn("Alba"),
+		"These figures are not available for 1 department.":          {Workspace: "Alba"},
+	} {
+		input := yearOf(departmentIn("Alba", advised(9, "done")))
+		input.From, input.To, input.MainResults.Headlines[0] = "2025-04-01", "2025-06-30", inSpring
+		doctest.Want(t, "opening", openingOf(input), want)
 	}
 }
 
