@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"tavolo/internal/wording/firstpagetext"
+	"tavolo/internal/wording/squaretext"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -65,12 +66,22 @@ func (r territoryReport) pictureTable(departments []firstpagetext.Department, ro
 
 	for i, d := range departments {
 		if r.input.isReport() {
+			if len(years) > 0 {
+				dropRepeatedCaption(table.Rows[i][len(years)], firstpagetext.PartsOn(rows[i].matter, d.Page()))
+			}
 			table.Rows[i] = append(table.Rows[i], r.rolesCell(d, rows[i].matter))
 		}
 		notes := stacked(r.cautionsOf(rows[i], years), quiet(r.openWaits(d)), r.gapInYears(d))
 		table.Rows[i] = append(table.Rows[i], r.proposalsCell(d), notes)
 	}
 	return block
+}
+
+// dropRepeatedCaption takes the words from below the last bar of a row, if the next column has the same roles.
+func dropRepeatedCaption(lastYear doc.Line, ofPeriod []*apiv1.RowPart) {
+	if bar := lastYear[0].Tally; bar != nil && slices.Equal(bar.Runs, squaretext.Runs(ofPeriod...)) {
+		bar.Caption = ""
+	}
 }
 
 var spaceBeforeNumber = regexp.MustCompile(` (\d)`)

@@ -126,7 +126,11 @@ func TestReportNamesItsRolesInVisibleWords(t *testing.T) {
 	}
 
 	doctest.WantTexts(t, "territory", visibleText(TerritoryDocument("en", input)), ">Consultative in 45, no say in 2<",
-		">Consultative in\u00a03 of\u00a04, no say in\u00a01<", ">Consultative in 42, no say in 1<")
+		">Consultative in\u00a03 of\u00a04, no say in\u00a01<", ">Consultative in\u00a042 of\u00a043, no say in\u00a01<")
+	const caption = ">Consultative in 42, no say in 1<"
+	doctest.WantNoTexts(t, "the bar of the period", visibleText(TerritoryDocument("en", input)), caption)
+	input.To, input.MainResults.Headlines[1] = "2025-06-30", departmentIn("Zocca", adviceWith(35)...)
+	doctest.WantTexts(t, "a bar of more than the period", visibleText(TerritoryDocument("en", input)), caption)
 
 	input = yearOf(departmentIn("Alba", adviceWith(1)...))
 	input.IsOneDepartment = true
