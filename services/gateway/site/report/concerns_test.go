@@ -9,6 +9,7 @@ import (
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/internal/doctest"
+	"tavolo/services/gateway/site/doc"
 )
 
 const lostVotes = "Service users lost more than two thirds of the votes in which professionals wanted the opposite"
@@ -151,5 +152,15 @@ func TestLongListKeepsTheSignatureOnItsPage(t *testing.T) {
 		doctest.Want(t, label+", named", strings.Count(first, "DSM Valle Serena"), test.named)
 		doctest.Want(t, label+", survey on the first page", strings.Contains(first, "national survey"), test.hasSurvey)
 		doctest.WantTexts(t, label, partOfReport(t, crowded(test.departments, test.perKind), "## Summary", "## Method"), "national survey")
+	}
+}
+
+func TestCaveatNamesTheListByItsHeading(t *testing.T) {
+	t.Parallel()
+
+	for _, lang := range []doc.Locale{"it", "it-x-facile", "en"} {
+		for n := 1; n <= 2; n++ {
+			doctest.WantTexts(t, string(lang), lang.Say("page/report-decisive-cautioned", "n", n), lang.Say("page/report-concerns"))
+		}
 	}
 }

@@ -102,7 +102,7 @@ func TestSummaryIsTrueOnEveryPath(t *testing.T) {
 			},
 			"In 2025, the count has 7 decisions on plans (the budget, and which services exist), in 2 departments. " +
 				"The role of service users was decisive in 6 of 7 decisions and “no say” in 1. Of the decisive ones, 2 are from " +
-				"departments with a caution. - Outcomes. What came of 6 decisions is not in the file.",
+				"departments with a caution: see “To look into” for which. - Outcomes. What came of 6 decisions is not in the file.",
 		},
 		"no plans": {
 			func(in *TerritoryInput) { rows := page(in).Rows; rows[0].Parts, rows[1].Parts = nil, rows[0].Parts },
