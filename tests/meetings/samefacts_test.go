@@ -211,7 +211,7 @@ func (d *drawnDepartment) published(patterns ...string) []string {
 
 // overview returns the patterns of a web page, which has the counts as its squares' names, or else those of the terminal.
 func (d *drawnDepartment) overview(isPage bool) []string {
-	texts := append(d.facts(), fmt.Sprintf("%d decisions were written down later", d.items))
+	texts := append(d.facts(), fmt.Sprintf("%[1]d of %[1]d decisions were written down later", d.items))
 	for matter := range drawnMatters {
 		if isPage {
 			texts = append(texts, d.cell(matter, 0, 1))

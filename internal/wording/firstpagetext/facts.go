@@ -198,7 +198,7 @@ func (w Writer) Confirmed(page *apiv1.FirstPage) string {
 
 // WrittenLater says how many decisions were written down after their meeting. It is "" for none.
 func (w Writer) WrittenLater(basis *apiv1.Basis) string {
-	return w.count("page/overview-written-later", basis.GetWrittenLater())
+	return w.countOf("page/overview-written-later", basis.GetWrittenLater(), basis.GetDecisions())
 }
 
 // Deciders says how many of those who took a decision were service users. It is "" if that is not known.
@@ -228,11 +228,14 @@ func vouchingOf(page *apiv1.FirstPage) (sum vouching) {
 
 // Uncounted says how many decisions have an assumed matter, or none.
 func (w Writer) Uncounted(pages ...*apiv1.FirstPage) string {
-	var assumed, unknown, toOthers uint32
+	var inRows, assumed, unknown, toOthers uint32
 	for _, page := range pages {
 		assumed, unknown = assumed+page.GetMatterAssumed(), unknown+page.GetMatterUnknown()
 		toOthers += page.GetToOtherBodies()
+		for _, row := range page.GetRows() {
+			inRows += row.Decisions
+		}
 	}
-	return join(" ", w.count("page/region-assumed", assumed), w.count("page/region-unknown", unknown),
+	return join(" ", w.countOf("page/region-assumed", assumed, inRows), w.count("page/region-unknown", unknown),
 		w.count("page/overview-other-bodies", toOthers))
 }

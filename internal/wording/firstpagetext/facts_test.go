@@ -99,3 +99,17 @@ func TestNoSentenceSaysThatNoneWasConfirmed(t *testing.T) {
 		}
 	}
 }
+
+func TestLimitsOfTheRecordHaveTheirTotals(t *testing.T) {
+	t.Parallel()
+
+	page := &apiv1.FirstPage{MatterAssumed: 2, Rows: []*apiv1.MatterRow{{Decisions: 4}, {Decisions: 1}}}
+	for want, got := range map[string]string{
+		"For 4 of 10 decisions, Tavolo assumes the matter from their group.": english.Uncounted(page, page),
+		"3 of 7 decisions were written down later, not at their meeting.":    english.WrittenLater(&apiv1.Basis{Decisions: 7, WrittenLater: 3}),
+	} {
+		if got != want {
+			t.Errorf("sentence = %q, want %q", got, want)
+		}
+	}
+}

@@ -130,6 +130,13 @@ func (w Writer) count(key string, n uint32) string {
 	return w.say(key, "n", n)
 }
 
+func (w Writer) countOf(key string, n, all uint32) string {
+	if n == 0 {
+		return ""
+	}
+	return w.say(key, "n", n, "all", all)
+}
+
 func (w Writer) list(parts []string) string {
 	if len(parts) < 2 {
 		return strings.Join(parts, "")

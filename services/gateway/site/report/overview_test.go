@@ -57,7 +57,7 @@ func TestReportCountsAndConcludesNothing(t *testing.T) {
 
 	for name, page := range map[string]string{"paper": reportIn(t, "en", input), "file": file} {
 		doctest.WantTexts(t, name, page, "consultative in 6 of 12 decisions and “no say” in 6", "Consultative in 6, No say in 6",
-			"12 of 17 requests", "“Close", "2 for, 8 against", "Paola Neri", "For 4 decisions, Tavolo assumes", "confirmed 12 decisions")
+			"12 of 17 requests", "“Close", "2 for, 8 against", "Paola Neri", "For 4 of 36 decisions, Tavolo assumes", "confirmed 12 decisions")
 		doctest.WantNoTexts(t, name, page, "gave opinions", "To do now", "Done:", "Two seats for us", "«")
 	}
 }
