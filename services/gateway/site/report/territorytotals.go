@@ -53,24 +53,6 @@ func (r report) openingYear(years []*apiv1.YearCounts) *apiv1.YearCounts {
 	return years[len(years)-1]
 }
 
-// openingSentence counts the roles in the chosen period as its report does or, without one, in the opening year.
-func (r report) openingSentence(t tally, years []*apiv1.YearCounts) doc.Block {
-	when, total := r.when(), t.inPeriod()
-	if r.input.From == "" && r.input.To == "" {
-		year := r.openingYear(years)
-		when, total = r.Say("page/report-in-year", "year", r.yearName(year)), t.in(year)
-	}
-
-	sentence := doc.Emphasized(r.words().RolesInPeriod(when, t.matter, total.decidingDepartments, len(t.departments), total.parts))
-	switch missing := r.missingFrom(total); {
-	case int(total.missingDepartments) == len(t.departments): // unknown is not "no decision"
-		sentence = r.Plain("page/report-without-figures", "n", total.missingDepartments)
-	case missing != "":
-		sentence = sentence.Add(" " + missing)
-	}
-	return doc.Block{Para: &doc.Para{Line: sentence, Class: "lead"}}
-}
-
 func (r report) totalsRow(rows []yearRow, years []*apiv1.YearCounts, draw func([]*apiv1.RowPart) doc.Line) []doc.Line {
 	cells := []doc.Line{r.Plain("page/total")}
 	for _, year := range years {

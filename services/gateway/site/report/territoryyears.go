@@ -40,6 +40,24 @@ func (r territoryReport) yearsOverview(regions []region, matter eventv1.Matter, 
 	return slices.Concat([]doc.Block{opening, blocks[0], key}, blocks[1:])
 }
 
+// openingSentence counts the roles in the chosen period as its report does or, without one, in the opening year.
+func (r report) openingSentence(t tally, years []*apiv1.YearCounts) doc.Block {
+	when, total := r.when(), t.inPeriod()
+	if r.input.From == "" && r.input.To == "" {
+		year := r.openingYear(years)
+		when, total = r.Say("page/report-in-year", "year", r.yearName(year)), t.in(year)
+	}
+
+	sentence := doc.Emphasized(r.words().RolesInPeriod(when, t.matter, total.decidingDepartments, len(t.departments), total.parts))
+	switch missing := r.missingFrom(total); {
+	case int(total.missingDepartments) == len(t.departments): // unknown is not "no decision"
+		sentence = r.Plain("page/report-without-figures", "n", total.missingDepartments)
+	case missing != "":
+		sentence = sentence.Add(" " + missing)
+	}
+	return doc.Block{Para: &doc.Para{Line: sentence, Class: "lead"}}
+}
+
 func (r territoryReport) yearRows(departments []firstpagetext.Department, matter eventv1.Matter) (rows []yearRow) {
 	for _, d := range departments {
 		rows = append(rows, yearRow{heading: r.nameCell(d), department: d.ID, matter: matter, links: r.linksOf(d.ID)})
