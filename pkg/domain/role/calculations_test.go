@@ -49,3 +49,16 @@ func TestCalculations_CompareVotesOfEachRule(t *testing.T) {
 		}
 	}
 }
+
+func TestCalculations_NeedAVoteThatWasUsed(t *testing.T) {
+	t.Parallel()
+
+	for _, item := range []string{
+		decisionYAML(majority, entry("u1", "binding_vote", "present: false")+vote("for", "p1"), ""),
+		decisionYAML("rule: {method: agreement}", entry("u1", "consent", "")+entry("p1", "consent", ""), ""),
+	} {
+		if c := caseIn(t, "u1 p1", item); c.Calculations(partyOf(c, "u1")) != nil {
+			t.Errorf("%s: got %v, want no calculation", item, c.Calculations(partyOf(c, "u1")))
+		}
+	}
+}

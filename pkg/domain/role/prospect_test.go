@@ -196,3 +196,57 @@ func TestLookAhead_MatchesSeparatePowerCounts(t *testing.T) {
 		t.Errorf("got %d seats, want %d", len(p.Seats), len(electors))
 	}
 }
+
+func TestLookAhead_ListsThoseWhoVoteOrAdvise(t *testing.T) {
+	t.Parallel()
+
+	electors := electorsWith(eventv1.Standing_STANDING_CONSULTED, 3, 2)
+	electors[1].Recused, electors[2].Standing = true, eventv1.Standing_STANDING_INFORMED
+	for _, rule := range []*eventv1.Rule{simpleMajority, {Method: eventv1.Method_METHOD_ONE, Options: 2}} {
+		p, err := role.PreviewPower(rule, electors)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		var got []string
+		for _, seat := range slices.Concat(p.Seats, p.Groups) {
+			got = append(got, fmt.Sprint(seat.Who, " ", seat.Voters, " ", seat.AmongBlocs != nil))
+		}
+		want := []string{
+			"u0 0 false", "p3 1 false", "p4 1 false",
+			"users:strict 0 true", "users:broad 0 true", "constituency:professional 2 true", "constituency:user 0 true",
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%v: who, voters, and power among blocs = %q, want %q", rule.Method, got, want)
+		}
+	}
+}
+
+func TestLookAhead_AlternativesGiveOnlyAdvisingUsersAVote(t *testing.T) {
+	t.Parallel()
+
+	electors := electorsWith(eventv1.Standing_STANDING_CONSULTED, 2, 3)
+	electors[1].Standing = eventv1.Standing_STANDING_INFORMED
+	electors[4].Constituency, electors[4].Standing = role.Family, eventv1.Standing_STANDING_CONSULTED
+	p, err := role.PreviewPower(simpleMajority, electors)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	i := slices.IndexFunc(p.Alternatives, func(a role.Alternative) bool { return a.Kind == "double_majority" })
+	if i < 0 {
+		t.Fatalf("alternatives = %+v, want a double majority", p.Alternatives)
+	}
+	if a := p.Alternatives[i]; a.Users.Voters != 1 || !slices.Equal(a.Rule.Constituencies[1].Of, []string{"professional"}) {
+		t.Errorf("%d users vote beside %v, want one beside the professionals", a.Users.Voters, a.Rule.Constituencies[1].Of)
+	}
+}
+
+func TestLookAhead_AdvisersExcuseNoWrongRule(t *testing.T) {
+	t.Parallel()
+
+	rule := &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY, Quorum: &eventv1.Quorum{Count: 9}}
+	if p, err := role.PreviewPower(rule, electorsWith(eventv1.Standing_STANDING_CONSULTED, 1, 2)); err == nil {
+		t.Errorf("got %+v for a quorum that no one can meet, want a refusal", p)
+	}
+}

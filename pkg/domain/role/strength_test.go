@@ -248,3 +248,43 @@ func TestAgreementsHaveNoPowerFigures(t *testing.T) {
 		}
 	}
 }
+
+func TestStrength_UndecidedVoteHasNoSuccess(t *testing.T) {
+	t.Parallel()
+
+	item := decisionYAML("rule: {method: majority, tie: defer}", vote("against", "u1")+vote("for", "p1"), "")
+	if got := strengthInMeeting(t, "u1 p1", item, "u1").Success; got != "" {
+		t.Errorf("success = %q, want none", got)
+	}
+}
+
+func TestStrength_OnlyHerDismissedObjectionLoses(t *testing.T) {
+	t.Parallel()
+
+	c := caseIn(t, "u1 u2 p1", decisionYAML("rule: {method: consent}", vote("against", "u1", "u2")+vote("for", "p1"),
+		acts("kind: objection_withdrawn, objector: u1", "kind: objection_dismissed, objector: u2, by: p1")))
+	if withdrew, dismissed := c.Success(partyOf(c, "u1")), c.Success(partyOf(c, "u2")); withdrew != "" || dismissed != "no" {
+		t.Errorf("success = %q after withdrawing and %q after a dismissal, want none and no", withdrew, dismissed)
+	}
+}
+
+func TestStrength_CountsHerOwnAdviceAndItsAnswers(t *testing.T) {
+	t.Parallel()
+
+	item := "contributions: [{by: u1, kind: advice, seconds: 30}, {by: f1, kind: advice}, {by: p1, kind: statement, answers: 1, seconds: 30}]\n" +
+		decisionYAML(majority, entry("u1", "consulted", "present: false")+vote("for", "p1"), "")
+	c := caseIn(t, "u1 f1 p1", item)
+	for who, want := range map[string]role.Strength{
+		"u1": {AdviceGiven: 1, AdviceAnswered: 1, Seconds: 30, SecondsAll: 60},
+		"f1": {AdviceGiven: 1, SecondsAll: 60},
+	} {
+		if got := partyStrength(t, c, who); got != want {
+			t.Errorf("%s: %+v, want %+v", who, got, want)
+		}
+	}
+
+	c.Replies[2].Session = "csm:another"
+	if got := partyStrength(t, c, "u1").AdviceAnswered; got != 0 {
+		t.Errorf("a reply to the same number of another meeting gives %d answers, want 0", got)
+	}
+}

@@ -11,6 +11,7 @@ import (
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/minutes"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 // remedies formats the changes that would have made a party decisive, in order, with a final stop if they do not
@@ -88,6 +89,11 @@ func TestObstacles_NameTheirRemedies(t *testing.T) {
 		{"nobody of the users at the table", "p1 p2", decisionYAML(majority, vote("for", "p1", "p2"), ""), "users:strict", "binding_vote"},
 		{"a mandate that outweighs, and one of its own away", "u1 p1 p2 p3", decisionYAML(majority, vote("for", "u1")+entry("p1", "binding_vote", "mandate: m, weight: 2, ballot: against")+entry("p2", "binding_vote", "mandate: m, present: false"), ""), "p2", "taking_part"},
 		{"among one's own too light as well", "u1 u2 u3 p1", decisionYAML("rule: {method: majority, base: members}", vote("for", "u1")+entry("u2", "binding_vote", "weight: 4, ballot: for")+entry("u3", "binding_vote", "weight: 9, ballot: for")+vote("for", "p1"), ""), "u1", "another_rule ."},
+		{"away, under the mandate of the heaviest", "u1 p1 p2", decisionYAML(majority, weighing("u1", 1, "mandate: m, present: false")+weighing("p2", 1, "mandate: n, ballot: against")+weighing("p1", 5, "mandate: m, ballot: for"), ""), "u1", "taking_part"},
+		{"two told, who together would have counted", "u1 u2 p1", decisionYAML(majority, entry("u1", "informed", "")+entry("u2", "informed", "")+weighing("p1", 2, "ballot: for"), ""), "users:strict", "binding_vote"},
+		{"too light for a choice", "u1 p1", decisionYAML(oneOption, weighing("u1", 1, "choices: a")+weighing("p1", 5, "choices: a"), twoOptions), "u1", "another_rule"},
+		{"others decided", "u1 dir", decisionYAML("rule: {method: elsewhere}", entry("u1", "informed", ""), ""), "u1", "own_last_word"},
+		{"a group that only advises", "u1 p1", decisionYAML(majority+", only_advises: true", vote("for", "u1", "p1"), ""), "u1", "own_last_word"},
 		{"only totals", "u1 p1 p2", decisionYAML(majority, entry("u1", "binding_vote", "")+entry("p1", "binding_vote", "")+entry("p2", "binding_vote", ""), "        tally: {for: 1, against: 0}\n"), "u1", "voters_recorded"},
 		{"capacity undeclared", "x1 p1", decisionYAML(majority, vote("for", "x1", "p1"), ""), "constituency:undeclared", "."},
 		{"mixed organisations", "a1 a2", decisionYAML(majority, vote("for", "a1", "a2"), ""), "users:strict", "."},
@@ -160,4 +166,13 @@ func TestObstacles_DoesNotChangeTheCase(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestObstacles_RuleAlsoGivesAnOutcome(t *testing.T) {
+	t.Parallel()
+	c := caseIn(t, "u1 p1", decisionYAML("", vote("for", "u1", "p1"), ""))
+	c.Decision.Outcome = eventv1.Outcome_OUTCOME_NO_DECISION
+	if got := remedies(c, "u1"); got != "rule_recorded" {
+		t.Errorf("remedies = %q, want only rule_recorded", got)
+	}
 }
