@@ -21,3 +21,15 @@ func TestBlindSpots_AnAgreementHasNoBallotsToWithhold(t *testing.T) {
 		}
 	}
 }
+
+func TestBlindSpots_OneItemIsTooFewToCompare(t *testing.T) {
+	t.Parallel()
+
+	for raised, want := range map[int]bool{0: false, 1: true, 5: true, 6: false} {
+		items := Funnel{{Reached: raised}}
+		spots := BlindSpots(PeriodData{Path: Path{All: items, Users: items}}, nil)
+		if slices.Contains(spots, BlindSpot{TooFewItems, Share{raised, raised}}) != want {
+			t.Errorf("users raised %d items: blind spots = %v, want too few items: %t", raised, spots, want)
+		}
+	}
+}

@@ -50,3 +50,14 @@ func TestPairs_SameDecisionsAreNoIndependentSamples(t *testing.T) {
 		t.Errorf("got independent %+v and paired %+v, want only the paired interval below 0", independent, paired)
 	}
 }
+
+func TestPairs_ConstantAnswersAreUncorrelated(t *testing.T) {
+	t.Parallel()
+
+	// Wilson's interval for 10 of 10 begins at 0.7225.
+	d, _ := evidence.Pairs{Both: 10}.Difference()
+	if math.IsNaN(d.Low) || math.IsNaN(d.High) {
+		t.Fatalf("interval = %+v, want numbers", d.Interval)
+	}
+	checkInterval(t, "10 0 0 0", d.Interval, -0.2775, 0.2775)
+}

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/role"
@@ -128,6 +130,7 @@ func TestWordOfARow(t *testing.T) {
 		"written down after the visit":    {table().visit(june, yes).agree(3, march), WordNotConfirmed},
 		"corrected after the visit":       {table().agree(3, march, corrected).visit(june, yes), WordNotConfirmed},
 		"over a year before the visit":    {table().agree(3, march).visit(nextSpring, yes), WordNotConfirmed},
+		"a later visit keeps a yes":       {table().agree(3, march).visit(march, yes).visit(june, Visit{}), WordDecisive},
 		"a yes clears no denial":          {table().agree(3, march, denied).visit(june, yes), WordQuestioned},
 		"a visit's no":                    {table().agree(1, march, byTwoBallots).visit(june, no), WordQuestioned},
 		"a no outlasts a correction":      {table().agree(3, march, corrected).visit(june, no), WordQuestioned},
@@ -167,6 +170,7 @@ func TestAnswersCountOnlyInSetsOfThree(t *testing.T) {
 
 	yes, no := answered(confirmed), answered(unconfirmed)
 	january, february, may := in2026(time.January, 8), in2026(time.February, 5), in2026(time.May, 7)
+	countedInJune := func(d *decisionFacts) { d.answersCountedAt = in2026(time.June, 4) }
 	quarter := func() *planningTable { return table().agree(2, january, yes).agree(1, february, no) }
 	for name, test := range map[string]struct {
 		group      *planningTable
@@ -178,6 +182,7 @@ func TestAnswersCountOnlyInSetsOfThree(t *testing.T) {
 		"a quarter that runs":        {quarter(), time.Time{}, in2026(time.March, 30), 0, true},
 		"a period that cuts the set": {quarter(), february, may, 0, true},
 		"an agreement left to count": {quarter().agree(1, in2026(time.March, 5), answered(notCounted)), time.Time{}, may, 0, true},
+		"one was counted only later": {quarter().agree(1, february, yes, countedInJune), time.Time{}, may, 0, true},
 		"two more in the next":       {quarter().agree(2, may, yes), time.Time{}, in2026(time.December, 1), 2, true},
 		"those two after the year":   {quarter().agree(2, may, yes), time.Time{}, nextSpring, 4, false},
 		"those two alone":            {quarter().agree(2, may, yes), may, nextSpring, 0, true},
@@ -367,5 +372,47 @@ func TestYearsAreItalianAndOmitQuestionedResults(t *testing.T) {
 	years := table().agree(2, newYear, denied).reading().PartsByYear(Strict, plans, nextSpring)
 	if parts := years[2027]; len(parts) != 1 || parts[0].Kind != WordQuestioned || parts[0].Results != nil {
 		t.Errorf("years = %+v, want questioned agreements in 2027 without results", years)
+	}
+}
+
+func TestEachProblemHasItsNextStep(t *testing.T) {
+	t.Parallel()
+
+	march := in2026(time.March, 5)
+	for want, group := range map[NextStep]*planningTable{
+		{Code: NextHear, Initiative: "g", Quote: Quote{Decision: "g:2026-03-05:d001", At: march}}: table().agree(1, march, withRole(role.None)),
+		{Code: NextTalkAfterVisit, Initiative: "g"}:                                               table().agree(1, march).visit(march, Visit{Denied: []eventv1.Matter{plans}}),
+		{Code: NextVisit, Initiative: "g"}:                                                        table().agree(3, march),
+	} {
+		if d := cmp.Diff([]NextStep{want}, group.page().NextSteps); d != "" {
+			t.Errorf("next steps (-want +got):\n%s", d)
+		}
+	}
+}
+
+func TestRowAnnouncesTheAnswersThatCountFirst(t *testing.T) {
+	t.Parallel()
+
+	january, march, may := in2026(time.January, 8), in2026(time.March, 5), in2026(time.May, 7)
+	yes, advice := answered(confirmed), withRole(role.Consultative)
+	for name, test := range map[string]struct {
+		group *planningTable
+		asOf  time.Time
+		want  AnswersDue
+	}{
+		"a full set before a short one": {table().agree(3, january, yes).agree(1, march, yes, advice), march, AnswersDue{From: quarterStart(may)}},
+		"a full set after a short one":  {table().agree(1, january, yes, advice).agree(3, march, yes), march, AnswersDue{From: quarterStart(may)}},
+		"the quarter's end before the year's": {
+			table().agree(3, january, yes).agree(1, may, yes).agree(3, may.Add(time.Hour), yes, advice), may.Add(time.Hour),
+			AnswersDue{From: quarterStart(in2026(time.July, 2))},
+		},
+		"the year's end after the quarter's": {
+			table().agree(3, january, yes).agree(3, may, yes, advice).agree(1, may.Add(time.Hour), yes), may.Add(time.Hour),
+			AnswersDue{From: quarterStart(in2026(time.July, 2))},
+		},
+	} {
+		if got := test.group.period(time.Time{}, test.asOf).FirstPage(test.asOf).Plans().AnswersDue; got != test.want {
+			t.Errorf("%s: due = %+v, want %+v", name, got, test.want)
+		}
 	}
 }

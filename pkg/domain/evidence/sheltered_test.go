@@ -17,6 +17,8 @@ func TestForEvaluators_KeepsSuccessOfWholeQuarters(t *testing.T) {
 		won   = "u1:for p1:for p2:for p3:against p4:against"
 		lost  = "u1:against p1:for p2:for p3:for p4:against"
 		alike = "u1:for p1:for p2:for p3:for p4:for"
+		// Five of the seven voters are users, so the totals show that most of them voted yes.
+		telling = "u1:for u2:for u3:for u4:for u5:for p1:against p2:against"
 	)
 	afterQuarter := day("2026-07-01")
 
@@ -46,6 +48,9 @@ func TestForEvaluators_KeepsSuccessOfWholeQuarters(t *testing.T) {
 		"a quarter that is not over": {
 			[]string{won, lost, lost, won, lost}, anyTime, anyTime, day("2026-03-30"), evidence.Share{},
 		},
+		"totals that show what the users wanted hide no other vote": {
+			[]string{won, lost, lost, won, telling}, anyTime, anyTime, afterQuarter, evidence.Share{},
+		},
 		"four that were contested":    {[]string{won, lost, lost, won, alike, alike}, anyTime, anyTime, afterQuarter, evidence.Share{}},
 		"the users always won":        {[]string{won, won, won, won, won}, anyTime, anyTime, afterQuarter, evidence.Share{}},
 		"they lost all but the clear": {[]string{lost, lost, lost, lost, lost, alike}, anyTime, anyTime, afterQuarter, evidence.Share{}},
@@ -56,7 +61,7 @@ func TestForEvaluators_KeepsSuccessOfWholeQuarters(t *testing.T) {
 			items = append(items, vote(fmt.Sprint("i", n), fmt.Sprint("d", n), majority, ballots, ""))
 		}
 
-		w.importMinutes(meeting("2026-03-05", "meeting", "u1 p1 p2 p3 p4", items...))
+		w.importMinutes(meeting("2026-03-05", "meeting", "u1 u2 u3 u4 u5 p1 p2 p3 p4", items...))
 		r := w.record().Reading(nil).ForEvaluators(c.from, c.to, c.asOf)
 		if got := r.Success(evidence.Strict, c.from, c.to).All; got != c.want {
 			t.Errorf("%s: Success = %+v, want %+v", name, got, c.want)

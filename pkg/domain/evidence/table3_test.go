@@ -301,3 +301,11 @@ func TestUnknownAreaIsMissing(t *testing.T) {
 		}
 	}
 }
+
+func TestAnswerBelongsToItsQuestion(t *testing.T) {
+	t.Parallel()
+
+	if !evidence.IsAnswer("role", "decisive") || evidence.IsAnswer("role", "yes") {
+		t.Error("want decisive, and not yes, as an answer about the role")
+	}
+}

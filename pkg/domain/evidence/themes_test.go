@@ -59,3 +59,14 @@ func TestCompareThemes_MergesAndCounts(t *testing.T) {
 		t.Errorf("comparison without themes = %+v, want no texts and no kappa", c)
 	}
 }
+
+func TestCompareThemes_CountsOnlyWhatBothRead(t *testing.T) {
+	t.Parallel()
+
+	one, other := map[string]string{"both": "Bus", "one": "Bus"}, map[string]string{"both": "Bus", "other": "Bus"}
+	c := evidence.CompareThemes([]string{"both", "one", "other", "neither"}, one, other, nil)
+	want := []evidence.ThemedText{{ID: "both"}, {ID: "one", Other: -1}, {ID: "other", One: -1}}
+	if !slices.Equal(c.Texts, want) || c.Cases != 1 {
+		t.Errorf("%d cases of %+v, want one of %+v", c.Cases, c.Texts, want)
+	}
+}
