@@ -247,3 +247,15 @@ func TestInvalidOptionsAndSelectionsAreRefused(t *testing.T) {
 	at := timestamppb.New(decidertest.Now.Add(-time.Hour))
 	given(t, daysCharter(approve), &eventv1.VotingOpened{Electors: voters("u1"), ClosesAt: at}).When(castFor(selects("u1", "sat"))).Refused("decision/too-late")
 }
+
+func TestChoiceRefusesTermsOfAYesOrNo(t *testing.T) {
+	t.Parallel()
+
+	for _, r := range []*eventv1.Rule{
+		{Threshold: share(2, 3)}, {Base: members}, {MinMembersFor: 1},
+		{Veto: []string{"u1"}}, {RequiresFor: []string{"u1"}}, {Tie: chair, Chair: "u1"}, {Tie: statusQuo},
+	} {
+		r.Method = eventv1.Method_METHOD_APPROVAL
+		given(t).When(writeDaysCharter(r)).Refused("decision/not-among-options")
+	}
+}

@@ -353,3 +353,17 @@ func TestEventsShowTheElectorateAfterAnyMovements(t *testing.T) {
 		}
 	})
 }
+
+func TestWhoCameLateOrLeftEarly(t *testing.T) {
+	t.Parallel()
+
+	s := given(t, charterFor(ruleGroup, simple),
+		opened(2, voter("u1"), voter("u2"), voter("u3", away), voter("u4", away), voter("u5", away), voter("u6", away, proxyTo("u1"))),
+		leftAt("u2", 3), returnedAt("u3", 4), returnedAt("u4", 5), ballot("u4", yes), leftAt("u4", 6),
+	).State()
+	for id, want := range map[string][2]bool{"u1": {}, "u2": {false, true}, "u3": {true, false}, "u4": {true, true}, "u5": {}, "u6": {}} {
+		if late, early := s.Moved(id); [2]bool{late, early} != want {
+			t.Errorf("%s came late: %t, and left early: %t; want %v", id, late, early, want)
+		}
+	}
+}

@@ -34,6 +34,9 @@ func TestDrawLot_RequiresTheCommittedSeed(t *testing.T) {
 	opened := open(voters("u1", "u2")...)
 	opened.LotHash = written.LotHash
 	begun := given(t, written)
+	if kept := begun.State().Lot.Seed.Sealed; !proto.Equal(kept, sealed) {
+		t.Errorf("the seed for the draw is %v, want the sealed one of the rule", kept)
+	}
 	tied := begun.Given(opened, selects("u1", "sat"), selects("u2", "mon"))
 	closedTied := &eventv1.VotingClosed{Outcome: undecided, Reason: tieDeferred, Tied: []string{"sat", "mon"}}
 	tied.When(closeVoting).Then(closedTied)
@@ -247,4 +250,18 @@ func TestLotStaysWhenABallotIsClaimed(t *testing.T) {
 		Reason: eventv1.OutcomeReason_OUTCOME_REASON_TIE_LOT,
 		Tally:  &eventv1.Tally{For: 2, Against: 2}, Lot: &eventv1.LotDrawn{Seed: seed, Winners: []string{"against"}}})
 	done.When(asParticipant("p1", claimBallot("p1", yes))).Refused("decision/outcome-by-lot")
+}
+
+func TestLotStandsOnlyForTheSameTie(t *testing.T) {
+	t.Parallel()
+
+	_, written := lotOnDays()
+	drawn := given(t, written, open(voters("u1", "u2")...), selects("u1", "sat"), selects("u2", "mon"),
+		&eventv1.VotingClosed{Outcome: undecided, Reason: tieDeferred, Tied: []string{"sat", "mon"}}, &eventv1.LotDrawn{Winners: []string{"mon"}},
+	).State()
+	for claimed, want := range map[string]eventv1.Outcome{"sat": adopted, "sun": undecided} {
+		if got := drawn.Recount("u1", &decision.Claim{Selection: selects("u1", claimed).Selection}).Result.Outcome; got != want {
+			t.Errorf("if u1 had chosen %s: %v, want %v", claimed, got, want)
+		}
+	}
 }

@@ -211,3 +211,29 @@ func TestMergedSeats_OneSecretBallot(t *testing.T) {
 		t.Errorf("choices when only the second voted = %v, want that one, against", got)
 	}
 }
+
+func TestUndoneMergeReturnsTheAdvice(t *testing.T) {
+	t.Parallel()
+
+	adviser := func(id string) *eventv1.Elector { return voter(id, withStanding(consulted)) }
+	advice := func(id string, c eventv1.Choice) *eventv1.Commit {
+		return decidertest.By(participantActor(id), &eventv1.AdviceGiven{Participant: id, Advice: c})
+	}
+	merged := given(t, charterFor(ruleHere, simple), opened(2, adviser("u1"), adviser("u2"), voter("p1")), advice("u2", no), electorMerged(adviser("u1")))
+	undo := &eventv1.ElectorSplit{Participant: "u2"}
+
+	for name, test := range map[string]struct {
+		facts []proto.Message
+		want  [2]eventv1.Choice
+	}{
+		"while they are one":         {nil, [2]eventv1.Choice{no, none}},
+		"after the undoing":          {[]proto.Message{undo}, [2]eventv1.Choice{none, no}},
+		"after undoing it twice":     {[]proto.Message{undo, undo}, [2]eventv1.Choice{none, no}},
+		"she advised anew meanwhile": {[]proto.Message{advice("u1", yes), undo}, [2]eventv1.Choice{yes, no}},
+	} {
+		s := merged.Given(test.facts...).State()
+		if got := [2]eventv1.Choice{s.Advice["u1"].Choice, s.Advice["u2"].Choice}; got != test.want {
+			t.Errorf("%s: the advice of u1 and u2 is %v, want %v", name, got, test.want)
+		}
+	}
+}

@@ -143,3 +143,14 @@ func TestGiveProxy_LeadersDoNotChangeIt(t *testing.T) {
 		voter("u1", away), voter("p1"), voter("u2", away),
 	))).Then(open(voter("u1", away), voter("p1"), voter("u2", away)))
 }
+
+func TestOwnProxyLapsesIfItsHolderCannotVote(t *testing.T) {
+	t.Parallel()
+
+	giver := voter("u2", away, proxyEnteredBy("u2", "u1"))
+	for name, holder := range map[string]*eventv1.Elector{"is away": voter("u1", away), "gave a proxy too": voter("u1", proxyEnteredBy("u1", "p1"))} {
+		t.Run(name, func(t *testing.T) {
+			given(t, plannedCharter(voter("p1"), holder, giver)).When(asFacilitator(openWith())).Then(open(voter("p1"), holder, voter("u2", away)))
+		})
+	}
+}

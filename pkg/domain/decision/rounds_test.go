@@ -262,3 +262,22 @@ func TestNewConsentRoundRemovesAPassedDeadline(t *testing.T) {
 
 	afterDeadline.When(late(castFor(ballot("u1", yes)))).Then(ballot("u1", yes))
 }
+
+func TestAskingAgainRecallsTheOpenObjections(t *testing.T) {
+	t.Parallel()
+
+	const raised, withdrawn = eventv1.ActKind_ACT_KIND_OBJECTION_RAISED, eventv1.ActKind_ACT_KIND_OBJECTION_WITHDRAWN
+	inRound := func(round int, kind eventv1.ActKind, objector string) decision.Act {
+		return decision.Act{ActRecorded: objection(kind, objector), Round: round}
+	}
+	s := &decision.State{ConsentRound: 3, Acts: []decision.Act{
+		inRound(1, raised, "u1"), inRound(2, raised, "u2"), inRound(2, raised, "u3"), inRound(2, withdrawn, "u2"),
+		inRound(2, eventv1.ActKind_ACT_KIND_OBJECTION_INTEGRATED, "u3"), inRound(3, raised, "u4"),
+	}}
+	for amendedIn, wantChanged := range map[int]bool{1: false, 2: true} {
+		s.Amendments = []decision.Amendment{{Round: amendedIn}}
+		if got := s.AskedAgain(); len(got.Objections) != 1 || got.Objections[0].Objector != "u3" || got.Changed != wantChanged {
+			t.Errorf("amended in round %d: %+v, want only u3's objection, and changed: %t", amendedIn, got, wantChanged)
+		}
+	}
+}

@@ -62,3 +62,27 @@ func TestSecondCallKeepsTheMatter(t *testing.T) {
 		t.Errorf("terms of the second call = %v (%v), want the group as their matter", second, err)
 	}
 }
+
+func TestSecondQuorumMayNeverNeedMorePeople(t *testing.T) {
+	t.Parallel()
+
+	aThird := &eventv1.Quorum{Fraction: &eventv1.Fraction{Numerator: 1, Denominator: 3}}
+	five, users := &eventv1.Quorum{Count: 5}, func(n uint32) *eventv1.Quorum {
+		return &eventv1.Quorum{Constituencies: map[string]uint32{"user": n}}
+	}
+	for name, test := range map[string]struct {
+		first, second *eventv1.Quorum
+		isLower       bool
+	}{
+		"a smaller share":              {halfOfAll, aThird, true},
+		"a share after a number":       {five, aThird, true},
+		"a share after a side's alone": {users(2), aThird, false},
+		"fewer of a side":              {users(2), users(1), true},
+		"more of a side":               {users(2), users(3), false},
+		"weights in place of people":   {five, &eventv1.Quorum{Count: 3, ByWeight: true}, false},
+	} {
+		if got := decision.LowerQuorum(test.second, test.first); got != test.isLower {
+			t.Errorf("%s is lower: %t, want %t", name, got, test.isLower)
+		}
+	}
+}

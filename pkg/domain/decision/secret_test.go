@@ -351,3 +351,53 @@ func TestPaperCodesDoNotCountTowardsTheFive(t *testing.T) {
 		}
 	}
 }
+
+func TestSecretTotalsOfASideNeedFiveHiddenBallots(t *testing.T) {
+	t.Parallel()
+
+	rule := &eventv1.Rule{Method: constituencies, Constituencies: []*eventv1.ConstituencyRule{{Of: []string{"user"}}, {Of: []string{"professional"}}}}
+	// Each letter is a voter's yes or no. A capital was cast with a code on paper, and a dash not at all.
+	for name, test := range map[string]struct {
+		users, professionals string
+		telling              eventv1.Telling
+		sides                int
+	}{
+		"five ballots beside a code":      {"Yyyynn", "yyynn", allTotals, 2},
+		"four ballots beside a code":      {"Yyynn", "yyynn", allTotals, 0},
+		"the same, and a code among more": {"Yyynn", "Yyyynn", allTotals, 0},
+		"four in all beside a code":       {"Yyn--", "yn---", outcomeOnly, 0},
+		"four ballots of a side":          {"yynn-", "yyynn", allTotals, 0},
+		"ten alike":                       {"yyyyyyyyyy", "yyynn", allTotals, 0},
+		"only one side voted":             {"yyynn", "-----", allTotals, 0},
+	} {
+		var people []string
+		var ballots []decision.SecretBallot
+		for side, letters := range map[string]string{"u": test.users, "p": test.professionals} {
+			for i, letter := range letters {
+				id := fmt.Sprint(side, i)
+				people = append(people, id)
+				if choice, isCast := map[rune]eventv1.Choice{'y': yes, 'Y': yes, 'n': no}[letter]; isCast {
+					ballots = append(ballots, decision.SecretBallot{Participant: id, Choice: choice, InPerson: true, WithCode: letter == 'Y'})
+				}
+			}
+		}
+
+		vote := given(t, &eventv1.CharterWritten{Charter: boxed(rule)}, &eventv1.VotingOpened{Electors: voters(people...), Box: box})
+		events, err := rules.Decide(vote.State(), closeWithBallots(vote, ballots...))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := events[0].GetVotingClosed().Box; got.Telling != test.telling || len(got.ByConstituency) != test.sides {
+			t.Errorf("%s: published %v, want %v and the totals of %d sides", name, got, test.telling, test.sides)
+		}
+	}
+}
+
+func TestSecretChoiceNeedsFiveOfARequiredSide(t *testing.T) {
+	t.Parallel()
+
+	written := daysCharter(&eventv1.Rule{Method: eventv1.Method_METHOD_APPROVAL, Requires: []string{"professional"}})
+	written.Charter.Secret, written.Charter.Boxed = true, true
+	given(t, written).When(openWithBox(voters(eleven...)...)).Then(&eventv1.VotingOpened{Electors: voters(eleven...), Box: box})
+	given(t, written).When(openWithBox(voters(eleven[1:]...)...)).Refused("decision/secret-small-side")
+}

@@ -37,9 +37,13 @@ func TestSlips_NeedWhatKeepsVotesSecret(t *testing.T) {
 		Method:         eventv1.Method_METHOD_CONSTITUENCIES,
 		Constituencies: []*eventv1.ConstituencyRule{{Of: []string{"user"}}, {Of: []string{"professional"}}},
 	}
+	usersAlone := &eventv1.Rule{Method: eventv1.Method_METHOD_CONSTITUENCIES, Constituencies: sides.Constituencies[:1]}
+	usersQuorum := &eventv1.Rule{Method: majority, Quorum: &eventv1.Quorum{Constituencies: map[string]uint32{"user": 2}}}
 	given(t).When(write(&eventv1.Charter{Rule: simple, OnSlips: true})).Then(&eventv1.CharterWritten{Charter: onSlips(simple)})
 	given(t).When(write(&eventv1.Charter{Rule: simple, OnSlips: true, Boxed: true})).Refused("decision/slips-or-phones")
 	given(t).When(write(onSlips(sides))).Refused("decision/slips-count-sides")
+	given(t).When(write(onSlips(usersAlone))).Refused("decision/slips-count-sides")
+	given(t).When(write(onSlips(usersQuorum))).Then(&eventv1.CharterWritten{Charter: onSlips(usersQuorum)})
 	given(t).When(write(onSlips(&eventv1.Rule{Method: eventv1.Method_METHOD_UNANIMITY}))).Refused("decision/secret-needs-everyone")
 
 	ready, five := given(t, &eventv1.CharterWritten{Charter: onSlips(simple)}), voters(eleven[:5]...)
