@@ -66,3 +66,11 @@ func TestCorrectingALetterKeepsEveryMark(t *testing.T) {
 		}
 	})
 }
+
+func TestACorrectionsOwnMarksWin(t *testing.T) {
+	earlier := markedtext.Text{name("Massimo", "max"), {Typed: " e "}, name("Anna", "anna1"), {Typed: " e "}, {Typed: "Rosa", NotAName: true}}
+	want := markedtext.Text{{Typed: "Massimo", NotAName: true}, {Typed: " e "}, name("Anna", "anna2"), {Typed: " e "}, name("Rosa", "rosa")}
+	if d := cmp.Diff(want, markedtext.Carry(earlier, want)); d != "" {
+		t.Errorf("Carry (-want +got):\n%s", d)
+	}
+}

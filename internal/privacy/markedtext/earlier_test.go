@@ -54,6 +54,13 @@ func TestCorrectKeepsTheMarksOfTheReplacedText(t *testing.T) {
 		{[]string{"Olga=h"}, "Una gita al lago con […]", "Una gita al lago con Olga=h"},
 		{[]string{"Ada=a cucina"}, "La regola […] resta come era", "La regola […] resta come era"},
 		{[]string{"Olga=h porta il caffè", "Kira=k apre la sala"}, "[…] porta il tè", "Olga=h porta il tè"},
+		{[]string{"Olga=h porta il caffè oggi"}, "porta il caffè […]", "porta il caffè Olga=h"},
+		{[]string{"Ada=a e Olga=h cantano"}, "[…] cantano", "Olga=h cantano"},
+		{[]string{"Con Ada=a Olga=h oggi"}, "Con Ada […] domani", "Con Ada=a Olga=h domani"},
+		{[]string{"Con Olga=h Ada=a oggi"}, "Con […] Ada domani", "Con Olga=h Ada=a domani"},
+		{[]string{"Il Massimo!"}, "Il Massimo di Massimo", "Il Massimo! di Massimo"},
+		{[]string{"Zio_Gigi=l e Zio=z con Ivo"}, "Zio e Ivo con Zio Gigi", "Zio=z e Ivo con Zio_Gigi=l"},
+		{[]string{"Oggi viene =gone"}, "Oggi viene.", "Oggi viene."},
 	} {
 		if got, _ := Correct(recorded(c.replaced...), Plain(c.typed)); notationOf(got) != c.want {
 			t.Errorf("Correct(%q, %q) = %q, want %q", c.replaced, c.typed, notationOf(got), c.want)
@@ -83,9 +90,11 @@ func TestCopyTakesMarksOnlyFromItsSource(t *testing.T) {
 func TestADismissedFullNameStaysAName(t *testing.T) {
 	names := NewNames([]Person{{ID: "g", Name: "Giuseppe Verdi"}, {ID: "m", Name: "Massimo"}})
 	for dismissed, want := range map[string]string{
-		"Massimo! 50 euro a Verdi!": "Massimo! 50 euro a Verdi!",
-		"coro Giuseppe_Verdi!":      "coro Giuseppe_Verdi=",
-		"coro Verdi! Giuseppe!":     "coro Verdi= Giuseppe=",
+		"Massimo! 50 euro a Verdi!":        "Massimo! 50 euro a Verdi!",
+		"coro Giuseppe_Verdi!":             "coro Giuseppe_Verdi=",
+		"coro Verdi! Giuseppe!":            "coro Verdi= Giuseppe=",
+		"Giuseppe! , Verdi!":               "Giuseppe! , Verdi!",
+		"Massimo! Giuseppe Verdi Massimo!": "Massimo! Giuseppe Verdi Massimo!",
 	} {
 		if got := notationOf(names.KeepFullNames(written(dismissed))); got != want {
 			t.Errorf("KeepFullNames(%q) = %q, want %q", dismissed, got, want)

@@ -14,6 +14,7 @@ import (
 	"tavolo/pkg/domain/session"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 
 // sealed stands in for the people service: a text is its own key and its own ciphertext.
@@ -153,6 +154,9 @@ func TestTheListBelowADeletedParagraphStaysWithheld(t *testing.T) {
 
 	b.expect(t, markedtext.Withheld, "", "[…]")
 	b.expect(t, markedtext.Anonymous, "", "- dorme poco")
+
+	b.meeting.Notes[0].Layout = &eventv1.ParagraphLayout{KeptOut: true}
+	b.expect(t, markedtext.Named, "", "[…]")
 }
 
 func TestPlainTextHasBulletsAndNumbers(t *testing.T) {
@@ -187,5 +191,109 @@ func TestAListKeepsItsStartWithoutItsFirstPoint(t *testing.T) {
 		if got := strings.Join(markedtext.Bullets(notes, shown), ""); got != want {
 			t.Errorf("numbers, approved by an earlier version: %t = %q, want %q", isOfEarlierVersion, got, want)
 		}
+	}
+}
+
+func TestOnlyPlainNotesAreSearchedForSurnames(t *testing.T) {
+	const typed = "Viene Enzo Trabucchi."
+	b := newNotebook("Enzo")
+	b.write(words(typed))
+	b.meeting.Notes = append(b.meeting.Notes, session.Paragraph{Text: sealed(typed)})
+	b.expect(t, markedtext.Anonymous, "Viene […] Trabucchi.", "Viene […].")
+
+	b.meeting.Adoption.IsOfEarlierVersion = true
+	b.expect(t, markedtext.Anonymous, "Viene […] Trabucchi.", "Viene […] Trabucchi.")
+}
+
+func TestASharedNameGoesWithEitherBearer(t *testing.T) {
+	for bearer := range 2 {
+		b := newNotebook("Rossi Anna", "Verdi Anna")
+		b.write(words("Viene Anna."))
+		b.meeting.Notes[0].Names[bearer].Name = decider.Words{}
+		b.expect(t, markedtext.Named, "Viene […].")
+	}
+}
+
+func TestAnErasedMembersNameIsGoneAtOnce(t *testing.T) {
+	b := newNotebook()
+	b.record(&eventv1.InitiativeOpened{})
+	b.record(&eventv1.ParticipantEnrolled{Participant: "ada", Name: sealed("Ada").Sealed})
+	b.write(words("Viene Ada."))
+
+	b.record(&eventv1.ParticipantForgotten{Participant: "ada"}) // the key is destroyed a moment later
+	b.expect(t, markedtext.Named, "Viene […].")
+}
+
+func TestAPositionErasesANameInTheNotes(t *testing.T) {
+	erased := []*peoplev1.NamePosition{{Word: 1, Words: 1, Erased: true}}
+	b := newNotebook()
+	b.meeting.Notes = []session.Paragraph{{Text: sealed(markedtext.ParagraphWithPositions("Viene Olga.", erased))}}
+	b.expect(t, markedtext.Named, "Viene […].")
+}
+
+func TestPlainNotesCannotCarryMarks(t *testing.T) {
+	const typed = "Ada\uFDD0" + `[{"n":3,"f":"d"}]` // with a layout, this would say that Ada is no name
+	b := newNotebook("Ada")
+	b.meeting.Notes = []session.Paragraph{{Text: sealed(typed)}}
+	b.expect(t, markedtext.Anonymous, strings.Replace(typed, "Ada", "[…]", 1))
+}
+
+func TestNotesAreReadItemByItem(t *testing.T) {
+	b := newNotebook("Mino")
+	b.meeting.Notes = []session.Paragraph{
+		{Item: "i1", Text: sealed("Piove.")}, {Item: "i2", Text: sealed("- il lago")},
+		{Item: "i1", Text: sealed("Tolto."), Removed: true}, {Item: "i1", Text: sealed("Mino dice:")},
+	}
+	b.expect(t, markedtext.Withheld, "Piove.", "[…]", "- il lago")
+}
+
+func TestAColonAloneWithholdsNothing(t *testing.T) {
+	b := newNotebook()
+	b.write(&commandv1.TextRun{Text: "Spese", Bold: true}, words(":"))
+	b.write(words("- la sala"))
+	b.expect(t, markedtext.Named, "Spese:", "- la sala")
+}
+
+func TestNicknames_ComeFromParagraphsThatHaveOne(t *testing.T) {
+	b := newNotebook("Luigi", "Ada")
+	b.write(words("Ada ride."))
+	b.write(nickname("Gigi", "luigi"), words(" paga."))
+
+	if got, want := namesIn(markedtext.Nicknames(&b.group, &b.meeting, decrypt)), "Gigi=luigi"; got != want {
+		t.Errorf("Nicknames = %q, want %q", got, want)
+	}
+}
+
+func TestAWithheldPointJoinsNoOtherList(t *testing.T) {
+	const bullet, number = eventv1.ParagraphKind_PARAGRAPH_KIND_BULLET, eventv1.ParagraphKind_PARAGRAPH_KIND_NUMBER
+	type layout = eventv1.ParagraphLayout
+	for name, next := range map[string]session.Paragraph{
+		"after a blank line": {Layout: &layout{Kind: number, Depth: 1, BlankLines: 1}},
+		"in the next item":   {Item: "next", Layout: &layout{Kind: number, Depth: 1}},
+		"of another kind":    {Layout: &layout{Kind: bullet, Depth: 1}},
+		"further out":        {Layout: &layout{Kind: number}},
+	} {
+		first := session.Paragraph{Layout: &layout{Kind: number, Depth: 1, FirstNumber: 5}}
+		notes := []markedtext.Note{{Paragraph: first}, {Paragraph: next}}
+
+		markedtext.CloseUp(&session.State{}, notes, []markedtext.Parts{{{Gap: markedtext.Withheld}}, {{Text: "x"}}})
+		if got := notes[1].Layout.FirstNumber; got != 0 {
+			t.Errorf("a list %s begins with %d, want its own start", name, got)
+		}
+	}
+}
+
+func TestNumbersRestartAfterABlankLineOrItem(t *testing.T) {
+	point := func(item string, blankLines uint32) markedtext.Note {
+		layout := &eventv1.ParagraphLayout{Kind: eventv1.ParagraphKind_PARAGRAPH_KIND_NUMBER, BlankLines: blankLines}
+		return markedtext.Note{Paragraph: session.Paragraph{Item: item, Layout: layout}, Today: markedtext.Plain("x")}
+	}
+	deleted := point("i1", 0)
+	deleted.Forgotten = true
+	notes := []markedtext.Note{point("i0", 0), point("i1", 0), deleted, point("i1", 0), point("i1", 1)}
+
+	got := markedtext.Bullets(notes, markedtext.ShowNotes(notes, minoIsNotQuoted))
+	if d := cmp.Diff([]string{"1. ", "1. ", "", "2. ", "1. "}, got); d != "" {
+		t.Errorf("Bullets (-want +got):\n%s", d)
 	}
 }

@@ -1,0 +1,104 @@
+package markedtext
+
+import (
+	"testing"
+	"time"
+)
+
+func TestMark_FindsEachWordOfADisplayedName(t *testing.T) {
+	for name, test := range map[string]struct{ member, typed, want string }{
+		"a name that begins with an initial":    {"G. Rossi", "Viene Rossi", "Viene Rossi=m"},
+		"a single letter is no name":            {"A", "A domani", "A domani"},
+		"two letters need their capital":        {"Li", "Li li porta", "Li=m li porta"},
+		"a short word alone is no name":         {"Yu Chen", "Yu e Chen", "Yu e Chen=m"},
+		"a name that was entered in lower case": {"mario rossi", "Rossi ha i guanti rossi", "Rossi=m ha i guanti rossi"},
+		"only its first word is in lower case":  {"mario Rossi", "viene mario", "viene mario=m"},
+		"a description in a displayed name":     {"Anna della cucina", "Anna va in Cucina", "Anna=m va in Cucina"},
+		"a title in a displayed name":           {"Dottor Bassi", "Dottor Neri e Bassi", "Dottor Neri e Bassi=m"},
+		"a word that her name has twice":        {"Gianni Gianni", "viene gianni", "viene gianni=m"},
+	} {
+		if got := notationOf(NewNames([]Person{{ID: "m", Name: test.member}}).Mark(Plain(test.typed))); got != test.want {
+			t.Errorf("%s: Mark = %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+func TestASharedNameMeansItsNearestBearers(t *testing.T) {
+	names := NewNames([]Person{
+		{ID: "left", Name: "Anna Verdi", Distance: 2}, {ID: "a", Name: "Anna Rossi"}, {ID: "away", Name: "Anna Neri", Distance: 1},
+		{ID: "b", Name: "Anna Bassi"},
+	})
+	if got, want := notationOf(names.Mark(Plain("Anna e Verdi"))), "Anna=a,b e Verdi=left"; got != want {
+		t.Errorf("Mark = %q, want %q", got, want)
+	}
+}
+
+func TestApprovedAt_KnowsNewcomersOnlyInFull(t *testing.T) {
+	approval := time.Date(2027, 3, 4, 0, 0, 0, 0, time.UTC)
+	names := NewNames([]Person{
+		{ID: "p", Name: "Paola", enrolledAt: approval}, {ID: "r", Name: "Rosa Neri", enrolledAt: approval.Add(time.Second)},
+	})
+
+	got := notationOf(names.ApprovedAt(approval).Mark(Plain("Piazza Rosa, con Paola e Rosa Neri")))
+	if want := "Piazza Rosa, con Paola=p e Rosa_Neri=r"; got != want {
+		t.Errorf("Mark = %q, want %q", got, want)
+	}
+}
+
+func TestWithNewNames_ReplacesOnlyWhatIsOutdated(t *testing.T) {
+	names := NewNames([]Person{{ID: "m", Name: "Gelso Neri", NameKey: "02"}, {ID: "other", Name: "Luigi"}})
+	marked := func(typed, nicknameFor string, people ...string) Run {
+		return Run{Typed: typed, IsName: true, People: people, NicknameFor: nicknameFor}
+	}
+
+	for name, test := range map[string]struct {
+		run  Run
+		want string
+	}{
+		"her former name":                  {marked("Luigi", "", "m"), "Gelso Neri"},
+		"a word of her present name":       {marked("neri", "", "m"), "neri"},
+		"a part of such a word":            {marked("Ner", "", "m"), "Gelso Neri"},
+		"a nickname for her present name":  {marked("Gigi", "02", "m"), "Gigi"},
+		"a nickname for her former name":   {marked("Gigi", "01", "m"), "Gelso Neri"},
+		"a nickname outside the notes":     {marked("Gigi", anyName, "m"), "Gigi"},
+		"a name that a namesake still has": {marked("Luigi", "", "m", "other"), "Luigi"},
+		"an erased name stays erased":      {marked("", "", "m"), "[…]"},
+		"a member who is not known":        {marked("Olga", "", "unknown"), "Olga"},
+		"a person who is no member":        {marked("Olga", ""), "Olga"},
+	} {
+		if got := names.WithNewNames(Text{test.run}).Typed(); got != test.want {
+			t.Errorf("%s reads %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+func TestAMarkTakesInOnlyItsOwnParticle(t *testing.T) {
+	names := NewNames([]Person{{ID: "luca", Name: "Luca Di Maio"}, {ID: "ada", Name: "Ada Maio"}})
+	for marked, want := range map[string]string{
+		"Di Maio=luca chiede":  "Di_Maio=luca chiede",
+		"Di Maio= chiede":      "Di_Maio= chiede",
+		"Di Maio=ada si parla": "Di Maio=ada si parla",
+		"l'idea di Maio=luca":  "l'idea di Maio=luca",
+		"Di =luca si parla":    "Di =luca si parla",
+	} {
+		if got := notationOf(names.WithParticles(written(marked))); got != want {
+			t.Errorf("WithParticles(%q) = %q, want %q", marked, got, want)
+		}
+	}
+}
+
+func TestWithSurnames_WidensOnlyMembersNames(t *testing.T) {
+	names := NewNames([]Person{{ID: "e", Name: "Enzo"}})
+	for name, test := range map[string]struct{ marked, want string }{
+		"a person who is no member":          {"con Olga= Trabucchi", "con Olga= Trabucchi"},
+		"a surname after it, so none before": {"con Trabucchi Enzo=e Rossi", "con Trabucchi Enzo_Rossi=e"},
+		"a full name needs none before it":   {"con Trabucchi Enzo_Rossi=e", "con Trabucchi Enzo_Rossi=e"},
+		"an erased name takes it along":      {"con =e Trabucchi oggi", "con =e oggi"},
+		"the next sentence is no surname":    {"con Enzo=e Rossi. Bianchi tace", "con Enzo_Rossi=e. Bianchi tace"},
+		"a word declared to be no name":      {"con Enzo=e Trabucchi!", "con Enzo=e Trabucchi!"},
+	} {
+		if got := notationOf(names.WithSurnames(written(test.marked))); got != test.want {
+			t.Errorf("%s: WithSurnames = %q, want %q", name, got, test.want)
+		}
+	}
+}

@@ -1,0 +1,31 @@
+package markedtext
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+)
+
+func TestUnmark_LeavesTheOtherNamesMarked(t *testing.T) {
+	isNotAda := func(name Run) bool { return name.Typed != "Ada" }
+	if d := cmp.Diff(written("Ivo e Massimo! e Ada=a"), written("Ivo=i e Massimo! e Ada=a").Unmark(isNotAda), cmpopts.EquateEmpty()); d != "" {
+		t.Errorf("Unmark (-want +got):\n%s", d)
+	}
+}
+
+func TestAGapKeepsNothingOfItsName(t *testing.T) {
+	text := Text{
+		{Typed: "Il dott. "}, {Typed: "Gigi", IsName: true, People: []string{"l"}, NicknameFor: "01", Style: Style{Bold: true, Link: "https://example.org/gigi"}},
+	}
+	if d := cmp.Diff(Text{{IsName: true, Style: Style{Bold: true}}}, text.WithGaps(func(Run) bool { return true })); d != "" {
+		t.Errorf("WithGaps (-want +got):\n%s", d)
+	}
+}
+
+func TestANameThatBeginsASentenceStaysWhole(t *testing.T) {
+	want := []Text{Plain("Piove. "), written("Anna_B._Rossi=a esce.")}
+	if d := cmp.Diff(want, written("Piove. Anna_B._Rossi=a esce.").Sentences(), cmpopts.EquateEmpty()); d != "" {
+		t.Errorf("Sentences (-want +got):\n%s", d)
+	}
+}
