@@ -95,6 +95,7 @@ func TestWithSurnames_WidensOnlyMembersNames(t *testing.T) {
 		"a full name needs none before it":   {"con Trabucchi Enzo_Rossi=e", "con Trabucchi Enzo_Rossi=e"},
 		"an erased name takes it along":      {"con =e Trabucchi oggi", "con =e oggi"},
 		"the next sentence is no surname":    {"con Enzo=e Rossi. Bianchi tace", "con Enzo_Rossi=e. Bianchi tace"},
+		"only an initial takes its stop":     {"con Enzo=e Rossi. (oggi)", "con Enzo_Rossi=e. (oggi)"},
 		"a word declared to be no name":      {"con Enzo=e Trabucchi!", "con Enzo=e Trabucchi!"},
 	} {
 		if got := notationOf(names.WithSurnames(written(test.marked))); got != test.want {

@@ -214,6 +214,12 @@ func TestASharedNameGoesWithEitherBearer(t *testing.T) {
 	}
 }
 
+func TestAGapWithoutPeopleStaysAGap(t *testing.T) {
+	b := newNotebook()
+	b.write(words("Viene "), &commandv1.TextRun{Name: &commandv1.NameMark{}}, words("."))
+	b.expect(t, markedtext.Named, "Viene […].")
+}
+
 func TestAnErasedMembersNameIsGoneAtOnce(t *testing.T) {
 	b := newNotebook()
 	b.record(&eventv1.InitiativeOpened{})

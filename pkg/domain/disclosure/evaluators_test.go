@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"tavolo/pkg/domain/disclosure"
-	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 // An evaluator knows who took part and for which constituency, reads their own counts and the public ones, and knows
@@ -79,7 +78,7 @@ func viewOfEvaluator(sides [2]disclosure.Tally) (view evaluatorView) {
 	return view
 }
 
-func TestTallyOpen(t *testing.T) {
+func TestHidesPreference_NeedsBothAnswersPossible(t *testing.T) {
 	t.Parallel()
 
 	for _, c := range []struct {
@@ -94,25 +93,36 @@ func TestTallyOpen(t *testing.T) {
 		{disclosure.Tally{For: 9}, 3, false},
 		{disclosure.Tally{For: 5, Against: 4}, 0, false},
 		{disclosure.Tally{For: 4, Against: 1, Abstain: 4}, 3, true}, // one against, two abstained
+		{disclosure.Tally{For: 3, Against: 6}, 8, false},            // at least five of the eight were against
+		{disclosure.Tally{For: 6, Against: 1}, 2, false},            // at most a tie
 	} {
 		if got := c.tally.HidesPreference(c.group); got != c.want {
-			t.Errorf("%+v.Open(%d) = %v, want %v", c.tally, c.group, got, c.want)
+			t.Errorf("%+v.HidesPreference(%d) = %v, want %v", c.tally, c.group, got, c.want)
 		}
 	}
 }
 
-func TestOneAbstentionIsPublicOnlyUnderSimpleMajority(t *testing.T) {
+func TestEvaluatorsReadOnlyLargeDividedTotals(t *testing.T) {
 	t.Parallel()
 
-	for method, want := range map[eventv1.Method]bool{
-		eventv1.Method_METHOD_MAJORITY: true, eventv1.Method_METHOD_UNANIMITY: false,
+	nothing, total, both := disclosure.Counts{}, disclosure.Counts{Total: true}, disclosure.Counts{Total: true, Sides: true}
+	divided := tally{For: 3, Against: 2}
+	for name, c := range map[string]struct {
+		vote disclosure.Vote
+		want disclosure.Counts
+	}{
+		"five ballots, of which two differ": {disclosure.Vote{All: divided}, total},
+		"the two differ from each other":    {disclosure.Vote{All: tally{For: 3, Against: 1, Abstain: 1}}, total},
+		"four ballots":                      {disclosure.Vote{All: tally{For: 2, Against: 2}}, nothing},
+		"a ballot has a weight":             {disclosure.Vote{All: divided, Weighted: true}, nothing},
+		"only one is against":               {disclosure.Vote{All: tally{For: 8, Against: 1}}, nothing},
+		"only one is for":                   {disclosure.Vote{All: tally{For: 1, Against: 8}}, nothing},
+		"only one did not abstain":          {disclosure.Vote{All: tally{For: 1, Abstain: 8}}, nothing},
+		"each side is large and divided":    {voteOf(divided, divided, 0), both},
+		"one side has four ballots":         {voteOf(tally{For: 2, Against: 2}, divided, 0), total},
 	} {
-		vote := disclosure.Vote{
-			Voters: map[string]int{"user": 7}, All: disclosure.Tally{For: 6, Abstain: 1},
-			SimpleMajority: disclosure.IsSimpleMajority(&eventv1.Rule{Method: method}),
-		}
-		if got := vote.FiguresUnder(disclosure.Thresholds{disclosure.People}).Tally != nil; got != want {
-			t.Errorf("%v: 6 for and 1 abstention is public: %v, want %v", method, got, want)
+		if got := c.vote.ForEvaluators(disclosure.People); got != c.want {
+			t.Errorf("%s: ForEvaluators = %+v, want %+v", name, got, c.want)
 		}
 	}
 }

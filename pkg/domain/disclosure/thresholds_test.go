@@ -136,8 +136,8 @@ func TestThresholds(t *testing.T) {
 		disclosure.ThresholdsOf([]uint32{disclosure.People}).Numbers() != nil {
 		t.Error("default thresholds are wrong: want People as the current one, and no numbers in messages")
 	}
-	if got := none.AtLeast(4).AtLeast(7).AtLeast(6); !slices.Equal(got, disclosure.Thresholds{disclosure.People, 7}) {
-		t.Errorf("thresholds after 4, 7 and 6 = %v, want 5 and 7", got)
+	if got := none.AtLeast(4).AtLeast(7).AtLeast(7).AtLeast(6); !slices.Equal(got, disclosure.Thresholds{disclosure.People, 7}) {
+		t.Errorf("thresholds after 4, 7, 7 and 6 = %v, want 5 and 7", got)
 	}
 
 	v := disclosure.Vote{Voters: map[string]int{"family": 12, "professional": 7, "user": 3}}
@@ -149,6 +149,16 @@ func TestThresholds(t *testing.T) {
 	}} {
 		if got := v.FiguresUnder(c.thresholds).Sizes; !maps.Equal(got, c.want) {
 			t.Errorf("sizes under %v = %v, want %v", c.thresholds, got, c.want)
+		}
+	}
+}
+
+func TestThresholds_SurviveAMessage(t *testing.T) {
+	t.Parallel()
+
+	for _, numbers := range [][]uint32{{3}, {5, 7}} {
+		if got := disclosure.ThresholdsOf(numbers).Numbers(); !slices.Equal(got, numbers) {
+			t.Errorf("thresholds %v came back as %v", numbers, got)
 		}
 	}
 }
