@@ -60,6 +60,8 @@ func TestCorrectKeepsTheMarksOfTheReplacedText(t *testing.T) {
 		{[]string{"Con Olga=h Ada=a oggi"}, "Con […] Ada domani", "Con Olga=h Ada=a domani"},
 		{[]string{"Il Massimo!"}, "Il Massimo di Massimo", "Il Massimo! di Massimo"},
 		{[]string{"Zio_Gigi=l e Zio=z con Ivo"}, "Zio e Ivo con Zio Gigi", "Zio=z e Ivo con Zio_Gigi=l"},
+		{[]string{"Viene Olga=h oggi."}, "Viene […]", "Viene Olga=h"},
+		{[]string{"Ada=a canta e poi Ivo=i balla"}, "Oggi canta e poi […] suona", "Oggi canta e poi Ivo=i suona"},
 		{[]string{"Oggi viene =gone"}, "Oggi viene.", "Oggi viene."},
 	} {
 		if got, _ := Correct(recorded(c.replaced...), Plain(c.typed)); notationOf(got) != c.want {

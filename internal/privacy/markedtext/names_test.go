@@ -15,6 +15,7 @@ func TestMark_FindsEachWordOfADisplayedName(t *testing.T) {
 		"only its first word is in lower case":  {"mario Rossi", "viene mario", "viene mario=m"},
 		"a description in a displayed name":     {"Anna della cucina", "Anna va in Cucina", "Anna=m va in Cucina"},
 		"a title in a displayed name":           {"Dottor Bassi", "Dottor Neri e Bassi", "Dottor Neri e Bassi=m"},
+		"a description as the whole name":       {"Mamma", "Mamma e la mamma di lui", "Mamma=m e la mamma di lui"},
 		"a word that her name has twice":        {"Gianni Gianni", "viene gianni", "viene gianni=m"},
 	} {
 		if got := notationOf(NewNames([]Person{{ID: "m", Name: test.member}}).Mark(Plain(test.typed))); got != test.want {
@@ -30,6 +31,15 @@ func TestASharedNameMeansItsNearestBearers(t *testing.T) {
 	})
 	if got, want := notationOf(names.Mark(Plain("Anna e Verdi"))), "Anna=a,b e Verdi=left"; got != want {
 		t.Errorf("Mark = %q, want %q", got, want)
+	}
+}
+
+func TestAFirstNameNeedsNoCapitalAsSurname(t *testing.T) {
+	first, last := Person{ID: "a", Name: "Luca Bassi"}, Person{ID: "b", Name: "Ivo Luca"}
+	for want, people := range map[string][]Person{"con luca=a,b": {first, last}, "con luca=b,a": {last, first}} {
+		if got := notationOf(NewNames(people).Mark(Plain("con luca"))); got != want {
+			t.Errorf("Mark = %q, want %q", got, want)
+		}
 	}
 }
 
@@ -87,6 +97,15 @@ func TestAMarkTakesInOnlyItsOwnParticle(t *testing.T) {
 	}
 }
 
+func TestAParticleThatIsKeptOutStaysOut(t *testing.T) {
+	text := Text{{Typed: "De ", Style: Style{KeptOut: true}}, {Typed: "Santis", IsName: true, People: []string{"s"}}}
+
+	shown := NewNames([]Person{{ID: "s", Name: "Ivo De Santis"}}).WithParticles(text).Show(func(string) Privacy { return Named })
+	if got, want := shown.String(), "[…] Santis"; got != want {
+		t.Errorf("Show = %q, want %q", got, want)
+	}
+}
+
 func TestWithSurnames_WidensOnlyMembersNames(t *testing.T) {
 	names := NewNames([]Person{{ID: "e", Name: "Enzo"}})
 	for name, test := range map[string]struct{ marked, want string }{
@@ -95,6 +114,7 @@ func TestWithSurnames_WidensOnlyMembersNames(t *testing.T) {
 		"a full name needs none before it":   {"con Trabucchi Enzo_Rossi=e", "con Trabucchi Enzo_Rossi=e"},
 		"an erased name takes it along":      {"con =e Trabucchi oggi", "con =e oggi"},
 		"the next sentence is no surname":    {"con Enzo=e Rossi. Bianchi tace", "con Enzo_Rossi=e. Bianchi tace"},
+		"an elided word is no initial":       {"Enzo=e L'ha detto", "Enzo=e L'ha detto"},
 		"only an initial takes its stop":     {"con Enzo=e Rossi. (oggi)", "con Enzo_Rossi=e. (oggi)"},
 		"a word declared to be no name":      {"con Enzo=e Trabucchi!", "con Enzo=e Trabucchi!"},
 	} {

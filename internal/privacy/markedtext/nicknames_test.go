@@ -48,3 +48,12 @@ func TestANicknameIsOutdatedWithItsName(t *testing.T) {
 		t.Errorf("outdated forms (-want +got):\n%s", d)
 	}
 }
+
+func TestAnInitialTellsTwoNamesakesApart(t *testing.T) {
+	names := NewNames([]Person{{ID: "r", Name: "Anna Rossi"}, {ID: "v", Name: "Anna Verdi"}, {ID: "i", Name: "Ivo Neri"}})
+	names.AddInitials()
+
+	if got, want := notationOf(names.Mark(Plain("Anna V. e Ivo N."))), "Anna_V=v. e Ivo=i N."; got != want {
+		t.Errorf("Mark = %q, want %q", got, want)
+	}
+}

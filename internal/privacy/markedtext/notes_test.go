@@ -111,6 +111,17 @@ func TestOnlyWebAddressesBecomeLinks(t *testing.T) {
 	}
 }
 
+func TestALinkStaysIfNoNameIsHidden(t *testing.T) {
+	const link = "https://example.org/ada"
+	b := newNotebook("Ada")
+	b.write(words("Vedi "), &commandv1.TextRun{Text: "il sito di Ada", Link: link}, words("."))
+
+	want := markedtext.Parts{{Text: "Vedi "}, {Text: "il sito di Ada", Style: markedtext.Style{Link: link}}, {Text: "."}}
+	if d := cmp.Diff(want, markedtext.ShowNotes(b.notes(), minoIsNotQuoted)[0]); d != "" {
+		t.Errorf("ShowNotes (-want +got):\n%s", d)
+	}
+}
+
 func TestALinkGoesWithTheNameInIt(t *testing.T) {
 	b := newNotebook("Ada")
 	b.write(&commandv1.TextRun{Text: "il sito di Ada", Link: "https://example.org/ada"})

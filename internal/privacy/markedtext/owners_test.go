@@ -101,6 +101,21 @@ func TestPositions_CoverOnlyNamesWithoutAMark(t *testing.T) {
 	}
 }
 
+func TestWithPositions_KeepsTheMarksOfTheWriter(t *testing.T) {
+	for _, test := range []struct {
+		sealed   string
+		position *peoplev1.NamePosition
+		want     string
+	}{
+		{"Anna=a Ivo", at(0, 1, "i"), "Anna=a Ivo=i"},
+		{"Con Ivo= oggi", at(1, 1, "i"), "Con Ivo= oggi"},
+	} {
+		if got := notationOf(written(test.sealed).WithPositions(positions{test.position})); got != test.want {
+			t.Errorf("WithPositions(%q) = %q, want %q", test.sealed, got, test.want)
+		}
+	}
+}
+
 func TestAreIn_FindsANameOrItsMark(t *testing.T) {
 	for text, want := range map[string]bool{
 		"Viene Ivo": true, "viene rossi oggi": true, "Viene Gigi=i": true, "Viene Olga=o": false, "Non viene nessuno": false,

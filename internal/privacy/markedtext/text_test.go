@@ -29,3 +29,13 @@ func TestANameThatBeginsASentenceStaysWhole(t *testing.T) {
 		t.Errorf("Sentences (-want +got):\n%s", d)
 	}
 }
+
+func TestAGapJudgesTheWordBeforeIt(t *testing.T) {
+	for marked, want := range map[string]string{
+		"Oggi parla Di =gone": "Oggi parla […]", "Piove. Di =gone si parla": "Piove. Di […] si parla", "Parla la Gallotti=g": "Parla la […]",
+	} {
+		if got := written(marked).Hide(func(Run) bool { return true }).String(); got != want {
+			t.Errorf("Hide(%q) = %q, want %q", marked, got, want)
+		}
+	}
+}
