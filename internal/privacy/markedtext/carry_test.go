@@ -74,3 +74,14 @@ func TestACorrectionsOwnMarksWin(t *testing.T) {
 		t.Errorf("Carry (-want +got):\n%s", d)
 	}
 }
+
+func TestCarry_FillsAGapAndKeepsStyles(t *testing.T) {
+	bold := markedtext.Run{Typed: "molto bene", Style: markedtext.Style{Bold: true}}
+	earlier := markedtext.Text{name("Gigi", "luigi"), {Typed: " e "}, name("Ada", "ada"), {Typed: " stanno "}, bold}
+	corrected := markedtext.Text{name(""), {Typed: " e "}, name("", "erased"), {Typed: " cantano molto bene"}}
+
+	want := markedtext.Text{name("Gigi", "luigi"), {Typed: " e "}, name("", "erased"), {Typed: " cantano "}, bold}
+	if d := cmp.Diff(want, markedtext.Carry(earlier, corrected)); d != "" {
+		t.Errorf("Carry (-want +got):\n%s", d)
+	}
+}

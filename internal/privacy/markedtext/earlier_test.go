@@ -62,10 +62,34 @@ func TestCorrectKeepsTheMarksOfTheReplacedText(t *testing.T) {
 		{[]string{"Zio_Gigi=l e Zio=z con Ivo"}, "Zio e Ivo con Zio Gigi", "Zio=z e Ivo con Zio_Gigi=l"},
 		{[]string{"Viene Olga=h oggi."}, "Viene […]", "Viene Olga=h"},
 		{[]string{"Ada=a canta e poi Ivo=i balla"}, "Oggi canta e poi […] suona", "Oggi canta e poi Ivo=i suona"},
+		{[]string{"Il coro Giuseppe_Verdi! canta"}, "Il coro Giuseppe Verdi suona", "Il coro Giuseppe_Verdi! suona"},
+		{[]string{"Olga=h , Kira=k cantano"}, "[…] cantano", "Olga=h cantano"},
+		{[]string{"Olga=h chiama Kira=k a casa sua"}, "[…] chiama a casa sua […]", "Olga=h chiama a casa sua Kira=k"},
+		{[]string{"Anna=a e Anna=b"}, "Anna e Anna oggi", "Anna=a e Anna=b oggi"},
+		{[]string{"Anna=a e Anna=b"}, "Anna", "Anna=a"},
+		{[]string{"La regola […] vale per Olga=h"}, "Una regola […] vale", "Una regola […] vale"},
+		{[]string{"Olga=h torna", "Kira=k torna"}, "[…] torna", "Kira=k torna"},
 		{[]string{"Oggi viene =gone"}, "Oggi viene.", "Oggi viene."},
 	} {
 		if got, _ := Correct(recorded(c.replaced...), Plain(c.typed)); notationOf(got) != c.want {
 			t.Errorf("Correct(%q, %q) = %q, want %q", c.replaced, c.typed, notationOf(got), c.want)
+		}
+	}
+}
+
+func TestCorrect_SaysWhetherEachGapIsExplained(t *testing.T) {
+	for _, c := range []struct {
+		replaced []string
+		typed    string
+		want     bool
+	}{
+		{nil, "Una gita", false},
+		{[]string{"Ada=a cucina"}, "Una gita", true},
+		{[]string{"Ada=a cucina"}, "Una gita con […]", false},
+		{[]string{"Olga=h cucina"}, "Una gita con […]", true},
+	} {
+		if _, got := Correct(recorded(c.replaced...), Plain(c.typed)); got != c.want {
+			t.Errorf("Correct(%q, %q) is ok = %v, want %v", c.replaced, c.typed, got, c.want)
 		}
 	}
 }
@@ -77,6 +101,8 @@ func TestCopyTakesMarksOnlyFromItsSource(t *testing.T) {
 	}{
 		{[]string{"Massimo! 50 euro"}, "Massimo 50 euro", "Massimo! 50 euro"},
 		{[]string{"Massimo! 50 euro"}, "Massimo dà 50 euro", "Massimo dà 50 euro"},
+		{[]string{"Massimo! 50 euro a Ada=a"}, "Massimo dà 50 euro a Ada", "Massimo dà 50 euro a Ada"},
+		{[]string{"Massimo! 50 euro"}, "Massimo 50 euro […]", "Massimo 50 euro […]"},
 		{[]string{"Ada=a torna", "Olga=h torna"}, "[…] torna", "Olga=h torna"},
 		{[]string{"Incontro di marzo con Olga=h"}, "Incontro di aprile con […]", "Incontro di aprile con Olga=h"},
 		{[]string{"Olga=h torna", "Kira=k torna"}, "[…] torna", "[…] torna"},

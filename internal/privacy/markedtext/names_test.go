@@ -13,9 +13,10 @@ func TestMark_FindsEachWordOfADisplayedName(t *testing.T) {
 		"a short word alone is no name":         {"Yu Chen", "Yu e Chen", "Yu e Chen=m"},
 		"a name that was entered in lower case": {"mario rossi", "Rossi ha i guanti rossi", "Rossi=m ha i guanti rossi"},
 		"only its first word is in lower case":  {"mario Rossi", "viene mario", "viene mario=m"},
-		"a description in a displayed name":     {"Anna della cucina", "Anna va in Cucina", "Anna=m va in Cucina"},
+		"a description in a displayed name":     {"Anna cucina", "Anna va in Cucina", "Anna=m va in Cucina"},
 		"a title in a displayed name":           {"Dottor Bassi", "Dottor Neri e Bassi", "Dottor Neri e Bassi=m"},
 		"a description as the whole name":       {"Mamma", "Mamma e la mamma di lui", "Mamma=m e la mamma di lui"},
+		"a name without a letter":               {"?", "Chi viene?", "Chi viene?"},
 		"a word that her name has twice":        {"Gianni Gianni", "viene gianni", "viene gianni=m"},
 	} {
 		if got := notationOf(NewNames([]Person{{ID: "m", Name: test.member}}).Mark(Plain(test.typed))); got != test.want {
@@ -40,6 +41,13 @@ func TestAFirstNameNeedsNoCapitalAsSurname(t *testing.T) {
 		if got := notationOf(NewNames(people).Mark(Plain("con luca"))); got != want {
 			t.Errorf("Mark = %q, want %q", got, want)
 		}
+	}
+}
+
+func TestAnAccentIsFoundBesideANamesakeWithout(t *testing.T) {
+	names := NewNames([]Person{{ID: "a", Name: "Nicolo"}, {ID: "b", Name: "Nicolò"}})
+	if got, want := notationOf(names.Mark(Plain("Viene Nicolò"))), "Viene Nicolò=a,b"; got != want {
+		t.Errorf("Mark = %q, want %q", got, want)
 	}
 }
 
@@ -83,13 +91,18 @@ func TestWithNewNames_ReplacesOnlyWhatIsOutdated(t *testing.T) {
 }
 
 func TestAMarkTakesInOnlyItsOwnParticle(t *testing.T) {
-	names := NewNames([]Person{{ID: "luca", Name: "Luca Di Maio"}, {ID: "ada", Name: "Ada Maio"}})
+	names := NewNames([]Person{{ID: "luca", Name: "Luca Di Maio"}, {ID: "ada", Name: "Ada Maio"}, {ID: "ali", Name: "Omar ben Ali"}, {ID: "cruz", Name: "Ana de la Cruz"}})
 	for marked, want := range map[string]string{
-		"Di Maio=luca chiede":  "Di_Maio=luca chiede",
-		"Di Maio= chiede":      "Di_Maio= chiede",
-		"Di Maio=ada si parla": "Di Maio=ada si parla",
-		"l'idea di Maio=luca":  "l'idea di Maio=luca",
-		"Di =luca si parla":    "Di =luca si parla",
+		"Di Maio=luca chiede":      "Di_Maio=luca chiede",
+		"Piove. Di Maio=luca esce": "Piove. Di_Maio=luca esce",
+		"di Maio=luca":             "di_Maio=luca",
+		"Ada=ada di Maio=luca":     "Ada=ada di Maio=luca",
+		"con ben Ali=ali":          "con ben_Ali=ali",
+		"con de la Cruz=cruz":      "con de_la_Cruz=cruz",
+		"Di Maio= chiede":          "Di_Maio= chiede",
+		"Di Maio=ada si parla":     "Di Maio=ada si parla",
+		"l'idea di Maio=luca":      "l'idea di Maio=luca",
+		"Di =luca si parla":        "Di =luca si parla",
 	} {
 		if got := notationOf(names.WithParticles(written(marked))); got != want {
 			t.Errorf("WithParticles(%q) = %q, want %q", marked, got, want)
@@ -115,6 +128,11 @@ func TestWithSurnames_WidensOnlyMembersNames(t *testing.T) {
 		"an erased name takes it along":      {"con =e Trabucchi oggi", "con =e oggi"},
 		"the next sentence is no surname":    {"con Enzo=e Rossi. Bianchi tace", "con Enzo_Rossi=e. Bianchi tace"},
 		"an elided word is no initial":       {"Enzo=e L'ha detto", "Enzo=e L'ha detto"},
+		"an initial without its stop":        {"Enzo=e T ride", "Enzo_T=e ride"},
+		"an initial before the name":         {"T. Enzo=e ride", "T._Enzo=e ride"},
+		"a sentence after an initial":        {"con Enzo=e T. Piove", "con Enzo_T=e. Piove"},
+		"any capital within a sentence":      {"parla con Trabucco Enzo=e oggi", "parla con Trabucco_Enzo=e oggi"},
+		"a word with a digit":                {"con Enzo=e Aula3", "con Enzo=e Aula3"},
 		"only an initial takes its stop":     {"con Enzo=e Rossi. (oggi)", "con Enzo_Rossi=e. (oggi)"},
 		"a word declared to be no name":      {"con Enzo=e Trabucchi!", "con Enzo=e Trabucchi!"},
 	} {

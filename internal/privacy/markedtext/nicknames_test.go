@@ -50,10 +50,13 @@ func TestANicknameIsOutdatedWithItsName(t *testing.T) {
 }
 
 func TestAnInitialTellsTwoNamesakesApart(t *testing.T) {
-	names := NewNames([]Person{{ID: "r", Name: "Anna Rossi"}, {ID: "v", Name: "Anna Verdi"}, {ID: "i", Name: "Ivo Neri"}})
+	names := NewNames([]Person{
+		{ID: "r", Name: "Anna Rossi"}, {ID: "v", Name: "Anna Verdi"},
+		{ID: "i", Name: "Ivo"}, {ID: "n", Name: "Ivo Neri"}, {ID: "o", Name: "Olga Bassi"},
+	})
 	names.AddInitials()
 
-	if got, want := notationOf(names.Mark(Plain("Anna V. e Ivo N."))), "Anna_V=v. e Ivo=i N."; got != want {
+	if got, want := notationOf(names.Mark(Plain("Anna V., Ivo N. e Olga B."))), "Anna_V=v., Ivo_N=n. e Olga=o B."; got != want {
 		t.Errorf("Mark = %q, want %q", got, want)
 	}
 }

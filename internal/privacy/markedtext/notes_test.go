@@ -111,24 +111,33 @@ func TestOnlyWebAddressesBecomeLinks(t *testing.T) {
 	}
 }
 
-func TestALinkStaysIfNoNameIsHidden(t *testing.T) {
-	const link = "https://example.org/ada"
-	b := newNotebook("Ada")
-	b.write(words("Vedi "), &commandv1.TextRun{Text: "il sito di Ada", Link: link}, words("."))
-
-	want := markedtext.Parts{{Text: "Vedi "}, {Text: "il sito di Ada", Style: markedtext.Style{Link: link}}, {Text: "."}}
-	if d := cmp.Diff(want, markedtext.ShowNotes(b.notes(), minoIsNotQuoted)[0]); d != "" {
-		t.Errorf("ShowNotes (-want +got):\n%s", d)
-	}
-}
-
 func TestALinkGoesWithTheNameInIt(t *testing.T) {
-	b := newNotebook("Ada")
-	b.write(&commandv1.TextRun{Text: "il sito di Ada", Link: "https://example.org/ada"})
+	const link = "https://example.org/ada"
+	linked, gap := markedtext.Style{Link: link}, markedtext.Part{Gap: markedtext.Anonymous}
+	adaRefuses := func(person string) markedtext.Privacy {
+		return map[string]markedtext.Privacy{"ada": markedtext.Anonymous}[person]
+	}
+	erased := nickname("", "erased")
+	erased.Link = link
 
-	shown := markedtext.ShowNotes(b.notes(), func(string) markedtext.Privacy { return markedtext.Anonymous })
-	if d := cmp.Diff(markedtext.Parts{{Text: "il sito di "}, {Gap: markedtext.Anonymous}}, shown[0]); d != "" {
-		t.Errorf("ShowNotes (-want +got):\n%s", d)
+	type runs = []*commandv1.TextRun
+	for name, test := range map[string]struct {
+		runs runs
+		want markedtext.Parts
+	}{
+		"a name that is shown": {runs{{Text: "il sito di Ivo", Link: link}}, markedtext.Parts{{Text: "il sito di Ivo", Style: linked}}},
+		"a hidden name":        {runs{{Text: "il sito di Ada", Link: link}}, markedtext.Parts{{Text: "il sito di "}, gap}},
+		"one of each":          {runs{{Text: "Ada e Ivo", Link: link}}, markedtext.Parts{gap, {Text: " e Ivo"}}},
+		"an erased name":       {runs{{Text: "il sito di ", Link: link}, erased}, markedtext.Parts{{Text: "il sito di "}, gap}},
+		"a hidden name beside it": {
+			runs{words("Ada cita "), {Text: "il sito", Link: link}}, markedtext.Parts{gap, {Text: " cita "}, {Text: "il sito", Style: linked}},
+		},
+	} {
+		b := newNotebook("Ada", "Ivo")
+		b.write(test.runs...)
+		if d := cmp.Diff(test.want, markedtext.ShowNotes(b.notes(), adaRefuses)[0]); d != "" {
+			t.Errorf("%s (-want +got):\n%s", name, d)
+		}
 	}
 }
 
@@ -187,11 +196,12 @@ func TestPlainTextHasBulletsAndNumbers(t *testing.T) {
 
 func TestAListKeepsItsStartWithoutItsFirstPoint(t *testing.T) {
 	const number = eventv1.ParagraphKind_PARAGRAPH_KIND_NUMBER
-	for isOfEarlierVersion, want := range map[bool]string{false: "5. 6. 9. ", true: "1. 2. 9. "} {
+	for isOfEarlierVersion, want := range map[bool]string{false: "5. 6. 9. 1. ", true: "1. 2. 9. 10. "} {
 		var notes []markedtext.Note
 		for _, layout := range []*eventv1.ParagraphLayout{
 			{Kind: number, FirstNumber: 5, KeptOut: true}, {Kind: number, Depth: 1}, {Kind: number, KeptOut: true},
 			{Kind: number}, {Kind: number}, {Kind: number, KeptOut: true}, {Kind: number, FirstNumber: 9},
+			{Kind: number, FirstNumber: 1, KeptOut: true}, {Kind: number}, {Kind: number, KeptOut: true}, {Kind: number, Depth: 1},
 		} {
 			notes = append(notes, markedtext.Note{Paragraph: session.Paragraph{Layout: layout}, Today: markedtext.Plain("x")})
 		}
@@ -262,6 +272,41 @@ func TestNotesAreReadItemByItem(t *testing.T) {
 		{Item: "i1", Text: sealed("Tolto."), Removed: true}, {Item: "i1", Text: sealed("Mino dice:")},
 	}
 	b.expect(t, markedtext.Withheld, "Piove.", "[…]", "- il lago")
+}
+
+func TestOnlyTextThatContinuesARefusalIsWithheld(t *testing.T) {
+	for _, test := range []struct{ paragraphs, want []string }{
+		{[]string{"Mino dorme poco;", "prende farmaci."}, []string{"[…]", "[…]"}},
+		{[]string{"- Mino dorme poco,", "Piove."}, []string{"[…]", "Piove."}},
+		{[]string{"- Mino dorme poco,", "- la sala"}, []string{"[…]", "- la sala"}},
+	} {
+		b := newNotebook("Mino")
+		for _, typed := range test.paragraphs {
+			b.write(words(typed))
+		}
+		b.expect(t, markedtext.Withheld, test.want...)
+	}
+}
+
+func TestADeletedRefusalMayHaveContinued(t *testing.T) {
+	b := newNotebook("Mino")
+	b.meeting.Notes = []session.Paragraph{{Forgotten: true, Names: []session.NameInNotes{{Participant: "mino"}}}}
+	b.write(words("e prende farmaci."))
+	b.write(words("Piove."))
+	b.expect(t, markedtext.Withheld, "", "[…]", "Piove.")
+}
+
+func TestWithNothingKeptOut_ChangesOnlyItsCopy(t *testing.T) {
+	b := newNotebook()
+	b.write(words("Piove "), &commandv1.TextRun{Text: "forte.", KeptOut: true})
+	b.meeting.Notes[0].Layout.KeptOut = true
+	note := b.notes()[0]
+
+	shown := markedtext.ShowNotes([]markedtext.Note{note.WithNothingKeptOut()}, minoIsNotQuoted)
+	if got, want := shown[0].String(), "Piove forte."; got != want {
+		t.Errorf("with nothing kept out = %q, want %q", got, want)
+	}
+	b.expect(t, markedtext.Named, "[…]")
 }
 
 func TestAColonAloneWithholdsNothing(t *testing.T) {

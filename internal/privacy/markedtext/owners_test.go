@@ -116,6 +116,24 @@ func TestWithPositions_KeepsTheMarksOfTheWriter(t *testing.T) {
 	}
 }
 
+func TestAPositionIsKeptOutWithEitherWord(t *testing.T) {
+	keptOut := Style{KeptOut: true}
+	want := Text{{Typed: "Anna Rossi", IsName: true, People: []string{"a"}, Style: keptOut}}
+
+	for _, sealed := range []Text{{{Typed: "Anna ", Style: keptOut}, {Typed: "Rossi"}}, {{Typed: "Anna "}, {Typed: "Rossi", Style: keptOut}}} {
+		if d := cmp.Diff(want, sealed.WithPositions(positions{at(0, 2, "a")})); d != "" {
+			t.Errorf("WithPositions (-want +got):\n%s", d)
+		}
+	}
+}
+
+func TestADismissedFullNameIsNeverErased(t *testing.T) {
+	text := written("coro Giuseppe_Verdi!").WithPositions(positions{at(1, 2)})
+	if got, want := annaAndIvo().WithoutFormerNames(text, "").Typed(), "coro Giuseppe Verdi"; got != want {
+		t.Errorf("the group reads %q, want %q", got, want)
+	}
+}
+
 func TestAreIn_FindsANameOrItsMark(t *testing.T) {
 	for text, want := range map[string]bool{
 		"Viene Ivo": true, "viene rossi oggi": true, "Viene Gigi=i": true, "Viene Olga=o": false, "Non viene nessuno": false,

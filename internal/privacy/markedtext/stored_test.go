@@ -50,14 +50,15 @@ func TestFromRuns_KeepsWhatTheWriterMarked(t *testing.T) {
 		runs runs
 		want Text
 	}{
-		"each person once":            {runs{{Text: "Ada", Name: of("a", "", "a")}}, Text{ada}},
-		"a name cannot be dismissed":  {runs{{Text: "Ada", Name: of("a"), NotAName: true}}, Text{ada}},
-		"a gap after a name":          {runs{{Text: "Ada", Name: of("a")}, {Name: of("a")}}, Text{ada, gap}},
-		"a gap before a name":         {runs{{Name: of("a")}, {Text: "Ada", Name: of("a")}}, Text{gap, ada}},
-		"names of two people":         {runs{{Text: "Ada", Name: of("a")}, {Text: "Ivo", Name: of()}}, Text{ada, {Typed: "Ivo", IsName: true}}},
-		"words around a person":       {runs{{Text: "a "}, {Text: "Ivo", Name: of()}, {Text: "."}}, Text{{Typed: "a "}, {Typed: "Ivo", IsName: true}, {Typed: "."}}},
-		"a nickname of no member":     {runs{{Text: "Ivo", Name: &commandv1.NameMark{Nickname: true}}}, Text{{Typed: "Ivo", IsName: true}}},
-		"a link with a reserved sign": {runs{{Text: "qui", Link: "https://example.org/\uFFFC"}}, Plain("qui")},
+		"each person once":                {runs{{Text: "Ada", Name: of("a", "", "a")}}, Text{ada}},
+		"a name cannot be dismissed":      {runs{{Text: "Ada", Name: of("a"), NotAName: true}}, Text{ada}},
+		"a gap after a name":              {runs{{Text: "Ada", Name: of("a")}, {Name: of("a")}}, Text{ada, gap}},
+		"a gap before a name":             {runs{{Name: of("a")}, {Text: "Ada", Name: of("a")}}, Text{gap, ada}},
+		"names of two people":             {runs{{Text: "Ada", Name: of("a")}, {Text: "Ivo", Name: of()}}, Text{ada, {Typed: "Ivo", IsName: true}}},
+		"words around a person":           {runs{{Text: "a "}, {Text: "Ivo", Name: of()}, {Text: "."}}, Text{{Typed: "a "}, {Typed: "Ivo", IsName: true}, {Typed: "."}}},
+		"a nickname of no member":         {runs{{Text: "Ivo", Name: &commandv1.NameMark{Nickname: true}}}, Text{{Typed: "Ivo", IsName: true}}},
+		"a link with a reserved sign":     {runs{{Text: "qui", Link: "https://example.org/\uFFFC"}}, Plain("qui")},
+		"a link with a control character": {runs{{Text: "qui", Link: "https://example.org/\u0090"}}, Plain("qui")},
 		"a name, kept out at its end": {
 			runs{{Text: "A", Name: of("a")}, {Text: "da", Name: of("a"), KeptOut: true}},
 			Text{{Typed: "Ada", IsName: true, People: []string{"a"}, Style: Style{KeptOut: true}}},
@@ -70,6 +71,14 @@ func TestFromRuns_KeepsWhatTheWriterMarked(t *testing.T) {
 		if d := cmp.Diff(test.want, FromRuns(test.runs)); d != "" {
 			t.Errorf("%s (-want +got):\n%s", name, d)
 		}
+	}
+}
+
+func TestFill_WritesNoMarksIntoPlainText(t *testing.T) {
+	edit := &commandv1.ParagraphEdit{}
+	written("Massimo! 5 euro").Fill(edit)
+	if got, want := edit.Text.GetClear(), "Massimo 5 euro"; got != want {
+		t.Errorf("stored text = %q, want %q", got, want)
 	}
 }
 

@@ -30,12 +30,23 @@ func TestANameThatBeginsASentenceStaysWhole(t *testing.T) {
 	}
 }
 
-func TestAGapJudgesTheWordBeforeIt(t *testing.T) {
-	for marked, want := range map[string]string{
-		"Oggi parla Di =gone": "Oggi parla […]", "Piove. Di =gone si parla": "Piove. Di […] si parla", "Parla la Gallotti=g": "Parla la […]",
+func TestAGapJudgesTheWordsBeforeIt(t *testing.T) {
+	isHidden := func(name Run) bool { return name.Typed != "Ada" }
+	for _, test := range []struct {
+		text Text
+		want string
+	}{
+		{written("Oggi parla Di =gone"), "Oggi parla […]"},
+		{written("Piove. Di =gone si parla"), "Piove. Di […] si parla"},
+		{written("Parla la Gallotti=g"), "Parla la […]"},
+		{written("Parla la Dott.ssa_Gallotti=g"), "Parla […]"},
+		{written("Infermiere Bassi=b risponde"), "[…] risponde"},
+		{written("Con Ada=a Bassi=b"), "Con Ada […]"},
+		{Text{{Typed: "Dell", IsName: true}, {Typed: "’"}, {Typed: "Acqua", IsName: true}}, "[…]"},
+		{Text{{Typed: "Con D"}, {Typed: "e ", Style: Style{Bold: true}}, {Typed: "Santis", IsName: true}}, "Con […]"},
 	} {
-		if got := written(marked).Hide(func(Run) bool { return true }).String(); got != want {
-			t.Errorf("Hide(%q) = %q, want %q", marked, got, want)
+		if got := test.text.Hide(isHidden).String(); got != test.want {
+			t.Errorf("Hide(%q) = %q, want %q", test.text.Typed(), got, test.want)
 		}
 	}
 }
