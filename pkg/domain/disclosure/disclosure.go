@@ -273,8 +273,8 @@ func (t *Table) hideOneMore(threshold int) bool {
 				return true
 			}
 		}
-		for _, line := range t.lines {
-			if !line.contains(i) && t.hideNextCell(&line) {
+		for _, line := range t.lines { // its own row and column have nothing left to hide
+			if t.hideNextCell(&line) {
 				return true
 			}
 		}

@@ -48,8 +48,8 @@ func (t *Table) differenceRevealsCount(old *Table, threshold int) bool {
 
 	// A visible total gives away the sum of the hidden cells in its row or column.
 	for _, line := range difference.lines {
-		hiddenCells, hiddenSum := difference.hiddenParts(&line)
-		if hiddenCells > 0 && !difference.Cells[line.total].Hidden && isSmall(hiddenSum) {
+		_, hiddenSum := difference.hiddenParts(&line)
+		if !difference.Cells[line.total].Hidden && isSmall(hiddenSum) {
 			return true
 		}
 	}
@@ -74,7 +74,6 @@ func (t *Table) minus(old *Table) *Table {
 	for i := range difference.Cells {
 		cell, oldCell := &difference.Cells[i], old.Cells[i]
 		cell.Count -= oldCell.Count
-		cell.Structural = cell.Structural && oldCell.Structural
 		cell.Hidden = cell.Hidden || oldCell.Hidden
 		difference.allowsNegative = difference.allowsNegative || cell.Count < 0
 	}
