@@ -40,6 +40,9 @@ func TestProtect_ExamplesOfTheRules(t *testing.T) {
 	if _, ok := roles.Shown("decisive"); ok {
 		t.Error("decisive is shown, want it hidden")
 	}
+	if _, ok := roles.Shown("unknown"); ok {
+		t.Error("a cell that does not exist is shown, want no count")
+	}
 	if n, ok := roles.Shown(disclosure.Total); !ok || n != 61 {
 		t.Errorf("Shown(total) = %d, %v; want 61, true", n, ok)
 	}
@@ -98,6 +101,33 @@ func TestSmallCellsAreHiddenAndCovered(t *testing.T) {
 
 	if got := render(disclosure.TwoWay(letters[:2], letters[:3], [][]int{{20, 3, 30}, {21, 22, 23}}).Protect(disclosure.People)); got != "20 . . 53 21 . . 66 41 25 53 119" {
 		t.Errorf("two ways: got %s, want 20 . . 53 21 . . 66 41 25 53 119", got)
+	}
+}
+
+func TestProtect_HidesWhatIsNeededAndNoMore(t *testing.T) {
+	t.Parallel()
+
+	// The hidden cells of the first two rows, less those of the first two columns, give the 1.
+	twoBlocks := [][]int{{2, 3, 9, 9}, {3, 2, 1, 9}, {9, 9, 2, 3}, {9, 9, 3, 2}}
+
+	for name, c := range map[string]struct {
+		table     *disclosure.Table
+		threshold int
+		want      string
+	}{
+		"a structural zero covers nothing":  {disclosure.OneWay(letters[:3], []int{3, 0, 40}, "b"), 5, ". 0 . 43"},
+		"people in an impossible category":  {disclosure.OneWay(letters[:3], []int{30, 2, 40}, "b"), 5, "30 . . 72"},
+		"the same, in a table with margins": {disclosure.TwoWay(letters[:2], letters[:2], [][]int{{2, 9}, {9, 9}}, "a/a"), 5, ". . 11 . . 18 11 18 29"},
+		"a hidden total covers one cell":    {published("[6] 30 [36]"), 5, ". 30 ."},
+		"one cell covers a hidden total":    {published("6 30 [36]"), 5, ". 30 ."},
+		"no threshold hides nothing more":   {published("[6] 30 36"), 0, ". 30 36"},
+		"several lines together give a cell away": {
+			disclosure.TwoWay(letters[:4], letters[:4], twoBlocks), 5, ". . 9 9 23 . . . . 15 9 9 . . 23 9 9 . . 23 23 23 15 23 84",
+		},
+	} {
+		if got := render(c.table.Protect(c.threshold)); got != c.want {
+			t.Errorf("%s: %s, want %s", name, got, c.want)
+		}
 	}
 }
 
@@ -182,21 +212,28 @@ func TestHiddenCellsCannotBeComputedFromMargins(t *testing.T) {
 		for i := range counts {
 			counts[i] = rapid.SliceOfN(rapid.SampledFrom([]int{0, 0, 1, 2, 4, 5, 6, 9, 30}), columns, columns).Draw(t, "row")
 		}
-
-		p := disclosure.TwoWay(letters[:rows], letters[:columns], counts).Protect(disclosure.People)
-		for i, c := range p.Cells {
-			if !c.Hidden && c.Count < disclosure.People {
-				t.Fatalf("%v: %s is shown as %d", counts, p.Names[i], c.Count)
-			}
-		}
-
-		possible := possibleValues(p, rows, columns)
-		for i, c := range p.Cells {
-			if c.Hidden && len(possible[i]) < 2 {
-				t.Fatalf("%v is shown as %q, and %s can only be %v", counts, render(p), p.Names[i], possible[i])
-			}
-		}
+		expectProtected(t, counts)
 	})
+
+	// Draws rarely give a table in which a cell can be computed although its whole row and column are hidden.
+	expectProtected(t, [][]int{{0, 6, 0}, {3, 9, 3}, {0, 3, 0}})
+	expectProtected(t, [][]int{{1, 0, 0}, {9, 0, 0}, {6, 0, 6}})
+}
+
+func expectProtected(t rapid.TB, counts [][]int) {
+	t.Helper()
+
+	rows, columns := len(counts), len(counts[0])
+	p := disclosure.TwoWay(letters[:rows], letters[:columns], counts).Protect(disclosure.People)
+	possible := possibleValues(p, rows, columns)
+	for i, c := range p.Cells {
+		if !c.Hidden && c.Count < disclosure.People {
+			t.Fatalf("%v: %s is shown as %d", counts, p.Names[i], c.Count)
+		}
+		if c.Hidden && len(possible[i]) < 2 {
+			t.Fatalf("%v is shown as %q, and %s can only be %v", counts, render(p), p.Names[i], possible[i])
+		}
+	}
 }
 
 // possibleValues tries the two-way tables that differ from p by at most one in each hidden cell, and returns the values that
@@ -292,7 +329,7 @@ func TestNext_RefusesReleasesThatIsolatePeople(t *testing.T) {
 	_, err := disclosure.Next(oneWay(20, 30), []*disclosure.Table{first}, disclosure.People)
 	decidertest.Answer{T: t, Err: err}.Refused("disclosure/other-table")
 
-	if _, err := disclosure.Next(oneWay(1, 2), []*disclosure.Table{oneWay(1, 1)}, 0); err != nil {
+	if _, err := disclosure.Next(oneWay(1, 2), []*disclosure.Table{oneWay(1, 1), oneWay(1)}, 0); err != nil {
 		t.Errorf("Next without a threshold = %v, want no refusal", err)
 	}
 
@@ -418,6 +455,7 @@ func TestTallies_ShowsAllConstituenciesOrNone(t *testing.T) {
 		{"one unanimous", map[string]disclosure.Tally{"user": {For: 5}, "professional": {For: 3, Against: 4}}, false},
 		{"one abstained as one", map[string]disclosure.Tally{"user": {Abstain: 5}, "professional": {For: 3, Against: 4}}, false},
 		{"one almost unanimous", map[string]disclosure.Tally{"user": {For: 4, Against: 1}, "professional": fine}, false},
+		{"only one side voted", map[string]disclosure.Tally{"user": fine}, true},
 		{"none", nil, false},
 	} {
 		if got := disclosure.CanShowTallies(c.by, disclosure.People); got != c.want {

@@ -89,7 +89,12 @@ func TestVoteFigures_EachEarlierThresholdStillHides(t *testing.T) {
 	// Under 3, the tally is public, so the number of voters would tell of the two who stayed away. Under 10 it would not.
 	vote := disclosure.Vote{Voters: sizes{"user": 11}, All: tally{For: 5, Against: 4}}
 	if d := cmp.Diff(figures{}, vote.FiguresUnder(disclosure.Thresholds{3, 10})); d != "" {
-		t.Errorf("FiguresUnder (-want +got):\n%s", d)
+		t.Errorf("under 3 and 10 (-want +got):\n%s", d)
+	}
+
+	vote = voteOf(tally{For: 2, Against: 2}, tally{For: 2, Against: 2}, 0)
+	if d := cmp.Diff(figures{Sizes: sizes{}}, vote.FiguresUnder(disclosure.Thresholds{10, 3})); d != "" {
+		t.Errorf("under 10 and 3 (-want +got):\n%s", d)
 	}
 }
 
