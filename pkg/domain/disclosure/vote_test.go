@@ -142,7 +142,7 @@ func TestOneAbstentionIsPublicOnlyUnderSimpleMajority(t *testing.T) {
 	}
 }
 
-func TestIsSimpleMajority_NeedsOnlyMoreYesThanNo(t *testing.T) {
+func TestIsSimpleMajority_HasNoOtherCondition(t *testing.T) {
 	t.Parallel()
 
 	const majority = eventv1.Method_METHOD_MAJORITY
