@@ -85,3 +85,10 @@ func TestCarry_FillsAGapAndKeepsStyles(t *testing.T) {
 		t.Errorf("Carry (-want +got):\n%s", d)
 	}
 }
+
+func TestCarry_RestoresNoTitleThatWasKeptOut(t *testing.T) {
+	earlier := markedtext.Text{{Typed: "Dott. ", Style: markedtext.Style{KeptOut: true}}, name("Bassi", "b"), {Typed: " prla"}}
+	if got, want := markedtext.Carry(earlier, markedtext.Plain("[…] parla")).Typed(), "Bassi parla"; got != want {
+		t.Errorf("Carry = %q, want %q", got, want)
+	}
+}

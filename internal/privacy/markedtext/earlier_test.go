@@ -107,6 +107,7 @@ func TestCopyTakesMarksOnlyFromItsSource(t *testing.T) {
 		{[]string{"Incontro di marzo con Olga=h"}, "Incontro di aprile con […]", "Incontro di aprile con Olga=h"},
 		{[]string{"Olga=h torna", "Kira=k torna"}, "[…] torna", "[…] torna"},
 		{[]string{"Olga=h torna", "[…] torna"}, "[…] torna", "[…] torna"},
+		{[]string{"Olga=h torna a casa", "[…] torna a casa"}, "[…] torna a piedi", "[…] torna a piedi"},
 		{[]string{"Olga=h torna"}, "La regola […] resta", "La regola […] resta"},
 	} {
 		if got, _ := Copy(recorded(c.sources...), Plain(c.typed)); notationOf(got) != c.want {

@@ -345,6 +345,22 @@ func TestAWithheldPointJoinsNoOtherList(t *testing.T) {
 	}
 }
 
+func TestCloseUp_ReachesTheLastPoint(t *testing.T) {
+	b := newNotebook("Mino")
+	b.meeting.Notes = []session.Paragraph{
+		{Text: sealed("Mino esce.")}, {Text: sealed("Restano:")},
+		{Text: sealed("Mino."), Layout: &eventv1.ParagraphLayout{Kind: eventv1.ParagraphKind_PARAGRAPH_KIND_NUMBER, FirstNumber: 5}},
+		{Text: sealed("La sala."), Layout: &eventv1.ParagraphLayout{Kind: eventv1.ParagraphKind_PARAGRAPH_KIND_NUMBER}},
+	}
+	notes := b.notes()
+	shown := markedtext.ShowNotes(notes, minoIsNotQuoted)
+
+	markedtext.CloseUp(&b.meeting, notes, shown)
+	if d := cmp.Diff([]string{"", "", "", "5. "}, markedtext.Bullets(notes, shown)); d != "" {
+		t.Errorf("Bullets (-want +got):\n%s", d)
+	}
+}
+
 func TestNumbersRestartAfterABlankLineOrItem(t *testing.T) {
 	point := func(item string, blankLines uint32) markedtext.Note {
 		layout := &eventv1.ParagraphLayout{Kind: eventv1.ParagraphKind_PARAGRAPH_KIND_NUMBER, BlankLines: blankLines}

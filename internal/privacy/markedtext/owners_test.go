@@ -31,6 +31,7 @@ func TestOwners_AreFoundOnceForEachName(t *testing.T) {
 			Text{withoutOwner("Anna Rossi"), {Typed: " e "}, withoutOwner("Ivo")}, nil, positions{at(0, 2, "a"), at(3, 1, "i")},
 		},
 		"a mark at the second word":     {Text{{Typed: "Con "}, withoutOwner("Anna Rossi")}, nil, positions{at(1, 2, "a")}},
+		"the surname first":             {Text{withoutOwner("Rossi Anna")}, nil, positions{at(0, 2, "a")}},
 		"a position without an owner":   {plain, positions{at(1, 2)}, positions{at(1, 2, "a")}},
 		"its owner is known":            {plain, positions{at(1, 2), at(1, 2, "namesake")}, nil},
 		"it was erased":                 {plain, positions{at(1, 2), {Word: 1, Words: 2, Erased: true}}, nil},
@@ -124,6 +125,15 @@ func TestAPositionIsKeptOutWithEitherWord(t *testing.T) {
 		if d := cmp.Diff(want, sealed.WithPositions(positions{at(0, 2, "a")})); d != "" {
 			t.Errorf("WithPositions (-want +got):\n%s", d)
 		}
+	}
+}
+
+func TestWithPositions_LeavesOtherWordsKeptOut(t *testing.T) {
+	keptOut := Run{Typed: "Sta male. ", Style: Style{KeptOut: true}}
+
+	want := Text{keptOut, {Typed: "Viene "}, {Typed: "Ivo", IsName: true, People: []string{"i"}}}
+	if d := cmp.Diff(want, Text{keptOut, {Typed: "Viene Ivo"}}.WithPositions(positions{at(3, 1, "i")})); d != "" {
+		t.Errorf("WithPositions (-want +got):\n%s", d)
 	}
 }
 

@@ -89,6 +89,7 @@ func TestACorrectionFitsTheTitleToItsPlace(t *testing.T) {
 		"Lo sappiamo da […].":        "Lo sappiamo dal sig. De Santis.",
 		"Lo chiediamo per […].":      "Lo chiediamo per il sig. De Santis.",
 		"[…] lo chiede.":             "Il sig. De Santis lo chiede.",
+		"Piove. […] lo chiede.":      "Piove. Il sig. De Santis lo chiede.",
 		"Lo chiediamo al dott. […].": "Lo chiediamo al dott. De Santis.",
 		"Lo diciamo al sig. De […].": "Lo diciamo al sig. De Santis.",
 		"Lo chiediamo a De Santis.":  "Lo chiediamo a De Santis.",
