@@ -108,6 +108,7 @@ func TestCopyTakesMarksOnlyFromItsSource(t *testing.T) {
 		{[]string{"Olga=h torna", "Kira=k torna"}, "[…] torna", "[…] torna"},
 		{[]string{"Olga=h torna", "[…] torna"}, "[…] torna", "[…] torna"},
 		{[]string{"Olga=h torna a casa", "[…] torna a casa"}, "[…] torna a piedi", "[…] torna a piedi"},
+		{[]string{"Olga=h torna"}, "[…] o […] o […] resta", "[…] o […] o […] resta"},
 		{[]string{"Olga=h torna"}, "La regola […] resta", "La regola […] resta"},
 	} {
 		if got, _ := Copy(recorded(c.sources...), Plain(c.typed)); notationOf(got) != c.want {
@@ -117,7 +118,7 @@ func TestCopyTakesMarksOnlyFromItsSource(t *testing.T) {
 }
 
 func TestADismissedFullNameStaysAName(t *testing.T) {
-	names := NewNames([]Person{{ID: "g", Name: "Giuseppe Verdi"}, {ID: "m", Name: "Massimo"}})
+	names := NewNames([]Person{{ID: "n", Name: "Giuseppe Neri"}, {ID: "g", Name: "Giuseppe Verdi"}, {ID: "m", Name: "Massimo"}})
 	for dismissed, want := range map[string]string{
 		"Massimo! 50 euro a Verdi!":        "Massimo! 50 euro a Verdi!",
 		"coro Giuseppe_Verdi!":             "coro Giuseppe_Verdi=",

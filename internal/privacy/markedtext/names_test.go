@@ -16,6 +16,7 @@ func TestMark_FindsEachWordOfADisplayedName(t *testing.T) {
 		"a description in a displayed name":     {"Anna cucina", "Anna va in Cucina", "Anna=m va in Cucina"},
 		"a title in a displayed name":           {"Dottor Bassi", "Dottor Neri e Bassi", "Dottor Neri e Bassi=m"},
 		"a description as the whole name":       {"Mamma", "Mamma e la mamma di lui", "Mamma=m e la mamma di lui"},
+		"an accent on another letter":           {"Marìa", "Marià e Marìa", "Marià e Marìa=m"},
 		"a name without a letter":               {"?", "Chi viene?", "Chi viene?"},
 		"a word that her name has twice":        {"Gianni Gianni", "viene gianni", "viene gianni=m"},
 	} {
@@ -84,8 +85,12 @@ func TestWithNewNames_ReplacesOnlyWhatIsOutdated(t *testing.T) {
 		"a member who is not known":        {marked("Olga", "", "unknown"), "Olga"},
 		"a person who is no member":        {marked("Olga", ""), "Olga"},
 	} {
-		if got := names.WithNewNames(Text{test.run}).Typed(); got != test.want {
+		text := Text{test.run}
+		if got := names.WithNewNames(text).Typed(); got != test.want {
 			t.Errorf("%s reads %q, want %q", name, got, test.want)
+		}
+		if text[0].Typed != test.run.Typed {
+			t.Errorf("%s: the caller's text has changed to %q", name, text.Typed())
 		}
 	}
 }

@@ -306,7 +306,9 @@ func TestWithNothingKeptOut_ChangesOnlyItsCopy(t *testing.T) {
 	if got, want := shown[0].String(), "Piove forte."; got != want {
 		t.Errorf("with nothing kept out = %q, want %q", got, want)
 	}
-	b.expect(t, markedtext.Named, "[…]")
+	if !note.Layout.KeptOut || !note.Today[1].Style.KeptOut {
+		t.Errorf("the note itself has become %+v, want it kept out", note)
+	}
 }
 
 func TestAColonAloneWithholdsNothing(t *testing.T) {

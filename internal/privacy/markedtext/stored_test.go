@@ -34,6 +34,15 @@ func TestEveryKindOfMarkSurvivesSealing(t *testing.T) {
 	}
 }
 
+func TestWithoutStyle_KeepsOnlyTheMarksOfNames(t *testing.T) {
+	bold := Style{Bold: true}
+	text := Text{{Typed: "Viene "}, {Typed: "oggi ", Style: bold}, {Typed: "Ivo", IsName: true, Style: bold}}
+
+	if d := cmp.Diff(Text{{Typed: "Viene oggi "}, {Typed: "Ivo", IsName: true}}, text.WithoutStyle()); d != "" {
+		t.Errorf("WithoutStyle (-want +got):\n%s", d)
+	}
+}
+
 func TestAnErasedNameIsNotSealedAgain(t *testing.T) {
 	want := []*peoplev1.NameInText{{Start: uint32(len("[…] e ")), End: uint32(len("[…] e Ivo")), Participants: []string{"i"}}}
 	if d := cmp.Diff(want, written("=gone e Ivo=i").Offsets(""), protocmp.Transform()); d != "" {

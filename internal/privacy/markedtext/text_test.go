@@ -40,6 +40,7 @@ func TestAGapJudgesTheWordsBeforeIt(t *testing.T) {
 		{written("Piove. Di =gone si parla"), "Piove. Di […] si parla"},
 		{written("Parla la Gallotti=g"), "Parla la […]"},
 		{written("Parla la Dott.ssa_Gallotti=g"), "Parla […]"},
+		{written("Parla la D’Orsi=o"), "Parla […]"},
 		{written("Infermiere Bassi=b risponde"), "[…] risponde"},
 		{written("Con Ada=a Bassi=b"), "Con Ada […]"},
 		{Text{{Typed: "Dell", IsName: true}, {Typed: "’"}, {Typed: "Acqua", IsName: true}}, "[…]"},

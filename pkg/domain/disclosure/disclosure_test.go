@@ -116,6 +116,7 @@ func TestProtect_HidesWhatIsNeededAndNoMore(t *testing.T) {
 		want      string
 	}{
 		"a structural zero covers nothing":  {disclosure.OneWay(letters[:3], []int{3, 0, 40}, "b"), 5, ". 0 . 43"},
+		"a total that can only be zero":     {disclosure.OneWay(letters[:2], []int{0, 0}, "a", "b"), 5, "0 0 0"},
 		"people in an impossible category":  {disclosure.OneWay(letters[:3], []int{30, 2, 40}, "b"), 5, "30 . . 72"},
 		"the same, in a table with margins": {disclosure.TwoWay(letters[:2], letters[:2], [][]int{{2, 9}, {9, 9}}, "a/a"), 5, ". . 11 . . 18 11 18 29"},
 		"a hidden total covers one cell":    {published("[6] 30 [36]"), 5, ". 30 ."},

@@ -110,7 +110,12 @@ func TestFiguresWithoutSides_DoNotDependOnSides(t *testing.T) {
 		}
 	}
 
-	if d := cmp.Diff(figures{}, voteOf(tally{For: 2, Against: 2}, tally{For: 2, Against: 2}, 0).FiguresWithoutSides(disclosure.Thresholds{9})); d != "" {
+	// By side, these eight would be hidden, and that would show that each side has four.
+	fourAndFour := voteOf(tally{For: 2, Against: 2}, tally{For: 2, Against: 2}, 0)
+	if d := cmp.Diff(figures{Voters: new(8), Tally: &tally{For: 4, Against: 4}}, fourAndFour.FiguresWithoutSides(nil)); d != "" {
+		t.Errorf("two sides of four (-want +got):\n%s", d)
+	}
+	if d := cmp.Diff(figures{}, fourAndFour.FiguresWithoutSides(disclosure.Thresholds{9})); d != "" {
 		t.Errorf("eight voters under a threshold of 9 (-want +got):\n%s", d)
 	}
 }
