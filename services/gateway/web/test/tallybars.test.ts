@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { lacksRequiredYes, shortfall, tallyBars } from "../src/choosing/tallybars";
 import type { DecisionViewJson } from "../src/gen/tavolo/api/v1/record_pb";
+import type { RuleNoteJson } from "../src/gen/tavolo/feed/v1/rulenote_pb";
 
 test("Unknown abstentions are no zero", () => {
   const votes = (abstainUnknown: boolean) => tallyBars({ for: "5", against: "2", abstainUnknown }).map((b) => b.votes);
@@ -26,29 +27,42 @@ test("Only a missed threshold of everyone is named", () => {
 });
 
 test("A rejected five to one always has a reason", () => {
-  const rejected = (rule: { requiresFor?: string[]; minMembersFor?: number }): DecisionViewJson => ({
+  const rejected = (rule: { requiresFor?: string[]; minMembersFor?: number }, people = "5"): DecisionViewJson => ({
     outcome: "OUTCOME_REJECTED",
     tally: { for: "5", against: "1" },
-    count: { conditions: [{ needed: "4" }] },
+    count: {
+      conditions: [
+        { for: "5", needed: "4" },
+        { for: people, needed: String(rule.minMembersFor ?? 1) },
+      ],
+    },
     charter: { rule },
   });
   const reasons = (d: DecisionViewJson) => [shortfall(d), lacksRequiredYes(d)];
   assert.deepEqual(reasons(rejected({ minMembersFor: 6 })), [6, false]);
   assert.deepEqual(reasons(rejected({ requiresFor: ["ada"] })), [undefined, true]);
-  assert.deepEqual(reasons(rejected({ minMembersFor: 3 })), [undefined, true], "two people with five votes");
+  assert.deepEqual(reasons(rejected({ minMembersFor: 3 }, "2")), [undefined, true], "two people with five votes");
   assert.deepEqual(reasons({ ...rejected({ requiresFor: ["ada"] }), outcome: "OUTCOME_ADOPTED" }), [undefined, false]);
 });
 
 test("A minimum of people is not shown as a number of weighted votes", () => {
-  const people = { for: "2", needed: "6" };
-  for (const threshold of [{ needed: "4" }, { of: ["user"], needed: "4" }]) {
-    const d: DecisionViewJson = {
-      outcome: "OUTCOME_REJECTED",
-      tally: { for: "5", against: "1" },
-      count: { conditions: [threshold, people] },
-      charter: { rule: { minMembersFor: 6 } },
-      ruleNotes: ["RULE_NOTE_WEIGHTS_DIFFER"],
+  for (const of of [[], ["user"]]) {
+    const reasons = (people: string, ruleNotes: RuleNoteJson[]) => {
+      const d: DecisionViewJson = {
+        outcome: "OUTCOME_REJECTED",
+        tally: { for: "4", against: "2" },
+        count: {
+          conditions: [
+            { of, for: "4", needed: "4" },
+            { for: people, needed: "5" },
+          ],
+        },
+        charter: { rule: { minMembersFor: 5 } },
+        ruleNotes,
+      };
+      return [shortfall(d), lacksRequiredYes(d)];
     };
-    assert.deepEqual([shortfall(d), lacksRequiredYes(d)], [undefined, true]);
+    assert.deepEqual(reasons("4", ["RULE_NOTE_WEIGHTS_DIFFER"]), [undefined, true], "only a no weighs two");
+    assert.deepEqual(reasons("2", []), [undefined, true], "every vote weighs two");
   }
 });

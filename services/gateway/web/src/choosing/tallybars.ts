@@ -23,13 +23,21 @@ export function tallyBars(tally: TallyJson = {}): TallyBar[] {
 const looksAdopted = ({ outcome, tally }: DecisionViewJson): boolean =>
   outcome === "OUTCOME_REJECTED" && Number(tally?.for ?? 0) > Number(tally?.against ?? 0);
 
+// minimumInVotes returns the rule's minimum of people in favour, or 0 if the bars count weights and not people.
+// The projector gets no list of voters, so it finds equal weights above 1 by comparing the heads with the votes.
+function minimumInVotes({ charter, count, ruleNotes, tally }: DecisionViewJson): number {
+  const minimum = charter?.rule?.minMembersFor ?? 0;
+  const headsMatchVotes = count?.conditions?.some(
+    (c) => !c.of?.length && Number(c.needed) === minimum && c.for === tally?.for,
+  );
+  return headsMatchVotes && !ruleNotes?.includes("RULE_NOTE_WEIGHTS_DIFFER") ? minimum : 0;
+}
+
 // shortfall returns the votes that a rejected proposal would have needed, if its bars alone would suggest that it passed.
 export function shortfall(d: DecisionViewJson): number | undefined {
   const [threshold] = d.count?.conditions ?? [];
   const byThreshold = threshold?.of?.length ? 0 : Number(threshold?.needed ?? 0);
-  // The minimum counts people, so it cannot stand beside bars of weighted votes.
-  const minimum = d.ruleNotes?.includes("RULE_NOTE_WEIGHTS_DIFFER") ? 0 : d.charter?.rule?.minMembersFor;
-  const needed = Math.max(byThreshold, minimum ?? 0);
+  const needed = Math.max(byThreshold, minimumInVotes(d));
   return looksAdopted(d) && needed > Number(d.tally?.for ?? 0) ? needed : undefined;
 }
 
