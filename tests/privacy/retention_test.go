@@ -239,10 +239,10 @@ func TestDataPageShowsAccessAndRetention(t *testing.T) {
 	ada.ExpectPage(data, nil, http.StatusOK, "Register &lt;7&gt;")
 
 	threshold := data + "/small-cells/7"
-	ada.ExpectPage(data, nil, http.StatusOK, "hide counts of fewer than 5 people", "!small-cells/7")
+	ada.ExpectPage(data, nil, http.StatusOK, "side with fewer than 5 people", "!small-cells/7")
 	ada.ExpectPage(threshold, nil, http.StatusForbidden)
 	giulia.ExpectPage(data+"/small-cells/11", nil, http.StatusNotFound)
-	giulia.Submit(threshold, "small-cells", "7", "", http.StatusOK, "hide counts of fewer than 7 people")
+	giulia.Submit(threshold, "small-cells", "7", "", http.StatusOK, "side with fewer than 7 people")
 	giulia.ExpectPage(data+"/small-cells/4", nil, http.StatusOK, "only to groups created from now on")
 
 	receipt := MustCallAs[commandv1.Receipt](ada,
