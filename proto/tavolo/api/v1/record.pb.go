@@ -714,7 +714,7 @@ type WorkspaceView struct {
 	MergedInto string `protobuf:"bytes,10,opt,name=merged_into,json=mergedInto,proto3" json:"merged_into,omitempty"`
 	// What tells it from another department of the same name, such as its region or id. Empty: its name is its own.
 	Apart string `protobuf:"bytes,11,opt,name=apart,proto3" json:"apart,omitempty"`
-	// Threshold for small counts: counts of fewer people are not published. Initiatives can have a higher one from
+	// Threshold for small counts: the size of a smaller side is not published. Initiatives can have a higher one from
 	// before. 0: 5.
 	SmallCells uint32 `protobuf:"varint,12,opt,name=small_cells,json=smallCells,proto3" json:"small_cells,omitempty"`
 	// Whom associations and the public may contact. Absent: the department publishes no contact.

@@ -4283,7 +4283,7 @@ func (x *ReportRetention) GetKeys() [][]byte {
 	return nil
 }
 
-// SetSmallCells sets the threshold for small counts: counts of fewer people are not published. A higher threshold
+// SetSmallCells sets the threshold for small counts: the size of a smaller side is not published. A higher threshold
 // applies to votes that open later, a lower one only to initiatives that begin later.
 type SetSmallCells struct {
 	state protoimpl.MessageState `protogen:"open.v1"`

@@ -543,8 +543,8 @@ func (x *ContactPublished) GetContact() *Sealed {
 	return nil
 }
 
-// SmallCellsSet sets the threshold for small counts: counts of fewer people are not published. It applies to votes that
-// open later. A lower threshold applies only to initiatives that begin later.
+// SmallCellsSet sets the threshold for small counts: the size of a smaller side is not published. It applies to votes
+// that open later. A lower threshold applies only to initiatives that begin later.
 type SmallCellsSet struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The threshold, 3 to 10. Without this event it is 5.

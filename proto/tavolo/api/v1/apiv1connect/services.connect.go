@@ -542,7 +542,7 @@ type WorkspaceServiceClient interface {
 	// StateRetention sets how long one kind of personal data is kept, and on which legal basis. No data expires in the
 	// first 30 days.
 	StateRetention(context.Context, *v1.StateRetention) (*v1.Receipt, error)
-	// SetSmallCells sets the threshold for small counts: counts of fewer people are not published.
+	// SetSmallCells sets the threshold for small counts: the size of a smaller side is not published.
 	SetSmallCells(context.Context, *v1.SetSmallCells) (*v1.Receipt, error)
 	// WriteNotice sets entries of the privacy notice. GetRetention returns them.
 	WriteNotice(context.Context, *v1.WriteNotice) (*v1.Receipt, error)
@@ -767,7 +767,7 @@ type WorkspaceServiceHandler interface {
 	// StateRetention sets how long one kind of personal data is kept, and on which legal basis. No data expires in the
 	// first 30 days.
 	StateRetention(context.Context, *v1.StateRetention) (*v1.Receipt, error)
-	// SetSmallCells sets the threshold for small counts: counts of fewer people are not published.
+	// SetSmallCells sets the threshold for small counts: the size of a smaller side is not published.
 	SetSmallCells(context.Context, *v1.SetSmallCells) (*v1.Receipt, error)
 	// WriteNotice sets entries of the privacy notice. GetRetention returns them.
 	WriteNotice(context.Context, *v1.WriteNotice) (*v1.Receipt, error)

@@ -231,7 +231,7 @@ export declare type WorkspaceViewJson = {
   apart?: string;
 
   /**
-   * Threshold for small counts: counts of fewer people are not published. Initiatives can have a higher one from
+   * Threshold for small counts: the size of a smaller side is not published. Initiatives can have a higher one from
    * before. 0: 5.
    *
    * @generated from field: uint32 small_cells = 12;

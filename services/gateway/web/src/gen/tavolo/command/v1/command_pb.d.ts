@@ -1890,7 +1890,7 @@ export declare type ReportRetentionJson = {
 };
 
 /**
- * SetSmallCells sets the threshold for small counts: counts of fewer people are not published. A higher threshold
+ * SetSmallCells sets the threshold for small counts: the size of a smaller side is not published. A higher threshold
  * applies to votes that open later, a lower one only to initiatives that begin later.
  *
  * @generated from message tavolo.command.v1.SetSmallCells

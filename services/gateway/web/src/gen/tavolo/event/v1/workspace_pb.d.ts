@@ -189,8 +189,8 @@ export declare type ContactPublishedJson = {
 };
 
 /**
- * SmallCellsSet sets the threshold for small counts: counts of fewer people are not published. It applies to votes that
- * open later. A lower threshold applies only to initiatives that begin later.
+ * SmallCellsSet sets the threshold for small counts: the size of a smaller side is not published. It applies to votes
+ * that open later. A lower threshold applies only to initiatives that begin later.
  *
  * @generated from message tavolo.event.v1.SmallCellsSet
  */
