@@ -4,6 +4,7 @@
 // A field for text is reached by its label, so that no phone opens its keyboard and no words land in another field.
 const texts = "h1, h2, h3, h4, h5, legend, label[for], .loading";
 const controls = "button, a[href], summary, [type=checkbox], [type=radio]";
+const fields = "input, textarea, select, [contenteditable]";
 
 interface Place {
   control: HTMLElement;
@@ -55,7 +56,7 @@ function restore({ control, range }: Place): void {
   if (same && tryFocus(same)) return;
 
   // A person who was typing would press a button with her next space.
-  const wanted = control.matches(`${texts}, ${controls}`) ? `${texts}, ${controls}` : texts;
+  const wanted = control.matches(fields) && !control.matches(controls) ? texts : `${texts}, ${controls}`;
   for (let area = range.startContainer as Element | null; area; area = area.parentElement) {
     const near = [...area.querySelectorAll<HTMLElement>(wanted)];
     const following = near.filter((element) => range.comparePoint(element, 0) >= 0);

@@ -4,10 +4,12 @@ import { useEffect } from "preact/hooks";
 
 // A screen reader drops what it was about to say when the focus moves, and the focus often follows a change.
 const focusRests = 400; // milliseconds
+const longestLoading = 5_000; // milliseconds
 const staysFor = 10_000; // milliseconds
 
 const queue = new Set<Text>();
 let timer: ReturnType<typeof setTimeout> | undefined;
+let queuedAt = 0;
 let gap = " ";
 
 export const sentence = (text: string): string => (/[.!?…]$/.test(text) ? text : `${text}.`);
@@ -15,7 +17,10 @@ export const sentence = (text: string): string => (/[.!?…]$/.test(text) ? text
 // speakAloud returns the function that takes the text back, for when it is no longer true.
 export function speakAloud(text: string): () => void {
   const node = document.createTextNode(sentence(text.trim()));
-  if (queue.size === 0) waitForFocus();
+  if (queue.size === 0) {
+    queuedAt = performance.now();
+    waitForFocus();
+  }
   queue.add(node);
   return () => {
     queue.delete(node);
@@ -30,6 +35,12 @@ function waitForFocus(): void {
 }
 
 function flush(): void {
+  // The focus moves again when the part arrives.
+  if (document.activeElement?.matches(".loading") && performance.now() - queuedAt < longestLoading) {
+    waitForFocus();
+    return;
+  }
+
   removeEventListener("focusin", waitForFocus);
   const region = [...document.querySelectorAll("dialog[open] .voice")].at(-1) ?? document.querySelector(".voice");
 
