@@ -18,10 +18,10 @@ const budgets = {
   me: 68.9,
   nowhere: 51.7,
   past: 90.7,
-  projector: 64.4,
-  session: 66.9,
-  "session with preparing": 85.2,
-  "session with charter": 87,
+  projector: 64.7,
+  session: 67.3,
+  "session with preparing": 85.6,
+  "session with charter": 87.4,
 };
 
 /**

@@ -49,8 +49,11 @@ function holdTwoSeconds() {
 // waitUntilTold lets time pass until the screen reader has something to say.
 const waitUntilTold = (page) => holds(page, () => window.passTwoSeconds());
 
+const forgetSpeech = (page) =>
+  page.evaluate(() => new Promise(requestAnimationFrame).then(() => globalThis.transcript.splice(0)));
+
 // openVote waits after each preparing step until a listener in the room has heard it.
-async function openVote({ session, item, of }, id, question, { listener, ...more } = {}) {
+async function openVote({ session, item, of }, id, question, { listener, options, ...more } = {}) {
   const decision = `${session}:${id}`;
   const charter = { rule: { method: "METHOD_MAJORITY" }, ratification: "RATIFICATION_NONE", ...more };
   const electors = Object.entries(of)
@@ -58,7 +61,7 @@ async function openVote({ session, item, of }, id, question, { listener, ...more
     .map(([, participant]) => ({ participant, standing: "STANDING_BINDING_VOTE", weight: "1", present: true }));
   await call("DecisionService/PoseDecision", { decision, item, question: { clear: question } });
   if (listener) await hears(listener, /^La votazione non è ancora aperta/);
-  await call("DecisionService/WriteCharter", { decision, charter });
+  await call("DecisionService/WriteCharter", { decision, charter, options });
   if (listener) await hears(listener, /^Servono più voti a favore che contro/);
   await call("DecisionService/OpenVoting", { decision, electors });
   return decision;
@@ -78,8 +81,22 @@ async function holdBallot(page) {
   const released = new Promise((resolve) => {
     release = resolve;
   });
-  await page.route(/Cast(Secret)?Ballot/, (route) => released.then(() => route.continue()), { times: 1 });
+  await page.route(/Cast(Secret)?Ballot/, (route) => released.then(() => route.fallback()), { times: 1 });
   return release;
+}
+
+// cutLine makes every ballot fail until the returned function is called.
+async function cutLine(page) {
+  await page.route(/CastBallots/, (route) => route.abort());
+  return () => page.unroute(/CastBallots/);
+}
+
+// openChoices opens the ballot of a vote that is already open, and leaves the focus on its first choice.
+async function openChoices(page, button = "Vota") {
+  await page.getByRole("button", { name: button, exact: true }).focus();
+  await hears(page, `focus: ${button}`);
+  await keys(page, "Enter");
+  await hears(page, /^group: /, /^focus: /);
 }
 
 async function keys(page, ...pressed) {
@@ -138,7 +155,13 @@ test("A member hears a whole meeting in the room", async (t) => {
   release();
   await hears(ada, "Il tuo voto è nell'urna.");
   await call("DecisionService/CloseVoting", { decision: secret });
-  await hears(ada, /^focus: /, "La votazione è chiusa: Prendere un gatto?", "Esito: Respinta.", /^Potevi votare/);
+  const rejected = ["La votazione è chiusa: Prendere un gatto?", "Esito: Respinta.", /^Potevi votare/];
+  await hears(ada, "focus: Alza la mano", ...rejected);
+
+  const third = await openVote(group, "pesce", "Prendere un pesce?", { listener: ada });
+  await hears(ada, "focus: Vota", "Si vota: Prendere un pesce?");
+  await call("DecisionService/CloseVoting", { decision: third });
+  await hears(ada, "focus: Alza la mano", /^La votazione è chiusa/, /^Esito/, "Non si è deciso nulla.");
 
   await tavolo.stop();
   await waitUntilTold(ada).finally(tavolo.start);
@@ -169,13 +192,99 @@ test("The decision's page speaks her ballot and the result", async (t) => {
   await keys(ada, "Enter");
   await hears(ada, "Invio in corso…");
   await waitUntilTold(ada);
-  await hears(ada, "Non ancora inviato La tua scelta è: A favore. Il voto parte da solo quando torna la linea.");
+  await hears(ada, "Non ancora inviato. La tua scelta è: A favore. Il voto parte da solo quando torna la linea.");
   release();
-  const recorded = /^(focus: )?Il tuo voto è registrato: A favore.$/; // the line changes, and gets the focus
-  await hears(ada, recorded, recorded);
+  await hears(ada, "focus: Il tuo voto è registrato: A favore.");
 
+  // The result's code arrives later than the voice would speak.
+  await ada.route(/assets/, (route) => setTimeout(() => route.continue(), 600));
   await call("DecisionService/CloseVoting", { decision });
   await hears(ada, "focus: Come si è contato", "La votazione è chiusa: Fare un orto?", "Esito: Approvata.", ...role);
+});
+
+test("The room confirms a ballot that had to wait", async (t) => {
+  const group = await meet(t, "attesa");
+  await openVote(group, "pozzo", "Scavare un pozzo?");
+  const ada = await group.at("ada");
+  await openChoices(ada);
+  await keys(ada, "Space", "Tab");
+  await hears(ada, "focus: Conferma il voto");
+
+  const reconnect = await cutLine(ada);
+  const release = await holdBallot(ada);
+  await keys(ada, "Enter");
+  await hears(ada, "Invio in corso…");
+  release();
+  await hears(ada, "focus: Non ancora inviato");
+  await reconnect();
+  await hears(ada, "Il tuo voto è registrato: A favore.");
+});
+
+const options = ["Rose", "Tulipani"].map((clear, i) => ({ id: `o${i + 1}`, title: { clear } }));
+const delayed = [
+  { id: "siepe", button: "Vota", confirm: "Conferma il voto", recorded: /^Il tuo voto è registrato: A favore/ },
+  {
+    id: "fiori",
+    terms: { rule: { method: "METHOD_ONE", tie: "TIE_LOT" }, options },
+    button: "Scegli",
+    confirm: "Conferma la scelta",
+    recorded: /^La tua scelta è registrata: (Rose|Tulipani)/,
+  },
+];
+for (const { id, terms, button, confirm, recorded } of delayed) {
+  test(`A delayed ballot is spoken once: ${button}`, async (t) => {
+    const group = await meet(t, id);
+    const decision = await openVote(group, id, "Piantare qualcosa?", terms);
+    const ada = await group.at("ada", "it", `/w/${workspace}/d/${decision}/live`);
+    await openChoices(ada, button);
+
+    const reconnect = await cutLine(ada);
+    await keys(ada, "Space");
+    await ada.getByRole("button", { name: confirm }).focus();
+    await hears(ada, `focus: ${confirm}`);
+    const release = await holdBallot(ada);
+    await keys(ada, "Enter");
+    await hears(ada, "Invio in corso…");
+    release();
+    await hears(ada, /^focus: Non ancora inviato/);
+
+    await ada.route(/GetOwnBallots/, () => {}); // the page must not wait for the record to confirm
+    await reconnect();
+    await hears(ada, recorded);
+  });
+}
+
+test("A ballot without a choice says so each time", async (t) => {
+  const group = await meet(t, "vuoto");
+  const ada = await group.at("ada");
+  for (const boxed of [false, true]) {
+    const decision = await openVote(group, `vuoto-${boxed}`, "Fare uno stagno?", { boxed });
+    await ada.goto(`${tavolo.base}/w/${workspace}/d/${decision}/live`);
+    await openChoices(ada);
+    for (const _ of ["first", "second"]) {
+      await keys(ada, "Tab");
+      await hears(ada, /^focus: (Conferma il voto|Metti nell'urna)/);
+      await keys(ada, "Enter");
+      await hears(ada, /^group: /, "focus: A favore", "Manca la scelta. Scegli, poi conferma.");
+    }
+  }
+});
+
+test("A form says what is missing or too long", async (t) => {
+  const group = await meet(t, "modulo");
+  const giulia = await group.at("giulia");
+  await activeItem(giulia).getByRole("button", { name: "Impegno" }).press("Enter");
+  const field = giulia.getByRole("dialog").getByRole("textbox");
+  await holds(giulia, () => document.activeElement.matches("dialog input"));
+  await forgetSpeech(giulia);
+
+  await keys(giulia, "Enter");
+  await hears(giulia, "focus: Manca qualcosa, o va corretto:", "Scrivi che cosa c'è da fare.");
+
+  await field.fill("a".repeat(5000));
+  await hears(giulia, /^focus: /);
+  await keys(giulia, "Enter");
+  await hears(giulia, /^\d+ caratteri di troppo/);
 });
 
 test("An open sheet does not silence the room", async (t) => {
@@ -183,7 +292,7 @@ test("An open sheet does not silence the room", async (t) => {
   const giulia = await group.at("giulia");
   await activeItem(giulia).getByRole("button", { name: "Metti ai voti" }).press("Enter");
   await holds(giulia, () => globalThis.transcript.length > 0 && document.querySelector("dialog form"));
-  await giulia.evaluate(() => new Promise(requestAnimationFrame).then(() => globalThis.transcript.splice(0)));
+  await forgetSpeech(giulia);
 
   await call("ItemService/RaiseHand", { item: group.item, session: group.session, participant: group.of.ada });
   await hears(giulia, "Mano alzata: Ada.");

@@ -29,7 +29,7 @@ function transcribe() {
   const noteRegions = () => {
     const before = regions;
     const scope = document.querySelector("dialog:modal") ?? document;
-    const found = scope.querySelectorAll("[role=status], [role=alert], [aria-live=polite]");
+    const found = scope.querySelectorAll("[role=status]:not([aria-live=off]), [role=alert], [aria-live=polite]");
     regions = new Map([...found].filter((region) => region.checkVisibility()).map((r) => [r, partsOf(r)]));
 
     for (const [region, parts] of regions) {

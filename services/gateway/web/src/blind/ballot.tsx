@@ -1,10 +1,11 @@
 // The ballot of a blind vote: take the paper, wait until the box is unlocked, and cast it. From the unlocking on, a
 // voter with a paper sends no request with a cookie here, because its time would tell whose ballot follows.
 import type { ComponentChildren } from "preact";
-import { useEffect, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useId, useState } from "preact/hooks";
 import { useAsked } from "../api";
 import { OwnReceipt } from "../choosing/receipt";
 import { Choose } from "../choosing/secretchoice";
+import { BallotStatus } from "../deciding/ballotstatus";
 import { noteInBox } from "../deciding/box";
 import type { Desk } from "../deciding/desk";
 import { forgetChoice } from "../deciding/unconfirmed";
@@ -87,11 +88,10 @@ function Cast({ desk, who, slot, paper, now }: PaperProps & { paper: Signed; now
     unlocked = desk.d.box?.blind?.unlocked === true,
     [changing, setChanging] = useState(now && !receipt),
     [moves, setMoves] = useState(unlocked ? 0 : 1), // the button that was pressed is gone, so the focus moves here
-    status = useRef<HTMLParagraphElement>(null),
     doing = useDoing();
-  useLayoutEffect(() => {
-    if (moves > 0) status.current?.focus();
-  }, [moves]);
+  const status = receipt
+    ? t(who === desk.mine ? "web/secret-in" : "web/secret-in-other", { who: named(desk.all, who) })
+    : t(unlocked ? "web/blind-vote-now" : "web/blind-wait");
   useEffect(() => {
     if (receipt) noteInBox(desk.id, who);
   }, [receipt]);
@@ -105,11 +105,7 @@ function Cast({ desk, who, slot, paper, now }: PaperProps & { paper: Signed; now
   };
   return (
     <>
-      <p role="status" ref={status} tabIndex={-1} class={unlocked ? `given ${receipt ? "sent" : "none"}` : "notice"}>
-        {receipt
-          ? t(who === desk.mine ? "web/secret-in" : "web/secret-in-other", { who: named(desk.all, who) })
-          : t(unlocked ? "web/blind-vote-now" : "web/blind-wait")}
-      </p>
+      <BallotStatus class={unlocked ? `given ${receipt ? "sent" : "none"}` : "notice"} text={status} moves={moves} />
       {unlocked && changing && (
         <Choose
           desk={desk}

@@ -1,11 +1,12 @@
 // The ballot of a vote among several options, for the person here and for those who gave them a proxy. Like every
 // ballot it stays in the outbox until the server has recorded it.
-import { useEffect, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useId, useLayoutEffect, useState } from "preact/hooks";
 import { ask, useAsked, useSlowly } from "../api";
 import { aboutAdvice, aboutBallot } from "../deciding/ballots";
+import { BallotStatus } from "../deciding/ballotstatus";
 import { Choices } from "../deciding/choices";
+import { useDelivered } from "../deciding/delivered";
 import { type Desk, castBy, of } from "../deciding/desk";
-import { NotYetSent } from "../deciding/sending";
 import { forgetChoice, noteChoice } from "../deciding/unconfirmed";
 import type { OwnBallotJson } from "../gen/tavolo/api/v1/record_pb";
 import type { ElectorJson, SelectionJson } from "../gen/tavolo/event/v1/decision_pb";
@@ -13,7 +14,7 @@ import { me } from "../me";
 import { Act, Trouble, useDoing } from "../meeting/doing";
 import { outbox, send, whyWaiting } from "../offline/outbox";
 import { closes } from "../parts/closes";
-import { focusOn } from "../parts/form";
+import { focusOn, useProblem } from "../parts/form";
 import { Heading } from "../parts/heading";
 import { Loaded } from "../parts/loaded";
 import { named } from "../parts/people";
@@ -77,16 +78,15 @@ function Slip({ desk, e, now, own }: SlipProps) {
   const [sent, setSent] = useState<SelectionJson | undefined>(undefined),
     [changing, setChanging] = useState(now),
     [done, setDone] = useState(0),
-    status = useRef<HTMLParagraphElement>(null),
     heading = useId(),
     doing = useDoing();
   const waiting = outbox()
       .unsent.value.filter((u) => u.about === about)
       .at(-1),
     recorded = sent ?? own?.selection;
-  useLayoutEffect(() => {
-    if (done > 0) status.current?.focus();
-  }, [done]);
+  useDelivered((command) => {
+    if (command.about === about) setSent(chosenIn(command.request));
+  });
   useEffect(() => {
     if (sent && same(sent, own?.selection)) setSent(undefined); // the record now contains it
   }, [own]);
@@ -109,6 +109,11 @@ function Slip({ desk, e, now, own }: SlipProps) {
   const enteredBy = own?.enteredBy ? named(desk.all, own.enteredBy) : t("web/whoever-facilitates");
   const enteredNote = entered && t("web/entered-for-you", { who: enteredBy });
   useSpoken(enteredNote); // also while the choices are open, and hide it
+  const status = unsent
+    ? `${t("web/chosen-waits", { what: said(d, unsent) })} ${why ? t(why) : ""}`
+    : recorded
+      ? t("web/chosen-is", { what: said(d, recorded) })
+      : t(own?.withheld ? "web/vote-withheld" : "web/chosen-none-yet");
   return (
     <article class={`ballot ${proxy ? "for-another" : ""}`} aria-labelledby={heading}>
       <Heading id={heading}>
@@ -116,17 +121,12 @@ function Slip({ desk, e, now, own }: SlipProps) {
           who: named(desk.all, who),
         })}
       </Heading>
-      <p role="status" ref={status} tabIndex={-1} class={`given ${unsent ? "unsent" : recorded ? "sent" : "none"}`}>
-        {unsent ? (
-          <NotYetSent ballot={waiting}>
-            {t("web/chosen-waits", { what: said(d, unsent) })} {why && t(why)}
-          </NotYetSent>
-        ) : recorded ? (
-          t("web/chosen-is", { what: said(d, recorded) })
-        ) : (
-          t(own?.withheld ? "web/vote-withheld" : "web/chosen-none-yet")
-        )}
-      </p>
+      <BallotStatus
+        class={`given ${unsent ? "unsent" : recorded ? "sent" : "none"}`}
+        text={status}
+        unsent={unsent && waiting}
+        moves={done}
+      />
       {waiting?.refused && (
         <div role="alert" class="trouble">
           <p>
@@ -199,13 +199,13 @@ interface ChooseProps {
 function Choose({ desk, who, was, voted, busy, cast, leave }: ChooseProps) {
   const { d } = desk,
     [marks, set] = useState(was),
-    [lacks, setLacks] = useState(false),
+    [lacks, setLacks] = useProblem(),
     id = `choice-${desk.id}-${who}`;
-  useEffect(() => focusOn(id), []);
+  useLayoutEffect(() => focusOn(id), []);
   const confirm = () => {
     const selection = selectionOf(marks),
       empty = selection.marks?.length === 0;
-    setLacks(empty);
+    setLacks(empty && "web/choice-lacks");
     if (empty) focusOn(id);
     else {
       forgetChoice(desk.id);
@@ -221,7 +221,7 @@ function Choose({ desk, who, was, voted, busy, cast, leave }: ChooseProps) {
         confirm();
       }}
     >
-      <Choices d={d} id={id} legend={howToChoose(d)} lacks={lacks && "web/choice-lacks"}>
+      <Choices d={d} id={id} legend={howToChoose(d)} lacks={lacks}>
         <Picker
           d={d}
           id={id}

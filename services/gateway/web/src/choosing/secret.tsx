@@ -2,11 +2,11 @@
 // shows its content, not even this one. It can be replaced until the close.
 import { effect, untracked } from "@preact/signals";
 import { Fragment } from "preact";
-import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useId, useState } from "preact/hooks";
 import { aboutBallot } from "../deciding/ballots";
+import { BallotStatus } from "../deciding/ballotstatus";
 import { ballotsOf, isChanging, noteChanging, noteInBox } from "../deciding/box";
 import { type Desk, castBy, of } from "../deciding/desk";
-import { NotYetSent } from "../deciding/sending";
 import { forgetChoice } from "../deciding/unconfirmed";
 import { useOwn } from "../deciding/voting";
 import type { DecisionViewJson, OwnBallotJson } from "../gen/tavolo/api/v1/record_pb";
@@ -122,7 +122,6 @@ function Slip({ desk, e, now, own }: SlipProps) {
     name = { who: named(desk.all, who) };
   const [changing, setChanging] = useState(now),
     [done, setDone] = useState(0),
-    status = useRef<HTMLParagraphElement>(null),
     heading = useId();
   const waiting = outbox()
       .unsent.value.filter((u) => u.about === about)
@@ -131,9 +130,13 @@ function Slip({ desk, e, now, own }: SlipProps) {
     there = ballotsOf(desk.d).some((b) => b.participant === who),
     isUnsure = isChanging(desk.id, who),
     voted = there || isUnsure || waiting !== undefined;
-  useLayoutEffect(() => {
-    if (done > 0) status.current?.focus();
-  }, [done]);
+  const unsent = waiting?.refused ? undefined : waiting;
+  const settled = there
+    ? t(proxy ? "web/secret-in-other" : "web/secret-in", name)
+    : isUnsure
+      ? ""
+      : t("web/vote-none-yet");
+  const status = unsent ? `${t("web/secret-waits")} ${why ? t(why) : ""}` : settled;
   const dismiss = () => {
     outbox().dropAbout(about);
     noteChanging(desk.id, who, false);
@@ -147,22 +150,12 @@ function Slip({ desk, e, now, own }: SlipProps) {
   return (
     <article class={`ballot ${proxy ? "for-another" : ""}`} aria-labelledby={heading}>
       <Heading id={heading}>{t(proxy ? "web/vote-for-other" : "web/vote-yours", name)}</Heading>
-      <p
-        role="status"
-        ref={status}
-        tabIndex={-1}
-        class={`given ${waiting && !waiting.refused ? "unsent" : there ? "sent" : "none"}`}
-      >
-        {waiting && !waiting.refused ? (
-          <NotYetSent ballot={waiting}>
-            {t("web/secret-waits")} {why && t(why)}
-          </NotYetSent>
-        ) : there ? (
-          t(proxy ? "web/secret-in-other" : "web/secret-in", name)
-        ) : (
-          !isUnsure && t("web/vote-none-yet")
-        )}
-      </p>
+      <BallotStatus
+        class={`given ${unsent ? "unsent" : there ? "sent" : "none"}`}
+        text={status}
+        unsent={unsent}
+        moves={done}
+      />
       {waiting?.refused && (
         <div role="alert" class="trouble">
           <p>

@@ -1,6 +1,6 @@
 // The form in which a person fills in a secret ballot.
 import type { ComponentChildren } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import type { Given } from "../deciding/ballots";
 import type { Desk } from "../deciding/desk";
 import { Choices } from "../deciding/choices";
@@ -8,7 +8,7 @@ import { abstainLabel } from "../parts/rulenotes";
 import { forgetChoice, noteChoice } from "../deciding/unconfirmed";
 import { Act } from "../meeting/doing";
 import { closes } from "../parts/closes";
-import { focusOn } from "../parts/form";
+import { focusOn, useProblem } from "../parts/form";
 import { Readers } from "../parts/readers";
 import { label, t } from "../words";
 import { type Marks, selectionOf, shuffled } from "./marks";
@@ -34,13 +34,13 @@ export function Choose({ desk, who, voted, busy = false, limit, trouble, cast, l
     among = (d.options ?? []).length > 0,
     [choice, choose] = useState<Given | undefined>(undefined),
     [marks, mark] = useState<Marks>({}),
-    [lacks, setLacks] = useState(false),
+    [lacks, setLacks] = useProblem(),
     id = `secret-${desk.id}-${who}`;
-  useEffect(() => focusOn(id), []);
+  useLayoutEffect(() => focusOn(id), []);
   const confirm = () => {
     const selection = selectionOf(marks),
       empty = among ? selection.marks?.length === 0 : !choice;
-    setLacks(empty);
+    setLacks(empty && (among ? "web/choice-lacks" : "web/vote-lacks-choice"));
     if (empty) focusOn(id);
     else {
       forgetChoice(desk.id);
@@ -57,12 +57,7 @@ export function Choose({ desk, who, voted, busy = false, limit, trouble, cast, l
         confirm();
       }}
     >
-      <Choices
-        d={d}
-        id={id}
-        legend={among ? howToChoose(d) : "web/vote-question"}
-        lacks={lacks && (among ? "web/choice-lacks" : "web/vote-lacks-choice")}
-      >
+      <Choices d={d} id={id} legend={among ? howToChoose(d) : "web/vote-question"} lacks={lacks}>
         {among ? (
           <Picker
             d={d}

@@ -31,7 +31,7 @@ export function standingOf(waiting: Unsent[], own: Recorded | undefined): Standi
   return own && stated(own.choice) ? { is: "sent", choice: own.choice, ...(own.enteredBy ? { enteredBy: own.enteredBy } : {}), ...(own.origin ? { origin: own.origin } : {}) } : { is: "none" };
 }
 
-function choiceIn(request: object): Given | undefined {
+export function choiceIn(request: object): Given | undefined {
   const r = request as { ballots?: { choice?: ChoiceJson }[]; advice?: { advice?: ChoiceJson }[] };
   const choice = r.ballots?.[0]?.choice ?? r.advice?.[0]?.advice;
   return stated(choice) ? choice : undefined;

@@ -5,7 +5,7 @@ import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { asks } from "../parts/summary";
 import { sentence } from "../parts/voice";
 import { own } from "../typed";
-import { type Key, t } from "../words";
+import { type Key, type Message, say, t } from "../words";
 import { useInPlace } from "./inplace";
 
 interface Props {
@@ -13,7 +13,7 @@ interface Props {
   id: string;
   legend: Key;
   // What is missing, after an attempt to confirm.
-  lacks: Key | false;
+  lacks: Message | undefined;
   children: ComponentChildren;
 }
 
@@ -26,7 +26,7 @@ export function Choices({ d, id, legend, lacks, children }: Props) {
       </legend>
       {lacks && (
         <p class="wrong" id={`${id}-wrong`}>
-          {t(lacks)}
+          {say(lacks)}
         </p>
       )}
       {children}

@@ -8,7 +8,7 @@ import type { ElectorJson, RoundJson } from "../gen/tavolo/event/v1/decision_pb"
 import { abroad, momentOf } from "../hours";
 import { FieldNames, textOf } from "../marks/fields";
 import { Act, Trouble, useDoing } from "../meeting/doing";
-import { Field, Form } from "../parts/form";
+import { Field, Form, useProblem } from "../parts/form";
 import { fieldKey, keep } from "../parts/kept";
 import { Heading } from "../parts/heading";
 import { useInPlace } from "./inplace";
@@ -17,7 +17,7 @@ import { Many, enumerate } from "../parts/many";
 import { named } from "../parts/people";
 import { Settle } from "../parts/settle";
 import { uuid } from "../uuid";
-import { type Key, list, t, withWords } from "../words";
+import { type Key, list, say, t, withWords } from "../words";
 import { putAgain } from "./again";
 import { awaited } from "./ballots";
 import { missing } from "./missing";
@@ -54,13 +54,13 @@ function OpenVote({ desk }: { desk: Desk }) {
 }
 
 function SureToOpen({ desk, closes: [closes, setCloses], notYet }: { desk: Desk; closes: [string, (at: string) => void]; notYet: () => void }) {
-  const doing = useDoing(), [wrong, setWrong] = useState(false), [blind, setBlind] = useState(false), id = useId(), inPlace = useInPlace();
+  const doing = useDoing(), [wrong, setWrong] = useProblem(), [blind, setBlind] = useState(false), id = useId(), inPlace = useInPlace();
   const here = desk.d.charter?.electorate?.rule === "ELECTORATE_RULE_HERE";
   const electors = openingOf(desk.d.plannedElectors ?? [], desk.seats).filter((e) => !here || e.present || e.proxy), there = electors.filter((e) => votes(e) && (e.present || e.proxy));
   const open = () => {
     const at = closes ? momentOf(closes.slice(0, 10), closes.slice(11, 16)) : undefined;
     const bad = closes !== "" && !(at && Date.parse(at) > now());
-    setWrong(bad);
+    setWrong(bad && "web/open-closes-wrong");
     if (!bad) void (async () => {
       // Whoever votes from outside the room has a place in the minutes too.
       const away = electors.filter((e) => !desk.seats.some((s) => s.participant === e.participant)).map((e) => ({ participant: e.participant ?? "", absent: true }));
@@ -77,8 +77,8 @@ function SureToOpen({ desk, closes: [closes, setCloses], notYet }: { desk: Desk;
         <div class={`ask ${wrong ? "is-wrong" : ""}`}>
           <label for={`${id}-at`}>{t("web/open-closes")}</label>
           <p class="hint" id={`${id}-hint`}>{t("web/open-closes-hint")} {abroad() && t("web/hour-of-italy")}</p>
-          {wrong && <p class="wrong" id={`${id}-wrong`}>{t("web/open-closes-wrong")}</p>}
-          <input id={`${id}-at`} type="datetime-local" class="form-control" value={closes} aria-invalid={wrong || undefined} aria-describedby={`${wrong ? `${id}-wrong ` : ""}${id}-hint`} onInput={(e) => setCloses(e.currentTarget.value)} />
+          {wrong && <p class="wrong" id={`${id}-wrong`}>{say(wrong)}</p>}
+          <input id={`${id}-at`} type="datetime-local" class="form-control" value={closes} aria-invalid={wrong && true} aria-describedby={`${wrong ? `${id}-wrong ` : ""}${id}-hint`} onInput={(e) => setCloses(e.currentTarget.value)} />
         </div>
       )}
       {boxed(desk.d) && <Blindly id={`${id}-blind`} value={blind} set={setBlind} />}
@@ -239,7 +239,7 @@ export function LeadRounds({ desk }: { desk: Desk }) {
 
 function Amend({ desk, objector, done: close }: { desk: Desk; objector: string; done: () => void }) {
   const id = `amend-${desk.id}-${objector}`, done = () => { keep(fieldKey(id), undefined); close(); };
-  const now = desk.d.proposal || desk.d.question || "", [text, set] = useState(now), [lacks, setLacks] = useState<Key | undefined>(undefined), doing = useDoing();
+  const now = desk.d.proposal || desk.d.question || "", [text, set] = useState(now), [lacks, setLacks] = useProblem(), doing = useDoing();
   const save = async () => {
     // The same text once more would say of an objection that the text meets it, and nothing would have changed.
     const wrong = !text.trim() ? "web/amend-lacks" : text.trim() === now.trim() ? "web/amend-same" : undefined;
@@ -248,9 +248,8 @@ function Amend({ desk, objector, done: close }: { desk: Desk; objector: string; 
   };
   return (
     <form noValidate class="contribute" onSubmit={(e) => { e.preventDefault(); void save(); }}>
-      <Field id={id} lines={4} max={8000} label={objector ? t("web/amend-for", { who: named(desk.all, objector) }) : t("web/amend-text")} value={text} set={set} />
+      <Field id={id} lines={4} max={8000} label={objector ? t("web/amend-for", { who: named(desk.all, objector) }) : t("web/amend-text")} wrong={lacks} value={text} set={set} />
       <FieldNames field={id} text={text} isPublished />
-      {lacks && <p class="wrong" role="alert">{t(lacks)}</p>}
       <Trouble of={doing} all={desk.all} />
       <div class="acts"><Act look="main" submit busy={doing.busy}>{t("web/amend-save")}</Act><Act look="small" onClick={done}>{t("web/form-cancel")}</Act></div>
     </form>
@@ -259,16 +258,15 @@ function Amend({ desk, objector, done: close }: { desk: Desk; objector: string; 
 
 function Dismiss({ desk, objector, done: close }: { desk: Desk; objector: string; done: () => void }) {
   const id = `dismiss-${desk.id}-${objector}`, done = () => { keep(fieldKey(id), undefined); close(); };
-  const [reason, set] = useState(""), [lacks, setLacks] = useState(false), doing = useDoing();
+  const [reason, set] = useState(""), [lacks, setLacks] = useProblem(), doing = useDoing();
   const save = async () => {
-    setLacks(!reason.trim());
+    setLacks(!reason.trim() && "web/lacks-reason");
     if (reason.trim() && await doing.tell("DecisionService/RecordAct", { ...of(desk), act: { kind: "ACT_KIND_OBJECTION_DISMISSED", byElectorate: true, objector, allowedByRule: true }, reason: { clear: reason.trim() } })) done();
   };
   return (
     <form noValidate class="contribute" onSubmit={(e) => { e.preventDefault(); void save(); }}>
       <p class="notice">{t("web/dismiss-what", { who: named(desk.all, objector) })}</p>
-      <Field id={id} lines={3} max={4000} label={t("web/dismiss-reason")} value={reason} set={set} />
-      {lacks && <p class="wrong" role="alert">{t("web/lacks-reason")}</p>}
+      <Field id={id} lines={3} max={4000} label={t("web/dismiss-reason")} wrong={lacks} value={reason} set={set} />
       <Trouble of={doing} all={desk.all} />
       <div class="acts"><Act look="main" submit busy={doing.busy}>{t("web/dismiss-save")}</Act><Act look="small" onClick={done}>{t("web/form-cancel")}</Act></div>
     </form>

@@ -3,13 +3,13 @@ import { useState } from "preact/hooks";
 import { tell } from "../api";
 import type { BallotCastJson, ElectorJson } from "../gen/tavolo/event/v1/decision_pb";
 import { Trouble, useDoing } from "../meeting/doing";
-import { Button } from "../parts/form";
+import { Button, useProblem } from "../parts/form";
 import { Heading } from "../parts/heading";
 import { Many } from "../parts/many";
 import { named } from "../parts/people";
 import { Settle } from "../parts/settle";
 import { Hand } from "../sheets/hand";
-import { t } from "../words";
+import { say, t } from "../words";
 import { choiceName } from "./choicename";
 import { closingEffect } from "./closing";
 import { type Desk, advisesHere, inRounds, of, roundOf, votes } from "./desk";
@@ -33,7 +33,7 @@ interface Props {
 
 export function ShowOfHands({ desk, hands, setHands, done }: Props) {
   const doing = useDoing();
-  const [isEmpty, setEmpty] = useState(false);
+  const [lacks, setLacks] = useProblem();
   const [wereAllFilled, setAllFilled] = useState(false);
   const { electors = [], ballots = [], advice = [], charter } = desk.d;
   const name = (e: ElectorJson) => named(desk.all, e.participant);
@@ -63,7 +63,7 @@ export function ShowOfHands({ desk, hands, setHands, done }: Props) {
     !(inRounds(charter?.rule) && count("CHOICE_AGAINST") > 0);
 
   const record = (closes: boolean) => async () => {
-    setEmpty(isBlank);
+    setLacks(isBlank && "web/hands-lacks");
     if (isBlank) return;
 
     const entered = counted.map(
@@ -150,11 +150,7 @@ export function ShowOfHands({ desk, hands, setHands, done }: Props) {
         {uncounted.length > 0 && <b>{t("web/hands-uncounted", { n: uncounted.length })}</b>}{" "}
         {t(mayClose ? "web/hands-closes" : "web/hands-what")}
       </p>
-      {isEmpty && isBlank && (
-        <p class="wrong" role="alert">
-          {t("web/hands-lacks")}
-        </p>
-      )}
+      {lacks && isBlank && <p class="wrong">{say(lacks)}</p>}
       <Trouble of={doing} all={desk.all} />
       <Settle by={String(mayClose)}>
         <div class="acts">

@@ -8,7 +8,7 @@ import { me } from "../me";
 import { Act, Trouble, useDoing } from "../meeting/doing";
 import { outbox, send, whyWaiting } from "../offline/outbox";
 import { closes } from "../parts/closes";
-import { Field, focusOn } from "../parts/form";
+import { Field, focusOn, useProblem } from "../parts/form";
 import { fieldKey, keep } from "../parts/kept";
 import { Heading } from "../parts/heading";
 import { Loaded } from "../parts/loaded";
@@ -18,7 +18,9 @@ import { NotYetSent } from "./sending";
 import { named } from "../parts/people";
 import { OwnReaders } from "../parts/ownreaders";
 import { list, say, t, withWords } from "../words";
-import { type Given, type Sent, aboutAdvice, aboutBallot, aboutObjection, shownOf, standingOf } from "./ballots";
+import { type Given, aboutAdvice, aboutBallot, aboutObjection } from "./ballots";
+import { BallotStatus } from "./ballotstatus";
+import { useStanding } from "./delivered";
 import { ballotsOf, boxed, noteInBox } from "./box";
 import { type Desk, inRounds, of, recorderOf, roundOf } from "./desk";
 import { insist } from "./lists";
@@ -82,15 +84,12 @@ interface BallotProps {
 export function Ballot({ desk, e, own, advice, answers, done: leave }: BallotProps) {
   const consulted = e.standing === "STANDING_CONSULTED", who = e.participant ?? "", proxy = who !== desk.mine;
   const about = consulted ? aboutAdvice(desk.id, who) : aboutBallot(desk.id, who);
-  const [sent, setSent] = useState<Sent | undefined>(undefined), [changing, setChanging] = useState(leave !== undefined), status = useRef<HTMLParagraphElement>(null);
-  const recorded = consulted ? { choice: advice ?? "CHOICE_UNSPECIFIED" as Given } : own;
-  const stands = standingOf(outbox().unsent.value.filter((u) => u.about === about), shownOf(recorded, sent, answers));
+  const [changing, setChanging] = useState(leave !== undefined);
+  const [stands, noteSent] = useStanding(about, consulted ? { choice: advice ?? "CHOICE_UNSPECIFIED" } : own, answers);
   const isWithheld = (own as OwnBallotJson | undefined)?.withheld, isDue = stands.is === "none" && !isWithheld;
   const [done, setDone] = useState(0), heading = useId();
-  useLayoutEffect(() => { if (done > 0) status.current?.focus(); }, [done]);
   const finish = (choice: Given, arrived: boolean) => {
-    const before = (recorded as { choice?: Given } | undefined)?.choice;
-    if (arrived) setSent({ choice, before: before === "CHOICE_UNSPECIFIED" ? undefined : before, answers });
+    if (arrived) noteSent(choice);
     setChanging(false);
     setDone(done + 1);
     leave?.(choice, arrived);
@@ -101,6 +100,13 @@ export function Ballot({ desk, e, own, advice, answers, done: leave }: BallotPro
   const enteredNote = entered && t("web/entered-for-you", { who: stands.enteredBy ? named(desk.all, stands.enteredBy) : t("web/whoever-facilitates") });
   useSpoken(enteredNote); // also while the choices are open, and hide it
   const waiting = stands.is === "unsent" ? outbox().unsent.value.find((u) => u.id === stands.id) : undefined, noRoom = whyWaiting(waiting);
+  const chosen = { choice: stands.is === "none" ? "" : choiceName(desk, stands.choice, consulted), who: named(desk.all, who) };
+  const status = {
+    sent: t(me.value?.shared ? "web/vote-recorded-shared" : consulted ? "web/advice-recorded" : proxy ? "web/vote-recorded-other" : "web/vote-recorded", chosen),
+    unsent: `${t("web/vote-unsent-what", chosen)} ${noRoom ? t(noRoom) : ""}`,
+    none: t(isWithheld ? "web/vote-withheld" : consulted ? "web/advice-none-yet" : "web/vote-none-yet"),
+    refused: "",
+  }[stands.is];
   const right = async (choice: Given) => {
     let arrived = false;
     if (await doing.work(async () => { arrived = await cast(desk, who, choice, false, about); })) finish(choice, arrived);
@@ -110,11 +116,7 @@ export function Ballot({ desk, e, own, advice, answers, done: leave }: BallotPro
       <Heading id={heading}>{t(consulted ? "web/vote-your-advice" : proxy ? "web/vote-for-other" : "web/vote-yours", { who: named(desk.all, who) })}{proxy && <span class="state soon">{t("web/vote-proxy")}</span>}</Heading>
       {proxy && <p class="note d-block">{t(e.proxy?.enteredBy === who ? e.proxy.instructed ? "web/vote-proxy-asked-how" : "web/vote-proxy-asked" : e.proxy?.instructed ? "web/vote-proxy-instructed" : "web/vote-proxy-free", { who: named(desk.all, who), by: recorderOf(desk, e.proxy) })}</p>}
       {e.mandate && <p class="note d-block">{t("web/mandate", { name: e.mandate })}</p>}
-      <p role="status" ref={status} tabIndex={-1} class={`given ${stands.is}`}>
-        {stands.is === "sent" && <><Tick /> {t(me.value?.shared ? "web/vote-recorded-shared" : consulted ? "web/advice-recorded" : proxy ? "web/vote-recorded-other" : "web/vote-recorded", { choice: choiceName(desk, stands.choice, consulted), who: named(desk.all, who) })}</>}
-        {stands.is === "unsent" && <NotYetSent ballot={waiting}>{t("web/vote-unsent-what", { choice: choiceName(desk, stands.choice, consulted) })} {noRoom && t(noRoom)}</NotYetSent>}
-        {stands.is === "none" && t(isWithheld ? "web/vote-withheld" : consulted ? "web/advice-none-yet" : "web/vote-none-yet")}
-      </p>
+      <BallotStatus class={`given ${stands.is}`} text={status} unsent={waiting} moves={done} sign={stands.is === "sent" && <Tick />} />
       {stands.is === "refused" && (
         <div role="alert" class="trouble">
           <p><strong>{t("web/vote-refused")}</strong> {say(stands.says)}</p>
@@ -137,7 +139,7 @@ export function Ballot({ desk, e, own, advice, answers, done: leave }: BallotPro
 }
 
 function Choose({ desk, who, about, consulted, objected, voted, finish, leave }: { desk: Desk; who: string; about: string; consulted: boolean; objected: boolean; voted: boolean; finish: (choice: Given, arrived: boolean) => void; leave: () => void }) {
-  const [choice, choose] = useState<Given | undefined>(undefined), [reason, write] = useState(""), [lacks, setLacks] = useState<"choice" | "reason" | undefined>(undefined);
+  const [choice, choose] = useState<Given | undefined>(undefined), [reason, write] = useState(""), [lacks, setLacks] = useProblem();
   const doing = useDoing(), id = `ballot-${desk.id}-${who}`, first = useRef<HTMLInputElement>(null);
   // Whoever carries the ballot of somebody else gives their reason too: the record says who said it, and for whom.
   const rounds = !consulted && inRounds(desk.d.charter?.rule), own = who === desk.mine, objects = choice === "CHOICE_AGAINST" && rounds;
@@ -147,10 +149,10 @@ function Choose({ desk, who, about, consulted, objected, voted, finish, leave }:
     for (const part of [first.current?.form, question]) part?.scrollIntoView({ block: "nearest", behavior: "instant" });
   }, []);
   const confirm = async () => {
-    const missing = !choice ? "choice" : objects && !reason.trim() ? "reason" : undefined;
+    const missing = !choice ? "web/vote-lacks-choice" : objects && !reason.trim() ? "web/vote-lacks-reason" : undefined;
     setLacks(missing);
-    if (missing === "choice") first.current?.focus();
-    if (missing === "reason") focusOn(`${id}-reason`);
+    if (!choice) first.current?.focus();
+    else if (missing) focusOn(`${id}-reason`);
     if (missing || !choice) return;
     forgetChoice(desk.id);
     let arrived = false;
@@ -167,14 +169,14 @@ function Choose({ desk, who, about, consulted, objected, voted, finish, leave }:
   };
   return (
     <form noValidate class="choose" onSubmit={(event) => { event.preventDefault(); void confirm(); }}>
-      <Choices d={desk.d} id={id} legend={consulted ? "web/advice-question" : "web/vote-question"} lacks={lacks === "choice" && "web/vote-lacks-choice"}>
+      <Choices d={desk.d} id={id} legend={consulted ? "web/advice-question" : "web/vote-question"} lacks={lacks?.key === "web/vote-lacks-choice" ? lacks : undefined}>
         {choicesOf(desk, consulted).map((c, i) => (
           <label key={c} class="big-choice"><input ref={i === 0 ? first : null} type="radio" name={id} value={c} checked={choice === c} onChange={() => { choose(c); noteChoice(desk.id, voted); }} /> <span>{c === "CHOICE_ABSTAIN" && !rounds ? (consulted ? t("web/i-abstain") : abstainLabel(desk.d)) : choiceName(desk, c, consulted)}</span></label>
         ))}
       </Choices>
       {objects && (
         <Field id={`${id}-reason`} lines={3} max={4000} label={own ? t("web/vote-reason") : t("web/vote-reason-other", { who: named(desk.all, who) })} hint={t("web/vote-reason-hint")}
-          wrong={lacks === "reason" ? { key: "web/vote-lacks-reason" } : undefined} value={reason} set={(now) => { if (!doing.busy) write(now); }} />
+          wrong={lacks?.key === "web/vote-lacks-reason" ? lacks : undefined} value={reason} set={(now) => { if (!doing.busy) write(now); }} />
       )}
       <Trouble of={doing} all={desk.all} />
       <OwnReaders named line={consulted ? "web/who-reads-advice" : rounds ? (own ? "web/who-reads-objection" : "web/who-reads-proxy-objection") : own ? "web/who-reads-open-ballot" : "web/who-reads-proxy-ballot"}

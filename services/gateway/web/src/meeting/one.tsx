@@ -1,9 +1,10 @@
 // The main button of the live session. It names the one thing that the person can do now, and never moves: take a
 // seat, raise or lower the hand, end a turn, vote, change the vote.
 import { signal } from "@preact/signals";
-import { awaited, aboutBallot, aboutAdvice, standingOf, type Given } from "../deciding/ballots";
+import { awaited, aboutBallot, aboutAdvice, type Given } from "../deciding/ballots";
 import { ballotsOf, onSlips } from "../deciding/box";
 import { choiceName } from "../deciding/choicename";
+import { useStanding } from "../deciding/delivered";
 import { type Desk, castBy, deskOf } from "../deciding/desk";
 import { useIsSending } from "../deciding/sending";
 import { useOwn } from "../deciding/voting";
@@ -148,10 +149,7 @@ function VoteOne({ here, vote, open }: Props & { vote: Vote }) {
   const given = advises
       ? { choice: d.advice?.find((a) => a.participant === who)?.advice as Given }
       : asked.ballots?.ballots?.find((b) => b.decision === desk.id && b.participant === who),
-    stands = standingOf(
-      outbox().unsent.value.filter((u) => u.about === about),
-      given,
-    );
+    [stands] = useStanding(about, given, asked.answers);
   // A shared device must not show the choice to the next person, and an entered ballot has a notice of its own.
   const choice =
     stands.is !== "sent" || me.value?.shared || stands.origin === "BALLOT_ORIGIN_ENTERED"

@@ -2,21 +2,19 @@
 // the choices, and the button that confirms them.
 import { useEffect, useState } from "preact/hooks";
 import { Choosing, Secret, several } from "../choosing/later";
-import { choiceName } from "../deciding/choicename";
 import { castBy } from "../deciding/desk";
 import { Ballot, useOwn } from "../deciding/voting";
 import { asks } from "../parts/summary";
 import { boxed } from "../deciding/box";
 import type { Given } from "../deciding/ballots";
 import { besideName, postponed, useUnasked } from "../entering/unasked";
-import { me } from "../me";
 import { own } from "../typed";
 import { t, withWords } from "../words";
-import { announce, hush } from "../parts/announce";
+import { hush } from "../parts/announce";
 import { Button } from "../parts/form";
 import { Loaded } from "../parts/loaded";
-import { named } from "../parts/people";
 import { forWhom } from "./aside";
+import { confirmBallot } from "./confirmation";
 import { type Here, current } from "./here";
 import { type Vote, noteCast } from "./one";
 
@@ -43,19 +41,7 @@ export function Sheet({ here, vote, close }: { here: Here; vote: Vote; close: ()
   const done = (choice?: Given, arrived?: boolean) => {
     if (choice) noteCast(vote);
     if (choice && !arrived) hush(); // the notice may name an earlier choice
-    if (choice && arrived) {
-      const key = me.value?.shared
-        ? "web/vote-recorded-shared"
-        : e.standing === "STANDING_CONSULTED"
-          ? "web/advice-recorded"
-          : who === here.mine
-            ? "web/vote-recorded"
-            : "web/vote-recorded-other";
-      announce({
-        key,
-        with: { choice: choiceName(desk, choice, e.standing === "STANDING_CONSULTED"), who: named(here.all, who) },
-      });
-    }
+    if (choice && arrived) confirmBallot(desk, who, choice, e.standing === "STANDING_CONSULTED");
     close();
   };
   if (vote.owes && who === here.mine && unasked.includes(besideName) && !postponed.value.includes(who)) {

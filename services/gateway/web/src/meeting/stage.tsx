@@ -8,6 +8,7 @@ import { announce } from "../parts/announce";
 import { Button } from "../parts/form";
 import { titleOf } from "../parts/summary";
 import { label, t, withWords } from "../words";
+import { useConfirmation } from "./confirmation";
 import { type Doing, useDoing } from "./doing";
 import { type Here, current } from "./here";
 import { Line } from "./line";
@@ -23,6 +24,7 @@ export function Stage({ here }: { here: Here }) {
     [open, show] = useState("");
   useTouched(here, vote?.owes === true);
   const isVoting = vote !== undefined && open === vote.d.id;
+  useConfirmation(here, isVoting);
   const stage = useBackInView(isVoting);
   const noteworthy = here.present && item?.decisions?.find((d) => needsNotice(here, d, vote?.d === d));
   return (

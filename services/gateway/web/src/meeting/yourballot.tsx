@@ -9,7 +9,6 @@ import { useOwn, whoLeads } from "../deciding/voting";
 import type { DecisionViewJson, OwnBallotJson } from "../gen/tavolo/api/v1/record_pb";
 import { me } from "../me";
 import { outbox, send } from "../offline/outbox";
-import { announce } from "../parts/announce";
 import { Button } from "../parts/form";
 import { named } from "../parts/people";
 import { Readers } from "../parts/readers";
@@ -73,12 +72,8 @@ function Entered({ desk, own }: { desk: Desk; own: OwnBallotJson }) {
   const doing = useDoing();
   const participant = own.participant ?? "";
   const chosen = own.selection ? { selection: own.selection } : { choice: own.choice as Given };
-  const confirm = async () => {
-    const request = { ...of(desk), ...roundOf(desk), ballots: [{ participant, ...chosen }] };
-    if (await send("DecisionService/CastBallots", request, aboutBallot(desk.id, participant))) {
-      announce({ key: "web/vote-recorded-shared" });
-    }
-  };
+  const request = { ...of(desk), ...roundOf(desk), ballots: [{ participant, ...chosen }] };
+  const confirm = () => send("DecisionService/CastBallots", request, aboutBallot(desk.id, participant));
 
   const choice = own.selection ? said(desk.d, own.selection) : choiceName(desk, own.choice as Given);
   const note = t("web/entered-for-you", {

@@ -9,10 +9,11 @@ import { type ComponentChildren, createContext } from "preact";
 import { useContext, useEffect, useRef, useState } from "preact/hooks";
 import { Refusal } from "../api";
 import { over } from "../typed";
-import { type Message, say, t } from "../words";
+import { type Key, type Message, say, t } from "../words";
 import { fieldKey, keep, kept, useKept } from "./kept";
 import { useSettling } from "./settle";
 import { type Passkeys, supplied } from "./supplied";
+import { sentence, speakAloud } from "./voice";
 
 // Problems are by the id of the field.
 export type Problems = Record<string, Message>;
@@ -73,7 +74,6 @@ interface FormProps {
 
 export function Form({ check = () => ({}), send, action, cancel, instead, goesOn = false, label, beside, children }: FormProps) {
   const [problems, setProblems] = useState<Problems>({});
-  const [tries, setTries] = useState(0);
   const sending = useSending(), summary = useRef<HTMLDivElement>(null);
   const wrong = Object.entries(problems), draftKeys = useRef(new Set<string>()).current;
   const sendAndDiscard = async () => {
@@ -85,12 +85,15 @@ export function Form({ check = () => ({}), send, action, cancel, instead, goesOn
     for (const key of draftKeys) keep(key, undefined);
     cancel?.();
   };
-  useEffect(() => { if (tries > 0 && wrong.length > 0) summary.current?.focus(); }, [tries]);
+  useEffect(() => {
+    if (wrong.length === 0) return undefined;
+    summary.current?.focus(); // a screen reader says only the summary's name
+    return speakAloud(wrong.map(([, m]) => sentence(say(m))).join(" "));
+  }, [problems]);
   const submit = (event: Event) => {
     event.preventDefault();
     const found = check();
-    setProblems(found);
-    setTries(tries + 1);
+    setProblems({ ...found });
     if (Object.keys(found).length === 0) void sending.send(sendAndDiscard);
   };
   return (
@@ -114,12 +117,21 @@ export function Form({ check = () => ({}), send, action, cancel, instead, goesOn
   );
 }
 
+// useProblem holds what is wrong in a form that is no Form, and speaks it at each attempt.
+export function useProblem(): [Message | undefined, (key: Key | false | undefined) => void] {
+  const [problem, set] = useState<Message>();
+  useEffect(() => problem && speakAloud(say(problem)), [problem]);
+  return [problem, (key) => set(key ? { key } : undefined)];
+}
+
 // keepLong keeps every form of the page from being sent while a text in it is too long, and goes there: the field says by how much.
 export function keepLong(event: Event): void {
   const long = (event.target as HTMLFormElement).querySelector<HTMLElement>("[data-over]");
   if (!long) return;
   event.preventDefault();
   event.stopPropagation();
+  const message = document.getElementById(`${long.id}-wrong`)?.textContent;
+  if (message && long === document.activeElement) speakAloud(message); // otherwise the focus reads it
   long.focus();
 }
 
@@ -177,7 +189,8 @@ interface FieldProps {
 
 // Field is a text, a number, a day or a time, with its label, a hint and what is wrong with it.
 export function Field({ id, label, value, set, hint, wrong, type = "text", lines, draft = true, max, class: look = "", autoComplete = "off" }: FieldProps) {
-  const long = max ? over(value, max) : 0, problem = useContext(Wrong)[id] ?? wrong ?? (long ? { key: "web/too-long", with: { n: long, most: max ?? 0 } } : undefined);
+  const long = max ? over(value, max) : 0, found = useContext(Wrong)[id] ?? wrong;
+  const problem: Message | undefined = long ? { key: "web/too-long", with: { n: long, most: max ?? 0 } } : found;
   const key = draft && !/^(P\d|past-)/.test(id) ? fieldKey(id) : undefined, save = useKept(key, !!lines, value, set), typed = (now: string) => { save(now); set(now); };
   const draftKeys = useContext(DraftKeys);
   if (key) draftKeys?.add(key);
