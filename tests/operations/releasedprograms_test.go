@@ -40,6 +40,7 @@ var frozenSets = map[string]string{
 	"1.5.0":              "fd9846a0898d9408813b9a9b",
 	"1.6.0":              "4a1ce098cf9aae7e770fc18e",
 	"1.7.0":              "f5b1771c3ed4e52ce8907317",
+	"1.8.0":              "7619620356c9940ef50f0054",
 }
 
 func TestReleasedPrograms_Run(t *testing.T) {

@@ -1,0 +1,12 @@
+#!/bin/sh
+# The folder examples has examples/api/ of 1.8.0, and its guide to the API with the lines of output that programs rely on.
+set -eu
+. "$MACHINE"
+
+start "$ROOT/var/lib/tavolo" --listen "$HOST:8420"
+timeout 120 sh examples/guide.sh >"$ROOT/printed"
+while IFS= read -r line; do
+	grep -qxF "$line" "$ROOT/printed" || fail "the guide did not print: $line"
+done <examples/guide.txt
+
+run_module examples/figures-of-a-year.mjs dsm-lago "$(TZ=Europe/Rome date +%Y)" | grep 'centre.*decisive'
