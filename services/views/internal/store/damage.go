@@ -140,7 +140,6 @@ func (s *Store) replace(workspaceID string, old *database, because string) (*dat
 	s.closedDatabases.Add(1)
 	old.runner.Stop()
 	_ = old.db.Close() // its content is discarded
-	s.largeAggregates.Purge()
 
 	return s.startFromScratch(workspaceID, because)
 }

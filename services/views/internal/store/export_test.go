@@ -6,10 +6,8 @@ import (
 	"tavolo/internal/storage/sqlq"
 )
 
-const MaxFoldBytes = maxSmallAggregateBytes
-
 // ForgetAggregates does what a query about many other decisions would do to the cache.
-func (w *Workspace) ForgetAggregates() { w.database.aggregates.Purge() }
+func (w *Workspace) ForgetAggregates() { w.Reader.Store.folds = newFoldCache(maxFoldBytes) }
 
 func (w *Workspace) RowsOfNameSearch(t *testing.T, groupID string) int64 {
 	var reads sqlq.Reads

@@ -21,31 +21,6 @@ import (
 // The cache therefore keeps each fold with the sequence of its last commit, and applies only the later commits. Queries
 // share the cached folds and must not modify them.
 
-const (
-	// maxAggregates is the number of aggregates that are cached for a workspace's current database.
-	maxAggregates = 2048
-	// maxPastAggregates is the number of aggregates that are cached for a point-in-time database.
-	maxPastAggregates = 256
-	// maxSmallAggregateBytes is the total size of commits up to which an aggregate counts as small. It keeps the cache
-	// of a workspace below 256 MB.
-	maxSmallAggregateBytes = 128 << 10
-	// maxLargeAggregates is how many aggregates above maxSmallAggregateBytes are cached, for all workspaces together.
-	// Examples are an item that was discussed for a whole day, and a session with thousands of people.
-	maxLargeAggregates = 16
-)
-
-// sizedAggregate is a cached aggregate with the total size of its commits.
-type sizedAggregate struct {
-	*aggregate.Aggregate
-	bytes int
-}
-
-// largeAggregateKey is the key of the cache for aggregates with many commits, which all workspaces share.
-type largeAggregateKey struct {
-	workspace string
-	rowID     int64
-}
-
 // lastSeqSQL is an SQL expression for the sequence of an aggregate's last commit, for queries on the "aggregate" table.
 const lastSeqSQL = `coalesce((SELECT max(seq) FROM record WHERE record.aggregate = aggregate.id), 0)`
 
@@ -220,13 +195,8 @@ func (w *Workspace) loadCached(
 		return w.foldAsApproved(ctx, rowID, key)
 	}
 
-	smallCache, largeCache := w.database.aggregates, w.Reader.Store.largeAggregates
-	largeCacheKey := largeAggregateKey{workspace: w.ID, rowID: rowID}
-	cached, isInLargeCache := largeCache.Get(largeCacheKey) // each aggregate is in at most one of the two caches
-	if !isInLargeCache {
-		cached, _ = smallCache.Get(rowID)
-	}
-
+	cache, cacheKey := w.Reader.Store.folds, foldKey{db: w.database.db, rowID: rowID}
+	cached := cache.get(cacheKey)
 	if cached.Aggregate != nil && int64(cached.Seq) == lastSeq {
 		return cached.Aggregate, nil
 	}
@@ -245,12 +215,6 @@ func (w *Workspace) loadCached(
 		return nil, err
 	}
 
-	if agg.bytes > maxSmallAggregateBytes {
-		smallCache.Remove(rowID)
-		largeCache.Add(largeCacheKey, agg)
-	} else {
-		smallCache.Add(rowID, agg)
-	}
-
+	cache.put(cacheKey, agg)
 	return agg.Aggregate, nil
 }

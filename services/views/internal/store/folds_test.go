@@ -3,9 +3,11 @@ package store_test
 import (
 	"reflect"
 	"testing"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/aggregate"
-	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/store"
 	"tavolo/services/views/internal/tables"
@@ -20,23 +22,37 @@ func mustGet(t *testing.T, server *viewstest.Server, kind aggregate.Kind, id str
 	return agg
 }
 
-func TestCachedFold_KeepsAggregateThatBecameLarge(t *testing.T) {
+func TestCachedFold_BelongsToOneWorkspaceAndTime(t *testing.T) {
 	t.Parallel()
 
-	server := viewstest.LargeMeeting(t, 4)
-	mustGet(t, server, aggregate.Item, "csm:i1")
-	sealed := &eventv1.Sealed{KeyId: make([]byte, 16), Version: 1, Ciphertext: make([]byte, 2000)}
+	// Both departments have the same row ids and sequences, and differ in one field.
+	server := viewstest.New(t)
+	server.Import(viewstest.Minutes("dsm-a", "Toscana", "meeting", "D"))
+	server.Import(viewstest.Minutes("dsm-b", "Toscana", "focus_group", "D"))
+	server.CatchUp("dsm")
+	past, release, err := server.Store.AsKnownAt(t.Context(), "", timestamppb.New(server.Store.Now().Add(time.Hour)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer release()
 
-	for range store.MaxFoldBytes/len(sealed.Ciphertext) + 1 {
-		server.Do(&commandv1.RecordContributions{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Contributions: []*commandv1.Contribution{{
-			By: "p-00000000", Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT,
-			Text: &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: sealed}},
-		}}})
+	session := func(reader *store.Reader, workspaceID string) *aggregate.Aggregate {
+		ws, err := reader.Workspace(t.Context(), workspaceID, store.Freshness{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		agg, err := ws.Get(t.Context(), aggregate.Session, "csm:s1")
+		if err != nil {
+			t.Fatal(err)
+		}
+		return agg
 	}
 
-	if first := mustGet(t, server, aggregate.Item, "csm:i1"); mustGet(t, server, aggregate.Item, "csm:i1") != first {
-		t.Error("got a new fold although no commit followed, want the cached one")
-	}
+	current := server.Store.Current()
+	first := session(current, "dsm-a")
+	viewstest.Equal(t, "kind in dsm-b", session(current, "dsm-b").Session.Kind, eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP)
+	viewstest.Equal(t, "earlier tables get the current fold", session(past, "dsm-a") == first, false)
+	viewstest.Equal(t, "the first fold is still cached", session(current, "dsm-a") == first, true)
 }
 
 func TestCachedFold_AddsNewBallotsToCopy(t *testing.T) {

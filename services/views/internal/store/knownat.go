@@ -342,7 +342,7 @@ func (s *Store) buildTables(ctx context.Context, position logPosition) (*databas
 		}
 	}
 
-	return &database{db: db, aggregates: tables.NewCache[int64, sizedAggregate](maxPastAggregates)}, nil
+	return &database{db: db}, nil
 }
 
 // copyTables returns a copy of a workspace's current tables if they end exactly at the given log position. Otherwise it

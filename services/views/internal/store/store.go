@@ -97,9 +97,9 @@ type Store struct {
 
 	closedDatabases atomic.Uint64 // how many were replaced while the store ran
 
-	largeAggregates *lru.Cache[largeAggregateKey, sizedAggregate]
-	pastDatabases   *pastDatabasePool
-	clockWarned     bool
+	folds         *foldCache
+	pastDatabases *pastDatabasePool
+	clockWarned   bool
 
 	mu        sync.RWMutex // guards databases
 	databases map[string]*database
@@ -108,8 +108,7 @@ type Store struct {
 // database holds the tables of one workspace and their caches. Each workspace has its own database, so that it can be
 // moved, rebuilt or removed separately.
 type database struct {
-	db         *sqlite.DB
-	aggregates *lru.Cache[int64, sizedAggregate] // small aggregates, by row id
+	db *sqlite.DB
 
 	// The remaining fields are set only for the current tables, not for the tables of an earlier time (see AsKnownAt).
 	runner          *projection.Runner
@@ -152,8 +151,7 @@ func Open(ctx context.Context, options Options) (*Store, error) {
 	steadyClock := clock.New(options.Clock)
 	s := &Store{
 		Options: options, Now: steadyClock.Now, log: log, steadyClock: steadyClock, databases: map[string]*database{},
-		largeAggregates: tables.NewCache[largeAggregateKey, sizedAggregate](maxLargeAggregates),
-		pastDatabases:   newPastDatabasePool(pastDir),
+		folds: newFoldCache(maxFoldBytes), pastDatabases: newPastDatabasePool(pastDir),
 	}
 	s.Inbox = &region.Inbox{
 		Dir: options.StatisticsDir, Logger: options.Logger, Now: s.Now, IsLocal: s.Has, Fetcher: options.Fetcher,
@@ -385,8 +383,7 @@ func (s *Store) openAndFollow(workspaceID string) (*database, error) {
 		return nil, err
 	}
 
-	d := &database{db: db, projector: projector.New(), aggregates: tables.NewCache[int64, sizedAggregate](maxAggregates)}
-	d.rosters = tables.NewCache[string, *Roster](maxRosters)
+	d := &database{db: db, projector: projector.New(), rosters: tables.NewCache[string, *Roster](maxRosters)}
 
 	names, err := projector.FormerNamesAfter(s.ctx, db.Read(), 0)
 	if err != nil {
