@@ -39,9 +39,8 @@ import (
 type Queries struct {
 	store *store.Store
 	roles *roles.Queries
-	// initiativeCache holds the input data for statistics per working group, and departmentCache per department.
+	// initiativeCache holds the input data for statistics per working group.
 	initiativeCache *lru.Cache[initiativeFactsKey, cachedInitiativeFacts]
-	departmentCache *lru.Cache[departmentFactsKey, cachedDepartmentFacts]
 	// pastRoleCache caches roles that were recomputed as of a past time.
 	pastRoleCache *lru.Cache[pastRoleKey, pastRole]
 }
@@ -51,7 +50,6 @@ func New(s *store.Store, roleQueries *roles.Queries) *Queries {
 	return &Queries{
 		store: s, roles: roleQueries,
 		initiativeCache: tables.NewCache[initiativeFactsKey, cachedInitiativeFacts](initiativeCacheSize),
-		departmentCache: tables.NewCache[departmentFactsKey, cachedDepartmentFacts](departmentCacheSize),
 		pastRoleCache:   tables.NewCache[pastRoleKey, pastRole](pastRoleCacheSize),
 	}
 }

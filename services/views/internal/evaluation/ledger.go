@@ -372,6 +372,7 @@ type decisionToRecompute struct {
 type pastRoleKey struct {
 	workspace, decision, stakeholders string
 	asOfMilli                         int64
+	earlierRoles                      bool
 }
 
 // pastRole is a cache entry. It says how much say a stakeholder group had in a decision, as known at a past time.
@@ -394,7 +395,7 @@ func (s *selection) recomputePastRoles(
 	cache := s.queries.pastRoleCache
 	cacheKey := func(r *evidence.Line) pastRoleKey {
 		return pastRoleKey{workspace: snapshot.ID, decision: r.Decision, stakeholders: s.stakeholders,
-			asOfMilli: s.asOf.UnixMilli()}
+			asOfMilli: s.asOf.UnixMilli(), earlierRoles: snapshot.Reader.HasEarlierRoles()}
 	}
 	shouldDropDecision := map[string]bool{}
 	setRole := func(r *evidence.Line, cacheEntry pastRole) {

@@ -3,7 +3,6 @@ package evaluation
 import (
 	"context"
 	"database/sql"
-	"slices"
 	"time"
 
 	"tavolo/internal/figures"
@@ -12,7 +11,6 @@ import (
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/store"
 	"tavolo/services/views/internal/tables"
 )
@@ -21,49 +19,29 @@ import (
 // evidence.Part per aggregate. An initiative's parts are combined and then cached until the initiative gets a new
 // commit. Cached facts are shared and must not be modified.
 
-const (
-	// initiativeCacheSize is the number of initiatives (working groups) whose input data for statistics are cached. The
-	// data of an initiative with a hundred decisions take about 50 KB.
-	initiativeCacheSize = 4096
-	// departmentCacheSize is the capacity of the cache of departments' input data for statistics. An entry holds the
-	// data of all the department's initiatives, so its size is the sum of their sizes.
-	departmentCacheSize = 1024
-)
+// initiativeCacheSize is the number of entries in the cache of initiatives' facts. Those of an initiative with a
+// hundred decisions take about 50 KB.
+const initiativeCacheSize = 4096
 
-// initiativeFactsKey is the cache key for the facts from which an initiative's statistics are computed. asOfMilli is
-// the requested past time in Unix milliseconds, or 0 for the current state.
+// initiativeFactsKey has no time in it, so the cache does not grow with the periods and past days that readers try.
+// Each of those replaces the one before, and leaves the current facts in place.
 type initiativeFactsKey struct {
 	workspaceID, initiativeID string
-	asOfMilli                 int64
 	forMembers                bool // without the decisions whose roles wait
-	readsSince                time.Time
-	years                     yearSpan
+	earlierRoles              bool
+	isPast, isExcerpt         bool
 }
 
-// cachedInitiativeFacts is a cache entry with the facts from which an initiative's statistics are computed. It is valid
-// until the initiative has a commit after the log sequence lastCommitSeq.
-type cachedInitiativeFacts struct {
+// factsVersion says which facts a cache entry holds. An entry answers only a request for the same version.
+type factsVersion struct {
 	lastCommitSeq int64
-	facts         *evidence.Reading
+	asOfMilli     int64 // 0 for the current state
+	readsSince    time.Time
 }
 
-// departmentFactsKey is the cache key for the facts from which a department's statistics are computed. All fields
-// except workspaceID are the request's filters on initiatives (working groups).
-type departmentFactsKey struct {
-	workspaceID, initiativeID string
-	scope                     eventv1.Scope
-	area                      eventv1.Area
-	stage                     eventv1.Stage
-	onlyPublic, forMembers    bool
-	readsSince                time.Time
-	years                     yearSpan
-}
-
-// cachedDepartmentFacts is a cache entry with the facts from which a department's statistics are computed.
-type cachedDepartmentFacts struct {
-	// inputs has the facts of each initiative. The entry is valid as long as these pointers are current.
-	inputs   []*evidence.Reading
-	combined *evidence.Reading
+type cachedInitiativeFacts struct {
+	version factsVersion
+	facts   *evidence.Reading
 }
 
 // initiativeProgress says how far the events of an initiative (a working group) have been projected.
@@ -113,9 +91,12 @@ func (s *selection) departmentFacts(ctx context.Context, d department) (*evidenc
 			}
 		}
 
-		facts, err := s.factsOfYears(ctx, d.Workspace, progress)
+		facts, err := s.initiativeFacts(ctx, d.Workspace, progress)
 		if err != nil {
 			return nil, err
+		}
+		if s.years != (yearSpan{}) {
+			facts = facts.During(s.years.from, s.years.to)
 		}
 		if !alwaysMatched {
 			facts = facts.FilterBySequence(func(seq uint64) bool {
@@ -125,16 +106,7 @@ func (s *selection) departmentFacts(ctx context.Context, d department) (*evidenc
 		factsPerInitiative = append(factsPerInitiative, facts)
 	}
 
-	cacheKey := departmentFactsKey{workspaceID: d.ID, initiativeID: s.Initiative,
-		scope: s.Scope, area: s.Area, stage: s.Stage, onlyPublic: s.onlyPublic, readsSince: s.readsSince, years: s.years}
-	_, cacheKey.forMembers = store.Member(ctx)
-	cached, isCached := s.queries.departmentCache.Get(cacheKey)
-	if !isCached || !slices.Equal(cached.inputs, factsPerInitiative) { // a changed initiative has a new pointer
-		cached = cachedDepartmentFacts{inputs: factsPerInitiative, combined: evidence.Join(factsPerInitiative...)}
-		s.queries.departmentCache.Add(cacheKey, cached)
-	}
-
-	facts := cached.combined.FilterBySessionKind(s.Kind)
+	facts := evidence.Join(factsPerInitiative...).FilterBySessionKind(s.Kind)
 	if origin := s.Period.GetOrigin(); origin != apiv1.Origin_ORIGIN_UNSPECIFIED {
 		facts = facts.FilterByOrigin(origin == apiv1.Origin_ORIGIN_HELD_HERE)
 	}
@@ -145,21 +117,28 @@ func (s *selection) departmentFacts(ctx context.Context, d department) (*evidenc
 	return facts, nil
 }
 
-func (s *selection) initiativeKey(ctx context.Context, ws *store.Workspace, progress initiativeProgress) initiativeFactsKey {
-	cacheKey := initiativeFactsKey{workspaceID: ws.ID, initiativeID: progress.initiativeID, readsSince: s.readsSince}
-	_, cacheKey.forMembers = store.Member(ctx)
-	if progress.lastEventAt > s.asOf.UnixMilli() { // a past state needs its own cache entry
-		cacheKey.asOfMilli = s.asOf.UnixMilli()
+func (s *selection) initiativeKey(
+	ctx context.Context, ws *store.Workspace, progress initiativeProgress,
+) (initiativeFactsKey, factsVersion) {
+	version := factsVersion{lastCommitSeq: progress.seq, readsSince: s.readsSince}
+	key := initiativeFactsKey{
+		workspaceID: ws.ID, initiativeID: progress.initiativeID, earlierRoles: ws.Reader.HasEarlierRoles(),
+		isPast: progress.lastEventAt > s.asOf.UnixMilli(), isExcerpt: !s.readsSince.IsZero(),
 	}
-	return cacheKey
+	_, key.forMembers = store.Member(ctx)
+	if key.isPast {
+		version.asOfMilli = s.asOf.UnixMilli()
+	}
+
+	return key, version
 }
 
 // The result is cached until the initiative gets a new commit.
 func (s *selection) initiativeFacts(
 	ctx context.Context, ws *store.Workspace, progress initiativeProgress,
 ) (*evidence.Reading, error) {
-	cacheKey := s.initiativeKey(ctx, ws, progress)
-	if entry, cached := s.queries.initiativeCache.Get(cacheKey); cached && entry.lastCommitSeq == progress.seq {
+	cacheKey, version := s.initiativeKey(ctx, ws, progress)
+	if entry, cached := s.queries.initiativeCache.Get(cacheKey); cached && entry.version == version {
 		return entry.facts, nil
 	}
 
@@ -176,7 +155,7 @@ func (s *selection) initiativeFacts(
 	labelHistory := findInitiative(initiatives, progress.initiativeID).labelHistory
 	facts := evidence.Assemble(factsPerAggregate)
 	facts.ApplyLabels(progress.initiativeID, labelHistory)
-	s.queries.initiativeCache.Add(cacheKey, cachedInitiativeFacts{lastCommitSeq: progress.seq, facts: facts})
+	s.queries.initiativeCache.Add(cacheKey, cachedInitiativeFacts{version: version, facts: facts})
 	return facts, nil
 }
 

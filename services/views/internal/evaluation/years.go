@@ -10,7 +10,6 @@ import (
 
 	"tavolo/internal/locale/italy"
 	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/store"
 	"tavolo/services/views/internal/tables"
@@ -71,27 +70,4 @@ func (s *selection) skipOtherYears() {
 	if !s.to.IsZero() {
 		s.years.to = startOfYear(s.to.Add(-time.Nanosecond)).AddDate(1, 0, 0)
 	}
-}
-
-// factsOfYears is like initiativeFacts, for s.years.
-func (s *selection) factsOfYears(
-	ctx context.Context, ws *store.Workspace, progress initiativeProgress,
-) (*evidence.Reading, error) {
-	if s.years == (yearSpan{}) {
-		return s.initiativeFacts(ctx, ws, progress)
-	}
-
-	key := s.initiativeKey(ctx, ws, progress)
-	key.years = s.years
-	if entry, isCached := s.queries.initiativeCache.Get(key); isCached && entry.lastCommitSeq == progress.seq {
-		return entry.facts, nil
-	}
-
-	all, err := s.initiativeFacts(ctx, ws, progress)
-	if err != nil {
-		return nil, err
-	}
-	facts := all.During(s.years.from, s.years.to)
-	s.queries.initiativeCache.Add(key, cachedInitiativeFacts{lastCommitSeq: progress.seq, facts: facts})
-	return facts, nil
 }
