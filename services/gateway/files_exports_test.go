@@ -1,9 +1,13 @@
 package gateway_test
 
 import (
+	"compress/gzip"
 	"encoding/json"
 	"fmt"
+	"html"
+	"io"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -17,6 +21,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/files"
 	. "tavolo/services/gateway/internal/gatewaytest"
+	"tavolo/services/gateway/reply"
 )
 
 const exportPath, openDataPath = "/v1/workspaces/dsm/export/", "/open-data/dsm/download"
@@ -64,6 +69,50 @@ func TestExports_AreOnlyForReadersOfTheWorkspace(t *testing.T) {
 	download(server, "salaries.xlsx").WantCode("gateway/not-found")
 	download(server, "roles.csv?form=2026-01-01").WantCode("gateway/unknown-parameter")
 	download(server, "roles.csv?from=January").WantCode("gateway/bad-parameter")
+}
+
+var tableLink = regexp.MustCompile(`href="(/[^"?]*\.(?:csv|sav)[^"]*)"`)
+
+func TestTables_AreCompressedAndKeepTheirBytes(t *testing.T) {
+	t.Parallel()
+
+	server := StartForReports(t)
+	var paths []string
+	for _, link := range tableLink.FindAllStringSubmatch(server.Get("/w/dsm/audit/data", Evaluator...).WantOK().Body, -1) {
+		paths = append(paths, html.UnescapeString(link[1]))
+	}
+
+	request := func(method, path, encoding string) Response {
+		headers := append([]string{"Accept-Encoding", encoding, "Sec-Fetch-Site", "same-origin", "Range", "bytes=0-9"}, Evaluator...)
+		return server.Do(method, path, "", headers...).WantOK()
+	}
+	compressedTypes := map[string]bool{}
+	for _, path := range paths {
+		plain := request(http.MethodGet, path, "identity").WantHeader("Content-Encoding", "")
+		if len(plain.Body) < reply.MinBytesToCompress {
+			continue
+		}
+
+		compressed := request(http.MethodGet, path, "gzip")
+		for _, response := range []Response{compressed, request(http.MethodHead, path, "gzip")} {
+			response.WantHeader("Content-Encoding", "gzip").WantHeader("Content-Length", fmt.Sprint(len(compressed.Body))).
+				WantHeader("Content-Disposition", plain.Header.Get("Content-Disposition")).
+				WantHeader("Vary", "Accept-Language, Accept-Encoding")
+		}
+
+		reader, err := gzip.NewReader(strings.NewReader(compressed.Body))
+		if err != nil {
+			t.Fatalf("%s: %v", path, err)
+		}
+		if got, err := io.ReadAll(reader); err != nil || string(got) != plain.Body {
+			t.Errorf("%s unpacks to %d bytes (error: %v), want the %d of the file", path, len(got), err, len(plain.Body))
+		}
+		compressedTypes[plain.Header.Get("Content-Type")] = true
+	}
+
+	if len(compressedTypes) != 2 {
+		t.Errorf("compressed types = %v, want CSV and SPSS", compressedTypes)
+	}
 }
 
 func TestExports_QueryTheRequestedPeriod(t *testing.T) {

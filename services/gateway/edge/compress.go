@@ -15,18 +15,20 @@ import (
 	"tavolo/services/gateway/reply"
 )
 
-// This file compresses pages and feeds. The length of a compressed body reveals whether two parts of it are alike. An
-// attacker who can inject text into a response and see its length can therefore guess a secret in it (BREACH). These
-// responses stay uncompressed:
+// This file compresses pages, feeds and tables. The length of a compressed body reveals whether two parts of it are
+// alike. An attacker who can inject text into a response and see its length can therefore guess a secret in it (BREACH).
+// These responses stay uncompressed:
 //
 //   - responses to forms, which repeat what was typed, and show new tokens, invitations and codes;
 //   - responses with a secret link, because they also contain titles and answers that other people wrote;
 //   - a group's list of people, which shows confidential constituencies next to names that people chose;
+//   - a questionnaire's file of single answers, which has them next to such names;
 //   - responses to a signed-in browser whose address another site may have chosen.
 
-// compressedTypes are the media types of pages and feeds.
+// compressedTypes are the media types of pages, feeds, and the tables whose format has no compression of its own.
 var compressedTypes = []string{
 	"text/html", "text/calendar", "application/atom+xml", "application/feed+json", "application/json",
+	"text/csv", "application/x-spss-sav",
 }
 
 // secretLinkPatterns match URLs that grant access to whoever knows them, and the JSON field in which the API returns
@@ -36,6 +38,9 @@ var secretLinkPatterns = []*regexp.Regexp{
 	regexp.MustCompile(`/news/[^/"\s]`), regexp.MustCompile(`/enter#[^"\s]`), regexp.MustCompile(`"link":"[^"]`),
 	regexp.MustCompile(`/confirm/[^/"\s]+/[^/"\s]+/[^/"\s]`),
 }
+
+// pathsWithNames matches the addresses that have confidential data next to names that people chose.
+var pathsWithNames = regexp.MustCompile(`/people(/|$)|/answers\.\w+$`)
 
 var gzipWriters = sync.Pool{New: func() any { return gzip.NewWriter(nil) }}
 
@@ -104,9 +109,8 @@ func acceptsGzip(r *http.Request) bool {
 
 // mayRevealSecret reports whether compressing a response could leak a secret through its length (the BREACH attack).
 func mayRevealSecret(r *http.Request, body []byte) bool {
-	// Two kinds of page show secrets next to text that users typed: any response to a form, and those of /people.
 	isFormResponse := r.Method != http.MethodGet && r.Method != http.MethodHead
-	if isFormResponse || strings.HasSuffix(r.URL.Path, "/people") || strings.Contains(r.URL.Path, "/people/") {
+	if isFormResponse || pathsWithNames.MatchString(r.URL.Path) {
 		return true
 	}
 

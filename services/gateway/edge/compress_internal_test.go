@@ -12,7 +12,7 @@ import (
 )
 
 func TestPagesAndFeedsAreCompressedWithoutSecrets(t *testing.T) {
-	const html, atom = "text/html; charset=utf-8", "application/atom+xml; charset=utf-8"
+	const html, atom, csv = "text/html; charset=utf-8", "application/atom+xml; charset=utf-8", "text/csv; charset=utf-8"
 	const cookie, site, accept = "Cookie", "Sec-Fetch-Site", "Accept-Encoding"
 
 	for _, c := range []struct {
@@ -31,6 +31,9 @@ func TestPagesAndFeedsAreCompressedWithoutSecrets(t *testing.T) {
 		{"link of a date poll", "GET /p", html, "https://t.example/when/dsm/g:s1/SECRET", nil, false},
 		{"link for the management", "GET /p", html, "https://t.example/confirm/dsm/g:s1:d1/SECRET", nil, false},
 		{name: "people with their sides", request: "GET /w/dsm/i/g/people", contentType: html},
+		{name: "table", request: "GET /v1/export/people.csv", contentType: csv, want: true},
+		{"table for another site", "GET /t.csv?q=a", csv, "", map[string]string{cookie: "a=b", site: "cross-site"}, false},
+		{name: "single answers", request: "GET /v1/workspaces/dsm/questionnaires/g:q1/answers.csv", contentType: csv},
 		{"gzip refused", "GET /p", html, "", map[string]string{accept: "br, gzip;q=0.0"}, false},
 		{name: "form", request: "POST /tokens", contentType: html},
 		{name: "picture", request: "GET /icon.png", contentType: "image/png"},
