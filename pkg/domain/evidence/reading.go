@@ -378,11 +378,18 @@ func (facts *Reading) FilterBySessionKind(kind eventv1.SessionKind) *Reading {
 	}
 }
 
+// filter copies each match once, because facts are large and a growing slice would copy them several times.
 func filter[T any](elements []T, matches func(*T) bool) (matching []T) {
+	indexes := make([]int, 0, 64)
 	for i := range elements {
 		if matches(&elements[i]) {
-			matching = append(matching, elements[i])
+			indexes = append(indexes, i)
 		}
+	}
+
+	matching = slices.Grow(matching, len(indexes))
+	for _, i := range indexes {
+		matching = append(matching, elements[i])
 	}
 	return matching
 }
