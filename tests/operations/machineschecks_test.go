@@ -51,7 +51,7 @@ func (s *site) expectProxyCheckFollowsLeader() {
 	}
 	const check = "/livez?majority"
 
-	heal := cutting(cutBetweenGateways)(s, s.machines[0])
+	heal := cutFromLeader(s, s.standby())
 	s.until("only the leader's gateway passes the check", busyResumeLimit, func() bool {
 		return !passes(s.standby(), check) && passes(s.leader(), check) && passes(s.standby(), "/livez")
 	})

@@ -25,8 +25,11 @@ const (
 	// resumeLimit is how long a ballot may wait. In the usual tests, which run beside others, a cluster may have to repeat
 	// an election.
 	resumeLimit, busyResumeLimit = 15 * time.Second, 25 * time.Second
-	// screenLimit allows for one query that a failed machine never answers, and for its repetition.
-	screenLimit = 30 * time.Second
+	// linkResumeLimit holds while one link is cut, because NATS repeats its elections until the machine wins that reaches
+	// both others.
+	linkResumeLimit = 75 * time.Second
+	// screenAllowance is how much longer a screen may wait, for one query that a failed machine never answers.
+	screenAllowance = 15 * time.Second
 	// faultDuration is how long a machine stays away with -machines, and returnDuration how long its return is observed.
 	faultDuration, returnDuration = 15 * time.Second, 5 * time.Second
 	// aloneDuration is how long one machine runs alone after a power cut.
@@ -75,13 +78,18 @@ var machineFaults = []fault{
 	{"disconnected", everyMachine, cutting(func(w *wire, _ *machine) { w.cut() }), serverAwayText},
 	{"cut off but for the proxy", theProxysChoice, cutting(cutBetweenMachines), serverAwayText},
 	{"cut off in one direction", theProxysChoice, cutting(cutWhatItSends), serverAwayText},
-	{"cut off from the leader only", eachAsStandby, cutting(cutBetweenGateways), gatewayAwayText},
 	{"gateway killed", theProxysChoice, killGateway, gatewayAwayText},
 	{"broken disk of the accounts", theLeader, breakingDisks(singleService), standbyAwayText},
 	{"broken disk", append(theLeader[:1:1], machineNumber(3)), breakingDisks(natsService, frontService, singleService), serverAwayText},
 	{"planned restart", theLeader, ending(syscall.SIGTERM), serverAwayText},
 	{"slow disk", append(theLeader[:1:1], machineNumber(3)), slowDisk, ""},
 	{"first after a power cut", theProxysChoice, startAloneAfterPowerCut, ""},
+}
+
+// linkFaults cut one link, so that the third machine still reaches both of its ends.
+var linkFaults = []fault{
+	{"standby cut off from the leader only", eachAsStandby, cutFromLeader, gatewayAwayText},
+	{"machine 3 cut off from the leader only", everyMachine[2:], cutFromLeader, ""},
 }
 
 func ending(sig syscall.Signal) func(*site, *machine) func() {
@@ -115,10 +123,13 @@ func cutBetweenMachines(w *wire, _ *machine) {
 	}
 }
 
-func cutBetweenGateways(w *wire, _ *machine) {
-	if w.from != nil && w.from.front != nil && w.to.front != nil {
-		w.cut()
-	}
+func cutFromLeader(s *site, m *machine) func() {
+	leader := s.leader()
+	return cutting(func(w *wire, _ *machine) {
+		if w.from == leader || w.to == leader {
+			w.cut()
+		}
+	})(s, m)
 }
 
 func cutWhatItSends(w *wire, m *machine) {
@@ -221,7 +232,7 @@ func (v *vote) injectFault(m *machine, f fault, faultTime, returnTime time.Durat
 }
 
 // A machine fails during a vote. Nothing confirmed is lost, every ballot counts once, and voting goes on. With
-// -machines the machines fail in each way, and every waiting ballot must be confirmed within resumeLimit.
+// -machines the machines fail in each way, and every waiting ballot must be confirmed within its limit.
 func TestVoteSurvivesLossOfMachine(t *testing.T) {
 	t.Parallel()
 	cluster := startSite(t, Program(t).Path)
@@ -247,19 +258,25 @@ func measureMachines(s *site) {
 	var outages []outage
 	defer func() { s.t.Logf("the longest waits:\n%s", outageTable(outages)) }()
 
-	for _, f := range machineFaults {
+	measure := func(f fault, limit time.Duration) {
 		if *machinesFaults != "" && !slices.Contains(strings.Split(*machinesFaults, ","), f.name) {
-			continue
+			return
 		}
 		for _, choose := range f.machines {
 			o := voting.injectFault(choose(s), f, faultDuration, returnDuration)
-			if outages = append(outages, o); o.longest() > resumeLimit {
+			if outages = append(outages, o); o.longest() > limit {
 				s.t.Errorf("voting was interrupted for too long: %s", o.row())
 			}
-			if max(o.screen, o.screenAfterReturn) > screenLimit {
+			if max(o.screen, o.screenAfterReturn) > limit+screenAllowance {
 				s.t.Errorf("a screen waited too long: %s", o.row())
 			}
 		}
+	}
+	for _, f := range machineFaults {
+		measure(f, resumeLimit)
+	}
+	for _, f := range linkFaults {
+		measure(f, linkResumeLimit)
 	}
 
 	voting.check()

@@ -336,7 +336,7 @@ func (v *vote) awaitResumed() {
 			v.site.logPositions(v.observer, waited)
 			nextReport += positionsInterval
 		}
-		if time.Since(now) > 2*busyResumeLimit {
+		if time.Since(now) > linkResumeLimit+2*screenAllowance {
 			defer v.site.logGoroutines()
 			v.site.t.Fatalf("voting does not resume; open ballots wait after %v, secret ones after %v, the screen after %v",
 				v.openBallots.waiting(), v.secretBallots.waiting(), v.screen.waiting())
