@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -24,6 +25,12 @@ var (
 
 // The heap reaches its final size only after the large files have been built several times.
 const downloadRounds = 4
+
+// periods are what the evaluator tries after the whole record. The invented meetings end in 2025.
+var periods = []string{
+	"from=2025-01-01&to=2025-12-31", "from=2025-01-01&to=2025-06-30", "from=2024-01-01&to=2025-12-31",
+	"from=2021-01-01&to=2025-12-31", "from=2016-01-01", "from=2025-01-01&asOf=2025-09-30",
+}
 
 func TestMemoryOfDay_FitsTheRentedMachine(t *testing.T) {
 	if !*memoryOfDay {
@@ -57,7 +64,8 @@ func TestMemoryOfDay_FitsTheRentedMachine(t *testing.T) {
 	}
 }
 
-// evaluateForDay opens every tab of each department, and then repeatedly those of the whole, with all their files.
+// evaluateForDay opens every tab of each department. It then opens those of the whole for several periods, and
+// repeatedly with all their files.
 func evaluateForDay(t *testing.T, client *http.Client, base string) (pages, files int) {
 	get := func(path string) string {
 		response, body := MustSend(t, client, http.MethodGet, base+path, "")
@@ -84,6 +92,14 @@ func evaluateForDay(t *testing.T, client *http.Client, base string) (pages, file
 	}
 	if len(list.Workspaces) > 1 {
 		tabs = []string{"/territory", "/territory/decisions", "/territory/data", "/table3", "/report?place=nation"}
+	}
+
+	for _, tab := range tabs {
+		path, query, _ := strings.Cut(strings.TrimSuffix(tab, "?period=all"), "?")
+		for _, period := range periods {
+			get(path + "?" + strings.TrimPrefix(query+"&"+period, "&"))
+			pages++
+		}
 	}
 
 	for _, tab := range slices.Repeat(tabs, downloadRounds) {
