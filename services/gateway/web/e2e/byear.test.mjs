@@ -8,6 +8,7 @@ import { hears, listenTo } from "./screenreader.mjs";
 import { becomes, holds, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 const role = ["Il tuo ruolo: Decisionale.", /^Hai partecipato a una votazione valida/];
+const atStatus = "focus: Stato del voto";
 
 let tavolo, browser;
 const call = (method, request) => tavolo.call(method, { workspace, ...request });
@@ -151,7 +152,7 @@ test("A member hears a whole meeting in the room", async (t) => {
   await hears(ada, "focus: Metti nell'urna");
   release = await holdBallot(ada);
   await keys(ada, "Enter");
-  await hears(ada, "focus: Invio in corso…");
+  await hears(ada, atStatus, "Invio in corso…");
   release();
   await hears(ada, "Il tuo voto è nell'urna.");
   await call("DecisionService/CloseVoting", { decision: secret });
@@ -194,7 +195,7 @@ test("The decision's page speaks her ballot and the result", async (t) => {
   await waitUntilTold(ada);
   await hears(ada, "Non ancora inviato. La tua scelta è: A favore. Il voto parte da solo quando torna la linea.");
   release();
-  await hears(ada, "focus: Il tuo voto è registrato: A favore.");
+  await hears(ada, atStatus, "Il tuo voto è registrato: A favore.");
 
   // The result's code arrives later than the voice would speak.
   await ada.route(/assets/, (route) => setTimeout(() => route.continue(), 600));
@@ -246,7 +247,7 @@ for (const { id, terms, button, confirm, recorded } of delayed) {
     await keys(ada, "Enter");
     await hears(ada, "Invio in corso…");
     release();
-    await hears(ada, /^focus: Non ancora inviato/);
+    await hears(ada, atStatus, /^Non ancora inviato\. .*(A favore|Rose|Tulipani)/);
 
     await ada.route(/GetOwnBallots/, () => {}); // the page must not wait for the record to confirm
     await reconnect();

@@ -17,7 +17,9 @@ function transcribe() {
 
     const group = now.closest("fieldset");
     if (group && !group.contains(focused)) lines.push(`group: ${nameOf(group)}`);
-    lines.push(`focus: ${nameOf(now)}${now.ariaDisabled ? " (unavailable)" : ""}`);
+    // Of a block without a name, Orca reads one line at most.
+    const name = now.matches(":is(p, div):not([aria-label])") ? "(no name)" : nameOf(now);
+    lines.push(`focus: ${name}${now.ariaDisabled ? " (unavailable)" : ""}`);
     focused = now;
   };
 
@@ -29,7 +31,7 @@ function transcribe() {
   const noteRegions = () => {
     const before = regions;
     const scope = document.querySelector("dialog:modal") ?? document;
-    const found = scope.querySelectorAll("[role=status]:not([aria-live=off]), [role=alert], [aria-live=polite]");
+    const found = scope.querySelectorAll("[role=status], [role=alert], [aria-live=polite]");
     regions = new Map([...found].filter((region) => region.checkVisibility()).map((r) => [r, partsOf(r)]));
 
     for (const [region, parts] of regions) {

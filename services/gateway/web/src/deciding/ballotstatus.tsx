@@ -16,8 +16,8 @@ interface Props {
   sign?: ComponentChildren;
 }
 
-// BallotStatus is heard once: through the focus if that comes here, and otherwise through the voice, which skips a text
-// that lasts only a moment. As a live region it would repeat what the focus says.
+// BallotStatus is heard through the voice, which skips a text that lasts only a moment. The focus says only its name:
+// Orca reads no text of a focused status, and only one line of a focused paragraph.
 export function BallotStatus({ class: look, text, unsent, moves, sign }: Props) {
   const line = useRef<HTMLParagraphElement>(null);
   const isSending = useIsSending(unsent);
@@ -27,12 +27,14 @@ export function BallotStatus({ class: look, text, unsent, moves, sign }: Props) 
   useLayoutEffect(() => {
     const before = last.current;
     last.current = { speech, moves };
-    if (moves !== before.moves) return line.current?.focus();
-    return speech && speech !== before.speech ? speakAloud(speech) : undefined;
+    const hasMoved = moves !== before.moves;
+    if (hasMoved) line.current?.focus();
+    return speech && (hasMoved || speech !== before.speech) ? speakAloud(speech) : undefined;
   }, [speech, moves]);
 
   return (
-    <p role="status" aria-live="off" ref={line} tabIndex={-1} class={look}>
+    // biome-ignore lint/a11y/useSemanticElements: the role only gives the line a name, and a fieldset is for controls.
+    <p role="group" aria-label={t("web/vote-status")} ref={line} tabIndex={-1} class={look}>
       {sign} {unsent ? <NotYetSent ballot={unsent}>{text}</NotYetSent> : text}
     </p>
   );
