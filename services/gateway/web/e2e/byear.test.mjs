@@ -50,8 +50,12 @@ function holdTwoSeconds() {
 // waitUntilTold lets time pass until the screen reader has something to say.
 const waitUntilTold = (page) => holds(page, () => window.passTwoSeconds());
 
-const forgetSpeech = (page) =>
-  page.evaluate(() => new Promise(requestAnimationFrame).then(() => globalThis.transcript.splice(0)));
+// hearTitle waits until the voice has named the open dialog, and forgets what was said up to then.
+async function hearTitle(page) {
+  const title = await page.locator("dialog h2").textContent();
+  await holds(page, (words) => globalThis.transcript.some((line) => line.startsWith(words)), title);
+  await page.evaluate(() => new Promise(requestAnimationFrame).then(() => globalThis.transcript.splice(0)));
+}
 
 // openVote waits after each preparing step until a listener in the room has heard it.
 async function openVote({ session, item, of }, id, question, { listener, options, ...more } = {}) {
@@ -276,8 +280,7 @@ test("A form says what is missing or too long", async (t) => {
   const giulia = await group.at("giulia");
   await activeItem(giulia).getByRole("button", { name: "Impegno" }).press("Enter");
   const field = giulia.getByRole("dialog").getByRole("textbox");
-  await holds(giulia, () => document.activeElement.matches("dialog input"));
-  await forgetSpeech(giulia);
+  await hearTitle(giulia);
 
   await keys(giulia, "Enter");
   await hears(giulia, "focus: Manca qualcosa, o va corretto:", "Scrivi che cosa c'è da fare.");
@@ -292,8 +295,8 @@ test("An open sheet does not silence the room", async (t) => {
   const group = await meet(t, "foglio");
   const giulia = await group.at("giulia");
   await activeItem(giulia).getByRole("button", { name: "Metti ai voti" }).press("Enter");
-  await holds(giulia, () => globalThis.transcript.length > 0 && document.querySelector("dialog form"));
-  await forgetSpeech(giulia);
+  await giulia.locator("dialog form").waitFor();
+  await hearTitle(giulia);
 
   await call("ItemService/RaiseHand", { item: group.item, session: group.session, participant: group.of.ada });
   await hears(giulia, "Mano alzata: Ada.");

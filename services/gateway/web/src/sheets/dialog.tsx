@@ -3,7 +3,7 @@ import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { Button } from "../parts/form";
 import { Above } from "../parts/heading";
-import { DialogVoice } from "../parts/voice";
+import { DialogVoice, useSpoken } from "../parts/voice";
 import { t } from "../words";
 import "./sheets.css";
 
@@ -27,6 +27,7 @@ export function Dialog({ title, close, leave, focus, children }: Props) {
     return () => shown?.close();
   }, []);
   useLayoutEffect(() => (document.getElementById(focus ?? "") ?? heading.current)?.focus(), [title]);
+  useSpoken(title); // Orca follows the focus in silence, because the button that had it turns inert at the same moment
 
   return (
     <dialog class="over-page" ref={dialog} aria-labelledby="over-title" onCancel={close}>
