@@ -35,6 +35,9 @@ export function keepFocus(): void {
   new MutationObserver(checkSoon).observe(document.body, changes);
 }
 
+// isFocusDue reports whether the focus is about to move: at the next frame if it is lost, or when a part has loaded.
+export const isFocusDue = () => document.activeElement?.matches(latest ? ".loading, body" : ".loading");
+
 // What only screen readers get is one pixel wide.
 const isUsable = (element: HTMLElement) => element.offsetWidth > 1 && !element.matches(":disabled");
 

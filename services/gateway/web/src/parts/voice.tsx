@@ -1,6 +1,7 @@
 // Speaks to screen readers. They say nothing of a live region that is inserted together with its text, so all
 // sentences go into one that the page has from the start (index.html).
 import { useEffect } from "preact/hooks";
+import { isFocusDue } from "./focus";
 
 // A screen reader drops what it was about to say when the focus moves, and the focus often follows a change.
 const focusRests = 400; // milliseconds
@@ -35,8 +36,7 @@ function waitForFocus(): void {
 }
 
 function flush(): void {
-  // The focus moves again when the part arrives.
-  if (document.activeElement?.matches(".loading") && performance.now() - queuedAt < longestLoading) {
+  if (isFocusDue() && performance.now() - queuedAt < longestLoading) {
     waitForFocus();
     return;
   }
