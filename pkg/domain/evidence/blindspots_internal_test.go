@@ -33,3 +33,14 @@ func TestBlindSpots_OneItemIsTooFewToCompare(t *testing.T) {
 		}
 	}
 }
+
+func TestBlindSpots_HalfOfTheProposersAreUnknown(t *testing.T) {
+	t.Parallel()
+
+	for unknown, want := range map[int]bool{4: false, 5: true} {
+		spots := BlindSpots(PeriodData{Path: Path{All: Funnel{{Reached: 10}}, Others: Funnel{{Reached: 10 - unknown}}}}, nil)
+		if slices.Contains(spots, BlindSpot{UnknownProposers, Share{unknown, 10}}) != want {
+			t.Errorf("%d of 10 are unknown: blind spots = %v, want unknown proposers: %t", unknown, spots, want)
+		}
+	}
+}

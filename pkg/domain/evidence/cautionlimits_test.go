@@ -222,3 +222,41 @@ func TestDirectionNeedsThreeDecisionsInEachHalf(t *testing.T) {
 		}
 	}
 }
+
+func TestDoneOnOneDayNeedsMoreThanTwoThirds(t *testing.T) {
+	t.Parallel()
+
+	checkLimit(t, evidence.NotSeen, twoThirds+1, manyCases, func(part, whole int) evidence.PeriodData {
+		data := flawlessRows(whole, 0, nil)
+		for i := range data.Votes {
+			data.Votes[i].DoneOn = day("2026-03-05").AddDate(0, 0, max(0, i+1-part))
+		}
+		return data
+	})
+}
+
+func TestDecidedAloneSaysWhetherItFollowedTheGroup(t *testing.T) {
+	t.Parallel()
+
+	for effect, want := range map[evidence.Effect]bool{evidence.EffectDone: true, evidence.EffectNotAdopted: false} {
+		data := flawlessRows(manyCases, aThird, func(v *evidence.Vote) {
+			v.Role, v.Reason, v.Traits, v.Effect = role.Consultative, role.AdviceGiven, evidence.WasDecidedElsewhere, effect
+		})
+		if got := cautionsWith(evidence.DecidedAlone, data); len(got) != 1 || got[0].FollowedGroup != want {
+			t.Errorf("outside decisions are %s: got %+v, want a caution that says they followed the group: %t", effect, got, want)
+		}
+	}
+}
+
+func TestDirectionComparesTheLaterHalfWithTheEarlier(t *testing.T) {
+	t.Parallel()
+
+	for want, halves := range map[string][2]role.Role{"better": {role.None, role.Decisive}, "worse": {role.Decisive, role.None}} {
+		roles := evidence.QuarterRoles{}
+		roles.Add(day("2026-01-05"), halves[0], 20)
+		roles.Add(day("2026-05-05"), halves[1], 20)
+		if got := evidence.DirectionOver(roles).Code; got != want {
+			t.Errorf("from %s to %s: %s, want %s", halves[0], halves[1], got, want)
+		}
+	}
+}

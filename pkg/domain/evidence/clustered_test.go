@@ -2,6 +2,7 @@ package evidence_test
 
 import (
 	"math"
+	"slices"
 	"testing"
 
 	"tavolo/pkg/domain/evidence"
@@ -60,4 +61,23 @@ func TestPairs_ConstantAnswersAreUncorrelated(t *testing.T) {
 		t.Fatalf("interval = %+v, want numbers", d.Interval)
 	}
 	checkInterval(t, "10 0 0 0", d.Interval, -0.2775, 0.2775)
+}
+
+func TestClustered_EqualDepartmentsCountOnceEach(t *testing.T) {
+	t.Parallel()
+
+	for _, part := range []int{0, 1} {
+		_, got, _ := evidence.Clustered(slices.Repeat([]evidence.Share{{Part: 50 * part, Whole: 50}}, 4))
+		want := evidence.Share{Part: 4 * part, Whole: 4}.Wilson()
+		checkInterval(t, "four departments", got, want.Low, want.High)
+	}
+}
+
+func TestPairedApart_PoolsEveryDepartment(t *testing.T) {
+	t.Parallel()
+
+	_, first, second, _, ok := evidence.PairedApart([]evidence.Pairs{{Both: 2, Second: 3}, {First: 1}, {}})
+	if !ok || first != (evidence.Share{Part: 3, Whole: 6}) || second != (evidence.Share{Part: 5, Whole: 6}) {
+		t.Errorf("shares = %v and %v (%t), want 3 and 5 of 6", first, second, ok)
+	}
 }

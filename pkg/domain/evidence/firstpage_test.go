@@ -191,6 +191,7 @@ func TestAnswersCountOnlyInSetsOfThree(t *testing.T) {
 		"three over two matters":     {table().agree(2, may, yes).agree(1, may, yes, claiming(decision.MatterClaim(own))), time.Time{}, nextSpring, 0, true},
 		"three over two roles":       {table().agree(2, may, yes).agree(1, may, yes, withRole(role.Consultative)), time.Time{}, nextSpring, 0, true},
 		"a denial fills no set":      {table().agree(2, may, yes).agree(1, may, denied), time.Time{}, nextSpring, 0, true},
+		"none is counted yet":        {table().agree(3, may, answered(notCounted)), time.Time{}, nextSpring, 0, false},
 	} {
 		data := test.group.period(test.from, test.asOf)
 		page := data.FirstPage(test.asOf)
@@ -326,14 +327,15 @@ func TestWhenAnswersCountTellsNoAnswerAndNoSide(t *testing.T) {
 			asOf  time.Time
 			want  AnswersDue
 		}{
-			"the quarter runs":      {three(), in2026(time.March, 20), AnswersDue{From: april}},
-			"it has ended":          {three(), may, AnswersDue{}},
-			"one takes answers":     {three().agree(1, march, answered(notCounted)), may, AnswersDue{AwaitsCount: true}},
-			"one is left over":      {three().agree(1, may, answered(answer)), july, AnswersDue{From: newYear}},
-			"two so far":            {table().agree(2, march, answered(answer)), may, AnswersDue{From: july, AwaitsAgreements: true}},
-			"two in the whole year": {table().agree(2, march, answered(answer)), nextSpring, AnswersDue{}},
-			"from a minutes file":   {table().agree(3, march), march, AnswersDue{}},
-			"confirmed at a visit":  {three().visit(march, Visit{Confirmed: []eventv1.Matter{plans}}), march, AnswersDue{}},
+			"the quarter runs":        {three(), in2026(time.March, 20), AnswersDue{From: april}},
+			"a denial is not awaited": {three().agree(1, may, answered(noAnswer), denied), july, AnswersDue{}},
+			"it has ended":            {three(), may, AnswersDue{}},
+			"one takes answers":       {three().agree(1, march, answered(notCounted)), may, AnswersDue{AwaitsCount: true}},
+			"one is left over":        {three().agree(1, may, answered(answer)), july, AnswersDue{From: newYear}},
+			"two so far":              {table().agree(2, march, answered(answer)), may, AnswersDue{From: july, AwaitsAgreements: true}},
+			"two in the whole year":   {table().agree(2, march, answered(answer)), nextSpring, AnswersDue{}},
+			"from a minutes file":     {table().agree(3, march), march, AnswersDue{}},
+			"confirmed at a visit":    {three().visit(march, Visit{Confirmed: []eventv1.Matter{plans}}), march, AnswersDue{}},
 		} {
 			if got := test.group.period(time.Time{}, test.asOf).FirstPage(test.asOf).Plans().AnswersDue; got != test.want {
 				t.Errorf("%s, with answer %d: due = %+v, want %+v", name, answer, got, test.want)
@@ -414,5 +416,17 @@ func TestRowAnnouncesTheAnswersThatCountFirst(t *testing.T) {
 		if got := test.group.period(time.Time{}, test.asOf).FirstPage(test.asOf).Plans().AnswersDue; got != test.want {
 			t.Errorf("%s: due = %+v, want %+v", name, got, test.want)
 		}
+	}
+}
+
+func TestVisitGoesWhereThatMatterIsUnconfirmed(t *testing.T) {
+	t.Parallel()
+
+	decisive := func(group string, matter eventv1.Matter, isConfirmed bool) []*Vote {
+		return slices.Repeat([]*Vote{{Initiative: group, Matter: matter, Role: role.Decisive, isConfirmed: isConfirmed}}, 3)
+	}
+	votes := slices.Concat(decisive("coffee", own, false), decisive("phones", plans, true), decisive("budget", plans, false)[:2])
+	if got := groupToVisit(plans, votes); got != "budget" {
+		t.Errorf("the group to visit is %q, want budget", got)
 	}
 }

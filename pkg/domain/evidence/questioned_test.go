@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 func TestOnlyTheAnswerToADenialReplacesIt(t *testing.T) {
@@ -47,5 +49,15 @@ func TestDenialAmongFewHidesItsSuccessorWhileQuestioned(t *testing.T) {
 		if got := page.Rows[0].Parts[0].Latest; len(got) != want {
 			t.Errorf("with answer %d the row quotes %v, want %d quotes", answer, got, want)
 		}
+	}
+}
+
+func TestQuestionedAgreementIsNeverConfirmed(t *testing.T) {
+	t.Parallel()
+
+	march := in2026(time.March, 5)
+	group := table().agree(1, march, denied).visit(march, Visit{Confirmed: []eventv1.Matter{plans}})
+	if got := group.period(time.Time{}, nextSpring).Basis().Vouching.ConfirmedByUsers; got != 0 {
+		t.Errorf("a visit has confirmed %d denied agreements, want none", got)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/questionnaire"
@@ -24,6 +25,7 @@ func TestWhichSourcesAskedUsers(t *testing.T) {
 		asked(role.User, 3, 2): AskedStrict, asked(role.User, 2, 2): AskedBroad, asked(role.Family, 3, 0): AskedBroad,
 		asked(role.User, 0, 0): 0, asked("professional", 3, 0): 0,
 		{FromMinutes: true, Session: "focus"}: AskedStrict, {FromMinutes: true, Questionnaire: "q"}: 0,
+		{Session: "focus", Asked: asked(role.User, 3, 0).Asked}: 0,
 	} {
 		if got := AskedUsers(&decision.State{Sources: []*eventv1.ConsultedSource{source}}); got != want {
 			t.Errorf("%v reached the audience %d, want %d", source, got, want)
@@ -74,7 +76,7 @@ func TestLatecomerWasNoElectorAtTheOpening(t *testing.T) {
 
 	vote, _ := openVote("-", "--")
 	undeclared := &eventv1.Elector{Participant: "v1"}
-	vote.Joined = []decision.Joined{{Participant: "v1", Was: undeclared}, {Participant: "v2"}}
+	vote.Joined = []decision.Joined{{Participant: "v1", Was: undeclared}, {Participant: "v2"}, {Participant: "v2", Was: undeclared}}
 	if got, want := electorsAtOpening(vote), []*eventv1.Elector{vote.Electors[0], undeclared}; !slices.Equal(got, want) {
 		t.Errorf("electors = %v, want %v", got, want)
 	}
@@ -124,5 +126,32 @@ func TestOnlyOrganisationsDeclareTheirPractice(t *testing.T) {
 
 	if got := Declared(&questionnaire.State{Participants: []string{"u1"}}, nil); got != nil {
 		t.Errorf("a questionnaire of members declares %v, want nothing", got)
+	}
+}
+
+func TestThreeOrganisationsDeclareAShare(t *testing.T) {
+	t.Parallel()
+
+	for answered, want := range map[uint32]map[DeclaredKey]Share{2: {}, 3: {{Item: "role", Option: "decisive"}: {1, 3}}} {
+		got := Declared(&questionnaire.State{
+			Outside: []questionnaire.Recipient{{Organisation: decider.Words{Sealed: &eventv1.Sealed{}}}},
+			Questions: []questionnaire.Question{
+				{Code: "q", SameAs: "role", Options: []questionnaire.Option{{Code: "a", SameAs: "decisive"}, {Code: "our own"}}},
+			},
+			Closing: &eventv1.QuestionnaireClosed{Results: []*eventv1.QuestionResult{
+				{Question: "q", Answered: answered, Counts: []*eventv1.OptionCount{{Option: "a", People: 1}}},
+			}},
+		}, nil)
+		if !maps.Equal(got, want) {
+			t.Errorf("%d answered: declared %v, want %v", answered, got, want)
+		}
+	}
+}
+
+func TestSilentMeetingHasNoInequalityOfVoice(t *testing.T) {
+	t.Parallel()
+
+	if got := gini([]int{0, 0, 0}); got != 0 {
+		t.Errorf("gini = %v, want 0", got)
 	}
 }

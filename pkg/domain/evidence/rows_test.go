@@ -9,7 +9,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"tavolo/internal/outcomes/followup"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 func TestEffectOfADecision(t *testing.T) {
@@ -149,6 +153,46 @@ func TestItemWaitsNinetyDaysForItsDiscussion(t *testing.T) {
 		path := facts.PeriodData(Strict, time.Time{}, time.Time{}, raised.AddDate(0, 0, 90).Add(wait)).Path
 		if d := cmp.Diff(want, path.All.At(StepDiscussed)); d != "" {
 			t.Errorf("%v after 90 days (-want +got):\n%s", wait, d)
+		}
+	}
+}
+
+func TestVoteHasWhatCautionsAskAbout(t *testing.T) {
+	t.Parallel()
+
+	for want, d := range map[Traits]decisionFacts{
+		0:                 {sessionKind: eventv1.SessionKind_SESSION_KIND_ASSEMBLY, findings: []Finding{{Code: ClosedEarly}}},
+		InWorkingGroup:    {sessionKind: eventv1.SessionKind_SESSION_KIND_WORKING_GROUP},
+		HadSideChange:     {findings: []Finding{{Code: SideChanged}}},
+		ScopeChangedLater: {scopeChangedAt: nextSpring},
+	} {
+		if got := d.asVote(Strict, d.findings, nextSpring).Traits; got != want {
+			t.Errorf("traits = %v, want %v", got.Codes(), want.Codes())
+		}
+	}
+}
+
+func TestOnlyAChangeThatMattersIsAFinding(t *testing.T) {
+	t.Parallel()
+
+	for compared, want := range map[*eventv1.OutcomeCompared]int{{}: 0, {RaisesRole: true}: 1, {Change: &eventv1.OutcomeChange{}}: 1} {
+		outcome := aggregate.New(aggregate.Key{Kind: aggregate.Decision, ID: "g:s:d"})
+		outcome.Decision.Comparisons = []decision.Comparison{{OutcomeCompared: compared, Fact: decider.Fact{Event: &eventv1.Event{}}}}
+		if got := changedOutcomeFindings(outcome); len(got) != want {
+			t.Errorf("after %v: findings %+v, want %d", compared, got, want)
+		}
+	}
+}
+
+func TestConfirmedBallotIsNotEnteredByStaff(t *testing.T) {
+	t.Parallel()
+
+	for origin, want := range map[eventv1.BallotOrigin]int{eventv1.BallotOrigin_BALLOT_ORIGIN_ENTERED: 1, eventv1.BallotOrigin_BALLOT_ORIGIN_CONFIRMED: 0} {
+		vote, _ := openVote("y", "y")
+		vote.Electors[0].Constituency, vote.Electors[1].Constituency = role.User, "professional"
+		vote.Ballots["v0"] = decision.Ballot{Choice: eventv1.Choice_CHOICE_FOR, Origin: origin, EnteredBy: "v1"}
+		if got := staffEntryFindings(&aggregate.Aggregate{Decision: vote}, role.NewCase(vote, nil, nil, nextSpring)); len(got) != want {
+			t.Errorf("%v: findings %+v, want %d", origin, got, want)
 		}
 	}
 }
