@@ -110,6 +110,20 @@ func TestPublic_ReadsAnotherSideFromTheThreshold(t *testing.T) {
 	}
 }
 
+func TestPublic_GivesAbsentPeopleWithoutSideNoRole(t *testing.T) {
+	t.Parallel()
+
+	for came, want := range map[int]bool{0: false, 1: false, 2: true} {
+		meeting := &session.State{}
+		for n := range 5 {
+			meeting.Seats = append(meeting.Seats, session.Seat{Participant: fmt.Sprint("x", n), Absent: n >= came})
+		}
+		if got := publicIn(&decision.State{}, meeting).Reads("constituency:undeclared"); got != want {
+			t.Errorf("%d of five came: role is public = %v, want %v", came, got, want)
+		}
+	}
+}
+
 func TestPublic_CountsEachUserWhoCameOnce(t *testing.T) {
 	t.Parallel()
 
