@@ -126,6 +126,8 @@ func TestReportTally_RefusesMoreVotesThanVoters(t *testing.T) {
 	opened.When(report(five, nil, "u1", "u2", "p3")).Refused("decision/no-vote")
 	parts := report(five, map[string]*eventv1.Tally{"user": {For: 3, Against: 1}, "professional": {Against: 1}}, "u1", "u2", "p1")
 	opened.When(parts).Then(parts.Tally)
+	ofOneSide := report(five, map[string]*eventv1.Tally{"user": {For: 2, Against: 2}}, "u1", "u2", "p1")
+	opened.When(ofOneSide).Then(ofOneSide.Tally)
 	opened.When(&commandv1.ReportTally{}).Then(&eventv1.TallyReported{Total: &eventv1.Tally{}})
 }
 

@@ -222,7 +222,8 @@ func TestInvalidOptionsAndSelectionsAreRefused(t *testing.T) {
 		given(t).When(writeDaysCharter(r)).Refused("decision/not-among-options")
 	}
 
-	for _, r := range []*eventv1.Rule{{Method: majority, Dots: 3}, {Method: majority, Tie: eventv1.Tie_TIE_RUNOFF}, {Method: consent, Requires: []string{"user"}}} {
+	for _, r := range []*eventv1.Rule{{Method: majority, Dots: 3}, {Method: majority, Counting: eventv1.Counting_COUNTING_STV},
+		{Method: majority, Tie: eventv1.Tie_TIE_RUNOFF}, {Method: consent, Requires: []string{"user"}}} {
 		given(t).When(write(r)).Refused("decision/only-among-options")
 	}
 

@@ -280,3 +280,14 @@ func TestACorrectionIsDatedAtTheClose(t *testing.T) {
 		claimAnswered("u1", "p1", true), decidertest.At(decidertest.Now, fact), decidertest.At(at.AsTime(), disputeAgreed("p1")),
 	)
 }
+
+func TestClaimEndsWithTheBallotThatItNames(t *testing.T) {
+	t.Parallel()
+
+	s := closedVote(t, adopted, yes, yes, yes, no).State()
+	for claimant, want := range map[string]bool{"p1": true, "p2": false} {
+		if got := s.Answerable(decision.Dispute{By: claimant, Claim: &decision.Claim{}}); got != want {
+			t.Errorf("others can agree to the claim of %s: %t, want %t", claimant, got, want)
+		}
+	}
+}

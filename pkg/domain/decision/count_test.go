@@ -213,3 +213,25 @@ func TestTotalsOfEqualWeightsGiveHeadsInFavour(t *testing.T) {
 		}
 	}
 }
+
+func TestVoteWithoutRuleHasNothingToCount(t *testing.T) {
+	t.Parallel()
+
+	voting := given(t, open(voter("u1")), ballot("u1", yes))
+	if quorums, count := voting.State().QuorumsNow(), voting.Given(closed).State().Count(); quorums != nil || count != nil {
+		t.Errorf("quorums %v and count %+v, want neither", quorums, count)
+	}
+}
+
+func TestOnlyALeaverWhoVotedCountsAsPresent(t *testing.T) {
+	t.Parallel()
+
+	ofPresent := &eventv1.Rule{Method: majority, Base: present}
+	voting := given(t, charterFor(ruleHere, ofPresent), opened(2, voters("u1", "u2", "u3", "u4")...), ballot("u1", yes), ballot("u2", yes))
+
+	voting.Given(leftAt("u4", 3)).When(closeVoting).Then(closedWith(adopted, 0, 2))
+	events, err := rules.Decide(voting.Given(ballot("u4", abstain), leftAt("u4", 3)).State(), decidertest.Command(closeVoting))
+	if err != nil || events[0].GetVotingClosed().Outcome != rejected {
+		t.Errorf("two of four, after one abstained and left: %v, %v; want a rejection", events, err)
+	}
+}

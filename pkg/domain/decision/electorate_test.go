@@ -360,8 +360,9 @@ func TestWhoCameLateOrLeftEarly(t *testing.T) {
 	s := given(t, charterFor(ruleGroup, simple),
 		opened(2, voter("u1"), voter("u2"), voter("u3", away), voter("u4", away), voter("u5", away), voter("u6", away, proxyTo("u1"))),
 		leftAt("u2", 3), returnedAt("u3", 4), returnedAt("u4", 5), ballot("u4", yes), leftAt("u4", 6),
+		joined(voter("u7"), 7), leftAt("u7", 8),
 	).State()
-	for id, want := range map[string][2]bool{"u1": {}, "u2": {false, true}, "u3": {true, false}, "u4": {true, true}, "u5": {}, "u6": {}} {
+	for id, want := range map[string][2]bool{"u1": {}, "u2": {false, true}, "u3": {true, false}, "u4": {true, true}, "u5": {}, "u6": {}, "u7": {true, true}} {
 		if late, early := s.Moved(id); [2]bool{late, early} != want {
 			t.Errorf("%s came late: %t, and left early: %t; want %v", id, late, early, want)
 		}

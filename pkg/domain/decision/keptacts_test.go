@@ -28,3 +28,27 @@ func TestOnlyARepeatedActKeepsItsWriter(t *testing.T) {
 		}
 	}
 }
+
+func TestFileChangesOnlyAnswersThatWereWrittenDown(t *testing.T) {
+	t.Parallel()
+
+	for by, want := range map[string]bool{"": false, "p1": true} {
+		acts := agreed(&step{Kind: eventv1.ActKind_ACT_KIND_FINAL_ACT, By: by}).Acts
+		if got := isFixedAmong(acts, acts[0]); got != want {
+			t.Errorf("p1 entered the answer of %q: it stays whatever a file says: %t, want %t", by, got, want)
+		}
+	}
+}
+
+func TestFileKeepsTermsThatItsStepsRepeat(t *testing.T) {
+	t.Parallel()
+
+	before := altered(agreed(), func(s *State) { s.Charter.Due, s.Charter.Implementer = "2026-06-01", "p1" })
+	for stated, want := range map[*step]string{
+		{Due: "2026-06-01", Owner: "p1"}: "p1", {Due: "2026-06-01", Owner: "p2"}: "", {Due: "2026-07-01", Owner: "p1"}: "",
+	} {
+		if got := before.withTermsBeyondFiles(&eventv1.Charter{}, agreed(stated).Acts).Implementer; got != want {
+			t.Errorf("the file says %v: the terms name %q, want %q", stated, got, want)
+		}
+	}
+}

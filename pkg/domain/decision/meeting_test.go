@@ -143,3 +143,11 @@ func TestAQuestionThatWasOnlyBegunIsReworded(t *testing.T) {
 	given(t, charter(simple), open()).When(reword).Refused("decision/text-frozen")
 	given(t, &eventv1.DecisionStruck{}).When(reword).Refused("decision/unknown")
 }
+
+func TestClosedVoteTakesStepsAfterTheMeeting(t *testing.T) {
+	t.Parallel()
+
+	withdrawn := objection(takenBack, "u1")
+	afterMeeting(t, posed, charter(byConsent), open(voters("u1", "u2")...), ballot("u1", no), closed).
+		When(asParticipant("u1", record(withdrawn))).Then(withdrawn)
+}

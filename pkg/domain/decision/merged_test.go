@@ -163,6 +163,8 @@ func TestSplitSeats_JoinVoteOfWholeGroup(t *testing.T) {
 	inRoom(
 		t, split, charterFor(ruleGroup, simple), opened(2, voter("u1")),
 	).When(asFacilitator(castFor(ballot("u1", yes)))).Then(joined(voter("u2", away), 0), enteredBallot("u1", yes))
+	inRoom(t, split, charterFor(ruleGroup, simple), opened(2, voter("u1")), joined(voter("u2", away), 0)).
+		When(asFacilitator(castFor(ballot("u1", yes)))).Then(enteredBallot("u1", yes))
 }
 
 func TestMergedSeats_KeepTheirObjection(t *testing.T) {
@@ -235,5 +237,30 @@ func TestUndoneMergeReturnsTheAdvice(t *testing.T) {
 		if got := [2]eventv1.Choice{s.Advice["u1"].Choice, s.Advice["u2"].Choice}; got != test.want {
 			t.Errorf("%s: the advice of u1 and u2 is %v, want %v", name, got, test.want)
 		}
+	}
+}
+
+func TestMergedSeats_HoldTheirProxiesAsOne(t *testing.T) {
+	t.Parallel()
+
+	room := mergedRoom(2, "u2", "u4")
+	vote := inRoom(t, room, charterFor(ruleHere, simple), opened(2, voter("u1", away), voter("u2"), voter("u3", away, proxyTo("u2")), voter("u4")))
+	if got := vote.State().WithRoom(room).ElectorOf("u3").Proxy.GetTo(); got != "u1" {
+		t.Errorf("the proxy is held by %q, want the first seat", got)
+	}
+
+	room = mergedRoom(2, "u4")
+	vote = inRoom(t, room, charterFor(ruleHere, simple), opened(2, voter("u1", away, proxyTo("u2")), voter("u2", away), voter("u4")))
+	if got := vote.State().WithRoom(room).ElectorOf("u1").Proxy; got != nil {
+		t.Errorf("she keeps the proxy %v to herself, want none", got)
+	}
+}
+
+func TestSplitSeats_GetTheirOwnBallotsBack(t *testing.T) {
+	t.Parallel()
+
+	s := given(t, charter(simple), open(voters("u1", "u2")...), ownCommit("u2", no), electorMerged(voter("u1")), &eventv1.ElectorSplit{Participant: "u2"}).State()
+	if len(s.Ballots) != 1 || s.Ballots["u2"].Choice != no {
+		t.Errorf("Ballots = %v, want only that of u2", s.Ballots)
 	}
 }

@@ -144,3 +144,58 @@ func TestMeetingUndoesItsOwnNews(t *testing.T) {
 		t.Errorf("steps = %v, want only that of May", n.Acts)
 	}
 }
+
+func TestMeetingCorrectsOnlyAnswersThatItWroteDown(t *testing.T) {
+	t.Parallel()
+
+	for meeting, want := range map[string]bool{"a:s": true, "": false} {
+		n := newNotebook(t).agree(&commandv1.RecordAgreement{LastWord: asAdvice}).
+			do(&commandv1.RecordFollowUp{Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_YES, InSession: meeting})
+		if got := n.Correctable("a:s:d", n.now).InMeeting.Wording; got != want {
+			t.Errorf("after a yes from the meeting %q, the wording can change: %t, want %t", meeting, got, want)
+		}
+	}
+}
+
+func TestMeetingsNoTakesItsDoneBack(t *testing.T) {
+	t.Parallel()
+
+	step := func(s eventv1.FollowUpStep) *commandv1.RecordFollowUp {
+		return &commandv1.RecordFollowUp{Step: s, InSession: "a:april"}
+	}
+	n := newNotebook(t).agree(&commandv1.RecordAgreement{LastWord: byGroup}).
+		do(step(eventv1.FollowUpStep_FOLLOW_UP_STEP_DONE)).do(step(eventv1.FollowUpStep_FOLLOW_UP_STEP_NOT_YET))
+	if len(n.Acts) != 1 || n.Acts[0].Kind != eventv1.ActKind_ACT_KIND_NOT_YET {
+		t.Errorf("steps = %v, want only the not yet", n.Acts)
+	}
+}
+
+func TestReopeningLeavesLateOutcomesTheirMarks(t *testing.T) {
+	t.Parallel()
+
+	n := newNotebook(t).closeMeeting().agree(&commandv1.RecordAgreement{LastWord: byGroup})
+	n.room.Over, n.room.AfterClose = false, nil
+	marks := len(n.LateChanges)
+
+	n.agree(&commandv1.RecordAgreement{Corrects: true, LastWord: byGroup, Matter: eventv1.Matter_MATTER_PLANS})
+	if len(n.LateChanges) != marks+1 || !n.WrittenLater {
+		t.Errorf("%d marks, written later: %t; want %d and true", len(n.LateChanges), n.WrittenLater, marks+1)
+	}
+}
+
+func TestRemovingAnAbsentPersonTwiceAddsNothing(t *testing.T) {
+	t.Parallel()
+
+	facts, err := outcomeOf(t, ownDecision).State().RemoveAbsent(func(id string) bool { return id == "u5" || id == "u6" })
+	if d := decidertest.Differ([]proto.Message{&eventv1.PresenceNoted{Participant: "u5"}}, facts); d != "" || err != nil {
+		t.Errorf("error %v, facts (-want +got):\n%s", err, d)
+	}
+}
+
+func TestOnlyTheAddresseeCorrectsAReportedAnswer(t *testing.T) {
+	t.Parallel()
+
+	answered := outcomeOf(t, request, wasSent, wasGranted)
+	answered.When(asFacilitator(&commandv1.AnswerConfirmation{Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_NO, Reason: words})).
+		Refused("decision/already-answered")
+}

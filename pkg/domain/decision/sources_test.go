@@ -52,3 +52,17 @@ func TestAskedBefore_OmitsSmallConstituencies(t *testing.T) {
 		}
 	}
 }
+
+func TestAskedIn_TakesTheLargerOfEachCount(t *testing.T) {
+	t.Parallel()
+
+	users := func(people, employed uint32) []*eventv1.ConstituencyCount {
+		return []*eventv1.ConstituencyCount{{Constituency: "user", People: people, Employed: employed}}
+	}
+	for isComplete, want := range map[bool][]*eventv1.ConstituencyCount{true: users(5, 3), false: users(4, 3)} {
+		got := decision.AskedIn(&eventv1.ConsultedSource{Complete: isComplete, Asked: users(4, 3), AnsweredBy: users(2, 0)})
+		if d := decidertest.Differ(want, got); d != "" {
+			t.Errorf("complete: %t (-want +got):\n%s", isComplete, d)
+		}
+	}
+}
