@@ -208,3 +208,33 @@ func TestBandCountsOnlyWhatNoOtherFigureTells(t *testing.T) {
 		t.Errorf("bands = %+v, want a low one", got)
 	}
 }
+
+func TestUsersTieIsNoLostVote(t *testing.T) {
+	t.Parallel()
+
+	won, tied := lostVote, lostVote
+	won.gotPreferredOutcome, tied.gotPreferredOutcome, tied.professionalsDisagreed = "yes", "", false
+	facts := votesOfAQuarter(times(5, won), times(1, tied)).ForEvaluators(time.Time{}, time.Time{}, nthQuarter(1))
+	if got := facts.Success(Strict, time.Time{}, time.Time{}).All; got != (Share{}) {
+		t.Errorf("success = %+v, want none: it would tell that they won each of these votes", got)
+	}
+}
+
+func TestBallotsAreWithheldOnlyOutsideAWinBand(t *testing.T) {
+	t.Parallel()
+
+	for name, test := range map[string]struct {
+		band BallotSpan
+		want bool
+	}{
+		"a band covers the vote":   {BallotSpan{Measure: VotesWon, From: nthQuarter(0), To: nthQuarter(1)}, false},
+		"it covers other quarters": {BallotSpan{Measure: VotesWon, From: nthQuarter(1), To: nthQuarter(3)}, true},
+		"it is about abstentions":  {BallotSpan{Measure: AllAbstained, From: nthQuarter(0), To: nthQuarter(1)}, true},
+	} {
+		facts := votesOfAQuarter(times(1, userInfluence{isRedacted: true}))
+		facts.coarseRatings[0] = []BallotSpan{test.band}
+		if got := facts.PeriodData(Strict, time.Time{}, time.Time{}, nthQuarter(4)).BallotsWithheld; got != test.want {
+			t.Errorf("%s: ballots are withheld: %t, want %t", name, got, test.want)
+		}
+	}
+}

@@ -199,9 +199,11 @@ func TestCopiedMeetingsNeedTheSameVotes(t *testing.T) {
 			}
 		}
 		test.change(&data.Votes[len(data.Votes)-1])
+		copies := len(data.Votes)
+		data.Votes = append(data.Votes, evidence.Vote{Decision: "a:s3:d", Session: "a:s3", Role: role.Decisive, HeldLive: true})
 
 		got := cautionsWith(evidence.SameMeeting, data)
-		if found := len(got) == 1 && len(got[0].Decisions) == len(data.Votes); found != test.isCopy || len(got) > 0 && !found {
+		if found := len(got) == 1 && len(got[0].Decisions) == copies; found != test.isCopy || len(got) > 0 && !found {
 			t.Errorf("%s: got %+v, want a caution with all their decisions: %t", name, got, test.isCopy)
 		}
 	}
@@ -258,5 +260,29 @@ func TestDirectionComparesTheLaterHalfWithTheEarlier(t *testing.T) {
 		if got := evidence.DirectionOver(roles).Code; got != want {
 			t.Errorf("from %s to %s: %s, want %s", halves[0], halves[1], got, want)
 		}
+	}
+}
+
+func TestDoneOnOneDayNeedsThreeMeetings(t *testing.T) {
+	t.Parallel()
+
+	for meetings, want := range map[int]int{2: 0, 3: 1} {
+		data := flawlessRows(12, 0, nil)
+		for i := range data.Votes {
+			data.Votes[i].DoneOn, data.Votes[i].Session = day("2026-03-05"), fmt.Sprint("s", i%meetings)
+		}
+		if got := cautionsWith(evidence.NotSeen, data); len(got) != want {
+			t.Errorf("from %d meetings: got %+v, want %d cautions", meetings, got, want)
+		}
+	}
+}
+
+func TestTwoLoneDecisionsAreNoCaution(t *testing.T) {
+	t.Parallel()
+
+	data := flawlessRows(2, 2, func(v *evidence.Vote) { v.Traits = evidence.WasDecidedAlone })
+	data.Votes = append(data.Votes, evidence.Vote{Role: role.Decisive, Reason: role.BindingVote})
+	if got := cautionsWith(evidence.DecidedAlone, data); len(got) > 0 {
+		t.Errorf("got %+v, want no caution", got)
 	}
 }

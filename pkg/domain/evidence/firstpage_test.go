@@ -178,20 +178,22 @@ func TestAnswersCountOnlyInSetsOfThree(t *testing.T) {
 		confirmed  int
 		withheld   bool
 	}{
-		"a quarter that has ended":   {quarter(), time.Time{}, may, 2, false},
-		"a quarter that runs":        {quarter(), time.Time{}, in2026(time.March, 30), 0, true},
-		"a period that cuts the set": {quarter(), february, may, 0, true},
-		"an agreement left to count": {quarter().agree(1, in2026(time.March, 5), answered(notCounted)), time.Time{}, may, 0, true},
-		"one was counted only later": {quarter().agree(1, february, yes, countedInJune), time.Time{}, may, 0, true},
-		"two more in the next":       {quarter().agree(2, may, yes), time.Time{}, in2026(time.December, 1), 2, true},
-		"those two after the year":   {quarter().agree(2, may, yes), time.Time{}, nextSpring, 4, false},
-		"those two alone":            {quarter().agree(2, may, yes), may, nextSpring, 0, true},
-		"three over two quarters":    {table().agree(2, january, yes).agree(1, may, yes), time.Time{}, nextSpring, 3, false},
-		"three over two years":       {table().agree(2, may, yes).agree(1, january.AddDate(1, 0, 0), yes), time.Time{}, nextSpring.AddDate(0, 1, 0), 0, true},
-		"three over two matters":     {table().agree(2, may, yes).agree(1, may, yes, claiming(decision.MatterClaim(own))), time.Time{}, nextSpring, 0, true},
-		"three over two roles":       {table().agree(2, may, yes).agree(1, may, yes, withRole(role.Consultative)), time.Time{}, nextSpring, 0, true},
-		"a denial fills no set":      {table().agree(2, may, yes).agree(1, may, denied), time.Time{}, nextSpring, 0, true},
-		"none is counted yet":        {table().agree(3, may, answered(notCounted)), time.Time{}, nextSpring, 0, false},
+		"a quarter that has ended":     {quarter(), time.Time{}, may, 2, false},
+		"a quarter that runs":          {quarter(), time.Time{}, in2026(time.March, 30), 0, true},
+		"a period that cuts the set":   {quarter(), february, may, 0, true},
+		"an agreement left to count":   {quarter().agree(1, in2026(time.March, 5), answered(notCounted)), time.Time{}, may, 0, true},
+		"one was counted only later":   {quarter().agree(1, february, yes, countedInJune), time.Time{}, may, 0, true},
+		"two more in the next":         {quarter().agree(2, may, yes), time.Time{}, in2026(time.December, 1), 2, true},
+		"those two after the year":     {quarter().agree(2, may, yes), time.Time{}, nextSpring, 4, false},
+		"those two alone":              {quarter().agree(2, may, yes), may, nextSpring, 0, true},
+		"three over two quarters":      {table().agree(2, january, yes).agree(1, may, yes), time.Time{}, nextSpring, 3, false},
+		"three over two years":         {table().agree(2, may, yes).agree(1, january.AddDate(1, 0, 0), yes), time.Time{}, nextSpring.AddDate(0, 1, 0), 0, true},
+		"three over two matters":       {table().agree(2, may, yes).agree(1, may, yes, claiming(decision.MatterClaim(own))), time.Time{}, nextSpring, 0, true},
+		"three over two roles":         {table().agree(2, may, yes).agree(1, may, yes, withRole(role.Consultative)), time.Time{}, nextSpring, 0, true},
+		"a denial fills no set":        {table().agree(2, may, yes).agree(1, may, denied), time.Time{}, nextSpring, 0, true},
+		"a visit needs no set":         {table().agree(1, may, no).visit(may, Visit{Confirmed: []eventv1.Matter{plans}}), time.Time{}, nextSpring, 1, false},
+		"past minutes have no answers": {table().agree(1, may), time.Time{}, nextSpring, 0, false},
+		"none is counted yet":          {table().agree(3, may, answered(notCounted)), time.Time{}, nextSpring, 0, false},
 	} {
 		data := test.group.period(test.from, test.asOf)
 		page := data.FirstPage(test.asOf)
@@ -285,10 +287,11 @@ func TestRowCountsWhatIsDone(t *testing.T) {
 	group := table().agree(1, march).agree(1, march, dueOn("2026-06-01")).agree(1, march, dueOn("2027-06-01")).
 		agree(3, march, dueOn("2045-12-31")).
 		agree(2, march, dueOn("2050-01-01"), func(d *decisionFacts) { d.implementation.done = true }).
+		agree(1, march, dueOn("2060-01-01"), func(d *decisionFacts) { d.implementation.calledOff = true }).
 		agree(1, march, func(d *decisionFacts) { d.fate = fateFailed }).
 		agree(1, march, func(d *decisionFacts) { d.userInfluence[0].traits = WasDecidedElsewhere })
 
-	want := RowProgress{InForce: 8, Done: 2, Distant: 3, LastDueYear: 2045}
+	want := RowProgress{InForce: 9, Done: 2, Distant: 3, LastDueYear: 2045}
 	if got := group.page().Plans().Progress; got != want {
 		t.Errorf("progress = %+v, want %+v", got, want)
 	}

@@ -8,6 +8,7 @@ import (
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/item"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/domain/session"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -78,5 +79,28 @@ func TestOnlyAMembersSeatShowsThatSheJoined(t *testing.T) {
 		if _, got := MembershipChangeOfSeating(1, eventv1.NewEvent(nil, fact)); got != want {
 			t.Errorf("%T %v changes the membership: %t, want %t", fact, fact, got, want)
 		}
+	}
+}
+
+func TestOneUnnamedUserMakesTheListIncomplete(t *testing.T) {
+	t.Parallel()
+
+	staff := session.Seat{Capacity: decision.Capacity{Constituency: "professional"}}
+	got := attendanceOf(&session.State{Seats: []session.Seat{staff}, Unnamed: map[string]uint32{role.User: 1}}, Strict)
+	if !got.Incomplete || got.Unnamed != 1 {
+		t.Errorf("attendance = %+v, want an incomplete list and one unnamed user", got)
+	}
+}
+
+func TestTurnsCountInTheirOwnMeeting(t *testing.T) {
+	t.Parallel()
+
+	discussed := aggregate.New(aggregate.Key{Kind: aggregate.Item, ID: "g:i"})
+	for _, meeting := range []string{"g:march", "g:april", "g:april"} {
+		turn := item.Contribution{ContributionRecorded: &eventv1.ContributionRecorded{Session: meeting, By: "u1"}}
+		discussed.Item.Contributions = append(discussed.Item.Contributions, turn)
+	}
+	if got := OfTalk(discussed, "g:march").discussion.speakers; len(got) != 1 || got[0].turns != 1 {
+		t.Errorf("speakers in March = %+v, want one turn", got)
 	}
 }

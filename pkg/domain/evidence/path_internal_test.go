@@ -26,3 +26,14 @@ func TestItemIsAsFarAsItsSlowestOutcome(t *testing.T) {
 		}
 	}
 }
+
+func TestWithdrawnItemWaitsForNoDecision(t *testing.T) {
+	t.Parallel()
+
+	for _, isWithdrawn := range []bool{false, true} {
+		item := itemFacts{withdrawn: isWithdrawn}
+		if got, want := item.progress(nextSpring, Strict, nextSpring), (progress{StepDiscussed, !isWithdrawn}); got != want {
+			t.Errorf("withdrawn: %t: %+v, want %+v", isWithdrawn, got, want)
+		}
+	}
+}

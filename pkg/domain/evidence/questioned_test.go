@@ -61,3 +61,26 @@ func TestQuestionedAgreementIsNeverConfirmed(t *testing.T) {
 		t.Errorf("a visit has confirmed %d denied agreements, want none", got)
 	}
 }
+
+func TestSecondDenialAmongFewIsNotQuoted(t *testing.T) {
+	t.Parallel()
+
+	trip, askedAgain := onItem("g:trip"), func(d *decisionFacts) { d.denial.askedAgainIn = "g:2026-04-02" }
+	page := table().agree(1, in2026(time.March, 5), trip, denied, askedAgain).agree(1, in2026(time.April, 2), trip, denied, amongFew).page()
+	if got := page.Rows[0].Parts[0].Latest; len(got) > 0 {
+		t.Errorf("the row quotes %v, want nothing", got)
+	}
+}
+
+func TestDenialWithoutTotalsWasAmongFew(t *testing.T) {
+	t.Parallel()
+
+	for answers, want := range map[*eventv1.AgreementAnswers]bool{
+		{AnyDenied: true}: true, {AnyDenied: true, Confirmed: new(uint32(4)), Denied: new(uint32(1))}: false, {}: false,
+	} {
+		agreement, _ := liveAgreement("--", &eventv1.AgreementAnswersCounted{Answers: answers})
+		if got := denialOf(agreement).fewCouldAnswer; got != want {
+			t.Errorf("%v: a quote would point at those who answered: %t, want %t", answers, got, want)
+		}
+	}
+}

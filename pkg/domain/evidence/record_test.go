@@ -115,7 +115,10 @@ func TestImportedQuestionnaireAwaitsAReply(t *testing.T) {
 		prepared.Item.Stated = []questionnaire.Stated{{
 			People: &eventv1.ConsultedSource{Questionnaire: "g:q", Answered: 7}, Result: &questionnaire.State{Reply: reply},
 		}}
-		if got := unansweredImportFindings(prepared) != nil; got != wantFinding {
+		prepared.Item.Stated = append(prepared.Item.Stated, questionnaire.Stated{
+			People: &eventv1.ConsultedSource{Questionnaire: "g:other"}, Result: &questionnaire.State{Reply: &eventv1.ReplyPublished{}},
+		})
+		if got := len(Assemble([]Part{OfItem(prepared)}).otherFindings) > 0; got != wantFinding {
 			t.Errorf("with the reply %v, one is missing: %t, want %t", reply, got, wantFinding)
 		}
 	}
@@ -153,5 +156,20 @@ func TestSilentMeetingHasNoInequalityOfVoice(t *testing.T) {
 
 	if got := gini([]int{0, 0, 0}); got != 0 {
 		t.Errorf("gini = %v, want 0", got)
+	}
+}
+
+func TestNamedSurveyCountsEachQuestionsOwnAnswers(t *testing.T) {
+	t.Parallel()
+
+	survey := &questionnaire.State{Terms: &eventv1.QuestionnaireOpened{Anonymity: eventv1.Anonymity_ANONYMITY_NAMED}}
+	survey.Answers = map[string][]questionnaire.Answer{}
+	for i, options := range [][]string{{"a"}, {"b"}, nil} {
+		survey.Outside = append(survey.Outside, questionnaire.Recipient{})
+		survey.Answers[questionnaire.OutsideID(i)] = []questionnaire.Answer{{Question: "q", Options: options}, {Question: "other", Options: []string{"a"}}}
+	}
+
+	if answered, counts := countSurveyAnswers(survey, "q", nil); answered != 2 || !maps.Equal(counts, map[string]int{"a": 1, "b": 1}) {
+		t.Errorf("%d answered %v, want two, with one for each option", answered, counts)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/outcomes/followup"
 	"tavolo/pkg/decider"
@@ -193,6 +194,100 @@ func TestConfirmedBallotIsNotEnteredByStaff(t *testing.T) {
 		vote.Ballots["v0"] = decision.Ballot{Choice: eventv1.Choice_CHOICE_FOR, Origin: origin, EnteredBy: "v1"}
 		if got := staffEntryFindings(&aggregate.Aggregate{Decision: vote}, role.NewCase(vote, nil, nil, nextSpring)); len(got) != want {
 			t.Errorf("%v: findings %+v, want %d", origin, got, want)
+		}
+	}
+}
+
+func TestOutcomeThatWasNotAdoptedIsNotInForce(t *testing.T) {
+	t.Parallel()
+
+	for method, want := range map[eventv1.Method]fate{eventv1.Method_METHOD_MAJORITY: fateFailed, eventv1.Method_METHOD_ELSEWHERE: fateOutside} {
+		vote := &decision.State{
+			Phase: decision.Closed, Outcome: eventv1.Outcome_OUTCOME_REJECTED,
+			Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: method}, Followed: eventv1.Followed_FOLLOWED_YES},
+		}
+		if got := fateOf(vote); got != want {
+			t.Errorf("rejected under %v: fate %d, want %d", method, got, want)
+		}
+	}
+}
+
+func TestListsAndYearsOmitWhatIsLeftOut(t *testing.T) {
+	t.Parallel()
+
+	march := in2026(time.March, 5)
+	withoutRule := func(d *decisionFacts) {
+		d.userInfluence[0].role, d.userInfluence[0].roleReason = role.Other, role.NoRule
+	}
+	facts := table().agree(1, march).agree(1, march, withRole("")).agree(1, march, withoutRule).reading()
+
+	if got := facts.List(Strict, time.Time{}, time.Time{}, nextSpring); len(got) != 2 {
+		t.Errorf("the list has %d decisions, want the two with a role", len(got))
+	}
+	if got := facts.PartsByYear(Strict, plans, nextSpring)[2026]; len(got) != 1 || got[0].Decisions != 1 {
+		t.Errorf("the year has the parts %+v, want only the agreement", got)
+	}
+}
+
+func TestPowerOfZeroLowersTheMedian(t *testing.T) {
+	t.Parallel()
+
+	facts := votesOfAQuarter([]userInfluence{{power: 0}, {power: 0.5}, {power: -1}})
+	if got := facts.Reach(Strict, time.Time{}, time.Time{}); got.MedianPower != 0.25 || got.WithPower != 2 || got.WithoutPower != 1 {
+		t.Errorf("Reach = %+v, want a median of 0.25 over two votes, one without power", got)
+	}
+}
+
+func TestBasisSaysWhatTheRecordRestsOn(t *testing.T) {
+	t.Parallel()
+
+	march := in2026(time.March, 5)
+	facts := table().agree(3, march).agree(4, march, byTwoBallots).reading()
+	facts.decisions[0].minutesApprovedAt, facts.decisions[6].minutesApprovedAt = march, march
+
+	basis := facts.PeriodData(Strict, time.Time{}, time.Time{}, nextSpring).Basis()
+	if want := (Vouching{ConfirmedByUsers: 4, InApprovedMinutes: 1, OnNoteTakersWord: 2}); basis.Vouching != want {
+		t.Errorf("vouching = %+v, want %+v", basis.Vouching, want)
+	}
+	if !basis.UsersIncomplete {
+		t.Error("without an attendance list the count of users is exact, want a minimum")
+	}
+}
+
+func TestOnlyAMeetingsEntryGetsMoreTime(t *testing.T) {
+	t.Parallel()
+
+	june := in2026(time.June, 4)
+	for meeting, want := range map[string]time.Time{"g:june": june.AddDate(0, 0, -30), "": june} {
+		if got := earliestTime(&followup.Act{ActRecorded: &eventv1.ActRecorded{InSession: meeting}, At: june}); !got.Equal(want) {
+			t.Errorf("an answer from the meeting %q counts from %v, want %v", meeting, got, want)
+		}
+	}
+}
+
+func TestVoteThatDecidedNothingOverturnsNothing(t *testing.T) {
+	t.Parallel()
+
+	first := &decisionFacts{outcome: eventv1.Outcome_OUTCOME_ADOPTED, closedAt: in2026(time.March, 5)}
+	for outcome, want := range map[eventv1.Outcome]bool{eventv1.Outcome_OUTCOME_REJECTED: true, eventv1.Outcome_OUTCOME_NO_DECISION: false} {
+		second := &decisionFacts{outcome: outcome, openedAt: in2026(time.April, 2)}
+		if _, got := second.rerunFinding([]*decisionFacts{first, second}); got != want {
+			t.Errorf("the second vote is %v: a finding: %t, want %t", outcome, got, want)
+		}
+	}
+}
+
+func TestWritingTheSameRuleAgainIsNoChange(t *testing.T) {
+	t.Parallel()
+
+	for second, want := range map[eventv1.Method][]uint64{eventv1.Method_METHOD_MAJORITY: nil, eventv1.Method_METHOD_CONSENT: {1, 2}} {
+		var charters Charters
+		for i, method := range []eventv1.Method{eventv1.Method_METHOD_MAJORITY, second} {
+			written := &eventv1.CharterWritten{Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: method}}}
+			charters.Note(uint64(i+1), eventv1.NewEvent(timestamppb.New(nextSpring), written))
+		}
+		if got := charters.Changed(nextSpring); !slices.Equal(got, want) {
+			t.Errorf("a majority, and then %v: changes %v, want %v", second, got, want)
 		}
 	}
 }

@@ -187,3 +187,15 @@ func TestSignals_TellVotesMissedInARow(t *testing.T) {
 		t.Errorf("after voting again: signals = %q, want none", got)
 	}
 }
+
+func TestSignals_NewcomerMissedNoInvitation(t *testing.T) {
+	t.Parallel()
+
+	w := newTestWorkspace(t)
+	w.importMinutes(meeting("2026-03-05", "meeting", "u1 u2 p1", discussion(50, 50)))
+	w.importMinutes(meeting("2026-03-12", "meeting", "u1 u2 p1", discussion(50, 50)))
+	w.importMinutes(meeting("2026-03-19", "meeting", "u1 u2 u3 p1", discussion(50, 50)))
+	if got := formatSignals(w.record(), "u3"); len(got) != 0 {
+		t.Errorf("signals = %q, want none", got)
+	}
+}

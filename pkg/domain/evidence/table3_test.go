@@ -309,3 +309,21 @@ func TestAnswerBelongsToItsQuestion(t *testing.T) {
 		t.Error("want decisive, and not yes, as an answer about the role")
 	}
 }
+
+func TestDepartment_HasItsGroupsAreaAndPeriodsTools(t *testing.T) {
+	t.Parallel()
+
+	w := newTestWorkspace(t)
+	minutes := meeting("2026-03-05", "meeting", "u1 p1", vote("i1", "d1", majority, "u1:for p1:for", ""))
+	w.importMinutes(strings.Replace(minutes, "scope: strategic_planning", "scope: area, area: rehabilitation", 1))
+	record := w.record()
+	record.Decisions[0].Decision.Sources = []*eventv1.ConsultedSource{{FromMinutes: true, Session: "focus"}}
+
+	got := record.Department(evidence.Strict, anyTime, anyTime)
+	if !got.Tools || !slices.Equal(got.Areas, []eventv1.Area{eventv1.Area_AREA_REHABILITATION}) {
+		t.Errorf("tools: %t, areas %v; want true and rehabilitation", got.Tools, got.Areas)
+	}
+	if record.Department(evidence.Strict, day("2026-04-01"), anyTime).Tools {
+		t.Error("a focus group of March counts for a later period, want no tools")
+	}
+}

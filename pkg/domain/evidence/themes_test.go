@@ -43,7 +43,7 @@ func TestCompareThemes_MergesAndCounts(t *testing.T) {
 		t.Errorf("agreement before merging = %+v, want 1 of 4", c.Agreement)
 	}
 
-	c := evidence.CompareThemes(texts, one, other, [][2]int{{0, 1}, {7, -1}})
+	c := evidence.CompareThemes(texts, one, other, [][2]int{{0, 1}, {7, 0}, {0, -1}})
 	if c.Same != 3 || c.Cases != 4 || len(c.Texts) != 4 || !c.Texts[2].Differs() {
 		t.Errorf("comparison after merging = %+v, want 3 of 4, with the third text differing", c)
 	}
