@@ -80,6 +80,9 @@ func TestOnlyThoseWhoAgreedCanAnswer(t *testing.T) {
 
 	agreement.When(&commandv1.AnswerAgreement{Participant: "u1"}).Refused("command/malformed")
 	agreement.When(&commandv1.AnswerAgreement{Participant: "u1", Answer: words, Version: 99}).Refused("decision/agreement-changed")
+	agreement.When(&commandv1.AnswerAgreement{Participant: "u1", Answer: words, Version: 1}).Then(&eventv1.AgreementAnswered{Answer: sealed})
+	decidertest.For(t, rules).Given(decidertest.By(importer, posed, charter(byAgreement), open(voter("u1")), closed)).
+		When(answer("u1")).Refused("decision/takes-no-answers")
 	agreement.Given(&eventv1.AgreementAnswersCounted{}).When(answer("u1")).Refused("decision/takes-no-answers")
 	outcomeOf(t, &eventv1.Charter{Rule: simple}).When(answer("u1")).Refused("decision/takes-no-answers")
 }
@@ -102,5 +105,16 @@ func TestDoubtAmongFewIsWarnedOf(t *testing.T) {
 		if got := decision.FewCanDoubt(s, []string{"u1", "u2", "u3", "u4", "u5"}, sameID); got != test.want {
 			t.Errorf("five are signed in, and %s: warned: %t, want %t", name, got, test.want)
 		}
+	}
+}
+
+func TestWhoRewordsAnAgreementCannotConfirmIt(t *testing.T) {
+	t.Parallel()
+
+	s := outcomeOf(t, ownDecision).State()
+	s.LateChanges = make([]decision.LateChange, 1)
+	s.LateChanges[0].By = "p2"
+	if writer, other := s.MayAnswer("p2", sameID), s.MayAnswer("u1", sameID); writer || !other {
+		t.Errorf("its writer may answer: %t, and another member: %t; want false and true", writer, other)
 	}
 }

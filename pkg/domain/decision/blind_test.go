@@ -198,3 +198,14 @@ func TestBlindClose_PublishesPapersWithoutChoices(t *testing.T) {
 	s.When(closeWithBallots(s, withPapers(yes, no, yes)...)).
 		Then(&eventv1.VotingClosed{Outcome: adopted, Box: published(outcomeOnly, 3, nil)})
 }
+
+func TestLockedBoxClosesWithTheMeeting(t *testing.T) {
+	t.Parallel()
+
+	locked := blindVote(t, voters(eleven...), "u1").Given(&eventv1.VotingStopped{})
+	events, err := rules.Decide(locked.State(), closeWithBallots(locked))
+	if err != nil {
+		t.Fatalf("close after the meeting's end: %v", err)
+	}
+	locked.Given(events[0]).When(asParticipant("u2", takePaper("u2"))).Refused("decision/not-open")
+}

@@ -33,3 +33,16 @@ func TestFewCanVote_CountsIdentitiesAndCodes(t *testing.T) {
 		}
 	}
 }
+
+func TestFewCanVote_IgnoresThoseWithoutAVote(t *testing.T) {
+	t.Parallel()
+
+	people := append(voters(eleven[1:]...), voter(eleven[0], recused))
+	vote := given(t, &eventv1.CharterWritten{Charter: boxed(simple)}, &eventv1.VotingOpened{Electors: people, Box: box})
+	if !vote.State().FewCanVote(eleven[:5], sameID) {
+		t.Error("four voters and a recused member have a phone: no warning, want one")
+	}
+	if given(t, charter(simple), open(people...)).State().FewCanVote(nil, sameID) {
+		t.Error("an open vote warns that ballots can be guessed, want no warning")
+	}
+}

@@ -401,3 +401,68 @@ func TestSecretChoiceNeedsFiveOfARequiredSide(t *testing.T) {
 	given(t, written).When(openWithBox(voters(eleven...)...)).Then(&eventv1.VotingOpened{Electors: voters(eleven...), Box: box})
 	given(t, written).When(openWithBox(voters(eleven[1:]...)...)).Refused("decision/secret-small-side")
 }
+
+func TestSecretChoiceHidesANearlyUnanimousFirstPlace(t *testing.T) {
+	t.Parallel()
+
+	satFirst, sunFirst := marks("sat", 1, "sun", 2), marks("sun", 1, "sat", 2)
+	for name, test := range map[string]struct {
+		rule        *eventv1.Rule
+		most, other *eventv1.Selection
+		others      int
+		want        eventv1.Telling
+	}{
+		"all but one rank it first":  {&eventv1.Rule{Method: ranked}, marks("sat", 1), marks("sun", 1), 1, largeMajority},
+		"two rank it second":         {&eventv1.Rule{Method: ranked}, satFirst, sunFirst, 2, allTotals},
+		"all but one give it dots":   {&eventv1.Rule{Method: dots, Dots: 3, Most: 3}, marks("sat", 3), marks("sun", 3), 1, largeMajority},
+		"all but one want none":      {&eventv1.Rule{Method: approval}, marks("none", 1), marks("sun", 1), 1, largeMajority},
+		"all approve of two options": {&eventv1.Rule{Method: approval}, marks("sat", 1, "sun", 1), nil, 0, outcomeOnly},
+	} {
+		written := daysCharter(test.rule)
+		written.Charter.Secret, written.Charter.Boxed = true, true
+		vote := given(t, written, &eventv1.VotingOpened{Electors: voters(eleven...), Box: box})
+
+		var ballots []decision.SecretBallot
+		for i, id := range eleven[:6] {
+			ballots = append(ballots, decision.SecretBallot{Participant: id, Selection: test.most, InPerson: true})
+			if i < test.others {
+				ballots[i].Selection = test.other
+			}
+		}
+		events, err := rules.Decide(vote.State(), closeWithBallots(vote, ballots...))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := events[0].GetVotingClosed().Box; got.Telling != test.want || (len(got.Options) > 0) != (test.want == allTotals) {
+			t.Errorf("%s: published %v, want %v", name, got, test.want)
+		}
+	}
+}
+
+func TestOnlyVotersSecretBallotsAreDrawn(t *testing.T) {
+	t.Parallel()
+
+	people := []*eventv1.Elector{voter("u1"), voter("u2", away), voter("u3", proxyTo("u1")), voter("u4", recused)}
+	vote := given(t, &eventv1.CharterWritten{Charter: boxed(simple)}, &eventv1.VotingOpened{Electors: people, Box: box})
+
+	drawn := vote.State().AnonymizeBallots(secretBallots([]string{"u1", "u2", "u3", "u4"}, yes, yes, yes, no))
+	if !slices.Equal(drawn.TookPart, []string{"u1", "u2", "u3"}) || !slices.Equal(drawn.CameForward, []string{"u2", "u3"}) {
+		t.Errorf("%v took part and %v came forward, want u1 to u3, and u2 and u3", drawn.TookPart, drawn.CameForward)
+	}
+}
+
+func TestOnlyAPersonCastsASecretBallot(t *testing.T) {
+	t.Parallel()
+
+	for _, capacity := range []eventv1.Capacity{eventv1.Capacity_CAPACITY_OPERATOR, eventv1.Capacity_CAPACITY_IMPORT} {
+		secretVote(t, eleven).When(sentAs(capacity, "u1", &commandv1.CastSecretBallot{Participant: "u1", Choice: yes})).Refused("decision/not-your-ballot")
+		blindVote(t, voters(eleven...)).When(sentAs(capacity, "u1", takePaper("u1"))).Refused("decision/not-your-ballot")
+	}
+}
+
+func TestCorrectionKeepsOutcomeOfWithheldTotals(t *testing.T) {
+	t.Parallel()
+
+	counted := secretVote(t, eleven, &eventv1.VotingClosed{Outcome: adopted, Box: &eventv1.BoxOpened{Telling: outcomeOnly}})
+	counted.When(correction(pose, write(simple), openWith(voter("u1")), castFor(ballot("u1", no)), closeVoting)).Refused("decision/secret-as-counted")
+}

@@ -72,3 +72,53 @@ func TestPresetsTellAStandInNoSide(t *testing.T) {
 		t.Errorf("presets = %v, want %v", codes, want)
 	}
 }
+
+func TestOneSideInTheRuleCountsSides(t *testing.T) {
+	t.Parallel()
+
+	users := []string{"user"}
+	for rule, want := range map[*eventv1.Rule]bool{
+		{Constituencies: []*eventv1.ConstituencyRule{{Of: users}}}: true, {Requires: users}: true, {Quorum: &eventv1.Quorum{Count: 3}}: false,
+	} {
+		if got := decision.CountsSides(rule); got != want {
+			t.Errorf("CountsSides(%v) = %t, want %t", rule, got, want)
+		}
+	}
+}
+
+func TestMembersCopyHasOnlyShownSides(t *testing.T) {
+	t.Parallel()
+
+	// u1 shows her side, and u2 does not.
+	withSides := func(hidden string) *decision.State {
+		side := func(e *eventv1.Elector) { e.Constituency = hidden }
+		forU2 := func(e *eventv1.Elector) { e.Proxy = &eventv1.Proxy{To: "u2", Constituency: hidden} }
+		return &decision.State{
+			Phase: decision.Closed, Charter: &eventv1.Charter{Rule: simple},
+			Electors:  []*eventv1.Elector{voter("u1", forU2), voter("u2", side, proxyTo("u1"))},
+			AtOpening: []*eventv1.Elector{voter("u2", side)}, Planned: []*eventv1.Elector{voter("u2", side)},
+			AddedSides:     map[string]decision.Capacity{"u1": {Constituency: "user"}},
+			Secret:         &eventv1.TallyReported{Total: &eventv1.Tally{For: 2}},
+			AnswersCounted: &eventv1.AgreementAnswersCounted{Answers: &eventv1.AgreementAnswers{}},
+			Sources:        []*eventv1.ConsultedSource{{Asked: []*eventv1.ConstituencyCount{{People: 7}}}},
+		}
+	}
+	whole, want := withSides("user"), withSides("")
+	whole.AddedSides["u2"], whole.AnswersCounted.TwoStrictUsers = decision.Capacity{Constituency: "user"}, true
+	whole.Secret.ByConstituency = map[string]*eventv1.Tally{"user": {For: 2}}
+	whole.Sources[0].Asked = []*eventv1.ConstituencyCount{{Constituency: "user", People: 3}, {Constituency: "family", People: 4}}
+	whole.Sources[0].AnsweredBy = whole.Sources[0].Asked
+	whole.Rewrites, want.Rewrites = []decision.Rewrite{{Was: withSides("user")}}, []decision.Rewrite{{Was: withSides("")}}
+	whole.Corrected, want.Corrected = whole.Rewrites, want.Rewrites
+
+	isShown := func(id string) bool { return id == "u1" }
+	if d := decidertest.Differ(want, whole.WithoutSides(isShown)); d != "" {
+		t.Errorf("WithoutSides (-want +got):\n%s", d)
+	}
+
+	// Where only service users vote, the list of planned voters is itself a list of service users.
+	whole.Charter.Electorate = &eventv1.Electorate{Constituencies: []string{"user"}}
+	if got := whole.WithoutSides(isShown).Planned; len(got) > 0 {
+		t.Errorf("planned voters = %v, want none", got)
+	}
+}
