@@ -159,7 +159,7 @@ func TestANewcomerChangesApprovedNotesOnlyByHerFullName(t *testing.T) {
 	approval := time.Date(2027, 3, 4, 0, 0, 0, 0, time.UTC)
 	b := newNotebook()
 	b.write(words("Piazza Rosa, con Paola e Rosa Neri."))
-	b.meeting.Adoption = session.Adoption{At: approval, RecordedAt: approval}
+	b.meeting.Adoption = session.Adoption{At: approval.AddDate(0, 0, -7), RecordedAt: approval}
 	b.join("Paola", approval.Add(-time.Hour))
 	b.join("Rosa Neri", approval.Add(time.Hour))
 
@@ -376,4 +376,23 @@ func TestNumbersRestartAfterABlankLineOrItem(t *testing.T) {
 	if d := cmp.Diff([]string{"1. ", "1. ", "", "2. ", "1. "}, got); d != "" {
 		t.Errorf("Bullets (-want +got):\n%s", d)
 	}
+}
+
+func TestARefusalEndsAtTheNextMembersName(t *testing.T) {
+	b := newNotebook("Mino", "Ada")
+	b.write(words("Mino dorme poco. Ada:"))
+	b.write(words("- la sala"))
+
+	shown := markedtext.ShowNotes(b.notes(), func(person string) markedtext.Privacy {
+		return max(markedtext.Anonymous, minoIsNotQuoted(person))
+	})
+	if got := shown[0].String() + shown[1].String(); got != "[…] […]:- la sala" || shown[0].IsWithheld() {
+		t.Errorf("got %q, wholly withheld: %t; want Ada's sentence and its list", got, shown[0].IsWithheld())
+	}
+}
+
+func TestASmallParticleGoesWithItsSurname(t *testing.T) {
+	b := newNotebook("Eva dos Santos")
+	b.write(words("Parla dos Santos."))
+	b.expect(t, markedtext.Anonymous, "Parla […].")
 }

@@ -51,3 +51,10 @@ func TestAGapJudgesTheWordsBeforeIt(t *testing.T) {
 		}
 	}
 }
+
+func TestAShownSurnameIsNoTitleOfTheNext(t *testing.T) {
+	got := written("Con Dottore=a Bassi=b").Hide(func(name Run) bool { return name.Typed == "Bassi" }).String()
+	if want := "Con Dottore […]"; got != want {
+		t.Errorf("Hide = %q, want %q", got, want)
+	}
+}

@@ -1,6 +1,7 @@
 package sideroles
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -27,5 +28,15 @@ func TestOf_GivesMembersSidesButNoPerson(t *testing.T) {
 		if d := cmp.Diff(want, got); d != "" {
 			t.Errorf("the group is public: %v (-want +got):\n%s", isPublicGroup, d)
 		}
+	}
+}
+
+func TestOf_GoesByWhoAttended(t *testing.T) {
+	t.Parallel()
+
+	meeting := meetingOf(seats("user", true, false))
+	roles := Of(role.NewCase(&decision.State{Phase: decision.Closed}, nil, meeting, time.Time{}), meeting, true)
+	if slices.ContainsFunc(roles, func(side Role) bool { return side.IsPublic }) {
+		t.Errorf("one of two service users came: roles = %+v, want none public", roles)
 	}
 }

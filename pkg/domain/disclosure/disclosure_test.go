@@ -219,6 +219,9 @@ func TestHiddenCellsCannotBeComputedFromMargins(t *testing.T) {
 	// Draws rarely give a table in which a cell can be computed although its whole row and column are hidden.
 	expectProtected(t, [][]int{{0, 6, 0}, {3, 9, 3}, {0, 3, 0}})
 	expectProtected(t, [][]int{{1, 0, 0}, {9, 0, 0}, {6, 0, 6}})
+
+	// Here one further hidden cell is not enough.
+	expectProtected(t, [][]int{{0, 0, 9}, {0, 6, 9}, {0, 0, 9}})
 }
 
 func expectProtected(t rapid.TB, counts [][]int) {

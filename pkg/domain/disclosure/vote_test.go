@@ -175,3 +175,12 @@ func TestIsSimpleMajority_HasNoOtherCondition(t *testing.T) {
 		}
 	}
 }
+
+func TestFigures_AppliesItsOneThreshold(t *testing.T) {
+	t.Parallel()
+
+	vote := voteOf(tally{For: 2, Against: 1}, tally{For: 2, Against: 1}, 0)
+	if at6, at7 := vote.Figures(6).Tally, vote.Figures(7).Tally; at6 == nil || at7 != nil {
+		t.Errorf("six ballots give %v under 6 and %v under 7, want totals only under 6", at6, at7)
+	}
+}
