@@ -187,3 +187,33 @@ func TestOldRecordsKeepReplacedBallots(t *testing.T) {
 	}
 	wantOrigin(t, log, "u1", enteredOrigin)
 }
+
+func TestOnlyHerOwnSignInVouchesForABallot(t *testing.T) {
+	t.Parallel()
+
+	const own = eventv1.BallotOrigin_BALLOT_ORIGIN_OWN
+	for name, test := range map[string]struct {
+		ballot decision.Ballot
+		want   bool
+	}{
+		"her own":              {decision.Ballot{Origin: own, Signed: true}, true},
+		"she confirmed it":     {decision.Ballot{Origin: eventv1.BallotOrigin_BALLOT_ORIGIN_CONFIRMED, Signed: true}, true},
+		"with a card":          {decision.Ballot{Origin: own, Signed: true, ByCard: true}, false},
+		"by her proxy":         {decision.Ballot{Origin: eventv1.BallotOrigin_BALLOT_ORIGIN_PROXY, Signed: true}, false},
+		"a file calls it hers": {decision.Ballot{Origin: own}, false},
+	} {
+		vote := &decision.State{Ballots: map[string]decision.Ballot{"u1": test.ballot}}
+		if got := vote.VotedInPerson("u1"); got != test.want {
+			t.Errorf("%s: VotedInPerson = %t, want %t", name, got, test.want)
+		}
+	}
+}
+
+func TestChangingHerMindRefutesNoEntry(t *testing.T) {
+	t.Parallel()
+
+	s := given(t, charter(simple), open(voter("u1")), ownCommit("u1", yes), ownCommit("u1", no)).State()
+	if s.Ballots["u1"].Refuted {
+		t.Error("her second ballot counts as refuting an entered one, want no such mark")
+	}
+}

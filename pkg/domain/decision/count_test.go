@@ -235,3 +235,15 @@ func TestOnlyALeaverWhoVotedCountsAsPresent(t *testing.T) {
 		t.Errorf("two of four, after one abstained and left: %v, %v; want a rejection", events, err)
 	}
 }
+
+func TestTieOfOneSideIsNoneIfAnotherSaysNo(t *testing.T) {
+	t.Parallel()
+
+	double := &eventv1.Rule{Method: constituencies, Constituencies: []*eventv1.ConstituencyRule{{Of: []string{"user"}}, {Of: []string{"professional"}}}}
+	for staff, want := range map[eventv1.Choice]bool{yes: true, no: false} {
+		s := given(t, charter(double), open(voters("u1", "u2", "p1")...), ballot("u1", yes), ballot("u2", no), ballot("p1", staff), closed).State()
+		if got := s.Count().Tie; got != want {
+			t.Errorf("users are tied, and the staff votes %v: a tie: %t, want %t", staff, got, want)
+		}
+	}
+}

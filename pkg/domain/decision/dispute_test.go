@@ -142,3 +142,11 @@ func TestOldDisputesStaySettled(t *testing.T) {
 		t.Errorf("Settled = %+v, want the dispute of u1, settled by p1 in c5", s.Settled)
 	}
 }
+
+func TestFileEndsOnlyADisputeFromAFile(t *testing.T) {
+	t.Parallel()
+
+	byFile := decidertest.Asked(importer, withdraw)
+	given(t, open(), closed, decidertest.By(importer, contested)).When(byFile).Then(disputeWithdrawn)
+	given(t, open(), closed, decidertest.By(participantActor("u1"), contested)).When(byFile).Refused("decision/not-your-dispute")
+}

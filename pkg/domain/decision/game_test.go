@@ -203,3 +203,14 @@ func TestAmong_CountsOthersOnlyAsMembers(t *testing.T) {
 		}
 	}, nil)
 }
+
+func TestSilentVotersStayInAMajorityOfThePresent(t *testing.T) {
+	t.Parallel()
+
+	for base, want := range map[eventv1.Base]int{cast: 1, present: 2} {
+		poll := decision.NewPoll(&eventv1.Rule{Method: majority, Base: base}, []*eventv1.Elector{voter("u1"), voter("u2"), voter("u3", away)})
+		if got := len(poll.RestrictedTo(func(i int) bool { return i == 0 }).Voters); got != want {
+			t.Errorf("one of two present voted, under %v: %d count, want %d", base, got, want)
+		}
+	}
+}

@@ -2,6 +2,7 @@ package decision_test
 
 import (
 	"testing"
+	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
@@ -153,4 +154,13 @@ func TestOwnProxyLapsesIfItsHolderCannotVote(t *testing.T) {
 			given(t, plannedCharter(voter("p1"), holder, giver)).When(asFacilitator(openWith())).Then(open(voter("p1"), holder, voter("u2", away)))
 		})
 	}
+}
+
+func TestProxyStaysOnceTheDeadlineHasPassed(t *testing.T) {
+	t.Parallel()
+
+	ended := &eventv1.VotingOpened{
+		Electors: []*eventv1.Elector{voter("u1", away, proxyTo("u2")), voter("u2")}, ClosesAt: timestamppb.New(decidertest.Now.Add(-time.Hour)),
+	}
+	given(t, charter(simple), ended).When(asParticipant("u1", &commandv1.TakeBackProxy{Participant: "u1"})).Refused("decision/too-late")
 }

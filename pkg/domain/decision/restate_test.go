@@ -199,3 +199,13 @@ func TestOnlyTheAddresseeCorrectsAReportedAnswer(t *testing.T) {
 	answered.When(asFacilitator(&commandv1.AnswerConfirmation{Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_NO, Reason: words})).
 		Refused("decision/already-answered")
 }
+
+func TestCorrectionGivesAListenerNoSay(t *testing.T) {
+	t.Parallel()
+
+	n := newNotebook(t).agree(&commandv1.RecordAgreement{LastWord: byGroup, WithoutSay: []string{"u2"}}).
+		agree(&commandv1.RecordAgreement{Corrects: true, LastWord: asAdvice})
+	if got := n.ElectorOf("u2").Standing; got != informed {
+		t.Errorf("her standing is %v, want informed", got)
+	}
+}

@@ -5,6 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/decision"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -85,4 +86,13 @@ func TestSecondQuorumMayNeverNeedMorePeople(t *testing.T) {
 			t.Errorf("%s is lower: %t, want %t", name, got, test.isLower)
 		}
 	}
+}
+
+func TestLostVoteGetsNoSecondCall(t *testing.T) {
+	t.Parallel()
+
+	rule := &eventv1.Rule{Method: majority, Quorum: halfOfAll, SecondCall: &eventv1.SecondCall{}}
+	lost := given(t, charter(rule), open(voter("u1")), closedWith(rejected, 0, 0, 1)).State()
+	_, err := lost.SecondCharter(nil, decidertest.Now)
+	decidertest.Answer{T: t, Err: err}.Refused("decision/no-second-call")
 }

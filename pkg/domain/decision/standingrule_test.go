@@ -1,6 +1,7 @@
 package decision_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -59,5 +60,33 @@ func TestLedgerBuildsRuleAndElectorate(t *testing.T) {
 	_, err := openUnderStandingRule(t, double, "p1", "p2")
 	if got, want := decider.CodeOf(err), "decision/constituency-without-voters"; got != want {
 		t.Errorf("double majority without users is refused with %q, want %q", got, want)
+	}
+}
+
+func TestUsualRuleNeverReplacesAStatedOne(t *testing.T) {
+	t.Parallel()
+
+	room := decision.Room{StandingRule: func(time.Time) *decision.StandingRule { return &decision.StandingRule{Rule: simple} }}
+	for stated, isApplied := range map[*eventv1.Rule]bool{nil: true, byConsent: false} {
+		past := decidertest.For(t, rules).Given(decidertest.By(importer, posed, charter(stated), open(voters("u1", "u2")...), ballot("u1", yes), closed))
+		if got := past.State().DefaultRuleEvent(room); (got != nil) != isApplied {
+			t.Errorf("the minutes state %v: got %v, want the usual rule: %t", stated, got, isApplied)
+		}
+	}
+}
+
+func TestUsualRuleLeavesListedAdvisersWithoutAVote(t *testing.T) {
+	t.Parallel()
+
+	room := newRoom(1, "u1", "u2")
+	room.StandingRule = func(time.Time) *decision.StandingRule { return &decision.StandingRule{Rule: simple} }
+	adviser := voter("u1", withStanding(consulted))
+
+	events, err := decision.DecideIn(given(t, charterFor(ruleHere, nil)).State(), asFacilitator(openWith(adviser)), room, decidertest.Now)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := events[1].GetVotingOpened().Electors; !slices.ContainsFunc(got, func(e *eventv1.Elector) bool { return proto.Equal(e, adviser) }) {
+		t.Errorf("electors = %v, want u1 as an adviser", got)
 	}
 }
