@@ -203,7 +203,9 @@ func TestLockedBoxClosesWithTheMeeting(t *testing.T) {
 	t.Parallel()
 
 	locked := blindVote(t, voters(eleven...), "u1").Given(&eventv1.VotingStopped{})
-	events, err := rules.Decide(locked.State(), closeWithBallots(locked))
+	closing := closeWithBallots(locked)
+	closing.Actor = facilitatorActor
+	events, err := rules.Decide(locked.State(), closing)
 	if err != nil {
 		t.Fatalf("close after the meeting's end: %v", err)
 	}

@@ -466,3 +466,37 @@ func TestCorrectionKeepsOutcomeOfWithheldTotals(t *testing.T) {
 	counted := secretVote(t, eleven, &eventv1.VotingClosed{Outcome: adopted, Box: &eventv1.BoxOpened{Telling: outcomeOnly}})
 	counted.When(correction(pose, write(simple), openWith(voter("u1")), castFor(ballot("u1", no)), closeVoting)).Refused("decision/secret-as-counted")
 }
+
+func TestAbsentVoterCastsHerOwnSecretBallot(t *testing.T) {
+	t.Parallel()
+
+	people := append(voters(eleven[:5]...), voter("u1", away, proxyTo("u2")), voter("u2", away))
+	vote := given(t, &eventv1.CharterWritten{Charter: boxed(simple)}, &eventv1.VotingOpened{Electors: people, Box: box})
+	forU1 := &commandv1.CastSecretBallot{Participant: "u1", Choice: yes}
+	vote.When(asParticipant("u1", forU1)).Then()
+	if _, err := rules.Decide(vote.State(), asParticipant("u2", forU1)); err == nil {
+		t.Error("a proxy who is away has cast a ballot, want a refusal")
+	}
+}
+
+func TestLargeMajorityIsSaidOnlyOfTheOutcome(t *testing.T) {
+	t.Parallel()
+
+	absolute := &eventv1.Rule{Method: majority, Base: members}
+	vote := given(t, &eventv1.CharterWritten{Charter: onSlips(absolute)}, open(voters(eleven...)...))
+	vote.When(closeWithSlips(5, 0, 0, eleven[:5]...)).
+		Then(&eventv1.VotingClosed{Outcome: rejected, Box: &eventv1.BoxOpened{Telling: outcomeOnly, TookPart: eleven[:5], Slips: 5}})
+}
+
+func TestLeaverCountsAsPresentOnlyWithASlip(t *testing.T) {
+	t.Parallel()
+
+	ofPresent := &eventv1.Rule{Method: majority, Base: present}
+	vote := given(t, &eventv1.CharterWritten{Charter: onSlips(ofPresent)}, open(voters(eleven[:10]...)...), leftAt(eleven[9], 1))
+	for slips, want := range map[uint32]eventv1.Outcome{9: adopted, 10: rejected} {
+		events, err := rules.Decide(vote.State(), decidertest.Command(closeWithSlips(5, slips-5, 0, eleven[:slips]...)))
+		if err != nil || events[0].GetVotingClosed().Outcome != want {
+			t.Errorf("five of %d slips: %v, %v; want %v", slips, events, err, want)
+		}
+	}
+}

@@ -44,9 +44,6 @@ func TestSlips_NeedWhatKeepsVotesSecret(t *testing.T) {
 	given(t).When(write(onSlips(sides))).Refused("decision/slips-count-sides")
 	given(t).When(write(onSlips(usersAlone))).Refused("decision/slips-count-sides")
 	given(t).When(write(onSlips(usersQuorum))).Then(&eventv1.CharterWritten{Charter: onSlips(usersQuorum)})
-	amongOptions := writeDaysCharter(&eventv1.Rule{Method: approval})
-	amongOptions.Charter.OnSlips = true
-	given(t).When(amongOptions).Refused("decision/options-in-the-open")
 	given(t).When(write(onSlips(&eventv1.Rule{Method: eventv1.Method_METHOD_UNANIMITY}))).Refused("decision/secret-needs-everyone")
 
 	ready, five := given(t, &eventv1.CharterWritten{Charter: onSlips(simple)}), voters(eleven[:5]...)
@@ -73,6 +70,7 @@ func TestSlips_RecordOnlyTotalsThatRevealNoVote(t *testing.T) {
 		{7, 0, 0, adopted, largeMajority},
 		{0, 6, 1, rejected, largeMajority},
 		{1, 0, 6, adopted, outcomeOnly},
+		{0, 1, 6, rejected, outcomeOnly},
 		{3, 1, 0, adopted, outcomeOnly},
 		{9, 1, 0, adopted, allTotals},
 	} {

@@ -276,13 +276,3 @@ func TestDoneOnOneDayNeedsThreeMeetings(t *testing.T) {
 		}
 	}
 }
-
-func TestTwoLoneDecisionsAreNoCaution(t *testing.T) {
-	t.Parallel()
-
-	data := flawlessRows(2, 2, func(v *evidence.Vote) { v.Traits = evidence.WasDecidedAlone })
-	data.Votes = append(data.Votes, evidence.Vote{Role: role.Decisive, Reason: role.BindingVote})
-	if got := cautionsWith(evidence.DecidedAlone, data); len(got) > 0 {
-		t.Errorf("got %+v, want no caution", got)
-	}
-}

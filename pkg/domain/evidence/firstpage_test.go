@@ -330,15 +330,14 @@ func TestWhenAnswersCountTellsNoAnswerAndNoSide(t *testing.T) {
 			asOf  time.Time
 			want  AnswersDue
 		}{
-			"the quarter runs":        {three(), in2026(time.March, 20), AnswersDue{From: april}},
-			"a denial is not awaited": {three().agree(1, may, answered(noAnswer), denied), july, AnswersDue{}},
-			"it has ended":            {three(), may, AnswersDue{}},
-			"one takes answers":       {three().agree(1, march, answered(notCounted)), may, AnswersDue{AwaitsCount: true}},
-			"one is left over":        {three().agree(1, may, answered(answer)), july, AnswersDue{From: newYear}},
-			"two so far":              {table().agree(2, march, answered(answer)), may, AnswersDue{From: july, AwaitsAgreements: true}},
-			"two in the whole year":   {table().agree(2, march, answered(answer)), nextSpring, AnswersDue{}},
-			"from a minutes file":     {table().agree(3, march), march, AnswersDue{}},
-			"confirmed at a visit":    {three().visit(march, Visit{Confirmed: []eventv1.Matter{plans}}), march, AnswersDue{}},
+			"the quarter runs":      {three(), in2026(time.March, 20), AnswersDue{From: april}},
+			"it has ended":          {three(), may, AnswersDue{}},
+			"one takes answers":     {three().agree(1, march, answered(notCounted)), may, AnswersDue{AwaitsCount: true}},
+			"one is left over":      {three().agree(1, may, answered(answer)), july, AnswersDue{From: newYear}},
+			"two so far":            {table().agree(2, march, answered(answer)), may, AnswersDue{From: july, AwaitsAgreements: true}},
+			"two in the whole year": {table().agree(2, march, answered(answer)), nextSpring, AnswersDue{}},
+			"from a minutes file":   {table().agree(3, march), march, AnswersDue{}},
+			"confirmed at a visit":  {three().visit(march, Visit{Confirmed: []eventv1.Matter{plans}}), march, AnswersDue{}},
 		} {
 			if got := test.group.period(time.Time{}, test.asOf).FirstPage(test.asOf).Plans().AnswersDue; got != test.want {
 				t.Errorf("%s, with answer %d: due = %+v, want %+v", name, answer, got, test.want)

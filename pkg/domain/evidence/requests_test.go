@@ -58,8 +58,8 @@ func TestTimelyEndOfARequestIsNoFinding(t *testing.T) {
 	for name, settle := range map[string]func(liveItem){
 		"called off before it had to be sent": func(i liveItem) { i.advise(); i.callOff("2026-01-10", "") },
 		"the management answers once": func(i liveItem) {
-			i.send()
-			i.w.actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_OPERATOR}
+			i.agree(&commandv1.RecordAgreement{LastWord: eventv1.LastWord_LAST_WORD_MANAGEMENT, Confirmer: "p1"})
+			i.w.actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT, Participant: "p1"}
 			i.on("2026-01-10", &commandv1.AnswerConfirmation{Workspace: "dsm", Decision: i.decision, Step: yes})
 			i.w.actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
 		},

@@ -204,7 +204,8 @@ func TestOutcomeThatWasNotAdoptedIsNotInForce(t *testing.T) {
 	for method, want := range map[eventv1.Method]fate{eventv1.Method_METHOD_MAJORITY: fateFailed, eventv1.Method_METHOD_ELSEWHERE: fateOutside} {
 		vote := &decision.State{
 			Phase: decision.Closed, Outcome: eventv1.Outcome_OUTCOME_REJECTED,
-			Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: method}, Followed: eventv1.Followed_FOLLOWED_YES},
+			Electors: []*eventv1.Elector{{Standing: eventv1.Standing_STANDING_CONSULTED}},
+			Charter:  &eventv1.Charter{Rule: &eventv1.Rule{Method: method}, Followed: eventv1.Followed_FOLLOWED_YES},
 		}
 		if got := fateOf(vote); got != want {
 			t.Errorf("rejected under %v: fate %d, want %d", method, got, want)
@@ -288,6 +289,32 @@ func TestWritingTheSameRuleAgainIsNoChange(t *testing.T) {
 		}
 		if got := charters.Changed(nextSpring); !slices.Equal(got, want) {
 			t.Errorf("a majority, and then %v: changes %v, want %v", second, got, want)
+		}
+	}
+}
+
+func TestSecondCallIsNoRepeatedVote(t *testing.T) {
+	t.Parallel()
+
+	for call, want := range map[uint32]bool{0: true, decision.SecondCall: false} {
+		vote, _ := openVote("y", "y")
+		vote.Phase, vote.Repeats, vote.Charter.Rule.Call = decision.Closed, "g:s:first", call
+		c := role.NewCase(vote, nil, nil, nextSpring)
+
+		findings := OfDecision(&aggregate.Aggregate{Decision: vote}, nil, nil, c, role.Judge(c), RecentChanges{}).decision.findings
+		if got := slices.ContainsFunc(findings, func(f Finding) bool { return f.Code == VoteRepeated }); got != want {
+			t.Errorf("call %d: findings %+v, want a repeated vote: %t", call, findings, want)
+		}
+	}
+}
+
+func TestPeersCountWhereUsersOnlyAdvised(t *testing.T) {
+	t.Parallel()
+
+	for usersRole, want := range map[role.Role]int{role.Consultative: 1, role.Decisive: 0} {
+		var got PeersDecided
+		if got.add(&Vote{Role: usersRole, peers: peerFacts{decided: true}}); got.All != want {
+			t.Errorf("users were %s: peers alone decided %d times, want %d", usersRole, got.All, want)
 		}
 	}
 }
