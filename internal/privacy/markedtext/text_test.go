@@ -52,7 +52,7 @@ func TestAGapJudgesTheWordsBeforeIt(t *testing.T) {
 	}
 }
 
-func TestAShownSurnameIsNoTitleOfTheNext(t *testing.T) {
+func TestShownSurnameIsNoTitleOfTheNext(t *testing.T) {
 	got := written("Con Dottore=a Bassi=b").Hide(func(name Run) bool { return name.Typed == "Bassi" }).String()
 	if want := "Con Dottore […]"; got != want {
 		t.Errorf("Hide = %q, want %q", got, want)

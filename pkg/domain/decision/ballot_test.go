@@ -188,7 +188,7 @@ func TestOldRecordsKeepReplacedBallots(t *testing.T) {
 	wantOrigin(t, log, "u1", enteredOrigin)
 }
 
-func TestOnlyHerOwnSignInVouchesForABallot(t *testing.T) {
+func TestOnlyHerOwnSignInVouchesForBallots(t *testing.T) {
 	t.Parallel()
 
 	const own = eventv1.BallotOrigin_BALLOT_ORIGIN_OWN

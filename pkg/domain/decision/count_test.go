@@ -236,7 +236,7 @@ func TestOnlyALeaverWhoVotedCountsAsPresent(t *testing.T) {
 	}
 }
 
-func TestTieOfOneSideIsNoneIfAnotherSaysNo(t *testing.T) {
+func TestOneSidesNoOutweighsAnothersTie(t *testing.T) {
 	t.Parallel()
 
 	double := &eventv1.Rule{Method: constituencies, Constituencies: []*eventv1.ConstituencyRule{{Of: []string{"user"}}, {Of: []string{"professional"}}}}

@@ -204,7 +204,7 @@ func TestAmong_CountsOthersOnlyAsMembers(t *testing.T) {
 	}, nil)
 }
 
-func TestSilentVotersStayInAMajorityOfThePresent(t *testing.T) {
+func TestMajorityOfThePresentKeepsSilentVoters(t *testing.T) {
 	t.Parallel()
 
 	for base, want := range map[eventv1.Base]int{cast: 1, present: 2} {

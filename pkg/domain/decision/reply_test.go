@@ -17,7 +17,7 @@ func askedOfManagement(t *testing.T, later ...proto.Message) decidertest.Scenari
 	return outcomeOf(t, &eventv1.Charter{Rule: byAgreement, OnlyAdvises: true, Confirmer: "d1"}, later...)
 }
 
-func TestReasonOfAnOlderProgramStaysInTheGroup(t *testing.T) {
+func TestOlderProgramsReasonStaysInTheGroup(t *testing.T) {
 	t.Parallel()
 
 	for step, want := range map[eventv1.FollowUpStep]bool{0: false, eventv1.FollowUpStep_FOLLOW_UP_STEP_NO: true} {

@@ -225,7 +225,7 @@ func TestDirectionNeedsThreeDecisionsInEachHalf(t *testing.T) {
 	}
 }
 
-func TestDoneOnOneDayNeedsMoreThanTwoThirds(t *testing.T) {
+func TestDoneOnOneDayNeedsOverTwoThirds(t *testing.T) {
 	t.Parallel()
 
 	checkLimit(t, evidence.NotSeen, twoThirds+1, manyCases, func(part, whole int) evidence.PeriodData {

@@ -14,7 +14,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-func TestWhoCameWithoutASideMayBeAUser(t *testing.T) {
+func TestAttendeeWithoutSideMayBeAUser(t *testing.T) {
 	t.Parallel()
 
 	staff := session.Seat{Participant: "p1", Capacity: decision.Capacity{Constituency: "professional"}}

@@ -11,7 +11,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-func TestEachRequestIsCountedByWhatCameOfIt(t *testing.T) {
+func TestRequestsAreCountedByWhatFollowed(t *testing.T) {
 	t.Parallel()
 
 	type counts = evidence.RequestCounts

@@ -198,7 +198,7 @@ func TestConfirmedBallotIsNotEnteredByStaff(t *testing.T) {
 	}
 }
 
-func TestOutcomeThatWasNotAdoptedIsNotInForce(t *testing.T) {
+func TestRejectedOutcomeIsNotInForce(t *testing.T) {
 	t.Parallel()
 
 	for method, want := range map[eventv1.Method]fate{eventv1.Method_METHOD_MAJORITY: fateFailed, eventv1.Method_METHOD_ELSEWHERE: fateOutside} {

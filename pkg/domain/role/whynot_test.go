@@ -177,7 +177,7 @@ func TestObstacles_RuleAlsoGivesAnOutcome(t *testing.T) {
 	}
 }
 
-func TestObstacles_AChoiceWithoutRuleGetsOneForOptions(t *testing.T) {
+func TestObstacles_AChoiceGetsARuleForOptions(t *testing.T) {
 	t.Parallel()
 
 	// Under a majority, her vote could never matter. Under approval, it can break a tie.
