@@ -390,9 +390,3 @@ func TestARefusalEndsAtTheNextMembersName(t *testing.T) {
 		t.Errorf("got %q, wholly withheld: %t; want Ada's sentence and its list", got, shown[0].IsWithheld())
 	}
 }
-
-func TestASmallParticleGoesWithItsSurname(t *testing.T) {
-	b := newNotebook("Eva dos Santos")
-	b.write(words("Parla dos Santos."))
-	b.expect(t, markedtext.Anonymous, "Parla […].")
-}

@@ -203,11 +203,8 @@ func TestLockedBoxClosesWithTheMeeting(t *testing.T) {
 	t.Parallel()
 
 	locked := blindVote(t, voters(eleven...), "u1").Given(&eventv1.VotingStopped{})
-	closing := closeWithBallots(locked)
-	closing.Actor = facilitatorActor
-	events, err := rules.Decide(locked.State(), closing)
-	if err != nil {
-		t.Fatalf("close after the meeting's end: %v", err)
-	}
-	locked.Given(events[0]).When(asParticipant("u2", takePaper("u2"))).Refused("decision/not-open")
+	locked.When(asFacilitator(closeVoting)).Refused("decision/box-closed") // the ballots service takes the close from here
+
+	counted := locked.Given(&eventv1.VotingClosed{Outcome: undecided, Box: &eventv1.BoxOpened{}})
+	counted.When(asParticipant("u2", takePaper("u2"))).Refused("decision/not-open")
 }

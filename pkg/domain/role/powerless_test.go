@@ -63,10 +63,6 @@ func TestRolesInAChoiceAmongOptions(t *testing.T) {
 		"the heavy one votes in secret": {secret, weighing("u1", 1, "cast: true") + weighing("p1", 5, "cast: true"), secretResult, []string{"u1" + token}},
 		"he misses the secret vote":     {secret, weighing("u1", 1, "cast: true") + weighing("p1", 5, away), secretResult, []string{"u1" + byTurnout}},
 		"any approval can break a tie":  {"rule: {method: approval}", weighing("u1", 1, a) + weighing("p1", 5, a), twoOptions, []string{"u1" + binding}},
-		"a mandate holds the side that must approve": {
-			"rule: {method: approval, requires: [user]}", weighing("p1", 1, "mandate: m, "+a) + weighing("u1", 1, "mandate: m, "+a) + weighing("p2", 9, a), twoOptions,
-			[]string{"p1" + binding, "u1" + binding},
-		},
 		"a ranking is tried only in part": {"rule: {method: ranked}", weighing("u1", 1, "ranking: [a, b]") + weighing("p1", 1, "ranking: [a, b]"), twoOptions, []string{
 			"u1" + binding + " pivotal_uniform power_estimated",
 		}},

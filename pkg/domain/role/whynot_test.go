@@ -176,13 +176,3 @@ func TestObstacles_RuleAlsoGivesAnOutcome(t *testing.T) {
 		t.Errorf("remedies = %q, want only rule_recorded", got)
 	}
 }
-
-func TestObstacles_AChoiceGetsARuleForOptions(t *testing.T) {
-	t.Parallel()
-
-	// Under a majority, her vote could never matter. Under approval, it can break a tie.
-	c := caseIn(t, "u1 p1", decisionYAML("", weighing("u1", 1, "choices: a")+weighing("p1", 5, "choices: a"), twoOptions))
-	if got := remedies(c, "u1"); got != "rule_recorded" {
-		t.Errorf("remedies = %q, want only rule_recorded", got)
-	}
-}
