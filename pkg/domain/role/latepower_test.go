@@ -103,3 +103,45 @@ func TestEqualVotersHavePowerAtOnce(t *testing.T) {
 		}
 	}
 }
+
+// This test is not parallel, so that TestExpensivePowerFollowsLater finds its figures in the cache.
+func TestGroupsGetTheirPowerBeforeSinglePeople(t *testing.T) {
+	// Each estimate takes 5.2 million steps, so the second person exceeds the 10 million that single people get.
+	c := rankedVote(41, 4)
+	c.Hurried = true
+
+	people := 0
+	for _, j := range role.Judge(c) {
+		switch isLater := slices.Contains(j.Flags, role.PowerLater); {
+		case isLater == (j.Power != nil), isLater && role.IsGroup(j.Who):
+			t.Errorf("%s has the power %v and the flags %v, want a figure, or power_later for a person", j.Who, j.Power, j.Flags)
+		case !isLater && !role.IsGroup(j.Who):
+			people++
+		}
+	}
+	if people < 1 || people > 2 {
+		t.Errorf("%d people have their figure at once, want one or two", people)
+	}
+
+	preview, err := role.PreviewPower(c.Decision.Charter.Rule, c.Decision.Electors)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if users := findGroup(t, preview, role.StrictUsers); users.Index.Banzhaf == nil {
+		t.Error("the preview has no power of the users, want it before that of single people")
+	}
+}
+
+func TestLongRankingPostponesPeopleAndWeakensNoSide(t *testing.T) {
+	t.Parallel()
+
+	c := rankedVote(30, 20)
+	c.Hurried = true
+
+	if j, _ := role.JudgeOf(c, "p-00000000"); !slices.Contains(j.Flags, role.PowerLater) {
+		t.Errorf("a person has the flags %v, want power_later", j.Flags)
+	}
+	if j, _ := role.JudgeOf(c, role.StrictUsers); slices.Contains(j.Flags, role.Weak) {
+		t.Errorf("a third of the votes has the power %v, want it not called weak", j.Power)
+	}
+}

@@ -61,8 +61,15 @@ func TestRolesInAChoiceAmongOptions(t *testing.T) {
 			"u1" + token, "p2" + byTurnout,
 		}},
 		"the heavy one votes in secret": {secret, weighing("u1", 1, "cast: true") + weighing("p1", 5, "cast: true"), secretResult, []string{"u1" + token}},
-		"he misses the secret vote":     {secret, weighing("u1", 1, "cast: true") + weighing("p1", 5, away), secretResult, []string{"u1" + byTurnout}},
-		"any approval can break a tie":  {"rule: {method: approval}", weighing("u1", 1, a) + weighing("p1", 5, a), twoOptions, []string{"u1" + binding}},
+		"an absent voter of her weight gives her no power": {oneOption, weighing("f1", 2, away) + weighing("u1", 2, a) + weighing("p2", 3, a) + weighing("p1", 9, away), twoOptions, []string{
+			"u1" + token,
+		}},
+		"he misses the secret vote": {secret, weighing("u1", 1, "cast: true") + weighing("p1", 5, away), secretResult, []string{"u1" + byTurnout}},
+		"she only objects, and the heavy one is away": {
+			oneOption, weighing("u1", 1, "present: true") + weighing("p2", 1, a) + weighing("p1", 5, away),
+			twoOptions + acts("kind: objection_raised, objector: u1"), []string{"u1" + byTurnout},
+		},
+		"any approval can break a tie": {"rule: {method: approval}", weighing("u1", 1, a) + weighing("p1", 5, a), twoOptions, []string{"u1" + binding}},
 		"a ranking is tried only in part": {"rule: {method: ranked}", weighing("u1", 1, "ranking: [a, b]") + weighing("p1", 1, "ranking: [a, b]"), twoOptions, []string{
 			"u1" + binding + " pivotal_uniform power_estimated",
 		}},

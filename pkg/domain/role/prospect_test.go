@@ -250,3 +250,25 @@ func TestLookAhead_AdvisersExcuseNoWrongRule(t *testing.T) {
 		t.Errorf("got %+v for a quorum that no one can meet, want a refusal", p)
 	}
 }
+
+func TestLookAhead_ProposesOnlyRulesThatCanOpen(t *testing.T) {
+	t.Parallel()
+
+	for name, change := range map[string]func(*eventv1.Elector){
+		"a voter has no side":          func(e *eventv1.Elector) { e.Constituency = "" },
+		"the only relative is recused": func(e *eventv1.Elector) { e.Constituency, e.Recused = role.Family, true },
+	} {
+		electors := electorsWith(eventv1.Standing_STANDING_BINDING_VOTE, 1, 4)
+		change(electors[4])
+		p, err := role.PreviewPower(simpleMajority, electors)
+		if err != nil || len(p.Alternatives) == 0 {
+			t.Fatalf("%s: got %+v and %v, want alternatives", name, p, err)
+		}
+
+		for _, a := range p.Alternatives {
+			if err := decision.CheckRule(a.Rule, electors); err != nil {
+				t.Errorf("%s: %s is proposed, but its vote would not open: %v", name, a.Kind, err)
+			}
+		}
+	}
+}

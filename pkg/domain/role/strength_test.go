@@ -6,8 +6,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/minutes"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 func partyStrength(t *testing.T, c *role.Case, who string) role.Strength {
@@ -286,5 +288,38 @@ func TestStrength_CountsHerOwnAdviceAndItsAnswers(t *testing.T) {
 	c.Replies[2].Session = "csm:another"
 	if got := partyStrength(t, c, "u1").AdviceAnswered; got != 0 {
 		t.Errorf("a reply to the same number of another meeting gives %d answers, want 0", got)
+	}
+}
+
+func TestStrength_HerLastBallotReplacesHerObjection(t *testing.T) {
+	t.Parallel()
+
+	c := caseIn(t, "u1 p1", decisionYAML("rule: {method: consent}", vote("against", "u1")+vote("for", "p1"),
+		acts("kind: objection_dismissed, objector: u1, by: p1")))
+	c.Decision.Ballots["u1"] = decision.Ballot{Choice: eventv1.Choice_CHOICE_ABSTAIN, Acts: len(c.Decision.Acts)}
+	if got := c.Success(partyOf(c, "u1")); got != "" {
+		t.Errorf("success after she stood aside = %q, want none", got)
+	}
+}
+
+func TestStrength_SecretChoiceTellsNoSuccess(t *testing.T) {
+	t.Parallel()
+
+	item := decisionYAML("secret: true, "+oneOption, entry("u1", "binding_vote", "cast: true")+entry("p1", "binding_vote", "cast: true"),
+		"options: [{id: a, votes: 2, place: 1}, {id: b, votes: 0}]\nstated_outcome: adopted")
+	if got := strengthInMeeting(t, "u1 p1", item, "u1").Success; got != "" {
+		t.Errorf("success = %q, want none", got)
+	}
+}
+
+func TestStrength_MarginIgnoresBallotsThatTotalsReplace(t *testing.T) {
+	t.Parallel()
+
+	// Her ballot cannot change three votes to none.
+	c := caseIn(t, "u1 p1 p2", decisionYAML(majority, entry("u1", "binding_vote", "")+entry("p1", "binding_vote", "")+entry("p2", "binding_vote", ""),
+		"tally: {for: 3, against: 0}"))
+	c.Decision.Ballots = map[string]decision.Ballot{"u1": {Choice: eventv1.Choice_CHOICE_FOR}}
+	if got := c.Margin(partyOf(c, "u1")); got != 0 {
+		t.Errorf("margin = %d, want 0", got)
 	}
 }

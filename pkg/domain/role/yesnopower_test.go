@@ -54,3 +54,15 @@ func TestLargeWeightedVoteHasRolesBeforePower(t *testing.T) {
 		}
 	}
 }
+
+func TestUnreachableRulePromisesNoLaterPower(t *testing.T) {
+	t.Parallel()
+
+	c := hurriedVote([]uint64{1, 1, 1})
+	c.Decision.Charter.Rule.MinMembersFor, c.Decision.Outcome = 4, eventv1.Outcome_OUTCOME_REJECTED
+	for _, j := range role.Judge(c) {
+		if slices.Contains(j.Flags, role.PowerLater) {
+			t.Errorf("%s has the flags %v, want no figure that is still to come", j.Who, j.Flags)
+		}
+	}
+}
