@@ -135,3 +135,15 @@ func BenchmarkJudgeHeavy(b *testing.B) {
 		})
 	}
 }
+
+func TestTurnoutIsCountedInFullIfSearchGivesUp(t *testing.T) {
+	t.Parallel()
+
+	// The heavy voter abstains, which leaves the result to the three equal ones.
+	c := hurriedVote([]uint64{100, 1, 10, 10, 10})
+	c.Decision.Ballots["p0"] = decision.Ballot{Choice: eventv1.Choice_CHOICE_ABSTAIN, Seq: 1}
+	c.LimitSearch(0)
+
+	checkVerdicts(t, "without the heavy voter", c,
+		"p1 consultative token_vote weak zero_power", "p2 decisive binding_vote power_by_participation weak")
+}

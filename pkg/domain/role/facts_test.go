@@ -130,3 +130,11 @@ func TestBorderlineCasesOfLiveMeetings(t *testing.T) {
 	c.Decision.Ballots["u1"] = again
 	checkVerdicts(t, "a new objection after the dismissal", c, "u1 decisive consent can_stop")
 }
+
+func TestLaterStepThatNamesHerIsNoObjection(t *testing.T) {
+	t.Parallel()
+
+	c := caseIn(t, "u1 p1", decisionYAML(majority, entry("u1", "binding_vote", "")+vote("for", "p1"), acts("kind: implemented, by: p1")))
+	c.Decision.Acts[0].Objector = "u1"
+	checkVerdicts(t, "she did not vote", c, "u1 none absent entitled_absent")
+}
