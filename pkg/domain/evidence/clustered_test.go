@@ -81,3 +81,17 @@ func TestPairedApart_PoolsEveryDepartment(t *testing.T) {
 		t.Errorf("shares = %v and %v (%t), want 3 and 5 of 6", first, second, ok)
 	}
 }
+
+func TestDifference_NamesTheMethodOfItsInterval(t *testing.T) {
+	t.Parallel()
+
+	one, several := []evidence.Share{{Part: 5, Whole: 10}}, []evidence.Share{{Part: 9, Whole: 10}, {Part: 1, Whole: 10}, {Part: 5, Whole: 10}}
+	for _, test := range []struct {
+		first, second []evidence.Share
+		want          string
+	}{{one, one, evidence.MethodIndependent}, {several, one, evidence.MethodDepartments}, {one, several, evidence.MethodDepartments}} {
+		if _, got, _ := evidence.IndependentDifference(test.first, test.second); got != test.want {
+			t.Errorf("%v minus %v: method %q, want %q", test.first, test.second, got, test.want)
+		}
+	}
+}

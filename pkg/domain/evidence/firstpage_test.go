@@ -336,8 +336,11 @@ func TestWhenAnswersCountTellsNoAnswerAndNoSide(t *testing.T) {
 			"one is left over":      {three().agree(1, may, answered(answer)), july, AnswersDue{From: newYear}},
 			"two so far":            {table().agree(2, march, answered(answer)), may, AnswersDue{From: july, AwaitsAgreements: true}},
 			"two in the whole year": {table().agree(2, march, answered(answer)), nextSpring, AnswersDue{}},
-			"from a minutes file":   {table().agree(3, march), march, AnswersDue{}},
-			"confirmed at a visit":  {three().visit(march, Visit{Confirmed: []eventv1.Matter{plans}}), march, AnswersDue{}},
+			"a denied third fills no set": {
+				table().agree(2, march, answered(answer)).agree(1, march, answered(noAnswer), denied), may, AnswersDue{From: july, AwaitsAgreements: true},
+			},
+			"from a minutes file":  {table().agree(3, march), march, AnswersDue{}},
+			"confirmed at a visit": {three().visit(march, Visit{Confirmed: []eventv1.Matter{plans}}), march, AnswersDue{}},
 		} {
 			if got := test.group.period(time.Time{}, test.asOf).FirstPage(test.asOf).Plans().AnswersDue; got != test.want {
 				t.Errorf("%s, with answer %d: due = %+v, want %+v", name, answer, got, test.want)

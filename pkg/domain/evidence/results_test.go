@@ -31,6 +31,13 @@ func TestEachDecisionWithASayHasOneResult(t *testing.T) {
 		}
 	}
 
+	withDay := func(settle func(liveItem)) func(liveItem) {
+		return func(i liveItem) {
+			settle(i)
+			i.report("2026-01-06", followup.StepPromised, early)
+		}
+	}
+
 	type steps = []eventv1.FollowUpStep
 	for _, c := range []struct {
 		settle     func(liveItem)
@@ -55,6 +62,8 @@ func TestEachDecisionWithASayHasOneResult(t *testing.T) {
 		{hear(eventv1.Followed_FOLLOWED_YES), steps{followup.StepReversed}, late, "reversed"},
 		{hear(eventv1.Followed_FOLLOWED_IN_PART), nil, late, "followed_in_part"},
 		{hear(eventv1.Followed_FOLLOWED_NO), steps{done}, late, "not_followed"},
+		{withDay(hear(eventv1.Followed_FOLLOWED_NO)), nil, late, "not_followed"},
+		{withDay(hear(eventv1.Followed_FOLLOWED_YES)), nil, late, "overdue"},
 		{hear(eventv1.Followed_FOLLOWED_UNSPECIFIED), nil, late, "decided_by_others"},
 	} {
 		t.Run(c.want, func(t *testing.T) {

@@ -199,3 +199,39 @@ func TestSignals_NewcomerMissedNoInvitation(t *testing.T) {
 		t.Errorf("signals = %q, want none", got)
 	}
 }
+
+func TestSignals_OneInvitationOfFourIsTooFew(t *testing.T) {
+	t.Parallel()
+
+	w := newTestWorkspace(t)
+	w.importMinutes(meeting("2026-03-05", "meeting", "u1 u2 u3 p1", discussion(50, 50)))
+	for _, date := range []string{"2026-03-12", "2026-03-19", "2026-03-26"} {
+		w.importMinutes(meeting(date, "meeting", "u1 u2 p1", discussion(50, 50)))
+	}
+	if got, want := formatSignals(w.record(), "u3"), []string{"invited_less [] [] 1/4"}; !slices.Equal(got, want) {
+		t.Errorf("signals = %q, want %q", got, want)
+	}
+}
+
+func TestSignals_SecretVotesAreNeverMissed(t *testing.T) {
+	t.Parallel()
+
+	for isSecret, want := range map[bool]int{false: 1, true: 0} {
+		var votes []*aggregate.Aggregate
+		for n := range 3 {
+			d := aggregate.New(aggregate.Key{Kind: aggregate.Decision, ID: fmt.Sprintf("csm:s%d:d1", n)})
+			for i, fact := range []proto.Message{
+				&eventv1.DecisionPosed{Item: "csm:i1"}, &eventv1.CharterWritten{Charter: &eventv1.Charter{Secret: isSecret}},
+				&eventv1.VotingOpened{Electors: []*eventv1.Elector{{Participant: "u1", Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true}}},
+				&eventv1.VotingClosed{Outcome: eventv1.Outcome_OUTCOME_ADOPTED},
+			} {
+				d.Evolve(decider.Fact{Seq: uint64(10*n + i + 1), Event: decidertest.At(decidertest.Now, fact)})
+			}
+			votes = append(votes, d)
+		}
+
+		if got := formatSignals(evidence.NewRecord("dsm", decidertest.Now.AddDate(0, 1, 0), votes), "u1"); len(got) != want {
+			t.Errorf("three votes without her ballot, secret: %t: signals = %q, want %d", isSecret, got, want)
+		}
+	}
+}

@@ -254,6 +254,7 @@ func TestTable3_CountsUnconfirmedAndQuestionedRowsApart(t *testing.T) {
 		department("confirmed", role.Decisive, evidence.WordDecisive),
 		department("unconfirmed", role.Decisive, evidence.WordNotConfirmed),
 		department("denied", role.Decisive, evidence.WordQuestioned),
+		department("cited-before-words", role.Decisive, ""),
 		department("contradicted", role.Consultative, evidence.WordQuestioned),
 		department("file-without-a-word", role.Consultative, evidence.WordNotConfirmed),
 	}, 0, 0)
@@ -261,7 +262,7 @@ func TestTable3_CountsUnconfirmedAndQuestionedRowsApart(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for r, want := range map[role.Role][3]int{role.Decisive: {3, 1, 1}, role.Consultative: {2, 0, 1}} {
+	for r, want := range map[role.Role][3]int{role.Decisive: {4, 1, 1}, role.Consultative: {2, 0, 1}} {
 		row := table.Role(r)
 		if got := [3]int{row.Evidenced.Part, row.NotConfirmed, row.Questioned}; got != want {
 			t.Errorf("%s: all, not confirmed and questioned = %v, want %v", r, got, want)
@@ -277,6 +278,7 @@ func TestUnknownAreaIsMissing(t *testing.T) {
 		{Workspace: "stated", Met: true, Engages: true, Areas: rehabilitation},
 		{Workspace: "partly", Met: true, Engages: true, Areas: rehabilitation, AreaUnknown: true},
 		{Workspace: "unstated", Met: true, Engages: true, AreaUnknown: true},
+		{Workspace: "without-users", Met: true},
 		{Workspace: "first-file-format", Answers: &evidence.Answers{Engages: "yes"}},
 	}
 	describe := func(table *evidence.Table, err error) (text string) {

@@ -51,6 +51,10 @@ func TestCompareThemes_MergesAndCounts(t *testing.T) {
 		t.Errorf("Count before the discussion = %v, want Solitudine 2 and Orari 1", got)
 	}
 
+	if got := c.Count(map[string]int{"3": -1}); !slices.Equal(got, c.Count(nil)) {
+		t.Errorf("Count after agreeing on no theme = %v, want that text in no count", got)
+	}
+
 	got := c.Count(map[string]int{"3": c.Texts[2].Other})
 	if want := []evidence.ThemeCount{{"Solitudine", 2}, {"Orari", 2}}; !slices.Equal(got, want) {
 		t.Errorf("Count after the discussion = %v, want %v", got, want)
