@@ -4,6 +4,9 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/decision"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -163,4 +166,30 @@ func TestAMemberHasSeenADecisionCarriedOut(t *testing.T) {
 	done.When(asMember(seenBy(""))).Refused("decision/seen-without-witness")
 	done.When(asMember(seenBy("u2"))).Refused("decision/not-yours-to-record")
 	done.Given(seenBy("u1")).When(asMember(seenBy("u1"))).Refused("decision/seen-already")
+}
+
+func TestFileRepeatsAReversalThatNamesNoOne(t *testing.T) {
+	t.Parallel()
+
+	reversal := &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_REVERSED, WrittenAt: timestamppb.New(decidertest.Now)}
+	outcomeOf(t, ownDecision).When(decidertest.Asked(importer, record(reversal))).Then(reversal)
+}
+
+func TestOnlyThoseWhoHeardTheGroupFollowIt(t *testing.T) {
+	t.Parallel()
+
+	followed := asFacilitator(&commandv1.RecordFollowUp{Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_FOLLOWED})
+	outcomeOf(t, ownDecision).When(followed).Refused("decision/step-does-not-fit")
+}
+
+func TestReopeningATaskUndoesNoMeetingsStep(t *testing.T) {
+	t.Parallel()
+
+	const done = eventv1.ActKind_ACT_KIND_IMPLEMENTED
+	for fromTasks, want := range map[bool]bool{false: true, true: false} {
+		s := outcomeOf(t, ownDecision, &eventv1.ActRecorded{Kind: done, InSession: "a:april", FromTasks: fromTasks}).State()
+		if got := s.TakesBackSlip(later(0, &eventv1.ActTakenBack{Sequence: 2, Kind: done})); got != want {
+			t.Errorf("done by its tasks: %t: the step leaves the minutes: %t, want %t", fromTasks, got, want)
+		}
+	}
 }

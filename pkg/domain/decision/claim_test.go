@@ -291,3 +291,14 @@ func TestClaimEndsWithTheBallotThatItNames(t *testing.T) {
 		}
 	}
 }
+
+func TestCorrectedBallotGivesARejectionNoDeadline(t *testing.T) {
+	t.Parallel()
+
+	terms := &eventv1.CharterWritten{Charter: &eventv1.Charter{Rule: simple, Due: "2030-01-01"}}
+	disputed := given(t, terms, decidertest.By(facilitatorActor, open(voters("u1", "u2", "u3")...)),
+		ownCommit("u1", no), ownCommit("u2", no), ownCommit("u3", yes), closedWith(rejected, 0, 1, 2), claimCommit("u3", no))
+	disputed.When(asParticipant("u1", answerClaim("u1", "u3", true))).Then(
+		claimAnswered("u1", "u3", true), ballotCorrected("u3", no, rejected, 0, 3, "u1"), disputeAgreed("u3"),
+	)
+}

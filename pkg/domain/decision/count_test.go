@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/proto"
 	"pgregory.net/rapid"
 
@@ -245,5 +246,15 @@ func TestOneSidesNoOutweighsAnothersTie(t *testing.T) {
 		if got := s.Count().Tie; got != want {
 			t.Errorf("users are tied, and the staff votes %v: a tie: %t, want %t", staff, got, want)
 		}
+	}
+}
+
+func TestCountShowsAMinimumOfOnePerson(t *testing.T) {
+	t.Parallel()
+
+	rule := &eventv1.Rule{Method: majority, MinMembersFor: 1}
+	got := given(t, charter(rule), open(voters("u1", "u2")...), ballot("u1", no), closedWith(rejected, 0, 0, 1)).State().Count().Conditions
+	if d := cmp.Diff([]decision.ConditionCount{{Base: 2, Needed: 1}}, got[1:]); d != "" {
+		t.Errorf("conditions beside the majority (-want +got):\n%s", d)
 	}
 }

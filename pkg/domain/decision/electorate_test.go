@@ -368,3 +368,42 @@ func TestWhoCameLateOrLeftEarly(t *testing.T) {
 		}
 	}
 }
+
+func TestOpeningFixesThatAVoterIsEmployed(t *testing.T) {
+	t.Parallel()
+
+	for wasEmployed, mayDeclare := range map[bool]bool{false: true, true: false} {
+		withoutSide := voter("u1", func(e *eventv1.Elector) { e.Constituency, e.EmployedByDepartment = "", wasEmployed })
+		noted := given(t, charter(simple), open(withoutSide)).State().NoteCapacity("u1", decision.Capacity{Constituency: "user"})
+		if (noted != nil) != mayDeclare {
+			t.Errorf("employed at the opening: %t: her declaration gives %v, want it to count: %t", wasEmployed, noted, mayDeclare)
+		}
+	}
+}
+
+func TestAgreementNeedsSomeoneInTheRoom(t *testing.T) {
+	t.Parallel()
+
+	// With a quorum, the absent members are listed too.
+	room, rule := newRoom(9, "u1", "-u2@5"), &eventv1.Rule{Method: eventv1.Method_METHOD_AGREEMENT, Quorum: halfOfAll}
+	room.StandingRule = func(time.Time) *decision.StandingRule { return &decision.StandingRule{Rule: rule} }
+	onlyAGuest := &commandv1.RecordAgreement{Decision: "a:s:d", Item: "a:i", Wording: words, LastWord: byGroup, WithoutSay: []string{"u1"}}
+	_, err := decision.DecideIn(&decision.State{}, asFacilitator(onlyAGuest), room, decidertest.Now)
+	if got := decider.CodeOf(err); got != "decision/nobody-present" {
+		t.Errorf("the only member has left: got %v, want decision/nobody-present", err)
+	}
+}
+
+func TestElectorOf_ForgetsRemovedElectors(t *testing.T) {
+	t.Parallel()
+
+	var people []*eventv1.Elector
+	for n := range 100 {
+		people = append(people, voter(fmt.Sprint("u", n)))
+	}
+	s := given(t, charter(simple), open(people...)).State()
+	s.Electors = s.Electors[:1]
+	if got := s.ElectorOf("u99"); got != nil {
+		t.Errorf("ElectorOf = %v, want none", got)
+	}
+}

@@ -16,9 +16,10 @@ func TestOnlyARepeatedActKeepsItsWriter(t *testing.T) {
 	before := agreed(&step{Kind: due, Due: "2026-06-01", Owner: "p1"})
 	room := Room{Roll: func(string) (Capacity, bool) { return Capacity{}, true }}
 	for stated, wantFirstRecorded := range map[*step]uint64{
-		{Kind: due, Due: "2026-06-01", Owner: "p1"}: before.Acts[0].Seq,
-		{Kind: due, Due: "2026-07-01", Owner: "p1"}: 0,
-		{Kind: due, Due: "2026-06-01", Owner: "p2"}: 0,
+		{Kind: due, Due: "2026-06-01", Owner: "p1"}:                                  before.Acts[0].Seq,
+		{Kind: due, Due: "2026-07-01", Owner: "p1"}:                                  0,
+		{Kind: due, Due: "2026-06-01", Owner: "p2"}:                                  0,
+		{Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTED, Due: "2026-06-01", Owner: "p1"}: 0,
 	} {
 		inFile := commandv1.NewCommand(&commandv1.RecordAct{Act: stated})
 		inFile.OccurredAt = timestamppb.New(before.Acts[0].At)

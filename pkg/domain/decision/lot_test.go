@@ -265,3 +265,18 @@ func TestLotStandsOnlyForTheSameTie(t *testing.T) {
 		}
 	}
 }
+
+func TestOpenChoiceHasNoWinnerBeforeItsLot(t *testing.T) {
+	t.Parallel()
+
+	rule := &eventv1.Rule{Method: byOne, Places: 2, Tie: eventv1.Tie_TIE_LOT}
+	vote := given(t, daysCharter(rule), open(voters("u1", "u2", "u3", "p1")...),
+		selects("u1", "sat"), selects("u2", "sat"), selects("u3", "sun"), selects("p1", "mon"))
+	events, err := rules.Decide(vote.State(), asFacilitator(closeVoting))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := events[0].GetVotingClosed(); got.Outcome != undecided || len(got.Winners) > 0 || !slices.Equal(got.Tied, []string{"sun", "mon"}) {
+		t.Errorf("the close says %v, want no decision and no winner, with sun and mon tied", got)
+	}
+}

@@ -1,6 +1,8 @@
 package decision_test
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"google.golang.org/protobuf/proto"
@@ -262,5 +264,40 @@ func TestSplitSeats_GetTheirOwnBallotsBack(t *testing.T) {
 	s := given(t, charter(simple), open(voters("u1", "u2")...), ownCommit("u2", no), electorMerged(voter("u1")), &eventv1.ElectorSplit{Participant: "u2"}).State()
 	if len(s.Ballots) != 1 || s.Ballots["u2"].Choice != no {
 		t.Errorf("Ballots = %v, want only that of u2", s.Ballots)
+	}
+}
+
+func TestSplitSeats_KeepAdviceThatWasEnteredTogether(t *testing.T) {
+	t.Parallel()
+
+	first, second := voter("u1", withStanding(consulted)), voter("u2", withStanding(consulted))
+	together := decidertest.By(noteTaker, &eventv1.AdviceGiven{Participant: "u1", Advice: yes}, &eventv1.AdviceGiven{Participant: "u2", Advice: no})
+	s := given(t, charter(simple), open(first, second, voter("p1")), together, electorMerged(first), &eventv1.ElectorSplit{Participant: "u2"}).State()
+	if s.Advice["u1"].Choice != yes || s.Advice["u2"].Choice != no {
+		t.Errorf("Advice = %v, want u1 for and u2 against", s.Advice)
+	}
+}
+
+func TestMergedSeats_OnlyTheSecondIsNoArrival(t *testing.T) {
+	t.Parallel()
+
+	merged := given(t, charterFor(ruleHere, simple), opened(2, voter("u1")), joined(voter("u2"), 3), joined(voter("u3"), 4), electorMerged(voter("u1")))
+	for want, s := range map[string]*decision.State{"u3": merged.State(), "u2 u3": merged.Given(&eventv1.ElectorSplit{Participant: "u2"}).State()} {
+		var arrivals []string
+		for _, change := range s.ElectorateChanges() {
+			arrivals = append(arrivals, change.Participant)
+		}
+		if got := strings.Join(slices.Sorted(slices.Values(arrivals)), " "); got != want {
+			t.Errorf("late arrivals = %q, want %q", got, want)
+		}
+	}
+}
+
+func TestMergedSeats_AreOneInThePlannedList(t *testing.T) {
+	t.Parallel()
+
+	planned := given(t, charterFor(ruleListed, simple, voters("u1", "u2", "u3")...)).State().WithRoom(mergedRoom(9, "u1", "u2", "u3")).Planned
+	if d := decidertest.Differ(voters("u1", "u3"), planned); d != "" {
+		t.Errorf("planned voters (-want +got):\n%s", d)
 	}
 }

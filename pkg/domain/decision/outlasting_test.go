@@ -89,6 +89,7 @@ func TestCorrectionLosesNoStepOfOthers(t *testing.T) {
 		"a reversal becomes the group's":   {agreed(reversed, begun), agreed(replaced, begun), "decision/block-stays"},
 		"the group's replacement goes":     {agreed(replaced), agreed(), ""},
 		"what was reversed now fails":      {agreed(reversed), altered(agreed(reversed), asRejected), "decision/block-stays"},
+		"what had failed still fails":      {altered(agreed(reversed), asRejected), altered(agreed(reversed), asRejected), ""},
 		"what was blocked is a request":    {agreed(blocked), request(blocked), "decision/block-stays"},
 		"what was reversed is one's alone": {agreed(reversed), altered(agreed(reversed), asMemberRequest), "decision/block-stays"},
 		"a doubt stays":                    {agreed(done, doubted), agreed(done, doubted), ""},

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/decision"
@@ -46,4 +47,14 @@ func TestOnlyTheAddresseeTakesAnothersAnswerBack(t *testing.T) {
 	answered.When(asParticipant("u1", takeBack)).Refused("decision/step-of-another")
 	answered.When(decidertest.Asked(management, takeBack)).
 		Then(&eventv1.ActTakenBack{Sequence: 2, Kind: eventv1.ActKind_ACT_KIND_FINAL_ACT, Corrected: true, Mistaken: true})
+}
+
+func TestGroupCannotUndoTheManagementsOwnAnswer(t *testing.T) {
+	t.Parallel()
+
+	granted := &eventv1.ActRecorded{Kind: finalAct, SameAsOutcome: true, By: "d1", WrittenAt: timestamppb.New(decidertest.Now)}
+	undo := asFacilitator(&commandv1.RecordFollowUp{Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_YES, Undo: true})
+	if events, _ := rules.Decide(askedOfManagement(t, decidertest.By(management, granted)).State(), undo); len(events) > 0 {
+		t.Errorf("got %v, want the answer to stand", events)
+	}
 }

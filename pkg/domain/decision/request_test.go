@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/decider/decidertest"
+	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -54,5 +55,14 @@ func TestRequest_WaitsFromItsSending(t *testing.T) {
 
 	if request := given(t, terms("dir", true), open(), closedWith(rejected, 0, 0, 1)).State().Request(); request != nil {
 		t.Errorf("a rejected proposal has the request %+v, want none", request)
+	}
+}
+
+func TestGroupCannotMoveTheTimeForAnAnswer(t *testing.T) {
+	t.Parallel()
+
+	for _, days := range []uint32{1, 365} {
+		unsent := outcomeOf(t, &eventv1.Charter{Rule: byAgreement, OnlyAdvises: true, ConfirmFromSending: true, ConfirmWithinDays: days})
+		unsent.When(asFacilitator(&commandv1.RequestConfirmation{Due: "2030-01-01"})).Refused("decision/answer-day-fixed")
 	}
 }

@@ -209,3 +209,27 @@ func TestCorrectionGivesAListenerNoSay(t *testing.T) {
 		t.Errorf("her standing is %v, want informed", got)
 	}
 }
+
+func TestAnswersOutlastTwoChangesOfKind(t *testing.T) {
+	t.Parallel()
+
+	n := newNotebook(t).agree(&commandv1.RecordAgreement{LastWord: byGroup})
+	decision.Evolve(&n.State, asFact(later(0, &eventv1.AgreementAnswered{Answer: sealed})))
+	for range 2 {
+		n.do(&commandv1.RecordMemberRequest{Decision: "a:s:d", Item: "a:i", Wording: words, By: "u1", Corrects: true})
+		if !n.WasAgreed() {
+			t.Fatal("it no longer counts as an agreement, so a denial would be lost")
+		}
+	}
+}
+
+func TestReaddressedRequestReachesNoFormerMember(t *testing.T) {
+	t.Parallel()
+
+	n := newNotebook(t).agree(&commandv1.RecordAgreement{LastWord: byGroup})
+	n.room.Management.Participant, n.room.FormerMembers = "d1", []decision.FormerMember{{Participant: "d1"}}
+	n.agree(&commandv1.RecordAgreement{Corrects: true, LastWord: asAdvice})
+	if request := n.Request(); request.Confirmer != "" || !request.Unsent {
+		t.Errorf("request = %+v, want it unsent, and addressed to no member", request)
+	}
+}

@@ -90,3 +90,26 @@ func TestUsualRuleLeavesListedAdvisersWithoutAVote(t *testing.T) {
 		t.Errorf("electors = %v, want u1 as an adviser", got)
 	}
 }
+
+func TestUsualAgreementAppliesOnlyAsMinutesClose(t *testing.T) {
+	t.Parallel()
+
+	room := decision.Room{Roll: roll, StandingRule: func(time.Time) *decision.StandingRule {
+		return &decision.StandingRule{Rule: byAgreement, LastWord: byGroup}
+	}}
+	facts := []proto.Message{posed, open(voters("u1", "u2")...)}
+	for name, test := range map[string]struct {
+		recorded *eventv1.Commit
+		want     bool
+	}{
+		"past minutes":        {decidertest.By(importer, facts...), true},
+		"closed once already": {decidertest.By(importer, append(facts, closed)...), false},
+		"an unknown origin":   {decidertest.By(nil, facts...), false},
+	} {
+		vote := decidertest.For(t, rules).Given(test.recorded).State()
+		events, _ := decision.DecideIn(vote, decidertest.Asked(importer, &commandv1.CloseVoting{Stated: adopted}), room, decidertest.Now)
+		if got := len(events) > 0 && events[0].GetStandingRuleApplied() != nil; got != test.want {
+			t.Errorf("%s: got %v, want it to become an agreement: %t", name, events, test.want)
+		}
+	}
+}

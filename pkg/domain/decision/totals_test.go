@@ -72,3 +72,11 @@ func TestImportedMinutesStateSecretWinners(t *testing.T) {
 	opened.When(&commandv1.CloseVoting{Stated: rejected, Winners: []string{"sat"}}).Refused("decision/winners-and-outcome")
 	opened.When(&commandv1.CloseVoting{Stated: adopted, Winners: []string{"fri"}}).Refused("decision/option-unknown")
 }
+
+func TestOpenVotePublishesItsTotals(t *testing.T) {
+	t.Parallel()
+
+	if !closedVote(t, adopted, yes, yes, no).State().TotalsPublished() {
+		t.Error("the totals of three open ballots are withheld, want that only in a secret vote")
+	}
+}

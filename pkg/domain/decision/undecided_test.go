@@ -65,3 +65,16 @@ func TestQuorumsNow_FollowPresence(t *testing.T) {
 		t.Errorf("QuorumsNow after the close = %v, want nil", got)
 	}
 }
+
+func TestUndecided_TotalsShowThatPeopleVoted(t *testing.T) {
+	t.Parallel()
+
+	for totals, want := range map[*eventv1.TallyReported]string{
+		{Total: &eventv1.Tally{For: 1}}: "not_answered", {TookPart: []string{"u1"}}: "not_answered", {Total: &eventv1.Tally{}}: "nobody_voted",
+	} {
+		vote := given(t, charter(&eventv1.Rule{Method: consent}), open(voters("u1", "u2")...), totals, closedWith(undecided, notAnswered))
+		if got := vote.State().NoDecisionReason(); got != want {
+			t.Errorf("with the totals %v the reason is %q, want %q", totals, got, want)
+		}
+	}
+}
