@@ -92,3 +92,25 @@ func TestCarry_RestoresNoTitleThatWasKeptOut(t *testing.T) {
 		t.Errorf("Carry = %q, want %q", got, want)
 	}
 }
+
+func TestAGapBecomesTheWholeHiddenName(t *testing.T) {
+	rest := markedtext.Run{Typed: " in piazza con la torta"}
+	for _, test := range []struct {
+		earlier                markedtext.Text
+		shown, corrected, want string
+	}{
+		{
+			markedtext.Text{name("Gigi", "luigi"), {Typed: " con "}, name("", "erased"), rest},
+			"Gigi con […] in piazza con la torta", "[…] in piazza con la torta", "[…]=erased",
+		},
+		{
+			markedtext.Text{name("Anna", "anna1"), {Typed: " "}, name("Rossi", "anna1"), {Typed: " slauta "}, name("Anna", "anna2"), rest},
+			"[…] slauta Anna in piazza con la torta", "[…] saluta Anna in piazza con la torta", "Anna=anna1 Rossi=anna1 Anna=anna2",
+		},
+	} {
+		got, _ := markedtext.Correct([]markedtext.Earlier{{Text: test.earlier, Shown: test.shown}}, markedtext.Plain(test.corrected))
+		if namesIn(got) != test.want {
+			t.Errorf("%q in place of %q marks %q, want %q", test.corrected, test.shown, namesIn(got), test.want)
+		}
+	}
+}
