@@ -35,7 +35,7 @@ func TestContainer_RestoresWithoutFlags(t *testing.T) {
 
 	backUpExample(t, firstExample, data, record, keys)
 	expect(inContainer(data, "backup"), true)
-	roles := RunProgram(t, "roles", "--data", data)
+	roles := NormalizeRoles(t, RunProgram(t, "roles", "--data", data, "--format", "json"))
 	if err := os.RemoveAll(data); err != nil {
 		t.Fatal(err)
 	}
@@ -44,7 +44,7 @@ func TestContainer_RestoresWithoutFlags(t *testing.T) {
 	expect(inContainer(otherData, "restore", "--replacement"), false, "--keys-from") // these are not its backups
 	expect(inContainer(data, "restore", "--replacement"), true, "start the container")
 
-	if got := RunProgram(t, "roles", "--data", data); got != roles {
+	if got := NormalizeRoles(t, RunProgram(t, "roles", "--data", data, "--format", "json")); got != roles {
 		t.Errorf("roles after the restore:\n%s\nwant:\n%s", got, roles)
 	}
 }
