@@ -71,3 +71,13 @@ func TestCompare_FindsEveryCellThatMarginsReveal(t *testing.T) {
 		}
 	}
 }
+
+// No cell changes by a small count, but the two that are now hidden have together lost one person.
+func TestNext_RefusesSmallChangeOfNewlyHiddenCells(t *testing.T) {
+	t.Parallel()
+
+	old := published("5 11 8 13 37")
+	if got, err := disclosure.Next(oneWay(15, 11, 19, 2), []*disclosure.Table{old}, disclosure.People); err == nil {
+		t.Errorf("Next released %q after %q, want a refusal", render(got), render(old))
+	}
+}
