@@ -76,14 +76,18 @@ func TestRequest_ReturnsRefusalUnchanged(t *testing.T) {
 	}
 
 	serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{
-		"cmd.*": func(ctx context.Context, _ []byte) ([]byte, error) {
-			return []byte("not to be seen"), fmt.Errorf("wrapped: %w", refusals[bus.Subject(ctx)])
+		"cmd.*": func(_ context.Context, data []byte) ([]byte, error) {
+			var subject wrapperspb.StringValue
+			if err := proto.Unmarshal(data, &subject); err != nil {
+				return nil, err
+			}
+			return []byte("not to be seen"), fmt.Errorf("wrapped: %w", refusals[subject.Value])
 		},
 	})
 
 	gateway := connect(t, s, bus.Gateway)
 	for subject, want := range refusals {
-		_, err := request(t.Context(), gateway, subject, "x")
+		_, err := request(t.Context(), gateway, subject, subject)
 		var got *decider.Refusal
 		if !errors.As(err, &got) || !errors.Is(err, want) || got.Error() != want.Error() {
 			t.Errorf("%s: got %v, want %v", subject, err, want)
@@ -214,22 +218,22 @@ func TestRequest_RefusesTooLargePayload(t *testing.T) {
 	}
 }
 
-func TestServe_PassesCorrelationAndSubjectToHandler(t *testing.T) {
+func TestServe_PassesCorrelationToHandler(t *testing.T) {
 	t.Parallel()
 
 	s := start(t, bus.Options{})
 	serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{
 		"cmd.*": func(ctx context.Context, _ []byte) ([]byte, error) {
-			return proto.Marshal(wrapperspb.String(bus.Subject(ctx) + " " + bus.Correlation(ctx)))
+			return proto.Marshal(wrapperspb.String(bus.Correlation(ctx)))
 		},
 	})
 
 	gateway := connect(t, s, bus.Gateway)
-	if got, err := request(bus.WithCorrelation(t.Context(), "req-1"), gateway, "cmd.dsm-bologna", "x"); got != "cmd.dsm-bologna req-1" || err != nil {
-		t.Errorf("the handler saw %q, %v; want subject and correlation", got, err)
+	if got, err := request(bus.WithCorrelation(t.Context(), "req-1"), gateway, "cmd.dsm-bologna", "x"); got != "req-1" || err != nil {
+		t.Errorf("the handler saw %q, %v; want the correlation", got, err)
 	}
-	if got, err := request(t.Context(), gateway, "cmd.w", "x"); got != "cmd.w " || err != nil {
-		t.Errorf("without a correlation the handler saw %q, %v; want the subject only", got, err)
+	if got, err := request(t.Context(), gateway, "cmd.w", "x"); got != "" || err != nil {
+		t.Errorf("without a correlation the handler saw %q, %v; want none", got, err)
 	}
 }
 

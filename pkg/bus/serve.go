@@ -60,16 +60,6 @@ func Typed[Req any, Resp proto.Message, ReqPtr interface {
 	}
 }
 
-type subjectKey struct{}
-
-// Subject returns the subject of the request that a Handler received; it contains the workspace.
-//
-// Deprecated: Tavolo does not call it.
-func Subject(ctx context.Context) string {
-	s, _ := ctx.Value(subjectKey{}).(string)
-	return s
-}
-
 // Serve starts a service with the given name and semantic version, which handles the subjects in endpoints (wildcards
 // are allowed). Instances with the same name form a queue group, so each request reaches one of them.
 //
@@ -204,8 +194,6 @@ type requestContext struct {
 // Value provides the request's metadata, and passes other keys to the parent context.
 func (c requestContext) Value(key any) any {
 	switch key.(type) {
-	case subjectKey:
-		return c.subject
 	case correlationKey:
 		return c.correlation
 	case cachedSequenceKey:

@@ -72,12 +72,6 @@ func FrozenVariant(lang string) string { return lang + "-x-released" }
 // that only a fallback language has are omitted. An unknown language is treated as English.
 func Codes(lang string) []string { return sharedMessages.Codes(lang) }
 
-// JSON returns the shared messages, such as error messages, in a language as a JSON object with sorted keys. It
-// includes fallback texts, and its bytes are always the same. For an unknown language it uses English.
-//
-// Deprecated: Tavolo no longer needs this format. Use Sentence to look up a message.
-func JSON(lang string) []byte { return sharedMessages.translation(lang).json() }
-
 // Sentence returns the translated message for a code, with its placeholders replaced by args. A regional variant such
 // as it-IT uses its base language, and an unknown language uses English.
 //

@@ -1,7 +1,6 @@
 package catalogue_test
 
 import (
-	"bytes"
 	"encoding/json"
 	"maps"
 	"os"
@@ -192,37 +191,6 @@ func TestEasyItalianFallsBackToItalian(t *testing.T) {
 
 	if fallbacks == 0 {
 		t.Error("no code falls back to Italian, want some to test")
-	}
-}
-
-// A client gets all texts of a language in one response, with the same bytes each time.
-func TestJSON_IsCompleteInEachLanguage(t *testing.T) {
-	t.Parallel()
-
-	for _, lang := range append(catalogue.Languages(), "de") {
-		raw := catalogue.JSON(lang)
-		served := map[string]entry{}
-		if err := json.Unmarshal(raw, &served); err != nil {
-			t.Fatalf("decode JSON(%s): %v", lang, err)
-		}
-		if len(served) != len(catalogue.Codes("it")) {
-			t.Errorf("JSON(%s) has %d texts, want %d", lang, len(served), len(catalogue.Codes("it")))
-		}
-
-		for code, text := range served {
-			args := map[string]string{}
-			for _, name := range arguments(text.Other) {
-				args[name] = "{{." + name + "}}"
-			}
-			if got := catalogue.Sentence(code, lang, args); got != text.Other {
-				t.Errorf("%s in %s: the client reads %q, Go says %q", code, lang, text.Other, got)
-			}
-		}
-
-		raw[0] = 'x'
-		if again := catalogue.JSON(lang); again[0] != '{' || !bytes.Equal(raw[1:], again[1:]) {
-			t.Errorf("JSON(%s) returns bytes that an earlier caller changed", lang)
-		}
 	}
 }
 

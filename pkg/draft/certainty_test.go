@@ -2,10 +2,12 @@ package draft_test
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
 
+	"tavolo/pkg/decider"
 	"tavolo/pkg/draft"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
@@ -135,11 +137,11 @@ func TestVote_TakesNoTotalFromTheAttendance(t *testing.T) {
 
 func TestMinutesFile_IsRefusedWithTheLineOfItsMistake(t *testing.T) {
 	t.Parallel()
-	const want = "draft/mistake-in-line line 3"
 
 	_, err := draft.Read("a.yaml", []byte("format: tavolo-minutes/1\nsession:\n  title: 'L'orto'\n"))
-	if got := draft.Said(draft.Refusal(draft.Said(err))); got != want {
-		t.Errorf("got %q, want %q", got, want)
+	var got *decider.Refusal
+	if !errors.As(err, &got) || got.Code != "draft/mistake-in-line" || got.Args["line"] != "3" {
+		t.Errorf("got %v, want draft/mistake-in-line in line 3", err)
 	}
 }
 

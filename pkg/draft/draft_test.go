@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"reflect"
 	"strings"
 	"testing"
 	"unicode/utf16"
@@ -345,9 +344,6 @@ func TestRead_RefusesUnreadableFilesWithReason(t *testing.T) {
 		d, err := draft.Read("x", c.data)
 		if decider.CodeOf(err) != c.code {
 			t.Errorf("%s: %v, %v", c.what, err, d)
-		}
-		if there := draft.Refusal(draft.Said(err)); !reflect.DeepEqual(there, err) { // as decoded by another process
-			t.Errorf("%s: %#v became %#v", c.what, err, there)
 		}
 	}
 }

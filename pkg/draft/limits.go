@@ -1,11 +1,7 @@
 package draft
 
 import (
-	"errors"
-	"maps"
-	"slices"
 	"strconv"
-	"strings"
 
 	"tavolo/pkg/decider"
 )
@@ -64,59 +60,6 @@ func checkTableSize(rows [][]string) error {
 		if len(row) > maxColumns {
 			return decider.Refuse("draft/too-many-columns",
 				"found", strconv.Itoa(len(row)), "line", strconv.Itoa(i+1), "most", strconv.Itoa(maxColumns))
-		}
-	}
-
-	return nil
-}
-
-// Said is the encoder for the errors of Read: it returns one line, such as "draft/too-long found 250 most 200", that a
-// child process can pass to its parent. Refusal decodes the line. Said returns "" if err is not a *decider.Refusal.
-//
-// Deprecated: encode the *decider.Refusal itself.
-func Said(err error) string {
-	var refusal *decider.Refusal
-	if !errors.As(err, &refusal) {
-		return ""
-	}
-
-	fields := []string{refusal.Code}
-	for _, name := range slices.Sorted(maps.Keys(refusal.Args)) {
-		fields = append(fields, name, refusal.Args[name])
-	}
-
-	return strings.Join(fields, " ")
-}
-
-// Refusal decodes an error of Read from a line such as "draft/too-long found 250 most 200", as encoded by the function
-// Said. It returns nil if the line has no known error code.
-//
-// Deprecated: encode the *decider.Refusal itself.
-func Refusal(encoded string) error {
-	// A line has up to 7 fields: the code and three name-value pairs, sorted by name. Padding makes all safe to index.
-	fields := append(strings.Fields(encoded), make([]string, 7)...)
-	code, firstValue, secondValue, thirdValue := fields[0], fields[2], fields[4], fields[6]
-
-	switch code {
-	case "draft/mistake-in-line":
-		return decider.Refuse("draft/mistake-in-line", "line", firstValue)
-	case "draft/too-large":
-		return decider.Refuse("draft/too-large", "found", firstValue, "most", secondValue)
-	case "draft/too-long":
-		return decider.Refuse("draft/too-long", "found", firstValue, "most", secondValue)
-	case "draft/too-many-characters":
-		return decider.Refuse("draft/too-many-characters", "found", firstValue, "most", secondValue)
-	case "draft/too-many-rows":
-		return decider.Refuse("draft/too-many-rows", "found", firstValue, "most", secondValue)
-	case "draft/too-many-columns":
-		return decider.Refuse("draft/too-many-columns", "found", firstValue, "line", secondValue, "most", thirdValue)
-	}
-
-	for _, refusal := range []*decider.Refusal{
-		errBroken, errEncrypted, errOldOffice, errPicture, errNoText, errFileType, errOnlySignature,
-	} {
-		if refusal.Code == code {
-			return refusal
 		}
 	}
 

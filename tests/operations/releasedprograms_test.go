@@ -25,22 +25,10 @@ var programsAgainst = flag.String("programs-against", "", "run the programs of t
 
 const releasedPrograms = "../testdata/programs"
 
-// frozenSets has the checksum of each release's programs. A release adds a line, and nothing changes one: if a program
+// frozenSets has the checksum of the last release's programs. Only a release replaces them: if a program
 // fails, the build has broken a promise.
 var frozenSets = map[string]string{
-	"0.1.0-dev-3d4d703":  "bc778dae773787ce5d22ef6d",
-	"0.1.0-dev-af741f1":  "2151c5ad55a45954a5644992",
-	"0.1.0-dev-b7d9d42e": "7060dae160e1ff60bdd9a0d7",
-	"0.1.0-dev-c8db4010": "2b3bb269d7aaf72284f127fb",
-	"1.0.0":              "0c2bc02d297dc94b58e07fc1",
-	"1.1.0":              "daf980bc4dafc4eef7bcdf1e",
-	"1.2.0":              "82866fde9bd667c6a3309748",
-	"1.3.0":              "40a060ce5c7de8ae58271b97",
-	"1.4.0":              "ce737a0f1817126d42015e96",
-	"1.5.0":              "fd9846a0898d9408813b9a9b",
-	"1.6.0":              "4a1ce098cf9aae7e770fc18e",
-	"1.7.0":              "f5b1771c3ed4e52ce8907317",
-	"1.8.0":              "7619620356c9940ef50f0054",
+	"1.8.0": "7619620356c9940ef50f0054",
 }
 
 func TestReleasedPrograms_Run(t *testing.T) {
@@ -116,23 +104,22 @@ func TestReleasedPrograms_AreUnchanged(t *testing.T) {
 		got[release] = fmt.Sprintf("%.12x", sha256.Sum256(listing))
 	}
 	if diff := cmp.Diff(frozenSets, got); diff != "" {
-		t.Errorf("checksums of the sets (-frozen +found); undo an edit, or add a new release to frozenSets:\n%s", diff)
+		t.Errorf("checksums of the sets (-frozen +found); undo an edit, or name the new release in frozenSets:\n%s", diff)
 	}
 }
 
 // Another test finds the program's version in the changelog.
-func TestReleasedPrograms_ExistForEveryVersion(t *testing.T) {
+func TestReleasedPrograms_AreOfTheLastRelease(t *testing.T) {
 	t.Parallel()
 
-	headings := regexp.MustCompile(`(?m)^## ([1-9]\S*)`).FindAllSubmatch(ReadFile(t, "../../CHANGELOG.md"), -1)
-	if len(headings) == 0 {
-		t.Fatal("found no version in the changelog, want 1.0.0 and the later ones")
+	heading := regexp.MustCompile(`(?m)^## ([1-9]\S*)`).FindSubmatch(ReadFile(t, "../../CHANGELOG.md"))
+	if heading == nil {
+		t.Fatal("found no version in the changelog")
 	}
-	for _, heading := range headings {
-		for _, script := range []string{"test-backup.sh", "test-examples.sh", "test-meeting.sh"} {
-			if _, err := os.Stat(filepath.Join(releasedPrograms, string(heading[1]), script)); err != nil {
-				t.Errorf("version %s lacks a program (see \"Make a release\" in CONTRIBUTING.md): %v", heading[1], err)
-			}
+
+	for _, script := range []string{"test-backup.sh", "test-examples.sh", "test-meeting.sh"} {
+		if _, err := os.Stat(filepath.Join(releasedPrograms, string(heading[1]), script)); err != nil {
+			t.Errorf("version %s lacks a program (see \"Make a release\" in CONTRIBUTING.md): %v", heading[1], err)
 		}
 	}
 }

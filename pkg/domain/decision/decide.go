@@ -14,14 +14,6 @@ import (
 
 // This file passes each command to the function that handles it.
 
-// Decide returns the events that a command produces, or refuses the command. It does not modify s. The events are dated
-// now, unless the command has its own occurred_at. roster looks up the group's members.
-//
-// Deprecated: use DecideIn, which also takes the meeting's attendance (a Room).
-func Decide(s *State, cmd *commandv1.Command, roster Roll, now time.Time) ([]*eventv1.Event, error) {
-	return DecideIn(s, cmd, Room{Roll: roster}, now)
-}
-
 // DecideIn returns the events that a command produces, or refuses the command. It does not modify s. room is the
 // current attendance of the meeting. During a live vote, the returned events begin with the arrivals and departures
 // that the decision has not recorded yet.

@@ -402,13 +402,6 @@ func (s *State) Poll() *Poll {
 	return poll
 }
 
-// ID joins the ids of an initiative, a session and a decision.
-//
-// Deprecated: Tavolo does not call it.
-func ID(initiative, session, decision string) string {
-	return initiative + ":" + session + ":" + decision
-}
-
 // Split splits a full decision id "a:b:c" into the initiative id "a", the session id "a:b" and the local decision id
 // "c". If id has fewer than three parts, it is returned as the decision id.
 func Split(id string) (initiative, session, decision string) {

@@ -76,7 +76,7 @@ func writeDown(s *State, c *commandv1.RecordFollowUp, at, now time.Time) ([]prot
 	h := HistoryOf(s)
 	fits := slices.Contains(h.Next(), c.Step)
 	if c.Undo {
-		fits = h.Ending != nil && h.Ending.WrittenAt != nil && s.Step(Act(*h.Ending)) == c.Step
+		fits = h.Ending != nil && h.Ending.WrittenAt != nil && s.Step(*h.Ending) == c.Step
 	}
 	if (!s.IsAdopted() || h.Stage.HasEnded()) && !fits {
 		return nil, decider.Refuse("decision/nothing-to-follow")

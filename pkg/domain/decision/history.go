@@ -2,7 +2,6 @@ package decision
 
 import (
 	"slices"
-	"time"
 
 	"tavolo/internal/outcomes/followup"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -11,35 +10,11 @@ import (
 // This file hands a decision's acts to package followup.
 
 // Act is something that was recorded about a decision, such as an objection, an answer or its implementation.
-// It is no alias, because a released type must keep its package.
-type Act followup.Act
-
-// ByLink reports whether the act was sent through a secret link by a person without an account.
-func (a Act) ByLink() bool { return followup.Act(a).ByLink() }
-
-// InPerson reports whether the person who acted also entered the act.
-func (a Act) InPerson() bool { return followup.Act(a).InPerson() }
-
-// IsWrittenDown reports whether the group recorded the act, and not those who were asked.
-func (a Act) IsWrittenDown() bool { return followup.Act(a).IsWrittenDown() }
-
-// IsLive reports whether the act was recorded in Tavolo after the close, and does not come from a minutes file.
-func (a Act) IsLive() bool { return followup.Act(a).IsLive() }
-
-// Written returns when the act was written.
-func (a Act) Written() time.Time { return followup.Act(a).Written() }
-
-func convertActs[To, From Act | followup.Act](acts []From) []To {
-	converted := make([]To, len(acts))
-	for i, act := range acts {
-		converted[i] = To(act)
-	}
-	return converted
-}
+type Act = followup.Act
 
 // HistoryOf returns what has come of a decision. Its stage means something only if the decision was adopted.
 func HistoryOf(s *State) followup.History {
-	return followup.Fold(termsOf(s), convertActs[followup.Act](s.Acts))
+	return followup.Fold(termsOf(s), s.Acts)
 }
 
 // StandingActs returns the acts that no later step has overtaken.
@@ -47,13 +22,13 @@ func StandingActs(s *State) []Act {
 	if len(s.Acts) == 0 {
 		return nil
 	}
-	return convertActs[Act](followup.Standing(termsOf(s), convertActs[followup.Act](s.Acts)))
+	return followup.Standing(termsOf(s), s.Acts)
 }
 
 // CameWithAnswer reports whether an act is the due date that an answer promised.
 func CameWithAnswer(s *State, due Act) bool {
 	return due.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE &&
-		followup.AnswerOf(convertActs[followup.Act](s.Acts), followup.Act(due)) != nil
+		followup.AnswerOf(s.Acts, due) != nil
 }
 
 func termsOf(s *State) followup.Terms {

@@ -118,7 +118,7 @@ func (s *State) restoreOrigin(act *Act) {
 // checkAnswerUnchanged refuses a correction that puts another reply before a fixed one, or in its place.
 func (s *State) checkAnswerUnchanged(corrected *State) error {
 	isLost := func(was, is *followup.Act) bool {
-		return was != nil && s.IsFixed(Act(*was)) && (is == nil || is.FirstRecorded != was.Seq)
+		return was != nil && s.IsFixed(*was) && (is == nil || is.FirstRecorded != was.Seq)
 	}
 
 	before, after := HistoryOf(s), HistoryOf(corrected)

@@ -178,7 +178,7 @@ func TestCorrectionRestoresAStruckDecision(t *testing.T) {
 
 func TestAnIDNamesInitiativeSessionAndDecision(t *testing.T) {
 	t.Parallel()
-	initiative, session, own := decision.Split(decision.ID("csm", "2026-03-05", "d1"))
+	initiative, session, own := decision.Split("csm:2026-03-05:d1")
 	if initiative != "csm" || session != "csm:2026-03-05" || own != "d1" {
 		t.Errorf("Split = %s, %s, %s, want csm, csm:2026-03-05, d1", initiative, session, own)
 	}

@@ -142,7 +142,7 @@ func TestCorrectionKeepsLotOfSecretVote(t *testing.T) {
 	done.When(correct(undecided)).Refused("decision/secret-as-counted")
 	done.When(correct(adopted, "sun")).Refused("decision/secret-as-counted")
 
-	if _, err := decision.Decide(done.State(), correct(adopted, drawn), roll, decidertest.Now); err != nil {
+	if _, err := decision.DecideIn(done.State(), correct(adopted, drawn), decision.Room{Roll: roll}, decidertest.Now); err != nil {
 		t.Errorf("correction that states the drawn result = %v, want it accepted", err)
 	}
 }
@@ -185,8 +185,8 @@ func TestDrawLot_DecidesBetweenYesAndNo(t *testing.T) {
 	tied.When(&commandv1.DrawLot{Seed: "another"}).Refused("decision/lot-seed")
 	tied.When(&commandv1.DrawLot{Drawn: []string{"for"}}).Refused("decision/lot-seed")
 
-	events, err := decision.Decide(
-		tied.State(), decidertest.Command(&commandv1.DrawLot{Seed: seed}), roll, decidertest.Now,
+	events, err := decision.DecideIn(
+		tied.State(), decidertest.Command(&commandv1.DrawLot{Seed: seed}), decision.Room{Roll: roll}, decidertest.Now,
 	)
 	if err != nil {
 		t.Fatal(err)
@@ -206,8 +206,8 @@ func TestDrawLot_ClosesTheVoteAgain(t *testing.T) {
 
 	tied := tiedByLot(t, importer)
 	for drawn, want := range map[string]eventv1.Outcome{"for": adopted, "against": rejected} {
-		events, err := decision.Decide(
-			tied.State(), decidertest.Asked(importer, &commandv1.DrawLot{Drawn: []string{drawn}}), roll, decidertest.Now,
+		events, err := decision.DecideIn(
+			tied.State(), decidertest.Asked(importer, &commandv1.DrawLot{Drawn: []string{drawn}}), decision.Room{Roll: roll}, decidertest.Now,
 		)
 		if err != nil {
 			t.Fatal(err)

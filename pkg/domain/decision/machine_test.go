@@ -56,7 +56,7 @@ func (m *machine) reset(phase decision.Phase) {
 func (m *machine) execute(t *rapid.T, body proto.Message) bool {
 	cmd := decidertest.Command(body)
 	before := m.replay(t)
-	events, err := decision.Decide(m.state, cmd, roll, decidertest.Now)
+	events, err := decision.DecideIn(m.state, cmd, decision.Room{Roll: roll}, decidertest.Now)
 
 	if diff := decidertest.Differ(before, m.state); diff != "" {
 		t.Fatalf("Decide changed the state, or the fold is not that of the bytes:\n%s", diff)
@@ -351,7 +351,7 @@ func (m *machine) reorder(t *rapid.T, before *decision.State) {
 		before.Ballots[id] = b
 	}
 
-	events, err := decision.Decide(before, decidertest.Command(closeVoting), roll, decidertest.Now)
+	events, err := decision.DecideIn(before, decidertest.Command(closeVoting), decision.Room{Roll: roll}, decidertest.Now)
 	if err != nil || len(events) != 1 {
 		t.Fatalf("closing again = %v, %v, want one event", events, err)
 	}

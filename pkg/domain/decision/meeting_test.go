@@ -31,7 +31,7 @@ func afterMeeting(t *testing.T, facts ...proto.Message) decidertest.Scenario[dec
 			if err := decision.CheckMeetingNotEnded(s, decision.Meeting{Over: true}, cmd); err != nil {
 				return nil, err
 			}
-			return decision.Decide(s, cmd, roll, decidertest.Now)
+			return decision.DecideIn(s, cmd, decision.Room{Roll: roll}, decidertest.Now)
 		},
 		Evolve: decision.Evolve,
 	}).Given(facts...)

@@ -30,11 +30,11 @@ func (c comparing) checkStepsStand(heir *State) error {
 	before, after := HistoryOf(c.was), HistoryOf(heir)
 	loses := func(matches func(Act) bool) bool {
 		return slices.ContainsFunc(c.was.Acts, func(a Act) bool {
-			return matches(a) && !c.isOwn(a) && !slices.ContainsFunc(heir.Acts, a.saysTheSame)
+			return matches(a) && !c.isOwn(a) && !slices.ContainsFunc(heir.Acts, isLike(a))
 		})
 	}
 	isStopped := func(h followup.History) bool { return h.Stage == followup.Blocked || h.Stage == followup.Reversed }
-	wasStopped := c.was.IsAdopted() && isStopped(before) && !c.isOwn(Act(*before.Ending))
+	wasStopped := c.was.IsAdopted() && isStopped(before) && !c.isOwn(*before.Ending)
 	// A request has nothing to carry out until it is accepted, so its block gives no finding.
 	losesFinding := before.Stage == followup.Blocked && c.was.Request() == nil && heir.Request() != nil
 	leavesFigures := losesFinding || (c.was.Phase == Closed && heir.Phase == Asked)
@@ -65,15 +65,19 @@ func (c comparing) isOwn(a Act) bool {
 // isOwnDue is false for the day in the terms of a held meeting, which every file states again.
 func (c comparing) isOwnDue(due followup.Act) bool {
 	isOfHeldTerms := c.was.heldInTavolo && due.Due == c.was.Charter.GetDue()
-	return c.isOwn(Act(due)) && !isOfHeldTerms
+	return c.isOwn(due) && !isOfHeldTerms
 }
 
 // hasStep ignores fractions of a second, which a file may lack.
 func (s *State) hasStep(step Act) bool {
-	return slices.ContainsFunc(s.Acts, func(a Act) bool { return a.saysTheSame(step) && a.At.Unix() == step.At.Unix() })
+	return slices.ContainsFunc(s.Acts, func(a Act) bool { return saysTheSame(a, step) && a.At.Unix() == step.At.Unix() })
 }
 
-func (a Act) saysTheSame(b Act) bool {
+func isLike(a Act) func(Act) bool {
+	return func(b Act) bool { return saysTheSame(a, b) }
+}
+
+func saysTheSame(a, b Act) bool {
 	return a.Kind == b.Kind && a.SameAsOutcome == b.SameAsOutcome && a.InPart == b.InPart && a.ByElectorate == b.ByElectorate
 }
 

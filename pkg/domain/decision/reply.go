@@ -101,7 +101,7 @@ func hasOwnAnswer(h followup.History) bool { return h.Answer != nil && !h.Answer
 // hasRead reports whether a sender names an earlier reply, and has not missed an answer of those who were asked. An
 // answer about an earlier wording need not be named, because released programs expect a corrected one to have none.
 func hasRead(s *State, h followup.History, replySeq uint64) bool {
-	if h.Answer != nil && IsCarriedOver(s, Act(*h.Answer)) {
+	if h.Answer != nil && IsCarriedOver(s, *h.Answer) {
 		return true
 	}
 	return replySeq != 0 && (!hasOwnAnswer(h) || h.Answer.Seq == replySeq)

@@ -67,7 +67,7 @@ func roll(participant string) (decision.Capacity, bool) {
 
 var rules = decidertest.Rules[decision.State]{
 	Decide: func(s *decision.State, cmd *commandv1.Command) ([]*eventv1.Event, error) {
-		return decision.Decide(s, cmd, roll, decidertest.Now)
+		return decision.DecideIn(s, cmd, decision.Room{Roll: roll}, decidertest.Now)
 	},
 	Evolve: decision.Evolve,
 }

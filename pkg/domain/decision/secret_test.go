@@ -280,7 +280,7 @@ func TestSecretRecordIsIndependentOfIndividualChoices(t *testing.T) {
 		s := secretVote(t, append([]string{"f1"}, eleven...))
 
 		record := func(choices []eventv1.Choice) string {
-			events, err := decision.Decide(s.State(), closeWithBallots(s, secretBallots(eleven, choices...)...), roll, decidertest.Now)
+			events, err := decision.DecideIn(s.State(), closeWithBallots(s, secretBallots(eleven, choices...)...), decision.Room{Roll: roll}, decidertest.Now)
 			if err != nil {
 				rt.Fatal(err)
 			}
@@ -339,7 +339,7 @@ func TestPaperCodesDoNotCountTowardsTheFive(t *testing.T) {
 			ballots[i].WithCode = true
 		}
 
-		events, err := decision.Decide(vote.State(), closeWithBallots(vote, ballots...), roll, decidertest.Now)
+		events, err := decision.DecideIn(vote.State(), closeWithBallots(vote, ballots...), decision.Room{Roll: roll}, decidertest.Now)
 		if err != nil {
 			t.Fatal(err)
 		}

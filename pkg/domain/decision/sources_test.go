@@ -21,7 +21,7 @@ func TestOnlyImportsStateTheSourcesOfAVote(t *testing.T) {
 	} {
 		s := &decision.State{}
 		decision.Evolve(s, asFact(decidertest.At(decidertest.Now, posed)))
-		events, err := decision.Decide(s, decidertest.Asked(&eventv1.Actor{Capacity: capacity}, opening), roll, decidertest.Now)
+		events, err := decision.DecideIn(s, decidertest.Asked(&eventv1.Actor{Capacity: capacity}, opening), decision.Room{Roll: roll}, decidertest.Now)
 		stated := slices.ContainsFunc(events, func(e *eventv1.Event) bool { return e.GetSourcesConsulted() != nil })
 		if err != nil || stated != want {
 			t.Errorf("opening by %v = %v, %v, want sources recorded = %v", capacity, events, err, want)

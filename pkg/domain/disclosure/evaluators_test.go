@@ -71,7 +71,7 @@ func viewOfEvaluator(sides [2]disclosure.Tally) (view evaluatorView) {
 		view.users = sides[0]
 	}
 
-	if public := v.Figures(disclosure.People); public.Tally != nil {
+	if public := v.FiguresUnder(disclosure.Thresholds{disclosure.People}); public.Tally != nil {
 		view.publicAll, view.publicUsers = *public.Tally, public.Parts["user"]
 	}
 

@@ -36,12 +36,6 @@ type Figures struct {
 	Parts map[string]Tally
 }
 
-// Figures returns the counts of the vote that may be published. It omits every count that, alone or combined with the
-// others, reveals something about fewer people than the threshold.
-//
-// Deprecated: use FiguresUnder.
-func (v Vote) Figures(threshold int) Figures { return v.FiguresUnder(Thresholds{threshold}) }
-
 // FiguresUnder returns the vote's publishable statistics, applying all of the given privacy thresholds. It omits every
 // number that, alone or combined with the others, reveals something about fewer people than a threshold.
 func (v Vote) FiguresUnder(thresholds Thresholds) (figures Figures) {

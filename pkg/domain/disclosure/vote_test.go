@@ -180,7 +180,8 @@ func TestFigures_AppliesItsOneThreshold(t *testing.T) {
 	t.Parallel()
 
 	vote := voteOf(tally{For: 2, Against: 1}, tally{For: 2, Against: 1}, 0)
-	if at6, at7 := vote.Figures(6).Tally, vote.Figures(7).Tally; at6 == nil || at7 != nil {
+	at6, at7 := vote.FiguresUnder(disclosure.Thresholds{6}).Tally, vote.FiguresUnder(disclosure.Thresholds{7}).Tally
+	if at6 == nil || at7 != nil {
 		t.Errorf("six ballots give %v under 6 and %v under 7, want totals only under 6", at6, at7)
 	}
 }

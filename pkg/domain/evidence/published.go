@@ -5,7 +5,6 @@ import (
 	"encoding/csv"
 	"errors"
 	"fmt"
-	"math"
 	"strconv"
 )
 
@@ -37,15 +36,6 @@ type PublishedRow struct {
 	Printed string
 	// Note is a remark on the row from the embedded table, or empty.
 	Note string
-}
-
-// Agrees reports whether the percentage printed in the survey's article matches the article's own counts.
-//
-// Deprecated: Tavolo no longer needs it, because it always computes percentages from the counts.
-func (r *PublishedRow) Agrees() bool {
-	percentInArticle, err := strconv.ParseFloat(r.Printed, 64)
-	computedPerMille, ok := r.Thousandths()
-	return err == nil && ok && math.Round(10*percentInArticle) == float64(computedPerMille)
 }
 
 // Published returns the rows of table 1 or table 3 of the national survey of 2025, in their printed order.

@@ -2,6 +2,7 @@ package evidence_test
 
 import (
 	"encoding/csv"
+	"math"
 	"math/big"
 	"os"
 	"strconv"
@@ -97,7 +98,8 @@ func TestPublishedPercentagesMatchTheirCounts(t *testing.T) {
 		}
 
 		for _, r := range rows {
-			if r.Agrees() {
+			printed, err := strconv.ParseFloat(r.Printed, 64)
+			if computed, ok := r.Thousandths(); err == nil && ok && math.Round(10*printed) == float64(computed) {
 				continue
 			}
 			mismatches++

@@ -16,12 +16,6 @@ func sameWords(x, y []string) bool {
 	return len(x) > 0 && slices.Equal(slices.Sorted(slices.Values(x)), slices.Sorted(slices.Values(y)))
 }
 
-// Alike reports whether two names can belong to one person: they are the same, or one has an initial in place of a
-// word, as in "Anna R." and "Anna Rossi".
-//
-// Deprecated: use AlikeAmong.
-func Alike(a, b string) bool { return len(AlikeAmong([]string{a, b})[0]) > 0 }
-
 // maxSimilarNames is the maximum number of similar names that AlikeAmong returns for one name. Without it, a thousand
 // equal names would give a million pairs.
 const maxSimilarNames = 50

@@ -24,8 +24,8 @@ func TestAlike(t *testing.T) {
 		{"", "", false, false},
 		{"...", "!", false, false},
 	} {
-		if same, alike := initiative.SameName(c.a, c.b), initiative.Alike(c.a, c.b); same != c.same || alike != c.alike ||
-			alike != initiative.Alike(c.b, c.a) {
+		if same, alike := initiative.SameName(c.a, c.b), areAlike(c.a, c.b); same != c.same || alike != c.alike ||
+			alike != areAlike(c.b, c.a) {
 			t.Errorf("%q and %q: got same %v, alike %v, want %v, %v in both orders", c.a, c.b, same, alike, c.same, c.alike)
 		}
 	}
@@ -39,3 +39,5 @@ func TestShortenedAmong(t *testing.T) {
 		t.Errorf("ShortenedAmong = %v, want %v", got, want)
 	}
 }
+
+func areAlike(a, b string) bool { return len(initiative.AlikeAmong([]string{a, b})[0]) > 0 }

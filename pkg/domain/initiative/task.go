@@ -45,12 +45,7 @@ type Task struct {
 	// doneRank orders the tasks that are done as the log does. Their times cannot, because entries may arrive late.
 	doneRank           int
 	leavesDecisionOpen bool
-	// shared is a pointer because Task is released as comparable. Copies of a task share it, so change it only through
-	// ownLists.
-	shared *taskLists
-}
-
-type taskLists struct {
+	// Copies of a task share these lists, so replace a list instead of modifying it.
 	others      []string
 	reviews     []TaskReview
 	lateChanges late.Changes
@@ -60,25 +55,11 @@ type taskLists struct {
 	agreed *Task
 }
 
-func (t *Task) lists() taskLists {
-	if t.shared == nil {
-		return taskLists{}
-	}
-	return *t.shared
-}
-
-// ownLists separates the task's lists from those of its copies. The caller may replace a list, but not modify it.
-func (t *Task) ownLists() *taskLists {
-	lists := t.lists()
-	t.shared = &lists
-	return t.shared
-}
-
 // Others returns the people who do the task together with Participant.
-func (t *Task) Others() []string { return t.lists().others }
+func (t *Task) Others() []string { return t.others }
 
 // LateChanges returns the changes that facilitators made after the task's meeting had closed.
-func (t *Task) LateChanges() late.Changes { return t.lists().lateChanges }
+func (t *Task) LateChanges() late.Changes { return t.lateChanges }
 
 // Open reports whether the task is still to be done.
 func (t *Task) Open() bool { return followup.IsOpenTask(t.End) }
@@ -292,16 +273,15 @@ func (s *State) evolveTaskTaken(e *eventv1.TaskTaken, f decider.Fact) {
 	task := &s.Tasks[i]
 	defer task.noteChange(*task, e.AfterMeeting)
 
-	lists := task.ownLists()
 	task.Participant, task.Due, task.Session, task.Item = e.Participant, e.Due, e.Session, e.Item
 	task.ChangedAt, task.ChangedSeq = f.Event.OccurredAt.AsTime(), f.Seq
-	lists.others, task.Decision = e.Others, e.Decision
-	lists.lateChanges = lists.lateChanges.With(f, change, e.Item)
+	task.others, task.Decision = e.Others, e.Decision
+	task.lateChanges = task.lateChanges.With(f, change, e.Item)
 	if !e.KeepsEnd {
 		task.End, task.EndedAt = eventv1.TaskEnd_TASK_END_UNSPECIFIED, time.Time{}
 	}
 	if e.Text != nil {
-		task.Text, lists.textKeys = f.SealedText("text", e.Text), slices.Concat(lists.textKeys, decider.Keys(e.Text))
+		task.Text, task.textKeys = f.SealedText("text", e.Text), slices.Concat(task.textKeys, decider.Keys(e.Text))
 	}
 }
 
@@ -309,7 +289,7 @@ func (s *State) evolveTaskTaken(e *eventv1.TaskTaken, f decider.Fact) {
 // state before the event.
 func (s *State) KeysTakenBack(event *eventv1.Event) [][]byte {
 	if ended := event.GetTaskEnded(); ended.GetTakenBack() && ended.Number > 0 && int(ended.Number) <= len(s.Tasks) {
-		return s.Tasks[ended.Number-1].lists().textKeys
+		return s.Tasks[ended.Number-1].textKeys
 	}
 	return nil
 }
@@ -323,7 +303,6 @@ func (s *State) evolveTaskEnded(e *eventv1.TaskEnded, f decider.Fact) {
 	task, at := &s.Tasks[e.Number-1], f.Event.OccurredAt.AsTime()
 	defer task.noteChange(*task, e.AfterMeeting)
 
-	lists := task.ownLists()
 	if e.End != eventv1.TaskEnd_TASK_END_DONE {
 		task.ChangedAt, task.ChangedSeq = at, f.Seq
 	}
@@ -331,9 +310,9 @@ func (s *State) evolveTaskEnded(e *eventv1.TaskEnded, f decider.Fact) {
 		remaining := slices.DeleteFunc(task.People(), func(id string) bool {
 			return e.GivenBackBy == "" || s.CanonicalID(id) == e.GivenBackBy
 		})
-		task.Participant, lists.others = "", nil
+		task.Participant, task.others = "", nil
 		if len(remaining) > 0 {
-			task.Participant, lists.others = remaining[0], remaining[1:]
+			task.Participant, task.others = remaining[0], remaining[1:]
 		}
 		task.End, task.EndedAt = eventv1.TaskEnd_TASK_END_UNSPECIFIED, time.Time{}
 		return
@@ -346,10 +325,10 @@ func (s *State) evolveTaskEnded(e *eventv1.TaskEnded, f decider.Fact) {
 
 	task.End, task.EndedAt = e.End, at
 	if e.End == eventv1.TaskEnd_TASK_END_DROPPED {
-		lists.lateChanges = lists.lateChanges.With(f, late.TaskDropped, task.Item)
+		task.lateChanges = task.lateChanges.With(f, late.TaskDropped, task.Item)
 	}
 	if e.TakenBack {
-		task.Text, lists.textKeys = decider.Words{}, nil
+		task.Text, task.textKeys = decider.Words{}, nil
 	}
 }
 

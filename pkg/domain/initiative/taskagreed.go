@@ -10,7 +10,7 @@ import (
 
 // AsAgreed returns the task without what happened to it after its meeting.
 func (t *Task) AsAgreed() Task {
-	if agreed := t.lists().agreed; agreed != nil {
+	if agreed := t.agreed; agreed != nil {
 		return *agreed
 	}
 	return *t
@@ -22,9 +22,9 @@ func (t *Task) noteChange(before Task, isAfterMeeting bool) {
 	agreed := before.AsAgreed()
 	switch {
 	case isAfterMeeting:
-		t.ChangedSeq, t.ownLists().agreed = before.ChangedSeq, &agreed
+		t.ChangedSeq, t.agreed = before.ChangedSeq, &agreed
 		return
-	case before.lists().agreed == nil:
+	case before.agreed == nil:
 		return
 	}
 
@@ -33,7 +33,7 @@ func (t *Task) noteChange(before Task, isAfterMeeting bool) {
 		agreed.Text = t.Text
 	}
 	if !slices.Equal(t.People(), before.People()) {
-		agreed.Participant, agreed.ownLists().others = t.Participant, t.Others()
+		agreed.Participant, agreed.others = t.Participant, t.Others()
 	}
 	if t.Due != before.Due {
 		agreed.Due = t.Due
@@ -41,5 +41,5 @@ func (t *Task) noteChange(before Task, isAfterMeeting bool) {
 	if t.End != before.End && t.End != eventv1.TaskEnd_TASK_END_DONE {
 		agreed.End, agreed.EndedAt = t.End, t.EndedAt
 	}
-	t.ownLists().agreed = &agreed
+	t.agreed = &agreed
 }

@@ -32,7 +32,7 @@ func (t *Task) AsReviewedIn(sessionID string) Task {
 }
 
 // Reviews returns what meetings heard about the task.
-func (t *Task) Reviews() []TaskReview { return t.lists().reviews }
+func (t *Task) Reviews() []TaskReview { return t.reviews }
 
 // ReviewIn returns what a session heard about the task. Its Step is 0 if the session has not reviewed it.
 func (t *Task) ReviewIn(sessionID string) TaskReview {
@@ -86,7 +86,7 @@ func (s *State) evolveTaskReviewed(e *eventv1.TaskReviewed, actor *eventv1.Actor
 			Session: e.InSession, Step: e.Step, By: actor.GetParticipant(), endedTask: endsTask, task: new(*task),
 		})
 	}
-	task.ownLists().reviews = reviews
+	task.reviews = reviews
 }
 
 // TasksOf returns the tasks that belong to a decision or a request, without dropped ones.

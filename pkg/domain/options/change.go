@@ -60,37 +60,8 @@ func Pivotal(r Rule, ballots []Ballot, isExamined func(i int) bool) bool {
 	return false
 }
 
-// CountOneSide counts only the ballots of one constituency (side), by the rule's method.
-//
-// Deprecated: Tavolo does not call it.
-func CountOneSide(r Rule, ballots []Ballot, side string) *Result {
-	var constituencyBallots []Ballot
-	for _, b := range ballots {
-		if b.Side == side {
-			constituencyBallots = append(constituencyBallots, b)
-		}
-	}
-
-	r.Consent = nil // within one side no consent is required
-	return Count(r, constituencyBallots)
-}
-
 // maxSplits limits how many partial distributions of the votes closeResultSearch examines.
 const maxSplits = 200_000
-
-// Powerless reports whether voters with a total weight of testedWeight can never change the result, whatever the others
-// choose. others has the weight of each other voter. The answer is exact; if it would take too long, Powerless returns
-// options/too-large.
-//
-// Deprecated: Tavolo does not call it.
-func Powerless(r Rule, testedWeight int64, others []int64) (bool, error) {
-	r.Consent = nil
-	groups := make([][]Voter, len(others))
-	for i, weight := range others {
-		groups[i] = []Voter{{Weight: weight}}
-	}
-	return PowerlessAmong(r, []Voter{{Weight: testedWeight}}, groups)
-}
 
 // PowerlessAmong reports whether testedVoters can never change the result, whatever the others choose. Each element of
 // others is a group of voters who vote alike. The answer is exact; if it would take too long, PowerlessAmong returns

@@ -298,9 +298,6 @@ func TestOptionWithoutConsentOfASideCannotWin(t *testing.T) {
 	if !options.Pivotal(r, ballots, func(i int) bool { return ballots[i].Side == "user" }) {
 		t.Error("Pivotal(users) = false, want true: they could have let the first win")
 	}
-	if alone := options.CountOneSide(r, ballots, "professional"); !slices.Equal(alone.Winners, []int{0}) {
-		t.Errorf("Alone(professionals) = %+v, want the first option", alone)
-	}
 }
 
 // The largest number of options, all of them level, with more voters than any assembly has.
@@ -349,7 +346,7 @@ func TestInvalidRulesAndBallotsAreRefused(t *testing.T) {
 		others = append(others, 1000+i*i)
 	}
 
-	_, err := options.Powerless(options.Rule{Method: options.One, Options: 3}, 1, append(others, 1<<40))
+	_, err := isPowerless(options.Rule{Method: options.One, Options: 3}, 1, append(others, 1<<40))
 	if err != nil {
 		when(t, err).Refused("options/too-large")
 	}

@@ -246,7 +246,7 @@ func TestPowerless_EqualsCountingEveryProfile(t *testing.T) {
 			side += w
 		}
 
-		got, err := options.Powerless(r, side, others)
+		got, err := isPowerless(r, side, others)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -257,7 +257,7 @@ func TestPowerless_EqualsCountingEveryProfile(t *testing.T) {
 		}
 	})
 
-	if got, err := options.Powerless(options.Rule{Method: options.One, Options: 2}, 1, []int64{5, 1}); err != nil || !got {
+	if got, err := isPowerless(options.Rule{Method: options.One, Options: 2}, 1, []int64{5, 1}); err != nil || !got {
 		t.Errorf("Powerless(1 beside 5 and 1) = %v, %v; want true", got, err)
 	}
 }
@@ -372,4 +372,12 @@ func TestSeeded_IsUniformAndRepeatable(t *testing.T) {
 	if mean := sum / 10_000; math.Abs(mean-0.5) > 0.015 { // five standard errors
 		t.Errorf("mean = %v, want about 0.5", mean)
 	}
+}
+
+func isPowerless(r options.Rule, testedWeight int64, others []int64) (bool, error) {
+	groups := make([][]options.Voter, len(others))
+	for i, weight := range others {
+		groups[i] = []options.Voter{{Weight: weight}}
+	}
+	return options.PowerlessAmong(r, []options.Voter{{Weight: testedWeight}}, groups)
 }

@@ -107,13 +107,3 @@ func BenchmarkOneUserOf120InThreeConstituencies(b *testing.B) {
 		}
 	}
 }
-
-func BenchmarkTernaryOf89And31(b *testing.B) {
-	outcome := func(yes, no, _ []int) bool { return yes[0] > no[0] && yes[1] > no[1] }
-	b.ReportAllocs()
-	for b.Loop() {
-		if _, _, err := power.Ternary([]int{89, 31}, outcome, 0); err != nil {
-			b.Fatal(err)
-		}
-	}
-}

@@ -2,7 +2,6 @@ package power
 
 import (
 	"math"
-	"slices"
 )
 
 // Game is a voting rule together with its voters (a monotone simple game). A coalition, the set of players who vote
@@ -88,48 +87,6 @@ func (g Game) totalWeight(k int) int64 {
 		sum += p.Weights[k]
 	}
 	return sum
-}
-
-// Merge returns a copy of g in which the given members are a single player, with the sums of their weights. It also
-// returns the index of that player, which is the lowest index among the members. The other players keep their order.
-// Errors: those of [Game.Validate], power/no-players (no members), power/no-such-player, power/repeated-player.
-//
-// Deprecated: Tavolo does not call it.
-func Merge(g Game, members []int) (Game, int, error) {
-	if err := g.Validate(); err != nil {
-		return Game{}, 0, err
-	}
-	if len(members) == 0 {
-		return Game{}, 0, refuse(CodeNoPlayers, "a bloc needs at least one member")
-	}
-
-	mergedWeights := make([]int64, len(g.Quotas))
-	isMember := make([]bool, len(g.Players))
-	for _, i := range members {
-		if err := g.checkPlayer(i); err != nil {
-			return Game{}, 0, err
-		}
-		if isMember[i] {
-			return Game{}, 0, refuse(CodeRepeatedPlayer, "player index %d is named twice in one bloc; name every member once", i)
-		}
-		isMember[i] = true
-		for k, w := range g.Players[i].Weights {
-			mergedWeights[k] += w
-		}
-	}
-
-	position := slices.Min(members)
-	merged := Game{Quotas: slices.Clone(g.Quotas), Any: g.Any, Players: make([]Player, 0, len(g.Players)-len(members)+1)}
-	for i, p := range g.Players {
-		switch {
-		case i == position:
-			merged.Players = append(merged.Players, Player{Weights: mergedWeights})
-		case !isMember[i]:
-			merged.Players = append(merged.Players, Player{Weights: slices.Clone(p.Weights)})
-		}
-	}
-
-	return merged, position, nil
 }
 
 // maxSplits limits how many ways to divide the voters in two the method Game.Improper tries. The limit is never reached

@@ -47,10 +47,6 @@ func TestValidate_RefusesInvalidGames(t *testing.T) {
 		checkRefused(t, err, c.code)
 		_, err = power.Of(c.game, 0)
 		checkRefused(t, err, c.code)
-		_, err = power.Winning(c.game)
-		checkRefused(t, err, c.code)
-		_, _, err = power.Merge(c.game, []int{0})
-		checkRefused(t, err, c.code)
 
 		if c.game.Improper() {
 			t.Errorf("%s: Improper of an invalid game = true, want false", c.code)
@@ -64,36 +60,8 @@ func TestUnknownPlayerIsRefused(t *testing.T) {
 	for _, player := range []int{-1, 3} {
 		_, err := power.Of(g, player)
 		checkRefused(t, err, power.CodeNoSuchPlayer)
-		_, _, err = power.Merge(g, []int{0, player})
-		checkRefused(t, err, power.CodeNoSuchPlayer)
 	}
 
-	_, _, err := power.Merge(g, nil)
-	checkRefused(t, err, power.CodeNoPlayers)
-	_, _, err = power.Merge(g, []int{1, 1})
-	checkRefused(t, err, power.CodeRepeatedPlayer)
-}
-
-func TestTernary_RefusesInvalidCounts(t *testing.T) {
-	t.Parallel()
-
-	never := func(_, _, _ []int) bool { return false }
-	for _, c := range []struct {
-		code   string
-		counts []int
-		voter  int
-	}{
-		{power.CodeNoSuchPlayer, []int{3}, 1},
-		{power.CodeNoSuchPlayer, []int{3}, -1},
-		{power.CodeNoSuchPlayer, []int{3, 0}, 1},
-		{power.CodeNegativeCount, []int{3, -1}, 0},
-		{power.CodeNegativeCount, []int{3, -1}, 1},
-		{power.CodeTooLarge, []int{80, 9, 31}, 0},
-		{power.CodeTooLarge, []int{math.MaxInt}, 0},
-	} {
-		_, _, err := power.Ternary(c.counts, never, c.voter)
-		checkRefused(t, err, c.code)
-	}
 }
 
 // Sixty distinct weights without structure have about 2^59 distinct sums: refused, not approximated and not attempted.
@@ -113,8 +81,6 @@ func TestTooLargeCountIsRefused(t *testing.T) {
 	checkRefused(t, err, power.CodeTooLarge)
 	_, err = power.Of(g, 59)
 	checkRefused(t, err, power.CodeTooLarge)
-	_, err = power.Winning(g)
-	checkRefused(t, err, power.CodeTooLarge)
 
 	_, err = power.All(constituencies(3334, 3333, 3333)) // small in memory, minutes of multiplication
 	checkRefused(t, err, power.CodeTooLarge)
@@ -124,8 +90,6 @@ func TestTooLargeCountIsRefused(t *testing.T) {
 	_, err = power.Of(crowd, 0)
 	checkRefused(t, err, power.CodeTooLarge)
 	_, err = power.All(crowd)
-	checkRefused(t, err, power.CodeTooLarge)
-	_, err = power.Winning(crowd)
 	checkRefused(t, err, power.CodeTooLarge)
 }
 
@@ -238,19 +202,5 @@ func TestImproper_ReportsTwoDisjointMajorities(t *testing.T) {
 		if got := c.game.Improper(); got != c.want {
 			t.Errorf("%s: Improper = %v, want %v", c.name, got, c.want)
 		}
-	}
-}
-
-func TestMerge_DoesNotChangeTheGame(t *testing.T) {
-	t.Parallel()
-	g := weighted(3, 1, 2, 3)
-	merged, position, err := power.Merge(g, []int{2, 1})
-	if err != nil || position != 1 || len(merged.Players) != 2 || merged.Players[1].Weights[0] != 5 {
-		t.Fatalf("Merge = %v at %d, %v; want two players, the second with weight 5", merged, position, err)
-	}
-
-	merged.Players[0].Weights[0], merged.Quotas[0] = 7, 7
-	if g.Players[0].Weights[0] != 1 || g.Quotas[0] != 3 || len(g.Players) != 3 {
-		t.Errorf("original game = %v, want it unchanged", g)
 	}
 }

@@ -152,13 +152,8 @@ func TestOf_EqualsAllForEachPlayer(t *testing.T) {
 		}
 
 		want := allIndices(t, g)[i]
-		winning, err := power.Winning(g)
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		if index.Swings.Cmp(want.Swings) != 0 || index.Shapley.Cmp(want.Shapley) != 0 || index.Winning.Cmp(want.Winning) != 0 || winning.Cmp(index.Winning) != 0 {
-			t.Fatalf("Of = %v and Winning = %s, want those of %v", index, winning, want)
+		if index.Swings.Cmp(want.Swings) != 0 || index.Shapley.Cmp(want.Shapley) != 0 || index.Winning.Cmp(want.Winning) != 0 {
+			t.Fatalf("Of = %v, want %v", index, want)
 		}
 	})
 }
@@ -285,47 +280,6 @@ func TestMoreWeightNeverMeansLessPower(t *testing.T) {
 	})
 }
 
-// The swings of a bloc are the coalitions of the others that all its members together turn from losing to winning.
-func TestABlocIsOnePlayer(t *testing.T) {
-	t.Parallel()
-
-	rapid.Check(t, func(t *rapid.T) {
-		g := games(9).Draw(t, "game")
-		members := rapid.Permutation(playerNumbers(len(g.Players))).Draw(t, "order")[:rapid.IntRange(1, len(g.Players)).Draw(t, "size")]
-		merged, position, err := power.Merge(g, members)
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		index, err := power.Of(merged, position)
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		bloc, swings := 0, int64(0)
-		for _, i := range members {
-			bloc |= 1 << i
-		}
-
-		for s := range 1 << len(g.Players) {
-			if s&bloc == 0 && !wins(g, s) && wins(g, s|bloc) {
-				swings++
-			}
-		}
-
-		if index.Swings.Int64() != swings || index.Voters != len(g.Players)-len(members)+1 || position != slices.Min(members) {
-			t.Fatalf("bloc %v at %d: swings %s of %d voters, want %d swings", members, position, index.Swings, index.Voters, swings)
-		}
-
-		others := slices.DeleteFunc(playerNumbers(len(g.Players)), func(i int) bool { return slices.Contains(members, i) && i != position })
-		for place, i := range others {
-			if place != position && !slices.Equal(merged.Players[place].Weights, g.Players[i].Weights) {
-				t.Fatalf("place %d of %v is not player %d of %v", place, merged, i, g)
-			}
-		}
-	})
-}
-
 func TestImproper_EqualsCountingEveryCoalition(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
@@ -337,65 +291,6 @@ func TestImproper_EqualsCountingEveryCoalition(t *testing.T) {
 		exact := g.Any || len(g.Quotas) == 1
 		if got := g.Improper(); got != found && (exact || found) {
 			t.Fatalf("improper %v; two disjoint winning coalitions found: %v", got, found)
-		}
-	})
-}
-
-func TestTernaryEqualsCountingEveryProfile(t *testing.T) {
-	t.Parallel()
-
-	rapid.Check(t, func(t *rapid.T) {
-		counts := rapid.SliceOfN(rapid.IntRange(0, 3), 1, 3).Draw(t, "counts")
-		voter := rapid.IntRange(0, len(counts)-1).Draw(t, "type")
-		counts[voter]++
-		salt := rapid.Uint64().Draw(t, "rule") // any rule at all, monotone or not
-
-		outcome := func(yes, no, abstain []int) bool {
-			h := salt
-			for i := range yes {
-				h = (h ^ uint64(yes[i]*16+no[i]*4+abstain[i])) * 0x9E3779B97F4A7C15
-				h ^= h >> 29
-			}
-			return h&1 == 0
-		}
-
-		critical, profiles, err := power.Ternary(counts, outcome, voter)
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		var types []int // type of each voter; the voter in question is the first
-		types = append(types, voter)
-		for k, c := range counts {
-			for range c {
-				types = append(types, k)
-			}
-		}
-
-		types = slices.Delete(types, slices.Index(types[1:], voter)+1, slices.Index(types[1:], voter)+2)
-		result := func(code, own int) bool {
-			votes := [3][]int{make([]int, len(counts)), make([]int, len(counts)), make([]int, len(counts))}
-			votes[own][voter]++
-			for _, k := range types[1:] {
-				votes[code%3][k]++
-				code /= 3
-			}
-			return outcome(votes[0], votes[1], votes[2])
-		}
-
-		want, total := int64(0), 1
-		for range types[1:] {
-			total *= 3
-		}
-
-		for code := range total {
-			if result(code, 0) != result(code, 1) {
-				want++
-			}
-		}
-
-		if critical.Int64() != want || profiles.Int64() != int64(total) {
-			t.Fatalf("critical %s of %s, want %d of %d", critical, profiles, want, total)
 		}
 	})
 }

@@ -2,12 +2,11 @@ package power_test
 
 import (
 	"encoding/csv"
-	"fmt"
 	"math"
 	"math/big"
 	"os"
+	"slices"
 	"strconv"
-	"strings"
 	"testing"
 
 	"tavolo/pkg/domain/power"
@@ -191,49 +190,6 @@ func checkDecimal(t *testing.T, row map[string]string, column string, got *big.R
 	}
 }
 
-// ternaryRules is the outcome of each rule of the file, for one type of voters.
-var ternaryRules = map[string]func(yes, no, abstain int) bool{
-	"simple majority of votes cast, tie fails": func(yes, no, _ int) bool { return yes > no },
-	"absolute majority of members":             func(yes, no, abstain int) bool { return 2*yes > yes+no+abstain },
-	"simple majority of votes cast, quorum half must cast yes/no": func(yes, no, abstain int) bool {
-		return yes > no && 2*(yes+no) >= yes+no+abstain
-	},
-	"unanimity of votes cast": func(yes, no, _ int) bool { return no == 0 && yes > 0 },
-}
-
-func TestTernaryPowerEqualsEveryReferenceValue(t *testing.T) {
-	t.Parallel()
-
-	rows := readReference(t, "ternary_power.csv")
-	if len(rows) != 4*len(ternaryRules) {
-		t.Errorf("%d rows for %d rules, want 4 for each", len(rows), len(ternaryRules))
-	}
-
-	for _, row := range rows {
-		t.Run(fmt.Sprintf("%s, %s voters", row["rule"], row["n"]), func(t *testing.T) {
-			rule, ok := ternaryRules[row["rule"]]
-			if !ok {
-				t.Fatalf("no outcome is written out for %q", row["rule"])
-			}
-
-			outcome := func(yes, no, abstain []int) bool { return rule(yes[0], no[0], abstain[0]) }
-			critical, profiles, err := power.Ternary([]int{parseInt(t, row["n"])}, outcome, 0)
-			if err != nil {
-				t.Fatal(err)
-			}
-
-			if critical.String() != row["critical_profiles"] || profiles.String() != row["profiles_of_others"] {
-				t.Errorf("critical %s of %s, want %s of %s", critical, profiles, row["critical_profiles"], row["profiles_of_others"])
-			}
-
-			got := new(big.Rat).SetFrac(critical, profiles)
-			if got.RatString() != row["exact"] || !strings.HasPrefix(got.FloatString(9), row["value"]) {
-				t.Errorf("power %s = %s, want %s = %s", got.RatString(), got.FloatString(9), row["exact"], row["value"])
-			}
-		})
-	}
-}
-
 // The figures of the worked role cases R04 to R33 that follow from the rule alone.
 func TestPowerOfTheWorkedRoleCases(t *testing.T) {
 	t.Parallel()
@@ -276,12 +232,7 @@ func TestPowerOfTheWorkedRoleCases(t *testing.T) {
 		{"R15 users, 2 of 11", board(2, 9), []int{0, 1}, "63/128"},
 		{"everybody", board(2, 9), []int{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10}, "1"},
 	} {
-		merged, position, err := power.Merge(c.game, c.group)
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		index, err := power.Of(merged, position)
+		index, err := power.Of(withBloc(c.game, c.group), 0)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -290,4 +241,22 @@ func TestPowerOfTheWorkedRoleCases(t *testing.T) {
 			t.Errorf("%s: power %s, want %s", c.id, index.Banzhaf.RatString(), c.want)
 		}
 	}
+}
+
+// withBloc returns the game in which the members vote as one, who is its first player.
+func withBloc(g power.Game, members []int) power.Game {
+	bloc := power.Player{Weights: make([]int64, len(g.Quotas))}
+	var others []power.Player
+	for i, player := range g.Players {
+		if !slices.Contains(members, i) {
+			others = append(others, player)
+			continue
+		}
+		for condition, weight := range player.Weights {
+			bloc.Weights[condition] += weight
+		}
+	}
+
+	g.Players = append([]power.Player{bloc}, others...)
+	return g
 }

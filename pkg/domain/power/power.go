@@ -1,8 +1,8 @@
 // Package power computes exact voting power: how often a vote can change the result under a given rule.
 //
 // A right to vote is not always power: with weighted votes, one person's vote may never change a result. The package
-// counts without floating point, so that a power of 0 is certain. It computes the power of one player ([Of]), of a
-// group that votes as one ([Merge]) and of all players ([All]), by these measures:
+// counts without floating point, so that a power of 0 is certain. It computes the power of one player ([Of]) and of
+// all players ([All]), by these measures:
 //
 //   - Penrose-Banzhaf: of all the ways the others may vote yes or no, in how many does this vote decide
 //     (Penrose 1946, Banzhaf 1965)? The absolute index compares rules with each other; [Normalised] compares people
@@ -11,8 +11,6 @@
 //     majority (Shapley & Shubik 1954)?
 //   - Coleman: how often a no stops what would pass ([Index.Prevent]) and a yes carries what would fail
 //     ([Index.Initiate]) (Coleman 1971).
-//   - Abstention: [Ternary] counts yes, no and abstain profiles (Felsenthal & Machover 1997; the terms follow their
-//     book of 1998).
 //
 // A rule is a [Game]: weighted conditions that must all hold, or any of which suffices. The usual rules reduce to it:
 //
@@ -135,25 +133,6 @@ func computePowerOfAll(g Game, maxWork int) (powerIndices []Index, work int, err
 	}
 
 	return powerIndices, counter.polyMath.wordsComputed, nil
-}
-
-// Winning counts the winning coalitions of g, out of 2^n; divided by 2^n it is Coleman's power of the body to act
-// (Coleman 1971). Errors: those of [Of].
-//
-// Deprecated: Tavolo does not call it.
-func Winning(g Game) (*big.Int, error) {
-	counter, err := newCoalitionCounter(g, MaxWork, withoutShapley)
-	if err != nil {
-		return nil, err
-	}
-
-	setCounts := counter.polynomialExcluding(nil)      // nil excludes no group
-	boundedSetCount := counter.polyMath.sum(setCounts) // sets too light to block, or too light to win
-	if counter.polyMath.exceeded {
-		return nil, counter.tooLarge()
-	}
-
-	return counter.winningCoalitions(boundedSetCount), nil
 }
 
 // Normalised returns the normalised Banzhaf index of each player: the player's share of all swings (coalitions in which

@@ -14,7 +14,6 @@ const (
 	CodeTooManyConditions = "power/too-many-conditions" // more than maxConditions conditions
 	CodeTooLarge          = "power/too-large"           // the exact count would take too much memory or time
 	CodeNoSuchPlayer      = "power/no-such-player"
-	CodeRepeatedPlayer    = "power/repeated-player"
 	CodeNegativeCount     = "power/negative-count"
 )
 

@@ -47,51 +47,6 @@ func sumCounts(counts []int) (people int) {
 	return people
 }
 
-// Leik returns Leik's measure of ordinal agreement for the counts of a scale. It ranges from 0 (half of the answers at
-// each end) to 1 (all answers equal).
-//
-// Deprecated: Tavolo does not call it.
-func Leik(counts []int) float64 {
-	people := sumCounts(counts)
-	if people == 0 || len(counts) < 2 {
-		return 0
-	}
-
-	peopleSoFar, totalDistance := 0, 0
-	for _, n := range counts {
-		peopleSoFar += n
-		totalDistance += min(peopleSoFar, people-peopleSoFar)
-	}
-
-	return 1 - 2*float64(totalDistance)/float64(people*(len(counts)-1))
-}
-
-// Consensus returns Tastle and Wierman's measure of consensus for the counts of a scale, from 0 to 1.
-//
-// Deprecated: Tavolo does not call it.
-func Consensus(counts []int) float64 {
-	people := sumCounts(counts)
-	if people == 0 || len(counts) < 2 {
-		return 0
-	}
-
-	meanRating := 0.0
-	for rating, n := range counts {
-		meanRating += float64(rating*n) / float64(people)
-	}
-
-	score, scaleWidth := 1.0, float64(len(counts)-1)
-	for rating, n := range counts {
-		if n > 0 {
-			share := float64(n) / float64(people)
-			distance := math.Abs(float64(rating) - meanRating)
-			score += share * math.Log2(1-distance/scaleWidth)
-		}
-	}
-
-	return score
-}
-
 // Status is the verdict on a statement that respondents rated from "disagree" to "agree": agreed, refused or undecided.
 type Status string
 

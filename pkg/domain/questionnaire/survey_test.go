@@ -164,10 +164,9 @@ func TestAgreement_MatchesPublishedFigures(t *testing.T) {
 
 		answers := questionnaire.ExpandRatings(counts)
 		quartiles := questionnaire.Quantile(answers, 3, 4) - questionnaire.Quantile(answers, 1, 4)
-		if !near(questionnaire.Quantile(answers, 1, 2), line["median"]) || !near(quartiles, line["iqr_type7"]) ||
-			!near(questionnaire.Leik(counts), line["leik"]) || !near(questionnaire.Consensus(counts), line["tastle_wierman"]) {
-			t.Errorf("%s: median %v, quartiles %v apart, Leik %v, consensus %v; want %v", line["name"],
-				questionnaire.Quantile(answers, 1, 2), quartiles, questionnaire.Leik(counts), questionnaire.Consensus(counts), line)
+		median := questionnaire.Quantile(answers, 1, 2)
+		if !near(median, line["median"]) || !near(quartiles, line["iqr_type7"]) {
+			t.Errorf("%s: median %v, quartiles %v apart; want %v", line["name"], median, quartiles, line)
 		}
 
 		if agreed := questionnaire.StatusOf(counts) == questionnaire.Agreed; agreed != (line["convergent_75_15"] == "yes") {
@@ -175,9 +174,6 @@ func TestAgreement_MatchesPublishedFigures(t *testing.T) {
 		}
 	}
 
-	if c := questionnaire.Consensus([]int{30, 40, 210, 130, 530, 50, 10}); !near(c, "0.7256876") { // R package agrmt
-		t.Errorf("consensus of seven options = %v, want 0.7256876", c)
-	}
 }
 
 func TestStatus_OfRatedStatements(t *testing.T) {

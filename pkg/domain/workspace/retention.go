@@ -52,13 +52,10 @@ func (s *State) RetentionOf(kind eventv1.PersonalData) Retention {
 }
 
 func (s *State) storedRetention(kind eventv1.PersonalData) *Retention {
-	switch {
-	case kind == eventv1.PersonalData_PERSONAL_DATA_NOTES:
-		return &s.NotesRetention
-	case kind >= 0 && int(kind) < len(s.Retention):
-		return &s.Retention[kind]
+	if kind < 0 || int(kind) >= len(s.Retention) {
+		return nil
 	}
-	return nil
+	return &s.Retention[kind]
 }
 
 // RetainedKinds lists the kinds of personal data that can have a retention period: texts that people wrote (WORDS),

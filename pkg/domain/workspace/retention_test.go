@@ -1,7 +1,6 @@
 package workspace_test
 
 import (
-	"slices"
 	"testing"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -93,14 +92,5 @@ func TestEachKindHasItsOwnRetention(t *testing.T) {
 				t.Errorf("after a period for %v, %v is kept for %d months", kind, other, months)
 			}
 		}
-	}
-}
-
-func TestRetainedIndexesTheReleasedArray(t *testing.T) {
-	t.Parallel()
-
-	want := len(workspace.State{}.Retention) - 1
-	if kinds := workspace.Retained(); len(kinds) != want || int(slices.Max(kinds)) != want {
-		t.Errorf("Retained() = %v, want the kinds 1 to %d", kinds, want)
 	}
 }

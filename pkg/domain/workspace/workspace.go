@@ -33,9 +33,8 @@ type State struct {
 	NoticeChangedAt time.Time
 	// Places is the history of the department's region and of whether it is closed, oldest first.
 	Places []Place
-	// Retention is indexed by eventv1.PersonalData. Its length is released, so it lacks the notes: use RetentionOf.
-	Retention      [int(eventv1.PersonalData_PERSONAL_DATA_DOCUMENTS) + 1]Retention
-	NotesRetention Retention
+	// Retention is indexed by eventv1.PersonalData.
+	Retention [int(eventv1.PersonalData_PERSONAL_DATA_NOTES) + 1]Retention
 	// InfluencePeriods lists the periods of the survey on perceived influence, oldest first.
 	InfluencePeriods []InfluencePeriod
 	// SmallCells lists each setting of the threshold below which counts ("small cells") are hidden, oldest first.

@@ -1,6 +1,0 @@
-package sample
-
-// Ahead is the former name of EarlyProposal.
-//
-// Deprecated: use EarlyProposal.
-type Ahead = EarlyProposal

@@ -1,6 +1,0 @@
-package standby
-
-import "tavolo/pkg/eventlog"
-
-// Deprecated: use eventlog.AwaitStreams.
-var AwaitStreams = eventlog.AwaitStreams
