@@ -10,7 +10,6 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/figures"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
@@ -42,9 +41,7 @@ func GatherFor(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerReque
 	period := filter.Period
 	evaluation := &Evaluation{
 		KnownAt: period.KnownAt, From: timeOrZero(period.From), To: timeOrZero(period.To),
-		daysInUTC: period.DaysInUtc, beforeMatters: figures.BeforeMatters(period),
-		beforeFifthVersion: figures.BeforeFifthVersion(period),
-		Regional:           len(period.Regions) > 0, Chosen: describeFilter(filter),
+		Chosen: describeFilter(filter),
 	}
 	if table == "decisions" { // this table is derived from the table "roles"
 		table = "roles"
@@ -72,9 +69,6 @@ func GatherFor(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerReque
 		}
 	}
 
-	if evaluation.beforeMatters {
-		evaluation.HideSmall()
-	}
 	return evaluation, nil
 }
 
@@ -255,7 +249,6 @@ func (g *exportLoader) gatherRoles(ctx context.Context) error {
 			Workspace: workspace, UsersOnly: true, Initiative: g.filter.Initiative,
 			From: g.period.From, To: g.period.To, AsOf: g.period.AsOf, KnownAt: g.period.KnownAt, Origin: g.period.Origin,
 			Scope: g.filter.Scope, Area: g.filter.Area, Stage: g.filter.Stage, Kind: g.filter.Kind,
-			LatestLabels: g.period.LatestLabels, EarlierRoles: g.period.EarlierRoles, BeforeMatters: g.beforeMatters,
 		})
 	})
 	if err != nil {
@@ -315,15 +308,10 @@ func listAllEvents(ctx context.Context, api Asker, req *apiv1.ListEventsRequest)
 }
 
 func describeFilter(filter *apiv1.ListRoleLedgerRequest) string {
-	// Version 1 of the figures mistook this id for no filter, and its citations must keep their checksums.
-	initiativeID := filter.Initiative
-	if isVersion1 := filter.Period.GetLatestLabels(); isVersion1 && initiativeID == "unspecified" {
-		initiativeID = ""
-	}
 
 	var conditions []string
 	fields := []struct{ name, code string }{
-		{"initiative", initiativeID}, {"scope", enumCode(filter.Scope)}, {"area", enumCode(filter.Area)},
+		{"initiative", filter.Initiative}, {"scope", enumCode(filter.Scope)}, {"area", enumCode(filter.Area)},
 		{"stage", enumCode(filter.Stage)}, {"session_kind", enumCode(filter.Kind)},
 		{"origin", enumCode(filter.Period.GetOrigin())},
 	}

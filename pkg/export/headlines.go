@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/headlinetext"
@@ -139,7 +140,7 @@ func (e *Evaluation) cautionsTable() Table {
 			row = append(row, optionalCounts(caution.Share, Suppressed{})...) // the API omits a share that it withholds
 			row = append(row, optionalCounts(caution.Others, nil)...)
 			row = append(row, italian.DescribeWarning(caution), english.DescribeWarning(caution),
-				e.dayCell(caution.AnsweredAt))
+				dayCell(caution.AnsweredAt))
 			row = append(row, strings.Join(caution.Decisions, " "), strings.Join(caution.Items, " "), nilIfEmpty(caution.Step))
 			table.Rows = append(table.Rows, row)
 		}
@@ -155,11 +156,11 @@ func timeCell(t *timestamppb.Timestamp) any {
 	return t.AsTime()
 }
 
-func (e *Evaluation) dayCell(t *timestamppb.Timestamp) any {
+func dayCell(t *timestamppb.Timestamp) any {
 	if t == nil {
 		return nil
 	}
-	return e.local(t.AsTime())
+	return t.AsTime().In(italy.Zone)
 }
 
 // checksTable builds the table "checks", which has robustness checks. A department's main result is the median role of

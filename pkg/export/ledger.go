@@ -57,10 +57,6 @@ type Evaluation struct {
 	Events []Events
 	// KnownAt limits the data to the events that had been recorded by that time. Nil means all events.
 	KnownAt *timestamppb.Timestamp
-	// Regional is true if the export is limited to some regions. Only HideSmall reads it.
-	Regional bool
-	// These reproduce the files of an earlier citation.
-	daysInUTC, beforeMatters, beforeFifthVersion bool
 	// influenceStats has each department's statistics on the influence of service users, such as their voting power.
 	influenceStats []departmentFigures
 	trendSeries    []*apiv1.ListTrendsResponse
@@ -71,9 +67,6 @@ type Evaluation struct {
 	// releasedPeople has the number of people affected by each finding, keyed by the finding's index. It has only the
 	// numbers that Release approved for publication.
 	releasedPeople map[int]int
-	// suppressedAnswers marks the rows of the comparison with the national survey whose counts are hidden, because they
-	// could identify a department. Its keys have the form "question/answer".
-	suppressedAnswers map[string]bool
 }
 
 // Document builds all the tables of the export.
@@ -116,7 +109,7 @@ func (e *Evaluation) DocumentOf(tableName string) *Document {
 	}
 
 	if tableName == "decisions" && e.KnownAt != nil { // an export as of a past time must match its published checksum
-		document.Tables[0] = e.citedDecisions(document.Tables[0])
+		document.Tables[0] = citedDecisions(document.Tables[0])
 	}
 
 	for i := range document.Tables {
@@ -213,7 +206,7 @@ func (e *Evaluation) rolesTable() Table {
 		region := e.workspace(decision.Workspace).GetRegion()
 		for _, judgement := range decision.Roles {
 			if isAboutServiceUsers := evidence.IsUserGroup(judgement.Who); isAboutServiceUsers {
-				table.Rows = append(table.Rows, e.roleRow(decision, region, judgement))
+				table.Rows = append(table.Rows, roleRow(decision, region, judgement))
 			}
 		}
 	}
@@ -246,12 +239,12 @@ func newRolesTable() Table {
 	))
 	table.column("flags").Words = flagValues()
 
-	table.column("rule").About = LabelsFor("about/rule-number", "version", role.LatestVersion)
+	table.column("rule").About = LabelsFor("about/rule-number", "version", role.Version)
 
 	return table
 }
 
-func (e *Evaluation) roleRow(decision *apiv1.DecisionRoles, region string, userRole *apiv1.Judgement) []any {
+func roleRow(decision *apiv1.DecisionRoles, region string, userRole *apiv1.Judgement) []any {
 	flags := strings.Join(role.Observations(userRole.Flags, userRole.CanStop), " ")
 	countsInStatistics := !role.Reason(userRole.Reason).Excludes()
 	// Coleman's voting power indexes. Prevent is the probability that service users can block a proposal, and Initiate
@@ -264,7 +257,7 @@ func (e *Evaluation) roleRow(decision *apiv1.DecisionRoles, region string, userR
 	cells := []any{
 		decision.Workspace, region, decision.Initiative, decision.Session, decision.Id,
 		enumCell(decision.Scope), enumCell(decision.Area), enumCell(decision.Stage),
-		e.local(decision.ClosedAt.AsTime()), enumCell(decision.Outcome),
+		decision.ClosedAt.AsTime().In(italy.Zone), enumCell(decision.Outcome),
 
 		userRole.Who, userRole.Role, userRole.RoleAtDecision,
 		int(userRole.Rule), userRole.Reason, decimalCell(userRole.Power), flags,
@@ -273,7 +266,7 @@ func (e *Evaluation) roleRow(decision *apiv1.DecisionRoles, region string, userR
 		enumCell(decision.SessionKind), stateCell, deadlineCell, enumCell(decision.Origin),
 	}
 	isMatterAssumed := decision.Summary.GetMatter() == eventv1.Matter_MATTER_UNSPECIFIED
-	return slices.Concat(cells, e.outcomeCells(decision.Summary), matterCells(decision.Matter, isMatterAssumed))
+	return slices.Concat(cells, outcomeCells(decision.Summary), matterCells(decision.Matter, isMatterAssumed))
 }
 
 func yesNoValues() []Value { return labelledValues("option/", "no", "yes") }
@@ -438,12 +431,7 @@ func (e *Evaluation) surveyComparisonTable() Table {
 	table.column("option").Words = surveyAnswers()
 
 	for _, option := range e.Table3.GetRows() {
-		row := []any{option.Item, option.Option}
-		if e.suppressedAnswers[option.Item+"/"+option.Option] {
-			row = append(row, Suppressed{}, Suppressed{}, Suppressed{})
-		} else {
-			row = append(row, shareCells(option.Evidenced)...)
-		}
+		row := append([]any{option.Item, option.Option}, shareCells(option.Evidenced)...)
 
 		// Add three uncertainty intervals for the computed share: for an unlimited population of departments, for a
 		// finite population, and for the worst case.
@@ -463,9 +451,6 @@ func (e *Evaluation) surveyComparisonTable() Table {
 		table.Rows = append(table.Rows, slices.Concat(row, shareCells(option.Declared), doubtCells(option)))
 	}
 
-	if e.beforeMatters {
-		return table3BeforeMatters(table)
-	}
 	return table
 }
 
@@ -499,7 +484,7 @@ func (e *Evaluation) findingsTable() Table {
 			peopleCell = nil
 		}
 		table.Rows = append(table.Rows, []any{
-			finding.Workspace, finding.Code, e.local(finding.At.AsTime()), strings.Join(finding.Decisions, " "), finding.Item,
+			finding.Workspace, finding.Code, finding.At.AsTime().In(italy.Zone), strings.Join(finding.Decisions, " "), finding.Item,
 			peopleCell, correctionReasonCode(finding.Replacement),
 		})
 	}
@@ -529,17 +514,13 @@ func DepartmentName(w *apiv1.WorkspaceView) string {
 	return w.Name
 }
 
-func (e *Evaluation) local(moment time.Time) time.Time {
-	return moment.In(italy.ZoneOfDays(e.daysInUTC))
-}
-
 func (e *Evaluation) methodParagraphs() []Labels {
 	from, to := "…", "…"
 	if !e.From.IsZero() {
-		from = e.local(e.From).Format(time.DateOnly)
+		from = e.From.In(italy.Zone).Format(time.DateOnly)
 	}
 	if !e.To.IsZero() {
-		to = e.local(e.To).Add(-time.Second).Format(time.DateOnly) // To is exclusive, so show the last included day
+		to = e.To.In(italy.Zone).Add(-time.Second).Format(time.DateOnly) // To is exclusive, so show the last included day
 	}
 
 	knownAt := cmp.Or(e.Departments.GetKnownAt(), e.Roles.KnownAt)
@@ -558,13 +539,7 @@ func (e *Evaluation) methodParagraphs() []Labels {
 	paragraphs := []Labels{
 		provenance, LabelsFor("codebook/role"), LabelsFor("codebook/matters"), LabelsFor("codebook/confirmed"),
 		LabelsFor("codebook/excluded"), LabelsFor("codebook/views"), LabelsFor("codebook/percentages"),
-	}
-	if !e.beforeFifthVersion {
-		paragraphs = append(paragraphs, LabelsFor("codebook/areas"))
-	}
-	paragraphs = append(paragraphs, suppression)
-	if e.beforeMatters {
-		paragraphs = append(paragraphs, LabelsFor("codebook/before-matters"))
+		LabelsFor("codebook/areas"), suppression,
 	}
 
 	if n := e.receivedLeftOut(); n > 0 {
@@ -573,7 +548,7 @@ func (e *Evaluation) methodParagraphs() []Labels {
 	if received := e.received(); len(received) > 0 {
 		var names []string
 		for _, department := range received {
-			names = append(names, department.Name+" ("+e.local(department.AsOf.AsTime()).Format(time.DateOnly)+")")
+			names = append(names, department.Name+" ("+department.AsOf.AsTime().In(italy.Zone).Format(time.DateOnly)+")")
 		}
 		paragraphs = append(paragraphs, LabelsFor("codebook/received", "list", strings.Join(names, ", ")))
 	}

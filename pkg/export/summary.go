@@ -42,12 +42,12 @@ func outcomeColumns() []Column {
 }
 
 // outcomeCells has no reason and no name of a body, because the tables hold no free text.
-func (e *Evaluation) outcomeCells(summary *feedv1.Summary) []any {
+func outcomeCells(summary *feedv1.Summary) []any {
 	request := summary.GetRequest()
 	return []any{
 		nilIfEmpty(summary.GetKind()), nilIfEmpty(summary.GetLabel()),
-		nilIfEmpty(request.Addressee()), e.dayCell(request.GetSentAt()),
-		nilIfEmpty(request.GetAnswer()), e.dayCell(request.GetAnsweredAt()),
+		nilIfEmpty(request.Addressee()), dayCell(request.GetSentAt()),
+		nilIfEmpty(request.GetAnswer()), dayCell(request.GetAnsweredAt()),
 		nilIfEmpty(request.AnswerSource()), enumCell(summary.GetOutside().GetFollowed()),
 	}
 }

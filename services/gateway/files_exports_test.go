@@ -158,7 +158,7 @@ func TestExports_OfAPlaceCoverItsReadableDepartments(t *testing.T) {
 		"departments=dsm,elsewhere":          "gateway/not-permitted",
 		"place=nation&departments=elsewhere": "gateway/not-permitted",
 
-		"place=nation&asOf=2026-03-01&as_of=2026-03-02": "gateway/bad-parameter",
+		"place=nation&as_of=2026-03-02": "gateway/unknown-parameter",
 	} {
 		server.Get(roles+selection, Evaluator...).WantCode(code)
 	}

@@ -12,5 +12,5 @@ var version = "1.8.0"
 type versionCmd struct{}
 
 func (versionCmd) Run(t *terminal.Terminal) error {
-	return t.Say("cli/version", "version", version, "rules", role.LatestVersion)
+	return t.Say("cli/version", "version", version, "rules", role.Version)
 }

@@ -1,10 +1,8 @@
 package meetings
 
 import (
-	"encoding/csv"
 	"fmt"
 	"net/http"
-	"net/url"
 	"slices"
 	"strings"
 	"testing"
@@ -79,27 +77,6 @@ func TestMembersReadNoCountsOfSidesInAnAgreement(t *testing.T) {
 	view := MustCallAs[apiv1.DecisionView](e.devices["Ada"], &apiv1.GetDecisionRequest{Workspace: DSM, Decision: agreementID(0)})
 	if len(view.Sides) > 0 || view.Summary.GetState() != "adopted" {
 		t.Errorf("a member reads the sides %v and the state %q, want no sides and adopted", view.Sides, view.Summary.GetState())
-	}
-}
-
-func TestOnlyEarlierCitationsGiveAgreementsAPower(t *testing.T) {
-	t.Parallel()
-
-	e := openNotedMeeting(t)
-	e.agree(0)
-	e.agreement(0)
-	now := url.QueryEscape(testclock.Now().UTC().Format(time.RFC3339Nano))
-
-	for version, wantsPower := range map[string]bool{"3": true, "4": false} {
-		file := e.devices["Marta"].ExpectPage("/v1/workspaces/"+DSM+"/export/decisions.csv?initiative="+Orari+
-			"&asOf="+now+"&knownAt="+now+"&figures="+version, nil, http.StatusOK)
-		rows, err := csv.NewReader(strings.NewReader(file)).ReadAll()
-		if err != nil || len(rows) < 2 {
-			t.Fatalf("version %s: read %q: %v", version, file, err)
-		}
-		if power := rows[len(rows)-1][slices.Index(rows[0], "strict_power")]; (power != "") != wantsPower {
-			t.Errorf("version %s gives the power %q, want one: %t", version, power, wantsPower)
-		}
 	}
 }
 
@@ -300,7 +277,7 @@ items:
         electorate: [{participant: u1, standing: consent}, {participant: u2, standing: consent}]
 `
 
-func TestCitationsKeepTheirRulesForRoles(t *testing.T) {
+func TestEarlierRecordFollowsTodaysRules(t *testing.T) {
 	t.Parallel()
 
 	operator := StartServer(t, node.Options{}).Operator()
@@ -308,13 +285,13 @@ func TestCitationsKeepTheirRulesForRoles(t *testing.T) {
 	instant := testclock.Now().UTC().Truncate(time.Second).Add(time.Second)
 
 	at := instant.Format(time.RFC3339)
-	for version, want := range map[string]string{"2": "unverified_consensus", "3": "only_side_present"} {
-		query := "?asOf=" + at + "&knownAt=" + at + "&figures=" + version
-		operator.ExpectPage("/v1/workspaces/"+DSM+"/export/roles.csv"+query, nil, http.StatusOK, want)
+	for _, version := range []string{"", "&figures=5"} {
+		query := "?asOf=" + at + "&knownAt=" + at + version
+		operator.ExpectPage("/v1/workspaces/"+DSM+"/export/roles.csv"+query, nil, http.StatusOK, "only_side_present")
 	}
 
-	request := &apiv1.ListRolesRequest{Workspace: DSM, KnownAt: timestamppb.New(instant), EarlierRoles: true}
-	if got := MustCallAs[apiv1.ListRolesResponse](operator, request).Rules; got != "roles/1" {
-		t.Errorf("rules = %s, want roles/1", got)
+	request := &apiv1.ListRolesRequest{Workspace: DSM, KnownAt: timestamppb.New(instant)}
+	if got := MustCallAs[apiv1.ListRolesResponse](operator, request).Rules; got != "roles/4" {
+		t.Errorf("rules = %s, want roles/4", got)
 	}
 }

@@ -61,9 +61,9 @@ func TestNoPageAddsMattersIntoOneRole(t *testing.T) {
 		}
 	}
 
-	cited := "&figures=3&knownAt=" + time.Now().UTC().Format(time.RFC3339)
-	if len(read("/w/{workspace}/audit", cited)) == 0 {
-		t.Error("found no role of all decisions in an earlier citation, want the search to find it there")
+	const overallRole = `<h2>All decisions</h2><p>Service users: Decisive in 9 of 12.</p>`
+	if len(rolesWithoutMatter(overallRole)) == 0 {
+		t.Errorf("found no role of all decisions in %q, want the search to find it", overallRole)
 	}
 }
 

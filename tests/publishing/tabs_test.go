@@ -141,14 +141,16 @@ func (e evaluation) departmentAnswers(t *testing.T) {
 func (e evaluation) citationsShowTheirFigures(t *testing.T) {
 	for _, page := range []string{e.audit + "/data", "/table3"} {
 		citation := e.read(page+"?cite=1&period=2025", `id="citation"`, `!name="cite"`)
-		e.read(find(t, `href="http://[^/]+([^"]+)">The page`, citation), "as known on", "!The cited figures")
+		e.read(find(t, `href="http://[^/]+([^"]+)">The page`, citation), "as known on")
 	}
 
 	now := testclock.Now().UTC().Format(time.RFC3339)
-	for _, version := range []string{"", "&figures=3"} {
-		cited := "?asOf=" + now + "&knownAt=" + now + version
-		e.read(e.audit+cited, "The cited figures", "Decisive in half or more")
-		e.read("/table3"+cited, "follows the earlier rules", "!counted confirmation")
+	for _, page := range []string{e.audit, "/table3", e.audit + "/report"} {
+		cited := page + "?asOf=" + now + "&knownAt=" + now
+		e.read(cited, "Roles and figures follow today")
+		e.read(cited+"&figures=5", "Roles and figures follow today")
+		e.evaluator.ExpectPage(cited+"&figures=4", nil, http.StatusBadRequest, "rules that Tavolo no longer has")
+		e.evaluator.ExpectPage(page+"?known_at="+now, nil, http.StatusBadRequest, "knownAt")
 	}
 	e.read(find(t, `class="what"><a href="([^"]+)"`, e.read(e.audit+"/decisions?asOf=2025-06-30")), "are those of 30 June 2025")
 }

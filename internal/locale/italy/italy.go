@@ -22,14 +22,6 @@ func Day(moment time.Time) string { return moment.In(Zone).Format(time.DateOnly)
 // ParseDay returns the first moment of a day that is written as yyyy-mm-dd.
 func ParseDay(day string) (time.Time, error) { return time.ParseInLocation(time.DateOnly, day, Zone) }
 
-// ZoneOfDays returns Zone, or UTC for a citation that was made when days were those of UTC.
-func ZoneOfDays(isEarlierCitation bool) *time.Location {
-	if isEarlierCitation {
-		return time.UTC
-	}
-	return Zone
-}
-
 // DaysBetween counts the midnights from one moment to another, as a reader does with a calendar.
 func DaysBetween(from, to time.Time) int {
 	dayNumber := func(moment time.Time) int64 {

@@ -1,7 +1,6 @@
 package roletext
 
 import (
-	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -30,13 +29,4 @@ func AsApproved(judgement *apiv1.Judgement, summary *feedv1.Summary) (key string
 		key = "page/voice-only-formerly"
 	}
 	return key, Case{Judgement: judgement, Summary: summary}.observations()
-}
-
-// RulesNote says that today's rules give the same roles as version, which must be the earliest edition that gives them.
-// It is empty for today's version.
-func RulesNote(lang, version string) string {
-	if version == "" || version == role.LatestVersion {
-		return ""
-	}
-	return catalogue.Pages.Say(lang, "page/same-under-latest-rules", "latest", role.LatestVersion)
 }

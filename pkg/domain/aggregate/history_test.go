@@ -34,9 +34,6 @@ func TestOnlyOthersLowerARoleByStopping(t *testing.T) {
 	e = eveningWith(t, agreement(groupDecides))
 	e.must(releasedStop, report("", followup.StepCalledOff))
 	e.wantRole("u1", role.Decisive, role.Agreed)
-	if got := e.roleCase(d1).Version(); got != role.LatestVersion {
-		t.Errorf("version of the rules = %s, want %s", got, role.LatestVersion)
-	}
 
 	e.try(t, byMember("u1", takeBackLast)).Refused("decision/step-of-another")
 	e.must(takeBackLast)

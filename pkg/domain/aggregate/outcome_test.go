@@ -248,9 +248,6 @@ func TestRolesInOutcomesWithoutVote(t *testing.T) {
 			if state.Summary().Status != test.status || state.Tally != nil || len(state.Ballots) > 0 {
 				t.Errorf("state %s with tally %v, want %s without one", state.Summary().Status, state.Tally, test.status)
 			}
-			if got := c.Version(); got != role.Version {
-				t.Errorf("version of the rules = %s, want %s", got, role.Version)
-			}
 
 			users := c.Parties()[slices.IndexFunc(c.Parties(), func(p role.Party) bool { return p.Who == role.StrictUsers })]
 			if obstacles, removable := c.Obstacles(users); test.role != role.Decisive && (!removable || len(obstacles) != 1) {
@@ -488,12 +485,6 @@ func TestSideAloneInTheRoomIsDecisive(t *testing.T) {
 	alone.importClaim(&eventv1.Charter{Rule: consensus}, "u1", "u2")
 	alone.wantRole(role.StrictUsers, role.Decisive, role.OnlySidePresent)
 	alone.wantRole("u1", role.Consultative, role.UnverifiedConsensus)
-
-	cited := alone.roleCase(d1)
-	cited.BeforeThirdVersion = true
-	if got, _ := role.JudgeOf(cited, role.StrictUsers); got.Role != role.Consultative || cited.Version() != role.FirstVersion {
-		t.Errorf("role in a cited figure = %s by %s, want consultative by %s", got.Role, cited.Version(), role.FirstVersion)
-	}
 
 	watched := newEvening(t, members("u1", "u2", "p1"), "u1", "u2", "p1")
 	watched.importClaim(&eventv1.Charter{Rule: consensus}, "u1", "u2")

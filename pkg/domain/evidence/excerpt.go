@@ -86,7 +86,7 @@ func (facts *Reading) List(whoCountsAsUser string, from, to, asOf time.Time) []L
 		}
 
 		listed := ListedVote{
-			Vote:      d.asVote(whoCountsAsUser, facts.openFindings(d), asOf),
+			Vote:      d.asVote(whoCountsAsUser, d.openFindings(), asOf),
 			IsRequest: d.request != noRequest, IsWaiting: d.request.waits(),
 		}
 		if listed.CountsInRoleStats() && !listed.isReplaced {

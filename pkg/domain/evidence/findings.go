@@ -119,7 +119,7 @@ func (facts *Reading) Findings(from, to, asOf time.Time) []Finding {
 	var findings []Finding
 	for _, d := range facts.decisions {
 		if inPeriod(d.closedAt, from, to) {
-			findings = append(findings, facts.openFindings(&d)...)
+			findings = append(findings, d.openFindings()...)
 			findings = append(findings, d.lateConfirmationFindings(asOf)...)
 			findings = append(findings, d.unsentRequestFindings(asOf)...)
 		}

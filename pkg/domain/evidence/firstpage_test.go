@@ -359,10 +359,9 @@ func TestConfirmedDecisionIsNotFoundUnconfirmed(t *testing.T) {
 		facts *Reading
 		want  int
 	}{
-		"not confirmed":       {table().agree(1, march, byStaff).reading(), 1},
-		"two own ballots":     {table().agree(1, march, byStaff, byTwoBallots).reading(), 0},
-		"a visit":             {visited, 0},
-		"an earlier citation": {visited.BeforeFifthVersion(), 1},
+		"not confirmed":   {table().agree(1, march, byStaff).reading(), 1},
+		"two own ballots": {table().agree(1, march, byStaff, byTwoBallots).reading(), 0},
+		"a visit":         {visited, 0},
 	} {
 		listed := test.facts.Findings(march, nextSpring, nextSpring)
 		inCautions := test.facts.PeriodData(Strict, march, nextSpring, nextSpring).Votes[0].Findings

@@ -230,16 +230,14 @@ func TestNoDecisionOnPlanningIsMissingAndNoSample(t *testing.T) {
 	}
 
 	for name, c := range map[string]struct {
-		table3      func([]evidence.Department, int, int) (*evidence.Table, error)
 		departments []evidence.Department
 		want        result
 	}{
-		"alone":        {evidence.Table3, []evidence.Department{withoutPlanning}, result{Missing: 1}},
-		"beside one":   {evidence.Table3, []evidence.Department{withoutPlanning, decisive}, result{evidence.Share{Whole: 1}, 1, false}},
-		"beside three": {evidence.Table3, []evidence.Department{withoutPlanning, decisive, decisive, decisive}, result{evidence.Share{Whole: 3}, 1, true}},
-		"as cited":     {evidence.Table3BeforeThirdVersion, []evidence.Department{withoutPlanning}, result{evidence.Share{Part: 1, Whole: 1}, 0, true}},
+		"alone":        {[]evidence.Department{withoutPlanning}, result{Missing: 1}},
+		"beside one":   {[]evidence.Department{withoutPlanning, decisive}, result{evidence.Share{Whole: 1}, 1, false}},
+		"beside three": {[]evidence.Department{withoutPlanning, decisive, decisive, decisive}, result{evidence.Share{Whole: 3}, 1, true}},
 	} {
-		table, err := c.table3(c.departments, 0, 0)
+		table, err := evidence.Table3(c.departments, 0, 0)
 		if err != nil {
 			t.Fatal(err)
 		}

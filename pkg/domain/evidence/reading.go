@@ -27,8 +27,7 @@ type Reading struct {
 	redacted bool
 	// coarseRatings rates the service users' win and abstention rates as low, middle or high. It replaces the redacted
 	// data.
-	coarseRatings      perUserDefinition[[]BallotSpan]
-	beforeFifthVersion bool
+	coarseRatings perUserDefinition[[]BallotSpan]
 }
 
 // perUserDefinition holds a value twice: for service users narrowly defined (index 0) and widely defined (index 1).

@@ -43,7 +43,6 @@ func correctionFindings(
 	userRolesIn := func(vote *decision.State) (roles []role.Judgement) {
 		roleInput := role.NewCase(vote, agendaItem, meeting, current.AsOf)
 		roleInput.OnlyRoles = true // skip the slow, unneeded power computations
-		roleInput.BeforeThirdVersion = current.BeforeThirdVersion
 		for _, whoCountsAsUser := range userDefinitions {
 			if judgement, hasRole := role.JudgeOf(roleInput, whoCountsAsUser); hasRole {
 				roles = append(roles, judgement)

@@ -153,7 +153,7 @@ func (facts *Reading) PeriodData(whoCountsAsUser string, from, to, asOf time.Tim
 	for i := range facts.decisions {
 		d := &facts.decisions[i]
 		if d.userInfluence.get(whoCountsAsUser).role != "" && inPeriod(d.closedAt, from, to) {
-			data.Votes = append(data.Votes, d.asVote(whoCountsAsUser, facts.openFindings(d), asOf))
+			data.Votes = append(data.Votes, d.asVote(whoCountsAsUser, d.openFindings(), asOf))
 		}
 	}
 	confirmByAnswers(data.Votes, asOf)

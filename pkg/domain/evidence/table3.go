@@ -87,14 +87,6 @@ func (d Department) answers(planning Aggregate) *Answers {
 	return answers
 }
 
-func (d Department) answersBeforeThirdVersion(planning Aggregate) *Answers {
-	answers := d.answers(planning)
-	if d.Met && planning.Total() == 0 {
-		answers.Role, answers.TooFew = string(planning.Role), planning.TooFew
-	}
-	return answers
-}
-
 // IsAnswer reports whether an answer is valid for a question in Table 3 of the national survey of 2025.
 func IsAnswer(questionCode, answerCode string) bool {
 	return slices.ContainsFunc(table3Answers, func(p table3Answer) bool {
@@ -175,47 +167,20 @@ var areaCodes = map[eventv1.Area]string{
 	eventv1.Area_AREA_NEW_SERVICES: "new_services", eventv1.Area_AREA_STAFF_TRAINING: "staff_training",
 }
 
+// MinDepartmentsToCompare is the fewest departments whose answers Table3 compares with the survey.
+const MinDepartmentsToCompare = 3
+
 // Table3 recomputes Table 3 of the national survey of 2025, on how departments involve service users. It compares the
 // given departments' data with the published numbers. population is the number of departments in the whole territory; 0
 // omits the estimates for it. minIncluded is the minimum number of decisions for a median role; 0 selects the default.
 func Table3(departments []Department, population, minIncluded int) (*Table, error) {
-	rules := table3Rules{answer: Department.answers, minToCompare: MinDepartmentsToCompare}
-	return buildTable3(departments, population, minIncluded, rules)
-}
-
-// Table3BeforeFifthVersion is Table3 as citations of figures=3 and figures=4 have it: an unknown area counts as "no".
-func Table3BeforeFifthVersion(departments []Department, population, minIncluded int) (*Table, error) {
-	rules := table3Rules{answer: Department.answers, minToCompare: MinDepartmentsToCompare, unknownAreaIsNo: true}
-	return buildTable3(departments, population, minIncluded, rules)
-}
-
-// MinDepartmentsToCompare is the fewest departments whose answers Table3 compares with the survey.
-const MinDepartmentsToCompare = 3
-
-// Table3BeforeThirdVersion is Table3 as citations of figures=1 and figures=2 have it: a department without
-// decisions on planning has the role Other, and even a single department is compared with the survey.
-func Table3BeforeThirdVersion(departments []Department, population, minIncluded int) (*Table, error) {
-	rules := table3Rules{answer: Department.answersBeforeThirdVersion, unknownAreaIsNo: true}
-	return buildTable3(departments, population, minIncluded, rules)
-}
-
-type answerRule func(department Department, planning Aggregate) *Answers
-
-// table3Rules is what differs between the versions of the figures.
-type table3Rules struct {
-	answer          answerRule
-	minToCompare    int
-	unknownAreaIsNo bool
-}
-
-func buildTable3(departments []Department, population, minIncluded int, rules table3Rules) (*Table, error) {
 	publishedRows, err := Published(3)
 	if err != nil {
 		return nil, err
 	}
 
 	table := &Table{}
-	workspacesByAnswer, answeredByQuestion := table.collectAnswers(departments, minIncluded, rules.answer)
+	workspacesByAnswer, answeredByQuestion := table.collectAnswers(departments, minIncluded)
 
 	for _, option := range table3Answers {
 		row := Row{Item: option.questionCode, Option: option.answerCode}
@@ -236,18 +201,16 @@ func buildTable3(departments []Department, population, minIncluded int, rules ta
 		case "extent": // event logs cannot answer this question
 		case "areas": // asked only of departments that engage service users
 			const unknownPopulation = 0
-			withoutDataCount := len(departments) - answeredByQuestion["engages"]
-			if !rules.unknownAreaIsNo {
-				unknown := row.countUnknownAreas(departments)
-				share.Whole, withoutDataCount = share.Whole-unknown, withoutDataCount+unknown
-			}
+			unknown := row.countUnknownAreas(departments)
+			withoutDataCount := len(departments) - answeredByQuestion["engages"] + unknown
+			share.Whole -= unknown
 			row.setEvidence(share, unknownPopulation, withoutDataCount)
 		default:
 			withoutDataCount := len(departments) - share.Whole
 			row.setEvidence(share, population, withoutDataCount)
 		}
 
-		if row.Evidenced != nil && row.Published != nil && row.Evidenced.Whole >= rules.minToCompare {
+		if row.Evidenced != nil && row.Published != nil && row.Evidenced.Whole >= MinDepartmentsToCompare {
 			if difference, ok := row.Evidenced.Minus(row.Published.Share); ok {
 				row.FromSurvey = &difference
 			}
@@ -265,16 +228,14 @@ type answerKey struct{ question, option string }
 // collectAnswers determines each department's answers to the national survey of 2025. It returns the workspaces that
 // gave each answer, and the number of departments that answered each question. It also stores in t each department's
 // role summary, and counts the departments that were inactive (Silent) or had too few decisions.
-func (t *Table) collectAnswers(
-	departments []Department, minIncluded int, answer answerRule,
-) (map[answerKey][]string, map[string]int) {
+func (t *Table) collectAnswers(departments []Department, minIncluded int) (map[answerKey][]string, map[string]int) {
 	workspacesByAnswer, answeredByQuestion := map[answerKey][]string{}, map[string]int{}
 	for _, department := range departments {
 		answers := department.Answers
 		if answers == nil {
 			roleSummary := OverTallies(department.Workspace, department.Planning, minIncluded)
 			t.Roles = append(t.Roles, roleSummary)
-			answers = answer(department, roleSummary)
+			answers = department.answers(roleSummary)
 		}
 
 		if answers.TooFew {

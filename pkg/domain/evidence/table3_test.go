@@ -295,7 +295,6 @@ func TestUnknownAreaIsMissing(t *testing.T) {
 
 	for want, got := range map[string]string{
 		"2 of 2, 2 missing; 0 of 1, 3 missing; ": describe(evidence.Table3(departments, 0, 0)),
-		"2 of 4, 0 missing; 0 of 4, 0 missing; ": describe(evidence.Table3BeforeFifthVersion(departments, 0, 0)),
 		"":                                       describe(evidence.Table3(departments[2:], 0, 0)),
 	} {
 		if got != want {

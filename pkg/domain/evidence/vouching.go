@@ -52,19 +52,11 @@ func (d *decisionFacts) isOpenlyConfirmed(influence *userInfluence) bool {
 }
 
 // openFindings returns a decision's findings, without the one that its confirmation has settled.
-func (facts *Reading) openFindings(d *decisionFacts) []Finding {
-	if facts.beforeFifthVersion || !d.isOpenlyConfirmed(&d.userInfluence[0]) {
+func (d *decisionFacts) openFindings() []Finding {
+	if !d.isOpenlyConfirmed(&d.userInfluence[0]) {
 		return d.findings
 	}
 	return filter(d.findings, func(f *Finding) bool { return f.Code != EnteredByStaff })
-}
-
-// BeforeFifthVersion returns the facts as citations up to figures=4 have them: a confirmed decision keeps the finding
-// EnteredByStaff. Call it after filtering.
-func (facts *Reading) BeforeFifthVersion() *Reading {
-	cited := *facts
-	cited.beforeFifthVersion = true
-	return &cited
 }
 
 func isDecisive(v *Vote) bool { return v.CountsInRoleStats() && v.Role == role.Decisive }

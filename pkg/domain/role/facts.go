@@ -163,9 +163,9 @@ func (f *roleFacts) reasonWithoutVote() Reason {
 		return AdviceAdopted
 	case anyMemberAdvised, surveyParticipation == answeredYes:
 		return AdviceGiven
-	case f.contributed(), f.input.sinceThirdVersion(f.spokeInRound() || f.joinedActivity() == answeredYes):
+	case f.contributed(), f.spokeInRound(), f.joinedActivity() == answeredYes:
 		return VoiceOnly
-	case surveyParticipation == mayHaveAnswered, f.input.sinceThirdVersion(f.joinedActivity() == mayHaveAnswered):
+	case surveyParticipation == mayHaveAnswered, f.joinedActivity() == mayHaveAnswered:
 		return ParticipationUnknown
 	case informed:
 		return InformedOnly

@@ -81,9 +81,9 @@ func (f *roleFacts) reasonWithUnusedVote() Reason {
 	switch {
 	case f.contributed():
 		return VoiceOnly
-	case f.input.sinceThirdVersion(f.answeredAnySurvey() == answeredYes):
+	case f.answeredAnySurvey() == answeredYes:
 		return AdviceGiven
-	case f.input.sinceThirdVersion(f.spokeInRound() || f.joinedActivity() == answeredYes):
+	case f.spokeInRound(), f.joinedActivity() == answeredYes:
 		return VoiceOnly
 	}
 	return Absent

@@ -91,10 +91,6 @@ func TestRoundsAndThumbsGiveAVoice(t *testing.T) {
 		checkVerdicts(t, name+", with an unused vote", caseFor(entitled),
 			"u1 "+withUnusedVote[test.person]+" entitled_absent", "users:strict "+withUnusedVote[test.side]+" entitled_absent")
 
-		cited, citedWithVote := caseFor(informed), caseFor(entitled)
-		cited.BeforeThirdVersion, citedWithVote.BeforeThirdVersion = true, true
-		checkVerdicts(t, name+", under roles/2", cited, "users:strict "+unheard)
-		checkVerdicts(t, name+", with an unused vote under roles/2", citedWithVote, "users:strict none absent entitled_absent")
 	}
 }
 

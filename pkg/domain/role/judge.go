@@ -42,10 +42,6 @@ type Case struct {
 	Turns []item.Turn
 	// Activities lists the shows of thumbs and the silent writing on the item in this session, before voting closed.
 	Activities []session.Activity
-	// BeforeThirdVersion applies the rules as they were before roles/3, for figures that were cited then.
-	BeforeThirdVersion bool
-	// PowerInAgreements gives an agreement the power figures of a unanimous vote, for figures that were cited with them.
-	PowerInAgreements bool
 	// ProposedBy is the id of the participant who proposed the agenda item, or "" if that was not recorded.
 	ProposedBy string
 	// ProposedSeq is the event log position at which the agenda item was proposed.
@@ -71,9 +67,6 @@ type Case struct {
 	OnlyRoles bool
 	// Stop is an optional channel. Closing it cancels the computation of voting power and leaves results incomplete.
 	Stop <-chan struct{}
-
-	judgedAll        bool
-	usedThirdVersion bool
 
 	// Everything below is a cache that is filled on first use.
 	peopleIndexCache    *peopleIndex
@@ -289,7 +282,6 @@ func Judge(c *Case) []Judgement {
 	for i, p := range parties {
 		judgements[i] = c.deriveRole(p)
 	}
-	c.judgedAll = true
 	return judgements
 }
 

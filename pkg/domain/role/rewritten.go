@@ -41,8 +41,7 @@ func (c *Case) withDecision(d *decision.State) *Case {
 	return &Case{
 		Decision: d, Contributions: c.Contributions, Replies: c.Replies, ProposedBy: c.ProposedBy, ProposedSeq: c.ProposedSeq,
 		Participants: c.Participants, AsOf: c.AsOf, Erased: c.Erased, DrawnByLot: c.DrawnByLot, OnlyRoles: c.OnlyRoles,
-		Turns: c.Turns, Activities: c.Activities, BeforeThirdVersion: c.BeforeThirdVersion,
-		PowerInAgreements: c.PowerInAgreements,
+		Turns: c.Turns, Activities: c.Activities,
 	}
 }
 

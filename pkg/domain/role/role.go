@@ -42,59 +42,12 @@ package role
 import (
 	"slices"
 
-	"tavolo/pkg/domain/decision"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// LatestVersion identifies the current edition of Rules, the table that derives each person's role in a decision. Any
+// Version identifies the edition of Rules, the table that derives each person's role in a decision. Any
 // change to that table requires a new version.
-const LatestVersion = "roles/4"
-
-// Version is the third edition, in which a reversal or a refusal lowered a role whatever followed it.
-const Version = "roles/3"
-
-// SecondVersion lacked agreements and outside decisions. It overlooked some ways of being heard, and gave a side that
-// was alone in the room a consultative role in a claimed consensus.
-const SecondVersion = "roles/2"
-
-// FirstVersion identifies the first edition of Rules, the table that derives each person's role in a decision. That
-// edition did not check whether the voting rule was replaced after the vote (see RuleRewritten).
-const FirstVersion = "roles/1"
-
-// Version returns the earliest edition of Rules that gives the roles in this decision.
-func (c *Case) Version() string {
-	if !c.judgedAll {
-		Judge(c)
-	}
-
-	switch original := c.UnderOriginalRule(); {
-	case countSetbacks(decision.StandingActs(c.Decision)) < countSetbacks(c.Decision.Acts) &&
-		c.Decision.Kind() != decision.KindRequest:
-		return LatestVersion
-	case c.usedThirdVersion, original != nil && original.usedThirdVersion, c.Decision.Charter.GetOnlyAdvises(),
-		decision.WithoutVote(c.Decision.Charter.GetRule()):
-		return Version
-	case original != nil:
-		return SecondVersion
-	}
-	return FirstVersion
-}
-
-func countSetbacks(acts []decision.Act) (count int) {
-	for _, act := range acts {
-		if replacesDecision(act) || act.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED {
-			count++
-		}
-	}
-	return count
-}
-
-// sinceThirdVersion returns a condition that earlier editions ignored, unless the case is judged by one of them.
-func (c *Case) sinceThirdVersion(holds bool) bool {
-	holds = holds && !c.BeforeThirdVersion
-	c.usedThirdVersion = c.usedThirdVersion || holds
-	return holds
-}
+const Version = "roles/4"
 
 // Role is a participation role in one decision. Its values are stable API.
 type Role string
@@ -261,7 +214,7 @@ var Rules = []Rule{
 	{6, "consensus claimed, no assent or call recorded", asRole(Consultative, UnverifiedConsensus),
 		func(f *roleFacts) Reason {
 			return reasonIf(
-				f.isUnverifiedConsensus() && !f.input.sinceThirdVersion(f.decidedAlone()), UnverifiedConsensus,
+				f.isUnverifiedConsensus() && !f.decidedAlone(), UnverifiedConsensus,
 				f.withEvidence(f.decision.ClaimedSeq), f.withFlag("consensus_unverified"),
 			)
 		}},

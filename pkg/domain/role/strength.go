@@ -217,7 +217,7 @@ const (
 
 // In an agreement everyone can stop the proposal, so a side's power would only restate how many of its people came.
 func (c *Case) hasPowerFigures() bool {
-	return c.PowerInAgreements || !decision.WithoutVote(c.Decision.Charter.GetRule())
+	return !decision.WithoutVote(c.Decision.Charter.GetRule())
 }
 
 // FollowsFromSize reports whether a flag of a side's role depends on how many people the side has.

@@ -232,21 +232,18 @@ func TestAgreementsHaveNoPowerFigures(t *testing.T) {
 	t.Parallel()
 
 	agreement := decisionYAML("rule: {method: agreement}", entry("u1", "consent", "")+entry("p1", "consent", ""), "")
-	for _, asCited := range []bool{false, true} {
-		c := caseOf(t, parseMinutes(t, meetingYAML("u1 p1", agreement)))
-		c.PowerInAgreements = asCited
+	c := caseOf(t, parseMinutes(t, meetingYAML("u1 p1", agreement)))
 
-		judgements := role.Judge(c)
-		for i, party := range c.Parties() {
-			if len(party.Members) == 0 {
-				continue
-			}
+	judgements := role.Judge(c)
+	for i, party := range c.Parties() {
+		if len(party.Members) == 0 {
+			continue
+		}
 
-			j, strength := judgements[i], c.Strength(party)
-			if (j.Power != nil) != asCited || (strength.Prevent != nil) != asCited || !j.CanStop {
-				t.Errorf("%s has the power %v, prevent %v and can stop: %t; want figures: %t, and that it can stop",
-					party.Who, j.Power, strength.Prevent, j.CanStop, asCited)
-			}
+		j, strength := judgements[i], c.Strength(party)
+		if j.Power != nil || strength.Prevent != nil || !j.CanStop {
+			t.Errorf("%s has the power %v, prevent %v and can stop: %t; want no figures, and that it can stop",
+				party.Who, j.Power, strength.Prevent, j.CanStop)
 		}
 	}
 }

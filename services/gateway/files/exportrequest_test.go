@@ -4,6 +4,7 @@ import (
 	"net/http/httptest"
 	"testing"
 
+	"tavolo/pkg/decider"
 	"tavolo/services/gateway/files"
 )
 
@@ -24,49 +25,35 @@ func TestExportRequest_ReadsADayBeforeMidnight(t *testing.T) {
 	}
 }
 
-func TestExportRequest_HasItalianDaysUnlessCitedEarlier(t *testing.T) {
+func TestExportRequest_HasItalianDays(t *testing.T) {
 	t.Parallel()
 
-	const cited = "&asOf=2026-07-02T10:00:00Z&knownAt=2026-07-02T10:00:00Z"
-	const italian, utc = "2026-03-04T23:00:00Z 2026-03-29T22:00:00Z", "2026-03-05T00:00:00Z 2026-03-30T00:00:00Z"
-	for query, want := range map[string]string{
-		"": italian, cited + "&figures=3": italian, cited + "&figures=2": utc, cited: utc,
-	} {
+	const want = "2026-03-04T23:00:00Z 2026-03-29T22:00:00Z"
+	for _, query := range []string{"", "&asOf=2026-07-02T10:00:00Z&knownAt=2026-07-02T10:00:00Z"} {
 		req, err := files.ParseExportRequest(httptest.NewRequest("GET", "/?from=2026-03-05&to=2026-03-29"+query, nil))
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := files.FormatTime(req.Period.From) + " " + files.FormatTime(req.Period.To)
-		if got != want || req.Period.DaysInUtc != (want == utc) {
-			t.Errorf("%q: period %s, days in UTC %t; want %s", query, got, req.Period.DaysInUtc, want)
+		if got := files.FormatTime(req.Period.From) + " " + files.FormatTime(req.Period.To); got != want {
+			t.Errorf("%q: period %s, want %s", query, got, want)
 		}
 	}
 }
 
-func TestExportRequest_KnowsTheRulesOfACitation(t *testing.T) {
+func TestExportRequest_RefusesEarlierFiguresAndSpellings(t *testing.T) {
 	t.Parallel()
 
-	const cited = "asOf=2026-07-02T10:00:00Z&knownAt=2026-07-02T10:00:00Z"
-	for query, want := range map[string]bool{
-		cited: true, cited + "&figures=2": false, "asOf=2026-07-02&knownAt=2026-07-02": false,
-		"knownAt=2026-07-02T10:00:00Z": false, "knownAt=2026-07-02&figures=1": true,
+	for query, want := range map[string]string{
+		"knownAt=2026-07-02&figures=5": "",
+		"knownAt=2026-07-02&figures=4": "gateway/earlier-figures",
+		"figures=1":                    "gateway/earlier-figures",
+		"knownAt=2026-07-02&figures=6": "gateway/bad-parameter",
+		"known_at=2026-07-02":          "gateway/unknown-parameter",
+		"as_of=2026-07-02":             "gateway/unknown-parameter",
 	} {
-		req, err := files.ParseExportRequest(httptest.NewRequest("GET", "/?"+query, nil))
-		if got := req.GetPeriod().GetLatestLabels(); err != nil || got != want {
-			t.Errorf("%s: LatestLabels = %t, %v; want %t", query, got, err, want)
+		_, err := files.ParseExportRequest(httptest.NewRequest("GET", "/?"+query, nil))
+		if got := decider.CodeOf(err); got != want {
+			t.Errorf("%s is refused with %q, want %q", query, got, want)
 		}
-	}
-
-	for query, want := range map[string]bool{
-		cited: true, cited + "&figures=3": true, cited + "&figures=4": false, "figures=3": false, "knownAt=2026-07-02": false,
-	} {
-		req, err := files.ParseExportRequest(httptest.NewRequest("GET", "/?"+query, nil))
-		if got := req.GetPeriod().GetBeforeMatters(); err != nil || got != want {
-			t.Errorf("%s: BeforeMatters = %t, %v; want %t", query, got, err, want)
-		}
-	}
-
-	if _, err := files.ParseExportRequest(httptest.NewRequest("GET", "/?"+cited+"&figures=6", nil)); err == nil {
-		t.Error("a citation of a later version was accepted, want a refusal")
 	}
 }

@@ -101,9 +101,6 @@ func (fl *Files) serveSnapshot(w http.ResponseWriter, r *http.Request) (err erro
 
 func (fl *Files) takeSnapshot(r *http.Request, req *apiv1.ListRoleLedgerRequest, subject snapshotSubject) (*Snapshot, error) {
 	period := req.Period
-	// The flag LatestLabels turns on the legacy way to compute statistics. Keep it on only when reproducing an earlier
-	// snapshot. The URL of such a snapshot always sets KnownAt.
-	period.LatestLabels = period.LatestLabels && period.KnownAt != nil
 	pinTimes(period, fl.Now())
 
 	evaluation, err := export.GatherFor(r.Context(), rpc.Queries{API: fl.API}, req, subject.table)
@@ -118,12 +115,12 @@ func (fl *Files) takeSnapshot(r *http.Request, req *apiv1.ListRoleLedgerRequest,
 	}
 
 	checksum := hex.EncodeToString(hash.Sum(nil))
-	day := period.KnownAt.AsTime().In(italy.ZoneOfDays(period.DaysInUtc)).Format(time.DateOnly)
+	day := italy.Day(period.KnownAt.AsTime())
 	result := &Snapshot{
 		Name: subject.namePrefix + "-" + day + "-" + checksum[:8], SHA256: checksum,
 		AsOf: FormatTime(period.AsOf), KnownAt: FormatTime(period.KnownAt), Rules: evaluation.Departments.Rules,
 	}
-	result.setURLs(r, subject, period)
+	result.setURLs(r, subject)
 
 	title := subject.title
 	for _, department := range evaluation.Workspaces.Workspaces {
@@ -156,25 +153,13 @@ func pinTimes(period *apiv1.EvidencePeriod, now time.Time) {
 }
 
 // setURLs sets s.File to the URL of the CSV file, and s.Address to the URL of the statistics page. Both URLs keep the
-// request's parameters, and add the snapshot's times and the version of the statistical method.
-func (s *Snapshot) setURLs(r *http.Request, subject snapshotSubject, period *apiv1.EvidencePeriod) {
+// request's parameters, and add the snapshot's times.
+func (s *Snapshot) setURLs(r *http.Request, subject snapshotSubject) {
 	base, parameters := access.FromContext(r.Context()).Base+"/", r.URL.Query()
 	parameters.Del("lang")
-	parameters.Del("as_of") // the former name of asOf
+	parameters.Del("figures")
 	parameters.Set("asOf", s.AsOf)
 	parameters.Set("knownAt", s.KnownAt)
-	switch {
-	case !period.BeforeFifthVersion:
-		parameters.Set("figures", CurrentMethodVersion)
-	case !period.BeforeMatters:
-		parameters.Set("figures", mattersMethodVersion)
-	case !period.DaysInUtc:
-		parameters.Set("figures", scopeMethodVersion)
-	case !period.LatestLabels:
-		parameters.Set("figures", utcMethodVersion)
-	default:
-		parameters.Del("figures")
-	}
 	s.File = base + subject.filePath + "?" + parameters.Encode()
 
 	// Pages use "ws" instead of "departments", and omit "place" for the whole country.

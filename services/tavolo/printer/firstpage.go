@@ -152,11 +152,6 @@ func (p SummaryPagePrinter) queryString() string {
 		}
 	}
 
-	// A link with both asOf and knownAt must always show the same numbers. If it names no calculation method, the
-	// server uses the method of an older release. So name the current method.
-	if p.AsOf != "" && p.KnownAt != "" {
-		values.Set("figures", files.CurrentMethodVersion)
-	}
 	if regions := p.Period.Regions; len(regions) == 1 && p.Workspace == "" {
 		if region, found := territory.Find(regions[0]); found {
 			values.Set("place", "region/"+region.Code)

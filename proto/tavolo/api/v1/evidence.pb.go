@@ -175,8 +175,8 @@ type EvidencePeriod struct {
 	AsOf *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=as_of,json=asOf,proto3" json:"as_of,omitempty"`
 	// The server waits up to 10 seconds until the response includes everything that is in the log now.
 	CaughtUp bool `protobuf:"varint,7,opt,name=caught_up,json=caughtUp,proto3" json:"caught_up,omitempty"`
-	// Ignores everything recorded after this time. The response for the same as_of and known_at never changes. Unset:
-	// ignores nothing.
+	// Ignores everything recorded after this time. Today's rules apply to what remains, so one version of Tavolo always
+	// gives the same response for the same as_of and known_at. Unset: ignores nothing.
 	KnownAt *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=known_at,json=knownAt,proto3" json:"known_at,omitempty"`
 	// A request without a workspace also counts the departments of other machines, whose signed files this machine has
 	// read. The files have roles for whole quarters, and all else for calendar years and the whole record. They do not
@@ -187,25 +187,9 @@ type EvidencePeriod struct {
 	ForEvaluators bool `protobuf:"varint,31,opt,name=for_evaluators,json=forEvaluators,proto3" json:"for_evaluators,omitempty"`
 	// Only decisions of this origin, with their meetings and items. Unset: all.
 	Origin Origin `protobuf:"varint,585,opt,name=origin,proto3,enum=tavolo.api.v1.Origin" json:"origin,omitempty"`
-	// Gives every decision the scope, area and stage that its initiative had at known_at, instead of those of its own
-	// day. This reproduces figures that were cited under version 1 of their rules. Without effect if known_at is unset.
-	LatestLabels bool `protobuf:"varint,586,opt,name=latest_labels,json=latestLabels,proto3" json:"latest_labels,omitempty"`
-	// Files state days in UTC, as they did when figures were cited under versions 1 and 2 of their rules. Otherwise they
-	// state Italian days.
-	DaysInUtc bool `protobuf:"varint,130,opt,name=days_in_utc,json=daysInUtc,proto3" json:"days_in_utc,omitempty"`
-	// Table 3 reads an unknown area as "no", and a confirmed decision keeps the finding entered_by_staff. This reproduces
-	// figures that were cited under version 4 of their rules. before_matters implies it. Without effect if known_at is
-	// unset.
-	BeforeFifthVersion bool `protobuf:"varint,870,opt,name=before_fifth_version,json=beforeFifthVersion,proto3" json:"before_fifth_version,omitempty"`
-	// Derives the roles as before roles/3. This reproduces figures that were cited under version 2 of their rules.
-	// latest_labels implies it. Without effect if known_at is unset.
-	EarlierRoles bool `protobuf:"varint,100,opt,name=earlier_roles,json=earlierRoles,proto3" json:"earlier_roles,omitempty"`
 	// Of the departments that the other fields select, only these. Unlike `departments`, it can name departments of other
 	// machines, and plays no part in authorization. Empty: all.
 	Only []string `protobuf:"bytes,175,rep,name=only,proto3" json:"only,omitempty"`
-	// Table 3 reads the decisions of planning groups, not those on plans. This reproduces figures that were cited under
-	// version 3 of their rules. earlier_roles implies it. Without effect if known_at is unset.
-	BeforeMatters bool `protobuf:"varint,850,opt,name=before_matters,json=beforeMatters,proto3" json:"before_matters,omitempty"`
 	// The response is for a report that leaves the groups, so its texts are those that outsiders read. Together with
 	// for_evaluators, a caller who may read more gets only what evaluators read.
 	ForOutsiders  bool `protobuf:"varint,960,opt,name=for_outsiders,json=forOutsiders,proto3" json:"for_outsiders,omitempty"`
@@ -320,46 +304,11 @@ func (x *EvidencePeriod) GetOrigin() Origin {
 	return Origin_ORIGIN_UNSPECIFIED
 }
 
-func (x *EvidencePeriod) GetLatestLabels() bool {
-	if x != nil {
-		return x.LatestLabels
-	}
-	return false
-}
-
-func (x *EvidencePeriod) GetDaysInUtc() bool {
-	if x != nil {
-		return x.DaysInUtc
-	}
-	return false
-}
-
-func (x *EvidencePeriod) GetBeforeFifthVersion() bool {
-	if x != nil {
-		return x.BeforeFifthVersion
-	}
-	return false
-}
-
-func (x *EvidencePeriod) GetEarlierRoles() bool {
-	if x != nil {
-		return x.EarlierRoles
-	}
-	return false
-}
-
 func (x *EvidencePeriod) GetOnly() []string {
 	if x != nil {
 		return x.Only
 	}
 	return nil
-}
-
-func (x *EvidencePeriod) GetBeforeMatters() bool {
-	if x != nil {
-		return x.BeforeMatters
-	}
-	return false
 }
 
 func (x *EvidencePeriod) GetForOutsiders() bool {
@@ -4916,7 +4865,7 @@ var File_tavolo_api_v1_evidence_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/api/v1/evidence.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a tavolo/event/v1/comparison.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xbf\x05\n" +
+	"\x1ctavolo/api/v1/evidence.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a tavolo/event/v1/comparison.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xef\x04\n" +
 	"\x0eEvidencePeriod\x12 \n" +
 	"\vdepartments\x18\x01 \x03(\tR\vdepartments\x12\x18\n" +
 	"\aregions\x18\x02 \x03(\tR\aregions\x12\x10\n" +
@@ -4928,14 +4877,9 @@ const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\bknown_at\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\x12%\n" +
 	"\x0eother_machines\x18\t \x01(\bR\rotherMachines\x12%\n" +
 	"\x0efor_evaluators\x18\x1f \x01(\bR\rforEvaluators\x12.\n" +
-	"\x06origin\x18\xc9\x04 \x01(\x0e2\x15.tavolo.api.v1.OriginR\x06origin\x12$\n" +
-	"\rlatest_labels\x18\xca\x04 \x01(\bR\flatestLabels\x12\x1f\n" +
-	"\vdays_in_utc\x18\x82\x01 \x01(\bR\tdaysInUtc\x121\n" +
-	"\x14before_fifth_version\x18\xe6\x06 \x01(\bR\x12beforeFifthVersion\x12#\n" +
-	"\rearlier_roles\x18d \x01(\bR\fearlierRoles\x12\x13\n" +
-	"\x04only\x18\xaf\x01 \x03(\tR\x04only\x12&\n" +
-	"\x0ebefore_matters\x18\xd2\x06 \x01(\bR\rbeforeMatters\x12$\n" +
-	"\rfor_outsiders\x18\xc0\a \x01(\bR\fforOutsiders\"\xc9\x04\n" +
+	"\x06origin\x18\xc9\x04 \x01(\x0e2\x15.tavolo.api.v1.OriginR\x06origin\x12\x13\n" +
+	"\x04only\x18\xaf\x01 \x03(\tR\x04only\x12$\n" +
+	"\rfor_outsiders\x18\xc0\a \x01(\bR\fforOutsidersJ\x04\bd\x10eJ\x06\b\x82\x01\x10\x83\x01J\x06\b\xca\x04\x10\xcb\x04J\x06\b\xd2\x06\x10\xd3\x06J\x06\b\xe6\x06\x10\xe7\x06R\rlatest_labelsR\vdays_in_utcR\x14before_fifth_versionR\rearlier_rolesR\x0ebefore_matters\"\xc9\x04\n" +
 	"\x15ListRoleLedgerRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +

@@ -122,16 +122,10 @@ type ListRolesRequest struct {
 	UsersOnly bool `protobuf:"varint,420,opt,name=users_only,json=usersOnly,proto3" json:"users_only,omitempty"`
 	// Only decisions of this origin. Unset: all.
 	Origin Origin `protobuf:"varint,585,opt,name=origin,proto3,enum=tavolo.api.v1.Origin" json:"origin,omitempty"`
-	// As in EvidencePeriod.
-	LatestLabels bool `protobuf:"varint,586,opt,name=latest_labels,json=latestLabels,proto3" json:"latest_labels,omitempty"`
-	// As in EvidencePeriod.
-	EarlierRoles bool `protobuf:"varint,100,opt,name=earlier_roles,json=earlierRoles,proto3" json:"earlier_roles,omitempty"`
 	// With the full id of a `session` whose minutes are approved: returns the roles at the time of the approval.
 	ForMinutes bool `protobuf:"varint,105,opt,name=for_minutes,json=forMinutes,proto3" json:"for_minutes,omitempty"`
 	// Only decisions on this matter, stated or assumed. Unset: all.
-	Matter v1.Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
-	// As in EvidencePeriod. Agreements then have the power figures with which they were cited.
-	BeforeMatters bool `protobuf:"varint,910,opt,name=before_matters,json=beforeMatters,proto3" json:"before_matters,omitempty"`
+	Matter        v1.Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -292,20 +286,6 @@ func (x *ListRolesRequest) GetOrigin() Origin {
 	return Origin_ORIGIN_UNSPECIFIED
 }
 
-func (x *ListRolesRequest) GetLatestLabels() bool {
-	if x != nil {
-		return x.LatestLabels
-	}
-	return false
-}
-
-func (x *ListRolesRequest) GetEarlierRoles() bool {
-	if x != nil {
-		return x.EarlierRoles
-	}
-	return false
-}
-
 func (x *ListRolesRequest) GetForMinutes() bool {
 	if x != nil {
 		return x.ForMinutes
@@ -318,13 +298,6 @@ func (x *ListRolesRequest) GetMatter() v1.Matter {
 		return x.Matter
 	}
 	return v1.Matter(0)
-}
-
-func (x *ListRolesRequest) GetBeforeMatters() bool {
-	if x != nil {
-		return x.BeforeMatters
-	}
-	return false
 }
 
 // ListRolesResponse lists decisions with their roles, in the order in which voting closed.
@@ -2078,7 +2051,7 @@ var File_tavolo_api_v1_roles_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_roles_proto_rawDesc = "" +
 	"\n" +
-	"\x19tavolo/api/v1/roles.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ftavolo/api/v1/commitments.proto\x1a\x1atavolo/api/v1/record.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\x97\a\n" +
+	"\x19tavolo/api/v1/roles.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ftavolo/api/v1/commitments.proto\x1a\x1atavolo/api/v1/record.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xe8\x06\n" +
 	"\x10ListRolesRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -2101,13 +2074,10 @@ const file_tavolo_api_v1_roles_proto_rawDesc = "" +
 	"\bknown_at\x18\x10 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\x12\x1e\n" +
 	"\n" +
 	"users_only\x18\xa4\x03 \x01(\bR\tusersOnly\x12.\n" +
-	"\x06origin\x18\xc9\x04 \x01(\x0e2\x15.tavolo.api.v1.OriginR\x06origin\x12$\n" +
-	"\rlatest_labels\x18\xca\x04 \x01(\bR\flatestLabels\x12#\n" +
-	"\rearlier_roles\x18d \x01(\bR\fearlierRoles\x12\x1f\n" +
+	"\x06origin\x18\xc9\x04 \x01(\x0e2\x15.tavolo.api.v1.OriginR\x06origin\x12\x1f\n" +
 	"\vfor_minutes\x18i \x01(\bR\n" +
 	"forMinutes\x120\n" +
-	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\x12&\n" +
-	"\x0ebefore_matters\x18\x8e\a \x01(\bR\rbeforeMatters\"\xcd\x01\n" +
+	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matterJ\x04\bd\x10eJ\x06\b\xca\x04\x10\xcb\x04J\x06\b\x8e\a\x10\x8f\aR\rlatest_labelsR\rearlier_rolesR\x0ebefore_matters\"\xcd\x01\n" +
 	"\x11ListRolesResponse\x12\x14\n" +
 	"\x05rules\x18\x01 \x01(\tR\x05rules\x12/\n" +
 	"\x05as_of\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x12:\n" +

@@ -106,7 +106,10 @@ func (s *DecisionSample) encode(size int) string {
 
 func (s *DecisionSample) draw(r *site.Request, size int) error {
 	request := &apiv1.ListRolesRequest{Workspace: s.Workspace, Who: s.UserDefinition, AsOf: s.KnownAt, KnownAt: s.KnownAt}
-	zone := italy.ZoneOfDays(!s.ItalianDays)
+	zone := italy.Zone
+	if !s.ItalianDays { // stored codes belong to the sample that their id drew
+		zone = time.UTC
+	}
 	if day, err := time.ParseInLocation(time.DateOnly, s.From, zone); err == nil {
 		request.From = timestamppb.New(day)
 	}

@@ -325,10 +325,9 @@ func (b Builder) technicalIDs(input Input) doc.Block {
 		}
 	}
 
-	rules := input.RoleRulesVersion + ". " + roletext.RulesNote(string(b.Locale), input.RoleRulesVersion)
 	return doc.Facts(
 		b.Fact("page/code-id", b.Decision.Id), b.Fact("page/state", feedv1.State(b.Decision)),
-		b.Fact("page/code-rules", strings.TrimSuffix(rules, ". ")), b.FactLines("page/code-roles", groupRoleLines),
+		b.Fact("page/code-rules", input.RoleRulesVersion), b.FactLines("page/code-roles", groupRoleLines),
 	)
 }
 

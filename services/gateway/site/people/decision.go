@@ -100,7 +100,7 @@ func InDecision(r *site.Request, decisionID string, period *apiv1.EvidencePeriod
 
 func proofQuery(filters url.Values, person *apiv1.MarkRow) url.Values {
 	query := url.Values{"person": {doc.Itoa(person.Number)}}
-	for _, name := range []string{"who", "asOf", "knownAt", "figures"} {
+	for _, name := range []string{"who", "asOf", "knownAt"} {
 		if filters.Has(name) {
 			query[name] = filters[name]
 		}

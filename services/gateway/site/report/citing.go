@@ -1,15 +1,8 @@
 package report
 
 import (
-	"cmp"
-	"maps"
-	"slices"
-
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/figures"
-	"tavolo/services/gateway/rpc"
-	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/tabs"
 )
@@ -38,50 +31,4 @@ func citeSection(s *tabs.Selection, here tabs.Links) (doc.Block, error) {
 		doc.Bullets([]doc.Line{{loc.Link("page/cite-page", snapshot.Address)}, {loc.Link("page/cite-file", snapshot.File)}}),
 		doc.Paragraph(loc.Labelled("page/cite-sum", doc.Piece{Text: snapshot.SHA256, Code: true})),
 	), nil
-}
-
-func (in *Input) loadCited(r *site.Request) error {
-	if !figures.BeforeMatters(in.Filter.Period) {
-		return nil
-	}
-
-	ledger, err := rpc.ListRoleLedger.Call(r.Context(), r.API, proto.CloneOf(in.Filter))
-	if rows := ledger.GetRows(); len(rows) > 0 {
-		in.cited = rows[0]
-	}
-	return err
-}
-
-var medianKeys = map[string]string{
-	"decisive": "page/report-median-decisive", "consultative": "page/report-median-consultative",
-	"none": "page/report-median-none", "other": "page/report-median-other",
-}
-
-// citedFigures shows the role in all decisions together, to which a citation of versions 1 to 3 refers.
-func (r report) citedFigures() []doc.Block {
-	cited := r.input.cited
-	if cited == nil {
-		return nil
-	}
-
-	median := r.Say(medianKeys[cmp.Or(cited.Role, "other")])
-	if cited.TooFew {
-		median = r.Say("page/report-too-few")
-	}
-	blocks := []doc.Block{
-		r.Paragraph("page/cited-what"),
-		doc.Paragraph(doc.Strong(median).Add(" " + r.Say("page/report-stands-on", "n", cited.Included))),
-	}
-
-	if cited.Included > 0 {
-		table := r.Table("page/report-role-caption", "page/role", "page/report-n", "page/report-interval")
-		for _, share := range cited.Shares {
-			table.AddRow(r.RoleName(share.Role), doc.Plain(r.shareText(share.Share)), doc.Plain(r.interval(share.Interval)))
-		}
-		blocks = append(blocks, doc.Block{Table: table})
-	}
-	for _, reason := range slices.Sorted(maps.Keys(cited.Excluded)) {
-		blocks = append(blocks, doc.Note(r.Say("page/group-not-counted", "n", cited.Excluded[reason])+" "+r.Say("reason/"+reason)))
-	}
-	return []doc.Block{r.Section("cited", "page/cited", blocks...)}
 }

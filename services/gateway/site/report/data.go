@@ -37,11 +37,8 @@ func showDepartmentData(s *tabs.Selection) error {
 	if err := r.input.loadHeadlines(s.Request, headlinesRequest(s.Filter)); err != nil {
 		return err
 	}
-	if err := r.input.loadCited(s.Request); err != nil {
-		return err
-	}
 
-	blocks := r.citedFigures()
+	var blocks []doc.Block
 	if s.ReadsDepartment() {
 		cite, err := citeSection(s, s.Links)
 		if err != nil {

@@ -55,9 +55,6 @@ func loadDepartmentReport(r *site.Request) (in Input, err error) {
 	if err := in.loadPrintedCautions(r.Context(), rpc.Queries{API: r.API}, rowOfPlans(r.Workspace()), false); err != nil {
 		return in, err
 	}
-	if err := in.loadCited(r); err != nil {
-		return in, err
-	}
 	if in.decisions, err = in.loadList(r, decisionsRequest(filter)); err != nil {
 		return in, err
 	}

@@ -20,7 +20,7 @@ func departmentReport(loc doc.Locale, input Input) doc.Document {
 	content := paper{
 		kind: r.Say("page/report"), subject: export.DepartmentName(input.Workspace),
 		summary: r.departmentSummary(department), concerns: r.departmentConcerns(department), annex: r.departmentAnnex(),
-		details: append(r.departmentDetails(department, &input.links, r.listCautions(cautionLinks{})), r.citedFigures()...),
+		details: r.departmentDetails(department, &input.links, r.listCautions(cautionLinks{})),
 		method:  r.reportMethod(doc.PlainText(r.figures().Closing()), r.closingLine(), r.limitOfAttendance()),
 	}
 	if group := input.Filter.GetInitiative(); group != "" {

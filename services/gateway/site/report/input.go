@@ -18,7 +18,7 @@ type Input struct {
 	Filter *apiv1.ListRoleLedgerRequest
 	// Who is the view of service users: "users:strict" or "users:broad".
 	Who string
-	// Rules is the version of the rules that computed the roles, such as "roles/1".
+	// Rules is the version of the rules that computed the roles, such as "roles/4".
 	Rules string
 	// AsOf is the time that the figures describe. They ignore what was recorded after KnownAt.
 	AsOf, KnownAt *timestamppb.Timestamp
@@ -33,8 +33,6 @@ type Input struct {
 	decisions *apiv1.ListEvaluatedDecisionsResponse
 	// latest has the decisions that the overview can list.
 	latest []*apiv1.EvaluatedDecision
-	// cited is nil, except for a citation from before decisions had matters.
-	cited *apiv1.LedgerRow
 	// hasWholeLists is false if lists end after their latest entries, so that ten years are no longer than one.
 	hasWholeLists bool
 	// years is what loadCautions asks for. It may be nil.

@@ -1,10 +1,6 @@
 package report
 
 import (
-	"strings"
-
-	"tavolo/internal/wording/roletext"
-	"tavolo/pkg/domain/role"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -21,11 +17,5 @@ func (r report) method() doc.Block {
 }
 
 func (r report) rulesFact() doc.Fact {
-	line, period := doc.Line{{Text: r.input.Rules, Code: true}}, r.input.Filter.GetPeriod()
-	isJudgedAsCited := period.GetEarlierRoles() && period.GetKnownAt() != nil
-	if note := roletext.RulesNote(string(r.Locale), r.input.Rules); note != "" && !isJudgedAsCited {
-		before, after, _ := strings.Cut(note, role.LatestVersion)
-		line = line.Add(". "+before, doc.Piece{Text: role.LatestVersion, Code: true}).Add(after)
-	}
-	return r.FactLines("page/report-rules", doc.OptionalLine(line))
+	return r.FactLines("page/report-rules", doc.OptionalLine(doc.Line{{Text: r.input.Rules, Code: true}}))
 }

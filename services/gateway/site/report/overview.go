@@ -23,9 +23,6 @@ func showOverview(s *tabs.Selection) error {
 	if err := r.input.loadPrintedCautions(s.Context(), rpc.Queries{API: s.API}, row, false); err != nil {
 		return err
 	}
-	if err := r.input.loadCited(s.Request); err != nil {
-		return err
-	}
 	latest := decisionsRequest(s.Filter)
 	latest.WithDeciders = true
 	if err := r.input.loadLatest(s.Context(), rpc.Queries{API: s.API}, latest); err != nil {
@@ -39,7 +36,7 @@ func showOverview(s *tabs.Selection) error {
 	}
 	content := figures.Overview()
 	content.Facts = append(content.Facts, r.cautionsFact()...)
-	blocks := append(r.citedFigures(), doc.Block{Overview: content})
+	blocks := []doc.Block{{Overview: content}}
 	blocks = append(append(blocks, allMattersNote(s)...), r.dateLines()...)
 	return s.Show(http.StatusOK, s.Page(tabs.Overview, sheetTemplate, newSheet(blocks...)))
 }

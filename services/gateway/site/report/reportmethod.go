@@ -26,7 +26,7 @@ func (r report) reportMethod(basis, closing string, furtherLimits ...doc.Line) [
 	limits = append(limits, furtherLimits...)
 
 	return []doc.Block{
-		r.Section("method", "page/report-how-title", slices.Concat(method, r.earlierRules())...),
+		r.Section("method", "page/report-how-title", slices.Concat(method, r.todaysRulesNote())...),
 		r.Section("limits", "page/report-limits", doc.Bullets(limits), doc.Note(closing)),
 	}
 }

@@ -8,7 +8,6 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/figures"
 	"tavolo/internal/locale/alphabet"
 	"tavolo/internal/wording/firstpagetext"
 	"tavolo/pkg/domain/evidence"
@@ -124,21 +123,17 @@ func (r report) table3Basis(table *apiv1.GetTable3Response) []doc.Block {
 	if table.Population > 0 {
 		read = r.Note("page/table3-read", "n", table.Departments, "population", table.Population, "when", r.Moment(table.AsOf))
 	}
-	rule := r.Paragraph("page/table3-note-planning")
-	if figures.BeforeMatters(r.input.Filter.GetPeriod()) {
-		rule = r.Notice("page/table3-before-matters")
-	}
 
-	blocks := []doc.Block{rule, read}
+	blocks := []doc.Block{r.Paragraph("page/table3-note-planning"), read}
 	if table.Silent > 0 {
 		blocks = append(blocks, r.Notice("page/t3-silent", "n", table.Silent, "all", table.Departments))
 	}
 	return blocks
 }
 
-// isAnswered reports whether the page shows the record's share in a row. An earlier citation showed every share.
-func (r report) isAnswered(row *apiv1.Table3Row) bool {
-	return row.Evidenced.GetOf() > 0 && (row.Answerable || figures.BeforeFifthVersion(r.input.Filter.GetPeriod()))
+// isAnswered reports whether the page shows the record's share in a row.
+func isAnswered(row *apiv1.Table3Row) bool {
+	return row.Evidenced.GetOf() > 0 && row.Answerable
 }
 
 // knowsOnlyYes reports whether the record cannot answer "no": a focus group may be held outside Tavolo. A citation
@@ -159,7 +154,7 @@ func (r territoryReport) table3Question(rows []*apiv1.Table3Row, whole *apiv1.Ge
 		}
 	}
 
-	isRecorded, isMinimum := slices.ContainsFunc(rows, r.isAnswered), slices.ContainsFunc(rows, r.knowsOnlyYes)
+	isRecorded, isMinimum := slices.ContainsFunc(rows, isAnswered), slices.ContainsFunc(rows, r.knowsOnlyYes)
 	if isMinimum {
 		addColumn("page/territory-record", r.recordedMinimum)
 	} else if isRecorded {
@@ -174,9 +169,6 @@ func (r territoryReport) table3Question(rows []*apiv1.Table3Row, whole *apiv1.Ge
 	}
 	if !isRecorded {
 		return []doc.Block{doc.Note(r.Say("page/t3-not-here") + "."), {Table: table}}
-	}
-	if figures.BeforeFifthVersion(r.input.Filter.GetPeriod()) {
-		addColumn("page/t3-cited-difference", r.citedDifference)
 	}
 
 	blocks := []doc.Block{{Table: table}}
@@ -200,7 +192,7 @@ func (r report) optionName(row *apiv1.Table3Row) string {
 }
 
 func (r territoryReport) recordedShare(row *apiv1.Table3Row, tooFew uint32) doc.Line {
-	if !r.isAnswered(row) {
+	if !isAnswered(row) {
 		return doc.Line{{Text: r.Say("page/t3-not-here"), Quiet: true}}
 	}
 
@@ -263,18 +255,10 @@ func (r report) surveyShare(share *apiv1.TableShare) doc.Line {
 	return doc.Plain(r.shareText(share))
 }
 
-func (r report) citedDifference(row *apiv1.Table3Row) doc.Line {
-	d, points := row.Difference, r.textWriter(nil).FormatPoints
-	if d == nil {
-		return doc.Plain("–")
-	}
-	return r.Plain("page/t3-points", "points", points(d.Points), "low", points(d.Interval.GetLow()), "high", points(d.Interval.GetHigh()))
-}
-
 func (r report) table3Intervals(rows []*apiv1.Table3Row, population uint32) doc.Block {
 	table := r.Table(questionKeys[rows[0].Item], "page/ask-option", "page/report-interval", "page/t3-finite", "page/t3-bounds")
 	for _, row := range rows {
-		if !r.isAnswered(row) {
+		if !isAnswered(row) {
 			continue
 		}
 

@@ -5,7 +5,6 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/figures"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -205,6 +204,5 @@ func (in *TerritoryInput) isLikeSurvey() bool {
 	filter := in.Filter
 	isFiltered := filter.Initiative != "" || filter.Scope != 0 || filter.Area != 0 || filter.Stage != 0 || filter.Kind != 0 ||
 		filter.Period.GetOrigin() != 0 || in.links.Query.Has("ws")
-	return in.calendarYear() != "" && in.Who != evidence.Broad && !isFiltered && !in.IsOneDepartment &&
-		!figures.BeforeMatters(filter.Period)
+	return in.calendarYear() != "" && in.Who != evidence.Broad && !isFiltered && !in.IsOneDepartment
 }

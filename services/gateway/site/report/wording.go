@@ -132,20 +132,15 @@ func (r report) dateLines() []doc.Block {
 		blocks[0] = r.Note("page/report-date-as-of", "day", reportDay, "as_of", asOf)
 	}
 
-	return append(blocks, r.earlierRules()...)
+	return append(blocks, r.todaysRulesNote()...)
 }
 
-// earlierRules says that a citation follows the rules of its time. LatestLabels applies a group's most recent scope
-// even to its older decisions.
-func (r report) earlierRules() []doc.Block {
-	switch period := r.input.Filter.GetPeriod(); {
-	case period.GetKnownAt() == nil:
-	case period.LatestLabels:
-		return []doc.Block{r.Notice("page/report-latest-labels")}
-	case period.EarlierRoles:
-		return []doc.Block{r.Notice("page/report-earlier-roles")}
+// todaysRulesNote tells the reader of an earlier state of the record that its figures can differ from those of that time.
+func (r report) todaysRulesNote() []doc.Block {
+	if r.input.Filter.GetPeriod().GetKnownAt() == nil {
+		return nil
 	}
-	return nil
+	return []doc.Block{r.Note("page/todays-rules")}
 }
 
 func (r report) percent(share *apiv1.TableShare) string {

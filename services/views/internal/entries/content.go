@@ -130,7 +130,7 @@ func (r *decisionSnapshot) addRoles(entry *feedv1.Entry) {
 		r.roleFacts.Hurried = true
 		r.computedRoles = role.Judge(r.roleFacts)
 	}
-	entry.RoleRules = r.roleFacts.Version()
+	entry.RoleRules = role.Version
 
 	public := sideroles.NewPublic(r.roleFacts, r.meeting)
 	isPrivateFlag := func(flag string) bool {

@@ -24,7 +24,7 @@ func BenchmarkRoleLedger(b *testing.B) {
 	const decisions = 20_000
 	err = db.Write(b.Context(), func(tx *sql.Tx) error {
 		for n := range decisions {
-			if _, err := tx.Exec(`INSERT INTO decision (aggregate, initiative, session, own, item, phase, outcome, stated, closed_at, last_at, due_end, kind, first_seq, rules, posed_at, opened_at, question_commit, summary, held_here) VALUES (?, 'csm', ?, ?, 1, ?, 1, 0, ?, ?, 0, 0, ?, 'roles/1', 0, 0, '', x'', 0)`,
+			if _, err := tx.Exec(`INSERT INTO decision (aggregate, initiative, session, own, item, phase, outcome, stated, closed_at, last_at, due_end, kind, first_seq, posed_at, opened_at, question_commit, summary, held_here) VALUES (?, 'csm', ?, ?, 1, ?, 1, 0, ?, ?, 0, 0, ?, 0, 0, '', x'', 0)`,
 				n, fmt.Sprintf("csm:s%d", n/3), fmt.Sprint("d", n), int(decision.Closed), n+1, n+1, n); err != nil {
 				return err
 			}

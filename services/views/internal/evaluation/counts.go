@@ -60,7 +60,7 @@ func (s *selection) newCountQuery(ctx context.Context, d department) (*countQuer
 	countsQuery := &countQuery{
 		ws: d.Workspace, stakeholders: s.stakeholders, sessionKind: int32(s.Kind), to: asOf + 1, // to is exclusive
 	}
-	initiatives, err := s.readInitiatives(ctx, d.Workspace)
+	initiatives, err := readInitiatives(ctx, d.Workspace)
 	if err != nil {
 		return nil, err
 	}

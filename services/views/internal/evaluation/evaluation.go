@@ -134,8 +134,7 @@ type selection struct {
 	// summaries are the departments whose signed files have version 1.
 	summaries []*region.Department
 	// leftOut are the departments whose signed files do not answer the request.
-	leftOut      []*region.Department
-	rulesVersion string
+	leftOut []*region.Department
 }
 
 // department is a workspace and its region. For a department on another server, signed is set, and the workspace has
@@ -205,7 +204,6 @@ func (q *Queries) newSelection(
 	}
 
 	slices.SortFunc(workspaces, func(a, b *store.Workspace) int { return cmp.Compare(a.ID, b.ID) })
-	var selected []*store.Workspace
 	for _, ws := range workspaces {
 		if !isListed(options.Departments, ws.ID) || !isListed(options.Only, ws.ID) {
 			continue
@@ -217,12 +215,10 @@ func (q *Queries) newSelection(
 		}
 		if existed && isInRegions(region, options.Regions) {
 			s.departments = append(s.departments, department{Workspace: ws, region: region})
-			selected = append(selected, ws)
 		}
 	}
 
-	s.rulesVersion, err = store.RulesVersion(ctx, selected...)
-	return s, err
+	return s, nil
 }
 
 // An empty filter passes all.

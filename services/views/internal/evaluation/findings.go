@@ -12,6 +12,7 @@ import (
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
@@ -31,7 +32,7 @@ func (q *Queries) listFindings(
 	}
 
 	resp := &apiv1.ListFindingsResponse{
-		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), ReceivedLeftOut: leftOut,
+		Rules: role.Version, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), ReceivedLeftOut: leftOut,
 	}
 	s.skipOtherYears()
 	factsPerDepartment, err := mapDepartments(ctx, s, s.departmentFacts)
@@ -101,7 +102,7 @@ func withoutPeopleAddedElsewhere(findings []evidence.Finding, decisions []eviden
 
 // countErasures counts one command once, however many texts it erased.
 func (s *selection) countErasures(ctx context.Context, ws *store.Workspace) (count uint32, err error) {
-	initiatives, err := s.readInitiatives(ctx, ws)
+	initiatives, err := readInitiatives(ctx, ws)
 	if err != nil {
 		return 0, err
 	}

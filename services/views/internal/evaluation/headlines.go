@@ -13,6 +13,7 @@ import (
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/role"
 	"tavolo/pkg/domain/workspace"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
@@ -64,7 +65,7 @@ func (q *Queries) listHeadlines(
 	}
 
 	resp := &apiv1.ListHeadlinesResponse{
-		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.stakeholders,
+		Rules: role.Version, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.stakeholders,
 		ReceivedLeftOut: leftOut, LeftOut: s.leftOutMessages(),
 	}
 	var roles []evidence.QuarterRoles

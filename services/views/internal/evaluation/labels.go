@@ -18,25 +18,9 @@ type labelledInitiative struct {
 	labelHistory initiative.ClassificationHistory
 }
 
-// usesLatestClassification reports whether old decisions are filed under their initiative's latest scope, subject area
-// and stage. Normally each decision keeps the classification of its own time. The option exists only to reproduce
-// statistics that an earlier version of Tavolo published, so it applies only to queries of a past state of the log.
-func (s *selection) usesLatestClassification() bool {
-	return s.Period.GetLatestLabels() && s.reader.IsPast()
-}
-
 // The result may be cached and must not be modified.
-func (s *selection) readInitiatives(ctx context.Context, ws *store.Workspace) ([]labelledInitiative, error) {
-	if !s.usesLatestClassification() {
-		return store.Cached(ws, "labels", func() ([]labelledInitiative, error) { return selectInitiatives(ctx, ws) })
-	}
-
-	initiatives, err := selectInitiatives(ctx, ws)
-	for i := range initiatives {
-		labelHistory := initiatives[i].labelHistory
-		initiatives[i].labelHistory = labelHistory[len(labelHistory)-1:]
-	}
-	return initiatives, err
+func readInitiatives(ctx context.Context, ws *store.Workspace) ([]labelledInitiative, error) {
+	return store.Cached(ws, "labels", func() ([]labelledInitiative, error) { return selectInitiatives(ctx, ws) })
 }
 
 // isOfGroup is an SQL condition on the column initiative that every row meets. With it SQLite seeks the rows of each

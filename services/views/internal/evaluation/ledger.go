@@ -62,7 +62,7 @@ func (q *Queries) listRoleLedger(
 	}
 
 	resp := &apiv1.ListRoleLedgerResponse{
-		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.stakeholders,
+		Rules: role.Version, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.stakeholders,
 	}
 	hasRowsBelowDepartments := withinDepartment && level != evidence.ByWorkspace && level != evidence.ByQuarter
 	resp.ReceivedLeftOut, err = s.addReceived(needs{
@@ -73,7 +73,7 @@ func (q *Queries) listRoleLedger(
 		return nil, err
 	}
 
-	resp.Rules, resp.Received = s.rulesVersion, s.receivedMessages(s.summaryMedian)
+	resp.Received = s.receivedMessages(s.summaryMedian)
 	if withinDepartment {
 		err = s.addRowsWithinDepartments(ctx, resp, level)
 	} else {
@@ -325,7 +325,7 @@ func (s *selection) decisionRoles(ctx context.Context, d department) (rolePerDec
 	where.AddOrigin(s.Period.GetOrigin())
 	where.AddIf(s.Kind != 0, "f.kind = ?", int32(s.Kind))
 
-	joins := tables.JoinClassification("d.initiative", "d.first_seq", s.usesLatestClassification())
+	joins := tables.JoinClassification("d.initiative", "d.first_seq")
 	if s.Kind != 0 {
 		joins += " LEFT JOIN facet f ON f.key = d.session"
 	}
@@ -372,7 +372,6 @@ type decisionToRecompute struct {
 type pastRoleKey struct {
 	workspace, decision, stakeholders string
 	asOfMilli                         int64
-	earlierRoles                      bool
 }
 
 // pastRole is a cache entry. It says how much say a stakeholder group had in a decision, as known at a past time.
@@ -395,7 +394,7 @@ func (s *selection) recomputePastRoles(
 	cache := s.queries.pastRoleCache
 	cacheKey := func(r *evidence.Line) pastRoleKey {
 		return pastRoleKey{workspace: snapshot.ID, decision: r.Decision, stakeholders: s.stakeholders,
-			asOfMilli: s.asOf.UnixMilli(), earlierRoles: snapshot.Reader.HasEarlierRoles()}
+			asOfMilli: s.asOf.UnixMilli()}
 	}
 	shouldDropDecision := map[string]bool{}
 	setRole := func(r *evidence.Line, cacheEntry pastRole) {

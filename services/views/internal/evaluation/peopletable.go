@@ -13,6 +13,7 @@ import (
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/store"
 )
@@ -29,7 +30,7 @@ func (q *Queries) getPeopleTable(
 		return nil, err
 	}
 	resp := &apiv1.PeopleTable{
-		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Workspace: req.Workspace,
+		Rules: role.Version, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Workspace: req.Workspace,
 	}
 	if len(s.departments) == 0 || !reader.Store.Has(req.Workspace) {
 		return resp, nil
@@ -109,6 +110,6 @@ func (s *selection) matterRows(data evidence.PeriodData) (rows []*apiv1.MatterRo
 func (s *selection) rolesRequest() *apiv1.ListRolesRequest {
 	return &apiv1.ListRolesRequest{
 		Initiative: s.Initiative, Scope: s.Scope, Area: s.Area, Stage: s.Stage, Kind: s.Kind, From: s.Period.GetFrom(),
-		To: s.Period.GetTo(), Origin: s.Period.GetOrigin(), LatestLabels: s.Period.GetLatestLabels(),
+		To: s.Period.GetTo(), Origin: s.Period.GetOrigin(),
 	}
 }

@@ -6,15 +6,14 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/figures/personroles"
-	"tavolo/internal/locale/italy"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/roles"
@@ -34,18 +33,15 @@ func (q *Queries) listPersonRoles(
 	}
 
 	resp := &apiv1.ListPersonRolesResponse{
-		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Workspace: req.Workspace,
+		Rules: role.Version, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Workspace: req.Workspace,
 	}
 	if len(s.departments) == 0 || !reader.Store.Has(req.Workspace) {
 		return resp, nil
 	}
 
-	d, period, zone := s.departments[0], req.Period, italy.Zone
-	if period.GetDaysInUtc() {
-		zone = time.UTC
-	}
+	d := s.departments[0]
 
-	counts, err := q.roles.CountByPerson(ctx, d.Workspace, s.rolesRequest(), s.asOf, zone)
+	counts, err := q.roles.CountByPerson(ctx, d.Workspace, s.rolesRequest(), s.asOf)
 	if err != nil {
 		return nil, err
 	}

@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	"time"
 
-	"tavolo/internal/figures"
 	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
@@ -28,7 +27,6 @@ const initiativeCacheSize = 4096
 type initiativeFactsKey struct {
 	workspaceID, initiativeID string
 	forMembers                bool // without the decisions whose roles wait
-	earlierRoles              bool
 	isPast, isExcerpt         bool
 }
 
@@ -60,7 +58,7 @@ func (s *selection) departmentFacts(ctx context.Context, d department) (*evidenc
 		return &evidence.Reading{}, nil
 	}
 
-	initiatives, err := s.readInitiatives(ctx, d.Workspace)
+	initiatives, err := readInitiatives(ctx, d.Workspace)
 	if err != nil {
 		return nil, err
 	}
@@ -110,9 +108,6 @@ func (s *selection) departmentFacts(ctx context.Context, d department) (*evidenc
 	if origin := s.Period.GetOrigin(); origin != apiv1.Origin_ORIGIN_UNSPECIFIED {
 		facts = facts.FilterByOrigin(origin == apiv1.Origin_ORIGIN_HELD_HERE)
 	}
-	if figures.BeforeFifthVersion(s.Period) {
-		facts = facts.BeforeFifthVersion()
-	}
 
 	return facts, nil
 }
@@ -122,7 +117,7 @@ func (s *selection) initiativeKey(
 ) (initiativeFactsKey, factsVersion) {
 	version := factsVersion{lastCommitSeq: progress.seq, readsSince: s.readsSince}
 	key := initiativeFactsKey{
-		workspaceID: ws.ID, initiativeID: progress.initiativeID, earlierRoles: ws.Reader.HasEarlierRoles(),
+		workspaceID: ws.ID, initiativeID: progress.initiativeID,
 		isPast: progress.lastEventAt > s.asOf.UnixMilli(), isExcerpt: !s.readsSince.IsZero(),
 	}
 	_, key.forMembers = store.Member(ctx)

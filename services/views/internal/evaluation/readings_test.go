@@ -39,7 +39,7 @@ func TestDecisionsCountUnderTheScopeOfTheirTime(t *testing.T) {
 	}
 }
 
-// The rules before roles/3 judge a decision of service users alone differently.
+// The decision is reversed later, so its role depends on the day.
 const usersAloneMinutes = `format: tavolo-minutes/1
 department: {id: alone}
 initiative: {id: csm}
@@ -78,8 +78,8 @@ func TestCachedFacts_AnswerOnlyTheirOwnRequest(t *testing.T) {
 	periods := []*apiv1.EvidencePeriod{
 		{}, {From: day(2026, 6, 1)}, {From: day(2026, 1, 1)}, {From: day(2025, 1, 1), To: day(2026, 1, 1)},
 		{AsOf: day(2026, 3, 1)}, {AsOf: day(2026, 3, 10)}, {KnownAt: beforeAgreement},
-		{KnownAt: cited}, {KnownAt: cited, EarlierRoles: true},
-		{KnownAt: cited, AsOf: day(2026, 3, 10)}, {KnownAt: cited, AsOf: day(2026, 3, 10), EarlierRoles: true},
+		{KnownAt: cited},
+		{KnownAt: cited, AsOf: day(2026, 3, 10)},
 	}
 	answer := func(ctx context.Context, q *Queries, workspace string, period *apiv1.EvidencePeriod) []proto.Message {
 		whole, wholeErr := store.WithReader(q.store, q.listHeadlines)(ctx,

@@ -64,7 +64,6 @@ func (s *selection) addReceived(need needs) (leftOut uint32, err error) {
 			s.leftOut = append(s.leftOut, d)
 			continue
 		}
-		s.rulesVersion = max(s.rulesVersion, d.Rules)
 	}
 
 	slices.SortFunc(s.departments, func(a, b department) int { return cmp.Compare(a.ID, b.ID) })

@@ -57,7 +57,7 @@ func (q *Queries) listShares(
 	}
 
 	resp := &apiv1.ListSharesResponse{
-		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.stakeholders,
+		Rules: role.Version, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.stakeholders,
 		ReceivedLeftOut: leftOut,
 	}
 	for row, departmentCounts := range countsByRow {
@@ -135,7 +135,7 @@ func (s *selection) countsByArea(ctx context.Context, d department) (byArea []ar
 		return d.signed.counts, nil
 	}
 
-	initiatives, err := s.readInitiatives(ctx, d.Workspace)
+	initiatives, err := readInitiatives(ctx, d.Workspace)
 	if err != nil {
 		return nil, err
 	}

@@ -6,7 +6,6 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/figures"
 	"tavolo/internal/figures/region"
 	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
@@ -26,9 +25,6 @@ func (q *Queries) getTable3(
 	ctx context.Context, reader *store.Reader, req *apiv1.GetTable3Request,
 ) (*apiv1.GetTable3Response, error) {
 	filter := &apiv1.ListRoleLedgerRequest{Workspace: req.Workspace, Period: req.Period}
-	if figures.BeforeMatters(req.Period) {
-		filter.Scope = eventv1.Scope_SCOPE_STRATEGIC_PLANNING
-	}
 	s, err := q.selectForUsers(ctx, reader, filter)
 	if err != nil {
 		return nil, err
@@ -61,13 +57,7 @@ func (q *Queries) getTable3(
 		population = evidence.Departments
 	}
 
-	table3 := evidence.Table3
-	if req.Period.GetEarlierRoles() || req.Period.GetLatestLabels() {
-		table3 = evidence.Table3BeforeThirdVersion
-	} else if figures.BeforeFifthVersion(req.Period) {
-		table3 = evidence.Table3BeforeFifthVersion
-	}
-	surveyTable, err := table3(departments, population, int(req.Least))
+	surveyTable, err := evidence.Table3(departments, population, int(req.Least))
 	if err != nil {
 		return nil, err
 	}
@@ -75,7 +65,7 @@ func (q *Queries) getTable3(
 	surveyTable.Declare(directorsAnswers)
 
 	resp := &apiv1.GetTable3Response{
-		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.stakeholders,
+		Rules: role.Version, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.stakeholders,
 		Departments: uint32(len(departments)), Population: uint32(population),
 		TooFew: uint32(surveyTable.TooFew), Silent: uint32(surveyTable.Silent),
 		Received: s.receivedInTable3(surveyTable), ReceivedLeftOut: leftOut,
@@ -114,10 +104,15 @@ func (s *selection) surveyAnswers(ctx context.Context, d department) (answers ev
 		lastMilli = min(lastMilli, s.to.UnixMilli()-1)
 	}
 
+	attendedColumn := "f.strict_attended"
+	if s.stakeholders == evidence.Broad {
+		attendedColumn = "f.broad_attended"
+	}
+
 	// The table "facet" has one row per meeting.
-	meetingKindsQuery := sqlq.On(ctx, d.DB).Query(`SELECT DISTINCT f.kind, `+s.usersAttendedSQL()+`,
+	meetingKindsQuery := sqlq.On(ctx, d.DB).Query(`SELECT DISTINCT f.kind, `+attendedColumn+`,
 			coalesce(g.scope, 0), coalesce(g.area, 0) FROM facet f`+
-		tables.JoinClassification("f.initiative", "f.aggregate", s.usesLatestClassification())+`
+		tables.JoinClassification("f.initiative", "f.aggregate")+`
 		WHERE f.opened_at > 0 AND f.opened_at BETWEEN ? AND ?`, firstMilli, lastMilli)
 	var kind eventv1.SessionKind
 	var scope eventv1.Scope
@@ -155,19 +150,6 @@ func (s *selection) surveyAnswers(ctx context.Context, d department) (answers ev
 	err = sqlq.On(ctx, d.DB).Query(query, firstMilli, lastMilli, minRespondentKind).Scan(&answers.Tools)
 
 	return answers, err
-}
-
-func (s *selection) usersAttendedSQL() string {
-	attendedColumn, listedColumn := "f.strict_attended", "f.strict"
-	if s.stakeholders == evidence.Broad {
-		attendedColumn, listedColumn = "f.broad_attended", "f.broad"
-	}
-
-	// Version 1 of the figures also counted absent service users, and its citations must keep their checksums.
-	if isVersion1 := s.usesLatestClassification(); isVersion1 {
-		return `CASE WHEN ` + listedColumn + ` THEN 'yes' WHEN f.unsaid THEN '' ELSE 'no' END`
-	}
-	return attendedColumn
 }
 
 func surveyRowMessage(row *evidence.Row) *apiv1.Table3Row {

@@ -4,22 +4,16 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
-
-	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/transport/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/viewstest"
 )
 
-// Version 1 of the figures counted absent service users, and its citations must keep their checksums.
-func TestGetTable3_CountsAbsentUsersOnlyInEarlierCitations(t *testing.T) {
+func TestGetTable3_DoesNotCountAbsentUsers(t *testing.T) {
 	t.Parallel()
 
 	server := viewstest.New(t, features...)
-	afterImport := time.Date(2200, 1, 1, 0, 0, 0, 0, time.UTC)
-	server.Store.Now = func() time.Time { return afterImport.Add(time.Hour) }
 	server.Import(`format: tavolo-minutes/1
 department: {id: dsm}
 initiative: {id: csm}
@@ -38,17 +32,12 @@ items: [{id: i1}]
 		return answer
 	}
 	viewstest.Equal(t, "answer", engages(&apiv1.EvidencePeriod{CaughtUp: true}), "no")
-
-	citation := &apiv1.EvidencePeriod{KnownAt: timestamppb.New(afterImport), LatestLabels: true}
-	viewstest.Equal(t, "answer in version 1", engages(citation), "yes")
 }
 
 func TestGetTable3_ReadsOnlyTheRowOfPlans(t *testing.T) {
 	t.Parallel()
 
 	server := viewstest.New(t, features...)
-	afterImport := time.Date(2200, 1, 1, 0, 0, 0, 0, time.UTC)
-	server.Store.Now = func() time.Time { return afterImport.Add(time.Hour) }
 
 	// A planning group settles four small matters itself, and is only asked about three plans.
 	const small = "charter: {matter: group, "
@@ -66,8 +55,4 @@ func TestGetTable3_ReadsOnlyTheRowOfPlans(t *testing.T) {
 	}
 	viewstest.Equal(t, "roles", strings.Join(roles(&apiv1.EvidencePeriod{CaughtUp: true}), "; "),
 		"consultative[asked] 0 missing 1; decisive[unconfirmed] 1 missing 1")
-
-	citation := &apiv1.EvidencePeriod{KnownAt: timestamppb.New(afterImport), BeforeMatters: true}
-	viewstest.Equal(t, "roles in version 3", strings.Join(roles(citation), "; "),
-		"decisive[asked small unconfirmed] 0 missing 0")
 }

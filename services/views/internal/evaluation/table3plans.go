@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/figures"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -18,10 +17,6 @@ const matterPlans = eventv1.Matter_MATTER_PLANS
 
 // plansAnswer returns the roles in the row of plans, and the row's word.
 func (s *selection) plansAnswer(ctx context.Context, d department) ([]evidence.Tally, evidence.RowWord, error) {
-	if figures.BeforeMatters(s.Period) { // getTable3 has selected the planning groups
-		tallies, err := s.tallies(ctx, d)
-		return tallies, "", err
-	}
 	if d.signed != nil {
 		return d.signed.plansTallies(), d.signed.plansWord(), nil
 	}

@@ -10,6 +10,7 @@ import (
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/store"
 	"tavolo/services/views/internal/tables"
@@ -195,7 +196,7 @@ func (q *Queries) listTrends(
 	}
 
 	resp := &apiv1.ListTrendsResponse{
-		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.stakeholders,
+		Rules: role.Version, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.stakeholders,
 		ReceivedLeftOut: leftOut,
 	}
 	if req.Level == apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA {

@@ -34,7 +34,6 @@ type outdatedDecision struct {
 	// The inputs of computeRows.
 	rowID, itemRowID    int64
 	hasNoStoredRoles    bool
-	earlierRoles        bool
 	powerCache          *power.Memo
 	agg                 tables.ReplayedAggregate
 	withAttendance      *decision.State
@@ -48,7 +47,6 @@ type outdatedDecision struct {
 	// The outputs of computeRows.
 	listing                      present.StoredListing
 	roles                        []role.Judgement // each party's role in the decision; empty unless it is closed
-	rulesVersion                 string
 	encodedRoles, encodedSummary []byte
 	lastEventAt                  int64 // unix ms of the latest event that can affect the roles
 }
@@ -121,7 +119,7 @@ func (b *batch) loadOutdatedDecision(ctx context.Context, rowID int64) (*outdate
 	emptyItem := aggregate.NewReadOnly(aggregate.Key{Kind: aggregate.Item})
 	outdated := &outdatedDecision{
 		rowID: rowID, powerCache: b.powerCache, hasNoStoredRoles: b.created[rowID] || b.decisionsWithoutRoles[rowID],
-		agg: decisionAgg, withAttendance: decisionAgg.Decision, agendaItem: emptyItem, earlierRoles: b.EarlierRoles,
+		agg: decisionAgg, withAttendance: decisionAgg.Decision, agendaItem: emptyItem,
 	}
 
 	// Lists show the outcome as it stands, which withAttendance keeps.
@@ -197,8 +195,7 @@ func (d *outdatedDecision) computeRows() {
 		roleFacts.Games = d.powerCache
 		// Hurried skips slow voting-power calculations, which would hold up the projection. Queries run them later.
 		roleFacts.Hurried = true
-		roleFacts.BeforeThirdVersion = d.earlierRoles
-		d.roles, d.rulesVersion = role.Judge(roleFacts), roleFacts.Version()
+		d.roles = role.Judge(roleFacts)
 
 		roles := &apiv1.DecisionRoles{Roles: present.Judgements(d.roles), HasDismissal: present.HasDismissal(vote)}
 		encoded, err := proto.MarshalOptions{Deterministic: true}.Marshal(roles)
@@ -266,11 +263,11 @@ func implementationDeadline(vote *decision.State) int64 {
 
 const upsertDecision = `INSERT INTO decision (
 		aggregate, initiative, session, own, item, phase, outcome, stated, closed_at, last_at, due_end, kind, first_seq,
-		rules, posed_at, opened_at, question, question_commit, titles, summary, asked, held_here, matter, waits)
-	VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+		posed_at, opened_at, question, question_commit, titles, summary, asked, held_here, matter, waits)
+	VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
 	ON CONFLICT (aggregate) DO UPDATE SET item = excluded.item, phase = excluded.phase, outcome = excluded.outcome,
 		stated = excluded.stated, closed_at = excluded.closed_at, last_at = excluded.last_at, due_end = excluded.due_end,
-		kind = excluded.kind, rules = excluded.rules, posed_at = excluded.posed_at, opened_at = excluded.opened_at,
+		kind = excluded.kind, posed_at = excluded.posed_at, opened_at = excluded.opened_at,
 		question = excluded.question, question_commit = excluded.question_commit, titles = excluded.titles,
 		summary = excluded.summary, asked = excluded.asked, held_here = excluded.held_here, matter = excluded.matter,
 		waits = excluded.waits`
@@ -304,7 +301,7 @@ func (b *batch) writeDecision(ctx context.Context, d *outdatedDecision, counts r
 		d.rowID, initiativeID, sessionID, localID, d.itemRowID, int(phase),
 		int32(vote.Final()), int32(vote.StatedOutcome),
 		newRoles.closedAt, d.lastEventAt, implementationDeadline(vote), newRoles.sessionKind,
-		int64(vote.FirstSeq), d.rulesVersion, unixMilli(vote.PosedAt), unixMilli(vote.OpenedAt),
+		int64(vote.FirstSeq), unixMilli(vote.PosedAt), unixMilli(vote.OpenedAt),
 		listing.Question, listing.QuestionCommit, listing.Titles, listing.Summary,
 		evidence.AskedUsers(vote),
 		vote.TakenInTavolo(), int32(vote.MatterClaim()), newRoles.waits,

@@ -33,8 +33,6 @@ const (
 
 // Projector projects the log of one workspace. Only one transaction uses it at a time.
 type Projector struct {
-	// EarlierRoles derives the roles as before roles/3. It is set before the first commit.
-	EarlierRoles bool
 	// ChangedInitiatives has the ids of the initiatives that the last batch changed.
 	ChangedInitiatives []string
 	// IsUrgent says, by the id of a changed initiative, whether its clients must be notified at once. The notification
@@ -310,8 +308,6 @@ func (b *batch) writeFilterAttributes(ctx context.Context, rowID int64, agg *agg
 	var scope, area, stage, sessionKind int32
 	var openedAt int64
 	var strictAttended, broadAttended string
-	// A "strict" user is a service user in the narrow sense. "Broad" also covers family members and peer workers.
-	var hasStrictUser, hasBroadUser, hasUndeclared bool
 
 	switch agg.Kind {
 	case aggregate.Initiative:
@@ -321,22 +317,14 @@ func (b *batch) writeFilterAttributes(ctx context.Context, rowID int64, agg *agg
 		strictAttended = evidence.UsersAttended(agg.Session, evidence.Strict)
 		broadAttended = evidence.UsersAttended(agg.Session, evidence.Broad)
 
-		// Citations of version 1 of the statistics count everyone on the attendance list, even if absent. hasUndeclared
-		// (the column "unsaid") means that the list cannot tell whether it has service users.
-		hasUndeclared = evidence.UserAttendanceUnknown(agg.Session)
-		for _, seat := range agg.Session.Seats {
-			hasStrictUser = hasStrictUser || evidence.IsServiceUser(evidence.Strict, seat.Capacity)
-			hasBroadUser = hasBroadUser || evidence.IsServiceUser(evidence.Broad, seat.Capacity)
-		}
 	default:
 		return nil
 	}
 
 	return sqlq.On(ctx, b.tx).Exec(`INSERT OR REPLACE INTO facet
-		(aggregate, key, initiative, scope, area, stage, kind, opened_at,
-			strict_attended, broad_attended, strict, broad, unsaid)
-		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
+		(aggregate, key, initiative, scope, area, stage, kind, opened_at, strict_attended, broad_attended)
+		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
 		rowID, agg.ID, tables.InitiativeID(agg.ID), scope, area, stage, sessionKind, openedAt,
-		strictAttended, broadAttended, hasStrictUser, hasBroadUser, hasUndeclared,
+		strictAttended, broadAttended,
 	)
 }

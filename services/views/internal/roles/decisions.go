@@ -63,7 +63,6 @@ func (q *Queries) readDecisions(
 	}
 
 	history := ws.AsOf(asOf)
-	history.PowerInAgreements = req.BeforeMatters && req.KnownAt != nil
 	wantsRoleOf := roleFilter(req)
 	for i, row := range rows {
 		d, err := row.decode(ws.ID, asOf)
@@ -72,7 +71,7 @@ func (q *Queries) readDecisions(
 		}
 
 		dependsOnLaterEvents := row.lastEventAt > asOf.UnixMilli() || ws.ApprovalSeq() > 0
-		if dependsOnLaterEvents || history.PowerInAgreements && d.Summary.GetWay() != "" {
+		if dependsOnLaterEvents {
 			err = q.recomputeRoles(ctx, ws, d, history, powerDeadline)
 		} else {
 			err = row.decodeRoles(d.DecisionRoles, wantsRoleOf, asOf)
@@ -154,8 +153,7 @@ func selectDecisionRows(
 	where.AddOrigin(req.Origin)
 	where.AddIf(req.Kind != 0, "d.kind = ?", int32(req.Kind))
 
-	joinClassification := tables.JoinClassification("d.initiative", "d.first_seq",
-		req.LatestLabels && ws.Reader.IsPast())
+	joinClassification := tables.JoinClassification("d.initiative", "d.first_seq")
 	// d.own is the decision's id within its session, and d.stated is the outcome that imported minutes claim. The table
 	// "judged" has the precomputed roles.
 	query := sqlq.On(ctx, ws.DB).Query(`SELECT d.aggregate, d.session, d.own, d.outcome, d.stated, d.kind,

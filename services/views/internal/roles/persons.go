@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"tavolo/internal/figures/personroles"
+	"tavolo/internal/locale/italy"
 	"tavolo/internal/privacy/audience"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
@@ -42,7 +43,7 @@ type personYear struct {
 
 // CountByPerson counts each person's roles in the decisions that match a request, by calendar year in zone.
 func (q *Queries) CountByPerson(
-	ctx context.Context, ws *store.Workspace, req *apiv1.ListRolesRequest, asOf time.Time, zone *time.Location,
+	ctx context.Context, ws *store.Workspace, req *apiv1.ListRolesRequest, asOf time.Time,
 ) (PersonCounts, error) {
 	counts := PersonCounts{Groups: map[string]*initiative.State{}, Roles: personroles.RolesInDecisions{}}
 	ctx = bus.WithAllSides(ctx)
@@ -71,7 +72,7 @@ func (q *Queries) CountByPerson(
 			counts.Groups[d.Initiative] = group.Initiative
 		}
 
-		period := groupYear{d.Initiative, uint32(d.ClosedAt.AsTime().In(zone).Year())}
+		period := groupYear{d.Initiative, uint32(d.ClosedAt.AsTime().In(italy.Zone).Year())}
 		decided[period]++
 		counts.Roles[d.fullID] = rolesByPerson(d.Roles, counts.Groups[d.Initiative])
 		for participant, r := range counts.Roles[d.fullID] {

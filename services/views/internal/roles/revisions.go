@@ -11,6 +11,7 @@ import (
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/store"
 )
@@ -63,10 +64,7 @@ func (q *Queries) listRevisions(
 	}
 
 	resp := &apiv1.ListRevisionsResponse{
-		AsOf: filter.AsOf, Since: oldLogReader.KnownAt(), KnownAt: newLogReader.KnownAt(), Who: filter.Who,
-	}
-	if resp.Rules, err = store.RulesVersion(ctx, after.ws); err != nil {
-		return nil, err
+		Rules: role.Version, AsOf: filter.AsOf, Since: oldLogReader.KnownAt(), KnownAt: newLogReader.KnownAt(), Who: filter.Who,
 	}
 
 	resp.Revisions, err = changedDecisions(ctx, before, after)

@@ -61,10 +61,7 @@ func (q *Queries) List(
 	}
 
 	asOf := reader.AsOf(req.AsOf)
-	resp := &apiv1.ListRolesResponse{AsOf: timestamppb.New(asOf), KnownAt: reader.KnownAt()}
-	if resp.Rules, err = store.RulesVersion(ctx, workspaces...); err != nil {
-		return nil, err
-	}
+	resp := &apiv1.ListRolesResponse{Rules: role.Version, AsOf: timestamppb.New(asOf), KnownAt: reader.KnownAt()}
 
 	for _, ws := range workspaces {
 		if req.ForMinutes {

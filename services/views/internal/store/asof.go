@@ -25,8 +25,6 @@ import (
 // item. It is not safe for concurrent use.
 type History struct {
 	AsOf time.Time
-	// PowerInAgreements is that of role.Case.
-	PowerInAgreements bool
 
 	ws         *Workspace
 	aggregates map[aggregate.Key]tables.ReplayedAggregate // Aggregate is nil for a key that does not exist
@@ -138,7 +136,6 @@ func (h *History) Case(ctx context.Context, decisionID string) (*role.Case, erro
 
 func (h *History) newCase(vote *decision.State, agendaItem *item.State, meeting *session.State) *role.Case {
 	c := role.NewCase(vote, agendaItem, meeting, h.AsOf)
-	c.BeforeThirdVersion, c.PowerInAgreements = h.ws.Reader.earlierRoles, h.PowerInAgreements
 	return c
 }
 

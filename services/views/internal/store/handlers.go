@@ -28,7 +28,7 @@ func WithReader[Req proto.Message, Resp any](
 ) handler[Req, Resp] {
 	return func(ctx context.Context, req Req) (zero Resp, err error) {
 		workspaceID, knownAt := workspaceAndKnownAt(req)
-		reader, release, err := s.asCited(ctx, workspaceID, knownAt, citesEarlierRoles(req))
+		reader, release, err := s.AsKnownAt(ctx, workspaceID, knownAt)
 		if err != nil {
 			return zero, err
 		}
@@ -99,18 +99,4 @@ func workspaceAndKnownAt(req proto.Message) (workspaceID string, knownAt *timest
 	}
 
 	return workspaceID, nil
-}
-
-func citesEarlierRoles(req proto.Message) bool {
-	switch req := req.(type) {
-	case *apiv1.SummariseRolesRequest:
-		return citesEarlierRoles(req.Decisions)
-	case *apiv1.CompareRolesRequest:
-		return citesEarlierRoles(req.First)
-	case *apiv1.ListRolesRequest:
-		return req.GetEarlierRoles() || req.GetLatestLabels()
-	case interface{ GetPeriod() *apiv1.EvidencePeriod }:
-		return req.GetPeriod().GetEarlierRoles() || req.GetPeriod().GetLatestLabels()
-	}
-	return false
 }

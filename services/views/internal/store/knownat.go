@@ -61,16 +61,10 @@ type lastCommitKey struct {
 type logPosition struct {
 	workspace string
 	seq       uint64
-	// earlierRoles is true for tables whose roles follow the rules before roles/3.
-	earlierRoles bool
 }
 
 func (c logPosition) fileName() string {
-	name := c.workspace + "-" + strconv.FormatUint(c.seq, 10)
-	if c.earlierRoles {
-		return name + "-earlier"
-	}
-	return name
+	return c.workspace + "-" + strconv.FormatUint(c.seq, 10)
 }
 
 // pastDatabase is a point-in-time database: the read model of one workspace as it was after an earlier commit.
@@ -106,24 +100,17 @@ func newPastDatabasePool(dir string) *pastDatabasePool {
 func (s *Store) AsKnownAt(
 	ctx context.Context, workspaceID string, knownAt *timestamppb.Timestamp,
 ) (reader *Reader, release func(), err error) {
-	return s.asCited(ctx, workspaceID, knownAt, false)
-}
-
-// asCited is AsKnownAt with the choice of the rules for roles, which citations keep.
-func (s *Store) asCited(
-	ctx context.Context, workspaceID string, knownAt *timestamppb.Timestamp, earlierRoles bool,
-) (reader *Reader, release func(), err error) {
 	if knownAt == nil {
 		return s.Current(), func() {}, nil
 	}
 
-	reader = &Reader{Store: s, past: map[string]*Workspace{}, earlierRoles: earlierRoles}
+	reader = &Reader{Store: s, past: map[string]*Workspace{}}
 	if reader.knownAt, err = s.awaitCompleteLog(ctx, knownAt.AsTime()); err != nil {
 		return nil, nil, err
 	}
 
 	// Each workspace gets a separate database that ends with its last commit up to that time.
-	pastDatabases, err := s.acquireAll(ctx, workspaceID, reader.knownAt, earlierRoles)
+	pastDatabases, err := s.acquireAll(ctx, workspaceID, reader.knownAt)
 	release = func() {
 		for _, pastDB := range pastDatabases {
 			s.pastDatabases.release(pastDB)
@@ -166,7 +153,7 @@ func (s *Store) awaitCompleteLog(ctx context.Context, knownAt time.Time) (time.T
 // It builds missing databases concurrently and waits for them. The caller must release the returned databases, even if
 // there is an error.
 func (s *Store) acquireAll(
-	ctx context.Context, workspaceID string, knownAt time.Time, earlierRoles bool,
+	ctx context.Context, workspaceID string, knownAt time.Time,
 ) (databases []*pastDatabase, err error) {
 	workspaces, err := s.Current().Workspaces(ctx, workspaceID, Freshness{})
 	if err != nil {
@@ -189,7 +176,7 @@ func (s *Store) acquireAll(
 			return databases, err
 		}
 		if seq > 0 { // 0: the workspace did not exist yet at knownAt
-			databases = append(databases, s.acquire(logPosition{workspace: ws.ID, seq: seq, earlierRoles: earlierRoles}))
+			databases = append(databases, s.acquire(logPosition{workspace: ws.ID, seq: seq}))
 		}
 	}
 
@@ -336,7 +323,6 @@ func (s *Store) buildTables(ctx context.Context, position logPosition) (*databas
 			return nil, err
 		}
 		builder := projector.New()
-		builder.EarlierRoles = position.earlierRoles
 		if err := projection.RebuildTo(ctx, s.log, position.workspace, db, s.viewOf(builder), position.seq); err != nil {
 			return nil, errors.Join(err, db.Close(), tables.Remove(dir, name))
 		}
@@ -349,7 +335,7 @@ func (s *Store) buildTables(ctx context.Context, position logPosition) (*databas
 // returns nil without an error.
 func (s *Store) copyTables(ctx context.Context, position logPosition) (*sqlite.DB, error) {
 	currentSeq, _ := s.database(position.workspace).runner.Position(position.workspace)
-	if currentSeq != position.seq || position.earlierRoles {
+	if currentSeq != position.seq {
 		return nil, nil
 	}
 

@@ -2,7 +2,6 @@ package store
 
 import (
 	"context"
-	"database/sql"
 
 	"tavolo/internal/storage/sqlq"
 	"tavolo/internal/transport/call/ballotcall"
@@ -10,7 +9,6 @@ import (
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/disclosure"
-	"tavolo/pkg/domain/role"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
 	"tavolo/services/views/internal/present"
 )
@@ -66,25 +64,6 @@ func (w *Workspace) PrivacyThreshold(ctx context.Context, initiativeID string) (
 	}
 
 	return uint32(threshold), nil
-}
-
-// RulesVersion returns the version of the role rules that reports about the given workspaces cite. These rules derive
-// who had which role in a decision. Each decision stores the lowest version that it needs. The result is the maximum
-// over all decisions, so it changes only when a newer rule affects a decision.
-func RulesVersion(ctx context.Context, workspaces ...*Workspace) (string, error) {
-	version := role.FirstVersion
-	for _, ws := range workspaces {
-		highest, err := Cached(ws, "rules", func() (highest sql.NullString, err error) {
-			err = sqlq.On(ctx, ws.DB).Query(`SELECT max(rules) FROM decision`).Scan(&highest)
-			return highest, err
-		})
-		if err != nil {
-			return "", err
-		}
-		version = max(version, highest.String)
-	}
-
-	return version, nil
 }
 
 // Turnout asks the ballots service who has taken part in the secret vote or anonymous questionnaire with the given id.

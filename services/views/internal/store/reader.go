@@ -28,7 +28,6 @@ type Reader struct {
 	knownAt time.Time             // the reader sees only the commits recorded by this time; zero for the current tables
 	past    map[string]*Workspace // the workspaces that existed at knownAt; nil for the current tables
 
-	earlierRoles bool // see logPosition
 }
 
 // Current returns the reader of the current tables.
@@ -36,10 +35,6 @@ func (s *Store) Current() *Reader { return &Reader{Store: s} }
 
 // IsPast reports whether the reader sees the tables of an earlier time instead of the current tables.
 func (r *Reader) IsPast() bool { return r.past != nil }
-
-// HasEarlierRoles reports whether the reader's roles follow the rules before roles/3. The same commits then give other
-// results, so a cached result needs this in its key.
-func (r *Reader) HasEarlierRoles() bool { return r.earlierRoles }
 
 // Now returns the current time. A reader of a past state returns the time of that state instead.
 func (r *Reader) Now() time.Time {

@@ -50,7 +50,6 @@ CREATE TABLE IF NOT EXISTS decision (
   kind       INTEGER NOT NULL,          -- of the session
   first_seq  INTEGER NOT NULL,
   held_here  INTEGER NOT NULL,          -- 1 when the vote was held in Tavolo
-  rules      TEXT NOT NULL,             -- first version of the role rules that gives its roles, empty while open
   posed_at   INTEGER NOT NULL,          -- unix ms
   opened_at  INTEGER NOT NULL,          -- unix ms, 0 while nobody may vote
   question   BLOB,                      -- sealed
@@ -66,7 +65,6 @@ CREATE INDEX IF NOT EXISTS decision_by_initiative ON decision (initiative, posed
 CREATE INDEX IF NOT EXISTS decision_by_item ON decision (item);
 CREATE INDEX IF NOT EXISTS decision_by_close ON decision (closed_at);
 CREATE INDEX IF NOT EXISTS decision_by_last ON decision (last_at);
-CREATE INDEX IF NOT EXISTS decision_by_rules ON decision (rules);
 
 -- Who had which role in a closed decision, as of everything known: persons and groups in one row, for they are written and read together. An implementation that is
 -- late by the clock is added when it is read.
@@ -86,11 +84,7 @@ CREATE TABLE IF NOT EXISTS facet (
   kind       INTEGER NOT NULL,          -- 0 for an initiative
   opened_at  INTEGER NOT NULL,          -- unix ms, 0 for an initiative and for a session that did not begin
   strict_attended TEXT NOT NULL,        -- whether a user in the strict sense came: yes, no, or empty if unknown
-  broad_attended  TEXT NOT NULL,        -- the same for a user in the broad sense
-  -- The last three columns serve only citations of version 1 of the figures.
-  strict     INTEGER NOT NULL,          -- 1 when a user in the strict sense is on the list, even as absent
-  broad      INTEGER NOT NULL,          -- 1 when a user in the broad sense is
-  unsaid     INTEGER NOT NULL           -- 1 when the list names nobody, or somebody who did not say for whom they sit
+  broad_attended  TEXT NOT NULL         -- the same for a user in the broad sense
 ) STRICT;
 CREATE INDEX IF NOT EXISTS facet_by_opening ON facet (opened_at);
 

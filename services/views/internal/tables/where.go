@@ -1,8 +1,6 @@
 package tables
 
 import (
-	"math"
-	"strconv"
 	"strings"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -42,11 +40,8 @@ type ClassificationFilter interface {
 
 // JoinClassification returns an SQL join that adds the columns g.scope, g.area and g.stage to a query: an initiative's
 // purpose, topic and stage of work. The table "label" holds their history. The join selects the values at the log
-// sequence seq, or the current values if latest is set. initiative and seq are SQL expressions.
-func JoinClassification(initiative, seq string, latest bool) string {
-	if latest {
-		seq = strconv.FormatInt(math.MaxInt64-1, 10) // only the current row has until = MaxInt64
-	}
+// sequence seq. initiative and seq are SQL expressions.
+func JoinClassification(initiative, seq string) string {
 	return " LEFT JOIN label g ON g.initiative = " + initiative + " AND " + seq + " >= g.since AND " + seq + " < g.until"
 }
 

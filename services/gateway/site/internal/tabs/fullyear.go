@@ -8,7 +8,7 @@ import (
 )
 
 // timeParameters count even if they are empty, which is how the folded filters ask for the whole record.
-var timeParameters = []string{"period", "from", "to", "asOf", "as_of", "knownAt", "known_at"}
+var timeParameters = []string{"period", "from", "to", "asOf", "knownAt"}
 
 // latestFullYear returns the latest year that has ended and has decisions, or 0.
 func (s *Selection) latestFullYear() int {

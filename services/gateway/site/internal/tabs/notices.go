@@ -45,10 +45,10 @@ func (s *Selection) notices(kept Links) (notices []doc.Line) {
 		times = append(times, s.Say("page/filter-stood", "when", loc.FormatDay(asOf)))
 	}
 	if period.KnownAt != nil {
-		times = append(times, s.Say("page/first-known", "when", loc.Moment(period.KnownAt)))
+		times = append(times, s.Say("page/first-known", "when", loc.Moment(period.KnownAt)), s.Say("page/todays-rules"))
 	}
 	if len(times) > 0 {
-		add(strings.Join(times, " "), "page/known-now", "asOf", "knownAt", "figures")
+		add(strings.Join(times, " "), "page/known-now", "asOf", "knownAt")
 	}
 	if last := len(notices) - 1; period.KnownAt != nil && s.Territory == nil && s.ReadsDepartment() {
 		notices[last] = notices[last].Add(" · ", loc.Link("page/known-since", s.Links.Page(Changes)))

@@ -3,7 +3,6 @@
 package tabs
 
 import (
-	"cmp"
 	"net/http"
 	"net/url"
 	"strings"
@@ -87,14 +86,15 @@ func (s *Selection) load() (err error) {
 	return s.loadYears()
 }
 
-// readLinks gives each filter its one spelling, and ignores the parameters that are no filters.
+// readLinks ignores the parameters that are no filters.
 func readLinks(r *site.Request) (Links, error) {
 	given := r.URL.Query()
-	links := Links{Workspace: r.Workspace(), Query: files.WithOnlyFilters(r.Request).URL.Query()}.With(
-		"matter", given.Get("matter"),
-		"asOf", cmp.Or(given.Get("asOf"), given.Get("as_of")), "as_of", "",
-		"knownAt", cmp.Or(given.Get("knownAt"), given.Get("known_at")), "known_at", "",
-	)
+	if given.Has("as_of") || given.Has("known_at") { // to ignore them would show today's figures as those of another day
+		return Links{}, decider.Refuse("gateway/unknown-parameter", "known", "asOf, knownAt")
+	}
+
+	links := Links{Workspace: r.Workspace(), Query: files.WithOnlyFilters(r.Request).URL.Query()}
+	links = links.With("matter", given.Get("matter"))
 	if links.Workspace == "" {
 		links = links.With("ws", strings.Join(given["ws"], ","), "initiative", "")
 		links.Place = strings.Trim(r.PathValue("list")+"/"+r.PathValue("code"), "/")

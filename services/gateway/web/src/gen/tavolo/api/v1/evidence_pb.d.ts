@@ -71,8 +71,8 @@ export declare type EvidencePeriodJson = {
   caughtUp?: boolean;
 
   /**
-   * Ignores everything recorded after this time. The response for the same as_of and known_at never changes. Unset:
-   * ignores nothing.
+   * Ignores everything recorded after this time. Today's rules apply to what remains, so one version of Tavolo always
+   * gives the same response for the same as_of and known_at. Unset: ignores nothing.
    *
    * @generated from field: google.protobuf.Timestamp known_at = 8;
    */
@@ -103,53 +103,12 @@ export declare type EvidencePeriodJson = {
   origin?: OriginJson;
 
   /**
-   * Gives every decision the scope, area and stage that its initiative had at known_at, instead of those of its own
-   * day. This reproduces figures that were cited under version 1 of their rules. Without effect if known_at is unset.
-   *
-   * @generated from field: bool latest_labels = 586;
-   */
-  latestLabels?: boolean;
-
-  /**
-   * Files state days in UTC, as they did when figures were cited under versions 1 and 2 of their rules. Otherwise they
-   * state Italian days.
-   *
-   * @generated from field: bool days_in_utc = 130;
-   */
-  daysInUtc?: boolean;
-
-  /**
-   * Table 3 reads an unknown area as "no", and a confirmed decision keeps the finding entered_by_staff. This reproduces
-   * figures that were cited under version 4 of their rules. before_matters implies it. Without effect if known_at is
-   * unset.
-   *
-   * @generated from field: bool before_fifth_version = 870;
-   */
-  beforeFifthVersion?: boolean;
-
-  /**
-   * Derives the roles as before roles/3. This reproduces figures that were cited under version 2 of their rules.
-   * latest_labels implies it. Without effect if known_at is unset.
-   *
-   * @generated from field: bool earlier_roles = 100;
-   */
-  earlierRoles?: boolean;
-
-  /**
    * Of the departments that the other fields select, only these. Unlike `departments`, it can name departments of other
    * machines, and plays no part in authorization. Empty: all.
    *
    * @generated from field: repeated string only = 175;
    */
   only?: string[];
-
-  /**
-   * Table 3 reads the decisions of planning groups, not those on plans. This reproduces figures that were cited under
-   * version 3 of their rules. earlier_roles implies it. Without effect if known_at is unset.
-   *
-   * @generated from field: bool before_matters = 850;
-   */
-  beforeMatters?: boolean;
 
   /**
    * The response is for a report that leaves the groups, so its texts are those that outsiders read. Together with

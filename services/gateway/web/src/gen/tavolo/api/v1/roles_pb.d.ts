@@ -149,20 +149,6 @@ export declare type ListRolesRequestJson = {
   origin?: OriginJson;
 
   /**
-   * As in EvidencePeriod.
-   *
-   * @generated from field: bool latest_labels = 586;
-   */
-  latestLabels?: boolean;
-
-  /**
-   * As in EvidencePeriod.
-   *
-   * @generated from field: bool earlier_roles = 100;
-   */
-  earlierRoles?: boolean;
-
-  /**
    * With the full id of a `session` whose minutes are approved: returns the roles at the time of the approval.
    *
    * @generated from field: bool for_minutes = 105;
@@ -175,13 +161,6 @@ export declare type ListRolesRequestJson = {
    * @generated from field: tavolo.event.v1.Matter matter = 850;
    */
   matter?: MatterJson;
-
-  /**
-   * As in EvidencePeriod. Agreements then have the power figures with which they were cited.
-   *
-   * @generated from field: bool before_matters = 910;
-   */
-  beforeMatters?: boolean;
 };
 
 /**
