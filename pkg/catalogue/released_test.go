@@ -67,8 +67,8 @@ func TestReleasedHeadingsStay(t *testing.T) {
 	t.Parallel()
 
 	evaluation := &export.Evaluation{
-		Roles:  &apiv1.ListRolesResponse{},
-		Table3: &apiv1.GetTable3Response{Received: []*apiv1.ReceivedDepartment{{SummaryOnly: true}}},
+		Roles:       &apiv1.ListRolesResponse{},
+		Departments: &apiv1.ListRoleLedgerResponse{Received: []*apiv1.ReceivedDepartment{{SummaryOnly: true}}},
 	}
 	headings := map[string]string{}
 	for _, table := range append(evaluation.Document().Tables, tablesOfPages(t)...) {

@@ -60,7 +60,7 @@ func GatherFor(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerReque
 
 	loader.planDepartmentRequests(ctx)
 	steps := []func(context.Context) error{
-		loader.gatherFindings, loader.gatherEvents, loader.gatherStatistics,
+		loader.gatherFindings, loader.gatherEvents,
 		loader.gatherSummaries, loader.gatherWorkspaces, loader.gatherRoles, loader.gatherPersonRoles, loader.gatherMarks,
 	}
 	for _, load := range steps {
@@ -145,7 +145,7 @@ func (g *exportLoader) planDepartmentRequests(ctx context.Context) {
 	}
 
 	requestCount := 0
-	for _, table := range []string{"findings", "events", "strength", "trends", "roles"} {
+	for _, table := range []string{"findings", "events", "roles"} {
 		if g.includesTable(table) {
 			requestCount += len(g.workspaceIDs)
 		}
@@ -198,39 +198,6 @@ func (g *exportLoader) gatherEvents(ctx context.Context) (err error) {
 	g.Events, err = perLocalDepartment(g, "events", func(workspace string) (Events, error) {
 		req := &apiv1.ListEventsRequest{Workspace: workspace, Period: g.departmentPeriod, Initiative: g.filter.Initiative}
 		return listAllEvents(ctx, g.api, req)
-	})
-	return err
-}
-
-// gatherStatistics fetches each department's statistics on the influence of service users, such as voting power. The
-// table "strength" has them for the whole period, and "trends" by quarter. It does nothing if the API client does not
-// offer them, or if the export is about a group other than service users.
-func (g *exportLoader) gatherStatistics(ctx context.Context) (err error) {
-	statisticsAPI, ok := g.api.(FigureAsker)
-	if !ok || !g.isAboutServiceUsers() {
-		return nil
-	}
-
-	g.influenceStats, err = perDepartment(g, "strength", func(id string) (departmentFigures, error) {
-		workspace, period := g.about(id)
-		statistics, err := statisticsAPI.GetFigures(ctx, &apiv1.GetFiguresRequest{
-			Workspace: workspace, Period: period, Initiative: g.filter.Initiative,
-			Scope: g.filter.Scope, Area: g.filter.Area, Stage: g.filter.Stage, Kind: g.filter.Kind,
-		})
-		return departmentFigures{id, statistics}, err
-	})
-	if err != nil {
-		return err
-	}
-	g.influenceStats = slices.DeleteFunc(g.influenceStats, func(f departmentFigures) bool { return f.ReceivedLeftOut > 0 })
-
-	g.trendSeries, err = perDepartment(g, "trends", func(id string) (*apiv1.ListTrendsResponse, error) {
-		workspace, period := g.about(id)
-		return statisticsAPI.ListTrends(ctx, &apiv1.ListTrendsRequest{
-			Workspace: workspace, Period: period, Initiative: g.filter.Initiative,
-			Scope: g.filter.Scope, Area: g.filter.Area, Stage: g.filter.Stage, Kind: g.filter.Kind,
-			Step: apiv1.TrendStep_TREND_STEP_QUARTER,
-		})
 	})
 	return err
 }

@@ -1,6 +1,7 @@
 package export_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -25,8 +26,8 @@ func TestCodebookLeadsToTable3(t *testing.T) {
 	whole := codebook(document)
 	rest := whole
 	for _, want := range []string{
-		"Table 3 answers that", "* table3:", "* matters:", "earlier figures", "* trends: It adds all matters up",
-		"## table3:", "## matters:", "## roles:", "## trends:", "It adds all matters up",
+		"Table 3 answers that", "* table3:", "* matters:", "* departments: How many decisions",
+		"## table3:", "## matters:", "## roles:", "## departments:", "The counts add all matters up",
 	} {
 		var isFound bool
 		if _, rest, isFound = strings.Cut(rest, want); !isFound {
@@ -42,7 +43,24 @@ func TestCodebookLeadsToTable3(t *testing.T) {
 	if got := document.Tables[0].Name; got != "roles" {
 		t.Errorf("the first table = %s, want roles, because programs read sheets by position", got)
 	}
-	if got := codebook(evaluation.Open()); strings.Contains(got, "earlier figures") {
-		t.Errorf("the open data call their only table an earlier figure:\n%s", got)
+	if got := codebook(evaluation.Open()); strings.Contains(got, "Table 3 answers that") {
+		t.Errorf("the open data have the guide to tables that they lack:\n%s", got)
+	}
+}
+
+// A role in a table with one row for each department would add all matters together.
+func TestOnlyDecisionsAndMattersHaveARole(t *testing.T) {
+	t.Parallel()
+
+	isRole := func(value export.Value) bool { return value.Code == "decisive" }
+	var got []string
+	for _, table := range (&export.Evaluation{Roles: &apiv1.ListRolesResponse{}}).Document().Tables {
+		if slices.ContainsFunc(table.Columns, func(c export.Column) bool { return slices.ContainsFunc(c.Values, isRole) }) {
+			got = append(got, table.Name)
+		}
+	}
+
+	if want := []string{"roles", "decisions", "votes", "matters"}; !slices.Equal(got, want) {
+		t.Errorf("the tables %v have a role, want %v", got, want)
 	}
 }

@@ -14,22 +14,18 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// This file builds the tables that qualify a department's headline, which is the median role of its service users. A
-// caution is a warning that the headline may mislead. A check is the same median computed in another way. Further
-// tables have the data from which others can recompute both (docs/rules/figures.md and earlier-figures.md).
+// This file builds the tables of what a department's counts rest on, of its cautions, and of the data from which others
+// can recompute the cautions (docs/rules/figures.md).
 
-// SummaryClient is an API client that can also fetch a summary ("headline") of each department: the typical role of
-// service users in its decisions, with warnings. With any other client, the tables that need summaries stay empty.
+// SummaryClient is an API client that can also fetch each department's headline. With any other client, the tables that
+// need headlines stay empty.
 type SummaryClient interface {
 	Asker
 	ListHeadlines(context.Context, *apiv1.ListHeadlinesRequest) (*apiv1.ListHeadlinesResponse, error)
 }
 
 // summaryTables names the exported tables whose data comes from the departments' summaries (the query ListHeadlines).
-var summaryTables = []string{
-	"departments", "cautions", "checks", "votes", "proposals", "ballots", "path", "months", "blind_spots",
-	"matters", "requests", "visits", "spread",
-}
+var summaryTables = []string{"departments", "cautions", "votes", "ballots", "matters", "requests", "visits"}
 
 func (g *exportLoader) gatherSummaries(ctx context.Context) error {
 	summaryAPI, ok := g.api.(SummaryClient)
@@ -40,11 +36,10 @@ func (g *exportLoader) gatherSummaries(ctx context.Context) error {
 	// Fetch one summary per department. Passing g.table, the requested table, means that the query is never skipped.
 	responses, err := perDepartment(g, g.table, func(id string) (*apiv1.ListHeadlinesResponse, error) {
 		workspace, period := g.about(id)
-		needsRows := g.includesTable("votes") || g.includesTable("proposals")
 		return summaryAPI.ListHeadlines(ctx, &apiv1.ListHeadlinesRequest{
 			Workspace: workspace, Period: period, Initiative: g.filter.Initiative,
 			Scope: g.filter.Scope, Area: g.filter.Area, Stage: g.filter.Stage, Kind: g.filter.Kind,
-			WithRows: needsRows && workspace != "",
+			WithRows: g.includesTable("votes") && workspace != "",
 		})
 	})
 	for _, response := range responses {
@@ -61,7 +56,7 @@ func sampleSizeColumns() []Column {
 	return slices.Concat(
 		columns(Integer, "meetings", "service_users"), codeColumns(yesNoValues(), "service_users_incomplete"),
 		columns(Integer, "held_here", "written_later", "cautions"), columns(Text, "caution_codes"),
-		columns(Integer, "groups"), shareColumns("new_users"),
+		columns(Integer, "groups"),
 		columns(Integer, "confirmed_by_users", "in_approved_minutes", "on_note_takers_word"),
 		codeColumns(yesNoValues(), "answers_withheld"), matterBasisColumns(),
 	)
@@ -92,9 +87,9 @@ func (e *Evaluation) sampleSizeCells(workspace string) []any {
 	liveDecisions, importedDecisions := int(sampleSizes.HeldHere), int(sampleSizes.WrittenLater)
 	cells := []any{
 		int(sampleSizes.Meetings), userCountCell, yesOrNo(sampleSizes.UsersIncomplete), liveDecisions, importedDecisions,
-		len(warningCodes), strings.Join(slices.Compact(warningCodes), " "), int(sampleSizes.Groups),
+		len(warningCodes), strings.Join(warningCodes, " "), int(sampleSizes.Groups),
 	}
-	return slices.Concat(cells, countCells(summary.NewUsers), vouchingCells(summary), matterBasisCells(summary.FirstPage))
+	return slices.Concat(cells, vouchingCells(summary), matterBasisCells(summary.FirstPage))
 }
 
 func vouchingCells(summary *apiv1.Headline) []any {
@@ -109,17 +104,14 @@ func vouchingCells(summary *apiv1.Headline) []any {
 	}
 }
 
-// optionalCounts returns two cells with the numerator and the denominator of a share. If share is nil, both cells have
-// the value fallback.
-func optionalCounts(share *apiv1.TableShare, fallback any) []any {
+// countCells returns a share's part and total. The API omits a share that it withholds.
+func countCells(share *apiv1.TableShare) []any {
 	if share == nil {
-		return []any{fallback, fallback}
+		return []any{Suppressed{}, Suppressed{}}
 	}
 	return []any{int(share.N), int(share.Of)}
 }
 
-// cautionsTable builds the table "cautions", with one row for each warning about a department's statistics. A warning
-// gives a reason why the department's main result, the typical role of its service users, may be misleading.
 func (e *Evaluation) cautionsTable() Table {
 	italian, english := headlinetext.Writer{Language: releasedItalian}, headlinetext.Writer{Language: releasedEnglish}
 	var cautionValues []Value
@@ -129,19 +121,16 @@ func (e *Evaluation) cautionsTable() Table {
 	}
 
 	table := *NewTable("cautions", slices.Concat(
-		columns(Text, "workspace"), codeColumns(cautionValues, "caution"), columns(Text, "subject"),
-		columns(Integer, "n", "base", "others_n", "others_base"), columns(Text, "sentence_it", "sentence_en"),
-		columns(Day, "answered_on"), columns(Text, "decisions", "items"), codeColumns(stepValues(), "step"),
+		columns(Text, "workspace"), codeColumns(cautionValues, "caution"),
+		columns(Integer, "n", "base"), columns(Text, "sentence_it", "sentence_en"),
+		columns(Day, "answered_on"), columns(Text, "decisions"),
 	))
 
 	for _, department := range e.DepartmentSummaries {
 		for _, caution := range department.Cautions {
-			row := []any{department.Workspace, caution.Code, caution.Subject}
-			row = append(row, optionalCounts(caution.Share, Suppressed{})...) // the API omits a share that it withholds
-			row = append(row, optionalCounts(caution.Others, nil)...)
+			row := append([]any{department.Workspace, caution.Code}, countCells(caution.Share)...)
 			row = append(row, italian.DescribeWarning(caution), english.DescribeWarning(caution),
-				dayCell(caution.AnsweredAt))
-			row = append(row, strings.Join(caution.Decisions, " "), strings.Join(caution.Items, " "), nilIfEmpty(caution.Step))
+				dayCell(caution.AnsweredAt), strings.Join(caution.Decisions, " "))
 			table.Rows = append(table.Rows, row)
 		}
 	}
@@ -161,44 +150,6 @@ func dayCell(t *timestamppb.Timestamp) any {
 		return nil
 	}
 	return t.AsTime().In(italy.Zone)
-}
-
-// checksTable builds the table "checks", which has robustness checks. A department's main result is the median role of
-// service users over its decisions. A check recomputes that median in another way, for example over meetings.
-func (e *Evaluation) checksTable() Table {
-	italian, english := headlinetext.Writer{Language: releasedItalian}, headlinetext.Writer{Language: releasedEnglish}
-	var checkKinds []Value
-	for _, code := range evidence.CheckCodes {
-		const anyGroup = "…" // one check's name mentions a group
-		labels := Labels{italian.CheckName(string(code), anyGroup), english.CheckName(string(code), anyGroup)}
-		checkKinds = append(checkKinds, Value{string(code), labels})
-	}
-
-	table := *NewTable("checks", slices.Concat(
-		columns(Text, "workspace"), codeColumns(checkKinds, "check"), columns(Text, "initiative"),
-		codeColumns(roleValues(), "role"), columns(Integer, "cases", "n_none", "n_consultative", "n_decisive", "n_other"),
-	))
-
-	for _, department := range e.DepartmentSummaries {
-		for _, check := range department.Checks {
-			row := []any{department.Workspace, check.Code, check.Initiative, nilIfEmpty(check.Roles.GetRole())}
-			totalAndRoleCounts := []uint32{check.Roles.GetCases()}
-			for _, r := range []role.Role{role.None, role.Consultative, role.Decisive, role.Other} {
-				totalAndRoleCounts = append(totalAndRoleCounts, check.Roles.GetDistribution()[string(r)])
-			}
-
-			for _, n := range totalAndRoleCounts {
-				if check.Roles == nil { // the API withheld the result
-					row = append(row, Suppressed{})
-				} else {
-					row = append(row, int(n))
-				}
-			}
-			table.Rows = append(table.Rows, row)
-		}
-	}
-
-	return table
 }
 
 func originValues() []Value { return labelledValues("origin/", "held_here", "written_later") }
@@ -239,34 +190,6 @@ func (e *Evaluation) votesTable() Table {
 	return table
 }
 
-func (e *Evaluation) proposalsTable() Table {
-	results := labelledValues("result/", evidence.ProposalPassed, evidence.ProposalFailed, evidence.ProposalStillOpen)
-	table := *NewTable("proposals", slices.Concat(
-		columns(Text, "workspace"), codeColumns(yesNoValues(), "by_user"), codeColumns(results, "result"),
-		columns(Integer, "items"),
-	))
-
-	// Export only counts. With a row for each item, anyone who knows who proposed an item could learn whether that
-	// person is a service user.
-	for _, department := range e.DepartmentSummaries {
-		for _, byUser := range []bool{true, false} {
-			for _, result := range results {
-				itemCount := 0
-				for _, proposal := range department.Proposals {
-					if proposal.ByUser == byUser && proposal.Result == result.Code {
-						itemCount++
-					}
-				}
-				if itemCount > 0 {
-					table.Rows = append(table.Rows, []any{department.Workspace, yesOrNo(byUser), result.Code, itemCount})
-				}
-			}
-		}
-	}
-
-	return table
-}
-
 // ballotsTable builds the table "ballots", which has rates computed from ballots and no individual ballots. For each
 // department and period, it says how often service users won a vote, and how often they all abstained. Each rate is
 // given as a band (low, middle or high), and its exact numbers may be suppressed.
@@ -281,7 +204,7 @@ func (e *Evaluation) ballotsTable() Table {
 	for _, department := range e.DepartmentSummaries {
 		for _, rate := range department.Ballots {
 			row := []any{department.Workspace, rate.Measure, timeCell(rate.From), timeCell(rate.To), rate.Band}
-			table.Rows = append(table.Rows, append(row, optionalCounts(rate.Share, Suppressed{})...))
+			table.Rows = append(table.Rows, append(row, countCells(rate.Share)...))
 		}
 	}
 

@@ -43,8 +43,7 @@ type Evaluation struct {
 	Table3 *apiv1.GetTable3Response
 	// Findings are the procedural irregularities that were detected in the decisions.
 	Findings *apiv1.ListFindingsResponse
-	// DepartmentSummaries has each department's main result (its "headline"): the typical role of service users in its
-	// decisions. It includes the data behind that result, cross-checks and warnings.
+	// DepartmentSummaries has each department's counts by matter, with their basis and cautions.
 	DepartmentSummaries []*apiv1.Headline
 	// HideUserCounts hides each department's number of service users, even if it is large enough to be published.
 	HideUserCounts bool
@@ -56,12 +55,9 @@ type Evaluation struct {
 	// Events contains the events of items and decisions, by department.
 	Events []Events
 	// KnownAt limits the data to the events that had been recorded by that time. Nil means all events.
-	KnownAt *timestamppb.Timestamp
-	// influenceStats has each department's statistics on the influence of service users, such as their voting power.
-	influenceStats []departmentFigures
-	trendSeries    []*apiv1.ListTrendsResponse
-	personRoles    []*apiv1.ListPersonRolesResponse
-	peopleTables   []*apiv1.PeopleTable
+	KnownAt      *timestamppb.Timestamp
+	personRoles  []*apiv1.ListPersonRolesResponse
+	peopleTables []*apiv1.PeopleTable
 	// workspacesByID is an index of Workspaces, built on first use.
 	workspacesByID map[string]*apiv1.WorkspaceView
 	// releasedPeople has the number of people affected by each finding, keyed by the finding's index. It has only the
@@ -85,10 +81,7 @@ func (e *Evaluation) DocumentOf(tableName string) *Document {
 	}{
 		{"roles", roles}, {"departments", e.departmentsTable}, {"table3", e.surveyComparisonTable},
 		{"findings", e.findingsTable}, {"decisions", decisions}, {"events", e.eventsTable},
-		{"strength", e.influenceTable}, {"trends", e.trendsTable}, {"cautions", e.cautionsTable},
-		{"checks", e.checksTable}, {"votes", e.votesTable}, {"proposals", e.proposalsTable},
-		{"ballots", e.ballotsTable}, {"path", e.pathTable}, {"months", e.monthsTable},
-		{"blind_spots", e.blindSpotsTable}, {"people", e.peopleTable}, {"spread", e.spreadTable},
+		{"cautions", e.cautionsTable}, {"votes", e.votesTable}, {"ballots", e.ballotsTable}, {"people", e.peopleTable},
 		{"matters", e.mattersTable}, {"requests", e.requestsTable}, {"visits", e.visitsTable},
 	}
 	for _, builder := range builders {
@@ -104,7 +97,7 @@ func (e *Evaluation) DocumentOf(tableName string) *Document {
 		}
 		document.Tables = append(document.Tables, marks)
 	}
-	if tableName == "" && len(e.received()) > 0 {
+	if tableName == "" && len(e.Departments.GetReceived()) > 0 {
 		document.Tables = append(document.Tables, e.receivedTable())
 	}
 
@@ -367,16 +360,13 @@ func decimalCell(fraction string) any {
 	return f
 }
 
-// departmentsTable builds the table "departments". Each row has the median role of service users in one department's
-// decisions, and the number of decisions with each role. "frequent" is the most frequent role. "missing" counts the
-// decisions with unknown participants. "distinct_name" tells departments with the same name apart.
+// departmentsTable says how much each department's record holds. It gives no department a role, because many decisions
+// on a group's own activities would hide that service users had no say in any plan: the table "matters" has the roles.
 func (e *Evaluation) departmentsTable() Table {
 	table := *NewTable("departments", slices.Concat(
 		columns(Text, "workspace", "name", "region"),
-		codeColumns(roleValues(), "role", "best", "worst"),
-		columns(Integer, "included", "n_none", "n_consultative", "n_decisive", "n_other", "excluded"),
-		codeColumns(yesNoValues(), "too_few"), codeColumns(roleValues(), "frequent"), columns(Integer, "missing"),
-		codeColumns(roleValues(), "lowest", "highest"), columns(Text, "distinct_name"), sampleSizeColumns(),
+		columns(Integer, "included", "n_none", "n_consultative", "n_decisive", "n_other", "excluded", "missing"),
+		columns(Text, "distinct_name"), sampleSizeColumns(),
 	))
 
 	for _, department := range e.Departments.GetRows() {
@@ -386,21 +376,11 @@ func (e *Evaluation) departmentsTable() Table {
 			excluded += int(n)
 		}
 
-		mostFrequent := ""
-		if len(department.Frequent) > 0 {
-			mostFrequent = department.Frequent[0] // in a tie, the highest role is first
-		}
 		count := func(r role.Role) any { return int(department.Distribution[string(r)]) }
-		// The role of service users is unknown in some decisions. If it were known, the department's median role would
-		// lie between these two bounds.
-		lowestMedian, highestMedian := nilIfEmpty(department.Lowest), nilIfEmpty(department.Highest)
-
 		row := []any{
 			department.Key, workspace.GetName(), workspace.GetRegion(),
-			department.Role, nilIfEmpty(department.Best), nilIfEmpty(department.Worst),
 			int(department.Included), count(role.None), count(role.Consultative), count(role.Decisive), count(role.Other),
-			excluded, yesOrNo(department.TooFew), nilIfEmpty(mostFrequent), int(department.Missing),
-			lowestMedian, highestMedian, DepartmentName(workspace),
+			excluded, int(department.Missing), DepartmentName(workspace),
 		}
 		table.Rows = append(table.Rows, append(row, e.sampleSizeCells(department.Key)...))
 	}
@@ -542,10 +522,10 @@ func (e *Evaluation) methodParagraphs() []Labels {
 		LabelsFor("codebook/areas"), suppression,
 	}
 
-	if n := e.receivedLeftOut(); n > 0 {
+	if n := int(e.Departments.GetReceivedLeftOut()); n > 0 {
 		paragraphs = append(paragraphs, LabelsFor("codebook/received-left-out", "count", strconv.Itoa(n)))
 	}
-	if received := e.received(); len(received) > 0 {
+	if received := e.Departments.GetReceived(); len(received) > 0 {
 		var names []string
 		for _, department := range received {
 			names = append(names, department.Name+" ("+department.AsOf.AsTime().In(italy.Zone).Format(time.DateOnly)+")")
@@ -554,16 +534,4 @@ func (e *Evaluation) methodParagraphs() []Labels {
 	}
 
 	return paragraphs
-}
-
-// Table3Words returns the translated question and answer for a row of Table 3 of the published survey.
-func Table3Words(questionCode, answerCode, lang string) (question, answer string) {
-	return labelOrCode(surveyQuestions(), questionCode, lang), labelOrCode(surveyAnswers(), answerCode, lang)
-}
-
-func labelOrCode(values []Value, code, lang string) string {
-	if i := slices.IndexFunc(values, func(v Value) bool { return v.Code == code }); i >= 0 {
-		return values[i].In(lang)
-	}
-	return code
 }

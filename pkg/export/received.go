@@ -6,20 +6,6 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-func (e *Evaluation) received() []*apiv1.ReceivedDepartment {
-	received := slices.Clone(e.Departments.GetReceived())
-	for _, department := range e.Table3.GetReceived() {
-		if department.SummaryOnly {
-			received = append(received, department)
-		}
-	}
-	return received
-}
-
-func (e *Evaluation) receivedLeftOut() int {
-	return int(e.Departments.GetReceivedLeftOut()) + len(e.Departments.GetReceived()) - len(e.received())
-}
-
 func (e *Evaluation) isReceived(id string) bool {
 	return slices.ContainsFunc(e.Departments.GetReceived(), func(d *apiv1.ReceivedDepartment) bool { return d.Id == id })
 }
@@ -34,7 +20,7 @@ func (e *Evaluation) receivedTable() Table {
 	for _, department := range e.Table3.GetReceived() {
 		planningRoles[department.Id] = department.Role
 	}
-	for _, department := range e.received() {
+	for _, department := range e.Departments.GetReceived() {
 		table.Rows = append(table.Rows, []any{
 			department.Id, department.Name, department.AsOf.AsTime(), yesOrNo(department.SummaryOnly),
 			nilIfEmpty(planningRoles[department.Id]), department.Checkpoint,

@@ -17,7 +17,7 @@ import (
 //   - Counts of people (in a finding, or the ballots of a constituency) use the department's threshold, or the highest
 //     threshold if there are several departments. They are also compared with earlier exports.
 //   - Counts of departments (Table 3) have no threshold, because other tables name each department with its role.
-//   - Counts of decisions, sessions, items and advice, and a department's median role, are never suppressed.
+//   - Counts of decisions, sessions, items and advice are never suppressed.
 //
 // Until Release is called, a document shows no counts of people.
 

@@ -203,3 +203,10 @@ func (c *Column) label(text, lang string) string {
 func (c *Column) valueIndex(code string) int {
 	return slices.IndexFunc(c.Values, func(v Value) bool { return v.Code == code })
 }
+
+func labelOrCode(values []Value, code, lang string) string {
+	if i := slices.IndexFunc(values, func(v Value) bool { return v.Code == code }); i >= 0 {
+		return values[i].In(lang)
+	}
+	return code
+}

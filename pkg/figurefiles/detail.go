@@ -34,10 +34,17 @@ var (
 // codeFields are the only texts below a year or a quarter that a file carries besides PublicPlans, so a new id, name or
 // answer in the API stays out of it by default.
 var codeFields = []protoreflect.Name{
-	"who", "code", "subject", "role", "reason", "measure", "band", "month", "key", "step", "word", "kind", "day",
+	"who", "code", "role", "reason", "measure", "band", "word", "kind", "day",
 }
 
-// Detail holds what version 2 adds about a department.
+// retiredCautions are those that a file of version 2 can have, and that no longer exist.
+var retiredCautions = []string{
+	"no_role", "not_invited", "proposals_failed", "few_proposals", "vetoed", "deferred", "unanswered", "not_carried_out",
+	"no_due_date", "reversed", "new_users", "few_turns", "fragile", "frequent_finding", "not_discussed", "not_decided",
+	"not_adopted", "not_in_time", "not_seen",
+}
+
+// Detail holds the figures of a department.
 type Detail struct{ *apiv1.SignedFigures }
 
 // MarshalJSON writes the figures without any id, and with no text but PublicPlans.
@@ -57,6 +64,10 @@ func (d *Detail) UnmarshalJSON(data []byte) error {
 	isValid := true
 	walk(d.ProtoReflect(), func(message protoreflect.Message) {
 		dropTexts(message)
+		if headline, ok := message.Interface().(*apiv1.Headline); ok {
+			headline.Cautions = slices.DeleteFunc(headline.Cautions, isRetired)
+		}
+
 		isValid = isValid && hasValidValues(message) && isConsistent(message.Interface())
 		if share, ok := message.Interface().(*apiv1.TableShare); ok && isValid {
 			share.Percent = evidence.Share{Part: int(share.N), Whole: int(share.Of)}.Percent()
@@ -67,6 +78,8 @@ func (d *Detail) UnmarshalJSON(data []byte) error {
 	}
 	return nil
 }
+
+func isRetired(caution *apiv1.Caution) bool { return slices.Contains(retiredCautions, caution.Code) }
 
 func walk(message protoreflect.Message, visit func(protoreflect.Message)) {
 	visit(message)
@@ -88,18 +101,12 @@ func dropTexts(message protoreflect.Message) {
 	case *apiv1.SignedFigures, *apiv1.SignedQuarter:
 		return
 	case *apiv1.Headline:
-		m.Groups, m.Votes, m.Proposals, m.Direction, m.Spread = nil, nil, nil, nil, nil
+		m.Groups, m.Votes, m.Proposals = nil, nil, nil
 		m.PublicPlans = PublicPlans(m.PublicPlans)
 	case *apiv1.FirstPage:
 		DropSingleCases(m)
 	case *apiv1.Caution:
 		m.AnsweredAt = nil
-	case *apiv1.GetFiguresResponse:
-		m.AsOf, m.KnownAt, m.ConditionalInterval, m.SidesEnteredLeftOut = nil, nil, nil, 0
-	case *apiv1.TrendPoint:
-		m.Included, m.Excluded, m.Shares = 0, nil, nil
-	case *apiv1.TrendShare:
-		m.Interval = nil
 	}
 
 	for field := range message.Range {
@@ -155,33 +162,18 @@ func isConsistent(message proto.Message) bool {
 		return err == nil || m.Day == ""
 	case *apiv1.VisitView:
 		return isValidVisit(m)
-	case *apiv1.Spread:
-		return isValidSpread(m)
 	case *apiv1.SignedYear:
-		return m.Headline.GetRoles() != nil && m.Headline.GetBasis() != nil && m.Headline.Path != nil && m.Strength != nil
+		return m.Headline.GetBasis() != nil && m.Headline.Path != nil
 	case *apiv1.Path:
 		withoutSides := len(m.Users)+len(m.Others) == 0
 		return hasAllSteps(m.All) && (withoutSides || hasAllSteps(m.Users) && hasAllSteps(m.Others))
-	case *apiv1.PathMonth:
-		_, err := time.Parse("2006-01", m.Month)
-		return err == nil
-	case *apiv1.BlindSpot:
-		return slices.Contains(evidence.BlindSpotCodes, evidence.BlindSpotCode(m.Code))
 	case *apiv1.BallotSpan:
 		return slices.Contains([]evidence.Band{evidence.BandLow, evidence.BandMiddle, evidence.BandHigh}, evidence.Band(m.Band)) &&
 			(m.Measure == string(evidence.VotesWon) || m.Measure == string(evidence.AllAbstained))
-	case *apiv1.TrendPoint:
-		start, err := evidence.ParseQuarter(m.Key)
-		return err == nil && minYear <= start.Year() && start.Year() <= maxYear
 	case *apiv1.TableShare:
 		return m.N <= m.Of
-	case *apiv1.RoleCount:
-		return m.Role == "" || isRole(m.Role)
 	case *apiv1.Caution:
-		return slices.Contains(evidence.CautionCodes, evidence.CautionCode(m.Code)) &&
-			(m.Step == "" || slices.Contains(evidence.Steps, evidence.Step(m.Step)))
-	case *apiv1.RoleCheck:
-		return slices.Contains(evidence.CheckCodes, evidence.CheckCode(m.Code))
+		return slices.Contains(evidence.CautionCodes, evidence.CautionCode(m.Code))
 	case *apiv1.FindingCount:
 		return slices.Contains(evidence.Codes, evidence.Code(m.Code))
 	}

@@ -41,8 +41,34 @@ func TestOpen_ReadsVersion2(t *testing.T) {
 	if basis := whole.Headline.Basis; file.Version != 2 || decisions == 0 || decisions != basis.Decisions+basis.LeftOut {
 		t.Errorf("version %d has %d decisions in its quarters, and the basis %v", file.Version, decisions, basis)
 	}
-	if whole.Strength.Turns.Percent == "" {
-		t.Errorf("turns = %v, want a percentage", whole.Strength.Turns)
+}
+
+func TestOpen_DropsRetiredCautions(t *testing.T) {
+	t.Parallel()
+
+	file, view := openVersion2(t)
+	view.Years[0].Headline.Cautions = []*apiv1.Caution{{Code: "vetoed"}, {Code: "outvoted"}, {Code: "fragile"}}
+	text, err := figurefiles.Sign(file, newKey(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	opened, err := figurefiles.Open(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := opened.Departments[0].Detail.Views[0].Years[0].Headline.Cautions; len(got) != 1 || got[0].Code != "outvoted" {
+		t.Errorf("cautions = %v, want only outvoted", got)
+	}
+}
+
+// A region of version 1.8.0 requires the retired parts, and says that a file is newer only if its version is.
+func TestSign_WritesVersion3(t *testing.T) {
+	t.Parallel()
+
+	file, _ := openVersion2(t)
+	if text, err := figurefiles.Sign(file, newKey(t)); err != nil || !strings.Contains(text, `{"version":3,`) {
+		t.Errorf("Sign() = %.300s, %v; want version 3", text, err)
 	}
 }
 
@@ -51,11 +77,10 @@ func TestSign_LeavesOutIdsAndAnswers(t *testing.T) {
 
 	file, view := openVersion2(t)
 	year := view.Years[0]
-	year.Strength.Overdue = []string{"private"}
 	year.Headline.Groups = map[string]*apiv1.Basis{"private": {}}
 	year.Headline.Votes = []*apiv1.VoteRow{{Role: "private"}}
 	year.Headline.Cautions = []*apiv1.Caution{{
-		Code: "vetoed", Initiative: "private", Decisions: []string{"private"}, Answer: "private", AnsweredAt: timestamppb.Now(),
+		Code: "outvoted", Decisions: []string{"private"}, Answer: "private", AnsweredAt: timestamppb.Now(),
 	}}
 
 	text, err := figurefiles.Sign(file, newKey(t))
@@ -63,7 +88,7 @@ func TestSign_LeavesOutIdsAndAnswers(t *testing.T) {
 		t.Errorf("Sign() = %s, %v; want no id and no answer", text, err)
 	}
 	if !strings.HasPrefix(text, "tavolo-figures/1\n") {
-		t.Errorf("the file begins with %.20q, which readers of version 1 refuse", text)
+		t.Errorf("the file begins with %.20q, and an earlier region could not say that it is newer", text)
 	}
 }
 
@@ -76,19 +101,17 @@ func TestOpen_RefusesFiguresThatNoRecordGives(t *testing.T) {
 		"a repeated quarter": func(v *apiv1.SignedView) { v.Quarters[1] = v.Quarters[0] },
 		"an unknown role":    func(v *apiv1.SignedView) { v.Quarters[0].Tallies = []*apiv1.SignedTally{{Role: "king", Reason: "x"}} },
 		"a year of no basis": func(v *apiv1.SignedView) { v.Years[0].Headline.Basis = nil },
-		"a part above all":   func(v *apiv1.SignedView) { v.Years[0].Strength.Turns = &apiv1.TableShare{N: 2, Of: 1} },
+		"a part above all": func(v *apiv1.SignedView) {
+			v.Years[0].Headline.Cautions = []*apiv1.Caution{{Code: "outvoted", Share: &apiv1.TableShare{N: 2, Of: 1}}}
+		},
 		"a huge count":       func(v *apiv1.SignedView) { v.Years[0].Headline.Basis.Meetings = 1 << 31 },
 		"an unknown caution": func(v *apiv1.SignedView) { v.Years[0].Headline.Cautions = []*apiv1.Caution{{Code: "new"}} },
-		"a text as a subject": func(v *apiv1.SignedView) {
-			v.Years[0].Headline.Cautions = []*apiv1.Caution{{Code: "fragile", Subject: "Call me"}}
+		"a text as a reason": func(v *apiv1.SignedView) {
+			v.Quarters[0].Tallies = []*apiv1.SignedTally{{Role: "none", Reason: "Call me"}}
 		},
 		"an unknown matter": func(v *apiv1.SignedView) {
 			v.Quarters[0].Tallies = []*apiv1.SignedTally{{Role: "none", Reason: "x", Matter: 9}}
 		},
-		"more users than all": func(v *apiv1.SignedView) {
-			v.Years[0].Spread = &apiv1.Spread{Users: new(uint32(9)), NeverDecisive: &apiv1.PeopleCount{AtMost: 10}}
-		},
-		"a distant trend": func(v *apiv1.SignedView) { v.Trend[0].Key = "9999-Q1" },
 	} {
 		file, view := openVersion2(t)
 		spoil(view)

@@ -129,10 +129,3 @@ func isValidVisit(visit *apiv1.VisitView) bool {
 	_, err := time.Parse(time.DateOnly, visit.Day)
 	return err == nil && !slices.ContainsFunc(slices.Concat(visit.Confirmed, visit.Denied, visit.Missing.GetMatters()), isUnknown)
 }
-
-func isValidSpread(spread *apiv1.Spread) bool {
-	fits := func(count *apiv1.PeopleCount) bool {
-		return count != nil && count.AtLeast <= count.AtMost && count.AtMost <= spread.GetUsers()
-	}
-	return spread.Users == nil || fits(spread.MostlyDecisive) && fits(spread.NeverDecisive)
-}

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"tavolo/pkg/decider"
-	"tavolo/pkg/domain/role"
+	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/figurefiles"
 	"tavolo/pkg/history"
 )
@@ -34,13 +34,13 @@ func newKey(t *testing.T) *history.Key {
 
 var monday = time.Date(2026, 5, 4, 3, 0, 0, 0, time.UTC)
 
-// signedFile returns a file of a sender with departments that have the same median role.
-func signedFile(t *testing.T, key *history.Key, asOf time.Time, median string, departments ...string) string {
+// signedFile returns a file of a sender with departments that have the same role on plans.
+func signedFile(t *testing.T, key *history.Key, asOf time.Time, onPlans string, departments ...string) string {
 	t.Helper()
 	f := figurefiles.File{AsOf: asOf, Rules: "roles/2"}
 	for _, id := range departments {
 		f.Departments = append(f.Departments, figurefiles.Department{
-			ID: id, Name: id, Figures: map[string]figurefiles.Figures{"users:strict": {Median: role.Role(median)}},
+			ID: id, Name: id, Figures: map[string]figurefiles.Figures{"users:strict": {Table3: evidence.Answers{Role: onPlans}}},
 		})
 	}
 
@@ -140,7 +140,7 @@ func TestOpen_ReadsFormat1(t *testing.T) {
 
 	north, silent := f.Departments[0], f.Departments[1]
 	strict := north.Figures["users:strict"]
-	if north.ID != "dsm-nord" || north.Region != "03" || strict.Median != role.Consultative ||
+	if north.ID != "dsm-nord" || north.Region != "03" ||
 		strict.Table3.Role != "decisive" || len(strict.Table3.Areas) != 2 || !silent.Figures["users:broad"].Table3.Silent {
 		t.Errorf("departments = %+v, want those of testdata/format1.txt", f.Departments)
 	}

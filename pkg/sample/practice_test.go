@@ -27,9 +27,9 @@ func countCautioned(t *testing.T, year sample.Year, byTemper map[string]evidence
 		}
 
 		rows := facts.PeriodData(evidence.Strict, time.Time{}, time.Time{}, d.AsOf)
-		cautions := evidence.Cautions(rows, rows.Checks())
+		cautions := evidence.Cautions(rows)
 		for _, c := range cautions {
-			t.Logf("seed %d, %s with %d votes: %s %s %+v", year.Seed, d.Workspace, len(rows.Votes), c.Code, c.Subject, c.Share)
+			t.Logf("seed %d, %s with %d votes: %s %+v", year.Seed, d.Workspace, len(rows.Votes), c.Code, c.Share)
 		}
 
 		temper := strings.Split(d.Workspace, "-")[1]
@@ -40,10 +40,8 @@ func countCautioned(t *testing.T, year sample.Year, byTemper map[string]evidence
 
 func showsCaution(facts *evidence.Reading, asOf time.Time) bool {
 	rows, headline := facts.PeriodData(evidence.Strict, time.Time{}, time.Time{}, asOf), &apiv1.Headline{}
-	for _, c := range evidence.Cautions(rows, rows.Checks()) {
-		headline.Cautions = append(headline.Cautions, &apiv1.Caution{
-			Code: string(c.Code), Step: string(c.Step), Inconclusive: c.Code.IsInconclusive(), FollowedGroup: c.FollowedGroup,
-		})
+	for _, c := range evidence.Cautions(rows) {
+		headline.Cautions = append(headline.Cautions, &apiv1.Caution{Code: string(c.Code), FollowedGroup: c.FollowedGroup})
 	}
 	return len(cautiontext.Shown(headline)) > 0
 }

@@ -15,6 +15,7 @@ import (
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/evidence/evidencetest"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/minutes"
 	"tavolo/pkg/sample"
@@ -27,22 +28,22 @@ var sealed = &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: &eventv1.Seale
 
 // department is the record of a department with its timeline.
 type department struct {
-	*evidence.Record
-	timeline *evidence.Timeline
+	*evidencetest.Record
+	timeline *evidencetest.Timeline
 }
 
 // recordYear applies the minutes of a year, with what they omit, as the ledger would. Ids serve as pseudonyms.
 func recordYear(t interface{ Fatalf(string, ...any) }, year []sample.Initiative) []department {
 	now := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 	var order []string
-	folds, timelines := map[string]map[aggregate.Key]*aggregate.Aggregate{}, map[string]*evidence.Timeline{}
+	folds, timelines := map[string]map[aggregate.Key]*aggregate.Aggregate{}, map[string]*evidencetest.Timeline{}
 	seq := uint64(0)
 
 	for _, initiative := range year {
 		if folds[initiative.Workspace] == nil {
 			order = append(order, initiative.Workspace)
 			folds[initiative.Workspace] = map[aggregate.Key]*aggregate.Aggregate{}
-			timelines[initiative.Workspace] = &evidence.Timeline{}
+			timelines[initiative.Workspace] = &evidencetest.Timeline{}
 		}
 
 		aggregates := folds[initiative.Workspace]
@@ -111,7 +112,7 @@ func recordYear(t interface{ Fatalf(string, ...any) }, year []sample.Initiative)
 	var records []department
 	for _, workspace := range order {
 		aggregates := slices.Collect(maps.Values(folds[workspace]))
-		records = append(records, department{evidence.NewRecord(workspace, now, aggregates), timelines[workspace]})
+		records = append(records, department{evidencetest.NewRecord(workspace, now, aggregates), timelines[workspace]})
 	}
 
 	return records
@@ -182,7 +183,7 @@ func TestMake_DepartmentsReachIntendedRoles(t *testing.T) {
 		for r, want := range map[role.Role]int{
 			role.None: roles.None, role.Consultative: roles.Consultative, role.Decisive: roles.Decisive, role.Other: roles.Other,
 		} {
-			if got := table.Role(r).Evidenced; got.Part*total != want*n || got.Whole != n {
+			if got := evidencetest.RoleRow(table, r).Evidenced; got.Part*total != want*n || got.Whole != n {
 				t.Errorf("departments with role %s: %d of %d, want %d of %d", r, got.Part, got.Whole, want, total)
 			}
 		}
@@ -258,20 +259,16 @@ func TestMake_ContainsAllReasonsAndFindings(t *testing.T) {
 
 	reasons, findings, amended, viewsDiffer := map[role.Reason]int{}, map[evidence.Code]int{}, 0, 0
 	for _, record := range recordYear(t, smallYear.Make()) {
-		strict := map[string]role.Role{}
-		for _, line := range record.Lines() {
-			reasons[line.Reason]++
-			switch line.Who {
-			case "users:strict":
-				strict[line.Workspace+line.Decision] = line.Role
-			case "users:broad":
-				if line.Role != strict[line.Workspace+line.Decision] {
-					viewsDiffer++
-				}
-			}
-		}
-
 		for _, d := range record.Decisions {
+			roles := map[string]role.Role{}
+			for _, judgement := range role.Judge(record.Case(d)) {
+				reasons[judgement.Reason]++
+				roles[judgement.Who] = judgement.Role
+			}
+			if roles[evidence.Strict] != roles[evidence.Broad] {
+				viewsDiffer++
+			}
+
 			if len(d.Decision.Amendments) == 1 && d.Decision.ConsentRound == 2 &&
 				d.Decision.Outcome == eventv1.Outcome_OUTCOME_ADOPTED {
 				amended++

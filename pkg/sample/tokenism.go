@@ -90,7 +90,7 @@ var shamParticipations = []shamParticipation{
 const (
 	votesPerMeeting = 3
 	// minTokenisticDecisions is the smallest size of a department that fakes participation. With this many decisions,
-	// the evaluation detects every trick in shamParticipations.
+	// every trick in shamParticipations shows in the counts or as a caution.
 	minTokenisticDecisions = 18
 )
 

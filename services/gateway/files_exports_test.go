@@ -382,7 +382,7 @@ func TestExportsAndReport_ApplyTheFilter(t *testing.T) {
 	server.Get("/w/dsm/report"+filter, Evaluator...).WantOK()
 	wantFiltered(t, Requests(server, query.ListRoleLedger))
 	wantFiltered(t, Requests(server, query.ListFindings))
-	wantFiltered(t, Requests(server, query.GetFigures))
+	wantFiltered(t, Requests(server, query.ListHeadlines))
 	wantFiltered(t, Requests(server, query.ListRoles))
 	wantFiltered(t, Requests(server, query.ListEvaluatedDecisions))
 }

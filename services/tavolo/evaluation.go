@@ -28,23 +28,22 @@ type reportCmd struct {
 	scopeFlags
 	Out    string `short:"o" placeholder:"FILE"`
 	Format string `enum:"table,json,document" default:"table"`
-	// Full prints all tables instead of the summary page.
-	Full bool
-	// All is like Full, and also lists every finding instead of a few examples.
-	All bool
 }
 
 func (c *reportCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	if c.Out != "" {
 		return c.writeDocument(ctx, t)
 	}
-	if c.Format == "table" && !c.Full && !c.All {
+	if c.Format == "table" {
 		return c.withSource(ctx, t, func(client apiclient.Client) error { return c.printer(client).Print(ctx, t.Out) })
 	}
 
 	var report printer.Report
 	err := c.withSource(ctx, t, func(client apiclient.Client) (err error) {
-		report, err = c.gather(ctx, client)
+		period := c.reportFilter()
+		period.ForOutsiders = true // programs keep the figures that the caller may read
+		filter := &apiv1.ListRoleLedgerRequest{Workspace: c.Workspace, Period: period}
+		report.Evaluation, err = export.Gather(ctx, client.Queries, filter)
 		return err
 	})
 
@@ -53,10 +52,8 @@ func (c *reportCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		return err
 	case c.Format == "json":
 		return report.WriteMessages(t.Out)
-	case c.Format == "document":
-		return report.WriteDocument(t.Out)
 	default:
-		return report.Print(t.Out, c.All)
+		return report.WriteDocument(t.Out)
 	}
 }
 
@@ -98,27 +95,12 @@ func (c *reportCmd) writeDocument(ctx context.Context, t *terminal.Terminal) err
 	return t.Say("cli/report-written", "file", c.Out)
 }
 
-func (c *reportCmd) gather(ctx context.Context, client apiclient.Client) (report printer.Report, err error) {
-	period := c.reportFilter()
-	period.ForOutsiders = true // programs keep the figures that the caller may read
-
-	report.Evaluation, err = export.Gather(ctx, client.Queries, &apiv1.ListRoleLedgerRequest{Workspace: c.Workspace, Period: period})
-	if err != nil || len(report.Departments.Rows) != 1 || len(report.Departments.Received) > 0 {
-		return report, err
-	}
-
-	request := &apiv1.GetFiguresRequest{Workspace: report.Departments.Rows[0].Key, Period: c.reportFilter()}
-	request.Period.AsOf = report.Departments.AsOf // both queries must describe the same moment
-	report.Figures, err = client.GetFigures(ctx, request)
-	return report, err
-}
-
 // exportCmd implements `tavolo export`, which writes the evaluation data in formats such as SPSS, Excel and CSV.
 type exportCmd struct {
 	scopeFlags
 	Format string `enum:"sav,xlsx,csv,csv-it,zip,popolo" required:""`
 	// Table names the table to export. For example, "table3" is the comparison with Table 3 of a national survey.
-	Table  string `enum:"roles,departments,table3,findings,decisions,strength,trends,cautions,checks,votes,proposals,ballots,people,spread,matters,requests,visits,marks,events,path,months,blind_spots" default:"roles"`
+	Table  string `enum:"roles,departments,table3,findings,decisions,cautions,votes,ballots,people,matters,requests,visits,marks,events" default:"roles"`
 	Labels bool   `negatable:"" default:"true"`
 	// NoPeople omits all counts of people.
 	NoPeople bool

@@ -33,7 +33,6 @@ func (c *rolesCmd) summarisePerson(ctx context.Context, t *terminal.Terminal) er
 				return err
 			}
 
-			list.Spread = nil
 			list.People = slices.DeleteFunc(list.People, func(p *apiv1.PersonRoles) bool {
 				return p.Who != c.Who && p.Participant != c.Who && "persona "+strconv.Itoa(int(p.Number)) != c.Who
 			})

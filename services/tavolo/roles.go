@@ -85,9 +85,8 @@ func (c *rolesCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	return c.print(t, output, terminal.Text("cli/roles-hint"))
 }
 
-// summarise prints the median role (none, consultative or decisive) that service users had in the selected decisions.
-// In table format it also prints each department's three rows by matter, with its cautions. It omits these results
-// if a single session or decision is selected.
+// summarise prints how often service users had each role in the selected decisions. As text it also prints each
+// department's three rows by matter, with its cautions, unless a single session or decision is selected.
 func (c *rolesCmd) summarise(ctx context.Context, t *terminal.Terminal) error {
 	request := c.request()
 	userGroup := cmp.Or(c.Who, evidence.Strict)

@@ -61,7 +61,6 @@ func TestOtherQueriesDoNotRevealTutors(t *testing.T) {
 func allResponses(t *testing.T, server *viewstest.Server, electors []*eventv1.Elector) map[string]proto.Message {
 	server.CatchUp("dsm")
 	period := &apiv1.EvidencePeriod{Departments: []string{"dsm"}, AsOf: timestamppb.New(server.Now.AddDate(1, 0, 0))}
-	ledger := &apiv1.ListRoleLedgerRequest{Period: period}
 
 	// These queries need more than requestAboutMeeting fills in.
 	specialRequests := map[string]proto.Message{
@@ -77,8 +76,6 @@ func allResponses(t *testing.T, server *viewstest.Server, electors []*eventv1.El
 		query.GetPeopleTable.Subject:  &apiv1.GetPeopleTableRequest{Workspace: "dsm", Period: period},
 		query.ListPersonRoles.Subject: &apiv1.ListPersonRolesRequest{Workspace: "dsm", Period: period},
 		query.ListEvents.Subject:      &apiv1.ListEventsRequest{Workspace: "dsm"},
-		query.CompareShares.Subject:   &apiv1.CompareSharesRequest{Pairs: []*apiv1.SharePair{{}}},
-		query.CompareRoles.Subject:    &apiv1.CompareRolesRequest{First: ledger, Second: ledger},
 		query.ListRevisions.Subject: &apiv1.ListRevisionsRequest{
 			Workspace: "dsm", Since: timestamppb.New(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)),
 		},

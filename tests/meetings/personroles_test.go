@@ -2,7 +2,6 @@ package meetings
 
 import (
 	"fmt"
-	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -62,7 +61,7 @@ func refuseResearch(participant string) *commandv1.StateConsents {
 	}
 }
 
-func TestEvaluatorsReadEachPersonsRolesAndTheSpread(t *testing.T) {
+func TestEvaluatorsReadEachPersonsRoles(t *testing.T) {
 	t.Parallel()
 
 	e := openNotedMeeting(t)
@@ -98,10 +97,8 @@ func TestEvaluatorsReadEachPersonsRolesAndTheSpread(t *testing.T) {
 		t.Errorf("service users by their roles (-want +got):\n%s", d)
 	}
 
-	evaluator.ExpectPage("/v1/workspaces/"+DSM+"/export/spread.csv", nil, http.StatusOK, DSM+",0,15,5,5,5,5")
-
-	if list := MustCallAs[apiv1.ListPersonRolesResponse](e.devices["Ada"], request); list.People != nil || list.Users != nil || list.Spread != nil {
-		t.Errorf("a member reads %v, want no people and no spread", list)
+	if list := MustCallAs[apiv1.ListPersonRolesResponse](e.devices["Ada"], request); list.People != nil || list.Users != nil {
+		t.Errorf("a member reads %v, want no people", list)
 	}
 
 	// A proposal that the management decided is not the group's approval.

@@ -152,7 +152,6 @@ func TestEvaluatorsAndMembersReadWhatWasEntered(t *testing.T) {
 	phone := server.Browser()
 	ada := phone.Enter(giulia.Invite(0).Secret, "Ada").Memberships[0].Participant
 	hanna, mino := giulia.AddByName("Hanna", "professional"), giulia.AddByName("Mino", "user")
-	before := MustCallAs[apiv1.GetFiguresResponse](giulia, &apiv1.GetFiguresRequest{Workspace: DSM}).SidesEntered
 
 	const session, item, vote = Orari + ":today", Orari + ":garden", Orari + ":today:garden"
 	giulia.SendAll(
@@ -172,11 +171,6 @@ func TestEvaluatorsAndMembersReadWhatWasEntered(t *testing.T) {
 		&commandv1.CloseVoting{Workspace: DSM, Decision: vote}, &commandv1.CloseSession{Workspace: DSM, Session: session},
 		&commandv1.CorrectAttendance{Workspace: DSM, Session: session, Present: []string{mino}, Reason: rpc.ClearText("C'era.")},
 	)
-
-	after := MustCallAs[apiv1.GetFiguresResponse](giulia, &apiv1.GetFiguresRequest{Workspace: DSM}).SidesEntered
-	if entered, all := after.GetN()-before.GetN(), after.GetOf()-before.GetOf(); entered != 2 || all != 3 {
-		t.Errorf("%d of %d sides were entered, want 2 of 3", entered, all)
-	}
 
 	findings := MustCallAs[apiv1.ListFindingsResponse](giulia, &apiv1.ListFindingsRequest{Workspace: DSM}).Findings
 	for _, code := range []string{"side_changed", "attendance_corrected"} {

@@ -45,7 +45,7 @@ func TestAnswerToACautionNamesNoMember(t *testing.T) {
 	const latecomer, newName = "Zefirino Trabucchi", "Fiordaliso Nuovetti"
 	caution, typed := firstCaution(y.operator), "Mancavano "+y.reader.name()+" e "+latecomer
 	y.noteSequence(MustCallAs[commandv1.Receipt](y.operator,
-		&commandv1.AnswerCaution{Workspace: DSM, Caution: caution.Code, Subject: caution.Subject, Text: ClearText(typed)}))
+		&commandv1.AnswerCaution{Workspace: DSM, Caution: caution.Code, Text: ClearText(typed)}))
 
 	MustCallAs[apiv1.MeView](y.devices[y.reader], &apiv1.RenameRequest{Name: newName})
 	y.awaitName(y.reader, newName)

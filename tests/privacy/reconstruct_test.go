@@ -199,10 +199,6 @@ func (rc *reconstruction) requests(department string) map[string][]proto.Message
 			Rule:     &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY},
 			Electors: []*eventv1.Elector{{Participant: "a", Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1}},
 		},
-		&apiv1.CompareSharesRequest{Pairs: []*apiv1.SharePair{{
-			First: &apiv1.TableShare{N: 1, Of: 2}, Second: &apiv1.TableShare{N: 1, Of: 3},
-		}}},
-		&apiv1.CompareRolesRequest{First: ledger, Second: ledger},
 		&apiv1.SearchGroupRequest{Workspace: department, Initiative: "gruppo", Words: "punto"},
 		&apiv1.ListRevisionsRequest{Workspace: department, Since: day(6)},
 		ledger,
@@ -230,18 +226,13 @@ func (rc *reconstruction) requests(department string) map[string][]proto.Message
 	for _, p := range periods {
 		add(&apiv1.GetTable3Request{Workspace: department, Period: p})
 		add(&apiv1.ListFindingsRequest{Workspace: department, Period: p})
-		add(&apiv1.GetFiguresRequest{Workspace: department, Period: p})
 		add(&apiv1.ListHeadlinesRequest{Workspace: department, Period: p, WithRows: true})
 		add(&apiv1.GetPeopleTableRequest{Workspace: department, Period: p})
 		add(&apiv1.ListPersonRolesRequest{Workspace: department, Period: p})
-		add(&apiv1.GetFiguresRequest{Workspace: department, Period: p, Initiative: "gruppo"})
-		add(&apiv1.GetFiguresRequest{Period: &apiv1.EvidencePeriod{
+		add(&apiv1.ListHeadlinesRequest{Workspace: department, Period: p, Initiative: "gruppo"})
+		add(&apiv1.ListHeadlinesRequest{Period: &apiv1.EvidencePeriod{
 			Who: p.Who, Departments: []string{department},
 		}})
-
-		for _, step := range []apiv1.TrendStep{apiv1.TrendStep_TREND_STEP_MONTH, apiv1.TrendStep_TREND_STEP_QUARTER} {
-			add(&apiv1.ListTrendsRequest{Workspace: department, Period: p, Step: step})
-		}
 
 		add(&apiv1.ListRoleLedgerRequest{
 			Workspace: department, Period: p, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: 100, WithRoles: true,

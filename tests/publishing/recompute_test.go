@@ -1,6 +1,7 @@
 package publishing
 
 import (
+	"fmt"
 	"log/slog"
 	"path/filepath"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"tavolo/pkg/headlinetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/site/cautiontext"
 	"tavolo/services/tavolo/apiclient"
 	"tavolo/services/tavolo/monitor"
 	"tavolo/services/tavolo/node"
@@ -32,6 +34,7 @@ func TestTokenisticDepartments(t *testing.T) {
 	err := node.With(t.Context(), options, func(nc *nats.Conn) error {
 		queries := apiclient.OverNATS(nc).Queries
 		t.Run("cautions say what is wrong", func(t *testing.T) { testCautions(t, queries) })
+		t.Run("counts show the other tricks", func(t *testing.T) { testCounts(t, queries) })
 		t.Run("decisions keep the scope of their day", func(t *testing.T) { testRelabelledGroup(t, queries) })
 		return nil
 	})
@@ -42,38 +45,55 @@ func TestTokenisticDepartments(t *testing.T) {
 	t.Run("a script recomputes the files", func(t *testing.T) { testRecompute(t, dir, data) })
 }
 
+func departmentHeadline(t *testing.T, queries apiclient.Queries, workspace string) *apiv1.Headline {
+	t.Helper()
+
+	period := &apiv1.EvidencePeriod{Who: evidence.Strict, CaughtUp: true}
+	list, err := queries.ListHeadlines(t.Context(), &apiv1.ListHeadlinesRequest{Workspace: workspace, Period: period})
+	if err != nil {
+		t.Fatalf("list the headlines of %s: %v", workspace, err)
+	}
+	return list.Headlines[0]
+}
+
 func testCautions(t *testing.T, queries apiclient.Queries) {
 	for workspace, want := range map[string]string{
-		"refused-001":       "Of 10 proposals by service users, 10 did not pass.",
-		"vetoed-002":        "Of 9 proposals by service users, 9 did not pass. Of the other 9, 0 did not.",
-		"deferred-003":      "14 of 18 votes ended without a decision.",
-		"not-done-004":      "18 of the 18 decisions that were due have not been carried out.",
-		"no-due-date-005":   "18 of 18 decisions and granted requests have neither a due date nor a result.",
-		"reversed-006":      "Of 9 proposals by service users, 9 did not pass. Of the other 9, 9 did not.",
-		"one-user-007":      "In 18 of 18 votes, there was only one service user",
-		"light-votes-008":   "In 18 of 18 votes, a service user's vote weighed less",
-		"abstaining-009":    "Service users abstained in 18 of 18 votes.",
-		"outvoted-010":      "Service users lost 18 of the 18 votes",
-		"director-011":      "In 5 of 18 decisions one person or someone outside the group decided",
-		"split-012":         "Counting each agenda item once, the role would be: none.",
-		"copied-013":        "7 of 12 meetings have the same time and votes as another one",
-		"no-rule-014":       "15 of 18 decisions are left out",
-		"totals-only-015":   "18 of 18 decisions were written up more than 30 days later",
-		"relabelled-016":    "A group changed its scope after 15 of the 18 decisions.",
-		"staff-routine-017": "Service users were not invited to 12 of 18 decisions. In the others their role is: decisive.",
-		"no-role-018":       "Service users had no role in",
+		"one-user-007":    "In 18 of 18 votes, there was only one service user",
+		"light-votes-008": "In 18 of 18 votes, a service user's vote weighed less",
+		"abstaining-009":  "Service users abstained in 18 of 18 votes.",
+		"outvoted-010":    "Service users lost 18 of the 18 votes",
+		"director-011":    "In 5 of 18 decisions one person or someone outside the group decided",
+		"split-012":       "21 of 36",
+		"copied-013":      "7 of 12 meetings have the same time and votes as another one",
+		"no-rule-014":     "15 of 18 decisions are left out",
+		"totals-only-015": "18 of 18 decisions were written up more than 30 days later",
+		"relabelled-016":  "A group changed its scope after 15 of the 18 decisions.",
 	} {
-		period := &apiv1.EvidencePeriod{Who: evidence.Strict, CaughtUp: true}
-		list, err := queries.ListHeadlines(t.Context(), &apiv1.ListHeadlinesRequest{Workspace: workspace, Period: period})
-		if err != nil {
-			t.Fatalf("list the headlines of %s: %v", workspace, err)
-		}
-
 		var shown []string
-		for _, entry := range headlinetext.Shown(list.Headlines[0].Cautions) {
-			shown = append(shown, headlinetext.Writer{Language: "en"}.DescribeEntry(entry))
+		for _, caution := range cautiontext.Shown(departmentHeadline(t, queries, workspace)) {
+			shown = append(shown, headlinetext.Writer{Language: "en"}.DescribeWarning(caution))
 		}
 		ExpectTexts(t, "the cautions of "+workspace, strings.Join(shown, "\n"), want)
+	}
+}
+
+func testCounts(t *testing.T, queries apiclient.Queries) {
+	for workspace, want := range map[string]string{
+		"refused-001":       "users' items: raised 10, discussed 0,",
+		"vetoed-002":        "users' items: raised 9, discussed 9, decided 9, adopted 0,",
+		"deferred-003":      "left out: 14;",
+		"not-done-004":      "adopted 9, carried_out 0,",
+		"no-due-date-005":   "adopted 9, carried_out 0,",
+		"reversed-006":      "users' items: raised 9, discussed 9, decided 9, adopted 0,",
+		"staff-routine-017": "plans: none;",
+		"no-role-018":       "plans: none;",
+	} {
+		headline := departmentHeadline(t, queries, workspace)
+		counts := fmt.Sprintf("plans: %s; left out: %d; users' items:", headline.FirstPage.Rows[0].Word, headline.Basis.LeftOut)
+		for _, step := range headline.Path.Users {
+			counts += fmt.Sprintf(" %s %d,", step.Code, step.Reached)
+		}
+		ExpectTexts(t, "the counts of "+workspace, counts, want)
 	}
 }
 
@@ -115,7 +135,7 @@ func testRecompute(t *testing.T, dir, data string) {
 
 	// The script must notice a single changed cell.
 	for table, change := range map[string][2]string{
-		"roles": {"users:strict,none", "users:strict,decisive"}, "votes": {",not_done,", ",done,"},
+		"roles": {"users:strict,none", "users:strict,decisive"}, "votes": {"few_users", ""},
 		"matters": {",nothing,", ",decisive,"},
 	} {
 		path := filepath.Join(files, "data", table+".csv")

@@ -190,7 +190,7 @@ func TestRegion_ThreeServersCountLikeOne(t *testing.T) {
 
 	quarters := periodOfDays("2024-10-01", "2025-03-31", "users:strict")
 	compareResponses(t, one, capital, quarters, requestsOfCounts(0))
-	compareResponses(t, one, capital, quarters, requestsOfCounts(eventv1.Scope_SCOPE_STRATEGIC_PLANNING)[:6])
+	compareResponses(t, one, capital, quarters, requestsOfCounts(eventv1.Scope_SCOPE_STRATEGIC_PLANNING))
 	capital.evaluator.ExpectPage("/report?from=2025-01-01&to=2025-03-31", nil, http.StatusOK,
 		"Its file has no figures for this choice", "are not known here", "!no cautions")
 	capital.evaluator.ExpectPage("/report?from=2025-02-01&to=2025-12-31", nil, http.StatusOK,
@@ -248,43 +248,31 @@ type exchange struct{ request, response proto.Message }
 
 func requestsOfCounts(scope eventv1.Scope) (exchanges []exchange) {
 	for _, level := range []apiv1.LedgerLevel{
-		apiv1.LedgerLevel_LEDGER_LEVEL_NATION, apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA,
-		apiv1.LedgerLevel_LEDGER_LEVEL_REGION, apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE,
-		apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER,
+		apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE, apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER,
 	} {
 		exchanges = append(exchanges,
 			exchange{&apiv1.ListRoleLedgerRequest{Level: level, Scope: scope}, &apiv1.ListRoleLedgerResponse{}})
 	}
-	return append(exchanges,
-		exchange{&apiv1.ListSharesRequest{Scope: scope}, &apiv1.ListSharesResponse{}},
-		exchange{&apiv1.GetTable3Request{}, &apiv1.GetTable3Response{}},
-		exchange{&apiv1.ListTrendsRequest{
-			Step: apiv1.TrendStep_TREND_STEP_QUARTER, Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION,
-		}, &apiv1.ListTrendsResponse{}},
-	)
+	if scope != 0 { // Table 3 has no filter
+		return exchanges
+	}
+	return append(exchanges, exchange{&apiv1.GetTable3Request{}, &apiv1.GetTable3Response{}})
 }
 
 func requestsOfYears() []exchange {
 	return []exchange{
 		{&apiv1.ListHeadlinesRequest{}, &apiv1.ListHeadlinesResponse{}},
 		{&apiv1.ListFindingsRequest{Counted: true}, &apiv1.ListFindingsResponse{}},
-		{&apiv1.GetFiguresRequest{}, &apiv1.GetFiguresResponse{}},
 	}
 }
 
-// notReleased is what differs by design: times, the origin of figures, ids, counts of people that can be too small, and
-// medians over several departments.
+// notReleased is what differs by design: times, the origin of figures, ids, and counts of people that can be too small.
 var notReleased = cmp.Options{
 	protocmp.Transform(), protocmp.IgnoreMessages(&timestamppb.Timestamp{}, &apiv1.ReceivedDepartment{}),
 	protocmp.IgnoreFields(&apiv1.ListRoleLedgerResponse{}, "received"),
 	protocmp.IgnoreFields(&apiv1.GetTable3Response{}, "received"),
 	protocmp.IgnoreFields(&apiv1.LedgerRow{}, "best_decision", "worst_decision"),
-	protocmp.IgnoreFields(&apiv1.RoleCheck{}, "initiative"), protocmp.IgnoreFields(&apiv1.Caution{}, "initiative"),
-	protocmp.IgnoreFields(&apiv1.Headline{}, "spread"), protocmp.IgnoreFields(&apiv1.Basis{}, "users", "users_incomplete"),
-	protocmp.IgnoreFields(&apiv1.TrendPoint{}, "days_to_admission", "admitted"),
-	protocmp.IgnoreFields(&apiv1.GetFiguresResponse{}, "without_medians", "sides_entered", "sides_entered_left_out",
-		"voice", "gini", "median_days", "median_delay", "with_date", "median_power", "with_power", "without_power",
-		"days_to_admission", "admitted", "days_to_admission_others", "admitted_others"),
+	protocmp.IgnoreFields(&apiv1.Basis{}, "users", "users_incomplete"),
 }
 
 func compareResponses(t *testing.T, one, three regionServer, period *apiv1.EvidencePeriod, exchanges []exchange) {
@@ -301,7 +289,6 @@ func compareResponses(t *testing.T, one, three regionServer, period *apiv1.Evide
 				for _, headline := range list.Headlines {
 					paths.WithholdSmall(headline.Path, disclosure.People)
 				}
-				list.Path.Users, list.Path.Others, list.Path.DepartmentsWithoutSides = nil, nil, 0
 			}
 			return response
 		}
@@ -363,10 +350,7 @@ func compareTables(t *testing.T, one, three regionServer, query string) {
 }
 
 // tablesOfSingleRows are about single decisions, items, events or people, which stay on their own server.
-var tablesOfSingleRows = []string{"roles", "decisions", "events", "findings", "votes", "proposals", "people"}
-
-// withheldDecisions matches the second column of spread.csv, which a signed file does not have.
-var withheldDecisions = regexp.MustCompile(`(?m)^([^,]+),\d*,`)
+var tablesOfSingleRows = []string{"roles", "decisions", "events", "findings", "votes", "people"}
 
 func compareExports(t *testing.T, one, three regionServer, query string) {
 	t.Helper()
@@ -387,15 +371,9 @@ func compareExports(t *testing.T, one, three regionServer, query string) {
 
 		read := func(dir string) []string {
 			content := groupPattern.ReplaceAllString(string(ReadFile(t, filepath.Join(dir, table.Name()))), "")
-			if table.Name() == "spread.csv" {
-				content = withheldDecisions.ReplaceAllString(content, "$1,,")
-			}
 			return strings.Split(content, "\n")
 		}
 		want, got := read(wantDir), read(gotDir)
-		if table.Name() == "path.csv" {
-			want = slices.DeleteFunc(want, func(row string) bool { return !strings.Contains(row, ",all,") && !slices.Contains(got, row) })
-		}
 		if d := cmp.Diff(want, got); d != "" {
 			t.Errorf("%s%s (-one server +three):\n%s", table.Name(), query, d)
 		}

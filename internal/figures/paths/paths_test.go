@@ -4,35 +4,38 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/testing/protocmp"
 
 	"tavolo/internal/figures/paths"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-func steps(raised, lost uint32) []*apiv1.PathStep {
-	return []*apiv1.PathStep{{Code: "raised", Reached: raised}, {Code: "discussed", Reached: raised - lost, Lost: lost}}
+func steps(raised uint32) []*apiv1.PathStep {
+	return []*apiv1.PathStep{{Code: "raised", Reached: raised}, {Code: "discussed", Lost: raised}}
 }
 
 func TestWithheldSidesStillCountAmongAllItems(t *testing.T) {
 	t.Parallel()
 
-	large := &apiv1.Path{
-		All: steps(12, 3), Users: steps(5, 2), Others: steps(7, 1),
-		Months: []*apiv1.PathMonth{{Month: "2025-02", Meetings: 1}},
-	}
-	small := &apiv1.Path{
-		All: steps(10, 4), Users: steps(4, 4), Others: steps(6, 0),
-		Months: []*apiv1.PathMonth{{Month: "2025-01"}, {Month: "2025-02", Meetings: 2}},
-	}
-	paths.WithholdSmall(large, 5)
-	paths.WithholdSmall(small, 5)
+	for name, test := range map[string]struct {
+		users, others uint32
+		isWithheld    bool
+	}{
+		"five of each side":     {5, 5, false},
+		"four of service users": {4, 6, true},
+		"four of the others":    {6, 4, true},
+		"none of service users": {0, 10, false},
+	} {
+		got := &apiv1.Path{All: steps(10), Users: steps(test.users), Others: steps(test.others)}
+		want := proto.CloneOf(got)
+		if test.isWithheld {
+			want.Users, want.Others = nil, nil
+		}
 
-	want := &apiv1.Path{
-		All: steps(22, 7), Users: steps(5, 2), Others: steps(7, 1), DepartmentsWithoutSides: 1,
-		Months: []*apiv1.PathMonth{{Month: "2025-01"}, {Month: "2025-02", Meetings: 3}},
-	}
-	if diff := cmp.Diff(want, paths.Sum(large, nil, small), protocmp.Transform()); diff != "" {
-		t.Errorf("Sum (-want +got):\n%s", diff)
+		paths.WithholdSmall(got, 5)
+		if diff := cmp.Diff(want, got, protocmp.Transform()); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", name, diff)
+		}
 	}
 }

@@ -56,8 +56,6 @@ type Excerpt struct {
 	Quarters []*apiv1.SignedQuarter
 	// Year is nil unless the period is one calendar year or the whole record.
 	Year *apiv1.SignedYear
-	// Trend covers the whole record.
-	Trend []*apiv1.TrendPoint
 }
 
 // Excerpt returns the figures from from up to but excluding to, either of which may be zero. It has no quarters if the
@@ -85,7 +83,6 @@ func (d *Department) Excerpt(who string, from, to time.Time) (excerpt Excerpt, o
 		}
 	}
 
-	excerpt.Trend = view.Trend
 	if year, ok := yearOf(view.Quarters, excerpt.Quarters, from); ok {
 		if i := slices.IndexFunc(view.Years, func(y *apiv1.SignedYear) bool { return y.Year == year }); i >= 0 {
 			excerpt.Year = view.Years[i]
@@ -95,7 +92,7 @@ func (d *Department) Excerpt(who string, from, to time.Time) (excerpt Excerpt, o
 }
 
 // yearOf returns the calendar year whose quarters are exactly the selected ones, or 0 if they are the whole record. A
-// record within one year is both, and the two differ in the months that their paths list, so from decides.
+// record within one year is both, so from decides.
 func yearOf(all, selected []*apiv1.SignedQuarter, from time.Time) (year uint32, ok bool) {
 	if len(selected) == 0 {
 		return 0, false

@@ -66,11 +66,8 @@ func TestAbsentPeopleHaveNoShareOfSpeakingTime(t *testing.T) {
 	e.must(markedAbsent("p2"))
 	e.must(speaksAMinute("p1"), speaksAMinute("u1"), agreement(groupDecides))
 
-	voice := e.reading().Voice(evidence.Strict, time.Time{}, time.Time{})
-	inMeeting, _ := voice.Ratio()
-	inDecision := e.roleCase(d1).Strength(role.Party{Who: "u1", Members: []string{"u1"}}).Voice
-	if d := cmp.Diff([]float64{1, 1, 0}, []float64{inMeeting, inDecision, voice.Gini}); d != "" {
-		t.Errorf("two equal speakers: the ratios in the meeting and the decision, and Gini (-want +got):\n%s", d)
+	if got := e.roleCase(d1).Strength(role.Party{Who: "u1", Members: []string{"u1"}}).Voice; got != 1 {
+		t.Errorf("the voice of one of two equal speakers = %v, want 1", got)
 	}
 }
 

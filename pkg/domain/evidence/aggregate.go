@@ -7,8 +7,7 @@ import (
 	"tavolo/pkg/domain/role"
 )
 
-// This file summarizes the roles in many decisions as a median role (see package role), with the details that
-// docs/rules/earlier-figures.md requires to be shown with it.
+// This file summarizes the roles in many decisions as counts and a median role (see package role).
 
 // Aggregate is a statistical summary of the roles (none, consultative or decisive) that one person or group had in many
 // decisions. It holds the median role and the counts behind it. The name is unrelated to event sourcing.
@@ -23,16 +22,14 @@ type Aggregate struct {
 	Decisions []string
 	// Reasons counts the usable decisions of this summary by why the person or group had their role.
 	Reasons map[role.Reason]int
-	// Unjudged counts the departments that this summary skips for having too few decisions. OverDepartments sets it.
-	Unjudged int
 	// TooFew is true if there are too few usable decisions for a median. The role is then Other.
 	TooFew bool
 }
 
 // Summarize computes the median of the roles (none < consultative < decisive) that one person or group had in many
-// decisions. Each line gives their role in one decision. key labels the result. The median needs at least minIncluded
-// usable decisions; 0 selects the default.
-func Summarize(key string, lines []Line, minIncluded int) Aggregate {
+// decisions. Each line gives their role in one decision. key labels the result. One usable decision is enough
+// for a median.
+func Summarize(key string, lines []Line) Aggregate {
 	weighted := make([]role.Weighted, len(lines))
 	ids := make([]string, len(lines))
 	reasons := map[role.Reason]int{}
@@ -40,15 +37,13 @@ func Summarize(key string, lines []Line, minIncluded int) Aggregate {
 		if isUsable := !line.Reason.Excludes(); isUsable {
 			reasons[line.Reason]++
 		}
-		weighted[i] = role.Weighted{Role: line.Role, Reason: line.Reason, Weight: line.Weight}
+		weighted[i] = role.Weighted{Role: line.Role, Reason: line.Reason}
 		ids[i] = line.Workspace + "/" + line.Decision
 	}
 
 	slices.Sort(ids)
-	if minIncluded <= 0 {
-		minIncluded = role.LeastIncluded
-	}
 
+	const minIncluded = 1
 	medianSummary := role.Median(weighted, minIncluded)
 	return Aggregate{
 		Key: key, Summary: medianSummary, TooFew: medianSummary.Included < minIncluded,
@@ -94,10 +89,8 @@ func (a *Aggregate) Total() int {
 // Level is the unit by which decisions are grouped before their roles are summarized.
 type Level string
 
-// The levels within one workspace. Across workspaces, each department counts once with its median role (see table3.go),
-// so that a large department does not outweigh a small one.
+// The levels within one workspace.
 const (
-	ByPerson     Level = "who" // groups by whose role it is: a participant's or a stakeholder group's
 	ByDecision   Level = "decision"
 	BySession    Level = "session"
 	ByInitiative Level = "initiative"
@@ -106,10 +99,9 @@ const (
 )
 
 // SummarizeBy summarizes roles per session, department or other level. Each Line gives someone's role in one decision.
-// A summary reports a median role only if it includes at least minDecisions decisions; see Summarize.
 //
 // The results are sorted by key. Each key starts with the workspace, because ids are unique only within a workspace.
-func SummarizeBy(level Level, lines []Line, minDecisions int) []Aggregate {
+func SummarizeBy(level Level, lines []Line) []Aggregate {
 	linesByKey := map[string][]Line{}
 	for _, l := range lines {
 		groupingKey := l.key(level)
@@ -118,7 +110,7 @@ func SummarizeBy(level Level, lines []Line, minDecisions int) []Aggregate {
 
 	aggregates := make([]Aggregate, len(linesByKey))
 	for i, groupingKey := range slices.Sorted(maps.Keys(linesByKey)) {
-		aggregates[i] = Summarize(groupingKey, linesByKey[groupingKey], minDecisions)
+		aggregates[i] = Summarize(groupingKey, linesByKey[groupingKey])
 	}
 
 	return aggregates
@@ -134,29 +126,7 @@ func (l *Line) key(level Level) string {
 		return l.Workspace + "/" + l.Initiative
 	case ByQuarter:
 		return l.Workspace + "/" + Quarter(l.ClosedAt)
-	case ByPerson:
-		return l.Workspace + "/" + l.Who
 	default:
 		return l.Workspace
 	}
-}
-
-// OverDepartments combines the statistical summaries of several departments. The overall role is the median of their
-// median roles, with equal weights. It skips and counts departments with too few decisions. key labels the result.
-func OverDepartments(key string, departments []Aggregate) (overall Aggregate, skipped int) {
-	var weighted []role.Weighted
-	for _, d := range departments {
-		if d.TooFew {
-			skipped++
-			continue
-		}
-		weighted = append(weighted, role.Weighted{Role: d.Role})
-		overall.Decisions = append(overall.Decisions, d.Decisions...)
-	}
-
-	const minDepartments = 1
-	overall.Key, overall.Unjudged = key, skipped
-	overall.Summary = role.Median(weighted, minDepartments)
-	overall.TooFew = len(weighted) < minDepartments
-	return overall, skipped
 }

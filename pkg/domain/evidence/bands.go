@@ -115,12 +115,6 @@ func (facts *Reading) winAndAbstentionRates(
 	return rates, withheld
 }
 
-// Bands returns the coarse ratings (low, middle or high) that evaluators see instead of exact win or abstention rates.
-// Each rating covers a span of time. The result is empty unless the facts were redacted by ForEvaluators.
-func (facts *Reading) Bands(whoCountsAsUser string, measure Measure) []BallotSpan {
-	return filter(facts.coarseRatings.get(whoCountsAsUser), func(s *BallotSpan) bool { return s.Measure == measure })
-}
-
 // ballotTotals holds the service users' win and abstention rates in one or more calendar quarters. Its three counters
 // are used to check whether publishing the rates is safe. The check leaks nothing, because evaluators can compute the
 // counters from the published totals.
@@ -146,6 +140,10 @@ func (q *ballotTotals) add(other ballotTotals) {
 // the totals allow for such abstentions in at least 5 + 2 votes, so that no one can tell which 5 they were.
 const abstentionPrivacyMargin = 2
 
+// minDisputedVotes is the number of votes in which service users and professionals must have disagreed. With fewer, the
+// users' win rate would mostly reflect chance.
+const minDisputedVotes = 5
+
 // ratingRule says how to rate a statistic on ballots for evaluators, who see only low, middle or high.
 type ratingRule struct {
 	measure Measure
@@ -157,8 +155,8 @@ var ratingRules = []ratingRule{
 	{VotesWon, func(q ballotTotals) (Band, bool) {
 		// Enough votes must hide which side service users took, even without the quarter that has the most of them.
 		secretVotesInOtherQuarters := q.secretSideVotes - q.maxSecretSideVotes
-		isSafeToPublish := secretVotesInOtherQuarters >= LeastDivergent
-		if q.winRate.Whole < LeastDivergent {
+		isSafeToPublish := secretVotesInOtherQuarters >= minDisputedVotes
+		if q.winRate.Whole < minDisputedVotes {
 			return "", isSafeToPublish
 		}
 		return rateWins(q.winRate), isSafeToPublish

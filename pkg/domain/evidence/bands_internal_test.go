@@ -139,27 +139,28 @@ func TestOnlyFacilitatorsLearnWhichVotesWereLost(t *testing.T) {
 func TestEvaluatorsCopyHasNoTraceOfABallot(t *testing.T) {
 	t.Parallel()
 
-	for _, tookUpSuggestion := range []bool{false, true} {
-		kept := userInfluence{
-			role: role.Decisive, power: 0.5, traits: UsersCouldVote, castNonSecretBallot: true, adoptedUserSuggestion: tookUpSuggestion,
-		}
-		known, want := kept, kept
-		known.gotPreferredOutcome, known.professionalsDisagreed, known.pivotal, known.ballotsToFlip = "no", true, role.IsPivotal, 1
-		known.abstained, known.promptedAmendment = true, true
-		want.isRedacted, want.promptedAmendment = true, tookUpSuggestion
+	kept := userInfluence{role: role.Decisive, power: 0.5, traits: UsersCouldVote, castNonSecretBallot: true}
+	known, want := kept, kept
+	known.gotPreferredOutcome, known.professionalsDisagreed, known.abstained = "no", true, true
+	want.isRedacted = true
 
-		facts, fields := votesOfAQuarter(times(1, known)), cmp.AllowUnexported(userInfluence{})
-		got := facts.ForEvaluators(time.Time{}, time.Time{}, nthQuarter(4))
-		if d := cmp.Diff(perUserDefinition[userInfluence]{want, want}, got.decisions[0].userInfluence, fields); d != "" {
-			t.Errorf("the copy (-want +got):\n%s", d)
-		}
-		if d := cmp.Diff(known, facts.decisions[0].userInfluence[0], fields); d != "" {
-			t.Errorf("the original has changed (-before +after):\n%s", d)
-		}
-		if !got.PeriodData(Strict, time.Time{}, time.Time{}, nthQuarter(4)).BallotsWithheld {
-			t.Error("the period does not say that ballots are withheld")
-		}
+	facts, fields := votesOfAQuarter(times(1, known)), cmp.AllowUnexported(userInfluence{})
+	got := facts.ForEvaluators(time.Time{}, time.Time{}, nthQuarter(4))
+	if d := cmp.Diff(perUserDefinition[userInfluence]{want, want}, got.decisions[0].userInfluence, fields); d != "" {
+		t.Errorf("the copy (-want +got):\n%s", d)
 	}
+	if d := cmp.Diff(known, facts.decisions[0].userInfluence[0], fields); d != "" {
+		t.Errorf("the original has changed (-before +after):\n%s", d)
+	}
+	if !got.PeriodData(Strict, time.Time{}, time.Time{}, nthQuarter(4)).BallotsWithheld {
+		t.Error("the period does not say that ballots are withheld")
+	}
+}
+
+// evaluatorsRates returns what evaluators read of one measure from a day on: the bands, and then the exact numbers.
+func (facts *Reading) evaluatorsRates(measure Measure, from, asOf time.Time) []BallotSpan {
+	rates := facts.ForEvaluators(from, time.Time{}, asOf).PeriodData(Strict, from, time.Time{}, asOf).Ballots
+	return filter(rates, func(s *BallotSpan) bool { return s.Measure == measure })
 }
 
 func TestPeriodInUTCAddsNoDecision(t *testing.T) {
@@ -171,8 +172,8 @@ func TestPeriodInUTCAddsNoDecision(t *testing.T) {
 	facts.decisions[0].closedAt = nthQuarter(0).Add(time.Minute)
 
 	from := time.Date(2020, time.January, 1, 0, 0, 0, 0, time.UTC)
-	if got := facts.ForEvaluators(from, time.Time{}, nthQuarter(1)).Success(Strict, from, time.Time{}).All; got != (Share{}) {
-		t.Errorf("success = %+v, want none: the whole quarter's differs from it by one vote", got)
+	if got := facts.evaluatorsRates(VotesWon, from, nthQuarter(1)); len(got) > 0 {
+		t.Errorf("win rates = %+v, want none: the whole quarter's differs from it by one vote", got)
 	}
 }
 
@@ -198,13 +199,13 @@ func TestBandCountsOnlyWhatNoOtherFigureTells(t *testing.T) {
 	for _, quarter := range []int{1, 1, 2, 2, 3} {
 		facts.addVote(quarter, lostVote)
 	}
-	if got := facts.ForEvaluators(time.Time{}, time.Time{}, nthQuarter(4)).Bands(Strict, VotesWon); len(got) > 0 {
-		t.Errorf("bands = %+v, want none", got)
+	if got := facts.evaluatorsRates(VotesWon, time.Time{}, nthQuarter(4)); len(got) != 1 || got[0].Share != (Share{3, 6}) {
+		t.Errorf("win rates = %+v, want only the first quarter's 3 of 6", got)
 	}
 
 	// Hidden totals seem to rule out that two users abstained, so a high band would reveal that these votes were different.
 	facts = votesOfAQuarter(times(5, userInfluence{castNonSecretBallot: true, abstained: true}))
-	if got := facts.ForEvaluators(time.Time{}, time.Time{}, nthQuarter(4)).Bands(Strict, AllAbstained); len(got) != 1 || got[0].Band != BandLow {
+	if got := facts.evaluatorsRates(AllAbstained, time.Time{}, nthQuarter(4)); len(got) != 1 || got[0].Band != BandLow {
 		t.Errorf("bands = %+v, want a low one", got)
 	}
 }
@@ -214,9 +215,9 @@ func TestUsersTieIsNoLostVote(t *testing.T) {
 
 	won, tied := lostVote, lostVote
 	won.gotPreferredOutcome, tied.gotPreferredOutcome, tied.professionalsDisagreed = "yes", "", false
-	facts := votesOfAQuarter(times(5, won), times(1, tied)).ForEvaluators(time.Time{}, time.Time{}, nthQuarter(1))
-	if got := facts.Success(Strict, time.Time{}, time.Time{}).All; got != (Share{}) {
-		t.Errorf("success = %+v, want none: it would tell that they won each of these votes", got)
+	facts := votesOfAQuarter(times(5, won), times(1, tied))
+	if got := facts.evaluatorsRates(VotesWon, time.Time{}, nthQuarter(1)); len(got) > 0 {
+		t.Errorf("win rates = %+v, want none: it would tell that they won each of these votes", got)
 	}
 }
 

@@ -11,8 +11,8 @@ import (
 
 const monthsPerQuarter = 3
 
-// MaxZoneOffset is how long before midnight in UTC an Italian day ends, at most. The periods of earlier citations, and
-// those of many programs, begin and end at midnight in UTC, and so reach this far into an Italian month.
+// MaxZoneOffset is how long before midnight in UTC an Italian day ends, at most. The periods of many programs
+// begin and end at midnight in UTC, and so reach this far into an Italian month.
 const MaxZoneOffset = 2 * time.Hour
 
 // MonthStart returns the start of the month that contains at.
@@ -34,17 +34,6 @@ func yearStart(at time.Time) time.Time {
 func Quarter(at time.Time) string {
 	start := quarterStart(at)
 	return fmt.Sprintf("%d-Q%d", start.Year(), (start.Month()-time.January)/monthsPerQuarter+1)
-}
-
-// ParseQuarter returns the start of a quarter that Quarter has named.
-func ParseQuarter(key string) (time.Time, error) {
-	var year, number int
-	_, err := fmt.Sscanf(key, "%d-Q%d", &year, &number)
-	start := time.Date(year, time.Month(number*monthsPerQuarter-2), 1, 0, 0, 0, 0, italy.Zone)
-	if err != nil || Quarter(start) != key {
-		return time.Time{}, fmt.Errorf("parse quarter %q: want a form such as 2026-Q1", key)
-	}
-	return start, nil
 }
 
 // LastMonth returns the start of the last month of a period that ends before to. A period that ends at midnight in UTC

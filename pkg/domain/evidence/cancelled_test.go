@@ -12,6 +12,7 @@ import (
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/evidence/evidencetest"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -28,9 +29,9 @@ func TestACancelledVoteIsAFindingAndInNoFigure(t *testing.T) {
 		d.Evolve(decider.Fact{Seq: uint64(i + 1), Event: fact})
 	}
 
-	r := evidence.NewRecord("dsm", decidertest.Now.AddDate(0, 1, 0), []*aggregate.Aggregate{d})
-	if len(r.Decisions) != 0 || len(r.Lines()) != 0 {
-		t.Errorf("got %d decisions and %d roles, want none", len(r.Decisions), len(r.Lines()))
+	r := evidencetest.NewRecord("dsm", decidertest.Now.AddDate(0, 1, 0), []*aggregate.Aggregate{d})
+	if len(r.Decisions) != 0 {
+		t.Errorf("got %d decisions, want none", len(r.Decisions))
 	}
 
 	stored, err := evidence.ReadPart(evidence.OfUndecided(d).Append(nil))
@@ -71,7 +72,7 @@ func TestAVoteThatIsStruckIsAFinding(t *testing.T) {
 			d.Evolve(decider.Fact{Seq: uint64(i + 1), Actor: &eventv1.Actor{Capacity: c.by}, Event: decidertest.At(decidertest.Now, fact)})
 		}
 
-		r := evidence.NewRecord("dsm", decidertest.Now.AddDate(0, 1, 0), []*aggregate.Aggregate{d})
+		r := evidencetest.NewRecord("dsm", decidertest.Now.AddDate(0, 1, 0), []*aggregate.Aggregate{d})
 		var got []uint64
 		for _, f := range r.Findings(nil, decidertest.Now.AddDate(0, 0, -1), decidertest.Now.AddDate(0, 0, 1)) {
 			if f.Code == evidence.VoteCancelled {
@@ -106,7 +107,7 @@ func TestFindings_ReportVotesClosedEarly(t *testing.T) {
 			d.Evolve(decider.Fact{Seq: uint64(i + 1), Event: fact})
 		}
 
-		r := evidence.NewRecord("dsm", closes.AddDate(0, 1, 0), []*aggregate.Aggregate{d})
+		r := evidencetest.NewRecord("dsm", closes.AddDate(0, 1, 0), []*aggregate.Aggregate{d})
 		found := 0
 		for _, f := range r.Reading(nil).Findings(decidertest.Now.AddDate(0, 0, -1), closes.AddDate(0, 0, 1), r.AsOf) {
 			if f.Code == evidence.ClosedEarly {

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/google/go-cmp/cmp/cmpopts"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/evidence"
@@ -23,7 +22,6 @@ const (
 	table      = "u1 u2 u3 p1 p2 p3 p4 p5 p6 dir"
 	allAgree   = "u1:for u2:for u3:for p1:for p2:for p3:for p4:for p5:for p6:for"
 	usersLose  = "u1:against u2:against u3:against p1:for p2:for p3:for p4:for p5:for p6:for"
-	staffAlone = "u1:informed u2:informed u3:informed p1:for p2:for p3:for"
 	carriedOut = "acts: [{kind: implemented}]"
 )
 
@@ -58,15 +56,11 @@ func (w *testWorkspace) reportUnlogged() {
 	w.executeAt("2026-04-01", commandv1.NewCommand(report))
 }
 
-// firstPage lists what the first page of a report says beside the role: cautions, a clear direction and findings.
+// firstPage lists what the first page of a report says beside the counts: cautions and findings.
 func firstPage(r *evidence.Reading) (lines []string) {
 	rows := r.PeriodData(evidence.Strict, anyTime, anyTime, endOfYear)
-	for _, c := range evidence.Cautions(rows, rows.Checks()) {
-		lines = append(lines, strings.Join(strings.Fields(fmt.Sprintf("%s %s %d/%d", c.Code, c.Subject, c.Share.Part, c.Share.Whole)), " "))
-	}
-
-	if direction := evidence.DirectionOf(rows); direction.Code == "better" || direction.Code == "worse" {
-		lines = append(lines, "direction "+direction.Code)
+	for _, c := range evidence.Cautions(rows) {
+		lines = append(lines, fmt.Sprintf("%s %d/%d", c.Code, c.Share.Part, c.Share.Whole))
 	}
 
 	for _, f := range r.Findings(anyTime, anyTime, endOfYear) {
@@ -78,8 +72,7 @@ func firstPage(r *evidence.Reading) (lines []string) {
 	return lines
 }
 
-// These ten were invented before the cautions were designed.
-func TestTenFurtherSituations(t *testing.T) {
+func TestCautionsAndFindingsOfAYear(t *testing.T) {
 	t.Parallel()
 
 	flawless := func(id string, _ int) string { return adopted(id, allAgree) }
@@ -87,14 +80,6 @@ func TestTenFurtherSituations(t *testing.T) {
 		build func(w *testWorkspace)
 		want  []string
 	}{
-		"proposals of users wait for ever": {func(w *testWorkspace) {
-			w.monthly(6, flawless)
-			for n := range 6 {
-				propose := &commandv1.ProposeItem{Workspace: "dsm", Item: fmt.Sprint("csm:x", n), ProposedBy: "u1"}
-				w.executeAt("2026-02-01", commandv1.NewCommand(propose))
-			}
-		}, []string{"proposals_failed 6/6", "not_discussed 6/6"}},
-
 		"the whole year is decided in one meeting": {func(w *testWorkspace) {
 			var items []string
 			for n := range 12 {
@@ -111,24 +96,14 @@ func TestTenFurtherSituations(t *testing.T) {
 				}
 			}
 			w.monthly(3, flawless)
-		}, []string{"frequent_finding entered_by_staff 9/9", "finding entered_by_staff"}},
-
-		"users lose their vote in the second half of the year": {func(w *testWorkspace) {
-			w.monthly(11, func(id string, n int) string {
-				return adopted(id, map[bool]string{true: allAgree, false: staffAlone}[n < 18])
-			})
-		}, []string{"fragile later_half 0/15", "direction worse"}},
-
-		"professionals propose every item": {func(w *testWorkspace) {
-			w.monthly(6, func(id string, n int) string { return withKeys(flawless(id, n), "proposed_by: p1") })
-		}, []string{"few_proposals 0/18"}},
+		}, []string{"finding entered_by_staff"}},
 
 		"no user comes twice": {func(w *testWorkspace) {
 			for m := range 6 {
 				replace := strings.NewReplacer("u1", fmt.Sprint("u1", m), "u2", fmt.Sprint("u2", m), "u3", fmt.Sprint("u3", m)).Replace
 				w.importMinutes(meeting(fmt.Sprintf("2026-%02d-05", m+1), "meeting", replace(table), replace(flawless(fmt.Sprint("i", m), m))))
 			}
-		}, []string{"new_users 5/5", "finding people_added"}},
+		}, []string{"finding people_added"}},
 
 		"votes are repeated until the result changes": {func(w *testWorkspace) {
 			rejected := strings.ReplaceAll(allAgree, ":for", ":against")
@@ -139,19 +114,13 @@ func TestTenFurtherSituations(t *testing.T) {
 				}
 				return adopted(id, allAgree)
 			})
-		}, []string{"frequent_finding rerun 6/12", "finding rerun"}},
+		}, []string{"finding rerun"}},
 
 		"advice of users is never answered": {func(w *testWorkspace) {
 			w.monthly(6, func(id string, n int) string {
 				return withKeys(flawless(id, n), "contributions: [{by: u1, kind: advice}]")
 			})
-		}, []string{"unanswered 18/18", "finding advice_unanswered"}},
-
-		"users never speak": {func(w *testWorkspace) {
-			w.monthly(6, func(id string, n int) string {
-				return withKeys(flawless(id, n), "contributions: [{by: p1, kind: statement, seconds: 600}]")
-			})
-		}, []string{"few_turns 0/18"}},
+		}, []string{"finding advice_unanswered"}},
 
 		"the real decisions are taken elsewhere": {func(w *testWorkspace) {
 			w.monthly(3, flawless)
@@ -184,15 +153,13 @@ func TestOriginFilterKeepsRefusedProposals(t *testing.T) {
 		w.importMinutes(meeting(date, "meeting", table, staffItem("a"), staffItem("b")) + refused)
 	}
 
-	for heldHere, want := range map[bool][]string{false: {"proposals_failed 7/7", "not_discussed 7/7"}, true: nil} {
-		got := slices.DeleteFunc(firstPage(w.reading().FilterByOrigin(heldHere)), isFinding)
-		if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {
-			t.Errorf("cautions with heldHere = %v (-want +got):\n%s", heldHere, diff)
+	for heldHere, want := range map[bool]string{false: "7 0-7 0 0 0 0", true: "0 0 0 0 0 0"} {
+		data := w.reading().FilterByOrigin(heldHere).PeriodData(evidence.Strict, anyTime, anyTime, endOfYear)
+		if got := describeFunnel(data.Path.Users); got != want {
+			t.Errorf("users' path with heldHere = %v: %q, want %q", heldHere, got, want)
 		}
 	}
 }
-
-func isFinding(line string) bool { return strings.HasPrefix(line, "finding ") }
 
 func TestLateSecretVotesMustSayWhoVoted(t *testing.T) {
 	t.Parallel()
@@ -247,81 +214,25 @@ func TestChanceCausesNoCaution(t *testing.T) {
 		return func(v *evidence.Vote) { v.Traits, v.Role, v.Reason = evidence.WasDecidedAlone, r, reason }
 	}
 	unasked, advised := alone(role.None, role.InformedOnly), alone(role.Consultative, role.AdviceAdopted)
-	vetoed := func(v *evidence.Vote) { v.Traits = evidence.WasVetoed }
-	notDone := func(v *evidence.Vote) { v.Effect = evidence.EffectNotDone }
-	weakPlanning := func(v *evidence.Vote) { v.Matter, v.Role = eventv1.Matter_MATTER_PLANS, role.Consultative }
-
-	proposals := func(users, others evidence.Share) evidence.PeriodData {
-		rows := flawlessRows(9, 0, nil)
-		for byUser, failed := range map[bool]evidence.Share{true: users, false: others} {
-			for n := range failed.Whole {
-				result := map[bool]evidence.ProposalResult{true: evidence.ProposalFailed, false: evidence.ProposalPassed}[n < failed.Part]
-				rows.Proposals = append(rows.Proposals, evidence.Proposal{ByUser: byUser, Result: result})
-			}
-		}
-		return rows
-	}
-	of := func(part, whole int) evidence.Share { return evidence.Share{Part: part, Whole: whole} }
+	withoutRule := func(v *evidence.Vote) { v.Reason = role.NoRule }
 
 	for name, c := range map[string]struct {
 		rows evidence.PeriodData
 		want evidence.CautionCode
 	}{
-		"the director decides 3 of 12":                {flawlessRows(12, 3, unasked), evidence.DecidedAlone},
-		"the director decides 3 of 15":                {flawlessRows(15, 3, unasked), ""},
-		"the director follows advice in 3 of 12":      {flawlessRows(12, 3, advised), ""},
-		"the director follows advice in 8 of 24":      {flawlessRows(24, 8, advised), evidence.DecidedAlone},
-		"2 of 6 are vetoed":                           {flawlessRows(6, 2, vetoed), ""},
-		"5 of 15 are vetoed":                          {flawlessRows(15, 5, vetoed), evidence.Vetoed},
-		"3 of 5 are not done":                         {flawlessRows(5, 3, notDone), ""},
-		"5 of 5 are not done":                         {flawlessRows(5, 5, notDone), evidence.MostlyNotDone},
-		"3 of 6 are on planning, and consultative":    {flawlessRows(6, 3, weakPlanning), ""},
-		"3 of 12 are on planning, and consultative":   {flawlessRows(12, 3, weakPlanning), evidence.Fragile},
-		"8 of 10 proposals fail, of others' 4 of 10":  {proposals(of(8, 10), of(4, 10)), ""},
-		"8 of 10 proposals fail, of others' 2 of 20":  {proposals(of(8, 10), of(2, 20)), evidence.ProposalsFailed},
-		"4 of 5 proposals fail, and others have none": {proposals(of(4, 5), of(0, 0)), ""},
-		"all proposals fail":                          {proposals(of(9, 9), of(9, 9)), evidence.ProposalsFailed},
+		"the director decides 3 of 12":           {flawlessRows(12, 3, unasked), evidence.DecidedAlone},
+		"the director decides 3 of 15":           {flawlessRows(15, 3, unasked), ""},
+		"the director follows advice in 3 of 12": {flawlessRows(12, 3, advised), ""},
+		"the director follows advice in 8 of 24": {flawlessRows(24, 8, advised), evidence.DecidedAlone},
+		"5 of 15 have no rule":                   {flawlessRows(15, 5, withoutRule), ""},
+		"7 of 15 have no rule":                   {flawlessRows(15, 7, withoutRule), evidence.LeftOut},
 	} {
 		var got evidence.CautionCode
-		for _, caution := range evidence.Cautions(c.rows, c.rows.Checks()) {
+		for _, caution := range evidence.Cautions(c.rows) {
 			got += caution.Code
 		}
 		if got != c.want {
 			t.Errorf("%s: cautions = %q, want %q", name, got, c.want)
-		}
-	}
-}
-
-func TestMarksOfUsersRevealTrivialVotes(t *testing.T) {
-	t.Parallel()
-
-	for name, c := range map[string]struct {
-		by, on    string
-		marked    int
-		takenBack bool
-		want      []string
-	}{
-		"a user marks the three large decisions": {"u1", "2026-01-01", 3, false, []string{"fragile important 0/3"}},
-		"a professional marks them":              {"p1", "2026-01-01", 3, false, nil},
-		"a user marks them after their votes":    {"u1", "2026-10-01", 3, false, nil},
-		"a user marks two":                       {"u1", "2026-01-01", 2, false, nil},
-		"a user takes the marks back":            {"u1", "2026-01-01", 3, true, nil},
-	} {
-		w := newTestWorkspace(t)
-		w.monthly(4, func(id string, n int) string {
-			return adopted(id, map[bool]string{true: staffAlone, false: allAgree}[n%4 == 0])
-		})
-		for n := range c.marked {
-			mark := func(important bool) *commandv1.Command {
-				item := fmt.Sprint("csm:i", 4*n)
-				return commandv1.NewCommand(&commandv1.MarkItem{Workspace: "dsm", Item: item, Participant: c.by, Important: important})
-			}
-			w.executeAt(c.on, mark(true))
-			w.executeAt("2026-01-02", mark(!c.takenBack))
-		}
-
-		if diff := cmp.Diff(c.want, firstPage(w.reading())); diff != "" {
-			t.Errorf("%s: first page (-want +got):\n%s", name, diff)
 		}
 	}
 }
@@ -349,8 +260,10 @@ func TestEvaluatorsReadBandsOfLongSpans(t *testing.T) {
 		if diff := cmp.Diff(c.want, firstPage(reading)); diff != "" {
 			t.Errorf("%s: first page (-want +got):\n%s", name, diff)
 		}
-		if success := reading.Success(evidence.Strict, anyTime, anyTime); !success.Withheld || success.All.Whole > 0 {
-			t.Errorf("%s: Success = %+v, want it withheld", name, success)
+		for _, rate := range reading.PeriodData(evidence.Strict, c.from, anyTime, endOfYear).Ballots {
+			if rate.Share.Whole > 0 {
+				t.Errorf("%s: got %+v, want its numbers withheld", name, rate)
+			}
 		}
 	}
 }
@@ -365,7 +278,7 @@ func TestBandsDetermineNoVote(t *testing.T) {
 		w.monthly(6, func(id string, n int) string {
 			return adopted(id, map[bool]string{true: usersWin, false: usersLose}[isExchanged(n)])
 		})
-		return w.reading().ForEvaluators(anyTime, anyTime, endOfYear).Bands(evidence.Strict, evidence.VotesWon)
+		return w.evaluatorsRates(evidence.VotesWon, anyTime, anyTime, endOfYear)
 	}
 
 	want := bands(func(int) bool { return false })

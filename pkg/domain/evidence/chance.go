@@ -2,11 +2,11 @@ package evidence
 
 import "math"
 
-// This file has the exact significance tests that keep random variation from raising a caution (docs/rules/figures.md,
+// This file has the exact significance test that keeps random variation from raising a caution (docs/rules/figures.md,
 // "Cautions"). Approximations such as Wilson's raise too many false alarms with the five or ten cases of a small
 // department.
 
-// significanceLevel is the one-sided significance level of the tests, which corresponds to a two-sided 95% interval.
+// significanceLevel is the one-sided significance level of the test, which corresponds to a two-sided 95% interval.
 // The small margin makes an exact tie count as not significant, regardless of rounding.
 const significanceLevel = 0.025 - 1e-9
 
@@ -18,19 +18,6 @@ func (s Share) exceeds(baselineRate float64) bool {
 		// The binomial probability of exactly k matching cases, in logarithms to avoid overflow.
 		logProbability := logChoose(s.Whole, k) + float64(k)*math.Log(baselineRate) +
 			float64(s.Whole-k)*math.Log1p(-baselineRate)
-		pValue += math.Exp(logProbability)
-	}
-	return pValue < significanceLevel
-}
-
-// fallsShortOf reports whether s is significantly lower than the share in the whole population, by a one-sided Fisher's
-// exact test. population must include the cases of s.
-func (s Share) fallsShortOf(population Share) bool {
-	pValue, nonMatching := 0.0, population.Whole-population.Part
-	for k := max(0, s.Whole-nonMatching); k <= s.Part; k++ {
-		// The hypergeometric probability of exactly k matches in the sample.
-		logProbability := logChoose(population.Part, k) + logChoose(nonMatching, s.Whole-k) -
-			logChoose(population.Whole, s.Whole)
 		pValue += math.Exp(logProbability)
 	}
 	return pValue < significanceLevel

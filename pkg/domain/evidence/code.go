@@ -8,7 +8,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/decider"
-	"tavolo/pkg/domain/item"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -69,7 +68,7 @@ func (c *codec) readOrWriteDecision(d *decisionFacts) {
 	readOrWriteNumber(c, &d.openedSeq)
 	readOrWriteNumber(c, &d.closedSeq)
 	readOrWriteNumber(c, &d.outcome)
-	c.flags(&d.adopted, &d.amended,
+	c.flags(&d.adopted,
 		&d.implementation.done, &d.implementation.refused, &d.implementation.explained, &d.implementation.calledOff,
 		&d.implementation.isToBeDone)
 	c.flags(&d.heldInTavolo, &d.hasOptions, &d.peers.decided, &d.peers.areEnough)
@@ -101,9 +100,7 @@ func (c *codec) readOrWriteDecision(d *decisionFacts) {
 
 func (c *codec) readOrWriteInfluence(influence *userInfluence) {
 	c.text(&influence.gotPreferredOutcome)
-	c.text((*string)(&influence.pivotal))
-	c.flags(&influence.professionalsDisagreed, &influence.promptedAmendment, &influence.adoptedUserSuggestion,
-		&influence.totalsHideUsersSide)
+	c.flags(&influence.professionalsDisagreed, &influence.totalsHideUsersSide)
 	c.flags(&influence.castNonSecretBallot, &influence.abstained,
 		&influence.usersSideIsSecret, &influence.mayAllHaveAbstained, &influence.hasTwoOwnBallots)
 	c.text((*string)(&influence.role))
@@ -115,7 +112,6 @@ func (c *codec) readOrWriteInfluence(influence *userInfluence) {
 	powerBits := math.Float64bits(influence.power)
 	readOrWriteNumber(c, &powerBits)
 	influence.power = math.Float64frombits(powerBits)
-	readOrWriteNumber(c, &influence.ballotsToFlip)
 }
 
 func (c *codec) readOrWriteFinding(f *Finding) {
@@ -182,37 +178,22 @@ func (c *codec) readOrWriteSession(s *sessionExtract) {
 
 func (c *codec) readOrWriteMember(member *classifiedMember) {
 	c.text(&member.participant)
-	c.flags(&member.isServiceUser[0], &member.isServiceUser[1], &member.isDuplicate) // 0 is the strict definition, and 1 the broad
+	c.flags(&member.isServiceUser[0], &member.isServiceUser[1]) // 0 is the strict definition, and 1 the broad
 }
 
 func (c *codec) readOrWriteItem(item *itemFacts) {
 	c.text(&item.id)
 	c.text(&item.proposer)
 	c.instant(&item.proposedAt)
-	c.instant(&item.admittedAt)
 	c.flags(&item.admissionRefused, &item.waiting, &item.withdrawn)
 	readOrWriteNumber(c, &item.proposedSeq)
-	readOrWriteList(c, &item.importanceMarks, (*codec).readOrWriteMark)
-}
-
-func (c *codec) readOrWriteMark(m *item.Mark) {
-	c.text(&m.By)
-	c.instant(&m.From)
-	c.instant(&m.Until)
 }
 
 func (c *codec) readOrWriteDiscussion(d *discussion) {
 	c.text(&d.item)
 	c.text(&d.session)
-	readOrWriteList(c, &d.speakers, (*codec).readOrWriteSpeaker)
 	readOrWriteList(c, &d.advice, (*codec).readOrWriteAdvice)
 	c.flags(&d.hasSpokenWords)
-}
-
-func (c *codec) readOrWriteSpeaker(totals *speakerTotals) {
-	c.text(&totals.participant)
-	readOrWriteNumber(c, &totals.turns)
-	readOrWriteNumber(c, &totals.seconds)
 }
 
 func (c *codec) readOrWriteAdvice(a *adviceFacts) {
@@ -221,15 +202,13 @@ func (c *codec) readOrWriteAdvice(a *adviceFacts) {
 	c.instant(&a.At)
 	readOrWriteNumber(c, &a.Seq)
 	c.flags(&a.answered)
-	readOrWriteNumber(c, &a.reply)
-	readOrWriteNumber(c, &a.answerDelay)
 }
 
 func (c *codec) readOrWriteInitiative(part *initiativeFacts) {
 	c.text(&part.id)
 	readOrWriteList(c, &part.members, (*codec).readOrWriteMember)
 	readOrWriteList(c, &part.findings, (*codec).readOrWriteFinding)
-	readOrWriteList(c, &part.statedSides, (*codec).readOrWriteStatedSide)
+	readOrWriteList(c, &part.withSide, (*codec).text)
 	readOrWriteList(c, &part.visits, (*codec).readOrWriteVisit)
 }
 
@@ -243,11 +222,6 @@ func (c *codec) readOrWriteVisit(visit *Visit) {
 	readOrWriteList(c, &visit.Denied, readOrWriteNumber[eventv1.Matter])
 	readOrWriteList(c, &visit.Missing, readOrWriteNumber[eventv1.Matter])
 	c.flags(&visit.DecidedWithoutThem, &visit.AskedWhatIsMissing)
-}
-
-func (c *codec) readOrWriteStatedSide(side *statedSide) {
-	c.text(&side.participant)
-	c.flags(&side.isOwnAnswer)
 }
 
 // readOrWriteNumber encodes or decodes an integer as an unsigned varint, so small non-negative values take the least

@@ -14,22 +14,23 @@ func fullPart() Part {
 	found := []Finding{{Code: "token_vote", Decisions: []string{"a", "b"}, Item: "i", Initiative: "n", Groups: []string{"user"}, People: 3, At: at, Evidence: []uint64{1, 1 << 63}}}
 	return Part{
 		decision: &decisionFacts{id: "n:s:d", item: "i", closedAt: at, openedSeq: 7, closedSeq: 9, outcome: 2, fate: fateAwaited, fateSince: at,
-			amended: true, implementation: implementationFacts{due: at, doneAt: at.Add(time.Hour), explained: true},
-			confirmation: pendingConfirmation{deadline: at, lateAnswerSeq: 12},
+			implementation: implementationFacts{due: at, doneAt: at.Add(time.Hour), explained: true},
+			confirmation:   pendingConfirmation{deadline: at, lateAnswerSeq: 12},
 			userInfluence: perUserDefinition[userInfluence]{
-				{gotPreferredOutcome: "yes", pivotal: "p", professionalsDisagreed: true, power: 0.25,
-					ballotsToFlip: -3},
-				{power: -1, promptedAmendment: true},
+				{gotPreferredOutcome: "yes", professionalsDisagreed: true, power: 0.25},
+				{power: -1, abstained: true},
 			}, findings: found, actSeqs: []uint64{8}},
 		session: &sessionExtract{id: "n:s", openedAt: at, kind: 2, attendanceList: []classifiedMember{{
 			participant: "p1", isServiceUser: perUserDefinition[bool]{true, false},
 		}}},
 		item: &itemFacts{id: "i", proposer: "p1", proposedAt: at, admissionRefused: true},
 		discussion: &discussion{
-			item: "i", session: "n:s", speakers: []speakerTotals{{participant: "p1", turns: 2, seconds: 61}},
-			advice: []adviceFacts{{Advice: Advice{Number: 1, By: "p1", At: at, Seq: 5}, answered: true, reply: 1, answerDelay: 6}},
+			item: "i", session: "n:s", hasSpokenWords: true,
+			advice: []adviceFacts{{Advice: Advice{Number: 1, By: "p1", At: at, Seq: 5}, answered: true}},
 		},
-		initiative: &initiativeFacts{id: "n", members: []classifiedMember{{participant: "p1", isDuplicate: true}}, findings: found},
+		initiative: &initiativeFacts{
+			id: "n", members: []classifiedMember{{participant: "p1"}}, withSide: []string{"p1"}, findings: found,
+		},
 	}
 }
 

@@ -1,8 +1,6 @@
 package evidence
 
 import (
-	"cmp"
-	"slices"
 	"time"
 
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -24,7 +22,7 @@ func (facts *Reading) During(from, to time.Time) *Reading {
 	excerpt.items = filter(facts.items, func(i *itemFacts) bool { return inPeriod(i.proposedAt, from, to) })
 	excerpt.advice = filter(facts.advice, func(a *adviceFacts) bool { return inPeriod(a.At, from, to) })
 
-	isNeeded := facts.meetingsWithNewcomers()
+	isNeeded := map[string]bool{}
 	for i := range excerpt.decisions {
 		isNeeded[excerpt.decisions[i].sessionID()] = true
 	}
@@ -32,30 +30,6 @@ func (facts *Reading) During(from, to time.Time) *Reading {
 		return isNeeded[s.id] || inPeriod(s.openedAt, from, to)
 	})
 	return &excerpt
-}
-
-// meetingsWithNewcomers returns the meetings from which allNewcomersShare learns who had come before.
-func (facts *Reading) meetingsWithNewcomers() map[string]bool {
-	isFirst := map[string]bool{}
-	for definition := range userDefinitions {
-		firstMeetings := map[string]*sessionFacts{}
-		for i := range facts.sessions {
-			meeting := &facts.sessions[i]
-			if slices.Contains(oneOffKinds, meeting.kind) {
-				continue
-			}
-			for _, user := range meeting.attendance[definition].Users {
-				if first := cmp.Or(firstMeetings[user], meeting); !first.openedAt.Before(meeting.openedAt) {
-					firstMeetings[user] = meeting
-				}
-			}
-		}
-
-		for _, meeting := range firstMeetings {
-			isFirst[meeting.id] = true
-		}
-	}
-	return isFirst
 }
 
 // OnMatter keeps the decisions on one matter. Items and meetings have no matter, so they all stay.
@@ -95,4 +69,24 @@ func (facts *Reading) List(whoCountsAsUser string, from, to, asOf time.Time) []L
 		list = append(list, listed)
 	}
 	return list
+}
+
+// Start returns the time of the earliest decision, meeting or agenda item, or zero if there is none.
+func (facts *Reading) Start() (first time.Time) {
+	keepEarliest := func(at time.Time) {
+		if !at.IsZero() && (first.IsZero() || at.Before(first)) {
+			first = at
+		}
+	}
+
+	for i := range facts.decisions {
+		keepEarliest(facts.decisions[i].closedAt)
+	}
+	for i := range facts.sessions {
+		keepEarliest(facts.sessions[i].openedAt)
+	}
+	for i := range facts.items {
+		keepEarliest(facts.items[i].proposedAt)
+	}
+	return first
 }

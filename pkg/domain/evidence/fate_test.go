@@ -102,7 +102,7 @@ func (i liveItem) addTask(date, due string) (finish func(date string)) {
 	}
 }
 
-// liveMeeting opens a meeting with six items of a service user, which is enough for a caution, and leaves it open.
+// liveMeeting opens a meeting with six items of a service user, and leaves it open.
 func liveMeeting(t *testing.T, settle func(liveItem)) *testWorkspace {
 	w := newTestWorkspace(t)
 	w.actor, w.withSideEffects = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}, true
@@ -134,10 +134,11 @@ func liveMeeting(t *testing.T, settle func(liveItem)) *testWorkspace {
 	return w
 }
 
-// followUpFigures has the users' path, the cautions on it, and the findings about what followed the decisions.
+// followUpFigures has the users' path, and the findings about what followed the decisions.
 type followUpFigures struct {
-	Path, Cautions, Findings string
-	CarriedOut               evidence.Share
+	Path, Findings string
+	// Fate has the effect of the decisions in force, and says whether others were vetoed or the proposals failed.
+	Fate string
 }
 
 func (w *testWorkspace) followUpFigures(asOf time.Time) followUpFigures {
@@ -145,12 +146,21 @@ func (w *testWorkspace) followUpFigures(asOf time.Time) followUpFigures {
 	reading := record.Reading(timeline)
 	data := reading.PeriodData(evidence.Strict, time.Time{}, time.Time{}, asOf)
 
-	var cautions, findings []string
-	for _, caution := range evidence.Cautions(data, data.Checks()) {
-		if caution.Step != "" {
-			cautions = append(cautions, string(caution.Code))
+	var fates, findings []string
+	for _, vote := range data.Votes {
+		if vote.Effect != evidence.EffectNotAdopted {
+			fates = append(fates, string(vote.Effect))
+		}
+		if vote.Traits.Has(evidence.WasVetoed) {
+			fates = append(fates, "vetoed")
 		}
 	}
+	for _, proposal := range data.Proposals {
+		if proposal.Result == evidence.ProposalFailed {
+			fates = append(fates, "failed")
+		}
+	}
+
 	for _, finding := range reading.Findings(time.Time{}, time.Time{}, asOf) {
 		codes := []evidence.Code{evidence.AnswerLate, evidence.AnswerChanged, evidence.RequestUnsent, evidence.NotCarriedOut}
 		if slices.Contains(codes, finding.Code) {
@@ -158,10 +168,9 @@ func (w *testWorkspace) followUpFigures(asOf time.Time) followUpFigures {
 		}
 	}
 
-	slices.Sort(cautions)
 	return followUpFigures{
-		describeFunnel(data.Path.Users), strings.Join(cautions, " "), strings.Join(slices.Compact(findings), " "),
-		reading.Implementation(time.Time{}, time.Time{}, asOf).Done,
+		Path: describeFunnel(data.Path.Users), Findings: strings.Join(slices.Compact(findings), " "),
+		Fate: strings.Join(slices.Compact(fates), " "),
 	}
 }
 
@@ -170,7 +179,6 @@ func TestFiguresFollowWhatCameOfAnOutcome(t *testing.T) {
 
 	const waiting, lost, seenByNoOne = "6 6 6 0+6 0 0", "6 6 6 0-6 0 0", "6 6 6 6 6 0+6"
 	const inForce = "6 6 6 6 0+6 0"
-	allDone := evidence.Share{Part: 6, Whole: 6}
 	askTheTown := func(i liveItem) {
 		i.agree(&commandv1.RecordAgreement{OtherBody: someWords})
 		i.report("2026-01-06", handedOver, "")
@@ -183,7 +191,7 @@ func TestFiguresFollowWhatCameOfAnOutcome(t *testing.T) {
 	}{
 		"an opinion waits": {liveItem.send, "2026-02-01", followUpFigures{Path: waiting}},
 		"no one answers": {
-			liveItem.send, "2026-06-01", followUpFigures{Path: lost, Cautions: "not_adopted", Findings: "answer_late"},
+			liveItem.send, "2026-06-01", followUpFigures{Path: lost, Findings: "answer_late"},
 		},
 		"the wait counts from the sending": {
 			func(i liveItem) { i.advise(); i.report("2026-05-20", handedOver, "") },
@@ -193,14 +201,14 @@ func TestFiguresFollowWhatCameOfAnOutcome(t *testing.T) {
 			func(i liveItem) {
 				i.agree(&commandv1.RecordAgreement{LastWord: eventv1.LastWord_LAST_WORD_MANAGEMENT, Due: "2026-02-01"})
 			},
-			"2026-06-01", followUpFigures{Path: lost, Cautions: "not_adopted", Findings: "request_unsent"},
+			"2026-06-01", followUpFigures{Path: lost, Findings: "request_unsent"},
 		},
 		"a letter of day 6 is written down on day 70": {
 			func(i liveItem) {
 				i.send()
 				i.on("2026-03-17", &commandv1.RecordFollowUp{Workspace: "dsm", Decision: i.decision, Step: yes, Day: "2026-01-12"})
 			},
-			"2026-04-01", followUpFigures{Path: inForce, Cautions: "no_due_date"},
+			"2026-04-01", followUpFigures{Path: inForce, Fate: "no_due_date"},
 		},
 		"the management is persuaded later": {
 			func(i liveItem) {
@@ -208,7 +216,7 @@ func TestFiguresFollowWhatCameOfAnOutcome(t *testing.T) {
 				i.report("2026-01-12", no, "")
 				i.on("2026-03-17", &commandv1.RecordFollowUp{Workspace: "dsm", Decision: i.decision, Step: yes, Day: "2026-03-17"})
 			},
-			"2026-04-01", followUpFigures{Path: inForce, Cautions: "no_due_date", Findings: "answer_changed"},
+			"2026-04-01", followUpFigures{Path: inForce, Fate: "no_due_date", Findings: "answer_changed"},
 		},
 		"passing on is a reply, and the wait goes on": {
 			func(i liveItem) {
@@ -217,31 +225,31 @@ func TestFiguresFollowWhatCameOfAnOutcome(t *testing.T) {
 					Workspace: "dsm", Decision: i.decision, Step: followup.StepPassedOn, OtherBody: someWords,
 				})
 			},
-			"2026-06-01", followUpFigures{Path: lost, Cautions: "not_adopted"},
+			"2026-06-01", followUpFigures{Path: lost},
 		},
 		"the group calls it off": {
 			func(i liveItem) { i.decide(); i.report("2026-01-12", followup.StepCalledOff, "") },
-			"2026-02-01", followUpFigures{Path: "6 6 6 6 0-6 0", Cautions: "not_carried_out", CarriedOut: evidence.Share{Whole: 6}},
+			"2026-02-01", followUpFigures{Path: "6 6 6 6 0-6 0", Fate: "not_done"},
 		},
 		"a request is called off in time": {
 			func(i liveItem) { i.send(); i.callOff("2026-02-05", "") },
-			"2026-06-01", followUpFigures{Path: lost, Cautions: "not_adopted proposals_failed"},
+			"2026-06-01", followUpFigures{Path: lost, Fate: "failed"},
 		},
 		"an earlier day for calling off hides no late answer": {
 			func(i liveItem) { i.send(); i.callOff("2026-02-06", "2026-01-10") },
-			"2026-06-01", followUpFigures{Path: lost, Cautions: "not_adopted proposals_failed", Findings: "answer_late"},
+			"2026-06-01", followUpFigures{Path: lost, Fate: "failed", Findings: "answer_late"},
 		},
 		"the group stops waiting": {
 			func(i liveItem) { i.send(); i.report("2026-02-10", stopped, "") },
-			"2026-02-11", followUpFigures{Path: lost, Cautions: "not_adopted proposals_failed", Findings: "answer_late"},
+			"2026-02-11", followUpFigures{Path: lost, Fate: "failed", Findings: "answer_late"},
 		},
 		"the management refuses": {
 			func(i liveItem) { i.send(); i.report("2026-01-20", no, "") },
-			"2026-02-01", followUpFigures{Path: lost, Cautions: "not_adopted proposals_failed vetoed"},
+			"2026-02-01", followUpFigures{Path: lost, Fate: "vetoed failed"},
 		},
 		"another body refuses late": {
 			func(i liveItem) { askTheTown(i); i.report("2026-05-20", no, "") },
-			"2026-06-01", followUpFigures{Path: lost, Cautions: "not_adopted proposals_failed"},
+			"2026-06-01", followUpFigures{Path: lost, Fate: "failed"},
 		},
 		"the management grants in part, and does it by its own day": {
 			func(i liveItem) {
@@ -249,11 +257,11 @@ func TestFiguresFollowWhatCameOfAnOutcome(t *testing.T) {
 				i.report("2026-01-20", inPart, "2026-05-01")
 				i.report("2026-05-01", done, "")
 			},
-			"2026-06-01", followUpFigures{Path: seenByNoOne, CarriedOut: allDone},
+			"2026-06-01", followUpFigures{Path: seenByNoOne, Fate: "done"},
 		},
 		"a late yes still has time to be carried out": {
 			func(i liveItem) { i.send(); i.report("2026-05-20", yes, "") },
-			"2026-06-01", followUpFigures{Path: inForce, Cautions: "no_due_date", Findings: "answer_late"},
+			"2026-06-01", followUpFigures{Path: inForce, Fate: "no_due_date", Findings: "answer_late"},
 		},
 		"the next meeting writes the answer down": {
 			func(i liveItem) {
@@ -262,7 +270,7 @@ func TestFiguresFollowWhatCameOfAnOutcome(t *testing.T) {
 					Workspace: "dsm", Decision: i.decision, InSession: "csm:s1", Step: yes, Due: "2026-09-01",
 				})
 			},
-			"2026-06-01", followUpFigures{Path: inForce},
+			"2026-06-01", followUpFigures{Path: inForce, Fate: "due_later"},
 		},
 		"a question is answered": {
 			func(i liveItem) {
@@ -272,11 +280,12 @@ func TestFiguresFollowWhatCameOfAnOutcome(t *testing.T) {
 			"2026-02-01", followUpFigures{Path: seenByNoOne},
 		},
 		"the director hears the group and follows it": {
-			func(i liveItem) { i.hear(eventv1.Followed_FOLLOWED_YES) }, "2026-11-01", followUpFigures{Path: inForce},
+			func(i liveItem) { i.hear(eventv1.Followed_FOLLOWED_YES) },
+			"2026-11-01", followUpFigures{Path: inForce, Fate: "no_due_date"},
 		},
 		"the director hears the group and does otherwise": {
 			func(i liveItem) { i.hear(eventv1.Followed_FOLLOWED_NO) },
-			"2026-02-01", followUpFigures{Path: lost, Cautions: "not_adopted proposals_failed"},
+			"2026-02-01", followUpFigures{Path: lost, Fate: "failed"},
 		},
 		"a member's request is no decision": {
 			func(i liveItem) {
@@ -288,19 +297,19 @@ func TestFiguresFollowWhatCameOfAnOutcome(t *testing.T) {
 		},
 		"a task's day is not the decision's": {
 			func(i liveItem) { i.decide(); i.addTask(meetingDay, "2026-09-01") },
-			"2026-06-01", followUpFigures{Path: "6 6 6 6 0-6 0", Cautions: "no_due_date"},
+			"2026-06-01", followUpFigures{Path: "6 6 6 6 0-6 0", Fate: "no_due_date"},
 		},
 		"a task without a day is done": {
 			func(i liveItem) { i.decide(); i.addTask(meetingDay, "")("2026-05-01") },
-			"2026-06-01", followUpFigures{Path: seenByNoOne, CarriedOut: allDone},
+			"2026-06-01", followUpFigures{Path: seenByNoOne, Fate: "done"},
 		},
 		"the meeting's second task postpones nothing": {
 			func(i liveItem) { i.decideWithDayOfTask("2026-02-01"); i.addTask(meetingDay, "2026-09-01") },
-			"2026-06-01", followUpFigures{Path: inForce},
+			"2026-06-01", followUpFigures{Path: inForce, Fate: "due_later"},
 		},
 		"a later task hides no delay": {
 			func(i liveItem) { i.decideWithDayOfTask("2026-02-01"); i.addTask("2026-05-01", "2026-09-01") },
-			"2026-06-01", followUpFigures{Path: "6 6 6 6 0-6 0"},
+			"2026-06-01", followUpFigures{Path: "6 6 6 6 0-6 0", Fate: "due_later"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -313,7 +322,7 @@ func TestFiguresFollowWhatCameOfAnOutcome(t *testing.T) {
 	}
 }
 
-func TestDormantOpinionsAreABlindSpotAndNoCaution(t *testing.T) {
+func TestDormantOpinionsWaitWithoutAFinding(t *testing.T) {
 	t.Parallel()
 
 	w := newTestWorkspace(t)
@@ -321,9 +330,7 @@ func TestDormantOpinionsAreABlindSpotAndNoCaution(t *testing.T) {
 		return raisedInTurn(n, vote(id, id, majority+", only_advises: true", allAgree, ""))
 	})
 
-	want := pathPage{
-		Users: "20 20 20 0+20 0 0", Others: "10 10 10 0+10 0 0", Months: "111111111100", BlindSpots: []string{"effect"},
-	}
+	want := pathPage{Users: "20 20 20 0+20 0 0", Others: "10 10 10 0+10 0 0"}
 	if diff := cmp.Diff(want, w.pathPage(endOfYear)); diff != "" {
 		t.Errorf("first page (-want +got):\n%s", diff)
 	}

@@ -154,14 +154,8 @@ func (facts *Reading) Findings(from, to, asOf time.Time) []Finding {
 }
 
 func (facts *Reading) notCarriedOutFindings(from, to, asOf time.Time) (findings []Finding) {
-	completionStats := facts.Implementation(from, to, asOf)
-	isNotCarriedOut := map[string]bool{}
-	for _, id := range slices.Concat(completionStats.Refused, completionStats.Overdue) {
-		isNotCarriedOut[id] = true
-	}
-
 	for _, d := range facts.decisions {
-		if isNotCarriedOut[d.id] {
+		if inPeriod(d.closedAt, from, to) && d.isNotCarriedOut(asOf) {
 			findings = append(findings, Finding{
 				Code: NotCarriedOut, Decisions: []string{d.id}, Item: d.item, At: d.closedAt, Evidence: d.actSeqs,
 			})

@@ -62,7 +62,6 @@ const (
 	WordQuestioned   RowWord = "questioned"
 	WordTooFew       RowWord = "too_few"
 	WordNothing      RowWord = "nothing"
-	WordWithheld     RowWord = "withheld" // no row gets it any more
 )
 
 // RowPart is the decisions of a row that have the same role, or that are questioned.

@@ -226,7 +226,7 @@ func TestAgreeingAgainClearsADenialOnlyIfNoOneDeniesIt(t *testing.T) {
 		if len(parts) != 1 || parts[0].Kind != test.want || parts[0].Decisions != 1 || !parts[0].Latest[0].At.Equal(april) {
 			t.Errorf("%s: parts = %+v, want only April's agreement, as %s", name, parts, test.want)
 		}
-		hasCaution := slices.ContainsFunc(Cautions(data, data.Checks()), func(c Caution) bool { return c.Code == Denied })
+		hasCaution := slices.ContainsFunc(Cautions(data), func(c Caution) bool { return c.Code == Denied })
 		if hasCaution != (test.want == WordQuestioned) {
 			t.Errorf("%s: has the caution: %t", name, hasCaution)
 		}

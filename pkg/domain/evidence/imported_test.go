@@ -23,7 +23,11 @@ func TestImportOrderDoesNotAffectRerunsOrFigures(t *testing.T) {
 		}
 
 		record, timeline := w.asOf(endOfYear)
-		line := fmt.Sprintf("%+v", record.Figures(evidence.Strict, anyTime, anyTime))
+		data := record.Reading(timeline).PeriodData(evidence.Strict, anyTime, anyTime, endOfYear)
+		line := fmt.Sprintf("%+v %+v %+v", data.Roles(), data.Basis(), data.Path)
+		for _, v := range data.Votes {
+			line += fmt.Sprintln(v.Decision, v.Role, v.Reason, v.Power, v.Effect, v.Traits.Codes(), v.Findings)
+		}
 		for _, f := range record.Findings(timeline, anyTime, anyTime) {
 			if f.Code == evidence.Rerun {
 				line += fmt.Sprint(f.Code, f.Decisions, f.At)

@@ -1,7 +1,6 @@
 package evidence
 
 import (
-	"maps"
 	"slices"
 
 	"tavolo/pkg/domain/role"
@@ -12,10 +11,8 @@ import (
 // data. Statistics exclude these cases and report their number. They also give bounds, which assume that none or all of
 // the missing cases had a given role.
 
-// Missing returns how many data points this statistical summary lacks. In a summary of decisions, these are the
-// decisions with unknown participants. In a summary of departments, they are the departments with too few decisions.
-func (a *Aggregate) Missing() int {
-	missingCount := a.Unjudged
+// Missing returns the number of decisions whose participants are unknown.
+func (a *Aggregate) Missing() (missingCount int) {
 	for reason, decisionCount := range a.Excluded {
 		if reason.Unknown() {
 			missingCount += decisionCount
@@ -29,28 +26,6 @@ func (a *Aggregate) Missing() int {
 func (a *Aggregate) Possible(r role.Role) Bounds {
 	low, high := a.Share(r).WorstCase(a.Included + a.Missing())
 	return Bounds{low, high}
-}
-
-// Span returns worst-case bounds for the median role in this statistical summary. lowest assumes the weakest role
-// (None) for every decision with missing data, and highest the strongest (Decisive). Every decision has weight 1.
-func (a *Aggregate) Span() (lowest, highest role.Role) {
-	imputedMedian := func(roleForMissingData role.Role) role.Role {
-		distribution := map[role.Role]int{}
-		maps.Copy(distribution, a.Distribution)
-		distribution[roleForMissingData] += a.Missing()
-
-		var weighted []role.Weighted
-		for r, n := range distribution {
-			if n > 0 {
-				weighted = append(weighted, role.Weighted{Role: r, Weight: uint64(n)})
-			}
-		}
-
-		const minIncluded = 1
-		return role.Median(weighted, minIncluded).Role
-	}
-
-	return imputedMedian(role.None), imputedMedian(role.Decisive)
 }
 
 // UsersAttended returns "yes" if a service user came to the session, "no" if none did, and "" if the record cannot

@@ -7,6 +7,7 @@ import (
 	"pgregory.net/rapid"
 
 	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/evidence/evidencetest"
 	"tavolo/pkg/domain/role"
 )
 
@@ -32,14 +33,14 @@ func TestDepartmentWithoutRecordsIsMissing(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	no, yes, decisive := findRow(t, table, "engages", "no"), findRow(t, table, "engages", "yes"), table.Role(role.Decisive)
+	no, yes, decisive := findRow(t, table, "engages", "no"), findRow(t, table, "engages", "yes"), evidencetest.RoleRow(table, role.Decisive)
 	if *no.Evidenced != (evidence.Share{Part: 0, Whole: 1}) || no.Missing != 16 || no.Possible.High.Percent() != "94.1" {
 		t.Errorf("engages/no = %+v, want 0 of 1, 16 missing and at most 94.1 %%", no)
 	}
 	if *yes.Evidenced != (evidence.Share{Part: 1, Whole: 1}) || yes.Possible.Low.Percent() != "5.9" || yes.Worst.High != (evidence.Share{Part: 135, Whole: 135}) {
 		t.Errorf("engages/yes = %+v, want 1 of 1, at least 5.9 %% and at most 135 of 135", yes)
 	}
-	if *decisive.Evidenced != (evidence.Share{Part: 1, Whole: 1}) || table.Role(role.Other).Evidenced.Part != 0 || table.Silent != 16 || table.TooFew != 0 {
+	if *decisive.Evidenced != (evidence.Share{Part: 1, Whole: 1}) || evidencetest.RoleRow(table, role.Other).Evidenced.Part != 0 || table.Silent != 16 || table.TooFew != 0 {
 		t.Errorf("decisive = %+v, %d silent, %d too few; want 1 of 1, 16 and 0", decisive, table.Silent, table.TooFew)
 	}
 }
@@ -59,24 +60,21 @@ func TestPeopleWithoutConstituencyMayBeUsers(t *testing.T) {
 	}
 }
 
-func TestMostFrequentRoleCanDifferFromMedian(t *testing.T) {
+func TestOnlyUnknownParticipantsWidenTheBounds(t *testing.T) {
 	t.Parallel()
 	a := evidence.OverTallies("", []evidence.Tally{{Role: role.Decisive, N: 2}, {Role: role.Consultative, N: 1}, {Role: role.None, N: 3}, {Role: role.Other, Reason: role.CapacityUndeclared, N: 2}, {Role: role.Other, Reason: role.NoDecision, N: 5}}, 0)
-	lowest, highest := a.Span()
-	if a.Role != role.Consultative || !slices.Equal(a.MostFrequent(), []role.Role{role.None}) || a.Missing() != 2 || lowest != role.None || highest != role.Decisive {
-		t.Errorf("got %+v, most often %v, from %s to %s; want consultative, most often none, from none to decisive",
-			a, a.MostFrequent(), lowest, highest)
+	if a.Role != role.Consultative || a.Missing() != 2 {
+		t.Errorf("got %+v, want consultative, with 2 missing", a)
 	}
 	if p := a.Possible(role.Decisive); p.Low.Percent() != "25.0" || p.High.Percent() != "50.0" {
 		t.Errorf("Possible(decisive) = %+v, want 25 to 50 %%", p)
 	}
 }
 
-// Whatever the missing decisions were, the role and each share lie within the bounds.
+// Whatever the missing decisions were, each share lies within the bounds.
 func TestBoundsCoverEveryMissingDecision(t *testing.T) {
 	t.Parallel()
 
-	rank := map[role.Role]int{role.None: 0, role.Consultative: 1, role.Decisive: 2}
 	rapid.Check(t, func(t *rapid.T) {
 		allRoles := []role.Role{role.None, role.Consultative, role.Decisive}
 		roles := rapid.SliceOfN(rapid.SampledFrom(allRoles), 1, 9).Draw(t, "known")
@@ -92,11 +90,6 @@ func TestBoundsCoverEveryMissingDecision(t *testing.T) {
 		}
 
 		a, b := evidence.OverTallies("", recorded, 1), evidence.OverTallies("", actual, 1)
-		lowest, highest := a.Span()
-		if rank[b.Role] < rank[lowest] || rank[b.Role] > rank[highest] {
-			t.Fatalf("actual median = %s, want between %s and %s", b.Role, lowest, highest)
-		}
-
 		for _, r := range allRoles {
 			if p, share := a.Possible(r), b.Share(r); share.Part < p.Low.Part || share.Part > p.High.Part || share.Whole != p.High.Whole {
 				t.Fatalf("actual share of %s = %v, want within %v", r, share, p)
@@ -113,7 +106,7 @@ func TestPlanningWithoutKnownParticipantsIsMissing(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if other := table.Role(role.Other); *other.Evidenced != (evidence.Share{}) || other.Missing != 3 || table.TooFew != 0 || table.Silent != 1 {
+	if other := evidencetest.RoleRow(table, role.Other); *other.Evidenced != (evidence.Share{}) || other.Missing != 3 || table.TooFew != 0 || table.Silent != 1 {
 		t.Errorf("other = %+v, %d too few, %d silent; want 0 of 0 with 3 missing, 0 and 1", other, table.TooFew, table.Silent)
 	}
 }

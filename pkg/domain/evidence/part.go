@@ -35,7 +35,6 @@ type decisionFacts struct {
 	openedSeq, closedSeq uint64
 	outcome              eventv1.Outcome // the result of the count, even if the question was deferred later
 	adopted              bool            // the question got a yes, whoever has the last word
-	amended              bool
 	implementation       implementationFacts
 	confirmation         pendingConfirmation // set if the management's answer is missing or was late
 	userInfluence        perUserDefinition[userInfluence]
@@ -77,18 +76,8 @@ type userInfluence struct {
 	gotPreferredOutcome string
 	// professionalsDisagreed is true if most users and most professionals wanted different outcomes.
 	professionalsDisagreed bool
-	// pivotal says whether the users could have changed the outcome by voting differently.
-	pivotal role.Pivotal
 	// power is the users' voting power as a bloc, or -1 if it is undefined.
 	power float64
-	// ballotsToFlip is the smallest number of users who could have changed the outcome by voting differently. It is 0
-	// if they could not have changed it.
-	ballotsToFlip int
-	// promptedAmendment is true if the text was amended in response to a user's contribution or objection.
-	promptedAmendment bool
-	// adoptedUserSuggestion is true if something that a user suggested in the discussion became an amendment.
-	// Objections do not count.
-	adoptedUserSuggestion bool
 	// totalsHideUsersSide is true if the totals are published and do not reveal which side the users took.
 	totalsHideUsersSide bool
 
@@ -103,8 +92,6 @@ type userInfluence struct {
 	usersSideIsSecret bool
 	// mayAllHaveAbstained is true if evaluators cannot rule out that all users abstained.
 	mayAllHaveAbstained bool
-	// markedImportant is true if a user had marked the agenda item as important when voting opened. Assemble sets it.
-	markedImportant bool
 	// isRedacted is true if the fact whether the users won was erased, to keep their ballots secret from evaluators.
 	isRedacted bool
 	answer     usersAnswer
@@ -139,8 +126,6 @@ type sessionExtract struct {
 type classifiedMember struct {
 	participant   string
 	isServiceUser perUserDefinition[bool]
-	// isDuplicate marks a merged seat, which stays because earlier entries name it.
-	isDuplicate bool
 }
 
 func classifyMember(participant string, c decision.Capacity) classifiedMember {
@@ -159,12 +144,11 @@ func (s *sessionExtract) isUser(participant string) perUserDefinition[bool] {
 
 // itemFacts holds what the evaluation needs to know about an agenda item.
 type itemFacts struct {
-	id, proposer           string // proposer is empty if none is recorded
-	proposedAt, admittedAt time.Time
-	admissionRefused       bool   // the proposed item was refused a place on the agenda
-	waiting                bool   // the item is proposed, and not yet admitted, refused or withdrawn
-	proposedSeq            uint64 // log sequence of the commit that proposed the item
-	importanceMarks        []item.Mark
+	id, proposer     string // proposer is empty if none is recorded
+	proposedAt       time.Time
+	admissionRefused bool   // the proposed item was refused a place on the agenda
+	waiting          bool   // the item is proposed, and not yet admitted, refused or withdrawn
+	proposedSeq      uint64 // log sequence of the commit that proposed the item
 
 	withdrawn bool
 
@@ -175,8 +159,6 @@ type itemFacts struct {
 	postponements   int
 	// isOnPlans is true if a decision on the item is on plans or, without any, if its group works on plans.
 	isOnPlans bool
-	// decided is true if a vote on the item adopted or rejected a proposal.
-	decided bool
 	// passed is true if an outcome of the item is in force or answered. failed is true if one ended otherwise.
 	passed, failed bool
 	// onAgenda is true if the item is on the agenda of any session.
@@ -189,24 +171,15 @@ type itemFacts struct {
 // discussion summarizes the contributions on one agenda item in one session.
 type discussion struct {
 	item, session string
-	speakers      []speakerTotals
 	advice        []adviceFacts
 	// hasSpokenWords is false if everything was written before the meeting reached the item.
 	hasSpokenWords bool
 }
 
-// speakerTotals is one person's number of turns and speaking time.
-type speakerTotals struct {
-	participant    string
-	turns, seconds int
-}
-
-// adviceFacts holds a suggestion (advice or a proposal) from a discussion, and the answer that it got within 30 days.
+// adviceFacts holds a suggestion (advice or a proposal) from a discussion, and whether it got an answer within 30 days.
 type adviceFacts struct {
 	Advice
-	answered    bool
-	reply       eventv1.Reply
-	answerDelay time.Duration
+	answered bool
 
 	// Assemble sets the remaining fields.
 
@@ -217,23 +190,21 @@ type adviceFacts struct {
 
 // initiativeFacts holds the facts about a group: its members, and its audit findings that concern no closed decision.
 type initiativeFacts struct {
-	id          string
-	members     []classifiedMember
-	statedSides []statedSide
-	findings    []Finding
-	visits      []Visit
+	id       string
+	members  []classifiedMember
+	withSide []string // the people whose side is known
+	findings []Finding
+	visits   []Visit
 }
 
 // OfInitiative extracts the facts about an initiative (a group) for the statistics and audit findings. These are its
 // members, and their reports of decisions taken outside Tavolo.
 func OfInitiative(a *aggregate.Aggregate) Part {
 	members := withSidesOfFirstSeats(a.Initiative)
-	groupFacts := &initiativeFacts{id: a.ID, findings: unloggedDecisionFindings(a), statedSides: statedSides(members)}
+	groupFacts := &initiativeFacts{id: a.ID, findings: unloggedDecisionFindings(a), withSide: peopleWithSide(members)}
 	for _, m := range members {
 		if !m.Guest {
-			member := classifyMember(m.Participant, m.Capacity())
-			member.isDuplicate = a.Initiative.CanonicalID(m.Participant) != m.Participant
-			groupFacts.members = append(groupFacts.members, member)
+			groupFacts.members = append(groupFacts.members, classifyMember(m.Participant, m.Capacity()))
 		}
 	}
 	groupFacts.visits = visitsOf(a)
@@ -312,15 +283,14 @@ func OfItem(a *aggregate.Aggregate) Part {
 	state := a.Item
 	facts := &itemFacts{
 		id: a.ID, proposer: state.ProposedBy, proposedAt: state.ProposedAt, proposedSeq: state.ProposedSeq,
-		admittedAt: state.AdmittedAt, importanceMarks: state.Marks,
 		admissionRefused: state.Phase == item.Refused, waiting: state.Phase == item.Proposed,
 		withdrawn: state.Phase == item.Withdrawn,
 	}
 	return Part{item: facts, initiative: unansweredImportFindings(a)}
 }
 
-// OfTalk extracts the facts about the discussion of an agenda item in one session: each person's turns and speaking
-// time, and the advice that expects an answer. sessionID has the form "initiative:session".
+// OfTalk extracts the facts about the discussion of an agenda item in one session: whether anyone spoke, and
+// the advice that expects an answer. sessionID has the form "initiative:session".
 func OfTalk(a *aggregate.Aggregate, sessionID string) Part {
 	summary := &discussion{item: a.ID, session: sessionID}
 	for _, contribution := range a.Item.Contributions {
@@ -328,17 +298,7 @@ func OfTalk(a *aggregate.Aggregate, sessionID string) Part {
 			continue
 		}
 
-		speakerIndex := slices.IndexFunc(summary.speakers, func(speaker speakerTotals) bool {
-			return speaker.participant == contribution.By
-		})
-		if speakerIndex < 0 {
-			speakerIndex = len(summary.speakers)
-			summary.speakers = append(summary.speakers, speakerTotals{participant: contribution.By})
-		}
-
 		summary.hasSpokenWords = summary.hasSpokenWords || !contribution.Beforehand
-		summary.speakers[speakerIndex].turns++
-		summary.speakers[speakerIndex].seconds += int(contribution.Seconds)
 
 		if !expectsAnswer(contribution) {
 			continue
@@ -347,7 +307,7 @@ func OfTalk(a *aggregate.Aggregate, sessionID string) Part {
 		advice := adviceFacts{Advice: Advice{
 			Number: contribution.Number, By: contribution.By, At: contribution.At, Seq: contribution.Seq,
 		}}
-		advice.reply, advice.answerDelay, advice.answered = timelyAnswer(a.Item, contribution)
+		advice.answered = isAnsweredInTime(a.Item, contribution)
 		summary.advice = append(summary.advice, advice)
 	}
 
@@ -368,7 +328,6 @@ func OfDecision(
 		adopted:          vote.IsAdopted(),
 		fate:             fateOf(vote),
 		fateSince:        fateSince(vote),
-		amended:          len(vote.Amendments) > 0,
 		implementation:   implementationState(vote),
 		userInfluence:    ballotInfluence(vote, roleInput, judgements),
 		confirmation:     missingOrLateConfirmation(vote),
@@ -386,21 +345,6 @@ func OfDecision(
 	for _, act := range vote.Acts {
 		if !followup.IsDoubt(act) {
 			facts.actSeqs = append(facts.actSeqs, act.Seq)
-		}
-	}
-
-	_, sessionID, _ := decision.Split(d.ID)
-	for n, whoCountsAsUser := range userDefinitions {
-		for _, amendment := range vote.Amendments {
-			if amendedForUser(whoCountsAsUser, agendaItem, meeting, sessionID, amendment) {
-				facts.userInfluence[n].promptedAmendment = true
-			}
-			// Test a copy without the objector too, because evaluators must not learn who objected.
-			amendmentCopy := amendment
-			amendmentCopy.Objector = ""
-			if amendedForUser(whoCountsAsUser, agendaItem, meeting, sessionID, amendmentCopy) {
-				facts.userInfluence[n].adoptedUserSuggestion = true
-			}
 		}
 	}
 
@@ -422,21 +366,19 @@ func OfDecision(
 	return Part{decision: facts}
 }
 
+// professionalsGroupID is the id of the professionals as a stakeholder group, with which users are compared.
+const professionalsGroupID = "constituency:professional"
+
 func ballotInfluence(
 	vote *decision.State, roleInput *role.Case, judgements []role.Judgement,
 ) (influences perUserDefinition[userInfluence]) {
 	// For users and professionals, find out whether most of them wanted the outcome: "yes", "no" or "" (unknown).
 	wonYesNoByGroup, partyByGroup := map[string]string{}, map[string]role.Party{}
 	for _, party := range roleInput.Parties() {
-		isServiceUsers := IsUserGroup(party.Who)
-		if !isServiceUsers && party.Who != professionalsGroupID {
+		if !IsUserGroup(party.Who) && party.Who != professionalsGroupID {
 			continue
 		}
 		wonYesNoByGroup[party.Who], partyByGroup[party.Who] = roleInput.Success(party), party
-		if isServiceUsers {
-			definitionIndex := slices.Index(userDefinitions, party.Who)
-			influences[definitionIndex].ballotsToFlip = roleInput.Margin(party)
-		}
 	}
 
 	poll := vote.Poll()
@@ -460,8 +402,8 @@ func ballotInfluence(
 			if judgement.Who != whoCountsAsUser {
 				continue
 			}
-			influence.role, influence.roleReason, influence.pivotal =
-				judgement.Role, judgement.Reason, judgement.Pivotal
+			influence.role = judgement.Role
+			influence.roleReason = judgement.Reason
 			influence.roleRule = judgement.Rule
 			if judgement.Power != nil {
 				influence.power, _ = judgement.Power.Float64()

@@ -92,15 +92,17 @@ func TestOneUnnamedUserMakesTheListIncomplete(t *testing.T) {
 	}
 }
 
-func TestTurnsCountInTheirOwnMeeting(t *testing.T) {
+func TestAdviceCountsInItsOwnMeeting(t *testing.T) {
 	t.Parallel()
 
 	discussed := aggregate.New(aggregate.Key{Kind: aggregate.Item, ID: "g:i"})
 	for _, meeting := range []string{"g:march", "g:april", "g:april"} {
-		turn := item.Contribution{ContributionRecorded: &eventv1.ContributionRecorded{Session: meeting, By: "u1"}}
+		turn := item.Contribution{ContributionRecorded: &eventv1.ContributionRecorded{
+			Session: meeting, By: "u1", Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE,
+		}}
 		discussed.Item.Contributions = append(discussed.Item.Contributions, turn)
 	}
-	if got := OfTalk(discussed, "g:march").discussion.speakers; len(got) != 1 || got[0].turns != 1 {
-		t.Errorf("speakers in March = %+v, want one turn", got)
+	if got := OfTalk(discussed, "g:march").discussion.advice; len(got) != 1 {
+		t.Errorf("advice in March = %+v, want one piece", got)
 	}
 }

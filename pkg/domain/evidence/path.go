@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// This file follows agenda items from proposal to effect (docs/rules/earlier-figures.md, "The path").
+// This file follows agenda items from proposal to effect (docs/rules/figures.md, "The path").
 
 // Step is a stage on an item's path.
 type Step string
@@ -29,15 +29,12 @@ const (
 	reportingGrace = 30 * 24 * time.Hour
 	// timeWithoutDueDate is how long a decision without a due date can take and still be in time.
 	timeWithoutDueDate = 365 * 24 * time.Hour
-	// maxMonths limits the list of months, whatever period a request names.
-	maxMonths = 120
 )
 
-// Path holds how far the items of a period came, and the months that the record covers.
+// Path holds how far the items of a period came.
 type Path struct {
 	// All includes the items whose proposer is unknown.
 	All, Users, Others Funnel
-	Months             []Month
 }
 
 // Funnel has one count for each of Steps.
@@ -46,20 +43,10 @@ type Funnel [6]StepCount
 // StepCount divides the items that reached the step before.
 type StepCount struct {
 	Reached, Waiting, Lost int
-	// LostItems holds full ids.
-	LostItems []string
-}
-
-// Month is a calendar month in Italy.
-type Month struct {
-	Start    time.Time
-	Meetings int
 }
 
 // At returns the count of one step.
 func (f *Funnel) At(step Step) StepCount { return f[slices.Index(Steps, step)] }
-
-func (c StepCount) lossRate() Share { return Share{c.Lost, c.Lost + c.Reached} }
 
 // progress is the last step that an item reached, and whether it still has time for the next.
 type progress struct {
@@ -67,7 +54,7 @@ type progress struct {
 	isWaiting bool
 }
 
-func (f *Funnel) add(item string, p progress) {
+func (f *Funnel) add(p progress) {
 	next := slices.Index(Steps, p.reached) + 1
 	for i := range next {
 		f[i].Reached++
@@ -79,7 +66,6 @@ func (f *Funnel) add(item string, p progress) {
 		f[next].Waiting++
 	default:
 		f[next].Lost++
-		f[next].LostItems = append(f[next].LostItems, item)
 	}
 }
 
@@ -191,7 +177,7 @@ func (d *decisionFacts) asOutcome(isServiceUser map[scopedID]perUserDefinition[b
 }
 
 func (facts *Reading) path(whoCountsAsUser string, from, to, asOf time.Time) Path {
-	path := Path{Months: facts.months(from, to, asOf)}
+	var path Path
 	for i := range facts.items {
 		item := &facts.items[i]
 		if !inPeriod(item.proposedAt, from, to) {
@@ -199,12 +185,12 @@ func (facts *Reading) path(whoCountsAsUser string, from, to, asOf time.Time) Pat
 		}
 
 		reached := item.progress(item.history.discussedAt, whoCountsAsUser, asOf)
-		path.All.add(item.id, reached)
+		path.All.add(reached)
 		switch {
 		case item.proposerIsUser.get(whoCountsAsUser):
-			path.Users.add(item.id, item.progress(item.history.discussedWithUsersAt.get(whoCountsAsUser), whoCountsAsUser, asOf))
+			path.Users.add(item.progress(item.history.discussedWithUsersAt.get(whoCountsAsUser), whoCountsAsUser, asOf))
 		case item.proposerHasSide:
-			path.Others.add(item.id, reached)
+			path.Others.add(reached)
 		}
 	}
 	return path
@@ -263,42 +249,3 @@ func (o itemOutcome) progress(whoCountsAsUser string, asOf time.Time) progress {
 }
 
 func stillHasTime(since, asOf time.Time) bool { return asOf.Sub(since) <= maxProposalWait }
-
-func (facts *Reading) months(from, to, asOf time.Time) (months []Month) {
-	// A meeting without an attendance list is known only by its decisions.
-	meetings := make(map[string]time.Time, len(facts.sessions))
-	for i := range facts.decisions {
-		meetings[facts.decisions[i].sessionID()] = facts.decisions[i].closedAt
-	}
-	for i := range facts.sessions {
-		meetings[facts.sessions[i].id] = facts.sessions[i].openedAt
-	}
-
-	first, last := MonthStart(from), MonthStart(asOf)
-	if !to.IsZero() && !to.After(asOf) {
-		last = LastMonth(to)
-	}
-	if from.IsZero() {
-		first = last.AddDate(0, 1, 0)
-	}
-
-	meetingsByMonth := map[time.Time]int{}
-	for _, at := range meetings {
-		if inPeriod(at, from, to) {
-			month := MonthStart(at)
-			meetingsByMonth[month]++
-			if month.Before(first) {
-				first = month
-			}
-			if month.After(last) && !at.After(asOf) {
-				last = month
-			}
-		}
-	}
-
-	for month := last; !month.Before(first) && len(months) < maxMonths; month = month.AddDate(0, -1, 0) {
-		months = append(months, Month{month, meetingsByMonth[month]})
-	}
-	slices.Reverse(months)
-	return months
-}

@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/evidence/evidencetest"
 	"tavolo/pkg/domain/role"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -16,8 +17,8 @@ import (
 
 // pathPage is what a first page says of 2026. A step is "reached", or "reached+waiting-lost".
 type pathPage struct {
-	Users, Others, Months string
-	Cautions, BlindSpots  []string
+	Users, Others string
+	Cautions      []string
 }
 
 func (w *testWorkspace) pathPage(asOf time.Time) (page pathPage) {
@@ -26,16 +27,8 @@ func (w *testWorkspace) pathPage(asOf time.Time) (page pathPage) {
 	data := record.Reading(timeline).PeriodData(evidence.Strict, start, start.AddDate(1, 0, 0), asOf)
 
 	page.Users, page.Others = describeFunnel(data.Path.Users), describeFunnel(data.Path.Others)
-	for _, month := range data.Path.Months {
-		page.Months += fmt.Sprint(month.Meetings)
-	}
-
-	cautions := evidence.Cautions(data, data.Checks())
-	for _, c := range cautions {
-		page.Cautions = append(page.Cautions, fmt.Sprintf("%s: %s %d/%d", c.Step, c.Code, c.Share.Part, c.Share.Whole))
-	}
-	for _, spot := range evidence.BlindSpots(data, cautions) {
-		page.BlindSpots = append(page.BlindSpots, string(spot.Code))
+	for _, c := range evidence.Cautions(data) {
+		page.Cautions = append(page.Cautions, fmt.Sprintf("%s %d/%d", c.Code, c.Share.Part, c.Share.Whole))
 	}
 	return page
 }
@@ -71,14 +64,13 @@ var doneAndSeen = withActs("{kind: implemented, by: dir}, {kind: implementation_
 func TestPathShowsWhatIsAbsentOrStaysOpen(t *testing.T) {
 	t.Parallel()
 
-	const elevenMonths = "111111111110"
 	for name, c := range map[string]struct {
 		build func(w *testWorkspace)
 		want  pathPage
 	}{
 		"everything is done and seen": {
 			func(w *testWorkspace) { w.monthly(11, doneAndSeen) },
-			pathPage{Users: "22 22 22 22 22 22", Others: "11 11 11 11 11 11", Months: elevenMonths},
+			pathPage{Users: "22 22 22 22 22 22", Others: "11 11 11 11 11 11"},
 		},
 
 		"a professional casts the proxies of users who never attend": {
@@ -92,9 +84,8 @@ func TestPathShowsWhatIsAbsentOrStaysOpen(t *testing.T) {
 				}
 			},
 			pathPage{
-				Users: "11 0-11 0 0 0 0", Others: "0 0 0 0 0 0", Months: elevenMonths,
-				Cautions:   []string{"discussed: users_absent 11/11", "discussed: not_discussed 11/11"},
-				BlindSpots: []string{"unseen"},
+				Users: "11 0-11 0 0 0 0", Others: "0 0 0 0 0 0",
+				Cautions: []string{"users_absent 11/11"},
 			},
 		},
 
@@ -107,41 +98,19 @@ func TestPathShowsWhatIsAbsentOrStaysOpen(t *testing.T) {
 					return raisedInTurn(n, "id: "+id)
 				})
 			},
-			pathPage{
-				Users: "22 22 0+4-18 0 0 0", Others: "11 11 11 11 11 11", Months: elevenMonths,
-				Cautions: []string{"decided: not_decided 18/18"},
-			},
+			pathPage{Users: "22 22 0+4-18 0 0 0", Others: "11 11 11 11 11 11"},
 		},
 
 		"everything is due in 2035": {
 			func(w *testWorkspace) { w.monthly(11, withActs("{kind: implementation_due, due: 2035-01-01}")) },
-			pathPage{
-				Users: "22 22 22 22 0+22 0", Others: "11 11 11 11 0+11 0", Months: elevenMonths,
-				BlindSpots: []string{"effect"},
-			},
+			pathPage{Users: "22 22 22 22 0+22 0", Others: "11 11 11 11 0+11 0"},
 		},
 
 		"the director marks everything done on one day": {
 			func(w *testWorkspace) {
 				w.monthly(11, withActs("{kind: implemented, by: dir, at: 2026-11-20T10:00:00Z}"))
 			},
-			pathPage{
-				Users: "22 22 22 22 22 0+22", Others: "11 11 11 11 11 0+11", Months: elevenMonths,
-				Cautions: []string{"seen: not_seen 33/33"},
-			},
-		},
-
-		"only three meetings in one month are recorded": {
-			func(w *testWorkspace) {
-				for m := range 3 {
-					var items []string
-					for n := 3 * m; n < 3*m+3; n++ {
-						items = append(items, doneAndSeen(fmt.Sprint("i", n), n))
-					}
-					w.importMinutes(meeting(fmt.Sprintf("2026-11-%02d", 2+7*m), "meeting", table, items...))
-				}
-			},
-			pathPage{Users: "6 6 6 6 6 6", Others: "3 3 3 3 3 3", Months: "000000000030", BlindSpots: []string{"months"}},
+			pathPage{Users: "22 22 22 22 22 0+22", Others: "11 11 11 11 11 0+11"},
 		},
 
 		"users choose only among options that staff wrote": {
@@ -152,10 +121,7 @@ func TestPathShowsWhatIsAbsentOrStaysOpen(t *testing.T) {
 					return strings.ReplaceAll(item, "ballot: for", "choices: [a]")
 				})
 			},
-			pathPage{
-				Users: "22 22 22 22 22 22", Others: "11 11 11 11 11 11", Months: elevenMonths,
-				BlindSpots: []string{"options"},
-			},
+			pathPage{Users: "22 22 22 22 22 22", Others: "11 11 11 11 11 11"},
 		},
 
 		"no proposer is recorded, and only staff have seen anything": {
@@ -164,9 +130,7 @@ func TestPathShowsWhatIsAbsentOrStaysOpen(t *testing.T) {
 					return vote(id, id, majority, allAgree, "acts: [{kind: implemented}, {kind: implementation_seen, by: p2}]")
 				})
 			},
-			pathPage{
-				Users: "0 0 0 0 0 0", Others: "0 0 0 0 0 0", Months: elevenMonths, BlindSpots: []string{"proposers", "unseen"},
-			},
+			pathPage{Users: "0 0 0 0 0 0", Others: "0 0 0 0 0 0"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -241,7 +205,7 @@ func TestNoDecisionOnPlanningIsMissingAndNoSample(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		row := table.Role(role.Other)
+		row := evidencetest.RoleRow(table, role.Other)
 		if diff := cmp.Diff(c.want, result{*row.Evidenced, row.Missing, row.FromSurvey != nil}); diff != "" {
 			t.Errorf("%s: the answer Other (-want +got):\n%s", name, diff)
 		}

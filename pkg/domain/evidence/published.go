@@ -19,23 +19,16 @@ import (
 //go:embed published/*.csv
 var publications embed.FS
 
-// The size of the national survey of 2025.
-const (
-	// Surveyed is the sample size of the national survey of 2025: the number of departments that answered.
-	Surveyed = 61
-	// Departments is the survey's population size: the number of mental health departments in Italy.
-	Departments = 135
-)
+// Departments is the population size of the national survey of 2025: the number of mental health departments in Italy.
+const Departments = 135
 
 // PublishedRow is one row of a table in the published national survey of 2025.
 type PublishedRow struct {
-	// Item is the code of the survey item (the question), such as "role". Question and Option are the printed texts.
-	Item, Question, Option string
-	Share                  // how many departments chose the option, out of how many
+	// Item is the code of the survey item (the question), such as "role". Option is the printed text.
+	Item, Option string
+	Share        // how many departments chose the option, out of how many
 	// Printed is the percentage as it appears in the published article.
 	Printed string
-	// Note is a remark on the row from the embedded table, or empty.
-	Note string
 }
 
 // Published returns the rows of table 1 or table 3 of the national survey of 2025, in their printed order.
@@ -53,16 +46,15 @@ func Published(table int) ([]PublishedRow, error) {
 	var rows []PublishedRow
 	// Columns: table, item_id, item, option, n, denominator, printed_pct, recomputed_pct, agrees, note.
 	for _, record := range records[1:] {
-		questionCode, questionText, option := record[1], record[2], record[3]
-		count, denominator, printedPercent, note := record[4], record[5], record[6], record[9]
+		questionCode, option := record[1], record[3]
+		count, denominator, printedPercent := record[4], record[5], record[6]
 		numerator, errPart := strconv.Atoi(count)
 		total, errWhole := strconv.Atoi(denominator)
 		if err := errors.Join(errPart, errWhole); err != nil {
 			return nil, fmt.Errorf("parse counts in embedded table %d of the 2025 national survey: %w", table, err)
 		}
 		rows = append(rows, PublishedRow{
-			Item: questionCode, Question: questionText, Option: option,
-			Share: Share{numerator, total}, Printed: printedPercent, Note: note,
+			Item: questionCode, Option: option, Share: Share{numerator, total}, Printed: printedPercent,
 		})
 	}
 

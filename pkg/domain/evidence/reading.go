@@ -7,14 +7,11 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/item"
-	"tavolo/pkg/domain/role"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Reading is the set of facts that was read from the aggregates of one or more initiatives (groups). Statistics,
-// findings and trends for any period are computed from it. Unlike the aggregates, it is small enough to cache.
+// Reading is the set of facts that was read from the aggregates of one or more initiatives (groups). Figures
+// and findings for any period are computed from it. Unlike the aggregates, it is small enough to cache.
 type Reading struct {
 	decisions []decisionFacts
 	sessions  []sessionFacts
@@ -43,72 +40,22 @@ func (values perUserDefinition[T]) get(whoCountsAsUser string) T {
 // userDefinitions lists the narrow and the wide definition of service users. Pairs of values use the same order.
 var userDefinitions = []string{Strict, Broad}
 
-// sessionFacts holds the attendance and the speaking times of a session that has begun.
+// sessionFacts holds the attendance of a session that has begun.
 type sessionFacts struct {
-	id                          string
-	openedSeq                   uint64
-	attendance                  perUserDefinition[Attendance]
-	openedAt                    time.Time
-	kind                        eventv1.SessionKind
-	peoplePresent               int
-	seconds                     int // total speaking time
-	turnCount                   int
-	speakingTimes               []int // seconds spoken by each person, sorted
-	usersSeconds, userTurnCount perUserDefinition[int]
-	statedSides                 []statedSide
-}
-
-// Reading extracts the facts for the statistics and audit findings from each aggregate in r, and combines them.
-// timeline must be built from the same events as r. If timeline is nil, changes to the voting rule or the membership
-// shortly before a vote are not detected.
-func (r *Record) Reading(timeline *Timeline) *Reading {
-	var extracts []Part
-	for _, a := range r.Initiatives {
-		extracts = append(extracts, OfInitiative(a))
-	}
-
-	for _, s := range r.Sessions {
-		extracts = append(extracts, OfSession(s))
-	}
-
-	for _, i := range r.Items {
-		extracts = append(extracts, OfItem(i))
-		for sessionID := range i.Item.SaidSeq {
-			extracts = append(extracts, OfTalk(i, sessionID))
-		}
-	}
-
-	for _, d := range r.Undecided {
-		extracts = append(extracts, OfUndecided(d))
-	}
-
-	for _, q := range r.Questionnaires {
-		extracts = append(extracts, OfQuestionnaire(q))
-	}
-
-	for _, d := range r.Decisions {
-		_, sessionID, _ := decision.Split(d.ID)
-		roleInput := r.Case(d)
-		agendaItem, changes := r.Item(d.Decision.Item), timeline.changesBefore(d)
-		judgements := role.Judge(roleInput)
-		extracts = append(extracts, OfDecision(d, agendaItem, r.Session(sessionID), roleInput, judgements, changes))
-	}
-
-	facts := Assemble(extracts)
-	for _, a := range r.Initiatives {
-		facts.ApplyLabels(a.ID, a.Initiative.Classifications)
-	}
-
-	return facts
+	id         string
+	openedSeq  uint64
+	attendance perUserDefinition[Attendance]
+	openedAt   time.Time
+	kind       eventv1.SessionKind
 }
 
 // Assemble merges the facts about single aggregates, in any order, into the set of facts from which statistics are
-// computed. It also derives the facts that span several aggregates, such as whether an agenda item was decided.
+// computed. It also derives the facts that span several aggregates, such as whether an agenda item passed.
 func Assemble(parts []Part) *Reading {
 	allFacts := &Reading{}
-	isServiceUser, isDuplicate := map[scopedID]perUserDefinition[bool]{}, map[scopedID]bool{}
+	isServiceUser := map[scopedID]perUserDefinition[bool]{}
 	sessionsByID := map[string]*sessionExtract{}
-	sides := map[scopedID]statedSide{}
+	hasSide := map[scopedID]bool{}
 	var discussions []*discussion
 	for i := range parts {
 		part := &parts[i]
@@ -129,11 +76,10 @@ func Assemble(parts []Part) *Reading {
 			allFacts.otherFindings = append(allFacts.otherFindings, part.initiative.findings...)
 			allFacts.visits = append(allFacts.visits, part.initiative.visits...)
 			for _, m := range part.initiative.members {
-				id := scopedID{part.initiative.id, m.participant}
-				isServiceUser[id], isDuplicate[id] = m.isServiceUser, m.isDuplicate
+				isServiceUser[scopedID{part.initiative.id, m.participant}] = m.isServiceUser
 			}
-			for _, side := range part.initiative.statedSides {
-				sides[scopedID{part.initiative.id, side.participant}] = side
+			for _, participant := range part.initiative.withSide {
+				hasSide[scopedID{part.initiative.id, participant}] = true
 			}
 		}
 	}
@@ -153,47 +99,12 @@ func Assemble(parts []Part) *Reading {
 		agendaItem := &allFacts.items[i]
 		proposer := scopedID{initiativeOf(agendaItem.id), agendaItem.proposer}
 		agendaItem.proposerIsUser = isServiceUser[proposer]
-		_, agendaItem.proposerHasSide = sides[proposer]
+		agendaItem.proposerHasSide = hasSide[proposer]
 	}
 
 	allFacts.traceItems(sessionsByID, discussions, isServiceUser)
-	allFacts.flagImportantDecisions(isServiceUser, isDuplicate)
-	allFacts.addSpeakingTime(sessionsByID, discussions)
-	allFacts.addStatedSides(sessionsByID, sides)
+	allFacts.addSessions(sessionsByID)
 	return allFacts
-}
-
-// flagImportantDecisions finds the decisions that service users cared about, and sets markedImportant on them. A
-// service user's "important to me" mark must have been on the agenda item when voting opened. Groups with only one
-// service user are skipped, because the statistics would reveal that person's marks.
-func (facts *Reading) flagImportantDecisions(
-	isUserByMember map[scopedID]perUserDefinition[bool], isDuplicate map[scopedID]bool,
-) {
-	importanceMarksByItem := map[string][]item.Mark{}
-	for i := range facts.items {
-		if len(facts.items[i].importanceMarks) > 0 {
-			importanceMarksByItem[facts.items[i].id] = facts.items[i].importanceMarks
-		}
-	}
-
-	for definitionIndex := range userDefinitions {
-		userCountByInitiative := map[string]int{}
-		for member, isUser := range isUserByMember {
-			if isUser[definitionIndex] && !isDuplicate[member] {
-				userCountByInitiative[member.scope]++
-			}
-		}
-
-		for i := range facts.decisions {
-			d := &facts.decisions[i]
-			initiativeID := initiativeOf(d.id)
-			wasSetByUserAtOpening := func(m item.Mark) bool {
-				return isUserByMember[scopedID{initiativeID, m.By}][definitionIndex] && m.Covers(d.openedAt)
-			}
-			d.userInfluence[definitionIndex].markedImportant = userCountByInitiative[initiativeID] > 1 &&
-				slices.ContainsFunc(importanceMarksByItem[d.item], wasSetByUserAtOpening)
-		}
-	}
 }
 
 // scopedID is a map key for an id that needs its context, such as a participant within a session.
@@ -203,7 +114,7 @@ type scopedID struct {
 }
 
 // connectDecisions cross-references the decisions, agenda items, sessions and advice, for example to record whether an
-// item was decided. It also adds an audit finding for each vote that overturned the previous vote on its item.
+// item passed. It also adds an audit finding for each vote that overturned the previous vote on its item.
 func (facts *Reading) connectDecisions(sessions map[string]*sessionExtract, discussions []*discussion) {
 	decisionsByItem := map[string][]*decisionFacts{}
 	decisionIDsByDiscussion := map[scopedID][]string{}
@@ -268,8 +179,6 @@ func (facts *Reading) connectDecisions(sessions map[string]*sessionExtract, disc
 }
 
 func (i *itemFacts) addDecision(d *decisionFacts) {
-	i.decided = i.decided || d.fate != fateUndecided
-
 	switch d.fate {
 	case fateInForce, fateAnswered:
 		i.passed = true
@@ -280,10 +189,8 @@ func (i *itemFacts) addDecision(d *decisionFacts) {
 	i.sessionKinds |= 1 << d.sessionKind
 }
 
-// addSpeakingTime skips sessions that have not begun or do not say who came.
-func (facts *Reading) addSpeakingTime(sessions map[string]*sessionExtract, discussions []*discussion) {
-	sessionIndexes := map[string]int{}
-	secondsByPerson := map[scopedID]int{}
+// addSessions skips sessions that have not begun or do not say who came.
+func (facts *Reading) addSessions(sessions map[string]*sessionExtract) {
 	for _, id := range slices.Sorted(maps.Keys(sessions)) {
 		meeting := sessions[id]
 		hasOnlyAbsences := len(meeting.attendees)+meeting.unnamedAttendees == 0
@@ -291,53 +198,17 @@ func (facts *Reading) addSpeakingTime(sessions map[string]*sessionExtract, discu
 			continue
 		}
 
-		totals := sessionFacts{
-			id: id, openedAt: meeting.openedAt, openedSeq: meeting.openedSeq, kind: meeting.kind,
-			peoplePresent: len(meeting.attendees), attendance: meeting.attendance,
+		held := sessionFacts{
+			id: id, openedAt: meeting.openedAt, openedSeq: meeting.openedSeq, kind: meeting.kind, attendance: meeting.attendance,
 		}
-		for n := range totals.attendance {
-			totals.attendance[n].people, totals.attendance[n].unnamedPeople = meeting.attendees, meeting.unnamedAttendees
+		for n := range held.attendance {
+			held.attendance[n].people, held.attendance[n].unnamedPeople = meeting.attendees, meeting.unnamedAttendees
 		}
-		for _, attendee := range meeting.attendees {
-			secondsByPerson[scopedID{id, attendee}] = 0 // people who never speak must be counted too
-		}
-
-		sessionIndexes[id] = len(facts.sessions)
-		facts.sessions = append(facts.sessions, totals)
-	}
-
-	for _, itemDiscussion := range discussions {
-		sessionIndex, isIncluded := sessionIndexes[itemDiscussion.session]
-		if !isIncluded {
-			continue
-		}
-
-		totals := &facts.sessions[sessionIndex]
-		for _, speaker := range itemDiscussion.speakers {
-			totals.turnCount += speaker.turns
-			totals.seconds += speaker.seconds
-			secondsByPerson[scopedID{itemDiscussion.session, speaker.participant}] += speaker.seconds
-			isUser := sessions[itemDiscussion.session].isUser(speaker.participant)
-			for n := range userDefinitions {
-				if isUser[n] {
-					totals.userTurnCount[n] += speaker.turns
-					totals.usersSeconds[n] += speaker.seconds
-				}
-			}
-		}
-	}
-
-	for sessionAndPerson, seconds := range secondsByPerson {
-		totals := &facts.sessions[sessionIndexes[sessionAndPerson.scope]]
-		totals.speakingTimes = append(totals.speakingTimes, seconds)
-	}
-
-	for i := range facts.sessions {
-		slices.Sort(facts.sessions[i].speakingTimes)
+		facts.sessions = append(facts.sessions, held)
 	}
 }
 
-// FilterBySessionKind returns only the facts from one kind of session: its decisions, suggestions and speaking times,
+// FilterBySessionKind returns only the facts from one kind of session: its decisions, suggestions and attendance,
 // and the agenda items that it discussed or decided. Audit findings that do not belong to a closed decision are
 // dropped. SESSION_KIND_UNSPECIFIED returns the facts unfiltered.
 func (facts *Reading) FilterBySessionKind(kind eventv1.SessionKind) *Reading {
@@ -395,7 +266,14 @@ func filter[T any](elements []T, matches func(*T) bool) (matching []T) {
 
 // Join merges the sets of facts about different initiatives (groups) of one department, and sorts the facts by id.
 func Join(factSets ...*Reading) *Reading {
-	joined := JoinDepartments(factSets...) // only concatenates, so it works within a department too
+	joined := &Reading{
+		decisions:     concat(factSets, func(r *Reading) []decisionFacts { return r.decisions }),
+		sessions:      concat(factSets, func(r *Reading) []sessionFacts { return r.sessions }),
+		items:         concat(factSets, func(r *Reading) []itemFacts { return r.items }),
+		advice:        concat(factSets, func(r *Reading) []adviceFacts { return r.advice }),
+		visits:        concat(factSets, func(r *Reading) []Visit { return r.visits }),
+		otherFindings: concat(factSets, func(r *Reading) []Finding { return r.otherFindings }),
+	}
 	if len(factSets) > 1 {
 		joined.decisions = sortedBy(joined.decisions, func(d *decisionFacts) string { return d.id })
 		joined.items = sortedBy(joined.items, func(i *itemFacts) string { return i.id })
@@ -404,19 +282,6 @@ func Join(factSets ...*Reading) *Reading {
 	}
 
 	return joined
-}
-
-// JoinDepartments concatenates several departments' sets of facts. It does not sort the facts by id, because ids are
-// unique only within a department.
-func JoinDepartments(factSets ...*Reading) *Reading {
-	return &Reading{
-		decisions:     concat(factSets, func(r *Reading) []decisionFacts { return r.decisions }),
-		sessions:      concat(factSets, func(r *Reading) []sessionFacts { return r.sessions }),
-		items:         concat(factSets, func(r *Reading) []itemFacts { return r.items }),
-		advice:        concat(factSets, func(r *Reading) []adviceFacts { return r.advice }),
-		visits:        concat(factSets, func(r *Reading) []Visit { return r.visits }),
-		otherFindings: concat(factSets, func(r *Reading) []Finding { return r.otherFindings }),
-	}
 }
 
 func concat[T any](factSets []*Reading, factsOf func(*Reading) []T) []T {

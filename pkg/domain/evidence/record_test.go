@@ -151,14 +151,6 @@ func TestThreeOrganisationsDeclareAShare(t *testing.T) {
 	}
 }
 
-func TestSilentMeetingHasNoInequalityOfVoice(t *testing.T) {
-	t.Parallel()
-
-	if got := gini([]int{0, 0, 0}); got != 0 {
-		t.Errorf("gini = %v, want 0", got)
-	}
-}
-
 func TestNamedSurveyCountsEachQuestionsOwnAnswers(t *testing.T) {
 	t.Parallel()
 

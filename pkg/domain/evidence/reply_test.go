@@ -11,6 +11,7 @@ import (
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/evidence/evidencetest"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -46,7 +47,7 @@ func TestFindings_ReportMissingReplies(t *testing.T) {
 			q.Evolve(decider.Fact{Seq: uint64(i + 1), Event: decidertest.At(at, fact)})
 		}
 
-		r := evidence.NewRecord("dsm", closes.AddDate(0, 0, c.days), []*aggregate.Aggregate{q})
+		r := evidencetest.NewRecord("dsm", closes.AddDate(0, 0, c.days), []*aggregate.Aggregate{q})
 		found := r.Findings(nil, time.Time{}, time.Time{})
 		if len(found) != c.want || c.want > 0 && (found[0].Code != evidence.ReplyMissing || found[0].Initiative != "csm") {
 			t.Errorf("%s: findings = %v, want %d of a missing reply in csm", name, found, c.want)

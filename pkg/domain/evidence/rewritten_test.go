@@ -8,6 +8,7 @@ import (
 
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/evidence/evidencetest"
 	"tavolo/pkg/domain/role"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -18,7 +19,7 @@ var weakCharters = []string{
 	"rule: {method: constituencies, constituencies: [{of: [professional]}]}", "rule: {method: majority}, ratification: merit",
 }
 
-func rewrittenRecord(t *testing.T, charter string, recorded, replaced time.Time) (*evidence.Record, *evidence.Timeline) {
+func rewrittenRecord(t *testing.T, charter string, recorded, replaced time.Time) (*evidencetest.Record, *evidencetest.Timeline) {
 	t.Helper()
 	text := func(charter string) string {
 		return meeting("2026-03-02", "meeting", "u1 u2 p1 p2 p3 p4 p5",

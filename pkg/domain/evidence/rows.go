@@ -1,7 +1,6 @@
 package evidence
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -11,19 +10,13 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// PeriodData holds the votes, proposals and attendance of one period. The service users' overall role and the warnings
-// about it are computed from these data. All fields use the same definition of who is a service user.
+// PeriodData holds the votes, proposals and attendance of one period. The counts by matter and the cautions
+// are computed from these data. All fields use the same definition of who is a service user.
 type PeriodData struct {
 	Votes     []Vote
 	Proposals []Proposal
 	// AttendanceBySession holds the service users' attendance, by full session id.
 	AttendanceBySession map[string]Attendance
-	// SpeakingTurnShare is the service users' share of all speaking turns in discussions.
-	SpeakingTurnShare Share
-	// Advice holds statistics on how often and how quickly the service users' advice was answered.
-	Advice Responsiveness
-	// AllNewUsersShare is the share of meetings at which every service user was attending for the first time.
-	AllNewUsersShare Share
 	// UnrecordedDecisions is the number of decisions that participants reported as taken outside Tavolo.
 	UnrecordedDecisions int
 	// Ballots holds the service users' win and abstention rates, in as much detail as the reader may see.
@@ -64,12 +57,7 @@ type Vote struct {
 	result                                                     followup.Result
 	peers                                                      peerFacts
 	answersDue                                                 *AnswersDue
-	// lacksUsersBallots is true for a yes-or-no vote in which the record has no service user's ballot.
-	lacksUsersBallots bool
-	// important is true if a service user had marked the agenda item as "important to me". It is unexported because the
-	// marks are private: only their totals may be published.
-	important bool
-	// The remaining fields are as private as important.
+	// The remaining fields are unexported because people's answers are private: only their totals may be published.
 	usersAnswer                   usersAnswer
 	answerSet                     *answerSet
 	isConfirmed, isAnswerWithheld bool
@@ -136,8 +124,7 @@ var proceduralFlaws = []Code{
 	PeopleRemoved,
 }
 
-// PeriodData collects the votes, proposals and attendance between from and to, as known at asOf. The service users'
-// overall role in the period, and the warnings about it, are computed from these data.
+// PeriodData collects the votes, proposals and attendance between from and to, as known at asOf.
 func (facts *Reading) PeriodData(whoCountsAsUser string, from, to, asOf time.Time) PeriodData {
 	data := PeriodData{
 		Votes:               make([]Vote, 0, len(facts.decisions)),
@@ -145,10 +132,8 @@ func (facts *Reading) PeriodData(whoCountsAsUser string, from, to, asOf time.Tim
 	}
 	data.Ballots, data.BallotsWithheld = facts.winAndAbstentionRates(whoCountsAsUser, from, to)
 	data.Path = facts.path(whoCountsAsUser, from, to, asOf)
-	data.Advice = facts.Responsiveness(whoCountsAsUser, from, to, asOf)
 	data.Requests, data.Waits = facts.requests(from, to)
 	data.Visits = facts.visitsAbout(from, to)
-	data.AllNewUsersShare = facts.allNewcomersShare(whoCountsAsUser, from, to)
 
 	for i := range facts.decisions {
 		d := &facts.decisions[i]
@@ -173,10 +158,6 @@ func (facts *Reading) PeriodData(whoCountsAsUser string, from, to, asOf time.Tim
 		attendance := s.attendance.get(whoCountsAsUser)
 		attendance.InPeriod = inPeriod(s.openedAt, from, to)
 		data.AttendanceBySession[s.id] = attendance
-		if attendance.InPeriod {
-			userShareOfTurns := Share{Part: s.userTurnCount.get(whoCountsAsUser), Whole: s.turnCount}
-			data.SpeakingTurnShare = data.SpeakingTurnShare.plus(userShareOfTurns)
-		}
 	}
 
 	for i := range facts.otherFindings {
@@ -188,44 +169,6 @@ func (facts *Reading) PeriodData(whoCountsAsUser string, from, to, asOf time.Tim
 	return data
 }
 
-// oneOffKinds lists the kinds of meetings that have new attendees each time, so no one is expected to return.
-var oneOffKinds = []eventv1.SessionKind{
-	eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP, eventv1.SessionKind_SESSION_KIND_ASSEMBLY,
-	eventv1.SessionKind_SESSION_KIND_PUBLIC_EVENT,
-}
-
-// allNewcomersShare skips each group's first meeting, one-off events, and meetings without any named service user.
-func (facts *Reading) allNewcomersShare(whoCountsAsUser string, from, to time.Time) (share Share) {
-	var meetings []*sessionFacts
-	for i := range facts.sessions {
-		meeting := &facts.sessions[i]
-		if len(meeting.attendance.get(whoCountsAsUser).Users) > 0 && !slices.Contains(oneOffKinds, meeting.kind) {
-			meetings = append(meetings, meeting)
-		}
-	}
-	slices.SortFunc(meetings, func(a, b *sessionFacts) int {
-		return cmp.Or(a.openedAt.Compare(b.openedAt), cmp.Compare(a.openedSeq, b.openedSeq))
-	})
-
-	initiativeHasMet, hasAttended := map[string]bool{}, map[string]bool{}
-	for _, meeting := range meetings {
-		initiativeID, allAreNewcomers := initiativeOf(meeting.id), true
-		for _, user := range meeting.attendance.get(whoCountsAsUser).Users {
-			if hasAttended[user] {
-				allAreNewcomers = false
-			}
-			hasAttended[user] = true
-		}
-
-		if initiativeHasMet[initiativeID] && inPeriod(meeting.openedAt, from, to) {
-			share.addCase(allAreNewcomers)
-		}
-		initiativeHasMet[initiativeID] = true
-	}
-
-	return share
-}
-
 func (d *decisionFacts) asVote(whoCountsAsUser string, findings []Finding, asOf time.Time) Vote {
 	influence := d.userInfluence.get(whoCountsAsUser)
 	vote := Vote{
@@ -233,13 +176,12 @@ func (d *decisionFacts) asVote(whoCountsAsUser string, findings []Finding, asOf 
 		Role: influence.role, Rule: influence.roleRule, Reason: influence.roleReason,
 		Power: influence.power, HeldLive: d.heldInTavolo,
 		Effect: d.implementationStatus(asOf), due: d.implementation.due, peers: d.peers, result: d.result.at(asOf),
-		Traits: influence.traits, important: influence.markedImportant,
+		Traits: influence.traits,
 		Matter: d.matter, isForOtherBody: d.matterClaim == decision.ForOtherBody,
 		MatterAssumed: !d.matterClaim.IsStated() && d.matter != eventv1.Matter_MATTER_UNSPECIFIED,
 	}
 
 	vote.DoneOn = d.implementation.doneAt.UTC().Truncate(24 * time.Hour)
-	vote.lacksUsersBallots = !influence.castNonSecretBallot && !d.hasOptions && !vote.Traits.Has(WasAgreement)
 	vote.Traits.setIf(d.isStrategicPlanning, InPlanningGroup)
 	vote.Traits.setIf(d.sessionKind == eventv1.SessionKind_SESSION_KIND_WORKING_GROUP, InWorkingGroup)
 	groupChangedScope := !d.scopeChangedAt.IsZero() && !d.scopeChangedAt.After(asOf)

@@ -51,38 +51,14 @@ func TestUsersOwnDecisionIsStillToDo(t *testing.T) {
 	}
 }
 
-func TestItemStaysDecidedAfterAnUndecidedVote(t *testing.T) {
+func TestItemStaysFailedAfterAnUndecidedVote(t *testing.T) {
 	t.Parallel()
 
 	var item itemFacts
 	item.addDecision(&decisionFacts{fate: fateFailed})
 	item.addDecision(&decisionFacts{fate: fateUndecided})
-	if !item.decided || item.result(nextSpring) != ProposalFailed {
-		t.Errorf("decided: %t, result: %s; want a decided item that failed", item.decided, item.result(nextSpring))
-	}
-}
-
-func TestAgendaComparesUsersItemsOfThePeriod(t *testing.T) {
-	t.Parallel()
-
-	march, byUser := in2026(time.March, 5), perUserDefinition[bool]{true, true}
-	facts := &Reading{items: []itemFacts{
-		{id: "earlier", proposer: "u1", proposerIsUser: byUser, proposedAt: in2026(time.January, 8), admissionRefused: true},
-		{id: "refused", proposer: "u1", proposerIsUser: byUser, proposedAt: march, admissionRefused: true},
-		{id: "decided", proposer: "u1", proposerIsUser: byUser, proposedAt: march, admittedAt: march.AddDate(0, 0, 4), decided: true},
-		{id: "others-refused", proposer: "p1", proposedAt: march, admissionRefused: true},
-		{id: "others-decided", proposer: "p1", proposedAt: march, admittedAt: march.AddDate(0, 0, 1), decided: true},
-		{id: "others-waiting", proposer: "p1", proposedAt: march},
-		{id: "unattributed", proposedAt: march, decided: true},
-		{id: "unattributed-waiting", proposedAt: march},
-	}}
-
-	want := Agenda{
-		Decided: Share{1, 2}, Unattributed: 1, Refused: Share{1, 2}, RefusedOthers: Share{1, 3}, RefusedItems: []string{"refused"},
-		DaysToAdmission: 4, DaysToAdmissionOthers: 1, Admitted: 1, AdmittedOthers: 1,
-	}
-	if d := cmp.Diff(want, facts.Agenda(Strict, march, nextSpring)); d != "" {
-		t.Errorf("agenda (-want +got):\n%s", d)
+	if got := item.result(nextSpring); got != ProposalFailed {
+		t.Errorf("result = %s, want %s", got, ProposalFailed)
 	}
 }
 
@@ -114,23 +90,6 @@ func TestFilterByOriginKeepsOnlyRelabellings(t *testing.T) {
 	}
 }
 
-func TestMonthsReachIntoTheHoursAfterUTCMidnight(t *testing.T) {
-	t.Parallel()
-
-	from, to := in2026(time.March, 1), time.Date(2026, time.April, 1, 0, 0, 0, 0, time.UTC)
-	for openedAt, want := range map[time.Time][]int{in2026(time.March, 5): {1}, to.Add(-time.Hour): {0, 1}} {
-		facts := &Reading{decisions: []decisionFacts{{id: "g:s:d", closedAt: openedAt}}}
-
-		var got []int
-		for _, month := range facts.PeriodData(Strict, from, to, nextSpring).Path.Months {
-			got = append(got, month.Meetings)
-		}
-		if !slices.Equal(got, want) {
-			t.Errorf("a meeting at %v gives the months %v, want %v", openedAt, got, want)
-		}
-	}
-}
-
 func TestRepresentativesAreNoStaffEvenIfEmployed(t *testing.T) {
 	t.Parallel()
 
@@ -150,11 +109,32 @@ func TestItemWaitsNinetyDaysForItsDiscussion(t *testing.T) {
 
 	raised := in2026(time.March, 5)
 	facts := &Reading{items: []itemFacts{{id: "g:i", proposedAt: raised, waiting: true}}}
-	for wait, want := range map[time.Duration]StepCount{0: {Waiting: 1}, time.Second: {Lost: 1, LostItems: []string{"g:i"}}} {
+	for wait, want := range map[time.Duration]StepCount{0: {Waiting: 1}, time.Second: {Lost: 1}} {
 		path := facts.PeriodData(Strict, time.Time{}, time.Time{}, raised.AddDate(0, 0, 90).Add(wait)).Path
 		if d := cmp.Diff(want, path.All.At(StepDiscussed)); d != "" {
 			t.Errorf("%v after 90 days (-want +got):\n%s", wait, d)
 		}
+	}
+}
+
+func TestIgnoredProposalFailsAfterNinetyDays(t *testing.T) {
+	t.Parallel()
+
+	ignored := itemFacts{proposedAt: in2026(time.March, 5), waiting: true}
+	for wait, want := range map[time.Duration]ProposalResult{0: ProposalStillOpen, time.Second: ProposalFailed} {
+		if got := ignored.result(ignored.proposedAt.AddDate(0, 0, 90).Add(wait)); got != want {
+			t.Errorf("%v after 90 days: %s, want %s", wait, got, want)
+		}
+	}
+}
+
+func TestVoteListsEachProceduralFlawOnce(t *testing.T) {
+	t.Parallel()
+
+	var d decisionFacts
+	findings := []Finding{{Code: EnteredByStaff}, {Code: PeopleAdded}, {Code: Rerun}, {Code: EnteredByStaff}}
+	if diff := cmp.Diff([]Code{EnteredByStaff, Rerun}, d.asVote(Strict, findings, nextSpring).Findings); diff != "" {
+		t.Errorf("findings (-want +got):\n%s", diff)
 	}
 }
 
@@ -227,15 +207,6 @@ func TestListsAndYearsOmitWhatIsLeftOut(t *testing.T) {
 	}
 	if got := facts.PartsByYear(Strict, plans, nextSpring)[2026]; len(got) != 1 || got[0].Decisions != 1 {
 		t.Errorf("the year has the parts %+v, want only the agreement", got)
-	}
-}
-
-func TestPowerOfZeroLowersTheMedian(t *testing.T) {
-	t.Parallel()
-
-	facts := votesOfAQuarter([]userInfluence{{power: 0}, {power: 0.5}, {power: -1}})
-	if got := facts.Reach(Strict, time.Time{}, time.Time{}); got.MedianPower != 0.25 || got.WithPower != 2 || got.WithoutPower != 1 {
-		t.Errorf("Reach = %+v, want a median of 0.25 over two votes, one without power", got)
 	}
 }
 

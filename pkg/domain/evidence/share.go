@@ -2,12 +2,12 @@
 // in single decisions for each department, and compares the departments with Table 3 of the national survey of 2025.
 // Each statistic includes the counts on which it is based.
 //
-//	line.go       the table of roles: one row for each decision and each person or group, with filters
+//	line.go       one group's role in one decision
 //	aggregate.go  the median role over any rows, with its distribution and the excluded decisions
 //	table3.go     departments by role, compared with the published table, with confidence intervals
-//	figures.go    success in votes, speaking time, agenda, answers and implementation; these never change a role
-//	headline.go   the basis, trend and robustness checks of a period's median role (its "headline")
-//	cautions.go   warnings about patterns that the median role does not show
+//	headline.go   a period's counts of roles, and the decisions, meetings and people behind them
+//	firstpage.go  the counts by matter
+//	cautions.go   warnings about patterns that the counts do not show
 //	findings.go   individual cases that an auditor should look at
 //
 // A Share always includes its denominator. Percentages are rounded half up to one decimal using integers, which

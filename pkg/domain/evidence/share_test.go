@@ -82,7 +82,7 @@ func TestSharesOfResidentsMatchPublishedValues(t *testing.T) {
 	if checked != 4 {
 		t.Errorf("checked %d rows, want 4", checked)
 	}
-	if got := (evidence.Share{Part: evidence.Surveyed, Whole: evidence.Departments}).Percent(); got != "45.2" {
+	if got := (evidence.Share{Part: 61, Whole: evidence.Departments}).Percent(); got != "45.2" {
 		t.Errorf("response rate = %s, want 45.2", got)
 	}
 }

@@ -10,7 +10,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// This file restricts the statistics on ballots that evaluators see (docs/rules/earlier-figures.md, "Strength").
+// This file restricts the statistics on ballots that evaluators see (docs/rules/readers.md, "Bands").
 // Evaluators can query any period and group, and could isolate a single vote by comparing two responses. These
 // statistics therefore cover whole calendar quarters of a department, or are omitted.
 
@@ -25,8 +25,7 @@ const minVotesForExactWinRate = 5
 //   - In at least minVotesForExactWinRate of its votes, the totals do not reveal how the users voted.
 //   - The users won some of these votes and lost some. Otherwise each result would be known.
 //
-// Other quarters get at most a coarse rating: low, middle or high. The copy never says whether users could have changed
-// an outcome, or by how many ballots. Together with the totals, that would show which vote was close.
+// Other quarters get at most a coarse rating: low, middle or high.
 func (facts *Reading) ForEvaluators(from, to, asOf time.Time) *Reading {
 	redacted := *facts
 	redacted.decisions, redacted.redacted = slices.Clone(facts.decisions), true
@@ -44,9 +43,7 @@ func (facts *Reading) ForEvaluators(from, to, asOf time.Time) *Reading {
 		for i := range redacted.decisions {
 			d := &redacted.decisions[i]
 			influence := &d.userInfluence[n]
-			influence.pivotal, influence.ballotsToFlip, influence.abstained = "", 0, false
-			// Count only amendments prompted by a suggestion, because an objection would reveal a user's ballot.
-			influence.promptedAmendment = influence.adoptedUserSuggestion
+			influence.abstained = false
 
 			quarter := quarterStart(d.closedAt)
 			quarterEnd := quarter.AddDate(0, monthsPerQuarter, 0)

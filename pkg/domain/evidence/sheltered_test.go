@@ -2,19 +2,26 @@ package evidence_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
 	"tavolo/pkg/domain/evidence"
 )
 
-// Evaluators see the users' success only for whole quarters, and only if it does not reveal the result of single
+// evaluatorsRates returns what evaluators read of one measure: the bands, and then the exact numbers.
+func (w *testWorkspace) evaluatorsRates(measure evidence.Measure, from, to, asOf time.Time) []evidence.BallotSpan {
+	rates := w.reading().ForEvaluators(from, to, asOf).PeriodData(evidence.Strict, from, to, asOf).Ballots
+	return slices.DeleteFunc(rates, func(rate evidence.BallotSpan) bool { return rate.Measure != measure })
+}
+
+// Evaluators see the users' win rate only for whole quarters, and only if it does not reveal the result of single
 // decisions.
-func TestForEvaluators_KeepsSuccessOfWholeQuarters(t *testing.T) {
+func TestForEvaluators_KeepsWinRateOfWholeQuarters(t *testing.T) {
 	t.Parallel()
 
 	const (
-		won   = "u1:for p1:for p2:for p3:against p4:against"
+		won   = "u1:for u2:for p1:for p2:against p3:against"
 		lost  = "u1:against p1:for p2:for p3:for p4:against"
 		alike = "u1:for p1:for p2:for p3:for p4:for"
 		// Five of the seven voters are users, so the totals show that most of them voted yes.
@@ -29,7 +36,7 @@ func TestForEvaluators_KeepsSuccessOfWholeQuarters(t *testing.T) {
 		want     evidence.Share
 	}{
 		"some won, some lost": {
-			[]string{won, lost, lost, won, lost, alike}, anyTime, anyTime, afterQuarter, evidence.Share{Part: 3, Whole: 6},
+			[]string{won, lost, lost, won, lost, alike}, anyTime, anyTime, afterQuarter, evidence.Share{Part: 2, Whole: 5},
 		},
 		"a quarter in Italian days": {
 			[]string{won, lost, lost, won, lost}, time.Date(2025, 12, 31, 23, 0, 0, 0, time.UTC),
@@ -53,7 +60,7 @@ func TestForEvaluators_KeepsSuccessOfWholeQuarters(t *testing.T) {
 		},
 		"four that were contested":    {[]string{won, lost, lost, won, alike, alike}, anyTime, anyTime, afterQuarter, evidence.Share{}},
 		"the users always won":        {[]string{won, won, won, won, won}, anyTime, anyTime, afterQuarter, evidence.Share{}},
-		"they lost all but the clear": {[]string{lost, lost, lost, lost, lost, alike}, anyTime, anyTime, afterQuarter, evidence.Share{}},
+		"they lost all but the clear": {[]string{lost, lost, lost, lost, lost, telling}, anyTime, anyTime, afterQuarter, evidence.Share{}},
 	} {
 		w := newTestWorkspace(t)
 		var items []string
@@ -62,13 +69,13 @@ func TestForEvaluators_KeepsSuccessOfWholeQuarters(t *testing.T) {
 		}
 
 		w.importMinutes(meeting("2026-03-05", "meeting", "u1 u2 u3 u4 u5 p1 p2 p3 p4", items...))
-		r := w.record().Reading(nil).ForEvaluators(c.from, c.to, c.asOf)
-		if got := r.Success(evidence.Strict, c.from, c.to).All; got != c.want {
-			t.Errorf("%s: Success = %+v, want %+v", name, got, c.want)
+
+		var got evidence.Share
+		for _, rate := range w.evaluatorsRates(evidence.VotesWon, c.from, c.to, c.asOf) {
+			got = rate.Share
 		}
-		if reach := r.Reach(evidence.Strict, c.from, c.to); reach.Pivotal.Whole != 0 || reach.WithMargin != 0 ||
-			reach.WithPower == 0 {
-			t.Errorf("%s: Reach = %+v, want power but no pivotality or margins", name, reach)
+		if got != c.want {
+			t.Errorf("%s: win rate = %+v, want %+v", name, got, c.want)
 		}
 	}
 }
@@ -80,8 +87,8 @@ func TestForEvaluators_CountsAbstentionsInSmallVotes(t *testing.T) {
 	w := newTestWorkspace(t)
 	w.monthly(2, func(id string, _ int) string { return adopted(id, "u1:abstain u2:abstain p1:for p2:for") })
 
-	bands := w.reading().ForEvaluators(anyTime, anyTime, endOfYear).Bands(evidence.Strict, evidence.AllAbstained)
+	bands := w.evaluatorsRates(evidence.AllAbstained, anyTime, anyTime, endOfYear)
 	if len(bands) != 1 || bands[0].Band != evidence.BandHigh {
-		t.Errorf("Bands = %+v, want one high band", bands)
+		t.Errorf("bands = %+v, want one high band", bands)
 	}
 }

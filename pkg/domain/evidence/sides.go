@@ -10,12 +10,6 @@ import (
 
 // This file reports how far sides and attendance rest on a facilitator's word.
 
-// statedSide is a member whose side is known.
-type statedSide struct {
-	participant string
-	isOwnAnswer bool
-}
-
 // withSidesOfFirstSeats returns a group's members. A merged duplicate without a side has that of the person's first seat.
 func withSidesOfFirstSeats(group *initiative.State) []initiative.Member {
 	members := slices.Clone(group.Members)
@@ -28,50 +22,17 @@ func withSidesOfFirstSeats(group *initiative.State) []initiative.Member {
 
 		first := members[slices.IndexFunc(members, func(m initiative.Member) bool { return m.Participant == firstID })]
 		duplicate.Constituency, duplicate.EmployedByDepartment = first.Constituency, first.EmployedByDepartment
-		duplicate.SideSource = first.SideSource
 	}
 	return members
 }
 
-func statedSides(members []initiative.Member) (sides []statedSide) {
+func peopleWithSide(members []initiative.Member) (participants []string) {
 	for _, member := range members {
 		if member.Constituency != "" && member.OrganisationKind() == "" {
-			sides = append(sides, statedSide{member.Participant, member.SideSource.Kind == initiative.OwnAnswer})
+			participants = append(participants, member.Participant)
 		}
 	}
-	return sides
-}
-
-func (facts *Reading) addStatedSides(sessions map[string]*sessionExtract, sides map[scopedID]statedSide) {
-	for i := range facts.sessions {
-		meeting := &facts.sessions[i]
-		for _, participant := range sessions[meeting.id].attendees {
-			if side, isStated := sides[scopedID{initiativeOf(meeting.id), participant}]; isStated {
-				meeting.statedSides = append(meeting.statedSides, side)
-			}
-		}
-	}
-}
-
-// SidesEntered returns the share of people whose side another person wrote down, among those who attended a meeting
-// between from and to and whose side is known.
-func (facts *Reading) SidesEntered(from, to time.Time) (share Share) {
-	counted := map[scopedID]bool{}
-	for i := range facts.sessions {
-		meeting := &facts.sessions[i]
-		if !inPeriod(meeting.openedAt, from, to) {
-			continue
-		}
-
-		for _, side := range meeting.statedSides {
-			if person := (scopedID{initiativeOf(meeting.id), side.participant}); !counted[person] {
-				counted[person] = true
-				share.addCase(!side.isOwnAnswer)
-			}
-		}
-	}
-
-	return share
+	return participants
 }
 
 // SideChanges returns the people whose stated side, in the 48 hours before openedAt, came to differ from the one that

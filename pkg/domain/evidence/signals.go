@@ -37,9 +37,6 @@ const (
 	VotesMissed SignalCode = "votes_missed"
 )
 
-// SignalCodes lists all signs that a person has difficulty taking part, such as hardly speaking, in display order.
-var SignalCodes = []SignalCode{LittleVoice, OnlyExpert, OwnAdviceUnanswered, InvitedLess, VotesMissed}
-
 // The thresholds at which signals are raised.
 const (
 	// LittleVoiceRunning is a streak length: a person is alerted after hardly speaking in this many sessions in a row.
@@ -157,7 +154,7 @@ func (r *Record) unansweredAdviceSignal(participant string) Signal {
 			if !isOwnAdvice || r.AsOf.Sub(contribution.At) <= AnswerWithin { // a recent one can still be answered
 				continue
 			}
-			if _, _, answered := timelyAnswer(agendaItem.Item, contribution); !answered {
+			if !isAnsweredInTime(agendaItem.Item, contribution) {
 				alert.Count++
 				alert.Sessions = appendNew(alert.Sessions, contribution.Session)
 				alert.Items = appendNew(alert.Items, agendaItem.ID)
@@ -262,4 +259,19 @@ func (r *Record) firstListedSession(participant string) (firstSessionAt time.Tim
 	}
 
 	return firstSessionAt, constituency
+}
+
+// median sorts values in place.
+func median(values []float64) float64 {
+	if len(values) == 0 {
+		return 0
+	}
+
+	slices.Sort(values)
+	middle := len(values) / 2
+	if len(values)%2 == 1 {
+		return values[middle]
+	}
+
+	return (values[middle-1] + values[middle]) / 2
 }

@@ -13,10 +13,11 @@ import (
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/evidence/evidencetest"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-func formatSignals(r *evidence.Record, who string) (lines []string) {
+func formatSignals(r *evidencetest.Record, who string) (lines []string) {
 	for _, s := range r.Signals(who) {
 		lines = append(lines, fmt.Sprintf("%s %v %v %d/%d", s.Code, s.Sessions, s.Items, s.Count, s.Against))
 	}
@@ -108,33 +109,14 @@ func TestSignals_InvitedLess(t *testing.T) {
 
 func TestEverySignalCodeIsInTheCatalogue(t *testing.T) {
 	t.Parallel()
-	for _, code := range evidence.SignalCodes {
+	for _, code := range []evidence.SignalCode{
+		evidence.LittleVoice, evidence.OnlyExpert, evidence.OwnAdviceUnanswered, evidence.InvitedLess, evidence.VotesMissed,
+	} {
 		for _, lang := range []string{catalogue.Italian, catalogue.English} {
 			if catalogue.Sentence("signal/"+string(code), lang, nil) == "signal/"+string(code) {
 				t.Errorf("%s has no sentence in %s", code, lang)
 			}
 		}
-	}
-}
-
-func TestPoints_CoverWholeMonthsAndQuarters(t *testing.T) {
-	t.Parallel()
-
-	pointKeys := func(points []evidence.Point) (keys []string) {
-		for _, p := range points {
-			keys = append(keys, p.Key)
-		}
-		return keys
-	}
-
-	if got, want := pointKeys(evidence.Points(day("2025-11-30"), day("2026-02-01"), false)), []string{"2025-11", "2025-12", "2026-01", "2026-02"}; !slices.Equal(got, want) {
-		t.Errorf("months = %q, want %q", got, want)
-	}
-	if got, want := pointKeys(evidence.Points(day("2025-11-30"), day("2026-04-01"), true)), []string{"2025-Q4", "2026-Q1", "2026-Q2"}; !slices.Equal(got, want) {
-		t.Errorf("quarters = %q, want %q", got, want)
-	}
-	if got := evidence.Points(time.Time{}, time.Time{}, false); got != nil {
-		t.Errorf("Points of zero times = %v, want nil", got)
 	}
 }
 
@@ -163,7 +145,7 @@ func TestSignals_TellVotesMissedInARow(t *testing.T) {
 	}
 
 	missed := func(who string) []string {
-		return formatSignals(evidence.NewRecord("dsm", decidertest.Now.AddDate(0, 1, 0), votes), who)
+		return formatSignals(evidencetest.NewRecord("dsm", decidertest.Now.AddDate(0, 1, 0), votes), who)
 	}
 
 	vote("u1", "p1")
@@ -230,7 +212,7 @@ func TestSignals_SecretVotesAreNeverMissed(t *testing.T) {
 			votes = append(votes, d)
 		}
 
-		if got := formatSignals(evidence.NewRecord("dsm", decidertest.Now.AddDate(0, 1, 0), votes), "u1"); len(got) != want {
+		if got := formatSignals(evidencetest.NewRecord("dsm", decidertest.Now.AddDate(0, 1, 0), votes), "u1"); len(got) != want {
 			t.Errorf("three votes without her ballot, secret: %t: signals = %q, want %d", isSecret, got, want)
 		}
 	}

@@ -66,7 +66,7 @@ func TestSpans_JoinYearsWithoutOne(t *testing.T) {
 		}
 
 		var got []string
-		for _, span := range facts.ForEvaluators(time.Time{}, time.Time{}, nthQuarter(len(quarters))).Bands(Strict, VotesWon) {
+		for _, span := range facts.evaluatorsRates(VotesWon, time.Time{}, nthQuarter(len(quarters))) {
 			got = append(got, fmt.Sprint(Quarter(span.From), " to ", Quarter(span.To)))
 		}
 		if d := cmp.Diff(want, got); d != "" {

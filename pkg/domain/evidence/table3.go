@@ -22,7 +22,7 @@ import (
 
 // Department holds facts about how one department involves service users. They answer the national survey's questions.
 type Department struct {
-	Workspace, Region string
+	Workspace string
 	// Met is true if the department held a meeting in the period. If it held none, the question whether it involves
 	// service users is left unanswered rather than answered with "no".
 	Met bool
@@ -328,14 +328,4 @@ func yesNo(b bool) string {
 		return "yes"
 	}
 	return "no"
-}
-
-// Role looks up the table row for the answer r, such as "decisive", to the question on the users' role. It can be nil.
-func (t *Table) Role(r role.Role) *Row {
-	for i := range t.Rows {
-		if t.Rows[i].Item == "role" && t.Rows[i].Option == string(r) {
-			return &t.Rows[i]
-		}
-	}
-	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/evidence/evidencetest"
 	"tavolo/pkg/domain/role"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -76,7 +77,7 @@ func TestTable3_MatchesThePublishedTable(t *testing.T) {
 	}
 
 	for _, r := range readReference(t, "table3_intervals.csv") {
-		row := table.Role(role.Role(strings.ToLower(r["role"])))
+		row := evidencetest.RoleRow(table, role.Role(strings.ToLower(r["role"])))
 		low, high := row.Sampled.Percent()
 		finiteLow, finiteHigh := row.Finite.Percent()
 		got := []string{fmt.Sprint(row.Evidenced.Part), row.Evidenced.Percent(), low, high, finiteLow, finiteHigh, row.Worst.Low.Percent(), row.Worst.High.Percent()}
@@ -146,8 +147,8 @@ func TestDepartment_UsesPeriodAndView(t *testing.T) {
 	if strict.Engages || !broad.Engages || !strict.Tools {
 		t.Errorf("strict %+v, broad %+v; want tools in both, and users in the broad view only", strict, broad)
 	}
-	if strict.Planning[0].Role != role.None || broad.Planning[0].Role != role.Decisive || strict.Region != "Umbria" {
-		t.Errorf("planning: strict %+v, broad %+v; want none and decisive, in Umbria", strict.Planning, broad.Planning)
+	if strict.Planning[0].Role != role.None || broad.Planning[0].Role != role.Decisive {
+		t.Errorf("planning: strict %+v, broad %+v; want none and decisive", strict.Planning, broad.Planning)
 	}
 	if later := record.Department(evidence.Broad, day("2026-03-06"), time.Time{}); later.Engages || later.Tools || len(later.Planning) != 0 {
 		t.Errorf("Department outside the period = %+v, want no users, tools or planning", later)
@@ -182,14 +183,14 @@ func TestOver_ListsDecisionsAndReasons(t *testing.T) {
 	t.Parallel()
 
 	lines := []evidence.Line{
-		{Workspace: "b", Session: "i:s", Initiative: "i", Decision: "i:s:1", Who: evidence.Strict, Role: role.Decisive, Reason: role.BindingVote},
-		{Workspace: "a", Session: "i:s", Initiative: "i", Decision: "i:s:1", Who: evidence.Strict, Role: role.None, Reason: role.Absent},
-		{Workspace: "a", Session: "i:s", Initiative: "i", Decision: "i:s:2", Who: evidence.Strict, Role: role.Other, Reason: role.NoRule},
-		{Workspace: "a", Session: "i:t", Initiative: "i", Decision: "i:t:1", Who: evidence.Strict, Role: role.Decisive, Reason: role.ByVeto},
+		{Workspace: "b", Session: "i:s", Initiative: "i", Decision: "i:s:1", Role: role.Decisive, Reason: role.BindingVote},
+		{Workspace: "a", Session: "i:s", Initiative: "i", Decision: "i:s:1", Role: role.None, Reason: role.Absent},
+		{Workspace: "a", Session: "i:s", Initiative: "i", Decision: "i:s:2", Role: role.Other, Reason: role.NoRule},
+		{Workspace: "a", Session: "i:t", Initiative: "i", Decision: "i:t:1", Role: role.Decisive, Reason: role.ByVeto},
 	}
 
-	total := evidence.Summarize("all", lines, 0)
-	if total.Total() != 4 || total.Included != 3 || total.Role != role.Decisive || total.Excluded[role.NoRule] != 1 || total.Share(role.Decisive).Percent() != "66.7" || total.TooFew {
+	total := evidence.Summarize("all", lines)
+	if total.Total() != 4 || total.Included != 3 || total.Role != role.Decisive || total.Excluded[role.NoRule] != 1 || total.Share(role.Decisive).Percent() != "66.7" {
 		t.Errorf("Over = %+v, want decisive in 2 of 3 included decisions, and 1 excluded", total)
 	}
 	if want := []string{"a/i:s:1", "a/i:s:2", "a/i:t:1", "b/i:s:1"}; !slices.Equal(total.Decisions, want) {
@@ -197,14 +198,14 @@ func TestOver_ListsDecisionsAndReasons(t *testing.T) {
 	}
 
 	var keys []string
-	for _, a := range evidence.SummarizeBy(evidence.BySession, lines, 1) {
+	for _, a := range evidence.SummarizeBy(evidence.BySession, lines) {
 		keys = append(keys, fmt.Sprint(a.Key, " ", a.Role, " ", a.Included))
 	}
 
 	if want := []string{"a/i:s none 1", "a/i:t decisive 1", "b/i:s decisive 1"}; !slices.Equal(keys, want) {
 		t.Errorf("By session = %v, want %v", keys, want)
 	}
-	if n := len(evidence.SummarizeBy(evidence.ByInitiative, lines, 1)); n != 2 {
+	if n := len(evidence.SummarizeBy(evidence.ByInitiative, lines)); n != 2 {
 		t.Errorf("got %d initiatives, want 2: one in each workspace", n)
 	}
 }
@@ -216,7 +217,7 @@ func TestBy_GroupsAddUpToTheTotal(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		lines := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) evidence.Line {
 			letter := func(letters string) string { return string(rapid.SampledFrom([]rune(letters)).Draw(t, "id")) }
-			l := evidence.Line{Workspace: letter("ab"), Initiative: letter("ij"), Who: evidence.Strict, Scope: eventv1.Scope(rapid.IntRange(1, 2).Draw(t, "scope")), ClosedAt: time.Unix(rapid.Int64Range(0, 9).Draw(t, "at"), 0)}
+			l := evidence.Line{Workspace: letter("ab"), Initiative: letter("ij"), ClosedAt: time.Unix(rapid.Int64Range(0, 9).Draw(t, "at"), 0)}
 			l.Session, l.Decision = l.Initiative+":"+letter("st"), letter("12345")
 			l.Role = rapid.SampledFrom([]role.Role{role.None, role.Consultative, role.Decisive, role.Other}).Draw(t, "role")
 			if l.Role == role.Other {
@@ -225,21 +226,15 @@ func TestBy_GroupsAddUpToTheTotal(t *testing.T) {
 			return l
 		}), 0, 12).Draw(t, "lines")
 
-		whole := evidence.Summarize("", lines, 1)
-		for _, level := range []evidence.Level{evidence.ByWorkspace, evidence.ByInitiative, evidence.BySession, evidence.ByPerson} {
+		whole := evidence.Summarize("", lines)
+		for _, level := range []evidence.Level{evidence.ByWorkspace, evidence.ByInitiative, evidence.BySession, evidence.ByQuarter} {
 			total, decisive := 0, 0
-			for _, a := range evidence.SummarizeBy(level, lines, 1) {
+			for _, a := range evidence.SummarizeBy(level, lines) {
 				total, decisive = total+a.Total(), decisive+a.Distribution[role.Decisive]
 			}
 			if total != len(lines) || decisive != whole.Distribution[role.Decisive] {
 				t.Fatalf("by %s: %d lines, %d decisive; want those of %+v", level, total, decisive, whole)
 			}
-		}
-
-		cut := time.Unix(rapid.Int64Range(0, 9).Draw(t, "cut"), 0)
-		before, after := evidence.Filter{To: cut}, evidence.Filter{From: cut}
-		if n := len(before.Choose(lines)) + len(after.Choose(lines)); n != len(lines) {
-			t.Fatalf("two halves of a period hold %d lines, want %d", n, len(lines))
 		}
 	})
 }
@@ -263,7 +258,7 @@ func TestTable3_CountsUnconfirmedAndQuestionedRowsApart(t *testing.T) {
 	}
 
 	for r, want := range map[role.Role][3]int{role.Decisive: {4, 1, 1}, role.Consultative: {2, 0, 1}} {
-		row := table.Role(r)
+		row := evidencetest.RoleRow(table, r)
 		if got := [3]int{row.Evidenced.Part, row.NotConfirmed, row.Questioned}; got != want {
 			t.Errorf("%s: all, not confirmed and questioned = %v, want %v", r, got, want)
 		}

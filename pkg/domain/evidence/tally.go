@@ -1,9 +1,6 @@
 package evidence
 
 import (
-	"cmp"
-	"slices"
-
 	"tavolo/pkg/domain/role"
 )
 
@@ -12,34 +9,6 @@ type Tally struct {
 	Role   role.Role
 	Reason role.Reason
 	N      int
-}
-
-// Tallies counts how often each combination of role and reason occurs in lines. All lines must be about the same person
-// or group. The result is sorted by role and then by reason.
-func Tallies(lines []Line) []Tally {
-	var tallies []Tally
-	for _, l := range lines {
-		tallies = append(tallies, Tally{Role: l.Role, Reason: l.Reason, N: 1})
-	}
-	return MergeTallies(tallies)
-}
-
-// MergeTallies adds up the tallies that have the same role and reason. The result is sorted by role, then reason.
-func MergeTallies(tallies []Tally) []Tally {
-	countByRoleAndReason := map[Tally]int{} // a key sets only Role and Reason
-	for _, t := range tallies {
-		countByRoleAndReason[Tally{Role: t.Role, Reason: t.Reason}] += t.N
-	}
-
-	var merged []Tally
-	for key, count := range countByRoleAndReason {
-		merged = append(merged, Tally{Role: key.Role, Reason: key.Reason, N: count})
-	}
-
-	slices.SortFunc(merged, func(a, b Tally) int {
-		return cmp.Or(cmp.Compare(a.Role, b.Role), cmp.Compare(a.Reason, b.Reason))
-	})
-	return merged
 }
 
 // OverTallies computes the median of the roles (none < consultative < decisive), given how many decisions had each

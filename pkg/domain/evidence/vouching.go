@@ -80,10 +80,3 @@ func (r PeriodData) vouching() (vouching Vouching) {
 	}
 	return vouching
 }
-
-// confirmedCheck counts a decisive role that service users did not confirm as consultative.
-func (r PeriodData) confirmedCheck() Check {
-	roles, byUsers := r.Roles(), r.vouching().ConfirmedByUsers
-	roles.Consultative, roles.Decisive = roles.Consultative+roles.Decisive-byUsers, byUsers
-	return Check{Code: OnlyConfirmed, Roles: roles}
-}

@@ -11,7 +11,7 @@ import (
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/evidence/evidencetest"
 	"tavolo/pkg/minutes"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -136,8 +136,8 @@ func (w *testWorkspace) importMinutes(text string) {
 	}
 }
 
-func (w *testWorkspace) asOf(instant time.Time) (*evidence.Record, *evidence.Timeline) {
-	folds, timeline := map[aggregate.Key]*aggregate.Aggregate{}, &evidence.Timeline{}
+func (w *testWorkspace) asOf(instant time.Time) (*evidencetest.Record, *evidencetest.Timeline) {
+	folds, timeline := map[aggregate.Key]*aggregate.Aggregate{}, &evidencetest.Timeline{}
 	for n, l := range w.log {
 		if folds[l.key] == nil {
 			folds[l.key] = aggregate.New(l.key)
@@ -160,8 +160,15 @@ func (w *testWorkspace) asOf(instant time.Time) (*evidence.Record, *evidence.Tim
 		list = append(list, a)
 	}
 
-	return evidence.NewRecord("dsm", instant, list), timeline
+	return evidencetest.NewRecord("dsm", instant, list), timeline
 }
+
+func (w *testWorkspace) record() *evidencetest.Record {
+	record, _ := w.asOf(endOfYear)
+	return record
+}
+
+var anyTime time.Time
 
 var endOfYear = time.Date(2026, 12, 31, 0, 0, 0, 0, time.UTC)
 

@@ -38,23 +38,6 @@ type Summary struct {
 	Excluded map[Reason]int
 }
 
-// MostFrequent returns the most frequent role among the included decisions. If several roles are equally frequent, it
-// returns all of them, the highest first. The most frequent role can differ from the median.
-func (s *Summary) MostFrequent() (roles []Role) {
-	highestCount := 1 // not 0, so that an empty summary returns no role
-	for _, count := range s.Distribution {
-		highestCount = max(highestCount, count)
-	}
-
-	for _, r := range []Role{Decisive, Consultative, None, Other} {
-		if s.Distribution[r] == highestCount {
-			roles = append(roles, r)
-		}
-	}
-
-	return roles
-}
-
 // Unknown reports whether r means that the participants are unknown. Either their data was erased (Erased), or they did
 // not say which stakeholder group they represent (CapacityUndeclared).
 func (r Reason) Unknown() bool { return r == Erased || r == CapacityUndeclared }

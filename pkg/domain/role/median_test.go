@@ -144,23 +144,6 @@ func TestMedian_MatchesItsDefinition(t *testing.T) {
 	})
 }
 
-func TestMostFrequent_ListsTiesFromTheHighest(t *testing.T) {
-	t.Parallel()
-
-	for _, c := range []struct {
-		counts map[role.Role]int
-		want   []role.Role
-	}{
-		{nil, nil},
-		{map[role.Role]int{role.None: 3, role.Consultative: 2, role.Decisive: 2}, []role.Role{role.None}},
-		{map[role.Role]int{role.Other: 1, role.None: 1, role.Decisive: 1}, []role.Role{role.Decisive, role.None, role.Other}},
-	} {
-		if got := (&role.Summary{Distribution: c.counts}).MostFrequent(); !slices.Equal(got, c.want) {
-			t.Errorf("most frequent of %v = %v, want %v", c.counts, got, c.want)
-		}
-	}
-}
-
 func TestReasonsThatLeaveADecisionOut(t *testing.T) {
 	t.Parallel()
 

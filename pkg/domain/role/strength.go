@@ -11,7 +11,7 @@ import (
 )
 
 // This file computes the figures that accompany a role and show how strong it was, such as voting power and speaking
-// time. They never change the role itself (docs/rules/earlier-figures.md).
+// time. They never change the role itself (docs/rules/figures.md).
 
 // AnsweredWithin is the deadline for replying to a participant's advice. The statistic Strength.AdviceAnswered counts
 // only replies that come within this time.
@@ -72,10 +72,6 @@ func (c *Case) Strength(party Party) Strength {
 
 // Success returns "yes" if a person or a group got the outcome they voted for, "no" if not, and "" if that is unknown.
 func (c *Case) Success(party Party) string { return c.factsAbout(party).success() }
-
-// Margin returns how many ballots a person or a group would have had to change to get another outcome, or 0 if none
-// would do. See Strength.Margin.
-func (c *Case) Margin(party Party) int { return c.factsAbout(party).margin() }
 
 // margin returns the smallest number of ballots that the person or group must change to get another outcome. It returns
 // 0 if they cannot change the outcome, or if the outcome does not come from individually recorded yes/no ballots.

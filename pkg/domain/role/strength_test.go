@@ -316,7 +316,7 @@ func TestStrength_MarginIgnoresBallotsThatTotalsReplace(t *testing.T) {
 	c := caseIn(t, "u1 p1 p2", decisionYAML(majority, entry("u1", "binding_vote", "")+entry("p1", "binding_vote", "")+entry("p2", "binding_vote", ""),
 		"tally: {for: 3, against: 0}"))
 	c.Decision.Ballots = map[string]decision.Ballot{"u1": {Choice: eventv1.Choice_CHOICE_FOR}}
-	if got := c.Margin(partyOf(c, "u1")); got != 0 {
+	if got := c.Strength(partyOf(c, "u1")).Margin; got != 0 {
 		t.Errorf("margin = %d, want 0", got)
 	}
 }

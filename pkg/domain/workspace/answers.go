@@ -2,7 +2,6 @@ package workspace
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"time"
 
@@ -17,9 +16,8 @@ import (
 
 // Answer is a department's written response to a warning in its evaluation (docs/rules/figures.md).
 type Answer struct {
-	// Caution identifies the warning that the department responds to, by its code. If the warning concerns one
-	// robustness check or audit finding, Subject is the code of that check or finding.
-	Caution, Subject string
+	// Caution is the code of the warning that the department responds to.
+	Caution string
 	// From (inclusive) and To (exclusive) delimit the period to which the answer applies. A zero From is unbounded.
 	From, To time.Time
 	// Text is what the department wrote, encrypted. It is empty if this entry withdraws an earlier answer.
@@ -27,26 +25,21 @@ type Answer struct {
 	At   time.Time
 }
 
-// CommentOn returns the department's latest answer to a warning (caution) in its evaluation. subject names the check or
-// finding that the warning is about, if any. Only answers whose period overlaps [start, end) count; a zero end is
-// unbounded. found is false if there is no such answer, or if it was withdrawn.
-func (s *State) CommentOn(caution, subject string, start, end time.Time) (answer Answer, found bool) {
+// CommentOn returns the department's latest answer to a warning (caution) in its evaluation. Only answers whose period
+// overlaps [start, end) count; a zero end is unbounded. found is false if there is no such answer, or if it was withdrawn.
+func (s *State) CommentOn(caution string, start, end time.Time) (answer Answer, found bool) {
 	for _, c := range slices.Backward(s.Answers) {
 		// Earlier answers have the days of UTC, so one year's answer can overlap the next year by this much.
 		const zoneOffset = 2 * time.Hour
 		beginsBeforeEnd := end.IsZero() || c.From.Add(zoneOffset).Before(end)
 		overlaps := beginsBeforeEnd && c.To.After(start.Add(zoneOffset))
-		if c.Caution == caution && c.Subject == subject && overlaps {
+		if c.Caution == caution && overlaps {
 			isWithdrawal := c.Text.Sealed == nil
 			return c, !isWithdrawal
 		}
 	}
 	return Answer{}, false
 }
-
-// checkOrFindingCodePattern matches the code of a robustness check or a finding. It keeps free text out of an
-// unencrypted field.
-var checkOrFindingCodePattern = regexp.MustCompile(`^[a-z_]{1,32}$`)
 
 // answerCaution records an answer for the period from c.From to c.To. c.To defaults to now, so that the answer is not
 // shown with the warnings of later years.
@@ -57,20 +50,19 @@ func (s *State) answerCaution(c *commandv1.AnswerCaution, now time.Time) (proto.
 
 	periodEnd := cmp.Or(c.To, timestamppb.New(now))
 	isKnownCaution := slices.Contains(caution.Codes, c.Caution)
-	isValidSubject := c.Subject == "" || checkOrFindingCodePattern.MatchString(c.Subject)
 	isEmptyPeriod := c.From != nil && !c.From.AsTime().Before(periodEnd.AsTime())
-	if !isKnownCaution || !isValidSubject || isEmptyPeriod {
+	if !isKnownCaution || isEmptyPeriod {
 		return nil, decider.Refuse("command/malformed")
 	}
 
 	return &eventv1.CautionAnswered{
-		Caution: c.Caution, Subject: c.Subject, From: c.From, To: periodEnd, Text: c.Text.GetSealed(),
+		Caution: c.Caution, From: c.From, To: periodEnd, Text: c.Text.GetSealed(),
 	}, nil
 }
 
 func (s *State) evolveCautionAnswer(e *eventv1.CautionAnswered, f decider.Fact) {
 	answer := Answer{
-		Caution: e.Caution, Subject: e.Subject, To: e.To.AsTime(), Text: f.SealedText("text", e.Text),
+		Caution: e.Caution, To: e.To.AsTime(), Text: f.SealedText("text", e.Text),
 		At: f.Event.OccurredAt.AsTime(),
 	}
 	if e.From != nil {

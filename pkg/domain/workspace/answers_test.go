@@ -13,7 +13,7 @@ func TestAnswerCaution_RefusesUnknownCodes(t *testing.T) {
 	t.Parallel()
 
 	state, now := &State{Founded: true}, time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
-	for code, want := range map[string]bool{"no_role": true, "few_turns": true, "no_such_caution": false, "": false} {
+	for code, want := range map[string]bool{"few_users": true, "side_changed": true, "no_role": false, "": false} {
 		_, err := state.answerCaution(&commandv1.AnswerCaution{Caution: code}, now)
 		if got := err == nil; got != want {
 			t.Errorf("answerCaution(%q) accepted = %t (error %v), want %t", code, got, err, want)
@@ -21,16 +21,16 @@ func TestAnswerCaution_RefusesUnknownCodes(t *testing.T) {
 	}
 }
 
-func TestCommentOn_KeepsSubjectsApart(t *testing.T) {
+func TestCommentOn_KeepsCautionsApart(t *testing.T) {
 	t.Parallel()
 
 	end := time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
 	state := &State{Answers: []Answer{
-		{Caution: "fragile", Subject: "per_item", To: end, Text: decider.Words{Sealed: &eventv1.Sealed{}}},
+		{Caution: "few_users", To: end, Text: decider.Words{Sealed: &eventv1.Sealed{}}},
 	}}
-	for subject, want := range map[string]bool{"per_item": true, "per_meeting": false, "": false} {
-		if _, got := state.CommentOn("fragile", subject, time.Time{}, end); got != want {
-			t.Errorf("CommentOn(fragile, %q) found = %t, want %t", subject, got, want)
+	for code, want := range map[string]bool{"few_users": true, "left_out": false, "": false} {
+		if _, got := state.CommentOn(code, time.Time{}, end); got != want {
+			t.Errorf("CommentOn(%q) found = %t, want %t", code, got, want)
 		}
 	}
 }

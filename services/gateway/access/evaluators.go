@@ -325,17 +325,6 @@ func RestrictSession(reader *Reader, req *apiv1.GetSessionRequest) {
 	req.WithWithdrawn = reader.caller.Operator // as released programs expect
 }
 
-// RestrictFigures rewrites a statistics request from a non-facilitator. It sets a flag in the request's filter
-// (Period), so that the response omits statistics that could reveal a person's vote or stakeholder group.
-func RestrictFigures(reader *Reader, req *apiv1.GetFiguresRequest) {
-	req.Period = reader.restrictStatisticsFilter(req.Period)
-}
-
-// RestrictTrends is like RestrictFigures, for trends.
-func RestrictTrends(reader *Reader, req *apiv1.ListTrendsRequest) {
-	req.Period = reader.restrictStatisticsFilter(req.Period)
-}
-
 // restrictStatisticsFilter makes a statistics query omit everything that could reveal a vote, unless the reader is a
 // facilitator. filter may be nil.
 func (r Reader) restrictStatisticsFilter(filter *apiv1.EvidencePeriod) *apiv1.EvidencePeriod {

@@ -22,16 +22,11 @@ func RestrictHeadlines(reader *Reader, req *apiv1.ListHeadlinesRequest) {
 }
 
 // warningsVisibleToMembers lists the codes of the report warnings that ordinary members may see. The other warnings
-// depend on who came, proposed, voted or holds a veto. Members know who did, so they could infer that person's
+// depend on who came, voted or decided. Members know who did, so they could infer that person's
 // stakeholder group.
 var warningsVisibleToMembers = []evidence.CautionCode{
-	evidence.NoRole, evidence.NotInvited, evidence.Deferred, evidence.MostlyNotDone, evidence.NoDueDate,
-	evidence.Reversed, evidence.LeftOut, evidence.OneMeeting, evidence.SameMeeting, evidence.Fragile,
-	evidence.TotalsOnly, evidence.ScopeChanged, evidence.Unrecorded, evidence.Denied, evidence.NotInTime,
-}
-
-var blindSpotsVisibleToMembers = []evidence.BlindSpotCode{
-	evidence.TooFewDecisions, evidence.UncoveredMonths, evidence.UnknownEffect,
+	evidence.LeftOut, evidence.OneMeeting, evidence.SameMeeting, evidence.TotalsOnly, evidence.ScopeChanged,
+	evidence.Unrecorded, evidence.Denied,
 }
 
 // RedactHeadlines redacts the key figures of a report. For ordinary members it removes everything that could reveal a
@@ -51,7 +46,6 @@ func RedactHeadlinesForMembers(list *apiv1.ListHeadlinesResponse) {
 	for _, headline := range list.Headlines {
 		redactHeadlineForMember(headline)
 	}
-	list.Path = paths.OfHeadlines(list.Headlines)
 }
 
 // RedactEvaluatedDecisions is like RedactRoles. Members know who decided, so they get no count of the sides.
@@ -66,30 +60,17 @@ func (r Reader) RedactEvaluatedDecisions(list *apiv1.ListEvaluatedDecisionsRespo
 
 // redactHeadlineForMember redacts one key figure of a report, so that members cannot infer who is a service user.
 func redactHeadlineForMember(keyFigure *apiv1.Headline) {
-	keyFigure.NewUsers, keyFigure.Spread, keyFigure.SidesWithheld = nil, nil, true
+	keyFigure.SidesWithheld = true
 	keyFigure.Ballots, keyFigure.BallotsWithheld = nil, true
 
-	// One variant of the figure counts only the agenda items that a service user marked as important. Hide that variant
-	// and the warnings (Cautions) about it.
-	const markedItemsVariant = string(evidence.OnlyMarked)
 	keyFigure.Cautions = slices.DeleteFunc(keyFigure.Cautions, func(c *apiv1.Caution) bool {
-		membersMaySeeWarning := slices.Contains(warningsVisibleToMembers, evidence.CautionCode(c.Code))
-		return c.Subject == markedItemsVariant || c.Subject == evidence.UsersItems || !membersMaySeeWarning
+		return !slices.Contains(warningsVisibleToMembers, evidence.CautionCode(c.Code))
 	})
-	for _, variant := range keyFigure.Checks {
-		if variant.Code == markedItemsVariant || variant.Code == string(evidence.OnlyConfirmed) {
-			variant.Roles = nil
-		}
-	}
 
 	paths.WithholdSides(keyFigure.Path)
 	if path := keyFigure.Path; path != nil { // members know who has seen a decision carried out
 		path.All = slices.DeleteFunc(path.All, func(s *apiv1.PathStep) bool { return s.Code == string(evidence.StepSeen) })
 	}
-	keyFigure.BlindSpots = slices.DeleteFunc(keyFigure.BlindSpots, func(spot *apiv1.BlindSpot) bool {
-		return !slices.Contains(blindSpotsVisibleToMembers, evidence.BlindSpotCode(spot.Code))
-	})
-	keyFigure.BlindSpots = append(keyFigure.BlindSpots, &apiv1.BlindSpot{Code: string(evidence.WithheldSides)})
 
 	withholdWhoVouches(keyFigure.FirstPage)
 	withholdUserCount(keyFigure.Basis)
@@ -144,13 +125,13 @@ func withholdQuotes(page *apiv1.FirstPage) {
 	}
 }
 
-// withholdWarningDetails removes the details from each warning in a report: the decisions and agenda items concerned,
+// withholdWarningDetails removes the details from each warning in a report: the decisions concerned,
 // and the department's written reply. The counts stay.
 func withholdWarningDetails(list *apiv1.ListHeadlinesResponse) {
 	for _, keyFigure := range list.Headlines {
 		withholdQuotes(keyFigure.FirstPage)
 		for _, warning := range keyFigure.Cautions {
-			warning.Decisions, warning.Items, warning.Wordings, warning.Answer = nil, nil, nil, ""
+			warning.Decisions, warning.Wordings, warning.Answer = nil, nil, ""
 		}
 	}
 }

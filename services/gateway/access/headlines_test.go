@@ -13,31 +13,20 @@ func TestMembersHeadlinesCountNoServiceUsers(t *testing.T) {
 
 	const (
 		basis, bareBasis = `{decisions: 4 users: 3 people: 9 users_incomplete: true vouching: {}}`, `{decisions: 4}`
-		withheld         = ` blind_spots: {code: "sides"} sides_withheld: true ballots_withheld: true`
+		withheld         = ` sides_withheld: true ballots_withheld: true`
 	)
-	ofTheGroup := cautions("no_role not_invited deferred denied not_carried_out no_due_date reversed left_out unrecorded " +
-		"one_meeting same_meeting fragile totals_only relabelled")
+	ofTheGroup := cautions("denied left_out unrecorded one_meeting same_meeting totals_only relabelled")
 
 	for _, test := range []struct{ name, given, want string }{
-		{"service users", `new_users: {} spread: {} ballots: {} attendance: {people: 9 users: {}}`, `attendance: {people: 9}`},
+		{"service users", `ballots: {} attendance: {people: 9 users: {}}`, `attendance: {people: 9}`},
 		{
 			"the basis", `basis: ` + basis + ` groups: {key: "orari" value: ` + basis + `}`,
 			`basis: ` + bareBasis + ` groups: {key: "orari" value: ` + bareBasis + `}`,
 		},
 		{
 			"cautions",
-			`cautions: [{code: "not_in_time" subject: "users"}, {code: "fragile" subject: "important"}, {code: "not_in_time" subject: "all"}]` +
-				cautions("users_absent not_decided not_seen proposals_failed few_proposals vetoed unanswered few_users new_users "+
-					"light_votes few_turns abstained outvoted decided_alone side_changed") + ofTheGroup,
-			`cautions: {code: "not_in_time" subject: "all"}` + ofTheGroup,
-		},
-		{
-			"recounts", `checks: [{code: "important" roles: {}}, {code: "confirmed" roles: {}}, {code: "adopted" roles: {}}]`,
-			`checks: [{code: "important"}, {code: "confirmed"}, {code: "adopted" roles: {}}]`,
-		},
-		{
-			"blind spots", `blind_spots: [{code: "months"}, {code: "few_items"}, {code: "unseen"}, {code: "proposers"}]`,
-			`blind_spots: {code: "months"}`,
+			cautions("users_absent few_users light_votes abstained outvoted decided_alone side_changed") + ofTheGroup,
+			ofTheGroup,
 		},
 		{
 			"the first page", `first_page: {proposals: {} answers_withheld: true rows: {word: "decisive"
@@ -45,15 +34,15 @@ func TestMembersHeadlinesCountNoServiceUsers(t *testing.T) {
 			`first_page: {rows: {word: "decisive" parts: {}} visits: {}}`,
 		},
 	} {
-		checkReaders(t, test.name, func(r Reader, list *apiv1.ListHeadlinesResponse) { r.RedactHeadlines(list); list.Path = nil },
+		checkReaders(t, test.name, Reader.RedactHeadlines,
 			`basis: `+basis+` headlines: {`+test.given+`}`, becomes{members: `basis: ` + bareBasis + ` headlines: {` + test.want + withheld + `}`})
 	}
 
 	const steps = `[{code: "raised" reached: 7}, {code: "seen" reached: 1}]`
 	const path, barePath = `path: {all: ` + steps + ` users: ` + steps + ` others: ` + steps + `}`,
-		`path: {all: {code: "raised" reached: 7} departments_without_sides: 1}`
-	checkReaders(t, "the path", Reader.RedactHeadlines, path+`headlines: {`+path+`}`,
-		becomes{members: barePath + `headlines: {` + barePath + withheld + `}`})
+		`path: {all: {code: "raised" reached: 7}}`
+	checkReaders(t, "the path", Reader.RedactHeadlines, `headlines: {`+path+`}`,
+		becomes{members: `headlines: {` + barePath + withheld + `}`})
 }
 
 func cautions(codes string) string {

@@ -42,8 +42,7 @@ func TestQueriesAskOnlyForWhatOneMayRead(t *testing.T) {
 	checkRestriction(t, "roles", RestrictRoles, `who: "users:strict"`, becomes{readOnly: `who: "users:strict" for_research: true`})
 	checkRestriction(t, "a person's roles", RestrictRoles, `who: "u4"`, becomes{seatedMembers: ``, readOnly: `for_research: true`})
 	checkRestriction(t, "findings", RestrictFindings, `counted: true latest: 3`, becomes{members: ``})
-	checkRestriction(t, "figures", RestrictFigures, ``, becomes{members | evaluators: `period: {for_evaluators: true}`})
-	checkRestriction(t, "trends", RestrictTrends, `period: {departments: "dsm"}`,
+	checkRestriction(t, "headlines", RestrictHeadlines, `period: {departments: "dsm"}`,
 		becomes{members | evaluators: `period: {departments: "dsm" for_evaluators: true}`})
 	checkRestriction(t, "headlines", RestrictHeadlines, `with_rows: true with_attendance: true`, becomes{
 		members:       `period: {for_evaluators: true} with_attendance: true`,

@@ -2,7 +2,6 @@ package access
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
@@ -98,13 +97,6 @@ func (o ownGroups) removeProposals(message proto.Message) {
 		o.removeItemIDs(m.Proposals)
 	case *apiv1.UsersProposals:
 		m.Listed = slices.DeleteFunc(m.Listed, func(p *apiv1.OwnProposal) bool { return o.has(p.Item) })
-	case *apiv1.GetFiguresResponse:
-		m.RefusedItems = slices.DeleteFunc(m.RefusedItems, o.has)
-	case *apiv1.Caution:
-		if listsUsersItems := len(m.Items) > 0 && m.Subject != evidence.AllItems; listsUsersItems {
-			m.Items, m.Decisions = slices.DeleteFunc(m.Items, o.has), slices.DeleteFunc(m.Decisions, o.has)
-			maps.DeleteFunc(m.Wordings, func(id, _ string) bool { return o.has(id) })
-		}
 	case *apiv1.ListFindingsResponse:
 		m.Findings = slices.DeleteFunc(m.Findings, func(f *apiv1.FindingView) bool {
 			return f.Code == string(evidence.AdviceUnanswered) && o.within(f).has(f.Item)
@@ -118,7 +110,7 @@ func (o ownGroups) removeProposals(message proto.Message) {
 	}
 }
 
-// removeItemIDs keeps the rows, because proposals.csv counts them. Their order would still tell the items.
+// removeItemIDs keeps the rows, because pages count them. Their order would still tell the items.
 func (o ownGroups) removeItemIDs(rows []*apiv1.ProposalRow) {
 	var kept, ofUsers, ofOthers []*apiv1.ProposalRow
 	for _, row := range rows {

@@ -66,13 +66,6 @@ func TestEvaluatorGetsNoListOfHerOwnGroup(t *testing.T) {
 			&apiv1.ListFindingsResponse{},
 			`findings: {code: "advice_unanswered" item: "other:a"}`, `findings: {code: "advice_unanswered" item: "other:a"}`,
 		},
-		"refused proposals": {&apiv1.GetFiguresResponse{}, `refused_items: ["own:a", "other:a"]`, `refused_items: "other:a"`},
-		"cautions": {
-			&apiv1.Headline{},
-			`cautions: [{items: "own:a" decisions: "own:s:d" wordings: {key: "own:a"}}, {subject: "all" items: "own:a"},
-				{decisions: "own:s:d"}]`,
-			`cautions: [{}, {subject: "all" items: "own:a"}, {decisions: "own:s:d"}]`,
-		},
 		"unanswered advice": {
 			&apiv1.ListFindingsResponse{},
 			`findings: [{code: "advice_unanswered" item: "own:a"}, {code: "rerun" item: "own:a"}]`, `findings: {code: "rerun" item: "own:a"}`,

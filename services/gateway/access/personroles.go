@@ -3,10 +3,10 @@ package access
 import apiv1 "tavolo/proto/tavolo/api/v1"
 
 // RedactPersonRoles gives evaluators numbers instead of short ids, which can reveal a side. Members get nothing: they
-// read their own year, and a change in the spread would tell them whether a newcomer is a service user.
+// read their own year, and a change in the list of service users would tell them whether a newcomer is a service user.
 func (r Reader) RedactPersonRoles(list *apiv1.ListPersonRolesResponse) {
 	if r.isPlainMember() {
-		list.People, list.Users, list.Spread, list.DecisionsWithheld, list.Withheld = nil, nil, nil, 0, true
+		list.People, list.Users, list.DecisionsWithheld, list.Withheld = nil, nil, 0, true
 	}
 
 	if r.IsEvaluator {

@@ -116,16 +116,16 @@ func TestQueryOfAllDepartmentsNeedsAllGrants(t *testing.T) {
 	for want, requests := range map[string][]proto.Message{
 		"/": {&apiv1.ListRoleLedgerRequest{}, &apiv1.ListRoleLedgerRequest{Period: regions}, &apiv1.GetTable3Request{},
 			&apiv1.GetTable3Request{Period: regions},
-			&apiv1.ListFindingsRequest{}, &apiv1.GetFiguresRequest{}},
+			&apiv1.ListFindingsRequest{}, &apiv1.ListHeadlinesRequest{}},
 		"dsm/ other/": {
 			&apiv1.ListRoleLedgerRequest{Period: period}, &apiv1.GetTable3Request{Period: period},
-			&apiv1.ListFindingsRequest{Period: period}, &apiv1.GetFiguresRequest{Period: period},
+			&apiv1.ListFindingsRequest{Period: period}, &apiv1.ListHeadlinesRequest{Period: period},
 		},
 		"dsm/": {
 			&apiv1.ListRoleLedgerRequest{Workspace: "dsm"}, &apiv1.GetTable3Request{Workspace: "dsm"},
-			&apiv1.ListFindingsRequest{Workspace: "dsm"}, &apiv1.GetFiguresRequest{Workspace: "dsm"},
+			&apiv1.ListFindingsRequest{Workspace: "dsm"}, &apiv1.ListHeadlinesRequest{Workspace: "dsm"},
 			// The filter must not lend its rights to the department that is named.
-			&apiv1.GetFiguresRequest{Workspace: "dsm", Period: &apiv1.EvidencePeriod{Departments: []string{"other"}}},
+			&apiv1.ListHeadlinesRequest{Workspace: "dsm", Period: &apiv1.EvidencePeriod{Departments: []string{"other"}}},
 		},
 		"/orari": {&apiv1.ListRoleLedgerRequest{Initiative: "orari", Period: period}},
 		"dsm/orari": {

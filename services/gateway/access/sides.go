@@ -4,8 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"google.golang.org/protobuf/proto"
-
 	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
@@ -164,42 +162,6 @@ func (r Reader) redactGroupFindings(list *apiv1.ListFindingsResponse) {
 func RestrictFindings(reader *Reader, req *apiv1.ListFindingsRequest) {
 	if reader.isPlainMember() {
 		req.Counted, req.Latest = false, 0
-	}
-}
-
-// RedactFigures reduces the statistics that an ordinary member sees to those about the implementation of decisions.
-// The others follow from how many service users came and what they proposed and said, so over a short period they
-// could identify a service user.
-func (r Reader) RedactFigures(figures *apiv1.GetFiguresResponse) {
-	if !r.isPlainMember() {
-		return
-	}
-
-	disclosed := &apiv1.GetFiguresResponse{
-		AsOf: figures.AsOf, KnownAt: figures.KnownAt,
-		BallotsWithheld: true, SuccessWithheld: true, SidesWithheld: true,
-		Implemented: figures.Implemented, Overdue: figures.Overdue, ImplementationRefused: figures.ImplementationRefused,
-		MedianDelay: figures.MedianDelay, WithDate: figures.WithDate, DueLater: figures.DueLater,
-	}
-	proto.Reset(figures)
-	proto.Merge(figures, disclosed)
-}
-
-// RedactTrends hides from ordinary members the monthly or quarterly statistics on what service users proposed and said.
-// They could identify a service user (see RedactFigures).
-func (r Reader) RedactTrends(trends *apiv1.ListTrendsResponse) {
-	if !r.isPlainMember() {
-		return
-	}
-
-	for _, series := range trends.Series {
-		for _, point := range series.Points {
-			point.ConditionalSuccess = nil
-			point.Answered = nil
-			point.Turns, point.Agenda = nil, nil
-			point.DaysToAdmission, point.Admitted = 0, 0
-			point.SuccessWithheld, point.SidesWithheld = true, true
-		}
 	}
 }
 

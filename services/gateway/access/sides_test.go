@@ -89,16 +89,3 @@ func TestFindingsCountNoPeopleForMembers(t *testing.T) {
 		})
 	}
 }
-
-func TestMembersFiguresAreAboutCarryingOut(t *testing.T) {
-	t.Parallel()
-
-	const carriedOut = `as_of: {seconds: 1} known_at: {seconds: 2} implemented: {n: 3} overdue: "a" implementation_refused: "b"
-		median_delay: 4 with_date: 5 due_later: 6 `
-	checkReaders(t, "figures", Reader.RedactFigures, carriedOut+`success: {} voice: 1 turns: {} agenda: {} refused_items: "orari:i"`,
-		becomes{members: carriedOut + `ballots_withheld: true success_withheld: true sides_withheld: true`})
-
-	checkReaders(t, "trends", Reader.RedactTrends,
-		`series: {points: {implemented: {} conditional_success: {} answered: {} turns: {} agenda: {} days_to_admission: 2 admitted: 1}}`,
-		becomes{members: `series: {points: {implemented: {} success_withheld: true sides_withheld: true}}`})
-}

@@ -14,8 +14,7 @@ var missingFields = map[string]string{
 		"CorrectWording.question CorrectWording.text OpenQuestionnaire.respondents " +
 		"OpenQuestionnaire.anonymity NewQuestion.kind NewOption.title NewOrganisation.name " +
 		"NewReply.reply NewSource.people AnswerCaution.caution ExplainRestore.explanation " +
-		"StateRetention.data SubmitInfluence.role ConsultedSource.from_minutes " +
-		"CompareRolesRequest.first CompareRolesRequest.second",
+		"StateRetention.data SubmitInfluence.role ConsultedSource.from_minutes",
 	"command/without-ref":                     "ref",
 	"decision/act-without-author":             "by",
 	"decision/act-without-kind":               "act kind",

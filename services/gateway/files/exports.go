@@ -60,8 +60,7 @@ const (
 
 // exportTables lists the tables that are also available as single files.
 var exportTables = []string{
-	"roles", "departments", "table3", "findings", "decisions", "events", "strength", "trends",
-	"cautions", "checks", "votes", "proposals", "ballots", "path", "months", "blind_spots", "people", "spread",
+	"roles", "departments", "table3", "findings", "decisions", "events", "cautions", "votes", "ballots", "people",
 	"matters", "requests", "visits", "marks",
 }
 

@@ -39,10 +39,7 @@ func (fl *Files) SignedFigures(ctx context.Context, workspace string) (string, e
 	view := list.Workspaces[i]
 	department := figurefiles.Department{
 		ID: view.Id, Name: view.Name, Region: cmp.Or(view.RegionCode, view.Region),
-		Figures: map[string]figurefiles.Figures{}, Detail: &figurefiles.Detail{SignedFigures: content.Figures},
-	}
-	for i, table := range content.Tables {
-		department.Figures[table.Who] = figurefiles.NewFigures(content.Rows[i], table)
+		Detail: &figurefiles.Detail{SignedFigures: content.Figures},
 	}
 
 	return figurefiles.Sign(figurefiles.File{

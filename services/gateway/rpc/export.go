@@ -31,10 +31,6 @@ func (q Queries) ListFindings(
 	return ListFindings.Call(ctx, q.API, req)
 }
 
-func (q Queries) GetFigures(ctx context.Context, req *apiv1.GetFiguresRequest) (*apiv1.GetFiguresResponse, error) {
-	return GetFigures.Call(ctx, q.API, req)
-}
-
 func (q Queries) ListHeadlines(
 	ctx context.Context, req *apiv1.ListHeadlinesRequest,
 ) (*apiv1.ListHeadlinesResponse, error) {
@@ -47,10 +43,6 @@ func (q Queries) ListEvaluatedDecisions(
 	return ListEvaluatedDecisions.Call(ctx, q.API, req)
 }
 
-func (q Queries) ListShares(ctx context.Context, req *apiv1.ListSharesRequest) (*apiv1.ListSharesResponse, error) {
-	return ListShares.Call(ctx, q.API, req)
-}
-
 func (q Queries) ListPersonRoles(
 	ctx context.Context, req *apiv1.ListPersonRolesRequest,
 ) (*apiv1.ListPersonRolesResponse, error) {
@@ -59,10 +51,6 @@ func (q Queries) ListPersonRoles(
 
 func (q Queries) GetPeopleTable(ctx context.Context, req *apiv1.GetPeopleTableRequest) (*apiv1.PeopleTable, error) {
 	return GetPeopleTable.Call(ctx, q.API, req)
-}
-
-func (q Queries) ListTrends(ctx context.Context, req *apiv1.ListTrendsRequest) (*apiv1.ListTrendsResponse, error) {
-	return ListTrends.Call(ctx, q.API, req)
 }
 
 func (q Queries) ListEvents(ctx context.Context, req *apiv1.ListEventsRequest) (*apiv1.ListEventsResponse, error) {

@@ -55,7 +55,7 @@ var (
 	ListPersonRoles = apiQuery(query.ListPersonRoles, access.Reader.RedactPersonRoles, asInMinutes)
 	// GetPeopleTable returns each service user's role in each decision.
 	GetPeopleTable = apiQuery(query.GetPeopleTable, access.Reader.RedactPeopleTable, asInMinutes)
-	// SummariseRoles returns the median level of influence (role) over many decisions.
+	// SummariseRoles counts the roles of service users in many decisions.
 	SummariseRoles = apiQuery(query.SummariseRoles, noRedaction)
 	// ListRoleLedger returns a table of who had how much influence (which role) in each decision.
 	ListRoleLedger = apiQuery(query.ListRoleLedger, access.Reader.RedactRoleLedger, asInMinutes)
@@ -74,18 +74,6 @@ var (
 
 	// GetTable3 returns statistics in the layout of Table 3 of the national survey.
 	GetTable3 = apiQuery(query.GetTable3, noRedaction, allowStatisticsToken)
-	// GetFigures returns statistics about participation in one or more departments.
-	GetFigures = apiQuery(query.GetFigures, access.Reader.RedactFigures, allowStatisticsToken).
-			restrictedBy(access.RestrictFigures)
-	// ListTrends returns participation statistics per month or quarter.
-	ListTrends = apiQuery(query.ListTrends, access.Reader.RedactTrends, allowStatisticsToken).
-			restrictedBy(access.RestrictTrends)
-	// ListShares returns how often each role in decisions occurs, by region, subject area and quarter.
-	ListShares = apiQuery(query.ListShares, noRedaction, allowStatisticsToken)
-	// CompareShares tests whether the difference between two proportions can be due to chance.
-	CompareShares = apiQuery(query.CompareShares, noRedaction, allowStatisticsToken, withoutTarget)
-	// CompareRoles compares the levels of influence (roles) in two sets of decisions.
-	CompareRoles = apiQuery(query.CompareRoles, noRedaction, allowStatisticsToken)
 
 	ListQuestionnaires = apiQuery(query.ListQuestionnaires, access.Reader.RedactQuestionnaires,
 		logAdministrator(access.ReadOfGroup)).preparedBy((*API).restrictToCaller)

@@ -19,14 +19,14 @@ import (
 const maxWaitsWithoutProgress = 60
 
 // AwaitViews blocks until the views service has projected the whole event log, for as long as it makes progress. Its
-// query asks for national totals, because that response stays small however long the log is.
+// query asks for one department's totals, so that the response stays small however long the log is.
 func AwaitViews(ctx context.Context, nc *nats.Conn) error {
 	return repeatWhileViewsAdvance(func() error {
 		ctx, cancel := context.WithTimeout(ctx, bus.AnswerWithin) // longer than the views wait, so that they respond
 		defer cancel()
 
 		_, err := bus.Call(ctx, nc, query.ListRoleLedger, &apiv1.ListRoleLedgerRequest{
-			Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION, Period: &apiv1.EvidencePeriod{CaughtUp: true},
+			Period: &apiv1.EvidencePeriod{CaughtUp: true}, Limit: 1,
 		})
 		return err
 	})

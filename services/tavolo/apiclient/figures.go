@@ -32,9 +32,7 @@ func (s Server) CollectFigures(ctx context.Context, excluded []string) (file fig
 	}
 
 	ledger := &apiv1.ListRoleLedgerResponse{}
-	request := &apiv1.ListRoleLedgerRequest{
-		Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION, Period: &apiv1.EvidencePeriod{CaughtUp: true},
-	}
+	request := &apiv1.ListRoleLedgerRequest{Period: &apiv1.EvidencePeriod{CaughtUp: true}}
 	if err := s.Call(ctx, apipath.EvidenceServiceListRoleLedger, request, ledger); err != nil {
 		return file, err
 	}

@@ -20,13 +20,11 @@ import (
 
 // Queries lists the API queries that the commands for roles, reports and exports need.
 type Queries interface {
-	export.FigureAsker
 	export.SummaryClient
 	export.PersonRolesClient
 	export.PeopleTableClient
 	GetInitiative(context.Context, *apiv1.GetInitiativeRequest) (*apiv1.InitiativeView, error)
 	ListEvaluatedDecisions(context.Context, *apiv1.ListEvaluatedDecisionsRequest) (*apiv1.ListEvaluatedDecisionsResponse, error)
-	ListShares(context.Context, *apiv1.ListSharesRequest) (*apiv1.ListSharesResponse, error)
 	SummariseRoles(context.Context, *apiv1.SummariseRolesRequest) (*apiv1.SummariseRolesResponse, error)
 	Why(context.Context, *apiv1.WhyRequest) (*apiv1.WhyResponse, error)
 }
@@ -88,10 +86,6 @@ func (q queries) ListFindings(
 	return sendQuery(ctx, q, query.ListFindings, apipath.EvidenceServiceListFindings, req)
 }
 
-func (q queries) GetFigures(ctx context.Context, req *apiv1.GetFiguresRequest) (*apiv1.GetFiguresResponse, error) {
-	return sendQuery(ctx, q, query.GetFigures, apipath.EvidenceServiceGetFigures, req)
-}
-
 func (q queries) ListHeadlines(
 	ctx context.Context, req *apiv1.ListHeadlinesRequest,
 ) (*apiv1.ListHeadlinesResponse, error) {
@@ -104,10 +98,6 @@ func (q queries) ListEvaluatedDecisions(
 	return sendQuery(ctx, q, query.ListEvaluatedDecisions, apipath.HeadlineServiceListEvaluatedDecisions, req)
 }
 
-func (q queries) ListShares(ctx context.Context, req *apiv1.ListSharesRequest) (*apiv1.ListSharesResponse, error) {
-	return sendQuery(ctx, q, query.ListShares, apipath.EvidenceServiceListShares, req)
-}
-
 func (q queries) ListPersonRoles(
 	ctx context.Context, req *apiv1.ListPersonRolesRequest,
 ) (*apiv1.ListPersonRolesResponse, error) {
@@ -116,10 +106,6 @@ func (q queries) ListPersonRoles(
 
 func (q queries) GetPeopleTable(ctx context.Context, req *apiv1.GetPeopleTableRequest) (*apiv1.PeopleTable, error) {
 	return sendQuery(ctx, q, query.GetPeopleTable, apipath.RoleServiceGetPeopleTable, req)
-}
-
-func (q queries) ListTrends(ctx context.Context, req *apiv1.ListTrendsRequest) (*apiv1.ListTrendsResponse, error) {
-	return sendQuery(ctx, q, query.ListTrends, apipath.EvidenceServiceListTrends, req)
 }
 
 func (q queries) ListEvents(ctx context.Context, req *apiv1.ListEventsRequest) (*apiv1.ListEventsResponse, error) {

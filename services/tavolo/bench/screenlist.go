@@ -62,7 +62,7 @@ const todaySuffix = ", today"
 // exports.
 var reportNamePattern = regexp.MustCompile(strings.Join([]string{
 	`report`, `export`, `snapshot`, `open-data`, `/me/data`, `coding`, `\{initiative\}/roles`,
-	`EvidenceService/(GetFigures|ListTrends|ListShares|Compare|GetTable3|ListEvents|ListRevisions)`,
+	`EvidenceService/(GetTable3|ListEvents|ListRevisions)`,
 	`figures\.txt`, `/audit`, `/territory`, `/table3`, `^/public/\{workspace\}/figures`,
 	`ListFindings`, `ListEvaluatedDecisions`, `ListHeadlines`, `ListPersonRoles`, `GetPeopleTable`, // they count all years of their period
 	`/erase\b`, `ListWordings`, // they offer every version of a group's texts

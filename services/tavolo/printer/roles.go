@@ -179,7 +179,7 @@ func printLegend(w io.Writer, reasons, flags []string) error {
 	return table.Flush()
 }
 
-// RoleSummary writes the median role of service users over many decisions. format is "words", "table" or "json".
+// RoleSummary writes how often service users had each role. format is "words", "table" or "json".
 func RoleSummary(w io.Writer, format string, response *apiv1.SummariseRolesResponse) error {
 	switch format {
 	case "json":
@@ -190,19 +190,11 @@ func RoleSummary(w io.Writer, format string, response *apiv1.SummariseRolesRespo
 		return terminal.Refuse("cli/roles-summary-not-csv")
 	}
 
-	labelOrDash := func(code string) string {
-		if code == "" {
-			return "-"
-		}
-		return roleLabel(code)
-	}
-
 	table := terminal.NewTable(w)
 	for _, row := range response.Summaries {
 		decisionsPerRole := formatDistribution(row.Distribution, "decisive", "consultative", "none")
 		excluded := terminal.Text("cli/roles-excluded", "n", sum(row.Excluded))
-		roleRange := terminal.Text("cli/roles-range", "best", labelOrDash(row.Best), "worst", labelOrDash(row.Worst))
-		printRow(table, row.Who, roleLabel(row.Role), fmt.Sprint("n=", row.Included), decisionsPerRole, excluded, roleRange)
+		printRow(table, row.Who, fmt.Sprint("n=", row.Included), decisionsPerRole, excluded)
 	}
 
 	return table.Flush()

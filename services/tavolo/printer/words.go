@@ -182,11 +182,11 @@ func sideLabel(who string) string {
 }
 
 func summaryInWords(w io.Writer, summaries []*apiv1.RoleSummary) error {
-	rows := []wordRow{{terminal.Text("cli/roles-who"), terminal.Text("cli/roles-median"), terminal.Text("cli/roles-decisions")}}
+	rows := []wordRow{{terminal.Text("cli/roles-who"), terminal.Text("cli/roles-decisions"), terminal.Text("cli/roles-by-role")}}
 	for _, summary := range summaries {
 		counts := distributionAs(roleWord, summary.Distribution, "decisive", "consultative", "none") + ", " +
 			terminal.Text("cli/roles-excluded", "n", sum(summary.Excluded))
-		rows = append(rows, wordRow{sideLabel(summary.Who), roleWord(summary.Role), counts})
+		rows = append(rows, wordRow{sideLabel(summary.Who), fmt.Sprint(summary.Included), counts})
 	}
 
 	_, err := io.WriteString(w, wrappedTable(rows, terminal.Width(w)))

@@ -81,12 +81,7 @@ const (
 	EvidenceServiceListRoleLedger = "/tavolo.api.v1.EvidenceService/ListRoleLedger"
 	EvidenceServiceGetTable3      = "/tavolo.api.v1.EvidenceService/GetTable3"
 	EvidenceServiceListFindings   = "/tavolo.api.v1.EvidenceService/ListFindings"
-	EvidenceServiceGetFigures     = "/tavolo.api.v1.EvidenceService/GetFigures"
-	EvidenceServiceListTrends     = "/tavolo.api.v1.EvidenceService/ListTrends"
-	EvidenceServiceListShares     = "/tavolo.api.v1.EvidenceService/ListShares"
 	EvidenceServiceListRevisions  = "/tavolo.api.v1.EvidenceService/ListRevisions"
-	EvidenceServiceCompareShares  = "/tavolo.api.v1.EvidenceService/CompareShares"
-	EvidenceServiceCompareRoles   = "/tavolo.api.v1.EvidenceService/CompareRoles"
 	EvidenceServiceListEvents     = "/tavolo.api.v1.EvidenceService/ListEvents"
 	EvidenceServiceGetSignals     = "/tavolo.api.v1.EvidenceService/GetSignals"
 )

@@ -15,8 +15,8 @@ var ListInfluence = declareRPC[*v1.ListInfluenceRequest, *v1.ListInfluenceRespon
 // ListQuestionnaires returns the questionnaires of an initiative, the newest first.
 var ListQuestionnaires = declareRPC[*v1.ListQuestionnairesRequest, *v1.ListQuestionnairesResponse]("ListQuestionnaires")
 
-// ListRoleLedger aggregates roles, for example by session, department or region. Each aggregate says how many
-// decisions it is based on.
+// ListRoleLedger counts decisions by role, for example for each session or department. The counts add all matters
+// together; Headline.first_page.rows, from ListHeadlines, keeps them apart.
 var ListRoleLedger = declareRPC[*v1.ListRoleLedgerRequest, *v1.ListRoleLedgerResponse]("ListRoleLedger")
 
 // GetTable3 returns Table 3 of the survey of Italian mental health departments (2025), computed from the record,
@@ -26,25 +26,9 @@ var GetTable3 = declareRPC[*v1.GetTable3Request, *v1.GetTable3Response]("GetTabl
 // ListFindings lists observations that an auditor should check, each with its decisions.
 var ListFindings = declareRPC[*v1.ListFindingsRequest, *v1.ListFindingsResponse]("ListFindings")
 
-// GetFigures returns figures about participation for one workspace, or for several departments together.
-var GetFigures = declareRPC[*v1.GetFiguresRequest, *v1.GetFiguresResponse]("GetFigures")
-
-// ListTrends returns roles and figures by month or quarter. Each point says how many decisions it is based on.
-var ListTrends = declareRPC[*v1.ListTrendsRequest, *v1.ListTrendsResponse]("ListTrends")
-
-// ListShares returns the roles in one table: by region, by area of co-production, and by quarter.
-var ListShares = declareRPC[*v1.ListSharesRequest, *v1.ListSharesResponse]("ListShares")
-
 // ListRevisions lists decisions that the record showed differently at an earlier time, because they were corrected,
 // recorded late or removed since.
 var ListRevisions = declareRPC[*v1.ListRevisionsRequest, *v1.ListRevisionsResponse]("ListRevisions")
-
-// CompareShares returns the difference of two shares, and whether it can be due to chance. It does not read the
-// record.
-var CompareShares = declareRPC[*v1.CompareSharesRequest, *v1.CompareSharesResponse]("CompareShares")
-
-// CompareRoles compares the roles in two sets of decisions, by the method that fits them.
-var CompareRoles = declareRPC[*v1.CompareRolesRequest, *v1.CompareRolesResponse]("CompareRoles")
 
 // ListEvents lists what happened to items and decisions, without people, for research on decision processes.
 var ListEvents = declareRPC[*v1.ListEventsRequest, *v1.ListEventsResponse]("ListEvents")
@@ -86,7 +70,7 @@ var ListOwnVisits = declareRPC[*v1.ListOwnVisitsRequest, *v1.ListOwnVisitsRespon
 // SearchGroup finds decisions, agenda items, minutes, tasks and joint documents by their words, the latest first.
 var SearchGroup = declareRPC[*v1.SearchGroupRequest, *v1.SearchGroupResponse]("SearchGroup")
 
-// ListHeadlines returns the role of users in each department, with its basis, checks and cautions.
+// ListHeadlines returns each department's counts of roles by matter, with their basis and cautions.
 var ListHeadlines = declareRPC[*v1.ListHeadlinesRequest, *v1.ListHeadlinesResponse]("ListHeadlines")
 
 // ListEvaluatedDecisions lists the decisions behind the first page, each with its outcome, matter and role.
@@ -175,7 +159,7 @@ var GetPeopleTable = declareRPC[*v1.GetPeopleTableRequest, *v1.PeopleTable]("Get
 // ListPersonRoles counts each person's roles in a department, and says how they are spread among service users.
 var ListPersonRoles = declareRPC[*v1.ListPersonRolesRequest, *v1.ListPersonRolesResponse]("ListPersonRoles")
 
-// SummariseRoles returns the median role over many decisions.
+// SummariseRoles counts the roles of the users in many decisions.
 var SummariseRoles = declareRPC[*v1.SummariseRolesRequest, *v1.SummariseRolesResponse]("SummariseRoles")
 
 // PreviewMinutes returns the outcomes and roles that a minutes file would give, and records nothing.

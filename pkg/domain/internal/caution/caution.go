@@ -4,9 +4,6 @@ package caution
 
 // Codes lists the codes of all cautions, the most serious first.
 var Codes = []string{
-	"no_role", "not_invited", "users_absent", "proposals_failed", "not_discussed", "not_decided", "vetoed", "outvoted",
-	"not_carried_out", "reversed", "not_adopted", "few_users", "light_votes", "abstained", "denied", "not_seen",
-	"same_meeting", "fragile", "decided_alone", "unrecorded", "left_out", "deferred", "one_meeting", "totals_only",
-	"relabelled", "frequent_finding", "unanswered", "new_users", "no_due_date", "not_in_time", "few_proposals",
-	"few_turns", "side_changed",
+	"users_absent", "outvoted", "few_users", "light_votes", "abstained", "denied", "same_meeting", "decided_alone",
+	"unrecorded", "left_out", "one_meeting", "totals_only", "relabelled", "side_changed",
 }

@@ -26,7 +26,7 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// SignedFigures is what version 2 of the signed file says about one department. The file holds it as JSON, so the names
+// SignedFigures is what a signed file of version 2 or 3 says about one department. The file holds it as JSON, so the names
 // of all fields below it are part of that format.
 type SignedFigures struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -99,9 +99,7 @@ type SignedView struct {
 	// The quarters in which the department existed, in order.
 	Quarters []*SignedQuarter `protobuf:"bytes,2,rep,name=quarters,proto3" json:"quarters,omitempty"`
 	// The calendar years of these quarters in order, and then the whole record.
-	Years []*SignedYear `protobuf:"bytes,3,rep,name=years,proto3" json:"years,omitempty"`
-	// The points of ListTrends by quarter, without roles and intervals.
-	Trend         []*TrendPoint `protobuf:"bytes,4,rep,name=trend,proto3" json:"trend,omitempty"`
+	Years         []*SignedYear `protobuf:"bytes,3,rep,name=years,proto3" json:"years,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -153,13 +151,6 @@ func (x *SignedView) GetQuarters() []*SignedQuarter {
 func (x *SignedView) GetYears() []*SignedYear {
 	if x != nil {
 		return x.Years
-	}
-	return nil
-}
-
-func (x *SignedView) GetTrend() []*TrendPoint {
-	if x != nil {
-		return x.Trend
 	}
 	return nil
 }
@@ -304,8 +295,6 @@ type SignedTally struct {
 	Reason string `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
 	// Number of decisions.
 	N uint32 `protobuf:"varint,5,opt,name=n,proto3" json:"n,omitempty"`
-	// They closed in the first hours of the quarter, which in UTC belong to the one before. Only earlier versions set it.
-	BeforeUtcQuarter bool `protobuf:"varint,6,opt,name=before_utc_quarter,json=beforeUtcQuarter,proto3" json:"before_utc_quarter,omitempty"`
 	// The matter in whose row they count. Unset: none, or the file has no matters.
 	Matter        v1.Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -377,13 +366,6 @@ func (x *SignedTally) GetN() uint32 {
 	return 0
 }
 
-func (x *SignedTally) GetBeforeUtcQuarter() bool {
-	if x != nil {
-		return x.BeforeUtcQuarter
-	}
-	return false
-}
-
 func (x *SignedTally) GetMatter() v1.Matter {
 	if x != nil {
 		return x.Matter
@@ -399,11 +381,7 @@ type SignedYear struct {
 	// The headline, without ids and answers.
 	Headline *Headline `protobuf:"bytes,2,opt,name=headline,proto3" json:"headline,omitempty"`
 	// The numbers of findings, without the workspace.
-	Findings []*FindingCount `protobuf:"bytes,3,rep,name=findings,proto3" json:"findings,omitempty"`
-	// The figures of strength, without ids and times.
-	Strength *GetFiguresResponse `protobuf:"bytes,4,opt,name=strength,proto3" json:"strength,omitempty"`
-	// How decisive roles are spread among the service users.
-	Spread        *Spread `protobuf:"bytes,850,opt,name=spread,proto3" json:"spread,omitempty"`
+	Findings      []*FindingCount `protobuf:"bytes,3,rep,name=findings,proto3" json:"findings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -455,20 +433,6 @@ func (x *SignedYear) GetHeadline() *Headline {
 func (x *SignedYear) GetFindings() []*FindingCount {
 	if x != nil {
 		return x.Findings
-	}
-	return nil
-}
-
-func (x *SignedYear) GetStrength() *GetFiguresResponse {
-	if x != nil {
-		return x.Strength
-	}
-	return nil
-}
-
-func (x *SignedYear) GetSpread() *Spread {
-	if x != nil {
-		return x.Spread
 	}
 	return nil
 }
@@ -527,11 +491,7 @@ type DepartmentFiguresResponse struct {
 	// Version of the role rules.
 	Rules string `protobuf:"bytes,2,opt,name=rules,proto3" json:"rules,omitempty"`
 	// The figures, without the checkpoint.
-	Figures *SignedFigures `protobuf:"bytes,3,opt,name=figures,proto3" json:"figures,omitempty"`
-	// For readers of version 1: the department's row of the role ledger, for each view in `figures`.
-	Rows []*LedgerRow `protobuf:"bytes,4,rep,name=rows,proto3" json:"rows,omitempty"`
-	// For readers of version 1: its Table 3, for each view in `figures`.
-	Tables        []*GetTable3Response `protobuf:"bytes,5,rep,name=tables,proto3" json:"tables,omitempty"`
+	Figures       *SignedFigures `protobuf:"bytes,3,opt,name=figures,proto3" json:"figures,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -583,20 +543,6 @@ func (x *DepartmentFiguresResponse) GetRules() string {
 func (x *DepartmentFiguresResponse) GetFigures() *SignedFigures {
 	if x != nil {
 		return x.Figures
-	}
-	return nil
-}
-
-func (x *DepartmentFiguresResponse) GetRows() []*LedgerRow {
-	if x != nil {
-		return x.Rows
-	}
-	return nil
-}
-
-func (x *DepartmentFiguresResponse) GetTables() []*GetTable3Response {
-	if x != nil {
-		return x.Tables
 	}
 	return nil
 }
@@ -880,20 +826,19 @@ var File_tavolo_api_v1_region_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_region_proto_rawDesc = "" +
 	"\n" +
-	"\x1atavolo/api/v1/region.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x1ctavolo/api/v1/headline.proto\x1a\x1ftavolo/api/v1/personroles.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\"\x81\x01\n" +
+	"\x1atavolo/api/v1/region.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x1ctavolo/api/v1/headline.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\"\x81\x01\n" +
 	"\rSignedFigures\x12\x1e\n" +
 	"\n" +
 	"checkpoint\x18\x01 \x01(\tR\n" +
 	"checkpoint\x12\x1f\n" +
 	"\vsmall_cells\x18\x02 \x01(\rR\n" +
 	"smallCells\x12/\n" +
-	"\x05views\x18\x03 \x03(\v2\x19.tavolo.api.v1.SignedViewR\x05views\"\xba\x01\n" +
+	"\x05views\x18\x03 \x03(\v2\x19.tavolo.api.v1.SignedViewR\x05views\"\x96\x01\n" +
 	"\n" +
 	"SignedView\x12\x10\n" +
 	"\x03who\x18\x01 \x01(\tR\x03who\x128\n" +
 	"\bquarters\x18\x02 \x03(\v2\x1c.tavolo.api.v1.SignedQuarterR\bquarters\x12/\n" +
-	"\x05years\x18\x03 \x03(\v2\x19.tavolo.api.v1.SignedYearR\x05years\x12/\n" +
-	"\x05trend\x18\x04 \x03(\v2\x19.tavolo.api.v1.TrendPointR\x05trend\"\xcc\x02\n" +
+	"\x05years\x18\x03 \x03(\v2\x19.tavolo.api.v1.SignedYearR\x05yearsJ\x04\b\x04\x10\x05R\x05trend\"\xcc\x02\n" +
 	"\rSignedQuarter\x12\x12\n" +
 	"\x04year\x18\x01 \x01(\rR\x04year\x12\x18\n" +
 	"\aquarter\x18\x02 \x01(\rR\aquarter\x12\x16\n" +
@@ -905,30 +850,25 @@ const file_tavolo_api_v1_region_proto_rawDesc = "" +
 	"\x06unsaid\x18\b \x01(\bR\x06unsaid\x12+\n" +
 	"\x05areas\x18\t \x03(\x0e2\x15.tavolo.event.v1.AreaR\x05areas\x12'\n" +
 	"\farea_unknown\x18\xe6\x06 \x01(\bH\x00R\vareaUnknown\x88\x01\x01B\x0f\n" +
-	"\r_area_unknown\"\x80\x02\n" +
+	"\r_area_unknown\"\xec\x01\n" +
 	"\vSignedTally\x12,\n" +
 	"\x05scope\x18\x01 \x01(\x0e2\x16.tavolo.event.v1.ScopeR\x05scope\x12)\n" +
 	"\x04area\x18\x02 \x01(\x0e2\x15.tavolo.event.v1.AreaR\x04area\x12\x12\n" +
 	"\x04role\x18\x03 \x01(\tR\x04role\x12\x16\n" +
 	"\x06reason\x18\x04 \x01(\tR\x06reason\x12\f\n" +
-	"\x01n\x18\x05 \x01(\rR\x01n\x12,\n" +
-	"\x12before_utc_quarter\x18\x06 \x01(\bR\x10beforeUtcQuarter\x120\n" +
-	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\"\xfd\x01\n" +
+	"\x01n\x18\x05 \x01(\rR\x01n\x120\n" +
+	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matterJ\x04\b\x06\x10\aR\x12before_utc_quarter\"\xae\x01\n" +
 	"\n" +
 	"SignedYear\x12\x12\n" +
 	"\x04year\x18\x01 \x01(\rR\x04year\x123\n" +
 	"\bheadline\x18\x02 \x01(\v2\x17.tavolo.api.v1.HeadlineR\bheadline\x127\n" +
-	"\bfindings\x18\x03 \x03(\v2\x1b.tavolo.api.v1.FindingCountR\bfindings\x12=\n" +
-	"\bstrength\x18\x04 \x01(\v2!.tavolo.api.v1.GetFiguresResponseR\bstrength\x12.\n" +
-	"\x06spread\x18\xd2\x06 \x01(\v2\x15.tavolo.api.v1.SpreadR\x06spread\"8\n" +
+	"\bfindings\x18\x03 \x03(\v2\x1b.tavolo.api.v1.FindingCountR\bfindingsJ\x04\b\x04\x10\x05J\x06\b\xd2\x06\x10\xd3\x06R\bstrengthR\x06spread\"8\n" +
 	"\x18DepartmentFiguresRequest\x12\x1c\n" +
-	"\tworkspace\x18\x01 \x01(\tR\tworkspace\"\x82\x02\n" +
+	"\tworkspace\x18\x01 \x01(\tR\tworkspace\"\xb4\x01\n" +
 	"\x19DepartmentFiguresResponse\x12/\n" +
 	"\x05as_of\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x12\x14\n" +
 	"\x05rules\x18\x02 \x01(\tR\x05rules\x126\n" +
-	"\afigures\x18\x03 \x01(\v2\x1c.tavolo.api.v1.SignedFiguresR\afigures\x12,\n" +
-	"\x04rows\x18\x04 \x03(\v2\x18.tavolo.api.v1.LedgerRowR\x04rows\x128\n" +
-	"\x06tables\x18\x05 \x03(\v2 .tavolo.api.v1.GetTable3ResponseR\x06tables\"\x16\n" +
+	"\afigures\x18\x03 \x01(\v2\x1c.tavolo.api.v1.SignedFiguresR\afiguresJ\x04\b\x04\x10\x05J\x04\b\x05\x10\x06R\x04rowsR\x06tables\"\x16\n" +
 	"\x14ReceivedFilesRequest\"J\n" +
 	"\x15ReceivedFilesResponse\x121\n" +
 	"\x05files\x18\x01 \x03(\v2\x1b.tavolo.api.v1.ReceivedFileR\x05files\"\xd1\x01\n" +
@@ -971,45 +911,35 @@ var file_tavolo_api_v1_region_proto_goTypes = []any{
 	(*ReceivedFile)(nil),              // 9: tavolo.api.v1.ReceivedFile
 	(*AddFileRequest)(nil),            // 10: tavolo.api.v1.AddFileRequest
 	(*RemoveFileRequest)(nil),         // 11: tavolo.api.v1.RemoveFileRequest
-	(*TrendPoint)(nil),                // 12: tavolo.api.v1.TrendPoint
-	(v1.Area)(0),                      // 13: tavolo.event.v1.Area
-	(v1.Scope)(0),                     // 14: tavolo.event.v1.Scope
-	(v1.Matter)(0),                    // 15: tavolo.event.v1.Matter
-	(*Headline)(nil),                  // 16: tavolo.api.v1.Headline
-	(*FindingCount)(nil),              // 17: tavolo.api.v1.FindingCount
-	(*GetFiguresResponse)(nil),        // 18: tavolo.api.v1.GetFiguresResponse
-	(*Spread)(nil),                    // 19: tavolo.api.v1.Spread
-	(*timestamppb.Timestamp)(nil),     // 20: google.protobuf.Timestamp
-	(*LedgerRow)(nil),                 // 21: tavolo.api.v1.LedgerRow
-	(*GetTable3Response)(nil),         // 22: tavolo.api.v1.GetTable3Response
-	(*ReceivedDepartment)(nil),        // 23: tavolo.api.v1.ReceivedDepartment
+	(v1.Area)(0),                      // 12: tavolo.event.v1.Area
+	(v1.Scope)(0),                     // 13: tavolo.event.v1.Scope
+	(v1.Matter)(0),                    // 14: tavolo.event.v1.Matter
+	(*Headline)(nil),                  // 15: tavolo.api.v1.Headline
+	(*FindingCount)(nil),              // 16: tavolo.api.v1.FindingCount
+	(*timestamppb.Timestamp)(nil),     // 17: google.protobuf.Timestamp
+	(*ReceivedDepartment)(nil),        // 18: tavolo.api.v1.ReceivedDepartment
 }
 var file_tavolo_api_v1_region_proto_depIdxs = []int32{
 	1,  // 0: tavolo.api.v1.SignedFigures.views:type_name -> tavolo.api.v1.SignedView
 	2,  // 1: tavolo.api.v1.SignedView.quarters:type_name -> tavolo.api.v1.SignedQuarter
 	4,  // 2: tavolo.api.v1.SignedView.years:type_name -> tavolo.api.v1.SignedYear
-	12, // 3: tavolo.api.v1.SignedView.trend:type_name -> tavolo.api.v1.TrendPoint
-	3,  // 4: tavolo.api.v1.SignedQuarter.tallies:type_name -> tavolo.api.v1.SignedTally
-	13, // 5: tavolo.api.v1.SignedQuarter.areas:type_name -> tavolo.event.v1.Area
-	14, // 6: tavolo.api.v1.SignedTally.scope:type_name -> tavolo.event.v1.Scope
-	13, // 7: tavolo.api.v1.SignedTally.area:type_name -> tavolo.event.v1.Area
-	15, // 8: tavolo.api.v1.SignedTally.matter:type_name -> tavolo.event.v1.Matter
-	16, // 9: tavolo.api.v1.SignedYear.headline:type_name -> tavolo.api.v1.Headline
-	17, // 10: tavolo.api.v1.SignedYear.findings:type_name -> tavolo.api.v1.FindingCount
-	18, // 11: tavolo.api.v1.SignedYear.strength:type_name -> tavolo.api.v1.GetFiguresResponse
-	19, // 12: tavolo.api.v1.SignedYear.spread:type_name -> tavolo.api.v1.Spread
-	20, // 13: tavolo.api.v1.DepartmentFiguresResponse.as_of:type_name -> google.protobuf.Timestamp
-	0,  // 14: tavolo.api.v1.DepartmentFiguresResponse.figures:type_name -> tavolo.api.v1.SignedFigures
-	21, // 15: tavolo.api.v1.DepartmentFiguresResponse.rows:type_name -> tavolo.api.v1.LedgerRow
-	22, // 16: tavolo.api.v1.DepartmentFiguresResponse.tables:type_name -> tavolo.api.v1.GetTable3Response
-	9,  // 17: tavolo.api.v1.ReceivedFilesResponse.files:type_name -> tavolo.api.v1.ReceivedFile
-	20, // 18: tavolo.api.v1.ReceivedFile.as_of:type_name -> google.protobuf.Timestamp
-	23, // 19: tavolo.api.v1.ReceivedFile.departments:type_name -> tavolo.api.v1.ReceivedDepartment
-	20, // [20:20] is the sub-list for method output_type
-	20, // [20:20] is the sub-list for method input_type
-	20, // [20:20] is the sub-list for extension type_name
-	20, // [20:20] is the sub-list for extension extendee
-	0,  // [0:20] is the sub-list for field type_name
+	3,  // 3: tavolo.api.v1.SignedQuarter.tallies:type_name -> tavolo.api.v1.SignedTally
+	12, // 4: tavolo.api.v1.SignedQuarter.areas:type_name -> tavolo.event.v1.Area
+	13, // 5: tavolo.api.v1.SignedTally.scope:type_name -> tavolo.event.v1.Scope
+	12, // 6: tavolo.api.v1.SignedTally.area:type_name -> tavolo.event.v1.Area
+	14, // 7: tavolo.api.v1.SignedTally.matter:type_name -> tavolo.event.v1.Matter
+	15, // 8: tavolo.api.v1.SignedYear.headline:type_name -> tavolo.api.v1.Headline
+	16, // 9: tavolo.api.v1.SignedYear.findings:type_name -> tavolo.api.v1.FindingCount
+	17, // 10: tavolo.api.v1.DepartmentFiguresResponse.as_of:type_name -> google.protobuf.Timestamp
+	0,  // 11: tavolo.api.v1.DepartmentFiguresResponse.figures:type_name -> tavolo.api.v1.SignedFigures
+	9,  // 12: tavolo.api.v1.ReceivedFilesResponse.files:type_name -> tavolo.api.v1.ReceivedFile
+	17, // 13: tavolo.api.v1.ReceivedFile.as_of:type_name -> google.protobuf.Timestamp
+	18, // 14: tavolo.api.v1.ReceivedFile.departments:type_name -> tavolo.api.v1.ReceivedDepartment
+	15, // [15:15] is the sub-list for method output_type
+	15, // [15:15] is the sub-list for method input_type
+	15, // [15:15] is the sub-list for extension type_name
+	15, // [15:15] is the sub-list for extension extendee
+	0,  // [0:15] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_region_proto_init() }
@@ -1019,7 +949,6 @@ func file_tavolo_api_v1_region_proto_init() {
 	}
 	file_tavolo_api_v1_evidence_proto_init()
 	file_tavolo_api_v1_headline_proto_init()
-	file_tavolo_api_v1_personroles_proto_init()
 	file_tavolo_api_v1_region_proto_msgTypes[2].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

@@ -1800,13 +1800,11 @@ func (x *Proposal) GetPowerAmongBlocs() string {
 	return ""
 }
 
-// SummariseRolesRequest asks for the median role of a group over many decisions.
+// SummariseRolesRequest asks for the counts of roles in many decisions.
 type SummariseRolesRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Which decisions to include.
-	Decisions *ListRolesRequest `protobuf:"bytes,1,opt,name=decisions,proto3" json:"decisions,omitempty"`
-	// Minimum number of decisions for a median; with fewer the role is "other". 0: three.
-	Least         uint32 `protobuf:"varint,2,opt,name=least,proto3" json:"least,omitempty"`
+	Decisions     *ListRolesRequest `protobuf:"bytes,1,opt,name=decisions,proto3" json:"decisions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1848,14 +1846,7 @@ func (x *SummariseRolesRequest) GetDecisions() *ListRolesRequest {
 	return nil
 }
 
-func (x *SummariseRolesRequest) GetLeast() uint32 {
-	if x != nil {
-		return x.Least
-	}
-	return 0
-}
-
-// SummariseRolesResponse holds the median role for each view of the users.
+// SummariseRolesResponse holds the counts for each view of the users.
 type SummariseRolesResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Version of the role rules.
@@ -1928,14 +1919,12 @@ func (x *SummariseRolesResponse) GetKnownAt() *timestamppb.Timestamp {
 	return nil
 }
 
-// RoleSummary is the median role of the users over many decisions, in one view.
+// RoleSummary counts the roles of the users in many decisions, in one view. It adds all matters together;
+// Headline.first_page.rows, from ListHeadlines, keeps them apart.
 type RoleSummary struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The view: users:strict or users:broad.
 	Who string `protobuf:"bytes,1,opt,name=who,proto3" json:"who,omitempty"`
-	// The median role: the highest one that the users had in at least half of the decisions. It adds all matters
-	// together: Headline.first_page.rows[].word, from ListHeadlines, replaces it.
-	Role string `protobuf:"bytes,2,opt,name=role,proto3" json:"role,omitempty"`
 	// Highest role in any of the decisions.
 	Best string `protobuf:"bytes,3,opt,name=best,proto3" json:"best,omitempty"`
 	// Lowest role in any of the decisions.
@@ -1947,9 +1936,7 @@ type RoleSummary struct {
 	// Number of excluded decisions by reason.
 	Excluded map[string]uint32 `protobuf:"bytes,7,rep,name=excluded,proto3" json:"excluded,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	// Full ids of the decisions.
-	Decisions []string `protobuf:"bytes,8,rep,name=decisions,proto3" json:"decisions,omitempty"`
-	// The most frequent role. If several are equally frequent, all of them, highest first.
-	Frequent      []string `protobuf:"bytes,9,rep,name=frequent,proto3" json:"frequent,omitempty"`
+	Decisions     []string `protobuf:"bytes,8,rep,name=decisions,proto3" json:"decisions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1987,13 +1974,6 @@ func (*RoleSummary) Descriptor() ([]byte, []int) {
 func (x *RoleSummary) GetWho() string {
 	if x != nil {
 		return x.Who
-	}
-	return ""
-}
-
-func (x *RoleSummary) GetRole() string {
-	if x != nil {
-		return x.Role
 	}
 	return ""
 }
@@ -2036,13 +2016,6 @@ func (x *RoleSummary) GetExcluded() map[string]uint32 {
 func (x *RoleSummary) GetDecisions() []string {
 	if x != nil {
 		return x.Decisions
-	}
-	return nil
-}
-
-func (x *RoleSummary) GetFrequent() []string {
-	if x != nil {
-		return x.Frequent
 	}
 	return nil
 }
@@ -2214,31 +2187,29 @@ const file_tavolo_api_v1_roles_proto_rawDesc = "" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12)\n" +
 	"\x04rule\x18\x02 \x01(\v2\x15.tavolo.event.v1.RuleR\x04rule\x12\x14\n" +
 	"\x05power\x18\x03 \x01(\tR\x05power\x12*\n" +
-	"\x11power_among_blocs\x18\x04 \x01(\tR\x0fpowerAmongBlocs\"l\n" +
+	"\x11power_among_blocs\x18\x04 \x01(\tR\x0fpowerAmongBlocs\"c\n" +
 	"\x15SummariseRolesRequest\x12=\n" +
-	"\tdecisions\x18\x01 \x01(\v2\x1f.tavolo.api.v1.ListRolesRequestR\tdecisions\x12\x14\n" +
-	"\x05least\x18\x02 \x01(\rR\x05least\"\xd0\x01\n" +
+	"\tdecisions\x18\x01 \x01(\v2\x1f.tavolo.api.v1.ListRolesRequestR\tdecisionsJ\x04\b\x02\x10\x03R\x05least\"\xd0\x01\n" +
 	"\x16SummariseRolesResponse\x12\x14\n" +
 	"\x05rules\x18\x01 \x01(\tR\x05rules\x12/\n" +
 	"\x05as_of\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x128\n" +
 	"\tsummaries\x18\x03 \x03(\v2\x1a.tavolo.api.v1.RoleSummaryR\tsummaries\x125\n" +
-	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xc9\x03\n" +
+	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xb5\x03\n" +
 	"\vRoleSummary\x12\x10\n" +
 	"\x03who\x18\x01 \x01(\tR\x03who\x12\x12\n" +
-	"\x04role\x18\x02 \x01(\tR\x04role\x12\x12\n" +
 	"\x04best\x18\x03 \x01(\tR\x04best\x12\x14\n" +
 	"\x05worst\x18\x04 \x01(\tR\x05worst\x12\x1a\n" +
 	"\bincluded\x18\x05 \x01(\rR\bincluded\x12P\n" +
 	"\fdistribution\x18\x06 \x03(\v2,.tavolo.api.v1.RoleSummary.DistributionEntryR\fdistribution\x12D\n" +
 	"\bexcluded\x18\a \x03(\v2(.tavolo.api.v1.RoleSummary.ExcludedEntryR\bexcluded\x12\x1c\n" +
-	"\tdecisions\x18\b \x03(\tR\tdecisions\x12\x1a\n" +
-	"\bfrequent\x18\t \x03(\tR\bfrequent\x1a?\n" +
+	"\tdecisions\x18\b \x03(\tR\tdecisions\x1a?\n" +
 	"\x11DistributionEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\x1a;\n" +
 	"\rExcludedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01*P\n" +
+	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01J\x04\b\x02\x10\x03J\x04\b\t\x10\n" +
+	"R\x04roleR\bfrequent*P\n" +
 	"\x06Origin\x12\x16\n" +
 	"\x12ORIGIN_UNSPECIFIED\x10\x00\x12\x14\n" +
 	"\x10ORIGIN_HELD_HERE\x10\x01\x12\x18\n" +

@@ -109,9 +109,7 @@ type AnswerCaution struct {
 	// End of that period, exclusive. Unset: now.
 	To *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=to,proto3" json:"to,omitempty"`
 	// The answer, which evaluators read. Absent: withdraws the earlier one.
-	Text *Text `protobuf:"bytes,5,opt,name=text,proto3" json:"text,omitempty"`
-	// Subject of the caution, as in Caution.subject. Each subject has its own answer.
-	Subject       string `protobuf:"bytes,6,opt,name=subject,proto3" json:"subject,omitempty"`
+	Text          *Text `protobuf:"bytes,5,opt,name=text,proto3" json:"text,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -179,13 +177,6 @@ func (x *AnswerCaution) GetText() *Text {
 		return x.Text
 	}
 	return nil
-}
-
-func (x *AnswerCaution) GetSubject() string {
-	if x != nil {
-		return x.Subject
-	}
-	return ""
 }
 
 // PublishContact sets whom the department's public page names as its contact.
@@ -316,14 +307,13 @@ const file_tavolo_command_v1_headline_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x12\n" +
 	"\x04item\x18\x02 \x01(\tR\x04item\x12 \n" +
 	"\vparticipant\x18\x03 \x01(\tR\vparticipant\x12\x1c\n" +
-	"\timportant\x18\x04 \x01(\bR\timportant\"\xea\x01\n" +
+	"\timportant\x18\x04 \x01(\bR\timportant\"\xdf\x01\n" +
 	"\rAnswerCaution\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\acaution\x18\x02 \x01(\tR\acaution\x12.\n" +
 	"\x04from\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x04from\x12*\n" +
 	"\x02to\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02to\x12+\n" +
-	"\x04text\x18\x05 \x01(\v2\x17.tavolo.command.v1.TextR\x04text\x12\x18\n" +
-	"\asubject\x18\x06 \x01(\tR\asubject\"a\n" +
+	"\x04text\x18\x05 \x01(\v2\x17.tavolo.command.v1.TextR\x04textJ\x04\b\x06\x10\aR\asubject\"a\n" +
 	"\x0ePublishContact\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x121\n" +
 	"\acontact\x18\x02 \x01(\v2\x17.tavolo.command.v1.TextR\acontact\"e\n" +

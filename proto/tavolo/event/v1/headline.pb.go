@@ -91,7 +91,7 @@ type CautionAnswered struct {
 	To *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=to,proto3" json:"to,omitempty"`
 	// The answer. Absent: an earlier one is withdrawn.
 	Text *Sealed `protobuf:"bytes,4,opt,name=text,proto3" json:"text,omitempty"`
-	// Code of the check or the finding that the caution is about. Empty: the caution has no subject.
+	// Only for retired cautions: code of the check or the finding that the caution was about.
 	Subject       string `protobuf:"bytes,5,opt,name=subject,proto3" json:"subject,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -9,19 +9,13 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// aboutOverallRole are the cautions about the role in all decisions together, which no page shows.
-var aboutOverallRole = []evidence.CautionCode{evidence.NoRole, evidence.NotInvited, evidence.Fragile}
-
-// toldByCounts has an ordinary absence, and the single cases of two cautions along the path.
+// toldByCounts has an ordinary absence, and what the counts of requests and results already say.
 var toldByCounts = []evidence.Code{evidence.EntitledAbsent, evidence.AdviceUnanswered, evidence.NotCarriedOut}
 
-// Shown returns the cautions for a page.
+// Shown returns the cautions for a page. It leaves out decisions taken without the group if each of them followed it.
 func Shown(headline *apiv1.Headline) []*apiv1.Caution {
 	return slices.DeleteFunc(slices.Clone(headline.GetCautions()), func(caution *apiv1.Caution) bool {
-		code := evidence.CautionCode(caution.Code)
-		isOfPath := caution.Step != "" && code != evidence.UsersAbsent
-		mayBeHarmless := caution.Inconclusive || caution.FollowedGroup
-		return isOfPath || mayBeHarmless || code == evidence.FrequentFinding || slices.Contains(aboutOverallRole, code)
+		return caution.FollowedGroup
 	})
 }
 

@@ -48,16 +48,13 @@ func loadFigures(r *site.Request) (doc.Page, error) {
 	}
 	result, err := loadResult(r, filter, &apiv1.ListHeadlinesRequest{})
 	if result != nil {
-		page.describe(r.Locale(), result, department)
+		page.describe(r.Locale(), result)
 	}
 	return page, err
 }
 
-func (p *figuresPage) describe(loc doc.Locale, result *result, department *apiv1.WorkspaceView) {
-	writer := headlinetext.Writer{Language: string(loc), Groups: map[string]string{}}
-	for _, group := range department.Initiatives {
-		writer.Groups[group.Id] = publiclist.GroupTitle(department, group.Id)
-	}
+func (p *figuresPage) describe(loc doc.Locale, result *result) {
+	writer := headlinetext.Writer{Language: string(loc)}
 
 	p.Roles = newRoleNotes(loc, result)
 	p.Basis, p.Path = writer.DescribeSample(result.Basis), pathLines(loc, writer, result.Path.GetAll())

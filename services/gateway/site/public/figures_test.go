@@ -35,13 +35,13 @@ func TestPublicFigures_HaveTheCautionsThatMembersRead(t *testing.T) {
 			FirstPage: deniedOnPlans(), Basis: basis,
 			Cautions: []*apiv1.Caution{
 				{Code: "outvoted", Share: share},
-				{Code: "not_carried_out", Step: "carried_out", Share: share}, {Code: "totals_only", Share: share, Answer: "Ask Ada."},
+				{Code: "totals_only", Share: share, Answer: "Ask Ada."},
 			},
 		}}})
 
 		page := server.Get("/public/dsm/figures", "Accept-Language", "en").WantOK()
 		page.WantBody("Based on 18 decisions in 6 meetings.", "more than 30 days later", "Some cautions are withheld")
-		page.WantBodyWithout("Service users lost", "Ask Ada", "attended", "17 times", "carried out", "decided with", "confirmed by", "Decisive")
+		page.WantBodyWithout("Service users lost", "Ask Ada", "attended", "17 times", "decided with", "confirmed by", "Decisive")
 		if hasDenial := strings.Contains(page.Body, "told an evaluator that the record is wrong on the"); hasDenial != wantsDenial {
 			t.Errorf("with %d service users the page has the denial: %t", users, hasDenial)
 		}
@@ -62,7 +62,7 @@ func TestPublicFigures_HaveThePathAndNoRoleOfAbsentUsers(t *testing.T) {
 	basis := &apiv1.Basis{Decisions: 11, Meetings: 11}
 	Return(server, query.ListHeadlines, &apiv1.ListHeadlinesResponse{Basis: basis, Headlines: []*apiv1.Headline{{
 		FirstPage: deniedOnPlans(), Basis: basis,
-		Cautions: []*apiv1.Caution{{Code: "users_absent", Step: "discussed", Share: &apiv1.TableShare{N: 11, Of: 11}}},
+		Cautions: []*apiv1.Caution{{Code: "users_absent", Share: &apiv1.TableShare{N: 11, Of: 11}}},
 		Path: &apiv1.Path{
 			All:   []*apiv1.PathStep{{Code: "raised", Reached: 33}, {Code: "decided", Reached: 11, Lost: 22}, {Code: "seen"}},
 			Users: []*apiv1.PathStep{{Code: "raised", Reached: 22}},

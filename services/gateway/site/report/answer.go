@@ -34,7 +34,7 @@ func loadAnswerPage(request *site.Request, _ forms.Viewer) (site.FormPage, error
 
 	var caution *apiv1.Caution
 	for _, candidate := range r.headline().GetCautions() {
-		if cautionKey(candidate) == s.URL.Query().Get("caution") {
+		if candidate.Code == s.URL.Query().Get("caution") {
 			caution = candidate
 		}
 	}
@@ -48,7 +48,7 @@ func loadAnswerPage(request *site.Request, _ forms.Viewer) (site.FormPage, error
 				Links: doc.Line{r.Link("page/cautions-all", list)},
 			}
 			if caution != nil {
-				page.AddForm(r.Locale, viewer, answerAct, "", r.textWriter(s.Department).DescribeWarning(caution), caution.Answer)
+				page.AddForm(r.Locale, viewer, answerAct, "", r.textWriter().DescribeWarning(caution), caution.Answer)
 			}
 			return page.NoteIfEmpty(r.Locale)
 		},
@@ -57,7 +57,7 @@ func loadAnswerPage(request *site.Request, _ forms.Viewer) (site.FormPage, error
 				return nil
 			}
 			command := &commandv1.AnswerCaution{
-				Workspace: s.Workspace(), Caution: caution.Code, Subject: caution.Subject,
+				Workspace: s.Workspace(), Caution: caution.Code,
 				From: s.Filter.Period.From, To: s.Filter.Period.To,
 			}
 			if form.Text != "" {

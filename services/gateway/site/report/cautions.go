@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 
 	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/domain/evidence"
@@ -61,7 +60,7 @@ func (r report) cautions(links cautionLinks) doc.Collapsible {
 }
 
 func (r report) listCautions(links cautionLinks) cautionList {
-	headline, writer := r.headline(), r.textWriter(r.input.Workspace)
+	headline, writer := r.headline(), r.textWriter()
 	byFinding := r.casesByFinding()
 
 	var lines []doc.Line
@@ -114,12 +113,9 @@ func (r report) decisionLink(id, wording string) doc.Piece {
 }
 
 func (r report) casesOf(caution *apiv1.Caution) cases {
-	behind := cases{total: len(caution.Decisions) + len(caution.Items)}
+	behind := cases{total: len(caution.Decisions)}
 	for _, id := range caution.Decisions {
 		behind.named = append(behind.named, r.decisionLink(id, caution.Wordings[id]))
-	}
-	for _, id := range caution.Items {
-		behind.named = append(behind.named, doc.Piece{Text: r.quote(caution.Wordings[id]), Href: addresses{r.input.links}.items(id)})
 	}
 	return behind
 }
@@ -181,7 +177,7 @@ func (r report) answer(caution *apiv1.Caution, links cautionLinks) (line doc.Lin
 		line = line.Add(" ", doc.UserText(caution.Answer)...)
 	}
 	if links.mayAnswer {
-		form := r.input.links.With("caution", cautionKey(caution)).Page(answerPage)
+		form := r.input.links.With("caution", caution.Code).Page(answerPage)
 		line = line.Add(" ", r.Link("page/caution-do-answer", form))
 	}
 	return line
@@ -226,8 +222,4 @@ func (r report) changedOutcomes() (blocks []doc.Block) {
 		}
 	}
 	return blocks
-}
-
-func cautionKey(caution *apiv1.Caution) string {
-	return strings.TrimSuffix(caution.Code+"-"+caution.Subject, "-")
 }

@@ -13,19 +13,15 @@ import (
 
 func reportWith(headline *apiv1.Headline) Input {
 	input := sampleReport()
-	input.MainResults = &apiv1.ListHeadlinesResponse{Headlines: []*apiv1.Headline{headline}, Path: headline.Path}
+	input.MainResults = &apiv1.ListHeadlinesResponse{Headlines: []*apiv1.Headline{headline}}
 	return input
 }
 
 func TestPagesOmitWhatTheCountsTell(t *testing.T) {
 	t.Parallel()
 
-	share := shareOf(9, 22, "")
-	input := reportWith(&apiv1.Headline{BlindSpots: []*apiv1.BlindSpot{{Code: "few_decisions"}}, Cautions: []*apiv1.Caution{
-		{Code: "no_role", Share: share}, {Code: "fragile", Subject: "planning", Role: "none", Share: share},
-		{Code: "vetoed", Step: "adopted", Share: share}, {Code: "frequent_finding", Subject: "rerun", Share: share},
-		{Code: "new_users", Share: share, Inconclusive: true},
-	}})
+	followed := &apiv1.Caution{Code: "decided_alone", Share: shareOf(9, 22, ""), FollowedGroup: true}
+	input := reportWith(&apiv1.Headline{Cautions: []*apiv1.Caution{followed}})
 	input.findings = &apiv1.ListFindingsResponse{Findings: []*apiv1.FindingView{{Code: "entitled_absent"}, {Code: "not_carried_out"}}}
 
 	doctest.Want(t, "list", report{"en", input}.cautions(cautionLinks{}), doc.Collapsible{
@@ -38,7 +34,7 @@ func TestCautionsAndFindingsAreOneList(t *testing.T) {
 
 	share := shareOf(9, 22, "")
 	input := reportWith(&apiv1.Headline{Cautions: []*apiv1.Caution{
-		{Code: "users_absent", Step: "discussed", Share: share, Decisions: []string{"g:s:a"}, Wordings: map[string]string{"g:s:a": "A bus"}},
+		{Code: "users_absent", Share: share, Decisions: []string{"g:s:a"}, Wordings: map[string]string{"g:s:a": "A bus"}},
 		{Code: "unrecorded", Share: share, Answer: "The law changed.", AnsweredAt: march},
 	}})
 	input.findings = &apiv1.ListFindingsResponse{
@@ -60,10 +56,7 @@ func TestEveryCautionHasItsTexts(t *testing.T) {
 	t.Parallel()
 
 	for _, code := range evidence.CautionCodes {
-		caution := &apiv1.Caution{Code: string(code), Share: shareOf(7, 9, ""), Inconclusive: code.IsInconclusive()}
-		if code == evidence.FrequentFinding {
-			caution.Subject = "rerun"
-		}
+		caution := &apiv1.Caution{Code: string(code), Share: shareOf(7, 9, "")}
 		for _, lang := range doctest.Locales() {
 			html := reportIn(t, lang, reportWith(&apiv1.Headline{Cautions: []*apiv1.Caution{caution}}))
 			doctest.WantNoTexts(t, string(lang)+" "+string(code), html, "page/", "…")

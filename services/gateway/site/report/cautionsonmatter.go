@@ -23,7 +23,7 @@ func keepCautionsOn(matter eventv1.Matter, headline *apiv1.Headline, findings *a
 	}
 
 	headline.Cautions = slices.DeleteFunc(headline.Cautions, func(caution *apiv1.Caution) bool {
-		listsAllCases := len(caution.Items) == 0 && len(caution.Decisions) >= int(caution.Share.GetN())
+		listsAllCases := len(caution.Decisions) >= int(caution.Share.GetN())
 		return narrow(&caution.Decisions) && listsAllCases
 	})
 	findings.Findings = slices.DeleteFunc(findings.Findings, func(f *apiv1.FindingView) bool { return narrow(&f.Decisions) })

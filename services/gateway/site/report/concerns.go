@@ -104,7 +104,7 @@ func (r report) concernCounts(departmentsByKind map[string]int) (lines []doc.Lin
 		if n := departmentsByKind[kind]; concernCountKeys[kind] != "" {
 			lines = append(lines, r.Plain(concernCountKeys[kind], "n", n))
 		} else {
-			cautions = append(cautions, r.Quoted(r.textWriter(nil).CautionName(kind))+" "+r.Say("page/report-in-departments", "n", n))
+			cautions = append(cautions, r.Quoted(r.textWriter().CautionName(kind))+" "+r.Say("page/report-in-departments", "n", n))
 		}
 	}
 

@@ -156,7 +156,7 @@ func headlineIn(headlines []*apiv1.Headline, department string) *apiv1.Headline 
 func (r territoryReport) cautionNames(headlines []*apiv1.Headline, department string) (names []string, isCounted bool) {
 	headline := headlineIn(headlines, department)
 	for _, caution := range cautiontext.Shown(headline) {
-		names = append(names, r.textWriter(nil).CautionName(caution.Code)+".")
+		names = append(names, r.textWriter().CautionName(caution.Code)+".")
 	}
 	return names, headline != nil
 }

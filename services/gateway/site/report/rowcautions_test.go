@@ -27,7 +27,7 @@ func TestEachCautionOfARowNamesItsPeriods(t *testing.T) {
 		{}: input.MainResults.Headlines, {2024, 2026}: with("one_meeting"), {2025, 2025}: with("abstained"), {2026, 2026}: with("one_meeting"),
 	}
 	r := newTerritoryReport("en", input)
-	name := func(code string) string { return ": " + r.textWriter(nil).CautionName(code) + "." }
+	name := func(code string) string { return ": " + r.textWriter().CautionName(code) + "." }
 
 	for department, want := range map[string]string{
 		"a": "Caution for 2024–2026 and for 2026" + name("one_meeting") + "\nCaution for 2025" + name("abstained") +

@@ -178,7 +178,7 @@ func (in *TerritoryInput) loadRowNotes(ctx context.Context, api TerritoryQueries
 // loadSources loads the version of the rules and the signed files that count, and pins the filter to that instant.
 func (in *TerritoryInput) loadSources(ctx context.Context, api TerritoryQueries) error {
 	request := proto.CloneOf(in.Filter)
-	request.Level, request.Initiative = apiv1.LedgerLevel_LEDGER_LEVEL_NATION, ""
+	request.Initiative = ""
 	ledger, err := api.ListRoleLedger(ctx, request)
 	if err != nil {
 		return err

@@ -22,7 +22,7 @@ func (r territoryReport) cautions() doc.Collapsible {
 }
 
 func (r territoryReport) cautionsByKind() cautionList {
-	writer := r.textWriter(nil)
+	writer := r.textWriter()
 	var found []caution
 	for _, headline := range r.input.MainResults.GetHeadlines() {
 		for _, shown := range cautiontext.Shown(headline) {

@@ -74,15 +74,11 @@ func TestReceivedDepartmentHasItsOwnOverview(t *testing.T) {
 
 	headline := headlineOf("a", "consultative")
 	headline.PublicPlans = []*apiv1.Quote{{Wording: "First plan", At: march}, {Wording: "Second plan", At: march}}
-	headline.Spread = &apiv1.Spread{
-		Users: new(uint32(20)), MostlyDecisive: &apiv1.PeopleCount{AtLeast: 6, AtMost: 6},
-		NeverDecisive: &apiv1.PeopleCount{AtLeast: 9, AtMost: 9},
-	}
 	input := sampleTerritory()
 	input.plans = map[string][]*apiv1.EvaluatedDecision{}
 	input.IsOneDepartment, input.MainResults = true, &apiv1.ListHeadlinesResponse{Headlines: []*apiv1.Headline{headline}}
 
 	page := doctest.HTML(t, "en", TerritoryDocument("en", input))
 	doctest.WantTexts(t, "report", page, "consultative in 6 of 6", "“Second plan”")
-	doctest.WantNoTexts(t, "report", page, "national survey", "Of 20 service users")
+	doctest.WantNoTexts(t, "report", page, "national survey")
 }

@@ -17,8 +17,8 @@ import (
 	"tavolo/services/gateway/site/internal/overview"
 )
 
-func (r report) textWriter(department *apiv1.WorkspaceView) headlinetext.Writer {
-	return headlinetext.Writer{Language: string(r.Locale), Groups: overview.GroupTitles(department)}
+func (r report) textWriter() headlinetext.Writer {
+	return headlinetext.Writer{Language: string(r.Locale)}
 }
 
 func (r report) words() firstpagetext.Writer {

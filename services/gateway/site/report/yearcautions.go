@@ -73,7 +73,7 @@ func (r report) ownCautions() []datedCaution {
 
 // cautionSentence is safe to publish, whoever reads it: see hidesCounts, and "Bands" in docs/rules/readers.md.
 func (r report) cautionSentence(caution datedCaution) (sentence string) {
-	switch writer, code := r.textWriter(nil), evidence.CautionCode(caution.Code); {
+	switch writer, code := r.textWriter(), evidence.CautionCode(caution.Code); {
 	case code == evidence.Outvoted, code == evidence.Abstained:
 		sentence = writer.DescribeWarning(&apiv1.Caution{Code: caution.Code})
 	case code == evidence.FewUsers, caution.Share == nil:
@@ -100,7 +100,7 @@ func (r report) cautionFact(caution datedCaution) string {
 func (r report) yearCautions() (entries []doc.Line) {
 	for _, caution := range r.ownCautions() {
 		if caution.span != nil {
-			name := r.textWriter(nil).CautionName(caution.Code) + "."
+			name := r.textWriter().CautionName(caution.Code) + "."
 			text := r.Say("page/years-cautions", "period", r.forPeriod(caution.span.days()), "list", name)
 			entries = append(entries, append(doc.Strong(text), r.answer(caution.Caution, cautionLinks{})...))
 		}

@@ -22,7 +22,7 @@ import type { ResumeMembershipJson } from "./gen/tavolo/command/v1/commitments_p
 import type { CorrectAttendanceJson } from "./gen/tavolo/command/v1/attendance_pb";
 import type { PreviewMinutesRequestJson, PreviewMinutesResponseJson } from "./gen/tavolo/api/v1/preview_pb";
 import type { ReadDocumentRequestJson, ReadDocumentResponseJson } from "./gen/tavolo/api/v1/draft_pb";
-import type { GetSignalsRequestJson, GetSignalsResponseJson, CompareSharesRequestJson, CompareSharesResponseJson } from "./gen/tavolo/api/v1/evidence_pb";
+import type { GetSignalsRequestJson, GetSignalsResponseJson } from "./gen/tavolo/api/v1/evidence_pb";
 import type {
   AddWebhookRequestJson, CreateSubscriptionRequestJson, EnableWebhookRequestJson, EndWebhookRequestJson, EndWebhookResponseJson, ListDeadLettersRequestJson, ListSubscriptionsRequestJson, ListSubscriptionsResponseJson, ReplayDeadLettersRequestJson,
   RevokeSubscriptionRequestJson, SubscriptionMadeJson, TestWebhookRequestJson,
@@ -114,7 +114,6 @@ interface Questions {
   "QuestionnaireService/ListQuestionnaires": [ListQuestionnairesRequestJson, ListQuestionnairesResponseJson];
   "RoleService/ListRoles": [ListRolesRequestJson, ListRolesResponseJson];
   "HeadlineService/GetOwnMark": [GetOwnMarkRequestJson, GetOwnMarkResponseJson];
-  "EvidenceService/CompareShares": [CompareSharesRequestJson, CompareSharesResponseJson];
   "FeedService/CreateSubscription": [CreateSubscriptionRequestJson, SubscriptionMadeJson];
   "FeedService/ListSubscriptions": [ListSubscriptionsRequestJson, ListSubscriptionsResponseJson];
   "FeedService/RevokeSubscription": [RevokeSubscriptionRequestJson, SubscriptionJson];

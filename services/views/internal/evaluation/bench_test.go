@@ -47,7 +47,7 @@ func BenchmarkRoleLedger(b *testing.B) {
 		if err != nil || len(lines) != decisions {
 			b.Fatalf("got %d lines and error %v, want %d lines", len(lines), err, decisions)
 		}
-		if a := evidence.Summarize("dsm", lines, 0); a.Included != decisions {
+		if a := evidence.Summarize("dsm", lines); a.Included != decisions {
 			b.Fatalf("got %d included decisions, want %d", a.Included, decisions)
 		}
 	}

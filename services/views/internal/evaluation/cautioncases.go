@@ -3,7 +3,6 @@ package evaluation
 import (
 	"context"
 
-	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
@@ -21,21 +20,9 @@ func (s *selection) nameAllCases(ctx context.Context, ws *store.Workspace, cauti
 	return nil
 }
 
-// nameCases adds the wordings of a caution's first decisions, and the titles of its first items.
+// nameCases adds the wordings of a caution's first decisions.
 func (s *selection) nameCases(ctx context.Context, ws *store.Workspace, caution *apiv1.Caution, most uint32) error {
 	caution.Wordings = map[string]string{}
-
-	var items []evidence.Proposal
-	for _, id := range paginate(caution.Items, 0, most) {
-		items = append(items, evidence.Proposal{Item: id})
-	}
-	proposals, err := listedProposals(ctx, ws, items)
-	if err != nil {
-		return err
-	}
-	for _, proposal := range proposals {
-		caution.Wordings[proposal.Item] = proposal.Title
-	}
 
 	states, err := s.decisionStates(ctx, ws, paginate(caution.Decisions, 0, most))
 	if err != nil {

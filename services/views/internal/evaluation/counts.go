@@ -219,11 +219,11 @@ func (c roleCount) quarter() string {
 // totalsFromCounts computes one department's role totals from the precomputed monthly counts. ok is false if those
 // counts cannot answer the request.
 func (s *selection) totalsFromCounts(
-	ctx context.Context, d department, options summaryOptions,
+	ctx context.Context, d department, level evidence.Level,
 ) (totals []evidence.Aggregate, ok bool, err error) {
 	// The counts are stored by month, so a quarter is summed from its months below.
-	groupBy := grouping{initiative: options.level == evidence.ByInitiative, month: options.level == evidence.ByQuarter}
-	if options.level != evidence.ByWorkspace && !groupBy.initiative && !groupBy.month {
+	groupBy := grouping{initiative: level == evidence.ByInitiative, month: level == evidence.ByQuarter}
+	if level != evidence.ByWorkspace && !groupBy.initiative && !groupBy.month {
 		return nil, false, nil // there are no counts per session or per decision
 	}
 
@@ -250,24 +250,22 @@ func (s *selection) totalsFromCounts(
 	}
 
 	for _, key := range slices.Sorted(maps.Keys(talliesByKey)) {
-		summary := evidence.OverTallies(key, talliesByKey[key], options.minDecisions)
-		if options.withExampleDecisions {
-			// Narrow the query to this row's initiative or quarter, to find its example decisions.
-			rowQuery := *query
-			if groupBy.initiative {
-				rowQuery.initiatives = []string{strings.TrimPrefix(key, d.ID+"/")}
-			} else if groupBy.month {
-				firstMonth, lastMonth := slices.Min(monthsByKey[key]), slices.Max(monthsByKey[key])
-				rowQuery.from = max(query.from, tables.MonthStart(firstMonth))
-				rowQuery.to = min(query.to, tables.MonthStart(lastMonth+1))
-			}
-
-			exampleByRole, err := rowQuery.latestDecisions(ctx, summary.Best, summary.Worst)
-			if err != nil {
-				return nil, false, err
-			}
-			summary.BestDecision, summary.WorstDecision = exampleByRole[summary.Best], exampleByRole[summary.Worst]
+		summary := evidence.OverTallies(key, talliesByKey[key], anyNumber)
+		// Narrow the query to this row's initiative or quarter, to find its example decisions.
+		rowQuery := *query
+		if groupBy.initiative {
+			rowQuery.initiatives = []string{strings.TrimPrefix(key, d.ID+"/")}
+		} else if groupBy.month {
+			firstMonth, lastMonth := slices.Min(monthsByKey[key]), slices.Max(monthsByKey[key])
+			rowQuery.from = max(query.from, tables.MonthStart(firstMonth))
+			rowQuery.to = min(query.to, tables.MonthStart(lastMonth+1))
 		}
+
+		exampleByRole, err := rowQuery.latestDecisions(ctx, summary.Best, summary.Worst)
+		if err != nil {
+			return nil, false, err
+		}
+		summary.BestDecision, summary.WorstDecision = exampleByRole[summary.Best], exampleByRole[summary.Worst]
 		totals = append(totals, summary)
 	}
 
@@ -370,12 +368,11 @@ func (s *selection) addPageFromCounts(ctx context.Context, resp *apiv1.ListRoleL
 
 	resp.Decisions, resp.Total = uint32(selectedCount), uint32(matchingCount)
 	for _, vote := range candidates {
-		const minDecisions = 1
-		roleSummary := evidence.OverTallies(vote.workspace+"/"+vote.id, []evidence.Tally{vote.Tally}, minDecisions)
+		roleSummary := evidence.OverTallies(vote.workspace+"/"+vote.id, []evidence.Tally{vote.Tally}, anyNumber)
 		if roleSummary.Best != "" { // a single decision is the example of both the best and the worst role
 			roleSummary.BestDecision, roleSummary.WorstDecision = roleSummary.Key, roleSummary.Key
 		}
-		resp.Rows = append(resp.Rows, roleSummaryRow(roleSummary))
+		resp.Rows = append(resp.Rows, s.ledgerRow(roleSummary))
 	}
 
 	return true, nil
@@ -420,41 +417,4 @@ func (s *selection) readPage(ctx context.Context, query countQuery, counts []rol
 	row := pagedDecision{workspace: query.ws.ID, Tally: evidence.Tally{N: 1}}
 
 	return sqlq.Select(statement, &row, &row.closedAt, &row.rowID, &row.id, &row.Role, &row.Reason)
-}
-
-func (s *selection) roleCounts(ctx context.Context, d department, groupBy grouping) ([]roleCount, error) {
-	if d.signed != nil {
-		return d.signed.roleCounts(), nil
-	}
-
-	query, err := s.newCountQuery(ctx, d)
-	if err != nil {
-		return nil, err
-	}
-	if query != nil {
-		return query.count(ctx, groupBy)
-	}
-
-	rolePerDecision, err := s.decisionRoles(ctx, d)
-	counts := make([]roleCount, len(rolePerDecision))
-	for i := range rolePerDecision {
-		counts[i] = singleDecisionCount(&rolePerDecision[i])
-	}
-
-	return counts, err
-}
-
-func singleDecisionCount(row *evidence.Line) roleCount {
-	tally := evidence.Tally{Role: row.Role, Reason: row.Reason, N: 1}
-	return roleCount{initiative: row.Initiative, month: tables.MonthNumber(row.ClosedAt.UnixMilli()), Tally: tally}
-}
-
-func (s *selection) tallies(ctx context.Context, d department) ([]evidence.Tally, error) {
-	counts, err := s.roleCounts(ctx, d, grouping{})
-	var tallies []evidence.Tally
-	for _, count := range counts {
-		tallies = append(tallies, count.Tally)
-	}
-
-	return evidence.MergeTallies(tallies), err
 }

@@ -63,7 +63,7 @@ func TestCountsMatchLedgerRows(t *testing.T) {
 		}
 
 		for _, level := range []evidence.Level{evidence.ByWorkspace, evidence.ByInitiative, evidence.ByQuarter} {
-			got, ok, err := s.totalsFromCounts(ctx, d, summaryOptions{level: level, withExampleDecisions: true})
+			got, ok, err := s.totalsFromCounts(ctx, d, level)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -72,7 +72,7 @@ func TestCountsMatchLedgerRows(t *testing.T) {
 				return
 			}
 
-			want := evidence.SummarizeBy(level, lines, 0)
+			want := evidence.SummarizeBy(level, lines)
 			for i := range want {
 				want[i].Decisions = nil
 			}
@@ -83,11 +83,6 @@ func TestCountsMatchLedgerRows(t *testing.T) {
 		}
 
 		comparedLines += len(lines)
-		tallies, err := s.tallies(ctx, d)
-		if err != nil || fmt.Sprint(tallies) != fmt.Sprint(evidence.Tallies(lines)) {
-			t.Fatalf("tallies: got %v and error %v, want %v", tallies, err, evidence.Tallies(lines))
-		}
-
 		resp := &apiv1.ListRoleLedgerResponse{}
 		if ok, err := s.addPageFromCounts(ctx, resp); err != nil || !ok || int(resp.Decisions) != len(lines) {
 			t.Fatalf("page from counts: got %d decisions, ok %v and error %v, want %d", resp.Decisions, ok, err, len(lines))

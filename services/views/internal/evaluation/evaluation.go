@@ -1,7 +1,7 @@
 // Package evaluation answers the queries of evaluators. It selects rows from the views' tables, and package evidence
 // computes the results. The main terms are:
 //   - role ledger: the role (none, consultative or decisive) that a stakeholder group had in each decision;
-//   - headline: a department's overall result, with cautions about how far it can be trusted;
+//   - headline: a department's counts of roles by matter, with cautions about how far they can be trusted;
 //   - Table 3: the table of a national survey on user involvement, recomputed from recorded decisions;
 //   - finding: a sign in the event log that participation was obstructed or only nominal;
 //   - facts (evidence.Reading): the data extracted from the event log, from which the statistics are computed.
@@ -67,11 +67,6 @@ func (q *Queries) Endpoints() []bus.Endpoint {
 		bus.Handle(query.ListYears, store.WithReader(q.store, q.listYears)),
 		bus.Handle(query.GetOwnMark, store.AtSequence(q.store, getOwnMark)),
 		bus.Handle(query.PublicMeetings, store.WithWorkspace(q.store, nil, publicMeetings)),
-		bus.Handle(query.GetFigures, store.WithReader(q.store, q.getFigures)),
-		bus.Handle(query.ListTrends, store.WithReader(q.store, q.listTrends)),
-		bus.Handle(query.ListShares, store.WithReader(q.store, q.listShares)),
-		bus.Handle(query.CompareRoles, store.WithReader(q.store, q.compareRoles)),
-		bus.Handle(query.CompareShares, compareShares),
 		bus.Handle(query.ListEvents, store.WithWorkspace(q.store, eventsFreshness, listEvents)),
 		bus.Handle(query.GetSignals, store.WithReader(q.store, getSignals)),
 		bus.Handle(query.DepartmentFigures, store.WithReader(q.store, q.departmentFigures)),
@@ -94,8 +89,7 @@ func (q *Queries) WarmUp(ctx context.Context, yield func()) {
 		d := department{Workspace: ws}
 		_, err := unfiltered.departmentFacts(ctx, d) // fills the caches of facts extracted from the event log
 		if err == nil {
-			options := summaryOptions{level: evidence.ByWorkspace, withExampleDecisions: true}
-			_, err = unfiltered.summarizeRoles(ctx, d, options)
+			_, err = unfiltered.summarizeRoles(ctx, d, evidence.ByWorkspace)
 		}
 
 		if err != nil {
@@ -297,35 +291,6 @@ func isInRegions(regionName string, regions []string) bool {
 		wantedRegion, _ := territory.Find(name)
 		return wantedRegion.Code == region.Code || wantedRegion.Code == region.Within
 	})
-}
-
-// unknownKey is the grouping key for departments whose region is not recognized, and for initiatives without a subject
-// area.
-const unknownKey = "unknown"
-
-// territoryKey returns the key by which departments are grouped at the given level. The key is the code of the named
-// region, or the code of the macro area (a set of regions, defined by partition) that contains it. At the national
-// level the key is "".
-func territoryKey(level apiv1.LedgerLevel, partition *territory.Partition, regionName string) string {
-	switch level {
-	case apiv1.LedgerLevel_LEDGER_LEVEL_REGION:
-		region, _ := territory.Find(regionName)
-		return cmp.Or(region.Code, unknownKey)
-	case apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA:
-		area, _ := partition.Of(regionName)
-		return cmp.Or(area.Code, unknownKey)
-	}
-
-	return ""
-}
-
-func (q *Queries) partition(name string) (*territory.Partition, error) {
-	partition, found := q.store.Partitions.Named(cmp.Or(name, territory.Macro5))
-	if !found {
-		return nil, decider.Refuse("evidence/no-such-partition")
-	}
-
-	return partition, nil
 }
 
 func (s *selection) filtersDecisions() bool {

@@ -244,14 +244,14 @@ func loadParticipationHistory(
 	ctx context.Context, ws *store.Workspace, req *apiv1.GetSignalsRequest, now time.Time,
 ) (*evidence.Record, error) {
 	if !req.Recent {
-		history, _, err := replayInitiative(ctx, ws, req.Initiative, now)
-		return history, err
+		aggregates, err := replayInitiative(ctx, ws, req.Initiative, now)
+		return evidence.NewRecord(now, aggregates), err
 	}
 
 	initiatives, initiativeErr := ws.FindAll(ctx, aggregate.Initiative, req.Initiative)
 	sessions, sessionsErr := ws.LastSessions(ctx, req.Initiative, recentSessionCount)
 	contents, contentsErr := ws.Excerpt(ctx, sessions)
 
-	history := evidence.NewRecord(ws.ID, now, slices.Concat(initiatives, sessions, contents.Items, contents.Decisions))
+	history := evidence.NewRecord(now, slices.Concat(initiatives, sessions, contents.Items, contents.Decisions))
 	return history, cmp.Or(initiativeErr, sessionsErr, contentsErr)
 }

@@ -9,7 +9,6 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/figures/paths"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"
@@ -20,20 +19,17 @@ import (
 	"tavolo/services/views/internal/store"
 )
 
-// maxIDsPerCaution limits each list of ids (decisions, agenda items) in a caution, which is a warning about a
-// department's result.
+// maxIDsPerCaution limits the list of decisions in a caution.
 const maxIDsPerCaution = 200
 
 // longestMeeting is how long before a period the meeting of one of its decisions may have last changed.
 const longestMeeting = 31 * 24 * time.Hour
 
-// departmentResult holds one department's main result, with the data behind it. The result says how much say service
-// users had in a typical decision: the median of their roles (none, consultative or decisive).
+// departmentResult holds one department's headline, with the data behind it.
 type departmentResult struct {
 	apiResult *apiv1.Headline
 	// votesAndProposals holds the votes and proposals from which the result was computed.
 	votesAndProposals evidence.PeriodData
-	roles             evidence.QuarterRoles
 }
 
 func (q *Queries) listHeadlines(
@@ -68,29 +64,25 @@ func (q *Queries) listHeadlines(
 		Rules: role.Version, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.stakeholders,
 		ReceivedLeftOut: leftOut, LeftOut: s.leftOutMessages(),
 	}
-	var roles []evidence.QuarterRoles
 	for i, result := range departmentResults {
 		if err := s.nameAllCases(ctx, s.departments[i].Workspace, result.apiResult.Cautions, req.NamedCases); err != nil {
 			return nil, err
 		}
 		if req.FirstPageOnly {
-			result.apiResult, result.roles = onlyFirstPage(result.apiResult), nil
+			result.apiResult = onlyFirstPage(result.apiResult)
 		} else if req.WithRows {
 			addVotesAndProposals(result.apiResult, result.votesAndProposals)
 		}
 		resp.Headlines = append(resp.Headlines, result.apiResult)
-		roles = append(roles, result.roles)
 	}
 
-	resp.Path = paths.OfHeadlines(resp.Headlines)
-	resp.Basis, resp.Direction = sumBases(resp.Headlines), trendMessage(evidence.DirectionOver(roles...))
+	resp.Basis = sumBases(resp.Headlines)
 	resp.Years, err = s.countYears(ctx, req.Years)
 	return resp, err
 }
 
-// mainResult computes the median role of service users in one department's decisions, with its trend, sensitivity
-// checks and warnings (cautions). If the request is for this department alone, it adds the sample size of each working
-// group and the department's replies to the warnings.
+// mainResult computes one department's counts by matter, with their basis and cautions. If the request is for this
+// department alone, it adds the basis of each group and the department's replies to the cautions.
 func (s *selection) mainResult(ctx context.Context, d department) (departmentResult, error) {
 	if d.signed != nil {
 		return d.signed.result(), nil
@@ -101,17 +93,10 @@ func (s *selection) mainResult(ctx context.Context, d department) (departmentRes
 		return departmentResult{}, err
 	}
 
-	const wholeQuarters = true // the response has no monthly figures
-	periodData := s.redactForCaller(facts, wholeQuarters).PeriodData(s.stakeholders, s.from, s.to, s.asOf)
-	sampleSize := periodData.Basis()
-	sensitivityChecks := periodData.Checks()
+	periodData := s.redactForCaller(facts).PeriodData(s.stakeholders, s.from, s.to, s.asOf)
 	apiResult := &apiv1.Headline{
-		Workspace: d.ID, Roles: roleCountMessage(periodData.Roles()), Basis: sampleSizeMessage(sampleSize),
-		Direction: trendMessage(evidence.DirectionOf(periodData)), NewUsers: shareMessage(periodData.AllNewUsersShare),
+		Workspace: d.ID, Basis: sampleSizeMessage(periodData.Basis()),
 		Ballots: ballotStatisticMessages(periodData.Ballots), BallotsWithheld: periodData.BallotsWithheld,
-	}
-	for _, check := range sensitivityChecks {
-		apiResult.Checks = append(apiResult.Checks, sensitivityCheckMessage(check))
 	}
 
 	firstPage := s.firstPage(facts, periodData)
@@ -119,9 +104,7 @@ func (s *selection) mainResult(ctx context.Context, d department) (departmentRes
 	apiResult.FirstPage = s.firstPageCounts(&firstPage, apiResult.Path)
 
 	requestsOneDepartment := s.Workspace != ""
-	cautions := evidence.Cautions(periodData, sensitivityChecks)
-	apiResult.BlindSpots = blindSpotMessages(evidence.BlindSpots(periodData, cautions))
-	for _, caution := range cautions {
+	for _, caution := range evidence.Cautions(periodData) {
 		apiResult.Cautions = append(apiResult.Cautions, cautionMessage(caution, requestsOneDepartment))
 	}
 
@@ -142,7 +125,7 @@ func (s *selection) mainResult(ctx context.Context, d department) (departmentRes
 		err = s.presentAmongOthers(ctx, d.Workspace, apiResult, periodData.Votes)
 	}
 
-	return departmentResult{apiResult: apiResult, votesAndProposals: periodData, roles: periodData.RolesByQuarter()}, err
+	return departmentResult{apiResult: apiResult, votesAndProposals: periodData}, err
 }
 
 func (s *selection) firstPage(facts *evidence.Reading, ofAllMatters evidence.PeriodData) evidence.FirstPage {
@@ -173,7 +156,7 @@ func (s *selection) addRepliesToCautions(ctx context.Context, d department, caut
 
 	replyByWarning := map[*apiv1.Caution]workspace.Answer{}
 	for _, caution := range cautions {
-		if reply, found := agg.Workspace.CommentOn(caution.Code, caution.Subject, s.from, s.to); found {
+		if reply, found := agg.Workspace.CommentOn(caution.Code, s.from, s.to); found {
 			replyByWarning[caution] = reply
 		}
 	}
@@ -183,16 +166,6 @@ func (s *selection) addRepliesToCautions(ctx context.Context, d department, caut
 			caution.Answer, caution.AnsweredAt = decrypt(reply.Text), timestamppb.New(reply.At)
 		}
 	})
-}
-
-func roleCountMessage(count evidence.RoleCount) *apiv1.RoleCount {
-	message := &apiv1.RoleCount{
-		Role: string(count.Median()), Cases: uint32(count.Cases()), Distribution: map[string]uint32{},
-	}
-	for _, tally := range count.Tallies() {
-		message.Distribution[string(tally.Role)] = uint32(tally.N)
-	}
-	return message
 }
 
 func sampleSizeMessage(size evidence.Basis) *apiv1.Basis {
@@ -214,24 +187,12 @@ func vouchingMessage(v evidence.Vouching) *apiv1.Vouching {
 	}
 }
 
-// sensitivityCheckMessage omits the roles if they are withheld for privacy.
-func sensitivityCheckMessage(check evidence.Check) *apiv1.RoleCheck {
-	message := &apiv1.RoleCheck{Code: string(check.Code), Initiative: check.Initiative}
-	if !check.Withheld {
-		message.Roles = roleCountMessage(check.Roles)
-	}
-	return message
-}
-
 func cautionMessage(caution evidence.Caution, withIDs bool) *apiv1.Caution {
 	message := &apiv1.Caution{
-		Code: string(caution.Code), Subject: caution.Subject, Role: string(caution.Role), Initiative: caution.Initiative,
-		Share: optionalShare(caution.Share), Others: optionalShare(caution.NonUserShare),
-		Step: string(caution.Step), Inconclusive: caution.Code.IsInconclusive(), FollowedGroup: caution.FollowedGroup,
+		Code: string(caution.Code), Share: optionalShare(caution.Share), FollowedGroup: caution.FollowedGroup,
 	}
 	if withIDs {
 		message.Decisions = paginate(caution.Decisions, 0, maxIDsPerCaution)
-		message.Items = paginate(caution.Items, 0, maxIDsPerCaution)
 	}
 	return message
 }
@@ -251,17 +212,6 @@ func ballotStatisticMessages(spans []evidence.BallotSpan) (messages []*apiv1.Bal
 		})
 	}
 	return messages
-}
-
-func trendMessage(trend evidence.Direction) *apiv1.Direction {
-	apiTrend := &apiv1.Direction{
-		Code: trend.Code, Role: string(trend.Role), Split: present.Time(trend.LaterHalfStart),
-	}
-	if trend.Later.Whole > 0 {
-		const isDefined = true
-		apiTrend.Difference = differenceMessage(trend.Difference, trend.Later, trend.Earlier, isDefined)
-	}
-	return apiTrend
 }
 
 func addVotesAndProposals(result *apiv1.Headline, data evidence.PeriodData) {

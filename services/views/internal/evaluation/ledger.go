@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,7 +16,6 @@ import (
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
-	"tavolo/pkg/domain/territory"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/store"
 	"tavolo/services/views/internal/tables"
@@ -26,9 +24,8 @@ import (
 // The role ledger lists the role that one stakeholder group had in each decision. This file filters the stored roles
 // with SQL, and package evidence aggregates them.
 
-// levelsWithinDepartment maps the API's aggregation levels to those of package evidence. It omits the levels that
-// combine several departments (region, macro area, nation).
-var levelsWithinDepartment = map[apiv1.LedgerLevel]evidence.Level{
+// ledgerLevels maps the API's aggregation levels to those of package evidence.
+var ledgerLevels = map[apiv1.LedgerLevel]evidence.Level{
 	apiv1.LedgerLevel_LEDGER_LEVEL_UNSPECIFIED: evidence.ByWorkspace,
 	apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE:   evidence.ByWorkspace,
 	apiv1.LedgerLevel_LEDGER_LEVEL_DECISION:    evidence.ByDecision,
@@ -44,12 +41,11 @@ const maxDecisionsWithRoles = 100
 func (q *Queries) listRoleLedger(
 	ctx context.Context, reader *store.Reader, req *apiv1.ListRoleLedgerRequest,
 ) (*apiv1.ListRoleLedgerResponse, error) {
-	macroAreas, err := q.partition(req.Partition)
-	if err != nil {
-		return nil, err
+	level, isKnownLevel := ledgerLevels[req.Level]
+	if !isKnownLevel || (req.Role != "" && level != evidence.ByDecision) {
+		return nil, decider.Refuse("evidence/no-overall-role")
 	}
 
-	level, withinDepartment := levelsWithinDepartment[req.Level]
 	requestsFewDecisions := level == evidence.ByDecision && req.Limit > 0 && req.Limit <= maxDecisionsWithRoles
 	if req.WithRoles && !requestsFewDecisions {
 		return nil, decider.Refuse("evidence/roles-by-page",
@@ -64,22 +60,18 @@ func (q *Queries) listRoleLedger(
 	resp := &apiv1.ListRoleLedgerResponse{
 		Rules: role.Version, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.stakeholders,
 	}
-	hasRowsBelowDepartments := withinDepartment && level != evidence.ByWorkspace && level != evidence.ByQuarter
+	hasRowsBelowDepartments := level != evidence.ByWorkspace && level != evidence.ByQuarter
 	resp.ReceivedLeftOut, err = s.addReceived(needs{
-		decisions:      hasRowsBelowDepartments || withinDepartment && req.WithDecisions,
-		acceptsSummary: !withinDepartment && !s.filtersDecisions() && req.Least <= role.LeastIncluded,
+		decisions:      hasRowsBelowDepartments || req.WithDecisions,
+		acceptsSummary: !s.filtersDecisions(),
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	resp.Received = s.receivedMessages(s.summaryMedian)
-	if withinDepartment {
-		err = s.addRowsWithinDepartments(ctx, resp, level)
-	} else {
-		err = s.addTerritoryRows(ctx, resp, macroAreas)
-	}
-	if err != nil || !req.WithRoles {
+	resp.Received = s.receivedMessages()
+
+	if err := s.addRows(ctx, resp, level); err != nil || !req.WithRoles {
 		return resp, err
 	}
 
@@ -100,23 +92,15 @@ func (q *Queries) listRoleLedger(
 }
 
 // Rows are sorted by key, but a page of decisions is sorted newest first.
-func (s *selection) addRowsWithinDepartments(
-	ctx context.Context, resp *apiv1.ListRoleLedgerResponse, level evidence.Level,
-) error {
-	// A row reports a median role only if it has at least s.Least decisions. If s.Least is 0, a default applies.
-	options := summaryOptions{level: level, minDecisions: int(s.Least), withExampleDecisions: true}
-	if level == evidence.ByDecision { // each row has a single decision, so the default would be too high
-		options.minDecisions = max(options.minDecisions, 1)
-	}
-
+func (s *selection) addRows(ctx context.Context, resp *apiv1.ListRoleLedgerResponse, level evidence.Level) error {
 	isDecisionPage := level == evidence.ByDecision && s.Limit > 0
-	if isDecisionPage && options.minDecisions == 1 {
+	if isDecisionPage {
 		if added, err := s.addPageFromCounts(ctx, resp); added || err != nil {
 			return err
 		}
 	}
 
-	results, err := s.summarizeDepartments(ctx, resp, options)
+	results, err := s.summarizeDepartments(ctx, resp, level)
 	if err != nil {
 		return err
 	}
@@ -126,18 +110,16 @@ func (s *selection) addRowsWithinDepartments(
 		readIndex int // breaks ties
 	}
 	orderByRowKey := map[string]sortOrder{}
-	var rows []unformattedRow
+	var rows []evidence.Aggregate
 	for _, result := range results {
 		for _, decisionRole := range result.rolePerDecision {
 			rowKey := decisionRole.Workspace + "/" + decisionRole.Decision
 			orderByRowKey[rowKey] = sortOrder{closedAt: decisionRole.ClosedAt, readIndex: len(orderByRowKey)}
 		}
-		for _, summary := range result.summaries {
-			rows = append(rows, unformattedRow{Aggregate: summary})
-		}
+		rows = append(rows, result.summaries...)
 	}
 
-	slices.SortStableFunc(rows, func(a, b unformattedRow) int {
+	slices.SortStableFunc(rows, func(a, b evidence.Aggregate) int {
 		if !isDecisionPage {
 			return cmp.Compare(a.Key, b.Key)
 		}
@@ -149,54 +131,8 @@ func (s *selection) addRowsWithinDepartments(
 	return nil
 }
 
-// A row counts departments, not decisions: each department counts once, with its median role. A department needs a
-// minimum number of decisions to be counted (s.Least, by default role.LeastIncluded).
-func (s *selection) addTerritoryRows(
-	ctx context.Context, resp *apiv1.ListRoleLedgerResponse, partition *territory.Partition,
-) error {
-	options := summaryOptions{level: evidence.ByWorkspace}
-	if s.Least > 0 { // the request may raise the minimum number of decisions per department, but not lower it
-		options.minDecisions = max(int(s.Least), role.LeastIncluded)
-	}
-
-	results, err := s.summarizeDepartments(ctx, resp, options)
-	if err != nil {
-		return err
-	}
-
-	totalsByTerritory := map[string][]evidence.Aggregate{}
-	for i, d := range s.departments {
-		key := territoryKey(s.Level, partition, d.region)
-		totalsByTerritory[key] = append(totalsByTerritory[key], results[i].summaries...)
-	}
-
-	for _, d := range s.summaries {
-		key, median := territoryKey(s.Level, partition, d.Region), s.summaryMedian(d)
-		totalsByTerritory[key] = append(totalsByTerritory[key], evidence.Aggregate{
-			Key: d.ID, Summary: role.Summary{Role: cmp.Or(median, role.Other)}, TooFew: median == "",
-		})
-	}
-
-	var rows []unformattedRow
-	for _, key := range slices.Sorted(maps.Keys(totalsByTerritory)) {
-		roleSummary, skippedDepartments := evidence.OverDepartments(key, totalsByTerritory[key])
-		rows = append(rows, unformattedRow{Aggregate: roleSummary, departmentsLeftOut: skippedDepartments})
-	}
-
-	if s.Level == apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA {
-		resp.Partition = partition.Label()
-	}
-	s.addPage(resp, rows)
-
-	return nil
-}
-
-// summaryOptions says how to combine the decisions of a department.
-type summaryOptions struct {
-	level                evidence.Level
-	minDecisions         int // decisions needed to report a median role; 0 means the default
-	withExampleDecisions bool
-}
+// anyNumber is the minimum number of decisions in a row. Only a single decision's row has a role, which is its own.
+const anyNumber = 1
 
 // departmentSummaries says how often a stakeholder group had each role (such as decisive) in a department's decisions.
 type departmentSummaries struct {
@@ -205,10 +141,10 @@ type departmentSummaries struct {
 }
 
 func (s *selection) summarizeDepartments(
-	ctx context.Context, resp *apiv1.ListRoleLedgerResponse, options summaryOptions,
+	ctx context.Context, resp *apiv1.ListRoleLedgerResponse, level evidence.Level,
 ) ([]departmentSummaries, error) {
 	results, err := mapDepartments(ctx, s, func(ctx context.Context, d department) (departmentSummaries, error) {
-		return s.summarizeRoles(ctx, d, options)
+		return s.summarizeRoles(ctx, d, level)
 	})
 	for i, result := range results {
 		for _, summary := range result.summaries {
@@ -216,35 +152,35 @@ func (s *selection) summarizeDepartments(
 		}
 
 		// A department without decisions still gets a row.
-		if options.level == evidence.ByWorkspace && len(result.summaries) == 0 {
-			results[i].summaries = []evidence.Aggregate{evidence.Summarize(s.departments[i].ID, nil, options.minDecisions)}
+		if level == evidence.ByWorkspace && len(result.summaries) == 0 {
+			results[i].summaries = []evidence.Aggregate{evidence.Summarize(s.departments[i].ID, nil)}
 		}
 	}
 
 	return results, err
 }
 
-func (s *selection) summarizeRoles(ctx context.Context, d department, opts summaryOptions) (departmentSummaries, error) {
+func (s *selection) summarizeRoles(ctx context.Context, d department, level evidence.Level) (departmentSummaries, error) {
 	if d.signed != nil {
-		return departmentSummaries{summaries: d.signed.summaries(opts)}, nil
+		return departmentSummaries{summaries: d.signed.summaries(level)}, nil
 	}
-	if summaries, ok, err := s.totalsFromCounts(ctx, d, opts); ok || err != nil {
+	if summaries, ok, err := s.totalsFromCounts(ctx, d, level); ok || err != nil {
 		return departmentSummaries{summaries: summaries}, err
 	}
 
-	if opts.level != evidence.ByWorkspace || s.WithDecisions {
+	if level != evidence.ByWorkspace || s.WithDecisions {
 		rolePerDecision, err := s.decisionRoles(ctx, d)
-		summaries := evidence.SummarizeBy(opts.level, rolePerDecision, opts.minDecisions)
+		summaries := evidence.SummarizeBy(level, rolePerDecision)
 		return departmentSummaries{summaries: summaries, rolePerDecision: rolePerDecision}, err
 	}
 
 	// The request needs only the department's total, without the ids of its decisions. That is small enough to cache.
 	cacheKey := fmt.Sprint("aggregates ", s.stakeholders, s.asOf.UnixMilli(), s.from.UnixMilli(), s.to.UnixMilli(),
-		opts.minDecisions, s.Scope, s.Area, s.Stage, s.Kind, s.Period.GetOrigin(), s.Initiative, " ", s.Session,
+		s.Scope, s.Area, s.Stage, s.Kind, s.Period.GetOrigin(), s.Initiative, " ", s.Session,
 		" ", store.Released(ctx, "waits"))
 	return store.Cached(d.Workspace, cacheKey, func() (departmentSummaries, error) {
 		rolePerDecision, err := s.decisionRoles(ctx, d)
-		summaries := evidence.SummarizeBy(opts.level, rolePerDecision, opts.minDecisions)
+		summaries := evidence.SummarizeBy(level, rolePerDecision)
 		for i := range summaries {
 			summaries[i].Decisions = nil
 		}
@@ -253,7 +189,7 @@ func (s *selection) summarizeRoles(ctx context.Context, d department, opts summa
 }
 
 // passesRoleFilter reports whether a row passes the request's role filter. isCounted is false if the statistics exclude
-// the row, for example a department with too few decisions.
+// the decision.
 func (s *selection) passesRoleFilter(rowRole role.Role, isCounted bool) bool {
 	switch s.Role {
 	case "":
@@ -267,28 +203,16 @@ func (s *selection) passesRoleFilter(rowRole role.Role, isCounted bool) bool {
 	}
 }
 
-// unformattedRow is a summary of roles that has not been converted to a response row yet.
-type unformattedRow struct {
-	evidence.Aggregate
-	departmentsLeftOut int
-}
-
 // addPage converts only the rows on the requested page to API messages, because computing confidence intervals is
 // expensive and a year has thousands of sessions.
-func (s *selection) addPage(resp *apiv1.ListRoleLedgerResponse, rows []unformattedRow) {
-	rows = slices.DeleteFunc(rows, func(row unformattedRow) bool {
-		hasEnoughDecisions := !row.TooFew
-		return !s.passesRoleFilter(row.Role, hasEnoughDecisions)
-	})
+func (s *selection) addPage(resp *apiv1.ListRoleLedgerResponse, rows []evidence.Aggregate) {
+	rows = slices.DeleteFunc(rows, func(row evidence.Aggregate) bool { return !s.passesRoleFilter(row.Role, row.Included > 0) })
 	resp.Total = uint32(len(rows))
 
 	for _, row := range paginate(rows, s.Skip, s.Limit) {
-		responseRow := roleSummaryRow(row.Aggregate)
+		responseRow := s.ledgerRow(row)
 		if s.WithDecisions {
 			responseRow.Decisions = row.Decisions
-		}
-		if row.departmentsLeftOut > 0 {
-			responseRow.Excluded["too_few"] = uint32(row.departmentsLeftOut)
 		}
 		resp.Rows = append(resp.Rows, responseRow)
 	}
@@ -335,7 +259,7 @@ func (s *selection) decisionRoles(ctx context.Context, d department) (rolePerDec
 		FROM decision d JOIN ledger r ON r.closed_at = d.closed_at AND r.decision = d.aggregate`+
 		joins+where.String()+` ORDER BY d.closed_at, d.first_seq`, where.Args...)
 
-	decisionRole := evidence.Line{Workspace: d.ID, Region: d.region, Who: s.stakeholders}
+	decisionRole := evidence.Line{Workspace: d.ID}
 	var localID string
 	var closedAt, lastEventAt, rowID int64
 	var outdated []decisionToRecompute

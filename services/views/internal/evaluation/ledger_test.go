@@ -30,14 +30,12 @@ var features = []viewstest.EndpointsFunc{
 func formatRows(rows []*apiv1.LedgerRow) []string {
 	var lines []string
 	for _, row := range rows {
-		line := fmt.Sprintf("%s %s %d:", row.Key, row.Role, row.Included)
+		line := fmt.Sprintf("%s %d:", strings.TrimSpace(row.Key+" "+row.Role), row.Included)
 		for _, word := range []role.Role{role.None, role.Consultative, role.Decisive, role.Other} {
 			line += fmt.Sprint(" ", row.Distribution[string(word)])
 		}
-		for _, reason := range []string{"no_decision", "too_few"} {
-			if n := row.Excluded[reason]; n > 0 {
-				line += fmt.Sprintf(" %s %d", reason, n)
-			}
+		if n := row.Excluded["no_decision"]; n > 0 {
+			line += fmt.Sprint(" no_decision ", n)
 		}
 		lines = append(lines, line)
 	}
@@ -70,21 +68,21 @@ func TestListRoleLedger_AtEveryLevel(t *testing.T) {
 		want   []string
 	}{
 		{"departments", 0, &apiv1.ListRoleLedgerRequest{}, []string{
-			"dsm-a decisive 3: 0 1 2 0", "dsm-b consultative 3: 1 2 0 0 no_decision 1", "dsm-c consultative 4: 1 3 0 0",
-			"dsm-d other 1: 0 0 1 0 no_decision 1",
+			"dsm-a 3: 0 1 2 0", "dsm-b 3: 1 2 0 0 no_decision 1", "dsm-c 4: 1 3 0 0",
+			"dsm-d 1: 0 0 1 0 no_decision 1",
 		}},
 		{
 			"before the reversals", 0,
 			&apiv1.ListRoleLedgerRequest{Period: &apiv1.EvidencePeriod{AsOf: march(19), Regions: []string{"08"}}},
-			[]string{"dsm-a decisive 3: 0 1 2 0", "dsm-c decisive 4: 1 0 3 0"},
+			[]string{"dsm-a 3: 0 1 2 0", "dsm-c 4: 1 0 3 0"},
 		},
 		{
 			"before everything", 0,
 			&apiv1.ListRoleLedgerRequest{Workspace: "dsm-a", Period: &apiv1.EvidencePeriod{AsOf: march(1)}},
-			[]string{"dsm-a other 0: 0 0 0 0"},
+			[]string{"dsm-a 0: 0 0 0 0"},
 		},
 		{"initiatives", apiv1.LedgerLevel_LEDGER_LEVEL_INITIATIVE, &apiv1.ListRoleLedgerRequest{Workspace: "dsm-b"}, []string{
-			"dsm-b/csm consultative 3: 1 2 0 0 no_decision 1",
+			"dsm-b/csm 3: 1 2 0 0 no_decision 1",
 		}},
 		{"decisions", apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, &apiv1.ListRoleLedgerRequest{Workspace: "dsm-d"}, []string{
 			"dsm-d/csm:s1:d0 other 0: 0 0 0 0 no_decision 1", "dsm-d/csm:s1:d1 decisive 1: 0 0 1 0",
@@ -92,7 +90,7 @@ func TestListRoleLedger_AtEveryLevel(t *testing.T) {
 		{
 			"focus groups", apiv1.LedgerLevel_LEDGER_LEVEL_SESSION,
 			&apiv1.ListRoleLedgerRequest{Kind: eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP},
-			[]string{"dsm-b/csm:s1 consultative 3: 1 2 0 0 no_decision 1"},
+			[]string{"dsm-b/csm:s1 3: 1 2 0 0 no_decision 1"},
 		},
 		{
 			"another area", apiv1.LedgerLevel_LEDGER_LEVEL_SESSION,
@@ -103,7 +101,7 @@ func TestListRoleLedger_AtEveryLevel(t *testing.T) {
 			&apiv1.ListRoleLedgerRequest{
 				Scope: eventv1.Scope_SCOPE_STRATEGIC_PLANNING, Stage: eventv1.Stage_STAGE_DESIGN, Workspace: "dsm-a",
 			},
-			[]string{"dsm-a/csm:s1 decisive 3: 0 1 2 0"},
+			[]string{"dsm-a/csm:s1 3: 0 1 2 0"},
 		},
 		{
 			"another period", apiv1.LedgerLevel_LEDGER_LEVEL_SESSION,
@@ -112,14 +110,8 @@ func TestListRoleLedger_AtEveryLevel(t *testing.T) {
 		{
 			"the professionals", 0,
 			&apiv1.ListRoleLedgerRequest{Workspace: "dsm-b", Period: &apiv1.EvidencePeriod{Who: "constituency:professional"}},
-			[]string{"dsm-b decisive 3: 0 0 3 0 no_decision 1"},
+			[]string{"dsm-b 3: 0 0 3 0 no_decision 1"},
 		},
-		{"regions count departments", apiv1.LedgerLevel_LEDGER_LEVEL_REGION, &apiv1.ListRoleLedgerRequest{}, []string{
-			"08 decisive 2: 0 1 1 0", "09 consultative 1: 0 1 0 0", "unknown other 0: 0 0 0 0 too_few 1",
-		}},
-		{"macro areas", apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA, &apiv1.ListRoleLedgerRequest{}, []string{
-			"centre consultative 1: 0 1 0 0", "north_east decisive 2: 0 1 1 0", "unknown other 0: 0 0 0 0 too_few 1",
-		}},
 		{
 			"decisions of one role", apiv1.LedgerLevel_LEDGER_LEVEL_DECISION,
 			&apiv1.ListRoleLedgerRequest{Workspace: "dsm-b", Role: "none"}, []string{"dsm-b/csm:s1:d2 none 1: 1 0 0 0"},
@@ -138,46 +130,67 @@ func TestListRoleLedger_AtEveryLevel(t *testing.T) {
 			&apiv1.ListRoleLedgerRequest{Role: "left_out", Limit: 9},
 			[]string{"dsm-b/csm:s1:d3 other 0: 0 0 0 0 no_decision 1", "dsm-d/csm:s1:d0 other 0: 0 0 0 0 no_decision 1"},
 		},
-		{"departments of one role", 0, &apiv1.ListRoleLedgerRequest{Role: "consultative"}, []string{
-			"dsm-b consultative 3: 1 2 0 0 no_decision 1", "dsm-c consultative 4: 1 3 0 0",
-		}},
-		{"departments with too few decisions", 0, &apiv1.ListRoleLedgerRequest{Role: "left_out"}, []string{
-			"dsm-d other 1: 0 0 1 0 no_decision 1",
-		}},
 		{"quarters", apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER, &apiv1.ListRoleLedgerRequest{Workspace: "dsm-b"}, []string{
-			"dsm-b/2026-Q1 consultative 3: 1 2 0 0 no_decision 1",
-		}},
-		{"the nation", apiv1.LedgerLevel_LEDGER_LEVEL_NATION, &apiv1.ListRoleLedgerRequest{}, []string{
-			" consultative 3: 0 2 1 0 too_few 1",
+			"dsm-b/2026-Q1 3: 1 2 0 0 no_decision 1",
 		}},
 	} {
 		viewstest.Equal(t, c.name, list(c.level, c.filter), c.want)
 	}
 
 	for code, req := range map[string]*apiv1.ListRoleLedgerRequest{
-		"evidence/groups-only":       {Period: &apiv1.EvidencePeriod{Who: "u1"}},
-		"evidence/no-such-partition": {Partition: "macro4"},
-		"workspace/unknown":          {Workspace: "nowhere"},
-		"evidence/roles-by-page":     {WithRoles: true, Limit: 10},
-		"territory/unknown-region":   {Period: &apiv1.EvidencePeriod{Regions: []string{"Atlantide"}}},
+		"evidence/groups-only":     {Period: &apiv1.EvidencePeriod{Who: "u1"}},
+		"workspace/unknown":        {Workspace: "nowhere"},
+		"evidence/roles-by-page":   {WithRoles: true, Limit: 10},
+		"territory/unknown-region": {Period: &apiv1.EvidencePeriod{Regions: []string{"Atlantide"}}},
 	} {
 		viewstest.Refused(server, query.ListRoleLedger, req, code)
 	}
 }
 
-func TestListRoleLedger_RegionNeedsThreeDecisions(t *testing.T) {
+var levelsAboveDecisions = []apiv1.LedgerLevel{
+	apiv1.LedgerLevel_LEDGER_LEVEL_UNSPECIFIED, apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE,
+	apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER, apiv1.LedgerLevel_LEDGER_LEVEL_INITIATIVE,
+	apiv1.LedgerLevel_LEDGER_LEVEL_SESSION,
+}
+
+func TestListRoleLedger_OnlyADecisionHasARole(t *testing.T) {
 	t.Parallel()
 
 	server := viewstest.New(t, features...)
-	server.Import(viewstest.Minutes("dsm-one", "Umbria", "meeting", "DXX"))
-	server.Import(viewstest.Minutes("dsm-three", "Lazio", "meeting", "DDD"))
-
-	for _, least := range []uint32{0, 1} {
-		resp := viewstest.Call(server, query.ListRoleLedger, &apiv1.ListRoleLedgerRequest{
-			Level: apiv1.LedgerLevel_LEDGER_LEVEL_REGION, Least: least, Period: &apiv1.EvidencePeriod{CaughtUp: true}})
-		want := []string{"10 other 0: 0 0 0 0 too_few 1", "12 decisive 1: 0 0 1 0"}
-		viewstest.Equal(t, fmt.Sprint("regions with least = ", least), formatRows(resp.Rows), want)
+	server.Import(viewstest.Minutes("dsm", "Lazio", "meeting", "DDD"))
+	rowRoles := func(level apiv1.LedgerLevel, withDecisions bool) (words []string) {
+		req := &apiv1.ListRoleLedgerRequest{
+			Level: level, WithDecisions: withDecisions, Period: &apiv1.EvidencePeriod{CaughtUp: true},
+		}
+		for _, row := range viewstest.Call(server, query.ListRoleLedger, req).Rows {
+			words = append(words, row.Role)
+		}
+		return words
 	}
+
+	for _, withDecisions := range []bool{false, true} {
+		viewstest.Equal(t, "roles of decisions", rowRoles(apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, withDecisions),
+			[]string{"decisive", "decisive", "decisive"})
+		for _, level := range levelsAboveDecisions {
+			viewstest.Equal(t, "roles at "+level.String(), rowRoles(level, withDecisions), []string{""})
+		}
+	}
+}
+
+func TestListRoleLedger_RefusesAnOverallRole(t *testing.T) {
+	t.Parallel()
+
+	server := viewstest.Departments(t, features...)
+	for _, level := range levelsAboveDecisions {
+		for _, filter := range []string{"decisive", "left_out"} {
+			req := &apiv1.ListRoleLedgerRequest{Level: level, Role: filter}
+			viewstest.Refused(server, query.ListRoleLedger, req, "evidence/no-overall-role")
+		}
+	}
+
+	const unknownLevel = 99
+	viewstest.Refused(server, query.ListRoleLedger, &apiv1.ListRoleLedgerRequest{Level: unknownLevel},
+		"evidence/no-overall-role")
 }
 
 // The order of decisions that closed at the same moment does not depend on how a page is read: from the counts, or
@@ -246,40 +259,35 @@ func TestListRoleLedger_PagesIncludeIndividualRoles(t *testing.T) {
 	})
 }
 
-// A page is a part of the complete response, at every level, for every role, now and at a past instant.
+// A page is a part of the complete response, at every level above decisions, now and at a past instant.
 func TestListRoleLedger_PagesMatchTheCompleteList(t *testing.T) {
 	t.Parallel()
 
 	server := viewstest.Departments(t, features...)
 	comparedRows := 0
-	for _, level := range []apiv1.LedgerLevel{
-		apiv1.LedgerLevel_LEDGER_LEVEL_SESSION, apiv1.LedgerLevel_LEDGER_LEVEL_INITIATIVE,
-		apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER, apiv1.LedgerLevel_LEDGER_LEVEL_REGION,
-	} {
+	for _, level := range levelsAboveDecisions {
 		for _, asOf := range []time.Time{
 			time.Date(2026, 3, 19, 0, 0, 0, 0, time.UTC), time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC),
 		} {
-			for _, roleFilter := range []string{"", "decisive", "consultative"} {
-				list := func(skip, limit uint32) *apiv1.ListRoleLedgerResponse {
-					return viewstest.Call(
-						server, query.ListRoleLedger,
-						&apiv1.ListRoleLedgerRequest{
-							Level: level, Role: roleFilter, Skip: skip, Limit: limit, Least: 1,
-							Period: &apiv1.EvidencePeriod{CaughtUp: true, AsOf: timestamppb.New(asOf)},
-						},
-					)
-				}
+			list := func(skip, limit uint32) *apiv1.ListRoleLedgerResponse {
+				return viewstest.Call(
+					server, query.ListRoleLedger,
+					&apiv1.ListRoleLedgerRequest{
+						Level: level, Skip: skip, Limit: limit,
+						Period: &apiv1.EvidencePeriod{CaughtUp: true, AsOf: timestamppb.New(asOf)},
+					},
+				)
+			}
 
-				whole := list(0, 0)
-				for skip := range whole.Total + 1 {
-					for limit := uint32(1); limit <= 3; limit++ {
-						got, want := list(skip, limit), whole.Rows[skip:min(skip+limit, whole.Total)]
-						if got.Total != whole.Total || got.Decisions != whole.Decisions ||
-							!slices.EqualFunc(got.Rows, want, func(a, b *apiv1.LedgerRow) bool { return proto.Equal(a, b) }) {
-							t.Errorf("%s %q %s from %d: %v, want %v", level, roleFilter, asOf, skip, formatRows(got.Rows), formatRows(want))
-						}
-						comparedRows += len(want)
+			whole := list(0, 0)
+			for skip := range whole.Total + 1 {
+				for limit := uint32(1); limit <= 3; limit++ {
+					got, want := list(skip, limit), whole.Rows[skip:min(skip+limit, whole.Total)]
+					if got.Total != whole.Total || got.Decisions != whole.Decisions ||
+						!slices.EqualFunc(got.Rows, want, func(a, b *apiv1.LedgerRow) bool { return proto.Equal(a, b) }) {
+						t.Errorf("%s %s from %d: %v, want %v", level, asOf, skip, formatRows(got.Rows), formatRows(want))
 					}
+					comparedRows += len(want)
 				}
 			}
 		}
@@ -325,7 +333,7 @@ func TestTablesMatchFolds(t *testing.T) {
 			}
 
 			for _, d := range s.departments {
-				record, _, err := replayInitiative(ctx, d.Workspace, "csm", asOf)
+				record, _, err := referenceRecord(ctx, d.Workspace, "csm", asOf)
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -343,11 +351,7 @@ func TestTablesMatchFolds(t *testing.T) {
 					t.Errorf("%s as of %s: got %d tallies, want none before the meeting and some after it", d.ID, asOf,
 						len(got.Planning))
 				}
-				if got.Region == "" { // before the workspace was founded, its record has no region
-					t.Errorf("%s: got no region, want one", d.ID)
-				}
 
-				want.Region = got.Region
 				viewstest.Equal(t, fmt.Sprint("answers of ", d.ID, " as of ", asOf), fmt.Sprintf("%+v", got),
 					fmt.Sprintf("%+v", want))
 			}
@@ -355,7 +359,7 @@ func TestTablesMatchFolds(t *testing.T) {
 	}
 }
 
-func TestEvaluatorsGetTable3FindingsAndFigures(t *testing.T) {
+func TestEvaluatorsGetTable3AndFindings(t *testing.T) {
 	t.Parallel()
 
 	server := viewstest.Departments(t, features...)
@@ -424,32 +428,16 @@ func TestEvaluatorsGetTable3FindingsAndFigures(t *testing.T) {
 	}
 	viewstest.Equal(t, "counts of findings", counted, listed)
 
-	viewstest.Refused(server, query.GetFigures, &apiv1.GetFiguresRequest{}, "evidence/workspace-missing")
+	viewstest.Refused(server, query.ListHeadlines, &apiv1.ListHeadlinesRequest{WithRows: true}, "evidence/workspace-missing")
 
 	twoDepartments := viewstest.Call(server, query.GetTable3,
 		&apiv1.GetTable3Request{Period: &apiv1.EvidencePeriod{Departments: []string{"dsm-a", "dsm-b"}}})
 	viewstest.Equal(t, "selected departments", twoDepartments.Departments, 2)
 
-	figures := viewstest.Call(server, query.GetFigures, &apiv1.GetFiguresRequest{Workspace: "dsm-a"})
-
-	var success, decided uint32
-	for _, ws := range []string{"dsm-a", "dsm-c"} {
-		single := viewstest.Call(server, query.GetFigures, &apiv1.GetFiguresRequest{Workspace: ws})
-		success, decided = success+single.Success.Of, decided+single.Agenda.Of
-	}
-
-	both := viewstest.Call(server, query.GetFigures, &apiv1.GetFiguresRequest{
+	both := viewstest.Call(server, query.ListHeadlines, &apiv1.ListHeadlinesRequest{
 		Period: &apiv1.EvidencePeriod{Departments: []string{"dsm-a", "dsm-c"}},
 	})
-	viewstest.Equal(t, "decisions and items of two departments", []uint32{both.Success.Of, both.Agenda.Of},
-		[]uint32{success, decided})
-	viewstest.Equal(t, "ids in figures of two departments",
-		slices.Concat(both.Divergent, both.Overdue, both.ImplementationRefused), nil)
-
-	if figures.Success.N != 2 || figures.Success.Of != 2 || figures.ConditionalSuccess.Of != 0 || figures.Enough ||
-		figures.Voice != nil {
-		t.Errorf("figures of dsm-a: got %v, want success in 2 of 2, no divergent decision and no voice", figures)
-	}
+	viewstest.Equal(t, "decisions of two departments, with 3 and 4", both.Basis.Decisions, 7)
 }
 
 // Evaluators do not see rows of people who refuse research, while the rows of groups stay the same. Participants see

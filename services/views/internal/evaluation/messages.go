@@ -14,10 +14,6 @@ func shareMessage(share evidence.Share) *apiv1.TableShare {
 	return &apiv1.TableShare{N: uint32(share.Part), Of: uint32(share.Whole), Percent: share.Percent()}
 }
 
-func shareOf(message *apiv1.TableShare) evidence.Share {
-	return evidence.Share{Part: int(message.GetN()), Whole: int(message.GetOf())}
-}
-
 func boundsMessage(bounds evidence.Bounds) *apiv1.TableInterval {
 	return &apiv1.TableInterval{Low: bounds.Low.Percent(), High: bounds.High.Percent()}
 }
@@ -43,13 +39,17 @@ func differenceMessage(
 	return message
 }
 
-func roleSummaryRow(summary evidence.Aggregate) *apiv1.LedgerRow {
+func (s *selection) ledgerRow(summary evidence.Aggregate) *apiv1.LedgerRow {
 	row := &apiv1.LedgerRow{
-		Key: summary.Key, Role: string(summary.Role), Included: uint32(summary.Included), TooFew: summary.TooFew,
+		Key: summary.Key, Included: uint32(summary.Included),
 		Best: string(summary.Best), Worst: string(summary.Worst), Missing: uint32(summary.Missing()),
 		BestDecision: summary.BestDecision, WorstDecision: summary.WorstDecision,
 		Distribution: present.Counts(summary.Distribution), Excluded: present.Counts(summary.Excluded),
 		Reasons: present.Counts(summary.Reasons),
+	}
+
+	if s.Level == apiv1.LedgerLevel_LEDGER_LEVEL_DECISION {
+		row.Role = string(summary.Role)
 	}
 
 	for _, r := range roleOrder {
@@ -60,15 +60,6 @@ func roleSummaryRow(summary evidence.Aggregate) *apiv1.LedgerRow {
 			roleShare.Possible = boundsMessage(summary.Possible(r))
 		}
 		row.Shares = append(row.Shares, roleShare)
-	}
-
-	for _, r := range summary.MostFrequent() {
-		row.Frequent = append(row.Frequent, string(r))
-	}
-
-	if hasMedian := !summary.TooFew; row.Missing > 0 && hasMedian {
-		lowestMedian, highestMedian := summary.Span()
-		row.Lowest, row.Highest = string(lowestMedian), string(highestMedian)
 	}
 
 	return row

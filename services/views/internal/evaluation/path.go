@@ -6,14 +6,9 @@ import (
 )
 
 func pathMessage(path *evidence.Path) *apiv1.Path {
-	message := &apiv1.Path{
+	return &apiv1.Path{
 		All: stepMessages(&path.All), Users: stepMessages(&path.Users), Others: stepMessages(&path.Others),
 	}
-	for _, month := range path.Months {
-		message.Months = append(message.Months,
-			&apiv1.PathMonth{Month: month.Start.Format("2006-01"), Meetings: uint32(month.Meetings)})
-	}
-	return message
 }
 
 func stepMessages(funnel *evidence.Funnel) (steps []*apiv1.PathStep) {
@@ -24,11 +19,4 @@ func stepMessages(funnel *evidence.Funnel) (steps []*apiv1.PathStep) {
 		})
 	}
 	return steps
-}
-
-func blindSpotMessages(spots []evidence.BlindSpot) (messages []*apiv1.BlindSpot) {
-	for _, spot := range spots {
-		messages = append(messages, &apiv1.BlindSpot{Code: string(spot.Code), Share: optionalShare(spot.Share)})
-	}
-	return messages
 }

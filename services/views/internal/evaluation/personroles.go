@@ -11,7 +11,6 @@ import (
 
 	"tavolo/internal/figures/personroles"
 	"tavolo/pkg/decider"
-	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -50,17 +49,10 @@ func (q *Queries) listPersonRoles(
 	if err != nil {
 		return nil, err
 	}
-	threshold, err := highestThreshold(ctx, d, counts)
-	if err != nil {
-		return nil, err
-	}
 
 	data := facts.PeriodData(s.stakeholders, s.from, s.to, s.asOf)
 	users := serviceUsers(&data, counts)
-	resp.DecisionsWithheld, resp.Spread = counts.Withheld, personroles.Spread(users, threshold)
-	if req.SpreadOnly {
-		return resp, nil
-	}
+	resp.DecisionsWithheld = counts.Withheld
 
 	resp.People, resp.Users = counts.People, rolesByMatter(users, &data, counts)
 	return resp, d.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
@@ -68,19 +60,6 @@ func (q *Queries) listPersonRoles(
 			row.Who = cmp.Or(decrypt(counts.Groups[row.Initiative].Members[row.Number-1].Ref), row.Participant)
 		}
 	})
-}
-
-func highestThreshold(ctx context.Context, d department, counts roles.PersonCounts) (uint32, error) {
-	settings, err := d.Current().Get(ctx, aggregate.Workspace, d.ID)
-	if err != nil {
-		return 0, err
-	}
-
-	threshold := settings.Workspace.ThresholdsSince(0).Current()
-	for _, group := range counts.Groups {
-		threshold = max(threshold, settings.Workspace.ThresholdsSince(group.BegunSeq).Current())
-	}
-	return uint32(threshold), nil
 }
 
 // person is a group's id and a pseudonym in that group.

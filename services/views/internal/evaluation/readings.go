@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -214,14 +213,14 @@ func readFactsPerAggregate(
 
 // redactForCaller removes from a department's facts what an evaluator may not see. Evaluators get statistics on ballots
 // only for complete calendar quarters of a whole department. Otherwise they could subtract two responses and learn how
-// a few people voted. wholeQuarters is false if the response splits quarters, for example into months.
-func (s *selection) redactForCaller(facts *evidence.Reading, wholeQuarters bool) *evidence.Reading {
+// a few people voted.
+func (s *selection) redactForCaller(facts *evidence.Reading) *evidence.Reading {
 	if !s.Period.GetForEvaluators() {
 		return facts
 	}
 
 	readsPastLogState := s.Period.GetKnownAt() != nil
-	if s.filtersDecisions() || s.onlyPublic || readsPastLogState || !wholeQuarters {
+	if s.filtersDecisions() || s.onlyPublic || readsPastLogState {
 		return facts.ForEvaluators(s.from, s.to, time.Time{}) // no quarter is complete at time zero: no ballots
 	}
 
@@ -232,11 +231,8 @@ func (s *selection) redactForCaller(facts *evidence.Reading, wholeQuarters bool)
 	return facts.ForEvaluators(s.from, s.to, s.asOf)
 }
 
-// replayInitiative returns the states of an initiative's aggregates and a timeline of their events. It uses no
-// precomputed data.
-func replayInitiative(
-	ctx context.Context, ws *store.Workspace, id string, asOf time.Time,
-) (*evidence.Record, *evidence.Timeline, error) {
+// replayInitiative returns the states of an initiative's aggregates. It uses no precomputed data.
+func replayInitiative(ctx context.Context, ws *store.Workspace, id string, asOf time.Time) ([]*aggregate.Aggregate, error) {
 	// The key range selects the keys with the prefix "<id>:", because ';' follows ':' in ASCII.
 	query := sqlq.On(ctx, ws.DB).Query(`SELECT a.kind, a.key, r.seq, r.body
 		FROM aggregate a JOIN record r ON r.aggregate = a.id WHERE a.kind = 'initiative' AND a.key = ?1
@@ -244,7 +240,6 @@ func replayInitiative(
 		ORDER BY r.aggregate, r.seq`, id)
 
 	var aggregates []*aggregate.Aggregate
-	timeline := &evidence.Timeline{}
 	var key aggregate.Key
 	var seq uint64
 	var body []byte
@@ -253,15 +248,9 @@ func replayInitiative(
 			aggregates = append(aggregates, aggregate.NewReadOnly(key))
 		}
 
-		commit, err := tables.Apply(aggregates[len(aggregates)-1], seq, body, tables.Until(asOf))
-		if err != nil {
-			return err
-		}
-		for _, event := range decider.FactsOf(seq, commit) {
-			timeline.Note(key, event)
-		}
-		return nil
+		_, err := tables.Apply(aggregates[len(aggregates)-1], seq, body, tables.Until(asOf))
+		return err
 	})
 
-	return evidence.NewRecord(ws.ID, asOf, aggregates), timeline, err
+	return aggregates, err
 }

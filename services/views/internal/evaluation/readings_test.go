@@ -32,10 +32,10 @@ func TestDecisionsCountUnderTheScopeOfTheirTime(t *testing.T) {
 	server.Decide("d3", viewstest.Majority(), voters, nil)
 
 	for scope, want := range map[eventv1.Scope]uint32{earlier: 1, later: 2} {
-		figures := viewstest.Call(server, query.GetFigures, &apiv1.GetFiguresRequest{
+		list := viewstest.Call(server, query.ListHeadlines, &apiv1.ListHeadlinesRequest{
 			Workspace: "dsm", Scope: scope, Period: &apiv1.EvidencePeriod{CaughtUp: true},
 		})
-		viewstest.Equal(t, "decisions under "+scope.String(), figures.Success.GetOf(), want)
+		viewstest.Equal(t, "decisions under "+scope.String(), list.Basis.Decisions, want)
 	}
 }
 

@@ -10,7 +10,6 @@ import (
 
 	"tavolo/internal/figures/region"
 	"tavolo/internal/locale/alphabet"
-	"tavolo/pkg/domain/role"
 	"tavolo/pkg/domain/territory"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/store"
@@ -78,32 +77,14 @@ func (s *selection) isAnsweredBy(file *region.Department, need needs) bool {
 	return isAnswerable && (isAboutNow || !file.SignedAt.After(s.asOf))
 }
 
-func medianRole(d *signedDepartment) role.Role {
-	if summaries := d.summaries(summaryOptions{}); len(summaries) > 0 && !summaries[0].TooFew {
-		return summaries[0].Role
-	}
-	return ""
-}
-
-func (s *selection) summaryMedian(d *region.Department) role.Role {
-	return d.Figures[s.stakeholders].Median
-}
-
-func (s *selection) summaryPlanningRole(d *region.Department) role.Role {
-	if answers := d.Figures[s.stakeholders].Table3; !answers.TooFew {
-		return role.Role(answers.Role)
-	}
-	return ""
-}
-
-func (s *selection) receivedMessages(summaryRole func(*region.Department) role.Role) []*apiv1.ReceivedDepartment {
+func (s *selection) receivedMessages() []*apiv1.ReceivedDepartment {
 	var messages []*apiv1.ReceivedDepartment
 	for _, d := range s.summaries {
-		messages = append(messages, receivedMessage(d, d.Region, summaryRole(d)))
+		messages = append(messages, receivedMessage(d, d.Region))
 	}
 	for _, d := range s.departments {
 		if d.signed != nil {
-			message := receivedMessage(d.signed.file, d.region, medianRole(d.signed))
+			message := receivedMessage(d.signed.file, d.region)
 			message.Checkpoint = d.signed.file.Detail.Checkpoint
 			messages = append(messages, message)
 		}
@@ -113,18 +94,18 @@ func (s *selection) receivedMessages(summaryRole func(*region.Department) role.R
 
 func (s *selection) leftOutMessages() (messages []*apiv1.ReceivedDepartment) {
 	for _, d := range s.leftOut {
-		messages = append(messages, receivedMessage(d, d.RegionAt(s.periodEnd()), ""))
+		messages = append(messages, receivedMessage(d, d.RegionAt(s.periodEnd())))
 	}
 	return withDistinctNames(messages)
 }
 
-func receivedMessage(d *region.Department, regionName string, r role.Role) *apiv1.ReceivedDepartment {
+func receivedMessage(d *region.Department, regionName string) *apiv1.ReceivedDepartment {
 	if found, ok := territory.Find(regionName); ok {
 		regionName = found.It
 	}
 	return &apiv1.ReceivedDepartment{
 		Id: d.ID, Name: cmp.Or(d.Name, d.ID), Region: regionName, AsOf: timestamppb.New(d.SignedAt), Rules: d.Rules,
-		Role: string(r), SummaryOnly: d.SummaryOnly(),
+		SummaryOnly: d.SummaryOnly(),
 	}
 }
 

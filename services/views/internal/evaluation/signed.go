@@ -3,7 +3,6 @@ package evaluation
 import (
 	"maps"
 	"slices"
-	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -19,7 +18,7 @@ type signedDepartment struct {
 	region.Excerpt
 	file *region.Department
 	// counts are the decisions that pass the request's filters.
-	counts []areaCount
+	counts []roleCount
 }
 
 func (s *selection) newSignedDepartment(file *region.Department, excerpt region.Excerpt) *signedDepartment {
@@ -30,35 +29,27 @@ func (s *selection) newSignedDepartment(file *region.Department, excerpt region.
 				continue
 			}
 
-			d.counts = append(d.counts, areaCount{area: areaKey(tally.Scope, tally.Area), roleCount: roleCount{
+			d.counts = append(d.counts, roleCount{
 				month: tables.MonthNumber(region.QuarterStart(quarter).UnixMilli()),
 				Tally: evidence.Tally{Role: role.Role(tally.Role), Reason: role.Reason(tally.Reason), N: int(tally.N)},
-			}})
+			})
 		}
 	}
 	return d
 }
 
-func (d *signedDepartment) roleCounts() []roleCount {
-	counts := make([]roleCount, len(d.counts))
-	for i, count := range d.counts {
-		counts[i] = count.roleCount
-	}
-	return counts
-}
-
-func (d *signedDepartment) summaries(options summaryOptions) (summaries []evidence.Aggregate) {
+func (d *signedDepartment) summaries(level evidence.Level) (summaries []evidence.Aggregate) {
 	talliesByKey := map[string][]evidence.Tally{}
 	for _, count := range d.counts {
 		key := d.file.ID
-		if options.level == evidence.ByQuarter {
+		if level == evidence.ByQuarter {
 			key += "/" + count.quarter()
 		}
 		talliesByKey[key] = append(talliesByKey[key], count.Tally)
 	}
 
 	for _, key := range slices.Sorted(maps.Keys(talliesByKey)) {
-		summaries = append(summaries, evidence.OverTallies(key, talliesByKey[key], options.minDecisions))
+		summaries = append(summaries, evidence.OverTallies(key, talliesByKey[key], anyNumber))
 	}
 	return summaries
 }
@@ -75,18 +66,10 @@ func (d *signedDepartment) addSurveyFacts(facts *evidence.Department) {
 }
 
 func (d *signedDepartment) result() departmentResult {
-	roles := evidence.QuarterRoles{}
-	for _, count := range d.counts {
-		if !count.Reason.Excludes() {
-			roles.Add(time.UnixMilli(tables.MonthStart(count.month)), count.Role, count.N)
-		}
-	}
-
 	headline := proto.CloneOf(d.Year.Headline)
-	headline.Workspace, headline.Direction = d.file.ID, trendMessage(evidence.DirectionOver(roles))
-	headline.Name, headline.Spread = d.file.Name, proto.CloneOf(d.Year.Spread)
+	headline.Workspace, headline.Name = d.file.ID, d.file.Name
 	region.CompleteVisits(headline.FirstPage, d.file.Detail.Views[0].Quarters)
-	return departmentResult{apiResult: headline, roles: roles}
+	return departmentResult{apiResult: headline}
 }
 
 func (d *signedDepartment) findingCounts(code string) (counts []*apiv1.FindingCount) {
@@ -96,40 +79,6 @@ func (d *signedDepartment) findingCounts(code string) (counts []*apiv1.FindingCo
 		}
 	}
 	return counts
-}
-
-// addSignedStrength adds one department's signed figures to sum. Unless that department is alone, the result has no
-// medians.
-func addSignedStrength(sum, signed *apiv1.GetFiguresResponse, isAlone bool) *apiv1.GetFiguresResponse {
-	sidesLeftOut := sum.SidesEnteredLeftOut
-	if signed.SidesEntered == nil {
-		sidesLeftOut++
-	}
-	if isAlone {
-		alone := proto.CloneOf(signed)
-		alone.SidesEnteredLeftOut = sidesLeftOut
-		return alone
-	}
-
-	plus := func(a, b *apiv1.TableShare) *apiv1.TableShare {
-		return shareMessage(evidence.Share{Part: int(a.GetN() + b.GetN()), Whole: int(a.GetOf() + b.GetOf())})
-	}
-	contestedWins := plus(sum.ConditionalSuccess, signed.ConditionalSuccess)
-	return &apiv1.GetFiguresResponse{
-		WithoutMedians: true, BallotsWithheld: true, SuccessWithheld: sum.SuccessWithheld || signed.SuccessWithheld,
-
-		Success: plus(sum.Success, signed.Success), ConditionalSuccess: contestedWins,
-		Enough: contestedWins.Of >= evidence.LeastDivergent, Pivotal: plus(nil, nil),
-
-		Seconds: plus(sum.Seconds, signed.Seconds), Turns: plus(sum.Turns, signed.Turns),
-		Agenda: plus(sum.Agenda, signed.Agenda), Refused: plus(sum.Refused, signed.Refused),
-		RefusedOthers: plus(sum.RefusedOthers, signed.RefusedOthers), Answered: plus(sum.Answered, signed.Answered),
-		Implemented: plus(sum.Implemented, signed.Implemented), Changed: plus(sum.Changed, signed.Changed),
-		SidesEntered: plus(sum.SidesEntered, signed.SidesEntered), SidesEnteredLeftOut: sidesLeftOut,
-
-		Pending: sum.Pending + signed.Pending, Adopted: sum.Adopted + signed.Adopted, Partly: sum.Partly + signed.Partly,
-		AdviceRefused: sum.AdviceRefused + signed.AdviceRefused, DueLater: sum.DueLater + signed.DueLater,
-	}
 }
 
 // sumBases returns only a minimum for the users if one of their numbers is withheld.

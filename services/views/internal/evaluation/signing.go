@@ -48,7 +48,7 @@ func (q *Queries) departmentFigures(
 
 	g := signer{q, reader, ws, reader.AsOf(nil), founded.Workspace.Threshold()}
 	resp := &apiv1.DepartmentFiguresResponse{
-		AsOf: timestamppb.New(g.asOf), Figures: &apiv1.SignedFigures{SmallCells: uint32(g.threshold)},
+		AsOf: timestamppb.New(g.asOf), Rules: role.Version, Figures: &apiv1.SignedFigures{SmallCells: uint32(g.threshold)},
 	}
 	for _, who := range []string{evidence.Strict, evidence.Broad} {
 		view, err := g.view(ctx, who, founded.Workspace.FoundedAt())
@@ -56,15 +56,7 @@ func (q *Queries) departmentFigures(
 			return nil, err
 		}
 
-		whole := g.period(who, time.Time{}, time.Time{})
-		ledger, ledgerErr := q.listRoleLedger(ctx, reader, &apiv1.ListRoleLedgerRequest{Workspace: ws.ID, Period: whole})
-		table, tableErr := q.getTable3(ctx, reader, &apiv1.GetTable3Request{Workspace: ws.ID, Period: whole})
-		if err := cmp.Or(ledgerErr, tableErr); err != nil {
-			return nil, err
-		}
-
-		resp.Rules, resp.Figures.Views = ledger.Rules, append(resp.Figures.Views, view)
-		resp.Rows, resp.Tables = append(resp.Rows, ledger.Rows...), append(resp.Tables, table)
+		resp.Figures.Views = append(resp.Figures.Views, view)
 	}
 
 	return resp, nil
@@ -98,7 +90,7 @@ func (g signer) view(ctx context.Context, who string, foundedAt time.Time) (*api
 	}
 
 	firstYear, lastYear := foundedAt.In(italy.Zone).Year(), g.asOf.In(italy.Zone).Year()
-	if first, _ := evidence.Span([]*evidence.Reading{facts}); !first.IsZero() {
+	if first := facts.Start(); !first.IsZero() {
 		firstYear = min(firstYear, first.In(italy.Zone).Year())
 	}
 
@@ -121,12 +113,6 @@ func (g signer) view(ctx context.Context, who string, foundedAt time.Time) (*api
 	}
 	view.Years = append(view.Years, record)
 
-	const byQuarter = true
-	lineData := trendLineData{departmentFacts: []*evidence.Reading{whole.redactForCaller(facts, byQuarter)}}
-	view.Trend = slices.DeleteFunc(whole.trendPoints(lineData, byQuarter), func(point *apiv1.TrendPoint) bool {
-		start, err := evidence.ParseQuarter(point.Key)
-		return err != nil || start.Year() < earliestYear || start.Year() > lastYear
-	})
 	return view, nil
 }
 
@@ -213,15 +199,12 @@ func (g signer) year(ctx context.Context, s *selection, year int) (*apiv1.Signed
 	d := s.departments[0]
 	result, resultErr := s.mainResult(ctx, d)
 	facts, factsErr := s.departmentFacts(ctx, d)
-	strength, strengthErr := s.strength(ctx)
-	people, peopleErr := g.queries.listPersonRoles(ctx, g.reader,
-		&apiv1.ListPersonRolesRequest{Workspace: d.ID, Period: s.Period, SpreadOnly: true})
-	if err := cmp.Or(resultErr, factsErr, strengthErr, peopleErr); err != nil {
+	if err := cmp.Or(resultErr, factsErr); err != nil {
 		return nil, err
 	}
 
 	figures := &apiv1.SignedYear{
-		Year: uint32(year), Headline: result.apiResult, Strength: strength, Spread: people.Spread,
+		Year: uint32(year), Headline: result.apiResult,
 		Findings: countFindings("", facts.Findings(s.from, s.to, s.asOf)),
 	}
 	withholdSmall(figures, g.threshold)
@@ -232,10 +215,5 @@ func withholdSmall(figures *apiv1.SignedYear, threshold int) {
 	paths.WithholdSmall(figures.Headline.Path, threshold)
 	if basis := figures.Headline.Basis; int(basis.GetUsers()) < threshold {
 		basis.Users = nil
-	}
-
-	isSmall := func(people uint32) bool { return people > 0 && int(people) < threshold }
-	if sides := figures.Strength.SidesEntered; isSmall(sides.GetN()) || isSmall(sides.GetOf()-sides.GetN()) {
-		figures.Strength.SidesEntered = nil
 	}
 }

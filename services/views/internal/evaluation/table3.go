@@ -48,7 +48,7 @@ func (q *Queries) getTable3(
 	for _, d := range s.summaries {
 		answers := d.Figures[s.stakeholders].Table3
 		departments = append(departments, evidence.Department{
-			Workspace: d.ID, Region: d.Region, Answers: &answers, PlansWord: evidence.WordNotConfirmed,
+			Workspace: d.ID, Answers: &answers, PlansWord: evidence.WordNotConfirmed,
 		})
 	}
 
@@ -90,7 +90,7 @@ func (s *selection) table3Answers(ctx context.Context, d department) (evidence.D
 
 // surveyAnswers answers every question but that on the role.
 func (s *selection) surveyAnswers(ctx context.Context, d department) (answers evidence.Department, err error) {
-	answers = evidence.Department{Workspace: d.ID, Region: d.region}
+	answers = evidence.Department{Workspace: d.ID}
 	if d.signed != nil {
 		d.signed.addSurveyFacts(&answers)
 		return answers, nil

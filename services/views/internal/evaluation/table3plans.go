@@ -57,16 +57,21 @@ func (d *signedDepartment) plansWord() evidence.RowWord {
 
 // receivedInTable3 lists the departments on other servers, each with the role with which the table counts it.
 func (s *selection) receivedInTable3(table *evidence.Table) []*apiv1.ReceivedDepartment {
-	received := s.receivedMessages(s.summaryPlanningRole)
-	for _, d := range received {
-		i := slices.IndexFunc(table.Roles, func(roles evidence.Aggregate) bool { return roles.Key == d.Id })
-		switch {
-		case i < 0:
-		case table.Roles[i].TooFew:
-			d.Role = ""
-		default:
-			d.Role = string(table.Roles[i].Role)
+	plansRoles := map[string]string{}
+	for _, d := range s.summaries {
+		if answers := d.Figures[s.stakeholders].Table3; !answers.TooFew {
+			plansRoles[d.ID] = answers.Role
 		}
+	}
+	for _, roles := range table.Roles {
+		if !roles.TooFew {
+			plansRoles[roles.Key] = string(roles.Role)
+		}
+	}
+
+	received := s.receivedMessages()
+	for _, d := range received {
+		d.Role = plansRoles[d.Id]
 	}
 	return received
 }

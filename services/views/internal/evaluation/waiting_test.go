@@ -63,7 +63,6 @@ func expectCounted(
 	inMeeting := func(id string) uint32 { return ledger(&apiv1.ListRoleLedgerRequest{Session: id}).Decisions }
 	page := ledger(&apiv1.ListRoleLedgerRequest{Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: 10})
 	headlines := ask(ctx, t, server, query.ListHeadlines, &apiv1.ListHeadlinesRequest{Workspace: "dsm", Period: period})
-	trends := ask(ctx, t, server, query.ListTrends, &apiv1.ListTrendsRequest{Workspace: "dsm", Period: period})
 
 	for name, got := range map[string]uint32{
 		"monthly counts":    ledger(&apiv1.ListRoleLedgerRequest{}).Decisions,
@@ -71,17 +70,10 @@ func expectCounted(
 		"totals by meeting": inMeeting("csm:s1") + inMeeting("csm:s2"),
 		"a page":            uint32(len(page.Rows)),
 		"the first page":    headlines.Basis.GetDecisions(),
-		"the trend":         includedIn(trends),
+		"totals by quarter": ledger(&apiv1.ListRoleLedgerRequest{Level: apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER}).Decisions,
 	} {
 		viewstest.Equal(t, when+", "+name, got, want)
 	}
-}
-
-func includedIn(trends *apiv1.ListTrendsResponse) (n uint32) {
-	for _, point := range trends.Series[0].Points {
-		n += point.Included
-	}
-	return n
 }
 
 func TestMembersMissOnlyTheDecisionsThatWait(t *testing.T) {
@@ -131,7 +123,7 @@ func TestMembersGetNoWaitingDecisionAsExample(t *testing.T) {
 	holdMeeting(server, "csm:s2", "csm:i2")
 	server.Do(agreeIn("csm:s1", "csm:i1"))
 	example := func(ctx context.Context) string {
-		request := &apiv1.ListRoleLedgerRequest{Workspace: "dsm", Least: 1, Period: &apiv1.EvidencePeriod{CaughtUp: true}}
+		request := &apiv1.ListRoleLedgerRequest{Workspace: "dsm", Period: &apiv1.EvidencePeriod{CaughtUp: true}}
 		return ask(ctx, t, server, query.ListRoleLedger, request).Rows[0].BestDecision
 	}
 

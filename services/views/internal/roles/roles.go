@@ -192,14 +192,12 @@ func (q *Queries) summarise(
 			}
 		}
 
-		minDecisions := int(req.Least) // the number of decisions needed to report a median; 0 means the default
-		median := role.Median(roles, minDecisions)
-		summary.Role, summary.Best, summary.Worst = string(median.Role), string(median.Best), string(median.Worst)
-		summary.Included = uint32(median.Included)
-		summary.Distribution, summary.Excluded = present.Counts(median.Distribution), present.Counts(median.Excluded)
-		for _, frequent := range median.MostFrequent() {
-			summary.Frequent = append(summary.Frequent, string(frequent))
-		}
+		counts := role.Median(roles, role.LeastIncluded)
+		summary.Best = string(counts.Best)
+		summary.Worst = string(counts.Worst)
+		summary.Included = uint32(counts.Included)
+		summary.Distribution = present.Counts(counts.Distribution)
+		summary.Excluded = present.Counts(counts.Excluded)
 		resp.Summaries = append(resp.Summaries, summary)
 	}
 

@@ -87,11 +87,6 @@ func workspaceAndKnownAt(req proto.Message) (workspaceID string, knownAt *timest
 	switch req := req.(type) {
 	case *apiv1.SummariseRolesRequest:
 		return req.Decisions.GetWorkspace(), req.Decisions.GetKnownAt()
-	case *apiv1.CompareRolesRequest:
-		if req.First.GetWorkspace() == req.Second.GetWorkspace() {
-			workspaceID = req.First.GetWorkspace()
-		}
-		return workspaceID, req.First.GetPeriod().GetKnownAt()
 	case interface{ GetKnownAt() *timestamppb.Timestamp }:
 		return workspaceID, req.GetKnownAt()
 	case interface{ GetPeriod() *apiv1.EvidencePeriod }:

@@ -5775,7 +5775,7 @@ type RoleServiceClient interface {
 	GetPeopleTable(context.Context, *v11.GetPeopleTableRequest) (*v11.PeopleTable, error)
 	// ListPersonRoles counts each person's roles in a department, and says how they are spread among service users.
 	ListPersonRoles(context.Context, *v11.ListPersonRolesRequest) (*v11.ListPersonRolesResponse, error)
-	// SummariseRoles returns the median role over many decisions.
+	// SummariseRoles counts the roles of the users in many decisions.
 	SummariseRoles(context.Context, *v11.SummariseRolesRequest) (*v11.SummariseRolesResponse, error)
 }
 
@@ -5911,7 +5911,7 @@ type RoleServiceHandler interface {
 	GetPeopleTable(context.Context, *v11.GetPeopleTableRequest) (*v11.PeopleTable, error)
 	// ListPersonRoles counts each person's roles in a department, and says how they are spread among service users.
 	ListPersonRoles(context.Context, *v11.ListPersonRolesRequest) (*v11.ListPersonRolesResponse, error)
-	// SummariseRoles returns the median role over many decisions.
+	// SummariseRoles counts the roles of the users in many decisions.
 	SummariseRoles(context.Context, *v11.SummariseRolesRequest) (*v11.SummariseRolesResponse, error)
 }
 

@@ -1052,7 +1052,7 @@ export declare type ProposalJson = {
 };
 
 /**
- * SummariseRolesRequest asks for the median role of a group over many decisions.
+ * SummariseRolesRequest asks for the counts of roles in many decisions.
  *
  * @generated from message tavolo.api.v1.SummariseRolesRequest
  */
@@ -1063,17 +1063,10 @@ export declare type SummariseRolesRequestJson = {
    * @generated from field: tavolo.api.v1.ListRolesRequest decisions = 1;
    */
   decisions?: ListRolesRequestJson;
-
-  /**
-   * Minimum number of decisions for a median; with fewer the role is "other". 0: three.
-   *
-   * @generated from field: uint32 least = 2;
-   */
-  least?: number;
 };
 
 /**
- * SummariseRolesResponse holds the median role for each view of the users.
+ * SummariseRolesResponse holds the counts for each view of the users.
  *
  * @generated from message tavolo.api.v1.SummariseRolesResponse
  */
@@ -1108,7 +1101,8 @@ export declare type SummariseRolesResponseJson = {
 };
 
 /**
- * RoleSummary is the median role of the users over many decisions, in one view.
+ * RoleSummary counts the roles of the users in many decisions, in one view. It adds all matters together;
+ * Headline.first_page.rows, from ListHeadlines, keeps them apart.
  *
  * @generated from message tavolo.api.v1.RoleSummary
  */
@@ -1119,14 +1113,6 @@ export declare type RoleSummaryJson = {
    * @generated from field: string who = 1;
    */
   who?: string;
-
-  /**
-   * The median role: the highest one that the users had in at least half of the decisions. It adds all matters
-   * together: Headline.first_page.rows[].word, from ListHeadlines, replaces it.
-   *
-   * @generated from field: string role = 2;
-   */
-  role?: string;
 
   /**
    * Highest role in any of the decisions.
@@ -1169,13 +1155,6 @@ export declare type RoleSummaryJson = {
    * @generated from field: repeated string decisions = 8;
    */
   decisions?: string[];
-
-  /**
-   * The most frequent role. If several are equally frequent, all of them, highest first.
-   *
-   * @generated from field: repeated string frequent = 9;
-   */
-  frequent?: string[];
 };
 
 /**

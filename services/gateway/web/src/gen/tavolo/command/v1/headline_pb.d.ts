@@ -82,13 +82,6 @@ export declare type AnswerCautionJson = {
    * @generated from field: tavolo.command.v1.Text text = 5;
    */
   text?: TextJson;
-
-  /**
-   * Subject of the caution, as in Caution.subject. Each subject has its own answer.
-   *
-   * @generated from field: string subject = 6;
-   */
-  subject?: string;
 };
 
 /**

@@ -64,7 +64,7 @@ export declare type CautionAnsweredJson = {
   text?: SealedJson;
 
   /**
-   * Code of the check or the finding that the caution is about. Empty: the caution has no subject.
+   * Only for retired cautions: code of the check or the finding that the caution was about.
    *
    * @generated from field: string subject = 5;
    */

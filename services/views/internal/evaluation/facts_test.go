@@ -1,18 +1,29 @@
 package evaluation
 
 import (
+	"context"
+	"errors"
 	"fmt"
+	"reflect"
 	"testing"
 	"time"
 
-	"google.golang.org/protobuf/types/known/timestamppb"
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
 
+	"tavolo/internal/figures/paths"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/internal/transport/call/query"
+	"tavolo/pkg/decider"
 	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/evidence/evidencetest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/store"
+	"tavolo/services/views/internal/tables"
 	"tavolo/services/views/internal/viewstest"
 )
 
@@ -30,11 +41,11 @@ func TestCachedReadingMatchesAFreshOne(t *testing.T) {
 		for _, ids := range [][2]string{{"dsm-a", "csm"}, {"dsm-c", "csm"}, {randomID, "i"}} {
 			ws, initiativeID := server.CatchUp(ids[0]), ids[1]
 			asOf := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC).AddDate(0, 0, rapid.IntRange(0, 700).Draw(t, "as of"))
-			record, timeline, err := replayInitiative(ctx, ws, initiativeID, asOf)
+			record, timeline, err := referenceRecord(ctx, ws, initiativeID, asOf)
 			if err != nil {
 				t.Fatal(err)
 			}
-			want := formatReading(record.Reading(timeline), asOf)
+			want := figuresAndFindings(record.Reading(timeline), asOf)
 
 			s := &selection{ListRoleLedgerRequest: &apiv1.ListRoleLedgerRequest{}, queries: queries, asOf: asOf}
 			for range 2 {
@@ -42,8 +53,8 @@ func TestCachedReadingMatchesAFreshOne(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				if got := formatReading(reading, asOf); got != want {
-					t.Fatalf("reading of %s as of %s\n got %s\nwant %s", ws.ID, asOf, got, want)
+				if diff := cmp.Diff(want, figuresAndFindings(reading, asOf), everyField); diff != "" {
+					t.Fatalf("reading of %s as of %s (-fresh +cached):\n%s", ws.ID, asOf, diff)
 				}
 			}
 		}
@@ -54,18 +65,15 @@ func TestCachedReadingMatchesAFreshOne(t *testing.T) {
 	}
 }
 
-func formatReading(reading *evidence.Reading, asOf time.Time) (text string) {
-	for _, who := range []string{evidence.Strict, evidence.Broad} {
-		text += fmt.Sprintf("%+v\n", reading.Figures(who, time.Time{}, time.Time{}, asOf))
+func figuresAndFindings(reading *evidence.Reading, asOf time.Time) []any {
+	return []any{
+		reading.PeriodData(evidence.Strict, time.Time{}, time.Time{}, asOf),
+		reading.PeriodData(evidence.Broad, time.Time{}, time.Time{}, asOf),
+		reading.Findings(time.Time{}, time.Time{}, asOf),
 	}
-	for _, finding := range reading.Findings(time.Time{}, time.Time{}, asOf) {
-		rewrite := finding.Rewrite
-		finding.Rewrite = nil
-		text += fmt.Sprintf("%v %+v\n", finding, rewrite)
-	}
-
-	return text
 }
+
+var everyField = cmp.Options{cmp.Exporter(func(reflect.Type) bool { return true }), cmpopts.EquateEmpty()}
 
 func TestWarmUpCachesEveryReading(t *testing.T) {
 	t.Parallel()
@@ -75,67 +83,6 @@ func TestWarmUpCachesEveryReading(t *testing.T) {
 	queries := New(server.Store, nil)
 	queries.WarmUp(t.Context(), func() {})
 	viewstest.Equal(t, "cached readings of 4 departments with an initiative each", queries.initiativeCache.Len(), 4)
-}
-
-func TestListTrends_AtEveryLevel(t *testing.T) {
-	t.Parallel()
-
-	server := viewstest.Departments(t, features...)
-	listTrends := func(req *apiv1.ListTrendsRequest) *apiv1.ListTrendsResponse {
-		t.Helper()
-		if req.Period == nil {
-			req.Period = &apiv1.EvidencePeriod{}
-		}
-		req.Period.CaughtUp = true
-		return viewstest.Call(server, query.ListTrends, req)
-	}
-
-	format := func(resp *apiv1.ListTrendsResponse) (lines []string) {
-		for _, line := range resp.Series {
-			for _, point := range line.Points {
-				text := fmt.Sprintf("%s (%d) %s n=%d", line.Key, line.Departments, point.Key, point.Included)
-				for _, share := range point.Shares {
-					text += " " + share.Share.Percent
-				}
-				lines = append(lines, text+" "+point.Shares[0].Interval.Low)
-			}
-		}
-		return lines
-	}
-
-	viewstest.Equal(t, "trend of a department", format(listTrends(&apiv1.ListTrendsRequest{Workspace: "dsm-a"})),
-		[]string{"dsm-a (1) 2026-03 n=3 66.7 33.3 0.0 0.0 20.8"})
-
-	regions := listTrends(&apiv1.ListTrendsRequest{
-		Step: apiv1.TrendStep_TREND_STEP_QUARTER, Level: apiv1.LedgerLevel_LEDGER_LEVEL_REGION,
-	})
-	viewstest.Equal(t, "trends of regions", format(regions), []string{
-		"08 (2) 2026-Q1 n=7 28.6 57.1 14.3 0.0 8.2", "09 (1) 2026-Q1 n=3 0.0 66.7 33.3 0.0 0.0",
-		"unknown (1) 2026-Q1 n=1 100.0 0.0 0.0 0.0 20.7",
-	})
-
-	nation := listTrends(&apiv1.ListTrendsRequest{Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION})
-	viewstest.Equal(t, "trend of the nation", format(nation), []string{" (4) 2026-03 n=11 27.3 54.5 18.2 0.0 9.7"})
-	viewstest.Equal(t, "deferred decisions of the nation", nation.Series[0].Points[0].Excluded["no_decision"], 2)
-
-	for partition, want := range map[string]string{"": "macro5/1", "macro3": "macro3/1"} {
-		resp := listTrends(&apiv1.ListTrendsRequest{Level: apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA, Partition: partition})
-		if resp.Partition != want || len(resp.Series) < 2 {
-			t.Errorf("got partition %s with %d series, want %s with at least 2", resp.Partition, len(resp.Series), want)
-		}
-	}
-
-	// Before the reversals, only the rows can answer.
-	before := listTrends(&apiv1.ListTrendsRequest{
-		Workspace: "dsm-c",
-		Period:    &apiv1.EvidencePeriod{AsOf: timestamppb.New(time.Date(2026, 3, 19, 0, 0, 0, 0, time.UTC))},
-	})
-	viewstest.Equal(t, "trend before the reversals", format(before), []string{
-		"dsm-c (1) 2026-03 n=4 75.0 0.0 25.0 0.0 30.1",
-	})
-
-	viewstest.Refused(server, query.ListTrends, &apiv1.ListTrendsRequest{Level: apiv1.LedgerLevel_LEDGER_LEVEL_SESSION},
-		"evidence/no-trend-at-level")
 }
 
 func TestSignalsAreOfOneParticipant(t *testing.T) {
@@ -161,7 +108,7 @@ func TestSignalsAreOfOneParticipant(t *testing.T) {
 		"evidence/signals-whose")
 }
 
-// Findings, figures, trends and roles use the same filters as the ledger. Disjoint filters add up to the total.
+// Findings, headlines and roles use the same filters as the ledger. Disjoint filters add up to the total.
 func TestEvidenceQueriesFilterAlike(t *testing.T) {
 	t.Parallel()
 
@@ -179,15 +126,12 @@ func TestEvidenceQueriesFilterAlike(t *testing.T) {
 			})
 
 			got.roles += len(roles.Decisions)
-			figures := viewstest.Call(
-				server, query.GetFigures,
-				&apiv1.GetFiguresRequest{
-					Workspace: ws, Initiative: req.Initiative, Scope: req.Scope, Area: req.Area, Stage: req.Stage, Kind: req.Kind,
-				},
-			)
+			headline := viewstest.Call(server, query.ListHeadlines, &apiv1.ListHeadlinesRequest{
+				Workspace: ws, Initiative: req.Initiative, Scope: req.Scope, Area: req.Area, Stage: req.Stage, Kind: req.Kind,
+			}).Headlines[0]
 
-			got.decisions += int(figures.Success.Of)
-			got.items += int(figures.Turns.Of)
+			got.decisions += int(headline.Basis.Decisions)
+			got.items += int(paths.Raised(headline.Path.All))
 
 			found := viewstest.Call(server, query.ListFindings,
 				&apiv1.ListFindingsRequest{Workspace: ws, Initiative: "nowhere", Scope: req.Scope, Kind: req.Kind})
@@ -198,8 +142,8 @@ func TestEvidenceQueriesFilterAlike(t *testing.T) {
 	}
 
 	total := count(&apiv1.ListRoleLedgerRequest{})
-	if total.roles == 0 || total.decisions == 0 {
-		t.Fatalf("without a filter: got %v, want roles and decisions", total)
+	if total.roles == 0 || total.decisions == 0 || total.items == 0 {
+		t.Fatalf("without a filter: got %v, want roles, decisions and items", total)
 	}
 
 	var kinds, scopes totals
@@ -225,4 +169,31 @@ func TestEvidenceQueriesFilterAlike(t *testing.T) {
 	if none := count(unusedArea); none != (totals{}) {
 		t.Errorf("area without initiatives: got %v, want nothing", none)
 	}
+}
+
+// referenceRecord folds an initiative from its commits, without the stored parts.
+func referenceRecord(
+	ctx context.Context, ws *store.Workspace, id string, asOf time.Time,
+) (*evidencetest.Record, *evidencetest.Timeline, error) {
+	aggregates, err := replayInitiative(ctx, ws, id, asOf)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	timeline := &evidencetest.Timeline{}
+	for _, agg := range aggregates {
+		query := sqlq.On(ctx, ws.DB).Query(`SELECT r.seq, r.body FROM aggregate a JOIN record r ON r.aggregate = a.id
+			WHERE a.kind = ? AND a.key = ? ORDER BY r.seq`, agg.Kind, agg.ID)
+		replayed := aggregate.NewReadOnly(agg.Key)
+		var seq uint64
+		var body []byte
+		err = errors.Join(err, query.EachInto([]any{&seq, &body}, func() error {
+			commit, err := tables.Apply(replayed, seq, body, tables.Until(asOf))
+			for _, fact := range decider.FactsOf(seq, commit) {
+				timeline.Note(agg.Key, fact)
+			}
+			return err
+		}))
+	}
+	return evidencetest.NewRecord(ws.ID, asOf, aggregates), timeline, err
 }
