@@ -206,7 +206,7 @@ tasks:
   check:
     desc: Every check of the source, the contract and the libraries. It goes on after a failure.
     deps: [client]
-    cmds: ["{{.TESTALL}} each format types biome imports weights proto-lint proto-breaking generated vulnerable vet staticcheck"]
+    cmds: ["{{.TESTALL}} each format types biome imports weights proto-lint proto-breaking generated vulnerable vet staticcheck deadcode"]
 
   vet:
     desc: Refuse what go vet finds.
@@ -216,6 +216,14 @@ tasks:
   staticcheck:
     desc: Refuse what staticcheck finds.
     cmds: [go tool -modfile=deploy/tools.mod staticcheck ./...]
+
+  deadcode:
+    desc: Refuse a function that no program can reach. Test tools are exempt, because only tests call them.
+    cmds:
+      - cmd: |
+          found=$(go tool -modfile=deploy/tools.mod deadcode ./...) || exit 1
+          dead=$(echo "$found" | grep -vE '^(tests|internal/testkit|pkg/faults)/|test/[^/]+\.go:' || true)
+          test -z "$dead" || { echo "$dead"; echo "delete these functions, or move them into test files"; exit 1; }
 
   types:
     desc: Refuse TypeScript with wrong types.

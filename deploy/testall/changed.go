@@ -94,7 +94,7 @@ func planQuickRun(files []string, packages []goPackage) (plan quickRun) {
 		plan.left = append(plan.left, fmt.Sprintf("the Go tests of %d packages that depend on the change, in %s",
 			len(dependents), strings.Join(topFolders(dependents), ", ")))
 	}
-	plan.left = append(plan.left, "the tests of the whole system, and the browser tests", "vet, staticcheck, Biome and advisories")
+	plan.left = append(plan.left, "the tests of the whole system, and the browser tests", "vet, staticcheck, deadcode, Biome and advisories")
 
 	return plan
 }

@@ -1,7 +1,6 @@
 package catalogue
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"io/fs"
@@ -105,29 +104,6 @@ func (t *translation) find(code string) (text, bool) {
 	}
 
 	return text, found
-}
-
-func (t *translation) json() []byte {
-	texts := map[string]text{}
-	if t.fallback != nil {
-		maps.Copy(texts, t.fallback.texts)
-	}
-	maps.Copy(texts, t.texts)
-
-	entries := make(map[string]any, len(texts))
-	for code, text := range texts {
-		entries[code] = text.pluralOrOnly
-		if text.singular != "" {
-			entries[code] = map[string]string{"one": text.singular, "other": text.pluralOrOnly}
-		}
-	}
-
-	var encoded bytes.Buffer
-	encoder := json.NewEncoder(&encoded)
-	encoder.SetEscapeHTML(false)
-	must("encode texts", encoder.Encode(entries))
-
-	return encoded.Bytes()
 }
 
 func must(operation string, err error) {

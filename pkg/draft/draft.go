@@ -28,17 +28,6 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// Read extracts a draft of the minutes from a file. It is a shorthand for Answer, which does the extraction and also
-// checks the day of the meeting against any date in the file name.
-func Read(name string, data []byte) (*apiv1.ReadDocumentResponse, error) {
-	return Answer(&apiv1.ReadDocumentRequest{Name: name, File: data})
-}
-
-// Text is Read for pasted text: it extracts a draft of the minutes. The text can be a table copied from a spreadsheet.
-func Text(text string) (*apiv1.ReadDocumentResponse, error) {
-	return Answer(&apiv1.ReadDocumentRequest{Text: text})
-}
-
 // Answer extracts a draft of the minutes from the file or pasted text of a ReadDocument request, and returns it as the
 // response. The request can select a sheet of a workbook, and a day of an attendance register of several meetings.
 func Answer(request *apiv1.ReadDocumentRequest) (*apiv1.ReadDocumentResponse, error) {

@@ -1,5 +1,10 @@
 package minutes
 
+import (
+	"slices"
+	"strings"
+)
+
 // KeyInfo describes one key of a object codec.
 type KeyInfo struct {
 	Object, Key string
@@ -56,3 +61,10 @@ var (
 	ToIDs   = toIDs
 	ValidID = validID
 )
+
+// Codes lists every code that a Problem can carry, sorted.
+func Codes() []string {
+	return slices.DeleteFunc(slices.Clone(problemMessageKeys()), func(key string) bool {
+		return strings.Contains(key, variantSeparator)
+	})
+}

@@ -99,13 +99,6 @@ func formatMessage(lang, key string, args map[string]string) string {
 	})
 }
 
-// Codes lists every code that a Problem can carry, sorted.
-func Codes() []string {
-	return slices.DeleteFunc(slices.Clone(problemMessageKeys()), func(key string) bool {
-		return strings.Contains(key, variantSeparator)
-	})
-}
-
 // maxQuotedLength is the maximum number of characters of an id or a key that a message quotes.
 const maxQuotedLength = 40
 

@@ -138,9 +138,6 @@ func open(key Key, id KeyID, logPosition Place, sealed *eventv1.Sealed) (string,
 
 func decryptionError() error { return decider.Refuse("vault/does-not-open") }
 
-// SealedSize returns the length of the ciphertext for a text of textBytes bytes.
-func SealedSize(textBytes int) int { return paddedSize(textBytes) + gcmOverhead }
-
 func paddedSize(textBytes int) int { return (textBytes/paddingBlock + 1) * paddingBlock }
 
 // additionalData returns the additional authenticated data for AES-GCM, which binds an encrypted text to its key and to

@@ -21,7 +21,7 @@ func TestBrowserTestsKnowEveryRoute(t *testing.T) {
 	t.Parallel()
 
 	var patterns []string
-	for _, pattern := range web.Patterns() {
+	for pattern := range web.Screens {
 		patterns = append(patterns, strings.Replace(pattern, "/s/{id}", "/s/{session}", 1))
 	}
 	for _, route := range gateway.PageRoutes(true) {

@@ -38,7 +38,7 @@ func startWithEchoingClient(t *testing.T) *Server {
 	return StartWith(t, gateway.Options{Web: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		encoder := json.NewEncoder(w)
 		encoder.SetEscapeHTML(false)
-		_ = encoder.Encode(web.EmbeddedResponses(r))
+		_ = encoder.Encode(web.EmbeddedIn(r).Responses)
 	})})
 }
 

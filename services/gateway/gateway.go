@@ -113,7 +113,7 @@ type Options struct {
 	DemoLink DemoLink
 	// BlindVotes tells the web client to offer secret votes that use blind signatures.
 	BlindVotes bool
-	// MaxPages is the maximum number of open browser pages, each of which has one WebSocket. 0 means DefaultMaxPages.
+	// MaxPages is the maximum number of open browser pages, each of which has one WebSocket. 0 means live.DefaultMaxPages.
 	MaxPages int
 	// Clock returns the current time, for every date and for the age of every cache. If it is nil, the system clock is
 	// used. Timeouts and rate limits always follow the system clock.
@@ -136,9 +136,6 @@ type Options struct {
 	// LogRequests logs every request, not only those that fail (requestlog.go).
 	LogRequests bool
 }
-
-// DefaultMaxPages is the default limit on open browser pages (see Options.MaxPages).
-const DefaultMaxPages = live.DefaultMaxPages
 
 // Limits contains the size, rate and time limits of HTTP requests (Edge) and of WebSockets (Live).
 type Limits struct {

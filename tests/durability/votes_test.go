@@ -48,7 +48,7 @@ func TestBallotsSurviveServerKillsUnderLoad(t *testing.T) {
 	}
 
 	for _, after := range kills {
-		vote, err := room.OpenVote(t.Context())
+		vote, err := room.OpenVote(t.Context(), false)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,6 +1,7 @@
 package meetings
 
 import (
+	"errors"
 	"io"
 	"path/filepath"
 	"regexp"
@@ -39,12 +40,22 @@ func TestNoPageAddsMattersIntoOneRole(t *testing.T) {
 
 	read := func(route, query string) (found []string) {
 		i := slices.IndexFunc(resources, func(r bench.Resource) bool { return r.Name == route })
-		pages, err := department.ReadPage(t.Context(), resources[i], query)
-		if err != nil || len(pages) == 0 {
-			t.Errorf("%s: got %d readers and error %v, want a page", route, len(pages), err)
+		readers := 0
+		for _, reader := range []bench.UserKind{
+			bench.Anyone, bench.Participant, bench.Facilitator, bench.Evaluator, bench.Administrator, bench.Operator,
+		} {
+			page, err := department.Get(t.Context(), reader, resources[i].Path+"?lang=en"+query)
+			if errors.Is(err, bench.ErrRefused) {
+				continue
+			}
+			if err != nil {
+				t.Errorf("%s for the %s: %v", route, reader, err)
+			}
+			readers++
+			found = append(found, rolesWithoutMatter(string(page))...)
 		}
-		for _, page := range pages {
-			found = append(found, rolesWithoutMatter(page)...)
+		if readers == 0 {
+			t.Errorf("%s refuses every reader, want a page", route)
 		}
 		return slices.Compact(slices.Sorted(slices.Values(found)))
 	}

@@ -88,7 +88,7 @@ func TestSlips_DrawEveryErasureOfContract(t *testing.T) {
 			contract = append(contract, string(event.Name()))
 		}
 	}
-	for _, kind := range erased.Kinds() {
+	for kind := range erased.IDCounts {
 		contract = append(contract, string(kind))
 	}
 

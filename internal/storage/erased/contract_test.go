@@ -105,7 +105,7 @@ func TestEveryMethodThatTakesAwayIsListed(t *testing.T) {
 			methods := file.Services().Get(i).Methods()
 			for j := range methods.Len() {
 				name := methods.Get(j).Name()
-				if idCounts[listedAs[name]] > 0 || slices.Contains(listedByKeys, name) || slices.Contains(steps, name) {
+				if IDCounts[listedAs[name]] > 0 || slices.Contains(listedByKeys, name) || slices.Contains(steps, name) {
 					found++
 				} else if endingVerbs.MatchString(string(name)) {
 					t.Errorf("%s may take something away: list it as an erasure, or name it here as a step", name)

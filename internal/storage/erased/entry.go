@@ -12,7 +12,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"hash/crc32"
-	"maps"
 	"slices"
 	"strings"
 )
@@ -52,15 +51,12 @@ const (
 	Webhook      Kind = "webhook"      // id
 )
 
-// idCounts has the number of IDs of each kind.
-var idCounts = map[Kind]int{
+// IDCounts has the number of IDs of each kind.
+var IDCounts = map[Kind]int{
 	File: 3, Consent: 4, PublicGroup: 2, PublicPlaces: 2, NamesInMinutes: 2, AnswerLink: 3,
 	Request: 1, SignIn: 2, Right: 3, Invitation: 1, Token: 1, Passkey: 2, Card: 2, RecoveryWords: 2, Login: 2,
 	Channel: 1, Organisation: 1, Follower: 1, Subscription: 1, Webhook: 1,
 }
-
-// Kinds returns every kind.
-func Kinds() []Kind { return slices.Sorted(maps.Keys(idCounts)) }
 
 // NoMembership is the Grant of a right whose membership was deleted. 0 is that of a blocked person.
 const NoMembership = -1
@@ -121,7 +117,7 @@ func (e Entry) isPerson() bool { return e.Account != "" || len(e.Seats) > 0 }
 
 // isWellFormed accepts a kind that it does not know, so that the lines of a later version are kept.
 func (e Entry) isWellFormed() bool {
-	count, isKnown := idCounts[e.Kind]
+	count, isKnown := IDCounts[e.Kind]
 	isMalformedSeat := func(ids []string) bool { return len(ids) != 3 }
 	return (!isKnown || len(e.IDs) == count) && !slices.ContainsFunc(e.Seats, isMalformedSeat)
 }

@@ -23,7 +23,7 @@ func TestCountsRevealNoBallot(t *testing.T) {
 			}
 
 			for view, sums := range lookalikes {
-				if users > 0 && sums[0].Unanimous() || sums[1].Unanimous() {
+				if users > 0 && isUnanimous(sums[0]) || isUnanimous(sums[1]) {
 					t.Errorf("%d users, %d professionals: %+v reveals the choice of a side, want none", users, professionals, view)
 				}
 			}
@@ -125,4 +125,9 @@ func TestEvaluatorsReadOnlyLargeDividedTotals(t *testing.T) {
 			t.Errorf("%s: ForEvaluators = %+v, want %+v", name, got, c.want)
 		}
 	}
+}
+
+func isUnanimous(t tally) bool {
+	all := t.For + t.Against + t.Abstain
+	return t.For == all || t.Against == all || t.Abstain == all
 }

@@ -5,12 +5,6 @@ type Tally struct{ For, Against, Abstain int }
 
 func (t Tally) voters() int { return t.For + t.Against + t.Abstain }
 
-// Unanimous reports whether all voters made the same choice, in which case the tally reveals how each of them voted.
-func (t Tally) Unanimous() bool {
-	n := t.voters()
-	return t.For == n || t.Against == n || t.Abstain == n
-}
-
 // CanShowTallies reports whether a vote's tallies per constituency (stakeholder group) may be shown. Each constituency
 // must have at least threshold voters, and must not be unanimous or unanimous but for one voter. If one constituency
 // fails, none is shown, because its tally could be computed from the public total.

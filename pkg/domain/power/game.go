@@ -9,7 +9,7 @@ import (
 // of the quotas is enough.
 //
 // Each quota is at least 1 and at most the sum of all weights in its condition. A single player's weight may exceed a
-// quota. A quota of half the weight or less is allowed, see [Game.Improper].
+// quota. A quota of half the weight or less is allowed.
 type Game struct {
 	// Quotas has the weight that a coalition needs in each condition of the rule.
 	Quotas []int64
@@ -87,73 +87,4 @@ func (g Game) totalWeight(k int) int64 {
 		sum += p.Weights[k]
 	}
 	return sum
-}
-
-// maxSplits limits how many ways to divide the voters in two the method Game.Improper tries. The limit is never reached
-// with up to 16 voters, or if the voters' total weight is less than maxSplits.
-const maxSplits = 1 << 16
-
-// Improper reports whether a proposal and its opposite could both pass, because two disjoint sets of voters can both
-// win. Game theory calls such a rule improper. It returns false for an invalid game.
-//
-// The answer false is always certain. The answer true means only "possibly" in two cases: if several quotas must all be
-// reached and have voters in common, or if the weight toward a quota can be divided in more than maxSplits ways.
-func (g Game) Improper() bool {
-	if g.Validate() != nil {
-		return false
-	}
-
-	if !g.Any { // a coalition needs all quotas, so both camps must be able to reach each quota
-		for k := range g.Quotas {
-			if !g.canSplit(k, k) {
-				return false
-			}
-		}
-		return true
-	}
-
-	// One quota is enough, and the two camps may reach different ones.
-	for k := range g.Quotas {
-		for l := k; l < len(g.Quotas); l++ {
-			if g.canSplit(k, l) {
-				return true
-			}
-		}
-	}
-
-	return false
-}
-
-// canSplit reports whether the players can be divided into two camps so that the first camp reaches the quota of
-// condition k and the second camp that of condition l. It also returns true if it gives up after maxSplits divisions.
-func (g Game) canSplit(k, l int) bool {
-	firstCampQuota, secondCampQuota := g.Quotas[k], g.Quotas[l]
-	if k == l && firstCampQuota > g.totalWeight(k)-firstCampQuota { // the quota is more than half of the total
-		return false
-	}
-
-	// bestSplits maps a weight of the first set of voters (toward quota k) to the largest weight that the second set
-	// can then have (toward quota l). Both weights are capped at their quotas.
-	bestSplits := map[int64]int64{0: 0}
-	for _, p := range g.Players {
-		bestWithPlayer := make(map[int64]int64, 2*len(bestSplits))
-		keepBestSplit := func(weightK, weightL int64) {
-			if old, ok := bestWithPlayer[weightK]; !ok || weightL > old {
-				bestWithPlayer[weightK] = weightL
-			}
-		}
-
-		for weightK, weightL := range bestSplits {
-			keepBestSplit(weightK+min(p.Weights[k], firstCampQuota-weightK), weightL)
-			keepBestSplit(weightK, weightL+min(p.Weights[l], secondCampQuota-weightL))
-		}
-
-		if bestWithPlayer[firstCampQuota] == secondCampQuota || len(bestWithPlayer) > maxSplits {
-			return true
-		}
-
-		bestSplits = bestWithPlayer
-	}
-
-	return false
 }

@@ -48,9 +48,6 @@ func TestValidate_RefusesInvalidGames(t *testing.T) {
 		_, err = power.Of(c.game, 0)
 		checkRefused(t, err, c.code)
 
-		if c.game.Improper() {
-			t.Errorf("%s: Improper of an invalid game = true, want false", c.code)
-		}
 	}
 }
 
@@ -171,36 +168,6 @@ func TestHugeWeightsDoNotOverflow(t *testing.T) {
 	for i, want := range []int64{1, 1, 3} { // {1,3} and {2,3} reach it, {1,2} misses by one
 		if lumpy[i].Swings.Int64() != want {
 			t.Errorf("uneven thirds, player %d: %s swings, want %d", i, lumpy[i].Swings, want)
-		}
-	}
-}
-
-func TestImproper_ReportsTwoDisjointMajorities(t *testing.T) {
-	t.Parallel()
-
-	either := power.Game{Quotas: []int64{2, 2}, Any: true}
-	for i := range 6 {
-		either.Players = append(either.Players, power.Player{Weights: []int64{int64(1 - i%2), int64(i % 2)}})
-	}
-
-	both := either
-	both.Any = false
-	for _, c := range []struct {
-		name string
-		game power.Game
-		want bool
-	}{
-		{"half of four", weighted(2, 1, 1, 1, 1), true},
-		{"majority of four", weighted(3, 1, 1, 1, 1), false},
-		{"a dictator, low quota", weighted(5, 9, 1), false},
-		{"lumps that cannot be halved", weighted(5, 4, 4, 4), false},
-		{"lumps that can", weighted(4, 4, 4, 1), true},
-		{"users or professionals", either, true},
-		{"users and professionals", both, false},
-		{"wide numbers", weighted(1<<60, 1<<60, 1<<60, 1), true},
-	} {
-		if got := c.game.Improper(); got != c.want {
-			t.Errorf("%s: Improper = %v, want %v", c.name, got, c.want)
 		}
 	}
 }

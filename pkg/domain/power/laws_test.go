@@ -279,18 +279,3 @@ func TestMoreWeightNeverMeansLessPower(t *testing.T) {
 		}
 	})
 }
-
-func TestImproper_EqualsCountingEveryCoalition(t *testing.T) {
-	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
-		g := games(9).Draw(t, "game")
-		found := false
-		for s := range 1 << len(g.Players) {
-			found = found || wins(g, s) && wins(g, 1<<len(g.Players)-1-s)
-		}
-		exact := g.Any || len(g.Quotas) == 1
-		if got := g.Improper(); got != found && (exact || found) {
-			t.Fatalf("improper %v; two disjoint winning coalitions found: %v", got, found)
-		}
-	})
-}

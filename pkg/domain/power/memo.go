@@ -35,10 +35,9 @@ type memoKey struct {
 type computationKind int
 
 const (
-	kindPowerOfAll computationKind = iota
-	kindPowerOfOne
-	kindBanzhafOfOne // the voting power of one voter, without the Shapley-Shubik index
-	kindHasAnyPower  // for every voter, whether they can ever change the result
+	kindPowerOfAll   computationKind = iota
+	kindBanzhafOfOne                 // the voting power of one voter, without the Shapley-Shubik index
+	kindHasAnyPower                  // for every voter, whether they can ever change the result
 )
 
 // memoResult is a cache entry. Depending on the computation, it holds power indices, verdicts or an error.
@@ -63,20 +62,12 @@ func (m *Memo) AllWithin(g Game, maxWork int) ([]Index, error) {
 	return result.indices, result.err
 }
 
-// Of returns the voting power of g.Players[player]. It caches the result.
-func (m *Memo) Of(g Game, player int) (Index, error) {
-	return m.lookupPlayer(g, memoKey{computation: kindPowerOfOne, player: player, maxWork: MaxWork}, withShapley)
-}
-
 // BanzhafWithin returns the voting power of one voter. It leaves Index.Shapley nil, which makes a large weighted game
 // many times cheaper. It returns power/too-large if it would have to compute more than maxWork machine words.
 func (m *Memo) BanzhafWithin(g Game, player, maxWork int) (Index, error) {
-	return m.lookupPlayer(g, memoKey{computation: kindBanzhafOfOne, player: player, maxWork: maxWork}, withoutShapley)
-}
-
-func (m *Memo) lookupPlayer(g Game, key memoKey, mode shapleyMode) (Index, error) {
+	key := memoKey{computation: kindBanzhafOfOne, player: player, maxWork: maxWork}
 	result := m.lookup(g, key, func() memoResult {
-		powerIndex, wordsComputed, err := computePowerOfOne(g, key.player, key.maxWork, mode)
+		powerIndex, wordsComputed, err := computePowerOfOne(g, player, maxWork, withoutShapley)
 		return memoResult{indices: []Index{powerIndex}, wordsComputed: wordsComputed, err: err}
 	})
 

@@ -16,7 +16,6 @@ func TestMemo_ReturnsTheResultsOfTheFunctions(t *testing.T) {
 	var memo power.Memo // one Memo for all games, to detect keys that collide
 	rapid.Check(t, func(t *rapid.T) {
 		g := games(6).Draw(t, "game")
-		player := rapid.IntRange(0, len(g.Players)-1).Draw(t, "player")
 
 		want, err := power.All(g)
 		if err != nil {
@@ -27,10 +26,6 @@ func TestMemo_ReturnsTheResultsOfTheFunctions(t *testing.T) {
 			got, err := memo.All(g)
 			if err != nil || !reflect.DeepEqual(got, want) {
 				t.Fatalf("Memo.All = %v, %v; want %v", got, err, want)
-			}
-			index, err := memo.Of(g, player)
-			if err != nil || index.Swings.Cmp(want[player].Swings) != 0 || index.Shapley.Cmp(want[player].Shapley) != 0 {
-				t.Fatalf("Memo.Of(%d) = %v, %v; want %v", player, index, err, want[player])
 			}
 		}
 	})

@@ -14,7 +14,6 @@ const (
 	CodeTooManyConditions = "power/too-many-conditions" // more than maxConditions conditions
 	CodeTooLarge          = "power/too-large"           // the exact count would take too much memory or time
 	CodeNoSuchPlayer      = "power/no-such-player"
-	CodeNegativeCount     = "power/negative-count"
 )
 
 // Error is the error type of this package. Code is stable and meant for programs. Text tells people what happened and

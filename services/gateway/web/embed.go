@@ -1,6 +1,6 @@
 // Package web embeds the web client, which the build compiles from src/ into dist/, and serves it.
 //
-// Every URL pattern in screens serves an HTML page, and the client then shows the matching screen. The client's files
+// Every URL pattern in Screens serves an HTML page, and the client then shows the matching screen. The client's files
 // are served below /assets/, with content hashes in their names. Any other path gives a 404; browsers then get a page
 // that explains the error in the user's language. The API works without the client. If the client was not built, /
 // explains how to build it.
@@ -19,12 +19,10 @@ import (
 	"embed"
 	"encoding/json"
 	"io/fs"
-	"maps"
 	"mime"
 	"net/http"
 	"path"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -129,8 +127,8 @@ func Script() string {
 	return ""
 }
 
-// screens maps each URL pattern of the web client to the name of the screen that it shows.
-var screens = map[string]string{
+// Screens maps each URL pattern of the web client to the name of the screen that it shows.
+var Screens = map[string]string{
 	"/{$}":                                  "home",
 	"/admin":                                "home",
 	"/w/{workspace}/i/{initiative}":         "home",
@@ -147,9 +145,6 @@ var screens = map[string]string{
 	"/following":                            "following",
 }
 
-// Patterns returns the URL patterns of the client's screens.
-func Patterns() []string { return slices.Sorted(maps.Keys(screens)) }
-
 func newHandler(client fs.FS) http.Handler {
 	files, err := indexFiles(client)
 	_, isBuilt := files["index.html"]
@@ -160,7 +155,7 @@ func newHandler(client fs.FS) http.Handler {
 
 	h := &handler{files: files}
 	mux := http.NewServeMux()
-	for pattern, screen := range screens {
+	for pattern, screen := range Screens {
 		mux.HandleFunc("GET "+pattern, func(w http.ResponseWriter, r *http.Request) {
 			h.servePage(w, r, screen, http.StatusOK)
 		})
@@ -227,29 +222,28 @@ func gzipped(data []byte, level int) []byte {
 // embeddedResponsesKey is the context key for the API responses that are embedded in an HTML page.
 type embeddedResponsesKey struct{}
 
-type embedded struct {
-	responses map[string]json.RawMessage
+// Embedded holds the API responses that a page carries, and the time at which they were read.
+type Embedded struct {
+	Responses map[string]json.RawMessage
 	now       time.Time
 }
 
 // WithResponses returns a copy of r that tells the handler to embed the given API responses, keyed by procedure path,
 // in the HTML page. Such a page is marked as not cacheable. The client sets its clock by now.
 func WithResponses(r *http.Request, responses map[string]json.RawMessage, now time.Time) *http.Request {
-	return r.WithContext(context.WithValue(r.Context(), embeddedResponsesKey{}, embedded{responses, now}))
+	return r.WithContext(context.WithValue(r.Context(), embeddedResponsesKey{}, Embedded{responses, now}))
 }
 
-// EmbeddedResponses returns the responses from WithResponses, or nil.
-func EmbeddedResponses(r *http.Request) map[string]json.RawMessage { return embeddedIn(r).responses }
-
-func embeddedIn(r *http.Request) embedded {
-	content, _ := r.Context().Value(embeddedResponsesKey{}).(embedded)
+// EmbeddedIn returns what WithResponses has attached to the request.
+func EmbeddedIn(r *http.Request) Embedded {
+	content, _ := r.Context().Value(embeddedResponsesKey{}).(Embedded)
 	return content
 }
 
 // withResponses returns a copy of the HTML page with the API responses embedded as a JSON script block, which saves the
 // client from requesting them. json.Marshal escapes "<", so the data cannot close the block.
-func (f staticFile) withResponses(content embedded) (staticFile, error) {
-	data, err := json.Marshal(content.responses)
+func (f staticFile) withResponses(content Embedded) (staticFile, error) {
+	data, err := json.Marshal(content.Responses)
 	if err != nil {
 		return f, err
 	}
@@ -273,7 +267,7 @@ func (h *handler) servePage(w http.ResponseWriter, r *http.Request, screen strin
 	w.Header().Add("Vary", "Cookie") // the middleware in package edge adds Accept-Language
 
 	page := h.screenPage(r, screen)
-	if content := embeddedIn(r); content.responses != nil {
+	if content := EmbeddedIn(r); content.Responses != nil {
 		// A failure is harmless, because the client then requests the data itself.
 		if privatePage, err := page.withResponses(content); err == nil {
 			w.Header().Set("Cache-Control", noStore)

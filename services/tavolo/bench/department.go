@@ -59,7 +59,7 @@ const (
 	Association   UserKind = "association" // an outside organisation with a feed token
 	Anyone        UserKind = "anyone"
 
-	operator UserKind = "operator"
+	Operator UserKind = "operator"
 )
 
 // participantGroups is the number of groups that the simulated participant joins.
@@ -114,13 +114,13 @@ func (d *DepartmentServer) importHistory(ctx context.Context, p Program, dir str
 }
 
 func (d *DepartmentServer) prepare(ctx context.Context) error {
-	for _, kind := range []UserKind{Participant, Facilitator, Administrator, Evaluator, Association, Anyone, operator} {
+	for _, kind := range []UserKind{Participant, Facilitator, Administrator, Evaluator, Association, Anyone, Operator} {
 		jar, _ := cookiejar.New(nil) // cannot fail without options
 		d.browsers[kind] = &browser{client: http.Client{Jar: jar}}
 	}
 
 	var err error
-	if d.browsers[operator].token, err = d.Token(); err != nil {
+	if d.browsers[Operator].token, err = d.Token(); err != nil {
 		return err
 	}
 
@@ -157,7 +157,7 @@ func (d *DepartmentServer) inviteAndAccept(
 	ctx context.Context, userKind UserKind, grant apiv1.Grant, group string,
 ) (string, error) {
 	invitation, account := &apiv1.InvitationMade{}, &apiv1.MeView{}
-	err := d.call(ctx, operator, apipath.AccountServiceInvite,
+	err := d.call(ctx, Operator, apipath.AccountServiceInvite,
 		&apiv1.InviteRequest{Workspace: sample.HistoryWorkspace, Initiative: group, Grant: grant}, invitation)
 	if err != nil {
 		return "", err
@@ -182,7 +182,7 @@ func (d *DepartmentServer) inviteAndAccept(
 func (d *DepartmentServer) subscribe(ctx context.Context) error {
 	const pollInterval = 250 * time.Millisecond // slow enough for the feed's rate limit
 
-	created, err := d.send(ctx, operator, apipath.FeedServiceCreateSubscription,
+	created, err := d.send(ctx, Operator, apipath.FeedServiceCreateSubscription,
 		[]byte(`{"label":"Associazione","scope":{}}`), gunzipResponse)
 	if err != nil {
 		return err
@@ -193,8 +193,8 @@ func (d *DepartmentServer) subscribe(ctx context.Context) error {
 	defer cancel()
 
 	for {
-		feed, err := d.send(ctx, Association, "/v1/feeds/json?limit=1", nil, gunzipResponse)
-		if err != nil || strings.Contains(string(feed.body), endedSession) {
+		feed, err := d.Get(ctx, Association, "/v1/feeds/json?limit=1")
+		if err != nil || strings.Contains(string(feed), endedSession) {
 			return err
 		}
 		time.Sleep(pollInterval)
@@ -242,13 +242,19 @@ type response struct {
 	correlation      string // the id under which the services log the request
 }
 
-// errRefused reports a response whose status is neither 200 nor a server error.
-var errRefused = errors.New("the server rejected the HTTP request")
+// ErrRefused reports a response whose status is neither 200 nor a server error.
+var ErrRefused = errors.New("the server rejected the HTTP request")
 
 // gzipMode says whether DepartmentServer.send decompresses a response.
 type gzipMode bool
 
 const gunzipResponse, keepGzipped gzipMode = false, true
+
+// Get returns the body at a path, as the given kind of user reads it.
+func (d *DepartmentServer) Get(ctx context.Context, userKind UserKind, path string) ([]byte, error) {
+	answer, err := d.send(ctx, userKind, path, nil, gunzipResponse)
+	return answer.body, err
+}
 
 // send sends an HTTP request as the given kind of user: a POST with body, or a GET if body is nil. Timed requests use
 // keepGzipped: client and server share this process, so decompressing would count as the server's processor time.
@@ -296,7 +302,7 @@ func (d *DepartmentServer) sendContent(
 		return result, fmt.Errorf("request %s: server responded with %s", path, httpResponse.Status)
 	case httpResponse.StatusCode != http.StatusOK:
 		message := JSONString(result.body, "message")
-		return result, fmt.Errorf("%w: path %s, status %s: %s", errRefused, path, httpResponse.Status, message)
+		return result, fmt.Errorf("%w: path %s, status %s: %s", ErrRefused, path, httpResponse.Status, message)
 	}
 
 	result.uncompressedSize, result.correlation = len(result.body), httpResponse.Header.Get(reply.HeaderCorrelation)

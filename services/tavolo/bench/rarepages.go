@@ -28,7 +28,7 @@ var blindVote = endedSession + ":cieco"
 func (d *DepartmentServer) recordBlindVote(ctx context.Context, item string) error {
 	const workspace = sample.HistoryWorkspace
 	group := &apiv1.InitiativeView{}
-	err := d.call(ctx, operator, apipath.InitiativeServiceGetInitiative,
+	err := d.call(ctx, Operator, apipath.InitiativeServiceGetInitiative,
 		&apiv1.GetInitiativeRequest{Workspace: workspace, Initiative: sample.HistoryGroup(1), Recent: true}, group)
 	if err != nil {
 		return err
@@ -51,8 +51,8 @@ func (d *DepartmentServer) recordBlindVote(ctx context.Context, item string) err
 	opening := &commandv1.OpenVoting{Workspace: workspace, Decision: blindVote, Electors: voters.Electors(), Blind: true}
 	cancellation := &commandv1.CancelVoting{Workspace: workspace, Decision: blindVote, Reason: clearText("Un'altra volta.")}
 	return errors.Join(
-		d.call(ctx, operator, apipath.DecisionServiceOpenVoting, opening, &commandv1.Receipt{}),
-		d.call(ctx, operator, apipath.DecisionServiceCancelVoting, cancellation, &commandv1.Receipt{}))
+		d.call(ctx, Operator, apipath.DecisionServiceOpenVoting, opening, &commandv1.Receipt{}),
+		d.call(ctx, Operator, apipath.DecisionServiceCancelVoting, cancellation, &commandv1.Receipt{}))
 }
 
 func (d *DepartmentServer) addPhoto(ctx context.Context) error {
@@ -87,11 +87,11 @@ func (d *DepartmentServer) codeSample(ctx context.Context) error {
 	}.Encode()
 	path := "/w/" + sample.HistoryWorkspace + "/coding?" + d.codedSample
 
-	page, err := d.send(ctx, Evaluator, path, nil, gunzipResponse)
+	page, err := d.Get(ctx, Evaluator, path)
 	if err != nil {
 		return err
 	}
-	drawn := decisionToCode.FindSubmatch(page.body)
+	drawn := decisionToCode.FindSubmatch(page)
 	if drawn == nil {
 		return fmt.Errorf("code a sample: %s shows no decision", path)
 	}

@@ -35,6 +35,8 @@ import (
 // client with all its queries.
 type Resource struct {
 	Name string
+	// Path is the address of a resource that stands for a route, and otherwise empty.
+	Path string
 	// CoversHistory marks reports and exports. They read the whole history, so their cost may grow with it.
 	CoversHistory bool
 
@@ -160,7 +162,7 @@ var (
 	wildcardPattern = regexp.MustCompile(`\{(\w+)\}`)
 	// allUserKinds lists the kinds of users in the order in which the benchmark tries them, to find one who may load a
 	// resource.
-	allUserKinds = []UserKind{Facilitator, Participant, Evaluator, Administrator, Association, operator}
+	allUserKinds = []UserKind{Facilitator, Participant, Evaluator, Administrator, Association, Operator}
 )
 
 // sessionOverride assigns a particular session to the routes that match routeSubstring. These routes need a state that
@@ -192,7 +194,7 @@ func (d *DepartmentServer) routeResources() (resources []Resource) {
 		}
 
 		resources = append(resources, Resource{
-			Name: name, userKinds: userKinds, requests: []benchRequest{{path: path}}, isGone: isProgress,
+			Name: name, Path: path, userKinds: userKinds, requests: []benchRequest{{path: path}}, isGone: isProgress,
 		})
 	}
 
@@ -354,27 +356,12 @@ var ErrRefusedToAll = errors.New("the server refused the page to every simulated
 // the refused kinds from resource.userKinds, so that later calls skip them.
 func (d *DepartmentServer) Load(ctx context.Context, resource *Resource) (loaded LoadResult, err error) {
 	for ; len(resource.userKinds) > 0; resource.userKinds = resource.userKinds[1:] {
-		if loaded, err = d.loadAs(ctx, resource.userKinds[0], resource); !errors.Is(err, errRefused) {
+		if loaded, err = d.loadAs(ctx, resource.userKinds[0], resource); !errors.Is(err, ErrRefused) {
 			return loaded, err
 		}
 	}
 
 	return loaded, fmt.Errorf("%w; error for the last user: %w", ErrRefusedToAll, err)
-}
-
-// ReadPage returns the English page at a route as each kind of reader gets it, without those who are refused.
-func (d *DepartmentServer) ReadPage(ctx context.Context, route Resource, query string) (map[UserKind]string, error) {
-	pages := map[UserKind]string{}
-	for _, kind := range []UserKind{Anyone, Participant, Facilitator, Evaluator, Administrator, operator} {
-		answer, err := d.send(ctx, kind, route.requests[0].path+"?lang=en"+query, nil, gunzipResponse)
-		switch {
-		case err == nil:
-			pages[kind] = string(answer.body)
-		case !errors.Is(err, errRefused):
-			return nil, err
-		}
-	}
-	return pages, nil
 }
 
 func (d *DepartmentServer) loadAs(

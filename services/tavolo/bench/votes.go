@@ -197,7 +197,7 @@ func (c ballotScenario) measure(ctx context.Context, meeting *VotingMeeting, pro
 		voteIDs[i] = fmt.Sprint(profileName, "-", i)
 		if isTavolo {
 			var err error
-			if voteIDs[i], err = meeting.openVote(ctx, c.secret); err != nil {
+			if voteIDs[i], err = meeting.OpenVote(ctx, c.secret); err != nil {
 				return err
 			}
 		}

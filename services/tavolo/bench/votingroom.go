@@ -122,13 +122,9 @@ func (v *VotingMeeting) register(ctx context.Context, address string) error {
 	return err
 }
 
-// OpenVote opens a non-secret majority vote for everyone in the meeting, with the same requests as the web client. It
-// returns the id of the decision.
-func (v *VotingMeeting) OpenVote(ctx context.Context) (id string, err error) {
-	return v.openVote(ctx, false)
-}
-
-func (v *VotingMeeting) openVote(ctx context.Context, secret bool) (id string, err error) {
+// OpenVote opens a majority vote for everyone in the meeting, with the same requests as the web client. It returns the
+// id of the decision.
+func (v *VotingMeeting) OpenVote(ctx context.Context, secret bool) (id string, err error) {
 	v.voteCount++
 	id = votingSessionID + ":d" + strconv.Itoa(v.voteCount)
 	charter := SimpleMajority()

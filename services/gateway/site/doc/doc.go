@@ -190,12 +190,6 @@ func Note(text string) Block { return Block{Para: &Para{Line: Plain(text), Class
 // Notice returns a paragraph that stands out.
 func Notice(text string) Block { return Block{Para: &Para{Line: Plain(text), Class: "notice"}} }
 
-// classLines marks a paragraph whose line breaks are its layout.
-const classLines = "lines"
-
-// BrokenLines returns a paragraph whose line breaks the terminal keeps.
-func BrokenLines(text string) Block { return Block{Para: &Para{Line: Plain(text), Class: classLines}} }
-
 // Bullets returns a list without numbers.
 func Bullets(items []Line) Block { return Block{List: &List{Items: items}} }
 

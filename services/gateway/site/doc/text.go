@@ -29,8 +29,6 @@ func textBlocks(text *strings.Builder, blocks []Block) {
 		case block.Fold != nil:
 			fmt.Fprintf(text, "\n%s\n", typed.Line(block.Fold.Title))
 			textBlocks(text, block.Fold.Blocks)
-		case block.Para != nil && block.Para.Class == classLines:
-			fmt.Fprintf(text, "\n%s\n", strings.ReplaceAll(typed.Text(PlainText(block.Para.Line)), "\n", "\n  "))
 		case block.Para != nil:
 			fmt.Fprintf(text, "\n%s\n", textLine(block.Para.Line))
 		case block.List != nil:

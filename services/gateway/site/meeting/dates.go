@@ -53,7 +53,6 @@ type SubmittedAvailability struct {
 
 // The values of the form field "do", which says which button of the date poll was pressed.
 const (
-	actionSubmitAnswer      = "answer"
 	actionWithdrawAnswer    = "take-back"
 	actionNextPerson        = "next" // clears the page, so that another person can answer on the same device
 	actionConfirmSamePerson = "same" // "I am the person who already answered under this name"

@@ -8,6 +8,7 @@ import (
 	"github.com/xuri/excelize/v2"
 
 	"tavolo/pkg/draft"
+	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -24,7 +25,7 @@ func TestTemplateIsReadByPackageDraft(t *testing.T) {
 				t.Fatal(err)
 			}
 
-			parsed, err := draft.Read("tavolo."+extension, empty.Bytes())
+			parsed, err := draft.Answer(&apiv1.ReadDocumentRequest{Name: "tavolo." + extension, File: empty.Bytes()})
 			if err != nil || parsed.Title != nil || parsed.Day != nil || len(parsed.People) > 0 ||
 				len(parsed.Items) > 0 {
 				t.Errorf("empty %s in %s: got %v, %v; want an empty draft", extension, lang, parsed, err)
@@ -36,7 +37,7 @@ func TestTemplateIsReadByPackageDraft(t *testing.T) {
 			filled[2] += "\t" + words[0]
 			filled = append(filled, "Ada Riva\t"+words[1]+"\t"+words[2], "Bruno Sasso\t\t"+words[3])
 
-			parsed, err = draft.Text(strings.Join(filled, "\n"))
+			parsed, err = draft.Answer(&apiv1.ReadDocumentRequest{Text: strings.Join(filled, "\n")})
 			if err != nil || parsed.Day.GetValue() != "2026-03-05" || parsed.Place.GetValue() != words[0] ||
 				len(parsed.People) != 2 ||
 				parsed.People[0].Constituency != "user" || !parsed.People[1].Absent || len(parsed.Items) != 1 {
