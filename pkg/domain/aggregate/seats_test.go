@@ -49,8 +49,8 @@ func TestOnlyAttendeesMakeAttendanceUnknown(t *testing.T) {
 	if e.whoCame()[first].Incomplete {
 		t.Error("the attendance is unknown, although the person without a side did not come")
 	}
-	if got := evidence.UsersAttended(e.session(), evidence.Strict); got != "" || !evidence.UserAttendanceUnknown(e.session()) {
-		t.Errorf("Table 3 reads %q, want it unknown, as in its citations", got)
+	if got := evidence.UsersAttended(e.session(), evidence.Strict); got != "no" {
+		t.Errorf("Table 3 reads %q, want that no service user came", got)
 	}
 
 	e.must(markedAbsent("p1", "p2"))

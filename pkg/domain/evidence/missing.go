@@ -1,8 +1,6 @@
 package evidence
 
 import (
-	"slices"
-
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/domain/session"
 )
@@ -35,16 +33,10 @@ func UsersAttended(s *session.State, whoCountsAsUser string) string {
 	switch {
 	case len(attendance.Users) > 0, attendance.Unnamed > 0:
 		return "yes"
-	case attendance.Incomplete, UserAttendanceUnknown(s):
+	case attendance.Incomplete:
 		return ""
 	}
 	return "no"
-}
-
-// UserAttendanceUnknown reports whether a session's attendance list is empty, or has a seat whose side is unknown. It
-// also counts absent and merged seats, because citations cover Table 3. Other figures use Attendance.Incomplete.
-func UserAttendanceUnknown(s *session.State) bool {
-	return len(s.Seats) == 0 || slices.ContainsFunc(s.Seats, lacksSide)
 }
 
 func lacksSide(seat session.Seat) bool { return seat.Constituency == "" && len(seat.Sides()) == 0 }
