@@ -116,7 +116,6 @@ var personalCommands = map[string]string{
 	apipath.ItemServiceWithdrawContribution:         "gateway/words-of-speaker",
 	apipath.DecisionServiceAnswerBallotClaim:        "decision/claim-not-yours-to-answer",
 	apipath.DecisionServiceCastSecretBallot:         forOneself,
-	apipath.HeadlineServiceMarkItem:                 forOneself,
 	apipath.DecisionServiceGiveProxy:                forOneself,
 	apipath.DecisionServiceTakeBackProxy:            forOneself,
 	apipath.DecisionServiceTakeBallotPaper:          forOneself,
@@ -132,7 +131,7 @@ var (
 		apipath.SessionServiceCallTutor, apipath.SessionServiceAskToLead, apipath.SessionServiceAgreeToLead,
 		apipath.InitiativeServiceGetTutoring, apipath.InitiativeServiceChooseTutor,
 		apipath.EvidenceServiceGetSignals, apipath.DecisionServiceGetOwnBallots,
-		apipath.HeadlineServiceGetOwnMark, apipath.InitiativeServiceGetOwnYear,
+		apipath.InitiativeServiceGetOwnYear,
 		apipath.DecisionServiceListOwnAgreements, apipath.DecisionServiceAnswerAgreement, apipath.DecisionServiceDoubtOutcome,
 		apipath.DecisionServiceAnswerSettlement, apipath.DecisionServiceWithdrawDispute,
 	}

@@ -94,7 +94,7 @@ func allResponses(t *testing.T, server *viewstest.Server, electors []*eventv1.El
 	// influence, a blind vote, a mark, a contribution, a published meeting, an agreement, notes, a minutes file, a visit
 	// or an idle meeting.
 	skipped := []string{
-		query.GetOwnMark.Subject, query.OwnMeetings.Subject, query.PublicMeetings.Subject,
+		query.OwnMeetings.Subject, query.PublicMeetings.Subject,
 		query.GetTutoring.Subject, query.Document.Subject, query.Lot.Subject, query.PersonalTexts.Subject,
 		query.QuestionnaireRows.Subject, query.AwaitedAnswers.Subject, query.OwnAnswers.Subject, query.Overdue.Subject,
 		query.GetMeetingInfluence.Subject, query.ListInfluence.Subject, query.GetBallotPapers.Subject,

@@ -116,7 +116,6 @@ var tour = []proto.Message{
 	&commandv1.DescribeItem{Workspace: "dsm", Item: "csm:i1", ProposedBy: "u1"},
 	&commandv1.LinkAttachment{Workspace: "dsm", Item: "csm:i1", Title: reason, Url: reason, By: "u1"},
 	&commandv1.RemoveAttachment{Workspace: "dsm", Item: "csm:i1", Number: 1},
-	&commandv1.MarkItem{Workspace: "dsm", Item: "csm:i1", Participant: "u1", Important: true},
 	&commandv1.RaiseHand{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Participant: "u1"},
 	&commandv1.LowerHand{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Participant: "u1"},
 	&commandv1.GiveFloor{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Participant: "u2"},

@@ -66,7 +66,7 @@ var lifeCycle = map[string]string{
 // Only an item under discussion has speakers and raised hands; any item can have documents.
 const (
 	underDiscussion = "hand_raised hand_lowered floor_given floor_returned "
-	attached        = "attachment_linked attachment_removed source_linked sources_stated item_marked spoke_in_round"
+	attached        = "attachment_linked attachment_removed source_linked sources_stated spoke_in_round"
 	// Pictures may be added before, during and after a meeting.
 	documents = "document_added document_withdrawn document_hidden document_forgotten"
 	// A dispute survives the correction of the decision, in any resulting phase.

@@ -76,8 +76,6 @@ type State struct {
 	Contributions        []Contribution
 	// Turns lists who spoke in rounds on the item, in any session. A turn has no text and no duration.
 	Turns []Turn
-	// Marks holds the participants' "important to me" marks on this item, oldest first. Removed marks stay in the list.
-	Marks []Mark
 	// SaidSeq tracks changes to what was said about the item. It maps each session id to the log sequence of the last
 	// commit that changed the item's contributions in that session.
 	SaidSeq map[string]uint64
@@ -152,8 +150,6 @@ func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time)
 		return emit(s.withdraw())
 	case *commandv1.Command_DescribeItem:
 		return emit(describe(c.DescribeItem, roll))
-	case *commandv1.Command_MarkItem:
-		return emit(s.mark(c.MarkItem, roll))
 
 	case *commandv1.Command_LinkAttachment:
 		return emit(s.linkAttachment(c.LinkAttachment, roll))
@@ -313,8 +309,6 @@ func Evolve(s *State, f decider.Fact) {
 		s.lastAttachmentNumber = link.Number
 		title, url := f.SealedText("title", link.Title), f.SealedText("url", link.Url)
 		s.Attachments = append(s.Attachments, Attachment{Number: link.Number, Title: title, URL: url, By: link.By})
-	case *eventv1.Event_ItemMarked:
-		s.evolveMark(e.ItemMarked, at)
 	case *eventv1.Event_SourceLinked:
 		s.Sources = append(s.Sources, e.SourceLinked)
 	case *eventv1.Event_SourcesStated:

@@ -56,8 +56,6 @@ func (r *Request) EnteredSecrets() (names []string) {
 		}
 	case *commandv1.ChooseTutor:
 		add(true, "tutor")
-	case *commandv1.MarkItem:
-		add(true, "mark", cmd.Item)
 	case *commandv1.SubmitAnswers:
 		names = append(names, AnswersSecret(cmd.Workspace, own, cmd.Questionnaire))
 	}
@@ -99,10 +97,6 @@ func (r *Request) WithholdSecrets(
 			if group, _, _ := strings.Cut(entry.Id, ":"); entry.Agreement != nil {
 				withholdAnswer(InitiativeRef{Workspace: entry.Workspace, Initiative: group}, entry.Agreement)
 			}
-		}
-	case *apiv1.GetOwnMarkResponse:
-		if hides("mark", r.Message.(*apiv1.GetOwnMarkRequest).Item) {
-			view.Important = false
 		}
 	case *apiv1.GetTutoringResponse:
 		// Calls stay, because a member who needs her supporter must reach her, and the room sees them meet.

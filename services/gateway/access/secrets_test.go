@@ -72,10 +72,6 @@ func TestAdmittedDeviceReadsOnlyWhatItSent(t *testing.T) {
 			noSecret + `waiting: ` + answer + ` news: ` + answer, noSecret + `waiting: ` + noAnswer + ` news: ` + noAnswer, agreed, nil,
 		},
 		{
-			"a mark", &apiv1.GetOwnMarkRequest{Workspace: "dsm", Item: "orari:i"}, &apiv1.GetOwnMarkResponse{}, `important: true`, ``,
-			&commandv1.MarkItem{Workspace: "dsm", Item: "orari:i"}, []proto.Message{&commandv1.MarkItem{Workspace: "dsm", Item: "orari:j"}},
-		},
-		{
 			"her supporter", aboutOurGroup(), &apiv1.GetTutoringResponse{}, `tutor: "ada"`, ``,
 			parse[*commandv1.ChooseTutor](t, inGroup), nil,
 		},

@@ -69,8 +69,6 @@ var (
 			restrictedBy(access.RestrictHeadlines)
 	ListEvaluatedDecisions = apiQuery(query.ListEvaluatedDecisions, access.Reader.RedactEvaluatedDecisions, asInMinutes)
 	ListYears              = apiQuery(query.ListYears, noRedaction, asInMinutes)
-	// GetOwnMark reports whether the caller marked an agenda item as important.
-	GetOwnMark = apiQuery(query.GetOwnMark, ownDataOnly, onBehalfOf("participant"), selfOnly)
 
 	// GetTable3 returns statistics in the layout of Table 3 of the national survey.
 	GetTable3 = apiQuery(query.GetTable3, noRedaction, allowStatisticsToken)
@@ -237,7 +235,6 @@ var (
 	_ = command[*commandv1.AdmitItem](allowTempLeader, writtenOffline)
 	_ = command[*commandv1.WithdrawItem](allowParticipants).withAccessCheck((*access.Guard).RequireProposer)
 	_ = command[*commandv1.LinkAttachment](onBehalfOf("by")).preparedBy((*API).requireWebAddress)
-	_ = command[*commandv1.MarkItem](onBehalfOf("participant"), selfOnly)
 	_ = command[*commandv1.RaiseHand](onBehalfOf("participant"))
 	_ = command[*commandv1.LowerHand](onBehalfOf("participant"), allowTempLeader)
 	_ = command[*commandv1.GiveFloor](allowTempLeader)

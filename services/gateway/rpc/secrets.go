@@ -56,7 +56,7 @@ func (api *API) sendNotingSecrets(
 
 func isSetting(command proto.Message) bool {
 	switch command.(type) {
-	case *commandv1.DeclareCapacity, *commandv1.StateConsents, *commandv1.ChooseTutor, *commandv1.MarkItem:
+	case *commandv1.DeclareCapacity, *commandv1.StateConsents, *commandv1.ChooseTutor:
 		return true
 	}
 	return false

@@ -30,7 +30,7 @@ export const bookOf = (book, language, keep = () => true) => Object.assign({}, .
 const codes = cached((language) => Object.entries(bookOf("codes", language)).sort(([a], [b]) => a < b ? -1 : 1));
 const pagesOf = cached((language) => bookOf("page", language));
 // These parts come with the screens that say them, so that the meeting does not wait for them.
-export const partsApart = ["attendance", "behind", "charter", "choosing", "comparing", "correcting", "documents", "entering", "following", "forgetting", "group", "hands", "important", "inquiring", "leading", "passkeys", "past", "preparing", "profile", "refusals", "tasks", "blind", "home", "notebook", "since", "unsent"];
+export const partsApart = ["attendance", "behind", "charter", "choosing", "comparing", "correcting", "documents", "entering", "following", "forgetting", "group", "hands", "inquiring", "leading", "passkeys", "past", "preparing", "profile", "refusals", "tasks", "blind", "home", "notebook", "since", "unsent"];
 // own gives the client's texts of the parts that pass keep. "@:<key>" stands for a text of the pages; its easy Italian is that of the pages too.
 function own(language, keep) {
   const texts = bookOf("web", language, keep), pages = pagesOf(language);

@@ -121,8 +121,6 @@ const (
 	HeadlineServiceListEvaluatedDecisions = "/tavolo.api.v1.HeadlineService/ListEvaluatedDecisions"
 	HeadlineServiceListYears              = "/tavolo.api.v1.HeadlineService/ListYears"
 	HeadlineServiceAnswerCaution          = "/tavolo.api.v1.HeadlineService/AnswerCaution"
-	HeadlineServiceMarkItem               = "/tavolo.api.v1.HeadlineService/MarkItem"
-	HeadlineServiceGetOwnMark             = "/tavolo.api.v1.HeadlineService/GetOwnMark"
 )
 
 // The methods of JointDocumentService.

@@ -79,9 +79,6 @@ var ListEvaluatedDecisions = declareRPC[*v1.ListEvaluatedDecisionsRequest, *v1.L
 // ListYears lists the calendar years in which decisions were taken.
 var ListYears = declareRPC[*v1.ListYearsRequest, *v1.ListYearsResponse]("ListYears")
 
-// GetOwnMark says whether the caller has marked an item.
-var GetOwnMark = declareRPC[*v1.GetOwnMarkRequest, *v1.GetOwnMarkResponse]("GetOwnMark")
-
 // ListJointDocuments returns the joint documents of an initiative, or one of them with its passages.
 var ListJointDocuments = declareRPC[*v1.ListJointDocumentsRequest, *v1.ListJointDocumentsResponse]("ListJointDocuments")
 
@@ -156,7 +153,7 @@ var Power = declareRPC[*v1.PowerRequest, *v1.PowerResponse]("Power")
 // GetPeopleTable returns each service user's role in each decision, by matter. Ordinary members get no rows.
 var GetPeopleTable = declareRPC[*v1.GetPeopleTableRequest, *v1.PeopleTable]("GetPeopleTable")
 
-// ListPersonRoles counts each person's roles in a department, and says how they are spread among service users.
+// ListPersonRoles counts each person's roles in a department.
 var ListPersonRoles = declareRPC[*v1.ListPersonRolesRequest, *v1.ListPersonRolesResponse]("ListPersonRoles")
 
 // SummariseRoles counts the roles of the users in many decisions.

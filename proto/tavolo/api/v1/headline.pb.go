@@ -1197,126 +1197,6 @@ func (x *ProposalRow) GetResult() string {
 	return ""
 }
 
-// GetOwnMarkRequest asks for the caller's mark on an item.
-type GetOwnMarkRequest struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// Id of the workspace.
-	Workspace string `protobuf:"bytes,1,opt,name=workspace,proto3" json:"workspace,omitempty"`
-	// Full id of the item.
-	Item string `protobuf:"bytes,2,opt,name=item,proto3" json:"item,omitempty"`
-	// Pseudonym of the caller. The gateway rejects any other one.
-	Participant string `protobuf:"bytes,3,opt,name=participant,proto3" json:"participant,omitempty"`
-	// Sequence number from a receipt: the server waits up to 10 seconds until the response includes that commit. 0: no
-	// wait.
-	AtLeastSequence uint64 `protobuf:"varint,4,opt,name=at_least_sequence,json=atLeastSequence,proto3" json:"at_least_sequence,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
-}
-
-func (x *GetOwnMarkRequest) Reset() {
-	*x = GetOwnMarkRequest{}
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[10]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *GetOwnMarkRequest) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*GetOwnMarkRequest) ProtoMessage() {}
-
-func (x *GetOwnMarkRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[10]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use GetOwnMarkRequest.ProtoReflect.Descriptor instead.
-func (*GetOwnMarkRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{10}
-}
-
-func (x *GetOwnMarkRequest) GetWorkspace() string {
-	if x != nil {
-		return x.Workspace
-	}
-	return ""
-}
-
-func (x *GetOwnMarkRequest) GetItem() string {
-	if x != nil {
-		return x.Item
-	}
-	return ""
-}
-
-func (x *GetOwnMarkRequest) GetParticipant() string {
-	if x != nil {
-		return x.Participant
-	}
-	return ""
-}
-
-func (x *GetOwnMarkRequest) GetAtLeastSequence() uint64 {
-	if x != nil {
-		return x.AtLeastSequence
-	}
-	return 0
-}
-
-// GetOwnMarkResponse is the caller's mark.
-type GetOwnMarkResponse struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// The caller has marked the item as important.
-	Important     bool `protobuf:"varint,1,opt,name=important,proto3" json:"important,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *GetOwnMarkResponse) Reset() {
-	*x = GetOwnMarkResponse{}
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[11]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *GetOwnMarkResponse) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*GetOwnMarkResponse) ProtoMessage() {}
-
-func (x *GetOwnMarkResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[11]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use GetOwnMarkResponse.ProtoReflect.Descriptor instead.
-func (*GetOwnMarkResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{11}
-}
-
-func (x *GetOwnMarkResponse) GetImportant() bool {
-	if x != nil {
-		return x.Important
-	}
-	return false
-}
-
 // PublicMeetingsRequest asks for the meetings of a department's public groups. Only the gateway sends it.
 type PublicMeetingsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1330,7 +1210,7 @@ type PublicMeetingsRequest struct {
 
 func (x *PublicMeetingsRequest) Reset() {
 	*x = PublicMeetingsRequest{}
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[12]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1342,7 +1222,7 @@ func (x *PublicMeetingsRequest) String() string {
 func (*PublicMeetingsRequest) ProtoMessage() {}
 
 func (x *PublicMeetingsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[12]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1355,7 +1235,7 @@ func (x *PublicMeetingsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublicMeetingsRequest.ProtoReflect.Descriptor instead.
 func (*PublicMeetingsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{12}
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *PublicMeetingsRequest) GetWorkspace() string {
@@ -1383,7 +1263,7 @@ type PublicMeetingsResponse struct {
 
 func (x *PublicMeetingsResponse) Reset() {
 	*x = PublicMeetingsResponse{}
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[13]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1395,7 +1275,7 @@ func (x *PublicMeetingsResponse) String() string {
 func (*PublicMeetingsResponse) ProtoMessage() {}
 
 func (x *PublicMeetingsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[13]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1408,7 +1288,7 @@ func (x *PublicMeetingsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublicMeetingsResponse.ProtoReflect.Descriptor instead.
 func (*PublicMeetingsResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{13}
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *PublicMeetingsResponse) GetMeetings() []*PublicMeeting {
@@ -1441,7 +1321,7 @@ type PublicMeeting struct {
 
 func (x *PublicMeeting) Reset() {
 	*x = PublicMeeting{}
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[14]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1453,7 +1333,7 @@ func (x *PublicMeeting) String() string {
 func (*PublicMeeting) ProtoMessage() {}
 
 func (x *PublicMeeting) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[14]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1466,7 +1346,7 @@ func (x *PublicMeeting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublicMeeting.ProtoReflect.Descriptor instead.
 func (*PublicMeeting) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{14}
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *PublicMeeting) GetSession() string {
@@ -1547,7 +1427,7 @@ type PublicDecisionsRequest struct {
 
 func (x *PublicDecisionsRequest) Reset() {
 	*x = PublicDecisionsRequest{}
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[15]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1559,7 +1439,7 @@ func (x *PublicDecisionsRequest) String() string {
 func (*PublicDecisionsRequest) ProtoMessage() {}
 
 func (x *PublicDecisionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[15]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1572,7 +1452,7 @@ func (x *PublicDecisionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublicDecisionsRequest.ProtoReflect.Descriptor instead.
 func (*PublicDecisionsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{15}
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *PublicDecisionsRequest) GetWorkspace() string {
@@ -1765,14 +1645,7 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\vProposalRow\x12\x12\n" +
 	"\x04item\x18\x01 \x01(\tR\x04item\x12\x17\n" +
 	"\aby_user\x18\x02 \x01(\bR\x06byUser\x12\x16\n" +
-	"\x06result\x18\x03 \x01(\tR\x06result\"\x93\x01\n" +
-	"\x11GetOwnMarkRequest\x12\x1c\n" +
-	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x12\n" +
-	"\x04item\x18\x02 \x01(\tR\x04item\x12 \n" +
-	"\vparticipant\x18\x03 \x01(\tR\vparticipant\x12*\n" +
-	"\x11at_least_sequence\x18\x04 \x01(\x04R\x0fatLeastSequence\"2\n" +
-	"\x12GetOwnMarkResponse\x12\x1c\n" +
-	"\timportant\x18\x01 \x01(\bR\timportant\"e\n" +
+	"\x06result\x18\x03 \x01(\tR\x06result\"e\n" +
 	"\x15PublicMeetingsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12.\n" +
 	"\x04from\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04from\"R\n" +
@@ -1800,15 +1673,12 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\x04part\x18\xa1\x06 \x01(\tR\x04part\x12 \n" +
 	"\vonly_labels\x18\x94\n" +
 	" \x01(\bR\n" +
-	"onlyLabels2\xd8\x04\n" +
+	"onlyLabels2\xad\x03\n" +
 	"\x0fHeadlineService\x12e\n" +
 	"\rListHeadlines\x12#.tavolo.api.v1.ListHeadlinesRequest\x1a$.tavolo.api.v1.ListHeadlinesResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12\x80\x01\n" +
 	"\x16ListEvaluatedDecisions\x12,.tavolo.api.v1.ListEvaluatedDecisionsRequest\x1a-.tavolo.api.v1.ListEvaluatedDecisionsResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12Y\n" +
 	"\tListYears\x12\x1f.tavolo.api.v1.ListYearsRequest\x1a .tavolo.api.v1.ListYearsResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12U\n" +
-	"\rAnswerCaution\x12 .tavolo.command.v1.AnswerCaution\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x04\x12K\n" +
-	"\bMarkItem\x12\x1b.tavolo.command.v1.MarkItem\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12\\\n" +
-	"\n" +
-	"GetOwnMark\x12 .tavolo.api.v1.GetOwnMarkRequest\x1a!.tavolo.api.v1.GetOwnMarkResponse\"\t\xea\xf9\x18\x02\b\x02\x90\x02\x01B\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"
+	"\rAnswerCaution\x12 .tavolo.command.v1.AnswerCaution\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x04B\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"
 
 var (
 	file_tavolo_api_v1_headline_proto_rawDescOnce sync.Once
@@ -1822,7 +1692,7 @@ func file_tavolo_api_v1_headline_proto_rawDescGZIP() []byte {
 	return file_tavolo_api_v1_headline_proto_rawDescData
 }
 
-var file_tavolo_api_v1_headline_proto_msgTypes = make([]protoimpl.MessageInfo, 18)
+var file_tavolo_api_v1_headline_proto_msgTypes = make([]protoimpl.MessageInfo, 16)
 var file_tavolo_api_v1_headline_proto_goTypes = []any{
 	(*ListHeadlinesRequest)(nil),           // 0: tavolo.api.v1.ListHeadlinesRequest
 	(*ListHeadlinesResponse)(nil),          // 1: tavolo.api.v1.ListHeadlinesResponse
@@ -1834,92 +1704,85 @@ var file_tavolo_api_v1_headline_proto_goTypes = []any{
 	(*Caution)(nil),                        // 7: tavolo.api.v1.Caution
 	(*VoteRow)(nil),                        // 8: tavolo.api.v1.VoteRow
 	(*ProposalRow)(nil),                    // 9: tavolo.api.v1.ProposalRow
-	(*GetOwnMarkRequest)(nil),              // 10: tavolo.api.v1.GetOwnMarkRequest
-	(*GetOwnMarkResponse)(nil),             // 11: tavolo.api.v1.GetOwnMarkResponse
-	(*PublicMeetingsRequest)(nil),          // 12: tavolo.api.v1.PublicMeetingsRequest
-	(*PublicMeetingsResponse)(nil),         // 13: tavolo.api.v1.PublicMeetingsResponse
-	(*PublicMeeting)(nil),                  // 14: tavolo.api.v1.PublicMeeting
-	(*PublicDecisionsRequest)(nil),         // 15: tavolo.api.v1.PublicDecisionsRequest
-	nil,                                    // 16: tavolo.api.v1.Headline.GroupsEntry
-	nil,                                    // 17: tavolo.api.v1.Caution.WordingsEntry
-	(*EvidencePeriod)(nil),                 // 18: tavolo.api.v1.EvidencePeriod
-	(v1.Scope)(0),                          // 19: tavolo.event.v1.Scope
-	(v1.Area)(0),                           // 20: tavolo.event.v1.Area
-	(v1.Stage)(0),                          // 21: tavolo.event.v1.Stage
-	(v1.SessionKind)(0),                    // 22: tavolo.event.v1.SessionKind
-	(v1.Matter)(0),                         // 23: tavolo.event.v1.Matter
-	(*YearsWanted)(nil),                    // 24: tavolo.api.v1.YearsWanted
-	(*timestamppb.Timestamp)(nil),          // 25: google.protobuf.Timestamp
-	(*ReceivedDepartment)(nil),             // 26: tavolo.api.v1.ReceivedDepartment
-	(*YearCounts)(nil),                     // 27: tavolo.api.v1.YearCounts
-	(*BallotSpan)(nil),                     // 28: tavolo.api.v1.BallotSpan
-	(*Path)(nil),                           // 29: tavolo.api.v1.Path
-	(*FirstPage)(nil),                      // 30: tavolo.api.v1.FirstPage
-	(*Quote)(nil),                          // 31: tavolo.api.v1.Quote
-	(*TableShare)(nil),                     // 32: tavolo.api.v1.TableShare
-	(Origin)(0),                            // 33: tavolo.api.v1.Origin
-	(*ListPage)(nil),                       // 34: tavolo.api.v1.ListPage
-	(*ListEvaluatedDecisionsRequest)(nil),  // 35: tavolo.api.v1.ListEvaluatedDecisionsRequest
-	(*ListYearsRequest)(nil),               // 36: tavolo.api.v1.ListYearsRequest
-	(*v11.AnswerCaution)(nil),              // 37: tavolo.command.v1.AnswerCaution
-	(*v11.MarkItem)(nil),                   // 38: tavolo.command.v1.MarkItem
-	(*ListEvaluatedDecisionsResponse)(nil), // 39: tavolo.api.v1.ListEvaluatedDecisionsResponse
-	(*ListYearsResponse)(nil),              // 40: tavolo.api.v1.ListYearsResponse
-	(*v11.Receipt)(nil),                    // 41: tavolo.command.v1.Receipt
+	(*PublicMeetingsRequest)(nil),          // 10: tavolo.api.v1.PublicMeetingsRequest
+	(*PublicMeetingsResponse)(nil),         // 11: tavolo.api.v1.PublicMeetingsResponse
+	(*PublicMeeting)(nil),                  // 12: tavolo.api.v1.PublicMeeting
+	(*PublicDecisionsRequest)(nil),         // 13: tavolo.api.v1.PublicDecisionsRequest
+	nil,                                    // 14: tavolo.api.v1.Headline.GroupsEntry
+	nil,                                    // 15: tavolo.api.v1.Caution.WordingsEntry
+	(*EvidencePeriod)(nil),                 // 16: tavolo.api.v1.EvidencePeriod
+	(v1.Scope)(0),                          // 17: tavolo.event.v1.Scope
+	(v1.Area)(0),                           // 18: tavolo.event.v1.Area
+	(v1.Stage)(0),                          // 19: tavolo.event.v1.Stage
+	(v1.SessionKind)(0),                    // 20: tavolo.event.v1.SessionKind
+	(v1.Matter)(0),                         // 21: tavolo.event.v1.Matter
+	(*YearsWanted)(nil),                    // 22: tavolo.api.v1.YearsWanted
+	(*timestamppb.Timestamp)(nil),          // 23: google.protobuf.Timestamp
+	(*ReceivedDepartment)(nil),             // 24: tavolo.api.v1.ReceivedDepartment
+	(*YearCounts)(nil),                     // 25: tavolo.api.v1.YearCounts
+	(*BallotSpan)(nil),                     // 26: tavolo.api.v1.BallotSpan
+	(*Path)(nil),                           // 27: tavolo.api.v1.Path
+	(*FirstPage)(nil),                      // 28: tavolo.api.v1.FirstPage
+	(*Quote)(nil),                          // 29: tavolo.api.v1.Quote
+	(*TableShare)(nil),                     // 30: tavolo.api.v1.TableShare
+	(Origin)(0),                            // 31: tavolo.api.v1.Origin
+	(*ListPage)(nil),                       // 32: tavolo.api.v1.ListPage
+	(*ListEvaluatedDecisionsRequest)(nil),  // 33: tavolo.api.v1.ListEvaluatedDecisionsRequest
+	(*ListYearsRequest)(nil),               // 34: tavolo.api.v1.ListYearsRequest
+	(*v11.AnswerCaution)(nil),              // 35: tavolo.command.v1.AnswerCaution
+	(*ListEvaluatedDecisionsResponse)(nil), // 36: tavolo.api.v1.ListEvaluatedDecisionsResponse
+	(*ListYearsResponse)(nil),              // 37: tavolo.api.v1.ListYearsResponse
+	(*v11.Receipt)(nil),                    // 38: tavolo.command.v1.Receipt
 }
 var file_tavolo_api_v1_headline_proto_depIdxs = []int32{
-	18, // 0: tavolo.api.v1.ListHeadlinesRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
-	19, // 1: tavolo.api.v1.ListHeadlinesRequest.scope:type_name -> tavolo.event.v1.Scope
-	20, // 2: tavolo.api.v1.ListHeadlinesRequest.area:type_name -> tavolo.event.v1.Area
-	21, // 3: tavolo.api.v1.ListHeadlinesRequest.stage:type_name -> tavolo.event.v1.Stage
-	22, // 4: tavolo.api.v1.ListHeadlinesRequest.kind:type_name -> tavolo.event.v1.SessionKind
-	23, // 5: tavolo.api.v1.ListHeadlinesRequest.matter:type_name -> tavolo.event.v1.Matter
-	24, // 6: tavolo.api.v1.ListHeadlinesRequest.years:type_name -> tavolo.api.v1.YearsWanted
-	25, // 7: tavolo.api.v1.ListHeadlinesResponse.as_of:type_name -> google.protobuf.Timestamp
-	25, // 8: tavolo.api.v1.ListHeadlinesResponse.known_at:type_name -> google.protobuf.Timestamp
+	16, // 0: tavolo.api.v1.ListHeadlinesRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
+	17, // 1: tavolo.api.v1.ListHeadlinesRequest.scope:type_name -> tavolo.event.v1.Scope
+	18, // 2: tavolo.api.v1.ListHeadlinesRequest.area:type_name -> tavolo.event.v1.Area
+	19, // 3: tavolo.api.v1.ListHeadlinesRequest.stage:type_name -> tavolo.event.v1.Stage
+	20, // 4: tavolo.api.v1.ListHeadlinesRequest.kind:type_name -> tavolo.event.v1.SessionKind
+	21, // 5: tavolo.api.v1.ListHeadlinesRequest.matter:type_name -> tavolo.event.v1.Matter
+	22, // 6: tavolo.api.v1.ListHeadlinesRequest.years:type_name -> tavolo.api.v1.YearsWanted
+	23, // 7: tavolo.api.v1.ListHeadlinesResponse.as_of:type_name -> google.protobuf.Timestamp
+	23, // 8: tavolo.api.v1.ListHeadlinesResponse.known_at:type_name -> google.protobuf.Timestamp
 	2,  // 9: tavolo.api.v1.ListHeadlinesResponse.headlines:type_name -> tavolo.api.v1.Headline
 	5,  // 10: tavolo.api.v1.ListHeadlinesResponse.basis:type_name -> tavolo.api.v1.Basis
-	26, // 11: tavolo.api.v1.ListHeadlinesResponse.left_out:type_name -> tavolo.api.v1.ReceivedDepartment
-	27, // 12: tavolo.api.v1.ListHeadlinesResponse.years:type_name -> tavolo.api.v1.YearCounts
+	24, // 11: tavolo.api.v1.ListHeadlinesResponse.left_out:type_name -> tavolo.api.v1.ReceivedDepartment
+	25, // 12: tavolo.api.v1.ListHeadlinesResponse.years:type_name -> tavolo.api.v1.YearCounts
 	5,  // 13: tavolo.api.v1.Headline.basis:type_name -> tavolo.api.v1.Basis
 	7,  // 14: tavolo.api.v1.Headline.cautions:type_name -> tavolo.api.v1.Caution
-	28, // 15: tavolo.api.v1.Headline.ballots:type_name -> tavolo.api.v1.BallotSpan
-	16, // 16: tavolo.api.v1.Headline.groups:type_name -> tavolo.api.v1.Headline.GroupsEntry
+	26, // 15: tavolo.api.v1.Headline.ballots:type_name -> tavolo.api.v1.BallotSpan
+	14, // 16: tavolo.api.v1.Headline.groups:type_name -> tavolo.api.v1.Headline.GroupsEntry
 	8,  // 17: tavolo.api.v1.Headline.votes:type_name -> tavolo.api.v1.VoteRow
 	9,  // 18: tavolo.api.v1.Headline.proposals:type_name -> tavolo.api.v1.ProposalRow
-	29, // 19: tavolo.api.v1.Headline.path:type_name -> tavolo.api.v1.Path
-	30, // 20: tavolo.api.v1.Headline.first_page:type_name -> tavolo.api.v1.FirstPage
-	31, // 21: tavolo.api.v1.Headline.public_plans:type_name -> tavolo.api.v1.Quote
+	27, // 19: tavolo.api.v1.Headline.path:type_name -> tavolo.api.v1.Path
+	28, // 20: tavolo.api.v1.Headline.first_page:type_name -> tavolo.api.v1.FirstPage
+	29, // 21: tavolo.api.v1.Headline.public_plans:type_name -> tavolo.api.v1.Quote
 	3,  // 22: tavolo.api.v1.Headline.attendance:type_name -> tavolo.api.v1.MeetingAttendance
 	4,  // 23: tavolo.api.v1.MeetingAttendance.users:type_name -> tavolo.api.v1.UsersAttendance
 	6,  // 24: tavolo.api.v1.Basis.vouching:type_name -> tavolo.api.v1.Vouching
-	32, // 25: tavolo.api.v1.Caution.share:type_name -> tavolo.api.v1.TableShare
-	25, // 26: tavolo.api.v1.Caution.answered_at:type_name -> google.protobuf.Timestamp
-	17, // 27: tavolo.api.v1.Caution.wordings:type_name -> tavolo.api.v1.Caution.WordingsEntry
-	25, // 28: tavolo.api.v1.VoteRow.closed_at:type_name -> google.protobuf.Timestamp
-	33, // 29: tavolo.api.v1.VoteRow.origin:type_name -> tavolo.api.v1.Origin
-	25, // 30: tavolo.api.v1.VoteRow.done_on:type_name -> google.protobuf.Timestamp
-	23, // 31: tavolo.api.v1.VoteRow.matter:type_name -> tavolo.event.v1.Matter
-	25, // 32: tavolo.api.v1.PublicMeetingsRequest.from:type_name -> google.protobuf.Timestamp
-	14, // 33: tavolo.api.v1.PublicMeetingsResponse.meetings:type_name -> tavolo.api.v1.PublicMeeting
-	25, // 34: tavolo.api.v1.PublicMeeting.starts_at:type_name -> google.protobuf.Timestamp
-	34, // 35: tavolo.api.v1.PublicDecisionsRequest.page:type_name -> tavolo.api.v1.ListPage
-	20, // 36: tavolo.api.v1.PublicDecisionsRequest.area:type_name -> tavolo.event.v1.Area
+	30, // 25: tavolo.api.v1.Caution.share:type_name -> tavolo.api.v1.TableShare
+	23, // 26: tavolo.api.v1.Caution.answered_at:type_name -> google.protobuf.Timestamp
+	15, // 27: tavolo.api.v1.Caution.wordings:type_name -> tavolo.api.v1.Caution.WordingsEntry
+	23, // 28: tavolo.api.v1.VoteRow.closed_at:type_name -> google.protobuf.Timestamp
+	31, // 29: tavolo.api.v1.VoteRow.origin:type_name -> tavolo.api.v1.Origin
+	23, // 30: tavolo.api.v1.VoteRow.done_on:type_name -> google.protobuf.Timestamp
+	21, // 31: tavolo.api.v1.VoteRow.matter:type_name -> tavolo.event.v1.Matter
+	23, // 32: tavolo.api.v1.PublicMeetingsRequest.from:type_name -> google.protobuf.Timestamp
+	12, // 33: tavolo.api.v1.PublicMeetingsResponse.meetings:type_name -> tavolo.api.v1.PublicMeeting
+	23, // 34: tavolo.api.v1.PublicMeeting.starts_at:type_name -> google.protobuf.Timestamp
+	32, // 35: tavolo.api.v1.PublicDecisionsRequest.page:type_name -> tavolo.api.v1.ListPage
+	18, // 36: tavolo.api.v1.PublicDecisionsRequest.area:type_name -> tavolo.event.v1.Area
 	5,  // 37: tavolo.api.v1.Headline.GroupsEntry.value:type_name -> tavolo.api.v1.Basis
 	0,  // 38: tavolo.api.v1.HeadlineService.ListHeadlines:input_type -> tavolo.api.v1.ListHeadlinesRequest
-	35, // 39: tavolo.api.v1.HeadlineService.ListEvaluatedDecisions:input_type -> tavolo.api.v1.ListEvaluatedDecisionsRequest
-	36, // 40: tavolo.api.v1.HeadlineService.ListYears:input_type -> tavolo.api.v1.ListYearsRequest
-	37, // 41: tavolo.api.v1.HeadlineService.AnswerCaution:input_type -> tavolo.command.v1.AnswerCaution
-	38, // 42: tavolo.api.v1.HeadlineService.MarkItem:input_type -> tavolo.command.v1.MarkItem
-	10, // 43: tavolo.api.v1.HeadlineService.GetOwnMark:input_type -> tavolo.api.v1.GetOwnMarkRequest
-	1,  // 44: tavolo.api.v1.HeadlineService.ListHeadlines:output_type -> tavolo.api.v1.ListHeadlinesResponse
-	39, // 45: tavolo.api.v1.HeadlineService.ListEvaluatedDecisions:output_type -> tavolo.api.v1.ListEvaluatedDecisionsResponse
-	40, // 46: tavolo.api.v1.HeadlineService.ListYears:output_type -> tavolo.api.v1.ListYearsResponse
-	41, // 47: tavolo.api.v1.HeadlineService.AnswerCaution:output_type -> tavolo.command.v1.Receipt
-	41, // 48: tavolo.api.v1.HeadlineService.MarkItem:output_type -> tavolo.command.v1.Receipt
-	11, // 49: tavolo.api.v1.HeadlineService.GetOwnMark:output_type -> tavolo.api.v1.GetOwnMarkResponse
-	44, // [44:50] is the sub-list for method output_type
-	38, // [38:44] is the sub-list for method input_type
+	33, // 39: tavolo.api.v1.HeadlineService.ListEvaluatedDecisions:input_type -> tavolo.api.v1.ListEvaluatedDecisionsRequest
+	34, // 40: tavolo.api.v1.HeadlineService.ListYears:input_type -> tavolo.api.v1.ListYearsRequest
+	35, // 41: tavolo.api.v1.HeadlineService.AnswerCaution:input_type -> tavolo.command.v1.AnswerCaution
+	1,  // 42: tavolo.api.v1.HeadlineService.ListHeadlines:output_type -> tavolo.api.v1.ListHeadlinesResponse
+	36, // 43: tavolo.api.v1.HeadlineService.ListEvaluatedDecisions:output_type -> tavolo.api.v1.ListEvaluatedDecisionsResponse
+	37, // 44: tavolo.api.v1.HeadlineService.ListYears:output_type -> tavolo.api.v1.ListYearsResponse
+	38, // 45: tavolo.api.v1.HeadlineService.AnswerCaution:output_type -> tavolo.command.v1.Receipt
+	42, // [42:46] is the sub-list for method output_type
+	38, // [38:42] is the sub-list for method input_type
 	38, // [38:38] is the sub-list for extension type_name
 	38, // [38:38] is the sub-list for extension extendee
 	0,  // [0:38] is the sub-list for field type_name
@@ -1945,7 +1808,7 @@ func file_tavolo_api_v1_headline_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_api_v1_headline_proto_rawDesc), len(file_tavolo_api_v1_headline_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   18,
+			NumMessages:   16,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -30,7 +30,7 @@ type TokenRight int32
 const (
 	// Not stated.
 	TokenRight_TOKEN_RIGHT_UNSPECIFIED TokenRight = 0
-	// Read the figures of the department: Table 3, shares, trends and comparisons, without single decisions or people.
+	// Read the figures of the department: Table 3, and the counts by matter with their cautions, without single decisions or people.
 	TokenRight_TOKEN_RIGHT_FIGURES TokenRight = 1
 	// Read the feeds of the department's public decisions and meetings, except for live connections.
 	TokenRight_TOKEN_RIGHT_FEEDS TokenRight = 2

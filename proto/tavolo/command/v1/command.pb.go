@@ -204,7 +204,6 @@ type Command struct {
 	//	*Command_TablePassage
 	//	*Command_PublishVersion
 	//	*Command_StateEndorsement
-	//	*Command_MarkItem
 	//	*Command_AnswerCaution
 	//	*Command_PublishPlaces
 	//	*Command_SetDelegation
@@ -1689,15 +1688,6 @@ func (x *Command) GetStateEndorsement() *StateEndorsement {
 	return nil
 }
 
-func (x *Command) GetMarkItem() *MarkItem {
-	if x != nil {
-		if x, ok := x.Of.(*Command_MarkItem); ok {
-			return x.MarkItem
-		}
-	}
-	return nil
-}
-
 func (x *Command) GetAnswerCaution() *AnswerCaution {
 	if x != nil {
 		if x, ok := x.Of.(*Command_AnswerCaution); ok {
@@ -2713,11 +2703,6 @@ type Command_StateEndorsement struct {
 	StateEndorsement *StateEndorsement `protobuf:"bytes,405,opt,name=state_endorsement,json=stateEndorsement,proto3,oneof"`
 }
 
-type Command_MarkItem struct {
-	// See MarkItem.
-	MarkItem *MarkItem `protobuf:"bytes,585,opt,name=mark_item,json=markItem,proto3,oneof"`
-}
-
 type Command_AnswerCaution struct {
 	// See AnswerCaution.
 	AnswerCaution *AnswerCaution `protobuf:"bytes,586,opt,name=answer_caution,json=answerCaution,proto3,oneof"`
@@ -3162,8 +3147,6 @@ func (*Command_TablePassage) isCommand_Of() {}
 func (*Command_PublishVersion) isCommand_Of() {}
 
 func (*Command_StateEndorsement) isCommand_Of() {}
-
-func (*Command_MarkItem) isCommand_Of() {}
 
 func (*Command_AnswerCaution) isCommand_Of() {}
 
@@ -12905,7 +12888,7 @@ var File_tavolo_command_v1_command_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\n" +
-	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a\x1etavolo/command/v1/letter.proto\x1a\"tavolo/command/v1/letterhead.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a\x1etavolo/command/v1/notice.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1dtavolo/command/v1/visit.proto\x1a\x1ftavolo/command/v1/wording.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xd8o\n" +
+	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a\x1etavolo/command/v1/letter.proto\x1a\"tavolo/command/v1/letterhead.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a\x1etavolo/command/v1/notice.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1dtavolo/command/v1/visit.proto\x1a\x1ftavolo/command/v1/wording.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xaeo\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12,\n" +
 	"\x05actor\x18\x02 \x01(\v2\x16.tavolo.event.v1.ActorR\x05actor\x12;\n" +
@@ -13090,8 +13073,7 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x0eremove_passage\x18\x92\x03 \x01(\v2 .tavolo.command.v1.RemovePassageH\x00R\rremovePassage\x12G\n" +
 	"\rtable_passage\x18\x93\x03 \x01(\v2\x1f.tavolo.command.v1.TablePassageH\x00R\ftablePassage\x12M\n" +
 	"\x0fpublish_version\x18\x94\x03 \x01(\v2!.tavolo.command.v1.PublishVersionH\x00R\x0epublishVersion\x12S\n" +
-	"\x11state_endorsement\x18\x95\x03 \x01(\v2#.tavolo.command.v1.StateEndorsementH\x00R\x10stateEndorsement\x12;\n" +
-	"\tmark_item\x18\xc9\x04 \x01(\v2\x1b.tavolo.command.v1.MarkItemH\x00R\bmarkItem\x12J\n" +
+	"\x11state_endorsement\x18\x95\x03 \x01(\v2#.tavolo.command.v1.StateEndorsementH\x00R\x10stateEndorsement\x12J\n" +
 	"\x0eanswer_caution\x18\xca\x04 \x01(\v2 .tavolo.command.v1.AnswerCautionH\x00R\ranswerCaution\x12J\n" +
 	"\x0epublish_places\x18\xcb\x04 \x01(\v2 .tavolo.command.v1.PublishPlacesH\x00R\rpublishPlaces\x12J\n" +
 	"\x0eset_delegation\x18\x96\x03 \x01(\v2 .tavolo.command.v1.SetDelegationH\x00R\rsetDelegation\x12\\\n" +
@@ -13124,7 +13106,7 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x0eanswer_inquiry\x18\xa5\x03 \x01(\v2 .tavolo.command.v1.AnswerInquiryH\x00R\ranswerInquiry\x12]\n" +
 	"\x15assign_working_groups\x18\x97\x03 \x01(\v2&.tavolo.command.v1.AssignWorkingGroupsH\x00R\x13assignWorkingGroups\x12Z\n" +
 	"\x14choose_working_group\x18\x98\x03 \x01(\v2%.tavolo.command.v1.ChooseWorkingGroupH\x00R\x12chooseWorkingGroupB\x04\n" +
-	"\x02of\"\x92\x01\n" +
+	"\x02ofJ\x06\b\xc9\x04\x10\xca\x04R\tmark_item\"\x92\x01\n" +
 	"\fCommandBatch\x126\n" +
 	"\bcommands\x18\x01 \x03(\v2\x1a.tavolo.command.v1.CommandR\bcommands\x12\x14\n" +
 	"\x05trial\x18\x02 \x01(\bR\x05trial\x124\n" +
@@ -14096,64 +14078,63 @@ var file_tavolo_command_v1_command_proto_goTypes = []any{
 	(*TablePassage)(nil),           // 173: tavolo.command.v1.TablePassage
 	(*PublishVersion)(nil),         // 174: tavolo.command.v1.PublishVersion
 	(*StateEndorsement)(nil),       // 175: tavolo.command.v1.StateEndorsement
-	(*MarkItem)(nil),               // 176: tavolo.command.v1.MarkItem
-	(*AnswerCaution)(nil),          // 177: tavolo.command.v1.AnswerCaution
-	(*PublishPlaces)(nil),          // 178: tavolo.command.v1.PublishPlaces
-	(*RequestConfirmation)(nil),    // 179: tavolo.command.v1.RequestConfirmation
-	(*AnswerConfirmation)(nil),     // 180: tavolo.command.v1.AnswerConfirmation
-	(*NoteMissedDeadline)(nil),     // 181: tavolo.command.v1.NoteMissedDeadline
-	(*RecordMemberRequest)(nil),    // 182: tavolo.command.v1.RecordMemberRequest
-	(*RecordFollowUp)(nil),         // 183: tavolo.command.v1.RecordFollowUp
-	(*TakeBackStep)(nil),           // 184: tavolo.command.v1.TakeBackStep
-	(*DoubtOutcome)(nil),           // 185: tavolo.command.v1.DoubtOutcome
-	(*NameManagement)(nil),         // 186: tavolo.command.v1.NameManagement
-	(*WriteLetterhead)(nil),        // 187: tavolo.command.v1.WriteLetterhead
-	(*ExplainRequest)(nil),         // 188: tavolo.command.v1.ExplainRequest
-	(*SendLetter)(nil),             // 189: tavolo.command.v1.SendLetter
-	(*TakeBackLetter)(nil),         // 190: tavolo.command.v1.TakeBackLetter
-	(*RevokeLetterLink)(nil),       // 191: tavolo.command.v1.RevokeLetterLink
-	(*ChangeTask)(nil),             // 192: tavolo.command.v1.ChangeTask
-	(*ReviewTask)(nil),             // 193: tavolo.command.v1.ReviewTask
-	(*RecordVisit)(nil),            // 194: tavolo.command.v1.RecordVisit
-	(*WithdrawVisit)(nil),          // 195: tavolo.command.v1.WithdrawVisit
-	(*AdoptMinutes)(nil),           // 196: tavolo.command.v1.AdoptMinutes
-	(*EndInitiative)(nil),          // 197: tavolo.command.v1.EndInitiative
-	(*ReopenInitiative)(nil),       // 198: tavolo.command.v1.ReopenInitiative
-	(*EndMembership)(nil),          // 199: tavolo.command.v1.EndMembership
-	(*ResumeMembership)(nil),       // 200: tavolo.command.v1.ResumeMembership
-	(*v1.Box)(nil),                 // 201: tavolo.event.v1.Box
-	(*DrawnAnswers)(nil),           // 202: tavolo.command.v1.DrawnAnswers
-	(*DrawnInfluence)(nil),         // 203: tavolo.command.v1.DrawnInfluence
-	(*v1.BallotPaper)(nil),         // 204: tavolo.event.v1.BallotPaper
-	(v1.Choice)(0),                 // 205: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),           // 206: tavolo.event.v1.Selection
-	(*Text)(nil),                   // 207: tavolo.command.v1.Text
-	(v1.RestoreExplanation)(0),     // 208: tavolo.event.v1.RestoreExplanation
-	(v1.PersonalData)(0),           // 209: tavolo.event.v1.PersonalData
-	(v1.Scope)(0),                  // 210: tavolo.event.v1.Scope
-	(v1.Area)(0),                   // 211: tavolo.event.v1.Area
-	(v1.Stage)(0),                  // 212: tavolo.event.v1.Stage
-	(*v1.ConsentStated)(nil),       // 213: tavolo.event.v1.ConsentStated
-	(*v1.Rule)(nil),                // 214: tavolo.event.v1.Rule
-	(v1.LastWord)(0),               // 215: tavolo.event.v1.LastWord
-	(v1.SessionKind)(0),            // 216: tavolo.event.v1.SessionKind
-	(*v1.ParticipantSeated)(nil),   // 217: tavolo.event.v1.ParticipantSeated
-	(v1.CircleForm)(0),             // 218: tavolo.event.v1.CircleForm
-	(v1.ItemPurpose)(0),            // 219: tavolo.event.v1.ItemPurpose
-	(v1.ContributionKind)(0),       // 220: tavolo.event.v1.ContributionKind
-	(v1.Reply)(0),                  // 221: tavolo.event.v1.Reply
-	(*v1.Charter)(nil),             // 222: tavolo.event.v1.Charter
-	(*v1.Elector)(nil),             // 223: tavolo.event.v1.Elector
-	(*v1.SourcesConsulted)(nil),    // 224: tavolo.event.v1.SourcesConsulted
-	(*v1.BallotCast)(nil),          // 225: tavolo.event.v1.BallotCast
-	(*v1.AdviceGiven)(nil),         // 226: tavolo.event.v1.AdviceGiven
-	(*v1.TallyReported)(nil),       // 227: tavolo.event.v1.TallyReported
-	(v1.Outcome)(0),                // 228: tavolo.event.v1.Outcome
-	(*v1.ActRecorded)(nil),         // 229: tavolo.event.v1.ActRecorded
-	(*v1.BallotClaim)(nil),         // 230: tavolo.event.v1.BallotClaim
-	(v1.TaskEnd)(0),                // 231: tavolo.event.v1.TaskEnd
-	(v1.DocumentKind)(0),           // 232: tavolo.event.v1.DocumentKind
-	(v1.Round)(0),                  // 233: tavolo.event.v1.Round
+	(*AnswerCaution)(nil),          // 176: tavolo.command.v1.AnswerCaution
+	(*PublishPlaces)(nil),          // 177: tavolo.command.v1.PublishPlaces
+	(*RequestConfirmation)(nil),    // 178: tavolo.command.v1.RequestConfirmation
+	(*AnswerConfirmation)(nil),     // 179: tavolo.command.v1.AnswerConfirmation
+	(*NoteMissedDeadline)(nil),     // 180: tavolo.command.v1.NoteMissedDeadline
+	(*RecordMemberRequest)(nil),    // 181: tavolo.command.v1.RecordMemberRequest
+	(*RecordFollowUp)(nil),         // 182: tavolo.command.v1.RecordFollowUp
+	(*TakeBackStep)(nil),           // 183: tavolo.command.v1.TakeBackStep
+	(*DoubtOutcome)(nil),           // 184: tavolo.command.v1.DoubtOutcome
+	(*NameManagement)(nil),         // 185: tavolo.command.v1.NameManagement
+	(*WriteLetterhead)(nil),        // 186: tavolo.command.v1.WriteLetterhead
+	(*ExplainRequest)(nil),         // 187: tavolo.command.v1.ExplainRequest
+	(*SendLetter)(nil),             // 188: tavolo.command.v1.SendLetter
+	(*TakeBackLetter)(nil),         // 189: tavolo.command.v1.TakeBackLetter
+	(*RevokeLetterLink)(nil),       // 190: tavolo.command.v1.RevokeLetterLink
+	(*ChangeTask)(nil),             // 191: tavolo.command.v1.ChangeTask
+	(*ReviewTask)(nil),             // 192: tavolo.command.v1.ReviewTask
+	(*RecordVisit)(nil),            // 193: tavolo.command.v1.RecordVisit
+	(*WithdrawVisit)(nil),          // 194: tavolo.command.v1.WithdrawVisit
+	(*AdoptMinutes)(nil),           // 195: tavolo.command.v1.AdoptMinutes
+	(*EndInitiative)(nil),          // 196: tavolo.command.v1.EndInitiative
+	(*ReopenInitiative)(nil),       // 197: tavolo.command.v1.ReopenInitiative
+	(*EndMembership)(nil),          // 198: tavolo.command.v1.EndMembership
+	(*ResumeMembership)(nil),       // 199: tavolo.command.v1.ResumeMembership
+	(*v1.Box)(nil),                 // 200: tavolo.event.v1.Box
+	(*DrawnAnswers)(nil),           // 201: tavolo.command.v1.DrawnAnswers
+	(*DrawnInfluence)(nil),         // 202: tavolo.command.v1.DrawnInfluence
+	(*v1.BallotPaper)(nil),         // 203: tavolo.event.v1.BallotPaper
+	(v1.Choice)(0),                 // 204: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),           // 205: tavolo.event.v1.Selection
+	(*Text)(nil),                   // 206: tavolo.command.v1.Text
+	(v1.RestoreExplanation)(0),     // 207: tavolo.event.v1.RestoreExplanation
+	(v1.PersonalData)(0),           // 208: tavolo.event.v1.PersonalData
+	(v1.Scope)(0),                  // 209: tavolo.event.v1.Scope
+	(v1.Area)(0),                   // 210: tavolo.event.v1.Area
+	(v1.Stage)(0),                  // 211: tavolo.event.v1.Stage
+	(*v1.ConsentStated)(nil),       // 212: tavolo.event.v1.ConsentStated
+	(*v1.Rule)(nil),                // 213: tavolo.event.v1.Rule
+	(v1.LastWord)(0),               // 214: tavolo.event.v1.LastWord
+	(v1.SessionKind)(0),            // 215: tavolo.event.v1.SessionKind
+	(*v1.ParticipantSeated)(nil),   // 216: tavolo.event.v1.ParticipantSeated
+	(v1.CircleForm)(0),             // 217: tavolo.event.v1.CircleForm
+	(v1.ItemPurpose)(0),            // 218: tavolo.event.v1.ItemPurpose
+	(v1.ContributionKind)(0),       // 219: tavolo.event.v1.ContributionKind
+	(v1.Reply)(0),                  // 220: tavolo.event.v1.Reply
+	(*v1.Charter)(nil),             // 221: tavolo.event.v1.Charter
+	(*v1.Elector)(nil),             // 222: tavolo.event.v1.Elector
+	(*v1.SourcesConsulted)(nil),    // 223: tavolo.event.v1.SourcesConsulted
+	(*v1.BallotCast)(nil),          // 224: tavolo.event.v1.BallotCast
+	(*v1.AdviceGiven)(nil),         // 225: tavolo.event.v1.AdviceGiven
+	(*v1.TallyReported)(nil),       // 226: tavolo.event.v1.TallyReported
+	(v1.Outcome)(0),                // 227: tavolo.event.v1.Outcome
+	(*v1.ActRecorded)(nil),         // 228: tavolo.event.v1.ActRecorded
+	(*v1.BallotClaim)(nil),         // 229: tavolo.event.v1.BallotClaim
+	(v1.TaskEnd)(0),                // 230: tavolo.event.v1.TaskEnd
+	(v1.DocumentKind)(0),           // 231: tavolo.event.v1.DocumentKind
+	(v1.Round)(0),                  // 232: tavolo.event.v1.Round
 }
 var file_tavolo_command_v1_command_proto_depIdxs = []int32{
 	130, // 0: tavolo.command.v1.Command.actor:type_name -> tavolo.event.v1.Actor
@@ -14310,168 +14291,167 @@ var file_tavolo_command_v1_command_proto_depIdxs = []int32{
 	173, // 151: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
 	174, // 152: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
 	175, // 153: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
-	176, // 154: tavolo.command.v1.Command.mark_item:type_name -> tavolo.command.v1.MarkItem
-	177, // 155: tavolo.command.v1.Command.answer_caution:type_name -> tavolo.command.v1.AnswerCaution
-	178, // 156: tavolo.command.v1.Command.publish_places:type_name -> tavolo.command.v1.PublishPlaces
-	22,  // 157: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
-	179, // 158: tavolo.command.v1.Command.request_confirmation:type_name -> tavolo.command.v1.RequestConfirmation
-	180, // 159: tavolo.command.v1.Command.answer_confirmation:type_name -> tavolo.command.v1.AnswerConfirmation
-	181, // 160: tavolo.command.v1.Command.note_missed_deadline:type_name -> tavolo.command.v1.NoteMissedDeadline
-	182, // 161: tavolo.command.v1.Command.record_member_request:type_name -> tavolo.command.v1.RecordMemberRequest
-	183, // 162: tavolo.command.v1.Command.record_follow_up:type_name -> tavolo.command.v1.RecordFollowUp
-	184, // 163: tavolo.command.v1.Command.take_back_step:type_name -> tavolo.command.v1.TakeBackStep
-	185, // 164: tavolo.command.v1.Command.doubt_outcome:type_name -> tavolo.command.v1.DoubtOutcome
-	186, // 165: tavolo.command.v1.Command.name_management:type_name -> tavolo.command.v1.NameManagement
-	187, // 166: tavolo.command.v1.Command.write_letterhead:type_name -> tavolo.command.v1.WriteLetterhead
-	188, // 167: tavolo.command.v1.Command.explain_request:type_name -> tavolo.command.v1.ExplainRequest
-	189, // 168: tavolo.command.v1.Command.send_letter:type_name -> tavolo.command.v1.SendLetter
-	190, // 169: tavolo.command.v1.Command.take_back_letter:type_name -> tavolo.command.v1.TakeBackLetter
-	191, // 170: tavolo.command.v1.Command.revoke_letter_link:type_name -> tavolo.command.v1.RevokeLetterLink
-	192, // 171: tavolo.command.v1.Command.change_task:type_name -> tavolo.command.v1.ChangeTask
-	193, // 172: tavolo.command.v1.Command.review_task:type_name -> tavolo.command.v1.ReviewTask
-	194, // 173: tavolo.command.v1.Command.record_visit:type_name -> tavolo.command.v1.RecordVisit
-	195, // 174: tavolo.command.v1.Command.withdraw_visit:type_name -> tavolo.command.v1.WithdrawVisit
-	196, // 175: tavolo.command.v1.Command.adopt_minutes:type_name -> tavolo.command.v1.AdoptMinutes
-	197, // 176: tavolo.command.v1.Command.end_initiative:type_name -> tavolo.command.v1.EndInitiative
-	198, // 177: tavolo.command.v1.Command.reopen_initiative:type_name -> tavolo.command.v1.ReopenInitiative
-	199, // 178: tavolo.command.v1.Command.end_membership:type_name -> tavolo.command.v1.EndMembership
-	200, // 179: tavolo.command.v1.Command.resume_membership:type_name -> tavolo.command.v1.ResumeMembership
-	76,  // 180: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
-	77,  // 181: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
-	25,  // 182: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
-	26,  // 183: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
-	0,   // 184: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
-	0,   // 185: tavolo.command.v1.CommandBatch.ballots:type_name -> tavolo.command.v1.Command
-	3,   // 186: tavolo.command.v1.BallotResults.results:type_name -> tavolo.command.v1.BallotResult
-	4,   // 187: tavolo.command.v1.BallotResult.receipt:type_name -> tavolo.command.v1.Receipt
-	125, // 188: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
-	5,   // 189: tavolo.command.v1.Receipt.warning:type_name -> tavolo.command.v1.Warning
-	201, // 190: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
-	7,   // 191: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
-	202, // 192: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
-	203, // 193: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
-	8,   // 194: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
-	204, // 195: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
-	126, // 196: tavolo.command.v1.Drawn.with_code:type_name -> tavolo.command.v1.Drawn.WithCodeEntry
-	205, // 197: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
-	206, // 198: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
-	207, // 199: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
-	207, // 200: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
-	131, // 201: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
-	208, // 202: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
-	209, // 203: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
-	207, // 204: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
-	209, // 205: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
-	207, // 206: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
-	210, // 207: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
-	211, // 208: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
-	212, // 209: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
-	207, // 210: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
-	210, // 211: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
-	211, // 212: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
-	212, // 213: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
-	19,  // 214: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
-	207, // 215: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
-	207, // 216: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
-	213, // 217: tavolo.command.v1.Enrolment.consents:type_name -> tavolo.event.v1.ConsentStated
-	207, // 218: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
-	214, // 219: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
-	207, // 220: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
-	131, // 221: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
-	215, // 222: tavolo.command.v1.SetStandingRule.last_word:type_name -> tavolo.event.v1.LastWord
-	207, // 223: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
-	216, // 224: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
-	131, // 225: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
-	207, // 226: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
-	127, // 227: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
-	217, // 228: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	131, // 229: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
-	207, // 230: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
-	207, // 231: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
-	216, // 232: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
-	131, // 233: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
-	131, // 234: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
-	217, // 235: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	128, // 236: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
-	207, // 237: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
-	218, // 238: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
-	207, // 239: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
-	219, // 240: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	207, // 241: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
-	207, // 242: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
-	207, // 243: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
-	219, // 244: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	58,  // 245: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	58,  // 246: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	220, // 247: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	207, // 248: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
-	221, // 249: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
-	207, // 250: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
-	222, // 251: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
-	223, // 252: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
-	207, // 253: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
-	62,  // 254: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
-	207, // 255: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
-	207, // 256: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
-	223, // 257: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
-	131, // 258: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
-	129, // 259: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
-	224, // 260: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
-	225, // 261: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
-	205, // 262: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
-	206, // 263: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
-	226, // 264: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
-	227, // 265: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
-	228, // 266: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
-	228, // 267: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
-	74,  // 268: tavolo.command.v1.CloseVoting.slips:type_name -> tavolo.command.v1.SlipCount
-	229, // 269: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
-	207, // 270: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
-	207, // 271: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
-	207, // 272: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
-	207, // 273: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
-	0,   // 274: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
-	207, // 275: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
-	207, // 276: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
-	207, // 277: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
-	230, // 278: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
-	207, // 279: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
-	207, // 280: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
-	207, // 281: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
-	213, // 282: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
-	207, // 283: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
-	207, // 284: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
-	231, // 285: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
-	207, // 286: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
-	216, // 287: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
-	131, // 288: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
-	207, // 289: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
-	207, // 290: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
-	232, // 291: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
-	207, // 292: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
-	207, // 293: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
-	131, // 294: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
-	207, // 295: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
-	207, // 296: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
-	131, // 297: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
-	131, // 298: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
-	207, // 299: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
-	207, // 300: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
-	220, // 301: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
-	207, // 302: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
-	207, // 303: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
-	220, // 304: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	207, // 305: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
-	233, // 306: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
-	207, // 307: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
-	207, // 308: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
-	207, // 309: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
-	207, // 310: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
-	311, // [311:311] is the sub-list for method output_type
-	311, // [311:311] is the sub-list for method input_type
-	311, // [311:311] is the sub-list for extension type_name
-	311, // [311:311] is the sub-list for extension extendee
-	0,   // [0:311] is the sub-list for field type_name
+	176, // 154: tavolo.command.v1.Command.answer_caution:type_name -> tavolo.command.v1.AnswerCaution
+	177, // 155: tavolo.command.v1.Command.publish_places:type_name -> tavolo.command.v1.PublishPlaces
+	22,  // 156: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
+	178, // 157: tavolo.command.v1.Command.request_confirmation:type_name -> tavolo.command.v1.RequestConfirmation
+	179, // 158: tavolo.command.v1.Command.answer_confirmation:type_name -> tavolo.command.v1.AnswerConfirmation
+	180, // 159: tavolo.command.v1.Command.note_missed_deadline:type_name -> tavolo.command.v1.NoteMissedDeadline
+	181, // 160: tavolo.command.v1.Command.record_member_request:type_name -> tavolo.command.v1.RecordMemberRequest
+	182, // 161: tavolo.command.v1.Command.record_follow_up:type_name -> tavolo.command.v1.RecordFollowUp
+	183, // 162: tavolo.command.v1.Command.take_back_step:type_name -> tavolo.command.v1.TakeBackStep
+	184, // 163: tavolo.command.v1.Command.doubt_outcome:type_name -> tavolo.command.v1.DoubtOutcome
+	185, // 164: tavolo.command.v1.Command.name_management:type_name -> tavolo.command.v1.NameManagement
+	186, // 165: tavolo.command.v1.Command.write_letterhead:type_name -> tavolo.command.v1.WriteLetterhead
+	187, // 166: tavolo.command.v1.Command.explain_request:type_name -> tavolo.command.v1.ExplainRequest
+	188, // 167: tavolo.command.v1.Command.send_letter:type_name -> tavolo.command.v1.SendLetter
+	189, // 168: tavolo.command.v1.Command.take_back_letter:type_name -> tavolo.command.v1.TakeBackLetter
+	190, // 169: tavolo.command.v1.Command.revoke_letter_link:type_name -> tavolo.command.v1.RevokeLetterLink
+	191, // 170: tavolo.command.v1.Command.change_task:type_name -> tavolo.command.v1.ChangeTask
+	192, // 171: tavolo.command.v1.Command.review_task:type_name -> tavolo.command.v1.ReviewTask
+	193, // 172: tavolo.command.v1.Command.record_visit:type_name -> tavolo.command.v1.RecordVisit
+	194, // 173: tavolo.command.v1.Command.withdraw_visit:type_name -> tavolo.command.v1.WithdrawVisit
+	195, // 174: tavolo.command.v1.Command.adopt_minutes:type_name -> tavolo.command.v1.AdoptMinutes
+	196, // 175: tavolo.command.v1.Command.end_initiative:type_name -> tavolo.command.v1.EndInitiative
+	197, // 176: tavolo.command.v1.Command.reopen_initiative:type_name -> tavolo.command.v1.ReopenInitiative
+	198, // 177: tavolo.command.v1.Command.end_membership:type_name -> tavolo.command.v1.EndMembership
+	199, // 178: tavolo.command.v1.Command.resume_membership:type_name -> tavolo.command.v1.ResumeMembership
+	76,  // 179: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
+	77,  // 180: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
+	25,  // 181: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
+	26,  // 182: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
+	0,   // 183: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
+	0,   // 184: tavolo.command.v1.CommandBatch.ballots:type_name -> tavolo.command.v1.Command
+	3,   // 185: tavolo.command.v1.BallotResults.results:type_name -> tavolo.command.v1.BallotResult
+	4,   // 186: tavolo.command.v1.BallotResult.receipt:type_name -> tavolo.command.v1.Receipt
+	125, // 187: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
+	5,   // 188: tavolo.command.v1.Receipt.warning:type_name -> tavolo.command.v1.Warning
+	200, // 189: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
+	7,   // 190: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
+	201, // 191: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
+	202, // 192: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
+	8,   // 193: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
+	203, // 194: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
+	126, // 195: tavolo.command.v1.Drawn.with_code:type_name -> tavolo.command.v1.Drawn.WithCodeEntry
+	204, // 196: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
+	205, // 197: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
+	206, // 198: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
+	206, // 199: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
+	131, // 200: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
+	207, // 201: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
+	208, // 202: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
+	206, // 203: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
+	208, // 204: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
+	206, // 205: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
+	209, // 206: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
+	210, // 207: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
+	211, // 208: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
+	206, // 209: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
+	209, // 210: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
+	210, // 211: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
+	211, // 212: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
+	19,  // 213: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
+	206, // 214: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
+	206, // 215: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
+	212, // 216: tavolo.command.v1.Enrolment.consents:type_name -> tavolo.event.v1.ConsentStated
+	206, // 217: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
+	213, // 218: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
+	206, // 219: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
+	131, // 220: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
+	214, // 221: tavolo.command.v1.SetStandingRule.last_word:type_name -> tavolo.event.v1.LastWord
+	206, // 222: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
+	215, // 223: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
+	131, // 224: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
+	206, // 225: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
+	127, // 226: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
+	216, // 227: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	131, // 228: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
+	206, // 229: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
+	206, // 230: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
+	215, // 231: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
+	131, // 232: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
+	131, // 233: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
+	216, // 234: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	128, // 235: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
+	206, // 236: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
+	217, // 237: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
+	206, // 238: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
+	218, // 239: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	206, // 240: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
+	206, // 241: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
+	206, // 242: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
+	218, // 243: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	58,  // 244: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	58,  // 245: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	219, // 246: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	206, // 247: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
+	220, // 248: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
+	206, // 249: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
+	221, // 250: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
+	222, // 251: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
+	206, // 252: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
+	62,  // 253: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
+	206, // 254: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
+	206, // 255: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
+	222, // 256: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
+	131, // 257: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
+	129, // 258: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
+	223, // 259: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
+	224, // 260: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
+	204, // 261: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
+	205, // 262: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
+	225, // 263: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
+	226, // 264: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
+	227, // 265: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
+	227, // 266: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
+	74,  // 267: tavolo.command.v1.CloseVoting.slips:type_name -> tavolo.command.v1.SlipCount
+	228, // 268: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
+	206, // 269: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
+	206, // 270: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
+	206, // 271: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
+	206, // 272: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
+	0,   // 273: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
+	206, // 274: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
+	206, // 275: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
+	206, // 276: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
+	229, // 277: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
+	206, // 278: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
+	206, // 279: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
+	206, // 280: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
+	212, // 281: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
+	206, // 282: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
+	206, // 283: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
+	230, // 284: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
+	206, // 285: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
+	215, // 286: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
+	131, // 287: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
+	206, // 288: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
+	206, // 289: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
+	231, // 290: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
+	206, // 291: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
+	206, // 292: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
+	131, // 293: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
+	206, // 294: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
+	206, // 295: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
+	131, // 296: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
+	131, // 297: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
+	206, // 298: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
+	206, // 299: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
+	219, // 300: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
+	206, // 301: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
+	206, // 302: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
+	219, // 303: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	206, // 304: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
+	232, // 305: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
+	206, // 306: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
+	206, // 307: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
+	206, // 308: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
+	206, // 309: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
+	310, // [310:310] is the sub-list for method output_type
+	310, // [310:310] is the sub-list for method input_type
+	310, // [310:310] is the sub-list for extension type_name
+	310, // [310:310] is the sub-list for extension extendee
+	0,   // [0:310] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_command_proto_init() }
@@ -14648,7 +14628,6 @@ func file_tavolo_command_v1_command_proto_init() {
 		(*Command_TablePassage)(nil),
 		(*Command_PublishVersion)(nil),
 		(*Command_StateEndorsement)(nil),
-		(*Command_MarkItem)(nil),
 		(*Command_AnswerCaution)(nil),
 		(*Command_PublishPlaces)(nil),
 		(*Command_SetDelegation)(nil),

@@ -24,79 +24,6 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// MarkItem marks an item as important to a participant, or takes the mark back. It counts for votes that open later.
-type MarkItem struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// Id of the workspace.
-	Workspace string `protobuf:"bytes,1,opt,name=workspace,proto3" json:"workspace,omitempty"`
-	// Full id of the item.
-	Item string `protobuf:"bytes,2,opt,name=item,proto3" json:"item,omitempty"`
-	// Pseudonym of the participant.
-	Participant string `protobuf:"bytes,3,opt,name=participant,proto3" json:"participant,omitempty"`
-	// true: set the mark. false: take it back.
-	Important     bool `protobuf:"varint,4,opt,name=important,proto3" json:"important,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *MarkItem) Reset() {
-	*x = MarkItem{}
-	mi := &file_tavolo_command_v1_headline_proto_msgTypes[0]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *MarkItem) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*MarkItem) ProtoMessage() {}
-
-func (x *MarkItem) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_headline_proto_msgTypes[0]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use MarkItem.ProtoReflect.Descriptor instead.
-func (*MarkItem) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_headline_proto_rawDescGZIP(), []int{0}
-}
-
-func (x *MarkItem) GetWorkspace() string {
-	if x != nil {
-		return x.Workspace
-	}
-	return ""
-}
-
-func (x *MarkItem) GetItem() string {
-	if x != nil {
-		return x.Item
-	}
-	return ""
-}
-
-func (x *MarkItem) GetParticipant() string {
-	if x != nil {
-		return x.Participant
-	}
-	return ""
-}
-
-func (x *MarkItem) GetImportant() bool {
-	if x != nil {
-		return x.Important
-	}
-	return false
-}
-
 // AnswerCaution records the department's answer to a caution.
 type AnswerCaution struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -116,7 +43,7 @@ type AnswerCaution struct {
 
 func (x *AnswerCaution) Reset() {
 	*x = AnswerCaution{}
-	mi := &file_tavolo_command_v1_headline_proto_msgTypes[1]
+	mi := &file_tavolo_command_v1_headline_proto_msgTypes[0]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -128,7 +55,7 @@ func (x *AnswerCaution) String() string {
 func (*AnswerCaution) ProtoMessage() {}
 
 func (x *AnswerCaution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_headline_proto_msgTypes[1]
+	mi := &file_tavolo_command_v1_headline_proto_msgTypes[0]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -141,7 +68,7 @@ func (x *AnswerCaution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerCaution.ProtoReflect.Descriptor instead.
 func (*AnswerCaution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_headline_proto_rawDescGZIP(), []int{1}
+	return file_tavolo_command_v1_headline_proto_rawDescGZIP(), []int{0}
 }
 
 func (x *AnswerCaution) GetWorkspace() string {
@@ -192,7 +119,7 @@ type PublishContact struct {
 
 func (x *PublishContact) Reset() {
 	*x = PublishContact{}
-	mi := &file_tavolo_command_v1_headline_proto_msgTypes[2]
+	mi := &file_tavolo_command_v1_headline_proto_msgTypes[1]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -204,7 +131,7 @@ func (x *PublishContact) String() string {
 func (*PublishContact) ProtoMessage() {}
 
 func (x *PublishContact) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_headline_proto_msgTypes[2]
+	mi := &file_tavolo_command_v1_headline_proto_msgTypes[1]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -217,7 +144,7 @@ func (x *PublishContact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishContact.ProtoReflect.Descriptor instead.
 func (*PublishContact) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_headline_proto_rawDescGZIP(), []int{2}
+	return file_tavolo_command_v1_headline_proto_rawDescGZIP(), []int{1}
 }
 
 func (x *PublishContact) GetWorkspace() string {
@@ -249,7 +176,7 @@ type PublishPlaces struct {
 
 func (x *PublishPlaces) Reset() {
 	*x = PublishPlaces{}
-	mi := &file_tavolo_command_v1_headline_proto_msgTypes[3]
+	mi := &file_tavolo_command_v1_headline_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -261,7 +188,7 @@ func (x *PublishPlaces) String() string {
 func (*PublishPlaces) ProtoMessage() {}
 
 func (x *PublishPlaces) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_headline_proto_msgTypes[3]
+	mi := &file_tavolo_command_v1_headline_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -274,7 +201,7 @@ func (x *PublishPlaces) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishPlaces.ProtoReflect.Descriptor instead.
 func (*PublishPlaces) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_headline_proto_rawDescGZIP(), []int{3}
+	return file_tavolo_command_v1_headline_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *PublishPlaces) GetWorkspace() string {
@@ -302,12 +229,7 @@ var File_tavolo_command_v1_headline_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_headline_proto_rawDesc = "" +
 	"\n" +
-	" tavolo/command/v1/headline.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ctavolo/command/v1/text.proto\"|\n" +
-	"\bMarkItem\x12\x1c\n" +
-	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x12\n" +
-	"\x04item\x18\x02 \x01(\tR\x04item\x12 \n" +
-	"\vparticipant\x18\x03 \x01(\tR\vparticipant\x12\x1c\n" +
-	"\timportant\x18\x04 \x01(\bR\timportant\"\xdf\x01\n" +
+	" tavolo/command/v1/headline.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ctavolo/command/v1/text.proto\"\xdf\x01\n" +
 	"\rAnswerCaution\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\acaution\x18\x02 \x01(\tR\acaution\x12.\n" +
@@ -336,20 +258,19 @@ func file_tavolo_command_v1_headline_proto_rawDescGZIP() []byte {
 	return file_tavolo_command_v1_headline_proto_rawDescData
 }
 
-var file_tavolo_command_v1_headline_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
+var file_tavolo_command_v1_headline_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
 var file_tavolo_command_v1_headline_proto_goTypes = []any{
-	(*MarkItem)(nil),              // 0: tavolo.command.v1.MarkItem
-	(*AnswerCaution)(nil),         // 1: tavolo.command.v1.AnswerCaution
-	(*PublishContact)(nil),        // 2: tavolo.command.v1.PublishContact
-	(*PublishPlaces)(nil),         // 3: tavolo.command.v1.PublishPlaces
-	(*timestamppb.Timestamp)(nil), // 4: google.protobuf.Timestamp
-	(*Text)(nil),                  // 5: tavolo.command.v1.Text
+	(*AnswerCaution)(nil),         // 0: tavolo.command.v1.AnswerCaution
+	(*PublishContact)(nil),        // 1: tavolo.command.v1.PublishContact
+	(*PublishPlaces)(nil),         // 2: tavolo.command.v1.PublishPlaces
+	(*timestamppb.Timestamp)(nil), // 3: google.protobuf.Timestamp
+	(*Text)(nil),                  // 4: tavolo.command.v1.Text
 }
 var file_tavolo_command_v1_headline_proto_depIdxs = []int32{
-	4, // 0: tavolo.command.v1.AnswerCaution.from:type_name -> google.protobuf.Timestamp
-	4, // 1: tavolo.command.v1.AnswerCaution.to:type_name -> google.protobuf.Timestamp
-	5, // 2: tavolo.command.v1.AnswerCaution.text:type_name -> tavolo.command.v1.Text
-	5, // 3: tavolo.command.v1.PublishContact.contact:type_name -> tavolo.command.v1.Text
+	3, // 0: tavolo.command.v1.AnswerCaution.from:type_name -> google.protobuf.Timestamp
+	3, // 1: tavolo.command.v1.AnswerCaution.to:type_name -> google.protobuf.Timestamp
+	4, // 2: tavolo.command.v1.AnswerCaution.text:type_name -> tavolo.command.v1.Text
+	4, // 3: tavolo.command.v1.PublishContact.contact:type_name -> tavolo.command.v1.Text
 	4, // [4:4] is the sub-list for method output_type
 	4, // [4:4] is the sub-list for method input_type
 	4, // [4:4] is the sub-list for extension type_name
@@ -369,7 +290,7 @@ func file_tavolo_command_v1_headline_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_command_v1_headline_proto_rawDesc), len(file_tavolo_command_v1_headline_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   4,
+			NumMessages:   3,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -24,8 +24,8 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// ItemMarked says that an item is important to a participant, or no longer. Only that participant reads it; evaluators
-// read totals.
+// ItemMarked says that an item is important to a participant, or no longer. No command records it, and only
+// that participant's data download shows a stored one.
 type ItemMarked struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Pseudonym of the participant.

@@ -49,7 +49,7 @@ func advancePage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView, s
 	sessionURL := "/w/" + reader.Workspace + "/s/" + view.GetSession().GetId()
 	page := forms.Page{
 		Kind: loc.Say("page/beforehand"), Title: view.GetSession().GetTitle(), Problem: reader.Problem,
-		Links: doc.Line{loc.Link("page/beforehand-meeting", sessionURL), loc.Link("page/important", sessionURL+"/important")},
+		Links: doc.Line{loc.Link("page/beforehand-meeting", sessionURL)},
 	}
 
 	if written := advanceContributionLines(loc, reader.Me, view); len(written) > 0 {

@@ -21,7 +21,6 @@ var Routes = []site.Route{
 	site.FormPageRoute("/w/{workspace}/s/{session}/lead", loadLeadFormPage),
 	site.FormPageRoute("/w/{workspace}/s/{session}/words", loadContributionFormPage),
 	site.FormPageRoute("/w/{workspace}/s/{session}/beforehand", loadAdvanceFormPage),
-	site.FormPageRoute("/w/{workspace}/s/{session}/important", loadMarkFormPage),
 	{Path: "/me/words", Get: showOwnContributions},
 	{Path: "/when/{workspace}/{session}/{link}", Get: showDatePoll, Post: answerDatePoll},
 	spreadsheetRoute("csv"), spreadsheetRoute("ods"), spreadsheetRoute("xlsx"),

@@ -141,9 +141,6 @@ func (b builder) formLinks() (links doc.Line) {
 	isClosed := session.GetPhase() == apiv1.SessionPhase_SESSION_PHASE_CLOSED
 	isOver := isClosed || session.GetClosedAt() != nil || session.GetPhase() == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF
 	isParticipant := viewer.Me != ""
-	if !isOver && isParticipant {
-		links = append(links, b.Link("page/important", b.path("/important")))
-	}
 	if !isOver && (isParticipant || viewer.Facilitates) {
 		links = append(links, b.Link("page/to-lead", b.path("/lead")))
 	}

@@ -1,9 +1,8 @@
-// What stands beside a department's role: what is unconfirmed, cautions and their answers. Also the mark "important to me".
+// What stands beside a department's role: what is unconfirmed, cautions and their answers.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { session } from "./room.mjs";
 import { inspect, photograph, settled } from "./screens.mjs";
-import { becomes, enterAs, initiative, open, signIn, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
+import { becomes, enterAs, open, startBrowser, startTavolo } from "./tavolo.mjs";
 
 let tavolo, browser, department;
 
@@ -52,24 +51,4 @@ test("An administrator answers a caution, and the report has the answer", async 
   await page.getByRole("heading", { name: /^Chi decide in/ }).waitFor();
   assert.doesNotMatch(await page.locator("main").innerText(), /Ne parliamo a marzo|non sono passate/);
   await photograph(page, "cautions public");
-});
-
-test("A member marks an item with one tap, and the mark survives a reload", async (t) => {
-  const example = await startTavolo();
-  t.after(() => example.end());
-  const item = `${initiative}:panchine`;
-  const context = await browser.newContext({ viewport: { width: 360, height: 740 } });
-  await signIn(context, example, { name: "Zeno", grant: "GRANT_TAKE_PART", constituency: "user" });
-  await example.call("SessionService/PrepareSession", { workspace, session, title: { clear: "Quinto incontro" } });
-  await example.call("ItemService/ProposeItem", { workspace, item, title: { clear: "Le panchine" } });
-  await example.call("ItemService/AdmitItem", { workspace, item, reason: { clear: "Riguarda tutti." } });
-  await example.call("SessionService/SetAgenda", { workspace, session, items: [item] });
-
-  const page = await open(context, example.base, `/w/${workspace}/s/${session}`, "it");
-  const mark = page.getByRole("button", { name: "Importante per me" });
-  await mark.click();
-  await becomes(() => mark.getAttribute("aria-pressed"), "true");
-  await page.reload();
-  await becomes(() => mark.getAttribute("aria-pressed"), "true");
-  await photograph(page, "important");
 });

@@ -117,7 +117,6 @@ const visits = {
   "/w/{workspace}/s/{session}/lead": [ofMember({ session: running })],
   "/w/{workspace}/s/{session}/change": [ofMember({ session: running }), { session: planned }],
   "/w/{workspace}/s/{session}/beforehand": [{ session: planned }],
-  "/w/{workspace}/s/{session}/important": [{ session: planned }],
   "/w/{workspace}/s/{session}/invitation": [{ session: planned }],
   "/w/{workspace}/s/{session}/influence": [{ session: `${initiative}:ieri` }],
   "/when/{workspace}/{session}/{link}": [{ session: undated, reader: "visitor" }],

@@ -14,8 +14,7 @@ import type { AskPasskeyRequestJson, ListPasskeysRequestJson, ListPasskeysRespon
 import type { GetBallotPapersRequestJson, GetBallotPapersResponseJson } from "./gen/tavolo/api/v1/blind_pb";
 import type { TakeBallotPaperJson, UnlockBoxJson } from "./gen/tavolo/command/v1/blind_pb";
 import type { GetGroupRequestJson, GetTitlesRequestJson, GroupTitlesJson, GroupViewJson, ListGroupMeetingsRequestJson, ListGroupMeetingsResponseJson } from "./gen/tavolo/api/v1/group_pb";
-import type { GetOwnMarkRequestJson, GetOwnMarkResponseJson } from "./gen/tavolo/api/v1/headline_pb";
-import type { MarkItemJson, PublishPlacesJson } from "./gen/tavolo/command/v1/headline_pb";
+import type { PublishPlacesJson } from "./gen/tavolo/command/v1/headline_pb";
 import type { AskLoginRequestJson, AskLoginResponseJson, RemoveLoginRequestJson, UseLoginRequestJson } from "./gen/tavolo/api/v1/login_pb";
 import type { GetOwnYearRequestJson, OwnYearJson } from "./gen/tavolo/api/v1/ownyear_pb";
 import type { ResumeMembershipJson } from "./gen/tavolo/command/v1/commitments_pb";
@@ -113,7 +112,6 @@ interface Questions {
   "DecisionService/GetDecision": [GetDecisionRequestJson, DecisionViewJson];
   "QuestionnaireService/ListQuestionnaires": [ListQuestionnairesRequestJson, ListQuestionnairesResponseJson];
   "RoleService/ListRoles": [ListRolesRequestJson, ListRolesResponseJson];
-  "HeadlineService/GetOwnMark": [GetOwnMarkRequestJson, GetOwnMarkResponseJson];
   "FeedService/CreateSubscription": [CreateSubscriptionRequestJson, SubscriptionMadeJson];
   "FeedService/ListSubscriptions": [ListSubscriptionsRequestJson, ListSubscriptionsResponseJson];
   "FeedService/RevokeSubscription": [RevokeSubscriptionRequestJson, SubscriptionJson];
@@ -199,7 +197,6 @@ export interface Commands {
   "ItemService/RecordContributions": command.RecordContributionsJson;
   "ItemService/LinkAttachment": command.LinkAttachmentJson;
   "ItemService/RemoveAttachment": command.RemoveAttachmentJson;
-  "HeadlineService/MarkItem": MarkItemJson;
   "InitiativeService/PublishPlaces": PublishPlacesJson;
   "ItemService/RaiseHand": command.RaiseHandJson;
   "ItemService/LowerHand": command.LowerHandJson;

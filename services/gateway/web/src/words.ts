@@ -17,7 +17,6 @@ import type group from "../../../../pkg/catalogue/it/web-group.json";
 import type hands from "../../../../pkg/catalogue/it/web-hands.json";
 import type profile from "../../../../pkg/catalogue/it/web-profile.json";
 import type home from "../../../../pkg/catalogue/it/web-home.json";
-import type important from "../../../../pkg/catalogue/it/web-important.json";
 import type inquiring from "../../../../pkg/catalogue/it/web-inquiring.json";
 import type following from "../../../../pkg/catalogue/it/web-following.json";
 import type frame from "../../../../pkg/catalogue/it/web-frame.json";
@@ -48,7 +47,7 @@ export type Language = "it" | "en" | "it-x-facile";
 export const languages: readonly Language[] = ["it", "en", "it-x-facile"];
 
 type Code = keyof (typeof accountCodes & typeof decisionCodes & typeof eventCodes & typeof evidenceCodes & typeof labelCodes & typeof meetingCodes & typeof roleCodes & typeof surveyCodes & typeof systemCodes);
-export type Key = keyof typeof reading | keyof typeof refusals | keyof typeof frame | keyof typeof group | keyof typeof entering | keyof typeof forgetting | keyof typeof profile | keyof typeof preparing | keyof typeof meeting | keyof typeof notebook | keyof typeof behind | keyof typeof blind | keyof typeof leading | keyof typeof deciding | keyof typeof charter | keyof typeof choosing | keyof typeof comparing | keyof typeof correcting | keyof typeof hands | keyof typeof important | keyof typeof inquiring | keyof typeof following | keyof typeof since | keyof typeof attendance | keyof typeof tasks | keyof typeof documents | keyof typeof passkeys | keyof typeof past | keyof typeof home | keyof typeof unsent | Code;
+export type Key = keyof typeof reading | keyof typeof refusals | keyof typeof frame | keyof typeof group | keyof typeof entering | keyof typeof forgetting | keyof typeof profile | keyof typeof preparing | keyof typeof meeting | keyof typeof notebook | keyof typeof behind | keyof typeof blind | keyof typeof leading | keyof typeof deciding | keyof typeof charter | keyof typeof choosing | keyof typeof comparing | keyof typeof correcting | keyof typeof hands | keyof typeof inquiring | keyof typeof following | keyof typeof since | keyof typeof attendance | keyof typeof tasks | keyof typeof documents | keyof typeof passkeys | keyof typeof past | keyof typeof home | keyof typeof unsent | Code;
 export type Arguments = Record<string, string | number>;
 export type Text = string | { one?: string; other: string };
 export type Texts = Record<string, Text>;
@@ -65,7 +64,7 @@ export const spoken = signal<{ language: Language; texts: Texts }>({ language: "
 // Parts of the words that come with the screens that say them. The others every screen may need.
 export type Part =
   | "attendance" | "behind" | "blind" | "charter" | "choosing" | "comparing" | "correcting" | "documents" | "entering" | "following" | "forgetting" | "group" | "home" | "inquiring" | "leading"
-  | "hands" | "important" | "notebook" | "passkeys" | "past" | "preparing" | "profile" | "refusals" | "since" | "tasks" | "unsent";
+  | "hands" | "notebook" | "passkeys" | "past" | "preparing" | "profile" | "refusals" | "since" | "tasks" | "unsent";
 
 // The build sets wordsVersion, a hash of all words. With it the client can name their files itself: a list of them would weigh more than half a KB.
 declare const wordsVersion: string;

@@ -65,7 +65,6 @@ func (q *Queries) Endpoints() []bus.Endpoint {
 		bus.Handle(query.GetPeopleTable, store.WithReader(q.store, q.getPeopleTable)),
 		bus.Handle(query.ListEvaluatedDecisions, store.WithReader(q.store, q.listEvaluatedDecisions)),
 		bus.Handle(query.ListYears, store.WithReader(q.store, q.listYears)),
-		bus.Handle(query.GetOwnMark, store.AtSequence(q.store, getOwnMark)),
 		bus.Handle(query.PublicMeetings, store.WithWorkspace(q.store, nil, publicMeetings)),
 		bus.Handle(query.ListEvents, store.WithWorkspace(q.store, eventsFreshness, listEvents)),
 		bus.Handle(query.GetSignals, store.WithReader(q.store, getSignals)),

@@ -236,18 +236,3 @@ func addVotesAndProposals(result *apiv1.Headline, data evidence.PeriodData) {
 		result.Proposals = append(result.Proposals, row)
 	}
 }
-
-// The gateway has checked that the caller is that participant.
-func getOwnMark(
-	ctx context.Context, ws *store.Workspace, req *apiv1.GetOwnMarkRequest,
-) (*apiv1.GetOwnMarkResponse, error) {
-	agendaItem, err := ws.Find(ctx, aggregate.Item, req.Item)
-	if err != nil {
-		return nil, err
-	}
-	if agendaItem == nil {
-		return nil, decider.Refuse("item/unknown", "item", req.Item)
-	}
-
-	return &apiv1.GetOwnMarkResponse{Important: agendaItem.Item.MarkedBy(req.Participant)}, nil
-}

@@ -35,7 +35,7 @@ func eventEffects(event *eventv1.Event) effects {
 	case *eventv1.Event_ParticipantEnrolled, *eventv1.Event_ConsentStated:
 		return highVolume | usual
 	case *eventv1.Event_ItemMarked:
-		return highVolume | itemSummary
+		return highVolume
 
 	case *eventv1.Event_ItemProposed, *eventv1.Event_ItemAdmitted, *eventv1.Event_ItemRefused,
 		*eventv1.Event_ItemWithdrawn, *eventv1.Event_ItemDescribed, *eventv1.Event_SourcesStated:

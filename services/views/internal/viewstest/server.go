@@ -212,6 +212,13 @@ func (s *Server) Do(bodies ...proto.Message) {
 	}
 }
 
+// AppendFact stores a participant's event without a command, for an event that only stored logs have.
+func (s *Server) AppendFact(key aggregate.Key, participant string, fact proto.Message) {
+	s.Now = s.Now.Add(time.Minute)
+	actor := &eventv1.Actor{Participant: participant, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
+	s.Seq = s.recorder.append(key, actor, []*eventv1.Event{eventv1.NewEvent(timestamppb.New(s.Now), fact)}, s.Now)
+}
+
 // recorder stands in for the ledger service in tests: it executes commands and appends their events to one workspace's
 // log.
 type recorder struct {
@@ -251,12 +258,17 @@ func (r *recorder) execute(command *commandv1.Command, now time.Time) (seq uint6
 		return 0, refusal
 	}
 
+	return r.append(key, command.Actor, events, now), nil
+}
+
+func (r *recorder) append(key aggregate.Key, actor *eventv1.Actor, events []*eventv1.Event, now time.Time) uint64 {
+	agg, _ := r.load(key)
 	commit := &eventv1.Commit{
 		Id: uuid.Must(uuid.NewV7()).String(), Aggregate: string(key.Kind), AggregateId: key.ID, Version: agg.Version + 1,
-		Actor: command.Actor, RecordedAt: timestamppb.New(now), Schema: 1, Events: events, FeedRules: r.feedRules,
+		Actor: actor, RecordedAt: timestamppb.New(now), Schema: 1, Events: events, FeedRules: r.feedRules,
 	}
-	seq, err = r.log.Append(context.Background(), r.workspace, commit, agg.Seq)
+	seq, err := r.log.Append(context.Background(), r.workspace, commit, agg.Seq)
 	must(r.t, errors.Join(err, agg.Apply(seq, commit)))
 
-	return seq, nil
+	return seq
 }

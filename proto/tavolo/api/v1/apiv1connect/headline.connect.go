@@ -48,12 +48,6 @@ const (
 	// HeadlineServiceAnswerCautionProcedure is the fully-qualified name of the HeadlineService's
 	// AnswerCaution RPC.
 	HeadlineServiceAnswerCautionProcedure = "/tavolo.api.v1.HeadlineService/AnswerCaution"
-	// HeadlineServiceMarkItemProcedure is the fully-qualified name of the HeadlineService's MarkItem
-	// RPC.
-	HeadlineServiceMarkItemProcedure = "/tavolo.api.v1.HeadlineService/MarkItem"
-	// HeadlineServiceGetOwnMarkProcedure is the fully-qualified name of the HeadlineService's
-	// GetOwnMark RPC.
-	HeadlineServiceGetOwnMarkProcedure = "/tavolo.api.v1.HeadlineService/GetOwnMark"
 )
 
 // HeadlineServiceClient is a client for the tavolo.api.v1.HeadlineService service.
@@ -66,10 +60,6 @@ type HeadlineServiceClient interface {
 	ListYears(context.Context, *v1.ListYearsRequest) (*v1.ListYearsResponse, error)
 	// AnswerCaution records the department's answer to a caution.
 	AnswerCaution(context.Context, *v11.AnswerCaution) (*v11.Receipt, error)
-	// MarkItem marks an item as important to the caller, or takes the mark back.
-	MarkItem(context.Context, *v11.MarkItem) (*v11.Receipt, error)
-	// GetOwnMark says whether the caller has marked an item.
-	GetOwnMark(context.Context, *v1.GetOwnMarkRequest) (*v1.GetOwnMarkResponse, error)
 }
 
 // NewHeadlineServiceClient constructs a client for the tavolo.api.v1.HeadlineService service. By
@@ -110,19 +100,6 @@ func NewHeadlineServiceClient(httpClient connect.HTTPClient, baseURL string, opt
 			connect.WithSchema(headlineServiceMethods.ByName("AnswerCaution")),
 			connect.WithClientOptions(opts...),
 		),
-		markItem: connect.NewClient[v11.MarkItem, v11.Receipt](
-			httpClient,
-			baseURL+HeadlineServiceMarkItemProcedure,
-			connect.WithSchema(headlineServiceMethods.ByName("MarkItem")),
-			connect.WithClientOptions(opts...),
-		),
-		getOwnMark: connect.NewClient[v1.GetOwnMarkRequest, v1.GetOwnMarkResponse](
-			httpClient,
-			baseURL+HeadlineServiceGetOwnMarkProcedure,
-			connect.WithSchema(headlineServiceMethods.ByName("GetOwnMark")),
-			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-			connect.WithClientOptions(opts...),
-		),
 	}
 }
 
@@ -132,8 +109,6 @@ type headlineServiceClient struct {
 	listEvaluatedDecisions *connect.Client[v1.ListEvaluatedDecisionsRequest, v1.ListEvaluatedDecisionsResponse]
 	listYears              *connect.Client[v1.ListYearsRequest, v1.ListYearsResponse]
 	answerCaution          *connect.Client[v11.AnswerCaution, v11.Receipt]
-	markItem               *connect.Client[v11.MarkItem, v11.Receipt]
-	getOwnMark             *connect.Client[v1.GetOwnMarkRequest, v1.GetOwnMarkResponse]
 }
 
 // ListHeadlines calls tavolo.api.v1.HeadlineService.ListHeadlines.
@@ -172,24 +147,6 @@ func (c *headlineServiceClient) AnswerCaution(ctx context.Context, req *v11.Answ
 	return nil, err
 }
 
-// MarkItem calls tavolo.api.v1.HeadlineService.MarkItem.
-func (c *headlineServiceClient) MarkItem(ctx context.Context, req *v11.MarkItem) (*v11.Receipt, error) {
-	response, err := c.markItem.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// GetOwnMark calls tavolo.api.v1.HeadlineService.GetOwnMark.
-func (c *headlineServiceClient) GetOwnMark(ctx context.Context, req *v1.GetOwnMarkRequest) (*v1.GetOwnMarkResponse, error) {
-	response, err := c.getOwnMark.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
 // HeadlineServiceHandler is an implementation of the tavolo.api.v1.HeadlineService service.
 type HeadlineServiceHandler interface {
 	// ListHeadlines returns each department's counts of roles by matter, with their basis and cautions.
@@ -200,10 +157,6 @@ type HeadlineServiceHandler interface {
 	ListYears(context.Context, *v1.ListYearsRequest) (*v1.ListYearsResponse, error)
 	// AnswerCaution records the department's answer to a caution.
 	AnswerCaution(context.Context, *v11.AnswerCaution) (*v11.Receipt, error)
-	// MarkItem marks an item as important to the caller, or takes the mark back.
-	MarkItem(context.Context, *v11.MarkItem) (*v11.Receipt, error)
-	// GetOwnMark says whether the caller has marked an item.
-	GetOwnMark(context.Context, *v1.GetOwnMarkRequest) (*v1.GetOwnMarkResponse, error)
 }
 
 // NewHeadlineServiceHandler builds an HTTP handler from the service implementation. It returns the
@@ -240,19 +193,6 @@ func NewHeadlineServiceHandler(svc HeadlineServiceHandler, opts ...connect.Handl
 		connect.WithSchema(headlineServiceMethods.ByName("AnswerCaution")),
 		connect.WithHandlerOptions(opts...),
 	)
-	headlineServiceMarkItemHandler := connect.NewUnaryHandlerSimple(
-		HeadlineServiceMarkItemProcedure,
-		svc.MarkItem,
-		connect.WithSchema(headlineServiceMethods.ByName("MarkItem")),
-		connect.WithHandlerOptions(opts...),
-	)
-	headlineServiceGetOwnMarkHandler := connect.NewUnaryHandlerSimple(
-		HeadlineServiceGetOwnMarkProcedure,
-		svc.GetOwnMark,
-		connect.WithSchema(headlineServiceMethods.ByName("GetOwnMark")),
-		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-		connect.WithHandlerOptions(opts...),
-	)
 	return "/tavolo.api.v1.HeadlineService/", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
 		case HeadlineServiceListHeadlinesProcedure:
@@ -263,10 +203,6 @@ func NewHeadlineServiceHandler(svc HeadlineServiceHandler, opts ...connect.Handl
 			headlineServiceListYearsHandler.ServeHTTP(w, r)
 		case HeadlineServiceAnswerCautionProcedure:
 			headlineServiceAnswerCautionHandler.ServeHTTP(w, r)
-		case HeadlineServiceMarkItemProcedure:
-			headlineServiceMarkItemHandler.ServeHTTP(w, r)
-		case HeadlineServiceGetOwnMarkProcedure:
-			headlineServiceGetOwnMarkHandler.ServeHTTP(w, r)
 		default:
 			http.NotFound(w, r)
 		}
@@ -290,12 +226,4 @@ func (UnimplementedHeadlineServiceHandler) ListYears(context.Context, *v1.ListYe
 
 func (UnimplementedHeadlineServiceHandler) AnswerCaution(context.Context, *v11.AnswerCaution) (*v11.Receipt, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.HeadlineService.AnswerCaution is not implemented"))
-}
-
-func (UnimplementedHeadlineServiceHandler) MarkItem(context.Context, *v11.MarkItem) (*v11.Receipt, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.HeadlineService.MarkItem is not implemented"))
-}
-
-func (UnimplementedHeadlineServiceHandler) GetOwnMark(context.Context, *v1.GetOwnMarkRequest) (*v1.GetOwnMarkResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.HeadlineService.GetOwnMark is not implemented"))
 }

@@ -5773,7 +5773,7 @@ type RoleServiceClient interface {
 	Power(context.Context, *v11.PowerRequest) (*v11.PowerResponse, error)
 	// GetPeopleTable returns each service user's role in each decision, by matter. Ordinary members get no rows.
 	GetPeopleTable(context.Context, *v11.GetPeopleTableRequest) (*v11.PeopleTable, error)
-	// ListPersonRoles counts each person's roles in a department, and says how they are spread among service users.
+	// ListPersonRoles counts each person's roles in a department.
 	ListPersonRoles(context.Context, *v11.ListPersonRolesRequest) (*v11.ListPersonRolesResponse, error)
 	// SummariseRoles counts the roles of the users in many decisions.
 	SummariseRoles(context.Context, *v11.SummariseRolesRequest) (*v11.SummariseRolesResponse, error)
@@ -5909,7 +5909,7 @@ type RoleServiceHandler interface {
 	Power(context.Context, *v11.PowerRequest) (*v11.PowerResponse, error)
 	// GetPeopleTable returns each service user's role in each decision, by matter. Ordinary members get no rows.
 	GetPeopleTable(context.Context, *v11.GetPeopleTableRequest) (*v11.PeopleTable, error)
-	// ListPersonRoles counts each person's roles in a department, and says how they are spread among service users.
+	// ListPersonRoles counts each person's roles in a department.
 	ListPersonRoles(context.Context, *v11.ListPersonRolesRequest) (*v11.ListPersonRolesResponse, error)
 	// SummariseRoles counts the roles of the users in many decisions.
 	SummariseRoles(context.Context, *v11.SummariseRolesRequest) (*v11.SummariseRolesResponse, error)

@@ -2,7 +2,7 @@
 import { deskOf } from "../deciding/desk";
 import { NewDecision } from "../deciding/newdecision";
 import type { ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
-import { important, prepare } from "../meeting/agenda";
+import { prepare } from "../meeting/agenda";
 import { Contributions } from "../meeting/contributions";
 import { RoundChoices, Thumbs } from "../meeting/forms";
 import { current } from "../meeting/here";
@@ -181,12 +181,7 @@ function ItemTool({ book, item, tool }: { book: Book; item: ItemViewJson; tool: 
       return <PeopleChips people={book.members} isOn={(who) => who === item.proposedBy} press={choose} />;
     }
     case "reword":
-      return (
-        <>
-          <Loaded file={itemForms}>{(m) => <m.ChangeForm table={book} item={item} close={closeTool} />}</Loaded>
-          {book.takesPart && <Loaded file={important}>{(m) => <m.Important here={book} item={item} />}</Loaded>}
-        </>
-      );
+      return <Loaded file={itemForms}>{(m) => <m.ChangeForm table={book} item={item} close={closeTool} />}</Loaded>;
     default:
       return null;
   }

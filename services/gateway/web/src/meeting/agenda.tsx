@@ -13,7 +13,6 @@ import { Contributions } from "./contributions";
 import type { Here } from "./here";
 import { PreviousMinutes } from "./previousminutes";
 
-export const important = () => withWords(import("./important"), "important");
 export const prepare = () => withWords(import("../preparing/prepare"), "preparing");
 export const since = () => withWords(import("../since/block"), "since");
 export const prepares = (here: Here): boolean => here.takesPart || here.facilitates;
@@ -60,7 +59,6 @@ function Item({ here, item }: { here: Here; item: ItemViewJson }) {
         </h3>
         {facts.length > 0 && <p class="under">{facts.join(" · ")}</p>}
         {sourceLinks(here.workspace, item.sources)}
-        {here.takesPart && <Loaded file={important}>{(m) => <m.Important here={here} item={item} />}</Loaded>}
         {!now && !here.prepared && (
           <>
             {(here.closed || (item.contributions ?? []).length > 0) && (

@@ -5,14 +5,11 @@ import { tell } from "../api";
 import type { ItemViewJson, SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { announce } from "../parts/announce";
 import { Button, Refused, type Sending, useSending } from "../parts/form";
-import { Loaded } from "../parts/loaded";
 import { Empty } from "../parts/screen";
-import { t, withWords } from "../words";
+import { t } from "../words";
 import { About } from "./item";
 import { moved, placeOf, times } from "./order";
 import type { Table } from "./table";
-
-const important = () => withWords(import("../meeting/important"), "important");
 
 export function Agenda({ table, view }: { table: Table; view: SessionViewJson }) {
   const items = view.items ?? [], { order, put, sending } = useOrder(table);
@@ -23,10 +20,6 @@ export function Agenda({ table, view }: { table: Table; view: SessionViewJson })
     put(moved(order, from, to));
     announce({ key: "web/moved", with: { title: item.title ?? "", n: to + 1, all: order.length } });
   };
-  // Once the meeting is open, the room has the button.
-  const mayMark = table.mine && table.takesPart && view.session?.phase === "SESSION_PHASE_PREPARED";
-  const markButton = (item: ItemViewJson) =>
-    mayMark && <Loaded file={important}>{(m) => <m.Important here={table} item={item} />}</Loaded>;
   return (
     <>
       {list.length === 0 ? <Empty>{t("web/order-none")}</Empty> : (
@@ -34,8 +27,7 @@ export function Agenda({ table, view }: { table: Table; view: SessionViewJson })
           {list.map((item, n) => (
             <li key={item.id} class={`item ${drag.mark(n)}`}>
               {table.facilitates && list.length > 1 && <span class="grip" aria-hidden="true" title={t("web/drag")} onPointerDown={(e) => drag.begin(e, n)}><Grip /></span>}
-              <About item={item} table={table} step={!table.facilitates && markButton(item)}>
-                {table.facilitates && markButton(item)}
+              <About item={item} table={table}>
                 {table.facilitates && list.length > 1 && (
                   <>
                     <Button look="plain" id={`up-${item.id}`} disabled={n === 0} name={t("web/up-of", { title: item.title ?? "" })} onClick={() => step(item, n, n - 1)}>{t("web/up")}</Button>

@@ -710,56 +710,6 @@ export declare type ProposalRowJson = {
 };
 
 /**
- * GetOwnMarkRequest asks for the caller's mark on an item.
- *
- * @generated from message tavolo.api.v1.GetOwnMarkRequest
- */
-export declare type GetOwnMarkRequestJson = {
-  /**
-   * Id of the workspace.
-   *
-   * @generated from field: string workspace = 1;
-   */
-  workspace?: string;
-
-  /**
-   * Full id of the item.
-   *
-   * @generated from field: string item = 2;
-   */
-  item?: string;
-
-  /**
-   * Pseudonym of the caller. The gateway rejects any other one.
-   *
-   * @generated from field: string participant = 3;
-   */
-  participant?: string;
-
-  /**
-   * Sequence number from a receipt: the server waits up to 10 seconds until the response includes that commit. 0: no
-   * wait.
-   *
-   * @generated from field: uint64 at_least_sequence = 4;
-   */
-  atLeastSequence?: string;
-};
-
-/**
- * GetOwnMarkResponse is the caller's mark.
- *
- * @generated from message tavolo.api.v1.GetOwnMarkResponse
- */
-export declare type GetOwnMarkResponseJson = {
-  /**
-   * The caller has marked the item as important.
-   *
-   * @generated from field: bool important = 1;
-   */
-  important?: boolean;
-};
-
-/**
  * PublicMeetingsRequest asks for the meetings of a department's public groups. Only the gateway sends it.
  *
  * @generated from message tavolo.api.v1.PublicMeetingsRequest
@@ -967,26 +917,6 @@ export declare const HeadlineService: GenService<{
     methodKind: "unary";
     input: typeof AnswerCautionSchema;
     output: typeof ReceiptSchema;
-  },
-  /**
-   * MarkItem marks an item as important to the caller, or takes the mark back.
-   *
-   * @generated from rpc tavolo.api.v1.HeadlineService.MarkItem
-   */
-  markItem: {
-    methodKind: "unary";
-    input: typeof MarkItemSchema;
-    output: typeof ReceiptSchema;
-  },
-  /**
-   * GetOwnMark says whether the caller has marked an item.
-   *
-   * @generated from rpc tavolo.api.v1.HeadlineService.GetOwnMark
-   */
-  getOwnMark: {
-    methodKind: "unary";
-    input: typeof GetOwnMarkRequestSchema;
-    output: typeof GetOwnMarkResponseSchema;
   },
 }>;
 

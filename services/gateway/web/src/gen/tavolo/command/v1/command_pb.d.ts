@@ -13,7 +13,7 @@ import type { CorrectAttendanceJson } from "./attendance_pb";
 import type { ForgetNotesJson, PostponeItemJson, TakeNotesJson } from "./notes_pb";
 import type { AnswerAgreementJson, CountAgreementAnswersJson, RecordAgreementJson, RecordOutsideDecisionJson, TakeBackOutcomeJson } from "./agreement_pb";
 import type { ForgetWordingJson, ReleaseVoteJson } from "./wording_pb";
-import type { AnswerCautionJson, MarkItemJson, PublishContactJson, PublishPlacesJson } from "./headline_pb";
+import type { AnswerCautionJson, PublishContactJson, PublishPlacesJson } from "./headline_pb";
 import type { TakeBallotPaperJson, UnlockBoxJson } from "./blind_pb";
 import type { AddRecipientsJson, CancelQuestionnaireJson, CloseQuestionnaireJson, CorrectWordingJson, DeleteAnswerTextJson, DrawnAnswersJson, ForgetAnswersJson, GiveAnswerCodesJson, MoveClosingTimeJson, OpenQuestionnaireJson, PublishReplyJson, RecordGroupThemesJson, RecordThemesJson, RemindRespondentsJson, ReplaceAnswerBoxJson, SubmitAnswersJson, SubmitSecretAnswersJson } from "./questionnaire_pb";
 import type { CreateJointDocumentJson, MovePassageJson, PublishVersionJson, RemovePassageJson, StateEndorsementJson, TablePassageJson, WritePassageJson } from "./jointdocument_pb";
@@ -1155,13 +1155,6 @@ export declare type CommandJson = {
    * @generated from field: tavolo.command.v1.StateEndorsement state_endorsement = 405;
    */
   stateEndorsement?: StateEndorsementJson;
-
-  /**
-   * See MarkItem.
-   *
-   * @generated from field: tavolo.command.v1.MarkItem mark_item = 585;
-   */
-  markItem?: MarkItemJson;
 
   /**
    * See AnswerCaution.

@@ -8,41 +8,6 @@ import type { TimestampJson } from "@bufbuild/protobuf/wkt";
 import type { TextJson } from "./text_pb";
 
 /**
- * MarkItem marks an item as important to a participant, or takes the mark back. It counts for votes that open later.
- *
- * @generated from message tavolo.command.v1.MarkItem
- */
-export declare type MarkItemJson = {
-  /**
-   * Id of the workspace.
-   *
-   * @generated from field: string workspace = 1;
-   */
-  workspace?: string;
-
-  /**
-   * Full id of the item.
-   *
-   * @generated from field: string item = 2;
-   */
-  item?: string;
-
-  /**
-   * Pseudonym of the participant.
-   *
-   * @generated from field: string participant = 3;
-   */
-  participant?: string;
-
-  /**
-   * true: set the mark. false: take it back.
-   *
-   * @generated from field: bool important = 4;
-   */
-  important?: boolean;
-};
-
-/**
  * AnswerCaution records the department's answer to a caution.
  *
  * @generated from message tavolo.command.v1.AnswerCaution

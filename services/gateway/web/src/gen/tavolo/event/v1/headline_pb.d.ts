@@ -8,8 +8,8 @@ import type { TimestampJson } from "@bufbuild/protobuf/wkt";
 import type { SealedJson } from "./sealed_pb";
 
 /**
- * ItemMarked says that an item is important to a participant, or no longer. Only that participant reads it; evaluators
- * read totals.
+ * ItemMarked says that an item is important to a participant, or no longer. No command records it, and only
+ * that participant's data download shows a stored one.
  *
  * @generated from message tavolo.event.v1.ItemMarked
  */
