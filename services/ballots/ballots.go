@@ -288,7 +288,7 @@ func (s *Service) execute(ctx context.Context, cmd *commandv1.Command) (*command
 		return s.issueToken(ctx, ref, cmd)
 	case *commandv1.Command_CloseVoting:
 		return s.closeVote(ctx, ref, cmd)
-	case *commandv1.Command_GivePaperCodes, *commandv1.Command_GiveAnswerCodes:
+	case *commandv1.Command_GiveAnswerCodes:
 		return s.issueCodes(ctx, ref, cmd)
 	case *commandv1.Command_SubmitInfluence:
 		return s.submitInfluence(ctx, ref, cmd)

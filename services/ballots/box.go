@@ -93,7 +93,7 @@ func (b *ballotBox) readNewer(ctx context.Context, visit func(*storedBallot)) er
 func (b *ballotBox) cacheBallot(ballot *storedBallot, sequence uint64) {
 	b.lastSequence = sequence
 	b.ballots[ballot.Participant] = &storedBallot{ // Replaced has the receipts of earlier ballots
-		InPerson: ballot.InPerson, Receipt: ballot.Receipt, Replaced: ballot.Replaced, Code: ballot.Code,
+		InPerson: ballot.InPerson, Receipt: ballot.Receipt, Replaced: ballot.Replaced,
 	}
 }
 
@@ -133,14 +133,6 @@ func (b *ballotBox) respondents(ctx context.Context) ([]string, error) {
 	defer b.mu.Unlock()
 	err := b.load(ctx)
 	return slices.Collect(maps.Keys(b.ballots)), err
-}
-
-func (b *ballotBox) usedCode(ctx context.Context, participant string, hash []byte) (bool, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	err := b.load(ctx)
-	hashPrefix := b.ballots[participant].GetCode() // empty if the ballot was not cast with a code
-	return err == nil && len(hashPrefix) > 0 && bytes.HasPrefix(hash, hashPrefix), err
 }
 
 // put stores a ballot. When put returns nil, the ballot is on disk and will be counted unless the participant replaces
@@ -217,13 +209,10 @@ func (b *ballotBox) admit(incoming []*storedBallot) (accepted []*storedBallot, r
 }
 
 // checkReplacement returns an error if the ballot next may not replace the same participant's earlier ballot. A
-// participant's own ballot (InPerson) cannot be replaced by their proxy. If they cast it while signed in, it also
-// cannot be replaced with a printed voting code. A ballot can be changed at most maxBallotChanges times.
+// participant's own ballot (InPerson) cannot be replaced by their proxy. A ballot can be changed at most
+// maxBallotChanges times.
 func checkReplacement(earlier, next *storedBallot) error {
-	proxyOverridesOwnBallot := earlier.InPerson && !next.InPerson // InPerson: cast by the voter, not by a proxy
-	// InPerson without a Code means that the voter was signed in.
-	codeOverridesSignedIn := earlier.InPerson && len(earlier.Code) == 0 && len(next.Code) > 0
-	if proxyOverridesOwnBallot || codeOverridesSignedIn {
+	if earlier.InPerson && !next.InPerson {
 		return decider.Refuse("decision/own-ballot", "participant", next.Participant)
 	}
 	if len(earlier.Replaced) == maxBallotChanges {

@@ -12,19 +12,17 @@ import (
 	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/vault"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
 
-// People without a device of their own get a printed code, with which they can vote or answer a questionnaire on any
-// device. The state of a code is in three places. The event log records who issued a code to whom, and so which of a
-// participant's codes is the latest. The key store has the hash of each code. The ballot box shows whether a code was
-// used. The log is written first, so a crash cannot leave a valid code that the log does not mention.
+// People without a device of their own get a printed code, with which they can answer a questionnaire on any device.
+// The event log records who issued a code to whom, and so which of a respondent's codes is the latest. The key store has
+// the hash of each code. The log is written first, so a crash cannot leave a valid code that the log does not mention.
 
-// codesSchema creates the table with the hashes of printed voting codes. The hashes are encrypted with the KEK, because
+// codesSchema creates the table with the hashes of printed codes. The hashes are encrypted with the KEK, because
 // a code has only eight letters and could be brute-forced. It is separate from schema because it must also be added to
 // existing key stores.
 const codesSchema = `
@@ -42,37 +40,35 @@ CREATE TABLE IF NOT EXISTS code (
 const (
 	// resultViewingPeriod is how long respondents can view a closed questionnaire's result with their printed codes.
 	resultViewingPeriod = 30 * 24 * time.Hour
-	// codePrefixBytes is how many bytes of a printed code's hash are stored with a ballot, to mark the code as used.
+	// codePrefixBytes is how many bytes of a printed code's hash are stored with the answers that it sent.
 	codePrefixBytes = 8
 )
 
-// errCodeUnknown refuses a code that does not exist, was replaced by a newer one, or belongs to another person or vote.
+// errCodeUnknown refuses a code that does not exist, was replaced by a newer one, or belongs to another person or
+// questionnaire.
 var errCodeUnknown = decider.Refuse("ballots/code-unknown")
 
 // issuedCode is the stored form of a printed code.
 type issuedCode struct {
-	workspace, ownerID, participant string    // ownerID is the id of the decision or questionnaire
+	workspace, ownerID, participant string    // ownerID is the id of the questionnaire
 	sequence                        uint64    // log sequence of the commit that issued the code
 	hash                            vault.Key // SHA-256 of the code
 }
 
 // owner returns the associated data for encrypting the hash of a printed code. It binds the encrypted hash to its
-// participant and vote, so that the hash cannot be copied to another row.
+// respondent and questionnaire, so that the hash cannot be copied to another row.
 func (c issuedCode) owner() vault.Owner {
 	return vault.Owner{Workspace: c.workspace, Subject: c.participant, Record: "code " + c.ownerID}
 }
 
-// issueCodes issues printed codes, with which people vote or answer a questionnaire without signing in. It records the
+// issueCodes issues printed codes, with which people answer a questionnaire without signing in. It records the
 // recipients in the log, and then stores the hashes of the codes. A retry must contain the same hashes, because new
 // hashes would invalidate codes that are already printed.
 func (s *Service) issueCodes(
 	ctx context.Context, ref aggregateRef, cmd *commandv1.Command,
 ) (*commandv1.Receipt, error) {
 	codeHashes := cmd.Box.GetCodes()
-	recipients := cmd.GetGivePaperCodes().GetParticipants()
-	if answerCodes := cmd.GetGiveAnswerCodes(); answerCodes != nil {
-		recipients = answerCodes.Respondents
-	}
+	recipients := cmd.GetGiveAnswerCodes().GetRespondents()
 	isMalformed := func(hash []byte) bool { return len(hash) != sha256.Size }
 	if len(codeHashes) != len(recipients) || slices.ContainsFunc(codeHashes, isMalformed) {
 		return nil, decider.Refuse("command/malformed")
@@ -95,9 +91,9 @@ func (s *Service) issueCodes(
 	return receipt, s.keys.saveCodes(ctx, codes)
 }
 
-// saveCodes stores the hashes of printed voting codes in one transaction, replacing each participant's older code. It
+// saveCodes stores the hashes of printed codes in one transaction, replacing each participant's older code. It
 // fails with ballots/codes-shown if a participant already has a different code that is at least as recent, because that
-// code may be printed already. The column "decision" holds the id of the decision or questionnaire.
+// code may be printed already. The column "decision" holds the id of the questionnaire.
 func (k *keyStore) saveCodes(ctx context.Context, codes []issuedCode) error {
 	allCodes, err := k.readCodes(ctx, `TRUE`)
 	if err != nil {
@@ -107,8 +103,8 @@ func (k *keyStore) saveCodes(ctx context.Context, codes []issuedCode) error {
 	return sqlq.Write(ctx, k.db, func(tx sqlq.Conn) error {
 		for _, code := range codes {
 			for _, stored := range allCodes {
-				isSameParticipantAndVote := stored.owner() == code.owner()
-				if isSameParticipantAndVote && stored.sequence >= code.sequence && stored.hash != code.hash {
+				isSameRespondent := stored.owner() == code.owner()
+				if isSameRespondent && stored.sequence >= code.sequence && stored.hash != code.hash {
 					return decider.Refuse("ballots/codes-shown")
 				}
 			}
@@ -143,24 +139,16 @@ func (k *keyStore) readCodes(ctx context.Context, where string, args ...any) ([]
 	})
 }
 
-// codeState has the facts about a vote or a questionnaire that determine whether its printed codes are valid.
+// codeState has the facts about a questionnaire that determine whether its printed codes are valid.
 type codeState struct {
-	notOpenYet, expired bool
-	// latestCodeSequence returns the sequence of the commit that issued the participant's latest code, or 0 if they
-	// have no valid code.
-	latestCodeSequence func(participant string) uint64
+	expired bool
+	// latestCodes has the sequence of the commit that issued each respondent's latest code.
+	latestCodes map[string]uint64
 }
 
-// The codes of a vote expire when the vote ends.
 func (s *Service) loadCodeState(ctx context.Context, ref aggregateRef) (codeState, error) {
-	if ref.Kind == aggregate.Decision {
-		vote, err := s.aggregates.decision(ctx, ref)
-		if err != nil {
-			return codeState{}, err
-		}
-		beforeVoting := vote.Phase == decision.Posed
-		expired := !beforeVoting && vote.Phase != decision.Open
-		return codeState{notOpenYet: beforeVoting, expired: expired, latestCodeSequence: vote.PaperCodeOf}, nil
+	if ref.Kind == aggregate.Decision { // a key store can hold codes that version 1 issued for a vote
+		return codeState{expired: true}, nil
 	}
 
 	state, err := s.aggregates.latest(ctx, ref)
@@ -175,8 +163,7 @@ func (s *Service) loadCodeState(ctx context.Context, ref aggregateRef) (codeStat
 		expired = now.After(questionnaireState.ClosesAt.Add(resultViewingPeriod))
 	}
 
-	latestCodeSequence := func(respondent string) uint64 { return questionnaireState.Codes[respondent] }
-	return codeState{expired: expired, latestCodeSequence: latestCodeSequence}, nil
+	return codeState{expired: expired, latestCodes: questionnaireState.Codes}, nil
 }
 
 func (s *Service) deleteExpiredCodes(ctx context.Context) error {
@@ -237,44 +224,27 @@ func (s *Service) findCode(ctx context.Context, hash []byte) (*issuedCode, error
 	}
 
 	state, err := s.loadCodeState(ctx, aggregateRefByID(match.workspace, match.ownerID))
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, err
-	case state.latestCodeSequence(match.participant) != match.sequence:
+	}
+	if state.latestCodes[match.participant] != match.sequence {
 		return nil, errCodeUnknown
-	case state.notOpenYet:
-		return nil, decider.Refuse("ballots/code-early")
 	}
 
 	return match, nil
 }
 
-// lookUpCode returns the vote and the participant that a printed code belongs to, and whether the code was used. It
-// does not reveal whether the participant voted without the code, because the person who issued the codes could then
-// find out who has voted.
 func (s *Service) lookUpCode(ctx context.Context, req *ballotsv1.CodeRequest) (*ballotsv1.CodeResponse, error) {
 	code, err := s.findCode(ctx, req.Code)
 	if err != nil {
 		return nil, err
 	}
 
-	resp := &ballotsv1.CodeResponse{Workspace: code.workspace, Decision: code.ownerID, Participant: code.participant}
-	if isQuestionnaire(code.ownerID) { // its code is never used up, so that people can change their answers
-		return resp, nil
-	}
-
-	_, box, err := s.loadVote(ctx, aggregateRefByID(code.workspace, code.ownerID))
-	if err != nil || box == nil {
-		return nil, cmp.Or[error](err, errCodeUnknown)
-	}
-
-	resp.Used, err = box.usedCode(ctx, code.participant, req.Code)
-	return resp, err
+	return &ballotsv1.CodeResponse{Workspace: code.workspace, Decision: code.ownerID, Participant: code.participant}, nil
 }
 
-// checkCode verifies that hash belongs to the participant's valid printed code for this vote or questionnaire. It
-// returns the first bytes of the hash, which are stored with the ballot. An empty hash means that no code was used;
-// checkCode then returns nil.
+// checkCode verifies that hash belongs to the participant's valid printed code for this questionnaire. It returns the
+// first bytes of the hash, which are stored with the answers, or nil for an empty hash, which means that no code was used.
 func (s *Service) checkCode(ctx context.Context, ref aggregateRef, participant string, hash []byte) ([]byte, error) {
 	if len(hash) == 0 {
 		return nil, nil
@@ -289,23 +259,4 @@ func (s *Service) checkCode(ctx context.Context, ref aggregateRef, participant s
 	}
 
 	return hash[:codePrefixBytes], nil
-}
-
-// checkBallotCode verifies that a participant's printed voting code is valid and was not used yet. It returns the first
-// bytes of codeHash, which are stored with the ballot to mark the code as used. If codeHash is empty, the participant
-// votes without a code, and the result is nil.
-func (s *Service) checkBallotCode(
-	ctx context.Context, ref aggregateRef, box *ballotBox, participant string, codeHash []byte,
-) ([]byte, error) {
-	codeHashPrefix, err := s.checkCode(ctx, ref, participant, codeHash)
-	if err != nil || codeHashPrefix == nil {
-		return nil, err
-	}
-
-	used, err := box.usedCode(ctx, participant, codeHash)
-	if used {
-		return nil, decider.Refuse("ballots/code-used")
-	}
-
-	return codeHashPrefix, err
 }

@@ -10,6 +10,7 @@ import (
 	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/vault"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 // SetCrashPoint calls f at each point where a crash could interrupt the work.
@@ -40,6 +41,23 @@ func (s *Service) PanicOn(commandID string) *bytes.Buffer {
 	}
 
 	return log
+}
+
+// StoreVoteWithCode stores a code on paper and the ballot that it cast, as version 1 left them in an open vote.
+func (s *Service) StoreVoteWithCode(
+	ctx context.Context, workspace, decision, voter string, choice eventv1.Choice, hash []byte,
+) error {
+	_, box, err := s.loadVote(ctx, aggregateRefByID(workspace, decision))
+	if err != nil {
+		return err
+	}
+
+	code := issuedCode{workspace: workspace, ownerID: decision, participant: voter, sequence: 1, hash: vault.Key(hash)}
+	ballot := &storedBallot{
+		Participant: voter, Choice: choice, InPerson: true, Code: hash[:codePrefixBytes],
+		Receipt: ballotReceipt(box.key.boxID, voter),
+	}
+	return errors.Join(s.keys.saveCodes(ctx, []issuedCode{code}), box.put(ctx, ballot))
 }
 
 // Vote identifies the vote that a ballot was encrypted for.

@@ -14,12 +14,13 @@ func TestRewrap_KeepsBallotsCodesAndAnswers(t *testing.T) {
 	t.Parallel()
 	first, secondSecret, current := vault.NewKEK(1, vault.Key{1}), vault.Key{2}, vault.NewKEK(1, vault.Key{1})
 	s := startServer(t, serverOptions{kek: current})
-	noError(t, errors.Join(s.openMeeting(), s.openVote(vote), s.issueCodes(newID(), []string{"u1"}, "one")))
+	noError(t, errors.Join(s.openMeeting(), s.openVote(vote)))
 	for _, voter := range participants[1:] {
 		must(s.cast(newID(), voter, yes))(t)
 	}
 	noError(t, s.sendAll(scaleCommand(wholeAnswers, askGroup)))
 	s.answerAll(t, "1", participants[:5]...)
+	s.issueAnswerCodes(t, participants[5:6], "one")
 
 	current.Become(vault.NewKEK(2, secondSecret, first))
 	noError(t, s.services[0].Rewrap(t.Context()))
@@ -30,7 +31,8 @@ func TestRewrap_KeepsBallotsCodesAndAnswers(t *testing.T) {
 	noError(t, s.start(serverOptions{kek: secondOnly}))
 	noError(t, ballots.CheckAnswers(answersDir, secondOnly))
 
-	must(s.castWithCode(newID(), "one", "u1", yes))(t)
+	noError(t, s.answerWithCode(participants[5], "one", "1"))
+	must(s.cast(newID(), "u1", yes))(t)
 	noError(t, s.closeVote(vote, newID()))
 	s.wantResult(t, 11, 0)
 }

@@ -131,7 +131,7 @@ func (s *Service) castBatch(ctx context.Context, ref aggregateRef, cmds []*comma
 			continue
 		}
 
-		ballot, refusal := s.checkBallot(ctx, ref, state, box, cmd)
+		ballot, refusal := s.checkBallot(state, cmd)
 		if refusal != nil {
 			result.err = refusalUnlessRetry(ctx, box, cmd, result.receipt, refusal)
 			continue
@@ -175,9 +175,7 @@ func refusalUnlessRetry(
 	return refusal
 }
 
-func (s *Service) checkBallot(
-	ctx context.Context, ref aggregateRef, state loadedAggregate, box *ballotBox, cmd *commandv1.Command,
-) (_ *storedBallot, err error) {
+func (s *Service) checkBallot(state loadedAggregate, cmd *commandv1.Command) (_ *storedBallot, err error) {
 	if _, err := aggregate.Decide(state.Aggregate, cmd, state.load, s.clock()); err != nil {
 		return nil, err
 	}
@@ -186,10 +184,6 @@ func (s *Service) checkBallot(
 	ballot := &storedBallot{
 		Participant: request.Participant, Choice: request.Choice,
 		InPerson: cmd.Actor.GetParticipant() == request.Participant,
-	}
-	codeHash := cmd.Box.GetCode() // empty unless the voter used a printed code
-	if ballot.Code, err = s.checkBallotCode(ctx, ref, box, request.Participant, codeHash); err != nil {
-		return nil, err
 	}
 
 	ballot.Selection, err = state.Decision.NormalizeSelection(request.Selection)

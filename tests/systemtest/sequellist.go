@@ -23,8 +23,8 @@ func Sequels() []Sequel {
 
 // beforeTheOutcome has the commands that name a decision, and that no closed one accepts.
 var beforeTheOutcome = strings.Fields(`PoseDecision WriteCharter OpenVoting CastBallots CastSecretBallot GiveProxy
-	TakeBackProxy GivePaperCodes TakeBackPaperCodes GiveAdvice ReportTally ClaimConsensus CloseVoting CancelVoting
-	NotePresence BeginRound AmendProposal TakeBallotPaper UnlockBox`)
+	TakeBackProxy GiveAdvice ReportTally ClaimConsensus CloseVoting CancelVoting NotePresence BeginRound AmendProposal
+	TakeBallotPaper UnlockBox`)
 
 // withoutSequel has the other commands that name a decision, each with the reason why no sequel sends it.
 var withoutSequel = map[string]string{

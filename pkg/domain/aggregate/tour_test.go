@@ -168,8 +168,6 @@ var tour = []proto.Message{
 	&commandv1.EnrolParticipants{Workspace: "dsm", Initiative: "csm", Enrolments: []*commandv1.Enrolment{{Participant: "u3"}, {Participant: "u4"}}},
 	pose,
 	&commandv1.WriteCharter{Workspace: "dsm", Decision: d1, Charter: &eventv1.Charter{Boxed: true, Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}}},
-	&commandv1.GivePaperCodes{Workspace: "dsm", Decision: d1, Participants: []string{"u1", "u2"}},
-	&commandv1.TakeBackPaperCodes{Workspace: "dsm", Decision: d1, Participants: []string{"u2"}},
 	withBox(&commandv1.OpenVoting{Workspace: "dsm", Decision: d1, Electors: []*eventv1.Elector{
 		voter("u1"), voter("u2"), voter("u3"), voter("u4"), voter("p1")}}, &commandv1.BoxWork{Box: &eventv1.Box{Id: "b1"}}),
 	secretBallot,

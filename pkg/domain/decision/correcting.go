@@ -97,7 +97,6 @@ func isCorrectionStep(step *commandv1.Command) bool {
 	case *commandv1.Command_CorrectDecision, *commandv1.Command_StrikeDecision, *commandv1.Command_AnswerSettlement,
 		*commandv1.Command_WithdrawDispute, *commandv1.Command_LapseDispute, *commandv1.Command_AnswerBallotClaim,
 		*commandv1.Command_CastSecretBallot, *commandv1.Command_GiveProxy, *commandv1.Command_TakeBackProxy,
-		*commandv1.Command_GivePaperCodes, *commandv1.Command_TakeBackPaperCodes,
 		*commandv1.Command_MakeInquiry, *commandv1.Command_AnswerInquiry, *commandv1.Command_NoteMissedDeadline,
 		*commandv1.Command_RequestConfirmation, *commandv1.Command_AnswerConfirmation,
 		*commandv1.Command_RecordAgreement, *commandv1.Command_RecordOutsideDecision, *commandv1.Command_TakeBackOutcome,

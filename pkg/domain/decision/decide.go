@@ -148,10 +148,6 @@ func dispatchCommand(s *State, cmd *commandv1.Command, room Room, at *timestampp
 		return emit(giveProxy(s, c.GiveProxy, cmd.Actor, room, at))
 	case *commandv1.Command_TakeBackProxy:
 		return emit(takeBackProxy(s, c.TakeBackProxy, cmd.Actor, at.AsTime()))
-	case *commandv1.Command_GivePaperCodes:
-		return givePaperCodes(s, c.GivePaperCodes, room.Roll, at)
-	case *commandv1.Command_TakeBackPaperCodes:
-		return takeBackPaperCodes(s, c.TakeBackPaperCodes, at), nil
 	case *commandv1.Command_GiveAdvice:
 		return giveAdvice(s, c.GiveAdvice, cmd.Actor, at)
 	case *commandv1.Command_ReportTally:

@@ -139,8 +139,7 @@ type State struct {
 	// Opened is the published result of a secret vote, named after the opening of its ballot box. It is nil until the
 	// ballots are counted, and for other votes.
 	Opened *eventv1.BoxOpened
-	// PaperCodes lists the printed one-time codes that were issued so that people without a device can vote in secret,
-	// oldest first. See paper.go.
+	// PaperCodes lists the printed codes that version 1 issued for this vote, oldest first.
 	PaperCodes []PaperCode
 	// Papers has one record for each anonymous voting token (digital "ballot paper") issued, oldest first. See
 	// blind.go.

@@ -15,8 +15,7 @@ func (s *State) FewCanAnswer(signedIn []string, canonicalID func(string) string)
 	return s.areFewAnswers(people)
 }
 
-// FewCanVote is FewCanAnswer for an open secret vote, in which a code on paper also lets a person vote. A blind vote
-// takes no ballot until enough people have a paper.
+// FewCanVote is FewCanAnswer for an open secret vote. A blind vote takes no ballot until enough people have a paper.
 func (s *State) FewCanVote(signedIn []string, canonicalID func(string) string) bool {
 	if s.Phase != Open || !s.hasSecretBallotBox() || s.Blind() {
 		return false
@@ -25,11 +24,6 @@ func (s *State) FewCanVote(signedIn []string, canonicalID func(string) string) b
 	canCast := map[string]bool{}
 	for _, person := range signedIn {
 		canCast[person] = true
-	}
-	for _, code := range s.PaperCodes {
-		if !code.Ended {
-			canCast[canonicalID(code.Participant)] = true
-		}
 	}
 
 	var people int64

@@ -8,7 +8,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-func TestFewCanVote_CountsIdentitiesAndCodes(t *testing.T) {
+func TestFewCanVote_CountsOnlyIdentities(t *testing.T) {
 	t.Parallel()
 
 	code := func(who string) proto.Message { return &eventv1.PaperCodeGiven{Participant: who} }
@@ -21,11 +21,7 @@ func TestFewCanVote_CountsIdentitiesAndCodes(t *testing.T) {
 		"five phones":            {signedIn: eleven[:5]},
 		"four phones":            {signedIn: four, want: true},
 		"a phone without a vote": {signedIn: append([]string{"guest"}, four...), want: true},
-		"four phones and a code": {signedIn: four, events: []proto.Message{code("u1")}},
-		"a code beside a phone":  {signedIn: four, events: []proto.Message{code("p1")}, want: true},
-		"a code taken back": {
-			signedIn: four, events: []proto.Message{code("u1"), &eventv1.PaperCodeTakenBack{Participant: "u1"}}, want: true,
-		},
+		"four phones and a code": {signedIn: four, events: []proto.Message{code("u1")}, want: true},
 	} {
 		vote := secretVote(t, eleven, test.events...).State()
 		if got := vote.FewCanVote(test.signedIn, func(id string) string { return id }); got != test.want {

@@ -146,7 +146,7 @@ type SecretBallot struct {
 	Selection   *eventv1.Selection
 	// InPerson is true if the voter cast the ballot, and false if their proxy holder did.
 	InPerson bool
-	// WithCode is true if the ballot was cast with a code on paper.
+	// WithCode is true if the ballot was cast with a code on paper, under version 1.
 	WithCode bool
 	// Receipt is published at the close, so that the voter can check that the ballot was counted.
 	Receipt []byte

@@ -14,9 +14,8 @@ import (
 	"tavolo/services/gateway/rpc"
 )
 
-// A paper code is a short printed secret with which a person casts a secret ballot or answers a questionnaire from any
-// device. Browsers send the code in the body of a form and never in a URL, so that no browser history, log or proxy
-// stores it.
+// A paper code is a short printed secret with which a person answers a questionnaire from any device. Browsers send the
+// code in the body of a form and never in a URL, so that no browser history, log or proxy stores it.
 
 // codeLength is the number of characters in a paper code. It allows about 8e11 different codes, and only a few codes
 // are valid at any time.
@@ -69,7 +68,7 @@ func HashCode(code string) []byte {
 	return access.HashSecret(strings.ToUpper(withoutSeparators))
 }
 
-// LookUpCode returns the person to whom a paper code was issued, and the vote or questionnaire for which it is valid.
+// LookUpCode returns the person to whom a paper code was issued, and the questionnaire for which it is valid.
 // Attempts with wrong codes are rate-limited.
 func LookUpCode(r *Request, code string) (*ballotsv1.CodeResponse, error) {
 	return rpc.CallWithCode(r.Context(), r.API, ballotcall.LookUpCode, &ballotsv1.CodeRequest{Code: HashCode(code)})

@@ -22,7 +22,7 @@ var (
 	CastSeveral = call.Describe[*ballotsv1.SecretBallots, *commandv1.BallotResults](Service, "do", repeatable)
 	// Turnout returns the number of ballots cast so far in a secret vote.
 	Turnout = declare[*ballotsv1.TurnoutRequest, *ballotsv1.TurnoutResponse]("turnout", repeatable)
-	// LookUpCode returns the vote and the voter that a printed voting code belongs to.
+	// LookUpCode returns the questionnaire and the respondent that a printed code belongs to.
 	LookUpCode = declare[*ballotsv1.CodeRequest, *ballotsv1.CodeResponse]("code", forGateway)
 	// CastPaper casts an anonymous electronic ballot. "Paper" is the API's word for the blindly signed token with which
 	// the voter proves their right to vote, instead of signing in.

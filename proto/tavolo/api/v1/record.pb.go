@@ -5101,7 +5101,7 @@ type DecisionView struct {
 	Box *BoxView `protobuf:"bytes,80,opt,name=box,proto3" json:"box,omitempty"`
 	// Only for a cancelled vote: it was secret, and the key of its ballots is lost.
 	KeyLost bool `protobuf:"varint,81,opt,name=key_lost,json=keyLost,proto3" json:"key_lost,omitempty"`
-	// Codes on paper given for this secret vote, oldest first. Tavolo does not record whether a voter used one.
+	// Codes on paper that version 1 gave for this secret vote, oldest first. The record does not say who used one.
 	PaperCodes []*PaperCodeView `protobuf:"bytes,130,rep,name=paper_codes,json=paperCodes,proto3" json:"paper_codes,omitempty"`
 	// Only for a secret vote held in Tavolo: full ids of earlier votes on the same item with nearly the same voters
 	// (fewer than five differ). Comparing the results could reveal how a person voted.

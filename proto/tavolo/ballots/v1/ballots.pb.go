@@ -195,7 +195,7 @@ func (x *TurnoutResponse) GetReceipts() []string {
 	return nil
 }
 
-// CodeRequest asks which vote a code on paper is for.
+// CodeRequest asks which questionnaire a code on paper is for.
 type CodeRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// SHA-256 of the code.
@@ -241,17 +241,15 @@ func (x *CodeRequest) GetCode() []byte {
 	return nil
 }
 
-// CodeResponse holds the vote and the voter of a code on paper.
+// CodeResponse holds the questionnaire and the respondent of a code on paper.
 type CodeResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Id of the workspace.
 	Workspace string `protobuf:"bytes,1,opt,name=workspace,proto3" json:"workspace,omitempty"`
-	// Full id of the decision.
+	// Full id of the questionnaire.
 	Decision string `protobuf:"bytes,2,opt,name=decision,proto3" json:"decision,omitempty"`
-	// Pseudonym of the voter.
-	Participant string `protobuf:"bytes,3,opt,name=participant,proto3" json:"participant,omitempty"`
-	// A ballot was cast with this code.
-	Used          bool `protobuf:"varint,4,opt,name=used,proto3" json:"used,omitempty"`
+	// Id of the respondent.
+	Participant   string `protobuf:"bytes,3,opt,name=participant,proto3" json:"participant,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -307,13 +305,6 @@ func (x *CodeResponse) GetParticipant() string {
 	return ""
 }
 
-func (x *CodeResponse) GetUsed() bool {
-	if x != nil {
-		return x.Used
-	}
-	return false
-}
-
 // Paper is the plaintext of an encrypted ballot. All ballots of a vote have the same length. The voter's last ballot
 // counts.
 type Paper struct {
@@ -330,8 +321,8 @@ type Paper struct {
 	Receipt []byte `protobuf:"bytes,5,opt,name=receipt,proto3" json:"receipt,omitempty"`
 	// First bytes of the receipts of the ballots that this one replaces. If one of them arrives again, it is ignored.
 	Replaced [][]byte `protobuf:"bytes,6,rep,name=replaced,proto3" json:"replaced,omitempty"`
-	// First bytes of the SHA-256 of the code on paper that it was cast with. Empty: the voter or the proxy was signed
-	// in.
+	// First bytes of the SHA-256 of the code on paper that the answers were sent with, or that a ballot was cast with
+	// under version 1. Empty: the sender was signed in.
 	Code []byte `protobuf:"bytes,7,opt,name=code,proto3" json:"code,omitempty"`
 	// Answers to a questionnaire; `choice` is then unset. Empty: the respondent withdrew them.
 	Answers []*v1.SecretAnswer `protobuf:"bytes,8,rep,name=answers,proto3" json:"answers,omitempty"`
@@ -523,12 +514,11 @@ const file_tavolo_ballots_v1_ballots_proto_rawDesc = "" +
 	"\aballots\x18\x01 \x01(\rR\aballots\x12\x1a\n" +
 	"\breceipts\x18\x02 \x03(\tR\breceipts\"!\n" +
 	"\vCodeRequest\x12\x12\n" +
-	"\x04code\x18\x01 \x01(\fR\x04code\"~\n" +
+	"\x04code\x18\x01 \x01(\fR\x04code\"v\n" +
 	"\fCodeResponse\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12 \n" +
-	"\vparticipant\x18\x03 \x01(\tR\vparticipant\x12\x12\n" +
-	"\x04used\x18\x04 \x01(\bR\x04used\"\xb9\x03\n" +
+	"\vparticipant\x18\x03 \x01(\tR\vparticipantJ\x04\b\x04\x10\x05R\x04used\"\xb9\x03\n" +
 	"\x05Paper\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12/\n" +
 	"\x06choice\x18\x02 \x01(\x0e2\x17.tavolo.event.v1.ChoiceR\x06choice\x128\n" +

@@ -168,8 +168,6 @@ type Command struct {
 	//	*Command_SetSmallCells
 	//	*Command_PublishContact
 	//	*Command_ExplainRestore
-	//	*Command_GivePaperCodes
-	//	*Command_TakeBackPaperCodes
 	//	*Command_TakeBallotPaper
 	//	*Command_UnlockBox
 	//	*Command_MergeSeats
@@ -1364,24 +1362,6 @@ func (x *Command) GetExplainRestore() *ExplainRestore {
 	return nil
 }
 
-func (x *Command) GetGivePaperCodes() *GivePaperCodes {
-	if x != nil {
-		if x, ok := x.Of.(*Command_GivePaperCodes); ok {
-			return x.GivePaperCodes
-		}
-	}
-	return nil
-}
-
-func (x *Command) GetTakeBackPaperCodes() *TakeBackPaperCodes {
-	if x != nil {
-		if x, ok := x.Of.(*Command_TakeBackPaperCodes); ok {
-			return x.TakeBackPaperCodes
-		}
-	}
-	return nil
-}
-
 func (x *Command) GetTakeBallotPaper() *TakeBallotPaper {
 	if x != nil {
 		if x, ok := x.Of.(*Command_TakeBallotPaper); ok {
@@ -2523,16 +2503,6 @@ type Command_ExplainRestore struct {
 	ExplainRestore *ExplainRestore `protobuf:"bytes,206,opt,name=explain_restore,json=explainRestore,proto3,oneof"`
 }
 
-type Command_GivePaperCodes struct {
-	// See GivePaperCodes.
-	GivePaperCodes *GivePaperCodes `protobuf:"bytes,130,opt,name=give_paper_codes,json=givePaperCodes,proto3,oneof"`
-}
-
-type Command_TakeBackPaperCodes struct {
-	// See TakeBackPaperCodes.
-	TakeBackPaperCodes *TakeBackPaperCodes `protobuf:"bytes,131,opt,name=take_back_paper_codes,json=takeBackPaperCodes,proto3,oneof"`
-}
-
 type Command_TakeBallotPaper struct {
 	// See TakeBallotPaper.
 	TakeBallotPaper *TakeBallotPaper `protobuf:"bytes,520,opt,name=take_ballot_paper,json=takeBallotPaper,proto3,oneof"`
@@ -3076,10 +3046,6 @@ func (*Command_PublishContact) isCommand_Of() {}
 
 func (*Command_ExplainRestore) isCommand_Of() {}
 
-func (*Command_GivePaperCodes) isCommand_Of() {}
-
-func (*Command_TakeBackPaperCodes) isCommand_Of() {}
-
 func (*Command_TakeBallotPaper) isCommand_Of() {}
 
 func (*Command_UnlockBox) isCommand_Of() {}
@@ -3568,11 +3534,11 @@ type BoxWork struct {
 	Drawn *Drawn `protobuf:"bytes,2,opt,name=drawn,proto3" json:"drawn,omitempty"`
 	// With CancelVoting and CancelQuestionnaire: the key of the box is lost.
 	KeyLost bool `protobuf:"varint,3,opt,name=key_lost,json=keyLost,proto3" json:"key_lost,omitempty"`
-	// With GivePaperCodes: SHA-256 of each code, in the order of the participants. The ledger does not receive this
+	// With GiveAnswerCodes: SHA-256 of each code, in the order of the respondents. The ledger does not receive this
 	// field.
 	Codes [][]byte `protobuf:"bytes,4,rep,name=codes,proto3" json:"codes,omitempty"`
-	// With CastSecretBallot: SHA-256 of the code on paper that the ballot is cast with. Empty: the voter or their proxy
-	// is signed in.
+	// With SubmitSecretAnswers: SHA-256 of the code on paper that the answers are sent with. Empty: the respondent is
+	// signed in.
 	Code []byte `protobuf:"bytes,5,opt,name=code,proto3" json:"code,omitempty"`
 	// With CloseQuestionnaire: the decrypted answers.
 	Answers *DrawnAnswers `protobuf:"bytes,6,opt,name=answers,proto3" json:"answers,omitempty"`
@@ -8471,135 +8437,6 @@ func (x *TakeBackProxy) GetParticipant() string {
 	return ""
 }
 
-// GivePaperCodes records which voters get a code on paper for a secret vote held in Tavolo. Possible before the vote
-// and while it is open. Only the gateway sends it, because it generates the codes.
-type GivePaperCodes struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// Id of the workspace.
-	Workspace string `protobuf:"bytes,1,opt,name=workspace,proto3" json:"workspace,omitempty"`
-	// Full id of the decision.
-	Decision string `protobuf:"bytes,2,opt,name=decision,proto3" json:"decision,omitempty"`
-	// Pseudonyms of the voters, without duplicates. A new code invalidates an earlier one.
-	Participants  []string `protobuf:"bytes,3,rep,name=participants,proto3" json:"participants,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *GivePaperCodes) Reset() {
-	*x = GivePaperCodes{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[68]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *GivePaperCodes) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*GivePaperCodes) ProtoMessage() {}
-
-func (x *GivePaperCodes) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[68]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use GivePaperCodes.ProtoReflect.Descriptor instead.
-func (*GivePaperCodes) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{68}
-}
-
-func (x *GivePaperCodes) GetWorkspace() string {
-	if x != nil {
-		return x.Workspace
-	}
-	return ""
-}
-
-func (x *GivePaperCodes) GetDecision() string {
-	if x != nil {
-		return x.Decision
-	}
-	return ""
-}
-
-func (x *GivePaperCodes) GetParticipants() []string {
-	if x != nil {
-		return x.Participants
-	}
-	return nil
-}
-
-// TakeBackPaperCodes invalidates codes on paper. Ballots already cast with them stay.
-type TakeBackPaperCodes struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// Id of the workspace.
-	Workspace string `protobuf:"bytes,1,opt,name=workspace,proto3" json:"workspace,omitempty"`
-	// Full id of the decision.
-	Decision string `protobuf:"bytes,2,opt,name=decision,proto3" json:"decision,omitempty"`
-	// Pseudonyms of the voters.
-	Participants  []string `protobuf:"bytes,3,rep,name=participants,proto3" json:"participants,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *TakeBackPaperCodes) Reset() {
-	*x = TakeBackPaperCodes{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[69]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *TakeBackPaperCodes) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*TakeBackPaperCodes) ProtoMessage() {}
-
-func (x *TakeBackPaperCodes) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[69]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use TakeBackPaperCodes.ProtoReflect.Descriptor instead.
-func (*TakeBackPaperCodes) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{69}
-}
-
-func (x *TakeBackPaperCodes) GetWorkspace() string {
-	if x != nil {
-		return x.Workspace
-	}
-	return ""
-}
-
-func (x *TakeBackPaperCodes) GetDecision() string {
-	if x != nil {
-		return x.Decision
-	}
-	return ""
-}
-
-func (x *TakeBackPaperCodes) GetParticipants() []string {
-	if x != nil {
-		return x.Participants
-	}
-	return nil
-}
-
 // GiveAdvice records the advice of participants who were asked for it.
 type GiveAdvice struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -8615,7 +8452,7 @@ type GiveAdvice struct {
 
 func (x *GiveAdvice) Reset() {
 	*x = GiveAdvice{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[70]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8627,7 +8464,7 @@ func (x *GiveAdvice) String() string {
 func (*GiveAdvice) ProtoMessage() {}
 
 func (x *GiveAdvice) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[70]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8640,7 +8477,7 @@ func (x *GiveAdvice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GiveAdvice.ProtoReflect.Descriptor instead.
 func (*GiveAdvice) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{70}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *GiveAdvice) GetWorkspace() string {
@@ -8679,7 +8516,7 @@ type ReportTally struct {
 
 func (x *ReportTally) Reset() {
 	*x = ReportTally{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[71]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8691,7 +8528,7 @@ func (x *ReportTally) String() string {
 func (*ReportTally) ProtoMessage() {}
 
 func (x *ReportTally) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[71]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8704,7 +8541,7 @@ func (x *ReportTally) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportTally.ProtoReflect.Descriptor instead.
 func (*ReportTally) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{71}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *ReportTally) GetWorkspace() string {
@@ -8743,7 +8580,7 @@ type ClaimConsensus struct {
 
 func (x *ClaimConsensus) Reset() {
 	*x = ClaimConsensus{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[72]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8755,7 +8592,7 @@ func (x *ClaimConsensus) String() string {
 func (*ClaimConsensus) ProtoMessage() {}
 
 func (x *ClaimConsensus) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[72]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8768,7 +8605,7 @@ func (x *ClaimConsensus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimConsensus.ProtoReflect.Descriptor instead.
 func (*ClaimConsensus) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{72}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *ClaimConsensus) GetWorkspace() string {
@@ -8811,7 +8648,7 @@ type CloseVoting struct {
 
 func (x *CloseVoting) Reset() {
 	*x = CloseVoting{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[73]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8823,7 +8660,7 @@ func (x *CloseVoting) String() string {
 func (*CloseVoting) ProtoMessage() {}
 
 func (x *CloseVoting) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[73]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8836,7 +8673,7 @@ func (x *CloseVoting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloseVoting.ProtoReflect.Descriptor instead.
 func (*CloseVoting) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{73}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *CloseVoting) GetWorkspace() string {
@@ -8891,7 +8728,7 @@ type SlipCount struct {
 
 func (x *SlipCount) Reset() {
 	*x = SlipCount{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[74]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8903,7 +8740,7 @@ func (x *SlipCount) String() string {
 func (*SlipCount) ProtoMessage() {}
 
 func (x *SlipCount) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[74]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8916,7 +8753,7 @@ func (x *SlipCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SlipCount.ProtoReflect.Descriptor instead.
 func (*SlipCount) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{74}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *SlipCount) GetInFavour() uint32 {
@@ -8969,7 +8806,7 @@ type RecordAct struct {
 
 func (x *RecordAct) Reset() {
 	*x = RecordAct{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[75]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8981,7 +8818,7 @@ func (x *RecordAct) String() string {
 func (*RecordAct) ProtoMessage() {}
 
 func (x *RecordAct) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[75]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8994,7 +8831,7 @@ func (x *RecordAct) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordAct.ProtoReflect.Descriptor instead.
 func (*RecordAct) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{75}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *RecordAct) GetWorkspace() string {
@@ -9055,7 +8892,7 @@ type MakeInquiry struct {
 
 func (x *MakeInquiry) Reset() {
 	*x = MakeInquiry{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[76]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9067,7 +8904,7 @@ func (x *MakeInquiry) String() string {
 func (*MakeInquiry) ProtoMessage() {}
 
 func (x *MakeInquiry) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[76]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9080,7 +8917,7 @@ func (x *MakeInquiry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MakeInquiry.ProtoReflect.Descriptor instead.
 func (*MakeInquiry) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{76}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *MakeInquiry) GetWorkspace() string {
@@ -9121,7 +8958,7 @@ type AnswerInquiry struct {
 
 func (x *AnswerInquiry) Reset() {
 	*x = AnswerInquiry{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[77]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9133,7 +8970,7 @@ func (x *AnswerInquiry) String() string {
 func (*AnswerInquiry) ProtoMessage() {}
 
 func (x *AnswerInquiry) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[77]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9146,7 +8983,7 @@ func (x *AnswerInquiry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerInquiry.ProtoReflect.Descriptor instead.
 func (*AnswerInquiry) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{77}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *AnswerInquiry) GetWorkspace() string {
@@ -9196,7 +9033,7 @@ type CorrectDecision struct {
 
 func (x *CorrectDecision) Reset() {
 	*x = CorrectDecision{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[78]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9208,7 +9045,7 @@ func (x *CorrectDecision) String() string {
 func (*CorrectDecision) ProtoMessage() {}
 
 func (x *CorrectDecision) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[78]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9221,7 +9058,7 @@ func (x *CorrectDecision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CorrectDecision.ProtoReflect.Descriptor instead.
 func (*CorrectDecision) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{78}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *CorrectDecision) GetWorkspace() string {
@@ -9275,7 +9112,7 @@ type CancelVoting struct {
 
 func (x *CancelVoting) Reset() {
 	*x = CancelVoting{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[79]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9287,7 +9124,7 @@ func (x *CancelVoting) String() string {
 func (*CancelVoting) ProtoMessage() {}
 
 func (x *CancelVoting) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[79]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9300,7 +9137,7 @@ func (x *CancelVoting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelVoting.ProtoReflect.Descriptor instead.
 func (*CancelVoting) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{79}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *CancelVoting) GetWorkspace() string {
@@ -9343,7 +9180,7 @@ type StrikeDecision struct {
 
 func (x *StrikeDecision) Reset() {
 	*x = StrikeDecision{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[80]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9355,7 +9192,7 @@ func (x *StrikeDecision) String() string {
 func (*StrikeDecision) ProtoMessage() {}
 
 func (x *StrikeDecision) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[80]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9368,7 +9205,7 @@ func (x *StrikeDecision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StrikeDecision.ProtoReflect.Descriptor instead.
 func (*StrikeDecision) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{80}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *StrikeDecision) GetWorkspace() string {
@@ -9419,7 +9256,7 @@ type ContestMinutes struct {
 
 func (x *ContestMinutes) Reset() {
 	*x = ContestMinutes{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[81]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9431,7 +9268,7 @@ func (x *ContestMinutes) String() string {
 func (*ContestMinutes) ProtoMessage() {}
 
 func (x *ContestMinutes) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[81]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9444,7 +9281,7 @@ func (x *ContestMinutes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContestMinutes.ProtoReflect.Descriptor instead.
 func (*ContestMinutes) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{81}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *ContestMinutes) GetWorkspace() string {
@@ -9502,7 +9339,7 @@ type AnswerBallotClaim struct {
 
 func (x *AnswerBallotClaim) Reset() {
 	*x = AnswerBallotClaim{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[82]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9514,7 +9351,7 @@ func (x *AnswerBallotClaim) String() string {
 func (*AnswerBallotClaim) ProtoMessage() {}
 
 func (x *AnswerBallotClaim) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[82]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9527,7 +9364,7 @@ func (x *AnswerBallotClaim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerBallotClaim.ProtoReflect.Descriptor instead.
 func (*AnswerBallotClaim) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{82}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *AnswerBallotClaim) GetWorkspace() string {
@@ -9586,7 +9423,7 @@ type SettleDispute struct {
 
 func (x *SettleDispute) Reset() {
 	*x = SettleDispute{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[83]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9598,7 +9435,7 @@ func (x *SettleDispute) String() string {
 func (*SettleDispute) ProtoMessage() {}
 
 func (x *SettleDispute) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[83]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9611,7 +9448,7 @@ func (x *SettleDispute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettleDispute.ProtoReflect.Descriptor instead.
 func (*SettleDispute) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{83}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *SettleDispute) GetWorkspace() string {
@@ -9669,7 +9506,7 @@ type AnswerSettlement struct {
 
 func (x *AnswerSettlement) Reset() {
 	*x = AnswerSettlement{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[84]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9681,7 +9518,7 @@ func (x *AnswerSettlement) String() string {
 func (*AnswerSettlement) ProtoMessage() {}
 
 func (x *AnswerSettlement) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[84]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9694,7 +9531,7 @@ func (x *AnswerSettlement) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerSettlement.ProtoReflect.Descriptor instead.
 func (*AnswerSettlement) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{84}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *AnswerSettlement) GetWorkspace() string {
@@ -9749,7 +9586,7 @@ type WithdrawDispute struct {
 
 func (x *WithdrawDispute) Reset() {
 	*x = WithdrawDispute{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[85]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9761,7 +9598,7 @@ func (x *WithdrawDispute) String() string {
 func (*WithdrawDispute) ProtoMessage() {}
 
 func (x *WithdrawDispute) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[85]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9774,7 +9611,7 @@ func (x *WithdrawDispute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WithdrawDispute.ProtoReflect.Descriptor instead.
 func (*WithdrawDispute) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{85}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *WithdrawDispute) GetWorkspace() string {
@@ -9821,7 +9658,7 @@ type LapseDispute struct {
 
 func (x *LapseDispute) Reset() {
 	*x = LapseDispute{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[86]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9833,7 +9670,7 @@ func (x *LapseDispute) String() string {
 func (*LapseDispute) ProtoMessage() {}
 
 func (x *LapseDispute) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[86]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9846,7 +9683,7 @@ func (x *LapseDispute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LapseDispute.ProtoReflect.Descriptor instead.
 func (*LapseDispute) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{86}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *LapseDispute) GetWorkspace() string {
@@ -9887,7 +9724,7 @@ type NotePresence struct {
 
 func (x *NotePresence) Reset() {
 	*x = NotePresence{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[87]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9899,7 +9736,7 @@ func (x *NotePresence) String() string {
 func (*NotePresence) ProtoMessage() {}
 
 func (x *NotePresence) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[87]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9912,7 +9749,7 @@ func (x *NotePresence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotePresence.ProtoReflect.Descriptor instead.
 func (*NotePresence) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{87}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *NotePresence) GetWorkspace() string {
@@ -9963,7 +9800,7 @@ type StateConsents struct {
 
 func (x *StateConsents) Reset() {
 	*x = StateConsents{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[88]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9975,7 +9812,7 @@ func (x *StateConsents) String() string {
 func (*StateConsents) ProtoMessage() {}
 
 func (x *StateConsents) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[88]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9988,7 +9825,7 @@ func (x *StateConsents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateConsents.ProtoReflect.Descriptor instead.
 func (*StateConsents) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{88}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *StateConsents) GetWorkspace() string {
@@ -10049,7 +9886,7 @@ type AskRoom struct {
 
 func (x *AskRoom) Reset() {
 	*x = AskRoom{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[89]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10061,7 +9898,7 @@ func (x *AskRoom) String() string {
 func (*AskRoom) ProtoMessage() {}
 
 func (x *AskRoom) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[89]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10074,7 +9911,7 @@ func (x *AskRoom) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskRoom.ProtoReflect.Descriptor instead.
 func (*AskRoom) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{89}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *AskRoom) GetWorkspace() string {
@@ -10136,7 +9973,7 @@ type SetPublication struct {
 
 func (x *SetPublication) Reset() {
 	*x = SetPublication{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[90]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10148,7 +9985,7 @@ func (x *SetPublication) String() string {
 func (*SetPublication) ProtoMessage() {}
 
 func (x *SetPublication) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[90]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10161,7 +9998,7 @@ func (x *SetPublication) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPublication.ProtoReflect.Descriptor instead.
 func (*SetPublication) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{90}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *SetPublication) GetWorkspace() string {
@@ -10211,7 +10048,7 @@ type ReportUnloggedDecision struct {
 
 func (x *ReportUnloggedDecision) Reset() {
 	*x = ReportUnloggedDecision{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[91]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10223,7 +10060,7 @@ func (x *ReportUnloggedDecision) String() string {
 func (*ReportUnloggedDecision) ProtoMessage() {}
 
 func (x *ReportUnloggedDecision) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[91]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10236,7 +10073,7 @@ func (x *ReportUnloggedDecision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportUnloggedDecision.ProtoReflect.Descriptor instead.
 func (*ReportUnloggedDecision) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{91}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *ReportUnloggedDecision) GetWorkspace() string {
@@ -10291,7 +10128,7 @@ type ChooseTutor struct {
 
 func (x *ChooseTutor) Reset() {
 	*x = ChooseTutor{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[92]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10303,7 +10140,7 @@ func (x *ChooseTutor) String() string {
 func (*ChooseTutor) ProtoMessage() {}
 
 func (x *ChooseTutor) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[92]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10316,7 +10153,7 @@ func (x *ChooseTutor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChooseTutor.ProtoReflect.Descriptor instead.
 func (*ChooseTutor) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{92}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *ChooseTutor) GetWorkspace() string {
@@ -10377,7 +10214,7 @@ type TakeTask struct {
 
 func (x *TakeTask) Reset() {
 	*x = TakeTask{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[93]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10389,7 +10226,7 @@ func (x *TakeTask) String() string {
 func (*TakeTask) ProtoMessage() {}
 
 func (x *TakeTask) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[93]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10402,7 +10239,7 @@ func (x *TakeTask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeTask.ProtoReflect.Descriptor instead.
 func (*TakeTask) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{93}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *TakeTask) GetWorkspace() string {
@@ -10498,7 +10335,7 @@ type EndTask struct {
 
 func (x *EndTask) Reset() {
 	*x = EndTask{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[94]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10510,7 +10347,7 @@ func (x *EndTask) String() string {
 func (*EndTask) ProtoMessage() {}
 
 func (x *EndTask) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[94]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10523,7 +10360,7 @@ func (x *EndTask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EndTask.ProtoReflect.Descriptor instead.
 func (*EndTask) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{94}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *EndTask) GetWorkspace() string {
@@ -10601,7 +10438,7 @@ type DescribeSession struct {
 
 func (x *DescribeSession) Reset() {
 	*x = DescribeSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[95]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10613,7 +10450,7 @@ func (x *DescribeSession) String() string {
 func (*DescribeSession) ProtoMessage() {}
 
 func (x *DescribeSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[95]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10626,7 +10463,7 @@ func (x *DescribeSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeSession.ProtoReflect.Descriptor instead.
 func (*DescribeSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{95}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *DescribeSession) GetWorkspace() string {
@@ -10700,7 +10537,7 @@ type SetCurrentItem struct {
 
 func (x *SetCurrentItem) Reset() {
 	*x = SetCurrentItem{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[96]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10712,7 +10549,7 @@ func (x *SetCurrentItem) String() string {
 func (*SetCurrentItem) ProtoMessage() {}
 
 func (x *SetCurrentItem) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[96]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10725,7 +10562,7 @@ func (x *SetCurrentItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetCurrentItem.ProtoReflect.Descriptor instead.
 func (*SetCurrentItem) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{96}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *SetCurrentItem) GetWorkspace() string {
@@ -10762,7 +10599,7 @@ type PauseSession struct {
 
 func (x *PauseSession) Reset() {
 	*x = PauseSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[97]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10774,7 +10611,7 @@ func (x *PauseSession) String() string {
 func (*PauseSession) ProtoMessage() {}
 
 func (x *PauseSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[97]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10787,7 +10624,7 @@ func (x *PauseSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PauseSession.ProtoReflect.Descriptor instead.
 func (*PauseSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{97}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *PauseSession) GetWorkspace() string {
@@ -10817,7 +10654,7 @@ type ResumeSession struct {
 
 func (x *ResumeSession) Reset() {
 	*x = ResumeSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[98]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10829,7 +10666,7 @@ func (x *ResumeSession) String() string {
 func (*ResumeSession) ProtoMessage() {}
 
 func (x *ResumeSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[98]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10842,7 +10679,7 @@ func (x *ResumeSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResumeSession.ProtoReflect.Descriptor instead.
 func (*ResumeSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{98}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *ResumeSession) GetWorkspace() string {
@@ -10873,7 +10710,7 @@ type MarkMinutesSent struct {
 
 func (x *MarkMinutesSent) Reset() {
 	*x = MarkMinutesSent{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[99]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10885,7 +10722,7 @@ func (x *MarkMinutesSent) String() string {
 func (*MarkMinutesSent) ProtoMessage() {}
 
 func (x *MarkMinutesSent) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[99]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10898,7 +10735,7 @@ func (x *MarkMinutesSent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MarkMinutesSent.ProtoReflect.Descriptor instead.
 func (*MarkMinutesSent) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{99}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *MarkMinutesSent) GetWorkspace() string {
@@ -10930,7 +10767,7 @@ type ApproveMinutes struct {
 
 func (x *ApproveMinutes) Reset() {
 	*x = ApproveMinutes{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[100]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10942,7 +10779,7 @@ func (x *ApproveMinutes) String() string {
 func (*ApproveMinutes) ProtoMessage() {}
 
 func (x *ApproveMinutes) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[100]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10955,7 +10792,7 @@ func (x *ApproveMinutes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApproveMinutes.ProtoReflect.Descriptor instead.
 func (*ApproveMinutes) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{100}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *ApproveMinutes) GetWorkspace() string {
@@ -11005,7 +10842,7 @@ type AddDocument struct {
 
 func (x *AddDocument) Reset() {
 	*x = AddDocument{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[101]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11017,7 +10854,7 @@ func (x *AddDocument) String() string {
 func (*AddDocument) ProtoMessage() {}
 
 func (x *AddDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[101]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11030,7 +10867,7 @@ func (x *AddDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddDocument.ProtoReflect.Descriptor instead.
 func (*AddDocument) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{101}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *AddDocument) GetWorkspace() string {
@@ -11105,7 +10942,7 @@ type WithdrawDocument struct {
 
 func (x *WithdrawDocument) Reset() {
 	*x = WithdrawDocument{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[102]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11117,7 +10954,7 @@ func (x *WithdrawDocument) String() string {
 func (*WithdrawDocument) ProtoMessage() {}
 
 func (x *WithdrawDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[102]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11130,7 +10967,7 @@ func (x *WithdrawDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WithdrawDocument.ProtoReflect.Descriptor instead.
 func (*WithdrawDocument) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{102}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *WithdrawDocument) GetWorkspace() string {
@@ -11173,7 +11010,7 @@ type HideDocument struct {
 
 func (x *HideDocument) Reset() {
 	*x = HideDocument{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[103]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11185,7 +11022,7 @@ func (x *HideDocument) String() string {
 func (*HideDocument) ProtoMessage() {}
 
 func (x *HideDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[103]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11198,7 +11035,7 @@ func (x *HideDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HideDocument.ProtoReflect.Descriptor instead.
 func (*HideDocument) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{103}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *HideDocument) GetWorkspace() string {
@@ -11256,7 +11093,7 @@ type AskDates struct {
 
 func (x *AskDates) Reset() {
 	*x = AskDates{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[104]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11268,7 +11105,7 @@ func (x *AskDates) String() string {
 func (*AskDates) ProtoMessage() {}
 
 func (x *AskDates) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[104]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11281,7 +11118,7 @@ func (x *AskDates) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskDates.ProtoReflect.Descriptor instead.
 func (*AskDates) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{104}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *AskDates) GetWorkspace() string {
@@ -11338,7 +11175,7 @@ type AnswerDates struct {
 
 func (x *AnswerDates) Reset() {
 	*x = AnswerDates{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[105]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11350,7 +11187,7 @@ func (x *AnswerDates) String() string {
 func (*AnswerDates) ProtoMessage() {}
 
 func (x *AnswerDates) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[105]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11363,7 +11200,7 @@ func (x *AnswerDates) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerDates.ProtoReflect.Descriptor instead.
 func (*AnswerDates) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{105}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *AnswerDates) GetWorkspace() string {
@@ -11417,7 +11254,7 @@ type TakeBackDatesAnswer struct {
 
 func (x *TakeBackDatesAnswer) Reset() {
 	*x = TakeBackDatesAnswer{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[106]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11429,7 +11266,7 @@ func (x *TakeBackDatesAnswer) String() string {
 func (*TakeBackDatesAnswer) ProtoMessage() {}
 
 func (x *TakeBackDatesAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[106]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11442,7 +11279,7 @@ func (x *TakeBackDatesAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeBackDatesAnswer.ProtoReflect.Descriptor instead.
 func (*TakeBackDatesAnswer) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{106}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *TakeBackDatesAnswer) GetWorkspace() string {
@@ -11484,7 +11321,7 @@ type MergeDatesAnswers struct {
 
 func (x *MergeDatesAnswers) Reset() {
 	*x = MergeDatesAnswers{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[107]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11496,7 +11333,7 @@ func (x *MergeDatesAnswers) String() string {
 func (*MergeDatesAnswers) ProtoMessage() {}
 
 func (x *MergeDatesAnswers) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[107]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11509,7 +11346,7 @@ func (x *MergeDatesAnswers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MergeDatesAnswers.ProtoReflect.Descriptor instead.
 func (*MergeDatesAnswers) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{107}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *MergeDatesAnswers) GetWorkspace() string {
@@ -11555,7 +11392,7 @@ type ChooseDate struct {
 
 func (x *ChooseDate) Reset() {
 	*x = ChooseDate{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[108]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11567,7 +11404,7 @@ func (x *ChooseDate) String() string {
 func (*ChooseDate) ProtoMessage() {}
 
 func (x *ChooseDate) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[108]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11580,7 +11417,7 @@ func (x *ChooseDate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChooseDate.ProtoReflect.Descriptor instead.
 func (*ChooseDate) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{108}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *ChooseDate) GetWorkspace() string {
@@ -11617,7 +11454,7 @@ type EndDates struct {
 
 func (x *EndDates) Reset() {
 	*x = EndDates{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[109]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11629,7 +11466,7 @@ func (x *EndDates) String() string {
 func (*EndDates) ProtoMessage() {}
 
 func (x *EndDates) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[109]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11642,7 +11479,7 @@ func (x *EndDates) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EndDates.ProtoReflect.Descriptor instead.
 func (*EndDates) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{109}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *EndDates) GetWorkspace() string {
@@ -11678,7 +11515,7 @@ type LinkAttachment struct {
 
 func (x *LinkAttachment) Reset() {
 	*x = LinkAttachment{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[110]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11690,7 +11527,7 @@ func (x *LinkAttachment) String() string {
 func (*LinkAttachment) ProtoMessage() {}
 
 func (x *LinkAttachment) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[110]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11703,7 +11540,7 @@ func (x *LinkAttachment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkAttachment.ProtoReflect.Descriptor instead.
 func (*LinkAttachment) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{110}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *LinkAttachment) GetWorkspace() string {
@@ -11758,7 +11595,7 @@ type LinkSource struct {
 
 func (x *LinkSource) Reset() {
 	*x = LinkSource{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[111]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11770,7 +11607,7 @@ func (x *LinkSource) String() string {
 func (*LinkSource) ProtoMessage() {}
 
 func (x *LinkSource) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[111]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11783,7 +11620,7 @@ func (x *LinkSource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkSource.ProtoReflect.Descriptor instead.
 func (*LinkSource) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{111}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *LinkSource) GetWorkspace() string {
@@ -11829,7 +11666,7 @@ type RemoveAttachment struct {
 
 func (x *RemoveAttachment) Reset() {
 	*x = RemoveAttachment{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[112]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11841,7 +11678,7 @@ func (x *RemoveAttachment) String() string {
 func (*RemoveAttachment) ProtoMessage() {}
 
 func (x *RemoveAttachment) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[112]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11854,7 +11691,7 @@ func (x *RemoveAttachment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveAttachment.ProtoReflect.Descriptor instead.
 func (*RemoveAttachment) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{112}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *RemoveAttachment) GetWorkspace() string {
@@ -11895,7 +11732,7 @@ type RaiseHand struct {
 
 func (x *RaiseHand) Reset() {
 	*x = RaiseHand{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[113]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11907,7 +11744,7 @@ func (x *RaiseHand) String() string {
 func (*RaiseHand) ProtoMessage() {}
 
 func (x *RaiseHand) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[113]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11920,7 +11757,7 @@ func (x *RaiseHand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaiseHand.ProtoReflect.Descriptor instead.
 func (*RaiseHand) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{113}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *RaiseHand) GetWorkspace() string {
@@ -11968,7 +11805,7 @@ type LowerHand struct {
 
 func (x *LowerHand) Reset() {
 	*x = LowerHand{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[114]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11980,7 +11817,7 @@ func (x *LowerHand) String() string {
 func (*LowerHand) ProtoMessage() {}
 
 func (x *LowerHand) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[114]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11993,7 +11830,7 @@ func (x *LowerHand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LowerHand.ProtoReflect.Descriptor instead.
 func (*LowerHand) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{114}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *LowerHand) GetWorkspace() string {
@@ -12041,7 +11878,7 @@ type GiveFloor struct {
 
 func (x *GiveFloor) Reset() {
 	*x = GiveFloor{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[115]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12053,7 +11890,7 @@ func (x *GiveFloor) String() string {
 func (*GiveFloor) ProtoMessage() {}
 
 func (x *GiveFloor) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[115]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12066,7 +11903,7 @@ func (x *GiveFloor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GiveFloor.ProtoReflect.Descriptor instead.
 func (*GiveFloor) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{115}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *GiveFloor) GetWorkspace() string {
@@ -12124,7 +11961,7 @@ type ReturnFloor struct {
 
 func (x *ReturnFloor) Reset() {
 	*x = ReturnFloor{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[116]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12136,7 +11973,7 @@ func (x *ReturnFloor) String() string {
 func (*ReturnFloor) ProtoMessage() {}
 
 func (x *ReturnFloor) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[116]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12149,7 +11986,7 @@ func (x *ReturnFloor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReturnFloor.ProtoReflect.Descriptor instead.
 func (*ReturnFloor) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{116}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *ReturnFloor) GetWorkspace() string {
@@ -12234,7 +12071,7 @@ type WithdrawContribution struct {
 
 func (x *WithdrawContribution) Reset() {
 	*x = WithdrawContribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[117]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12246,7 +12083,7 @@ func (x *WithdrawContribution) String() string {
 func (*WithdrawContribution) ProtoMessage() {}
 
 func (x *WithdrawContribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[117]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12259,7 +12096,7 @@ func (x *WithdrawContribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WithdrawContribution.ProtoReflect.Descriptor instead.
 func (*WithdrawContribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{117}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *WithdrawContribution) GetWorkspace() string {
@@ -12318,7 +12155,7 @@ type HideContribution struct {
 
 func (x *HideContribution) Reset() {
 	*x = HideContribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[118]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12330,7 +12167,7 @@ func (x *HideContribution) String() string {
 func (*HideContribution) ProtoMessage() {}
 
 func (x *HideContribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[118]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12343,7 +12180,7 @@ func (x *HideContribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HideContribution.ProtoReflect.Descriptor instead.
 func (*HideContribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{118}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *HideContribution) GetWorkspace() string {
@@ -12414,7 +12251,7 @@ type WordContribution struct {
 
 func (x *WordContribution) Reset() {
 	*x = WordContribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[119]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12426,7 +12263,7 @@ func (x *WordContribution) String() string {
 func (*WordContribution) ProtoMessage() {}
 
 func (x *WordContribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[119]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12439,7 +12276,7 @@ func (x *WordContribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WordContribution.ProtoReflect.Descriptor instead.
 func (*WordContribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{119}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *WordContribution) GetWorkspace() string {
@@ -12513,7 +12350,7 @@ type BeginRound struct {
 
 func (x *BeginRound) Reset() {
 	*x = BeginRound{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[120]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12525,7 +12362,7 @@ func (x *BeginRound) String() string {
 func (*BeginRound) ProtoMessage() {}
 
 func (x *BeginRound) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[120]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12538,7 +12375,7 @@ func (x *BeginRound) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BeginRound.ProtoReflect.Descriptor instead.
 func (*BeginRound) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{120}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *BeginRound) GetWorkspace() string {
@@ -12581,7 +12418,7 @@ type AmendProposal struct {
 
 func (x *AmendProposal) Reset() {
 	*x = AmendProposal{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[121]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12593,7 +12430,7 @@ func (x *AmendProposal) String() string {
 func (*AmendProposal) ProtoMessage() {}
 
 func (x *AmendProposal) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[121]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12606,7 +12443,7 @@ func (x *AmendProposal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AmendProposal.ProtoReflect.Descriptor instead.
 func (*AmendProposal) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{121}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *AmendProposal) GetWorkspace() string {
@@ -12664,7 +12501,7 @@ type ForgetParticipant struct {
 
 func (x *ForgetParticipant) Reset() {
 	*x = ForgetParticipant{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[122]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12676,7 +12513,7 @@ func (x *ForgetParticipant) String() string {
 func (*ForgetParticipant) ProtoMessage() {}
 
 func (x *ForgetParticipant) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[122]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12689,7 +12526,7 @@ func (x *ForgetParticipant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetParticipant.ProtoReflect.Descriptor instead.
 func (*ForgetParticipant) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{122}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *ForgetParticipant) GetWorkspace() string {
@@ -12747,7 +12584,7 @@ type ForgetContribution struct {
 
 func (x *ForgetContribution) Reset() {
 	*x = ForgetContribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[123]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12759,7 +12596,7 @@ func (x *ForgetContribution) String() string {
 func (*ForgetContribution) ProtoMessage() {}
 
 func (x *ForgetContribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[123]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12772,7 +12609,7 @@ func (x *ForgetContribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetContribution.ProtoReflect.Descriptor instead.
 func (*ForgetContribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{123}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *ForgetContribution) GetWorkspace() string {
@@ -12828,7 +12665,7 @@ type ForgetDocument struct {
 
 func (x *ForgetDocument) Reset() {
 	*x = ForgetDocument{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[124]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12840,7 +12677,7 @@ func (x *ForgetDocument) String() string {
 func (*ForgetDocument) ProtoMessage() {}
 
 func (x *ForgetDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[124]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12853,7 +12690,7 @@ func (x *ForgetDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetDocument.ProtoReflect.Descriptor instead.
 func (*ForgetDocument) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{124}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *ForgetDocument) GetWorkspace() string {
@@ -12888,7 +12725,7 @@ var File_tavolo_command_v1_command_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\n" +
-	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a\x1etavolo/command/v1/letter.proto\x1a\"tavolo/command/v1/letterhead.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a\x1etavolo/command/v1/notice.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1dtavolo/command/v1/visit.proto\x1a\x1ftavolo/command/v1/wording.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xaeo\n" +
+	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a\x1etavolo/command/v1/letter.proto\x1a\"tavolo/command/v1/letterhead.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a\x1etavolo/command/v1/notice.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1dtavolo/command/v1/visit.proto\x1a\x1ftavolo/command/v1/wording.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xban\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12,\n" +
 	"\x05actor\x18\x02 \x01(\v2\x16.tavolo.event.v1.ActorR\x05actor\x12;\n" +
@@ -13033,9 +12870,7 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x10report_retention\x18\xc9\x01 \x01(\v2\".tavolo.command.v1.ReportRetentionH\x00R\x0freportRetention\x12K\n" +
 	"\x0fset_small_cells\x18\xcd\x01 \x01(\v2 .tavolo.command.v1.SetSmallCellsH\x00R\rsetSmallCells\x12M\n" +
 	"\x0fpublish_contact\x18\xda\x05 \x01(\v2!.tavolo.command.v1.PublishContactH\x00R\x0epublishContact\x12M\n" +
-	"\x0fexplain_restore\x18\xce\x01 \x01(\v2!.tavolo.command.v1.ExplainRestoreH\x00R\x0eexplainRestore\x12N\n" +
-	"\x10give_paper_codes\x18\x82\x01 \x01(\v2!.tavolo.command.v1.GivePaperCodesH\x00R\x0egivePaperCodes\x12[\n" +
-	"\x15take_back_paper_codes\x18\x83\x01 \x01(\v2%.tavolo.command.v1.TakeBackPaperCodesH\x00R\x12takeBackPaperCodes\x12Q\n" +
+	"\x0fexplain_restore\x18\xce\x01 \x01(\v2!.tavolo.command.v1.ExplainRestoreH\x00R\x0eexplainRestore\x12Q\n" +
 	"\x11take_ballot_paper\x18\x88\x04 \x01(\v2\".tavolo.command.v1.TakeBallotPaperH\x00R\x0ftakeBallotPaper\x12>\n" +
 	"\n" +
 	"unlock_box\x18\x89\x04 \x01(\v2\x1c.tavolo.command.v1.UnlockBoxH\x00R\tunlockBox\x12A\n" +
@@ -13106,7 +12941,7 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x0eanswer_inquiry\x18\xa5\x03 \x01(\v2 .tavolo.command.v1.AnswerInquiryH\x00R\ranswerInquiry\x12]\n" +
 	"\x15assign_working_groups\x18\x97\x03 \x01(\v2&.tavolo.command.v1.AssignWorkingGroupsH\x00R\x13assignWorkingGroups\x12Z\n" +
 	"\x14choose_working_group\x18\x98\x03 \x01(\v2%.tavolo.command.v1.ChooseWorkingGroupH\x00R\x12chooseWorkingGroupB\x04\n" +
-	"\x02ofJ\x06\b\xc9\x04\x10\xca\x04R\tmark_item\"\x92\x01\n" +
+	"\x02ofJ\x06\b\x82\x01\x10\x83\x01J\x06\b\x83\x01\x10\x84\x01J\x06\b\xc9\x04\x10\xca\x04R\x10give_paper_codesR\x15take_back_paper_codesR\tmark_item\"\x92\x01\n" +
 	"\fCommandBatch\x126\n" +
 	"\bcommands\x18\x01 \x03(\v2\x1a.tavolo.command.v1.CommandR\bcommands\x12\x14\n" +
 	"\x05trial\x18\x02 \x01(\bR\x05trial\x124\n" +
@@ -13545,15 +13380,7 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\rTakeBackProxy\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12 \n" +
-	"\vparticipant\x18\x03 \x01(\tR\vparticipant\"n\n" +
-	"\x0eGivePaperCodes\x12\x1c\n" +
-	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
-	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\"\n" +
-	"\fparticipants\x18\x03 \x03(\tR\fparticipants\"r\n" +
-	"\x12TakeBackPaperCodes\x12\x1c\n" +
-	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
-	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\"\n" +
-	"\fparticipants\x18\x03 \x03(\tR\fparticipants\"|\n" +
+	"\vparticipant\x18\x03 \x01(\tR\vparticipant\"|\n" +
 	"\n" +
 	"GiveAdvice\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
@@ -13900,7 +13727,7 @@ func file_tavolo_command_v1_command_proto_rawDescGZIP() []byte {
 	return file_tavolo_command_v1_command_proto_rawDescData
 }
 
-var file_tavolo_command_v1_command_proto_msgTypes = make([]protoimpl.MessageInfo, 130)
+var file_tavolo_command_v1_command_proto_msgTypes = make([]protoimpl.MessageInfo, 128)
 var file_tavolo_command_v1_command_proto_goTypes = []any{
 	(*Command)(nil),                // 0: tavolo.command.v1.Command
 	(*CommandBatch)(nil),           // 1: tavolo.command.v1.CommandBatch
@@ -13970,215 +13797,213 @@ var file_tavolo_command_v1_command_proto_goTypes = []any{
 	(*CastSecretBallot)(nil),       // 65: tavolo.command.v1.CastSecretBallot
 	(*GiveProxy)(nil),              // 66: tavolo.command.v1.GiveProxy
 	(*TakeBackProxy)(nil),          // 67: tavolo.command.v1.TakeBackProxy
-	(*GivePaperCodes)(nil),         // 68: tavolo.command.v1.GivePaperCodes
-	(*TakeBackPaperCodes)(nil),     // 69: tavolo.command.v1.TakeBackPaperCodes
-	(*GiveAdvice)(nil),             // 70: tavolo.command.v1.GiveAdvice
-	(*ReportTally)(nil),            // 71: tavolo.command.v1.ReportTally
-	(*ClaimConsensus)(nil),         // 72: tavolo.command.v1.ClaimConsensus
-	(*CloseVoting)(nil),            // 73: tavolo.command.v1.CloseVoting
-	(*SlipCount)(nil),              // 74: tavolo.command.v1.SlipCount
-	(*RecordAct)(nil),              // 75: tavolo.command.v1.RecordAct
-	(*MakeInquiry)(nil),            // 76: tavolo.command.v1.MakeInquiry
-	(*AnswerInquiry)(nil),          // 77: tavolo.command.v1.AnswerInquiry
-	(*CorrectDecision)(nil),        // 78: tavolo.command.v1.CorrectDecision
-	(*CancelVoting)(nil),           // 79: tavolo.command.v1.CancelVoting
-	(*StrikeDecision)(nil),         // 80: tavolo.command.v1.StrikeDecision
-	(*ContestMinutes)(nil),         // 81: tavolo.command.v1.ContestMinutes
-	(*AnswerBallotClaim)(nil),      // 82: tavolo.command.v1.AnswerBallotClaim
-	(*SettleDispute)(nil),          // 83: tavolo.command.v1.SettleDispute
-	(*AnswerSettlement)(nil),       // 84: tavolo.command.v1.AnswerSettlement
-	(*WithdrawDispute)(nil),        // 85: tavolo.command.v1.WithdrawDispute
-	(*LapseDispute)(nil),           // 86: tavolo.command.v1.LapseDispute
-	(*NotePresence)(nil),           // 87: tavolo.command.v1.NotePresence
-	(*StateConsents)(nil),          // 88: tavolo.command.v1.StateConsents
-	(*AskRoom)(nil),                // 89: tavolo.command.v1.AskRoom
-	(*SetPublication)(nil),         // 90: tavolo.command.v1.SetPublication
-	(*ReportUnloggedDecision)(nil), // 91: tavolo.command.v1.ReportUnloggedDecision
-	(*ChooseTutor)(nil),            // 92: tavolo.command.v1.ChooseTutor
-	(*TakeTask)(nil),               // 93: tavolo.command.v1.TakeTask
-	(*EndTask)(nil),                // 94: tavolo.command.v1.EndTask
-	(*DescribeSession)(nil),        // 95: tavolo.command.v1.DescribeSession
-	(*SetCurrentItem)(nil),         // 96: tavolo.command.v1.SetCurrentItem
-	(*PauseSession)(nil),           // 97: tavolo.command.v1.PauseSession
-	(*ResumeSession)(nil),          // 98: tavolo.command.v1.ResumeSession
-	(*MarkMinutesSent)(nil),        // 99: tavolo.command.v1.MarkMinutesSent
-	(*ApproveMinutes)(nil),         // 100: tavolo.command.v1.ApproveMinutes
-	(*AddDocument)(nil),            // 101: tavolo.command.v1.AddDocument
-	(*WithdrawDocument)(nil),       // 102: tavolo.command.v1.WithdrawDocument
-	(*HideDocument)(nil),           // 103: tavolo.command.v1.HideDocument
-	(*AskDates)(nil),               // 104: tavolo.command.v1.AskDates
-	(*AnswerDates)(nil),            // 105: tavolo.command.v1.AnswerDates
-	(*TakeBackDatesAnswer)(nil),    // 106: tavolo.command.v1.TakeBackDatesAnswer
-	(*MergeDatesAnswers)(nil),      // 107: tavolo.command.v1.MergeDatesAnswers
-	(*ChooseDate)(nil),             // 108: tavolo.command.v1.ChooseDate
-	(*EndDates)(nil),               // 109: tavolo.command.v1.EndDates
-	(*LinkAttachment)(nil),         // 110: tavolo.command.v1.LinkAttachment
-	(*LinkSource)(nil),             // 111: tavolo.command.v1.LinkSource
-	(*RemoveAttachment)(nil),       // 112: tavolo.command.v1.RemoveAttachment
-	(*RaiseHand)(nil),              // 113: tavolo.command.v1.RaiseHand
-	(*LowerHand)(nil),              // 114: tavolo.command.v1.LowerHand
-	(*GiveFloor)(nil),              // 115: tavolo.command.v1.GiveFloor
-	(*ReturnFloor)(nil),            // 116: tavolo.command.v1.ReturnFloor
-	(*WithdrawContribution)(nil),   // 117: tavolo.command.v1.WithdrawContribution
-	(*HideContribution)(nil),       // 118: tavolo.command.v1.HideContribution
-	(*WordContribution)(nil),       // 119: tavolo.command.v1.WordContribution
-	(*BeginRound)(nil),             // 120: tavolo.command.v1.BeginRound
-	(*AmendProposal)(nil),          // 121: tavolo.command.v1.AmendProposal
-	(*ForgetParticipant)(nil),      // 122: tavolo.command.v1.ForgetParticipant
-	(*ForgetContribution)(nil),     // 123: tavolo.command.v1.ForgetContribution
-	(*ForgetDocument)(nil),         // 124: tavolo.command.v1.ForgetDocument
-	nil,                            // 125: tavolo.command.v1.BallotResult.ArgsEntry
-	nil,                            // 126: tavolo.command.v1.Drawn.WithCodeEntry
-	nil,                            // 127: tavolo.command.v1.OpenSession.UnnamedEntry
-	nil,                            // 128: tavolo.command.v1.CorrectSession.UnnamedEntry
-	nil,                            // 129: tavolo.command.v1.OpenVoting.UnnamedEntry
-	(*v1.Actor)(nil),               // 130: tavolo.event.v1.Actor
-	(*timestamppb.Timestamp)(nil),  // 131: google.protobuf.Timestamp
-	(*v1.AddedSide)(nil),           // 132: tavolo.event.v1.AddedSide
-	(*WriteNotice)(nil),            // 133: tavolo.command.v1.WriteNotice
-	(*CorrectAttendance)(nil),      // 134: tavolo.command.v1.CorrectAttendance
-	(*TakeNotes)(nil),              // 135: tavolo.command.v1.TakeNotes
-	(*ForgetNotes)(nil),            // 136: tavolo.command.v1.ForgetNotes
-	(*PostponeItem)(nil),           // 137: tavolo.command.v1.PostponeItem
-	(*RecordAgreement)(nil),        // 138: tavolo.command.v1.RecordAgreement
-	(*RecordOutsideDecision)(nil),  // 139: tavolo.command.v1.RecordOutsideDecision
-	(*TakeBackOutcome)(nil),        // 140: tavolo.command.v1.TakeBackOutcome
-	(*AnswerAgreement)(nil),        // 141: tavolo.command.v1.AnswerAgreement
-	(*CountAgreementAnswers)(nil),  // 142: tavolo.command.v1.CountAgreementAnswers
-	(*ForgetWording)(nil),          // 143: tavolo.command.v1.ForgetWording
-	(*ReleaseVote)(nil),            // 144: tavolo.command.v1.ReleaseVote
-	(*PublishContact)(nil),         // 145: tavolo.command.v1.PublishContact
-	(*TakeBallotPaper)(nil),        // 146: tavolo.command.v1.TakeBallotPaper
-	(*UnlockBox)(nil),              // 147: tavolo.command.v1.UnlockBox
-	(*OpenQuestionnaire)(nil),      // 148: tavolo.command.v1.OpenQuestionnaire
-	(*SubmitAnswers)(nil),          // 149: tavolo.command.v1.SubmitAnswers
-	(*SubmitSecretAnswers)(nil),    // 150: tavolo.command.v1.SubmitSecretAnswers
-	(*CloseQuestionnaire)(nil),     // 151: tavolo.command.v1.CloseQuestionnaire
-	(*CancelQuestionnaire)(nil),    // 152: tavolo.command.v1.CancelQuestionnaire
-	(*PublishReply)(nil),           // 153: tavolo.command.v1.PublishReply
-	(*AddRecipients)(nil),          // 154: tavolo.command.v1.AddRecipients
-	(*GiveAnswerCodes)(nil),        // 155: tavolo.command.v1.GiveAnswerCodes
-	(*MoveClosingTime)(nil),        // 156: tavolo.command.v1.MoveClosingTime
-	(*CorrectWording)(nil),         // 157: tavolo.command.v1.CorrectWording
-	(*RemindRespondents)(nil),      // 158: tavolo.command.v1.RemindRespondents
-	(*MovePassage)(nil),            // 159: tavolo.command.v1.MovePassage
-	(*OpenInfluencePeriod)(nil),    // 160: tavolo.command.v1.OpenInfluencePeriod
-	(*CloseInfluencePeriod)(nil),   // 161: tavolo.command.v1.CloseInfluencePeriod
-	(*SwitchInfluence)(nil),        // 162: tavolo.command.v1.SwitchInfluence
-	(*SubmitInfluence)(nil),        // 163: tavolo.command.v1.SubmitInfluence
-	(*RecordThemes)(nil),           // 164: tavolo.command.v1.RecordThemes
-	(*RecordGroupThemes)(nil),      // 165: tavolo.command.v1.RecordGroupThemes
-	(*ReplaceAnswerBox)(nil),       // 166: tavolo.command.v1.ReplaceAnswerBox
-	(*StateSources)(nil),           // 167: tavolo.command.v1.StateSources
-	(*DeleteAnswerText)(nil),       // 168: tavolo.command.v1.DeleteAnswerText
-	(*ForgetAnswers)(nil),          // 169: tavolo.command.v1.ForgetAnswers
-	(*CreateJointDocument)(nil),    // 170: tavolo.command.v1.CreateJointDocument
-	(*WritePassage)(nil),           // 171: tavolo.command.v1.WritePassage
-	(*RemovePassage)(nil),          // 172: tavolo.command.v1.RemovePassage
-	(*TablePassage)(nil),           // 173: tavolo.command.v1.TablePassage
-	(*PublishVersion)(nil),         // 174: tavolo.command.v1.PublishVersion
-	(*StateEndorsement)(nil),       // 175: tavolo.command.v1.StateEndorsement
-	(*AnswerCaution)(nil),          // 176: tavolo.command.v1.AnswerCaution
-	(*PublishPlaces)(nil),          // 177: tavolo.command.v1.PublishPlaces
-	(*RequestConfirmation)(nil),    // 178: tavolo.command.v1.RequestConfirmation
-	(*AnswerConfirmation)(nil),     // 179: tavolo.command.v1.AnswerConfirmation
-	(*NoteMissedDeadline)(nil),     // 180: tavolo.command.v1.NoteMissedDeadline
-	(*RecordMemberRequest)(nil),    // 181: tavolo.command.v1.RecordMemberRequest
-	(*RecordFollowUp)(nil),         // 182: tavolo.command.v1.RecordFollowUp
-	(*TakeBackStep)(nil),           // 183: tavolo.command.v1.TakeBackStep
-	(*DoubtOutcome)(nil),           // 184: tavolo.command.v1.DoubtOutcome
-	(*NameManagement)(nil),         // 185: tavolo.command.v1.NameManagement
-	(*WriteLetterhead)(nil),        // 186: tavolo.command.v1.WriteLetterhead
-	(*ExplainRequest)(nil),         // 187: tavolo.command.v1.ExplainRequest
-	(*SendLetter)(nil),             // 188: tavolo.command.v1.SendLetter
-	(*TakeBackLetter)(nil),         // 189: tavolo.command.v1.TakeBackLetter
-	(*RevokeLetterLink)(nil),       // 190: tavolo.command.v1.RevokeLetterLink
-	(*ChangeTask)(nil),             // 191: tavolo.command.v1.ChangeTask
-	(*ReviewTask)(nil),             // 192: tavolo.command.v1.ReviewTask
-	(*RecordVisit)(nil),            // 193: tavolo.command.v1.RecordVisit
-	(*WithdrawVisit)(nil),          // 194: tavolo.command.v1.WithdrawVisit
-	(*AdoptMinutes)(nil),           // 195: tavolo.command.v1.AdoptMinutes
-	(*EndInitiative)(nil),          // 196: tavolo.command.v1.EndInitiative
-	(*ReopenInitiative)(nil),       // 197: tavolo.command.v1.ReopenInitiative
-	(*EndMembership)(nil),          // 198: tavolo.command.v1.EndMembership
-	(*ResumeMembership)(nil),       // 199: tavolo.command.v1.ResumeMembership
-	(*v1.Box)(nil),                 // 200: tavolo.event.v1.Box
-	(*DrawnAnswers)(nil),           // 201: tavolo.command.v1.DrawnAnswers
-	(*DrawnInfluence)(nil),         // 202: tavolo.command.v1.DrawnInfluence
-	(*v1.BallotPaper)(nil),         // 203: tavolo.event.v1.BallotPaper
-	(v1.Choice)(0),                 // 204: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),           // 205: tavolo.event.v1.Selection
-	(*Text)(nil),                   // 206: tavolo.command.v1.Text
-	(v1.RestoreExplanation)(0),     // 207: tavolo.event.v1.RestoreExplanation
-	(v1.PersonalData)(0),           // 208: tavolo.event.v1.PersonalData
-	(v1.Scope)(0),                  // 209: tavolo.event.v1.Scope
-	(v1.Area)(0),                   // 210: tavolo.event.v1.Area
-	(v1.Stage)(0),                  // 211: tavolo.event.v1.Stage
-	(*v1.ConsentStated)(nil),       // 212: tavolo.event.v1.ConsentStated
-	(*v1.Rule)(nil),                // 213: tavolo.event.v1.Rule
-	(v1.LastWord)(0),               // 214: tavolo.event.v1.LastWord
-	(v1.SessionKind)(0),            // 215: tavolo.event.v1.SessionKind
-	(*v1.ParticipantSeated)(nil),   // 216: tavolo.event.v1.ParticipantSeated
-	(v1.CircleForm)(0),             // 217: tavolo.event.v1.CircleForm
-	(v1.ItemPurpose)(0),            // 218: tavolo.event.v1.ItemPurpose
-	(v1.ContributionKind)(0),       // 219: tavolo.event.v1.ContributionKind
-	(v1.Reply)(0),                  // 220: tavolo.event.v1.Reply
-	(*v1.Charter)(nil),             // 221: tavolo.event.v1.Charter
-	(*v1.Elector)(nil),             // 222: tavolo.event.v1.Elector
-	(*v1.SourcesConsulted)(nil),    // 223: tavolo.event.v1.SourcesConsulted
-	(*v1.BallotCast)(nil),          // 224: tavolo.event.v1.BallotCast
-	(*v1.AdviceGiven)(nil),         // 225: tavolo.event.v1.AdviceGiven
-	(*v1.TallyReported)(nil),       // 226: tavolo.event.v1.TallyReported
-	(v1.Outcome)(0),                // 227: tavolo.event.v1.Outcome
-	(*v1.ActRecorded)(nil),         // 228: tavolo.event.v1.ActRecorded
-	(*v1.BallotClaim)(nil),         // 229: tavolo.event.v1.BallotClaim
-	(v1.TaskEnd)(0),                // 230: tavolo.event.v1.TaskEnd
-	(v1.DocumentKind)(0),           // 231: tavolo.event.v1.DocumentKind
-	(v1.Round)(0),                  // 232: tavolo.event.v1.Round
+	(*GiveAdvice)(nil),             // 68: tavolo.command.v1.GiveAdvice
+	(*ReportTally)(nil),            // 69: tavolo.command.v1.ReportTally
+	(*ClaimConsensus)(nil),         // 70: tavolo.command.v1.ClaimConsensus
+	(*CloseVoting)(nil),            // 71: tavolo.command.v1.CloseVoting
+	(*SlipCount)(nil),              // 72: tavolo.command.v1.SlipCount
+	(*RecordAct)(nil),              // 73: tavolo.command.v1.RecordAct
+	(*MakeInquiry)(nil),            // 74: tavolo.command.v1.MakeInquiry
+	(*AnswerInquiry)(nil),          // 75: tavolo.command.v1.AnswerInquiry
+	(*CorrectDecision)(nil),        // 76: tavolo.command.v1.CorrectDecision
+	(*CancelVoting)(nil),           // 77: tavolo.command.v1.CancelVoting
+	(*StrikeDecision)(nil),         // 78: tavolo.command.v1.StrikeDecision
+	(*ContestMinutes)(nil),         // 79: tavolo.command.v1.ContestMinutes
+	(*AnswerBallotClaim)(nil),      // 80: tavolo.command.v1.AnswerBallotClaim
+	(*SettleDispute)(nil),          // 81: tavolo.command.v1.SettleDispute
+	(*AnswerSettlement)(nil),       // 82: tavolo.command.v1.AnswerSettlement
+	(*WithdrawDispute)(nil),        // 83: tavolo.command.v1.WithdrawDispute
+	(*LapseDispute)(nil),           // 84: tavolo.command.v1.LapseDispute
+	(*NotePresence)(nil),           // 85: tavolo.command.v1.NotePresence
+	(*StateConsents)(nil),          // 86: tavolo.command.v1.StateConsents
+	(*AskRoom)(nil),                // 87: tavolo.command.v1.AskRoom
+	(*SetPublication)(nil),         // 88: tavolo.command.v1.SetPublication
+	(*ReportUnloggedDecision)(nil), // 89: tavolo.command.v1.ReportUnloggedDecision
+	(*ChooseTutor)(nil),            // 90: tavolo.command.v1.ChooseTutor
+	(*TakeTask)(nil),               // 91: tavolo.command.v1.TakeTask
+	(*EndTask)(nil),                // 92: tavolo.command.v1.EndTask
+	(*DescribeSession)(nil),        // 93: tavolo.command.v1.DescribeSession
+	(*SetCurrentItem)(nil),         // 94: tavolo.command.v1.SetCurrentItem
+	(*PauseSession)(nil),           // 95: tavolo.command.v1.PauseSession
+	(*ResumeSession)(nil),          // 96: tavolo.command.v1.ResumeSession
+	(*MarkMinutesSent)(nil),        // 97: tavolo.command.v1.MarkMinutesSent
+	(*ApproveMinutes)(nil),         // 98: tavolo.command.v1.ApproveMinutes
+	(*AddDocument)(nil),            // 99: tavolo.command.v1.AddDocument
+	(*WithdrawDocument)(nil),       // 100: tavolo.command.v1.WithdrawDocument
+	(*HideDocument)(nil),           // 101: tavolo.command.v1.HideDocument
+	(*AskDates)(nil),               // 102: tavolo.command.v1.AskDates
+	(*AnswerDates)(nil),            // 103: tavolo.command.v1.AnswerDates
+	(*TakeBackDatesAnswer)(nil),    // 104: tavolo.command.v1.TakeBackDatesAnswer
+	(*MergeDatesAnswers)(nil),      // 105: tavolo.command.v1.MergeDatesAnswers
+	(*ChooseDate)(nil),             // 106: tavolo.command.v1.ChooseDate
+	(*EndDates)(nil),               // 107: tavolo.command.v1.EndDates
+	(*LinkAttachment)(nil),         // 108: tavolo.command.v1.LinkAttachment
+	(*LinkSource)(nil),             // 109: tavolo.command.v1.LinkSource
+	(*RemoveAttachment)(nil),       // 110: tavolo.command.v1.RemoveAttachment
+	(*RaiseHand)(nil),              // 111: tavolo.command.v1.RaiseHand
+	(*LowerHand)(nil),              // 112: tavolo.command.v1.LowerHand
+	(*GiveFloor)(nil),              // 113: tavolo.command.v1.GiveFloor
+	(*ReturnFloor)(nil),            // 114: tavolo.command.v1.ReturnFloor
+	(*WithdrawContribution)(nil),   // 115: tavolo.command.v1.WithdrawContribution
+	(*HideContribution)(nil),       // 116: tavolo.command.v1.HideContribution
+	(*WordContribution)(nil),       // 117: tavolo.command.v1.WordContribution
+	(*BeginRound)(nil),             // 118: tavolo.command.v1.BeginRound
+	(*AmendProposal)(nil),          // 119: tavolo.command.v1.AmendProposal
+	(*ForgetParticipant)(nil),      // 120: tavolo.command.v1.ForgetParticipant
+	(*ForgetContribution)(nil),     // 121: tavolo.command.v1.ForgetContribution
+	(*ForgetDocument)(nil),         // 122: tavolo.command.v1.ForgetDocument
+	nil,                            // 123: tavolo.command.v1.BallotResult.ArgsEntry
+	nil,                            // 124: tavolo.command.v1.Drawn.WithCodeEntry
+	nil,                            // 125: tavolo.command.v1.OpenSession.UnnamedEntry
+	nil,                            // 126: tavolo.command.v1.CorrectSession.UnnamedEntry
+	nil,                            // 127: tavolo.command.v1.OpenVoting.UnnamedEntry
+	(*v1.Actor)(nil),               // 128: tavolo.event.v1.Actor
+	(*timestamppb.Timestamp)(nil),  // 129: google.protobuf.Timestamp
+	(*v1.AddedSide)(nil),           // 130: tavolo.event.v1.AddedSide
+	(*WriteNotice)(nil),            // 131: tavolo.command.v1.WriteNotice
+	(*CorrectAttendance)(nil),      // 132: tavolo.command.v1.CorrectAttendance
+	(*TakeNotes)(nil),              // 133: tavolo.command.v1.TakeNotes
+	(*ForgetNotes)(nil),            // 134: tavolo.command.v1.ForgetNotes
+	(*PostponeItem)(nil),           // 135: tavolo.command.v1.PostponeItem
+	(*RecordAgreement)(nil),        // 136: tavolo.command.v1.RecordAgreement
+	(*RecordOutsideDecision)(nil),  // 137: tavolo.command.v1.RecordOutsideDecision
+	(*TakeBackOutcome)(nil),        // 138: tavolo.command.v1.TakeBackOutcome
+	(*AnswerAgreement)(nil),        // 139: tavolo.command.v1.AnswerAgreement
+	(*CountAgreementAnswers)(nil),  // 140: tavolo.command.v1.CountAgreementAnswers
+	(*ForgetWording)(nil),          // 141: tavolo.command.v1.ForgetWording
+	(*ReleaseVote)(nil),            // 142: tavolo.command.v1.ReleaseVote
+	(*PublishContact)(nil),         // 143: tavolo.command.v1.PublishContact
+	(*TakeBallotPaper)(nil),        // 144: tavolo.command.v1.TakeBallotPaper
+	(*UnlockBox)(nil),              // 145: tavolo.command.v1.UnlockBox
+	(*OpenQuestionnaire)(nil),      // 146: tavolo.command.v1.OpenQuestionnaire
+	(*SubmitAnswers)(nil),          // 147: tavolo.command.v1.SubmitAnswers
+	(*SubmitSecretAnswers)(nil),    // 148: tavolo.command.v1.SubmitSecretAnswers
+	(*CloseQuestionnaire)(nil),     // 149: tavolo.command.v1.CloseQuestionnaire
+	(*CancelQuestionnaire)(nil),    // 150: tavolo.command.v1.CancelQuestionnaire
+	(*PublishReply)(nil),           // 151: tavolo.command.v1.PublishReply
+	(*AddRecipients)(nil),          // 152: tavolo.command.v1.AddRecipients
+	(*GiveAnswerCodes)(nil),        // 153: tavolo.command.v1.GiveAnswerCodes
+	(*MoveClosingTime)(nil),        // 154: tavolo.command.v1.MoveClosingTime
+	(*CorrectWording)(nil),         // 155: tavolo.command.v1.CorrectWording
+	(*RemindRespondents)(nil),      // 156: tavolo.command.v1.RemindRespondents
+	(*MovePassage)(nil),            // 157: tavolo.command.v1.MovePassage
+	(*OpenInfluencePeriod)(nil),    // 158: tavolo.command.v1.OpenInfluencePeriod
+	(*CloseInfluencePeriod)(nil),   // 159: tavolo.command.v1.CloseInfluencePeriod
+	(*SwitchInfluence)(nil),        // 160: tavolo.command.v1.SwitchInfluence
+	(*SubmitInfluence)(nil),        // 161: tavolo.command.v1.SubmitInfluence
+	(*RecordThemes)(nil),           // 162: tavolo.command.v1.RecordThemes
+	(*RecordGroupThemes)(nil),      // 163: tavolo.command.v1.RecordGroupThemes
+	(*ReplaceAnswerBox)(nil),       // 164: tavolo.command.v1.ReplaceAnswerBox
+	(*StateSources)(nil),           // 165: tavolo.command.v1.StateSources
+	(*DeleteAnswerText)(nil),       // 166: tavolo.command.v1.DeleteAnswerText
+	(*ForgetAnswers)(nil),          // 167: tavolo.command.v1.ForgetAnswers
+	(*CreateJointDocument)(nil),    // 168: tavolo.command.v1.CreateJointDocument
+	(*WritePassage)(nil),           // 169: tavolo.command.v1.WritePassage
+	(*RemovePassage)(nil),          // 170: tavolo.command.v1.RemovePassage
+	(*TablePassage)(nil),           // 171: tavolo.command.v1.TablePassage
+	(*PublishVersion)(nil),         // 172: tavolo.command.v1.PublishVersion
+	(*StateEndorsement)(nil),       // 173: tavolo.command.v1.StateEndorsement
+	(*AnswerCaution)(nil),          // 174: tavolo.command.v1.AnswerCaution
+	(*PublishPlaces)(nil),          // 175: tavolo.command.v1.PublishPlaces
+	(*RequestConfirmation)(nil),    // 176: tavolo.command.v1.RequestConfirmation
+	(*AnswerConfirmation)(nil),     // 177: tavolo.command.v1.AnswerConfirmation
+	(*NoteMissedDeadline)(nil),     // 178: tavolo.command.v1.NoteMissedDeadline
+	(*RecordMemberRequest)(nil),    // 179: tavolo.command.v1.RecordMemberRequest
+	(*RecordFollowUp)(nil),         // 180: tavolo.command.v1.RecordFollowUp
+	(*TakeBackStep)(nil),           // 181: tavolo.command.v1.TakeBackStep
+	(*DoubtOutcome)(nil),           // 182: tavolo.command.v1.DoubtOutcome
+	(*NameManagement)(nil),         // 183: tavolo.command.v1.NameManagement
+	(*WriteLetterhead)(nil),        // 184: tavolo.command.v1.WriteLetterhead
+	(*ExplainRequest)(nil),         // 185: tavolo.command.v1.ExplainRequest
+	(*SendLetter)(nil),             // 186: tavolo.command.v1.SendLetter
+	(*TakeBackLetter)(nil),         // 187: tavolo.command.v1.TakeBackLetter
+	(*RevokeLetterLink)(nil),       // 188: tavolo.command.v1.RevokeLetterLink
+	(*ChangeTask)(nil),             // 189: tavolo.command.v1.ChangeTask
+	(*ReviewTask)(nil),             // 190: tavolo.command.v1.ReviewTask
+	(*RecordVisit)(nil),            // 191: tavolo.command.v1.RecordVisit
+	(*WithdrawVisit)(nil),          // 192: tavolo.command.v1.WithdrawVisit
+	(*AdoptMinutes)(nil),           // 193: tavolo.command.v1.AdoptMinutes
+	(*EndInitiative)(nil),          // 194: tavolo.command.v1.EndInitiative
+	(*ReopenInitiative)(nil),       // 195: tavolo.command.v1.ReopenInitiative
+	(*EndMembership)(nil),          // 196: tavolo.command.v1.EndMembership
+	(*ResumeMembership)(nil),       // 197: tavolo.command.v1.ResumeMembership
+	(*v1.Box)(nil),                 // 198: tavolo.event.v1.Box
+	(*DrawnAnswers)(nil),           // 199: tavolo.command.v1.DrawnAnswers
+	(*DrawnInfluence)(nil),         // 200: tavolo.command.v1.DrawnInfluence
+	(*v1.BallotPaper)(nil),         // 201: tavolo.event.v1.BallotPaper
+	(v1.Choice)(0),                 // 202: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),           // 203: tavolo.event.v1.Selection
+	(*Text)(nil),                   // 204: tavolo.command.v1.Text
+	(v1.RestoreExplanation)(0),     // 205: tavolo.event.v1.RestoreExplanation
+	(v1.PersonalData)(0),           // 206: tavolo.event.v1.PersonalData
+	(v1.Scope)(0),                  // 207: tavolo.event.v1.Scope
+	(v1.Area)(0),                   // 208: tavolo.event.v1.Area
+	(v1.Stage)(0),                  // 209: tavolo.event.v1.Stage
+	(*v1.ConsentStated)(nil),       // 210: tavolo.event.v1.ConsentStated
+	(*v1.Rule)(nil),                // 211: tavolo.event.v1.Rule
+	(v1.LastWord)(0),               // 212: tavolo.event.v1.LastWord
+	(v1.SessionKind)(0),            // 213: tavolo.event.v1.SessionKind
+	(*v1.ParticipantSeated)(nil),   // 214: tavolo.event.v1.ParticipantSeated
+	(v1.CircleForm)(0),             // 215: tavolo.event.v1.CircleForm
+	(v1.ItemPurpose)(0),            // 216: tavolo.event.v1.ItemPurpose
+	(v1.ContributionKind)(0),       // 217: tavolo.event.v1.ContributionKind
+	(v1.Reply)(0),                  // 218: tavolo.event.v1.Reply
+	(*v1.Charter)(nil),             // 219: tavolo.event.v1.Charter
+	(*v1.Elector)(nil),             // 220: tavolo.event.v1.Elector
+	(*v1.SourcesConsulted)(nil),    // 221: tavolo.event.v1.SourcesConsulted
+	(*v1.BallotCast)(nil),          // 222: tavolo.event.v1.BallotCast
+	(*v1.AdviceGiven)(nil),         // 223: tavolo.event.v1.AdviceGiven
+	(*v1.TallyReported)(nil),       // 224: tavolo.event.v1.TallyReported
+	(v1.Outcome)(0),                // 225: tavolo.event.v1.Outcome
+	(*v1.ActRecorded)(nil),         // 226: tavolo.event.v1.ActRecorded
+	(*v1.BallotClaim)(nil),         // 227: tavolo.event.v1.BallotClaim
+	(v1.TaskEnd)(0),                // 228: tavolo.event.v1.TaskEnd
+	(v1.DocumentKind)(0),           // 229: tavolo.event.v1.DocumentKind
+	(v1.Round)(0),                  // 230: tavolo.event.v1.Round
 }
 var file_tavolo_command_v1_command_proto_depIdxs = []int32{
-	130, // 0: tavolo.command.v1.Command.actor:type_name -> tavolo.event.v1.Actor
-	131, // 1: tavolo.command.v1.Command.occurred_at:type_name -> google.protobuf.Timestamp
+	128, // 0: tavolo.command.v1.Command.actor:type_name -> tavolo.event.v1.Actor
+	129, // 1: tavolo.command.v1.Command.occurred_at:type_name -> google.protobuf.Timestamp
 	6,   // 2: tavolo.command.v1.Command.box:type_name -> tavolo.command.v1.BoxWork
-	132, // 3: tavolo.command.v1.Command.sides_then:type_name -> tavolo.event.v1.AddedSide
+	130, // 3: tavolo.command.v1.Command.sides_then:type_name -> tavolo.event.v1.AddedSide
 	9,   // 4: tavolo.command.v1.Command.found_workspace:type_name -> tavolo.command.v1.FoundWorkspace
 	10,  // 5: tavolo.command.v1.Command.describe_workspace:type_name -> tavolo.command.v1.DescribeWorkspace
 	16,  // 6: tavolo.command.v1.Command.open_initiative:type_name -> tavolo.command.v1.OpenInitiative
 	17,  // 7: tavolo.command.v1.Command.describe_initiative:type_name -> tavolo.command.v1.DescribeInitiative
 	18,  // 8: tavolo.command.v1.Command.enrol_participants:type_name -> tavolo.command.v1.EnrolParticipants
-	89,  // 9: tavolo.command.v1.Command.ask_room:type_name -> tavolo.command.v1.AskRoom
-	133, // 10: tavolo.command.v1.Command.write_notice:type_name -> tavolo.command.v1.WriteNotice
+	87,  // 9: tavolo.command.v1.Command.ask_room:type_name -> tavolo.command.v1.AskRoom
+	131, // 10: tavolo.command.v1.Command.write_notice:type_name -> tavolo.command.v1.WriteNotice
 	20,  // 11: tavolo.command.v1.Command.declare_capacity:type_name -> tavolo.command.v1.DeclareCapacity
 	21,  // 12: tavolo.command.v1.Command.name_participant:type_name -> tavolo.command.v1.NameParticipant
-	88,  // 13: tavolo.command.v1.Command.state_consents:type_name -> tavolo.command.v1.StateConsents
-	90,  // 14: tavolo.command.v1.Command.set_publication:type_name -> tavolo.command.v1.SetPublication
-	91,  // 15: tavolo.command.v1.Command.report_unlogged_decision:type_name -> tavolo.command.v1.ReportUnloggedDecision
-	92,  // 16: tavolo.command.v1.Command.choose_tutor:type_name -> tavolo.command.v1.ChooseTutor
+	86,  // 13: tavolo.command.v1.Command.state_consents:type_name -> tavolo.command.v1.StateConsents
+	88,  // 14: tavolo.command.v1.Command.set_publication:type_name -> tavolo.command.v1.SetPublication
+	89,  // 15: tavolo.command.v1.Command.report_unlogged_decision:type_name -> tavolo.command.v1.ReportUnloggedDecision
+	90,  // 16: tavolo.command.v1.Command.choose_tutor:type_name -> tavolo.command.v1.ChooseTutor
 	23,  // 17: tavolo.command.v1.Command.set_standing_rule:type_name -> tavolo.command.v1.SetStandingRule
 	44,  // 18: tavolo.command.v1.Command.begin_writing:type_name -> tavolo.command.v1.BeginWriting
 	45,  // 19: tavolo.command.v1.Command.write_note:type_name -> tavolo.command.v1.WriteNote
 	46,  // 20: tavolo.command.v1.Command.end_writing:type_name -> tavolo.command.v1.EndWriting
 	47,  // 21: tavolo.command.v1.Command.call_tutor:type_name -> tavolo.command.v1.CallTutor
 	28,  // 22: tavolo.command.v1.Command.confirm_person:type_name -> tavolo.command.v1.ConfirmPerson
-	93,  // 23: tavolo.command.v1.Command.take_task:type_name -> tavolo.command.v1.TakeTask
-	94,  // 24: tavolo.command.v1.Command.end_task:type_name -> tavolo.command.v1.EndTask
+	91,  // 23: tavolo.command.v1.Command.take_task:type_name -> tavolo.command.v1.TakeTask
+	92,  // 24: tavolo.command.v1.Command.end_task:type_name -> tavolo.command.v1.EndTask
 	24,  // 25: tavolo.command.v1.Command.prepare_session:type_name -> tavolo.command.v1.PrepareSession
 	27,  // 26: tavolo.command.v1.Command.open_session:type_name -> tavolo.command.v1.OpenSession
 	34,  // 27: tavolo.command.v1.Command.seat_participants:type_name -> tavolo.command.v1.SeatParticipants
 	35,  // 28: tavolo.command.v1.Command.unseat_participant:type_name -> tavolo.command.v1.UnseatParticipant
-	134, // 29: tavolo.command.v1.Command.correct_attendance:type_name -> tavolo.command.v1.CorrectAttendance
+	132, // 29: tavolo.command.v1.Command.correct_attendance:type_name -> tavolo.command.v1.CorrectAttendance
 	36,  // 30: tavolo.command.v1.Command.set_agenda:type_name -> tavolo.command.v1.SetAgenda
 	37,  // 31: tavolo.command.v1.Command.close_session:type_name -> tavolo.command.v1.CloseSession
 	41,  // 32: tavolo.command.v1.Command.correct_session:type_name -> tavolo.command.v1.CorrectSession
-	95,  // 33: tavolo.command.v1.Command.describe_session:type_name -> tavolo.command.v1.DescribeSession
-	135, // 34: tavolo.command.v1.Command.take_notes:type_name -> tavolo.command.v1.TakeNotes
-	136, // 35: tavolo.command.v1.Command.forget_notes:type_name -> tavolo.command.v1.ForgetNotes
-	137, // 36: tavolo.command.v1.Command.postpone_item:type_name -> tavolo.command.v1.PostponeItem
-	96,  // 37: tavolo.command.v1.Command.set_current_item:type_name -> tavolo.command.v1.SetCurrentItem
-	97,  // 38: tavolo.command.v1.Command.pause_session:type_name -> tavolo.command.v1.PauseSession
-	98,  // 39: tavolo.command.v1.Command.resume_session:type_name -> tavolo.command.v1.ResumeSession
-	100, // 40: tavolo.command.v1.Command.approve_minutes:type_name -> tavolo.command.v1.ApproveMinutes
-	99,  // 41: tavolo.command.v1.Command.mark_minutes_sent:type_name -> tavolo.command.v1.MarkMinutesSent
+	93,  // 33: tavolo.command.v1.Command.describe_session:type_name -> tavolo.command.v1.DescribeSession
+	133, // 34: tavolo.command.v1.Command.take_notes:type_name -> tavolo.command.v1.TakeNotes
+	134, // 35: tavolo.command.v1.Command.forget_notes:type_name -> tavolo.command.v1.ForgetNotes
+	135, // 36: tavolo.command.v1.Command.postpone_item:type_name -> tavolo.command.v1.PostponeItem
+	94,  // 37: tavolo.command.v1.Command.set_current_item:type_name -> tavolo.command.v1.SetCurrentItem
+	95,  // 38: tavolo.command.v1.Command.pause_session:type_name -> tavolo.command.v1.PauseSession
+	96,  // 39: tavolo.command.v1.Command.resume_session:type_name -> tavolo.command.v1.ResumeSession
+	98,  // 40: tavolo.command.v1.Command.approve_minutes:type_name -> tavolo.command.v1.ApproveMinutes
+	97,  // 41: tavolo.command.v1.Command.mark_minutes_sent:type_name -> tavolo.command.v1.MarkMinutesSent
 	38,  // 42: tavolo.command.v1.Command.call_off_session:type_name -> tavolo.command.v1.CallOffSession
 	39,  // 43: tavolo.command.v1.Command.reopen_session:type_name -> tavolo.command.v1.ReopenSession
 	40,  // 44: tavolo.command.v1.Command.take_back_opening:type_name -> tavolo.command.v1.TakeBackOpening
@@ -14197,261 +14022,259 @@ var file_tavolo_command_v1_command_proto_depIdxs = []int32{
 	55,  // 57: tavolo.command.v1.Command.describe_item:type_name -> tavolo.command.v1.DescribeItem
 	56,  // 58: tavolo.command.v1.Command.record_contributions:type_name -> tavolo.command.v1.RecordContributions
 	57,  // 59: tavolo.command.v1.Command.correct_contributions:type_name -> tavolo.command.v1.CorrectContributions
-	110, // 60: tavolo.command.v1.Command.link_attachment:type_name -> tavolo.command.v1.LinkAttachment
-	112, // 61: tavolo.command.v1.Command.remove_attachment:type_name -> tavolo.command.v1.RemoveAttachment
-	113, // 62: tavolo.command.v1.Command.raise_hand:type_name -> tavolo.command.v1.RaiseHand
-	114, // 63: tavolo.command.v1.Command.lower_hand:type_name -> tavolo.command.v1.LowerHand
-	115, // 64: tavolo.command.v1.Command.give_floor:type_name -> tavolo.command.v1.GiveFloor
-	116, // 65: tavolo.command.v1.Command.return_floor:type_name -> tavolo.command.v1.ReturnFloor
-	119, // 66: tavolo.command.v1.Command.word_contribution:type_name -> tavolo.command.v1.WordContribution
-	117, // 67: tavolo.command.v1.Command.withdraw_contribution:type_name -> tavolo.command.v1.WithdrawContribution
-	118, // 68: tavolo.command.v1.Command.hide_contribution:type_name -> tavolo.command.v1.HideContribution
+	108, // 60: tavolo.command.v1.Command.link_attachment:type_name -> tavolo.command.v1.LinkAttachment
+	110, // 61: tavolo.command.v1.Command.remove_attachment:type_name -> tavolo.command.v1.RemoveAttachment
+	111, // 62: tavolo.command.v1.Command.raise_hand:type_name -> tavolo.command.v1.RaiseHand
+	112, // 63: tavolo.command.v1.Command.lower_hand:type_name -> tavolo.command.v1.LowerHand
+	113, // 64: tavolo.command.v1.Command.give_floor:type_name -> tavolo.command.v1.GiveFloor
+	114, // 65: tavolo.command.v1.Command.return_floor:type_name -> tavolo.command.v1.ReturnFloor
+	117, // 66: tavolo.command.v1.Command.word_contribution:type_name -> tavolo.command.v1.WordContribution
+	115, // 67: tavolo.command.v1.Command.withdraw_contribution:type_name -> tavolo.command.v1.WithdrawContribution
+	116, // 68: tavolo.command.v1.Command.hide_contribution:type_name -> tavolo.command.v1.HideContribution
 	59,  // 69: tavolo.command.v1.Command.pose_decision:type_name -> tavolo.command.v1.PoseDecision
 	60,  // 70: tavolo.command.v1.Command.write_charter:type_name -> tavolo.command.v1.WriteCharter
 	63,  // 71: tavolo.command.v1.Command.open_voting:type_name -> tavolo.command.v1.OpenVoting
 	64,  // 72: tavolo.command.v1.Command.cast_ballots:type_name -> tavolo.command.v1.CastBallots
-	70,  // 73: tavolo.command.v1.Command.give_advice:type_name -> tavolo.command.v1.GiveAdvice
-	71,  // 74: tavolo.command.v1.Command.report_tally:type_name -> tavolo.command.v1.ReportTally
-	72,  // 75: tavolo.command.v1.Command.claim_consensus:type_name -> tavolo.command.v1.ClaimConsensus
-	138, // 76: tavolo.command.v1.Command.record_agreement:type_name -> tavolo.command.v1.RecordAgreement
-	139, // 77: tavolo.command.v1.Command.record_outside_decision:type_name -> tavolo.command.v1.RecordOutsideDecision
-	140, // 78: tavolo.command.v1.Command.take_back_outcome:type_name -> tavolo.command.v1.TakeBackOutcome
-	141, // 79: tavolo.command.v1.Command.answer_agreement:type_name -> tavolo.command.v1.AnswerAgreement
-	142, // 80: tavolo.command.v1.Command.count_agreement_answers:type_name -> tavolo.command.v1.CountAgreementAnswers
-	73,  // 81: tavolo.command.v1.Command.close_voting:type_name -> tavolo.command.v1.CloseVoting
-	75,  // 82: tavolo.command.v1.Command.record_act:type_name -> tavolo.command.v1.RecordAct
-	78,  // 83: tavolo.command.v1.Command.correct_decision:type_name -> tavolo.command.v1.CorrectDecision
-	80,  // 84: tavolo.command.v1.Command.strike_decision:type_name -> tavolo.command.v1.StrikeDecision
-	81,  // 85: tavolo.command.v1.Command.contest_minutes:type_name -> tavolo.command.v1.ContestMinutes
-	83,  // 86: tavolo.command.v1.Command.settle_dispute:type_name -> tavolo.command.v1.SettleDispute
-	87,  // 87: tavolo.command.v1.Command.note_presence:type_name -> tavolo.command.v1.NotePresence
-	120, // 88: tavolo.command.v1.Command.begin_round:type_name -> tavolo.command.v1.BeginRound
-	121, // 89: tavolo.command.v1.Command.amend_proposal:type_name -> tavolo.command.v1.AmendProposal
-	79,  // 90: tavolo.command.v1.Command.cancel_voting:type_name -> tavolo.command.v1.CancelVoting
-	84,  // 91: tavolo.command.v1.Command.answer_settlement:type_name -> tavolo.command.v1.AnswerSettlement
-	85,  // 92: tavolo.command.v1.Command.withdraw_dispute:type_name -> tavolo.command.v1.WithdrawDispute
-	86,  // 93: tavolo.command.v1.Command.lapse_dispute:type_name -> tavolo.command.v1.LapseDispute
+	68,  // 73: tavolo.command.v1.Command.give_advice:type_name -> tavolo.command.v1.GiveAdvice
+	69,  // 74: tavolo.command.v1.Command.report_tally:type_name -> tavolo.command.v1.ReportTally
+	70,  // 75: tavolo.command.v1.Command.claim_consensus:type_name -> tavolo.command.v1.ClaimConsensus
+	136, // 76: tavolo.command.v1.Command.record_agreement:type_name -> tavolo.command.v1.RecordAgreement
+	137, // 77: tavolo.command.v1.Command.record_outside_decision:type_name -> tavolo.command.v1.RecordOutsideDecision
+	138, // 78: tavolo.command.v1.Command.take_back_outcome:type_name -> tavolo.command.v1.TakeBackOutcome
+	139, // 79: tavolo.command.v1.Command.answer_agreement:type_name -> tavolo.command.v1.AnswerAgreement
+	140, // 80: tavolo.command.v1.Command.count_agreement_answers:type_name -> tavolo.command.v1.CountAgreementAnswers
+	71,  // 81: tavolo.command.v1.Command.close_voting:type_name -> tavolo.command.v1.CloseVoting
+	73,  // 82: tavolo.command.v1.Command.record_act:type_name -> tavolo.command.v1.RecordAct
+	76,  // 83: tavolo.command.v1.Command.correct_decision:type_name -> tavolo.command.v1.CorrectDecision
+	78,  // 84: tavolo.command.v1.Command.strike_decision:type_name -> tavolo.command.v1.StrikeDecision
+	79,  // 85: tavolo.command.v1.Command.contest_minutes:type_name -> tavolo.command.v1.ContestMinutes
+	81,  // 86: tavolo.command.v1.Command.settle_dispute:type_name -> tavolo.command.v1.SettleDispute
+	85,  // 87: tavolo.command.v1.Command.note_presence:type_name -> tavolo.command.v1.NotePresence
+	118, // 88: tavolo.command.v1.Command.begin_round:type_name -> tavolo.command.v1.BeginRound
+	119, // 89: tavolo.command.v1.Command.amend_proposal:type_name -> tavolo.command.v1.AmendProposal
+	77,  // 90: tavolo.command.v1.Command.cancel_voting:type_name -> tavolo.command.v1.CancelVoting
+	82,  // 91: tavolo.command.v1.Command.answer_settlement:type_name -> tavolo.command.v1.AnswerSettlement
+	83,  // 92: tavolo.command.v1.Command.withdraw_dispute:type_name -> tavolo.command.v1.WithdrawDispute
+	84,  // 93: tavolo.command.v1.Command.lapse_dispute:type_name -> tavolo.command.v1.LapseDispute
 	65,  // 94: tavolo.command.v1.Command.cast_secret_ballot:type_name -> tavolo.command.v1.CastSecretBallot
 	67,  // 95: tavolo.command.v1.Command.take_back_proxy:type_name -> tavolo.command.v1.TakeBackProxy
 	66,  // 96: tavolo.command.v1.Command.give_proxy:type_name -> tavolo.command.v1.GiveProxy
-	82,  // 97: tavolo.command.v1.Command.answer_ballot_claim:type_name -> tavolo.command.v1.AnswerBallotClaim
-	104, // 98: tavolo.command.v1.Command.ask_dates:type_name -> tavolo.command.v1.AskDates
-	105, // 99: tavolo.command.v1.Command.answer_dates:type_name -> tavolo.command.v1.AnswerDates
-	106, // 100: tavolo.command.v1.Command.take_back_dates_answer:type_name -> tavolo.command.v1.TakeBackDatesAnswer
-	108, // 101: tavolo.command.v1.Command.choose_date:type_name -> tavolo.command.v1.ChooseDate
-	109, // 102: tavolo.command.v1.Command.end_dates:type_name -> tavolo.command.v1.EndDates
+	80,  // 97: tavolo.command.v1.Command.answer_ballot_claim:type_name -> tavolo.command.v1.AnswerBallotClaim
+	102, // 98: tavolo.command.v1.Command.ask_dates:type_name -> tavolo.command.v1.AskDates
+	103, // 99: tavolo.command.v1.Command.answer_dates:type_name -> tavolo.command.v1.AnswerDates
+	104, // 100: tavolo.command.v1.Command.take_back_dates_answer:type_name -> tavolo.command.v1.TakeBackDatesAnswer
+	106, // 101: tavolo.command.v1.Command.choose_date:type_name -> tavolo.command.v1.ChooseDate
+	107, // 102: tavolo.command.v1.Command.end_dates:type_name -> tavolo.command.v1.EndDates
 	61,  // 103: tavolo.command.v1.Command.draw_lot:type_name -> tavolo.command.v1.DrawLot
-	101, // 104: tavolo.command.v1.Command.add_document:type_name -> tavolo.command.v1.AddDocument
-	102, // 105: tavolo.command.v1.Command.withdraw_document:type_name -> tavolo.command.v1.WithdrawDocument
-	103, // 106: tavolo.command.v1.Command.hide_document:type_name -> tavolo.command.v1.HideDocument
-	122, // 107: tavolo.command.v1.Command.forget_participant:type_name -> tavolo.command.v1.ForgetParticipant
-	123, // 108: tavolo.command.v1.Command.forget_contribution:type_name -> tavolo.command.v1.ForgetContribution
-	124, // 109: tavolo.command.v1.Command.forget_document:type_name -> tavolo.command.v1.ForgetDocument
-	143, // 110: tavolo.command.v1.Command.forget_wording:type_name -> tavolo.command.v1.ForgetWording
-	144, // 111: tavolo.command.v1.Command.release_vote:type_name -> tavolo.command.v1.ReleaseVote
+	99,  // 104: tavolo.command.v1.Command.add_document:type_name -> tavolo.command.v1.AddDocument
+	100, // 105: tavolo.command.v1.Command.withdraw_document:type_name -> tavolo.command.v1.WithdrawDocument
+	101, // 106: tavolo.command.v1.Command.hide_document:type_name -> tavolo.command.v1.HideDocument
+	120, // 107: tavolo.command.v1.Command.forget_participant:type_name -> tavolo.command.v1.ForgetParticipant
+	121, // 108: tavolo.command.v1.Command.forget_contribution:type_name -> tavolo.command.v1.ForgetContribution
+	122, // 109: tavolo.command.v1.Command.forget_document:type_name -> tavolo.command.v1.ForgetDocument
+	141, // 110: tavolo.command.v1.Command.forget_wording:type_name -> tavolo.command.v1.ForgetWording
+	142, // 111: tavolo.command.v1.Command.release_vote:type_name -> tavolo.command.v1.ReleaseVote
 	11,  // 112: tavolo.command.v1.Command.report_restore:type_name -> tavolo.command.v1.ReportRestore
 	13,  // 113: tavolo.command.v1.Command.state_retention:type_name -> tavolo.command.v1.StateRetention
 	14,  // 114: tavolo.command.v1.Command.report_retention:type_name -> tavolo.command.v1.ReportRetention
 	15,  // 115: tavolo.command.v1.Command.set_small_cells:type_name -> tavolo.command.v1.SetSmallCells
-	145, // 116: tavolo.command.v1.Command.publish_contact:type_name -> tavolo.command.v1.PublishContact
+	143, // 116: tavolo.command.v1.Command.publish_contact:type_name -> tavolo.command.v1.PublishContact
 	12,  // 117: tavolo.command.v1.Command.explain_restore:type_name -> tavolo.command.v1.ExplainRestore
-	68,  // 118: tavolo.command.v1.Command.give_paper_codes:type_name -> tavolo.command.v1.GivePaperCodes
-	69,  // 119: tavolo.command.v1.Command.take_back_paper_codes:type_name -> tavolo.command.v1.TakeBackPaperCodes
-	146, // 120: tavolo.command.v1.Command.take_ballot_paper:type_name -> tavolo.command.v1.TakeBallotPaper
-	147, // 121: tavolo.command.v1.Command.unlock_box:type_name -> tavolo.command.v1.UnlockBox
-	29,  // 122: tavolo.command.v1.Command.merge_seats:type_name -> tavolo.command.v1.MergeSeats
-	30,  // 123: tavolo.command.v1.Command.split_seats:type_name -> tavolo.command.v1.SplitSeats
-	107, // 124: tavolo.command.v1.Command.merge_dates_answers:type_name -> tavolo.command.v1.MergeDatesAnswers
-	148, // 125: tavolo.command.v1.Command.open_questionnaire:type_name -> tavolo.command.v1.OpenQuestionnaire
-	149, // 126: tavolo.command.v1.Command.submit_answers:type_name -> tavolo.command.v1.SubmitAnswers
-	150, // 127: tavolo.command.v1.Command.submit_secret_answers:type_name -> tavolo.command.v1.SubmitSecretAnswers
-	151, // 128: tavolo.command.v1.Command.close_questionnaire:type_name -> tavolo.command.v1.CloseQuestionnaire
-	152, // 129: tavolo.command.v1.Command.cancel_questionnaire:type_name -> tavolo.command.v1.CancelQuestionnaire
-	153, // 130: tavolo.command.v1.Command.publish_reply:type_name -> tavolo.command.v1.PublishReply
-	154, // 131: tavolo.command.v1.Command.add_recipients:type_name -> tavolo.command.v1.AddRecipients
-	155, // 132: tavolo.command.v1.Command.give_answer_codes:type_name -> tavolo.command.v1.GiveAnswerCodes
-	156, // 133: tavolo.command.v1.Command.move_closing_time:type_name -> tavolo.command.v1.MoveClosingTime
-	157, // 134: tavolo.command.v1.Command.correct_wording:type_name -> tavolo.command.v1.CorrectWording
-	158, // 135: tavolo.command.v1.Command.remind_respondents:type_name -> tavolo.command.v1.RemindRespondents
-	159, // 136: tavolo.command.v1.Command.move_passage:type_name -> tavolo.command.v1.MovePassage
-	111, // 137: tavolo.command.v1.Command.link_source:type_name -> tavolo.command.v1.LinkSource
-	160, // 138: tavolo.command.v1.Command.open_influence_period:type_name -> tavolo.command.v1.OpenInfluencePeriod
-	161, // 139: tavolo.command.v1.Command.close_influence_period:type_name -> tavolo.command.v1.CloseInfluencePeriod
-	162, // 140: tavolo.command.v1.Command.switch_influence:type_name -> tavolo.command.v1.SwitchInfluence
-	163, // 141: tavolo.command.v1.Command.submit_influence:type_name -> tavolo.command.v1.SubmitInfluence
-	164, // 142: tavolo.command.v1.Command.record_themes:type_name -> tavolo.command.v1.RecordThemes
-	165, // 143: tavolo.command.v1.Command.record_group_themes:type_name -> tavolo.command.v1.RecordGroupThemes
-	166, // 144: tavolo.command.v1.Command.replace_answer_box:type_name -> tavolo.command.v1.ReplaceAnswerBox
-	167, // 145: tavolo.command.v1.Command.state_sources:type_name -> tavolo.command.v1.StateSources
-	168, // 146: tavolo.command.v1.Command.delete_answer_text:type_name -> tavolo.command.v1.DeleteAnswerText
-	169, // 147: tavolo.command.v1.Command.forget_answers:type_name -> tavolo.command.v1.ForgetAnswers
-	170, // 148: tavolo.command.v1.Command.create_joint_document:type_name -> tavolo.command.v1.CreateJointDocument
-	171, // 149: tavolo.command.v1.Command.write_passage:type_name -> tavolo.command.v1.WritePassage
-	172, // 150: tavolo.command.v1.Command.remove_passage:type_name -> tavolo.command.v1.RemovePassage
-	173, // 151: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
-	174, // 152: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
-	175, // 153: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
-	176, // 154: tavolo.command.v1.Command.answer_caution:type_name -> tavolo.command.v1.AnswerCaution
-	177, // 155: tavolo.command.v1.Command.publish_places:type_name -> tavolo.command.v1.PublishPlaces
-	22,  // 156: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
-	178, // 157: tavolo.command.v1.Command.request_confirmation:type_name -> tavolo.command.v1.RequestConfirmation
-	179, // 158: tavolo.command.v1.Command.answer_confirmation:type_name -> tavolo.command.v1.AnswerConfirmation
-	180, // 159: tavolo.command.v1.Command.note_missed_deadline:type_name -> tavolo.command.v1.NoteMissedDeadline
-	181, // 160: tavolo.command.v1.Command.record_member_request:type_name -> tavolo.command.v1.RecordMemberRequest
-	182, // 161: tavolo.command.v1.Command.record_follow_up:type_name -> tavolo.command.v1.RecordFollowUp
-	183, // 162: tavolo.command.v1.Command.take_back_step:type_name -> tavolo.command.v1.TakeBackStep
-	184, // 163: tavolo.command.v1.Command.doubt_outcome:type_name -> tavolo.command.v1.DoubtOutcome
-	185, // 164: tavolo.command.v1.Command.name_management:type_name -> tavolo.command.v1.NameManagement
-	186, // 165: tavolo.command.v1.Command.write_letterhead:type_name -> tavolo.command.v1.WriteLetterhead
-	187, // 166: tavolo.command.v1.Command.explain_request:type_name -> tavolo.command.v1.ExplainRequest
-	188, // 167: tavolo.command.v1.Command.send_letter:type_name -> tavolo.command.v1.SendLetter
-	189, // 168: tavolo.command.v1.Command.take_back_letter:type_name -> tavolo.command.v1.TakeBackLetter
-	190, // 169: tavolo.command.v1.Command.revoke_letter_link:type_name -> tavolo.command.v1.RevokeLetterLink
-	191, // 170: tavolo.command.v1.Command.change_task:type_name -> tavolo.command.v1.ChangeTask
-	192, // 171: tavolo.command.v1.Command.review_task:type_name -> tavolo.command.v1.ReviewTask
-	193, // 172: tavolo.command.v1.Command.record_visit:type_name -> tavolo.command.v1.RecordVisit
-	194, // 173: tavolo.command.v1.Command.withdraw_visit:type_name -> tavolo.command.v1.WithdrawVisit
-	195, // 174: tavolo.command.v1.Command.adopt_minutes:type_name -> tavolo.command.v1.AdoptMinutes
-	196, // 175: tavolo.command.v1.Command.end_initiative:type_name -> tavolo.command.v1.EndInitiative
-	197, // 176: tavolo.command.v1.Command.reopen_initiative:type_name -> tavolo.command.v1.ReopenInitiative
-	198, // 177: tavolo.command.v1.Command.end_membership:type_name -> tavolo.command.v1.EndMembership
-	199, // 178: tavolo.command.v1.Command.resume_membership:type_name -> tavolo.command.v1.ResumeMembership
-	76,  // 179: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
-	77,  // 180: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
-	25,  // 181: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
-	26,  // 182: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
-	0,   // 183: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
-	0,   // 184: tavolo.command.v1.CommandBatch.ballots:type_name -> tavolo.command.v1.Command
-	3,   // 185: tavolo.command.v1.BallotResults.results:type_name -> tavolo.command.v1.BallotResult
-	4,   // 186: tavolo.command.v1.BallotResult.receipt:type_name -> tavolo.command.v1.Receipt
-	125, // 187: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
-	5,   // 188: tavolo.command.v1.Receipt.warning:type_name -> tavolo.command.v1.Warning
-	200, // 189: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
-	7,   // 190: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
-	201, // 191: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
-	202, // 192: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
-	8,   // 193: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
-	203, // 194: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
-	126, // 195: tavolo.command.v1.Drawn.with_code:type_name -> tavolo.command.v1.Drawn.WithCodeEntry
-	204, // 196: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
-	205, // 197: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
-	206, // 198: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
-	206, // 199: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
-	131, // 200: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
-	207, // 201: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
-	208, // 202: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
-	206, // 203: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
-	208, // 204: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
-	206, // 205: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
-	209, // 206: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
-	210, // 207: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
-	211, // 208: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
-	206, // 209: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
-	209, // 210: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
-	210, // 211: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
-	211, // 212: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
-	19,  // 213: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
-	206, // 214: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
-	206, // 215: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
-	212, // 216: tavolo.command.v1.Enrolment.consents:type_name -> tavolo.event.v1.ConsentStated
-	206, // 217: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
-	213, // 218: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
-	206, // 219: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
-	131, // 220: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
-	214, // 221: tavolo.command.v1.SetStandingRule.last_word:type_name -> tavolo.event.v1.LastWord
-	206, // 222: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
-	215, // 223: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
-	131, // 224: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
-	206, // 225: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
-	127, // 226: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
-	216, // 227: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	131, // 228: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
-	206, // 229: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
-	206, // 230: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
-	215, // 231: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
-	131, // 232: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
-	131, // 233: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
-	216, // 234: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	128, // 235: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
-	206, // 236: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
-	217, // 237: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
-	206, // 238: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
-	218, // 239: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	206, // 240: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
-	206, // 241: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
-	206, // 242: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
-	218, // 243: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	58,  // 244: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	58,  // 245: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	219, // 246: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	206, // 247: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
-	220, // 248: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
-	206, // 249: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
-	221, // 250: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
-	222, // 251: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
-	206, // 252: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
-	62,  // 253: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
-	206, // 254: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
-	206, // 255: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
-	222, // 256: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
-	131, // 257: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
-	129, // 258: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
-	223, // 259: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
-	224, // 260: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
-	204, // 261: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
-	205, // 262: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
-	225, // 263: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
-	226, // 264: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
-	227, // 265: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
-	227, // 266: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
-	74,  // 267: tavolo.command.v1.CloseVoting.slips:type_name -> tavolo.command.v1.SlipCount
-	228, // 268: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
-	206, // 269: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
-	206, // 270: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
-	206, // 271: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
-	206, // 272: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
-	0,   // 273: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
-	206, // 274: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
-	206, // 275: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
-	206, // 276: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
-	229, // 277: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
-	206, // 278: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
-	206, // 279: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
-	206, // 280: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
-	212, // 281: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
-	206, // 282: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
-	206, // 283: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
-	230, // 284: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
-	206, // 285: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
-	215, // 286: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
-	131, // 287: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
-	206, // 288: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
-	206, // 289: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
-	231, // 290: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
-	206, // 291: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
-	206, // 292: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
-	131, // 293: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
-	206, // 294: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
-	206, // 295: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
-	131, // 296: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
-	131, // 297: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
-	206, // 298: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
-	206, // 299: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
-	219, // 300: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
-	206, // 301: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
-	206, // 302: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
-	219, // 303: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	206, // 304: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
-	232, // 305: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
-	206, // 306: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
-	206, // 307: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
-	206, // 308: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
-	206, // 309: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
-	310, // [310:310] is the sub-list for method output_type
-	310, // [310:310] is the sub-list for method input_type
-	310, // [310:310] is the sub-list for extension type_name
-	310, // [310:310] is the sub-list for extension extendee
-	0,   // [0:310] is the sub-list for field type_name
+	144, // 118: tavolo.command.v1.Command.take_ballot_paper:type_name -> tavolo.command.v1.TakeBallotPaper
+	145, // 119: tavolo.command.v1.Command.unlock_box:type_name -> tavolo.command.v1.UnlockBox
+	29,  // 120: tavolo.command.v1.Command.merge_seats:type_name -> tavolo.command.v1.MergeSeats
+	30,  // 121: tavolo.command.v1.Command.split_seats:type_name -> tavolo.command.v1.SplitSeats
+	105, // 122: tavolo.command.v1.Command.merge_dates_answers:type_name -> tavolo.command.v1.MergeDatesAnswers
+	146, // 123: tavolo.command.v1.Command.open_questionnaire:type_name -> tavolo.command.v1.OpenQuestionnaire
+	147, // 124: tavolo.command.v1.Command.submit_answers:type_name -> tavolo.command.v1.SubmitAnswers
+	148, // 125: tavolo.command.v1.Command.submit_secret_answers:type_name -> tavolo.command.v1.SubmitSecretAnswers
+	149, // 126: tavolo.command.v1.Command.close_questionnaire:type_name -> tavolo.command.v1.CloseQuestionnaire
+	150, // 127: tavolo.command.v1.Command.cancel_questionnaire:type_name -> tavolo.command.v1.CancelQuestionnaire
+	151, // 128: tavolo.command.v1.Command.publish_reply:type_name -> tavolo.command.v1.PublishReply
+	152, // 129: tavolo.command.v1.Command.add_recipients:type_name -> tavolo.command.v1.AddRecipients
+	153, // 130: tavolo.command.v1.Command.give_answer_codes:type_name -> tavolo.command.v1.GiveAnswerCodes
+	154, // 131: tavolo.command.v1.Command.move_closing_time:type_name -> tavolo.command.v1.MoveClosingTime
+	155, // 132: tavolo.command.v1.Command.correct_wording:type_name -> tavolo.command.v1.CorrectWording
+	156, // 133: tavolo.command.v1.Command.remind_respondents:type_name -> tavolo.command.v1.RemindRespondents
+	157, // 134: tavolo.command.v1.Command.move_passage:type_name -> tavolo.command.v1.MovePassage
+	109, // 135: tavolo.command.v1.Command.link_source:type_name -> tavolo.command.v1.LinkSource
+	158, // 136: tavolo.command.v1.Command.open_influence_period:type_name -> tavolo.command.v1.OpenInfluencePeriod
+	159, // 137: tavolo.command.v1.Command.close_influence_period:type_name -> tavolo.command.v1.CloseInfluencePeriod
+	160, // 138: tavolo.command.v1.Command.switch_influence:type_name -> tavolo.command.v1.SwitchInfluence
+	161, // 139: tavolo.command.v1.Command.submit_influence:type_name -> tavolo.command.v1.SubmitInfluence
+	162, // 140: tavolo.command.v1.Command.record_themes:type_name -> tavolo.command.v1.RecordThemes
+	163, // 141: tavolo.command.v1.Command.record_group_themes:type_name -> tavolo.command.v1.RecordGroupThemes
+	164, // 142: tavolo.command.v1.Command.replace_answer_box:type_name -> tavolo.command.v1.ReplaceAnswerBox
+	165, // 143: tavolo.command.v1.Command.state_sources:type_name -> tavolo.command.v1.StateSources
+	166, // 144: tavolo.command.v1.Command.delete_answer_text:type_name -> tavolo.command.v1.DeleteAnswerText
+	167, // 145: tavolo.command.v1.Command.forget_answers:type_name -> tavolo.command.v1.ForgetAnswers
+	168, // 146: tavolo.command.v1.Command.create_joint_document:type_name -> tavolo.command.v1.CreateJointDocument
+	169, // 147: tavolo.command.v1.Command.write_passage:type_name -> tavolo.command.v1.WritePassage
+	170, // 148: tavolo.command.v1.Command.remove_passage:type_name -> tavolo.command.v1.RemovePassage
+	171, // 149: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
+	172, // 150: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
+	173, // 151: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
+	174, // 152: tavolo.command.v1.Command.answer_caution:type_name -> tavolo.command.v1.AnswerCaution
+	175, // 153: tavolo.command.v1.Command.publish_places:type_name -> tavolo.command.v1.PublishPlaces
+	22,  // 154: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
+	176, // 155: tavolo.command.v1.Command.request_confirmation:type_name -> tavolo.command.v1.RequestConfirmation
+	177, // 156: tavolo.command.v1.Command.answer_confirmation:type_name -> tavolo.command.v1.AnswerConfirmation
+	178, // 157: tavolo.command.v1.Command.note_missed_deadline:type_name -> tavolo.command.v1.NoteMissedDeadline
+	179, // 158: tavolo.command.v1.Command.record_member_request:type_name -> tavolo.command.v1.RecordMemberRequest
+	180, // 159: tavolo.command.v1.Command.record_follow_up:type_name -> tavolo.command.v1.RecordFollowUp
+	181, // 160: tavolo.command.v1.Command.take_back_step:type_name -> tavolo.command.v1.TakeBackStep
+	182, // 161: tavolo.command.v1.Command.doubt_outcome:type_name -> tavolo.command.v1.DoubtOutcome
+	183, // 162: tavolo.command.v1.Command.name_management:type_name -> tavolo.command.v1.NameManagement
+	184, // 163: tavolo.command.v1.Command.write_letterhead:type_name -> tavolo.command.v1.WriteLetterhead
+	185, // 164: tavolo.command.v1.Command.explain_request:type_name -> tavolo.command.v1.ExplainRequest
+	186, // 165: tavolo.command.v1.Command.send_letter:type_name -> tavolo.command.v1.SendLetter
+	187, // 166: tavolo.command.v1.Command.take_back_letter:type_name -> tavolo.command.v1.TakeBackLetter
+	188, // 167: tavolo.command.v1.Command.revoke_letter_link:type_name -> tavolo.command.v1.RevokeLetterLink
+	189, // 168: tavolo.command.v1.Command.change_task:type_name -> tavolo.command.v1.ChangeTask
+	190, // 169: tavolo.command.v1.Command.review_task:type_name -> tavolo.command.v1.ReviewTask
+	191, // 170: tavolo.command.v1.Command.record_visit:type_name -> tavolo.command.v1.RecordVisit
+	192, // 171: tavolo.command.v1.Command.withdraw_visit:type_name -> tavolo.command.v1.WithdrawVisit
+	193, // 172: tavolo.command.v1.Command.adopt_minutes:type_name -> tavolo.command.v1.AdoptMinutes
+	194, // 173: tavolo.command.v1.Command.end_initiative:type_name -> tavolo.command.v1.EndInitiative
+	195, // 174: tavolo.command.v1.Command.reopen_initiative:type_name -> tavolo.command.v1.ReopenInitiative
+	196, // 175: tavolo.command.v1.Command.end_membership:type_name -> tavolo.command.v1.EndMembership
+	197, // 176: tavolo.command.v1.Command.resume_membership:type_name -> tavolo.command.v1.ResumeMembership
+	74,  // 177: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
+	75,  // 178: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
+	25,  // 179: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
+	26,  // 180: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
+	0,   // 181: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
+	0,   // 182: tavolo.command.v1.CommandBatch.ballots:type_name -> tavolo.command.v1.Command
+	3,   // 183: tavolo.command.v1.BallotResults.results:type_name -> tavolo.command.v1.BallotResult
+	4,   // 184: tavolo.command.v1.BallotResult.receipt:type_name -> tavolo.command.v1.Receipt
+	123, // 185: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
+	5,   // 186: tavolo.command.v1.Receipt.warning:type_name -> tavolo.command.v1.Warning
+	198, // 187: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
+	7,   // 188: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
+	199, // 189: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
+	200, // 190: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
+	8,   // 191: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
+	201, // 192: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
+	124, // 193: tavolo.command.v1.Drawn.with_code:type_name -> tavolo.command.v1.Drawn.WithCodeEntry
+	202, // 194: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
+	203, // 195: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
+	204, // 196: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
+	204, // 197: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
+	129, // 198: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
+	205, // 199: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
+	206, // 200: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
+	204, // 201: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
+	206, // 202: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
+	204, // 203: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
+	207, // 204: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
+	208, // 205: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
+	209, // 206: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
+	204, // 207: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
+	207, // 208: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
+	208, // 209: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
+	209, // 210: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
+	19,  // 211: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
+	204, // 212: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
+	204, // 213: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
+	210, // 214: tavolo.command.v1.Enrolment.consents:type_name -> tavolo.event.v1.ConsentStated
+	204, // 215: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
+	211, // 216: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
+	204, // 217: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
+	129, // 218: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
+	212, // 219: tavolo.command.v1.SetStandingRule.last_word:type_name -> tavolo.event.v1.LastWord
+	204, // 220: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
+	213, // 221: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
+	129, // 222: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
+	204, // 223: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
+	125, // 224: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
+	214, // 225: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	129, // 226: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
+	204, // 227: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
+	204, // 228: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
+	213, // 229: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
+	129, // 230: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
+	129, // 231: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
+	214, // 232: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	126, // 233: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
+	204, // 234: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
+	215, // 235: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
+	204, // 236: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
+	216, // 237: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	204, // 238: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
+	204, // 239: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
+	204, // 240: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
+	216, // 241: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	58,  // 242: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	58,  // 243: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	217, // 244: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	204, // 245: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
+	218, // 246: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
+	204, // 247: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
+	219, // 248: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
+	220, // 249: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
+	204, // 250: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
+	62,  // 251: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
+	204, // 252: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
+	204, // 253: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
+	220, // 254: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
+	129, // 255: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
+	127, // 256: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
+	221, // 257: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
+	222, // 258: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
+	202, // 259: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
+	203, // 260: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
+	223, // 261: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
+	224, // 262: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
+	225, // 263: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
+	225, // 264: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
+	72,  // 265: tavolo.command.v1.CloseVoting.slips:type_name -> tavolo.command.v1.SlipCount
+	226, // 266: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
+	204, // 267: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
+	204, // 268: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
+	204, // 269: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
+	204, // 270: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
+	0,   // 271: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
+	204, // 272: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
+	204, // 273: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
+	204, // 274: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
+	227, // 275: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
+	204, // 276: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
+	204, // 277: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
+	204, // 278: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
+	210, // 279: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
+	204, // 280: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
+	204, // 281: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
+	228, // 282: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
+	204, // 283: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
+	213, // 284: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
+	129, // 285: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
+	204, // 286: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
+	204, // 287: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
+	229, // 288: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
+	204, // 289: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
+	204, // 290: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
+	129, // 291: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
+	204, // 292: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
+	204, // 293: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
+	129, // 294: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
+	129, // 295: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
+	204, // 296: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
+	204, // 297: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
+	217, // 298: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
+	204, // 299: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
+	204, // 300: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
+	217, // 301: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	204, // 302: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
+	230, // 303: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
+	204, // 304: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
+	204, // 305: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
+	204, // 306: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
+	204, // 307: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
+	308, // [308:308] is the sub-list for method output_type
+	308, // [308:308] is the sub-list for method input_type
+	308, // [308:308] is the sub-list for extension type_name
+	308, // [308:308] is the sub-list for extension extendee
+	0,   // [0:308] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_command_proto_init() }
@@ -14592,8 +14415,6 @@ func file_tavolo_command_v1_command_proto_init() {
 		(*Command_SetSmallCells)(nil),
 		(*Command_PublishContact)(nil),
 		(*Command_ExplainRestore)(nil),
-		(*Command_GivePaperCodes)(nil),
-		(*Command_TakeBackPaperCodes)(nil),
 		(*Command_TakeBallotPaper)(nil),
 		(*Command_UnlockBox)(nil),
 		(*Command_MergeSeats)(nil),
@@ -14659,15 +14480,15 @@ func file_tavolo_command_v1_command_proto_init() {
 		(*Command_ChooseWorkingGroup)(nil),
 	}
 	file_tavolo_command_v1_command_proto_msgTypes[4].OneofWrappers = []any{}
-	file_tavolo_command_v1_command_proto_msgTypes[90].OneofWrappers = []any{}
-	file_tavolo_command_v1_command_proto_msgTypes[94].OneofWrappers = []any{}
+	file_tavolo_command_v1_command_proto_msgTypes[88].OneofWrappers = []any{}
+	file_tavolo_command_v1_command_proto_msgTypes[92].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_command_v1_command_proto_rawDesc), len(file_tavolo_command_v1_command_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   130,
+			NumMessages:   128,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -2552,7 +2552,8 @@ func (x *VotingClosed) GetLot() *LotDrawn {
 }
 
 // PaperCodeGiven says that a participant without a device got a code on paper to vote in secret. The commit's actor
-// gave it. The log holds neither the code nor whether it was used.
+// gave it. The log holds neither the code nor whether it was used. No command records this event or the next, and a
+// stored code casts no ballot.
 type PaperCodeGiven struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Pseudonym of the voter. The new code invalidates an earlier one.

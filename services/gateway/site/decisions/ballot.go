@@ -285,9 +285,6 @@ func ballotReaders(loc doc.Locale, input BallotInput, byProxy bool) *doc.Readers
 	if decision.GetBox().GetFewCanVote() {
 		sentences[0] = loc.Say("page/few-may-guess")
 	}
-	if len(decision.PaperCodes) > 0 {
-		sentences = append(sentences, loc.Say("page/secret-codes"))
-	}
 	// An earlier vote had almost the same voters, so comparing the results could expose a ballot.
 	if len(decision.Comparable) > 0 {
 		sentences = append(sentences, loc.Say("page/comparable"))

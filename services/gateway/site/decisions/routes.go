@@ -1,5 +1,5 @@
-// Package decisions serves the pages about one decision: its overview, the ballot, printed codes for secret votes, and
-// the forms that change or dispute it. Its Builder also renders the sections about decisions in a meeting's minutes.
+// Package decisions serves the pages about one decision: its overview, the ballot, and the forms that change or
+// dispute it. Its Builder also renders the sections about decisions in a meeting's minutes.
 //
 // Public pages contain no names, and their figures reveal nothing about small groups (see public.go).
 package decisions
@@ -19,10 +19,6 @@ var Routes = []site.Route{
 	site.FormPageRoute("/w/{workspace}/d/{decision}/change", loadChangeFormPage),
 	{Path: "/w/{workspace}/d/{decision}/ballot", Get: showBallot, Post: castBallot, RefusePost: showBallotError},
 	{Path: "/w/{workspace}/d/{decision}/ballot/recorded", Get: showRecordedBallots},
-	{Path: "/w/{workspace}/d/{decision}/codes", Get: redirectFromCodes, Post: issueOrRevokeCodes},
-	// This URL is read aloud at meetings, so it exists in both languages.
-	{Path: "/vote", Get: showCodeEntry, Post: voteWithCode},
-	{Path: "/voto", Get: showCodeEntry, Post: voteWithCode},
 }
 
 //go:embed *.html

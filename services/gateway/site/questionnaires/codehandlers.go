@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"strings"
 
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -153,17 +152,10 @@ func answerWithCode(r *site.Request) error {
 	return person.saveAndRedirect(r, draft)
 }
 
-// loadRespondentOfCode rejects a code that was issued for a vote.
 func loadRespondentOfCode(r *site.Request, code string) (*respondent, error) {
 	codeOwner, err := site.LookUpCode(r, code)
 	if err != nil {
 		return nil, err
-	}
-	// The field Decision holds the id of whatever the code was issued for. A questionnaire's id has the form
-	// "group:questionnaire", and a vote's id has the form "group:meeting:decision".
-	isForQuestionnaire := strings.Count(codeOwner.Decision, ":") == 1
-	if !isForQuestionnaire {
-		return nil, decider.Refuse("ballots/code-for-a-vote")
 	}
 	if !questionnaire.IsOutside(codeOwner.Participant) {
 		r.ReadAsMemberOf(codeOwner.Workspace, codeOwner.Decision)

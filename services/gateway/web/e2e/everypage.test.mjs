@@ -135,7 +135,6 @@ const visits = {
   "/w/{workspace}/d/{decision}/ballot": [mainPage({ decision: openVote }), ofMember()],
   "/w/{workspace}/d/{decision}/ballot/recorded": [mainPage({ decision: openVote })],
   "/w/{workspace}/d/{decision}/change": [ofMember()],
-  "/w/{workspace}/d/{decision}/codes": [{ decision: openVote, isAlias: true }],
   "/w/{workspace}/d/{decision}/confirm": [ofMember({ decision: waiting })],
   "/w/{workspace}/d/{decision}/request": [{ decision: waiting, isAlias: true }],
   "/w/{workspace}/d/{decision}/happened": [{ decision: waiting }],
@@ -148,7 +147,6 @@ const visits = {
   "/w/{workspace}/q/{questionnaire}/correct": [{ query: "?of=q1" }],
   "/w/{workspace}/q/{questionnaire}/themes/{question}": [{ questionnaire: closedQuestions }],
   "/ask/{workspace}/{questionnaire}/{link}": [{ questionnaire: linkQuestions, reader: "visitor", isAlias: true }],
-  "/voto": [{ isAlias: true }],
   "/rispondi": [{ isAlias: true }],
   "/w/{workspace}/audit": [
     ofEvaluator(),

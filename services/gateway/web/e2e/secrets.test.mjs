@@ -242,21 +242,10 @@ async function closeWithAgreement() {
   return { minutes: `${path}/minutes`, outcome: `${pageOf(decision)}/page` };
 }
 
-// No screen offers codes, so the test sends the form itself.
-async function codeFor(decision) {
-  const [{ participant: who }] = await committee.members();
-  const sheet = await committee.marta.context.request.post(`${tavolo.base}${pageOf(decision)}/codes`, {
-    form: { command: `019aa000-0000-7000-8000-${randomUUID().slice(-12)}`, do: "give", who },
-    headers: { Origin: tavolo.base },
-  });
-  return /class="paper-code">([^<]+)/.exec(await sheet.text())[1];
-}
-
 for (const javaScriptEnabled of [true, false]) {
   test(`Secret forms leave nothing ${javaScriptEnabled ? "with" : "without"} JavaScript`, async (t) => {
     const ugo = await memberWithFiles(t, javaScriptEnabled ? "Ugo" : "Vera", { javaScriptEnabled });
     const { decision } = await openVote(true);
-    const code = await codeFor(decision);
     const { minutes, outcome } = await closeWithAgreement();
     const page = await ugo.context.newPage();
 
@@ -265,12 +254,11 @@ for (const javaScriptEnabled of [true, false]) {
     await press(page, "Vota");
     await shows(page, /urna/);
 
-    await page.goto(`${tavolo.base}/voto`);
-    await page.getByLabel("Il codice").fill(code);
+    // An ordinary form, which shows that the search finds what the browser keeps.
+    await page.goto(`${tavolo.base}/rispondi`);
+    await page.getByLabel("Il codice").fill("KXWR TPQM");
     await page.keyboard.press("Enter");
-    await page.getByLabel("Contro").check();
-    await press(page, "Vota");
-    await shows(page, /Il voto è nell'urna/);
+    await shows(page, /Questo codice non/);
 
     await page.goto(tavolo.base + minutes);
     await press(page, "No, non tutto");

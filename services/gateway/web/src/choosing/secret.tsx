@@ -73,7 +73,6 @@ export function Secret({ desk, at }: { desk: Desk; at?: string | undefined }) {
           </Fragment>
         );
       })}
-      {desk.d.paperCodes?.some((code) => !code.ended) && <p class="note">{t("web/secret-codes")}</p>}
     </>
   );
 }

@@ -3033,7 +3033,7 @@ export declare type DecisionViewJson = {
   keyLost?: boolean;
 
   /**
-   * Codes on paper given for this secret vote, oldest first. Tavolo does not record whether a voter used one.
+   * Codes on paper that version 1 gave for this secret vote, oldest first. The record does not say who used one.
    *
    * @generated from field: repeated tavolo.api.v1.PaperCodeView paper_codes = 130;
    */

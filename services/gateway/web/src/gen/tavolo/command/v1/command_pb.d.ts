@@ -905,20 +905,6 @@ export declare type CommandJson = {
   explainRestore?: ExplainRestoreJson;
 
   /**
-   * See GivePaperCodes.
-   *
-   * @generated from field: tavolo.command.v1.GivePaperCodes give_paper_codes = 130;
-   */
-  givePaperCodes?: GivePaperCodesJson;
-
-  /**
-   * See TakeBackPaperCodes.
-   *
-   * @generated from field: tavolo.command.v1.TakeBackPaperCodes take_back_paper_codes = 131;
-   */
-  takeBackPaperCodes?: TakeBackPaperCodesJson;
-
-  /**
    * See TakeBallotPaper.
    *
    * @generated from field: tavolo.command.v1.TakeBallotPaper take_ballot_paper = 520;
@@ -1555,7 +1541,7 @@ export declare type BoxWorkJson = {
   keyLost?: boolean;
 
   /**
-   * With GivePaperCodes: SHA-256 of each code, in the order of the participants. The ledger does not receive this
+   * With GiveAnswerCodes: SHA-256 of each code, in the order of the respondents. The ledger does not receive this
    * field.
    *
    * @generated from field: repeated bytes codes = 4;
@@ -1563,8 +1549,8 @@ export declare type BoxWorkJson = {
   codes?: string[];
 
   /**
-   * With CastSecretBallot: SHA-256 of the code on paper that the ballot is cast with. Empty: the voter or their proxy
-   * is signed in.
+   * With SubmitSecretAnswers: SHA-256 of the code on paper that the answers are sent with. Empty: the respondent is
+   * signed in.
    *
    * @generated from field: bytes code = 5;
    */
@@ -4005,63 +3991,6 @@ export declare type TakeBackProxyJson = {
    * @generated from field: string participant = 3;
    */
   participant?: string;
-};
-
-/**
- * GivePaperCodes records which voters get a code on paper for a secret vote held in Tavolo. Possible before the vote
- * and while it is open. Only the gateway sends it, because it generates the codes.
- *
- * @generated from message tavolo.command.v1.GivePaperCodes
- */
-export declare type GivePaperCodesJson = {
-  /**
-   * Id of the workspace.
-   *
-   * @generated from field: string workspace = 1;
-   */
-  workspace?: string;
-
-  /**
-   * Full id of the decision.
-   *
-   * @generated from field: string decision = 2;
-   */
-  decision?: string;
-
-  /**
-   * Pseudonyms of the voters, without duplicates. A new code invalidates an earlier one.
-   *
-   * @generated from field: repeated string participants = 3;
-   */
-  participants?: string[];
-};
-
-/**
- * TakeBackPaperCodes invalidates codes on paper. Ballots already cast with them stay.
- *
- * @generated from message tavolo.command.v1.TakeBackPaperCodes
- */
-export declare type TakeBackPaperCodesJson = {
-  /**
-   * Id of the workspace.
-   *
-   * @generated from field: string workspace = 1;
-   */
-  workspace?: string;
-
-  /**
-   * Full id of the decision.
-   *
-   * @generated from field: string decision = 2;
-   */
-  decision?: string;
-
-  /**
-   * Pseudonyms of the voters.
-   *
-   * @generated from field: repeated string participants = 3;
-   */
-  participants?: string[];
 };
 
 /**

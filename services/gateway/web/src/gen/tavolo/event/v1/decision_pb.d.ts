@@ -612,7 +612,8 @@ export declare type VotingClosedJson = {
 
 /**
  * PaperCodeGiven says that a participant without a device got a code on paper to vote in secret. The commit's actor
- * gave it. The log holds neither the code nor whether it was used.
+ * gave it. The log holds neither the code nor whether it was used. No command records this event or the next, and a
+ * stored code casts no ballot.
  *
  * @generated from message tavolo.event.v1.PaperCodeGiven
  */
