@@ -89,11 +89,11 @@ func TestFilesSayWhatCameOfARequest(t *testing.T) {
 	at := timestamppb.New(time.Date(2026, 3, 4, 23, 30, 0, 0, time.UTC))
 	e := emptyEvaluation()
 	for _, summary := range []*feedv1.Summary{
-		{Kind: "request", Label: "waiting", State: "adopted", Request: &feedv1.RequestSummary{SentAt: at}, Matter: plans},
-		{Kind: "request", Label: "accepted_in_part", State: "adopted", Request: &feedv1.RequestSummary{
+		{Kind: "request", Label: "waiting", Request: &feedv1.RequestSummary{SentAt: at}, Matter: plans},
+		{Kind: "request", Label: "accepted_in_part", Request: &feedv1.RequestSummary{
 			ToOtherBody: true, Body: "Comune", Answer: "in_part", AnsweredAt: at, WrittenDown: true, Reason: "Only one.",
 		}},
-		{Kind: "outside", Label: "decided_by_others", State: "adopted", Outside: &feedv1.OutsideSummary{
+		{Kind: "outside", Label: "decided_by_others", Outside: &feedv1.OutsideSummary{
 			Heard: true, Followed: eventv1.Followed_FOLLOWED_IN_PART,
 		}},
 	} {

@@ -333,7 +333,7 @@ func VoteOf(decision *apiv1.DecisionRoles, view *apiv1.DecisionView) Vote {
 		Session: decision.Initiative + ":" + decision.Session, Decision: fullID(decision),
 		Rule: enumCode(view.Charter.GetRule().GetMethod()), Outcome: enumCode(decision.Outcome),
 		Opened: timeOrZero(view.OpenedAt), Closed: timeOrZero(decision.ClosedAt),
-		State: view.Summary.GetState(), NextDeadline: view.Summary.GetUntil(),
+		State: decision.State, NextDeadline: view.Summary.GetUntil(),
 		Kind: view.Summary.GetKind(), Label: view.Summary.GetLabel(),
 
 		Told:           Figures(view),

@@ -245,7 +245,7 @@ func roleRow(decision *apiv1.DecisionRoles, region string, userRole *apiv1.Judge
 	powerToBlock, powerToPass := userRole.Prevent, userRole.Initiate
 	canAlwaysBlock, canPassAlone := isCertainCell(powerToBlock), isCertainCell(powerToPass)
 
-	stateCell, deadlineCell := summaryCells(decision.Summary)
+	stateCell, deadlineCell := nilIfEmpty(decision.State), nextDeadlineCell(decision.Summary)
 
 	cells := []any{
 		decision.Workspace, region, decision.Initiative, decision.Session, decision.Id,

@@ -52,16 +52,12 @@ func outcomeCells(summary *feedv1.Summary) []any {
 	}
 }
 
-func summaryCells(summary *feedv1.Summary) (state, deadline any) {
-	if summary.GetState() != "" {
-		state = summary.State
-	}
-
-	for _, layout := range []string{time.DateOnly, time.RFC3339} { // the deadline is either a date or a time
-		if parsed, err := time.Parse(layout, summary.GetUntil()); err == nil {
-			deadline = parsed
+// nextDeadlineCell returns a date, a time or nil.
+func nextDeadlineCell(summary *feedv1.Summary) any {
+	for _, layout := range []string{time.DateOnly, time.RFC3339} {
+		if deadline, err := time.Parse(layout, summary.GetUntil()); err == nil {
+			return deadline
 		}
 	}
-
-	return state, deadline
+	return nil
 }

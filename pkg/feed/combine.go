@@ -82,7 +82,7 @@ func (c *combinedEntry) merge(later combinedEntry) {
 	followUp, merged := later.Entry, proto.CloneOf(c.Entry)
 	merged.Became = followUp.Became
 	merged.Proof = followUp.Proof
-	merged.Outcome, merged.Summary = followUp.Outcome, followUp.Summary
+	merged.Summary = followUp.Summary
 	merged.Roles, merged.Contested = followUp.Roles, followUp.Contested
 	if followUp.Kind == feedv1.EntryKind_ENTRY_KIND_REVERSED {
 		merged.Kind = followUp.Kind

@@ -21,7 +21,7 @@ func TestAtom_CombinesImmediateFollowUps(t *testing.T) {
 
 	start := time.Date(2026, 12, 1, 9, 0, 0, 0, time.UTC)
 	entry := func(n uint64, id, about string, kind feedv1.EntryKind, after time.Duration, became ...eventv1.ActKind) *feedv1.NumberedEntry {
-		e := &feedv1.Entry{Id: id, About: about, Kind: kind, Question: "Apriamo il sabato?", Outcome: eventv1.Outcome_OUTCOME_ADOPTED, RecordedAt: timestamppb.New(start.Add(after)), OccurredAt: timestamppb.New(start)}
+		e := &feedv1.Entry{Id: id, About: about, Kind: kind, Question: "Apriamo il sabato?", Summary: &feedv1.Summary{Kind: "decision", Label: "decided"}, RecordedAt: timestamppb.New(start.Add(after)), OccurredAt: timestamppb.New(start)}
 		for _, k := range became {
 			e.Became = append(e.Became, &feedv1.Became{Kind: k, At: timestamppb.New(start)})
 		}
@@ -100,18 +100,18 @@ func TestAtom_DecisionSaysThatItWasCorrectedOrStruck(t *testing.T) {
 
 	start := time.Date(2026, 12, 1, 9, 0, 0, 0, time.UTC)
 	entry := func(
-		n uint64, id, about string, kind feedv1.EntryKind, question string, outcome eventv1.Outcome,
+		n uint64, id, about string, kind feedv1.EntryKind, question, label string,
 	) *feedv1.NumberedEntry {
 		return &feedv1.NumberedEntry{N: n, Entry: &feedv1.Entry{
-			Id: id, About: about, Kind: kind, Question: question, Outcome: outcome,
+			Id: id, About: about, Kind: kind, Question: question, Summary: &feedv1.Summary{Kind: "decision", Label: label},
 			RecordedAt: timestamppb.New(start.Add(time.Duration(n) * time.Hour)),
 		}}
 	}
 
-	const struck, adopted = feedv1.EntryKind_ENTRY_KIND_STRUCK, eventv1.Outcome_OUTCOME_ADOPTED
+	const struck, adopted = feedv1.EntryKind_ENTRY_KIND_STRUCK, "decided"
 	page := &feedv1.PullResponse{Authority: "tavolo.example.org", Entries: []*feedv1.NumberedEntry{
-		entry(4, "d:4", "d:2", struck, "Chiudiamo?", 0),
-		entry(3, "d:3", "d:1", feedv1.EntryKind_ENTRY_KIND_CORRECTED, "Apriamo?", eventv1.Outcome_OUTCOME_REJECTED),
+		entry(4, "d:4", "d:2", struck, "Chiudiamo?", "struck"),
+		entry(3, "d:3", "d:1", feedv1.EntryKind_ENTRY_KIND_CORRECTED, "Apriamo?", "rejected"),
 		entry(2, "d:2", "d:2", feedv1.EntryKind_ENTRY_KIND_RECORDED, "Chiudiamo?", adopted),
 		entry(1, "d:1", "d:1", feedv1.EntryKind_ENTRY_KIND_RECORDED, "Apriamo?", adopted),
 	}}

@@ -51,7 +51,7 @@ func testPages(t *testing.T) (responses []*feedv1.PullResponse) {
 		e.Entry.Kind, e.Entry.Id, e.N = feedv1.EntryKind(k), feed.Tag(site.Authority, feed.ID("dsm-esempio", uint64(100+k))), uint64(10+k)
 		e.Entry.Question = "Sì & <b>no</b>? ]]> \x00\x0b\ufffe \"'"
 		if k == int32(feedv1.EntryKind_ENTRY_KIND_STRUCK) {
-			e.Entry.Question, e.Entry.Rule, e.Entry.Outcome, e.Entry.Roles = "", nil, 0, nil
+			e.Entry.Question, e.Entry.Rule, e.Entry.Summary, e.Entry.Roles = "", nil, &feedv1.Summary{Label: "struck"}, nil
 		}
 
 		e.Entry.Contested = k == int32(feedv1.EntryKind_ENTRY_KIND_CONTESTED)

@@ -95,9 +95,6 @@ func languageTag(lang string) string {
 
 func tags(e *feedv1.Entry) []string {
 	codes := []string{enumCode(e.Kind.String(), "ENTRY_KIND_"), "workspace:" + e.Workspace, "initiative:" + e.Initiative}
-	if e.Outcome != eventv1.Outcome_OUTCOME_UNSPECIFIED {
-		codes = append(codes, "outcome:"+enumCode(e.Outcome.String(), "OUTCOME_"))
-	}
 	if e.Area != eventv1.Area_AREA_UNSPECIFIED {
 		codes = append(codes, "area:"+enumCode(e.Area.String(), "AREA_"))
 	}

@@ -15,41 +15,6 @@ import (
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
-func TestEarlierEntriesAreWordedByTheirRule(t *testing.T) {
-	t.Parallel()
-
-	forManagement := &feedv1.DecisionRule{Ratification: eventv1.Ratification_RATIFICATION_MERIT}
-	granted := []*feedv1.Became{{Kind: eventv1.ActKind_ACT_KIND_FINAL_ACT, SameAsOutcome: true}}
-	for _, test := range []struct {
-		rule                *feedv1.DecisionRule
-		became              []*feedv1.Became
-		state, label, whose string
-	}{
-		{nil, nil, "adopted", "Decided", "The group decided."},
-		{
-			&feedv1.DecisionRule{Method: eventv1.Method_METHOD_ELSEWHERE, ByManagement: true}, nil,
-			"adopted", "Decided by others", "The management decided.",
-		},
-		{&feedv1.DecisionRule{OnlyAdvises: true}, nil, "adopted", "Request", "Request or opinion"},
-		{forManagement, nil, "awaiting_management", "Request", "Request or opinion"},
-		{forManagement, granted, "adopted", "Accepted", "Request or opinion"},
-		{forManagement, nil, "refused", "Refused", "Request or opinion"},
-	} {
-		entry := &feedv1.Entry{
-			Kind: feedv1.EntryKind_ENTRY_KIND_RECORDED, Outcome: eventv1.Outcome_OUTCOME_ADOPTED, Rule: test.rule,
-			Question: "Bus", Group: "Girasole", Summary: &feedv1.Summary{State: test.state}, Became: test.became,
-			ClosedAt: timestamppb.New(time.Date(2027, time.March, 4, 12, 0, 0, 0, time.UTC)),
-		}
-
-		if got, want := feed.Title("en", entry), test.label+": Bus – Girasole"; got != want {
-			t.Errorf("Title under %v = %q, want %q", test.rule, got, want)
-		}
-		if got := strings.Join(feed.Lines("en", entry), " "); !strings.Contains(got, test.whose) {
-			t.Errorf("Lines under %v = %q, want %q in them", test.rule, got, test.whose)
-		}
-	}
-}
-
 func TestEntryReadsTheSameBeforeAndAfterTheSending(t *testing.T) {
 	t.Parallel()
 

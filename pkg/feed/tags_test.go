@@ -8,9 +8,11 @@ import (
 )
 
 func TestTagsHaveTheLabel(t *testing.T) {
-	for name, summary := range map[string]*feedv1.Summary{"today": {Label: "refused"}, "earlier version": {State: "refused"}} {
-		if got := tags(&feedv1.Entry{Decision: "g:s:d", Summary: summary}); !slices.Contains(got, "label:refused") {
-			t.Errorf("%s: tags = %v, want label:refused among them", name, got)
-		}
+	got := tags(&feedv1.Entry{
+		Kind: feedv1.EntryKind_ENTRY_KIND_RECORDED, Workspace: "dsm", Initiative: "g", Decision: "g:s:d",
+		Summary: &feedv1.Summary{Label: "refused"},
+	})
+	if want := []string{"recorded", "workspace:dsm", "initiative:g", "label:refused"}; !slices.Equal(got, want) {
+		t.Errorf("tags = %v, want %v", got, want)
 	}
 }

@@ -93,7 +93,7 @@ func (l translator) result(e *feedv1.Entry) string {
 		return chosen
 	case len(e.Chosen) > 0:
 		return chosen + " (" + label + ")"
-	case e.Outcome == eventv1.Outcome_OUTCOME_REJECTED && slices.Contains(optionMethods, e.Rule.GetMethod()):
+	case decision.Label(summary.Label) == decision.LabelRejected && slices.Contains(optionMethods, e.Rule.GetMethod()):
 		return l.text("feed/chosen-nothing")
 	}
 	return label
@@ -143,41 +143,6 @@ func Title(lang string, entry *feedv1.Entry) string {
 func groupAndDepartment(entry *feedv1.Entry) string {
 	names := []string{typed.Isolate(entry.Group), typed.Isolate(entry.Department)}
 	return strings.Join(slices.DeleteFunc(names, func(name string) bool { return name == "" }), ", ")
-}
-
-// Decided returns one sentence about how much say service users had in a decision, such as "Service users decided." It
-// returns "" if nothing was decided, if the minutes are disputed, or if the role of service users is unknown.
-func Decided(lang string, entry *feedv1.Entry) string {
-	locale := translator(lang)
-	isDecided := entry.Outcome == eventv1.Outcome_OUTCOME_ADOPTED || entry.Outcome == eventv1.Outcome_OUTCOME_REJECTED
-	if !isDecided || entry.Contested {
-		return ""
-	}
-	if deciderGroup := entry.Rule.GetHolder(); deciderGroup != "" {
-		return locale.text("feed/decided-holder", "who", locale.constituencyName(deciderGroup))
-	}
-	if entry.Rule.GetMethod() == eventv1.Method_METHOD_SOLE {
-		return locale.text("feed/decided-alone")
-	}
-
-	for _, role := range entry.Roles {
-		if role.Who != serviceUsers {
-			continue
-		}
-
-		switch {
-		case role.Role == "decisive" && role.Reason == "delegated_power":
-			return locale.text("feed/decided-users")
-		case role.Role == "decisive":
-			return locale.text("feed/decided-together")
-		case role.Role == "consultative":
-			return locale.text("feed/decided-asked")
-		case role.Role == "none":
-			return locale.text("feed/decided-without")
-		}
-	}
-
-	return ""
 }
 
 func (l translator) outcomeSentence(e *feedv1.Entry) string {

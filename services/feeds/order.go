@@ -189,7 +189,7 @@ func (idx *entryIndex) assignNumbers(ctx context.Context, response *feedv1.FeedE
 				continue
 			}
 
-			outcome := int64(entry.Outcome)
+			outcome := int64(published.Outcome)
 			// A later entry about a decision inherits the first entry's outcome, so that outcome filters select both.
 			if entry.About != entry.Id {
 				const firstOutcome = `SELECT outcome FROM entry WHERE workspace = ? AND seq = ?`

@@ -133,10 +133,11 @@ func (server *testServer) release(ws string, sequences ...uint64) {
 	for _, seq := range sequences {
 		entry := &feedv1.Entry{
 			Id: feed.ID(ws, seq), About: feed.ID(ws, seq), Kind: feedv1.EntryKind_ENTRY_KIND_RECORDED, Sequence: seq,
-			Workspace: ws, Initiative: "i", Decision: "i:s:d", Outcome: eventv1.Outcome_OUTCOME_ADOPTED,
+			Workspace: ws, Initiative: "i", Decision: "i:s:d",
 			RecordedAt: timestamppb.New(server.now),
 		}
-		server.entries[ws] = append(server.entries[ws], &feedv1.ReleasedEntry{Released: seq, Entry: entry})
+		released := &feedv1.ReleasedEntry{Released: seq, Entry: entry, Outcome: eventv1.Outcome_OUTCOME_ADOPTED}
+		server.entries[ws] = append(server.entries[ws], released)
 	}
 	server.mu.Unlock()
 

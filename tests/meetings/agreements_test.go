@@ -75,8 +75,8 @@ func TestMembersReadNoCountsOfSidesInAnAgreement(t *testing.T) {
 	}
 
 	view := MustCallAs[apiv1.DecisionView](e.devices["Ada"], &apiv1.GetDecisionRequest{Workspace: DSM, Decision: agreementID(0)})
-	if len(view.Sides) > 0 || view.Summary.GetState() != "adopted" {
-		t.Errorf("a member reads the sides %v and the state %q, want no sides and adopted", view.Sides, view.Summary.GetState())
+	if len(view.Sides) > 0 || view.Summary.GetLabel() != "decided" {
+		t.Errorf("a member reads the sides %v and the label %q, want no sides and decided", view.Sides, view.Summary.GetLabel())
 	}
 }
 

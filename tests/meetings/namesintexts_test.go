@@ -183,8 +183,8 @@ func TestEveryoneInTheRoomSeesAnAgreementsOutcome(t *testing.T) {
 		page := MustCallAs[apiv1.DecisionView](e.devices[name],
 			&apiv1.GetDecisionRequest{Workspace: DSM, Decision: notedAgreement})
 		for _, view := range []*apiv1.DecisionView{page, e.room(e.devices[name]).Items[0].Decisions[0]} {
-			if view.Outcome != eventv1.Outcome_OUTCOME_ADOPTED || view.Summary.GetState() != "adopted" {
-				t.Errorf("%s reads the outcome %v and the state %q, want adopted", reader, view.Outcome, view.Summary.GetState())
+			if view.Outcome != eventv1.Outcome_OUTCOME_ADOPTED || view.Summary.GetLabel() != "decided" {
+				t.Errorf("%s reads the outcome %v and the label %q, want decided", reader, view.Outcome, view.Summary.GetLabel())
 			}
 		}
 	}

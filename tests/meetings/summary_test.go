@@ -33,11 +33,13 @@ import (
 // Seeded lives of decisions, each in a department of its own, are read through every query of the contract, every
 // page of the route table, and the feeds. All of them must show the same wording and state.
 
-// decisionLife is one decision, with the wording and the state that its steps must lead to.
+// decisionLife is one decision, with the wording, the state and the label that its steps must lead to.
 type decisionLife struct {
 	operator                 *Browser
 	workspace                string
-	question, wording, state string
+	question, wording string
+	// Summaries have the label, and the exported tables the state.
+	state, label string
 	sequence                 uint64
 	// steps restate the vote in a correction.
 	steps []proto.Message
@@ -48,15 +50,26 @@ const (
 	summaryItem, summaryDecision = "g:i", "g:s:d"
 )
 
-// summaryEndings lists for each state the steps after the vote that lead to it. "ratified" concerns the charter, and
-// "opposed" the last ballot. "agreed" replaces the vote with an agreement.
-// After "soon", the clerk notes the missed deadline.
+// summaryEndings lists a state, a label, and the steps after the vote that lead to them. "ratified" concerns the charter,
+// and "opposed" the last ballot. "agreed" replaces the vote with an agreement. After "soon", the clerk notes the missed
+// deadline.
 var summaryEndings = [][]string{
-	{"overdue", "soon", "clerk"}, {"adopted", "correct"}, {"adopted", "ratified", "confirm"}, {"rejected", "opposed"},
-	{"awaiting_management", "ratified", "late"}, {"refused", "ratified", "refuse"}, {"replaced", "replace"},
-	{"reversed", "ratified", "confirm", "differ"}, {"done", "late", "do"}, {"not_done", "decline"},
-	{"in_progress", "explain"}, {"no_decision", "defer"}, {"struck", "strike"},
-	{"done", "agreed", "late", "do"}, {"awaiting_management", "agreed", "ratified"}, {"refused", "agreed", "ratified", "refuse"},
+	{"overdue", "overdue", "soon", "clerk"},
+	{"adopted", "decided", "correct"},
+	{"adopted", "accepted", "ratified", "confirm"},
+	{"rejected", "rejected", "opposed"},
+	{"awaiting_management", "unsent", "ratified", "late"},
+	{"refused", "refused", "ratified", "refuse"},
+	{"replaced", "replaced", "replace"},
+	{"reversed", "reversed", "ratified", "confirm", "differ"},
+	{"done", "done", "late", "do"},
+	{"not_done", "not_done", "decline"},
+	{"in_progress", "in_progress", "explain"},
+	{"no_decision", "no_decision", "defer"},
+	{"struck", "struck", "strike"},
+	{"done", "done", "agreed", "late", "do"},
+	{"awaiting_management", "unsent", "agreed", "ratified"},
+	{"refused", "refused", "agreed", "ratified", "refuse"},
 }
 
 // usualSteps select the lives that the usual run also reads through every query and page.
@@ -227,8 +240,8 @@ func (l *decisionLife) checkQueries(t *testing.T) (compared int) {
 
 			got := &feedv1.Summary{}
 			proto.Merge(got, message.Get(field).Message().Interface())
-			if compared++; got.Wording != l.wording || got.State != l.state {
-				t.Errorf("%s at %s = %v, want %q, %s", method.Procedure, path.Path, got, l.wording, l.state)
+			if compared++; got.Wording != l.wording || got.Label != l.label {
+				t.Errorf("%s at %s = %v, want %q, %s", method.Procedure, path.Path, got, l.wording, l.label)
 			}
 			return nil
 		})
@@ -305,8 +318,8 @@ func (l *decisionLife) checkFeed(t *testing.T, server *NodeServer, total int) {
 		}
 	}
 
-	if got := last.GetEntry().GetSummary().GetState(); got != l.state {
-		t.Errorf("state in the feed = %q, want %q", got, l.state)
+	if got := last.GetEntry().GetSummary().GetLabel(); got != l.label {
+		t.Errorf("label in the feed = %q, want %q", got, l.label)
 	}
 	if _, atom := server.Get(token, "/v1/feeds/atom"); strings.Contains(string(atom), l.wording) == (l.state == "struck") ||
 		l.wording != l.question && strings.Contains(string(atom), l.question) {
@@ -329,7 +342,7 @@ func compareLivesOfActs(t *testing.T) {
 	for n, ending := range summaryEndings {
 		workspace := fmt.Sprintf("vita%02d", n)
 		life := &decisionLife{
-			operator: server.Operator(), workspace: workspace, state: ending[0],
+			operator: server.Operator(), workspace: workspace, state: ending[0], label: ending[1],
 			question: "Lunedi" + workspace, wording: "Lunedi" + workspace,
 		}
 
@@ -339,11 +352,11 @@ func compareLivesOfActs(t *testing.T) {
 		} else {
 			life.vote(random.IntN(3), slices.Contains(ending, "ratified"), slices.Contains(ending, "opposed"))
 		}
-		for _, step := range ending[1:] {
+		for _, step := range ending[2:] {
 			life.followUp(step)
 		}
 		lives = append(lives, life)
-		entries += len(ending) // the close, and one for each step
+		entries += 1 + len(ending[2:]) // the close, and one for each step
 		if slices.Contains(ending, "ratified") || slices.Contains(ending, "opposed") {
 			entries--
 		}

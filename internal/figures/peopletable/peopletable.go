@@ -116,7 +116,7 @@ func (r Record) layOut(mayMark func(*Decision) bool) (table *apiv1.MarkTable, co
 }
 
 func (d *Decision) decidedNothing() bool {
-	return decision.Status(d.Summary.GetState()) == decision.StatusNoDecision
+	return decision.Label(d.Summary.GetLabel()) == decision.LabelNoDecision
 }
 
 // pointsAtObjector reports whether objectors would have another mark than the rest: because an objection was set

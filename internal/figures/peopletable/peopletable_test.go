@@ -108,7 +108,7 @@ func TestOfUsers(t *testing.T) {
 			"0/1 other:other:drawn_by_lot",
 		},
 		"questioned while absent": {func(s *scene) { s.excuse(); s.IsQuestioned = true }, "0/1 questioned::questioned"},
-		"nothing decided":         {func(s *scene) { s.Summary = &feedv1.Summary{State: "no_decision"} }, "1/1 unmarked"},
+		"nothing decided":         {func(s *scene) { s.Summary = &feedv1.Summary{Label: "no_decision"} }, "1/1 unmarked"},
 		"objection set aside":     {func(s *scene) { s.Judgements[0].Reason = "objection_dismissed" }, "1/1 unmarked"},
 		"only objector took part": {func(s *scene) { s.Vote.Acts = objection }, "1/1 unmarked"},
 		"objector among voters": {func(s *scene) {

@@ -136,10 +136,8 @@ func untoldAnswer(lang string, summary *feedv1.Summary) string {
 	return Answer(lang, summary.GetRequest().GetAnswer())
 }
 
-// LabelOf returns the label of a summary, or the state of one that an earlier version stored.
-func LabelOf(summary *feedv1.Summary) decision.Label {
-	return decision.Label(cmp.Or(summary.GetLabel(), summary.GetState()))
-}
+// LabelOf returns the label of a summary, or "" for nil.
+func LabelOf(summary *feedv1.Summary) decision.Label { return decision.Label(summary.GetLabel()) }
 
 // Label returns the name of a label by itself, as files and feeds have it.
 func Label(lang string, label decision.Label) string {

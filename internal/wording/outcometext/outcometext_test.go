@@ -76,7 +76,7 @@ func TestOnlyItsOwnDecisionIsCalledTheGroups(t *testing.T) {
 			}
 
 			for _, kind := range []decision.Kind{decision.KindRequest, decision.KindMemberRequest, decision.KindOutside} {
-				words := AsPublished(lang, &feedv1.Summary{State: "adopted", Label: string(label), Kind: string(kind)}, Names{})
+				words := AsPublished(lang, &feedv1.Summary{Label: string(label), Kind: string(kind)}, Names{})
 				if claimsDecision.MatchString(words.Label) || claimsDecision.MatchString(words.Sentences()) {
 					t.Errorf("%s, %s in %s = %+v, want no word of a decision by the group", kind, label, lang, words)
 				}

@@ -7,8 +7,8 @@ const readOnly = evaluators | anInvitedReader
 func TestListsShowNoMoreThanTheirEntries(t *testing.T) {
 	t.Parallel()
 
-	const summary, bare = `summary: {state: "refused" tally: {for: 9}
-		request: {reason: "Ada is ill"}}`, `summary: {state: "refused" request: {}}`
+	const summary, bare = `summary: {label: "refused" tally: {for: 9}
+		request: {reason: "Ada is ill"}}`, `summary: {label: "refused" request: {}}`
 	const meeting, bareMeeting = `session: {title: "March" called_off_because: "Ada is ill"}`, `session: {title: "March"}`
 
 	checkReaders(t, "titles", Reader.RedactTitles, `group: "Hours" jointdocument: "Letter"`, becomes{readOnly: `group: "Hours"`})

@@ -75,11 +75,11 @@ func TestWhoReadsWhatOfAGroup(t *testing.T) {
 	t.Parallel()
 
 	const group = `initiative: {id: "orari" title: "Hours"} tasks: {} letterhead: {} ended_because: "Ada left"
-		decisions: [{question: "Open?" summary: {state: "adopted" tally: {for: 9} request: {reason: "Ada is ill"}}}, {id: "orari:s:e"}]
+		decisions: [{question: "Open?" summary: {label: "decided" tally: {for: 9} request: {reason: "Ada is ill"}}}, {id: "orari:s:e"}]
 		items: {title: "Saturdays" attachments: {} contributions: {} decisions: {}} `
 	const withdrawn = `items: {title: "Sundays" withdrawn_early: true}`
 	const forEvaluators = `initiative: {id: "orari" title: "Hours"}
-		decisions: [{question: "Open?" summary: {state: "adopted" request: {}}}, {id: "orari:s:e"}] items: {title: "Saturdays"} ` + withdrawn
+		decisions: [{question: "Open?" summary: {label: "decided" request: {}}}, {id: "orari:s:e"}] items: {title: "Saturdays"} ` + withdrawn
 
 	checkReaders(t, "group", Reader.RedactInitiative, group+withdrawn, becomes{members: group, evaluators: forEvaluators})
 	checkReaders(t, "group's page", Reader.RedactGroup, `group: {`+group+withdrawn+`}`, becomes{

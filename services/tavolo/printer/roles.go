@@ -84,7 +84,7 @@ func appendNew(list []string, codes ...string) []string {
 }
 
 func decisionHeading(decision *apiv1.DecisionRoles, format string) []string {
-	summary := cmp.Or(decision.Summary, &feedv1.Summary{State: feedv1.State(decision)})
+	summary := decision.Summary
 	words := outcometext.AsPublished(terminal.Language(), summary, outcometext.Names{})
 	result := words.Label
 	if choice := choiceText(decision); choice != "" && words.Whose == "" {

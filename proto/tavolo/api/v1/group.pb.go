@@ -541,7 +541,7 @@ type ListGroupDecisionsRequest struct {
 	AtLeastSequence uint64 `protobuf:"varint,3,opt,name=at_least_sequence,json=atLeastSequence,proto3" json:"at_least_sequence,omitempty"`
 	// The page.
 	Page *ListPage `protobuf:"bytes,4,opt,name=page,proto3" json:"page,omitempty"`
-	// Only decisions in this state; see tavolo.feed.v1.Summary.state. Empty: all.
+	// Only decisions in this state; see DecisionRoles.state. Empty: all.
 	State string `protobuf:"bytes,5,opt,name=state,proto3" json:"state,omitempty"`
 	// Only decisions with all these words; see SearchGroupRequest.words. Empty: all.
 	Words string `protobuf:"bytes,6,opt,name=words,proto3" json:"words,omitempty"`

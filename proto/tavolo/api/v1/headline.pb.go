@@ -1408,7 +1408,7 @@ type PublicDecisionsRequest struct {
 	Initiative string `protobuf:"bytes,2,opt,name=initiative,proto3" json:"initiative,omitempty"`
 	// The page. Its year is ignored.
 	Page *ListPage `protobuf:"bytes,3,opt,name=page,proto3" json:"page,omitempty"`
-	// Only decisions in this state; see tavolo.feed.v1.Summary.state. Empty: all.
+	// Only decisions in this state; see DecisionRoles.state. Empty: all.
 	State string `protobuf:"bytes,4,opt,name=state,proto3" json:"state,omitempty"`
 	// Only decisions with all these words. Empty: all.
 	Words string `protobuf:"bytes,5,opt,name=words,proto3" json:"words,omitempty"`

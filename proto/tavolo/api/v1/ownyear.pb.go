@@ -263,8 +263,8 @@ type OwnProposal struct {
 	Title string `protobuf:"bytes,2,opt,name=title,proto3" json:"title,omitempty"`
 	// Full id of the latest decision on it. Empty: there is none.
 	Decision string `protobuf:"bytes,3,opt,name=decision,proto3" json:"decision,omitempty"`
-	// The state of that decision, as in Summary.state, but "elsewhere" instead of "adopted" if someone else took it.
-	// Without a decision: proposed, admitted, not_admitted or withdrawn.
+	// The state of that decision, as in DecisionRoles.state, but "elsewhere" instead of "adopted" if someone else took
+	// it. Without a decision: proposed, admitted, not_admitted or withdrawn.
 	State string `protobuf:"bytes,4,opt,name=state,proto3" json:"state,omitempty"`
 	// When the item reached its latest decision or answer, or else when it was proposed.
 	At *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=at,proto3" json:"at,omitempty"`

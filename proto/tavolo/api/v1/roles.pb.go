@@ -419,7 +419,12 @@ type DecisionRoles struct {
 	// Its matter. It is assumed if the summary states none. Unset: unknown, or a request to another body.
 	Matter v1.Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
 	// An objection was set aside, so `can_stop` did not hold for everyone. Evaluators do not get it.
-	HasDismissal  bool `protobuf:"varint,700,opt,name=has_dismissal,json=hasDismissal,proto3" json:"has_dismissal,omitempty"`
+	HasDismissal bool `protobuf:"varint,700,opt,name=has_dismissal,json=hasDismissal,proto3" json:"has_dismissal,omitempty"`
+	// The column `state` of the exported tables, as a stable code: no_decision, rejected, adopted, awaiting_management,
+	// refused (by the management), replaced (by the group), reversed (by others), in_progress, overdue, done, not_done.
+	// The filters of lists also know preparing, voting and struck. `adopted` covers requests too, so show
+	// `summary.label` to people.
+	State         string `protobuf:"bytes,2000,opt,name=state,proto3" json:"state,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -606,6 +611,13 @@ func (x *DecisionRoles) GetHasDismissal() bool {
 		return x.HasDismissal
 	}
 	return false
+}
+
+func (x *DecisionRoles) GetState() string {
+	if x != nil {
+		return x.State
+	}
+	return ""
 }
 
 // Judgement is the role of one participant or group in a decision, by docs/rules/roles.md. A decision without a vote
@@ -2055,7 +2067,7 @@ const file_tavolo_api_v1_roles_proto_rawDesc = "" +
 	"\x05rules\x18\x01 \x01(\tR\x05rules\x12/\n" +
 	"\x05as_of\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x12:\n" +
 	"\tdecisions\x18\x03 \x03(\v2\x1c.tavolo.api.v1.DecisionRolesR\tdecisions\x125\n" +
-	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\x8a\a\n" +
+	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xa1\a\n" +
 	"\rDecisionRoles\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -2082,7 +2094,8 @@ const file_tavolo_api_v1_roles_proto_rawDesc = "" +
 	"\x04area\x18\xcb\x04 \x01(\x0e2\x15.tavolo.event.v1.AreaR\x04area\x12-\n" +
 	"\x05stage\x18\xcc\x04 \x01(\x0e2\x16.tavolo.event.v1.StageR\x05stage\x120\n" +
 	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\x12$\n" +
-	"\rhas_dismissal\x18\xbc\x05 \x01(\bR\fhasDismissal\"\xe0\x03\n" +
+	"\rhas_dismissal\x18\xbc\x05 \x01(\bR\fhasDismissal\x12\x15\n" +
+	"\x05state\x18\xd0\x0f \x01(\tR\x05state\"\xe0\x03\n" +
 	"\tJudgement\x12\x10\n" +
 	"\x03who\x18\x01 \x01(\tR\x03who\x12 \n" +
 	"\vparticipant\x18\x02 \x01(\tR\vparticipant\x12\x12\n" +

@@ -145,8 +145,6 @@ type Entry struct {
 	Rule *DecisionRule `protobuf:"bytes,14,opt,name=rule,proto3" json:"rule,omitempty"`
 	// The rule as text, by language code: it and en.
 	RuleInWords map[string]string `protobuf:"bytes,15,rep,name=rule_in_words,json=ruleInWords,proto3" json:"rule_in_words,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// The outcome.
-	Outcome v1.Outcome `protobuf:"varint,16,opt,name=outcome,proto3,enum=tavolo.event.v1.Outcome" json:"outcome,omitempty"`
 	// Why there is no decision, or what determined the outcome.
 	OutcomeReason v1.OutcomeReason `protobuf:"varint,17,opt,name=outcome_reason,json=outcomeReason,proto3,enum=tavolo.event.v1.OutcomeReason" json:"outcome_reason,omitempty"`
 	// When voting closed.
@@ -178,7 +176,7 @@ type Entry struct {
 	// Codes of the constituencies that a questionnaire or a focus group had asked before voting opened, sorted. A
 	// constituency is left out if fewer people of it were asked than the threshold for small counts.
 	Asked []string `protobuf:"bytes,32,rep,name=asked,proto3" json:"asked,omitempty"`
-	// Wording and state after this commit. Show these instead of `question` and `outcome`.
+	// Wording and label after this commit. Show that wording instead of `question`.
 	Summary *Summary `protobuf:"bytes,33,opt,name=summary,proto3" json:"summary,omitempty"`
 	// Only with ENTRY_KIND_CORRECTED: what came of the outcome has changed, or a member has denied the agreement. Its
 	// minutes have not changed.
@@ -320,13 +318,6 @@ func (x *Entry) GetRuleInWords() map[string]string {
 		return x.RuleInWords
 	}
 	return nil
-}
-
-func (x *Entry) GetOutcome() v1.Outcome {
-	if x != nil {
-		return x.Outcome
-	}
-	return v1.Outcome(0)
 }
 
 func (x *Entry) GetOutcomeReason() v1.OutcomeReason {
@@ -1036,7 +1027,7 @@ var File_tavolo_feed_v1_feed_proto protoreflect.FileDescriptor
 
 const file_tavolo_feed_v1_feed_proto_rawDesc = "" +
 	"\n" +
-	"\x19tavolo/feed/v1/feed.proto\x12\x0etavolo.feed.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/feed/v1/rulenote.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xd1\n" +
+	"\x19tavolo/feed/v1/feed.proto\x12\x0etavolo.feed.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/feed/v1/rulenote.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xac\n" +
 	"\n" +
 	"\x05Entry\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
@@ -1058,8 +1049,7 @@ const file_tavolo_feed_v1_feed_proto_rawDesc = "" +
 	"recordedAt\x12\x1a\n" +
 	"\bquestion\x18\r \x01(\tR\bquestion\x120\n" +
 	"\x04rule\x18\x0e \x01(\v2\x1c.tavolo.feed.v1.DecisionRuleR\x04rule\x12J\n" +
-	"\rrule_in_words\x18\x0f \x03(\v2&.tavolo.feed.v1.Entry.RuleInWordsEntryR\vruleInWords\x122\n" +
-	"\aoutcome\x18\x10 \x01(\x0e2\x18.tavolo.event.v1.OutcomeR\aoutcome\x12E\n" +
+	"\rrule_in_words\x18\x0f \x03(\v2&.tavolo.feed.v1.Entry.RuleInWordsEntryR\vruleInWords\x12E\n" +
 	"\x0eoutcome_reason\x18\x11 \x01(\x0e2\x1e.tavolo.event.v1.OutcomeReasonR\routcomeReason\x127\n" +
 	"\tclosed_at\x18\x12 \x01(\v2\x1a.google.protobuf.TimestampR\bclosedAt\x12\x1c\n" +
 	"\tcontested\x18\x13 \x01(\bR\tcontested\x12/\n" +
@@ -1082,7 +1072,7 @@ const file_tavolo_feed_v1_feed_proto_rawDesc = "" +
 	"\rcorrects_step\x18\" \x01(\bR\fcorrectsStep\x1a>\n" +
 	"\x10RuleInWordsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x94\b\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01J\x04\b\x10\x10\x11R\aoutcome\"\x94\b\n" +
 	"\fDecisionRule\x12/\n" +
 	"\x06method\x18\x01 \x01(\x0e2\x17.tavolo.event.v1.MethodR\x06method\x128\n" +
 	"\tthreshold\x18\x02 \x01(\v2\x1a.tavolo.event.v1.ThresholdR\tthreshold\x12)\n" +
@@ -1183,20 +1173,19 @@ var file_tavolo_feed_v1_feed_proto_goTypes = []any{
 	(v1.Area)(0),                  // 11: tavolo.event.v1.Area
 	(v1.Stage)(0),                 // 12: tavolo.event.v1.Stage
 	(*timestamppb.Timestamp)(nil), // 13: google.protobuf.Timestamp
-	(v1.Outcome)(0),               // 14: tavolo.event.v1.Outcome
-	(v1.OutcomeReason)(0),         // 15: tavolo.event.v1.OutcomeReason
-	(*Summary)(nil),               // 16: tavolo.feed.v1.Summary
-	(v1.Method)(0),                // 17: tavolo.event.v1.Method
-	(*v1.Threshold)(nil),          // 18: tavolo.event.v1.Threshold
-	(v1.Base)(0),                  // 19: tavolo.event.v1.Base
-	(v1.Tie)(0),                   // 20: tavolo.event.v1.Tie
-	(*v1.Quorum)(nil),             // 21: tavolo.event.v1.Quorum
-	(*v1.ConstituencyRule)(nil),   // 22: tavolo.event.v1.ConstituencyRule
-	(v1.Ratification)(0),          // 23: tavolo.event.v1.Ratification
-	(v1.Role)(0),                  // 24: tavolo.event.v1.Role
-	(RuleNote)(0),                 // 25: tavolo.feed.v1.RuleNote
-	(*v1.Tally)(nil),              // 26: tavolo.event.v1.Tally
-	(v1.ActKind)(0),               // 27: tavolo.event.v1.ActKind
+	(v1.OutcomeReason)(0),         // 14: tavolo.event.v1.OutcomeReason
+	(*Summary)(nil),               // 15: tavolo.feed.v1.Summary
+	(v1.Method)(0),                // 16: tavolo.event.v1.Method
+	(*v1.Threshold)(nil),          // 17: tavolo.event.v1.Threshold
+	(v1.Base)(0),                  // 18: tavolo.event.v1.Base
+	(v1.Tie)(0),                   // 19: tavolo.event.v1.Tie
+	(*v1.Quorum)(nil),             // 20: tavolo.event.v1.Quorum
+	(*v1.ConstituencyRule)(nil),   // 21: tavolo.event.v1.ConstituencyRule
+	(v1.Ratification)(0),          // 22: tavolo.event.v1.Ratification
+	(v1.Role)(0),                  // 23: tavolo.event.v1.Role
+	(RuleNote)(0),                 // 24: tavolo.feed.v1.RuleNote
+	(*v1.Tally)(nil),              // 25: tavolo.event.v1.Tally
+	(v1.ActKind)(0),               // 26: tavolo.event.v1.ActKind
 }
 var file_tavolo_feed_v1_feed_proto_depIdxs = []int32{
 	0,  // 0: tavolo.feed.v1.Entry.kind:type_name -> tavolo.feed.v1.EntryKind
@@ -1207,35 +1196,34 @@ var file_tavolo_feed_v1_feed_proto_depIdxs = []int32{
 	13, // 5: tavolo.feed.v1.Entry.recorded_at:type_name -> google.protobuf.Timestamp
 	2,  // 6: tavolo.feed.v1.Entry.rule:type_name -> tavolo.feed.v1.DecisionRule
 	7,  // 7: tavolo.feed.v1.Entry.rule_in_words:type_name -> tavolo.feed.v1.Entry.RuleInWordsEntry
-	14, // 8: tavolo.feed.v1.Entry.outcome:type_name -> tavolo.event.v1.Outcome
-	15, // 9: tavolo.feed.v1.Entry.outcome_reason:type_name -> tavolo.event.v1.OutcomeReason
-	13, // 10: tavolo.feed.v1.Entry.closed_at:type_name -> google.protobuf.Timestamp
-	3,  // 11: tavolo.feed.v1.Entry.roles:type_name -> tavolo.feed.v1.GroupRole
-	4,  // 12: tavolo.feed.v1.Entry.figures:type_name -> tavolo.feed.v1.Figures
-	5,  // 13: tavolo.feed.v1.Entry.became:type_name -> tavolo.feed.v1.Became
-	16, // 14: tavolo.feed.v1.Entry.summary:type_name -> tavolo.feed.v1.Summary
-	17, // 15: tavolo.feed.v1.DecisionRule.method:type_name -> tavolo.event.v1.Method
-	18, // 16: tavolo.feed.v1.DecisionRule.threshold:type_name -> tavolo.event.v1.Threshold
-	19, // 17: tavolo.feed.v1.DecisionRule.base:type_name -> tavolo.event.v1.Base
-	20, // 18: tavolo.feed.v1.DecisionRule.tie:type_name -> tavolo.event.v1.Tie
-	21, // 19: tavolo.feed.v1.DecisionRule.quorum:type_name -> tavolo.event.v1.Quorum
-	22, // 20: tavolo.feed.v1.DecisionRule.constituencies:type_name -> tavolo.event.v1.ConstituencyRule
-	23, // 21: tavolo.feed.v1.DecisionRule.ratification:type_name -> tavolo.event.v1.Ratification
-	24, // 22: tavolo.feed.v1.DecisionRule.role_promised:type_name -> tavolo.event.v1.Role
-	24, // 23: tavolo.feed.v1.DecisionRule.role_asked:type_name -> tavolo.event.v1.Role
-	25, // 24: tavolo.feed.v1.DecisionRule.notes:type_name -> tavolo.feed.v1.RuleNote
-	8,  // 25: tavolo.feed.v1.Figures.voters_by_constituency:type_name -> tavolo.feed.v1.Figures.VotersByConstituencyEntry
-	26, // 26: tavolo.feed.v1.Figures.tally:type_name -> tavolo.event.v1.Tally
-	9,  // 27: tavolo.feed.v1.Figures.tally_by_constituency:type_name -> tavolo.feed.v1.Figures.TallyByConstituencyEntry
-	27, // 28: tavolo.feed.v1.Became.kind:type_name -> tavolo.event.v1.ActKind
-	13, // 29: tavolo.feed.v1.Became.at:type_name -> google.protobuf.Timestamp
-	1,  // 30: tavolo.feed.v1.NumberedEntry.entry:type_name -> tavolo.feed.v1.Entry
-	26, // 31: tavolo.feed.v1.Figures.TallyByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
-	32, // [32:32] is the sub-list for method output_type
-	32, // [32:32] is the sub-list for method input_type
-	32, // [32:32] is the sub-list for extension type_name
-	32, // [32:32] is the sub-list for extension extendee
-	0,  // [0:32] is the sub-list for field type_name
+	14, // 8: tavolo.feed.v1.Entry.outcome_reason:type_name -> tavolo.event.v1.OutcomeReason
+	13, // 9: tavolo.feed.v1.Entry.closed_at:type_name -> google.protobuf.Timestamp
+	3,  // 10: tavolo.feed.v1.Entry.roles:type_name -> tavolo.feed.v1.GroupRole
+	4,  // 11: tavolo.feed.v1.Entry.figures:type_name -> tavolo.feed.v1.Figures
+	5,  // 12: tavolo.feed.v1.Entry.became:type_name -> tavolo.feed.v1.Became
+	15, // 13: tavolo.feed.v1.Entry.summary:type_name -> tavolo.feed.v1.Summary
+	16, // 14: tavolo.feed.v1.DecisionRule.method:type_name -> tavolo.event.v1.Method
+	17, // 15: tavolo.feed.v1.DecisionRule.threshold:type_name -> tavolo.event.v1.Threshold
+	18, // 16: tavolo.feed.v1.DecisionRule.base:type_name -> tavolo.event.v1.Base
+	19, // 17: tavolo.feed.v1.DecisionRule.tie:type_name -> tavolo.event.v1.Tie
+	20, // 18: tavolo.feed.v1.DecisionRule.quorum:type_name -> tavolo.event.v1.Quorum
+	21, // 19: tavolo.feed.v1.DecisionRule.constituencies:type_name -> tavolo.event.v1.ConstituencyRule
+	22, // 20: tavolo.feed.v1.DecisionRule.ratification:type_name -> tavolo.event.v1.Ratification
+	23, // 21: tavolo.feed.v1.DecisionRule.role_promised:type_name -> tavolo.event.v1.Role
+	23, // 22: tavolo.feed.v1.DecisionRule.role_asked:type_name -> tavolo.event.v1.Role
+	24, // 23: tavolo.feed.v1.DecisionRule.notes:type_name -> tavolo.feed.v1.RuleNote
+	8,  // 24: tavolo.feed.v1.Figures.voters_by_constituency:type_name -> tavolo.feed.v1.Figures.VotersByConstituencyEntry
+	25, // 25: tavolo.feed.v1.Figures.tally:type_name -> tavolo.event.v1.Tally
+	9,  // 26: tavolo.feed.v1.Figures.tally_by_constituency:type_name -> tavolo.feed.v1.Figures.TallyByConstituencyEntry
+	26, // 27: tavolo.feed.v1.Became.kind:type_name -> tavolo.event.v1.ActKind
+	13, // 28: tavolo.feed.v1.Became.at:type_name -> google.protobuf.Timestamp
+	1,  // 29: tavolo.feed.v1.NumberedEntry.entry:type_name -> tavolo.feed.v1.Entry
+	25, // 30: tavolo.feed.v1.Figures.TallyByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
+	31, // [31:31] is the sub-list for method output_type
+	31, // [31:31] is the sub-list for method input_type
+	31, // [31:31] is the sub-list for extension type_name
+	31, // [31:31] is the sub-list for extension extendee
+	0,  // [0:31] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_feed_v1_feed_proto_init() }

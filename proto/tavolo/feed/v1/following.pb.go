@@ -88,7 +88,7 @@ type PublicFilter struct {
 	Area v1.Area `protobuf:"varint,3,opt,name=area,proto3,enum=tavolo.event.v1.Area" json:"area,omitempty"`
 	// Words that the decision contains.
 	Words string `protobuf:"bytes,4,opt,name=words,proto3" json:"words,omitempty"`
-	// The decision's current state; see Summary.state.
+	// The decision's current state; see tavolo.api.v1.DecisionRoles.state.
 	State string `protobuf:"bytes,5,opt,name=state,proto3" json:"state,omitempty"`
 	// The decision's current label; see Summary.label.
 	Label string `protobuf:"bytes,800,opt,name=label,proto3" json:"label,omitempty"`

@@ -886,7 +886,9 @@ type ReleasedEntry struct {
 	// the fields that determine its position.
 	Withheld bool `protobuf:"varint,3,opt,name=withheld,proto3" json:"withheld,omitempty"`
 	// When the log accepted the commit `released`. Unset: that is the entry's own commit.
-	ReleasedAt    *timestamppb.Timestamp `protobuf:"bytes,1600,opt,name=released_at,json=releasedAt,proto3" json:"released_at,omitempty"`
+	ReleasedAt *timestamppb.Timestamp `protobuf:"bytes,1600,opt,name=released_at,json=releasedAt,proto3" json:"released_at,omitempty"`
+	// The outcome of the vote after this commit, by which FeedScope.outcomes selects.
+	Outcome       v1.Outcome `protobuf:"varint,2000,opt,name=outcome,proto3,enum=tavolo.event.v1.Outcome" json:"outcome,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -947,6 +949,13 @@ func (x *ReleasedEntry) GetReleasedAt() *timestamppb.Timestamp {
 		return x.ReleasedAt
 	}
 	return nil
+}
+
+func (x *ReleasedEntry) GetOutcome() v1.Outcome {
+	if x != nil {
+		return x.Outcome
+	}
+	return v1.Outcome(0)
 }
 
 // SubscribeRequest creates a subscription.
@@ -2073,13 +2082,14 @@ const file_tavolo_feed_v1_subscription_proto_rawDesc = "" +
 	"\x15WithdrawnVotesRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\"6\n" +
 	"\x16WithdrawnVotesResponse\x12\x1c\n" +
-	"\tdecisions\x18\x01 \x03(\tR\tdecisions\"\xb2\x01\n" +
+	"\tdecisions\x18\x01 \x03(\tR\tdecisions\"\xe7\x01\n" +
 	"\rReleasedEntry\x12\x1a\n" +
 	"\breleased\x18\x01 \x01(\x04R\breleased\x12+\n" +
 	"\x05entry\x18\x02 \x01(\v2\x15.tavolo.feed.v1.EntryR\x05entry\x12\x1a\n" +
 	"\bwithheld\x18\x03 \x01(\bR\bwithheld\x12<\n" +
 	"\vreleased_at\x18\xc0\f \x01(\v2\x1a.google.protobuf.TimestampR\n" +
-	"releasedAt\"\xa9\x01\n" +
+	"releasedAt\x123\n" +
+	"\aoutcome\x18\xd0\x0f \x01(\x0e2\x18.tavolo.event.v1.OutcomeR\aoutcome\"\xa9\x01\n" +
 	"\x10SubscribeRequest\x12/\n" +
 	"\x05scope\x18\x01 \x01(\v2\x19.tavolo.feed.v1.FeedScopeR\x05scope\x12\x14\n" +
 	"\x05label\x18\x02 \x01(\tR\x05label\x12\x14\n" +
@@ -2229,21 +2239,22 @@ var file_tavolo_feed_v1_subscription_proto_depIdxs = []int32{
 	31, // 16: tavolo.feed.v1.FeedEntriesResponse.waiting_votes:type_name -> tavolo.feed.v1.FeedEntriesResponse.WaitingVotesEntry
 	36, // 17: tavolo.feed.v1.ReleasedEntry.entry:type_name -> tavolo.feed.v1.Entry
 	35, // 18: tavolo.feed.v1.ReleasedEntry.released_at:type_name -> google.protobuf.Timestamp
-	1,  // 19: tavolo.feed.v1.SubscribeRequest.scope:type_name -> tavolo.feed.v1.FeedScope
-	3,  // 20: tavolo.feed.v1.SubscriptionsResponse.subscriptions:type_name -> tavolo.feed.v1.Subscription
-	37, // 21: tavolo.feed.v1.PullResponse.entries:type_name -> tavolo.feed.v1.NumberedEntry
-	1,  // 22: tavolo.feed.v1.PullResponse.scope:type_name -> tavolo.feed.v1.FeedScope
-	32, // 23: tavolo.feed.v1.PullResponse.released_at:type_name -> tavolo.feed.v1.PullResponse.ReleasedAtEntry
-	1,  // 24: tavolo.feed.v1.EntriesRequest.scope:type_name -> tavolo.feed.v1.FeedScope
-	38, // 25: tavolo.feed.v1.EntriesRequest.filter:type_name -> tavolo.feed.v1.PublicFilter
-	5,  // 26: tavolo.feed.v1.WebhookAdded.webhook:type_name -> tavolo.feed.v1.Webhook
-	6,  // 27: tavolo.feed.v1.DeadLettersResponse.dead_letters:type_name -> tavolo.feed.v1.DeadLetter
-	35, // 28: tavolo.feed.v1.PullResponse.ReleasedAtEntry.value:type_name -> google.protobuf.Timestamp
-	29, // [29:29] is the sub-list for method output_type
-	29, // [29:29] is the sub-list for method input_type
-	29, // [29:29] is the sub-list for extension type_name
-	29, // [29:29] is the sub-list for extension extendee
-	0,  // [0:29] is the sub-list for field type_name
+	34, // 19: tavolo.feed.v1.ReleasedEntry.outcome:type_name -> tavolo.event.v1.Outcome
+	1,  // 20: tavolo.feed.v1.SubscribeRequest.scope:type_name -> tavolo.feed.v1.FeedScope
+	3,  // 21: tavolo.feed.v1.SubscriptionsResponse.subscriptions:type_name -> tavolo.feed.v1.Subscription
+	37, // 22: tavolo.feed.v1.PullResponse.entries:type_name -> tavolo.feed.v1.NumberedEntry
+	1,  // 23: tavolo.feed.v1.PullResponse.scope:type_name -> tavolo.feed.v1.FeedScope
+	32, // 24: tavolo.feed.v1.PullResponse.released_at:type_name -> tavolo.feed.v1.PullResponse.ReleasedAtEntry
+	1,  // 25: tavolo.feed.v1.EntriesRequest.scope:type_name -> tavolo.feed.v1.FeedScope
+	38, // 26: tavolo.feed.v1.EntriesRequest.filter:type_name -> tavolo.feed.v1.PublicFilter
+	5,  // 27: tavolo.feed.v1.WebhookAdded.webhook:type_name -> tavolo.feed.v1.Webhook
+	6,  // 28: tavolo.feed.v1.DeadLettersResponse.dead_letters:type_name -> tavolo.feed.v1.DeadLetter
+	35, // 29: tavolo.feed.v1.PullResponse.ReleasedAtEntry.value:type_name -> google.protobuf.Timestamp
+	30, // [30:30] is the sub-list for method output_type
+	30, // [30:30] is the sub-list for method input_type
+	30, // [30:30] is the sub-list for extension type_name
+	30, // [30:30] is the sub-list for extension extendee
+	0,  // [0:30] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_feed_v1_subscription_proto_init() }

@@ -1,17 +1,9 @@
 package feedv1
 
-import (
-	"strings"
-
-	eventv1 "tavolo/proto/tavolo/event/v1"
-)
-
-// Summarized is any message that describes a decision. GetSummary returns nil for messages from earlier versions of
-// Tavolo.
+// Summarized is any message that describes a decision.
 type Summarized interface {
 	GetSummary() *Summary
 	GetQuestion() string
-	GetOutcome() eventv1.Outcome
 }
 
 // Wording returns the current text of a decision: its amended text if it was amended, and otherwise its question. It
@@ -21,20 +13,6 @@ func Wording(decision Summarized) string {
 		return summary.Wording
 	}
 	return decision.GetQuestion()
-}
-
-// State returns the code of a decision's current state, such as "adopted" or "reversed", or "" if it is unknown. The
-// code's translation has the catalogue key outcome/<code>.
-func State(decision Summarized) string {
-	if summary := decision.GetSummary(); summary != nil {
-		return summary.GetState()
-	}
-
-	// Messages from older versions have no summary, so use the outcome of the vote.
-	if decision.GetOutcome() == eventv1.Outcome_OUTCOME_UNSPECIFIED {
-		return ""
-	}
-	return strings.ToLower(strings.TrimPrefix(decision.GetOutcome().String(), "OUTCOME_"))
 }
 
 // Addressee returns the stable code of who was asked: management or other_body. It returns "" without a request.

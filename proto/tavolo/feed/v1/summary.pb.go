@@ -32,9 +32,6 @@ type Summary struct {
 	Wording string `protobuf:"bytes,1,opt,name=wording,proto3" json:"wording,omitempty"`
 	// A changed text has replaced the question.
 	Amended bool `protobuf:"varint,2,opt,name=amended,proto3" json:"amended,omitempty"`
-	// The state, as a stable code: preparing, voting, no_decision, rejected, adopted, awaiting_management, refused (by
-	// the management), replaced (by the group), reversed (by others), in_progress, overdue, done, not_done, struck.
-	State string `protobuf:"bytes,3,opt,name=state,proto3" json:"state,omitempty"`
 	// When voting closed. Unset: it has not.
 	DecidedAt *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=decided_at,json=decidedAt,proto3" json:"decided_at,omitempty"`
 	// What must happen next, as a stable code: votes, count, management, implementation. Empty: nothing.
@@ -51,7 +48,7 @@ type Summary struct {
 	// decided). Empty: by a vote.
 	Way string `protobuf:"bytes,100,opt,name=way,proto3" json:"way,omitempty"`
 	// Whose outcome it is, as a stable code: decision (of the group), request (or opinion, of the group), member_request
-	// (of one member), outside (someone else decided). Only a decision is the group's own, whatever `state` says.
+	// (of one member), outside (someone else decided). Only a decision is the group's own.
 	Kind string `protobuf:"bytes,800,opt,name=kind,proto3" json:"kind,omitempty"`
 	// The one label that screens show, as a stable code: preparing, voting, no_decision, rejected, replaced, questioned,
 	// refused, reversed, not_done, unsent, waiting, unanswered, answered, done, overdue, in_progress, accepted,
@@ -125,13 +122,6 @@ func (x *Summary) GetAmended() bool {
 		return x.Amended
 	}
 	return false
-}
-
-func (x *Summary) GetState() string {
-	if x != nil {
-		return x.State
-	}
-	return ""
 }
 
 func (x *Summary) GetDecidedAt() *timestamppb.Timestamp {
@@ -491,11 +481,10 @@ var File_tavolo_feed_v1_summary_proto protoreflect.FileDescriptor
 
 const file_tavolo_feed_v1_summary_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/feed/v1/summary.proto\x12\x0etavolo.feed.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\"\xc4\x05\n" +
+	"\x1ctavolo/feed/v1/summary.proto\x12\x0etavolo.feed.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\"\xbb\x05\n" +
 	"\aSummary\x12\x18\n" +
 	"\awording\x18\x01 \x01(\tR\awording\x12\x18\n" +
-	"\aamended\x18\x02 \x01(\bR\aamended\x12\x14\n" +
-	"\x05state\x18\x03 \x01(\tR\x05state\x129\n" +
+	"\aamended\x18\x02 \x01(\bR\aamended\x129\n" +
 	"\n" +
 	"decided_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\tdecidedAt\x12\x1b\n" +
 	"\twaits_for\x18\x05 \x01(\tR\bwaitsFor\x12\x14\n" +
@@ -514,7 +503,7 @@ const file_tavolo_feed_v1_summary_proto_rawDesc = "" +
 	"\x05stage\x18\xe9\a \x01(\tR\x05stage\x12\x19\n" +
 	"\adoubted\x18\xea\a \x01(\bR\adoubted\x12%\n" +
 	"\rcircumstances\x18\xdc\v \x03(\tR\rcircumstances\x12\x1f\n" +
-	"\vdue_of_task\x18\xa4\r \x01(\bR\tdueOfTask\"\xcf\x04\n" +
+	"\vdue_of_task\x18\xa4\r \x01(\bR\tdueOfTaskJ\x04\b\x03\x10\x04R\x05state\"\xcf\x04\n" +
 	"\x0eRequestSummary\x12\"\n" +
 	"\rto_other_body\x18\x01 \x01(\bR\vtoOtherBody\x12\x12\n" +
 	"\x04body\x18\x02 \x01(\tR\x04body\x12#\n" +

@@ -10,16 +10,15 @@ import (
 
 	"tavolo/internal/privacy/publiclist"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
 var monday = time.Date(2026, time.March, 9, 6, 0, 0, 0, time.UTC)
 
-func entry(id, state string) *feedv1.Entry {
+func entry(id, label string) *feedv1.Entry {
 	return &feedv1.Entry{
 		Kind: feedv1.EntryKind_ENTRY_KIND_RECORDED, Workspace: "dsm", Decision: id, Page: "/w/dsm/d/" + id + "/page", Question: "Question " + id,
-		Outcome: eventv1.Outcome_OUTCOME_ADOPTED, Summary: &feedv1.Summary{State: state},
+		Summary: &feedv1.Summary{Kind: "decision", Label: label},
 	}
 }
 
@@ -59,7 +58,7 @@ func TestWrite_IsEmptyWhenNothingHappened(t *testing.T) {
 
 func TestWrite_DatesOnlyEarlierDecisions(t *testing.T) {
 	news := quietWeek()
-	news.Entries = []*feedv1.Entry{entry("g:s:a", "adopted"), entry("g:s:b", "adopted")}
+	news.Entries = []*feedv1.Entry{entry("g:s:a", "decided"), entry("g:s:b", "decided")}
 	news.Entries[0].ClosedAt = timestamppb.New(monday.AddDate(-2, 0, 0))
 	news.Entries[1].ClosedAt = timestamppb.New(monday.AddDate(0, 0, -1))
 
@@ -80,7 +79,7 @@ func TestWrite_TellsEachDecisionOnceInItsSection(t *testing.T) {
 	news := quietWeek()
 	news.Overdue = append(news.Overdue, overdueSince("g:s:late", "2026-03-04"))
 	news.Entries = []*feedv1.Entry{
-		entry("g:s:a", "done"), entry("g:s:b", "rejected"), entry("g:s:c", "adopted"), entry("g:s:a", "adopted"),
+		entry("g:s:a", "done"), entry("g:s:b", "rejected"), entry("g:s:c", "decided"), entry("g:s:a", "decided"),
 	}
 
 	message := write(t, news)
@@ -129,7 +128,7 @@ func TestWrite_CountsWhatItLeavesOut(t *testing.T) {
 func TestWrite_KeepsUsersTextAsText(t *testing.T) {
 	const typed = "<img src=x> & \"so\"\nStop here:"
 	news := quietWeek()
-	news.Entries = []*feedv1.Entry{entry("g:s:a", "adopted")}
+	news.Entries = []*feedv1.Entry{entry("g:s:a", "decided")}
 	news.Entries[0].Question, news.Filter.Words, news.Meetings[0].Place = typed, typed, typed
 	news.Departments[0].Initiatives[0].Title, news.Waiting[0].Decision.Summary.Wording = typed, typed
 

@@ -326,7 +326,7 @@ func (b Builder) technicalIDs(input Input) doc.Block {
 	}
 
 	return doc.Facts(
-		b.Fact("page/code-id", b.Decision.Id), b.Fact("page/state", feedv1.State(b.Decision)),
+		b.Fact("page/code-id", b.Decision.Id), b.Fact("page/state", string(b.label())),
 		b.Fact("page/code-rules", input.RoleRulesVersion), b.FactLines("page/code-roles", groupRoleLines),
 	)
 }

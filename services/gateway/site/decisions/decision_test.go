@@ -51,7 +51,7 @@ func TestTimeline_FollowsTheSummary(t *testing.T) {
 	}}}
 	view.Tally, view.Charter.Due = &eventv1.Tally{For: 7, Against: 2}, "2027-01-09"
 	view.Summary = &feedv1.Summary{
-		Wording: view.Proposal, Amended: true, State: "awaiting_management", WaitsFor: "management", Until: "2026-12-04",
+		Wording: view.Proposal, Amended: true, WaitsFor: "management", Until: "2026-12-04",
 		Kind: "request", Label: "waiting", Due: "2027-01-09", Request: &feedv1.RequestSummary{AnswerDue: "2026-12-04"},
 	}
 	input.Origin = &apiv1.DecisionOrigin{ProposedAt: view.OpenedAt, Speakers: 6, Session: &apiv1.SessionSummary{}}
@@ -133,7 +133,7 @@ func TestRoles_ListNoOtherPersonForAMember(t *testing.T) {
 func TestDecisionMatchesTheGoldenFile(t *testing.T) {
 	t.Parallel()
 	input := recordedDecision(t)
-	input.Decision.Summary = &feedv1.Summary{State: "done", Kind: "decision", Label: "done"}
+	input.Decision.Summary = &feedv1.Summary{Kind: "decision", Label: "done"}
 	doctest.Golden(t, "decision.it.html.golden", doctest.HTML(t, "it", Decision("it", input)))
 	input.Public = true
 	input.Roles = slices.DeleteFunc(input.Roles, func(j *apiv1.Judgement) bool { return strings.HasPrefix(j.Who, "constituency:") })

@@ -32,7 +32,7 @@ func TestMembersRequest_ShowsWhoAskedAndWhoWroteTheAnswer(t *testing.T) {
 			AnsweredAt: at, Origin: apiv1.AnswerOrigin_ANSWER_ORIGIN_RECORDED, AnswerRecordedBy: writer.Participant,
 		},
 		Summary: &feedv1.Summary{
-			State: "no_decision", Kind: "member_request", Label: "refused",
+			Kind: "member_request", Label: "refused",
 			Request: &feedv1.RequestSummary{Answer: "no", AnsweredAt: at, WrittenDown: true, Reason: "No money"},
 		},
 	}

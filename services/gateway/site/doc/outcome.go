@@ -54,34 +54,27 @@ func (l Locale) Status(label string) *Status {
 }
 
 // StatusOf returns the badge of a decision, or nil if its state is unknown.
-func (l Locale) StatusOf(d feedv1.Summarized) *Status { return l.Outcome(summaryOf(d)) }
+func (l Locale) StatusOf(d feedv1.Summarized) *Status { return l.Outcome(d.GetSummary()) }
 
 // DecisionState returns a decision's label, or "" if it is unknown.
 func (l Locale) DecisionState(d feedv1.Summarized) string {
-	return l.OutcomeWords(summaryOf(d), outcometext.Names{}).Label
+	return l.OutcomeWords(d.GetSummary(), outcometext.Names{}).Label
 }
 
 // LaterState returns a decision's label if it says more than that the group said yes or no, and otherwise "".
 // Approved minutes print it, so it has the published words.
 func (l Locale) LaterState(d feedv1.Summarized) string {
-	label := outcometext.LabelOf(summaryOf(d))
-	saysOnlyYes := label == decision.LabelDecided || label == decision.Label(decision.StatusAdopted)
-	if saysOnlyYes || !label.IsAdopted() && label != decision.LabelStruck {
+	label := outcometext.LabelOf(d.GetSummary())
+	if label == decision.LabelDecided || !label.IsAdopted() && label != decision.LabelStruck {
 		return ""
 	}
-	return outcometext.AsPublished(string(l), summaryOf(d), outcometext.Names{}).Label
-}
-
-func summaryOf(d feedv1.Summarized) *feedv1.Summary {
-	if summary := d.GetSummary(); summary != nil {
-		return summary
-	}
-	return &feedv1.Summary{State: feedv1.State(d)}
+	return outcometext.AsPublished(string(l), d.GetSummary(), outcometext.Names{}).Label
 }
 
 // listedDecision is implemented by the API messages that summarize a decision in a list.
 type listedDecision interface {
 	feedv1.Summarized
+	GetOutcome() eventv1.Outcome
 	GetOptions() uint32
 	GetWinners() []string
 	GetWinnerTitles() []string

@@ -22,7 +22,7 @@ func TestYearPage_DoesNotCallAnOpinionApproved(t *testing.T) {
 
 	rows := proposalRows("en", "dsm", "orari", &apiv1.OwnYear{Proposals: []*apiv1.OwnProposal{{
 		Decision: "orari:s1:d1", State: "adopted",
-		Summary: &feedv1.Summary{State: "adopted", Kind: "request", Label: "waiting", Request: &feedv1.RequestSummary{}},
+		Summary: &feedv1.Summary{Kind: "request", Label: "waiting", Request: &feedv1.RequestSummary{}},
 	}}})
 	if got, want := rows[0].Status.Text, "Waiting for management"; got != want {
 		t.Errorf("badge = %q, want %q", got, want)

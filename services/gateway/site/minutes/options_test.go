@@ -8,6 +8,7 @@ import (
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/internal/doctest"
 )
 
@@ -22,6 +23,7 @@ func TestMinutesNameTheChosenOption(t *testing.T) {
 	few := &apiv1.BoxView{Telling: eventv1.Telling_TELLING_OUTCOME}
 	const adopted, rejected = eventv1.Outcome_OUTCOME_ADOPTED, eventv1.Outcome_OUTCOME_REJECTED
 	const undecided = eventv1.Outcome_OUTCOME_NO_DECISION
+	labels := map[eventv1.Outcome]string{adopted: "decided", rejected: "rejected", undecided: "no_decision"}
 
 	for name, c := range map[string]struct {
 		decision *apiv1.DecisionView
@@ -92,6 +94,7 @@ func TestMinutesNameTheChosenOption(t *testing.T) {
 			id := view.Id
 			proto.Reset(view)
 			proto.Merge(view, c.decision)
+			view.Summary = &feedv1.Summary{Label: labels[view.Outcome]}
 
 			view.Id, view.Question, view.Phase = id, "Quando?", apiv1.DecisionPhase_DECISION_PHASE_CLOSED
 			if c.decision.Charter.GetRule().GetMethod() != eventv1.Method_METHOD_MAJORITY {

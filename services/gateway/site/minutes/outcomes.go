@@ -1,7 +1,6 @@
 package minutes
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -54,7 +53,7 @@ func (b builder) outcomeWords(view *apiv1.DecisionView) outcometext.Words {
 		names.AskedBy = b.shownName(view.AskedBy)
 	}
 
-	words := b.wordsAfterLabel(cmp.Or(summary, &feedv1.Summary{State: feedv1.State(view)}), names)
+	words := b.wordsAfterLabel(summary, names)
 	if b.isOnlyAsked(summary) {
 		words.Label, words.Course = b.Say("page/minutes-request"), ""
 	}

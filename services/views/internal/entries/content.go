@@ -64,12 +64,20 @@ func (r *decisionSnapshot) buildEntry(workspaceID string, decrypt present.Decryp
 	return entry
 }
 
+// outcome is unspecified for a member's request and for a struck decision.
+func (r *decisionSnapshot) outcome() eventv1.Outcome {
+	if r.vote.Phase != decision.Closed {
+		return eventv1.Outcome_OUTCOME_UNSPECIFIED
+	}
+	return r.vote.Final()
+}
+
 func (r entryRow) isFirst() bool { return r.seq == r.firstSeq }
 
 func (r *decisionSnapshot) addResult(entry *feedv1.Entry, decrypt present.Decrypt) {
 	vote := r.vote
 	entry.Question = decrypt(vote.Question)
-	entry.Outcome, entry.OutcomeReason, entry.Undecided = vote.Final(), vote.OutcomeReason, vote.NoDecisionReason()
+	entry.OutcomeReason, entry.Undecided = vote.OutcomeReason, vote.NoDecisionReason()
 	entry.Asked = vote.AskedBefore(vote.SmallCells.Current())
 	entry.ClosedAt, entry.Contested = present.Time(vote.ClosedAt), vote.Disputed
 

@@ -86,7 +86,7 @@ func listEntries(
 	var restoreEntries []*feedv1.ReleasedEntry
 	err = ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
 		for i, responseEntry := range resp.Entries {
-			responseEntry.Entry = snapshots[i].buildEntry(ws.ID, decrypt)
+			responseEntry.Entry, responseEntry.Outcome = snapshots[i].buildEntry(ws.ID, decrypt), snapshots[i].outcome()
 			if responseEntry.Withheld {
 				responseEntry.Entry = positionOnly(responseEntry.Entry)
 			}
@@ -116,7 +116,7 @@ func lacksAppliedEntry(req *feedv1.FeedEntriesRequest, resp *feedv1.FeedEntriesR
 func positionOnly(entry *feedv1.Entry) *feedv1.Entry {
 	return &feedv1.Entry{
 		Id: entry.Id, About: entry.About, Workspace: entry.Workspace, Initiative: entry.Initiative,
-		Sequence: entry.Sequence, Area: entry.Area, Outcome: entry.Outcome,
+		Sequence: entry.Sequence, Area: entry.Area,
 	}
 }
 

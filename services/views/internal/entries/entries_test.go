@@ -117,8 +117,8 @@ func TestFeedEntriesIgnoreLaterCommits(t *testing.T) {
 	server.Decide("d", viewstest.Majority(), electors, nil)
 
 	first := releasedEntries(server)[0]
-	if first.Outcome != eventv1.Outcome_OUTCOME_ADOPTED || first.Roles[0].Role != "decisive" || len(first.Became) != 0 {
-		t.Fatalf("first entry: got %v, want it adopted, decisive and without follow-up", first)
+	if first.Summary.Label != "decided" || first.Roles[0].Role != "decisive" || len(first.Became) != 0 {
+		t.Fatalf("first entry: got %v, want it decided, decisive and without follow-up", first)
 	}
 
 	server.Do(act("d", eventv1.ActKind_ACT_KIND_REVERSED, false))

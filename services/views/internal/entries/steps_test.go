@@ -155,7 +155,7 @@ func TestFeedEntries_HaveAMembersRequestWithoutRoles(t *testing.T) {
 	if entry.Summary.Kind != "member_request" || entry.Question == "" || !entry.Became[0].InPart {
 		t.Errorf("entry = %v, want a member's request with its wording, granted in part", entry)
 	}
-	if len(entry.Roles) > 0 || entry.Figures != nil || entry.Outcome != 0 || strings.Contains(entry.String(), "u1") {
+	if len(entry.Roles) > 0 || entry.Figures != nil || strings.Contains(entry.String(), "u1") {
 		t.Errorf("entry = %v, want no role, figure, outcome or person", entry)
 	}
 }

@@ -201,6 +201,7 @@ func (s *selection) describeDecision(
 		Id: strings.TrimPrefix(d.Decision, d.Session+":"), ClosedAt: timestamppb.New(d.ClosedAt), Matter: d.Matter,
 		Outcome: vote.Final(), Options: uint32(len(vote.Options)), Winners: present.Winners(vote), Tied: vote.Tied,
 		Summary: summarize(vote, s.asOf, decrypt), Origin: present.Origin(d.HeldLive),
+		State: string(vote.Summary().At(s.asOf).Status),
 		Roles: []*apiv1.Judgement{{Who: s.stakeholders, Role: string(d.Role), Reason: string(d.Reason)}},
 	}
 	message.WinnerTitles, message.TiedTitles = present.SealedTitles(vote).Decrypt(len(message.Winners), decrypt)

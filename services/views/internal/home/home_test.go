@@ -85,7 +85,7 @@ func TestTheManagementsRefusalIsNewsLongAfterTheMeeting(t *testing.T) {
 		server.CatchUp("dsm")
 		for _, entry := range viewstest.Call(server, query.GetHome, member("u1", apiv1.Grant_GRANT_TAKE_PART)).News {
 			if entry.Id == viewstest.FirstDecisionID {
-				states = append(states, entry.Decision.GetSummary().GetState())
+				states = append(states, entry.Decision.GetSummary().GetLabel())
 			}
 		}
 		return states

@@ -52,9 +52,6 @@ func TestRegister_SelectsByPageYearAndState(t *testing.T) {
 		var ids []string
 		for _, row := range list.Decisions {
 			ids = append(ids, strings.TrimPrefix(row.Decision.Id, "csm:s1:"))
-			if c.state != "" {
-				viewstest.Equal(t, "state of "+row.Decision.Id, row.Decision.Summary.State, c.state)
-			}
 		}
 
 		got := fmt.Sprintf("%s, page %d of %d", strings.Join(ids, " "), list.Extent.Number, list.Extent.Pages)

@@ -44,7 +44,7 @@ func ProposalWithoutReasons(
 	case decided != nil:
 		vote := decided.Decision
 		proposal.Decision, proposal.Summary = decided.ID, SummaryWithoutSteps(vote, now, decrypt)
-		proposal.State = proposal.Summary.State
+		proposal.State = string(vote.Summary().At(now).Status)
 		if vote.IsOutside() && proposal.State == string(decision.StatusAdopted) {
 			proposal.State = decision.WayElsewhere
 		}

@@ -47,12 +47,16 @@ func CompleteSummary(
 }
 
 // SetLateness updates a decision's stored summary for the time now. If the deadline for the decision's next step has
-// passed, it sets Late and adjusts State and Label.
+// passed, it sets Late and adjusts Label.
 func SetLateness(summary *feedv1.Summary, now time.Time) {
 	stored := decision.Summary{
-		Status: decision.Status(summary.State), WaitsFor: summary.WaitsFor, Until: summary.Until,
-		Label: decision.Label(summary.Label), Due: summary.Due,
+		WaitsFor: summary.WaitsFor, Until: summary.Until, Label: decision.Label(summary.Label), Due: summary.Due,
 	}
 	current := stored.At(now)
-	summary.State, summary.Label, summary.Late = string(current.Status), string(current.Label), current.Late
+	summary.Label, summary.Late = string(current.Label), current.Late
+}
+
+// State returns the code of a decision's state at the time now, given its stored status and summary.
+func State(stored decision.Status, summary *feedv1.Summary, now time.Time) string {
+	return string(decision.Summary{Status: stored, WaitsFor: summary.GetWaitsFor(), Until: summary.GetUntil()}.At(now).Status)
 }

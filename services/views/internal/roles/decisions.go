@@ -45,6 +45,7 @@ type decisionRow struct {
 	sessionKind                      eventv1.SessionKind
 	closedAt, lastEventAt, overdueAt int64
 	listEntry                        present.StoredListing
+	status                           decision.Status
 	encodedRoles                     []byte
 	waits                            bool // see aggregate.RolesWait
 	heldLive                         bool // the vote was held in Tavolo, not imported from minutes
@@ -159,7 +160,7 @@ func selectDecisionRows(
 	query := sqlq.On(ctx, ws.DB).Query(`SELECT d.aggregate, d.session, d.own, d.outcome, d.stated, d.kind,
 			d.closed_at, d.last_at, d.due_end, d.question, d.question_commit, d.titles, d.summary, j.roles,
 			d.held_here, coalesce(g.scope, 0), coalesce(g.area, 0), coalesce(g.stage, 0), coalesce(g.advises, 0), d.matter,
-			d.waits
+			d.waits, coalesce((SELECT state FROM listed WHERE listed.aggregate = d.aggregate), '')
 		FROM decision d LEFT JOIN judged j ON j.decision = d.aggregate`+joinClassification+
 		where.String()+` ORDER BY d.closed_at, d.first_seq`, where.Args...)
 	var r decisionRow
@@ -167,7 +168,7 @@ func selectDecisionRows(
 		&r.sessionKind, &r.closedAt, &r.lastEventAt, &r.overdueAt,
 		&r.listEntry.Question, &r.listEntry.QuestionCommit, &r.listEntry.Titles, &r.listEntry.Summary, &r.encodedRoles,
 		&r.heldLive, &r.classification.Scope, &r.classification.Area, &r.classification.Stage,
-		&r.classification.Advises, &r.matter, &r.waits)
+		&r.classification.Advises, &r.matter, &r.waits, &r.status)
 
 	return slices.DeleteFunc(rows, func(row decisionRow) bool {
 		return req.Matter != 0 && req.Matter != row.classification.MatterOf(row.matter)
@@ -190,7 +191,7 @@ func (r decisionRow) decode(workspaceID string, asOf time.Time) (*decisionWithRo
 			Winners:  listEntry.Summary.Winners, Tied: listEntry.Summary.Tied, Options: listEntry.Summary.Options,
 			Summary: listEntry.Summary.Summary, Origin: present.Origin(r.heldLive),
 			Scope: r.classification.Scope, Area: r.classification.Area, Stage: r.classification.Stage,
-			Matter: r.classification.MatterOf(r.matter),
+			Matter: r.classification.MatterOf(r.matter), State: present.State(r.status, listEntry.Summary.Summary, asOf),
 		},
 	}, err
 }
@@ -209,6 +210,7 @@ func (q *Queries) recomputeRoles(
 	d.Outcome, d.StatedOutcome, d.HasDismissal = vote.Final(), vote.StatedOutcome, present.HasDismissal(vote)
 	d.Winners, d.Tied, d.titles = present.Winners(vote), vote.Tied, present.SealedTitles(vote)
 	d.Summary, d.amendment = outcomesummary.Of(vote), vote.Summary().Amendment
+	d.State = present.State(vote.Summary().Status, d.Summary, d.rolesAsOf)
 	d.Roles, d.countsSides = present.Judgements(role.Judge(decisionFacts)), decision.CountsSides(vote.Charter.GetRule())
 
 	return q.votingPowerWorker.addPostponedPower(ctx, ws, d.fullID, d.Roles, history, powerDeadline)

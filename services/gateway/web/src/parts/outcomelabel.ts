@@ -15,8 +15,7 @@ const tones = {
   go: ["decided", "accepted", "accepted_in_part", "answered", "in_progress", "done"],
 };
 
-// A page that an earlier version copied for use without a connection has only the state.
-export const labelCode = (summary: SummaryJson | undefined): string => summary?.label || summary?.state || "";
+export const labelCode = (summary: SummaryJson | undefined): string => summary?.label ?? "";
 
 // isAdopted reports whether something was decided, asked or told, whatever came of it.
 export const isAdopted = (summary: SummaryJson | undefined): boolean =>

@@ -79,7 +79,6 @@ const task = only<TaskViewJson>([
 const summaryFields = only<SummaryJson>(
   [
     "wording",
-    "state",
     "decidedAt",
     "waitsFor",
     "until",

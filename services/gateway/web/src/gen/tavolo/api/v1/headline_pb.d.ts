@@ -829,7 +829,7 @@ export declare type PublicDecisionsRequestJson = {
   page?: ListPageJson;
 
   /**
-   * Only decisions in this state; see tavolo.feed.v1.Summary.state. Empty: all.
+   * Only decisions in this state; see DecisionRoles.state. Empty: all.
    *
    * @generated from field: string state = 4;
    */

@@ -149,8 +149,8 @@ export declare type OwnProposalJson = {
   decision?: string;
 
   /**
-   * The state of that decision, as in Summary.state, but "elsewhere" instead of "adopted" if someone else took it.
-   * Without a decision: proposed, admitted, not_admitted or withdrawn.
+   * The state of that decision, as in DecisionRoles.state, but "elsewhere" instead of "adopted" if someone else took
+   * it. Without a decision: proposed, admitted, not_admitted or withdrawn.
    *
    * @generated from field: string state = 4;
    */

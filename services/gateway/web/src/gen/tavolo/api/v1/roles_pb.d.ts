@@ -357,6 +357,16 @@ export declare type DecisionRolesJson = {
    * @generated from field: bool has_dismissal = 700;
    */
   hasDismissal?: boolean;
+
+  /**
+   * The column `state` of the exported tables, as a stable code: no_decision, rejected, adopted, awaiting_management,
+   * refused (by the management), replaced (by the group), reversed (by others), in_progress, overdue, done, not_done.
+   * The filters of lists also know preparing, voting and struck. `adopted` covers requests too, so show
+   * `summary.label` to people.
+   *
+   * @generated from field: string state = 2000;
+   */
+  state?: string;
 };
 
 /**

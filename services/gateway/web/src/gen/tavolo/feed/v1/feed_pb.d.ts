@@ -8,7 +8,7 @@
 
 import type { AreaJson, ScopeJson, StageJson } from "../../event/v1/initiative_pb";
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
-import type { ActKindJson, BaseJson, ConstituencyRuleJson, MethodJson, OutcomeJson, OutcomeReasonJson, QuorumJson, RatificationJson, RoleJson, TallyJson, ThresholdJson, TieJson } from "../../event/v1/decision_pb";
+import type { ActKindJson, BaseJson, ConstituencyRuleJson, MethodJson, OutcomeReasonJson, QuorumJson, RatificationJson, RoleJson, TallyJson, ThresholdJson, TieJson } from "../../event/v1/decision_pb";
 import type { SummaryJson } from "./summary_pb";
 import type { RuleNoteJson } from "./rulenote_pb";
 
@@ -127,13 +127,6 @@ export declare type EntryJson = {
   ruleInWords?: { [key: string]: string };
 
   /**
-   * The outcome.
-   *
-   * @generated from field: tavolo.event.v1.Outcome outcome = 16;
-   */
-  outcome?: OutcomeJson;
-
-  /**
    * Why there is no decision, or what determined the outcome.
    *
    * @generated from field: tavolo.event.v1.OutcomeReason outcome_reason = 17;
@@ -240,7 +233,7 @@ export declare type EntryJson = {
   asked?: string[];
 
   /**
-   * Wording and state after this commit. Show these instead of `question` and `outcome`.
+   * Wording and label after this commit. Show that wording instead of `question`.
    *
    * @generated from field: tavolo.feed.v1.Summary summary = 33;
    */

@@ -41,7 +41,7 @@ export declare type PublicFilterJson = {
   words?: string;
 
   /**
-   * The decision's current state; see Summary.state.
+   * The decision's current state; see tavolo.api.v1.DecisionRoles.state.
    *
    * @generated from field: string state = 5;
    */

@@ -441,6 +441,13 @@ export declare type ReleasedEntryJson = {
    * @generated from field: google.protobuf.Timestamp released_at = 1600;
    */
   releasedAt?: TimestampJson;
+
+  /**
+   * The outcome of the vote after this commit, by which FeedScope.outcomes selects.
+   *
+   * @generated from field: tavolo.event.v1.Outcome outcome = 2000;
+   */
+  outcome?: OutcomeJson;
 };
 
 /**

@@ -28,14 +28,6 @@ export declare type SummaryJson = {
   amended?: boolean;
 
   /**
-   * The state, as a stable code: preparing, voting, no_decision, rejected, adopted, awaiting_management, refused (by
-   * the management), replaced (by the group), reversed (by others), in_progress, overdue, done, not_done, struck.
-   *
-   * @generated from field: string state = 3;
-   */
-  state?: string;
-
-  /**
    * When voting closed. Unset: it has not.
    *
    * @generated from field: google.protobuf.Timestamp decided_at = 4;
@@ -87,7 +79,7 @@ export declare type SummaryJson = {
 
   /**
    * Whose outcome it is, as a stable code: decision (of the group), request (or opinion, of the group), member_request
-   * (of one member), outside (someone else decided). Only a decision is the group's own, whatever `state` says.
+   * (of one member), outside (someone else decided). Only a decision is the group's own.
    *
    * @generated from field: string kind = 800;
    */

@@ -14,33 +14,12 @@ import (
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
-func TestDecided_NamesDecidingGroup(t *testing.T) {
+func TestTitle_HasResultWordingAndGroup(t *testing.T) {
 	t.Parallel()
 
 	e := feed.Sample().Entries[1].Entry
 	if got, want := feed.Title("it", e), "Approvata: Aprire il Centro diurno il sabato mattina, per tre mesi di prova? – Orari del Centro diurno, DSM Esempio"; got != want {
 		t.Errorf("Title = %q, want %q", got, want)
-	}
-
-	for _, c := range []struct {
-		change func(*feedv1.Entry)
-		want   string
-	}{
-		{func(*feedv1.Entry) {}, "had a vote that could change the result"},
-		{func(e *feedv1.Entry) { e.Roles[0].Reason = "delegated_power" }, "Service users decided."},
-		{func(e *feedv1.Entry) { e.Roles[0].Role = "consultative" }, "not the last word"},
-		{func(e *feedv1.Entry) { e.Roles[0].Role = "none" }, "without service users"},
-		{func(e *feedv1.Entry) { e.Rule.Holder = "director" }, "One person decided alone"},
-		{func(e *feedv1.Entry) { e.Roles = nil }, ""},
-		{func(e *feedv1.Entry) { e.Roles[0].Role = "other" }, ""},
-		{func(e *feedv1.Entry) { e.Contested = true }, ""},
-		{func(e *feedv1.Entry) { e.Outcome = eventv1.Outcome_OUTCOME_NO_DECISION }, ""},
-	} {
-		changed := proto.CloneOf(e)
-		c.change(changed)
-		if got := feed.Decided("en", changed); !strings.Contains(got, c.want) || c.want == "" && got != "" {
-			t.Errorf("Decided = %q, want it to contain %q", got, c.want)
-		}
 	}
 }
 
@@ -51,17 +30,17 @@ func TestTitle_NamesChosenOption(t *testing.T) {
 	e := proto.CloneOf(feed.Sample().Entries[1].Entry)
 	e.Question, e.Rule = "In quale giorno?", &feedv1.DecisionRule{Method: eventv1.Method_METHOD_APPROVAL}
 	for _, c := range []struct {
-		outcome eventv1.Outcome
-		chosen  []string
-		title   string
-		line    string
+		label  string
+		chosen []string
+		title  string
+		line   string
 	}{
-		{eventv1.Outcome_OUTCOME_ADOPTED, []string{"Sabato"}, "Sabato: In quale giorno?", "Esito: Sabato."},
-		{eventv1.Outcome_OUTCOME_ADOPTED, []string{"Sabato", "Domenica"}, "Sabato, Domenica: In quale giorno?", "Esito: Sabato, Domenica."},
-		{eventv1.Outcome_OUTCOME_REJECTED, nil, "Nessuna delle opzioni: In quale giorno?", "Esito: Nessuna delle opzioni."},
-		{eventv1.Outcome_OUTCOME_NO_DECISION, nil, "Nessuna decisione: In quale giorno?", "Esito: Nessuna decisione."},
+		{"decided", []string{"Sabato"}, "Sabato: In quale giorno?", "Esito: Sabato."},
+		{"decided", []string{"Sabato", "Domenica"}, "Sabato, Domenica: In quale giorno?", "Esito: Sabato, Domenica."},
+		{"rejected", nil, "Nessuna delle opzioni: In quale giorno?", "Esito: Nessuna delle opzioni."},
+		{"no_decision", nil, "Nessuna decisione: In quale giorno?", "Esito: Nessuna decisione."},
 	} {
-		e.Outcome, e.Chosen = c.outcome, c.chosen
+		e.Summary, e.Chosen = &feedv1.Summary{Kind: "decision", Label: c.label}, c.chosen
 		if got := feed.Title("it", e); !strings.HasPrefix(got, c.title) {
 			t.Errorf("the headline is %q, want %q", got, c.title)
 		}
@@ -92,9 +71,9 @@ func TestLines_ReadLikeANewsItem(t *testing.T) {
 	t.Parallel()
 
 	entry := &feedv1.Entry{
-		Outcome: eventv1.Outcome_OUTCOME_ADOPTED, Group: "Day centre", Department: "DSM Nord",
+		Group: "Day centre", Department: "DSM Nord",
 		ClosedAt: timestamppb.New(time.Date(2026, time.March, 4, 23, 30, 0, 0, time.UTC)),
-		Summary:  &feedv1.Summary{State: "adopted", WaitsFor: "implementation", Until: "2026-04-11"},
+		Summary:  &feedv1.Summary{Kind: "decision", Label: "decided", Due: "2026-04-11"},
 	}
 	for _, who := range []string{"users:broad", "users:strict", "constituency:user", "constituency:professional"} {
 		entry.Roles = append(entry.Roles, &feedv1.GroupRole{Who: who, Role: "decisive", Rule: 13, Reason: "binding_vote"})
