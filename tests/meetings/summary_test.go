@@ -35,12 +35,12 @@ import (
 
 // decisionLife is one decision, with the wording, the state and the label that its steps must lead to.
 type decisionLife struct {
-	operator                 *Browser
-	workspace                string
+	operator          *Browser
+	workspace         string
 	question, wording string
 	// Summaries have the label, and the exported tables the state.
 	state, label string
-	sequence                 uint64
+	sequence     uint64
 	// steps restate the vote in a correction.
 	steps []proto.Message
 }

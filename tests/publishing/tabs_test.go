@@ -92,7 +92,7 @@ func (e evaluation) countsLeadToTheirLists(t *testing.T) {
 	table := e.read("/table3", "133 departments of 135 are missing", "2 to 135 of 135", "without a counted confirmation", "!chance", "!0 of 0")
 	e.read(find(t, `href="([^"]*answer=engages[^"]*)">2 of 2`, table), "/w/"+e.departments[0], "/w/"+e.departments[1])
 	find(t, `>2 of 2[^<]*</a> <span class="small">(Dipartimento di [^<]+ · Dipartimento di)`, table)
-	e.read("/territory/departments?answer=engages/no", "!/w/"+e.departments[0])
+	e.read("/territory?answer=engages/no", "!/w/"+e.departments[0])
 	e.read("/table3?place="+find(t, `/territory/(region/\d\d)`, e.read(e.audit)), "is not known", "!of 135")
 }
 

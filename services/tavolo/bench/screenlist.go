@@ -152,7 +152,7 @@ func (d *DepartmentServer) sampleValues() map[string]string {
 		"item": d.meeting.Item, "questionnaire": group + ":q" + year, "jointdocument": group + ":t" + year,
 		"question": "q2", "passage": "1", "task": "1", "participant": d.participantID, "who": evidence.Strict,
 		"words": "orari", "file": "tavolo-data.zip", "link": linkSecret, "number": "1", "topic": "name",
-		"list": "macro5", "code": "centre", "former": "ledger", "letter": letterID,
+		"list": "macro5", "code": "centre", "letter": letterID,
 		"token": "expired", // the page behind a notification's link also loads with an unknown token
 		"text":  "Verbale del 5 marzo 2026\nPresenti: Ada Rossi, Bruno Neri.\nSi approva l'apertura del sabato.",
 	}

@@ -151,14 +151,3 @@ func TestOutageKeepsTheAnswers(t *testing.T) {
 	server.Submit(linkPage, form).WantHeader("Retry-After", "5").
 		WantBody(form.Get("command"), "One driver", "No water", "2099-04-03", `name="answer/orari.s.garden" value="no" checked`)
 }
-
-func TestReleasedFormKeepsItsReasonInTheGroup(t *testing.T) {
-	server := startWithRequests(t)
-
-	form := url.Values{"command": {site.NewFormID()}, "answer": {"yes"}, "reason": {"Gladly"}}
-	server.Submit("/confirm/dsm/orari:s:bus/secret", form).WantOK()
-
-	if answer := server.WantCommands(1)[0].GetAnswerConfirmation(); !answer.Confirmed || answer.Step != 0 {
-		t.Errorf("answer = %v, want a confirmation without a step", answer)
-	}
-}

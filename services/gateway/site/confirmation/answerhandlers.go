@@ -40,7 +40,7 @@ func (load inboxLoader) handleAnswers(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	formID, entries := values.Get("command"), readEntries(values, r.PathValue("decision"))
+	formID, entries := values.Get("command"), readEntries(values)
 
 	box, err := load(r)
 	if err != nil && r.IsTemporary(err) {

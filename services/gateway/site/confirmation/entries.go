@@ -81,9 +81,6 @@ type entry struct {
 	After uint64
 	// Undated says that a granted request has no day yet.
 	Undated bool
-	// isYesOrNo marks the released form, with the fields "answer" and "reason". It promised that only the group reads the
-	// reason, and had no day.
-	isYesOrNo bool
 
 	problem  string
 	recorded bool
@@ -93,12 +90,8 @@ type entry struct {
 func fieldKey(decisionID string) string { return strings.ReplaceAll(decisionID, ":", ".") }
 
 // readEntries returns what was filled in, with an arrival before the answer to the same request, and a mistake after it.
-// pathID is the decision in the page's address, or "".
-func readEntries(values url.Values, pathID string) (entries []*entry) {
+func readEntries(values url.Values) (entries []*entry) {
 	text := func(name string) string { return strings.TrimSpace(strings.ReplaceAll(values.Get(name), "\r\n", "\n")) }
-	if pathID != "" && (values.Has("answer") || values.Has("reason")) {
-		return []*entry{{Decision: pathID, Choice: values.Get("answer"), Reason: text("reason"), isYesOrNo: true}}
-	}
 
 	keys := map[string]bool{}
 	for name := range values {
@@ -133,10 +126,10 @@ func readEntries(values url.Values, pathID string) (entries []*entry) {
 // lack returns the key of the text that says what is missing, or "".
 func (a entry) lack(summary *feedv1.Summary) string {
 	_, err := time.Parse(time.DateOnly, a.Due)
-	isDaySettled := err == nil || a.Due == "" && (a.Undated || a.isYesOrNo || isLegalityCheck(summary))
+	isDaySettled := err == nil || a.Due == "" && (a.Undated || isLegalityCheck(summary))
 	switch {
-	case a.Choice == choiceMistake && !a.isYesOrNo:
-	case stepOfChoice[a.Choice] == 0, a.isYesOrNo && a.Choice != choiceYes && a.Choice != choiceNo:
+	case a.Choice == choiceMistake:
+	case stepOfChoice[a.Choice] == 0:
 		return "page/confirm-lacks-answer"
 	case a.Reason == "" && (a.Choice == choiceInPart || a.Choice == choiceNo):
 		return "page/confirm-lacks-reason"
@@ -165,12 +158,10 @@ func (a entry) command(workspace, link string) proto.Message {
 
 	command := &commandv1.AnswerConfirmation{
 		Workspace: workspace, Decision: a.Decision, Link: link, Confirmed: grants(a.Choice), Due: a.day(), AfterAnswer: a.After,
+		Step: stepOfChoice[a.Choice],
 	}
 	if a.Choice == choicePassedOn {
 		command.OtherBody = rpc.ClearText(a.Body)
-	}
-	if !a.isYesOrNo {
-		command.Step = stepOfChoice[a.Choice]
 	}
 	if a.Reason != "" {
 		command.Reason = rpc.ClearText(a.Reason)
@@ -180,8 +171,5 @@ func (a entry) command(workspace, link string) proto.Message {
 
 // commandID is the same whenever a form sends the same entry, so the ledger records it once.
 func (a entry) commandID(formID string) (id string, ok bool) {
-	if a.isYesOrNo {
-		return forms.CommandID(formID, a.Choice, a.Reason)
-	}
 	return forms.CommandID(formID, a.Decision, a.Choice+"\n"+a.day()+"\n"+a.Reason+a.Body)
 }

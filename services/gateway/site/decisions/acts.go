@@ -47,8 +47,6 @@ var (
 	actionAcceptMiscountClaim = forms.DeclareAct("claim-right", forms.TextKeys{
 		Title: "page/do-confirm", Explanation: "page/do-confirm-what", Button: "page/do-confirm-yes",
 	})
-	// actionSeenDone is the released form of the button on the decision's page.
-	actionSeenDone = forms.DeclareAct("seen", forms.TextKeys{Title: "page/do-seen", Button: "page/do-seen-yes"})
 	// actionRejectMiscountClaim denies a voter's claim that their vote was counted wrongly.
 	actionRejectMiscountClaim = forms.DeclareAct("claim-wrong", forms.TextKeys{
 		Title: "page/do-deny", Button: "page/do-deny-yes",

@@ -273,8 +273,6 @@ func changeCommand(reader forms.Viewer, decision *apiv1.DecisionView, form forms
 		return &commandv1.AnswerSettlement{
 			Workspace: workspace, Decision: id, By: reader.Me, Agreed: form.Act == actionAcceptSettlement, Text: text,
 		}
-	case actionSeenDone:
-		return seenCommand(workspace, id, reader.Me)
 	case actionWithdrawDispute:
 		return &commandv1.WithdrawDispute{Workspace: workspace, Decision: id, By: reader.Me}
 	}

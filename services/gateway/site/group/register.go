@@ -47,7 +47,7 @@ func (req groupRequest) loadDecisions(request *apiv1.ListGroupDecisionsRequest) 
 func buildDecisionsTab(req groupRequest) (doc.Page, error) {
 	request := &apiv1.ListGroupDecisionsRequest{
 		Page: req.requestedPage(), Words: decryptSearchWords(req.http),
-		Label: req.http.URL.Query().Get("label"), State: req.http.URL.Query().Get("state"), // older links have a state
+		Label: req.http.URL.Query().Get("label"),
 	}
 	list, err := req.loadDecisions(request)
 	if err != nil {
@@ -90,7 +90,7 @@ func (s pageState) newDecisionsTab(
 	if request.Words != "" {
 		page.CountText = s.Say("page/register-n-with", "n", total, "words", request.Words)
 	}
-	if request.Words != "" || request.State != "" || request.Label != "" || request.Page.GetYear() != 0 {
+	if request.Words != "" || request.Label != "" || request.Page.GetYear() != 0 {
 		page.ClearFilters = s.pageLink("page/group-all-decisions", "/decisions")
 	}
 

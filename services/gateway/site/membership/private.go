@@ -131,11 +131,6 @@ func (p privateRound) page(member *apiv1.ParticipantView, form url.Values) askPa
 	return page
 }
 
-// toPrivateStep serves an address of earlier versions.
-func toPrivateStep(r *site.Request, people roster) error {
-	return r.Redirect(newPrivateRound(people, r.URL.Query()).stepAddress())
-}
-
 func showPrivateStep(r *site.Request, people roster) error {
 	round := newPrivateRound(people, r.URL.Query())
 	if len(round.remaining()) == 0 { // members who were left for later begin a new round
@@ -158,12 +153,13 @@ func savePrivateStep(r *site.Request, people roster) error {
 		return err
 	}
 
-	members := people.persons()
+	round, members := newPrivateRound(people, r.URL.Query()), people.persons()
 	i := indexOf(members, form.Get("member"))
 	if i < 0 {
-		return toPrivateStep(r, people)
+		return r.Redirect(round.stepAddress())
 	}
-	round, member := newPrivateRound(people, r.URL.Query()), members[i]
+
+	member := members[i]
 	page := round.page(member, form)
 	if problem := privateProblem(form); problem != "" {
 		page.Problem = r.Say(problem)

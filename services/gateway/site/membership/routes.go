@@ -4,7 +4,6 @@ package membership
 
 import (
 	"net/http"
-	"strings"
 
 	"google.golang.org/protobuf/proto"
 
@@ -24,9 +23,7 @@ var Routes = []site.Route{
 	site.FormPageRoute("/w/{workspace}/i/{initiative}/membership/{participant}", loadMemberFormPage),
 
 	{Path: peoplePattern + "/new", Get: site.WhileGroupWorks(withRoster(showNewPerson)), Post: withRoster(addPerson)},
-	{Path: peoplePattern + "/answers", Get: withRoster(toPrivateStep), Post: withRoster(toPrivateStep)},
 	{Path: peoplePattern + "/sides", Get: withRoster(showPrivateStep), Post: withRoster(savePrivateStep)},
-	{Path: peoplePattern + "/waiting", Get: withRoster(toStart), Post: withRoster(toStart)},
 	{Path: peoplePattern + "/readers", Get: withRoster(showReaders), Post: withRoster(saveReaders)},
 	{Path: peoplePattern + "/{participant}", Get: withMember(showPerson)},
 	{Path: peoplePattern + "/{participant}/answer/{topic}", Get: withMember(showAnswer), Post: withMember(saveAnswer)},
@@ -36,17 +33,7 @@ var Routes = []site.Route{
 	{Path: peoplePattern + "/{participant}/handover", Get: withMember(showHandover), Post: withMember(handOver)},
 	{Path: peoplePattern + "/{participant}/merge", Get: withMember(showMerge), Post: withMember(saveMerge)},
 	{Path: peoplePattern + "/{participant}/year", Get: site.SignedIn(showYear)},
-
-	{Path: "/w/{workspace}/s/{session}/attendance", Get: toNotebook, Post: toNotebook},
 }
-
-// toNotebook serves an address of earlier versions. The attendance is corrected in the meeting's notebook.
-func toNotebook(r *site.Request) error {
-	return r.Redirect(strings.TrimSuffix(r.URL.EscapedPath(), "/attendance"))
-}
-
-// toStart serves an address of earlier versions. The start page shows who waits to be let in.
-func toStart(r *site.Request, people roster) error { return r.Redirect(people.startAddress()) }
 
 // A former member sees only how their own membership ended.
 func showMemberships(r *site.Request) error {

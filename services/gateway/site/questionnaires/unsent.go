@@ -44,11 +44,7 @@ const (
 	codeCookie, noCode = "tavolo-code", "-"
 )
 
-const (
-	headCookie, partCookiePrefix = "tavolo-unsent", "tavolo-unsent-part-"
-	// overflowCookie has the rest of a long head that an earlier version wrote.
-	overflowCookie = "tavolo-unsent-2"
-)
+const headCookie, partCookiePrefix = "tavolo-unsent", "tavolo-unsent-part-"
 
 // draftAnswers is a respondent's progress through a questionnaire before the answers are submitted.
 type draftAnswers struct {
@@ -189,7 +185,7 @@ type storedDraft struct {
 
 func (p *respondent) readCookies(r *site.Request) storedDraft {
 	head := &draftAnswers{}
-	isReadable := p.decodeCookie(cookieValue(r, headCookie)+cookieValue(r, overflowCookie), head)
+	isReadable := p.decodeCookie(cookieValue(r, headCookie), head)
 	if !isReadable || head.Index < 0 || head.Index >= len(p.view.Questions) {
 		return storedDraft{below: p.sentAnswers}
 	}

@@ -26,7 +26,6 @@ var Routes = slices.Concat(territoryRoutes("/territory"), territoryRoutes("/terr
 	{Path: departmentPath + tabs.Groups, Get: tabs.Handle(showGroups)},
 	{Path: departmentPath + tabs.Data, Get: tabs.Handle(showDepartmentData)},
 	{Path: departmentPath + tabs.Changes, Get: tabs.Handle(showChanges)},
-	{Path: departmentPath + "/{former}", Get: leadToSuccessor},
 	{Path: table3Path, Get: showTable3},
 
 	{Path: "/w/{workspace}/report", Get: showDepartmentReport},
@@ -44,6 +43,5 @@ func territoryRoutes(path string) []site.Route {
 		{Path: path + departmentsFile, Kind: site.FileRoute, Get: tabs.Handle(downloadDepartments)},
 		{Path: path + decisionsFile, Kind: site.FileRoute, Get: tabs.Handle(downloadDecisions)},
 		{Path: path + tabs.Data, Get: tabs.Handle(showTerritoryData), Post: tabs.Handle(inviteEvaluator)},
-		{Path: path + "/{former}", Get: leadToSuccessor},
 	}
 }

@@ -79,7 +79,7 @@ test("A shortened name leaves no draft, is merged in one tap, and is separated o
   await press(facilitator, "Sì, unisci");
   await question.waitFor({ state: "detached" });
 
-  await facilitator.goto(`${tavolo.base}${group}/settings/duplicates`);
+  await facilitator.goto(`${tavolo.base}${group}/people`);
   await facilitator.getByRole("link", { name: "Zita Rota" }).click();
   await facilitator.getByRole("link", { name: "Separa «Zita» da Zita Rota" }).click();
   await press(facilitator, "Sì, separa");

@@ -50,7 +50,6 @@ const wildcards = {
   passage: 1,
   list: "region",
   code: "08",
-  former: "ledger",
   version: 1,
   task: 1,
   data: "words",
@@ -171,7 +170,6 @@ const visits = {
 
 // These routes have no page of their own.
 const notPages = {
-  "/w/{workspace}/i/{initiative}/people/waiting": "leads to the start page",
   "/w/{workspace}/s/{session}/documents/{number}": "an attachment",
   "/w/{workspace}/s/{session}/themes/texts.txt": "a download",
   "/w/{workspace}/q/{questionnaire}/themes/{question}/texts.txt": "a download",

@@ -34,7 +34,7 @@ before(async () => {
   await call("DecisionService/AnswerConfirmation", { decision: `${session}:orari`, confirmed: true });
   await call("SessionService/PostponeItem", { session, item: items[3] });
   await call("SessionService/CloseSession", { session });
-  lead = await march.show(committee.marta, laptop, `${march.path}/attendance`);
+  lead = await march.show(committee.marta, laptop, march.path);
 });
 after(async () => {
   await browser?.close();
@@ -161,7 +161,7 @@ test("The marks of a reopened meeting reach its notebook and the next meeting", 
   await record("RecordAgreement", "pranzo", "Pranzo al sacco.");
   await call("SessionService/CloseSession", { session });
 
-  await lead.goto(`${tavolo.base}${may.path}/attendance`);
+  await lead.goto(tavolo.base + may.path);
   await topic(trip).getByText("Esito registrato dopo la riapertura").waitFor();
   await photograph(lead, "notebook-reopened");
 

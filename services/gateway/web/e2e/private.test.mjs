@@ -48,7 +48,7 @@ async function enter(context, name, { shared = false } = {}) {
 }
 
 test("A step starts empty, and saves nothing unfinished", async () => {
-  await lead.goto(`${tavolo.base}${ids.group}/people/answers`); // an address of earlier versions
+  await lead.goto(`${tavolo.base}${ids.group}/people/sides`);
   await askInPrivate(lead, { Marta: ["Lavoro nei servizi", "No"] });
   assert.match(await text(lead), /Anna.*2 di 4/s);
   assert.equal(await chosen(lead), 0);

@@ -1,6 +1,5 @@
 // The settings of a group: a list of facts. Each opens one question on a screen of its own, which returns to the list.
 import type { ComponentChildren, JSX } from "preact";
-import { useEffect } from "preact/hooks";
 import { ask, useAsked } from "../api";
 import { may, seat } from "../me";
 import { A, Screen } from "../parts/screen";
@@ -60,15 +59,9 @@ const parts: Record<string, [heading: Key, content: (props: Props) => JSX.Elemen
 
 const peopleAddress = ({ workspace, initiative }: Group) => `${address.initiative(workspace, initiative)}/people`;
 
-// Earlier versions had these parts. Each person's page has them now.
-const movedToPeople = ["facilitators", "access", "duplicates"];
-
 export function Settings({ group, part }: Props & { part: string | undefined }) {
   const name = location.hash === "#invite" ? "invitations" : (part ?? "");
   const [heading, Content] = (Object.hasOwn(parts, name) && parts[name]) || ["web/settings-title", Overview];
-  useEffect(() => {
-    if (movedToPeople.includes(name)) go(peopleAddress(group), true);
-  }, [name]);
 
   return (
     <div class={Content === Overview ? "group-screen wide" : "group-screen"}>
