@@ -375,7 +375,7 @@ func TestWritePopolo_HidesSmallTallies(t *testing.T) {
 			ID           string
 			GroupResults []struct {
 				GroupID string `json:"group_id"`
-				Value   string
+				Result  string
 			} `json:"group_results"`
 			Counts []struct {
 				Option  string
@@ -394,7 +394,7 @@ func TestWritePopolo_HidesSmallTallies(t *testing.T) {
 	}
 
 	assertEqual(t, "vote events", lines, []string{
-		"dsm/csm:s1:d1 9 [{dsm/constituency/professional rejected} {dsm/constituency/user approved}]",
+		"dsm/csm:s1:d1 9 [{dsm/constituency/professional fail} {dsm/constituency/user pass}]",
 		"dsm/csm:s1:d2 3 []", "dsm/csm:s1:d3 0 []", "dsm/csm:s1:d4 0 []",
 	})
 	assertEqual(t, "numbers of organizations, events and motions",

@@ -115,8 +115,6 @@ type popoloVoteEvent struct {
 type popoloGroupResult struct {
 	GroupID string `json:"group_id"`
 	Result  string `json:"result"`
-	// Value repeats Result as "approved" or "rejected", for programs that read the exports of earlier versions.
-	Value string `json:"value"`
 }
 
 type popoloCount struct {
@@ -194,16 +192,16 @@ func (e *popoloVoteEvent) addTallies(vote *Vote, organizations map[string]popolo
 			ID: groupID, Name: name, Classification: "constituency", ParentID: vote.Workspace,
 		}
 
-		// "split" means a tie within the group. legacyResult is the word that earlier versions of the export used.
-		result, legacyResult := "split", "split"
+		// "split" means a tie within the group.
+		result := "split"
 		switch {
 		case tally.For > tally.Against:
-			result, legacyResult = "pass", "approved"
+			result = "pass"
 		case tally.Against > tally.For:
-			result, legacyResult = "fail", "rejected"
+			result = "fail"
 		}
 
-		e.GroupResults = append(e.GroupResults, popoloGroupResult{GroupID: groupID, Result: result, Value: legacyResult})
+		e.GroupResults = append(e.GroupResults, popoloGroupResult{GroupID: groupID, Result: result})
 		e.addCounts(groupID, tally)
 	}
 
