@@ -167,7 +167,7 @@ func TestLateChangesReachFollowersWithoutOldWording(t *testing.T) {
 	published := testclock.Now()
 
 	changed := agreeOn(firstOutcome, "Si apre zznew.")
-	changed.Replace = true
+	changed.Corrects = true
 	r.operator.SendAll(&commandv1.TakeBackOutcome{Workspace: DSM, Decision: secondOutcome}, changed)
 
 	evaluator := r.operator.Evaluator("Eva")

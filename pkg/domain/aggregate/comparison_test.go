@@ -91,12 +91,11 @@ func TestEveryWayToCorrectShowsTheChange(t *testing.T) {
 		want     *change
 	}{
 		"corrects":             {request, steps{decided}, wasRequest},
-		"replace":              {request, steps{changedTo(groupDecides)}, wasRequest},
 		"in place of":          {request, steps{report("", yes), inPlaceOfFirst(agreement(groupDecides))}, wasRequest},
 		"a file":               {request, steps{correctionFromFile(false)}, wasRequest},
 		"dated in the meeting": {request, steps{writtenIn(first, 2, decided)}, wasRequest},
 		"reopened, corrects":   {request, steps{reopenEvening, decided}, wasRequest},
-		"reopened, replace":    {request, steps{reopenEvening, changedTo(groupDecides)}, wasRequest},
+		"reopened, replace":    {request, steps{reopenEvening, replacing(agreement(groupDecides))}, wasRequest},
 		"reopened, anew": {
 			request, steps{reopenEvening, takeBackFirst, activity}, &change{KindBefore: wasRequest.KindBefore, TakenBack: true},
 		},
@@ -147,7 +146,7 @@ func TestNoWayToCorrectLosesWhatOthersSaid(t *testing.T) {
 	} {
 		agreed := oldEvening(t, append([]proto.Message{agreement(groupDecides)}, sequel...)...)
 		for _, correction := range []proto.Message{
-			correcting(agreement(groupAdvises)), changedTo(groupAdvises), onePersonAsks(false), correctionFromFile(true),
+			correcting(agreement(groupAdvises)), onePersonAsks(false), correctionFromFile(true),
 		} {
 			if got := decider.CodeOf(agreed.send(correction)); got != want {
 				t.Errorf("%v is refused with %q, want %s", correction, got, want)
@@ -178,14 +177,14 @@ func TestOnlyRunningMeetingCorrectsItsOwnAnswer(t *testing.T) {
 
 	e.must(closeEvening, reopenEvening)
 	e.try(t, correcting(agreement(groupDecides))).Refused("decision/answer-stays")
-	e.try(t, changedTo(groupDecides)).Refused("decision/answer-stays")
+	e.try(t, replacing(agreement(groupDecides))).Refused("decision/answer-stays")
 }
 
 func TestRequestGetsItsFirstSendingBack(t *testing.T) {
 	t.Parallel()
 
 	for name, sending := range map[string]proto.Message{"handed over": report("", handedOver), "on a start page": nil} {
-		for _, detour := range []proto.Message{correcting(agreement(groupDecides)), changedTo(groupDecides), toMunicipality()} {
+		for _, detour := range []proto.Message{correcting(agreement(groupDecides)), toMunicipality()} {
 			e := closedEvening(t, memberManages, agreement(groupAdvises))
 			if sending != nil {
 				e = closedEvening(t, agreement(groupAdvises), sending)
@@ -207,7 +206,7 @@ func TestRequestGetsItsFirstSendingBack(t *testing.T) {
 func TestOnlyUnsentOverdueRequestChangesItsKind(t *testing.T) {
 	t.Parallel()
 
-	for _, correction := range []proto.Message{toMunicipality(), correcting(agreement(groupDecides)), changedTo(groupDecides)} {
+	for _, correction := range []proto.Message{toMunicipality(), correcting(agreement(groupDecides))} {
 		unsent := oldEvening(t, agreement(managementDecides))
 		if unsent.must(correction); unsent.hasFinding(d1, evidence.RequestUnsent) {
 			t.Errorf("after %v the request to the management is still reported as unsent", correction)
@@ -237,7 +236,7 @@ func TestQuestionedOutcomeStaysInTheFigures(t *testing.T) {
 	t.Parallel()
 
 	counts := func(e evening) bool { return decision.Counts(decision.InFigures(e.decision(d1))) }
-	for _, correction := range [][]proto.Message{{onePersonAsks(false)}, {onePersonAsks(true)}, {reopenEvening, onePersonAsks(true)}} {
+	for _, correction := range [][]proto.Message{{onePersonAsks(false)}, {reopenEvening, onePersonAsks(true)}} {
 		for _, confirms := range []bool{true, false} {
 			e := closedEvening(t, agreement(groupDecides))
 			e.answersAbout("u1")

@@ -197,7 +197,7 @@ func TestShowOfHandsIsCorrectedAfterTheClose(t *testing.T) {
 
 	e := eveningOfSix(t, byMajority)
 	e.must(hands([]string{"u1"}), closeEvening)
-	e.try(t, replacing(hands([]string{"u2"}))).Refused("decision/wording-fixed")
+	e.try(t, replacing(hands([]string{"u2"}))).Refused("decision/replace-after-close")
 	e.must(takeBack, hands([]string{"u2"}))
 	if vote := e.decision(d1); vote.Tally.GetFor() != 5 || !vote.WrittenLater {
 		t.Errorf("tally = %v, written later = %t, want five in favour, written later", vote.Tally, vote.WrittenLater)
@@ -208,7 +208,7 @@ func TestShowOfHandsIsCorrectedAfterTheClose(t *testing.T) {
 	e.try(t, takeBack).Refused("decision/outcome-fixed")
 
 	e = firstEvening(t)
-	e.must(agreement(groupDecides), closeEvening, replacing(hands([]string{"x1"})))
+	e.must(agreement(groupDecides), closeEvening, correcting(hands([]string{"x1"})))
 	if vote := e.decision(d1); !vote.ShowOfHands || vote.Tally.GetAgainst() != 1 || vote.AwaitsSides {
 		t.Errorf("tally = %v, awaits sides = %t, want a vote with one against", vote.Tally, vote.AwaitsSides)
 	}

@@ -27,9 +27,7 @@ func closedEvening(t *testing.T, recorded ...proto.Message) evening {
 }
 
 func changedTo(lastWord eventv1.LastWord) *commandv1.RecordAgreement {
-	changed := agreement(lastWord)
-	changed.Replace = true
-	return changed
+	return correcting(agreement(lastWord))
 }
 
 func (e evening) answersAbout(participants ...string) {
@@ -146,9 +144,7 @@ func TestCorrectionKeepsItsPeopleAndSteps(t *testing.T) {
 	e := closedEvening(t, withGuest, report("csm:s1", eventv1.FollowUpStep_FOLLOW_UP_STEP_SENT))
 	before := e.decision(d1).Electors
 
-	reworded := changedTo(groupAdvises)
-	reworded.Present = []string{"u1"}
-	e.must(reworded)
+	e.must(changedTo(groupAdvises))
 	got := e.decision(d1)
 	if d := decidertest.Differ(before, got.Electors); d != "" || got.Request().Unsent || !got.TakenInTavolo() {
 		t.Errorf("unsent: %t, taken in Tavolo: %t, electors (-want +got):\n%s", got.Request().Unsent, got.TakenInTavolo(), d)
@@ -166,7 +162,7 @@ func TestCorrectionDropsConfirmationsAndKeepsDenials(t *testing.T) {
 	t.Parallel()
 	confirmed := []string{decision.AnswerText("u1", true), decision.AnswerText("u2", true)}
 	toldOnly := outside(commandv1.Hearing_HEARING_ONLY_TOLD)
-	toldOnly.Replace = true
+	toldOnly.Corrects = true
 
 	e := closedEvening(t, agreement(groupDecides))
 	e.answersAbout("u1", "u2")
@@ -202,9 +198,9 @@ func TestAnsweredOrVotedWordingIsOnlyReplaced(t *testing.T) {
 	successor.Decision, successor.InPlaceOf = d2, d1
 	closedEvening(t, agreement(groupDecides)).try(t, successor).Refused("decision/nothing-to-replace")
 
-	for _, recorded := range [][]proto.Message{
-		{agreement(groupAdvises), report("csm:s1", yes)},
-		{
+	for refusal, recorded := range map[string][]proto.Message{
+		"decision/wording-fixed": {agreement(groupAdvises), report("csm:s1", yes)},
+		"decision/not-correctable": {
 			&commandv1.PoseDecision{Workspace: "dsm", Decision: d1, Item: "csm:i1", Question: reason},
 			&commandv1.WriteCharter{Workspace: "dsm", Decision: d1, Charter: &eventv1.Charter{
 				Rule:       &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY},
@@ -219,7 +215,7 @@ func TestAnsweredOrVotedWordingIsOnlyReplaced(t *testing.T) {
 	} {
 		e := closedEvening(t, recorded...)
 		label := e.decision(d1).Progress()
-		e.try(t, changedTo(groupDecides)).Refused("decision/wording-fixed")
+		e.try(t, changedTo(groupDecides)).Refused(refusal)
 		e.try(t, takeBackFirst).Refused("decision/outcome-fixed")
 
 		if e.must(successor); e.decision(d1).Progress() != decision.LabelReplaced {

@@ -113,7 +113,7 @@ func decideLate(
 	case !c.GetReplace():
 		return nil, decider.Refuse("decision/outcome-exists")
 	default:
-		events, err = s.changeLate(cmd, room, now)
+		return nil, decider.Refuse("decision/replace-after-close")
 	}
 
 	for _, event := range events {
@@ -168,33 +168,6 @@ func (s *State) askedPeople(room Room) (present, withoutSay []string) {
 		}
 	}
 	return present, withoutSay
-}
-
-// changeLate decides replace after the close, which released programs send. Unlike corrects, it states all terms anew.
-func (s *State) changeLate(cmd *commandv1.Command, room Room, now time.Time) ([]*eventv1.Event, error) {
-	switch {
-	case !s.hasOutcome() || s.IsWordingFixed():
-		return nil, decider.Refuse("decision/wording-fixed")
-	case InPlaceOf(cmd) != "":
-		return nil, decider.Refuse("decision/nothing-to-replace")
-	}
-
-	if s.AnswersCounted != nil {
-		room.AnswersUntil = now.AddDate(0, 0, DaysToAnswerLate)
-	}
-	const isLate = true
-	recorded, changed, err := s.recordAgain(withPeopleOf(s, cmd, room), room, isLate, now)
-	if err != nil {
-		return nil, err
-	}
-	s.keepElectors(recorded, changed)
-
-	_, facts := s.takeBack(func(a Act) bool {
-		isOldDueDate := a.Seq == s.ClosedSeq && !a.FromTasks
-		return isOldDueDate || !s.asksTheSamePeople(changed)
-	}, "")
-	facts = append(facts, &eventv1.DecisionCorrected{KeepsDisputes: len(s.Disputes) > 0})
-	return append(decider.Events(timestamppb.New(s.ClosedAt), facts...), recorded...), nil
 }
 
 // asksTheSamePeople reports whether the steps of one outcome, such as its sending, also hold for the other.

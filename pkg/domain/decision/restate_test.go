@@ -75,12 +75,25 @@ func TestOutcomeCountsAsWrittenDownLater(t *testing.T) {
 	}
 }
 
-func TestLateReplacementKeepsStepsAndRenewsTerms(t *testing.T) {
+// Version 1 recorded a replacement after the close as a correction without a restatement.
+func TestStoredLateReplacementKeepsStepsAndRenewsTerms(t *testing.T) {
 	t.Parallel()
 
 	n := newNotebook(t).agree(&commandv1.RecordAgreement{LastWord: byGroup, Due: "2026-06-01"}).closeMeeting().
-		do(&commandv1.RecordFollowUp{Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_BEGUN}).
-		agree(&commandv1.RecordAgreement{Replace: true, LastWord: byGroup})
+		do(&commandv1.RecordFollowUp{Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_BEGUN})
+	stored := decider.Events(timestamppb.New(n.ClosedAt),
+		&eventv1.ActTakenBack{Sequence: n.ClosedSeq, Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE},
+		&eventv1.DecisionCorrected{},
+		&eventv1.DecisionPosed{Item: "a:i", Question: words.GetSealed()},
+		&eventv1.CharterWritten{Charter: &eventv1.Charter{Rule: n.Charter.Rule}},
+		&eventv1.VotingOpened{Electors: n.Electors},
+		&eventv1.VotingClosed{Outcome: eventv1.Outcome_OUTCOME_ADOPTED},
+	)
+	for _, event := range stored {
+		event.AfterClose = n.room.AfterClose
+		decision.Evolve(&n.State, decider.Fact{Event: event, Actor: noteTaker, Seq: n.seq + 1, RecordedAt: n.now})
+	}
+
 	if h := decision.HistoryOf(&n.State); n.Progress() != decision.LabelInProgress || h.Due != "" {
 		t.Errorf("it is %s and due on %q, want it in progress without a day", n.Progress(), h.Due)
 	}
@@ -95,7 +108,7 @@ func TestSendingHoldsOnlyForItsAddressee(t *testing.T) {
 			t.Errorf("a sent request may change %v, want neither its time nor its result", may)
 		}
 
-		n.closeMeeting().agree(&commandv1.RecordAgreement{Replace: true, LastWord: asAdvice, OtherBody: otherBody})
+		n.closeMeeting().agree(&commandv1.RecordAgreement{Corrects: true, LastWord: asAdvice, OtherBody: otherBody})
 		if got := n.Progress(); got != want {
 			t.Errorf("with the other body %v it is %s, want %s", otherBody, got, want)
 		}

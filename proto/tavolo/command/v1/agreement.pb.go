@@ -104,7 +104,7 @@ type RecordAgreement struct {
 	// Only for a request: the days within which the answer is expected, at most 365. 0: 30.
 	ConfirmWithinDays uint32 `protobuf:"varint,11,opt,name=confirm_within_days,json=confirmWithinDays,proto3" json:"confirm_within_days,omitempty"`
 	// Replaces the outcome with this id, because the group was asked again. See TakeBackOutcome for the conditions. After
-	// the close it keeps those who were present and the members' denials. To mend a mistake, use `corrects`.
+	// the close it is refused. To mend a mistake, use `corrects`.
 	Replace bool `protobuf:"varint,12,opt,name=replace,proto3" json:"replace,omitempty"`
 	// The group asks this body, not the management. The last word is then advice.
 	OtherBody *Text `protobuf:"bytes,800,opt,name=other_body,json=otherBody,proto3" json:"other_body,omitempty"`

@@ -218,7 +218,7 @@ async function holdSecond() {
 
   const online = await beginTwin(2);
   const inSession = online.session;
-  await online.agree("twin:1:lake", twin.items[0], lake(17), { replace: true });
+  await online.agree("twin:1:lake", twin.items[0], lake(17), { corrects: true });
   await online.approve();
   await twin.send("DecisionService/RecordFollowUp", {
     decision: "twin:1:saturday",

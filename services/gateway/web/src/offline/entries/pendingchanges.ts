@@ -23,11 +23,11 @@ const kinds: Partial<Record<Command, LateChangeKindJson>> = {
 // pendingChanges takes the entries of one notebook. Those that are dated in its own meeting came before the close.
 export function pendingChanges(session: string, entries: Unsent[], now: number): LateChangeJson[] {
   return entries.flatMap(({ name, request, text, written, correctedAt }) => {
-    const { replace, corrects, inPlaceOf } = request as Commands["DecisionService/RecordAgreement"];
+    const { corrects, inPlaceOf } = request as Commands["DecisionService/RecordAgreement"];
     const usual = kinds[name];
     if (!usual || written?.session === session) return [];
 
-    const changed = (replace || corrects) && "LATE_CHANGE_KIND_OUTCOME_CHANGED";
+    const changed = corrects && "LATE_CHANGE_KIND_OUTCOME_CHANGED";
     const kind = inPlaceOf ? "LATE_CHANGE_KIND_OUTCOME_REPLACED" : changed || usual;
     const wording = /_(OUTCOME|TASK|ITEM)_/.test(kind) ? text : "";
     return [{ session, kind, at: new Date(written?.at ?? correctedAt ?? now).toISOString(), wording }];

@@ -93,7 +93,7 @@ export declare type RecordAgreementJson = {
 
   /**
    * Replaces the outcome with this id, because the group was asked again. See TakeBackOutcome for the conditions. After
-   * the close it keeps those who were present and the members' denials. To mend a mistake, use `corrects`.
+   * the close it is refused. To mend a mistake, use `corrects`.
    *
    * @generated from field: bool replace = 12;
    */
