@@ -63,11 +63,6 @@ var (
 // Languages returns the supported languages: Italian, English and easy Italian.
 func Languages() []string { return []string{Italian, English, EasyItalian} }
 
-// FrozenVariant returns a language tag, such as "it-x-released", whose texts keep the wording of earlier releases
-// (<language>/released.json). lang must be Italian or English. Use the tag for API texts that programs may compare,
-// never for screens. A text that is missing from released.json has the wording of exports.
-func FrozenVariant(lang string) string { return lang + "-x-released" }
-
 // Codes returns the sorted keys of the shared messages, such as error messages, that are translated into lang. Keys
 // that only a fallback language has are omitted. An unknown language is treated as English.
 func Codes(lang string) []string { return sharedMessages.Codes(lang) }

@@ -49,9 +49,6 @@ func newBook(files fs.FS, globFor func(lang string) string) Book {
 			})
 		}
 	}
-	for _, lang := range []string{Italian, English} {
-		add(FrozenVariant(lang), edition.OfExports(lang), func() map[string]text { return load(files, lang+"/released.json") })
-	}
 
 	return Book{translations: translations}
 }

@@ -15,7 +15,6 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/google/go-cmp/cmp"
 	"github.com/santhosh-tekuri/jsonschema/v6"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -456,7 +455,7 @@ func TestRuleInWords_DescribesEveryRule(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		r := &feedv1.DecisionRule{
 			Method: eventv1.Method(rapid.Int32Range(1, int32(len(eventv1.Method_name)-1)).Draw(t, "method")), Base: eventv1.Base(rapid.Int32Range(0, 3).Draw(t, "base")), Tie: eventv1.Tie(rapid.Int32Range(0, 3).Draw(t, "tie")),
-			Veto: rapid.SliceOf(rapid.SampledFrom([]string{"user", "director", "own_code"})).Draw(t, "veto"), MinMembersFor: rapid.Uint32Range(0, 3).Draw(t, "members"),
+			NamesVeto: rapid.Bool().Draw(t, "veto"), MinMembersFor: rapid.Uint32Range(0, 3).Draw(t, "members"),
 			Secret: rapid.Bool().Draw(t, "secret"), Ratification: eventv1.Ratification(rapid.Int32Range(0, 3).Draw(t, "ratification")),
 		}
 
@@ -467,36 +466,12 @@ func TestRuleInWords_DescribesEveryRule(t *testing.T) {
 			r.Quorum = &eventv1.Quorum{Count: 3, Constituencies: map[string]uint32{"user": 2}}
 		}
 
-		for _, lang := range catalogue.Languages() {
-			words := feed.RuleInWords(lang, r)
-			if words == "" || strings.Contains(words, "…") || strings.Contains(words, "{{") || strings.ContainsRune(words, '_') && !strings.Contains(words, "own_code") {
+		for lang, words := range feed.RuleInWords(r) {
+			if words == "" || strings.Contains(words, "…") || strings.Contains(words, "{{") || strings.ContainsRune(words, '_') {
 				t.Errorf("RuleInWords in %s = %q, want a text without placeholders or codes", lang, words)
 			}
 		}
 	})
-}
-
-func TestRuleInWords_FieldKeepsReleasedWording(t *testing.T) {
-	t.Parallel()
-
-	rule := &feedv1.DecisionRule{
-		Method:         eventv1.Method_METHOD_CONSTITUENCIES,
-		Constituencies: []*eventv1.ConstituencyRule{{Of: []string{"user"}}},
-	}
-
-	want := map[string]string{
-		"it": "Una soglia per ogni componente. Chi usa i servizi: Più della metà. Si conta su: Voti a favore e contro.",
-		"en": "A threshold for each constituency. People who use the services: More than half. " +
-			"Counted of: Votes for and against.",
-	}
-	if diff := cmp.Diff(want, feed.FrozenRuleInWords(rule)); diff != "" {
-		t.Errorf("FrozenRuleInWords (-want +got):\n%s", diff)
-	}
-
-	const wantStart = "A threshold for each side. Service users: "
-	if got := feed.RuleInWords("en", rule); !strings.HasPrefix(got, wantStart) {
-		t.Errorf("RuleInWords = %q, want it to start with %q", got, wantStart)
-	}
 }
 
 // Readers need to know how a decision was made, so each part of a rule must influence the description of some
@@ -504,7 +479,10 @@ func TestRuleInWords_FieldKeepsReleasedWording(t *testing.T) {
 func TestRuleInWords_DescribesEveryField(t *testing.T) {
 	t.Parallel()
 
-	describedElsewhere := []protoreflect.Name{"role_promised", "role_asked"} // described beside the roles
+	describedElsewhere := []protoreflect.Name{
+		"role_promised", "role_asked", // beside the roles
+		"voting_constituencies", "others_advise", "requires", "notes", // in the lines of an entry
+	}
 	samples := map[protoreflect.Name]proto.Message{
 		"Threshold": &eventv1.Threshold{Of: &eventv1.Threshold_Votes{Votes: 3}}, "Quorum": &eventv1.Quorum{Count: 3}, "ConstituencyRule": &eventv1.ConstituencyRule{Of: []string{"user"}},
 	}
@@ -535,13 +513,13 @@ func TestRuleInWords_DescribesEveryField(t *testing.T) {
 		f, described := fields.Get(i), false
 		for method := range eventv1.Method_name {
 			rule := &feedv1.DecisionRule{Method: eventv1.Method(method), Tie: eventv1.Tie_TIE_CHAIR, VotingConstituencies: []string{"family"}}
-			without := feed.RuleInWords("it", rule)
+			without := feed.RuleInWords(rule)["it"]
 			if f.IsList() {
 				rule.ProtoReflect().Mutable(f).List().Append(sample(f))
 			} else {
 				rule.ProtoReflect().Set(f, sample(f))
 			}
-			described = described || feed.RuleInWords("it", rule) != without
+			described = described || feed.RuleInWords(rule)["it"] != without
 		}
 
 		if described == slices.Contains(describedElsewhere, f.Name()) {

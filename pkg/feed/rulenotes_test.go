@@ -27,7 +27,7 @@ func TestLinesHaveTheNotesOnTheRule(t *testing.T) {
 	}
 }
 
-func TestFrozenRuleKeepsAVetoWithoutItsSide(t *testing.T) {
+func TestRuleInWords_HasAVetoWithoutItsSide(t *testing.T) {
 	t.Parallel()
 
 	rule := &feedv1.DecisionRule{
@@ -35,9 +35,9 @@ func TestFrozenRuleKeepsAVetoWithoutItsSide(t *testing.T) {
 		VotingConstituencies: []string{"professional"}, Notes: []feedv1.RuleNote{feedv1.RuleNote_RULE_NOTE_VETO},
 	}
 
-	const want = "Unanimity. They have a veto: the people whom the rule names. " +
-		"It needs a vote for by: the people whom the rule names."
-	if diff := cmp.Diff(want, feed.FrozenRuleInWords(rule)["en"]); diff != "" {
-		t.Errorf("FrozenRuleInWords (-want +got):\n%s", diff)
+	const want = "Unanimity. Right of veto: the people whom the rule names. " +
+		"It needs a vote in favour from: the people whom the rule names."
+	if diff := cmp.Diff(want, feed.RuleInWords(rule)["en"]); diff != "" {
+		t.Errorf("RuleInWords (-want +got):\n%s", diff)
 	}
 }

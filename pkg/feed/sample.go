@@ -23,7 +23,7 @@ func Sample() *feedv1.PullResponse {
 	}
 
 	for _, numbered := range page.Entries {
-		numbered.Entry.RuleInWords = FrozenRuleInWords(numbered.Entry.Rule)
+		numbered.Entry.RuleInWords = RuleInWords(numbered.Entry.Rule)
 	}
 	return page
 }

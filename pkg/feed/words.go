@@ -161,18 +161,12 @@ func (l translator) outcomeSentence(e *feedv1.Entry) string {
 	return strings.TrimSpace(sentence + " " + reason + ".")
 }
 
-// FrozenRuleInWords describes a voting rule in Italian and in English, keyed by language. Programs that read the feed
-// may compare these sentences, so their wording stays as it was in earlier releases of Tavolo.
-func FrozenRuleInWords(rule *feedv1.DecisionRule) map[string]string {
+// RuleInWords describes a voting rule in Italian and in English, keyed by language. It leaves out the rule's notes.
+func RuleInWords(rule *feedv1.DecisionRule) map[string]string {
 	return map[string]string{
-		catalogue.Italian: ruleWithoutNotes(catalogue.FrozenVariant(catalogue.Italian), rule),
-		catalogue.English: ruleWithoutNotes(catalogue.FrozenVariant(catalogue.English), rule),
+		catalogue.Italian: describeRule(catalogue.Italian, rule),
+		catalogue.English: describeRule(catalogue.English, rule),
 	}
-}
-
-// RuleInWords describes a voting rule in sentences. It returns "" if rule is nil.
-func RuleInWords(lang string, rule *feedv1.DecisionRule) string {
-	return sentences(ruleWithoutNotes(lang, rule), translator(lang).ruleNotes(rule))
 }
 
 func (l translator) ruleNotes(rule *feedv1.DecisionRule) string {
@@ -181,31 +175,27 @@ func (l translator) ruleNotes(rule *feedv1.DecisionRule) string {
 
 // ruleLine has what a reader would not expect of a vote, and is empty for an ordinary one.
 func (l translator) ruleLine(rule *feedv1.DecisionRule) string {
-	if rule.GetMethod() == eventv1.Method_METHOD_SOLE && rule.Holder == "" {
+	if rule.GetMethod() == eventv1.Method_METHOD_SOLE {
 		return sentences(l.label(rule.Method)+".", l.ruleNotes(rule))
 	}
 	return l.ruleNotes(rule)
 }
 
-// namedPeople stands for the people whom a rule names. It gives their sides only if the entry has them.
-func (l translator) namedPeople(areNamed bool, sides []string) string {
-	if areNamed && len(sides) == 0 {
-		return rulenotes.NamedPeople(string(l))
+// namedPeople stands for the people whom a rule names, because an entry has neither their sides nor their number.
+func (l translator) namedPeople(areNamed bool) string {
+	if !areNamed {
+		return ""
 	}
-	return l.constituencyNames(sides)
+	return rulenotes.NamedPeople(string(l))
 }
 
-func ruleWithoutNotes(lang string, rule *feedv1.DecisionRule) string {
+func describeRule(lang string, rule *feedv1.DecisionRule) string {
 	if rule == nil {
 		return ""
 	}
 
 	locale := translator(lang)
 	sentences := []string{ruletext.Method(lang, rule.Method, rule.ByManagement) + "."}
-	add := func(key string, pairs ...string) { sentences = append(sentences, locale.text(key, pairs...)) }
-	if rule.Holder != "" {
-		add("feed/holder", "who", locale.constituencyName(rule.Holder))
-	}
 
 	for _, groupRule := range rule.Constituencies {
 		groups := locale.constituencyNames(groupRule.Of)
@@ -220,26 +210,22 @@ func ruleWithoutNotes(lang string, rule *feedv1.DecisionRule) string {
 		sentences = append(sentences, ruletext.Threshold(lang, rule.Threshold, rule.Base))
 	}
 
-	vetoGroups := locale.namedPeople(rule.NamesVeto, rule.Veto)
-	requiredSupporters := locale.namedPeople(rule.NamesRequired, rule.RequiresFor)
-	sentences = append(sentences, ruletext.Conditions(lang, vetoGroups, requiredSupporters, rule.MinMembersFor)...)
+	vetoHolders, requiredSupporters := locale.namedPeople(rule.NamesVeto), locale.namedPeople(rule.NamesRequired)
+	sentences = append(sentences, ruletext.Conditions(lang, vetoHolders, requiredSupporters, rule.MinMembersFor)...)
 	if rule.Call == decision.SecondCall {
 		sentences = append(sentences, locale.text("outcome_reason/second_call")+".")
 	}
 
 	sentences = append(sentences, ruletext.Quorum(lang, rule.Quorum, locale.constituencyName)...)
 	if tieBreak := locale.label(rule.Tie); tieBreak != "" {
-		if rule.Chair != "" {
-			tieBreak += " (" + locale.constituencyName(rule.Chair) + ")"
-		}
 		sentences = append(sentences, tieBreak+".")
 	}
 
 	if rule.Secret {
-		add("feed/secret")
+		sentences = append(sentences, locale.text("feed/secret"))
 	}
 	if rule.Precommitted {
-		add("feed/precommitted")
+		sentences = append(sentences, locale.text("feed/precommitted"))
 	}
 	needsOutsideApproval := rule.Ratification == eventv1.Ratification_RATIFICATION_LEGALITY ||
 		rule.Ratification == eventv1.Ratification_RATIFICATION_MERIT

@@ -143,7 +143,7 @@ type Entry struct {
 	Question string `protobuf:"bytes,13,opt,name=question,proto3" json:"question,omitempty"`
 	// The rule in structured form. Absent: no rule was recorded before the vote, or the decision is not valid any more.
 	Rule *DecisionRule `protobuf:"bytes,14,opt,name=rule,proto3" json:"rule,omitempty"`
-	// The rule as text, by language code: it and en.
+	// The rule as text for people, by language code: it and en. Its wording can change with any version.
 	RuleInWords map[string]string `protobuf:"bytes,15,rep,name=rule_in_words,json=ruleInWords,proto3" json:"rule_in_words,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// Why there is no decision, or what determined the outcome.
 	OutcomeReason v1.OutcomeReason `protobuf:"varint,17,opt,name=outcome_reason,json=outcomeReason,proto3,enum=tavolo.event.v1.OutcomeReason" json:"outcome_reason,omitempty"`
@@ -455,16 +455,8 @@ type DecisionRule struct {
 	Quorum *v1.Quorum `protobuf:"bytes,5,opt,name=quorum,proto3" json:"quorum,omitempty"`
 	// Thresholds of constituencies, each of which must be reached.
 	Constituencies []*v1.ConstituencyRule `protobuf:"bytes,6,rep,name=constituencies,proto3" json:"constituencies,omitempty"`
-	// Always empty. It had the constituencies of the participants whose vote against rejects the proposal.
-	Veto []string `protobuf:"bytes,7,rep,name=veto,proto3" json:"veto,omitempty"`
-	// Always empty. It had the constituencies of the participants whose vote in favour is required.
-	RequiresFor []string `protobuf:"bytes,8,rep,name=requires_for,json=requiresFor,proto3" json:"requires_for,omitempty"`
 	// Minimum number of voters in favour. 0: no minimum.
 	MinMembersFor uint32 `protobuf:"varint,9,opt,name=min_members_for,json=minMembersFor,proto3" json:"min_members_for,omitempty"`
-	// Always empty. It had the constituency of the participant with the casting vote.
-	Chair string `protobuf:"bytes,10,opt,name=chair,proto3" json:"chair,omitempty"`
-	// Always empty. It had the constituency of the participant who decides alone.
-	Holder string `protobuf:"bytes,11,opt,name=holder,proto3" json:"holder,omitempty"`
 	// The ballots are secret.
 	Secret bool `protobuf:"varint,12,opt,name=secret,proto3" json:"secret,omitempty"`
 	// What an authority outside the electorate must still approve.
@@ -569,39 +561,11 @@ func (x *DecisionRule) GetConstituencies() []*v1.ConstituencyRule {
 	return nil
 }
 
-func (x *DecisionRule) GetVeto() []string {
-	if x != nil {
-		return x.Veto
-	}
-	return nil
-}
-
-func (x *DecisionRule) GetRequiresFor() []string {
-	if x != nil {
-		return x.RequiresFor
-	}
-	return nil
-}
-
 func (x *DecisionRule) GetMinMembersFor() uint32 {
 	if x != nil {
 		return x.MinMembersFor
 	}
 	return 0
-}
-
-func (x *DecisionRule) GetChair() string {
-	if x != nil {
-		return x.Chair
-	}
-	return ""
-}
-
-func (x *DecisionRule) GetHolder() string {
-	if x != nil {
-		return x.Holder
-	}
-	return ""
 }
 
 func (x *DecisionRule) GetSecret() bool {
@@ -1072,20 +1036,15 @@ const file_tavolo_feed_v1_feed_proto_rawDesc = "" +
 	"\rcorrects_step\x18\" \x01(\bR\fcorrectsStep\x1a>\n" +
 	"\x10RuleInWordsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01J\x04\b\x10\x10\x11R\aoutcome\"\x94\b\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01J\x04\b\x10\x10\x11R\aoutcome\"\xea\a\n" +
 	"\fDecisionRule\x12/\n" +
 	"\x06method\x18\x01 \x01(\x0e2\x17.tavolo.event.v1.MethodR\x06method\x128\n" +
 	"\tthreshold\x18\x02 \x01(\v2\x1a.tavolo.event.v1.ThresholdR\tthreshold\x12)\n" +
 	"\x04base\x18\x03 \x01(\x0e2\x15.tavolo.event.v1.BaseR\x04base\x12&\n" +
 	"\x03tie\x18\x04 \x01(\x0e2\x14.tavolo.event.v1.TieR\x03tie\x12/\n" +
 	"\x06quorum\x18\x05 \x01(\v2\x17.tavolo.event.v1.QuorumR\x06quorum\x12I\n" +
-	"\x0econstituencies\x18\x06 \x03(\v2!.tavolo.event.v1.ConstituencyRuleR\x0econstituencies\x12\x12\n" +
-	"\x04veto\x18\a \x03(\tR\x04veto\x12!\n" +
-	"\frequires_for\x18\b \x03(\tR\vrequiresFor\x12&\n" +
-	"\x0fmin_members_for\x18\t \x01(\rR\rminMembersFor\x12\x14\n" +
-	"\x05chair\x18\n" +
-	" \x01(\tR\x05chair\x12\x16\n" +
-	"\x06holder\x18\v \x01(\tR\x06holder\x12\x16\n" +
+	"\x0econstituencies\x18\x06 \x03(\v2!.tavolo.event.v1.ConstituencyRuleR\x0econstituencies\x12&\n" +
+	"\x0fmin_members_for\x18\t \x01(\rR\rminMembersFor\x12\x16\n" +
 	"\x06secret\x18\f \x01(\bR\x06secret\x12A\n" +
 	"\fratification\x18\r \x01(\x0e2\x1d.tavolo.event.v1.RatificationR\fratification\x12\"\n" +
 	"\fprecommitted\x18\x0e \x01(\bR\fprecommitted\x12:\n" +
@@ -1101,7 +1060,8 @@ const file_tavolo_feed_v1_feed_proto_rawDesc = "" +
 	"\x05notes\x18\xbf\x05 \x03(\x0e2\x18.tavolo.feed.v1.RuleNoteR\x05notes\x12\x1e\n" +
 	"\n" +
 	"names_veto\x18\xc0\x05 \x01(\bR\tnamesVeto\x12&\n" +
-	"\x0enames_required\x18\xc1\x05 \x01(\bR\rnamesRequired\"\xb3\x01\n" +
+	"\x0enames_required\x18\xc1\x05 \x01(\bR\rnamesRequiredJ\x04\b\a\x10\bJ\x04\b\b\x10\tJ\x04\b\n" +
+	"\x10\vJ\x04\b\v\x10\fR\x04vetoR\frequires_forR\x05chairR\x06holder\"\xb3\x01\n" +
 	"\tGroupRole\x12\x10\n" +
 	"\x03who\x18\x01 \x01(\tR\x03who\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\tR\x04role\x12\x12\n" +

@@ -83,7 +83,7 @@ func (r *decisionSnapshot) addResult(entry *feedv1.Entry, decrypt present.Decryp
 
 	if entry.Rule = r.publishedRule(); entry.Rule != nil {
 		r.addRuleNotes(entry.Rule)
-		entry.RuleInWords = feed.FrozenRuleInWords(entry.Rule)
+		entry.RuleInWords = feed.RuleInWords(entry.Rule)
 	}
 
 	for _, option := range present.Options(vote, decrypt) {

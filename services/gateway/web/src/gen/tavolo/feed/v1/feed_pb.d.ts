@@ -120,7 +120,7 @@ export declare type EntryJson = {
   rule?: DecisionRuleJson;
 
   /**
-   * The rule as text, by language code: it and en.
+   * The rule as text for people, by language code: it and en. Its wording can change with any version.
    *
    * @generated from field: map<string, string> rule_in_words = 15;
    */
@@ -298,39 +298,11 @@ export declare type DecisionRuleJson = {
   constituencies?: ConstituencyRuleJson[];
 
   /**
-   * Always empty. It had the constituencies of the participants whose vote against rejects the proposal.
-   *
-   * @generated from field: repeated string veto = 7;
-   */
-  veto?: string[];
-
-  /**
-   * Always empty. It had the constituencies of the participants whose vote in favour is required.
-   *
-   * @generated from field: repeated string requires_for = 8;
-   */
-  requiresFor?: string[];
-
-  /**
    * Minimum number of voters in favour. 0: no minimum.
    *
    * @generated from field: uint32 min_members_for = 9;
    */
   minMembersFor?: number;
-
-  /**
-   * Always empty. It had the constituency of the participant with the casting vote.
-   *
-   * @generated from field: string chair = 10;
-   */
-  chair?: string;
-
-  /**
-   * Always empty. It had the constituency of the participant who decides alone.
-   *
-   * @generated from field: string holder = 11;
-   */
-  holder?: string;
 
   /**
    * The ballots are secret.
