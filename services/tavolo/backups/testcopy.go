@@ -86,9 +86,6 @@ func (r Restore) TakeOver(ctx context.Context, t *terminal.Terminal) (err error)
 	defer func() { err = explainFileError(err, append(r.Dirs(), r.DataBackupDir, r.KeysDir)...) }()
 
 	if !slices.ContainsFunc(r.Dirs(), monitor.IsTestCopy) {
-		if monitor.TookOverAtStart(r.statusDir()) { // a script of 1.1.0 may start the copy first
-			return r.confirmTakeover(t)
-		}
 		return terminal.Refuse("cli/restore-no-test-copy", "folder", r.statusDir())
 	}
 

@@ -85,14 +85,9 @@ func SaveTestCopy(dataDir string) (putBack func() error) {
 	}
 }
 
-// TookOverAtStart reports whether the first start made a folder the replacement, and no operator has confirmed that.
-func TookOverAtStart(dataDir string) bool {
-	return !IsTestCopy(dataDir) && UndecidedFile.read(dataDir) != ""
-}
-
 // NoteStart makes final what the start of the services has decided.
 func NoteStart(dataDir string) (err error) {
-	if IsTestCopy(dataDir) && HasServed(dataDir) {
+	if !IsTestCopy(dataDir) || HasServed(dataDir) {
 		err = UndecidedFile.Remove(dataDir)
 	}
 	return errors.Join(err, markCheckpoints(dataDir))
