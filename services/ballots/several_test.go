@@ -109,7 +109,7 @@ func TestCastSeveral_PanicFailsOneBallotAnonymously(t *testing.T) {
 	}
 }
 
-func TestEarlierVersionsReadSecretBallotsAsEmpty(t *testing.T) {
+func TestCommandSharesNoFieldWithSecretBallots(t *testing.T) {
 	t.Parallel()
 	data := must(proto.Marshal(&ballotsv1.SecretBallots{Ballots: []*commandv1.Command{secretBallot("u1", yes)}}))(t)
 

@@ -30,8 +30,8 @@ const (
 // of single commands, and the response is BallotResults.
 type SecretBallots struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// CastSecretBallot commands, in their order of arrival. Command must never get a field with this number: an earlier
-	// version reads this message as an empty Command, and refuses it.
+	// CastSecretBallot commands, in their order of arrival. Command must never get a field with this number, which
+	// tells the two messages apart.
 	Ballots       []*v1.Command `protobuf:"bytes,20000,rep,name=ballots,proto3" json:"ballots,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

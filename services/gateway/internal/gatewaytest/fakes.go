@@ -33,9 +33,6 @@ func (s *Server) startFakes() {
 	})
 
 	forwardToLedger := func(ctx context.Context, cmd *commandv1.Command) (*commandv1.Receipt, error) {
-		if cmd.Of == nil { // rejecting batched ballots makes the gateway send them one by one
-			return nil, decider.Refuse("command/empty")
-		}
 		return s.handleBatch(ctx, &commandv1.CommandBatch{Commands: []*commandv1.Command{cmd}})
 	}
 	ballotHandlers := s.handlers(ballotcall.Service)
@@ -220,10 +217,6 @@ func (s *Server) RefuseCommands(code string, args ...string) {
 // handleBatch stores the batch, unless it is a dry run (Trial). It responds with s.LedgerResponse if the test has set
 // that function, and otherwise with the next sequence number.
 func (s *Server) handleBatch(_ context.Context, batch *commandv1.CommandBatch) (*commandv1.Receipt, error) {
-	if len(batch.Ballots) > 0 { // rejecting batched ballots makes the gateway send them one by one
-		return nil, decider.Refuse("command/empty")
-	}
-
 	s.Mu.Lock()
 	defer s.Mu.Unlock()
 
