@@ -198,7 +198,7 @@ func (s *Service) postEntry(ctx context.Context, webhook webhookTarget, entry *f
 }
 
 func (s *Service) post(ctx context.Context, webhook webhookTarget, messageID string, body []byte) (response, error) {
-	keys, err := s.store.signingKeys(ctx, webhook.id, webhook.subscription)
+	key, err := s.store.subscriptionKey(ctx, webhook.subscription)
 	if err != nil {
 		return response{}, err
 	}
@@ -214,7 +214,7 @@ func (s *Service) post(ctx context.Context, webhook webhookTarget, messageID str
 	request.Header.Set("Content-Type", feed.CloudEventType)
 	request.Header.Set("User-Agent", "Tavolo")
 	signedAt := time.Now() // the receiver compares it with its own clock
-	if err := sign(request.Header, webhook.id, messageID, signedAt, body, webhook.secret, keys...); err != nil {
+	if err := sign(request.Header, webhook.id, messageID, signedAt, body, webhook.secret, key); err != nil {
 		return response{}, err
 	}
 

@@ -2,7 +2,6 @@ package feeds
 
 import (
 	"context"
-	"crypto/ed25519"
 	"database/sql"
 	"net/url"
 	"strconv"
@@ -242,27 +241,18 @@ func (s *Service) replayDeadLetters(
 	return &feedv1.ReplayResponse{Replayed: uint32(replayed)}, wrap("schedule resend", err)
 }
 
-// publicKeys returns the public key for verifying webhook signatures. With a token, that is the key of the token's
-// subscription. Without a token it is the installation's key, which the receivers of older webhooks use.
+// publicKeys returns the key that verifies the webhook signatures of the token's subscription.
 func (s *Service) publicKeys(ctx context.Context, request *feedv1.KeysRequest) (*feedv1.KeysResponse, error) {
-	key, err := s.signingKeyForToken(ctx, request.Token)
+	subscription, err := s.subscriptionByToken(ctx, request.Token)
+	if err != nil {
+		return nil, err
+	}
+	key, err := s.store.subscriptionKey(ctx, subscription.id)
 	if err != nil {
 		return nil, err
 	}
 
 	return &feedv1.KeysResponse{Keys: []string{publicKey(key)}}, nil
-}
-
-func (s *Service) signingKeyForToken(ctx context.Context, tokenHash []byte) (ed25519.PrivateKey, error) {
-	if len(tokenHash) == 0 {
-		return s.store.installationKey(ctx)
-	}
-
-	subscription, err := s.subscriptionByToken(ctx, tokenHash)
-	if err != nil {
-		return nil, err
-	}
-	return s.store.subscriptionKey(ctx, subscription.id)
 }
 
 func (s *Service) feedSite(ctx context.Context) (feed.Site, error) {

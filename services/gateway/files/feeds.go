@@ -25,7 +25,7 @@ import (
 // GET /v1/feeds/live                     a WebSocket with entries after a cursor (feedstream.go)
 // GET /v1/feeds/calendar.ics             the meetings of public initiatives
 // GET /public/…/feed.atom, calendar.ics  public data without a token (publicfeed.go)
-// GET /v1/feeds/keys                     the public keys of webhook signatures, for anyone
+// GET /v1/feeds/keys                     the public key of the subscription's webhook signatures
 // GET /feeds                             the instructions, for anyone
 //
 // A reader sends the token of a subscription in a header: as Authorization: Bearer, or as the password of Basic,
@@ -60,7 +60,7 @@ var feedFormats = map[string]feedFormat{
 func (fl *Files) FeedRoutes(handle func(pattern string, handler http.Handler)) {
 	handle("GET /v1/feeds/entries", fl.Edge.Limited(fl.withFeedToken(fl.feedEntries)))
 	handle("GET /v1/feeds/calendar.ics", fl.Edge.Limited(fl.withFeedToken(fl.feedCalendar)))
-	handle("GET /v1/feeds/keys", fl.Edge.Limited(fl.Replies.Serve(fl.feedKeys)))
+	handle("GET /v1/feeds/keys", fl.Edge.Limited(fl.withFeedToken(fl.feedKeys)))
 	handle("GET /v1/feeds/events", fl.withFeedToken(fl.feedEvents))
 	handle("GET /v1/feeds/live", fl.withFeedToken(fl.feedLive))
 
@@ -191,8 +191,7 @@ func (fl *Files) feedCalendar(w http.ResponseWriter, r *http.Request, tokenHash 
 	return nil
 }
 
-func (fl *Files) feedKeys(w http.ResponseWriter, r *http.Request) error {
-	tokenHash, _ := feedTokenHash(r) // the token is optional
+func (fl *Files) feedKeys(w http.ResponseWriter, r *http.Request, tokenHash []byte) error {
 	keys, err := bus.Call(r.Context(), fl.Conn, feedcall.Keys, &feedv1.KeysRequest{Token: tokenHash})
 	if err == nil {
 		reply.WriteJSON(w, http.StatusOK, map[string][]string{"keys": keys.Keys})

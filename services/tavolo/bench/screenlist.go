@@ -236,7 +236,7 @@ const fixedFeedLength = "?limit=20"
 func allGETRoutes() []string {
 	patterns := []string{
 		"/me/data.html", "/me/data.json", "/v1/workspaces/{workspace}/initiatives/{initiative}/tasks.ics",
-		"/v1/workspaces/{workspace}/sessions/{session}.ics", "/v1/feeds/keys", "/feeds/sample.atom", "/feeds/sample.json",
+		"/v1/workspaces/{workspace}/sessions/{session}.ics", "/feeds/sample.atom", "/feeds/sample.json",
 	}
 	for _, route := range gateway.PageRoutes(true) {
 		if route.Get != nil {

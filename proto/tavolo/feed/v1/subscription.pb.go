@@ -1916,8 +1916,7 @@ func (x *ReplayResponse) GetReplayed() uint32 {
 // KeysRequest asks for the public key that verifies the signatures of webhooks.
 type KeysRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// SHA-256 of a token: returns the key of its subscription. Empty: returns the key of the server, which older
-	// webhooks use.
+	// SHA-256 of the subscription's token.
 	Token         []byte `protobuf:"bytes,1,opt,name=token,proto3" json:"token,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

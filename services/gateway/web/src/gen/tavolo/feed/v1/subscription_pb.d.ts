@@ -854,8 +854,7 @@ export declare type ReplayResponseJson = {
  */
 export declare type KeysRequestJson = {
   /**
-   * SHA-256 of a token: returns the key of its subscription. Empty: returns the key of the server, which older
-   * webhooks use.
+   * SHA-256 of the subscription's token.
    *
    * @generated from field: bytes token = 1;
    */
