@@ -39,9 +39,6 @@ const (
 	// defaultPreviousBatchTimeout is how long a batch of ballots waits for the response to the previous batch. The
 	// batch is then sent anyway, because it may reach a healthy instance of the service.
 	defaultPreviousBatchTimeout = 100 * time.Millisecond
-	// codeBatchUnsupported is the error code with which an older service rejects a batch of ballots. That version
-	// ignores the field with the ballots, so the request looks empty to it.
-	codeBatchUnsupported = "command/empty"
 )
 
 // Recorder sends commands to the services that record them. It combines concurrent ballots of a vote into one request:
@@ -100,10 +97,6 @@ func (r *Recorder) Record(ctx context.Context, workspace string, cmd *commandv1.
 	case <-ballot.done:
 	case <-ctx.Done():
 		return nil, requestError(vote.subject(), ctx.Err())
-	}
-
-	if decider.CodeOf(ballot.err) == codeBatchUnsupported { // an older service rejected the batch: send the ballot alone
-		return Record(ctx, r.nc, workspace, cmd)
 	}
 
 	return ballot.receipt, ballot.err

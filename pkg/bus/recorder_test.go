@@ -143,15 +143,14 @@ func TestRecorder_DoesNotWaitForAStalledRequest(t *testing.T) {
 func TestRecorder_PassesOnARefusedRequest(t *testing.T) {
 	t.Parallel()
 
-	// A ledger of an earlier version sees no commands in the request, and gets the ballots one by one.
-	for refusal, want := range map[string]string{"eventlog/no-room": "eventlog/no-room", "command/empty": ""} {
-		v := holdVote(t, false, decider.Refuse(refusal))
-		results := []func() error{v.queue(t.Context(), "ada"), v.queue(t.Context(), "bruno")}
-		v.release()
-		for _, result := range results {
-			if err := result(); decider.CodeOf(err) != want || want == "" && err != nil {
-				t.Errorf("after %s: got %v, want code %q", refusal, err, want)
-			}
+	const refusal = "eventlog/no-room"
+	v := holdVote(t, false, decider.Refuse(refusal))
+	results := []func() error{v.queue(t.Context(), "ada"), v.queue(t.Context(), "bruno")}
+	v.release()
+
+	for _, result := range results {
+		if err := result(); decider.CodeOf(err) != refusal {
+			t.Errorf("got %v, want the code %q", err, refusal)
 		}
 	}
 }

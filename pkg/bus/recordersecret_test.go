@@ -41,13 +41,10 @@ func holdSecretVote(t *testing.T, several castSeveral) *secretVote {
 
 	hold := sync.OnceFunc(func() { close(held) })
 	single := bus.Handle(ballotcall.Execute, func(_ context.Context, cmd *commandv1.Command) (*commandv1.Receipt, error) {
-		switch {
-		case cmd.Of == nil:
-			return nil, decider.Refuse("command/empty")
-		case cmd.Id == "first":
+		if cmd.Id == "first" {
 			hold()
 			<-released
-		default:
+		} else {
 			v.noteRequest(cmd)
 		}
 		return &commandv1.Receipt{Ballot: &cmd.Id}, nil
@@ -57,7 +54,7 @@ func holdSecretVote(t *testing.T, several castSeveral) *secretVote {
 	serve(t, connect(t, s, bus.Ballots), bus.Ballots, map[string]bus.Handler{
 		"ballots.do": func(ctx context.Context, data []byte) ([]byte, error) {
 			req := &ballotsv1.SecretBallots{}
-			if err := proto.Unmarshal(data, req); err != nil || several == nil || len(req.Ballots) == 0 {
+			if err := proto.Unmarshal(data, req); err != nil || len(req.Ballots) == 0 {
 				return single.Handler(ctx, data)
 			}
 			v.noteRequest(req.Ballots...)
@@ -147,18 +144,6 @@ func TestRecorder_SecretBallotsShareARequest(t *testing.T) {
 		t.Errorf("eva got %v, want her refusal", err)
 	}
 	v.wantRequests("bruno eva ada")
-}
-
-func TestRecorder_OlderBallotsServiceGetsSingleRequests(t *testing.T) {
-	t.Parallel()
-	v := holdSecretVote(t, nil)
-	ada, bruno := v.queue(t.Context(), "ada"), v.queue(t.Context(), "bruno")
-	v.release()
-
-	if err := errors.Join(ada(), bruno()); err != nil {
-		t.Error(err)
-	}
-	v.wantRequests("ada", "bruno")
 }
 
 func TestRecorder_DoesNotResendAnAbandonedSecretBallot(t *testing.T) {
