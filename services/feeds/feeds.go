@@ -155,11 +155,6 @@ func Start(ctx context.Context, options Options) (*Service, error) {
 }
 
 func (s *Service) startWork(ctx context.Context) (err error) {
-	// Older installations signed all webhooks with one key. On the first start, store the time of the switch to one key
-	// per subscription. This must happen before a new webhook can be added.
-	if _, err := s.store.keySwitchTime(ctx); err != nil {
-		return err
-	}
 	if s.index, err = newEntryIndex(s.store, s.options.Conn, s.clock, s.entryIDHost); err != nil {
 		return err
 	}

@@ -39,11 +39,10 @@ func publicKey(key ed25519.PrivateKey) string {
 	return publicKeyPrefix + base64.StdEncoding.EncodeToString(public)
 }
 
-// sign sets the id, timestamp and signature headers of a webhook request, as in Standard Webhooks. keys[0] must be the
-// subscription's key.
+// sign sets the id, timestamp and signature headers of a webhook request, as in Standard Webhooks.
 func sign(
 	header http.Header, webhookID, messageID string, now time.Time, body []byte,
-	secret string, keys ...ed25519.PrivateKey,
+	secret string, key ed25519.PrivateKey,
 ) error {
 	secretKey, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(secret, secretPrefix))
 	if err != nil {
@@ -56,15 +55,10 @@ func sign(
 
 	mac := hmac.New(sha256.New, secretKey)
 	mac.Write(signedText)
-	signatures := "v1," + encode(mac.Sum(nil)) // scheme v1: an HMAC with the shared secret
-
-	if len(keys) > 0 { // scheme v2a: also covers the webhook id
-		digest := sha256.Sum256(append([]byte(webhookID+"."), signedText...))
-		signatures += " v2a," + encode(ed25519.Sign(keys[0], digest[:]))
-	}
-	for _, key := range keys { // scheme v1a: for receivers that follow an earlier draft of the standard
-		signatures += " v1a," + encode(ed25519.Sign(key, signedText))
-	}
+	digest := sha256.Sum256(append([]byte(webhookID+"."), signedText...))
+	signatures := "v1," + encode(mac.Sum(nil)) +
+		" v2a," + encode(ed25519.Sign(key, digest[:])) +
+		" v1a," + encode(ed25519.Sign(key, signedText))
 
 	header.Set("Webhook-Id", messageID)
 	header.Set("Webhook-Timestamp", timestamp)

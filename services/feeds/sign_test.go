@@ -2,13 +2,10 @@ package feeds
 
 import (
 	"crypto/ed25519"
-	"encoding/base64"
 	"net/http"
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/google/uuid"
 )
 
 // The first test vector comes from the reference libraries of Standard Webhooks. The second is a signature by
@@ -29,8 +26,7 @@ func TestSignMatchesStandardWebhooks(t *testing.T) {
 	}
 }
 
-// Each subscription has its own key, which survives restarts. Webhooks from before these keys also get signatures
-// with the installation's key, which their receivers know.
+// Each subscription has its own key, which survives restarts.
 func TestEachSubscriptionHasItsOwnKey(t *testing.T) {
 	t.Parallel()
 
@@ -40,32 +36,19 @@ func TestEachSubscriptionHasItsOwnKey(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	older := uuid.Must(uuid.NewV7()).String()
-	// ids contain their creation time in milliseconds
-	for before := time.Now().UnixMilli(); time.Now().UnixMilli() == before; {
-	}
-
-	if _, err := store.keySwitchTime(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-
-	newer := uuid.Must(uuid.NewV7()).String()
-
-	keys := func(webhook, subscription string) (publicKeys []string) {
-		signers, err := store.signingKeys(t.Context(), webhook, subscription)
+	keyOf := func(subscription string) string {
+		key, err := store.subscriptionKey(t.Context(), subscription)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, key := range signers {
-			publicKeys = append(publicKeys, publicKey(key))
-		}
-		return publicKeys
+		return publicKey(key)
 	}
 
-	firstKeys, otherKeys, olderKeys := keys(newer, "one"), keys(newer, "other"), keys(older, "one")
-	if len(firstKeys) != 1 || len(otherKeys) != 1 || firstKeys[0] == otherKeys[0] || len(olderKeys) != 2 || olderKeys[0] != firstKeys[0] || olderKeys[1] == firstKeys[0] {
-		t.Errorf("keys = %v and %v, of an older webhook %v; want one per subscription, and the installation's too for the older", firstKeys, otherKeys, olderKeys)
+	first := keyOf("one")
+	if other := keyOf("other"); other == first {
+		t.Errorf("both subscriptions have the key %s, want one each", first)
 	}
+
 	if err := store.db.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -74,29 +57,7 @@ func TestEachSubscriptionHasItsOwnKey(t *testing.T) {
 	}
 	defer func() { _ = store.db.Close() }()
 
-	if again := keys(newer, "one"); again[0] != firstKeys[0] {
-		t.Errorf("keys after a restart = %v, want %v", again, firstKeys)
-	}
-
-	header, body := http.Header{}, []byte(`{}`)
-	signers, err := store.signingKeys(t.Context(), older, "one")
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	if err := sign(header, older, "dsm:7", time.Unix(1, 0), body, newSecret(), signers...); err != nil {
-		t.Fatal(err)
-	}
-
-	for _, public := range olderKeys {
-		key, _ := base64.StdEncoding.DecodeString(strings.TrimPrefix(public, publicKeyPrefix))
-		verified := false
-		for _, part := range strings.Fields(header.Get("webhook-signature")) {
-			signature, _ := base64.StdEncoding.DecodeString(strings.TrimPrefix(part, "v1a,"))
-			verified = verified || ed25519.Verify(key, []byte("dsm:7.1."+string(body)), signature)
-		}
-		if !verified {
-			t.Errorf("key %s verifies no signature in %s, want one", public, header.Get("webhook-signature"))
-		}
+	if again := keyOf("one"); again != first {
+		t.Errorf("key after a restart = %s, want %s", again, first)
 	}
 }

@@ -13,12 +13,9 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"sync"
-	"time"
 
-	"github.com/google/uuid"
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/storage/atomicfile"
@@ -244,50 +241,4 @@ func (s *store) subscriptionKey(ctx context.Context, subscription string) (ed255
 	mac := hmac.New(sha256.New, installationKey.Seed())
 	mac.Write([]byte("subscription " + subscription))
 	return ed25519.NewKeyFromSeed(mac.Sum(nil)), nil
-}
-
-// keySwitchTime returns when this installation switched from one shared signing key to one key per
-// subscription. The first call stores the current time as that moment. Older webhooks are also signed with the shared
-// key, because their receivers know only that key.
-func (s *store) keySwitchTime(ctx context.Context) (time.Time, error) {
-	millisAsText, err := s.getOrCreate(ctx, "own-keys", func() ([]byte, error) { // Unix time in ms
-		return []byte(strconv.FormatInt(time.Now().UnixMilli(), 10)), nil
-	})
-	if err != nil {
-		return time.Time{}, err
-	}
-
-	millis, err := strconv.ParseInt(string(millisAsText), 10, 64)
-	if err != nil {
-		return time.Time{}, decider.Refuse("feeds/key-damaged", "file", databaseFile)
-	}
-
-	return time.UnixMilli(millis), nil
-}
-
-// signingKeys returns the keys that sign the messages to a webhook. The first is the subscription's key. A webhook that
-// is older than per-subscription keys also gets the installation's key.
-func (s *store) signingKeys(ctx context.Context, webhookID, subscriptionID string) ([]ed25519.PrivateKey, error) {
-	subscriptionKey, err := s.subscriptionKey(ctx, subscriptionID)
-	if err != nil {
-		return nil, err
-	}
-
-	keySwitchedAt, err := s.keySwitchTime(ctx)
-	if err != nil {
-		return nil, err
-	}
-
-	webhookUUID, err := uuid.Parse(webhookID)
-	if err != nil {
-		return nil, decider.Refuse("feeds/unknown")
-	}
-
-	createdAt := time.Unix(webhookUUID.Time().UnixTime()) // a version 7 UUID contains its creation time
-	if !createdAt.Before(keySwitchedAt) {
-		return []ed25519.PrivateKey{subscriptionKey}, nil
-	}
-
-	installationKey, err := s.installationKey(ctx)
-	return []ed25519.PrivateKey{subscriptionKey, installationKey}, err
 }
