@@ -22,15 +22,6 @@ import (
 
 var release = flag.Bool("release", false, "add the new codes and headings to the released ones")
 
-// retiredCodes maps each released code that no refusal has any more to the code whose message names it, or to "" if
-// Tavolo now accepts what it refused.
-var retiredCodes = map[string]string{
-	"backup/keys-wrong":                 "backup/content-lost",
-	"backup/restore-unused":             "backup/test-copy",
-	"gateway/written-too-long-ago":      "",
-	"session/correction-without-reason": "",
-}
-
 func TestReleasedCodesStay(t *testing.T) {
 	t.Parallel()
 
@@ -44,16 +35,6 @@ func TestReleasedCodesStay(t *testing.T) {
 	for _, code := range catalogue.Codes("en") { // also those that a response reports without refusing
 		if areas[codePrefix(code)] && s.codeLiterals[code] {
 			codes[code] = ""
-		}
-	}
-
-	for retired, successor := range retiredCodes {
-		codes[retired] = ""
-		for _, lang := range []string{"it", "en"} {
-			message := catalogue.Sentence(successor, lang, map[string]string{"former": retired})
-			if successor != "" && (!s.codeLiterals[retired] || !strings.Contains(message, "("+retired+")")) {
-				t.Errorf("%s in %s = %q, want its refusal to name %s", successor, lang, message, retired)
-			}
 		}
 	}
 

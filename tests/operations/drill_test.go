@@ -133,7 +133,7 @@ func TestDrill_FindsLostTextsAndFiles(t *testing.T) {
 
 	_, err = d.backUp("")
 	message, _ := terminal.DescribeError(err)
-	ExpectTexts(t, "backup of damaged data", message, "backup/content-lost", "(backup/keys-wrong)", "Texts: 2.", "documents: 3.")
+	ExpectTexts(t, "backup of damaged data", message, "backup/content-lost", "Texts: 2.", "documents: 3.")
 	d.expectState("after damage", 2, true)
 
 	// A released version's list has only people.

@@ -65,7 +65,7 @@ func (s *scriptedRestore) expectReplacement() {
 func (s *scriptedRestore) expectTestCopy(texts ...string) {
 	s.t.Helper()
 	ExpectTexts(s.t, "the start", s.serve(), append(texts, "are a test copy. Tavolo sends no email")...)
-	s.backUp(s.front.data, terminal.ExitRefused, "(backup/other-address). (backup/test-copy)")
+	s.backUp(s.front.data, terminal.ExitRefused, "backup/test-copy")
 }
 
 func runScriptedRestores(t *testing.T, hasAddress bool, cases map[string]func(*scriptedRestore)) {
@@ -84,7 +84,7 @@ func TestFirstStart_DecidesByPublicAddress(t *testing.T) {
 		"other commands decide nothing": func(s *scriptedRestore) {
 			ExpectTexts(s.t, "restore", s.restore(), "If its public address is then "+s.address, "add its --public-url")
 			s.expect(terminal.ExitFailed, "until Tavolo first starts", "doctor", "--data", s.front.data)
-			s.backUp(s.front.data, terminal.ExitRefused, "(backup/restore-unused). (backup/test-copy)")
+			s.backUp(s.front.data, terminal.ExitRefused, "backup/test-copy")
 			s.expect(0, "Decisive", "roles", "--data", s.front.data)
 			s.expectReplacement()
 		},

@@ -85,7 +85,7 @@ func (e excuses) check(backupName string, gaps []inventory.Gap) error {
 			fileCount++
 		}
 	}
-	refusal := decider.Refuse("backup/content-lost", "former", "backup/keys-wrong", "name", backupName,
+	refusal := decider.Refuse("backup/content-lost", "name", backupName,
 		"texts", strconv.Itoa(len(gaps)-fileCount), "files", strconv.Itoa(fileCount), "first", locate(gaps[0]))
 	return damageError{refusal, gaps}
 }

@@ -45,11 +45,7 @@ func (b Backup) checkMayWrite(dir string) error {
 	case err != nil || isOwn:
 		return err
 	case monitor.IsTestCopy(b.statusDir()):
-		formerCode := "backup/restore-unused" // scripts of 1.0.0 look for it in the message
-		if monitor.HasServed(b.statusDir()) {
-			formerCode = "backup/other-address"
-		}
-		return decider.Refuse("backup/test-copy", "folder", dir, "former", formerCode)
+		return decider.Refuse("backup/test-copy", "folder", dir)
 	}
 	return decider.Refuse("backup/other-address", "address", b.address(), "folder", dir)
 }
@@ -105,12 +101,8 @@ func (r Restore) TakeOver(ctx context.Context, t *terminal.Terminal) (err error)
 		return err
 	}
 
-	return errors.Join(r.confirmTakeover(t), r.start(ctx, t))
-}
-
-func (r Restore) confirmTakeover(t *terminal.Terminal) error {
 	_ = t.Say("cli/restore-is-replacement")
-	return monitor.UndecidedFile.Remove(r.statusDir())
+	return errors.Join(monitor.UndecidedFile.Remove(r.statusDir()), r.start(ctx, t))
 }
 
 // takeover is what a replacement inherits: the newest backups in the folders of the restore, and the former folders.
