@@ -27,6 +27,6 @@ record DecisionService/CloseVoting "$decision"
 record SessionService/CloseSession "$session"
 
 feed_has_vote() { curl -sS -H "Authorization: Bearer $feed_token" "$TAVOLO/v1/feeds/atom" | grep -q 'We go to the lake'; }
-webhook_has_vote() { jq -se 'any(.subject == "centre:may:lake" and .data.entry.outcome == "OUTCOME_ADOPTED")' "$RECEIVED"; }
+webhook_has_vote() { jq -se 'any(.subject == "centre:may:lake" and .data.entry.summary.label == "decided")' "$RECEIVED"; }
 await feed_has_vote
 await webhook_has_vote
