@@ -11,4 +11,3 @@ func Read(name string, data []byte) (*apiv1.ReadDocumentResponse, error) {
 func Text(text string) (*apiv1.ReadDocumentResponse, error) {
 	return Answer(&apiv1.ReadDocumentRequest{Text: text})
 }
-

@@ -56,7 +56,7 @@ func TestDocument_DecisionsTableCombinesBothViews(t *testing.T) {
 	}
 }
 
-// Citations state the checksum of this file. These are the columns of version 4.
+// Citations state the checksum of this file.
 func TestCitedDecisionsKeepTheirColumns(t *testing.T) {
 	t.Parallel()
 
@@ -64,7 +64,7 @@ func TestCitedDecisionsKeepTheirColumns(t *testing.T) {
 		strict_role_at_decision strict_rule strict_reason strict_power strict_flags strict_counted
 		strict_can_prevent strict_can_decide strict_prevent strict_initiate broad_role
 		broad_role_at_decision broad_rule broad_reason broad_power broad_flags broad_counted
-		broad_can_prevent broad_can_decide broad_prevent broad_initiate session_kind matter matter_assumed`)
+		broad_can_prevent broad_can_decide broad_prevent broad_initiate session_kind matter matter_assumed label`)
 
 	e := emptyEvaluation()
 	e.KnownAt = timestamppb.New(testTime)
@@ -137,7 +137,7 @@ func TestFilesSayWhatCameOfARequest(t *testing.T) {
 func TestDecisionsEndWithTheNameUnlessCited(t *testing.T) {
 	t.Parallel()
 
-	for want, knownAt := range map[string]*timestamppb.Timestamp{"name": nil, "matter_assumed": timestamppb.Now()} {
+	for want, knownAt := range map[string]*timestamppb.Timestamp{"name": nil, "label": timestamppb.Now()} {
 		e := &export.Evaluation{Roles: &apiv1.ListRolesResponse{}, KnownAt: knownAt}
 		columns := e.DocumentOf("decisions").Tables[0].Columns
 		assertEqual(t, "last column", columns[len(columns)-1].Name, want)

@@ -109,7 +109,6 @@ func TestEvaluatorsReadEachPersonsRoles(t *testing.T) {
 	e.send(e.operator, refuseResearch(people[15]))
 	archive, _, _ := evaluator.Page("/v1/workspaces/"+DSM+"/export/tavolo-data.zip", nil)
 	files, recompute := RecomputeArchive(t, []byte(archive))
-	ExpectTexts(t, "spread.csv", string(ReadFile(t, filepath.Join(files, "data", "spread.csv"))), DSM+",0,14,5,5,0,4")
 
 	peopleFile := filepath.Join(files, "data", "people.csv")
 	rows := string(ReadFile(t, peopleFile))

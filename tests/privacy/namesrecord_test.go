@@ -128,7 +128,7 @@ func (r *namingRecord) prepareMeeting() {
 	}
 
 	r.send("administrator",
-		&commandv1.PublishPlaces{Initiative: group, Public: true}, &commandv1.AnswerCaution{Caution: "no_role"})
+		&commandv1.PublishPlaces{Initiative: group, Public: true}, &commandv1.AnswerCaution{Caution: "few_users"})
 	r.send("facilitator",
 		&commandv1.DescribeInitiative{Initiative: group},
 		&commandv1.WriteLetterhead{Initiative: group, Texts: []*commandv1.LetterheadText{

@@ -5,7 +5,7 @@ import "testing"
 func TestMembersReadNoTableOfPeople(t *testing.T) {
 	t.Parallel()
 
-	const rest = ` users: {} spread: {} decisions_withheld: 2 workspace: "dsm"`
+	const rest = ` users: {} decisions_withheld: 2 workspace: "dsm"`
 	checkReaders(t, "people's roles", Reader.RedactPersonRoles, `people: {who: "u4" number: 7}`+rest, becomes{
 		members: `workspace: "dsm" withheld: true`, evaluators: `people: {who: "persona 7" number: 7}` + rest,
 	})

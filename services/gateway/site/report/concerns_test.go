@@ -53,7 +53,7 @@ func TestConcernsAreTheSameInEveryReport(t *testing.T) {
 			withCaution(&apiv1.Caution{Code: "one_meeting", Share: nineOfTen, AnsweredAt: march}),
 			"9 of 10 decisions were taken in a single meeting. The department answered this caution on 5 March 2026.",
 		},
-		"a caution that no page shows": {withCaution(&apiv1.Caution{Code: "fragile", Share: nineOfTen}), ""},
+		"a caution that no page shows": {withCaution(&apiv1.Caution{Code: "decided_alone", Share: nineOfTen, FollowedGroup: true}), ""},
 		"waits": {
 			withWaits(waitOf(40, "passed_on"), waitOf(20, "waiting"), waitOf(9, "waiting")),
 			"A request was passed on to another body, and has waited for 40 days for an answer. " +

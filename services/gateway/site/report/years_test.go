@@ -45,7 +45,7 @@ func TestTerritoryOpensWithItsYearsAndCautions(t *testing.T) {
 
 	const plans = eventv1.Matter_MATTER_PLANS
 	input, local := sampleTerritory(), headlineOf("a", "decisive")
-	local.Cautions = []*apiv1.Caution{{Code: "few_users"}, {Code: "fragile"}}
+	local.Cautions = []*apiv1.Caution{{Code: "few_users"}, {Code: "decided_alone", FollowedGroup: true}}
 	input.To, input.MainResults = "2026-12-31", &apiv1.ListHeadlinesResponse{
 		Headlines: []*apiv1.Headline{local}, LeftOut: []*apiv1.ReceivedDepartment{{Id: "b"}},
 		Years: []*apiv1.YearCounts{
