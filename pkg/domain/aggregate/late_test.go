@@ -198,8 +198,11 @@ func TestAnsweredOrVotedWordingIsOnlyReplaced(t *testing.T) {
 	successor.Decision, successor.InPlaceOf = d2, d1
 	closedEvening(t, agreement(groupDecides)).try(t, successor).Refused("decision/nothing-to-replace")
 
+	answered := []proto.Message{agreement(groupAdvises), report("csm:s1", yes)}
+	closedEvening(t, answered...).try(t, changedTo(groupDecides)).Refused("decision/wording-fixed")
+
 	for refusal, recorded := range map[string][]proto.Message{
-		"decision/wording-fixed": {agreement(groupAdvises), report("csm:s1", yes)},
+		"decision/wording-fixed": answered,
 		"decision/not-correctable": {
 			&commandv1.PoseDecision{Workspace: "dsm", Decision: d1, Item: "csm:i1", Question: reason},
 			&commandv1.WriteCharter{Workspace: "dsm", Decision: d1, Charter: &eventv1.Charter{

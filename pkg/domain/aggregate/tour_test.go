@@ -36,7 +36,7 @@ var tour = []proto.Message{
 	&commandv1.NameParticipant{Workspace: "dsm", Initiative: "csm", Participant: "u1"},
 	&commandv1.StateConsents{Workspace: "dsm", Initiative: "csm", Participant: "u1", Consents: []*eventv1.ConsentStated{{Consent: "research", Version: 1}}},
 	&commandv1.AskRoom{Workspace: "dsm", Initiative: "csm", Heard: []string{"u1"}, Told: true},
-	&commandv1.AnswerCaution{Workspace: "dsm", Caution: "no_role"},
+	&commandv1.AnswerCaution{Workspace: "dsm", Caution: "few_users"},
 	&commandv1.PublishPlaces{Workspace: "dsm", Initiative: "csm", Public: true},
 	&commandv1.SetPublication{Workspace: "dsm", Initiative: "csm", Public: true},
 	&commandv1.WriteLetterhead{Workspace: "dsm", Initiative: "csm", Texts: []*commandv1.LetterheadText{

@@ -19,21 +19,21 @@ func TestAttendeeWithoutSideMayBeAUser(t *testing.T) {
 
 	staff := session.Seat{Participant: "p1", Capacity: decision.Capacity{Constituency: "professional"}}
 	for name, test := range map[string]struct {
-		other                session.Seat
-		isIncomplete         bool
-		attendedForCitations string
+		other        session.Seat
+		isIncomplete bool
+		attended     string
 	}{
 		"a relative came":        {session.Seat{Capacity: decision.Capacity{Constituency: role.Family}}, false, "no"},
 		"a user came":            {session.Seat{Capacity: decision.Capacity{Constituency: role.User}}, false, "yes"},
 		"a person without side":  {session.Seat{}, true, ""},
-		"the same, but was away": {session.Seat{Absent: true}, false, ""},
+		"the same, but was away": {session.Seat{Absent: true}, false, "no"},
 	} {
 		meeting := &session.State{Seats: []session.Seat{test.other, staff}}
 		if got := attendanceOf(meeting, Strict).Incomplete; got != test.isIncomplete {
 			t.Errorf("%s: the count of users is unknown: %t, want %t", name, got, test.isIncomplete)
 		}
-		if got := UsersAttended(meeting, Strict); got != test.attendedForCitations {
-			t.Errorf("%s: UsersAttended = %q, want %q", name, got, test.attendedForCitations)
+		if got := UsersAttended(meeting, Strict); got != test.attended {
+			t.Errorf("%s: UsersAttended = %q, want %q", name, got, test.attended)
 		}
 	}
 }

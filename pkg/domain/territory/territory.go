@@ -285,7 +285,3 @@ func (p *Partition) Of(name string) (Area, bool) {
 
 	return Area{}, false
 }
-
-// Label returns the name (p.List) and version of this division of Italy into areas, such as "macro5/1". Statistics that
-// are grouped by area show this label.
-func (p *Partition) Label() string { return p.List + "/" + strconv.Itoa(p.Version) }

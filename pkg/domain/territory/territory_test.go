@@ -53,21 +53,18 @@ func TestBuiltInPartitionsContainEveryRegion(t *testing.T) {
 		for _, r := range territory.Regions() {
 			a, ok := p.Of(r.It)
 			if !ok {
-				t.Errorf("%s: %s is in no area", p.Label(), r.It)
+				t.Errorf("%s: %s is in no area", p.List, r.It)
 			}
 			got[a.Code]++
 		}
 
 		for code, n := range areas {
 			if got[code] != n {
-				t.Errorf("%s: %s has %d regions and provinces, want %d", p.Label(), code, got[code], n)
+				t.Errorf("%s: %s has %d regions and provinces, want %d", p.List, code, got[code], n)
 			}
 		}
 	}
 
-	if p, _ := builtIn.Named(territory.Macro3); p.Label() != "macro3/1" {
-		t.Errorf("Label = %s, want macro3/1", p.Label())
-	}
 	if _, ok := builtIn.Named("macro4"); ok {
 		t.Error("Named(macro4) found a partition, want none")
 	}
@@ -93,7 +90,7 @@ func TestParseCustomPartition(t *testing.T) {
 
 	trento, _ := p.Of("Trento")
 	bolzano, _ := p.Of("Bolzano")
-	if _, inOneArea := p.Of("Trentino-Alto Adige"); trento.Code != "a1" || bolzano.Code != "a0" || inOneArea || p.Label() != "mine/2" {
+	if _, inOneArea := p.Of("Trentino-Alto Adige"); trento.Code != "a1" || bolzano.Code != "a0" || inOneArea || p.Version != 2 {
 		t.Errorf("Trento %s, Bolzano %s, their region in one area: %v; want a1, a0, false", trento.Code, bolzano.Code, inOneArea)
 	}
 }

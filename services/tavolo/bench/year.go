@@ -299,7 +299,7 @@ func territoryPages(name, placePath string, asOf *timestamppb.Timestamp) (pages 
 	if asOf != nil {
 		query += "&asOf=" + files.FormatTime(asOf)
 	}
-	for _, tab := range []string{"", "/departments", "/decisions", "/data"} {
+	for _, tab := range []string{"", "/decisions", "/data"} {
 		pages = append(pages, pageAt(name+": /territory"+tab, strings.TrimSuffix("/territory/"+placePath, "/")+tab+query))
 	}
 	pages = append(pages, pageAt(name+": /table3", "/table3"+query))

@@ -14,9 +14,6 @@ import (
 	"tavolo/services/gateway/site/internal/tabs"
 )
 
-// decisionsPerPage is the size of a page of ListEvaluatedDecisions.
-const decisionsPerPage = 50
-
 var decisionsTemplate = tabs.NewTemplate(templates, "decisions.html")
 
 type decisionsTab struct {
