@@ -183,7 +183,7 @@ var libraryUsers = []struct {
 		"github.com/nats-io/nats.go/jetstream",
 		[]string{
 			"tavolo/pkg/bus", "tavolo/pkg/eventlog", "tavolo/pkg/projection", "tavolo/services/ballots", "tavolo/services/clerk",
-			"tavolo/services/tavolo/bench", "tavolo/pkg/standby", "tavolo/internal/transport/messaging", "tavolo/tests/systemtest",
+			"tavolo/services/tavolo/bench", "tavolo/internal/transport/messaging", "tavolo/tests/systemtest",
 			"tavolo/examples/projection", "tavolo/internal/storage/failedwrites/streamwrite",
 		},
 		"the log is read and written through eventlog; the bench measures its floor without it",

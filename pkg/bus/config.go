@@ -40,9 +40,9 @@ var responseTimeout = AnswerWithin
 // To enable external feed readers, set passwords[Issuer] to a private key from NewIssuer. Only the matching public key
 // is written.
 func WriteConfig(w io.Writer, passwords map[string]string) error {
-	// These NATS users (for secret ballots, failover and stream administration) were added in later versions of Tavolo.
+	// These NATS users (for secret ballots and stream administration) were added in later versions of Tavolo.
 	// An older password file has no passwords for them, and they are then left out of the configuration.
-	newerNATSUsers := []string{Ballots, Box, Standby, Keeper, TimersKeeper, BoxKeeper}
+	newerNATSUsers := []string{Ballots, Box, Keeper, TimersKeeper, BoxKeeper}
 	isOmitted := func(user string) bool { return slices.Contains(newerNATSUsers, user) && passwords[user] == "" }
 	users := slices.DeleteFunc(Services(), isOmitted)
 
@@ -180,7 +180,7 @@ accounts {
     users: [{{template "users" (index .Users .Services)}}
     ]
   }
-  # Sealed ballots of secret votes, and the lease of the services that run once. No other service is here.
+  # Sealed ballots of secret votes. No other service is here.
   {{.Box}} {
     jetstream: enabled
     users: [{{template "users" (index .Users .Box)}}

@@ -85,7 +85,7 @@ func TestAwaitLeader_ReportsUnansweredAttempt(t *testing.T) {
 	}
 }
 
-func TestRequest_WaitsForTakeoverInCluster(t *testing.T) {
+func TestRequest_WaitsForServiceInCluster(t *testing.T) {
 	t.Parallel()
 
 	s := start(t, bus.Options{})

@@ -41,12 +41,11 @@ const (
 	Reader   = "reader"   // NATS user with which the projections read the event log
 	Herald   = "herald"   // NATS user with which the feeds service authorizes and answers external clients
 	Operator = "operator" // the command line on the server's machine
-	Standby  = "standby"  // NATS user for the lease that decides which machine is active and which is on standby
 
 	// The Keeper users may change the replica count of streams. Only `tavolo nats-config --replicas` uses them.
 	Keeper       = "keeper"        // NATS admin user for the streams of the event logs
 	TimersKeeper = "keeper-timers" // NATS admin user for the stream of timers
-	BoxKeeper    = "keeper-box"    // NATS admin user for the streams of the ballot box and the failover lease
+	BoxKeeper    = "keeper-box"    // NATS admin user for the stream of the ballot box
 )
 
 // LogAPI is the subject prefix under which every service reaches the JetStream API of the event log, as in
@@ -211,15 +210,6 @@ var grants = map[string]Grant{
 		Subscribe: []string{Asks, authCalloutSubject, inbox(Herald)},
 		Answers:   true,
 	},
-	// The lease is stored in the ballots' account, because the process that holds the lease has that account's password
-	// anyway, and no other service can access it.
-	Standby: {
-		account: boxAccount,
-		Publish: []string{
-			"lease", "$JS.API.STREAM.CREATE.LEASE", "$JS.API.STREAM.INFO.LEASE", "$JS.API.STREAM.MSG.GET.LEASE",
-		},
-		Subscribe: []string{inbox(Standby)},
-	},
 	// No service uses the Keeper users, because the permission to update a stream allows dropping its commits. The
 	// wildcards cover all streams of the account, which are all logs, because NATS cannot match a name prefix such as
 	// LOG_.
@@ -234,11 +224,8 @@ var grants = map[string]Grant{
 		Subscribe: []string{inbox(TimersKeeper)},
 	},
 	BoxKeeper: {
-		account: boxAccount,
-		Publish: []string{
-			"$JS.API.STREAM.INFO.BOX", "$JS.API.STREAM.UPDATE.BOX", "$JS.API.STREAM.INFO.LEASE",
-			"$JS.API.STREAM.UPDATE.LEASE",
-		},
+		account:   boxAccount,
+		Publish:   []string{"$JS.API.STREAM.INFO.BOX", "$JS.API.STREAM.UPDATE.BOX"},
 		Subscribe: []string{inbox(BoxKeeper)},
 	},
 	Operator: {

@@ -31,7 +31,7 @@ func sampleSubjects() []string {
 		"people.sign_out", "people.devices", "people.invite", "people.invitations", "people.revoke", "people.grants", "people.set_grant", "people.belong",
 		"query.feed_entries", "query.list_workspaces", "feeds.pull", "feeds.pull.more", "feeds", "fed", "fed.more",
 		"ask.r1", "ask.r1.more", "feed.r1", "feed.r1.entries", "feed", "$SYS.REQ.USER.AUTH", "$SYS.REQ.SERVER.N1.KICK", "$SYS.REQ.SERVER.N1.LDM", "$SYS.REQ.SERVER.N1.RELOAD",
-		"changed.w.agenda", "changed.w", "log.w.session.s1", "log.w", "box.p1.b.x", "lease", "lease.x", "timer.w.d1", "timer", "clerk.ping",
+		"changed.w.agenda", "changed.w", "log.w.session.s1", "log.w", "box.p1.b.x", "timer.w.d1", "timer", "clerk.ping",
 		"$SRV.PING", "$SRV.PING.ledger", "$SRV.PING.ledger.id1", "$SRV.INFO.views", "$SRV.STATS.people.id1", "$SRV.STATS.clerk",
 		"_INBOX.x.1", "_INBOX_nobody.x.1", "_R_.abcdef", "$KV.logins.x", "$JS.ACK.TIMERS.c.1.1.1.1.1", "$JS.ACK.LOG_w.c.1.1.1.1.1", "$JS.FC.LOG_w.c.x",
 		"$SYS.REQ.SERVER.PING.JSZ", "$SYS.REQ.SERVER.PING.VARZ", "$SYS.REQ.SERVER.PING.CONNZ", "$SYS.REQ.USER.INFO", "$SYS.ACCOUNT.LOG.CONNECT", "anything",

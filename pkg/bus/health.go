@@ -143,12 +143,3 @@ func ReplicasComplete(ctx context.Context, nc *nats.Conn) bool {
 
 	return false
 }
-
-// HasInstances reports whether at least count instances of a service respond before ctx ends. nc must be connected as
-// Operator.
-func HasInstances(ctx context.Context, nc *nats.Conn, service string, count int) bool {
-	return count == 0 || collect(ctx, nc, "$SRV.PING."+service, "", func(struct{}) bool {
-		count--
-		return count == 0
-	}) == nil
-}

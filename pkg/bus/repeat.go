@@ -15,10 +15,6 @@ const (
 	// disconnected instance of a service keeps receiving requests until the server drops it, and a second attempt can
 	// reach another instance.
 	resendInterval = 3 * time.Second
-	// shortResendInterval is the resend interval for the people and ballots services in a cluster. It is short because
-	// these services answer quickly, and because a standby instance can take over before NATS notices that the old
-	// instance is gone.
-	shortResendInterval = time.Second
 	// retryPause is the pause before retrying a request that reached no service or no stream leader.
 	retryPause = 100 * time.Millisecond
 )
@@ -39,20 +35,13 @@ func isRepeatable(subject string) bool {
 }
 
 // requestRepeatedly sends an idempotent request, and resends it periodically until a response arrives. In a cluster it
-// also retries while the service is unavailable, because another machine is probably about to take over.
+// also retries while the service is unavailable, because a service whose server has failed reconnects to another.
 func requestRepeatedly(ctx context.Context, nc *nats.Conn, msg *nats.Msg) (*nats.Msg, error) {
 	isTransient := func(err error) bool {
 		return decider.CodeOf(err) == CodeUnavailable && InCluster(nc) && !nc.IsClosed()
 	}
 
-	resendAfter := resendInterval
-	service := serviceForSubject(msg.Subject)
-	failsOverQuickly := service == People || service == Ballots
-	if failsOverQuickly && InCluster(nc) {
-		resendAfter = shortResendInterval
-	}
-
-	return repeat(ctx, resendAfter, isTransient, func(ctx context.Context) (*nats.Msg, error) {
+	return repeat(ctx, resendInterval, isTransient, func(ctx context.Context) (*nats.Msg, error) {
 		msgCopy := &nats.Msg{Subject: msg.Subject, Header: msg.Header, Data: msg.Data} // attempts can overlap
 		return requestOnce(ctx, nc, msgCopy)
 	})

@@ -27,7 +27,7 @@ func RaiseReplicas(
 	if _, err := raiseAccountReplicas(TimersKeeper, fixedList("TIMERS")); err != nil {
 		return 0, err
 	}
-	if _, err := raiseAccountReplicas(BoxKeeper, fixedList("BOX", "LEASE")); err != nil {
+	if _, err := raiseAccountReplicas(BoxKeeper, fixedList("BOX")); err != nil {
 		return 0, err
 	}
 

@@ -70,9 +70,7 @@ func Typed[Req any, Resp proto.Message, ReqPtr interface {
 // is not an inbox is dropped, because a caller could otherwise make this service publish on a subject that the caller
 // may not use.
 func Serve(nc *nats.Conn, name, version string, endpoints map[string]Handler) (stop func(), err error) {
-	s := &dispatcher{
-		nc: nc, name: name, semaphore: make(chan struct{}, Concurrency), checkLeadership: leadershipCheckFor(nc),
-	}
+	s := &dispatcher{nc: nc, name: name, semaphore: make(chan struct{}, Concurrency)}
 	if s.micro, err = micro.AddService(nc, micro.Config{Name: name, Version: version, QueueGroup: name}); err != nil {
 		return nil, fmt.Errorf("bus: register service %s: %w", name, err)
 	}
@@ -102,11 +100,10 @@ func endpointName(subject string) string {
 
 // dispatcher runs the requests of one service concurrently and sends their responses.
 type dispatcher struct {
-	nc              *nats.Conn
-	name            string // of the service
-	micro           micro.Service
-	semaphore       chan struct{} // holds one token for each running request
-	checkLeadership func() error  // the check registered with Guard, or nil
+	nc        *nats.Conn
+	name      string // of the service
+	micro     micro.Service
+	semaphore chan struct{} // holds one token for each running request
 
 	mu       sync.Mutex // guards stopping, and prevents running.Add after stop has begun
 	stopping bool
@@ -226,7 +223,7 @@ func (s *dispatcher) handle(meta metadata, request []byte, handler Handler) (res
 		}
 	}()
 
-	response, err = s.runIfLeader(func() ([]byte, error) { return handler(ctx, request) })
+	response, err = handler(ctx, request)
 
 	var refusal *decider.Refusal
 	switch {

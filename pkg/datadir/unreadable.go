@@ -9,7 +9,7 @@ import (
 	"tavolo/internal/storage/atomicfile"
 )
 
-// UnreadableFile repeats Manifest.Unreadable beside the keys. A standby and the backup of a cluster get no manifest, and
+// UnreadableFile repeats Manifest.Unreadable beside the keys. The backup of a cluster has no manifest, and its restore
 // would take a loss that the operator has accepted for a new one.
 const UnreadableFile = KeysFolder + "/unreadable.json"
 

@@ -25,7 +25,7 @@ func (db *DB) tryWrite(ctx context.Context) error {
 	if err := failedwrites.TryFolder(filepath.Dir(db.path), 0); err != nil {
 		return err
 	}
-	return db.mirror.writeAndSend(func() error { return db.write(ctx, rewriteFirstPage) })
+	return db.write(ctx, rewriteFirstPage)
 }
 
 func rewriteFirstPage(tx *sql.Tx) error {

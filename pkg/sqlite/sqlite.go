@@ -70,8 +70,6 @@ type Options struct {
 	// kinds of copy can remain: old pages in the write-ahead log (until Checkpoint), and rows that SQLite moved between
 	// pages (until Rewrite).
 	SecureDelete bool
-	// Mirror, if not nil, receives each commit before Write returns, to replicate it to another machine.
-	Mirror Mirror
 	// Schema creates the tables of a new file. Open refuses a file with another schema. If Schema is empty, Open
 	// does not check the tables.
 	Schema string
@@ -84,7 +82,6 @@ type DB struct {
 	delayed      delayedCheckpoint       // runs a checkpoint a minute after a write
 	checkpointer *backgroundCheckpointer // nil if Durable; the writer then runs the checkpoints
 	path         string
-	mirror       *mirrorState // nil without Options.Mirror
 }
 
 // Open opens the database at path, or creates it with mode 0600, and missing folders with mode 0700. After an error,
@@ -138,11 +135,6 @@ func Open(path string, options Options) (*DB, error) {
 			db.Close()
 			return nil, fmt.Errorf("sqlite: sync folder: %w", err)
 		}
-	}
-
-	if options.Mirror != nil {
-		db.mirror = &mirrorState{target: options.Mirror, path: path}
-		options.Mirror.Add(db)
 	}
 
 	return db, nil
@@ -228,7 +220,7 @@ func hasCode(err error, codes ...sqlite3.ErrNo) bool {
 // or if ctx ends first. Writes run one at a time; fn must not call Write or keep tx. Write returns the error of fn
 // unchanged, except that a full disk gets the error code sqlite/no-room.
 func (db *DB) Write(ctx context.Context, fn func(tx *sql.Tx) error) error {
-	err := db.mirror.writeAndSend(func() error { return db.write(ctx, fn) })
+	err := db.write(ctx, fn)
 	db.noteFailedWrite(err)
 	if hasCode(err, sqlite3.ErrFull) {
 		return fmt.Errorf("%w: write to a full disk: %w", decider.Refuse("sqlite/no-room"), err)
@@ -243,7 +235,6 @@ func (db *DB) Write(ctx context.Context, fn func(tx *sql.Tx) error) error {
 	return nil
 }
 
-// write runs fn in a transaction on the local database, without mirroring.
 func (db *DB) write(ctx context.Context, fn func(tx *sql.Tx) error) error {
 	tx, err := db.writer.BeginTx(ctx, nil)
 	if err != nil {
@@ -276,32 +267,10 @@ func (db *DB) Fill(bulk bool) {
 // Close all rows, because open rows occupy a connection and keep the write-ahead log from shrinking.
 func (db *DB) Read() *sql.DB { return db.readers }
 
-// Checkpoint moves the write-ahead log into the database and truncates the log, also on the Mirror. Afterwards no file
-// contains deleted content, and with SecureDelete no freed disk block does. If a reader blocks it, Checkpoint fails
-// with the code sqlite/checkpoint-busy and may be called again.
+// Checkpoint moves the write-ahead log into the database and truncates the log. Afterwards no file contains deleted
+// content, and with SecureDelete no freed disk block does. If a reader blocks it, Checkpoint fails with the code
+// sqlite/checkpoint-busy and may be called again.
 func (db *DB) Checkpoint(ctx context.Context) error {
-	if db.mirror == nil {
-		return db.checkpoint(ctx)
-	}
-
-	db.mirror.commitMu.Lock()
-	defer db.mirror.commitMu.Unlock()
-
-	if db.mirror.hasSnapshot { // the database file is being copied and must not change
-		return decider.Refuse("sqlite/checkpoint-busy")
-	}
-	if err := db.checkpoint(ctx); err != nil {
-		return err
-	}
-	if !db.mirror.isReplicating {
-		return nil
-	}
-
-	return db.mirror.target.Empty(db.path)
-}
-
-// checkpoint moves the write-ahead log into the local database and truncates the log. It does not update any replica.
-func (db *DB) checkpoint(ctx context.Context) error {
 	busy, _, err := runCheckpoint(ctx, db.writer, "TRUNCATE")
 	if err != nil {
 		return fmt.Errorf("sqlite: checkpoint write-ahead log: %w", err)
@@ -315,12 +284,9 @@ func (db *DB) checkpoint(ctx context.Context) error {
 
 // EmptyLog empties SQLite's write-ahead log. It calls Checkpoint until that succeeds or ctx ends, since a reader can
 // block it for a moment. After an error, the log is emptied in the background, usually within a minute.
-func (db *DB) EmptyLog(ctx context.Context) error { return db.emptyLog(ctx, db.Checkpoint) }
-
-// emptyLog calls checkpoint to empty the write-ahead log, and retries while a reader blocks it, until ctx ends.
-func (db *DB) emptyLog(ctx context.Context, checkpoint func(context.Context) error) error {
+func (db *DB) EmptyLog(ctx context.Context) error {
 	for {
-		err := checkpoint(ctx)
+		err := db.Checkpoint(ctx)
 		if err == nil {
 			return nil
 		}
@@ -345,11 +311,7 @@ func (db *DB) emptyLog(ctx context.Context, checkpoint func(context.Context) err
 // at once, but stale copies of rows that moved between pages can remain until Rewrite. It blocks other writers, for
 // about half a second per 40 MB.
 func (db *DB) Rewrite(ctx context.Context) error {
-	vacuum := func() error {
-		_, err := db.writer.ExecContext(ctx, "VACUUM")
-		return err
-	}
-	if err := db.mirror.writeAndSend(vacuum); err != nil {
+	if _, err := db.writer.ExecContext(ctx, "VACUUM"); err != nil {
 		return fmt.Errorf("sqlite: rewrite database file: %w", err)
 	}
 
@@ -358,19 +320,9 @@ func (db *DB) Rewrite(ctx context.Context) error {
 
 // Close closes all connections; the last one empties the write-ahead log. It may be called more than once.
 func (db *DB) Close() error {
-	if db.mirror != nil {
-		db.mirror.target.Remove(db)
-	}
-
 	db.delayed.stop()
 	// The writer must be last, because a read-only connection cannot empty the log.
-	err := errors.Join(db.checkpointer.stop(), db.readers.Close(), db.writer.Close())
-
-	if m := db.mirror; m != nil && m.snapshotFile != nil {
-		_ = m.snapshotFile.Close() // read-only, and safe to close twice
-	}
-
-	return err
+	return errors.Join(db.checkpointer.stop(), db.readers.Close(), db.writer.Close())
 }
 
 func connectionPragmas(options Options, cacheKiB int) []string {

@@ -10,6 +10,7 @@ package upkeep
 
 import (
 	"errors"
+	"maps"
 	"slices"
 	"strconv"
 	"time"
@@ -43,9 +44,7 @@ type State struct {
 	BackupFailed time.Time
 	// DrillFailed is when a test restore of the newest backup failed, or zero if one has succeeded since.
 	DrillFailed time.Time
-	// BackupSkipped is the last time that `tavolo backup` did nothing because this machine was the standby.
-	BackupSkipped time.Time
-	Mail          Mail
+	Mail        Mail
 	// Push is the delivery status of browser push notifications. It has the same type as the status of e-mail, but its
 	// "mail server is configured" flag is ignored.
 	Push Mail
@@ -60,7 +59,6 @@ type State struct {
 	// ServerAway is true if the NATS cluster is degraded: a server is unreachable or lagging, so the cluster could not
 	// survive another failure.
 	ServerAway bool
-	Standby    Standby
 	// Services is nil if they were not asked, as on a stopped server.
 	Services *Services
 	// Findings holds the results of the checks that look at folders, settings and other servers. It may be nil.
@@ -74,7 +72,7 @@ type Findings struct{ Matters []Matter }
 func (f *Findings) supersede(result Matter) bool {
 	return slices.ContainsFunc(f.Matters, func(finding Matter) bool {
 		namesView := finding.Of == "views" && result.Of == "views"
-		return finding.Todo && finding.Machine == "" && (namesView || finding.saysSame(result))
+		return finding.Todo && (namesView || finding.saysSame(result))
 	})
 }
 
@@ -87,12 +85,6 @@ type URLChange struct {
 // Warning returns the message that the server's public URL has changed. The type Refusal only makes it translatable.
 func (change URLChange) Warning() *decider.Refusal {
 	return decider.Refuse("upkeep/address-moved", "address", change.FormerURL, "day", italy.Day(change.At))
-}
-
-// Standby describes the second machine, which takes over if this one fails.
-type Standby struct {
-	Set      bool // a standby machine is configured
-	Complete bool
 }
 
 // Witness is the status of this server as a witness for other departments. A witness stores checkpoints of a
@@ -183,8 +175,10 @@ type Matter struct {
 	// Says is the message that the health check shows to the operator. The error type Refusal is used only because it
 	// is translatable, so passed checks have a message too. Dates in its arguments have the form yyyy-mm-dd.
 	Says *decider.Refusal
-	// Machine is the address of the machine that has the problem, if that is the other one of a cluster.
-	Machine string
+}
+
+func (m Matter) saysSame(other Matter) bool {
+	return m.Says.Code == other.Says.Code && maps.Equal(m.Says.Args, other.Says.Args)
 }
 
 // IsOnlyReminder reports whether the result is advice, such as the reminder to make a first backup.
@@ -204,13 +198,6 @@ func Passed(check, code string, pairs ...string) Matter {
 
 func failedCheck(check string, warning *decider.Refusal) Matter {
 	return Matter{Of: check, Todo: true, Says: warning}
-}
-
-// unknownCheck returns the result of a check that only another machine can run, as advice to look there.
-func unknownCheck(check, code string) Matter {
-	result := Passed(check, code)
-	result.Advice = true
-	return result
 }
 
 // RunChecks runs the health checks on s, and returns one result (a Matter) per check, in the order in which the
@@ -249,12 +236,6 @@ func (s State) RunChecks() []Matter {
 	}
 	if s.ServerAway {
 		results = append(results, failedCheck("copies", decider.Refuse("upkeep/server-away")))
-	}
-
-	if s.Standby.Complete {
-		results = append(results, Passed("standby", "upkeep/standby"))
-	} else if s.Standby.Set {
-		results = append(results, failedCheck("standby", decider.Refuse("upkeep/standby-away")))
 	}
 
 	if s.Witness.Kept > 0 {
@@ -329,20 +310,11 @@ func (s State) checkViews() Matter {
 	return failedCheck("views", decider.Refuse("upkeep/views-behind", "minutes", minutes))
 }
 
-// backsUpElsewhere reports whether the leader machine makes the backups instead of this machine. That is the case if
-// the latest backup run here was recent, and was skipped because this machine was the standby.
-func (s State) backsUpElsewhere() bool {
-	lastRunWasSkipped := s.BackupSkipped.After(s.Backup) && s.BackupSkipped.After(s.BackupFailed)
-	return lastRunWasSkipped && s.At.Sub(s.BackupSkipped).Abs() <= maxBackupAge
-}
-
 // checkBackup returns the result (Matter) of the backup health check. The check fails if the last backup failed or is
 // too old, or if an established installation has never made one. s.At is the current time, s.Since is the time of
 // installation, and s.Backup is the time of the last successful backup.
 func (s State) checkBackup() Matter {
 	switch {
-	case s.backsUpElsewhere():
-		return unknownCheck("backup", "upkeep/backup-elsewhere")
 	case s.BackupFailed.After(s.Backup):
 		return failedCheck("backup", decider.Refuse("upkeep/backup-failed", "day", italy.Day(s.BackupFailed)))
 	case s.Backup.IsZero() && s.At.Sub(s.Since) < firstBackupGrace:
@@ -360,8 +332,6 @@ func (s State) checkBackup() Matter {
 func (s State) checkTestRestore() Matter {
 	isFirstTestRestoreDue := !s.Backup.IsZero() && s.At.Sub(s.Since) >= maxTestRestoreAge
 	switch {
-	case s.backsUpElsewhere():
-		return unknownCheck("drill", "upkeep/drill-elsewhere")
 	case !s.DrillFailed.IsZero():
 		return failedCheck("drill", decider.Refuse("upkeep/drill-failed", "day", italy.Day(s.DrillFailed)))
 	case s.Drill.IsZero() && !isFirstTestRestoreDue:

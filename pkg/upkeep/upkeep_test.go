@@ -72,8 +72,6 @@ func TestTodo_ReportsProblems(t *testing.T) {
 		{"many open pages", func(s *state) { s.Pages = 0.85 }, "upkeep/pages-many"},
 		{"cluster server down", func(s *state) { s.ServerAway = true }, "upkeep/server-away"},
 		{"cluster with one copy", func(s *state) { s.SingleCopy = true }, "upkeep/single-copy"},
-		{"standby down", func(s *state) { s.Standby.Set = true }, "upkeep/standby-away"},
-		{"complete standby", func(s *state) { s.Standby = upkeep.Standby{Set: true, Complete: true} }, ""},
 		{"no certificate", func(s *state) { s.Certificate = time.Time{} }, ""},
 	} {
 		s := healthyState()

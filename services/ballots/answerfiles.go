@@ -19,7 +19,6 @@ import (
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/erase"
-	"tavolo/pkg/sqlite"
 	"tavolo/pkg/vault"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -45,8 +44,6 @@ import (
 type answerFiles struct {
 	dir string
 	kek *vault.KEK
-	// mirror copies each file to the standby machine. It is nil if there is no standby.
-	mirror sqlite.Mirror
 	// rewrapMu is locked while rewrap re-encrypts a file with a new KEK. All other writers take the read lock, so that
 	// rewrap cannot overwrite newer answers with older ones.
 	rewrapMu sync.RWMutex
@@ -72,14 +69,6 @@ func (a *answerFiles) path(file answerFile) string {
 	return filepath.Join(a.folder(file.aggregateRef), file.name)
 }
 
-// mirrorFile copies a file to the standby, or destroys the standby's copy if the file no longer exists here.
-func (a *answerFiles) mirrorFile(file answerFile) error {
-	if a.mirror == nil {
-		return nil
-	}
-	return a.mirror.File(a.path(file))
-}
-
 // put encrypts a respondent's answers with a new key and replaces their file. If there are no answers, it erases the
 // file. size is the length in bytes to which the answers are padded.
 func (a *answerFiles) put(file answerFile, answers *ballotsv1.StoredAnswers, size int) error {
@@ -90,7 +79,7 @@ func (a *answerFiles) put(file answerFile, answers *ballotsv1.StoredAnswers, siz
 		if err := erase.Remove(a.path(file)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("ballots: erase answer file: %w", err)
 		}
-		return a.mirrorFile(file)
+		return nil
 	}
 
 	padded, err := marshalPadded(answers, size)
@@ -119,7 +108,7 @@ func (a *answerFiles) write(file answerFile, wrappedKey, encryptedAnswers []byte
 		return fmt.Errorf("ballots: store answers: %w", err)
 	}
 
-	return a.mirrorFile(file)
+	return nil
 }
 
 // A missing folder counts as empty.
@@ -183,18 +172,8 @@ func (a *answerFiles) removeAll(ref aggregateRef) error {
 	a.rewrapMu.RLock()
 	defer a.rewrapMu.RUnlock()
 
-	files, err := a.list(ref)
-	if err != nil {
-		return err
-	}
 	if err := erase.RemoveAll(a.folder(ref)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("ballots: erase answer files: %w", err)
-	}
-
-	for _, file := range files {
-		if err := a.mirrorFile(file); err != nil { // mirrors the deletion
-			return err
-		}
 	}
 
 	return nil

@@ -37,7 +37,6 @@ import (
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/eventlog"
-	"tavolo/pkg/sqlite"
 	"tavolo/pkg/vault"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -70,8 +69,6 @@ type Options struct {
 	AnswersDir string
 	// KEK is the key-encryption key for the vote keys and for the files in AnswersDir.
 	KEK *vault.KEK
-	// Mirror copies the vote keys to the standby machine before a vote opens. It is nil if there is no standby.
-	Mirror sqlite.Mirror
 	// Clock returns the current time. Nil means the system clock.
 	Clock   func() time.Time
 	Version string
@@ -81,9 +78,6 @@ type Options struct {
 	// Blind allows opening blind votes, in which not even this service learns who cast which ballot. Blind votes that
 	// are already open continue even if it is false.
 	Blind bool
-	// TakenOver is true if this machine has just taken over from a failed one. Start then returns as soon as the stream
-	// of ballots is available, and finishes closing votes in the background.
-	TakenOver bool
 }
 
 // Service is a running ballots service.
@@ -122,7 +116,7 @@ var crashPoint = func(string) {}
 func Start(ctx context.Context, o Options) (_ *Service, err error) {
 	s := &Service{
 		conn: o.Conn, clock: o.Clock, logger: cmp.Or(o.Logger, slog.Default()), allowAnonymousTokens: o.Blind,
-		answers: answerFiles{dir: o.AnswersDir, kek: o.KEK, mirror: o.Mirror},
+		answers: answerFiles{dir: o.AnswersDir, kek: o.KEK},
 		boxes:   map[string]*ballotBox{}, wakeup: make(chan struct{}, 1), done: make(chan struct{}),
 	}
 	if s.clock == nil {
@@ -140,14 +134,11 @@ func Start(ctx context.Context, o Options) (_ *Service, err error) {
 	if s.stream, err = openBallotStream(ctx, o); err != nil {
 		return nil, fmt.Errorf("ballots: open the ballot stream: %w", err)
 	}
-	if s.keys, err = openKeys(o.Dir, o.KEK, o.Mirror); err != nil {
+	if s.keys, err = openKeys(o.Dir, o.KEK); err != nil {
 		return nil, err
 	}
 
-	// After a failover, reconcile in the background, because a department's log may still be electing its leader.
-	if o.TakenOver {
-		s.wake()
-	} else if err := s.reconcileAll(ctx); err != nil {
+	if err := s.reconcileAll(ctx); err != nil {
 		s.logger.Warn("ballots: failed to finish closing votes at startup; will retry", "error", err)
 	}
 	if err := s.purgeKeylessBoxes(ctx); err != nil {

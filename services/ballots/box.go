@@ -98,7 +98,7 @@ func (b *ballotBox) cacheBallot(ballot *storedBallot, sequence uint64) {
 }
 
 // load reads the unread messages of the box from the stream, unless b.isCacheCurrent is set. If an earlier load timed
-// out, it continues where that load stopped. This matters after a failover, when one request may be too short to read
+// out, it continues where that load stopped. This matters after a restart, when one request may be too short to read
 // all ballots. The caller must hold b.mu.
 func (b *ballotBox) load(ctx context.Context) error {
 	if b.isCacheCurrent {

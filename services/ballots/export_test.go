@@ -75,7 +75,7 @@ func OpensWith(key vault.Key, v Vote, sealed []byte) bool {
 
 // KeysIn returns every key of the store in a folder, decrypted and as stored on disk.
 func KeysIn(dir string, kek *vault.KEK) (keys []vault.Key, wrapped [][]byte, err error) {
-	store, err := openKeys(dir, kek, nil)
+	store, err := openKeys(dir, kek)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -75,10 +75,10 @@ func (k *ballotBoxKey) isPendingTooLong(now time.Time) bool {
 	return now.Sub(k.created) > pendingKeyTTL
 }
 
-// openKeys opens or creates the key store in dir. mirror may be nil.
-func openKeys(dir string, kek *vault.KEK, mirror sqlite.Mirror) (*keyStore, error) {
+// openKeys opens or creates the key store in dir.
+func openKeys(dir string, kek *vault.KEK) (*keyStore, error) {
 	db, err := sqlite.Open(filepath.Join(dir, keysFile), sqlite.Options{
-		Durable: true, SecureDelete: true, Schema: schema, Mirror: mirror,
+		Durable: true, SecureDelete: true, Schema: schema,
 	})
 	if err != nil {
 		return nil, err
@@ -162,7 +162,7 @@ func (k *keyStore) destroy(ctx context.Context, boxID string) error {
 // DestroyKeys destroys the keys of a workspace's ballot boxes, and its printed codes, in a folder on which no service
 // runs. The service then treats those boxes as after any restore.
 func DestroyKeys(ctx context.Context, dir, workspace string) (err error) {
-	keys, err := openKeys(dir, nil, nil)
+	keys, err := openKeys(dir, nil)
 	if err != nil {
 		return err
 	}

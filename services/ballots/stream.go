@@ -56,17 +56,6 @@ func openBallotStream(ctx context.Context, o Options) (*ballotStream, error) {
 		return nil, err
 	}
 
-	// After a failover, open the stream without checking its settings. The previous machine has checked them, and a new
-	// check would have to wait until the cluster has elected its meta leader.
-	if o.TakenOver {
-		stream, err := bus.AwaitLeader(ctx, o.BallotsConn, func(ctx context.Context) (jetstream.Stream, error) {
-			return js.Stream(ctx, streamName)
-		})
-		if err == nil {
-			return &ballotStream{js, stream, o.Conn}, nil
-		}
-	}
-
 	// AllowDirect stays false, because a direct get may be answered by a replica that lacks the last ballot.
 	config := jetstream.StreamConfig{
 		Name: streamName, Subjects: []string{"box.>"}, Storage: jetstream.FileStorage, Replicas: max(1, o.Replicas),

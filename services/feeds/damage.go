@@ -30,7 +30,7 @@ func CheckKey(ctx context.Context, dir string) error {
 		return nil
 	}
 
-	s, err := openStore(dir, nil)
+	s, err := openStore(dir)
 	if err != nil {
 		return err
 	}

@@ -45,7 +45,6 @@ import (
 	"tavolo/internal/transport/messaging"
 	"tavolo/internal/transport/outgoing"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/sqlite"
 )
 
 // pollInterval is how often the service polls the views for new entries. It polls because announcements of changes can
@@ -85,8 +84,6 @@ type Options struct {
 	SummaryInterval time.Duration
 	// Erased is the list of erasures. If it is nil, a restore brings back the followers and subscriptions of its backup.
 	Erased *erased.Writer
-	// Mirror copies each write to feeds.db to a standby machine, before the write is confirmed. It may be nil.
-	Mirror sqlite.Mirror
 	// Logger defaults to slog.Default.
 	Logger *slog.Logger
 }
@@ -138,7 +135,7 @@ func Start(ctx context.Context, options Options) (*Service, error) {
 	}
 
 	var err error
-	if s.store, err = openStore(options.Dir, options.Mirror); err != nil {
+	if s.store, err = openStore(options.Dir); err != nil {
 		return nil, err
 	}
 	if s.tokenMonitor, err = openTokenMonitor(options.Dir, s.store.key[:]); err != nil {

@@ -14,7 +14,7 @@ import (
 func TestNewestPageIsCachedUntilTheNextEntry(t *testing.T) {
 	t.Parallel()
 
-	store, err := openStore(filepath.Join(t.TempDir(), "feeds"), nil)
+	store, err := openStore(filepath.Join(t.TempDir(), "feeds"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -71,7 +71,7 @@ func TestNewestPageIsCachedUntilTheNextEntry(t *testing.T) {
 func TestAuthority_IsPublicNameOncePublic(t *testing.T) {
 	t.Parallel()
 
-	store, err := openStore(filepath.Join(t.TempDir(), "feeds"), nil)
+	store, err := openStore(filepath.Join(t.TempDir(), "feeds"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -31,7 +31,7 @@ func TestEachSubscriptionHasItsOwnKey(t *testing.T) {
 	t.Parallel()
 
 	dir := t.TempDir()
-	store, err := openStore(dir, nil)
+	store, err := openStore(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -52,7 +52,7 @@ func TestEachSubscriptionHasItsOwnKey(t *testing.T) {
 	if err := store.db.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if store, err = openStore(dir, nil); err != nil {
+	if store, err = openStore(dir); err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = store.db.Close() }()

@@ -54,7 +54,7 @@ type store struct {
 //
 // Refusals: feeds/key-missing (a database without its key), feeds/key-file-open (other users can read the key),
 // feeds/key-damaged.
-func openStore(dir string, mirror sqlite.Mirror) (*store, error) {
+func openStore(dir string) (*store, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, wrap("create folder", err)
 	}
@@ -67,7 +67,7 @@ func openStore(dir string, mirror sqlite.Mirror) (*store, error) {
 		return nil, err
 	}
 
-	options := sqlite.Options{Durable: true, SecureDelete: true, Schema: schema, Mirror: mirror}
+	options := sqlite.Options{Durable: true, SecureDelete: true, Schema: schema}
 	if s.db, err = sqlite.Open(filepath.Join(dir, databaseFile), options); err != nil {
 		return s, err
 	}

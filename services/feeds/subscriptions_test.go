@@ -20,7 +20,7 @@ func TestFlushUses_CountsOnceAfterAFailedWrite(t *testing.T) {
 	}
 
 	dir := filepath.Join(t.TempDir(), "feeds")
-	store, err := openStore(dir, nil)
+	store, err := openStore(dir)
 	must(err)
 	defer func() { _ = store.db.Close() }()
 	notices, err := openTokenMonitor(dir, nil)

@@ -103,7 +103,7 @@ type Options struct {
 	Health func() upkeep.State
 	// Probe repeats the slow checks whose results Health reports. `tavolo doctor` asks for that. It may be nil.
 	Probe func(context.Context)
-	// ReachesMajority reports whether this machine reaches most servers of its cluster, and the leader if there is one.
+	// ReachesMajority reports whether this machine reaches most servers of its cluster, and the views if they run.
 	// It is nil on a single machine.
 	ReachesMajority func() bool
 	// MetricsToken is a bearer token that gives access to /metrics and nothing else. If it is empty, /metrics is

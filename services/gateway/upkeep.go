@@ -101,8 +101,8 @@ func addMailOfPeopleService(own upkeep.Mail, other *peoplev1.MailAvailableRespon
 	}
 }
 
-// serveLiveness serves /livez. With ?majority it fails on a machine that is cut off from its cluster or from the leader,
-// so that the proxy turns to the other gateway. /readyz would not do for that, because it fails on both gateways during
+// serveLiveness serves /livez. With ?majority it fails on a machine that is cut off from its cluster or from the views,
+// so that the proxy turns to another gateway. /readyz would not do for that, because it fails on all gateways during
 // an election.
 func (g *Gateway) serveLiveness(w http.ResponseWriter, r *http.Request) {
 	if g.options.ReachesMajority != nil && r.URL.Query().Has("majority") && !g.options.ReachesMajority() {

@@ -13,11 +13,11 @@ import (
 // FillInKeys copies the keys with these ids that are intact in olderDir, also if dir has destroyed them. It returns the
 // ids that it has copied, and those that olderDir had destroyed.
 func FillInKeys(ctx context.Context, dir, olderDir string, ids [][]byte) (filled, destroyed [][]byte, err error) {
-	older, err := keys.Open(olderDir, nil)
+	older, err := keys.Open(olderDir)
 	if err != nil {
 		return nil, nil, err
 	}
-	store, err := keys.Open(dir, nil)
+	store, err := keys.Open(dir)
 	if err != nil {
 		return nil, nil, errors.Join(err, older.Close())
 	}
@@ -28,7 +28,7 @@ func FillInKeys(ctx context.Context, dir, olderDir string, ids [][]byte) (filled
 
 // DestroyKeys destroys keys in dir, and ignores unknown ids.
 func DestroyKeys(ctx context.Context, dir string, ids [][]byte) error {
-	store, err := keys.Open(dir, nil)
+	store, err := keys.Open(dir)
 	if err != nil {
 		return err
 	}

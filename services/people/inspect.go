@@ -23,7 +23,7 @@ type KeyInspector interface {
 
 // InspectKeys opens the key store in dir. It fails like Start if the store and its key-encryption key do not fit.
 func InspectKeys(dir string) (KeyInspector, error) {
-	store, err := keys.Open(dir, nil)
+	store, err := keys.Open(dir)
 	if err != nil {
 		return nil, err
 	}

@@ -45,7 +45,6 @@ import (
 	"tavolo/internal/storage/erased"
 	"tavolo/internal/transport/outgoing"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/sqlite"
 	"tavolo/services/people/internal/accountdb"
 	"tavolo/services/people/internal/accounts"
 	"tavolo/services/people/internal/drafts"
@@ -84,8 +83,6 @@ type Options struct {
 	// RecordedErasures returns the participants of an initiative whose erasure is in the event log. Start repeats any
 	// such erasure that is missing from the list of erasures. If it is nil, the event log is not consulted.
 	RecordedErasures erasure.ErasedPeopleReader
-	// Mirror copies each write to the standby machine before the write is acknowledged. It is nil without a standby.
-	Mirror sqlite.Mirror
 	// Logger defaults to slog.Default.
 	Logger *slog.Logger
 	// Mail is the server for e-mail. Nil disables e-mail, and people cannot enter an address.
@@ -130,7 +127,7 @@ func Start(options Options) (_ *Service, err error) {
 	}
 
 	service := &Service{}
-	if service.keys, err = keys.Open(options.Dir, options.Mirror); err != nil {
+	if service.keys, err = keys.Open(options.Dir); err != nil {
 		return nil, err
 	}
 	if service.keys.Erased, err = openErasureList(options); err != nil {
@@ -140,7 +137,7 @@ func Start(options Options) (_ *Service, err error) {
 	env := accountdb.Env{
 		Keys: service.keys, Erased: service.Erased(), Bus: options.Conn, Log: options.Logger, Now: options.Now,
 	}
-	if service.db, err = accountdb.Open(options.Dir, options.Mirror, env); err != nil {
+	if service.db, err = accountdb.Open(options.Dir, env); err != nil {
 		return nil, errors.Join(err, service.closeKeys())
 	}
 	if err := service.serve(context.Background(), options); err != nil {
@@ -152,13 +149,9 @@ func Start(options Options) (_ *Service, err error) {
 }
 
 func openErasureList(o Options) (*erased.Writer, error) {
-	options := erased.Options{
+	return erased.Open(erased.Options{
 		Dir: o.Dir, Copy: o.ErasureListCopy, BackupDir: o.KeysBackupDir, OnlyReadCopies: bool(o.Hold), Logger: o.Logger,
-	}
-	if o.Mirror != nil {
-		options.Mirror = o.Mirror.File
-	}
-	return erased.Open(options)
+	})
 }
 
 // Erased returns the list of erasures, which the other services of this process share.

@@ -17,10 +17,6 @@ func TestEveryDeclaredMethodHasAHandler(t *testing.T) {
 	operator := OK(s.Bus.Connect(bus.Operator))(t)
 
 	for _, method := range peoplecall.Service.Methods() {
-		if method.Subject == peoplecall.StandbyState.Subject { // the program handles it
-			continue
-		}
-
 		// Only a handler responds to an undecodable request with this code.
 		resp, err := operator.Request(method.Subject, []byte("{}"), bus.RequestTimeout)
 		if err != nil {

@@ -17,9 +17,8 @@ import (
 // On a machine where the Debian package is installed, a command without --data uses the data folder and the settings of
 // the installed service.
 
-// settingsFiles lists, separated by colons, the files from which systemd reads the service's environment variables.
-// Later files override earlier ones.
-const settingsFiles = "/etc/default/tavolo:/etc/tavolo/machine.env"
+// settingsFile is the file from which systemd reads the service's environment variables.
+const settingsFile = "/etc/default/tavolo"
 
 // defaultDataDir is the default data folder on a machine without the Debian package.
 const defaultDataDir = "./tavolo-data"
@@ -28,10 +27,10 @@ const defaultDataDir = "./tavolo-data"
 // if the Debian package is not installed.
 type serviceEnvironment map[string]string
 
-// readServiceEnvironment skips unreadable files, and returns nil if none of the files exists.
+// readServiceEnvironment returns nil if the file does not exist, and only the defaults if it is unreadable.
 func readServiceEnvironment() serviceEnvironment {
-	files := strings.Split(cmp.Or(os.Getenv("TAVOLO_SETTINGS"), settingsFiles), ":")
-	if !slices.ContainsFunc(files, localfile.Exists) {
+	file := cmp.Or(os.Getenv("TAVOLO_SETTINGS"), settingsFile)
+	if !localfile.Exists(file) {
 		return nil
 	}
 
@@ -40,13 +39,11 @@ func readServiceEnvironment() serviceEnvironment {
 		"TAVOLO_RECORD_BACKUP": "/var/backups/tavolo",
 		"TAVOLO_KEYS_BACKUP":   "/var/backups/tavolo-keys",
 	}
-	for _, file := range files {
-		text, _ := os.ReadFile(file)
-		for line := range strings.Lines(string(text)) {
-			name, value, found := strings.Cut(strings.TrimSpace(line), "=")
-			if found && strings.HasPrefix(name, "TAVOLO_") {
-				settings[strings.TrimSpace(name)] = unquote(strings.TrimSpace(value))
-			}
+	text, _ := os.ReadFile(file)
+	for line := range strings.Lines(string(text)) {
+		name, value, found := strings.Cut(strings.TrimSpace(line), "=")
+		if found && strings.HasPrefix(name, "TAVOLO_") {
+			settings[strings.TrimSpace(name)] = unquote(strings.TrimSpace(value))
 		}
 	}
 

@@ -21,7 +21,7 @@ func findLoss(losses *datadir.AcceptedLosses, code string) (field *bool, flag st
 		"folder/behind-backup", "folder/outside-log-changed", "folder/outside-log-empty", "folder/outside-log-missing",
 		"folder/restore-unfinished":
 		return &losses.LostLog, "--accept-lost-log"
-	case "folder/keys-missing", "folder/keys-older", "standby/started-first":
+	case "folder/keys-missing", "folder/keys-older":
 		return &losses.LostKeys, "--accept-lost-keys"
 	case "folder/accounts-missing":
 		return &losses.LostAccounts, "--accept-lost-accounts"

@@ -58,7 +58,6 @@ type commands struct {
 	Replay         replayCmd         `cmd:"" group:"help/group/evidence"`
 
 	Token      tokenCmd      `cmd:"" group:"help/group/setup"`
-	Cluster    clusterCmd    `cmd:"" group:"help/group/setup"`
 	NatsServer natsServerCmd `cmd:"" name:"nats-server" group:"help/group/setup"`
 	NatsConfig natsConfigCmd `cmd:"" name:"nats-config" group:"help/group/setup"`
 	AcceptLoss acceptLossCmd `cmd:"" name:"accept-loss" group:"help/group/setup"`

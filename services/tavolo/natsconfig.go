@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"tavolo/pkg/bus"
-	"tavolo/services/tavolo/backups"
 	"tavolo/services/tavolo/natsconfig"
 	"tavolo/services/tavolo/terminal"
 )
@@ -33,24 +32,6 @@ func (c *natsConfigCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	default:
 		return natsconfig.WriteServer(t, c.Dir, c.Replicas, c.SeparateFeedServer)
 	}
-}
-
-// clusterCmd implements `tavolo cluster`, which writes the complete configuration for each machine of a cluster.
-type clusterCmd struct {
-	Dir       string   `arg:"" type:"path"`
-	Nodes     []string `name:"node" required:"" placeholder:"NAME=HOST"`
-	PublicURL string   `name:"public-url" required:"" placeholder:"URL"`
-	KeysFrom  string   `name:"keys-from" type:"path"`
-}
-
-func (c *clusterCmd) Run(t *terminal.Terminal) (err error) {
-	plan := natsconfig.ClusterPlan{Dir: c.Dir, Nodes: c.Nodes, PublicURL: c.PublicURL}
-	if c.KeysFrom != "" {
-		if plan.SigningKey, err = backups.SigningKey(c.KeysFrom); err != nil {
-			return err
-		}
-	}
-	return plan.Write(t)
 }
 
 // natsServerCmd implements `tavolo nats-server`, which runs only the built-in NATS server.

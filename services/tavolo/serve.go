@@ -64,7 +64,6 @@ type serveCmd struct {
 	RetryImmediately   bool                   `name:"webhooks-again-at-once" hidden:""`
 	MaxConnectedPages  int                    `name:"max-pages" default:"4096"`
 	BlindVotes         bool                   `name:"blind-votes"`
-	Standby            standbyFlags           `embed:"" group:"help/group/standby"`
 	Login              loginFlags             `embed:"" group:"help/group/login"`
 	AcceptedLosses     datadir.AcceptedLosses `embed:"" prefix:"accept-" group:"help/group/losses"`
 	InMemory           bool                   `name:"data-in-memory" hidden:""`
@@ -89,6 +88,10 @@ func (c *serveCmd) Run(ctx context.Context, t *terminal.Terminal) (err error) {
 		return err
 	}
 
+	if err := datadir.RefuseStandbyCopy(c.Data); err != nil {
+		return err
+	}
+
 	finish := backups.FirstStart{DataDir: c.Data, PublicURL: c.PublicURL, IsInstalled: isInstalledDir(c.Data)}.Decide(ctx, t)
 	defer func() { err = errors.Join(err, finish()) }()
 	options.CheckAddress(t, c.ConfirmAddress)
@@ -102,13 +105,6 @@ func (c *serveCmd) Run(ctx context.Context, t *terminal.Terminal) (err error) {
 		options.Logger.Warn(
 			"serve: blind votes are on; no outside expert has reviewed them yet, and SECURITY.md lists their risks",
 		)
-	}
-
-	hasStandbyPeer := c.Standby.Peer != ""
-	if hasStandbyPeer {
-		if err := c.Standby.check(options); err != nil {
-			return err
-		}
 	}
 
 	// Protect against a system clock that jumps far ahead, both at the start and while the server runs.
@@ -127,13 +123,10 @@ func (c *serveCmd) Run(ctx context.Context, t *terminal.Terminal) (err error) {
 	var n *node.Node
 	err = startAskingAboutLosses(ctx, t, c.Data, func(accepted datadir.AcceptedLosses) (err error) {
 		options.Accept = joinLosses(c.AcceptedLosses, accepted)
-		if hasStandbyPeer {
-			return node.Standby(c.Standby).Serve(ctx, t, options)
-		}
 		n, err = node.StartWhenPossible(ctx, options)
 		return err
 	})
-	if err != nil || hasStandbyPeer {
+	if err != nil {
 		return err
 	}
 

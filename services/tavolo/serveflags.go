@@ -12,7 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/territory"
 	"tavolo/pkg/minutes"
@@ -190,31 +189,6 @@ func readPartitions(files []string) (territory.Partitions, error) {
 	}
 
 	return territory.PartitionsWith(partitions...)
-}
-
-// standbyFlags defines the flags for a leader-standby pair. It has the same fields as node.Standby, so that it can be
-// converted to that type.
-type standbyFlags struct {
-	Peer     string `name:"standby" placeholder:"HOST:PORT"`
-	Listen   string `name:"standby-listen" default:"0.0.0.0:8430" placeholder:"HOST:PORT"`
-	KeyFile  string `name:"standby-key" type:"path"`
-	TakeOver bool   `name:"standby-take-over"`
-}
-
-// check returns an error unless the node can be part of a leader-standby pair. That requires an external NATS server, a
-// NATS password for the standby, and a TLS key. The node must not run the gateway or the ledger, which have no standby
-// because several instances of them can run at once.
-func (f standbyFlags) check(options node.Options) error {
-	runsGatewayOrLedger := slices.Contains(options.Services, bus.Gateway) || slices.Contains(options.Services, bus.Ledger)
-	switch {
-	case options.NATS == "" || runsGatewayOrLedger:
-		return terminal.Refuse("cli/standby-wrong-services")
-	case options.Secrets[bus.Standby] == "":
-		return terminal.Refuse("cli/standby-needs-secret")
-	case f.KeyFile == "":
-		return terminal.Refuse("cli/standby-needs-key")
-	}
-	return nil
 }
 
 // loginFlags configure the department's OpenID Connect provider.

@@ -43,35 +43,18 @@ type Views struct {
 // Start starts the views service. It keeps the tables of every workspace up to date with the event log, and answers
 // queries until Stop is called.
 func Start(ctx context.Context, options Options) (*Views, error) {
-	v, err := Follow(ctx, options)
-	if err != nil {
-		return nil, err
-	}
-
-	if err := v.Serve(ctx); err != nil {
-		return nil, errors.Join(err, v.Stop())
-	}
-
-	return v, nil
-}
-
-// Follow starts to project every workspace, but neither answers queries nor announces changes until Serve is called. A
-// standby machine uses it to keep its tables up to date.
-func Follow(ctx context.Context, options Options) (*Views, error) {
 	s, err := store.Open(ctx, options)
 	if err != nil {
 		return nil, err
 	}
 
-	return &Views{store: s}, nil
+	v := &Views{store: s}
+	if err := v.serve(ctx, newRoutes(s)); err != nil {
+		return nil, errors.Join(err, v.Stop())
+	}
+
+	return v, nil
 }
-
-// StandBy tells the service that it runs on a standby machine. If a restore from a backup replaces a workspace's event
-// log, the service then rebuilds that workspace's tables. It stops doing so once Serve is called.
-func (v *Views) StandBy() { v.store.StandBy() }
-
-// Serve starts to answer queries, until Stop is called. It fails unless every method of query.Service has a handler.
-func (v *Views) Serve(ctx context.Context) error { return v.serve(ctx, newRoutes(v.store)) }
 
 // routes holds the query handlers of all packages.
 type routes struct {
@@ -93,6 +76,7 @@ func newRoutes(s *store.Store) routes {
 	return routes{endpoints: endpoints, warmUp: evaluationQueries.WarmUp}
 }
 
+// serve starts to answer queries. It fails unless every method of query.Service has a handler.
 func (v *Views) serve(ctx context.Context, r routes) (err error) {
 	for _, method := range query.Service.Methods() {
 		handlesMethod := func(e bus.Endpoint) bool { return e.Method.Subject == method.Subject }

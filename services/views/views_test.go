@@ -25,10 +25,11 @@ var features = []viewstest.EndpointsFunc{func(s *store.Store) []bus.Endpoint { r
 func TestStartFailsIfAQueryHasNoHandler(t *testing.T) {
 	t.Parallel()
 
-	views, err := Follow(t.Context(), viewstest.New(t).Options(t.TempDir()))
+	opened, err := store.Open(t.Context(), viewstest.New(t).Options(t.TempDir()))
 	if err != nil {
 		t.Fatal(err)
 	}
+	views := &Views{store: opened}
 	defer func() { _ = views.Stop() }()
 
 	incomplete := newRoutes(views.store)
@@ -37,7 +38,7 @@ func TestStartFailsIfAQueryHasNoHandler(t *testing.T) {
 	})
 	viewstest.Equal(t, "error without a handler", fmt.Sprint(views.serve(t.Context(), incomplete)),
 		"views: "+query.Lot.Subject+" has no handler")
-	viewstest.Equal(t, "error with all handlers", views.Serve(t.Context()), nil)
+	viewstest.Equal(t, "error with all handlers", views.serve(t.Context(), newRoutes(opened)), nil)
 }
 
 // After an upgrade with other tables, or with a damaged file, the views show the same data as before.

@@ -173,16 +173,3 @@ func TestHangingDiskDelaysOnlyOnce(t *testing.T) {
 		}
 	})
 }
-
-func TestAddFailsUntilStandbyHasTheEntry(t *testing.T) {
-	failure := errors.New("standby is away")
-	w := open(t, Options{Dir: t.TempDir(), Mirror: func(string) error { return failure }})
-	for range 2 {
-		if err := w.AddKeys(keys("k")); !errors.Is(err, failure) {
-			t.Fatalf("AddKeys = %v, want the failure of the standby", err)
-		}
-	}
-
-	failure = nil
-	must(t, w.AddKeys(keys("k")))
-}

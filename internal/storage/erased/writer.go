@@ -23,9 +23,7 @@ type Options struct {
 	BackupDir func() string
 	// OnlyReadCopies is set for a test system, whose erasures must not reach the original.
 	OnlyReadCopies bool
-	// Mirror sends a file to the standby machine. It may be nil.
-	Mirror func(path string) error
-	Logger *slog.Logger
+	Logger         *slog.Logger
 }
 
 // Writer is the list of a running installation.
@@ -36,9 +34,6 @@ type Writer struct {
 
 	addMu sync.Mutex
 	main  follower
-
-	mirrorMu      sync.Mutex
-	mirroredLines int
 }
 
 // Open reads the list and its copies, and gives each the lines of the others. It repairs a damaged file if another one
@@ -131,18 +126,9 @@ func (w *Writer) readBackupCopy() (path string, content []byte) {
 	}
 }
 
-// Add lists what is new in some entries. Call it before the erasure begins. When it returns nil, they are on disk and
-// on the standby machine, and in each copy whose disk responds. A nil Writer lists nothing.
+// Add lists what is new in some entries. Call it before the erasure begins. When it returns nil, they are on disk, and
+// in each copy whose disk responds. A nil Writer lists nothing.
 func (w *Writer) Add(entries ...Entry) error {
-	if err := w.Append(entries...); err != nil {
-		return err
-	}
-	return w.Mirror()
-}
-
-// Append is Add without the standby machine. It is for use in a database's transaction, for which the link to the
-// standby may be waiting. Call Mirror after the transaction.
-func (w *Writer) Append(entries ...Entry) error {
 	if w == nil || len(entries) == 0 {
 		return nil
 	}
@@ -217,27 +203,6 @@ func (e Entry) changes(latest Entry, isListed bool) bool {
 		return e.At > latest.At && !(e.Undone && latest.Undone)
 	}
 	return e.Undone != latest.Undone || e.Grant != latest.Grant || e.Plan != latest.Plan
-}
-
-// Mirror sends the list to the standby machine, unless that has every line.
-func (w *Writer) Mirror() error {
-	if w == nil || w.options.Mirror == nil {
-		return nil
-	}
-
-	w.mirrorMu.Lock()
-	defer w.mirrorMu.Unlock()
-
-	lines := len(w.linesFrom(0))
-	if lines == w.mirroredLines {
-		return nil
-	}
-	if err := w.options.Mirror(In(w.options.Dir)); err != nil {
-		return err
-	}
-
-	w.mirroredLines = lines
-	return nil
 }
 
 func (w *Writer) awaitCopies() {

@@ -19,7 +19,6 @@ import (
 	"tavolo/pkg/decider"
 	"tavolo/pkg/eventlog"
 	"tavolo/pkg/natsfiles"
-	"tavolo/pkg/standby"
 	"tavolo/services/tavolo/localfile"
 	"tavolo/services/tavolo/monitor"
 	"tavolo/services/tavolo/natsconfig"
@@ -59,7 +58,7 @@ type Backup struct {
 
 // Run makes the backup, and records its success or failure in the data folder for the status page.
 func (b Backup) Run(ctx context.Context, t *terminal.Terminal) error {
-	if err := b.checkSources(ctx, t); err != nil {
+	if err := b.checkSources(); err != nil {
 		return err
 	}
 	if err := b.checkGivenUp(); err != nil {
@@ -95,17 +94,11 @@ func (b Backup) Run(ctx context.Context, t *terminal.Terminal) error {
 	return explainFileError(err, append(b.Dirs(), b.DataBackupDir, b.KeysDir)...)
 }
 
-func (b Backup) checkSources(ctx context.Context, t *terminal.Terminal) error {
+func (b Backup) checkSources() error {
 	for _, dir := range b.Dirs() {
-		if b.isStandbyFolder(ctx, dir) {
-			if err := monitor.SkippedBackup.WriteTime(b.statusDir(), time.Now()); err != nil {
-				t.Warn("cli/backup-failure-not-noted", "error", err)
-			}
-			return decider.Refuse("backup/standby", "folder", dir)
+		if err := datadir.RefuseStandbyCopy(dir); err != nil {
+			return err
 		}
-	}
-
-	for _, dir := range b.Dirs() {
 		if _, err := os.ReadDir(dir); errors.Is(err, fs.ErrPermission) {
 			return terminal.Refuse("cli/needs-sudo", "folder", dir)
 		}
@@ -120,13 +113,6 @@ func (b Backup) checkSources(ctx context.Context, t *terminal.Terminal) error {
 	}
 
 	return nil
-}
-
-func (b Backup) isStandbyFolder(ctx context.Context, dir string) bool {
-	if standby.IsCopy(dir) {
-		return true
-	}
-	return dir == b.DirOf(bus.People) && b.isFormerLeader(ctx)
 }
 
 // ownerSource returns the folder from which new backup files inherit their owner: destination if it exists, and

@@ -130,8 +130,8 @@ func TestBackup_RefusesCopyOfStandby(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if err := b.Run(t.Context(), silent); decider.CodeOf(err) != "backup/standby" {
-		t.Errorf("backup = %v, want backup/standby", err)
+	if err := b.Run(t.Context(), silent); decider.CodeOf(err) != "folder/standby-copy" {
+		t.Errorf("backup = %v, want folder/standby-copy", err)
 	}
 }
 

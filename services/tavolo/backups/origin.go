@@ -1,34 +1,18 @@
 package backups
 
 import (
-	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
 
-	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/backup"
-	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
-	"tavolo/pkg/standby"
-	peoplev1 "tavolo/proto/tavolo/people/v1"
-	"tavolo/services/tavolo/natsconfig"
 )
 
 // A restore uses the newest backup, and pruning eventually deletes the older ones. A new backup must therefore come
-// from the same, up-to-date installation. It must not come from a fresh installation on a replaced disk, or from a
-// machine whose standby has taken over.
-
-const (
-	// leaderHeartbeatWait is how long a backup waits for this machine's heartbeat, which shows that it is still the
-	// leader of a leader-standby pair. The heartbeat can take that long while the leader updates its standby.
-	leaderHeartbeatWait = 20 * time.Second
-	// leaderTimeout limits the request that checks whether any machine is currently the leader.
-	leaderTimeout = 3 * time.Second
-)
+// from the same, up-to-date installation. It must not come from a fresh installation on a replaced disk.
 
 // installationID identifies the installation that made a key backup, by the SHA-256 of its signing key. It returns ""
 // if the backup has no signing key.
@@ -64,37 +48,4 @@ func keysOfInstallation(keyBackups []backup.List, dataBackup backup.List) []back
 	return slices.DeleteFunc(slices.Clone(keyBackups), func(keys backup.List) bool {
 		return installationID(keys) != ownInstallationID && installationID(keys) != ""
 	})
-}
-
-// isFormerLeader reports whether the other machine of a leader-standby pair has taken over from this one. The keys in
-// this machine's folder are then outdated.
-func (b Backup) isFormerLeader(ctx context.Context) bool {
-	const noWait = 0 // the first check only looks at the age of this machine's last heartbeat
-	dir := b.DirOf(bus.People)
-	if b.NATS == "" || !standby.HasStoppedLeading(ctx, dir, noWait) { // a pair needs an external NATS server
-		return false
-	}
-
-	// If a leader responds, it may still be this machine, only busy. Wait for its heartbeat before deciding.
-	return b.leaderResponds(ctx) && standby.HasStoppedLeading(ctx, dir, leaderHeartbeatWait)
-}
-
-// leaderResponds reports whether either machine of a leader-standby pair is running the services. It returns false if
-// NATS cannot be reached.
-func (b Backup) leaderResponds(ctx context.Context) bool {
-	secrets, err := natsconfig.ReadSecrets(b.NATSSecrets)
-	if err != nil {
-		return false
-	}
-
-	nc, err := b.dial(bus.Operator, secrets)
-	if err != nil {
-		return false
-	}
-	defer nc.Close()
-
-	ctx, cancel := context.WithTimeout(ctx, leaderTimeout)
-	defer cancel()
-	_, err = bus.Call(ctx, nc, peoplecall.StandbyState, &peoplev1.StandbyRequest{})
-	return err == nil
 }

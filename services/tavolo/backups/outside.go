@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -15,7 +14,6 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"tavolo/internal/storage/atomicfile"
-	"tavolo/pkg/backup"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
@@ -47,9 +45,6 @@ func (r Restore) restoreToExternalNATS(
 	if err != nil {
 		return err
 	}
-	if err := checkSigningKey(extractedDir, secrets); err != nil {
-		return err
-	}
 
 	if len(data.info.Logs) > 0 {
 		commitsBeyondBackup, err := r.appendLogs(ctx, filepath.Join(extractedDir, datadir.LogFolder), secrets)
@@ -72,18 +67,6 @@ func (r Restore) restoreToExternalNATS(
 		}
 	}
 
-	return nil
-}
-
-// checkSigningKey returns the error backup/other-signing-key if the cluster's secrets file has a different checkpoint
-// signing key than the extracted backup. The cluster's two gateways would then sign with different keys.
-func checkSigningKey(extractedDir string, secrets map[string]string) error {
-	restoredKey, err := os.ReadFile(filepath.Join(extractedDir, signingKeyPath))
-	configuredKey := secrets[natsconfig.SigningKey]
-	canCompareKeys := err == nil && configuredKey != ""
-	if canCompareKeys && configuredKey != strings.TrimSpace(string(restoredKey)) {
-		return decider.Refuse("backup/other-signing-key")
-	}
 	return nil
 }
 
@@ -209,32 +192,4 @@ func copyDurably(from, to string) error {
 		_, err := io.Copy(target, source)
 		return err
 	})
-}
-
-// SigningKey returns the checkpoint signing key from the newest key backup in keysDir.
-func SigningKey(keysDir string) (string, error) {
-	keyBackups, err := listBackups(keysDir, kindKeys, "")
-	if err != nil {
-		return "", err
-	}
-
-	newestBackup := keyBackups[0]
-	newestBackup.Files = slices.DeleteFunc(newestBackup.Files, func(file backup.File) bool {
-		return file.Path != signingKeyPath
-	})
-	if len(newestBackup.Files) == 0 {
-		return "", terminal.Refuse("cli/cluster-no-signing-key", "folder", keysDir)
-	}
-
-	tempDir, err := os.MkdirTemp("", monitor.RestoringPrefix)
-	if err != nil {
-		return "", err
-	}
-	defer removeRestored(tempDir)
-
-	if err := backup.Read(keysDir).Restore(newestBackup, tempDir); err != nil {
-		return "", err
-	}
-	key, err := os.ReadFile(filepath.Join(tempDir, signingKeyPath))
-	return strings.TrimSpace(string(key)), err
 }

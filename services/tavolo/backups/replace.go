@@ -112,11 +112,7 @@ func (r Restore) runningFolder() string {
 // stopService also stops a service that is not running, because systemd may be about to restart it.
 func (r Restore) stopService(ctx context.Context) error {
 	if r.Systemctl != nil {
-		command := []string{"stop", "tavolo"}
-		if len(r.Dirs()) > 1 {
-			command = append(command, "tavolo-single")
-		}
-		_ = r.Systemctl(ctx, command...) // the locks show below whether it worked
+		_ = r.Systemctl(ctx, "stop", "tavolo") // the locks show below whether it worked
 	}
 
 	if dir := r.runningFolder(); dir != "" {

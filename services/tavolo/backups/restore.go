@@ -324,10 +324,6 @@ func (r Restore) moveIntoPlace(sourceDir, targetDir string) error {
 }
 
 func (r Restore) start(ctx context.Context, t *terminal.Terminal) error {
-	if r.IsInstalled && r.NATS != "" {
-		_ = t.Say("cli/restore-second-machine")
-	}
-
 	if r.Systemctl != nil && t.CanAsk() {
 		if agrees, _ := t.Confirm(ctx, "cli/restore-ask-start"); agrees {
 			if err := r.Systemctl(ctx, "enable", "--now", "tavolo"); err != nil {

@@ -86,7 +86,7 @@ func (m *Monitor) SendAlerts(ctx context.Context, state upkeep.State, recipient,
 func alertText(problems []upkeep.Matter, publicURL string) string {
 	var lines []string
 	for _, problem := range problems {
-		lines = append(lines, "* "+problem.Label()+terminal.Explain(problem.Says))
+		lines = append(lines, "* "+terminal.Explain(problem.Says))
 	}
 	return strings.Join(lines, "\n\n") + "\n\n" + strings.TrimRight(publicURL, "/") + "/status\n"
 }

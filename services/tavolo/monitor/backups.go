@@ -12,7 +12,6 @@ import (
 	"tavolo/pkg/backup"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
-	"tavolo/pkg/standby"
 	"tavolo/pkg/upkeep"
 )
 
@@ -142,7 +141,7 @@ func lookAtBackupDisk[T any](look func() T) (result T, responded bool) {
 func (m *Monitor) checkBackupFolders() []upkeep.Matter {
 	folders := ReadBackupFolders(m.Dir)
 	if folders.DataBackupDir == "" {
-		return m.checkErasuresAfterTakeover()
+		return nil
 	}
 
 	findings, responded := lookAtBackupDisk(func() []upkeep.Matter { return m.inspectBackupFolders(folders) })
@@ -173,12 +172,7 @@ func (m *Monitor) inspectBackupFolder(folders BackupFolders, dir string) (findin
 		return advice("backup", "upkeep/backup-unseen", "folder", dir)
 	}
 
-	// A standby makes no backup, and so never notes that the backups have moved. The leader checks the folders in use.
-	if slices.ContainsFunc(m.dataDirs(), standby.IsCopy) && isEmptied(backup.FormerFolder{Dir: dir, Mount: folders.Mounts[dir]}) {
-		return nil
-	}
-
-	// The other machine of a cluster may share the folder, and add and remove backups.
+	// Services on another machine may share the folder, and add and remove backups.
 	noted := folders.Names[dir]
 	hasOneWriter := noted != nil && m.Cluster == nil
 	if len(names) == 0 || hasOneWriter && !slices.Contains(names, folders.Newest) {

@@ -10,7 +10,6 @@ import (
 	"tavolo/internal/locale/italy"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
-	"tavolo/pkg/standby"
 	"tavolo/pkg/upkeep"
 	"tavolo/services/tavolo/terminal"
 )
@@ -56,9 +55,6 @@ func (m *Monitor) dataDirs() []string {
 func (m *Monitor) CheckFolder(dir string) (findings []upkeep.Matter) {
 	if m.Disk == nil || dir != m.Dir {
 		findings = checkSpace("disk", dir)
-	}
-	if standby.IsCopy(dir) {
-		findings = append(findings, passed("standby", "upkeep/stands-by")...)
 	}
 
 	replaced, _ := filepath.Glob(filepath.Join(dir, ReplacedPrefix+"*"))

@@ -1,14 +1,12 @@
 package monitor
 
 import (
-	"os"
 	"path/filepath"
 
 	"tavolo/internal/storage/erased"
 	"tavolo/pkg/backup"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
-	"tavolo/pkg/standby"
 	"tavolo/pkg/upkeep"
 )
 
@@ -29,23 +27,9 @@ func hasBackups(dir string) bool {
 	return len(names) > 0
 }
 
-func writesErasureCopy(dataDir string) bool { return !standby.IsCopy(dataDir) && !IsAway(dataDir) }
-
-// checkErasuresAfterTakeover is for a machine without a backup of its own. If it leads a cluster, the other machine's
-// backups may be recent, but no later erasure reaches them.
-func (m *Monitor) checkErasuresAfterTakeover() []upkeep.Matter {
-	for _, dir := range m.dataDirs() {
-		list, err := os.Stat(ErasureList(dir))
-		if m.Gateways > 1 && writesErasureCopy(dir) && err == nil && list.Size() > 0 {
-			return problem("backup", decider.Refuse("upkeep/erasures-without-copy"))
-		}
-	}
-	return nil
-}
-
 func (m *Monitor) checkErasureCopy(keysBackupDir string) []upkeep.Matter {
 	for _, dir := range m.dataDirs() {
-		if writesErasureCopy(dir) && erased.IsBehind(erased.In(keysBackupDir), ErasureList(dir)) {
+		if !IsAway(dir) && erased.IsBehind(erased.In(keysBackupDir), ErasureList(dir)) {
 			return problem("backup", decider.Refuse("upkeep/erasures-not-copied", "folder", keysBackupDir))
 		}
 	}

@@ -26,13 +26,11 @@ import (
 type Monitor struct {
 	Dir               string             // the data folder
 	OtherDirs         []string           // the data folders of the other services on this machine
-	Gateways          int                // how many gateways should run; 0 if that is unknown
 	Disk              *datadir.DiskSpace // nil if the event log is not on this machine
 	People            *people.Service    // nil if the people service runs elsewhere
 	Mail              *people.Mail       // nil without a mail server
 	Cluster           *nats.Conn         // the operator's connection to an external NATS server, or nil
 	CertificateExpiry time.Time          // zero without a TLS certificate
-	MetricsToken      string
 	Logger            *slog.Logger
 
 	hasSingleCopy atomic.Bool // set by CheckReplicas if only one server of the cluster stores the event log
@@ -40,12 +38,11 @@ type Monitor struct {
 	isReadingBackup atomic.Bool
 	backupDamage    atomic.Pointer[backupDamage]
 	proxyCheck      proxyCheck
-	reportID        string // set by ServeReport
 	probed          atomic.Pointer[[]upkeep.Matter]
 	probedAt        atomic.Int64 // in Unix seconds
 }
 
-// State returns the current state of the machine, or of its whole cluster.
+// State returns the current state of the machine, and of the NATS cluster that it uses.
 func (m *Monitor) State() upkeep.State {
 	state := m.ownState()
 	if m.Cluster != nil {
@@ -60,7 +57,6 @@ func (m *Monitor) ownState() upkeep.State {
 		At:            time.Now(),
 		Backup:        LastBackup.ReadTime(m.Dir),
 		BackupFailed:  LastFailedBackup.ReadTime(m.Dir),
-		BackupSkipped: SkippedBackup.ReadTime(m.Dir),
 		ClockJumped:   !IgnoredClockJump.ReadTime(m.Dir).IsZero(),
 		LastURLChange: upkeep.URLChange{FormerURL: settings.FormerURL, At: settings.HostChangedAt},
 		Drill:         LastDrill.ReadTime(m.Dir),

@@ -38,8 +38,6 @@ const (
 	// LastServerRun holds the time at which a server last ran in the folder. It is updated every hour.
 	LastServerRun StatusFile = "running"
 
-	// SkippedBackup names the file with the last time that a backup was skipped because this machine was the standby.
-	SkippedBackup StatusFile = "backup-skipped"
 	// IgnoredClockJump names the file that records a jump of the system clock while the server ignores that jump. The
 	// file contains the time that the clock jumped to.
 	IgnoredClockJump StatusFile = "clock-jump"

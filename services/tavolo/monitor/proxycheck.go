@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// proxyCheckTimeout is shorter than the second that the generated proxy waits for a check.
+	// proxyCheckTimeout is shorter than the second that a proxy should wait for a check.
 	proxyCheckTimeout = 800 * time.Millisecond
 	// proxyCheckValidity is how long a result is reused, because anyone may ask.
 	proxyCheckValidity = 200 * time.Millisecond
@@ -32,8 +32,8 @@ func (m *Monitor) AddDetour(nc *nats.Conn) {
 }
 
 // ReachesCluster reports whether this machine reaches what a meeting needs: most servers of the cluster, and the
-// leader. While no machine leads it asks only for the servers. The proxy would otherwise give up both gateways, which
-// keep requests waiting during a takeover, and show /status if none follows.
+// views. While the views are stopped it asks only for the servers. The proxy would otherwise give up all gateways, which
+// keep requests waiting during a restart, and show /status if none follows.
 func (m *Monitor) ReachesCluster() bool {
 	check := &m.proxyCheck
 	check.mu.Lock()
@@ -45,8 +45,8 @@ func (m *Monitor) ReachesCluster() bool {
 
 		hasMajority := make(chan bool, 1)
 		go func() { hasMajority <- bus.ReachesMajority(ctx, m.Cluster) }()
-		missesLeader := len(check.detours) > 0 && bus.IsCutOffFrom(bus.Views, m.Cluster, check.detours, proxyCheckTimeout)
-		check.passed, check.checkedAt = <-hasMajority && !missesLeader, time.Now()
+		missesViews := len(check.detours) > 0 && bus.IsCutOffFrom(bus.Views, m.Cluster, check.detours, proxyCheckTimeout)
+		check.passed, check.checkedAt = <-hasMajority && !missesViews, time.Now()
 	}
 	return check.passed
 }

@@ -2,7 +2,6 @@ package natsconfig
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"net"
 	"os"
@@ -14,7 +13,6 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"tavolo/pkg/bus"
-	"tavolo/pkg/standby"
 	"tavolo/services/tavolo/localfile"
 	"tavolo/services/tavolo/terminal"
 )
@@ -74,7 +72,7 @@ func WriteCluster(t *terminal.Terminal, dir string, nodes []string, separateRead
 	if dir, err = filepath.Abs(dir); err != nil {
 		return err
 	}
-	if err := writeClusterFiles(dir, servers, secrets, ""); err != nil {
+	if err := writeClusterFiles(dir, servers, secrets); err != nil {
 		return err
 	}
 
@@ -90,9 +88,8 @@ func WriteCluster(t *terminal.Terminal, dir string, nodes []string, separateRead
 }
 
 // writeClusterFiles writes into dir a folder with configuration and certificates for each NATS server. It also writes
-// the secrets file and the standby machine's key. installDir is where the servers will find their certificates at run
-// time; empty means each server's folder in dir.
-func writeClusterFiles(dir string, servers []bus.ClusterServer, secrets map[string]string, installDir string) error {
+// the secrets file.
+func writeClusterFiles(dir string, servers []bus.ClusterServer, secrets map[string]string) error {
 	var hosts []string
 	for _, server := range servers {
 		hosts = append(hosts, server.Host)
@@ -107,7 +104,7 @@ func writeClusterFiles(dir string, servers []bus.ClusterServer, secrets map[stri
 	for i, server := range servers {
 		folder := filepath.Join(dir, server.Name)
 		var config bytes.Buffer
-		if err := bus.WriteClusterConfig(&config, secrets, servers, i, cmp.Or(installDir, folder)); err != nil {
+		if err := bus.WriteClusterConfig(&config, secrets, servers, i, folder); err != nil {
 			return err
 		}
 		if err := os.MkdirAll(folder, 0o700); err != nil {
@@ -124,11 +121,7 @@ func writeClusterFiles(dir string, servers []bus.ClusterServer, secrets map[stri
 		}
 	}
 
-	if err := writeSecrets(filepath.Join(dir, secretsFile), secrets); err != nil {
-		return err
-	}
-
-	return standby.WriteKey(filepath.Join(dir, standbyKeyFile))
+	return writeSecrets(filepath.Join(dir, secretsFile), secrets)
 }
 
 // RaiseReplicas increases the number of replicas of the existing streams in the running cluster at url. It also writes

@@ -1,5 +1,4 @@
-// Package natsconfig writes the configuration for external NATS servers and for the machines of a cluster, and reads
-// the passwords of the NATS users.
+// Package natsconfig writes the configuration for external NATS servers, and reads the passwords of the NATS users.
 package natsconfig
 
 import (
@@ -19,9 +18,8 @@ import (
 )
 
 const (
-	secretsFile    = "secrets.yaml"
-	standbyKeyFile = "standby.pem"
-	configFile     = "nats-server.conf"
+	secretsFile = "secrets.yaml"
+	configFile  = "nats-server.conf"
 )
 
 // ReadSecrets reads a secrets file, which maps each NATS user to its password. The file must not be readable by other

@@ -3,11 +3,7 @@ package node
 import (
 	"errors"
 	"fmt"
-	"os"
-	"sync/atomic"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	"github.com/nats-io/nats.go"
 
@@ -29,40 +25,4 @@ func TestOnlyKnownErrorsEndAStart(t *testing.T) {
 			t.Errorf("isPermanent(%v) = %v, want %v", err, got, want)
 		}
 	}
-}
-
-func TestIsOlder_OrdersVersions(t *testing.T) {
-	versions := []string{"", "0.1.0-dev.999", "0.1.0-dev.2301", "0.1.0-dev.2302+changed", "1.0.0", "1.0.9", "1.0.10"}
-	for i, version := range versions {
-		for j, other := range versions[1:] {
-			if got := isOlder(version, other); got != (i <= j) {
-				t.Errorf("isOlder(%q, %q) = %v", version, other, got)
-			}
-		}
-	}
-}
-
-func TestLeaderWithBrokenDiskWaitsForCompleteStandby(t *testing.T) {
-	dir := t.TempDir()
-	synctest.Test(t, func(t *testing.T) {
-		var isComplete atomic.Bool
-		failed := watchDisk(t.Context(), dir, isComplete.Load)
-		expectHandover := func(when string, want bool) {
-			if time.Sleep(5*writeTestInterval + time.Millisecond); (len(failed) > 0) != want {
-				t.Fatalf("%s: handover %v, want %v", when, !want, want)
-			}
-		}
-
-		isComplete.Store(true)
-		expectHandover("with a good disk", false)
-
-		isComplete.Store(false)
-		if err := os.RemoveAll(dir); err != nil {
-			t.Fatal(err)
-		}
-		expectHandover("without a standby", false)
-
-		isComplete.Store(true)
-		expectHandover("beside a complete standby", true)
-	})
 }

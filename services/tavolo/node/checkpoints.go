@@ -9,7 +9,6 @@ import (
 
 	"github.com/google/uuid"
 
-	"tavolo/internal/storage/atomicfile"
 	"tavolo/internal/transport/call/ledgercall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
@@ -18,7 +17,6 @@ import (
 	"tavolo/pkg/history"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/natsconfig"
 )
 
 // lineNameLength gives the random name of a line of history 50 bits. A counter would not do, because a second restore
@@ -66,12 +64,6 @@ func (n *Node) createSignerForExternalLog(ctx context.Context) error {
 
 	if err := os.MkdirAll(o.path(datadir.KeysFolder), 0o700); err != nil {
 		return err
-	}
-	if sharedKey := o.Secrets[natsconfig.SigningKey]; sharedKey != "" {
-		keyFile := o.path(datadir.KeysFolder, datadir.SigningKeyFile)
-		if err := atomicfile.WriteIfMissing(keyFile, []byte(sharedKey+"\n")); err != nil {
-			return err
-		}
 	}
 
 	return n.createSigner(log)

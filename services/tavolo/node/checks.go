@@ -11,7 +11,6 @@ import (
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	"tavolo/services/tavolo/monitor"
-	"tavolo/services/tavolo/natsconfig"
 )
 
 const (
@@ -21,12 +20,7 @@ const (
 	replicaCheckInterval = time.Minute
 	// alertInterval is how often a node checks for problems to report to the operator by e-mail.
 	alertInterval = 10 * time.Minute
-	// gatewaysOfCluster is the number of gateways that `tavolo cluster` sets up.
-	gatewaysOfCluster = 2
 )
-
-// isPlannedCluster reports whether `tavolo cluster` wrote the settings, because only it shares a signing key.
-func (o Options) isPlannedCluster() bool { return o.Secrets[natsconfig.SigningKey] != "" }
 
 // storesByService lists what each service writes in its data folder. The views report on their tables themselves.
 var storesByService = map[string][]string{
@@ -38,10 +32,6 @@ var storesByService = map[string][]string{
 }
 
 func (n *Node) watchWrites(service string, nc *nats.Conn) {
-	if service == bus.Views && n.leadership != nil {
-		nc = n.leadership.viewsConn
-	}
-
 	var paths []string
 	for _, store := range storesByService[service] {
 		paths = append(paths, n.options.path(store))
@@ -49,21 +39,11 @@ func (n *Node) watchWrites(service string, nc *nats.Conn) {
 	n.stopOnClose(failedwrites.Watch(nc, service, paths...))
 }
 
-func (n *Node) startMonitor(metricsToken string) error {
+func (n *Node) startMonitor() {
 	o := n.options
 	n.monitor = &monitor.Monitor{
 		Dir: o.Dir, OtherDirs: o.OtherDirs, Disk: n.disk, People: n.people, Mail: o.Mail, Logger: o.Logger,
-		CertificateExpiry: monitor.CertificateExpiry(o.TLSCert), MetricsToken: metricsToken,
-	}
-	if o.isPlannedCluster() {
-		n.monitor.Gateways = gatewaysOfCluster
-		nc, err := n.Dial(bus.Ledger)
-		if err != nil {
-			return err
-		}
-		if err := n.monitor.ServeReport(nc); err != nil {
-			return err
-		}
+		CertificateExpiry: monitor.CertificateExpiry(o.TLSCert),
 	}
 
 	if n.disk != nil && !o.Temporary {
@@ -78,7 +58,6 @@ func (n *Node) startMonitor(metricsToken string) error {
 			n.runInBackground(func(ctx context.Context) { n.keepDetour(ctx, server) })
 		}
 	}
-	return nil
 }
 
 // keepDetour gives the monitor a connection to one server, until ctx ends.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/eventlog"
@@ -16,12 +15,9 @@ type erasureReader = func(ctx context.Context, workspace, initiative string) (pa
 // newErasureReader returns a function that reads from the event log who was erased. At start-up, the people service
 // uses it to add missing entries to the list of erasures. The result is nil if no entry can be missing, or if
 // this process cannot read the event log.
-func (n *Node) newErasureReader(ctx context.Context) (erasureReader, error) {
-	if n.options.Temporary || n.tookOver() { // a throwaway folder, or a former standby with the leader's complete list
+func (n *Node) newErasureReader() (erasureReader, error) {
+	if n.options.Temporary {
 		return nil, nil
-	}
-	if n.leadership != nil {
-		eventlog.AwaitStreams(ctx, n.leadership.spareConns[bus.Reader], nil)
 	}
 
 	log, _, err := n.openLogReader()

@@ -44,6 +44,9 @@ func FolderInUse(dir string) error { return terminal.Refuse("cli/folder-in-use",
 
 // The lock prevents two processes from appending to the same event log.
 func lockFolder(o Options) (*os.File, error) {
+	if err := datadir.RefuseStandbyCopy(o.Dir); err != nil {
+		return nil, err
+	}
 	if err := os.MkdirAll(o.Dir, 0o700); err != nil {
 		return nil, err
 	}
@@ -116,9 +119,6 @@ func (n *Node) checkFolder() (err error) {
 }
 
 func (n *Node) checkStoredData(ctx context.Context) error {
-	if n.leadership != nil {
-		n.leadership.awaitStreams(ctx, n.options.Logger)
-	}
 	if err := n.checkLogAndKeys(ctx); err != nil {
 		return err
 	}

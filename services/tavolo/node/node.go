@@ -17,7 +17,6 @@ import (
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/history"
-	"tavolo/pkg/standby"
 	"tavolo/services/gateway"
 	"tavolo/services/people"
 	"tavolo/services/tavolo/monitor"
@@ -28,8 +27,7 @@ type Node struct {
 	Server  *bus.Server      // the embedded NATS server; nil with an external one
 	Gateway *gateway.Gateway // nil if the gateway does not run in this process
 
-	options    Options
-	leadership *leadership // nil unless this machine leads a leader-standby pair
+	options Options
 	// connect opens a connection to the embedded or external NATS server as the given user.
 	connect func(user string) (*nats.Conn, error)
 	// issuerSeed is the NKey seed that signs the NATS credentials of feed readers. If it is empty, they cannot connect.
@@ -52,13 +50,9 @@ type Node struct {
 }
 
 // Start starts the services in the order of their dependencies.
-func Start(ctx context.Context, options Options) (*Node, error) { return start(ctx, options, nil) }
-
-// start opens the data folder and the NATS bus, and starts the services and their background tasks. leadership is nil
-// unless this machine has just become the leader of a leader-standby pair.
-func start(ctx context.Context, options Options, leadership *leadership) (*Node, error) {
+func Start(ctx context.Context, options Options) (*Node, error) {
 	options.CheckpointInterval = cmp.Or(options.CheckpointInterval, datadir.CheckpointInterval)
-	n := &Node{options: options, leadership: leadership}
+	n := &Node{options: options}
 
 	err := n.openFolder()
 	if err == nil {
@@ -66,9 +60,6 @@ func start(ctx context.Context, options Options, leadership *leadership) (*Node,
 	}
 	if err == nil {
 		err = n.startServices(ctx)
-	}
-	if err == nil && n.people != nil {
-		err = standby.RemoveReplicaMarker(options.Dir)
 	}
 	if err != nil {
 		err = errors.Join(err, n.Close())
@@ -133,23 +124,11 @@ func (n *Node) openBus() (err error) {
 
 // Dial connects to NATS as the given user.
 func (n *Node) Dial(user string) (*nats.Conn, error) {
-	nc, err := n.connectAs(user)
+	nc, err := n.connect(user)
 	if err != nil {
 		return nil, err
 	}
 	n.conns = append(n.conns, nc)
-	return nc, nil
-}
-
-// connectAs returns a NATS connection for user. It prefers a connection that was opened in advance while this machine
-// was the standby, which makes a takeover faster.
-func (n *Node) connectAs(user string) (*nats.Conn, error) {
-	if n.leadership == nil || n.leadership.spareConns[user] == nil {
-		return n.connect(user)
-	}
-
-	nc := n.leadership.spareConns[user]
-	delete(n.leadership.spareConns, user)
 	return nc, nil
 }
 

@@ -30,29 +30,20 @@ import (
 	"tavolo/services/tavolo/docreader"
 	"tavolo/services/tavolo/importer"
 	"tavolo/services/tavolo/monitor"
-	"tavolo/services/tavolo/natsconfig"
 	"tavolo/services/views"
 )
 
 const (
 	// kekCheckInterval is how often a node checks whether the key-encryption key is due for rotation.
 	kekCheckInterval = time.Hour
-	// stopTimeout limits how long shutdown waits for open connections, or for the release of the leader's lease.
+	// stopTimeout limits how long shutdown waits for open connections.
 	stopTimeout = 5 * time.Second
 )
 
 // startServices starts the configured services in dependency order. It runs the start-up checks of the event log and
-// the keys right after the service that lastBeforeChecks names.
+// the keys right after the people service, when the key store is open and nothing writes to the log yet.
 func (n *Node) startServices(ctx context.Context) error {
 	order := []string{bus.People, bus.Ledger, bus.Views, bus.Ballots, bus.Clerk, bus.Feeds, bus.Gateway}
-	lastBeforeChecks := bus.People // once this service runs, the key store is open and nothing writes to the log yet
-	if n.tookOver() {
-		// The checks wait for every workspace's log. After a failover, run them later, so that voting resumes first.
-		// That is safe, because this machine has a complete copy of the former leader's keys.
-		order = []string{bus.People, bus.Ballots, bus.Views, bus.Clerk, bus.Feeds} // a standby has no ledger or gateway
-		lastBeforeChecks = bus.Views
-	}
-
 	for _, serviceName := range order {
 		if serviceName == bus.Views {
 			if err := n.repeatWithdrawals(ctx); err != nil {
@@ -66,7 +57,7 @@ func (n *Node) startServices(ctx context.Context) error {
 			}
 		}
 
-		if serviceName == lastBeforeChecks && !n.options.Temporary {
+		if serviceName == bus.People && !n.options.Temporary {
 			if err := n.checkStoredData(ctx); err != nil {
 				return err
 			}
@@ -96,14 +87,10 @@ func (n *Node) startService(ctx context.Context, service string) error {
 		return err
 	}
 
-	if n.leadership != nil {
-		bus.Guard(nc, n.leadership.leader.Check) // rejects requests once the standby machine may have taken over
-	}
-
 	n.watchWrites(service, nc)
 	switch service {
 	case bus.People:
-		return n.startPeople(ctx, nc)
+		return n.startPeople(nc)
 	case bus.Ledger:
 		return n.startLedger(nc)
 	case bus.Views:
@@ -119,8 +106,8 @@ func (n *Node) startService(ctx context.Context, service string) error {
 	}
 }
 
-func (n *Node) startPeople(ctx context.Context, nc *nats.Conn) error {
-	erasureReaderFunc, err := n.newErasureReader(ctx)
+func (n *Node) startPeople(nc *nats.Conn) error {
+	erasureReaderFunc, err := n.newErasureReader()
 	if err != nil {
 		return err
 	}
@@ -128,7 +115,7 @@ func (n *Node) startPeople(ctx context.Context, nc *nats.Conn) error {
 	o := n.options
 	clock, _ := o.safeClock() // the error is only for the ledger, which uses it to reject writes
 	n.people, err = people.Start(people.Options{
-		Conn: nc, Dir: o.path(datadir.KeysFolder), Logger: o.Logger, Now: clock, Mirror: n.mirror(),
+		Conn: nc, Dir: o.path(datadir.KeysFolder), Logger: o.Logger, Now: clock,
 		PublicURL: cmp.Or(o.PublicURL, "http://"+o.Listen), Mail: o.Mail, Login: o.Login,
 		Loopback: o.AllowLoopback, NewsInterval: o.NoticeCheckInterval, ErasureListCopy: o.ErasureListCopy,
 		RecordedErasures: erasureReaderFunc, OutboundProxy: o.OutboundProxy, Hold: o.Hold,
@@ -137,12 +124,8 @@ func (n *Node) startPeople(ctx context.Context, nc *nats.Conn) error {
 	if err != nil {
 		return err
 	}
+
 	n.onClose(n.people.Stop)
-
-	if n.leadership != nil {
-		return n.serveStandbyState(nc)
-	}
-
 	return nil
 }
 
@@ -173,12 +156,6 @@ func (n *Node) startLedger(nc *nats.Conn) error {
 }
 
 func (n *Node) startViews(ctx context.Context, nc *nats.Conn) error {
-	if prepared := n.leadership; prepared != nil {
-		n.onClose(prepared.views.Stop)
-		bus.Guard(prepared.viewsConn, prepared.lease.Valid) // rejects queries once the leader's lease is lost
-		return prepared.views.Serve(ctx)
-	}
-
 	logReaderConn, err := n.Dial(bus.Reader)
 	if err != nil {
 		return err
@@ -227,7 +204,7 @@ func (n *Node) startBallots(ctx context.Context, nc *nats.Conn) error {
 		Conn: nc, BallotsConn: ballotBoxConn,
 		Dir: o.path(datadir.BallotsFolder), AnswersDir: o.path(datadir.AnswersFolder),
 		KEK: kek, Clock: o.Clock, Version: o.Version, Logger: o.Logger, Blind: o.BlindVotes,
-		Replicas: o.replicas(), Mirror: n.mirror(), TakenOver: n.tookOver(),
+		Replicas: o.replicas(),
 	})
 	if err != nil {
 		return err
@@ -271,7 +248,7 @@ func (n *Node) startFeeds(ctx context.Context, nc *nats.Conn) (err error) {
 	feedOptions := feeds.Options{
 		Conn: nc, IssuerSeed: n.issuerSeed, Dir: o.path("feeds"), PublicURL: o.PublicURL, Version: o.Version,
 		Loopback: o.AllowLoopback, AllowedInternalAddrs: o.Receivers,
-		Clock: o.Clock, Logger: o.Logger, Mirror: n.mirror(), SummaryInterval: o.NoticeCheckInterval,
+		Clock: o.Clock, Logger: o.Logger, SummaryInterval: o.NoticeCheckInterval,
 		LocalURL: "http://" + o.Listen, Hold: o.Hold,
 	}
 	if n.people != nil {
@@ -328,10 +305,10 @@ func (n *Node) startGateway(nc *nats.Conn) (err error) {
 	gatewayOptions.CheckMinutes = docreader.CheckMinutes
 	gatewayOptions.Import = importer.Importer{Conn: nc}.ImportUpload
 
-	if gatewayOptions.OperatorToken, err = o.token(datadir.OperatorTokenFile, natsconfig.OperatorToken); err != nil {
+	if gatewayOptions.OperatorToken, err = OperatorToken(o.Dir); err != nil {
 		return err
 	}
-	if gatewayOptions.MetricsToken, err = o.token(datadir.MetricsTokenFile, natsconfig.MetricsToken); err != nil {
+	if gatewayOptions.MetricsToken, err = readOrCreateToken(o.path(datadir.MetricsTokenFile)); err != nil {
 		return err
 	}
 	if gatewayOptions.ReadersURL, err = feedReadersURL(o, n.Server); err != nil {
@@ -342,9 +319,7 @@ func (n *Node) startGateway(nc *nats.Conn) (err error) {
 	}
 
 	gatewayOptions.Documents = documents.Open(o.path(datadir.FilesFolder), n.diskCheck())
-	if err := n.startMonitor(gatewayOptions.MetricsToken); err != nil {
-		return err
-	}
+	n.startMonitor()
 	gatewayOptions.Health, gatewayOptions.Probe = n.monitor.State, n.monitor.Probe
 	if n.monitor.Cluster != nil {
 		gatewayOptions.ReachesMajority = n.monitor.ReachesCluster

@@ -25,21 +25,6 @@ func OperatorToken(dataDir string) (string, error) {
 	return readOrCreateToken(filepath.Join(dataDir, datadir.OperatorTokenFile))
 }
 
-// token returns the bearer token in a file of the data folder. If the secrets file has one that all gateways share, it
-// first writes that token to the file, where the operator and CLI commands on this machine read it.
-func (o Options) token(file, secret string) (string, error) {
-	path := o.path(file)
-	storedToken, _ := ReadToken(path) // readOrCreateToken below reports any error
-	sharedToken := o.Secrets[secret]
-	if sharedToken != "" && sharedToken != storedToken {
-		if err := atomicfile.Write(path, []byte(sharedToken+"\n")); err != nil {
-			return "", err
-		}
-	}
-
-	return readOrCreateToken(path)
-}
-
 func readOrCreateToken(path string) (string, error) {
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
 		token := rpc.NewToken()

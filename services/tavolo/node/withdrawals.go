@@ -37,7 +37,7 @@ var recordedKinds = []erased.Kind{
 func (n *Node) repeatWithdrawals(ctx context.Context) error {
 	o := n.options
 	isServer := o.SaveLastRun && !o.Temporary
-	if !isServer || n.people == nil || n.tookOver() || !o.embedsNATS() && o.Secrets[bus.Clerk] == "" {
+	if !isServer || n.people == nil || !o.embedsNATS() && o.Secrets[bus.Clerk] == "" {
 		return nil
 	}
 

@@ -65,7 +65,6 @@ func ConnectErrorReason(err error) string {
 const (
 	ExitFailed  = 1 // the command failed; trying again may succeed
 	ExitRefused = 2 // the input was rejected and nothing was done
-	ExitStandby = 3 // no backup was made, because this machine is the standby
 )
 
 // transientCodes are the Connect codes of server failures after which the same request may succeed.
@@ -89,9 +88,6 @@ func DescribeError(err error) (message string, status int) {
 		return string(inputRefusal), ExitRefused
 	case errors.As(err, &serviceRefusal):
 		message = fmt.Sprintf("tavolo: %s (%s)", Explain(serviceRefusal), serviceRefusal.Code)
-		if serviceRefusal.Code == "backup/standby" {
-			return message, ExitStandby
-		}
 		if slices.Contains(transientRefusals, serviceRefusal.Code) {
 			return message, ExitFailed
 		}

@@ -25,8 +25,6 @@ var (
 	Enrol = declare[*peoplev1.EnrolRequest, *peoplev1.EnrolResponse]("enrol", forGateway, repeatable)
 	// Destroy erases texts by destroying their keys.
 	Destroy = declare[*peoplev1.DestroyRequest, *peoplev1.DestroyResponse]("destroy", repeatable)
-	// StandbyState reports whether the standby machine has a complete copy of the service's data.
-	StandbyState = declare[*peoplev1.StandbyRequest, *peoplev1.StandbyResponse]("standby")
 )
 
 // The methods for accounts and signed-in devices.

@@ -1234,98 +1234,6 @@ func (x *OrganisationMail) GetWrong() bool {
 	return false
 }
 
-// StandbyRequest asks whether a second machine has everything that this service stores.
-type StandbyRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *StandbyRequest) Reset() {
-	*x = StandbyRequest{}
-	mi := &file_tavolo_people_v1_people_proto_msgTypes[18]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *StandbyRequest) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*StandbyRequest) ProtoMessage() {}
-
-func (x *StandbyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_people_proto_msgTypes[18]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use StandbyRequest.ProtoReflect.Descriptor instead.
-func (*StandbyRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_people_proto_rawDescGZIP(), []int{18}
-}
-
-// StandbyResponse answers it. A service without a standby does not respond.
-type StandbyResponse struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// The standby is there and has a complete copy.
-	Complete bool `protobuf:"varint,1,opt,name=complete,proto3" json:"complete,omitempty"`
-	// Version of the leader's program. Empty: it is older than this field.
-	Version       string `protobuf:"bytes,135,opt,name=version,proto3" json:"version,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *StandbyResponse) Reset() {
-	*x = StandbyResponse{}
-	mi := &file_tavolo_people_v1_people_proto_msgTypes[19]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *StandbyResponse) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*StandbyResponse) ProtoMessage() {}
-
-func (x *StandbyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_people_proto_msgTypes[19]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use StandbyResponse.ProtoReflect.Descriptor instead.
-func (*StandbyResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_people_proto_rawDescGZIP(), []int{19}
-}
-
-func (x *StandbyResponse) GetComplete() bool {
-	if x != nil {
-		return x.Complete
-	}
-	return false
-}
-
-func (x *StandbyResponse) GetVersion() string {
-	if x != nil {
-		return x.Version
-	}
-	return ""
-}
-
 var File_tavolo_people_v1_people_proto protoreflect.FileDescriptor
 
 const file_tavolo_people_v1_people_proto_rawDesc = "" +
@@ -1429,11 +1337,7 @@ const file_tavolo_people_v1_people_proto_rawDesc = "" +
 	"respondent\x12\x18\n" +
 	"\aaddress\x18\x02 \x01(\tR\aaddress\x12\x12\n" +
 	"\x04sent\x18\x03 \x01(\rR\x04sent\x12\x14\n" +
-	"\x05wrong\x18\x04 \x01(\bR\x05wrong\"\x10\n" +
-	"\x0eStandbyRequest\"H\n" +
-	"\x0fStandbyResponse\x12\x1a\n" +
-	"\bcomplete\x18\x01 \x01(\bR\bcomplete\x12\x19\n" +
-	"\aversion\x18\x87\x01 \x01(\tR\aversionB(Z&tavolo/proto/tavolo/people/v1;peoplev1b\x06proto3"
+	"\x05wrong\x18\x04 \x01(\bR\x05wrongB(Z&tavolo/proto/tavolo/people/v1;peoplev1b\x06proto3"
 
 var (
 	file_tavolo_people_v1_people_proto_rawDescOnce sync.Once
@@ -1447,7 +1351,7 @@ func file_tavolo_people_v1_people_proto_rawDescGZIP() []byte {
 	return file_tavolo_people_v1_people_proto_rawDescData
 }
 
-var file_tavolo_people_v1_people_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
+var file_tavolo_people_v1_people_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
 var file_tavolo_people_v1_people_proto_goTypes = []any{
 	(*SealRequest)(nil),                 // 0: tavolo.people.v1.SealRequest
 	(*Words)(nil),                       // 1: tavolo.people.v1.Words
@@ -1467,23 +1371,21 @@ var file_tavolo_people_v1_people_proto_goTypes = []any{
 	(*OrganisationAddress)(nil),         // 15: tavolo.people.v1.OrganisationAddress
 	(*InviteOrganisationsResponse)(nil), // 16: tavolo.people.v1.InviteOrganisationsResponse
 	(*OrganisationMail)(nil),            // 17: tavolo.people.v1.OrganisationMail
-	(*StandbyRequest)(nil),              // 18: tavolo.people.v1.StandbyRequest
-	(*StandbyResponse)(nil),             // 19: tavolo.people.v1.StandbyResponse
-	nil,                                 // 20: tavolo.people.v1.EnrolRequest.DrawnEntry
-	(*v1.Sealed)(nil),                   // 21: tavolo.event.v1.Sealed
+	nil,                                 // 18: tavolo.people.v1.EnrolRequest.DrawnEntry
+	(*v1.Sealed)(nil),                   // 19: tavolo.event.v1.Sealed
 }
 var file_tavolo_people_v1_people_proto_depIdxs = []int32{
 	1,  // 0: tavolo.people.v1.SealRequest.words:type_name -> tavolo.people.v1.Words
 	2,  // 1: tavolo.people.v1.Words.names:type_name -> tavolo.people.v1.NameInText
-	21, // 2: tavolo.people.v1.SealResponse.sealed:type_name -> tavolo.event.v1.Sealed
+	19, // 2: tavolo.people.v1.SealResponse.sealed:type_name -> tavolo.event.v1.Sealed
 	5,  // 3: tavolo.people.v1.OpenRequest.words:type_name -> tavolo.people.v1.SealedWords
-	21, // 4: tavolo.people.v1.SealedWords.sealed:type_name -> tavolo.event.v1.Sealed
+	19, // 4: tavolo.people.v1.SealedWords.sealed:type_name -> tavolo.event.v1.Sealed
 	7,  // 5: tavolo.people.v1.OpenResponse.words:type_name -> tavolo.people.v1.OpenedWords
 	2,  // 6: tavolo.people.v1.OpenedWords.names:type_name -> tavolo.people.v1.NameInText
 	8,  // 7: tavolo.people.v1.OpenedWords.found_names:type_name -> tavolo.people.v1.NamePosition
 	10, // 8: tavolo.people.v1.DestroyRequest.withdrawals:type_name -> tavolo.people.v1.Withdrawal
 	8,  // 9: tavolo.people.v1.DestroyRequest.found_names:type_name -> tavolo.people.v1.NamePosition
-	20, // 10: tavolo.people.v1.EnrolRequest.drawn:type_name -> tavolo.people.v1.EnrolRequest.DrawnEntry
+	18, // 10: tavolo.people.v1.EnrolRequest.drawn:type_name -> tavolo.people.v1.EnrolRequest.DrawnEntry
 	15, // 11: tavolo.people.v1.InviteOrganisationsRequest.addresses:type_name -> tavolo.people.v1.OrganisationAddress
 	17, // 12: tavolo.people.v1.InviteOrganisationsResponse.organisations:type_name -> tavolo.people.v1.OrganisationMail
 	13, // [13:13] is the sub-list for method output_type
@@ -1504,7 +1406,7 @@ func file_tavolo_people_v1_people_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_people_v1_people_proto_rawDesc), len(file_tavolo_people_v1_people_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   21,
+			NumMessages:   19,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

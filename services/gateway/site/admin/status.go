@@ -97,7 +97,7 @@ func statusText(loc doc.Locale, check upkeep.Matter) string {
 	if day := args["day"]; day != "" {
 		args["day"] = loc.FormatDay(day)
 	}
-	return check.Label() + catalogue.Pages.Sentence(message.Code, string(loc), args)
+	return catalogue.Pages.Sentence(message.Code, string(loc), args)
 }
 
 // checkTitleKeys maps the name of each health check to the translation key of its heading on the status page.
@@ -105,7 +105,7 @@ var checkTitleKeys = map[string]string{
 	"disk": "page/status-disk", "clock": "page/status-clock", "views": "page/status-views",
 	"backup": "page/status-backup", "drill": "page/status-drill", "mail": "page/status-mail",
 	"push": "page/status-push", "certificate": "page/status-certificate", "witness": "page/status-witness",
-	"copies": "page/status-copies", "pages": "page/status-pages", "standby": "page/status-standby",
+	"copies": "page/status-copies", "pages": "page/status-pages",
 	"address": "page/status-address", "settings": "page/status-settings", "services": "page/status-services",
 }
 

@@ -67,9 +67,9 @@ type DB struct {
 }
 
 // Open opens or creates the database in dir, and deletes expired devices.
-func Open(dir string, mirror sqlite.Mirror, env Env) (*DB, error) {
+func Open(dir string, env Env) (*DB, error) {
 	sqliteDB, err := sqlite.Open(filepath.Join(dir, fileName), sqlite.Options{
-		Durable: true, SecureDelete: true, Schema: schema, Mirror: mirror,
+		Durable: true, SecureDelete: true, Schema: schema,
 	})
 	if err != nil {
 		return nil, err
@@ -146,18 +146,13 @@ func (db *DB) Read(ctx context.Context) Conn { return Conn{sqlq.Read(ctx, db.fil
 // Write runs fn in a transaction. It does not clear the gateways' caches of sign-ins and permissions, so use
 // ChangeAccess to change either.
 func (db *DB) Write(ctx context.Context, fn func(tx Conn) error) error {
-	err := sqlq.Write(ctx, db.file, func(tx sqlq.Conn) error {
+	return sqlq.Write(ctx, db.file, func(tx sqlq.Conn) error {
 		conn := Conn{tx, db}
 		if err := fn(conn); err != nil {
 			return err
 		}
 		return conn.listWithdrawals()
 	})
-	if err != nil {
-		return err
-	}
-
-	return db.Erased.Mirror()
 }
 
 // Exec runs one statement in its own transaction. To change sign-ins or permissions, use ChangeAccess instead, because

@@ -126,7 +126,7 @@ func (c Conn) listWithdrawals() error {
 	if err := c.Exec(`DELETE FROM unlisted`); err != nil {
 		return err
 	}
-	return c.db.Erased.Append(entries...)
+	return c.db.Erased.Add(entries...)
 }
 
 // RepeatWithdrawals withdraws again what the list of erasures has, because a restore may have brought it back. It never

@@ -34,7 +34,7 @@ func openWithRows(t *testing.T, list *erased.Writer) *DB {
 	t.Helper()
 	dir := t.TempDir()
 	must(t, os.Chmod(dir, 0o700))
-	db, err := Open(dir, nil, Env{Log: slog.New(slog.DiscardHandler), Now: time.Now})
+	db, err := Open(dir, Env{Log: slog.New(slog.DiscardHandler), Now: time.Now})
 	must(t, err)
 	t.Cleanup(func() { _ = db.Close() })
 

@@ -12,7 +12,7 @@ import (
 // A person can cancel a due erasure after begin has read its plan, and before begin marks it as begun.
 func TestErasureCancelledAtTheLastMomentDoesNotBegin(t *testing.T) {
 	ctx, account := t.Context(), accountdb.NewID()
-	db, err := accountdb.Open(t.TempDir(), nil, accountdb.Env{Log: slog.New(slog.DiscardHandler), Now: time.Now})
+	db, err := accountdb.Open(t.TempDir(), accountdb.Env{Log: slog.New(slog.DiscardHandler), Now: time.Now})
 	if err != nil {
 		t.Fatalf("open accounts: %v", err)
 	}

@@ -14,8 +14,8 @@ import (
 // ErasedPeopleReader returns the participants of an initiative whose erasure is recorded in the event log.
 type ErasedPeopleReader func(ctx context.Context, workspace, initiative string) (participants []string, err error)
 
-// addErasuresFromLog is needed because the list of erasures can be older than the log, for example on a standby
-// machine that took over before it had a complete copy.
+// addErasuresFromLog is needed because the list of erasures can be older than the log, for example after an older
+// copy of the keys was put back.
 func (e *Eraser) addErasuresFromLog(ctx context.Context, readErasures ErasedPeopleReader) error {
 	erasedOnlyInLog, err := e.erasuresOnlyInLog(ctx, readErasures)
 	if err != nil || len(erasedOnlyInLog) == 0 {

@@ -12,7 +12,7 @@ import (
 
 // listRequest lists a plan without its reason, which is a text about the person.
 func (e *Eraser) listRequest(plan erasurePlan) error {
-	return e.db.Erased.Append(erased.Entry{Kind: erased.Request, IDs: []string{plan.id}, Plan: erased.Plan{
+	return e.db.Erased.Add(erased.Entry{Kind: erased.Request, IDs: []string{plan.id}, Plan: erased.Plan{
 		Account: plan.account, Workspace: plan.workspace, Initiative: plan.initiative, Participant: plan.participant,
 		Due: plan.due, Begun: plan.begun,
 	}})

@@ -167,7 +167,7 @@ func (s *Store) RotateKEKIfDue(now time.Time) (rotated bool, err error) {
 }
 
 // rotateKEK retires the current key-encryption key (KEK) and creates a new one, whose file gets modTime. Both files are
-// on disk, and copied to the standby machine, before the new KEK wraps any key.
+// on disk before the new KEK wraps any key.
 func (s *Store) rotateKEK(now, modTime time.Time) error {
 	path := filepath.Join(s.dir, KEKFile)
 	if err := os.Chmod(path, 0o600); err != nil { // an operator may have made the file read-only
@@ -177,8 +177,7 @@ func (s *Store) rotateKEK(now, modTime time.Time) error {
 	// Retire the file with a hard link instead of a copy. After a copy, replacing the original would free disk blocks
 	// that still contain the secret.
 	retiredPath := path + "-" + now.Format(time.DateOnly)
-	err := errors.Join(os.Link(path, retiredPath), atomicfile.SyncDir(s.dir), s.mirrorFile(retiredPath))
-	if err != nil {
+	if err := errors.Join(os.Link(path, retiredPath), atomicfile.SyncDir(s.dir)); err != nil {
 		return fmt.Errorf("retire key-encryption key: %w", err)
 	}
 	CrashPoint("retired")
@@ -187,10 +186,6 @@ func (s *Store) rotateKEK(now, modTime time.Time) error {
 		return err
 	}
 	CrashPoint("made")
-
-	if err := s.mirrorFile(path); err != nil {
-		return err
-	}
 
 	return s.reloadKEK()
 }
@@ -224,18 +219,10 @@ func (s *Store) reloadKEK() error {
 	return err
 }
 
-// mirrorFile copies a file to the standby, or destroys the standby's copy if the file no longer exists here.
-func (s *Store) mirrorFile(path string) error {
-	if s.mirror == nil {
-		return nil
-	}
-	return s.mirror.File(path)
-}
-
-// destroyFile overwrites and deletes the file of a retired key-encryption key, here and on the standby machine.
+// destroyFile overwrites and deletes the file of a retired key-encryption key.
 func (s *Store) destroyFile(path string) error {
 	if err := erase.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("destroy retired key-encryption key: %w", err)
 	}
-	return errors.Join(atomicfile.SyncDir(s.dir), s.mirrorFile(path))
+	return atomicfile.SyncDir(s.dir)
 }

@@ -75,8 +75,6 @@ type Store struct {
 
 	db  *sqlite.DB
 	dir string
-	// mirror copies the files to the standby machine. It is nil without a standby.
-	mirror sqlite.Mirror
 	// indexKey is the key for the keyed hashes (blind indexes) of short ids and codes. It is random and not derived
 	// from the KEK, so the hashes stay valid when the KEK changes.
 	indexKey vault.Key
@@ -101,19 +99,19 @@ type storedKey struct {
 
 // Open opens or creates the key store in dir. It fails with people/keys-missing if the file of the key-encryption key
 // (KEK) exists but keys.db does not. keys.db is always created first, so it must have been lost.
-func Open(dir string, mirror sqlite.Mirror) (*Store, error) {
+func Open(dir string) (*Store, error) {
 	if fileMissing(filepath.Join(dir, keysFile)) && !fileMissing(filepath.Join(dir, KEKFile)) {
 		return nil, decider.Refuse("people/keys-missing", "file", keysFile)
 	}
 
 	db, err := sqlite.Open(filepath.Join(dir, keysFile), sqlite.Options{
-		Durable: true, SecureDelete: true, Schema: schema, Mirror: mirror,
+		Durable: true, SecureDelete: true, Schema: schema,
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	store := &Store{db: db, dir: dir, mirror: mirror}
+	store := &Store{db: db, dir: dir}
 	if err := sqlq.Write(context.Background(), db, store.unlock); err != nil {
 		return nil, errors.Join(err, db.Close())
 	}

@@ -93,7 +93,6 @@ type Store struct {
 
 	serving     atomic.Bool // set by Activate; until then, clients are not notified of changes
 	unannounced sync.Map    // the notifications held back until Activate: the last log sequence by NATS subject
-	standingBy  atomic.Bool
 
 	closedDatabases atomic.Uint64 // how many were replaced while the store ran
 
@@ -179,11 +178,6 @@ func (s *Store) Activate(ctx context.Context) {
 	}
 }
 
-// StandBy tells the store that it runs on a standby machine. The store then trusts the event log even if a restore from
-// a backup replaced it, because the active machine already uses that log. Until Activate is called, the store rebuilds
-// the tables of such a workspace.
-func (s *Store) StandBy() { s.standingBy.Store(true) }
-
 // AnnounceHeldBack sends the change notifications that the store held back during startup, until Activate was called.
 func (s *Store) AnnounceHeldBack() {
 	const canWait = false // the gateway must not debounce these notifications
@@ -244,9 +238,6 @@ func (s *Store) maintain() {
 		}
 
 		s.rebuildDamaged()
-		if err := s.rebuildRestored(); err != nil {
-			s.Logger.Warn("views: failed to rebuild the read model after the event log was restored", "error", err)
-		}
 
 		ctx, cancel := context.WithTimeout(s.ctx, readTimeout)
 		if _, err := s.followNew(ctx); err != nil && s.ctx.Err() == nil {
@@ -260,34 +251,6 @@ func (s *Store) maintain() {
 		}
 		cancel()
 	}
-}
-
-// rebuildRestored rebuilds the tables of each workspace whose event log was replaced by a restore from a backup. It
-// does so only on a standby machine.
-func (s *Store) rebuildRestored() error {
-	if !s.standingBy.Load() || s.serving.Load() {
-		return nil
-	}
-
-	s.mu.Lock() // if this machine becomes the active one meanwhile, queries wait instead of reading closed tables
-	defer s.mu.Unlock()
-
-	for workspaceID, outdated := range s.databases {
-		_, errorCode := outdated.runner.Position(workspaceID)
-		logWasReplaced := errorCode == projection.CodeRewritten
-		if !logWasReplaced || s.serving.Load() {
-			continue
-		}
-
-		delete(s.databases, workspaceID)
-		rebuilt, err := s.replace(workspaceID, outdated, projection.CodeRewritten)
-		if err != nil {
-			return err
-		}
-		s.databases[workspaceID] = rebuilt
-	}
-
-	return nil
 }
 
 // followAll lets only a few workspaces catch up with their logs at a time, because catching up takes much memory, and

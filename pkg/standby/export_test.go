@@ -1,4 +1,0 @@
-package standby
-
-// Pause stops the renewals, as when the machine is paused.
-func (l *Lease) Pause() { l.stopRenewing() }
