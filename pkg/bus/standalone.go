@@ -19,14 +19,11 @@ import (
 // After a failed disk write, nats-server stops the affected replica for good and lives on. RunServer then ends with an
 // error, so that the service manager restarts it and the replica catches up.
 func RunServer(ctx context.Context, configFile, storeDir string) error {
-	opts, err := server.ProcessConfigFile(configFile)
+	opts, err := readServerOptions(configFile)
 	if err != nil {
-		return fmt.Errorf("bus: read configuration: %w", err)
+		return err
 	}
 	opts.StoreDir = storeDir
-	opts.NoSigs = true // the program handles signals itself
-	opts.Logtime = true
-	addNewGrants(opts.Users)
 
 	const allowInMemoryFS = false
 	lock, err := natsfiles.Lock(storeDir, allowInMemoryFS)
@@ -65,6 +62,23 @@ func RunServer(ctx context.Context, configFile, storeDir string) error {
 	case <-time.After(brokenShutdownTimeout):
 	}
 	return fmt.Errorf("bus: the NATS server failed to write to its disk, and must be restarted: %w", err)
+}
+
+// readServerOptions lets a server outside a cluster listen on the loopback address, unless the file names a host. NATS
+// would listen on every address, although the file of WriteConfig has no TLS.
+func readServerOptions(configFile string) (*server.Options, error) {
+	opts, err := server.ProcessConfigFile(configFile)
+	if err != nil {
+		return nil, fmt.Errorf("bus: read configuration: %w", err)
+	}
+
+	opts.NoSigs = true // the program handles signals itself
+	opts.Logtime = true
+	addNewGrants(opts.Users)
+	if isCluster := opts.Cluster.Port != 0; opts.Host == "" && !isCluster {
+		opts.Host = "127.0.0.1"
+	}
+	return opts, nil
 }
 
 // brokenShutdownTimeout limits a shutdown that may hang on the broken disk.

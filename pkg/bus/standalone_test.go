@@ -1,6 +1,8 @@
 package bus
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"testing"
 
@@ -22,5 +24,29 @@ func TestOlderConfigurationGetsNewGrants(t *testing.T) {
 	}
 	if got := stranger.Permissions.Publish.Allow; len(got) != 1 {
 		t.Errorf("another user may publish to %v, want only the old subject", got)
+	}
+}
+
+func TestRunServer_ListensOnLoopbackOutsideCluster(t *testing.T) {
+	for _, test := range []struct{ name, config, want string }{
+		{"no address", "", "127.0.0.1"},
+		{"only a port", "port: 4333", "127.0.0.1"},
+		{"an address", `listen: "0.0.0.0:4222"`, "0.0.0.0"},
+		{"a cluster keeps the default of NATS", "cluster { name: c, port: 6222 }", ""},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			file := filepath.Join(t.TempDir(), "nats-server.conf")
+			if err := os.WriteFile(file, []byte("max_payload: 1024\n"+test.config), 0o600); err != nil {
+				t.Fatal(err)
+			}
+
+			opts, err := readServerOptions(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if opts.Host != test.want {
+				t.Errorf("host = %q, want %q", opts.Host, test.want)
+			}
+		})
 	}
 }
