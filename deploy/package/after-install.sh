@@ -24,14 +24,8 @@ done
 if [ -d /run/systemd/system ]; then
 	systemctl daemon-reload
 	# An upgrade starts the new version; a first installation waits for its settings.
-	if systemctl is-active --quiet tavolo-nats; then systemctl restart tavolo-nats; fi
 	case $(systemctl is-active tavolo || true) in active | activating)
-		if [ -e /etc/tavolo/machine.env ]; then
-			# The gateway of a cluster waits until the other machine is upgraded too.
-			systemctl restart --no-block tavolo
-		else
-			systemctl restart tavolo || echo "Tavolo did not start: journalctl -u tavolo says why." >&2
-		fi
+		systemctl restart tavolo || echo "Tavolo did not start: journalctl -u tavolo says why." >&2
 		;;
 	esac
 fi

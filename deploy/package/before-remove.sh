@@ -4,5 +4,4 @@ set -e
 if [ "$1" != upgrade ] && [ -d /run/systemd/system ]; then
 	systemctl disable --now tavolo.service tavolo-storage.service
 	if findmnt --source tavolo-storage --mountpoint /mnt/tavolo >/dev/null; then umount --lazy /mnt/tavolo; fi
-	if [ -e /etc/systemd/system/tavolo-nats.service ]; then systemctl disable --now tavolo-nats.service; fi
 fi

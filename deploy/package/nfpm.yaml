@@ -17,5 +17,6 @@ contents:
   # Every operator edits this file. If a release changes it, dpkg stops their upgrade with a question.
   - {src: deploy/package/default, dst: /etc/default/tavolo, type: config|noreplace, file_info: {mode: 0640}}
 scripts:
+  preinstall: deploy/package/before-install.sh
   postinstall: deploy/package/after-install.sh
   preremove: deploy/package/before-remove.sh

@@ -69,3 +69,33 @@ func TestPackage_UpgradeHidesSettings(t *testing.T) {
 		}
 	}
 }
+
+func TestPackage_RefusesToUpgradeAStandby(t *testing.T) {
+	t.Parallel()
+
+	const unit = "systemd/system/tavolo-single.service"
+	for _, test := range []struct {
+		name, file, text string
+		isRefused        bool
+	}{
+		{"the flag on a continued line", unit, "ExecStart=/usr/bin/tavolo serve \\\n\t--standby 10.0.0.2:8430", true},
+		{"a drop-in", unit + ".d/pair.conf", "Environment=TAVOLO_STANDBY=10.0.0.2:8430", true},
+		{"the variable", "default/tavolo", "TAVOLO_STANDBY=10.0.0.2:8430", true},
+		{"a unit without the flag", unit, "ExecStart=/usr/bin/tavolo serve", false},
+		{"a comment", unit, "# --standby 10.0.0.2:8430", false},
+		{"another program", "systemd/system/disks.service", "ExecStart=/usr/bin/disks --standby", false},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			dir := t.TempDir()
+			WriteFile(t, filepath.Join(dir, "etc", test.file), []byte(test.text+"\n"))
+
+			script := strings.ReplaceAll(string(ReadFile(t, "../../deploy/package/before-install.sh")), "/etc/", "etc/")
+			cmd := exec.Command("sh", "-c", script, "preinst", "upgrade", "1.8.0")
+			cmd.Dir = dir
+			printed, err := cmd.CombinedOutput()
+			if (err != nil) != test.isRefused || strings.Contains(string(printed), test.file) != test.isRefused {
+				t.Errorf("the script = %v, %q; want it to refuse: %t", err, printed, test.isRefused)
+			}
+		})
+	}
+}
