@@ -179,8 +179,8 @@ func ExistingParts(dir string) (parts []string) {
 // Verify returns an error if the data folder has lost data, unless the operator accepts that loss. It compares the
 // folder with its manifest and its signed checkpoints.
 //
-// If the folder is a copy, its manifest can be newer than its other files. In that case a missing feeds database,
-// releases database or files folder is not an error; Verify only lists it in missing.
+// If the folder is a copy, its manifest can be newer than its other files. In that case a missing feeds database or
+// files folder is not an error; Verify only lists it in missing.
 func (c Contents) Verify(dir string, manifest *Manifest, accept AcceptedLosses) (missing []string, err error) {
 	if !accept.LostLog {
 		if err := c.verifyLogs(filepath.Join(dir, LogFolder), manifest); err != nil {
@@ -197,7 +197,6 @@ func (c Contents) Verify(dir string, manifest *Manifest, accept AcceptedLosses) 
 	}{
 		{FeedsPart, "folder/feeds-missing", accept.LostFeeds},
 		{FilesFolder, "folder/files-missing", accept.LostFiles},
-		{ReleasesPart, "folder/releases-missing", accept.LostReleases},
 	} {
 		isLost := slices.Contains(manifest.parts(), part.name) && !slices.Contains(c.existingParts, part.name)
 		if part.lossAccepted || !isLost {

@@ -8,9 +8,9 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/export"
-	"tavolo/pkg/releases"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 
 // sevenVoters answers every query for a decision with the same vote: 4 for, 3 against.
@@ -63,13 +63,8 @@ func TestLargestThresholdAppliesToSeveralDepartments(t *testing.T) {
 			t.Errorf("%v: ballots shown = %t, want %t", tc.departments, shown, tc.shown)
 		}
 
-		store, err := releases.Open(t.TempDir())
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { _ = store.Close() })
-
-		if err := evaluation.Release(t.Context(), store); err != nil {
+		accept := func(context.Context, *peoplev1.ReleaseRequest) error { return nil }
+		if err := evaluation.Release(t.Context(), accept); err != nil {
 			t.Fatal(err)
 		}
 

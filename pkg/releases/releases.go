@@ -2,8 +2,8 @@
 // earlier ones, so that combining them cannot identify people (see "a table that is published again" in package
 // disclosure).
 //
-// The data is in releases.db in the data folder, which a server and a command can open at the same time. It cannot be
-// rebuilt from the event log, and deleting it removes the protection.
+// The list is releases.db in the data folder of the people service, which runs once, so that all gateways and commands
+// share it. It cannot be rebuilt from the event log, and deleting it removes the protection.
 //
 // The file contains all counts with the names of their cells, including suppressed counts, so it is as confidential as
 // the event log.
@@ -14,11 +14,13 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"path/filepath"
+	"slices"
 
 	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/disclosure"
 	"tavolo/pkg/sqlite"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 
 const schema = `
@@ -28,13 +30,15 @@ CREATE TABLE IF NOT EXISTS release (
   PRIMARY KEY (name, cells)
 ) STRICT, WITHOUT ROWID;`
 
+const insertRelease = `INSERT OR IGNORE INTO release (name, cells) VALUES (?, ?)`
+
 // Store is the database of published statistics. It remembers each published table, so that it can reject a new table
 // that would reveal small counts when compared with an earlier one.
 type Store struct{ db *sqlite.DB }
 
-// Open opens the database in a data folder.
-func Open(dir string) (*Store, error) {
-	db, err := sqlite.Open(filepath.Join(dir, "releases.db"), sqlite.Options{Schema: schema, Durable: true})
+// Open opens the list at path, or creates an empty one.
+func Open(path string) (*Store, error) {
+	db, err := sqlite.Open(path, sqlite.Options{Schema: schema, Durable: true})
 	if err != nil {
 		return nil, fmt.Errorf("open database of published statistics: %w", err)
 	}
@@ -43,67 +47,71 @@ func Open(dir string) (*Store, error) {
 
 func (s *Store) Close() error { return s.db.Close() }
 
-// Table is a table of counts of people that is about to be published.
-type Table struct {
-	// Name identifies the table across publications.
-	Name   string
-	Counts *disclosure.Table
-	// AsIs means "publish the table as it is", because the caller has already hidden the sensitive cells. Publish then
-	// only checks the table against earlier publications.
-	AsIs bool
-	// Threshold is the count below which a cell is suppressed. If it is 0, the threshold passed to Publish applies.
-	Threshold int
-}
-
 // publishedTable is the JSON form in which one publication of a table is stored.
 type publishedTable struct {
 	Names []string          `json:"names"`
 	Cells []disclosure.Cell `json:"cells"`
 }
 
-// Publish hides the counts below the threshold in each table, records the tables as published, and returns the
-// resulting tables. Call it before releasing any data.
+// Release records the tables as published, each with the counts below its threshold hidden.
 //
-// If comparing a table with an earlier publication would reveal a small count, Publish records nothing and fails with
+// If comparing a table with an earlier publication would reveal a small count, Release records nothing and fails with
 // one of the error codes "disclosure/difference" and "disclosure/other-table".
-func (s *Store) Publish(ctx context.Context, tables []Table, defaultThreshold int) ([]*disclosure.Table, error) {
-	var protectedTables []*disclosure.Table
-	err := sqlq.Write(ctx, s.db, func(tx sqlq.Conn) error {
-		protectedTables = nil
-		for _, table := range tables {
-			earlier, err := loadPublications(tx, table.Name)
-			if err != nil {
-				return fmt.Errorf("load previously published statistics: %w", err)
-			}
-
-			threshold := cmp.Or(table.Threshold, defaultThreshold)
-			tableToPublish := table.Counts
-			if table.AsIs {
-				err = disclosure.Compare(table.Counts, earlier, threshold)
-			} else {
-				tableToPublish, err = disclosure.Next(table.Counts, earlier, threshold)
-			}
-			if err != nil {
+func (s *Store) Release(ctx context.Context, req *peoplev1.ReleaseRequest) (*peoplev1.ReleaseResponse, error) {
+	return &peoplev1.ReleaseResponse{}, sqlq.Write(ctx, s.db, func(tx sqlq.Conn) error {
+		for _, table := range req.Tables {
+			if err := release(tx, table); err != nil {
 				return err
 			}
-
-			tableJSON, err := json.Marshal(publishedTable{Names: tableToPublish.Names, Cells: tableToPublish.Cells})
-			if err != nil {
-				return fmt.Errorf("encode published statistics: %w", err)
-			}
-
-			const insert = `INSERT OR IGNORE INTO release (name, cells) VALUES (?, ?)` // one row per publication
-			if err := tx.Exec(insert, table.Name, string(tableJSON)); err != nil {
-				return fmt.Errorf("store published statistics: %w", err)
-			}
-
-			protectedTables = append(protectedTables, tableToPublish)
 		}
-
 		return nil
 	})
+}
 
-	return protectedTables, err
+func release(tx sqlq.Conn, table *peoplev1.CountTable) error {
+	counts, err := withTotals(table)
+	if err != nil {
+		return err
+	}
+	earlier, err := loadPublications(tx, table.Name)
+	if err != nil {
+		return fmt.Errorf("load previously published statistics: %w", err)
+	}
+
+	threshold := cmp.Or(int(table.Threshold), disclosure.People)
+	if table.AsIs {
+		err = disclosure.Compare(counts, earlier, threshold)
+	} else {
+		counts, err = disclosure.Next(counts, earlier, threshold)
+	}
+	if err != nil {
+		return err
+	}
+
+	cells, err := json.Marshal(publishedTable{Names: counts.Names, Cells: counts.Cells})
+	if err != nil {
+		return fmt.Errorf("encode published statistics: %w", err)
+	}
+	if err := tx.Exec(insertRelease, table.Name, string(cells)); err != nil {
+		return fmt.Errorf("store published statistics: %w", err)
+	}
+	return nil
+}
+
+func withTotals(table *peoplev1.CountTable) (*disclosure.Table, error) {
+	if len(table.Columns) == 0 || len(table.Counts) != max(1, len(table.Rows))*len(table.Columns) {
+		return nil, decider.Refuse("people/request-unreadable")
+	}
+
+	var counts []int
+	for _, count := range table.Counts {
+		counts = append(counts, int(count))
+	}
+
+	if len(table.Rows) == 0 {
+		return disclosure.OneWay(table.Columns, counts), nil
+	}
+	return disclosure.TwoWay(table.Rows, table.Columns, slices.Collect(slices.Chunk(counts, len(table.Columns)))), nil
 }
 
 // The SQL table "release" has one row per publication, and its column "cells" holds the published counts as JSON.

@@ -16,7 +16,10 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/transport/call/apipath"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/internal/transport/call/query"
+	"tavolo/pkg/bus"
+	"tavolo/pkg/releases"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/files"
@@ -293,17 +296,33 @@ func TestExports_DifferencesRevealNoPerson(t *testing.T) {
 	download(server, "findings.csv").WantOK().WantBody(",12,\r\n")
 }
 
-func TestExports_WithoutReleasesCountNoPeople(t *testing.T) {
+func TestExports_FailWhileTheListIsAway(t *testing.T) {
 	t.Parallel()
 
-	server := Start(t)
-	server.SetReportFixtures()
+	server := StartForReports(t)
 	server.SetInitiative(true)
 	setAbsent(server, 77)
+	Refuse(server, peoplecall.Release, bus.CodeUnavailable, "service", bus.People)
 
-	download(server, "findings.csv").WantOK().WantBodyWithout("77")
-	download(server, "tavolo-votes.json").WantOK().WantBodyWithout("constituency/")
+	download(server, "findings.csv").WantCode(bus.CodeUnavailable)
+	download(server, "tavolo-votes.json").WantCode(bus.CodeUnavailable)
+	server.Get(openDataPath+"?format=popolo", Anonymous...).WantCode(bus.CodeUnavailable)
+
+	Refuse(server, peoplecall.Release, "disclosure/difference")
 	server.Get(openDataPath+"?format=popolo", Anonymous...).WantOK().WantBodyWithout("constituency/")
+}
+
+func TestExports_OnlyOperatorAddsToTheList(t *testing.T) {
+	t.Parallel()
+
+	server := StartForReports(t)
+	const seven = `{"tables":[{"name":"a","columns":["people"],"counts":[7]}]}`
+
+	server.Post(releases.Path, seven, Anonymous...).WantCode("gateway/not-permitted")
+	server.Post(releases.Path, seven, OtherEvaluator...).WantCode("gateway/not-permitted")
+	server.Post(releases.Path, "seven").WantCode("people/request-unreadable")
+	server.Post(releases.Path, seven).WantOK()
+	server.Post(releases.Path, strings.Replace(seven, "7", "8", 1)).WantCode("disclosure/difference")
 }
 
 // Requests for files must not block other requests, and anonymous ones must not block evaluators.

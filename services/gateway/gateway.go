@@ -40,7 +40,6 @@ import (
 
 	"tavolo/pkg/documents"
 	"tavolo/pkg/history"
-	"tavolo/pkg/releases"
 	"tavolo/pkg/upkeep"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -85,9 +84,6 @@ type Options struct {
 	// Sentence translates an error code into a message for users. It takes the language (it, en or it-x-facile) and the
 	// error's arguments. If it returns "", the code itself is shown.
 	Sentence func(code, lang string, args map[string]string) string
-	// PublishedCounts remembers which counts of people were already published in export files. If it is nil, exports
-	// contain no counts of people.
-	PublishedCounts *releases.Store
 	// Checkpoint returns the signed size and root hash of a workspace's event log, wrapped in a history.Standing. since
 	// is an earlier size of the log. If it is not 0, the result also proves that the log has only grown from there. If
 	// Checkpoint is nil, checkpoints are not available.
@@ -276,7 +272,7 @@ func (g *Gateway) startServing(limits Limits) (err error) {
 
 	g.files, err = files.New(files.Config{
 		Ctx: g.ctx, Conn: options.Conn, Logger: options.Logger, Replies: g.replies, Guard: g.guard, Edge: g.edge, API: g.api,
-		Documents: options.Documents, Releases: options.PublishedCounts, Checkpoint: options.Checkpoint,
+		Documents: options.Documents, Checkpoint: options.Checkpoint,
 		History: options.WriteCommitHashes, SigningKey: options.SigningKey, Now: options.Clock,
 	})
 	if err != nil {

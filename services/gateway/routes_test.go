@@ -34,7 +34,8 @@ func TestOpenAPI_HasEveryAddressForPrograms(t *testing.T) {
 		}
 	}
 	describedByAsyncAPI := []string{"/v1/live", "/v1/feeds/live"}
-	exempt := slices.Concat(forPeople, describedByAsyncAPI, []string{"/openapi.json", "/asyncapi.json"})
+	forCommandLine := []string{"/v1/export/releases"}
+	exempt := slices.Concat(forPeople, describedByAsyncAPI, forCommandLine, []string{"/openapi.json", "/asyncapi.json"})
 
 	for _, pattern := range server.Gateway.Patterns() {
 		method, path, hasMethod := strings.Cut(pattern, " ")

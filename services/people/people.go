@@ -13,6 +13,8 @@
 //	drafts      questionnaires that facilitators have begun to write
 //	evaluation  the classifications of evaluators, and the log of who read what
 //
+// It also serves the list of published counts of people (package releases), which needs an owner that runs once.
+//
 // The event log is permanent, so its texts are encrypted. The keys are in a separate SQLite file, never in NATS,
 // with its own folder and backups: destroying a key makes its text unreadable in every copy of the log.
 //
@@ -43,8 +45,10 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"tavolo/internal/storage/erased"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/internal/transport/outgoing"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/releases"
 	"tavolo/services/people/internal/accountdb"
 	"tavolo/services/people/internal/accounts"
 	"tavolo/services/people/internal/drafts"
@@ -76,6 +80,8 @@ type Options struct {
 	// Dir is the folder for the databases and the key-encryption key. It must hold nothing else, and is created if it
 	// is missing.
 	Dir string
+	// Releases is the list of published counts of people. Stop does not close it.
+	Releases *releases.Store
 	// ErasureListCopy is the path of a further copy of the list of erasures, or empty.
 	ErasureListCopy string
 	// KeysBackupDir returns the folder for the second copy of that list, or "" while there is none. It may be nil.
@@ -198,6 +204,9 @@ func (s *Service) endpoints(o Options) []bus.Endpoint {
 		s.notifier.Endpoints(),
 		evaluation.Endpoints(s.db),
 		drafts.Store{DB: s.db}.Endpoints(),
+		[]bus.Endpoint{
+			bus.Handle(peoplecall.Release, o.Releases.Release), bus.Handle(peoplecall.AdoptReleases, o.Releases.Adopt),
+		},
 	))
 }
 

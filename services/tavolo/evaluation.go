@@ -13,11 +13,9 @@ import (
 
 	"tavolo/internal/storage/atomicfile"
 	"tavolo/pkg/export"
-	"tavolo/pkg/releases"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/tavolo/apiclient"
-	"tavolo/services/tavolo/localfile"
 	"tavolo/services/tavolo/printer"
 	"tavolo/services/tavolo/terminal"
 )
@@ -123,7 +121,7 @@ func (c *exportCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 			}
 		}
 
-		return c.applyDisclosureControl(ctx, t, evaluation, votes)
+		return c.applyDisclosureControl(ctx, t, client.Release, evaluation, votes)
 	})
 	if err != nil {
 		return err
@@ -186,9 +184,10 @@ func (c *exportCmd) write(w io.Writer, evaluation *export.Evaluation, votes *exp
 }
 
 // applyDisclosureControl removes from an export the counts of people that could identify someone when they are compared
-// with earlier exports. It records the remaining counts in the data folder. votes is nil unless the format is "popolo".
+// with earlier exports. It adds the remaining counts to the list. votes is nil unless the format is "popolo".
 func (c *exportCmd) applyDisclosureControl(
-	ctx context.Context, t *terminal.Terminal, evaluation *export.Evaluation, votes *export.Published,
+	ctx context.Context, t *terminal.Terminal, release export.ReleaseFunc,
+	evaluation *export.Evaluation, votes *export.Published,
 ) error {
 	// Counts of people appear in two places: in the table "findings", and in the vote totals of the format "popolo".
 	exportsAllTables := c.Format == "xlsx" || c.Format == "zip" // these formats ignore --table
@@ -197,28 +196,24 @@ func (c *exportCmd) applyDisclosureControl(
 		return nil
 	}
 
-	// The counts that were already published are known only on the server's machine. Elsewhere, omit all counts.
-	isServerElsewhere := c.Server != "" && !localfile.Exists(c.Data)
-	if isServerElsewhere || c.NoPeople {
-		if votes != nil {
-			votes.Withhold() // removes the vote totals; findings have no counts until Release is called
-		}
-		if !c.NoPeople {
-			t.Warn("cli/export-without-people", "folder", c.Data)
-		}
-		return nil
+	var err error
+	switch {
+	case c.NoPeople:
+	case votes != nil:
+		err = votes.Release(ctx, release)
+	default:
+		err = evaluation.Release(ctx, release)
 	}
 
-	disclosureStore, err := releases.Open(c.Data)
-	if err != nil {
+	_, isNotOperator := errors.AsType[apiclient.NotPermitted](err)
+	if isNotOperator {
+		t.Warn("cli/export-without-people")
+	} else if !c.NoPeople {
 		return err
 	}
 
 	if votes != nil {
-		err = votes.Release(ctx, disclosureStore)
-	} else {
-		err = evaluation.Release(ctx, disclosureStore)
+		votes.Withhold() // findings have no counts until Release succeeds
 	}
-
-	return errors.Join(err, disclosureStore.Close())
+	return nil
 }

@@ -68,6 +68,9 @@ func TestStart_RefusesDamagedDataFolder(t *testing.T) {
 		{"the keys are gone", "rm -r keys", "folder/keys-missing", []string{"keys", "accept-loss"}, lostKeys},
 		{"the accounts are gone", "rm keys/accounts.db",
 			"folder/accounts-missing", []string{"accounts.db"}, "--accept-lost-accounts"},
+		{"the published counts are gone", "rm releases.db",
+			"folder/releases-missing", []string{"releases.db"}, "--accept-lost-releases"},
+		{"the folder is a standby's copy", "touch standby-copy", "folder/standby-copy", []string{"out of date"}, ""},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			launch := launch.ForTest(t)
@@ -178,6 +181,7 @@ func TestStart_AcceptsIntactFolderWithAnyManifest(t *testing.T) {
 	restored := filepath.Join(home, "restored")
 	launch.MustRun("mkdir", restored)
 	launch.MustRun("cp", "-a", filepath.Join(data, "log"), filepath.Join(data, "keys"), restored)
+	launch.MustRun("sh", "-c", `cp -a "$0"/releases.db* "$1"`, data, restored)
 	old := filepath.Join(home, "without-manifest")
 	launch.MustRun("cp", "-a", data, old)
 	launch.MustRun("rm", filepath.Join(old, "log", datadir.ManifestFile), filepath.Join(old, "releases.db"))

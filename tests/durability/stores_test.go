@@ -22,6 +22,7 @@ import (
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/faults"
+	"tavolo/pkg/releases"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -52,12 +53,10 @@ var folderStores = []checkedStore{
 		s.propose()
 		Get(s.operator, s.base+"/v1/workspaces/"+DSM+"/checkpoint")
 	}},
+	{bus.People, "releases.db", "releases.db", 503, func(s *checkedSystem) {
+		s.post(releases.Path, "application/json", `{"tables":[{"name":"`+NewID()+`","columns":["people"],"counts":[7]}]}`)
+	}},
 }
-
-// Only a Tavolo in one process has this store.
-var releasesStore = checkedStore{bus.Gateway, "releases.db", "releases.db", 200, func(s *checkedSystem) {
-	Get(s.operator, s.base+"/v1/workspaces/"+DSM+"/export/findings.csv")
-}}
 
 // An embedded NATS server restarts all services after a failed write, so these need an outside one.
 var streamStores = []checkedStore{
@@ -74,7 +73,7 @@ func TestChecksNameEachFailingStoreAndRecover(t *testing.T) {
 
 		s := &checkedSystem{t: t, lab: openLaboratory(t), disks: map[string]*faults.Disk{}}
 		s.begin(s.start("people,ledger,views,ballots,clerk,feeds,gateway", "--demo"))
-		for _, store := range append(slices.Clone(folderStores), releasesStore) {
+		for _, store := range folderStores {
 			s.failAndRecover(store, s.disks[store.service], func() {})
 		}
 

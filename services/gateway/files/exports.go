@@ -12,6 +12,7 @@ import (
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/export"
+	"tavolo/pkg/releases"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
@@ -27,8 +28,7 @@ import (
 //	/open-data/{workspace}/download           public data, for anyone (opendata.go)
 //
 // Counts of people follow the same rules as in `tavolo export`. A count is included only if it reaches the disclosure
-// threshold and reveals nothing in comparison with earlier files (package releases). If earlier files are not recorded,
-// no such count is included.
+// threshold and reveals nothing in comparison with earlier files (package releases).
 //
 // All queries run with the caller's rights. A file is built completely before its first byte is sent, so that no client
 // keeps half a file. Because that needs memory, only a few files are built at a time.
@@ -119,6 +119,7 @@ func (fl *Files) ExportRoutes(handle func(pattern string, handler reply.Handler)
 	handle("GET /v1/workspaces/{workspace}/export/{file}", fl.queued(fl.oneDepartmentQueue, ParseExportRequest, fl.serveExport))
 	handle("GET /v1/workspaces/{workspace}/snapshot", fl.serveSnapshot)
 	handle("GET /v1/table3/snapshot", fl.serveSnapshot)
+	handle("POST "+releases.Path, fl.serveRelease)
 
 	exportDepartments := fl.queued(fl.multiDepartmentQueue, fl.parseMultiDepartmentRequest, fl.serveExport)
 	handle("GET /v1/export/progress/{id}", fl.exportProgress.show)
@@ -227,26 +228,6 @@ func selectedDepartments(req *apiv1.ListRoleLedgerRequest) []string {
 	return slices.DeleteFunc(slices.Clone(req.Period.GetDepartments()), func(id string) bool {
 		return len(req.Period.Only) > 0 && !slices.Contains(req.Period.Only, id)
 	})
-}
-
-// applyDisclosureRules keeps an export from revealing individuals when someone compares it with earlier exports.
-// fl.Releases stores the head counts that were published so far. Calling Release checks this file's counts against that
-// store, and adds them to it. votes is nil unless the file contains vote results.
-func (fl *Files) applyDisclosureRules(
-	ctx context.Context, file exportFile, evaluation *export.Evaluation, votes *export.Published,
-) error {
-	includesFindingsTable := file.table == "" || file.table == "findings" // "" means all tables
-
-	switch {
-	case votes != nil && fl.Releases == nil: // without the store, the vote totals cannot be checked
-		votes.Withhold()
-	case votes != nil: // the vote totals are this file's only head counts
-		return votes.Release(ctx, fl.Releases)
-	case fl.Releases != nil && includesFindingsTable: // that table says how many people each finding affects
-		return evaluation.Release(ctx, fl.Releases)
-	}
-
-	return nil
 }
 
 // parseMultiDepartmentRequest requires a list in ?departments=, or a territory in ?place=. Vote results (votesFile) are

@@ -13,7 +13,6 @@ import (
 
 	"tavolo/pkg/documents"
 	"tavolo/pkg/history"
-	"tavolo/pkg/releases"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/edge"
 	"tavolo/services/gateway/reply"
@@ -34,9 +33,6 @@ type Config struct {
 	Now func() time.Time
 	// Documents stores the pictures and PDFs of sessions.
 	Documents *documents.Store
-	// Releases records the published counts of people, so that later files cannot be combined with them to identify
-	// anyone.
-	Releases *releases.Store
 	// Checkpoint returns a signed checkpoint (the size and root hash) of a workspace's event log. Unless since is 0,
 	// the result includes a proof that the log extends the log of that earlier size.
 	Checkpoint func(ctx context.Context, workspace string, since uint64) (*history.Standing, error)

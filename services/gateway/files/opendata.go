@@ -5,6 +5,7 @@ import (
 	"context"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/export"
+	"tavolo/pkg/releases"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/access"
@@ -144,9 +146,13 @@ func (fl *Files) buildOpenData(
 	if file.format == "popolo" {
 		// Record the vote totals as published (Release). That fails if comparing them with earlier files would reveal
 		// too much, for example after a correction. In that case, remove all totals from the file (Withhold).
-		if fl.Releases == nil || votes.Release(ctx, fl.Releases) != nil {
+		err := votes.Release(ctx, releases.OverNATS(fl.Conn))
+		if strings.HasPrefix(decider.CodeOf(err), "disclosure/") {
 			votes.Withhold()
+		} else if err != nil {
+			return file, err
 		}
+
 		var content bytes.Buffer
 		err = export.WritePopolo(&content, votes)
 		file.data = content.Bytes()

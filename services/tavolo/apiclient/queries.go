@@ -14,6 +14,7 @@ import (
 	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/export"
+	"tavolo/pkg/releases"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/tavolo/importer"
 )
@@ -32,12 +33,13 @@ type Queries interface {
 // Client queries Tavolo's data and imports minutes files, either over HTTP or over NATS.
 type Client struct {
 	Queries
-	Import importer.ImportFunc
+	Import  importer.ImportFunc
+	Release export.ReleaseFunc
 }
 
 // OverNATS returns a Client that calls the services directly, over the operator's NATS connection.
 func OverNATS(nc *nats.Conn) Client {
-	return Client{queries{overNATS: nc}, importer.Importer{Conn: nc}.ImportFile}
+	return Client{queries{overNATS: nc}, importer.Importer{Conn: nc}.ImportFile, releases.OverNATS(nc)}
 }
 
 // queries implements Queries. Exactly one of its fields is set.

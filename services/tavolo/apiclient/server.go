@@ -22,8 +22,10 @@ import (
 
 	"tavolo/internal/transport/call/apipath"
 	"tavolo/pkg/datadir"
+	"tavolo/pkg/releases"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/tavolo/importer"
 	"tavolo/services/tavolo/localfile"
@@ -129,7 +131,11 @@ func (s Server) Client() (Client, error) {
 		})
 	}
 
-	return Client{queries{overHTTP: api}, importFile}, nil
+	release := func(ctx context.Context, req *peoplev1.ReleaseRequest) error {
+		return s.Call(ctx, releases.Path, req, &peoplev1.ReleaseResponse{})
+	}
+
+	return Client{queries{overHTTP: api}, importFile, release}, nil
 }
 
 type httpAPI struct {
@@ -195,12 +201,19 @@ func (s Server) send(ctx context.Context, method, path string, body []byte, limi
 		return nil, terminal.Fail("cli/server-error", "response", response.Status)
 	case response.Header.Get("Tavolo-Code") == "account/signed-out":
 		return nil, terminal.Refuse("cli/token-missing", "folder", s.DataDir)
+	case response.Header.Get("Tavolo-Code") == "gateway/not-permitted":
+		return nil, NotPermitted{terminal.Refusal("tavolo: " + failure.Message)}
 	case response.StatusCode >= http.StatusInternalServerError:
 		return nil, errors.New(failure.Message)
 	default:
 		return nil, terminal.Refusal("tavolo: " + failure.Message)
 	}
 }
+
+// NotPermitted is the refusal of a request that the token does not allow.
+type NotPermitted struct{ error }
+
+func (e NotPermitted) Unwrap() error { return e.error }
 
 // CheckReady calls /readyz without a token. It returns an error if the server is not ready, and otherwise the server's
 // warning, which may be empty.

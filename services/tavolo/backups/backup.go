@@ -22,6 +22,7 @@ import (
 	"tavolo/services/tavolo/localfile"
 	"tavolo/services/tavolo/monitor"
 	"tavolo/services/tavolo/natsconfig"
+	"tavolo/services/tavolo/node"
 	"tavolo/services/tavolo/terminal"
 )
 
@@ -283,7 +284,11 @@ func (b Backup) copyData(ctx context.Context, data *archive, digest *logDigest) 
 		return err
 	}
 
-	if err := data.addEntry(ctx, b.Layout, filepath.Join(datadir.LogFolder, datadir.ManifestFile)); err != nil {
+	manifest := filepath.Join(datadir.LogFolder, datadir.ManifestFile)
+	if b.NATS == "" && node.HasOutsideLog(b.DirOf(bus.Gateway)) { // it tells a restore that the log is elsewhere, not lost
+		manifest = datadir.OutsideFile
+	}
+	if err := data.addEntry(ctx, b.Layout, manifest); err != nil {
 		return err
 	}
 

@@ -45,7 +45,7 @@ func (l Layout) dirForFile(path string) string {
 	}
 
 	switch topFolder, _, _ := strings.Cut(path, "/"); topFolder {
-	case datadir.KeysFolder, datadir.AnswersFolder:
+	case datadir.KeysFolder, datadir.AnswersFolder, datadir.ReleasesPart:
 		return l.DirOf(bus.People)
 	case filepath.Dir(datadir.FeedsPart):
 		return l.DirOf(bus.Feeds)

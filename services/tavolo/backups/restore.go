@@ -277,10 +277,10 @@ func checkExtracted(dataArchive, keyArchive *archive, dir string) error {
 	return err
 }
 
-// checkNoRecordIsNeeded refuses the backup of a single machine whose keys prove that it once had a record. Only a
-// single machine has the published counts beside its keys.
+// checkNoRecordIsNeeded refuses the backup of a single machine whose keys prove that it once had a record.
 func checkNoRecordIsNeeded(data, keys *archive, dir string) error {
-	if !data.has(datadir.ReleasesPart) || !keys.hasDecryptionKeys() {
+	isOfSingleMachine := data.has(datadir.ReleasesPart) && keys.has(signingKeyPath) && !data.has(datadir.OutsideFile)
+	if !isOfSingleMachine || !keys.hasDecryptionKeys() {
 		return nil
 	}
 

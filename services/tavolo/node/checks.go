@@ -24,11 +24,11 @@ const (
 
 // storesByService lists what each service writes in its data folder. The views report on their tables themselves.
 var storesByService = map[string][]string{
-	bus.People:  {datadir.KeysFolder},
+	bus.People:  {datadir.KeysFolder, datadir.ReleasesPart},
 	bus.Views:   {datadir.FiguresFolder},
 	bus.Ballots: {datadir.BallotsFolder, datadir.AnswersFolder},
 	bus.Feeds:   {"feeds"},
-	bus.Gateway: {datadir.FilesFolder, datadir.CheckpointsFolder, "releases.db"},
+	bus.Gateway: {datadir.FilesFolder, datadir.CheckpointsFolder},
 }
 
 func (n *Node) watchWrites(service string, nc *nats.Conn) {

@@ -30,6 +30,9 @@ func (n *Node) openFolder() (err error) {
 			return err
 		}
 	}
+	if err := o.checkReleases(); err != nil {
+		return err
+	}
 
 	if o.embedsNATS() && o.runs(bus.Gateway) {
 		n.disk = datadir.NewDiskSpace(o.Dir, o.Logger)
@@ -37,6 +40,15 @@ func (n *Node) openFolder() (err error) {
 	}
 
 	return nil
+}
+
+// checkReleases also applies to a command without the people service, whose manifest would forget the list.
+func (o Options) checkReleases() error {
+	ownsList := o.embedsNATS() || o.runs(bus.People)
+	if !ownsList || o.Temporary || o.Accept.LostReleases {
+		return nil
+	}
+	return datadir.CheckReleases(o.Dir, !o.embedsNATS())
 }
 
 // FolderInUse returns the refusal of a data folder that another process has open.
@@ -81,7 +93,7 @@ func (n *Node) checkFolder() (err error) {
 	if !o.runs(bus.People) { // without the people service, only the event log is read; the rest may be missing
 		acceptedLosses = datadir.AcceptedLosses{
 			LostLog:  acceptedLosses.LostLog,
-			LostKeys: true, LostAccounts: true, LostFeeds: true, LostReleases: true, LostFiles: true,
+			LostKeys: true, LostAccounts: true, LostFeeds: true, LostFiles: true,
 		}
 	}
 

@@ -102,7 +102,7 @@ func (n *Node) startService(ctx context.Context, service string) error {
 	case bus.Feeds:
 		return n.startFeeds(ctx, nc)
 	default:
-		return n.startGateway(nc)
+		return n.startGateway(ctx, nc)
 	}
 }
 
@@ -112,10 +112,17 @@ func (n *Node) startPeople(nc *nats.Conn) error {
 		return err
 	}
 
+	// The list is created before the keys, so that keys without a list prove a loss (see datadir.CheckReleases).
 	o := n.options
+	published, err := releases.Open(o.path(datadir.ReleasesPart))
+	if err != nil {
+		return err
+	}
+	n.onClose(published.Close)
+
 	clock, _ := o.safeClock() // the error is only for the ledger, which uses it to reject writes
 	n.people, err = people.Start(people.Options{
-		Conn: nc, Dir: o.path(datadir.KeysFolder), Logger: o.Logger, Now: clock,
+		Conn: nc, Dir: o.path(datadir.KeysFolder), Releases: published, Logger: o.Logger, Now: clock,
 		PublicURL: cmp.Or(o.PublicURL, "http://"+o.Listen), Mail: o.Mail, Login: o.Login,
 		Loopback: o.AllowLoopback, NewsInterval: o.NoticeCheckInterval, ErasureListCopy: o.ErasureListCopy,
 		RecordedErasures: erasureReaderFunc, OutboundProxy: o.OutboundProxy, Hold: o.Hold,
@@ -296,8 +303,14 @@ func (o Options) baseGatewayOptions() gateway.Options {
 	}
 }
 
-func (n *Node) startGateway(nc *nats.Conn) (err error) {
+func (n *Node) startGateway(ctx context.Context, nc *nats.Conn) (err error) {
 	o := n.options
+	if !o.runs(bus.People) {
+		if err := releases.HandOver(ctx, nc, o.path(datadir.ReleasesPart)); err != nil {
+			return err
+		}
+	}
+
 	gatewayOptions := o.baseGatewayOptions()
 	gatewayOptions.Conn = nc
 	gatewayOptions.DemoLink = o.DemoLink
@@ -312,9 +325,6 @@ func (n *Node) startGateway(nc *nats.Conn) (err error) {
 		return err
 	}
 	if gatewayOptions.ReadersURL, err = feedReadersURL(o, n.Server); err != nil {
-		return err
-	}
-	if gatewayOptions.PublishedCounts, err = n.openDisclosureStore(); err != nil {
 		return err
 	}
 
@@ -365,25 +375,6 @@ func (n *Node) diskCheck() func() error {
 		return nil
 	}
 	return func() error { return cmp.Or(n.logFiles.check(), n.disk.Check()) }
-}
-
-// openDisclosureStore opens the store for statistical disclosure control, which records the counts of people that were
-// already published. It returns nil with an external NATS server, because the gateways then share no data folder.
-// Exports then omit all counts of people.
-func (n *Node) openDisclosureStore() (*releases.Store, error) {
-	if !n.options.embedsNATS() {
-		n.options.Logger.Info(
-			"gateway: exports omit counts of people, because disclosure control is unavailable with an external NATS server")
-		return nil, nil
-	}
-
-	disclosureStore, err := releases.Open(n.options.Dir)
-	if err != nil {
-		return nil, err
-	}
-
-	n.onClose(disclosureStore.Close)
-	return disclosureStore, nil
 }
 
 func feedReadersURL(o Options, server *bus.Server) (string, error) {

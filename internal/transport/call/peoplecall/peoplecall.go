@@ -179,6 +179,15 @@ var (
 	ListAdminAccesses = declare[*peoplev1.LookedRequest, *peoplev1.LookedResponse]("looked", forGateway)
 )
 
+// The methods for the list of published counts of people (package releases).
+var (
+	// Release adds a file's tables to the list, unless they would reveal a small count beside earlier ones.
+	Release = declare[*peoplev1.ReleaseRequest, *peoplev1.ReleaseResponse]("release", forGateway, repeatable)
+	// AdoptReleases adds the entries of another list unchecked, because they are already published.
+	AdoptReleases = declare[*peoplev1.AdoptReleasesRequest, *peoplev1.ReleaseResponse](
+		"adopt_releases", forGateway, repeatable)
+)
+
 func declare[Request, Response proto.Message](name string, flags ...call.Flag) call.Method[Request, Response] {
 	return call.Declare[Request, Response](Service, name, flags...)
 }

@@ -2,17 +2,18 @@ package gatewaytest
 
 import (
 	"fmt"
+	"path/filepath"
 	"testing"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/releases"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
-	"tavolo/services/gateway"
 )
 
 // Short names for the grants.
@@ -129,13 +130,16 @@ var FixtureTime = timestamppb.New(time.Date(2026, 3, 5, 17, 0, 0, 0, time.UTC))
 func StartForReports(t testing.TB) *Server {
 	t.Helper()
 
-	store, err := releases.Open(t.TempDir())
+	store, err := releases.Open(filepath.Join(t.TempDir(), "releases.db"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = store.Close() })
 
-	s := StartWith(t, gateway.Options{PublishedCounts: store})
+	s := Start(t)
+	Respond(s, peoplecall.Release, func(req *peoplev1.ReleaseRequest) (*peoplev1.ReleaseResponse, error) {
+		return store.Release(t.Context(), req)
+	})
 	s.SetReportFixtures()
 
 	return s

@@ -1,0 +1,60 @@
+package files
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"google.golang.org/protobuf/encoding/protojson"
+
+	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/export"
+	"tavolo/pkg/releases"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/reply"
+)
+
+// releaseReadTimeout limits how long a command may take to send its tables.
+const releaseReadTimeout = time.Minute
+
+// applyDisclosureRules keeps an export from revealing individuals when someone compares it with earlier exports. It
+// checks the file's counts of people against the list of published counts, and adds them to it. votes is nil unless the
+// file contains vote results.
+func (fl *Files) applyDisclosureRules(
+	ctx context.Context, file exportFile, evaluation *export.Evaluation, votes *export.Published,
+) error {
+	includesFindingsTable := file.table == "" || file.table == "findings" // "" means all tables
+
+	switch {
+	case votes != nil: // the vote totals are this file's only head counts
+		return votes.Release(ctx, releases.OverNATS(fl.Conn))
+	case includesFindingsTable: // that table says how many people each finding affects
+		return evaluation.Release(ctx, releases.OverNATS(fl.Conn))
+	}
+
+	return nil
+}
+
+// serveRelease passes on the tables of a file that `tavolo export` writes. Only the operator may send them, because
+// invented tables would block later files, and their refusals would reveal hidden counts.
+func (fl *Files) serveRelease(w http.ResponseWriter, r *http.Request) error {
+	if !access.CallerFrom(r.Context()).Operator {
+		return decider.Refuse("gateway/not-permitted", "method", "Release")
+	}
+
+	body, err := fl.Edge.Read(w, r, bus.MaxPayload, releaseReadTimeout)
+	if err != nil {
+		return err
+	}
+	request := &peoplev1.ReleaseRequest{}
+	if protojson.Unmarshal(body, request) != nil {
+		return decider.Refuse("people/request-unreadable")
+	}
+
+	if err := releases.OverNATS(fl.Conn)(r.Context(), request); err != nil {
+		return err
+	}
+	return reply.WriteMessage(w, &peoplev1.ReleaseResponse{})
+}
