@@ -304,12 +304,12 @@ tasks:
       - go test -timeout 0 -run TestAcknowledgedWritesSurviveDiskFaults ./tests/durability -v -args -faults=6m -faults-report=../../docs/reliability.md {{.CLI_ARGS}}
 
   machines:
-    desc: Let three machines behind HAProxy fail in each way during a vote, for about fifteen minutes, and print the waits.
+    desc: Kill, pause and cut off each of three NATS servers, two gateways and two ledgers during a vote, for about fifteen minutes, and print the waits.
     deps: [client]
     preconditions:
       - {sh: "test -x /usr/sbin/haproxy && command -v strace", msg: "HAProxy or strace is missing. On Debian: apt-get install haproxy strace"}
     cmds:
-      - go test -timeout 0 -run 'TestVoteSurvivesLossOfMachine|TestTwoFaultsInARowAskBeforeLoss|TestDestroyedKeysLeaveAllThreeDisks|TestSecretBallotsPerSecond|TestStatusReportsStoppedReplica|TestUpgradeKeepsPagesWorking' ./tests/operations -v -args -machines {{.CLI_ARGS}}
+      - go test -timeout 0 -run 'TestVoteSurvivesLossOfMachine|TestSecretBallotsPerSecond|TestStatusReportsStoppedReplica' ./tests/operations -v -args -machines {{.CLI_ARGS}}
 
   slips:
     desc: Try an operator's acts and slips during a meeting, and compare restores with a model.

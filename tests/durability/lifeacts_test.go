@@ -252,20 +252,8 @@ func (l *life) holdVote(nth int, secret bool) {
 		voters = append(voters, l.people[len(l.people)-1])
 	}
 
-	decision, rule := fmt.Sprint(l.session, ":voto-", nth), &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}
-	l.send(l.operator, &commandv1.PoseDecision{
-		Workspace: DSM, Decision: decision, Item: l.items[0], Question: ClearText("Si fa?"),
-	})
-	l.send(l.operator, &commandv1.WriteCharter{
-		Workspace: DSM, Decision: decision, Charter: &eventv1.Charter{Rule: rule, Boxed: secret},
-	})
-	open := &commandv1.OpenVoting{Workspace: DSM, Decision: decision}
-
-	for _, p := range voters {
-		open.Electors = append(open.Electors, BindingElector(p.pseudonym))
-	}
-
-	if _, ok := l.send(l.operator, open); !ok {
+	decision := fmt.Sprint(l.session, ":voto-", nth)
+	if !l.openVote(decision, voters, secret) {
 		return
 	}
 
@@ -299,6 +287,24 @@ func (l *life) holdVote(nth int, secret bool) {
 		}
 		return "differs from the acknowledged result"
 	})
+}
+
+func (l *life) openVote(decision string, voters []*person, secret bool) bool {
+	rule := &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}
+	l.send(l.operator, &commandv1.PoseDecision{
+		Workspace: DSM, Decision: decision, Item: l.items[0], Question: ClearText("Si fa?"),
+	})
+	l.send(l.operator, &commandv1.WriteCharter{
+		Workspace: DSM, Decision: decision, Charter: &eventv1.Charter{Rule: rule, Boxed: secret},
+	})
+	open := &commandv1.OpenVoting{Workspace: DSM, Decision: decision}
+
+	for _, p := range voters {
+		open.Electors = append(open.Electors, BindingElector(p.pseudonym))
+	}
+
+	_, ok := l.send(l.operator, open)
+	return ok
 }
 
 func (l *life) castBallot(p *person, decision string, choice eventv1.Choice, secret bool) {

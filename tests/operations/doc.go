@@ -1,3 +1,3 @@
-// Package operations proves on the whole system that backups, restores and three machines work, and that an operator's
+// Package operations proves on the whole system that backups, restores and clusters work, and that an operator's
 // slips lose nothing.
 package operations

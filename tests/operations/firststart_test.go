@@ -202,17 +202,13 @@ func TestFirstStart_DecidesForEachProcessOfCluster(t *testing.T) {
 	t.Parallel()
 
 	s := newScriptedRestore(t, true)
-	hosts := writeCluster(t, s.program, s.address[:len(s.address)-1], "--public-url", s.url(), "--keys-from", s.keys)
-	for _, h := range hosts {
-		h.readUnits()
-	}
-	startNATS(t, hosts)
+	hosts := installThree(t, s.program, s.address[:len(s.address)-1])
 
 	first, restore := hosts[0], []string{"restore", "--from", s.record, "--keys-from", s.keys}
 	first.expect(0, "until Tavolo first starts", restore...)
 	first.single.start()
 	first.front.start().await(readyText)
-	first.single.await(leadsText)
+	first.single.await(readyText)
 	for _, u := range []*unit{first.front, first.single} {
 		ExpectTexts(t, "the start", u.output.String(), "These data replace the original", "!test copy")
 		if got := monitor.ErasureCopyDir(u.data); got != s.keys {

@@ -3,22 +3,20 @@ package operations
 import (
 	"flag"
 	"fmt"
-	"net/http"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
-	apiv1 "tavolo/proto/tavolo/api/v1"
 	. "tavolo/tests/systemtest"
 )
 
 var (
-	allMachineFaults = flag.Bool("machines", false, "let three machines fail in every way; otherwise kill one")
+	allMachineFaults = flag.Bool("machines", false, "let the machines of a cluster fail in every way; otherwise kill three")
 	machinesFaults   = flag.String("machines-faults", "", "only these faults, separated by commas")
-	machinesReleased = flag.String("machines-released", "", "a released program, from which three machines are upgraded")
 )
 
 const (
@@ -32,7 +30,7 @@ const (
 	screenAllowance = 15 * time.Second
 	// faultDuration is how long a machine stays away with -machines, and returnDuration how long its return is observed.
 	faultDuration, returnDuration = 15 * time.Second, 5 * time.Second
-	// aloneDuration is how long one machine runs alone after a power cut.
+	// aloneDuration is how long the services run with one NATS server after a power cut.
 	aloneDuration = 40 * time.Second
 	// slowSync is how long each sync of a slow disk takes.
 	slowSync = "200ms"
@@ -41,62 +39,27 @@ const (
 // fault is a way in which a machine fails.
 type fault struct {
 	name string
-	// machines chooses each machine that fails in this way, when its turn comes.
-	machines []func(*site) *machine
 	// begin causes the fault, and returns what ends it.
 	begin func(*site, *machine) (end func())
-	// reported is what /status must say meanwhile, or "".
-	reported string
-}
-
-func machineNumber(n int) func(*site) *machine {
-	return func(s *site) *machine { return s.machines[n-1] }
-}
-
-func standbyNumber(n int) func(*site) *machine {
-	return func(s *site) *machine {
-		s.makeStandby(s.machines[n-1])
-		return s.machines[n-1]
-	}
+	// isReported says that /status must report a NATS server with this fault.
+	isReported bool
 }
 
 var (
-	everyMachine  = []func(*site) *machine{machineNumber(1), machineNumber(2), machineNumber(3)}
-	theLeader     = []func(*site) *machine{(*site).leader}
-	eachAsStandby = []func(*site) *machine{standbyNumber(1), standbyNumber(2)}
-	// theProxysChoice is the machine to which the proxy sends everyone while it passes the check.
-	theProxysChoice = everyMachine[:1]
+	killed = fault{"killed", killMachine, true}
+	paused = fault{"paused", pauseMachine, true}
+	cutOff = fault{"cut off", cutMachine, true}
 
-	killed = fault{"killed", everyMachine, ending(syscall.SIGKILL), serverAwayText}
+	brokenDisk = fault{"broken disk", breakDisk, true}
+	slowedDisk = fault{"slow disk", slowDisk, false}
+	powerCut   = fault{"first after a power cut", startAloneAfterPowerCut, false}
+	// cutLink leaves a third server that still reaches both ends of the link.
+	cutLink = fault{"cut off from the first server only", cutFromFirstServer, false}
 )
 
-// The planned restart follows the broken disk of machine 3, because it stops all recording if that machine has a
-// replica that never recovered.
-var machineFaults = []fault{
-	killed,
-	{"paused", everyMachine, pauseMachine, serverAwayText},
-	{"disconnected", everyMachine, cutting(func(w *wire, _ *machine) { w.cut() }), serverAwayText},
-	{"cut off but for the proxy", theProxysChoice, cutting(cutBetweenMachines), serverAwayText},
-	{"cut off in one direction", theProxysChoice, cutting(cutWhatItSends), serverAwayText},
-	{"gateway killed", theProxysChoice, killGateway, gatewayAwayText},
-	{"broken disk of the accounts", theLeader, breakingDisks(singleService), standbyAwayText},
-	{"broken disk", append(theLeader[:1:1], machineNumber(3)), breakingDisks(natsService, frontService, singleService), serverAwayText},
-	{"planned restart", theLeader, ending(syscall.SIGTERM), serverAwayText},
-	{"slow disk", append(theLeader[:1:1], machineNumber(3)), slowDisk, ""},
-	{"first after a power cut", theProxysChoice, startAloneAfterPowerCut, ""},
-}
-
-// linkFaults cut one link, so that the third machine still reaches both of its ends.
-var linkFaults = []fault{
-	{"standby cut off from the leader only", eachAsStandby, cutFromLeader, gatewayAwayText},
-	{"machine 3 cut off from the leader only", everyMachine[2:], cutFromLeader, ""},
-}
-
-func ending(sig syscall.Signal) func(*site, *machine) func() {
-	return func(_ *site, m *machine) func() {
-		m.end(sig)
-		return m.start
-	}
+func killMachine(_ *site, m *machine) func() {
+	m.kill()
+	return m.start
 }
 
 func pauseMachine(_ *site, m *machine) func() {
@@ -104,70 +67,36 @@ func pauseMachine(_ *site, m *machine) func() {
 	return func() { m.signal(syscall.SIGCONT) }
 }
 
-func killGateway(_ *site, m *machine) func() {
-	front := m.services[frontService]
-	front.kill()
-	return front.start
+func cutMachine(_ *site, m *machine) func() {
+	m.eachWire((*wire).cut)
+	return func() { m.eachWire((*wire).heal) }
 }
 
-func cutting(cut func(*wire, *machine)) func(*site, *machine) func() {
-	return func(_ *site, m *machine) func() {
-		m.eachWire(func(w *wire) { cut(w, m) })
-		return func() { m.eachWire((*wire).heal) }
-	}
-}
-
-func cutBetweenMachines(w *wire, _ *machine) {
-	if w.from != nil {
-		w.cut()
-	}
-}
-
-func cutFromLeader(s *site, m *machine) func() {
-	leader := s.leader()
-	return cutting(func(w *wire, _ *machine) {
-		if w.from == leader || w.to == leader {
+func cutFromFirstServer(s *site, m *machine) func() {
+	m.eachWire(func(w *wire) {
+		if w.from == s.servers[0] || w.to == s.servers[0] {
 			w.cut()
 		}
-	})(s, m)
+	})
+	return func() { m.eachWire((*wire).heal) }
 }
 
-func cutWhatItSends(w *wire, m *machine) {
-	if w.from != nil {
-		w.cutFrom(m)
-	}
+func breakDisk(_ *site, m *machine) func() {
+	m.breakDisk(true)
+	return func() { m.breakDisk(false) }
 }
 
-func breakingDisks(services ...int) func(*site, *machine) func() {
-	return func(_ *site, m *machine) func() {
-		setBroken := func(broken bool) {
-			for i, service := range m.services {
-				if slices.Contains(services, i) {
-					service.breakDisk(broken)
-				}
-			}
-		}
-
-		setBroken(true)
-		return func() { setBroken(false) }
-	}
-}
-
-// slowDisk lets strace delay each sync of the machine's services.
+// slowDisk lets strace delay each sync of the machine.
 func slowDisk(s *site, m *machine) func() {
 	args := []string{"-f", "-o", "/dev/null", "-e", "trace=fsync,fdatasync", "-e", "inject=fsync,fdatasync:delay_enter=" + slowSync}
-	for _, service := range m.services {
-		args = append(args, "-p", fmt.Sprint(service.pid()))
-	}
+	args = append(args, "-p", fmt.Sprint(m.pid()))
 
 	tracer, output := exec.CommandContext(s.t.Context(), "strace", args...), &LogBuffer{}
 	tracer.Stderr = output
 	if err := tracer.Start(); err != nil {
 		s.t.Fatalf("start strace (on Debian: apt-get install strace): %v", err)
 	}
-	s.until("strace delays the services", time.Minute, func() bool {
-		return strings.Count(output.String(), "attached") >= len(m.services)
-	})
+	s.until("strace delays the machine", time.Minute, func() bool { return output.Has("attached") })
 
 	return func() {
 		_ = tracer.Process.Signal(syscall.SIGINT)
@@ -175,19 +104,19 @@ func slowDisk(s *site, m *machine) func() {
 	}
 }
 
-// startAloneAfterPowerCut returns when the other machines start, so the waits count from then.
+// startAloneAfterPowerCut returns when the other NATS servers start, so the waits count from then.
 func startAloneAfterPowerCut(s *site, first *machine) func() {
-	for _, m := range s.machines {
-		m.signal(syscall.SIGKILL)
-	}
-	for _, m := range s.machines {
-		m.end(syscall.SIGKILL)
+	for _, m := range s.machines() {
+		m.kill()
 	}
 
-	first.start()
+	isLate := func(m *machine) bool { return m != first && slices.Contains(s.servers, m) }
+	for _, m := range slices.DeleteFunc(s.machines(), isLate) {
+		m.start()
+	}
 	time.Sleep(aloneDuration)
-	for _, m := range s.machines {
-		if m != first {
+	for _, m := range s.servers {
+		if isLate(m) {
 			m.start()
 		}
 	}
@@ -200,8 +129,8 @@ func (v *vote) injectFault(m *machine, f fault, faultTime, returnTime time.Durat
 	s := v.site
 	s.t.Helper()
 
-	result := outage{machine: m.number, wasLeader: s.leader() == m, fault: f.name}
-	s.t.Logf("machine %d: %s, at commit %d", m.number, f.name, v.recorded.Load())
+	result := outage{machine: m.name, fault: f.name}
+	s.t.Logf("%s: %s, at commit %d", m.name, f.name, v.recorded.Load())
 	end := f.begin(s, m)
 	failed := time.Now()
 	v.awaitResumed()
@@ -210,9 +139,11 @@ func (v *vote) injectFault(m *machine, f fault, faultTime, returnTime time.Durat
 	result.open, result.secret = v.openBallots.longestWait(failed), v.secretBallots.longestWait(failed)
 	result.screen = v.screen.longestWait(failed)
 
-	s.until("/status reports "+f.reported, time.Minute, func() bool {
-		return strings.Contains(s.status(s.machines[m.number%2]), f.reported)
-	})
+	if f.isReported && slices.Contains(s.servers, m) {
+		s.until("/status reports "+m.name, time.Minute, func() bool {
+			return strings.Contains(s.status(s.gateways[0]), serverAwayText)
+		})
+	}
 
 	returned := time.Now()
 	end()
@@ -224,18 +155,18 @@ func (v *vote) injectFault(m *machine, f fault, faultTime, returnTime time.Durat
 	s.t.Log(result.row())
 
 	if testing.Verbose() {
-		s.t.Logf("open ballots: %s\nsecret ballots: %s\nscreen: %s\n%s",
-			v.openBallots.delays(failed), v.secretBallots.delays(failed), v.screen.delays(failed), s.takeover(failed))
+		s.t.Logf("open ballots: %s\nsecret ballots: %s\nscreen: %s",
+			v.openBallots.delays(failed), v.secretBallots.delays(failed), v.screen.delays(failed))
 	}
 
 	return result
 }
 
-// A machine fails during a vote. Nothing confirmed is lost, every ballot counts once, and voting goes on. With
-// -machines the machines fail in each way, and every waiting ballot must be confirmed within its limit.
+// A NATS server, a gateway and a ledger fail during a vote. Nothing confirmed is lost, every ballot counts once, and
+// voting goes on. With -machines each of them fails in each way, and every waiting ballot must be confirmed within its limit.
 func TestVoteSurvivesLossOfMachine(t *testing.T) {
 	t.Parallel()
-	cluster := startSite(t, Program(t).Path)
+	cluster := startSite(t)
 	if *allMachineFaults {
 		measureMachines(cluster)
 		return
@@ -244,8 +175,10 @@ func TestVoteSurvivesLossOfMachine(t *testing.T) {
 	voting := cluster.openVote(phonesUsual)
 	voting.run()
 
-	if o := voting.injectFault(cluster.leader(), killed, 0, 0); o.longest() > busyResumeLimit {
-		t.Errorf("voting was interrupted for %v, want at most %v", o.longest(), busyResumeLimit)
+	for _, m := range []*machine{cluster.servers[0], cluster.gateways[0], cluster.ledgers[0]} {
+		if o := voting.injectFault(m, killed, 0, 0); o.longest() > busyResumeLimit {
+			t.Errorf("voting was interrupted for too long: %s", o.row())
+		}
 	}
 
 	voting.check()
@@ -258,12 +191,12 @@ func measureMachines(s *site) {
 	var outages []outage
 	defer func() { s.t.Logf("the longest waits:\n%s", outageTable(outages)) }()
 
-	measure := func(f fault, limit time.Duration) {
+	measure := func(f fault, limit time.Duration, machines ...*machine) {
 		if *machinesFaults != "" && !slices.Contains(strings.Split(*machinesFaults, ","), f.name) {
 			return
 		}
-		for _, choose := range f.machines {
-			o := voting.injectFault(choose(s), f, faultDuration, returnDuration)
+		for _, m := range machines {
+			o := voting.injectFault(m, f, faultDuration, returnDuration)
 			if outages = append(outages, o); o.longest() > limit {
 				s.t.Errorf("voting was interrupted for too long: %s", o.row())
 			}
@@ -272,12 +205,13 @@ func measureMachines(s *site) {
 			}
 		}
 	}
-	for _, f := range machineFaults {
-		measure(f, resumeLimit)
+	for _, f := range []fault{killed, paused, cutOff} {
+		measure(f, resumeLimit, slices.Concat(s.servers, s.gateways, s.ledgers)...)
 	}
-	for _, f := range linkFaults {
-		measure(f, linkResumeLimit)
-	}
+	measure(brokenDisk, resumeLimit, s.servers[2])
+	measure(slowedDisk, resumeLimit, s.servers[0])
+	measure(powerCut, resumeLimit, s.servers[0])
+	measure(cutLink, linkResumeLimit, s.servers[1])
 
 	voting.check()
 	ballots := voting.openBallots.confirmed() + voting.secretBallots.confirmed()
@@ -291,7 +225,7 @@ func TestSecretBallotsPerSecond(t *testing.T) {
 	}
 
 	const ballotsPerPhone = 30
-	voting := startSite(t, Program(t).Path).openVote(phonesMeasured)
+	voting := startSite(t).openVote(phonesMeasured)
 	decision, begun := voting.secretIDs[0], time.Now()
 	for _, p := range voting.voters {
 		voting.running.Go(func() {
@@ -314,12 +248,12 @@ func TestStatusReportsStoppedReplica(t *testing.T) {
 		t.Skip("runs with -machines")
 	}
 
-	s := startSite(t, Program(t).Path)
-	third, server := s.machines[2], s.machines[2].services[natsService]
-	third.end(syscall.SIGTERM)
+	s := startSite(t)
+	server := s.servers[2]
+	server.stop()
 	server.program = HelperProgram(t, "nats-server").Path
-	server.args = []string{"-c", third.dir + "/nats-server.conf", "-sd", third.nats.data}
-	third.start()
+	server.args = []string{"-c", filepath.Join(server.data, "..", "nats-server.conf"), "-sd", server.data}
+	server.start()
 	s.untilComplete()
 
 	voting := s.openVote(phonesUsual)
@@ -333,54 +267,7 @@ func TestStatusReportsStoppedReplica(t *testing.T) {
 	if server.output.Has("_meta_] Critical write error") {
 		want = serverAwayText
 	}
-	s.until("/status reports "+want, time.Minute, func() bool { return strings.Contains(s.status(s.machines[0]), want) })
+	s.until("/status reports "+want, time.Minute, func() bool { return strings.Contains(s.status(s.gateways[0]), want) })
 	t.Log("/status reports: ", want)
-	voting.check()
-}
-
-// The machines are upgraded in the documented order, while the standby is the machine that the proxy prefers.
-func TestUpgradeKeepsPagesWorking(t *testing.T) {
-	if *machinesReleased == "" {
-		t.Skip("runs with -machines-released")
-	}
-
-	s := startSite(t, *machinesReleased)
-	voting := s.openVote(phonesUsual)
-	voting.run()
-	voting.injectFault(s.machines[0], fault{begin: ending(syscall.SIGTERM), name: "planned restart"}, 0, 0)
-
-	upgrade := func(m *machine) {
-		m.end(syscall.SIGTERM)
-		for _, service := range m.services {
-			service.program = Program(t).Path
-		}
-		m.start()
-
-		s.until("the standby can take over", time.Minute, func() bool {
-			page, _ := Get(s.operator(nil), s.url()+"/status")
-			return strings.Contains(page, "can take over") && !strings.Contains(page, serverAwayText)
-		})
-		voting.awaitResumed()
-		for range 20 {
-			phone := voting.voters[0].client
-			page, status := Get(phone, s.url()+"/w/"+DSM+"/i/"+Orari+"/meetings")
-			if code, ok := Call(phone, s.url(), &apiv1.GetHomeRequest{}, &apiv1.HomeView{}); !ok || status != http.StatusOK {
-				t.Fatalf("after machine %d, home gives %q and the group's page %d: %.300s", m.number, code, status, page)
-			}
-			time.Sleep(250 * time.Millisecond)
-		}
-	}
-
-	begun := time.Now()
-	for _, m := range []*machine{s.machines[2], s.standby(), s.leader()} {
-		upgrade(m)
-	}
-	s.untilComplete()
-	ExpectTexts(t, "the log of the first new gateway", s.machines[0].services[frontService].output.String(), "older version")
-
-	if wait := voting.openBallots.longestWait(begun); wait > busyResumeLimit {
-		t.Errorf("a ballot waited %v, want at most %v", wait, busyResumeLimit)
-	}
-	t.Logf("the longest wait of a ballot was %v", voting.openBallots.longestWait(begun))
 	voting.check()
 }

@@ -112,9 +112,7 @@ func (rs *requests) delays(fault time.Time) string {
 
 // outage is what the phones noticed of one fault.
 type outage struct {
-	machine   int
-	wasLeader bool
-	fault     string
+	machine, fault string
 	// open, secret and screen are the longest waits during the fault.
 	open, secret, screen time.Duration
 	// afterReturn and screenAfterReturn are the longest waits of a ballot and a screen while the machine returned.
@@ -124,12 +122,7 @@ type outage struct {
 func (o outage) longest() time.Duration { return max(o.open, o.secret, o.afterReturn) }
 
 func (o outage) row() string {
-	machine := fmt.Sprint(o.machine)
-	if o.wasLeader {
-		machine += ", which led"
-	}
-
-	cells := []string{machine, o.fault}
+	cells := []string{o.machine, o.fault}
 	for _, d := range []time.Duration{o.open, o.secret, o.screen, o.afterReturn, o.screenAfterReturn} {
 		cells = append(cells, fmt.Sprintf("%.1f s", d.Seconds()))
 	}

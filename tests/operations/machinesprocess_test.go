@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"regexp"
-	"strconv"
 	"sync"
 	"syscall"
 	"testing"
@@ -13,42 +11,26 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"
 )
 
-// service is a process that is started again by the rules of its unit file, as systemd does.
+// restartPause is RestartSec of the package's unit.
+const restartPause = 2 * time.Second
+
+// service is a process that is started again after a failure, as systemd does.
 type service struct {
-	t                 *testing.T
-	name              string
-	args, settings    []string
-	restartPause      time.Duration
-	preventsRestartAt int
-	output            LogBuffer
+	t       *testing.T
+	name    string
+	program string
+	args    []string
+	output  LogBuffer
 
 	mu            sync.Mutex // guards the fields below
-	program       string
 	cmd           *exec.Cmd
 	stopped       bool
 	hasBrokenDisk bool
 	running       sync.WaitGroup
-}
-
-func newService(u *unit, name, unitFile string) *service {
-	rule := func(pattern string) int {
-		match := regexp.MustCompile(`(?m)^` + pattern + `$`).FindStringSubmatch(unitFile)
-		if match == nil {
-			u.host.t.Fatalf("the unit %s has no rule %s", name, pattern)
-		}
-		number, _ := strconv.Atoi(match[1])
-		return number
-	}
-
-	rule(`Restart=(on-failure)`)
-	return &service{
-		t: u.host.t, name: name, program: u.host.program, args: u.args,
-		settings:     append([]string{"GOTRACEBACK=crash", "TAVOLO_TRUSTED_PROXY=127.0.0.0/8"}, u.host.settings...),
-		restartPause: time.Duration(rule(`RestartSec=(\d+)`)) * time.Second, preventsRestartAt: rule(`RestartPreventExitStatus=(\d+)`),
-	}
 }
 
 func (s *service) start() {
@@ -67,11 +49,11 @@ func (s *service) start() {
 			if stopped {
 				return
 			}
-			if err == nil || cmd.ProcessState.ExitCode() == s.preventsRestartAt {
+			if err == nil || cmd.ProcessState.ExitCode() == terminal.ExitRefused {
 				s.t.Errorf("%s ended with %v, so systemd would not restart it", s.name, cmd.ProcessState)
 				return
 			}
-			time.Sleep(s.restartPause)
+			time.Sleep(restartPause)
 		}
 	})
 }
@@ -85,7 +67,7 @@ func (s *service) launch() *exec.Cmd {
 	}
 
 	cmd := exec.Command(s.program, s.args...)
-	cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), s.settings...), &s.output, &s.output
+	cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), "GOTRACEBACK=crash"), &s.output, &s.output
 	if err := cmd.Start(); err != nil {
 		s.t.Error(err)
 		return nil

@@ -61,9 +61,9 @@ func describeLog(ctx context.Context, nc *nats.Conn) string {
 
 var ownFunction = regexp.MustCompile(`(?m)^tavolo/(?:\S+/)?(\S+)\(`)
 
-// logGoroutines ends the process of the leading views, and counts its goroutines by their innermost functions of Tavolo.
+// logGoroutines ends the process of the views, and counts its goroutines by their innermost functions of Tavolo.
 func (s *site) logGoroutines() {
-	single := s.leader().services[singleService]
+	single := s.single
 	start := len(single.output.String())
 	single.signal(syscall.SIGQUIT)
 	single.running.Wait()

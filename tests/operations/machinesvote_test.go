@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -12,7 +13,6 @@ import (
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/pkg/bus"
 	"tavolo/pkg/eventlog"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -28,8 +28,8 @@ const (
 	// reads of the meeting. Each phone changes a secret ballot after secretPause.
 	openInterval, screenPause, secretPause = 25 * time.Millisecond, 300 * time.Millisecond, 8 * time.Second
 	// secretChanges is how often a secret ballot may be cast, after which the phone goes on in the next secret vote.
-	// secretVotesMeasured last for 20 minutes.
-	secretChanges, secretVotesMeasured = 40, 4
+	// secretVotesMeasured last for 25 minutes.
+	secretChanges, secretVotesMeasured = 40, 5
 	// outboxPause is the average pause of the client's outbox between two attempts (outbox.ts).
 	outboxPause = 2 * time.Second
 
@@ -112,10 +112,10 @@ func (s *site) mustCall(client *http.Client, request, response proto.Message) {
 func (s *site) openVote(phones int) *vote {
 	s.t.Helper()
 
-	operator := s.operator(s.machines[0])
-	s.machines[0].expect(0, "", "import", "../../examples/1-apertura-del-sabato.yaml")
+	operator := s.operator(s.gateways[0])
+	ExpectCommand(s.t, 0, "", "import", "--data", s.gateways[0].data, "../../examples/"+firstExample)
 	v := &vote{site: s, openID: LifeSession + ":aperto", end: make(chan struct{})}
-	v.observer = s.machines[0].dial("front.yaml", bus.Operator)
+	v.observer = s.dial()
 	for len(v.secretIDs) == 0 || *allMachineFaults && len(v.secretIDs) < secretVotesMeasured {
 		v.secretIDs = append(v.secretIDs, fmt.Sprint(LifeSession, ":segreto-", len(v.secretIDs)))
 	}
@@ -145,7 +145,7 @@ func (s *site) enter(name string) *voter {
 	newcomer.client.Timeout = 20 * time.Second
 
 	invitation, me := &apiv1.InvitationMade{}, &apiv1.MeView{}
-	s.mustCall(s.operator(nil), &apiv1.InviteRequest{Workspace: DSM, Initiative: Orari}, invitation)
+	s.mustCall(s.operator(s.gateways[0]), &apiv1.InviteRequest{Workspace: DSM, Initiative: Orari}, invitation)
 	s.mustCall(newcomer.client, &apiv1.EnterRequest{
 		Secret: invitation.Secret, Name: name, Constituency: "user", Id: NewID(),
 	}, me)
@@ -164,7 +164,7 @@ func (v *vote) open(decision string) {
 		electors = append(electors, BindingElector(p.pseudonym))
 	}
 
-	operator, receipt := s.operator(nil), &commandv1.Receipt{}
+	operator, receipt := s.operator(s.gateways[0]), &commandv1.Receipt{}
 	s.mustCall(operator, &commandv1.PoseDecision{
 		Workspace: DSM, Decision: decision, Item: votedItem, Question: ClearText("Si fa?"),
 	}, receipt)
@@ -257,7 +257,7 @@ func (v *vote) check() {
 		}
 	}
 
-	operator := s.operator(s.machines[0])
+	operator := s.operator(s.gateways[0])
 	closed := &commandv1.Receipt{}
 	for _, decision := range v.decisions() {
 		s.mustCall(operator, &commandv1.CloseVoting{Workspace: DSM, Decision: decision}, closed)
@@ -285,6 +285,17 @@ func (v *vote) check() {
 	}
 }
 
+// expectWholeCount closes a secret vote, and compares its totals with what the phones know.
+func (v *vote) expectWholeCount(decision string) {
+	s, closed, room := v.site, &commandv1.Receipt{}, &apiv1.SessionView{}
+	operator := s.operator(s.gateways[0])
+	s.mustCall(operator, &commandv1.CloseVoting{Workspace: DSM, Decision: decision}, closed)
+	s.mustCall(operator, &apiv1.GetSessionRequest{Workspace: DSM, Session: LifeSession, AtLeastSequence: closed.Sequence}, room)
+
+	decisions := room.Items[0].Decisions
+	v.expectTally(decisions[slices.IndexFunc(decisions, func(d *apiv1.DecisionView) bool { return d.Id == decision })])
+}
+
 func (v *vote) expectTally(d *apiv1.DecisionView) {
 	want := map[eventv1.Choice]uint64{}
 	for _, p := range v.voters {
@@ -299,7 +310,7 @@ func (v *vote) expectTally(d *apiv1.DecisionView) {
 func (s *site) ballotsInLog(decision string) (n int) {
 	s.t.Helper()
 
-	log, err := eventlog.New(s.machines[0].dial("front.yaml", bus.Operator))
+	log, err := eventlog.New(s.dial())
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -321,7 +332,7 @@ func (s *site) ballotsInLog(decision string) (n int) {
 func (s *site) foundDepartments(n int) {
 	s.t.Helper()
 	for i := range n {
-		s.mustCall(s.operator(s.machines[0]), &commandv1.FoundWorkspace{
+		s.mustCall(s.operator(s.gateways[0]), &commandv1.FoundWorkspace{
 			Workspace: fmt.Sprint("dsm-", i), Name: ClearText(fmt.Sprint("Dipartimento ", i)),
 		}, &commandv1.Receipt{})
 	}

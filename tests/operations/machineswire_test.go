@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// wire forwards connections from one machine to an address on another. While a direction is cut, nothing passes in it,
+// wire forwards connections from one machine to an address on another. While it is cut, nothing passes,
 // and connections stay open, as when a cable is pulled.
 type wire struct {
 	// from is nil for the proxy.
@@ -16,9 +16,8 @@ type wire struct {
 
 	mu     sync.Mutex // guards the fields below
 	change *sync.Cond
-	// mute has the ends whose bytes do not pass.
-	mute  map[*machine]bool
-	ended bool
+	isCut  bool
+	ended  bool
 }
 
 // newWire listens at the address of the machine to, so that this machine's certificate fits.
@@ -30,7 +29,7 @@ func newWire(t *testing.T, from, to *machine, port string) *wire {
 		t.Fatal(err)
 	}
 
-	w := &wire{from: from, to: to, listener: listener, mute: map[*machine]bool{}}
+	w := &wire{from: from, to: to, listener: listener}
 	w.change = sync.NewCond(&w.mu)
 	t.Cleanup(func() {
 		_ = listener.Close()
@@ -54,17 +53,15 @@ func (w *wire) update(change func()) {
 	w.change.Broadcast()
 }
 
-func (w *wire) cutFrom(sender *machine) { w.update(func() { w.mute[sender] = true }) }
+func (w *wire) cut() { w.update(func() { w.isCut = true }) }
 
-func (w *wire) cut() { w.update(func() { w.mute[w.from], w.mute[w.to] = true, true }) }
+func (w *wire) heal() { w.update(func() { w.isCut = false }) }
 
-func (w *wire) heal() { w.update(func() { clear(w.mute) }) }
-
-// passes waits until the bytes of sender pass. It returns false if the test ends first.
-func (w *wire) passes(sender *machine) bool {
+// passes waits until bytes pass. It returns false if the test ends first.
+func (w *wire) passes() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for w.mute[sender] && !w.ended {
+	for w.isCut && !w.ended {
 		w.change.Wait()
 	}
 	return !w.ended
@@ -72,7 +69,7 @@ func (w *wire) passes(sender *machine) bool {
 
 func (w *wire) forward(in net.Conn, target string) {
 	defer in.Close()
-	if !w.passes(w.from) || !w.passes(w.to) { // a handshake needs both directions
+	if !w.passes() {
 		return
 	}
 
@@ -83,11 +80,11 @@ func (w *wire) forward(in net.Conn, target string) {
 	defer out.Close()
 
 	ended := make(chan struct{}, 2)
-	relay := func(sender *machine, source, destination net.Conn) {
+	relay := func(source, destination net.Conn) {
 		defer func() { ended <- struct{}{} }()
 		for buffer := make([]byte, 32<<10); ; {
 			n, readErr := source.Read(buffer)
-			if !w.passes(sender) {
+			if !w.passes() {
 				return
 			}
 			if _, err := destination.Write(buffer[:n]); err != nil || readErr != nil {
@@ -96,7 +93,7 @@ func (w *wire) forward(in net.Conn, target string) {
 		}
 	}
 
-	go relay(w.from, in, out)
-	go relay(w.to, out, in)
+	go relay(in, out)
+	go relay(out, in)
 	<-ended
 }

@@ -22,7 +22,7 @@ import (
 
 // These tests make an operator's slips. Afterwards nothing is lost and every erasure holds, or Tavolo refuses.
 
-// The keys and accounts are older than an erasure in the log, as on a standby that was away and takes over by force.
+// The keys and accounts are older than an erasure in the log, as after an older copy of them was put back.
 func TestStart_RepeatsErasuresOfTheLog(t *testing.T) {
 	t.Parallel()
 

@@ -81,8 +81,7 @@ func (o *operation) restoreElsewhere(chosen savedBackup) (*host, *runningMeeting
 func (o *operation) expectRed(text string) {
 	o.t.Helper()
 
-	leader, _ := o.keyHolders()
-	h := leader.host
+	h := o.hosts[0]
 	doctor := h.expect(terminal.ExitFailed, text, "doctor")
 	page, _ := Get(o.operator, h.url()+"/status?lang=en")
 	ExpectTexts(o.t, "/status", page, text)
@@ -137,12 +136,11 @@ func (o *operation) backUpSnapshot() {
 
 func (o *operation) unmountDisks() {
 	o.backUp()
-	leader, _ := o.keyHolders()
 	dir := []string{o.recordDir, o.keysDir}[o.random.IntN(2)]
 
 	o.rename(dir, dir+"-unmounted")
 	o.expectRed("The last backup is no longer in")
-	leader.host.expect(terminal.ExitRefused, "backup/disk-missing", o.nightlyJob()...)
+	o.hosts[0].expect(terminal.ExitRefused, "backup/disk-missing", o.nightlyJob()...)
 	o.judge()
 
 	o.rename(dir+"-unmounted", dir)
@@ -166,14 +164,13 @@ func (o *operation) damageBackup() {
 
 	o.expectRed("is damaged, and cannot be restored")
 
-	leader, _ := o.keyHolders()
 	restore := []string{"restore", "--from", o.recordDir, "--keys-from", o.keysDir}
-	leader.host.expect(terminal.ExitRefused, "backup/damaged", append(restore, "--drill")...)
-	leader.host.expect(0, "FAILED", append(restore, "--list")...)
+	o.hosts[0].expect(terminal.ExitRefused, "backup/damaged", append(restore, "--drill")...)
+	o.hosts[0].expect(0, "FAILED", append(restore, "--list")...)
 	o.expectRed("the newest backup may not be whole")
 
 	o.backUp()
-	leader.host.expect(0, "can be restored", append(restore, "--drill", "--backup", lists[0].Name)...)
+	o.hosts[0].expect(0, "can be restored", append(restore, "--drill", "--backup", lists[0].Name)...)
 }
 
 // startTestSystem starts a copy under another address, decides something there, and runs the nightly job of the original.
@@ -209,22 +206,19 @@ func (o *operation) restoreInPlace() {
 	o.backUp()
 	o.goOn()
 	first := o.hosts[0]
-	for _, h := range o.serviceHosts() {
-		h.front.stop()
-		h.single.stop()
-	}
+	o.stopServices()
 
 	layout := backups.Layout{DataDir: first.front.data}
 	if len(o.hosts) > 1 {
 		for _, h := range o.hosts {
 			h.nats.stop()
 		}
-		for _, u := range []*unit{first.nats, o.hosts[1].nats, o.hosts[2].nats, o.hosts[1].front, o.hosts[1].single} {
+		for _, u := range []*unit{first.nats, o.hosts[1].nats, o.hosts[2].nats, o.hosts[1].front} {
 			o.rename(u.data, filepath.Join(u.host.dir, "old-"+NewID()))
 		}
 		startNATS(o.t, o.hosts)
 
-		layout.NATS, layout.NATSSecrets = "tls://"+first.address+":4222", filepath.Join(first.dir, "front.yaml")
+		layout.NATS, layout.NATSSecrets = "tls://"+first.address+":4222", filepath.Join(first.dir, "..", "secrets.yaml")
 		layout.DirsByService = map[string]string{}
 		for _, service := range []string{bus.People, bus.Ballots, bus.Views, bus.Clerk, bus.Feeds} {
 			layout.DirsByService[service] = first.single.data
@@ -244,8 +238,7 @@ func (o *operation) restoreInPlace() {
 
 // misconfigure starts the real folder with --demo, and then with a misspelt variable.
 func (o *operation) misconfigure() {
-	leader, _ := o.keyHolders()
-	h, settings := leader.host, leader.host.settings
+	h, settings := o.hosts[0], o.hosts[0].settings
 	h.front.stop()
 	h.front.start("--demo").await("has a real record").stop()
 

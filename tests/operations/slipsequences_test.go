@@ -1,6 +1,7 @@
 package operations
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -45,8 +46,7 @@ var operatorActs = map[string]func(*operation){
 	"restore into one machine":      func(o *operation) { o.restore(false) },
 	"restore into three machines":   func(o *operation) { o.restore(true) },
 	"clone":                         (*operation).startClone,
-	"kill and takeover":             (*operation).killLeader,
-	"takeover with a damaged copy":  (*operation).failTakeover,
+	"kill":                          (*operation).kill,
 	"wrong clock":                   (*operation).startWithWrongClock,
 	"upgrade":                       (*operation).upgrade,
 	"emptied log":                   (*operation).emptyLog,
@@ -103,7 +103,7 @@ func TestOperatorSlipsLoseNothing(t *testing.T) {
 		t.Run("three machines", func(t *testing.T) {
 			t.Parallel()
 			beginOperation(t, 2).run(
-				"backup", "restore into three machines", "clone", "kill and takeover", "backup", "restore into one machine")
+				"backup", "restore into three machines", "kill", "backup", "restore into one machine")
 		})
 		return
 	}
@@ -111,7 +111,7 @@ func TestOperatorSlipsLoseNothing(t *testing.T) {
 	var sequences, failed atomic.Uint64
 	var workers sync.WaitGroup
 	total, end := &tally{}, time.Now().Add(*slipsDuration)
-	for range 2 * runtime.NumCPU() { // a sequence mostly waits for leases and elections
+	for range 2 * runtime.NumCPU() { // a sequence mostly waits for starts and elections
 		workers.Go(func() {
 			for time.Now().Before(end) {
 				seed := *slipsSeed + sequences.Add(1) - 1
@@ -198,24 +198,23 @@ func (o *operation) run(acts ...string) {
 // startServices starts the machines one after the other. New machines have another address, which the operator
 // confirms.
 func (o *operation) startServices() {
-	for _, h := range o.serviceHosts() {
+	for i, h := range o.serviceHosts() {
 		h.settings = slices.Concat(h.settings, o.settings, []string{"TAVOLO_CONFIRM_ADDRESS=" + o.hosts[0].url()})
+		if i > 0 {
+			copySigningKey(o.t, o.hosts[0].front.data, h.front.data)
+			o.shareFiles()
+		}
+
 		if h.single != nil {
 			h.single.start()
 		}
-		h.front.start() // at once, as under systemd, because the other service may need its ledger
-
+		h.front.start().await(readyText) // at once, as under systemd, because the other services may need its ledger
 		if h.single != nil {
-			h.single.await(readyText, standsByText)
+			h.single.await(readyText)
 		}
-		h.front.await(readyText)
-	}
-	if len(o.hosts) > 1 {
-		o.shareFiles()
 	}
 
 	o.base, o.operator = o.hosts[0].url(), OperatorClient(o.t, o.hosts[0].front.data)
-	o.awaitStandby()
 }
 
 // shareFiles stands in for the folder that both gateways mount.
@@ -229,27 +228,8 @@ func (o *operation) shareFiles() {
 
 func (o *operation) serviceHosts() []*host { return o.hosts[:min(2, len(o.hosts))] }
 
-// awaitStandby waits until the second gateway, with the token of the first, reports a complete standby.
-func (o *operation) awaitStandby() {
-	if len(o.hosts) > 1 {
-		Until(o.t, "the standby can take over", func() bool {
-			status, _ := Get(o.operator, o.hosts[1].url()+"/v1/status")
-			return strings.Contains(status, "can take over")
-		})
-	}
-}
-
-// keyHolders returns the process that uses the keys, and its standby or nil.
-func (o *operation) keyHolders() (leader, standby *unit) {
-	switch first := o.hosts[0]; {
-	case first.single == nil:
-		return first.front, nil
-	case first.single.leads():
-		return first.single, o.hosts[1].single
-	default:
-		return o.hosts[1].single, first.single
-	}
-}
+// keyHolder returns the process that uses the keys.
+func (o *operation) keyHolder() *unit { return cmp.Or(o.hosts[0].single, o.hosts[0].front) }
 
 // nightlyJob returns the command of the nightly backup, once a backup would get a name of its own. Programs before
 // 1.6.0, which -slips-program can name, do not wait for that.
@@ -266,13 +246,7 @@ func (o *operation) ensureBackup() {
 }
 
 func (o *operation) backUp() {
-	job := o.nightlyJob()
-	leader, standby := o.keyHolders()
-	if standby != nil {
-		standby.host.expect(terminal.ExitStandby, "Make the backup on the other machine", job...)
-	}
-
-	printed := leader.host.expect(0, "can be restored", job...)
+	printed := o.hosts[0].expect(0, "can be restored", o.nightlyJob()...)
 	ExpectTexts(o.t, "backup", printed, "!lacks")
 	o.noteBackup(printed)
 }
@@ -293,9 +267,8 @@ func (o *operation) newestBackup() savedBackup { return o.backups[len(o.backups)
 func (o *operation) swapFolders() {
 	o.ensureBackup()
 
-	leader, _ := o.keyHolders()
-	leader.host.expect(terminal.ExitRefused, "are swapped", "backup", "--to", o.keysDir, "--keys-to", o.recordDir)
-	leader.host.expect(terminal.ExitRefused, "are swapped", "restore", "--from", o.keysDir, "--keys-from", o.recordDir)
+	o.hosts[0].expect(terminal.ExitRefused, "are swapped", "backup", "--to", o.keysDir, "--keys-to", o.recordDir)
+	o.hosts[0].expect(terminal.ExitRefused, "are swapped", "restore", "--from", o.keysDir, "--keys-from", o.recordDir)
 	o.backUp() // otherwise the checks stay red, and the rule judges none of the following acts
 }
 
@@ -344,9 +317,7 @@ func (o *operation) restoreBackup(chosen savedBackup, intoThree bool) {
 	}
 
 	if intoThree {
-		former := o.serviceHosts()[len(o.serviceHosts())-1]
-		o.hosts = installThree(o.t, o.program, o.keysDir)
-		o.hosts[1].keepOldFolder(former)
+		o.hosts = installThree(o.t, o.program, newSubnet())
 	} else {
 		o.hosts = installOne(o.t, o.program)
 	}
@@ -358,111 +329,58 @@ func (o *operation) restoreBackup(chosen savedBackup, intoThree bool) {
 	o.continueAfterRestore(chosen)
 }
 
-// startClone starts an older image of the folder with the keys. On one machine it replaces all but the checkpoints.
+// startClone starts an older image of a single machine, which replaces all but the checkpoints.
 func (o *operation) startClone() {
-	leader, standby := o.keyHolders()
-	twin := leader.clone()
+	o.moveToOneMachine()
+	only := o.hosts[0].front
+	twin := only.clone()
 	o.goOn()
 
-	if standby == nil {
-		leader.stop()
-		checkpoints := filepath.Join(twin.data, "checkpoints")
-		if err := os.RemoveAll(checkpoints); err != nil {
-			o.t.Fatal(err)
-		}
-		if err := os.CopyFS(checkpoints, os.DirFS(filepath.Join(leader.data, "checkpoints"))); err != nil {
-			o.t.Fatal(err)
-		}
-		twin.start().await("folder/log-shorter").stop()
-		leader.start().await(readyText)
-		return
+	only.stop()
+	checkpoints := filepath.Join(twin.data, "checkpoints")
+	if err := os.RemoveAll(checkpoints); err != nil {
+		o.t.Fatal(err)
 	}
-
-	twin.start().await("standby/twin").stop()
-	standby.stop()
-	leader.signal([]syscall.Signal{syscall.SIGTERM, syscall.SIGKILL}[o.random.IntN(2)])
-	twin.start().await("standby/older-copy").stop()
-
-	leader.start().await(readyText)
-	standby.start().await(standsByText)
-	o.awaitStandby()
+	if err := os.CopyFS(checkpoints, os.DirFS(filepath.Join(only.data, "checkpoints"))); err != nil {
+		o.t.Fatal(err)
+	}
+	twin.start().await("folder/log-shorter").stop()
+	only.start().await(readyText)
 }
 
-func (o *operation) killLeader() {
-	leader, standby := o.keyHolders()
-	leader.signal(syscall.SIGKILL)
-	if standby != nil {
-		Until(o.t, "the standby leads", standby.leads)
-		o.goOn()
-	}
-
-	leader.start().await(readyText, standsByText)
-	o.awaitStandby()
-}
-
-// failTakeover damages the standby's key after the leader's last message. One machine only restarts.
-func (o *operation) failTakeover() {
-	leader, standby := o.keyHolders()
-	if standby == nil {
-		o.killLeader()
-		return
-	}
-
-	_ = standby.cmd.Process.Signal(syscall.SIGSTOP)
-	leader.signal(syscall.SIGKILL)
-	WriteFile(o.t, filepath.Join(standby.data, datadir.KEKFile), []byte("damaged"))
-	_ = standby.cmd.Process.Signal(syscall.SIGCONT)
-	standby.await("standby/take-over-refused").stop()
-
-	leader.start().await(readyText)
-	standby.start().await(standsByText)
-	o.awaitStandby()
+func (o *operation) kill() {
+	o.keyHolder().signal(syscall.SIGKILL)
+	o.keyHolder().start().await(readyText)
 }
 
 // startWithWrongClock starts the deadlines and accounts a year ahead, then three weeks ahead, and then on the right day.
 func (o *operation) startWithWrongClock() {
-	leader, standby := o.keyHolders()
-	standby.stop()
-	leader.stop()
+	holder := o.keyHolder()
+	holder.stop()
 
-	leader.start(clockAhead(365)).await("clock/far-ahead").stop()
-	leader.start(clockAhead(21)).await("If the date is wrong, correct it now")
-	if standby == nil {
-		leader.await(asksDateText)
+	holder.start(clockAhead(365)).await("clock/far-ahead").stop()
+	holder.start(clockAhead(21)).await("If the date is wrong, correct it now")
+	if len(o.hosts) == 1 {
+		holder.await(asksDateText)
 		ExpectTexts(o.t, "the true date", o.giveDate(o.electors[0].phone, time.Now()), "shows another day")
 	}
-	leader.stop()
+	holder.stop()
 
-	leader.start().await(readyText)
-	if standby != nil {
-		standby.start().await(standsByText)
-	}
-	o.awaitStandby()
+	holder.start().await(readyText)
 }
 
 func clockAhead(days int) string { return fmt.Sprintf("--clock-behind=-%dh", 24*days) }
 
-// upgrade restarts the machines one by one, the standby first, and lets them rebuild their views.
+// upgrade restarts the services, and lets them rebuild their views.
 func (o *operation) upgrade() {
-	leader, standby := o.keyHolders()
-	for _, u := range []*unit{standby, leader} {
-		if u == nil {
-			continue
-		}
+	o.stopServices()
+	o.remove(filepath.Join(o.keyHolder().data, "views"))
+	o.startServices()
+}
 
-		u.host.front.stop()
-		u.stop()
-		if err := os.RemoveAll(filepath.Join(u.data, "views")); err != nil {
-			o.t.Fatal(err)
-		}
-		if u == leader && standby != nil {
-			Until(o.t, "the standby leads", standby.leads)
-		}
-
-		u.start().await(readyText, standsByText)
-		if u != u.host.front {
-			u.host.front.start().await(readyText)
-		}
-		o.awaitStandby()
+func (o *operation) stopServices() {
+	for _, h := range o.serviceHosts() {
+		h.front.stop()
+		h.single.stop()
 	}
 }

@@ -1,13 +1,11 @@
 package operations
 
 import (
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -17,19 +15,23 @@ import (
 	. "tavolo/tests/systemtest"
 )
 
-// Installations for the laboratories of slips and of machines. A host runs what systemd would: the units and settings that `tavolo cluster`
-// wrote, with their paths moved into a temporary folder. Each has a loopback address of its own.
+// Installations for the laboratory of slips. A host runs what systemd would, in a temporary folder, and has a loopback
+// address of its own.
 
-const readyText, standsByText, asksDateText = "Tavolo is ready", "Tavolo stands by", "give today's date"
+const readyText, asksDateText = "Tavolo is ready", "give today's date"
+
+// singleServices run once in a cluster, in one process.
+const singleServices = "people,ballots,views,clerk,feeds"
 
 // host is one machine of an installation.
 type host struct {
 	t        *testing.T
 	program  string
 	address  string
-	dir      string // has its settings and units, and what would be in /var/lib
+	dir      string // has its settings, and what would be in /var/lib
 	settings []string
-	// front is the service tavolo. nats and single are nil on the only machine.
+	// front is the service tavolo. In a cluster it is a gateway with a ledger, and single has the other services. A unit
+	// that the machine lacks is nil.
 	nats, front, single *unit
 }
 
@@ -49,16 +51,30 @@ func installOne(t *testing.T, program string) []*host {
 	only.settings = []string{
 		"TAVOLO_DATA=" + only.front.data, "TAVOLO_LISTEN=" + only.address + ":8420", "TAVOLO_PUBLIC_URL=" + only.url(),
 	}
-	WriteFile(t, filepath.Join(only.dir, "machine.env"), []byte(strings.Join(only.settings, "\n")))
+	only.saveSettings()
 	return []*host{only}
 }
 
-// installThree returns three machines whose NATS servers run. They will continue the record of a backup.
-func installThree(t *testing.T, program, keysBackup string) []*host {
-	subnet := newSubnet()
-	hosts := writeCluster(t, program, subnet, "--public-url", "http://"+subnet+"1:8420", "--keys-from", keysBackup)
-	for _, h := range hosts {
-		h.readUnits()
+// installThree returns three machines whose NATS servers run. The first two have a gateway and a ledger, and the first
+// also has the other services.
+func installThree(t *testing.T, program, subnet string) []*host {
+	hosts, secrets := writeCluster(t, program, subnet)
+	for i, h := range hosts[:2] {
+		var servers []string
+		for _, server := range slices.Concat(hosts[i:], hosts[:i]) {
+			servers = append(servers, "tls://"+server.address+":4222")
+		}
+
+		h.front = h.newUnit("front", "serve", "--services", "gateway,ledger")
+		h.settings = []string{
+			"TAVOLO_DATA=" + h.front.data, "TAVOLO_LISTEN=" + h.address + ":8420", "TAVOLO_PUBLIC_URL=" + hosts[0].url(),
+			"TAVOLO_NATS=" + strings.Join(servers, ","), "TAVOLO_NATS_SECRETS=" + secrets,
+		}
+		if i == 0 {
+			h.single = h.newUnit("single", "serve", "--services", singleServices, "--data", filepath.Join(h.dir, "single"))
+			h.settings = append(h.settings, "TAVOLO_DATA_OF="+singleServices+"="+h.single.data)
+		}
+		h.saveSettings()
 	}
 
 	startNATS(t, hosts)
@@ -74,44 +90,32 @@ func startNATS(t *testing.T, hosts []*host) {
 	})
 }
 
-func writeCluster(t *testing.T, program, subnet string, flags ...string) (hosts []*host) {
+// writeCluster configures three NATS servers with `tavolo nats-config`.
+func writeCluster(t *testing.T, program, subnet string) (hosts []*host, secretsFile string) {
 	dir := filepath.Join(t.TempDir(), "cluster")
-	command := append([]string{"cluster", dir}, flags...)
+	command := []string{"nats-config", dir}
 	for _, number := range []string{"1", "2", "3"} {
-		hosts = append(hosts, &host{t: t, program: program, address: subnet + number, dir: filepath.Join(dir, "n"+number)})
-		command = append(command, "--node", "n"+number+"="+subnet+number)
+		h := &host{t: t, program: program, address: subnet + number, dir: filepath.Join(dir, "n"+number)}
+		h.nats = h.newUnit("nats", "nats-server", "--config", h.natsConfig(), "--store", filepath.Join(h.dir, "nats"))
+		hosts = append(hosts, h)
+		command = append(command, "--node", "n"+number+"="+h.address)
 	}
 
-	hosts[0].expect(0, "install.sh", command...)
-	for _, h := range hosts {
-		h.rewriteFiles("/etc/tavolo/nats", h.dir, "/etc/tavolo", h.dir, "/var/lib", h.dir, "\\\n", "")
-	}
-	return hosts
+	hosts[0].expect(0, "tavolo serve", command...)
+	return hosts, filepath.Join(dir, "secrets.yaml")
 }
 
-func (h *host) rewriteFiles(oldAndNew ...string) {
-	replacer := strings.NewReplacer(oldAndNew...)
-	ForEachFile(h.t, h.dir, func(path string, text []byte) { WriteFile(h.t, path, []byte(replacer.Replace(string(text)))) })
-}
+func (h *host) natsConfig() string { return filepath.Join(h.dir, "nats-server.conf") }
 
-func (h *host) readUnits() {
-	h.nats = h.newUnit("tavolo-nats", h.execStart("tavolo-nats.service")...)
-	if !strings.HasSuffix(h.address, ".3") {
-		h.settings = regexp.MustCompile(`(?m)^TAVOLO_.*`).FindAllString(h.read("machine.env"), -1)
-		h.front = h.newUnit("tavolo/front", "serve")
-		h.single = h.newUnit("tavolo/single", h.execStart("tavolo-single.service")...)
-	}
+func (h *host) settingsFile() string { return filepath.Join(h.dir, "settings") }
+
+func (h *host) saveSettings() {
+	WriteFile(h.t, h.settingsFile(), []byte(strings.Join(h.settings, "\n")))
 }
 
 func newSubnet() string { return fmt.Sprintf("127.%d.%d.", 1+rand.N(250), rand.N(250)) }
 
 func (h *host) url() string { return "http://" + h.address + ":8420" }
-
-func (h *host) read(name string) string { return string(ReadFile(h.t, filepath.Join(h.dir, name))) }
-
-func (h *host) execStart(unitFile string) []string {
-	return strings.Fields(regexp.MustCompile(`ExecStart=/usr/bin/tavolo (.*)`).FindStringSubmatch(h.read(unitFile))[1])
-}
 
 func (h *host) newUnit(data string, args ...string) *unit {
 	u := &unit{host: h, args: args, data: filepath.Join(h.dir, data), output: &LogBuffer{}}
@@ -124,22 +128,10 @@ func (h *host) newUnit(data string, args ...string) *unit {
 	return u
 }
 
-// keepOldFolder gives a standby what an operator may forget to delete before a restore: the folder of the former
-// standby, or the views of the only machine.
-func (h *host) keepOldFolder(former *host) {
-	from, to := filepath.Join(former.front.data, "views"), filepath.Join(h.single.data, "views")
-	if former.single != nil {
-		from, to = former.single.data, h.single.data
-	}
-	if err := errors.Join(os.MkdirAll(filepath.Dir(to), 0o700), os.Rename(from, to)); err != nil {
-		h.t.Fatal(err)
-	}
-}
-
 // run types a command without naming any data folder.
 func (h *host) run(args ...string) (status int, printed string) {
 	cmd := exec.Command(h.program, args...)
-	cmd.Env = append(os.Environ(), "TAVOLO_SETTINGS="+filepath.Join(h.dir, "machine.env"))
+	cmd.Env = append(os.Environ(), "TAVOLO_SETTINGS="+h.settingsFile())
 
 	output, _ := cmd.CombinedOutput()
 	return cmd.ProcessState.ExitCode(), string(output)
@@ -198,8 +190,6 @@ func (u *unit) signal(sig syscall.Signal) {
 }
 
 func (u *unit) stop() { u.signal(syscall.SIGTERM) }
-
-func (u *unit) leads() bool { return u.output.Last(readyText) > u.output.Last(standsByText) }
 
 // clone copies the unit's data folder as a snapshot of its disk would, and returns a unit that uses the copy.
 func (u *unit) clone() *unit {

@@ -159,6 +159,3 @@ func (b *LogBuffer) Take() string {
 }
 
 func (b *LogBuffer) Has(text string) bool { return strings.Contains(b.String(), text) }
-
-// Last returns where a text was last written, or -1.
-func (b *LogBuffer) Last(text string) int { return strings.LastIndex(b.String(), text) }
