@@ -1,7 +1,6 @@
 package erased
 
 import (
-	"errors"
 	"log/slog"
 	"os"
 	"path/filepath"
