@@ -302,6 +302,11 @@ func TestExports_FailWhileTheListIsAway(t *testing.T) {
 	server := StartForReports(t)
 	server.SetInitiative(true)
 	setAbsent(server, 77)
+	bySides := DividedDecision()
+	bySides.Charter.Rule = &eventv1.Rule{
+		Method: eventv1.Method_METHOD_CONSTITUENCIES, Constituencies: []*eventv1.ConstituencyRule{{Of: []string{"user"}}},
+	}
+	Return(server, query.GetDecision, bySides)
 	Refuse(server, peoplecall.Release, bus.CodeUnavailable, "service", bus.People)
 
 	download(server, "findings.csv").WantCode(bus.CodeUnavailable)
@@ -309,7 +314,7 @@ func TestExports_FailWhileTheListIsAway(t *testing.T) {
 	server.Get(openDataPath+"?format=popolo", Anonymous...).WantCode(bus.CodeUnavailable)
 
 	Refuse(server, peoplecall.Release, "disclosure/difference")
-	server.Get(openDataPath+"?format=popolo", Anonymous...).WantOK().WantBodyWithout("constituency/")
+	server.Get(openDataPath+"?format=popolo", Anonymous...).WantOK().WantBodyWithout(`"option"`)
 }
 
 func TestExports_OnlyOperatorAddsToTheList(t *testing.T) {
@@ -319,7 +324,7 @@ func TestExports_OnlyOperatorAddsToTheList(t *testing.T) {
 	const seven = `{"tables":[{"name":"a","columns":["people"],"counts":[7]}]}`
 
 	server.Post(releases.Path, seven, Anonymous...).WantCode("gateway/not-permitted")
-	server.Post(releases.Path, seven, OtherEvaluator...).WantCode("gateway/not-permitted")
+	server.Post(releases.Path, seven, server.SignIn("eva", Member(Read, "", ""))...).WantCode("gateway/not-permitted")
 	server.Post(releases.Path, "seven").WantCode("people/request-unreadable")
 	server.Post(releases.Path, seven).WantOK()
 	server.Post(releases.Path, strings.Replace(seven, "7", "8", 1)).WantCode("disclosure/difference")

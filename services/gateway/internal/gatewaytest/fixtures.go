@@ -197,12 +197,12 @@ func (s *Server) SetReportFixtures() {
 			Workspace: "dsm", Initiative: "orari", Session: "s", Id: "d", Roles: []*apiv1.Judgement{{Reason: "binding_vote"}},
 		}}},
 	})
-	Return(s, query.GetDecision, dividedDecision())
+	Return(s, query.GetDecision, DividedDecision())
 }
 
-// dividedDecision returns a closed decision with 13 voters: 7 service users and 6 professionals. Two voters of each
+// DividedDecision returns a closed decision with 13 voters: 7 service users and 6 professionals. Two voters of each
 // group voted against.
-func dividedDecision() *apiv1.DecisionView {
+func DividedDecision() *apiv1.DecisionView {
 	decision := &apiv1.DecisionView{
 		Id: "orari:s:d", Question: "Aprire il sabato?", Phase: apiv1.DecisionPhase_DECISION_PHASE_CLOSED,
 		OpenedAt: FixtureTime, ClosedAt: FixtureTime, Tally: &eventv1.Tally{For: 9, Against: 4},
