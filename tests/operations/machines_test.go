@@ -153,10 +153,10 @@ func (s *site) dial() *nats.Conn {
 	return nc
 }
 
-// startProxy runs HAProxy with the backend of the manual.
+// startProxy runs HAProxy with the backend of the manual. All phones have one address, so the gateways take turns.
 func (s *site) startProxy() {
 	backend := regexp.MustCompile("(?s)backend tavolo\n[^`]*").Find(ReadFile(s.t, "../../docs/services.md"))
-	onThisMachine := strings.NewReplacer("tavolo.example.it", s.address,
+	onThisMachine := strings.NewReplacer("tavolo.example.it", s.address, "balance source", "balance roundrobin",
 		"10.0.0.1:8420", s.connect(nil, s.gateways[0], "8420"), "10.0.0.2:8420", s.connect(nil, s.gateways[1], "8420"))
 
 	frontend := "global\n maxconn 400\nfrontend phones\n mode http\n timeout client 60s\n bind " + s.address +
