@@ -181,22 +181,22 @@ func TestDial_RefusesWrongPassword(t *testing.T) {
 		t.Error("connecting without a user succeeded, want an error")
 	}
 
-	if nc, err := bus.Dial(s.URL(), bus.Ledger, "not the password of it"); err == nil {
+	if nc, err := bus.DialCluster(s.URL(), bus.Ledger, "not the password of it", ""); err == nil {
 		nc.Close()
 		t.Error("Dial with a wrong password succeeded, want an error")
 	}
 
-	if nc, err := bus.Dial(s.URL(), bus.Ledger, s.Password(bus.Views)); err == nil {
+	if nc, err := bus.DialCluster(s.URL(), bus.Ledger, s.Password(bus.Views), ""); err == nil {
 		nc.Close()
 		t.Error("Dial with another service's password succeeded, want an error")
 	}
 
-	_, err := bus.Dial(s.URL(), "nobody", "")
+	_, err := bus.DialCluster(s.URL(), "nobody", "", "")
 	wantCode(t, err, "bus/no-such-service")
 	_, err = s.Connect("nobody")
 	wantCode(t, err, "bus/no-such-service")
 
-	nc, err := bus.Dial(s.URL(), bus.Ledger, s.Password(bus.Ledger))
+	nc, err := bus.DialCluster(s.URL(), bus.Ledger, s.Password(bus.Ledger), "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -253,7 +253,7 @@ func TestCheckServer_RefusesServerWithUnknownSync(t *testing.T) {
 	srv.Start()
 	t.Cleanup(func() { srv.Shutdown(); srv.WaitForShutdown() })
 
-	nc, err := bus.Dial(srv.ClientURL(), bus.Ledger, "")
+	nc, err := bus.DialCluster(srv.ClientURL(), bus.Ledger, "", "")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -33,13 +33,8 @@ const (
 	maxUnansweredPings = 3
 )
 
-// Dial connects to an external NATS server as the given service. url may be a comma-separated list of servers.
-func Dial(url, service, password string) (*nats.Conn, error) {
-	return DialCluster(url, service, password, "")
-}
-
-// DialCluster is like Dial, but verifies the servers' certificates against the certificate authority in caPEM. If caPEM
-// is empty, it uses the system's root certificates.
+// DialCluster connects to an external NATS server as the given service. url may be a comma-separated list of servers. It
+// verifies their certificates against the authority in caPEM, or against the system's root certificates if that is empty.
 //
 // Given a list of servers, it connects to the first that responds, and never to a server outside the list. It switches
 // to another server after 4 seconds without a response.

@@ -375,7 +375,7 @@ func runServer(t *testing.T, text string) (url string) {
 
 func dial(t *testing.T, url, service string) *nats.Conn {
 	t.Helper()
-	nc, err := bus.Dial(url, service, passwords()[service])
+	nc, err := bus.DialCluster(url, service, passwords()[service], "")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -95,7 +95,7 @@ func TestWriteReadersConfig_AdmitsOnlyReadersAndHerald(t *testing.T) {
 	openDoor(t, dial(t, url, bus.Herald), passwords()[bus.Issuer])
 
 	for _, service := range bus.Services() {
-		nc, err := bus.Dial(url, service, passwords()[service])
+		nc, err := bus.DialCluster(url, service, passwords()[service], "")
 		if (err == nil) != (service == bus.Herald) {
 			t.Errorf("Dial as %s returned %v, want success for the herald only", service, err)
 		}

@@ -19,24 +19,6 @@ func Remove(path string) error {
 	return errors.Join(overwrite(path), os.Remove(path))
 }
 
-// Replace atomically renames newFile to path, and then overwrites the replaced file's content with zeros.
-func Replace(newFile, path string) error {
-	oldLink := path + ".old"
-	if err := ignoreMissing(Remove(oldLink)); err != nil { // left by a crash
-		return err
-	}
-
-	// A hard link keeps the old content reachable after the rename, so that Remove can overwrite it.
-	if err := ignoreMissing(os.Link(path, oldLink)); err != nil {
-		return err
-	}
-	if err := os.Rename(newFile, path); err != nil {
-		return err
-	}
-
-	return ignoreMissing(Remove(oldLink))
-}
-
 func ignoreMissing(err error) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil

@@ -80,7 +80,7 @@ func (c *cluster) dial(t *testing.T, service string) *nats.Conn {
 		urls = append(urls, s.ClientURL())
 	}
 
-	nc, err := bus.Dial(strings.Join(urls, ","), service, c.passwords[service])
+	nc, err := bus.DialCluster(strings.Join(urls, ","), service, c.passwords[service], "")
 	if err != nil {
 		t.Fatal(err)
 	}

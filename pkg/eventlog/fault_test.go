@@ -453,7 +453,7 @@ func behindRelay(t *testing.T) (*relay, *eventlog.Log, *eventlog.Log) {
 	t.Cleanup(server.Shutdown)
 
 	r := newRelay(t, strings.TrimPrefix(server.URL(), "nats://"))
-	nc, err := bus.Dial("nats://"+r.address, bus.Ledger, server.Password(bus.Ledger))
+	nc, err := bus.DialCluster("nats://"+r.address, bus.Ledger, server.Password(bus.Ledger), "")
 	if err != nil {
 		t.Fatal(err)
 	}

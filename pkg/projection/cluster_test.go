@@ -22,7 +22,7 @@ func TestView_ReplacesConsumerOnLaggingReplica(t *testing.T) {
 	replica.createLog("w", 1)
 	last := leader.appendCommits("w", 900)
 
-	asCluster, err := bus.Dial(slow.ClientURL()+","+slow.ClientURL(), bus.Views, password(bus.Views))
+	asCluster, err := bus.DialCluster(slow.ClientURL()+","+slow.ClientURL(), bus.Views, password(bus.Views), "")
 	leader.must(err)
 	t.Cleanup(asCluster.Close)
 	replica.views, replica.reader = asCluster, leader.reader

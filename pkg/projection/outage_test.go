@@ -67,11 +67,11 @@ func connectTestEnv(t *testing.T, natsServer *server.Server) *testEnv {
 
 	env := &testEnv{TB: t, workspaces: map[string]*workspaceState{}}
 	var err error
-	env.ledger, err = bus.Dial(natsServer.ClientURL(), bus.Ledger, password(bus.Ledger))
+	env.ledger, err = bus.DialCluster(natsServer.ClientURL(), bus.Ledger, password(bus.Ledger), "")
 	env.must(err)
 	t.Cleanup(env.ledger.Close)
 
-	env.views, err = bus.Dial(natsServer.ClientURL(), bus.Views, password(bus.Views))
+	env.views, err = bus.DialCluster(natsServer.ClientURL(), bus.Views, password(bus.Views), "")
 	env.must(err)
 	t.Cleanup(env.views.Close)
 

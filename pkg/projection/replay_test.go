@@ -158,7 +158,7 @@ func projectUntilKilled() {
 		}
 	}
 
-	nc, err := bus.Dial(os.Getenv(childURL), bus.Views, os.Getenv(childPassword))
+	nc, err := bus.DialCluster(os.Getenv(childURL), bus.Views, os.Getenv(childPassword), "")
 	exitOnError(err)
 	log, err := eventlog.New(nc)
 	exitOnError(err)

@@ -20,7 +20,7 @@ const (
 )
 
 func runChildClerk() {
-	nc, err := bus.Dial(os.Getenv(childURL), bus.Clerk, os.Getenv(childPassword))
+	nc, err := bus.DialCluster(os.Getenv(childURL), bus.Clerk, os.Getenv(childPassword), "")
 	if err == nil {
 		_, err = clerk.Start(context.Background(), clerk.Options{Conn: nc, Logger: slog.New(slog.NewTextHandler(os.Stderr, nil))})
 	}

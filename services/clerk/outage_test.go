@@ -74,7 +74,7 @@ func TestClerkSurvivesAServerRestart(t *testing.T) {
 
 	env := &testEnv{T: t, output: &logBuffer{}}
 	for _, service := range []string{bus.Operator, bus.Ledger, bus.Clerk} {
-		nc, err := bus.Dial(url, service, password(service))
+		nc, err := bus.DialCluster(url, service, password(service), "")
 		if err != nil {
 			t.Fatal(err)
 		}

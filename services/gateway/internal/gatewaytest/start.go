@@ -40,7 +40,7 @@ func StartWith(t testing.TB, options gateway.Options, adjustLimits ...func(*gate
 	s.startFakes()
 
 	// Connect over TCP instead of in process, so that a test can interrupt the connection.
-	s.Conn, err = bus.Dial(s.bus.URL(), bus.Gateway, s.bus.Password(bus.Gateway))
+	s.Conn, err = bus.DialCluster(s.bus.URL(), bus.Gateway, s.bus.Password(bus.Gateway), "")
 	s.must(err)
 	t.Cleanup(s.Conn.Close)
 

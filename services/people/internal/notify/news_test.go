@@ -261,7 +261,7 @@ func TestMain(m *testing.M) {
 	}
 
 	options := serviceOptions(os.Getenv(childMail))
-	conn, err := bus.Dial(os.Getenv(childBus), bus.People, os.Getenv(childPassword))
+	conn, err := bus.DialCluster(os.Getenv(childBus), bus.People, os.Getenv(childPassword), "")
 	if err == nil {
 		options.Conn, options.Dir = conn, os.Getenv(childDir)
 		_, err = people.Start(options)
