@@ -37,18 +37,23 @@ func holdVote(t *testing.T, stalls bool, groupRefusal error) *heldVote {
 	}
 
 	hold := sync.OnceFunc(func() { close(held) })
-	serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{"cmd.*": bus.Typed(
-		func(_ context.Context, batch *commandv1.CommandBatch) (proto.Message, error) {
-			if len(batch.Ballots) > 0 {
-				return v.answerGroup(batch.Ballots), groupRefusal
-			}
-			if batch.Commands[0].Id == "first" {
-				hold()
-				<-released
-			}
-			return &commandv1.Receipt{Sequence: uint64(len(batch.Commands[0].Id))}, nil
-		}, decider.Refuse("command/unreadable"),
-	)})
+	answer := func(_ context.Context, data []byte) ([]byte, error) {
+		batch := &commandv1.CommandBatch{}
+		if err := proto.Unmarshal(data, batch); err != nil {
+			return nil, err
+		}
+
+		if len(batch.Ballots) > 0 {
+			receipts, err := proto.Marshal(v.answerGroup(batch.Ballots))
+			return receipts, errors.Join(groupRefusal, err)
+		}
+		if batch.Commands[0].Id == "first" {
+			hold()
+			<-released
+		}
+		return proto.Marshal(&commandv1.Receipt{Sequence: uint64(len(batch.Commands[0].Id))})
+	}
+	serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{"cmd.*": answer})
 	t.Cleanup(v.release)
 
 	v.cast(t.Context(), "first")

@@ -15,7 +15,6 @@ import (
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/micro"
-	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/storage/failedwrites"
 	"tavolo/pkg/decider"
@@ -40,25 +39,6 @@ const (
 // Subject. A *decider.Refusal in the returned error's chain is sent to the caller; any other error is logged here
 // and sent as CodeInternal.
 type Handler func(ctx context.Context, data []byte) ([]byte, error)
-
-// Typed adapts a function on protobuf messages to a Handler. If a request cannot be decoded, the Handler returns
-// errMalformed, because the decoder's own error could quote private data.
-func Typed[Req any, Resp proto.Message, ReqPtr interface {
-	*Req
-	proto.Message
-}](handle func(context.Context, ReqPtr) (Resp, error), errMalformed *decider.Refusal) Handler {
-	return func(ctx context.Context, data []byte) ([]byte, error) {
-		request := ReqPtr(new(Req))
-		if err := proto.Unmarshal(data, request); err != nil {
-			return nil, errMalformed
-		}
-		response, err := handle(ctx, request)
-		if err != nil {
-			return nil, err
-		}
-		return proto.Marshal(response)
-	}
-}
 
 // Serve starts a service with the given name and semantic version, which handles the subjects in endpoints (wildcards
 // are allowed). Instances with the same name form a queue group, so each request reaches one of them.
