@@ -104,7 +104,12 @@ func TestOpenAPI_AddressesAcceptTheirParameters(t *testing.T) {
 				value = recorded
 			}
 
-			for _, name := range slices.Compact(spellings(parameter.Name)) {
+			names := slices.Compact(spellings(parameter.Name))
+			if path == "/v1/export/{file}" { // an export is no method of the contract, so it has one spelling
+				names = []string{parameter.Name}
+			}
+
+			for _, name := range names {
 				query := url.Values{name: {value}}
 				if path == "/v1/export/{file}" && name != "place" {
 					query.Set("departments", DSM)
