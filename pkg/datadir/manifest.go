@@ -117,9 +117,13 @@ func (w *ManifestWriter) Update(stopped bool) {
 }
 
 func (w *ManifestWriter) writeIfChanged(stopped bool) (err error) {
+	// A part that is deleted while Tavolo runs stays listed, so that the next start reports its loss.
+	parts := slices.Concat(w.lastWritten.Parts, ExistingParts(w.Dir))
+	slices.Sort(parts)
+
 	newManifest := Manifest{
 		Stopped:    stopped,
-		Parts:      ExistingParts(w.Dir),
+		Parts:      slices.Compact(parts),
 		Unreadable: w.Unreadable,
 	}
 	if readLastSeqs := w.Lasts; readLastSeqs != nil {

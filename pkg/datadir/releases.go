@@ -19,9 +19,13 @@ func CheckReleases(dir string, hasOutsideLog bool) error {
 		return nil
 	}
 
-	own := ReadManifest(filepath.Join(dir, LogFolder, ManifestFile))
+	manifest := ReadManifest(filepath.Join(dir, LogFolder, ManifestFile))
 	outside := ReadManifest(filepath.Join(dir, OutsideFile))
-	wasListed := slices.Contains(own.parts(), ReleasesPart) || slices.Contains(outside.parts(), ReleasesPart)
+	if outside != nil && (hasOutsideLog || manifest == nil) { // a restore left the other one, for all folders together
+		manifest = outside
+	}
+
+	wasListed := slices.Contains(manifest.parts(), ReleasesPart)
 	wasLeftBehind := hasOutsideLog && outside == nil && slices.Contains(ExistingParts(dir), KeysPart)
 	if wasListed || wasLeftBehind {
 		return decider.Refuse("folder/releases-missing", "file", path)

@@ -26,13 +26,9 @@ func HandOver(ctx context.Context, nc *nats.Conn, path string) error {
 		return nil
 	}
 
-	store, err := Open(path)
+	all, err := readList(ctx, path)
 	if err != nil {
 		return err
-	}
-	all, err := store.all(ctx)
-	if err = errors.Join(err, store.Close()); err != nil {
-		return fmt.Errorf("read published statistics: %w", err)
 	}
 
 	for batch := range slices.Chunk(all, releasesPerRequest) {
@@ -41,6 +37,38 @@ func HandOver(ctx context.Context, nc *nats.Conn, path string) error {
 		}
 	}
 	return os.Remove(path)
+}
+
+// Merge adds the entries of the list at source to the list at target. It does nothing if there is no source.
+func Merge(ctx context.Context, source, target string) error {
+	if _, err := os.Stat(source); errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+
+	all, err := readList(ctx, source)
+	if err != nil {
+		return err
+	}
+	store, err := Open(target)
+	if err != nil {
+		return err
+	}
+
+	_, err = store.Adopt(ctx, &peoplev1.AdoptReleasesRequest{Releases: all})
+	return errors.Join(err, store.Close())
+}
+
+func readList(ctx context.Context, path string) ([]*peoplev1.StoredRelease, error) {
+	store, err := Open(path)
+	if err != nil {
+		return nil, err
+	}
+
+	all, err := store.all(ctx)
+	if err = errors.Join(err, store.Close()); err != nil {
+		return nil, fmt.Errorf("read published statistics: %w", err)
+	}
+	return all, nil
 }
 
 func (s *Store) all(ctx context.Context) (all []*peoplev1.StoredRelease, err error) {
@@ -60,7 +88,7 @@ func (s *Store) all(ctx context.Context) (all []*peoplev1.StoredRelease, err err
 	return all, rows.Err()
 }
 
-// Adopt adds the entries that HandOver sends.
+// Adopt adds the entries of another list.
 func (s *Store) Adopt(ctx context.Context, req *peoplev1.AdoptReleasesRequest) (*peoplev1.ReleaseResponse, error) {
 	return &peoplev1.ReleaseResponse{}, sqlq.Write(ctx, s.db, func(tx sqlq.Conn) error {
 		for _, stored := range req.Releases {

@@ -1,16 +1,21 @@
 package operations
 
 import (
+	"bufio"
+	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
+	"tavolo/services/tavolo/backups"
 	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"
 )
@@ -163,6 +168,72 @@ func TestReleases_AreNeverSilentlyEmptied(t *testing.T) {
 			Serve(t, append(flags, "--accept-lost-releases")...)
 		})
 	}
+}
+
+func TestReleases_DeletedWhileRunningStopTheNextStartAndBackup(t *testing.T) {
+	t.Parallel()
+
+	data, record, keys, _ := BackupFolders(t)
+	importVotes(t, data, 7)
+	server, _ := Serve(t, "--data", data, "--listen", "127.0.0.1:0")
+	NewLauncher(t).MustRun("sh", "-c", `cd "$0" && rm releases.db*`, data)
+	if err := errors.Join(server.Process.Signal(syscall.SIGTERM), server.Wait()); err != nil {
+		t.Fatal(err)
+	}
+
+	ExpectCommand(t, terminal.ExitRefused, "folder/releases-missing", "serve", "--data", data, "--listen", "127.0.0.1:0")
+	ExpectCommand(t, terminal.ExitRefused, "folder/releases-missing",
+		"backup", "--data", data, "--to", record, "--keys-to", keys)
+}
+
+// A restore of version 1 gave the list to the gateway, and named it in the manifest of every folder.
+func TestReleases_BeginInARestoredClusterOfVersion1(t *testing.T) {
+	t.Parallel()
+
+	s := startSeparateServices(t)
+	_ = s.people.Process.Kill()
+	_ = s.people.Wait()
+
+	people := s.folder("people")
+	NewLauncher(t).MustRun("sh", "-c", `cd "$0" && rm releases.db*`, people)
+	WriteFile(t, filepath.Join(people, datadir.OutsideFile), []byte(`{"parts": ["keys/keys.db"]}`))
+	WriteFile(t, filepath.Join(people, datadir.LogFolder, datadir.ManifestFile),
+		[]byte(`{"stopped": true, "parts": ["keys/keys.db", "releases.db"]}`))
+	Serve(t, s.flags("people", bus.People)...)
+
+	if _, err := os.Stat(filepath.Join(people, datadir.ReleasesPart)); err != nil {
+		t.Errorf("the list after the start: %v", err)
+	}
+}
+
+func TestReleases_OutlastARestoreOfAnOlderBackup(t *testing.T) {
+	t.Parallel()
+
+	data, record, keys, _ := BackupFolders(t)
+	importVotes(t, data, 7)
+	RunProgram(t, "backup", "--data", data, "--to", record, "--keys-to", keys)
+	ExpectCommand(t, 0, ",7,", exportFindings(data)...)
+
+	restore := backups.Restore{Layout: backups.Layout{DataDir: data}, DataBackupDir: record, KeysDir: keys, Replacement: true}
+	agrees := &terminal.Terminal{Out: io.Discard, Err: io.Discard, In: bufio.NewReader(strings.NewReader("\nyes\n"))}
+	if err := restore.Run(t.Context(), agrees); err != nil {
+		t.Fatal(err)
+	}
+
+	importVotes(t, data, 8)
+	ExpectCommand(t, terminal.ExitRefused, differenceText, exportFindings(data)...)
+}
+
+func TestRestoreOfADepartment_RefusesTheCopyOfAStandby(t *testing.T) {
+	t.Parallel()
+
+	data, record, keys, _ := BackupFolders(t)
+	importVotes(t, data, 7)
+	RunProgram(t, "backup", "--data", data, "--to", record, "--keys-to", keys)
+	WriteFile(t, filepath.Join(data, "standby-copy"), nil)
+
+	ExpectCommand(t, terminal.ExitRefused, "folder/standby-copy",
+		"restore", "--data", data, "--from", record, "--keys-from", keys, "--department", "dsm-voti")
 }
 
 // The people service runs on a machine of its own, whose backup has no record.

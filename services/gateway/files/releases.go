@@ -50,7 +50,7 @@ func (fl *Files) serveRelease(w http.ResponseWriter, r *http.Request) error {
 	}
 	request := &peoplev1.ReleaseRequest{}
 	if protojson.Unmarshal(body, request) != nil {
-		return decider.Refuse("people/request-unreadable")
+		return decider.Refuse("gateway/unreadable")
 	}
 
 	if err := releases.OverNATS(fl.Conn)(r.Context(), request); err != nil {

@@ -151,6 +151,9 @@ func (b Backup) open(data, keys *archive) (err error) {
 
 // write copies the keys after the data, so that the backup has a key for every text in it.
 func (b Backup) write(ctx context.Context, t *terminal.Terminal, data, keys *archive) error {
+	if err := b.checkReleases(); err != nil {
+		return err
+	}
 	earlier, err := b.checkDestinations(t)
 	if err != nil {
 		return err

@@ -28,6 +28,9 @@ func (r Restore) Department(ctx context.Context, t *terminal.Terminal, workspace
 	if _, err := os.ReadDir(r.DataDir); errors.Is(err, fs.ErrPermission) {
 		return terminal.Refuse("cli/needs-sudo", "folder", r.DataDir)
 	}
+	if err := datadir.RefuseStandbyCopy(r.DataDir); err != nil {
+		return err
+	}
 	if !r.holdsLog() || len(r.Dirs()) > 1 {
 		return decider.Refuse("backup/department-needs-one-machine", "folder", r.DataDir)
 	}

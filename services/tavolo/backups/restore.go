@@ -158,6 +158,9 @@ func (r Restore) install(ctx context.Context, t *terminal.Terminal, staged *fill
 			return err
 		}
 	}
+	if r.replacedFolder != "" {
+		r.keepReleases(ctx, t, staged.dir)
+	}
 	if r.NATS != "" { // that server may keep entries, and so seats, that the backup lacks
 		return r.restoreToExternalNATS(ctx, t, staged.data, staged.dir)
 	}
