@@ -57,8 +57,7 @@ func TestEveryTextExistsAndIsUsed(t *testing.T) {
 		}
 	}
 
-	computedKey := regexp.MustCompile(`^page/(month|weekday|means|erase-kind|(part|marks)-(they|you)|` +
-		`band|blind|caution|check|direction|path)-`)
+	computedKey := regexp.MustCompile(`^page/(month|weekday|means|erase-kind|(part|marks)-(they|you)|caution|path)-`)
 	for _, key := range catalogue.Pages.Codes("it") {
 		if !used[key] && !computedKey.MatchString(key) {
 			t.Errorf("%s has a text, but no page uses it", key)
@@ -68,6 +67,21 @@ func TestEveryTextExistsAndIsUsed(t *testing.T) {
 	for key := range used {
 		if isPrefix := strings.HasSuffix(key, "-"); !isPrefix && !catalogue.Pages.Has(key) {
 			t.Errorf("a page uses %s, which has no text", key)
+		}
+	}
+}
+
+// A page may also say a code of another area, which is then missed by the test of that area if no text of it is left.
+func TestEveryCodeThatAPageSaysHasAText(t *testing.T) {
+	t.Parallel()
+
+	said := regexp.MustCompile(`\bSay\("([a-z_]+/[a-z0-9_-]+)"[,)]`).FindAllStringSubmatch(readSources(t, "services/gateway"), -1)
+	if len(said) == 0 {
+		t.Fatal("found no page that says a text")
+	}
+	for _, match := range said {
+		if key := match[1]; !catalogue.Pages.Has(key) {
+			t.Errorf("a page says %s, which has no text", key)
 		}
 	}
 }

@@ -143,7 +143,7 @@ func (w Writer) Figure(f Figure) string {
 	case f.state == withheld:
 		return w.say("page/region-figure-withheld")
 	case !f.IsNumber():
-		return w.say("page/region-figure-unknown")
+		return w.say("page/not-known")
 	case f.state == minimum:
 		return w.say("page/overview-at-least", "n", f.n)
 	}

@@ -185,7 +185,7 @@ func (b Builder) electorBallotText(elector *eventv1.Elector) string {
 
 	mayHaveVoted := elector.Standing == eventv1.Standing_STANDING_BINDING_VOTE && !elector.Recused
 	if mayHaveVoted && (b.hasOnlyOutcome() || b.isVoteWithoutNames()) && !b.hadNoVote() {
-		return b.Say("figure/unknown")
+		return b.Say("page/not-known")
 	}
 
 	return b.Say("page/no-ballot")

@@ -59,7 +59,7 @@ func (b Builder) countFacts() (facts []doc.Fact) {
 	}
 
 	if b.hasOnlyOutcome() {
-		facts = append(facts, b.Fact("page/votes", b.Say("figure/unknown")))
+		facts = append(facts, b.Fact("page/votes", b.Say("page/not-known")))
 		if count := b.Decision.Count; count.GetQuorumPresent() > 0 {
 			facts = append(facts, b.FactLines("page/quorum", b.quorumResults(count)))
 		}

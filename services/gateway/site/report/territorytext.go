@@ -56,7 +56,7 @@ func (r territoryReport) addAttendance(table *doc.Table, departments []firstpage
 
 func (r territoryReport) cameCell(counts firstpagetext.Counts) doc.Line {
 	if counts.Decisions.IsZero() {
-		return quiet(r.Say("page/region-figure-unknown"))
+		return quiet(r.Say("page/not-known"))
 	}
 	return doc.Plain(r.words().FigureOf(counts.Users, counts.People))
 }
