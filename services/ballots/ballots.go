@@ -91,7 +91,7 @@ type Service struct {
 	logger               *slog.Logger
 	allowAnonymousTokens bool
 
-	// identifiedBatcher groups concurrent ballots of known voters, who are signed in or have a printed code.
+	// identifiedBatcher groups concurrent ballots of known voters.
 	identifiedBatcher batcher[aggregateRef, *commandv1.Command, castResult]
 	// anonymousBatcher groups concurrent ballots that were cast with anonymous tokens and are already checked.
 	anonymousBatcher batcher[decisionAndBox, *storedBallot, error]

@@ -162,7 +162,7 @@ func insertFakeDecisions(ctx context.Context, dbPath string) (err error) {
 }
 
 // measureLedger measures the p99 response time of the "role ledger", a report on the role that service users had in
-// each decision. It queries the median role, and a random page. The baseline (printed as "floor") is a query for an
+// each decision. It queries the counts, and a random page. The baseline (printed as "floor") is a query for an
 // initiative that does not exist, which looks up a single row.
 func measureLedger(ctx context.Context, nc *nats.Conn, rounds int) ([]ResultRow, error) {
 	random := rand.New(rand.NewPCG(2, 2))
@@ -170,7 +170,7 @@ func measureLedger(ctx context.Context, nc *nats.Conn, rounds int) ([]ResultRow,
 		what string
 		send func() error
 	}{
-		{"role ledger at 1,000,000 decisions: median role of the department", func() error {
+		{"role ledger at 1,000,000 decisions: counts of the department", func() error {
 			page, err := bus.Call(ctx, nc, query.ListRoleLedger, &apiv1.ListRoleLedgerRequest{Workspace: benchWorkspace})
 			if err == nil && int(page.Decisions) != fakeDecisionCount {
 				return fmt.Errorf("ListRoleLedger reported %d decisions, want %d", page.Decisions, fakeDecisionCount)

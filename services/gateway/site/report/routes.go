@@ -1,6 +1,6 @@
 // Package report serves the evaluation of a department or a territory: its tabs except People, Table 3, and its report
 // as a printable page and as a file. The views compute the figures, and this package lays them out. It names no
-// member, and never adds the roles of several matters together, except to show an earlier citation.
+// member, and never adds the roles of several matters together.
 package report
 
 import (

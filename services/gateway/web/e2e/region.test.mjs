@@ -58,14 +58,9 @@ test("An evaluator adds another server's department, and finds it on every page"
   const year = "?from=2025-01-01&to=2025-12-31";
   for (const [address, expected] of [
     [`${place}?from=2025-01-01&to=2025-06-30`, /Punti proposti da chi usa i servizi \(.*giugno 2025\)non è nel file/],
-    [
-      `${place}/departments?from=2025-01-01&to=2025-06-30`,
-      /Punti proposti da chi usa i servizi \(.*giugno 2025\)non è nel file/,
-    ],
-    [`${place}/ledger${year}`, /Le decisioni di 1 dipartimento sono su un'altra macchina/],
-    [`${place}/shares${year}`, /File del/],
+    [`${place}/decisions${year}`, /Le decisioni di 1 dipartimento sono su un'altra macchina/],
     [`/table3${year}`, /Conta anche 1 dipartimento/],
-    [`${place}/findings${year}`, /\d+ avvertenz[ae]|^Avvertenze$/],
+    [`${place}/decisions${year}&cautions=open`, /\d+ avvertenz[ae]|^Avvertenze$/],
     [place + year, /File del/],
   ]) {
     await turn(page, address);

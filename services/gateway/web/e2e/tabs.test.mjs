@@ -59,7 +59,7 @@ test("A member reports a missing decision, and the cautions lead to it", async (
   await member.locator(".rows .text", { hasText: "Il giardino chiude alle sei." }).waitFor();
   await context.close();
 
-  await turn(page, `${audit}/findings`);
+  await turn(page, `${audit}/decisions?cautions=open`);
   await page.locator("#cautions a[href$=unlogged]").click();
   await page.getByText("Il giardino chiude alle sei.").waitFor();
   assert.equal(await link("Segnala una decisione").count(), 0);
