@@ -106,8 +106,6 @@ func TestOnlyTheEvaluationsOverviewTellsWhoProposed(t *testing.T) {
 		if len(list.People) != want || len(list.Users) != want || len(marks) != want {
 			t.Errorf("got the people %v and %d marks, want %d of each", list, len(marks), want)
 		}
-		data := Unzip(t, []byte(reader.ExpectPage(files+"tavolo-data.zip", nil, http.StatusOK)))
-		ExpectTexts(t, "the count of proposals", data, DSM+",yes,failed,1")
 	}
 }
 

@@ -165,7 +165,8 @@ var ofOneRun = regexp.MustCompile(`"(id|about|n|sequence)": ?"[^"]*"|"proof":\[[
 
 func (y *habitYear) figures() habitFigures {
 	figures := habitFigures{Roles: map[string]string{}}
-	for _, d := range MustCallAs[apiv1.ListRolesResponse](y.operator, &apiv1.ListRolesRequest{Workspace: DSM}).Decisions {
+	decisions := MustCallAs[apiv1.ListRolesResponse](y.operator, &apiv1.ListRolesRequest{Workspace: DSM}).Decisions
+	for _, d := range decisions {
 		for _, judgement := range d.Roles {
 			if role.IsGroup(judgement.Who) && judgement.Who != "constituency:undeclared" { // that row is of no side
 				figures.Roles[d.Id+" "+judgement.Who] = judgement.Role + " " + judgement.Reason
@@ -177,7 +178,7 @@ func (y *habitYear) figures() habitFigures {
 	headline := MustCallAs[apiv1.ListHeadlinesResponse](y.operator, request).Headlines[0]
 	figures.Squares, figures.WhoCame = headline.FirstPage.GetRows(), headline.Attendance
 
-	for _, entry := range y.server.AllEntries(y.server.Subscribe(`{}`).Token, 500) {
+	for _, entry := range y.server.AwaitEntries(y.server.Subscribe(`{}`).Token, len(decisions)) {
 		figures.Entries = append(figures.Entries, ofOneRun.ReplaceAllString(entry, ""))
 	}
 	return figures

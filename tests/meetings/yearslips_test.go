@@ -50,7 +50,14 @@ func (y *drawnYear) correctAfterClose() bool {
 
 	var wording *commandv1.Text
 	o.mark, wording = y.write("Esito")
-	y.send(y.noteTaker, outcomeCommand(o, wording, true))
+	correction := outcomeCommand(o, wording, false)
+	switch command := correction.(type) {
+	case *commandv1.RecordAgreement:
+		command.Corrects = true
+	case *commandv1.RecordOutsideDecision:
+		command.Corrects = true
+	}
+	y.send(y.noteTaker, correction)
 	return true
 }
 

@@ -41,7 +41,7 @@ func TestFigures_PassBetweenMachinesWithoutPersonalData(t *testing.T) {
 
 	for method, request := range map[string]string{
 		apipath.EvidenceServiceGetTable3: `{"period":{"otherMachines":true}}`,
-		apipath.EvidenceServiceListRoleLedger: `{"level":"LEDGER_LEVEL_REGION",` +
+		apipath.EvidenceServiceListRoleLedger: `{"level":"LEDGER_LEVEL_WORKSPACE",` +
 			`"period":{"otherMachines":true,"regions":["08"]}}`,
 	} {
 		if body := receiver.MustPost(method, request); !strings.Contains(body, `"id":"dsm-esempio"`) {

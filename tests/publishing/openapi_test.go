@@ -57,6 +57,9 @@ func spellings(name string) []string {
 	}
 }
 
+// fileAddress matches the addresses that are no method of the contract, and so have one spelling of each parameter.
+var fileAddress = regexp.MustCompile(`/export/|/snapshot$|/report\.`)
+
 func TestOpenAPI_AddressesAcceptTheirParameters(t *testing.T) {
 	t.Parallel()
 
@@ -105,7 +108,7 @@ func TestOpenAPI_AddressesAcceptTheirParameters(t *testing.T) {
 			}
 
 			names := slices.Compact(spellings(parameter.Name))
-			if path == "/v1/export/{file}" { // an export is no method of the contract, so it has one spelling
+			if fileAddress.MatchString(path) {
 				names = []string{parameter.Name}
 			}
 

@@ -29,9 +29,11 @@ var afterReleasedFolders = time.Date(2027, time.January, 15, 11, 0, 0, 0, time.U
 // counted as a no.
 var correctedResults = map[string]*regexp.Regexp{
 	"phones": regexp.MustCompile(`/GetTable3\?.*\.(tooFew|rows\[\d\]\.(evidenced|sampled|finite|worstCase)\.\w+)$` +
-		`|/GetTable3\?.*\.rows\[1[123]\]\.(missing|(evidenced|sampled|possible|finite|worstCase)\.\w+)$` +
-		`|/GetFigures\?.*\.dueLater$`),
+		`|/GetTable3\?.*\.rows\[1[123]\]\.(missing|(evidenced|sampled|possible|finite|worstCase)\.\w+)$`),
 }
+
+// retiredResults matches what the changelog has removed: a method, the names of earlier rules, and the overall role.
+var retiredResults = regexp.MustCompile(`/GetFigures\?|\.rules$|/ListRoleLedger\?.*\.rows\[\d+\]\.role$`)
 
 func TestReleasedDataFoldersGiveTheSameResponses(t *testing.T) {
 	t.Parallel()
@@ -60,7 +62,8 @@ func TestReleasedDataFoldersGiveTheSameResponses(t *testing.T) {
 
 			for _, path := range slices.Sorted(maps.Keys(released)) {
 				reportDifferences(released[path], fetchJSON(t, operator, base+path), path, func(path, what string) {
-					if corrected := correctedResults[folder.Name()]; corrected == nil || !corrected.MatchString(path) {
+					corrected := correctedResults[folder.Name()]
+					if !retiredResults.MatchString(path) && (corrected == nil || !corrected.MatchString(path)) {
 						t.Errorf("%s: %s", path, what)
 					}
 				})

@@ -145,7 +145,7 @@ func (e evaluation) citationsShowTheirFigures(t *testing.T) {
 	}
 
 	now := testclock.Now().UTC().Format(time.RFC3339)
-	for _, page := range []string{e.audit, "/table3", e.audit + "/report"} {
+	for _, page := range []string{e.audit, "/table3", "/w/" + e.departments[0] + "/report"} {
 		cited := page + "?asOf=" + now + "&knownAt=" + now
 		e.read(cited, "Roles and figures follow today")
 		e.read(cited+"&figures=5", "Roles and figures follow today")

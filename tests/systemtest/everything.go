@@ -157,7 +157,9 @@ func ReadableRoutes() []string {
 	}
 
 	collect := func(pattern string, _ reply.Handler) {
-		patterns = append(patterns, strings.TrimPrefix(pattern, "GET "))
+		if !strings.HasPrefix(pattern, "POST ") {
+			patterns = append(patterns, strings.TrimPrefix(pattern, "GET "))
+		}
 	}
 	new(files.Files).ExportRoutes(collect)
 	new(files.Files).PublicFeedRoutes(collect)
