@@ -121,7 +121,8 @@ func TestVerify_DetectsChangedRecordOffline(t *testing.T) {
 	// The keys were copied to a second machine, which signs a record of its own with them.
 	second := filepath.Join(dir, "second")
 	launch.MustRun("mkdir", second)
-	launch.MustRun("cp", "-a", filepath.Join(data, "keys"), filepath.Join(data, "log"), second)
+	launch.MustRun("cp", "-a", filepath.Join(data, "keys"), filepath.Join(data, "log"),
+		filepath.Join(data, datadir.ReleasesPart), second)
 	server = launch.Start(second)
 	forked := download("forked.txt", history)
 	server.Stop()
