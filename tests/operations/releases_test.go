@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"os"
 	"os/exec"
@@ -24,7 +23,7 @@ import (
 
 const findingsFile, votesFile = "findings.csv", "tavolo-votes.json"
 
-const differenceText = "could identify a few people"
+const differenceText, lostListText = "could identify a few people", "is missing or damaged"
 
 func exportFindings(data string) []string {
 	return []string{"export", "--data", data, "--format", "csv", "--table", "findings", "-o", "-"}
@@ -214,14 +213,44 @@ func TestReleases_OutlastARestoreOfAnOlderBackup(t *testing.T) {
 	RunProgram(t, "backup", "--data", data, "--to", record, "--keys-to", keys)
 	ExpectCommand(t, 0, ",7,", exportFindings(data)...)
 
-	restore := backups.Restore{Layout: backups.Layout{DataDir: data}, DataBackupDir: record, KeysDir: keys, Replacement: true}
-	agrees := &terminal.Terminal{Out: io.Discard, Err: io.Discard, In: bufio.NewReader(strings.NewReader("\nyes\n"))}
-	if err := restore.Run(t.Context(), agrees); err != nil {
-		t.Fatal(err)
-	}
+	ExpectTexts(t, "the restore", restoreInPlace(t, data, record, keys), "!"+lostListText)
 
 	importVotes(t, data, 8)
 	ExpectCommand(t, terminal.ExitRefused, differenceText, exportFindings(data)...)
+}
+
+func TestReleases_ThatARestoreCannotKeepAreReported(t *testing.T) {
+	t.Parallel()
+
+	for name, harm := range map[string]string{
+		"deleted": "rm releases.db*", "truncated": ": > releases.db", "overwritten": "seq 1000 > releases.db",
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			data, record, keys, _ := BackupFolders(t)
+			importVotes(t, data, 7)
+			RunProgram(t, "backup", "--data", data, "--to", record, "--keys-to", keys)
+			NewLauncher(t).MustRun("sh", "-c", `cd "$0" && `+harm, data)
+
+			ExpectTexts(t, "the restore", restoreInPlace(t, data, record, keys), lostListText)
+		})
+	}
+}
+
+// restoreInPlace replaces the data with their newest backup, as an operator at a terminal does, and returns the output.
+func restoreInPlace(t *testing.T, data, record, keys string) string {
+	t.Helper()
+
+	var output strings.Builder
+	operator := &terminal.Terminal{Out: &output, Err: &output, In: bufio.NewReader(strings.NewReader("\nyes\n"))}
+	restore := backups.Restore{
+		Layout: backups.Layout{DataDir: data}, DataBackupDir: record, KeysDir: keys, Replacement: true,
+	}
+	if err := restore.Run(t.Context(), operator); err != nil {
+		t.Fatal(err)
+	}
+	return output.String()
 }
 
 func TestRestoreOfADepartment_RefusesTheCopyOfAStandby(t *testing.T) {
