@@ -325,7 +325,7 @@ func TestExports_OnlyOperatorAddsToTheList(t *testing.T) {
 
 	server.Post(releases.Path, seven, Anonymous...).WantCode("gateway/not-permitted")
 	server.Post(releases.Path, seven, server.SignIn("eva", Member(Read, "", ""))...).WantCode("gateway/not-permitted")
-	server.Post(releases.Path, "seven").WantCode("people/request-unreadable")
+	server.Post(releases.Path, "seven").WantCode("gateway/unreadable")
 	server.Post(releases.Path, seven).WantOK()
 	server.Post(releases.Path, strings.Replace(seven, "7", "8", 1)).WantCode("disclosure/difference")
 }
