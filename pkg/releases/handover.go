@@ -39,9 +39,10 @@ func HandOver(ctx context.Context, nc *nats.Conn, path string) error {
 	return os.Remove(path)
 }
 
-// Merge adds the entries of the list at source to the list at target. It does nothing if there is no source.
+// Merge adds the entries of the list at source to the list at target. It does nothing if the source is missing or an
+// empty file. To open that file would make it a valid list, and so hide its loss from the next start.
 func Merge(ctx context.Context, source, target string) error {
-	if _, err := os.Stat(source); errors.Is(err, fs.ErrNotExist) {
+	if info, err := os.Stat(source); errors.Is(err, fs.ErrNotExist) || err == nil && info.Size() == 0 {
 		return nil
 	}
 

@@ -1,6 +1,7 @@
 package releases_test
 
 import (
+	"os"
 	"path/filepath"
 	"testing"
 
@@ -83,4 +84,20 @@ func TestRelease_UsesTheThresholdOfTheTable(t *testing.T) {
 	expectRelease(t, store, accepted, withThreshold(3, 4))
 	expectRelease(t, store, refused, withThreshold(4, 7))
 	expectRelease(t, store, accepted, withThreshold(3, 7))
+}
+
+func TestMerge_LeavesATruncatedListEmpty(t *testing.T) {
+	t.Parallel()
+
+	truncated := filepath.Join(t.TempDir(), "releases.db")
+	if err := os.WriteFile(truncated, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if err := releases.Merge(t.Context(), truncated, filepath.Join(t.TempDir(), "releases.db")); err != nil {
+		t.Fatal(err)
+	}
+
+	if content, err := os.ReadFile(truncated); err != nil || len(content) > 0 {
+		t.Errorf("the file has %d bytes (%v), want it still empty", len(content), err)
+	}
 }
