@@ -90,7 +90,7 @@ var shamParticipations = []shamParticipation{
 const (
 	votesPerMeeting = 3
 	// minTokenisticDecisions is the smallest size of a department that fakes participation. With this many decisions,
-	// every trick in shamParticipations shows in the counts or as a caution.
+	// a trick that has a caution reaches its threshold.
 	minTokenisticDecisions = 18
 )
 
