@@ -74,8 +74,11 @@ func TestUploads_LeaveTheServerSmall(t *testing.T) {
 	server, base := Serve(t, "--data", data, "--listen", "127.0.0.1:0")
 	operator := OperatorClient(t, data)
 	MustCall(t, operator, base, &commandv1.FoundWorkspace{Workspace: "dsm", Name: ClearText("DSM")}, &commandv1.Receipt{})
+	opened := &commandv1.Receipt{}
+	MustCall(t, operator, base, &commandv1.OpenInitiative{Workspace: "dsm", Initiative: "casa", Title: ClearText("Casa")}, opened)
+	// The pages read the views, which follow the log a moment later.
 	MustCall(t, operator, base,
-		&commandv1.OpenInitiative{Workspace: "dsm", Initiative: "casa", Title: ClearText("Casa")}, &commandv1.Receipt{})
+		&apiv1.GetInitiativeRequest{Workspace: "dsm", Initiative: "casa", AtLeastSequence: opened.Sequence}, &apiv1.InitiativeView{})
 
 	upload := func(page, file string, fields ...string) string {
 		var body strings.Builder
