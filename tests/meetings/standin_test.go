@@ -157,33 +157,3 @@ func TestStandInRecordsTheSameVoteAsAFacilitator(t *testing.T) {
 		room.compareLeaders(t, "the group's rule", method, &eventv1.Charter{Electorate: group})
 	}
 }
-
-func TestStandInLearnsOnlyWhetherARuleCanBeUsed(t *testing.T) {
-	t.Parallel()
-
-	room := openLedRoom(t)
-	rules := MustCallAs[apiv1.ListVoteRulesResponse](room.standIn, &apiv1.ListVoteRulesRequest{Workspace: DSM, Session: ledSession})
-	for _, rule := range rules.Rules {
-		if !rule.SidesWithheld || rule.UserVoters > 0 || rule.Role != "" || rule.Obstacle != "" {
-			t.Errorf("rule = %v, want one that can be used, without figures by side", rule)
-		}
-		if rule.Code == decision.PresetDoubleMajority && room.hold(room.standIn, rule.Charter).Outcome != eventv1.Outcome_OUTCOME_REJECTED {
-			t.Errorf("the professionals won under %v, want the users to stop them", rule.Charter)
-		}
-	}
-
-	const id = ledSession + ":probe"
-	bySide := &eventv1.Charter{Rule: room.ruleFor(eventv1.Method_METHOD_CONSTITUENCIES)}
-	room.send(room.standIn, &commandv1.PoseDecision{Workspace: DSM, Decision: id, Item: ledItem, Question: ClearText("Q")},
-		&commandv1.WriteCharter{Workspace: DSM, Decision: id, Charter: bySide})
-	for _, other := range []string{room.users[1], room.professionals[1]} {
-		picked := []*eventv1.Elector{BindingElector(room.users[0]), BindingElector(other)}
-		for _, command := range []proto.Message{
-			&commandv1.WriteCharter{Workspace: DSM, Decision: id, Charter: bySide, Electors: picked},
-			&commandv1.OpenVoting{Workspace: DSM, Decision: id, Electors: picked},
-		} {
-			ExpectCode(t, fmt.Sprintf("%T for two people", command), room.standIn.Call(command, &commandv1.Receipt{}),
-				"gateway/stand-in-picks-voters")
-		}
-	}
-}

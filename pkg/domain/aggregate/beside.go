@@ -200,9 +200,14 @@ func profileSideEffects(
 		return nil, err
 	}
 
+	group, err := load(groupKey)
+	if err != nil {
+		return nil, err
+	}
+
 	profile := decision.Capacity{Constituency: c.Constituency, EmployedByDepartment: c.EmployedByDepartment}
 	profileEventForVote := func(vote *decision.State) proto.Message {
-		if fact := vote.NoteCapacity(c.Participant, profile); fact != nil {
+		if fact := vote.NoteCapacity(c.Participant, profile, group.Initiative.ShowsSide(c.Participant)); fact != nil {
 			return fact
 		}
 		return nil // an untyped nil, because a nil pointer would make the interface non-nil

@@ -32,13 +32,18 @@ func VoteContext(group, meeting *Aggregate) decision.Room {
 	group.cache.once.Do(func() { group.cache.fillMembers(group.Initiative) })
 	meeting.cache.once.Do(func() { meeting.cache.fillAttendance(meeting.Session) })
 
-	return decision.Room{
+	room := decision.Room{
 		Roll: group.Initiative.LookUpMember, Members: group.cache.votingMembers, FormerMembers: group.cache.formerMembers,
 		StandingRule: group.Initiative.StandingRuleAt, Management: group.Initiative.Management.Management,
 		Merged: group.Initiative.Merged(), Split: group.Initiative.Split(),
 		Seats: meeting.cache.attendance, Places: meeting.cache.indexByParticipant, Chair: meeting.cache.chair,
 		AsOf: meeting.Seq, Over: meeting.Session.Phase == session.Closed, StandIn: meeting.Session.Lead,
 	}
+	if !meeting.Session.WrittenLater {
+		room.ShowsSide = group.Initiative.ShowsSide
+	}
+
+	return room
 }
 
 func (c *voterListCache) fillMembers(s *initiative.State) {
@@ -61,10 +66,6 @@ func (c *voterListCache) fillAttendance(s *session.State) {
 // WithRoom returns the decision aggregate a, brought up to date with room: the current attendance of its meeting and
 // membership of its group. It does not modify a. See decision.State.WithRoom.
 func (a *Aggregate) WithRoom(room decision.Room) *Aggregate {
-	if a.hiding != nil && a.Decision.Phase == decision.Open && decision.OnlySomeSidesVote(a.Decision.Charter) {
-		return a.hiding.withRoomBySide(room)
-	}
-
 	withCurrentVoters := a.Decision.WithRoom(room)
 	if withCurrentVoters == a.Decision {
 		return a

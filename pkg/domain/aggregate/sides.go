@@ -1,8 +1,6 @@
 package aggregate
 
 import (
-	"time"
-
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/session"
@@ -74,23 +72,4 @@ func RolesWaitForMeeting(vote *decision.State) bool {
 // RolesWait reports whether members and the public do not yet get the roles of sides in a decision of this meeting.
 func RolesWait(vote *decision.State, meeting *session.State) bool {
 	return RolesWaitForMeeting(vote) && (vote.AwaitsSides || !meeting.IsReleased())
-}
-
-// withRoomBySide is WithRoom for an open vote in which only some sides vote. Its voters are named in any case, and
-// latecomers must get the vote that their true side gives them.
-func (h *hiding) withRoomBySide(room decision.Room) *Aggregate {
-	room.Roll = h.group.LookUpMember
-	return h.whole.WithRoom(room).WithoutSides(h.reader, h.group)
-}
-
-// PresetRules returns the common ways to open a vote in a meeting now. If the group hides sides, they have no electors,
-// and say only whether they can be used.
-func PresetRules(group, meeting *Aggregate, now time.Time) []decision.PresetRule {
-	room := VoteContext(group, meeting)
-	if group.hiding == nil {
-		return decision.PresetRules(room, now)
-	}
-
-	room.Roll = group.hiding.group.LookUpMember
-	return decision.PresetRulesWithoutSides(room, now)
 }

@@ -2,14 +2,12 @@ package aggregate_test
 
 import (
 	"maps"
-	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -92,22 +90,4 @@ func TestOnlyRolesOfWholeOutcomesWait(t *testing.T) {
 		&commandv1.WriteCharter{Workspace: "dsm", Decision: d1, WithGroupTerms: true},
 		&commandv1.OpenVoting{Workspace: "dsm", Decision: d1}, closeVoting)
 	voted.wantRolesToWait(false, 0)
-}
-
-func TestPresetRulesShowMembersNoSides(t *testing.T) {
-	t.Parallel()
-
-	e := eveningOfSix(t, nil)
-	hasSide := func(elector *eventv1.Elector) bool { return elector.Constituency != "" }
-	showsSides := func(preset decision.PresetRule) bool { return slices.ContainsFunc(preset.Electors, hasSide) }
-	cannotOpen := func(preset decision.PresetRule) bool { return preset.OpenErr != nil }
-
-	if presets := aggregate.PresetRules(e.group(), e.meetingAt(first), decidertest.Now); !slices.ContainsFunc(presets, showsSides) {
-		t.Errorf("a facilitator gets %v, want electors with sides", presets)
-	}
-
-	presets := aggregate.PresetRules(e.readBy("u1", e.group()), e.readBy("u1", e.meetingAt(first)), decidertest.Now)
-	if len(presets) == 0 || slices.ContainsFunc(presets, showsSides) || slices.ContainsFunc(presets, cannotOpen) {
-		t.Errorf("a member gets %v, want rules that can open, without sides", presets)
-	}
 }

@@ -82,6 +82,7 @@ func (s *State) foldAddedSides(e *eventv1.SidesAdded) {
 		for i, elector := range electors {
 			if side, isAdded := added[elector.Participant]; isAdded {
 				electors[i] = proto.CloneOf(elector)
+				side.Hidden = elector.SideHidden // the quorum of an agreement stays as it was counted
 				side.copyTo(electors[i])
 			}
 		}

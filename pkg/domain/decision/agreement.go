@@ -92,9 +92,6 @@ func recordAgreement(
 	if c.Hands != nil || c.VoteWithoutTotals {
 		return s.recordShowOfHands(c, charter, actor, room, at)
 	}
-	if err := room.checkStandInAsksAll(c, charter.Rule, actor, at.AsTime()); err != nil {
-		return nil, err
-	}
 
 	electors, err := electorsPresent(charter, c, room, at.AsTime())
 	if err != nil {
@@ -170,7 +167,7 @@ func electorsPresent(charter *eventv1.Charter, c outcomeCommand, room Room, at t
 	}
 
 	isPresentMember := func(e *eventv1.Elector) bool {
-		return e.Present && e.Standing == defaultVotingRight(charter, e.Constituency)
+		return e.Present && e.Standing == defaultVotingRight(charter, CountedSide(e))
 	}
 	if !slices.ContainsFunc(electors, isPresentMember) {
 		return nil, decider.Refuse("decision/nobody-present")
@@ -208,19 +205,6 @@ func (r Room) withPresent(present []string, at time.Time) (Room, error) {
 	return r, nil
 }
 
-// picksPeople reports whether a command gives a say to other people than the attendance has in the room, at the given
-// time or now. A quorum of a side would then tell the sender who sits for it.
-func (r Room) picksPeople(c outcomeCommand, at time.Time) bool {
-	named, err := r.withPresent(c.GetPresent(), at)
-	if err != nil || len(c.GetWithoutSay()) > 0 {
-		return true
-	}
-
-	then, _ := r.withPresent(nil, at)
-	isAlike := func(a, b Attendance) bool { return a.Here == b.Here }
-	return !slices.EqualFunc(named.Seats, then.Seats, isAlike) && !slices.EqualFunc(named.Seats, r.Seats, isAlike)
-}
-
 // PeopleNeeded returns how many people must be present for an outcome under the group's usual rule at the given time. It
 // returns 0 if the rule has no quorum, or one that a single number of people cannot express.
 func (r *Room) PeopleNeeded(at time.Time) int {
@@ -235,7 +219,6 @@ func (r *Room) PeopleNeeded(at time.Time) int {
 	return NewPoll(rule, outcome.openingElectorate(nil, *r)).quorumNeeded()
 }
 
-// checkAgreementQuorum gives no numbers for the quorum of a side, because a note-taker may not know who sits for it.
 func checkAgreementQuorum(poll *Poll) error {
 	if needed, present := poll.quorumNeeded(), poll.attendance(); present < needed {
 		return decider.Refuse("decision/agreement-without-quorum",
@@ -286,7 +269,7 @@ func (s *State) openOutcome(
 		return nil, nil, err
 	}
 
-	opened := &eventv1.VotingOpened{Electors: electors, SmallCells: room.SmallCells.Numbers()}
+	opened := &eventv1.VotingOpened{Electors: electors, SmallCells: room.SmallCells.Numbers(), ByShownSides: room.marksHidden}
 	if isLive(actor) {
 		opened.RoomAsOf, opened.Removed = room.AsOf, room.recentlyRemoved(at.AsTime())
 	}

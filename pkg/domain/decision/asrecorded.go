@@ -133,7 +133,7 @@ func (r Room) peopleAt(at time.Time) (people []string) {
 func (s *State) nameVoters(wanted restatement, room Room) {
 	var withoutSay []string
 	for _, elector := range s.Electors {
-		if elector.Present && elector.Standing != defaultVotingRight(s.Charter, elector.Constituency) {
+		if elector.Present && elector.Standing != defaultVotingRight(s.Charter, CountedSide(elector)) {
 			withoutSay = append(withoutSay, elector.Participant)
 		}
 	}

@@ -219,7 +219,7 @@ func (s *State) OptionBallots(p *Poll) (rule options.Rule, ballots []options.Bal
 	for i, voter := range p.Voters {
 		if castBallot, hasBallot := s.Ballots[voter.Participant]; hasBallot {
 			ballot := s.countableBallot(castBallot.Selection, rule.Method)
-			ballot.Weight, ballot.Side = int64(voter.Weight), voter.Constituency
+			ballot.Weight, ballot.Side = int64(voter.Weight), voter.CountsFor
 			ballots = append(ballots, ballot)
 			voterIndexes = append(voterIndexes, i)
 		}

@@ -42,6 +42,7 @@ type PresetRule struct {
 // PresetRules returns the voting rules that a facilitator can choose from. The group's default rule comes first, if
 // there is one, followed by the presets that differ from it. Every preset uses the same quorum as the default rule.
 func PresetRules(room Room, now time.Time) (rules []PresetRule) {
+	room = room.byShownSides()
 	groupRule, electorate := groupTerms(room, now)
 	if groupRule != nil {
 		charterWithoutRule := &eventv1.Charter{Electorate: electorate}
@@ -119,11 +120,11 @@ func simpleMajority() *eventv1.Rule {
 func doubleMajority(room Room) *eventv1.Rule {
 	var otherConstituencies []string
 	for _, member := range room.Members { // also absent members, so that the votes of latecomers count
-		if profile, _ := room.LookUpMember(member); profile.Constituency != "" && profile.Constituency != "user" {
+		if profile, _ := room.LookUpMember(member); profile.countedSide() != "" && profile.Constituency != "user" {
 			otherConstituencies = append(otherConstituencies, profile.Constituency)
 		}
 	}
-	if len(otherConstituencies) == 0 { // name an empty constituency, so that validation reports it as having no voters
+	if len(otherConstituencies) == 0 { // the part needs a name, also if only people who show no side vote in it
 		otherConstituencies = []string{"professional"}
 	}
 	slices.Sort(otherConstituencies) // the order of the members would reveal who belongs to which constituency

@@ -36,7 +36,7 @@ func (s *State) Correctable(id string, now time.Time) *commandv1.Correctable {
 	correctable := &commandv1.Correctable{InMeeting: inMeeting, AfterClose: afterClose}
 	if s.isOfNotebook() {
 		correctable.InNotebook, correctable.People = true, s.peopleThere()
-		correctable.CountsSides = CountsSides(s.Charter.GetRule())
+		correctable.CountsSides = s.countsHiddenSides()
 	}
 	return correctable
 }
@@ -75,9 +75,8 @@ func (s *State) correctableParts(isLate bool, now time.Time) *commandv1.Correcta
 	return &commandv1.CorrectableParts{
 		Wording: isWordingOpen, Kind: isWordingOpen,
 		AnswerDays: isWordingOpen && !hasFinding && !s.hasLeftMeeting(isLate),
-		// Members have read the count by side, and a second one would show the side of the person who was corrected.
-		People: !(isLate && s.ReleasesFiguresBySide()),
-		Result: !hasFinding && !s.isActedOn(isLate) && !s.lostStepsToCorrection(),
+		People:     true,
+		Result:     !hasFinding && !s.isActedOn(isLate) && !s.lostStepsToCorrection(),
 	}
 }
 
@@ -126,14 +125,8 @@ func (s *State) mayHaveFinding(now time.Time) bool {
 func (s *State) checkCorrection(
 	diff difference, changed *State, actor *eventv1.Actor, room Room, isLate bool, now time.Time,
 ) error {
-	may, isRecounted := s.correctableParts(isLate, now), diff.people || diff.ballots || diff.way
+	may := s.correctableParts(isLate, now)
 	switch {
-	case room.isLedBy(actor) && s.ReleasesFiguresBySide():
-		return decider.Refuse("decision/hands-count-sides")
-	case room.isLedBy(actor) && diff.people && CountsSides(changed.Charter.GetRule()):
-		return decider.Refuse("decision/stand-in-picks-present")
-	case isRecounted && !s.correctableParts(isLate || room.Over, now).People:
-		return decider.Refuse("decision/count-by-side-read")
 	case isLate && s.hasCount() && !changed.hasCount() && !changed.IsAgreement():
 		return decider.Refuse("decision/hands-stay")
 	case diff.wording && !may.Wording:

@@ -54,6 +54,9 @@ func correct(
 	earlier := s.earlierActs()
 	// The steps may use the group's roster, default rule and chair, but not the meeting's current attendance.
 	groupContext := Room{Roll: room.Roll, StandingRule: room.StandingRule, Chair: room.Chair, SmallCells: s.SmallCells}
+	if s.ByShownSides {
+		groupContext = s.roomOfCorrection(groupContext, room)
+	}
 	for _, step := range c.Steps {
 		if !isCorrectionStep(step) {
 			return nil, decider.Refuse("decision/not-its-command")
@@ -129,6 +132,7 @@ func (s *State) foldCorrection(e *eventv1.DecisionCorrected, f decider.Fact) {
 		AnswersCountedSeq: old.AnswersCountedSeq, hasAnswersAsAgreement: old.hasAnswersAsAgreement,
 		Comparisons: old.Comparisons, firstSendings: old.firstSendings, AfterReopeningAt: old.AfterReopeningAt,
 		CorrectedTotals: old.totalsAfter(e), Passages: old.Passages, WrittenUpAt: old.WrittenUpAt,
+		ByShownSides: old.ByShownSides,
 	}
 	if e.Restatement != nil && s.pendingCorrection != nil {
 		s.beginRestating(&old, e.Restatement)

@@ -142,7 +142,7 @@ func (p *Poll) CountOfTotals(reported *eventv1.TallyReported) *Count {
 		if threshold.constituencies == nil {
 			abstainByThreshold[k] = totals.tally.Abstain
 		}
-		for _, code := range threshold.constituencies {
+		for _, code := range threshold.subtotalCodes() {
 			abstainByThreshold[k] += reported.GetByConstituency()[code].GetAbstain()
 		}
 	}
@@ -221,7 +221,7 @@ func (p *Poll) constituencyQuorums() []QuorumCount {
 	var quorums []QuorumCount
 	neededByConstituency := p.rule.GetQuorum().GetConstituencies()
 	for _, code := range slices.Sorted(maps.Keys(neededByConstituency)) {
-		present := p.countPresent(func(i int) bool { return p.Voters[i].Constituency == code })
+		present := p.countPresent(func(i int) bool { return p.Voters[i].CountsFor == code })
 		needed := int(neededByConstituency[code])
 		quorums = append(quorums, QuorumCount{Constituency: code, Needed: needed, Present: present})
 	}

@@ -22,6 +22,12 @@ func DecideIn(s *State, cmd *commandv1.Command, room Room, now time.Time) ([]*ev
 	if c := outcomeOf(cmd); c != nil && c.GetCorrects() {
 		return s.correctOutcome(cmd, room, now)
 	}
+	if isLive(cmd.Actor) && outcomeOf(cmd) != nil { // a new outcome, also in the place of an older one
+		room = room.byShownSides()
+	} else if isLive(cmd.Actor) {
+		room = s.asCounted(room)
+	}
+
 	if mark := s.lateMark(cmd, room, at); mark != nil {
 		return decideLate(s, cmd, room, mark, now)
 	}
@@ -41,10 +47,6 @@ func DecideIn(s *State, cmd *commandv1.Command, room Room, now time.Time) ([]*ev
 func decide(
 	s *State, cmd *commandv1.Command, room Room, at *timestamppb.Timestamp, now time.Time,
 ) ([]*eventv1.Event, error) {
-	if err := s.checkHandsStay(cmd, room); err != nil {
-		return nil, err
-	}
-
 	emit := decider.Emitter(at)
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_PoseDecision:

@@ -121,6 +121,8 @@ type State struct {
 	SmallCells disclosure.Thresholds
 	// OpenedSeq is the log sequence of the commit that opened the vote.
 	OpenedSeq uint64
+	// ByShownSides is true if the vote counts a person for a side only if she shows it to the group. See shownsides.go.
+	ByShownSides bool
 	// ShortAtOpening is true if attendance was short of the quorum when voting opened. The close is checked too.
 	ShortAtOpening bool
 	// ClosesAt is the deadline for ballots. It is zero if the vote has none.
@@ -343,6 +345,8 @@ type Capacity struct {
 	SpeaksFor string
 	// Guest is true for a visitor without a say. Only the roll of an attendance list knows guests.
 	Guest bool `json:",omitempty"`
+	// Hidden is true for a person who shows the group no side. Only the roll of a vote by shown sides knows it.
+	Hidden bool `json:",omitempty"`
 }
 
 // Sides returns the stakeholder groups that the participant speaks for, if the participant is an organisation.
@@ -350,6 +354,7 @@ func (c Capacity) Sides() []string { return strings.Fields(c.SpeaksFor) }
 
 func (c Capacity) copyTo(e *eventv1.Elector) {
 	e.Constituency, e.EmployedByDepartment, e.SpeaksFor = c.Constituency, c.EmployedByDepartment, c.Sides()
+	e.SideHidden = c.Hidden
 }
 
 // Roll is a lookup function for a group's membership roll. It returns a participant's stakeholder group and employment

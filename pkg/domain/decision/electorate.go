@@ -28,6 +28,11 @@ import (
 type Room struct {
 	// Roll is the group's membership lookup. It returns a participant's stakeholder group and employment.
 	Roll Roll
+	// ShowsSide reports whether a person shows her side to the group. It is nil in a meeting that is written up later,
+	// whose decisions count all sides.
+	ShowsSide func(participant string) bool
+	// marksHidden is true once Roll sets Capacity.Hidden.
+	marksHidden bool
 	// Members lists the group's current members, in order of enrolment.
 	Members       []string
 	FormerMembers []FormerMember
@@ -133,7 +138,7 @@ func (s *State) newElector(participant string, present bool, lookUpMember Roll) 
 	}
 
 	elector := &eventv1.Elector{
-		Participant: participant, Standing: defaultVotingRight(s.Charter, affiliation.Constituency), Weight: 1,
+		Participant: participant, Standing: defaultVotingRight(s.Charter, affiliation.countedSide()), Weight: 1,
 	}
 	if plannedEntry := findElector(s.Planned, participant); plannedEntry != nil {
 		elector = proto.CloneOf(plannedEntry)
@@ -329,11 +334,11 @@ func (s *State) attendanceSeqAtOpening() uint64 { return cmp.Or(s.sessionSeqAtOp
 // It does not modify s. Before voting opens, it recomputes the planned electorate. During the vote, it applies new
 // arrivals and departures.
 func (s *State) WithRoom(room Room) *State {
-	electorsMayChange := admitsLatecomers(s.Charter) || len(room.Merged) > 0 || len(room.FormerMembers) > 0
+	room = s.asCounted(room)
 	switch {
-	case s.isBeforeVoting() && electorsMayChange:
+	case s.isBeforeVoting():
 		updated := s.Clone()
-		updated.Planned = s.expectedElectorate(s.Planned, room)
+		updated.Planned = s.withSidesShownNow(s.expectedElectorate(s.Planned, room), room)
 		return updated
 	case s.Phase == Open:
 		attendanceChanges := s.attendanceEvents(room, nil) // no timestamp, because these events are not stored
@@ -405,8 +410,9 @@ func (s *State) Moved(participant string) (arrivedLate, leftEarly bool) {
 
 // NoteCapacity returns the event that records a participant's declaration, during an open vote, of the capacity in
 // which they attend: their stakeholder group and employment. It returns nil if the participant has already voted, or
-// had already declared this when they joined the vote.
-func (s *State) NoteCapacity(participant string, capacity Capacity) *eventv1.CapacityNoted {
+// had already declared this when they joined the vote. In a vote by shown sides, only a shown side counts as declared.
+func (s *State) NoteCapacity(participant string, capacity Capacity, isShown bool) *eventv1.CapacityNoted {
+	capacity.Hidden = s.ByShownSides && (capacity.Constituency == "" || !isShown)
 	elector := s.electorByID(participant)
 	// A participant who first declared a constituency during the vote can correct it until they vote.
 	if s.Phase != Open || elector == nil || !s.joinedWithoutAffiliation(elector) {
@@ -414,7 +420,7 @@ func (s *State) NoteCapacity(participant string, capacity Capacity) *eventv1.Cap
 	}
 
 	isUnchanged := elector.Constituency == capacity.Constituency &&
-		elector.EmployedByDepartment == capacity.EmployedByDepartment
+		elector.EmployedByDepartment == capacity.EmployedByDepartment && elector.SideHidden == capacity.Hidden
 	_, votedOpenly := s.Ballots[participant]
 	hasToken := s.HasPaper(participant) // an anonymous voting token may have been used, so it counts as a vote
 	mayHaveVoted := votedOpenly || hasToken || slices.Contains(s.ReportedTotals().GetTookPart(), participant)
@@ -424,18 +430,21 @@ func (s *State) NoteCapacity(participant string, capacity Capacity) *eventv1.Cap
 
 	votingRight := elector.Standing
 	// A default voting right follows the new constituency. A right that was set for this person individually stays.
-	if admitsLatecomers(s.Charter) && votingRight == defaultVotingRight(s.Charter, elector.Constituency) {
-		votingRight = defaultVotingRight(s.Charter, capacity.Constituency)
+	if admitsLatecomers(s.Charter) && votingRight == defaultVotingRight(s.Charter, CountedSide(elector)) {
+		votingRight = defaultVotingRight(s.Charter, capacity.countedSide())
 	}
 
 	return &eventv1.CapacityNoted{
-		Participant: participant, Standing: votingRight,
+		Participant: participant, Standing: votingRight, SideHidden: capacity.Hidden,
 		Constituency: capacity.Constituency, EmployedByDepartment: capacity.EmployedByDepartment,
 	}
 }
 
 func (s *State) joinedWithoutAffiliation(e *eventv1.Elector) bool {
 	atJoining := cmp.Or(s.electorBeforeDeclaration(e.Participant), e)
+	if s.ByShownSides {
+		return atJoining.SideHidden
+	}
 	return atJoining.Constituency == "" && !atJoining.EmployedByDepartment && len(atJoining.SpeaksFor) == 0
 }
 
@@ -457,7 +466,7 @@ func (s *State) foldAffiliation(e *eventv1.CapacityNoted, f decider.Fact) {
 	originalEntry := s.Electors[i]
 	elector := proto.CloneOf(originalEntry)
 	elector.Constituency, elector.EmployedByDepartment = e.Constituency, e.EmployedByDepartment
-	elector.Standing = e.Standing
+	elector.Standing, elector.SideHidden = e.Standing, e.SideHidden
 	s.Electors[i] = elector
 
 	if s.electorBeforeDeclaration(e.Participant) == nil {

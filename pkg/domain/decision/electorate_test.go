@@ -374,7 +374,7 @@ func TestOpeningFixesThatAVoterIsEmployed(t *testing.T) {
 
 	for wasEmployed, mayDeclare := range map[bool]bool{false: true, true: false} {
 		withoutSide := voter("u1", func(e *eventv1.Elector) { e.Constituency, e.EmployedByDepartment = "", wasEmployed })
-		noted := given(t, charter(simple), open(withoutSide)).State().NoteCapacity("u1", decision.Capacity{Constituency: "user"})
+		noted := given(t, charter(simple), open(withoutSide)).State().NoteCapacity("u1", decision.Capacity{Constituency: "user"}, true)
 		if (noted != nil) != mayDeclare {
 			t.Errorf("employed at the opening: %t: her declaration gives %v, want it to count: %t", wasEmployed, noted, mayDeclare)
 		}

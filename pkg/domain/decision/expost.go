@@ -61,7 +61,7 @@ type voterClass struct {
 func (p *Poll) classify(i int, ballot eventv1.Choice) voterClass {
 	v := p.Voters[i]
 	return voterClass{
-		constituency: v.Constituency, weight: v.Weight, ballot: ballot, isPresent: v.Here,
+		constituency: v.CountsFor, weight: v.Weight, ballot: ballot, isPresent: v.Here,
 		hasVeto: p.hasVeto[i], isRequired: p.isRequired[i],
 		isChair: i == p.chairIndex, isSoleDecider: i == p.soleDeciderIndex,
 	}

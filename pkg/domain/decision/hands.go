@@ -3,7 +3,6 @@ package decision
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -32,9 +31,6 @@ func (s *State) recordShowOfHands(
 	}
 
 	charter.Rule = cmp.Or(usual.forVotes(), &StandingRule{Rule: simpleMajority()}).Rule
-	if err := room.checkStandInAsksAll(c, charter.Rule, actor, at.AsTime()); err != nil {
-		return nil, err
-	}
 
 	electors, err := electorsPresent(charter, c, room, at.AsTime())
 	if err != nil {
@@ -151,31 +147,9 @@ func (s *State) ballotsOfHands(hands *commandv1.ShowOfHands, room Room) (ballots
 	return ballots, nil
 }
 
-// checkHandsStay keeps a stand-in from undoing a show of hands whose result depends on sides. Trying one dissenter
-// after another would otherwise tell each person's side, and leave no trace.
-func (s *State) checkHandsStay(cmd *commandv1.Command, room Room) error {
-	undoes := cmd.GetTakeBackOutcome() != nil || cmd.GetRecordAgreement().GetReplace() ||
-		cmd.GetRecordOutsideDecision().GetReplace() || cmd.GetRecordMemberRequest().GetReplace()
-	if undoes && s.ShowOfHands && CountsSides(s.Charter.GetRule()) && room.isLedBy(cmd.Actor) {
-		return decider.Refuse("decision/hands-count-sides")
-	}
-	return nil
-}
-
-// mayLoseHandsLate reports whether a show of hands can still be taken back after the close. Members have read its count
-// by side, if it has one, and a second count would show the side of the person whose tap was corrected.
+// mayLoseHandsLate reports whether a show of hands can still be taken back after the close.
 func (s *State) mayLoseHandsLate() bool {
-	return s.ShowOfHands && !CountsSides(s.Charter.GetRule()) && !s.isAnsweredOrImported() && len(s.CorrectedBallots) == 0
-}
-
-// checkStandInAsksAll keeps a stand-in from learning sides by leaving people out under a rule that counts them.
-func (r *Room) checkStandInAsksAll(
-	c *commandv1.RecordAgreement, rule *eventv1.Rule, actor *eventv1.Actor, at time.Time,
-) error {
-	if r.isLedBy(actor) && CountsSides(rule) && r.picksPeople(c, at) {
-		return decider.Refuse("decision/stand-in-picks-present")
-	}
-	return nil
+	return s.ShowOfHands && !s.isAnsweredOrImported() && len(s.CorrectedBallots) == 0
 }
 
 // isLedBy reports whether the actor leads the meeting in place of a facilitator.

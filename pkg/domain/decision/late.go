@@ -163,7 +163,7 @@ func (s *State) askedPeople(room Room) (present, withoutSay []string) {
 		}
 
 		present = append(present, elector.Participant)
-		if elector.Standing != defaultVotingRight(s.Charter, elector.Constituency) {
+		if elector.Standing != defaultVotingRight(s.Charter, CountedSide(elector)) {
 			withoutSay = append(withoutSay, elector.Participant)
 		}
 	}

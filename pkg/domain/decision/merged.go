@@ -134,6 +134,8 @@ func (s *State) mergedElector(duplicateID, originalID string, room Room) *eventv
 		combinedElector.Participant = originalID
 		if affiliation, enrolled := room.LookUpMember(originalID); enrolled && affiliation.Constituency != "" {
 			affiliation.copyTo(combinedElector)
+		} else if affiliation.Hidden { // the same as with a side that she hides
+			combinedElector.SideHidden = true
 		}
 	}
 

@@ -36,9 +36,12 @@ type Poll struct {
 
 // Voter is one elector with a vote.
 type Voter struct {
-	Participant  string
-	Constituency string
-	Weight       uint64
+	Participant string
+	// Constituency is the voter's side, for roles and figures. CountsFor is the side for which the rule counts her, which
+	// is empty if SideHidden is true.
+	Constituency, CountsFor string
+	SideHidden              bool
+	Weight                  uint64
 	// Here is true if the voter is present or is represented by a proxy holder who is present.
 	Here bool
 }
@@ -57,6 +60,8 @@ const (
 type pollThreshold struct {
 	// constituencies lists the constituencies whose votes are counted, without duplicates. It is nil for all voters.
 	constituencies []string
+	// hasHiddenSides is true if it also counts voters who show no side.
+	hasHiddenSides bool
 	// countsVoter is indexed like Poll.Voters, and marks the voters whose votes are counted.
 	countsVoter []bool
 	kind        thresholdKind
@@ -89,7 +94,7 @@ func NewPoll(r *eventv1.Rule, electors []*eventv1.Elector) *Poll {
 		p.indexByID[elector.Participant] = len(p.Voters)
 		p.Voters = append(p.Voters, Voter{
 			Participant: elector.Participant, Constituency: elector.Constituency, Weight: max(elector.Weight, 1),
-			Here: isRepresented(electors, elector),
+			CountsFor: CountedSide(elector), SideHidden: elector.SideHidden, Here: isRepresented(electors, elector),
 		})
 
 		hasVeto := elector.Standing == eventv1.Standing_STANDING_VETO || slices.Contains(r.GetVeto(), elector.Participant)
@@ -100,21 +105,20 @@ func NewPoll(r *eventv1.Rule, electors []*eventv1.Elector) *Poll {
 	p.chairIndex, p.soleDeciderIndex = p.Index(r.GetChair()), p.Index(r.GetHolder())
 	p.requiredVoterCount = len(distinct(r.GetRequiresFor()))
 
-	const noMinAttendance = 0
 	switch r.GetMethod() {
 	case eventv1.Method_METHOD_CONSTITUENCIES:
-		for _, c := range r.Constituencies {
-			p.addThreshold(c.Threshold, c.Base, int(c.MinPresent), c.Of...)
+		for _, part := range r.Constituencies {
+			p.addThreshold(part)
 		}
 		if r.Threshold != nil {
-			p.addThreshold(r.Threshold, r.Base, noMinAttendance)
+			p.addThreshold(&eventv1.ConstituencyRule{Threshold: r.Threshold, Base: r.Base})
 		}
 	case eventv1.Method_METHOD_MAJORITY:
-		p.addThreshold(r.Threshold, r.Base, noMinAttendance)
+		p.addThreshold(&eventv1.ConstituencyRule{Threshold: r.Threshold, Base: r.Base})
 	case eventv1.Method_METHOD_ONE, eventv1.Method_METHOD_APPROVAL, eventv1.Method_METHOD_DOTS,
 		eventv1.Method_METHOD_RANKED:
 	default:
-		p.addThreshold(nil, r.GetBase(), noMinAttendance)
+		p.addThreshold(&eventv1.ConstituencyRule{Base: r.GetBase()})
 		p.thresholds[0].kind = allInFavour
 	}
 
@@ -141,15 +145,15 @@ func (s *State) HolderThere(e *eventv1.Elector) bool {
 	return proxyHolder == nil || proxyHolder.Present
 }
 
-// addThreshold takes a nil setting to mean more than half. base says what the threshold is a share of; the default is
-// the votes cast.
-func (p *Poll) addThreshold(setting *eventv1.Threshold, base eventv1.Base, minPresent int, constituencies ...string) {
+// addThreshold takes a part without constituencies to count all voters. The defaults are more than half, and the votes
+// cast as the base.
+func (p *Poll) addThreshold(part *eventv1.ConstituencyRule) {
 	threshold := pollThreshold{
-		constituencies: distinct(constituencies), countsVoter: make([]bool, len(p.Voters)),
-		base: cmp.Or(base, eventv1.Base_BASE_CAST), minPresent: minPresent,
+		constituencies: distinct(part.Of), countsVoter: make([]bool, len(p.Voters)),
+		base: cmp.Or(part.Base, eventv1.Base_BASE_CAST), minPresent: int(part.MinPresent),
 	}
 
-	switch required := setting.GetOf().(type) {
+	switch required := part.Threshold.GetOf().(type) {
 	case *eventv1.Threshold_Votes:
 		threshold.kind, threshold.minWeight = atLeastWeight, required.Votes
 	case *eventv1.Threshold_Fraction:
@@ -158,8 +162,11 @@ func (p *Poll) addThreshold(setting *eventv1.Threshold, base eventv1.Base, minPr
 		threshold.denominator = uint64(required.Fraction.Denominator)
 	}
 
+	isOfOthers := part == PartOfOthers(p.rule)
 	for i, voter := range p.Voters {
-		if len(constituencies) > 0 && !slices.Contains(constituencies, voter.Constituency) {
+		if isOfOthers && voter.SideHidden {
+			threshold.hasHiddenSides = true
+		} else if len(part.Of) > 0 && !slices.Contains(part.Of, voter.CountsFor) {
 			continue
 		}
 		threshold.countsVoter[i] = true
@@ -171,6 +178,15 @@ func (p *Poll) addThreshold(setting *eventv1.Threshold, base eventv1.Base, minPr
 	}
 
 	p.thresholds = append(p.thresholds, threshold)
+}
+
+// subtotalCodes returns the codes under which reported totals have the threshold's votes. The empty one is that of the
+// voters who show no side.
+func (t *pollThreshold) subtotalCodes() []string {
+	if t.hasHiddenSides {
+		return append([]string{""}, t.constituencies...)
+	}
+	return t.constituencies
 }
 
 // addDepartedVoter counts voter i as present for the thresholds, although they left after voting. Otherwise their
@@ -201,7 +217,7 @@ func (p *Poll) Index(participant string) int {
 func (p *Poll) countVoters(constituency string) int {
 	n := 0
 	for _, v := range p.Voters {
-		if v.Constituency == constituency {
+		if v.CountsFor == constituency {
 			n++
 		}
 	}
@@ -362,7 +378,7 @@ func (p *Poll) convertReportedTotals(reported *eventv1.TallyReported) *voteTotal
 			totals.weightFor[k], totals.weightAgainst[k] = totals.tally.For, totals.tally.Against
 			continue
 		}
-		for _, code := range threshold.constituencies {
+		for _, code := range threshold.subtotalCodes() {
 			subtotal := reported.GetByConstituency()[code]
 			totals.weightFor[k] += subtotal.GetFor()
 			totals.weightAgainst[k] += subtotal.GetAgainst()
@@ -530,7 +546,7 @@ func (p *Poll) Quorate(isExcluded func(i int) bool) bool {
 
 	quorum := p.rule.GetQuorum()
 	for code, minPresent := range quorum.GetConstituencies() {
-		countsForConstituency := func(i int) bool { return p.Voters[i].Constituency == code && isCounted(i) }
+		countsForConstituency := func(i int) bool { return p.Voters[i].CountsFor == code && isCounted(i) }
 		if p.countPresent(countsForConstituency) < int(minPresent) {
 			return false
 		}

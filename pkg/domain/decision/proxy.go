@@ -81,7 +81,7 @@ func (s *State) keepSelfEnteredProxies(
 		elector := proto.CloneOf(cmp.Or(submittedEntry, plannedEntry))
 		elector.Proxy = proto.CloneOf(plannedEntry.Proxy)
 		if submittedEntry == nil { // unlisted people may join this vote, so add the member with default rights
-			elector.Standing = defaultVotingRight(charter, plannedEntry.Constituency)
+			elector.Standing = defaultVotingRight(charter, CountedSide(plannedEntry))
 		}
 		if !elector.Present && hasVotingRight(elector) { // only an absent voter can have a proxy
 			electors = withElector(electors, elector)

@@ -54,7 +54,7 @@ func (s *State) checkTally(tally *eventv1.TallyReported) error {
 		seen[id] = true
 		elector := s.electorByID(id)
 		totalWeight += elector.Weight
-		weightByConstituency[elector.Constituency] += elector.Weight
+		weightByConstituency[CountedSide(elector)] += elector.Weight
 	}
 
 	if len(tally.TookPart) == 0 && tallyWeight(tally.Total) > 0 { // imported minutes may not list who voted
@@ -70,8 +70,8 @@ func (s *State) checkTally(tally *eventv1.TallyReported) error {
 		}
 	}
 
-	for _, constituencyRule := range s.Charter.GetRule().GetConstituencies() {
-		for _, code := range constituencyRule.Of {
+	for _, threshold := range s.Poll().thresholds {
+		for _, code := range threshold.subtotalCodes() {
 			if tally.ByConstituency[code] == nil && weightByConstituency[code] > 0 {
 				return decider.Refuse("decision/tally-of-constituency-missing", "constituency", code)
 			}

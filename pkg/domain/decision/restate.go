@@ -106,8 +106,12 @@ func raiseHand(hands *commandv1.ShowOfHands, voter string, choice eventv1.Choice
 
 // restate returns no events if the outcome would stay as it is.
 func (s *State) restate(wanted restatement, room Room, now time.Time) ([]*eventv1.Event, error) {
+	if err := s.checkStandInCorrects(wanted.cmd.Actor, room); err != nil {
+		return nil, err
+	}
+
 	mark := s.markAfterClose(room, cmp.Or(wanted.cmd.OccurredAt, timestamppb.New(now)))
-	then := s.roomThen(room, wanted.people)
+	then := s.roomOfCorrection(s.roomThen(room, wanted.people), room)
 	s.nameVoters(wanted, room)
 
 	recorded, changed, err := s.recordAgain(wanted.cmd, then, mark != nil, now)

@@ -178,12 +178,12 @@ func (s *State) AnonymizeBallots(ballots []SecretBallot) *commandv1.Drawn {
 			continue
 		}
 		toCount.Ballots = append(toCount.Ballots, &commandv1.DrawnBallot{
-			Constituency: elector.Constituency, Choice: b.Choice, Selection: b.Selection,
+			Constituency: CountedSide(elector), Choice: b.Choice, Selection: b.Selection,
 		})
 		toCount.TookPart = append(toCount.TookPart, b.Participant)
 		toCount.Receipts = append(toCount.Receipts, b.Receipt)
 		if b.WithCode {
-			withCode[elector.Constituency]++
+			withCode[CountedSide(elector)]++
 		}
 		if b.InPerson && (elector.Proxy != nil || !elector.Present) {
 			toCount.CameForward = append(toCount.CameForward, b.Participant)

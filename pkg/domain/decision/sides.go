@@ -3,17 +3,11 @@ package decision
 import (
 	"maps"
 	"slices"
-	"time"
 
 	"google.golang.org/protobuf/proto"
 
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
-
-// commonSides are the constituencies besides service users that the screens offer.
-var commonSides = []string{
-	"association", "citizen", "director", "family", "institution", "professional", "psw", "researcher",
-}
 
 // CountsSides reports whether it matters under a rule for which side a voter sits.
 func CountsSides(rule *eventv1.Rule) bool {
@@ -81,7 +75,7 @@ func electorsWithoutSides(electors []*eventv1.Elector, isShown func(string) bool
 	for i, e := range electors {
 		c := &copies[i]
 		c.Participant, c.Standing, c.Weight, c.Mandate = e.Participant, e.Standing, e.Weight, e.Mandate
-		c.Present, c.Recused = e.Present, e.Recused
+		c.Present, c.Recused, c.SideHidden = e.Present, e.Recused, e.SideHidden
 		if isShown(e.Participant) {
 			c.Constituency, c.EmployedByDepartment, c.SpeaksFor = e.Constituency, e.EmployedByDepartment, e.SpeaksFor
 		}
@@ -138,21 +132,4 @@ func UnnamedWithoutSides(peopleBySide map[string]uint32) map[string]uint32 {
 	}
 
 	return total
-}
-
-// PresetRulesWithoutSides is PresetRules for a leader who may not read sides. The electors have none, and no rule lets
-// only some sides vote. The double majority names all common sides, whether or not the group has them.
-func PresetRulesWithoutSides(room Room, now time.Time) []PresetRule {
-	presets := slices.DeleteFunc(PresetRules(room, now), func(p PresetRule) bool { return OnlySomeSidesVote(p.Charter) })
-	for i := range presets {
-		preset := &presets[i]
-		preset.Electors = electorsWithoutSides(preset.Electors, func(string) bool { return false })
-		if preset.Code == PresetDoubleMajority {
-			others := preset.Rule.Constituencies[1]
-			others.Of = slices.Compact(slices.Sorted(slices.Values(slices.Concat(others.Of, commonSides))))
-			preset.Charter.Rule = preset.Rule
-		}
-	}
-
-	return presets
 }

@@ -2,7 +2,6 @@ package decision_test
 
 import (
 	"maps"
-	"slices"
 	"testing"
 
 	"tavolo/pkg/decider/decidertest"
@@ -41,35 +40,6 @@ func TestOnlyClosedVotesThatCountSidesReleaseFigures(t *testing.T) {
 		if got := state.WithoutSides(func(string) bool { return false }).Unnamed(); !maps.Equal(got, want) {
 			t.Errorf("%s: a member reads the unnamed voters %v, want %v", name, got, want)
 		}
-	}
-}
-
-// A stand-in must get the same rules whichever sides the members have.
-func TestPresetsTellAStandInNoSide(t *testing.T) {
-	t.Parallel()
-
-	presets := func(sideOfP1 string) []decision.PresetRule {
-		room := newRoom(1, "u1", "u2", "p1")
-		room.Roll = func(id string) (decision.Capacity, bool) {
-			if id == "p1" {
-				return decision.Capacity{Constituency: sideOfP1, EmployedByDepartment: sideOfP1 == "psw"}, true
-			}
-			return roll(id)
-		}
-		return decision.PresetRulesWithoutSides(room, decidertest.Now)
-	}
-
-	withRelative := presets("family")
-	if d := decidertest.Differ(withRelative, presets("psw")); d != "" {
-		t.Errorf("presets (-with a relative +with a peer worker):\n%s", d)
-	}
-
-	var codes []string
-	for _, preset := range withRelative {
-		codes = append(codes, preset.Code)
-	}
-	if want := []string{"simple", "double", "consent"}; !slices.Equal(codes, want) {
-		t.Errorf("presets = %v, want %v", codes, want)
 	}
 }
 

@@ -109,7 +109,7 @@ func (s *State) MustHaveVoted(p *Poll, voters []int) uint64 {
 	for _, i := range voters {
 		if v := p.Voters[i]; v.Here {
 			subsetWeight += v.Weight
-			subsetByConstituency[v.Constituency] += v.Weight
+			subsetByConstituency[v.CountsFor] += v.Weight
 		}
 	}
 
@@ -128,7 +128,7 @@ func (p *Poll) presentWeight() (total uint64, byConstituency map[string]uint64) 
 	for _, v := range p.Voters {
 		if v.Here {
 			total += v.Weight
-			byConstituency[v.Constituency] += v.Weight
+			byConstituency[v.CountsFor] += v.Weight
 		}
 	}
 	return total, byConstituency

@@ -34,7 +34,7 @@ func openVoting(
 	votingOpened := &eventv1.VotingOpened{
 		ClosesAt:   c.ClosesAt,
 		LotHash:    s.Lot.Hash, // commits to the seed of a tie-breaking draw
-		SmallCells: room.SmallCells.Numbers(),
+		SmallCells: room.SmallCells.Numbers(), ByShownSides: room.marksHidden,
 	}
 	if isImport(actor) {
 		if err := CheckUnnamed(c.Unnamed); err != nil {
@@ -115,7 +115,7 @@ func (s *State) prepareOpening(
 		// Default voting rights depend on the rule, which was not known when the electorate was built.
 		charter := &eventv1.Charter{Rule: defaultRuleEvent.Rule, Electorate: s.Charter.Electorate}
 		for _, elector := range electors {
-			elector.Standing = defaultVotingRight(charter, elector.Constituency)
+			elector.Standing = defaultVotingRight(charter, CountedSide(elector))
 		}
 	}
 
@@ -133,7 +133,7 @@ func PreviewVote(charter *eventv1.Charter, room Room, at time.Time) (*eventv1.Ru
 	preview := &State{Phase: Posed, Charter: charter, Stated: charter}
 	facilitator := &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
 	var noListedVoters, noAnonymousVoters []*eventv1.Elector
-	electors, defaultRuleEvent, err := preview.prepareOpening(noListedVoters, noAnonymousVoters, facilitator, room, at)
+	electors, defaultRuleEvent, err := preview.prepareOpening(noListedVoters, noAnonymousVoters, facilitator, room.byShownSides(), at)
 
 	return cmp.Or(defaultRuleEvent.GetRule(), charter.Rule), electors, err
 }
@@ -150,6 +150,9 @@ func (s *State) buildElectorate(
 
 	proposedElectors := s.keepSelfEnteredProxies(s.Charter, requested, actor)
 	proposedElectors = mergeElectors(proposedElectors, room)
+	if isLive(actor) {
+		proposedElectors = s.withSidesShownNow(proposedElectors, room)
+	}
 	if isLive(actor) && admitsLatecomers(s.Charter) {
 		proposedElectors = s.openingElectorate(proposedElectors, room)
 	} else if isLive(actor) {
@@ -159,8 +162,13 @@ func (s *State) buildElectorate(
 		return nil, checkRuleAchievable(s.Charter.GetRule(), unnamed)
 	}
 
+	roll := room.Roll
+	if !isLive(actor) && !room.marksHidden {
+		roll = withStatedHiding(roll, proposedElectors)
+	}
+
 	const beforeVote = false
-	electors, err := validatedElectors(s.Charter, proposedElectors, unnamed, room.Roll, beforeVote)
+	electors, err := validatedElectors(s.Charter, proposedElectors, unnamed, roll, beforeVote)
 	if err != nil {
 		return nil, err
 	}
@@ -171,7 +179,7 @@ func (s *State) buildElectorate(
 func (s *State) foldOpening(e *eventv1.VotingOpened, f decider.Fact) {
 	s.Phase, s.OpenedAt, s.OpenedSeq = Open, f.Event.OccurredAt.AsTime(), f.Seq
 	s.sessionSeqAtOpening = e.RoomAsOf
-	s.Box = e.Box
+	s.Box, s.ByShownSides = e.Box, e.ByShownSides
 	s.foldOrigin(e)
 	s.SmallCells = disclosure.ThresholdsOf(e.SmallCells)
 	s.isImported = isImport(f.Actor)

@@ -129,7 +129,7 @@ func (c *Case) voterKinds() []voterKind {
 
 	chair := c.Decision.Charter.GetRule().GetChair()
 	for i, v := range c.poll().Voters {
-		kind := voterKind{constituency: v.Constituency, weight: v.Weight, isHere: v.Here, isChair: v.Participant == chair}
+		kind := voterKind{constituency: v.CountsFor, weight: v.Weight, isHere: v.Here, isChair: v.Participant == chair}
 		if blocSizes[blocByVoter[i]] > 1 {
 			kind.bloc = blocByVoter[i] + 1 // 0 is reserved for "no bloc"
 		}

@@ -55,7 +55,7 @@ func (c *Case) splitVoters(
 			continue
 		}
 
-		voter := options.Voter{Weight: int64(v.Weight), Side: v.Constituency}
+		voter := options.Voter{Weight: int64(v.Weight), Side: v.CountsFor}
 		if isSelectedBloc[blocByVoter[i]] {
 			selected = append(selected, voter)
 		} else {

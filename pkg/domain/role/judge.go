@@ -475,7 +475,7 @@ func (c *Case) quorateWithout(voters []int) bool {
 	}
 
 	v := c.poll().Voters[voters[0]]
-	cacheKey := decision.Voter{Constituency: v.Constituency, Here: v.Here, Weight: v.Weight}
+	cacheKey := decision.Voter{CountsFor: v.CountsFor, SideHidden: v.SideHidden, Here: v.Here, Weight: v.Weight}
 	if _, cached := c.quorateWithoutVoter[cacheKey]; !cached {
 		putLazily(&c.quorateWithoutVoter, cacheKey, checkQuorum())
 	}

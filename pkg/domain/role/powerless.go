@@ -72,7 +72,7 @@ func (c *Case) categoryOf(voter int, scope voterScope) voterCategory {
 	if len(c.optionsRule().Consent) == 0 {
 		return voterCategory{scope: scope}
 	}
-	return voterCategory{scope: scope, constituency: c.poll().Voters[voter].Constituency}
+	return voterCategory{scope: scope, constituency: c.poll().Voters[voter].CountsFor}
 }
 
 // maxPowerlessWeight returns the largest weight at which a voter of this category can never change the result, or -1 if

@@ -241,8 +241,9 @@ func commonRules(electors []*eventv1.Elector) []Alternative {
 	usersMajority := &eventv1.ConstituencyRule{Of: []string{User}, Threshold: majority, Base: ofVotesCast}
 	othersMajority := &eventv1.ConstituencyRule{Threshold: majority, Base: ofVotesCast}
 	for _, e := range electors {
-		if decision.CanVote(e.Standing) && e.Constituency != User && !slices.Contains(othersMajority.Of, e.Constituency) {
-			othersMajority.Of = append(othersMajority.Of, e.Constituency)
+		side := decision.CountedSide(e) // a rule is public, so it must not name a hidden side
+		if decision.CanVote(e.Standing) && side != User && !slices.Contains(othersMajority.Of, side) {
+			othersMajority.Of = append(othersMajority.Of, side)
 		}
 	}
 

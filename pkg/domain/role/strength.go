@@ -312,14 +312,14 @@ func (f *roleFacts) pivotalInSecretVote() Pivotal {
 	isMemberByVoterIndex := map[int]bool{}
 	for _, i := range f.eligibleVoters {
 		isMemberByVoterIndex[i] = true
-		if code := f.poll.Voters[i].Constituency; !slices.Contains(constituencies, code) {
+		if code := f.poll.Voters[i].CountsFor; !slices.Contains(constituencies, code) {
 			constituencies = append(constituencies, code)
 		}
 	}
 
 	// The group must consist of whole constituencies, because only their totals are public.
 	for i, v := range f.poll.Voters {
-		if slices.Contains(constituencies, v.Constituency) && !isMemberByVoterIndex[i] {
+		if slices.Contains(constituencies, v.CountsFor) && !isMemberByVoterIndex[i] {
 			return Suppressed
 		}
 	}
@@ -341,7 +341,7 @@ func (c *Case) Publishable() bool {
 
 	voterCounts := map[string]int{}
 	for _, v := range c.poll().Voters {
-		voterCounts[v.Constituency]++
+		voterCounts[v.CountsFor]++
 	}
 
 	for constituency, voterCount := range voterCounts {

@@ -220,9 +220,9 @@ func (c *Case) setInclusiveRule() string {
 	rule := &eventv1.Rule{Method: eventv1.Method_METHOD_CONSTITUENCIES}
 	var seenConstituencies []string
 	for _, v := range c.poll().Voters {
-		if !slices.Contains(seenConstituencies, v.Constituency) {
-			seenConstituencies = append(seenConstituencies, v.Constituency)
-			rule.Constituencies = append(rule.Constituencies, &eventv1.ConstituencyRule{Of: []string{v.Constituency}})
+		if !slices.Contains(seenConstituencies, v.CountsFor) {
+			seenConstituencies = append(seenConstituencies, v.CountsFor)
+			rule.Constituencies = append(rule.Constituencies, &eventv1.ConstituencyRule{Of: []string{v.CountsFor}})
 		}
 	}
 

@@ -52,10 +52,6 @@ func (*API) setDatesLink(_ context.Context, _ *access.Request, cmd *commandv1.As
 }
 
 func (api *API) completeCharter(ctx context.Context, req *access.Request, cmd *commandv1.WriteCharter) error {
-	if err := api.guardStandInCharter(ctx, req, cmd); err != nil {
-		return err
-	}
-
 	decision.CompleteLastWord(cmd.Charter)
 
 	// If a tie is broken by drawing lots, generate the random seed (Lot) for the draw. The seed's hash is published

@@ -252,7 +252,7 @@ var (
 	_ = command[*commandv1.PoseDecision](allowTempLeader)
 	_ = command[*commandv1.AmendProposal](allowTempLeader)
 	_ = command[*commandv1.WriteCharter](allowTempLeader).preparedBy((*API).completeCharter)
-	_ = command[*commandv1.OpenVoting](allowTempLeader).preparedBy((*API).guardStandInOpening)
+	_ = command[*commandv1.OpenVoting](allowTempLeader)
 	_ = command[*commandv1.BeginRound](allowTempLeader)
 	_ = command[*commandv1.NotePresence](allowTempLeader)
 	_ = command[*commandv1.GiveProxy](onBehalfOf("participant"), selfOnly)

@@ -328,10 +328,7 @@ type VoteRule struct {
 	// Service users can stop the proposal alone.
 	UsersStop bool `protobuf:"varint,11,opt,name=users_stop,json=usersStop,proto3" json:"users_stop,omitempty"`
 	// Code of another constituency that can both pass and stop the proposal alone. Empty: none can.
-	DecidesAlone string `protobuf:"bytes,12,opt,name=decides_alone,json=decidesAlone,proto3" json:"decides_alone,omitempty"`
-	// The caller may not read who represents which constituency, and learns only whether the rule can be used. The
-	// figures about service users are empty, and so is `voters` if only they vote.
-	SidesWithheld bool `protobuf:"varint,115,opt,name=sides_withheld,json=sidesWithheld,proto3" json:"sides_withheld,omitempty"`
+	DecidesAlone  string `protobuf:"bytes,12,opt,name=decides_alone,json=decidesAlone,proto3" json:"decides_alone,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -450,13 +447,6 @@ func (x *VoteRule) GetDecidesAlone() string {
 	return ""
 }
 
-func (x *VoteRule) GetSidesWithheld() bool {
-	if x != nil {
-		return x.SidesWithheld
-	}
-	return false
-}
-
 // IdleSessionsRequest asks which sessions are due to end by themselves. Only the clerk sends it.
 type IdleSessionsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -573,7 +563,7 @@ const file_tavolo_api_v1_console_proto_rawDesc = "" +
 	"\asession\x18\x02 \x01(\tR\asession\x12*\n" +
 	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\"F\n" +
 	"\x15ListVoteRulesResponse\x12-\n" +
-	"\x05rules\x18\x01 \x03(\v2\x17.tavolo.api.v1.VoteRuleR\x05rules\"\xcf\x03\n" +
+	"\x05rules\x18\x01 \x03(\v2\x17.tavolo.api.v1.VoteRuleR\x05rules\"\xbe\x03\n" +
 	"\bVoteRule\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x122\n" +
 	"\acharter\x18\x02 \x01(\v2\x18.tavolo.event.v1.CharterR\acharter\x12)\n" +
@@ -590,8 +580,7 @@ const file_tavolo_api_v1_console_proto_rawDesc = "" +
 	" \x01(\bR\tusersPass\x12\x1d\n" +
 	"\n" +
 	"users_stop\x18\v \x01(\bR\tusersStop\x12#\n" +
-	"\rdecides_alone\x18\f \x01(\tR\fdecidesAlone\x12%\n" +
-	"\x0esides_withheld\x18s \x01(\bR\rsidesWithheld\"3\n" +
+	"\rdecides_alone\x18\f \x01(\tR\fdecidesAloneJ\x04\bs\x10tR\x0esides_withheld\"3\n" +
 	"\x13IdleSessionsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\"2\n" +
 	"\x14IdleSessionsResponse\x12\x1a\n" +

@@ -341,7 +341,7 @@ type Correctable struct {
 	AfterClose *CorrectableParts `protobuf:"bytes,2,opt,name=after_close,json=afterClose,proto3" json:"after_close,omitempty"`
 	// Pseudonyms of those who were there for it. Empty for a member's request.
 	People []string `protobuf:"bytes,3,rep,name=people,proto3" json:"people,omitempty"`
-	// Its rule counts sides, so a stand-in can correct neither its people nor a vote.
+	// Its rule counted hidden sides too, as in version 1.8.0, so a stand-in cannot correct it.
 	CountsSides bool `protobuf:"varint,4,opt,name=counts_sides,json=countsSides,proto3" json:"counts_sides,omitempty"`
 	// It takes a command with `corrects`, which can always change its item and its matter.
 	InNotebook    bool `protobuf:"varint,5,opt,name=in_notebook,json=inNotebook,proto3" json:"in_notebook,omitempty"`

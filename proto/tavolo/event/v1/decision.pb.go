@@ -1828,7 +1828,10 @@ type VotingOpened struct {
 	// Only for an agreement: members can say until then whether it was so. Unset: until its minutes come up for approval.
 	AnswersUntil *timestamppb.Timestamp `protobuf:"bytes,931,opt,name=answers_until,json=answersUntil,proto3" json:"answers_until,omitempty"`
 	// The vote is a show of hands, which this commit records whole. It can be taken back like an agreement.
-	ShowOfHands   bool `protobuf:"varint,950,opt,name=show_of_hands,json=showOfHands,proto3" json:"show_of_hands,omitempty"`
+	ShowOfHands bool `protobuf:"varint,950,opt,name=show_of_hands,json=showOfHands,proto3" json:"show_of_hands,omitempty"`
+	// The vote counts a person for a side only if she shows it to the group; see Elector.side_hidden. Unset in votes of
+	// version 1.8.0 and before, in imported ones, and in a meeting that is written up later.
+	ByShownSides  bool `protobuf:"varint,1820,opt,name=by_shown_sides,json=byShownSides,proto3" json:"by_shown_sides,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1936,6 +1939,13 @@ func (x *VotingOpened) GetAnswersUntil() *timestamppb.Timestamp {
 func (x *VotingOpened) GetShowOfHands() bool {
 	if x != nil {
 		return x.ShowOfHands
+	}
+	return false
+}
+
+func (x *VotingOpened) GetByShownSides() bool {
+	if x != nil {
+		return x.ByShownSides
 	}
 	return false
 }
@@ -5168,7 +5178,10 @@ type Elector struct {
 	Mandate string `protobuf:"bytes,9,opt,name=mandate,proto3" json:"mandate,omitempty"`
 	// Codes of the constituencies that an organisation represents. Empty for a person. The ledger fills it from the
 	// initiative.
-	SpeaksFor     []string `protobuf:"bytes,10,rep,name=speaks_for,json=speaksFor,proto3" json:"speaks_for,omitempty"`
+	SpeaksFor []string `protobuf:"bytes,10,rep,name=speaks_for,json=speaksFor,proto3" json:"speaks_for,omitempty"`
+	// The participant showed the group no side when she entered the electorate, so the rule counts her for none.
+	// `constituency` still has her side, for roles and figures. The ledger fills it, except in an import.
+	SideHidden    bool `protobuf:"varint,1820,opt,name=side_hidden,json=sideHidden,proto3" json:"side_hidden,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5271,6 +5284,13 @@ func (x *Elector) GetSpeaksFor() []string {
 		return x.SpeaksFor
 	}
 	return nil
+}
+
+func (x *Elector) GetSideHidden() bool {
+	if x != nil {
+		return x.SideHidden
+	}
+	return false
 }
 
 // Proxy is the participant who votes for another one.
@@ -5566,7 +5586,7 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\x0fProposalAmended\x12+\n" +
 	"\x04text\x18\x01 \x01(\v2\x17.tavolo.event.v1.SealedR\x04text\x12\x19\n" +
 	"\btakes_up\x18\x02 \x01(\rR\atakesUp\x12\x1a\n" +
-	"\bobjector\x18\x03 \x01(\tR\bobjector\"\xa9\x04\n" +
+	"\bobjector\x18\x03 \x01(\tR\bobjector\"\xd0\x04\n" +
 	"\fVotingOpened\x124\n" +
 	"\belectors\x18\x01 \x03(\v2\x18.tavolo.event.v1.ElectorR\belectors\x127\n" +
 	"\tcloses_at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\bclosesAt\x12\x1c\n" +
@@ -5580,7 +5600,8 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\aremoved\x18\x92\x04 \x03(\tR\aremoved\x12$\n" +
 	"\rwritten_later\x18\xa2\a \x01(\bR\fwrittenLater\x12@\n" +
 	"\ranswers_until\x18\xa3\a \x01(\v2\x1a.google.protobuf.TimestampR\fanswersUntil\x12#\n" +
-	"\rshow_of_hands\x18\xb6\a \x01(\bR\vshowOfHands\x1a:\n" +
+	"\rshow_of_hands\x18\xb6\a \x01(\bR\vshowOfHands\x12%\n" +
+	"\x0eby_shown_sides\x18\x9c\x0e \x01(\bR\fbyShownSides\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"_\n" +
@@ -5838,7 +5859,7 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\tthreshold\x18\x02 \x01(\v2\x1a.tavolo.event.v1.ThresholdR\tthreshold\x12)\n" +
 	"\x04base\x18\x03 \x01(\x0e2\x15.tavolo.event.v1.BaseR\x04base\x12\x1f\n" +
 	"\vmin_present\x18\x04 \x01(\rR\n" +
-	"minPresent\"\xef\x02\n" +
+	"minPresent\"\x91\x03\n" +
 	"\aElector\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12\"\n" +
 	"\fconstituency\x18\x02 \x01(\tR\fconstituency\x124\n" +
@@ -5851,7 +5872,9 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\amandate\x18\t \x01(\tR\amandate\x12\x1d\n" +
 	"\n" +
 	"speaks_for\x18\n" +
-	" \x03(\tR\tspeaksFor\"\xb7\x01\n" +
+	" \x03(\tR\tspeaksFor\x12 \n" +
+	"\vside_hidden\x18\x9c\x0e \x01(\bR\n" +
+	"sideHidden\"\xb7\x01\n" +
 	"\x05Proxy\x12\x0e\n" +
 	"\x02to\x18\x01 \x01(\tR\x02to\x12\x1e\n" +
 	"\n" +

@@ -825,7 +825,9 @@ type CapacityNoted struct {
 	// The department that decides employs or manages the participant.
 	EmployedByDepartment bool `protobuf:"varint,3,opt,name=employed_by_department,json=employedByDepartment,proto3" json:"employed_by_department,omitempty"`
 	// What the charter now entitles the participant to. Only set in a vote.
-	Standing      Standing `protobuf:"varint,4,opt,name=standing,proto3,enum=tavolo.event.v1.Standing" json:"standing,omitempty"`
+	Standing Standing `protobuf:"varint,4,opt,name=standing,proto3,enum=tavolo.event.v1.Standing" json:"standing,omitempty"`
+	// The new value of Elector.side_hidden. Only set in a vote.
+	SideHidden    bool `protobuf:"varint,1820,opt,name=side_hidden,json=sideHidden,proto3" json:"side_hidden,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -886,6 +888,13 @@ func (x *CapacityNoted) GetStanding() Standing {
 		return x.Standing
 	}
 	return Standing_STANDING_UNSPECIFIED
+}
+
+func (x *CapacityNoted) GetSideHidden() bool {
+	if x != nil {
+		return x.SideHidden
+	}
+	return false
 }
 
 // PublicationSet makes the initiative's decisions public, or private again. The public reads question, rule, outcome
@@ -1744,12 +1753,14 @@ const file_tavolo_event_v1_initiative_proto_rawDesc = "" +
 	"\aversion\x18\x03 \x01(\rR\aversion\x12\x14\n" +
 	"\x05given\x18\x04 \x01(\bR\x05given\x12\x18\n" +
 	"\aunasked\x18\x05 \x01(\bR\aunasked\x125\n" +
-	"\ain_room\x18\x98\a \x01(\x0e2\x1b.tavolo.event.v1.RoomAnswerR\x06inRoom\"\xc2\x01\n" +
+	"\ain_room\x18\x98\a \x01(\x0e2\x1b.tavolo.event.v1.RoomAnswerR\x06inRoom\"\xe4\x01\n" +
 	"\rCapacityNoted\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12\"\n" +
 	"\fconstituency\x18\x02 \x01(\tR\fconstituency\x124\n" +
 	"\x16employed_by_department\x18\x03 \x01(\bR\x14employedByDepartment\x125\n" +
-	"\bstanding\x18\x04 \x01(\x0e2\x19.tavolo.event.v1.StandingR\bstanding\"{\n" +
+	"\bstanding\x18\x04 \x01(\x0e2\x19.tavolo.event.v1.StandingR\bstanding\x12 \n" +
+	"\vside_hidden\x18\x9c\x0e \x01(\bR\n" +
+	"sideHidden\"{\n" +
 	"\x0ePublicationSet\x12\x16\n" +
 	"\x06public\x18\x01 \x01(\bR\x06public\x127\n" +
 	"\x15minutes_without_names\x18\x02 \x01(\bH\x00R\x13minutesWithoutNames\x88\x01\x01B\x18\n" +

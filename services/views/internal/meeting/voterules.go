@@ -24,17 +24,13 @@ func listVoteRules(
 	}
 
 	resp := &apiv1.ListVoteRulesResponse{}
-	for _, preset := range aggregate.PresetRules(group, meeting, ws.Now()) {
+	for _, preset := range decision.PresetRules(aggregate.VoteContext(group, meeting), ws.Now()) {
 		voters := decision.NewPoll(preset.Rule, preset.Electors).Voters
 		view := &apiv1.VoteRule{
 			Code: preset.Code, Charter: preset.Charter, Rule: preset.Rule, Voters: uint32(len(voters)),
 			Obstacle: refusalCode(preset.OpenErr), SecretObstacle: refusalCode(preset.SecrecyErr),
-			SidesWithheld: group.HidesSides(),
 		}
 		resp.Rules = append(resp.Rules, view)
-		if view.SidesWithheld {
-			continue
-		}
 
 		// If the voting power cannot be computed, the rule is still listed, without it.
 		if powerPreview, err := role.PreviewPower(preset.Rule, preset.Electors); err == nil {

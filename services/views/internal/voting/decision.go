@@ -119,14 +119,13 @@ func (d ViewInput) View(detail Detail, seq uint64, decrypt present.Decrypt) *api
 		view.FewCanDoubt = h.Stage == followup.Done && decision.FewCanDoubt(vote, d.group.SignedInMembers(), d.group.CanonicalID)
 	}
 
-	view.VotersWithheld = d.HidesSides() && vote.Phase == decision.Posed && decision.OnlySomeSidesVote(vote.Charter)
 	if detail != Complete && vote.ShowOfHands { // the notebook needs them to correct a tap, also without a connection
 		view.Ballots, _ = ballotViews(vote, vote.Electors)
 	}
 	if detail == Complete {
 		view.Electors, view.Arrived = vote.Electors, vote.Arrived()
 		view.Ballots, view.Advice = ballotViews(vote, vote.Electors)
-		if vote.Phase == decision.Posed && !view.VotersWithheld {
+		if vote.Phase == decision.Posed {
 			view.PlannedElectors = vote.Planned
 		}
 	}

@@ -47,7 +47,6 @@ export function Prospect({ rule, kind }: { rule: VoteRuleJson; kind: Kind | unde
   const { userVoters: n = 0, voters: all = 0, decidesAlone } = rule;
   const isRatified = kind === "asked";
   const role = isRatified ? rule.roleWithRatification : rule.role;
-  if (rule.sidesWithheld) return rule.rule?.quorum ? <p class="vote-prospect">{t("web/decide-quorum")}</p> : null;
 
   return (
     <div class="vote-prospect" role="status">

@@ -71,7 +71,7 @@ function SureToOpen({ desk, closes: [closes, setCloses], notYet }: { desk: Desk;
   return (
     <div class="sure" role="group" aria-labelledby={id}>
       <Heading id={id}>{t("web/open-sure")}</Heading>
-      <p>{t(here ? "web/open-freezes-here" : "web/open-freezes")} {!desk.d.votersWithheld && t("web/open-there", { n: there.length, all: electors.filter(votes).length })}</p>
+      <p>{t(here ? "web/open-freezes-here" : "web/open-freezes")} {t("web/open-there", { n: there.length, all: electors.filter(votes).length })}</p>
       {isBySides(desk.d.charter) && <UnstatedSides workspace={desk.workspace} session={desk.session} seats={desk.seats} />}
       {!onSlips(desk.d) && (
         <div class={`ask ${wrong ? "is-wrong" : ""}`}>

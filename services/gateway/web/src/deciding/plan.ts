@@ -276,7 +276,7 @@ export function planOf(d: DecisionViewJson, roll: ParticipantViewJson[]): Plan {
     implementer: c.implementer ?? "", due: c.due ?? "", ...(c.boxed ? { secret: true } : {}), ...(c.onSlips ? { secret: true, slips: true } : {}), ...(c.onlyAdvises ? { onlyAdvises: true } : {}), ...(c.openQuestion ? { openQuestion: true } : {}),
     ...(c.matter && recordedAbout(kindIn(c), c.matter)),
   };
-  return c.rule ? withRule(plan, c.rule, d.votersWithheld ? [{ standing: c.electorate?.standing ?? "STANDING_UNSPECIFIED" }] : electors) : plan;
+  return c.rule ? withRule(plan, c.rule, electors) : plan;
 }
 
 // Begun is what was entered in the sheet for common rules before the guide was opened.

@@ -226,14 +226,6 @@ export declare type VoteRuleJson = {
    * @generated from field: string decides_alone = 12;
    */
   decidesAlone?: string;
-
-  /**
-   * The caller may not read who represents which constituency, and learns only whether the rule can be used. The
-   * figures about service users are empty, and so is `voters` if only they vote.
-   *
-   * @generated from field: bool sides_withheld = 115;
-   */
-  sidesWithheld?: boolean;
 };
 
 /**

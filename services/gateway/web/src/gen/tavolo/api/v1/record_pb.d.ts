@@ -573,6 +573,13 @@ export declare type InitiativeViewJson = {
    * @generated from field: bool room_is_told = 921;
    */
   roomIsTold?: boolean;
+
+  /**
+   * Too few members show their side for today's standing rule to be met, even if all of them come.
+   *
+   * @generated from field: bool usual_rule_lacks_sides = 1820;
+   */
+  usualRuleLacksSides?: boolean;
 };
 
 /**
@@ -3161,14 +3168,6 @@ export declare type DecisionViewJson = {
    * @generated from field: tavolo.feed.v1.Summary summary = 440;
    */
   summary?: SummaryJson;
-
-  /**
-   * Only some constituencies will vote, and the caller may not read who represents them. Until voting opens,
-   * `planned_electors` is empty and `turnout` counts only the caller.
-   *
-   * @generated from field: bool voters_withheld = 115;
-   */
-  votersWithheld?: boolean;
 
   /**
    * Like `confirmation`, but also for advice and for a member's request. Absent: no answer is expected.

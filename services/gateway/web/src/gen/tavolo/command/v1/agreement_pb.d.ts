@@ -214,7 +214,7 @@ export declare type CorrectableJson = {
   people?: string[];
 
   /**
-   * Its rule counts sides, so a stand-in can correct neither its people nor a vote.
+   * Its rule counted hidden sides too, as in version 1.8.0, so a stand-in cannot correct it.
    *
    * @generated from field: bool counts_sides = 4;
    */

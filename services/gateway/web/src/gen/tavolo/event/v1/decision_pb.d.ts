@@ -305,6 +305,14 @@ export declare type VotingOpenedJson = {
    * @generated from field: bool show_of_hands = 950;
    */
   showOfHands?: boolean;
+
+  /**
+   * The vote counts a person for a side only if she shows it to the group; see Elector.side_hidden. Unset in votes of
+   * version 1.8.0 and before, in imported ones, and in a meeting that is written up later.
+   *
+   * @generated from field: bool by_shown_sides = 1820;
+   */
+  byShownSides?: boolean;
 };
 
 /**
@@ -1942,6 +1950,14 @@ export declare type ElectorJson = {
    * @generated from field: repeated string speaks_for = 10;
    */
   speaksFor?: string[];
+
+  /**
+   * The participant showed the group no side when she entered the electorate, so the rule counts her for none.
+   * `constituency` still has her side, for roles and figures. The ledger fills it, except in an import.
+   *
+   * @generated from field: bool side_hidden = 1820;
+   */
+  sideHidden?: boolean;
 };
 
 /**

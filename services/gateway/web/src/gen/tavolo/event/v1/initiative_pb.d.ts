@@ -303,6 +303,13 @@ export declare type CapacityNotedJson = {
    * @generated from field: tavolo.event.v1.Standing standing = 4;
    */
   standing?: StandingJson;
+
+  /**
+   * The new value of Elector.side_hidden. Only set in a vote.
+   *
+   * @generated from field: bool side_hidden = 1820;
+   */
+  sideHidden?: boolean;
 };
 
 /**
