@@ -138,8 +138,8 @@ func (s *stage) answerAndCount(confirms bool) {
 
 func (s *stage) correctPresence(person string, isPresent bool) {
 	command := &commandv1.CorrectAttendance{Workspace: s.Workspace, Session: s.Session, ByOutcome: &commandv1.PresenceByOutcome{
-		Participant: person, AcceptsShownSide: true,
-		Outcomes: []*commandv1.PresenceInOutcome{{Decision: s.ID, Present: isPresent, Choice: eventv1.Choice_CHOICE_FOR}},
+		Participant: person,
+		Outcomes:    []*commandv1.PresenceInOutcome{{Decision: s.ID, Present: isPresent, Choice: eventv1.Choice_CHOICE_FOR}},
 	}}
 	if isPresent {
 		command.Present = []string{person}

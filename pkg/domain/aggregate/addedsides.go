@@ -41,35 +41,27 @@ func sidelessAttendees(meeting *session.State) (people []string) {
 	return people
 }
 
-func lateSides(meeting *session.State, group *initiative.State, areRolesHidden bool) decision.LateSides {
-	return decision.LateSides{
-		Roll: func(participant string) (decision.Capacity, bool) {
-			return group.LookUpMember(group.CanonicalID(participant))
-		},
-		Sideless: sidelessAttendees(meeting), MoreAwaited: MissingSides(meeting, group) > 0, RolesHidden: areRolesHidden,
-	}
-}
-
 // addedSidesEvents are dated at the decision, so that its roles are the same as of any time.
-func addedSidesEvents(vote *decision.State, late decision.LateSides) []*eventv1.Event {
-	added := vote.AddSides(late)
+func addedSidesEvents(vote *decision.State, meeting *session.State, group *initiative.State) []*eventv1.Event {
+	roll := func(participant string) (decision.Capacity, bool) {
+		return group.LookUpMember(group.CanonicalID(participant))
+	}
+	added := vote.AddSides(roll, sidelessAttendees(meeting))
 	if added == nil {
 		return nil
 	}
 	return decider.Events(timestamppb.New(vote.ClosedAt), added)
 }
 
-// awaitSides returns the events that hold back the roles of a new outcome while a side is missing.
-func awaitSides(
+// sidesOfNewOutcome returns the events that give an outcome the sides which its meeting's attendance still lacks.
+func sidesOfNewOutcome(
 	vote *Aggregate, recording []*eventv1.Event, actor *eventv1.Actor, meeting, group *Aggregate,
 ) []*eventv1.Event {
 	recorded := vote.Decision.Clone()
 	for _, event := range recording {
 		decision.Evolve(recorded, decider.Fact{Event: event, Actor: actor})
 	}
-
-	areRolesHidden := vote.Decision.Phase != decision.Closed || !meeting.Session.IsReleased()
-	return addedSidesEvents(recorded, lateSides(meeting.Session, group.Initiative, areRolesHidden))
+	return addedSidesEvents(recorded, meeting.Session, group.Initiative)
 }
 
 // correctedSides returns the facts that give the attendance the sides that were changed before an open meeting's first
@@ -93,7 +85,7 @@ func correctedSides(vote *Aggregate, load Load) (facts []proto.Message, err erro
 	return facts, nil
 }
 
-// sessionsGettingSides returns the ids of the sessions in which a command can add a side, or end the wait for one.
+// sessionsGettingSides returns the ids of the sessions in which a command can add a side.
 func sessionsGettingSides(cmd *commandv1.Command) []string {
 	if isImport(cmd) {
 		return nil
@@ -102,10 +94,6 @@ func sessionsGettingSides(cmd *commandv1.Command) []string {
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_DeclareCapacity:
 		return c.DeclareCapacity.UnapprovedSessions
-	case *commandv1.Command_StateConsents:
-		return c.StateConsents.UnapprovedSessions
-	case *commandv1.Command_EndMembership:
-		return c.EndMembership.UnapprovedSessions
 	case *commandv1.Command_CorrectAttendance:
 		return []string{c.CorrectAttendance.Session}
 	case *commandv1.Command_CloseSession:
@@ -148,13 +136,12 @@ func addSides(
 			return nil, err
 		}
 
-		late := lateSides(meeting.Session, group.Initiative, !meeting.Session.IsReleased())
 		for _, voteKey := range voteKeys(meeting) {
 			vote, err := load(voteKey)
 			if err != nil {
 				return nil, err
 			}
-			if events := addedSidesEvents(vote.Decision, late); events != nil {
+			if events := addedSidesEvents(vote.Decision, meeting.Session, group.Initiative); events != nil {
 				changes = append(changes, SideEffect{Key: voteKey, Events: events})
 			}
 		}

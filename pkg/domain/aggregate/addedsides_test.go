@@ -3,7 +3,8 @@ package aggregate_test
 import (
 	"testing"
 
-	"tavolo/pkg/decider/decidertest"
+	"google.golang.org/protobuf/proto"
+
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/role"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -30,16 +31,15 @@ func (e evening) approveInNextMeeting() {
 		&commandv1.AdoptMinutes{Workspace: "dsm", Session: "csm:s1", InSession: "csm:s2"})
 }
 
-func (e evening) wantRolesToWait(want bool, missing int) {
+func (e evening) wantMissingSides(want int) {
 	e.t.Helper()
-	meeting := e.aggregates[aggregate.Key{Kind: aggregate.Session, ID: "csm:s1"}].Session
 	group := e.aggregates[aggregate.Key{Kind: aggregate.Initiative, ID: "csm"}].Initiative
-	if got, n := aggregate.RolesWait(e.decision(d1), meeting), aggregate.MissingSides(meeting, group); got != want || n != missing {
-		e.t.Errorf("roles wait = %t with %d sides missing, want %t with %d", got, n, want, missing)
+	if got := aggregate.MissingSides(e.session(), group); got != want {
+		e.t.Errorf("%d sides are missing, want %d", got, want)
 	}
 }
 
-func TestRolesWaitUntilNoSideIsMissing(t *testing.T) {
+func TestEachFirstSideCountsAtOnce(t *testing.T) {
 	t.Parallel()
 
 	e := firstEvening(t)
@@ -47,37 +47,64 @@ func TestRolesWaitUntilNoSideIsMissing(t *testing.T) {
 	e.wantRole(strictUsers, role.Other, role.CapacityUndeclared)
 	minutesSeq := e.decision(d1).MinutesSeq
 
-	e.must(statesSide("x1", "user"), statesSide("x2", "family"), statesSide("x1", "family"), statesSide("p1", "user"))
-	e.wantRolesToWait(true, 1)
+	e.must(statesSide("x1", "user"))
+	e.wantMissingSides(2)
 	e.wantRole(strictUsers, role.Decisive, role.Agreed)
 
-	e.must(statesSide("x3", "")) // prefers not to say
-	e.wantRolesToWait(false, 0)
+	const prefersNotToSay = ""
+	e.must(statesSide("x2", "family"), statesSide("x3", prefersNotToSay))
+	e.wantMissingSides(0)
+
+	e.must(statesSide("x1", "family"), statesSide("p1", "user"), statesSide("x3", "director"))
 	vote := e.decision(d1)
-	if x1, p1 := vote.ElectorOf("x1").Constituency, vote.ElectorOf("p1").Constituency; x1 != "user" || p1 != "professional" {
-		t.Errorf("x1 sits for %q and p1 for %q, want their first sides", x1, p1)
+	for participant, want := range map[string]string{"x1": "user", "p1": "professional", "x3": "director"} {
+		if got := vote.ElectorOf(participant).Constituency; got != want {
+			t.Errorf("%s sits for %q, want her first side %q", participant, got, want)
+		}
 	}
 	if vote.MinutesSeq != minutesSeq {
 		t.Error("adding sides ended the members' approvals of the minutes")
 	}
-
-	e.must(statesSide("x3", "director"))
-	if got := e.decision(d1).ElectorOf("x3").Constituency; got != "" {
-		t.Errorf("x3 sits for %q, a change that members would trace to x3", got)
-	}
 }
 
-func TestApprovalEndsTheWaitForSides(t *testing.T) {
+func TestSideAfterTheApprovalDoesNotCount(t *testing.T) {
 	t.Parallel()
 
 	e := firstEvening(t)
 	e.must(outside(commandv1.Hearing_HEARING_HEARD_FIRST), closeEvening, statesSide("x1", "family"))
 	e.approveInNextMeeting()
-	e.wantRolesToWait(false, 0)
+	e.wantMissingSides(0)
 
 	e.must(statesSide("x2", "user"), statesSide("x3", "user"))
 	e.wantRole("constituency:family", role.Consultative, role.AdviceGiven)
 	e.wantRole(strictUsers, role.Other, role.CapacityUndeclared)
+}
+
+func TestSideInOpenMeetingLeavesTheMinutesVersion(t *testing.T) {
+	t.Parallel()
+
+	e, side := firstEvening(t), statesSide("x1", "user")
+	side.Session = first
+	before := e.session().MinutesSeq
+	if e.must(side); e.session().Seats[0].Constituency != "user" || e.session().MinutesSeq != before {
+		t.Errorf("seat = %+v, version = %d, want her side in version %d", e.session().Seats[0], e.session().MinutesSeq, before)
+	}
+}
+
+func TestDownloadLacksCopiesOfOtherPeoplesSides(t *testing.T) {
+	t.Parallel()
+
+	byStandIn := &eventv1.Commit{Actor: &eventv1.Actor{Participant: "p1"}}
+	for _, fact := range []proto.Message{
+		&eventv1.SidesAdded{Sides: []*eventv1.AddedSide{{Participant: "x1", Constituency: "user"}}},
+		&eventv1.CapacityNoted{Participant: "x1", Constituency: "user"},
+	} {
+		for reader, want := range map[string]bool{"p1": false, "x1": true} {
+			if _, _, got := aggregate.PersonalEvent(reader, byStandIn, eventv1.NewEvent(nil, fact), nil, nil); got != want {
+				t.Errorf("%s gets %T: %t, want %t", reader, fact, got, want)
+			}
+		}
+	}
 }
 
 func TestLateSideCountsInNoVote(t *testing.T) {
@@ -96,32 +123,4 @@ func TestLateSideCountsForAnAttendeeWhoHadLeft(t *testing.T) {
 	e.must(&commandv1.UnseatParticipant{Workspace: "dsm", Session: "csm:s1", Participant: "x1"},
 		agreement(groupDecides), closeEvening, statesSide("x1", "user"))
 	e.wantRole(strictUsers, role.None, role.NotInvited)
-}
-
-// An earlier version recorded agreements without waiting for sides, so members have read their roles.
-func TestReleasedRolesChangeOnceForSeveralPeople(t *testing.T) {
-	t.Parallel()
-
-	stored := func() evening {
-		e := firstEvening(t)
-		key, events, _ := e.decide(decidertest.Asked(noteTaker, agreement(groupDecides)))
-		begun := eventv1.NewEvent(events[0].OccurredAt, &eventv1.VoteBegun{Decision: d1})
-		meeting := aggregate.Key{Kind: aggregate.Session, ID: "csm:s1"}
-		if err := e.append(key, events[:len(events)-1]); err != nil || e.append(meeting, []*eventv1.Event{begun}) != nil {
-			t.Fatalf("store the agreement: %v", err)
-		}
-		e.must(closeEvening, statesSide("x1", "user"))
-		return e
-	}
-
-	e := stored()
-	e.must(statesSide("x2", "user"))
-	e.wantRolesToWait(false, 1)
-	e.wantRole(strictUsers, role.Other, role.CapacityUndeclared)
-	e.must(statesSide("x3", "family"))
-	e.wantRole(strictUsers, role.Decisive, role.Agreed)
-
-	alone := stored()
-	alone.approveInNextMeeting()
-	alone.wantRole(strictUsers, role.Other, role.CapacityUndeclared)
 }

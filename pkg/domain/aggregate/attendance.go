@@ -7,11 +7,9 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/privacy/sideroles"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
-	"tavolo/pkg/domain/role"
 	"tavolo/pkg/domain/session"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -173,9 +171,6 @@ func (c *presenceCorrection) hasAttended() bool {
 
 func (c *presenceCorrection) eventsOf(vote *Aggregate) ([]*eventv1.Event, error) {
 	events, err := c.restatementOf(vote)
-	if err == nil {
-		err = c.checkSideStaysSecret(vote, vote.after(events))
-	}
 	if err != nil {
 		return nil, err
 	}
@@ -201,66 +196,6 @@ func (c *presenceCorrection) restatementOf(vote *Aggregate) ([]*eventv1.Event, e
 	}
 
 	return vote.Decision.CorrectPresence(c.person(), presence, c.cmd.Actor, c.room, c.now)
-}
-
-// isNewlyListed is false for a person whom a correction after the close had taken off the list.
-func (c *presenceCorrection) isNewlyListed() bool {
-	isAbsent, isCorrected := c.absent[c.person()]
-	removedHer := func(earlier session.AttendanceCorrection) bool {
-		return !earlier.Present && c.group.Initiative.CanonicalID(earlier.Participant) == c.person()
-	}
-	return isCorrected && !isAbsent && !slices.ContainsFunc(c.before.Session.AttendanceCorrections, removedHer)
-}
-
-// checkSideStaysSecret refuses to add a person if members could tell her side from what changes, unless she agrees.
-// Her seat alone gives her side a role, also in an outcome that she missed. A stand-in in a reopened meeting could tell
-// it from the refusal.
-func (c *presenceCorrection) checkSideStaysSecret(was, is *Aggregate) error {
-	joins := is.Decision.ElectorOf(c.person()).GetPresent() && !was.Decision.ElectorOf(c.person()).GetPresent()
-	if !c.before.conduct.wasReleased || was.Decision.Phase != decision.Closed || !joins && !c.isNewlyListed() {
-		return nil
-	}
-	if c.room.StandIn != "" && c.room.StandIn == c.cmd.Actor.GetParticipant() {
-		return decider.Refuse("decision/stand-in-picks-present")
-	}
-	// Her removal has shown already what her return shows, and a wrong tap must not be final.
-	wasThere := func(correction decision.Rewrite) bool { return correction.Was.ElectorOf(c.person()).GetPresent() }
-	if slices.ContainsFunc(was.Decision.Corrected, wasThere) {
-		return nil
-	}
-	if side, _ := c.group.Initiative.LookUpMember(c.person()); side == (decision.Capacity{}) || was.Decision.AwaitsSides {
-		return nil
-	}
-
-	agendaItem, err := c.load(Key{Item, was.Decision.Item})
-	if err != nil {
-		return err
-	}
-	rolesOf := func(vote, meeting *Aggregate) []sideroles.Role {
-		decided := role.NewCase(vote.Decision, agendaItem.Item, meeting.Session, c.now)
-		return sideroles.Of(decided, meeting.Session, c.group.Initiative.Public)
-	}
-	switch {
-	case slices.Equal(rolesOf(was, c.before), rolesOf(is, c.after)):
-		return nil
-	case !c.cmd.GetCorrectAttendance().ByOutcome.GetAcceptsShownSide():
-		return decider.Refuse("decision/would-tell-side")
-	case decision.CountsSides(was.Decision.Charter.GetRule()):
-		return decider.Refuse("decision/side-counted")
-	case c.keepsSidePrivate():
-		return decider.Refuse("decision/side-kept-private")
-	}
-	return nil
-}
-
-// keepsSidePrivate ignores a no that a facilitator entered, which comes with every side that she enters.
-func (c *presenceCorrection) keepsSidePrivate() bool {
-	const consent = initiative.CapacityBesideName
-	return slices.ContainsFunc(c.group.Initiative.Members, func(m initiative.Member) bool {
-		source := m.ConsentSource(consent).Kind
-		isOwn := source == initiative.OwnAnswer || source == initiative.CardAnswer
-		return m.Participant == c.person() && (m.Forgotten || (isOwn && m.SaysNo(consent)))
-	})
 }
 
 func hasVotedOrAdvised(vote *decision.State, participant string) bool {

@@ -37,7 +37,7 @@ import (
 //	OpenQuestionnaire  links the questionnaire to its agenda item, if it has one
 //	DeclareCapacity    records a participant's first stakeholder group in the current session and its votes
 //	CorrectDecision    ends the approval of the minutes, like the other corrections
-//	CorrectSession     marks the outcomes in which it raises a role, and so does CorrectContributions
+//	CorrectSession     notes in each outcome whether it raises a role, and so does CorrectContributions
 //	AdoptMinutes       gives agreements the sides that were stated since, as several commands do (addedsides.go)
 //
 // The count of an agreement's answers can let an approval lapse (minutesread.go), and a command that was written without

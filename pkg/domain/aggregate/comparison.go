@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"tavolo/internal/privacy/sideroles"
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/role"
 	"tavolo/pkg/domain/session"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -58,7 +56,7 @@ func (c outcomeChange) compare(vote *Aggregate, events []*eventv1.Event) (_ []*e
 	}
 	before, beforeErr := c.sideRoles(was.Decision, c.before)
 	after, afterErr := c.sideRoles(vote.after(events).Decision, c.after)
-	found.RaisesRole = sideroles.AnyRises(before, after)
+	found.RaisesRole = anyRises(before, after)
 	return events, cmp.Or(beforeErr, afterErr)
 }
 
@@ -68,25 +66,6 @@ func (c outcomeChange) isLate(outcome *decision.State) bool {
 	isFileAfterClose := c.cmd.GetCorrectDecision() != nil && c.before.Session.Phase == session.Closed
 	return c.room.AfterClose != nil || len(outcome.LateChanges) > 0 || isFileAfterClose ||
 		outcome.FirstSeq < c.before.conduct.releasedSeq
-}
-
-// sideRoles looks past a dispute, which hides the roles only until it ends.
-func (c outcomeChange) sideRoles(outcome *decision.State, meeting *Aggregate) ([]sideroles.Role, error) {
-	if outcome.Phase != decision.Closed {
-		return nil, nil
-	}
-	agendaItem, err := c.load(Key{Item, outcome.Item})
-	if err != nil {
-		return nil, err
-	}
-
-	undisputed := *outcome
-	undisputed.Disputed = false
-	if wasDrawn := len(outcome.Lot.Among) > 0; wasDrawn { // a draw that is not appended yet has no sequence
-		undisputed.Lot.Seq = max(outcome.Lot.Seq, 1)
-	}
-	const isPublicGroup = false
-	return sideroles.Of(role.NewCase(&undisputed, agendaItem.Item, meeting.Session, c.now), meeting.Session, isPublicGroup), nil
 }
 
 // InFigures returns a decision with the state that decision.InFigures gives it.

@@ -43,7 +43,7 @@ func completeCorrection(
 	if !slices.ContainsFunc(events, keepsSteps) {
 		events = append(events, keepTasks(vote, group.Initiative, events)...)
 	}
-	events = append(events, awaitSides(vote, events, actor, meeting, group)...)
+	events = append(events, sidesOfNewOutcome(vote, events, actor, meeting, group)...)
 
 	if was.Item == is.Item && asksTheRoom(was) == asksTheRoom(is) {
 		return events, nil

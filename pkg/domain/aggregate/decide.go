@@ -255,7 +255,7 @@ func completeVoteEvents(
 	}
 
 	if cmd.GetRecordAgreement() != nil || cmd.GetRecordOutsideDecision() != nil {
-		events = append(events, awaitSides(vote, events, cmd.Actor, meeting, group)...)
+		events = append(events, sidesOfNewOutcome(vote, events, cmd.Actor, meeting, group)...)
 	}
 
 	itemID := itemBeingDecided(vote, cmd)

@@ -209,8 +209,8 @@ func TestShowOfHandsIsCorrectedAfterTheClose(t *testing.T) {
 
 	e = firstEvening(t)
 	e.must(agreement(groupDecides), closeEvening, correcting(hands([]string{"x1"})))
-	if vote := e.decision(d1); !vote.ShowOfHands || vote.Tally.GetAgainst() != 1 || vote.AwaitsSides {
-		t.Errorf("tally = %v, awaits sides = %t, want a vote with one against", vote.Tally, vote.AwaitsSides)
+	if vote := e.decision(d1); !vote.ShowOfHands || vote.Tally.GetAgainst() != 1 {
+		t.Errorf("tally = %v, want a vote with one against", vote.Tally)
 	}
 }
 

@@ -69,11 +69,20 @@ func TestFileThatRaisesRoleBesideTheOutcomeIsFound(t *testing.T) {
 			e.must(hoursAgo(1, body))
 		}
 
+		start, minutesSeq := e.seq, e.decision(d1).MinutesSeq
 		if e.must(e.byFile(c.harmless)); e.hasFinding(d1, evidence.OutcomeChanged) {
 			t.Errorf("%s that raises no role is a finding", name)
 		}
+		between := e.seq
 		if e.must(e.byFile(c.raising)); !e.hasFinding(d1, evidence.OutcomeChanged) {
 			t.Errorf("%s raises a role without a finding", name)
+		}
+
+		if harmless, raising := between-start, e.seq-between; harmless != raising {
+			t.Errorf("%s takes %d commits, and %d if it raises a role, want as many", name, harmless, raising)
+		}
+		if vote := e.decision(d1); vote.MinutesSeq != minutesSeq || !vote.Comparisons[len(vote.Comparisons)-1].OnlyOfRoles {
+			t.Errorf("%s that raises a role marks the outcome in the minutes", name)
 		}
 	}
 }

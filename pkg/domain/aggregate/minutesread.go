@@ -13,11 +13,11 @@ import (
 
 // This file lets an approval lapse if the room read other minutes than those on record (docs/rules/offline.md).
 
-// noteMinutesChange remembers a commit that has just changed the minutes of a session or a decision. The end and the
-// roles do not count, because a laptop without a connection shows neither.
+// noteMinutesChange remembers a commit that has just changed the minutes of a session or a decision. The end does not
+// count, because a laptop without a connection does not show it.
 func (a *Aggregate) noteMinutesChange(seq uint64, commit *eventv1.Commit) {
 	changed := a.Kind == Session && a.Session.MinutesSeq == seq || a.Kind == Decision && a.Decision.MinutesSeq == seq
-	isReadOut := func(e *eventv1.Event) bool { return e.GetSessionClosed() == nil && e.GetSidesAdded() == nil }
+	isReadOut := func(e *eventv1.Event) bool { return e.GetSessionClosed() == nil }
 	if changed && slices.ContainsFunc(commit.Events, isReadOut) {
 		a.minutesChanges = append(a.minutesChanges, seq)
 	}

@@ -43,7 +43,8 @@ func PersonalEvent(
 ) (fact proto.Message, texts []decider.Words, involved bool) {
 	event := e.ProtoReflect()
 	payloadField := event.WhichOneof(event.Descriptor().Oneofs().ByName("fact"))
-	if payloadField == nil || (commit.Actor.GetParticipant() != participant && !concerns(e, participant)) {
+	isOwnEntry := commit.Actor.GetParticipant() == participant && !e.CopiesSides()
+	if payloadField == nil || (!isOwnEntry && !concerns(e, participant)) {
 		return nil, nil, false
 	}
 

@@ -19,8 +19,8 @@ import (
 type conduct struct {
 	// openedByProgram is set only for a meeting.
 	openedByProgram bool
-	// personLedSeq is the last commit in which a facilitator or a stand-in recorded more than a ballot. Of a group's
-	// commits, only those about tasks count.
+	// personLedSeq is the last commit in which a facilitator or a stand-in recorded more than a ballot or a side. Of a
+	// group's commits, only those about tasks count.
 	personLedSeq   uint64
 	wordedByPerson bool
 	// isOfEarlierVersion is true if the decision was posed when no meeting could end without a confirmation.
@@ -42,7 +42,7 @@ func (c *conduct) apply(kind Kind, seq uint64, commit *eventv1.Commit) {
 
 	for _, event := range commit.Events {
 		switch event.Fact.(type) {
-		case *eventv1.Event_BallotCast:
+		case *eventv1.Event_BallotCast, *eventv1.Event_CapacityNoted, *eventv1.Event_SidesAdded:
 			continue
 		case *eventv1.Event_SessionOpened:
 			c.openedByProgram = isProgram

@@ -265,43 +265,12 @@ func TestJoiningShowOfHandsNeedsAChoice(t *testing.T) {
 	}
 }
 
-func TestAddedPersonMustNotShowHerSide(t *testing.T) {
+func TestOnlyPersonOfHerSideIsAddedAfterTheClose(t *testing.T) {
 	t.Parallel()
 
 	e := newEvening(t, members("u1", "f1", "p1"), "f1", "p1")
-	e.must(hoursAgo(2, agreement(groupDecides)))
-	running := evening{e.clone(), t}
-	running.try(t, cameFor("u1", 0)).Accepted()
-
-	e.must(hoursAgo(1, closeEvening))
-	e.try(t, cameFor("u1", 0)).Refused("decision/would-tell-side")
-	e.must(&commandv1.ReopenSession{Workspace: "dsm", Session: first})
-	e.try(t, cameFor("u1", 0)).Refused("decision/would-tell-side")
-
-	// The public reads the role of service users only if there are two.
-	public := newEvening(t, members("u1", "u2", "p1"), "u1", "p1")
-	public.must(hoursAgo(2, agreement(groupDecides)), hoursAgo(1, closeEvening))
-	evening{public.clone(), t}.try(t, cameFor("u2", 0)).Accepted()
-	public.must(&commandv1.SetPublication{Workspace: "dsm", Initiative: "csm", Public: true})
-	public.try(t, cameFor("u2", 0)).Refused("decision/would-tell-side")
-}
-
-func TestAddedSeatAloneMustNotShowHerSide(t *testing.T) {
-	t.Parallel()
-
-	cameAfterwards := func(participant string) *commandv1.CorrectAttendance {
-		cmd := cameFor(participant, 0)
-		cmd.ByOutcome.Outcomes = nil
-		return cmd
-	}
-	e := newEvening(t, members("u1", "f1", "p1", "p2"), "u1", "p1")
-	e.must(hoursAgo(2, agreement(groupDecides)), hoursAgo(1, closeEvening))
-	e.try(t, cameAfterwards("f1")).Refused("decision/would-tell-side")
-	e.try(t, cameAfterwards("p2")).Accepted()
-
-	asReleased := &commandv1.CorrectAttendance{Workspace: "dsm", Session: first, Present: []string{"f1"}}
-	e.must(asReleased, neverCame("f1"))
-	e.try(t, cameAfterwards("f1")).Accepted()
+	e.must(hoursAgo(2, agreement(groupDecides)), hoursAgo(1, closeEvening), cameFor("u1", 0))
+	e.wantRole(strictUsers, role.Decisive, role.Agreed)
 }
 
 func TestCountBySideIsCorrectedOnlyInTheMeeting(t *testing.T) {

@@ -76,18 +76,3 @@ func TestMembersGetFiguresOnlyIfSidesCount(t *testing.T) {
 		}
 	}
 }
-
-func TestOnlyRolesOfWholeOutcomesWait(t *testing.T) {
-	t.Parallel()
-
-	agreed, voted := eveningOfSix(t, nil), eveningOfSix(t, byMajority)
-	agreed.must(agreement(groupDecides))
-	agreed.wantRolesToWait(true, 0)
-	agreed.must(closeEvening)
-	agreed.wantRolesToWait(false, 0)
-
-	voted.must(&commandv1.PoseDecision{Workspace: "dsm", Decision: d1, Item: "csm:i1", Question: reason},
-		&commandv1.WriteCharter{Workspace: "dsm", Decision: d1, WithGroupTerms: true},
-		&commandv1.OpenVoting{Workspace: "dsm", Decision: d1}, closeVoting)
-	voted.wantRolesToWait(false, 0)
-}

@@ -376,22 +376,13 @@ func (tw *twins) listedRefusal(code string) string {
 			isListed = isListed || isLate && len(is.Ballots) > 0 && len(should.Ballots) == 0 && !should.IsAgreement()
 		case "decision/wording-fixed":
 			isListed = isListed || isLate && history.Answer != nil && id == tw.written.id
-		case "decision/would-tell-side":
-			isListed = isListed || isLate && !cmp.Equal(tw.wrong.sideRoles(id), tw.right.sideRoles(id))
 		}
 	}
 
-	// A side that came only with her is new in every outcome, and so is the attendance of those who came later.
-	if !isListed && !(code == "decision/would-tell-side" && isLate && tw.isOnlyOneOfHerSide()) {
+	if !isListed {
 		tw.t.Fatalf("%s at step %d was refused at step %d with %s, which the rules do not list", tw.mistake, tw.madeAt, tw.correctAt, code)
 	}
 	return code
-}
-
-func (tw *twins) isOnlyOneOfHerSide() bool {
-	return !slices.ContainsFunc(tw.wrong.session().Seats, func(seat session.Seat) bool {
-		return seat.Participant != tw.person && seat.Participant[0] == tw.person[0]
-	})
 }
 
 func (e evening) judgements(id string) []role.Judgement {
@@ -401,15 +392,6 @@ func (e evening) judgements(id string) []role.Judgement {
 	}
 	agendaItem := e.aggregates[aggregate.Key{Kind: aggregate.Item, ID: vote.Item}].Item
 	return role.Judge(role.NewCase(vote, agendaItem, e.session(), decidertest.Now))
-}
-
-func (e evening) sideRoles(id string) (roles []string) {
-	for _, j := range e.judgements(id) {
-		if role.IsGroup(j.Who) {
-			roles = append(roles, fmt.Sprint(j.Who, " ", j.Role, " ", j.Reason))
-		}
-	}
-	return roles
 }
 
 // record returns all that a correction must leave as the right entry would have. A person who was marked and never

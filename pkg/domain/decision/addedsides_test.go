@@ -9,40 +9,36 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-func TestLateSidesNeverChangeRolesForOnePerson(t *testing.T) {
+func TestAddSides_GivesEachMissingSideOnce(t *testing.T) {
 	t.Parallel()
 
-	type late = decision.LateSides
 	sideless := func(e *eventv1.Elector) { e.Constituency = "" }
-	recorded := func(by *eventv1.Actor, rule *eventv1.Rule, others ...*eventv1.Elector) decidertest.Scenario[decision.State] {
-		people := append(others, voter("p1"), voter("u1", sideless), voter("x9", sideless))
-		return decidertest.For(t, rules).Given(decidertest.By(by, posed, charter(rule), open(people...), closed))
+	recorded := func(by *eventv1.Actor, rule *eventv1.Rule) decidertest.Scenario[decision.State] {
+		people := open(voter("p1"), voter("u1", sideless), voter("x9", sideless))
+		return decidertest.For(t, rules).Given(decidertest.By(by, posed, charter(rule), people, closed))
 	}
-	one, two := recorded(noteTaker, byAgreement), recorded(noteTaker, byAgreement, voter("u2", sideless))
-	gotU3 := &eventv1.SidesAdded{Sides: []*eventv1.AddedSide{{Participant: "u3", Constituency: "user"}}}
-	awaited := &eventv1.SidesAdded{MoreAwaited: true}
+	agreed := recorded(noteTaker, byAgreement)
+	got := func(participant string) *eventv1.SidesAdded {
+		return &eventv1.SidesAdded{Sides: []*eventv1.AddedSide{{Participant: participant, Constituency: "user"}}}
+	}
 
 	const noEvent = "no event"
 	for name, test := range map[string]struct {
-		outcome decidertest.Scenario[decision.State]
-		late    late
-		want    string
+		outcome   decidertest.Scenario[decision.State]
+		attendees []string
+		want      string
 	}{
-		"one side, after members saw the roles": {one, late{}, noEvent},
-		"the same person, also as an attendee":  {one, late{Sideless: []string{"u1"}}, noEvent},
-		"two sides":                             {two, late{}, "u2 u1"},
-		"a voter and an attendee":               {one, late{Sideless: []string{"u3"}}, "u1 u3"},
-		"two sides, while a third is missing":   {two, late{MoreAwaited: true}, noEvent},
-		"a second change":                       {two.Given(gotU3), late{}, noEvent},
-		"one side, before the roles are shown":  {one, late{RolesHidden: true}, "u1"},
-		"the side that they waited for":         {one.Given(awaited), late{}, "u1"},
-		"an attendee gets hers only once":       {one.Given(gotU3), late{RolesHidden: true, Sideless: []string{"u3"}}, "u1"},
-		"a vote":                                {recorded(noteTaker, simple), late{RolesHidden: true}, noEvent},
-		"past minutes":                          {recorded(importer, byAgreement), late{RolesHidden: true}, noEvent},
+		"one side":                             {agreed, nil, "u1"},
+		"the same person, also as an attendee": {agreed, []string{"u1"}, "u1"},
+		"a voter and an attendee":              {agreed, []string{"u3"}, "u1 u3"},
+		"after an earlier version's wait":      {agreed.Given(&eventv1.SidesAdded{MoreAwaited: true}), nil, "u1"},
+		"an attendee gets hers only once":      {agreed.Given(got("u3")), []string{"u3"}, "u1"},
+		"a voter gets hers only once":          {agreed.Given(got("u1")), nil, noEvent},
+		"a vote":                               {recorded(noteTaker, simple), nil, noEvent},
+		"past minutes":                         {recorded(importer, byAgreement), nil, noEvent},
 	} {
-		test.late.Roll = roll
 		got := noEvent
-		if added := test.outcome.State().AddSides(test.late); added != nil {
+		if added := test.outcome.State().AddSides(roll, test.attendees); added != nil {
 			var people []string
 			for _, side := range added.Sides {
 				people = append(people, side.Participant)
@@ -52,24 +48,5 @@ func TestLateSidesNeverChangeRolesForOnePerson(t *testing.T) {
 		if got != test.want {
 			t.Errorf("%s: sides for %q, want %q", name, got, test.want)
 		}
-	}
-}
-
-func TestRolesWaitUntilNoSideIsMissing(t *testing.T) {
-	t.Parallel()
-
-	unasked := voter("u1", func(e *eventv1.Elector) { e.Constituency = "" })
-	outcome := decidertest.For(t, rules).Given(decidertest.By(noteTaker, posed, charter(byAgreement), open(unasked, voter("p1")), closed))
-	noAnswer := func(string) (decision.Capacity, bool) { return decision.Capacity{}, true }
-
-	missing := decision.LateSides{Roll: noAnswer, MoreAwaited: true, RolesHidden: true}
-	waiting := outcome.Given(outcome.State().AddSides(missing))
-	if s := waiting.State(); !s.AwaitsSides || s.AddSides(missing) != nil {
-		t.Errorf("waits: %t, further event: %v; want it to wait without one", s.AwaitsSides, s.AddSides(missing))
-	}
-
-	s := waiting.Given(waiting.State().AddSides(decision.LateSides{Roll: roll})).State()
-	if side := s.ElectorOf("u1").Constituency; s.AwaitsSides || side != "user" {
-		t.Errorf("after her answer: waits: %t, side %q; want false and user", s.AwaitsSides, side)
 	}
 }

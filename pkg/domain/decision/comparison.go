@@ -24,6 +24,9 @@ type Comparison struct {
 	Fact decider.Fact
 	// LateChange is the index of the same correction in State.LateChanges, or -1.
 	LateChange int
+	// OnlyOfRoles is true if a file corrected the meeting or the item, and left the outcome as it was. Earlier versions
+	// recorded that only if a side's role rose, so members must get no mark for it.
+	OnlyOfRoles bool
 }
 
 // comparing is an outcome before and after a correction.
@@ -216,7 +219,8 @@ func (s *State) kindAndAddressee() eventv1.FormerKind {
 }
 
 func (s *State) foldComparison(e *eventv1.OutcomeCompared, f decider.Fact) {
-	comparison := Comparison{OutcomeCompared: e, Fact: f, LateChange: -1}
+	followsCorrection := s.MinutesSeq == f.Seq
+	comparison := Comparison{OutcomeCompared: e, Fact: f, LateChange: -1, OnlyOfRoles: e.Change == nil && !followsCorrection}
 	if f.Event.AfterClose != nil && e.Item != "" { // a lost step is a late change of its meeting
 		comparison.LateChange = len(s.LateChanges) - 1
 	}

@@ -35,16 +35,16 @@ func changesMinutes(s *State, event *eventv1.Event) bool {
 
 	switch e := event.Fact.(type) {
 	case *eventv1.Event_ConfirmationRequested, *eventv1.Event_DeadlineMissed, *eventv1.Event_AgreementAnswered,
-		*eventv1.Event_AgreementAnswersCounted, *eventv1.Event_SidesAdded, *eventv1.Event_VoteReleased:
+		*eventv1.Event_AgreementAnswersCounted, *eventv1.Event_VoteReleased:
 		return false
 	case *eventv1.Event_OutcomeCompared:
-		return e.OutcomeCompared.Item != ""
+		return e.OutcomeCompared.Item != "" && e.OutcomeCompared.Change != nil
 	case *eventv1.Event_ActRecorded:
 		return !isUnprinted(e.ActRecorded)
 	case *eventv1.Event_ActTakenBack:
 		return !slices.ContainsFunc(s.Acts, func(a Act) bool { return a.Seq == e.ActTakenBack.Sequence && isUnprinted(a.ActRecorded) })
 	}
-	return true
+	return !event.CopiesSides()
 }
 
 func evolve(s *State, f decider.Fact) {

@@ -134,8 +134,8 @@ func addLate(cmd *commandv1.Command, room Room, now time.Time) ([]*eventv1.Event
 	return events, err
 }
 
-// withPeopleOf takes those who were asked from the record and never from the sender, because members read the roles of
-// sides at once, and would learn a person's side from them.
+// withPeopleOf takes those who were asked from the record and never from the sender, so that only a corrected
+// attendance, which evaluators see, can change who was there.
 func withPeopleOf(old *State, cmd *commandv1.Command, room Room) *commandv1.Command {
 	present, withoutSay := old.askedPeople(room)
 	cmd = proto.CloneOf(cmd)

@@ -75,7 +75,7 @@ func (s *State) CorrectAttendance(
 		return nil, err
 	}
 
-	correction := &eventv1.AttendanceCorrected{ByOutcome: c.ByOutcome.GetParticipant(), AcceptsShownSide: c.ByOutcome.GetAcceptsShownSide()}
+	correction := &eventv1.AttendanceCorrected{ByOutcome: c.ByOutcome.GetParticipant()}
 	var departures []*eventv1.Event
 	for _, participant := range c.Present {
 		if profile, _ := roll(participant); !s.hasAttended(participant) && !(profile.Guest && s.hasGuest(participant)) {

@@ -443,7 +443,7 @@ func Evolve(s *State, f decider.Fact) {
 	s.evolveProgress(f)
 
 	changedMinutes := s.evolveSessionRecord(f) || s.evolveDocuments(f) || s.evolveNotes(f)
-	if changedMinutes {
+	if changedMinutes && !f.Event.CopiesSides() {
 		s.MinutesSeq = f.Seq
 	}
 	s.evolveLastEntry(f)

@@ -52,7 +52,7 @@ func (api *API) handOver(
 		cmd := newCommand(ctx, reqCtx.Actor(target))
 		cmd.Of = &commandv1.Command_EndMembership{EndMembership: &commandv1.EndMembership{
 			Workspace: req.Workspace, Initiative: req.Initiative, Participant: giversSeat, AccessWithdrawn: true,
-			Sessions: unfinishedSessions(group), UnapprovedSessions: unapprovedSessions(group),
+			Sessions: unfinishedSessions(group),
 		}}
 		receipt, err := bus.Record(ctx, api.Conn, req.Workspace, cmd)
 		if err != nil {

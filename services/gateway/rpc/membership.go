@@ -32,7 +32,7 @@ func (api *API) prepareEndMembership(ctx context.Context, req *access.Request, c
 	}
 
 	cmd.AccessWithdrawn = len(accounts) > 0 && !slices.ContainsFunc(accounts, hasAccess)
-	cmd.Sessions, cmd.UnapprovedSessions = unfinishedSessions(group), unapprovedSessions(group)
+	cmd.Sessions = unfinishedSessions(group)
 
 	return api.requireOtherFacilitator(ctx, req.Caller, req.Target(), AccountsOf(group, cmd.Participant))
 }
@@ -160,7 +160,7 @@ func (api *API) syncMembership(
 	} else {
 		cmd.Of = &commandv1.Command_EndMembership{EndMembership: &commandv1.EndMembership{
 			Workspace: target.Workspace, Initiative: target.Initiative, Participant: person, AccessWithdrawn: true,
-			Sessions: unfinishedSessions(group), UnapprovedSessions: unapprovedSessions(group),
+			Sessions: unfinishedSessions(group),
 		}}
 	}
 

@@ -143,11 +143,9 @@ type PresenceByOutcome struct {
 	// Pseudonym of the participant.
 	Participant string `protobuf:"bytes,1,opt,name=participant,proto3" json:"participant,omitempty"`
 	// The outcomes to correct. The others stay as they are.
-	Outcomes []*PresenceInOutcome `protobuf:"bytes,2,rep,name=outcomes,proto3" json:"outcomes,omitempty"`
-	// She has told a facilitator that she may be added after the close, although the roles may then show her constituency.
-	AcceptsShownSide bool `protobuf:"varint,1530,opt,name=accepts_shown_side,json=acceptsShownSide,proto3" json:"accepts_shown_side,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	Outcomes      []*PresenceInOutcome `protobuf:"bytes,2,rep,name=outcomes,proto3" json:"outcomes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *PresenceByOutcome) Reset() {
@@ -192,13 +190,6 @@ func (x *PresenceByOutcome) GetOutcomes() []*PresenceInOutcome {
 		return x.Outcomes
 	}
 	return nil
-}
-
-func (x *PresenceByOutcome) GetAcceptsShownSide() bool {
-	if x != nil {
-		return x.AcceptsShownSide
-	}
-	return false
 }
 
 // PresenceInOutcome says whether a participant was there for one outcome.
@@ -281,11 +272,10 @@ const file_tavolo_command_v1_attendance_proto_rawDesc = "" +
 	"notExcused\x12D\n" +
 	"\n" +
 	"by_outcome\x18\xf8\n" +
-	" \x01(\v2$.tavolo.command.v1.PresenceByOutcomeR\tbyOutcome\"\xa6\x01\n" +
+	" \x01(\v2$.tavolo.command.v1.PresenceByOutcomeR\tbyOutcome\"\x93\x01\n" +
 	"\x11PresenceByOutcome\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12@\n" +
-	"\boutcomes\x18\x02 \x03(\v2$.tavolo.command.v1.PresenceInOutcomeR\boutcomes\x12-\n" +
-	"\x12accepts_shown_side\x18\xfa\v \x01(\bR\x10acceptsShownSide\"z\n" +
+	"\boutcomes\x18\x02 \x03(\v2$.tavolo.command.v1.PresenceInOutcomeR\boutcomesJ\x06\b\xfa\v\x10\xfb\vR\x12accepts_shown_side\"z\n" +
 	"\x11PresenceInOutcome\x12\x1a\n" +
 	"\bdecision\x18\x01 \x01(\tR\bdecision\x12\x18\n" +
 	"\apresent\x18\x02 \x01(\bR\apresent\x12/\n" +

@@ -4696,7 +4696,7 @@ type DeclareCapacity struct {
 	// applies to this session and to its open votes in which they have not voted. Empty: it applies from their next
 	// session.
 	Session string `protobuf:"bytes,8,opt,name=session,proto3" json:"session,omitempty"`
-	// Full ids of the sessions whose minutes are not approved, because their outcomes may wait for this participant's
+	// Full ids of the sessions whose minutes are not approved, because their outcomes may lack this participant's
 	// constituency. The gateway sets them and ignores the client's value.
 	UnapprovedSessions []string `protobuf:"bytes,950,rep,name=unapproved_sessions,json=unapprovedSessions,proto3" json:"unapproved_sessions,omitempty"`
 	unknownFields      protoimpl.UnknownFields
@@ -9790,12 +9790,9 @@ type StateConsents struct {
 	// Pseudonym of the participant.
 	Participant string `protobuf:"bytes,3,opt,name=participant,proto3" json:"participant,omitempty"`
 	// The consents that the participant gives or refuses. At least one.
-	Consents []*v1.ConsentStated `protobuf:"bytes,4,rep,name=consents,proto3" json:"consents,omitempty"`
-	// Full ids of the sessions whose minutes are not approved, because their outcomes may wait for this participant's
-	// constituency. The gateway sets them and ignores the client's value.
-	UnapprovedSessions []string `protobuf:"bytes,950,rep,name=unapproved_sessions,json=unapprovedSessions,proto3" json:"unapproved_sessions,omitempty"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	Consents      []*v1.ConsentStated `protobuf:"bytes,4,rep,name=consents,proto3" json:"consents,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *StateConsents) Reset() {
@@ -9852,13 +9849,6 @@ func (x *StateConsents) GetParticipant() string {
 func (x *StateConsents) GetConsents() []*v1.ConsentStated {
 	if x != nil {
 		return x.Consents
-	}
-	return nil
-}
-
-func (x *StateConsents) GetUnapprovedSessions() []string {
-	if x != nil {
-		return x.UnapprovedSessions
 	}
 	return nil
 }
@@ -13478,15 +13468,14 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12 \n" +
 	"\vparticipant\x18\x03 \x01(\tR\vparticipant\x12\x18\n" +
-	"\apresent\x18\x04 \x01(\bR\apresent\"\xdd\x01\n" +
+	"\apresent\x18\x04 \x01(\bR\apresent\"\xc8\x01\n" +
 	"\rStateConsents\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
 	"initiative\x18\x02 \x01(\tR\n" +
 	"initiative\x12 \n" +
 	"\vparticipant\x18\x03 \x01(\tR\vparticipant\x12:\n" +
-	"\bconsents\x18\x04 \x03(\v2\x1e.tavolo.event.v1.ConsentStatedR\bconsents\x120\n" +
-	"\x13unapproved_sessions\x18\xb6\a \x03(\tR\x12unapprovedSessions\"\xa5\x01\n" +
+	"\bconsents\x18\x04 \x03(\v2\x1e.tavolo.event.v1.ConsentStatedR\bconsentsJ\x06\b\xb6\a\x10\xb7\aR\x13unapproved_sessions\"\xa5\x01\n" +
 	"\aAskRoom\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +

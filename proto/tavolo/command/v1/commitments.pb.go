@@ -453,12 +453,9 @@ type EndMembership struct {
 	// The participant's permission to take part was withdrawn. The gateway sets it and ignores the client's value.
 	AccessWithdrawn bool `protobuf:"varint,5,opt,name=access_withdrawn,json=accessWithdrawn,proto3" json:"access_withdrawn,omitempty"`
 	// Full ids of the sessions that are not over or have an open vote. The gateway sets them.
-	Sessions []string `protobuf:"bytes,6,rep,name=sessions,proto3" json:"sessions,omitempty"`
-	// Full ids of the sessions whose minutes are not approved, because their outcomes may wait for this participant's
-	// constituency. The gateway sets them and ignores the client's value.
-	UnapprovedSessions []string `protobuf:"bytes,950,rep,name=unapproved_sessions,json=unapprovedSessions,proto3" json:"unapproved_sessions,omitempty"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	Sessions      []string `protobuf:"bytes,6,rep,name=sessions,proto3" json:"sessions,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *EndMembership) Reset() {
@@ -529,13 +526,6 @@ func (x *EndMembership) GetAccessWithdrawn() bool {
 func (x *EndMembership) GetSessions() []string {
 	if x != nil {
 		return x.Sessions
-	}
-	return nil
-}
-
-func (x *EndMembership) GetUnapprovedSessions() []string {
-	if x != nil {
-		return x.UnapprovedSessions
 	}
 	return nil
 }
@@ -640,7 +630,7 @@ const file_tavolo_command_v1_commitments_proto_rawDesc = "" +
 	"\x04read\x18\xac\a \x01(\v2\x1e.tavolo.command.v1.MinutesReadR\x04read\"C\n" +
 	"\vMinutesRead\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x18\n" +
-	"\aentries\x18\x02 \x03(\tR\aentries\"\x99\x02\n" +
+	"\aentries\x18\x02 \x03(\tR\aentries\"\x84\x02\n" +
 	"\rEndMembership\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -649,8 +639,7 @@ const file_tavolo_command_v1_commitments_proto_rawDesc = "" +
 	"\vparticipant\x18\x03 \x01(\tR\vparticipant\x12/\n" +
 	"\x06reason\x18\x04 \x01(\v2\x17.tavolo.command.v1.TextR\x06reason\x12)\n" +
 	"\x10access_withdrawn\x18\x05 \x01(\bR\x0faccessWithdrawn\x12\x1a\n" +
-	"\bsessions\x18\x06 \x03(\tR\bsessions\x120\n" +
-	"\x13unapproved_sessions\x18\xb6\a \x03(\tR\x12unapprovedSessions\"r\n" +
+	"\bsessions\x18\x06 \x03(\tR\bsessionsJ\x06\b\xb6\a\x10\xb7\aR\x13unapproved_sessions\"r\n" +
 	"\x10ResumeMembership\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +

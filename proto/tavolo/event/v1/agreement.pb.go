@@ -329,8 +329,7 @@ type SidesAdded struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The new constituencies.
 	Sides []*AddedSide `protobuf:"bytes,1,rep,name=sides,proto3" json:"sides,omitempty"`
-	// Further attendees have not been asked. Until an event without this, members and the public get no roles of
-	// constituencies.
+	// Further attendees had not been asked. Only version 1.8.0 and earlier ones set it.
 	MoreAwaited   bool `protobuf:"varint,2,opt,name=more_awaited,json=moreAwaited,proto3" json:"more_awaited,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -35,6 +35,7 @@ type AttendanceCorrected struct {
 	// her arrival and departure no longer hold. Each outcome that changes gets a DecisionCorrected.
 	ByOutcome string `protobuf:"bytes,1400,opt,name=by_outcome,json=byOutcome,proto3" json:"by_outcome,omitempty"`
 	// The sender recorded that this participant agrees to be added, although the roles may then show her constituency.
+	// Only version 1.8.0 and earlier ones set it.
 	AcceptsShownSide bool `protobuf:"varint,1530,opt,name=accepts_shown_side,json=acceptsShownSide,proto3" json:"accepts_shown_side,omitempty"`
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache

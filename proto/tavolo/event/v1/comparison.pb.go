@@ -114,7 +114,8 @@ func (FormerKind) EnumDescriptor() ([]byte, []int) {
 }
 
 // OutcomeCompared ends a correction with what the ledger found when it compared the outcome before and after. From then
-// on, the outcome stays in the figures while it is denied or disputed. The event is dated at the outcome.
+// on, the outcome stays in the figures while it is denied or disputed. The event is dated at the outcome. It is
+// alone in its commit if a file corrected the outcome's meeting or item.
 type OutcomeCompared struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// What readers are told. Absent: the meeting had not closed yet, or the change is a lesser one.

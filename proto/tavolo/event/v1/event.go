@@ -100,4 +100,8 @@ func (t CorrectedTotals) StayPublic(corrections int) bool {
 }
 
 // LatestFeedRules is the value of Commit.FeedRules in a new commit.
-const LatestFeedRules = 1
+const LatestFeedRules = 2
+
+// CopiesSides reports whether the event only gives a meeting or a decision the sides that people have stated in their
+// group. Whether it exists depends on hidden sides, so nothing that members or the public read may follow from it.
+func (e *Event) CopiesSides() bool { return e.GetSidesAdded() != nil || e.GetCapacityNoted() != nil }

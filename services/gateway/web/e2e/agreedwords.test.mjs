@@ -83,19 +83,12 @@ test("An outcome adopts a passage only once it is ticked, also without a connect
   await becomes(status, "PASSAGE_STATUS_AGREED");
 });
 
-test("The only family member is added after the close, once he agrees", async () => {
+test("The only family member is added after the close", async () => {
   await call("SessionService/CloseSession", { session: meeting.session });
   await lead.goto(`${tavolo.base}${meeting.path}?notes`);
   await press(lead.locator(".attendance"), "Giorgio");
   await sheet().getByRole("radio", { name: "C'era", exact: true }).check();
   await save();
-  await lead
-    .getByText(/e così mostra la sua parte/)
-    .first()
-    .waitFor();
-  await look("agreed-side-shows");
-
-  await press(lead, "Ho chiesto: Giorgio è d'accordo");
   await until("he counts", async () => (await outcome()).correctable.people.includes(ids.Giorgio));
   await lead.goto(`${tavolo.base}${meeting.path}/minutes`);
   await photograph(lead, "agreed-minutes");

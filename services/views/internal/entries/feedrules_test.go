@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/feed"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -66,6 +67,24 @@ func TestFeedEntries_AnnounceADenialAtTheCount(t *testing.T) {
 			}
 			expectSameAfterRebuild(t, server)
 		})
+	}
+}
+
+func TestFeedEntries_IgnoreASideStatedAfterwards(t *testing.T) {
+	t.Parallel()
+
+	for feedRules, want := range map[uint32][]string{
+		eventv1.LatestFeedRules: {"recorded decided"},
+		1:                       {"recorded decided", "corrected decided"},
+	} {
+		server := publicMeeting(t)
+		server.UseFeedRules(feedRules)
+		server.Do(agree(false), closeMeeting("csm:s1"))
+		server.AppendFact(aggregate.Key{Kind: aggregate.Decision, ID: viewstest.FirstDecisionID}, "x1",
+			&eventv1.SidesAdded{Sides: []*eventv1.AddedSide{{Participant: "x1", Constituency: "user"}}})
+
+		viewstest.Equal(t, fmt.Sprint("entries under the rules ", feedRules), kindsAndLabels(server), want)
+		expectSameAfterRebuild(t, server)
 	}
 }
 

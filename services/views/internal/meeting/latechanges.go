@@ -144,6 +144,7 @@ func withComparisons(changes []lateChange, outcome *aggregate.Aggregate) []lateC
 	for _, comparison := range outcome.Decision.Comparisons {
 		isFileOnHeld := outcome.Decision.HeldLive() && comparison.Fact.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT
 		switch i, shown := comparison.LateChange, comparison.Change; {
+		case comparison.OnlyOfRoles:
 		case i >= 0 && shown == nil && comparison.ByAttendance:
 			changes[i] = lateChange{}
 		case i >= 0:

@@ -64,6 +64,8 @@ func (b *batch) writeDecisionEntry(
 	seq, commit := int64(recorded.Seq), recorded.Commit
 	kind, isStep := entryKind(commit), IsStep(commit)
 	switch {
+	case followsFromSides(commit):
+		return nil
 	case isStep:
 		kind = noEntry
 	case kind == noEntry && announcesAbsence(commit, agg.Decision):

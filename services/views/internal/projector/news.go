@@ -19,6 +19,16 @@ const noEntry = feedv1.EntryKind_ENTRY_KIND_UNSPECIFIED
 // in a reopened meeting. Applied to earlier commits, these rules would move entries that subscribers have.
 func hasFeedRules(commit *eventv1.Commit) bool { return commit.FeedRules >= 1 }
 
+// followsFromSides reports whether a commit says only something about sides, which followers must not learn. An earlier
+// version gave entries for such commits, and a rebuild keeps those.
+func followsFromSides(commit *eventv1.Commit) bool {
+	isNews := func(e *eventv1.Event) bool {
+		isOnlyOfRoles := e.GetOutcomeCompared() != nil && e.GetOutcomeCompared().Change == nil
+		return !e.CopiesSides() && !isOnlyOfRoles
+	}
+	return commit.FeedRules >= 2 && !slices.ContainsFunc(commit.Events, isNews)
+}
+
 // AnnouncesDenial reports whether a commit gives an entry because it counts the answers about an agreement, and one is
 // a no. A single answer never does, because the time of the entry would tell whose it was.
 func AnnouncesDenial(commit *eventv1.Commit) bool {
@@ -55,7 +65,7 @@ func entryKind(commit *eventv1.Commit) (kind feedv1.EntryKind) {
 		case *eventv1.Event_StandingRuleApplied:
 			kind = feedv1.EntryKind_ENTRY_KIND_CORRECTED
 		case *eventv1.Event_SidesAdded:
-			if !fact.SidesAdded.MoreAwaited { // followers get the roles once
+			if !fact.SidesAdded.MoreAwaited { // only in a commit of an earlier version; see followsFromSides
 				kind = feedv1.EntryKind_ENTRY_KIND_CORRECTED
 			}
 		case *eventv1.Event_MinutesContested:

@@ -164,11 +164,7 @@ function OfPerson({ book, who, ids, name, begins }: PersonProps) {
         <YesOrNo id="presence-here" label={t("web/presence-here-now", { who: name })} value={isHere} set={setHere} />
       )}
       <div role="status">
-        {came === false && changed.length > 0 && (
-          <p>
-            {t("web/presence-leaves", { who: name })} {book.closed && t("web/presence-may-show-side")}
-          </p>
-        )}
+        {came === false && changed.length > 0 && <p>{t("web/presence-leaves", { who: name })}</p>}
         {changed.map((d) => (
           <Effect key={d.id} book={book} d={d} says={effectOn(book, d, idIn(d), answerFor(d))} />
         ))}

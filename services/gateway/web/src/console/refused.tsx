@@ -1,12 +1,10 @@
 // Entries that the server refused. They keep their words until the note-taker sends them again or removes them.
-import type { Commands } from "../api";
 import { Trouble } from "../meeting/doing";
 import type { Here } from "../meeting/here";
-import { unsentEntries, write } from "../offline/entries";
+import { unsentEntries } from "../offline/entries";
 import { type Unsent, outbox } from "../offline/outbox";
 import { Button } from "../parts/form";
 import { Loaded } from "../parts/loaded";
-import { named } from "../parts/people";
 import { type Message, t, withWords } from "../words";
 import { type OutcomeName, opens } from "./tool";
 
@@ -33,22 +31,6 @@ export function refusedWith(session: string, id: string | undefined): Unsent[] {
 }
 
 const laterNote = () => withWords(import("./laternote"), "unsent");
-
-// Only the server knows whether adding a person shows her side, so the facilitator asks her after the refusal.
-function AcceptShownSide({ here, entry }: { here: Here; entry: Unsent }) {
-  const request = entry.request as Commands["SessionService/CorrectAttendance"];
-  const send = () => {
-    const byOutcome = { ...request.byOutcome, acceptsShownSide: true };
-    write(here.session, "SessionService/CorrectAttendance", { ...request, byOutcome }, entry.text);
-    outbox().drop(entry.id);
-  };
-
-  return (
-    <Button look="small" onClick={send}>
-      {t("web/side-accepted", { who: named(here.all, request.byOutcome?.participant) })}
-    </Button>
-  );
-}
 
 export function RefusedEntries({ here }: { here: Here }) {
   const { session } = here;
@@ -84,13 +66,9 @@ export function RefusedEntries({ here }: { here: Here }) {
             {entry.text && <p class="text">{entry.text}</p>}
             <Trouble of={{ problem: reasonOf(entry) }} all={here.all} />
             <div class="acts">
-              {entry.refused?.key === "decision/would-tell-side" ? (
-                <AcceptShownSide here={here} entry={entry} />
-              ) : (
-                <Button look="small" onClick={() => retry(entry)}>
-                  {t("web/retry")}
-                </Button>
-              )}
+              <Button look="small" onClick={() => retry(entry)}>
+                {t("web/retry")}
+              </Button>
               <Button look="small" onClick={() => drop(entry)}>
                 {t("web/room-drop")}
               </Button>

@@ -93,13 +93,6 @@ export declare type PresenceByOutcomeJson = {
    * @generated from field: repeated tavolo.command.v1.PresenceInOutcome outcomes = 2;
    */
   outcomes?: PresenceInOutcomeJson[];
-
-  /**
-   * She has told a facilitator that she may be added after the close, although the roles may then show her constituency.
-   *
-   * @generated from field: bool accepts_shown_side = 1530;
-   */
-  acceptsShownSide?: boolean;
 };
 
 /**

@@ -2170,7 +2170,7 @@ export declare type DeclareCapacityJson = {
   session?: string;
 
   /**
-   * Full ids of the sessions whose minutes are not approved, because their outcomes may wait for this participant's
+   * Full ids of the sessions whose minutes are not approved, because their outcomes may lack this participant's
    * constituency. The gateway sets them and ignores the client's value.
    *
    * @generated from field: repeated string unapproved_sessions = 950;
@@ -4681,14 +4681,6 @@ export declare type StateConsentsJson = {
    * @generated from field: repeated tavolo.event.v1.ConsentStated consents = 4;
    */
   consents?: ConsentStatedJson[];
-
-  /**
-   * Full ids of the sessions whose minutes are not approved, because their outcomes may wait for this participant's
-   * constituency. The gateway sets them and ignores the client's value.
-   *
-   * @generated from field: repeated string unapproved_sessions = 950;
-   */
-  unapprovedSessions?: string[];
 };
 
 /**

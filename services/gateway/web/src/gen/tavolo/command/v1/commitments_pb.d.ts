@@ -269,14 +269,6 @@ export declare type EndMembershipJson = {
    * @generated from field: repeated string sessions = 6;
    */
   sessions?: string[];
-
-  /**
-   * Full ids of the sessions whose minutes are not approved, because their outcomes may wait for this participant's
-   * constituency. The gateway sets them and ignores the client's value.
-   *
-   * @generated from field: repeated string unapproved_sessions = 950;
-   */
-  unapprovedSessions?: string[];
 };
 
 /**

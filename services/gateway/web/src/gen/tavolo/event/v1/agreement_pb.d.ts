@@ -126,8 +126,7 @@ export declare type SidesAddedJson = {
   sides?: AddedSideJson[];
 
   /**
-   * Further attendees have not been asked. Until an event without this, members and the public get no roles of
-   * constituencies.
+   * Further attendees had not been asked. Only version 1.8.0 and earlier ones set it.
    *
    * @generated from field: bool more_awaited = 2;
    */

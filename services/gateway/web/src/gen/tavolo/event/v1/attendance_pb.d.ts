@@ -38,6 +38,7 @@ export declare type AttendanceCorrectedJson = {
 
   /**
    * The sender recorded that this participant agrees to be added, although the roles may then show her constituency.
+   * Only version 1.8.0 and earlier ones set it.
    *
    * @generated from field: bool accepts_shown_side = 1530;
    */

@@ -9,7 +9,8 @@ import type { FollowedJson, MatterJson, OutcomeJson } from "./decision_pb";
 
 /**
  * OutcomeCompared ends a correction with what the ledger found when it compared the outcome before and after. From then
- * on, the outcome stays in the figures while it is denied or disputed. The event is dated at the outcome.
+ * on, the outcome stays in the figures while it is denied or disputed. The event is dated at the outcome. It is
+ * alone in its commit if a file corrected the outcome's meeting or item.
  *
  * @generated from message tavolo.event.v1.OutcomeCompared
  */
