@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
@@ -342,8 +343,11 @@ func VoteOf(decision *apiv1.DecisionRoles, view *apiv1.DecisionView) Vote {
 	}
 
 	for _, judgement := range decision.Roles {
-		if judgement.Who == evidence.Strict {
+		switch {
+		case judgement.Who == evidence.Strict:
 			vote.Role, vote.Reason = judgement.Role, judgement.Reason
+		case role.IsOfGroup(judgement.Who):
+			vote.GroupRole, vote.GroupReason = judgement.Role, judgement.Reason
 		}
 	}
 
@@ -357,10 +361,8 @@ func timeOrZero(t *timestamppb.Timestamp) time.Time {
 	return t.AsTime()
 }
 
-// Open builds the open-data document, the part of an evaluation that anyone may read. For each decision, it says how
-// much influence service users had (their role, such as "consultative") and why. Flags and voting power are omitted,
-// because they can reveal how a group voted. The other tables are omitted, because they include decisions that are not
-// public.
+// Open builds the open-data document, the part of an evaluation that anyone may read. For each decision, it has the
+// roles by standing and their reasons. The other tables are omitted, because they include decisions that are not public.
 func (e *Evaluation) Open() *Document {
 	roles := e.rolesTable()
 	public := Table{Name: roles.Name, Labels: roles.Labels, Rows: make([][]any, len(roles.Rows))}

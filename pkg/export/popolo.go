@@ -36,6 +36,8 @@ type Vote struct {
 	Kind, Label string
 	// Role is the role of service users (strictly defined) in the decision. Reason is the code that explains it.
 	Role, Reason string
+	// GroupRole is the group's role, which the public gets instead, and GroupReason its reason.
+	GroupRole, GroupReason string
 	// Told holds the vote totals that the public may be told. Totals that could reveal someone's ballot are left out.
 	Told disclosure.Figures
 	// AbstainUnknown is true if the minutes do not give the number of abstentions. The export then omits that number.
@@ -108,7 +110,9 @@ type popoloVoteEvent struct {
 	GroupResults         []popoloGroupResult `json:"group_results"`
 	Counts               []popoloCount       `json:"counts"`
 	// UserRole is an extension of Popolo with the role of service users in the decision.
-	UserRole popoloRole `json:"tavolo:user_role"`
+	UserRole popoloRole `json:"tavolo:user_role,omitzero"`
+	// GroupRole takes its place in the public's file.
+	GroupRole popoloRole `json:"tavolo:group_role,omitzero"`
 }
 
 // popoloGroupResult says how one stakeholder group voted, in Popolo, a JSON format for parliamentary data.
@@ -123,7 +127,7 @@ type popoloCount struct {
 	GroupID string `json:"group_id,omitempty"`
 }
 
-// popoloRole is the role of service users in a decision. It extends Popolo, a JSON format for parliamentary data.
+// popoloRole is a role in a decision. It extends Popolo, a JSON format for parliamentary data.
 type popoloRole struct {
 	Role   string `json:"role"`
 	Reason string `json:"reason"`
@@ -168,6 +172,7 @@ func WritePopolo(w io.Writer, p *Published) error {
 		event := popoloVoteEvent{
 			ID: id, MotionID: id, OrganizationID: workspace, LegislativeSessionID: sessionID,
 			StartDate: opened, EndDate: closed, Result: result, UserRole: popoloRole{Role: vote.Role, Reason: vote.Reason},
+			GroupRole:    popoloRole{Role: vote.GroupRole, Reason: vote.GroupReason},
 			GroupResults: []popoloGroupResult{}, Counts: []popoloCount{},
 		}
 		event.addTallies(&vote, organizations)

@@ -15,9 +15,6 @@ import (
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
-// serviceUsers excludes people whom the department employs or manages.
-const serviceUsers = "users:strict"
-
 // contentText ends each line as a sentence, because some news readers show a line break as a space.
 func contentText(lang string, entry *feedv1.Entry) string {
 	lines := append([]string{Title(lang, entry)}, Lines(lang, entry)...)
@@ -33,8 +30,8 @@ func contentText(lang string, entry *feedv1.Entry) string {
 func isInvisible(r rune) bool { return unicode.Is(unicode.Cf, r) }
 
 // Lines returns the body of an entry as a short news item: the result, whose outcome it is, what has come of it, and the
-// role of service users with its reason. Of the voting rule it gives only the notes. The whole rule and the roles of other
-// sides are in the structured fields.
+// roles with the reason for the group's. Of the voting rule it gives only the notes. The whole rule is in the structured
+// fields.
 func Lines(lang string, entry *feedv1.Entry) []string {
 	l := translator(lang)
 	if entry.Kind == feedv1.EntryKind_ENTRY_KIND_RECORD_RESTORED {
@@ -46,13 +43,13 @@ func Lines(lang string, entry *feedv1.Entry) []string {
 		progress = slices.Insert(progress, 0, outcometext.WaitingSince(lang, entry.Summary))
 	}
 
-	role, reason := l.roleOfUsers(entry)
+	role, reason := l.roles(entry)
 	vote := sentences(l.ruleLine(entry.Rule), l.totals(entry))
 	return withoutEmpty(l.resultLine(entry), l.origin(entry), sentences(progress...), vote, sentences(role, reason))
 }
 
 // Brief returns at most two lines about an entry, for a list that gives its wording and its group: what happened, and
-// the role of service users. It measures a wait up to the entry's own time.
+// the roles. It measures a wait up to the entry's own time.
 func Brief(lang string, entry *feedv1.Entry) []string {
 	l, summary := translator(lang), Summary(entry)
 	words := outcometext.AsPublished(lang, summary, outcometext.Names{})
@@ -70,7 +67,7 @@ func Brief(lang string, entry *feedv1.Entry) []string {
 	}
 	story = append(story, words.Whose, progress)
 
-	role, _ := l.roleOfUsers(entry)
+	role, _ := l.roles(entry)
 	return withoutEmpty(sentences(story...), role)
 }
 
@@ -101,10 +98,6 @@ func (l translator) origin(entry *feedv1.Entry) string {
 		sentence = whose + " " + sentence
 	}
 
-	if len(entry.Asked) > 0 {
-		sentence += " " + l.text("feed/asked", "who", l.constituencyNames(entry.Asked))
-	}
-
 	return sentence
 }
 
@@ -121,27 +114,27 @@ func (l translator) totals(entry *feedv1.Entry) string {
 		"for", formatUint(tally.For), "against", formatUint(tally.Against), "abstain", formatUint(tally.Abstain))
 }
 
-func (l translator) roleOfUsers(entry *feedv1.Entry) (sentence, reason string) {
+// roles words the roles by standing. The reason is that of the first, which is the group's.
+func (l translator) roles(entry *feedv1.Entry) (named, reason string) {
 	if entry.Contested {
 		return l.text("feed/contested"), ""
 	}
 
 	for _, role := range entry.Roles {
-		if role.Who != serviceUsers {
-			continue
-		}
-
 		c := roletext.Case{
 			Judgement: &apiv1.Judgement{Who: role.Who, Role: role.Role, Rule: role.Rule, Reason: role.Reason}, Summary: Summary(entry),
 		}
+		named = sentences(named, l.text("feed/role", "who", roletext.Subject(string(l), role.Who), "role", roletext.Word(string(l), c)))
+		if reason != "" {
+			continue
+		}
+
 		reason = roletext.Explain(string(l), c).String()
 		if c.Summary.Way == decision.WayAgreement && !outcomesummary.IsQuestioned(c.Summary) { // a denial may still come
 			reason = sentences(l.text("feed/by-the-minutes"), reason)
 		}
-		return l.text("feed/role", "role", roletext.Word(string(l), c)), reason
 	}
-
-	return "", ""
+	return named, reason
 }
 
 // ending dates an outcome that was stopped, because its summary has no day for that.

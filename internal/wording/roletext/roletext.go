@@ -62,6 +62,9 @@ func Explain(lang string, c Case) (e Explanation) {
 	if own := "page/part-you-" + part; c.IsOwn && catalogue.Pages.Has(own) {
 		e.Part = catalogue.Pages.Say(lang, own)
 	}
+	if ofGroup := "page/part-group-" + part; role.IsOfGroup(c.Judgement.GetWho()) && catalogue.Pages.Has(ofGroup) {
+		e.Part = catalogue.Pages.Say(lang, ofGroup)
+	}
 	if c.HasProposed {
 		e.Part = catalogue.Pages.Say(lang, "page/own-proposed") + " " + e.Part
 	}
@@ -72,6 +75,14 @@ func Explain(lang string, c Case) (e Explanation) {
 	}
 	return e
 }
+
+var subjectKeys = map[string]string{
+	role.Present: "page/standing-present", role.WholeGroup: "page/standing-group", role.Voters: "page/standing-voters",
+	role.Advisers: "page/standing-advisers", role.ShownUsers: "page/standing-shown-users",
+}
+
+// Subject names one of the groups whose roles members read.
+func Subject(lang, who string) string { return catalogue.Pages.Say(lang, subjectKeys[who]) }
 
 // OfWhy returns the case of a response of Why.
 func OfWhy(why *apiv1.WhyResponse) Case {

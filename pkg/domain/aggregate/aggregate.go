@@ -51,8 +51,8 @@ type Aggregate struct {
 	conduct        conduct
 	// cache holds the member or attendance lists that VoteContext derives from the state. It is never nil.
 	cache *voterListCache
-	// hiding is nil unless the aggregate comes from WithoutSides.
-	hiding *hiding
+	// hidesSides is true if the aggregate comes from WithoutSides.
+	hidesSides bool
 }
 
 type foldedCommit struct {

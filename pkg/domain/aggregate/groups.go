@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/session"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -21,7 +22,7 @@ func peopleToAssign(meeting *session.State, group *initiative.State) (people []s
 		}
 	}
 
-	attendanceList := meeting.WithoutSides(group.ShowsSide).Seats
+	attendanceList := meeting.WithoutSides(decision.KnownSides{Group: group}).Seats
 	slices.SortStableFunc(attendanceList, func(a, b session.Seat) int {
 		return cmp.Or(
 			cmp.Compare(a.Constituency, b.Constituency),

@@ -285,6 +285,8 @@ type State struct {
 	actsBeforeCorrection []Act
 	// outdatedTexts lists the texts that were replaced, corrected or struck, oldest first.
 	outdatedTexts []slottedText
+	// hiding is nil unless the state comes from WithoutSides.
+	hiding *hiding
 	// secretOptionResult is the result of a secret choice among options, which cannot be recounted from Ballots.
 	secretOptionResult *options.Result
 	// secretClosingEvent is the event that closed a secret vote. Corrections keep it, and must not change its result.

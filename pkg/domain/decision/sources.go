@@ -49,19 +49,3 @@ func IsComplete(source *eventv1.ConsultedSource) bool {
 // HeldLive reports whether the vote was held live in Tavolo rather than imported from minutes. A correction of the
 // decision does not change the answer.
 func (s *State) HeldLive() bool { return s.heldInTavolo }
-
-// AskedBefore returns the sorted codes of the constituencies (stakeholder groups) that were consulted before voting
-// opened. A constituency counts as consulted if one questionnaire or focus group asked at least minPeople of its
-// members. Several questionnaires are not added up, because they may have asked the same people.
-func (s *State) AskedBefore(minPeople int) (codes []string) {
-	for _, source := range s.Sources {
-		for _, asked := range AskedIn(source) {
-			if asked.Constituency != "" && int(asked.People) >= minPeople {
-				codes = append(codes, asked.Constituency)
-			}
-		}
-	}
-
-	slices.Sort(codes)
-	return slices.Compact(codes)
-}

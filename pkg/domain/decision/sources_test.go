@@ -33,26 +33,6 @@ func TestOnlyImportsStateTheSourcesOfAVote(t *testing.T) {
 		Refused("decision/sources-fixed")
 }
 
-func TestAskedBefore_OmitsSmallConstituencies(t *testing.T) {
-	t.Parallel()
-
-	count := func(code string, people uint32) *eventv1.ConstituencyCount {
-		return &eventv1.ConstituencyCount{Constituency: code, People: people}
-	}
-
-	s := &decision.State{Sources: []*eventv1.ConsultedSource{
-		{Asked: []*eventv1.ConstituencyCount{count("user", 5), count("family", 4), count("", 30)}},
-		{Asked: []*eventv1.ConstituencyCount{count("user", 9), count("family", 4)}}, // perhaps the same four
-		{AnsweredBy: []*eventv1.ConstituencyCount{count("citizen", 6)}},
-	}}
-
-	for threshold, want := range map[int][]string{5: {"citizen", "user"}, 7: {"user"}, 10: nil} {
-		if got := s.AskedBefore(threshold); !slices.Equal(got, want) {
-			t.Errorf("AskedBefore(%d) = %v, want %v", threshold, got, want)
-		}
-	}
-}
-
 func TestAskedIn_TakesTheLargerOfEachCount(t *testing.T) {
 	t.Parallel()
 

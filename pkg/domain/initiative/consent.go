@@ -6,6 +6,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decision"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -93,12 +94,25 @@ func (s *State) ShowsSide(participant string) bool {
 	})
 }
 
-// WithoutSides returns a read-only copy in which only the members whom isShown accepts have a side.
-func (s *State) WithoutSides(isShown func(participant string) bool) *State {
+// ShownSide returns the side of a participant who shows it.
+func (s *State) ShownSide(participant string) (side decision.Capacity, isShown bool) {
+	if !s.ShowsSide(participant) {
+		return decision.Capacity{}, false
+	}
+	return s.LookUpMember(participant)
+}
+
+// ShowsAllSides reports whether all members, also the former ones, show their sides.
+func (s *State) ShowsAllSides() bool {
+	return !slices.ContainsFunc(s.Members, func(m Member) bool { return !m.Guest && !s.ShowsSide(m.Participant) })
+}
+
+// WithoutSides returns a read-only copy in which only the known members have a side.
+func (s *State) WithoutSides(known decision.KnownSides) *State {
 	hidden := *s
 	hidden.Members = slices.Clone(s.Members)
 	for i := range hidden.Members {
-		if m := &hidden.Members[i]; !isShown(m.Participant) {
+		if m := &hidden.Members[i]; !known.Has(m.Participant, m.Capacity()) {
 			m.Constituency, m.EmployedByDepartment, m.SpeaksFor = "", false, ""
 		}
 	}

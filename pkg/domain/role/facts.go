@@ -138,7 +138,7 @@ func (f *roleFacts) onlyOrganisationsVoted() bool {
 // reasonWithoutVote returns how a person or a group without a binding vote was involved, for example by giving advice.
 // The strongest involvement counts. It returns "" if any member has a binding vote. This is entry R4 of Rules.
 func (f *roleFacts) reasonWithoutVote() Reason {
-	if len(f.eligibleVoters) > 0 {
+	if len(f.eligibleVoters) > 0 || f.surelyTookPart() {
 		return ""
 	}
 	if f.decision.IsOutside() {
@@ -159,7 +159,7 @@ func (f *roleFacts) reasonWithoutVote() Reason {
 
 	surveyParticipation := f.answeredAnySurvey()
 	switch {
-	case anyMemberAdvised && f.adviceAdopted():
+	case anyMemberAdvised && f.adviceAdopted() && !f.personOrGroup.ByStanding: // the public must not learn the advice
 		return AdviceAdopted
 	case anyMemberAdvised, surveyParticipation == answeredYes:
 		return AdviceGiven
@@ -288,7 +288,7 @@ func (f *roleFacts) hasVeto(i int) bool {
 // belongs to none of its constituencies. For a person, an outsider has a different constituency.
 func (f *roleFacts) hasOutsideProxy(i int) bool {
 	proxy := f.elector(i).GetProxy()
-	if proxy == nil || proxy.Instructed {
+	if proxy == nil || proxy.Instructed || !f.knowsSidesOfProxy(f.voterID(i), proxy) {
 		return false
 	}
 
@@ -349,7 +349,7 @@ func (f *roleFacts) isActOfElectorate(act decision.Act) bool {
 	}
 
 	voter := f.poll.Index(act.By)
-	if voter < 0 {
+	if voter < 0 || !f.knowsPower() {
 		return false
 	}
 	if f.input.isMultiOption() {
@@ -398,8 +398,12 @@ func (f *roleFacts) refusesImplementation(act decision.Act) bool {
 // decisiveReason returns why a person or a group shared in deciding: the strongest voting right that they used, such as
 // a veto. The API calls a voting right a "standing". This is entry R13 of Rules.
 func (f *roleFacts) decisiveReason() Reason {
+	voters := f.actualVoters
+	if f.personOrGroup.ByStanding { // one person's right is not that of all voters
+		voters = nil
+	}
 	votedWithRight := func(right eventv1.Standing) bool {
-		return slices.ContainsFunc(f.actualVoters, func(i int) bool { return f.elector(i).GetStanding() == right })
+		return slices.ContainsFunc(voters, func(i int) bool { return f.elector(i).GetStanding() == right })
 	}
 
 	switch {
@@ -413,7 +417,7 @@ func (f *roleFacts) decisiveReason() Reason {
 		return DelegatedPower
 	case votedWithRight(eventv1.Standing_STANDING_CONSENT), decision.ByObjection(f.decision.Charter.GetRule()):
 		return ByConsent
-	case slices.ContainsFunc(f.actualVoters, f.hasVeto):
+	case slices.ContainsFunc(voters, f.hasVeto):
 		return ByVeto
 	// An authority committed itself to the result before the vote.
 	case f.decision.Charter.GetPrecommittedBy() != "":

@@ -100,9 +100,10 @@ func (f *roleFacts) reasonInOutsideDecision() Reason {
 	}
 	isOutsideManagement := func(id string) bool { return f.input.constituency(id) != director }
 	wasHeard := func(e *eventv1.Elector) bool { return e.Standing == eventv1.Standing_STANDING_CONSULTED }
+	onlyDirectors := len(members) > 0 && !slices.ContainsFunc(members, isOutsideManagement)
 
 	switch {
-	case f.decision.Charter.Rule.ByManagement && len(members) > 0 && !slices.ContainsFunc(members, isOutsideManagement):
+	case f.decision.Charter.Rule.ByManagement && onlyDirectors && !f.personOrGroup.ByStanding:
 		return ParticipationUnknown
 	case slices.ContainsFunc(members, presentAs(eventv1.Standing_STANDING_CONSULTED)):
 		return AdviceGiven

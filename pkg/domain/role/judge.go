@@ -189,6 +189,8 @@ type Party struct {
 	Undeclared bool
 	// Group is true for a group of people, and false for a single person.
 	Group bool
+	// ByStanding is true for the groups that members read in place of sides.
+	ByStanding bool
 }
 
 // Constituencies returns the sides that make up a group. It is empty for a person.
@@ -229,9 +231,13 @@ type Judgement struct {
 
 // Parties returns the people and groups whose roles are determined, in this order: every named participant; service
 // users who are not employees; service users together with families and peer support workers; and each constituency
-// (stakeholder group) that has a participant.
+// (stakeholder group) that has a participant. If the decision lacks hidden sides, the groups are those by standing.
 func (c *Case) Parties() []Party {
-	if c.partiesCache == nil {
+	switch {
+	case c.partiesCache != nil:
+	case c.lacksHiddenSides():
+		c.partiesCache = c.listPartiesByStanding()
+	default:
 		c.partiesCache = c.listParties()
 	}
 	return c.partiesCache
@@ -285,6 +291,16 @@ func Judge(c *Case) []Judgement {
 	return judgements
 }
 
+// JudgeWhere is Judge for the parties that isWanted accepts. A nil isWanted accepts all.
+func JudgeWhere(c *Case, isWanted func(who string) bool) (judgements []Judgement) {
+	for _, p := range c.Parties() {
+		if isWanted == nil || isWanted(p.Who) {
+			judgements = append(judgements, c.deriveRole(p))
+		}
+	}
+	return judgements
+}
+
 // JudgeOf returns the role that one person or group had in the decision c. who is a participant id or a group id such
 // as "constituency:family". known is false if there is no such person or group.
 func JudgeOf(c *Case, who string) (j Judgement, known bool) {
@@ -318,7 +334,7 @@ func (c *Case) deriveRoleUnderCurrentRule(party Party) Judgement {
 	}
 
 	roleResult.RoleAtDecision = cmp.Or(roleResult.RoleAtDecision, roleResult.Role)
-	if !c.OnlyRoles {
+	if !c.OnlyRoles && !party.ByStanding && facts.knowsPower() {
 		facts.addPowerFigures(&roleResult)
 	}
 
@@ -333,6 +349,14 @@ func (c *Case) deriveRoleUnderCurrentRule(party Party) Judgement {
 }
 
 func (f *roleFacts) addGeneralFlags() {
+	if f.personOrGroup.ByStanding { // the public reads these roles, and the other flags tell what people did
+		f.flags = slices.DeleteFunc(f.flags, func(flag string) bool { return flag == "recused" || flag == "entitled_absent" })
+		if f.isOverdue() {
+			f.addFlag("not_implemented")
+		}
+		return
+	}
+
 	abstained := func(i int) bool { return f.decision.Ballots[f.voterID(i)].Choice == eventv1.Choice_CHOICE_ABSTAIN }
 	if f.everyActualVoter(abstained) {
 		f.addFlag("abstained")
@@ -373,7 +397,7 @@ func (p *Participant) isEmployedRepresentative() bool {
 // isQuorumCritical reports whether a decision was reached, and the quorum would not have been met without the party's
 // voters.
 func (f *roleFacts) isQuorumCritical() bool {
-	if f.outcome == eventv1.Outcome_OUTCOME_NO_DECISION || len(f.eligibleVoters) == 0 {
+	if f.outcome == eventv1.Outcome_OUTCOME_NO_DECISION || len(f.eligibleVoters) == 0 || !f.knowsPower() {
 		return false
 	}
 	return !f.input.quorateWithout(f.eligibleVoters) && f.poll.Quorate(nil)

@@ -69,7 +69,7 @@ func (c *Case) capByOriginalRule(party Party, currentResult Judgement) Judgement
 // are needed. It is empty if the rule does not depend on a number of votes.
 func (c *Case) Calculations(p Party) []decision.Calculation {
 	participation := c.factsAbout(p)
-	if !c.hasPowerFigures() || len(participation.actualVoters) == 0 && len(participation.eligibleVoters) > 0 {
+	if !c.hasPowerFigures() || p.ByStanding || len(participation.actualVoters) == 0 && len(participation.eligibleVoters) > 0 {
 		return nil
 	}
 	return participation.poll.Calculations(participation.actualVoters)

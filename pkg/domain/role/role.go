@@ -171,7 +171,7 @@ var Rules = []Rule{
 	}},
 	{0, "nobody is known to be of S, somebody said nothing", asRole(Other, CapacityUndeclared),
 		func(f *roleFacts) Reason {
-			hasNoKnownMembers := f.personOrGroup.Group && len(f.personOrGroup.Members) == 0
+			hasNoKnownMembers := f.personOrGroup.Group && !f.personOrGroup.ByStanding && len(f.personOrGroup.Members) == 0
 			mayHaveUnknownMembers := hasNoKnownMembers && f.input.hasUndeclaredPerson()
 			return reasonIf(f.personOrGroup.Undeclared || mayHaveUnknownMembers, CapacityUndeclared)
 		}},
@@ -198,14 +198,14 @@ var Rules = []Rule{
 	), (*roleFacts).reasonWithoutVote},
 	{5, "only totals are known, X may be empty or not", asRole(Other, ParticipationUnknown), func(f *roleFacts) Reason {
 		return reasonIf(
-			len(f.actualVoters) == 0 && f.participationUnknown, ParticipationUnknown,
+			len(f.actualVoters) == 0 && f.participationUnknown && !f.surelyTookPart(), ParticipationUnknown,
 			f.withEvidence(f.decision.SecretSeq),
 		)
 	}},
 	{5, "X is empty: entitled, took no part",
 		slices.Concat(asRole(Consultative, AdviceGiven, VoiceOnly), asRole(None, Absent)),
 		func(f *roleFacts) Reason {
-			if len(f.actualVoters) > 0 {
+			if len(f.actualVoters) > 0 || f.surelyTookPart() {
 				return ""
 			}
 			f.addFlag("entitled_absent")
@@ -223,7 +223,7 @@ var Rules = []Rule{
 			return reasonIf(f.everyActualVoter(f.hasOutsideProxy), ProxyOutOfConstituency)
 		}},
 	{8, "under this rule X can never change the outcome", asRole(Consultative, TokenVote), func(f *roleFacts) Reason {
-		return reasonIf(f.isPowerless(), TokenVote, f.withFlag("zero_power"))
+		return reasonIf(f.knowsPower() && f.isPowerless(), TokenVote, f.withFlag("zero_power"))
 	}},
 	{9, "an authority outside decides on the merits", asRole(Consultative, NeedsRatification, AdviceGiven),
 		func(f *roleFacts) Reason {

@@ -33,6 +33,9 @@ func (f *roleFacts) answeredSurvey(survey *eventv1.ConsultedSource) answerStatus
 	if slices.ContainsFunc(f.personOrGroup.Members, isRespondent) {
 		return answeredYes
 	}
+	if f.personOrGroup.ByStanding {
+		return f.answeredByStanding(survey)
+	}
 	if !f.personOrGroup.Group || f.personOrGroup.Undeclared { // totals exist only for named stakeholder groups
 		return answeredNo
 	}

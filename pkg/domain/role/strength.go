@@ -58,6 +58,9 @@ func (c *Case) Strength(party Party) Strength {
 
 	strength.Seconds, strength.SecondsAll, strength.Voice = facts.speakingTime()
 	strength.AdviceGiven, strength.AdviceAnswered = facts.countAdvice()
+	if !facts.knowsPower() {
+		return strength
+	}
 	strength.Margin, strength.Success = facts.margin(), facts.success()
 
 	hasYesNoRule := facts.decision.Charter.GetRule() != nil && !c.isMultiOption() && c.hasPowerFigures()

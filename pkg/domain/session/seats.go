@@ -59,12 +59,12 @@ func (s Seat) LeftEarlyAt() time.Time {
 	return s.LeftAt
 }
 
-// WithoutSides returns a read-only copy in which only the attendees whom isShown accepts have a side.
-func (s *State) WithoutSides(isShown func(participant string) bool) *State {
+// WithoutSides returns a read-only copy in which only the known attendees have a side.
+func (s *State) WithoutSides(known decision.KnownSides) *State {
 	hidden := *s
 	hidden.Seats, hidden.Unnamed = slices.Clone(s.Seats), decision.UnnamedWithoutSides(s.Unnamed)
 	for i := range hidden.Seats {
-		if seat := &hidden.Seats[i]; !isShown(seat.Participant) {
+		if seat := &hidden.Seats[i]; !known.Has(seat.Participant, seat.Capacity) {
 			seat.Capacity, seat.Late = decision.Capacity{}, false
 		}
 	}

@@ -304,7 +304,7 @@ func removeSensitiveMeasures(strength *apiv1.Strength, aboutPerson bool) {
 func RestrictRoles(reader *Reader, req *apiv1.ListRolesRequest) {
 	req.ForResearch = req.ForResearch || reader.IsReadOnly || reader.IsEvaluator
 
-	if req.Who != "" && !role.IsGroup(req.Who) && !reader.Facilitates {
+	if req.Who != "" && !role.IsGroup(req.Who) && !reader.maySeePrivateData(req.Who) {
 		// Leave the filtering to RedactRoles, which does it after redacting. If the query filtered, the mere presence
 		// of a result could reveal something about the person.
 		reader.personFilter, req.Who = req.Who, ""

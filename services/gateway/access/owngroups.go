@@ -104,7 +104,7 @@ func (o ownGroups) removeProposals(message proto.Message) {
 	case *apiv1.DecisionRoles:
 		if o.has(m.Initiative) {
 			for _, judgement := range m.Roles {
-				removeFlags(judgement, groupFlagsRevealingMembers...)
+				judgement.Flags = slices.DeleteFunc(judgement.Flags, func(flag string) bool { return flag == "agenda_others" || flag == "recused" })
 			}
 		}
 	}

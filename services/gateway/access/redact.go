@@ -288,9 +288,8 @@ func (r Reader) RedactRoleExplanation(explanation *apiv1.WhyResponse) {
 		}
 	}
 
-	r.redactInfluence(explanation)
 	r.redactJudgement(explanation.Judgement)
-	if role.IsGroup(explanation.Judgement.GetWho()) && !r.Facilitates {
+	if role.IsGroup(explanation.Judgement.GetWho()) && r.IsEvaluator {
 		redactGroupEvidence(explanation)
 	}
 }
@@ -303,19 +302,20 @@ func (r Reader) redactJudgement(judgement *apiv1.Judgement) {
 		hideVotesInRole(judgement)
 	}
 
-	if isGroup := judgement.Participant == ""; isGroup {
-		r.redactGroupRole(judgement)
-	} else if !r.maySeePrivateData(judgement.Participant) {
-		// These measure voting power. When groups vote separately, people with equal power are in the same group.
-		judgement.Power, judgement.Shapley, judgement.Pivotal = "", "", ""
-		if r.IsEvaluator {
-			judgement.Who = pseudonym(judgement.Number)
-			judgement.Reason = disclosedReason(judgement.Reason)
-			return // keep Number (the 7 in "persona 7"), by which evaluators tell people apart
+	switch {
+	case judgement.Participant == "":
+		if r.IsEvaluator { // it lists the ballots and contributions of a side's people
+			judgement.Evidence = nil
 		}
+	case r.maySeePrivateData(judgement.Participant):
+	case r.IsEvaluator:
+		judgement.Power, judgement.Shapley, judgement.Pivotal = "", "", ""
+		judgement.Who = pseudonym(judgement.Number)
+		judgement.Reason = disclosedReason(judgement.Reason)
+		return // keep Number (the 7 in "persona 7"), by which evaluators tell people apart
+	default:
 		// Who is the displayed id, which can reveal the group ("u4" is a service user). Use the opaque id instead.
 		judgement.Who = judgement.Participant
-		removeFlags(judgement, personFlagsRevealingGroup...)
 	}
 
 	judgement.Number = 0

@@ -13,9 +13,8 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// The views compute a member's response without other people's sides (HideSides). Only the roles in closed votes, and the
-// figures about them, need all sides. This file has the part of these that members get. Members know by name who
-// proposed, spoke and voted, so no figure of a side may depend on what single people did (docs/rules/promises.md).
+// The views compute a member's response without the sides that people hide (HideSides), so no redaction here has to
+// protect a side from members, except where a short id would tell it (docs/rules/promises.md).
 
 // HideSides returns a context whose queries are answered without the sides that the reader may not know.
 func (r Reader) HideSides(ctx context.Context) context.Context {
@@ -28,11 +27,6 @@ func (r Reader) HideSides(ctx context.Context) context.Context {
 	return bus.ForMember(ctx, r.participant)
 }
 
-// HasRolesOfSides reports whether the roles in a decision, as a member reads them, include those of the sides.
-func HasRolesOfSides(roles []*apiv1.Judgement) bool {
-	return slices.ContainsFunc(roles, func(j *apiv1.Judgement) bool { return j.Participant == "" })
-}
-
 // GetsFiguresBySide reports whether the reader may know the numbers of each side in a closed decision.
 func (r Reader) GetsFiguresBySide(view *apiv1.DecisionView) bool {
 	return !r.isPlainMember() || decision.HasFiguresBySide(view.Charter.GetRule()) &&
@@ -43,35 +37,6 @@ func (r Reader) GetsFiguresBySide(view *apiv1.DecisionView) bool {
 // person did, but must not learn their stakeholder group.
 func (r Reader) isPlainMember() bool {
 	return !r.Facilitates && !r.IsEvaluator
-}
-
-// These annotations on a role in a decision reveal which stakeholder group a person belongs to. For example, when
-// groups vote separately, a person has the voting power and the quorum of their group.
-var (
-	// A person's role has these flags if they are also an employee, have little voting power, had power only
-	// because others did not vote, or were needed for the quorum.
-	personFlagsRevealingGroup = []string{"dual_capacity", "weak", "power_by_participation", "quorum_critical"}
-	// A group's role has these flags if an outsider proposed the item, or if a member recused themselves.
-	groupFlagsRevealingMembers = []string{"agenda_others", "recused"}
-)
-
-func removeFlags(judgement *apiv1.Judgement, flags ...string) {
-	judgement.Flags = slices.DeleteFunc(judgement.Flags, func(flag string) bool { return slices.Contains(flags, flag) })
-}
-
-// Facilitators see everything.
-func (r Reader) redactGroupRole(groupRole *apiv1.Judgement) {
-	if r.Facilitates {
-		return
-	}
-
-	// Evidence lists the events behind the role, which include the ballots and contributions of the group's members.
-	// Hide it from evaluators as well, because an evaluator can also be a member.
-	groupRole.Evidence = nil
-	if r.isPlainMember() {
-		hideVotesInRole(groupRole)
-		removeFlags(groupRole, groupFlagsRevealingMembers...)
-	}
 }
 
 // wholeDecisionEvents lists the event types that concern a decision as a whole. The explanations of all stakeholder
@@ -100,23 +65,6 @@ func redactGroupEvidence(explanation *apiv1.WhyResponse) {
 	}
 
 	explanation.Proof = keptCommits
-}
-
-// The field Prevent is the power to block a proposal, and Initiate is the power to pass it. Margin is the number of
-// ballots that would have changed the outcome.
-func (r Reader) redactInfluence(explanation *apiv1.WhyResponse) {
-	influenceMeasures, participant := explanation.Strength, explanation.Judgement.GetParticipant()
-	if influenceMeasures == nil || !r.isPlainMember() || r.maySeePrivateData(participant) {
-		return
-	}
-
-	if isGroup := participant == ""; isGroup {
-		// The rule counts sides, or the views would have sent nothing. Keep only the power, which follows from it.
-		explanation.Strength = &apiv1.Strength{Prevent: influenceMeasures.Prevent, Initiate: influenceMeasures.Initiate}
-	} else {
-		// For another person, these measures would reveal their stakeholder group.
-		influenceMeasures.Prevent, influenceMeasures.Initiate, influenceMeasures.Margin = "", "", 0
-	}
 }
 
 // memberVisibleFindings lists the kinds of audit finding about a stakeholder group that ordinary members may see. They

@@ -221,6 +221,7 @@ func (fl *Files) publicInitiatives(
 func (fl *Files) collectOpenData(
 	ctx context.Context, department *apiv1.WorkspaceView,
 ) (*export.Evaluation, *export.Published, error) {
+	ctx = access.Reader{}.HideSides(ctx)
 	initiatives, err := fl.publicInitiatives(ctx, department)
 	if err != nil {
 		return nil, nil, err
@@ -238,7 +239,7 @@ func (fl *Files) collectOpenData(
 			meetings[meeting.Id] = meeting
 		}
 
-		list, err := rpc.PublicRoles.Unredacted(ctx, fl.API, &apiv1.ListRolesRequest{
+		list, err := rpc.ListRoles.Unredacted(ctx, fl.API, &apiv1.ListRolesRequest{
 			Workspace: department.Id, Initiative: group.Initiative.GetId(),
 		})
 		if err != nil {
@@ -247,10 +248,6 @@ func (fl *Files) collectOpenData(
 
 		evaluation.Roles.Rules, evaluation.Roles.AsOf = list.Rules, list.AsOf
 		for _, decision := range list.Decisions {
-			if !access.HasRolesOfSides(decision.Roles) {
-				continue
-			}
-
 			details, err := rpc.GetDecision.Unredacted(ctx, fl.API, &apiv1.GetDecisionRequest{
 				Workspace: department.Id, Decision: decision.Initiative + ":" + decision.Session + ":" + decision.Id,
 			})

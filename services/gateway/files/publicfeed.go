@@ -149,10 +149,6 @@ func (fl *Files) publicEntries(
 
 	// The feed's id needs a subscription, so the list's address stands in for one.
 	page.Subscription = strings.TrimPrefix(publiclist.Address(filter, ""), "/")
-	for _, numbered := range page.Entries {
-		access.RedactPublicEntry(numbered.Entry)
-	}
-
 	return page, nil
 }
 

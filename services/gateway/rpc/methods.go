@@ -136,7 +136,6 @@ var (
 	OwnMeetings     = privateQuery(query.OwnMeetings)     // returns only the caller's own data
 	PublicDecisions = privateQuery(query.PublicDecisions) // returns only published data
 	PublicMeetings  = privateQuery(query.PublicMeetings)  // returns only published data
-	PublicRoles     = privateQuery(query.PublicRoles)     // needs a public group, and access.RedactPublicRoles
 	// ListOutcomes returns a group's outcomes. The caller must be allowed to read the group, or hold its link for the
 	// management.
 	ListOutcomes = privateQuery(query.ListOutcomes)

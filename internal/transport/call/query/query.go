@@ -42,9 +42,6 @@ var (
 
 	PublicDecisions = declare[*apiv1.PublicDecisionsRequest, *apiv1.ListGroupDecisionsResponse]("public_decisions")
 	PublicMeetings  = declare[*apiv1.PublicMeetingsRequest, *apiv1.PublicMeetingsResponse]("public_meetings")
-	// PublicRoles returns the roles of sides that the public reads in one workspace. That of service users is there, with
-	// nothing but Who, if it is withheld. A decision has no roles while they wait for its meeting.
-	PublicRoles = declare[*apiv1.ListRolesRequest, *apiv1.ListRolesResponse]("public_roles")
 )
 
 // The queries about questionnaires.

@@ -480,7 +480,8 @@ type GroupView struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The group, without sessions, items, decisions, tasks and reports.
 	Group *InitiativeView `protobuf:"bytes,1,opt,name=group,proto3" json:"group,omitempty"`
-	// Number of decisions of the last 12 months by the role of users:strict: decisive, consultative, none, other.
+	// Number of decisions of the last 12 months by the role of users:strict: decisive, consultative, none, other. Empty for
+	// members.
 	UsersRoles    map[string]uint32 `protobuf:"bytes,2,rep,name=users_roles,json=usersRoles,proto3" json:"users_roles,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -701,8 +702,10 @@ type GroupDecision struct {
 	Decision *DecisionSummary `protobuf:"bytes,1,opt,name=decision,proto3" json:"decision,omitempty"`
 	// When voting closed, or else when it opened or the question was posed.
 	At *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=at,proto3" json:"at,omitempty"`
-	// The role of users:strict. Empty: voting has not closed.
+	// The role of users:strict. Empty: voting has not closed, or the reader is a member or the public.
 	UsersRole string `protobuf:"bytes,3,opt,name=users_role,json=usersRole,proto3" json:"users_role,omitempty"`
+	// The group's role, which members and the public get instead. Empty: voting has not closed.
+	GroupRole string `protobuf:"bytes,1900,opt,name=group_role,json=groupRole,proto3" json:"group_role,omitempty"`
 	// Id of the workspace. Only lists of public decisions have it.
 	Workspace string `protobuf:"bytes,140,opt,name=workspace,proto3" json:"workspace,omitempty"`
 	// A member denied this agreement, and a later meeting agreed anew. Pages show its role as questioned.
@@ -758,6 +761,13 @@ func (x *GroupDecision) GetAt() *timestamppb.Timestamp {
 func (x *GroupDecision) GetUsersRole() string {
 	if x != nil {
 		return x.UsersRole
+	}
+	return ""
+}
+
+func (x *GroupDecision) GetGroupRole() string {
+	if x != nil {
+		return x.GroupRole
 	}
 	return ""
 }
@@ -2137,12 +2147,14 @@ const file_tavolo_api_v1_group_proto_rawDesc = "" +
 	"\tdecisions\x18\x01 \x03(\v2\x1c.tavolo.api.v1.GroupDecisionR\tdecisions\x121\n" +
 	"\x06extent\x18\x02 \x01(\v2\x19.tavolo.api.v1.ListExtentR\x06extent\x12\x17\n" +
 	"\x06labels\x18\x94\n" +
-	" \x03(\tR\x06labels\"\xd7\x01\n" +
+	" \x03(\tR\x06labels\"\xf7\x01\n" +
 	"\rGroupDecision\x12:\n" +
 	"\bdecision\x18\x01 \x01(\v2\x1e.tavolo.api.v1.DecisionSummaryR\bdecision\x12*\n" +
 	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x1d\n" +
 	"\n" +
-	"users_role\x18\x03 \x01(\tR\tusersRole\x12\x1d\n" +
+	"users_role\x18\x03 \x01(\tR\tusersRole\x12\x1e\n" +
+	"\n" +
+	"group_role\x18\xec\x0e \x01(\tR\tgroupRole\x12\x1d\n" +
 	"\tworkspace\x18\x8c\x01 \x01(\tR\tworkspace\x12 \n" +
 	"\vasked_again\x18\xf8\n" +
 	" \x01(\bR\n" +

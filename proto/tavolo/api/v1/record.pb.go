@@ -5150,6 +5150,9 @@ type DecisionView struct {
 	Sources []*ItemSource `protobuf:"bytes,393,rep,name=sources,proto3" json:"sources,omitempty"`
 	// Current wording and state. Show these instead of `question` and `outcome`.
 	Summary *v11.Summary `protobuf:"bytes,440,opt,name=summary,proto3" json:"summary,omitempty"`
+	// Only some sides had a vote, and the list of voters would tell a side that its person hides. Members and the public
+	// then get no electors, ballots or totals.
+	VotersWithheld bool `protobuf:"varint,115,opt,name=voters_withheld,json=votersWithheld,proto3" json:"voters_withheld,omitempty"`
 	// Like `confirmation`, but also for advice and for a member's request. Absent: no answer is expected.
 	Request *ConfirmationView `protobuf:"bytes,800,opt,name=request,proto3" json:"request,omitempty"`
 	// Only for a member's request: pseudonym of that member. Empty: not recorded, or the reader is an evaluator.
@@ -5658,6 +5661,13 @@ func (x *DecisionView) GetSummary() *v11.Summary {
 		return x.Summary
 	}
 	return nil
+}
+
+func (x *DecisionView) GetVotersWithheld() bool {
+	if x != nil {
+		return x.VotersWithheld
+	}
+	return false
 }
 
 func (x *DecisionView) GetRequest() *ConfirmationView {
@@ -11063,7 +11073,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12*\n" +
 	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\x125\n" +
-	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xc0\x1e\n" +
+	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xd2\x1e\n" +
 	"\fDecisionView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04item\x18\x02 \x01(\tR\x04item\x12\x1a\n" +
@@ -11137,7 +11147,8 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\vsmall_cells\x18\x98\x02 \x03(\rR\n" +
 	"smallCells\x124\n" +
 	"\asources\x18\x89\x03 \x03(\v2\x19.tavolo.api.v1.ItemSourceR\asources\x122\n" +
-	"\asummary\x18\xb8\x03 \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\x12:\n" +
+	"\asummary\x18\xb8\x03 \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\x12'\n" +
+	"\x0fvoters_withheld\x18s \x01(\bR\x0evotersWithheld\x12:\n" +
 	"\arequest\x18\xa0\x06 \x01(\v2\x1f.tavolo.api.v1.ConfirmationViewR\arequest\x12\x1a\n" +
 	"\basked_by\x18\xa1\x06 \x01(\tR\aaskedBy\x12.\n" +
 	"\x05tasks\x18\xa2\x06 \x03(\v2\x17.tavolo.api.v1.TaskViewR\x05tasks\x12>\n" +
@@ -11163,7 +11174,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"rule_notes\x18\xbc\x05 \x03(\x0e2\x18.tavolo.feed.v1.RuleNoteR\truleNotes\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01J\x04\bs\x10tR\x0fvoters_withheld\"\xc5\x01\n" +
+	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\xc5\x01\n" +
 	"\vInquiryView\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\tR\x04text\x125\n" +

@@ -628,6 +628,9 @@ type Judgement struct {
 	// Short id of a participant, or a group. users:strict: people who use the services and whom the department does not
 	// employ. users:broad: all people who use the services, their families, and peer support workers.
 	// constituency:<code>: everyone who represents that constituency.
+	// Members and the public get other groups instead. The first has the group's role: standing:present (those who took
+	// part in an agreement), standing:group (in a request, or what others decided) or standing:voters. standing:advisers
+	// can follow, and users:shown if at least two service users took part who show their side to the group.
 	Who string `protobuf:"bytes,1,opt,name=who,proto3" json:"who,omitempty"`
 	// Pseudonym of the participant. Empty for a group.
 	Participant string `protobuf:"bytes,2,opt,name=participant,proto3" json:"participant,omitempty"`

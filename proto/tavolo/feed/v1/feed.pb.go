@@ -151,7 +151,7 @@ type Entry struct {
 	ClosedAt *timestamppb.Timestamp `protobuf:"bytes,18,opt,name=closed_at,json=closedAt,proto3" json:"closed_at,omitempty"`
 	// A dispute about the minutes of this decision is open.
 	Contested bool `protobuf:"varint,19,opt,name=contested,proto3" json:"contested,omitempty"`
-	// The role of each group that may be published. If `summary.label` is questioned, that overrides them.
+	// The roles by standing, beginning with that of the group. If `summary.label` is questioned, that overrides them.
 	Roles []*GroupRole `protobuf:"bytes,20,rep,name=roles,proto3" json:"roles,omitempty"`
 	// Version of the role rules.
 	RoleRules string `protobuf:"bytes,21,opt,name=role_rules,json=roleRules,proto3" json:"role_rules,omitempty"`
@@ -173,9 +173,6 @@ type Entry struct {
 	Group string `protobuf:"bytes,31,opt,name=group,proto3" json:"group,omitempty"`
 	// Why there is no decision, as a stable code. See DecisionView.undecided. Empty: there is one.
 	Undecided string `protobuf:"bytes,181,opt,name=undecided,proto3" json:"undecided,omitempty"`
-	// Codes of the constituencies that a questionnaire or a focus group had asked before voting opened, sorted. A
-	// constituency is left out if fewer people of it were asked than the threshold for small counts.
-	Asked []string `protobuf:"bytes,32,rep,name=asked,proto3" json:"asked,omitempty"`
 	// Wording and label after this commit. Show that wording instead of `question`.
 	Summary *Summary `protobuf:"bytes,33,opt,name=summary,proto3" json:"summary,omitempty"`
 	// Only with ENTRY_KIND_CORRECTED: what came of the outcome has changed, or a member has denied the agreement. Its
@@ -416,13 +413,6 @@ func (x *Entry) GetUndecided() string {
 		return x.Undecided
 	}
 	return ""
-}
-
-func (x *Entry) GetAsked() []string {
-	if x != nil {
-		return x.Asked
-	}
-	return nil
 }
 
 func (x *Entry) GetSummary() *Summary {
@@ -669,7 +659,8 @@ func (x *DecisionRule) GetNamesRequired() bool {
 // GroupRole is the role of a group in the decision.
 type GroupRole struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The group: users:strict, users:broad or constituency:<code>. See Judgement.who.
+	// Whose role it is: standing:present, standing:group, standing:voters, standing:advisers or users:shown. See
+	// Judgement.who.
 	Who string `protobuf:"bytes,1,opt,name=who,proto3" json:"who,omitempty"`
 	// The role: none, consultative, decisive or other.
 	Role string `protobuf:"bytes,2,opt,name=role,proto3" json:"role,omitempty"`
@@ -679,9 +670,6 @@ type GroupRole struct {
 	Reason string `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
 	// The role when voting closed, without later events such as a reversal.
 	RoleAtDecision string `protobuf:"bytes,5,opt,name=role_at_decision,json=roleAtDecision,proto3" json:"role_at_decision,omitempty"`
-	// Absolute Banzhaf power as an exact fraction, such as 5/16. Empty: not defined, cannot be published, or the
-	// decision is no vote whose rule counts constituencies and names no participant.
-	Power string `protobuf:"bytes,6,opt,name=power,proto3" json:"power,omitempty"`
 	// Further observations about the rule and later events, as stable codes. They never reveal how a person voted.
 	Flags         []string `protobuf:"bytes,7,rep,name=flags,proto3" json:"flags,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -749,13 +737,6 @@ func (x *GroupRole) GetReason() string {
 func (x *GroupRole) GetRoleAtDecision() string {
 	if x != nil {
 		return x.RoleAtDecision
-	}
-	return ""
-}
-
-func (x *GroupRole) GetPower() string {
-	if x != nil {
-		return x.Power
 	}
 	return ""
 }
@@ -991,7 +972,7 @@ var File_tavolo_feed_v1_feed_proto protoreflect.FileDescriptor
 
 const file_tavolo_feed_v1_feed_proto_rawDesc = "" +
 	"\n" +
-	"\x19tavolo/feed/v1/feed.proto\x12\x0etavolo.feed.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/feed/v1/rulenote.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xac\n" +
+	"\x19tavolo/feed/v1/feed.proto\x12\x0etavolo.feed.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/feed/v1/rulenote.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xa3\n" +
 	"\n" +
 	"\x05Entry\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
@@ -1030,13 +1011,12 @@ const file_tavolo_feed_v1_feed_proto_rawDesc = "" +
 	"department\x18\x1e \x01(\tR\n" +
 	"department\x12\x14\n" +
 	"\x05group\x18\x1f \x01(\tR\x05group\x12\x1d\n" +
-	"\tundecided\x18\xb5\x01 \x01(\tR\tundecided\x12\x14\n" +
-	"\x05asked\x18  \x03(\tR\x05asked\x121\n" +
+	"\tundecided\x18\xb5\x01 \x01(\tR\tundecided\x121\n" +
 	"\asummary\x18! \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\x12#\n" +
 	"\rcorrects_step\x18\" \x01(\bR\fcorrectsStep\x1a>\n" +
 	"\x10RuleInWordsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01J\x04\b\x10\x10\x11R\aoutcome\"\xea\a\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01J\x04\b\x10\x10\x11J\x04\b \x10!R\x05askedR\aoutcome\"\xea\a\n" +
 	"\fDecisionRule\x12/\n" +
 	"\x06method\x18\x01 \x01(\x0e2\x17.tavolo.event.v1.MethodR\x06method\x128\n" +
 	"\tthreshold\x18\x02 \x01(\v2\x1a.tavolo.event.v1.ThresholdR\tthreshold\x12)\n" +
@@ -1061,15 +1041,14 @@ const file_tavolo_feed_v1_feed_proto_rawDesc = "" +
 	"\n" +
 	"names_veto\x18\xc0\x05 \x01(\bR\tnamesVeto\x12&\n" +
 	"\x0enames_required\x18\xc1\x05 \x01(\bR\rnamesRequiredJ\x04\b\a\x10\bJ\x04\b\b\x10\tJ\x04\b\n" +
-	"\x10\vJ\x04\b\v\x10\fR\x04vetoR\frequires_forR\x05chairR\x06holder\"\xb3\x01\n" +
+	"\x10\vJ\x04\b\v\x10\fR\x04vetoR\frequires_forR\x05chairR\x06holder\"\xaa\x01\n" +
 	"\tGroupRole\x12\x10\n" +
 	"\x03who\x18\x01 \x01(\tR\x03who\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\tR\x04role\x12\x12\n" +
 	"\x04rule\x18\x03 \x01(\rR\x04rule\x12\x16\n" +
 	"\x06reason\x18\x04 \x01(\tR\x06reason\x12(\n" +
 	"\x10role_at_decision\x18\x05 \x01(\tR\x0eroleAtDecision\x12\x14\n" +
-	"\x05power\x18\x06 \x01(\tR\x05power\x12\x14\n" +
-	"\x05flags\x18\a \x03(\tR\x05flags\"\xd7\x03\n" +
+	"\x05flags\x18\a \x03(\tR\x05flagsJ\x04\b\x06\x10\aR\x05power\"\xd7\x03\n" +
 	"\aFigures\x12\x1b\n" +
 	"\x06voters\x18\x01 \x01(\rH\x00R\x06voters\x88\x01\x01\x12g\n" +
 	"\x16voters_by_constituency\x18\x02 \x03(\v21.tavolo.feed.v1.Figures.VotersByConstituencyEntryR\x14votersByConstituency\x12,\n" +

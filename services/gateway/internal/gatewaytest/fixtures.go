@@ -191,7 +191,6 @@ func (s *Server) SetReportFixtures() {
 		}},
 	}
 	Return(s, query.ListRoles, roles)
-	Return(s, query.PublicRoles, roles)
 	Return(s, query.ListEvaluatedDecisions, &apiv1.ListEvaluatedDecisionsResponse{
 		Decisions: []*apiv1.EvaluatedDecision{{Kind: "decisive", Decision: &apiv1.DecisionRoles{
 			Workspace: "dsm", Initiative: "orari", Session: "s", Id: "d", Roles: []*apiv1.Judgement{{Reason: "binding_vote"}},

@@ -10,7 +10,6 @@ import (
 	"tavolo/internal/wording/outcometext"
 	"tavolo/internal/wording/roletext"
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -75,20 +74,16 @@ type Page struct {
 	// Seen is nil if the reader is not asked whether it was really done.
 	Seen *seenQuestion
 	// Steps is the decision's timeline.
-	Steps        []timelineStep
-	Tasks        []doc.Row
-	Roles        []sidePanelRole
+	Steps []timelineStep
+	Tasks []doc.Row
+	Roles []sidePanelRole
+	// RoleNotes say what the roles leave open.
+	RoleNotes    []string
 	ServiceUsers []doc.Block
 	// RolesExplanationHref is the URL of the page that explains the roles. It is empty on public pages.
 	RolesExplanationHref string
 	Details              []doc.Collapsible
 	Links                []doc.Link
-}
-
-// sidePanelRole is a role in the side panel of a decision's page. Label is a heading such as "Your role".
-type sidePanelRole struct {
-	Label        string
-	Role, Reason doc.Line
 }
 
 var pageTemplate = doc.NewTemplate(templates, "decision.html")
@@ -112,6 +107,8 @@ func Decision(loc doc.Locale, input Input) Page {
 		page.addLinks(loc, input)
 		page.addForms(input)
 		page.Seen = b.seenQuestion(input)
+	} else {
+		page.RoleNotes = b.RoleNotes()
 	}
 	if input.HasLaterNote {
 		href := doc.SessionAddress(input.Workspace, doc.SessionOf(b.Decision.Id)) + "/minutes#after-approval"
@@ -131,7 +128,6 @@ func newBuilder(loc doc.Locale, input Input) Builder {
 	builder.facilitates, builder.mayWrite = input.Facilitates, input.MayTakePart && !input.GroupHasEnded
 	if input.Public {
 		builder.Roles = access.RedactPublicRoles(input.Roles)
-		builder.withholdsUsersRole = slices.ContainsFunc(input.Roles, func(j *apiv1.Judgement) bool { return j.Role == "" })
 	}
 
 	return builder
@@ -208,34 +204,6 @@ func (b Builder) topNotices() (blocks []doc.Block) {
 	return blocks
 }
 
-func (b Builder) sidePanelRoles(readerID string) (roles []sidePanelRole) {
-	addFirstMatch := func(labelKey string, matches func(*apiv1.Judgement) bool) {
-		if i := slices.IndexFunc(b.Roles, matches); i >= 0 {
-			judgement := b.Roles[i]
-			role := sidePanelRole{Label: b.Say(labelKey), Reason: doc.Plain(b.explain(b.roleCase(judgement)).String())}
-			if judgement.Role != "other" { // the word explains nothing, and its reason says what happened
-				role.Role = b.roleWord(judgement)
-			}
-			roles = append(roles, role)
-		}
-	}
-
-	isReader := func(j *apiv1.Judgement) bool { return readerID != "" && j.Participant == readerID }
-	isServiceUsers := func(j *apiv1.Judgement) bool { return j.Who == evidence.Strict }
-	addFirstMatch("page/your-role", isReader)
-	if len(roles) == 0 {
-		addFirstMatch("page/group-users-role", isServiceUsers)
-	}
-	if b.withholdsUsersRole {
-		roles = append(roles, sidePanelRole{
-			Label: b.Say("page/group-users-role"), Role: doc.Strong(b.Say("page/figure-withheld")),
-			Reason: b.Plain("page/public-role-withheld"),
-		})
-	}
-
-	return roles
-}
-
 func (b Builder) detailSections(input Input) (folds []doc.Collapsible) {
 	addCollapsible := func(titleKey string, blocks ...doc.Block) {
 		if len(blocks) > 0 {
@@ -257,7 +225,7 @@ func (b Builder) detailSections(input Input) (folds []doc.Collapsible) {
 		how = append([]doc.Block{doc.Note(about)}, how...)
 	}
 	if len(b.Roles) > 0 {
-		how = append(how, b.Section("other-roles", "page/details-roles", b.GroupRoles("")...))
+		how = append(how, b.Section("other-roles", "page/details-roles", b.rolesOfGroups()...))
 	}
 
 	addCollapsible("page/details-agreement", how...)
@@ -432,8 +400,6 @@ type Builder struct {
 	facilitates, mayWrite bool
 	// isPage is false in the minutes.
 	isPage bool
-	// withholdsUsersRole is true on a public page where that role would describe one person.
-	withholdsUsersRole bool
 }
 
 // Proposal returns the section with the proposal, and what changed in it since the last round.

@@ -167,7 +167,7 @@ func isAddressee(r *site.Request, input Input) (bool, error) {
 // loadForPublic loads the data for a decision's public page, without checking the caller's permissions. It returns a
 // not-found error unless the decision's group is public.
 func loadForPublic(r *site.Request) (Input, error) {
-	ctx, queries := r.Context(), newPageQueries(r)
+	ctx, queries := access.Reader{}.HideSides(r.Context()), newPageQueries(r)
 	group, err := rpc.GetGroup.Unredacted(ctx, r.API, queries.getGroup)
 	if err != nil {
 		return Input{}, err
@@ -177,12 +177,8 @@ func loadForPublic(r *site.Request) (Input, error) {
 	}
 
 	// The data is unredacted. Input.Public makes the page hide names and small counts.
-	// Members can watch this page too, so it has figures by side only once they get the roles of sides.
-	roles, rolesErr := rpc.PublicRoles.Unredacted(ctx, r.API, queries.listRoles)
+	roles, rolesErr := rpc.ListRoles.Unredacted(ctx, r.API, queries.listRoles)
 	origin, originErr := rpc.GetDecisionOrigin.Unredacted(ctx, r.API, queries.getOrigin)
-	if !access.HasRolesOfSides(firstDecision(roles).GetRoles()) {
-		ctx = access.Reader{}.HideSides(ctx)
-	}
 	decision, decisionErr := rpc.GetDecision.Unredacted(ctx, r.API, queries.getDecision)
 	if access.WordingWaits(decision, origin.GetSession()) {
 		return Input{}, decider.Refuse("gateway/not-found")

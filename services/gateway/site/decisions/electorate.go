@@ -15,6 +15,9 @@ import (
 // second table lists the voters by name. Evaluators get counts in its place. Public pages omit it, and hide counts that
 // are too small to publish.
 func (b Builder) Electorate() []doc.Block {
+	if b.Decision.VotersWithheld {
+		return []doc.Block{b.Note("page/voters-withheld")}
+	}
 	if count := b.Decision.Headcount; count != nil {
 		return b.electorateInCounts(count)
 	}

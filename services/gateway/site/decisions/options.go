@@ -187,7 +187,7 @@ func (b Builder) winnersLine() (line doc.Line) {
 		}
 
 		line = append(line, doc.Piece{Text: optionTitle(b.Locale, option), Strong: true, Verbatim: true})
-		if b.Anonymous || b.hiddenCountsReason() != "" {
+		if b.Anonymous || b.Decision.VotersWithheld || b.hiddenCountsReason() != "" {
 			continue
 		}
 
@@ -225,7 +225,7 @@ func (b Builder) optionResults() (blocks []doc.Block) {
 	}
 
 	blocks = append(blocks, b.lotExplanation()...)
-	if b.Anonymous || b.hiddenCountsReason() != "" {
+	if b.Anonymous || b.Decision.VotersWithheld || b.hiddenCountsReason() != "" {
 		return blocks
 	}
 

@@ -54,7 +54,7 @@ func (b Builder) Outcome() (blocks []doc.Block) {
 }
 
 func (b Builder) countFacts() (facts []doc.Fact) {
-	if b.hadNoVote() {
+	if b.hadNoVote() || b.Decision.VotersWithheld {
 		return nil
 	}
 

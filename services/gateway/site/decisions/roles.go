@@ -13,43 +13,83 @@ import (
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/site/doc"
 )
 
-// GroupRoles returns a table with the role (such as decisive or consultative) that each stakeholder group had in the
-// decision, and the reason. If readerID is not empty, the table also includes that participant's role.
-func (b Builder) GroupRoles(readerID string) []doc.Block {
-	var rows [][]doc.Line
-	for _, judgement := range rolesInDisplayOrder(b.Roles) {
-		switch judgement.Participant {
-		case "": // the role of a stakeholder group
-			rows = append(rows, b.roleRow(doc.Plain(b.Subject(judgement)), judgement))
-		case readerID:
-			rows = append(rows, b.roleRow(doc.Strong(b.Say("page/me", "who", b.Name(readerID))), judgement))
-		}
-	}
-
-	if b.Decision.AwaitsSides && !access.HasRolesOfSides(b.Roles) {
-		blocks := []doc.Block{b.Note("page/roles-await-sides")}
-		if len(rows) > 0 {
-			blocks = append(blocks, b.roleTable(b.Say("page/roles-caption"), rows))
-		}
-		return blocks
-	}
-	if len(rows) == 0 && (b.hadNoVote() || b.Decision.ShowOfHands) {
-		return []doc.Block{b.Empty("page/roles-after-meeting")}
-	}
-	if len(rows) == 0 {
-		return []doc.Block{b.Empty("page/no-roles-yet")}
-	}
-
-	return append([]doc.Block{b.Note("page/users-what"), b.roleTable(b.Say("page/roles-caption"), rows)}, b.Settlement()...)
+// sidePanelRole is a role in the side panel of a decision's page. Label is a heading such as "Your role".
+type sidePanelRole struct {
+	Label        string
+	Role, Reason doc.Line
 }
 
-// RolesOfSides leaves out single people, because a person with the same reason as one side belongs to that side.
-func (b Builder) RolesOfSides() []*apiv1.Judgement {
+// sidePanelRoles gives a member her own role and the group's, and the public all that it reads. Only the first says who
+// settled the matter.
+func (b Builder) sidePanelRoles(readerID string) (roles []sidePanelRole) {
+	add := func(label string, judgement *apiv1.Judgement) {
+		explanation := b.explain(b.roleCase(judgement))
+		if len(roles) > 0 {
+			explanation.Settlement = ""
+		}
+
+		row := sidePanelRole{Label: label, Reason: doc.Plain(explanation.String())}
+		if judgement.Role != "other" { // the word explains nothing, and its reason says what happened
+			row.Role = b.roleWord(judgement)
+		}
+		roles = append(roles, row)
+	}
+
+	isReader := func(j *apiv1.Judgement) bool { return readerID != "" && j.Participant == readerID }
+	if i := slices.IndexFunc(b.Roles, isReader); i >= 0 {
+		add(b.Say("page/your-role"), b.Roles[i])
+	}
+	for _, judgement := range b.Roles {
+		switch {
+		case judgement.Who == evidence.Strict && len(roles) == 0:
+			add(b.Say("page/role-of-users"), judgement)
+		case role.IsOfGroup(judgement.Who), role.IsByStanding(judgement.Who) && b.Anonymous:
+			add(b.Subject(judgement), judgement)
+		}
+	}
+	return roles
+}
+
+// rolesOfGroups returns a table with the role of each side or standing, and its reason.
+func (b Builder) rolesOfGroups() []doc.Block {
+	var rows [][]doc.Line
+	for _, judgement := range b.GroupRoles() {
+		rows = append(rows, b.roleRow(doc.Plain(b.Subject(judgement)), judgement))
+	}
+
+	var blocks []doc.Block
+	if b.hasRoleOf(evidence.Strict) {
+		blocks = append(blocks, b.Note("page/users-what"))
+	}
+	blocks = append(blocks, b.roleTable(b.Say("page/roles-caption"), rows))
+	return append(blocks, b.AfterRoles()...)
+}
+
+// GroupRoles leaves out single people.
+func (b Builder) GroupRoles() []*apiv1.Judgement {
 	return slices.DeleteFunc(rolesInDisplayOrder(b.Roles), func(j *apiv1.Judgement) bool { return j.Participant != "" })
+}
+
+func (b Builder) hasRoleOf(who string) bool {
+	return slices.ContainsFunc(b.Roles, func(j *apiv1.Judgement) bool { return j.Who == who })
+}
+
+// RoleNotes say what roles by standing tell about service users. It is empty for a reader who gets the roles of sides.
+func (b Builder) RoleNotes() (notes []string) {
+	if len(b.Roles) == 0 || b.hasRoleOf(evidence.Strict) {
+		return nil
+	}
+
+	if sides := decision.NamedSides(b.Decision.Charter); len(sides) > 0 {
+		notes = append(notes, b.Say("page/rule-names-sides", "sides", b.Constituencies(sides)))
+	}
+	if !b.hasRoleOf(role.ShownUsers) {
+		notes = append(notes, b.Say("page/users-not-told"))
+	}
+	return notes
 }
 
 // isFormerMemberWithoutRole reports whether a person had no role in the decision and had left the group before voting
@@ -115,13 +155,15 @@ func (b Builder) whyUndecided(judgement *apiv1.Judgement) string {
 	return " " + b.OutcomeReason() + "."
 }
 
-// Settlement says who settled the matter, once for a table of roles.
-func (b Builder) Settlement() []doc.Block {
-	text := roletext.Settlement(string(b.Locale), b.Roles, b.Decision.Summary)
-	if text == "" || b.IsUnexplained {
-		return nil
+// AfterRoles follows a table of roles. It says once who settled the matter, and what the table leaves open.
+func (b Builder) AfterRoles() (blocks []doc.Block) {
+	if text := roletext.Settlement(string(b.Locale), b.Roles, b.Decision.Summary); text != "" && !b.IsUnexplained {
+		blocks = append(blocks, doc.Paragraph(doc.Plain(text)))
 	}
-	return []doc.Block{doc.Paragraph(doc.Plain(text))}
+	for _, note := range b.RoleNotes() {
+		blocks = append(blocks, doc.Note(note))
+	}
+	return blocks
 }
 
 // showsPower is false for a member, who reads what she did and who had the last word. A facilitator chooses the rules,

@@ -27,7 +27,7 @@ import (
 
 // showRoleExplanations serves the page that explains why someone had their role in a decision, such as "decisive" or
 // "consultative". The parameter ?who= selects the person or stakeholder group. By default the page explains the roles
-// of the reader and of service users.
+// of the reader, and of service users or the group.
 func showRoleExplanations(r *site.Request) error {
 	input, err := loadForMember(r)
 	if err != nil {
@@ -57,8 +57,8 @@ func showRoleExplanations(r *site.Request) error {
 		roleHolderIDs = []string{requested}
 	} else {
 		for _, assignedRole := range rolesInDisplayOrder(input.Roles) {
-			isServiceUsers := assignedRole.Who == evidence.Strict
-			if isServiceUsers || (assignedRole.Participant != "" && assignedRole.Participant == input.Me) {
+			isMain := assignedRole.Who == evidence.Strict || role.IsOfGroup(assignedRole.Who)
+			if isMain || (assignedRole.Participant != "" && assignedRole.Participant == input.Me) {
 				roleHolderIDs = append(roleHolderIDs, roleHolderID(assignedRole))
 			}
 		}
@@ -120,7 +120,7 @@ func roleExplanationsPage(loc doc.Locale, input Input, explanations []*apiv1.Why
 	headingKey := "page/why-sides"
 	for _, judgement := range slices.DeleteFunc(rolesInDisplayOrder(b.Roles), b.isFormerMemberWithoutRole) {
 		if judgement.Participant != "" && b.reader != "" && !b.facilitates {
-			continue // a member would see who has the same role as a side
+			continue // a member's page is about herself and the group
 		}
 		if judgement.Participant != "" {
 			headingKey = "page/why-everyone"
@@ -130,7 +130,8 @@ func roleExplanationsPage(loc doc.Locale, input Input, explanations []*apiv1.Why
 		link := doc.Line{{Text: b.Subject(judgement), Href: address}}
 		roleLinks = append(roleLinks, link.Add(": ", b.roleWord(judgement)...))
 	}
-	page.Add(loc.Section("everyone", headingKey, loc.BulletsOr(roleLinks, "page/no-roles-yet"), loc.Note("page/roles-mean")))
+	notes := strings.Join(append(b.RoleNotes(), loc.Say("page/roles-mean")), " ")
+	page.Add(loc.Section("everyone", headingKey, loc.BulletsOr(roleLinks, "page/no-roles-yet"), doc.Note(notes)))
 
 	if len(evidenceTables) > 0 {
 		page.Add(doc.Block{Fold: &doc.Collapsible{Title: loc.Say("page/details-codes"), Blocks: evidenceTables}})

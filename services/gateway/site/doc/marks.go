@@ -1,6 +1,7 @@
 package doc
 
 import (
+	"cmp"
 	"strings"
 
 	"tavolo/internal/outcomes/outcomesummary"
@@ -40,12 +41,12 @@ func (l Locale) RoleIn(outcome *feedv1.Summary, code string) Line {
 	return l.RoleOnPage(code)
 }
 
-// ListedMark returns the kind of mark that a list of decisions gives service users.
+// ListedMark returns the kind of mark that a list of decisions gives service users or, for members, the group.
 func ListedMark(entry *apiv1.GroupDecision) string {
 	if entry.AskedAgain || outcomesummary.IsQuestioned(entry.Decision.GetSummary()) {
 		return string(decision.LabelQuestioned)
 	}
-	return entry.UsersRole
+	return cmp.Or(entry.UsersRole, entry.GroupRole)
 }
 
 // Counted is a number of decisions with one kind of mark.

@@ -6,8 +6,10 @@ import (
 	"strconv"
 	"strings"
 
+	"tavolo/internal/wording/roletext"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/domain/role"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -186,6 +188,8 @@ func (p People) Subject(judgement *apiv1.Judgement) string {
 		return p.Users(judgement.Who)
 	case isGroup:
 		return p.Constituency(groupCode)
+	case role.IsByStanding(judgement.Who):
+		return roletext.Subject(string(p.Locale), judgement.Who)
 	}
 
 	return judgement.Who

@@ -1,6 +1,7 @@
 package group
 
 import (
+	"cmp"
 	"io"
 	"net/url"
 	"strings"
@@ -25,12 +26,14 @@ type decisionsTab struct {
 	Pager        *doc.Pager
 	Links        []link
 	Answers      link
+	// RoleHeading says whose role the rows have.
+	RoleHeading string
 }
 
-// decisionsTabRow is a decision in the list, with the role that service users had in it.
+// decisionsTabRow is a decision in the list, with the role of service users or, for a member, of the group.
 type decisionsTabRow struct {
 	doc.Row
-	Role doc.Line // the role of service users, such as "decisive"; nil if no role was determined
+	Role doc.Line // nil if no role was determined
 }
 
 var decisionsTabTemplate = doc.NewTemplate(templates, "section.html", "register.html")
@@ -72,7 +75,10 @@ func (s pageState) newDecisionsTab(
 		FormAction: s.address("/decisions"), SearchWords: request.Words, CountText: s.Say("page/register-n", "n", total),
 		Years: yearOptions(pageURL, list.Extent), Pager: doc.NewPager(pageURL, list.Extent),
 		Links:   []link{s.pageLink("page/unlogged", "/unlogged"), s.pageLink("page/group-users-role", "/roles")},
-		Answers: s.pageLink("page/board-link", "/answers"),
+		Answers: s.pageLink("page/board-link", "/answers"), RoleHeading: s.Say("page/role-of-group"),
+	}
+	if s.Facilitates || s.isEvaluator {
+		page.RoleHeading = s.Say("page/role-of-users")
 	}
 	if s.isEvaluator {
 		page.Links = append(page.Links, s.pageLink("page/visit-title", "/visit"))
@@ -102,7 +108,7 @@ func (s pageState) newDecisionsTab(
 
 	for _, entry := range list.Decisions {
 		row := decisionsTabRow{Row: s.decisionRow(entry)}
-		if entry.UsersRole != "" {
+		if cmp.Or(entry.UsersRole, entry.GroupRole) != "" {
 			row.Role = s.RoleOnPage(doc.ListedMark(entry))
 		} else if summary := entry.Decision.Summary; decision.Kind(summary.GetKind()) == decision.KindMemberRequest ||
 			decision.Label(summary.GetLabel()) == decision.LabelReplaced {

@@ -144,7 +144,7 @@ func (b builder) decisionSection(decision *apiv1.DecisionView) doc.Block {
 	if !decision.ShowOfHands { // its minutes have counts, and never names
 		blocks = append(blocks, b.Section(sectionID+"-electorate", "page/electorate", electorate...))
 	}
-	roles := append([]doc.Block{b.roleTable(renderer)}, renderer.Settlement()...)
+	roles := append([]doc.Block{b.roleTable(renderer)}, renderer.AfterRoles()...)
 	blocks = append(blocks, b.Section(sectionID+"-roles", "page/roles", roles...), followUp)
 
 	return doc.NewSection(sectionID, title, blocks...)
@@ -161,25 +161,17 @@ func (b builder) assumedMatter(decision *apiv1.DecisionView) eventv1.Matter {
 }
 
 func (b builder) roleTable(renderer decisions.Builder) doc.Block {
-	type explanation struct{ role, reason string }
-	sides := map[explanation][]string{}
-	var explanations []explanation
-	for _, judgement := range renderer.RolesOfSides() {
-		key := explanation{b.shownRole(renderer.Decision, judgement.Role), renderer.RoleReason(judgement)}
+	table := b.Table("page/roles-caption", "page/who", "page/role", "page/reason")
+	for _, judgement := range renderer.GroupRoles() {
+		shown := b.shownRole(renderer.Decision, judgement.Role)
 		if renderer.WasAskedAgain() {
-			key.role = questioned
+			shown = questioned
 		}
-		if sides[key] = append(sides[key], b.Subject(judgement)); len(sides[key]) == 1 {
-			explanations = append(explanations, key)
-		}
-	}
-	if len(explanations) == 0 {
-		return b.Empty("page/no-roles-yet")
+		table.AddRow(doc.Plain(b.Subject(judgement)), b.roleName(shown), doc.Plain(renderer.RoleReason(judgement)))
 	}
 
-	table := b.Table("page/roles-caption", "page/who", "page/role", "page/reason")
-	for _, key := range explanations {
-		table.AddRow(doc.Plain(strings.Join(sides[key], "; ")), b.roleName(key.role), doc.Plain(key.reason))
+	if len(table.Rows) == 0 {
+		return b.Empty("page/no-roles-yet")
 	}
 	return doc.Block{Table: table}
 }

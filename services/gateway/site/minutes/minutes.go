@@ -22,7 +22,7 @@ func (b builder) minutes() Sheet {
 		sheet.Opening = slices.Concat(sheet.Opening, b.presence(), b.openingNotes(), b.sinceLastTime())
 		sheet.Items = append(sheet.Items, b.closingNotes()...)
 		sheet.Outlook = roll(b.staysOpen(), b.nextSession())
-		sheet.Roles, sheet.Closing = append(b.usersRoles(), b.awaitedSides()...), b.closing(letterhead)
+		sheet.Roles, sheet.Closing = b.groupRoles(), b.closing(letterhead)
 		sheet.laterNotes = b.laterNotes()
 	}
 

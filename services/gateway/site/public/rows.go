@@ -7,7 +7,6 @@ import (
 
 	"tavolo/internal/privacy/publiclist"
 	"tavolo/internal/wording/outcometext"
-	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/doc"
@@ -21,10 +20,8 @@ type decisionRow struct {
 	Status *doc.Status
 	// Story says whose outcome it is, and what has come of it.
 	Story string
-	// Role is that of service users, and RoleKind its mark. They are empty if they would describe one person.
+	// Role is that of the group, and RoleKind its mark. They are empty for a member's request.
 	Role, RoleKind string
-	// HasRoles is false for a member's request.
-	HasRoles bool
 }
 
 func decisionRows(
@@ -46,12 +43,11 @@ func newDecisionRow(loc doc.Locale, origin string, entry *apiv1.GroupDecision, n
 		DateAndGroup: loc.Date(entry.At) + " · " + origin,
 		Status:       loc.Outcome(summary.Summary),
 		Story:        strings.TrimSpace(whose + " " + outcometext.Progress(string(loc), summary.Summary, now)),
-		HasRoles:     decision.Kind(summary.Summary.GetKind()) != decision.KindMemberRequest,
 	}
 	if len(summary.Winners)+len(summary.Tied) > 0 {
 		row.Chosen = loc.ListedOutcome(summary)
 	}
-	if entry.UsersRole != "" {
+	if entry.GroupRole != "" {
 		row.RoleKind = doc.ListedMark(entry)
 		row.Role = loc.MarkWord(row.RoleKind)
 	}

@@ -6,7 +6,6 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/outcomes/outcomesummary"
-	"tavolo/internal/privacy/sideroles"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/feed"
@@ -78,7 +77,6 @@ func (r *decisionSnapshot) addResult(entry *feedv1.Entry, decrypt present.Decryp
 	vote := r.vote
 	entry.Question = decrypt(vote.Question)
 	entry.OutcomeReason, entry.Undecided = vote.OutcomeReason, vote.NoDecisionReason()
-	entry.Asked = vote.AskedBefore(vote.SmallCells.Current())
 	entry.ClosedAt, entry.Contested = present.Time(vote.ClosedAt), vote.Disputed
 
 	if entry.Rule = r.publishedRule(); entry.Rule != nil {
@@ -118,55 +116,27 @@ func (r *decisionSnapshot) addFollowUps(entry *feedv1.Entry) {
 	}
 }
 
-// addRoles adds the role (such as decisive or consultative) that each stakeholder group had in the decision. Only the
-// first entry about a decision also gets the vote counts, because comparing the counts of two entries could reveal
-// someone's ballot.
+// addRoles adds the roles by standing. Only the first entry about a decision also gets the vote counts, because comparing
+// the counts of two entries could reveal someone's ballot.
 func (r *decisionSnapshot) addRoles(entry *feedv1.Entry) {
-	publicCounts := &voteCounts{} // the zero value publishes no counts
 	if r.isFirst() {
-		publicCounts = countPublishable(r.vote)
-		entry.Figures = publicCounts.published
+		entry.Figures = publishableFigures(r.vote)
 		entry.Summary.Tally = entry.Figures.GetTally()
 	}
 
-	if r.vote.AwaitsSides {
-		return
+	if r.computedRoles == nil { // this function runs twice per entry (see Decrypter.Build), so keep the roles
+		decided := role.NewCase(r.vote, r.agendaItem, r.meeting, entry.OccurredAt.AsTime())
+		decided.OnlyRoles = true
+		r.computedRoles = role.JudgeWhere(decided, role.IsByStanding)
 	}
 
-	if r.roleFacts == nil { // this function runs twice per entry (see Decrypter.Build), so keep the roles
-		r.roleFacts = role.NewCase(r.vote, r.agendaItem, r.meeting, entry.OccurredAt.AsTime())
-		r.roleFacts.Hurried = true
-		r.computedRoles = role.Judge(r.roleFacts)
-	}
 	entry.RoleRules = role.Version
-
-	public := sideroles.NewPublic(r.roleFacts, r.meeting)
-	isPrivateFlag := func(flag string) bool {
-		return !slices.Contains(publishedFlags, flag) || role.FollowsFromSize(flag) && !public.ReadsPower()
+	for _, computed := range r.computedRoles {
+		entry.Roles = append(entry.Roles, &feedv1.GroupRole{
+			Who: computed.Who, Role: string(computed.Role), Rule: uint32(computed.Rule), Reason: string(computed.Reason),
+			RoleAtDecision: string(computed.RoleAtDecision), Flags: computed.Flags,
+		})
 	}
-	peopleAndGroups := r.roleFacts.Parties() // in the same order as r.computedRoles
-	for i, computed := range r.computedRoles {
-		if !public.Reads(computed.Who) {
-			continue
-		}
-
-		side := &feedv1.GroupRole{
-			Who: computed.Who, Role: string(computed.Role), Rule: uint32(computed.Rule),
-			Reason: string(public.Reason(computed.Reason)), RoleAtDecision: string(computed.RoleAtDecision),
-			Flags: slices.DeleteFunc(slices.Clone(computed.Flags), isPrivateFlag),
-		}
-		if public.ReadsPower() {
-			side.Power = publicCounts.publishablePower(&peopleAndGroups[i], computed.Power)
-		}
-		entry.Roles = append(entry.Roles, side)
-	}
-}
-
-// publishedFlags lists the flags of a role judgement that a feed may show. They concern only the voting rule and later
-// events. The other flags, such as "outvoted" and "absent", would reveal how people voted.
-var publishedFlags = []string{
-	"zero_power", "power_by_participation", "weak", "overridden", "implementation_refused", "not_implemented",
-	"superseded_by_electorate", "agenda_others", "consensus_unverified",
 }
 
 // publishedRule returns the decision's voting rule for publication, or nil if it has none. It says nothing about a

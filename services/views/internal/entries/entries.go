@@ -1,7 +1,7 @@
 // Package entries answers the query for feed entries. An entry is one commit of a decision. The projector stores which
 // commits are entries and when each was released, that is, when it became public. The content of an entry is derived on
 // request from the commits up to its release, so it never changes, except that its texts are those that
-// stand now.
+// stand now, and its sides those that people show now.
 package entries
 
 import (
@@ -47,7 +47,7 @@ func listEntries(
 		return listWaitingVotes(ctx, ws)
 	}
 
-	ctx = audience.ForOutsiders(ctx) // the feeds service shares entries between readers
+	ctx = audience.ForOutsiders(bus.ForMember(ctx, "")) // the feeds service shares entries between readers
 	resp := &feedv1.FeedEntriesResponse{Sequence: ws.Sequence()}
 	rows, err := readRows(ctx, ws, req)
 	if err != nil {

@@ -37,8 +37,7 @@ type decisionSnapshot struct {
 	// closedBeforeStrike is set for a struck decision, whose state has no day.
 	closedBeforeStrike time.Time
 
-	roleFacts     *role.Case // the input for computing each group's role; nil until addRoles runs
-	computedRoles []role.Judgement
+	computedRoles []role.Judgement // nil until addRoles runs
 }
 
 // snapshotReader loads the aggregates for the feed entries of one request. If an aggregate did not change between two
@@ -77,6 +76,9 @@ func (rr *snapshotReader) stateAt(
 	// A newer state serves as well, unless the fields changed after seq. In that case, replay the aggregate up to seq.
 	if int64(lastRelevantSeq(cached.Aggregate)) > seq {
 		earlier, err := rr.ws.Fold(ctx, key, seq, nil)
+		if err == nil {
+			earlier, err = rr.ws.ForReader(ctx, earlier)
+		}
 		if err != nil {
 			return cached.Aggregate, err
 		}

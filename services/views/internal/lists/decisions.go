@@ -10,6 +10,7 @@ import (
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/meeting"
 	"tavolo/services/views/internal/present"
@@ -41,11 +42,11 @@ func (r decisionLister) list(
 	}
 
 	for _, row := range page.rows {
-		usersRole, err := serviceUsersRole(ctx, ws, row)
+		listed, err := groupDecision(ctx, ws, row)
 		if err != nil {
 			return nil, err
 		}
-		resp.Decisions = append(resp.Decisions, groupDecision(row, usersRole))
+		resp.Decisions = append(resp.Decisions, listed)
 	}
 
 	now := ws.Now()
@@ -58,10 +59,27 @@ func (r decisionLister) list(
 	})
 }
 
-func groupDecision(row listEntry, usersRole string) *apiv1.GroupDecision {
+func groupDecision(ctx context.Context, ws *store.Workspace, row listEntry) (listed *apiv1.GroupDecision, err error) {
 	_, session, _ := decision.Split(row.ID)
 	askedAgain := slices.ContainsFunc(row.Decision.Acts, func(act decision.Act) bool { return followup.AsksAgain(act, session) })
-	return &apiv1.GroupDecision{At: present.Time(row.at), UsersRole: usersRole, AskedAgain: askedAgain}
+	listed = &apiv1.GroupDecision{At: present.Time(row.at), AskedAgain: askedAgain}
+
+	if row.HidesSides() {
+		listed.GroupRole, err = groupRole(ctx, ws, row)
+	} else {
+		listed.UsersRole, err = serviceUsersRole(ctx, ws, row)
+	}
+	return listed, err
+}
+
+func groupRole(ctx context.Context, ws *store.Workspace, row listEntry) (string, error) {
+	decided, err := ws.AsToday(ws.Now()).Case(ctx, row.ID)
+	if err != nil || decided == nil {
+		return "", err
+	}
+
+	decided.OnlyRoles = true
+	return string(role.JudgeWhere(decided, role.IsOfGroup)[0].Role), nil
 }
 
 // labelsAmong returns the labels that the selected decisions have now.
@@ -76,12 +94,11 @@ func labelsAmong(ctx context.Context, ws *store.Workspace, selection listFilter)
 
 // serviceUsersRole reads the table "ledger", which stores the role of each stakeholder group (the column "who") in each
 // decision.
-func serviceUsersRole(ctx context.Context, ws *store.Workspace, row listEntry) (role string, err error) {
+func serviceUsersRole(ctx context.Context, ws *store.Workspace, row listEntry) (code string, err error) {
 	const serviceUsers = evidence.Strict // in the narrow sense, without relatives and employees
-	query := `SELECT coalesce((SELECT role FROM ledger WHERE who = ? AND closed_at = ? AND decision = ?
-		AND ` + store.Released(ctx, "waits") + `), '')`
-	err = sqlq.On(ctx, ws.DB).Query(query, serviceUsers, row.Decision.ClosedAt.UnixMilli(), row.rowID).Scan(&role)
-	return role, err
+	query := `SELECT coalesce((SELECT role FROM ledger WHERE who = ? AND closed_at = ? AND decision = ?), '')`
+	err = sqlq.On(ctx, ws.DB).Query(query, serviceUsers, row.Decision.ClosedAt.UnixMilli(), row.rowID).Scan(&code)
+	return code, err
 }
 
 // selectDecisions returns the SQL conditions for the requested state, label and search words. If none is requested, it

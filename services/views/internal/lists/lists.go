@@ -60,6 +60,10 @@ func getGroup(ctx context.Context, ws *store.Workspace, req *apiv1.GetGroupReque
 }
 
 func countRecentRoles(ctx context.Context, ws *store.Workspace, initiativeID string) (map[string]uint32, error) {
+	if _, isMember := bus.Member(ctx); isMember {
+		return nil, nil
+	}
+
 	counts, now := map[string]uint32{}, ws.Now()
 	var role string
 	var count uint32
@@ -69,7 +73,7 @@ func countRecentRoles(ctx context.Context, ws *store.Workspace, initiativeID str
 	// for each role instead of scanning earlier years, because the index has role before closed_at.
 	statement := sqlq.On(ctx, ws.DB).Query(`SELECT role, count(*) FROM ledger INDEXED BY ledger_by_role
 		WHERE who = ? AND initiative = ? AND role IN ('decisive', 'consultative', 'none', 'other')
-			AND closed_at > ? AND closed_at <= ? AND `+store.Released(ctx, "waits")+` GROUP BY role`,
+			AND closed_at > ? AND closed_at <= ? GROUP BY role`,
 		evidence.Strict, initiativeID, now.AddDate(-1, 0, 0).UnixMilli(), now.UnixMilli())
 
 	return counts, statement.EachInto([]any{&role, &count}, func() error {

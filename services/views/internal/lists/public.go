@@ -11,12 +11,10 @@ import (
 
 	"tavolo/internal/privacy/audience"
 	"tavolo/internal/privacy/publiclist"
-	"tavolo/internal/privacy/sideroles"
 	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/evidence"
-	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/views/internal/present"
@@ -35,7 +33,7 @@ type publicRow struct {
 func (r decisionLister) listPublic(
 	ctx context.Context, reader *store.Reader, req *apiv1.PublicDecisionsRequest,
 ) (*apiv1.ListGroupDecisionsResponse, error) {
-	ctx = audience.ForOutsiders(ctx)
+	ctx = audience.ForOutsiders(bus.ForMember(ctx, ""))
 	workspaces, err := reader.Workspaces(ctx, req.Workspace, store.Freshness{})
 	if err != nil {
 		return nil, err
@@ -135,11 +133,9 @@ func describePublic(ctx context.Context, ws *store.Workspace, rows []publicRow, 
 		}
 		entries[i] = listEntry{Aggregate: vote, rowID: row.rowID, at: time.UnixMilli(row.at)}
 
-		usersRole, err := publicRole(ctx, ws, entries[i])
-		if err != nil {
+		if decisions[i], err = groupDecision(ctx, ws, entries[i]); err != nil {
 			return err
 		}
-		decisions[i] = groupDecision(entries[i], usersRole)
 		decisions[i].Workspace = ws.ID
 	}
 
@@ -307,21 +303,6 @@ func (f *listFilter) whereIn(column string, values any) error {
 
 	f.where(column+" IN (SELECT value FROM json_each(?))", string(list))
 	return nil
-}
-
-// publicRole returns the role that service users had in a decision, or "" if the public does not read it.
-func publicRole(ctx context.Context, ws *store.Workspace, row listEntry) (string, error) {
-	_, sessionID, _ := decision.Split(row.ID)
-	meeting, err := ws.Get(ctx, aggregate.Session, sessionID)
-	if err != nil || aggregate.RolesWait(row.Decision, meeting.Session) {
-		return "", err
-	}
-
-	public := sideroles.NewPublic(role.NewCase(row.Decision, nil, meeting.Session, ws.Now()), meeting.Session)
-	if !public.Reads(evidence.Strict) {
-		return "", nil
-	}
-	return serviceUsersRole(ctx, ws, row)
 }
 
 func publicSummary(row listEntry, now time.Time, decrypt present.Decrypt) *apiv1.DecisionSummary {

@@ -100,7 +100,7 @@ func (r *sessionRecord) talkTimes(speaking *speakingTime) (views []*apiv1.TalkTi
 		}
 	}
 
-	if r.meeting.Release() == nil {
+	if r.meeting.HidesSides() {
 		return views
 	}
 

@@ -181,13 +181,12 @@ func attendanceCorrections(meeting *session.State, decrypt present.Decrypt) (vie
 
 // attendeesBySide counts the people who came to a session by side, if the reader may know that.
 func attendeesBySide(meeting *aggregate.Aggregate) []*apiv1.SideView {
-	released := meeting.Release()
-	if released == nil {
+	if meeting.HidesSides() {
 		return nil
 	}
 
 	var codes []string
-	for _, seat := range released.Session.Seats {
+	for _, seat := range meeting.Session.Seats {
 		if seat.Attended() {
 			codes = append(codes, seat.Constituency)
 		}
@@ -199,12 +198,11 @@ func attendeesBySide(meeting *aggregate.Aggregate) []*apiv1.SideView {
 // membersBySide counts the current members of a group by side, if the reader may know that. It leaves out the members
 // whom skip accepts. skip may be nil.
 func membersBySide(agg *aggregate.Aggregate, skip func(participant string) bool) []*apiv1.SideView {
-	released := agg.Release()
-	if released == nil {
+	if agg.HidesSides() {
 		return nil
 	}
 
-	group := released.Initiative
+	group := agg.Initiative
 	var codes []string
 	for _, member := range group.Members {
 		if skip != nil && skip(member.Participant) {

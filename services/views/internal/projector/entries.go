@@ -270,7 +270,7 @@ func (b *batch) publishLatestEntry(ctx context.Context, decisionRowID int64, by 
 	if latest.waits {
 		// What needs no vote can be taken back without a trace, so only its last entry in the meeting is chosen.
 		_, vote, err := b.load(ctx, key)
-		if err != nil || aggregate.RolesWaitForMeeting(vote.Decision) || vote.Decision.Phase == decision.Asked {
+		if err != nil || vote.Decision.IsRecordedWhole() && vote.Decision.HeldLive() || vote.Decision.Phase == decision.Asked {
 			return err
 		}
 	}

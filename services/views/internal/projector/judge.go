@@ -289,7 +289,6 @@ func (b *batch) writeDecision(ctx context.Context, d *outdatedDecision, counts r
 	}
 	if d.meeting.Session != nil {
 		newRoles.sessionKind = int32(d.meeting.Session.Kind)
-		newRoles.waits = aggregate.RolesWait(vote, d.meeting.Session)
 	}
 
 	phase := vote.Phase

@@ -12,8 +12,8 @@ import (
 
 	"tavolo/internal/outcomes/outcomesummary"
 	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
-	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/initiative"
@@ -34,7 +34,6 @@ type decisionWithRoles struct {
 	question, amendment decider.Words
 	rolesAsOf           time.Time
 	titles              present.OptionTitles
-	countsSides, waits  bool
 }
 
 // decisionRow is a row of the "decision" table with its stored roles. Times are in unix ms.
@@ -47,7 +46,6 @@ type decisionRow struct {
 	listEntry                        present.StoredListing
 	status                           decision.Status
 	encodedRoles                     []byte
-	waits                            bool // see aggregate.RolesWait
 	heldLive                         bool // the vote was held in Tavolo, not imported from minutes
 	classification                   initiative.Classification
 	matter                           decision.MatterClaim
@@ -63,8 +61,9 @@ func (q *Queries) readDecisions(
 		return nil, err
 	}
 
-	history := ws.AsOf(asOf)
-	wantsRoleOf := roleFilter(req)
+	history, today := ws.AsOf(asOf), ws.AsToday(asOf)
+	_, isMember := bus.Member(ctx)
+	wantsRoleOf := roleFilter(ctx, req)
 	for i, row := range rows {
 		d, err := row.decode(ws.ID, asOf)
 		if err != nil {
@@ -72,9 +71,12 @@ func (q *Queries) readDecisions(
 		}
 
 		dependsOnLaterEvents := row.lastEventAt > asOf.UnixMilli() || ws.ApprovalSeq() > 0
-		if dependsOnLaterEvents {
-			err = q.recomputeRoles(ctx, ws, d, history, powerDeadline)
-		} else {
+		switch {
+		case dependsOnLaterEvents:
+			err = q.recomputeRoles(ctx, ws, d, history, wantsRoleOf, powerDeadline)
+		case isMember: // the stored roles follow from all sides
+			err = q.recomputeRoles(ctx, ws, d, today, wantsRoleOf, powerDeadline)
+		default:
 			err = row.decodeRoles(d.DecisionRoles, wantsRoleOf, asOf)
 			if err == nil {
 				err = q.votingPowerWorker.addPostponedPower(ctx, ws, d.fullID, d.Roles, nil, powerDeadline)
@@ -84,13 +86,6 @@ func (q *Queries) readDecisions(
 			return nil, err
 		}
 
-		if err := withholdRolesOfSides(ctx, ws, d); err != nil {
-			return nil, err
-		}
-		if _, isMember := store.Member(ctx); isMember && !d.hasFiguresBySide() {
-			withholdFiguresOfSides(d.Roles...)
-		}
-
 		rows[i].encodedRoles = nil // free the memory early: a year of encoded roles is large
 		if len(d.Roles) > 0 {
 			decisions = append(decisions, d)
@@ -98,37 +93,6 @@ func (q *Queries) readDecisions(
 	}
 
 	return decisions, nil
-}
-
-func withholdRolesOfSides(ctx context.Context, ws *store.Workspace, d *decisionWithRoles) error {
-	if _, isMember := store.Member(ctx); !isMember || d.Summary.GetWay() == "" && !d.waits {
-		return nil
-	}
-
-	vote, err := ws.Get(ctx, aggregate.Decision, d.fullID)
-	if err != nil {
-		return err
-	}
-
-	isWithheld, err := ws.WithholdsRoles(ctx, d.fullID, vote.Decision)
-	if isWithheld || d.waits || !vote.Decision.IsRecordedWhole() { // taken back since its row was read
-		d.Roles = slices.DeleteFunc(d.Roles, func(j *apiv1.Judgement) bool { return role.IsGroup(j.Who) })
-	}
-
-	return err
-}
-
-// hasFiguresBySide is decision.HasFiguresBySide for a stored row, which does not have the rule.
-func (d *decisionWithRoles) hasFiguresBySide() bool { return d.countsSides && d.Summary.GetWay() == "" }
-
-// withholdFiguresOfSides leaves each side its role and reason, and nothing from which its people can be counted.
-func withholdFiguresOfSides(roles ...*apiv1.Judgement) {
-	for _, j := range roles {
-		if role.IsGroup(j.Who) {
-			j.Power, j.Prevent, j.Initiate, j.Pivotal = "", "", "", ""
-			j.Flags = slices.DeleteFunc(j.Flags, role.FollowsFromSize)
-		}
-	}
 }
 
 func selectDecisionRows(
@@ -160,7 +124,7 @@ func selectDecisionRows(
 	query := sqlq.On(ctx, ws.DB).Query(`SELECT d.aggregate, d.session, d.own, d.outcome, d.stated, d.kind,
 			d.closed_at, d.last_at, d.due_end, d.question, d.question_commit, d.titles, d.summary, j.roles,
 			d.held_here, coalesce(g.scope, 0), coalesce(g.area, 0), coalesce(g.stage, 0), coalesce(g.advises, 0), d.matter,
-			d.waits, coalesce((SELECT state FROM listed WHERE listed.aggregate = d.aggregate), '')
+			coalesce((SELECT state FROM listed WHERE listed.aggregate = d.aggregate), '')
 		FROM decision d LEFT JOIN judged j ON j.decision = d.aggregate`+joinClassification+
 		where.String()+` ORDER BY d.closed_at, d.first_seq`, where.Args...)
 	var r decisionRow
@@ -168,7 +132,7 @@ func selectDecisionRows(
 		&r.sessionKind, &r.closedAt, &r.lastEventAt, &r.overdueAt,
 		&r.listEntry.Question, &r.listEntry.QuestionCommit, &r.listEntry.Titles, &r.listEntry.Summary, &r.encodedRoles,
 		&r.heldLive, &r.classification.Scope, &r.classification.Area, &r.classification.Stage,
-		&r.classification.Advises, &r.matter, &r.waits, &r.status)
+		&r.classification.Advises, &r.matter, &r.status)
 
 	return slices.DeleteFunc(rows, func(row decisionRow) bool {
 		return req.Matter != 0 && req.Matter != row.classification.MatterOf(row.matter)
@@ -183,7 +147,7 @@ func (r decisionRow) decode(workspaceID string, asOf time.Time) (*decisionWithRo
 
 	return &decisionWithRoles{
 		rowID: r.id, fullID: r.sessionID + ":" + r.localID, question: listEntry.Question, titles: listEntry.Titles,
-		amendment: listEntry.Amendment, rolesAsOf: asOf, countsSides: listEntry.Summary.CountsSides, waits: r.waits,
+		amendment: listEntry.Amendment, rolesAsOf: asOf,
 		DecisionRoles: &apiv1.DecisionRoles{
 			Workspace: workspaceID, Initiative: initiativeID, Session: localSessionID, Id: r.localID,
 			Outcome: r.outcome, StatedOutcome: r.statedOutcome, SessionKind: r.sessionKind,
@@ -196,10 +160,11 @@ func (r decisionRow) decode(workspaceID string, asOf time.Time) (*decisionWithRo
 	}, err
 }
 
-// recomputeRoles resets the outcome and the roles in d to what they were at the past time history.AsOf. It is needed if
-// the stored roles depend on later events. It waits until powerDeadline for voting power from the background worker.
+// recomputeRoles resets the outcome and the roles in d to what they were at history.AsOf, for the reader of the query. It
+// waits until powerDeadline for voting power from the background worker. Members get no power in a list.
 func (q *Queries) recomputeRoles(
-	ctx context.Context, ws *store.Workspace, d *decisionWithRoles, history *store.History, powerDeadline time.Time,
+	ctx context.Context, ws *store.Workspace, d *decisionWithRoles, history *store.History, isWanted func(who string) bool,
+	powerDeadline time.Time,
 ) error {
 	decisionFacts, err := history.Case(ctx, d.fullID)
 	if err != nil || decisionFacts == nil { // nil if the decision was not closed at that time
@@ -211,24 +176,33 @@ func (q *Queries) recomputeRoles(
 	d.Winners, d.Tied, d.titles = present.Winners(vote), vote.Tied, present.SealedTitles(vote)
 	d.Summary, d.amendment = outcomesummary.Of(vote), vote.Summary().Amendment
 	d.State = present.State(vote.Summary().Status, d.Summary, d.rolesAsOf)
-	d.Roles, d.countsSides = present.Judgements(role.Judge(decisionFacts)), decision.CountsSides(vote.Charter.GetRule())
 
+	if _, isMember := bus.Member(ctx); isMember {
+		decisionFacts.OnlyRoles, decisionFacts.Games = true, q.votingPowerWorker.powerCache
+		d.Roles = present.Judgements(role.JudgeWhere(decisionFacts, isWanted))
+		return nil
+	}
+
+	d.Roles = present.Judgements(role.Judge(decisionFacts))
 	return q.votingPowerWorker.addPostponedPower(ctx, ws, d.fullID, d.Roles, history, powerDeadline)
 }
 
 // roleFilter returns a predicate that says whether a request needs the role of the person or group with a given id. It
-// returns nil if no role can be skipped. That includes a request about one person, because it may name the person by a
+// returns nil if no role can be skipped. That includes a request about another person, because it may name the person by a
 // short id, which can be matched only after decryption.
-func roleFilter(req *apiv1.ListRolesRequest) func(id string) bool {
-	switch {
-	case role.IsGroup(req.Who):
+func roleFilter(ctx context.Context, req *apiv1.ListRolesRequest) func(id string) bool {
+	switch reader, _ := bus.Member(ctx); {
+	case role.IsGroup(req.Who), req.Who != "" && req.Who == reader:
 		return func(id string) bool { return id == req.Who }
 	case req.Who == "" && req.UsersOnly:
-		return evidence.IsUserGroup
+		return isMainRole
 	}
 
 	return nil
 }
+
+// isMainRole selects the roles of service users, and those that members read in their place.
+func isMainRole(who string) bool { return evidence.IsUserGroup(who) || role.IsByStanding(who) }
 
 // The protobuf field numbers that decodeRoles needs to skip unwanted roles without decoding them.
 var (

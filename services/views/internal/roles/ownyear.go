@@ -13,6 +13,7 @@ import (
 	"tavolo/internal/figures/peopletable"
 	"tavolo/internal/figures/personroles"
 	"tavolo/internal/locale/italy"
+	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -30,6 +31,10 @@ const maxYear = 9999
 func (q *Queries) getOwnYear(
 	ctx context.Context, reader *store.Reader, req *apiv1.GetOwnYearRequest,
 ) (*apiv1.OwnYear, error) {
+	if _, isMember := bus.Member(ctx); !isMember { // a facilitator prints it for her
+		ctx = bus.ForMember(ctx, req.Participant)
+	}
+
 	ws, err := reader.Workspace(ctx, req.Workspace, store.Freshness{WaitForLogEnd: true})
 	if err != nil {
 		return nil, err
@@ -88,10 +93,11 @@ func (q *Queries) ownTable(
 	}
 
 	record := records[0]
+	isHers := func(j *apiv1.Judgement) bool { return j.Who == req.Participant }
 	for i := range record.Decisions {
 		d := &record.Decisions[i]
 		d.IsQuestioned = d.Vote.AnswersCounted.GetAnswers().GetAnyDenied()
-		d.IsWithheld = decision.CountsSides(d.Vote.Charter.GetRule()) && !knowsSide(ctx, record.Group, req.Participant)
+		d.IsWithheld = d.Vote.HidesVoters() && !slices.ContainsFunc(d.Judgements, isHers)
 	}
 	return peopletable.Own(record, req.Participant, proposed), nil
 }

@@ -10,7 +10,6 @@ import (
 	"tavolo/internal/figures/personroles"
 	"tavolo/internal/locale/italy"
 	"tavolo/internal/privacy/audience"
-	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/role"
@@ -46,7 +45,6 @@ func (q *Queries) CountByPerson(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ListRolesRequest, asOf time.Time,
 ) (PersonCounts, error) {
 	counts := PersonCounts{Groups: map[string]*initiative.State{}, Roles: personroles.RolesInDecisions{}}
-	ctx = bus.WithAllSides(ctx)
 	var withoutWaitingForPower time.Time
 	decisions, err := q.readDecisions(ctx, ws, req, asOf, withoutWaitingForPower)
 	if err != nil {

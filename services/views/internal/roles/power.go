@@ -71,17 +71,17 @@ func recordedPower(
 		return nil, err
 	}
 
-	released := vote.Release()
-	if released == nil || decision.WithoutVote(vote.Decision.Charter.GetRule()) {
+	state := vote.Decision
+	if vote.HidesSides() && !state.ReleasesFiguresBySide() || decision.WithoutVote(state.Charter.GetRule()) {
 		return &apiv1.PowerResponse{}, nil
 	}
 
-	electors := released.Decision.Electors
+	electors := state.Electors
 	if len(electors) == 0 {
-		electors = released.Decision.Planned
+		electors = state.Planned
 	}
 
-	return groupPower(released.Decision.Charter.GetRule(), electors)
+	return groupPower(state.Charter.GetRule(), electors)
 }
 
 // plannedPower omits individuals, because their power can reveal their stakeholder group.

@@ -8,7 +8,6 @@ import (
 
 	"tavolo/internal/figures/peopletable"
 	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -22,7 +21,6 @@ import (
 func (q *Queries) Records(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ListRolesRequest, asOf time.Time,
 ) (records []peopletable.Record, err error) {
-	ctx = bus.WithAllSides(ctx)
 	var withoutWaitingForPower time.Time
 	decisions, err := q.readDecisions(ctx, ws, req, asOf, withoutWaitingForPower)
 	if err != nil {

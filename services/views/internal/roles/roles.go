@@ -39,7 +39,6 @@ func New(s *store.Store) *Queries {
 func (q *Queries) Endpoints() []bus.Endpoint {
 	return []bus.Endpoint{
 		bus.Handle(query.ListRoles, store.WithReader(q.store, q.List)),
-		bus.Handle(query.PublicRoles, store.WithReader(q.store, q.listPublic)),
 		bus.Handle(query.SummariseRoles, store.WithReader(q.store, q.summarise)),
 		bus.Handle(query.Why, store.AtSequence(q.store, q.explainRole)),
 		bus.Handle(query.Power, store.WithReader(q.store, getPower)),
@@ -73,15 +72,14 @@ func (q *Queries) List(
 			}
 		}
 
-		decisions, err := q.readDecisions(store.AllSides(ctx), ws, req, asOf, votingPowerDeadline)
+		decisions, err := q.readDecisions(ctx, ws, req, asOf, votingPowerDeadline)
 		if err != nil {
 			return nil, err
 		}
 
 		if req.UsersOnly && req.Who == "" { // only the roles of service users as a group, which need no decryption
-			isNotServiceUsers := func(j *apiv1.Judgement) bool { return !evidence.IsUserGroup(j.Who) }
 			for _, d := range decisions {
-				d.Roles = slices.DeleteFunc(d.Roles, isNotServiceUsers)
+				d.Roles = slices.DeleteFunc(d.Roles, func(j *apiv1.Judgement) bool { return !isMainRole(j.Who) })
 				present.SetLateness(d.Summary, d.rolesAsOf)
 			}
 		} else if err := decryptAndFilter(ctx, ws, decisions, req); err != nil {
@@ -99,13 +97,6 @@ func (q *Queries) List(
 	}
 
 	return resp, nil
-}
-
-// knowsSide reports whether the reader of the query may know a participant's side. Where a rule counts sides, only such
-// a reader gets the participant's role, which follows from their side.
-func knowsSide(ctx context.Context, group *initiative.State, participant string) bool {
-	reader, isMember := store.Member(ctx)
-	return !isMember || reader == participant || group.ShowsSide(participant)
 }
 
 // decryptAndFilter decrypts the decisions' texts and their participants' short ids (such as "u1"), with one request to
@@ -161,8 +152,7 @@ func decryptAndFilter(
 			isPerson := j.Participant != ""
 			optedOut := req.ForResearch && isPerson && inResearch[d.Initiative][j.Participant] == 0
 			isNotRequested := req.Who != "" && req.Who != j.Who && req.Who != j.Participant
-			revealsSide := isPerson && d.countsSides && !knowsSide(ctx, groupsByID[d.Initiative], j.Participant)
-			return optedOut || isNotRequested || revealsSide
+			return optedOut || isNotRequested
 		})
 	}
 

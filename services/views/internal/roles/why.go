@@ -1,7 +1,6 @@
 package roles
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -46,38 +45,28 @@ func (q *Queries) explainRole(
 		return nil, err
 	}
 
-	if _, isMember := store.Member(ctx); isMember && role.IsGroup(personOrGroupID) {
-		if isWithheld, err := ws.WithholdsRoles(ctx, req.Decision, decisionFacts.Decision); isWithheld {
-			if err == nil && decisionFacts.Decision.AwaitsSides {
-				return nil, decider.Refuse("role/awaits-sides")
-			}
-			return nil, cmp.Or(err, error(decider.Refuse("role/after-meeting")))
-		}
+	_, isMember := bus.Member(ctx)
+	if isMember && role.IsGroup(personOrGroupID) && !role.IsByStanding(personOrGroupID) {
+		return nil, decider.Refuse("role/reveals-side")
 	}
 
 	peopleAndGroups := decisionFacts.Parties()
 	index := slices.IndexFunc(peopleAndGroups, func(p role.Party) bool { return p.Who == personOrGroupID })
-	if index < 0 {
+	switch {
+	case index < 0 && decisionFacts.Decision.HidesVoters():
+		return nil, decider.Refuse("role/reveals-side")
+	case index < 0:
 		return nil, decider.Refuse("role/not-judged")
 	}
 
 	personOrGroup := peopleAndGroups[index]
-	countsSides := decision.CountsSides(decisionFacts.Decision.Charter.GetRule())
-	if countsSides && !personOrGroup.Group && !knowsSide(ctx, initiativeState, personOrGroupID) {
-		return nil, decider.Refuse("role/reveals-side")
-	}
-
 	decisionFacts.Games = q.votingPowerWorker.powerCache
 	resp := explain(decisionFacts, personOrGroup)
 	var expiredDeadline time.Time // the zero time, so that the call below does not wait
-	err = q.votingPowerWorker.addPostponedPower(bus.WithAllSides(ctx), ws, req.Decision, []*apiv1.Judgement{resp.Judgement},
+	err = q.votingPowerWorker.addPostponedPower(ctx, ws, req.Decision, []*apiv1.Judgement{resp.Judgement},
 		pastState, expiredDeadline)
 	if err != nil {
 		return nil, err
-	}
-	if _, isMember := store.Member(ctx); isMember && personOrGroup.Group && !decisionFacts.Decision.ReleasesFiguresBySide() {
-		withholdFiguresOfSides(resp.Judgement)
-		resp.Strength, resp.Calculations = nil, nil
 	}
 	if !personOrGroup.Group {
 		resp.Judgement.Participant, resp.Judgement.Who = personOrGroupID, shortID

@@ -27,6 +27,7 @@ type History struct {
 	AsOf time.Time
 
 	ws         *Workspace
+	isToday    bool
 	aggregates map[aggregate.Key]tables.ReplayedAggregate // Aggregate is nil for a key that does not exist
 	keyByRow   map[int64]aggregate.Key                    // has only the preloaded aggregates
 }
@@ -37,6 +38,11 @@ func (w *Workspace) AsOf(asOf time.Time) *History {
 		AsOf: asOf, ws: w, aggregates: map[aggregate.Key]tables.ReplayedAggregate{},
 		keyByRow: map[int64]aggregate.Key{},
 	}
+}
+
+// AsToday is AsOf for decisions that no event after asOf concerns. It reads the cached states instead of folding them.
+func (w *Workspace) AsToday(asOf time.Time) *History {
+	return &History{AsOf: asOf, ws: w, isToday: true}
 }
 
 // maxPreloaded is the number of aggregates that one query preloads, not counting the items and sessions that they refer
@@ -102,17 +108,22 @@ func (h *History) preload(ctx context.Context, rowIDs []int64) error {
 
 // Find returns an aggregate as it was at h.AsOf, or nil if it does not exist.
 func (h *History) Find(ctx context.Context, kind aggregate.Kind, id string) (*aggregate.Aggregate, error) {
+	if h.isToday {
+		return h.ws.Find(ctx, kind, id)
+	}
+
 	key := aggregate.Key{Kind: kind, ID: id}
 	if agg, cached := h.aggregates[key]; cached {
-		return agg.Aggregate, nil
+		return h.ws.ForReader(ctx, agg.Aggregate)
 	}
 
 	agg, err := h.ws.Fold(ctx, key, tables.NoSeqLimit, tables.Until(h.AsOf))
-	if err == nil {
-		h.aggregates[key] = tables.ReplayedAggregate{Aggregate: agg}
+	if err != nil {
+		return nil, err
 	}
 
-	return agg, err
+	h.aggregates[key] = tables.ReplayedAggregate{Aggregate: agg}
+	return h.ws.ForReader(ctx, agg)
 }
 
 // Case returns the facts from which role.Judge derives each party's role in a decision, such as "was consulted". It

@@ -5,7 +5,6 @@ import (
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/domain/decision"
 	"tavolo/services/views/internal/tables"
 )
 
@@ -13,9 +12,17 @@ import (
 // member's response is computed without other people's sides.
 func (w *Workspace) load(ctx context.Context, rowID int64, key aggregate.Key, lastSeq int64) (*aggregate.Aggregate, error) {
 	agg, err := w.loadCached(ctx, rowID, key, lastSeq)
-	reader, isMember := bus.Member(ctx)
-	if err != nil || !isMember || key.Kind == aggregate.Workspace {
+	if err != nil {
 		return agg, err
+	}
+	return w.ForReader(ctx, agg)
+}
+
+// ForReader removes the sides that the reader of the query may not know from an aggregate that Fold has returned.
+func (w *Workspace) ForReader(ctx context.Context, agg *aggregate.Aggregate) (*aggregate.Aggregate, error) {
+	reader, isMember := bus.Member(ctx)
+	if !isMember || agg == nil || agg.Kind == aggregate.Workspace {
+		return agg, nil
 	}
 
 	current := w
@@ -23,21 +30,11 @@ func (w *Workspace) load(ctx context.Context, rowID int64, key aggregate.Key, la
 		current = w.Current()
 	}
 
-	group, err := current.Get(bus.WithAllSides(ctx), aggregate.Initiative, tables.InitiativeID(key.ID))
+	group, err := current.Get(bus.WithAllSides(ctx), aggregate.Initiative, tables.InitiativeID(agg.ID))
 	if err != nil {
 		return nil, err
 	}
-
-	hidden := agg.WithoutSides(reader, group.Initiative)
-	if key.Kind != aggregate.Decision || !agg.Decision.ReleasesFiguresBySide() {
-		return hidden, nil
-	}
-
-	waits, err := w.WithholdsRoles(ctx, key.ID, agg.Decision)
-	if waits {
-		hidden = hidden.WithoutFiguresBySide()
-	}
-	return hidden, err
+	return agg.WithoutSides(reader, group.Initiative), nil
 }
 
 type readerKey struct{}
@@ -69,17 +66,6 @@ func Member(ctx context.Context) (reader string, isMember bool) {
 		return reader, true
 	}
 	return bus.Member(ctx)
-}
-
-// WithholdsRoles reports whether members and the public do not yet get the roles of sides in a closed decision.
-func (w *Workspace) WithholdsRoles(ctx context.Context, decisionID string, vote *decision.State) (bool, error) {
-	if !aggregate.RolesWaitForMeeting(vote) {
-		return false, nil
-	}
-
-	_, sessionID, _ := decision.Split(decisionID)
-	meeting, err := w.Get(bus.WithAllSides(ctx), aggregate.Session, sessionID)
-	return err != nil || aggregate.RolesWait(vote, meeting.Session), err
 }
 
 // Released returns an SQL condition that leaves out the decisions whose roles the reader does not get yet. waits is an

@@ -53,8 +53,8 @@ func listQuestionnaires(
 	err = ws.Decrypter().In(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
 		for i, agg := range aggregates {
 			views[i] = questionnaireView(agg.ID, agg.Questionnaire, req.Respondent, decrypt, now)
-			if released := agg.Release(); released != nil {
-				views[i].AskedBy = released.Questionnaire.AskedBy()
+			if !agg.HidesSides() {
+				views[i].AskedBy = agg.Questionnaire.AskedBy()
 			}
 		}
 	})

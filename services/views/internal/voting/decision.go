@@ -42,9 +42,7 @@ type ViewInput struct {
 	meeting     *session.State
 	documents   []*aggregate.Aggregate // includes every joint document that is discussed under the agenda item
 	countResult *apiv1.CountView       // nil if the vote was not counted
-	// released has the sides of all voters. It is nil if the reader gets no figures by side.
-	released *decision.State
-	now      time.Time
+	now         time.Time
 }
 
 // Prepare counts the votes of a decision, and returns the input for its view. Counting is a separate step because
@@ -54,10 +52,9 @@ func Prepare(
 	now time.Time,
 ) ViewInput {
 	input := ViewInput{Aggregate: vote, group: group, meeting: meeting, documents: documents, now: now}
-	if released := vote.Release(); released != nil {
-		input.released, input.countResult = released.Decision, countResultView(released.Decision)
-	} else if !decision.WithoutVote(vote.Decision.Charter.GetRule()) && !vote.Decision.ReleasesFiguresBySide() {
-		input.countResult = countResultView(vote.Decision) // the vote is not closed, or its count needs no sides
+	isUncounted := decision.WithoutVote(vote.Decision.Charter.GetRule()) || vote.Decision.CountsHiddenSides()
+	if !vote.HidesSides() || !isUncounted {
+		input.countResult = countResultView(vote.Decision)
 	}
 
 	return input
@@ -66,13 +63,13 @@ func Prepare(
 // View returns the API view of the decision. seq is the log sequence that the view reflects. For a secret vote, the
 // caller must then call AddBallotBoxes, which adds data such as the number of ballots so far.
 func (d ViewInput) View(detail Detail, seq uint64, decrypt present.Decrypt) *apiv1.DecisionView {
-	vote, counted := d.Decision, cmp.Or(d.released, d.Decision)
+	vote := d.Decision
 	view := &apiv1.DecisionView{
 		Id: d.ID, Item: vote.Item, Sequence: seq, Shortened: detail != Complete, Phase: apiv1.DecisionPhase(vote.Phase),
-		Question: decrypt(vote.Question), Proposal: d.votedText(decrypt), Options: present.Options(counted, decrypt),
+		Question: decrypt(vote.Question), Proposal: d.votedText(decrypt), Options: present.Options(vote, decrypt),
 		Reworded: vote.Phase == decision.Open && vote.Reworded, Repeats: vote.Repeats,
 		RecordedBy: vote.RecordedBy, Answers: vote.AnswersCounted.GetAnswers(),
-		Summary: present.WithTally(present.Summary(counted, d.now, decrypt), counted),
+		Summary: present.WithTally(present.Summary(vote, d.now, decrypt), vote),
 		Removed: vote.RemovedMembers, WordingFixed: vote.IsAdopted() && vote.IsWordingFixed(),
 		ShowOfHands: vote.ShowOfHands, AwaitsSides: vote.AwaitsSides, CorrectedTotals: vote.CorrectedTotals,
 		Request: present.Request(vote, d.group, decrypt), AskedBy: d.group.CanonicalID(vote.AskedBy),
@@ -87,7 +84,7 @@ func (d ViewInput) View(detail Detail, seq uint64, decrypt present.Decrypt) *api
 		CancelledAt: present.Time(vote.CancelledAt), CancelledBecause: decrypt(vote.CancelledBecause),
 
 		Outcome: vote.Final(), OutcomeReason: vote.OutcomeReason, StatedOutcome: vote.StatedOutcome, Tally: vote.Tally,
-		Undecided: counted.NoDecisionReason(), Count: d.countResult, Corrections: uint32(vote.Corrections),
+		Undecided: vote.NoDecisionReason(), Count: d.countResult, Corrections: uint32(vote.Corrections),
 		Unnamed: vote.Unnamed(),
 		Lot:     lotView(vote),
 		Box:     ballotBoxView(vote, d.group), KeyLost: vote.KeyLost,
@@ -112,18 +109,21 @@ func (d ViewInput) View(detail Detail, seq uint64, decrypt present.Decrypt) *api
 
 	if detail != Brief {
 		view.Sides, view.QuorumsNow = d.votersBySide(), d.quorumViews()
-		addHistory(view, counted, decrypt)
+		addHistory(view, vote, decrypt)
 		h := decision.HistoryOf(vote)
 		view.NextSteps = h.Next()
 		view.LastTask, view.RemindedAt = present.LastTask(d.group, d.ID, vote), present.Reminders(d.group, d.ID)
 		view.FewCanDoubt = h.Stage == followup.Done && decision.FewCanDoubt(vote, d.group.SignedInMembers(), d.group.CanonicalID)
 	}
 
+	if view.VotersWithheld = vote.HidesVoters(); view.VotersWithheld {
+		return view
+	}
 	if detail != Complete && vote.ShowOfHands { // the notebook needs them to correct a tap, also without a connection
 		view.Ballots, _ = ballotViews(vote, vote.Electors)
 	}
 	if detail == Complete {
-		view.Electors, view.Arrived = vote.Electors, vote.Arrived()
+		view.Electors, view.Arrived = d.electorsAsCounted(), vote.Arrived()
 		view.Ballots, view.Advice = ballotViews(vote, vote.Electors)
 		if vote.Phase == decision.Posed {
 			view.PlannedElectors = vote.Planned
@@ -131,6 +131,23 @@ func (d ViewInput) View(detail Detail, seq uint64, decrypt present.Decrypt) *api
 	}
 
 	return view
+}
+
+// electorsAsCounted gives members only the sides that the vote counted, so that the totals by side on their pages are those
+// of the count.
+func (d ViewInput) electorsAsCounted() []*eventv1.Elector {
+	if !d.HidesSides() {
+		return d.Decision.Electors
+	}
+
+	electors := slices.Clone(d.Decision.Electors)
+	for i, elector := range electors {
+		if elector.Constituency != decision.CountedSide(elector) {
+			electors[i] = proto.CloneOf(elector)
+			electors[i].Constituency = ""
+		}
+	}
+	return electors
 }
 
 // votedText returns the text that people vote on. Usually that is the decision's proposal. A yes/no vote may have no
@@ -217,13 +234,17 @@ func Turnout(vote *decision.State) *apiv1.TurnoutView {
 
 // votersBySide counts the voters of each side, before the opening the planned ones, if the reader may know that.
 func (d ViewInput) votersBySide() []*apiv1.SideView {
-	if d.released == nil {
+	if d.HidesSides() && !d.Decision.ReleasesFiguresBySide() {
 		return nil
 	}
 
 	var constituencies []string
-	for _, elector := range present.Electors(d.released) {
-		if isVoter(elector) {
+	for _, elector := range present.Electors(d.Decision) {
+		switch {
+		case !isVoter(elector):
+		case d.HidesSides():
+			constituencies = append(constituencies, decision.CountedSide(elector))
+		default:
 			constituencies = append(constituencies, elector.Constituency)
 		}
 	}
@@ -231,11 +252,11 @@ func (d ViewInput) votersBySide() []*apiv1.SideView {
 	return present.CountByConstituency(d.Aggregate, constituencies)
 }
 
-// A reader without figures by side gets no attendance of a side.
+// A vote that counts hidden sides gives a member no attendance of a side.
 func (d ViewInput) quorumViews() (views []*apiv1.QuorumNowView) {
 	for _, quorum := range d.Decision.QuorumsNow() {
 		view := &apiv1.QuorumNowView{Constituency: quorum.Constituency, Needed: clampToUint32(quorum.Needed)}
-		if d.Decision.Phase == decision.Open && (quorum.Constituency == "" || d.released != nil) {
+		if d.Decision.Phase == decision.Open && (quorum.Constituency == "" || !d.Decision.CountsHiddenSides()) {
 			view.Present = proto.Uint32(uint32(quorum.Present))
 		}
 		views = append(views, view)

@@ -219,7 +219,8 @@ export declare type GroupViewJson = {
   group?: InitiativeViewJson;
 
   /**
-   * Number of decisions of the last 12 months by the role of users:strict: decisive, consultative, none, other.
+   * Number of decisions of the last 12 months by the role of users:strict: decisive, consultative, none, other. Empty for
+   * members.
    *
    * @generated from field: map<string, uint32> users_roles = 2;
    */
@@ -331,11 +332,18 @@ export declare type GroupDecisionJson = {
   at?: TimestampJson;
 
   /**
-   * The role of users:strict. Empty: voting has not closed.
+   * The role of users:strict. Empty: voting has not closed, or the reader is a member or the public.
    *
    * @generated from field: string users_role = 3;
    */
   usersRole?: string;
+
+  /**
+   * The group's role, which members and the public get instead. Empty: voting has not closed.
+   *
+   * @generated from field: string group_role = 1900;
+   */
+  groupRole?: string;
 
   /**
    * Id of the workspace. Only lists of public decisions have it.

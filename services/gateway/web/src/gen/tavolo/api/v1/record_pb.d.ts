@@ -3170,6 +3170,14 @@ export declare type DecisionViewJson = {
   summary?: SummaryJson;
 
   /**
+   * Only some sides had a vote, and the list of voters would tell a side that its person hides. Members and the public
+   * then get no electors, ballots or totals.
+   *
+   * @generated from field: bool voters_withheld = 115;
+   */
+  votersWithheld?: boolean;
+
+  /**
    * Like `confirmation`, but also for advice and for a member's request. Absent: no answer is expected.
    *
    * @generated from field: tavolo.api.v1.ConfirmationView request = 800;

@@ -381,6 +381,9 @@ export declare type JudgementJson = {
    * Short id of a participant, or a group. users:strict: people who use the services and whom the department does not
    * employ. users:broad: all people who use the services, their families, and peer support workers.
    * constituency:<code>: everyone who represents that constituency.
+   * Members and the public get other groups instead. The first has the group's role: standing:present (those who took
+   * part in an agreement), standing:group (in a request, or what others decided) or standing:voters. standing:advisers
+   * can follow, and users:shown if at least two service users took part who show their side to the group.
    *
    * @generated from field: string who = 1;
    */

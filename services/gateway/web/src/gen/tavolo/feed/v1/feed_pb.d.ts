@@ -148,7 +148,7 @@ export declare type EntryJson = {
   contested?: boolean;
 
   /**
-   * The role of each group that may be published. If `summary.label` is questioned, that overrides them.
+   * The roles by standing, beginning with that of the group. If `summary.label` is questioned, that overrides them.
    *
    * @generated from field: repeated tavolo.feed.v1.GroupRole roles = 20;
    */
@@ -223,14 +223,6 @@ export declare type EntryJson = {
    * @generated from field: string undecided = 181;
    */
   undecided?: string;
-
-  /**
-   * Codes of the constituencies that a questionnaire or a focus group had asked before voting opened, sorted. A
-   * constituency is left out if fewer people of it were asked than the threshold for small counts.
-   *
-   * @generated from field: repeated string asked = 32;
-   */
-  asked?: string[];
 
   /**
    * Wording and label after this commit. Show that wording instead of `question`.
@@ -410,7 +402,8 @@ export declare type DecisionRuleJson = {
  */
 export declare type GroupRoleJson = {
   /**
-   * The group: users:strict, users:broad or constituency:<code>. See Judgement.who.
+   * Whose role it is: standing:present, standing:group, standing:voters, standing:advisers or users:shown. See
+   * Judgement.who.
    *
    * @generated from field: string who = 1;
    */
@@ -443,14 +436,6 @@ export declare type GroupRoleJson = {
    * @generated from field: string role_at_decision = 5;
    */
   roleAtDecision?: string;
-
-  /**
-   * Absolute Banzhaf power as an exact fraction, such as 5/16. Empty: not defined, cannot be published, or the
-   * decision is no vote whose rule counts constituencies and names no participant.
-   *
-   * @generated from field: string power = 6;
-   */
-  power?: string;
 
   /**
    * Further observations about the rule and later events, as stable codes. They never reveal how a person voted.

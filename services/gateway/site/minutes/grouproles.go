@@ -4,29 +4,29 @@ import (
 	"slices"
 
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
 )
 
-// usersRoles counts the meeting's decisions by matter and by the role of service users. Minutes that an earlier
+// groupRoles counts the meeting's decisions by matter and by the group's role. Minutes that an earlier
 // version approved name no matter, and keep their words.
-func (b builder) usersRoles() []doc.Block {
+func (b builder) groupRoles() []doc.Block {
 	counts, hasOther := map[string]map[string]int{}, false
 	for _, item := range b.input.Session.GetItems() {
 		for _, d := range item.Decisions {
 			for _, judgement := range b.roles(d) {
-				if judgement.Who != evidence.Strict || !hasResult(d) || d.Contested {
+				if !role.IsOfGroup(judgement.Who) || !hasResult(d) || d.Contested {
 					continue
 				}
 				matter := b.matterKey(d)
 				if counts[matter] == nil {
 					counts[matter] = map[string]int{}
 				}
-				role := b.shownRole(d, judgement.Role)
-				counts[matter][role]++
-				hasOther = hasOther || role == "other"
+				shown := b.shownRole(d, judgement.Role)
+				counts[matter][shown]++
+				hasOther = hasOther || shown == "other"
 			}
 		}
 	}
@@ -34,7 +34,7 @@ func (b builder) usersRoles() []doc.Block {
 		return nil
 	}
 
-	line, separator := b.Plain("page/users-role"), " "
+	line, separator := b.Plain("page/role-of-group-is"), " "
 	for _, matter := range []string{onPlans, onService, onGroup, onOtherBodies, onUnknown} {
 		if counts[matter] == nil {
 			continue
