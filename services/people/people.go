@@ -233,6 +233,8 @@ func (s *Service) startJobs(interval time.Duration) {
 		func(ctx context.Context) error { return rights.RevokeExpiredGrants(ctx, s.db) })
 	startJob("forget who led a group long ago", nil,
 		func(ctx context.Context) error { return s.db.Write(ctx, accountdb.Conn.ForgetFormerLeads) })
+	startJob("delete old notices of ended rights", nil,
+		func(ctx context.Context) error { return s.db.Write(ctx, accountdb.Conn.ForgetEndedEvaluations) })
 	jobs.Go(func() { s.db.PublishAnnouncementCount(ctx) })
 }
 

@@ -94,18 +94,14 @@ func TestOnlyTheEvaluationsOverviewTellsWhoProposed(t *testing.T) {
 	}
 
 	invitation = MustCallAs[apiv1.InvitationMade](operator, &apiv1.InviteRequest{Workspace: DSM, Grant: apiv1.Grant_GRANT_READ})
-	MustCallAs[apiv1.MeView](member, &apiv1.EnterRequest{Secret: invitation.Secret, Id: NewID()})
-	member.ExpectPage(departmentPage, nil, http.StatusOK, "Who was there", "Plan 0", "!Proposed by", "!people who decided")
-	member.ExpectPage(departmentPage+"/proposals", nil, http.StatusOK, "!<table", "your own groups")
-	operator.ExpectPage(departmentPage+"/proposals", nil, http.StatusOK, "<table", "!your own groups")
+	ExpectCode(t, "a member who would evaluate",
+		member.Call(&apiv1.EnterRequest{Secret: invitation.Secret, Id: NewID()}, &apiv1.MeView{}), "account/evaluator-in-group")
+	operator.ExpectPage(departmentPage+"/proposals", nil, http.StatusOK, "<table")
 
-	const files = "/v1/workspaces/" + DSM + "/export/"
-	for reader, want := range map[*Browser]int{eva: 10, member: 0} {
-		list := MustCallAs[apiv1.ListPersonRolesResponse](reader, &apiv1.ListPersonRolesRequest{Workspace: DSM})
-		marks := csvRecords(t, reader.ExpectPage(files+"marks.csv", nil, http.StatusOK))
-		if len(list.People) != want || len(list.Users) != want || len(marks) != want {
-			t.Errorf("got the people %v and %d marks, want %d of each", list, len(marks), want)
-		}
+	list := MustCallAs[apiv1.ListPersonRolesResponse](eva, &apiv1.ListPersonRolesRequest{Workspace: DSM})
+	marks := csvRecords(t, eva.ExpectPage("/v1/workspaces/"+DSM+"/export/marks.csv", nil, http.StatusOK))
+	if len(list.People) != 10 || len(list.Users) != 10 || len(marks) != 10 {
+		t.Errorf("got the people %v and %d marks, want 10 of each", list, len(marks))
 	}
 }
 

@@ -77,7 +77,6 @@ func TestOnlyAnOutsideEvaluatorRecordsAVisit(t *testing.T) {
 	formerLead := e.admit("Ugo", apiv1.Grant_GRANT_FACILITATE)
 	MustCallAs[apiv1.ListGrantsResponse](e.operator,
 		&apiv1.SetGrantRequest{Workspace: DSM, Account: formerLead.Me().Account, Grant: apiv1.Grant_GRANT_READ})
-	e.send(e.devices["Olga"], &commandv1.EndMembership{Workspace: DSM, Initiative: Orari, Participant: e.ids["Olga"]})
 	groupReader := e.server.Browser()
 	groupReader.Enter(e.operator.Invite(apiv1.Grant_GRANT_READ).Secret, "Lia")
 
@@ -85,14 +84,12 @@ func TestOnlyAnOutsideEvaluatorRecordsAVisit(t *testing.T) {
 		sender    *Browser
 		code, why string
 	}{
-		"the operator":               {e.operator, "visit/not-evaluator", "Only a person who evaluates"},
-		"a reader of one group":      {groupReader, "visit/not-evaluator", "Only a person who evaluates"},
-		"an administrator":           {e.admit("Dora", apiv1.Grant_GRANT_ADMINISTER), "visit/administers", "You administer"},
-		"the facilitator":            {e.admit("Marta", apiv1.Grant_GRANT_READ), "visit/leads", "You facilitate"},
-		"a former facilitator":       {formerLead, "visit/leads", "You facilitate"},
-		"a member":                   {e.devices["Mino"], "visit/member", "You are a member"},
-		"a member who evaluates":     {e.admit("Ada", apiv1.Grant_GRANT_READ), "visit/member", "You are a member"},
-		"a former member evaluating": {e.admit("Olga", apiv1.Grant_GRANT_READ), "visit/member", "You are a member"},
+		"the operator":          {e.operator, "visit/not-evaluator", "Only a person who evaluates"},
+		"a reader of one group": {groupReader, "visit/not-evaluator", "Only a person who evaluates"},
+		"an administrator":      {e.admit("Dora", apiv1.Grant_GRANT_ADMINISTER), "visit/administers", "You administer"},
+		"the facilitator":       {e.admit("Marta", apiv1.Grant_GRANT_READ), "visit/leads", "You facilitate"},
+		"a former facilitator":  {formerLead, "visit/leads", "You facilitate"},
+		"a member":              {e.devices["Mino"], "visit/member", "You are a member"},
 	} {
 		ExpectCode(t, "a visit by "+who, c.sender.Call(newVisit(onGroup), &commandv1.Receipt{}), c.code)
 		c.sender.ExpectPage(visitPage, nil, http.StatusOK, c.why, `!name="asked"`)

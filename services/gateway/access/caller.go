@@ -185,6 +185,18 @@ func (c Caller) Evaluates(target InitiativeRef) bool {
 	return c.GrantIn(target) == apiv1.Grant_GRANT_READ && c.MembershipIn(target) == nil
 }
 
+func (c Caller) readsAsMember(target InitiativeRef) bool {
+	return !c.Evaluates(target) && !c.Facilitates(target)
+}
+
+// ReadsInTerritory reports whether a department counts in the caller's territories. For an evaluator, one in which she
+// may only take part does not.
+func (c Caller) ReadsInTerritory(workspace string) bool {
+	return !c.readsAsMember(InitiativeRef{Workspace: workspace}) || !slices.ContainsFunc(c.Memberships, func(m *apiv1.Membership) bool {
+		return c.Evaluates(InitiativeRef{Workspace: m.Workspace})
+	})
+}
+
 // WithholdsSecrets reports whether the caller holds their seat in a group on another person's word.
 func (c Caller) WithholdsSecrets(target InitiativeRef) bool {
 	return c.MembershipIn(target).GetSecretsWithheld()

@@ -22,7 +22,7 @@ import (
 
 // This file redacts responses for evaluators. An evaluator has read access to a department but is not a member of its
 // groups. Evaluators see roles, reasons and statistics. Participants appear to them as "persona 7", without names,
-// contributions or votes. A group can share more by admitting the evaluator as an ordinary member.
+// contributions or votes.
 
 // pseudonym returns the label that evaluators see instead of a participant's name, such as "persona 7". The label is
 // the same in every language and on every page of a group. Number 0 means that the participant has no number.

@@ -1,6 +1,8 @@
 package access
 
 import (
+	"slices"
+
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/decider"
@@ -71,6 +73,11 @@ func (r *Request) Permit() error {
 	}
 
 	if required := r.Method.Grant; required == apiv1.Grant_GRANT_UNSPECIFIED || r.heldGrant() < required {
+		return NotPermitted(r.Method.Procedure)
+	}
+
+	// One response has one reader, so the caller would get the evaluators' figures also where she is a member.
+	if slices.ContainsFunc(r.Targets, r.Caller.Evaluates) && slices.ContainsFunc(r.Targets, r.Caller.readsAsMember) {
 		return NotPermitted(r.Method.Procedure)
 	}
 

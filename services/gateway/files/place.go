@@ -12,6 +12,7 @@ import (
 	"tavolo/pkg/domain/territory"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/rpc"
 )
 
@@ -156,7 +157,11 @@ func (fl *Files) findTerritory(ctx context.Context, code string, list *apiv1.Lis
 	for _, department := range list.Workspaces {
 		var accessErr error
 		if !isReceived(department) {
-			if accessErr = fl.API.Permit(ctx, &apiv1.ListRoleLedgerRequest{Workspace: department.Id}); accessErr == nil {
+			accessErr = fl.API.Permit(ctx, &apiv1.ListRoleLedgerRequest{Workspace: department.Id})
+			if accessErr == nil && !access.CallerFrom(ctx).ReadsInTerritory(department.Id) {
+				continue
+			}
+			if accessErr == nil {
 				place.readableIDs = append(place.readableIDs, department.Id)
 			}
 		}

@@ -140,7 +140,6 @@ func (api *API) sendAndRedact(
 	if beforeRedact != nil {
 		beforeRedact(response)
 	}
-	reader.LeaveOutOwnGroups(message, response)
 	method.redact(reader, response)
 	if method.isQuery {
 		if err := api.Guard.LeaveOutPeople(ctx, reader, message, response); err != nil {

@@ -189,7 +189,7 @@ func (api *API) requestRecovery(
 
 	pendingSignIn, err := callWithInvitation(ctx, api, invitation, peoplecall.RequestRecovery, &peoplev1.AskBackRequest{
 		Invitation: invitation, Name: req.Name, Token: reqCtx.TokenHash(), NewToken: access.HashSecret(newDeviceToken),
-		Kind: reqCtx.DeviceKind, Shared: req.Shared,
+		Kind: reqCtx.DeviceKind, Shared: req.Shared, EndsEvaluation: req.EndsEvaluation,
 	})
 	if err != nil {
 		return nil, err

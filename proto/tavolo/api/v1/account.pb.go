@@ -249,9 +249,11 @@ type MeView struct {
 	// Why this device is no longer signed in.
 	SignedOut SignedOut `protobuf:"varint,860,opt,name=signed_out,json=signedOut,proto3,enum=tavolo.api.v1.SignedOut" json:"signed_out,omitempty"`
 	// An offer to administer that this person has received or made. Absent: none.
-	Handover      *Handover `protobuf:"bytes,861,opt,name=handover,proto3" json:"handover,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Handover *Handover `protobuf:"bytes,861,opt,name=handover,proto3" json:"handover,omitempty"`
+	// The ended rights of this person, and those in the departments that she administers, until she dismisses them.
+	EndedEvaluations []*EndedEvaluation `protobuf:"bytes,1730,rep,name=ended_evaluations,json=endedEvaluations,proto3" json:"ended_evaluations,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *MeView) Reset() {
@@ -448,6 +450,13 @@ func (x *MeView) GetSignedOut() SignedOut {
 func (x *MeView) GetHandover() *Handover {
 	if x != nil {
 		return x.Handover
+	}
+	return nil
+}
+
+func (x *MeView) GetEndedEvaluations() []*EndedEvaluation {
+	if x != nil {
+		return x.EndedEvaluations
 	}
 	return nil
 }
@@ -747,9 +756,11 @@ type AskBackRequest struct {
 	// Several people will take turns on this device.
 	Shared bool `protobuf:"varint,860,opt,name=shared,proto3" json:"shared,omitempty"`
 	// Deletes this device's request instead, also a refused one. The other fields are ignored.
-	Withdraw      bool `protobuf:"varint,861,opt,name=withdraw,proto3" json:"withdraw,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Withdraw bool `protobuf:"varint,861,opt,name=withdraw,proto3" json:"withdraw,omitempty"`
+	// As in EnterRequest, for the person who is signed in. Her right ends when the facilitator lets her in.
+	EndsEvaluation bool `protobuf:"varint,1730,opt,name=ends_evaluation,json=endsEvaluation,proto3" json:"ends_evaluation,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *AskBackRequest) Reset() {
@@ -806,6 +817,13 @@ func (x *AskBackRequest) GetShared() bool {
 func (x *AskBackRequest) GetWithdraw() bool {
 	if x != nil {
 		return x.Withdraw
+	}
+	return false
+}
+
+func (x *AskBackRequest) GetEndsEvaluation() bool {
+	if x != nil {
+		return x.EndsEvaluation
 	}
 	return false
 }
@@ -1352,7 +1370,7 @@ func (x *Admission) GetAt() *timestamppb.Timestamp {
 // DismissAdmissionRequest ends the notice about an admission.
 type DismissAdmissionRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Id of the admission.
+	// Id of the admission, or of an EndedEvaluation.
 	Admission     string `protobuf:"bytes,1,opt,name=admission,proto3" json:"admission,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1852,9 +1870,12 @@ type EnterRequest struct {
 	ConsentsUnasked []string `protobuf:"bytes,10,rep,name=consents_unasked,json=consentsUnasked,proto3" json:"consents_unasked,omitempty"`
 	// Rejects the request with account/name-known if the group has a participant of this name. The client then asks the
 	// person whether they are that participant.
-	AskIfKnown    bool `protobuf:"varint,140,opt,name=ask_if_known,json=askIfKnown,proto3" json:"ask_if_known,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	AskIfKnown bool `protobuf:"varint,140,opt,name=ask_if_known,json=askIfKnown,proto3" json:"ask_if_known,omitempty"`
+	// The caller accepts that joining a group ends her right to evaluate its department. Without it, an evaluator gets
+	// account/ends-evaluation. An invitation to facilitate ends nothing.
+	EndsEvaluation bool `protobuf:"varint,1730,opt,name=ends_evaluation,json=endsEvaluation,proto3" json:"ends_evaluation,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *EnterRequest) Reset() {
@@ -1960,6 +1981,13 @@ func (x *EnterRequest) GetConsentsUnasked() []string {
 func (x *EnterRequest) GetAskIfKnown() bool {
 	if x != nil {
 		return x.AskIfKnown
+	}
+	return false
+}
+
+func (x *EnterRequest) GetEndsEvaluation() bool {
+	if x != nil {
+		return x.EndsEvaluation
 	}
 	return false
 }
@@ -3884,7 +3912,7 @@ var File_tavolo_api_v1_account_proto protoreflect.FileDescriptor
 const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\n" +
 	"\x1btavolo/api/v1/account.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x1btavolo/api/v1/arrival.proto\x1a\x1ctavolo/api/v1/handover.proto\x1a\x19tavolo/api/v1/login.proto\x1a\x1btavolo/api/v1/passkey.proto\x1a\x1atavolo/api/v1/person.proto\x1a\x1btavolo/api/v1/readers.proto\x1a\x19tavolo/api/v1/right.proto\x1a\x19tavolo/api/v1/token.proto\"\x0e\n" +
-	"\fGetMeRequest\"\xc3\b\n" +
+	"\fGetMeRequest\"\x91\t\n" +
 	"\x06MeView\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\tR\aaccount\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12;\n" +
@@ -3916,7 +3944,8 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"admissions\x128\n" +
 	"\n" +
 	"signed_out\x18\xdc\x06 \x01(\x0e2\x18.tavolo.api.v1.SignedOutR\tsignedOut\x124\n" +
-	"\bhandover\x18\xdd\x06 \x01(\v2\x17.tavolo.api.v1.HandoverR\bhandover\"x\n" +
+	"\bhandover\x18\xdd\x06 \x01(\v2\x17.tavolo.api.v1.HandoverR\bhandover\x12L\n" +
+	"\x11ended_evaluations\x18\xc2\r \x03(\v2\x1e.tavolo.api.v1.EndedEvaluationR\x10endedEvaluations\"x\n" +
 	"\tAskedBack\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -3934,12 +3963,13 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\x02en\x18\x02 \x01(\tR\x02en\"?\n" +
 	"\x0fComeBackRequest\x12\x14\n" +
 	"\x05words\x18\x01 \x01(\tR\x05words\x12\x16\n" +
-	"\x06shared\x18\x02 \x01(\bR\x06shared\"r\n" +
+	"\x06shared\x18\x02 \x01(\bR\x06shared\"\x9c\x01\n" +
 	"\x0eAskBackRequest\x12\x16\n" +
 	"\x06secret\x18\x01 \x01(\tR\x06secret\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x17\n" +
 	"\x06shared\x18\xdc\x06 \x01(\bR\x06shared\x12\x1b\n" +
-	"\bwithdraw\x18\xdd\x06 \x01(\bR\bwithdraw\"\xad\x01\n" +
+	"\bwithdraw\x18\xdd\x06 \x01(\bR\bwithdraw\x12(\n" +
+	"\x0fends_evaluation\x18\xc2\r \x01(\bR\x0eendsEvaluation\"\xad\x01\n" +
 	"\x14ConfirmReturnRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -4029,7 +4059,7 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	" \x01(\v2\x1a.google.protobuf.TimestampR\vrightEndsAt\x12,\n" +
 	"\x12until_meeting_ends\x18x \x01(\bR\x10untilMeetingEnds\x12\x17\n" +
 	"\x06member\x18\xdc\x06 \x01(\bR\x06member\x12\x15\n" +
-	"\x05ended\x18\xdd\x06 \x01(\bR\x05ended\"\x87\x03\n" +
+	"\x05ended\x18\xdd\x06 \x01(\bR\x05ended\"\xb1\x03\n" +
 	"\fEnterRequest\x12\x16\n" +
 	"\x06secret\x18\x01 \x01(\tR\x06secret\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\"\n" +
@@ -4043,7 +4073,8 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\x10consents_unasked\x18\n" +
 	" \x03(\tR\x0fconsentsUnasked\x12!\n" +
 	"\fask_if_known\x18\x8c\x01 \x01(\bR\n" +
-	"askIfKnown\"\xda\x02\n" +
+	"askIfKnown\x12(\n" +
+	"\x0fends_evaluation\x18\xc2\r \x01(\bR\x0eendsEvaluation\"\xda\x02\n" +
 	"\x18BecomeParticipantRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -4333,35 +4364,36 @@ var file_tavolo_api_v1_account_proto_goTypes = []any{
 	(*LoginView)(nil),                // 55: tavolo.api.v1.LoginView
 	(*CardView)(nil),                 // 56: tavolo.api.v1.CardView
 	(*Handover)(nil),                 // 57: tavolo.api.v1.Handover
-	(Grant)(0),                       // 58: tavolo.api.v1.Grant
-	(*MakeCardRequest)(nil),          // 59: tavolo.api.v1.MakeCardRequest
-	(*ListArrivalsRequest)(nil),      // 60: tavolo.api.v1.ListArrivalsRequest
-	(*GetReadersRequest)(nil),        // 61: tavolo.api.v1.GetReadersRequest
-	(*HandOverRequest)(nil),          // 62: tavolo.api.v1.HandOverRequest
-	(*AnswerHandoverRequest)(nil),    // 63: tavolo.api.v1.AnswerHandoverRequest
-	(*ListRightsRequest)(nil),        // 64: tavolo.api.v1.ListRightsRequest
-	(*WithdrawRightRequest)(nil),     // 65: tavolo.api.v1.WithdrawRightRequest
-	(*RenewRightRequest)(nil),        // 66: tavolo.api.v1.RenewRightRequest
-	(*CreateTokenRequest)(nil),       // 67: tavolo.api.v1.CreateTokenRequest
-	(*ListTokensRequest)(nil),        // 68: tavolo.api.v1.ListTokensRequest
-	(*WithdrawTokenRequest)(nil),     // 69: tavolo.api.v1.WithdrawTokenRequest
-	(*AskPasskeyRequest)(nil),        // 70: tavolo.api.v1.AskPasskeyRequest
-	(*UsePasskeyRequest)(nil),        // 71: tavolo.api.v1.UsePasskeyRequest
-	(*ListPasskeysRequest)(nil),      // 72: tavolo.api.v1.ListPasskeysRequest
-	(*RemovePasskeyRequest)(nil),     // 73: tavolo.api.v1.RemovePasskeyRequest
-	(*RequirePasskeysRequest)(nil),   // 74: tavolo.api.v1.RequirePasskeysRequest
-	(*AskLoginRequest)(nil),          // 75: tavolo.api.v1.AskLoginRequest
-	(*UseLoginRequest)(nil),          // 76: tavolo.api.v1.UseLoginRequest
-	(*RemoveLoginRequest)(nil),       // 77: tavolo.api.v1.RemoveLoginRequest
-	(*ListArrivalsResponse)(nil),     // 78: tavolo.api.v1.ListArrivalsResponse
-	(*ReadersView)(nil),              // 79: tavolo.api.v1.ReadersView
-	(*HandOverResponse)(nil),         // 80: tavolo.api.v1.HandOverResponse
-	(*ListRightsResponse)(nil),       // 81: tavolo.api.v1.ListRightsResponse
-	(*CreateTokenResponse)(nil),      // 82: tavolo.api.v1.CreateTokenResponse
-	(*ListTokensResponse)(nil),       // 83: tavolo.api.v1.ListTokensResponse
-	(*PasskeyChallenge)(nil),         // 84: tavolo.api.v1.PasskeyChallenge
-	(*ListPasskeysResponse)(nil),     // 85: tavolo.api.v1.ListPasskeysResponse
-	(*AskLoginResponse)(nil),         // 86: tavolo.api.v1.AskLoginResponse
+	(*EndedEvaluation)(nil),          // 58: tavolo.api.v1.EndedEvaluation
+	(Grant)(0),                       // 59: tavolo.api.v1.Grant
+	(*MakeCardRequest)(nil),          // 60: tavolo.api.v1.MakeCardRequest
+	(*ListArrivalsRequest)(nil),      // 61: tavolo.api.v1.ListArrivalsRequest
+	(*GetReadersRequest)(nil),        // 62: tavolo.api.v1.GetReadersRequest
+	(*HandOverRequest)(nil),          // 63: tavolo.api.v1.HandOverRequest
+	(*AnswerHandoverRequest)(nil),    // 64: tavolo.api.v1.AnswerHandoverRequest
+	(*ListRightsRequest)(nil),        // 65: tavolo.api.v1.ListRightsRequest
+	(*WithdrawRightRequest)(nil),     // 66: tavolo.api.v1.WithdrawRightRequest
+	(*RenewRightRequest)(nil),        // 67: tavolo.api.v1.RenewRightRequest
+	(*CreateTokenRequest)(nil),       // 68: tavolo.api.v1.CreateTokenRequest
+	(*ListTokensRequest)(nil),        // 69: tavolo.api.v1.ListTokensRequest
+	(*WithdrawTokenRequest)(nil),     // 70: tavolo.api.v1.WithdrawTokenRequest
+	(*AskPasskeyRequest)(nil),        // 71: tavolo.api.v1.AskPasskeyRequest
+	(*UsePasskeyRequest)(nil),        // 72: tavolo.api.v1.UsePasskeyRequest
+	(*ListPasskeysRequest)(nil),      // 73: tavolo.api.v1.ListPasskeysRequest
+	(*RemovePasskeyRequest)(nil),     // 74: tavolo.api.v1.RemovePasskeyRequest
+	(*RequirePasskeysRequest)(nil),   // 75: tavolo.api.v1.RequirePasskeysRequest
+	(*AskLoginRequest)(nil),          // 76: tavolo.api.v1.AskLoginRequest
+	(*UseLoginRequest)(nil),          // 77: tavolo.api.v1.UseLoginRequest
+	(*RemoveLoginRequest)(nil),       // 78: tavolo.api.v1.RemoveLoginRequest
+	(*ListArrivalsResponse)(nil),     // 79: tavolo.api.v1.ListArrivalsResponse
+	(*ReadersView)(nil),              // 80: tavolo.api.v1.ReadersView
+	(*HandOverResponse)(nil),         // 81: tavolo.api.v1.HandOverResponse
+	(*ListRightsResponse)(nil),       // 82: tavolo.api.v1.ListRightsResponse
+	(*CreateTokenResponse)(nil),      // 83: tavolo.api.v1.CreateTokenResponse
+	(*ListTokensResponse)(nil),       // 84: tavolo.api.v1.ListTokensResponse
+	(*PasskeyChallenge)(nil),         // 85: tavolo.api.v1.PasskeyChallenge
+	(*ListPasskeysResponse)(nil),     // 86: tavolo.api.v1.ListPasskeysResponse
+	(*AskLoginResponse)(nil),         // 87: tavolo.api.v1.AskLoginResponse
 }
 var file_tavolo_api_v1_account_proto_depIdxs = []int32{
 	20, // 0: tavolo.api.v1.MeView.memberships:type_name -> tavolo.api.v1.Membership
@@ -4377,136 +4409,137 @@ var file_tavolo_api_v1_account_proto_depIdxs = []int32{
 	17, // 10: tavolo.api.v1.MeView.admissions:type_name -> tavolo.api.v1.Admission
 	0,  // 11: tavolo.api.v1.MeView.signed_out:type_name -> tavolo.api.v1.SignedOut
 	57, // 12: tavolo.api.v1.MeView.handover:type_name -> tavolo.api.v1.Handover
-	7,  // 13: tavolo.api.v1.WayBack.words:type_name -> tavolo.api.v1.WayBackWord
-	1,  // 14: tavolo.api.v1.Admission.how:type_name -> tavolo.api.v1.Returned
-	54, // 15: tavolo.api.v1.Admission.at:type_name -> google.protobuf.Timestamp
-	58, // 16: tavolo.api.v1.Membership.grant:type_name -> tavolo.api.v1.Grant
-	54, // 17: tavolo.api.v1.Membership.ends_at:type_name -> google.protobuf.Timestamp
-	58, // 18: tavolo.api.v1.InvitationView.grant:type_name -> tavolo.api.v1.Grant
-	54, // 19: tavolo.api.v1.InvitationView.expires_at:type_name -> google.protobuf.Timestamp
-	54, // 20: tavolo.api.v1.InvitationView.right_ends_at:type_name -> google.protobuf.Timestamp
-	32, // 21: tavolo.api.v1.ListDevicesResponse.devices:type_name -> tavolo.api.v1.Device
-	54, // 22: tavolo.api.v1.Device.since:type_name -> google.protobuf.Timestamp
-	54, // 23: tavolo.api.v1.Device.seen_at:type_name -> google.protobuf.Timestamp
-	1,  // 24: tavolo.api.v1.Device.returned:type_name -> tavolo.api.v1.Returned
-	58, // 25: tavolo.api.v1.InviteRequest.grant:type_name -> tavolo.api.v1.Grant
-	54, // 26: tavolo.api.v1.InviteRequest.right_ends_at:type_name -> google.protobuf.Timestamp
-	54, // 27: tavolo.api.v1.InvitationMade.expires_at:type_name -> google.protobuf.Timestamp
-	54, // 28: tavolo.api.v1.InvitationMade.code_expires_at:type_name -> google.protobuf.Timestamp
-	37, // 29: tavolo.api.v1.ListInvitationsResponse.invitations:type_name -> tavolo.api.v1.Invitation
-	58, // 30: tavolo.api.v1.Invitation.grant:type_name -> tavolo.api.v1.Grant
-	54, // 31: tavolo.api.v1.Invitation.expires_at:type_name -> google.protobuf.Timestamp
-	42, // 32: tavolo.api.v1.ListGrantsResponse.grants:type_name -> tavolo.api.v1.GrantLine
-	41, // 33: tavolo.api.v1.ListGrantsResponse.returning:type_name -> tavolo.api.v1.Returning
-	54, // 34: tavolo.api.v1.Returning.at:type_name -> google.protobuf.Timestamp
-	58, // 35: tavolo.api.v1.GrantLine.grant:type_name -> tavolo.api.v1.Grant
-	54, // 36: tavolo.api.v1.GrantLine.card_printed_at:type_name -> google.protobuf.Timestamp
-	58, // 37: tavolo.api.v1.SetGrantRequest.grant:type_name -> tavolo.api.v1.Grant
-	46, // 38: tavolo.api.v1.NewsView.ways:type_name -> tavolo.api.v1.NewsWay
-	54, // 39: tavolo.api.v1.NewsWay.since:type_name -> google.protobuf.Timestamp
-	48, // 40: tavolo.api.v1.AskForNewsRequest.browser:type_name -> tavolo.api.v1.PushBrowser
-	54, // 41: tavolo.api.v1.ForgetPersonResponse.due_at:type_name -> google.protobuf.Timestamp
-	2,  // 42: tavolo.api.v1.AccountService.GetMe:input_type -> tavolo.api.v1.GetMeRequest
-	22, // 43: tavolo.api.v1.AccountService.LookAtInvitation:input_type -> tavolo.api.v1.LookAtInvitationRequest
-	24, // 44: tavolo.api.v1.AccountService.Enter:input_type -> tavolo.api.v1.EnterRequest
-	25, // 45: tavolo.api.v1.AccountService.BecomeParticipant:input_type -> tavolo.api.v1.BecomeParticipantRequest
-	26, // 46: tavolo.api.v1.AccountService.Rename:input_type -> tavolo.api.v1.RenameRequest
-	27, // 47: tavolo.api.v1.AccountService.SetLanguage:input_type -> tavolo.api.v1.SetLanguageRequest
-	28, // 48: tavolo.api.v1.AccountService.SwitchPerson:input_type -> tavolo.api.v1.SwitchPersonRequest
-	29, // 49: tavolo.api.v1.AccountService.SignOut:input_type -> tavolo.api.v1.SignOutRequest
-	30, // 50: tavolo.api.v1.AccountService.ListDevices:input_type -> tavolo.api.v1.ListDevicesRequest
-	5,  // 51: tavolo.api.v1.AccountService.MakeWayBack:input_type -> tavolo.api.v1.MakeWayBackRequest
-	59, // 52: tavolo.api.v1.AccountService.MakeCard:input_type -> tavolo.api.v1.MakeCardRequest
-	8,  // 53: tavolo.api.v1.AccountService.ComeBack:input_type -> tavolo.api.v1.ComeBackRequest
-	9,  // 54: tavolo.api.v1.AccountService.AskBack:input_type -> tavolo.api.v1.AskBackRequest
-	60, // 55: tavolo.api.v1.AccountService.ListArrivals:input_type -> tavolo.api.v1.ListArrivalsRequest
-	10, // 56: tavolo.api.v1.AccountService.ConfirmReturn:input_type -> tavolo.api.v1.ConfirmReturnRequest
-	19, // 57: tavolo.api.v1.AccountService.KnowDevice:input_type -> tavolo.api.v1.KnowDeviceRequest
-	18, // 58: tavolo.api.v1.AccountService.DismissAdmission:input_type -> tavolo.api.v1.DismissAdmissionRequest
-	13, // 59: tavolo.api.v1.AccountService.MergeSeats:input_type -> tavolo.api.v1.MergeSeatsRequest
-	15, // 60: tavolo.api.v1.AccountService.SplitSeats:input_type -> tavolo.api.v1.SplitSeatsRequest
-	16, // 61: tavolo.api.v1.AccountService.KnowSeat:input_type -> tavolo.api.v1.KnowSeatRequest
-	44, // 62: tavolo.api.v1.AccountService.GetNews:input_type -> tavolo.api.v1.GetNewsRequest
-	47, // 63: tavolo.api.v1.AccountService.AskForNews:input_type -> tavolo.api.v1.AskForNewsRequest
-	49, // 64: tavolo.api.v1.AccountService.StopNews:input_type -> tavolo.api.v1.StopNewsRequest
-	50, // 65: tavolo.api.v1.AccountService.AskToBeForgotten:input_type -> tavolo.api.v1.AskToBeForgottenRequest
-	51, // 66: tavolo.api.v1.AccountService.Stay:input_type -> tavolo.api.v1.StayRequest
-	52, // 67: tavolo.api.v1.AccountService.ForgetPerson:input_type -> tavolo.api.v1.ForgetPersonRequest
-	33, // 68: tavolo.api.v1.AccountService.Invite:input_type -> tavolo.api.v1.InviteRequest
-	35, // 69: tavolo.api.v1.AccountService.ListInvitations:input_type -> tavolo.api.v1.ListInvitationsRequest
-	38, // 70: tavolo.api.v1.AccountService.RevokeInvitation:input_type -> tavolo.api.v1.RevokeInvitationRequest
-	39, // 71: tavolo.api.v1.AccountService.ListGrants:input_type -> tavolo.api.v1.ListGrantsRequest
-	61, // 72: tavolo.api.v1.AccountService.GetReaders:input_type -> tavolo.api.v1.GetReadersRequest
-	43, // 73: tavolo.api.v1.AccountService.SetGrant:input_type -> tavolo.api.v1.SetGrantRequest
-	62, // 74: tavolo.api.v1.AccountService.HandOver:input_type -> tavolo.api.v1.HandOverRequest
-	63, // 75: tavolo.api.v1.AccountService.AnswerHandover:input_type -> tavolo.api.v1.AnswerHandoverRequest
-	64, // 76: tavolo.api.v1.AccountService.ListRights:input_type -> tavolo.api.v1.ListRightsRequest
-	65, // 77: tavolo.api.v1.AccountService.WithdrawRight:input_type -> tavolo.api.v1.WithdrawRightRequest
-	66, // 78: tavolo.api.v1.AccountService.RenewRight:input_type -> tavolo.api.v1.RenewRightRequest
-	67, // 79: tavolo.api.v1.AccountService.CreateToken:input_type -> tavolo.api.v1.CreateTokenRequest
-	68, // 80: tavolo.api.v1.AccountService.ListTokens:input_type -> tavolo.api.v1.ListTokensRequest
-	69, // 81: tavolo.api.v1.AccountService.WithdrawToken:input_type -> tavolo.api.v1.WithdrawTokenRequest
-	70, // 82: tavolo.api.v1.AccountService.AskPasskey:input_type -> tavolo.api.v1.AskPasskeyRequest
-	71, // 83: tavolo.api.v1.AccountService.UsePasskey:input_type -> tavolo.api.v1.UsePasskeyRequest
-	72, // 84: tavolo.api.v1.AccountService.ListPasskeys:input_type -> tavolo.api.v1.ListPasskeysRequest
-	73, // 85: tavolo.api.v1.AccountService.RemovePasskey:input_type -> tavolo.api.v1.RemovePasskeyRequest
-	74, // 86: tavolo.api.v1.AccountService.RequirePasskeys:input_type -> tavolo.api.v1.RequirePasskeysRequest
-	75, // 87: tavolo.api.v1.AccountService.AskLogin:input_type -> tavolo.api.v1.AskLoginRequest
-	76, // 88: tavolo.api.v1.AccountService.UseLogin:input_type -> tavolo.api.v1.UseLoginRequest
-	77, // 89: tavolo.api.v1.AccountService.RemoveLogin:input_type -> tavolo.api.v1.RemoveLoginRequest
-	3,  // 90: tavolo.api.v1.AccountService.GetMe:output_type -> tavolo.api.v1.MeView
-	23, // 91: tavolo.api.v1.AccountService.LookAtInvitation:output_type -> tavolo.api.v1.InvitationView
-	3,  // 92: tavolo.api.v1.AccountService.Enter:output_type -> tavolo.api.v1.MeView
-	3,  // 93: tavolo.api.v1.AccountService.BecomeParticipant:output_type -> tavolo.api.v1.MeView
-	3,  // 94: tavolo.api.v1.AccountService.Rename:output_type -> tavolo.api.v1.MeView
-	3,  // 95: tavolo.api.v1.AccountService.SetLanguage:output_type -> tavolo.api.v1.MeView
-	3,  // 96: tavolo.api.v1.AccountService.SwitchPerson:output_type -> tavolo.api.v1.MeView
-	3,  // 97: tavolo.api.v1.AccountService.SignOut:output_type -> tavolo.api.v1.MeView
-	31, // 98: tavolo.api.v1.AccountService.ListDevices:output_type -> tavolo.api.v1.ListDevicesResponse
-	6,  // 99: tavolo.api.v1.AccountService.MakeWayBack:output_type -> tavolo.api.v1.WayBack
-	6,  // 100: tavolo.api.v1.AccountService.MakeCard:output_type -> tavolo.api.v1.WayBack
-	3,  // 101: tavolo.api.v1.AccountService.ComeBack:output_type -> tavolo.api.v1.MeView
-	3,  // 102: tavolo.api.v1.AccountService.AskBack:output_type -> tavolo.api.v1.MeView
-	78, // 103: tavolo.api.v1.AccountService.ListArrivals:output_type -> tavolo.api.v1.ListArrivalsResponse
-	11, // 104: tavolo.api.v1.AccountService.ConfirmReturn:output_type -> tavolo.api.v1.ConfirmReturnResponse
-	3,  // 105: tavolo.api.v1.AccountService.KnowDevice:output_type -> tavolo.api.v1.MeView
-	3,  // 106: tavolo.api.v1.AccountService.DismissAdmission:output_type -> tavolo.api.v1.MeView
-	14, // 107: tavolo.api.v1.AccountService.MergeSeats:output_type -> tavolo.api.v1.MergeSeatsResponse
-	14, // 108: tavolo.api.v1.AccountService.SplitSeats:output_type -> tavolo.api.v1.MergeSeatsResponse
-	3,  // 109: tavolo.api.v1.AccountService.KnowSeat:output_type -> tavolo.api.v1.MeView
-	45, // 110: tavolo.api.v1.AccountService.GetNews:output_type -> tavolo.api.v1.NewsView
-	45, // 111: tavolo.api.v1.AccountService.AskForNews:output_type -> tavolo.api.v1.NewsView
-	45, // 112: tavolo.api.v1.AccountService.StopNews:output_type -> tavolo.api.v1.NewsView
-	3,  // 113: tavolo.api.v1.AccountService.AskToBeForgotten:output_type -> tavolo.api.v1.MeView
-	3,  // 114: tavolo.api.v1.AccountService.Stay:output_type -> tavolo.api.v1.MeView
-	53, // 115: tavolo.api.v1.AccountService.ForgetPerson:output_type -> tavolo.api.v1.ForgetPersonResponse
-	34, // 116: tavolo.api.v1.AccountService.Invite:output_type -> tavolo.api.v1.InvitationMade
-	36, // 117: tavolo.api.v1.AccountService.ListInvitations:output_type -> tavolo.api.v1.ListInvitationsResponse
-	36, // 118: tavolo.api.v1.AccountService.RevokeInvitation:output_type -> tavolo.api.v1.ListInvitationsResponse
-	40, // 119: tavolo.api.v1.AccountService.ListGrants:output_type -> tavolo.api.v1.ListGrantsResponse
-	79, // 120: tavolo.api.v1.AccountService.GetReaders:output_type -> tavolo.api.v1.ReadersView
-	40, // 121: tavolo.api.v1.AccountService.SetGrant:output_type -> tavolo.api.v1.ListGrantsResponse
-	80, // 122: tavolo.api.v1.AccountService.HandOver:output_type -> tavolo.api.v1.HandOverResponse
-	3,  // 123: tavolo.api.v1.AccountService.AnswerHandover:output_type -> tavolo.api.v1.MeView
-	81, // 124: tavolo.api.v1.AccountService.ListRights:output_type -> tavolo.api.v1.ListRightsResponse
-	81, // 125: tavolo.api.v1.AccountService.WithdrawRight:output_type -> tavolo.api.v1.ListRightsResponse
-	81, // 126: tavolo.api.v1.AccountService.RenewRight:output_type -> tavolo.api.v1.ListRightsResponse
-	82, // 127: tavolo.api.v1.AccountService.CreateToken:output_type -> tavolo.api.v1.CreateTokenResponse
-	83, // 128: tavolo.api.v1.AccountService.ListTokens:output_type -> tavolo.api.v1.ListTokensResponse
-	83, // 129: tavolo.api.v1.AccountService.WithdrawToken:output_type -> tavolo.api.v1.ListTokensResponse
-	84, // 130: tavolo.api.v1.AccountService.AskPasskey:output_type -> tavolo.api.v1.PasskeyChallenge
-	3,  // 131: tavolo.api.v1.AccountService.UsePasskey:output_type -> tavolo.api.v1.MeView
-	85, // 132: tavolo.api.v1.AccountService.ListPasskeys:output_type -> tavolo.api.v1.ListPasskeysResponse
-	85, // 133: tavolo.api.v1.AccountService.RemovePasskey:output_type -> tavolo.api.v1.ListPasskeysResponse
-	85, // 134: tavolo.api.v1.AccountService.RequirePasskeys:output_type -> tavolo.api.v1.ListPasskeysResponse
-	86, // 135: tavolo.api.v1.AccountService.AskLogin:output_type -> tavolo.api.v1.AskLoginResponse
-	3,  // 136: tavolo.api.v1.AccountService.UseLogin:output_type -> tavolo.api.v1.MeView
-	3,  // 137: tavolo.api.v1.AccountService.RemoveLogin:output_type -> tavolo.api.v1.MeView
-	90, // [90:138] is the sub-list for method output_type
-	42, // [42:90] is the sub-list for method input_type
-	42, // [42:42] is the sub-list for extension type_name
-	42, // [42:42] is the sub-list for extension extendee
-	0,  // [0:42] is the sub-list for field type_name
+	58, // 13: tavolo.api.v1.MeView.ended_evaluations:type_name -> tavolo.api.v1.EndedEvaluation
+	7,  // 14: tavolo.api.v1.WayBack.words:type_name -> tavolo.api.v1.WayBackWord
+	1,  // 15: tavolo.api.v1.Admission.how:type_name -> tavolo.api.v1.Returned
+	54, // 16: tavolo.api.v1.Admission.at:type_name -> google.protobuf.Timestamp
+	59, // 17: tavolo.api.v1.Membership.grant:type_name -> tavolo.api.v1.Grant
+	54, // 18: tavolo.api.v1.Membership.ends_at:type_name -> google.protobuf.Timestamp
+	59, // 19: tavolo.api.v1.InvitationView.grant:type_name -> tavolo.api.v1.Grant
+	54, // 20: tavolo.api.v1.InvitationView.expires_at:type_name -> google.protobuf.Timestamp
+	54, // 21: tavolo.api.v1.InvitationView.right_ends_at:type_name -> google.protobuf.Timestamp
+	32, // 22: tavolo.api.v1.ListDevicesResponse.devices:type_name -> tavolo.api.v1.Device
+	54, // 23: tavolo.api.v1.Device.since:type_name -> google.protobuf.Timestamp
+	54, // 24: tavolo.api.v1.Device.seen_at:type_name -> google.protobuf.Timestamp
+	1,  // 25: tavolo.api.v1.Device.returned:type_name -> tavolo.api.v1.Returned
+	59, // 26: tavolo.api.v1.InviteRequest.grant:type_name -> tavolo.api.v1.Grant
+	54, // 27: tavolo.api.v1.InviteRequest.right_ends_at:type_name -> google.protobuf.Timestamp
+	54, // 28: tavolo.api.v1.InvitationMade.expires_at:type_name -> google.protobuf.Timestamp
+	54, // 29: tavolo.api.v1.InvitationMade.code_expires_at:type_name -> google.protobuf.Timestamp
+	37, // 30: tavolo.api.v1.ListInvitationsResponse.invitations:type_name -> tavolo.api.v1.Invitation
+	59, // 31: tavolo.api.v1.Invitation.grant:type_name -> tavolo.api.v1.Grant
+	54, // 32: tavolo.api.v1.Invitation.expires_at:type_name -> google.protobuf.Timestamp
+	42, // 33: tavolo.api.v1.ListGrantsResponse.grants:type_name -> tavolo.api.v1.GrantLine
+	41, // 34: tavolo.api.v1.ListGrantsResponse.returning:type_name -> tavolo.api.v1.Returning
+	54, // 35: tavolo.api.v1.Returning.at:type_name -> google.protobuf.Timestamp
+	59, // 36: tavolo.api.v1.GrantLine.grant:type_name -> tavolo.api.v1.Grant
+	54, // 37: tavolo.api.v1.GrantLine.card_printed_at:type_name -> google.protobuf.Timestamp
+	59, // 38: tavolo.api.v1.SetGrantRequest.grant:type_name -> tavolo.api.v1.Grant
+	46, // 39: tavolo.api.v1.NewsView.ways:type_name -> tavolo.api.v1.NewsWay
+	54, // 40: tavolo.api.v1.NewsWay.since:type_name -> google.protobuf.Timestamp
+	48, // 41: tavolo.api.v1.AskForNewsRequest.browser:type_name -> tavolo.api.v1.PushBrowser
+	54, // 42: tavolo.api.v1.ForgetPersonResponse.due_at:type_name -> google.protobuf.Timestamp
+	2,  // 43: tavolo.api.v1.AccountService.GetMe:input_type -> tavolo.api.v1.GetMeRequest
+	22, // 44: tavolo.api.v1.AccountService.LookAtInvitation:input_type -> tavolo.api.v1.LookAtInvitationRequest
+	24, // 45: tavolo.api.v1.AccountService.Enter:input_type -> tavolo.api.v1.EnterRequest
+	25, // 46: tavolo.api.v1.AccountService.BecomeParticipant:input_type -> tavolo.api.v1.BecomeParticipantRequest
+	26, // 47: tavolo.api.v1.AccountService.Rename:input_type -> tavolo.api.v1.RenameRequest
+	27, // 48: tavolo.api.v1.AccountService.SetLanguage:input_type -> tavolo.api.v1.SetLanguageRequest
+	28, // 49: tavolo.api.v1.AccountService.SwitchPerson:input_type -> tavolo.api.v1.SwitchPersonRequest
+	29, // 50: tavolo.api.v1.AccountService.SignOut:input_type -> tavolo.api.v1.SignOutRequest
+	30, // 51: tavolo.api.v1.AccountService.ListDevices:input_type -> tavolo.api.v1.ListDevicesRequest
+	5,  // 52: tavolo.api.v1.AccountService.MakeWayBack:input_type -> tavolo.api.v1.MakeWayBackRequest
+	60, // 53: tavolo.api.v1.AccountService.MakeCard:input_type -> tavolo.api.v1.MakeCardRequest
+	8,  // 54: tavolo.api.v1.AccountService.ComeBack:input_type -> tavolo.api.v1.ComeBackRequest
+	9,  // 55: tavolo.api.v1.AccountService.AskBack:input_type -> tavolo.api.v1.AskBackRequest
+	61, // 56: tavolo.api.v1.AccountService.ListArrivals:input_type -> tavolo.api.v1.ListArrivalsRequest
+	10, // 57: tavolo.api.v1.AccountService.ConfirmReturn:input_type -> tavolo.api.v1.ConfirmReturnRequest
+	19, // 58: tavolo.api.v1.AccountService.KnowDevice:input_type -> tavolo.api.v1.KnowDeviceRequest
+	18, // 59: tavolo.api.v1.AccountService.DismissAdmission:input_type -> tavolo.api.v1.DismissAdmissionRequest
+	13, // 60: tavolo.api.v1.AccountService.MergeSeats:input_type -> tavolo.api.v1.MergeSeatsRequest
+	15, // 61: tavolo.api.v1.AccountService.SplitSeats:input_type -> tavolo.api.v1.SplitSeatsRequest
+	16, // 62: tavolo.api.v1.AccountService.KnowSeat:input_type -> tavolo.api.v1.KnowSeatRequest
+	44, // 63: tavolo.api.v1.AccountService.GetNews:input_type -> tavolo.api.v1.GetNewsRequest
+	47, // 64: tavolo.api.v1.AccountService.AskForNews:input_type -> tavolo.api.v1.AskForNewsRequest
+	49, // 65: tavolo.api.v1.AccountService.StopNews:input_type -> tavolo.api.v1.StopNewsRequest
+	50, // 66: tavolo.api.v1.AccountService.AskToBeForgotten:input_type -> tavolo.api.v1.AskToBeForgottenRequest
+	51, // 67: tavolo.api.v1.AccountService.Stay:input_type -> tavolo.api.v1.StayRequest
+	52, // 68: tavolo.api.v1.AccountService.ForgetPerson:input_type -> tavolo.api.v1.ForgetPersonRequest
+	33, // 69: tavolo.api.v1.AccountService.Invite:input_type -> tavolo.api.v1.InviteRequest
+	35, // 70: tavolo.api.v1.AccountService.ListInvitations:input_type -> tavolo.api.v1.ListInvitationsRequest
+	38, // 71: tavolo.api.v1.AccountService.RevokeInvitation:input_type -> tavolo.api.v1.RevokeInvitationRequest
+	39, // 72: tavolo.api.v1.AccountService.ListGrants:input_type -> tavolo.api.v1.ListGrantsRequest
+	62, // 73: tavolo.api.v1.AccountService.GetReaders:input_type -> tavolo.api.v1.GetReadersRequest
+	43, // 74: tavolo.api.v1.AccountService.SetGrant:input_type -> tavolo.api.v1.SetGrantRequest
+	63, // 75: tavolo.api.v1.AccountService.HandOver:input_type -> tavolo.api.v1.HandOverRequest
+	64, // 76: tavolo.api.v1.AccountService.AnswerHandover:input_type -> tavolo.api.v1.AnswerHandoverRequest
+	65, // 77: tavolo.api.v1.AccountService.ListRights:input_type -> tavolo.api.v1.ListRightsRequest
+	66, // 78: tavolo.api.v1.AccountService.WithdrawRight:input_type -> tavolo.api.v1.WithdrawRightRequest
+	67, // 79: tavolo.api.v1.AccountService.RenewRight:input_type -> tavolo.api.v1.RenewRightRequest
+	68, // 80: tavolo.api.v1.AccountService.CreateToken:input_type -> tavolo.api.v1.CreateTokenRequest
+	69, // 81: tavolo.api.v1.AccountService.ListTokens:input_type -> tavolo.api.v1.ListTokensRequest
+	70, // 82: tavolo.api.v1.AccountService.WithdrawToken:input_type -> tavolo.api.v1.WithdrawTokenRequest
+	71, // 83: tavolo.api.v1.AccountService.AskPasskey:input_type -> tavolo.api.v1.AskPasskeyRequest
+	72, // 84: tavolo.api.v1.AccountService.UsePasskey:input_type -> tavolo.api.v1.UsePasskeyRequest
+	73, // 85: tavolo.api.v1.AccountService.ListPasskeys:input_type -> tavolo.api.v1.ListPasskeysRequest
+	74, // 86: tavolo.api.v1.AccountService.RemovePasskey:input_type -> tavolo.api.v1.RemovePasskeyRequest
+	75, // 87: tavolo.api.v1.AccountService.RequirePasskeys:input_type -> tavolo.api.v1.RequirePasskeysRequest
+	76, // 88: tavolo.api.v1.AccountService.AskLogin:input_type -> tavolo.api.v1.AskLoginRequest
+	77, // 89: tavolo.api.v1.AccountService.UseLogin:input_type -> tavolo.api.v1.UseLoginRequest
+	78, // 90: tavolo.api.v1.AccountService.RemoveLogin:input_type -> tavolo.api.v1.RemoveLoginRequest
+	3,  // 91: tavolo.api.v1.AccountService.GetMe:output_type -> tavolo.api.v1.MeView
+	23, // 92: tavolo.api.v1.AccountService.LookAtInvitation:output_type -> tavolo.api.v1.InvitationView
+	3,  // 93: tavolo.api.v1.AccountService.Enter:output_type -> tavolo.api.v1.MeView
+	3,  // 94: tavolo.api.v1.AccountService.BecomeParticipant:output_type -> tavolo.api.v1.MeView
+	3,  // 95: tavolo.api.v1.AccountService.Rename:output_type -> tavolo.api.v1.MeView
+	3,  // 96: tavolo.api.v1.AccountService.SetLanguage:output_type -> tavolo.api.v1.MeView
+	3,  // 97: tavolo.api.v1.AccountService.SwitchPerson:output_type -> tavolo.api.v1.MeView
+	3,  // 98: tavolo.api.v1.AccountService.SignOut:output_type -> tavolo.api.v1.MeView
+	31, // 99: tavolo.api.v1.AccountService.ListDevices:output_type -> tavolo.api.v1.ListDevicesResponse
+	6,  // 100: tavolo.api.v1.AccountService.MakeWayBack:output_type -> tavolo.api.v1.WayBack
+	6,  // 101: tavolo.api.v1.AccountService.MakeCard:output_type -> tavolo.api.v1.WayBack
+	3,  // 102: tavolo.api.v1.AccountService.ComeBack:output_type -> tavolo.api.v1.MeView
+	3,  // 103: tavolo.api.v1.AccountService.AskBack:output_type -> tavolo.api.v1.MeView
+	79, // 104: tavolo.api.v1.AccountService.ListArrivals:output_type -> tavolo.api.v1.ListArrivalsResponse
+	11, // 105: tavolo.api.v1.AccountService.ConfirmReturn:output_type -> tavolo.api.v1.ConfirmReturnResponse
+	3,  // 106: tavolo.api.v1.AccountService.KnowDevice:output_type -> tavolo.api.v1.MeView
+	3,  // 107: tavolo.api.v1.AccountService.DismissAdmission:output_type -> tavolo.api.v1.MeView
+	14, // 108: tavolo.api.v1.AccountService.MergeSeats:output_type -> tavolo.api.v1.MergeSeatsResponse
+	14, // 109: tavolo.api.v1.AccountService.SplitSeats:output_type -> tavolo.api.v1.MergeSeatsResponse
+	3,  // 110: tavolo.api.v1.AccountService.KnowSeat:output_type -> tavolo.api.v1.MeView
+	45, // 111: tavolo.api.v1.AccountService.GetNews:output_type -> tavolo.api.v1.NewsView
+	45, // 112: tavolo.api.v1.AccountService.AskForNews:output_type -> tavolo.api.v1.NewsView
+	45, // 113: tavolo.api.v1.AccountService.StopNews:output_type -> tavolo.api.v1.NewsView
+	3,  // 114: tavolo.api.v1.AccountService.AskToBeForgotten:output_type -> tavolo.api.v1.MeView
+	3,  // 115: tavolo.api.v1.AccountService.Stay:output_type -> tavolo.api.v1.MeView
+	53, // 116: tavolo.api.v1.AccountService.ForgetPerson:output_type -> tavolo.api.v1.ForgetPersonResponse
+	34, // 117: tavolo.api.v1.AccountService.Invite:output_type -> tavolo.api.v1.InvitationMade
+	36, // 118: tavolo.api.v1.AccountService.ListInvitations:output_type -> tavolo.api.v1.ListInvitationsResponse
+	36, // 119: tavolo.api.v1.AccountService.RevokeInvitation:output_type -> tavolo.api.v1.ListInvitationsResponse
+	40, // 120: tavolo.api.v1.AccountService.ListGrants:output_type -> tavolo.api.v1.ListGrantsResponse
+	80, // 121: tavolo.api.v1.AccountService.GetReaders:output_type -> tavolo.api.v1.ReadersView
+	40, // 122: tavolo.api.v1.AccountService.SetGrant:output_type -> tavolo.api.v1.ListGrantsResponse
+	81, // 123: tavolo.api.v1.AccountService.HandOver:output_type -> tavolo.api.v1.HandOverResponse
+	3,  // 124: tavolo.api.v1.AccountService.AnswerHandover:output_type -> tavolo.api.v1.MeView
+	82, // 125: tavolo.api.v1.AccountService.ListRights:output_type -> tavolo.api.v1.ListRightsResponse
+	82, // 126: tavolo.api.v1.AccountService.WithdrawRight:output_type -> tavolo.api.v1.ListRightsResponse
+	82, // 127: tavolo.api.v1.AccountService.RenewRight:output_type -> tavolo.api.v1.ListRightsResponse
+	83, // 128: tavolo.api.v1.AccountService.CreateToken:output_type -> tavolo.api.v1.CreateTokenResponse
+	84, // 129: tavolo.api.v1.AccountService.ListTokens:output_type -> tavolo.api.v1.ListTokensResponse
+	84, // 130: tavolo.api.v1.AccountService.WithdrawToken:output_type -> tavolo.api.v1.ListTokensResponse
+	85, // 131: tavolo.api.v1.AccountService.AskPasskey:output_type -> tavolo.api.v1.PasskeyChallenge
+	3,  // 132: tavolo.api.v1.AccountService.UsePasskey:output_type -> tavolo.api.v1.MeView
+	86, // 133: tavolo.api.v1.AccountService.ListPasskeys:output_type -> tavolo.api.v1.ListPasskeysResponse
+	86, // 134: tavolo.api.v1.AccountService.RemovePasskey:output_type -> tavolo.api.v1.ListPasskeysResponse
+	86, // 135: tavolo.api.v1.AccountService.RequirePasskeys:output_type -> tavolo.api.v1.ListPasskeysResponse
+	87, // 136: tavolo.api.v1.AccountService.AskLogin:output_type -> tavolo.api.v1.AskLoginResponse
+	3,  // 137: tavolo.api.v1.AccountService.UseLogin:output_type -> tavolo.api.v1.MeView
+	3,  // 138: tavolo.api.v1.AccountService.RemoveLogin:output_type -> tavolo.api.v1.MeView
+	91, // [91:139] is the sub-list for method output_type
+	43, // [43:91] is the sub-list for method input_type
+	43, // [43:43] is the sub-list for extension type_name
+	43, // [43:43] is the sub-list for extension extendee
+	0,  // [0:43] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_account_proto_init() }

@@ -326,7 +326,9 @@ type EvaluatedDecision struct {
 	Result string `protobuf:"bytes,1620,opt,name=result,proto3" json:"result,omitempty"`
 	// How it entered the record after its meeting's first close: added, in place of another, or after a reopening.
 	// Unset: in none of these ways.
-	Added         LateChangeKind `protobuf:"varint,1640,opt,name=added,proto3,enum=tavolo.api.v1.LateChangeKind" json:"added,omitempty"`
+	Added LateChangeKind `protobuf:"varint,1640,opt,name=added,proto3,enum=tavolo.api.v1.LateChangeKind" json:"added,omitempty"`
+	// Only with for_publication: the users' role is withheld. So are `rule`, `result` and any kind but questioned.
+	RoleWithheld  bool `protobuf:"varint,1730,opt,name=role_withheld,json=roleWithheld,proto3" json:"role_withheld,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -408,6 +410,13 @@ func (x *EvaluatedDecision) GetAdded() LateChangeKind {
 		return x.Added
 	}
 	return LateChangeKind_LATE_CHANGE_KIND_UNSPECIFIED
+}
+
+func (x *EvaluatedDecision) GetRoleWithheld() bool {
+	if x != nil {
+		return x.RoleWithheld
+	}
+	return false
 }
 
 // Deciders counts the people who took a decision: those who voted, or who were there when the group agreed.
@@ -626,7 +635,7 @@ const file_tavolo_api_v1_decisionlist_proto_rawDesc = "" +
 	"\x05total\x18\x04 \x01(\rR\x05total\x12\x12\n" +
 	"\x04done\x18\x05 \x01(\rR\x04done\x12\x18\n" +
 	"\awaiting\x18\x06 \x01(\rR\awaiting\x12*\n" +
-	"\x11received_left_out\x18\a \x01(\rR\x0freceivedLeftOut\"\xb5\x02\n" +
+	"\x11received_left_out\x18\a \x01(\rR\x0freceivedLeftOut\"\xdb\x02\n" +
 	"\x11EvaluatedDecision\x128\n" +
 	"\bdecision\x18\x01 \x01(\v2\x1c.tavolo.api.v1.DecisionRolesR\bdecision\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x123\n" +
@@ -634,7 +643,8 @@ const file_tavolo_api_v1_decisionlist_proto_rawDesc = "" +
 	"\x04rule\x18\xdc\v \x01(\rR\x04rule\x129\n" +
 	"\achanges\x18\xe6\v \x03(\v2\x1e.tavolo.event.v1.OutcomeChangeR\achanges\x12\x17\n" +
 	"\x06result\x18\xd4\f \x01(\tR\x06result\x124\n" +
-	"\x05added\x18\xe8\f \x01(\x0e2\x1d.tavolo.api.v1.LateChangeKindR\x05added\"\x8c\x01\n" +
+	"\x05added\x18\xe8\f \x01(\x0e2\x1d.tavolo.api.v1.LateChangeKindR\x05added\x12$\n" +
+	"\rrole_withheld\x18\xc2\r \x01(\bR\froleWithheld\"\x8c\x01\n" +
 	"\bDeciders\x12\x16\n" +
 	"\x06people\x18\x01 \x01(\rR\x06people\x12\x14\n" +
 	"\x05users\x18\x02 \x01(\rR\x05users\x12)\n" +

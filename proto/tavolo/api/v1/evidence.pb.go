@@ -126,9 +126,12 @@ type EvidencePeriod struct {
 	Only []string `protobuf:"bytes,175,rep,name=only,proto3" json:"only,omitempty"`
 	// The response is for a report that leaves the groups, so its texts are those that outsiders read. Together with
 	// for_evaluators, a caller who may read more gets only what evaluators read.
-	ForOutsiders  bool `protobuf:"varint,960,opt,name=for_outsiders,json=forOutsiders,proto3" json:"for_outsiders,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	ForOutsiders bool `protobuf:"varint,960,opt,name=for_outsiders,json=forOutsiders,proto3" json:"for_outsiders,omitempty"`
+	// The response is for a report that gets published. Headlines, findings and evaluated decisions then tell nothing
+	// about the users in a single decision of a group that had fewer of them in that year than its threshold. Counts stay.
+	ForPublication bool `protobuf:"varint,1730,opt,name=for_publication,json=forPublication,proto3" json:"for_publication,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *EvidencePeriod) Reset() {
@@ -248,6 +251,13 @@ func (x *EvidencePeriod) GetOnly() []string {
 func (x *EvidencePeriod) GetForOutsiders() bool {
 	if x != nil {
 		return x.ForOutsiders
+	}
+	return false
+}
+
+func (x *EvidencePeriod) GetForPublication() bool {
+	if x != nil {
+		return x.ForPublication
 	}
 	return false
 }
@@ -1667,7 +1677,9 @@ type FindingCount struct {
 	// Kind of finding. See FindingView.code.
 	Code string `protobuf:"bytes,2,opt,name=code,proto3" json:"code,omitempty"`
 	// Number of findings.
-	N             uint32 `protobuf:"varint,3,opt,name=n,proto3" json:"n,omitempty"`
+	N uint32 `protobuf:"varint,3,opt,name=n,proto3" json:"n,omitempty"`
+	// Only with for_publication: number of those that the response does not list, because they would tell the users' role.
+	Withheld      uint32 `protobuf:"varint,1730,opt,name=withheld,proto3" json:"withheld,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1719,6 +1731,13 @@ func (x *FindingCount) GetCode() string {
 func (x *FindingCount) GetN() uint32 {
 	if x != nil {
 		return x.N
+	}
+	return 0
+}
+
+func (x *FindingCount) GetWithheld() uint32 {
+	if x != nil {
+		return x.Withheld
 	}
 	return 0
 }
@@ -3058,7 +3077,7 @@ var File_tavolo_api_v1_evidence_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/api/v1/evidence.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a tavolo/event/v1/comparison.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xef\x04\n" +
+	"\x1ctavolo/api/v1/evidence.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a tavolo/event/v1/comparison.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\x99\x05\n" +
 	"\x0eEvidencePeriod\x12 \n" +
 	"\vdepartments\x18\x01 \x03(\tR\vdepartments\x12\x18\n" +
 	"\aregions\x18\x02 \x03(\tR\aregions\x12\x10\n" +
@@ -3072,7 +3091,8 @@ const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\x0efor_evaluators\x18\x1f \x01(\bR\rforEvaluators\x12.\n" +
 	"\x06origin\x18\xc9\x04 \x01(\x0e2\x15.tavolo.api.v1.OriginR\x06origin\x12\x13\n" +
 	"\x04only\x18\xaf\x01 \x03(\tR\x04only\x12$\n" +
-	"\rfor_outsiders\x18\xc0\a \x01(\bR\fforOutsidersJ\x04\bd\x10eJ\x06\b\x82\x01\x10\x83\x01J\x06\b\xca\x04\x10\xcb\x04J\x06\b\xd2\x06\x10\xd3\x06J\x06\b\xe6\x06\x10\xe7\x06R\rlatest_labelsR\vdays_in_utcR\x14before_fifth_versionR\rearlier_rolesR\x0ebefore_matters\"\xb3\x04\n" +
+	"\rfor_outsiders\x18\xc0\a \x01(\bR\fforOutsiders\x12(\n" +
+	"\x0ffor_publication\x18\xc2\r \x01(\bR\x0eforPublicationJ\x04\bd\x10eJ\x06\b\x82\x01\x10\x83\x01J\x06\b\xca\x04\x10\xcb\x04J\x06\b\xd2\x06\x10\xd3\x06J\x06\b\xe6\x06\x10\xe7\x06R\rlatest_labelsR\vdays_in_utcR\x14before_fifth_versionR\rearlier_rolesR\x0ebefore_matters\"\xb3\x04\n" +
 	"\x15ListRoleLedgerRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -3222,11 +3242,12 @@ const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\x123\n" +
 	"\x06counts\x18\x05 \x03(\v2\x1b.tavolo.api.v1.FindingCountR\x06counts\x12+\n" +
 	"\x11received_left_out\x18\xaf\x01 \x01(\rR\x0freceivedLeftOut\x12*\n" +
-	"\x10wording_erasures\x18\x84\a \x01(\rR\x0fwordingErasures\"N\n" +
+	"\x10wording_erasures\x18\x84\a \x01(\rR\x0fwordingErasures\"k\n" +
 	"\fFindingCount\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x12\n" +
 	"\x04code\x18\x02 \x01(\tR\x04code\x12\f\n" +
-	"\x01n\x18\x03 \x01(\rR\x01n\"\xa1\x05\n" +
+	"\x01n\x18\x03 \x01(\rR\x01n\x12\x1b\n" +
+	"\bwithheld\x18\xc2\r \x01(\rR\bwithheld\"\xa1\x05\n" +
 	"\vFindingView\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x12\n" +
 	"\x04code\x18\x02 \x01(\tR\x04code\x12\x1c\n" +

@@ -885,8 +885,10 @@ type Caution struct {
 	// Only for decided_alone: each decision behind it followed the group, so pages omit it. A file that was signed before
 	// version 1.6 never says so.
 	FollowedGroup bool `protobuf:"varint,1610,opt,name=followed_group,json=followedGroup,proto3" json:"followed_group,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	// Only with for_publication: number of decisions that were taken out of `decisions`.
+	DecisionsWithheld uint32 `protobuf:"varint,1730,opt,name=decisions_withheld,json=decisionsWithheld,proto3" json:"decisions_withheld,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *Caution) Reset() {
@@ -966,6 +968,13 @@ func (x *Caution) GetFollowedGroup() bool {
 		return x.FollowedGroup
 	}
 	return false
+}
+
+func (x *Caution) GetDecisionsWithheld() uint32 {
+	if x != nil {
+		return x.DecisionsWithheld
+	}
+	return 0
 }
 
 // VoteRow is what cautions use of one closed vote. It says nothing about a ballot.
@@ -1608,7 +1617,7 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\x12confirmed_by_users\x18\x01 \x01(\rR\x10confirmedByUsers\x12.\n" +
 	"\x13in_approved_minutes\x18\x02 \x01(\rR\x11inApprovedMinutes\x12-\n" +
 	"\x13on_note_takers_word\x18\x03 \x01(\rR\x10onNoteTakersWord\x12)\n" +
-	"\x10answers_withheld\x18\x04 \x01(\bR\x0fanswersWithheld\"\xd4\x03\n" +
+	"\x10answers_withheld\x18\x04 \x01(\bR\x0fanswersWithheld\"\x84\x04\n" +
 	"\aCaution\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12/\n" +
 	"\x05share\x18\x03 \x01(\v2\x19.tavolo.api.v1.TableShareR\x05share\x12\x1c\n" +
@@ -1618,7 +1627,8 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	" \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"answeredAt\x12@\n" +
 	"\bwordings\x18\v \x03(\v2$.tavolo.api.v1.Caution.WordingsEntryR\bwordings\x12&\n" +
-	"\x0efollowed_group\x18\xca\f \x01(\bR\rfollowedGroup\x1a;\n" +
+	"\x0efollowed_group\x18\xca\f \x01(\bR\rfollowedGroup\x12.\n" +
+	"\x12decisions_withheld\x18\xc2\r \x01(\rR\x11decisionsWithheld\x1a;\n" +
 	"\rWordingsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01J\x04\b\x02\x10\x03J\x04\b\x04\x10\x05J\x04\b\x05\x10\x06J\x04\b\x06\x10\aJ\x04\b\b\x10\tJ\x06\b\xa5\x01\x10\xa6\x01J\x06\b\xa6\x01\x10\xa7\x01R\asubjectR\x06othersR\x04roleR\n" +

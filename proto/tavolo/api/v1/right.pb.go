@@ -175,9 +175,11 @@ func (x *ListRightsRequest) GetWorkspace() string {
 type ListRightsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The rights.
-	Rights        []*RightView `protobuf:"bytes,1,rep,name=rights,proto3" json:"rights,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Rights []*RightView `protobuf:"bytes,1,rep,name=rights,proto3" json:"rights,omitempty"`
+	// The rights to evaluate that Tavolo has ended in the past year, the latest first.
+	EndedEvaluations []*EndedEvaluation `protobuf:"bytes,1730,rep,name=ended_evaluations,json=endedEvaluations,proto3" json:"ended_evaluations,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *ListRightsResponse) Reset() {
@@ -213,6 +215,13 @@ func (*ListRightsResponse) Descriptor() ([]byte, []int) {
 func (x *ListRightsResponse) GetRights() []*RightView {
 	if x != nil {
 		return x.Rights
+	}
+	return nil
+}
+
+func (x *ListRightsResponse) GetEndedEvaluations() []*EndedEvaluation {
+	if x != nil {
+		return x.EndedEvaluations
 	}
 	return nil
 }
@@ -345,6 +354,88 @@ func (x *RenewRightRequest) GetEndsAt() *timestamppb.Timestamp {
 	return nil
 }
 
+// EndedEvaluation is a right to evaluate a department that ended because its holder belongs to one of its groups, or did.
+type EndedEvaluation struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Id of the notice, for DismissAdmission.
+	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	// Id of the workspace.
+	Workspace string `protobuf:"bytes,2,opt,name=workspace,proto3" json:"workspace,omitempty"`
+	// Id of the person's account.
+	Account string `protobuf:"bytes,3,opt,name=account,proto3" json:"account,omitempty"`
+	// Name of the person.
+	Name string `protobuf:"bytes,4,opt,name=name,proto3" json:"name,omitempty"`
+	// When the right ended.
+	At            *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=at,proto3" json:"at,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *EndedEvaluation) Reset() {
+	*x = EndedEvaluation{}
+	mi := &file_tavolo_api_v1_right_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EndedEvaluation) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EndedEvaluation) ProtoMessage() {}
+
+func (x *EndedEvaluation) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_api_v1_right_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use EndedEvaluation.ProtoReflect.Descriptor instead.
+func (*EndedEvaluation) Descriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_right_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *EndedEvaluation) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *EndedEvaluation) GetWorkspace() string {
+	if x != nil {
+		return x.Workspace
+	}
+	return ""
+}
+
+func (x *EndedEvaluation) GetAccount() string {
+	if x != nil {
+		return x.Account
+	}
+	return ""
+}
+
+func (x *EndedEvaluation) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *EndedEvaluation) GetAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.At
+	}
+	return nil
+}
+
 var File_tavolo_api_v1_right_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_right_proto_rawDesc = "" +
@@ -363,9 +454,10 @@ const file_tavolo_api_v1_right_proto_rawDesc = "" +
 	"everywhere\x18\a \x01(\bR\n" +
 	"everywhere\"1\n" +
 	"\x11ListRightsRequest\x12\x1c\n" +
-	"\tworkspace\x18\x01 \x01(\tR\tworkspace\"F\n" +
+	"\tworkspace\x18\x01 \x01(\tR\tworkspace\"\x94\x01\n" +
 	"\x12ListRightsResponse\x120\n" +
-	"\x06rights\x18\x01 \x03(\v2\x18.tavolo.api.v1.RightViewR\x06rights\"n\n" +
+	"\x06rights\x18\x01 \x03(\v2\x18.tavolo.api.v1.RightViewR\x06rights\x12L\n" +
+	"\x11ended_evaluations\x18\xc2\r \x03(\v2\x1e.tavolo.api.v1.EndedEvaluationR\x10endedEvaluations\"n\n" +
 	"\x14WithdrawRightRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -375,7 +467,13 @@ const file_tavolo_api_v1_right_proto_rawDesc = "" +
 	"\x11RenewRightRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\aaccount\x18\x02 \x01(\tR\aaccount\x123\n" +
-	"\aends_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x06endsAtB\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"
+	"\aends_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x06endsAt\"\x99\x01\n" +
+	"\x0fEndedEvaluation\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1c\n" +
+	"\tworkspace\x18\x02 \x01(\tR\tworkspace\x12\x18\n" +
+	"\aaccount\x18\x03 \x01(\tR\aaccount\x12\x12\n" +
+	"\x04name\x18\x04 \x01(\tR\x04name\x12*\n" +
+	"\x02at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\x02atB\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"
 
 var (
 	file_tavolo_api_v1_right_proto_rawDescOnce sync.Once
@@ -389,26 +487,29 @@ func file_tavolo_api_v1_right_proto_rawDescGZIP() []byte {
 	return file_tavolo_api_v1_right_proto_rawDescData
 }
 
-var file_tavolo_api_v1_right_proto_msgTypes = make([]protoimpl.MessageInfo, 5)
+var file_tavolo_api_v1_right_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
 var file_tavolo_api_v1_right_proto_goTypes = []any{
 	(*RightView)(nil),             // 0: tavolo.api.v1.RightView
 	(*ListRightsRequest)(nil),     // 1: tavolo.api.v1.ListRightsRequest
 	(*ListRightsResponse)(nil),    // 2: tavolo.api.v1.ListRightsResponse
 	(*WithdrawRightRequest)(nil),  // 3: tavolo.api.v1.WithdrawRightRequest
 	(*RenewRightRequest)(nil),     // 4: tavolo.api.v1.RenewRightRequest
-	(Grant)(0),                    // 5: tavolo.api.v1.Grant
-	(*timestamppb.Timestamp)(nil), // 6: google.protobuf.Timestamp
+	(*EndedEvaluation)(nil),       // 5: tavolo.api.v1.EndedEvaluation
+	(Grant)(0),                    // 6: tavolo.api.v1.Grant
+	(*timestamppb.Timestamp)(nil), // 7: google.protobuf.Timestamp
 }
 var file_tavolo_api_v1_right_proto_depIdxs = []int32{
-	5, // 0: tavolo.api.v1.RightView.grant:type_name -> tavolo.api.v1.Grant
-	6, // 1: tavolo.api.v1.RightView.ends_at:type_name -> google.protobuf.Timestamp
+	6, // 0: tavolo.api.v1.RightView.grant:type_name -> tavolo.api.v1.Grant
+	7, // 1: tavolo.api.v1.RightView.ends_at:type_name -> google.protobuf.Timestamp
 	0, // 2: tavolo.api.v1.ListRightsResponse.rights:type_name -> tavolo.api.v1.RightView
-	6, // 3: tavolo.api.v1.RenewRightRequest.ends_at:type_name -> google.protobuf.Timestamp
-	4, // [4:4] is the sub-list for method output_type
-	4, // [4:4] is the sub-list for method input_type
-	4, // [4:4] is the sub-list for extension type_name
-	4, // [4:4] is the sub-list for extension extendee
-	0, // [0:4] is the sub-list for field type_name
+	5, // 3: tavolo.api.v1.ListRightsResponse.ended_evaluations:type_name -> tavolo.api.v1.EndedEvaluation
+	7, // 4: tavolo.api.v1.RenewRightRequest.ends_at:type_name -> google.protobuf.Timestamp
+	7, // 5: tavolo.api.v1.EndedEvaluation.at:type_name -> google.protobuf.Timestamp
+	6, // [6:6] is the sub-list for method output_type
+	6, // [6:6] is the sub-list for method input_type
+	6, // [6:6] is the sub-list for extension type_name
+	6, // [6:6] is the sub-list for extension extendee
+	0, // [0:6] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_right_proto_init() }
@@ -423,7 +524,7 @@ func file_tavolo_api_v1_right_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_api_v1_right_proto_rawDesc), len(file_tavolo_api_v1_right_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   5,
+			NumMessages:   6,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -2110,9 +2110,11 @@ type AskBackRequest struct {
 	// Several people will take turns on this device.
 	Shared bool `protobuf:"varint,860,opt,name=shared,proto3" json:"shared,omitempty"`
 	// Deletes the device's request instead.
-	Withdraw      bool `protobuf:"varint,861,opt,name=withdraw,proto3" json:"withdraw,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Withdraw bool `protobuf:"varint,861,opt,name=withdraw,proto3" json:"withdraw,omitempty"`
+	// The person who is signed in accepts that this ends her right to evaluate the department.
+	EndsEvaluation bool `protobuf:"varint,1730,opt,name=ends_evaluation,json=endsEvaluation,proto3" json:"ends_evaluation,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *AskBackRequest) Reset() {
@@ -2190,6 +2192,13 @@ func (x *AskBackRequest) GetShared() bool {
 func (x *AskBackRequest) GetWithdraw() bool {
 	if x != nil {
 		return x.Withdraw
+	}
+	return false
+}
+
+func (x *AskBackRequest) GetEndsEvaluation() bool {
+	if x != nil {
+		return x.EndsEvaluation
 	}
 	return false
 }
@@ -3837,7 +3846,7 @@ const file_tavolo_people_v1_accounts_proto_rawDesc = "" +
 	"\ftoken_is_new\x18\x02 \x01(\bR\n" +
 	"tokenIsNew\x12:\n" +
 	"\vleft_behind\x18\x03 \x03(\v2\x19.tavolo.api.v1.MembershipR\n" +
-	"leftBehind\"\xe0\x01\n" +
+	"leftBehind\"\x8a\x02\n" +
 	"\x0eAskBackRequest\x12=\n" +
 	"\n" +
 	"invitation\x18\x01 \x01(\v2\x1d.tavolo.people.v1.LookRequestR\n" +
@@ -3847,7 +3856,8 @@ const file_tavolo_people_v1_accounts_proto_rawDesc = "" +
 	"\tnew_token\x18\x04 \x01(\fR\bnewToken\x12\x12\n" +
 	"\x04kind\x18\x05 \x01(\tR\x04kind\x12\x17\n" +
 	"\x06shared\x18\xdc\x06 \x01(\bR\x06shared\x12\x1b\n" +
-	"\bwithdraw\x18\xdd\x06 \x01(\bR\bwithdraw\"N\n" +
+	"\bwithdraw\x18\xdd\x06 \x01(\bR\bwithdraw\x12(\n" +
+	"\x0fends_evaluation\x18\xc2\r \x01(\bR\x0eendsEvaluation\"N\n" +
 	"\x0eReturnsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +

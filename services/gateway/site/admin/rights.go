@@ -37,6 +37,7 @@ type RightsInput struct {
 	Rights      []*apiv1.RightView
 	Tokens      []*apiv1.TokenView
 	Invitations []*apiv1.Invitation
+	Ended       []*apiv1.EndedEvaluation
 	// ViewerAccount is the account id of the administrator who views the page.
 	ViewerAccount string
 	Now           time.Time
@@ -119,6 +120,11 @@ func rightsPage(loc doc.Locale, input RightsInput) Rights {
 		linesBySection[sectionID] = append(linesBySection[sectionID], input.personRow(loc, right))
 	}
 
+	for _, ended := range input.Ended {
+		row := AccessRow{Name: ended.Name, Facts: []string{loc.Say("page/right-ended-on", "when", loc.Date(ended.At))}}
+		linesBySection["ended"] = append(linesBySection["ended"], row)
+	}
+
 	for _, token := range input.Tokens {
 		if token.WithdrawnAt == nil && token.ExpiresAt.AsTime().After(input.Now) {
 			linesBySection["programs"] = append(linesBySection["programs"], tokenRow(loc, token))
@@ -165,6 +171,7 @@ var sectionSpecs = []sectionSpec{
 	{id: "facilitate", title: "page/rights-facilitate", omitEmpty: true},
 	{id: "take-part", title: "page/rights-take-part", omitEmpty: true},
 	{id: "read", title: "page/rights-read"},
+	{id: "ended", title: "page/rights-ended", explanation: "page/rights-ended-what", omitEmpty: true},
 	{id: "groups", title: "page/rights-groups", explanation: "page/rights-groups-what", omitEmpty: true},
 	{id: "programs", title: "page/rights-programs", explanation: "page/token-withdraw-what", omitEmpty: true},
 	{id: "invitations", title: "page/rights-invitations", explanation: "page/rights-invitations-what", omitEmpty: true},

@@ -57,8 +57,10 @@ func (p roster) handoverPage(successor *apiv1.ParticipantView, form url.Values) 
 		}
 		page.Checkboxes = append(page.Checkboxes, option(administrationField, text, hint, form.Has(administrationField)))
 		stayHint, leaveHint = "page/handover-stay-administers", "page/handover-leave-administers"
-	case inDepartment >= apiv1.Grant_GRANT_READ:
+	case inDepartment == apiv1.Grant_GRANT_TAKE_PART:
 		leaveHint = "page/leave-keeps-access"
+	case inDepartment == apiv1.Grant_GRANT_READ:
+		page.Warning += " " + p.Say("page/handover-ends-evaluation")
 	}
 
 	page.Questions = []radioGroup{{Name: giverField, Legend: p.Say("page/handover-you"), Choices: []forms.Option{

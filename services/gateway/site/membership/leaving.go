@@ -25,7 +25,7 @@ func loadDeparture(
 ) (departure, error) {
 	if !reader.Facilitates {
 		inDepartment := r.Caller().GrantIn(access.InitiativeRef{Workspace: reader.Workspace})
-		return departure{keepsAccess: inDepartment >= apiv1.Grant_GRANT_READ}, nil
+		return departure{keepsAccess: inDepartment >= apiv1.Grant_GRANT_TAKE_PART}, nil
 	}
 
 	list, err := rpc.ListGrants.Call(r.Context(), r.API,

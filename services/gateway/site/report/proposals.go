@@ -26,13 +26,6 @@ func showProposals(s *tabs.Selection) error {
 	}
 
 	own := slices.DeleteFunc(slices.Clone(r.headline().GetProposals()), func(p *apiv1.ProposalRow) bool { return !p.ByUser })
-	total := len(own)
-	own = slices.DeleteFunc(own, func(p *apiv1.ProposalRow) bool { return p.Item == "" })
-	notes := allMattersNote(s)
-	if len(own) < total {
-		notes = append(notes, r.Note("page/proposals-own-groups"))
-	}
-
 	own, pager := onPage(s.URL, own, proposalsPerPage)
 	var items []string
 	for _, proposal := range own {
@@ -52,10 +45,10 @@ func showProposals(s *tabs.Selection) error {
 	}
 
 	list := r.tableOrEmpty(table)
-	if r.headline().GetSidesWithheld() || len(own) == 0 && total > 0 {
+	if r.headline().GetSidesWithheld() {
 		list = r.Empty("page/figure-withheld")
 	}
-	content := newSheet(r.Section("proposals", "page/first-proposals", append(notes, list)...))
+	content := newSheet(r.Section("proposals", "page/first-proposals", append(allMattersNote(s), list)...))
 	content.Pager = pager
 	page := s.Page(tabs.Overview, sheetTemplate, content)
 	page.Name = r.Say("page/first-proposals")

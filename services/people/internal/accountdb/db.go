@@ -117,6 +117,10 @@ func (db *DB) prepare(ctx context.Context) error {
 	if err := db.Write(ctx, Conn.convertEarlierAdmissions); err != nil {
 		return fmt.Errorf("convert earlier cards and confirmations: %w", err)
 	}
+	// An earlier version, or its backup, can have members who evaluate their own department.
+	if err := db.ChangeAccess(ctx, (*Tx).endOwnEvaluations); err != nil {
+		return err
+	}
 	return db.DeleteExpiredDevices(ctx)
 }
 
@@ -170,11 +174,16 @@ type Tx struct {
 // ChangeAccess runs fn in a transaction that may change sign-ins or permissions. Whether or not the transaction
 // commits, it then tells the gateways to drop their cached sign-ins. After a commit, the gateways also restart the
 // WebSockets of the devices that fn passed to Tx.Announce.
+//
+// The same transaction ends the right of every evaluator whom fn has tied to one of the department's groups.
 func (db *DB) ChangeAccess(ctx context.Context, fn func(tx *Tx) error) error {
 	tx := &Tx{}
 	err := db.Write(ctx, func(conn Conn) error {
 		tx.Conn = conn
-		return fn(tx)
+		if err := fn(tx); err != nil {
+			return err
+		}
+		return tx.endOwnEvaluations()
 	})
 
 	db.announceAccessChange(noDevice) // matches no device, so the gateways only clear their caches

@@ -362,7 +362,7 @@ CREATE TABLE IF NOT EXISTS merge_notice (
 
 CREATE TABLE IF NOT EXISTS dismissed (
 	account TEXT NOT NULL REFERENCES account (id) ON DELETE CASCADE,
-	notice  TEXT NOT NULL,         -- id of an admission, a merge_notice or a new device
+	notice  TEXT NOT NULL,         -- id of an admission, a merge_notice, an ended_evaluation or a new device
 	device  TEXT NOT NULL,         -- '': on all devices
 	PRIMARY KEY (account, notice, device)
 ) STRICT, WITHOUT ROWID;
@@ -397,6 +397,23 @@ CREATE TABLE IF NOT EXISTS handover (
 	end_invitations INTEGER NOT NULL,
 	PRIMARY KEY (account, giver),
 	FOREIGN KEY (account, workspace, initiative) REFERENCES membership (account, workspace, initiative) ON DELETE CASCADE
+) STRICT, WITHOUT ROWID;
+
+-- Evaluators, the accounts of members as whom a facilitator has recognised them, and the rights that ended for such ties.
+CREATE INDEX IF NOT EXISTS membership_of_evaluator ON membership (account) WHERE initiative = '' AND may = 1;
+
+CREATE TABLE IF NOT EXISTS claimed_seat (
+	account TEXT NOT NULL REFERENCES account (id) ON DELETE CASCADE,
+	holder  TEXT NOT NULL,         -- the member's account
+	PRIMARY KEY (account, holder)
+) STRICT, WITHOUT ROWID;
+
+CREATE TABLE IF NOT EXISTS ended_evaluation (
+	account   TEXT NOT NULL REFERENCES account (id) ON DELETE CASCADE,
+	workspace TEXT NOT NULL,
+	id        TEXT NOT NULL,       -- UUIDv7
+	ended     INTEGER NOT NULL,
+	PRIMARY KEY (account, workspace)
 ) STRICT, WITHOUT ROWID;
 
 -- The conversions of earlier versions' rows that are done.

@@ -35,7 +35,8 @@ type acceptInvitationRequest struct {
 // existing account. On a shared device, a request that contains a name creates a new account for that name.
 //
 // It fails with account/shut-out if the person is blocked. The other errors are account/invitation-unknown,
-// account/invitation-ended, account/name-missing, account/name-too-long and account/name-known.
+// account/invitation-ended, account/name-missing, account/name-too-long, account/name-known,
+// account/ends-evaluation and account/evaluator-in-group.
 func (s enrolments) acceptInvitation(ctx context.Context, req *peoplev1.EnterRequest) (*peoplev1.EnterResponse, error) {
 	if !valid.UUID(req.GetEntry().GetId()) || !valid.IsSHA256(req.NewToken) {
 		return nil, valid.ErrMalformed
@@ -198,16 +199,33 @@ func (e *acceptInvitationRequest) addMembership(account string) (isNew bool, err
 		return false, err
 	}
 
-	return !member.Exists, e.addExtraWorkspaces(account)
+	extraWorkspaces, err := e.invitation.extraWorkspaces(e.tx.Conn)
+	if err != nil {
+		return false, err
+	}
+	if err := e.addExtraWorkspaces(account, extraWorkspaces); err != nil {
+		return false, err
+	}
+
+	return !member.Exists, e.checkEvaluation(account, len(extraWorkspaces))
+}
+
+// checkEvaluation lets an invitation to evaluate several departments give those that are not the person's own.
+func (e *acceptInvitationRequest) checkEvaluation(account string, extraWorkspaces int) error {
+	own, err := e.tx.OwnDepartments(account)
+	switch {
+	case err != nil || len(own) == 0:
+		return err
+	case e.invitation.Initiative != "" && !e.signUpForm.EndsEvaluation:
+		return accountdb.ErrEndsEvaluation
+	case e.invitation.Initiative == "" && len(own) > extraWorkspaces:
+		return accountdb.ErrEvaluatorInGroup
+	}
+	return nil
 }
 
 // addExtraWorkspaces skips the workspaces in which the person is blocked.
-func (e *acceptInvitationRequest) addExtraWorkspaces(account string) error {
-	workspaces, err := e.invitation.extraWorkspaces(e.tx.Conn)
-	if err != nil {
-		return err
-	}
-
+func (e *acceptInvitationRequest) addExtraWorkspaces(account string, workspaces []string) error {
 	for _, workspace := range workspaces {
 		member, err := e.tx.Membership(account, workspace, "")
 		if err != nil {

@@ -88,6 +88,9 @@ func (v accountView) addSeats(conn accountdb.Conn, device string, me *apiv1.MeVi
 		return !scope.Covers(seat.Workspace, seat.Initiative)
 	})
 
+	if me.EndedEvaluations, err = conn.EvaluationNotices(me.Account, device); err != nil {
+		return err
+	}
 	me.Admitted, me.Admissions, err = conn.AdmissionNotices(me.Account, device)
 	return err
 }

@@ -174,7 +174,7 @@ func removeFromWorkspace(tx *accountdb.Tx, account, workspace string) error {
 		return nil
 	}
 
-	for _, table := range []string{"membership", "right_term", "former_lead"} {
+	for _, table := range []string{"membership", "right_term", "former_lead", "ended_evaluation"} {
 		err := tx.Exec(`DELETE FROM `+table+` WHERE account = ? AND ? IN ('', workspace)`, account, workspace)
 		if err != nil {
 			return err
@@ -229,5 +229,8 @@ func deleteAccountData(tx *accountdb.Tx, account string) error {
 		}
 	}
 
+	if err := tx.Exec(`DELETE FROM claimed_seat WHERE holder = ?`, account); err != nil {
+		return err
+	}
 	return tx.Exec(`DELETE FROM account WHERE id = ?`, account)
 }

@@ -44,6 +44,8 @@ type EnterForm struct {
 	Secret, Name, Token, NewToken, ID, Constituency string
 	// IsCode means that Secret is the invitation's short code. Shared means that several people use the device.
 	IsCode, Shared bool
+	// EndsEvaluation is the consent of an evaluator who joins a group.
+	EndsEvaluation bool
 }
 
 // TryEnter accepts an invitation, which the API calls "entering". Unlike Enter, it returns an error instead of failing.
@@ -51,7 +53,9 @@ func (s *Server) TryEnter(e EnterForm) (*peoplev1.EnterResponse, error) {
 	return Call(s, peoplecall.Enter, &peoplev1.EnterRequest{
 		Invitation: &peoplev1.LookRequest{Secret: Hash(e.Secret), Code: e.IsCode},
 		Token:      Hash(e.Token), NewToken: Hash(cmp.Or(e.NewToken, e.Name, "unused")), Kind: "phone",
-		Entry: &apiv1.EnterRequest{Name: e.Name, Id: cmp.Or(e.ID, NewID()), Shared: e.Shared, Constituency: e.Constituency},
+		Entry: &apiv1.EnterRequest{
+			Name: e.Name, Id: cmp.Or(e.ID, NewID()), Shared: e.Shared, Constituency: e.Constituency, EndsEvaluation: e.EndsEvaluation,
+		},
 	})
 }
 

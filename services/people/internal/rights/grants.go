@@ -26,14 +26,15 @@ type groupPermissions struct {
 // device and are waiting for account recovery (the API calls them "returning").
 func (g groupPermissions) list(ctx context.Context, req *apiv1.ListGrantsRequest) (*apiv1.ListGrantsResponse, error) {
 	// Each account gets its highest permission level ("may") in the initiative or the workspace. "administers * ?" is
-	// GRANT_ADMINISTER for the installation's administrator, and 0 for everyone else.
+	// GRANT_ADMINISTER for the installation's administrator, and 0 for everyone else. A participant's right to evaluate
+	// does not count as one in the whole workspace, because it ends when she leaves.
 	query := g.db.Read(ctx).Query(`
 		SELECT id, name, coalesce(max(participant), ''), max(coalesce(max(may), 0), administers * ?),
-			administers OR coalesce(max(initiative = '' AND may > 0), 0),
+			administers OR max(iif(initiative = '', may, 0)) > iif(max(participant) <> '', ?, 0),
 			`+accountdb.HasOwnDevice+`, (SELECT created FROM card WHERE card.account = account.id)
 		FROM account LEFT JOIN membership ON account = id AND workspace = ? AND initiative IN ('', ?)
 		WHERE administers OR workspace IS NOT NULL GROUP BY id ORDER BY id`,
-		apiv1.Grant_GRANT_ADMINISTER, req.Workspace, req.Initiative)
+		apiv1.Grant_GRANT_ADMINISTER, apiv1.Grant_GRANT_READ, req.Workspace, req.Initiative)
 	people, err := sqlq.Messages(query, func(row *sql.Rows, person *apiv1.GrantLine) error {
 		var encryptedName []byte
 		err := row.Scan(&person.Account, &encryptedName, &person.Participant, &person.Grant, &person.WholeWorkspace,
@@ -61,7 +62,8 @@ func (g groupPermissions) list(ctx context.Context, req *apiv1.ListGrantsRequest
 // so the caller's own workspace-wide permission must be at least as high as the person's.
 //
 // It fails with account/person-unknown, account/last-administrator, or account/grant-beyond-own if a permission exceeds
-// the caller's.
+// the caller's. It makes no member an evaluator (account/evaluator-in-group), and puts no evaluator into a group
+// (account/evaluator-not-asked).
 func (g groupPermissions) set(ctx context.Context, req *peoplev1.SetGrantRequest) (*apiv1.ListGrantsResponse, error) {
 	change := req.GetChange()
 	if !valid.ID(change.GetWorkspace()) || change.Grant < 0 || change.Grant > apiv1.Grant_GRANT_ADMINISTER {
@@ -94,8 +96,15 @@ func setGrant(tx *accountdb.Tx, req *peoplev1.SetGrantRequest) error {
 		return errBeyondOwnGrant
 	}
 
-	// A higher workspace-wide permission would override the change, so it is lowered too.
-	if workspaceMember.Grant > change.Grant {
+	// Otherwise a facilitator could end the right of the person who evaluates her group.
+	evaluates := workspaceMember.Grant == apiv1.Grant_GRANT_READ
+	if evaluates && member.Grant == apiv1.Grant_GRANT_UNSPECIFIED && change.Grant > member.Grant {
+		return decider.Refuse("account/evaluator-not-asked")
+	}
+
+	// A higher workspace-wide permission would override the change, so it is lowered too. A participant's right to
+	// evaluate ends by itself, with a notice.
+	if workspaceMember.Grant > change.Grant && (!evaluates || member.Participant == "") {
 		if workspaceMember.Grant > req.OwnInWorkspace {
 			return errBeyondOwnGrant
 		}
@@ -124,6 +133,14 @@ func setGrant(tx *accountdb.Tx, req *peoplev1.SetGrantRequest) error {
 
 	if change.Initiative != "" || member.Grant == change.Grant {
 		return nil
+	}
+
+	own, err := tx.OwnDepartments(change.Account)
+	if err != nil {
+		return err
+	}
+	if len(own) > 0 {
+		return accountdb.ErrEvaluatorInGroup
 	}
 	return tx.SetGiver(member, req.Account)
 }

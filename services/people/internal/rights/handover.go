@@ -50,9 +50,10 @@ func (s Handovers) handOver(ctx context.Context, req *peoplev1.HandOverRequest) 
 			return err
 		}
 
+		// The giver's right to evaluate ends with this transaction.
 		resp.KeepsAccess, err = tx.Query(`SELECT 1 FROM account WHERE id = ?1 AND administers UNION ALL
-			SELECT 1 FROM membership WHERE account = ?1 AND workspace = ?2 AND initiative = '' AND may > 0`,
-			h.Giver, h.Workspace).Exists()
+			SELECT 1 FROM membership WHERE account = ?1 AND workspace = ?2 AND initiative = '' AND may > ?3`,
+			h.Giver, h.Workspace, apiv1.Grant_GRANT_READ).Exists()
 		return err
 	})
 }

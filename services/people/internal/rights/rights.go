@@ -79,8 +79,12 @@ func (r elevatedPermissions) list(
 		view.Name = r.db.DecryptName(view.Account, encryptedName)
 		return err
 	})
+	if err != nil {
+		return nil, err
+	}
 
-	return &apiv1.ListRightsResponse{Rights: views}, err
+	ended, err := r.db.Read(ctx).EndedEvaluations(req.Workspace)
+	return &apiv1.ListRightsResponse{Rights: views, EndedEvaluations: ended}, err
 }
 
 // revoke revokes a workspace-wide or facilitator permission at once. It is idempotent. The person is not blocked, and

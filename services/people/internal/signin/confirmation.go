@@ -24,8 +24,8 @@ const maxRecoveryRequests = 100
 // person must present a valid invitation to the group, to prove that they are in contact with the group. This does not
 // count as a use of the invitation. The API and the error codes call recovery "coming back".
 //
-// It fails with account/back-nowhere if the invitation is not for an initiative, and with account/back-full if too many
-// requests are pending.
+// It fails with account/back-nowhere if the invitation is not for an initiative, with account/back-full if too many
+// requests are pending, and with account/ends-evaluation until an evaluator accepts that she will lose her right.
 func (r Recovery) request(ctx context.Context, req *peoplev1.AskBackRequest) (*peoplev1.ComeBackResponse, error) {
 	if req.Withdraw {
 		return &peoplev1.ComeBackResponse{}, r.withdrawRequest(ctx, req.Token)
@@ -53,6 +53,14 @@ func (r Recovery) request(ctx context.Context, req *peoplev1.AskBackRequest) (*p
 		if err != nil {
 			return err
 		}
+		evaluates, err := tx.Evaluates(device.Account, invitation.Workspace)
+		if err != nil {
+			return err
+		}
+		if evaluates && !req.EndsEvaluation {
+			return accountdb.ErrEndsEvaluation
+		}
+
 		resp.Device = device.ID
 		if device.ID == "" {
 			resp.TokenIsNew = true
@@ -279,6 +287,15 @@ func (r Recovery) signInRequester(
 
 	isInOtherHands, err := tx.Query(`SELECT 1 FROM device JOIN asked_back ON device = id
 		WHERE id = ? AND shared AND account IS NOT NULL AND seen > created`, device.ID).Exists()
+	if err != nil {
+		return nil, err
+	}
+
+	// The two accounts stay apart, but the device can switch between them.
+	evaluates, err := tx.Evaluates(device.Account, answer.Workspace)
+	if err == nil && evaluates {
+		err = tx.NoteClaimedSeat(device.Account, account)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -157,7 +157,13 @@ func (r Recovery) dismissAdmission(
 ) (*peoplev1.DismissResponse, error) {
 	return &peoplev1.DismissResponse{}, r.db.Write(ctx, func(tx accountdb.Conn) error {
 		_, notices, err := tx.AdmissionNotices(req.Account, req.Here)
-		isShown := slices.ContainsFunc(notices, func(notice *apiv1.Admission) bool { return notice.Id == req.Admission })
+		if err != nil {
+			return err
+		}
+		ended, err := tx.EvaluationNotices(req.Account, req.Here)
+
+		isShown := slices.ContainsFunc(notices, func(notice *apiv1.Admission) bool { return notice.Id == req.Admission }) ||
+			slices.ContainsFunc(ended, func(notice *apiv1.EndedEvaluation) bool { return notice.Id == req.Admission })
 		if err != nil || !isShown {
 			return err
 		}

@@ -204,8 +204,8 @@ type AccountServiceClient interface {
 	ConfirmReturn(context.Context, *v1.ConfirmReturnRequest) (*v1.ConfirmReturnResponse, error)
 	// KnowDevice confirms that a new device, on which the caller's account was recovered, belongs to the caller.
 	KnowDevice(context.Context, *v1.KnowDeviceRequest) (*v1.MeView, error)
-	// DismissAdmission ends the notice about a card or a confirmation. On a device that another person let in, it ends
-	// the notice only there.
+	// DismissAdmission ends the notice about a card, a confirmation or an ended right to evaluate. On a device that
+	// another person let in, it ends the notice only there.
 	DismissAdmission(context.Context, *v1.DismissAdmissionRequest) (*v1.MeView, error)
 	// MergeSeats says that two participants of an initiative are one person, who joined twice. Both accounts are
 	// informed, and each can undo it (SplitSeats).
@@ -1102,8 +1102,8 @@ type AccountServiceHandler interface {
 	ConfirmReturn(context.Context, *v1.ConfirmReturnRequest) (*v1.ConfirmReturnResponse, error)
 	// KnowDevice confirms that a new device, on which the caller's account was recovered, belongs to the caller.
 	KnowDevice(context.Context, *v1.KnowDeviceRequest) (*v1.MeView, error)
-	// DismissAdmission ends the notice about a card or a confirmation. On a device that another person let in, it ends
-	// the notice only there.
+	// DismissAdmission ends the notice about a card, a confirmation or an ended right to evaluate. On a device that
+	// another person let in, it ends the notice only there.
 	DismissAdmission(context.Context, *v1.DismissAdmissionRequest) (*v1.MeView, error)
 	// MergeSeats says that two participants of an initiative are one person, who joined twice. Both accounts are
 	// informed, and each can undo it (SplitSeats).

@@ -7,7 +7,7 @@ import { entered, goAs, me, signedIn } from "../me";
 import { Button, Check, Field, Form, type Problems, Refused, focusOn, useSending } from "../parts/form";
 import { NoticeLink } from "../parts/noticelink";
 import { Screen } from "../parts/screen";
-import { address, secret } from "../route";
+import { address, go, secret } from "../route";
 import { own } from "../typed";
 import { uuid } from "../uuid";
 import { type Key, day, dayAndTime, t } from "../words";
@@ -31,6 +31,8 @@ export function Join({ invitation: i, brought, back, thisLink }: Props) {
   const [typed, setTyped] = useState("");
   const [saysShared, setSaysShared] = useState(false);
   const [namesake, setNamesake] = useState<"on this device" | "in the group">();
+  // The request that waits for an evaluator's answer.
+  const [waiting, setWaiting] = useState<{ repeat: () => Promise<void> }>();
   const id = useRef(uuid());
   const sending = useSending();
   const name = typed.trim();
@@ -51,10 +53,15 @@ export function Join({ invitation: i, brought, back, thisLink }: Props) {
     secret.value = "";
     entered.value = !after.hasWayBack;
   };
-  const asCurrent = () => enter({ shared: me.value?.shared ?? false });
-  const claimSeat = async () => {
-    me.value = await ask("AccountService/AskBack", { secret: brought, name, shared });
-  };
+  const askingEvaluator = (request: (endsEvaluation: boolean) => Promise<void>) => () =>
+    request(false).catch((cause) => {
+      if (!(cause instanceof Refusal) || cause.code !== "account/ends-evaluation") throw cause;
+      setWaiting({ repeat: () => request(true) });
+    });
+  const asCurrent = askingEvaluator((endsEvaluation) => enter({ shared: me.value?.shared ?? false, endsEvaluation }));
+  const claimSeat = askingEvaluator(async (endsEvaluation) => {
+    me.value = await ask("AccountService/AskBack", { secret: brought, name, shared, endsEvaluation });
+  });
   const check = (): Problems => (name ? {} : { name: { key: "web/your-name-missing" } });
   const send = async () => {
     if (current.localeCompare(name, undefined, { sensitivity: "base" }) === 0) return setNamesake("on this device");
@@ -63,6 +70,9 @@ export function Join({ invitation: i, brought, back, thisLink }: Props) {
       setNamesake("in the group");
     });
   };
+
+  const department = i.department || i.workspace;
+  if (waiting) return <EndsEvaluation name={current} department={department ?? ""} yes={waiting.repeat} />;
 
   if (namesake) {
     const isHere = namesake === "on this device";
@@ -76,7 +86,6 @@ export function Join({ invitation: i, brought, back, thisLink }: Props) {
     );
   }
 
-  const department = i.department || i.workspace;
   const group = i.title || i.initiative;
   return (
     <Screen kind={own(group || department || t("web/enter-title"))} back={false}>
@@ -151,6 +160,29 @@ function IsThatYou({ question, yes, no, rename }: QuestionProps) {
           {t("web/known-rename")}
         </Button>
       </p>
+    </Screen>
+  );
+}
+
+function EndsEvaluation({ name, department, yes }: { name: string; department: string; yes: () => Promise<void> }) {
+  const sending = useSending();
+  const no = () => {
+    go(address.home, true);
+    secret.value = "";
+  };
+  return (
+    <Screen kind={t("web/ends-evaluation")} back={false}>
+      <p class="lead">{t("web/ends-evaluation-what", { name: own(name), department: own(department) })}</p>
+      <p>{t("web/ends-evaluation-others")}</p>
+      <p class="buttons">
+        <Button look="plain" busy={sending.busy} onClick={() => void sending.send(yes)}>
+          {t("web/ends-evaluation-yes")}
+        </Button>
+        <Button look="plain" onClick={no}>
+          {t("web/ends-evaluation-no")}
+        </Button>
+      </p>
+      <Refused sending={sending} />
     </Screen>
   );
 }

@@ -2,8 +2,12 @@
 import { useEffect, useState } from "preact/hooks";
 import { AccountCards } from "../entering/cards";
 import { Left } from "../entering/left";
-import { t } from "../words";
+import { me } from "../me";
+import { Loaded } from "../parts/loaded";
+import { t, withWords } from "../words";
 import type { Start } from "./start";
+
+const evaluations = () => withWords(import("./evaluations"), "entering");
 
 export function Notices({ start: { workspaces, view } }: { start: Start }) {
   const [kept, setKept] = useState<typeof import("../entering/kept")>();
@@ -19,6 +23,9 @@ export function Notices({ start: { workspaces, view } }: { start: Start }) {
     <>
       <Left />
       <AccountCards />
+      {me.value?.endedEvaluations?.length ? (
+        <Loaded file={evaluations}>{(m) => <m.EndedEvaluations workspaces={workspaces} />}</Loaded>
+      ) : null}
       {kept && <kept.Kept list={list} />}
       {workspaces
         .filter((w) => w.unverified)

@@ -9,6 +9,7 @@ import type { TimestampJson } from "@bufbuild/protobuf/wkt";
 import type { LoginViewJson } from "./login_pb";
 import type { CardViewJson } from "./person_pb";
 import type { HandoverJson } from "./handover_pb";
+import type { EndedEvaluationJson } from "./right_pb";
 import type { GrantJson } from "./access_pb";
 
 /**
@@ -195,6 +196,13 @@ export declare type MeViewJson = {
    * @generated from field: tavolo.api.v1.Handover handover = 861;
    */
   handover?: HandoverJson;
+
+  /**
+   * The ended rights of this person, and those in the departments that she administers, until she dismisses them.
+   *
+   * @generated from field: repeated tavolo.api.v1.EndedEvaluation ended_evaluations = 1730;
+   */
+  endedEvaluations?: EndedEvaluationJson[];
 };
 
 /**
@@ -344,6 +352,13 @@ export declare type AskBackRequestJson = {
    * @generated from field: bool withdraw = 861;
    */
   withdraw?: boolean;
+
+  /**
+   * As in EnterRequest, for the person who is signed in. Her right ends when the facilitator lets her in.
+   *
+   * @generated from field: bool ends_evaluation = 1730;
+   */
+  endsEvaluation?: boolean;
 };
 
 /**
@@ -600,7 +615,7 @@ export declare type AdmissionJson = {
  */
 export declare type DismissAdmissionRequestJson = {
   /**
-   * Id of the admission.
+   * Id of the admission, or of an EndedEvaluation.
    *
    * @generated from field: string admission = 1;
    */
@@ -918,6 +933,14 @@ export declare type EnterRequestJson = {
    * @generated from field: bool ask_if_known = 140;
    */
   askIfKnown?: boolean;
+
+  /**
+   * The caller accepts that joining a group ends her right to evaluate its department. Without it, an evaluator gets
+   * account/ends-evaluation. An invitation to facilitate ends nothing.
+   *
+   * @generated from field: bool ends_evaluation = 1730;
+   */
+  endsEvaluation?: boolean;
 };
 
 /**
@@ -1967,8 +1990,8 @@ export declare const AccountService: GenService<{
     output: typeof MeViewSchema;
   },
   /**
-   * DismissAdmission ends the notice about a card or a confirmation. On a device that another person let in, it ends
-   * the notice only there.
+   * DismissAdmission ends the notice about a card, a confirmation or an ended right to evaluate. On a device that
+   * another person let in, it ends the notice only there.
    *
    * @generated from rpc tavolo.api.v1.AccountService.DismissAdmission
    */

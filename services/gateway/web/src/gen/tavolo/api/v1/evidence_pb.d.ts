@@ -116,6 +116,14 @@ export declare type EvidencePeriodJson = {
    * @generated from field: bool for_outsiders = 960;
    */
   forOutsiders?: boolean;
+
+  /**
+   * The response is for a report that gets published. Headlines, findings and evaluated decisions then tell nothing
+   * about the users in a single decision of a group that had fewer of them in that year than its threshold. Counts stay.
+   *
+   * @generated from field: bool for_publication = 1730;
+   */
+  forPublication?: boolean;
 };
 
 /**
@@ -981,6 +989,13 @@ export declare type FindingCountJson = {
    * @generated from field: uint32 n = 3;
    */
   n?: number;
+
+  /**
+   * Only with for_publication: number of those that the response does not list, because they would tell the users' role.
+   *
+   * @generated from field: uint32 withheld = 1730;
+   */
+  withheld?: number;
 };
 
 /**

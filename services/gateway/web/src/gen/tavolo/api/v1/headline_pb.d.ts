@@ -572,6 +572,13 @@ export declare type CautionJson = {
    * @generated from field: bool followed_group = 1610;
    */
   followedGroup?: boolean;
+
+  /**
+   * Only with for_publication: number of decisions that were taken out of `decisions`.
+   *
+   * @generated from field: uint32 decisions_withheld = 1730;
+   */
+  decisionsWithheld?: number;
 };
 
 /**

@@ -122,7 +122,7 @@ export declare type ListPersonRolesResponseJson = {
   users?: UserRolesJson[];
 
   /**
-   * Initiatives are left out of `people` and `users`, because the reader is an ordinary member of them.
+   * `people` and `users` are empty, because the reader is an ordinary member.
    *
    * @generated from field: bool withheld = 8;
    */
