@@ -15,6 +15,7 @@ import (
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/report"
 	"tavolo/services/tavolo/apiclient"
 	"tavolo/services/tavolo/printer"
 	"tavolo/services/tavolo/terminal"
@@ -36,12 +37,12 @@ func (c *reportCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		return c.withSource(ctx, t, func(client apiclient.Client) error { return c.printer(client).Print(ctx, t.Out) })
 	}
 
-	var report printer.Report
+	var data printer.Report
 	err := c.withSource(ctx, t, func(client apiclient.Client) (err error) {
 		period := c.reportFilter()
 		period.ForOutsiders = true // programs keep the figures that the caller may read
 		filter := &apiv1.ListRoleLedgerRequest{Workspace: c.Workspace, Period: period}
-		report.Evaluation, err = export.Gather(ctx, client.Queries, filter)
+		data.Evaluation, err = export.Gather(ctx, client.Queries, filter)
 		return err
 	})
 
@@ -49,9 +50,9 @@ func (c *reportCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	case err != nil:
 		return err
 	case c.Format == "json":
-		return report.WriteMessages(t.Out)
+		return data.WriteMessages(t.Out)
 	default:
-		return report.WriteDocument(t.Out)
+		return data.WriteDocument(t.Out)
 	}
 }
 
@@ -67,7 +68,7 @@ func (c *reportCmd) withSource(ctx context.Context, t *terminal.Terminal, use fu
 
 func (c *reportCmd) printer(client apiclient.Client) printer.SummaryPagePrinter {
 	period := c.reportFilter()
-	period.ForOutsiders, period.ForEvaluators = true, true
+	report.AsPublished(period)
 
 	return printer.SummaryPagePrinter{
 		Queries: client.Queries, Server: c.Server, WithoutServer: len(c.Files) > 0,

@@ -26,7 +26,7 @@ func (r report) departmentAnnex() []doc.Block {
 		return nil
 	}
 
-	var blocks []doc.Block
+	blocks := r.withheldRolesNote(listed)
 	if total := r.input.decisions.Total; len(listed) < int(total) {
 		blocks = append(blocks, r.Note("page/report-annex-latest", "n", len(listed), "all", total))
 	}
@@ -34,7 +34,8 @@ func (r report) departmentAnnex() []doc.Block {
 	byMatter := map[eventv1.Matter][]*apiv1.EvaluatedDecision{}
 	for _, evaluated := range listed {
 		matter := evaluated.Decision.Matter
-		if evaluated.Kind == "" || !slices.Contains(decision.Matters(), matter) || evaluated.Decision.Summary.GetRequest().GetToOtherBody() {
+		isUncounted := evaluated.Kind == "" && !evaluated.RoleWithheld
+		if isUncounted || !slices.Contains(decision.Matters(), matter) || evaluated.Decision.Summary.GetRequest().GetToOtherBody() {
 			matter = eventv1.Matter_MATTER_UNSPECIFIED
 		}
 		byMatter[matter] = append(byMatter[matter], evaluated)
@@ -66,7 +67,7 @@ func (r territoryReport) territoryAnnex(departments []firstpagetext.Department) 
 		listed := slices.DeleteFunc(slices.Clone(r.input.plans[d.ID]), func(evaluated *apiv1.EvaluatedDecision) bool {
 			return !overview.MayBeQuoted(evaluated, rows[0])
 		})
-		blocks := []doc.Block{r.annexTable(listed, r.planAddress, false)}
+		blocks := append(r.withheldRolesNote(listed), r.annexTable(listed, r.planAddress, false))
 		if len(listed) == 0 {
 			blocks = r.plans(d)
 		} else if len(listed) < int(rows[0].Decisions) {
@@ -79,6 +80,13 @@ func (r territoryReport) territoryAnnex(departments []firstpagetext.Department) 
 		return nil
 	}
 	return []doc.Block{r.Section("plans", "page/report-annex-plans", sections...)}
+}
+
+func (r report) withheldRolesNote(listed []*apiv1.EvaluatedDecision) []doc.Block {
+	if !slices.ContainsFunc(listed, (*apiv1.EvaluatedDecision).GetRoleWithheld) {
+		return nil
+	}
+	return []doc.Block{r.Note("page/report-roles-withheld")}
 }
 
 func (r report) annexTable(listed []*apiv1.EvaluatedDecision, address func(*apiv1.DecisionRoles) string, explainsRoles bool) doc.Block {

@@ -2,6 +2,7 @@ package report
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 
@@ -36,10 +37,11 @@ type cautionLinks struct {
 	mayAnswer bool
 }
 
-// cases are the decisions or items behind an entry. total also counts those that were not loaded.
+// cases are the decisions or items behind an entry. total also counts those that were not loaded, but not those that a
+// report withholds.
 type cases struct {
-	named []doc.Piece
-	total int
+	named           []doc.Piece
+	total, withheld int
 }
 
 // cautionList has an entry for each caution or kind of finding, and paragraphs on single cases.
@@ -66,7 +68,7 @@ func (r report) listCautions(links cautionLinks) cautionList {
 	var lines []doc.Line
 	for _, caution := range cautiontext.Shown(headline) {
 		behind, finding := r.casesOf(caution), sameAsFinding[caution.Code]
-		if behind.total == 0 {
+		if behind.total+behind.withheld == 0 {
 			behind = byFinding[finding]
 		}
 		delete(byFinding, finding)
@@ -113,7 +115,7 @@ func (r report) decisionLink(id, wording string) doc.Piece {
 }
 
 func (r report) casesOf(caution *apiv1.Caution) cases {
-	behind := cases{total: len(caution.Decisions)}
+	behind := cases{total: len(caution.Decisions), withheld: int(caution.DecisionsWithheld)}
 	for _, id := range caution.Decisions {
 		behind.named = append(behind.named, r.decisionLink(id, caution.Wordings[id]))
 	}
@@ -121,16 +123,20 @@ func (r report) casesOf(caution *apiv1.Caution) cases {
 }
 
 func (r report) casesByFinding() map[evidence.Code]cases {
-	totals := map[string]int{}
+	byCode := map[evidence.Code]cases{}
 	for _, count := range r.input.findings.GetCounts() {
-		totals[count.Code] = int(count.N)
+		byCode[evidence.Code(count.Code)] = cases{total: int(count.N - count.Withheld), withheld: int(count.Withheld)}
 	}
 
-	byCode := map[evidence.Code]cases{}
 	for _, finding := range slices.Backward(r.input.findings.GetFindings()) {
-		named := append(byCode[evidence.Code(finding.Code)].named, r.findingLink(finding))
-		byCode[evidence.Code(finding.Code)] = cases{named, max(len(named), totals[finding.Code])}
+		behind := byCode[evidence.Code(finding.Code)]
+		behind.named = append(behind.named, r.findingLink(finding))
+		behind.total = max(behind.total, len(behind.named))
+		byCode[evidence.Code(finding.Code)] = behind
 	}
+
+	// A count alone gives no entry, because a filter may have removed its findings.
+	maps.DeleteFunc(byCode, func(_ evidence.Code, behind cases) bool { return len(behind.named)+behind.withheld == 0 })
 	return byCode
 }
 
@@ -165,8 +171,11 @@ func (r report) caseLinks(behind cases, links cautionLinks) (line doc.Line) {
 	if more := behind.total - len(named); more > 0 {
 		line = line.Add(" ", doc.Piece{Text: r.Say("page/cautions-more", "n", more), Href: links.allCases})
 	}
-	if len(named) < behind.total {
+	if len(named) < behind.total || len(named) > 0 && behind.withheld > 0 {
 		line = line.Add(".")
+	}
+	if behind.withheld > 0 {
+		line = line.Add(" " + r.Say("page/report-cases-withheld", "n", behind.withheld))
 	}
 	return line
 }
@@ -203,13 +212,14 @@ func (r report) replacements() (blocks []doc.Block) {
 			reason = r.Say("page/report-replaced-no-reason")
 		}
 
+		effect := r.Say("page/report-replaced-withheld")
 		for _, roles := range change.Roles {
 			if roles.Who == r.input.Who {
-				blocks = append(blocks, r.Paragraph("page/report-replaced", "question", finding.Questions[finding.Decisions[0]],
-					"before", r.MarkWord(roles.Before), "after", r.MarkWord(roles.After),
-					"when", r.Moment(change.RecordedAt), "by", author, "reason", reason))
+				effect = r.Say("page/report-replaced-role", "before", r.MarkWord(roles.Before), "after", r.MarkWord(roles.After))
 			}
 		}
+		blocks = append(blocks, r.Paragraph("page/report-replaced", "question", finding.Questions[finding.Decisions[0]],
+			"effect", effect, "when", r.Moment(change.RecordedAt), "by", author, "reason", reason))
 	}
 	return blocks
 }

@@ -24,7 +24,7 @@ import (
 )
 
 // The table of a territory and the tab Decisions download as CSV. Both files have the words of the page, and then
-// plainColumns. They hold only what a report may say, and are in no citation.
+// plainColumns. They have the texts and totals of a report, but every role, and are in no citation.
 
 const departmentsFile, decisionsFile = "/departments.csv", "/decisions.csv"
 

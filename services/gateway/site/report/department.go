@@ -41,7 +41,7 @@ func loadDepartmentReport(r *site.Request) (in Input, err error) {
 	if err != nil {
 		return in, err
 	}
-	filter.Period.ForOutsiders, filter.Period.ForEvaluators = true, true
+	AsPublished(filter.Period)
 	in = newInput(tabs.Links{Workspace: r.Workspace(), Query: r.URL.Query()}.Without("lang", annexesParameter), filter)
 	in.hasWholeLists = r.URL.Query().Get(annexesParameter) == "all"
 	in.Version, in.years = r.API.Version, &apiv1.YearsWanted{Latest: latestYears}
@@ -78,5 +78,6 @@ func DepartmentOverview(ctx context.Context, loc doc.Locale, input Input, api Te
 
 	r := report{loc, input}
 	blocks := append(r.dateLines(), doc.Block{Overview: r.figures().Overview()})
+	blocks = append(blocks, r.withheldRolesNote(input.latest)...)
 	return r.document(append(blocks, r.reportedYears(input.Filter.Workspace, nil)...)), err
 }

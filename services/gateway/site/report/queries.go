@@ -93,6 +93,11 @@ func (in *Input) loadChangedOutcomes(ctx context.Context, api export.Asker) (err
 	return err
 }
 
+// AsPublished makes a period ask only for what a report may say, whoever prints it.
+func AsPublished(period *apiv1.EvidencePeriod) {
+	period.ForOutsiders, period.ForEvaluators, period.ForPublication = true, true, true
+}
+
 func asInOwnReport(period *apiv1.EvidencePeriod) {
 	period.ForOutsiders, period.ForEvaluators = true, true
 	period.Regions, period.Departments, period.OtherMachines = nil, nil, false

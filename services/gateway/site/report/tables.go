@@ -37,13 +37,19 @@ func (r report) decisionRow(evaluated *apiv1.EvaluatedDecision) decisionRow {
 	row := decisionRow{
 		Day: r.ShortDate(d.ClosedAt), Wording: r.quote(d.Summary.GetWording()), Href: r.rowAddress(d),
 		Status: r.statusAsInCell(evaluated), Matter: tabs.ShortMatter(r.Locale, d.Matter),
-		Role:   doc.Piece{Text: r.Say("page/not-counted"), Quiet: true},
-		Reason: roletext.Explain(string(r.Locale), rpc.CaseOfEvaluated(evaluated)).String(), Result: r.Result(d),
+		Role: doc.Piece{Text: r.Say("page/not-counted"), Quiet: true}, Result: r.Result(d),
 	}
 	row.Changed = outcometext.Marks(string(r.Locale), evaluated)
+
+	if evaluated.RoleWithheld {
+		row.Role.Text = r.Say("page/figure-withheld")
+	} else {
+		row.Reason = roletext.Explain(string(r.Locale), rpc.CaseOfEvaluated(evaluated)).String()
+	}
 	if evaluated.Kind != "" {
 		row.Role = doc.Piece{Text: r.MarkWord(evaluated.Kind), Square: new(doc.SquareOf(evaluated))}
 	}
+
 	if r.hasSeveralGroups() {
 		row.Where = r.groupTitle(d.Initiative)
 	}

@@ -55,7 +55,7 @@ func newTerritoryInput(loc doc.Locale, in Input, place *files.Territory) Territo
 	return input
 }
 
-// loadTerritoryTab gets only what a report may say, also for a reader who may know more.
+// loadTerritoryTab gets the texts and totals of a report, also for a reader who may know more.
 func loadTerritoryTab(s *tabs.Selection) (territoryReport, error) {
 	s.Filter.Period.ForOutsiders, s.Filter.Period.ForEvaluators = true, true
 	input := newTerritoryInput(s.Locale(), newInput(s.Links, s.Filter), s.Territory)

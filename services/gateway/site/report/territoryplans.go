@@ -129,7 +129,7 @@ func (r territoryReport) plans(d firstpagetext.Department) (blocks []doc.Block) 
 	if len(notes) > 0 {
 		blocks = append(blocks, doc.Note(strings.Join(notes, " ")))
 	}
-	return blocks
+	return append(blocks, r.withheldRolesNote(figures.Decisions)...)
 }
 
 // planAddress keeps the record of an earlier day only if the reader chose one. A report pins its instant by itself.

@@ -41,7 +41,7 @@ func loadTerritoryReport(r *site.Request) (TerritoryInput, error) {
 		return TerritoryInput{}, err
 	}
 
-	filter.Period.ForOutsiders, filter.Period.ForEvaluators = true, true
+	AsPublished(filter.Period)
 	query := r.URL.Query()
 	links := tabs.Links{Place: place.Code, Query: query}.With("ws", query.Get("departments")).Without("departments", "place", "lang")
 	input := newTerritoryInput(r.Locale(), newInput(links, filter), place)

@@ -28,7 +28,8 @@ const (
 
 type listedDecision struct {
 	*evidence.ListedVote
-	ws *store.Workspace
+	ws          *store.Workspace
+	publication *publication
 }
 
 func (q *Queries) listEvaluatedDecisions(
@@ -89,12 +90,17 @@ func (s *selection) matchingDecisions(
 		return nil, err
 	}
 
+	publication, err := s.publicationOf(ctx, d)
+	if err != nil {
+		return nil, err
+	}
+
 	votes := facts.List(s.stakeholders, s.from, s.to, s.asOf)
 	for i := range votes {
 		v := &votes[i]
 		if passesFilter(req.Matter, v.Row()) && passesFilter(s.Session, v.Session) &&
 			passesFilter(req.OnlyRequests, v.IsRequest) && s.passesRoleFilter(v.Role, v.CountsInRoleStats()) {
-			matching = append(matching, listedDecision{v, d.Workspace})
+			matching = append(matching, listedDecision{v, d.Workspace, publication})
 		}
 	}
 	if strings.TrimSpace(req.Words) == "" || len(matching) == 0 {
@@ -212,5 +218,6 @@ func (s *selection) describeDecision(
 	if s.withDeciders && d.Kind == evidence.WordDecisive {
 		evaluated.Deciders = countDeciders(vote, s.stakeholders)
 	}
+	d.publication.limitDecision(evaluated)
 	return evaluated
 }

@@ -60,12 +60,19 @@ func (q *Queries) listFindings(
 		if req.PeopleAddedOnlyInVotes {
 			findings = withoutPeopleAddedElsewhere(findings, factsPerDepartment[i].List(evidence.Strict, s.from, s.to, s.asOf))
 		}
+		counts := countFindings(d.ID, findings)
 		if countsOnly || maxFindingsPerKind > 0 {
-			resp.Counts = append(resp.Counts, countFindings(d.ID, findings)...)
+			resp.Counts = append(resp.Counts, counts...)
 		}
 		if countsOnly {
 			continue
 		}
+
+		publication, err := s.publicationOf(ctx, d)
+		if err != nil {
+			return nil, err
+		}
+		findings = publication.limitFindings(findings, counts)
 		if maxFindingsPerKind > 0 {
 			findings = latestFindings(findings, maxFindingsPerKind)
 		}

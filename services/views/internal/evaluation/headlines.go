@@ -65,13 +65,16 @@ func (q *Queries) listHeadlines(
 		ReceivedLeftOut: leftOut, LeftOut: s.leftOutMessages(),
 	}
 	for i, result := range departmentResults {
-		if err := s.nameAllCases(ctx, s.departments[i].Workspace, result.apiResult.Cautions, req.NamedCases); err != nil {
-			return nil, err
-		}
 		if req.FirstPageOnly {
 			result.apiResult = onlyFirstPage(result.apiResult)
 		} else if req.WithRows {
 			addVotesAndProposals(result.apiResult, result.votesAndProposals)
+		}
+		if err := s.limitHeadline(ctx, s.departments[i], result.apiResult); err != nil {
+			return nil, err
+		}
+		if err := s.nameAllCases(ctx, s.departments[i].Workspace, result.apiResult.Cautions, req.NamedCases); err != nil {
+			return nil, err
 		}
 		resp.Headlines = append(resp.Headlines, result.apiResult)
 	}

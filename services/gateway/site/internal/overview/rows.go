@@ -46,7 +46,7 @@ func MayBeQuoted(d *apiv1.EvaluatedDecision, row *apiv1.MatterRow) bool {
 func (f Figures) decisionsOnUsersItems() map[string]bool {
 	items, decisions := map[string]bool{}, map[string]bool{}
 	for _, proposal := range f.Headline.GetProposals() {
-		items[proposal.Item] = proposal.ByUser && proposal.Item != ""
+		items[proposal.Item] = proposal.ByUser
 	}
 	for _, vote := range f.Headline.GetVotes() {
 		decisions[vote.Decision] = items[vote.Item]
@@ -71,6 +71,10 @@ func (f Figures) row(evaluated *apiv1.EvaluatedDecision, isOnUsersItem bool) doc
 		Square: doc.SquareOf(evaluated), Role: loc.MarkWord(evaluated.Kind),
 		Wording: doc.Link{Text: quote.Text, Href: f.Links.Decision(d)},
 		Note:    sentences(outcometext.Marks(string(loc), evaluated), f.note(d)), Day: quote.Day,
+	}
+
+	if evaluated.RoleWithheld && evaluated.Kind == "" {
+		row.Role = loc.Say("page/overview-role-withheld")
 	}
 
 	row.Outcome = outcometext.AsPublished(string(loc), summary, outcometext.Names{}).Label // reports print these rows
