@@ -36,8 +36,8 @@ func TestMemberReadsOnlyOwnAndShownSides(t *testing.T) {
 	}))
 
 	for reader, want := range map[string]map[string]string{
-		"u1": {"member u1": "user", "member f1": "family", "seat u1": "user", "seat f1": "family", "voter u1": "user"},
-		"":   {"member f1": "family", "seat f1": "family"},
+		"u1": {"member u1": "user", "member f1": "family", "seat u1": "user", "seat f1": "family", "voter u1": "user", "voter f1": "family"},
+		"":   {"member f1": "family", "seat f1": "family", "voter f1": "family"},
 	} {
 		got := map[string]string{}
 		for _, member := range e.readBy(reader, e.group()).Initiative.Members {
@@ -53,26 +53,6 @@ func TestMemberReadsOnlyOwnAndShownSides(t *testing.T) {
 
 		if d := cmp.Diff(want, got); d != "" {
 			t.Errorf("sides that %q reads (-want +got):\n%s", reader, d)
-		}
-	}
-}
-
-func TestMembersGetFiguresOnlyIfSidesCount(t *testing.T) {
-	t.Parallel()
-
-	for rule, want := range map[*eventv1.Rule]bool{bySides: true, byMajority: false} {
-		e := eveningOfSix(t, rule)
-		e.must(hands([]string{"u1"}))
-		whole, hidden := e.vote(), e.readBy("u1", e.vote())
-
-		if whole.HidesSides() || whole.Release() != whole {
-			t.Errorf("%v: a reader of all sides gets no figures, want them", rule.Method)
-		}
-		if hidden.WithoutFiguresBySide().Release() != nil || e.readBy("u1", e.group()).Release() != nil {
-			t.Errorf("%v: a member gets figures that wait, or those of the group; want none", rule.Method)
-		}
-		if got := hidden.Release() == whole; got != want || !hidden.HidesSides() {
-			t.Errorf("%v: a member gets figures = %t, want %t", rule.Method, got, want)
 		}
 	}
 }

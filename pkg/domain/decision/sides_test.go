@@ -34,11 +34,8 @@ func TestOnlyClosedVotesThatCountSidesReleaseFigures(t *testing.T) {
 		}
 
 		want := map[string]uint32{"": 6}
-		if c.want {
-			want = bySide
-		}
-		if got := state.WithoutSides(func(string) bool { return false }).Unnamed(); !maps.Equal(got, want) {
-			t.Errorf("%s: a member reads the unnamed voters %v, want %v", name, got, want)
+		if got := state.WithoutSides(decision.KnownSides{}); !maps.Equal(got.Unnamed(), want) || got.ReleasesFiguresBySide() {
+			t.Errorf("%s: a member reads the unnamed voters %v or figures by side, want only %v", name, got.Unnamed(), want)
 		}
 	}
 }
@@ -56,6 +53,16 @@ func TestOneSideInTheRuleCountsSides(t *testing.T) {
 	}
 }
 
+// shownSides is a group in which these people show their sides, and others hide theirs unless "all" is among them.
+type shownSides map[string]string
+
+func (s shownSides) ShownSide(id string) (decision.Capacity, bool) {
+	side, isShown := s[id]
+	return decision.Capacity{Constituency: side}, isShown
+}
+
+func (s shownSides) ShowsAllSides() bool { return s["all"] != "" }
+
 func TestMembersCopyHasOnlyShownSides(t *testing.T) {
 	t.Parallel()
 
@@ -67,28 +74,56 @@ func TestMembersCopyHasOnlyShownSides(t *testing.T) {
 			Phase: decision.Closed, Charter: &eventv1.Charter{Rule: simple},
 			Electors:  []*eventv1.Elector{voter("u1", forU2), voter("u2", side, proxyTo("u1"))},
 			AtOpening: []*eventv1.Elector{voter("u2", side)}, Planned: []*eventv1.Elector{voter("u2", side)},
-			AddedSides:     map[string]decision.Capacity{"u1": {Constituency: "user"}},
-			Secret:         &eventv1.TallyReported{Total: &eventv1.Tally{For: 2}},
-			AnswersCounted: &eventv1.AgreementAnswersCounted{Answers: &eventv1.AgreementAnswers{}},
-			Sources:        []*eventv1.ConsultedSource{{Asked: []*eventv1.ConstituencyCount{{People: 7}}}},
+			AddedSides:     map[string]decision.Capacity{"u1": {Constituency: "user"}, "u2": {Constituency: hidden}},
+			Secret:         &eventv1.TallyReported{ByConstituency: map[string]*eventv1.Tally{hidden: {For: 2}}},
+			AnswersCounted: &eventv1.AgreementAnswersCounted{TwoStrictUsers: hidden == "user"},
+			Sources:        []*eventv1.ConsultedSource{{Asked: []*eventv1.ConstituencyCount{{Constituency: hidden, People: 7}}}},
 		}
 	}
-	whole, want := withSides("user"), withSides("")
-	whole.AddedSides["u2"], whole.AnswersCounted.TwoStrictUsers = decision.Capacity{Constituency: "user"}, true
-	whole.Secret.ByConstituency = map[string]*eventv1.Tally{"user": {For: 2}}
-	whole.Sources[0].Asked = []*eventv1.ConstituencyCount{{Constituency: "user", People: 3}, {Constituency: "family", People: 4}}
-	whole.Sources[0].AnsweredBy = whole.Sources[0].Asked
-	whole.Rewrites, want.Rewrites = []decision.Rewrite{{Was: withSides("user")}}, []decision.Rewrite{{Was: withSides("")}}
-	whole.Corrected, want.Corrected = whole.Rewrites, want.Rewrites
-
-	isShown := func(id string) bool { return id == "u1" }
-	if d := decidertest.Differ(want, whole.WithoutSides(isShown)); d != "" {
-		t.Errorf("WithoutSides (-want +got):\n%s", d)
+	read := func(hidden string) *decision.State {
+		whole := withSides(hidden)
+		whole.Rewrites = []decision.Rewrite{{Was: withSides(hidden)}}
+		whole.Corrected = whole.Rewrites
+		return whole.WithoutSides(decision.KnownSides{Group: shownSides{"u1": "user"}})
 	}
 
-	// Where only service users vote, the list of planned voters is itself a list of service users.
-	whole.Charter.Electorate = &eventv1.Electorate{Constituencies: []string{"user"}}
-	if got := whole.WithoutSides(isShown).Planned; len(got) > 0 {
-		t.Errorf("planned voters = %v, want none", got)
+	if d := decidertest.Differ(read("user"), read("family")); d != "" {
+		t.Errorf("WithoutSides (-u2 is a service user +she is a relative):\n%s", d)
+	}
+	if got := read("user").ElectorOf("u1").Constituency; got != "user" {
+		t.Errorf("the shown side = %q, want user", got)
+	}
+}
+
+func TestVoteByHiddenSidesHasNoVoters(t *testing.T) {
+	t.Parallel()
+
+	for name, test := range map[string]struct {
+		group        shownSides
+		byShownSides bool
+		phase        decision.Phase
+		hidesVoters  bool
+	}{
+		"a stored vote, with all sides shown":       {shownSides{"u1": "user", "u2": "user", "all": "yes"}, false, decision.Closed, false},
+		"a stored vote, while anyone hides a side":  {shownSides{"u1": "user", "u2": "user"}, false, decision.Closed, true},
+		"a stored vote that is still open":          {shownSides{}, false, decision.Open, false},
+		"a vote by shown sides":                     {shownSides{"u1": "user", "u2": "user"}, true, decision.Closed, false},
+		"the same, after a voter has hidden hers":   {shownSides{"u1": "user"}, true, decision.Closed, true},
+		"the same, after she has shown another one": {shownSides{"u1": "user", "u2": "psw"}, true, decision.Closed, true},
+	} {
+		whole := &decision.State{
+			Phase: test.phase, ByShownSides: test.byShownSides, Tally: &eventv1.Tally{For: 2},
+			Charter:  &eventv1.Charter{Rule: simple, Electorate: &eventv1.Electorate{Constituencies: []string{"user"}}},
+			Electors: []*eventv1.Elector{voter("u1"), voter("u2")}, Ballots: map[string]decision.Ballot{"u1": {}, "u2": {}},
+		}
+
+		got := whole.WithoutSides(decision.KnownSides{Group: test.group})
+		if got.HidesVoters() != test.hidesVoters || (got.Tally == nil) != test.hidesVoters {
+			t.Errorf("%s: HidesVoters = %t with the totals %v, want %t", name, got.HidesVoters(), got.Tally, test.hidesVoters)
+		}
+		_, hasBallot := got.Ballots["u2"]
+		if want := !test.hidesVoters || test.group["u2"] == "user"; hasBallot != want || (got.ElectorOf("u2") != nil) != want {
+			t.Errorf("%s: u2 has a ballot = %t, want %t", name, hasBallot, want)
+		}
 	}
 }
