@@ -27,7 +27,7 @@ func TestOpenData_ContainsOnlyPublicInitiatives(t *testing.T) {
 	for _, path := range []string{openDataPath, "/open-data/elsewhere/download", "/open-data/nowhere/download"} {
 		server.Get(path, Anonymous...).WantRefusal(http.StatusNotFound, "gateway/not-found")
 	}
-	if got := len(Requests(server, query.PublicRoles)) + len(Requests(server, query.GetDecision)); got != 0 {
+	if got := len(Requests(server, query.ListRoles)) + len(Requests(server, query.GetDecision)); got != 0 {
 		t.Errorf("%d queries about an initiative that is not public, want none", got)
 	}
 
@@ -59,7 +59,7 @@ func TestOpenData_IsCachedUntilTheNextCommit(t *testing.T) {
 			{Id: "dsm", Name: "DSM di prova", Sequence: sequence, Initiatives: []*apiv1.InitiativeSummary{{Id: "orari"}}},
 		}})
 	}
-	exports := func() int { return len(Requests(server, query.PublicRoles)) }
+	exports := func() int { return len(Requests(server, query.ListRoles)) }
 
 	for _, path := range []string{openDataPath, openDataPath + "?format=popolo"} {
 		server.SetInitiative(true)

@@ -2,13 +2,14 @@ package meetings
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 
+	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/gateway/access"
 	. "tavolo/tests/systemtest"
 )
 
@@ -16,7 +17,7 @@ func (e *notedMeeting) readsRolesOfSides(name string) bool {
 	e.t.Helper()
 	list := MustCallAs[apiv1.ListRolesResponse](e.devices[name],
 		&apiv1.ListRolesRequest{Workspace: DSM, Decision: agreementID(0)})
-	return len(list.Decisions) > 0 && access.HasRolesOfSides(list.Decisions[0].Roles)
+	return len(list.Decisions) > 0 && slices.ContainsFunc(list.Decisions[0].Roles, func(j *apiv1.Judgement) bool { return role.IsOfGroup(j.Who) })
 }
 
 func (e *notedMeeting) seatWithoutSide(names ...string) {

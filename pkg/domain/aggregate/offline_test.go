@@ -168,9 +168,6 @@ func TestEndWaitsForAFacilitator(t *testing.T) {
 	e.must(hoursAgo(firstHours-1, agreement(groupDecides)), endIfIdle())
 	approval := &commandv1.ApproveMinutes{Workspace: "dsm", Session: first, Participant: "u1"}
 	e.try(t, approval).Refused("session/end-unconfirmed")
-	if !aggregate.RolesWait(e.decision(d1), e.meetingAt(first).Session) {
-		t.Error("the roles are shown before the end is confirmed")
-	}
 
 	for _, test := range []struct {
 		closing proto.Message

@@ -5,20 +5,16 @@ import (
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
-func TestPublicReadsOnlyTheBareRolesOfSides(t *testing.T) {
+func TestPublicReadsOnlyBareRolesByStanding(t *testing.T) {
 	t.Parallel()
 
-	const users = `who: "users:strict" role: "decisive" rule: 6 reason: "voted"`
-	decision := parse[*apiv1.DecisionRoles](t, `roles: [{participant: "ada" who: "u4" role: "decisive"}, {who: "side:family"},
+	const users = `who: "standing:voters" role: "decisive" rule: 6 reason: "voted"`
+	decision := parse[*apiv1.DecisionRoles](t, `roles: [{participant: "ada" who: "u4" role: "decisive"}, {who: "users:strict" role: "none"},
 		{`+users+` power: "1/2" pivotal: "yes" flags: "outvoted" evidence: 3}]`)
 	checkMessage(t, "page", &apiv1.DecisionRoles{Roles: RedactPublicRoles(decision.Roles)}, `roles: {`+users+`}`)
 
-	entry := parse[*feedv1.Entry](t, `roles: {flags: ["agenda_others", "overridden", "recused"]}`)
-	RedactPublicEntry(entry)
-	checkMessage(t, "feed", entry, `roles: {flags: "overridden"}`)
 }
 
 func TestWordingWaitsUntilTheEndIsConfirmed(t *testing.T) {

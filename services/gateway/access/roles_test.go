@@ -26,7 +26,7 @@ func checkRoles(t *testing.T, name, given string, want becomes) {
 	checkReaders(t, name+" among evaluated decisions", Reader.RedactEvaluatedDecisions, whole, parts)
 }
 
-func TestRoleRevealsNeitherSideNorBallot(t *testing.T) {
+func TestRoleRevealsNeitherShortIDNorBallot(t *testing.T) {
 	t.Parallel()
 
 	const (
@@ -39,7 +39,7 @@ func TestRoleRevealsNeitherSideNorBallot(t *testing.T) {
 
 		role          = ` role: "decisive" evidence: 3 `
 		whole         = role + power + ` who: "u4" pivotal: "yes" reason: "advice_adopted"` + ofVote + ofSide + neutral + `}`
-		forMembers    = role + ` reason: "advice_adopted"` + ofVote + neutral + `}`
+		forMembers    = role + power + ` pivotal: "yes" reason: "advice_adopted"` + ofVote + ofSide + neutral + `}`
 		forEvaluators = role + ` who: "persona 7" number: 7 pivotal_withheld: true reason: "advice_given"
 			flags: ["weak", "quorum_critical"]` + neutral + `}`
 		ada, me = `roles: {participant: "ada" `, `roles: {participant: "me" `
@@ -53,7 +53,7 @@ func TestRoleRevealsNeitherSideNorBallot(t *testing.T) {
 		evaluators: me + forEvaluators,
 	})
 	checkRoles(t, "a side's role", users+ofVote+ofWho+`pivotal: "yes" evidence: 3}`, becomes{
-		members: users + `pivotal_withheld: true}`, evaluators: users + ofWho + `pivotal_withheld: true}`,
+		evaluators: users + ofWho + `pivotal_withheld: true}`,
 	})
 }
 
@@ -100,7 +100,7 @@ func TestShortIDFindsNoOtherPersonsRoles(t *testing.T) {
 	}
 }
 
-func TestExplanationRevealsNeitherSideNorBallot(t *testing.T) {
+func TestExplanationRevealsNeitherShortIDNorBallot(t *testing.T) {
 	t.Parallel()
 
 	const (
@@ -115,7 +115,7 @@ func TestExplanationRevealsNeitherSideNorBallot(t *testing.T) {
 		afterwards           = ` proof: [{sequence: 5 events: "act_recorded"}, {sequence: 6 events: "contribution_made"}] `
 		rest                 = obstacles + opened + cast + objected + closed + afterwards + ` has_dismissal: true `
 
-		personForMembers    = ` strength: {` + success + spoke + `}` + rest
+		personForMembers    = strength + rest
 		personForEvaluators = ` who: "persona" pivotal_withheld: true} strength: {` + spoke + `}
 			obstacles: [{reason: "advice_given"}, {reason: "no_vote"}]` + opened + `proof: {sequence: 2
 				events: "ballot_cast"}` + closed + afterwards
@@ -133,7 +133,7 @@ func TestExplanationRevealsNeitherSideNorBallot(t *testing.T) {
 		evaluators:                         `judgement: {participant: "me"` + personForEvaluators,
 	})
 	checkReaders(t, "a side's role", redact, `judgement: {who: "users:strict" evidence: [1, 2, 3, 4, 5, 6]}`+strength+rest, becomes{
-		members: side + `strength: {` + power + `} has_dismissal: true`, evaluators: side + `strength: {` + power + spoke + `}`,
+		evaluators: side + `strength: {` + power + spoke + `}`,
 	})
 	checkReaders(t, "no role yet", redact, `undecided: "deferred"`, nil)
 }

@@ -52,15 +52,6 @@ func TestMembersGetNumbersOnlyOfCountedSides(t *testing.T) {
 	}
 }
 
-func TestOwnRoleIsNoRoleOfASide(t *testing.T) {
-	t.Parallel()
-
-	own, side := &apiv1.Judgement{Participant: "me"}, &apiv1.Judgement{Who: "users:strict"}
-	if waiting, released := HasRolesOfSides([]*apiv1.Judgement{own}), HasRolesOfSides([]*apiv1.Judgement{own, side}); waiting || !released {
-		t.Errorf("HasRolesOfSides = %t without a side's role and %t with one, want false and true", waiting, released)
-	}
-}
-
 func TestFindingsCountNoPeopleForMembers(t *testing.T) {
 	t.Parallel()
 

@@ -277,7 +277,7 @@ func TestEarlierApprovalsKeepTheirReasons(t *testing.T) {
 	b.Roles = []*apiv1.Judgement{{Who: evidence.Strict, Role: "consultative", Rule: 5, Reason: "voice_only", Flags: []string{"entitled_absent"}}}
 	doctest.Want(t, "reason", b.RoleReason(b.Roles[0]),
 		"Contributions are in the minutes, but there was no right to vote. Others decided. There was a right to vote, but nobody used it.")
-	doctest.Want(t, "paragraphs below the table", len(b.Settlement()), 0)
+	doctest.Want(t, "paragraphs below the table", len(b.AfterRoles()), 0)
 }
 
 func TestPassed_ClaimsNoMoreThanTheRecord(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 
 	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/role"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -155,48 +156,44 @@ func TestFeedEntriesOmitFiguresOfFewPeople(t *testing.T) {
 		choices map[string]eventv1.Choice
 		weights map[string]uint64
 		want    string // of Figures
-		power   bool   // whether the power of the users is published
 	}{
 		{"two large groups", map[string]int{"professional": 6, "user": 7}, map[string]eventv1.Choice{
 			"zz-user-1": against, "zz-user-2": against, "zz-professional-1": against, "zz-professional-2": against,
 		}, nil,
-			`voters:13 voters_by_constituency:{key:"professional" value:6} voters_by_constituency:{key:"user" value:7} tally:{for:9 against:4} tally_by_constituency:{key:"professional" value:{for:4 against:2}} tally_by_constituency:{key:"user" value:{for:5 against:2}}`,
-			true},
+			`voters:13 voters_by_constituency:{key:"professional" value:6} voters_by_constituency:{key:"user" value:7} tally:{for:9 against:4} tally_by_constituency:{key:"professional" value:{for:4 against:2}} tally_by_constituency:{key:"user" value:{for:5 against:2}}`},
 		{"a choice that only one group made", map[string]int{"professional": 6, "user": 7}, map[string]eventv1.Choice{
 			"zz-user-1": against, "zz-user-2": against, "zz-professional-1": against, "zz-professional-2": abstain,
 		}, nil,
-			`voters:13 voters_by_constituency:{key:"professional" value:6} voters_by_constituency:{key:"user" value:7} tally:{for:9 against:3 abstain:1}`,
-			true},
+			`voters:13 voters_by_constituency:{key:"professional" value:6} voters_by_constituency:{key:"user" value:7} tally:{for:9 against:3 abstain:1}`},
 		{"a unanimous group", map[string]int{
 			"professional": 6, "user": 7,
 		}, twoAgainst, nil,
-			`voters:13 voters_by_constituency:{key:"professional" value:6} voters_by_constituency:{key:"user" value:7} tally:{for:11 against:2}`,
-			true},
+			`voters:13 voters_by_constituency:{key:"professional" value:6} voters_by_constituency:{key:"user" value:7} tally:{for:11 against:2}`},
 		{
 			"a small group and one beside it", map[string]int{"professional": 6, "user": 3},
-			twoAgainst, nil, `voters:9 tally:{for:7 against:2}`, false,
+			twoAgainst, nil, `voters:9 tally:{for:7 against:2}`,
 		},
 		{"one person", map[string]int{
 			"director": 1, "professional": 6, "user": 7,
 		}, twoAgainst, nil,
-			`voters:14 voters_by_constituency:{key:"user" value:7} tally:{for:12 against:2}`, true},
+			`voters:14 voters_by_constituency:{key:"user" value:7} tally:{for:12 against:2}`},
 		{
 			"all of one mind", map[string]int{"professional": 6, "user": 7}, nil, nil,
-			`voters:13 voters_by_constituency:{key:"professional" value:6} voters_by_constituency:{key:"user" value:7}`, true,
+			`voters:13 voters_by_constituency:{key:"professional" value:6} voters_by_constituency:{key:"user" value:7}`,
 		},
 		{
 			"one stayed away", map[string]int{"professional": 6, "user": 7},
 			map[string]eventv1.Choice{"zz-user-1": absent, "zz-user-2": against, "zz-user-3": against}, nil,
-			`tally:{for:10 against:2}`, false,
+			`tally:{for:10 against:2}`,
 		},
 		{
 			"four people", map[string]int{"professional": 2, "user": 2}, map[string]eventv1.Choice{"zz-user-1": against}, nil,
-			``, false,
+			``,
 		},
 		{"weights", map[string]int{
 			"professional": 6, "user": 7,
 		}, map[string]eventv1.Choice{"zz-user-1": against}, map[string]uint64{"zz-user-1": 3},
-			`voters:13 voters_by_constituency:{key:"professional" value:6} voters_by_constituency:{key:"user" value:7}`, true},
+			`voters:13 voters_by_constituency:{key:"professional" value:6} voters_by_constituency:{key:"user" value:7}`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			electors := pseudonyms(c.sizes)
@@ -222,16 +219,10 @@ func TestFeedEntriesOmitFiguresOfFewPeople(t *testing.T) {
 
 			want.VotersByConstituency, want.TallyByConstituency = nil, nil
 			viewstest.Equal(t, "figures under a rule that counts no sides", cmp.Or(plain.Figures, &feedv1.Figures{}), want)
-			if slices.ContainsFunc(plain.Roles, func(r *feedv1.GroupRole) bool { return r.Power != "" }) {
-				t.Errorf("got the roles %v under a rule that counts no sides, want no power", plain.Roles)
-			}
 
 			for _, r := range entry.Roles {
-				if (r.Power != "") != c.power && strings.HasPrefix(r.Who, "users:") {
-					t.Errorf("%s: got power %q, want it published: %v", r.Who, r.Power, c.power)
-				}
-				if n := c.sizes[strings.TrimPrefix(r.Who, "constituency:")]; strings.HasPrefix(r.Who, "constituency:") && n < 5 {
-					t.Errorf("got the role of %s, which has %d people, want none below 5", r.Who, n)
+				if !role.IsByStanding(r.Who) {
+					t.Errorf("got the role of %s, want only roles by standing", r.Who)
 				}
 				if slices.Contains(r.Flags, "outvoted") || slices.Contains(r.Flags, "abstained") {
 					t.Errorf("%s: got flags %v, want none that reveal a vote", r.Who, r.Flags)
@@ -239,9 +230,8 @@ func TestFeedEntriesOmitFiguresOfFewPeople(t *testing.T) {
 			}
 
 			server.Do(act("d", eventv1.ActKind_ACT_KIND_IMPLEMENTED, false))
-			if later := releasedEntries(server)[2]; later.Figures != nil ||
-				slices.ContainsFunc(later.Roles, func(r *feedv1.GroupRole) bool { return r.Power != "" }) {
-				t.Errorf("later entry: got %v, want no figures and no power", later)
+			if later := releasedEntries(server)[2]; later.Figures != nil {
+				t.Errorf("later entry: got %v, want no figures", later)
 			}
 		})
 	}
