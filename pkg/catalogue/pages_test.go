@@ -57,7 +57,7 @@ func TestEveryTextExistsAndIsUsed(t *testing.T) {
 		}
 	}
 
-	computedKey := regexp.MustCompile(`^page/(month|weekday|means|erase-kind|(part|marks)-(they|you)|caution|path)-`)
+	computedKey := regexp.MustCompile(`^page/(month|weekday|means|erase-kind|(part|marks)-(they|you|group)|caution|path)-`)
 	for _, key := range catalogue.Pages.Codes("it") {
 		if !used[key] && !computedKey.MatchString(key) {
 			t.Errorf("%s has a text, but no page uses it", key)

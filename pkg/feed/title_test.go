@@ -75,7 +75,7 @@ func TestLines_ReadLikeANewsItem(t *testing.T) {
 		ClosedAt: timestamppb.New(time.Date(2026, time.March, 4, 23, 30, 0, 0, time.UTC)),
 		Summary:  &feedv1.Summary{Kind: "decision", Label: "decided", Due: "2026-04-11"},
 	}
-	for _, who := range []string{"users:broad", "users:strict", "constituency:user", "constituency:professional"} {
+	for _, who := range []string{"standing:voters", "users:shown"} {
 		entry.Roles = append(entry.Roles, &feedv1.GroupRole{Who: who, Role: "decisive", Rule: 13, Reason: "binding_vote"})
 	}
 
@@ -83,7 +83,7 @@ func TestLines_ReadLikeANewsItem(t *testing.T) {
 		"Result: Decided.",
 		"The group decided. From the minutes of 5 March 2026: Day centre, DSM Nord.",
 		"To be done by 11 April 2026.",
-		"Role of service users: Decisive. Took part in a vote that counted. The vote settled the matter.",
+		"Voters: Decisive. Service users who say so: Decisive. Took part in a vote that counted. The vote settled the matter.",
 	}
 	if got := feed.Lines("en", entry); !slices.Equal(got, want) {
 		t.Errorf("Lines = %q, want %q", got, want)
