@@ -40,6 +40,8 @@ type Record struct {
 	// KnownAs holds fallback participant ids such as "u1", by pseudonym. They come from the file being imported, and
 	// stand in for ids that were erased from the event log.
 	KnownAs map[string]string
+	// omitsSides is true while FileWithoutSides builds its file.
+	omitsSides bool
 }
 
 // ItemRecord pairs the folded state of an agenda item with its full id, which has the form "initiative:item".
@@ -184,6 +186,9 @@ func (r *Record) shortIDs(decrypt Open) map[string]string {
 	for i, member := range r.Initiative.Members {
 		recordedID := decrypt(member.Ref) // "" if erased
 		rawIDs[i] = cmp.Or(recordedID, r.KnownAs[member.Participant], member.Participant)
+		if r.omitsSides {
+			rawIDs[i] = member.Participant
+		}
 	}
 
 	validIDs := toIDs(rawIDs) // the event log allows any text as an id, but a file does not
@@ -320,6 +325,9 @@ func (r *Record) buildFile(decrypt Open, forImportDiff bool, refusesConsent cons
 	f.Department.Region = exportedRegion(r.Workspace, f.Session.OpenedAt)
 
 	defaultRule := r.sharedDefaultRule(forImportDiff)
+	if r.omitsSides { // each decision then states its rule, or loses it
+		defaultRule = nil
+	}
 	if defaultRule != nil && !forImportDiff {
 		f.Initiative.StandingRule = new(exportStandingRule(defaultRule, decrypt))
 	}
@@ -353,6 +361,9 @@ func (r *Record) buildFile(decrypt Open, forImportDiff bool, refusesConsent cons
 			}
 			if exported.Charter != nil {
 				exported.Charter.Ratifier = decrypt(d.Ratifier)
+			}
+			if r.omitsSides {
+				exported.removeSides(d.State)
 			}
 			item.Decisions = append(item.Decisions, exported)
 		}

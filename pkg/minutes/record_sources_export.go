@@ -32,7 +32,7 @@ func (r SourceRecord) Consultation() *eventv1.ConsultedSource { return r.People 
 func (r *Record) addSources(
 	f *File, itemState ItemRecord, decisions []DecisionRecord, shortIDs map[string]string, decrypt Open,
 ) {
-	list := sourceList{file: f, item: &f.Items[len(f.Items)-1], shortIDs: shortIDs, decrypt: decrypt}
+	list := sourceList{file: f, item: &f.Items[len(f.Items)-1], shortIDs: shortIDs, decrypt: decrypt, omitsSides: r.omitsSides}
 	nativeSources := r.Sources[itemState.ID]
 
 	// The sources that were imported with this session are listed first.
@@ -71,6 +71,7 @@ type sourceList struct {
 	listedSources []*eventv1.ConsultedSource
 	shortIDs      map[string]string // maps a pseudonym to the file's participant id, such as "u1"
 	decrypt       Open
+	omitsSides    bool
 }
 
 // add appends a questionnaire or focus group (source) to the exported agenda item. If its id is already in use there,
@@ -101,7 +102,12 @@ func containsSource(list []*eventv1.ConsultedSource, wanted *eventv1.ConsultedSo
 func (l *sourceList) addDecisionSources(snapshots []*eventv1.ConsultedSource, allSources []SourceRecord) []string {
 	ids := []string{} // not nil, so that the file says "sources: []"
 	for _, snapshot := range snapshots {
-		isIdentical := func(listed *eventv1.ConsultedSource) bool { return proto.Equal(listed, snapshot) }
+		isIdentical := func(listed *eventv1.ConsultedSource) bool {
+			if l.omitsSides { // two snapshots can differ only by sides
+				return sameSource(listed, snapshot)
+			}
+			return proto.Equal(listed, snapshot)
+		}
 		index := slices.IndexFunc(l.listedSources, isIdentical)
 		if index < 0 {
 			fullRecord := findSource(allSources, snapshot)

@@ -181,21 +181,3 @@ func (item *Item) sourcesFor(d *Decision) []Source {
 func (f *File) closedOnOrAfterSessionDay(s Source) bool {
 	return s.ClosedOn >= toDay(f.Session.OpenedAt)
 }
-
-// RemoveCapacities redacts the capacity in which each person takes part, for example "as a service user". It clears
-// each participant's constituency and employment status, and the respondent data from which they could be inferred.
-func (f *File) RemoveCapacities() {
-	for i := range f.Participants {
-		f.Participants[i].Constituency, f.Participants[i].EmployedByDepartment = "", false
-	}
-
-	for _, item := range f.Items {
-		for i := range item.Sources {
-			source := &item.Sources[i]
-			source.Answered.By, source.AnsweredAtLeast, source.EmployedUsers, source.Respondents = nil, nil, nil, nil
-			if source.Asked != nil {
-				source.Asked = &HeadCount{unknownConstituency: source.Asked.sum()}
-			}
-		}
-	}
-}

@@ -376,15 +376,3 @@ func TestFilesCannotChangeSourcesOfLiveVotes(t *testing.T) {
 		}
 	})
 }
-
-func TestRemoveCapacities_HidesConstituenciesOfRespondents(t *testing.T) {
-	t.Parallel()
-	f := parse(t, "f.yaml", []byte(withSource("asked: {family: 2, user: 4}, answered: {family: 1}, respondents: [f1]")))
-	f.RemoveCapacities()
-
-	again, raw := writeAndParse(t, f)
-	if s := again.Items[0].Sources[0]; s.Answered.By != nil || s.Respondents != nil || s.Answered.Total != 1 ||
-		strings.Contains(raw, "constituency") || len(*s.Asked) != 1 || (*s.Asked)[""] != 6 {
-		t.Errorf("want 1 answer of 6, without constituencies and respondents, got\n%s", raw)
-	}
-}

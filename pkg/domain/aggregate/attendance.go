@@ -181,7 +181,7 @@ func (c *presenceCorrection) eventsOf(vote *Aggregate) ([]*eventv1.Event, error)
 	}
 
 	wasAbsent := func(participant string) bool { return c.absent[c.group.Initiative.CanonicalID(participant)] }
-	facts, err := vote.after(events).Decision.RemoveAbsent(wasAbsent)
+	facts, err := vote.after(events).Decision.RemoveAbsent(wasAbsent, c.cmd.Actor, c.room)
 	return append(events, decider.Events(timestamppb.New(vote.Decision.ClosedAt), facts...)...), err
 }
 

@@ -292,7 +292,9 @@ func (s *State) recordOutcome(
 
 // RemoveAbsent returns the facts that take people who were not at the meeting out of a decision without a vote. It
 // refuses if the others could not have agreed alone.
-func (s *State) RemoveAbsent(wasAbsent func(participant string) bool) (facts []proto.Message, err error) {
+func (s *State) RemoveAbsent(
+	wasAbsent func(participant string) bool, actor *eventv1.Actor, room Room,
+) (facts []proto.Message, err error) {
 	if s.Phase != Closed || !WithoutVote(s.Charter.GetRule()) {
 		return nil, nil
 	}
@@ -307,6 +309,9 @@ func (s *State) RemoveAbsent(wasAbsent func(participant string) bool) (facts []p
 		}
 	}
 
+	if len(facts) > 0 && room.isLedBy(actor) && s.countsHiddenSides() { // the next refusal would tell her a side
+		return nil, decider.Refuse("decision/hands-count-sides")
+	}
 	if s.IsAgreement() && corrected.resultWithoutVote(corrected.Poll()).Outcome != s.resultWithoutVote(s.Poll()).Outcome {
 		return nil, decider.Refuse("decision/agreement-needs-them")
 	}

@@ -162,8 +162,6 @@ type State struct {
 	ShowOfHands bool
 	// AddedSides has the sides that were stated after the decision, by participant id. Electors has them too.
 	AddedSides map[string]Capacity
-	// AwaitsSides is true while further sides may follow. Members and the public then get no roles of sides.
-	AwaitsSides bool
 	// Answers holds the members' encrypted answers about an agreement until they are counted, oldest first.
 	Answers []decider.Words
 	// AnswersCounted is nil until then. Both survive a correction, so that it cannot remove a denial.

@@ -199,9 +199,28 @@ func TestReopeningLeavesLateOutcomesTheirMarks(t *testing.T) {
 func TestRemovingAnAbsentPersonTwiceAddsNothing(t *testing.T) {
 	t.Parallel()
 
-	facts, err := outcomeOf(t, ownDecision).State().RemoveAbsent(func(id string) bool { return id == "u5" || id == "u6" })
+	wasAbsent := func(id string) bool { return id == "u5" || id == "u6" }
+	facts, err := outcomeOf(t, ownDecision).State().RemoveAbsent(wasAbsent, noteTaker, decision.Room{})
 	if d := decidertest.Differ([]proto.Message{&eventv1.PresenceNoted{Participant: "u5"}}, facts); d != "" || err != nil {
 		t.Errorf("error %v, facts (-want +got):\n%s", err, d)
+	}
+}
+
+func TestStandInCannotTryOutAStoredSideQuorum(t *testing.T) {
+	t.Parallel()
+
+	needsUser := &eventv1.Rule{
+		Method: eventv1.Method_METHOD_AGREEMENT, Quorum: &eventv1.Quorum{Constituencies: map[string]uint32{"user": 1}},
+	}
+	stored := decidertest.For(t, rules).
+		Given(decidertest.By(noteTaker, posed, charter(needsUser), open(voter("u1"), voter("p2")), closed)).State()
+	standIn, room := &eventv1.Actor{Participant: "f1"}, decision.Room{StandIn: "f1"}
+
+	for _, absent := range []string{"u1", "p2"} {
+		_, err := stored.RemoveAbsent(func(id string) bool { return id == absent }, standIn, room)
+		if got, want := decider.CodeOf(err), "decision/hands-count-sides"; got != want {
+			t.Errorf("without %s: refusal = %q, want %q whatever the side", absent, got, want)
+		}
 	}
 }
 

@@ -186,7 +186,7 @@ func (s *State) foldOpening(e *eventv1.VotingOpened, f decider.Fact) {
 	s.heldInTavolo = s.heldInTavolo || isLive(f.Actor)
 	s.ShowOfHands = s.ShowOfHands || e.ShowOfHands
 	if !WithoutVote(s.Charter.GetRule()) { // a correction can turn an agreement into a vote
-		s.AddedSides, s.AwaitsSides = nil, false
+		s.AddedSides = nil
 	}
 	if s.IsRecordedWhole() && isLive(f.Actor) {
 		s.RecordedBy = cmp.Or(s.RecordedBy, f.Actor.Participant)

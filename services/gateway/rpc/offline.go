@@ -25,8 +25,8 @@ const maxAge = 100 * 365 * 24 * time.Hour
 
 func writtenOffline(c *methodConfig) { c.acceptsOffline = true }
 
-// outlastsLead is not for attendance and outcomes. Once the end is confirmed, a stand-in reads the roles of sides, and
-// could try out whose side is which.
+// outlastsLead is not for attendance and outcomes. Once the end is confirmed, people rely on them, and only a
+// facilitator corrects them.
 func outlastsLead(c *methodConfig) { c.OutlastsLead = true }
 
 type offlineEntry struct {

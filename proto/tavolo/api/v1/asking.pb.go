@@ -1217,7 +1217,7 @@ type MeetingInfluence struct {
 	// Its participants are asked until then. Unset: they are not.
 	AsksUntil *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=asks_until,json=asksUntil,proto3" json:"asks_until,omitempty"`
 	// Role of the people who use the services (users:strict) in the decisions of the meeting: none, consultative, decisive
-	// or other. Empty: no decision.
+	// or other. Empty: no decision, or the reader is a member.
 	Role string `protobuf:"bytes,2,opt,name=role,proto3" json:"role,omitempty"`
 	// Full ids of the closed decisions.
 	Decisions     []string `protobuf:"bytes,3,rep,name=decisions,proto3" json:"decisions,omitempty"`

@@ -5166,9 +5166,6 @@ type DecisionView struct {
 	WordingFixed bool `protobuf:"varint,930,opt,name=wording_fixed,json=wordingFixed,proto3" json:"wording_fixed,omitempty"`
 	// The vote is a show of hands that one command recorded, and that can be replaced or taken back like an agreement.
 	ShowOfHands bool `protobuf:"varint,950,opt,name=show_of_hands,json=showOfHands,proto3" json:"show_of_hands,omitempty"`
-	// Some attendees have not been asked for their constituency, so members and the public do not get the roles of
-	// constituencies yet.
-	AwaitsSides bool `protobuf:"varint,951,opt,name=awaits_sides,json=awaitsSides,proto3" json:"awaits_sides,omitempty"`
 	// The steps of RecordFollowUp that make sense now.
 	NextSteps []v1.FollowUpStep `protobuf:"varint,1001,rep,packed,name=next_steps,json=nextSteps,proto3,enum=tavolo.event.v1.FollowUpStep" json:"next_steps,omitempty"`
 	// It is called done, and so few members could doubt it that others may guess who did.
@@ -5708,13 +5705,6 @@ func (x *DecisionView) GetWordingFixed() bool {
 func (x *DecisionView) GetShowOfHands() bool {
 	if x != nil {
 		return x.ShowOfHands
-	}
-	return false
-}
-
-func (x *DecisionView) GetAwaitsSides() bool {
-	if x != nil {
-		return x.AwaitsSides
 	}
 	return false
 }
@@ -7566,7 +7556,8 @@ type ExportMinutesRequest struct {
 	// Sequence number from a receipt: the server waits up to 10 seconds until the response includes that commit. 0: no
 	// wait.
 	AtLeastSequence uint64 `protobuf:"varint,3,opt,name=at_least_sequence,json=atLeastSequence,proto3" json:"at_least_sequence,omitempty"`
-	// Leaves out the constituencies of the participants. They are always left out for callers who may not read them.
+	// Leaves out all constituencies, the short ids, and each rule that counts constituencies, whose outcome the file then
+	// states. Only a facilitator can get a file with them.
 	WithoutCapacities bool `protobuf:"varint,4,opt,name=without_capacities,json=withoutCapacities,proto3" json:"without_capacities,omitempty"`
 	// Exports the record as it is now. Otherwise approved minutes are exported as they were approved.
 	WithLaterChanges bool `protobuf:"varint,105,opt,name=with_later_changes,json=withLaterChanges,proto3" json:"with_later_changes,omitempty"`
@@ -11073,7 +11064,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12*\n" +
 	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\x125\n" +
-	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xd2\x1e\n" +
+	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xc4\x1e\n" +
 	"\fDecisionView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04item\x18\x02 \x01(\tR\x04item\x12\x1a\n" +
@@ -11154,8 +11145,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\x05tasks\x18\xa2\x06 \x03(\v2\x17.tavolo.api.v1.TaskViewR\x05tasks\x12>\n" +
 	"\x0ecorrected_acts\x18\xa3\x06 \x03(\v2\x16.tavolo.api.v1.ActViewR\rcorrectedActs\x12$\n" +
 	"\rwording_fixed\x18\xa2\a \x01(\bR\fwordingFixed\x12#\n" +
-	"\rshow_of_hands\x18\xb6\a \x01(\bR\vshowOfHands\x12\"\n" +
-	"\fawaits_sides\x18\xb7\a \x01(\bR\vawaitsSides\x12=\n" +
+	"\rshow_of_hands\x18\xb6\a \x01(\bR\vshowOfHands\x12=\n" +
 	"\n" +
 	"next_steps\x18\xe9\a \x03(\x0e2\x1d.tavolo.event.v1.FollowUpStepR\tnextSteps\x12#\n" +
 	"\rfew_can_doubt\x18\xea\a \x01(\bR\vfewCanDoubt\x12\x1c\n" +
@@ -11174,7 +11164,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"rule_notes\x18\xbc\x05 \x03(\x0e2\x18.tavolo.feed.v1.RuleNoteR\truleNotes\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\xc5\x01\n" +
+	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01J\x06\b\xb7\a\x10\xb8\aR\fawaits_sides\"\xc5\x01\n" +
 	"\vInquiryView\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\tR\x04text\x125\n" +

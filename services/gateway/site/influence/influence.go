@@ -3,10 +3,12 @@ package influence
 import (
 	"io"
 	"net/url"
+	"slices"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"tavolo/pkg/domain/influence"
+	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -26,7 +28,7 @@ type SurveyPage struct {
 	Options []forms.Option
 	// EarlierAnswers has the answers to the earlier questions, which the form submits again as hidden fields.
 	EarlierAnswers []forms.Option
-	// Links lead to the pages that explain how Tavolo computed the role of service users.
+	// Links lead to the pages that explain how Tavolo computed the roles.
 	Links   []doc.Link
 	Periods []PeriodResult
 	// PeriodMonthOptions lists the durations, in months, that an administrator can choose for a new survey period. If
@@ -134,7 +136,7 @@ var influenceRatingKeys = [maxInfluenceRating]string{
 	"page/influence-extent-5",
 }
 
-// thanksPage gives the role in each decision, because one role for the meeting would add its matters together.
+// thanksPage gives the group's role in each decision, because one role for the meeting would add its matters together.
 func thanksPage(loc doc.Locale, title string, decisions []*apiv1.DecisionRoles) SurveyPage {
 	page := SurveyPage{Kind: loc.Say("page/influence"), Title: title, Notes: []string{loc.Say("page/influence-thanks")}}
 	if len(decisions) > 0 {
@@ -142,9 +144,14 @@ func thanksPage(loc doc.Locale, title string, decisions []*apiv1.DecisionRoles) 
 	}
 
 	for _, d := range decisions {
-		wording, role := loc.Quoted(d.Summary.GetWording()), doc.PlainText(loc.RoleIn(d.Summary, d.Roles[0].Role))
+		i := slices.IndexFunc(d.Roles, func(j *apiv1.Judgement) bool { return role.IsOfGroup(j.Who) })
+		if i < 0 {
+			continue
+		}
+
+		wording, roleWord := loc.Quoted(d.Summary.GetWording()), doc.PlainText(loc.RoleIn(d.Summary, d.Roles[i].Role))
 		page.Links = append(page.Links, doc.Link{
-			Text: wording + ": " + role + ". " + loc.Say("page/influence-why"),
+			Text: wording + ": " + roleWord + ". " + loc.Say("page/influence-why"),
 			Href: "/w/" + url.PathEscape(d.Workspace) + "/d/" + url.PathEscape(doc.FullID(d)) + "/why",
 		})
 	}

@@ -15,10 +15,10 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider"
-	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
@@ -97,8 +97,9 @@ func handleAnswer(r *site.Request) error {
 	}
 
 	// The answers are recorded, so the page must not report a failure of this query.
-	roles, _ := rpc.ListRoles.Call(r.Context(), r.API, &apiv1.ListRolesRequest{
-		Workspace: r.Workspace(), Session: answers.Session, Who: evidence.Strict,
+	var anyMember access.Reader
+	roles, _ := rpc.ListRoles.Call(anyMember.HideSides(r.Context()), r.API, &apiv1.ListRolesRequest{
+		Workspace: r.Workspace(), Session: answers.Session,
 	})
 	page := thanksPage(r.Locale(), title, roles.GetDecisions())
 	page.Answered = answers.Session

@@ -54,7 +54,7 @@ type radioGroup struct {
 	Points     []string
 	// Readers stands above the choices if they are InRow, and else below them.
 	Readers *doc.Readers
-	// FoldTitle opens FoldText, which has the rarer risks.
+	// FoldTitle opens FoldText, which says what follows from an answer.
 	FoldTitle, FoldText string
 	InRow               bool
 	Choices, Others     []forms.Option
@@ -94,7 +94,7 @@ func (p roster) radioGroup(q question, value string) radioGroup {
 	case sideQuestion.code:
 		group.Employed, group.IsOther = &employed, value == otherSide
 		group.Lead, group.Readers = loc.Say("page/side-why"), doc.Private(p.readership.Line(loc, "page/who-reads-side"))
-		group.FoldTitle, group.FoldText = loc.Say("page/side-guess"), loc.Say("page/side-guess-how")
+		group.FoldTitle, group.FoldText = loc.Say("page/side-in-group"), loc.Say("page/side-in-group-what")
 	case researchQuestion.code:
 		group.Lead, group.Note, group.InRow = loc.Say("page/research-what"), loc.Say("page/research-free"), true
 		for _, key := range []string{"page/research-side", "page/research-came", "page/research-spoke", "page/research-role"} {

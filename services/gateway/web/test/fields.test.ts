@@ -11,7 +11,7 @@ const droppedByCopy: Record<string, Record<string, string>> = {
       openQuestions withheld`,
     ContributionView: "textLeftOut wordsGone hiddenReason",
     DecisionView: `electors advice acts plannedElectors amendments count sides unnamed quorumsNow headcount
-      correctedBallots recordCorrections correctedActs awaitsSides askedAgain contestedBy contest
+      correctedBallots recordCorrections correctedActs askedAgain contestedBy contest
       disputes openDisputes answers`,
     Summary: "circumstances",
     AgreementAnswers: "confirmed denied",

@@ -39,15 +39,17 @@ func exportMinutes(
 		return nil, decider.Refuse("session/not-open")
 	}
 
+	build := record.File
+	if req.WithoutCapacities {
+		build = record.FileWithoutSides
+	}
+
 	var file *minutes.File
 	err = ws.Decrypter().In(record.Initiative).Build(ctx, func(decrypt present.Decrypt) {
-		file = record.File(decrypt)
+		file = build(decrypt)
 	})
 	if err != nil {
 		return nil, err
-	}
-	if req.WithoutCapacities {
-		file.RemoveCapacities()
 	}
 
 	var encoded bytes.Buffer

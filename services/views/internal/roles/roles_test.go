@@ -11,6 +11,7 @@ import (
 
 	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -102,5 +103,31 @@ func TestListRoles_TakesTheIDThatItReturns(t *testing.T) {
 			Workspace: "dsm", Session: session, Decision: "d1", AtLeastSequence: server.Seq,
 		})
 		viewstest.Equal(t, fmt.Sprintf("decisions d1 in session %q", session), len(list.Decisions), want)
+	}
+}
+
+func TestMembersProofLacksAddedSides(t *testing.T) {
+	t.Parallel()
+
+	server := viewstest.Meeting(t, features...)
+	server.ServePeople("A bus on Saturdays")
+	server.Do(
+		&commandv1.UnseatParticipant{Workspace: "dsm", Session: "csm:s1", Participant: "x1"},
+		&commandv1.DeclareCapacity{Workspace: "dsm", Initiative: "csm", Participant: "x1", Constituency: "user"},
+		decidertest.Asked(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}, &commandv1.RecordAgreement{
+			Workspace: "dsm", Decision: viewstest.FirstDecisionID, Item: "csm:i1", Wording: viewstest.Sealed("w"),
+			LastWord: eventv1.LastWord_LAST_WORD_GROUP,
+		}),
+	)
+
+	request := &apiv1.WhyRequest{Workspace: "dsm", Decision: viewstest.FirstDecisionID, Who: "p1", AtLeastSequence: server.Seq}
+	addsSides := func(commit *apiv1.Proof) bool { return slices.Contains(commit.Events, "sides_added") }
+	if proof := viewstest.Call(server, query.Why, request).Proof; !slices.ContainsFunc(proof, addsSides) {
+		t.Fatalf("a facilitator's proof = %v, want the added sides in it", proof)
+	}
+
+	response, err := server.SendWith(bus.ForMember(t.Context(), "p1"), query.Why.Description, request)
+	if proof := response.(*apiv1.WhyResponse).Proof; err != nil || len(proof) == 0 || slices.ContainsFunc(proof, addsSides) {
+		t.Errorf("a member's proof = %v (error %v), want one without the added sides", proof, err)
 	}
 }

@@ -221,6 +221,7 @@ func commitSummariesAt(
 func readCommitSummaries(
 	ctx context.Context, ws *store.Workspace, condition string, args ...any,
 ) (summaries []*apiv1.Proof, err error) {
+	_, isMember := bus.Member(ctx)
 	var seq uint64
 	var body []byte
 	query := sqlq.On(ctx, ws.DB).Query(`SELECT seq, body FROM record WHERE `+condition, args...)
@@ -233,6 +234,9 @@ func readCommitSummaries(
 
 		summary := &apiv1.Proof{Sequence: seq, RecordedAt: commit.RecordedAt, OccurredAt: commit.Events[0].OccurredAt}
 		for _, event := range commit.Events {
+			if isMember && event.CopiesSides() {
+				continue
+			}
 			if name := event.Name(); !slices.Contains(summary.Events, name) {
 				summary.Events = append(summary.Events, name)
 			}

@@ -29,13 +29,15 @@ func getMeetingInfluence(
 		return nil, err
 	}
 
-	now := ws.Now()
-	serviceUsersRole, err := aggregate.EvidencedRole(meeting, load, now)
-	if err != nil {
-		return nil, err
+	now, resp := ws.Now(), &apiv1.MeetingInfluence{}
+	if !meeting.HidesSides() {
+		serviceUsersRole, err := aggregate.EvidencedRole(meeting, load, now)
+		if err != nil {
+			return nil, err
+		}
+		resp.Role = string(serviceUsersRole)
 	}
 
-	resp := &apiv1.MeetingInfluence{Role: string(serviceUsersRole)}
 	for _, vote := range decisions {
 		resp.Decisions = append(resp.Decisions, vote.ID)
 	}

@@ -116,7 +116,6 @@ export function OnePage(props: Props) {
             <Spoken>{totals(hands, voting)}</Spoken>
           </p>
         )}
-        {way === "agreement" && !allowed.people && <p class="hint">{t("web/presence-by-sides")}</p>}
         {asksMajority && (
           <Check
             id={`${id}-majority`}

@@ -94,7 +94,7 @@ export function Whom({ id, answer: { side, employed }, set }: Props<WhomAnswer>)
 }
 
 export const SideReaders = () => <OwnReaders line="web/who-reads-side" />;
-export const sideFold: [Key, Key] = ["web/side-guess", "web/side-guess-how"];
+export const sideFold: [Key, Key] = ["web/side-in-group", "web/side-in-group-what"];
 export const researchFold: [Key, Key] = ["web/research-if-no", "web/research-if-no-what"];
 
 const seenByResearch: Key[] = ["web/research-side", "web/research-came", "web/research-spoke", "web/research-role"];

@@ -707,7 +707,7 @@ export declare type MeetingInfluenceJson = {
 
   /**
    * Role of the people who use the services (users:strict) in the decisions of the meeting: none, consultative, decisive
-   * or other. Empty: no decision.
+   * or other. Empty: no decision, or the reader is a member.
    *
    * @generated from field: string role = 2;
    */

@@ -3221,14 +3221,6 @@ export declare type DecisionViewJson = {
   showOfHands?: boolean;
 
   /**
-   * Some attendees have not been asked for their constituency, so members and the public do not get the roles of
-   * constituencies yet.
-   *
-   * @generated from field: bool awaits_sides = 951;
-   */
-  awaitsSides?: boolean;
-
-  /**
    * The steps of RecordFollowUp that make sense now.
    *
    * @generated from field: repeated tavolo.event.v1.FollowUpStep next_steps = 1001;
@@ -4334,7 +4326,8 @@ export declare type ExportMinutesRequestJson = {
   atLeastSequence?: string;
 
   /**
-   * Leaves out the constituencies of the participants. They are always left out for callers who may not read them.
+   * Leaves out all constituencies, the short ids, and each rule that counts constituencies, whose outcome the file then
+   * states. Only a facilitator can get a file with them.
    *
    * @generated from field: bool without_capacities = 4;
    */
