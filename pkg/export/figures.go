@@ -89,28 +89,13 @@ func Voters(decision *apiv1.DecisionView) (voters []*eventv1.Elector) {
 	return voters
 }
 
-// countByConstituency returns nil for a secret vote if the totals of any voter's constituency are unknown.
+// countByConstituency returns nil for a secret vote, which has no totals by side.
 func countByConstituency(decision *apiv1.DecisionView, voters []*eventv1.Elector) map[string]disclosure.Tally {
-	tallies := map[string]disclosure.Tally{}
 	if decision.Charter.GetSecret() {
-		// Secret ballots cannot be grouped. Totals exist only where the voting rule has a condition on one constituency.
-		for _, condition := range decision.Count.GetConditions() {
-			if constituencies := condition.Of; len(constituencies) == 1 {
-				tallies[constituencies[0]] = disclosure.Tally{
-					For: int(condition.For), Against: int(condition.Against), Abstain: int(condition.Abstain),
-				}
-			}
-		}
-
-		for _, voter := range voters {
-			if _, hasTotals := tallies[voter.Constituency]; !hasTotals {
-				return nil
-			}
-		}
-
-		return tallies
+		return nil
 	}
 
+	tallies := map[string]disclosure.Tally{}
 	choicesByVoter := map[string]eventv1.Choice{}
 	for _, ballot := range decision.Ballots {
 		choicesByVoter[ballot.Participant] = ballot.Choice

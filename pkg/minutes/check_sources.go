@@ -14,10 +14,8 @@ const (
 	maxSources, maxQuestions, maxAnswerOptions = 100, 500, 300
 	// ratingLevels is the number of points on the agreement scale.
 	ratingLevels = 5
-	// To protect respondents, no counts are recorded for a question with fewer than minAnswersForCounts answers. With
-	// fewer than minAnswersForExactCounts answers, "almost_all" and "few_or_none" replace the counts that could
-	// identify a person.
-	minAnswersForCounts, minAnswersForExactCounts = 5, 10
+	// To protect respondents, no counts are recorded for a question with fewer than minAnswersForCounts answers.
+	minAnswersForCounts = 5
 )
 
 func (c *checker) checkSources(item *Item, n *node) {
@@ -204,9 +202,9 @@ func (q *SourceQuestion) hasValidForm(n *node) bool {
 }
 
 // isValidlyMasked reports whether the question makes valid use of the privacy placeholders FewOrNone and AlmostAll,
-// which replace exact counts. They are allowed only for a small number of respondents.
+// which replace exact counts.
 func (q *SourceQuestion) isValidlyMasked(respondents int64) bool {
-	if respondents < minAnswersForCounts || respondents >= minAnswersForExactCounts {
+	if respondents < minAnswersForCounts {
 		return false
 	}
 	if q.Several {

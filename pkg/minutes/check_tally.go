@@ -24,7 +24,7 @@ func (c *checker) checkTallies(d *Decision, n *node) {
 	case tallyNode != nil:
 		c.checkTallyNumbers(d, n, listsWhoVoted)
 		c.warnOfUnseenVoters(d, unnamedVotersNode)
-	// The totals are missing. A secret vote may state just its outcome, because small groups publish no totals.
+	// The totals are missing. A secret vote may state just its outcome, because its totals may be withheld.
 	case subtotalsNode != nil, listsWhoVoted && d.StatedOutcome == "":
 		c.report(n, "minutes/tally-missing")
 	}
@@ -104,7 +104,8 @@ func (c *checker) possibleVotes(d *Decision, listsWhoVoted bool) (total int64, b
 }
 
 func (c *checker) checkRequiredTallies(d *Decision, n *node, maxVotes map[Constituency]int64) {
-	if d.rule() == nil || d.Tally.Sum() == 0 {
+	statesOutcomeInstead := d.isSecret() && d.StatedOutcome != "" && len(d.TallyByConstituency) == 0
+	if d.rule() == nil || d.Tally.Sum() == 0 || statesOutcomeInstead {
 		return
 	}
 

@@ -51,12 +51,28 @@ var droppedByFiles = map[string]string{
 		QuestionResult.lower_quartile QuestionResult.median QuestionResult.upper_quartile QuestionResult.texts`,
 }
 
+// openVotesBySide makes the votes with totals by side open ones, because an export has none of a secret vote.
+func openVotesBySide(f *minutes.File) {
+	for _, item := range f.Items {
+		for _, d := range item.Decisions {
+			if d.TallyByConstituency == nil {
+				continue
+			}
+			d.Charter.Secret = false
+			for i := range d.Electorate {
+				d.Electorate[i].Cast = false
+			}
+		}
+	}
+}
+
 // The fields are those of each event that an import writes. A new event that no import writes fails no test.
 func TestFileKeepsOrDropsEveryField(t *testing.T) {
 	t.Parallel()
 
 	everyKey := parse(t, "every-key.yaml", readTestdata(t, "every-key.yaml"))
 	everyKey.Initiative.StandingRule = nil // beside a decision without any rule, an export moves it into the charters
+	openVotesBySide(everyKey)
 
 	before, after := fieldValues{}, fieldValues{}
 	for _, file := range []*minutes.File{everyKey, parse(t, "usual-rule.yaml", readTestdata(t, "usual-rule.yaml"))} {

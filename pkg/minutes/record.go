@@ -65,6 +65,7 @@ type Open func(decider.Words) string
 func (r *Record) Recorded(decrypt Open) *Recorded {
 	baseline := &Recorded{
 		Members: map[string]Member{}, Items: map[string]Item{}, Frozen: map[string]map[string]Member{},
+		SecretOutcomes: map[string]Outcome{},
 	}
 	if r.Workspace != nil && r.Workspace.Founded {
 		baseline.Department = &Department{
@@ -160,6 +161,9 @@ func (r *Recorded) addDecision(d DecisionRecord, shortIDs map[string]string) {
 	}
 	r.Frozen[id] = votersByShortID
 
+	if d.Charter.GetSecret() && d.Phase == decision.Closed {
+		r.SecretOutcomes[id] = statedSecretOutcome(d.State)
+	}
 	if d.HeldLive() {
 		r.HeldHere = append(r.HeldHere, id)
 	}
@@ -355,6 +359,9 @@ func (r *Record) buildFile(decrypt Open, forImportDiff bool, refusesConsent cons
 		decisions := r.decisionsOnItem(itemID, forImportDiff)
 		for _, d := range decisions {
 			exported := exportDecision(d, shortIDs, decrypt, f.sessionEnd())
+			if !forImportDiff {
+				exported.withholdSecretCount(d.State)
+			}
 			if forImportDiff || defaultRule != nil {
 				// Export the charter as its author wrote it, so that the group's default rule is not repeated.
 				exported.Charter = exportCharter(d.WrittenCharter(), shortIDs)

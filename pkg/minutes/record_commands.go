@@ -77,6 +77,8 @@ type Recorded struct {
 	// HeldHere marks live votes. It lists the ids (such as "d1") of the decisions that were voted on in Tavolo itself,
 	// not imported from minutes.
 	HeldHere []string
+	// SecretOutcomes has the outcome that an export can state for each closed secret vote, by its id.
+	SecretOutcomes map[string]Outcome
 	// Notes holds the paragraphs of the session's notes, by the short id of their item.
 	Notes map[string][]RecordedParagraph
 	// MarkedNotes holds those paragraphs with the marks that a correction keeps, by their id.

@@ -143,6 +143,9 @@ func (p *importPlan) correctDecision(itemIndex, decisionIndex int, recorded reco
 
 	// Exclude some fields from the comparison by giving them their recorded values.
 	fileDecision = withRecordedBallotBy(fileDecision, recorded.Decision)
+	if outcome, isSecret := p.baseline.SecretOutcomes[fileDecision.ID]; isSecret {
+		fileDecision = withRecordedCount(fileDecision, recorded.Decision, outcome)
+	}
 	fileDecision.Sources = recorded.Sources   // already compared by correctedSources
 	fileDecision.Disputes = recorded.Disputes // importing a file never changes recorded disputes
 	fileDecision.CorrectedBecause = recorded.CorrectedBecause

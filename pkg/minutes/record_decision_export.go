@@ -30,9 +30,8 @@ func exportDecision(d DecisionRecord, shortIDs map[string]string, decrypt Open, 
 	if d.DeclaredConsensus() != eventv1.Outcome_OUTCOME_UNSPECIFIED {
 		exported.ClaimedConsensus, exported.ClaimedOutcome = true, fromProto[Outcome](d.DeclaredConsensus())
 	}
-	// The outcome of a secret vote cannot be recomputed from the file if the vote had options or its totals are withheld.
-	if d.SecretResult() != nil && (len(d.Options) > 0 || !d.TotalsPublished()) {
-		exported.StatedOutcome = fromProto[Outcome](d.Outcome)
+	if d.SecretResult() != nil {
+		exported.withholdSecretCount(d.State)
 	}
 
 	for _, amendment := range d.Amendments {

@@ -41,6 +41,7 @@ type loggedStateJSON struct {
 	FormerGroups    []formerGroup                    `json:",omitempty"`
 	OutdatedNames   []string                         `json:",omitempty"`
 	AppliedCharters map[string]appliedCharter        `json:",omitempty"`
+	SecretOutcomes  map[string]Outcome               `json:",omitempty"`
 }
 
 // MarshalJSON encodes r, including its unexported fields, so that it can be sent to the importer. It copies the fields
@@ -53,6 +54,7 @@ func (r *Recorded) MarshalJSON() ([]byte, error) {
 		Acts: r.Acts, OnlyMentioned: r.OnlyMentioned, MarkedNames: r.MarkedNames, AsApproved: r.AsApproved,
 		MarkedTexts: r.MarkedTexts, MarkedNotes: r.MarkedNotes, Replaced: r.replacedDescriptions,
 		FormerGroups: r.formerGroups, AppliedCharters: r.appliedCharters, OutdatedNames: r.outdatedNames,
+		SecretOutcomes: r.SecretOutcomes,
 	}
 
 	if r.Session != nil {
@@ -82,6 +84,7 @@ func (r *Recorded) UnmarshalJSON(data []byte) error {
 		Acts: state.Acts, OnlyMentioned: state.OnlyMentioned, MarkedNames: state.MarkedNames, MarkedTexts: state.MarkedTexts,
 		MarkedNotes: state.MarkedNotes, replacedDescriptions: state.Replaced,
 		formerGroups: state.FormerGroups, appliedCharters: state.AppliedCharters, outdatedNames: state.OutdatedNames,
+		SecretOutcomes: state.SecretOutcomes,
 	}
 
 	if len(state.Session) == 0 {

@@ -304,7 +304,7 @@ var refusals = []refusal{
 		"expects-count", "items[4].sources[0].questions[0].options[0].people", "people: 31%",
 	},
 	{
-		"a word among many answers", "answered: 8", "answered: 12",
+		"a word among few answers", "answered: 8", "answered: 4",
 		"words-among-counts", "items[4].sources[0].questions[1]", "text: Che cosa manca",
 	},
 	{

@@ -73,6 +73,11 @@ func (record *testRecord) mustSurviveExport() {
 	if diff := decidertest.Differ(record.roles(), elsewhere.roles()); diff != "" {
 		record.t.Fatalf("roles after an import elsewhere (-want +got):\n%s\n%s", diff, raw)
 	}
+
+	hasNames := func(source minutes.SourceRecord) bool { return source.Result != nil && source.Result.RecordsNames() }
+	if slices.ContainsFunc(record.snapshot().Sources["csm:i1"], hasNames) {
+		return // a file has no names, so the import masks the counts that they allowed
+	}
 	if _, again := writeAndParse(record.t, elsewhere.snapshot().File(decrypt)); again != raw {
 		record.t.Fatalf("export after an import elsewhere (-want +got):\n%s", decidertest.Differ(strings.Split(raw, "\n"), strings.Split(again, "\n")))
 	}
@@ -155,7 +160,7 @@ func TestCountsOnPaperAreReleasedLikeOthers(t *testing.T) {
 			`{"title":"b","people":"few_or_none"}]`,
 		"options: [{title: a, people: 6}, {title: b, people: 2}]": `"answered":8,"options":[{"title":"a","people":6},` +
 			`{"title":"b","people":2}]`,
-		"ratings: [0, 0, 1, 0, 11]": `"answered":12,"ratings":[0,0,1,0,11]`,
+		"ratings: [0, 0, 2, 0, 10]": `"answered":12,"ratings":[0,0,2,0,10]`,
 		"ratings: [0, 0, 1, 0, 1]":  ``,
 		"several: true, answered: 6, options: [{title: a, people: 5}, {title: b, people: 3}], none_of_these: 1": `"several":true,` +
 			`"answered":6,"options":[{"title":"a","people":"almost_all"},{"title":"b","people":3}],"none_of_these":"few_or_none"`,

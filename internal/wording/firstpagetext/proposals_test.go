@@ -21,3 +21,32 @@ func TestWhoProposed_FitsOneItalianItem(t *testing.T) {
 		}
 	}
 }
+
+func TestWhoProposedInReport_AllAndAllButOneReadAlike(t *testing.T) {
+	t.Parallel()
+
+	for _, all := range []uint32{1, 2, 3, 4, 40} {
+		say := func(raised uint32) string {
+			items := &apiv1.UsersProposals{AllItems: all + 1, Unattributed: 1, Raised: raised, Passed: raised}
+			return firstpagetext.Writer{Language: "it"}.WhoProposedInReport(items).String()
+		}
+
+		if say(0) != say(1) || say(all) != say(all-1) {
+			t.Errorf("of %d items: %q and %q, %q and %q; want two equal pairs", all, say(0), say(1), say(all-1), say(all))
+		}
+		if all >= 4 && !strings.Contains(say(2), "2 punti su") {
+			t.Errorf("2 of %d items: %q, want the count", all, say(2))
+		}
+	}
+}
+
+func TestProposalsInTerritoryReport_WithholdsAllAndNone(t *testing.T) {
+	t.Parallel()
+
+	for raised, isShown := range map[uint32]bool{0: false, 7: true, 14: false} {
+		got := firstpagetext.ProposalsInTerritoryReport(&apiv1.UsersProposals{AllItems: 14, Raised: raised})
+		if (got != nil) != isShown {
+			t.Errorf("%d of 14 items: got %v, want a count: %v", raised, got, isShown)
+		}
+	}
+}

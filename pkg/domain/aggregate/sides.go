@@ -21,7 +21,7 @@ func (a *Aggregate) WithoutSides(reader string, group *initiative.State) *Aggreg
 	case Decision:
 		hidden.Decision = a.Decision.WithoutSides(known)
 	case Questionnaire:
-		hidden.Questionnaire = a.Questionnaire.WithoutSides()
+		hidden.Questionnaire = a.Questionnaire.WithoutSides(group)
 	}
 
 	return &hidden

@@ -93,6 +93,7 @@ func (s *State) foldClose(e *eventv1.VotingClosed, f decider.Fact) {
 		s.secretOptionResult = s.resultFromOptionTotals(reportedTotals.GetOptions(), e, len(reportedTotals.GetTookPart()))
 	}
 
+	s.withholdSecretCount()
 	s.finishCorrection()
 }
 
@@ -111,9 +112,12 @@ func (s *State) outcome(importedOutcome eventv1.Outcome) Result {
 	noBallots := isUnanswered && len(s.Ballots) == 0 && totals == nil
 	// Imported minutes may list who voted (TookPart) without giving any numbers.
 	hasVotersButNoTally := s.isImported && len(totals.GetTookPart()) > 0 && tallyWeight(totals.Total) == 0
-	cannotComputeOutcome := noRule || noBallots || hasVotersButNoTally
+	cannotComputeOutcome := noRule || noBallots || hasVotersButNoTally || s.lacksTotalsBySide()
 	if cannotComputeOutcome && importedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED {
 		result.Outcome, result.Reason = importedOutcome, eventv1.OutcomeReason_OUTCOME_REASON_STATED
+		if s.statesTieForLot(importedOutcome) {
+			result.Reason = eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED
+		}
 		return result
 	}
 
@@ -141,6 +145,9 @@ func (s *State) count() Result {
 		result = s.optionOutcome(poll)
 	case s.ReportedTotals() != nil:
 		result = poll.OutcomeOfTotals(s.ReportedTotals())
+		if s.lacksTotalsBySide() && poll.quorate { // the missing totals would count as ties of 0 to 0
+			result.Outcome, result.Reason = eventv1.Outcome_OUTCOME_NO_DECISION, eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED
+		}
 	default:
 		choiceOf := func(i int) eventv1.Choice { return s.Choice(poll.Voters[i].Participant) }
 		result = poll.Outcome(choiceOf)

@@ -71,12 +71,13 @@ func (s *State) Count() *Count {
 		count = poll.Count(choiceOf)
 	}
 
-	if secretResult := s.SecretResult(); secretResult != nil {
-		totalsPublished := s.TotalsPublished() // conditions must not reveal unpublished totals
+	if s.Charter.GetSecret() {
+		totalsPublished := s.TotalsPublished()
 		count.Conditions = slices.DeleteFunc(count.Conditions, func(condition ConditionCount) bool {
-			return !totalsPublished || (len(condition.Of) > 0 && secretResult.ByConstituency == nil)
+			return !totalsPublished || len(condition.Of) > 0
 		})
-		count.Tie = count.Tie && totalsPublished
+		// Without its totals, a side would count as a tie of 0 to 0. So would a vote without any.
+		count.Tie = count.Tie && tallyWeight(s.Tally) > 0 && !HasThresholdsBySide(s.Charter.Rule)
 	}
 
 	if s.IsAgreement() {

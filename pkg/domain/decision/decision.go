@@ -291,7 +291,8 @@ type State struct {
 	secretClosingEvent *eventv1.VotingClosed
 }
 
-// ReportedTotals returns the totals of a vote without individual ballots, whether or not it was secret, or nil.
+// ReportedTotals returns the totals of a vote without individual ballots, whether or not it was secret, or nil. If
+// they were counted elsewhere they can be more than readers get, who get only Tally and Count.
 func (s *State) ReportedTotals() *eventv1.TallyReported { return s.Secret }
 
 // WrittenCharter returns the charter as its author wrote it, without the group's standing rule.

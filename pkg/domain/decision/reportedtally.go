@@ -38,8 +38,23 @@ func reportTally(s *State, c *commandv1.ReportTally) (proto.Message, error) {
 
 func (s *State) isImportedSecretVote() bool { return s.isImported && s.Charter.GetSecret() }
 
+// lacksTotalsBySide reports whether a secret vote has only overall totals, from which its rule gives no outcome.
+func (s *State) lacksTotalsBySide() bool {
+	reported := s.ReportedTotals()
+	return s.Charter.GetSecret() && HasThresholdsBySide(s.Charter.GetRule()) &&
+		tallyWeight(reported.GetTotal()) > 0 && len(reported.ByConstituency) == 0
+}
+
+// statesTieForLot reports whether minutes say that a secret vote with enough voters decided nothing. Under a rule with
+// a lot, that was a tie.
+func (s *State) statesTieForLot(stated eventv1.Outcome) bool {
+	return stated == eventv1.Outcome_OUTCOME_NO_DECISION && s.Charter.GetRule().GetTie() == eventv1.Tie_TIE_LOT &&
+		s.Charter.GetSecret() && s.ReportedTotals() != nil && s.Poll().quorate
+}
+
 // checkTally validates totals that were counted outside Tavolo. They must not exceed the voting weight of the people
-// who took part, and each constituency that the rule counts separately needs a subtotal.
+// who took part, and each constituency that the rule counts separately needs a subtotal. The minutes of a
+// secret vote may state its outcome instead, as an export does.
 func (s *State) checkTally(tally *eventv1.TallyReported) error {
 	totalWeight, weightByConstituency := uint64(0), map[string]uint64{}
 	seen := map[string]bool{}
@@ -70,6 +85,9 @@ func (s *State) checkTally(tally *eventv1.TallyReported) error {
 		}
 	}
 
+	if s.isImportedSecretVote() && len(tally.ByConstituency) == 0 {
+		return nil
+	}
 	for _, threshold := range s.Poll().thresholds {
 		for _, code := range threshold.subtotalCodes() {
 			if tally.ByConstituency[code] == nil && weightByConstituency[code] > 0 {

@@ -22,14 +22,8 @@ import (
 //
 // For slips of paper see slips.go, and for other totals that were counted elsewhere see reportedtally.go.
 
-const (
-	// FewestInSecret is the fewest voters that a secret vote may have. With fewer, the outcome could reveal their
-	// votes.
-	FewestInSecret = 5
-	// minBallotsForExactTotals is the number of ballots that a secret vote needs for its totals to be always published.
-	// With fewer ballots, a nearly unanimous result is published only as "a large majority".
-	minBallotsForExactTotals = 10
-)
+// FewestInSecret is the fewest voters that a secret vote may have. With fewer, the outcome could reveal their votes.
+const FewestInSecret = 5
 
 func (s *State) hasSecretBallotBox() bool { return s.Box != nil }
 
@@ -236,92 +230,31 @@ func (s *State) countSecretBallots(
 	}
 
 	result = countedVote.outcome(eventv1.Outcome_OUTCOME_UNSPECIFIED)
-	totalIsExposed, aSideIsExposed := exposedByCodes(anonymized)
-	if !enoughForAnonymity || totalIsExposed {
+	if !enoughForAnonymity || exposedByCodes(anonymized) {
 		if result.Outcome != eventv1.Outcome_OUTCOME_NO_DECISION {
 			result.Reason = eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED // the reason "tie" would reveal the totals
 		}
 		return presenceEvents, result, published
 	}
 
-	maxSupport, matchesResult := countedVote.leadingSupport(anonymized.Ballots, result)
-	switch {
-	case !nearlyUnanimous(maxSupport, len(anonymized.Ballots)):
-		published.Telling = eventv1.Telling_TELLING_TOTALS
+	published.Telling = s.leadInBallots(anonymized.Ballots, result).telling()
+	if published.Telling == eventv1.Telling_TELLING_TOTALS {
 		published.Options = s.optionTotals(countedVote.secretOptionResult)
-		// Totals per constituency are published only if the rule counts constituencies separately. Otherwise their
-		// presence or absence would itself reveal how a constituency voted.
-		countsConstituencies := s.Charter.GetRule().GetMethod() == eventv1.Method_METHOD_CONSTITUENCIES
-		if countsConstituencies && !aSideIsExposed && canPublishSubtotals(totals.ByConstituency) {
-			published.ByConstituency = totals.ByConstituency
-		}
-	case matchesResult:
-		published.Telling = eventv1.Telling_TELLING_LARGE_MAJORITY
 	}
 
 	return presenceEvents, result, published
 }
 
-// exposedByCodes reports whether one to four ballots without a code are counted together with ballots cast with one, in
-// the total and in any side. The person who gave out the codes may have used them, and could subtract those ballots.
-func exposedByCodes(anonymized *commandv1.Drawn) (total, aSide bool) {
-	isExposed := func(ballots, withCode int) bool {
-		return withCode > 0 && ballots > withCode && ballots-withCode < FewestInSecret
+// exposedByCodes reports whether one to four ballots without a code are counted together with ballots cast with one.
+// The person who gave out the codes may have used them, and could subtract those ballots.
+func exposedByCodes(anonymized *commandv1.Drawn) bool {
+	withCode := 0
+	for _, ofSide := range anonymized.WithCode {
+		withCode += int(ofSide)
 	}
 
-	ballotsBySide, allWithCode := map[string]int{}, 0
-	for _, ballot := range anonymized.Ballots {
-		ballotsBySide[ballot.Constituency]++
-	}
-	for side, withCode := range anonymized.WithCode {
-		allWithCode += int(withCode)
-		aSide = aSide || isExposed(ballotsBySide[side], int(withCode))
-	}
-
-	return isExposed(len(anonymized.Ballots), allWithCode), aSide
-}
-
-// nearlyUnanimous reports whether a secret vote is small and at most one ballot dissents. Such a result is published as
-// "a large majority" instead of as totals. The phrase covers one dissenter too, so that it never proves that everyone
-// voted the same way.
-func nearlyUnanimous(agreeing, total int) bool {
-	return total < minBallotsForExactTotals && agreeing >= total-1
-}
-
-// leadingSupport returns how many ballots of a secret vote support the most popular choice or option. In a ranked vote,
-// only first preferences count. matchesResult is true if that choice also won. Only then can the result be published as
-// "a large majority".
-func (s *State) leadingSupport(ballots []*commandv1.DrawnBallot, r Result) (maxSupport int, matchesResult bool) {
-	adopted, rejected := r.Outcome == eventv1.Outcome_OUTCOME_ADOPTED, r.Outcome == eventv1.Outcome_OUTCOME_REJECTED
-	if len(s.Options) == 0 {
-		totals := s.ReportedTotals().Total
-		adoptedByMajority := adopted && totals.For > totals.Against+totals.Abstain
-		rejectedByMajority := rejected && totals.Against > totals.For+totals.Abstain
-		matchesResult = adoptedByMajority || rejectedByMajority
-		return int(max(totals.For, totals.Against, totals.Abstain)), matchesResult
-	}
-
-	isRankedVote := s.Charter.GetRule().GetMethod() == eventv1.Method_METHOD_RANKED
-	supportByOption := map[string]int{}
-	for _, b := range ballots {
-		for _, mark := range b.Selection.GetMarks() {
-			if !isRankedVote || mark.Number == 1 {
-				supportByOption[mark.Option]++
-			}
-		}
-	}
-
-	leadingOption := ""
-	for _, id := range append(s.OptionIDs(), NoneOfThese) {
-		if supportByOption[id] > maxSupport {
-			maxSupport, leadingOption = supportByOption[id], id
-		}
-	}
-
-	if leadingOption == NoneOfThese {
-		return maxSupport, rejected
-	}
-	return maxSupport, adopted && slices.Contains(r.Among.Winners, leadingOption)
+	withoutCode := len(anonymized.Ballots) - withCode
+	return withCode > 0 && withoutCode > 0 && withoutCode < FewestInSecret
 }
 
 func tallyBallots(ballots []*commandv1.DrawnBallot) *eventv1.TallyReported {
@@ -346,18 +279,6 @@ func tallyBallots(ballots []*commandv1.DrawnBallot) *eventv1.TallyReported {
 	return totals
 }
 
-// canPublishSubtotals requires at least two constituencies, each with enough ballots and not nearly unanimous. It is
-// all or nothing, because a withheld subtotal could be computed from the others.
-func canPublishSubtotals(tallyByConstituency map[string]*eventv1.Tally) bool {
-	for _, t := range tallyByConstituency {
-		ballotCount, maxSupport := tallyWeight(t), max(t.For, t.Against, t.Abstain)
-		if ballotCount < FewestInSecret || maxSupport == ballotCount || nearlyUnanimous(int(maxSupport), int(ballotCount)) {
-			return false
-		}
-	}
-	return len(tallyByConstituency) > 1
-}
-
 func (s *State) countOptions(ballots []*commandv1.DrawnBallot) *options.Result {
 	rule := OptionsRule(s.Charter.GetRule(), len(s.Options))
 	var optionBallots []options.Ballot
@@ -380,14 +301,13 @@ func (s *State) optionTotals(result *options.Result) (votesPerOption []*eventv1.
 	return votesPerOption
 }
 
-// Totals that were withheld to protect the voters are in neither the event nor the state.
-func (s *State) foldSecretResult(e *eventv1.VotingClosed, f decider.Fact) {
+// Totals that are withheld to protect the voters are not in the state.
+func (s *State) foldSecretResult(stored *eventv1.VotingClosed, f decider.Fact) {
+	e := s.publishedClose(stored)
 	publicResult := e.Box
 	s.Opened, s.secretClosingEvent = publicResult, e
 	if len(publicResult.TookPart) > 0 { // empty if there were too few ballots to publish who voted
-		totals := &eventv1.TallyReported{Total: e.Tally, ByConstituency: publicResult.ByConstituency}
-		totals.TookPart = publicResult.TookPart
-		s.Secret, s.SecretSeq = totals, f.Seq
+		s.Secret, s.SecretSeq = &eventv1.TallyReported{Total: e.Tally, TookPart: publicResult.TookPart}, f.Seq
 	}
 	if len(s.Options) > 0 {
 		s.secretOptionResult = s.resultFromOptionTotals(publicResult.Options, e, len(publicResult.Receipts))
@@ -440,13 +360,6 @@ func (s *State) importedOptionResult(c *commandv1.CloseVoting) (Result, error) {
 	}
 
 	return result, nil
-}
-
-// TotalsPublished reports whether the totals of the vote are published. It is false only for a secret vote whose totals
-// would reveal individual votes.
-func (s *State) TotalsPublished() bool {
-	secretResult := s.SecretResult()
-	return secretResult == nil || secretResult.Disclosure() == eventv1.Telling_TELLING_TOTALS
 }
 
 // checkSecretResultUnchanged returns an error if a correction would change the result of a secret vote. The ballots no

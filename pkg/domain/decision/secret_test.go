@@ -145,7 +145,7 @@ func TestSecretResultsRevealNoIndividualVotes(t *testing.T) {
 		"totals": {eleven, []eventv1.Choice{yes, yes, yes, yes, no, yes, yes, no, no, abstain},
 			&eventv1.VotingClosed{Outcome: adopted, Tally: &eventv1.Tally{For: 6, Against: 3, Abstain: 1}, Box: &eventv1.BoxOpened{Telling: allTotals}}},
 		"all of ten": {eleven, []eventv1.Choice{yes, yes, yes, yes, yes, yes, yes, yes, yes, yes},
-			&eventv1.VotingClosed{Outcome: adopted, Tally: &eventv1.Tally{For: 10}, Box: &eventv1.BoxOpened{Telling: allTotals}}},
+			&eventv1.VotingClosed{Outcome: adopted, Box: &eventv1.BoxOpened{Telling: largeMajority}}},
 		"all of nine":           {eleven, []eventv1.Choice{no, no, no, no, no, no, no, no, no}, &eventv1.VotingClosed{Outcome: rejected, Box: &eventv1.BoxOpened{Telling: largeMajority}}},
 		"all but one":           {eleven, []eventv1.Choice{yes, yes, yes, yes, no, yes}, &eventv1.VotingClosed{Outcome: adopted, Box: &eventv1.BoxOpened{Telling: largeMajority}}},
 		"nearly all abstain":    {eleven, []eventv1.Choice{yes, abstain, abstain, abstain, abstain}, &eventv1.VotingClosed{Outcome: adopted, Box: &eventv1.BoxOpened{Telling: outcomeOnly}}},
@@ -165,39 +165,6 @@ func TestSecretResultsRevealNoIndividualVotes(t *testing.T) {
 				t.Errorf("conditions without published totals = %+v, want none", count.Conditions)
 			}
 		})
-	}
-}
-
-// Totals by constituency are published if the rule counts them, each has five ballots, and none is nearly unanimous.
-func TestSecretTotalsByConstituencyRequireSuchARule(t *testing.T) {
-	t.Parallel()
-
-	sides := &eventv1.Rule{Method: eventv1.Method_METHOD_CONSTITUENCIES, Constituencies: []*eventv1.ConstituencyRule{{Of: []string{"user"}}, {Of: []string{"professional"}}}}
-	s := given(t, &eventv1.CharterWritten{Charter: boxed(sides)}, &eventv1.VotingOpened{Electors: voters(eleven...), Box: box})
-	for _, c := range []struct {
-		choices   []eventv1.Choice
-		want      eventv1.Outcome
-		published map[string]*eventv1.Tally
-	}{
-		{[]eventv1.Choice{yes, yes, yes, no, no, yes, yes, yes, yes, no, no}, adopted, map[string]*eventv1.Tally{"professional": {For: 3, Against: 2}, "user": {For: 4, Against: 2}}},
-		{[]eventv1.Choice{yes, yes, yes, yes, no, yes, yes, yes, yes, no, no}, adopted, nil},
-		{[]eventv1.Choice{yes, yes, yes, yes, yes, yes, no, no, no, no, yes}, rejected, nil},
-	} {
-		tally := &eventv1.Tally{}
-		for _, choice := range c.choices {
-			if choice == yes {
-				tally.For++
-			} else {
-				tally.Against++
-			}
-		}
-
-		closed := &eventv1.VotingClosed{Outcome: c.want, Tally: tally, Box: &eventv1.BoxOpened{Telling: allTotals, TookPart: eleven, Receipts: receipts(eleven), ByConstituency: c.published}}
-		s.When(closeWithBallots(s, secretBallots(eleven, c.choices...)...)).Then(closed)
-
-		if n := len(s.Given(closed).State().Count().Conditions); n != 2*min(1, len(c.published)) {
-			t.Errorf("got %d conditions for the published totals %v, want 2 with totals and none without", n, c.published)
-		}
 	}
 }
 
@@ -348,47 +315,6 @@ func TestPaperCodesDoNotCountTowardsTheFive(t *testing.T) {
 		hasTotals := closed.Tally != nil
 		if closed.Box.Telling != want || hasTotals != (want == eventv1.Telling_TELLING_TOTALS) || len(closed.Box.TookPart) != 7 {
 			t.Errorf("%d of seven with a code: %v, want %v and who took part", withCode, closed, want)
-		}
-	}
-}
-
-func TestSecretTotalsOfASideNeedFiveHiddenBallots(t *testing.T) {
-	t.Parallel()
-
-	rule := &eventv1.Rule{Method: constituencies, Constituencies: []*eventv1.ConstituencyRule{{Of: []string{"user"}}, {Of: []string{"professional"}}}}
-	// Each letter is a voter's yes or no. A capital was cast with a code on paper, and a dash not at all.
-	for name, test := range map[string]struct {
-		users, professionals string
-		telling              eventv1.Telling
-		sides                int
-	}{
-		"five ballots beside a code":      {"Yyyynn", "yyynn", allTotals, 2},
-		"four ballots beside a code":      {"Yyynn", "yyynn", allTotals, 0},
-		"the same, and a code among more": {"Yyynn", "Yyyynn", allTotals, 0},
-		"four in all beside a code":       {"Yyn--", "yn---", outcomeOnly, 0},
-		"four ballots of a side":          {"yynn-", "yyynn", allTotals, 0},
-		"ten alike":                       {"yyyyyyyyyy", "yyynn", allTotals, 0},
-		"only one side voted":             {"yyynn", "-----", allTotals, 0},
-	} {
-		var people []string
-		var ballots []decision.SecretBallot
-		for side, letters := range map[string]string{"u": test.users, "p": test.professionals} {
-			for i, letter := range letters {
-				id := fmt.Sprint(side, i)
-				people = append(people, id)
-				if choice, isCast := map[rune]eventv1.Choice{'y': yes, 'Y': yes, 'n': no}[letter]; isCast {
-					ballots = append(ballots, decision.SecretBallot{Participant: id, Choice: choice, InPerson: true, WithCode: letter == 'Y'})
-				}
-			}
-		}
-
-		vote := given(t, &eventv1.CharterWritten{Charter: boxed(rule)}, &eventv1.VotingOpened{Electors: voters(people...), Box: box})
-		events, err := rules.Decide(vote.State(), closeWithBallots(vote, ballots...))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := events[0].GetVotingClosed().Box; got.Telling != test.telling || len(got.ByConstituency) != test.sides {
-			t.Errorf("%s: published %v, want %v and the totals of %d sides", name, got, test.telling, test.sides)
 		}
 	}
 }

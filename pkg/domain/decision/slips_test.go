@@ -72,7 +72,7 @@ func TestSlips_RecordOnlyTotalsThatRevealNoVote(t *testing.T) {
 		{1, 0, 6, adopted, outcomeOnly},
 		{0, 1, 6, rejected, outcomeOnly},
 		{3, 1, 0, adopted, outcomeOnly},
-		{9, 1, 0, adopted, allTotals},
+		{9, 1, 0, adopted, largeMajority},
 	} {
 		slips := c.inFavour + c.against + c.abstain
 		want := &eventv1.VotingClosed{Outcome: c.outcome, Box: &eventv1.BoxOpened{Telling: c.telling, Slips: slips}}

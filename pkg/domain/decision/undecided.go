@@ -30,6 +30,9 @@ func (s *State) NoDecisionReason() string {
 		if s.AwaitsLot() {
 			return "lot_awaited"
 		}
+		if HasThresholdsBySide(s.Charter.GetRule()) {
+			return "tie_of_side"
+		}
 	case eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED:
 		switch {
 		case s.Charter.GetRule().GetMethod() == eventv1.Method_METHOD_SOLE:

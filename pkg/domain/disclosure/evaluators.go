@@ -23,7 +23,7 @@ func (v Vote) ForEvaluators(threshold int) Counts {
 	return Counts{Total: true, Sides: CanShowTallies(groupTallies, threshold)}
 }
 
-func (t Tally) almostUnanimous() bool { return max(t.For, t.Against, t.Abstain) >= t.voters()-1 }
+func (t Tally) almostUnanimous() bool { return AlmostAll(max(t.For, t.Against, t.Abstain), t.voters()) }
 
 // HidesPreference reports whether the overall tally leaves open which choice a subgroup of the voters preferred. That
 // is the case if the subgroup could have had more votes for than against, and also more against than for.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/disclosure"
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/domain/session"
@@ -197,7 +198,7 @@ func (c *choiceCounts) add(choice int, person string) {
 // but one, because that would reveal their answers.
 func (c *choiceCounts) isPublishable(minPeople int) bool {
 	for _, people := range c.peopleByChoice {
-		if len(people) >= len(c.respondents)-1 {
+		if disclosure.AlmostAll(len(people), len(c.respondents)) {
 			return false
 		}
 	}

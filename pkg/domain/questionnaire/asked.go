@@ -3,8 +3,6 @@ package questionnaire
 import (
 	"slices"
 
-	"google.golang.org/protobuf/proto"
-
 	"tavolo/pkg/domain/decision"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -56,22 +54,6 @@ func (s *State) AskedBy() []*eventv1.ConstituencyCount {
 		return asked
 	}
 	return s.Terms.GetAsked()
-}
-
-// WithoutSides returns a read-only copy that knows how many people were asked, but not of which sides. It keeps the
-// results by side, which the close released.
-func (s *State) WithoutSides() *State {
-	hidden := *s
-	if s.Terms != nil {
-		hidden.Terms = proto.CloneOf(s.Terms)
-		hidden.Terms.Asked = decision.TotalWithoutSides(s.Terms.Asked)
-	}
-	if s.Closing != nil {
-		hidden.Closing = proto.CloneOf(s.Closing)
-		hidden.Closing.Asked = decision.TotalWithoutSides(s.Closing.Asked)
-	}
-
-	return &hidden
 }
 
 // Asked counts the people who were invited to answer. It returns 0 if anyone with the link can answer.

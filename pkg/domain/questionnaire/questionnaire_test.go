@@ -300,7 +300,7 @@ func TestRelease_ExposesNoRespondent(t *testing.T) {
 			Telling: counts, Answered: 8, Counts: exact(6, 2, 0),
 		}},
 		"ten agree": {
-			one, repeat(10, "1"), &eventv1.QuestionResult{Telling: counts, Answered: 10, Counts: exact(10, 0, 0)},
+			one, repeat(10, "1"), &eventv1.QuestionResult{Telling: almost, Answered: 10, AlmostAll: "1"},
 		},
 		"several of five": {several, append(
 			repeat(4, "1"), []string{"1", "2"},

@@ -2,7 +2,6 @@ package questionnaire
 
 import (
 	"bytes"
-	"cmp"
 	"maps"
 	"slices"
 
@@ -15,8 +14,8 @@ import (
 const (
 	// minAnswersToPublish is how many anonymous answers a question needs for its result to be published.
 	minAnswersToPublish = 5
-	// minAnswersForExactCounts is how many anonymous answers are needed to publish nearly unanimous counts exactly.
-	minAnswersForExactCounts = 10
+	// minAnswersForQuartiles is how many anonymous numbers are needed for quartiles. Among fewer, they are single answers.
+	minAnswersForQuartiles = 10
 	// minAnswersWithoutPrivacy is how many answers a published result needs if the answers need no privacy protection.
 	minAnswersWithoutPrivacy = 1
 )
@@ -175,9 +174,10 @@ func (s *State) Release(anonymized *commandv1.DrawnAnswers) (results []*eventv1.
 			results = append(results, s.questionResult(&q, anonymized))
 		}
 	}
-	return s.protectFollowUps(results, anonymized.Answered) // a follow-up question could reveal a hidden count
+	return s.protect(results, anonymized.Answered)
 }
 
+// questionResult has exact counts, which protect must still mask.
 func (s *State) questionResult(q *Question, anonymized *commandv1.DrawnAnswers) *eventv1.QuestionResult {
 	var freeTexts []*eventv1.ReleasedText
 	for _, answer := range anonymized.Texts {
@@ -188,17 +188,14 @@ func (s *State) questionResult(q *Question, anonymized *commandv1.DrawnAnswers) 
 
 	answerTally := q.tally(anonymized.Answers)
 	answerTally.respondents += uint32(len(freeTexts))
-	result := q.publishableResult(answerTally, s.minAnswers())
+	result := q.exactResult(answerTally, s.minAnswers())
 	result.Texts = freeTexts
 
-	constituencyResults := q.publishableByConstituency(anonymized)
+	constituencyResults, isComplete := q.resultsBySide(anonymized)
 	switch s.Terms.GetBreakdown() {
 	case eventv1.Breakdown_BREAKDOWN_TOTAL_FIRST:
-		totalIsExact := hasCounts(result) && !slices.ContainsFunc(result.Counts, isInexact)
-		allArePublishable := len(constituencyResults) == q.countConstituencies(anonymized)
-		addsInformation := len(constituencyResults) > 1 // a single constituency would only repeat the overall counts
-		// If any count is hidden, readers could compute it from the other counts by subtraction or addition.
-		if allArePublishable && totalIsExact && addsInformation {
+		// A missing side could be found by subtraction, and a single one would only repeat the total.
+		if isComplete && len(constituencyResults) > 1 {
 			result.Constituencies = constituencyResults
 		}
 	case eventv1.Breakdown_BREAKDOWN_CONSTITUENCIES_ONLY:
@@ -227,9 +224,8 @@ func (q *Question) withheldResult() *eventv1.QuestionResult {
 	return &eventv1.QuestionResult{Question: q.Code, Telling: eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW}
 }
 
-// publishableResult withholds a result with fewer than minAnswers answers. In a small sample, it replaces nearly
-// unanimous counts by "almost all" or "few or none", and omits the quartiles.
-func (q *Question) publishableResult(t tally, minAnswers int) *eventv1.QuestionResult {
+// exactResult withholds only a result with fewer than minAnswers answers, and the quartiles of few people.
+func (q *Question) exactResult(t tally, minAnswers int) *eventv1.QuestionResult {
 	if int(t.respondents) < minAnswers || t.respondents == 0 {
 		return q.withheldResult()
 	}
@@ -237,84 +233,34 @@ func (q *Question) publishableResult(t tally, minAnswers int) *eventv1.QuestionR
 	result := &eventv1.QuestionResult{
 		Question: q.Code, Telling: eventv1.AnswerTelling_ANSWER_TELLING_COUNTS, Answered: t.respondents,
 	}
-	needsPrivacy := minAnswers > minAnswersWithoutPrivacy // callers pass 1 if no count needs to be hidden
-	protectSmallSample := needsPrivacy && t.respondents < minAnswersForExactCounts
-
 	if q.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER {
 		result.Median = median(t.numericAnswers)
-		if !protectSmallSample {
+		if minAnswers == minAnswersWithoutPrivacy || t.respondents >= minAnswersForQuartiles {
 			result.LowerQuartile, result.UpperQuartile = Quantile(t.numericAnswers, 1, 4), Quantile(t.numericAnswers, 3, 4)
 		}
-		return result
 	}
-
-	allowsSeveral := q.Kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL
 	for _, option := range q.Options {
-		count := &eventv1.OptionCount{Option: option.Code, People: t.byOption[option.Code]}
-		fewOrNone, almostAll := count.People <= 1, count.People >= t.respondents-1
-		switch {
-		case !protectSmallSample:
-		case allowsSeveral && fewOrNone:
-			count.People, count.Bound = 0, eventv1.CountBound_COUNT_BOUND_FEW_OR_NONE
-		case allowsSeveral && almostAll:
-			count.People, count.Bound = 0, eventv1.CountBound_COUNT_BOUND_ALMOST_ALL
-		case almostAll:
-			result.Telling, result.AlmostAll = eventv1.AnswerTelling_ANSWER_TELLING_ALMOST_ALL, option.Code
-		}
-		result.Counts = append(result.Counts, count)
-	}
-
-	if result.AlmostAll != "" {
-		result.Counts = nil
+		result.Counts = append(result.Counts, &eventv1.OptionCount{Option: option.Code, People: t.byOption[option.Code]})
 	}
 
 	return result
 }
 
-func (q *Question) countConstituencies(anonymized *commandv1.DrawnAnswers) (n int) {
-	for _, c := range anonymized.Constituencies {
-		if q.tally(c.Answers).respondents > 0 {
-			n++
-		}
-	}
-	return n
-}
-
-// publishableByConstituency returns the question's result for each constituency (stakeholder group). It omits a
-// constituency whose result could reveal a person's answer: one with too few answers, or with nearly unanimous ones.
-func (q *Question) publishableByConstituency(anonymized *commandv1.DrawnAnswers) (results []*eventv1.ConstituencyResult) {
-	allowsSeveral := q.Kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL
-	for _, c := range anonymized.Constituencies {
-		answerTally := q.tally(c.Answers)
-		if answerTally.respondents < minAnswersToPublish {
+// resultsBySide omits each side with too few answers. isComplete is false if such a side has any.
+func (q *Question) resultsBySide(anonymized *commandv1.DrawnAnswers) (results []*eventv1.ConstituencyResult, isComplete bool) {
+	isComplete = true
+	for _, side := range anonymized.Constituencies {
+		answers := q.tally(side.Answers)
+		if answers.respondents < minAnswersToPublish {
+			isComplete = isComplete && answers.respondents == 0
 			continue
 		}
 
-		result := &eventv1.ConstituencyResult{Constituency: c.Constituency, Answered: answerTally.respondents}
-		if q.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER {
-			result.Median = median(answerTally.numericAnswers)
-		}
-
-		isSmallSample := answerTally.respondents < minAnswersForExactCounts
-		revealsIndividual := false
-		for _, o := range q.Options {
-			timesChosen := answerTally.byOption[o.Code]
-			almostAllChose := timesChosen >= answerTally.respondents-1
-			// With checkboxes, a count of 0 or 1 in a small sample reveals that almost everyone left this box unticked.
-			revealsUntickedBox := allowsSeveral && isSmallSample && timesChosen <= 1
-			if almostAllChose || revealsUntickedBox {
-				revealsIndividual = true
-			}
-			result.Counts = append(result.Counts, &eventv1.OptionCount{Option: o.Code, People: timesChosen})
-		}
-
-		if !revealsIndividual {
-			results = append(results, result)
-		}
+		result := q.exactResult(answers, minAnswersToPublish)
+		results = append(results, &eventv1.ConstituencyResult{
+			Constituency: side.Constituency, Answered: result.Answered, Counts: result.Counts, Median: result.Median,
+		})
 	}
 
-	slices.SortFunc(results, func(a, b *eventv1.ConstituencyResult) int {
-		return cmp.Compare(a.Constituency, b.Constituency)
-	})
-	return results
+	return results, isComplete
 }

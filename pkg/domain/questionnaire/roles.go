@@ -162,5 +162,5 @@ func (t tally) exposesDepartment() bool {
 		return false
 	}
 	largestCount := slices.Max(slices.Collect(maps.Values(t.byOption)))
-	return t.respondents < minDepartments || largestCount >= t.respondents-1
+	return t.respondents < minDepartments || disclosure.AlmostAll(largestCount, t.respondents)
 }

@@ -101,8 +101,8 @@ func (q *Question) ReleaseTotal(total *eventv1.QuestionResult) *eventv1.Question
 		return nil
 	}
 
-	// The input may say only that "almost all" chose an option. Give that option the full number of respondents. A
-	// small sample is then published as "almost all" again.
+	// The input may say only that "almost all" chose an option. Give that option the full number of respondents,
+	// which is published as "almost all" again.
 	countByOption := map[string]uint32{total.AlmostAll: respondents}
 	for _, count := range total.Counts {
 		countByOption[count.Option] = min(count.People, respondents)
@@ -111,7 +111,7 @@ func (q *Question) ReleaseTotal(total *eventv1.QuestionResult) *eventv1.Question
 		}
 	}
 
-	return q.publishableResult(tally{respondents: respondents, byOption: countByOption}, minAnswersToPublish)
+	return q.masked(q.exactResult(tally{respondents: respondents, byOption: countByOption}, minAnswersToPublish))
 }
 
 func (q *Question) findPublishableTotal(totals []*eventv1.QuestionResult) *eventv1.QuestionResult {
@@ -121,11 +121,15 @@ func (q *Question) findPublishableTotal(totals []*eventv1.QuestionResult) *event
 	return nil
 }
 
-// Total returns the overall result of a question of a closed questionnaire. It hides the counts that could reveal a
-// person's answer, even if the questionnaire is not anonymous.
+// Total returns the overall result of a question of a closed questionnaire, for a minutes file. It is nil if there are
+// fewer than five answers, which a file cannot state.
 func (s *State) Total(q *Question) *eventv1.QuestionResult {
 	if !s.RecordsNames() { // anonymous answers were already counted at the close
-		return q.findPublishableTotal(s.Results())
+		results := s.Results()
+		if i := indexOfResult(results, q.Code); i >= 0 && results[i].Answered >= minAnswersToPublish {
+			return results[i]
+		}
+		return nil
 	}
 
 	var answers []*commandv1.SecretAnswer
@@ -135,9 +139,10 @@ func (s *State) Total(q *Question) *eventv1.QuestionResult {
 		}
 	}
 
-	exactResult := q.publishableResult(q.tally(answers), minAnswersWithoutPrivacy)
-
-	return q.ReleaseTotal(exactResult)
+	if result := q.exactResult(q.tally(answers), minAnswersToPublish); hasCounts(result) {
+		return result
+	}
+	return nil
 }
 
 // Outline returns a question that has codes but no wording. index is its position in the questionnaire, counted from 0.

@@ -25,7 +25,7 @@ func TestNewStated_RecordsOnlyReleasedTotals(t *testing.T) {
 
 	stated, err := questionnaire.NewStated(&commandv1.NewSource{
 		Questions: []*commandv1.NewQuestion{scale, scale, scale},
-		Results:   []*eventv1.QuestionResult{total("q1", 1, 3), total("q2", 1, 7), total("q3", 1, 9), total("Ada Rossi", 5, 5)},
+		Results:   []*eventv1.QuestionResult{total("q1", 1, 3), total("q2", 1, 7), total("q3", 2, 8), total("Ada Rossi", 5, 5)},
 	})
 	if err != nil || len(stated.Results) != 2 {
 		t.Fatalf("NewStated = %v, %v; want two results", stated, err)
@@ -34,7 +34,7 @@ func TestNewStated_RecordsOnlyReleasedTotals(t *testing.T) {
 	if r := stated.Results[0]; r.Question != "q2" || r.AlmostAll != "5" || r.Counts != nil {
 		t.Errorf("seven of eight: got %v, want q2 with almost all at 5 and no counts", r)
 	}
-	if r := stated.Results[1]; len(r.Counts) != 5 || r.Counts[0].People != 1 || r.Counts[4].People != 9 {
-		t.Errorf("nine of ten: got %v, want the exact counts 1 and 9", r)
+	if r := stated.Results[1]; len(r.Counts) != 5 || r.Counts[0].People != 2 || r.Counts[4].People != 8 {
+		t.Errorf("eight of ten: got %v, want the exact counts 2 and 8", r)
 	}
 }

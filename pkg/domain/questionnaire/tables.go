@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tavolo/pkg/domain/disclosure"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -268,11 +269,7 @@ func constituencyRevealsAnswers(heading []string, lines [][]string) bool {
 	}
 
 	for a, count := range countByAnswer {
-		size := sizeByConstituency[a.constituency]
-		// A column such as "q1_2" is the checkbox for one option, and "0" means unticked.
-		isUntickedBox := a.value == "0" && strings.Contains(a.column, "_")
-		isSafeToPublish := isUntickedBox && size >= minAnswersForExactCounts // in a large group, this exposes nobody
-		if count >= size-1 && !isSafeToPublish {
+		if disclosure.AlmostAll(count, sizeByConstituency[a.constituency]) {
 			return true
 		}
 	}

@@ -125,7 +125,7 @@ var publishedFigures = []struct {
 	{"R11", "u1", "1/128", role.NotPivotal, nil, role.Decisive},
 	{"R12", "u3", "1/128", role.IsPivotal, nil, role.Consultative},
 	{"R13", "users:strict", "", "", []string{"consensus_unverified"}, role.Consultative},
-	{"R14", "users:strict", "119/128", role.IsPivotal, nil, role.Decisive},
+	{"R14", "users:strict", "119/128", role.Suppressed, nil, role.Decisive},
 	{"R14", "u1", "231/1024", role.Suppressed, nil, role.Decisive},
 	{"R15", "users:strict", "63/128", role.Suppressed, nil, role.Decisive},
 	{"R20", "u1", "", "", []string{"entitled_absent"}, role.None},

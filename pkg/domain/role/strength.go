@@ -288,7 +288,7 @@ func (f *roleFacts) addPower(j *Judgement, index power.Index) {
 func (f *roleFacts) pivotal() Pivotal {
 	switch {
 	case f.decision.ReportedTotals() != nil && f.decision.Charter.GetSecret():
-		return f.pivotalInSecretVote()
+		return Suppressed
 	case len(f.decision.Ballots) == 0:
 		return ""
 	case len(f.actualVoters) == 1:
@@ -302,63 +302,6 @@ func pivotalIf(pivotal bool) Pivotal {
 		return IsPivotal
 	}
 	return NotPivotal
-}
-
-// pivotalInSecretVote uses the totals by constituency (stakeholder group). It returns
-// Suppressed if the answer could reveal individual choices, as it would for a single person.
-func (f *roleFacts) pivotalInSecretVote() Pivotal {
-	if !f.personOrGroup.Group || !f.input.Publishable() {
-		return Suppressed
-	}
-
-	var constituencies []string
-	isMemberByVoterIndex := map[int]bool{}
-	for _, i := range f.eligibleVoters {
-		isMemberByVoterIndex[i] = true
-		if code := f.poll.Voters[i].CountsFor; !slices.Contains(constituencies, code) {
-			constituencies = append(constituencies, code)
-		}
-	}
-
-	// The group must consist of whole constituencies, because only their totals are public.
-	for i, v := range f.poll.Voters {
-		if slices.Contains(constituencies, v.CountsFor) && !isMemberByVoterIndex[i] {
-			return Suppressed
-		}
-	}
-
-	return pivotalIf(f.poll.PivotalOfTotals(f.decision.ReportedTotals(), constituencies))
-}
-
-// minVotersToPublish is the minimum number of voters that a constituency needs before its totals in a secret vote may
-// be published (docs/rules/secret.md).
-const minVotersToPublish = 5
-
-// Publishable reports whether the totals by constituency of a secret vote may be shown without revealing individual
-// choices. Every constituency must have totals, at least minVotersToPublish voters, and a vote that was not unanimous.
-func (c *Case) Publishable() bool {
-	totals := c.Decision.ReportedTotals()
-	if totals == nil || len(totals.ByConstituency) == 0 {
-		return false
-	}
-
-	voterCounts := map[string]int{}
-	for _, v := range c.poll().Voters {
-		voterCounts[v.CountsFor]++
-	}
-
-	for constituency, voterCount := range voterCounts {
-		tally := totals.ByConstituency[constituency]
-		if voterCount < minVotersToPublish || tally == nil {
-			return false
-		}
-		isUnanimous := max(tally.For, tally.Against, tally.Abstain) == tally.For+tally.Against+tally.Abstain
-		if isUnanimous {
-			return false
-		}
-	}
-
-	return true
 }
 
 func (c *Case) pivotalVoters() []bool {

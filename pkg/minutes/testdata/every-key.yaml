@@ -168,7 +168,9 @@ items:
         electorate:
           - {participant: u1, standing: binding_vote, cast: true}
           - {participant: u2, standing: binding_vote, cast: true}
+          - {participant: u3, standing: binding_vote, cast: true}
           - {participant: p1, standing: binding_vote, cast: true}
+          - {participant: p2, standing: binding_vote, cast: true}
         stated_outcome: adopted
   - id: i6
     title: Il pranzo

@@ -9939,8 +9939,7 @@ func (x *QuorumNowView) GetPresent() uint32 {
 	return 0
 }
 
-// ConditionView is one threshold with its result, by weight. In a secret vote, `of` and `passed` are the only fields
-// set for a constituency whose numbers could reveal a vote.
+// ConditionView is one threshold with its result, by weight. A secret vote lists none of a constituency.
 type ConditionView struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Codes of the constituencies whose votes count. Empty: all votes count.

@@ -33,7 +33,7 @@ const (
 	Telling_TELLING_UNSPECIFIED Telling = 0
 	// The totals.
 	Telling_TELLING_TOTALS Telling = 1
-	// Only that a large majority decided: fewer than ten people voted, and all of them or all but one voted alike.
+	// Only that a large majority decided: all voters or all but one voted alike.
 	Telling_TELLING_LARGE_MAJORITY Telling = 2
 	// Only the outcome: fewer than five people voted.
 	Telling_TELLING_OUTCOME Telling = 3
@@ -2026,7 +2026,7 @@ type BoxOpened struct {
 	// Receipt of each counted ballot, sorted, so that voters can check that theirs was counted. A receipt does not
 	// reveal the choice.
 	Receipts [][]byte `protobuf:"bytes,3,rep,name=receipts,proto3" json:"receipts,omitempty"`
-	// Totals by constituency. Only set if each has at least five voters and none voted unanimously.
+	// Totals by constituency, which versions up to 1.8.0 recorded. No reader gets them.
 	ByConstituency map[string]*Tally `protobuf:"bytes,4,rep,name=by_constituency,json=byConstituency,proto3" json:"by_constituency,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// Result of each option, "none of these" last. Only set in a vote on several options.
 	Options []*OptionFigure `protobuf:"bytes,5,rep,name=options,proto3" json:"options,omitempty"`

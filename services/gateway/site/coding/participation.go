@@ -27,7 +27,7 @@ func countParticipation(
 	}
 
 	votedByID := actualVoters(vote)
-	hasTotals := vote.Tally.GetFor()+vote.Tally.GetAgainst()+vote.Tally.GetAbstain() > 0
+	hasTotals := vote.Tally.GetFor()+vote.Tally.GetAgainst()+vote.Tally.GetAbstain() > 0 || vote.Box != nil
 	counts.HasOnlyTotals = len(votedByID) == 0 && hasTotals
 	hasOutcomeFromMinutes := vote.StatedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED
 	counts.IsAgreement = vote.Charter.GetRule().GetMethod() == eventv1.Method_METHOD_AGREEMENT

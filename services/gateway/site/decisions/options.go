@@ -284,7 +284,7 @@ func (b Builder) lotExplanation() (blocks []doc.Block) {
 
 	seedTextKey := "page/lot-seed"
 	if len(b.Decision.Options) == 0 {
-		blocks = append(blocks, b.Paragraph("page/lot-yes-no"))
+		blocks = append(blocks, doc.Paragraph(doc.Plain(b.tieSentence("page/lot-yes-no"))))
 		seedTextKey = "page/lot-seed-yes-no"
 	} else {
 		var tiedTitles []string

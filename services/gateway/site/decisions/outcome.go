@@ -78,11 +78,19 @@ func (b Builder) countFacts() (facts []doc.Fact) {
 		facts = append(facts, b.FactLines("page/quorum", b.quorumResults(count)))
 		facts = append(facts, b.FactLines("page/thresholds", b.thresholdResults(count)))
 		if count.Tie {
-			facts = append(facts, b.Fact("page/tie", b.Say("page/tie-was")))
+			facts = append(facts, b.Fact("page/tie", b.tieSentence("page/tie-was")))
 		}
 	}
 
 	return facts
+}
+
+// tieSentence returns the text of key, unless the rule counts sides, whose tie is none of the whole vote.
+func (b Builder) tieSentence(key string) string {
+	if decision.HasThresholdsBySide(b.Decision.Charter.GetRule()) {
+		return b.Say("outcome_reason/tie_of_side") + "."
+	}
+	return b.Say(key)
 }
 
 // Public pages omit attendance figures that could identify people.

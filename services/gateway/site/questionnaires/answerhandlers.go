@@ -11,7 +11,6 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/access"
-	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
@@ -232,7 +231,7 @@ func (p *respondent) questionPage(r *site.Request, draft *draftAnswers) Question
 func (p *respondent) loadEarlierResult(r *site.Request, questionText string) []QuestionResult {
 	// Repeats is the previous run's id. The query skips the access check, so names are removed below.
 	request := &apiv1.ListQuestionnairesRequest{Workspace: p.workspace, Questionnaire: p.view.Repeats}
-	list, err := rpc.ListQuestionnaires.Unredacted(r.Context(), r.API, request)
+	list, err := listForRespondent(r, request)
 	if err != nil || len(list.Questionnaires) == 0 {
 		return nil
 	}

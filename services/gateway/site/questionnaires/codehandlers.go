@@ -161,7 +161,7 @@ func loadRespondentOfCode(r *site.Request, code string) (*respondent, error) {
 		r.ReadAsMemberOf(codeOwner.Workspace, codeOwner.Decision)
 	}
 
-	list, err := rpc.ListQuestionnaires.Unredacted(r.Context(), r.API, &apiv1.ListQuestionnairesRequest{
+	list, err := listForRespondent(r, &apiv1.ListQuestionnairesRequest{
 		Workspace: codeOwner.Workspace, Questionnaire: codeOwner.Decision, Respondent: codeOwner.Participant,
 	})
 	if err != nil {

@@ -71,3 +71,11 @@ func loadGroupQuestionnaires(r *site.Request, minSequence uint64) ([]*apiv1.Ques
 	})
 	return list.GetQuestionnaires(), err
 }
+
+// listForRespondent skips the permission check, because a link or a code admits a respondent. The response has no hidden
+// sides, whoever is signed in.
+func listForRespondent(
+	r *site.Request, request *apiv1.ListQuestionnairesRequest,
+) (*apiv1.ListQuestionnairesResponse, error) {
+	return rpc.ListQuestionnaires.Unredacted(access.Reader{}.HideSides(r.Context()), r.API, request)
+}

@@ -61,7 +61,7 @@ type respondent struct {
 func loadRespondent(r *site.Request, minSequence uint64) (*respondent, error) {
 	r.ReadAs(access.AsCaller)
 	questionnaireID, errInvalidLink := r.PathValue("questionnaire"), decider.Refuse("gateway/ask-link")
-	list, err := rpc.ListQuestionnaires.Unredacted(r.Context(), r.API, &apiv1.ListQuestionnairesRequest{
+	list, err := listForRespondent(r, &apiv1.ListQuestionnairesRequest{
 		Workspace: r.Workspace(), Questionnaire: questionnaireID, AtLeastSequence: minSequence,
 	})
 	switch {

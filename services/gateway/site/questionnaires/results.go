@@ -160,6 +160,9 @@ func questionResult(
 
 	disclosureLevel := question.Disclosure()
 	switch {
+	case disclosureLevel == eventv1.AnswerTelling_ANSWER_TELLING_UNSPECIFIED &&
+		view.Breakdown == eventv1.Breakdown_BREAKDOWN_CONSTITUENCIES_ONLY:
+		result.Summary = names.Say("page/ask-sides-hidden")
 	case disclosureLevel == eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW && question.AskedIf != "":
 		result.Summary = names.Say("page/ask-too-few-follow-up")
 	case disclosureLevel == eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW:

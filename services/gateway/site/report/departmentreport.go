@@ -7,6 +7,7 @@ import (
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/export"
 	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/tabs"
 )
@@ -19,7 +20,8 @@ func departmentReport(loc doc.Locale, input Input) doc.Document {
 
 	content := paper{
 		kind: r.Say("page/report"), subject: export.DepartmentName(input.Workspace),
-		summary: r.departmentSummary(department), concerns: r.departmentConcerns(department), annex: r.departmentAnnex(),
+		summary:  r.departmentSummary(department, department.Page().GetProposals()),
+		concerns: r.departmentConcerns(department), annex: r.departmentAnnex(),
 		details: r.departmentDetails(department, &input.links, r.listCautions(cautionLinks{})),
 		method:  r.reportMethod(doc.PlainText(r.figures().Closing()), r.closingLine(), r.limitOfAttendance()),
 	}
@@ -44,7 +46,7 @@ func (r report) namesInFile() (names []string) {
 	return names
 }
 
-func (r report) departmentSummary(d firstpagetext.Department) []doc.Block {
+func (r report) departmentSummary(d firstpagetext.Department, proposals *apiv1.UsersProposals) []doc.Block {
 	var warnings []doc.Block
 	for _, warning := range r.figures().Warnings() {
 		warnings = append(warnings, doc.Block{Para: &doc.Para{Line: warning, Class: "notice"}})
@@ -57,7 +59,7 @@ func (r report) departmentSummary(d firstpagetext.Department) []doc.Block {
 
 	counted := tallyOf([]firstpagetext.Department{d})
 	points := r.points(point{"page/report-results", r.results(counted)},
-		point{"page/report-proposals", r.words().WhoProposed(d.Page().GetProposals()).String()})
+		point{"page/report-proposals", r.words().WhoProposedInReport(proposals).String()})
 	return slices.Concat(r.lead(counted, false, caveat), points, warnings, r.charts(counted))
 }
 

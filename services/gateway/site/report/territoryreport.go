@@ -24,7 +24,8 @@ func TerritoryDocument(loc doc.Locale, input TerritoryInput) doc.Document {
 	if input.IsOneDepartment && len(departments) == 1 {
 		d := departments[0]
 		content.kind, furtherLimits = r.Say("page/report"), []doc.Line{r.limitOfAttendance()}
-		content.summary, content.concerns = r.departmentSummary(d), r.departmentConcerns(d)
+		proposals := firstpagetext.ProposalsInTerritoryReport(d.Page().GetProposals())
+		content.summary, content.concerns = r.departmentSummary(d, proposals), r.departmentConcerns(d)
 		content.details = r.departmentDetails(d, r.linksOf(d.ID), r.cautionsByKind())
 		if signed := r.words().Signed(d); signed != "" {
 			content.summary = slices.Insert(content.summary, 1, doc.Note(sentences(signed+".", r.words().Gap(d))))

@@ -149,6 +149,10 @@ func (r territoryReport) gapInYears(d firstpagetext.Department) doc.Line {
 
 // proposalsCell counts only the items with a known proposer, so that one item without cannot hide a share of zero.
 func (r territoryReport) proposalsCell(d firstpagetext.Department) doc.Line {
+	if items := d.Page().GetProposals(); r.input.isReport() && firstpagetext.ProposalsInTerritoryReport(items) != items {
+		return r.Plain("page/region-figure-withheld")
+	}
+
 	proposed, known := d.KnownProposals()
 	if known.IsZero() {
 		return quiet(r.Say("page/region-no-items"))

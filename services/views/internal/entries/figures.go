@@ -63,6 +63,9 @@ func tallyFromMessage(t *eventv1.Tally) disclosure.Tally {
 
 // tallies ignores weights. byConstituency is nil for a vote that has only totals.
 func tallies(vote *decision.State) (total disclosure.Tally, byConstituency map[string]disclosure.Tally) {
+	if vote.Charter.GetSecret() {
+		return tallyFromMessage(vote.Tally), nil
+	}
 	if totals := vote.ReportedTotals(); totals != nil {
 		return tallyFromMessage(totals.Total), nil
 	}

@@ -65,7 +65,7 @@ func totalsOmitSomeone(vote *decision.State, poll *decision.Poll) bool {
 		}
 	}
 
-	tally := vote.Tally
+	tally := vote.ReportedTotals().GetTotal()
 	return vote.ReportedTotals() != nil && tally.GetFor()+tally.GetAgainst()+tally.GetAbstain() < votesInRoom
 }
 

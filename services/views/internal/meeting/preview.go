@@ -126,7 +126,8 @@ func contraryOutcome(vote *decision.State) eventv1.Outcome {
 	const adopted, rejected = eventv1.Outcome_OUTCOME_ADOPTED, eventv1.Outcome_OUTCOME_REJECTED
 
 	counted := vote.Final()
-	if tally := vote.Tally; vote.Charter.GetRule() == nil && tally.GetFor()+tally.GetAgainst() > 0 {
+	tally := cmp.Or(vote.Tally, vote.ReportedTotals().GetTotal()) // the importer has the totals of a secret vote in the file
+	if vote.Charter.GetRule() == nil && tally.GetFor()+tally.GetAgainst() > 0 {
 		counted = rejected
 		if tally.For > tally.Against {
 			counted = adopted

@@ -241,12 +241,15 @@ func Options(vote *decision.State, decrypt Decrypt) (views []*apiv1.OptionView) 
 		return views
 	}
 
-	winners := Winners(vote)
+	winners, hasTotals := Winners(vote), !vote.HidesVoters() && vote.TotalsPublished()
 	includeEveryAdviser := func(string) bool { return true }
 	bindingResult, advisoryResult := vote.OptionResult(), vote.AdviceResult(includeEveryAdviser)
 	for i, view := range views {
 		if !vote.HidesVoters() {
-			view.Votes, view.Advised = bindingResult.Figure(i), advisoryResult.Figure(i)
+			view.Advised = advisoryResult.Figure(i)
+		}
+		if hasTotals {
+			view.Votes = bindingResult.Figure(i)
 		}
 		view.Place = uint32(slices.Index(winners, view.Id) + 1) // from 1; 0 for an option that did not win
 		view.Tied = slices.Contains(vote.Tied, view.Id)

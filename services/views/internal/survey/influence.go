@@ -4,8 +4,10 @@ import (
 	"context"
 	"slices"
 
+	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
 )
@@ -55,7 +57,11 @@ func listInfluenceSurveys(
 	}
 
 	resp := &apiv1.ListInfluenceResponse{}
+	_, isMember := bus.Member(ctx)
 	for _, period := range slices.Backward(department.Workspace.InfluencePeriods) {
+		if isMember && period.Result != nil { // all results are by side
+			period.Result = &eventv1.InfluencePeriodClosed{People: period.Result.People}
+		}
 		resp.Periods = append(resp.Periods, &apiv1.InfluencePeriodView{
 			OpenedAt: present.Time(period.OpenedAt), ClosesAt: present.Time(period.ClosesAt), Result: period.Result,
 			Off: period.Off,

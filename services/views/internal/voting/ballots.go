@@ -168,7 +168,11 @@ func ballotBoxView(vote *decision.State, group *initiative.State) *apiv1.BoxView
 	countResult := vote.SecretResult()
 	takesBallots := vote.Box != nil && vote.Phase == decision.Open
 	if !takesBallots && countResult == nil {
-		return nil
+		if vote.TotalsPublished() {
+			return nil
+		}
+		tookPart := vote.ReportedTotals().GetTookPart() // the totals were counted elsewhere
+		return &apiv1.BoxView{Ballots: uint32(len(tookPart)), TookPart: tookPart, Telling: vote.Telling()}
 	}
 
 	receipts := countResult.GetReceipts()

@@ -16,7 +16,6 @@ import (
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
-	"tavolo/pkg/domain/role"
 	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -281,28 +280,14 @@ func countResultView(vote *decision.State) *apiv1.CountView {
 		})
 	}
 
-	isSecret := vote.ReportedTotals() != nil && vote.Charter.GetSecret()
-	// In a secret vote, hide the numbers by constituency (stakeholder group) if they could reveal individual choices.
-	// Whether each threshold was passed stays visible, because the outcome largely reveals that anyway.
-	hideConstituencies := isSecret && !mayPublishConstituencyTotals(vote)
 	for _, condition := range count.Conditions {
-		result := &apiv1.ConditionView{Of: condition.Of, Passed: condition.Passed}
-		coversAllVoters := len(condition.Of) == 0
-		if coversAllVoters || !hideConstituencies {
-			result.For, result.Against, result.Abstain = condition.For, condition.Against, condition.Abstain
-			result.Base, result.Needed = condition.Base, condition.Needed
-		}
-		view.Conditions = append(view.Conditions, result)
+		view.Conditions = append(view.Conditions, &apiv1.ConditionView{
+			Of: condition.Of, Passed: condition.Passed, Base: condition.Base, Needed: condition.Needed,
+			For: condition.For, Against: condition.Against, Abstain: condition.Abstain,
+		})
 	}
 
 	return view
-}
-
-// mayPublishConstituencyTotals reports whether a secret vote's totals by constituency (stakeholder group) can be shown
-// without revealing individual choices.
-func mayPublishConstituencyTotals(vote *decision.State) bool {
-	// Publishable checks that each constituency had enough voters and was not unanimous. It needs no item or session.
-	return role.NewCase(vote, nil, nil, vote.ClosedAt).Publishable()
 }
 
 func clampToUint32(n int) uint32 { return uint32(min(n, math.MaxUint32)) }

@@ -40,7 +40,7 @@ function Count({ d, count }: { d: DecisionViewJson; count: CountViewJson }) {
       {quorums.map((q) => <p key={q.constituency}>{t("web/count-quorum-of", { who: constituency(q.constituency), needed: q.needed ?? 0, present: q.present ?? 0 })}</p>)}
       {(count.quorumNeeded ?? 0) === 0 && quorums.length === 0 ? <p>{t("web/quorum-none")}</p> : <p><strong>{t(count.quorate ? "web/count-quorate" : "web/count-not-quorate")}</strong></p>}
       {conditions.map((c) => inRounds(d.charter?.rule) && !Number(c.needed ?? 0) ? <Consent key="consent" c={c} /> : <Condition key={(c.of ?? []).join()} c={c} base={baseOf(d, c)} abstainUnknown={d.tally?.abstainUnknown} />)}
-      {count.tie && <p><strong>{t("web/count-tie")}</strong> {label("tie", d.charter?.rule?.tie) ?? label("tie", "TIE_STATUS_QUO")}.</p>}
+      {count.tie && <p><strong>{d.charter?.rule?.constituencies?.length ? `${t("outcome_reason/tie_of_side")}.` : t("web/count-tie")}</strong> {label("tie", d.charter?.rule?.tie) ?? label("tie", "TIE_STATUS_QUO")}.</p>}
     </details>
   );
 }

@@ -5487,8 +5487,7 @@ export declare type QuorumNowViewJson = {
 };
 
 /**
- * ConditionView is one threshold with its result, by weight. In a secret vote, `of` and `passed` are the only fields
- * set for a constituency whose numbers could reveal a vote.
+ * ConditionView is one threshold with its result, by weight. A secret vote lists none of a constituency.
  *
  * @generated from message tavolo.api.v1.ConditionView
  */

@@ -374,7 +374,7 @@ export declare type BoxOpenedJson = {
   receipts?: string[];
 
   /**
-   * Totals by constituency. Only set if each has at least five voters and none voted unanimously.
+   * Totals by constituency, which versions up to 1.8.0 recorded. No reader gets them.
    *
    * @generated from field: map<string, tavolo.event.v1.Tally> by_constituency = 4;
    */
