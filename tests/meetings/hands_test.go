@@ -35,46 +35,42 @@ func (e *notedMeeting) stateSide(name, side string) {
 		&commandv1.DeclareCapacity{Workspace: DSM, Initiative: Orari, Participant: e.ids[name], Constituency: side})
 }
 
-func TestMembersAndFollowersGetLateSidesOnce(t *testing.T) {
+func TestLateHiddenSideCountsOnlyForFacilitators(t *testing.T) {
 	t.Parallel()
 
-	for ending, end := range map[string]func(*notedMeeting){
-		"the last side": func(e *notedMeeting) { e.stateSide("Zeno", "psw") },
-		"the approval": func(e *notedMeeting) {
-			e.send(e.devices["Marta"], &commandv1.PrepareSession{Workspace: DSM, Session: marchSession},
-				&commandv1.OpenSession{Workspace: DSM, Session: marchSession},
-				&commandv1.AdoptMinutes{Workspace: DSM, Session: notedSession, InSession: marchSession})
-		},
-	} {
-		e := openNotedMeeting(t)
-		marta, visitor := e.devices["Marta"], e.server.Browser()
-		e.send(e.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true})
-		e.seatWithoutSide("Ugo", "Zeno")
-		e.agree(0)
-		e.send(marta, &commandv1.CloseSession{Workspace: DSM, Session: notedSession})
-		e.stateSide("Ugo", "family")
+	e := openNotedMeeting(t)
+	marta, ada, visitor := e.devices["Marta"], e.devices["Ada"], e.server.Browser()
+	e.send(e.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true})
+	e.seatWithoutSide("Ugo", "Zeno")
+	e.agree(0)
+	e.send(marta, &commandv1.CloseSession{Workspace: DSM, Session: notedSession})
 
-		expect := func(when string, want bool) {
-			t.Helper()
-			feed := visitor.ExpectPage("/public/feed.json", nil, http.StatusOK)
-			for reader, got := range map[string]bool{
-				"a member":     e.readsRolesOfSides("Ada"),
-				"the minutes":  strings.Contains(marta.ExpectPage("/w/"+DSM+"/s/"+notedSession+"/minutes?lang=en", nil, http.StatusOK), ">Decisive<"),
-				"the public":   strings.Contains(visitor.ExpectPage("/w/"+DSM+"/d/"+agreementID(0)+"?lang=en", nil, http.StatusOK), "Decisive"),
-				"the feed":     strings.Contains(feed, "users:strict"),
-				"a correction": strings.Contains(feed, "ENTRY_KIND_CORRECTED"),
-			} {
-				if got != want {
-					t.Errorf("%s %s, %s has roles = %t, want %t", when, ending, reader, got, want)
-				}
-			}
+	minutesVersion := func() uint64 {
+		return MustCallAs[apiv1.SessionView](ada, &apiv1.GetSessionRequest{Workspace: DSM, Session: notedSession}).MinutesSequence
+	}
+	before := minutesVersion()
+	e.stateSide("Ugo", "researcher")
+	if after := minutesVersion(); after != before {
+		t.Errorf("version of the minutes = %d, want %d as before the side", after, before)
+	}
+
+	isUgosSide := func(j *apiv1.Judgement) bool { return j.Who == "constituency:researcher" }
+	for name, want := range map[string]bool{"Marta": true, "Ada": false} {
+		list := MustCallAs[apiv1.ListRolesResponse](e.devices[name], &apiv1.ListRolesRequest{Workspace: DSM, Decision: agreementID(0)})
+		if got := slices.ContainsFunc(list.Decisions[0].Roles, isUgosSide); got != want {
+			t.Errorf("%s reads the role of his side: %t, want %t", name, got, want)
 		}
-		expect("before", false)
-		end(e)
-		Until(t, "the feed, which follows the views, has the correction", func() bool {
-			return strings.Contains(visitor.ExpectPage("/public/feed.json", nil, http.StatusOK), "ENTRY_KIND_CORRECTED")
-		})
-		expect("after", true)
+	}
+
+	// The feed keeps the log's order, so an entry for the side would precede that of the strike.
+	e.send(marta, &commandv1.StrikeDecision{Workspace: DSM, Decision: agreementID(0), Reason: ClearText("Non era così.")})
+	var feed string
+	Until(t, "the feed has the strike", func() bool {
+		feed = visitor.ExpectPage("/public/feed.json", nil, http.StatusOK)
+		return strings.Contains(feed, "ENTRY_KIND_STRUCK")
+	})
+	if strings.Contains(feed, "ENTRY_KIND_CORRECTED") {
+		t.Errorf("the feed has an entry for the side:\n%s", feed)
 	}
 }
 

@@ -83,16 +83,14 @@ test("A dissenter and an abstention are recorded without a connection, and corre
   await look("hands-row");
 });
 
-test("The minutes lead to the missing sides, which then give the agreement its roles", async () => {
+test("The minutes lead to the missing sides, until everyone was asked", async () => {
   await agree(page, { wording: "Andiamo al mare." });
   await endMeeting(page);
-  await page.getByText("Non tutti hanno detto").first().waitFor();
   await page.getByRole("link", { name: "Chiedi in privato a 9 persone" }).click();
 
   await askInPrivate(page, Object.fromEntries(Object.entries(sides).map(([name, side]) => [name, [side]])));
 
   await page.waitForURL(/\/minutes/);
   const minutes = await page.locator("main").innerText();
-  assert.match(minutes, /Ruolo di chi usa i servizi: decisionale/);
-  assert.doesNotMatch(minutes, /Non tutti hanno detto|Chiedi in privato/);
+  assert.doesNotMatch(minutes, /Chiedi in privato/);
 });
