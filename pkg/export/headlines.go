@@ -93,10 +93,6 @@ func (e *Evaluation) sampleSizeCells(workspace string) []any {
 }
 
 func vouchingCells(summary *apiv1.Headline) []any {
-	if summary.SidesWithheld {
-		return []any{Suppressed{}, Suppressed{}, Suppressed{}, yesOrNo(true)}
-	}
-
 	v := summary.Basis.GetVouching()
 	return []any{
 		int(v.GetConfirmedByUsers()), int(v.GetInApprovedMinutes()), int(v.GetOnNoteTakersWord()),

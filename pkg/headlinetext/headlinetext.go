@@ -26,15 +26,24 @@ func (w Writer) translate(key string, pairs ...any) string {
 // DescribeSample describes the data behind a department's participation statistics: the numbers of decisions, meetings
 // and service users, how the decisions were recorded, and how many were left out.
 func (w Writer) DescribeSample(sample *apiv1.Basis) string {
-	decisionCountText := w.translate("page/basis-decisions", "n", sample.Decisions)
-	meetingCountText := w.translate("page/basis-meetings", "n", sample.Meetings)
 	return strings.TrimSpace(strings.Join([]string{
-		w.translate("page/basis", "decisions", decisionCountText, "meetings", meetingCountText),
-		w.DescribeUsers(sample),
-		w.translate("page/basis-origin", "here", sample.HeldHere, "later", sample.WrittenLater),
-		w.translate("page/basis-left-out", "n", sample.LeftOut),
-		w.DescribeVouching(sample.Vouching),
+		w.sampleSize(sample), w.DescribeUsers(sample), w.sampleOrigin(sample), w.DescribeVouching(sample.Vouching),
 	}, " "))
+}
+
+// DescribeDecisions is DescribeSample without its sentences about service users.
+func (w Writer) DescribeDecisions(sample *apiv1.Basis) string {
+	return w.sampleSize(sample) + " " + w.sampleOrigin(sample)
+}
+
+func (w Writer) sampleSize(sample *apiv1.Basis) string {
+	return w.translate("page/basis", "decisions", w.translate("page/basis-decisions", "n", sample.Decisions),
+		"meetings", w.translate("page/basis-meetings", "n", sample.Meetings))
+}
+
+func (w Writer) sampleOrigin(sample *apiv1.Basis) string {
+	return w.translate("page/basis-origin", "here", sample.HeldHere, "later", sample.WrittenLater) + " " +
+		w.translate("page/basis-left-out", "n", sample.LeftOut)
 }
 
 // DescribeUsers says how many service users attended.

@@ -49,7 +49,6 @@ func TestGrantsApplyOnlyWhereGiven(t *testing.T) {
 		{apipath.RoleServiceListRoles, inGroup + `,"decision":"altro:s:d"`, facilitator},
 		{apipath.RoleServiceListRoles, `"workspace":"dsm"`, administrator},
 		{apipath.RoleServiceListRoles, ``, none},
-		{apipath.RoleServiceSummariseRoles, `"decisions":{` + inGroup + `}`, member},
 		{apipath.RoleServiceSummariseRoles, `"decisions":{"workspace":"dsm"}`, administrator},
 		{apipath.RoleServicePower, ``, member},
 		{apipath.SessionServiceOpenSession, inSession, facilitator},
@@ -87,6 +86,38 @@ func TestGrantsApplyOnlyWhereGiven(t *testing.T) {
 		if got := strings.Join(ids, " "); got != want {
 			t.Errorf("workspaces for %v = %q, want %q", browsers[caller], got, want)
 		}
+	}
+}
+
+func TestMembersAreRefusedFiguresBySide(t *testing.T) {
+	t.Parallel()
+
+	const code = "evidence/figures-by-side"
+	server := Start(t)
+	member := server.SignIn("member", Member(TakePart, "me"), Member(Facilitate, "r", "altro"))
+	facilitator := server.SignIn("facilitator", Member(Facilitate, "r"))
+
+	for procedure, fields := range map[string]string{
+		apipath.HeadlineServiceListHeadlines: inGroup, apipath.HeadlineServiceListEvaluatedDecisions: inGroup,
+		apipath.HeadlineServiceListYears: inGroup, apipath.EvidenceServiceListRoleLedger: inGroup,
+		apipath.EvidenceServiceListFindings: inGroup, apipath.RoleServiceListPersonRoles: inGroup,
+		apipath.RoleServiceGetPeopleTable: inGroup, apipath.RoleServiceSummariseRoles: `"decisions":{` + inGroup + `}`,
+	} {
+		post(server, procedure, fields, member).WantRefusal(http.StatusForbidden, code)
+		post(server, procedure, fields, facilitator).WantCode("")
+	}
+
+	// These two cover a whole department, in which a person can hold a member's grant too.
+	memberOfDepartment := server.SignIn("everywhere", Member(TakePart, "", ""))
+	for _, procedure := range []string{apipath.EvidenceServiceGetTable3, apipath.EvidenceServiceListRevisions} {
+		post(server, procedure, `"workspace":"dsm"`, memberOfDepartment).WantRefusal(http.StatusForbidden, code)
+	}
+
+	for _, path := range []string{
+		"/w/dsm/audit", "/w/dsm/audit/people", "/w/dsm/audit/decisions.csv", "/w/dsm/report", "/v1/workspaces/dsm/report.docx",
+		"/v1/workspaces/dsm/export/roles.csv", "/v1/workspaces/dsm/export/tavolo-votes.json", "/v1/workspaces/dsm/snapshot",
+	} {
+		server.Get(path+"?initiative=orari", member...).WantCode(code)
 	}
 }
 

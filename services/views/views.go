@@ -71,7 +71,7 @@ func newRoutes(s *store.Store) routes {
 	endpoints := slices.Concat(
 		store.Endpoints(s), meeting.Endpoints(s), voting.Endpoints(s), survey.Endpoints(s), entries.Endpoints(s),
 		home.Endpoints(s), personal.Endpoints(s), roleQueries.Endpoints(), lists.Endpoints(s),
-		store.WithAllSides(evaluationQueries.Endpoints()),
+		evaluationQueries.Endpoints(),
 	)
 	return routes{endpoints: endpoints, warmUp: evaluationQueries.WarmUp}
 }

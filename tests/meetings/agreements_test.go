@@ -234,22 +234,20 @@ func TestBasisSaysWhoVouchesForAgreements(t *testing.T) {
 	e.send(e.devices["Marta"], &commandv1.AdoptMinutes{Workspace: DSM, Session: notedSession, InSession: marchSession})
 	expectVouching("after the approval", &apiv1.Vouching{InApprovedMinutes: 4, AnswersWithheld: true})
 
-	// One service user alone confirms nothing, and a member reads only the word.
+	// One service user alone confirms nothing.
 	afterTheQuarter := &apiv1.ListHeadlinesRequest{
 		Workspace: DSM, Initiative: Orari, Period: &apiv1.EvidencePeriod{AsOf: timestamppb.New(testclock.Now().AddDate(0, 4, 0))},
 	}
-	for reader, want := range map[*Browser]*uint32{e.operator: proto.Uint32(2), e.devices["Ada"]: nil} {
-		row := MustCallAs[apiv1.ListHeadlinesResponse](reader, afterTheQuarter).Headlines[0].FirstPage.Rows[2]
-		if row.Word != "not_confirmed" || !cmp.Equal(row.Parts[0].Confirmed, want) || row.Parts[1].Kind != "questioned" {
-			t.Errorf("after the quarter the row is %v, want two of four confirmed and one questioned", row)
-		}
+	row := MustCallAs[apiv1.ListHeadlinesResponse](e.operator, afterTheQuarter).Headlines[0].FirstPage.Rows[2]
+	if row.Word != "not_confirmed" || row.Parts[0].GetConfirmed() != 2 || row.Parts[1].Kind != "questioned" {
+		t.Errorf("after the quarter the row is %v, want two of four confirmed and one questioned", row)
 	}
 
 	isDenial := func(c *apiv1.Caution) bool {
 		return c.Code == string(evidence.Denied) && slices.Equal(c.Decisions, []string{agreementID(2)})
 	}
-	if got := e.headline(e.devices["Ada"]); got.Basis.Vouching != nil || !slices.ContainsFunc(got.Cautions, isDenial) {
-		t.Errorf("a member reads %v, want the denied agreement, and not who vouches", got)
+	if got := e.headline(e.operator).Cautions; !slices.ContainsFunc(got, isDenial) {
+		t.Errorf("cautions = %v, want the denied agreement", got)
 	}
 	e.operator.ExpectPage("/w/"+DSM+"/report", nil, http.StatusOK, "For 1 of 4 agreements")
 

@@ -82,16 +82,12 @@ func TestOnlyTheEvaluationsOverviewTellsWhoProposed(t *testing.T) {
 	}
 
 	asMember := []string{"Plan 0", "Decisive in 1 of 1", "!Proposed by", "!people who decided", "!Who was there", "!Who proposed", "!confirm"}
-	member.ExpectPage(departmentPage+"?initiative="+Orari, nil, http.StatusOK, asMember...)
+	asMember = append(asMember, "the group itself decided", "!count service users", "!/audit/decisions")
+	member.ExpectPage(departmentPage+"?initiative="+Orari, nil, http.StatusForbidden, "Only facilitators and outside evaluators")
 	for _, reader := range []*Browser{operator, eva, member} {
 		reader.ExpectPage(groupAddress+"/roles?year=2026", nil, http.StatusOK, asMember...)
 	}
 	member.ExpectPage(groupAddress+"/answers?year=2026", nil, http.StatusOK, "We met once, with 10 people.")
-
-	request := &apiv1.ListHeadlinesRequest{Workspace: DSM, Initiative: Orari, WithAttendance: true}
-	if got := MustCallAs[apiv1.ListHeadlinesResponse](member, request).Headlines[0].Attendance; got.GetPeople() != 10 || got.Users != nil {
-		t.Errorf("a member's attendance = %v, want 10 people, and nothing about service users", got)
-	}
 
 	invitation = MustCallAs[apiv1.InvitationMade](operator, &apiv1.InviteRequest{Workspace: DSM, Grant: apiv1.Grant_GRANT_READ})
 	ExpectCode(t, "a member who would evaluate",
@@ -121,10 +117,6 @@ func TestOnlyEvaluatorsLearnThatOneSideSufficed(t *testing.T) {
 		Workspace: DSM, Initiative: Orari, Grant: apiv1.Grant_GRANT_TAKE_PART,
 	}).Secret, "Anna")
 	member.ExpectPage(decisionPage+"/why", nil, http.StatusOK, "!"+sides, "!"+sufficed)
-	request := &apiv1.ListEvaluatedDecisionsRequest{Workspace: DSM, Initiative: Orari, WithDeciders: true}
-	if got := MustCallAs[apiv1.ListEvaluatedDecisionsResponse](member, request).Decisions[0].Deciders; got != nil {
-		t.Errorf("a member gets the deciders %v, want none", got)
-	}
 }
 
 func TestTotalsThatOmitSomeoneCountNoDeciders(t *testing.T) {

@@ -69,7 +69,7 @@ func TestPeopleTable_FollowsTodaysConsentForEveryReader(t *testing.T) {
 	}
 
 	expectRows("a facilitator", e.devices["Marta"], 15)
-	expectRows("a member", e.devices["Ada"], 0)
+	e.devices["Ada"].ExpectPage(file, nil, http.StatusForbidden)
 	before := expectRows("an evaluator", evaluator, 15)
 	first := before.Groups[0].Table.People[0]
 	year, proof := fmt.Sprint(tab, "/", Orari, "/"), "/w/"+DSM+"/d/"+agreementID(0)+"/why?person="

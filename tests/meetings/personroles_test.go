@@ -97,9 +97,7 @@ func TestEvaluatorsReadEachPersonsRoles(t *testing.T) {
 		t.Errorf("service users by their roles (-want +got):\n%s", d)
 	}
 
-	if list := MustCallAs[apiv1.ListPersonRolesResponse](e.devices["Ada"], request); list.People != nil || list.Users != nil {
-		t.Errorf("a member reads %v, want no people", list)
-	}
+	ExpectCode(t, "a member's request", e.devices["Ada"].Call(request, &apiv1.ListPersonRolesResponse{}), "evidence/figures-by-side")
 
 	// A proposal that the management decided is not the group's approval.
 	year := MustCallAs[apiv1.OwnYear](e.devices["Ada"],

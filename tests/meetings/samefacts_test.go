@@ -328,7 +328,7 @@ func (d *drawnDepartment) expectSquaresOnPages(t *testing.T, page func(address s
 
 	for _, place := range []struct{ address, start, end string }{
 		{"/audit", `class="answer"`, "</section>"}, {"/audit", `class="subject"`, `class="source"`},
-		{"/i/g/roles?year=all", `class="answer"`, "</section>"}, {"/audit/decisions", "<tbody", "</tbody>"},
+		{"/audit/decisions", "<tbody", "</tbody>"},
 		{"/audit/groups", `id="years"`, "</table>"},
 		{"/report", `id="years"`, "</section>"}, {"/report", `id="decisions"`, "</section>"},
 	} {

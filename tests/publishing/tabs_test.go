@@ -40,7 +40,7 @@ func TestTabs(t *testing.T) {
 	t.Run("a department answers a caution", e.departmentAnswers)
 	t.Run("a citation shows its figures", e.citationsShowTheirFigures)
 	t.Run("one invitation covers a territory", e.invitationCoversTerritory)
-	t.Run("a member reads only her group", e.memberReadsHerGroup)
+	t.Run("a member is refused", e.memberIsRefused)
 }
 
 func (e evaluation) read(address string, texts ...string) string {
@@ -168,7 +168,7 @@ func (e evaluation) invitationCoversTerritory(t *testing.T) {
 	}
 }
 
-func (e evaluation) memberReadsHerGroup(*testing.T) {
+func (e evaluation) memberIsRefused(*testing.T) {
 	invitation := MustCallAs[apiv1.InvitationMade](e.Operator(), &apiv1.InviteRequest{
 		Workspace: e.departments[0], Initiative: e.group, Grant: apiv1.Grant_GRANT_TAKE_PART,
 	})
@@ -177,10 +177,8 @@ func (e evaluation) memberReadsHerGroup(*testing.T) {
 
 	for _, tab := range []string{"", "/decisions", "/groups", "/data", "/proposals"} {
 		member.ExpectPage(e.audit+tab, nil, http.StatusForbidden)
-		member.ExpectPage(e.audit+tab+"?initiative="+e.group, nil, http.StatusOK, "!All groups", "!/export/", "!so far")
+		member.ExpectPage(e.audit+tab+"?initiative="+e.group, nil, http.StatusForbidden, "Only facilitators and outside evaluators")
 	}
 
-	onPlans := e.audit + "/decisions?matter=plans&initiative=" + e.group
-	member.ExpectPage(onPlans, nil, http.StatusOK, "These cautions cover all matters")
-	e.read(onPlans, "on other matters are hidden")
+	e.read(e.audit+"/decisions?matter=plans&initiative="+e.group, "on other matters are hidden")
 }

@@ -119,9 +119,8 @@ func (w Writer) Notes(table *apiv1.PeopleTable) (notes []Note) {
 		isAnyUnasked = isAnyUnasked || slices.ContainsFunc(group.Table.People, (*apiv1.MarkRow).GetNotAsked)
 	}
 
-	add(table.Withheld, "page/marks-withheld", "page/marks-withheld-why")
-	add(!table.Withheld && table.Decisions == 0, "page/marks-nothing", "page/marks-nothing-why")
-	add(!table.Withheld && table.Decisions > 0 && !hasRows, "page/marks-empty", "page/marks-empty-why")
+	add(table.Decisions == 0, "page/marks-nothing", "page/marks-nothing-why")
+	add(table.Decisions > 0 && !hasRows, "page/marks-empty", "page/marks-empty-why")
 	add(hasRows && table.Incomplete, "page/marks-incomplete", "page/marks-incomplete-why")
 	add(hasRows && !table.Incomplete, "page/marks-complete", "page/marks-complete-why")
 	add(isAnyUnasked, "page/marks-unasked", "page/marks-unasked-why")

@@ -26,6 +26,12 @@ var meaningKeys = map[evidence.RowWord]string{
 	evidence.WordQuestioned: "page/overview-key-questioned",
 }
 
+// groupMeaningKeys has the roles whose meaning names who had them.
+var groupMeaningKeys = map[evidence.RowWord]string{
+	evidence.WordDecisive: "page/overview-group-decisive", evidence.WordConsultative: "page/overview-group-consultative",
+	evidence.WordNone: "page/overview-group-none", evidence.WordOther: "page/overview-group-other",
+}
+
 var signKeys = map[followup.Sign]string{
 	followup.SignDone: "page/sign-done", followup.SignInPart: "page/sign-in-part", followup.SignWaiting: "page/sign-waiting",
 	followup.SignOverdue: "page/sign-overdue", followup.SignStopped: "page/sign-stopped", followup.NoSign: "page/sign-none",
@@ -59,6 +65,16 @@ func RoleKey(lang string, parts ...*apiv1.RowPart) (key []KeyEntry) {
 				Kind: string(kind), Word: roletext.MarkWord(lang, string(kind)), Meaning: catalogue.Pages.Say(lang, meaningKeys[kind]),
 				IsUnused: !occurs,
 			})
+		}
+	}
+	return key
+}
+
+// ForGroup rewords a key in place, for squares that show the group's role and not that of service users.
+func ForGroup(lang string, key []KeyEntry) []KeyEntry {
+	for i, entry := range key {
+		if meaning := groupMeaningKeys[evidence.RowWord(entry.Kind)]; meaning != "" {
+			key[i].Meaning = catalogue.Pages.Say(lang, meaning)
 		}
 	}
 	return key

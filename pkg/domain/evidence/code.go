@@ -90,6 +90,9 @@ func (c *codec) readOrWriteDecision(d *decisionFacts) {
 	c.instant(&d.answersCountedAt)
 	readOrWriteNumber(c, &d.confirmation.lateAnswerSeq)
 
+	c.text((*string)(&d.groupRole.role))
+	c.text((*string)(&d.groupRole.reason))
+	readOrWriteNumber(c, &d.groupRole.rule)
 	for n := range d.userInfluence {
 		c.readOrWriteInfluence(&d.userInfluence[n])
 	}

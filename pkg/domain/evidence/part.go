@@ -53,6 +53,7 @@ type decisionFacts struct {
 	result           resultFacts
 	denial           denialFacts
 	peers            peerFacts
+	groupRole        groupRole
 
 	// The remaining fields are not stored. Assemble and Reading.ApplyLabels set them.
 
@@ -340,6 +341,7 @@ func OfDecision(
 		result:           resultOf(vote),
 		denial:           denialOf(vote),
 		peers:            peersIn(roleInput, judgements),
+		groupRole:        groupRoleIn(vote, agendaItem, meeting, roleInput.AsOf),
 	}
 
 	for _, act := range vote.Acts {

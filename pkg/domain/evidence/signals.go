@@ -13,7 +13,7 @@ import (
 
 // This file computes signals: hints that something may be keeping a person from taking part. Only that person and the
 // tutor (support person) whom they chose can see them. Signals do not judge the person, and are not part of any
-// statistic.
+// statistic. The record of a member lacks the sides that she may not know, so no signal rests on those.
 
 // SignalCode identifies a kind of signal: a sign that a person has difficulty taking part. The codes must not change,
 // because clients translate them.
@@ -131,14 +131,16 @@ func (r *Record) littleSpeakingSignal(participant string, attended []*aggregate.
 	return alert
 }
 
-// soleServiceUserSignal counts family members and peer workers as service users.
+// soleServiceUserSignal counts family members and peer workers as service users. It skips a meeting at which someone's
+// side is unknown.
 func soleServiceUserSignal(participant string, attended []*aggregate.Aggregate) Signal {
 	alert := Signal{Code: OnlyExpert}
 	for _, meeting := range attended {
 		hasCompany := slices.ContainsFunc(meeting.Session.Seats, func(seat session.Seat) bool {
 			return seat.Attended() && seat.Participant != participant
 		})
-		if hasCompany && slices.Equal(attendanceOf(meeting.Session, Broad).Users, []string{participant}) {
+		attendance := attendanceOf(meeting.Session, Broad)
+		if hasCompany && !attendance.Incomplete && slices.Equal(attendance.Users, []string{participant}) {
 			alert.Sessions = append(alert.Sessions, meeting.ID)
 		}
 	}

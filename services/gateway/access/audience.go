@@ -42,7 +42,6 @@ func (a Audience) WithAudience(ctx context.Context) context.Context {
 }
 
 // ForReport returns the reader of a request for the evaluators' report, which a facilitator then reads as an evaluator.
-// A member stays one, because she may know less about sides than an evaluator.
 func (r Reader) ForReport(request proto.Message) Reader {
 	query, ok := request.(interface{ GetPeriod() *apiv1.EvidencePeriod })
 	if ok && query.GetPeriod().GetForOutsiders() && query.GetPeriod().GetForEvaluators() && r.Facilitates {

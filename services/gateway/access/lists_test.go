@@ -41,13 +41,11 @@ func TestQueriesAskOnlyForWhatOneMayRead(t *testing.T) {
 	})
 	checkRestriction(t, "roles", RestrictRoles, `who: "users:strict"`, becomes{readOnly: `who: "users:strict" for_research: true`})
 	checkRestriction(t, "a person's roles", RestrictRoles, `who: "u4"`, becomes{seatedMembers: ``, readOnly: `for_research: true`})
-	checkRestriction(t, "findings", RestrictFindings, `counted: true latest: 3`, becomes{members: ``})
 	checkRestriction(t, "headlines", RestrictHeadlines, `period: {departments: "dsm"}`,
 		becomes{members | evaluators: `period: {departments: "dsm" for_evaluators: true}`})
 	checkRestriction(t, "headlines", RestrictHeadlines, `with_rows: true with_attendance: true`, becomes{
-		members:       `period: {for_evaluators: true} with_attendance: true`,
-		anEvaluator:   `period: {for_evaluators: true} with_rows: true with_attendance: true`,
-		aFiguresToken: `period: {for_evaluators: true}`,
+		members | anEvaluator: `period: {for_evaluators: true} with_rows: true with_attendance: true`,
+		aFiguresToken:         `period: {for_evaluators: true}`,
 	})
 	checkRestriction(t, "a meeting", RestrictSession, `seat_of: "ada" with_withdrawn: true`,
 		becomes{readers &^ theOperator: ``, theOperator: `with_withdrawn: true`})

@@ -32,6 +32,8 @@ type Rules struct {
 	// NeedsNoTarget accepts a request that names no workspace from a caller who has the grant anywhere. The method must
 	// then read nothing of the record, or check the caller's rights itself.
 	NeedsNoTarget bool
+	// DependsOnSides restricts the method to those who facilitate or evaluate all that the request covers.
+	DependsOnSides bool
 	// AllowsSubscriber accepts the token of a subscription in place of a grant. The method must limit the caller to
 	// that subscription.
 	AllowsSubscriber bool

@@ -156,12 +156,13 @@ func (r Reader) RedactRoleLedger(ledger *apiv1.ListRoleLedgerResponse) {
 	}
 }
 
-// RedactFindings removes from audit findings everything that reveals a person's stakeholder group. For evaluators it
-// also removes the number of objectors, because that number shows how people voted.
+// RedactFindings leaves to facilitators the evidence of a finding about a side, which cites what single people did. For
+// evaluators it also removes the number of objectors, because that number shows how people voted.
 func (r Reader) RedactFindings(list *apiv1.ListFindingsResponse) {
-	r.redactGroupFindings(list)
-
 	for _, finding := range list.Findings {
+		if isAboutSide := finding.People != 0 || len(finding.Groups) > 0; isAboutSide && !r.Facilitates {
+			finding.Evidence = nil
+		}
 		if r.IsEvaluator && finding.Code == string(evidence.ObjectionDismissed) {
 			finding.People = 0 // here, People is the number of objectors
 		}

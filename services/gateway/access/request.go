@@ -81,6 +81,10 @@ func (r *Request) Permit() error {
 		return NotPermitted(r.Method.Procedure)
 	}
 
+	if r.Method.DependsOnSides && slices.ContainsFunc(r.Targets, r.sender.readsAsMember) {
+		return decider.Refuse("evidence/figures-by-side")
+	}
+
 	return nil
 }
 

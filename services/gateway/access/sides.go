@@ -7,8 +7,6 @@ import (
 	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
-	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
@@ -25,12 +23,6 @@ func (r Reader) HideSides(ctx context.Context) context.Context {
 		return bus.ForMember(ctx, "")
 	}
 	return bus.ForMember(ctx, r.participant)
-}
-
-// GetsFiguresBySide reports whether the reader may know the numbers of each side in a closed decision.
-func (r Reader) GetsFiguresBySide(view *apiv1.DecisionView) bool {
-	return !r.isPlainMember() || decision.HasFiguresBySide(view.Charter.GetRule()) &&
-		(!view.ShowOfHands || view.Count != nil)
 }
 
 // isPlainMember reports whether the reader is neither a facilitator nor an evaluator. Such a reader sees what each
@@ -65,52 +57,6 @@ func redactGroupEvidence(explanation *apiv1.WhyResponse) {
 	}
 
 	explanation.Proof = keptCommits
-}
-
-// memberVisibleFindings lists the kinds of audit finding about a stakeholder group that ordinary members may see. They
-// reveal nothing beyond the group's role in the decision, which members see anyway.
-var memberVisibleFindings = []evidence.Code{
-	evidence.TokenVote, evidence.Overridden, evidence.UnverifiedConsensus, evidence.ObjectionDismissed,
-	evidence.ProxyOutside, evidence.EntitledAbsent,
-}
-
-// redactGroupFindings redacts the audit findings that are about people of a particular stakeholder group. Only
-// facilitators see the evidence for them. Ordinary members see only the kinds listed in memberVisibleFindings.
-func (r Reader) redactGroupFindings(list *apiv1.ListFindingsResponse) {
-	if r.Facilitates {
-		return
-	}
-
-	var visible []*apiv1.FindingView
-	for _, finding := range list.Findings {
-		if evidence.Code(finding.Code) == evidence.OutcomeChanged && r.isPlainMember() {
-			continue // it can follow from the role of a side that members do not read yet
-		}
-
-		hasHeadCount, hasGroupName := finding.People != 0, len(finding.Groups) > 0
-		isAboutGroup := hasHeadCount || hasGroupName
-		if isAboutGroup {
-			finding.Evidence = nil
-		}
-		if isAboutGroup && r.isPlainMember() {
-			finding.People = 0
-			membersMaySeeFinding := hasGroupName && slices.Contains(memberVisibleFindings, evidence.Code(finding.Code))
-			if !membersMaySeeFinding {
-				continue
-			}
-		}
-		visible = append(visible, finding)
-	}
-
-	list.Findings = visible
-}
-
-// RestrictFindings turns off aggregation (the options Counted and Latest) in an ordinary member's request for audit
-// findings. Individual findings can be redacted afterwards, but totals cannot.
-func RestrictFindings(reader *Reader, req *apiv1.ListFindingsRequest) {
-	if reader.isPlainMember() {
-		req.Counted, req.Latest = false, 0
-	}
 }
 
 // mustHideRoleLookup reports whether the reader looked up another person's role by short id, such as "u4", without the

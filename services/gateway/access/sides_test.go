@@ -34,49 +34,46 @@ func TestHideSides_AppliesToMembersAndStandIns(t *testing.T) {
 	}
 }
 
-// See docs/rules/promises.md, "What members read about sides".
-func TestMembersGetNumbersOnlyOfCountedSides(t *testing.T) {
+func TestOnlyFacilitatorsGetEvidenceAboutSides(t *testing.T) {
 	t.Parallel()
 
-	const countsSides = `charter: {rule: {method: METHOD_CONSTITUENCIES constituencies: {}}} `
-	for vote, want := range map[string]kinds{
-		`charter: {rule: {method: METHOD_MAJORITY}} count: {}`: facilitators | evaluators,
-		countsSides:                                   readers,
-		countsSides + `show_of_hands: true`:           facilitators | evaluators,
-		countsSides + `show_of_hands: true count: {}`: readers,
+	for _, test := range []struct{ name, given, forEvaluators string }{
+		{"about no side", `{code: "rerun" evidence: 3}`, `{code: "rerun" evidence: 3}`},
+		{"a count of people", `{code: "entitled_absent" people: 1 evidence: 3}`, `{code: "entitled_absent" people: 1}`},
+		{
+			"whose advice it was", `{code: "advice_unanswered" groups: "users:strict" evidence: 3}`,
+			`{code: "advice_unanswered" groups: "users:strict"}`,
+		},
+		{
+			"how many objected", `{code: "objection_dismissed" groups: "users:strict" people: 2 evidence: 3}`,
+			`{code: "objection_dismissed" groups: "users:strict"}`,
+		},
 	} {
-		view := parse[*apiv1.DecisionView](t, vote)
-		checkWho(t, "gets numbers by side of "+vote, want, func(kind kinds) bool {
-			return kind&readers != 0 && kind.reader().GetsFiguresBySide(view)
-		})
+		for kind, want := range map[kinds]string{aFacilitator: test.given, anEvaluator: test.forEvaluators} {
+			list := parse[*apiv1.ListFindingsResponse](t, `findings: `+test.given)
+			kind.reader().RedactFindings(list)
+			checkMessage(t, test.name+", for "+kind.String(), list, `findings: `+want)
+		}
 	}
 }
 
-func TestFindingsCountNoPeopleForMembers(t *testing.T) {
+// See docs/rules/figures.md, "What members and the public get".
+func TestMembersAreRefusedWhatDependsOnSides(t *testing.T) {
 	t.Parallel()
 
-	const ofRoles = `{code: "overridden" groups: "users:strict"}, {code: "unverified_consensus" groups: "users:strict"},
-		{code: "proxy_outside" groups: "users:strict"}, {code: "entitled_absent" groups: "users:strict"}`
-	for _, test := range []struct{ name, given, forMembers, forEvaluators string }{
-		{"about no side", `{code: "rerun" evidence: 3}`, `{code: "rerun" evidence: 3}`, `{code: "rerun" evidence: 3}`},
-		{"what a side's role says anyway", ofRoles, ofRoles, ofRoles},
-		{
-			"the same with its people", `{code: "token_vote" groups: "users:strict" people: 1 evidence: 3}`,
-			`{code: "token_vote" groups: "users:strict"}`, `{code: "token_vote" groups: "users:strict" people: 1}`,
-		},
-		{"a count of people", `{code: "entitled_absent" people: 1 evidence: 3}`, ``, `{code: "entitled_absent" people: 1}`},
-		{
-			"whose advice it was", `{code: "advice_unanswered" groups: "users:strict" evidence: 3}`, ``,
-			`{code: "advice_unanswered" groups: "users:strict"}`,
-		},
-		{"an outcome that changed", `{code: "outcome_changed" evidence: 3}`, ``, `{code: "outcome_changed" evidence: 3}`},
-		{
-			"how many objected", `{code: "objection_dismissed" groups: "users:strict" people: 2 evidence: 3}`,
-			`{code: "objection_dismissed" groups: "users:strict"}`, `{code: "objection_dismissed" groups: "users:strict"}`,
-		},
+	method := &Method{Grant: mayRead, Rules: Rules{DependsOnSides: true}}
+	checkWho(t, "gets a group's figures by side", facilitators|evaluators, func(kind kinds) bool {
+		return kind.request(method, &apiv1.ListHeadlinesRequest{Workspace: "dsm", Initiative: "orari"}).Permit() == nil
+	})
+
+	facilitatesElsewhere := personWith(seatIn(ourGroup, mayTakePart), seatIn(otherGroup, mayFacilitate))
+	for request, want := range map[string]string{
+		`initiative: "cucina"`:                    "",
+		`initiative: "orari"`:                     "evidence/figures-by-side",
+		`initiative: "cucina" session: "orari:s"`: "evidence/figures-by-side",
+		``: "gateway/not-permitted",
 	} {
-		checkReaders(t, test.name, Reader.RedactFindings, `findings: [`+test.given+`]`, becomes{
-			members: `findings: [` + test.forMembers + `]`, evaluators: `findings: [` + test.forEvaluators + `]`,
-		})
+		message := parse[*apiv1.ListRoleLedgerRequest](t, `workspace: "dsm" `+request)
+		checkRefusal(t, request, NewRequest(facilitatesElsewhere, method, message).Permit(), want)
 	}
 }

@@ -68,8 +68,8 @@ func (q Queries) ListRoles(ctx context.Context, req *apiv1.ListRolesRequest) (*a
 }
 
 // GetDecision returns a decision for an export file. The API method hides each voter's stakeholder group, but this
-// method does not. That is safe, because export files contain only totals per group and no names. For evaluators
-// (outside readers), it removes the counts and ballots that could reveal how a person voted.
+// method does not. That is safe, because export files contain only totals per group and no names, and members get no
+// such files. For evaluators, it removes the counts and ballots that could reveal how a person voted.
 func (q Queries) GetDecision(ctx context.Context, req *apiv1.GetDecisionRequest) (*apiv1.DecisionView, error) {
 	request := q.API.newRequest(ctx, req)
 	if err := request.Permit(); err != nil {
@@ -79,15 +79,6 @@ func (q Queries) GetDecision(ctx context.Context, req *apiv1.GetDecisionRequest)
 	decision, err := GetDecision.Unredacted(audience.ForMinutes(request.WithAudience(ctx)), q.API, req)
 	if err != nil {
 		return nil, err
-	}
-	readable := decision
-	if decision.ShowOfHands { // its count by side waits for the end of the meeting
-		if readable, err = GetDecision.Call(ctx, q.API, req); err != nil {
-			return nil, err
-		}
-	}
-	if !request.Reader().GetsFiguresBySide(readable) {
-		decision.Ballots = nil // the totals by side are counted from them
 	}
 	if !request.Reader().IsEvaluator {
 		return decision, nil

@@ -260,6 +260,9 @@ func allowAnonymousAttendees(c *methodConfig) {
 // for actions whose effect outlasts the meeting, such as corrections, rejections of proposals, disputes and grants.
 func allowTempLeader(c *methodConfig) { c.AllowsTempLeader = func(proto.Message) bool { return true } }
 
+// aboutSides refuses a query to members, who could work out a person's side from any part of its response.
+func aboutSides(c *methodConfig) { c.DependsOnSides = true }
+
 func limitsMembers(c *methodConfig) { c.LimitsMembers = true }
 
 // asInMinutes marks a query whose texts are printed and passed on.

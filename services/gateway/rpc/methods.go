@@ -52,26 +52,26 @@ var (
 	Why = apiQuery(query.Why, access.Reader.RedactRoleExplanation, logEvaluator(access.ReadOfDecision), asInMinutes).
 		preparedBy((*API).checkRoleExplanation)
 	// ListPersonRoles counts each person's roles, and how they are spread among service users.
-	ListPersonRoles = apiQuery(query.ListPersonRoles, access.Reader.RedactPersonRoles, asInMinutes)
+	ListPersonRoles = apiQuery(query.ListPersonRoles, access.Reader.RedactPersonRoles, aboutSides, asInMinutes)
 	// GetPeopleTable returns each service user's role in each decision.
-	GetPeopleTable = apiQuery(query.GetPeopleTable, access.Reader.RedactPeopleTable, asInMinutes)
+	GetPeopleTable = apiQuery(query.GetPeopleTable, noRedaction, aboutSides, asInMinutes)
 	// SummariseRoles counts the roles of service users in many decisions.
-	SummariseRoles = apiQuery(query.SummariseRoles, noRedaction)
+	SummariseRoles = apiQuery(query.SummariseRoles, noRedaction, aboutSides)
 	// ListRoleLedger returns a table of who had how much influence (which role) in each decision.
-	ListRoleLedger = apiQuery(query.ListRoleLedger, access.Reader.RedactRoleLedger, asInMinutes)
-	ListFindings   = apiQuery(query.ListFindings, access.Reader.RedactFindings, logEvaluator(access.ReadOfFindings), asInMinutes).
-			restrictedBy(access.RestrictFindings)
+	ListRoleLedger = apiQuery(query.ListRoleLedger, access.Reader.RedactRoleLedger, aboutSides, asInMinutes)
+	ListFindings   = apiQuery(query.ListFindings, access.Reader.RedactFindings, aboutSides, asInMinutes,
+		logEvaluator(access.ReadOfFindings))
 	ListEvents    = apiQuery(query.ListEvents, access.Reader.RedactEvents, asInMinutes)
-	ListRevisions = apiQuery(query.ListRevisions, noRedaction, asInMinutes)
+	ListRevisions = apiQuery(query.ListRevisions, noRedaction, aboutSides, asInMinutes)
 
 	// ListHeadlines returns a report's key figures. API tokens for statistics may call it.
-	ListHeadlines = apiQuery(query.ListHeadlines, access.Reader.RedactHeadlines, allowStatisticsToken, asInMinutes).
+	ListHeadlines = apiQuery(query.ListHeadlines, access.Reader.RedactHeadlines, aboutSides, allowStatisticsToken, asInMinutes).
 			restrictedBy(access.RestrictHeadlines)
-	ListEvaluatedDecisions = apiQuery(query.ListEvaluatedDecisions, access.Reader.RedactEvaluatedDecisions, asInMinutes)
-	ListYears              = apiQuery(query.ListYears, noRedaction, asInMinutes)
+	ListEvaluatedDecisions = apiQuery(query.ListEvaluatedDecisions, access.Reader.RedactEvaluatedDecisions, aboutSides, asInMinutes)
+	ListYears              = apiQuery(query.ListYears, noRedaction, aboutSides, asInMinutes)
 
 	// GetTable3 returns statistics in the layout of Table 3 of the national survey.
-	GetTable3 = apiQuery(query.GetTable3, noRedaction, allowStatisticsToken)
+	GetTable3 = apiQuery(query.GetTable3, noRedaction, aboutSides, allowStatisticsToken)
 
 	ListQuestionnaires = apiQuery(query.ListQuestionnaires, access.Reader.RedactQuestionnaires,
 		logAdministrator(access.ReadOfGroup)).preparedBy((*API).restrictToCaller)
@@ -136,6 +136,10 @@ var (
 	OwnMeetings     = privateQuery(query.OwnMeetings)     // returns only the caller's own data
 	PublicDecisions = privateQuery(query.PublicDecisions) // returns only published data
 	PublicMeetings  = privateQuery(query.PublicMeetings)  // returns only published data
+	// GroupFigures and GroupFigureDecisions depend on no side. The caller must be allowed to read the group, or ask only
+	// for the figures of public groups.
+	GroupFigures         = privateQuery(query.GroupFigures)
+	GroupFigureDecisions = privateQuery(query.GroupFigureDecisions)
 	// ListOutcomes returns a group's outcomes. The caller must be allowed to read the group, or hold its link for the
 	// management.
 	ListOutcomes = privateQuery(query.ListOutcomes)

@@ -39,6 +39,12 @@ var (
 	ListOutcomes = declare[*apiv1.ListOutcomesRequest, *apiv1.ListOutcomesResponse]("list_outcomes")
 	// Letters returns the letters that a group has sent, and the requests for its next ones.
 	Letters = declare[*apiv1.LettersRequest, *apiv1.LettersResponse]("letters")
+	// GroupFigures is ListHeadlines for members and the public. It has the group's role in place of that of service
+	// users, and nothing that depends on a side. It covers one workspace, and ignores the options about other facts.
+	GroupFigures = declare[*apiv1.ListHeadlinesRequest, *apiv1.ListHeadlinesResponse]("group_figures")
+	// GroupFigureDecisions lists the decisions that GroupFigures counts.
+	GroupFigureDecisions = declare[*apiv1.ListEvaluatedDecisionsRequest, *apiv1.ListEvaluatedDecisionsResponse](
+		"group_figure_decisions")
 
 	PublicDecisions = declare[*apiv1.PublicDecisionsRequest, *apiv1.ListGroupDecisionsResponse]("public_decisions")
 	PublicMeetings  = declare[*apiv1.PublicMeetingsRequest, *apiv1.PublicMeetingsResponse]("public_meetings")

@@ -74,7 +74,7 @@ func (s pageState) newDecisionsTab(
 	page := decisionsTab{
 		FormAction: s.address("/decisions"), SearchWords: request.Words, CountText: s.Say("page/register-n", "n", total),
 		Years: yearOptions(pageURL, list.Extent), Pager: doc.NewPager(pageURL, list.Extent),
-		Links:   []link{s.pageLink("page/unlogged", "/unlogged"), s.pageLink("page/group-users-role", "/roles")},
+		Links:   []link{s.pageLink("page/unlogged", "/unlogged"), s.pageLink("page/role-of-group", "/roles")},
 		Answers: s.pageLink("page/board-link", "/answers"), RoleHeading: s.Say("page/role-of-group"),
 	}
 	if s.Facilitates || s.isEvaluator {

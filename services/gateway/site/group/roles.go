@@ -2,14 +2,15 @@ package group
 
 import (
 	"cmp"
+	"context"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/locale/italy"
+	"tavolo/internal/privacy/audience"
 	"tavolo/internal/wording/firstpagetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site/doc"
@@ -20,7 +21,7 @@ import (
 // The values of the query parameter "year" that select a period other than one calendar year.
 const allYears, recentYears = "all", ""
 
-// buildRolesPage gives the overview of a group as its members may read it, whoever opens it. The page covers
+// buildRolesPage gives the overview of a group's own role, which is the same whoever opens it. The page covers
 // the year in the query parameter "year", or by default the recent years.
 func buildRolesPage(req groupRequest) (doc.Page, error) {
 	filter := &apiv1.EvidencePeriod{}
@@ -47,10 +48,11 @@ func buildRolesPage(req groupRequest) (doc.Page, error) {
 	}
 
 	categoryLabel := req.areaAndStage(view.GetGroup().GetInitiative())
-	page := doc.Document{Kind: categoryLabel, Title: req.Plain("page/group-users-role")}
+	page := doc.Document{Kind: categoryLabel, Title: req.Plain("page/role-of-group")}
+	page.Add(req.Paragraph("page/group-role-lead"))
 	page.Add(doc.Paragraph(req.periodLinks(period, yearRangeResponse.Extent)))
 	page.Add(doc.Block{Overview: figures.Overview()})
-	if req.Facilitates {
+	if req.Facilitates || req.isEvaluator {
 		evaluation := tabs.Links{Workspace: req.Workspace}.With("initiative", req.groupID).Page(tabs.Overview)
 		page.Add(doc.Paragraph(doc.Line{{Text: req.Say("page/overview-with-sides"), Href: evaluation}}))
 	}
@@ -62,27 +64,35 @@ func calendarYear(year int) *apiv1.EvidencePeriod {
 	return &apiv1.EvidencePeriod{From: timestamppb.New(start), To: timestamppb.New(start.AddDate(1, 0, 0))}
 }
 
+// figureQueries sends the queries for a group's figures, whose readers pageRoute has authorized. Their texts are those of
+// the minutes, because the overview is printed.
+type figureQueries struct{ api *rpc.API }
+
+func (q figureQueries) headlines(ctx context.Context, req *apiv1.ListHeadlinesRequest) (*apiv1.ListHeadlinesResponse, error) {
+	return rpc.GroupFigures.Unredacted(audience.ForMinutes(access.AsCaller(ctx)), q.api, req)
+}
+
+// ListEvaluatedDecisions implements overview.DecisionLister.
+func (q figureQueries) ListEvaluatedDecisions(
+	ctx context.Context, req *apiv1.ListEvaluatedDecisionsRequest,
+) (*apiv1.ListEvaluatedDecisionsResponse, error) {
+	return rpc.GroupFigureDecisions.Unredacted(audience.ForMinutes(access.AsCaller(ctx)), q.api, req)
+}
+
 func (req groupRequest) loadFigures(period *apiv1.EvidencePeriod) (overview.Figures, error) {
+	ctx, queries := req.http.Context(), figureQueries{req.http.API}
 	// FirstPageOnly would miss a request that has waited since before the period.
-	list, err := rpc.ListHeadlines.Call(req.http.Context(), req.http.API, &apiv1.ListHeadlinesRequest{
-		Workspace: req.Workspace, Initiative: req.groupID, Period: period,
-	})
+	list, err := queries.headlines(ctx, &apiv1.ListHeadlinesRequest{Workspace: req.Workspace, Initiative: req.groupID, Period: period})
 	if err != nil {
 		return overview.Figures{}, err
 	}
-	access.RedactHeadlinesForMembers(list)
 
-	links := tabs.Links{Workspace: req.Workspace}.With("initiative", req.groupID)
+	var firstDay string
 	if period.From != nil {
-		links = links.With("from", italy.Day(period.From.AsTime()))
+		firstDay = italy.Day(period.From.AsTime())
 	}
-	if period.To != nil {
-		links = links.With("to", italy.Day(period.To.AsTime().Add(-time.Second)))
-	}
-
-	figures := overview.Figures{Words: overview.NewWriter(req.Locale, list, links.Query.Get("from")), Links: overview.Links{
+	figures := overview.Figures{Words: overview.NewWriter(req.Locale, list, firstDay), IsOfGroup: true, Links: overview.Links{
 		Decision: func(d *apiv1.DecisionRoles) string { return doc.DecisionAddress(req.Workspace, doc.FullID(d)) },
-		Matter:   func(m eventv1.Matter) string { return links.With("matter", tabs.MatterCode(m)).Page(tabs.Decisions) },
 	}}
 	if len(list.Headlines) == 0 {
 		return figures, nil
@@ -93,8 +103,7 @@ func (req groupRequest) loadFigures(period *apiv1.EvidencePeriod) (overview.Figu
 		visit.Initiative = "" // the page is about one group
 	}
 	filter := &apiv1.ListEvaluatedDecisionsRequest{Workspace: req.Workspace, Initiative: req.groupID, Period: period}
-	figures.Decisions, err = overview.LoadDecisions(
-		req.http.Context(), rpc.Queries{API: req.http.API}, filter, figures.Headline.FirstPage.GetRows())
+	figures.Decisions, err = overview.LoadDecisions(ctx, queries, filter, figures.Headline.FirstPage.GetRows())
 	return figures, err
 }
 

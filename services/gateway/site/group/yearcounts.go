@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -15,7 +14,7 @@ func (req groupRequest) loadMeetingsLine(year uint32) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	list, err := rpc.ListHeadlines.Call(req.http.Context(), req.http.API, &apiv1.ListHeadlinesRequest{
+	list, err := figureQueries{req.http.API}.headlines(req.http.Context(), &apiv1.ListHeadlinesRequest{
 		Workspace: req.Workspace, Initiative: req.groupID, Period: calendarYear(int(year)), FirstPageOnly: true, WithAttendance: true,
 	})
 	if err != nil {

@@ -54,13 +54,10 @@ func (w writer) tab(table *apiv1.PeopleTable, matters []eventv1.Matter, links ta
 	page := tab{
 		Notes: w.words.Notes(table), Whose: w.Say("page/marks-users"),
 		Onward: doc.Link{Text: w.Say("page/marks-to-overview"), Href: links.Page(tabs.Overview)},
-		CanAsk: table.Decisions > 0 && !table.Withheld,
+		CanAsk: table.Decisions > 0,
 	}
 	if links.Query.Get("who") == evidence.Broad {
 		page.Whose = w.Say("page/users-broad")
-	}
-	if table.Withheld {
-		page.Onward = doc.Link{Text: w.Say("page/frame-profile"), Href: "/me"}
 	}
 
 	for _, group := range table.Groups {

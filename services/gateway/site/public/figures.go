@@ -6,12 +6,13 @@ import (
 
 	"tavolo/internal/figures/paths"
 	"tavolo/internal/privacy/publiclist"
+	"tavolo/internal/wording/firstpagetext"
 	"tavolo/pkg/headlinetext"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site"
-	"tavolo/services/gateway/site/cautiontext"
 	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/overview"
 )
 
 var figuresTemplate = doc.NewTemplate(listFiles, "figures.html", "roles.html")
@@ -21,11 +22,16 @@ var figuresTemplate = doc.NewTemplate(listFiles, "figures.html", "roles.html")
 type figuresPage struct {
 	Title, ListAddress string
 	Roles              roleNotes
+	// Matters counts the groups' roles in each matter, and Key explains them.
+	Matters []matterCounts
+	Key     []doc.KeyEntry
 	// Basis is empty if no decision counts.
 	Basis    string
 	Path     []string
 	Cautions []string
 }
+
+type matterCounts struct{ Title, Counts string }
 
 func (p figuresPage) Render(w io.Writer, frame doc.Frame) error {
 	return frame.Write(w, figuresTemplate, doc.Head{Title: p.Title}, p)
@@ -46,19 +52,23 @@ func loadFigures(r *site.Request) (doc.Page, error) {
 		Title:       r.Say("page/public-figures-title", "name", typed.Isolate(cmp.Or(department.Name, department.Id))),
 		ListAddress: publiclist.Address(filter, ""),
 	}
-	result, err := loadResult(r, filter, &apiv1.ListHeadlinesRequest{})
-	if result != nil {
-		page.describe(r.Locale(), result)
+	headline, err := loadHeadline(r, filter, &apiv1.ListHeadlinesRequest{})
+	if headline != nil {
+		page.describe(r.Locale(), headline)
 	}
 	return page, err
 }
 
-func (p *figuresPage) describe(loc doc.Locale, result *result) {
-	writer := headlinetext.Writer{Language: string(loc)}
+func (p *figuresPage) describe(loc doc.Locale, headline *apiv1.Headline) {
+	p.Roles.Denials, p.Key = denials(loc, headline.FirstPage), groupKey(loc, firstpagetext.Parts(headline.FirstPage))
+	for _, row := range headline.FirstPage.GetRows() {
+		title := firstpagetext.Writer{Language: string(loc)}.Title(row.Matter)
+		p.Matters = append(p.Matters, matterCounts{Title: title, Counts: overview.RoleCounts(loc, row)})
+	}
 
-	p.Roles = newRoleNotes(loc, result)
-	p.Basis, p.Path = writer.DescribeSample(result.Basis), pathLines(loc, writer, result.Path.GetAll())
-	for _, caution := range cautiontext.Shown(result.Headline) {
+	writer := headlinetext.Writer{Language: string(loc)}
+	p.Basis, p.Path = writer.DescribeDecisions(headline.Basis), pathLines(loc, writer, headline.Path.GetAll())
+	for _, caution := range headline.Cautions {
 		p.Cautions = append(p.Cautions, writer.DescribeWarning(caution))
 	}
 }

@@ -32,7 +32,7 @@ func TestPublicPage_ListsOnlyPublicDecisions(t *testing.T) {
 
 	Return(server, query.PublicDecisions, &apiv1.ListGroupDecisionsResponse{
 		Extent: &apiv1.ListExtent{Number: 1, Pages: 31},
-		Decisions: []*apiv1.GroupDecision{{Workspace: "dsm", UsersRole: "consultative", At: timestamppb.New(testclock.Now()), Decision: &apiv1.DecisionSummary{
+		Decisions: []*apiv1.GroupDecision{{Workspace: "dsm", GroupRole: "consultative", At: timestamppb.New(testclock.Now()), Decision: &apiv1.DecisionSummary{
 			Id: "orari:s:d1", Summary: &feedv1.Summary{Wording: "Aprire il sabato?", Kind: "request", Label: "waiting"},
 		}}},
 	})

@@ -1,28 +1,23 @@
 package public
 
 import (
-	"slices"
-
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/privacy/publiclist"
 	"tavolo/internal/wording/firstpagetext"
+	"tavolo/internal/wording/squaretext"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
-	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
-	"tavolo/services/gateway/site/internal/overview"
 )
 
-// roleNotes say what single decisions cannot tell about the role of service users. They have no counts by role, because
-// the list withholds the role in a decision in which only one service user took part.
+// roleNotes say what single decisions cannot tell about the groups' role.
 type roleNotes struct {
 	// Denials name the matters on which the record was said to be wrong.
 	Denials []string
-	Peers   string
 	// Address is that of the figures of all years. It is empty on that page, and if no decision counts.
 	Address string
 }
@@ -34,61 +29,36 @@ func loadRoleNotes(r *site.Request, filter *feedv1.PublicFilter, latest []*apiv1
 	}
 
 	from := timestamppb.New(firstpagetext.RecentSince(latest[0].At.AsTime()))
-	result, err := loadResult(r, filter, &apiv1.ListHeadlinesRequest{
+	headline, err := loadHeadline(r, filter, &apiv1.ListHeadlinesRequest{
 		Period: &apiv1.EvidencePeriod{From: from}, FirstPageOnly: true,
 	})
-	if result == nil {
+	if headline == nil {
 		return roleNotes{}, err
 	}
 
-	notes := newRoleNotes(r.Locale(), result)
-	notes.Address = publiclist.Address(filter, "/figures")
-	return notes, nil
+	return roleNotes{Denials: denials(r.Locale(), headline.FirstPage), Address: publiclist.Address(filter, "/figures")}, nil
 }
 
-// result is a department's headline as the public may read it.
-type result struct {
-	*apiv1.Headline
-	// tooFewAttended is true if a role would describe one person, or say that none of those present is a service user.
-	tooFewAttended bool
-}
-
-// loadResult returns nil if no decision counts.
-func loadResult(r *site.Request, filter *feedv1.PublicFilter, request *apiv1.ListHeadlinesRequest) (*result, error) {
-	var public access.Reader
+// loadHeadline returns the figures of a department's public groups, or nil if no decision counts.
+func loadHeadline(r *site.Request, filter *feedv1.PublicFilter, request *apiv1.ListHeadlinesRequest) (*apiv1.Headline, error) {
 	request.Workspace, request.Initiative, request.Area = filter.Workspace, filter.Initiative, filter.Area
 	request.OnlyPublic = true
-	access.RestrictHeadlines(&public, request)
 
-	list, err := rpc.ListHeadlines.Unredacted(public.HideSides(r.Context()), r.API, request)
-	if err != nil || len(list.Headlines) == 0 || list.Basis.GetDecisions() == 0 {
+	list, err := rpc.GroupFigures.Unredacted(r.Context(), r.API, request)
+	if err != nil || len(list.Headlines) == 0 || list.Headlines[0].Basis.GetDecisions() == 0 {
 		return nil, err
 	}
-
-	headline := list.Headlines[0]
-	tooFewAttended := headline.Basis.GetUsers() == 1 || slices.ContainsFunc(headline.Cautions, saysNoUserAttended)
-	public.RedactHeadlines(list)
-	return &result{headline, tooFewAttended}, nil
+	return list.Headlines[0], nil
 }
 
-func saysNoUserAttended(caution *apiv1.Caution) bool {
-	return evidence.CautionCode(caution.Code) == evidence.UsersAbsent && caution.Share.GetN() == caution.Share.GetOf()
-}
-
-func newRoleNotes(loc doc.Locale, result *result) (notes roleNotes) {
-	if result.tooFewAttended {
-		return notes
-	}
-
-	writer, rows := firstpagetext.Writer{Language: string(loc)}, result.FirstPage.GetRows()
-	for _, row := range rows {
+func denials(loc doc.Locale, page *apiv1.FirstPage) (sentences []string) {
+	writer := firstpagetext.Writer{Language: string(loc)}
+	for _, row := range page.GetRows() {
 		if evidence.RowWord(row.Word) == evidence.WordQuestioned {
-			notes.Denials = append(notes.Denials, loc.Say(denialKey(row), "on", writer.On(row.Matter)))
+			sentences = append(sentences, loc.Say(denialKey(row), "on", writer.On(row.Matter)))
 		}
 	}
-
-	notes.Peers = writer.PeersSentence(rows)
-	return notes
+	return sentences
 }
 
 // denialKey names a visit only if nothing else can have made the row questioned, because visits are not public.
@@ -101,13 +71,17 @@ func denialKey(row *apiv1.MatterRow) string {
 	return "page/public-denied-at-visit"
 }
 
-// roleKey explains the marks of the rows as the evaluation's overview does. It is empty if no row has a role.
+// roleKey explains the marks of the rows as a group's overview does. It is empty if no row has a role.
 func roleKey(loc doc.Locale, rows []decisionRow) []doc.KeyEntry {
-	shown := &apiv1.MatterRow{}
+	var shown []*apiv1.RowPart
 	for _, row := range rows {
 		if row.RoleKind != "" {
-			shown.Parts = append(shown.Parts, &apiv1.RowPart{Kind: row.RoleKind})
+			shown = append(shown, &apiv1.RowPart{Kind: row.RoleKind})
 		}
 	}
-	return overview.Key(loc, &apiv1.FirstPage{Rows: []*apiv1.MatterRow{shown}})
+	return groupKey(loc, shown)
+}
+
+func groupKey(loc doc.Locale, parts []*apiv1.RowPart) []doc.KeyEntry {
+	return squaretext.ForGroup(string(loc), squaretext.RoleKey(string(loc), parts...))
 }

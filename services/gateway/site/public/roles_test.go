@@ -26,7 +26,7 @@ func TestRoleNotes_NameAVisitOnlyIfTheWordDoes(t *testing.T) {
 		"Service users told an evaluator that the record is wrong on the department's plans.",
 		"At least one member says that the record is wrong on the services.",
 	}
-	if d := cmp.Diff(want, newRoleNotes("en", &result{Headline: &apiv1.Headline{FirstPage: page}}).Denials); d != "" {
+	if d := cmp.Diff(want, denials("en", page)); d != "" {
 		t.Errorf("Denials (-want +got):\n%s", d)
 	}
 }

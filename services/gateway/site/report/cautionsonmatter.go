@@ -30,7 +30,7 @@ func keepCautionsOn(matter eventv1.Matter, headline *apiv1.Headline, findings *a
 	findings.Counts = nil
 }
 
-// cautionsMatterNote says whether the list is narrowed. A territory's and a member's are not, because they get no rows.
+// cautionsMatterNote says whether the list is narrowed. A territory's is not, because it has no rows.
 func (r report) cautionsMatterNote() doc.Block {
 	if len(r.headline().GetVotes()) == 0 {
 		return r.Note("page/cautions-of-all-matters")

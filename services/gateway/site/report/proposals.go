@@ -44,11 +44,7 @@ func showProposals(s *tabs.Selection) error {
 			r.Plain(cmp.Or(resultKeys[proposal.Result], "page/first-result-open")))
 	}
 
-	list := r.tableOrEmpty(table)
-	if r.headline().GetSidesWithheld() {
-		list = r.Empty("page/figure-withheld")
-	}
-	content := newSheet(r.Section("proposals", "page/first-proposals", append(allMattersNote(s), list)...))
+	content := newSheet(r.Section("proposals", "page/first-proposals", append(allMattersNote(s), r.tableOrEmpty(table))...))
 	content.Pager = pager
 	page := s.Page(tabs.Overview, sheetTemplate, content)
 	page.Name = r.Say("page/first-proposals")

@@ -185,7 +185,7 @@ func (c *countQuery) splitIntoMonths() (firstMonth, endMonth int64, partialMonth
 // runGrouped appends c's filter and a GROUP BY clause to query, runs it, and caches the result. query must select five
 // columns: initiative, month, role, reason and a count.
 func (c *countQuery) runGrouped(ctx context.Context, query string, args ...any) ([]roleCount, error) {
-	filter, filterArgs := c.filterSQL(ctx)
+	filter, filterArgs := c.filterSQL()
 	query += filter + " GROUP BY 1, 2, 3, 4"
 	args = append(args, filterArgs...)
 
@@ -196,8 +196,7 @@ func (c *countQuery) runGrouped(ctx context.Context, query string, args ...any) 
 	})
 }
 
-func (c *countQuery) filterSQL(ctx context.Context) (conditions string, args []any) {
-	conditions = " AND " + store.Released(ctx, "waits")
+func (c *countQuery) filterSQL() (conditions string, args []any) {
 	if c.filtersByInitiative {
 		conditions += " AND initiative IN (" + sqlq.Repeat("?", len(c.initiatives)) + ")"
 		for _, id := range c.initiatives {
@@ -281,9 +280,9 @@ func (c *countQuery) latestDecisions(ctx context.Context, best, worst role.Role)
 	}
 
 	args := []any{c.stakeholders, c.from, c.to, string(best), string(worst)} // ?1 to ?5
-	filter := " AND " + store.Released(ctx, "ledger.waits")
+	var filter string
 	if c.sessionKind != 0 {
-		filter += " AND ledger.kind = ?6"
+		filter = " AND ledger.kind = ?6"
 		args = append(args, c.sessionKind)
 	}
 	for _, id := range c.initiatives {
@@ -401,7 +400,7 @@ func (s *selection) readPage(ctx context.Context, query countQuery, counts []rol
 		}
 	}
 
-	filter, args := query.filterSQL(ctx)
+	filter, args := query.filterSQL()
 	if s.Role != "" {
 		filter += " AND (role, reason) IN (VALUES " + sqlq.Repeat("(?, ?)", len(matchingRoles)) + ")"
 		for r := range matchingRoles {

@@ -44,10 +44,18 @@ func (q *Queries) listEvaluatedDecisions(
 	s.skipOtherYears()
 	s.withDeciders, s.withPublicReasons = req.WithDeciders && !req.Period.GetForOutsiders(), req.WithPublicReasons
 
-	resp := &apiv1.ListEvaluatedDecisionsResponse{}
-	if resp.ReceivedLeftOut, err = s.addReceived(needs{decisions: true}); err != nil {
+	return s.listDecisions(ctx, req)
+}
+
+func (s *selection) listDecisions(
+	ctx context.Context, req *apiv1.ListEvaluatedDecisionsRequest,
+) (*apiv1.ListEvaluatedDecisionsResponse, error) {
+	leftOut, err := s.addReceived(needs{decisions: true})
+	if err != nil {
 		return nil, err
 	}
+
+	resp := &apiv1.ListEvaluatedDecisionsResponse{ReceivedLeftOut: leftOut}
 	byDepartment, err := mapDepartments(ctx, s, func(ctx context.Context, d department) ([]listedDecision, error) {
 		return s.matchingDecisions(ctx, d, req)
 	})

@@ -1,5 +1,5 @@
-// Package evaluation answers the queries of evaluators. It selects rows from the views' tables, and package evidence
-// computes the results. The main terms are:
+// Package evaluation answers the queries of evaluators, which the gateway refuses to members (see groupfigures.go for
+// theirs). It selects rows from the views' tables, and package evidence computes the results. The main terms are:
 //   - role ledger: the role (none, consultative or decisive) that a stakeholder group had in each decision;
 //   - headline: a department's counts of roles by matter, with cautions about how far they can be trusted;
 //   - Table 3: the table of a national survey on user involvement, recomputed from recorded decisions;
@@ -65,6 +65,8 @@ func (q *Queries) Endpoints() []bus.Endpoint {
 		bus.Handle(query.GetPeopleTable, store.WithReader(q.store, q.getPeopleTable)),
 		bus.Handle(query.ListEvaluatedDecisions, store.WithReader(q.store, q.listEvaluatedDecisions)),
 		bus.Handle(query.ListYears, store.WithReader(q.store, q.listYears)),
+		bus.Handle(query.GroupFigures, store.WithReader(q.store, q.groupFigures)),
+		bus.Handle(query.GroupFigureDecisions, store.WithReader(q.store, q.groupFigureDecisions)),
 		bus.Handle(query.PublicMeetings, store.WithWorkspace(q.store, nil, publicMeetings)),
 		bus.Handle(query.ListEvents, store.WithWorkspace(q.store, eventsFreshness, listEvents)),
 		bus.Handle(query.GetSignals, store.WithReader(q.store, getSignals)),
@@ -114,6 +116,8 @@ type selection struct {
 	departments    []department
 	// onlyPublic limits departmentFacts to the public initiatives.
 	onlyPublic bool
+	// withoutSides limits departmentFacts to what members and the public may get.
+	withoutSides bool
 	// withAttendance adds who came to the headline of a single department.
 	withAttendance bool
 	// These are the options of the same names in the request.

@@ -197,3 +197,27 @@ func referenceRecord(
 	}
 	return evidencetest.NewRecord(ws.ID, asOf, aggregates), timeline, err
 }
+
+// replayInitiative returns the states of an initiative's aggregates. It uses no precomputed data.
+func replayInitiative(ctx context.Context, ws *store.Workspace, id string, asOf time.Time) ([]*aggregate.Aggregate, error) {
+	// The key range selects the keys with the prefix "<id>:", because ';' follows ':' in ASCII.
+	query := sqlq.On(ctx, ws.DB).Query(`SELECT a.kind, a.key, r.seq, r.body
+		FROM aggregate a JOIN record r ON r.aggregate = a.id WHERE a.kind = 'initiative' AND a.key = ?1
+			OR a.kind IN ('session', 'item', 'decision') AND a.key > ?1 || ':' AND a.key < ?1 || ';'
+		ORDER BY r.aggregate, r.seq`, id)
+
+	var aggregates []*aggregate.Aggregate
+	var key aggregate.Key
+	var seq uint64
+	var body []byte
+	err := query.EachInto([]any{&key.Kind, &key.ID, &seq, &body}, func() error {
+		if len(aggregates) == 0 || aggregates[len(aggregates)-1].Key != key {
+			aggregates = append(aggregates, aggregate.NewReadOnly(key))
+		}
+
+		_, err := tables.Apply(aggregates[len(aggregates)-1], seq, body, tables.Until(asOf))
+		return err
+	})
+
+	return aggregates, err
+}

@@ -250,12 +250,16 @@ const recentSessionCount = 12
 func loadParticipationHistory(
 	ctx context.Context, ws *store.Workspace, req *apiv1.GetSignalsRequest, now time.Time,
 ) (*evidence.Record, error) {
+	initiatives, initiativeErr := ws.FindAll(ctx, aggregate.Initiative, req.Initiative)
 	if !req.Recent {
-		aggregates, err := replayInitiative(ctx, ws, req.Initiative, now)
-		return evidence.NewRecord(now, aggregates), err
+		sessions, sessionsErr := ws.List(ctx, aggregate.Session, req.Initiative)
+		items, itemsErr := ws.List(ctx, aggregate.Item, req.Initiative)
+		decisions, decisionsErr := ws.List(ctx, aggregate.Decision, req.Initiative)
+
+		history := evidence.NewRecord(now, slices.Concat(initiatives, sessions, items, decisions))
+		return history, cmp.Or(initiativeErr, sessionsErr, itemsErr, decisionsErr)
 	}
 
-	initiatives, initiativeErr := ws.FindAll(ctx, aggregate.Initiative, req.Initiative)
 	sessions, sessionsErr := ws.LastSessions(ctx, req.Initiative, recentSessionCount)
 	contents, contentsErr := ws.Excerpt(ctx, sessions)
 

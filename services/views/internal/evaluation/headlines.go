@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"time"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -21,9 +20,6 @@ import (
 
 // maxIDsPerCaution limits the list of decisions in a caution.
 const maxIDsPerCaution = 200
-
-// longestMeeting is how long before a period the meeting of one of its decisions may have last changed.
-const longestMeeting = 31 * 24 * time.Hour
 
 // departmentResult holds one department's headline, with the data behind it.
 type departmentResult struct {
@@ -47,8 +43,8 @@ func (q *Queries) listHeadlines(
 	s.onlyPublic, s.matter, s.withAttendance = req.OnlyPublic, req.Matter, req.WithAttendance
 	s.withSmallCounts, s.withDeniedDecisions = req.WithSmallCounts, req.WithDeniedDecisions
 	s.skipOtherYears()
-	if req.FirstPageOnly && !s.from.IsZero() {
-		s.readsSince = s.from.Add(-longestMeeting)
+	if req.FirstPageOnly {
+		s.skipUnchanged()
 	}
 	leftOut, err := s.addReceived(needs{year: true, decisions: req.OnlyPublic})
 	if err != nil {

@@ -176,8 +176,7 @@ func (s *selection) summarizeRoles(ctx context.Context, d department, level evid
 
 	// The request needs only the department's total, without the ids of its decisions. That is small enough to cache.
 	cacheKey := fmt.Sprint("aggregates ", s.stakeholders, s.asOf.UnixMilli(), s.from.UnixMilli(), s.to.UnixMilli(),
-		s.Scope, s.Area, s.Stage, s.Kind, s.Period.GetOrigin(), s.Initiative, " ", s.Session,
-		" ", store.Released(ctx, "waits"))
+		s.Scope, s.Area, s.Stage, s.Kind, s.Period.GetOrigin(), s.Initiative, " ", s.Session)
 	return store.Cached(d.Workspace, cacheKey, func() (departmentSummaries, error) {
 		rolePerDecision, err := s.decisionRoles(ctx, d)
 		summaries := evidence.SummarizeBy(level, rolePerDecision)
@@ -229,7 +228,7 @@ func paginate[Row any](rows []Row, skip, limit uint32) []Row {
 }
 
 func (s *selection) decisionRoles(ctx context.Context, d department) (rolePerDecision []evidence.Line, err error) {
-	// In one snapshot, so that a decision which is recomputed has not meanwhile become one whose roles wait.
+	// In one snapshot, so that the recomputed roles belong to the same commit as the stored ones.
 	snapshot, seq, end, err := d.Begin(ctx)
 	if err != nil {
 		return nil, err
@@ -240,7 +239,6 @@ func (s *selection) decisionRoles(ctx context.Context, d department) (rolePerDec
 	where.Add("r.who = ?", s.stakeholders)
 	where.Add("d.phase = ?", int(decision.Closed))
 	where.Add("d.closed_at <= ?", s.asOf.UnixMilli())
-	where.Require(store.Released(ctx, "d.waits"))
 	where.AddIf(s.Initiative != "", "d.initiative = ?", s.Initiative)
 	where.AddIf(s.Session != "", "d.session = ?", s.Session)
 	where.AddIf(!s.from.IsZero(), "d.closed_at >= ?", s.from.UnixMilli())

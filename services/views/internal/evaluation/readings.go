@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"tavolo/internal/storage/sqlq"
+	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/store"
-	"tavolo/services/views/internal/tables"
 )
 
 // An evidence.Reading holds the facts from which statistics are computed. The projector stores these facts as one
@@ -25,7 +25,6 @@ const initiativeCacheSize = 4096
 // Each of those replaces the one before, and leaves the current facts in place.
 type initiativeFactsKey struct {
 	workspaceID, initiativeID string
-	forMembers                bool // without the decisions whose roles wait
 	isPast, isExcerpt         bool
 }
 
@@ -92,6 +91,9 @@ func (s *selection) departmentFacts(ctx context.Context, d department) (*evidenc
 		if err != nil {
 			return nil, err
 		}
+		if s.withoutSides { // first, because what an excerpt keeps of other years depends on sides
+			facts = facts.WithoutSides()
+		}
 		if s.years != (yearSpan{}) {
 			facts = facts.During(s.years.from, s.years.to)
 		}
@@ -111,15 +113,12 @@ func (s *selection) departmentFacts(ctx context.Context, d department) (*evidenc
 	return facts, nil
 }
 
-func (s *selection) initiativeKey(
-	ctx context.Context, ws *store.Workspace, progress initiativeProgress,
-) (initiativeFactsKey, factsVersion) {
+func (s *selection) initiativeKey(ws *store.Workspace, progress initiativeProgress) (initiativeFactsKey, factsVersion) {
 	version := factsVersion{lastCommitSeq: progress.seq, readsSince: s.readsSince}
 	key := initiativeFactsKey{
 		workspaceID: ws.ID, initiativeID: progress.initiativeID,
 		isPast: progress.lastEventAt > s.asOf.UnixMilli(), isExcerpt: !s.readsSince.IsZero(),
 	}
-	_, key.forMembers = store.Member(ctx)
 	if key.isPast {
 		version.asOfMilli = s.asOf.UnixMilli()
 	}
@@ -131,11 +130,12 @@ func (s *selection) initiativeKey(
 func (s *selection) initiativeFacts(
 	ctx context.Context, ws *store.Workspace, progress initiativeProgress,
 ) (*evidence.Reading, error) {
-	cacheKey, version := s.initiativeKey(ctx, ws, progress)
+	cacheKey, version := s.initiativeKey(ws, progress)
 	if entry, cached := s.queries.initiativeCache.Get(cacheKey); cached && entry.version == version {
 		return entry.facts, nil
 	}
 
+	ctx = bus.WithAllSides(ctx) // all readers share the cache
 	factsPerAggregate, err := readFactsPerAggregate(ctx, ws, progress.initiativeID, s.readsSince, s.asOf)
 	if err != nil {
 		return nil, err
@@ -159,19 +159,17 @@ func (s *selection) initiativeFacts(
 func readFactsPerAggregate(
 	ctx context.Context, ws *store.Workspace, initiativeID string, changedSince, asOf time.Time,
 ) (allFacts []evidence.Part, err error) {
-	// In one snapshot, so that a decision which is recomputed has not meanwhile become one whose roles wait.
+	// In one snapshot, so that the recomputed facts belong to the same commit as the stored ones.
 	snapshot, _, end, err := ws.Begin(ctx)
 	if err != nil {
 		return nil, err
 	}
 	defer end()
 
-	const waits = `EXISTS (SELECT 1 FROM decision d WHERE d.aggregate = part.aggregate AND d.waits)`
-
 	// since and last_at are the times of the aggregate's first and last event. The stored facts may also depend on
 	// other aggregates; beside_at is the time of the last such event.
 	statement := `SELECT aggregate, session, max(last_at, beside_at) > ?1, body FROM part
-		WHERE initiative = ?2 AND since <= ?1 AND ` + store.Released(ctx, waits)
+		WHERE initiative = ?2 AND since <= ?1`
 	arguments := []any{asOf.UnixMilli(), initiativeID}
 	if !changedSince.IsZero() {
 		statement += ` AND aggregate IN (SELECT aggregate FROM part WHERE initiative = ?2 AND last_at >= ?3
@@ -229,28 +227,4 @@ func (s *selection) redactForCaller(facts *evidence.Reading) *evidence.Reading {
 		return facts.ForEvaluators(s.from, s.to, now)
 	}
 	return facts.ForEvaluators(s.from, s.to, s.asOf)
-}
-
-// replayInitiative returns the states of an initiative's aggregates. It uses no precomputed data.
-func replayInitiative(ctx context.Context, ws *store.Workspace, id string, asOf time.Time) ([]*aggregate.Aggregate, error) {
-	// The key range selects the keys with the prefix "<id>:", because ';' follows ':' in ASCII.
-	query := sqlq.On(ctx, ws.DB).Query(`SELECT a.kind, a.key, r.seq, r.body
-		FROM aggregate a JOIN record r ON r.aggregate = a.id WHERE a.kind = 'initiative' AND a.key = ?1
-			OR a.kind IN ('session', 'item', 'decision') AND a.key > ?1 || ':' AND a.key < ?1 || ';'
-		ORDER BY r.aggregate, r.seq`, id)
-
-	var aggregates []*aggregate.Aggregate
-	var key aggregate.Key
-	var seq uint64
-	var body []byte
-	err := query.EachInto([]any{&key.Kind, &key.ID, &seq, &body}, func() error {
-		if len(aggregates) == 0 || aggregates[len(aggregates)-1].Key != key {
-			aggregates = append(aggregates, aggregate.NewReadOnly(key))
-		}
-
-		_, err := tables.Apply(aggregates[len(aggregates)-1], seq, body, tables.Until(asOf))
-		return err
-	})
-
-	return aggregates, err
 }

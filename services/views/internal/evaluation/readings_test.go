@@ -1,7 +1,6 @@
 package evaluation
 
 import (
-	"context"
 	"errors"
 	"testing"
 	"time"
@@ -81,7 +80,8 @@ func TestCachedFacts_AnswerOnlyTheirOwnRequest(t *testing.T) {
 		{KnownAt: cited},
 		{KnownAt: cited, AsOf: day(2026, 3, 10)},
 	}
-	answer := func(ctx context.Context, q *Queries, workspace string, period *apiv1.EvidencePeriod) []proto.Message {
+	answer := func(q *Queries, workspace string, period *apiv1.EvidencePeriod) []proto.Message {
+		ctx := t.Context()
 		whole, wholeErr := store.WithReader(q.store, q.listHeadlines)(ctx,
 			&apiv1.ListHeadlinesRequest{Workspace: workspace, Period: period})
 		firstPage, firstPageErr := store.WithReader(q.store, q.listHeadlines)(ctx,
@@ -101,12 +101,10 @@ func TestCachedFacts_AnswerOnlyTheirOwnRequest(t *testing.T) {
 			if period.KnownAt == beforeAgreement && workspace != "dsm" { // the others were imported later
 				continue
 			}
-			for reader, ctx := range map[string]context.Context{"an evaluator": t.Context(), "a member": asMember(t)} {
-				got, want := answer(ctx, shared, workspace, period), answer(ctx, New(server.Store, roleQueries), workspace, period)
-				for i := range want {
-					if !proto.Equal(got[i], want[i]) {
-						t.Errorf("%s of %s in %v:\n got %v\nwant %v", reader, workspace, period, got[i], want[i])
-					}
+			got, want := answer(shared, workspace, period), answer(New(server.Store, roleQueries), workspace, period)
+			for i := range want {
+				if !proto.Equal(got[i], want[i]) {
+					t.Errorf("%s in %v:\n got %v\nwant %v", workspace, period, got[i], want[i])
 				}
 			}
 		}

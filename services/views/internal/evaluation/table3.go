@@ -145,8 +145,7 @@ func (s *selection) surveyAnswers(ctx context.Context, d department) (answers ev
 	if s.stakeholders == evidence.Broad {
 		minRespondentKind = evidence.AskedBroad
 	}
-	query := `SELECT EXISTS (SELECT 1 FROM decision WHERE closed_at BETWEEN ? AND ? AND asked >= ?
-		AND ` + store.Released(ctx, "waits") + `)`
+	query := `SELECT EXISTS (SELECT 1 FROM decision WHERE closed_at BETWEEN ? AND ? AND asked >= ?)`
 	err = sqlq.On(ctx, d.DB).Query(query, firstMilli, lastMilli, minRespondentKind).Scan(&answers.Tools)
 
 	return answers, err

@@ -45,7 +45,7 @@ func (s *selection) yearsWithDecisions(ctx context.Context, d department) (years
 	}
 
 	query := sqlq.On(ctx, d.DB).Query(`SELECT DISTINCT month / 12 FROM tally
-		WHERE who = ? AND initiative = ? AND month <= ? AND `+store.Released(ctx, "waits"),
+		WHERE who = ? AND initiative = ? AND month <= ?`,
 		s.stakeholders, s.Initiative, tables.MonthNumber(s.asOf.UnixMilli()))
 	var year uint32
 	return sqlq.Select(query, &year, &year)
@@ -69,5 +69,15 @@ func (s *selection) skipOtherYears() {
 	}
 	if !s.to.IsZero() {
 		s.years.to = startOfYear(s.to.Add(-time.Nanosecond)).AddDate(1, 0, 0)
+	}
+}
+
+// longestMeeting is how long before a period the meeting of one of its decisions may have last changed.
+const longestMeeting = 31 * 24 * time.Hour
+
+// skipUnchanged lets departmentFacts leave out what has not changed since the period began.
+func (s *selection) skipUnchanged() {
+	if !s.from.IsZero() {
+		s.readsSince = s.from.Add(-longestMeeting)
 	}
 }

@@ -263,14 +263,13 @@ func implementationDeadline(vote *decision.State) int64 {
 
 const upsertDecision = `INSERT INTO decision (
 		aggregate, initiative, session, own, item, phase, outcome, stated, closed_at, last_at, due_end, kind, first_seq,
-		posed_at, opened_at, question, question_commit, titles, summary, asked, held_here, matter, waits)
-	VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+		posed_at, opened_at, question, question_commit, titles, summary, asked, held_here, matter)
+	VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
 	ON CONFLICT (aggregate) DO UPDATE SET item = excluded.item, phase = excluded.phase, outcome = excluded.outcome,
 		stated = excluded.stated, closed_at = excluded.closed_at, last_at = excluded.last_at, due_end = excluded.due_end,
 		kind = excluded.kind, posed_at = excluded.posed_at, opened_at = excluded.opened_at,
 		question = excluded.question, question_commit = excluded.question_commit, titles = excluded.titles,
-		summary = excluded.summary, asked = excluded.asked, held_here = excluded.held_here, matter = excluded.matter,
-		waits = excluded.waits`
+		summary = excluded.summary, asked = excluded.asked, held_here = excluded.held_here, matter = excluded.matter`
 
 // writeDecision adds the resulting changes of the monthly role counts to counts, which the caller writes later.
 func (b *batch) writeDecision(ctx context.Context, d *outdatedDecision, counts roleCountDeltas) (err error) {
@@ -303,7 +302,7 @@ func (b *batch) writeDecision(ctx context.Context, d *outdatedDecision, counts r
 		int64(vote.FirstSeq), unixMilli(vote.PosedAt), unixMilli(vote.OpenedAt),
 		listing.Question, listing.QuestionCommit, listing.Titles, listing.Summary,
 		evidence.AskedUsers(vote),
-		vote.TakenInTavolo(), int32(vote.MatterClaim()), newRoles.waits,
+		vote.TakenInTavolo(), int32(vote.MatterClaim()),
 	)
 	if err != nil {
 		return err

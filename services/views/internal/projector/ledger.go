@@ -24,7 +24,6 @@ type decisionAttributes struct {
 	initiative  string
 	closedAt    int64 // unix ms
 	sessionKind int32
-	waits       bool // see aggregate.RolesWait
 }
 
 // decisionGroupRoles holds each stakeholder group's role in one decision. The zero value is a decision without roles.
@@ -52,10 +51,10 @@ func groupRoles(judgements []role.Judgement) map[string]tables.GroupRole {
 // readGroupRoleRows returns the stakeholder groups' roles in a decision, as they are currently stored. It reads the
 // "decision" and "judged" tables, so it must be called before these are updated.
 func (b *batch) readGroupRoleRows(ctx context.Context, decisionRowID int64) (rows decisionGroupRoles, err error) {
-	query := sqlq.On(ctx, b.tx).Query(`SELECT d.initiative, d.closed_at, d.kind, d.waits, j.roles
+	query := sqlq.On(ctx, b.tx).Query(`SELECT d.initiative, d.closed_at, d.kind, j.roles
 		FROM decision d JOIN judged j ON j.decision = d.aggregate WHERE d.aggregate = ?`, decisionRowID)
 	var encoded []byte
-	err = query.Scan(&rows.initiative, &rows.closedAt, &rows.sessionKind, &rows.waits, &encoded)
+	err = query.Scan(&rows.initiative, &rows.closedAt, &rows.sessionKind, &encoded)
 	if errors.Is(err, sql.ErrNoRows) {
 		return rows, nil
 	}
@@ -92,13 +91,13 @@ func (b *batch) updateGroupRoleRows(
 		counts.add(group, before, -1)
 	}
 
-	const columnsPerRow = 8
+	const columnsPerRow = 7
 	var values []any
 	for _, group := range slices.Sorted(maps.Keys(after.roleByGroup)) {
 		if !after.hasSameRow(group, before) {
 			newRole := after.roleByGroup[group]
 			values = append(values, group, after.closedAt, rowID, after.initiative, after.sessionKind,
-				string(newRole.Role), string(newRole.Reason), after.waits)
+				string(newRole.Role), string(newRole.Reason))
 			counts.add(group, after, 1)
 		}
 	}
@@ -106,8 +105,8 @@ func (b *batch) updateGroupRoleRows(
 		return nil
 	}
 
-	insert := `INSERT INTO ledger (who, closed_at, decision, initiative, kind, role, reason, waits) VALUES ` +
-		sqlq.Repeat("(?, ?, ?, ?, ?, ?, ?, ?)", len(values)/columnsPerRow)
+	insert := `INSERT INTO ledger (who, closed_at, decision, initiative, kind, role, reason) VALUES ` +
+		sqlq.Repeat("(?, ?, ?, ?, ?, ?, ?)", len(values)/columnsPerRow)
 	return sqlq.On(ctx, b.tx).Exec(insert, values...)
 }
 
@@ -117,7 +116,6 @@ type roleCountKey struct {
 	group, initiative string
 	month             int64 // see tables.MonthNumber
 	sessionKind       int32
-	waits             bool
 	tables.GroupRole
 }
 
@@ -136,7 +134,7 @@ func (c roleCountDeltas) add(group string, vote decisionGroupRoles, delta int64)
 	for _, initiativeID := range []string{vote.initiative, allInitiatives} {
 		key := roleCountKey{
 			group: group, initiative: initiativeID, month: month, sessionKind: vote.sessionKind,
-			waits: vote.waits, GroupRole: vote.roleByGroup[group],
+			GroupRole: vote.roleByGroup[group],
 		}
 		c[key] += delta
 	}
@@ -144,20 +142,18 @@ func (c roleCountDeltas) add(group string, vote decisionGroupRoles, delta int64)
 
 // write deletes rows whose count drops to 0.
 func (c roleCountDeltas) write(ctx context.Context, tx *sql.Tx) error {
-	const upsert = `INSERT INTO tally (who, initiative, month, kind, role, reason, waits, n)
-		VALUES (?, ?, ?, ?, ?, ?, ?, ?)
+	const upsert = `INSERT INTO tally (who, initiative, month, kind, role, reason, n)
+		VALUES (?, ?, ?, ?, ?, ?, ?)
 		ON CONFLICT DO UPDATE SET n = n + excluded.n`
 	const removeZero = `DELETE FROM tally
-		WHERE who = ? AND initiative = ? AND month = ? AND kind = ? AND role = ? AND reason = ? AND waits = ? AND n = 0`
+		WHERE who = ? AND initiative = ? AND month = ? AND kind = ? AND role = ? AND reason = ? AND n = 0`
 
 	for key, delta := range c {
 		if delta == 0 {
 			continue
 		}
 
-		keyColumns := []any{
-			key.group, key.initiative, key.month, key.sessionKind, string(key.Role), string(key.Reason), key.waits,
-		}
+		keyColumns := []any{key.group, key.initiative, key.month, key.sessionKind, string(key.Role), string(key.Reason)}
 		err := sqlq.On(ctx, tx).Exec(upsert, append(keyColumns, delta)...)
 		if err == nil && delta < 0 {
 			err = sqlq.On(ctx, tx).Exec(removeZero, keyColumns...)

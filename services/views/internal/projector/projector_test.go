@@ -116,7 +116,7 @@ func checkLedger(t *rapid.T, db *sqlite.DB) int {
 	wrongCounts := count(t, db, `SELECT count(*) FROM (SELECT who, initiative, month, kind, role, reason, n FROM tally
 		EXCEPT SELECT who, initiative, CAST(strftime('%Y', closed_at / 1000, 'unixepoch') AS INTEGER) * 12
 			+ strftime('%m', closed_at / 1000, 'unixepoch') - 1, kind, role, reason, count(*)
-		FROM (SELECT * FROM ledger UNION ALL SELECT who, closed_at, decision, '', kind, role, reason, waits FROM ledger)
+		FROM (SELECT * FROM ledger UNION ALL SELECT who, closed_at, decision, '', kind, role, reason FROM ledger)
 		GROUP BY 1, 2, 3, 4, 5, 6)`)
 	if sum := count(t, db, `SELECT coalesce(sum(n), 0) FROM tally`); wrongCounts != 0 || sum != 2*len(got) {
 		t.Fatalf("got %d wrong counts and a sum of %d, want 0 and %d", wrongCounts, sum, 2*len(got))

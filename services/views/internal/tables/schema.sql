@@ -57,7 +57,6 @@ CREATE TABLE IF NOT EXISTS decision (
   titles     BLOB,                      -- tavolo.people.v1.OpenRequest, with words alone: sealed, of the options that won, then of those that were level, then the text that replaced the question; NULL: none
   summary    BLOB NOT NULL,             -- tavolo.api.v1.DecisionSummary, without any text
   matter     INTEGER NOT NULL DEFAULT 0, -- a decision.MatterClaim
-  waits      INTEGER NOT NULL DEFAULT 0, -- 1 while members and the public do not get its roles of sides; see aggregate.RolesWait
   asked      INTEGER NOT NULL DEFAULT 0 -- a questionnaire prepared it: 2 if users whom the department does not employ were asked, 1 if only others of the broad view
 ) STRICT;
 CREATE INDEX IF NOT EXISTS decision_by_session ON decision (session);
@@ -131,10 +130,9 @@ CREATE TABLE IF NOT EXISTS ledger (
   kind       INTEGER NOT NULL,
   role       TEXT NOT NULL,
   reason     TEXT NOT NULL,
-  waits      INTEGER NOT NULL,          -- as in decision
   PRIMARY KEY (who, closed_at, decision)
 ) STRICT, WITHOUT ROWID;
-CREATE INDEX IF NOT EXISTS ledger_by_role ON ledger (who, initiative, role, closed_at, waits);
+CREATE INDEX IF NOT EXISTS ledger_by_role ON ledger (who, initiative, role, closed_at);
 
 -- The same counted by month, so that a median over a year reads no decision. No line counts nothing.
 CREATE TABLE IF NOT EXISTS tally (
@@ -144,9 +142,8 @@ CREATE TABLE IF NOT EXISTS tally (
   kind       INTEGER NOT NULL,
   role       TEXT NOT NULL,
   reason     TEXT NOT NULL,
-  waits      INTEGER NOT NULL,          -- as in decision
   n          INTEGER NOT NULL,
-  PRIMARY KEY (who, initiative, month, kind, role, reason, waits)
+  PRIMARY KEY (who, initiative, month, kind, role, reason)
 ) STRICT, WITHOUT ROWID;
 
 -- What figures, findings and trends need of each aggregate (evidence.Part), so that nobody folds a year to see it. What was said of an item has a line a session.

@@ -24,9 +24,6 @@ func (w *Where) AddIf(applies bool, condition string, arg any) {
 	}
 }
 
-// Require adds a condition without a placeholder.
-func (w *Where) Require(condition string) { w.conditions = append(w.conditions, condition) }
-
 // String returns the WHERE clause.
 func (w *Where) String() string { return " WHERE " + strings.Join(w.conditions, " AND ") }
 

@@ -19,6 +19,8 @@ type Figures struct {
 	Decisions []*apiv1.EvaluatedDecision
 	// NamesGroups puts its group under each decision.
 	NamesGroups bool
+	// IsOfGroup is true if the roles are the group's own, and not those of service users.
+	IsOfGroup bool
 	// IsInReport omits the proposals and the lost votes, which a report has on its first page.
 	IsInReport bool
 	Links      Links

@@ -46,7 +46,7 @@ func DeniedDecisions(list *apiv1.ListHeadlinesResponse) map[string]bool {
 	return isDenied
 }
 
-// DecisionLister is the API of a page, or of the terminal.
+// DecisionLister is the API of a page or of the terminal, or a group's own list.
 type DecisionLister interface {
 	ListEvaluatedDecisions(context.Context, *apiv1.ListEvaluatedDecisionsRequest) (*apiv1.ListEvaluatedDecisionsResponse, error)
 }

@@ -39,6 +39,9 @@ func (f Figures) Overview() *doc.Overview {
 		overview.Matters = append(overview.Matters, f.matter(row))
 	}
 	overview.Key = squaretext.Key(string(loc), firstpagetext.Parts(page)...)
+	if f.IsOfGroup {
+		overview.Key = squaretext.ForGroup(string(loc), overview.Key)
+	}
 	return overview
 }
 
@@ -106,8 +109,11 @@ func (f Figures) Closing() doc.Line {
 		return loc.Plain("page/first-list-empty")
 	}
 
-	line := doc.Plain(sentences(f.Words.Uncounted(page), loc.Say("page/overview-source"),
-		f.Words.WrittenLater(f.Headline.Basis), f.Words.Confirmed(page)))
+	source := loc.Say("page/overview-source")
+	if f.IsOfGroup {
+		source = loc.Say("page/overview-group-source")
+	}
+	line := doc.Plain(sentences(f.Words.Uncounted(page), source, f.Words.WrittenLater(f.Headline.Basis), f.Words.Confirmed(page)))
 	if f.Links.Method != "" {
 		line = line.Add(" ", loc.Link("page/overview-checked", f.Links.Method))
 	}
@@ -195,9 +201,4 @@ func TerritoryWarning(loc doc.Locale, headlines []*apiv1.Headline, departments [
 
 	slices.SortFunc(names, alphabet.Compare)
 	return doc.Strong(loc.Say("page/region-visits-contradict")).Add(" " + loc.Say("page/region-visits-where", "names", loc.List(names)))
-}
-
-// Key explains the fills of some first pages, for squares without signs. It is empty without decisions.
-func Key(loc doc.Locale, pages ...*apiv1.FirstPage) []doc.KeyEntry {
-	return squaretext.RoleKey(string(loc), firstpagetext.Parts(pages...)...)
 }
