@@ -60,6 +60,32 @@ test("A withdrawn right ends the open pages of an evaluator", async (t) => {
   await rita.close();
 });
 
+test("An evaluator is asked before she joins a group, and the administrator is told", async (t) => {
+  const invite = async (invitation) => (await tavolo.call("AccountService/Invite", { workspace, ...invitation })).secret;
+  const eva = await browser.newContext({ viewport });
+  await enterAs(eva, base, await invite({ grant: "GRANT_READ" }), "Eva");
+
+  const joining = await open(eva, base, `/enter#${await invite({ initiative })}`, "it");
+  await joining.getByRole("button", { name: /Eva/ }).click();
+  await joining.getByRole("heading", { name: "Vuoi entrare nel gruppo e smettere di valutare?" }).waitFor();
+  await inspect(joining, "it", (text) => t.diagnostic(text));
+  await photograph(joining, "rights-evaluator-joins");
+  await joining.getByRole("button", { name: "Sì, entro nel gruppo" }).click();
+  await joining.getByText("Non puoi valutare").waitFor();
+  await eva.close();
+
+  const home = await open(ada, base, "/", "it");
+  const notice = home.getByText("non può più valutare");
+  await notice.waitFor();
+  await photograph(home, "rights-evaluation-ended");
+  await home.getByRole("button", { name: "Va bene" }).click();
+  await notice.waitFor({ state: "detached" });
+
+  await home.goto(`${base}${rights}?lang=it`);
+  await home.getByRole("region", { name: "Chi non può più valutare" }).getByText("Eva").waitFor();
+  await photograph(home, "rights-evaluation-listed");
+});
+
 test("Withdrawing a right asks for the passkey where the department requires it", async () => {
   await administrator("Carla");
   await tavolo.call("AccountService/RequirePasskeys", { workspace, required: true });
