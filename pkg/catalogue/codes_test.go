@@ -512,7 +512,7 @@ func recordCodes(s *source) []string {
 	add("why", "at-decision", "power", "in-the-way", "otherwise-decisive", "proof")
 	add("power", "explained", "no-charter", "users", "among-blocs", "proposals", "proposal-double_majority", "proposal-users_veto", "proposal-consent",
 		"proposal-two_thirds", "proposal-simple_majority", "proposal-unanimity")
-	add("constituency", "user", "family", "psw", "professional", "director", "researcher", "citizen", "association", "institution", "undeclared")
+	add("constituency", "user", "family", "psw", "professional", "director", "researcher", "citizen", "association", "institution", "undeclared", "all_others")
 	add("rules", "intro")
 	add("cli", "no-decisions", "stated-otherwise", "known-at")
 	add("evidence", "citation")

@@ -1,6 +1,10 @@
 package minutes
 
-import "slices"
+import (
+	"slices"
+
+	"tavolo/pkg/domain/decision"
+)
 
 // This file rejects voting rules that contradict themselves, or that the voters could never satisfy. Absent voters are
 // counted and recused voters are not, because the checks concern what the rule makes possible and not the actual vote.
@@ -38,6 +42,8 @@ type voterSet struct {
 	// weight is the total number of votes that the voters hold.
 	weight         int64
 	byConstituency map[Constituency]voterCount // nil when the participants could not be decoded
+	// hasHiddenSides is true if a voter counts for no side.
+	hasHiddenSides bool
 }
 
 // voterCount is a number of voters and the total number of votes that they hold.
@@ -58,7 +64,9 @@ func (c *checker) countVoters(d *Decision) voterSet {
 		voters.ids[elector.Participant] = true
 		voters.count++
 		voters.weight += elector.Weight
-		if participant := c.participants[elector.Participant]; participant != nil {
+		if elector.SideHidden {
+			voters.hasHiddenSides = true
+		} else if participant := c.participants[elector.Participant]; participant != nil {
 			voters.addToSubtotal(participant.Constituency, 1, elector.Weight)
 		}
 	}
@@ -341,6 +349,11 @@ func (c *checker) checkConstituencyRules(rules []ConstituencyRule, voters voterS
 		}
 
 		if voters.byConstituency == nil { // unknown, because the list of participants is invalid
+			continue
+		}
+
+		// Such a part can count voters of other codes, so only the ledger checks that it can be met.
+		if voters.hasHiddenSides || slices.Contains(rule.Of, decision.AllOthers) {
 			continue
 		}
 

@@ -88,7 +88,9 @@ func (c *checker) possibleVotes(d *Decision, listsWhoVoted bool) (total int64, b
 		}
 
 		total += elector.Weight
-		if participant := c.participants[elector.Participant]; participant != nil {
+		if elector.SideHidden {
+			byConstituency[""] += elector.Weight
+		} else if participant := c.participants[elector.Participant]; participant != nil {
 			byConstituency[participant.Constituency] += elector.Weight
 		}
 	}

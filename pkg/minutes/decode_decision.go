@@ -269,6 +269,7 @@ var electorCodec = objectCodec[Elector]{
 		enumField("ballot", choiceValues, "", func(e *Elector) *Choice { return &e.Ballot }),
 		boolField("present", DefaultPresent, func(e *Elector) *bool { return &e.Present }),
 		boolField("recused", false, func(e *Elector) *bool { return &e.Recused }),
+		boolField("side_hidden", false, func(e *Elector) *bool { return &e.SideHidden }),
 		enumField("advice", choiceValues, "", func(e *Elector) *Choice { return &e.Advice }),
 		boolField("cast", false, func(e *Elector) *bool { return &e.Cast }),
 		enumField("ballot_by", ballotByValues, "", func(e *Elector) *BallotBy { return &e.BallotBy }),

@@ -437,6 +437,8 @@ type Elector struct {
 	Present bool   `json:"present"`
 	// Recused is true if the person stood aside from the vote, for example because of a conflict of interest.
 	Recused bool `json:"recused,omitempty"`
+	// SideHidden is true if the rule counted the person for no side, because she showed the group none.
+	SideHidden bool `json:"side_hidden,omitempty"`
 	// Advice is the non-binding opinion of a person with StandingConsulted.
 	Advice Choice `json:"advice,omitempty"`
 	// Cast is true if the person cast a secret ballot. The ballot's content is not recorded.

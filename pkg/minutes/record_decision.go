@@ -116,7 +116,7 @@ func (d *Decision) joinsLater(e Elector) bool {
 func (p *importPlan) electorMessage(e Elector) *eventv1.Elector {
 	message := &eventv1.Elector{
 		Participant: p.pseudonyms[e.Participant], Standing: toProto[eventv1.Standing](e.Standing),
-		Weight: uint64(e.Weight), Present: e.Present, Recused: e.Recused, Mandate: e.Mandate,
+		Weight: uint64(e.Weight), Present: e.Present, Recused: e.Recused, Mandate: e.Mandate, SideHidden: e.SideHidden,
 	}
 	if e.Proxy != nil {
 		message.Proxy = &eventv1.Proxy{To: p.pseudonyms[e.Proxy.To], Instructed: e.Proxy.Instructed}
@@ -146,6 +146,7 @@ func (p *decisionImport) notePresence(occurredAt *timestamppb.Timestamp, present
 		if filter(elector) {
 			p.add(".electorate", occurredAt, &commandv1.NotePresence{
 				Workspace: p.workspaceID(), Decision: p.id, Participant: p.pseudonyms[elector.Participant], Present: present,
+				SideHidden: elector.SideHidden,
 			})
 		}
 	}

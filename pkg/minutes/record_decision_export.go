@@ -70,6 +70,7 @@ func exportElectorate(d DecisionRecord, shortIDs map[string]string) (electorate 
 			Cast:   slices.Contains(d.ReportedTotals().GetTookPart(), recorded.Participant),
 			Ballot: fromProto[Choice](ballot.Choice), Advice: fromProto[Choice](advice.Choice),
 		}
+		elector.SideHidden = recorded.SideHidden && decision.CountsSides(d.Charter.GetRule()) // otherwise it changes nothing
 		elector.Late, elector.Left = d.Moved(recorded.Participant)
 
 		elector.setPickedOptions(ballot.Selection, method)

@@ -82,6 +82,9 @@ func TestCountBySideOfHandsWaitsForTheClose(t *testing.T) {
 	rule := &eventv1.Rule{
 		Method: eventv1.Method_METHOD_CONSTITUENCIES, Constituencies: []*eventv1.ConstituencyRule{{Of: []string{"user"}}},
 	}
+	for name, device := range e.devices {
+		e.send(device, ShowSide(e.ids[name]))
+	}
 	e.send(marta,
 		&commandv1.SetStandingRule{Workspace: DSM, Initiative: Orari, Rule: rule, LastWord: eventv1.LastWord_LAST_WORD_GROUP},
 		&commandv1.RecordAgreement{

@@ -93,7 +93,8 @@ func (m *randomMeeting) begin() (items []string) {
 	for i := range 3 + m.random.IntN(5) {
 		constituency := m.pick("user", "user", "professional", "professional", "family", "psw", "")
 		enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{
-			Ref: ClearText(fmt.Sprint("r", i)), Name: m.clear(fmt.Sprint("Nome ", i)), Constituency: constituency,
+			Consents: []*eventv1.ConsentStated{{Consent: "capacity_beside_name", Given: i%3 != 2}},
+			Ref:      ClearText(fmt.Sprint("r", i)), Name: m.clear(fmt.Sprint("Nome ", i)), Constituency: constituency,
 			EmployedByDepartment: m.random.IntN(5) == 0,
 		})
 	}

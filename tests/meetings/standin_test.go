@@ -44,6 +44,7 @@ func openLedRoom(t *testing.T) *ledRoom {
 		person := server.Browser()
 		participant := MustCallAs[apiv1.MeView](person, &apiv1.EnterRequest{
 			Secret: room.operator.Invite(grant).Secret, Name: NewID(), Constituency: side, Id: NewID(),
+			ConsentsGiven: []string{"capacity_beside_name"},
 		}).Memberships[0].Participant
 
 		seats.Seats = append(seats.Seats, &eventv1.ParticipantSeated{Participant: participant})

@@ -20,6 +20,8 @@ func TestPagesAndFeedSayWhoVotes(t *testing.T) {
 		{Participant: meeting.voter}, {Participant: bruno}, {Participant: carla},
 	}})
 
+	program.SendAll(ShowSide(bruno), ShowSide(carla))
+
 	vote := func(name string, electorate *eventv1.Electorate, lines ...*eventv1.Elector) (page string) {
 		id := unendedMeeting + ":" + name
 		program.SendAll(

@@ -5,6 +5,7 @@ import (
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/rpc"
 )
 
@@ -24,6 +25,14 @@ func (b *Browser) AddByName(name, side string) (participant string) {
 
 	members := b.Initiative().Participants
 	return members[len(members)-1].Participant
+}
+
+// ShowSide returns the command with which a member of the group Orari shows her side, so that rules count her for it.
+func ShowSide(participant string) *commandv1.StateConsents {
+	return &commandv1.StateConsents{
+		Workspace: DSM, Initiative: Orari, Participant: participant,
+		Consents: []*eventv1.ConsentStated{{Participant: participant, Consent: "capacity_beside_name", Given: true}},
+	}
 }
 
 func (b *Browser) PrintCard(participant string) *apiv1.ComeBackRequest {

@@ -30,6 +30,10 @@ func Of(rule *eventv1.Rule, vote *decision.State, meeting *session.State) (notes
 	if !decision.OnlySomeSidesVote(vote.Charter) && leavesSomeoneOut(vote, electors, meeting) {
 		notes = append(notes, feedv1.RuleNote_RULE_NOTE_SOME_DO_NOT_VOTE)
 	}
+	countsSides := decision.CountsSides(rule) || decision.OnlySomeSidesVote(vote.Charter)
+	if countsSides && (vote.ByShownSides || vote.Phase == decision.Posed) {
+		notes = append(notes, feedv1.RuleNote_RULE_NOTE_ONLY_SHOWN_SIDES)
+	}
 	if hasVeto || len(rule.RequiresFor) > 0 {
 		notes = append(notes, feedv1.RuleNote_RULE_NOTE_VETO)
 	}

@@ -64,6 +64,7 @@ func (t Terms) Voters(lang string, names SideNames) (sentences []string) {
 }
 
 var conditionKeys = map[feedv1.RuleNote]string{
+	feedv1.RuleNote_RULE_NOTE_ONLY_SHOWN_SIDES:     "page/note-only-shown-sides",
 	feedv1.RuleNote_RULE_NOTE_VETO:                 "page/note-veto",
 	feedv1.RuleNote_RULE_NOTE_WEIGHTS_DIFFER:       "page/note-weights-differ",
 	feedv1.RuleNote_RULE_NOTE_ABSTENTION_IS_NO:     "page/note-abstention-is-no",

@@ -7,7 +7,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/encoding/protojson"
-	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -44,6 +43,9 @@ func eveningOfSix(t *testing.T, rule *eventv1.Rule) evening {
 	e := newEvening(t, members("u1", "u2", "u3", "f1", "f2", "p1", "u9"), "u1", "u2", "u3", "f1", "f2", "p1")
 	if rule != nil {
 		e.must(usualRule(rule))
+	}
+	if decision.CountsSides(rule) {
+		e.show("u1", "u2", "u3", "f1", "f2", "p1")
 	}
 	return e
 }
@@ -173,25 +175,6 @@ func TestShowOfHandsThatFailsDropsItsTask(t *testing.T) {
 	}
 }
 
-func TestStandInCannotTryOutSidesByHands(t *testing.T) {
-	t.Parallel()
-
-	e := eveningOfSix(t, bySides)
-	e.must(hands([]string{"u1"}), takeBack,
-		&commandv1.HandOverLead{Workspace: "dsm", Session: "csm:s1", Participant: noteTaker.Participant})
-
-	picked := hands([]string{"u1"})
-	picked.Present = []string{"u1", "f1"}
-	e.try(t, picked).Refused("decision/stand-in-picks-present")
-
-	e.must(hands([]string{"u1"}))
-	elsewhere := outside(commandv1.Hearing_HEARING_ONLY_TOLD)
-	elsewhere.Replace = true
-	for _, undo := range []proto.Message{takeBack, replacing(hands([]string{"f1"})), replacing(agreement(0)), elsewhere} {
-		e.try(t, undo).Refused("decision/hands-count-sides")
-	}
-}
-
 func TestShowOfHandsIsCorrectedAfterTheClose(t *testing.T) {
 	t.Parallel()
 
@@ -205,7 +188,7 @@ func TestShowOfHandsIsCorrectedAfterTheClose(t *testing.T) {
 
 	e = eveningOfSix(t, bySides)
 	e.must(hands([]string{"u1"}), closeEvening)
-	e.try(t, takeBack).Refused("decision/outcome-fixed")
+	e.try(t, takeBack).Accepted()
 
 	e = firstEvening(t)
 	e.must(agreement(groupDecides), closeEvening, correcting(hands([]string{"x1"})))

@@ -278,17 +278,6 @@ func TestOutcomeAWeekLateIsWrittenLater(t *testing.T) {
 	}
 }
 
-func TestStandInsLimitsOutlastHerLead(t *testing.T) {
-	t.Parallel()
-
-	e := eveningOfSix(t, bySides)
-	picked := hands([]string{"u1"})
-	picked.Present = []string{"u1", "f1"}
-
-	e.try(t, byStandIn(writtenIn(first, 1, picked))).Refused("decision/stand-in-picks-present")
-	e.try(t, writtenIn(first, 1, picked)).Accepted()
-}
-
 func TestMemberWhoLeftSinceWasStillThere(t *testing.T) {
 	t.Parallel()
 

@@ -306,26 +306,6 @@ func TestAgreementObeysQuorumAndUsualLastWord(t *testing.T) {
 	e.wantRole("f1", role.None, role.InformedOnly)
 }
 
-func TestSideQuorumTellsStandInNoSide(t *testing.T) {
-	t.Parallel()
-
-	e := newEvening(t, members("u1", "f1", "p1"), "u1", "f1", "p1")
-	e.must(talkUntilAgreed(&eventv1.Quorum{Constituencies: map[string]uint32{"user": 1}}, groupDecides),
-		&commandv1.HandOverLead{Workspace: "dsm", Session: "csm:s1", Participant: noteTaker.Participant})
-
-	for _, person := range []string{"u1", "f1"} {
-		alone, withoutSay := agreement(0), agreement(0)
-		alone.Present, withoutSay.WithoutSay = []string{person}, []string{person}
-		e.try(t, alone).Refused("decision/stand-in-picks-present")
-		e.try(t, withoutSay).Refused("decision/stand-in-picks-present")
-	}
-
-	ofAll := agreement(0)
-	ofAll.Present, ofAll.Replace = []string{"p1", "f1", "u1"}, true
-	e.must(ofAll, &commandv1.UnseatParticipant{Workspace: "dsm", Session: "csm:s1", Participant: "f1"}, hoursAgo(1, ofAll))
-	e.wantRole("f1", role.Decisive, role.Agreed)
-}
-
 func TestAgreementWrittenOfflineArrivesAfterClose(t *testing.T) {
 	t.Parallel()
 

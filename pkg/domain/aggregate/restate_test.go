@@ -273,20 +273,12 @@ func TestOnlyPersonOfHerSideIsAddedAfterTheClose(t *testing.T) {
 	e.wantRole(strictUsers, role.Decisive, role.Agreed)
 }
 
-func TestCountBySideIsCorrectedOnlyInTheMeeting(t *testing.T) {
+func TestCountByShownSidesIsCorrectedLikeOthers(t *testing.T) {
 	t.Parallel()
 
 	e := eveningOfSix(t, bySides)
 	e.must(hoursAgo(2, hands([]string{"u1"})))
-	asStandIn := func(body proto.Message) *commandv1.Command { return byStandIn(writtenIn(first, 1, body)) }
-	e.try(t, asStandIn(recounting("f1"))).Refused("decision/hands-count-sides")
-	e.try(t, asStandIn(neverCame("f1"))).Refused("decision/hands-count-sides")
-	e.try(t, hoursAgo(1, recounting("f1"))).Accepted()
-
-	e.must(hoursAgo(1, closeEvening))
-	e.try(t, recounting("u1")).Refused("decision/count-by-side-read")
-	e.try(t, neverCame("u2")).Refused("decision/count-by-side-read")
-	e.try(t, correcting(hands([]string{"f1"}))).Accepted()
+	e.must(byStandIn(writtenIn(first, 1, recounting("f1"))), hoursAgo(1, closeEvening), recounting("u1"), neverCame("u2"))
 }
 
 func TestTypoKeepsBallotsThatAnotherCorrected(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"sync"
+	"time"
 
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
@@ -39,11 +40,22 @@ func VoteContext(group, meeting *Aggregate) decision.Room {
 		Seats: meeting.cache.attendance, Places: meeting.cache.indexByParticipant, Chair: meeting.cache.chair,
 		AsOf: meeting.Seq, Over: meeting.Session.Phase == session.Closed, StandIn: meeting.Session.Lead,
 	}
-	if !meeting.Session.WrittenLater {
+	if !meeting.Session.WrittenLater || room.StandIn != "" { // a stand-in could try out the sides of a past meeting too
 		room.ShowsSide = group.Initiative.ShowsSide
 	}
 
 	return room
+}
+
+// UsualRuleLacksSides reports whether too few members show their side for the usual rule that a group has now.
+func UsualRuleLacksSides(group *initiative.State, now time.Time) bool {
+	usual := group.StandingRuleAt(now)
+	if usual == nil || !decision.CountsSides(usual.Rule) {
+		return false
+	}
+
+	members := decision.Room{Roll: group.LookUpMember, ShowsSide: group.ShowsSide, Members: group.Voters()}
+	return decision.LacksShownSides(usual.Rule, members)
 }
 
 func (c *voterListCache) fillMembers(s *initiative.State) {

@@ -309,7 +309,7 @@ func (s *State) RemoveAbsent(
 		}
 	}
 
-	if len(facts) > 0 && room.isLedBy(actor) && s.countsHiddenSides() { // the next refusal would tell her a side
+	if len(facts) > 0 && room.isLedBy(actor) && s.countsAllSides() { // the next refusal would tell her a side
 		return nil, decider.Refuse("decision/hands-count-sides")
 	}
 	if s.IsAgreement() && corrected.resultWithoutVote(corrected.Poll()).Outcome != s.resultWithoutVote(s.Poll()).Outcome {

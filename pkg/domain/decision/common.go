@@ -2,7 +2,6 @@ package decision
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -57,7 +56,7 @@ func PresetRules(room Room, now time.Time) (rules []PresetRule) {
 		}
 	}
 	addPreset(PresetSimpleMajority, simpleMajority(), electorate)
-	addPreset(PresetDoubleMajority, doubleMajority(room), electorate)
+	addPreset(PresetDoubleMajority, doubleMajority(), electorate)
 	addPreset(PresetConsent, &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}, electorate)
 	addPreset(PresetUsersOnly, simpleMajority(), &eventv1.Electorate{
 		Rule: electorate.Rule, Standing: eventv1.Standing_STANDING_DELEGATED, Constituencies: []string{"user"},
@@ -117,24 +116,12 @@ func simpleMajority() *eventv1.Rule {
 	}
 }
 
-func doubleMajority(room Room) *eventv1.Rule {
-	var otherConstituencies []string
-	for _, member := range room.Members { // also absent members, so that the votes of latecomers count
-		if profile, _ := room.LookUpMember(member); profile.countedSide() != "" && profile.Constituency != "user" {
-			otherConstituencies = append(otherConstituencies, profile.Constituency)
-		}
-	}
-	if len(otherConstituencies) == 0 { // the part needs a name, also if only people who show no side vote in it
-		otherConstituencies = []string{"professional"}
-	}
-	slices.Sort(otherConstituencies) // the order of the members would reveal who belongs to which constituency
-
+func doubleMajority() *eventv1.Rule {
 	rule := &eventv1.Rule{Method: eventv1.Method_METHOD_CONSTITUENCIES, Tie: eventv1.Tie_TIE_STATUS_QUO}
-	for _, constituencies := range [][]string{{"user"}, slices.Compact(otherConstituencies)} {
+	for _, side := range []string{"user", AllOthers} {
 		rule.Constituencies = append(rule.Constituencies, &eventv1.ConstituencyRule{
-			Of: constituencies, Threshold: majorityThreshold(), Base: eventv1.Base_BASE_CAST,
+			Of: []string{side}, Threshold: majorityThreshold(), Base: eventv1.Base_BASE_CAST,
 		})
 	}
-
 	return rule
 }

@@ -10,7 +10,7 @@ import (
 	"tavolo/pkg/domain/decision"
 )
 
-func TestDoubleMajoritySetsUsersBesideAllKnownSides(t *testing.T) {
+func TestDoubleMajorityNamesNoSideButUsers(t *testing.T) {
 	t.Parallel()
 
 	room := newRoom(1, "u1", "p1")
@@ -19,7 +19,7 @@ func TestDoubleMajoritySetsUsersBesideAllKnownSides(t *testing.T) {
 	double := presets[slices.IndexFunc(presets, func(p decision.PresetRule) bool { return p.Code == decision.PresetDoubleMajority })]
 
 	got := [][]string{double.Rule.Constituencies[0].Of, double.Rule.Constituencies[1].Of}
-	if d := cmp.Diff([][]string{{"user"}, {"family", "professional"}}, got); d != "" {
+	if d := cmp.Diff([][]string{{"user"}, {decision.AllOthers}}, got); d != "" {
 		t.Errorf("sides (-want +got):\n%s", d)
 	}
 }

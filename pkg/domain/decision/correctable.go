@@ -36,7 +36,7 @@ func (s *State) Correctable(id string, now time.Time) *commandv1.Correctable {
 	correctable := &commandv1.Correctable{InMeeting: inMeeting, AfterClose: afterClose}
 	if s.isOfNotebook() {
 		correctable.InNotebook, correctable.People = true, s.peopleThere()
-		correctable.CountsSides = s.countsHiddenSides()
+		correctable.CountsSides = s.countsAllSides()
 	}
 	return correctable
 }

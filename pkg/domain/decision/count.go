@@ -143,7 +143,7 @@ func (p *Poll) CountOfTotals(reported *eventv1.TallyReported) *Count {
 		if threshold.constituencies == nil {
 			abstainByThreshold[k] = totals.tally.Abstain
 		}
-		for _, code := range threshold.subtotalCodes() {
+		for _, code := range p.subtotalCodes(threshold) {
 			abstainByThreshold[k] += reported.GetByConstituency()[code].GetAbstain()
 		}
 	}

@@ -135,7 +135,8 @@ func dispatchCommand(s *State, cmd *commandv1.Command, room Room, at *timestampp
 	case *commandv1.Command_OpenVoting:
 		return openVoting(s, c.OpenVoting, cmd.Box.GetBox(), cmd.Actor, room, at)
 	case *commandv1.Command_NotePresence:
-		return emit(notePresence(s, c.NotePresence, room.Roll))
+		newcomer := &eventv1.Elector{Participant: c.NotePresence.Participant, SideHidden: c.NotePresence.SideHidden}
+		return emit(notePresence(s, c.NotePresence, room.withStatedHiding(cmd.Actor, newcomer)))
 	case *commandv1.Command_CastBallots:
 		return castBallots(s, c.CastBallots, cmd.Actor, room.Roll, at)
 	case *commandv1.Command_DrawLot:

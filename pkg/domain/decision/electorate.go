@@ -28,8 +28,8 @@ import (
 type Room struct {
 	// Roll is the group's membership lookup. It returns a participant's stakeholder group and employment.
 	Roll Roll
-	// ShowsSide reports whether a person shows her side to the group. It is nil in a meeting that is written up later,
-	// whose decisions count all sides.
+	// ShowsSide reports whether a person shows her side to the group. It is nil in a meeting that a facilitator writes
+	// up later, whose decisions count all sides.
 	ShowsSide func(participant string) bool
 	// marksHidden is true once Roll sets Capacity.Hidden.
 	marksHidden bool

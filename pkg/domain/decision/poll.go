@@ -60,8 +60,6 @@ const (
 type pollThreshold struct {
 	// constituencies lists the constituencies whose votes are counted, without duplicates. It is nil for all voters.
 	constituencies []string
-	// hasHiddenSides is true if it also counts voters who show no side.
-	hasHiddenSides bool
 	// countsVoter is indexed like Poll.Voters, and marks the voters whose votes are counted.
 	countsVoter []bool
 	kind        thresholdKind
@@ -162,11 +160,8 @@ func (p *Poll) addThreshold(part *eventv1.ConstituencyRule) {
 		threshold.denominator = uint64(required.Fraction.Denominator)
 	}
 
-	isOfOthers := part == PartOfOthers(p.rule)
 	for i, voter := range p.Voters {
-		if isOfOthers && voter.SideHidden {
-			threshold.hasHiddenSides = true
-		} else if len(part.Of) > 0 && !slices.Contains(part.Of, voter.CountsFor) {
+		if !partCounts(p.rule, part, voter) {
 			continue
 		}
 		threshold.countsVoter[i] = true
@@ -180,13 +175,20 @@ func (p *Poll) addThreshold(part *eventv1.ConstituencyRule) {
 	p.thresholds = append(p.thresholds, threshold)
 }
 
-// subtotalCodes returns the codes under which reported totals have the threshold's votes. The empty one is that of the
-// voters who show no side.
-func (t *pollThreshold) subtotalCodes() []string {
-	if t.hasHiddenSides {
-		return append([]string{""}, t.constituencies...)
+// subtotalCodes returns the codes under which reported totals have the votes of a threshold for some sides. The empty
+// code is that of the voters who count for no side.
+func (p *Poll) subtotalCodes(threshold pollThreshold) []string {
+	if threshold.constituencies == nil {
+		return nil
 	}
-	return t.constituencies
+
+	codes := slices.Clone(threshold.constituencies)
+	for i, voter := range p.Voters {
+		if threshold.countsVoter[i] && !slices.Contains(codes, voter.CountsFor) {
+			codes = append(codes, voter.CountsFor)
+		}
+	}
+	return codes
 }
 
 // addDepartedVoter counts voter i as present for the thresholds, although they left after voting. Otherwise their
@@ -378,7 +380,7 @@ func (p *Poll) convertReportedTotals(reported *eventv1.TallyReported) *voteTotal
 			totals.weightFor[k], totals.weightAgainst[k] = totals.tally.For, totals.tally.Against
 			continue
 		}
-		for _, code := range threshold.subtotalCodes() {
+		for _, code := range p.subtotalCodes(threshold) {
 			subtotal := reported.GetByConstituency()[code]
 			totals.weightFor[k] += subtotal.GetFor()
 			totals.weightAgainst[k] += subtotal.GetAgainst()

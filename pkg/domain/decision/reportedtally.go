@@ -88,8 +88,10 @@ func (s *State) checkTally(tally *eventv1.TallyReported) error {
 	if s.isImportedSecretVote() && len(tally.ByConstituency) == 0 {
 		return nil
 	}
-	for _, threshold := range s.Poll().thresholds {
-		for _, code := range threshold.subtotalCodes() {
+
+	poll := s.Poll()
+	for _, threshold := range poll.thresholds {
+		for _, code := range poll.subtotalCodes(threshold) {
 			if tally.ByConstituency[code] == nil && weightByConstituency[code] > 0 {
 				return decider.Refuse("decision/tally-of-constituency-missing", "constituency", code)
 			}

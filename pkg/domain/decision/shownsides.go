@@ -28,14 +28,33 @@ func (c Capacity) countedSide() string {
 	return c.Constituency
 }
 
-// PartOfOthers returns the part of a rule in which people vote who show no side: the last one without service users,
-// if another has them. It returns nil for other rules, under which these people count only among all voters.
-func PartOfOthers(rule *eventv1.Rule) (others *eventv1.ConstituencyRule) {
+// AllOthers stands in a part of a rule for every voter whom no other part counts. A rule is public, so it must not list
+// the sides that the members have.
+const AllOthers = "all_others"
+
+// partCounts reports whether a part of a rule counts a voter. A part without sides counts all.
+func partCounts(rule *eventv1.Rule, part *eventv1.ConstituencyRule, voter Voter) bool {
+	namesHer := func(part *eventv1.ConstituencyRule) bool { return slices.Contains(part.Of, voter.CountsFor) }
+	switch {
+	case len(part.Of) == 0, namesHer(part):
+		return true
+	case slices.Contains(part.Of, AllOthers):
+		return !slices.ContainsFunc(rule.Constituencies, namesHer)
+	}
+	return voter.SideHidden && part == partOfOthers(rule)
+}
+
+// partOfOthers returns the part in which people vote who show no side: that of AllOthers or, beside a part for service
+// users, the last one without them. It returns nil for other rules, under which these people count only among all voters.
+func partOfOthers(rule *eventv1.Rule) (others *eventv1.ConstituencyRule) {
 	hasUsers := false
-	for _, part := range rule.GetConstituencies() {
-		if slices.Contains(part.Of, "user") {
+	for _, part := range rule.Constituencies {
+		switch {
+		case slices.Contains(part.Of, AllOthers):
+			return part
+		case slices.Contains(part.Of, "user"):
 			hasUsers = true
-		} else {
+		default:
 			others = part
 		}
 	}
@@ -119,8 +138,13 @@ func (s *State) roomOfCorrection(then, now Room) Room {
 	return then.byShownSides()
 }
 
-// withStatedHiding returns a roll that takes from a minutes file whom its vote counted for no side.
-func withStatedHiding(roll Roll, stated []*eventv1.Elector) Roll {
+// withStatedHiding returns the roll. That of an import takes from the minutes file whom its vote counted for no side.
+func (r *Room) withStatedHiding(actor *eventv1.Actor, stated ...*eventv1.Elector) Roll {
+	roll := r.Roll
+	if isLive(actor) || r.marksHidden {
+		return roll
+	}
+
 	isHidden := map[string]bool{}
 	for _, elector := range stated {
 		if elector.SideHidden {
@@ -135,8 +159,8 @@ func withStatedHiding(roll Roll, stated []*eventv1.Elector) Roll {
 	}
 }
 
-// countsHiddenSides reports whether the outcome of a decision can depend on a side that its person hides.
-func (s *State) countsHiddenSides() bool { return !s.ByShownSides && CountsSides(s.Charter.GetRule()) }
+// countsAllSides reports whether the outcome of a decision can depend on a side that its person hides.
+func (s *State) countsAllSides() bool { return !s.ByShownSides && CountsSides(s.Charter.GetRule()) }
 
 // checkStandInCorrects keeps a stand-in from recounting an outcome that counts hidden sides, or would as another kind.
 // Trying one person after another would tell her each side, and leave no trace.
@@ -146,7 +170,7 @@ func (s *State) checkStandInCorrects(actor *eventv1.Actor, room Room) error {
 	}
 
 	usual := cmp.Or(room.defaultRuleAt(s.ClosedAt), &StandingRule{})
-	if s.countsHiddenSides() || CountsSides(usual.Rule) {
+	if s.countsAllSides() || CountsSides(usual.Rule) {
 		return decider.Refuse("decision/hands-count-sides")
 	}
 	return nil

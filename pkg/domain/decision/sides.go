@@ -29,7 +29,7 @@ func NamedSides(charter *eventv1.Charter) []string {
 	sides := slices.Concat(charter.GetElectorate().GetConstituencies(), rule.GetRequires())
 	sides = slices.AppendSeq(sides, maps.Keys(rule.GetQuorum().GetConstituencies()))
 	for _, part := range rule.GetConstituencies() {
-		if part != PartOfOthers(rule) {
+		if part != partOfOthers(rule) {
 			sides = append(sides, part.Of...)
 		}
 	}

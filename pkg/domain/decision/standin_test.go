@@ -9,7 +9,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-func TestStandInPicksPeopleUnlessSidesAreCounted(t *testing.T) {
+func TestStandInCorrectsNoCountOfHiddenSides(t *testing.T) {
 	t.Parallel()
 
 	double := &eventv1.Rule{Method: constituencies, Constituencies: []*eventv1.ConstituencyRule{{Of: []string{"user"}}, {Of: []string{"professional"}}}}

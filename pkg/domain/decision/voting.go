@@ -162,11 +162,7 @@ func (s *State) buildElectorate(
 		return nil, checkRuleAchievable(s.Charter.GetRule(), unnamed)
 	}
 
-	roll := room.Roll
-	if !isLive(actor) && !room.marksHidden {
-		roll = withStatedHiding(roll, proposedElectors)
-	}
-
+	roll := room.withStatedHiding(actor, proposedElectors...)
 	const beforeVote = false
 	electors, err := validatedElectors(s.Charter, proposedElectors, unnamed, roll, beforeVote)
 	if err != nil {

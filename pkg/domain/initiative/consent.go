@@ -31,7 +31,7 @@ const (
 	// WordsInMinutes lets the minutes quote what this person said.
 	WordsInMinutes = "words_in_minutes"
 	// CapacityBesideName is the consent to show a person's stakeholder group ("capacity") beside their name. Without
-	// this consent, others see only the number of people in each stakeholder group.
+	// this consent, other members do not learn it, and no rule counts the person for it.
 	CapacityBesideName = "capacity_beside_name"
 	// Research is the consent that lets evaluators and researchers see what this person did. What the group did as a
 	// whole is always visible to them.
@@ -184,13 +184,14 @@ func (m *Member) alreadyHas(answer *eventv1.ConsentStated, by SourceKind) bool {
 	return isSame && current.Version == answer.Version
 }
 
-// checkMayAnswer limits what a facilitator enters. Only the member shows their side beside their name, or reverses a
+// checkMayAnswer limits what a facilitator enters. Only the member shows a side that she stated herself, or reverses a
 // refusal that no facilitator entered.
 func (m *Member) checkMayAnswer(answer *eventv1.ConsentStated, by SourceKind) error {
 	source := m.ConsentSource(answer.Consent)
 	reversesRefusal := m.SaysNo(answer.Consent) && !source.Kind.needsNoProof()
+	showsOwnSide := answer.Consent == CapacityBesideName && m.SideSource.Kind == OwnAnswer
 	isNewlyGiven := answer.Given && !m.Gives(answer.Consent)
-	if by.needsNoProof() && isNewlyGiven && (reversesRefusal || answer.Consent == CapacityBesideName) {
+	if by.needsNoProof() && isNewlyGiven && (reversesRefusal || showsOwnSide) {
 		return decider.Refuse("initiative/consent-of-another")
 	}
 

@@ -285,7 +285,12 @@ func TestOnlyThePersonCanRenewAWithdrawnConsent(t *testing.T) {
 	refused := scenario(t).Given(opened, u1, no)
 	refused.When(decidertest.Asked(facilitator, consent(yes))).Refused("initiative/consent-of-another")
 	refused.When(decidertest.Asked(participant, consent(yes))).Then(yes)
-	scenario(t).Given(opened, u1).When(decidertest.Asked(facilitator, consent(stated(initiative.CapacityBesideName, 1, true)))).Refused("initiative/consent-of-another")
+
+	// She also records that such a person shows her side, unless the person stated that side herself.
+	shows := stated(initiative.CapacityBesideName, 1, true)
+	ownSide := decidertest.By(participant, &eventv1.CapacityDeclared{Participant: "u1", Constituency: "user"})
+	scenario(t).Given(opened, u1).When(decidertest.Asked(facilitator, consent(shows))).Then(shows)
+	scenario(t).Given(opened, u1).Given(ownSide).When(decidertest.Asked(facilitator, consent(shows))).Refused("initiative/consent-of-another")
 }
 
 func TestStandingRules(t *testing.T) {

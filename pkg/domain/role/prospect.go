@@ -210,7 +210,7 @@ func betterRulesForUsers(rule *eventv1.Rule, electors []*eventv1.Elector, users 
 	}
 
 	var rulesWithMorePower []Alternative
-	for _, candidate := range commonRules(electors) {
+	for _, candidate := range commonRules() {
 		if proto.Equal(candidate.Rule, rule) || decision.CheckRule(candidate.Rule, electors) != nil {
 			continue
 		}
@@ -232,20 +232,14 @@ func betterRulesForUsers(rule *eventv1.Rule, electors []*eventv1.Elector, users 
 	return rulesWithMorePower
 }
 
-func commonRules(electors []*eventv1.Elector) []Alternative {
+func commonRules() []Alternative {
 	const ofVotesCast, byMajority = eventv1.Base_BASE_CAST, eventv1.Method_METHOD_MAJORITY
 	majority := &eventv1.Threshold{Of: &eventv1.Threshold_Majority{Majority: true}}
 	twoThirds := &eventv1.Threshold{
 		Of: &eventv1.Threshold_Fraction{Fraction: &eventv1.Fraction{Numerator: 2, Denominator: 3}},
 	}
 	usersMajority := &eventv1.ConstituencyRule{Of: []string{User}, Threshold: majority, Base: ofVotesCast}
-	othersMajority := &eventv1.ConstituencyRule{Threshold: majority, Base: ofVotesCast}
-	for _, e := range electors {
-		side := decision.CountedSide(e) // a rule is public, so it must not name a hidden side
-		if decision.CanVote(e.Standing) && side != User && !slices.Contains(othersMajority.Of, side) {
-			othersMajority.Of = append(othersMajority.Of, side)
-		}
-	}
+	othersMajority := &eventv1.ConstituencyRule{Of: []string{decision.AllOthers}, Threshold: majority, Base: ofVotesCast}
 
 	ruleRequiring := func(requirements ...*eventv1.ConstituencyRule) *eventv1.Rule {
 		return &eventv1.Rule{Method: eventv1.Method_METHOD_CONSTITUENCIES, Constituencies: requirements}
@@ -253,19 +247,14 @@ func commonRules(electors []*eventv1.Elector) []Alternative {
 	usersVetoRule := ruleRequiring(usersMajority)
 	usersVetoRule.Threshold, usersVetoRule.Base = majority, ofVotesCast
 
-	suggestions := []Alternative{
+	return []Alternative{
 		{Kind: "users_decide", Rule: ruleRequiring(usersMajority)},
 		{Kind: "users_veto", Rule: usersVetoRule},
 		{Kind: "consent", Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}},
 		{Kind: "two_thirds", Rule: &eventv1.Rule{Method: byMajority, Threshold: twoThirds, Base: ofVotesCast}},
 		{Kind: "simple_majority", Rule: &eventv1.Rule{Method: byMajority, Threshold: majority, Base: ofVotesCast}},
+		{Kind: "double_majority", Rule: ruleRequiring(usersMajority, othersMajority)},
 	}
-	if len(othersMajority.Of) > 0 {
-		suggestions = append(suggestions,
-			Alternative{Kind: "double_majority", Rule: ruleRequiring(usersMajority, othersMajority)})
-	}
-
-	return suggestions
 }
 
 // withVotesForAdvisers gives advising service users a binding vote. If the current rule lets one person decide alone,

@@ -237,8 +237,8 @@ func TestLookAhead_AlternativesGiveOnlyAdvisingUsersAVote(t *testing.T) {
 	if i < 0 {
 		t.Fatalf("alternatives = %+v, want a double majority", p.Alternatives)
 	}
-	if a := p.Alternatives[i]; a.Users.Voters != 1 || !slices.Equal(a.Rule.Constituencies[1].Of, []string{"professional"}) {
-		t.Errorf("%d users vote beside %v, want one beside the professionals", a.Users.Voters, a.Rule.Constituencies[1].Of)
+	if a := p.Alternatives[i]; a.Users.Voters != 1 || !slices.Equal(a.Rule.Constituencies[1].Of, []string{decision.AllOthers}) {
+		t.Errorf("%d users vote beside %v, want one beside all others", a.Users.Voters, a.Rule.Constituencies[1].Of)
 	}
 }
 

@@ -49,7 +49,7 @@ items:
         - {participant: p2, standing: binding_vote, mandate: m1, ballot: against, ballot_by: entered, late: true, left: true}
         - {participant: u2, standing: binding_vote, proxy: {to: u1, instructed: false}, ballot: for}
         - {participant: u3, standing: binding_vote, present: false, proxy: {to: u1, instructed: true}, ballot: abstain}
-        - {participant: 12, standing: binding_vote, recused: true}
+        - {participant: 12, side_hidden: true, standing: binding_vote, recused: true}
         - {participant: dir, standing: informed}
         - {participant: guest, standing: consulted, advice: for}
       acts:

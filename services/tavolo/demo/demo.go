@@ -43,6 +43,8 @@ type scenario struct {
 	// WithoutPhone lists the people who send no command, and get the last short ids. Scripts use the demo's ids and
 	// the numbers of its commits, which stay the same if a new person is listed here.
 	WithoutPhone []string `yaml:"withoutPhone"`
+	// HideSide lists the people who do not show their side to the group.
+	HideSide []string `yaml:"hideSide"`
 	// FirstMeeting has those who joined late, and LastMeeting those who stopped coming, with that meeting's WeeksAgo.
 	FirstMeeting map[string]int `yaml:"firstMeeting"`
 	LastMeeting  map[string]int `yaml:"lastMeeting"`

@@ -44,7 +44,7 @@ func (s scenario) attendees(m meeting) []string {
 	})
 }
 
-// enrol adds the people with that FirstMeeting, who give all their consents.
+// enrol adds the people with that FirstMeeting, who give their consents.
 func (b *commandBuilder) enrol(firstMeeting int) {
 	var names []string
 	command := &commandv1.EnrolParticipants{Workspace: Workspace, Initiative: Initiative}
@@ -57,7 +57,7 @@ func (b *commandBuilder) enrol(firstMeeting int) {
 			Participant: b.pseudonyms[name], Ref: text(shortID(i)), Name: text(name), Constituency: b.side(name),
 		}
 		if b.lacksPhone(name) {
-			enrolment.Consents = allConsents()
+			enrolment.Consents = b.consents(name)
 		}
 		names, command.Enrolments = append(names, name), append(command.Enrolments, enrolment)
 	}
@@ -68,15 +68,16 @@ func (b *commandBuilder) enrol(firstMeeting int) {
 	b.addAsFacilitator(command)
 	for _, name := range slices.DeleteFunc(names, b.lacksPhone) {
 		b.addAs(name, &commandv1.StateConsents{
-			Workspace: Workspace, Initiative: Initiative, Participant: b.pseudonyms[name], Consents: allConsents(),
+			Workspace: Workspace, Initiative: Initiative, Participant: b.pseudonyms[name], Consents: b.consents(name),
 		})
 	}
 }
 
-func allConsents() []*eventv1.ConsentStated {
+func (s scenario) consents(name string) []*eventv1.ConsentStated {
 	return []*eventv1.ConsentStated{
 		{Consent: initiative.NameInMinutes, Version: 1, Given: true},
 		{Consent: initiative.WordsInMinutes, Version: 1, Given: true},
 		{Consent: initiative.Research, Version: initiative.ConsentsVersion, Given: true},
+		{Consent: initiative.CapacityBesideName, Version: initiative.ConsentsVersion, Given: !slices.Contains(s.HideSide, name)},
 	}
 }

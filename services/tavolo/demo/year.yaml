@@ -12,6 +12,7 @@ people:
   professional: [Chiara, Giulio, Irene, Luca, Silvia]
   director: [Teresa]
 withoutPhone: [Nadia, Omar]
+hideSide: [Davide, Paolo, Sergio, Ugo, Zoe]
 firstMeeting: {Zoe: 11}
 lastMeeting: {Ugo: 34}
 noteTaker: Chiara

@@ -72,6 +72,8 @@ const (
 	HomeEntryKind_HOME_ENTRY_KIND_UNSENT_MINUTES HomeEntryKind = 871
 	// For facilitators: `number` members were not asked whether evaluators may see their roles.
 	HomeEntryKind_HOME_ENTRY_KIND_UNASKED_MEMBERS HomeEntryKind = 872
+	// For facilitators: too few members show their side for the group's usual rule, even if all of them come.
+	HomeEntryKind_HOME_ENTRY_KIND_RULE_LACKS_SIDES HomeEntryKind = 1820
 	// The person attended a meeting with a decision, and can say how much influence service users had. The answers are
 	// secret, so the entry stays after them.
 	HomeEntryKind_HOME_ENTRY_KIND_INFLUENCE HomeEntryKind = 125
@@ -120,6 +122,7 @@ var (
 		870:  "HOME_ENTRY_KIND_PROPOSAL",
 		871:  "HOME_ENTRY_KIND_UNSENT_MINUTES",
 		872:  "HOME_ENTRY_KIND_UNASKED_MEMBERS",
+		1820: "HOME_ENTRY_KIND_RULE_LACKS_SIDES",
 		125:  "HOME_ENTRY_KIND_INFLUENCE",
 		800:  "HOME_ENTRY_KIND_WRITTEN_FOR_MANAGEMENT",
 		15:   "HOME_ENTRY_KIND_DECIDED",
@@ -154,6 +157,7 @@ var (
 		"HOME_ENTRY_KIND_PROPOSAL":               870,
 		"HOME_ENTRY_KIND_UNSENT_MINUTES":         871,
 		"HOME_ENTRY_KIND_UNASKED_MEMBERS":        872,
+		"HOME_ENTRY_KIND_RULE_LACKS_SIDES":       1820,
 		"HOME_ENTRY_KIND_INFLUENCE":              125,
 		"HOME_ENTRY_KIND_WRITTEN_FOR_MANAGEMENT": 800,
 		"HOME_ENTRY_KIND_DECIDED":                15,
@@ -938,7 +942,7 @@ const file_tavolo_api_v1_home_proto_rawDesc = "" +
 	"\n" +
 	"HomeChange\x12\x18\n" +
 	"\achanged\x18\x01 \x01(\x04R\achanged\x12\x1a\n" +
-	"\bsequence\x18\x02 \x01(\x04R\bsequence*\xb3\b\n" +
+	"\bsequence\x18\x02 \x01(\x04R\bsequence*\xda\b\n" +
 	"\rHomeEntryKind\x12\x1f\n" +
 	"\x1bHOME_ENTRY_KIND_UNSPECIFIED\x10\x00\x12\x18\n" +
 	"\x14HOME_ENTRY_KIND_VOTE\x10\x01\x12\x1b\n" +
@@ -963,7 +967,8 @@ const file_tavolo_api_v1_home_proto_rawDesc = "" +
 	"\x17HOME_ENTRY_KIND_REQUEST\x10(\x12\x1d\n" +
 	"\x18HOME_ENTRY_KIND_PROPOSAL\x10\xe6\x06\x12#\n" +
 	"\x1eHOME_ENTRY_KIND_UNSENT_MINUTES\x10\xe7\x06\x12$\n" +
-	"\x1fHOME_ENTRY_KIND_UNASKED_MEMBERS\x10\xe8\x06\x12\x1d\n" +
+	"\x1fHOME_ENTRY_KIND_UNASKED_MEMBERS\x10\xe8\x06\x12%\n" +
+	" HOME_ENTRY_KIND_RULE_LACKS_SIDES\x10\x9c\x0e\x12\x1d\n" +
 	"\x19HOME_ENTRY_KIND_INFLUENCE\x10}\x12+\n" +
 	"&HOME_ENTRY_KIND_WRITTEN_FOR_MANAGEMENT\x10\xa0\x06\x12\x1b\n" +
 	"\x17HOME_ENTRY_KIND_DECIDED\x10\x0f\x12\"\n" +

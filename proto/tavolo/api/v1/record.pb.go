@@ -1278,11 +1278,9 @@ type InitiativeView struct {
 	// The people who were guests and are not members. They are not in `participants`.
 	Guests []*ParticipantView `protobuf:"bytes,920,rep,name=guests,proto3" json:"guests,omitempty"`
 	// The department names people in the minutes on another legal basis than consent, so the room is told and not asked.
-	RoomIsTold bool `protobuf:"varint,921,opt,name=room_is_told,json=roomIsTold,proto3" json:"room_is_told,omitempty"`
-	// Too few members show their side for today's standing rule to be met, even if all of them come.
-	UsualRuleLacksSides bool `protobuf:"varint,1820,opt,name=usual_rule_lacks_sides,json=usualRuleLacksSides,proto3" json:"usual_rule_lacks_sides,omitempty"`
-	unknownFields       protoimpl.UnknownFields
-	sizeCache           protoimpl.SizeCache
+	RoomIsTold    bool `protobuf:"varint,921,opt,name=room_is_told,json=roomIsTold,proto3" json:"room_is_told,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *InitiativeView) Reset() {
@@ -1430,13 +1428,6 @@ func (x *InitiativeView) GetGuests() []*ParticipantView {
 func (x *InitiativeView) GetRoomIsTold() bool {
 	if x != nil {
 		return x.RoomIsTold
-	}
-	return false
-}
-
-func (x *InitiativeView) GetUsualRuleLacksSides() bool {
-	if x != nil {
-		return x.UsualRuleLacksSides
 	}
 	return false
 }
@@ -10671,7 +10662,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\x06people\x18\xfb\x01 \x03(\tR\x06people\x12\x17\n" +
 	"\x06recent\x18\xec\x04 \x01(\bR\x06recent\x12\x1d\n" +
 	"\tincluding\x18\xed\x04 \x03(\tR\tincluding\x12,\n" +
-	"\x11without_namesakes\x18\xee\x04 \x01(\bR\x10withoutNamesakes\"\x94\a\n" +
+	"\x11without_namesakes\x18\xee\x04 \x01(\bR\x10withoutNamesakes\"\xde\x06\n" +
 	"\x0eInitiativeView\x12@\n" +
 	"\n" +
 	"initiative\x18\x01 \x01(\v2 .tavolo.api.v1.InitiativeSummaryR\n" +
@@ -10695,8 +10686,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"letterhead\x127\n" +
 	"\x06guests\x18\x98\a \x03(\v2\x1e.tavolo.api.v1.ParticipantViewR\x06guests\x12!\n" +
 	"\froom_is_told\x18\x99\a \x01(\bR\n" +
-	"roomIsTold\x124\n" +
-	"\x16usual_rule_lacks_sides\x18\x9c\x0e \x01(\bR\x13usualRuleLacksSides\"`\n" +
+	"roomIsTold\"`\n" +
 	"\n" +
 	"Letterhead\x12\x18\n" +
 	"\aheading\x18\x01 \x01(\tR\aheading\x12\x18\n" +

@@ -9717,7 +9717,9 @@ type NotePresence struct {
 	// Pseudonym of the voter.
 	Participant string `protobuf:"bytes,3,opt,name=participant,proto3" json:"participant,omitempty"`
 	// true: in the room. false: left.
-	Present       bool `protobuf:"varint,4,opt,name=present,proto3" json:"present,omitempty"`
+	Present bool `protobuf:"varint,4,opt,name=present,proto3" json:"present,omitempty"`
+	// Only in an import, for a voter who arrives: Elector.side_hidden.
+	SideHidden    bool `protobuf:"varint,1820,opt,name=side_hidden,json=sideHidden,proto3" json:"side_hidden,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9776,6 +9778,13 @@ func (x *NotePresence) GetParticipant() string {
 func (x *NotePresence) GetPresent() bool {
 	if x != nil {
 		return x.Present
+	}
+	return false
+}
+
+func (x *NotePresence) GetSideHidden() bool {
+	if x != nil {
+		return x.SideHidden
 	}
 	return false
 }
@@ -13463,12 +13472,14 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\fLapseDispute\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12!\n" +
-	"\fcontested_by\x18\x03 \x01(\tR\vcontestedBy\"\x84\x01\n" +
+	"\fcontested_by\x18\x03 \x01(\tR\vcontestedBy\"\xa6\x01\n" +
 	"\fNotePresence\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12 \n" +
 	"\vparticipant\x18\x03 \x01(\tR\vparticipant\x12\x18\n" +
-	"\apresent\x18\x04 \x01(\bR\apresent\"\xc8\x01\n" +
+	"\apresent\x18\x04 \x01(\bR\apresent\x12 \n" +
+	"\vside_hidden\x18\x9c\x0e \x01(\bR\n" +
+	"sideHidden\"\xc8\x01\n" +
 	"\rStateConsents\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +

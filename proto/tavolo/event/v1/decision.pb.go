@@ -5084,7 +5084,7 @@ func (x *Quorum) GetByWeight() bool {
 // ConstituencyRule is the condition for one constituency, or for several that are counted together.
 type ConstituencyRule struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Codes of the constituencies that are counted together.
+	// Codes of the constituencies that are counted together. "all_others": every voter whom no other part counts.
 	Of []string `protobuf:"bytes,1,rep,name=of,proto3" json:"of,omitempty"`
 	// The required votes in favour among them. Absent: a majority.
 	Threshold *Threshold `protobuf:"bytes,2,opt,name=threshold,proto3" json:"threshold,omitempty"`

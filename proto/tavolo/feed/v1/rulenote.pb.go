@@ -39,17 +39,20 @@ const (
 	RuleNote_RULE_NOTE_ABSTENTION_IS_NO RuleNote = 4
 	// An abstention counts as a vote against for only some of the voters, or of the rule's conditions.
 	RuleNote_RULE_NOTE_ABSTENTION_MAY_BE_NO RuleNote = 5
+	// The rule counts a person for a constituency only if she shows it to the group, and otherwise with the others.
+	RuleNote_RULE_NOTE_ONLY_SHOWN_SIDES RuleNote = 1820
 )
 
 // Enum value maps for RuleNote.
 var (
 	RuleNote_name = map[int32]string{
-		0: "RULE_NOTE_UNSPECIFIED",
-		1: "RULE_NOTE_SOME_DO_NOT_VOTE",
-		2: "RULE_NOTE_VETO",
-		3: "RULE_NOTE_WEIGHTS_DIFFER",
-		4: "RULE_NOTE_ABSTENTION_IS_NO",
-		5: "RULE_NOTE_ABSTENTION_MAY_BE_NO",
+		0:    "RULE_NOTE_UNSPECIFIED",
+		1:    "RULE_NOTE_SOME_DO_NOT_VOTE",
+		2:    "RULE_NOTE_VETO",
+		3:    "RULE_NOTE_WEIGHTS_DIFFER",
+		4:    "RULE_NOTE_ABSTENTION_IS_NO",
+		5:    "RULE_NOTE_ABSTENTION_MAY_BE_NO",
+		1820: "RULE_NOTE_ONLY_SHOWN_SIDES",
 	}
 	RuleNote_value = map[string]int32{
 		"RULE_NOTE_UNSPECIFIED":          0,
@@ -58,6 +61,7 @@ var (
 		"RULE_NOTE_WEIGHTS_DIFFER":       3,
 		"RULE_NOTE_ABSTENTION_IS_NO":     4,
 		"RULE_NOTE_ABSTENTION_MAY_BE_NO": 5,
+		"RULE_NOTE_ONLY_SHOWN_SIDES":     1820,
 	}
 )
 
@@ -92,14 +96,15 @@ var File_tavolo_feed_v1_rulenote_proto protoreflect.FileDescriptor
 
 const file_tavolo_feed_v1_rulenote_proto_rawDesc = "" +
 	"\n" +
-	"\x1dtavolo/feed/v1/rulenote.proto\x12\x0etavolo.feed.v1*\xbb\x01\n" +
+	"\x1dtavolo/feed/v1/rulenote.proto\x12\x0etavolo.feed.v1*\xdc\x01\n" +
 	"\bRuleNote\x12\x19\n" +
 	"\x15RULE_NOTE_UNSPECIFIED\x10\x00\x12\x1e\n" +
 	"\x1aRULE_NOTE_SOME_DO_NOT_VOTE\x10\x01\x12\x12\n" +
 	"\x0eRULE_NOTE_VETO\x10\x02\x12\x1c\n" +
 	"\x18RULE_NOTE_WEIGHTS_DIFFER\x10\x03\x12\x1e\n" +
 	"\x1aRULE_NOTE_ABSTENTION_IS_NO\x10\x04\x12\"\n" +
-	"\x1eRULE_NOTE_ABSTENTION_MAY_BE_NO\x10\x05B$Z\"tavolo/proto/tavolo/feed/v1;feedv1b\x06proto3"
+	"\x1eRULE_NOTE_ABSTENTION_MAY_BE_NO\x10\x05\x12\x1f\n" +
+	"\x1aRULE_NOTE_ONLY_SHOWN_SIDES\x10\x9c\x0eB$Z\"tavolo/proto/tavolo/feed/v1;feedv1b\x06proto3"
 
 var (
 	file_tavolo_feed_v1_rulenote_proto_rawDescOnce sync.Once

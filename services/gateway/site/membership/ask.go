@@ -102,6 +102,9 @@ func (p roster) radioGroup(q question, value string) radioGroup {
 		}
 		group.Readers = doc.Private(p.readership.Line(loc, "page/who-reads-research"))
 		group.FoldTitle, group.FoldText = loc.Say("page/research-if-no"), loc.Say("page/research-if-no-what")
+	case showQuestion.code:
+		group.Lead, group.Note, group.InRow = loc.Say("page/show-why"), loc.Say("page/show-free"), true
+		group.Readers = doc.Named(loc.Say("page/who-reads-shown-side"))
 	case minutesQuestion.code:
 		group.Readers = doc.Named(p.readership.Line(loc, "page/who-reads-minutes"))
 	}

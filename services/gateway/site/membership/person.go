@@ -50,8 +50,23 @@ func (p roster) personPage(member *apiv1.ParticipantView) personPage {
 	page := personPage{Name: name}
 	removal := row("page/person-remove", "page/person-remove-hint", p.membershipAddress(member))
 
+	addAnswer := func(q question) {
+		if q.code == showQuestion.code && member.Constituency == "" {
+			return
+		}
+
+		line := fact{Label: p.Say(q.label), Value: q.answerText(p.Locale, member), Source: p.sourceText(member, q.source(member))}
+		if q.isOwn(member) && member.Participant != p.me {
+			page.OwnAnswersNote = p.Say("page/person-own-answers", "name", name)
+		} else {
+			line.Change = address + "/answer/" + q.code
+		}
+		page.Facts = append(page.Facts, line)
+	}
+
 	if member.OrganisationKind() != "" {
 		page.Facts = []fact{{Label: p.Say(sideQuestion.label), Value: p.Constituency(member.Constituency)}}
+		addAnswer(showQuestion)
 		page.Rows = []doc.Row{removal}
 		return page
 	}
@@ -64,13 +79,7 @@ func (p roster) personPage(member *apiv1.ParticipantView) personPage {
 		asked = []question{minutesQuestion}
 	}
 	for _, q := range asked {
-		line := fact{Label: p.Say(q.label), Value: q.answerText(p.Locale, member), Source: p.sourceText(member, q.source(member))}
-		if q.source(member).GetOwn() && member.Participant != p.me {
-			page.OwnAnswersNote = p.Say("page/person-own-answers", "name", name)
-		} else {
-			line.Change = address + "/answer/" + q.code
-		}
-		page.Facts = append(page.Facts, line)
+		addAnswer(q)
 	}
 
 	if member.Guest {

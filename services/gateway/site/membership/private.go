@@ -28,6 +28,9 @@ type privateRound struct {
 	again string
 	// second is a member who has passed the first of her two questions.
 	second string
+	// isBeforeVote replaces the question on research by whether the group may know the side. It goes to everyone who shows
+	// none, so that being called aside tells nothing.
+	isBeforeVote bool
 }
 
 func newPrivateRound(people roster, query url.Values) privateRound {
@@ -35,6 +38,7 @@ func newPrivateRound(people roster, query url.Values) privateRound {
 	return privateRound{
 		roster: people, back: people.returnAddress(query.Get("back")),
 		previous: query.Get("after"), steps: int(steps), again: query.Get("again"), second: query.Get("second"),
+		isBeforeVote: query.Has(showQuestion.code),
 	}
 }
 
@@ -56,6 +60,9 @@ func (p privateRound) stepAddress() string {
 	if p.second != "" {
 		query.Set("second", p.second)
 	}
+	if p.isBeforeVote {
+		query.Set(showQuestion.code, "1")
+	}
 	return p.address("/sides") + "?" + query.Encode()
 }
 
@@ -69,7 +76,38 @@ func (p privateRound) atSecond(member *apiv1.ParticipantView) privateRound {
 	return p
 }
 
+func (p privateRound) secondQuestion() question {
+	if p.isBeforeVote {
+		return showQuestion
+	}
+	return researchQuestion
+}
+
+// restart returns the round without its steps so far.
+func (p privateRound) restart() privateRound {
+	return privateRound{roster: p.roster, back: p.back, isBeforeVote: p.isBeforeVote}
+}
+
+func (p privateRound) questionsBeforeVote(member *apiv1.ParticipantView) []question {
+	isAgain, hasSide := member.Participant == p.again, member.Constituency != ""
+	switch {
+	case member.Participant != p.me && (showQuestion.isOwn(member) || member.SideSource.GetOwn()):
+		return nil
+	case !isAgain && hasSide && showQuestion.answer(member) == "yes":
+		return nil
+	case !hasSide && member.Participant == p.second: // she has no side to show
+		return nil
+	case isAgain, !hasSide:
+		return []question{sideQuestion, showQuestion}
+	}
+	return []question{showQuestion}
+}
+
 func (p privateRound) questionsFor(member *apiv1.ParticipantView) (due []question) {
+	if p.isBeforeVote {
+		return p.questionsBeforeVote(member)
+	}
+
 	for _, q := range []question{sideQuestion, researchQuestion} {
 		source := q.source(member)
 		if source == nil && q.code == sideQuestion.code {
@@ -111,7 +149,7 @@ func (p privateRound) page(member *apiv1.ParticipantView, form url.Values) askPa
 	}
 
 	if p.second == member.Participant {
-		due, page.Lead = []question{researchQuestion}, append(page.Lead, p.Say("page/question-of", "number", 2, "all", 2))
+		due, page.Lead = []question{p.secondQuestion()}, append(page.Lead, p.Say("page/question-of", "number", 2, "all", 2))
 	}
 	if len(due) > 1 {
 		due, page.Button = due[:1], p.Say("page/ask-next")
@@ -123,7 +161,8 @@ func (p privateRound) page(member *apiv1.ParticipantView, form url.Values) askPa
 	}
 
 	if indexOf(p.persons(), p.previous) >= 0 {
-		repeated := privateRound{roster: p.roster, back: p.back, steps: max(p.steps-1, 0), again: p.previous}
+		repeated := p.restart()
+		repeated.steps, repeated.again = max(p.steps-1, 0), p.previous
 		text := p.Say("page/private-again", "name", p.name(p.previous))
 		page.Links = append(page.Links, doc.Line{{Text: text, Href: repeated.stepAddress()}}...)
 	}
@@ -133,15 +172,22 @@ func (p privateRound) page(member *apiv1.ParticipantView, form url.Values) askPa
 
 func showPrivateStep(r *site.Request, people roster) error {
 	round := newPrivateRound(people, r.URL.Query())
+	if len(round.remaining()) == 0 && round.isBeforeVote && round.second != "" { // the last member named no side
+		return r.Redirect(round.back)
+	}
 	if len(round.remaining()) == 0 { // members who were left for later begin a new round
-		round = privateRound{roster: people, back: round.back}
+		round = round.restart()
 	}
 	if members := round.remaining(); len(members) > 0 {
 		return r.Show(http.StatusOK, round.page(members[0], nil))
 	}
 
+	lead := r.Say("page/private-none")
+	if round.isBeforeVote {
+		lead = r.Say("page/private-show-none")
+	}
 	return r.Show(http.StatusOK, askPage{
-		Title: r.Say("page/private"), Lead: []string{r.Say("page/private-none")},
+		Title: r.Say("page/private"), Lead: []string{lead},
 		Links: doc.Line{people.Link("page/sides-back", round.back)},
 	})
 }
@@ -161,13 +207,13 @@ func savePrivateStep(r *site.Request, people roster) error {
 
 	member := members[i]
 	page := round.page(member, form)
-	if problem := privateProblem(form); problem != "" {
+	if problem := round.problem(form); problem != "" {
 		page.Problem = r.Say(problem)
 		return r.Show(http.StatusUnprocessableEntity, page)
 	}
 
-	_, hasResearch := researchQuestion.submitted(form)
-	goesOn := !hasResearch && len(round.questionsFor(member)) > 1
+	_, hasSecond := round.secondQuestion().submitted(form)
+	goesOn := !hasSecond && len(round.questionsFor(member)) > 1
 	second := round.atSecond(member)
 
 	// A form that is sent again, after Back, corrects its earlier answers.
@@ -196,14 +242,14 @@ func savePrivateStep(r *site.Request, people roster) error {
 	return r.RedirectAfter(last, path)
 }
 
-// privateProblem returns the key of the text that says why a form cannot be saved, or "". Either answer is enough.
-func privateProblem(form url.Values) string {
+// problem returns the key of the text that says why a form cannot be saved, or "". Either answer is enough.
+func (p privateRound) problem(form url.Values) string {
 	_, hasSide := sideQuestion.submitted(form)
-	_, hasResearch := researchQuestion.submitted(form)
+	_, hasSecond := p.secondQuestion().submitted(form)
 	switch {
 	case !hasSide && form.Get(sideQuestion.code) == otherSide:
 		return "page/side-other-missing"
-	case !hasSide && !hasResearch:
+	case !hasSide && !hasSecond:
 		return "page/private-unanswered"
 	}
 	return ""

@@ -2,6 +2,7 @@ package membership
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -88,7 +89,14 @@ var researchQuestion = consentQuestion("research", "page/person-research", "page
 	choice{value: "no", text: "page/research-no", consents: map[string]bool{initiative.Research: false}},
 )
 
-var questions = []question{sideQuestion, minutesQuestion, researchQuestion}
+// showQuestion is only for a member who has a side.
+var showQuestion = consentQuestion("show", "page/person-show", "page/person-show-ask",
+	initiative.CapacityBesideName,
+	choice{value: "yes", text: "page/show-yes", consents: map[string]bool{initiative.CapacityBesideName: true}},
+	choice{value: "no", text: "page/show-no", consents: map[string]bool{initiative.CapacityBesideName: false}},
+)
+
+var questions = []question{sideQuestion, showQuestion, minutesQuestion, researchQuestion}
 
 func nameAndWords(name, words bool) map[string]bool {
 	return map[string]bool{initiative.NameInMinutes: name, initiative.WordsInMinutes: words}
@@ -173,14 +181,20 @@ func sideSource(member *apiv1.ParticipantView) *apiv1.AnswerSource {
 	return member.SideSource
 }
 
+// isOwn reports whether only the member can change an answer. That she shows a side is hers if the side is.
+func (q question) isOwn(member *apiv1.ParticipantView) bool {
+	isHiddenByHer := q.code == showQuestion.code && member.SideSource.GetOwn() && q.answer(member) != "yes"
+	return q.source(member).GetOwn() || isHiddenByHer
+}
+
 // statements leaves out the consents that the member answered themselves, unless the member is the writer. member is
 // nil for a new one.
 func (c choice) statements(member *apiv1.ParticipantView, writer string) (statements []*eventv1.ConsentStated) {
-	for _, code := range []string{initiative.NameInMinutes, initiative.WordsInMinutes, initiative.Research} {
+	for _, code := range slices.Sorted(maps.Keys(c.consents)) {
 		mayReplace := !member.GetConsentSources()[code].GetOwn() || member.Participant == writer
-		if given, isStated := c.consents[code]; isStated && mayReplace {
+		if mayReplace {
 			statements = append(statements, &eventv1.ConsentStated{
-				Participant: member.GetParticipant(), Consent: code, Given: given, Version: wordingVersion(code),
+				Participant: member.GetParticipant(), Consent: code, Given: c.consents[code], Version: wordingVersion(code),
 			})
 		}
 	}

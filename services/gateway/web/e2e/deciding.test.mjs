@@ -19,7 +19,7 @@ const agenda = Array.from({ length: everyCheck ? 18 : 13 }, (_, i) => ({ item: `
 
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
-  group = await gather(tavolo, browser);
+  group = await gather(tavolo, browser, { shown: ["ada", "bruno", "carla"] });
   for (const { item, title } of agenda) {
     await tavolo.call("ItemService/ProposeItem", { workspace, item, title: { clear: title }, proposedBy: group.of.ada });
     await tavolo.call("ItemService/AdmitItem", { workspace, item, reason: { clear: "Riguarda tutti." } });
@@ -166,7 +166,7 @@ const tried = Object.entries(rules).filter(([choice]) => everyCheck || choice ==
 for (const [choice, { votes, outcome, ada: own, rule }] of tried) {
   test(`A vote through the guide: ${choice}`, async () => {
     const question = `Si prova: ${choice}?`, decision = await pose(question, { choice, rule });
-    await card(ada, question).getByText(/^Qui non vedi il potere di ogni parte/).waitFor();
+    await card(ada, question).waitFor();
     await asLead("OpenVoting", decision);
     if (own) await vote(card(ada, question), own);
     await ballots(decision, votes);

@@ -1,5 +1,6 @@
 // A group at the table for the tests of deciding: a facilitator, users and professionals who came in by invitation, each in a browser of their own, and an
 // open session with one item. Some are enrolled and absent. waits: the session is only prepared, for startsAt, until begin opens it.
+// shown names those who show their side, as a rule that counts sides needs it.
 import { initiative, open, signIn, workspace } from "./tavolo.mjs";
 
 const people = {
@@ -8,11 +9,11 @@ const people = {
   dario: { name: "Dario", constituency: "professional" }, elena: { name: "Elena", constituency: "professional" }, franco: { name: "Franco", constituency: "director" },
 };
 
-export async function gather(tavolo, browser, { session = "2026-07-02", away = ["carla"], item = "giardino", title = "Il giardino", startsAt, waits = false } = {}) {
+export async function gather(tavolo, browser, { session = "2026-07-02", away = ["carla"], item = "giardino", title = "Il giardino", startsAt, waits = false, shown = [] } = {}) {
   const of = {}, contexts = {}, id = `${initiative}:${session}`, itemId = `${initiative}:${item}`;
   for (const [key, { name, constituency, grant = "GRANT_TAKE_PART" }] of Object.entries(people)) {
     contexts[key] = await browser.newContext({ viewport: { width: 360, height: 740 }, reducedMotion: "reduce" });
-    const me = await signIn(contexts[key], tavolo, { name, grant, constituency });
+    const me = await signIn(contexts[key], tavolo, { name, grant, constituency, ...(shown.includes(key) && { consentsGiven: ["capacity_beside_name"] }) });
     of[key] = me.memberships.find((m) => m.initiative === initiative).participant;
   }
   await tavolo.call("SessionService/PrepareSession", { workspace, session: id, title: { clear: "Incontro di luglio" }, kind: "SESSION_KIND_WORKING_GROUP", startsAt });

@@ -31,7 +31,7 @@ after(async () => {
 
 async function comeIn(key, name, grant, viewport = { width: 360, height: 740 }) {
   const context = await browser.newContext({ viewport, reducedMotion: "reduce" });
-  const me = await signIn(context, tavolo, { name, grant, constituency: "user" });
+  const me = await signIn(context, tavolo, { name, grant, constituency: "user", ...(key === "dina" && { consentsGiven: ["capacity_beside_name"] }) });
   const participant = me.memberships.find((m) => m.initiative === initiative).participant;
   await tavolo.call("SessionService/SeatParticipants", { workspace, session, seats: [{ participant }] });
   people[key] = { context, participant };
@@ -55,11 +55,11 @@ test("The lead is handed over in two taps, and works at once on the open screens
   await sees(giulia.page, "Ora facilita l'incontro: Nino.");
   await giulia.page.getByRole("heading", { level: 2, name: "Gli orari" }).waitFor();
   await photograph(bruno.page, "lead-handed");
-  // He may not read for whom people sit, nor how many votes the users have.
+  // The guide counts only the one service user who shows her side.
   await openGuide(bruno.page, "Aprire prima?");
   await becomes(() => bruno.page.locator("#plan-question").inputValue(), "Aprire prima?", "the guide keeps the question");
   await press(bruno.page, "Salva e vai avanti");
-  await bruno.page.locator(".wizard").getByText(/^Qui non vedi il potere di ogni parte/).waitFor();
+  await bruno.page.locator(".power-says", { hasText: "1 partecipante su 5" }).waitFor();
   await photograph(bruno.page, "lead-power");
   await press(bruno.page, "Annulla");
   const [posed] = (await view()).items.flatMap((i) => i.decisions ?? []);

@@ -161,8 +161,10 @@ test("Before silence blocks a consent, the facilitator marks the silent person a
   await becomes(async () => (await send("GetDecision")).outcome, "OUTCOME_ADOPTED");
 });
 
-test("Before a vote by sides, the facilitator reads whose side is unstated", async () => {
-  const seats = [{ participant: await enrol("Nora") }];
+test("Before a vote by sides, the facilitator asks who shows her side", async () => {
+  const [nora, olga] = [await enrol("Nora"), await enrol("Olga")];
+  await tavolo.call("InitiativeService/DeclareCapacity", { workspace, initiative, participant: olga, constituency: "user" });
+  const seats = [nora, olga].map((participant) => ({ participant }));
   await tavolo.call("SessionService/SeatParticipants", { workspace, session: group.session, seats });
   const decision = `${group.session}:orto`;
   const send = (method, request) => tavolo.call(`DecisionService/${method}`, { workspace, decision, ...request });
@@ -170,10 +172,30 @@ test("Before a vote by sides, the facilitator reads whose side is unstated", asy
   const electorate = { rule: "ELECTORATE_RULE_HERE", constituencies: ["user"] };
   await send("WriteCharter", { charter: { rule: { method: "METHOD_MAJORITY" }, electorate } });
 
+  const phone = await group.at("ada", "it", group.path, []);
+  await phone.getByRole("link", { name: "Scegli se far sapere la tua parte al gruppo" }).waitFor();
+  await photograph(phone, "sides-announced");
+  await follow("Scegli se far sapere la tua parte al gruppo", phone);
+  await phone.getByRole("checkbox", { name: /^Il gruppo può leggere questa risposta/ }).check();
+  await photograph(phone, "sides-own-answer");
+  await press("Salva", phone);
+
   const lead = await showLead();
   await press("Apri la votazione", lead);
-  await lead.locator(':has(> a[href*="/people/sides"])', { hasText: "Nora" }).waitFor();
-  await photograph(lead, "sides-unstated");
+  const notice = lead.locator(':has(> a[href*="/people/sides"])', { hasText: "Il gruppo non conosce la parte" });
+  await notice.waitFor();
+  await photograph(lead, "sides-hidden");
+
+  const round = await notice.getByRole("link").getAttribute("href");
+  await readable(`${round}&after=${nora}`, "sides-question");
+  await tab.goto(`${tavolo.base}${round}&after=${nora}`);
+  assert.match(await text(), /Chiedi in privato a Olga[^]*tutto il gruppo saprà/);
+  await tab.getByRole("radio", { name: "Sì, può saperlo" }).check();
+  await press("Salva");
+
+  const voters = async () => (await send("GetDecision")).plannedElectors.filter((e) => e.standing === "STANDING_BINDING_VOTE");
+  await becomes(async () => (await voters()).map((e) => e.participant).sort(), [group.of.ada, olga].sort());
+  await phone.close();
 });
 
 test("A show of hands takes the advice of people without a phone", async () => {

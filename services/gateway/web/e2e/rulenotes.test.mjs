@@ -9,7 +9,7 @@ let tavolo, browser, group;
 
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
-  group = await gather(tavolo, browser);
+  group = await gather(tavolo, browser, { shown: ["ada", "bruno"] });
 });
 after(async () => {
   await browser?.close();
@@ -37,6 +37,7 @@ test("Both ballots state the rarer rules alike", async (t) => {
 
   const terms =
     "Maggioranza. La regola dà il voto a: Chi usa i servizi. Gli altri danno un parere. " +
+    "Conta per una parte solo chi la fa sapere al gruppo. Chi non lo fa conta con gli altri. " +
     "I voti non hanno tutti lo stesso peso. Un'astensione conta come un no. Alla fine decide il gruppo.";
   const abstain = { name: "Mi astengo: conta come un no" };
 

@@ -65,7 +65,7 @@ async function answers(device, name) {
   const { memberships } = await post("AccountService/GetMe", {}), { participant } = memberships.find((m) => m.initiative === initiative && m.participant), of = { workspace, initiative, participant };
   await post("InitiativeService/DeclareCapacity", { ...of, constituency: everyone[name], employedByDepartment: everyone[name] === professional || name === "Nora" });
   const codes = ["name_in_minutes", "words_in_minutes", "research", "capacity_beside_name"];
-  await post("InitiativeService/StateConsents", { ...of, consents: codes.map((consent) => ({ participant, consent, given: name !== "Lia" && consent !== "capacity_beside_name", version: 3 })) });
+  await post("InitiativeService/StateConsents", { ...of, consents: codes.map((consent) => ({ participant, consent, given: consent === "capacity_beside_name" ? everyone[name] === user : name !== "Lia", version: 3 })) });
 }
 
 test("Giulia prepares the meeting by the first link", async () => {

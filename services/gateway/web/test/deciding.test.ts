@@ -38,7 +38,7 @@ const meant: Record<Exclude<RuleChoice, "written">, RuleJson> = {
   unanimity: { method: "METHOD_UNANIMITY", base: "BASE_CAST" },
   consensus: { method: "METHOD_CONSENSUS" },
   consent: { method: "METHOD_CONSENT" },
-  double: { method: "METHOD_CONSTITUENCIES", tie: "TIE_STATUS_QUO", constituencies: [{ of: ["user"], threshold: majority, base: "BASE_CAST" }, { of: ["family", "professional", "director"], threshold: majority, base: "BASE_CAST" }] },
+  double: { method: "METHOD_CONSTITUENCIES", tie: "TIE_STATUS_QUO", constituencies: [{ of: ["user"], threshold: majority, base: "BASE_CAST" }, { of: ["all_others"], threshold: majority, base: "BASE_CAST" }] },
   ours: { method: "METHOD_CONSTITUENCIES", threshold: majority, base: "BASE_CAST", tie: "TIE_STATUS_QUO", constituencies: [{ of: ["user"], threshold: majority, base: "BASE_CAST" }] },
   users: { method: "METHOD_MAJORITY", threshold: majority, base: "BASE_CAST", tie: "TIE_STATUS_QUO" },
   advisory: { method: "METHOD_SOLE", holder: "dir" },
@@ -84,7 +84,7 @@ test("Each choice of the guide becomes the rule that the minutes mean by it, in 
   assert.deepEqual(rule({ rule: "simple", quorum: "half", second: 0 }).secondCall, {}); // any number of people
   assert.equal(rule({ rule: "simple", quorum: "none", second: 0 }).secondCall, undefined);
   assert.deepEqual(rule({ rule: "simple", quorum: "half" }).quorum, { fraction: { numerator: 1, denominator: 2 } });
-  assert.deepEqual(rule({ rule: "double", withUsers: ["family"] }).constituencies?.map((c) => c.of), [["user", "family"], ["professional", "director"]]);
+  assert.deepEqual(rule({ rule: "double", withUsers: ["family"] }).constituencies?.map((c) => c.of), [["user", "family"], ["all_others"]]);
 });
 
 test("The electorate follows from the rule: who votes, gives advice, is informed, or has a proxy", () => {

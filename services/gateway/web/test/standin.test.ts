@@ -1,30 +1,26 @@
-// A participant who leads one meeting may not read the constituencies of the others. The vote must not depend on that.
+// A stand-in does not read the sides that people hide, and a facilitator does. The vote must not depend on that.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { charterOf, choices, electorsOf, firstPlan, lackOf } from "../src/deciding/plan";
-import { commonSides } from "../src/deciding/totals";
+import { withShownSides } from "../src/deciding/totals";
 
-// A professional has left, and a family member is present.
-const seats = ["professional", "user", "family", "user", "professional", "user"].map((constituency, i) => ({
+// The first two people show their side.
+const sides = ["professional", "user", "family", "user", "professional", "user"];
+const forFacilitator = sides.map((constituency, i) => ({
   participant: `p${i}`,
+  present: true,
   constituency,
-  present: i > 0,
+  ...(i < 3 && { consents: [{ consent: "capacity_beside_name", given: i < 2 }] }),
 }));
-const hidden = seats.map(({ constituency: _, ...seat }) => seat);
+const forStandIn = sides.map((constituency, i) => ({ participant: `p${i}`, present: true, ...(i < 2 && { constituency }) }));
 
-for (const choice of choices.filter((c) => c !== "double")) {
+for (const choice of choices) {
   const plan = { ...firstPlan, rule: choice, holder: "p1" };
 
-  test(`The guide writes the same charter under a stand-in: ${choice}`, () => {
-    const electors = electorsOf(plan, hidden);
-    assert.deepEqual(charterOf(plan, electors, commonSides), charterOf(plan, electorsOf(plan, seats)));
-    assert.equal(lackOf(plan, electors, false), undefined);
+  test(`The guide writes the same vote under a stand-in: ${choice}`, () => {
+    const electors = electorsOf(plan, withShownSides(forStandIn, false));
+    const facilitators = electorsOf(plan, withShownSides(forFacilitator, true));
+    assert.deepEqual([charterOf(plan, electors), electors], [charterOf(plan, facilitators), facilitators]);
+    assert.equal(lackOf(plan, electors), undefined);
   });
 }
-
-test("A stand-in's double majority sets the users against every other side", () => {
-  const plan = { ...firstPlan, rule: "double" as const };
-  const [users, others] = charterOf(plan, electorsOf(plan, hidden), commonSides).rule?.constituencies ?? [];
-  assert.deepEqual(users?.of, ["user"]);
-  assert.ok(others?.of?.includes("family") && others.of.includes("professional") && !others.of.includes("user"));
-});

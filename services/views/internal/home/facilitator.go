@@ -27,6 +27,9 @@ func (p *groupPage) addFacilitatorsWork(ctx context.Context) error {
 		p.addOpenProposal(proposal)
 	}
 
+	if aggregate.UsualRuleLacksSides(p.group.Initiative, p.now) {
+		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_RULE_LACKS_SIDES, p.initiative, decider.Words{}, noDeadline)
+	}
 	if n := countUnaskedForResearch(p.group.Initiative); n > 0 {
 		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_UNASKED_MEMBERS, p.initiative, decider.Words{}, noDeadline).Number = n
 	}

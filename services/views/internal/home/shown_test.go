@@ -96,3 +96,17 @@ func TestMissedMinutesWaitUntilTheNextMeeting(t *testing.T) {
 	server.Do(&commandv1.OpenSession{Workspace: "dsm", Session: "csm:s2"})
 	viewstest.Equal(t, "in the next meeting", shownTo(server, "away"), nil)
 }
+
+func TestFacilitatorIsToldOfAnUnmetUsualRule(t *testing.T) {
+	t.Parallel()
+
+	server := newServer(t)
+	server.Do(&commandv1.SetStandingRule{Workspace: "dsm", Initiative: "csm", Rule: &eventv1.Rule{
+		Method: eventv1.Method_METHOD_AGREEMENT, Quorum: &eventv1.Quorum{Constituencies: map[string]uint32{"user": 1}},
+	}})
+	isTold := func() bool { return slices.Contains(shownTo(server, "p1"), "RULE_LACKS_SIDES csm") }
+
+	viewstest.Equal(t, "told while all hide their side", isTold(), true)
+	server.ShowSides("u2")
+	viewstest.Equal(t, "told once a service user shows hers", isTold(), false)
+}

@@ -21,6 +21,7 @@ func TestEachCommonRuleOpensAsItWasDescribed(t *testing.T) {
 
 	server := viewstest.Meeting(t, features...)
 	server.ServePeople("text")
+	server.ShowSides("u1")
 	server.Do(&commandv1.SetStandingRule{
 		Workspace: "dsm", Initiative: "csm", Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_UNANIMITY},
 		Source: viewstest.Sealed("statute"),

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/initiative"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -178,4 +179,14 @@ func Sealed(key string) *commandv1.Text {
 func As(participant string, body proto.Message) *commandv1.Command {
 	actor := &eventv1.Actor{Participant: participant, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
 	return decidertest.Asked(actor, body)
+}
+
+// ShowSides records that members of the group "csm" show their side, so that rules count them for it.
+func (s *Server) ShowSides(participants ...string) {
+	for _, participant := range participants {
+		s.Do(&commandv1.StateConsents{
+			Workspace: "dsm", Initiative: "csm", Participant: participant,
+			Consents: []*eventv1.ConsentStated{{Consent: initiative.CapacityBesideName, Given: true}},
+		})
+	}
 }

@@ -20,8 +20,7 @@ export function allowedFor({ workspace, initiative, closed }: Here, d: DecisionV
   if (runs(workspace, initiative)) return parts;
 
   // A stand-in strikes no vote, and must not try out whose side is which.
-  if (!inNotebook || (countsSides && d.showOfHands)) return {};
-  return { ...parts, people: Boolean(parts.people) && !countsSides };
+  return inNotebook && !countsSides ? parts : {};
 }
 
 const kindRefusals: Record<string, Key> = {

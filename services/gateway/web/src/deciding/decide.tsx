@@ -20,7 +20,7 @@ import { KindFields } from "./kindfields";
 import type { Begun } from "./plan";
 import { SecretWay } from "./secretway";
 import "./decide.css";
-import { isBySides, UnstatedSides } from "./unstated";
+import { isBySides, HiddenSides } from "./hiddensides";
 import { type VoteKind, kindProblems, kindTerms } from "./votekind";
 
 interface Props {
@@ -156,7 +156,7 @@ function Question({ rules, ...step }: StepProps & { rules: VoteRuleJson[] }) {
   const chosen = rules.find((r) => r.code === draft.code);
   const obstacle = chosen ? obstacleOf(chosen) : "web/decide-rule";
   const text = proposalOf(item)?.text;
-  const needsSides = rules.some(obstacleOf) || isBySides(chosen?.charter);
+  const needsSides = isBySides({ ...chosen?.charter, ...(chosen?.rule && { rule: chosen.rule }) });
   const check = (): Problems => ({
     ...(!draft.question.trim() && { "decide-question": { key: "web/lacks-question" } }),
     ...(obstacle && { "decide-rule": { key: obstacle } }),
@@ -193,7 +193,7 @@ function Question({ rules, ...step }: StepProps & { rules: VoteRuleJson[] }) {
         set={(code) => change({ code })}
         options={rules.map((r) => ({ value: r.code ?? "", label: ruleName(r), hint: ruleHint(r) }))}
       />
-      {needsSides && <UnstatedSides workspace={workspace} session={view.session?.id ?? ""} seats={view.seats} />}
+      {needsSides && <HiddenSides workspace={workspace} session={view.session?.id ?? ""} seats={view.seats} />}
       <Button
         look="small"
         onClick={() => leave(() => more({ ...draft, rule: chosen?.rule, electorate: chosen?.charter?.electorate }))}

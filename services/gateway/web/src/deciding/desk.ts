@@ -1,5 +1,5 @@
 // A decision, and what the person at this device can do about it. The gateway decides; this only keeps buttons away that would be refused.
-import type { DecisionViewJson, ParticipantViewJson, SessionViewJson, SideViewJson } from "../gen/tavolo/api/v1/record_pb";
+import type { DecisionViewJson, ParticipantViewJson, SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { CharterJson, ElectorJson, ProxyJson, RuleJson } from "../gen/tavolo/event/v1/decision_pb";
 import { may, seat } from "../me";
 import { type People, named, people } from "../parts/people";
@@ -17,8 +17,6 @@ export interface Desk {
   all: People;
   // Who is or was in the session.
   seats: ParticipantViewJson[];
-  // How many of them sit for each side.
-  sides: SideViewJson[];
   // Pseudonym of the person here. Undefined: no seat.
   mine: string | undefined;
   takesPart: boolean;
@@ -42,7 +40,7 @@ export interface Desk {
 export function deskOf(workspace: string, d: DecisionViewJson, view: SessionViewJson | undefined, others: ParticipantViewJson[], sequence: string, folded = false): Desk {
   const id = d.id ?? "", initiative = initiativeOf(id), mine = seat(workspace, initiative), seats = view?.seats ?? [];
   return {
-    workspace, id, initiative, session: sessionOf(id), d, seats, sides: view?.sides ?? [], mine, sequence, folded, all: people([...others, ...seats]),
+    workspace, id, initiative, session: sessionOf(id), d, seats, mine, sequence, folded, all: people([...others, ...seats]),
     takesPart: mine !== undefined && may("GRANT_TAKE_PART", workspace, initiative), facilitates: (!d.turnout || folded) && may("GRANT_FACILITATE", workspace, initiative),
     over: view?.session?.phase === "SESSION_PHASE_CLOSED", begunAgain: (view?.items ?? []).some((i) => i.decisions?.some((o) => o.repeats === id)),
     hasHands: (view?.items ?? []).some((i) => i.decisions?.some((other) => other.showOfHands)),

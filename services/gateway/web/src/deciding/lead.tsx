@@ -31,7 +31,8 @@ import { steps } from "./rounds";
 import type { Hands as Raised } from "./showofhands";
 import { turnoutOf } from "./turnout";
 import { MarkAbsent } from "./markabsent";
-import { isBySides, UnstatedSides } from "./unstated";
+import { hasNote } from "../parts/rulenotes";
+import { HiddenSides } from "./hiddensides";
 
 export function Lead({ desk }: { desk: Desk }) {
   const { d } = desk;
@@ -72,7 +73,7 @@ function SureToOpen({ desk, closes: [closes, setCloses], notYet }: { desk: Desk;
     <div class="sure" role="group" aria-labelledby={id}>
       <Heading id={id}>{t("web/open-sure")}</Heading>
       <p>{t(here ? "web/open-freezes-here" : "web/open-freezes")} {t("web/open-there", { n: there.length, all: electors.filter(votes).length })}</p>
-      {isBySides(desk.d.charter) && <UnstatedSides workspace={desk.workspace} session={desk.session} seats={desk.seats} />}
+      {hasNote(desk.d, "RULE_NOTE_ONLY_SHOWN_SIDES") && <HiddenSides workspace={desk.workspace} session={desk.session} seats={desk.seats} />}
       {!onSlips(desk.d) && (
         <div class={`ask ${wrong ? "is-wrong" : ""}`}>
           <label for={`${id}-at`}>{t("web/open-closes")}</label>

@@ -5,7 +5,9 @@ import type { DecisionViewJson, ItemViewJson, SessionViewJson } from "../gen/tav
 import { recordedAbout } from "../sheets/matter";
 import { Decide, Wizard } from "./later";
 import type { Begun } from "./plan";
-import { mayHaveUsers } from "./totals";
+import { runs } from "../me";
+import { initiativeOf } from "../route";
+import { hasShownUsers } from "./totals";
 import { type ChosenKind, kindIn, usualKind } from "./votekind";
 
 // tiedAmong returns the item's last decision if its options were tied and no lot will decide.
@@ -33,19 +35,19 @@ interface Props {
 export function NewDecision(props: Props) {
   const { workspace, view, item, among, chosen, isSecret = false, posing = () => {}, toElsewhere, close } = props;
   const [begun, setBegun] = useState<Begun>();
-  const { seats = [], sides = [] } = view;
+  const { seats = [] } = view;
   const of = { workspace, session: view.session?.id ?? "", item: item.id ?? "", close };
   const firstKind = { ...usualKind(view), ...chosen };
 
   if (among) {
     const again = tiedAmong(item);
-    const users = mayHaveUsers(sides);
+    const users = hasShownUsers(seats, runs(workspace, initiativeOf(of.session)));
     const voters = seats.filter((s) => s.present).length;
     const usual = { ...firstKind, ...(again && recordedAbout(kindIn(again.charter), again.charter?.matter)) };
     return <Begin {...of} voters={voters} users={users} usual={usual} posing={posing} {...(again && { again })} />;
   }
   if (begun) {
-    return <Wizard {...of} seats={seats} sides={sides} said={item.contributions ?? []} begun={begun} posing={posing} />;
+    return <Wizard {...of} seats={seats} said={item.contributions ?? []} begun={begun} posing={posing} />;
   }
 
   return (

@@ -1,6 +1,6 @@
 // The guided choice of a rule, and what follows from it: the rule, the electorate and the charter as the contract has them (decision-rules, minutes), and
 // back again, so that what is written can be changed until voting opens. Pure: nothing is asked or sent here.
-import type { DecisionViewJson, ParticipantViewJson, SideViewJson } from "../gen/tavolo/api/v1/record_pb";
+import type { DecisionViewJson, ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type {
   BaseJson, CharterJson, ConstituencyRuleJson, ElectorJson, ElectorateJson, QuorumJson, RatificationJson, SecondCallJson, RoleJson, RuleJson, StandingJson, ThresholdJson, TieJson,
 } from "../gen/tavolo/event/v1/decision_pb";
@@ -137,18 +137,18 @@ export function linesOf(plan: Plan, roll: ParticipantViewJson[]): ElectorJson[] 
   return [...electorsOf(plan, roll), ...outside.map((p): ElectorJson => ({ participant: p.participant ?? "", standing: "STANDING_NONE", weight: "1" }))];
 }
 
-// sidesOf divides the constituencies that vote into that of the users and the others, in the order in which they appear.
+// sidesOf divides the constituencies that vote into that of the users and the others, in the order in which they appear. The others include "", for no side.
 export function sidesOf(plan: Plan, electors: ElectorJson[]): { users: string[]; others: string[] } {
-  const codes = [...new Set(electors.filter(votes).map((e) => e.constituency ?? "").filter(Boolean))];
+  const codes = [...new Set(electors.filter(votes).map((e) => e.constituency ?? ""))];
   const ours = (code: string) => code === "user" || plan.withUsers.includes(code);
   return { users: codes.filter(ours), others: codes.filter((c) => !ours(c)) };
 }
 
-// ruleOf gives the rule of a plan. attended are the constituencies of everyone who came: a leader who may not read them by person knows only these.
-export function ruleOf(plan: Plan, electors: ElectorJson[], attended: SideViewJson[] = []): RuleJson {
+// ruleOf gives the rule of a plan.
+export function ruleOf(plan: Plan, electors: ElectorJson[]): RuleJson {
   const rest: Partial<RuleJson> = { ...(hasTie(plan.rule) ? tieOf(plan) : {}), ...(hasQuorum(plan.rule) ? quorumOf(plan) : {}) };
-  const { users, others } = sidesOf(plan, [...attended.map(({ constituency = "" }): ElectorJson => ({ constituency, standing: "STANDING_BINDING_VOTE" })), ...electors]);
-  const own: ConstituencyRuleJson = { of: users.length > 0 ? users : ["user"], threshold: majority, base: "BASE_CAST" };
+  const { users } = sidesOf(plan, electors);
+  const own: ConstituencyRuleJson = { of: [...new Set(["user", ...users])], threshold: majority, base: "BASE_CAST" };
   switch (plan.rule) {
     case "simple": case "users": return { method: "METHOD_MAJORITY", threshold: majority, base: "BASE_CAST", ...rest };
     case "absolute": return { method: "METHOD_MAJORITY", threshold: majority, base: "BASE_MEMBERS", ...rest };
@@ -156,7 +156,7 @@ export function ruleOf(plan: Plan, electors: ElectorJson[], attended: SideViewJs
     case "unanimity": return { method: "METHOD_UNANIMITY", base: plan.base, ...rest };
     case "consensus": return { method: "METHOD_CONSENSUS", ...rest };
     case "consent": return { method: "METHOD_CONSENT", ...rest };
-    case "double": return { method: "METHOD_CONSTITUENCIES", constituencies: [own, { of: others.length > 0 ? others : ["professional"], threshold: majority, base: "BASE_CAST" }], ...rest };
+    case "double": return { method: "METHOD_CONSTITUENCIES", constituencies: [own, { of: ["all_others"], threshold: majority, base: "BASE_CAST" }], ...rest };
     case "ours": return { method: "METHOD_CONSTITUENCIES", threshold: majority, base: "BASE_CAST", constituencies: [own], ...rest };
     case "advisory": return { method: "METHOD_SOLE", holder: plan.holder };
     case "written": return plan.written ?? {};
@@ -188,8 +188,8 @@ export const claimOf = (plan: Plan, rule: RuleJson): Claim =>
 export const asksOtherBody = (plan: Plan): boolean => advises(plan) && Boolean(plan.ratifier?.trim());
 
 // charterOf gives the charter of a plan.
-export function charterOf(plan: Plan, electors: ElectorJson[], attended: SideViewJson[] = []): CharterJson {
-  const rule = ruleOf(plan, electors, attended);
+export function charterOf(plan: Plan, electors: ElectorJson[]): CharterJson {
+  const rule = ruleOf(plan, electors);
   return {
     rule, ratification: plan.ratification, electorate: electorateOf(plan),
     ...(!asksOtherBody(plan) && matterTerms(claimOf(plan, rule))),
@@ -305,9 +305,7 @@ export function continuing(plan: Plan, { secret, slips, code, rule, electorate, 
 // Lack is what a plan still needs before it can be written, and at which field.
 export type Lack = "holder" | "chair" | "nobody" | "users" | "sides" | "count" | "proxy";
 
-export function lackOf(plan: Plan, electors: ElectorJson[], knowsSides = true): Lack | undefined {
-  // Without the sides, only the server can say whether a rule that needs them can be used.
-  if (!knowsSides && (hasSides(plan.rule) || plan.rule === "users" || plan.users > 0)) return undefined;
+export function lackOf(plan: Plan, electors: ElectorJson[]): Lack | undefined {
   const voters = electors.filter(votes);
   if (plan.rule === "advisory" && !plan.holder) return "holder";
   if (voters.length === 0) return "nobody";

@@ -2,13 +2,15 @@
 // vote can no longer be opened.
 import { useState } from "preact/hooks";
 import { Begin, several } from "../choosing/later";
+import { runs } from "../me";
 import { Act } from "../meeting/doing";
+import { initiativeOf } from "../route";
 import { t } from "../words";
 import { type Desk, followsRoom, planned, votes } from "./desk";
 import { Lead, Rounds, Rule, Wizard } from "./later";
 import { Listed } from "./listing";
 import { Proxied } from "./proxied";
-import { mayHaveUsers } from "./totals";
+import { hasShownUsers } from "./totals";
 
 export function Posed({ desk }: { desk: Desk }) {
   const d = planned(desk.d),
@@ -22,12 +24,12 @@ export function Posed({ desk }: { desk: Desk }) {
           several(posed) ? (
             <Begin
               {...of}
-              users={mayHaveUsers(desk.sides)}
+              users={hasShownUsers(seats, runs(workspace, initiativeOf(session)))}
               voters={seats.filter((s) => s.present).length}
               posed={posed}
             />
           ) : (
-            <Wizard {...of} seats={seats} sides={desk.sides} said={[]} posed={posed} />
+            <Wizard {...of} seats={seats} said={[]} posed={posed} />
           )
         }
       </Listed>

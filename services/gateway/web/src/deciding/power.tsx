@@ -20,8 +20,7 @@ import { ruleNames } from "./rulenames";
 // PowerOf is the panel of a decision that is posed. Only facilitators get it, because it follows from people's sides.
 export function PowerOf({ desk }: { desk: Desk }) {
   const electors = desk.d.plannedElectors ?? [], rule = desk.d.charter?.rule;
-  if (rule && !runs(desk.workspace, desk.initiative)) return <p class="note d-block">{t("web/power-withheld")}</p>;
-  return rule && electors.length > 0 ? <PowerPanel rule={rule} electors={electors} /> : null;
+  return rule && electors.length > 0 && runs(desk.workspace, desk.initiative) ? <PowerPanel rule={rule} electors={electors} /> : null;
 }
 
 const pause = 400; // milliseconds without a change before the gateway is asked

@@ -3,8 +3,10 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { optionInLanguage } from "../gaps";
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { RuleJson } from "../gen/tavolo/event/v1/decision_pb";
+import type { Here } from "../meeting/here";
 import { aboutWords } from "../parts/about";
 import { type People, named } from "../parts/people";
+import { address } from "../route";
 import { own } from "../typed";
 import { constituency, label, list, t } from "../words";
 import { standing } from "./objections";
@@ -36,7 +38,7 @@ const isLastWordOpen = ({ phase, charter }: DecisionViewJson): boolean =>
   !charter?.rule?.holder;
 
 // Announced is a vote that has not opened, on a phone.
-export function Announced({ d, all }: { d: DecisionViewJson; all: People }) {
+export function Announced({ d, here }: { d: DecisionViewJson; here: Here }) {
   const options = (d.options ?? []).filter((o) => o.id !== "none").map((o) => own(optionInLanguage(o.title)));
   const box = useRef<HTMLDivElement>(null);
   const [shown, setShown] = useState<string>();
@@ -46,8 +48,14 @@ export function Announced({ d, all }: { d: DecisionViewJson; all: People }) {
   return (
     <div ref={box}>
       {options.length > 0 && <p>{options.join(" · ")}</p>}
-      <Terms d={d} all={all} />
+      <Terms d={d} all={here.all} />
       <p class="note d-block">{t("web/terms-changeable")}</p>
+      {/* Everyone gets this link, so that it tells a neighbour nothing. */}
+      {here.takesPart && hasNote(d, "RULE_NOTE_ONLY_SHOWN_SIDES") && (
+        <p>
+          <a href={`${address.me}?show=side&seat=${here.mine}`}>{t("web/terms-show-side")}</a>
+        </p>
+      )}
     </div>
   );
 }

@@ -1,28 +1,31 @@
 // Who can be in the electorate of a vote.
-import type { ParticipantViewJson, SideViewJson } from "../gen/tavolo/api/v1/record_pb";
+import { besideName } from "../entering/unasked";
+import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 
-// commonSides stands for the sides in the room under a leader who may not read them. A rule can name a side that has
-// no voters, as long as another one in the same majority has.
-export const commonSides: SideViewJson[] = [
-  "user",
-  "association",
-  "citizen",
-  "director",
-  "family",
-  "institution",
-  "professional",
-  "psw",
-  "researcher",
-].map((constituency) => ({ constituency }));
+// shownSide returns the side for which a rule counts a person. A reader of all sides also gets those that are hidden.
+export function shownSide({ constituency = "", consents }: ParticipantViewJson, readsAll: boolean): string {
+  const isShown = consents?.some((c) => c.consent === besideName && c.given) ?? !readsAll;
+  return isShown ? constituency : "";
+}
 
-// mayHaveUsers reports whether service users came, or the leader may not know. Such a leader gets no sides.
-export const mayHaveUsers = (sides: SideViewJson[]): boolean =>
-  sides.length === 0 || sides.some((side) => side.constituency === "user");
+export const hasShownUsers = (seats: ParticipantViewJson[], readsAll: boolean): boolean =>
+  seats.some((seat) => shownSide(seat, readsAll) === "user");
+
+// withShownSides leaves people only the side that they show, so that no plan of a vote follows from a hidden one.
+export const withShownSides = (people: ParticipantViewJson[], readsAll: boolean): ParticipantViewJson[] =>
+  people.map((p) => (shownSide(p, readsAll) ? p : { ...p, constituency: "", employedByDepartment: false }));
 
 // rollOf returns the seats of the session, and the other members as absent. Like the ledger, it omits former members,
 // and organisations without a seat.
 export function rollOf(seats: ParticipantViewJson[], enrolled: ParticipantViewJson[]): ParticipantViewJson[] {
   const seated = new Set(seats.map((s) => s.participant));
   const absent = enrolled.filter((p) => !seated.has(p.participant) && !p.forgotten && !p.mergedInto && !p.body);
-  return [...seats, ...absent.map((p) => ({ ...p, present: false }))].filter((p) => !p.membershipEnd);
+
+  // A seat keeps the side with which its person arrived, but a vote takes today's.
+  const today = new Map(enrolled.map((p) => [p.participant, p.constituency]));
+  const present = seats.map((seat) => {
+    const constituency = today.get(seat.participant);
+    return constituency ? { ...seat, constituency } : seat;
+  });
+  return [...present, ...absent.map((p) => ({ ...p, present: false }))].filter((p) => !p.membershipEnd);
 }

@@ -2,7 +2,7 @@
 // as it is being written; opening the vote is a step of its own (lead.tsx). Whatever is typed is kept in the tab until it is saved.
 import { useEffect, useRef } from "preact/hooks";
 import { ask, useAsked } from "../api";
-import type { ContributionViewJson, DecisionViewJson, ParticipantViewJson, SideViewJson } from "../gen/tavolo/api/v1/record_pb";
+import type { ContributionViewJson, DecisionViewJson, ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { RuleJson } from "../gen/tavolo/event/v1/decision_pb";
 import { FieldNames, textOf } from "../marks/fields";
 import { Act, Trouble, useDoing } from "../meeting/doing";
@@ -17,6 +17,7 @@ import { type Claim, matterProblems } from "../sheets/matter";
 import { newId } from "../uuid";
 import { type Key, constituency, t, withWords } from "../words";
 import { votes } from "./desk";
+import { HiddenSides } from "./hiddensides";
 import { People } from "./wizardpeople";
 import { SecondCallPlan } from "./secondcallplan";
 import { type Begun, continuing, type Lack, type Plan, advises, asksOtherBody, expectsAnswer, canBeSecret, choices, charterOf, claimOf, electorsOf, firstPlan, hasBase, hasQuorum, hasSides, hasTie, lackOf, linesOf, planOf, ratifierOf, ruleOf, sidesOf, withRule } from "./plan";
@@ -24,7 +25,7 @@ import { PowerPanel } from "./power";
 import { SecretWay } from "./secretway";
 import { someone } from "./someone";
 import { ruleNames, ruleWhats } from "./rulenames";
-import { rollOf, commonSides } from "./totals";
+import { rollOf, withShownSides } from "./totals";
 
 const matterField = () => withWords(import("../sheets/matterfield"), "notebook");
 
@@ -34,8 +35,6 @@ export interface WizardProps {
   session: string;
   item: string;
   seats: ParticipantViewJson[];
-  // How many of them sit for each side.
-  sides: SideViewJson[];
   // What was said on the item: proposals, of which the text to be decided can be taken.
   said: ContributionViewJson[];
   // The decision, when it is there already.
@@ -56,12 +55,11 @@ interface Draft { decision: string; question: string; text: string; takesUp: num
 export function Wizard(props: WizardProps) {
   const { workspace, session, item, seats, posed, close } = props, initiative = initiativeOf(session);
   const asked = useAsked(`${initiative} enrolled`, (signal) => ask("InitiativeService/GetInitiative", { workspace, initiative, recent: true }, signal));
-  const roll = rollOf(seats, asked.data?.participants ?? []), all = people(roll), doing = useDoing();
+  const roll = withShownSides(rollOf(seats, asked.data?.participants ?? []), runs(workspace, initiative)), all = people(roll), doing = useDoing();
   const [draft, change, clear] = useDraft<Draft>(`charter:${posed?.id ?? `${session}:${item}`}`, {
     decision: posed?.id ?? "", question: posed?.question ?? props.begun?.question ?? "", text: posed?.proposal ?? "", takesUp: 0, plan: posed ? planOf(posed, seats) : firstPlan, step: posed ? "rule" : "question",
   });
-  const reads = runs(workspace, initiative), sides = reads ? props.sides : commonSides;
-  const plan = draft.plan, electors = electorsOf(plan, roll), rule = ruleOf(plan, electors, sides), lack = lackOf(plan, electors, reads);
+  const plan = draft.plan, electors = electorsOf(plan, roll), rule = ruleOf(plan, electors), lack = lackOf(plan, electors);
   const mayBeSecret = canBeSecret(rule, electors.filter(votes).length);
   const setPlan = (by: Partial<Plan>) => change({ plan: { ...plan, ...by } });
   const heading = useRef<HTMLHeadingElement>(null), at = steps.indexOf(draft.step);
@@ -79,7 +77,7 @@ export function Wizard(props: WizardProps) {
       const text = draft.text.trim();
       if (ok && text && text !== posed?.proposal) ok = await doing.tell("DecisionService/AmendProposal", { ...of, text: { clear: text }, ...(draft.takesUp ? { takesUp: draft.takesUp } : {}) });
     } else {
-      ok = await doing.tell("DecisionService/WriteCharter", { ...of, charter: charterOf(plan, electors, sides), electors: linesOf(plan, roll), ...ratifierOf(plan) });
+      ok = await doing.tell("DecisionService/WriteCharter", { ...of, charter: charterOf(plan, electors), electors: linesOf(plan, roll), ...ratifierOf(plan) });
     }
     if (!ok) return;
     if (to === "done") { clear(); close(); } else change({ decision, step: to });
@@ -101,8 +99,9 @@ export function Wizard(props: WizardProps) {
         {draft.step === "question" && <Question draft={draft} change={change} said={props.said} posed={posed !== undefined} />}
         {draft.step === "rule" && (
           <>
-            <Rule plan={plan} set={setPlan} electors={electors} roll={roll} reads={reads} />
-            {!reads ? <p class="note d-block">{t("web/power-withheld")}</p> : lack === undefined || lack === "proxy" || lack === "count" ? <PowerPanel rule={rule} electors={electors} use={(r, kind) => change({ plan: used(plan, r, kind, electors) })} /> : <p class="note d-block">{t("web/power-not-yet")}</p>}
+            <Rule plan={plan} set={setPlan} electors={electors} roll={roll} />
+            {(hasSides(plan.rule) || plan.rule === "users" || plan.users > 0) && <HiddenSides workspace={workspace} session={session} seats={seats} />}
+            {lack === undefined || lack === "proxy" || lack === "count" ? <PowerPanel rule={rule} electors={electors} use={(r, kind) => change({ plan: used(plan, r, kind, electors) })} /> : <p class="note d-block">{t("web/power-not-yet")}</p>}
           </>
         )}
         {draft.step === "people" && <People plan={plan} set={setPlan} roll={roll} all={all} mine={seat(workspace, initiative)} />}
@@ -152,17 +151,15 @@ function Question({ draft, change, said, posed }: { draft: Draft; change: (by: P
 
 interface PlanProps { plan: Plan; set: (by: Partial<Plan>) => void; roll: ParticipantViewJson[] }
 
-function Rule({ plan, set, roll, electors, reads }: PlanProps & { electors: ReturnType<typeof electorsOf>; reads: boolean }) {
-  // Only a facilitator prepares a vote of service users alone, because its opening names them.
-  const allowed = choices.filter((c) => reads || c !== "users");
-  const offered = plan.written ? [...allowed, "written" as const] : allowed, sides = sidesOf(plan, electors);
+function Rule({ plan, set, roll, electors }: PlanProps & { electors: ReturnType<typeof electorsOf> }) {
+  const offered = plan.written ? [...choices, "written" as const] : choices, sides = sidesOf(plan, electors);
   const voters = roll.filter((p) => electors.some((e) => e.participant === p.participant && votes(e)));
   return (
     <>
       <Choice id="plan-rule" label={t("web/plan-rule")} value={plan.rule} set={(rule) => set({ rule: rule as Plan["rule"] })} options={offered.map((c) => ({ value: c, label: t(ruleNames[c]), hint: t(ruleWhats[c]) }))} />
       {plan.rule === "qualified" && <Choice id="plan-share" label={t("web/plan-share")} value={plan.share} set={(share) => set({ share: share as Plan["share"] })} options={[{ value: "2/3", label: t("web/share-two-thirds") }, { value: "3/4", label: t("web/share-three-quarters") }]} />}
       {hasBase(plan.rule) && <Choice id="plan-base" label={t("web/plan-base")} value={plan.base} set={(base) => set({ base: base as Plan["base"] })} options={[{ value: "BASE_CAST", label: t("web/base-cast") }, ...(plan.rule === "qualified" ? [{ value: "BASE_PRESENT", label: t("web/base-present") }] : []), { value: "BASE_MEMBERS", label: t("web/base-members") }]} />}
-      {hasSides(plan.rule) && [...sides.users, ...sides.others].filter((c) => c !== "user" && c !== "professional").map((code) => (
+      {hasSides(plan.rule) && [...sides.users, ...sides.others].filter((c) => c !== "" && c !== "user" && c !== "professional").map((code) => (
         <Choice key={code} id={`plan-side-${code}`} label={t("web/plan-side", { who: constituency(code) })} value={plan.withUsers.includes(code) ? "users" : "others"} set={(side) => set({ withUsers: side === "users" ? [...plan.withUsers, code] : plan.withUsers.filter((c) => c !== code) })}
           options={[{ value: "users", label: t("web/side-users") }, { value: "others", label: t(plan.rule === "ours" ? "web/side-all" : "web/side-others") }]} />
       ))}

@@ -8,23 +8,27 @@ import { t } from "../words";
 import { answer } from "./answer";
 import { Question } from "./question";
 import { type Member, besideName, research } from "./unasked";
-import { Research, SideReaders, Whom, researchFold, sideFold, sitsFor, useWhom, whomProblems } from "./whom";
+import { Research, ShowSide, SideReaders, Whom, researchFold, sideFold, sitsFor, useWhom, whomProblems } from "./whom";
 
 interface Props {
   // With a session, the side applies to it at once.
   member: Member & { session?: string };
   unasked: string[];
+  // A vote that counts sides is waiting, so she is also asked whether the group may know hers.
+  sidesCount?: boolean | undefined;
   done: () => void;
 }
 
-export function PrivateStep({ member, unasked, done }: Props) {
+export function PrivateStep({ member, unasked, sidesCount, done }: Props) {
   const [codes] = useState(() => [besideName, research].filter((code) => unasked.includes(code)));
   const [index, setIndex] = useState(0);
   const [whom, setWhom] = useWhom();
+  const [shows, setShows] = useState(false);
   const [agrees, setAgrees] = useState<boolean | undefined>(undefined);
   const [id] = useState(uuid); // a ballot can open its own step above this one
   const { workspace, initiative, session = "", mine: participant = "" } = member;
   const asksSide = codes[index] === besideName;
+  const mayShow = Boolean(asksSide && sidesCount && sitsFor(whom).constituency);
   const isLast = index === codes.length - 1;
 
   const check = (): Problems => {
@@ -33,14 +37,11 @@ export function PrivateStep({ member, unasked, done }: Props) {
   };
   const save = async () => {
     if (asksSide && whom.side) {
-      await tell("InitiativeService/DeclareCapacity", {
-        workspace,
-        initiative,
-        session,
-        participant,
-        ...sitsFor(whom),
-      });
-      await answer(member, { [besideName]: false });
+      const side = { workspace, initiative, session, participant, ...sitsFor(whom) };
+      await tell("InitiativeService/DeclareCapacity", side);
+      await answer(member, { [besideName]: mayShow && shows });
+      // Only a declaration reaches the open vote, and the consent must not come first: it could show an earlier side.
+      if (mayShow && shows) await tell("InitiativeService/DeclareCapacity", side);
     } else if (agrees !== undefined) {
       await answer(member, { [research]: agrees });
     }
@@ -61,6 +62,7 @@ export function PrivateStep({ member, unasked, done }: Props) {
         instead={t("web/private-later")}
       >
         {asksSide ? <Whom id={id} answer={whom} set={setWhom} /> : <Research id={id} answer={agrees} set={setAgrees} />}
+        {mayShow && <ShowSide id={`${id}-show`} value={shows} set={setShows} />}
         {asksSide && <SideReaders />}
       </Form>
     </Question>

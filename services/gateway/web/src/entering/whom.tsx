@@ -124,3 +124,7 @@ export function Research({ id, answer, set }: Omit<Props<boolean>, "answer"> & {
     </div>
   );
 }
+
+export function ShowSide(props: { id: string; value: boolean; set: (shows: boolean) => void }) {
+  return <Check {...props} label={t("web/capacity-beside")} hint={t("web/capacity-beside-hint")} />;
+}

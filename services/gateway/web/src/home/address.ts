@@ -17,6 +17,8 @@ export function addressOf(entry: HomeEntryJson, nextMeeting?: string): string {
       return nextMeeting ? `${address.session(workspace, nextMeeting)}#prepare` : `${group}/meetings/new`;
     case "HOME_ENTRY_KIND_UNASKED_MEMBERS":
       return `${group}/people/sides`;
+    case "HOME_ENTRY_KIND_RULE_LACKS_SIDES":
+      return `${group}/people/sides?show=1`;
     case "HOME_ENTRY_KIND_INFLUENCE":
       return `${address.session(workspace, id)}/influence`;
     case "HOME_ENTRY_KIND_FORGOTTEN_MEETING":

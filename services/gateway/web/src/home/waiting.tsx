@@ -25,6 +25,7 @@ const acts: Partial<Record<HomeEntryKindJson, [act: Key, icon: string]>> = {
   HOME_ENTRY_KIND_UNSENT_MINUTES: ["web/home-send-minutes", "i-doc"],
   HOME_ENTRY_KIND_PROPOSAL: ["web/home-proposal", "i-pen"],
   HOME_ENTRY_KIND_UNASKED_MEMBERS: ["web/home-ask", "i-person"],
+  HOME_ENTRY_KIND_RULE_LACKS_SIDES: ["web/home-rule-unmet", "i-person"],
   HOME_ENTRY_KIND_DATES: ["web/home-dates", "i-calendar"],
   HOME_ENTRY_KIND_QUESTIONNAIRE: ["web/home-questionnaire", "i-ask"],
   HOME_ENTRY_KIND_TASK: ["web/home-task", "i-done"],
@@ -98,6 +99,7 @@ export function Entry({ entry, nextMeeting, isNextStep }: EntryProps) {
 
 function subjectOf(entry: HomeEntryJson): string {
   if (entry.agreement) return meetingTitle({ openedAt: entry.agreement.decidedAt ?? "" });
+  if (entry.kind === "HOME_ENTRY_KIND_RULE_LACKS_SIDES") return t("web/home-rule-unmet-why");
   return entry.kind === "HOME_ENTRY_KIND_UNASKED_MEMBERS"
     ? t("web/home-unasked", { n: entry.number ?? 0 })
     : titleOf(entry);

@@ -6,12 +6,12 @@ import { Button } from "../parts/form";
 import { t } from "../words";
 import type { Here } from "./here";
 
-export function ForWhom({ here, close }: { here: Here; close?: () => void }) {
+export function ForWhom({ here, sidesCount, close }: { here: Here; sidesCount?: boolean; close?: () => void }) {
   const done = () => {
     postponed.value = [...postponed.value, here.mine];
     close?.();
   };
-  return <PrivateStep key={here.mine} member={here} unasked={useUnasked(here)} done={done} />;
+  return <PrivateStep key={here.mine} member={here} unasked={useUnasked(here)} sidesCount={sidesCount} done={done} />;
 }
 
 // Beforehand opens the form while there is no vote. It stands below the main button, so that it moves nothing. The

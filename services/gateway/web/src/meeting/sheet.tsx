@@ -47,7 +47,9 @@ export function Sheet({ here, vote, close }: { here: Here; vote: Vote; close: ()
   if (vote.owes && who === here.mine && unasked.includes(besideName) && !postponed.value.includes(who)) {
     return (
       <div class="sheet">
-        <Loaded file={forWhom}>{(m) => <m.ForWhom here={here} />}</Loaded>
+        <Loaded file={forWhom}>
+          {(m) => <m.ForWhom here={here} sidesCount={d.ruleNotes?.includes("RULE_NOTE_ONLY_SHOWN_SIDES") ?? false} />}
+        </Loaded>
       </div>
     );
   }

@@ -4,6 +4,7 @@ import type { RuleNoteJson } from "../gen/tavolo/feed/v1/rulenote_pb";
 import { type Key, constituency, list, t } from "../words";
 
 const conditionKeys: Partial<Record<RuleNoteJson, Key>> = {
+  RULE_NOTE_ONLY_SHOWN_SIDES: "web/note-only-shown-sides",
   RULE_NOTE_VETO: "web/note-veto",
   RULE_NOTE_WEIGHTS_DIFFER: "web/note-weights-differ",
   RULE_NOTE_ABSTENTION_IS_NO: "web/note-abstention-is-no",

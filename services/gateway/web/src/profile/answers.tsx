@@ -5,12 +5,12 @@ import { answer as recordConsents, nameInMinutes, wordsInMinutes } from "../ente
 import { Question } from "../entering/question";
 import { Consent, foldOf, gives, missingOf, useConsents } from "../entering/seat";
 import { besideName } from "../entering/unasked";
-import { SideReaders, Whom, sideAnswer, sideFold, sitsFor, useWhom, whomProblems } from "../entering/whom";
+import { ShowSide, SideReaders, Whom, sideAnswer, sideFold, sitsFor, useWhom, whomProblems } from "../entering/whom";
 import type { AnswerSourceJson } from "../gen/tavolo/api/v1/person_pb";
 import type { InitiativeViewJson, ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { me } from "../me";
 import { announce } from "../parts/announce";
-import { Check, Field, Form } from "../parts/form";
+import { Field, Form } from "../parts/form";
 import { NoticeLink } from "../parts/noticelink";
 import { A, Loading, Problem } from "../parts/screen";
 import { address, go } from "../route";
@@ -176,7 +176,7 @@ function SideForm({ seat, member }: FormProps) {
     <Question fold={sideFold}>
       <Form action={t("web/save")} check={() => whomProblems("side", whom)} send={send} cancel={backToProfile}>
         <Whom id="side" answer={whom} set={setWhom} />
-        {hasSide && <Check id="side-beside" label={t("web/capacity-beside")} value={showSide} set={setShowSide} />}
+        {hasSide && <ShowSide id="side-beside" value={showSide} set={setShowSide} />}
         <p class="hint">{t("web/me-capacity-when")}</p>
         <SideReaders />
       </Form>

@@ -34,6 +34,13 @@ END
 pseudonym() { echo "$group" | jq -r --arg ref "$1" '.participants[] | select(.ref == $ref) | .participant'; }
 ada=$(pseudonym u1) bruno=$(pseudonym u2) carla=$(pseudonym p1)
 
+for person in "$ada" "$bruno"; do
+  call InitiativeService/StateConsents >/dev/null <<END
+{"workspace": "dsm-lago", "initiative": "centre", "participant": "$person",
+ "consents": [{"consent": "capacity_beside_name", "given": true}]}
+END
+done
+
 call ItemService/ProposeItem <<END
 {"workspace": "dsm-lago", "item": "centre:i1", "title": {"clear": "Spring trip"}, "proposedBy": "$ada"}
 END
@@ -57,7 +64,7 @@ uuid7() { node -p 'Date.now().toString(16).padStart(12, 0).replace(/.{8}/, "$&-"
 
 secret=$(echo '{"workspace": "dsm-lago", "initiative": "centre"}' | call AccountService/Invite | jq -r .secret)
 dora=$(as dora AccountService/Enter <<END | jq -r '.memberships[0].participant'
-{"id": "$(uuid7)", "secret": "$secret", "name": "Dora", "constituency": "user"}
+{"id": "$(uuid7)", "secret": "$secret", "name": "Dora", "constituency": "user", "consentsGiven": ["capacity_beside_name"]}
 END
 )
 as dora SessionService/SeatParticipants <<END

@@ -7,7 +7,7 @@ import type { CorrectableJson } from "../../gen/tavolo/command/v1/agreement_pb";
 import type { PresenceByOutcomeJson } from "../../gen/tavolo/command/v1/attendance_pb";
 import type { RequestSummaryJson, SummaryJson } from "../../gen/tavolo/feed/v1/summary_pb";
 import { hasOwnAnswer, stepOfAnswer } from "../../record/answer";
-import { type Hands, countsSides } from "../../record/handsresult";
+import type { Hands } from "../../record/handsresult";
 import { spliced } from "../../record/lists";
 import { isOpenTask } from "../../record/tasks";
 import type { People } from "../../record/people";
@@ -84,12 +84,9 @@ function correctedSummary(was: SummaryJson, stated: SummaryJson): SummaryJson {
 }
 
 // Until the server says otherwise, everything can be corrected in an outcome that it does not have yet.
-function correctableAtFirst(view: SessionViewJson, command: Recording): CorrectableJson {
+function correctableAtFirst(command: Recording): CorrectableJson {
   const parts = { wording: true, kind: true, answerDays: true, people: true, result: true, removal: true };
-  const bySides = countsSides(view.usualRule?.rule);
-  const isCounted = bySides && Boolean(command.hands || command.voteWithoutTotals);
-  const afterClose = { ...parts, people: !isCounted, removal: !isCounted };
-  return { inNotebook: true, inMeeting: parts, afterClose, people: command.present ?? [], countsSides: bySides };
+  return { inNotebook: true, inMeeting: parts, afterClose: parts, people: command.present ?? [] };
 }
 
 const presentIn = ({ seats = [] }: SessionViewJson): string[] =>
@@ -136,7 +133,7 @@ function outcomeOf(view: SessionViewJson, name: Unsent["name"], command: Recordi
   const isMembers = kind.kind === "member_request";
   const way = isMembers || voteWithoutTotals ? "" : kind.kind === "outside" ? "elsewhere" : "agreement";
   const matter = command.matter ?? old?.summary?.matter;
-  const correctable = old?.correctable ?? correctableAtFirst(view, command);
+  const correctable = old?.correctable ?? correctableAtFirst(command);
   const people = correctable.people?.length ? correctable.people : presentIn(view);
 
   const outcome: DecisionViewJson = {

@@ -573,13 +573,6 @@ export declare type InitiativeViewJson = {
    * @generated from field: bool room_is_told = 921;
    */
   roomIsTold?: boolean;
-
-  /**
-   * Too few members show their side for today's standing rule to be met, even if all of them come.
-   *
-   * @generated from field: bool usual_rule_lacks_sides = 1820;
-   */
-  usualRuleLacksSides?: boolean;
 };
 
 /**

@@ -4646,6 +4646,13 @@ export declare type NotePresenceJson = {
    * @generated from field: bool present = 4;
    */
   present?: boolean;
+
+  /**
+   * Only in an import, for a voter who arrives: Elector.side_hidden.
+   *
+   * @generated from field: bool side_hidden = 1820;
+   */
+  sideHidden?: boolean;
 };
 
 /**

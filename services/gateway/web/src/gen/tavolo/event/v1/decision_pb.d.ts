@@ -1845,7 +1845,7 @@ export declare type QuorumJson = {
  */
 export declare type ConstituencyRuleJson = {
   /**
-   * Codes of the constituencies that are counted together.
+   * Codes of the constituencies that are counted together. "all_others": every voter whom no other part counts.
    *
    * @generated from field: repeated string of = 1;
    */
