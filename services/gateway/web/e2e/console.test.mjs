@@ -21,7 +21,11 @@ const view = () => call("SessionService/GetSession", { session: group.session })
 
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
-  group = await gather(tavolo, browser, { waits: true, startsAt: inDays(1), shown: ["giulia", "ada", "bruno", "carla", "dario", "elena", "franco"] });
+  group = await gather(tavolo, browser, {
+    waits: true,
+    startsAt: inDays(1),
+    shown: ["giulia", "ada", "bruno", "carla", "dario", "elena", "franco"],
+  });
   for (const [n, item] of items.entries()) {
     await call("ItemService/ProposeItem", { item, title: { clear: titles[n] }, proposedBy: group.of.ada });
   }

@@ -163,7 +163,12 @@ test("Before silence blocks a consent, the facilitator marks the silent person a
 
 test("Before a vote by sides, the facilitator asks who shows her side", async () => {
   const [nora, olga] = [await enrol("Nora"), await enrol("Olga")];
-  await tavolo.call("InitiativeService/DeclareCapacity", { workspace, initiative, participant: olga, constituency: "user" });
+  await tavolo.call("InitiativeService/DeclareCapacity", {
+    workspace,
+    initiative,
+    participant: olga,
+    constituency: "user",
+  });
   const seats = [nora, olga].map((participant) => ({ participant }));
   await tavolo.call("SessionService/SeatParticipants", { workspace, session: group.session, seats });
   const decision = `${group.session}:orto`;
@@ -189,12 +194,20 @@ test("Before a vote by sides, the facilitator asks who shows her side", async ()
   const round = await notice.getByRole("link").getAttribute("href");
   await readable(`${round}&after=${nora}`, "sides-question");
   await tab.goto(`${tavolo.base}${round}&after=${nora}`);
-  assert.match(await text(), /Chiedi in privato a Olga[^]*tutto il gruppo saprà/);
+  assert.match(await text(), /Chiedi in privato a Olga.*tutto il gruppo saprà/s);
   await tab.getByRole("radio", { name: "Sì, può saperlo" }).check();
   await press("Salva");
 
-  const voters = async () => (await send("GetDecision")).plannedElectors.filter((e) => e.standing === "STANDING_BINDING_VOTE");
-  await becomes(async () => (await voters()).map((e) => e.participant).sort(), [group.of.ada, olga].sort());
+  const voters = async () =>
+    (await send("GetDecision")).plannedElectors.filter((e) => e.standing === "STANDING_BINDING_VOTE");
+  await becomes(
+    async () =>
+      (await voters())
+        .map((e) => e.participant)
+        .sort()
+        .join(),
+    [group.of.ada, olga].sort().join(),
+  );
   await phone.close();
 });
 

@@ -12,13 +12,19 @@ const forFacilitator = sides.map((constituency, i) => ({
   constituency,
   ...(i < 3 && { consents: [{ consent: "capacity_beside_name", given: i < 2 }] }),
 }));
-const forStandIn = sides.map((constituency, i) => ({ participant: `p${i}`, present: true, ...(i < 2 && { constituency }) }));
+
+// The stand-in, p3, also reads the side that she hides.
+const forStandIn = sides.map((constituency, i) => ({
+  participant: `p${i}`,
+  present: true,
+  ...((i < 2 || i === 3) && { constituency }),
+}));
 
 for (const choice of choices) {
   const plan = { ...firstPlan, rule: choice, holder: "p1" };
 
   test(`The guide writes the same vote under a stand-in: ${choice}`, () => {
-    const electors = electorsOf(plan, withShownSides(forStandIn, false));
+    const electors = electorsOf(plan, withShownSides(forStandIn, false, "p3"));
     const facilitators = electorsOf(plan, withShownSides(forFacilitator, true));
     assert.deepEqual([charterOf(plan, electors), electors], [charterOf(plan, facilitators), facilitators]);
     assert.equal(lackOf(plan, electors), undefined);

@@ -101,7 +101,7 @@ func TestFacilitatorIsToldOfAnUnmetUsualRule(t *testing.T) {
 	t.Parallel()
 
 	server := newServer(t)
-	server.Do(&commandv1.SetStandingRule{Workspace: "dsm", Initiative: "csm", Rule: &eventv1.Rule{
+	server.Do(&commandv1.SetStandingRule{Workspace: "dsm", Initiative: "csm", Source: viewstest.Sealed("statute"), Rule: &eventv1.Rule{
 		Method: eventv1.Method_METHOD_AGREEMENT, Quorum: &eventv1.Quorum{Constituencies: map[string]uint32{"user": 1}},
 	}})
 	isTold := func() bool { return slices.Contains(shownTo(server, "p1"), "RULE_LACKS_SIDES csm") }

@@ -16,7 +16,8 @@ export const ruleName = ({ code = "" }: VoteRuleJson): string => t(texts[code]?.
 // obstacleOf returns why a vote cannot open under a rule now, or undefined if it can.
 export function obstacleOf({ obstacle, code }: VoteRuleJson): Key | undefined {
   if (!obstacle) return undefined;
-  if (obstacle === "decision/nobody-votes") return code === "users" ? "web/decide-no-shown-users" : "web/decide-no-voters";
+  if (obstacle === "decision/nobody-votes")
+    return code === "users" ? "web/decide-no-shown-users" : "web/decide-no-voters";
   return obstacle === "decision/constituency-without-voters" ? "web/decide-no-side" : "web/decide-impossible";
 }
 

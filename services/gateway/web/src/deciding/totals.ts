@@ -11,9 +11,12 @@ export function shownSide({ constituency = "", consents }: ParticipantViewJson, 
 export const hasShownUsers = (seats: ParticipantViewJson[], readsAll: boolean): boolean =>
   seats.some((seat) => shownSide(seat, readsAll) === "user");
 
-// withShownSides leaves people only the side that they show, so that no plan of a vote follows from a hidden one.
-export const withShownSides = (people: ParticipantViewJson[], readsAll: boolean): ParticipantViewJson[] =>
-  people.map((p) => (shownSide(p, readsAll) ? p : { ...p, constituency: "", employedByDepartment: false }));
+// withShownSides leaves people only the side that they show, so that no plan of a vote follows from a hidden one. The
+// reader, mine, always gets her own.
+export function withShownSides(people: ParticipantViewJson[], readsAll: boolean, mine?: string): ParticipantViewJson[] {
+  const isShown = (p: ParticipantViewJson) => shownSide(p, readsAll || p.participant === mine) !== "";
+  return people.map((p) => (isShown(p) ? p : { ...p, constituency: "", employedByDepartment: false }));
+}
 
 // rollOf returns the seats of the session, and the other members as absent. Like the ledger, it omits former members,
 // and organisations without a seat.
@@ -22,10 +25,10 @@ export function rollOf(seats: ParticipantViewJson[], enrolled: ParticipantViewJs
   const absent = enrolled.filter((p) => !seated.has(p.participant) && !p.forgotten && !p.mergedInto && !p.body);
 
   // A seat keeps the side with which its person arrived, but a vote takes today's.
-  const today = new Map(enrolled.map((p) => [p.participant, p.constituency]));
+  const today = new Map(enrolled.map((p) => [p.participant, p]));
   const present = seats.map((seat) => {
-    const constituency = today.get(seat.participant);
-    return constituency ? { ...seat, constituency } : seat;
+    const { constituency, consents } = today.get(seat.participant) ?? {};
+    return constituency ? { ...seat, constituency, ...(consents && { consents }) } : seat;
   });
   return [...present, ...absent.map((p) => ({ ...p, present: false }))].filter((p) => !p.membershipEnd);
 }

@@ -55,7 +55,7 @@ interface Draft { decision: string; question: string; text: string; takesUp: num
 export function Wizard(props: WizardProps) {
   const { workspace, session, item, seats, posed, close } = props, initiative = initiativeOf(session);
   const asked = useAsked(`${initiative} enrolled`, (signal) => ask("InitiativeService/GetInitiative", { workspace, initiative, recent: true }, signal));
-  const roll = withShownSides(rollOf(seats, asked.data?.participants ?? []), runs(workspace, initiative)), all = people(roll), doing = useDoing();
+  const roll = withShownSides(rollOf(seats, asked.data?.participants ?? []), runs(workspace, initiative), seat(workspace, initiative)), all = people(roll), doing = useDoing();
   const [draft, change, clear] = useDraft<Draft>(`charter:${posed?.id ?? `${session}:${item}`}`, {
     decision: posed?.id ?? "", question: posed?.question ?? props.begun?.question ?? "", text: posed?.proposal ?? "", takesUp: 0, plan: posed ? planOf(posed, seats) : firstPlan, step: posed ? "rule" : "question",
   });

@@ -41,9 +41,7 @@ export function OnTable({ here, item }: { here: Here; item: ItemViewJson | undef
       ) : (
         <Text item={item} d={d} />
       )}
-      {d?.phase === "DECISION_PHASE_POSED" && (
-        <Loaded file={terms}>{(m) => <m.Announced d={d} here={here} />}</Loaded>
-      )}
+      {d?.phase === "DECISION_PHASE_POSED" && <Loaded file={terms}>{(m) => <m.Announced d={d} here={here} />}</Loaded>}
       {!here.view.paused && (writes || hasWritten) && (
         <Loaded file={writing}>{(m) => <m.Writing here={here} />}</Loaded>
       )}
