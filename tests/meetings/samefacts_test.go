@@ -46,6 +46,8 @@ type drawnDepartment struct {
 	id                                     string
 	users, people, proposed, items         int
 	sent, answered, accepted, inPart, done int
+	// usersAt counts the service users at each meeting, and so in each year.
+	usersAt [2]int
 	// roles is indexed like drawnMatters and drawnRoles.
 	roles     [3][3]int
 	decisions []drawnDecision
@@ -73,6 +75,7 @@ func drawDepartment(id string, random *rand.Rand) *drawnDepartment {
 		for _, person := range present {
 			file += fmt.Sprintf("  - {id: %s, constituency: %s}\n", person, map[bool]string{true: "user", false: "professional"}[isUser(person)])
 			came[person] = true
+			d.usersAt[meeting] += oneIf(isUser(person))
 		}
 		file += "items:\n"
 		for range 2 + random.IntN(2-meeting) {
@@ -336,7 +339,12 @@ func (d *drawnDepartment) expectSquaresOnPages(t *testing.T, page func(address s
 		if place.address == "/report" { // its key comes first
 			_, part, _ = strings.Cut(part, "<table")
 		}
-		expectSquares(t, d.id+place.address+" at "+place.start, part, d.decisions, 0, 1, 2)
+
+		decisions := slices.Clone(d.decisions)
+		if isAnnex := place.start == `id="decisions"`; isAnnex {
+			decisions = slices.DeleteFunc(decisions, func(decision drawnDecision) bool { return d.usersAt[decision.meeting] < 5 })
+		}
+		expectSquares(t, d.id+place.address+" at "+place.start, part, decisions, 0, 1, 2)
 	}
 }
 

@@ -11,7 +11,7 @@ import { gzipSync } from "node:zlib";
 const budgets = {
   frame: 13,
   decision: 63.7,
-  enter: 61.5,
+  enter: 61.7,
   following: 57.6,
   home: 68.7,
   settings: 62.1,

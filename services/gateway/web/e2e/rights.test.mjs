@@ -61,7 +61,8 @@ test("A withdrawn right ends the open pages of an evaluator", async (t) => {
 });
 
 test("An evaluator is asked before she joins a group, and the administrator is told", async (t) => {
-  const invite = async (invitation) => (await tavolo.call("AccountService/Invite", { workspace, ...invitation })).secret;
+  const invite = async (invitation) =>
+    (await tavolo.call("AccountService/Invite", { workspace, ...invitation })).secret;
   const eva = await browser.newContext({ viewport });
   await enterAs(eva, base, await invite({ grant: "GRANT_READ" }), "Eva");
 
