@@ -94,3 +94,38 @@ func TestResultIsUsedByFacilitatorAndEvaluator(t *testing.T) {
 	tables := "/v1/workspaces/" + room.Workspace + "/questionnaires/" + id + "/tables.csv"
 	evaluator.ExpectPage(tables, nil, http.StatusOK, "Mattina,7,12", "Sera,*,12", "Mai,*,12")
 }
+
+func TestResultBySideIsNotForMembersIfSidesAreHidden(t *testing.T) {
+	t.Parallel()
+
+	meeting := StartMeeting(t, node.Options{}, bench.MeetingSize{People: 6, Items: 1})
+	room := meeting.Room
+
+	const id = "casa:domande"
+	leads := &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
+	meeting.RecordAs(leads, &commandv1.OpenQuestionnaire{
+		Workspace: room.Workspace, Questionnaire: id, Title: ClearText("Il sabato"),
+		ClosesAt:  timestamppb.New(testclock.Now().Add(time.Hour)),
+		Anonymity: eventv1.Anonymity_ANONYMITY_TOTALS, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
+		Breakdown: eventv1.Breakdown_BREAKDOWN_CONSTITUENCIES_ONLY,
+		Questions: []*commandv1.NewQuestion{{
+			Kind: eventv1.QuestionKind_QUESTION_KIND_ONE, Text: ClearText("Quando?"),
+			Options: []*commandv1.NewOption{{Title: ClearText("Mattina")}, {Title: ClearText("Sera")}},
+		}},
+	})
+	for i, option := range strings.Split("111122", "") {
+		meeting.Record(&commandv1.DeclareCapacity{
+			Workspace: room.Workspace, Initiative: "casa", Participant: room.People[i], Constituency: "family",
+		})
+		meeting.RecordAs(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, &commandv1.SubmitSecretAnswers{
+			Workspace: room.Workspace, Questionnaire: id, Respondent: room.People[i],
+			Answers: []*commandv1.SecretAnswer{{Question: "q1", Options: []string{option}}},
+		})
+	}
+	meeting.RecordAs(leads, &commandv1.CloseQuestionnaire{Workspace: room.Workspace, Questionnaire: id})
+
+	const counts, withheld = "Mattina 4, Sera 2", "not everyone shows their side"
+	address := "/w/" + room.Workspace + "/q/" + id
+	meeting.Enter("GRANT_FACILITATE", "Marta").ExpectPage(address, nil, http.StatusOK, counts, "!"+withheld)
+	meeting.Enter("GRANT_TAKE_PART", "Ugo").ExpectPage(address, nil, http.StatusOK, withheld, "!"+counts)
+}

@@ -201,9 +201,9 @@ func TestGetOwnBallots_OmitsSecretVotesCountedElsewhere(t *testing.T) {
 	view := getDecision(server, d1)
 
 	// With so few voters, numbers would identify them.
-	want := []*apiv1.ConditionView{{Of: []string{"user"}, Passed: true}, {Of: []string{"professional"}}}
-	viewstest.Equal(t, "conditions", view.Count.Conditions, want)
-	viewstest.Equal(t, "votes for", view.Tally.For, 2)
+	viewstest.Equal(t, "conditions", view.Count.Conditions, nil)
+	viewstest.Equal(t, "totals", view.Tally, nil)
+	viewstest.Equal(t, "what is told", view.Box.Disclosure(), eventv1.Telling_TELLING_OUTCOME)
 }
 
 func TestADecisionByConsentShowsItsRounds(t *testing.T) {
