@@ -79,35 +79,22 @@ func TestMembersReadNoCountsOfSidesInAnAgreement(t *testing.T) {
 	}
 }
 
-func TestRolesOfSidesWaitForTheMeetingsClose(t *testing.T) {
+func TestOverviewCountsAnAgreementAtOnce(t *testing.T) {
 	t.Parallel()
 
 	e := openNotedMeeting(t)
 	marta, ada := e.devices["Marta"], e.devices["Ada"]
 	e.agree(0)
 	e.agree(1)
-	beforeTakingBack := timestamppb.New(testclock.Now())
 	e.send(marta, &commandv1.TakeBackOutcome{Workspace: DSM, Decision: agreementID(1)})
+	ada.ExpectPage(groupAddress+"/roles", nil, http.StatusOK, "Decisive in 1 of 1")
 
-	why := func(n int, who string) *apiv1.WhyRequest {
-		return &apiv1.WhyRequest{Workspace: DSM, Decision: agreementID(n), Who: who, AsOf: beforeTakingBack}
+	usersRoles := func(reader *Browser) map[string]uint32 {
+		return MustCallAs[apiv1.GroupView](reader, &apiv1.GetGroupRequest{Workspace: DSM, Initiative: Orari}).UsersRoles
 	}
-	decisiveRoles := func(reader *Browser) uint32 {
-		return MustCallAs[apiv1.GroupView](reader, &apiv1.GetGroupRequest{Workspace: DSM, Initiative: Orari}).UsersRoles["decisive"]
+	if ofMember, ofFacilitator := usersRoles(ada), usersRoles(marta); len(ofMember) != 0 || ofFacilitator["decisive"] != 1 {
+		t.Errorf("a member counts %v and the facilitator %v, want nothing and one decisive role", ofMember, ofFacilitator)
 	}
-	if own := MustCallAs[apiv1.WhyResponse](ada, why(0, e.ids["Ada"])); own.Judgement.Role != "decisive" || len(own.Proof) == 0 {
-		t.Errorf("Ada's own role = %v, want decisive with its proof", own)
-	}
-	ExpectCode(t, "the users' role in the open meeting", ada.Call(why(0, evidence.Strict), &apiv1.WhyResponse{}), "role/after-meeting")
-	if ofMember, ofFacilitator := decisiveRoles(ada), decisiveRoles(marta); ofMember != 0 || ofFacilitator != 1 {
-		t.Errorf("a member counts %d decisive roles and the facilitator %d, want 0 and 1", ofMember, ofFacilitator)
-	}
-
-	e.send(marta, &commandv1.CloseSession{Workspace: DSM, Session: notedSession})
-	if got := MustCallAs[apiv1.WhyResponse](ada, why(0, evidence.Strict)).Judgement.Role; got != "decisive" || decisiveRoles(ada) != 1 {
-		t.Errorf("after the close a member reads %q and counts %d, want decisive once", got, decisiveRoles(ada))
-	}
-	ExpectCode(t, "an agreement before it was taken back", ada.Call(why(1, evidence.Strict), &apiv1.WhyResponse{}), "decision/not-closed")
 }
 
 func TestLinkToRoleSaysThatOutcomeWasRemoved(t *testing.T) {

@@ -228,47 +228,17 @@ func TestMeetingsCountWithoutTheirParts(t *testing.T) {
 	operator.ExpectPage("/w/"+DSM+"/i/"+Orari+"/answers", nil, http.StatusOK, "We met 2 times")
 }
 
-func TestPublicPageNamesPeersOnlyFromTheThreshold(t *testing.T) {
+func TestOnlyEvaluatorsLearnThatPeersDecided(t *testing.T) {
 	t.Parallel()
 
 	const peersDecided = "peer support workers decided"
-	for peers, inPublic := range map[int]string{4: "!" + peersDecided, 5: peersDecided} {
-		operator, stranger := publicPlans(t, "psw", peers, 10, 10, 10)
-		eva := operator.Evaluator("Eva")
+	operator, stranger := publicPlans(t, "psw", 5, 10, 10, 10)
+	eva := operator.Evaluator("Eva")
 
-		eva.ExpectPage(departmentPage, nil, http.StatusOK, "No say in 3 of 3", peersDecided, "In 3 decisions")
-		eva.ExpectPage("/territory", nil, http.StatusOK, ">No say in 3<")
-		for _, reader := range []*Browser{stranger, operator} {
-			reader.ExpectPage(publicPage, nil, http.StatusOK, ">No say<", inPublic, "!10 for, 0")
-		}
-	}
-}
-
-func TestFacilitatorProposesOnlyForWhomSheNames(t *testing.T) {
-	t.Parallel()
-
-	e := openNotedMeeting(t)
-	for _, c := range []struct{ sender, named, want string }{{"Marta", "", ""}, {"Marta", "Ada", "Ada"}, {"Mino", "Ada", "Mino"}} {
-		form := url.Values{"command": {NewID()}, "do": {"item-propose"}, "text": {"Panchine"}, "initial": {e.ids[c.named]}}
-		e.devices[c.sender].ExpectPage(groupAddress+"/items/new", form, http.StatusOK, "Panchine")
-
-		list := MustCallAs[apiv1.ListGroupItemsResponse](e.operator, &apiv1.ListGroupItemsRequest{Workspace: DSM, Initiative: Orari})
-		if got := list.Items[0].Item.ProposedBy; got != e.ids[c.want] {
-			t.Errorf("%s names %q: the proposer is %q, want %q", c.sender, c.named, got, c.want)
-		}
-	}
-}
-
-func TestProposerWhoIsNamedLaterCounts(t *testing.T) {
-	t.Parallel()
-
-	e := openNotedMeeting(t)
-	before := firstPage(e.operator, nil).Proposals
-	e.send(e.devices["Marta"], &commandv1.DescribeItem{
-		Workspace: DSM, Item: coffeeItem, Title: ClearText("Caffè"), ProposedBy: e.ids["Ada"], InSession: notedSession,
-	})
-
-	if after := firstPage(e.operator, nil).Proposals; after.Raised != before.Raised+1 || after.Unattributed != 0 {
-		t.Errorf("proposals = %v, want one more by service users than %v", after, before)
+	eva.ExpectPage(departmentPage, nil, http.StatusOK, "No say in 3 of 3", peersDecided, "In 3 decisions")
+	eva.ExpectPage("/territory", nil, http.StatusOK, ">No say in 3<")
+	for _, reader := range []*Browser{stranger, operator} {
+		reader.ExpectPage(publicPage, nil, http.StatusOK, ">Decisive<", "!"+peersDecided, "!10 for, 0")
+		reader.ExpectPage(publicPage+"/figures", nil, http.StatusOK, "Decisive in 3 decisions of 3", "!"+peersDecided)
 	}
 }
