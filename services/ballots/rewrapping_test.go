@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"tavolo/pkg/vault"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/ballots"
 )
 
@@ -15,8 +16,8 @@ func TestRewrap_KeepsBallotsCodesAndAnswers(t *testing.T) {
 	first, secondSecret, current := vault.NewKEK(1, vault.Key{1}), vault.Key{2}, vault.NewKEK(1, vault.Key{1})
 	s := startServer(t, serverOptions{kek: current})
 	noError(t, errors.Join(s.openMeeting(), s.openVote(vote)))
-	for _, voter := range participants[1:] {
-		must(s.cast(newID(), voter, yes))(t)
+	for i, voter := range participants[1:] {
+		must(s.cast(newID(), voter, []eventv1.Choice{yes, no}[i%2]))(t)
 	}
 	noError(t, s.sendAll(scaleCommand(wholeAnswers, askGroup)))
 	s.answerAll(t, "1", participants[:5]...)
@@ -34,5 +35,5 @@ func TestRewrap_KeepsBallotsCodesAndAnswers(t *testing.T) {
 	noError(t, s.answerWithCode(participants[5], "one", "1"))
 	must(s.cast(newID(), "u1", yes))(t)
 	noError(t, s.closeVote(vote, newID()))
-	s.wantResult(t, 11, 0)
+	s.wantResult(t, 6, 5)
 }

@@ -301,6 +301,10 @@ func (v *vote) expectTally(d *apiv1.DecisionView) {
 	for _, p := range v.voters {
 		want[p.choices[d.Id]]++
 	}
+	if d.Box != nil && min(want[eventv1.Choice_CHOICE_FOR], want[eventv1.Choice_CHOICE_AGAINST]) <= 1 {
+		return // the random choices were nearly unanimous, so that a secret vote has no totals
+	}
+
 	inFavour, against := uint64(d.Tally.GetFor()), uint64(d.Tally.GetAgainst())
 	if inFavour != want[eventv1.Choice_CHOICE_FOR] || against != want[eventv1.Choice_CHOICE_AGAINST] {
 		v.site.t.Errorf("%s has %d for and %d against; the phones have %v", d.Id, inFavour, against, want)
