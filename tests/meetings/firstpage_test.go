@@ -242,3 +242,32 @@ func TestOnlyEvaluatorsLearnThatPeersDecided(t *testing.T) {
 		reader.ExpectPage(publicPage+"/figures", nil, http.StatusOK, "Decisive in 3 decisions of 3", "!"+peersDecided)
 	}
 }
+
+func TestFacilitatorProposesOnlyForWhomSheNames(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	for _, c := range []struct{ sender, named, want string }{{"Marta", "", ""}, {"Marta", "Ada", "Ada"}, {"Mino", "Ada", "Mino"}} {
+		form := url.Values{"command": {NewID()}, "do": {"item-propose"}, "text": {"Panchine"}, "initial": {e.ids[c.named]}}
+		e.devices[c.sender].ExpectPage(groupAddress+"/items/new", form, http.StatusOK, "Panchine")
+
+		list := MustCallAs[apiv1.ListGroupItemsResponse](e.operator, &apiv1.ListGroupItemsRequest{Workspace: DSM, Initiative: Orari})
+		if got := list.Items[0].Item.ProposedBy; got != e.ids[c.want] {
+			t.Errorf("%s names %q: the proposer is %q, want %q", c.sender, c.named, got, c.want)
+		}
+	}
+}
+
+func TestProposerWhoIsNamedLaterCounts(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	before := firstPage(e.operator, nil).Proposals
+	e.send(e.devices["Marta"], &commandv1.DescribeItem{
+		Workspace: DSM, Item: coffeeItem, Title: ClearText("Caffè"), ProposedBy: e.ids["Ada"], InSession: notedSession,
+	})
+
+	if after := firstPage(e.operator, nil).Proposals; after.Raised != before.Raised+1 || after.Unattributed != 0 {
+		t.Errorf("proposals = %v, want one more by service users than %v", after, before)
+	}
+}
