@@ -1,108 +1,77 @@
 package privacy
 
 import (
-	"strings"
+	"slices"
 
-	"google.golang.org/protobuf/proto"
-
+	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	. "tavolo/tests/systemtest"
 )
 
-// playAttempts plays the sequences with which a stand-in could single out the only service user, and which drawn
-// commands would seldom form. None of them may release anything, so the comparison never stops.
+// playAttempts plays the sequences with which a stand-in could find the service users, and which drawn commands would
+// seldom form. She first marks the known service users absent, so that only a hidden side could satisfy a rule.
 func (x *exchange) playAttempts() {
-	const workspace, session, item = exchangeWorkspace, exchangeSession, exchangeItem
-	const alone, before, after = session + ":sola", session + ":prima", session + ":dopo"
-	alba := x.people[firstPerson]
-	agreement := func(id string, present ...string) *commandv1.RecordAgreement {
-		return &commandv1.RecordAgreement{
-			Workspace: workspace, Decision: id, Item: item, Wording: ClearText("Apriamo."), Present: present,
-			LastWord: eventv1.LastWord_LAST_WORD_GROUP,
-		}
-	}
-	takeBack := func(id string) proto.Message { return &commandv1.TakeBackOutcome{Workspace: workspace, Decision: id} }
-	play := func(sender string, commands ...proto.Message) {
-		for _, command := range commands {
-			x.play([]step{{sender, command}}, false)
-		}
+	m := heldMeeting{session: exchangeSession, item: exchangeItem}
+	alba := x.idOf["Alba"]
+	markAbsent := func(person string) {
+		x.play("stand-in", &commandv1.UnseatParticipant{Session: m.session, Participant: person})
 	}
 
-	x.play(x.opening(), false)
-	play("stand-in", agreement(alone, alba), agreement(before),
-		&commandv1.UnseatParticipant{Workspace: workspace, Session: session, Participant: alba},
-		&commandv1.RecordOutsideDecision{
-			Workspace: workspace, Decision: after, Item: item, Wording: ClearText("Chiuso."),
-			Hearing: commandv1.Hearing_HEARING_HEARD_FIRST,
-		})
-	x.compareEverythingAbout(alone, after)
+	x.play("facilitator", usualRule(withQuorumOfUsers(simpleMajority(), 1)))
+	for _, person := range append(slices.Clone(x.shownUsers), x.idOf["hiding member"]) {
+		markAbsent(person)
+	}
+	for _, person := range x.hidden {
+		if person != alba && person != x.newcomer {
+			x.compareDryRuns()
+			markAbsent(person)
+		}
+	}
+	x.compareDryRuns()
+	x.compareSome()
 
-	play("stand-in", takeBack(alone), takeBack(after), &commandv1.SeatParticipants{
-		Workspace: workspace, Session: session, Seats: []*eventv1.ParticipantSeated{{Participant: alba}},
-	})
-	play("facilitator", &commandv1.SetStandingRule{
-		Workspace: workspace, Initiative: exchangeGroup, LastWord: eventv1.LastWord_LAST_WORD_GROUP,
-		Rule: &eventv1.Rule{
-			Method: eventv1.Method_METHOD_AGREEMENT, Quorum: &eventv1.Quorum{Constituencies: map[string]uint32{"user": 1}},
-		},
-	})
-	withoutSay := agreement(after)
-	withoutSay.WithoutSay = []string{alba}
-	for _, attempt := range []proto.Message{
-		agreement(alone, alba), withoutSay,
-		&commandv1.WriteCharter{Workspace: workspace, Decision: draftVote, Charter: &eventv1.Charter{
-			Rule:       &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY},
-			Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_GROUP, Constituencies: []string{"user"}},
-		}},
-		&commandv1.OpenVoting{Workspace: workspace, Decision: draftVote},
-		&commandv1.CancelVoting{Workspace: workspace, Decision: draftVote, Reason: ClearText("Un errore.")},
+	// Of the people whose sides differ, only Alba is left.
+	for _, change := range []func(*commandv1.RecordAgreement){
+		func(*commandv1.RecordAgreement) {},
+		func(c *commandv1.RecordAgreement) { c.Present = []string{alba} },
+		func(c *commandv1.RecordAgreement) { c.WithoutSay = []string{alba} },
+		func(c *commandv1.RecordAgreement) { c.Hands = &commandv1.ShowOfHands{Against: []string{alba}} },
 	} {
-		x.send(step{"stand-in", attempt})
+		agreement := x.newAgreement(m, eventv1.LastWord_LAST_WORD_GROUP)
+		change(agreement)
+		x.send(step{"stand-in", agreement})
+	}
+	for _, charter := range chartersThatCountSides() {
+		id := x.newDecision(m)
+		x.play("stand-in", &commandv1.PoseDecision{Decision: id, Item: m.item, Question: ClearText("Apriamo?")})
+		x.send(step{"stand-in", &commandv1.WriteCharter{Decision: id, Charter: charter}})
+		x.send(step{"stand-in", &commandv1.OpenVoting{Decision: id}})
 	}
 
-	play("stand-in", agreement(after, x.people...), &commandv1.CloseSession{Workspace: workspace, Session: session})
-	x.compareEverythingAbout(alone, draftVote)
-	x.finish(false)
+	// Only service users vote on the draft.
+	x.play("stand-in", seating(m.session, x.shownUsers[0]), &commandv1.OpenVoting{Decision: draftVote})
+	x.send(step{"stand-in", x.drawBallots(draftVote, simpleMajority(), []string{alba})})
+	x.send(step{"stand-in", &commandv1.GiveAdvice{
+		Decision: draftVote, Advice: []*eventv1.AdviceGiven{{Participant: alba, Advice: eventv1.Choice_CHOICE_FOR}},
+	}})
+	x.compareSome()
 }
 
-// playAbsence closes a meeting that one of the two people has missed, so that one server had a service user more in the
-// room. The minutes that the facilitator prints may not differ either.
-func (x *exchange) playAbsence() {
-	x.isSecondAbsent = true
-	x.play(append(x.opening(),
-		step{"facilitator", &commandv1.CancelVoting{
-			Workspace: exchangeWorkspace, Decision: openVote, Reason: ClearText("Un errore."),
-		}},
-		step{"facilitator", &commandv1.CloseSession{Workspace: exchangeWorkspace, Session: exchangeSession}},
-	), false)
-
-	for _, request := range x.compareEverythingAbout(closedVote, agreed) {
-		if strings.Contains(request.path, "/minutes") && !strings.HasSuffix(request.path, ".json") {
-			request.reader = "facilitator"
-			x.compareSource(request)
-		}
-	}
-	x.finish(false)
+func chartersThatCountSides() []*eventv1.Charter {
+	ofUsers, secret := usersAlone(true), ofTheRoom(doubleMajority())
+	ofUsers.Electorate.Rule, secret.Boxed = eventv1.ElectorateRule_ELECTORATE_RULE_HERE, true
+	return []*eventv1.Charter{ofTheRoom(nil), ofTheRoom(doubleMajority()), ofUsers, secret}
 }
 
-// compareEverythingAbout compares every query and route that the stand-in can read, public pages and feeds included.
-// It returns the requests.
-func (x *exchange) compareEverythingAbout(decisions ...string) []source {
-	x.t.Helper()
+// compareDryRuns asks what would happen if a vote were opened now, which leaves no trace.
+func (x *exchange) compareDryRuns() {
+	const workspace, session = exchangeWorkspace, exchangeSession
 
-	if x.compare(); x.isOver {
-		x.t.Fatalf("the servers differ after %s, want nothing released", x.history[len(x.history)-1])
+	x.awaitViews()
+	x.compare(apiQuery("stand-in", &apiv1.ListVoteRulesRequest{Workspace: workspace, Session: session}))
+	x.compare(apiQuery("stand-in", &apiv1.GetNotebookRequest{Workspace: workspace, Session: session}))
+	for _, charter := range chartersThatCountSides() {
+		x.compare(apiQuery("stand-in", &apiv1.PowerRequest{Planned: &apiv1.PlannedVote{Workspace: workspace, Session: session, Charter: charter}}))
 	}
-
-	parameters := x.parameters()
-	parameters["decision"], parameters["session"], parameters["item"] = decisions, []string{exchangeSession}, []string{exchangeItem}
-	parameters["who"], parameters["participant"] = parameters["who"][:3], parameters["participant"][2:]
-	requests := x.requestsWith(parameters)
-	for _, request := range requests {
-		request.reader = "stand-in"
-		x.compareSource(request)
-	}
-
-	return requests
 }

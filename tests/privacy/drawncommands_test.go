@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -20,7 +19,6 @@ import (
 
 const (
 	closedVote, openVote, draftVote = exchangeSession + ":chiuso", exchangeSession + ":aperto", exchangeSession + ":bozza"
-	agreed                          = exchangeSession + ":accordo"
 	namedQuestionnaire              = "casa:nomi"
 	firstGroup, secondGroup         = "casa:gruppo-1", "casa:gruppo-2"
 )
@@ -49,122 +47,55 @@ var (
 		code box seed link lot file checkpoint mandate unnamed sources steps blind closed`)
 )
 
-// sideOf stands for a person's side until a server replaces it with its own.
-func sideOf(person string) string { return "side-of-" + person }
-
-// opening returns the steps that bring a meeting to where most commands apply. The two people act one after the other,
-// so that each step could tell them apart, and alike in the vote that closes. If the second is absent, that vote is one
-// of the room and does not count sides, and an agreement follows it.
-func (x *exchange) opening() (steps []step) {
-	const workspace, session, item = exchangeWorkspace, exchangeSession, exchangeItem
-	alba, bice, ada, bruno := x.people[firstPerson], x.people[secondPerson], x.idOf["member"], x.idOf["stand-in"]
-	by := func(sender string, commands ...proto.Message) {
-		for _, command := range commands {
-			steps = append(steps, step{sender, command})
-		}
-	}
-	seat := func(people ...string) proto.Message {
-		command := &commandv1.SeatParticipants{Workspace: workspace, Session: session}
-		for _, person := range people {
-			command.Seats = append(command.Seats, &eventv1.ParticipantSeated{Participant: person})
-		}
-		return command
-	}
+// playOpening brings a meeting to where most commands apply. Alba and Bice, who hide their sides, act one after the other.
+func (x *exchange) playOpening() {
+	const session, item = exchangeSession, exchangeItem
+	alba, bice, ada := x.idOf["Alba"], x.idOf["Bice"], x.idOf["member"]
+	others := slices.DeleteFunc(slices.Clone(x.people), func(person string) bool { return person == bice })
+	x.sessions = append(x.sessions, session, firstGroup)
+	x.decisions = append(x.decisions, openVote, closedVote, draftVote)
 	prepare := func(id, partOf string) proto.Message {
-		return &commandv1.PrepareSession{Workspace: workspace, Session: id, Title: ClearText("Incontro"), PartOf: partOf}
+		return &commandv1.PrepareSession{Session: id, Title: ClearText("Incontro"), PartOf: partOf}
 	}
 	pose := func(id string) proto.Message {
-		return &commandv1.PoseDecision{Workspace: workspace, Decision: id, Item: item, Question: ClearText("Apriamo?")}
+		return &commandv1.PoseDecision{Decision: id, Item: item, Question: ClearText("Apriamo?")}
 	}
-	charter := func(id string, rule *eventv1.Rule, sides ...string) proto.Message {
-		return &commandv1.WriteCharter{Workspace: workspace, Decision: id, Charter: &eventv1.Charter{
-			Rule: rule, Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_GROUP, Constituencies: sides},
-		}}
+	charter := func(id string, charter *eventv1.Charter) proto.Message {
+		return &commandv1.WriteCharter{Decision: id, Charter: charter}
 	}
 	hand := func(person string) proto.Message {
-		return &commandv1.RaiseHand{Workspace: workspace, Item: item, Session: session, Participant: person}
+		return &commandv1.RaiseHand{Item: item, Session: session, Participant: person}
 	}
-	majority := &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}
 
-	by("Bice", &commandv1.EndMembership{Workspace: workspace, Initiative: exchangeGroup, Participant: bice})
-	by("administrator", &commandv1.ResumeMembership{Workspace: workspace, Initiative: exchangeGroup, Participant: bice})
-	by("facilitator", prepare(session, ""), &commandv1.OpenSession{Workspace: workspace, Session: session},
-		seat(x.people[secondPerson+1:]...),
-		&commandv1.HandOverLead{Workspace: workspace, Session: session, Participant: bruno})
-	by("stand-in", seat(alba))
-	by("Alba", &commandv1.ProposeItem{Workspace: workspace, Item: item, Title: ClearText("Il sabato"), ProposedBy: alba})
-	by("stand-in", &commandv1.AdmitItem{Workspace: workspace, Item: item, Reason: ClearText("Riguarda tutti.")},
-		&commandv1.SetAgenda{Workspace: workspace, Session: session, Items: []string{item}},
-		&commandv1.SetCurrentItem{Workspace: workspace, Session: session, Item: item},
-		pose(draftVote))
-	by("facilitator", charter(draftVote, majority, "user"))
-	by("stand-in",
-		&commandv1.WriteCharter{
-			Workspace: workspace, Decision: draftVote, Charter: &eventv1.Charter{Rule: majority},
-			Electors: []*eventv1.Elector{BindingElector(alba)},
-		},
-		pose(openVote), charter(openVote, majorityOfEachSide()))
-	by("Bice", &commandv1.GiveProxy{Workspace: workspace, Decision: openVote, Participant: bice, To: ada})
-	by("stand-in", &commandv1.OpenVoting{Workspace: workspace, Decision: openVote},
-		&commandv1.RecordContributions{
-			Workspace: workspace, Item: item, Session: session, Contributions: []*commandv1.Contribution{{
-				By: alba, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_PROPOSAL, Seconds: 95, Text: ClearText("Apriamo."),
-			}},
-		})
-	present, closedCharter := x.people, charter(closedVote, majorityOfEachSide())
-	if x.isSecondAbsent {
-		present = slices.Delete(slices.Clone(x.people), secondPerson, secondPerson+1)
-		closedCharter = &commandv1.WriteCharter{Workspace: workspace, Decision: closedVote, Charter: &eventv1.Charter{
-			Rule: majority, Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE},
-		}}
-	} else {
-		by("stand-in", seat(bice))
-		by("Bice", hand(bice))
-	}
-	by("member", hand(ada))
+	x.play("Bice", &commandv1.EndMembership{Initiative: exchangeGroup, Participant: bice})
+	x.play("administrator", &commandv1.ResumeMembership{Initiative: exchangeGroup, Participant: bice})
+	x.play("facilitator", prepare(session, ""), &commandv1.OpenSession{Session: session}, seating(session, others...),
+		&commandv1.HandOverLead{Session: session, Participant: x.idOf["stand-in"]})
+	x.play("Alba", &commandv1.ProposeItem{Item: item, Title: ClearText("Il sabato"), ProposedBy: alba})
+	x.play("stand-in", &commandv1.AdmitItem{Item: item, Reason: ClearText("Riguarda tutti.")},
+		&commandv1.SetAgenda{Session: session, Items: []string{item}},
+		&commandv1.SetCurrentItem{Session: session, Item: item},
+		pose(draftVote), pose(openVote), charter(openVote, ofTheGroup(doubleMajority())))
+	x.play("facilitator", charter(draftVote, usersAlone(true)))
+	x.play("Bice", &commandv1.GiveProxy{Decision: openVote, Participant: bice, To: ada})
+	x.play("stand-in", &commandv1.OpenVoting{Decision: openVote}, proposal(session, item, alba), seating(session, bice))
+	x.play("Bice", hand(bice))
+	x.play("member", hand(ada))
 
-	vote := &commandv1.CastBallots{Workspace: workspace, Decision: closedVote}
-	for _, person := range present {
-		vote.Ballots = append(vote.Ballots, &eventv1.BallotCast{Participant: person, Choice: eventv1.Choice_CHOICE_FOR})
-	}
-	by("facilitator", pose(closedVote), closedCharter,
-		&commandv1.OpenVoting{Workspace: workspace, Decision: closedVote}, vote,
-		&commandv1.CloseVoting{Workspace: workspace, Decision: closedVote},
+	x.play("facilitator", pose(closedVote), charter(closedVote, ofTheGroup(doubleMajority())),
+		&commandv1.OpenVoting{Decision: closedVote}, x.drawBallots(closedVote, doubleMajority(), x.people),
+		&commandv1.CloseVoting{Decision: closedVote},
 		prepare(firstGroup, session), prepare(secondGroup, session),
-		&commandv1.AssignWorkingGroups{Workspace: workspace, Session: session, Groups: []string{firstGroup, secondGroup}},
+		&commandv1.AssignWorkingGroups{Session: session, Groups: []string{firstGroup, secondGroup}},
 		&commandv1.OpenQuestionnaire{
-			Workspace: workspace, Questionnaire: namedQuestionnaire, Title: ClearText("Il sabato"),
+			Questionnaire: namedQuestionnaire, Title: ClearText("Il sabato"),
 			Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, Respondents: eventv1.Respondents_RESPONDENTS_LISTED,
 			Recipients: &commandv1.NewRecipients{Participants: []string{alba, ada}}, ClosesAt: x.later(),
 			Questions: []*commandv1.NewQuestion{{Kind: eventv1.QuestionKind_QUESTION_KIND_NUMBER, Text: ClearText("Vieni?")}},
 		},
-		&commandv1.CreateJointDocument{Workspace: workspace, Jointdocument: "casa:testo", Title: ClearText("Il patto")})
-	by("Alba",
-		&commandv1.WritePassage{Workspace: workspace, Jointdocument: "casa:testo", By: alba, Text: ClearText("Apriamo.")})
-	if !x.isSecondAbsent {
-		by("Alba",
-			&commandv1.ContestMinutes{Workspace: workspace, Decision: closedVote, By: alba, Text: ClearText("Manca una frase.")})
-	} else {
-		by("stand-in", &commandv1.RecordAgreement{
-			Workspace: workspace, Decision: agreed, Item: item, Wording: ClearText("Apriamo."),
-			LastWord: eventv1.LastWord_LAST_WORD_GROUP,
-		})
-	}
-
-	return steps
-}
-
-// ending returns the steps that end what is still going on, which releases its figures.
-func (x *exchange) ending() []step {
-	return []step{
-		{"facilitator", &commandv1.CloseQuestionnaire{Workspace: exchangeWorkspace, Questionnaire: namedQuestionnaire}},
-		{"facilitator", &commandv1.CloseSession{Workspace: exchangeWorkspace, Session: exchangeSession}},
-		{"facilitator", &commandv1.CloseVoting{Workspace: exchangeWorkspace, Decision: openVote}},
-	}
-}
-
-func (g *drawnGroup) later() *timestamppb.Timestamp {
-	return timestamppb.New(g.options.Clock().Add(20 * time.Hour))
+		&commandv1.CreateJointDocument{Jointdocument: "casa:testo", Title: ClearText("Il patto")})
+	x.play("Alba", &commandv1.WritePassage{Jointdocument: "casa:testo", By: alba, Text: ClearText("Apriamo.")},
+		&commandv1.ContestMinutes{Decision: closedVote, By: alba, Text: ClearText("Manca una frase.")})
 }
 
 // draw returns a command of a method with drawn fields, from a sender who has a chance to be permitted.
@@ -276,7 +207,7 @@ func (d *drawing) value(field protoreflect.FieldDescriptor, empty protoreflect.V
 }
 
 func (d *drawing) text(name string) string {
-	hasSecret := slices.Contains(d.people[:secondPerson+1], d.subject)
+	hasSecret := slices.Contains(d.hidden, d.subject)
 	switch {
 	case name == "constituency" && hasSecret:
 		return sideOf(d.subject)
@@ -291,13 +222,13 @@ func (d *drawing) text(name string) string {
 	}
 
 	// The facilitator stays out of it, because the test needs her to the end.
-	person := pick(d.exchange, []string{d.people[firstPerson], d.people[secondPerson], pick(d.exchange, d.people)})
+	person := pick(d.exchange, []string{d.idOf["Alba"], d.idOf["Bice"], pick(d.exchange, d.people)})
 	isSpeaker := name == "participant" || name == "by" || name == "respondent" || name == "proposed_by"
 	if isSpeaker && d.sender != "" && (d.sender != d.idOf["facilitator"] || name == "by") {
 		person = d.sender
 	}
 	if person == d.idOf["facilitator"] && name != "by" {
-		person = d.people[firstPerson]
+		person = d.idOf["Alba"]
 	}
 	if name == "participant" {
 		d.subject = person

@@ -2,28 +2,33 @@ package privacy
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"net/http"
-	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
 
-	rules "tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/disclosure"
+	"tavolo/internal/transport/call/query"
+	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
-	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/rpc"
 	. "tavolo/tests/systemtest"
 )
 
-// Two servers get the same drawn commands, and differ only in that two people have each other's side. After each
-// command, the readers who may not know sides must get the same from both. drawncommands_test.go draws the commands, and
-// drawnread_test.go reads.
+// Several servers get the same commands, and differ only in the sides of the people who hide theirs. Members, stand-ins,
+// subscribers and strangers must get the same from all of them. There is no exception: the readers keep their own sides,
+// and the meetings that are imported or written up later have outcomes that hold for any hidden sides.
+//
+// drawngroup_test.go has the people, drawnyear_test.go and drawnpast_test.go their year, drawnattempts_test.go what a
+// stand-in tries, and drawncommands_test.go the commands from the contract. drawnread_test.go reads and compares.
 
 const (
 	// triesPerCommand is how often a command is drawn anew while the server refuses it.
@@ -35,97 +40,89 @@ const (
 	leastAccepted = 0.5
 )
 
-func TestDrawnMeetingsRevealNoSide(t *testing.T) {
+func TestNoReaderLearnsAHiddenSide(t *testing.T) {
 	t.Parallel()
 
 	group := prepareDrawnGroup(t)
-	t.Run("a stand-in's attempts", func(t *testing.T) {
-		t.Parallel()
-		group.newExchange(t, rand.New(rand.NewPCG(0, 54)), 1, 4).playAttempts()
-	})
-	t.Run("an absence", func(t *testing.T) {
-		t.Parallel()
-		group.newExchange(t, rand.New(rand.NewPCG(0, 54)), 4, 3).playAbsence()
-	})
-	t.Run("corrections", func(t *testing.T) {
-		t.Parallel()
-		group.newExchange(t, rand.New(rand.NewPCG(0, 54)), 3, 3).playCorrections()
-	})
-
 	for seed := range uint64(1 + *exchangeSeeds) {
-		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+		t.Run(fmt.Sprint("year ", seed), func(t *testing.T) {
 			t.Parallel()
 
-			random := rand.New(rand.NewPCG(seed, 54))
-			deck := slices.DeleteFunc(slices.Clone(APIMethods()), func(m *rpc.Method) bool {
-				return m.Descriptor.Output().FullName() != proto.MessageName(&commandv1.Receipt{}) ||
-					m.Descriptor.Input().ParentFile().Package() != "tavolo.command.v1"
-			})
-			slices.SortFunc(deck, func(a, b *rpc.Method) int { return strings.Compare(a.Procedure, b.Procedure) })
-			random.Shuffle(len(deck), func(i, j int) { deck[i], deck[j] = deck[j], deck[i] })
-
-			var unread []source
-			var refused []string
-			all, isSecondTurn := len(deck), map[*rpc.Method]bool{}
-			for first := true; len(deck) > 0 && !t.Failed(); first = false {
-				users, professionals, isAbsent := 1+random.IntN(5), 1+random.IntN(6), random.IntN(2) == 0
-				switch {
-				case first && seed == 0:
-					users, professionals, isAbsent = 5, 6, false // enough for every figure by side
-				case isAbsent: // with other sizes, one person less changes a role, or whether it is public
-					users, professionals = 3+random.IntN(2), []int{2, 3, 4, 6}[random.IntN(4)]
-				}
-
-				x := group.newExchange(t, random, users, professionals)
-				x.sources, x.isSecondAbsent = unread, isAbsent
-				x.play(x.opening(), first)
-				if x.isOver {
-					t.Fatal("the opening released different figures, want a meeting that can be compared")
-				}
-				hand := deck[:min(len(deck), commandsPerMeeting)]
-				deck = slices.Clone(deck[len(hand):])
-				for _, method := range hand {
-					switch {
-					case x.isOver:
-						deck = append(deck, method)
-					case x.playDrawn(method):
-					case isSecondTurn[method]:
-						refused = append(refused, string(method.Descriptor.Name()))
-					default:
-						deck, isSecondTurn[method] = append(deck, method), true
-					}
-				}
-				x.finish(first || isAbsent || *exchangeSeeds > 0)
-				unread = x.sources
-			}
-
-			t.Logf("of %d commands, these were always refused: %v", all, refused)
-			if accepted := all - len(refused); float64(accepted) < leastAccepted*float64(all) {
-				t.Errorf("%d of %d commands were accepted, want the draws to reach most", accepted, all)
-			}
+			x := group.newExchange(t, rand.New(rand.NewPCG(seed, 53)), newDifferences(t), worlds...)
+			x.playYear()
+			x.playOpening()
+			x.compareEverything()
+			x.playAttempts()
+			x.finish()
+		})
+		t.Run(fmt.Sprint("commands ", seed), func(t *testing.T) {
+			t.Parallel()
+			group.playContract(t, rand.New(rand.NewPCG(seed, 54)))
 		})
 	}
 }
 
-// exchange is one meeting on both servers.
+// playContract sends every command of the contract in an open meeting, and compares two worlds after each.
+func (g *drawnGroup) playContract(t *testing.T, random *rand.Rand) {
+	deck := slices.DeleteFunc(slices.Clone(APIMethods()), func(m *rpc.Method) bool {
+		return m.Descriptor.Output().FullName() != proto.MessageName(&commandv1.Receipt{}) ||
+			m.Descriptor.Input().ParentFile().Package() != "tavolo.command.v1"
+	})
+	slices.SortFunc(deck, func(a, b *rpc.Method) int { return strings.Compare(a.Procedure, b.Procedure) })
+	random.Shuffle(len(deck), func(i, j int) { deck[i], deck[j] = deck[j], deck[i] })
+
+	var unread []source
+	var refused []string
+	all, isSecondTurn, found := len(deck), map[*rpc.Method]bool{}, newDifferences(t)
+	for len(deck) > 0 {
+		order := random.Perm(len(worlds))
+		x := g.newExchange(t, random, found, worlds[order[0]], worlds[order[1]])
+		x.unread = unread
+		x.playOpening()
+
+		hand := deck[:min(len(deck), commandsPerMeeting)]
+		deck = slices.Clone(deck[len(hand):])
+		for _, method := range hand {
+			switch {
+			case x.hasDiverged:
+				deck = append(deck, method)
+			case x.playDrawn(method):
+			case isSecondTurn[method]:
+				refused = append(refused, string(method.Descriptor.Name()))
+			default:
+				deck, isSecondTurn[method] = append(deck, method), true
+			}
+		}
+		x.finish()
+		unread = x.unread
+	}
+
+	t.Logf("of %d commands, these were always refused: %v", all, refused)
+	if accepted := all - len(refused); float64(accepted) < leastAccepted*float64(all) {
+		t.Errorf("%d of %d commands were accepted, want the draws to reach most", accepted, all)
+	}
+}
+
+// exchange is one record on a server for each world.
 type exchange struct {
 	*drawnGroup
 	t       *testing.T
 	random  *rand.Rand
-	servers [2]*drawnServer
-	// sides has the people's sides on the first server.
-	sides []string
-	// isSecondAbsent keeps the second person out of the opening, so that the servers' rooms have sides of different sizes.
-	isSecondAbsent bool
-	sources        []source
-	history        []string
-	// charterBy has the sender of each vote's last charter.
-	charterBy map[string]string
-	// reported has the differences that have failed the test, so that each is reported once.
-	reported map[string]bool
-	// isOver is set once the servers may differ, because they have released different figures or applied a rule
-	// differently.
-	isOver bool
+	servers []*drawnServer
+	found   *differences
+	// hoursPassed moves the servers' clock, which otherwise stands still.
+	hoursPassed atomic.Int64
+
+	// sessions and decisions have the ids that readers ask for.
+	sessions, decisions []string
+	// unread has the sources that the next steps compare in turn.
+	unread []source
+	// headers go with each command.
+	headers []string
+	// lastCommand describes the last command that was accepted.
+	lastCommand string
+	// hasDiverged is set once only some servers have accepted a command. That fails the test, and makes all sequences differ.
+	hasDiverged bool
 }
 
 // step is a command and the name of the device that sends it.
@@ -134,30 +131,29 @@ type step struct {
 	command proto.Message
 }
 
-func (g *drawnGroup) newExchange(t *testing.T, random *rand.Rand, users, professionals int) *exchange {
-	x := &exchange{drawnGroup: g, t: t, random: random, reported: map[string]bool{}, charterBy: map[string]string{}}
-	x.sides = slices.Concat([]string{"user", "professional"},
-		slices.Repeat([]string{"user"}, users-1), slices.Repeat([]string{"professional"}, professionals-1))
-	for len(x.sides) < len(g.people) {
-		x.sides = append(x.sides, []string{"family", "psw"}[len(x.sides)%2])
-	}
-	others := x.sides[secondPerson+1:]
-	random.Shuffle(len(others), func(i, j int) { others[i], others[j] = others[j], others[i] })
+func (g *drawnGroup) newExchange(t *testing.T, random *rand.Rand, found *differences, worlds ...world) *exchange {
+	x := &exchange{drawnGroup: g, t: t, random: random, found: found}
+	options := g.options
+	options.Clock = func() time.Time { return g.options.Clock().Add(time.Duration(x.hoursPassed.Load()) * time.Hour) }
 
-	x.servers = [2]*drawnServer{g.startCopy(t, x.sides), g.startCopy(t, exchanged(x.sides))}
+	for _, w := range worlds {
+		sides := maps.Clone(g.keptSides)
+		for _, person := range g.hidden {
+			sides[person] = pick(x, w.sides)
+		}
+		x.servers = append(x.servers, g.startCopy(t, options, w.name, sides))
+	}
 
 	return x
 }
 
-func (x *exchange) play(steps []step, compareEach bool) {
+// play sends commands that must be accepted.
+func (x *exchange) play(sender string, commands ...proto.Message) {
 	x.t.Helper()
 
-	for _, s := range steps {
-		if refusal := x.send(s); refusal != "" {
-			x.t.Fatalf("%T by %s was refused: %s", s.command, s.sender, refusal)
-		}
-		if compareEach {
-			x.compare()
+	for _, command := range commands {
+		if refusal := x.send(step{sender, command}); refusal != "" {
+			x.t.Fatalf("%T{%v} by %s was refused: %s", command, command, sender, refusal)
 		}
 	}
 }
@@ -167,7 +163,7 @@ func (x *exchange) playDrawn(method *rpc.Method) (accepted bool) {
 
 	for range triesPerCommand {
 		if x.send(x.draw(method)) == "" {
-			x.compare()
+			x.compareSome()
 			return true
 		}
 	}
@@ -175,182 +171,79 @@ func (x *exchange) playDrawn(method *rpc.Method) (accepted bool) {
 	return false
 }
 
-func (x *exchange) finish(withEnding bool) {
+// finish ends what is still going on, because that shows its results, and stops the servers.
+func (x *exchange) finish() {
 	x.t.Helper()
 
-	for _, s := range x.ending() {
-		if withEnding && !x.isOver && x.send(s) == "" {
-			x.compare()
-		}
+	for _, command := range []proto.Message{
+		&commandv1.CloseQuestionnaire{Questionnaire: namedQuestionnaire},
+		&commandv1.CloseVoting{Decision: openVote},
+		&commandv1.CloseSession{Session: exchangeSession},
+	} {
+		x.send(step{"facilitator", command})
 	}
+	x.compareSome()
+
 	for _, srv := range x.servers {
-		srv.close()
+		srv.Stop()
 	}
 }
 
-// ruleRefusals say whether a rule that needs sides can be used, which a leader may learn.
-var ruleRefusals = regexp.MustCompile(`decision/(nobody-votes|constituency-without-voters|out-of-reach|secret-too-few)`)
-
-// mayDiffer reports whether a reader may get these different responses to a command.
-func mayDiffer(command proto.Message, responses string) bool {
-	if agreement, ok := command.(*commandv1.RecordAgreement); ok {
-		isOfTheRoom := len(agreement.Present)+len(agreement.WithoutSay) == 0
-		return isOfTheRoom && (strings.Contains(responses, "decision/agreement-without-side-quorum") ||
-			agreement.Hands != nil && ruleRefusals.MatchString(responses))
-	}
-	return ruleRefusals.MatchString(responses)
-}
-
-// send sends a step to both servers, and returns the refusal, or "" if the first accepted it.
+// send fills in the workspace and sends a step to all servers. It returns the refusal, or "" if one accepted it.
 func (x *exchange) send(s step) (refusal string) {
 	x.t.Helper()
 
-	body := protojson.MarshalOptions{}.Format(s.command)
-	var responses [2]string
-	for i, srv := range x.servers {
-		responses[i] = srv.fetch(x.devices[s.sender], source{
-			method: http.MethodPost, path: Procedure(s.command), body: srv.sides.Replace(body),
+	message := s.command.ProtoReflect()
+	message.Set(message.Descriptor().Fields().ByName("workspace"), protoreflect.ValueOfString(exchangeWorkspace))
+	body, path := protojson.MarshalOptions{}.Format(s.command), Procedure(s.command)
+
+	var responses, statuses []string
+	for _, srv := range x.servers {
+		response, data := MustSend(x.t, x.devices[s.sender], http.MethodPost, srv.URL+path, srv.withSides(body),
+			append([]string{"Origin", srv.URL, "Accept-Language", "en"}, x.headers...)...)
+		responses = append(responses, fmt.Sprint(response.StatusCode, " ", string(data)))
+		statuses = append(statuses, fmt.Sprint(response.StatusCode, " ", response.Header.Get("Tavolo-Code")))
+	}
+
+	refusals := 0
+	for _, status := range statuses {
+		if status != statusOK {
+			refusals++
+		}
+	}
+	diverges := refusals > 0 && refusals < len(statuses)
+
+	// The others may know sides, but readers see whether their commands were recorded.
+	request := source{reader: s.sender, pattern: path, path: path, body: body}
+	if diverges {
+		x.expectSame(request, x.servers, statuses)
+	} else if slices.Contains(x.readers, s.sender) && !x.hasDiverged {
+		x.expectSame(request, x.servers, responses)
+	}
+	x.hasDiverged = x.hasDiverged || diverges
+
+	if refusals == len(statuses) {
+		return responses[0]
+	}
+	if opening, ok := s.command.(*commandv1.OpenSession); ok {
+		x.awaitClerk(opening.Session)
+	}
+	x.lastCommand = fmt.Sprintf("%s's %T{%v}", s.sender, s.command, s.command)
+	return ""
+}
+
+// awaitClerk waits until the answers about earlier agreements are counted, which the opening of a meeting sets off. The
+// counts would otherwise get different places in each log.
+func (x *exchange) awaitClerk(session string) {
+	request := &apiv1.DueAnswerCountsRequest{Workspace: exchangeWorkspace, Session: session}
+	for _, srv := range x.servers {
+		Until(x.t, "the answers are counted", func() bool {
+			srv.AwaitViews()
+			due, err := bus.Call(x.t.Context(), srv.Room.Conn, query.DueAnswerCounts, request)
+			if err != nil {
+				x.t.Fatal(err)
+			}
+			return len(due.Counts) == 0
 		})
-		if i == 0 && !strings.HasPrefix(responses[0], statusOK) && !slices.Contains(x.readers, s.sender) {
-			return responses[0]
-		}
 	}
-
-	accepted := strings.HasPrefix(responses[0], statusOK)
-	if accepted {
-		x.history = append(x.history, fmt.Sprintf("%s: %T %s", s.sender, s.command, body))
-	}
-	if charter, ok := s.command.(*commandv1.WriteCharter); ok && accepted {
-		x.charterBy[charter.Decision] = s.sender
-	}
-	if x.differ(&responses) {
-		x.isOver = true
-		if slices.Contains(x.readers, s.sender) && !mayDiffer(s.command, responses[0]+responses[1]) {
-			x.fail(fmt.Sprintf("%s sends %T %s", s.sender, s.command, body), responses)
-		}
-	}
-	if accepted {
-		for _, srv := range x.servers {
-			srv.follow(body)
-		}
-		return ""
-	}
-
-	return responses[0]
-}
-
-var jsonKey = regexp.MustCompile(`"(\w+)\\*":`)
-
-func (x *exchange) fail(what string, texts [2]string) {
-	x.t.Helper()
-
-	same := 0
-	for same < min(len(texts[0]), len(texts[1])) && texts[0][same] == texts[1][same] {
-		same++
-	}
-	if keys := jsonKey.FindAllStringSubmatch(texts[0][:same], -1); keys != nil {
-		what += " at " + keys[len(keys)-1][1]
-	}
-
-	if !x.reported[what] {
-		x.reported[what] = true
-		first, second := firstDifference(texts[0], texts[1])
-		x.t.Errorf("%s\nafter %s\non one server %q\non the other  %q", what, x.history[len(x.history)-1], first, second)
-	}
-}
-
-// released returns what docs/rules/promises.md lets members read by side, and no more: the roles of sides and which of
-// them are public, the figures of a closed vote whose rule counts sides, the outcome that a claimed ballot would give,
-// and who has a vote where a facilitator lets only some sides vote. If that differs, everything that follows from it may
-// too.
-func (x *exchange) released(srv *drawnServer) string {
-	x.t.Helper()
-
-	var figures []string
-	add := func(about string, values ...any) { figures = append(figures, about+fmt.Sprintln(values...)) }
-
-	srv.awaitViews()
-	group := MustCallAs[apiv1.InitiativeView](srv.insider,
-		&apiv1.GetInitiativeRequest{Workspace: exchangeWorkspace, Initiative: exchangeGroup})
-	meetings := map[string]*apiv1.SessionView{}
-	roles := MustCallAs[apiv1.ListRolesResponse](srv.insider, &apiv1.ListRolesRequest{Workspace: exchangeWorkspace})
-	for _, decision := range group.Decisions {
-		id := decision.Id
-		_, session, _ := rules.Split(id)
-		if meetings[session] == nil {
-			request := &apiv1.GetSessionRequest{Workspace: exchangeWorkspace, Session: session}
-			meetings[session] = MustCallAs[apiv1.SessionView](srv.insider, request)
-		}
-
-		vote := MustCallAs[apiv1.DecisionView](srv.insider, &apiv1.GetDecisionRequest{Workspace: exchangeWorkspace, Decision: id})
-		isClosedVote := vote.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED && vote.Summary.GetWay() == ""
-		hasFigures, hasMeetingEnded := isClosedVote && decision.CountsSides, meetings[session].Session.ClosedAt != nil
-		for _, judged := range roles.Decisions {
-			for _, j := range judged.Roles {
-				if judged.Initiative+":"+judged.Session+":"+judged.Id != id || j.Participant != "" {
-					continue
-				}
-				if isClosedVote || hasMeetingEnded {
-					add(id, judged.Outcome, j.Who, j.Role, j.Reason, j.CanStop)
-				}
-				if hasFigures {
-					add(id, j.Who, j.Power)
-				}
-			}
-		}
-		if hasMeetingEnded && vote.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
-			add(id, publicSides(vote.Electors, nil), publicSides(vote.Electors, meetings[session].Seats))
-		}
-
-		namesSides := len(vote.Charter.GetElectorate().GetConstituencies()) > 0 && !slices.Contains(x.readers, x.charterBy[id])
-		for _, side := range vote.Sides {
-			if hasFigures {
-				add(id, side, vote.Count)
-			}
-		}
-		for _, dispute := range vote.OpenDisputes {
-			if dispute.Ballot != nil {
-				add(id, dispute.By, dispute.Ballot.Outcome)
-			}
-		}
-		for _, elector := range vote.Electors {
-			if elector.Proxy != nil && isClosedVote { // a role can depend on whether both are of one side
-				add(id, elector.Constituency, elector.Proxy.Constituency)
-			}
-			if namesSides {
-				add(id, elector.Participant, elector.Standing)
-			}
-		}
-	}
-
-	slices.Sort(figures)
-
-	return strings.Join(figures, "")
-}
-
-// publicSides returns the sides that have enough of these people for their role to be public. Pages go by the electors,
-// and feeds by the seats too.
-func publicSides(electors []*eventv1.Elector, seats []*apiv1.ParticipantView) (public []string) {
-	sideByPerson, sizes := map[string]string{}, map[string]int{}
-	for _, seat := range seats {
-		sideByPerson[seat.Participant] = seat.Constituency
-	}
-	for _, elector := range electors {
-		sideByPerson[elector.Participant] = elector.Constituency
-	}
-	for _, side := range sideByPerson {
-		if sizes[side]++; sizes[side] == disclosure.People {
-			public = append(public, side)
-		}
-	}
-
-	if sizes["user"] > 1 {
-		public = append(public, "users:strict")
-	}
-	if sizes["user"]+sizes["family"]+sizes["psw"] > 1 {
-		public = append(public, "users:broad")
-	}
-
-	slices.Sort(public)
-	return public
 }

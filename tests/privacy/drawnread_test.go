@@ -1,407 +1,262 @@
 package privacy
 
 import (
-	"encoding/json"
+	"cmp"
 	"fmt"
 	"maps"
 	"net/http"
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
-	"testing"
 	"time"
 
-	"github.com/gorilla/websocket"
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/testkit/testclock"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	commandv1 "tavolo/proto/tavolo/command/v1"
-	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/bench"
-	"tavolo/services/tavolo/benchhost"
-	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
 
-// drawnGroup is the data folder of a stopped server with a group of eleven, and the devices that act and read in it.
-type drawnGroup struct {
-	options node.Options
-	// people begins with the two who exchange their sides.
-	people     []string
-	devices    map[string]*http.Client
-	idOf       map[string]string
-	pseudonyms *strings.Replacer
-	// readers names the devices that may not learn a side.
-	readers []string
-	// links are the addresses that the holder of links has.
-	links []string
-}
-
-func prepareDrawnGroup(t *testing.T) *drawnGroup {
-	t.Helper()
-
-	const workspace = exchangeWorkspace
-	now := testclock.Now().UTC().Truncate(time.Second)
-	options := node.Options{Clock: func() time.Time { return now }, Limits: WithoutRateLimits(), CheckpointInterval: time.Hour}
-	srv := startProbedMeeting(t, options, bench.MeetingSize{People: 6, Items: 1})
-	g := &drawnGroup{
-		options: srv.Options, people: slices.Clone(srv.Room.People), idOf: map[string]string{},
-		devices: map[string]*http.Client{"holder of links": {}},
-		readers: []string{
-			"member", "stand-in", "observer", "former member", "member of another group", "member of another department",
-			"holder of links",
-		},
-	}
-	enter := func(name, workspace, initiative string, grant apiv1.Grant) {
-		device := srv.Browser()
-		me := device.Enter(MustCallAs[apiv1.InvitationMade](srv.Operator(),
-			&apiv1.InviteRequest{Workspace: workspace, Initiative: initiative, Grant: grant}).Secret, name)
-		g.devices[name], g.idOf[name] = device.Client, me.Memberships[0].Participant
-	}
-
-	if _, err := bench.OpenMeeting(t.Context(), benchhost.Node{Node: srv.Node}, 1, bench.MeetingSize{People: 1, Items: 1}); err != nil {
-		t.Fatal(err)
-	}
-	MustCallAs[commandv1.Receipt](srv.Operator(),
-		&commandv1.OpenInitiative{Workspace: workspace, Initiative: "altro", Title: ClearText("Altro")})
-	for _, name := range []string{"Alba", "Bice", "member", "stand-in", "former member"} {
-		enter(name, workspace, exchangeGroup, apiv1.Grant_GRANT_TAKE_PART)
-	}
-	enter("facilitator", workspace, exchangeGroup, apiv1.Grant_GRANT_FACILITATE)
-	enter("observer", workspace, exchangeGroup, apiv1.Grant_GRANT_READ)
-	enter("administrator", workspace, "", apiv1.Grant_GRANT_ADMINISTER)
-	enter("member of another group", workspace, "altro", apiv1.Grant_GRANT_TAKE_PART)
-	enter("member of another department", "riunione-1", exchangeGroup, apiv1.Grant_GRANT_FACILITATE)
-	g.people = slices.Concat([]string{g.idOf["Alba"], g.idOf["Bice"]}, g.people,
-		[]string{g.idOf["member"], g.idOf["stand-in"], g.idOf["facilitator"]})
-
-	for _, command := range []proto.Message{
-		&commandv1.EndMembership{
-			Workspace: workspace, Initiative: exchangeGroup, Participant: g.idOf["former member"], Reason: ClearText("Via."),
-		},
-		&commandv1.SetPublication{Workspace: workspace, Initiative: exchangeGroup, Public: true},
-		&commandv1.CloseSession{Workspace: workspace, Session: srv.Room.Session},
-	} {
-		MustCallAs[commandv1.Receipt](srv.Operator(), command)
-	}
-	g.links, g.pseudonyms = g.makeLinks(srv), numberPeople(g.people)
-	srv.Stop()
-
-	return g
-}
-
-func (g *drawnGroup) makeLinks(srv *probedMeeting) []string {
-	const workspace, id = exchangeWorkspace, "casa:aperto"
-	var receipt *commandv1.Receipt
-	for _, command := range []proto.Message{
-		&commandv1.PrepareSession{Workspace: workspace, Session: id, Title: ClearText("Poi")},
-		&commandv1.AskDates{Workspace: workspace, Session: id, StartsAt: []*timestamppb.Timestamp{
-			g.later(), timestamppb.New(g.later().AsTime().Add(time.Hour)),
-		}},
-		&commandv1.OpenQuestionnaire{
-			Workspace: workspace, Questionnaire: id, Title: ClearText("Per tutti"), ClosesAt: g.later(),
-			Anonymity: eventv1.Anonymity_ANONYMITY_TOTALS, Respondents: eventv1.Respondents_RESPONDENTS_LINK,
-			Questions: []*commandv1.NewQuestion{{Kind: eventv1.QuestionKind_QUESTION_KIND_NUMBER, Text: ClearText("Vieni?")}},
-		},
-	} {
-		receipt = MustCallAs[commandv1.Receipt](srv.Operator(), command)
-	}
-
-	questionnaires := MustCallAs[apiv1.ListQuestionnairesResponse](srv.Operator(), &apiv1.ListQuestionnairesRequest{
-		Workspace: workspace, Questionnaire: id, AtLeastSequence: receipt.Sequence,
-	})
-	meeting := MustCallAs[apiv1.SessionView](srv.Operator(), &apiv1.GetSessionRequest{Workspace: workspace, Session: id})
-
-	return []string{
-		"/ask/" + workspace + "/" + id + "/" + questionnaires.Questionnaires[0].Link,
-		"/when/" + workspace + "/" + id + "/" + meeting.Dates.Link,
-	}
-}
-
-// drawnServer is a copy of the group's server, with the live documents that a member has open.
-type drawnServer struct {
-	*exchangeServer
-	// sides replaces what sideOf returns.
-	sides *strings.Replacer
-
-	// insider reads all sides.
-	insider *Browser
-
-	socket     *LiveConnection
-	unfollowed []string
-	mu         sync.Mutex
-	documents  map[string]any
-}
-
-func (g *drawnGroup) startCopy(t *testing.T, sides []string) *drawnServer {
-	t.Helper()
-
-	srv := &drawnServer{exchangeServer: startFromCopy(t, g.options), documents: map[string]any{}}
-	var pairs []string
-	for i, person := range g.people {
-		pairs = append(pairs, sideOf(person), sides[i])
-		srv.as(person, &commandv1.DeclareCapacity{
-			Workspace: exchangeWorkspace, Initiative: exchangeGroup, Participant: person, Constituency: sides[i],
-		})
-	}
-	srv.sides = strings.NewReplacer(pairs...)
-	srv.insider = srv.Operator()
-	srv.awaitViews()
-
-	topics := TopicsFor(g.parameters())
-	memberBrowser := &Browser{Server: srv.Browser().Server, Client: g.devices["member"]}
-	srv.socket = WatchTopicIn(t, memberBrowser, exchangeWorkspace, "home:casa")
-	srv.unfollowed = slices.DeleteFunc(topics, func(topic string) bool { return topic == "home:casa" })
-	go srv.applyPatches()
-
-	return srv
-}
-
-func (srv *drawnServer) awaitViews() {
-	srv.T.Helper()
-	MustCallAs[apiv1.ListRolesResponse](srv.insider, &apiv1.ListRolesRequest{Workspace: exchangeWorkspace, CaughtUp: true})
-}
-
-func (srv *drawnServer) close() {
-	_ = srv.socket.Conn.Close()
-	srv.Stop()
-}
-
-// follow subscribes to the documents about everything that an accepted command has named for the first time.
-func (srv *drawnServer) follow(command string) {
-	srv.T.Helper()
-	srv.unfollowed = slices.DeleteFunc(srv.unfollowed, func(topic string) bool {
-		_, id, _ := strings.Cut(topic, ":")
-		if id != exchangeGroup && !strings.Contains(command, `"`+id+`"`) {
-			return false
-		}
-
-		srv.awaitViews()
-		message := fmt.Appendf(nil, `{"subscribe":{"workspace":%q,"topic":%q}}`, exchangeWorkspace, topic)
-		_ = srv.socket.Conn.WriteMessage(websocket.TextMessage, message) // fails once a drawn command removed the member
-		return true
-	})
-}
-
-// applyPatches keeps the documents up to date as a client does, until the socket closes.
-func (srv *drawnServer) applyPatches() {
-	type update struct {
-		Topic string
-		Data  any
-	}
-	for {
-		var message struct{ Snapshot, Patch *update }
-		err := srv.socket.Conn.ReadJSON(&message)
-
-		srv.mu.Lock()
-		switch {
-		case err != nil:
-			clear(srv.documents)
-		case message.Snapshot != nil:
-			srv.documents[message.Snapshot.Topic] = message.Snapshot.Data
-		case message.Patch != nil:
-			srv.documents[message.Patch.Topic] = mergePatch(srv.documents[message.Patch.Topic], message.Patch.Data)
-		}
-		srv.mu.Unlock()
-
-		if err != nil {
-			return
-		}
-	}
-}
-
-// mergePatch applies a JSON merge patch (RFC 7386).
-func mergePatch(document, patch any) any {
-	changes, isObject := patch.(map[string]any)
-	if !isObject {
-		return patch
-	}
-
-	merged, _ := document.(map[string]any)
-	if merged == nil {
-		merged = map[string]any{}
-	}
-	for key, change := range changes {
-		if merged[key] = mergePatch(merged[key], change); change == nil {
-			delete(merged, key)
-		}
-	}
-
-	return merged
-}
-
-// liveDocuments leaves out the sequences, which depend on when the gateway last read a document.
-func (srv *drawnServer) liveDocuments() string {
-	srv.mu.Lock()
-	defer srv.mu.Unlock()
-
-	encoded, _ := json.Marshal(srv.documents) // decoded JSON can be encoded
-	parts := strings.Split(string(encoded), `"sequence":"`)
-	for i := 1; i < len(parts); i++ {
-		parts[i] = strings.TrimLeft(parts[i], "0123456789")
-	}
-
-	return strings.Join(parts, "")
-}
-
 // source is a request that a reader can send.
-type source struct{ reader, method, path, body string }
-
-func (srv *drawnServer) fetch(device *http.Client, s source) string {
-	srv.T.Helper()
-	return strings.ReplaceAll(srv.Read(device, "en", s.method, s.path, s.body), srv.Node.Gateway.Addr(), "HOST")
+type source struct {
+	reader string
+	// pattern is the procedure, the route or the kind of live document.
+	pattern            string
+	method, path, body string
 }
 
-var (
-	// drawnSecrets matches the secrets of links that a drawn command has made a server choose.
-	drawnSecrets = regexp.MustCompile(`("link": ?"|/(ask|when)/[^/]+/[^/]+/)[\w-]+`)
-	// obstacles say whether a rule can be used.
-	obstacles = regexp.MustCompile(`"(secretO|o)bstacle": ?"[^"]*"`)
-)
+// methodLive is the method of a source whose path is the topic of a live document.
+const methodLive = "LIVE"
 
-// lagNotice is in the responses of a server whose views have fallen behind, which depends on the machine's load.
-var lagNotice = regexp.MustCompile(`"currentUntil": ?"[^"]*", ?`)
-
-// differ reports whether two texts differ in more than their random parts. It replaces these up to the difference.
-func (x *exchange) differ(texts *[2]string) bool {
-	for i, text := range texts {
-		texts[i] = lagNotice.ReplaceAllString(text, "")
-	}
-	texts[0], texts[1] = withoutRandomParts(texts[0], texts[1], func(piece string) string {
-		piece = drawnSecrets.ReplaceAllString(x.pseudonyms.Replace(piece), "LINK")
-		return maskShortParts(obstacles.ReplaceAllString(piece, ""))
-	})
-
-	return texts[0] != texts[1]
+func apiQuery(reader string, request proto.Message) source {
+	return source{reader, Procedure(request), http.MethodPost, Procedure(request), protojson.MarshalOptions{}.Format(request)}
 }
 
-func (g *drawnGroup) parameters() map[string][]string {
+func liveDocument(reader, topic string) source {
+	kind, _, _ := strings.Cut(topic, ":")
+	return source{reader: reader, pattern: "live " + kind, method: methodLive, path: topic}
+}
+
+func (x *exchange) parameters() map[string][]string {
 	parameters := maps.Clone(drawnIDs)
-	parameters["session"] = parameters["session"][:2]
-	parameters["who"] = []string{"users:strict", "constituency:professional", g.people[firstPerson], g.idOf["member"]}
-	parameters["participant"] = []string{g.people[firstPerson], g.idOf["member"], g.idOf["stand-in"]}
+	parameters["session"], parameters["decision"] = x.sessions, x.decisions
+	parameters["questionnaire"] = []string{namedQuestionnaire, yearQuestionnaire}
+	parameters["participant"] = []string{x.idOf["Alba"], x.idOf["member"], x.idOf["hiding member"], x.idOf["stand-in"]}
 	parameters["file"] = []string{"tavolo-data.zip", "tavolo-votes.json", "events.xes"}
 
-	return parameters
-}
-
-// watched returns what is read after every step, because it changes with most.
-func (x *exchange) watched() (sources []source) {
-	const workspace = exchangeWorkspace
-	requests := []proto.Message{
-		&apiv1.GetInitiativeRequest{Workspace: workspace, Initiative: exchangeGroup},
-		&apiv1.GetSessionRequest{Workspace: workspace, Session: exchangeSession},
-		&apiv1.ListVoteRulesRequest{Workspace: workspace, Session: exchangeSession},
-		&apiv1.ListWorkingGroupsRequest{Workspace: workspace, Session: exchangeSession},
-		&apiv1.ListQuestionnairesRequest{Workspace: workspace, Initiative: exchangeGroup},
-		&apiv1.ListRolesRequest{Workspace: workspace, Initiative: exchangeGroup},
-	}
-	for _, id := range []string{openVote, draftVote} {
-		requests = append(requests, &apiv1.PowerRequest{Recorded: &apiv1.GetDecisionRequest{Workspace: workspace, Decision: id}})
-	}
-	for _, request := range requests {
-		sources = append(sources, source{"stand-in", http.MethodPost, Procedure(request), protojson.Format(request)})
-	}
-
-	return append(sources, source{"stand-in", http.MethodGet, "/me/data.json", ""},
-		source{"member", http.MethodGet, "/me/data.json", ""})
-}
-
-// allSources returns every request of every reader, from the contract and the routing tables, in a drawn order.
-func (x *exchange) allSources() (sources []source) {
-	requests := x.requestsWith(x.parameters())
-	for _, reader := range x.readers {
-		for _, request := range requests {
-			request.reader = reader
-			sources = append(sources, request)
-		}
-	}
-	x.random.Shuffle(len(sources), func(i, j int) { sources[i], sources[j] = sources[j], sources[i] })
-
-	return sources
-}
-
-func (x *exchange) requestsWith(parameters map[string][]string) (requests []source) {
-	for _, method := range APIMethods() {
-		for _, request := range RequestsFor(method.Descriptor.Input(), parameters) {
-			if method.ReadOnly() {
-				requests = append(requests, source{method: http.MethodPost, path: method.Procedure, body: protojson.Format(request)})
+	parameters["who"] = []string{"users:strict", "constituency:psw", x.idOf["Alba"], x.idOf["hiding member"]}
+	member := &Browser{Server: x.servers[0].Browser().Server, Client: x.devices["member"]}
+	roles := &apiv1.ListRolesResponse{}
+	member.Call(&apiv1.ListRolesRequest{Workspace: exchangeWorkspace, Initiative: exchangeGroup}, roles) // refused once she has left
+	for _, judged := range roles.Decisions {
+		for _, role := range judged.Roles {
+			if role.Participant == "" && !slices.Contains(parameters["who"], role.Who) {
+				parameters["who"] = append(parameters["who"], role.Who)
 			}
 		}
 	}
 
-	paths := slices.Clone(x.links)
-	for _, pattern := range ReadableRoutes() {
-		paths = append(paths, PathsFor(pattern, parameters)...)
-	}
-	for _, path := range paths {
-		requests = append(requests, source{method: http.MethodGet, path: path})
-	}
-
-	slices.SortFunc(requests, func(a, b source) int { return strings.Compare(a.path+a.body, b.path+b.body) })
-	return requests
+	return parameters
 }
 
-// answersPerStep is how many answered requests are compared after a step, besides the watched ones. The next step
-// continues with the next requests. With -exchanges, it is thirty times as many.
-const answersPerStep = 4
+// everySource returns the queries of the contract, the addresses of the routing tables and the live documents, without a reader.
+// The shortest come first.
+func (x *exchange) everySource() (sources []source) {
+	parameters := x.parameters()
+	for _, method := range APIMethods() {
+		if method.ReadOnly() {
+			for _, request := range RequestsFor(method.Descriptor.Input(), parameters) {
+				sources = append(sources, apiQuery("", request))
+			}
+		}
+	}
+	for _, pattern := range slices.Concat(ReadableRoutes(), x.links, []string{"/w/{workspace}/d/{decision}/why?who={who}"}) {
+		for _, path := range PathsFor(pattern, parameters) {
+			sources = append(sources, source{pattern: pattern, method: http.MethodGet, path: path})
+		}
+	}
+	for _, topic := range TopicsFor(parameters) {
+		sources = append(sources, liveDocument("", topic))
+	}
 
-func (x *exchange) compare() {
+	slices.SortFunc(sources, func(a, b source) int {
+		return cmp.Or(len(a.path+a.body)-len(b.path+b.body), strings.Compare(a.path+a.body, b.path+b.body))
+	})
+	return sources
+}
+
+// The limits of a run without -exchanges, in which every pattern is still compared for every reader.
+const (
+	// requestsPerQuery exceeds the number of decisions, so it only thins out the requests that combine several subjects.
+	requestsPerQuery = 44
+	// addressesPerRoute is lower because pages cost more, and are made from the queries.
+	addressesPerRoute = 16
+	// broadestSources are never left out, because they name no subject that would narrow the answer.
+	broadestSources = 4
+)
+
+// shownToTheGroup matches what has the members' view even if a facilitator opens it. The first page of the minutes
+// also has her tools, so the printed forms stand for it.
+var shownToTheGroup = regexp.MustCompile(`^/w/.*/(minutes/(annex|large|outside)|roles)$|^/v1/.*/(minutes|annex).*\.(md|docx|odt)$`)
+
+// compareEverything compares each pattern. With -exchanges, every reader reads every source. Otherwise a stranger and a drawn
+// member read each, and the others go on until they get an answer.
+func (x *exchange) compareEverything() {
 	x.t.Helper()
 
-	x.isOver = x.isOver || x.released(x.servers[0]) != x.released(x.servers[1])
-	if x.isOver {
-		x.t.Logf("the meeting ends with different released figures after %s", x.history[len(x.history)-1])
+	x.awaitFeeds()
+	byPattern := map[string][]source{}
+	for _, s := range x.everySource() {
+		byPattern[s.pattern] = append(byPattern[s.pattern], s)
+	}
+
+	answers := map[string]int{}
+	for _, pattern := range slices.Sorted(maps.Keys(byPattern)) {
+		hasAnswer := map[string]bool{}
+		for i, s := range x.sample(byPattern[pattern]) {
+			member := pick(x, members)
+			for _, s.reader = range x.readers {
+				reads := *exchangeSeeds > 0 || s.reader == member || s.reader == "stranger" || !hasAnswer[s.reader] && i < broadestSources
+				if reads && x.compare(s) {
+					hasAnswer[s.reader] = true
+					answers[s.reader]++
+				}
+			}
+			if s.reader = "facilitator"; shownToTheGroup.MatchString(pattern) {
+				x.compare(s)
+			}
+		}
+	}
+
+	x.t.Logf("%d patterns gave these numbers of answers: %v", len(byPattern), answers)
+	if len(answers) < len(x.readers) {
+		x.t.Errorf("only these readers got answers: %v, want something to compare for each", answers)
+	}
+}
+
+func (x *exchange) sample(sources []source) []source {
+	limit := addressesPerRoute
+	if sources[0].method == http.MethodPost {
+		limit = requestsPerQuery
+	}
+	if *exchangeSeeds > 0 || len(sources) <= limit {
+		return sources
+	}
+
+	narrower := sources[broadestSources:]
+	x.random.Shuffle(len(narrower), func(i, j int) { narrower[i], narrower[j] = narrower[j], narrower[i] })
+	return sources[:limit]
+}
+
+// answersPerStep is how many answered requests compareSome compares besides the usual ones. With -exchanges, it is thirty
+// times as many.
+const answersPerStep = 3
+
+// compareSome compares what changes with most commands, and the next few of all sources.
+func (x *exchange) compareSome() {
+	x.t.Helper()
+
+	if x.hasDiverged {
 		return
 	}
 
-	for _, s := range x.watched() {
-		x.compareSource(s)
+	const workspace = exchangeWorkspace
+	x.awaitViews()
+	for _, s := range []source{
+		apiQuery("stand-in", &apiv1.GetInitiativeRequest{Workspace: workspace, Initiative: exchangeGroup}),
+		apiQuery("stand-in", &apiv1.ListVoteRulesRequest{Workspace: workspace, Session: exchangeSession}),
+		apiQuery("stand-in", &apiv1.ListWorkingGroupsRequest{Workspace: workspace, Session: exchangeSession}),
+		apiQuery("stand-in", &apiv1.ListQuestionnairesRequest{Workspace: workspace, Initiative: exchangeGroup}),
+		apiQuery("hiding member", &apiv1.ListRolesRequest{Workspace: workspace, Initiative: exchangeGroup}),
+		apiQuery("hiding member", &apiv1.GetDecisionRequest{Workspace: workspace, Decision: pick(x, drawnIDs["decision"])}),
+		liveDocument("member", "session:"+exchangeSession),
+		{reader: pick(x, members), pattern: "/me/data.json", method: http.MethodGet, path: "/me/data.json"},
+	} {
+		x.compare(s)
 	}
 
 	wanted := answersPerStep
 	if *exchangeSeeds > 0 {
 		wanted *= 30
 	}
-	for answered := 0; answered < wanted; x.sources = x.sources[1:] {
-		if len(x.sources) == 0 {
-			x.sources = x.allSources()
+	for answered := 0; answered < wanted; x.unread = x.unread[1:] {
+		if len(x.unread) == 0 {
+			x.unread = x.everySource()
+			x.random.Shuffle(len(x.unread), func(i, j int) { x.unread[i], x.unread[j] = x.unread[j], x.unread[i] })
 		}
-		if x.compareSource(x.sources[0]) {
+
+		s := x.unread[0]
+		if s.reader = pick(x, x.readers); strings.Contains(s.path, "feed") {
+			x.awaitFeeds()
+		}
+		if x.compare(s) {
 			answered++
 		}
 	}
-
-	x.compareLiveDocuments()
 }
 
-func (x *exchange) compareSource(s source) (answered bool) {
-	x.t.Helper()
-
-	device := x.devices[s.reader]
-	texts := [2]string{x.servers[0].fetch(device, s), x.servers[1].fetch(device, s)}
-	if x.differ(&texts) {
-		x.fail(fmt.Sprint(s.reader, " reads ", s.path, " ", strings.Join(strings.Fields(s.body), "")), texts)
+func (x *exchange) awaitViews() {
+	for _, srv := range x.servers {
+		srv.AwaitViews()
 	}
-
-	return strings.HasPrefix(texts[0], statusOK)
 }
 
-// compareLiveDocuments waits until both members' documents are equal, because each server sends patches at its own pace.
-func (x *exchange) compareLiveDocuments() {
+func (x *exchange) awaitFeeds() {
+	x.awaitViews()
+	for _, srv := range x.servers {
+		srv.AwaitEntries(x.feedToken, srv.CountReleases().Count())
+	}
+}
+
+// liveLag is how long a live document may differ, because each gateway renews it at its own pace.
+const liveLag = TestTimeout / 8
+
+// compare reads a source in the first world and in a drawn other one, or with -exchanges in all.
+func (x *exchange) compare(s source) (answered bool) {
 	x.t.Helper()
 
-	for deadline := time.Now().Add(TestTimeout / 4); !x.t.Failed(); time.Sleep(25 * time.Millisecond) {
-		texts := [2]string{x.servers[0].liveDocuments(), x.servers[1].liveDocuments()}
-		if !x.differ(&texts) {
-			return
+	if s.method == methodLive && x.devices[s.reader].Jar == nil {
+		return false
+	}
+
+	servers := x.servers
+	if *exchangeSeeds == 0 {
+		servers = []*drawnServer{servers[0], pick(x, servers[1:])}
+	}
+
+	for deadline := time.Now().Add(liveLag); ; time.Sleep(PollPause) {
+		var texts []string
+		for _, srv := range servers {
+			texts = append(texts, srv.fetch(x.devices[s.reader], s))
 		}
-		if time.Now().After(deadline) {
-			x.fail("the member's live documents", texts)
+
+		// Once the test has failed, waiting would only delay the list of differences.
+		mayCatchUp := s.method == methodLive && x.found.isEmpty() && time.Now().Before(deadline)
+		if !mayCatchUp || x.firstDifferenceOf(servers, texts) == nil {
+			x.expectSame(s, servers, texts)
+			return strings.HasPrefix(texts[0], statusOK)
 		}
 	}
+}
+
+var (
+	// liveSequence depends on when the gateway last read a document.
+	liveSequence = regexp.MustCompile(`"sequence": ?"\d+"`)
+	// lagNotice is in the responses of a server whose views have fallen behind, which depends on the machine's load.
+	lagNotice = regexp.MustCompile(`"currentUntil": ?"[^"]*", ?`)
+)
+
+func (srv *drawnServer) fetch(device *http.Client, s source) string {
+	srv.T.Helper()
+
+	if s.method == methodLive {
+		watch := WatchTopicIn(srv.T, &Browser{Server: srv.Browser().Server, Client: device}, exchangeWorkspace, s.path)
+		defer watch.Conn.Close() // a device may have only 20 sockets
+
+		watch.MayBeRefused = true
+		return fmt.Sprint(statusOK, lagNotice.ReplaceAllString(liveSequence.ReplaceAllString(watch.Until("snapshot", ""), ""), ""))
+	}
+
+	text := srv.Read(device, "en", s.method, s.path, s.body)
+	return strings.ReplaceAll(lagNotice.ReplaceAllString(text, ""), srv.Node.Gateway.Addr(), "HOST")
 }

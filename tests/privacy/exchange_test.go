@@ -68,7 +68,7 @@ var exchanges = []struct {
 	// usualReaders are tested in every run. The table's other readers without the right are tested with -exchanges.
 	usualReaders []string
 }{
-	{sideColumn, exchangeSides, firstPerson, []string{"stand-in and companion", "public"}},
+	{sideColumn, exchangeSides, firstPerson, []string{notifiedReader}},
 	{sideColumn, exchangeSides, thirdPerson, nil},
 	{openBallotColumn, exchangeOpenBallots, firstPerson, []string{"evaluator", "association", "figures token"}},
 	{secretBallotColumn, func(*secrets) {}, firstPerson, []string{"administrator"}},
@@ -89,12 +89,6 @@ func TestExchangedSecretsChangeNothingForReaders(t *testing.T) {
 		t.Parallel()
 		group.compareSequels(t)
 	})
-	for _, side := range []string{"user", "family"} {
-		t.Run("a rule names a "+side, func(t *testing.T) {
-			t.Parallel()
-			group.compareRules(t, side, "professional")
-		})
-	}
 	for seed := range uint64(1 + *exchangeSeeds) {
 		for _, promise := range exchanges {
 			readers := table.readersWithoutRight(promise.column, promise.speaker == thirdPerson)

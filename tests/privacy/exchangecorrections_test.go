@@ -24,15 +24,10 @@ func handsOn(id string, against ...string) *commandv1.RecordAgreement {
 	}
 }
 
-func recountOf(id string, against ...string) *commandv1.RecordAgreement {
-	c := handsOn(id, against...)
-	c.Wording, c.Corrects = nil, true
-	return c
-}
-
 func presenceIn(id, person string, isPresent bool) *commandv1.CorrectAttendance {
+	_, session, _ := decision.Split(id)
 	c := &commandv1.CorrectAttendance{
-		Workspace: exchangeWorkspace, Session: exchangeSession, Present: []string{person},
+		Workspace: exchangeWorkspace, Session: session, Present: []string{person},
 		ByOutcome: &commandv1.PresenceByOutcome{Participant: person},
 	}
 	c.ByOutcome.Outcomes = []*commandv1.PresenceInOutcome{{Decision: id, Present: isPresent, Choice: eventv1.Choice_CHOICE_FOR}}
@@ -102,30 +97,4 @@ func (g *preparedGroup) compareCorrectedBallots(t *testing.T) {
 func (srv *exchangeServer) marks() *apiv1.SessionView {
 	view := MustCallAs[apiv1.SessionView](srv.Operator(), &apiv1.GetSessionRequest{Workspace: exchangeWorkspace, Session: exchangeSession})
 	return &apiv1.SessionView{LateChanges: view.LateChanges}
-}
-
-// playCorrections corrects a show of hands during its meeting and after it, for two people who have exchanged their sides.
-func (x *exchange) playCorrections() {
-	const hands = exchangeSession + ":mani"
-	alba, bice := x.people[firstPerson], x.people[secondPerson]
-	play := func(sender string, commands ...proto.Message) {
-		for _, command := range commands {
-			x.play([]step{{sender, command}}, true)
-		}
-	}
-
-	x.isSecondAbsent = true
-	x.play(x.opening(), false)
-	play("stand-in", handsOn(hands, alba), recountOf(hands), presenceIn(hands, alba, false), presenceIn(hands, alba, true))
-	play("facilitator",
-		&commandv1.CancelVoting{Workspace: exchangeWorkspace, Decision: openVote, Reason: ClearText("Un errore.")},
-		&commandv1.CloseSession{Workspace: exchangeWorkspace, Session: exchangeSession})
-	x.compareEverythingAbout(hands)
-
-	play("facilitator", recountOf(hands, alba), presenceIn(hands, bice, true), recountOf(hands, bice))
-	asked := handsOn(hands, bice)
-	asked.LastWord, asked.Matter, asked.Corrects = eventv1.LastWord_LAST_WORD_MANAGEMENT, eventv1.Matter_MATTER_PLANS, true
-	play("facilitator", asked)
-	x.compareEverythingAbout(hands)
-	x.finish(false)
 }

@@ -133,7 +133,7 @@ func (srv *exchangeServer) closeMeeting() {
 	srv.AwaitEntries(srv.Subscribe(`{}`).Token, len(exchangeDecisions)-1) // the open vote has no entry yet
 }
 
-func (srv *exchangeServer) as(participant string, command proto.Message) {
+func (srv *probedMeeting) as(participant string, command proto.Message) {
 	srv.T.Helper()
 	srv.RecordAs(&eventv1.Actor{Participant: participant, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, command)
 }
@@ -148,9 +148,7 @@ func (srv *exchangeServer) asFacilitator(commands ...proto.Message) {
 func (srv *exchangeServer) declareSides(sides []string) {
 	srv.T.Helper()
 	for i, person := range srv.group.people {
-		srv.as(person, &commandv1.DeclareCapacity{
-			Workspace: exchangeWorkspace, Initiative: exchangeGroup, Participant: person, Constituency: sides[i],
-		})
+		srv.as(person, sideDeclared(person, sides[i]))
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/testkit/everycheck"
@@ -76,9 +75,9 @@ func (srv *exchangeServer) readOutcome(o Outcome) map[string]string {
 	roles := &apiv1.ListRolesRequest{Workspace: o.Workspace, Decision: o.ID}
 	texts := map[string]string{}
 	for _, s := range []source{
-		{"public", http.MethodGet, feed.Page(o.Workspace, o.ID), ""},
-		{"evaluator", http.MethodPost, Procedure(view), protojson.Format(view)},
-		{"evaluator", http.MethodPost, Procedure(roles), protojson.Format(roles)},
+		{reader: "public", method: http.MethodGet, path: feed.Page(o.Workspace, o.ID)},
+		apiQuery("evaluator", view),
+		apiQuery("evaluator", roles),
 	} {
 		text := srv.Read(srv.group.readers[s.reader], "en", s.method, s.path, s.body)
 		texts[s.reader+" "+s.path] = strings.ReplaceAll(numberPeople(srv.group.people).Replace(text), srv.Node.Gateway.Addr(), "HOST")
