@@ -150,6 +150,11 @@ func (srv *exchangeServer) declareSides(sides []string) {
 	for i, person := range srv.group.people {
 		srv.as(person, sideDeclared(person, sides[i]))
 	}
+
+	// A rule that counts sides needs a service user and a professional who show theirs.
+	for _, person := range srv.group.people[thirdPerson+1 : thirdPerson+3] {
+		srv.as(person, sideShown(person, true))
+	}
 }
 
 // discuss declares the sides and opens the meeting. The speaker proposes an item, speaks about it, and chooses a
