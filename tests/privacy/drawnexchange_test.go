@@ -1,6 +1,7 @@
 package privacy
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -141,6 +142,8 @@ func (g *drawnGroup) newExchange(t *testing.T, random *rand.Rand, found *differe
 		for _, person := range g.hidden {
 			sides[person] = pick(x, w.sides)
 		}
+		// She shows a side for a while, so the group knows that she has one.
+		sides[g.withdrawer] = cmp.Or(sides[g.withdrawer], "citizen")
 		x.servers = append(x.servers, g.startCopy(t, options, w.name, sides))
 	}
 

@@ -97,16 +97,23 @@ func (s *State) WithoutSides(known KnownSides) *State {
 	}
 
 	// A phone learns from the list of voters that it may vote, so a vote keeps that list while it is open.
-	if hidden.CountsHiddenSides() && OnlySomeSidesVote(s.Charter) && s.Phase != Open {
+	if hidden.CountsHiddenSides() && s.votersFollowFromSides() && s.Phase != Open {
 		hidden.removeHiddenVoters(s, known)
 	}
 	return &hidden
 }
 
+// votersFollowFromSides is also true of a list of voters that calls them a body of service users, as a minutes file does.
+func (s *State) votersFollowFromSides() bool {
+	return OnlySomeSidesVote(s.Charter) || slices.ContainsFunc(s.Electors, isDelegated)
+}
+
+func isDelegated(e *eventv1.Elector) bool { return e.Standing == eventv1.Standing_STANDING_DELEGATED }
+
 // dependsOnHiddenSides must not itself depend on a hidden side. In a vote that counted all sides, people can be missing from
 // the electorate because of theirs, so everyone in the group is considered.
 func (s *State) dependsOnHiddenSides(known KnownSides) bool {
-	if !CountsSides(s.Charter.GetRule()) && !OnlySomeSidesVote(s.Charter) || s.isBeforeVoting() {
+	if !CountsSides(s.Charter.GetRule()) && !s.votersFollowFromSides() || s.isBeforeVoting() {
 		return false
 	}
 	if !s.ByShownSides && (known.Group == nil || !known.Group.ShowsAllSides() || len(s.unnamedElectors) > 0) {
@@ -114,7 +121,7 @@ func (s *State) dependsOnHiddenSides(known KnownSides) bool {
 	}
 
 	return slices.ContainsFunc(s.Electors, func(e *eventv1.Elector) bool {
-		return !e.SideHidden && !known.IsShown(e.Participant, StatedCapacity(e))
+		return (!e.SideHidden || isDelegated(e)) && !known.IsShown(e.Participant, StatedCapacity(e))
 	})
 }
 
