@@ -103,6 +103,11 @@ func (s *State) WithoutSides(known KnownSides) *State {
 	return &hidden
 }
 
+// DependsOnSides reports whether sides matter to a vote's count or to who votes.
+func (s *State) DependsOnSides() bool {
+	return CountsSides(s.Charter.GetRule()) || s.votersFollowFromSides()
+}
+
 // votersFollowFromSides is also true of a list of voters that calls them a body of service users, as a minutes file does.
 func (s *State) votersFollowFromSides() bool {
 	return OnlySomeSidesVote(s.Charter) || slices.ContainsFunc(s.Electors, isDelegated)
@@ -113,7 +118,7 @@ func isDelegated(e *eventv1.Elector) bool { return e.Standing == eventv1.Standin
 // dependsOnHiddenSides must not itself depend on a hidden side. In a vote that counted all sides, people can be missing from
 // the electorate because of theirs, so everyone in the group is considered.
 func (s *State) dependsOnHiddenSides(known KnownSides) bool {
-	if !CountsSides(s.Charter.GetRule()) && !s.votersFollowFromSides() || s.isBeforeVoting() {
+	if !s.DependsOnSides() || s.isBeforeVoting() {
 		return false
 	}
 	if !s.ByShownSides && (known.Group == nil || !known.Group.ShowsAllSides() || len(s.unnamedElectors) > 0) {

@@ -8890,8 +8890,7 @@ type DecisionSummary struct {
 	InquiryOpen bool `protobuf:"varint,420,opt,name=inquiry_open,json=inquiryOpen,proto3" json:"inquiry_open,omitempty"`
 	// Current wording and state. Show these instead of `question` and `outcome`.
 	Summary *v11.Summary `protobuf:"bytes,440,opt,name=summary,proto3" json:"summary,omitempty"`
-	// The rule counts constituencies. Members then get only their own role, and those of people who show their
-	// constituency.
+	// The rule counts constituencies, or only some of them vote.
 	CountsSides   bool `protobuf:"varint,116,opt,name=counts_sides,json=countsSides,proto3" json:"counts_sides,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -123,7 +123,7 @@ func DecisionSummary(id string, vote *decision.State) *apiv1.DecisionSummary {
 		Awaited: vote.Awaited(), RecordedProxies: recordedProxies(vote),
 		FollowUp: followUp(vote), Contested: vote.Disputed, InquiryOpen: vote.InquiryOpen(),
 		Summary: WithTally(outcomesummary.Of(vote), vote), Confirmation: Confirmation(vote),
-		CountsSides: decision.CountsSides(vote.Charter.GetRule()),
+		CountsSides: vote.DependsOnSides(),
 	}
 	entry.Implementer, entry.Due = vote.Implementation()
 	if n := len(vote.CorrectedBallots); n > 0 {

@@ -36,8 +36,21 @@ func (w *Workspace) listings(ctx context.Context, condition, arg string) (listin
 		listings = append(listings, listing)
 		return err
 	})
+	if _, isMember := bus.Member(ctx); !isMember || err != nil {
+		return listings, err
+	}
 
-	return listings, err
+	for i, stored := range listings { // the stored rows follow from all sides
+		if !stored.Summary.CountsSides {
+			continue
+		}
+		vote, err := w.Get(ctx, aggregate.Decision, stored.Summary.Id)
+		if err != nil {
+			return nil, err
+		}
+		listings[i] = present.NewListing(vote.ID, vote.Decision)
+	}
+	return listings, nil
 }
 
 // PrivacyThreshold returns the smallest count of people that may be shown for a group (an initiative). Lower counts

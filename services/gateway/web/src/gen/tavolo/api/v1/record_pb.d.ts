@@ -5082,8 +5082,7 @@ export declare type DecisionSummaryJson = {
   summary?: SummaryJson;
 
   /**
-   * The rule counts constituencies. Members then get only their own role, and those of people who show their
-   * constituency.
+   * The rule counts constituencies, or only some of them vote.
    *
    * @generated from field: bool counts_sides = 116;
    */
