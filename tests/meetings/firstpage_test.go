@@ -82,7 +82,7 @@ func TestOnlyTheEvaluationsOverviewTellsWhoProposed(t *testing.T) {
 	}
 
 	asMember := []string{"Plan 0", "Decisive in 1 of 1", "!Proposed by", "!people who decided", "!Who was there", "!Who proposed", "!confirm"}
-	asMember = append(asMember, "the group itself decided", "!count service users", "!/audit/decisions")
+	asMember = append(asMember, "the group itself decided", "What say did the group have?", "!service users have", "!count service users", "!/audit/decisions")
 	member.ExpectPage(departmentPage+"?initiative="+Orari, nil, http.StatusForbidden, "Only facilitators and outside evaluators")
 	for _, reader := range []*Browser{operator, eva, member} {
 		reader.ExpectPage(groupAddress+"/roles?year=2026", nil, http.StatusOK, asMember...)

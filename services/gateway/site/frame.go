@@ -90,7 +90,7 @@ func (r *Request) trail() doc.Trail {
 		if entityTitle != "" {
 			trail.Crumbs = append(trail.Crumbs, doc.Link{Text: typed.Isolate(entityTitle), Href: entityURL})
 		}
-	case request.Initiative == "" && titles.GetDepartment() != "":
+	case request.Initiative == "" && titles.GetDepartment() != "" && r.ReadsEvaluation():
 		departmentAddress := "/w/" + url.PathEscape(r.Workspace()) + "/audit"
 		trail.Crumbs = []doc.Link{{Text: typed.Isolate(titles.Department), Href: departmentAddress}}
 	}

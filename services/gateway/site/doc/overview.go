@@ -14,6 +14,8 @@ const Stalled = "stalled"
 // Overview is a row of squares for each matter, some lines of facts, and the latest decisions on each matter. The template
 // "overview" draws it, and the terminal gets the same words without squares and links.
 type Overview struct {
+	// Question heads the squares, and says whose role they show.
+	Question string
 	// Warnings are the visits that contradict the record.
 	Warnings []Line
 	Facts    []Fact

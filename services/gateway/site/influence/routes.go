@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"embed"
 	"net/http"
-	"net/url"
 	"slices"
 	"strconv"
 
@@ -121,9 +120,9 @@ func renderResults(r *site.Request, status int, problem string) error {
 
 	page := resultsPage(r.Locale(), cmp.Or(typed.Isolate(department.Name), department.Id), list.Periods, r.Administers())
 	page.Problem = problem
-	page.Links = []doc.Link{{
-		Text: r.Say("page/influence-evidence"), Href: "/w/" + url.PathEscape(department.Id) + "/audit",
-	}}
+	if r.ReadsEvaluation() {
+		page.Links = []doc.Link{{Text: r.Say("page/influence-evidence"), Href: doc.WorkspaceAddress(department.Id, "/audit")}}
+	}
 
 	return show(r, status, page)
 }

@@ -31,7 +31,7 @@ var exampleKeys = map[eventv1.Matter]string{
 func (f Figures) Overview() *doc.Overview {
 	loc, page := f.locale(), f.Headline.GetFirstPage()
 	overview := &doc.Overview{
-		Facts: f.AllFacts(), Closing: f.Closing(),
+		Question: loc.Say("page/overview-question"), Facts: f.AllFacts(), Closing: f.Closing(),
 	}
 	overview.Warnings, overview.Visits = f.visits()
 
@@ -40,6 +40,7 @@ func (f Figures) Overview() *doc.Overview {
 	}
 	overview.Key = squaretext.Key(string(loc), firstpagetext.Parts(page)...)
 	if f.IsOfGroup {
+		overview.Question = loc.Say("page/overview-group-question")
 		overview.Key = squaretext.ForGroup(string(loc), overview.Key)
 	}
 	return overview

@@ -19,6 +19,7 @@ const maxOpen = 8; // more departments are folded
 export function Departments({ workspaces, reload }: { workspaces: WorkspaceViewJson[]; reload: () => void }) {
   const { administers, memberships = [] } = me.value ?? {};
   const readable = workspaces.filter((w) => may("GRANT_READ", w.id ?? "", ""));
+  const evaluatesAny = readable.some(readsEvaluation);
   const runs = administers || memberships.some((m) => m.grant === "GRANT_FACILITATE" || m.grant === "GRANT_ADMINISTER");
 
   return (
@@ -32,10 +33,10 @@ export function Departments({ workspaces, reload }: { workspaces: WorkspaceViewJ
           ))}
         </Section>
       )}
-      {(readable.length > 0 || runs) && (
+      {(evaluatesAny || runs) && (
         <Section id="more" title={t("web/more")}>
           <ul class="plain-list">
-            {(readable.length > 0 || administers) && (
+            {(evaluatesAny || administers) && (
               <li>
                 <A href={address.territory}>{t("web/territory-open")}</A>
               </li>
@@ -51,6 +52,11 @@ export function Departments({ workspaces, reload }: { workspaces: WorkspaceViewJ
       {administers && <NewDepartment reload={reload} />}
     </>
   );
+}
+
+// A person who may take part in a whole department reads it as a member, without the figures by side.
+function readsEvaluation({ id = "" }: WorkspaceViewJson): boolean {
+  return may("GRANT_FACILITATE", id, "") || !may("GRANT_TAKE_PART", id, "");
 }
 
 function Folded({ workspace }: { workspace: WorkspaceViewJson }) {
@@ -82,11 +88,13 @@ function Department({ workspace }: { workspace: WorkspaceViewJson }) {
           ))}
         </ul>
       )}
-      <p>
-        <A class="link" href={address.audit(id)}>
-          {t("web/audit-open", { name })}
-        </A>
-      </p>
+      {readsEvaluation(workspace) && (
+        <p>
+          <A class="link" href={address.audit(id)}>
+            {t("web/audit-open", { name })}
+          </A>
+        </p>
+      )}
       {may("GRANT_ADMINISTER", id, "") && <Loaded file={upkeep}>{(m) => <m.Upkeep workspace={workspace} />}</Loaded>}
       {may("GRANT_ADMINISTER", id, "") && (
         <Fold
