@@ -1439,7 +1439,7 @@ type ListFindingsRequest struct {
 	// Returns the number of findings in each department instead of the findings.
 	Counted bool `protobuf:"varint,8,opt,name=counted,proto3" json:"counted,omitempty"`
 	// Returns only this many findings of each code and department, the latest ones, and the numbers of all in `counts`.
-	// Members who are no evaluators always get all findings. 0: all.
+	// 0: all.
 	Latest uint32 `protobuf:"varint,620,opt,name=latest,proto3" json:"latest,omitempty"`
 	// Only findings with this code. Empty: all.
 	Code string `protobuf:"bytes,621,opt,name=code,proto3" json:"code,omitempty"`

@@ -342,7 +342,7 @@ type Headline struct {
 	Ballots []*BallotSpan `protobuf:"bytes,7,rep,name=ballots,proto3" json:"ballots,omitempty"`
 	// The basis of each initiative, by its id.
 	Groups map[string]*Basis `protobuf:"bytes,8,rep,name=groups,proto3" json:"groups,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// The reader does not get the cautions that could reveal for whom a person sits.
+	// Never set: members are refused.
 	SidesWithheld bool `protobuf:"varint,9,opt,name=sides_withheld,json=sidesWithheld,proto3" json:"sides_withheld,omitempty"`
 	// Some votes are in no entry of `ballots`, so a caution about them may be missing.
 	BallotsWithheld bool `protobuf:"varint,10,opt,name=ballots_withheld,json=ballotsWithheld,proto3" json:"ballots_withheld,omitempty"`
@@ -1145,7 +1145,7 @@ func (x *VoteRow) GetQuestioned() bool {
 // ProposalRow is an agenda item with a known proposer.
 type ProposalRow struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Full id of the item. Empty: the reader is an ordinary member of its initiative.
+	// Full id of the item.
 	Item string `protobuf:"bytes,1,opt,name=item,proto3" json:"item,omitempty"`
 	// A user proposed it.
 	ByUser bool `protobuf:"varint,2,opt,name=by_user,json=byUser,proto3" json:"by_user,omitempty"`

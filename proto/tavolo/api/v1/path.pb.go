@@ -90,8 +90,7 @@ func (x *Path) GetOthers() []*PathStep {
 // PathStep counts the items at one step. Its three numbers add up to `reached` of the step before.
 type PathStep struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The step, as a stable code, in this order: raised, discussed, decided, adopted, carried_out, seen. Members do not
-	// get the last one.
+	// The step, as a stable code, in this order: raised, discussed, decided, adopted, carried_out, seen.
 	Code string `protobuf:"bytes,1,opt,name=code,proto3" json:"code,omitempty"`
 	// Number of items that reached the step.
 	Reached uint32 `protobuf:"varint,2,opt,name=reached,proto3" json:"reached,omitempty"`

@@ -153,7 +153,7 @@ type PeopleTable struct {
 	Decisions uint32 `protobuf:"varint,7,opt,name=decisions,proto3" json:"decisions,omitempty"`
 	// Some service users are missing, or may be. The response does not say why.
 	Incomplete bool `protobuf:"varint,8,opt,name=incomplete,proto3" json:"incomplete,omitempty"`
-	// The table is empty, because the reader is an ordinary member.
+	// Never set: members are refused.
 	Withheld      bool `protobuf:"varint,9,opt,name=withheld,proto3" json:"withheld,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

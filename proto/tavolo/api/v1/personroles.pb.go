@@ -142,7 +142,7 @@ type ListPersonRolesResponse struct {
 	DecisionsWithheld uint32 `protobuf:"varint,7,opt,name=decisions_withheld,json=decisionsWithheld,proto3" json:"decisions_withheld,omitempty"`
 	// The service users alone, by initiative and number. Empty: there are none, or the reader may not know.
 	Users []*UserRoles `protobuf:"bytes,850,rep,name=users,proto3" json:"users,omitempty"`
-	// `people` and `users` are empty, because the reader is an ordinary member.
+	// Never set: members are refused.
 	Withheld      bool `protobuf:"varint,8,opt,name=withheld,proto3" json:"withheld,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -875,7 +875,7 @@ export declare type ListFindingsRequestJson = {
 
   /**
    * Returns only this many findings of each code and department, the latest ones, and the numbers of all in `counts`.
-   * Members who are no evaluators always get all findings. 0: all.
+   * 0: all.
    *
    * @generated from field: uint32 latest = 620;
    */
@@ -1722,7 +1722,7 @@ export declare type LedgerLevelJson = "LEDGER_LEVEL_UNSPECIFIED" | "LEDGER_LEVEL
 
 /**
  * EvidenceService returns what evaluators read of the record. "Users" are the people who use the mental health
- * services, not the users of Tavolo.
+ * services, not the users of Tavolo. Members may call only ListEvents and GetSignals.
  *
  * @generated from service tavolo.api.v1.EvidenceService
  */

@@ -249,7 +249,7 @@ export declare type HeadlineJson = {
   groups?: { [key: string]: BasisJson };
 
   /**
-   * The reader does not get the cautions that could reveal for whom a person sits.
+   * Never set: members are refused.
    *
    * @generated from field: bool sides_withheld = 9;
    */
@@ -695,7 +695,7 @@ export declare type VoteRowJson = {
  */
 export declare type ProposalRowJson = {
   /**
-   * Full id of the item. Empty: the reader is an ordinary member of its initiative.
+   * Full id of the item.
    *
    * @generated from field: string item = 1;
    */
@@ -880,7 +880,8 @@ export declare type PublicDecisionsRequestJson = {
 };
 
 /**
- * HeadlineService says what the role of users in a department rests on, and what it does not show.
+ * HeadlineService says what the role of users in a department rests on, and what it does not show. Members
+ * are refused with evidence/figures-by-side.
  *
  * @generated from service tavolo.api.v1.HeadlineService
  */

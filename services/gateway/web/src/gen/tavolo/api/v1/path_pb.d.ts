@@ -40,8 +40,7 @@ export declare type PathJson = {
  */
 export declare type PathStepJson = {
   /**
-   * The step, as a stable code, in this order: raised, discussed, decided, adopted, carried_out, seen. Members do not
-   * get the last one.
+   * The step, as a stable code, in this order: raised, discussed, decided, adopted, carried_out, seen.
    *
    * @generated from field: string code = 1;
    */

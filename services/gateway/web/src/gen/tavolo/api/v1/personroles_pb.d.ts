@@ -122,7 +122,7 @@ export declare type ListPersonRolesResponseJson = {
   users?: UserRolesJson[];
 
   /**
-   * `people` and `users` are empty, because the reader is an ordinary member.
+   * Never set: members are refused.
    *
    * @generated from field: bool withheld = 8;
    */
