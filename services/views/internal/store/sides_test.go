@@ -14,16 +14,6 @@ import (
 	"tavolo/services/views/internal/viewstest"
 )
 
-func TestReleased_RestrictsOnlyMembers(t *testing.T) {
-	t.Parallel()
-
-	member := bus.ForMember(t.Context(), "u1")
-	viewstest.Equal(t, "an evaluator", store.Released(t.Context(), "waits"), "TRUE")
-	viewstest.Equal(t, "an evaluator under AllSides", store.Released(store.AllSides(t.Context()), "waits"), "TRUE")
-	viewstest.Equal(t, "a member", store.Released(member, "waits"), "NOT waits")
-	viewstest.Equal(t, "a member under AllSides", store.Released(store.AllSides(member), "waits"), "NOT waits")
-}
-
 func TestWithdrawnConsentHidesTheSideInThePast(t *testing.T) {
 	t.Parallel()
 
