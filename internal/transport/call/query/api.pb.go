@@ -150,13 +150,13 @@ var Why = declareRPC[*v1.WhyRequest, *v1.WhyResponse]("Why")
 // Power computes each voter's power under a rule, before the vote.
 var Power = declareRPC[*v1.PowerRequest, *v1.PowerResponse]("Power")
 
-// GetPeopleTable returns each service user's role in each decision, by matter. Ordinary members get no rows.
+// GetPeopleTable returns each service user's role in each decision, by matter. Members are refused.
 var GetPeopleTable = declareRPC[*v1.GetPeopleTableRequest, *v1.PeopleTable]("GetPeopleTable")
 
-// ListPersonRoles counts each person's roles in a department.
+// ListPersonRoles counts each person's roles in a department. Members are refused.
 var ListPersonRoles = declareRPC[*v1.ListPersonRolesRequest, *v1.ListPersonRolesResponse]("ListPersonRoles")
 
-// SummariseRoles counts the roles of the users in many decisions.
+// SummariseRoles counts the roles of the users in many decisions. Members are refused.
 var SummariseRoles = declareRPC[*v1.SummariseRolesRequest, *v1.SummariseRolesResponse]("SummariseRoles")
 
 // PreviewMinutes returns the outcomes and roles that a minutes file would give, and records nothing.

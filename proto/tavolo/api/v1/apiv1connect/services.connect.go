@@ -5771,11 +5771,11 @@ type RoleServiceClient interface {
 	Why(context.Context, *v11.WhyRequest) (*v11.WhyResponse, error)
 	// Power computes each voter's power under a rule, before the vote.
 	Power(context.Context, *v11.PowerRequest) (*v11.PowerResponse, error)
-	// GetPeopleTable returns each service user's role in each decision, by matter. Ordinary members get no rows.
+	// GetPeopleTable returns each service user's role in each decision, by matter. Members are refused.
 	GetPeopleTable(context.Context, *v11.GetPeopleTableRequest) (*v11.PeopleTable, error)
-	// ListPersonRoles counts each person's roles in a department.
+	// ListPersonRoles counts each person's roles in a department. Members are refused.
 	ListPersonRoles(context.Context, *v11.ListPersonRolesRequest) (*v11.ListPersonRolesResponse, error)
-	// SummariseRoles counts the roles of the users in many decisions.
+	// SummariseRoles counts the roles of the users in many decisions. Members are refused.
 	SummariseRoles(context.Context, *v11.SummariseRolesRequest) (*v11.SummariseRolesResponse, error)
 }
 
@@ -5907,11 +5907,11 @@ type RoleServiceHandler interface {
 	Why(context.Context, *v11.WhyRequest) (*v11.WhyResponse, error)
 	// Power computes each voter's power under a rule, before the vote.
 	Power(context.Context, *v11.PowerRequest) (*v11.PowerResponse, error)
-	// GetPeopleTable returns each service user's role in each decision, by matter. Ordinary members get no rows.
+	// GetPeopleTable returns each service user's role in each decision, by matter. Members are refused.
 	GetPeopleTable(context.Context, *v11.GetPeopleTableRequest) (*v11.PeopleTable, error)
-	// ListPersonRoles counts each person's roles in a department.
+	// ListPersonRoles counts each person's roles in a department. Members are refused.
 	ListPersonRoles(context.Context, *v11.ListPersonRolesRequest) (*v11.ListPersonRolesResponse, error)
-	// SummariseRoles counts the roles of the users in many decisions.
+	// SummariseRoles counts the roles of the users in many decisions. Members are refused.
 	SummariseRoles(context.Context, *v11.SummariseRolesRequest) (*v11.SummariseRolesResponse, error)
 }
 
