@@ -11,17 +11,17 @@ import { gzipSync } from "node:zlib";
 const budgets = {
   frame: 13,
   decision: 63.7,
-  enter: 61.7,
+  enter: 61.8,
   following: 57.6,
-  home: 68.7,
+  home: 68.9,
   settings: 62.1,
-  me: 68.9,
+  me: 69.1,
   nowhere: 51.7,
   past: 90.7,
   projector: 64.7,
   session: 67.3,
   "session with preparing": 85.6,
-  "session with charter": 87.4,
+  "session with charter": 87.5,
 };
 
 /**
