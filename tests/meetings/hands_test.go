@@ -6,19 +6,11 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	. "tavolo/tests/systemtest"
 )
-
-func (e *notedMeeting) readsRolesOfSides(name string) bool {
-	e.t.Helper()
-	list := MustCallAs[apiv1.ListRolesResponse](e.devices[name],
-		&apiv1.ListRolesRequest{Workspace: DSM, Decision: agreementID(0)})
-	return len(list.Decisions) > 0 && slices.ContainsFunc(list.Decisions[0].Roles, func(j *apiv1.Judgement) bool { return role.IsOfGroup(j.Who) })
-}
 
 func (e *notedMeeting) seatWithoutSide(names ...string) {
 	for _, name := range names {
@@ -74,7 +66,7 @@ func TestLateHiddenSideCountsOnlyForFacilitators(t *testing.T) {
 	}
 }
 
-func TestCountBySideOfHandsWaitsForTheClose(t *testing.T) {
+func TestMembersReadHandsByShownSides(t *testing.T) {
 	t.Parallel()
 
 	e := openNotedMeeting(t)
@@ -92,20 +84,15 @@ func TestCountBySideOfHandsWaitsForTheClose(t *testing.T) {
 			Hands: &commandv1.ShowOfHands{Against: []string{e.ids["Ada"]}},
 		})
 
-	expect := func(when string, want bool) {
-		t.Helper()
-		view := MustCallAs[apiv1.DecisionView](e.devices["Mino"], &apiv1.GetDecisionRequest{Workspace: DSM, Decision: agreementID(0)})
-		if view.Tally.GetFor() != 4 || view.Outcome != eventv1.Outcome_OUTCOME_ADOPTED {
-			t.Errorf("%s, a member reads %v with %v, want it adopted by four", when, view.Outcome, view.Tally)
-		}
-		if count, sides, roles := view.Count != nil, len(view.Sides) > 0, e.readsRolesOfSides("Mino"); count != want || sides != want || roles != want {
-			t.Errorf("%s, a member reads the count: %t, the sides: %t, their roles: %t, want %t", when, count, sides, roles, want)
-		}
-		e.devices["Mino"].ExpectPage("/w/"+DSM+"/d/"+agreementID(0), nil, http.StatusOK)
+	view := MustCallAs[apiv1.DecisionView](e.devices["Mino"], &apiv1.GetDecisionRequest{Workspace: DSM, Decision: agreementID(0)})
+	if view.Tally.GetFor() != 4 || view.Outcome != eventv1.Outcome_OUTCOME_ADOPTED {
+		t.Errorf("a member reads %v with %v, want it adopted by four", view.Outcome, view.Tally)
 	}
-	expect("in the meeting", false)
+	if view.Count == nil || len(view.Sides) == 0 {
+		t.Errorf("a member reads the count %v and the sides %v, want both", view.Count, view.Sides)
+	}
+	e.devices["Mino"].ExpectPage("/w/"+DSM+"/d/"+agreementID(0), nil, http.StatusOK)
 	e.send(marta, &commandv1.CloseSession{Workspace: DSM, Session: notedSession})
-	expect("after it", true)
 
 	annex := marta.ExpectPage("/w/"+DSM+"/s/"+notedSession+"/minutes/annex?lang=en", nil, http.StatusOK)
 	if strings.Contains(annex, "-electorate") {

@@ -59,7 +59,7 @@ const droppedByCopy: Record<string, Record<string, string>> = {
     ParticipantView: "leftAt elsewhere forgottenBecause number mergedInto memberSince membershipEnd alike",
     ContributionView: "seconds answers reply enteredBy at amends takesUp corrections correctedAt",
     DecisionView: `outcomeReason openedAt corrections shortened standingRule recordedBy statedOutcome undecided
-      countsWithheld smallCells sources wordingFixed fewCanDoubt lastTask
+      countsWithheld smallCells sources votersWithheld wordingFixed fewCanDoubt lastTask
       correctedTotals passagesChosen ruleNotes`,
     Charter: "implementer standingRule confirmer confirmFromSending",
     ConfirmationView: "confirmer origin answerSequence",

@@ -17,6 +17,7 @@ const forFacilitator = sides.map((constituency, i) => ({
 const forStandIn = sides.map((constituency, i) => ({
   participant: `p${i}`,
   present: true,
+  consents: [],
   ...((i < 2 || i === 3) && { constituency }),
 }));
 

@@ -3,8 +3,8 @@ import { besideName } from "../entering/unasked";
 import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 
 // shownSide returns the side for which a rule counts a person. A reader of all sides also gets those that are hidden.
-export function shownSide({ constituency = "", consents }: ParticipantViewJson, readsAll: boolean): string {
-  const isShown = consents?.some((c) => c.consent === besideName && c.given) ?? !readsAll;
+export function shownSide({ constituency = "", consents = [] }: ParticipantViewJson, readsAll: boolean): string {
+  const isShown = consents.length > 0 ? consents.some((c) => c.consent === besideName && c.given) : !readsAll;
   return isShown ? constituency : "";
 }
 
