@@ -2,8 +2,6 @@ package minutes
 
 import (
 	"slices"
-
-	"tavolo/pkg/domain/decision"
 )
 
 // This file rejects voting rules that contradict themselves, or that the voters could never satisfy. Absent voters are
@@ -32,6 +30,9 @@ var methodsByRuleKey = []struct {
 	{"places", optionMethods},
 	{"by_management", []Method{MethodElsewhere}},
 }
+
+// allOthers stands in a part of a rule for every voter whom no other part counts.
+const allOthers = "all_others"
 
 // voterSet describes the people who are entitled to vote in one decision.
 type voterSet struct {
@@ -353,7 +354,7 @@ func (c *checker) checkConstituencyRules(rules []ConstituencyRule, voters voterS
 		}
 
 		// Such a part can count voters of other codes, so only the ledger checks that it can be met.
-		if voters.hasHiddenSides || slices.Contains(rule.Of, decision.AllOthers) {
+		if voters.hasHiddenSides || slices.Contains(rule.Of, allOthers) {
 			continue
 		}
 

@@ -73,9 +73,11 @@ func allResponses(t *testing.T, server *viewstest.Server, electors []*eventv1.El
 		query.ListRoleLedger.Subject: &apiv1.ListRoleLedgerRequest{
 			Period: period, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION,
 		},
-		query.GetPeopleTable.Subject:  &apiv1.GetPeopleTableRequest{Workspace: "dsm", Period: period},
-		query.ListPersonRoles.Subject: &apiv1.ListPersonRolesRequest{Workspace: "dsm", Period: period},
-		query.ListEvents.Subject:      &apiv1.ListEventsRequest{Workspace: "dsm"},
+		query.GroupFigures.Subject:         &apiv1.ListHeadlinesRequest{Workspace: "dsm", Initiative: "csm", Period: period},
+		query.GroupFigureDecisions.Subject: &apiv1.ListEvaluatedDecisionsRequest{Workspace: "dsm", Initiative: "csm", Period: period},
+		query.GetPeopleTable.Subject:       &apiv1.GetPeopleTableRequest{Workspace: "dsm", Period: period},
+		query.ListPersonRoles.Subject:      &apiv1.ListPersonRolesRequest{Workspace: "dsm", Period: period},
+		query.ListEvents.Subject:           &apiv1.ListEventsRequest{Workspace: "dsm"},
 		query.ListRevisions.Subject: &apiv1.ListRevisionsRequest{
 			Workspace: "dsm", Since: timestamppb.New(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)),
 		},

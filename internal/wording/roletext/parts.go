@@ -86,6 +86,8 @@ func (c Case) part() string {
 		return "questioned-before"
 	case hadNoSay && c.isRecused():
 		return partRecused
+	case hadNoSay && c.Judgement.GetWho() == role.Advisers:
+		return "advice-unused"
 	}
 
 	byWay := parts[ruleAndReason{c.Judgement.GetRule(), c.reason()}]

@@ -218,9 +218,7 @@ func TestStandInCannotTryOutAStoredSideQuorum(t *testing.T) {
 
 	for _, absent := range []string{"u1", "p2"} {
 		_, err := stored.RemoveAbsent(func(id string) bool { return id == absent }, standIn, room)
-		if got, want := decider.CodeOf(err), "decision/hands-count-sides"; got != want {
-			t.Errorf("without %s: refusal = %q, want %q whatever the side", absent, got, want)
-		}
+		decidertest.Answer{T: t, Err: err}.Refused("decision/hands-count-sides")
 	}
 }
 

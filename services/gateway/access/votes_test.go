@@ -2,7 +2,7 @@ package access
 
 import (
 	"fmt"
-	"strings"
+	"slices"
 	"testing"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -71,7 +71,7 @@ func TestEvaluatorsReadTotalsOnlyIfTwoDiffer(t *testing.T) {
 	t.Parallel()
 
 	type side struct{ yes, no int }
-	const bySides = `charter: {secret: true rule: {method: METHOD_CONSTITUENCIES constituencies: [{}, {}] threshold: {}}} `
+	const bySides = `charter: {rule: {method: METHOD_CONSTITUENCIES constituencies: [{}, {}] threshold: {}}} `
 
 	for _, test := range []struct {
 		name          string
@@ -80,6 +80,9 @@ func TestEvaluatorsReadTotalsOnlyIfTwoDiffer(t *testing.T) {
 		total, sides  bool
 	}{
 		{name: "two differ in each side", users: side{3, 2}, others: side{2, 3}, total: true, sides: true},
+		{name: "the same in secret", users: side{3, 2}, others: side{2, 3}, total: true, change: func(d *apiv1.DecisionView) {
+			d.Charter.Secret, d.Ballots = true, nil
+		}},
 		{name: "only one differs in a side", users: side{4, 1}, others: side{2, 3}, total: true},
 		{name: "a side is below the threshold", users: side{2, 2}, others: side{2, 3}, total: true},
 		{name: "two differ in all", users: side{4, 1}, others: side{4, 1}, total: true},
@@ -94,8 +97,12 @@ func TestEvaluatorsReadTotalsOnlyIfTwoDiffer(t *testing.T) {
 			d.CorrectedTotals = eventv1.CorrectedTotals_CORRECTED_TOTALS_WITHHELD
 		}},
 	} {
-		electors := func(name string, s side) string {
-			return strings.Repeat(`electors: {constituency: "`+name+`" standing: STANDING_BINDING_VOTE weight: 1} `, s.yes+s.no)
+		electors := func(name string, s side) (text string) {
+			for i, choice := range slices.Concat(slices.Repeat([]string{"FOR"}, s.yes), slices.Repeat([]string{"AGAINST"}, s.no)) {
+				text += fmt.Sprintf(`electors: {participant: "%[1]s%[2]d" constituency: %[1]q standing: STANDING_BINDING_VOTE weight: 1}
+					ballots: {participant: "%[1]s%[2]d" choice: CHOICE_%[3]s} `, name, i, choice)
+			}
+			return text
 		}
 		total := fmt.Sprintf(`for: %d against: %d`, test.users.yes+test.others.yes, test.users.no+test.others.no)
 		tally, ofAll := `tally: {`+total+`} summary: {tally: {`+total+`}} `, `conditions: {`+total+`} `

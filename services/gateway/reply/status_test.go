@@ -33,7 +33,8 @@ var expectedCodes = map[string]string{
 		feeds/token-unknown`,
 	"permission_denied": `gateway/wrong-host gateway/cross-origin gateway/not-permitted gateway/for-oneself
 		gateway/without-seat account/shut-out account/grant-beyond-own feeds/token-revoked feeds/token-expired
-		session/document-of-another visit/administers visit/leads visit/member visit/not-evaluator visit/not-yours`,
+		session/document-of-another visit/administers visit/leads visit/member visit/not-evaluator visit/not-yours
+		evidence/figures-by-side`,
 	"not_found": `gateway/not-found gateway/no-day gateway/dates-link gateway/confirm-link gateway/demo-link
 		workspace/unknown initiative/unknown
 		session/unknown item/unknown decision/unknown account/invitation-unknown account/person-unknown

@@ -131,3 +131,8 @@ func (r *Request) copyPathIDs(request *apiv1.GetTitlesRequest) (tab doc.Tab, ent
 
 	return tabByPathSegment[firstSegment], ""
 }
+
+// ReadsEvaluation reports whether the caller may open the evaluation of the department in the URL path.
+func (r *Request) ReadsEvaluation() bool {
+	return r.API.Permit(r.Context(), &apiv1.ListYearsRequest{Workspace: r.Workspace()}) == nil
+}

@@ -176,11 +176,6 @@ func ListOfMembers(handle Handler) Handler {
 	}
 }
 
-// ReadsEvaluation reports whether the caller may open the evaluation of the department in the URL path.
-func (r *Request) ReadsEvaluation() bool {
-	return r.API.Permit(r.Context(), &apiv1.ListYearsRequest{Workspace: r.Workspace()}) == nil
-}
-
 // RequireEvaluator returns a refusal unless the caller is signed in and may read the department's role ledger (the list
 // of who had which role in each decision).
 func RequireEvaluator(r *Request) error {

@@ -114,8 +114,8 @@ func insertFakeDecisions(ctx context.Context, dbPath string) (err error) {
 				`INSERT INTO decision (aggregate, initiative, session, own, item, phase, outcome, stated, closed_at, last_at,
 					due_end, kind, first_seq, posed_at, opened_at, question_commit, summary, held_here)
 				VALUES (?, ?, ?, 'd', 1, 4, 1, 0, ?, ?, 0, 1, ?, 0, 0, '', x'', 0)`,
-				`INSERT INTO ledger (who, closed_at, decision, initiative, kind, role, reason, waits)
-				VALUES ('` + evidence.Strict + `', ?, ?, ?, 1, ?, ?, 0)`,
+				`INSERT INTO ledger (who, closed_at, decision, initiative, kind, role, reason)
+				VALUES ('` + evidence.Strict + `', ?, ?, ?, 1, ?, ?)`,
 			} {
 				s, err := tx.PrepareContext(ctx, statement)
 				if err != nil {

@@ -342,8 +342,6 @@ type Headline struct {
 	Ballots []*BallotSpan `protobuf:"bytes,7,rep,name=ballots,proto3" json:"ballots,omitempty"`
 	// The basis of each initiative, by its id.
 	Groups map[string]*Basis `protobuf:"bytes,8,rep,name=groups,proto3" json:"groups,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// Never set: members are refused.
-	SidesWithheld bool `protobuf:"varint,9,opt,name=sides_withheld,json=sidesWithheld,proto3" json:"sides_withheld,omitempty"`
 	// Some votes are in no entry of `ballots`, so a caution about them may be missing.
 	BallotsWithheld bool `protobuf:"varint,10,opt,name=ballots_withheld,json=ballotsWithheld,proto3" json:"ballots_withheld,omitempty"`
 	// Only with with_rows: the closed votes of the period.
@@ -427,13 +425,6 @@ func (x *Headline) GetGroups() map[string]*Basis {
 		return x.Groups
 	}
 	return nil
-}
-
-func (x *Headline) GetSidesWithheld() bool {
-	if x != nil {
-		return x.SidesWithheld
-	}
-	return false
 }
 
 func (x *Headline) GetBallotsWithheld() bool {
@@ -1563,14 +1554,13 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\x05basis\x18\x06 \x01(\v2\x14.tavolo.api.v1.BasisR\x05basis\x12+\n" +
 	"\x11received_left_out\x18\xaf\x01 \x01(\rR\x0freceivedLeftOut\x12=\n" +
 	"\bleft_out\x18\xd2\x06 \x03(\v2!.tavolo.api.v1.ReceivedDepartmentR\aleftOut\x120\n" +
-	"\x05years\x18\xd3\x06 \x03(\v2\x19.tavolo.api.v1.YearCountsR\x05yearsJ\x04\b\a\x10\bJ\x06\b\xa5\x01\x10\xa6\x01R\tdirectionR\x04path\"\xdd\x06\n" +
+	"\x05years\x18\xd3\x06 \x03(\v2\x19.tavolo.api.v1.YearCountsR\x05yearsJ\x04\b\a\x10\bJ\x06\b\xa5\x01\x10\xa6\x01R\tdirectionR\x04path\"\xcc\x06\n" +
 	"\bHeadline\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12*\n" +
 	"\x05basis\x18\x03 \x01(\v2\x14.tavolo.api.v1.BasisR\x05basis\x122\n" +
 	"\bcautions\x18\x05 \x03(\v2\x16.tavolo.api.v1.CautionR\bcautions\x123\n" +
 	"\aballots\x18\a \x03(\v2\x19.tavolo.api.v1.BallotSpanR\aballots\x12;\n" +
-	"\x06groups\x18\b \x03(\v2#.tavolo.api.v1.Headline.GroupsEntryR\x06groups\x12%\n" +
-	"\x0esides_withheld\x18\t \x01(\bR\rsidesWithheld\x12)\n" +
+	"\x06groups\x18\b \x03(\v2#.tavolo.api.v1.Headline.GroupsEntryR\x06groups\x12)\n" +
 	"\x10ballots_withheld\x18\n" +
 	" \x01(\bR\x0fballotsWithheld\x12,\n" +
 	"\x05votes\x18\v \x03(\v2\x16.tavolo.api.v1.VoteRowR\x05votes\x128\n" +
@@ -1585,7 +1575,8 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"attendance\x1aO\n" +
 	"\vGroupsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12*\n" +
-	"\x05value\x18\x02 \x01(\v2\x14.tavolo.api.v1.BasisR\x05value:\x028\x01J\x04\b\x02\x10\x03J\x04\b\x04\x10\x05J\x04\b\x06\x10\aJ\x04\b\r\x10\x0eJ\x06\b\xa6\x01\x10\xa7\x01J\x06\b\xd5\x06\x10\xd6\x06R\x05rolesR\x06checksR\tdirectionR\tnew_usersR\vblind_spotsR\x06spread\"\xdb\x01\n" +
+	"\x05value\x18\x02 \x01(\v2\x14.tavolo.api.v1.BasisR\x05value:\x028\x01J\x04\b\x02\x10\x03J\x04\b\x04\x10\x05J\x04\b\x06\x10\aJ\x04\b\t\x10\n" +
+	"J\x04\b\r\x10\x0eJ\x06\b\xa6\x01\x10\xa7\x01J\x06\b\xd5\x06\x10\xd6\x06R\x0esides_withheldR\x05rolesR\x06checksR\tdirectionR\tnew_usersR\vblind_spotsR\x06spread\"\xdb\x01\n" +
 	"\x11MeetingAttendance\x12\x1a\n" +
 	"\bmeetings\x18\x01 \x01(\rR\bmeetings\x12\x16\n" +
 	"\x06people\x18\x02 \x01(\rR\x06people\x12#\n" +

@@ -152,9 +152,7 @@ type PeopleTable struct {
 	// Number of the selected decisions, whether or not anyone is shown.
 	Decisions uint32 `protobuf:"varint,7,opt,name=decisions,proto3" json:"decisions,omitempty"`
 	// Some service users are missing, or may be. The response does not say why.
-	Incomplete bool `protobuf:"varint,8,opt,name=incomplete,proto3" json:"incomplete,omitempty"`
-	// Never set: members are refused.
-	Withheld      bool `protobuf:"varint,9,opt,name=withheld,proto3" json:"withheld,omitempty"`
+	Incomplete    bool `protobuf:"varint,8,opt,name=incomplete,proto3" json:"incomplete,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -241,13 +239,6 @@ func (x *PeopleTable) GetDecisions() uint32 {
 func (x *PeopleTable) GetIncomplete() bool {
 	if x != nil {
 		return x.Incomplete
-	}
-	return false
-}
-
-func (x *PeopleTable) GetWithheld() bool {
-	if x != nil {
-		return x.Withheld
 	}
 	return false
 }
@@ -432,7 +423,7 @@ const file_tavolo_api_v1_peopletable_proto_rawDesc = "" +
 	"\x04area\x18\x05 \x01(\x0e2\x15.tavolo.event.v1.AreaR\x04area\x12,\n" +
 	"\x05stage\x18\x06 \x01(\x0e2\x16.tavolo.event.v1.StageR\x05stage\x120\n" +
 	"\x04kind\x18\a \x01(\x0e2\x1c.tavolo.event.v1.SessionKindR\x04kind\x12/\n" +
-	"\x06matter\x18\b \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\"\xe7\x02\n" +
+	"\x06matter\x18\b \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\"\xdb\x02\n" +
 	"\vPeopleTable\x12\x14\n" +
 	"\x05rules\x18\x01 \x01(\tR\x05rules\x12/\n" +
 	"\x05as_of\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x125\n" +
@@ -443,8 +434,8 @@ const file_tavolo_api_v1_peopletable_proto_rawDesc = "" +
 	"\tdecisions\x18\a \x01(\rR\tdecisions\x12\x1e\n" +
 	"\n" +
 	"incomplete\x18\b \x01(\bR\n" +
-	"incomplete\x12\x1a\n" +
-	"\bwithheld\x18\t \x01(\bR\bwithheld\"m\n" +
+	"incompleteJ\x04\b\t\x10\n" +
+	"R\bwithheld\"m\n" +
 	"\rPeopleOfGroup\x12.\n" +
 	"\x05table\x18\x01 \x01(\v2\x18.tavolo.api.v1.MarkTableR\x05table\x12,\n" +
 	"\x04rows\x18\x02 \x03(\v2\x18.tavolo.api.v1.MatterRowR\x04rows\"\x82\x01\n" +

@@ -141,9 +141,7 @@ type ListPersonRolesResponse struct {
 	// Number of decisions that are in no count, because the roles would show whose objection was set aside.
 	DecisionsWithheld uint32 `protobuf:"varint,7,opt,name=decisions_withheld,json=decisionsWithheld,proto3" json:"decisions_withheld,omitempty"`
 	// The service users alone, by initiative and number. Empty: there are none, or the reader may not know.
-	Users []*UserRoles `protobuf:"bytes,850,rep,name=users,proto3" json:"users,omitempty"`
-	// Never set: members are refused.
-	Withheld      bool `protobuf:"varint,8,opt,name=withheld,proto3" json:"withheld,omitempty"`
+	Users         []*UserRoles `protobuf:"bytes,850,rep,name=users,proto3" json:"users,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -225,13 +223,6 @@ func (x *ListPersonRolesResponse) GetUsers() []*UserRoles {
 		return x.Users
 	}
 	return nil
-}
-
-func (x *ListPersonRolesResponse) GetWithheld() bool {
-	if x != nil {
-		return x.Withheld
-	}
-	return false
 }
 
 // PersonRoles counts one person's roles in the decisions of one initiative and year.
@@ -548,7 +539,7 @@ const file_tavolo_api_v1_personroles_proto_rawDesc = "" +
 	"\x05scope\x18\x04 \x01(\x0e2\x16.tavolo.event.v1.ScopeR\x05scope\x12)\n" +
 	"\x04area\x18\x05 \x01(\x0e2\x15.tavolo.event.v1.AreaR\x04area\x12,\n" +
 	"\x05stage\x18\x06 \x01(\x0e2\x16.tavolo.event.v1.StageR\x05stage\x120\n" +
-	"\x04kind\x18\a \x01(\x0e2\x1c.tavolo.event.v1.SessionKindR\x04kindJ\x04\b\b\x10\tR\vspread_only\"\xf3\x02\n" +
+	"\x04kind\x18\a \x01(\x0e2\x1c.tavolo.event.v1.SessionKindR\x04kindJ\x04\b\b\x10\tR\vspread_only\"\xe7\x02\n" +
 	"\x17ListPersonRolesResponse\x12\x14\n" +
 	"\x05rules\x18\x01 \x01(\tR\x05rules\x12/\n" +
 	"\x05as_of\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x125\n" +
@@ -556,8 +547,7 @@ const file_tavolo_api_v1_personroles_proto_rawDesc = "" +
 	"\tworkspace\x18\x04 \x01(\tR\tworkspace\x122\n" +
 	"\x06people\x18\x05 \x03(\v2\x1a.tavolo.api.v1.PersonRolesR\x06people\x12-\n" +
 	"\x12decisions_withheld\x18\a \x01(\rR\x11decisionsWithheld\x12/\n" +
-	"\x05users\x18\xd2\x06 \x03(\v2\x18.tavolo.api.v1.UserRolesR\x05users\x12\x1a\n" +
-	"\bwithheld\x18\b \x01(\bR\bwithheldJ\x04\b\x06\x10\aR\x06spread\"\x8f\x02\n" +
+	"\x05users\x18\xd2\x06 \x03(\v2\x18.tavolo.api.v1.UserRolesR\x05usersJ\x04\b\x06\x10\aJ\x04\b\b\x10\tR\bwithheldR\x06spread\"\x8f\x02\n" +
 	"\vPersonRoles\x12\x1e\n" +
 	"\n" +
 	"initiative\x18\x01 \x01(\tR\n" +

@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"os"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -19,6 +20,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/catalogue"
+	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
 )
@@ -55,6 +57,17 @@ func Initiative(t *testing.T) *apiv1.InitiativeView {
 // session.
 func Roles(t *testing.T) []*apiv1.DecisionRoles {
 	return loadResponse(t, "roles", &apiv1.ListRolesResponse{}).Decisions
+}
+
+// MembersRoles is like Roles for a member, who reads the roles by standing in place of those of sides.
+func MembersRoles(t *testing.T) []*apiv1.DecisionRoles {
+	decisions := Roles(t)
+	for _, decided := range decisions {
+		decided.Roles = append(slices.DeleteFunc(decided.Roles, func(j *apiv1.Judgement) bool { return j.Participant == "" }),
+			&apiv1.Judgement{Who: role.Voters, Role: "decisive", RoleAtDecision: "decisive", Rule: 13, Reason: "binding_vote"},
+			&apiv1.Judgement{Who: role.Advisers, Role: "none", RoleAtDecision: "none", Rule: 4, Reason: "silent"})
+	}
+	return decisions
 }
 
 // HTML renders a page.

@@ -186,6 +186,7 @@ func (s *Server) SetReportFixtures() {
 					Who: "users:strict", Role: "decisive", RoleAtDecision: "decisive", Rule: 13, Reason: "binding_vote",
 					Power: "5/8", Flags: []string{"outvoted"},
 				},
+				{Who: "standing:voters", Role: "decisive", RoleAtDecision: "decisive", Rule: 13, Reason: "binding_vote"},
 				{Who: Canary, Participant: Canary, Role: "none", RoleAtDecision: "none", Reason: "absent"},
 			},
 		}},

@@ -1,7 +1,6 @@
 package decisions
 
 import (
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -135,17 +134,24 @@ func TestDecisionMatchesTheGoldenFile(t *testing.T) {
 	input := recordedDecision(t)
 	input.Decision.Summary = &feedv1.Summary{Kind: "decision", Label: "done"}
 	doctest.Golden(t, "decision.it.html.golden", doctest.HTML(t, "it", Decision("it", input)))
-	input.Public = true
-	input.Roles = slices.DeleteFunc(input.Roles, func(j *apiv1.Judgement) bool { return strings.HasPrefix(j.Who, "constituency:") })
+	input.Public, input.Roles = true, doctest.MembersRoles(t)[0].Roles
 	doctest.Golden(t, "public.it.html.golden", doctest.HTML(t, "it", Decision("it", input)))
 }
 
-func TestPublicPage_SaysThatARoleIsWithheld(t *testing.T) {
+func TestPublicPage_SaysWhatItTellsOfServiceUsers(t *testing.T) {
 	t.Parallel()
+	const notTold, shown = "Qui non si dice se ha partecipato chi usa i servizi.", "Chi dice di usare i servizi"
 
 	input := recordedDecision(t)
-	input.Public, input.Roles = true, []*apiv1.Judgement{{Who: "users:strict"}}
-	doctest.WantTexts(t, "the public page", doctest.HTML(t, "it", Decision("it", input)), "Riservato", "di una persona sola")
+	input.Public, input.Roles = true, doctest.MembersRoles(t)[0].Roles
+	page := doctest.HTML(t, "it", Decision("it", input))
+	doctest.WantTexts(t, "without two who show it", page, notTold, "Chi ha votato", "nomina queste parti: Familiari e Chi usa i servizi")
+	doctest.WantNoTexts(t, "without two who show it", page, shown)
+
+	input.Roles = append(input.Roles, &apiv1.Judgement{Who: "users:shown", Role: "decisive", Rule: 13, Reason: "binding_vote"})
+	page = doctest.HTML(t, "it", Decision("it", input))
+	doctest.WantTexts(t, "with them", page, shown)
+	doctest.WantNoTexts(t, "with them", page, notTold)
 }
 
 // A public page contains nothing of a person: no name, no short id, no participant id, no words.
@@ -153,7 +159,7 @@ func TestPublicPageNamesNobody(t *testing.T) {
 	t.Parallel()
 
 	input := recordedDecision(t)
-	input.Public = true
+	input.Public, input.Roles = true, doctest.MembersRoles(t)[0].Roles
 	input.Decision.Charter.Rule.Chair, input.Decision.Charter.Rule.Veto = "pseudonym-of-dir", []string{"pseudonym-of-u2"}
 	input.Decision.Charter.Rule.Tie, input.Decision.Charter.Implementer = eventv1.Tie_TIE_CHAIR, "pseudonym-of-p1"
 	input.Decision.Contested, input.Decision.ContestedBy, input.Decision.Contest = true, "pseudonym-of-u3", "Parole contestate"
@@ -182,7 +188,7 @@ func TestPublicPageNamesNobody(t *testing.T) {
 		doctest.WantNoTexts(t, string(lang), page,
 			"Parole contestate", "Parole di prima", "Chiarito insieme", "Un motivo", "Neri", "dalle 9 alle 12", "Terzo incontro",
 		)
-		doctest.WantTexts(t, string(lang), page, "Aprire il Centro diurno il sabato mattina", lang.Say("page/users-strict"))
+		doctest.WantTexts(t, string(lang), page, "Aprire il Centro diurno il sabato mattina", lang.Say("page/standing-voters"))
 	}
 }
 

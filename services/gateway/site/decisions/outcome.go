@@ -85,14 +85,6 @@ func (b Builder) countFacts() (facts []doc.Fact) {
 	return facts
 }
 
-// tieSentence returns the text of key, unless the rule counts sides, whose tie is none of the whole vote.
-func (b Builder) tieSentence(key string) string {
-	if decision.HasThresholdsBySide(b.Decision.Charter.GetRule()) {
-		return b.Say("outcome_reason/tie_of_side") + "."
-	}
-	return b.Say(key)
-}
-
 // Public pages omit attendance figures that could identify people.
 func (b Builder) quorumResults(count *apiv1.CountView) (lines []doc.Line) {
 	verdictText := func(present, needed uint32) string {

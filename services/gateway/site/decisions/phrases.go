@@ -57,3 +57,11 @@ func (b Builder) SlipsNote() string {
 
 	return note
 }
+
+// tieSentence returns the text of key, unless the rule counts sides, whose tie is none of the whole vote.
+func (b Builder) tieSentence(key string) string {
+	if decision.HasThresholdsBySide(b.Decision.Charter.GetRule()) {
+		return b.Say("outcome_reason/tie_of_side") + "."
+	}
+	return b.Say(key)
+}

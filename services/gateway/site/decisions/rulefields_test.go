@@ -33,6 +33,7 @@ var fieldsWithoutWords = map[string]string{
 	"charter.matter":                  "a note above the section says it, and it changes no count",
 	"electors.participant":            "the table of voters names her",
 	"electors.constituency":           "a person's side is secret",
+	"electors.side_hidden":            "it belongs to a person's side, and a note says that the rule counts only shown ones",
 	"electors.employed_by_department": "it would reveal a person's side",
 	"electors.speaks_for":             "it would reveal a person's side",
 	"electors.present":                "it is a fact of the meeting, which the count of the quorum gives",

@@ -20,7 +20,7 @@ import (
 func demoInput(t *testing.T) Input {
 	session := doctest.Session(t)
 	session.MinutesFrame = &apiv1.MinutesFrame{Department: "Salute mentale"}
-	return Input{Workspace: "dsm-esempio", Session: session, Initiative: doctest.Initiative(t), Roles: doctest.Roles(t)}
+	return Input{Workspace: "dsm-esempio", Session: session, Initiative: doctest.Initiative(t), Roles: doctest.MembersRoles(t)}
 }
 
 // These are minutes that an earlier version approved, so the words of the sheet and its annex must not change.

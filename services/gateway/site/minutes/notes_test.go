@@ -157,7 +157,7 @@ func TestMinutes_NameRolesAsThePagesDo(t *testing.T) {
 
 		input.Session.Items[0].Decisions[0].Summary = &feedv1.Summary{Kind: "decision", Label: "questioned"}
 		text = doctest.Markdown(t, buildMinutes("en", input))
-		doctest.Want(t, "service users' role is Questioned", strings.Contains(text, "**Questioned** once"), asOnPages)
+		doctest.Want(t, "the group's role is Questioned", strings.Contains(text, "**Questioned** once"), asOnPages)
 	}
 }
 

@@ -55,7 +55,7 @@ func TestOfficeFilesEqualTheMarkdownMinutes(t *testing.T) {
 
 		entries, names := doctest.Unzip(t, file.Bytes())
 		doctest.WantTexts(t, name, strings.ReplaceAll(documentText(t, entries, name), "  ", " "),
-			"Votato: sì", `<w:p>&"Bilancio"`, "due spazi", "Prossimo incontro", "Quale ruolo ha avuto ogni parte",
+			"Votato: sì", `<w:p>&"Bilancio"`, "due spazi", "Prossimo incontro", "Chi ha avuto quale ruolo",
 		)
 
 		if name == "content.xml" && names[0] != "mimetype" {

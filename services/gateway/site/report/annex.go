@@ -82,13 +82,6 @@ func (r territoryReport) territoryAnnex(departments []firstpagetext.Department) 
 	return []doc.Block{r.Section("plans", "page/report-annex-plans", sections...)}
 }
 
-func (r report) withheldRolesNote(listed []*apiv1.EvaluatedDecision) []doc.Block {
-	if !slices.ContainsFunc(listed, (*apiv1.EvaluatedDecision).GetRoleWithheld) {
-		return nil
-	}
-	return []doc.Block{r.Note("page/report-roles-withheld")}
-}
-
 func (r report) annexTable(listed []*apiv1.EvaluatedDecision, address func(*apiv1.DecisionRoles) string, explainsRoles bool) doc.Block {
 	table := r.Table("page/report-decisions", "page/decision", "page/marks-outcome", "page/group-users-role")
 	table.Class, table.Widths = "annex", []int{46, 35, 19}

@@ -177,3 +177,10 @@ func (r report) counted(key string, n uint32) string {
 	}
 	return r.Say(key, "n", n)
 }
+
+func (r report) withheldRolesNote(listed []*apiv1.EvaluatedDecision) []doc.Block {
+	if !slices.ContainsFunc(listed, (*apiv1.EvaluatedDecision).GetRoleWithheld) {
+		return nil
+	}
+	return []doc.Block{r.Note("page/report-roles-withheld")}
+}

@@ -12,7 +12,7 @@ const droppedByCopy: Record<string, Record<string, string>> = {
     ContributionView: "textLeftOut wordsGone hiddenReason",
     DecisionView: `electors advice acts plannedElectors amendments count sides unnamed quorumsNow headcount
       correctedBallots recordCorrections correctedActs askedAgain contestedBy contest
-      disputes openDisputes answers`,
+      disputes openDisputes answers votersWithheld`,
     Summary: "circumstances",
     AgreementAnswers: "confirmed denied",
     ItemSource: "stated asked",
@@ -41,7 +41,7 @@ const droppedByCopy: Record<string, Record<string, string>> = {
     Membership: "second unconfirmed endsAt secretsWithheld secondWithheld",
     MeView: `formerMemberships shared people empty hasWayBack newDevices askedBack mergedSeats
       forgottenBecause forgottenUnused login blindVotes demo card admitted admissions signedOut
-      handover`,
+      handover endedEvaluations`,
   },
   "A field that the copy keeps says as much as the notebook needs.": {
     DecisionView: "question proposal closedAt ratifier confirmation tasks",

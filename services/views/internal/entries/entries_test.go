@@ -203,6 +203,9 @@ func TestFeedEntriesOmitFiguresOfFewPeople(t *testing.T) {
 
 			server := viewstest.MeetingWithVoters(t, electors, features...)
 			server.Do(viewstest.Publish(true))
+			for _, e := range electors {
+				server.ShowSides(e.Participant)
+			}
 			countingSides := viewstest.Majority()
 			countingSides.Quorum = &eventv1.Quorum{Constituencies: map[string]uint32{"user": 1}}
 			server.Decide("d", countingSides, electors, c.choices)

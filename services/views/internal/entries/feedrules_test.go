@@ -127,7 +127,7 @@ func TestFeedEntries_WaitForAReopenedMeeting(t *testing.T) {
 	}
 }
 
-func TestFeedEntries_CountAServiceUserWhoCameLater(t *testing.T) {
+func TestFeedEntries_FollowTheSidesShownToday(t *testing.T) {
 	t.Parallel()
 
 	server := viewstest.MeetingWithVoters(t, pseudonyms(map[string]int{"professional": 1, "user": 2}), features...)
@@ -136,10 +136,16 @@ func TestFeedEntries_CountAServiceUserWhoCameLater(t *testing.T) {
 		return &commandv1.SeatParticipants{Workspace: "dsm", Session: "csm:s1", Seats: []*eventv1.ParticipantSeated{{Participant: person}}}
 	}
 	server.Do(viewstest.Publish(true), &commandv1.SetAgenda{Workspace: "dsm", Session: "csm:s1", Items: []string{"csm:i1"}})
-	server.Do(arrives("zz-professional-1"), arrives("zz-user-1"), agree(false), arrives("zz-user-2"),
-		closeMeeting("csm:s1"))
-
-	if roles := releasedEntries(server)[0].Roles; len(roles) == 0 || roles[0].Who != "users:strict" || roles[0].Role != "decisive" {
-		t.Errorf("roles = %v, want that of service users, as on the public page", roles)
+	server.Do(arrives("zz-professional-1"), arrives("zz-user-1"), arrives("zz-user-2"), agree(false), closeMeeting("csm:s1"))
+	parties := func() (who []string) {
+		for _, role := range releasedEntries(server)[0].Roles {
+			who = append(who, role.Who)
+		}
+		return who
 	}
+
+	server.ShowSides("zz-user-1")
+	viewstest.Equal(t, "roles while one shows her side", parties(), []string{"standing:present"})
+	server.ShowSides("zz-user-2")
+	viewstest.Equal(t, "roles once two show it", parties(), []string{"standing:present", "users:shown"})
 }

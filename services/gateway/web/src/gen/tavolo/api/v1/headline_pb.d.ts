@@ -249,13 +249,6 @@ export declare type HeadlineJson = {
   groups?: { [key: string]: BasisJson };
 
   /**
-   * Never set: members are refused.
-   *
-   * @generated from field: bool sides_withheld = 9;
-   */
-  sidesWithheld?: boolean;
-
-  /**
    * Some votes are in no entry of `ballots`, so a caution about them may be missing.
    *
    * @generated from field: bool ballots_withheld = 10;

@@ -120,13 +120,6 @@ export declare type ListPersonRolesResponseJson = {
    * @generated from field: repeated tavolo.api.v1.UserRoles users = 850;
    */
   users?: UserRolesJson[];
-
-  /**
-   * Never set: members are refused.
-   *
-   * @generated from field: bool withheld = 8;
-   */
-  withheld?: boolean;
 };
 
 /**
