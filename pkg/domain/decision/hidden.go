@@ -96,8 +96,11 @@ func (s *State) WithoutSides(known KnownSides) *State {
 		hidden.Sources = append(hidden.Sources, source)
 	}
 
+	if hidden.CountsHiddenSides() {
+		hidden.removeTracesOfCount()
+	}
 	// A phone learns from the list of voters that it may vote, so a vote keeps that list while it is open.
-	if hidden.CountsHiddenSides() && s.votersFollowFromSides() && s.Phase != Open {
+	if hidden.CountsHiddenSides() && s.VotersFollowFromSides() && s.Phase != Open {
 		hidden.removeHiddenVoters(s, known)
 	}
 	return &hidden
@@ -105,12 +108,13 @@ func (s *State) WithoutSides(known KnownSides) *State {
 
 // DependsOnSides reports whether sides matter to a vote's count or to who votes.
 func (s *State) DependsOnSides() bool {
-	return CountsSides(s.Charter.GetRule()) || s.votersFollowFromSides()
+	return CountsSides(s.Charter.GetRule()) || s.VotersFollowFromSides()
 }
 
-// votersFollowFromSides is also true of a list of voters that calls them a body of service users, as a minutes file does.
-func (s *State) votersFollowFromSides() bool {
-	return OnlySomeSidesVote(s.Charter) || slices.ContainsFunc(s.Electors, isDelegated)
+// VotersFollowFromSides is also true of a list of voters that calls them a body of service users, as a minutes file does.
+func (s *State) VotersFollowFromSides() bool {
+	isBodyOfUsers := s.Charter.GetRule().GetHolder() == "" && slices.ContainsFunc(s.Electors, isDelegated)
+	return s.HidesVoters() || OnlySomeSidesVote(s.Charter) || isBodyOfUsers
 }
 
 func isDelegated(e *eventv1.Elector) bool { return e.Standing == eventv1.Standing_STANDING_DELEGATED }
@@ -128,6 +132,32 @@ func (s *State) dependsOnHiddenSides(known KnownSides) bool {
 	return slices.ContainsFunc(s.Electors, func(e *eventv1.Elector) bool {
 		return (!e.SideHidden || isDelegated(e)) && !known.IsShown(e.Participant, StatedCapacity(e))
 	})
+}
+
+// removeTracesOfCount leaves out what the outcome's reason and the rule say about the sides that were counted.
+func (s *State) removeTracesOfCount() {
+	isOfTie := s.OutcomeReason == eventv1.OutcomeReason_OUTCOME_REASON_TIE_STATUS_QUO ||
+		s.OutcomeReason == eventv1.OutcomeReason_OUTCOME_REASON_TIE_CHAIR
+	if isOfTie { // beside the ballots, a tie counts the voters of a side
+		s.OutcomeReason = eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED
+	}
+
+	if s.heldInTavolo && !s.ByShownSides {
+		s.Charter, s.Stated = withOthersUnnamed(s.Charter), withOthersUnnamed(s.Stated)
+	}
+}
+
+// withOthersUnnamed is for the double majority of version 1, whose second part listed the sides that the members had.
+func withOthersUnnamed(charter *eventv1.Charter) *eventv1.Charter {
+	if len(charter.GetRule().GetConstituencies()) != 2 || charter.StandingRule {
+		return charter
+	}
+
+	charter = proto.CloneOf(charter)
+	if others := partOfOthers(charter.Rule); others != nil {
+		others.Of = []string{AllOthers}
+	}
+	return charter
 }
 
 // removeHiddenVoters leaves out who had a vote and how many they were, apart from the people whose side is known.

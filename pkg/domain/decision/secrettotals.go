@@ -20,11 +20,14 @@ import (
 type lead struct {
 	support, ballots int
 	isOutcome        bool
+	// isStoppedBySide is true if a side kept a majority from deciding. The totals could then show that side to have cast
+	// every no, and so the other side's votes.
+	isStoppedBySide bool
 }
 
 func (l lead) telling() eventv1.Telling {
 	switch {
-	case l.ballots < FewestInSecret:
+	case l.ballots < FewestInSecret, l.isStoppedBySide:
 		return eventv1.Telling_TELLING_OUTCOME
 	case !disclosure.AlmostAll(l.support, l.ballots):
 		return eventv1.Telling_TELLING_TOTALS
@@ -109,7 +112,7 @@ func (s *State) publishedClose(stored *eventv1.VotingClosed) *eventv1.VotingClos
 // leadInTotals takes a closed vote. ballots is needed only for a choice among options.
 func (s *State) leadInTotals(tally *eventv1.Tally, figures []*eventv1.OptionFigure, ballots int) lead {
 	if len(s.Options) == 0 {
-		return leadOfChoices(tally, s.Outcome)
+		return s.leadOfChoices(tally, s.Outcome)
 	}
 
 	rule, fewestSupporters := OptionsRule(s.Charter.GetRule(), len(s.Options)), map[string]int{}
@@ -131,7 +134,7 @@ func (s *State) leadInTotals(tally *eventv1.Tally, figures []*eventv1.OptionFigu
 // leadInBallots counts only the first preferences of a ranked vote.
 func (s *State) leadInBallots(ballots []*commandv1.DrawnBallot, result Result) lead {
 	if len(s.Options) == 0 {
-		return leadOfChoices(result.Tally.message(), result.Outcome)
+		return s.leadOfChoices(result.Tally.message(), result.Outcome)
 	}
 
 	isRanked, supporters := s.Charter.GetRule().GetMethod() == eventv1.Method_METHOD_RANKED, map[string]int{}
@@ -146,12 +149,13 @@ func (s *State) leadInBallots(ballots []*commandv1.DrawnBallot, result Result) l
 	return s.leadOfOptions(supporters, len(ballots), result.Outcome, result.Among.Winners)
 }
 
-func leadOfChoices(tally *eventv1.Tally, outcome eventv1.Outcome) lead {
+func (s *State) leadOfChoices(tally *eventv1.Tally, outcome eventv1.Outcome) lead {
 	inFavour, against, abstain := tally.GetFor(), tally.GetAgainst(), tally.GetAbstain()
 	return lead{
 		support: int(max(inFavour, against, abstain)), ballots: int(tallyWeight(tally)),
 		isOutcome: outcome == eventv1.Outcome_OUTCOME_ADOPTED && inFavour > against+abstain ||
 			outcome == eventv1.Outcome_OUTCOME_REJECTED && against > inFavour+abstain,
+		isStoppedBySide: HasThresholdsBySide(s.Charter.GetRule()) && outcome != eventv1.Outcome_OUTCOME_ADOPTED && inFavour > against,
 	}
 }
 

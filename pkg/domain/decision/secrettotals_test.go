@@ -48,8 +48,11 @@ func TestSecretDoubleMajority_HasNoTotalsBySideAndNoFalseTie(t *testing.T) {
 		}
 
 		state := vote.Given(closed).State()
-		if count := state.Count(); count.Tie || len(count.Conditions) > 0 || state.Tally.GetFor() != 7 {
-			t.Errorf("%s: count %+v of %v, want only the overall totals", name, count, state.Tally)
+		if count := state.Count(); count.Tie || len(count.Conditions) > 0 {
+			t.Errorf("%s: count %+v, want no tie and nothing by side", name, count)
+		}
+		if hasTotals := state.Tally.GetFor() == 7; hasTotals != (test.outcome == adopted) {
+			t.Errorf("%s: totals %v, want them unless a side stopped the majority", name, state.Tally)
 		}
 		if state.Outcome != test.outcome || state.OutcomeReason != test.reason || state.NoDecisionReason() != test.undecided {
 			t.Errorf("%s: %v, %v, %q; want %v, %v, %q", name, state.Outcome, state.OutcomeReason, state.NoDecisionReason(),

@@ -22,11 +22,10 @@ func (s *State) ReleasesFiguresBySide() bool {
 	return s.Phase == Closed && HasFiguresBySide(s.Charter.GetRule()) && !s.CountsHiddenSides()
 }
 
-// NamedSides returns the sides to which a charter gives a right of their own, sorted. It omits the part of a double
-// majority that has everyone else.
-func NamedSides(charter *eventv1.Charter) []string {
-	rule := charter.GetRule()
-	sides := slices.Concat(charter.GetElectorate().GetConstituencies(), rule.GetRequires())
+// NeededSides returns the sides whose votes or presence a rule needs, sorted. It omits the part of a double majority that
+// has everyone else.
+func NeededSides(rule *eventv1.Rule) []string {
+	sides := slices.Clone(rule.GetRequires())
 	sides = slices.AppendSeq(sides, maps.Keys(rule.GetQuorum().GetConstituencies()))
 	for _, part := range rule.GetConstituencies() {
 		if part != partOfOthers(rule) {

@@ -127,3 +127,24 @@ func TestVoteByHiddenSidesHasNoVoters(t *testing.T) {
 		}
 	}
 }
+
+func TestStoredDoubleMajorityTellsNoSideAndNoTie(t *testing.T) {
+	t.Parallel()
+
+	stored := func(others ...string) *decision.State {
+		rule := &eventv1.Rule{
+			Method:         eventv1.Method_METHOD_CONSTITUENCIES,
+			Constituencies: []*eventv1.ConstituencyRule{{Of: []string{"user"}}, {Of: others}},
+		}
+		tied := &eventv1.VotingClosed{Outcome: rejected, Reason: eventv1.OutcomeReason_OUTCOME_REASON_TIE_STATUS_QUO}
+		return decidertest.For(t, rules).Given(decidertest.By(noteTaker, posed, charter(rule), open(voter("u1"), voter("p2")), tied)).State()
+	}
+
+	got := stored("professional", "psw").WithoutSides(decision.KnownSides{})
+	if d := decidertest.Differ(stored("professional").WithoutSides(decision.KnownSides{}).Charter, got.Charter); d != "" {
+		t.Errorf("charter (-without a peer worker +with one):\n%s", d)
+	}
+	if got.Outcome != rejected || got.OutcomeReason != eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED {
+		t.Errorf("outcome = %v for the reason %v, want a rejection without one", got.Outcome, got.OutcomeReason)
+	}
+}

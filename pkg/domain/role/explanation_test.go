@@ -21,10 +21,11 @@ import (
 
 // The sentences of internal/wording/roletext are tested here, because the cases of the rules are.
 
-// notFromMinutes need a meeting held in Tavolo, or the table of people. The tests of internal/wording/roletext have them.
+// notFromMinutes need a meeting held in Tavolo, the table of people, or a member's view. The tests of internal/wording/roletext have them.
 var notFromMinutes = []string{
 	"page/part-they-asked-again", "page/part-they-questioned-before", "page/part-they-not-at-meeting",
-	"page/part-they-excused", "page/part-they-not-in-room", "page/settled-rule-replaced",
+	"page/part-they-excused", "page/part-they-not-in-room", "page/part-they-advice-unused",
+	"page/settled-rule-replaced",
 }
 
 // rareSeeds draw what the quick run would miss, such as a no and a yes in one file, or a sole decider's claimed consensus.

@@ -338,6 +338,9 @@ func (f *roleFacts) dismissesObjection(act decision.Act) bool {
 	if act.Kind != eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED || dismissalWasAllowed {
 		return false
 	}
+	if IsOfGroup(f.personOrGroup.Who) && f.decision.VotersFollowFromSides() { // the objector may be hidden
+		return false
+	}
 	return !f.decision.Superseded(act) && slices.Contains(f.personOrGroup.Members, act.Objector)
 }
 

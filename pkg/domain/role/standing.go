@@ -115,13 +115,13 @@ func (c *Case) attended(p Participant) bool {
 	return !p.Away
 }
 
-// surelyTookPart reports whether the party is whoever decided, in a record that does not show all of them.
+// surelyTookPart reports whether the party is whoever decided, in a record that may not show all of them.
 func (f *roleFacts) surelyTookPart() bool {
 	isDecidedByOthers := f.decision.IsOutside() || f.decision.Charter.GetRule().GetMethod() == eventv1.Method_METHOD_SOLE
 	if !IsOfGroup(f.personOrGroup.Who) || isDecidedByOthers {
 		return false
 	}
-	return f.decision.HidesVoters() || f.decision.OnlyTotals() || len(f.eligibleVoters) == 0
+	return f.decision.VotersFollowFromSides() || f.decision.OnlyTotals() || len(f.eligibleVoters) == 0
 }
 
 // knowsPower is false where the power would follow from sides that the state lacks. The power of a standing is judged

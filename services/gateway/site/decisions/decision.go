@@ -101,14 +101,13 @@ func Decision(loc doc.Locale, input Input) Page {
 		StateSummary: b.stateSummary(),
 		Notices:      append(b.topNotices(), input.ForEvaluators...), Steps: b.timeline(input), Roles: b.sidePanelRoles(input.Me),
 		Tasks: b.taskRows(input.Workspace), Details: b.detailSections(input), ServiceUsers: input.ServiceUsers,
+		RoleNotes: b.RoleNotes(),
 	}
 	if !input.Public {
 		page.setMainAction(loc, input)
 		page.addLinks(loc, input)
 		page.addForms(input)
 		page.Seen = b.seenQuestion(input)
-	} else {
-		page.RoleNotes = b.RoleNotes()
 	}
 	if input.HasLaterNote {
 		href := doc.SessionAddress(input.Workspace, doc.SessionOf(b.Decision.Id)) + "/minutes#after-approval"

@@ -145,7 +145,7 @@ func TestPublicPage_SaysWhatItTellsOfServiceUsers(t *testing.T) {
 	input := recordedDecision(t)
 	input.Public, input.Roles = true, doctest.MembersRoles(t)[0].Roles
 	page := doctest.HTML(t, "it", Decision("it", input))
-	doctest.WantTexts(t, "without two who show it", page, notTold, "Chi ha votato", "nomina queste parti: Familiari e Chi usa i servizi")
+	doctest.WantTexts(t, "without two who show it", page, notTold, "Chi ha votato", "la presenza di: Familiari e Chi usa i servizi")
 	doctest.WantNoTexts(t, "without two who show it", page, shown)
 
 	input.Roles = append(input.Roles, &apiv1.Judgement{Who: "users:shown", Role: "decisive", Rule: 13, Reason: "binding_vote"})

@@ -43,11 +43,25 @@ func (b Builder) emptySidesTable() *doc.Table {
 
 func (b Builder) sidesTable(voters int) *doc.Table {
 	table := b.emptySidesTable()
-	for _, row := range mergeSmall(b.Decision.Sides) {
-		table.AddRow(doc.Plain(b.Constituencies(row.Codes)), doc.Number(row.People))
+	if b.readsByStanding() { // these sides are shown, so a small one tells nothing new
+		for _, side := range b.Decision.Sides {
+			table.AddRow(doc.Plain(b.countedSide(side.Constituency)), doc.Number(side.People))
+		}
+	} else {
+		for _, row := range mergeSmall(b.Decision.Sides) {
+			table.AddRow(doc.Plain(b.Constituencies(row.Codes)), doc.Number(row.People))
+		}
 	}
 	table.AddRow(doc.Strong(b.Say("page/total")), doc.Strong(doc.Itoa(voters)))
 	return table
+}
+
+// countedSide names a side for a reader to whom a hidden one is none.
+func (b Builder) countedSide(code string) string {
+	if code == "" {
+		return b.Say("page/side-not-shown")
+	}
+	return b.Constituency(code)
 }
 
 // electorateInCounts omits a count of zero, which can also mean that the record does not say.
@@ -92,7 +106,7 @@ func (b Builder) fillPublicElectorate(table *doc.Table, voters []*eventv1.Electo
 
 	for _, code := range groupCodes {
 		size, disclosed := visibleCounts.Sizes[code]
-		table.AddRow(doc.Plain(b.Constituency(code)), doc.Plain(formatCount(size, disclosed)))
+		table.AddRow(doc.Plain(b.countedSide(code)), doc.Plain(formatCount(size, disclosed)))
 	}
 
 	table.AddRow(doc.Strong(b.Say("page/total")), doc.Strong(formatCount(len(voters), visibleCounts.Voters != nil)))

@@ -22,7 +22,7 @@ type sidePanelRole struct {
 	Role, Reason doc.Line
 }
 
-// sidePanelRoles gives a member her own role and the group's, and the public all that it reads. Only the first says who
+// sidePanelRoles gives the reader's own role and those by standing, or else that of service users. Only the first says who
 // settled the matter.
 func (b Builder) sidePanelRoles(readerID string) (roles []sidePanelRole) {
 	add := func(label string, judgement *apiv1.Judgement) {
@@ -46,7 +46,7 @@ func (b Builder) sidePanelRoles(readerID string) (roles []sidePanelRole) {
 		switch {
 		case judgement.Who == evidence.Strict && len(roles) == 0:
 			add(b.Say("page/role-of-users"), judgement)
-		case role.IsOfGroup(judgement.Who), role.IsByStanding(judgement.Who) && b.Anonymous:
+		case role.IsByStanding(judgement.Who):
 			add(b.Subject(judgement), judgement)
 		}
 	}
@@ -77,14 +77,21 @@ func (b Builder) hasRoleOf(who string) bool {
 	return slices.ContainsFunc(b.Roles, func(j *apiv1.Judgement) bool { return j.Who == who })
 }
 
+func (b Builder) readsByStanding() bool {
+	return slices.ContainsFunc(b.Roles, func(j *apiv1.Judgement) bool { return role.IsByStanding(j.Who) })
+}
+
 // RoleNotes say what roles by standing tell about service users. It is empty for a reader who gets the roles of sides.
 func (b Builder) RoleNotes() (notes []string) {
-	if len(b.Roles) == 0 || b.hasRoleOf(evidence.Strict) {
+	if !b.readsByStanding() {
 		return nil
 	}
 
-	if sides := decision.NamedSides(b.Decision.Charter); len(sides) > 0 {
-		notes = append(notes, b.Say("page/rule-names-sides", "sides", b.Constituencies(sides)))
+	if sides := b.Decision.Charter.GetElectorate().GetConstituencies(); len(sides) > 0 {
+		notes = append(notes, b.Say("page/rule-lets-vote", "sides", b.Constituencies(sides)))
+	}
+	if sides := decision.NeededSides(b.Decision.Charter.GetRule()); len(sides) > 0 {
+		notes = append(notes, b.Say("page/rule-needs-sides", "sides", b.Constituencies(sides)))
 	}
 	if !b.hasRoleOf(role.ShownUsers) {
 		notes = append(notes, b.Say("page/users-not-told"))

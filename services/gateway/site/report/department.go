@@ -77,7 +77,9 @@ func DepartmentOverview(ctx context.Context, loc doc.Locale, input Input, api Te
 	err = input.loadLatest(ctx, api, decisionsRequest(input.Filter))
 
 	r := report{loc, input}
-	blocks := append(r.dateLines(), doc.Block{Overview: r.figures().Overview()})
+	figures := r.figures()
+	figures.IsPublished = true
+	blocks := append(r.dateLines(), doc.Block{Overview: figures.Overview()})
 	blocks = append(blocks, r.withheldRolesNote(input.latest)...)
 	return r.document(append(blocks, r.reportedYears(input.Filter.Workspace, nil)...)), err
 }

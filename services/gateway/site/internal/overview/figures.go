@@ -23,7 +23,9 @@ type Figures struct {
 	IsOfGroup bool
 	// IsInReport omits the proposals and the lost votes, which a report has on its first page.
 	IsInReport bool
-	Links      Links
+	// IsPublished words the count of proposals as a report does.
+	IsPublished bool
+	Links       Links
 }
 
 // Links are the addresses to which an overview leads. All but Decision are optional.

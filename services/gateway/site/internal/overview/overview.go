@@ -54,8 +54,11 @@ func (f Figures) Facts() []doc.Fact {
 	}
 
 	proposed, proposals := f.Words.WhoProposed(page.GetProposals()), f.Links.Proposals
-	if f.IsInReport {
+	switch {
+	case f.IsInReport:
 		proposed = nil
+	case f.IsPublished:
+		proposed = f.Words.WhoProposedInReport(page.GetProposals())
 	}
 	if page.GetProposals().GetRaised() == 0 {
 		proposals = ""
