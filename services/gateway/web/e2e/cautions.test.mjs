@@ -44,7 +44,7 @@ test("An administrator answers a caution, and the report has the answer", async 
 
   await tavolo.call("InitiativeService/SetPublication", { workspace: department, initiative: "piano", public: true });
   await becomes(async () => (await page.goto(`${tavolo.base}/public/${department}`)).status(), 200);
-  assert.match(await page.locator("main").innerText(), /un ruolo si basa solo sugli appunti/);
+  assert.match(await page.locator("main").innerText(), /Un ruolo non dice se è venuto chi usa i servizi/);
   assert.doesNotMatch(await page.locator("main").innerText(), /Non confermato/);
   await photograph(page, "first page public");
   await page.getByRole("link", { name: /^Leggi a che cosa fare attenzione/ }).click();

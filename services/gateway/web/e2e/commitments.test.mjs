@@ -222,7 +222,7 @@ test("The next meeting begins with the approval of the minutes", async () => {
   assert.doesNotMatch(await feed(), /Lunedì alle 9/);
   assert.match(
     await feed(),
-    /Ruolo di chi usa i servizi: Decisionale\. Ha partecipato a una votazione valida per decidere/,
+    /Chi ha votato: Decisionale\. Poteva decidere con il suo voto/,
   );
 
   const session = `${initiative}:dopo`;

@@ -199,7 +199,7 @@ test("Whoever somebody chose to stand beside them reads their signals while the 
   await list.waitFor();
   assert.equal(await list.locator("option", { hasText: "Olmo" }).count(), 0, "oneself is none to choose");
   await page.getByRole("heading", { name: "Segnali per te" }).waitFor();
-  await becomes(() => page.locator(".signals li").count(), 2);
+  await becomes(() => page.locator(".signals li").count(), 1); // whether he was the only service user depends on hidden sides
   await look(t, page, "tutor-choosing");
   await choose("Rita");
   await page.getByText("Ti affianca Rita.").waitFor();
@@ -209,7 +209,7 @@ test("Whoever somebody chose to stand beside them reads their signals while the 
   const theirs = await open(tutor, tavolo.base, "/me?show=support", "it"), heard = listen(theirs);
   await settled(theirs);
   await theirs.getByRole("heading", { name: "Le persone che affianchi" }).waitFor();
-  await theirs.locator(".accompanied > li", { hasText: "Olmo" }).locator(".signals > li").nth(1).waitFor();
+  await theirs.locator(".accompanied > li", { hasText: "Olmo" }).locator(".signals > li").waitFor();
   assert.equal(await theirs.getByRole("heading", { name: "Segnali per te" }).count(), 0, "they are another's");
   await look(t, theirs, "tutor-beside");
 

@@ -78,7 +78,7 @@ test("The closed notebook marks what is corrected and added", async () => {
 
   await press(lead.locator(".attendance"), "Irene");
   await sheet().getByRole("radio", { name: "No", exact: true }).check();
-  await sheet().getByText("il gruppo può capire qual è la sua parte").waitFor();
+  await sheet().getByLabel("Perché le correggi?").waitFor();
   await inspect(lead, "it");
   await photograph(lead, "notebook-closed-attendance");
   await sheet().getByLabel("Perché le correggi?").fill("Era in viaggio.");

@@ -131,7 +131,8 @@ for (const [total, groups, meetings] of [
     }
 
     for (const [name, most] of Object.entries({ audit: 2, report: 1 })) {
-      const { sheets, text } = await print(`/w/${workspace}/${name}`, `${total} punti su ${total}`);
+      const proposed = name === "report" ? "tutti tranne uno" : `${total} punti su ${total}`;
+      const { sheets, text } = await print(`/w/${workspace}/${name}`, proposed);
       t.diagnostic(`${name}: ${sheets} sheets`);
       assert.ok(sheets <= most, `${name} takes ${sheets} sheets`);
       assert.doesNotMatch(text, /Proposta da chi usa|persone che hanno deciso/);

@@ -60,7 +60,7 @@ test("a visitor gets the summary of a filtered list, and ends it", async () => {
   await visitor.getByRole("button", { name: "Confirm my choice" }).click();
 
   const summary = await until("the first summary", () => letters[1]);
-  assert.match(summary.text, /navetta[\s\S]*Role of service users: Consultative/);
+  assert.match(summary.text, /navetta[\s\S]*The group: Consultative/);
   assert.doesNotMatch(summary.text, /sala comune/);
   assert.match(summary.raw, /List-Unsubscribe-Post: List-Unsubscribe=One-Click/);
 
