@@ -24,9 +24,11 @@ func Figures(view *apiv1.DecisionView) disclosure.Figures {
 	return publishableFigures(view, Thresholds(view))
 }
 
-// PublicFigures is Figures for the public, which gets numbers by side only if the vote's rule counts sides.
+// PublicFigures is Figures for the public, which gets numbers by side only if the vote's rule counts sides. A view
+// without Sides lacks some that the vote counted.
 func PublicFigures(view *apiv1.DecisionView) disclosure.Figures {
-	if hasFinalTotals(view) && !rules.HasFiguresBySide(view.Charter.GetRule()) {
+	hasSides := rules.HasFiguresBySide(view.Charter.GetRule()) && len(view.Sides) > 0
+	if hasFinalTotals(view) && !hasSides {
 		return Count(view).FiguresWithoutSides(Thresholds(view))
 	}
 	return Figures(view)

@@ -382,6 +382,8 @@ func (e *Evaluation) Open() *Document {
 		}
 	}
 
+	public.column("who").Values = standingValues()
+
 	document := e.newDocument("tavolo_open_data", "document/open-data", public)
 	document.isOpenData = true
 	return document

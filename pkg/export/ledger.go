@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/locale/italy"
+	"tavolo/internal/wording/roletext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
@@ -198,7 +199,7 @@ func (e *Evaluation) rolesTable() Table {
 	for _, decision := range e.Roles.Decisions {
 		region := e.workspace(decision.Workspace).GetRegion()
 		for _, judgement := range decision.Roles {
-			if isAboutServiceUsers := evidence.IsUserGroup(judgement.Who); isAboutServiceUsers {
+			if evidence.IsUserGroup(judgement.Who) || role.IsByStanding(judgement.Who) { // open data has only the latter
 				table.Rows = append(table.Rows, roleRow(decision, region, judgement))
 			}
 		}
@@ -235,6 +236,13 @@ func newRolesTable() Table {
 	table.column("rule").About = LabelsFor("about/rule-number", "version", role.Version)
 
 	return table
+}
+
+func standingValues() (values []Value) {
+	for _, who := range []string{role.Present, role.WholeGroup, role.Voters, role.Advisers, role.ShownUsers} {
+		values = append(values, Value{who, inBothLanguages(func(lang string) string { return roletext.Subject(lang, who) })})
+	}
+	return values
 }
 
 func roleRow(decision *apiv1.DecisionRoles, region string, userRole *apiv1.Judgement) []any {

@@ -93,7 +93,7 @@ var (
 )
 
 // rolesInOneVote is a heading that the annex of the minutes repeats under each vote.
-const rolesInOneVote = "The role of each side"
+const rolesInOneVote = "Who had which role"
 
 func rolesWithoutMatter(page string) (found []string) {
 	root, _ := html.Parse(strings.NewReader(page)) // reading a string cannot fail

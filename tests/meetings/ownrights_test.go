@@ -133,7 +133,7 @@ func TestAgreementAskedAgainIsNoReversal(t *testing.T) {
 	}
 
 	list := MustCallAs[apiv1.ListGroupDecisionsResponse](e.devices["Ada"], &apiv1.ListGroupDecisionsRequest{Workspace: DSM, Initiative: Orari})
-	if first := list.Decisions[len(list.Decisions)-1]; !first.AskedAgain || first.UsersRole != "decisive" {
+	if first := list.Decisions[len(list.Decisions)-1]; !first.AskedAgain || first.GroupRole != "decisive" {
 		t.Errorf("the list has %v, want it asked again, with its role as it was", first)
 	}
 	e.devices["Ada"].ExpectPage(groupPages+"/decisions?lang=en", nil, http.StatusOK, ">Agreement in doubt<")

@@ -41,9 +41,9 @@ func TestTerritoryOfOneYearShowsARubberStamp(t *testing.T) {
 	}
 
 	const caution = ": Few of those who decided were service users."
-	for _, address := range []string{"/territory", "/report"} {
+	for address, proposed := range map[string]string{"/territory": "0 of 2", "/report": "withheld"} {
 		page := withoutMarkup(operator.ExpectPage(address+"?from=2025-01-01&to=2025-12-31", nil, http.StatusOK))
-		ExpectTexts(t, address, page, " was decisive in 3 of 3 decisions.", "(2025)0 of 2", "Caution for 2023–2025"+caution)
+		ExpectTexts(t, address, page, " was decisive in 3 of 3 decisions.", "(2025)"+proposed, "Caution for 2023–2025"+caution)
 	}
 
 	path := filepath.Join(t.TempDir(), "stamp.txt")

@@ -212,6 +212,17 @@ func (d *drawnDepartment) published(patterns ...string) []string {
 	return patterns
 }
 
+// inReport words a count of none, all, or one beside either in the second pattern, as a report does.
+func (d *drawnDepartment) inReport(patterns []string) []string {
+	switch {
+	case d.proposed <= 1:
+		patterns[1] = fmt.Sprintf("Service users proposed at most one of %d items", d.items)
+	case d.proposed >= d.items-1:
+		patterns[1] = fmt.Sprintf("Service users proposed all or all but one of %d items", d.items)
+	}
+	return patterns
+}
+
 // overview returns the patterns of a web page, which has the counts as its squares' names, or else those of the terminal.
 func (d *drawnDepartment) overview(isPage bool) []string {
 	texts := append(d.facts(), fmt.Sprintf("%[1]d of %[1]d decisions were written down later", d.items))
@@ -289,7 +300,12 @@ func (d *drawnDepartment) heading() string {
 
 // yearsRow returns a pattern for the department's row in the table of years. roles is the column that only a report has.
 func (d *drawnDepartment) yearsRow(matter int, roles string) string {
-	row := fmt.Sprintf(`%s %s\D*%s\D+%d of %d`, d.id, d.years(matter), roles, d.proposed, d.items)
+	proposed := fmt.Sprintf(`\D+%d of %d`, d.proposed, d.items)
+	if isReport := roles != ""; isReport && (d.proposed <= 1 || d.proposed >= d.items-1) {
+		proposed = `\D*withheld`
+	}
+
+	row := fmt.Sprintf(`%s %s\D*%s%s`, d.id, d.years(matter), roles, proposed)
 	if d.sent > d.answered {
 		row += `.{1,200}A request has waited for \d+ months`
 	}
@@ -529,7 +545,7 @@ func TestEveryReaderGetsTheCountsOfDrawnDepartments(t *testing.T) {
 			if reader != "the terminal" {
 				want = append(d.published(d.facts()...), d.plans...)
 			}
-			expectPatterns(t, reader, text, append(want, d.yearByYear(), definition(d))...)
+			expectPatterns(t, reader, text, append(d.inReport(want), d.yearByYear(), definition(d))...)
 			ExpectTexts(t, reader, text, "!people who decided", "!Proposed by")
 		}
 		for reader, text := range territory {

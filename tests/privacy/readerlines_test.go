@@ -51,7 +51,7 @@ var linedForms = []struct{ line, page, text string }{
 // linesOnAnswers name those who read her side and consents.
 var linesOnAnswers = []string{
 	"page/who-reads-side", "page/who-reads-research", "page/who-reads-minutes", "page/who-reads-withdrawal",
-	"page/wrong-about-me-what",
+	"page/wrong-about-me-what", "page/who-reads-shown-side",
 }
 
 // linesOnSecrets hold under every consent. The tests that exchange secrets prove them.

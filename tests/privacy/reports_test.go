@@ -47,12 +47,12 @@ func TestReportIsForOutsidersWhoeverPrintsIt(t *testing.T) {
 	}
 
 	evaluators := srv.readReports("evaluator")
-	for _, reader := range []string{"administrator", "operator", "facilitator", "member"} {
+	for _, reader := range []string{"administrator", "operator", "facilitator"} {
 		reports := srv.readReports(reader)
 		ExpectHidden(t, "the reports of the "+reader, reports, name, "presiede il comitato")
 
 		for path, report := range reports {
-			if want := evaluators[path]; reader != "member" && report != want {
+			if want := evaluators[path]; report != want {
 				got, want := firstDifference(report, want)
 				t.Errorf("%s, %s: got %q, want the evaluator's %q", reader, path, got, want)
 			}

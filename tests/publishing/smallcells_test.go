@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"
@@ -73,6 +74,30 @@ func groupMinutesOn(initiative, day string) []byte {
 	}
 
 	return []byte(b.String())
+}
+
+// showAllSides lets the public read the numbers by side of a minutes file's votes.
+func showAllSides(server *NodeServer, initiative string) {
+	group := MustCallAs[apiv1.InitiativeView](server.Operator(), &apiv1.GetInitiativeRequest{Workspace: DSM, Initiative: initiative})
+	for _, member := range group.Participants {
+		consent := ShowSide(member.Participant)
+		consent.Initiative = initiative
+		server.Record(consent)
+	}
+}
+
+func TestOpenDataHasNoCountByHiddenSides(t *testing.T) {
+	t.Parallel()
+
+	server := StartWithRoom(t)
+	server.ImportMinutes(groupMinutes())
+	server.Record(&commandv1.SetPublication{Workspace: DSM, Initiative: "csm-gruppi", Public: true})
+
+	_, openData := server.Get("", "/open-data/dsm-esempio/download?format=popolo")
+	got, want := popoloCells(t, openData)["csm-gruppi:2026-03-07:due"], cells{"for": 12, "against": 7, "abstain": 0}
+	if !maps.Equal(got, want) {
+		t.Errorf("open data shows %v, want %v", got, want)
+	}
 }
 
 func feedCells(t *testing.T, raw string) (decision string, all cells) {
@@ -191,6 +216,7 @@ func TestSmallCellsAreHiddenInEverySource(t *testing.T) {
 
 	server := StartWithRoom(t)
 	server.ImportMinutes(groupMinutes())
+	showAllSides(server, "csm-gruppi")
 
 	server.Record(&commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: "csm-gruppi", Public: true})
 	inFeed := map[string]cells{}
@@ -313,6 +339,7 @@ func TestSmallCellsFollowTheThresholdOfTheDepartment(t *testing.T) {
 	record := func(initiative, day string) {
 		t.Helper()
 		server.ImportMinutes(groupMinutesOn(initiative, day))
+		showAllSides(server, initiative)
 		server.Record(&commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: initiative, Public: true})
 	}
 

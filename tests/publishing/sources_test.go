@@ -109,7 +109,7 @@ func TestSourcesOnPaperReachEveryReader(t *testing.T) {
 	server.Record(&commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: "mensa", Public: true})
 
 	entry := strings.ReplaceAll(server.AwaitEntries(server.Subscribe(`{}`).Token, 1)[0], " ", "")
-	ExpectTexts(t, "the feed entry", entry, `"asked":["family","professional","user"]`, "!Tredomande")
+	ExpectTexts(t, "the feed entry", entry, `"who":"standing:voters"`, `!"family"`, "!Tredomande")
 
 	server.mustShow("", decision+"/page?lang=en", "Where it comes from", "Focus group", "!Tre domande", "!17 of")
 
