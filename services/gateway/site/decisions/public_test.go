@@ -114,6 +114,14 @@ func TestPublicPageHidesSizesWithheldInFeeds(t *testing.T) {
 		}
 
 		decision.Charter.Rule.Quorum = &eventv1.Quorum{Constituencies: map[string]uint32{"user": 1}}
+		ofHiddenSides := Builder{People: doc.People{Anonymous: true}, Decision: decision}.visibleCounts()
+		if len(ofHiddenSides.Sizes) > 0 || len(ofHiddenSides.Parts) > 0 {
+			t.Fatalf("%v: figures of a view without its sides = %+v, want none by side", votes, ofHiddenSides)
+		}
+
+		for code, size := range sizes {
+			decision.Sides = append(decision.Sides, &apiv1.SideView{Constituency: code, People: uint32(size)})
+		}
 		figures := disclosure.Vote{Voters: sizes, All: export.Count(decision).All, Parts: export.Count(decision).Parts}.FiguresUnder(disclosure.Thresholds{disclosure.People})
 
 		got := Builder{People: doc.People{Anonymous: true}, Decision: decision}.visibleCounts()
