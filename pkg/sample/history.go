@@ -156,7 +156,7 @@ func (w *MeetingExtras) importSteps(file *minutes.File, pseudonyms map[string]st
 	// The first meeting makes the group public. Every later meeting completes the previous meeting's task.
 	if w.TaskNumber == 1 {
 		steps = append(steps, newStep("initiative", at,
-			&commandv1.SetPublication{Workspace: workspace, Initiative: group, Public: true}))
+			&commandv1.SetPublication{Workspace: workspace, Initiative: group, Public: true, WithPast: true}))
 	} else {
 		steps = append(steps, newStep("session", at, &commandv1.EndTask{
 			Workspace: workspace, Initiative: group, Number: w.TaskNumber - 1, End: eventv1.TaskEnd_TASK_END_DONE,

@@ -9,6 +9,7 @@ import (
 
 	"tavolo/pkg/minutes"
 	"tavolo/pkg/sample"
+	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/tavolo/apiclient"
 	"tavolo/services/tavolo/importer"
 	"tavolo/services/tavolo/localfile"
@@ -47,6 +48,7 @@ func (c *importCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 
 	var summary importer.Summary
 	err = c.withClientCreatingFolder(ctx, t, func(client apiclient.Client) (err error) {
+		warnOfPublicGroups(ctx, t, client, files)
 		summary, err = importer.ImportAll(ctx, t, files, client.Import)
 		return err
 	})
@@ -70,6 +72,21 @@ func (c *importCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		_, err = fmt.Fprintln(t.Out, terminal.Sentence("minutes/words-kept", "n", notOverwritten))
 	}
 	return err
+}
+
+// warnOfPublicGroups says nothing if the caller may not list the groups, because a token may serve only for imports.
+func warnOfPublicGroups(ctx context.Context, t *terminal.Terminal, client apiclient.Client, files []importer.File) {
+	list, _ := client.ListWorkspaces(ctx, &apiv1.ListWorkspacesRequest{})
+	for _, department := range list.GetWorkspaces() {
+		for _, group := range department.Initiatives {
+			isOfGroup := func(file importer.File) bool {
+				return file.Minutes.Department.ID == department.Id && file.Minutes.Initiative.ID == group.Id
+			}
+			if group.Public && slices.ContainsFunc(files, isOfGroup) {
+				t.Warn("cli/import-public", "group", group.Id)
+			}
+		}
+	}
 }
 
 // generateCmd implements `tavolo generate`, which creates sample data: one year for many departments, or several years

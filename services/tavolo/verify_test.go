@@ -54,7 +54,7 @@ func TestVerify_DetectsChangedRecordOffline(t *testing.T) {
 		t.Fatalf("subscription = %s, %v; want a token", body, err)
 	}
 	server.MustPost(apipath.InitiativeServiceSetPublication,
-		`{"workspace":"dsm-esempio","initiative":"csm-orari","public":true}`)
+		`{"workspace":"dsm-esempio","initiative":"csm-orari","public":true,"withPast":true}`)
 
 	for _, name := range []string{"atom", "json"} {
 		file := filepath.Join(dir, "feed."+name)

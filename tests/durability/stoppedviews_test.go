@@ -33,7 +33,7 @@ func startTwoDepartments(t *testing.T, options node.Options) (*NodeServer, *LogB
 	minutes := ReadFile(t, "../../examples/1-apertura-del-sabato.yaml")
 	for _, workspace := range []string{DSM, faultyDSM} {
 		server.ImportMinutes(bytes.ReplaceAll(minutes, []byte(DSM), []byte(workspace)))
-		server.Operator().SendAll(&commandv1.SetPublication{Workspace: workspace, Initiative: Orari, Public: true})
+		server.Operator().SendAll(&commandv1.SetPublication{Workspace: workspace, Initiative: Orari, Public: true, WithPast: true})
 	}
 	Until(t, "the feed has both departments", func() bool {
 		feed := readAsOperator(server, "/public/feed.json")

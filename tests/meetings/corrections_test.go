@@ -91,7 +91,7 @@ func TestCorrectionKeepsAFormerNameInTheGroup(t *testing.T) {
 
 	e := openNotedMeeting(t)
 	marta := e.devices["Marta"]
-	e.send(e.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true})
+	e.send(e.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true, WithPast: true})
 	e.agreeOn("Al lago con Ada")
 	e.send(marta, &commandv1.CloseSession{Workspace: DSM, Session: notedSession})
 	MustCallAs[apiv1.MeView](e.devices["Ada"], &apiv1.RenameRequest{Name: "Fiordaliso"})

@@ -49,7 +49,7 @@ func publicPlans(t *testing.T, side string, size int, votesFor ...int) (operator
 	server := StartServer(t, node.Options{})
 	operator = server.Operator()
 	MustCallAs[commandv1.Receipt](operator, &apiv1.ImportMinutesRequest{Name: "a.yaml", File: []byte(file.String())})
-	MustCallAs[commandv1.Receipt](operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true})
+	MustCallAs[commandv1.Receipt](operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true, WithPast: true})
 	return operator, server.Browser()
 }
 
@@ -193,7 +193,7 @@ func TestEvaluatorsPageHasOnlyThePublicReason(t *testing.T) {
 	eva := operator.Evaluator("Eva")
 
 	for _, isPublic := range []bool{true, false} {
-		MustCallAs[commandv1.Receipt](operator, &commandv1.SetPublication{Workspace: DSM, Initiative: "g", Public: isPublic})
+		MustCallAs[commandv1.Receipt](operator, &commandv1.SetPublication{Workspace: DSM, Initiative: "g", Public: isPublic, WithPast: true})
 		for _, address := range []string{departmentPage, "/w/" + DSM + "/report", departmentPage + "/decisions.csv"} {
 			if got := strings.Contains(eva.ExpectPage(address, nil, http.StatusOK), "Motivo"); got != isPublic {
 				t.Errorf("%s has the reason: %t, want %t", address, got, isPublic)

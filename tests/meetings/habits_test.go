@@ -74,7 +74,7 @@ func startHabitYear(t *testing.T, seed uint64) *habitYear {
 
 	y.operator.SendAll(&commandv1.FoundWorkspace{Workspace: DSM},
 		&commandv1.OpenInitiative{Workspace: DSM, Initiative: Orari, Title: ClearText("Comitato")},
-		&commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true})
+		&commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true, WithPast: true})
 	MustCallAs[apiv1.MeView](y.marta, &apiv1.EnterRequest{
 		Secret: y.operator.Invite(apiv1.Grant_GRANT_FACILITATE).Secret, Id: NewID(), Name: "Marta", Constituency: "professional",
 	})

@@ -32,7 +32,7 @@ func TestLateHiddenSideCountsOnlyForFacilitators(t *testing.T) {
 
 	e := openNotedMeeting(t)
 	marta, ada, visitor := e.devices["Marta"], e.devices["Ada"], e.server.Browser()
-	e.send(e.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true})
+	e.send(e.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true, WithPast: true})
 	e.seatWithoutSide("Ugo", "Zeno")
 	e.agree(0)
 	e.send(marta, &commandv1.CloseSession{Workspace: DSM, Session: notedSession})

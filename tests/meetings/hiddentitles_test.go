@@ -23,7 +23,7 @@ func TestHiddenAndErasedNamesTakeTheirTitles(t *testing.T) {
 	for _, name := range hidden {
 		e.enter(apiv1.Grant_GRANT_TAKE_PART, &apiv1.EnterRequest{Name: name, ConsentsRefused: []string{"name_in_minutes"}})
 	}
-	e.send(e.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true})
+	e.send(e.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true, WithPast: true})
 	e.agreeOn("Deciso. " + typed)
 	e.send(marta, takeNotes("Detto. "+typed),
 		&commandv1.DescribeItem{Workspace: DSM, Item: tripItem, Title: ClearText("Sig. Bassi")},

@@ -36,7 +36,7 @@ func announceEvening(t *testing.T, start time.Time) *pastEvening {
 	e.clock.Store(start.Add(-oneDay).UnixNano())
 	options := node.Options{Limits: WithoutRateLimits(), Clock: e.now, FirstIdleCheck: 2 * time.Second}
 	e.notedMeeting = announceNotedMeeting(t, options, timestamppb.New(start))
-	e.send(e.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true})
+	e.send(e.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true, WithPast: true})
 	return e
 }
 

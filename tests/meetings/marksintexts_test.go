@@ -188,7 +188,7 @@ func TestMarksDecideWhatEachReaderGets(t *testing.T) {
 		&commandv1.TextRun{Text: "Giuseppe Verdi", NotAName: true}, &commandv1.TextRun{Text: ", "},
 		&commandv1.TextRun{Text: "Mino", Name: &commandv1.NameMark{Participants: []string{NewID()}}})
 
-	e.send(e.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true})
+	e.send(e.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true, WithPast: true})
 	e.send(marta, &commandv1.RecordAgreement{
 		Workspace: DSM, Decision: notedAgreement, Item: tripItem, Wording: wording, LastWord: eventv1.LastWord_LAST_WORD_GROUP,
 	}, &commandv1.CloseSession{Workspace: DSM, Session: notedSession})

@@ -36,7 +36,7 @@ func TestNamesInWordingsFollowTheirOwners(t *testing.T) {
 	const names = "con Ada, Mino e Olga"
 	e := openNotedMeeting(t)
 	marta, piero := e.devices["Marta"], e.devices["Piero"]
-	e.send(e.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true})
+	e.send(e.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true, WithPast: true})
 	e.send(marta,
 		&commandv1.DescribeSession{Workspace: DSM, Session: notedSession, Title: ClearText("Serata " + names)},
 		&commandv1.DescribeItem{Workspace: DSM, Item: coffeeItem, Title: ClearText("Gita " + names)},

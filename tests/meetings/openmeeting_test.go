@@ -15,7 +15,7 @@ func TestOpenMeetingLeavesOtherGroupsFiguresAlone(t *testing.T) {
 
 	e := openNotedMeeting(t)
 	const private, forgotten, item = "privato", "privato:aperta", "privato:punto"
-	e.send(e.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true},
+	e.send(e.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true, WithPast: true},
 		&commandv1.OpenInitiative{Workspace: DSM, Initiative: private, Title: ClearText("Gruppo privato")},
 		&commandv1.EnrolParticipants{Workspace: DSM, Initiative: private, ByName: true, Enrolments: []*commandv1.Enrolment{
 			{Name: ClearText("Ugo"), Constituency: "user"}, {Name: ClearText("Vera"), Constituency: "professional"},

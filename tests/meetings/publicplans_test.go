@@ -26,7 +26,7 @@ func TestRegionQuotesOnlyWhatThePublicReads(t *testing.T) {
 		})
 	}
 	publish := func(isPublic bool) {
-		e.send(e.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: isPublic})
+		e.send(e.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: isPublic, WithPast: true})
 	}
 	expectQuoted := func(when string, want ...string) {
 		t.Helper()

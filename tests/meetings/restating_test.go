@@ -46,7 +46,7 @@ func TestOnlyChangedBallotWithholdsTheTotals(t *testing.T) {
 
 	e := openNotedMeeting(t)
 	marta, evaluator, visitor := e.devices["Marta"], e.operator.Evaluator("Eva"), e.server.Browser()
-	e.send(e.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true})
+	e.send(e.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true, WithPast: true})
 	e.send(marta, e.showOfHands("Andiamo al lgo.", "Ada", "Mino"), &commandv1.CloseSession{Workspace: DSM, Session: notedSession})
 
 	expect := func(when string, want bool) {

@@ -62,7 +62,7 @@ func TestSearchFindsAnswersAndAttachmentsForTheirReaders(t *testing.T) {
 		}
 	}
 	expectOutside("collaudo", 0)
-	giulia.SendAll(&commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true})
+	giulia.SendAll(&commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true, WithPast: true})
 	expectOutside("collaudo", 1)
 	expectOutside("Ada", 0)
 	expectOutside("litigi", 0)

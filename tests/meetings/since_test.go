@@ -118,7 +118,7 @@ func TestReasonLeavesTheGroupAtItsMeetingsClose(t *testing.T) {
 	t.Parallel()
 
 	e := openNotedMeeting(t)
-	e.send(e.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true})
+	e.send(e.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true, WithPast: true})
 	e.askAndMeetAgain()
 	e.send(e.devices["Marta"], answerInPart("Una al mese, dice Ada"))
 	published := func(text string) (page string) {

@@ -104,7 +104,7 @@ func (l *decisionLife) fillIDs(message protoreflect.Message, names ...protorefle
 func (l *decisionLife) openMeeting() (voter string) {
 	l.send(&commandv1.FoundWorkspace{Name: ClearText("DSM")},
 		&commandv1.OpenInitiative{Initiative: summaryGroup, Title: ClearText("Gruppo")},
-		&commandv1.SetPublication{Initiative: summaryGroup, Public: true},
+		&commandv1.SetPublication{Initiative: summaryGroup, Public: true, WithPast: true},
 		&commandv1.EnrolParticipants{Initiative: summaryGroup, Enrolments: []*commandv1.Enrolment{
 			{Ref: ClearText("u1"), Constituency: "user"},
 		}})

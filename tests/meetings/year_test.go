@@ -171,7 +171,7 @@ func startYear(t *testing.T, seed uint64) *drawnYear {
 
 func (y *drawnYear) foundGroup() {
 	y.send(y.operator, &commandv1.FoundWorkspace{Name: ClearText("Dipartimento")},
-		&commandv1.OpenInitiative{Title: ClearText("Girasole")}, &commandv1.SetPublication{Public: true})
+		&commandv1.OpenInitiative{Title: ClearText("Girasole")}, &commandv1.SetPublication{Public: true, WithPast: true})
 
 	y.noteTaker = y.devices[y.join("Marisella Zorzelli", "professional", apiv1.Grant_GRANT_FACILITATE)]
 	y.manager = y.join("Ottaviano Quaglierini", "director", apiv1.Grant_GRANT_TAKE_PART)

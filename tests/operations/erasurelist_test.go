@@ -36,7 +36,7 @@ func TestSecondListKeepsErasuresAfterARollback(t *testing.T) {
 
 	consent("research", true)
 	consent("words_in_minutes", true)
-	c.sendCommand(c.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true})
+	c.sendCommand(c.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true, WithPast: true})
 	record, keys, snapshot := t.TempDir(), filepath.Join(t.TempDir(), "keys"), t.TempDir()
 	RunProgram(t, "backup", "--data", c.data, "--to", record, "--keys-to", keys)
 	stop(syscall.SIGTERM)

@@ -247,7 +247,7 @@ func (m *runningMeeting) addPublicGroup() (id string, read func(*reading) *apiv1
 	id = m.newMarker("gruppo")
 	m.record(
 		&commandv1.OpenInitiative{Workspace: DSM, Initiative: id, Title: ClearText("Gite")},
-		&commandv1.SetPublication{Workspace: DSM, Initiative: id, Public: true},
+		&commandv1.SetPublication{Workspace: DSM, Initiative: id, Public: true, WithPast: true},
 	)
 	return id, func(r *reading) *apiv1.InitiativeView {
 		return query[*apiv1.InitiativeView](r, r.operator, &apiv1.GetInitiativeRequest{Workspace: DSM, Initiative: id})
@@ -257,7 +257,7 @@ func (m *runningMeeting) addPublicGroup() (id string, read func(*reading) *apiv1
 func privateGroup(m *runningMeeting) erasable {
 	id, read := m.addPublicGroup()
 	return m.switchable(id, func(r *reading) bool { return read(r).Public }, func(on bool) attempt {
-		return m.request(nil, &commandv1.SetPublication{Workspace: DSM, Initiative: id, Public: on})
+		return m.request(nil, &commandv1.SetPublication{Workspace: DSM, Initiative: id, Public: on, WithPast: true})
 	})
 }
 
@@ -272,7 +272,7 @@ func minutesWithoutNames(m *runningMeeting) erasable {
 	id, read := m.addPublicGroup()
 	return m.switchable(id, func(r *reading) bool { return !read(r).MinutesWithoutNames }, func(on bool) attempt {
 		return m.request(nil,
-			&commandv1.SetPublication{Workspace: DSM, Initiative: id, Public: true, MinutesWithoutNames: proto.Bool(!on)})
+			&commandv1.SetPublication{Workspace: DSM, Initiative: id, Public: true, WithPast: true, MinutesWithoutNames: proto.Bool(!on)})
 	})
 }
 

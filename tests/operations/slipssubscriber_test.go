@@ -40,7 +40,7 @@ func (o *operation) subscribe() {
 	server := httptest.NewServer(s)
 	o.t.Cleanup(server.Close)
 
-	o.record(&commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true})
+	o.record(&commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true, WithPast: true})
 	id, _ := o.addSubscription()
 	added := o.send(o.operator, &apiv1.AddWebhookRequest{Subscription: id, Url: server.URL}).(*feedv1.WebhookAdded)
 	s.url, s.webhook, o.subscriber = server.URL, added.Webhook.Id, s

@@ -103,7 +103,7 @@ func prepareDrawnGroup(t *testing.T) *drawnGroup {
 		&commandv1.EndMembership{
 			Workspace: workspace, Initiative: exchangeGroup, Participant: g.idOf["former member"], Reason: ClearText("Via."),
 		},
-		&commandv1.SetPublication{Workspace: workspace, Initiative: exchangeGroup, Public: true},
+		&commandv1.SetPublication{Workspace: workspace, Initiative: exchangeGroup, Public: true, WithPast: true},
 		&commandv1.CloseSession{Workspace: workspace, Session: srv.Room.Session})
 	g.declareKeptSides(srv)
 	g.links, g.pseudonyms = g.makeLinks(srv), numberPeople(append(slices.Clone(g.people), g.newcomer))

@@ -78,7 +78,7 @@ func prepareGroup(t *testing.T) *preparedGroup {
 	readers["minutes token"] = program(apiv1.TokenRight_TOKEN_RIGHT_MINUTES, exchangeGroup)
 
 	meeting.Record(
-		&commandv1.SetPublication{Workspace: exchangeWorkspace, Initiative: exchangeGroup, Public: true},
+		&commandv1.SetPublication{Workspace: exchangeWorkspace, Initiative: exchangeGroup, Public: true, WithPast: true},
 		&commandv1.CloseSession{Workspace: exchangeWorkspace, Session: meeting.Room.Session},
 	)
 	readers["association"] = withToken(meeting.Subscribe(`{}`).Token)

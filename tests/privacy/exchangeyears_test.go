@@ -100,7 +100,7 @@ func TestNoRequestMovesASpanOfYears(t *testing.T) {
 	for n := 1; n < 12; n++ {
 		importNthVote(server, firstYear, n, usersOutvoted)
 	}
-	server.Operator().SendAll(&commandv1.SetPublication{Workspace: exchangeWorkspace, Initiative: "piano", Public: true})
+	server.Operator().SendAll(&commandv1.SetPublication{Workspace: exchangeWorkspace, Initiative: "piano", Public: true, WithPast: true})
 
 	year := func(n int) *timestamppb.Timestamp {
 		return timestamppb.New(time.Date(firstYear+n, time.January, 1, 0, 0, 0, 0, italy.Zone))

@@ -326,7 +326,7 @@ func (r *namingRecord) endOtherGroup() {
 	r.send("administrator", &commandv1.OpenInitiative{Initiative: otherGroup})
 	r.enrol(otherGroup, typedNames...)
 	r.send("administrator",
-		&commandv1.SetPublication{Initiative: otherGroup, Public: true}, &commandv1.EndInitiative{Initiative: otherGroup})
+		&commandv1.SetPublication{Initiative: otherGroup, Public: true, WithPast: true}, &commandv1.EndInitiative{Initiative: otherGroup})
 }
 
 // handOutLinks returns what visitors open: a questionnaire, a date poll and an invitation.

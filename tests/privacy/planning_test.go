@@ -107,7 +107,7 @@ func TestPlaceWithWebAddressStaysInTheGroup(t *testing.T) {
 	}
 	srv, marta := startPlanning(t)
 	srv.Operator().SendAll(
-		&commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true},
+		&commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true, WithPast: true},
 		&commandv1.PublishPlaces{Workspace: DSM, Initiative: Orari, Public: true},
 		&commandv1.PrepareSession{Workspace: DSM, Session: Orari + ":sala", StartsAt: inDays(9), Place: ClearText("Sala lilla")},
 		&commandv1.PrepareSession{

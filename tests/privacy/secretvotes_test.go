@@ -50,7 +50,7 @@ func TestSecretVotesRevealNoIndividualChoice(t *testing.T) {
 	meeting.logs = logs
 	room := meeting.Room
 	meeting.enterEvaluatorAndMember()
-	meeting.Record(&commandv1.SetPublication{Workspace: room.Workspace, Initiative: "casa", Public: true})
+	meeting.Record(&commandv1.SetPublication{Workspace: room.Workspace, Initiative: "casa", Public: true, WithPast: true})
 	entries := meeting.Subscribe(`{}`).Token
 
 	seed := rand.Uint64()

@@ -62,7 +62,7 @@ func openWordingRecord(t *testing.T, sessionTitle, itemTitle string) *wordingRec
 	}
 
 	r.operator.SendAll(
-		&commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true},
+		&commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true, WithPast: true},
 		&commandv1.PrepareSession{Workspace: DSM, Session: wordingSession, Title: ClearText(sessionTitle)},
 		&commandv1.ProposeItem{Workspace: DSM, Item: wordingItem, Title: ClearText(itemTitle)},
 		&commandv1.SetAgenda{Workspace: DSM, Session: wordingSession, Items: []string{wordingItem}},

@@ -24,7 +24,7 @@ func TestAssociationsGuide_EveryWayResumesAtItsCursor(t *testing.T) {
 
 	server := StartServer(t, node.Options{FeedsNATS: testport.Address(t), AllowLoopback: true})
 	server.ImportMinutes(guideMinutes(t))
-	server.CallJSON(apipath.InitiativeServiceSetPublication, `{"workspace":"`+DSM+`","initiative":"g1","public":true}`, &struct{}{})
+	server.CallJSON(apipath.InitiativeServiceSetPublication, `{"workspace":"`+DSM+`","initiative":"g1","public":true,"withPast":true}`, &struct{}{})
 
 	posted := &LogBuffer{}
 	receiver := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {

@@ -518,7 +518,7 @@ func TestFeedsHaveNoPersonalData(t *testing.T) {
 	server := StartWithRoom(t)
 	server.ImportMinutes([]byte(marked))
 
-	server.Record(&commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: "csm-zz", Public: true},
+	server.Record(&commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: "csm-zz", Public: true, WithPast: true},
 		&commandv1.RecordAct{Workspace: "dsm-esempio", Decision: "csm-zz:2026-03-05:apertura",
 			Reason: ClearText("zzreason"),
 			Act:    &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_REVERSED, ByElectorate: true}})

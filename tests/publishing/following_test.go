@@ -58,7 +58,7 @@ items:
 
 			server.ImportMinutes([]byte(file))
 			MustCallAs[commandv1.Receipt](server.Operator(),
-				&commandv1.SetPublication{Workspace: workspace, Initiative: group, Public: true})
+				&commandv1.SetPublication{Workspace: workspace, Initiative: group, Public: true, WithPast: true})
 		}
 
 		server.Operator().SendAll(&commandv1.SetPublication{Workspace: workspace, Initiative: "chiuso"})

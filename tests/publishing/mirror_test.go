@@ -109,7 +109,7 @@ func startMirror(t *testing.T) *mirror {
 			Workspace: room.Workspace, Initiative: "casa", Participant: person, Constituency: mirrorSides[i],
 		})
 	}
-	m.srv.Record(&commandv1.SetPublication{Workspace: room.Workspace, Initiative: "casa", Public: true},
+	m.srv.Record(&commandv1.SetPublication{Workspace: room.Workspace, Initiative: "casa", Public: true, WithPast: true},
 		&commandv1.CloseSession{Workspace: room.Workspace, Session: room.Session})
 	m.releases = m.srv.CountReleases()
 	var subscription Subscription

@@ -66,7 +66,7 @@ func TestOpenAPI_AddressesAcceptTheirParameters(t *testing.T) {
 	server := StartServer(t, node.Options{Limits: WithoutRateLimits()})
 	RecordExamples(t, server.Node)
 	server.CallJSON(apipath.InitiativeServiceSetPublication,
-		`{"workspace":"dsm-esempio","initiative":"csm-orari","public":true}`, &struct{}{})
+		`{"workspace":"dsm-esempio","initiative":"csm-orari","public":true,"withPast":true}`, &struct{}{})
 	subscriber := server.Subscribe(`{}`).Token
 	server.AwaitEntries(subscriber, 1)
 	recorded := testclock.Now().UTC().Add(time.Second).Format(time.RFC3339)

@@ -223,7 +223,7 @@ func readOutside(t *testing.T, server *outsideTestServer) {
 	server.importFile("../../examples/1-apertura-del-sabato.yaml")
 	var receipt map[string]any
 	server.CallJSON(apipath.InitiativeServiceSetPublication,
-		`{"workspace":"`+DSM+`","initiative":"`+Orari+`","public":true}`, &receipt)
+		`{"workspace":"`+DSM+`","initiative":"`+Orari+`","public":true,"withPast":true}`, &receipt)
 	subscriber, other := server.Subscribe(`{}`), server.Subscribe(`{}`)
 
 	if _, page := server.Get("", "/feeds"); strings.Count(string(page),

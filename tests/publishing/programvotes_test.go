@@ -36,7 +36,7 @@ func openByProgram(t *testing.T) programsMeeting {
 	MustCallAs[commandv1.Receipt](program, &commandv1.FoundWorkspace{Workspace: DSM, Name: ClearText("DSM")})
 	program.SendAll(
 		&commandv1.OpenInitiative{Workspace: DSM, Initiative: Orari, Title: ClearText("Orari")},
-		&commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true},
+		&commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true, WithPast: true},
 		&commandv1.PrepareSession{Workspace: DSM, Session: unendedMeeting},
 		&commandv1.ProposeItem{Workspace: DSM, Item: unendedItem, Title: ClearText("Varie")},
 		&commandv1.SetAgenda{Workspace: DSM, Session: unendedMeeting, Items: []string{unendedItem}},

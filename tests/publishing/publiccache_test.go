@@ -44,7 +44,7 @@ func TestPublicCacheShowsNothingOutdated(t *testing.T) {
 	}
 
 	server.Decide()
-	fillCacheAndRecord(commandv1.NewCommand(&commandv1.SetPublication{Workspace: workspace, Initiative: group, Public: true}))
+	fillCacheAndRecord(commandv1.NewCommand(&commandv1.SetPublication{Workspace: workspace, Initiative: group, Public: true, WithPast: true}))
 	wantText("after publishing", "/public", page, true)
 	wantText("after publishing", page, question, true)
 	Until(t, "the feed has the decision", func() bool {

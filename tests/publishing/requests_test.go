@@ -51,7 +51,7 @@ func recordRequests(server *NodeServer) {
 	council.OtherBody = ClearText("the town council")
 	send(250, &commandv1.FoundWorkspace{Workspace: ws, Name: ClearText("DSM Nord")},
 		&commandv1.OpenInitiative{Workspace: ws, Initiative: "g", Title: ClearText("Girasole")},
-		&commandv1.SetPublication{Workspace: ws, Initiative: "g", Public: true},
+		&commandv1.SetPublication{Workspace: ws, Initiative: "g", Public: true, WithPast: true},
 		&commandv1.EnrolParticipants{Workspace: ws, Initiative: "g", Enrolments: []*commandv1.Enrolment{
 			{Participant: ada, Constituency: "user", Name: ClearText("Ada Selva")}, {Participant: bruno, Constituency: "user"},
 		}},

@@ -218,7 +218,7 @@ func TestSmallCellsAreHiddenInEverySource(t *testing.T) {
 	server.ImportMinutes(groupMinutes())
 	showAllSides(server, "csm-gruppi")
 
-	server.Record(&commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: "csm-gruppi", Public: true})
+	server.Record(&commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: "csm-gruppi", Public: true, WithPast: true})
 	inFeed := map[string]cells{}
 	for _, raw := range server.AwaitEntries(server.Subscribe(`{}`).Token, 4) {
 		decision, counts := feedCells(t, raw)
@@ -340,7 +340,7 @@ func TestSmallCellsFollowTheThresholdOfTheDepartment(t *testing.T) {
 		t.Helper()
 		server.ImportMinutes(groupMinutesOn(initiative, day))
 		showAllSides(server, initiative)
-		server.Record(&commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: initiative, Public: true})
+		server.Record(&commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: initiative, Public: true, WithPast: true})
 	}
 
 	hidden := cells{"voters": 22, "voters professional": 7, "for": 14, "against": 8, "abstain": 0}

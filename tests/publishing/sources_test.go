@@ -106,7 +106,7 @@ func TestSourcesOnPaperReachEveryReader(t *testing.T) {
 		t.Errorf("the users are %s, want consultative advice_given, and the same roles from the export:\n%s", got, audit)
 	}
 
-	server.Record(&commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: "mensa", Public: true})
+	server.Record(&commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: "mensa", Public: true, WithPast: true})
 
 	entry := strings.ReplaceAll(server.AwaitEntries(server.Subscribe(`{}`).Token, 1)[0], " ", "")
 	ExpectTexts(t, "the feed entry", entry, `"who":"standing:voters"`, `!"family"`, "!Tredomande")

@@ -158,7 +158,7 @@ func (d *drawnDepartment) record() (publicRequests int) {
 				{Participant: ada, Constituency: group.side}, {Participant: bruno, Constituency: group.side},
 			}})
 		if isPublic {
-			d.send(&commandv1.SetPublication{Workspace: ws, Initiative: group.id, Public: true})
+			d.send(&commandv1.SetPublication{Workspace: ws, Initiative: group.id, Public: true, WithPast: true})
 		}
 
 		for _, daysAgo := range []int{800, 5 + d.random.IntN(200)} {

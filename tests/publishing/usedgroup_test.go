@@ -32,7 +32,7 @@ func startUsedGroup(t *testing.T) usedGroup {
 	facilitator := server.Enter("GRANT_FACILITATE", "Gino")
 	tomorrow := timestamppb.New(testclock.Now().Add(24 * time.Hour))
 
-	server.Record(&commandv1.SetPublication{Workspace: workspace, Initiative: "casa", Public: true})
+	server.Record(&commandv1.SetPublication{Workspace: workspace, Initiative: "casa", Public: true, WithPast: true})
 	facilitator.SendAll(
 		&commandv1.PrepareSession{Workspace: workspace, Session: plannedSession, Title: ClearText("Dopo"), StartsAt: tomorrow},
 		&commandv1.CreateJointDocument{Workspace: workspace, Jointdocument: document, Title: ClearText("La carta")},

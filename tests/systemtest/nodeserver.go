@@ -153,7 +153,7 @@ func (srv *NodeServer) Subscribe(scope string) (s Subscription) {
 
 func (srv *NodeServer) Publish(public bool) {
 	srv.T.Helper()
-	srv.Record(&commandv1.SetPublication{Workspace: srv.Room.Workspace, Initiative: "csm-orari", Public: public})
+	srv.Record(&commandv1.SetPublication{Workspace: srv.Room.Workspace, Initiative: "csm-orari", Public: public, WithPast: true})
 }
 
 // Record records commands without the gateway.

@@ -107,6 +107,23 @@ func (facts *Reading) FilterBySequence(keep func(seq uint64) bool) *Reading {
 	}
 }
 
+// WithoutDecisions leaves out the decisions that were posed at these log sequences, also from the paths of their items.
+// An item without another outcome goes too, because it would count as undecided.
+func (facts *Reading) WithoutDecisions(isLeftOut map[uint64]bool) *Reading {
+	rest := facts.FilterBySequence(func(seq uint64) bool { return !isLeftOut[seq] })
+
+	items := rest.items
+	rest.items = nil
+	for _, item := range items {
+		all := item.history.outcomes
+		item.history.outcomes = filter(all, func(o *itemOutcome) bool { return !isLeftOut[o.firstSeq] })
+		if len(all) == 0 || len(item.history.outcomes) > 0 {
+			rest.items = append(rest.items, item)
+		}
+	}
+	return rest
+}
+
 // FilterByOrigin keeps only the decisions that were held live in Tavolo or, if heldLive is false, only the imported
 // ones. It also keeps their sessions, agenda items and advice, and their groups' Relabelled findings (audit findings
 // that say that a group changed its scope or area).

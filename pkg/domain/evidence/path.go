@@ -88,6 +88,7 @@ type itemHistory struct {
 
 // itemOutcome is a decision that adopted or rejected something.
 type itemOutcome struct {
+	firstSeq                uint64
 	fate                    fate
 	since, firstDue, doneAt time.Time
 	isRefused, isElsewhere  bool
@@ -166,7 +167,8 @@ func (h *itemHistory) addDiscussion(meeting *sessionExtract) {
 
 func (d *decisionFacts) asOutcome(isServiceUser map[scopedID]perUserDefinition[bool]) itemOutcome {
 	outcome := itemOutcome{
-		fate: d.fate, since: d.fateSince, firstDue: d.implementation.firstDue, doneAt: d.implementation.doneAt,
+		firstSeq: d.firstSeq, fate: d.fate, since: d.fateSince,
+		firstDue: d.implementation.firstDue, doneAt: d.implementation.doneAt,
 		isRefused:   d.implementation.refused || d.implementation.calledOff,
 		isElsewhere: d.userInfluence[0].traits.Has(WasDecidedElsewhere),
 	}

@@ -91,7 +91,7 @@ func (i *itemFacts) withoutSides() itemFacts {
 	history := itemHistory{discussedAt: i.history.discussedAt}
 	for _, o := range i.history.outcomes {
 		history.outcomes = append(history.outcomes, itemOutcome{
-			fate: o.fate, since: o.since, firstDue: o.firstDue, doneAt: o.doneAt,
+			firstSeq: o.firstSeq, fate: o.fate, since: o.since, firstDue: o.firstDue, doneAt: o.doneAt,
 			isRefused: o.isRefused, isElsewhere: o.isElsewhere,
 		})
 	}

@@ -59,6 +59,10 @@ type State struct {
 	PublicPlaces bool
 	// Public is true if anyone may read the group's decisions, without names.
 	Public bool
+	// KeepsPastPrivate is true if the group last became public without its past, in the commit PublicSinceSeq, and has
+	// not published that past since.
+	KeepsPastPrivate bool
+	PublicSinceSeq   uint64
 	// MinutesWithoutNames is true if the group's minutes show no names, even of participants who consented.
 	MinutesWithoutNames bool
 	Letterhead          Letterhead
@@ -305,9 +309,6 @@ func Evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_ParticipantForgotten:
 		s.evolveForgotten(e.ParticipantForgotten, f)
 	case *eventv1.Event_PublicationSet:
-		s.Public = e.PublicationSet.Public
-		if withoutNames := e.PublicationSet.MinutesWithoutNames; withoutNames != nil {
-			s.MinutesWithoutNames = *withoutNames
-		}
+		s.evolvePublication(e.PublicationSet, f.Seq)
 	}
 }

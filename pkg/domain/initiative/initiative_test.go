@@ -159,11 +159,27 @@ func TestLastAnswerAboutAConsentCounts(t *testing.T) {
 	}
 }
 
+func TestSetPublication_PublishesThePastOnlyOnRequest(t *testing.T) {
+	t.Parallel()
+
+	publishPast := &commandv1.SetPublication{Public: true, WithPast: true}
+	withPast, withoutPast := &eventv1.PublicationSet{Public: true}, &eventv1.PublicationSet{Public: true, WithoutPast: true}
+	scenario(t).Given(opened).When(publishPast).Then(withPast)
+	scenario(t).Given(opened, withoutPast).When(publishPast).Then(withPast)
+	scenario(t).Given(opened, withoutPast, withPast).When(publishPast).Then()
+	scenario(t).Given(opened, withPast, &eventv1.PublicationSet{}, withoutPast).When(publishPast).Then(withPast)
+	scenario(t).Given(opened).When(&commandv1.SetPublication{WithPast: true}).Then()
+
+	scenario(t).Given(opened, withoutPast).
+		When(&commandv1.SetPublication{Public: true, MinutesWithoutNames: proto.Bool(true)}).
+		Then(&eventv1.PublicationSet{Public: true, WithoutPast: true, MinutesWithoutNames: proto.Bool(true)})
+}
+
 func TestSetPublication(t *testing.T) {
 	t.Parallel()
 
 	publish, unpublish := &commandv1.SetPublication{Public: true}, &commandv1.SetPublication{}
-	published := &eventv1.PublicationSet{Public: true}
+	published := &eventv1.PublicationSet{Public: true, WithoutPast: true}
 	scenario(t).Given(opened).When(publish).Then(published)
 	scenario(t).Given(opened).When(unpublish).Then()
 	scenario(t).Given(opened, published).When(publish).Then()

@@ -8,13 +8,30 @@ import (
 )
 
 func (s *State) setPublication(c *commandv1.SetPublication) proto.Message {
+	event := &eventv1.PublicationSet{Public: c.Public, WithoutPast: c.Public && !c.WithPast}
 	if c.MinutesWithoutNames != nil && *c.MinutesWithoutNames != s.MinutesWithoutNames {
-		return &eventv1.PublicationSet{Public: c.Public, MinutesWithoutNames: c.MinutesWithoutNames}
+		event.MinutesWithoutNames = c.MinutesWithoutNames
+		return event
 	}
-	if c.Public != s.Public {
-		return &eventv1.PublicationSet{Public: c.Public}
+
+	if c.Public != s.Public || event.PublishesPast() && s.KeepsPastPrivate {
+		return event
 	}
 	return nil
+}
+
+func (s *State) evolvePublication(e *eventv1.PublicationSet, seq uint64) {
+	if e.Public && !s.Public {
+		s.KeepsPastPrivate, s.PublicSinceSeq = true, seq
+	}
+	if e.PublishesPast() {
+		s.KeepsPastPrivate = false
+	}
+
+	s.Public = e.Public
+	if e.MinutesWithoutNames != nil {
+		s.MinutesWithoutNames = *e.MinutesWithoutNames
+	}
 }
 
 func (s *State) setLocationsPublic(c *commandv1.PublishPlaces) proto.Message {

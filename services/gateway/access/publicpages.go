@@ -19,9 +19,11 @@ func MajorityCount(rule *eventv1.Rule) int {
 	return len(rule.Constituencies)
 }
 
-// WordingWaits reports whether the views keep the wording of a decision from an outsider until its meeting has closed.
-func WordingWaits(decision *apiv1.DecisionView, meeting *apiv1.SessionSummary) bool {
-	return (meeting.GetClosedAt() == nil || meeting.EndUnconfirmed) && gaptext.IsWaiting(decision.GetQuestion())
+// IsUnpublished reports whether a decision of a public group belongs to the group's private past, or waits until its
+// meeting has closed. decision has the texts for outsiders.
+func IsUnpublished(decision *apiv1.DecisionView, meeting *apiv1.SessionSummary) bool {
+	waits := (meeting.GetClosedAt() == nil || meeting.EndUnconfirmed) && gaptext.IsWaiting(decision.GetQuestion())
+	return waits || decision.GetStaysPrivate()
 }
 
 // RedactPublicRoles keeps the roles by standing of a member's list, without their evidence.

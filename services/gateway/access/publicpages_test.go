@@ -30,8 +30,8 @@ func TestWordingWaitsUntilTheEndIsConfirmed(t *testing.T) {
 		{"a closed meeting, whatever was typed", `closed_at: {}`, waiting, false},
 		{"a program's vote in an open meeting", ``, "Open on Saturdays?", false},
 	} {
-		if got := WordingWaits(&apiv1.DecisionView{Question: test.question}, parse[*apiv1.SessionSummary](t, test.meeting)); got != test.want {
-			t.Errorf("%s: WordingWaits = %t, want %t", test.name, got, test.want)
+		if got := IsUnpublished(&apiv1.DecisionView{Question: test.question}, parse[*apiv1.SessionSummary](t, test.meeting)); got != test.want {
+			t.Errorf("%s: IsUnpublished = %t, want %t", test.name, got, test.want)
 		}
 	}
 }

@@ -254,7 +254,7 @@ func (fl *Files) collectOpenData(
 			if err != nil {
 				return nil, nil, err
 			}
-			if access.WordingWaits(details, meetings[decision.Initiative+":"+decision.Session]) {
+			if access.IsUnpublished(details, meetings[decision.Initiative+":"+decision.Session]) {
 				continue
 			}
 

@@ -240,7 +240,7 @@ async function evening(group) {
 }
 
 async function subscribe({ initiative, story, call, show }) {
-  await call("InitiativeService/SetPublication", { initiative, public: true });
+  await call("InitiativeService/SetPublication", { initiative, public: true, withPast: true });
   const page = await show("Giulia", "/following");
   await press(page, "Create the subscription");
   const form = page.getByRole("form", { name: "New subscription" });

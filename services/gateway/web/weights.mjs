@@ -13,15 +13,15 @@ const budgets = {
   decision: 63.7,
   enter: 61.8,
   following: 57.6,
-  home: 68.9,
+  home: 69,
   settings: 62.1,
-  me: 69.1,
+  me: 69.2,
   nowhere: 51.7,
-  past: 90.7,
+  past: 90.8,
   projector: 64.7,
-  session: 67.3,
-  "session with preparing": 85.6,
-  "session with charter": 87.5,
+  session: 67.4,
+  "session with preparing": 85.8,
+  "session with charter": 87.6,
 };
 
 /**

@@ -33,7 +33,9 @@ func benchFeeds(ctx context.Context, node Node, _ string, rounds int) ([]ResultR
 		return nil, err
 	}
 
-	publish := &commandv1.SetPublication{Workspace: meeting.Workspace, Initiative: "csm-orari", Public: true}
+	publish := &commandv1.SetPublication{
+		Workspace: meeting.Workspace, Initiative: "csm-orari", Public: true, WithPast: true,
+	}
 	if _, err := meeting.Record(ctx, publish); err != nil {
 		return nil, err
 	}

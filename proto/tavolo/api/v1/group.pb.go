@@ -547,7 +547,10 @@ type ListGroupDecisionsRequest struct {
 	// Only decisions with all these words; see SearchGroupRequest.words. Empty: all.
 	Words string `protobuf:"bytes,6,opt,name=words,proto3" json:"words,omitempty"`
 	// Only decisions with this label; see tavolo.feed.v1.Summary.label. Empty: all.
-	Label         string `protobuf:"bytes,800,opt,name=label,proto3" json:"label,omitempty"`
+	Label string `protobuf:"bytes,800,opt,name=label,proto3" json:"label,omitempty"`
+	// Only the decisions that SetPublication.with_past would add to the public list, with the texts that the public would
+	// read.
+	PrivatePast   bool `protobuf:"varint,2100,opt,name=private_past,json=privatePast,proto3" json:"private_past,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -629,6 +632,13 @@ func (x *ListGroupDecisionsRequest) GetLabel() string {
 		return x.Label
 	}
 	return ""
+}
+
+func (x *ListGroupDecisionsRequest) GetPrivatePast() bool {
+	if x != nil {
+		return x.PrivatePast
+	}
+	return false
 }
 
 // ListGroupDecisionsResponse is a page of the register.
@@ -2132,7 +2142,7 @@ const file_tavolo_api_v1_group_proto_rawDesc = "" +
 	"usersRoles\x1a=\n" +
 	"\x0fUsersRolesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\xf5\x01\n" +
+	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\x99\x02\n" +
 	"\x19ListGroupDecisionsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -2142,7 +2152,8 @@ const file_tavolo_api_v1_group_proto_rawDesc = "" +
 	"\x04page\x18\x04 \x01(\v2\x17.tavolo.api.v1.ListPageR\x04page\x12\x14\n" +
 	"\x05state\x18\x05 \x01(\tR\x05state\x12\x14\n" +
 	"\x05words\x18\x06 \x01(\tR\x05words\x12\x15\n" +
-	"\x05label\x18\xa0\x06 \x01(\tR\x05label\"\xa4\x01\n" +
+	"\x05label\x18\xa0\x06 \x01(\tR\x05label\x12\"\n" +
+	"\fprivate_past\x18\xb4\x10 \x01(\bR\vprivatePast\"\xa4\x01\n" +
 	"\x1aListGroupDecisionsResponse\x12:\n" +
 	"\tdecisions\x18\x01 \x03(\v2\x1c.tavolo.api.v1.GroupDecisionR\tdecisions\x121\n" +
 	"\x06extent\x18\x02 \x01(\v2\x19.tavolo.api.v1.ListExtentR\x06extent\x12\x17\n" +

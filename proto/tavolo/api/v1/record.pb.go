@@ -5175,7 +5175,9 @@ type DecisionView struct {
 	// Its command chose the passages, so `question` is what was agreed, and `proposal` only adds to it.
 	PassagesChosen bool `protobuf:"varint,1531,opt,name=passages_chosen,json=passagesChosen,proto3" json:"passages_chosen,omitempty"`
 	// The terms of the vote that its method does not tell. They cover all voters, also where the lists are left out.
-	RuleNotes     []v11.RuleNote `protobuf:"varint,700,rep,packed,name=rule_notes,json=ruleNotes,proto3,enum=tavolo.feed.v1.RuleNote" json:"rule_notes,omitempty"`
+	RuleNotes []v11.RuleNote `protobuf:"varint,700,rep,packed,name=rule_notes,json=ruleNotes,proto3,enum=tavolo.feed.v1.RuleNote" json:"rule_notes,omitempty"`
+	// Its group is public, but the decision belongs to the group's private past; see SetPublication.with_past.
+	StaysPrivate  bool `protobuf:"varint,2100,opt,name=stays_private,json=staysPrivate,proto3" json:"stays_private,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5761,6 +5763,13 @@ func (x *DecisionView) GetRuleNotes() []v11.RuleNote {
 		return x.RuleNotes
 	}
 	return nil
+}
+
+func (x *DecisionView) GetStaysPrivate() bool {
+	if x != nil {
+		return x.StaysPrivate
+	}
+	return false
 }
 
 // InquiryView is a question of an evaluator about the record of a decision, with the department's answer.
@@ -11052,7 +11061,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12*\n" +
 	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\x125\n" +
-	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xc4\x1e\n" +
+	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xea\x1e\n" +
 	"\fDecisionView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04item\x18\x02 \x01(\tR\x04item\x12\x1a\n" +
@@ -11149,7 +11158,8 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\bpassages\x18\xfa\v \x03(\v2\x1c.tavolo.api.v1.TabledPassageR\bpassages\x12(\n" +
 	"\x0fpassages_chosen\x18\xfb\v \x01(\bR\x0epassagesChosen\x128\n" +
 	"\n" +
-	"rule_notes\x18\xbc\x05 \x03(\x0e2\x18.tavolo.feed.v1.RuleNoteR\truleNotes\x1a:\n" +
+	"rule_notes\x18\xbc\x05 \x03(\x0e2\x18.tavolo.feed.v1.RuleNoteR\truleNotes\x12$\n" +
+	"\rstays_private\x18\xb4\x10 \x01(\bR\fstaysPrivate\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01J\x06\b\xb7\a\x10\xb8\aR\fawaits_sides\"\xc5\x01\n" +

@@ -9962,8 +9962,12 @@ type SetPublication struct {
 	Workspace string `protobuf:"bytes,1,opt,name=workspace,proto3" json:"workspace,omitempty"`
 	// Id of the initiative.
 	Initiative string `protobuf:"bytes,2,opt,name=initiative,proto3" json:"initiative,omitempty"`
-	// Everyone may read the decisions, without anything about a person.
+	// Everyone may read the decisions, without anything about a person. Those that would have been published while the
+	// initiative was private stay private.
 	Public bool `protobuf:"varint,3,opt,name=public,proto3" json:"public,omitempty"`
+	// With `public`: also publishes the decisions that have stayed private. ListGroupDecisionsRequest.private_past lists
+	// them.
+	WithPast bool `protobuf:"varint,2100,opt,name=with_past,json=withPast,proto3" json:"with_past,omitempty"`
 	// The minutes show no names, also of participants who consent to theirs. Absent: as before.
 	MinutesWithoutNames *bool `protobuf:"varint,4,opt,name=minutes_without_names,json=minutesWithoutNames,proto3,oneof" json:"minutes_without_names,omitempty"`
 	unknownFields       protoimpl.UnknownFields
@@ -10017,6 +10021,13 @@ func (x *SetPublication) GetInitiative() string {
 func (x *SetPublication) GetPublic() bool {
 	if x != nil {
 		return x.Public
+	}
+	return false
+}
+
+func (x *SetPublication) GetWithPast() bool {
+	if x != nil {
+		return x.WithPast
 	}
 	return false
 }
@@ -13495,13 +13506,14 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x05heard\x18\x03 \x03(\tR\x05heard\x12\x16\n" +
 	"\x06agreed\x18\x04 \x03(\tR\x06agreed\x12\x1a\n" +
 	"\bobjected\x18\x05 \x03(\tR\bobjected\x12\x12\n" +
-	"\x04told\x18\x06 \x01(\bR\x04told\"\xb9\x01\n" +
+	"\x04told\x18\x06 \x01(\bR\x04told\"\xd7\x01\n" +
 	"\x0eSetPublication\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
 	"initiative\x18\x02 \x01(\tR\n" +
 	"initiative\x12\x16\n" +
-	"\x06public\x18\x03 \x01(\bR\x06public\x127\n" +
+	"\x06public\x18\x03 \x01(\bR\x06public\x12\x1c\n" +
+	"\twith_past\x18\xb4\x10 \x01(\bR\bwithPast\x127\n" +
 	"\x15minutes_without_names\x18\x04 \x01(\bH\x00R\x13minutesWithoutNames\x88\x01\x01B\x18\n" +
 	"\x16_minutes_without_names\"\xb6\x01\n" +
 	"\x16ReportUnloggedDecision\x12\x1c\n" +

@@ -99,6 +99,9 @@ func (t CorrectedTotals) StayPublic(corrections int) bool {
 	return t == CorrectedTotals_CORRECTED_TOTALS_KEPT || t == CorrectedTotals_CORRECTED_TOTALS_UNSPECIFIED && corrections == 0
 }
 
+// PublishesPast reports whether the event also publishes the decisions that have stayed private. e may be nil.
+func (e *PublicationSet) PublishesPast() bool { return e.GetPublic() && !e.GetWithoutPast() }
+
 // LatestFeedRules is the value of Commit.FeedRules in a new commit.
 const LatestFeedRules = 2
 

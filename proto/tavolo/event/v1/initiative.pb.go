@@ -905,8 +905,11 @@ type PublicationSet struct {
 	Public bool `protobuf:"varint,1,opt,name=public,proto3" json:"public,omitempty"`
 	// The minutes show no names, also of participants who consent to theirs. Absent: as before.
 	MinutesWithoutNames *bool `protobuf:"varint,2,opt,name=minutes_without_names,json=minutesWithoutNames,proto3,oneof" json:"minutes_without_names,omitempty"`
-	unknownFields       protoimpl.UnknownFields
-	sizeCache           protoimpl.SizeCache
+	// With `public`: the decisions that would have been published while the initiative was private stay private. Version
+	// 1.8.0 and earlier ones always published them.
+	WithoutPast   bool `protobuf:"varint,2100,opt,name=without_past,json=withoutPast,proto3" json:"without_past,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *PublicationSet) Reset() {
@@ -949,6 +952,13 @@ func (x *PublicationSet) GetPublic() bool {
 func (x *PublicationSet) GetMinutesWithoutNames() bool {
 	if x != nil && x.MinutesWithoutNames != nil {
 		return *x.MinutesWithoutNames
+	}
+	return false
+}
+
+func (x *PublicationSet) GetWithoutPast() bool {
+	if x != nil {
+		return x.WithoutPast
 	}
 	return false
 }
@@ -1760,10 +1770,11 @@ const file_tavolo_event_v1_initiative_proto_rawDesc = "" +
 	"\x16employed_by_department\x18\x03 \x01(\bR\x14employedByDepartment\x125\n" +
 	"\bstanding\x18\x04 \x01(\x0e2\x19.tavolo.event.v1.StandingR\bstanding\x12 \n" +
 	"\vside_hidden\x18\x9c\x0e \x01(\bR\n" +
-	"sideHidden\"{\n" +
+	"sideHidden\"\x9f\x01\n" +
 	"\x0ePublicationSet\x12\x16\n" +
 	"\x06public\x18\x01 \x01(\bR\x06public\x127\n" +
-	"\x15minutes_without_names\x18\x02 \x01(\bH\x00R\x13minutesWithoutNames\x88\x01\x01B\x18\n" +
+	"\x15minutes_without_names\x18\x02 \x01(\bH\x00R\x13minutesWithoutNames\x88\x01\x01\x12\"\n" +
+	"\fwithout_past\x18\xb4\x10 \x01(\bR\vwithoutPastB\x18\n" +
 	"\x16_minutes_without_names\"r\n" +
 	"\x18UnloggedDecisionReported\x12\x0e\n" +
 	"\x02by\x18\x01 \x01(\tR\x02by\x12+\n" +

@@ -24,7 +24,7 @@ import (
 )
 
 // If the caller may not read the decision, or asks for ?public, showDecision serves the public version without names,
-// provided that the group is public.
+// provided that the decision is public.
 func showDecision(r *site.Request) (err error) {
 	input, memberErr := loadForMember(r)
 	if memberErr == nil && !r.URL.Query().Has("public") {
@@ -165,7 +165,7 @@ func isAddressee(r *site.Request, input Input) (bool, error) {
 }
 
 // loadForPublic loads the data for a decision's public page, without checking the caller's permissions. It returns a
-// not-found error unless the decision's group is public.
+// not-found error unless the decision is public.
 func loadForPublic(r *site.Request) (Input, error) {
 	ctx, queries := access.Reader{}.HideSides(r.Context()), newPageQueries(r)
 	group, err := rpc.GetGroup.Unredacted(ctx, r.API, queries.getGroup)
@@ -180,7 +180,7 @@ func loadForPublic(r *site.Request) (Input, error) {
 	roles, rolesErr := rpc.ListRoles.Unredacted(ctx, r.API, queries.listRoles)
 	origin, originErr := rpc.GetDecisionOrigin.Unredacted(ctx, r.API, queries.getOrigin)
 	decision, decisionErr := rpc.GetDecision.Unredacted(ctx, r.API, queries.getDecision)
-	if access.WordingWaits(decision, origin.GetSession()) {
+	if access.IsUnpublished(decision, origin.GetSession()) {
 		return Input{}, decider.Refuse("gateway/not-found")
 	}
 

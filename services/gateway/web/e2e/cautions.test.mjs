@@ -42,7 +42,12 @@ test("An administrator answers a caution, and the report has the answer", async 
   assert.match(await page.locator("main").innerText(), /Ne parliamo a marzo\./);
   await photograph(page, "cautions report");
 
-  await tavolo.call("InitiativeService/SetPublication", { workspace: department, initiative: "piano", public: true });
+  await tavolo.call("InitiativeService/SetPublication", {
+    workspace: department,
+    initiative: "piano",
+    public: true,
+    withPast: true,
+  });
   await becomes(async () => (await page.goto(`${tavolo.base}/public/${department}`)).status(), 200);
   assert.match(await page.locator("main").innerText(), /Un ruolo non dice se è venuto chi usa i servizi/);
   assert.doesNotMatch(await page.locator("main").innerText(), /Non confermato/);

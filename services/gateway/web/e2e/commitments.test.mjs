@@ -11,7 +11,7 @@ let tavolo, browser, group, phone, tab, readable;
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
   group = await gather(tavolo, browser, { away: [] });
-  await tavolo.call("InitiativeService/SetPublication", { workspace, initiative, public: true });
+  await tavolo.call("InitiativeService/SetPublication", { workspace, initiative, public: true, withPast: true });
   phone = await group.at("ada", "it", group.path, []);
   const plain = await browser.newContext({
     javaScriptEnabled: false,

@@ -96,7 +96,7 @@ const visits = {
   "/w/{workspace}/i/{id}/settings": [{ id: initiative, whole }],
   "/w/{workspace}/i/{id}/settings/{part}": [
     ...["rule", "end"].map((part) => ({ id: initiative, part, whole })),
-    ..."name publication minutes subject invitations erasure".split(" ").map((part) => ({ id: initiative, part })),
+    ..."name publication past minutes subject invitations erasure".split(" ").map((part) => ({ id: initiative, part })),
   ],
   "/w/{workspace}/s/{session}": [
     mainPage(),
@@ -235,7 +235,7 @@ async function addSubjects(giulia, lia, liasBrowser) {
   const majority = { rule: { method: "METHOD_MAJORITY" }, ratification: "RATIFICATION_NONE" };
 
   wildcards.participant = lia;
-  await call("InitiativeService/SetPublication", { initiative, public: true });
+  await call("InitiativeService/SetPublication", { initiative, public: true, withPast: true });
   await call("InitiativeService/TakeTask", { initiative, participant: lia, text: text("Comprare i semi") });
   await call("QuestionnaireService/OpenInfluencePeriod", { closesAt: inDays(90) });
 

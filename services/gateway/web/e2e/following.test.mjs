@@ -15,7 +15,7 @@ before(async () => {
   }).listen(0, "127.0.0.1");
   await once(server, "listening");
   [tavolo, browser] = await Promise.all([startTavolo({ more: ["--webhook-receiver", `127.0.0.1:${server.address().port}`, "--webhooks-again-at-once"] }), startBrowser()]);
-  await tavolo.call("InitiativeService/SetPublication", { workspace, initiative, public: true });
+  await tavolo.call("InitiativeService/SetPublication", { workspace, initiative, public: true, withPast: true });
 });
 after(async () => {
   await browser?.close();

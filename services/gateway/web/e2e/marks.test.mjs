@@ -147,7 +147,7 @@ test("A public group is told who reads its wording", async () => {
   await page.getByText("«Chiediamo a […] che l'infermiere Baldi non faccia più le notti»").waitFor();
   assert.equal(await warning.count(), 0);
 
-  await call("InitiativeService/SetPublication", { initiative: "comitato", public: true });
+  await call("InitiativeService/SetPublication", { initiative: "comitato", public: true, withPast: true });
   await warning.waitFor();
   await photograph(page, "public-wording");
   await page.getByLabel("Su che cosa?").fill("Chiediamo che l'infermiere Baldi non faccia più le notti");

@@ -121,7 +121,7 @@ test("The longest entries print on one sheet", async () => {
   }
   delete limits.accessibility_statement;
 
-  await tavolo.call("InitiativeService/SetPublication", { workspace, initiative, public: true }); // adds a line with its name
+  await tavolo.call("InitiativeService/SetPublication", { workspace, initiative, public: true, withPast: true }); // adds a line with its name
   // The first lengths are the most that print in large type.
   for (const [type, length] of Object.entries({ large: () => 112, small: (limit) => limit })) {
     await admin.goto(`${tavolo.base}${notice}/edit`);

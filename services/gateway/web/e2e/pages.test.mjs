@@ -9,7 +9,7 @@ let tavolo, browser, voter, withProxy;
 
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
-  await tavolo.call("InitiativeService/SetPublication", { workspace, initiative, public: true });
+  await tavolo.call("InitiativeService/SetPublication", { workspace, initiative, public: true, withPast: true });
   voter = await browser.newContext(flow);
   const me = await signIn(voter, tavolo, { name: "Giulia", grant: "GRANT_TAKE_PART", constituency: "user" });
   const mine = me.memberships.find((m) => m.initiative === initiative).participant;

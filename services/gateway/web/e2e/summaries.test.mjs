@@ -17,7 +17,7 @@ before(async () => {
   mail = await mailbox(letters);
   const more = ["--smtp", `smtp://127.0.0.1:${mail.port}`, "--smtp-from", "avvisi@casa.example.it"];
   [tavolo, browser] = await Promise.all([startTavolo({ more }), startBrowser()]);
-  await tavolo.call("InitiativeService/SetPublication", { workspace, initiative, public: true });
+  await tavolo.call("InitiativeService/SetPublication", { workspace, initiative, public: true, withPast: true });
   await until("the feed", async () =>
     (await (await fetch(`${tavolo.base}/public/feed.json`)).text()).includes("navetta"),
   );

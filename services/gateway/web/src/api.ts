@@ -13,7 +13,7 @@ import type { AnswerHandoverRequestJson } from "./gen/tavolo/api/v1/handover_pb"
 import type { AskPasskeyRequestJson, ListPasskeysRequestJson, ListPasskeysResponseJson, PasskeyChallengeJson, RemovePasskeyRequestJson, RequirePasskeysRequestJson, UsePasskeyRequestJson } from "./gen/tavolo/api/v1/passkey_pb";
 import type { GetBallotPapersRequestJson, GetBallotPapersResponseJson } from "./gen/tavolo/api/v1/blind_pb";
 import type { TakeBallotPaperJson, UnlockBoxJson } from "./gen/tavolo/command/v1/blind_pb";
-import type { GetGroupRequestJson, GetTitlesRequestJson, GroupTitlesJson, GroupViewJson, ListGroupMeetingsRequestJson, ListGroupMeetingsResponseJson } from "./gen/tavolo/api/v1/group_pb";
+import type { GetGroupRequestJson, GetTitlesRequestJson, GroupTitlesJson, GroupViewJson, ListGroupDecisionsRequestJson, ListGroupDecisionsResponseJson, ListGroupMeetingsRequestJson, ListGroupMeetingsResponseJson } from "./gen/tavolo/api/v1/group_pb";
 import type { PublishPlacesJson } from "./gen/tavolo/command/v1/headline_pb";
 import type { AskLoginRequestJson, AskLoginResponseJson, RemoveLoginRequestJson, UseLoginRequestJson } from "./gen/tavolo/api/v1/login_pb";
 import type { GetOwnYearRequestJson, OwnYearJson } from "./gen/tavolo/api/v1/ownyear_pb";
@@ -67,6 +67,7 @@ interface Questions {
   "AccountService/SetLanguage": [{ language: string }, MeViewJson];
   "GroupService/GetGroup": [GetGroupRequestJson, GroupViewJson];
   "GroupService/GetTitles": [GetTitlesRequestJson, GroupTitlesJson];
+  "GroupService/ListGroupDecisions": [ListGroupDecisionsRequestJson, ListGroupDecisionsResponseJson];
   "GroupService/ListGroupMeetings": [ListGroupMeetingsRequestJson, ListGroupMeetingsResponseJson];
   "AccountService/SwitchPerson": [SwitchPersonRequestJson, MeViewJson];
   "AccountService/SignOut": [SignOutRequestJson, MeViewJson];

@@ -36,7 +36,7 @@ func Endpoints(s *store.Store) []bus.Endpoint {
 	return []bus.Endpoint{bus.Handle(query.FeedEntries, store.WithWorkspace(s, nil, listEntries))}
 }
 
-// If the group that took a decision is no longer public, the entry has Withheld set and loses most of its content.
+// If a decision is no longer public, its entry has Withheld set and loses most of its content.
 func listEntries(
 	ctx context.Context, ws *store.Workspace, req *feedv1.FeedEntriesRequest,
 ) (*feedv1.FeedEntriesResponse, error) {
@@ -66,15 +66,16 @@ func listEntries(
 		if err != nil {
 			return nil, err
 		}
+		isPublic := group.Initiative.Public && !row.isPrivate
 		// Only a commit of the decision or of its group changes the texts of an entry, or withholds it.
-		isUnchanged := group.Initiative.Public && max(row.decisionSeq, group.Seq) <= req.CachedAsOf
+		isUnchanged := isPublic && max(row.decisionSeq, group.Seq) <= req.CachedAsOf
 		if isUnchanged && slices.Contains(req.Cached, uint64(row.seq)) {
 			continue
 		}
 
 		rowsToReturn = append(rowsToReturn, row)
 		resp.Entries = append(resp.Entries, &feedv1.ReleasedEntry{
-			Released: uint64(row.releasedSeq), ReleasedAt: row.releaseTime(), Withheld: !group.Initiative.Public,
+			Released: uint64(row.releasedSeq), ReleasedAt: row.releaseTime(), Withheld: !isPublic,
 		})
 	}
 
@@ -134,6 +135,8 @@ type entryRow struct {
 	decisionRowID int64
 	decisionID    string
 	decisionSeq   uint64 // the log sequence of the decision's last commit
+	// isPrivate is true if the decision belongs to a private past. Only an earlier version can have released its entry.
+	isPrivate bool
 }
 
 func (r entryRow) releaseTime() *timestamppb.Timestamp {
@@ -166,11 +169,11 @@ func readRows(ctx context.Context, ws *store.Workspace, req *feedv1.FeedEntriesR
 	}
 
 	query := sqlq.On(ctx, ws.DB).Query(`SELECT entry.seq, released, released_at, about, entry.kind, decision, key,
-		(SELECT max(record.seq) FROM record WHERE record.aggregate = decision)
+		(SELECT max(record.seq) FROM record WHERE record.aggregate = decision), private
 		FROM entry JOIN aggregate ON aggregate.id = decision WHERE `+condition, queryArgs...)
 	var r entryRow
 	rows, err := sqlq.Select(query, &r, &r.seq, &r.releasedSeq, &r.releasedAt, &r.firstSeq, &r.kind, &r.decisionRowID,
-		&r.decisionID, &r.decisionSeq)
+		&r.decisionID, &r.decisionSeq, &r.isPrivate)
 
 	// Return the entries in the order of requestedSeqs. With a cursor that list is empty, so the SQL order remains.
 	slices.SortStableFunc(rows, func(a, b entryRow) int {

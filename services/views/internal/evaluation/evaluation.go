@@ -114,7 +114,7 @@ type selection struct {
 	stakeholders   string
 	asOf, from, to time.Time // from and to may be zero; to is exclusive
 	departments    []department
-	// onlyPublic limits departmentFacts to the public initiatives.
+	// onlyPublic limits departmentFacts to the public initiatives, and to their published decisions.
 	onlyPublic bool
 	// withoutSides limits departmentFacts to what members and the public may get.
 	withoutSides bool

@@ -6,7 +6,6 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/evidence"
@@ -56,9 +55,6 @@ func (q *Queries) groupFigures(
 
 func (s *selection) headlineOfGroups(ctx context.Context, d department) (*apiv1.Headline, error) {
 	facts, err := s.departmentFacts(ctx, d)
-	if err == nil && s.onlyPublic {
-		facts, err = withoutUnpublished(ctx, d, facts)
-	}
 	if err != nil {
 		return nil, err
 	}
@@ -98,16 +94,6 @@ func (s *selection) headlineOfGroups(ctx context.Context, d department) (*apiv1.
 		headline.Attendance.Users = nil
 	}
 	return headline, nil
-}
-
-// withoutUnpublished leaves out the decisions that the public list lacks until their meeting has closed.
-func withoutUnpublished(ctx context.Context, d department, facts *evidence.Reading) (*evidence.Reading, error) {
-	query := sqlq.On(ctx, d.DB).Query(`SELECT first_seq FROM decision
-		WHERE aggregate IN (SELECT decision FROM entry WHERE waits = 1)`)
-	var firstSeq uint64
-	unpublished, err := sqlq.Select(query, &firstSeq, &firstSeq)
-
-	return facts.FilterBySequence(func(seq uint64) bool { return !slices.Contains(unpublished, seq) }), err
 }
 
 func (q *Queries) groupFigureDecisions(

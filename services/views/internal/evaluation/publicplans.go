@@ -88,10 +88,10 @@ func latestPublicPlans(ctx context.Context, ws *store.Workspace, votes []evidenc
 	return plans, nil
 }
 
-// isOnPublicList reports whether a closed decision of a public group has left its meeting, and has not been struck.
+// isOnPublicList reports whether a closed decision of a public group is published, and has not been struck.
 func isOnPublicList(ctx context.Context, ws *store.Workspace, id string) (isListed bool, err error) {
 	err = sqlq.On(ctx, ws.DB).Query(`SELECT EXISTS (SELECT 1 FROM aggregate a JOIN listed l ON l.aggregate = a.id
 		WHERE a.kind = 'decision' AND a.key = ? AND l.state <> 'struck'
-		AND NOT EXISTS (SELECT 1 FROM entry WHERE waits = 1 AND decision = a.id))`, id).Scan(&isListed)
+		AND a.id NOT IN (`+store.Unpublished+`))`, id).Scan(&isListed)
 	return isListed, err
 }

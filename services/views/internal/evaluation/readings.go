@@ -110,7 +110,23 @@ func (s *selection) departmentFacts(ctx context.Context, d department) (*evidenc
 		facts = facts.FilterByOrigin(origin == apiv1.Origin_ORIGIN_HELD_HERE)
 	}
 
+	if s.onlyPublic {
+		return withoutUnpublished(ctx, d, facts)
+	}
 	return facts, nil
+}
+
+// withoutUnpublished leaves out the decisions that the public list lacks today.
+func withoutUnpublished(ctx context.Context, d department, facts *evidence.Reading) (*evidence.Reading, error) {
+	query := sqlq.On(ctx, d.Current().DB).Query(`SELECT first_seq FROM decision WHERE aggregate IN (` + store.Unpublished + `)`)
+	var firstSeq uint64
+	isUnpublished := map[uint64]bool{}
+	err := query.EachInto([]any{&firstSeq}, func() error {
+		isUnpublished[firstSeq] = true
+		return nil
+	})
+
+	return facts.WithoutDecisions(isUnpublished), err
 }
 
 func (s *selection) initiativeKey(ws *store.Workspace, progress initiativeProgress) (initiativeFactsKey, factsVersion) {

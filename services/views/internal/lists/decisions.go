@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"tavolo/internal/outcomes/followup"
+	"tavolo/internal/privacy/audience"
 	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -27,6 +28,12 @@ func (r decisionLister) list(
 	filter, err := r.selectDecisions(ctx, ws, req)
 	if err != nil {
 		return nil, err
+	}
+
+	if req.PrivatePast {
+		ctx = audience.ForOutsiders(ctx)
+		filter.whereClosed(req.State != "")
+		filter.where(`+aggregate IN (` + store.PrivatePast + `)`)
 	}
 
 	page, err := filter.read(ctx, ws, req.Page)

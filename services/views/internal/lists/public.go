@@ -270,18 +270,23 @@ func (r decisionLister) selectClosed(
 		selection.where(`part = ?`, filter.Part)
 	}
 
-	// The state "no_decision" also covers decisions that were withdrawn or deferred before a vote closed, which are not
-	// listed, and a member's request, which a filter for that state does not mean.
-	orPhase := decision.Asked
-	if filter.State != "" {
-		orPhase = decision.Closed
-	}
-	selection.where(`state NOT IN ('preparing', 'voting', 'struck') AND (state <> 'no_decision' OR EXISTS (
-		SELECT 1 FROM decision d WHERE d.aggregate = listed.aggregate AND d.phase IN (?, ?)))`,
-		int(decision.Closed), int(orPhase))
-	selection.where(`+aggregate NOT IN (SELECT decision FROM entry WHERE waits = 1)`)
+	selection.whereClosed(filter.State != "")
+	selection.where(`+aggregate NOT IN (` + store.Unpublished + `)`)
 
 	return selection, err
+}
+
+// whereClosed keeps the decisions that a public list can show. The state "no_decision" also covers decisions that were
+// withdrawn or deferred before a vote closed, which are not listed, and a member's request, which a filter for that
+// state does not mean.
+func (f *listFilter) whereClosed(filtersByState bool) {
+	orPhase := decision.Asked
+	if filtersByState {
+		orPhase = decision.Closed
+	}
+	f.where(`state NOT IN ('preparing', 'voting', 'struck') AND (state <> 'no_decision' OR EXISTS (
+		SELECT 1 FROM decision d WHERE d.aggregate = listed.aggregate AND d.phase IN (?, ?)))`,
+		int(decision.Closed), int(orPhase))
 }
 
 func publicGroups(ctx context.Context, ws *store.Workspace, filter *feedv1.PublicFilter) ([]string, error) {

@@ -76,7 +76,7 @@ func TestInitiativeShowsConsentsAndPublication(t *testing.T) {
 		&commandv1.StateConsents{Workspace: "dsm", Initiative: "csm", Participant: "u2", Consents: []*eventv1.ConsentStated{
 			{Consent: "research", Version: 2},
 		}},
-		&commandv1.SetPublication{Workspace: "dsm", Initiative: "csm", Public: true})
+		&commandv1.SetPublication{Workspace: "dsm", Initiative: "csm", Public: true, WithPast: true})
 
 	view := viewstest.Call(server, query.GetInitiative,
 		&apiv1.GetInitiativeRequest{Workspace: "dsm", Initiative: "csm", AtLeastSequence: server.Seq})

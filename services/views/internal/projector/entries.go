@@ -19,8 +19,11 @@ import (
 
 // This file maintains the "entry" table, from which the public feeds are built. Each commit of a decision that is of
 // interest outside the group gets an entry. An entry appears in feeds only once it is "released". In a public
-// initiative, the entry's own commit releases it. In a private one, the commit that makes the initiative public
-// releases the latest entry of each decision. No entry is released while its wording waits for the meeting.
+// initiative, the entry's own commit releases it. No entry is released while its wording waits for the meeting.
+//
+// A decision whose first release falls into a private time is marked "private", and gets no release until a commit
+// publishes the initiative's past. The commit that makes an initiative public releases the latest entry of every other
+// decision.
 //
 // An entry is first chosen, which fixes its id and that of its decision, and then released. The entries of a vote are
 // chosen even while they wait, because readers hold such ids from versions that released them at once.
@@ -45,7 +48,7 @@ func (b *batch) writeFeedEntry(
 	case agg.Kind == aggregate.Decision:
 		return b.writeDecisionEntry(ctx, rowID, agg, recorded)
 	case agg.Kind == aggregate.Initiative && slices.ContainsFunc(recorded.Commit.Events, makesPublic):
-		return b.publishInitiativeEntries(ctx, rowID, recorded)
+		return b.publishInitiativeEntries(ctx, rowID, agg.Initiative, recorded)
 	case agg.Kind == aggregate.Session && slices.ContainsFunc(recorded.Commit.Events, closesMeeting) &&
 		agg.Session.IsReleased():
 		return b.publishWaitingEntries(ctx, rowID, agg, recorded)
@@ -114,11 +117,11 @@ func (b *batch) writeDecisionEntry(
 	err = sqlq.On(ctx, b.tx).Exec(`INSERT INTO entry
 		(seq, decision, initiative, kind, stands, waits, held, acts, released, about) VALUES (?, ?, ?, ?, ?, ?, ?, ?, 0, 0)`,
 		seq, decisionRowID, groupRowID, int(kind), isClosed, waits, heldBy, string(newPublishedActs(agg.Decision)))
-	if err != nil || !group.Initiative.Public {
+	if err != nil {
 		return err
 	}
 
-	return b.publishLatestEntry(ctx, decisionRowID, recorded)
+	return b.publishOrKeepPrivate(ctx, decisionRowID, group.Initiative, recorded)
 }
 
 func (b *batch) publishReleasedVote(
@@ -133,10 +136,10 @@ func (b *batch) publishReleasedVote(
 
 	groupKey, _ := vote.InitiativeKey()
 	_, group, err := b.load(ctx, groupKey)
-	if err != nil || !group.Initiative.Public {
+	if err != nil {
 		return err
 	}
-	return b.publishLatestEntry(ctx, decisionRowID, recorded)
+	return b.publishOrKeepPrivate(ctx, decisionRowID, group.Initiative, recorded)
 }
 
 func holdsSteps(meeting *session.State) bool {
@@ -188,7 +191,16 @@ func meetingsOfTasks(tasks []initiative.Task) (sessionIDs []string) {
 	return sessionIDs
 }
 
-func (b *batch) publishInitiativeEntries(ctx context.Context, initiativeRowID int64, by eventlog.Recorded) error {
+func (b *batch) publishInitiativeEntries(
+	ctx context.Context, initiativeRowID int64, group *initiative.State, by eventlog.Recorded,
+) error {
+	if !group.KeepsPastPrivate {
+		const publishPast = `UPDATE entry SET private = 0 WHERE initiative = ? AND private = 1`
+		if err := sqlq.On(ctx, b.tx).Exec(publishPast, initiativeRowID); err != nil {
+			return err
+		}
+	}
+
 	query := sqlq.On(ctx, b.tx).Query(
 		`SELECT DISTINCT decision FROM entry WHERE initiative = ?`, initiativeRowID)
 	decisionRowIDs, err := sqlq.Column[int64](query)
@@ -196,7 +208,7 @@ func (b *batch) publishInitiativeEntries(ctx context.Context, initiativeRowID in
 		return err
 	}
 
-	return b.publishLatestEntries(ctx, decisionRowIDs, by)
+	return b.publishLatestEntries(ctx, decisionRowIDs, group, by)
 }
 
 func (b *batch) publishWaitingEntries(
@@ -226,21 +238,39 @@ func (b *batch) publishHeldEntries(
 
 	groupKey, _ := meeting.InitiativeKey()
 	_, group, err := b.load(ctx, groupKey)
-	if err != nil || !group.Initiative.Public {
+	if err != nil {
 		return err
 	}
 
-	return b.publishLatestEntries(ctx, decisionRowIDs, by)
+	return b.publishLatestEntries(ctx, decisionRowIDs, group.Initiative, by)
 }
 
-func (b *batch) publishLatestEntries(ctx context.Context, decisionRowIDs []int64, by eventlog.Recorded) error {
+func (b *batch) publishLatestEntries(
+	ctx context.Context, decisionRowIDs []int64, group *initiative.State, by eventlog.Recorded,
+) error {
 	for _, decisionRowID := range slices.Compact(slices.Sorted(slices.Values(decisionRowIDs))) {
-		if err := b.publishLatestEntry(ctx, decisionRowID, by); err != nil {
+		if err := b.publishOrKeepPrivate(ctx, decisionRowID, group, by); err != nil {
 			return err
 		}
 	}
 
 	return nil
+}
+
+// publishOrKeepPrivate alone decides whether a decision is public. Its readers are in store/publication.go.
+func (b *batch) publishOrKeepPrivate(
+	ctx context.Context, decisionRowID int64, group *initiative.State, by eventlog.Recorded,
+) error {
+	if !group.Public {
+		return sqlq.On(ctx, b.tx).Exec(`UPDATE entry SET private = 1 WHERE decision = ?1 AND NOT waits AND NOT private
+			AND NOT EXISTS (SELECT 1 FROM entry WHERE decision = ?1 AND released > 0)`, decisionRowID)
+	}
+
+	query := sqlq.On(ctx, b.tx).Query(`SELECT 1 FROM entry WHERE decision = ? AND private = 1`, decisionRowID)
+	if isPrivate, err := query.Exists(); err != nil || isPrivate {
+		return err
+	}
+	return b.publishLatestEntry(ctx, decisionRowID, by)
 }
 
 // entryRow is a row of the table "entry".

@@ -58,7 +58,7 @@ type reach int
 
 const (
 	everyReader reach = iota
-	// alsoPublic is insideOnly, unless the group is public.
+	// alsoPublic is insideOnly, unless the decision is public.
 	alsoPublic
 	insideOnly
 )

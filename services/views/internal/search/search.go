@@ -13,6 +13,7 @@ import (
 	"unicode/utf8"
 
 	"tavolo/internal/privacy/audience"
+	"tavolo/internal/storage/sqlq"
 	"tavolo/internal/wording/gaptext"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
@@ -40,6 +41,8 @@ type searcher struct {
 	candidates []*entry
 	// reach is that of the most private texts that the search covers.
 	reach reach
+	// privatePast has the sorted row ids of the decisions that an outsider searches as if the group were private.
+	privatePast []int64
 }
 
 // match is a search hit: an object, such as a decision, whose visible texts contain all the search words.
@@ -69,6 +72,10 @@ func (x *Index) startSearch(
 		s.reach = insideOnly
 	} else if s.group.Public {
 		s.reach = alsoPublic
+		privatePast := sqlq.On(ctx, ws.DB).Query(store.PrivatePast + ` ORDER BY decision`)
+		if s.privatePast, err = sqlq.Column[int64](privatePast); err != nil {
+			return nil, err
+		}
 	}
 	if len(s.queryWords) == 0 {
 		return s, nil
@@ -95,8 +102,13 @@ func (s *searcher) allWordsIn(texts []indexedText) bool {
 
 // relevantTexts omits texts beyond the reader's reach, and those whose author was erased or refuses to be quoted.
 func (s *searcher) relevantTexts(e *entry) (texts []indexedText) {
+	reach := s.reach
+	if _, isPrivate := slices.BinarySearch(s.privatePast, e.rowID); isPrivate {
+		reach = everyReader
+	}
+
 	for _, t := range e.texts {
-		isReadable := t.reach <= s.reach && !s.isWithheld(e, t.encrypted.Author())
+		isReadable := t.reach <= reach && !s.isWithheld(e, t.encrypted.Author())
 		if isReadable && slices.ContainsFunc(s.queryWords, t.terms.containsWord) {
 			texts = append(texts, t)
 		}

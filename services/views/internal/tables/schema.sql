@@ -101,7 +101,7 @@ CREATE TABLE IF NOT EXISTS label (
 ) STRICT, WITHOUT ROWID;
 
 -- What feeds tell of: one line for each commit of a decision that an association would want to know of, released or not. It is released by the commit
--- itself when the initiative is public, or later by the commit that makes it public; in the order (released, seq).
+-- itself when the initiative is public, or later by the commit that publishes it; in the order (released, seq).
 CREATE TABLE IF NOT EXISTS entry (
   seq      INTEGER PRIMARY KEY,         -- of the commit
   decision INTEGER NOT NULL,            -- aggregate
@@ -109,6 +109,7 @@ CREATE TABLE IF NOT EXISTS entry (
   kind     INTEGER NOT NULL,            -- 0: a step that is not chosen
   stands   INTEGER NOT NULL,            -- 1: after it the decision is closed
   waits    INTEGER NOT NULL,            -- 1: it cannot be released before its meeting has closed
+  private  INTEGER NOT NULL DEFAULT 0,  -- 1: it would have been the decision's first release, but the initiative was private
   held     INTEGER NOT NULL,            -- aggregate of the open meeting that can still undo this step, 0: none
   acts     TEXT NOT NULL,               -- the follow-ups that it tells of, to compare with the last entry
   released INTEGER NOT NULL,            -- sequence of the commit that released it, 0: none
@@ -118,6 +119,7 @@ CREATE TABLE IF NOT EXISTS entry (
 CREATE INDEX IF NOT EXISTS entry_by_release ON entry (released, seq);
 CREATE INDEX IF NOT EXISTS entry_by_decision ON entry (decision, seq);
 CREATE INDEX IF NOT EXISTS entry_by_wait ON entry (waits, decision);
+CREATE INDEX IF NOT EXISTS entry_by_privacy ON entry (decision) WHERE private = 1;
 CREATE INDEX IF NOT EXISTS entry_by_hold ON entry (held) WHERE held > 0;
 CREATE INDEX IF NOT EXISTS entry_by_initiative ON entry (initiative, seq);
 

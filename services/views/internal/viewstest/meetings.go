@@ -154,7 +154,7 @@ func Majority() *eventv1.Rule {
 
 // Publish returns the command that makes the test initiative public or private.
 func Publish(public bool) *commandv1.SetPublication {
-	return &commandv1.SetPublication{Workspace: "dsm", Initiative: "csm", Public: public}
+	return &commandv1.SetPublication{Workspace: "dsm", Initiative: "csm", Public: public, WithPast: true}
 }
 
 // Questionnaire returns a command that opens a non-anonymous questionnaire for the group. It has one question and

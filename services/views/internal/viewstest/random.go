@@ -129,7 +129,7 @@ func (s randomSession) changeLater() {
 	}
 	if rapid.Bool().Draw(t, "publishes") {
 		s.tryCommands(time.Time{},
-			&commandv1.SetPublication{Workspace: ws, Initiative: "i", Public: rapid.Bool().Draw(t, "public")})
+			&commandv1.SetPublication{Workspace: ws, Initiative: "i", Public: rapid.Bool().Draw(t, "public"), WithPast: rapid.Bool().Draw(t, "past")})
 	}
 
 	agendaItem, _ := s.load(aggregate.Key{Kind: aggregate.Item, ID: s.itemID})

@@ -53,10 +53,16 @@ func getDecision(ctx context.Context, ws *store.Workspace, req *apiv1.GetDecisio
 		return nil, err
 	}
 
+	staysPrivate, err := ws.StaysPrivate(ctx, vote, group.Initiative)
+	if err != nil {
+		return nil, err
+	}
+
 	var view *apiv1.DecisionView
 	viewInput := Prepare(vote, group.Initiative, meeting.Session, documents, ws.Now())
 	err = ws.Decrypter().In(group.Initiative).Truncating().Build(ctx, func(decrypt present.Decrypt) {
 		view = viewInput.View(Complete, seq, decrypt)
+		view.StaysPrivate = staysPrivate
 		for _, source := range sources {
 			view.Sources = append(view.Sources, source.view(decrypt))
 		}

@@ -3,7 +3,7 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { tell } from "../api";
 import type { ReceiptJson } from "../gen/tavolo/command/v1/command_pb";
-import { Check, Choice, Field, Form, type Problems } from "../parts/form";
+import { Check, Choice, Field, Form, Notice, type Problems } from "../parts/form";
 import { Matters, matterOf, recorded } from "../preparing/matter";
 import { go } from "../route";
 import { t } from "../words";
@@ -97,6 +97,12 @@ export function Publication({ group }: Props) {
           ]}
         />
       </div>
+      {isPublic && !view.public && (
+        <Notice look="know">
+          <p>{t("web/publication-from-now")}</p>
+          <p>{t("web/publication-not-past")}</p>
+        </Notice>
+      )}
       {isPublic && <Check id="public-places" label={t("web/places-publish")} value={hasPlaces} set={setPlaces} />}
     </Question>
   );

@@ -12,6 +12,7 @@ import { own } from "../typed";
 import { type Key, list, t } from "../words";
 import { End, Reopen } from "./end";
 import { type Group, backToSettings, facilitatorsOf, settingsAddress } from "./group";
+import { PrivatePast, askPrivatePast } from "./privatepast";
 import { MinutesNames, Name, Publication, Subject } from "./questions";
 import { RuleForm, describeRule, usualRuleOf } from "./rule";
 import "./group.css";
@@ -50,6 +51,7 @@ const parts: Record<string, [heading: Key, content: (props: Props) => JSX.Elemen
   name: ["web/settings-name-ask", Name],
   rule: ["web/usual", Rule],
   publication: ["web/settings-public-ask", Publication],
+  past: ["web/private-past", PrivatePast],
   minutes: ["web/minutes-names-title", MinutesNames],
   subject: ["web/settings-subject", Subject],
   invitations: ["web/invitations", Invite],
@@ -78,6 +80,9 @@ function Overview({ group }: Props) {
     ask("AccountService/ListGrants", { workspace, initiative }, signal),
   ).data?.grants;
   const facilitators = grants && facilitatorsOf(view, grants).map((line) => own(line.name ?? ""));
+  const stayPrivate = useAsked(`private past ${initiative} ${view.sequence}`, async (signal) =>
+    view.public ? (await askPrivatePast(group, signal)).extent?.total : 0,
+  ).data;
 
   const isWorking = !view.initiative?.endedAt;
   const administers = may("GRANT_ADMINISTER", workspace, initiative);
@@ -111,6 +116,13 @@ function Overview({ group }: Props) {
           ]}
           change={change("publication", administers)}
         />
+        {!!stayPrivate && (
+          <Fact
+            name="web/private-past"
+            lines={[t("web/private-past-count", { n: stayPrivate }), ...askAdministrator]}
+            change={change("past", administers)}
+          />
+        )}
         <Fact
           name="web/settings-minutes"
           lines={[t(view.minutesWithoutNames ? "web/settings-no-names" : "web/settings-names"), ...askAdministrator]}

@@ -108,6 +108,11 @@ export function Recording({ draft }: { draft: Draft }) {
     <Form action={t("web/past-record")} label={t("web/past")} check={check} send={send}>
       <UnknownRoles draft={draft} />
       <Unseen draft={draft} />
+      {view.public && (
+        <Notice>
+          <p>{t("web/past-public")}</p>
+        </Notice>
+      )}
       {corrects && (
         <Field
           id="past-because"

@@ -281,6 +281,14 @@ export declare type ListGroupDecisionsRequestJson = {
    * @generated from field: string label = 800;
    */
   label?: string;
+
+  /**
+   * Only the decisions that SetPublication.with_past would add to the public list, with the texts that the public would
+   * read.
+   *
+   * @generated from field: bool private_past = 2100;
+   */
+  privatePast?: boolean;
 };
 
 /**

@@ -3276,6 +3276,13 @@ export declare type DecisionViewJson = {
    * @generated from field: repeated tavolo.feed.v1.RuleNote rule_notes = 700;
    */
   ruleNotes?: RuleNoteJson[];
+
+  /**
+   * Its group is public, but the decision belongs to the group's private past; see SetPublication.with_past.
+   *
+   * @generated from field: bool stays_private = 2100;
+   */
+  staysPrivate?: boolean;
 };
 
 /**

@@ -4762,11 +4762,20 @@ export declare type SetPublicationJson = {
   initiative?: string;
 
   /**
-   * Everyone may read the decisions, without anything about a person.
+   * Everyone may read the decisions, without anything about a person. Those that would have been published while the
+   * initiative was private stay private.
    *
    * @generated from field: bool public = 3;
    */
   public?: boolean;
+
+  /**
+   * With `public`: also publishes the decisions that have stayed private. ListGroupDecisionsRequest.private_past lists
+   * them.
+   *
+   * @generated from field: bool with_past = 2100;
+   */
+  withPast?: boolean;
 
   /**
    * The minutes show no names, also of participants who consent to theirs. Absent: as before.

@@ -332,6 +332,14 @@ export declare type PublicationSetJson = {
    * @generated from field: optional bool minutes_without_names = 2;
    */
   minutesWithoutNames?: boolean;
+
+  /**
+   * With `public`: the decisions that would have been published while the initiative was private stay private. Version
+   * 1.8.0 and earlier ones always published them.
+   *
+   * @generated from field: bool without_past = 2100;
+   */
+  withoutPast?: boolean;
 };
 
 /**
