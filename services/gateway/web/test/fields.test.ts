@@ -60,7 +60,7 @@ const droppedByCopy: Record<string, Record<string, string>> = {
     ContributionView: "seconds answers reply enteredBy at amends takesUp corrections correctedAt",
     DecisionView: `outcomeReason openedAt corrections shortened standingRule recordedBy statedOutcome undecided
       countsWithheld smallCells sources votersWithheld wordingFixed fewCanDoubt lastTask
-      correctedTotals passagesChosen ruleNotes`,
+      correctedTotals passagesChosen ruleNotes staysPrivate`,
     Charter: "implementer standingRule confirmer confirmFromSending",
     ConfirmationView: "confirmer origin answerSequence",
     ItemView: "wordings reason earlierContributions answeredAt withdrawnEarly",
