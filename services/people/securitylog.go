@@ -17,7 +17,7 @@ import (
 var securitySubjects = []string{
 	peoplecall.Enter.Subject, peoplecall.SignOut.Subject, peoplecall.Invite.Subject, peoplecall.RevokeInvitation.Subject,
 	peoplecall.Recover.Subject, peoplecall.RequestRecovery.Subject, peoplecall.ConfirmRecovery.Subject,
-	peoplecall.SetRecoveryWords.Subject, peoplecall.MakeIcon.Subject,
+	peoplecall.SetRecoveryWords.Subject, peoplecall.MakeIcon.Subject, peoplecall.ExpelIntruder.Subject,
 	peoplecall.UsePasskey.Subject, peoplecall.RemovePasskey.Subject,
 	peoplecall.UseLogin.Subject, peoplecall.RemoveLogin.Subject,
 	peoplecall.SetGrant.Subject, peoplecall.WithdrawRight.Subject, peoplecall.RenewRight.Subject,

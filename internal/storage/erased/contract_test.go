@@ -83,7 +83,8 @@ var endingVerbs = regexp.MustCompile(`^(AskToBeForgotten|Block|Cancel|Delete|Dro
 
 func TestEveryMethodThatTakesAwayIsListed(t *testing.T) {
 	listedAs := map[protoreflect.Name]Kind{
-		"AskToBeForgotten": Request, "ForgetPerson": Request, "Stay": Request, "SignOut": SignIn, "StopNews": Channel,
+		"AskToBeForgotten": Request, "ForgetPerson": Request, "Stay": Request, "CancelErasure": Request,
+		"SignOut": SignIn, "StopNews": Channel,
 		"RevokeInvitation": Invitation, "WithdrawRight": Right, "EndMembership": Right, "WithdrawToken": Token,
 		"RemovePasskey": Passkey, "RemoveLogin": Login, "RevokeSubscription": Subscription, "EndWebhook": Webhook,
 		"WithdrawDocument": File, "ForgetDocument": File, "RevokeLetterLink": AnswerLink, "TakeBackLetter": AnswerLink,

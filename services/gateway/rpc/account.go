@@ -187,7 +187,12 @@ func (api *API) signOut(
 		return api.getMe(ctx, reqCtx, nil)
 	}
 
-	response, err := CallPeople(ctx, api, peoplecall.SignOut, &peoplev1.SignOutRequest{
+	method := peoplecall.SignOut
+	if req.Intruder {
+		method = peoplecall.ExpelIntruder
+	}
+
+	response, err := CallPeople(ctx, api, method, &peoplev1.SignOutRequest{
 		Account: reqCtx.Account,
 		Here:    reqCtx.Device,
 		Device:  cmp.Or(req.Device, reqCtx.Device),

@@ -9,10 +9,12 @@ import (
 	"tavolo/internal/transport/call"
 	"tavolo/internal/transport/call/apipath"
 	"tavolo/internal/transport/call/feedcall"
+	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
 )
 
@@ -62,6 +64,11 @@ func (api *API) createSubscription(
 	subscription, err := bus.Call(ctx, api.Conn, feedcall.Subscribe, &feedv1.SubscribeRequest{
 		Scope: req.Scope, Label: req.Label, Days: req.Days, UntilRevoked: req.UntilRevoked, Token: access.HashSecret(token),
 	})
+	if err == nil && reqCtx.Account != "" {
+		_, err = CallPeople(ctx, api, peoplecall.NoteSubscription, &peoplev1.NoteSubscriptionRequest{
+			Subscription: subscription.Id, Scope: req.Scope, Account: reqCtx.Account,
+		})
+	}
 
 	return &apiv1.SubscriptionMade{Token: token, Subscription: subscription}, err
 }

@@ -61,3 +61,22 @@ func (api *API) forgetPerson(
 
 	return &apiv1.ForgetPersonResponse{DueAt: erasure.DueAt}, err
 }
+
+func (api *API) listErasures(
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.ListErasuresRequest,
+) (*apiv1.ListErasuresResponse, error) {
+	if !reqCtx.AdministersWorkspace(req.Workspace) {
+		return nil, access.NotPermitted(apipath.AccountServiceListErasures)
+	}
+	return CallPeople(ctx, api, peoplecall.ListErasures, req)
+}
+
+// cancelErasure needs no passkey, because it destroys nothing.
+func (api *API) cancelErasure(
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.CancelErasureRequest,
+) (*apiv1.ListErasuresResponse, error) {
+	if !reqCtx.AdministersWorkspace(req.Workspace) {
+		return nil, access.NotPermitted(apipath.AccountServiceCancelErasure)
+	}
+	return CallPeople(ctx, api, peoplecall.CancelOthersErasure, req)
+}

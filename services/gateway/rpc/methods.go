@@ -341,6 +341,8 @@ var (
 	_ = apiHandler((*API).requestOwnErasure, ownDataOnly, signedIn)
 	_ = apiHandler((*API).cancelOwnErasure, ownDataOnly, signedIn)
 	_ = apiHandler((*API).forgetPerson, noRedaction)
+	_ = apiHandler((*API).listErasures, noRedaction)
+	_ = apiHandler((*API).cancelErasure, noRedaction)
 	_ = apiHandler((*API).beginPasskey, ownDataOnly)
 	_ = apiHandler((*API).usePasskey, ownDataOnly)
 	_ = apiHandler((*API).listPasskeys, ownDataOnly)
@@ -374,9 +376,10 @@ var (
 
 // Subscriptions to feeds. Each handler also checks that the caller manages the scope.
 var (
+	ListSubscriptions  = apiHandler((*API).listSubscriptions, access.Reader.RedactSubscriptions, withoutTarget, allowSubscriber)
+	RevokeSubscription = apiHandler((*API).revokeSubscription, noRedaction, withoutTarget)
+
 	_ = apiHandler((*API).createSubscription, noRedaction, withoutTarget)
-	_ = apiHandler((*API).listSubscriptions, access.Reader.RedactSubscriptions, withoutTarget, allowSubscriber)
-	_ = apiHandler((*API).revokeSubscription, noRedaction, withoutTarget)
 	_ = apiHandler((*API).addWebhook, noRedaction, withoutTarget, allowSubscriber)
 	_ = apiHandler((*API).testWebhook, noRedaction, withoutTarget, allowSubscriber)
 	_ = apiHandler((*API).enableWebhook, noRedaction, withoutTarget, allowSubscriber)

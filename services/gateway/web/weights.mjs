@@ -11,17 +11,17 @@ import { gzipSync } from "node:zlib";
 const budgets = {
   frame: 13,
   decision: 63.7,
-  enter: 61.8,
-  following: 57.6,
-  home: 69,
+  enter: 62.1,
+  following: 57.8,
+  home: 69.2,
   settings: 62.1,
-  me: 69.2,
-  nowhere: 51.7,
-  past: 90.8,
-  projector: 64.7,
-  session: 67.4,
-  "session with preparing": 85.8,
-  "session with charter": 87.6,
+  me: 69.4,
+  nowhere: 52,
+  past: 91,
+  projector: 64.9,
+  session: 67.6,
+  "session with preparing": 86,
+  "session with charter": 87.8,
 };
 
 /**

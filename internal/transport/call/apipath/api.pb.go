@@ -30,6 +30,8 @@ const (
 	AccountServiceAskToBeForgotten  = "/tavolo.api.v1.AccountService/AskToBeForgotten"
 	AccountServiceStay              = "/tavolo.api.v1.AccountService/Stay"
 	AccountServiceForgetPerson      = "/tavolo.api.v1.AccountService/ForgetPerson"
+	AccountServiceListErasures      = "/tavolo.api.v1.AccountService/ListErasures"
+	AccountServiceCancelErasure     = "/tavolo.api.v1.AccountService/CancelErasure"
 	AccountServiceInvite            = "/tavolo.api.v1.AccountService/Invite"
 	AccountServiceListInvitations   = "/tavolo.api.v1.AccountService/ListInvitations"
 	AccountServiceRevokeInvitation  = "/tavolo.api.v1.AccountService/RevokeInvitation"

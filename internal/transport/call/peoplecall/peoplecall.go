@@ -42,7 +42,9 @@ var (
 	// SwitchPerson changes who is signed in on a shared device.
 	SwitchPerson = declare[*peoplev1.SwitchRequest, *peoplev1.SwitchResponse]("switch", forGateway)
 	SignOut      = declare[*peoplev1.SignOutRequest, *peoplev1.SignOutResponse]("sign_out", forGateway)
-	ListDevices  = declare[*peoplev1.DevicesRequest, *apiv1.ListDevicesResponse]("devices", forGateway)
+	// ExpelIntruder is like SignOut, and also ends the secrets with which the device could sign in again.
+	ExpelIntruder = declare[*peoplev1.SignOutRequest, *peoplev1.SignOutResponse]("expel_intruder", forGateway)
+	ListDevices   = declare[*peoplev1.DevicesRequest, *apiv1.ListDevicesResponse]("devices", forGateway)
 	// ApproveDevice confirms that a new device belongs to the person. On the wire it is "know", as in "I know it".
 	ApproveDevice = declare[*peoplev1.KnowRequest, *peoplev1.KnowResponse]("know", forGateway)
 	// ConfirmSeat confirms a merge of two participant entries: the caller agrees that the duplicate entry ("seat") is
@@ -86,6 +88,10 @@ var (
 	IdentifyToken  = declare[*peoplev1.IdentifyTokenRequest, *apiv1.TokenView]("identify_token", forGateway)
 	ListTokens     = declare[*apiv1.ListTokensRequest, *apiv1.ListTokensResponse]("tokens", forGateway)
 	WithdrawToken  = declare[*apiv1.WithdrawTokenRequest, *apiv1.ListTokensResponse]("withdraw_token", forGateway)
+
+	// NoteSubscription stores who made a subscription, which the feeds service does not know.
+	NoteSubscription = declare[*peoplev1.NoteSubscriptionRequest, *peoplev1.NoteSubscriptionResponse](
+		"note_subscription", forGateway)
 	// Visitor returns the names under an evaluator's visit, and her ties to the group.
 	Visitor = declare[*peoplev1.VisitorRequest, *peoplev1.VisitorResponse]("visitor", forGateway, repeatable)
 )
@@ -134,6 +140,9 @@ var (
 	RequestErasure = declare[*peoplev1.AskToForgetRequest, *peoplev1.AskToForgetResponse]("ask_to_forget", forGateway)
 	// CancelErasure cancels the scheduled erasure of a person's data. Its older name "stay" remains on the wire.
 	CancelErasure = declare[*peoplev1.StayRequest, *peoplev1.StayResponse]("stay", forGateway)
+	ListErasures  = declare[*apiv1.ListErasuresRequest, *apiv1.ListErasuresResponse]("erasures", forGateway)
+	// CancelOthersErasure cancels an erasure that an administrator or the operator requested.
+	CancelOthersErasure = declare[*apiv1.CancelErasureRequest, *apiv1.ListErasuresResponse]("cancel_erasure", forGateway)
 	// BeginErasures starts the data erasures that are due. It returns the people concerned ("leaving" on the wire), who
 	// are signed out and can no longer cancel the erasure.
 	BeginErasures = declare[*peoplev1.LeavingRequest, *peoplev1.LeavingResponse]("leaving")

@@ -2245,7 +2245,10 @@ type SignOutRequest struct {
 	// Id of the device. Empty: this one.
 	Device string `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
 	// Id of the person's account. Only the operator can sign out others. Empty: the caller.
-	Account       string `protobuf:"bytes,220,opt,name=account,proto3" json:"account,omitempty"`
+	Account string `protobuf:"bytes,220,opt,name=account,proto3" json:"account,omitempty"`
+	// The device is one of MeView.new_devices, and an intruder has it. The recovery words or the card that it used end
+	// too, with the words, passkeys and further devices that it may have added.
+	Intruder      bool `protobuf:"varint,2300,opt,name=intruder,proto3" json:"intruder,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2292,6 +2295,13 @@ func (x *SignOutRequest) GetAccount() string {
 		return x.Account
 	}
 	return ""
+}
+
+func (x *SignOutRequest) GetIntruder() bool {
+	if x != nil {
+		return x.Intruder
+	}
+	return false
 }
 
 // ListDevicesRequest asks for a person's devices.
@@ -3911,7 +3921,7 @@ var File_tavolo_api_v1_account_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\n" +
-	"\x1btavolo/api/v1/account.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x1btavolo/api/v1/arrival.proto\x1a\x1ctavolo/api/v1/handover.proto\x1a\x19tavolo/api/v1/login.proto\x1a\x1btavolo/api/v1/passkey.proto\x1a\x1atavolo/api/v1/person.proto\x1a\x1btavolo/api/v1/readers.proto\x1a\x19tavolo/api/v1/right.proto\x1a\x19tavolo/api/v1/token.proto\"\x0e\n" +
+	"\x1btavolo/api/v1/account.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x1btavolo/api/v1/arrival.proto\x1a\x1btavolo/api/v1/erasure.proto\x1a\x1ctavolo/api/v1/handover.proto\x1a\x19tavolo/api/v1/login.proto\x1a\x1btavolo/api/v1/passkey.proto\x1a\x1atavolo/api/v1/person.proto\x1a\x1btavolo/api/v1/readers.proto\x1a\x19tavolo/api/v1/right.proto\x1a\x19tavolo/api/v1/token.proto\"\x0e\n" +
 	"\fGetMeRequest\"\x91\t\n" +
 	"\x06MeView\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\tR\aaccount\x12\x12\n" +
@@ -4091,10 +4101,11 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\x12SetLanguageRequest\x12\x1a\n" +
 	"\blanguage\x18\x01 \x01(\tR\blanguage\"/\n" +
 	"\x13SwitchPersonRequest\x12\x18\n" +
-	"\aaccount\x18\x01 \x01(\tR\aaccount\"C\n" +
+	"\aaccount\x18\x01 \x01(\tR\aaccount\"`\n" +
 	"\x0eSignOutRequest\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\tR\x06device\x12\x19\n" +
-	"\aaccount\x18\xdc\x01 \x01(\tR\aaccount\"/\n" +
+	"\aaccount\x18\xdc\x01 \x01(\tR\aaccount\x12\x1b\n" +
+	"\bintruder\x18\xfc\x11 \x01(\bR\bintruder\"/\n" +
 	"\x12ListDevicesRequest\x12\x19\n" +
 	"\aaccount\x18\xdc\x01 \x01(\tR\aaccount\"F\n" +
 	"\x13ListDevicesResponse\x12/\n" +
@@ -4229,7 +4240,7 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\x10RETURNED_BY_ICON\x10\x03\x12\x17\n" +
 	"\x13RETURNED_BY_PASSKEY\x10\x04\x12\x15\n" +
 	"\x11RETURNED_BY_LOGIN\x10\x05\x12\x14\n" +
-	"\x10RETURNED_BY_CARD\x10x2\xc2 \n" +
+	"\x10RETURNED_BY_CARD\x10x2\x86\"\n" +
 	"\x0eAccountService\x12C\n" +
 	"\x05GetMe\x12\x1b.tavolo.api.v1.GetMeRequest\x1a\x15.tavolo.api.v1.MeView\"\x06\xea\xf9\x18\x02\x10\x01\x12a\n" +
 	"\x10LookAtInvitation\x12&.tavolo.api.v1.LookAtInvitationRequest\x1a\x1d.tavolo.api.v1.InvitationView\"\x06\xea\xf9\x18\x02\x10\x01\x12C\n" +
@@ -4260,7 +4271,9 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\bStopNews\x12\x1e.tavolo.api.v1.StopNewsRequest\x1a\x17.tavolo.api.v1.NewsView\"\x06\xea\xf9\x18\x02\x10\x01\x12Y\n" +
 	"\x10AskToBeForgotten\x12&.tavolo.api.v1.AskToBeForgottenRequest\x1a\x15.tavolo.api.v1.MeView\"\x06\xea\xf9\x18\x02\x10\x01\x12A\n" +
 	"\x04Stay\x12\x1a.tavolo.api.v1.StayRequest\x1a\x15.tavolo.api.v1.MeView\"\x06\xea\xf9\x18\x02\x10\x01\x12_\n" +
-	"\fForgetPerson\x12\".tavolo.api.v1.ForgetPersonRequest\x1a#.tavolo.api.v1.ForgetPersonResponse\"\x06\xea\xf9\x18\x02\b\x04\x12M\n" +
+	"\fForgetPerson\x12\".tavolo.api.v1.ForgetPersonRequest\x1a#.tavolo.api.v1.ForgetPersonResponse\"\x06\xea\xf9\x18\x02\b\x04\x12_\n" +
+	"\fListErasures\x12\".tavolo.api.v1.ListErasuresRequest\x1a#.tavolo.api.v1.ListErasuresResponse\"\x06\xea\xf9\x18\x02\b\x04\x12a\n" +
+	"\rCancelErasure\x12#.tavolo.api.v1.CancelErasureRequest\x1a#.tavolo.api.v1.ListErasuresResponse\"\x06\xea\xf9\x18\x02\b\x04\x12M\n" +
 	"\x06Invite\x12\x1c.tavolo.api.v1.InviteRequest\x1a\x1d.tavolo.api.v1.InvitationMade\"\x06\xea\xf9\x18\x02\b\x03\x12h\n" +
 	"\x0fListInvitations\x12%.tavolo.api.v1.ListInvitationsRequest\x1a&.tavolo.api.v1.ListInvitationsResponse\"\x06\xea\xf9\x18\x02\b\x03\x12j\n" +
 	"\x10RevokeInvitation\x12&.tavolo.api.v1.RevokeInvitationRequest\x1a&.tavolo.api.v1.ListInvitationsResponse\"\x06\xea\xf9\x18\x02\b\x03\x12Y\n" +
@@ -4368,32 +4381,35 @@ var file_tavolo_api_v1_account_proto_goTypes = []any{
 	(Grant)(0),                       // 59: tavolo.api.v1.Grant
 	(*MakeCardRequest)(nil),          // 60: tavolo.api.v1.MakeCardRequest
 	(*ListArrivalsRequest)(nil),      // 61: tavolo.api.v1.ListArrivalsRequest
-	(*GetReadersRequest)(nil),        // 62: tavolo.api.v1.GetReadersRequest
-	(*HandOverRequest)(nil),          // 63: tavolo.api.v1.HandOverRequest
-	(*AnswerHandoverRequest)(nil),    // 64: tavolo.api.v1.AnswerHandoverRequest
-	(*ListRightsRequest)(nil),        // 65: tavolo.api.v1.ListRightsRequest
-	(*WithdrawRightRequest)(nil),     // 66: tavolo.api.v1.WithdrawRightRequest
-	(*RenewRightRequest)(nil),        // 67: tavolo.api.v1.RenewRightRequest
-	(*CreateTokenRequest)(nil),       // 68: tavolo.api.v1.CreateTokenRequest
-	(*ListTokensRequest)(nil),        // 69: tavolo.api.v1.ListTokensRequest
-	(*WithdrawTokenRequest)(nil),     // 70: tavolo.api.v1.WithdrawTokenRequest
-	(*AskPasskeyRequest)(nil),        // 71: tavolo.api.v1.AskPasskeyRequest
-	(*UsePasskeyRequest)(nil),        // 72: tavolo.api.v1.UsePasskeyRequest
-	(*ListPasskeysRequest)(nil),      // 73: tavolo.api.v1.ListPasskeysRequest
-	(*RemovePasskeyRequest)(nil),     // 74: tavolo.api.v1.RemovePasskeyRequest
-	(*RequirePasskeysRequest)(nil),   // 75: tavolo.api.v1.RequirePasskeysRequest
-	(*AskLoginRequest)(nil),          // 76: tavolo.api.v1.AskLoginRequest
-	(*UseLoginRequest)(nil),          // 77: tavolo.api.v1.UseLoginRequest
-	(*RemoveLoginRequest)(nil),       // 78: tavolo.api.v1.RemoveLoginRequest
-	(*ListArrivalsResponse)(nil),     // 79: tavolo.api.v1.ListArrivalsResponse
-	(*ReadersView)(nil),              // 80: tavolo.api.v1.ReadersView
-	(*HandOverResponse)(nil),         // 81: tavolo.api.v1.HandOverResponse
-	(*ListRightsResponse)(nil),       // 82: tavolo.api.v1.ListRightsResponse
-	(*CreateTokenResponse)(nil),      // 83: tavolo.api.v1.CreateTokenResponse
-	(*ListTokensResponse)(nil),       // 84: tavolo.api.v1.ListTokensResponse
-	(*PasskeyChallenge)(nil),         // 85: tavolo.api.v1.PasskeyChallenge
-	(*ListPasskeysResponse)(nil),     // 86: tavolo.api.v1.ListPasskeysResponse
-	(*AskLoginResponse)(nil),         // 87: tavolo.api.v1.AskLoginResponse
+	(*ListErasuresRequest)(nil),      // 62: tavolo.api.v1.ListErasuresRequest
+	(*CancelErasureRequest)(nil),     // 63: tavolo.api.v1.CancelErasureRequest
+	(*GetReadersRequest)(nil),        // 64: tavolo.api.v1.GetReadersRequest
+	(*HandOverRequest)(nil),          // 65: tavolo.api.v1.HandOverRequest
+	(*AnswerHandoverRequest)(nil),    // 66: tavolo.api.v1.AnswerHandoverRequest
+	(*ListRightsRequest)(nil),        // 67: tavolo.api.v1.ListRightsRequest
+	(*WithdrawRightRequest)(nil),     // 68: tavolo.api.v1.WithdrawRightRequest
+	(*RenewRightRequest)(nil),        // 69: tavolo.api.v1.RenewRightRequest
+	(*CreateTokenRequest)(nil),       // 70: tavolo.api.v1.CreateTokenRequest
+	(*ListTokensRequest)(nil),        // 71: tavolo.api.v1.ListTokensRequest
+	(*WithdrawTokenRequest)(nil),     // 72: tavolo.api.v1.WithdrawTokenRequest
+	(*AskPasskeyRequest)(nil),        // 73: tavolo.api.v1.AskPasskeyRequest
+	(*UsePasskeyRequest)(nil),        // 74: tavolo.api.v1.UsePasskeyRequest
+	(*ListPasskeysRequest)(nil),      // 75: tavolo.api.v1.ListPasskeysRequest
+	(*RemovePasskeyRequest)(nil),     // 76: tavolo.api.v1.RemovePasskeyRequest
+	(*RequirePasskeysRequest)(nil),   // 77: tavolo.api.v1.RequirePasskeysRequest
+	(*AskLoginRequest)(nil),          // 78: tavolo.api.v1.AskLoginRequest
+	(*UseLoginRequest)(nil),          // 79: tavolo.api.v1.UseLoginRequest
+	(*RemoveLoginRequest)(nil),       // 80: tavolo.api.v1.RemoveLoginRequest
+	(*ListArrivalsResponse)(nil),     // 81: tavolo.api.v1.ListArrivalsResponse
+	(*ListErasuresResponse)(nil),     // 82: tavolo.api.v1.ListErasuresResponse
+	(*ReadersView)(nil),              // 83: tavolo.api.v1.ReadersView
+	(*HandOverResponse)(nil),         // 84: tavolo.api.v1.HandOverResponse
+	(*ListRightsResponse)(nil),       // 85: tavolo.api.v1.ListRightsResponse
+	(*CreateTokenResponse)(nil),      // 86: tavolo.api.v1.CreateTokenResponse
+	(*ListTokensResponse)(nil),       // 87: tavolo.api.v1.ListTokensResponse
+	(*PasskeyChallenge)(nil),         // 88: tavolo.api.v1.PasskeyChallenge
+	(*ListPasskeysResponse)(nil),     // 89: tavolo.api.v1.ListPasskeysResponse
+	(*AskLoginResponse)(nil),         // 90: tavolo.api.v1.AskLoginResponse
 }
 var file_tavolo_api_v1_account_proto_depIdxs = []int32{
 	20, // 0: tavolo.api.v1.MeView.memberships:type_name -> tavolo.api.v1.Membership
@@ -4465,78 +4481,82 @@ var file_tavolo_api_v1_account_proto_depIdxs = []int32{
 	50, // 66: tavolo.api.v1.AccountService.AskToBeForgotten:input_type -> tavolo.api.v1.AskToBeForgottenRequest
 	51, // 67: tavolo.api.v1.AccountService.Stay:input_type -> tavolo.api.v1.StayRequest
 	52, // 68: tavolo.api.v1.AccountService.ForgetPerson:input_type -> tavolo.api.v1.ForgetPersonRequest
-	33, // 69: tavolo.api.v1.AccountService.Invite:input_type -> tavolo.api.v1.InviteRequest
-	35, // 70: tavolo.api.v1.AccountService.ListInvitations:input_type -> tavolo.api.v1.ListInvitationsRequest
-	38, // 71: tavolo.api.v1.AccountService.RevokeInvitation:input_type -> tavolo.api.v1.RevokeInvitationRequest
-	39, // 72: tavolo.api.v1.AccountService.ListGrants:input_type -> tavolo.api.v1.ListGrantsRequest
-	62, // 73: tavolo.api.v1.AccountService.GetReaders:input_type -> tavolo.api.v1.GetReadersRequest
-	43, // 74: tavolo.api.v1.AccountService.SetGrant:input_type -> tavolo.api.v1.SetGrantRequest
-	63, // 75: tavolo.api.v1.AccountService.HandOver:input_type -> tavolo.api.v1.HandOverRequest
-	64, // 76: tavolo.api.v1.AccountService.AnswerHandover:input_type -> tavolo.api.v1.AnswerHandoverRequest
-	65, // 77: tavolo.api.v1.AccountService.ListRights:input_type -> tavolo.api.v1.ListRightsRequest
-	66, // 78: tavolo.api.v1.AccountService.WithdrawRight:input_type -> tavolo.api.v1.WithdrawRightRequest
-	67, // 79: tavolo.api.v1.AccountService.RenewRight:input_type -> tavolo.api.v1.RenewRightRequest
-	68, // 80: tavolo.api.v1.AccountService.CreateToken:input_type -> tavolo.api.v1.CreateTokenRequest
-	69, // 81: tavolo.api.v1.AccountService.ListTokens:input_type -> tavolo.api.v1.ListTokensRequest
-	70, // 82: tavolo.api.v1.AccountService.WithdrawToken:input_type -> tavolo.api.v1.WithdrawTokenRequest
-	71, // 83: tavolo.api.v1.AccountService.AskPasskey:input_type -> tavolo.api.v1.AskPasskeyRequest
-	72, // 84: tavolo.api.v1.AccountService.UsePasskey:input_type -> tavolo.api.v1.UsePasskeyRequest
-	73, // 85: tavolo.api.v1.AccountService.ListPasskeys:input_type -> tavolo.api.v1.ListPasskeysRequest
-	74, // 86: tavolo.api.v1.AccountService.RemovePasskey:input_type -> tavolo.api.v1.RemovePasskeyRequest
-	75, // 87: tavolo.api.v1.AccountService.RequirePasskeys:input_type -> tavolo.api.v1.RequirePasskeysRequest
-	76, // 88: tavolo.api.v1.AccountService.AskLogin:input_type -> tavolo.api.v1.AskLoginRequest
-	77, // 89: tavolo.api.v1.AccountService.UseLogin:input_type -> tavolo.api.v1.UseLoginRequest
-	78, // 90: tavolo.api.v1.AccountService.RemoveLogin:input_type -> tavolo.api.v1.RemoveLoginRequest
-	3,  // 91: tavolo.api.v1.AccountService.GetMe:output_type -> tavolo.api.v1.MeView
-	23, // 92: tavolo.api.v1.AccountService.LookAtInvitation:output_type -> tavolo.api.v1.InvitationView
-	3,  // 93: tavolo.api.v1.AccountService.Enter:output_type -> tavolo.api.v1.MeView
-	3,  // 94: tavolo.api.v1.AccountService.BecomeParticipant:output_type -> tavolo.api.v1.MeView
-	3,  // 95: tavolo.api.v1.AccountService.Rename:output_type -> tavolo.api.v1.MeView
-	3,  // 96: tavolo.api.v1.AccountService.SetLanguage:output_type -> tavolo.api.v1.MeView
-	3,  // 97: tavolo.api.v1.AccountService.SwitchPerson:output_type -> tavolo.api.v1.MeView
-	3,  // 98: tavolo.api.v1.AccountService.SignOut:output_type -> tavolo.api.v1.MeView
-	31, // 99: tavolo.api.v1.AccountService.ListDevices:output_type -> tavolo.api.v1.ListDevicesResponse
-	6,  // 100: tavolo.api.v1.AccountService.MakeWayBack:output_type -> tavolo.api.v1.WayBack
-	6,  // 101: tavolo.api.v1.AccountService.MakeCard:output_type -> tavolo.api.v1.WayBack
-	3,  // 102: tavolo.api.v1.AccountService.ComeBack:output_type -> tavolo.api.v1.MeView
-	3,  // 103: tavolo.api.v1.AccountService.AskBack:output_type -> tavolo.api.v1.MeView
-	79, // 104: tavolo.api.v1.AccountService.ListArrivals:output_type -> tavolo.api.v1.ListArrivalsResponse
-	11, // 105: tavolo.api.v1.AccountService.ConfirmReturn:output_type -> tavolo.api.v1.ConfirmReturnResponse
-	3,  // 106: tavolo.api.v1.AccountService.KnowDevice:output_type -> tavolo.api.v1.MeView
-	3,  // 107: tavolo.api.v1.AccountService.DismissAdmission:output_type -> tavolo.api.v1.MeView
-	14, // 108: tavolo.api.v1.AccountService.MergeSeats:output_type -> tavolo.api.v1.MergeSeatsResponse
-	14, // 109: tavolo.api.v1.AccountService.SplitSeats:output_type -> tavolo.api.v1.MergeSeatsResponse
-	3,  // 110: tavolo.api.v1.AccountService.KnowSeat:output_type -> tavolo.api.v1.MeView
-	45, // 111: tavolo.api.v1.AccountService.GetNews:output_type -> tavolo.api.v1.NewsView
-	45, // 112: tavolo.api.v1.AccountService.AskForNews:output_type -> tavolo.api.v1.NewsView
-	45, // 113: tavolo.api.v1.AccountService.StopNews:output_type -> tavolo.api.v1.NewsView
-	3,  // 114: tavolo.api.v1.AccountService.AskToBeForgotten:output_type -> tavolo.api.v1.MeView
-	3,  // 115: tavolo.api.v1.AccountService.Stay:output_type -> tavolo.api.v1.MeView
-	53, // 116: tavolo.api.v1.AccountService.ForgetPerson:output_type -> tavolo.api.v1.ForgetPersonResponse
-	34, // 117: tavolo.api.v1.AccountService.Invite:output_type -> tavolo.api.v1.InvitationMade
-	36, // 118: tavolo.api.v1.AccountService.ListInvitations:output_type -> tavolo.api.v1.ListInvitationsResponse
-	36, // 119: tavolo.api.v1.AccountService.RevokeInvitation:output_type -> tavolo.api.v1.ListInvitationsResponse
-	40, // 120: tavolo.api.v1.AccountService.ListGrants:output_type -> tavolo.api.v1.ListGrantsResponse
-	80, // 121: tavolo.api.v1.AccountService.GetReaders:output_type -> tavolo.api.v1.ReadersView
-	40, // 122: tavolo.api.v1.AccountService.SetGrant:output_type -> tavolo.api.v1.ListGrantsResponse
-	81, // 123: tavolo.api.v1.AccountService.HandOver:output_type -> tavolo.api.v1.HandOverResponse
-	3,  // 124: tavolo.api.v1.AccountService.AnswerHandover:output_type -> tavolo.api.v1.MeView
-	82, // 125: tavolo.api.v1.AccountService.ListRights:output_type -> tavolo.api.v1.ListRightsResponse
-	82, // 126: tavolo.api.v1.AccountService.WithdrawRight:output_type -> tavolo.api.v1.ListRightsResponse
-	82, // 127: tavolo.api.v1.AccountService.RenewRight:output_type -> tavolo.api.v1.ListRightsResponse
-	83, // 128: tavolo.api.v1.AccountService.CreateToken:output_type -> tavolo.api.v1.CreateTokenResponse
-	84, // 129: tavolo.api.v1.AccountService.ListTokens:output_type -> tavolo.api.v1.ListTokensResponse
-	84, // 130: tavolo.api.v1.AccountService.WithdrawToken:output_type -> tavolo.api.v1.ListTokensResponse
-	85, // 131: tavolo.api.v1.AccountService.AskPasskey:output_type -> tavolo.api.v1.PasskeyChallenge
-	3,  // 132: tavolo.api.v1.AccountService.UsePasskey:output_type -> tavolo.api.v1.MeView
-	86, // 133: tavolo.api.v1.AccountService.ListPasskeys:output_type -> tavolo.api.v1.ListPasskeysResponse
-	86, // 134: tavolo.api.v1.AccountService.RemovePasskey:output_type -> tavolo.api.v1.ListPasskeysResponse
-	86, // 135: tavolo.api.v1.AccountService.RequirePasskeys:output_type -> tavolo.api.v1.ListPasskeysResponse
-	87, // 136: tavolo.api.v1.AccountService.AskLogin:output_type -> tavolo.api.v1.AskLoginResponse
-	3,  // 137: tavolo.api.v1.AccountService.UseLogin:output_type -> tavolo.api.v1.MeView
-	3,  // 138: tavolo.api.v1.AccountService.RemoveLogin:output_type -> tavolo.api.v1.MeView
-	91, // [91:139] is the sub-list for method output_type
-	43, // [43:91] is the sub-list for method input_type
+	62, // 69: tavolo.api.v1.AccountService.ListErasures:input_type -> tavolo.api.v1.ListErasuresRequest
+	63, // 70: tavolo.api.v1.AccountService.CancelErasure:input_type -> tavolo.api.v1.CancelErasureRequest
+	33, // 71: tavolo.api.v1.AccountService.Invite:input_type -> tavolo.api.v1.InviteRequest
+	35, // 72: tavolo.api.v1.AccountService.ListInvitations:input_type -> tavolo.api.v1.ListInvitationsRequest
+	38, // 73: tavolo.api.v1.AccountService.RevokeInvitation:input_type -> tavolo.api.v1.RevokeInvitationRequest
+	39, // 74: tavolo.api.v1.AccountService.ListGrants:input_type -> tavolo.api.v1.ListGrantsRequest
+	64, // 75: tavolo.api.v1.AccountService.GetReaders:input_type -> tavolo.api.v1.GetReadersRequest
+	43, // 76: tavolo.api.v1.AccountService.SetGrant:input_type -> tavolo.api.v1.SetGrantRequest
+	65, // 77: tavolo.api.v1.AccountService.HandOver:input_type -> tavolo.api.v1.HandOverRequest
+	66, // 78: tavolo.api.v1.AccountService.AnswerHandover:input_type -> tavolo.api.v1.AnswerHandoverRequest
+	67, // 79: tavolo.api.v1.AccountService.ListRights:input_type -> tavolo.api.v1.ListRightsRequest
+	68, // 80: tavolo.api.v1.AccountService.WithdrawRight:input_type -> tavolo.api.v1.WithdrawRightRequest
+	69, // 81: tavolo.api.v1.AccountService.RenewRight:input_type -> tavolo.api.v1.RenewRightRequest
+	70, // 82: tavolo.api.v1.AccountService.CreateToken:input_type -> tavolo.api.v1.CreateTokenRequest
+	71, // 83: tavolo.api.v1.AccountService.ListTokens:input_type -> tavolo.api.v1.ListTokensRequest
+	72, // 84: tavolo.api.v1.AccountService.WithdrawToken:input_type -> tavolo.api.v1.WithdrawTokenRequest
+	73, // 85: tavolo.api.v1.AccountService.AskPasskey:input_type -> tavolo.api.v1.AskPasskeyRequest
+	74, // 86: tavolo.api.v1.AccountService.UsePasskey:input_type -> tavolo.api.v1.UsePasskeyRequest
+	75, // 87: tavolo.api.v1.AccountService.ListPasskeys:input_type -> tavolo.api.v1.ListPasskeysRequest
+	76, // 88: tavolo.api.v1.AccountService.RemovePasskey:input_type -> tavolo.api.v1.RemovePasskeyRequest
+	77, // 89: tavolo.api.v1.AccountService.RequirePasskeys:input_type -> tavolo.api.v1.RequirePasskeysRequest
+	78, // 90: tavolo.api.v1.AccountService.AskLogin:input_type -> tavolo.api.v1.AskLoginRequest
+	79, // 91: tavolo.api.v1.AccountService.UseLogin:input_type -> tavolo.api.v1.UseLoginRequest
+	80, // 92: tavolo.api.v1.AccountService.RemoveLogin:input_type -> tavolo.api.v1.RemoveLoginRequest
+	3,  // 93: tavolo.api.v1.AccountService.GetMe:output_type -> tavolo.api.v1.MeView
+	23, // 94: tavolo.api.v1.AccountService.LookAtInvitation:output_type -> tavolo.api.v1.InvitationView
+	3,  // 95: tavolo.api.v1.AccountService.Enter:output_type -> tavolo.api.v1.MeView
+	3,  // 96: tavolo.api.v1.AccountService.BecomeParticipant:output_type -> tavolo.api.v1.MeView
+	3,  // 97: tavolo.api.v1.AccountService.Rename:output_type -> tavolo.api.v1.MeView
+	3,  // 98: tavolo.api.v1.AccountService.SetLanguage:output_type -> tavolo.api.v1.MeView
+	3,  // 99: tavolo.api.v1.AccountService.SwitchPerson:output_type -> tavolo.api.v1.MeView
+	3,  // 100: tavolo.api.v1.AccountService.SignOut:output_type -> tavolo.api.v1.MeView
+	31, // 101: tavolo.api.v1.AccountService.ListDevices:output_type -> tavolo.api.v1.ListDevicesResponse
+	6,  // 102: tavolo.api.v1.AccountService.MakeWayBack:output_type -> tavolo.api.v1.WayBack
+	6,  // 103: tavolo.api.v1.AccountService.MakeCard:output_type -> tavolo.api.v1.WayBack
+	3,  // 104: tavolo.api.v1.AccountService.ComeBack:output_type -> tavolo.api.v1.MeView
+	3,  // 105: tavolo.api.v1.AccountService.AskBack:output_type -> tavolo.api.v1.MeView
+	81, // 106: tavolo.api.v1.AccountService.ListArrivals:output_type -> tavolo.api.v1.ListArrivalsResponse
+	11, // 107: tavolo.api.v1.AccountService.ConfirmReturn:output_type -> tavolo.api.v1.ConfirmReturnResponse
+	3,  // 108: tavolo.api.v1.AccountService.KnowDevice:output_type -> tavolo.api.v1.MeView
+	3,  // 109: tavolo.api.v1.AccountService.DismissAdmission:output_type -> tavolo.api.v1.MeView
+	14, // 110: tavolo.api.v1.AccountService.MergeSeats:output_type -> tavolo.api.v1.MergeSeatsResponse
+	14, // 111: tavolo.api.v1.AccountService.SplitSeats:output_type -> tavolo.api.v1.MergeSeatsResponse
+	3,  // 112: tavolo.api.v1.AccountService.KnowSeat:output_type -> tavolo.api.v1.MeView
+	45, // 113: tavolo.api.v1.AccountService.GetNews:output_type -> tavolo.api.v1.NewsView
+	45, // 114: tavolo.api.v1.AccountService.AskForNews:output_type -> tavolo.api.v1.NewsView
+	45, // 115: tavolo.api.v1.AccountService.StopNews:output_type -> tavolo.api.v1.NewsView
+	3,  // 116: tavolo.api.v1.AccountService.AskToBeForgotten:output_type -> tavolo.api.v1.MeView
+	3,  // 117: tavolo.api.v1.AccountService.Stay:output_type -> tavolo.api.v1.MeView
+	53, // 118: tavolo.api.v1.AccountService.ForgetPerson:output_type -> tavolo.api.v1.ForgetPersonResponse
+	82, // 119: tavolo.api.v1.AccountService.ListErasures:output_type -> tavolo.api.v1.ListErasuresResponse
+	82, // 120: tavolo.api.v1.AccountService.CancelErasure:output_type -> tavolo.api.v1.ListErasuresResponse
+	34, // 121: tavolo.api.v1.AccountService.Invite:output_type -> tavolo.api.v1.InvitationMade
+	36, // 122: tavolo.api.v1.AccountService.ListInvitations:output_type -> tavolo.api.v1.ListInvitationsResponse
+	36, // 123: tavolo.api.v1.AccountService.RevokeInvitation:output_type -> tavolo.api.v1.ListInvitationsResponse
+	40, // 124: tavolo.api.v1.AccountService.ListGrants:output_type -> tavolo.api.v1.ListGrantsResponse
+	83, // 125: tavolo.api.v1.AccountService.GetReaders:output_type -> tavolo.api.v1.ReadersView
+	40, // 126: tavolo.api.v1.AccountService.SetGrant:output_type -> tavolo.api.v1.ListGrantsResponse
+	84, // 127: tavolo.api.v1.AccountService.HandOver:output_type -> tavolo.api.v1.HandOverResponse
+	3,  // 128: tavolo.api.v1.AccountService.AnswerHandover:output_type -> tavolo.api.v1.MeView
+	85, // 129: tavolo.api.v1.AccountService.ListRights:output_type -> tavolo.api.v1.ListRightsResponse
+	85, // 130: tavolo.api.v1.AccountService.WithdrawRight:output_type -> tavolo.api.v1.ListRightsResponse
+	85, // 131: tavolo.api.v1.AccountService.RenewRight:output_type -> tavolo.api.v1.ListRightsResponse
+	86, // 132: tavolo.api.v1.AccountService.CreateToken:output_type -> tavolo.api.v1.CreateTokenResponse
+	87, // 133: tavolo.api.v1.AccountService.ListTokens:output_type -> tavolo.api.v1.ListTokensResponse
+	87, // 134: tavolo.api.v1.AccountService.WithdrawToken:output_type -> tavolo.api.v1.ListTokensResponse
+	88, // 135: tavolo.api.v1.AccountService.AskPasskey:output_type -> tavolo.api.v1.PasskeyChallenge
+	3,  // 136: tavolo.api.v1.AccountService.UsePasskey:output_type -> tavolo.api.v1.MeView
+	89, // 137: tavolo.api.v1.AccountService.ListPasskeys:output_type -> tavolo.api.v1.ListPasskeysResponse
+	89, // 138: tavolo.api.v1.AccountService.RemovePasskey:output_type -> tavolo.api.v1.ListPasskeysResponse
+	89, // 139: tavolo.api.v1.AccountService.RequirePasskeys:output_type -> tavolo.api.v1.ListPasskeysResponse
+	90, // 140: tavolo.api.v1.AccountService.AskLogin:output_type -> tavolo.api.v1.AskLoginResponse
+	3,  // 141: tavolo.api.v1.AccountService.UseLogin:output_type -> tavolo.api.v1.MeView
+	3,  // 142: tavolo.api.v1.AccountService.RemoveLogin:output_type -> tavolo.api.v1.MeView
+	93, // [93:143] is the sub-list for method output_type
+	43, // [43:93] is the sub-list for method input_type
 	43, // [43:43] is the sub-list for extension type_name
 	43, // [43:43] is the sub-list for extension extendee
 	0,  // [0:43] is the sub-list for field type_name
@@ -4549,6 +4569,7 @@ func file_tavolo_api_v1_account_proto_init() {
 	}
 	file_tavolo_api_v1_access_proto_init()
 	file_tavolo_api_v1_arrival_proto_init()
+	file_tavolo_api_v1_erasure_proto_init()
 	file_tavolo_api_v1_handover_proto_init()
 	file_tavolo_api_v1_login_proto_init()
 	file_tavolo_api_v1_passkey_proto_init()

@@ -178,8 +178,10 @@ type ListRightsResponse struct {
 	Rights []*RightView `protobuf:"bytes,1,rep,name=rights,proto3" json:"rights,omitempty"`
 	// The rights to evaluate that Tavolo has ended in the past year, the latest first.
 	EndedEvaluations []*EndedEvaluation `protobuf:"bytes,1730,rep,name=ended_evaluations,json=endedEvaluations,proto3" json:"ended_evaluations,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// The tokens and subscriptions whose makers have lost the right to make them, including those that have ended.
+	LeftBehind    []*LeftAccess `protobuf:"bytes,2300,rep,name=left_behind,json=leftBehind,proto3" json:"left_behind,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ListRightsResponse) Reset() {
@@ -226,6 +228,68 @@ func (x *ListRightsResponse) GetEndedEvaluations() []*EndedEvaluation {
 	return nil
 }
 
+func (x *ListRightsResponse) GetLeftBehind() []*LeftAccess {
+	if x != nil {
+		return x.LeftBehind
+	}
+	return nil
+}
+
+// LeftAccess is a token or a subscription whose maker has lost the right to make it, and may still know its secret.
+type LeftAccess struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Id of the token or the subscription.
+	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	// Name of its maker. Empty: the person was erased.
+	Name          string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LeftAccess) Reset() {
+	*x = LeftAccess{}
+	mi := &file_tavolo_api_v1_right_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LeftAccess) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LeftAccess) ProtoMessage() {}
+
+func (x *LeftAccess) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_api_v1_right_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LeftAccess.ProtoReflect.Descriptor instead.
+func (*LeftAccess) Descriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_right_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *LeftAccess) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *LeftAccess) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
 // WithdrawRightRequest withdraws a right at once. A facilitator who has a seat in the initiative remains a participant.
 type WithdrawRightRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -241,7 +305,7 @@ type WithdrawRightRequest struct {
 
 func (x *WithdrawRightRequest) Reset() {
 	*x = WithdrawRightRequest{}
-	mi := &file_tavolo_api_v1_right_proto_msgTypes[3]
+	mi := &file_tavolo_api_v1_right_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -253,7 +317,7 @@ func (x *WithdrawRightRequest) String() string {
 func (*WithdrawRightRequest) ProtoMessage() {}
 
 func (x *WithdrawRightRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_right_proto_msgTypes[3]
+	mi := &file_tavolo_api_v1_right_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -266,7 +330,7 @@ func (x *WithdrawRightRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WithdrawRightRequest.ProtoReflect.Descriptor instead.
 func (*WithdrawRightRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_right_proto_rawDescGZIP(), []int{3}
+	return file_tavolo_api_v1_right_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *WithdrawRightRequest) GetWorkspace() string {
@@ -305,7 +369,7 @@ type RenewRightRequest struct {
 
 func (x *RenewRightRequest) Reset() {
 	*x = RenewRightRequest{}
-	mi := &file_tavolo_api_v1_right_proto_msgTypes[4]
+	mi := &file_tavolo_api_v1_right_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -317,7 +381,7 @@ func (x *RenewRightRequest) String() string {
 func (*RenewRightRequest) ProtoMessage() {}
 
 func (x *RenewRightRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_right_proto_msgTypes[4]
+	mi := &file_tavolo_api_v1_right_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -330,7 +394,7 @@ func (x *RenewRightRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewRightRequest.ProtoReflect.Descriptor instead.
 func (*RenewRightRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_right_proto_rawDescGZIP(), []int{4}
+	return file_tavolo_api_v1_right_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *RenewRightRequest) GetWorkspace() string {
@@ -373,7 +437,7 @@ type EndedEvaluation struct {
 
 func (x *EndedEvaluation) Reset() {
 	*x = EndedEvaluation{}
-	mi := &file_tavolo_api_v1_right_proto_msgTypes[5]
+	mi := &file_tavolo_api_v1_right_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -385,7 +449,7 @@ func (x *EndedEvaluation) String() string {
 func (*EndedEvaluation) ProtoMessage() {}
 
 func (x *EndedEvaluation) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_right_proto_msgTypes[5]
+	mi := &file_tavolo_api_v1_right_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -398,7 +462,7 @@ func (x *EndedEvaluation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EndedEvaluation.ProtoReflect.Descriptor instead.
 func (*EndedEvaluation) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_right_proto_rawDescGZIP(), []int{5}
+	return file_tavolo_api_v1_right_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *EndedEvaluation) GetId() string {
@@ -454,10 +518,16 @@ const file_tavolo_api_v1_right_proto_rawDesc = "" +
 	"everywhere\x18\a \x01(\bR\n" +
 	"everywhere\"1\n" +
 	"\x11ListRightsRequest\x12\x1c\n" +
-	"\tworkspace\x18\x01 \x01(\tR\tworkspace\"\x94\x01\n" +
+	"\tworkspace\x18\x01 \x01(\tR\tworkspace\"\xd1\x01\n" +
 	"\x12ListRightsResponse\x120\n" +
 	"\x06rights\x18\x01 \x03(\v2\x18.tavolo.api.v1.RightViewR\x06rights\x12L\n" +
-	"\x11ended_evaluations\x18\xc2\r \x03(\v2\x1e.tavolo.api.v1.EndedEvaluationR\x10endedEvaluations\"n\n" +
+	"\x11ended_evaluations\x18\xc2\r \x03(\v2\x1e.tavolo.api.v1.EndedEvaluationR\x10endedEvaluations\x12;\n" +
+	"\vleft_behind\x18\xfc\x11 \x03(\v2\x19.tavolo.api.v1.LeftAccessR\n" +
+	"leftBehind\"0\n" +
+	"\n" +
+	"LeftAccess\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\"n\n" +
 	"\x14WithdrawRightRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -487,29 +557,31 @@ func file_tavolo_api_v1_right_proto_rawDescGZIP() []byte {
 	return file_tavolo_api_v1_right_proto_rawDescData
 }
 
-var file_tavolo_api_v1_right_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
+var file_tavolo_api_v1_right_proto_msgTypes = make([]protoimpl.MessageInfo, 7)
 var file_tavolo_api_v1_right_proto_goTypes = []any{
 	(*RightView)(nil),             // 0: tavolo.api.v1.RightView
 	(*ListRightsRequest)(nil),     // 1: tavolo.api.v1.ListRightsRequest
 	(*ListRightsResponse)(nil),    // 2: tavolo.api.v1.ListRightsResponse
-	(*WithdrawRightRequest)(nil),  // 3: tavolo.api.v1.WithdrawRightRequest
-	(*RenewRightRequest)(nil),     // 4: tavolo.api.v1.RenewRightRequest
-	(*EndedEvaluation)(nil),       // 5: tavolo.api.v1.EndedEvaluation
-	(Grant)(0),                    // 6: tavolo.api.v1.Grant
-	(*timestamppb.Timestamp)(nil), // 7: google.protobuf.Timestamp
+	(*LeftAccess)(nil),            // 3: tavolo.api.v1.LeftAccess
+	(*WithdrawRightRequest)(nil),  // 4: tavolo.api.v1.WithdrawRightRequest
+	(*RenewRightRequest)(nil),     // 5: tavolo.api.v1.RenewRightRequest
+	(*EndedEvaluation)(nil),       // 6: tavolo.api.v1.EndedEvaluation
+	(Grant)(0),                    // 7: tavolo.api.v1.Grant
+	(*timestamppb.Timestamp)(nil), // 8: google.protobuf.Timestamp
 }
 var file_tavolo_api_v1_right_proto_depIdxs = []int32{
-	6, // 0: tavolo.api.v1.RightView.grant:type_name -> tavolo.api.v1.Grant
-	7, // 1: tavolo.api.v1.RightView.ends_at:type_name -> google.protobuf.Timestamp
+	7, // 0: tavolo.api.v1.RightView.grant:type_name -> tavolo.api.v1.Grant
+	8, // 1: tavolo.api.v1.RightView.ends_at:type_name -> google.protobuf.Timestamp
 	0, // 2: tavolo.api.v1.ListRightsResponse.rights:type_name -> tavolo.api.v1.RightView
-	5, // 3: tavolo.api.v1.ListRightsResponse.ended_evaluations:type_name -> tavolo.api.v1.EndedEvaluation
-	7, // 4: tavolo.api.v1.RenewRightRequest.ends_at:type_name -> google.protobuf.Timestamp
-	7, // 5: tavolo.api.v1.EndedEvaluation.at:type_name -> google.protobuf.Timestamp
-	6, // [6:6] is the sub-list for method output_type
-	6, // [6:6] is the sub-list for method input_type
-	6, // [6:6] is the sub-list for extension type_name
-	6, // [6:6] is the sub-list for extension extendee
-	0, // [0:6] is the sub-list for field type_name
+	6, // 3: tavolo.api.v1.ListRightsResponse.ended_evaluations:type_name -> tavolo.api.v1.EndedEvaluation
+	3, // 4: tavolo.api.v1.ListRightsResponse.left_behind:type_name -> tavolo.api.v1.LeftAccess
+	8, // 5: tavolo.api.v1.RenewRightRequest.ends_at:type_name -> google.protobuf.Timestamp
+	8, // 6: tavolo.api.v1.EndedEvaluation.at:type_name -> google.protobuf.Timestamp
+	7, // [7:7] is the sub-list for method output_type
+	7, // [7:7] is the sub-list for method input_type
+	7, // [7:7] is the sub-list for extension type_name
+	7, // [7:7] is the sub-list for extension extendee
+	0, // [0:7] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_right_proto_init() }
@@ -524,7 +596,7 @@ func file_tavolo_api_v1_right_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_api_v1_right_proto_rawDesc), len(file_tavolo_api_v1_right_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   6,
+			NumMessages:   7,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -15,6 +15,7 @@ import (
 	reflect "reflect"
 	sync "sync"
 	v1 "tavolo/proto/tavolo/api/v1"
+	v11 "tavolo/proto/tavolo/feed/v1"
 	unsafe "unsafe"
 )
 
@@ -135,17 +136,123 @@ func (x *IdentifyTokenRequest) GetSecret() []byte {
 	return nil
 }
 
+// NoteSubscriptionRequest stores who made a subscription.
+type NoteSubscriptionRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Id of the subscription.
+	Subscription string `protobuf:"bytes,1,opt,name=subscription,proto3" json:"subscription,omitempty"`
+	// Which decisions it includes.
+	Scope *v11.FeedScope `protobuf:"bytes,2,opt,name=scope,proto3" json:"scope,omitempty"`
+	// Id of the maker's account.
+	Account       string `protobuf:"bytes,3,opt,name=account,proto3" json:"account,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *NoteSubscriptionRequest) Reset() {
+	*x = NoteSubscriptionRequest{}
+	mi := &file_tavolo_people_v1_tokens_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *NoteSubscriptionRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*NoteSubscriptionRequest) ProtoMessage() {}
+
+func (x *NoteSubscriptionRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_people_v1_tokens_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use NoteSubscriptionRequest.ProtoReflect.Descriptor instead.
+func (*NoteSubscriptionRequest) Descriptor() ([]byte, []int) {
+	return file_tavolo_people_v1_tokens_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *NoteSubscriptionRequest) GetSubscription() string {
+	if x != nil {
+		return x.Subscription
+	}
+	return ""
+}
+
+func (x *NoteSubscriptionRequest) GetScope() *v11.FeedScope {
+	if x != nil {
+		return x.Scope
+	}
+	return nil
+}
+
+func (x *NoteSubscriptionRequest) GetAccount() string {
+	if x != nil {
+		return x.Account
+	}
+	return ""
+}
+
+// NoteSubscriptionResponse is empty.
+type NoteSubscriptionResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *NoteSubscriptionResponse) Reset() {
+	*x = NoteSubscriptionResponse{}
+	mi := &file_tavolo_people_v1_tokens_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *NoteSubscriptionResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*NoteSubscriptionResponse) ProtoMessage() {}
+
+func (x *NoteSubscriptionResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_people_v1_tokens_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use NoteSubscriptionResponse.ProtoReflect.Descriptor instead.
+func (*NoteSubscriptionResponse) Descriptor() ([]byte, []int) {
+	return file_tavolo_people_v1_tokens_proto_rawDescGZIP(), []int{3}
+}
+
 var File_tavolo_people_v1_tokens_proto protoreflect.FileDescriptor
 
 const file_tavolo_people_v1_tokens_proto_rawDesc = "" +
 	"\n" +
-	"\x1dtavolo/people/v1/tokens.proto\x12\x10tavolo.people.v1\x1a\x19tavolo/api/v1/token.proto\"~\n" +
+	"\x1dtavolo/people/v1/tokens.proto\x12\x10tavolo.people.v1\x1a\x19tavolo/api/v1/token.proto\x1a!tavolo/feed/v1/subscription.proto\"~\n" +
 	"\x10KeepTokenRequest\x127\n" +
 	"\x05token\x18\x01 \x01(\v2!.tavolo.api.v1.CreateTokenRequestR\x05token\x12\x16\n" +
 	"\x06secret\x18\x02 \x01(\fR\x06secret\x12\x19\n" +
 	"\aaccount\x18\xdc\x06 \x01(\tR\aaccount\".\n" +
 	"\x14IdentifyTokenRequest\x12\x16\n" +
-	"\x06secret\x18\x01 \x01(\fR\x06secretB(Z&tavolo/proto/tavolo/people/v1;peoplev1b\x06proto3"
+	"\x06secret\x18\x01 \x01(\fR\x06secret\"\x88\x01\n" +
+	"\x17NoteSubscriptionRequest\x12\"\n" +
+	"\fsubscription\x18\x01 \x01(\tR\fsubscription\x12/\n" +
+	"\x05scope\x18\x02 \x01(\v2\x19.tavolo.feed.v1.FeedScopeR\x05scope\x12\x18\n" +
+	"\aaccount\x18\x03 \x01(\tR\aaccount\"\x1a\n" +
+	"\x18NoteSubscriptionResponseB(Z&tavolo/proto/tavolo/people/v1;peoplev1b\x06proto3"
 
 var (
 	file_tavolo_people_v1_tokens_proto_rawDescOnce sync.Once
@@ -159,19 +266,23 @@ func file_tavolo_people_v1_tokens_proto_rawDescGZIP() []byte {
 	return file_tavolo_people_v1_tokens_proto_rawDescData
 }
 
-var file_tavolo_people_v1_tokens_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
+var file_tavolo_people_v1_tokens_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
 var file_tavolo_people_v1_tokens_proto_goTypes = []any{
-	(*KeepTokenRequest)(nil),      // 0: tavolo.people.v1.KeepTokenRequest
-	(*IdentifyTokenRequest)(nil),  // 1: tavolo.people.v1.IdentifyTokenRequest
-	(*v1.CreateTokenRequest)(nil), // 2: tavolo.api.v1.CreateTokenRequest
+	(*KeepTokenRequest)(nil),         // 0: tavolo.people.v1.KeepTokenRequest
+	(*IdentifyTokenRequest)(nil),     // 1: tavolo.people.v1.IdentifyTokenRequest
+	(*NoteSubscriptionRequest)(nil),  // 2: tavolo.people.v1.NoteSubscriptionRequest
+	(*NoteSubscriptionResponse)(nil), // 3: tavolo.people.v1.NoteSubscriptionResponse
+	(*v1.CreateTokenRequest)(nil),    // 4: tavolo.api.v1.CreateTokenRequest
+	(*v11.FeedScope)(nil),            // 5: tavolo.feed.v1.FeedScope
 }
 var file_tavolo_people_v1_tokens_proto_depIdxs = []int32{
-	2, // 0: tavolo.people.v1.KeepTokenRequest.token:type_name -> tavolo.api.v1.CreateTokenRequest
-	1, // [1:1] is the sub-list for method output_type
-	1, // [1:1] is the sub-list for method input_type
-	1, // [1:1] is the sub-list for extension type_name
-	1, // [1:1] is the sub-list for extension extendee
-	0, // [0:1] is the sub-list for field type_name
+	4, // 0: tavolo.people.v1.KeepTokenRequest.token:type_name -> tavolo.api.v1.CreateTokenRequest
+	5, // 1: tavolo.people.v1.NoteSubscriptionRequest.scope:type_name -> tavolo.feed.v1.FeedScope
+	2, // [2:2] is the sub-list for method output_type
+	2, // [2:2] is the sub-list for method input_type
+	2, // [2:2] is the sub-list for extension type_name
+	2, // [2:2] is the sub-list for extension extendee
+	0, // [0:2] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_people_v1_tokens_proto_init() }
@@ -185,7 +296,7 @@ func file_tavolo_people_v1_tokens_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_people_v1_tokens_proto_rawDesc), len(file_tavolo_people_v1_tokens_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   2,
+			NumMessages:   4,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -1,12 +1,14 @@
 package admin
 
 import (
+	"cmp"
 	"io"
 	"slices"
 	"time"
 
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
 )
@@ -21,6 +23,7 @@ const (
 	actionInvitePerson     = "invite"
 	actionRevokeInvitation = "revoke"
 	actionRevokeToken      = "withdraw-token"
+	actionEndSubscription  = "end-subscription"
 )
 
 const (
@@ -38,6 +41,9 @@ type RightsInput struct {
 	Tokens      []*apiv1.TokenView
 	Invitations []*apiv1.Invitation
 	Ended       []*apiv1.EndedEvaluation
+	// LeftBehind names the tokens and subscriptions whose makers have lost their rights.
+	LeftBehind    []*apiv1.LeftAccess
+	Subscriptions []*feedv1.Subscription
 	// ViewerAccount is the account id of the administrator who views the page.
 	ViewerAccount string
 	Now           time.Time
@@ -126,8 +132,21 @@ func rightsPage(loc doc.Locale, input RightsInput) Rights {
 	}
 
 	for _, token := range input.Tokens {
-		if token.WithdrawnAt == nil && token.ExpiresAt.AsTime().After(input.Now) {
-			linesBySection["programs"] = append(linesBySection["programs"], tokenRow(loc, token))
+		if token.WithdrawnAt != nil || !token.ExpiresAt.AsTime().After(input.Now) {
+			continue
+		}
+
+		sectionID, row := "programs", tokenRow(loc, token)
+		if row.Note = input.formerMaker(loc, token.Id); row.Note != "" {
+			sectionID = "left"
+		}
+		linesBySection[sectionID] = append(linesBySection[sectionID], row)
+	}
+
+	for _, subscription := range input.Subscriptions {
+		hasExpired := subscription.ExpiresAt != nil && !subscription.ExpiresAt.AsTime().After(input.Now)
+		if maker := input.formerMaker(loc, subscription.Id); maker != "" && subscription.RevokedAt == nil && !hasExpired {
+			linesBySection["left"] = append(linesBySection["left"], subscriptionRow(loc, subscription, maker))
 		}
 	}
 
@@ -167,6 +186,7 @@ type sectionSpec struct {
 
 // sectionSpecs lists the sections of the access rights page, in display order.
 var sectionSpecs = []sectionSpec{
+	{id: "left", title: "page/rights-left", explanation: "page/rights-left-what", omitEmpty: true},
 	{id: "administer", title: "page/rights-administer"},
 	{id: "facilitate", title: "page/rights-facilitate", omitEmpty: true},
 	{id: "take-part", title: "page/rights-take-part", omitEmpty: true},
@@ -252,4 +272,23 @@ func tokenRow(loc doc.Locale, token *apiv1.TokenView) AccessRow {
 		Name: token.Name, Act: actionRevokeToken, Button: loc.Say("page/token-withdraw"), Subject: token.Id,
 		Facts: []string{loc.Label(token.Right) + ".", expiryText, tokenLastUseText(loc, token)},
 	}
+}
+
+func subscriptionRow(loc doc.Locale, subscription *feedv1.Subscription, maker string) AccessRow {
+	return AccessRow{
+		Name: cmp.Or(subscription.Label, loc.Date(subscription.CreatedAt)), Facts: []string{loc.Say("page/right-subscription")},
+		Note: maker, Act: actionEndSubscription, Button: loc.Say("page/token-withdraw"), Subject: subscription.Id,
+	}
+}
+
+// formerMaker says who made a token or a subscription, if that person has lost the right. Otherwise it returns "".
+func (in RightsInput) formerMaker(loc doc.Locale, id string) string {
+	index := slices.IndexFunc(in.LeftBehind, func(left *apiv1.LeftAccess) bool { return left.Id == id })
+	switch {
+	case index < 0:
+		return ""
+	case in.LeftBehind[index].Name == "":
+		return loc.Say("page/right-made-by-erased")
+	}
+	return loc.Say("page/right-made-by", "who", in.LeftBehind[index].Name)
 }

@@ -41,6 +41,14 @@ func renderAccessRights(r *site.Request, status int, input RightsInput) error {
 		return err
 	}
 
+	if input.LeftBehind = rights.LeftBehind; len(input.LeftBehind) > 0 {
+		list, err := rpc.ListSubscriptions.Call(ctx, r.API, &apiv1.ListSubscriptionsRequest{})
+		if err != nil {
+			return err
+		}
+		input.Subscriptions = list.Subscriptions
+	}
+
 	input.Rights, input.Tokens, input.Invitations = rights.Rights, tokens.Tokens, invitations.Invitations
 	input.Ended, input.ViewerAccount, input.Now = rights.EndedEvaluations, r.Caller().Account, r.Now()
 	r.Writer.Header().Set("Cache-Control", "no-store")
@@ -114,6 +122,9 @@ func applyRightsForm(r *site.Request, form forms.Submission) (result RightsInput
 	case actionRevokeToken:
 		result.SuccessMessage = r.Say("page/right-withdrawn-program", "who", form.Text)
 		_, err = rpc.WithdrawToken.Call(ctx, r.API, &apiv1.WithdrawTokenRequest{Workspace: workspace, Token: form.Subject})
+	case actionEndSubscription:
+		result.SuccessMessage = r.Say("page/right-withdrawn-program", "who", form.Text)
+		_, err = rpc.RevokeSubscription.Call(ctx, r.API, &apiv1.RevokeSubscriptionRequest{Subscription: form.Subject})
 	default:
 		err = decider.Refuse("gateway/not-found")
 	}

@@ -22,6 +22,8 @@ type User struct {
 	Shared bool
 	// Others lists the other people who are signed in on a shared device.
 	Others []*apiv1.DevicePerson
+	// Rights names the user's rights to facilitate and to administer. The page closes when one of them ends.
+	Rights string
 }
 
 // NewUser returns what the page header shows about the signed-in user. me is the user's profile, and may be nil.
@@ -33,7 +35,7 @@ func NewUser(me *apiv1.MeView) User {
 
 	hasCardElsewhere := me.GetCard() != nil && !me.Card.HeldHere
 	user := User{
-		SignedIn: me.GetAccount() != "", Name: me.GetName(), Shared: len(devicePeople) > 0,
+		SignedIn: me.GetAccount() != "", Name: me.GetName(), Shared: len(devicePeople) > 0, Rights: leadingRights(me),
 		HasNotice: isErasureScheduled || signedInOnNewDevice || hasUnconfirmedMerge || hasCardElsewhere,
 	}
 	for _, person := range devicePeople {
@@ -43,6 +45,26 @@ func NewUser(me *apiv1.MeView) User {
 	}
 
 	return user
+}
+
+// leadingRights names each right as web/src/rights.ts does.
+func leadingRights(me *apiv1.MeView) string {
+	var rights []string
+	if me.GetAdministers() {
+		rights = append(rights, "all")
+	}
+
+	for _, membership := range me.GetMemberships() {
+		place := membership.Workspace + "/" + membership.Initiative
+		switch membership.Grant {
+		case apiv1.Grant_GRANT_FACILITATE:
+			rights = append(rights, place)
+		case apiv1.Grant_GRANT_ADMINISTER:
+			rights = append(rights, place+"/administer")
+		}
+	}
+
+	return strings.Join(rights, " ")
 }
 
 // Trail describes where a page is in the site's navigation: its group, the group's tabs and the breadcrumbs.

@@ -1,6 +1,7 @@
 // Rights in a department: an administrator invites an evaluator until a last day, and withdraws rights while pages are open.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { day, timeIn } from "./clock.mjs";
 import { everyCheck, inspect, languages, photograph } from "./screens.mjs";
 import { enterAs, initiative, open, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
@@ -58,6 +59,77 @@ test("A withdrawn right ends the open pages of an evaluator", async (t) => {
   await photograph(figures, "rights-ended");
   await photograph(decision, "rights-ended-decision");
   await rita.close();
+});
+
+test("A withdrawn administrator's pages close, and the page offers to end his codes", async (t) => {
+  const dario = await administrator("Dario");
+  const asDario = (method, data) =>
+    dario.request.post(`${base}/tavolo.api.v1.${method}`, { headers: { Origin: base }, data });
+  const expiresAt = timeIn(day);
+  await asDario("AccountService/CreateToken", {
+    workspace,
+    name: "Cruscotto",
+    right: "TOKEN_RIGHT_FIGURES",
+    expiresAt,
+  });
+  await asDario("FeedService/CreateSubscription", { label: "Familiari", scope: { places: [{ workspace }] } });
+
+  const group = `/w/${workspace}/i/${initiative}`;
+  const people = await open(dario, base, `${group}/people`, "it");
+  const settings = await open(dario, base, `${group}/settings`, "it");
+  await settings.locator(".summary-list").waitFor();
+  assert.equal(await people.locator("body[data-rights]").count(), 1);
+
+  const page = await open(ada, base, rights, "it");
+  await page.getByRole("button", { name: "Ritira: Dario" }).click();
+  await settings.locator(".summary-list").waitFor({ state: "detached" });
+  await people.getByText("Questa azione è riservata ad altre persone").waitFor();
+  await dario.close();
+
+  const left = page.getByRole("region", { name: "Codici di chi non ha più il permesso" });
+  assert.equal(await left.getByText("Lo ha creato Dario.").count(), 2);
+  await photograph(page, "rights-left-behind");
+  await inspect(page, "it", (text) => t.diagnostic(text));
+  await left.getByRole("button", { name: "Ritira: Cruscotto" }).click();
+  await left.getByRole("button", { name: "Ritira: Familiari" }).click();
+  await left.waitFor({ state: "detached" });
+  await page.close();
+});
+
+test("An administrator sees whose erasure she requested, and cancels it", async (t) => {
+  const page = await open(ada, base, `/w/${workspace}/i/${initiative}/settings/erasure`, "it");
+  await page.getByText("Cancella i dati di una persona").click();
+  await page.locator("#forget-who").selectOption({ index: 1 });
+  const name = await page.locator("#forget-who option:checked").textContent();
+  await page.locator("#forget-why").fill("Lettera del 3 marzo");
+  await page.getByRole("button", { name: "Cancella i suoi dati" }).click();
+
+  const planned = page.getByRole("region", { name: "Cancellazioni in attesa" });
+  await planned.getByText(name).waitFor();
+  await photograph(page, "erasures-planned");
+  await inspect(page, "it", (text) => t.diagnostic(text));
+  await planned.getByRole("button", { name: /^Non cancellare/ }).click();
+  await page.getByText("è annullata").first().waitFor();
+  assert.deepEqual(await tavolo.call("AccountService/ListErasures", { workspace, initiative }), { erasures: [] });
+  await page.close();
+});
+
+test("A member who expels an intruder gets new words, and the old ones end", async () => {
+  const { secret } = await tavolo.call("AccountService/Invite", { workspace, initiative });
+  const [own, other] = await Promise.all([browser.newContext({ viewport }), browser.newContext()]);
+  const post = (context, method, data) =>
+    context.request.post(`${base}/tavolo.api.v1.AccountService/${method}`, { headers: { Origin: base }, data });
+  await enterAs(own, base, secret, "Rosa");
+  const words = (await (await post(own, "MakeWayBack", {})).json()).words.map((word) => word.it).join(" ");
+  assert.ok((await post(other, "ComeBack", { words })).ok());
+
+  const page = await open(own, base, "/", "it");
+  await page.getByRole("button", { name: "Non sono io: fallo uscire" }).click();
+  await page.locator(".way-words li").first().waitFor();
+  await page.getByText("Le parole di prima non valgono più").first().waitFor();
+  await photograph(page, "intruder-new-words");
+  assert.ok(!(await post(other, "ComeBack", { words })).ok());
+  await Promise.all([own.close(), other.close()]);
 });
 
 test("An evaluator is asked before she joins a group, and the administrator is told", async (t) => {

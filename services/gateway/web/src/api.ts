@@ -8,6 +8,7 @@ import type {
   SwitchPersonRequestJson, MergeSeatsRequestJson, MergeSeatsResponseJson, SplitSeatsRequestJson, KnowSeatRequestJson, GetNewsRequestJson, AskForNewsRequestJson, StopNewsRequestJson, NewsViewJson,
 } from "./gen/tavolo/api/v1/account_pb";
 import type { ListArrivalsRequestJson, ListArrivalsResponseJson } from "./gen/tavolo/api/v1/arrival_pb";
+import type { CancelErasureRequestJson, ListErasuresRequestJson, ListErasuresResponseJson } from "./gen/tavolo/api/v1/erasure_pb";
 import type { GetReadersRequestJson, ReadersViewJson } from "./gen/tavolo/api/v1/readers_pb";
 import type { AnswerHandoverRequestJson } from "./gen/tavolo/api/v1/handover_pb";
 import type { AskPasskeyRequestJson, ListPasskeysRequestJson, ListPasskeysResponseJson, PasskeyChallengeJson, RemovePasskeyRequestJson, RequirePasskeysRequestJson, UsePasskeyRequestJson } from "./gen/tavolo/api/v1/passkey_pb";
@@ -85,6 +86,8 @@ interface Questions {
   "AccountService/StopNews": [StopNewsRequestJson, NewsViewJson];
   "AccountService/AskToBeForgotten": [AskToBeForgottenRequestJson, MeViewJson];
   "AccountService/ForgetPerson": [ForgetPersonRequestJson, ForgetPersonResponseJson];
+  "AccountService/ListErasures": [ListErasuresRequestJson, ListErasuresResponseJson];
+  "AccountService/CancelErasure": [CancelErasureRequestJson, ListErasuresResponseJson];
   "AccountService/Stay": [StayRequestJson, MeViewJson];
   "AccountService/Invite": [InviteRequestJson, InvitationMadeJson];
   "AccountService/ListInvitations": [ListInvitationsRequestJson, ListInvitationsResponseJson];

@@ -11,6 +11,7 @@ import { Loaded, bring } from "./parts/loaded";
 import { Button } from "./parts/form";
 import { supplied } from "./parts/supplied";
 import { renew } from "./renew";
+import { hasLostRight, leadingRights } from "./rights";
 import { address, go, moves, route } from "./route";
 import { languages, speak, spoken, t, withWords } from "./words";
 
@@ -80,9 +81,18 @@ function skip(event: MouseEvent) {
   document.getElementById("main")?.focus();
 }
 
-// A screen begins anew for each person: what one may see is not what another may.
+let heldRights: string[] = [], losses = 0;
+const reader = computed(() => {
+  if (me.value) {
+    if (hasLostRight(heldRights, me.value)) losses++;
+    heldRights = leadingRights(me.value);
+  }
+  return `${me.value?.account ?? ""} ${losses}`;
+});
+
+// A screen begins anew for each person, and when she loses a right: what one may see is not what another may.
 function Screen() {
-  const r = route.value, who = me.value?.account ?? "";
+  const r = route.value, who = reader.value;
   switch (r.screen) {
     case "home": return <Loaded key={who} file={screens.home}>{(m) => <m.Home />}</Loaded>;
     case "enter": return <Loaded file={screens.enter}>{(m) => <m.Enter back={r.back} />}</Loaded>;

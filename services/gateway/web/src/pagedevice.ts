@@ -1,9 +1,11 @@
 // Runs on every page of the server, and looks after what the client keeps in this browser.
 import { openStore, unlessSlow } from "./offline/drafts";
 import { hasEntries, unsentWork } from "./offline/unsentwork";
+import { closeWhenRightEnds } from "./pagerights";
 import { sendSecretForms } from "./pagesecrets";
 
 sendSecretForms();
+closeWhenRightEnds();
 
 // The dialog waits for the font, and does not return with the page.
 function printIfAsked(): void {

@@ -94,6 +94,21 @@ func (c Conn) SignIn(device Device, client Client, account string) (id string, i
 	return id, isNew, err
 }
 
+// SignOut removes a person from a device, and deletes the device if no other person uses it.
+func (tx *Tx) SignOut(device, account string) error {
+	for _, statement := range []string{
+		`DELETE FROM device_person WHERE device = ? AND account = ?`,
+		`UPDATE device SET account = NULL WHERE id = ? AND account = ?`,
+	} {
+		if err := tx.Exec(statement, device, account); err != nil {
+			return err
+		}
+	}
+
+	tx.Announce(device)
+	return tx.Exec(`DELETE FROM device WHERE id = ? AND NOT EXISTS (SELECT 1 FROM device_person WHERE device = id)`, device)
+}
+
 // OnProbation is an SQL condition on the table device. A device on which a facilitator's word or a personal card signed
 // a person in has limited rights for a day, or until the person approves it. Bind the Unix time LimitedRightsFor ago.
 var OnProbation = fmt.Sprintf(`EXISTS (SELECT 1 FROM returned

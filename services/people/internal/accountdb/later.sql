@@ -387,6 +387,15 @@ CREATE TABLE IF NOT EXISTS token_giver (
 	giver TEXT REFERENCES account (id) ON DELETE CASCADE
 ) STRICT, WITHOUT ROWID;
 
+-- Who made a subscription, for each of its places. NULL: an erased person, whose tokens are moved here too.
+CREATE TABLE IF NOT EXISTS access_giver (
+	id         TEXT NOT NULL,
+	workspace  TEXT NOT NULL,      -- '': all
+	initiative TEXT NOT NULL,      -- '': the whole workspace
+	giver      TEXT REFERENCES account (id) ON DELETE SET NULL,
+	PRIMARY KEY (id, workspace, initiative)
+) STRICT, WITHOUT ROWID;
+
 -- Offers to administer in another person's place, one for each account of the successor.
 CREATE TABLE IF NOT EXISTS handover (
 	account         TEXT NOT NULL,

@@ -75,14 +75,23 @@ func (c Conn) Membership(account, workspace, initiative string) (m Membership, e
 // SaveMembership inserts or updates a membership. The column "may" is the permission level, and "owed" is a change that
 // is waiting to be written to the event log.
 func (c Conn) SaveMembership(m Membership) error {
+	stored, err := c.Membership(m.Account, m.Workspace, m.Initiative)
+	if err != nil {
+		return err
+	}
 	if err := c.NoteLeadEnds(m, m.Grant); err != nil {
 		return err
 	}
 
-	return c.Exec(`INSERT INTO membership (account, workspace, initiative, participant, may, owed, created)
+	err = c.Exec(`INSERT INTO membership (account, workspace, initiative, participant, may, owed, created)
 		VALUES (?, ?, ?, ?, ?, ?, ?)
 		ON CONFLICT DO UPDATE SET participant = excluded.participant, may = excluded.may, owed = excluded.owed`,
 		m.Account, m.Workspace, m.Initiative, m.Participant, m.Grant, m.Pending, c.db.Now().Unix())
+	if err != nil || m.Grant >= stored.Grant {
+		return err
+	}
+
+	return c.EndInvitationsOf(m.Account)
 }
 
 // DeleteMembership deletes a membership with its last day.
@@ -98,7 +107,7 @@ func (c Conn) DeleteMembership(m Membership) error {
 			return err
 		}
 	}
-	return nil
+	return c.EndInvitationsOf(m.Account)
 }
 
 // SetGrantExpiry stores when the membership's permission expires (table "right_term"). expiresAt is in Unix seconds; 0

@@ -180,7 +180,11 @@ func (w withdrawable) repeat(tx Conn, entry erased.Entry) error {
 
 func (c Conn) limitRight(entry erased.Entry) error {
 	if isInstallation := entry.IDs[1] == ""; isInstallation {
-		return c.Exec(`UPDATE account SET administers = 0 WHERE id = ? AND administers > ?`, entry.IDs[0], entry.Grant)
+		changed, err := c.Change(`UPDATE account SET administers = 0 WHERE id = ? AND administers > ?`, entry.IDs[0], entry.Grant)
+		if err != nil || !changed {
+			return err
+		}
+		return c.EndInvitationsOf(entry.IDs[0])
 	}
 
 	member, err := c.Membership(entry.IDs[0], entry.IDs[1], entry.IDs[2])

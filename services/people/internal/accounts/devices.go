@@ -133,22 +133,9 @@ func (d devices) signOut(ctx context.Context, req *peoplev1.SignOutRequest) (*pe
 			}
 		}
 
-		for _, statement := range []string{
-			`DELETE FROM device_person WHERE device = ? AND account = ?`,
-			`UPDATE device SET account = NULL WHERE id = ? AND account = ?`,
-		} {
-			if err := tx.Exec(statement, req.Device, req.Account); err != nil {
-				return err
-			}
-		}
-
-		err = tx.Exec(`DELETE FROM device WHERE id = ? AND NOT EXISTS (SELECT 1 FROM device_person WHERE device = id)`,
-			req.Device)
-		if err != nil {
+		if err := tx.SignOut(req.Device, req.Account); err != nil {
 			return err
 		}
-
-		tx.Announce(req.Device)
 
 		// Gone tells the gateway that the requesting device itself was deleted.
 		return tx.Query(`SELECT NOT EXISTS (SELECT 1 FROM device WHERE id = ?)`, requestingDevice).Scan(&resp.Gone)

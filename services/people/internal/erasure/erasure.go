@@ -61,6 +61,8 @@ func (e *Eraser) Endpoints() []bus.Endpoint {
 	return []bus.Endpoint{
 		bus.Handle(peoplecall.RequestErasure, e.requestErasure),
 		bus.Handle(peoplecall.CancelErasure, e.cancelErasure),
+		bus.Handle(peoplecall.ListErasures, e.listPlanned),
+		bus.Handle(peoplecall.CancelOthersErasure, e.cancelOthersErasure),
 		bus.Handle(peoplecall.ScheduleInactive, e.scheduleInactive),
 		bus.Handle(peoplecall.BeginErasures, e.beginDueErasures),
 		bus.Handle(peoplecall.CompleteErasure, e.complete),

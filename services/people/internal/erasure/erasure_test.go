@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/transport/call/peoplecall"
+	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	. "tavolo/services/people/internal/peopletest"
@@ -195,4 +196,35 @@ func TestErasuresPauseAfterTheClockJumpsAhead(t *testing.T) {
 	s.Restart()
 	wantAfter(time.Hour, "after a restart", true, 0)
 	wantAfter(Week, "a week later", false, 1)
+}
+
+func TestAdministratorsCancelOnlyWhatOthersRequested(t *testing.T) {
+	t.Parallel()
+	s, elena, dina := StartWithGroup(t)
+	ownDue := requestErasure(s, ownRequest(elena))
+	s.AdvanceClock(Day)
+	due := requestErasure(s,
+		&peoplev1.AskToForgetRequest{Workspace: "dsm", Initiative: "orari", Participant: Pseudonym(dina), Reason: "Lettera"})
+
+	list := func(initiative string) []*apiv1.PlannedErasure {
+		return Must(s, peoplecall.ListErasures, &apiv1.ListErasuresRequest{Workspace: "dsm", Initiative: initiative}).Erasures
+	}
+	planned := WantLen(t, "planned erasures", list("orari"), 2)
+	WantEqual(t, "planned erasures", planned, []*apiv1.PlannedErasure{
+		{Id: planned[0].Id, Participant: Pseudonym(elena), DueAt: timestamppb.New(ownDue)},
+		{Id: planned[1].Id, Participant: Pseudonym(dina), DueAt: timestamppb.New(due), Cancellable: true},
+	})
+	WantLen(t, "planned erasures of another group", list("cucina"), 0)
+
+	cancel := func(workspace, id string) error {
+		return Try(s, peoplecall.CancelOthersErasure, &apiv1.CancelErasureRequest{Workspace: workspace, Id: id})
+	}
+	WantCode(t, cancel("dsm", planned[0].Id), "account/erasure-unknown")
+	WantCode(t, cancel("", planned[0].Id), "account/erasure-unknown")
+	WantCode(t, cancel("other", planned[1].Id), "account/erasure-unknown")
+	NoError(t, cancel("dsm", planned[1].Id))
+
+	s.Restart()
+	s.AdvanceClock(Week)
+	WantEqual(t, "erased seats", WantLen(t, "erasures", beginErasures(s), 1)[0].Seats, seats(Pseudonym(elena)))
 }

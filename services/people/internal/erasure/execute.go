@@ -79,7 +79,10 @@ func lockOut(tx *accountdb.Tx, account, workspace string) error {
 	// Set the permission level (column "may") to blocked, and drop changes queued for the event log (column "owed").
 	err := tx.Exec(`UPDATE membership SET may = 0, owed = NULL WHERE account = ? AND ? IN ('', workspace)`,
 		account, workspace)
-	if err != nil || workspace != "" {
+	if err != nil {
+		return err
+	}
+	if err := tx.EndInvitationsOf(account); err != nil || workspace != "" {
 		return err
 	}
 
@@ -181,8 +184,15 @@ func removeFromWorkspace(tx *accountdb.Tx, account, workspace string) error {
 		}
 	}
 
-	// Otherwise a later visit would name the person as the giver of a right again.
+	// Otherwise a later visit, or the page of rights, would name the person as a giver again. Her invitations end first,
+	// also if she administers the installation.
 	for _, statement := range []string{
+		`UPDATE invitation SET revoked = 1, code = NULL
+			WHERE ?2 IN ('', workspace) AND id IN (SELECT invitation FROM invitation_giver WHERE giver = ?1)`,
+		`INSERT OR IGNORE INTO access_giver (id, workspace, initiative) SELECT id, workspace, initiative
+			FROM token JOIN token_giver ON token_giver.token = id WHERE giver = ? AND ? IN ('', workspace)`,
+		`DELETE FROM token_giver WHERE giver = ? AND token IN (SELECT id FROM token WHERE workspace = ?)`,
+		`UPDATE access_giver SET giver = NULL WHERE giver = ? AND ? IN ('', workspace)`,
 		`DELETE FROM right_giver WHERE giver = ? AND ? IN ('', workspace)`,
 		`DELETE FROM invitation_giver WHERE giver = ?1 AND invitation IN (SELECT id FROM invitation WHERE workspace = ?2
 			UNION SELECT invitation FROM invitation_place WHERE workspace = ?2)`,

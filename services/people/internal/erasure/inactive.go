@@ -155,18 +155,3 @@ func (p erasurePlan) isPersonActive(tx *accountdb.Tx, nonContributors map[string
 		return !nonContributors[participantKey(participant.Initiative, participant.Participant)]
 	}), nil
 }
-
-// DueForInactivity returns the due dates of the erasures that are scheduled for an account because of inactivity. The
-// map is keyed by erasure id.
-func (e *Eraser) DueForInactivity(ctx context.Context, account string) (map[string]time.Time, error) {
-	plans, err := readScheduledErasures(e.db.Read(ctx), `account = ? AND NOT begun`, account)
-
-	dueDatesByErasureID := map[string]time.Time{}
-	for _, plan := range plans {
-		if e.decryptReason(plan).Unused {
-			dueDatesByErasureID[plan.id] = time.Unix(plan.due, 0)
-		}
-	}
-
-	return dueDatesByErasureID, err
-}

@@ -56,8 +56,19 @@ func (e *Eraser) requestErasure(
 		if err != nil {
 			return err
 		}
-		if len(existingPlans) > 0 { // the erasure already has a row in the table, so keep the earlier due date
+		if len(existingPlans) > 0 {
 			due = min(due, existingPlans[0].due)
+		}
+
+		// An erasure for inactivity would lapse when the person opens Tavolo, so the request replaces it.
+		if len(existingPlans) > 0 && !existingPlans[0].begun && e.decryptReason(existingPlans[0]).Unused {
+			if err := tx.Exec(`DELETE FROM leaving WHERE id = ?`, existingPlans[0].id); err != nil {
+				return err
+			}
+			existingPlans = nil
+		}
+
+		if len(existingPlans) > 0 {
 			plan = existingPlans[0]
 			plan.due = due
 			err = tx.Exec(`UPDATE leaving SET due = ? WHERE id = ?`, due, plan.id)

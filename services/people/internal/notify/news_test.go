@@ -356,3 +356,16 @@ func TestLongLastingNews_AreSentOnce(t *testing.T) {
 	f.waitForNextCheck()
 	WantEqual(t, "number of e-mails with news", len(f.mailServer.received()[1:]), 2)
 }
+
+func TestPersonIsToldOfAnErasureThatOthersRequested(t *testing.T) {
+	t.Parallel()
+	f, ada := startWithMail(t)
+	f.confirm(f.addAddress(ada, "ada@posta.example.it", "en"))
+
+	Must(f.Server, peoplecall.RequestErasure, &peoplev1.AskToForgetRequest{
+		Workspace: "dsm", Initiative: "csm-orari", Participant: Pseudonym(ada), Reason: "Letter of 3 March",
+	})
+	text := f.waitForEmail(1).text(t)
+	WantContains(t, "notice", text, "An administrator has asked to erase your data")
+	WantLacks(t, "notice", text, "Letter of 3 March")
+}

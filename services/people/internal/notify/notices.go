@@ -39,7 +39,7 @@ type notice struct {
 	// suppressed marks a notice that is stored as sent but never delivered, because the person has already voted or
 	// answered in secret. If the notice were not stored at all, its absence would reveal who has taken part.
 	suppressed bool
-	// manual is set for a reminder that a facilitator triggered by hand. Such a reminder is sent at once.
+	// manual is set for a facilitator's reminder and an administrator's request to erase. Such a notice is sent at once.
 	manual bool
 	// outcome is the decision or request that the notice is about, or nil. The message says only whose it is.
 	outcome *feedv1.Summary
@@ -68,6 +68,7 @@ const (
 	noticeProxyRecorded     = "proxy"
 	noticeDataDeletion      = "goes"
 	noticeAccountDeletion   = "leaves"
+	noticeErasureRequested  = "erasure"
 	noticeProposalAnswered  = "answered"
 	noticeProposalDecided   = "decided"
 	noticeReplyReceived     = "replied"

@@ -51,16 +51,19 @@ func (s *noticeSource) currentNotices(
 	if err != nil {
 		return nil, err
 	}
-	erasureDueByID, err := s.eraser.DueForInactivity(ctx, account)
+	erasures, err := s.eraser.Warnings(ctx, account)
 	if err != nil {
 		return nil, err
 	}
 
 	noticesByKey := map[string]notice{}
-	for erasureID, due := range erasureDueByID {
-		if due.After(s.now) {
-			deletionWarning := upcomingNotice(noticeAccountDeletion, erasureID, due)
-			noticesByKey[deletionWarning.key()] = deletionWarning
+	for _, planned := range erasures {
+		warning := upcomingNotice(noticeAccountDeletion, planned.ID, planned.Due)
+		if !planned.ForInactivity {
+			warning.kind, warning.manual = noticeErasureRequested, true
+		}
+		if planned.Due.After(s.now) {
+			noticesByKey[warning.key()] = warning
 		}
 	}
 

@@ -216,14 +216,17 @@ func (o offer) take(tx *accountdb.Tx) error {
 		}
 	}
 
-	return tx.Exec(`UPDATE account SET administers = 0 WHERE id = ? AND ?`, o.giver, o.installation)
+	if err := tx.Exec(`UPDATE account SET administers = 0 WHERE id = ? AND ?`, o.giver, o.installation); err != nil {
+		return err
+	}
+	return tx.EndInvitationsOf(o.giver)
 }
 
-// endInvitations always ends those with which the giver could regain a right. A token whose maker is not known counts
-// as hers in the group's workspace.
+// endInvitations always ends those that the giver accepted and could regain a right with. A token whose maker is not
+// known counts as hers in the group's workspace.
 func (o offer) endInvitations(tx *accountdb.Tx, now time.Time) error {
 	err := tx.Exec(`UPDATE invitation SET revoked = 1, code = NULL WHERE ?2 IN ('', workspace) AND expires > ?5
-		AND id IN (SELECT invitation FROM invitation_giver WHERE giver = ?1 UNION SELECT invitation FROM entry WHERE account = ?1)
+		AND id IN (SELECT invitation FROM entry WHERE account = ?1)
 		AND (?3 OR initiative = '' OR may > ?4) AND NOT EXISTS (SELECT 1 FROM membership WHERE account = ?1
 			AND workspace = invitation.workspace AND initiative = invitation.initiative AND may >= invitation.may)`,
 		o.giver, o.reach(), o.endsInvitations, apiv1.Grant_GRANT_TAKE_PART, now.Unix())

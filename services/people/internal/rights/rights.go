@@ -38,6 +38,7 @@ func Endpoints(db *accountdb.DB, recovery signin.Recovery) []bus.Endpoint {
 		bus.Handle(peoplecall.WithdrawRight, elevated.revoke),
 		bus.Handle(peoplecall.RenewRight, elevated.renew),
 		bus.Handle(peoplecall.RecordRightUse, elevated.recordUse),
+		bus.Handle(peoplecall.NoteSubscription, elevated.noteSubscription),
 		bus.Handle(peoplecall.Visitor, visitors{db}.describe),
 
 		bus.Handle(peoplecall.StoreToken, tokens.store),
@@ -83,8 +84,13 @@ func (r elevatedPermissions) list(
 		return nil, err
 	}
 
+	leftBehind, err := r.leftBehind(ctx, req.Workspace)
+	if err != nil {
+		return nil, err
+	}
+
 	ended, err := r.db.Read(ctx).EndedEvaluations(req.Workspace)
-	return &apiv1.ListRightsResponse{Rights: views, EndedEvaluations: ended}, err
+	return &apiv1.ListRightsResponse{Rights: views, EndedEvaluations: ended, LeftBehind: leftBehind}, err
 }
 
 // revoke revokes a workspace-wide or facilitator permission at once. It is idempotent. The person is not blocked, and

@@ -54,6 +54,7 @@ func (r Recovery) Endpoints() []bus.Endpoint {
 		bus.Handle(peoplecall.ListRecoveries, r.ListRequests),
 		bus.Handle(peoplecall.ConfirmRecovery, r.confirm),
 		bus.Handle(peoplecall.ApproveDevice, r.approveDevice),
+		bus.Handle(peoplecall.ExpelIntruder, r.expelIntruder),
 		bus.Handle(peoplecall.DismissAdmission, r.dismissAdmission),
 	}
 }

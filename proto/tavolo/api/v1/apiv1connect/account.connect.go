@@ -103,6 +103,12 @@ const (
 	// AccountServiceForgetPersonProcedure is the fully-qualified name of the AccountService's
 	// ForgetPerson RPC.
 	AccountServiceForgetPersonProcedure = "/tavolo.api.v1.AccountService/ForgetPerson"
+	// AccountServiceListErasuresProcedure is the fully-qualified name of the AccountService's
+	// ListErasures RPC.
+	AccountServiceListErasuresProcedure = "/tavolo.api.v1.AccountService/ListErasures"
+	// AccountServiceCancelErasureProcedure is the fully-qualified name of the AccountService's
+	// CancelErasure RPC.
+	AccountServiceCancelErasureProcedure = "/tavolo.api.v1.AccountService/CancelErasure"
 	// AccountServiceInviteProcedure is the fully-qualified name of the AccountService's Invite RPC.
 	AccountServiceInviteProcedure = "/tavolo.api.v1.AccountService/Invite"
 	// AccountServiceListInvitationsProcedure is the fully-qualified name of the AccountService's
@@ -230,6 +236,10 @@ type AccountServiceClient interface {
 	// ForgetPerson schedules the deletion of a person's data in a department, for a recorded reason. The person is
 	// informed on their devices and can cancel it.
 	ForgetPerson(context.Context, *v1.ForgetPersonRequest) (*v1.ForgetPersonResponse, error)
+	// ListErasures lists whose data will be deleted, and when. The caller must administer the whole workspace.
+	ListErasures(context.Context, *v1.ListErasuresRequest) (*v1.ListErasuresResponse, error)
+	// CancelErasure cancels what ForgetPerson scheduled. The caller must administer the whole workspace.
+	CancelErasure(context.Context, *v1.CancelErasureRequest) (*v1.ListErasuresResponse, error)
 	// Invite creates an invitation: a link, and a six-character code for people in the room.
 	Invite(context.Context, *v1.InviteRequest) (*v1.InvitationMade, error)
 	// ListInvitations lists the valid invitations of an initiative, without their secrets.
@@ -445,6 +455,18 @@ func NewAccountServiceClient(httpClient connect.HTTPClient, baseURL string, opts
 			connect.WithSchema(accountServiceMethods.ByName("ForgetPerson")),
 			connect.WithClientOptions(opts...),
 		),
+		listErasures: connect.NewClient[v1.ListErasuresRequest, v1.ListErasuresResponse](
+			httpClient,
+			baseURL+AccountServiceListErasuresProcedure,
+			connect.WithSchema(accountServiceMethods.ByName("ListErasures")),
+			connect.WithClientOptions(opts...),
+		),
+		cancelErasure: connect.NewClient[v1.CancelErasureRequest, v1.ListErasuresResponse](
+			httpClient,
+			baseURL+AccountServiceCancelErasureProcedure,
+			connect.WithSchema(accountServiceMethods.ByName("CancelErasure")),
+			connect.WithClientOptions(opts...),
+		),
 		invite: connect.NewClient[v1.InviteRequest, v1.InvitationMade](
 			httpClient,
 			baseURL+AccountServiceInviteProcedure,
@@ -608,6 +630,8 @@ type accountServiceClient struct {
 	askToBeForgotten  *connect.Client[v1.AskToBeForgottenRequest, v1.MeView]
 	stay              *connect.Client[v1.StayRequest, v1.MeView]
 	forgetPerson      *connect.Client[v1.ForgetPersonRequest, v1.ForgetPersonResponse]
+	listErasures      *connect.Client[v1.ListErasuresRequest, v1.ListErasuresResponse]
+	cancelErasure     *connect.Client[v1.CancelErasureRequest, v1.ListErasuresResponse]
 	invite            *connect.Client[v1.InviteRequest, v1.InvitationMade]
 	listInvitations   *connect.Client[v1.ListInvitationsRequest, v1.ListInvitationsResponse]
 	revokeInvitation  *connect.Client[v1.RevokeInvitationRequest, v1.ListInvitationsResponse]
@@ -860,6 +884,24 @@ func (c *accountServiceClient) Stay(ctx context.Context, req *v1.StayRequest) (*
 // ForgetPerson calls tavolo.api.v1.AccountService.ForgetPerson.
 func (c *accountServiceClient) ForgetPerson(ctx context.Context, req *v1.ForgetPersonRequest) (*v1.ForgetPersonResponse, error) {
 	response, err := c.forgetPerson.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// ListErasures calls tavolo.api.v1.AccountService.ListErasures.
+func (c *accountServiceClient) ListErasures(ctx context.Context, req *v1.ListErasuresRequest) (*v1.ListErasuresResponse, error) {
+	response, err := c.listErasures.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// CancelErasure calls tavolo.api.v1.AccountService.CancelErasure.
+func (c *accountServiceClient) CancelErasure(ctx context.Context, req *v1.CancelErasureRequest) (*v1.ListErasuresResponse, error) {
+	response, err := c.cancelErasure.CallUnary(ctx, connect.NewRequest(req))
 	if response != nil {
 		return response.Msg, err
 	}
@@ -1128,6 +1170,10 @@ type AccountServiceHandler interface {
 	// ForgetPerson schedules the deletion of a person's data in a department, for a recorded reason. The person is
 	// informed on their devices and can cancel it.
 	ForgetPerson(context.Context, *v1.ForgetPersonRequest) (*v1.ForgetPersonResponse, error)
+	// ListErasures lists whose data will be deleted, and when. The caller must administer the whole workspace.
+	ListErasures(context.Context, *v1.ListErasuresRequest) (*v1.ListErasuresResponse, error)
+	// CancelErasure cancels what ForgetPerson scheduled. The caller must administer the whole workspace.
+	CancelErasure(context.Context, *v1.CancelErasureRequest) (*v1.ListErasuresResponse, error)
 	// Invite creates an invitation: a link, and a six-character code for people in the room.
 	Invite(context.Context, *v1.InviteRequest) (*v1.InvitationMade, error)
 	// ListInvitations lists the valid invitations of an initiative, without their secrets.
@@ -1339,6 +1385,18 @@ func NewAccountServiceHandler(svc AccountServiceHandler, opts ...connect.Handler
 		connect.WithSchema(accountServiceMethods.ByName("ForgetPerson")),
 		connect.WithHandlerOptions(opts...),
 	)
+	accountServiceListErasuresHandler := connect.NewUnaryHandlerSimple(
+		AccountServiceListErasuresProcedure,
+		svc.ListErasures,
+		connect.WithSchema(accountServiceMethods.ByName("ListErasures")),
+		connect.WithHandlerOptions(opts...),
+	)
+	accountServiceCancelErasureHandler := connect.NewUnaryHandlerSimple(
+		AccountServiceCancelErasureProcedure,
+		svc.CancelErasure,
+		connect.WithSchema(accountServiceMethods.ByName("CancelErasure")),
+		connect.WithHandlerOptions(opts...),
+	)
 	accountServiceInviteHandler := connect.NewUnaryHandlerSimple(
 		AccountServiceInviteProcedure,
 		svc.Invite,
@@ -1525,6 +1583,10 @@ func NewAccountServiceHandler(svc AccountServiceHandler, opts ...connect.Handler
 			accountServiceStayHandler.ServeHTTP(w, r)
 		case AccountServiceForgetPersonProcedure:
 			accountServiceForgetPersonHandler.ServeHTTP(w, r)
+		case AccountServiceListErasuresProcedure:
+			accountServiceListErasuresHandler.ServeHTTP(w, r)
+		case AccountServiceCancelErasureProcedure:
+			accountServiceCancelErasureHandler.ServeHTTP(w, r)
 		case AccountServiceInviteProcedure:
 			accountServiceInviteHandler.ServeHTTP(w, r)
 		case AccountServiceListInvitationsProcedure:
@@ -1680,6 +1742,14 @@ func (UnimplementedAccountServiceHandler) Stay(context.Context, *v1.StayRequest)
 
 func (UnimplementedAccountServiceHandler) ForgetPerson(context.Context, *v1.ForgetPersonRequest) (*v1.ForgetPersonResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.AccountService.ForgetPerson is not implemented"))
+}
+
+func (UnimplementedAccountServiceHandler) ListErasures(context.Context, *v1.ListErasuresRequest) (*v1.ListErasuresResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.AccountService.ListErasures is not implemented"))
+}
+
+func (UnimplementedAccountServiceHandler) CancelErasure(context.Context, *v1.CancelErasureRequest) (*v1.ListErasuresResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.AccountService.CancelErasure is not implemented"))
 }
 
 func (UnimplementedAccountServiceHandler) Invite(context.Context, *v1.InviteRequest) (*v1.InvitationMade, error) {

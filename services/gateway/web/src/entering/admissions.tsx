@@ -5,10 +5,11 @@ import { me } from "../me";
 import { announce } from "../parts/announce";
 import { Button, Notice, Refused, useSending } from "../parts/form";
 import { A } from "../parts/screen";
-import { address, route } from "../route";
+import { address, go, route } from "../route";
 import { own } from "../typed";
 import { day, dayAndTime, t } from "../words";
 import { came, kind } from "./device";
+import { makeWords } from "./wayback";
 
 export function whoAdmitted({ how, by, byOperator, at }: AdmissionJson): string {
   const name = by ? own(by) : t(byOperator ? "web/card-operator" : "web/card-facilitator");
@@ -78,8 +79,16 @@ function NewDevice({ device, admission }: { device: DeviceJson; admission: Admis
     });
   const no = () =>
     void sending.send(async () => {
-      me.value = await ask("AccountService/SignOut", request);
-      announce({ key: "web/device-out-done" });
+      const before = me.value;
+      const after = await ask("AccountService/SignOut", { ...request, intruder: true });
+      const hasSecretEnded = (before?.hasWayBack && !after.hasWayBack) || (before?.card && !after.card);
+      me.value = after;
+      if (!hasSecretEnded) return announce({ key: "web/device-out-done" });
+
+      // That page shows the new words, and offers them again if this request fails.
+      go(devicesPage());
+      announce({ key: after.hasWayBack ? "web/device-out-card" : "web/device-out-words" });
+      if (!after.hasWayBack) await makeWords();
     });
 
   const when = device.since ? dayAndTime(device.since) : "";

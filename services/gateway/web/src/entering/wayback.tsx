@@ -36,7 +36,7 @@ const hasSeveralGroups = (): boolean => (me.value?.memberships ?? []).filter((m)
 // offersWordsFirst reports whether a person without words has just joined a further group.
 export const offersWordsFirst = (): boolean => entered.value && hasSeveralGroups();
 
-async function make(): Promise<void> {
+export async function makeWords(): Promise<void> {
   isMaking.value = true;
   try {
     show(await ask("AccountService/MakeWayBack", {}));
@@ -62,7 +62,7 @@ export function WayBack() {
       {!hasWords && hasSeveralGroups() && <p>{t("web/way-groups")}</p>}
       <p>{t(me.value?.card ? "web/card-words" : hasWords ? "web/way-have" : "web/way-offer")}</p>
       <div class="acts">
-        <Button look="plain" busy={sending.busy} onClick={() => void sending.send(make)}>
+        <Button look="plain" busy={sending.busy} onClick={() => void sending.send(makeWords)}>
           {t(hasWords ? "web/way-make-new" : "web/way-make")}
         </Button>
       </div>

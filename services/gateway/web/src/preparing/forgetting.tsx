@@ -8,6 +8,7 @@ import { announce } from "../parts/announce";
 import { Field, Form, Select } from "../parts/form";
 import { called, toChoose } from "../parts/people";
 import { dayAndTime, t } from "../words";
+import { PlannedErasures } from "./erasures";
 import { Fold } from "./fold";
 
 type Of = { workspace: string; initiative: string; view: InitiativeViewJson };
@@ -15,20 +16,24 @@ type Of = { workspace: string; initiative: string; view: InitiativeViewJson };
 // A person's page links here with her pseudonym.
 export function ForgetOther(of: Of) {
   const { workspace, initiative, view } = of;
-  const others = [...(view.participants ?? []), ...(view.guests ?? [])].filter(
-    (p) => !p.forgotten && p.participant !== seat(workspace, initiative),
-  );
+  const [changes, setChanges] = useState(0);
+  const changed = () => setChanges((count) => count + 1);
+  const people = [...(view.participants ?? []), ...(view.guests ?? [])];
+  const others = people.filter((p) => !p.forgotten && p.participant !== seat(workspace, initiative));
   const linked = others.find((p) => p.participant === new URLSearchParams(location.search).get("who"))?.participant;
   return (
-    <Fold id="forget-other" label={t("web/forget-other-open")} opened={!!linked}>
-      {(close) => <Ask {...of} others={others} linked={linked ?? ""} close={close} />}
-    </Fold>
+    <>
+      <Fold id="forget-other" label={t("web/forget-other-open")} opened={!!linked}>
+        {(close) => <Ask {...of} others={others} linked={linked ?? ""} close={close} changed={changed} />}
+      </Fold>
+      <PlannedErasures {...{ workspace, initiative, people, changes, changed }} />
+    </>
   );
 }
 
-type Asking = Of & { others: ParticipantViewJson[]; linked: string; close: () => void };
+type Asking = Of & { others: ParticipantViewJson[]; linked: string; close: () => void; changed: () => void };
 
-function Ask({ workspace, initiative, others, linked, close }: Asking) {
+function Ask({ workspace, initiative, others, linked, close, changed }: Asking) {
   const [who, choose] = useState(linked),
     [why, write] = useState("");
   return (
@@ -48,6 +53,7 @@ function Ask({ workspace, initiative, others, linked, close }: Asking) {
           reason: why.trim(),
         });
         announce({ key: "web/forget-other-done", with: { when: dayAndTime(dueAt) } });
+        changed();
         close();
       }}
     >

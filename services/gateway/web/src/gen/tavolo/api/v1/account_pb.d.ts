@@ -1067,6 +1067,14 @@ export declare type SignOutRequestJson = {
    * @generated from field: string account = 220;
    */
   account?: string;
+
+  /**
+   * The device is one of MeView.new_devices, and an intruder has it. The recovery words or the card that it used end
+   * too, with the words, passkeys and further devices that it may have added.
+   *
+   * @generated from field: bool intruder = 2300;
+   */
+  intruder?: boolean;
 };
 
 /**
@@ -2094,6 +2102,26 @@ export declare const AccountService: GenService<{
     methodKind: "unary";
     input: typeof ForgetPersonRequestSchema;
     output: typeof ForgetPersonResponseSchema;
+  },
+  /**
+   * ListErasures lists whose data will be deleted, and when. The caller must administer the whole workspace.
+   *
+   * @generated from rpc tavolo.api.v1.AccountService.ListErasures
+   */
+  listErasures: {
+    methodKind: "unary";
+    input: typeof ListErasuresRequestSchema;
+    output: typeof ListErasuresResponseSchema;
+  },
+  /**
+   * CancelErasure cancels what ForgetPerson scheduled. The caller must administer the whole workspace.
+   *
+   * @generated from rpc tavolo.api.v1.AccountService.CancelErasure
+   */
+  cancelErasure: {
+    methodKind: "unary";
+    input: typeof CancelErasureRequestSchema;
+    output: typeof ListErasuresResponseSchema;
   },
   /**
    * Invite creates an invitation: a link, and a six-character code for people in the room.

@@ -97,6 +97,34 @@ export declare type ListRightsResponseJson = {
    * @generated from field: repeated tavolo.api.v1.EndedEvaluation ended_evaluations = 1730;
    */
   endedEvaluations?: EndedEvaluationJson[];
+
+  /**
+   * The tokens and subscriptions whose makers have lost the right to make them, including those that have ended.
+   *
+   * @generated from field: repeated tavolo.api.v1.LeftAccess left_behind = 2300;
+   */
+  leftBehind?: LeftAccessJson[];
+};
+
+/**
+ * LeftAccess is a token or a subscription whose maker has lost the right to make it, and may still know its secret.
+ *
+ * @generated from message tavolo.api.v1.LeftAccess
+ */
+export declare type LeftAccessJson = {
+  /**
+   * Id of the token or the subscription.
+   *
+   * @generated from field: string id = 1;
+   */
+  id?: string;
+
+  /**
+   * Name of its maker. Empty: the person was erased.
+   *
+   * @generated from field: string name = 2;
+   */
+  name?: string;
 };
 
 /**
