@@ -198,7 +198,7 @@ func TestTwoBrowsersOfOnePersonHaveOneVote(t *testing.T) {
 
 func TestTheDoorAsksWhetherSomebodyIsHereAlready(t *testing.T) {
 	evening := openEvening(t)
-	invitation := evening.giulia.Invite(0)
+	invitation := evening.server.Operator().Invite(0)
 	first, anna := evening.sit(invitation.Secret, "Anna Rossi")
 
 	enter := func(b *Browser, secret, name string, askIfKnown bool) string {
@@ -218,7 +218,7 @@ func TestTheDoorAsksWhetherSomebodyIsHereAlready(t *testing.T) {
 	// Only an invitation to take part reveals that a name exists.
 	ExpectCode(t, "without an invitation", enter(stranger, "no-such-invitation-0000", "Anna Rossi", true),
 		"account/invitation-unknown")
-	ExpectCode(t, "an invitation to read", enter(stranger, evening.giulia.Invite(apiv1.Grant_GRANT_READ).Secret,
+	ExpectCode(t, "an invitation to read", enter(stranger, evening.server.Operator().Invite(apiv1.Grant_GRANT_READ).Secret,
 		"Anna Rossi", true), "")
 
 	// Her recovery words restore her first participant, and the seat that she took meanwhile is merged into it.

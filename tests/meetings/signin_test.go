@@ -152,7 +152,7 @@ func TestConsentsAreRecordedWithTheSeat(t *testing.T) {
 		ExpectCode(t, fmt.Sprint("consents ", bad), code, "account/consent-malformed")
 	}
 
-	me := MustCallAs[apiv1.MeView](anna, &apiv1.EnterRequest{Secret: invitation.Secret, Name: "Anna",
+	me := anna.EnterWith(&apiv1.EnterRequest{Secret: invitation.Secret, Name: "Anna",
 		Constituency: "user", Id: NewID(),
 		ConsentsGiven: []string{"research", "words_in_minutes"}, ConsentsRefused: []string{"name_in_minutes"}, ConsentsVersion: 1})
 	bruno.Enter(invitation.Secret, "Bruno")
@@ -226,7 +226,7 @@ func TestGetMe_RecordsMissingSeat(t *testing.T) {
 	t.Parallel()
 
 	server, giulia := StartWithExample(t)
-	invitation := giulia.Invite(0)
+	invitation := server.Operator().Invite(0)
 
 	nc, err := server.Node.Dial(bus.Gateway)
 	if err != nil {
@@ -278,7 +278,7 @@ func TestSharedDeviceActsForActivePersonOnly(t *testing.T) {
 	server, giulia := StartWithExample(t)
 	invitation := giulia.Invite(0)
 	tablet := server.Browser()
-	anna := MustCallAs[apiv1.MeView](tablet, &apiv1.EnterRequest{
+	anna := tablet.EnterWith(&apiv1.EnterRequest{
 		Secret: invitation.Secret, Name: "Anna", Shared: true, Id: NewID(),
 	})
 

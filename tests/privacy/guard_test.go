@@ -47,8 +47,8 @@ func TestWrongCodeLimitHoldsForParallelTries(t *testing.T) {
 
 func TestInvitationForThreeAdmitsThree(t *testing.T) {
 	t.Parallel()
-	server, giulia := StartWithExample(t)
-	invitation := MustCallAs[apiv1.InvitationMade](giulia, &apiv1.InviteRequest{
+	server, _ := StartWithExample(t)
+	invitation := MustCallAs[apiv1.InvitationMade](server.Operator(), &apiv1.InviteRequest{
 		Workspace: DSM, Initiative: Orari, Uses: 3,
 	})
 

@@ -192,9 +192,25 @@ func (b *Browser) Invite(grant apiv1.Grant) *apiv1.InvitationMade {
 	return MustCallAs[apiv1.InvitationMade](b, &apiv1.InviteRequest{Workspace: DSM, Initiative: Orari, Grant: grant})
 }
 
+// Enter accepts an invitation. If the person has to wait, the operator lets her in.
 func (b *Browser) Enter(secret, name string) *apiv1.MeView {
 	b.Server.T.Helper()
-	return MustCallAs[apiv1.MeView](b, &apiv1.EnterRequest{Secret: secret, Name: name, Constituency: "user", Id: NewID()})
+	return b.EnterWith(&apiv1.EnterRequest{Secret: secret, Name: name, Constituency: "user", Id: NewID()})
+}
+
+// EnterWith is Enter for any request.
+func (b *Browser) EnterWith(request *apiv1.EnterRequest) *apiv1.MeView {
+	b.Server.T.Helper()
+	me := MustCallAs[apiv1.MeView](b, request)
+	waiting := me.AskedBack
+	if waiting.GetNewcomerId() == "" {
+		return me
+	}
+
+	MustCallAs[apiv1.ConfirmReturnResponse](b.Server.Operator(), &apiv1.ConfirmReturnRequest{
+		Workspace: waiting.Workspace, Initiative: waiting.Initiative, NewcomerIds: []string{waiting.NewcomerId},
+	})
+	return MustCallAs[apiv1.MeView](b, &apiv1.GetMeRequest{})
 }
 
 func (b *Browser) Initiative() *apiv1.InitiativeView {

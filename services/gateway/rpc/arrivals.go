@@ -8,6 +8,7 @@ import (
 	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/domain/initiative"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
 )
 
@@ -29,10 +30,27 @@ func (api *API) listArrivals(
 
 	// An administrator's start page asks for each of her groups, which is no visit unless it shows a name.
 	found := arrivals(group, accounts)
-	if len(found.Members) > 0 {
+	if len(found.Members) > 0 || len(found.Newcomers) > 0 {
 		api.LogRead(ctx, listRequest)
 	}
 	return found, nil
+}
+
+// admitNewcomers records the new members at once, so that the group lists them before they next open Tavolo.
+func (api *API) admitNewcomers(
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.ConfirmReturnRequest,
+) (*apiv1.ConfirmReturnResponse, error) {
+	result, err := CallPeople(ctx, api, peoplecall.ConfirmRecovery, &peoplev1.ConfirmRequest{By: reqCtx.Account, Said: req})
+	if err != nil {
+		return nil, err
+	}
+
+	for _, pending := range result.Owed {
+		if err := api.recordPending(ctx, pending); err != nil {
+			api.warn(ctx, "gateway: failed to record a newcomer; will retry on her next request", pending.Workspace, err)
+		}
+	}
+	return &apiv1.ConfirmReturnResponse{Admitted: result.Admitted}, nil
 }
 
 func arrivals(group *apiv1.InitiativeView, accounts *apiv1.ListGrantsResponse) *apiv1.ListArrivalsResponse {
@@ -45,7 +63,20 @@ func arrivals(group *apiv1.InitiativeView, accounts *apiv1.ListGrantsResponse) *
 	})
 	hasDevice := MembersWithDevice(group, accounts.Grants)
 
-	found := &apiv1.ListArrivalsResponse{Claims: claims(members, accounts.Returning), Doubles: doubles(members, hasDevice)}
+	// A person without an account who typed a member's name is most likely that member.
+	var claiming, joining []*apiv1.Returning
+	for _, request := range accounts.Returning {
+		if request.NewcomerId == "" || (request.Account == "" && hasNamesake(members, request.Name, "")) {
+			claiming = append(claiming, request)
+		} else {
+			joining = append(joining, request)
+		}
+	}
+
+	found := &apiv1.ListArrivalsResponse{
+		Claims: claims(members, claiming), Newcomers: newcomers(members, accounts.Grants, joining),
+		Doubles: doubles(members, hasDevice),
+	}
 	isNamed := map[string]bool{}
 	for _, claim := range found.Claims {
 		isNamed[claim.Participant] = true
@@ -82,10 +113,41 @@ func isCurrentPerson(p *apiv1.ParticipantView) bool {
 	return p != nil && !p.Forgotten && !p.Guest && p.MergedInto == "" && p.MembershipEnd == nil && p.OrganisationKind() == ""
 }
 
+func hasNamesake(members []*apiv1.ParticipantView, name, ownSeat string) bool {
+	return slices.ContainsFunc(members, func(p *apiv1.ParticipantView) bool {
+		return p.Participant != ownSeat && initiative.SameName(p.Name, name)
+	})
+}
+
+func newClaim(request *apiv1.Returning) *apiv1.SeatClaim {
+	return &apiv1.SeatClaim{
+		ReturnId: request.ReturnId, Name: request.Name, At: request.At, NewcomerId: request.NewcomerId, Grant: request.Grant,
+	}
+}
+
+func newcomers(
+	members []*apiv1.ParticipantView, accounts []*apiv1.GrantLine, waiting []*apiv1.Returning,
+) (list []*apiv1.SeatClaim) {
+	seatByAccount := map[string]string{}
+	for _, account := range accounts {
+		seatByAccount[account.Account] = account.Participant
+	}
+
+	for _, request := range waiting {
+		waitsTwice := slices.ContainsFunc(waiting, func(other *apiv1.Returning) bool {
+			return other != request && initiative.SameName(other.Name, request.Name)
+		})
+		newcomer := newClaim(request)
+		newcomer.Contested = waitsTwice || hasNamesake(members, request.Name, seatByAccount[request.Account])
+		list = append(list, newcomer)
+	}
+	return list
+}
+
 func claims(members []*apiv1.ParticipantView, waiting []*apiv1.Returning) (list []*apiv1.SeatClaim) {
 	var names []string
 	for _, request := range waiting {
-		claim := &apiv1.SeatClaim{ReturnId: request.ReturnId, Name: request.Name, At: request.At}
+		claim := newClaim(request)
 		hasName := func(p *apiv1.ParticipantView) bool { return initiative.SameName(p.Name, request.Name) }
 		if i := slices.IndexFunc(members, hasName); i >= 0 && !slices.ContainsFunc(members[i+1:], hasName) {
 			claim.Participant = members[i].Participant

@@ -25,9 +25,9 @@ import (
 const (
 	// defaultInvitationHours is the default lifetime of an invitation: a week.
 	defaultInvitationHours = 7 * 24
-	// tempLeaderInvitationHours is the maximum lifetime of an invitation whose creator is not a facilitator, but only
-	// chairs one meeting.
-	tempLeaderInvitationHours = 24
+	// roomInvitationHours is the maximum lifetime of an invitation that is shown in the room, or whose creator is not a
+	// facilitator, but only chairs one meeting.
+	roomInvitationHours = 24
 )
 
 // EnterLink returns the URL of an invitation. The secret is in the URL fragment, so browsers never send it to a server
@@ -50,13 +50,17 @@ func (api *API) invite(
 	if invitation.Grant > reqCtx.GrantIn(target) {
 		return nil, decider.Refuse("account/grant-beyond-own")
 	}
-	if !reqCtx.Facilitates(target) { // the caller only leads this one meeting, in place of a facilitator
-		invitation.Hours, invitation.UntilMeetingEnds = min(invitation.Hours, tempLeaderInvitationHours), false
+	isForOneDay := req.InRoom || !reqCtx.Facilitates(target) // a stand-in only leads this one meeting
+	if req.InRoom {
+		invitation.Grant = min(invitation.Grant, apiv1.Grant_GRANT_TAKE_PART)
+	}
+	if isForOneDay {
+		invitation.Hours, invitation.UntilMeetingEnds = min(invitation.Hours, roomInvitationHours), false
 	}
 	if err := api.checkInvitation(ctx, reqCtx.Caller, invitation); err != nil {
 		return nil, err
 	}
-	if req.Session != "" && req.Hours == 0 && reqCtx.Facilitates(target) {
+	if req.Session != "" && req.Hours == 0 && !isForOneDay {
 		ended, err := api.hasMeetingEnded(ctx, req.Workspace, req.Session)
 		if err != nil {
 			return nil, err
@@ -167,6 +171,7 @@ func (api *API) lookAtInvitation(
 			return nil, err
 		}
 		invitation.SessionTitle = meeting.GetTitle()
+		invitation.Waits = invitation.Waits && !(invitation.InRoom && isRunning(meeting))
 	}
 
 	return invitation, nil
@@ -222,6 +227,10 @@ func (api *API) hasMeetingEnded(ctx context.Context, workspace, session string) 
 // hasEnded reports whether a meeting was closed or called off, or is long past and was left as it is.
 func hasEnded(meeting *apiv1.SessionSummary) bool {
 	return meeting.GetClosedAt() != nil || meeting.GetCalledOffAt() != nil || meeting.GetForgotten()
+}
+
+func isRunning(meeting *apiv1.SessionSummary) bool {
+	return meeting.GetPhase() == apiv1.SessionPhase_SESSION_PHASE_OPEN && !hasEnded(meeting)
 }
 
 func withoutEnded[Req interface {
@@ -318,10 +327,17 @@ func (api *API) enter(
 		}
 	}
 
+	var meeting *apiv1.SessionSummary
+	if invitation.GetInRoom() {
+		if meeting, err = api.meetingSummary(ctx, invitation.Workspace, invitation.Session); err != nil {
+			return nil, err
+		}
+	}
+
 	newDeviceToken := NewToken()
 	signIn, err := callWithInvitation(ctx, api, lookup, peoplecall.Enter, &peoplev1.EnterRequest{
 		Invitation: lookup, Entry: forwardedReq, Token: reqCtx.TokenHash(), NewToken: access.HashSecret(newDeviceToken),
-		Kind: reqCtx.DeviceKind,
+		Kind: reqCtx.DeviceKind, MeetingRuns: isRunning(meeting),
 	})
 	if err != nil {
 		return nil, err
@@ -339,7 +355,7 @@ func (api *API) enter(
 // refused to have their name shown, and returns false for read-only invitations.
 //
 // Probing for names would be noticed. If no member has the name, the visitor is enrolled under it, and the whole group
-// sees that.
+// sees that. A visitor who has to wait for a facilitator never gets the answer.
 func (api *API) hasMemberNamed(ctx context.Context, invitation *apiv1.InvitationView, name string) (bool, error) {
 	if invitation.GetInitiative() == "" || invitation.Grant < apiv1.Grant_GRANT_TAKE_PART {
 		return false, nil

@@ -208,6 +208,10 @@ func (api *API) requestRecovery(
 func (api *API) confirmRecovery(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.ConfirmReturnRequest,
 ) (*apiv1.ConfirmReturnResponse, error) {
+	if len(req.NewcomerIds) > 0 {
+		return api.admitNewcomers(ctx, reqCtx, req)
+	}
+
 	dryRun := &peoplev1.ConfirmRequest{By: reqCtx.Account, Said: req, OnlyLook: true}
 	if _, err := CallPeople(ctx, api, peoplecall.ConfirmRecovery, dryRun); err != nil {
 		return nil, err

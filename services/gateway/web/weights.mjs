@@ -11,7 +11,7 @@ import { gzipSync } from "node:zlib";
 const budgets = {
   frame: 13,
   decision: 63.7,
-  enter: 62.1,
+  enter: 62.2,
   following: 57.8,
   home: 69.2,
   settings: 62.1,
@@ -20,7 +20,7 @@ const budgets = {
   past: 91,
   projector: 64.9,
   session: 67.6,
-  "session with preparing": 86,
+  "session with preparing": 86.1,
   "session with charter": 87.8,
 };
 

@@ -461,7 +461,7 @@ func (x *MeView) GetEndedEvaluations() []*EndedEvaluation {
 	return nil
 }
 
-// AskedBack is a request to be recognised by the facilitator.
+// AskedBack is a request to be recognised or let in by the facilitator.
 type AskedBack struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Id of the workspace.
@@ -471,7 +471,9 @@ type AskedBack struct {
 	// The facilitator did not recognise the person.
 	Refused bool `protobuf:"varint,3,opt,name=refused,proto3" json:"refused,omitempty"`
 	// The name that the person gave.
-	Name          string `protobuf:"bytes,860,opt,name=name,proto3" json:"name,omitempty"`
+	Name string `protobuf:"bytes,860,opt,name=name,proto3" json:"name,omitempty"`
+	// Id for ConfirmReturnRequest.newcomer_ids, if the request came from Enter. Empty: it came from AskBack.
+	NewcomerId    string `protobuf:"bytes,2100,opt,name=newcomer_id,json=newcomerId,proto3" json:"newcomer_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -530,6 +532,13 @@ func (x *AskedBack) GetRefused() bool {
 func (x *AskedBack) GetName() string {
 	if x != nil {
 		return x.Name
+	}
+	return ""
+}
+
+func (x *AskedBack) GetNewcomerId() string {
+	if x != nil {
+		return x.NewcomerId
 	}
 	return ""
 }
@@ -840,7 +849,10 @@ type ConfirmReturnRequest struct {
 	// Pseudonym of the participant. Empty: the person is unknown.
 	Participant string `protobuf:"bytes,4,opt,name=participant,proto3" json:"participant,omitempty"`
 	// Ignored: a member who leads a session in place of the facilitators cannot confirm a person.
-	Session       string `protobuf:"bytes,5,opt,name=session,proto3" json:"session,omitempty"`
+	Session string `protobuf:"bytes,5,opt,name=session,proto3" json:"session,omitempty"`
+	// Lets these people in under names of their own, and ignores `return_id` and `participant`. The ids are from
+	// SeatClaim.newcomer_id, 100 at most.
+	NewcomerIds   []string `protobuf:"bytes,2100,rep,name=newcomer_ids,json=newcomerIds,proto3" json:"newcomer_ids,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -910,9 +922,18 @@ func (x *ConfirmReturnRequest) GetSession() string {
 	return ""
 }
 
-// ConfirmReturnResponse is empty.
+func (x *ConfirmReturnRequest) GetNewcomerIds() []string {
+	if x != nil {
+		return x.NewcomerIds
+	}
+	return nil
+}
+
+// ConfirmReturnResponse says how many newcomers were let in.
 type ConfirmReturnResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Number of the request's `newcomer_ids` who were let in. The others no longer wait, or can no longer enter.
+	Admitted      uint32 `protobuf:"varint,2100,opt,name=admitted,proto3" json:"admitted,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -945,6 +966,13 @@ func (x *ConfirmReturnResponse) ProtoReflect() protoreflect.Message {
 // Deprecated: Use ConfirmReturnResponse.ProtoReflect.Descriptor instead.
 func (*ConfirmReturnResponse) Descriptor() ([]byte, []int) {
 	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *ConfirmReturnResponse) GetAdmitted() uint32 {
+	if x != nil {
+		return x.Admitted
+	}
+	return 0
 }
 
 // MergedSeat is a participant who was merged with the caller, as one person.
@@ -1718,7 +1746,11 @@ type InvitationView struct {
 	// The caller belongs to the initiative, and would gain nothing by accepting. Only with recognise_member.
 	Member bool `protobuf:"varint,860,opt,name=member,proto3" json:"member,omitempty"`
 	// The invitation admits no one any more. Only with `member`.
-	Ended         bool `protobuf:"varint,861,opt,name=ended,proto3" json:"ended,omitempty"`
+	Ended bool `protobuf:"varint,861,opt,name=ended,proto3" json:"ended,omitempty"`
+	// A person who gains a right by this invitation waits until a facilitator lets her in.
+	Waits bool `protobuf:"varint,2100,opt,name=waits,proto3" json:"waits,omitempty"`
+	// See InviteRequest.in_room.
+	InRoom        bool `protobuf:"varint,2101,opt,name=in_room,json=inRoom,proto3" json:"in_room,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1844,6 +1876,20 @@ func (x *InvitationView) GetEnded() bool {
 	return false
 }
 
+func (x *InvitationView) GetWaits() bool {
+	if x != nil {
+		return x.Waits
+	}
+	return false
+}
+
+func (x *InvitationView) GetInRoom() bool {
+	if x != nil {
+		return x.InRoom
+	}
+	return false
+}
+
 // EnterRequest accepts an invitation.
 type EnterRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1869,7 +1915,7 @@ type EnterRequest struct {
 	// In a request that states any consent, so do name_in_minutes and words_in_minutes if it omits them.
 	ConsentsUnasked []string `protobuf:"bytes,10,rep,name=consents_unasked,json=consentsUnasked,proto3" json:"consents_unasked,omitempty"`
 	// Rejects the request with account/name-known if the group has a participant of this name. The client then asks the
-	// person whether they are that participant.
+	// person whether they are that participant. It is ignored if the person has to wait for a facilitator.
 	AskIfKnown bool `protobuf:"varint,140,opt,name=ask_if_known,json=askIfKnown,proto3" json:"ask_if_known,omitempty"`
 	// The caller accepts that joining a group ends her right to evaluate its department. Without it, an evaluator gets
 	// account/ends-evaluation. An invitation to facilitate ends nothing.
@@ -2527,8 +2573,12 @@ type InviteRequest struct {
 	// The invitation lasts until `session` has ended, even if that is moved, and for a year at most. `hours` is then
 	// ignored.
 	UntilMeetingEnds bool `protobuf:"varint,120,opt,name=until_meeting_ends,json=untilMeetingEnds,proto3" json:"until_meeting_ends,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// The invitation is shown in the room of `session`, so it admits at once while that session is open. It lasts a day
+	// at most, and gives at most GRANT_TAKE_PART. Any other invitation to an initiative admits at once only if `uses` is
+	// 1, or if the operator makes it.
+	InRoom        bool `protobuf:"varint,2100,opt,name=in_room,json=inRoom,proto3" json:"in_room,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *InviteRequest) Reset() {
@@ -2620,6 +2670,13 @@ func (x *InviteRequest) GetRightEndsAt() *timestamppb.Timestamp {
 func (x *InviteRequest) GetUntilMeetingEnds() bool {
 	if x != nil {
 		return x.UntilMeetingEnds
+	}
+	return false
+}
+
+func (x *InviteRequest) GetInRoom() bool {
+	if x != nil {
+		return x.InRoom
 	}
 	return false
 }
@@ -3108,7 +3165,7 @@ func (x *ListGrantsResponse) GetReturning() []*Returning {
 	return nil
 }
 
-// Returning is a person on a new device who says that they are already a participant.
+// Returning is a person who waits to be let in, as a participant on a new device or as a newcomer.
 type Returning struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Id for ConfirmReturn.
@@ -3116,7 +3173,13 @@ type Returning struct {
 	// The name that the person gave.
 	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
 	// When they asked.
-	At            *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=at,proto3" json:"at,omitempty"`
+	At *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=at,proto3" json:"at,omitempty"`
+	// See SeatClaim.newcomer_id.
+	NewcomerId string `protobuf:"bytes,2100,opt,name=newcomer_id,json=newcomerId,proto3" json:"newcomer_id,omitempty"`
+	// See SeatClaim.grant.
+	Grant Grant `protobuf:"varint,2101,opt,name=grant,proto3,enum=tavolo.api.v1.Grant" json:"grant,omitempty"`
+	// Id of the account with which the newcomer asked. Empty: she has none.
+	Account       string `protobuf:"bytes,2102,opt,name=account,proto3" json:"account,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3170,6 +3233,27 @@ func (x *Returning) GetAt() *timestamppb.Timestamp {
 		return x.At
 	}
 	return nil
+}
+
+func (x *Returning) GetNewcomerId() string {
+	if x != nil {
+		return x.NewcomerId
+	}
+	return ""
+}
+
+func (x *Returning) GetGrant() Grant {
+	if x != nil {
+		return x.Grant
+	}
+	return Grant_GRANT_UNSPECIFIED
+}
+
+func (x *Returning) GetAccount() string {
+	if x != nil {
+		return x.Account
+	}
+	return ""
 }
 
 // GrantLine is a person's permission in an initiative.
@@ -3955,14 +4039,16 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\n" +
 	"signed_out\x18\xdc\x06 \x01(\x0e2\x18.tavolo.api.v1.SignedOutR\tsignedOut\x124\n" +
 	"\bhandover\x18\xdd\x06 \x01(\v2\x17.tavolo.api.v1.HandoverR\bhandover\x12L\n" +
-	"\x11ended_evaluations\x18\xc2\r \x03(\v2\x1e.tavolo.api.v1.EndedEvaluationR\x10endedEvaluations\"x\n" +
+	"\x11ended_evaluations\x18\xc2\r \x03(\v2\x1e.tavolo.api.v1.EndedEvaluationR\x10endedEvaluations\"\x9a\x01\n" +
 	"\tAskedBack\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
 	"initiative\x18\x02 \x01(\tR\n" +
 	"initiative\x12\x18\n" +
 	"\arefused\x18\x03 \x01(\bR\arefused\x12\x13\n" +
-	"\x04name\x18\xdc\x06 \x01(\tR\x04name\"\x14\n" +
+	"\x04name\x18\xdc\x06 \x01(\tR\x04name\x12 \n" +
+	"\vnewcomer_id\x18\xb4\x10 \x01(\tR\n" +
+	"newcomerId\"\x14\n" +
 	"\x12MakeWayBackRequest\"i\n" +
 	"\aWayBack\x120\n" +
 	"\x05words\x18\x01 \x03(\v2\x1a.tavolo.api.v1.WayBackWordR\x05words\x12\x12\n" +
@@ -3979,7 +4065,7 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x17\n" +
 	"\x06shared\x18\xdc\x06 \x01(\bR\x06shared\x12\x1b\n" +
 	"\bwithdraw\x18\xdd\x06 \x01(\bR\bwithdraw\x12(\n" +
-	"\x0fends_evaluation\x18\xc2\r \x01(\bR\x0eendsEvaluation\"\xad\x01\n" +
+	"\x0fends_evaluation\x18\xc2\r \x01(\bR\x0eendsEvaluation\"\xd1\x01\n" +
 	"\x14ConfirmReturnRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -3987,8 +4073,10 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"initiative\x12\x1b\n" +
 	"\treturn_id\x18\x03 \x01(\tR\breturnId\x12 \n" +
 	"\vparticipant\x18\x04 \x01(\tR\vparticipant\x12\x18\n" +
-	"\asession\x18\x05 \x01(\tR\asession\"\x17\n" +
-	"\x15ConfirmReturnResponse\"\xb4\x01\n" +
+	"\asession\x18\x05 \x01(\tR\asession\x12\"\n" +
+	"\fnewcomer_ids\x18\xb4\x10 \x03(\tR\vnewcomerIds\"4\n" +
+	"\x15ConfirmReturnResponse\x12\x1b\n" +
+	"\badmitted\x18\xb4\x10 \x01(\rR\badmitted\"\xb4\x01\n" +
 	"\n" +
 	"MergedSeat\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
@@ -4049,7 +4137,7 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\x04name\x18\x02 \x01(\tR\x04name\"]\n" +
 	"\x17LookAtInvitationRequest\x12\x16\n" +
 	"\x06secret\x18\x01 \x01(\tR\x06secret\x12*\n" +
-	"\x10recognise_member\x18\xdc\x06 \x01(\bR\x0frecogniseMember\"\xdc\x03\n" +
+	"\x10recognise_member\x18\xdc\x06 \x01(\bR\x0frecogniseMember\"\x8d\x04\n" +
 	"\x0eInvitationView\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -4069,7 +4157,9 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	" \x01(\v2\x1a.google.protobuf.TimestampR\vrightEndsAt\x12,\n" +
 	"\x12until_meeting_ends\x18x \x01(\bR\x10untilMeetingEnds\x12\x17\n" +
 	"\x06member\x18\xdc\x06 \x01(\bR\x06member\x12\x15\n" +
-	"\x05ended\x18\xdd\x06 \x01(\bR\x05ended\"\xb1\x03\n" +
+	"\x05ended\x18\xdd\x06 \x01(\bR\x05ended\x12\x15\n" +
+	"\x05waits\x18\xb4\x10 \x01(\bR\x05waits\x12\x18\n" +
+	"\ain_room\x18\xb5\x10 \x01(\bR\x06inRoom\"\xb1\x03\n" +
 	"\fEnterRequest\x12\x16\n" +
 	"\x06secret\x18\x01 \x01(\tR\x06secret\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\"\n" +
@@ -4118,7 +4208,7 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\x05since\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\x05since\x123\n" +
 	"\aseen_at\x18\x06 \x01(\v2\x1a.google.protobuf.TimestampR\x06seenAt\x123\n" +
 	"\breturned\x18\v \x01(\x0e2\x17.tavolo.api.v1.ReturnedR\breturned\x12\x1d\n" +
-	"\tadmission\x18\xa2\a \x01(\tR\tadmission\"\xbf\x02\n" +
+	"\tadmission\x18\xa2\a \x01(\tR\tadmission\"\xd9\x02\n" +
 	"\rInviteRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -4130,7 +4220,8 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\x04uses\x18\x06 \x01(\rR\x04uses\x12\x12\n" +
 	"\x04also\x18\a \x03(\tR\x04also\x12>\n" +
 	"\rright_ends_at\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\vrightEndsAt\x12,\n" +
-	"\x12until_meeting_ends\x18x \x01(\bR\x10untilMeetingEnds\"\xa4\x02\n" +
+	"\x12until_meeting_ends\x18x \x01(\bR\x10untilMeetingEnds\x12\x18\n" +
+	"\ain_room\x18\xb4\x10 \x01(\bR\x06inRoom\"\xa4\x02\n" +
 	"\x0eInvitationMade\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
 	"\x06secret\x18\x02 \x01(\tR\x06secret\x12\x12\n" +
@@ -4171,11 +4262,15 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"initiative\"\x7f\n" +
 	"\x12ListGrantsResponse\x120\n" +
 	"\x06grants\x18\x01 \x03(\v2\x18.tavolo.api.v1.GrantLineR\x06grants\x127\n" +
-	"\treturning\x18\xdc\x01 \x03(\v2\x18.tavolo.api.v1.ReturningR\treturning\"h\n" +
+	"\treturning\x18\xdc\x01 \x03(\v2\x18.tavolo.api.v1.ReturningR\treturning\"\xd2\x01\n" +
 	"\tReturning\x12\x1b\n" +
 	"\treturn_id\x18\x01 \x01(\tR\breturnId\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12*\n" +
-	"\x02at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\x93\x02\n" +
+	"\x02at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12 \n" +
+	"\vnewcomer_id\x18\xb4\x10 \x01(\tR\n" +
+	"newcomerId\x12+\n" +
+	"\x05grant\x18\xb5\x10 \x01(\x0e2\x14.tavolo.api.v1.GrantR\x05grant\x12\x19\n" +
+	"\aaccount\x18\xb6\x10 \x01(\tR\aaccount\"\x93\x02\n" +
 	"\tGrantLine\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\tR\aaccount\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12 \n" +
@@ -4448,118 +4543,119 @@ var file_tavolo_api_v1_account_proto_depIdxs = []int32{
 	42, // 33: tavolo.api.v1.ListGrantsResponse.grants:type_name -> tavolo.api.v1.GrantLine
 	41, // 34: tavolo.api.v1.ListGrantsResponse.returning:type_name -> tavolo.api.v1.Returning
 	54, // 35: tavolo.api.v1.Returning.at:type_name -> google.protobuf.Timestamp
-	59, // 36: tavolo.api.v1.GrantLine.grant:type_name -> tavolo.api.v1.Grant
-	54, // 37: tavolo.api.v1.GrantLine.card_printed_at:type_name -> google.protobuf.Timestamp
-	59, // 38: tavolo.api.v1.SetGrantRequest.grant:type_name -> tavolo.api.v1.Grant
-	46, // 39: tavolo.api.v1.NewsView.ways:type_name -> tavolo.api.v1.NewsWay
-	54, // 40: tavolo.api.v1.NewsWay.since:type_name -> google.protobuf.Timestamp
-	48, // 41: tavolo.api.v1.AskForNewsRequest.browser:type_name -> tavolo.api.v1.PushBrowser
-	54, // 42: tavolo.api.v1.ForgetPersonResponse.due_at:type_name -> google.protobuf.Timestamp
-	2,  // 43: tavolo.api.v1.AccountService.GetMe:input_type -> tavolo.api.v1.GetMeRequest
-	22, // 44: tavolo.api.v1.AccountService.LookAtInvitation:input_type -> tavolo.api.v1.LookAtInvitationRequest
-	24, // 45: tavolo.api.v1.AccountService.Enter:input_type -> tavolo.api.v1.EnterRequest
-	25, // 46: tavolo.api.v1.AccountService.BecomeParticipant:input_type -> tavolo.api.v1.BecomeParticipantRequest
-	26, // 47: tavolo.api.v1.AccountService.Rename:input_type -> tavolo.api.v1.RenameRequest
-	27, // 48: tavolo.api.v1.AccountService.SetLanguage:input_type -> tavolo.api.v1.SetLanguageRequest
-	28, // 49: tavolo.api.v1.AccountService.SwitchPerson:input_type -> tavolo.api.v1.SwitchPersonRequest
-	29, // 50: tavolo.api.v1.AccountService.SignOut:input_type -> tavolo.api.v1.SignOutRequest
-	30, // 51: tavolo.api.v1.AccountService.ListDevices:input_type -> tavolo.api.v1.ListDevicesRequest
-	5,  // 52: tavolo.api.v1.AccountService.MakeWayBack:input_type -> tavolo.api.v1.MakeWayBackRequest
-	60, // 53: tavolo.api.v1.AccountService.MakeCard:input_type -> tavolo.api.v1.MakeCardRequest
-	8,  // 54: tavolo.api.v1.AccountService.ComeBack:input_type -> tavolo.api.v1.ComeBackRequest
-	9,  // 55: tavolo.api.v1.AccountService.AskBack:input_type -> tavolo.api.v1.AskBackRequest
-	61, // 56: tavolo.api.v1.AccountService.ListArrivals:input_type -> tavolo.api.v1.ListArrivalsRequest
-	10, // 57: tavolo.api.v1.AccountService.ConfirmReturn:input_type -> tavolo.api.v1.ConfirmReturnRequest
-	19, // 58: tavolo.api.v1.AccountService.KnowDevice:input_type -> tavolo.api.v1.KnowDeviceRequest
-	18, // 59: tavolo.api.v1.AccountService.DismissAdmission:input_type -> tavolo.api.v1.DismissAdmissionRequest
-	13, // 60: tavolo.api.v1.AccountService.MergeSeats:input_type -> tavolo.api.v1.MergeSeatsRequest
-	15, // 61: tavolo.api.v1.AccountService.SplitSeats:input_type -> tavolo.api.v1.SplitSeatsRequest
-	16, // 62: tavolo.api.v1.AccountService.KnowSeat:input_type -> tavolo.api.v1.KnowSeatRequest
-	44, // 63: tavolo.api.v1.AccountService.GetNews:input_type -> tavolo.api.v1.GetNewsRequest
-	47, // 64: tavolo.api.v1.AccountService.AskForNews:input_type -> tavolo.api.v1.AskForNewsRequest
-	49, // 65: tavolo.api.v1.AccountService.StopNews:input_type -> tavolo.api.v1.StopNewsRequest
-	50, // 66: tavolo.api.v1.AccountService.AskToBeForgotten:input_type -> tavolo.api.v1.AskToBeForgottenRequest
-	51, // 67: tavolo.api.v1.AccountService.Stay:input_type -> tavolo.api.v1.StayRequest
-	52, // 68: tavolo.api.v1.AccountService.ForgetPerson:input_type -> tavolo.api.v1.ForgetPersonRequest
-	62, // 69: tavolo.api.v1.AccountService.ListErasures:input_type -> tavolo.api.v1.ListErasuresRequest
-	63, // 70: tavolo.api.v1.AccountService.CancelErasure:input_type -> tavolo.api.v1.CancelErasureRequest
-	33, // 71: tavolo.api.v1.AccountService.Invite:input_type -> tavolo.api.v1.InviteRequest
-	35, // 72: tavolo.api.v1.AccountService.ListInvitations:input_type -> tavolo.api.v1.ListInvitationsRequest
-	38, // 73: tavolo.api.v1.AccountService.RevokeInvitation:input_type -> tavolo.api.v1.RevokeInvitationRequest
-	39, // 74: tavolo.api.v1.AccountService.ListGrants:input_type -> tavolo.api.v1.ListGrantsRequest
-	64, // 75: tavolo.api.v1.AccountService.GetReaders:input_type -> tavolo.api.v1.GetReadersRequest
-	43, // 76: tavolo.api.v1.AccountService.SetGrant:input_type -> tavolo.api.v1.SetGrantRequest
-	65, // 77: tavolo.api.v1.AccountService.HandOver:input_type -> tavolo.api.v1.HandOverRequest
-	66, // 78: tavolo.api.v1.AccountService.AnswerHandover:input_type -> tavolo.api.v1.AnswerHandoverRequest
-	67, // 79: tavolo.api.v1.AccountService.ListRights:input_type -> tavolo.api.v1.ListRightsRequest
-	68, // 80: tavolo.api.v1.AccountService.WithdrawRight:input_type -> tavolo.api.v1.WithdrawRightRequest
-	69, // 81: tavolo.api.v1.AccountService.RenewRight:input_type -> tavolo.api.v1.RenewRightRequest
-	70, // 82: tavolo.api.v1.AccountService.CreateToken:input_type -> tavolo.api.v1.CreateTokenRequest
-	71, // 83: tavolo.api.v1.AccountService.ListTokens:input_type -> tavolo.api.v1.ListTokensRequest
-	72, // 84: tavolo.api.v1.AccountService.WithdrawToken:input_type -> tavolo.api.v1.WithdrawTokenRequest
-	73, // 85: tavolo.api.v1.AccountService.AskPasskey:input_type -> tavolo.api.v1.AskPasskeyRequest
-	74, // 86: tavolo.api.v1.AccountService.UsePasskey:input_type -> tavolo.api.v1.UsePasskeyRequest
-	75, // 87: tavolo.api.v1.AccountService.ListPasskeys:input_type -> tavolo.api.v1.ListPasskeysRequest
-	76, // 88: tavolo.api.v1.AccountService.RemovePasskey:input_type -> tavolo.api.v1.RemovePasskeyRequest
-	77, // 89: tavolo.api.v1.AccountService.RequirePasskeys:input_type -> tavolo.api.v1.RequirePasskeysRequest
-	78, // 90: tavolo.api.v1.AccountService.AskLogin:input_type -> tavolo.api.v1.AskLoginRequest
-	79, // 91: tavolo.api.v1.AccountService.UseLogin:input_type -> tavolo.api.v1.UseLoginRequest
-	80, // 92: tavolo.api.v1.AccountService.RemoveLogin:input_type -> tavolo.api.v1.RemoveLoginRequest
-	3,  // 93: tavolo.api.v1.AccountService.GetMe:output_type -> tavolo.api.v1.MeView
-	23, // 94: tavolo.api.v1.AccountService.LookAtInvitation:output_type -> tavolo.api.v1.InvitationView
-	3,  // 95: tavolo.api.v1.AccountService.Enter:output_type -> tavolo.api.v1.MeView
-	3,  // 96: tavolo.api.v1.AccountService.BecomeParticipant:output_type -> tavolo.api.v1.MeView
-	3,  // 97: tavolo.api.v1.AccountService.Rename:output_type -> tavolo.api.v1.MeView
-	3,  // 98: tavolo.api.v1.AccountService.SetLanguage:output_type -> tavolo.api.v1.MeView
-	3,  // 99: tavolo.api.v1.AccountService.SwitchPerson:output_type -> tavolo.api.v1.MeView
-	3,  // 100: tavolo.api.v1.AccountService.SignOut:output_type -> tavolo.api.v1.MeView
-	31, // 101: tavolo.api.v1.AccountService.ListDevices:output_type -> tavolo.api.v1.ListDevicesResponse
-	6,  // 102: tavolo.api.v1.AccountService.MakeWayBack:output_type -> tavolo.api.v1.WayBack
-	6,  // 103: tavolo.api.v1.AccountService.MakeCard:output_type -> tavolo.api.v1.WayBack
-	3,  // 104: tavolo.api.v1.AccountService.ComeBack:output_type -> tavolo.api.v1.MeView
-	3,  // 105: tavolo.api.v1.AccountService.AskBack:output_type -> tavolo.api.v1.MeView
-	81, // 106: tavolo.api.v1.AccountService.ListArrivals:output_type -> tavolo.api.v1.ListArrivalsResponse
-	11, // 107: tavolo.api.v1.AccountService.ConfirmReturn:output_type -> tavolo.api.v1.ConfirmReturnResponse
-	3,  // 108: tavolo.api.v1.AccountService.KnowDevice:output_type -> tavolo.api.v1.MeView
-	3,  // 109: tavolo.api.v1.AccountService.DismissAdmission:output_type -> tavolo.api.v1.MeView
-	14, // 110: tavolo.api.v1.AccountService.MergeSeats:output_type -> tavolo.api.v1.MergeSeatsResponse
-	14, // 111: tavolo.api.v1.AccountService.SplitSeats:output_type -> tavolo.api.v1.MergeSeatsResponse
-	3,  // 112: tavolo.api.v1.AccountService.KnowSeat:output_type -> tavolo.api.v1.MeView
-	45, // 113: tavolo.api.v1.AccountService.GetNews:output_type -> tavolo.api.v1.NewsView
-	45, // 114: tavolo.api.v1.AccountService.AskForNews:output_type -> tavolo.api.v1.NewsView
-	45, // 115: tavolo.api.v1.AccountService.StopNews:output_type -> tavolo.api.v1.NewsView
-	3,  // 116: tavolo.api.v1.AccountService.AskToBeForgotten:output_type -> tavolo.api.v1.MeView
-	3,  // 117: tavolo.api.v1.AccountService.Stay:output_type -> tavolo.api.v1.MeView
-	53, // 118: tavolo.api.v1.AccountService.ForgetPerson:output_type -> tavolo.api.v1.ForgetPersonResponse
-	82, // 119: tavolo.api.v1.AccountService.ListErasures:output_type -> tavolo.api.v1.ListErasuresResponse
-	82, // 120: tavolo.api.v1.AccountService.CancelErasure:output_type -> tavolo.api.v1.ListErasuresResponse
-	34, // 121: tavolo.api.v1.AccountService.Invite:output_type -> tavolo.api.v1.InvitationMade
-	36, // 122: tavolo.api.v1.AccountService.ListInvitations:output_type -> tavolo.api.v1.ListInvitationsResponse
-	36, // 123: tavolo.api.v1.AccountService.RevokeInvitation:output_type -> tavolo.api.v1.ListInvitationsResponse
-	40, // 124: tavolo.api.v1.AccountService.ListGrants:output_type -> tavolo.api.v1.ListGrantsResponse
-	83, // 125: tavolo.api.v1.AccountService.GetReaders:output_type -> tavolo.api.v1.ReadersView
-	40, // 126: tavolo.api.v1.AccountService.SetGrant:output_type -> tavolo.api.v1.ListGrantsResponse
-	84, // 127: tavolo.api.v1.AccountService.HandOver:output_type -> tavolo.api.v1.HandOverResponse
-	3,  // 128: tavolo.api.v1.AccountService.AnswerHandover:output_type -> tavolo.api.v1.MeView
-	85, // 129: tavolo.api.v1.AccountService.ListRights:output_type -> tavolo.api.v1.ListRightsResponse
-	85, // 130: tavolo.api.v1.AccountService.WithdrawRight:output_type -> tavolo.api.v1.ListRightsResponse
-	85, // 131: tavolo.api.v1.AccountService.RenewRight:output_type -> tavolo.api.v1.ListRightsResponse
-	86, // 132: tavolo.api.v1.AccountService.CreateToken:output_type -> tavolo.api.v1.CreateTokenResponse
-	87, // 133: tavolo.api.v1.AccountService.ListTokens:output_type -> tavolo.api.v1.ListTokensResponse
-	87, // 134: tavolo.api.v1.AccountService.WithdrawToken:output_type -> tavolo.api.v1.ListTokensResponse
-	88, // 135: tavolo.api.v1.AccountService.AskPasskey:output_type -> tavolo.api.v1.PasskeyChallenge
-	3,  // 136: tavolo.api.v1.AccountService.UsePasskey:output_type -> tavolo.api.v1.MeView
-	89, // 137: tavolo.api.v1.AccountService.ListPasskeys:output_type -> tavolo.api.v1.ListPasskeysResponse
-	89, // 138: tavolo.api.v1.AccountService.RemovePasskey:output_type -> tavolo.api.v1.ListPasskeysResponse
-	89, // 139: tavolo.api.v1.AccountService.RequirePasskeys:output_type -> tavolo.api.v1.ListPasskeysResponse
-	90, // 140: tavolo.api.v1.AccountService.AskLogin:output_type -> tavolo.api.v1.AskLoginResponse
-	3,  // 141: tavolo.api.v1.AccountService.UseLogin:output_type -> tavolo.api.v1.MeView
-	3,  // 142: tavolo.api.v1.AccountService.RemoveLogin:output_type -> tavolo.api.v1.MeView
-	93, // [93:143] is the sub-list for method output_type
-	43, // [43:93] is the sub-list for method input_type
-	43, // [43:43] is the sub-list for extension type_name
-	43, // [43:43] is the sub-list for extension extendee
-	0,  // [0:43] is the sub-list for field type_name
+	59, // 36: tavolo.api.v1.Returning.grant:type_name -> tavolo.api.v1.Grant
+	59, // 37: tavolo.api.v1.GrantLine.grant:type_name -> tavolo.api.v1.Grant
+	54, // 38: tavolo.api.v1.GrantLine.card_printed_at:type_name -> google.protobuf.Timestamp
+	59, // 39: tavolo.api.v1.SetGrantRequest.grant:type_name -> tavolo.api.v1.Grant
+	46, // 40: tavolo.api.v1.NewsView.ways:type_name -> tavolo.api.v1.NewsWay
+	54, // 41: tavolo.api.v1.NewsWay.since:type_name -> google.protobuf.Timestamp
+	48, // 42: tavolo.api.v1.AskForNewsRequest.browser:type_name -> tavolo.api.v1.PushBrowser
+	54, // 43: tavolo.api.v1.ForgetPersonResponse.due_at:type_name -> google.protobuf.Timestamp
+	2,  // 44: tavolo.api.v1.AccountService.GetMe:input_type -> tavolo.api.v1.GetMeRequest
+	22, // 45: tavolo.api.v1.AccountService.LookAtInvitation:input_type -> tavolo.api.v1.LookAtInvitationRequest
+	24, // 46: tavolo.api.v1.AccountService.Enter:input_type -> tavolo.api.v1.EnterRequest
+	25, // 47: tavolo.api.v1.AccountService.BecomeParticipant:input_type -> tavolo.api.v1.BecomeParticipantRequest
+	26, // 48: tavolo.api.v1.AccountService.Rename:input_type -> tavolo.api.v1.RenameRequest
+	27, // 49: tavolo.api.v1.AccountService.SetLanguage:input_type -> tavolo.api.v1.SetLanguageRequest
+	28, // 50: tavolo.api.v1.AccountService.SwitchPerson:input_type -> tavolo.api.v1.SwitchPersonRequest
+	29, // 51: tavolo.api.v1.AccountService.SignOut:input_type -> tavolo.api.v1.SignOutRequest
+	30, // 52: tavolo.api.v1.AccountService.ListDevices:input_type -> tavolo.api.v1.ListDevicesRequest
+	5,  // 53: tavolo.api.v1.AccountService.MakeWayBack:input_type -> tavolo.api.v1.MakeWayBackRequest
+	60, // 54: tavolo.api.v1.AccountService.MakeCard:input_type -> tavolo.api.v1.MakeCardRequest
+	8,  // 55: tavolo.api.v1.AccountService.ComeBack:input_type -> tavolo.api.v1.ComeBackRequest
+	9,  // 56: tavolo.api.v1.AccountService.AskBack:input_type -> tavolo.api.v1.AskBackRequest
+	61, // 57: tavolo.api.v1.AccountService.ListArrivals:input_type -> tavolo.api.v1.ListArrivalsRequest
+	10, // 58: tavolo.api.v1.AccountService.ConfirmReturn:input_type -> tavolo.api.v1.ConfirmReturnRequest
+	19, // 59: tavolo.api.v1.AccountService.KnowDevice:input_type -> tavolo.api.v1.KnowDeviceRequest
+	18, // 60: tavolo.api.v1.AccountService.DismissAdmission:input_type -> tavolo.api.v1.DismissAdmissionRequest
+	13, // 61: tavolo.api.v1.AccountService.MergeSeats:input_type -> tavolo.api.v1.MergeSeatsRequest
+	15, // 62: tavolo.api.v1.AccountService.SplitSeats:input_type -> tavolo.api.v1.SplitSeatsRequest
+	16, // 63: tavolo.api.v1.AccountService.KnowSeat:input_type -> tavolo.api.v1.KnowSeatRequest
+	44, // 64: tavolo.api.v1.AccountService.GetNews:input_type -> tavolo.api.v1.GetNewsRequest
+	47, // 65: tavolo.api.v1.AccountService.AskForNews:input_type -> tavolo.api.v1.AskForNewsRequest
+	49, // 66: tavolo.api.v1.AccountService.StopNews:input_type -> tavolo.api.v1.StopNewsRequest
+	50, // 67: tavolo.api.v1.AccountService.AskToBeForgotten:input_type -> tavolo.api.v1.AskToBeForgottenRequest
+	51, // 68: tavolo.api.v1.AccountService.Stay:input_type -> tavolo.api.v1.StayRequest
+	52, // 69: tavolo.api.v1.AccountService.ForgetPerson:input_type -> tavolo.api.v1.ForgetPersonRequest
+	62, // 70: tavolo.api.v1.AccountService.ListErasures:input_type -> tavolo.api.v1.ListErasuresRequest
+	63, // 71: tavolo.api.v1.AccountService.CancelErasure:input_type -> tavolo.api.v1.CancelErasureRequest
+	33, // 72: tavolo.api.v1.AccountService.Invite:input_type -> tavolo.api.v1.InviteRequest
+	35, // 73: tavolo.api.v1.AccountService.ListInvitations:input_type -> tavolo.api.v1.ListInvitationsRequest
+	38, // 74: tavolo.api.v1.AccountService.RevokeInvitation:input_type -> tavolo.api.v1.RevokeInvitationRequest
+	39, // 75: tavolo.api.v1.AccountService.ListGrants:input_type -> tavolo.api.v1.ListGrantsRequest
+	64, // 76: tavolo.api.v1.AccountService.GetReaders:input_type -> tavolo.api.v1.GetReadersRequest
+	43, // 77: tavolo.api.v1.AccountService.SetGrant:input_type -> tavolo.api.v1.SetGrantRequest
+	65, // 78: tavolo.api.v1.AccountService.HandOver:input_type -> tavolo.api.v1.HandOverRequest
+	66, // 79: tavolo.api.v1.AccountService.AnswerHandover:input_type -> tavolo.api.v1.AnswerHandoverRequest
+	67, // 80: tavolo.api.v1.AccountService.ListRights:input_type -> tavolo.api.v1.ListRightsRequest
+	68, // 81: tavolo.api.v1.AccountService.WithdrawRight:input_type -> tavolo.api.v1.WithdrawRightRequest
+	69, // 82: tavolo.api.v1.AccountService.RenewRight:input_type -> tavolo.api.v1.RenewRightRequest
+	70, // 83: tavolo.api.v1.AccountService.CreateToken:input_type -> tavolo.api.v1.CreateTokenRequest
+	71, // 84: tavolo.api.v1.AccountService.ListTokens:input_type -> tavolo.api.v1.ListTokensRequest
+	72, // 85: tavolo.api.v1.AccountService.WithdrawToken:input_type -> tavolo.api.v1.WithdrawTokenRequest
+	73, // 86: tavolo.api.v1.AccountService.AskPasskey:input_type -> tavolo.api.v1.AskPasskeyRequest
+	74, // 87: tavolo.api.v1.AccountService.UsePasskey:input_type -> tavolo.api.v1.UsePasskeyRequest
+	75, // 88: tavolo.api.v1.AccountService.ListPasskeys:input_type -> tavolo.api.v1.ListPasskeysRequest
+	76, // 89: tavolo.api.v1.AccountService.RemovePasskey:input_type -> tavolo.api.v1.RemovePasskeyRequest
+	77, // 90: tavolo.api.v1.AccountService.RequirePasskeys:input_type -> tavolo.api.v1.RequirePasskeysRequest
+	78, // 91: tavolo.api.v1.AccountService.AskLogin:input_type -> tavolo.api.v1.AskLoginRequest
+	79, // 92: tavolo.api.v1.AccountService.UseLogin:input_type -> tavolo.api.v1.UseLoginRequest
+	80, // 93: tavolo.api.v1.AccountService.RemoveLogin:input_type -> tavolo.api.v1.RemoveLoginRequest
+	3,  // 94: tavolo.api.v1.AccountService.GetMe:output_type -> tavolo.api.v1.MeView
+	23, // 95: tavolo.api.v1.AccountService.LookAtInvitation:output_type -> tavolo.api.v1.InvitationView
+	3,  // 96: tavolo.api.v1.AccountService.Enter:output_type -> tavolo.api.v1.MeView
+	3,  // 97: tavolo.api.v1.AccountService.BecomeParticipant:output_type -> tavolo.api.v1.MeView
+	3,  // 98: tavolo.api.v1.AccountService.Rename:output_type -> tavolo.api.v1.MeView
+	3,  // 99: tavolo.api.v1.AccountService.SetLanguage:output_type -> tavolo.api.v1.MeView
+	3,  // 100: tavolo.api.v1.AccountService.SwitchPerson:output_type -> tavolo.api.v1.MeView
+	3,  // 101: tavolo.api.v1.AccountService.SignOut:output_type -> tavolo.api.v1.MeView
+	31, // 102: tavolo.api.v1.AccountService.ListDevices:output_type -> tavolo.api.v1.ListDevicesResponse
+	6,  // 103: tavolo.api.v1.AccountService.MakeWayBack:output_type -> tavolo.api.v1.WayBack
+	6,  // 104: tavolo.api.v1.AccountService.MakeCard:output_type -> tavolo.api.v1.WayBack
+	3,  // 105: tavolo.api.v1.AccountService.ComeBack:output_type -> tavolo.api.v1.MeView
+	3,  // 106: tavolo.api.v1.AccountService.AskBack:output_type -> tavolo.api.v1.MeView
+	81, // 107: tavolo.api.v1.AccountService.ListArrivals:output_type -> tavolo.api.v1.ListArrivalsResponse
+	11, // 108: tavolo.api.v1.AccountService.ConfirmReturn:output_type -> tavolo.api.v1.ConfirmReturnResponse
+	3,  // 109: tavolo.api.v1.AccountService.KnowDevice:output_type -> tavolo.api.v1.MeView
+	3,  // 110: tavolo.api.v1.AccountService.DismissAdmission:output_type -> tavolo.api.v1.MeView
+	14, // 111: tavolo.api.v1.AccountService.MergeSeats:output_type -> tavolo.api.v1.MergeSeatsResponse
+	14, // 112: tavolo.api.v1.AccountService.SplitSeats:output_type -> tavolo.api.v1.MergeSeatsResponse
+	3,  // 113: tavolo.api.v1.AccountService.KnowSeat:output_type -> tavolo.api.v1.MeView
+	45, // 114: tavolo.api.v1.AccountService.GetNews:output_type -> tavolo.api.v1.NewsView
+	45, // 115: tavolo.api.v1.AccountService.AskForNews:output_type -> tavolo.api.v1.NewsView
+	45, // 116: tavolo.api.v1.AccountService.StopNews:output_type -> tavolo.api.v1.NewsView
+	3,  // 117: tavolo.api.v1.AccountService.AskToBeForgotten:output_type -> tavolo.api.v1.MeView
+	3,  // 118: tavolo.api.v1.AccountService.Stay:output_type -> tavolo.api.v1.MeView
+	53, // 119: tavolo.api.v1.AccountService.ForgetPerson:output_type -> tavolo.api.v1.ForgetPersonResponse
+	82, // 120: tavolo.api.v1.AccountService.ListErasures:output_type -> tavolo.api.v1.ListErasuresResponse
+	82, // 121: tavolo.api.v1.AccountService.CancelErasure:output_type -> tavolo.api.v1.ListErasuresResponse
+	34, // 122: tavolo.api.v1.AccountService.Invite:output_type -> tavolo.api.v1.InvitationMade
+	36, // 123: tavolo.api.v1.AccountService.ListInvitations:output_type -> tavolo.api.v1.ListInvitationsResponse
+	36, // 124: tavolo.api.v1.AccountService.RevokeInvitation:output_type -> tavolo.api.v1.ListInvitationsResponse
+	40, // 125: tavolo.api.v1.AccountService.ListGrants:output_type -> tavolo.api.v1.ListGrantsResponse
+	83, // 126: tavolo.api.v1.AccountService.GetReaders:output_type -> tavolo.api.v1.ReadersView
+	40, // 127: tavolo.api.v1.AccountService.SetGrant:output_type -> tavolo.api.v1.ListGrantsResponse
+	84, // 128: tavolo.api.v1.AccountService.HandOver:output_type -> tavolo.api.v1.HandOverResponse
+	3,  // 129: tavolo.api.v1.AccountService.AnswerHandover:output_type -> tavolo.api.v1.MeView
+	85, // 130: tavolo.api.v1.AccountService.ListRights:output_type -> tavolo.api.v1.ListRightsResponse
+	85, // 131: tavolo.api.v1.AccountService.WithdrawRight:output_type -> tavolo.api.v1.ListRightsResponse
+	85, // 132: tavolo.api.v1.AccountService.RenewRight:output_type -> tavolo.api.v1.ListRightsResponse
+	86, // 133: tavolo.api.v1.AccountService.CreateToken:output_type -> tavolo.api.v1.CreateTokenResponse
+	87, // 134: tavolo.api.v1.AccountService.ListTokens:output_type -> tavolo.api.v1.ListTokensResponse
+	87, // 135: tavolo.api.v1.AccountService.WithdrawToken:output_type -> tavolo.api.v1.ListTokensResponse
+	88, // 136: tavolo.api.v1.AccountService.AskPasskey:output_type -> tavolo.api.v1.PasskeyChallenge
+	3,  // 137: tavolo.api.v1.AccountService.UsePasskey:output_type -> tavolo.api.v1.MeView
+	89, // 138: tavolo.api.v1.AccountService.ListPasskeys:output_type -> tavolo.api.v1.ListPasskeysResponse
+	89, // 139: tavolo.api.v1.AccountService.RemovePasskey:output_type -> tavolo.api.v1.ListPasskeysResponse
+	89, // 140: tavolo.api.v1.AccountService.RequirePasskeys:output_type -> tavolo.api.v1.ListPasskeysResponse
+	90, // 141: tavolo.api.v1.AccountService.AskLogin:output_type -> tavolo.api.v1.AskLoginResponse
+	3,  // 142: tavolo.api.v1.AccountService.UseLogin:output_type -> tavolo.api.v1.MeView
+	3,  // 143: tavolo.api.v1.AccountService.RemoveLogin:output_type -> tavolo.api.v1.MeView
+	94, // [94:144] is the sub-list for method output_type
+	44, // [44:94] is the sub-list for method input_type
+	44, // [44:44] is the sub-list for extension type_name
+	44, // [44:44] is the sub-list for extension extendee
+	0,  // [0:44] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_account_proto_init() }

@@ -82,12 +82,14 @@ func (x *ListArrivalsRequest) GetInitiative() string {
 // ListArrivalsResponse holds these questions.
 type ListArrivalsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The devices that wait to be let in, the longest waiting first. ConfirmReturn answers each.
+	// The devices that wait under a member's name, the longest waiting first. ConfirmReturn answers each.
 	Claims []*SeatClaim `protobuf:"bytes,1,rep,name=claims,proto3" json:"claims,omitempty"`
 	// The newcomers who may be an earlier member. MergeSeats or SplitSeats answers each.
 	Doubles []*PossibleDouble `protobuf:"bytes,2,rep,name=doubles,proto3" json:"doubles,omitempty"`
 	// The members whom the claims and doubles name, or all if a claim names none.
-	Members       []*ArrivalMember `protobuf:"bytes,3,rep,name=members,proto3" json:"members,omitempty"`
+	Members []*ArrivalMember `protobuf:"bytes,3,rep,name=members,proto3" json:"members,omitempty"`
+	// The people who wait to join under a name of their own, the longest waiting first. One ConfirmReturn lets in several.
+	Newcomers     []*SeatClaim `protobuf:"bytes,2100,rep,name=newcomers,proto3" json:"newcomers,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -143,7 +145,14 @@ func (x *ListArrivalsResponse) GetMembers() []*ArrivalMember {
 	return nil
 }
 
-// SeatClaim is a device whose holder says that she is a member.
+func (x *ListArrivalsResponse) GetNewcomers() []*SeatClaim {
+	if x != nil {
+		return x.Newcomers
+	}
+	return nil
+}
+
+// SeatClaim is a device whose holder waits to be let in.
 type SeatClaim struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Id for ConfirmReturn.
@@ -154,8 +163,12 @@ type SeatClaim struct {
 	At *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=at,proto3" json:"at,omitempty"`
 	// Pseudonym of the member of that name. Empty: there is none, or more than one.
 	Participant string `protobuf:"bytes,4,opt,name=participant,proto3" json:"participant,omitempty"`
-	// Another device waits under the same or a similar name.
-	Contested     bool `protobuf:"varint,5,opt,name=contested,proto3" json:"contested,omitempty"`
+	// Another device waits under the same or a similar name. For a newcomer, also: a member has her name.
+	Contested bool `protobuf:"varint,5,opt,name=contested,proto3" json:"contested,omitempty"`
+	// Id for ConfirmReturnRequest.newcomer_ids. Empty: she said that she is a member, so she cannot join as a new one.
+	NewcomerId string `protobuf:"bytes,2100,opt,name=newcomer_id,json=newcomerId,proto3" json:"newcomer_id,omitempty"`
+	// The permission that she gets as a newcomer.
+	Grant         Grant `protobuf:"varint,2101,opt,name=grant,proto3,enum=tavolo.api.v1.Grant" json:"grant,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -223,6 +236,20 @@ func (x *SeatClaim) GetContested() bool {
 		return x.Contested
 	}
 	return false
+}
+
+func (x *SeatClaim) GetNewcomerId() string {
+	if x != nil {
+		return x.NewcomerId
+	}
+	return ""
+}
+
+func (x *SeatClaim) GetGrant() Grant {
+	if x != nil {
+		return x.Grant
+	}
+	return Grant_GRANT_UNSPECIFIED
 }
 
 // PossibleDouble is a member who came by invitation, and an earlier one with a similar name.
@@ -366,22 +393,26 @@ var File_tavolo_api_v1_arrival_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_arrival_proto_rawDesc = "" +
 	"\n" +
-	"\x1btavolo/api/v1/arrival.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\"S\n" +
+	"\x1btavolo/api/v1/arrival.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\"S\n" +
 	"\x13ListArrivalsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
 	"initiative\x18\x02 \x01(\tR\n" +
-	"initiative\"\xb9\x01\n" +
+	"initiative\"\xf2\x01\n" +
 	"\x14ListArrivalsResponse\x120\n" +
 	"\x06claims\x18\x01 \x03(\v2\x18.tavolo.api.v1.SeatClaimR\x06claims\x127\n" +
 	"\adoubles\x18\x02 \x03(\v2\x1d.tavolo.api.v1.PossibleDoubleR\adoubles\x126\n" +
-	"\amembers\x18\x03 \x03(\v2\x1c.tavolo.api.v1.ArrivalMemberR\amembers\"\xa8\x01\n" +
+	"\amembers\x18\x03 \x03(\v2\x1c.tavolo.api.v1.ArrivalMemberR\amembers\x127\n" +
+	"\tnewcomers\x18\xb4\x10 \x03(\v2\x18.tavolo.api.v1.SeatClaimR\tnewcomers\"\xf7\x01\n" +
 	"\tSeatClaim\x12\x1b\n" +
 	"\treturn_id\x18\x01 \x01(\tR\breturnId\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12*\n" +
 	"\x02at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12 \n" +
 	"\vparticipant\x18\x04 \x01(\tR\vparticipant\x12\x1c\n" +
-	"\tcontested\x18\x05 \x01(\bR\tcontested\"r\n" +
+	"\tcontested\x18\x05 \x01(\bR\tcontested\x12 \n" +
+	"\vnewcomer_id\x18\xb4\x10 \x01(\tR\n" +
+	"newcomerId\x12+\n" +
+	"\x05grant\x18\xb5\x10 \x01(\x0e2\x14.tavolo.api.v1.GrantR\x05grant\"r\n" +
 	"\x0ePossibleDouble\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12\x12\n" +
 	"\x04with\x18\x02 \x01(\tR\x04with\x12*\n" +
@@ -413,18 +444,21 @@ var file_tavolo_api_v1_arrival_proto_goTypes = []any{
 	(*PossibleDouble)(nil),        // 3: tavolo.api.v1.PossibleDouble
 	(*ArrivalMember)(nil),         // 4: tavolo.api.v1.ArrivalMember
 	(*timestamppb.Timestamp)(nil), // 5: google.protobuf.Timestamp
+	(Grant)(0),                    // 6: tavolo.api.v1.Grant
 }
 var file_tavolo_api_v1_arrival_proto_depIdxs = []int32{
 	2, // 0: tavolo.api.v1.ListArrivalsResponse.claims:type_name -> tavolo.api.v1.SeatClaim
 	3, // 1: tavolo.api.v1.ListArrivalsResponse.doubles:type_name -> tavolo.api.v1.PossibleDouble
 	4, // 2: tavolo.api.v1.ListArrivalsResponse.members:type_name -> tavolo.api.v1.ArrivalMember
-	5, // 3: tavolo.api.v1.SeatClaim.at:type_name -> google.protobuf.Timestamp
-	5, // 4: tavolo.api.v1.PossibleDouble.at:type_name -> google.protobuf.Timestamp
-	5, // [5:5] is the sub-list for method output_type
-	5, // [5:5] is the sub-list for method input_type
-	5, // [5:5] is the sub-list for extension type_name
-	5, // [5:5] is the sub-list for extension extendee
-	0, // [0:5] is the sub-list for field type_name
+	2, // 3: tavolo.api.v1.ListArrivalsResponse.newcomers:type_name -> tavolo.api.v1.SeatClaim
+	5, // 4: tavolo.api.v1.SeatClaim.at:type_name -> google.protobuf.Timestamp
+	6, // 5: tavolo.api.v1.SeatClaim.grant:type_name -> tavolo.api.v1.Grant
+	5, // 6: tavolo.api.v1.PossibleDouble.at:type_name -> google.protobuf.Timestamp
+	7, // [7:7] is the sub-list for method output_type
+	7, // [7:7] is the sub-list for method input_type
+	7, // [7:7] is the sub-list for extension type_name
+	7, // [7:7] is the sub-list for extension extendee
+	0, // [0:7] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_arrival_proto_init() }
@@ -432,6 +466,7 @@ func file_tavolo_api_v1_arrival_proto_init() {
 	if File_tavolo_api_v1_arrival_proto != nil {
 		return
 	}
+	file_tavolo_api_v1_access_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

@@ -757,7 +757,9 @@ type EnterRequest struct {
 	// SHA-256 of the token for a new device.
 	NewToken []byte `protobuf:"bytes,4,opt,name=new_token,json=newToken,proto3" json:"new_token,omitempty"`
 	// Kind of the device: phone, tablet, computer or program.
-	Kind          string `protobuf:"bytes,5,opt,name=kind,proto3" json:"kind,omitempty"`
+	Kind string `protobuf:"bytes,5,opt,name=kind,proto3" json:"kind,omitempty"`
+	// The invitation's session is open.
+	MeetingRuns   bool `protobuf:"varint,2100,opt,name=meeting_runs,json=meetingRuns,proto3" json:"meeting_runs,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -825,6 +827,13 @@ func (x *EnterRequest) GetKind() string {
 		return x.Kind
 	}
 	return ""
+}
+
+func (x *EnterRequest) GetMeetingRuns() bool {
+	if x != nil {
+		return x.MeetingRuns
+	}
+	return false
 }
 
 // EnterResponse says on which device the person is signed in.
@@ -2312,7 +2321,13 @@ type Return struct {
 	// The name that the person gave.
 	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
 	// When they asked.
-	At            *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=at,proto3" json:"at,omitempty"`
+	At *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=at,proto3" json:"at,omitempty"`
+	// See tavolo.api.v1.SeatClaim.newcomer_id.
+	NewcomerId string `protobuf:"bytes,2100,opt,name=newcomer_id,json=newcomerId,proto3" json:"newcomer_id,omitempty"`
+	// The permission that she gets as a newcomer.
+	Grant v1.Grant `protobuf:"varint,2101,opt,name=grant,proto3,enum=tavolo.api.v1.Grant" json:"grant,omitempty"`
+	// Id of the account with which the newcomer asked. Empty: she has none.
+	Account       string `protobuf:"bytes,2102,opt,name=account,proto3" json:"account,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2366,6 +2381,27 @@ func (x *Return) GetAt() *timestamppb.Timestamp {
 		return x.At
 	}
 	return nil
+}
+
+func (x *Return) GetNewcomerId() string {
+	if x != nil {
+		return x.NewcomerId
+	}
+	return ""
+}
+
+func (x *Return) GetGrant() v1.Grant {
+	if x != nil {
+		return x.Grant
+	}
+	return v1.Grant(0)
+}
+
+func (x *Return) GetAccount() string {
+	if x != nil {
+		return x.Account
+	}
+	return ""
 }
 
 // ConfirmRequest says which participant a waiting person is.
@@ -2436,7 +2472,11 @@ func (x *ConfirmRequest) GetOnlyLook() bool {
 type ConfirmResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// See ComeBackResponse.left_behind.
-	LeftBehind    []*v1.Membership `protobuf:"bytes,1,rep,name=left_behind,json=leftBehind,proto3" json:"left_behind,omitempty"`
+	LeftBehind []*v1.Membership `protobuf:"bytes,1,rep,name=left_behind,json=leftBehind,proto3" json:"left_behind,omitempty"`
+	// Number of newcomers who were let in.
+	Admitted uint32 `protobuf:"varint,2100,opt,name=admitted,proto3" json:"admitted,omitempty"`
+	// Their participations, which the gateway must record.
+	Owed          []*Owed `protobuf:"bytes,2101,rep,name=owed,proto3" json:"owed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2474,6 +2514,20 @@ func (*ConfirmResponse) Descriptor() ([]byte, []int) {
 func (x *ConfirmResponse) GetLeftBehind() []*v1.Membership {
 	if x != nil {
 		return x.LeftBehind
+	}
+	return nil
+}
+
+func (x *ConfirmResponse) GetAdmitted() uint32 {
+	if x != nil {
+		return x.Admitted
+	}
+	return 0
+}
+
+func (x *ConfirmResponse) GetOwed() []*Owed {
+	if x != nil {
+		return x.Owed
 	}
 	return nil
 }
@@ -3763,7 +3817,7 @@ const file_tavolo_people_v1_accounts_proto_rawDesc = "" +
 	"\fLookResponse\x12=\n" +
 	"\n" +
 	"invitation\x18\x01 \x01(\v2\x1d.tavolo.api.v1.InvitationViewR\n" +
-	"invitation\"\xc7\x01\n" +
+	"invitation\"\xeb\x01\n" +
 	"\fEnterRequest\x12=\n" +
 	"\n" +
 	"invitation\x18\x01 \x01(\v2\x1d.tavolo.people.v1.LookRequestR\n" +
@@ -3771,7 +3825,8 @@ const file_tavolo_people_v1_accounts_proto_rawDesc = "" +
 	"\x05entry\x18\x02 \x01(\v2\x1b.tavolo.api.v1.EnterRequestR\x05entry\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\fR\x05token\x12\x1b\n" +
 	"\tnew_token\x18\x04 \x01(\fR\bnewToken\x12\x12\n" +
-	"\x04kind\x18\x05 \x01(\tR\x04kind\"I\n" +
+	"\x04kind\x18\x05 \x01(\tR\x04kind\x12\"\n" +
+	"\fmeeting_runs\x18\xb4\x10 \x01(\bR\vmeetingRuns\"I\n" +
 	"\rEnterResponse\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\tR\x06device\x12 \n" +
 	"\ftoken_is_new\x18\x02 \x01(\bR\n" +
@@ -3864,18 +3919,24 @@ const file_tavolo_people_v1_accounts_proto_rawDesc = "" +
 	"initiative\x18\x02 \x01(\tR\n" +
 	"initiative\"E\n" +
 	"\x0fReturnsResponse\x122\n" +
-	"\areturns\x18\x01 \x03(\v2\x18.tavolo.people.v1.ReturnR\areturns\"X\n" +
+	"\areturns\x18\x01 \x03(\v2\x18.tavolo.people.v1.ReturnR\areturns\"\xc2\x01\n" +
 	"\x06Return\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12*\n" +
-	"\x02at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"v\n" +
+	"\x02at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12 \n" +
+	"\vnewcomer_id\x18\xb4\x10 \x01(\tR\n" +
+	"newcomerId\x12+\n" +
+	"\x05grant\x18\xb5\x10 \x01(\x0e2\x14.tavolo.api.v1.GrantR\x05grant\x12\x19\n" +
+	"\aaccount\x18\xb6\x10 \x01(\tR\aaccount\"v\n" +
 	"\x0eConfirmRequest\x12\x0e\n" +
 	"\x02by\x18\x01 \x01(\tR\x02by\x127\n" +
 	"\x04said\x18\x02 \x01(\v2#.tavolo.api.v1.ConfirmReturnRequestR\x04said\x12\x1b\n" +
-	"\tonly_look\x18\x03 \x01(\bR\bonlyLook\"M\n" +
+	"\tonly_look\x18\x03 \x01(\bR\bonlyLook\"\x97\x01\n" +
 	"\x0fConfirmResponse\x12:\n" +
 	"\vleft_behind\x18\x01 \x03(\v2\x19.tavolo.api.v1.MembershipR\n" +
-	"leftBehind\"\xa0\x02\n" +
+	"leftBehind\x12\x1b\n" +
+	"\badmitted\x18\xb4\x10 \x01(\rR\badmitted\x12+\n" +
+	"\x04owed\x18\xb5\x10 \x03(\v2\x16.tavolo.people.v1.OwedR\x04owed\"\xa0\x02\n" +
 	"\x10SetMergedRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -4066,23 +4127,25 @@ var file_tavolo_people_v1_accounts_proto_depIdxs = []int32{
 	9,  // 15: tavolo.people.v1.AskBackRequest.invitation:type_name -> tavolo.people.v1.LookRequest
 	38, // 16: tavolo.people.v1.ReturnsResponse.returns:type_name -> tavolo.people.v1.Return
 	69, // 17: tavolo.people.v1.Return.at:type_name -> google.protobuf.Timestamp
-	72, // 18: tavolo.people.v1.ConfirmRequest.said:type_name -> tavolo.api.v1.ConfirmReturnRequest
-	63, // 19: tavolo.people.v1.ConfirmResponse.left_behind:type_name -> tavolo.api.v1.Membership
-	62, // 20: tavolo.people.v1.SetMergedRequest.merged:type_name -> tavolo.people.v1.SetMergedRequest.MergedEntry
-	73, // 21: tavolo.people.v1.KnowSeatRequest.seat:type_name -> tavolo.api.v1.KnowSeatRequest
-	74, // 22: tavolo.people.v1.NewsRequest.ask:type_name -> tavolo.api.v1.AskForNewsRequest
-	75, // 23: tavolo.people.v1.AskToForgetRequest.actor:type_name -> tavolo.event.v1.Actor
-	69, // 24: tavolo.people.v1.AskToForgetResponse.due_at:type_name -> google.protobuf.Timestamp
-	56, // 25: tavolo.people.v1.LeavingResponse.people:type_name -> tavolo.people.v1.Leaving
-	59, // 26: tavolo.people.v1.Leaving.seats:type_name -> tavolo.people.v1.Seat
-	75, // 27: tavolo.people.v1.Leaving.actor:type_name -> tavolo.event.v1.Actor
-	59, // 28: tavolo.people.v1.UnusedRequest.seats:type_name -> tavolo.people.v1.Seat
-	69, // 29: tavolo.people.v1.UnusedRequest.since:type_name -> google.protobuf.Timestamp
-	30, // [30:30] is the sub-list for method output_type
-	30, // [30:30] is the sub-list for method input_type
-	30, // [30:30] is the sub-list for extension type_name
-	30, // [30:30] is the sub-list for extension extendee
-	0,  // [0:30] is the sub-list for field type_name
+	70, // 18: tavolo.people.v1.Return.grant:type_name -> tavolo.api.v1.Grant
+	72, // 19: tavolo.people.v1.ConfirmRequest.said:type_name -> tavolo.api.v1.ConfirmReturnRequest
+	63, // 20: tavolo.people.v1.ConfirmResponse.left_behind:type_name -> tavolo.api.v1.Membership
+	4,  // 21: tavolo.people.v1.ConfirmResponse.owed:type_name -> tavolo.people.v1.Owed
+	62, // 22: tavolo.people.v1.SetMergedRequest.merged:type_name -> tavolo.people.v1.SetMergedRequest.MergedEntry
+	73, // 23: tavolo.people.v1.KnowSeatRequest.seat:type_name -> tavolo.api.v1.KnowSeatRequest
+	74, // 24: tavolo.people.v1.NewsRequest.ask:type_name -> tavolo.api.v1.AskForNewsRequest
+	75, // 25: tavolo.people.v1.AskToForgetRequest.actor:type_name -> tavolo.event.v1.Actor
+	69, // 26: tavolo.people.v1.AskToForgetResponse.due_at:type_name -> google.protobuf.Timestamp
+	56, // 27: tavolo.people.v1.LeavingResponse.people:type_name -> tavolo.people.v1.Leaving
+	59, // 28: tavolo.people.v1.Leaving.seats:type_name -> tavolo.people.v1.Seat
+	75, // 29: tavolo.people.v1.Leaving.actor:type_name -> tavolo.event.v1.Actor
+	59, // 30: tavolo.people.v1.UnusedRequest.seats:type_name -> tavolo.people.v1.Seat
+	69, // 31: tavolo.people.v1.UnusedRequest.since:type_name -> google.protobuf.Timestamp
+	32, // [32:32] is the sub-list for method output_type
+	32, // [32:32] is the sub-list for method input_type
+	32, // [32:32] is the sub-list for extension type_name
+	32, // [32:32] is the sub-list for extension extendee
+	0,  // [0:32] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_people_v1_accounts_proto_init() }

@@ -5,7 +5,7 @@ import { phone } from "./committee.mjs";
 import { askToEnter } from "./entering.mjs";
 import { inspect, photograph } from "./screens.mjs";
 import { everythingStored } from "./stored.mjs";
-import { initiative, open, signIn, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
+import { enterAs, initiative, open, signIn, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 const group = `/w/${workspace}/i/${initiative}`;
 let tavolo;
@@ -41,7 +41,7 @@ after(() => Promise.all([browser?.close(), tavolo?.stop()]));
 test("Two claims to a seat warn the facilitator, and both outlast the link", async () => {
   const { id, link } = await invite();
   const [other, elisa] = [await newPhone(), await newPhone()];
-  for (const page of [other, elisa]) await askToEnter(page, link, "Elisa");
+  for (const page of [other, elisa]) await askToEnter(page, link, "Elisa", { isAsked: true });
   await tavolo.call("AccountService/RevokeInvitation", { workspace, initiative, id });
   await elisa.goto(tavolo.base);
   await elisa.goto(link);
@@ -91,4 +91,59 @@ test("A merge into a seat that has a phone warns the facilitator", async () => {
   await facilitator.goto(tavolo.base + group);
   const card = facilitator.locator(".waiting-card", { hasText: "«Ottavia Bo» è Ottavia?" });
   await card.getByText("Ottavia entra già da un altro telefono").waitFor();
+});
+
+test("Newcomers by a forwarded link wait, and one tap lets in those who were not refused", async () => {
+  const ottavia = facilitator.context();
+  const { link, secret } = await tavolo.callAs(ottavia, "AccountService/Invite", { workspace, initiative });
+  const [nadia, stranger] = [await newPhone(), await newPhone()];
+  await askToEnter(nadia, link, "Nadia");
+  await askToEnter(stranger, link, "Ignoto");
+  for (const name of ["Piero", "Elisa"]) await enterAs(await browser.newContext(), tavolo.base, secret, name);
+  await nadia.reload();
+  await heading(nadia, "Nadia, ci sei quasi");
+  await look(nadia, "enter-newcomer");
+
+  await facilitator.goto(tavolo.base + group);
+  await facilitator.getByText("Persone nuove chiedono di entrare").waitFor();
+  await look(facilitator, "enter-newcomers");
+  await press(facilitator, "Di' no a Ignoto");
+  await heading(stranger, "Per ora non puoi entrare");
+  await press(facilitator, "Fai entrare tutti");
+  await facilitator.locator(".announcer", { hasText: "2 su 2" }).waitFor();
+  await nadia.getByLabel("Nadia: la tua pagina").waitFor();
+  await facilitator.getByText("Elisa chiede di entrare").waitFor();
+
+  const { code } = await tavolo.call("AccountService/Invite", { workspace, initiative, uses: 1 });
+  await stranger.reload();
+  await stranger.getByText("Sei all'incontro e vedi un codice?").click();
+  await stranger.getByLabel("Il tuo codice").fill(code);
+  await press(stranger, "Avanti");
+  await stranger.getByLabel("Come ti chiami?").fill("Ignazio");
+  await press(stranger, "Entra");
+  await stranger.getByLabel("Ignazio: la tua pagina").waitFor();
+});
+
+test("In a meeting, the room's code admits at once, and a second person on a tablet waits by a sent one", async () => {
+  const session = `${initiative}:sera`;
+  await tavolo.call("SessionService/PrepareSession", { workspace, session });
+  await tavolo.call("SessionService/OpenSession", { workspace, session });
+  await facilitator.goto(`${tavolo.base}/w/${workspace}/s/${session}`);
+  await facilitator.getByText("Altre azioni").first().click();
+  await facilitator.getByText("Invita una persona").click();
+  await press(facilitator, "Invita altre persone");
+  const shown = (await facilitator.locator(".big-code").innerText()).replace(/\s/g, "");
+  await photograph(facilitator, "enter-room");
+  await facilitator.keyboard.press("Escape");
+
+  const tablet = await newPhone();
+  const { name } = await enterAs(tablet.context(), tavolo.base, shown, "Rocco");
+  assert.equal(name, "Rocco");
+
+  const sent = await tavolo.callAs(facilitator.context(), "AccountService/Invite", { workspace, initiative, session });
+  await askToEnter(tablet, `${tavolo.base}/enter#${sent.code}`, "Tina");
+  await facilitator.getByText("Tina chiede di entrare").waitFor();
+  await photograph(facilitator, "enter-in-meeting");
+  await facilitator.locator(".waiting-card", { hasText: "Tina" }).getByRole("button", { name: "Fai entrare" }).click();
+  await tablet.getByLabel("Tina: la tua pagina").waitFor();
 });

@@ -1,14 +1,27 @@
 // Getting in and handing over, as people tap it. `group` is the path of a group's start page.
+import { until } from "./tavolo.mjs";
+
 const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
 const visit = (page, path) => page.goto(new URL(path, page.url()).href);
 
-// askToEnter leaves the phone of a listed member waiting for the facilitator.
-export async function askToEnter(phone, link, name) {
+// askToEnter leaves the phone of a person waiting for the facilitator.
+export async function askToEnter(phone, link, name, { isAsked = false } = {}) {
   await phone.goto(link);
   await phone.getByLabel("Come ti chiami?").fill(name);
   await press(phone, "Entra");
-  await press(phone, "Sì, sono io");
+  if (isAsked) await press(phone, "Sì, sono io"); // an invitation that admits at once asks a listed member
   await phone.getByRole("heading", { name: `${name}, ci sei quasi` }).waitFor();
+}
+
+// admitByName lets a newcomer in through the API, as soon as she waits.
+export async function admitByName(tavolo, group, name) {
+  let waiting;
+  await until(`${name} to wait`, async () => {
+    const { newcomers = [] } = await tavolo.call("AccountService/ListArrivals", group);
+    waiting = newcomers.find((newcomer) => newcomer.name === name);
+    return waiting;
+  });
+  await tavolo.call("AccountService/ConfirmReturn", { ...group, newcomerIds: [waiting.newcomerId] });
 }
 
 export async function letIn(page, group) {

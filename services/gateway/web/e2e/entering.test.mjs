@@ -2,6 +2,7 @@
 // a device signed out, an agenda put in order by keyboard and by hand. Every screen on the way is looked at once, with its forms open; the way in, in every language.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { admitByName } from "./entering.mjs";
 import { inspectInEachLanguage, inspectInItalian, listen, photograph, settled, turn } from "./screens.mjs";
 import { becomes, open, startBrowser, startTavolo, until } from "./tavolo.mjs";
 
@@ -31,8 +32,12 @@ async function look(t, page, name, inspect = inspectInItalian) {
   await page.setViewportSize({ width: 1280, height: 900 });
 }
 
-const choose = (page, group, answer) => page.getByRole("group", { name: group }).getByText(answer, { exact: true }).click();
+const choose = (page, name, answer) => page.getByRole("group", { name }).getByText(answer, { exact: true }).click();
 const said = (page, text) => page.locator(".announcer", { hasText: text }).waitFor();
+const group = () => {
+  const [, workspace, initiative] = /\/w\/([^/]+)\/s\/([^:]+):/.exec(at);
+  return { workspace, initiative };
+};
 const secretOf = (link) => link.slice(link.indexOf("#") + 1);
 
 test("Nobody is here yet: the first screen says what this is, and the way in forgives", async (t) => {
@@ -161,6 +166,7 @@ test("One comes in by the code, another by the link, with a name and nothing els
   assert.deepEqual([await page.locator("main form input:not([type=checkbox])").count(), await page.locator("main input[type=radio]").count()], [1, 0], "one answer is needed");
   await look(t, page, "enter-invited", inspectInEachLanguage);
   await enters(page, "Ada");
+  await admitByName(tavolo, group(), "Ada");
   await page.getByRole("heading", { level: 1, name: "Primo incontro" }).waitFor();
   await page.getByLabel("Ada: la tua pagina").waitFor();
 
@@ -168,6 +174,7 @@ test("One comes in by the code, another by the link, with a name and nothing els
   const phone = await open(bruno, tavolo.base, `/enter%23${secretOf(invitation.link)}`, "it"); // as Outlook's Safe Links changes it
   assert.equal(phone.url(), `${tavolo.base}/enter`, "the secret stays in the address");
   await enters(phone, "Bruno");
+  await admitByName(tavolo, group(), "Bruno");
   await phone.getByRole("heading", { level: 1, name: "Primo incontro" }).waitFor();
   await phone.getByLabel("Bruno: la tua pagina").click();
   await phone.getByRole("link", { name: "Il tuo profilo" }).click();
@@ -261,8 +268,10 @@ test("Two people share a tablet, and each sees their own page", async (t) => {
   const tablet = await person({ viewport: { width: 800, height: 1100 } });
   const page = await open(tablet, tavolo.base, `/enter/#${secretOf(invitation.link)}`, "it");
   await enters(page, "Carla"); // without a word that others use it too
+  await admitByName(tavolo, group(), "Carla");
   await page.getByLabel("Carla: la tua pagina").waitFor();
-  await page.goto(`${tavolo.base}/enter#${invitation.code}`); // the link would lead Carla straight in
+  const { code } = await tavolo.call("AccountService/Invite", { ...group(), uses: 1 });
+  await page.goto(`${tavolo.base}/enter#${code}`); // the link would lead Carla straight in
   await page.getByRole("button", { name: "Sono Carla" }).waitFor();
   await becomes(() => page.locator("main .btn-primary").allInnerTexts().then((all) => all.join()), "Entra");
   await page.getByLabel("Come ti chiami?").fill("carla"); // whoever types the name that is there is asked, and takes no second seat
@@ -270,7 +279,7 @@ test("Two people share a tablet, and each sees their own page", async (t) => {
   await page.getByRole("heading", { name: "Sei Carla?" }).waitFor();
   await page.getByRole("button", { name: "Sì, sono io" }).click();
   await page.waitForURL((url) => !url.pathname.startsWith("/enter")); // her name was there before
-  await page.goto(`${tavolo.base}/enter#${invitation.code}`);
+  await page.goto(`${tavolo.base}/enter#${code}`);
   await page.getByRole("button", { name: "Sono Carla" }).waitFor();
   await photograph(page, "enter-shared");
   const stale = await open(tablet, tavolo.base, "/me?show=data", "it"); // Carla's page stays open in another tab

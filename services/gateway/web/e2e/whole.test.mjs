@@ -10,6 +10,7 @@ import { after, before, test as always } from "node:test";
 import { found } from "./founding.mjs";
 import { request } from "playwright-core";
 import { endMeeting, markPresent } from "./console.mjs";
+import { admitByName } from "./entering.mjs";
 import { timesSpoken } from "./screenreader.mjs";
 import { turn } from "./screens.mjs";
 import { audit, becomes, enterAs, open, startBrowser, startTavolo, until } from "./tavolo.mjs";
@@ -51,6 +52,7 @@ async function browse(name) {
 async function enters(page, name) {
   await page.getByLabel("Come ti chiami?").fill(name);
   await press(page, "Entra");
+  await admitByName(tavolo, { workspace, initiative }, name);
   await page.getByLabel(`${name}: la tua pagina`).waitFor();
   await answers(page.request, name);
 }
@@ -92,6 +94,7 @@ test("Thirteen others come in by the code, two of them on one tablet", async () 
   for (const name of Object.keys(everyone).filter((n) => !onScreen.includes(n))) {
     const device = await request.newContext();
     await enterAs({ request: device }, tavolo.base, code, name);
+    await admitByName(tavolo, { workspace, initiative }, name);
     await answers(device, name);
     await device.dispose();
   }

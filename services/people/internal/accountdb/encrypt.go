@@ -27,6 +27,8 @@ const (
 	FieldClassificationReason = "coding"
 	// FieldClaimedName is the fixed encryption label for the name that a person gave when asking for account recovery.
 	FieldClaimedName = "asked"
+	// FieldNewcomerForm is the fixed encryption label for the answers of a person who waits to be let in.
+	FieldNewcomerForm = "newcomer form"
 	// FieldChannel is the fixed encryption label for a notification address. The value is the name of its table.
 	FieldChannel    = "way"
 	FieldPushKey    = "push" // fixed encryption label for the key that signs browser notifications
@@ -54,6 +56,7 @@ var EncryptedColumns = []EncryptedColumn{
 	{"leaving", "why", "id", quote(FieldErasureReason)},
 	{"coded", "reason", "account", quote(FieldClassificationReason)},
 	{"asked_back", "name", "device", quote(FieldClaimedName)},
+	{"newcomer", "form", "device", quote(FieldNewcomerForm)},
 	{"way", "address", "account", quote(FieldChannel)},
 	{"push_key", "private", "''", quote(FieldPushKey)},
 	{"organisation", "address", "questionnaire", quote(FieldOrganisationAddress) + " || respondent"},

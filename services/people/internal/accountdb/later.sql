@@ -28,6 +28,31 @@ CREATE TABLE IF NOT EXISTS asked_back (
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX IF NOT EXISTS asked_back_by_place ON asked_back (workspace, initiative);
 
+-- The rows of asked_back that came from accepting an invitation, with what is needed to complete that.
+CREATE TABLE IF NOT EXISTS newcomer (
+	device     TEXT PRIMARY KEY REFERENCES asked_back (device) ON DELETE CASCADE,
+	id         TEXT NOT NULL UNIQUE, -- new with each request, so that an answer is for the name that was shown
+	entry      BLOB NOT NULL,        -- as entry.id
+	invitation TEXT NOT NULL REFERENCES invitation (id) ON DELETE CASCADE,
+	account    TEXT,                 -- NULL: she has none yet
+	form       BLOB NOT NULL,        -- sealed
+	FOREIGN KEY (device, account) REFERENCES device_person (device, account) ON DELETE CASCADE
+) STRICT, WITHOUT ROWID;
+
+-- What is left of the request would read as a claim to a member's name.
+CREATE TRIGGER IF NOT EXISTS end_newcomer_request AFTER DELETE ON newcomer BEGIN
+	DELETE FROM asked_back WHERE device = OLD.device;
+END;
+
+CREATE TRIGGER IF NOT EXISTS refuse_newcomers AFTER UPDATE OF revoked ON invitation WHEN NEW.revoked BEGIN
+	UPDATE asked_back SET refused = 1 WHERE device IN (SELECT device FROM newcomer WHERE invitation = NEW.id);
+END;
+
+-- Invitations that are shown in the room of their session.
+CREATE TABLE IF NOT EXISTS invitation_room (
+	invitation TEXT PRIMARY KEY REFERENCES invitation (id) ON DELETE CASCADE
+) STRICT, WITHOUT ROWID;
+
 -- Personal cards whose words their owners have not replaced.
 CREATE TABLE IF NOT EXISTS card (
 	account    TEXT PRIMARY KEY REFERENCES account (id) ON DELETE CASCADE,

@@ -29,13 +29,18 @@ type acceptInvitationRequest struct {
 	device     accountdb.Device
 	invitation Invitation
 	resp       *peoplev1.EnterResponse
+	// meetingRuns is set if the invitation's session is open.
+	meetingRuns bool
+	// hasChangedRequests is set if the list of those who wait for a facilitator has changed.
+	hasChangedRequests bool
 }
 
 // acceptInvitation accepts an invitation and signs the device in. A person who is already signed in joins with their
-// existing account. On a shared device, a request that contains a name creates a new account for that name.
+// existing account. On a shared device, a request that contains a name creates a new account for that name. If the
+// invitation may have been forwarded, it only stores a request for the facilitator (newcomers.go).
 //
 // It fails with account/shut-out if the person is blocked. The other errors are account/invitation-unknown,
-// account/invitation-ended, account/name-missing, account/name-too-long, account/name-known,
+// account/invitation-ended, account/name-missing, account/name-too-long, account/name-known, account/back-full,
 // account/ends-evaluation and account/evaluator-in-group.
 func (s enrolments) acceptInvitation(ctx context.Context, req *peoplev1.EnterRequest) (*peoplev1.EnterResponse, error) {
 	if !valid.UUID(req.GetEntry().GetId()) || !valid.IsSHA256(req.NewToken) {
@@ -43,11 +48,11 @@ func (s enrolments) acceptInvitation(ctx context.Context, req *peoplev1.EnterReq
 	}
 
 	request := &acceptInvitationRequest{
-		ctx: ctx, enrolments: s, signUpForm: req.Entry, resp: &peoplev1.EnterResponse{},
+		ctx: ctx, enrolments: s, signUpForm: req.Entry, resp: &peoplev1.EnterResponse{}, meetingRuns: req.MeetingRuns,
 		client: accountdb.Client{NewToken: req.NewToken, Kind: req.Kind, Shared: req.Entry.Shared},
 	}
 
-	return request.resp, s.db.ChangeAccess(ctx, func(tx *accountdb.Tx) (err error) {
+	err := s.db.ChangeAccess(ctx, func(tx *accountdb.Tx) (err error) {
 		request.tx = tx
 		if request.invitation, err = FindInvitation(s.db, tx.Conn, req.Invitation); err != nil {
 			return err
@@ -60,6 +65,11 @@ func (s enrolments) acceptInvitation(ctx context.Context, req *peoplev1.EnterReq
 		tx.Announce(request.resp.Device)
 		return err
 	})
+	if err == nil && request.hasChangedRequests {
+		s.db.AnnounceRequests(request.invitation.Workspace, request.invitation.Initiative)
+	}
+
+	return request.resp, err
 }
 
 // run accepts the invitation. If a request with the same id has already succeeded, run handles this request as a retry.
@@ -86,17 +96,36 @@ func (e *acceptInvitationRequest) run(now time.Time) error {
 	}
 }
 
-// acceptFirstTime stores requestIDHash in the table "entry", so that a retry can be recognized.
 func (e *acceptInvitationRequest) acceptFirstTime(requestIDHash []byte, now time.Time) error {
 	if err := e.invitation.CheckValid(now); err != nil {
 		return err
+	}
+
+	// A client that had to wait and lost the response has no cookie, so its retry comes as another device.
+	if err := e.tx.Exec(`DELETE FROM newcomer WHERE entry = ?`, requestIDHash); err != nil {
+		return err
+	}
+
+	mustWait, err := e.mustWait()
+	if err != nil {
+		return err
+	}
+	if mustWait {
+		return e.storeRequest(requestIDHash)
 	}
 
 	account, err := e.findOrCreateAccount()
 	if err != nil {
 		return err
 	}
+	if err := e.dropOwnRequest(account); err != nil {
+		return err
+	}
+	return e.enter(account, requestIDHash, now)
+}
 
+// enter stores requestIDHash in the table "entry", so that a retry can be recognized.
+func (e *acceptInvitationRequest) enter(account string, requestIDHash []byte, now time.Time) (err error) {
 	isNewMember := true
 	if e.invitation.isForFirstAccount() { // the installation's first account administers every workspace
 		err = e.tx.Exec(`UPDATE account SET administers = 1 WHERE id = ?`, account)
@@ -158,13 +187,18 @@ func (e *acceptInvitationRequest) handleRetry(account, firstDeviceID string) err
 	return e.tx.Exec(`UPDATE device SET token = ? WHERE id = ?`, e.client.NewToken, firstDeviceID)
 }
 
-// findOrCreateAccount returns the account that accepts the invitation. Normally this is the account that is signed in
-// on the device. It creates a new account if no one is signed in, or if another person typed their name on a shared
-// device.
+// existingAccount returns the account that is signed in on the device. It returns "" if there is none, or if another
+// person typed their name on a shared device.
+func (e *acceptInvitationRequest) existingAccount() string {
+	if e.signUpForm.Name != "" && (e.device.Shared || e.signUpForm.Shared) {
+		return ""
+	}
+	return e.device.Account
+}
+
 func (e *acceptInvitationRequest) findOrCreateAccount() (string, error) {
-	typedNameOnSharedDevice := e.signUpForm.Name != "" && (e.device.Shared || e.signUpForm.Shared)
-	if e.device.Account != "" && !typedNameOnSharedDevice {
-		return e.device.Account, nil
+	if account := e.existingAccount(); account != "" {
+		return account, nil
 	}
 
 	name, err := valid.Name(e.signUpForm.Name)

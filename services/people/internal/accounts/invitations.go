@@ -52,26 +52,32 @@ type Invitation struct {
 	maxUses, uses        uint32 // maxUses 0 means unlimited
 	revoked              bool
 	untilMeetingEnds     bool
+	inRoom               bool
+	// isByOperator is false also if the maker is not known.
+	isByOperator bool
 }
 
 // FindInvitation looks an invitation up by the secret in its link or by its short code. req.Secret holds the hash of
 // either; req.Code says which. It fails with account/invitation-unknown if there is no match or the short code has
 // expired. It does not otherwise check that the invitation is still valid.
 func FindInvitation(db *accountdb.DB, conn accountdb.Conn, req *peoplev1.LookRequest) (Invitation, error) {
-	where, args := `secret = ?`, []any{req.GetSecret()}
 	if req.GetCode() {
-		where, args = `code = ? AND code_expires > ?`, []any{hashCode(db, req.Secret), db.Now().Unix()}
+		return findInvitationWhere(conn, `code = ? AND code_expires > ?`, hashCode(db, req.Secret), db.Now().Unix())
 	}
+	return findInvitationWhere(conn, `secret = ?`, req.GetSecret())
+}
 
+func findInvitationWhere(conn accountdb.Conn, where string, args ...any) (Invitation, error) {
 	// "may" is the granted permission, and "used" is how often the invitation was accepted.
 	query := conn.Query(`SELECT id, workspace, initiative, session, may,
-			expires, uses AS max_uses, used, revoked, coalesce(ends, 0) AS grant_expires, `+lastsUntilMeetingEnds+`
+			expires, uses AS max_uses, used, revoked, coalesce(ends, 0) AS grant_expires, `+lastsUntilMeetingEnds+`,
+			id IN (SELECT invitation FROM invitation_room), id IN (SELECT invitation FROM invitation_giver WHERE giver IS NULL)
 		FROM invitation LEFT JOIN invitation_term ON invitation = id WHERE `+where, args...)
 	var invitation Invitation
 	err := query.ScanOr(decider.Refuse("account/invitation-unknown"),
 		&invitation.id, &invitation.Workspace, &invitation.Initiative, &invitation.session, &invitation.grant,
 		&invitation.expires, &invitation.maxUses, &invitation.uses, &invitation.revoked, &invitation.grantExpires,
-		&invitation.untilMeetingEnds)
+		&invitation.untilMeetingEnds, &invitation.inRoom, &invitation.isByOperator)
 
 	return invitation, err
 }
@@ -82,10 +88,18 @@ func hashCode(db *accountdb.DB, code []byte) []byte {
 
 // CheckValid refuses an invitation that is expired, used up or revoked (account/invitation-ended).
 func (i Invitation) CheckValid(now time.Time) error {
-	if i.revoked || now.Unix() >= i.expires || (i.maxUses > 0 && i.uses >= i.maxUses) {
+	if i.revoked || now.Unix() >= i.expires || i.isUsedUp() {
 		return decider.Refuse("account/invitation-ended")
 	}
 	return nil
+}
+
+func (i Invitation) isUsedUp() bool { return i.maxUses > 0 && i.uses >= i.maxUses }
+
+// mayBeForwarded reports whether holding the invitation proves too little to enter its group without a facilitator's
+// answer. The room's invitation is exempt while its meeting runs, which only the gateway can tell.
+func (i Invitation) mayBeForwarded() bool {
+	return i.Initiative != "" && i.maxUses != 1 && !i.isByOperator
 }
 
 // isForFirstAccount reports whether the invitation is for the first account of a new installation. That account
@@ -115,6 +129,9 @@ func (i Invitation) insert(tx *accountdb.Tx, secretHash, codeHash []byte, extraW
 		}
 	}
 
+	if i.inRoom {
+		return tx.Exec(`INSERT INTO invitation_room (invitation) VALUES (?)`, i.id)
+	}
 	if i.untilMeetingEnds {
 		return tx.Exec(`INSERT INTO invitation_meeting (invitation) VALUES (?)`, i.id)
 	}
@@ -212,7 +229,7 @@ func newInvitation(form *apiv1.InviteRequest, now time.Time) (Invitation, error)
 	switch {
 	case form.GetGrant() == apiv1.Grant_GRANT_UNSPECIFIED:
 		return Invitation{}, valid.ErrMalformed
-	case form.UntilMeetingEnds && (form.Session == "" || form.Initiative == ""):
+	case (form.UntilMeetingEnds || form.InRoom) && (form.Session == "" || form.Initiative == ""):
 		return Invitation{}, valid.Malformed("session", 0)
 	case form.Hours < 1 || form.Hours > maxInvitationHours:
 		return Invitation{}, decider.Refuse("account/hours-out-of-range", "found", strconv.Itoa(int(form.Hours)))
@@ -242,7 +259,7 @@ func newInvitation(form *apiv1.InviteRequest, now time.Time) (Invitation, error)
 	return Invitation{
 		id: accountdb.NewID(), Workspace: form.Workspace, Initiative: form.Initiative, session: form.Session,
 		grant: form.Grant, maxUses: form.Uses, grantExpires: grantExpires, expires: expires, codeExpires: codeExpires,
-		untilMeetingEnds: form.UntilMeetingEnds,
+		untilMeetingEnds: form.UntilMeetingEnds, inRoom: form.InRoom,
 	}, nil
 }
 
@@ -261,7 +278,7 @@ func (h invitations) view(ctx context.Context, req *peoplev1.LookRequest) (*peop
 		Workspace: invitation.Workspace, Initiative: invitation.Initiative, Session: invitation.session,
 		Grant: invitation.grant, Also: uint32(len(extraWorkspaces)), UntilMeetingEnds: invitation.untilMeetingEnds,
 		ExpiresAt: sqlq.Timestamp(invitation.expires), RightEndsAt: sqlq.Timestamp(invitation.grantExpires),
-		Ended: errEnded != nil,
+		Ended: errEnded != nil, Waits: invitation.mayBeForwarded(), InRoom: invitation.inRoom,
 	}}, err
 }
 

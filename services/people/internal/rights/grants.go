@@ -50,7 +50,10 @@ func (g groupPermissions) list(ctx context.Context, req *apiv1.ListGrantsRequest
 	recoveries, err := g.recovery.ListRequests(ctx,
 		&peoplev1.ReturnsRequest{Workspace: req.Workspace, Initiative: req.Initiative})
 	for _, request := range recoveries.GetReturns() {
-		resp.Returning = append(resp.Returning, &apiv1.Returning{ReturnId: request.Id, Name: request.Name, At: request.At})
+		resp.Returning = append(resp.Returning, &apiv1.Returning{
+			ReturnId: request.Id, Name: request.Name, At: request.At,
+			NewcomerId: request.NewcomerId, Grant: request.Grant, Account: request.Account,
+		})
 	}
 
 	return resp, err

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"tavolo/internal/storage/sqlq"
-	"tavolo/internal/transport/call/announce"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
@@ -15,10 +14,6 @@ import (
 	"tavolo/services/people/internal/accounts"
 	"tavolo/services/people/internal/valid"
 )
-
-// maxRecoveryRequests limits the requests that wait in one initiative. They do not expire, and all listed members of a
-// large group may open their first link on the same evening.
-const maxRecoveryRequests = 100
 
 // request stores an account recovery request: a person who lost access asks a facilitator to confirm who they are. The
 // person must present a valid invitation to the group, to prove that they are in contact with the group. This does not
@@ -61,24 +56,16 @@ func (r Recovery) request(ctx context.Context, req *peoplev1.AskBackRequest) (*p
 			return accountdb.ErrEndsEvaluation
 		}
 
-		resp.Device = device.ID
-		if device.ID == "" {
-			resp.TokenIsNew = true
-			if resp.Device, err = tx.CreateDevice(accountdb.Client{NewToken: req.NewToken, Kind: req.Kind}); err != nil {
-				return err
-			}
-		}
-
-		if err := tx.Exec(`UPDATE device SET shared = max(shared, ?) WHERE id = ?`, req.Shared, resp.Device); err != nil {
-			return err
-		}
-		return r.storeRequest(tx, invitation, resp.Device, name)
+		client := accountdb.Client{NewToken: req.NewToken, Kind: req.Kind, Shared: req.Shared}
+		resp.TokenIsNew = device.ID == ""
+		resp.Device, err = tx.StoreRequest(device, client, invitation.Workspace, invitation.Initiative, name)
+		return err
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	r.announceRequests(invitation.Workspace, invitation.Initiative)
+	r.db.AnnounceRequests(invitation.Workspace, invitation.Initiative)
 	return resp, nil
 }
 
@@ -90,42 +77,23 @@ func (r Recovery) withdrawRequest(ctx context.Context, token []byte) error {
 		return err
 	})
 	if err == nil && workspace != "" {
-		r.announceRequests(workspace, initiative)
+		r.db.AnnounceRequests(workspace, initiative)
 	}
 	return err
 }
 
-// storeRequest replaces the device's last one. It fails with account/back-full if the initiative has too many pending
-// requests. The table asked_back holds the requests of people who asked to get their account back.
-func (r Recovery) storeRequest(tx *accountdb.Tx, invitation accounts.Invitation, device, name string) error {
-	err := tx.Query(`SELECT count(*) FROM asked_back
-		WHERE workspace = ? AND initiative = ? AND NOT refused AND device <> ?`,
-		invitation.Workspace, invitation.Initiative, device).
-		RequireBelow(maxRecoveryRequests, decider.Refuse("account/back-full"))
-	if err != nil {
-		return err
-	}
-
-	encryptedName, err := r.db.Encrypt(device, accountdb.FieldClaimedName, name)
-	if err != nil {
-		return err
-	}
-
-	return tx.Exec(`INSERT INTO asked_back (device, workspace, initiative, name, refused, created)
-		VALUES (?, ?, ?, ?, 0, ?) ON CONFLICT DO UPDATE SET workspace = excluded.workspace,
-			initiative = excluded.initiative, name = excluded.name, refused = 0, created = excluded.created`,
-		device, invitation.Workspace, invitation.Initiative, encryptedName, r.db.Now().Unix())
-}
-
-// ListRequests returns the pending account recovery requests of an initiative, oldest first. Each comes from a person
-// who is waiting for a facilitator to confirm who they are. The API calls such a request a "return".
+// ListRequests returns the requests that wait for a facilitator of an initiative, oldest first: those of members on a
+// new device, and those of newcomers. The API calls such a request a "return".
 func (r Recovery) ListRequests(ctx context.Context, req *peoplev1.ReturnsRequest) (*peoplev1.ReturnsResponse, error) {
-	query := r.db.Read(ctx).Query(`SELECT device, name, created FROM asked_back
-		WHERE workspace = ? AND initiative = ? AND NOT refused ORDER BY created, device`,
+	query := r.db.Read(ctx).Query(`SELECT device, name, created,
+			coalesce(newcomer.id, ''), coalesce(may, 0), coalesce(account, '')
+		FROM asked_back LEFT JOIN newcomer USING (device) LEFT JOIN invitation ON invitation.id = invitation
+		WHERE asked_back.workspace = ? AND asked_back.initiative = ? AND NOT refused ORDER BY created, device`,
 		req.Workspace, req.Initiative)
 	requests, err := sqlq.Messages(query, func(row *sql.Rows, request *peoplev1.Return) (err error) {
 		var encryptedName []byte
-		if err := row.Scan(&request.Id, &encryptedName, sqlq.Time(&request.At)); err != nil {
+		err = row.Scan(&request.Id, &encryptedName, sqlq.Time(&request.At), &request.NewcomerId, &request.Grant, &request.Account)
+		if err != nil {
 			return err
 		}
 		request.Name, err = r.db.Decrypt(request.Id, accountdb.FieldClaimedName, encryptedName)
@@ -146,6 +114,9 @@ func (r Recovery) confirm(ctx context.Context, req *peoplev1.ConfirmRequest) (*p
 	if !valid.ID(answer.GetWorkspace()) || !valid.ID(answer.GetInitiative()) {
 		return nil, valid.ErrMalformed
 	}
+	if len(answer.NewcomerIds) > 0 {
+		return accounts.AdmitNewcomers(ctx, r.db, answer)
+	}
 
 	// A recovery request's id (ReturnId) is the id of its device. OnlyLook asks to check without changing anything.
 	facilitator, requestingDevice, isDryRun := req.By, answer.ReturnId, req.OnlyLook
@@ -165,9 +136,7 @@ func (r Recovery) confirm(ctx context.Context, req *peoplev1.ConfirmRequest) (*p
 		}
 
 		if answer.Participant == "" {
-			tx.Announce(requestingDevice)
-			return tx.Exec(`UPDATE asked_back SET refused = 1, created = ? WHERE device = ?`,
-				r.db.Now().Unix(), requestingDevice)
+			return tx.RefuseRequest(requestingDevice)
 		}
 		if account == "" {
 			if account, err = r.createAccount(tx, answer, encryptedName); err != nil {
@@ -183,7 +152,7 @@ func (r Recovery) confirm(ctx context.Context, req *peoplev1.ConfirmRequest) (*p
 		return err
 	})
 	if err == nil && !isDryRun {
-		r.announceRequests(answer.Workspace, answer.Initiative)
+		r.db.AnnounceRequests(answer.Workspace, answer.Initiative)
 	}
 
 	return resp, err
@@ -285,8 +254,7 @@ func (r Recovery) signInRequester(
 	}
 	client := accountdb.Client{Shared: device.Account != "" && !current.Exists}
 
-	isInOtherHands, err := tx.Query(`SELECT 1 FROM device JOIN asked_back ON device = id
-		WHERE id = ? AND shared AND account IS NOT NULL AND seen > created`, device.ID).Exists()
+	isInOtherHands, err := tx.IsInOtherHands(device.ID)
 	if err != nil {
 		return nil, err
 	}
@@ -309,20 +277,15 @@ func (r Recovery) signInRequester(
 		return nil, err
 	}
 
-	return resp.LeftBehind, tx.Exec(`DELETE FROM asked_back WHERE device = ?`, device.ID)
-}
-
-func (r Recovery) announceRequests(workspace, initiative string) {
-	if err := r.db.Bus.Publish(announce.Changed(workspace, initiative), nil); err != nil {
-		r.db.Log.Warn("people: failed to notify clients of an account recovery request", "error", err)
-	}
+	return resp.LeftBehind, tx.DeleteRequest(device.ID)
 }
 
 func (r Recovery) ownRequest(conn accountdb.Conn, device string) (*apiv1.AskedBack, error) {
 	request := &apiv1.AskedBack{}
 	var encryptedName []byte
-	found, err := conn.Query(`SELECT workspace, initiative, refused, name FROM asked_back WHERE device = ?`, device).
-		Find(&request.Workspace, &request.Initiative, &request.Refused, &encryptedName)
+	found, err := conn.Query(`SELECT workspace, initiative, refused, name, coalesce(id, '')
+		FROM asked_back LEFT JOIN newcomer USING (device) WHERE device = ?`, device).
+		Find(&request.Workspace, &request.Initiative, &request.Refused, &encryptedName, &request.NewcomerId)
 	if err != nil || !found {
 		return nil, err
 	}

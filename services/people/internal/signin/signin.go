@@ -52,7 +52,7 @@ func signInAs(
 	}
 
 	if isPersonal { // the person has found another way in
-		if err := tx.Exec(`DELETE FROM asked_back WHERE device = ?`, device.ID); err != nil {
+		if err := tx.DeleteRequest(device.ID); err != nil {
 			return nil, err
 		}
 	}

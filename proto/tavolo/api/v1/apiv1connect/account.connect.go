@@ -178,7 +178,8 @@ type AccountServiceClient interface {
 	GetMe(context.Context, *v1.GetMeRequest) (*v1.MeView, error)
 	// LookAtInvitation says what an invitation is for, without accepting it.
 	LookAtInvitation(context.Context, *v1.LookAtInvitationRequest) (*v1.InvitationView, error)
-	// Enter accepts an invitation under a name that the person chooses, and signs this device in.
+	// Enter accepts an invitation under a name that the person chooses, and signs this device in. If the invitation
+	// needs a facilitator's answer (InvitationView.waits), the device gains nothing yet, and gets MeView.asked_back.
 	Enter(context.Context, *v1.EnterRequest) (*v1.MeView, error)
 	// BecomeParticipant makes a facilitator a participant of the initiative.
 	BecomeParticipant(context.Context, *v1.BecomeParticipantRequest) (*v1.MeView, error)
@@ -206,7 +207,8 @@ type AccountServiceClient interface {
 	// ListArrivals lists who waits to be let into an initiative, and who may have joined it twice.
 	ListArrivals(context.Context, *v1.ListArrivalsRequest) (*v1.ListArrivalsResponse, error)
 	// ConfirmReturn responds to AskBack: it says which participant the person is, or that they are unknown. The record
-	// keeps a confirmation, and the participant's other devices show it.
+	// keeps a confirmation, and the participant's other devices show it. It also lets in or refuses the people who wait
+	// after Enter.
 	ConfirmReturn(context.Context, *v1.ConfirmReturnRequest) (*v1.ConfirmReturnResponse, error)
 	// KnowDevice confirms that a new device, on which the caller's account was recovered, belongs to the caller.
 	KnowDevice(context.Context, *v1.KnowDeviceRequest) (*v1.MeView, error)
@@ -1112,7 +1114,8 @@ type AccountServiceHandler interface {
 	GetMe(context.Context, *v1.GetMeRequest) (*v1.MeView, error)
 	// LookAtInvitation says what an invitation is for, without accepting it.
 	LookAtInvitation(context.Context, *v1.LookAtInvitationRequest) (*v1.InvitationView, error)
-	// Enter accepts an invitation under a name that the person chooses, and signs this device in.
+	// Enter accepts an invitation under a name that the person chooses, and signs this device in. If the invitation
+	// needs a facilitator's answer (InvitationView.waits), the device gains nothing yet, and gets MeView.asked_back.
 	Enter(context.Context, *v1.EnterRequest) (*v1.MeView, error)
 	// BecomeParticipant makes a facilitator a participant of the initiative.
 	BecomeParticipant(context.Context, *v1.BecomeParticipantRequest) (*v1.MeView, error)
@@ -1140,7 +1143,8 @@ type AccountServiceHandler interface {
 	// ListArrivals lists who waits to be let into an initiative, and who may have joined it twice.
 	ListArrivals(context.Context, *v1.ListArrivalsRequest) (*v1.ListArrivalsResponse, error)
 	// ConfirmReturn responds to AskBack: it says which participant the person is, or that they are unknown. The record
-	// keeps a confirmation, and the participant's other devices show it.
+	// keeps a confirmation, and the participant's other devices show it. It also lets in or refuses the people who wait
+	// after Enter.
 	ConfirmReturn(context.Context, *v1.ConfirmReturnRequest) (*v1.ConfirmReturnResponse, error)
 	// KnowDevice confirms that a new device, on which the caller's account was recovered, belongs to the caller.
 	KnowDevice(context.Context, *v1.KnowDeviceRequest) (*v1.MeView, error)

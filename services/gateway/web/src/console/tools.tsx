@@ -104,7 +104,17 @@ function MeetingTool({ book, tool }: { book: Book; tool: Tool }) {
     case "note-taker":
       return <HandOver here={book} close={closeTool} asks="web/note-taker-who" means="web/note-taker-what" />;
     case "invite":
-      return <Loaded file={invite}>{(m) => <m.InviteHere {...book} title={book.view.session?.title ?? ""} />}</Loaded>;
+      return (
+        <Loaded file={invite}>
+          {(m) => (
+            <m.InviteHere
+              {...book}
+              title={book.view.session?.title ?? ""}
+              inRoom={book.view.session?.phase === "SESSION_PHASE_OPEN"}
+            />
+          )}
+        </Loaded>
+      );
     case "end":
       return <Closing book={book} />;
     default:

@@ -1,4 +1,4 @@
-// A facilitator's two questions about newcomers, on her start page and in a meeting (docs/rules/ownership.md, 8).
+// A facilitator's questions about those who arrive, on her start page and in a meeting (docs/rules/ownership.md, 8).
 import { useState } from "preact/hooks";
 import { ask, useAsked } from "../api";
 import type { ListArrivalsResponseJson, SeatClaimJson } from "../gen/tavolo/api/v1/arrival_pb";
@@ -9,6 +9,7 @@ import { Problem } from "../parts/screen";
 import { Settle } from "../parts/settle";
 import { own } from "../typed";
 import { type Key, day, dayAndTime, t } from "../words";
+import { Newcomers, admit, asksToFacilitate } from "./newcomers";
 import "./cards.css";
 
 interface Props {
@@ -20,6 +21,11 @@ interface ListProps extends Props {
   list: ListArrivalsResponseJson;
 }
 
+interface ArrivalsProps extends ListProps {
+  title: string | undefined;
+  withoutDoubles?: boolean;
+}
+
 // Letting in and merging both give a seat to a phone, so they have the same warnings.
 function warningAbout(seat: string | undefined, list: ListArrivalsResponseJson): Key | undefined {
   const { claims = [], doubles = [], members = [] } = list;
@@ -29,15 +35,28 @@ function warningAbout(seat: string | undefined, list: ListArrivalsResponseJson):
 }
 
 // A card that moves into the place of an answered one ignores the second half of a double tap.
-export function Arrivals({ title, ...props }: ListProps & { title: string | undefined }) {
-  const { claims = [], doubles = [], members } = props.list;
+export function Arrivals({ title, withoutDoubles, ...props }: ArrivalsProps) {
+  const { claims = [], newcomers = [], members } = props.list;
+  const doubles = withoutDoubles ? [] : (props.list.doubles ?? []);
   const groupName = title && <p class="small">{own(title)}</p>;
+  const singly = newcomers.filter((n) => n.contested || asksToFacilitate(n));
+  const together = newcomers.filter((n) => !singly.includes(n));
+  const batches = [together, ...singly.map((n) => [n])].filter((batch) => batch.length > 0);
+  const shown = newcomers.map((n) => n.newcomerId).join();
   return (
     <>
+      {batches.map((batch) => (
+        <div key={batch === together ? "together" : batch[0]?.newcomerId} class="waiting-card">
+          {groupName}
+          <Settle by={shown}>
+            <Newcomers group={props.group} waiting={batch} done={props.done} />
+          </Settle>
+        </div>
+      ))}
       {claims.map((claim, i) => (
         <div key={claim.returnId} class="waiting-card">
           {groupName}
-          <Settle by={i}>
+          <Settle by={`${shown} ${i}`}>
             <Claim {...props} claim={claim} />
           </Settle>
         </div>
@@ -45,7 +64,7 @@ export function Arrivals({ title, ...props }: ListProps & { title: string | unde
       {doubles.map((double, i) => (
         <div key={`${double.participant} ${double.with}`} class="waiting-card">
           {groupName}
-          <Settle by={claims.length + i}>
+          <Settle by={`${shown} ${claims.length + i}`}>
             <Double {...props} double={double} all={people(members)} warning={warningAbout(double.with, props.list)} />
           </Settle>
         </div>
@@ -54,15 +73,15 @@ export function Arrivals({ title, ...props }: ListProps & { title: string | unde
   );
 }
 
-// ClaimInMeeting reads again whenever `waiting` changes, because a second claim adds a warning.
-export function ClaimInMeeting({ group, id, waiting }: Props & { id: string | undefined; waiting: string }) {
+// ArrivalsInMeeting reads again whenever `waiting` changes. The meeting has its own list of doubles.
+export function ArrivalsInMeeting({ group, waiting }: Props & { waiting: string }) {
   const asked = useAsked(waiting, (signal) => ask("AccountService/ListArrivals", group, signal));
-  const claim = asked.data?.claims?.find((c) => c.returnId === id);
-  return asked.data && claim ? <Claim group={group} list={asked.data} claim={claim} /> : <Problem asked={asked} />;
+  if (!asked.data) return <Problem asked={asked} />;
+  return <Arrivals group={group} list={asked.data} title={undefined} withoutDoubles />;
 }
 
 function Claim({ group, list, claim, done }: ListProps & { claim: SeatClaimJson }) {
-  const { returnId = "", name = "", at = "", contested } = claim;
+  const { returnId = "", name = "", at = "", contested, newcomerId = "" } = claim;
   const [chosen, choose] = useState("");
   const sending = useSending();
   const seat = claim.participant || chosen;
@@ -72,6 +91,11 @@ function Claim({ group, list, claim, done }: ListProps & { claim: SeatClaimJson 
     void sending.send(async () => {
       await ask("AccountService/ConfirmReturn", { ...group, returnId, participant });
       announce({ key: participant ? "web/arrival-admitted" : "web/arrival-refused", with: { name } });
+      done?.();
+    });
+  const admitAsNamesake = () =>
+    void sending.send(async () => {
+      await admit(group, [claim]);
       done?.();
     });
 
@@ -99,6 +123,15 @@ function Claim({ group, list, claim, done }: ListProps & { claim: SeatClaimJson 
           {t("web/arrival-refuse", { name })}
         </Button>
       </div>
+      {newcomerId && (
+        <details class="more">
+          <summary>{t("web/arrival-namesake")}</summary>
+          {asksToFacilitate(claim) && <p class="notice bad">{t("web/newcomer-facilitates", { name })}</p>}
+          <Button look="plain" busy={sending.busy} onClick={admitAsNamesake}>
+            {t("web/arrival-namesake-admit")}
+          </Button>
+        </details>
+      )}
       <Refused sending={sending} />
     </>
   );

@@ -35,7 +35,7 @@ export function GroupCards({ workspace, initiative, title }: GroupProps) {
     };
   }, []);
 
-  if (!list?.claims?.length && !list?.doubles?.length) return null;
+  if (!list?.claims?.length && !list?.newcomers?.length && !list?.doubles?.length) return null;
   return (
     <Loaded file={arrivals}>
       {(m) => <m.Arrivals group={{ workspace, initiative }} list={list} title={title} done={reload} />}

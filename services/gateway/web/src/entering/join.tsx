@@ -1,4 +1,5 @@
 // Asks a person with a valid invitation for her name. If the group has that name, she says whether she is that member.
+// By an invitation that may have been forwarded, the facilitator answers that instead.
 // The screens repeat only what she typed.
 import { useEffect, useRef, useState } from "preact/hooks";
 import { Refusal, ask } from "../api";
@@ -42,6 +43,7 @@ export function Join({ invitation: i, brought, back, thisLink }: Props) {
   }, []);
 
   const enter = async (as: EnterRequestJson) => {
+    const earlierRequest = me.value?.askedBack?.newcomerId;
     const after = await ask("AccountService/Enter", {
       secret: brought,
       id: id.current,
@@ -49,6 +51,11 @@ export function Join({ invitation: i, brought, back, thisLink }: Props) {
       consentsVersion,
       ...as,
     });
+    if (after.askedBack?.newcomerId && after.askedBack.newcomerId !== earlierRequest) {
+      me.value = after; // she waits for a facilitator
+      return;
+    }
+
     goAs(after, back ?? (i.session ? await destination(i, after.account) : address.home));
     secret.value = "";
     entered.value = !after.hasWayBack;

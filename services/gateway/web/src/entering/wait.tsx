@@ -1,4 +1,5 @@
-// A device waits here until a facilitator has said whether its holder is the member of that name.
+// A device waits here until a facilitator has let its holder in, as a member or as a newcomer.
+import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
 import { ask } from "../api";
 import type { AskedBackJson } from "../gen/tavolo/api/v1/account_pb";
@@ -14,9 +15,10 @@ interface Props {
   request: AskedBackJson;
   back: string | undefined;
   setAside: () => void;
+  children?: ComponentChildren;
 }
 
-export function Wait({ request: { name = "", refused }, back, setAside }: Props) {
+export function Wait({ request: { name = "", refused }, back, setAside, children }: Props) {
   const sending = useSending();
   useEffect(() => {
     document.querySelector("h1")?.focus();
@@ -44,6 +46,7 @@ export function Wait({ request: { name = "", refused }, back, setAside }: Props)
         </Button>
       </p>
       <Refused sending={sending} />
+      {children}
       <Been back={back} />
     </Screen>
   );

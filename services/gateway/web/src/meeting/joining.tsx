@@ -19,7 +19,7 @@ export function Invite({ here, made, set }: Props) {
   const doing = useDoing(),
     { workspace, initiative, session } = here;
   const invite = async () =>
-    set(await ask("AccountService/Invite", { workspace, initiative, session, hours: validHours }));
+    set(await ask("AccountService/Invite", { workspace, initiative, session, hours: validHours, inRoom: true }));
   return (
     <>
       <Button look="plain" busy={doing.busy} onClick={() => (made ? set(undefined) : void doing.work(invite))}>

@@ -4,7 +4,7 @@ import { ask, useAsked } from "../api";
 import { Button, Notice } from "../parts/form";
 import { Many, enumerate } from "../parts/many";
 import { called, named } from "../parts/people";
-import { ClaimInMeeting, Double, doubleQuestion } from "../entering/arrivals";
+import { ArrivalsInMeeting, Double, doubleQuestion } from "../entering/arrivals";
 import { A } from "../parts/screen";
 import { runs } from "../me";
 import { address } from "../route";
@@ -116,7 +116,15 @@ export function HandOver({ here, close, asks = "web/lead-to", means = "web/lead-
 
 // Waits lists what waits for whoever leads, each with the way to it.
 function Waits({ here, list }: { here: Here; list: WaitingJson[] }) {
-  return <ul class="lines">{together(list).map(({ w, who }, i) => <li key={`${w.kind} ${w.item} ${w.decision} ${w.participant} ${w.returnId}`}><Settle by={i}><One here={here} w={w} all={who} /></Settle></li>)}</ul>;
+  const { workspace, initiative } = here;
+  const arriving = runs(workspace, initiative) ? list.filter((w) => w.returnId) : []; // a stand-in can let no one in
+  const others = together(list.filter((w) => !arriving.includes(w)));
+  return (
+    <ul class="lines">
+      {arriving.length > 0 && <li><ArrivalsInMeeting group={{ workspace, initiative }} waiting={JSON.stringify(arriving)} /></li>}
+      {others.map(({ w, who }, i) => <li key={`${w.kind} ${w.item} ${w.decision} ${w.participant} ${w.returnId}`}><Settle by={arriving.length + i}><One here={here} w={w} all={who} /></Settle></li>)}
+    </ul>
+  );
 }
 
 function One({ here, w, all }: { here: Here; w: WaitingJson; all: string[] }) {
@@ -125,7 +133,7 @@ function One({ here, w, all }: { here: Here; w: WaitingJson; all: string[] }) {
   const decision = <A href={address.liveDecision(here.workspace, w.decision ?? "")}>{t("web/waits-look")}</A>;
   switch (w.kind) {
     case "WAITING_KIND_TWICE": return runs(here.workspace, here.initiative) ? <Double group={group} double={w} all={here.all} /> : <p>{doubleQuestion({ double: w, all: here.all })}</p>;
-    case "WAITING_KIND_RETURN": return runs(here.workspace, here.initiative) ? <ClaimInMeeting group={group} id={w.returnId} waiting={JSON.stringify(here.view.waiting?.filter((other) => other.returnId))} /> : <p>{t("web/waiting-return-ask", { name: w.name ?? "" })}</p>;
+    case "WAITING_KIND_RETURN": return <p>{t("web/waiting-return-ask", { name: w.name ?? "" })}</p>;
     case "WAITING_KIND_HAND": return <>{t("web/waiting-kind-hand", { n, who, title })} {item && <TurnTo here={here} item={item} />}</>;
     case "WAITING_KIND_WITHOUT_VOTE": return <>{t("web/waiting-kind-without-vote", { n, who })} {w.decision && decision}</>;
     case "WAITING_KIND_ENTERED_REFUSED": return <>{t("web/waiting-kind-entered-refused", { who })} {w.decision && decision}</>;

@@ -57,10 +57,11 @@ function Invite({ workspace, initiative, view, cancel, done }: Of & { cancel: ()
 }
 
 // InviteHere makes an invitation to one meeting with one tap: to take part in it, until it has ended.
-export function InviteHere({ workspace, initiative, session, title }: { workspace: string; initiative: string; session: string; title: string }) {
+// In the room of a running meeting it admits at once, so it has no link to send.
+export function InviteHere({ workspace, initiative, session, title, inRoom = false }: { workspace: string; initiative: string; session: string; title: string; inRoom?: boolean }) {
   const [made, setMade] = useState<InvitationMadeJson | undefined>(undefined), sending = useSending();
-  if (made) return <Poster made={made} title={title} close={() => setMade(undefined)} />;
-  const invite = async () => setMade(await ask("AccountService/Invite", { workspace, initiative, session, grant: "GRANT_TAKE_PART" }));
+  if (made) return <Poster made={made} title={title} inRoom={inRoom} close={() => setMade(undefined)} />;
+  const invite = async () => setMade(await ask("AccountService/Invite", { workspace, initiative, session, inRoom, grant: "GRANT_TAKE_PART" }));
   return (
     <>
       <Button look="plain" busy={sending.busy} onClick={() => void sending.send(invite)}>{t("web/room-invite")}</Button>
@@ -70,7 +71,7 @@ export function InviteHere({ workspace, initiative, session, title }: { workspac
 }
 
 // Poster is a new invitation, on the screen and on paper.
-function Poster({ made, title, close }: { made: InvitationMadeJson; title: string; close: () => void }) {
+function Poster({ made, title, inRoom, close }: { made: InvitationMadeJson; title: string; inRoom?: boolean; close: () => void }) {
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => heading.current?.focus(), []);
   const code = made.code ?? "";
@@ -90,13 +91,15 @@ function Poster({ made, title, close }: { made: InvitationMadeJson; title: strin
           <p class="under">{made.untilMeetingEnds ? t("web/holds-meeting") : t("web/holds-link", { when: dayAndTime(made.expiresAt ?? "") })}</p>
         </div>
       </div>
-      <div class="ask no-print">
-        <label for="invite-link">{t("web/link")}</label>
-        <p class="hint" id="invite-link-hint">{t("web/link-once")}</p>
-        <input id="invite-link" class="form-control" readOnly value={made.link} aria-describedby="invite-link-hint" onFocus={(e) => e.currentTarget.select()} />
-      </div>
+      {inRoom ? <p class="no-print">{t("web/poster-in-room")}</p> : (
+        <div class="ask no-print">
+          <label for="invite-link">{t("web/link")}</label>
+          <p class="hint" id="invite-link-hint">{t("web/link-once")}</p>
+          <input id="invite-link" class="form-control" readOnly value={made.link} aria-describedby="invite-link-hint" onFocus={(e) => e.currentTarget.select()} />
+        </div>
+      )}
       <p class="buttons no-print">
-        <Button onClick={() => void copy("invite-link", "web/copied", "web/copy-yourself")}>{t("web/copy")}</Button>
+        {!inRoom && <Button onClick={() => void copy("invite-link", "web/copied", "web/copy-yourself")}>{t("web/copy")}</Button>}
         <Button look="plain" onClick={() => print()}>{t("web/print-poster")}</Button>
         <Button look="plain" onClick={close}>{t("web/done")}</Button>
       </p>

@@ -28,8 +28,10 @@ interface Props {
 export function Enter({ back }: Props) {
   const brought = secret.value;
   const account = me.value?.account;
-  const [firstAccount] = useState(account);
-  const hasSignedIn = Boolean(account) && account !== firstAccount;
+  // A person who waits may have an account already, from another group.
+  const access = `${account} ${me.value?.memberships?.map((m) => `${m.initiative} ${m.grant}`)}`;
+  const [firstAccess] = useState(access);
+  const hasSignedIn = Boolean(account) && access !== firstAccess;
 
   if (isIcon(brought)) return <ByIcon brought={brought} />;
   if (isPicture(brought))
@@ -41,7 +43,7 @@ export function Enter({ back }: Props) {
   return (
     <div class="way-in">
       {brought ? (
-        <ByInvitation key={`${brought} ${account}`} brought={brought} back={back} hasSignedIn={hasSignedIn} />
+        <ByInvitation key={`${brought} ${access}`} brought={brought} back={back} hasSignedIn={hasSignedIn} />
       ) : (
         <ByCode back={back} hasSignedIn={hasSignedIn} />
       )}
@@ -69,7 +71,17 @@ function ByCode({ back, hasSignedIn }: Props & { hasSignedIn: boolean }) {
     if (hasWaited && hasSignedIn && me.value) cameBack(me.value, back);
   }, [hasSignedIn]);
 
-  if (request && !fromLogin) return <Wait request={request} back={back} setAside={setAside} />;
+  if (request && !fromLogin)
+    return (
+      <Wait request={request} back={back} setAside={setAside}>
+        {request.newcomerId && (
+          <details class="more">
+            <summary>{t("web/wait-code")}</summary>
+            <Code look={lookAtCode} />
+          </details>
+        )}
+      </Wait>
+    );
   return (
     <Screen kind={t("web/enter-title")}>
       {fromLogin && <Loaded file={login}>{(m) => <m.ByLogin cameBack={cameBack} />}</Loaded>}
@@ -93,7 +105,10 @@ function ByInvitation({ brought, back, hasSignedIn }: Props & { brought: string;
   );
   const invitation = asked.data;
   const [request, setAside] = useRequest();
-  const waitsHere = request && (asked.problem || request.initiative === invitation?.initiative);
+  // A newcomer who waits can still come in by the room's code, or by a link of her own.
+  const [earlierRequest] = useState(request?.newcomerId);
+  const endsWait = earlierRequest && earlierRequest === request?.newcomerId && invitation && !invitation.waits;
+  const waitsHere = request && !endsWait && (asked.problem || request.initiative === invitation?.initiative);
   const thisLink = back ?? `${address.enter()}#${brought}`;
 
   // A shared device, or a typed code, may be in the hands of the next person.

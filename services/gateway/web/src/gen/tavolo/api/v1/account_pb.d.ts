@@ -206,7 +206,7 @@ export declare type MeViewJson = {
 };
 
 /**
- * AskedBack is a request to be recognised by the facilitator.
+ * AskedBack is a request to be recognised or let in by the facilitator.
  *
  * @generated from message tavolo.api.v1.AskedBack
  */
@@ -238,6 +238,13 @@ export declare type AskedBackJson = {
    * @generated from field: string name = 860;
    */
   name?: string;
+
+  /**
+   * Id for ConfirmReturnRequest.newcomer_ids, if the request came from Enter. Empty: it came from AskBack.
+   *
+   * @generated from field: string newcomer_id = 2100;
+   */
+  newcomerId?: string;
 };
 
 /**
@@ -401,14 +408,28 @@ export declare type ConfirmReturnRequestJson = {
    * @generated from field: string session = 5;
    */
   session?: string;
+
+  /**
+   * Lets these people in under names of their own, and ignores `return_id` and `participant`. The ids are from
+   * SeatClaim.newcomer_id, 100 at most.
+   *
+   * @generated from field: repeated string newcomer_ids = 2100;
+   */
+  newcomerIds?: string[];
 };
 
 /**
- * ConfirmReturnResponse is empty.
+ * ConfirmReturnResponse says how many newcomers were let in.
  *
  * @generated from message tavolo.api.v1.ConfirmReturnResponse
  */
 export declare type ConfirmReturnResponseJson = {
+  /**
+   * Number of the request's `newcomer_ids` who were let in. The others no longer wait, or can no longer enter.
+   *
+   * @generated from field: uint32 admitted = 2100;
+   */
+  admitted?: number;
 };
 
 /**
@@ -847,6 +868,20 @@ export declare type InvitationViewJson = {
    * @generated from field: bool ended = 861;
    */
   ended?: boolean;
+
+  /**
+   * A person who gains a right by this invitation waits until a facilitator lets her in.
+   *
+   * @generated from field: bool waits = 2100;
+   */
+  waits?: boolean;
+
+  /**
+   * See InviteRequest.in_room.
+   *
+   * @generated from field: bool in_room = 2101;
+   */
+  inRoom?: boolean;
 };
 
 /**
@@ -928,7 +963,7 @@ export declare type EnterRequestJson = {
 
   /**
    * Rejects the request with account/name-known if the group has a participant of this name. The client then asks the
-   * person whether they are that participant.
+   * person whether they are that participant. It is ignored if the person has to wait for a facilitator.
    *
    * @generated from field: bool ask_if_known = 140;
    */
@@ -1237,6 +1272,15 @@ export declare type InviteRequestJson = {
    * @generated from field: bool until_meeting_ends = 120;
    */
   untilMeetingEnds?: boolean;
+
+  /**
+   * The invitation is shown in the room of `session`, so it admits at once while that session is open. It lasts a day
+   * at most, and gives at most GRANT_TAKE_PART. Any other invitation to an initiative admits at once only if `uses` is
+   * 1, or if the operator makes it.
+   *
+   * @generated from field: bool in_room = 2100;
+   */
+  inRoom?: boolean;
 };
 
 /**
@@ -1464,7 +1508,7 @@ export declare type ListGrantsResponseJson = {
 };
 
 /**
- * Returning is a person on a new device who says that they are already a participant.
+ * Returning is a person who waits to be let in, as a participant on a new device or as a newcomer.
  *
  * @generated from message tavolo.api.v1.Returning
  */
@@ -1489,6 +1533,27 @@ export declare type ReturningJson = {
    * @generated from field: google.protobuf.Timestamp at = 3;
    */
   at?: TimestampJson;
+
+  /**
+   * See SeatClaim.newcomer_id.
+   *
+   * @generated from field: string newcomer_id = 2100;
+   */
+  newcomerId?: string;
+
+  /**
+   * See SeatClaim.grant.
+   *
+   * @generated from field: tavolo.api.v1.Grant grant = 2101;
+   */
+  grant?: GrantJson;
+
+  /**
+   * Id of the account with which the newcomer asked. Empty: she has none.
+   *
+   * @generated from field: string account = 2102;
+   */
+  account?: string;
 };
 
 /**
@@ -1854,7 +1919,8 @@ export declare const AccountService: GenService<{
     output: typeof InvitationViewSchema;
   },
   /**
-   * Enter accepts an invitation under a name that the person chooses, and signs this device in.
+   * Enter accepts an invitation under a name that the person chooses, and signs this device in. If the invitation
+   * needs a facilitator's answer (InvitationView.waits), the device gains nothing yet, and gets MeView.asked_back.
    *
    * @generated from rpc tavolo.api.v1.AccountService.Enter
    */
@@ -1978,7 +2044,8 @@ export declare const AccountService: GenService<{
   },
   /**
    * ConfirmReturn responds to AskBack: it says which participant the person is, or that they are unknown. The record
-   * keeps a confirmation, and the participant's other devices show it.
+   * keeps a confirmation, and the participant's other devices show it. It also lets in or refuses the people who wait
+   * after Enter.
    *
    * @generated from rpc tavolo.api.v1.AccountService.ConfirmReturn
    */

@@ -5,6 +5,7 @@
 /* eslint-disable */
 
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
+import type { GrantJson } from "./access_pb";
 
 /**
  * ListArrivalsRequest asks for the open questions about an initiative's newcomers.
@@ -34,7 +35,7 @@ export declare type ListArrivalsRequestJson = {
  */
 export declare type ListArrivalsResponseJson = {
   /**
-   * The devices that wait to be let in, the longest waiting first. ConfirmReturn answers each.
+   * The devices that wait under a member's name, the longest waiting first. ConfirmReturn answers each.
    *
    * @generated from field: repeated tavolo.api.v1.SeatClaim claims = 1;
    */
@@ -53,10 +54,17 @@ export declare type ListArrivalsResponseJson = {
    * @generated from field: repeated tavolo.api.v1.ArrivalMember members = 3;
    */
   members?: ArrivalMemberJson[];
+
+  /**
+   * The people who wait to join under a name of their own, the longest waiting first. One ConfirmReturn lets in several.
+   *
+   * @generated from field: repeated tavolo.api.v1.SeatClaim newcomers = 2100;
+   */
+  newcomers?: SeatClaimJson[];
 };
 
 /**
- * SeatClaim is a device whose holder says that she is a member.
+ * SeatClaim is a device whose holder waits to be let in.
  *
  * @generated from message tavolo.api.v1.SeatClaim
  */
@@ -90,11 +98,25 @@ export declare type SeatClaimJson = {
   participant?: string;
 
   /**
-   * Another device waits under the same or a similar name.
+   * Another device waits under the same or a similar name. For a newcomer, also: a member has her name.
    *
    * @generated from field: bool contested = 5;
    */
   contested?: boolean;
+
+  /**
+   * Id for ConfirmReturnRequest.newcomer_ids. Empty: she said that she is a member, so she cannot join as a new one.
+   *
+   * @generated from field: string newcomer_id = 2100;
+   */
+  newcomerId?: string;
+
+  /**
+   * The permission that she gets as a newcomer.
+   *
+   * @generated from field: tavolo.api.v1.Grant grant = 2101;
+   */
+  grant?: GrantJson;
 };
 
 /**
