@@ -47,3 +47,21 @@ func (j job) run(ctx context.Context, interval time.Duration) {
 		}
 	}
 }
+
+// daily returns the work of a job that needs to succeed only once on each day in UTC.
+func daily(now func() time.Time, lastRun time.Time, work func(context.Context) error) func(context.Context) error {
+	const day = 24 * time.Hour
+
+	return func(ctx context.Context) error {
+		startedAt := now()
+		if startedAt.Truncate(day).Equal(lastRun.Truncate(day)) {
+			return nil
+		}
+
+		err := work(ctx)
+		if err == nil {
+			lastRun = startedAt
+		}
+		return err
+	}
+}

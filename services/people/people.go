@@ -224,9 +224,7 @@ func (s *Service) startJobs(interval time.Duration) {
 		jobs.Go(func() { job{name: name, wake: wake, work: work, logger: s.db.Log}.run(ctx, interval) })
 	}
 
-	if sender := s.notifier.Notices; sender.Enabled() {
-		startJob("send notifications", sender.Wake, sender.Send)
-	}
+	startJob("send notifications", s.notifier.Notices.Wake, s.notifier.Notices.Send)
 	startJob("send invitations to a questionnaire", s.notifier.Surveys.Wake, s.notifier.Surveys.Send)
 	startJob("delete abandoned drafts", nil, drafts.Store{DB: s.db}.Expire)
 	startJob("revoke expired permissions", nil,
@@ -235,6 +233,15 @@ func (s *Service) startJobs(interval time.Duration) {
 		func(ctx context.Context) error { return s.db.Write(ctx, accountdb.Conn.ForgetFormerLeads) })
 	startJob("delete old notices of ended rights", nil,
 		func(ctx context.Context) error { return s.db.Write(ctx, accountdb.Conn.ForgetEndedEvaluations) })
+
+	var never time.Time
+	openedAt := s.db.Now() // opening the database has deleted the expired devices
+	startJob("delete expired devices", nil, daily(s.db.Now, openedAt, s.db.DeleteExpiredDevices))
+	startJob("delete old accesses", nil, daily(s.db.Now, never,
+		func(ctx context.Context) error { return evaluation.DeleteExpiredAccesses(ctx, s.db) }))
+	startJob("delete unfinished sign-ins", nil, daily(s.db.Now, never,
+		func(ctx context.Context) error { return signin.DeleteExpired(ctx, s.db) }))
+
 	jobs.Go(func() { s.db.PublishAnnouncementCount(ctx) })
 }
 

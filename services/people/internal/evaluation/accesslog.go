@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	// accessRetention is how long entries of the access log are kept. Two years let people ask about the previous
+	// accessRetentionYears is how long entries of the access log are kept. Two years let people ask about the previous
 	// year's evaluation.
-	accessRetention = 2 * 366 * 24 * time.Hour
+	accessRetentionYears = 2
 	// maxListedAccesses is the maximum length of a list of access log entries. Each evaluator has their own list. All
 	// administrators share one list.
 	maxListedAccesses = 500
@@ -51,32 +51,29 @@ func isInvalidEntry(entry *peoplev1.Opened) bool {
 
 // recordPage logs that an account opened a page, at most once per day. There are two access logs: the table "looked"
 // for administrators, and the table "opened" for evaluators.
-//
-// It also deletes expired entries. For an administrator it deletes those of all administrators, whose entries outlive
-// their accounts. For an evaluator it deletes only that evaluator's entries.
 func recordPage(tx accountdb.Conn, account string, page *peoplev1.Opened, now time.Time) error {
 	today := now.Format(time.DateOnly)
-	oldestRetainedDay := now.Add(-accessRetention).Format(time.DateOnly)
 
 	if page.Administers {
-		if err := tx.Exec(`DELETE FROM looked WHERE day < ?`, oldestRetainedDay); err != nil {
-			return err
-		}
 		return tx.Exec(`INSERT INTO looked (workspace, account, day, initiative, kind, about, at)
 			VALUES (?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING`,
 			page.Workspace, account, today, page.Initiative, page.Kind, page.About, now.Unix())
 	}
 
-	// Add the page to the evaluators' access log. Change reports whether a row was inserted.
-	isFirstVisitToday, err := tx.Change(`INSERT INTO opened (workspace, account, day, initiative, kind, about)
+	return tx.Exec(`INSERT INTO opened (workspace, account, day, initiative, kind, about)
 		VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING`,
 		page.Workspace, account, today, page.Initiative, page.Kind, page.About)
-	if err != nil || !isFirstVisitToday {
-		return err
-	}
+}
 
-	return tx.Exec(`DELETE FROM opened WHERE workspace = ? AND account = ? AND day < ?`,
-		page.Workspace, account, oldestRetainedDay)
+// DeleteExpiredAccesses deletes the entries of both access logs that are older than two years.
+func DeleteExpiredAccesses(ctx context.Context, db *accountdb.DB) error {
+	oldestRetainedDay := db.Now().UTC().AddDate(-accessRetentionYears, 0, 0).Format(time.DateOnly)
+	return db.Write(ctx, func(tx accountdb.Conn) error {
+		if err := tx.Exec(`DELETE FROM looked WHERE day < ?`, oldestRetainedDay); err != nil {
+			return err
+		}
+		return tx.Exec(`DELETE FROM opened WHERE day < ?`, oldestRetainedDay)
+	})
 }
 
 func (l accessLog) listEvaluators(

@@ -32,9 +32,6 @@ type NoticeSender struct {
 	messages  messageBuilder
 }
 
-// Enabled reports whether e-mail or browser notifications are available.
-func (n *NoticeSender) Enabled() bool { return n.mail != nil || n.push != nil }
-
 func (n *NoticeSender) canSend(toBrowser bool) bool {
 	if toBrowser {
 		return n.push != nil
@@ -59,7 +56,8 @@ func (n *NoticeSender) forgetFailures(channelID string) {
 }
 
 // Send sends the pending notifications to every confirmed channel (an e-mail address or a browser). It sends a
-// confirmation link to every new e-mail address, and deletes addresses that were not confirmed in time.
+// confirmation link to every new e-mail address, and deletes addresses that were not confirmed in time. So it must
+// run even without a mail server.
 func (n *NoticeSender) Send(ctx context.Context) error {
 	err := deleteChannels(ctx, n.db, `confirmed = 0 AND created < ?`, n.db.Ago(unconfirmedLifetime))
 	if err != nil {

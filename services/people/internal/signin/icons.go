@@ -44,9 +44,6 @@ func (r Recovery) createIconSecret(
 			return err
 		}
 
-		if err := tx.Exec(`DELETE FROM icon WHERE NOT used AND created < ?`, r.db.Ago(unusedIconLifetime)); err != nil {
-			return err
-		}
 		// Keep only the device's newest unused secrets, leaving room for one more. "LIMIT -1" means no limit.
 		err = tx.Exec(`DELETE FROM icon WHERE secret IN (
 			SELECT secret FROM icon WHERE device = ? AND NOT used ORDER BY created DESC LIMIT -1 OFFSET ?)`,
