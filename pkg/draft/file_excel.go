@@ -1,16 +1,27 @@
 package draft
 
 import (
+	"archive/zip"
 	"bytes"
+	"math"
 	"slices"
 	"strings"
 
 	"github.com/xuri/excelize/v2"
 )
 
-func openExcel(data []byte, wanted string) (*document, error) {
+// maxWorkbookBytes limits the decompressed parts of a workbook together.
+const maxWorkbookBytes = 2 * maxUnpackedBytes
+
+func openExcel(archive *zip.Reader, data []byte, wanted string) (*document, error) {
+	if err := checkWorkbookSize(archive); err != nil {
+		return nil, err
+	}
+
+	// excelize unpacks a part above UnzipXMLSizeLimit into the temporary folder, where it would stay if the reader is
+	// killed. With equal limits there is no such part.
 	book, err := excelize.OpenReader(bytes.NewReader(data), excelize.Options{
-		UnzipSizeLimit: 2 * maxUnpackedBytes, UnzipXMLSizeLimit: maxUnpackedBytes, ShortDatePattern: "yyyy-mm-dd",
+		UnzipSizeLimit: maxWorkbookBytes, UnzipXMLSizeLimit: maxWorkbookBytes, ShortDatePattern: "yyyy-mm-dd",
 	})
 	if err != nil {
 		return nil, errBroken
@@ -32,6 +43,23 @@ func openExcel(data []byte, wanted string) (*document, error) {
 		return nil, errNoText
 	}
 	return doc, nil
+}
+
+// checkWorkbookSize can trust the declared sizes, because archive/zip reads no more than that.
+func checkWorkbookSize(archive *zip.Reader) error {
+	total := 0
+	for _, part := range archive.File {
+		size := int(min(part.UncompressedSize64, math.MaxInt32))
+		if size > maxUnpackedBytes {
+			return TooLarge(size, maxUnpackedBytes)
+		}
+		total += size
+	}
+
+	if total > maxWorkbookBytes {
+		return TooLarge(total, maxWorkbookBytes)
+	}
+	return nil
 }
 
 // farEmptyCellPattern matches a cell without content in the column AAA or beyond, which is far beyond maxColumns.

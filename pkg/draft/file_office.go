@@ -31,7 +31,7 @@ func openOffice(data []byte, sheet string) (*document, error) {
 	content, manifest := part("content.xml"), part("META-INF/manifest.xml")
 	switch {
 	case part("xl/workbook.xml") != nil:
-		return openExcel(data, sheet)
+		return openExcel(archive, data, sheet)
 	case wordBody != nil:
 		return openWord(archive, wordBody)
 	case content != nil && manifest != nil && isEncrypted(manifest):
