@@ -461,31 +461,37 @@ func (s *Store) copyContent(file File, w io.Writer) error {
 	return nil
 }
 
-// Prune keeps the given number of newest backups and removes the others, together with the content that no remaining
-// backup needs. It returns the number of removed backups.
+// Prune keeps the given number of newest backups and removes the others. It returns the number of removed backups.
 func (s *Store) Prune(keep int) (removed int, err error) {
 	manifests, err := s.Lists()
 	if err != nil || len(manifests) <= keep {
 		return 0, err
 	}
+	return len(manifests) - keep, s.Remove(manifests[keep:])
+}
 
+// Remove removes backups, together with the content that no remaining backup needs.
+func (s *Store) Remove(backups []List) error {
+	for _, manifest := range backups { // remove the manifests first, so that none refers to missing content
+		if err := os.Remove(s.manifestPath(manifest.Name)); err != nil {
+			return fmt.Errorf("backup: remove manifest: %w", err)
+		}
+		_ = os.Remove(s.drillPath(manifest.Name))
+	}
+
+	remaining, err := s.Lists()
+	if err != nil {
+		return err
+	}
 	neededChecksums := map[string]bool{}
-	for _, manifest := range manifests[:keep] {
+	for _, manifest := range remaining {
 		for _, file := range manifest.Files {
 			neededChecksums[file.SHA256] = true
 		}
 	}
 
-	for _, manifest := range manifests[keep:] { // remove the manifests first, so that none refers to missing content
-		if err := os.Remove(s.manifestPath(manifest.Name)); err != nil {
-			return removed, fmt.Errorf("backup: remove manifest: %w", err)
-		}
-		_ = os.Remove(s.drillPath(manifest.Name))
-		removed++
-	}
-
 	contentDir := filepath.Join(s.dir, contentFolder)
-	return removed, filepath.WalkDir(contentDir, func(path string, entry fs.DirEntry, err error) error {
+	return filepath.WalkDir(contentDir, func(path string, entry fs.DirEntry, err error) error {
 		if err == nil && entry.IsDir() && isTemporary(entry) {
 			return fs.SkipDir
 		}

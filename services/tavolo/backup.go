@@ -54,7 +54,7 @@ type backupCmd struct {
 	Data   string `default:"./tavolo-data" type:"path"`
 	To     string `required:"" type:"path"`
 	KeysTo string `name:"keys-to" required:"" type:"path"`
-	Keep   int    `default:"0"` // how many backups to retain; 0 retains all
+	Keep   *int   `placeholder:"N"` // how many backups to retain; 0 retains all
 	Drill  bool
 	GiveUp []string `name:"give-up" placeholder:"DIR" type:"path" sep:"none"`
 	layoutFlags
@@ -66,10 +66,14 @@ func (c *backupCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		return err
 	}
 
-	return backups.Backup{
-		Layout: layout, DataBackupDir: c.To, KeysDir: c.KeysTo, Keep: c.Keep, Drill: c.Drill, GiveUp: c.GiveUp,
-		Version: version,
-	}.Run(ctx, t)
+	backup := backups.Backup{
+		Layout: layout, DataBackupDir: c.To, KeysDir: c.KeysTo, ExpireKeys: c.Keep == nil, Drill: c.Drill,
+		GiveUp: c.GiveUp, Version: version,
+	}
+	if c.Keep != nil {
+		backup.Keep = *c.Keep
+	}
+	return backup.Run(ctx, t)
 }
 
 // restoreCmd implements `tavolo restore`, which restores, tests or lists backups.

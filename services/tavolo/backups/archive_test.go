@@ -19,7 +19,7 @@ func TestJournalsAndVanishedTemporaryFilesAreSkipped(t *testing.T) {
 	}
 	defer store.Close()
 
-	for _, name := range []string{"-first", ".pending1", "notices.db-journal", "notices.db-shm", "notices.db-wal"} {
+	for _, name := range []string{"-first", ".pending1", "keys.db-journal", "keys.db-shm", "keys.db-wal"} {
 		if err := os.WriteFile(filepath.Join(keys, name), []byte(name), 0o600); err != nil {
 			t.Fatal(err)
 		}

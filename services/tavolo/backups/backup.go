@@ -49,6 +49,8 @@ type Backup struct {
 	DataBackupDir, KeysDir string
 	// Keep is the number of backups to retain. 0 retains all.
 	Keep int
+	// ExpireKeys replaces Keep: it retains every backup of the data, and those of the keys for keysRetention.
+	ExpireKeys bool
 	// Drill asks for a test restore of the new backup. One also runs before older backups are removed.
 	Drill bool
 	// GiveUp names former backup folders that the checks should no longer mention.
@@ -218,6 +220,11 @@ func awaitUnusedName(existing []backup.List) time.Time {
 // drillAndPrune removes older backups only after the new one has passed a drill. Where the record and the keys are
 // backed up on different machines, each can only verify its checksums.
 func (b Backup) drillAndPrune(ctx context.Context, t *terminal.Terminal, data, keys *archive) error {
+	canDrill := keys.hasDecryptionKeys() && len(data.info.Logs) > 0
+	if b.ExpireKeys {
+		return b.drillAndExpireKeys(ctx, t, keys, canDrill)
+	}
+
 	dataNames, dataErr := data.store.Names()
 	keyNames, keysErr := keys.store.Names()
 	if err := errors.Join(dataErr, keysErr); err != nil {
@@ -227,7 +234,7 @@ func (b Backup) drillAndPrune(ctx context.Context, t *terminal.Terminal, data, k
 
 	var err error
 	switch {
-	case b.Drill, hasSurplus && keys.hasDecryptionKeys() && len(data.info.Logs) > 0:
+	case b.Drill, hasSurplus && canDrill:
 		err = b.drill(ctx, t)
 	case hasSurplus:
 		err = errors.Join(data.store.Verify(data.info), keys.store.Verify(keys.info))

@@ -53,7 +53,7 @@ func (r Restore) drill(ctx context.Context, t *terminal.Terminal, version string
 		return cmp.Or(err, ctx.Err())
 	}
 
-	if noteErr := r.noteDrill(data, backup.Drill{At: startedAt, Passed: err == nil}); noteErr != nil {
+	if noteErr := r.noteDrill(data, keys, backup.Drill{At: startedAt, Passed: err == nil}); noteErr != nil {
 		t.Warn("cli/drill-not-noted", "error", noteErr)
 	}
 	if err != nil {
@@ -121,11 +121,11 @@ func (r Restore) triesOwnBackups() bool {
 }
 
 // noteDrill stores a result beside the backup and for the checks. tested is nil if no backup could be chosen.
-func (r Restore) noteDrill(tested *archive, result backup.Drill) error {
+func (r Restore) noteDrill(tested, keys *archive, result backup.Drill) error {
 	if tested != nil && r.mayWriteBeside(tested) {
-		// The folder may be read-only, and then its list of backups merely lacks this drill.
-		if path, err := tested.store.NoteDrill(tested.info.Name, result); err == nil {
-			_ = localfile.InheritOwner(path, r.DataBackupDir)
+		noteDrillBeside(tested, r.DataBackupDir, result)
+		if tested.isNewest && r.mayWriteBeside(keys) { // keys that open the newest record can replace older ones
+			noteDrillBeside(keys, r.KeysDir, result)
 		}
 	}
 	if result.Passed {
@@ -137,6 +137,13 @@ func (r Restore) noteDrill(tested *archive, result backup.Drill) error {
 		return nil
 	}
 	return monitor.LastFailedDrill.WriteTime(r.statusDir(), time.Now())
+}
+
+// noteDrillBeside ignores a failure, because the folder may be read-only.
+func noteDrillBeside(tested *archive, dir string, result backup.Drill) {
+	if path, err := tested.store.NoteDrill(tested.info.Name, result); err == nil {
+		_ = localfile.InheritOwner(path, dir)
+	}
 }
 
 func (r Restore) notePassedDrill(tested *archive, startedAt time.Time) (err error) {
