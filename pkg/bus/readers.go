@@ -109,8 +109,6 @@ func TellSubject(readerID, replySubject string) (subject string, ok bool) {
 type Newcomer struct {
 	// Token is the credential of the newly connected client, from either the token or the password field of NATS.
 	Token string
-	// Host is the IP address of the newly connected NATS client, without the port.
-	Host string
 	// InClear is true if the newly connected client sent its token in cleartext, that is, over a network without TLS.
 	InClear bool
 }
@@ -146,7 +144,7 @@ type readerConnection struct {
 // OpenDoor starts an authorizer (a Door) for external NATS clients that read the feeds. It runs until Close. nc must be
 // connected as the feeds service's NATS user, which is called Herald. seed is the signing key from NewIssuer.
 //
-// checkLogin is called with the token and address (a Newcomer) of each connecting client, and must return quickly. If
+// checkLogin is called with the token (in a Newcomer) of each connecting client, and must return quickly. If
 // it fails, the client sees only the generic authorization error of NATS.
 func OpenDoor(
 	nc *nats.Conn, seed string, checkLogin func(context.Context, Newcomer) (Admission, error),
@@ -212,7 +210,7 @@ func (d *Door) issueUserJWT(request *jwt.AuthorizationRequestClaims) (string, er
 	client := request.ClientInformation
 	credential := cmp.Or(request.ConnectOptions.Token, request.ConnectOptions.Password)
 	crossedNetworkWithoutTLS := request.TLS == nil && !isLoopback(client.Host)
-	admission, err := d.checkLogin(ctx, Newcomer{Token: credential, Host: client.Host, InClear: crossedNetworkWithoutTLS})
+	admission, err := d.checkLogin(ctx, Newcomer{Token: credential, InClear: crossedNetworkWithoutTLS})
 	if err != nil {
 		return "", err
 	}

@@ -94,7 +94,6 @@ type Service struct {
 	clock           func() time.Time
 	log             *slog.Logger
 	store           *store
-	tokenMonitor    *tokenMonitor
 	index           *entryIndex
 	followers       *followers
 	client          *http.Client
@@ -134,12 +133,13 @@ func Start(ctx context.Context, options Options) (*Service, error) {
 		newEntries:      make(chan struct{}), pendingUses: map[string]tokenUses{}, deliveries: map[string]*delivery{},
 	}
 
+	if err := eraseTokenWatch(options.Dir); err != nil {
+		return nil, err
+	}
+
 	var err error
 	if s.store, err = openStore(options.Dir); err != nil {
 		return nil, err
-	}
-	if s.tokenMonitor, err = openTokenMonitor(options.Dir, s.store.key[:]); err != nil {
-		return nil, errors.Join(err, s.store.db.Close())
 	}
 
 	s.ctx, s.cancel = context.WithCancel(context.WithoutCancel(ctx))
@@ -197,7 +197,7 @@ func (s *Service) Stop() error {
 	return s.shutdown()
 }
 
-// shutdown stops the background work and closes the databases. It also works after a partial start.
+// shutdown stops the background work and closes the database. It also works after a partial start.
 func (s *Service) shutdown() error {
 	if s.natsReaders != nil {
 		s.natsReaders.stop()
@@ -211,7 +211,7 @@ func (s *Service) shutdown() error {
 	s.stopRouter()
 	s.client.CloseIdleConnections()
 
-	return errors.Join(s.flushUses(context.Background()), s.tokenMonitor.db.Close(), s.store.db.Close())
+	return errors.Join(s.flushUses(context.Background()), s.store.db.Close())
 }
 
 func (s *Service) followViews() {
@@ -274,7 +274,6 @@ func (s *Service) endpoints() []bus.Endpoint {
 		bus.Handle(feedcall.Pull, s.pull),
 		bus.Handle(feedcall.Entries, s.listEntries),
 		bus.Handle(feedcall.WithdrawnVotes, s.index.listWithdrawnVotes),
-		bus.Handle(feedcall.RecordRefusal, s.recordRefusal),
 		bus.Handle(feedcall.Follow, s.followers.add),
 		bus.Handle(feedcall.FollowLink, s.followers.visitLink),
 		bus.Handle(feedcall.AddWebhook, s.addWebhook),

@@ -15,7 +15,6 @@ import (
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/feed"
-	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
 // Readers on NATS connect with the token of their subscription (bus.OpenDoor). They may only publish requests and
@@ -97,7 +96,6 @@ func (n *natsReaders) admit(ctx context.Context, client bus.Newcomer) (bus.Admis
 
 	tokenHash := sha256.Sum256([]byte(client.Token))
 	subscription, err := n.service.subscriptionByToken(ctx, tokenHash[:])
-	n.service.recordTokenUse(subscription, feed.Network(client.Host), err)
 
 	timeLeft := subscription.expires.Sub(n.service.clock()) // NATS ends the connection by the system clock
 	return bus.Admission{ID: subscription.id, Until: time.Now().Add(timeLeft)}, err
@@ -134,7 +132,6 @@ func (n *natsReaders) handleRequest(msg *nats.Msg) {
 	atStreamLimit := len(n.requests[subscriptionID]) >= requestsPerReader || n.activeRequests >= requestsInTotal
 	switch {
 	case !n.limiters[subscriptionID].Allow():
-		n.service.tokenMonitor.countUnusualUse(subscriptionID, feedv1.NoticeKind_NOTICE_KIND_TOO_FAST)
 		n.sendEndOfResponse(replySubject, after, decider.Refuse("feeds/too-fast"))
 		return
 	case previous == nil && atStreamLimit:

@@ -21,6 +21,7 @@ import (
 	"tavolo/internal/storage/atomicfile"
 	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/decider"
+	"tavolo/pkg/erase"
 	"tavolo/pkg/sqlite"
 	"tavolo/pkg/vault"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -82,6 +83,17 @@ func openStore(dir string) (*store, error) {
 	return s, s.exec(context.Background(), "reset authority",
 		`DELETE FROM fixed WHERE what = 'authority' AND value = ? AND NOT EXISTS (SELECT 1 FROM subscription)`,
 		[]byte(localIDHost))
+}
+
+// eraseTokenWatch erases the database in which versions up to 1.8.0 kept hashes of the subscribers' networks.
+func eraseTokenWatch(dir string) error {
+	for _, suffix := range []string{"", "-wal", "-shm", "-journal"} {
+		err := erase.Remove(filepath.Join(dir, "notices.db"+suffix))
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return wrap("erase notices.db", err)
+		}
+	}
+	return nil
 }
 
 // openKey creates a missing key only if the database does not exist either, because an existing database can be read

@@ -160,9 +160,6 @@ func (s *Service) listSubscriptions(
 	}
 
 	for _, subscription := range subscriptions {
-		if subscription.Notices, err = s.tokenMonitor.list(ctx, subscription.Id); err != nil {
-			return nil, err
-		}
 		if subscription.Webhooks, err = s.listWebhooks(ctx, `subscription = ? ORDER BY id`, subscription.Id); err != nil {
 			return nil, err
 		}
@@ -282,12 +279,9 @@ func subscriptionEnded(err error) bool {
 }
 
 func (s *Service) pull(ctx context.Context, request *feedv1.PullRequest) (*feedv1.PullResponse, error) {
-	subscription, tokenErr := s.subscriptionByToken(ctx, request.Token)
-	if request.Network != "" { // the client's IP range; empty for the follow-up requests of an open stream
-		s.recordTokenUse(subscription, request.Network, tokenErr)
-	}
-	if tokenErr != nil {
-		return nil, tokenErr
+	subscription, err := s.subscriptionByToken(ctx, request.Token)
+	if err != nil {
+		return nil, err
 	}
 	if !request.Uncounted { // an open stream counts only once
 		s.countUse(subscription.id)
@@ -367,17 +361,11 @@ func (s *Service) flushUses(ctx context.Context) error {
 	s.pendingUses = map[string]tokenUses{}
 	s.mu.Unlock()
 
-	storeErr := s.storeUses(ctx, pending)
-	if storeErr != nil {
+	err := s.storeUses(ctx, pending)
+	if err != nil {
 		s.putBackUses(pending)
-		pending = nil // the next call counts them for the notices
 	}
-
-	if err := s.tokenMonitor.flush(ctx, s.clock(), pending); err != nil { // notices are not essential
-		s.log.Warn("feeds: failed to store warnings about suspicious use of subscription tokens", "error", err)
-	}
-
-	return storeErr
+	return err
 }
 
 func (s *Service) storeUses(ctx context.Context, usesBySubscription map[string]tokenUses) error {

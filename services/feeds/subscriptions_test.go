@@ -23,11 +23,10 @@ func TestFlushUses_CountsOnceAfterAFailedWrite(t *testing.T) {
 	store, err := openStore(dir)
 	must(err)
 	defer func() { _ = store.db.Close() }()
-	notices, err := openTokenMonitor(dir, nil)
-	must(err)
-	defer func() { _ = notices.db.Close() }()
+	must(store.exec(t.Context(), "add a subscription", `INSERT INTO subscription
+		(id, token, scope, created, expires, revoked, used, uses) VALUES ('s', x'00', x'', 0, 0, 0, 0, 0)`))
 
-	service := &Service{store: store, tokenMonitor: notices, clock: time.Now, log: slog.Default(), pendingUses: map[string]tokenUses{}}
+	service := &Service{store: store, clock: time.Now, log: slog.Default(), pendingUses: map[string]tokenUses{}}
 	service.countUse("s")
 
 	must(store.exec(t.Context(), "hide the table", `ALTER TABLE subscription RENAME TO hidden`))
@@ -38,8 +37,8 @@ func TestFlushUses_CountsOnceAfterAFailedWrite(t *testing.T) {
 	must(service.flushUses(t.Context()))
 
 	var uses int
-	must(sqlq.Read(t.Context(), notices.db).Query(`SELECT sum(uses) FROM day`).Scan(&uses))
+	must(sqlq.Read(t.Context(), store.db).Query(`SELECT uses FROM subscription`).Scan(&uses))
 	if uses != 1 {
-		t.Errorf("daily uses = %d, want 1", uses)
+		t.Errorf("uses = %d, want 1", uses)
 	}
 }

@@ -476,24 +476,6 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 	if !refused.Load() {
 		t.Error("requests with one token are never limited, want 429")
 	}
-
-	var withNotices struct {
-		Subscriptions []struct {
-			ID      string
-			Notices []struct{ Kind, At, Times string }
-		}
-	}
-
-	server.CallJSON(apipath.FeedServiceListSubscriptions, `{}`, &withNotices)
-	for _, s := range withNotices.Subscriptions {
-		want := map[string]string{
-			fullScope.Subscription.ID: "NOTICE_KIND_AFTER_END", fast.Subscription.ID: "NOTICE_KIND_TOO_FAST",
-		}[s.ID]
-		if got := s.Notices; len(got) != min(1, len(want)) || want != "" &&
-			(got[0].Kind != want || got[0].At == "" || got[0].Times == "" || got[0].Times == "0") {
-			t.Errorf("notices of %s = %+v, want %q", s.ID, got, want)
-		}
-	}
 }
 
 // No feed contains a name, short id, pseudonym, contribution or reason from the minutes. No file on the disk contains

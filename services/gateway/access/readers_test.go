@@ -161,11 +161,11 @@ func TestDepartmentsListOnlyWhatOneMayRead(t *testing.T) {
 	check("a withdrawn right", personWith(rightIn(department, apiv1.Grant_GRANT_UNSPECIFIED)), ``)
 }
 
-func TestAssociationReadsItsSubscriptionWithoutNotices(t *testing.T) {
+func TestAssociationReadsItsSubscriptionWithoutLabel(t *testing.T) {
 	t.Parallel()
 
 	const scope = `scope: {places: {workspace: "dsm" initiative: "orari"}}`
-	const ours, ofAll = `subscriptions: {id: "ours" label: "Aps" notices: {} ` + scope + `} `, `subscriptions: {id: "all" label: "Region"}`
+	const ours, ofAll = `subscriptions: {id: "ours" label: "Aps" ` + scope + `} `, `subscriptions: {id: "all" label: "Region"}`
 	for kind := range callersByKind {
 		want := map[kinds]string{
 			anAssociation: `subscriptions: {id: "ours" ` + scope + `}`, aFacilitator: ours, anAdministrator: ours,

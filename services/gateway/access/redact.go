@@ -328,8 +328,8 @@ func (r Reader) RedactSubscriptions(list *apiv1.ListSubscriptionsResponse) {
 		return !r.caller.ManagesWebhooksOf(s)
 	})
 	for _, s := range list.Subscriptions {
-		if !r.caller.ManagesScope(s.Scope) { // a thief of the token must not learn whether its use was noticed
-			s.Label, s.Notices = "", nil
+		if !r.caller.ManagesScope(s.Scope) { // the label is a note of those who manage the subscription
+			s.Label = ""
 		}
 	}
 }

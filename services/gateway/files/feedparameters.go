@@ -15,7 +15,7 @@ import (
 )
 
 // ClientNetwork returns the network prefix of the client's IP address, or "" if the address is unknown. The feeds
-// service uses it to notice a token that is used from a new network.
+// service uses it to limit the requests for summaries by e-mail.
 func ClientNetwork(r *http.Request) string {
 	address, ok := access.ParseAddress(access.FromContext(r.Context()).Remote)
 	if !ok {

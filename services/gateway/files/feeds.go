@@ -1,7 +1,6 @@
 package files
 
 import (
-	"context"
 	"encoding/hex"
 	"errors"
 	"net/http"
@@ -37,8 +36,6 @@ const (
 	defaultPageSize, maxPageSize = 50, 500
 	// requestsPerTokenPerSecond and requestBurstPerToken are the rate limit for the requests with one token.
 	requestsPerTokenPerSecond, requestBurstPerToken = 5, 60
-	// refusalReportsPerSecond limits how often the gateway reports one rate-limited token to the feeds service.
-	refusalReportsPerSecond = 1.0 / 60
 )
 
 // feedHandler handles a request that carries a feed token. tokenHash is the hash of that token.
@@ -75,7 +72,6 @@ func (fl *Files) withFeedToken(handle feedHandler) http.Handler {
 		tokenHash, err := feedTokenHash(r)
 		if err == nil && !fl.feedState.requestLimiter.Allow(hex.EncodeToString(tokenHash)) {
 			w.Header().Set("Retry-After", "10")
-			fl.reportRateLimited(r.Context(), tokenHash)
 			return decider.Refuse("feeds/too-fast")
 		}
 
@@ -95,25 +91,13 @@ func (fl *Files) withFeedToken(handle feedHandler) http.Handler {
 	})
 }
 
-func (fl *Files) reportRateLimited(ctx context.Context, tokenHash []byte) {
-	if !fl.feedState.reportLimiter.Allow(hex.EncodeToString(tokenHash)) {
-		return
-	}
-	_, err := bus.Call(ctx, fl.Conn, feedcall.RecordRefusal, &feedv1.RefusedRequest{Token: tokenHash})
-	if err != nil && ctx.Err() == nil {
-		fl.Logger.Warn("gateway: failed to record that a feed subscriber exceeded its rate limit", "error", err)
-	}
-}
-
 func (fl *Files) feedEntries(w http.ResponseWriter, r *http.Request, tokenHash []byte) error {
 	after, limit, _, err := feedParameters(r, "after")
 	if err != nil {
 		return err
 	}
 
-	page, err := fl.fetchFeedPage(r.Context(), &feedv1.PullRequest{
-		Token: tokenHash, After: after, Limit: limit, Network: ClientNetwork(r),
-	})
+	page, err := fl.fetchFeedPage(r.Context(), &feedv1.PullRequest{Token: tokenHash, After: after, Limit: limit})
 	if err != nil {
 		return err
 	}
@@ -134,15 +118,14 @@ func (fl *Files) feedDocument(format feedFormat) feedHandler {
 			return err
 		}
 
-		// recentEntries may fetch several pages. Only the first fetch counts as a use of the token, and sends the
-		// client's IP address prefix to the feeds service.
-		ipPrefix, isLaterPage := ClientNetwork(r), false
+		// recentEntries may fetch several pages. Only the first fetch counts as a use of the token.
+		isLaterPage := false
 		page, err := fl.recentEntries(r, before, func(before uint64) (*feedv1.PullResponse, error) {
 			req := &feedv1.PullRequest{
 				Token: tokenHash, After: before, Limit: limit, NewestFirst: true, // in this order, After means older
-				Network: ipPrefix, Uncounted: isLaterPage,
+				Uncounted: isLaterPage,
 			}
-			ipPrefix, isLaterPage = "", true
+			isLaterPage = true
 			return fl.fetchFeedPage(r.Context(), req)
 		})
 		if err != nil {
@@ -170,7 +153,7 @@ func (fl *Files) feedDocument(format feedFormat) feedHandler {
 func (fl *Files) feedCalendar(w http.ResponseWriter, r *http.Request, tokenHash []byte) error {
 	// Request no entries. This call only checks the token and returns what the subscription covers.
 	page, err := fl.fetchFeedPage(r.Context(), &feedv1.PullRequest{
-		Token: tokenHash, After: access.AfterAllEntries, Limit: 1, Network: ClientNetwork(r),
+		Token: tokenHash, After: access.AfterAllEntries, Limit: 1,
 	})
 	if err != nil {
 		return err

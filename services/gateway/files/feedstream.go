@@ -45,7 +45,6 @@ const (
 // feedState holds the rate limits and the open streams of feed readers, and notifies the streams of new entries.
 type feedState struct {
 	requestLimiter    *edge.Buckets
-	reportLimiter     *edge.Buckets
 	subscription      *nats.Subscription
 	announcementCount atomic.Uint64 // how often the feeds service has announced new entries
 
@@ -60,7 +59,6 @@ type feedState struct {
 func newFeedState(nc *nats.Conn, maxTrackedTokens int) (*feedState, error) {
 	f := &feedState{
 		requestLimiter: edge.NewBuckets(requestsPerTokenPerSecond, requestBurstPerToken, maxTrackedTokens),
-		reportLimiter:  edge.NewBuckets(refusalReportsPerSecond, 1, maxTrackedTokens),
 		changed:        make(chan struct{}), streamsByToken: map[string]int{},
 	}
 
@@ -148,7 +146,7 @@ func (fl *Files) feedEvents(w http.ResponseWriter, r *http.Request, tokenHash []
 	sendEntry := func(n uint64, entry []byte) error { return stream.write(fmt.Sprintf("id: %d\ndata: %s\n\n", n, entry)) }
 	sendHeartbeat := func() error { return stream.write(":\n\n") }
 
-	err = fl.followFeed(ctx, tokenHash, ClientNetwork(r), after, sendEntry, sendHeartbeat)
+	err = fl.followFeed(ctx, tokenHash, after, sendEntry, sendHeartbeat)
 	if !stream.headersSent { // an HTTP error response is still possible
 		return err
 	}
@@ -221,9 +219,7 @@ func (fl *Files) feedLive(w http.ResponseWriter, r *http.Request, tokenHash []by
 
 	// Check the token before the upgrade, while an HTTP error response is still possible. This request returns no
 	// entries and does not count as a use of the token.
-	probe := &feedv1.PullRequest{
-		Token: tokenHash, After: access.AfterAllEntries, Limit: 1, Uncounted: true, Network: ClientNetwork(r),
-	}
+	probe := &feedv1.PullRequest{Token: tokenHash, After: access.AfterAllEntries, Limit: 1, Uncounted: true}
 	if _, err := bus.Call(ctx, fl.Conn, feedcall.Pull, probe); err != nil {
 		return err
 	}
@@ -273,8 +269,7 @@ func (fl *Files) streamToSocket(ctx context.Context, conn *websocket.Conn, token
 	sendPing := func() error {
 		return asDisconnected(conn.WriteControl(websocket.PingMessage, nil, time.Now().Add(streamWriteTimeout)))
 	}
-	const noNetwork = "" // the handshake has already reported the client's network
-	err = fl.followFeed(ctx, tokenHash, noNetwork, after, sendEntry, sendPing)
+	err = fl.followFeed(ctx, tokenHash, after, sendEntry, sendPing)
 
 	refusal := fl.streamError(ctx, err)
 	switch {
@@ -324,9 +319,9 @@ func sendEntries(entries []*feedv1.NumberedEntry, send func(n uint64, entry []by
 
 // followFeed sends the feed entries whose numbers are above after, and then each new entry. It returns when the client
 // disconnects, the token becomes invalid, or the gateway stops. It buffers nothing: it requests the next page only
-// after send has returned. network is the prefix of the client's IP address, or "".
+// after send has returned.
 func (fl *Files) followFeed(
-	ctx context.Context, tokenHash []byte, network string, after uint64, send func(n uint64, entry []byte) error,
+	ctx context.Context, tokenHash []byte, after uint64, send func(n uint64, entry []byte) error,
 	sendHeartbeat func() error,
 ) error {
 	heartbeat := time.NewTicker(heartbeatInterval)
@@ -335,9 +330,8 @@ func (fl *Files) followFeed(
 	for isFirstPull := true; ; isFirstPull = false {
 		feedChanged := fl.feedState.nextChange() // get the channel before the query, so that no change is missed
 		page, err := bus.Call(ctx, fl.Conn, feedcall.Pull, &feedv1.PullRequest{
-			Token: tokenHash, After: after, Limit: defaultPageSize, Uncounted: !isFirstPull, Network: network,
+			Token: tokenHash, After: after, Limit: defaultPageSize, Uncounted: !isFirstPull,
 		})
-		network = "" // only the first pull reports the network, and counts as a use of the token
 
 		switch {
 		case ctx.Err() != nil:

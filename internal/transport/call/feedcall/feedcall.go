@@ -23,8 +23,6 @@ var (
 	Entries = declare[*feedv1.EntriesRequest, *feedv1.PullResponse]("entries")
 	// WithdrawnVotes lists the votes that a version up to 1.0.0 has published, and that wait for their meeting since.
 	WithdrawnVotes = declare[*feedv1.WithdrawnVotesRequest, *feedv1.WithdrawnVotesResponse]("withdrawn_votes")
-	// RecordRefusal tells the feeds service that the gateway refused a subscriber's request because of the rate limit.
-	RecordRefusal = declare[*feedv1.RefusedRequest, *feedv1.RefusedResponse]("refused")
 )
 
 // The methods that manage webhooks. A dead letter is a feed entry whose delivery failed permanently; Replay sends those

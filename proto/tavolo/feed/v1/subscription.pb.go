@@ -25,67 +25,6 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// NoticeKind is a kind of unusual use of a token.
-type NoticeKind int32
-
-const (
-	// Not stated.
-	NoticeKind_NOTICE_KIND_UNSPECIFIED NoticeKind = 0
-	// Used from a new network. Networks are large address ranges, stored as keyed hashes; Tavolo stores no addresses.
-	NoticeKind_NOTICE_KIND_NEW_NETWORK NoticeKind = 1
-	// Used at least 1,000 times in a day, and at least ten times as often as on the busiest day before.
-	NoticeKind_NOTICE_KIND_MANY_USES NoticeKind = 2
-	// Requests were rejected because there were too many in a short time.
-	NoticeKind_NOTICE_KIND_TOO_FAST NoticeKind = 3
-	// Used after the token expired or was revoked.
-	NoticeKind_NOTICE_KIND_AFTER_END NoticeKind = 4
-)
-
-// Enum value maps for NoticeKind.
-var (
-	NoticeKind_name = map[int32]string{
-		0: "NOTICE_KIND_UNSPECIFIED",
-		1: "NOTICE_KIND_NEW_NETWORK",
-		2: "NOTICE_KIND_MANY_USES",
-		3: "NOTICE_KIND_TOO_FAST",
-		4: "NOTICE_KIND_AFTER_END",
-	}
-	NoticeKind_value = map[string]int32{
-		"NOTICE_KIND_UNSPECIFIED": 0,
-		"NOTICE_KIND_NEW_NETWORK": 1,
-		"NOTICE_KIND_MANY_USES":   2,
-		"NOTICE_KIND_TOO_FAST":    3,
-		"NOTICE_KIND_AFTER_END":   4,
-	}
-)
-
-func (x NoticeKind) Enum() *NoticeKind {
-	p := new(NoticeKind)
-	*p = x
-	return p
-}
-
-func (x NoticeKind) String() string {
-	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
-}
-
-func (NoticeKind) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_feed_v1_subscription_proto_enumTypes[0].Descriptor()
-}
-
-func (NoticeKind) Type() protoreflect.EnumType {
-	return &file_tavolo_feed_v1_subscription_proto_enumTypes[0]
-}
-
-func (x NoticeKind) Number() protoreflect.EnumNumber {
-	return protoreflect.EnumNumber(x)
-}
-
-// Deprecated: Use NoticeKind.Descriptor instead.
-func (NoticeKind) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{0}
-}
-
 // FeedScope selects decisions. An empty list includes everything; a decision must match all lists.
 type FeedScope struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -225,10 +164,7 @@ type Subscription struct {
 	// Number of requests with the token. An open stream counts once.
 	Uses uint64 `protobuf:"varint,8,opt,name=uses,proto3" json:"uses,omitempty"`
 	// Its webhooks.
-	Webhooks []*Webhook `protobuf:"bytes,9,rep,name=webhooks,proto3" json:"webhooks,omitempty"`
-	// Unusual uses of the token, newest first, at most 100. Tavolo blocks nothing because of them; the managers decide
-	// what to do.
-	Notices       []*Notice `protobuf:"bytes,10,rep,name=notices,proto3" json:"notices,omitempty"`
+	Webhooks      []*Webhook `protobuf:"bytes,9,rep,name=webhooks,proto3" json:"webhooks,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -326,77 +262,6 @@ func (x *Subscription) GetWebhooks() []*Webhook {
 	return nil
 }
 
-func (x *Subscription) GetNotices() []*Notice {
-	if x != nil {
-		return x.Notices
-	}
-	return nil
-}
-
-// Notice is one kind of unusual use of a token on one day.
-type Notice struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// Kind of unusual use.
-	Kind NoticeKind `protobuf:"varint,1,opt,name=kind,proto3,enum=tavolo.feed.v1.NoticeKind" json:"kind,omitempty"`
-	// When it first happened on that day, rounded to the hour.
-	At *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=at,proto3" json:"at,omitempty"`
-	// Number of times on that day.
-	Times         uint64 `protobuf:"varint,3,opt,name=times,proto3" json:"times,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *Notice) Reset() {
-	*x = Notice{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[3]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *Notice) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*Notice) ProtoMessage() {}
-
-func (x *Notice) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[3]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use Notice.ProtoReflect.Descriptor instead.
-func (*Notice) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{3}
-}
-
-func (x *Notice) GetKind() NoticeKind {
-	if x != nil {
-		return x.Kind
-	}
-	return NoticeKind_NOTICE_KIND_UNSPECIFIED
-}
-
-func (x *Notice) GetAt() *timestamppb.Timestamp {
-	if x != nil {
-		return x.At
-	}
-	return nil
-}
-
-func (x *Notice) GetTimes() uint64 {
-	if x != nil {
-		return x.Times
-	}
-	return 0
-}
-
 // Webhook is a URL to which Tavolo sends entries.
 type Webhook struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -426,7 +291,7 @@ type Webhook struct {
 
 func (x *Webhook) Reset() {
 	*x = Webhook{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[4]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -438,7 +303,7 @@ func (x *Webhook) String() string {
 func (*Webhook) ProtoMessage() {}
 
 func (x *Webhook) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[4]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -451,7 +316,7 @@ func (x *Webhook) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Webhook.ProtoReflect.Descriptor instead.
 func (*Webhook) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{4}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *Webhook) GetId() string {
@@ -541,7 +406,7 @@ type DeadLetter struct {
 
 func (x *DeadLetter) Reset() {
 	*x = DeadLetter{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[5]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -553,7 +418,7 @@ func (x *DeadLetter) String() string {
 func (*DeadLetter) ProtoMessage() {}
 
 func (x *DeadLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[5]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -566,7 +431,7 @@ func (x *DeadLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeadLetter.ProtoReflect.Descriptor instead.
 func (*DeadLetter) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{5}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *DeadLetter) GetN() uint64 {
@@ -624,7 +489,7 @@ type FeedEntriesRequest struct {
 
 func (x *FeedEntriesRequest) Reset() {
 	*x = FeedEntriesRequest{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[6]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -636,7 +501,7 @@ func (x *FeedEntriesRequest) String() string {
 func (*FeedEntriesRequest) ProtoMessage() {}
 
 func (x *FeedEntriesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[6]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -649,7 +514,7 @@ func (x *FeedEntriesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FeedEntriesRequest.ProtoReflect.Descriptor instead.
 func (*FeedEntriesRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{6}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *FeedEntriesRequest) GetWorkspace() string {
@@ -726,7 +591,7 @@ type FeedEntriesResponse struct {
 
 func (x *FeedEntriesResponse) Reset() {
 	*x = FeedEntriesResponse{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[7]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -738,7 +603,7 @@ func (x *FeedEntriesResponse) String() string {
 func (*FeedEntriesResponse) ProtoMessage() {}
 
 func (x *FeedEntriesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[7]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -751,7 +616,7 @@ func (x *FeedEntriesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FeedEntriesResponse.ProtoReflect.Descriptor instead.
 func (*FeedEntriesResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{7}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *FeedEntriesResponse) GetEntries() []*ReleasedEntry {
@@ -793,7 +658,7 @@ type WithdrawnVotesRequest struct {
 
 func (x *WithdrawnVotesRequest) Reset() {
 	*x = WithdrawnVotesRequest{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[8]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -805,7 +670,7 @@ func (x *WithdrawnVotesRequest) String() string {
 func (*WithdrawnVotesRequest) ProtoMessage() {}
 
 func (x *WithdrawnVotesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[8]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -818,7 +683,7 @@ func (x *WithdrawnVotesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WithdrawnVotesRequest.ProtoReflect.Descriptor instead.
 func (*WithdrawnVotesRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{8}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *WithdrawnVotesRequest) GetWorkspace() string {
@@ -839,7 +704,7 @@ type WithdrawnVotesResponse struct {
 
 func (x *WithdrawnVotesResponse) Reset() {
 	*x = WithdrawnVotesResponse{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[9]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -851,7 +716,7 @@ func (x *WithdrawnVotesResponse) String() string {
 func (*WithdrawnVotesResponse) ProtoMessage() {}
 
 func (x *WithdrawnVotesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[9]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -864,7 +729,7 @@ func (x *WithdrawnVotesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WithdrawnVotesResponse.ProtoReflect.Descriptor instead.
 func (*WithdrawnVotesResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{9}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *WithdrawnVotesResponse) GetDecisions() []string {
@@ -895,7 +760,7 @@ type ReleasedEntry struct {
 
 func (x *ReleasedEntry) Reset() {
 	*x = ReleasedEntry{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[10]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -907,7 +772,7 @@ func (x *ReleasedEntry) String() string {
 func (*ReleasedEntry) ProtoMessage() {}
 
 func (x *ReleasedEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[10]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -920,7 +785,7 @@ func (x *ReleasedEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReleasedEntry.ProtoReflect.Descriptor instead.
 func (*ReleasedEntry) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{10}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *ReleasedEntry) GetReleased() uint64 {
@@ -977,7 +842,7 @@ type SubscribeRequest struct {
 
 func (x *SubscribeRequest) Reset() {
 	*x = SubscribeRequest{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[11]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -989,7 +854,7 @@ func (x *SubscribeRequest) String() string {
 func (*SubscribeRequest) ProtoMessage() {}
 
 func (x *SubscribeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[11]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1002,7 +867,7 @@ func (x *SubscribeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubscribeRequest.ProtoReflect.Descriptor instead.
 func (*SubscribeRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{11}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *SubscribeRequest) GetScope() *FeedScope {
@@ -1053,7 +918,7 @@ type SubscriptionsRequest struct {
 
 func (x *SubscriptionsRequest) Reset() {
 	*x = SubscriptionsRequest{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[12]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1065,7 +930,7 @@ func (x *SubscriptionsRequest) String() string {
 func (*SubscriptionsRequest) ProtoMessage() {}
 
 func (x *SubscriptionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[12]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1078,7 +943,7 @@ func (x *SubscriptionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubscriptionsRequest.ProtoReflect.Descriptor instead.
 func (*SubscriptionsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{12}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *SubscriptionsRequest) GetId() string {
@@ -1106,7 +971,7 @@ type SubscriptionsResponse struct {
 
 func (x *SubscriptionsResponse) Reset() {
 	*x = SubscriptionsResponse{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[13]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1118,7 +983,7 @@ func (x *SubscriptionsResponse) String() string {
 func (*SubscriptionsResponse) ProtoMessage() {}
 
 func (x *SubscriptionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[13]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1131,7 +996,7 @@ func (x *SubscriptionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubscriptionsResponse.ProtoReflect.Descriptor instead.
 func (*SubscriptionsResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{13}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *SubscriptionsResponse) GetSubscriptions() []*Subscription {
@@ -1152,7 +1017,7 @@ type SubscriptionRequest struct {
 
 func (x *SubscriptionRequest) Reset() {
 	*x = SubscriptionRequest{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[14]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1164,7 +1029,7 @@ func (x *SubscriptionRequest) String() string {
 func (*SubscriptionRequest) ProtoMessage() {}
 
 func (x *SubscriptionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[14]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1177,7 +1042,7 @@ func (x *SubscriptionRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubscriptionRequest.ProtoReflect.Descriptor instead.
 func (*SubscriptionRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{14}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *SubscriptionRequest) GetId() string {
@@ -1200,17 +1065,14 @@ type PullRequest struct {
 	// 0: no limit.
 	NewestFirst bool `protobuf:"varint,4,opt,name=newest_first,json=newestFirst,proto3" json:"newest_first,omitempty"`
 	// Does not count as a use of the token. Set for further requests of an open stream.
-	Uncounted bool `protobuf:"varint,5,opt,name=uncounted,proto3" json:"uncounted,omitempty"`
-	// Network of the reader, such as 203.0.0.0/16, which Tavolo stores as a keyed hash. Empty: not known, or a further
-	// request of an open stream.
-	Network       string `protobuf:"bytes,6,opt,name=network,proto3" json:"network,omitempty"`
+	Uncounted     bool `protobuf:"varint,5,opt,name=uncounted,proto3" json:"uncounted,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *PullRequest) Reset() {
 	*x = PullRequest{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[15]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1222,7 +1084,7 @@ func (x *PullRequest) String() string {
 func (*PullRequest) ProtoMessage() {}
 
 func (x *PullRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[15]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1235,7 +1097,7 @@ func (x *PullRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PullRequest.ProtoReflect.Descriptor instead.
 func (*PullRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{15}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *PullRequest) GetToken() []byte {
@@ -1273,96 +1135,6 @@ func (x *PullRequest) GetUncounted() bool {
 	return false
 }
 
-func (x *PullRequest) GetNetwork() string {
-	if x != nil {
-		return x.Network
-	}
-	return ""
-}
-
-// RefusedRequest reports that the gateway rejected requests with a token because there were too many.
-type RefusedRequest struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// SHA-256 of the token.
-	Token         []byte `protobuf:"bytes,1,opt,name=token,proto3" json:"token,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *RefusedRequest) Reset() {
-	*x = RefusedRequest{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[16]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *RefusedRequest) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*RefusedRequest) ProtoMessage() {}
-
-func (x *RefusedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[16]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use RefusedRequest.ProtoReflect.Descriptor instead.
-func (*RefusedRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{16}
-}
-
-func (x *RefusedRequest) GetToken() []byte {
-	if x != nil {
-		return x.Token
-	}
-	return nil
-}
-
-// RefusedResponse is empty.
-type RefusedResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *RefusedResponse) Reset() {
-	*x = RefusedResponse{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[17]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *RefusedResponse) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*RefusedResponse) ProtoMessage() {}
-
-func (x *RefusedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[17]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use RefusedResponse.ProtoReflect.Descriptor instead.
-func (*RefusedResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{17}
-}
-
 // PullResponse holds the entries in the requested order.
 type PullResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1386,7 +1158,7 @@ type PullResponse struct {
 
 func (x *PullResponse) Reset() {
 	*x = PullResponse{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[18]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1398,7 +1170,7 @@ func (x *PullResponse) String() string {
 func (*PullResponse) ProtoMessage() {}
 
 func (x *PullResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[18]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1411,7 +1183,7 @@ func (x *PullResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PullResponse.ProtoReflect.Descriptor instead.
 func (*PullResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{18}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *PullResponse) GetEntries() []*NumberedEntry {
@@ -1483,7 +1255,7 @@ type EntriesRequest struct {
 
 func (x *EntriesRequest) Reset() {
 	*x = EntriesRequest{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[19]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1495,7 +1267,7 @@ func (x *EntriesRequest) String() string {
 func (*EntriesRequest) ProtoMessage() {}
 
 func (x *EntriesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[19]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1508,7 +1280,7 @@ func (x *EntriesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EntriesRequest.ProtoReflect.Descriptor instead.
 func (*EntriesRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{19}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *EntriesRequest) GetScope() *FeedScope {
@@ -1561,7 +1333,7 @@ type WebhookRequest struct {
 
 func (x *WebhookRequest) Reset() {
 	*x = WebhookRequest{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[20]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1573,7 +1345,7 @@ func (x *WebhookRequest) String() string {
 func (*WebhookRequest) ProtoMessage() {}
 
 func (x *WebhookRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[20]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1586,7 +1358,7 @@ func (x *WebhookRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookRequest.ProtoReflect.Descriptor instead.
 func (*WebhookRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{20}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *WebhookRequest) GetSubscription() string {
@@ -1625,7 +1397,7 @@ type WebhookAdded struct {
 
 func (x *WebhookAdded) Reset() {
 	*x = WebhookAdded{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[21]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1637,7 +1409,7 @@ func (x *WebhookAdded) String() string {
 func (*WebhookAdded) ProtoMessage() {}
 
 func (x *WebhookAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[21]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1650,7 +1422,7 @@ func (x *WebhookAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookAdded.ProtoReflect.Descriptor instead.
 func (*WebhookAdded) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{21}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *WebhookAdded) GetWebhook() *Webhook {
@@ -1687,7 +1459,7 @@ type WebhookActRequest struct {
 
 func (x *WebhookActRequest) Reset() {
 	*x = WebhookActRequest{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[22]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1699,7 +1471,7 @@ func (x *WebhookActRequest) String() string {
 func (*WebhookActRequest) ProtoMessage() {}
 
 func (x *WebhookActRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[22]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1712,7 +1484,7 @@ func (x *WebhookActRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookActRequest.ProtoReflect.Descriptor instead.
 func (*WebhookActRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{22}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *WebhookActRequest) GetWebhook() string {
@@ -1738,7 +1510,7 @@ type WebhookEnded struct {
 
 func (x *WebhookEnded) Reset() {
 	*x = WebhookEnded{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[23]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1750,7 +1522,7 @@ func (x *WebhookEnded) String() string {
 func (*WebhookEnded) ProtoMessage() {}
 
 func (x *WebhookEnded) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[23]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1763,7 +1535,7 @@ func (x *WebhookEnded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookEnded.ProtoReflect.Descriptor instead.
 func (*WebhookEnded) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{23}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{20}
 }
 
 // WebhookTested is the result of a test message.
@@ -1779,7 +1551,7 @@ type WebhookTested struct {
 
 func (x *WebhookTested) Reset() {
 	*x = WebhookTested{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[24]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1791,7 +1563,7 @@ func (x *WebhookTested) String() string {
 func (*WebhookTested) ProtoMessage() {}
 
 func (x *WebhookTested) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[24]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1804,7 +1576,7 @@ func (x *WebhookTested) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookTested.ProtoReflect.Descriptor instead.
 func (*WebhookTested) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{24}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *WebhookTested) GetStatus() uint32 {
@@ -1832,7 +1604,7 @@ type DeadLettersResponse struct {
 
 func (x *DeadLettersResponse) Reset() {
 	*x = DeadLettersResponse{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[25]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1844,7 +1616,7 @@ func (x *DeadLettersResponse) String() string {
 func (*DeadLettersResponse) ProtoMessage() {}
 
 func (x *DeadLettersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[25]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1857,7 +1629,7 @@ func (x *DeadLettersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeadLettersResponse.ProtoReflect.Descriptor instead.
 func (*DeadLettersResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{25}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *DeadLettersResponse) GetDeadLetters() []*DeadLetter {
@@ -1878,7 +1650,7 @@ type ReplayResponse struct {
 
 func (x *ReplayResponse) Reset() {
 	*x = ReplayResponse{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[26]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1890,7 +1662,7 @@ func (x *ReplayResponse) String() string {
 func (*ReplayResponse) ProtoMessage() {}
 
 func (x *ReplayResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[26]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1903,7 +1675,7 @@ func (x *ReplayResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayResponse.ProtoReflect.Descriptor instead.
 func (*ReplayResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{26}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ReplayResponse) GetReplayed() uint32 {
@@ -1924,7 +1696,7 @@ type KeysRequest struct {
 
 func (x *KeysRequest) Reset() {
 	*x = KeysRequest{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[27]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1936,7 +1708,7 @@ func (x *KeysRequest) String() string {
 func (*KeysRequest) ProtoMessage() {}
 
 func (x *KeysRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[27]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1949,7 +1721,7 @@ func (x *KeysRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysRequest.ProtoReflect.Descriptor instead.
 func (*KeysRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{27}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *KeysRequest) GetToken() []byte {
@@ -1970,7 +1742,7 @@ type KeysResponse struct {
 
 func (x *KeysResponse) Reset() {
 	*x = KeysResponse{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[28]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1982,7 +1754,7 @@ func (x *KeysResponse) String() string {
 func (*KeysResponse) ProtoMessage() {}
 
 func (x *KeysResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[28]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1995,7 +1767,7 @@ func (x *KeysResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysResponse.ProtoReflect.Descriptor instead.
 func (*KeysResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{28}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *KeysResponse) GetKeys() []string {
@@ -2018,7 +1790,7 @@ const file_tavolo_feed_v1_subscription_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
 	"initiative\x18\x02 \x01(\tR\n" +
-	"initiative\"\xc6\x03\n" +
+	"initiative\"\xa3\x03\n" +
 	"\fSubscription\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
 	"\x05label\x18\x02 \x01(\tR\x05label\x12/\n" +
@@ -2031,13 +1803,8 @@ const file_tavolo_feed_v1_subscription_proto_rawDesc = "" +
 	"revoked_at\x18\x06 \x01(\v2\x1a.google.protobuf.TimestampR\trevokedAt\x123\n" +
 	"\aused_at\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\x06usedAt\x12\x12\n" +
 	"\x04uses\x18\b \x01(\x04R\x04uses\x123\n" +
-	"\bwebhooks\x18\t \x03(\v2\x17.tavolo.feed.v1.WebhookR\bwebhooks\x120\n" +
-	"\anotices\x18\n" +
-	" \x03(\v2\x16.tavolo.feed.v1.NoticeR\anotices\"z\n" +
-	"\x06Notice\x12.\n" +
-	"\x04kind\x18\x01 \x01(\x0e2\x1a.tavolo.feed.v1.NoticeKindR\x04kind\x12*\n" +
-	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x14\n" +
-	"\x05times\x18\x03 \x01(\x04R\x05times\"\xac\x02\n" +
+	"\bwebhooks\x18\t \x03(\v2\x17.tavolo.feed.v1.WebhookR\bwebhooksJ\x04\b\n" +
+	"\x10\vR\anotices\"\xac\x02\n" +
 	"\aWebhook\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\"\n" +
 	"\fsubscription\x18\x02 \x01(\tR\fsubscription\x12\x10\n" +
@@ -2101,17 +1868,13 @@ const file_tavolo_feed_v1_subscription_proto_rawDesc = "" +
 	"\x15SubscriptionsResponse\x12B\n" +
 	"\rsubscriptions\x18\x01 \x03(\v2\x1c.tavolo.feed.v1.SubscriptionR\rsubscriptions\"%\n" +
 	"\x13SubscriptionRequest\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\tR\x02id\"\xaa\x01\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\"\x9f\x01\n" +
 	"\vPullRequest\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\fR\x05token\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\x04R\x05after\x12\x14\n" +
 	"\x05limit\x18\x03 \x01(\rR\x05limit\x12!\n" +
 	"\fnewest_first\x18\x04 \x01(\bR\vnewestFirst\x12\x1c\n" +
-	"\tuncounted\x18\x05 \x01(\bR\tuncounted\x12\x18\n" +
-	"\anetwork\x18\x06 \x01(\tR\anetwork\"&\n" +
-	"\x0eRefusedRequest\x12\x14\n" +
-	"\x05token\x18\x01 \x01(\fR\x05token\"\x11\n" +
-	"\x0fRefusedResponse\"\x9a\x03\n" +
+	"\tuncounted\x18\x05 \x01(\bR\tuncountedJ\x04\b\x06\x10\aR\anetwork\"\x9a\x03\n" +
 	"\fPullResponse\x127\n" +
 	"\aentries\x18\x01 \x03(\v2\x1d.tavolo.feed.v1.NumberedEntryR\aentries\x12\"\n" +
 	"\fsubscription\x18\x02 \x01(\tR\fsubscription\x12/\n" +
@@ -2154,14 +1917,7 @@ const file_tavolo_feed_v1_subscription_proto_rawDesc = "" +
 	"\vKeysRequest\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\fR\x05token\"\"\n" +
 	"\fKeysResponse\x12\x12\n" +
-	"\x04keys\x18\x01 \x03(\tR\x04keys*\x96\x01\n" +
-	"\n" +
-	"NoticeKind\x12\x1b\n" +
-	"\x17NOTICE_KIND_UNSPECIFIED\x10\x00\x12\x1b\n" +
-	"\x17NOTICE_KIND_NEW_NETWORK\x10\x01\x12\x19\n" +
-	"\x15NOTICE_KIND_MANY_USES\x10\x02\x12\x18\n" +
-	"\x14NOTICE_KIND_TOO_FAST\x10\x03\x12\x19\n" +
-	"\x15NOTICE_KIND_AFTER_END\x10\x04B$Z\"tavolo/proto/tavolo/feed/v1;feedv1b\x06proto3"
+	"\x04keys\x18\x01 \x03(\tR\x04keysB$Z\"tavolo/proto/tavolo/feed/v1;feedv1b\x06proto3"
 
 var (
 	file_tavolo_feed_v1_subscription_proto_rawDescOnce sync.Once
@@ -2175,85 +1931,77 @@ func file_tavolo_feed_v1_subscription_proto_rawDescGZIP() []byte {
 	return file_tavolo_feed_v1_subscription_proto_rawDescData
 }
 
-var file_tavolo_feed_v1_subscription_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_tavolo_feed_v1_subscription_proto_msgTypes = make([]protoimpl.MessageInfo, 32)
+var file_tavolo_feed_v1_subscription_proto_msgTypes = make([]protoimpl.MessageInfo, 29)
 var file_tavolo_feed_v1_subscription_proto_goTypes = []any{
-	(NoticeKind)(0),                // 0: tavolo.feed.v1.NoticeKind
-	(*FeedScope)(nil),              // 1: tavolo.feed.v1.FeedScope
-	(*FeedPlace)(nil),              // 2: tavolo.feed.v1.FeedPlace
-	(*Subscription)(nil),           // 3: tavolo.feed.v1.Subscription
-	(*Notice)(nil),                 // 4: tavolo.feed.v1.Notice
-	(*Webhook)(nil),                // 5: tavolo.feed.v1.Webhook
-	(*DeadLetter)(nil),             // 6: tavolo.feed.v1.DeadLetter
-	(*FeedEntriesRequest)(nil),     // 7: tavolo.feed.v1.FeedEntriesRequest
-	(*FeedEntriesResponse)(nil),    // 8: tavolo.feed.v1.FeedEntriesResponse
-	(*WithdrawnVotesRequest)(nil),  // 9: tavolo.feed.v1.WithdrawnVotesRequest
-	(*WithdrawnVotesResponse)(nil), // 10: tavolo.feed.v1.WithdrawnVotesResponse
-	(*ReleasedEntry)(nil),          // 11: tavolo.feed.v1.ReleasedEntry
-	(*SubscribeRequest)(nil),       // 12: tavolo.feed.v1.SubscribeRequest
-	(*SubscriptionsRequest)(nil),   // 13: tavolo.feed.v1.SubscriptionsRequest
-	(*SubscriptionsResponse)(nil),  // 14: tavolo.feed.v1.SubscriptionsResponse
-	(*SubscriptionRequest)(nil),    // 15: tavolo.feed.v1.SubscriptionRequest
-	(*PullRequest)(nil),            // 16: tavolo.feed.v1.PullRequest
-	(*RefusedRequest)(nil),         // 17: tavolo.feed.v1.RefusedRequest
-	(*RefusedResponse)(nil),        // 18: tavolo.feed.v1.RefusedResponse
-	(*PullResponse)(nil),           // 19: tavolo.feed.v1.PullResponse
-	(*EntriesRequest)(nil),         // 20: tavolo.feed.v1.EntriesRequest
-	(*WebhookRequest)(nil),         // 21: tavolo.feed.v1.WebhookRequest
-	(*WebhookAdded)(nil),           // 22: tavolo.feed.v1.WebhookAdded
-	(*WebhookActRequest)(nil),      // 23: tavolo.feed.v1.WebhookActRequest
-	(*WebhookEnded)(nil),           // 24: tavolo.feed.v1.WebhookEnded
-	(*WebhookTested)(nil),          // 25: tavolo.feed.v1.WebhookTested
-	(*DeadLettersResponse)(nil),    // 26: tavolo.feed.v1.DeadLettersResponse
-	(*ReplayResponse)(nil),         // 27: tavolo.feed.v1.ReplayResponse
-	(*KeysRequest)(nil),            // 28: tavolo.feed.v1.KeysRequest
-	(*KeysResponse)(nil),           // 29: tavolo.feed.v1.KeysResponse
-	nil,                            // 30: tavolo.feed.v1.FeedEntriesResponse.LinesEntry
-	nil,                            // 31: tavolo.feed.v1.FeedEntriesResponse.WaitingVotesEntry
-	nil,                            // 32: tavolo.feed.v1.PullResponse.ReleasedAtEntry
-	(v1.Area)(0),                   // 33: tavolo.event.v1.Area
-	(v1.Outcome)(0),                // 34: tavolo.event.v1.Outcome
-	(*timestamppb.Timestamp)(nil),  // 35: google.protobuf.Timestamp
-	(*Entry)(nil),                  // 36: tavolo.feed.v1.Entry
-	(*NumberedEntry)(nil),          // 37: tavolo.feed.v1.NumberedEntry
-	(*PublicFilter)(nil),           // 38: tavolo.feed.v1.PublicFilter
+	(*FeedScope)(nil),              // 0: tavolo.feed.v1.FeedScope
+	(*FeedPlace)(nil),              // 1: tavolo.feed.v1.FeedPlace
+	(*Subscription)(nil),           // 2: tavolo.feed.v1.Subscription
+	(*Webhook)(nil),                // 3: tavolo.feed.v1.Webhook
+	(*DeadLetter)(nil),             // 4: tavolo.feed.v1.DeadLetter
+	(*FeedEntriesRequest)(nil),     // 5: tavolo.feed.v1.FeedEntriesRequest
+	(*FeedEntriesResponse)(nil),    // 6: tavolo.feed.v1.FeedEntriesResponse
+	(*WithdrawnVotesRequest)(nil),  // 7: tavolo.feed.v1.WithdrawnVotesRequest
+	(*WithdrawnVotesResponse)(nil), // 8: tavolo.feed.v1.WithdrawnVotesResponse
+	(*ReleasedEntry)(nil),          // 9: tavolo.feed.v1.ReleasedEntry
+	(*SubscribeRequest)(nil),       // 10: tavolo.feed.v1.SubscribeRequest
+	(*SubscriptionsRequest)(nil),   // 11: tavolo.feed.v1.SubscriptionsRequest
+	(*SubscriptionsResponse)(nil),  // 12: tavolo.feed.v1.SubscriptionsResponse
+	(*SubscriptionRequest)(nil),    // 13: tavolo.feed.v1.SubscriptionRequest
+	(*PullRequest)(nil),            // 14: tavolo.feed.v1.PullRequest
+	(*PullResponse)(nil),           // 15: tavolo.feed.v1.PullResponse
+	(*EntriesRequest)(nil),         // 16: tavolo.feed.v1.EntriesRequest
+	(*WebhookRequest)(nil),         // 17: tavolo.feed.v1.WebhookRequest
+	(*WebhookAdded)(nil),           // 18: tavolo.feed.v1.WebhookAdded
+	(*WebhookActRequest)(nil),      // 19: tavolo.feed.v1.WebhookActRequest
+	(*WebhookEnded)(nil),           // 20: tavolo.feed.v1.WebhookEnded
+	(*WebhookTested)(nil),          // 21: tavolo.feed.v1.WebhookTested
+	(*DeadLettersResponse)(nil),    // 22: tavolo.feed.v1.DeadLettersResponse
+	(*ReplayResponse)(nil),         // 23: tavolo.feed.v1.ReplayResponse
+	(*KeysRequest)(nil),            // 24: tavolo.feed.v1.KeysRequest
+	(*KeysResponse)(nil),           // 25: tavolo.feed.v1.KeysResponse
+	nil,                            // 26: tavolo.feed.v1.FeedEntriesResponse.LinesEntry
+	nil,                            // 27: tavolo.feed.v1.FeedEntriesResponse.WaitingVotesEntry
+	nil,                            // 28: tavolo.feed.v1.PullResponse.ReleasedAtEntry
+	(v1.Area)(0),                   // 29: tavolo.event.v1.Area
+	(v1.Outcome)(0),                // 30: tavolo.event.v1.Outcome
+	(*timestamppb.Timestamp)(nil),  // 31: google.protobuf.Timestamp
+	(*Entry)(nil),                  // 32: tavolo.feed.v1.Entry
+	(*NumberedEntry)(nil),          // 33: tavolo.feed.v1.NumberedEntry
+	(*PublicFilter)(nil),           // 34: tavolo.feed.v1.PublicFilter
 }
 var file_tavolo_feed_v1_subscription_proto_depIdxs = []int32{
-	2,  // 0: tavolo.feed.v1.FeedScope.places:type_name -> tavolo.feed.v1.FeedPlace
-	33, // 1: tavolo.feed.v1.FeedScope.areas:type_name -> tavolo.event.v1.Area
-	34, // 2: tavolo.feed.v1.FeedScope.outcomes:type_name -> tavolo.event.v1.Outcome
-	1,  // 3: tavolo.feed.v1.Subscription.scope:type_name -> tavolo.feed.v1.FeedScope
-	35, // 4: tavolo.feed.v1.Subscription.created_at:type_name -> google.protobuf.Timestamp
-	35, // 5: tavolo.feed.v1.Subscription.expires_at:type_name -> google.protobuf.Timestamp
-	35, // 6: tavolo.feed.v1.Subscription.revoked_at:type_name -> google.protobuf.Timestamp
-	35, // 7: tavolo.feed.v1.Subscription.used_at:type_name -> google.protobuf.Timestamp
-	5,  // 8: tavolo.feed.v1.Subscription.webhooks:type_name -> tavolo.feed.v1.Webhook
-	4,  // 9: tavolo.feed.v1.Subscription.notices:type_name -> tavolo.feed.v1.Notice
-	0,  // 10: tavolo.feed.v1.Notice.kind:type_name -> tavolo.feed.v1.NoticeKind
-	35, // 11: tavolo.feed.v1.Notice.at:type_name -> google.protobuf.Timestamp
-	35, // 12: tavolo.feed.v1.Webhook.next_try_at:type_name -> google.protobuf.Timestamp
-	35, // 13: tavolo.feed.v1.DeadLetter.at:type_name -> google.protobuf.Timestamp
-	11, // 14: tavolo.feed.v1.FeedEntriesResponse.entries:type_name -> tavolo.feed.v1.ReleasedEntry
-	30, // 15: tavolo.feed.v1.FeedEntriesResponse.lines:type_name -> tavolo.feed.v1.FeedEntriesResponse.LinesEntry
-	31, // 16: tavolo.feed.v1.FeedEntriesResponse.waiting_votes:type_name -> tavolo.feed.v1.FeedEntriesResponse.WaitingVotesEntry
-	36, // 17: tavolo.feed.v1.ReleasedEntry.entry:type_name -> tavolo.feed.v1.Entry
-	35, // 18: tavolo.feed.v1.ReleasedEntry.released_at:type_name -> google.protobuf.Timestamp
-	34, // 19: tavolo.feed.v1.ReleasedEntry.outcome:type_name -> tavolo.event.v1.Outcome
-	1,  // 20: tavolo.feed.v1.SubscribeRequest.scope:type_name -> tavolo.feed.v1.FeedScope
-	3,  // 21: tavolo.feed.v1.SubscriptionsResponse.subscriptions:type_name -> tavolo.feed.v1.Subscription
-	37, // 22: tavolo.feed.v1.PullResponse.entries:type_name -> tavolo.feed.v1.NumberedEntry
-	1,  // 23: tavolo.feed.v1.PullResponse.scope:type_name -> tavolo.feed.v1.FeedScope
-	32, // 24: tavolo.feed.v1.PullResponse.released_at:type_name -> tavolo.feed.v1.PullResponse.ReleasedAtEntry
-	1,  // 25: tavolo.feed.v1.EntriesRequest.scope:type_name -> tavolo.feed.v1.FeedScope
-	38, // 26: tavolo.feed.v1.EntriesRequest.filter:type_name -> tavolo.feed.v1.PublicFilter
-	5,  // 27: tavolo.feed.v1.WebhookAdded.webhook:type_name -> tavolo.feed.v1.Webhook
-	6,  // 28: tavolo.feed.v1.DeadLettersResponse.dead_letters:type_name -> tavolo.feed.v1.DeadLetter
-	35, // 29: tavolo.feed.v1.PullResponse.ReleasedAtEntry.value:type_name -> google.protobuf.Timestamp
-	30, // [30:30] is the sub-list for method output_type
-	30, // [30:30] is the sub-list for method input_type
-	30, // [30:30] is the sub-list for extension type_name
-	30, // [30:30] is the sub-list for extension extendee
-	0,  // [0:30] is the sub-list for field type_name
+	1,  // 0: tavolo.feed.v1.FeedScope.places:type_name -> tavolo.feed.v1.FeedPlace
+	29, // 1: tavolo.feed.v1.FeedScope.areas:type_name -> tavolo.event.v1.Area
+	30, // 2: tavolo.feed.v1.FeedScope.outcomes:type_name -> tavolo.event.v1.Outcome
+	0,  // 3: tavolo.feed.v1.Subscription.scope:type_name -> tavolo.feed.v1.FeedScope
+	31, // 4: tavolo.feed.v1.Subscription.created_at:type_name -> google.protobuf.Timestamp
+	31, // 5: tavolo.feed.v1.Subscription.expires_at:type_name -> google.protobuf.Timestamp
+	31, // 6: tavolo.feed.v1.Subscription.revoked_at:type_name -> google.protobuf.Timestamp
+	31, // 7: tavolo.feed.v1.Subscription.used_at:type_name -> google.protobuf.Timestamp
+	3,  // 8: tavolo.feed.v1.Subscription.webhooks:type_name -> tavolo.feed.v1.Webhook
+	31, // 9: tavolo.feed.v1.Webhook.next_try_at:type_name -> google.protobuf.Timestamp
+	31, // 10: tavolo.feed.v1.DeadLetter.at:type_name -> google.protobuf.Timestamp
+	9,  // 11: tavolo.feed.v1.FeedEntriesResponse.entries:type_name -> tavolo.feed.v1.ReleasedEntry
+	26, // 12: tavolo.feed.v1.FeedEntriesResponse.lines:type_name -> tavolo.feed.v1.FeedEntriesResponse.LinesEntry
+	27, // 13: tavolo.feed.v1.FeedEntriesResponse.waiting_votes:type_name -> tavolo.feed.v1.FeedEntriesResponse.WaitingVotesEntry
+	32, // 14: tavolo.feed.v1.ReleasedEntry.entry:type_name -> tavolo.feed.v1.Entry
+	31, // 15: tavolo.feed.v1.ReleasedEntry.released_at:type_name -> google.protobuf.Timestamp
+	30, // 16: tavolo.feed.v1.ReleasedEntry.outcome:type_name -> tavolo.event.v1.Outcome
+	0,  // 17: tavolo.feed.v1.SubscribeRequest.scope:type_name -> tavolo.feed.v1.FeedScope
+	2,  // 18: tavolo.feed.v1.SubscriptionsResponse.subscriptions:type_name -> tavolo.feed.v1.Subscription
+	33, // 19: tavolo.feed.v1.PullResponse.entries:type_name -> tavolo.feed.v1.NumberedEntry
+	0,  // 20: tavolo.feed.v1.PullResponse.scope:type_name -> tavolo.feed.v1.FeedScope
+	28, // 21: tavolo.feed.v1.PullResponse.released_at:type_name -> tavolo.feed.v1.PullResponse.ReleasedAtEntry
+	0,  // 22: tavolo.feed.v1.EntriesRequest.scope:type_name -> tavolo.feed.v1.FeedScope
+	34, // 23: tavolo.feed.v1.EntriesRequest.filter:type_name -> tavolo.feed.v1.PublicFilter
+	3,  // 24: tavolo.feed.v1.WebhookAdded.webhook:type_name -> tavolo.feed.v1.Webhook
+	4,  // 25: tavolo.feed.v1.DeadLettersResponse.dead_letters:type_name -> tavolo.feed.v1.DeadLetter
+	31, // 26: tavolo.feed.v1.PullResponse.ReleasedAtEntry.value:type_name -> google.protobuf.Timestamp
+	27, // [27:27] is the sub-list for method output_type
+	27, // [27:27] is the sub-list for method input_type
+	27, // [27:27] is the sub-list for extension type_name
+	27, // [27:27] is the sub-list for extension extendee
+	0,  // [0:27] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_feed_v1_subscription_proto_init() }
@@ -2268,14 +2016,13 @@ func file_tavolo_feed_v1_subscription_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_feed_v1_subscription_proto_rawDesc), len(file_tavolo_feed_v1_subscription_proto_rawDesc)),
-			NumEnums:      1,
-			NumMessages:   32,
+			NumEnums:      0,
+			NumMessages:   29,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
 		GoTypes:           file_tavolo_feed_v1_subscription_proto_goTypes,
 		DependencyIndexes: file_tavolo_feed_v1_subscription_proto_depIdxs,
-		EnumInfos:         file_tavolo_feed_v1_subscription_proto_enumTypes,
 		MessageInfos:      file_tavolo_feed_v1_subscription_proto_msgTypes,
 	}.Build()
 	File_tavolo_feed_v1_subscription_proto = out.File

@@ -127,42 +127,6 @@ export declare type SubscriptionJson = {
    * @generated from field: repeated tavolo.feed.v1.Webhook webhooks = 9;
    */
   webhooks?: WebhookJson[];
-
-  /**
-   * Unusual uses of the token, newest first, at most 100. Tavolo blocks nothing because of them; the managers decide
-   * what to do.
-   *
-   * @generated from field: repeated tavolo.feed.v1.Notice notices = 10;
-   */
-  notices?: NoticeJson[];
-};
-
-/**
- * Notice is one kind of unusual use of a token on one day.
- *
- * @generated from message tavolo.feed.v1.Notice
- */
-export declare type NoticeJson = {
-  /**
-   * Kind of unusual use.
-   *
-   * @generated from field: tavolo.feed.v1.NoticeKind kind = 1;
-   */
-  kind?: NoticeKindJson;
-
-  /**
-   * When it first happened on that day, rounded to the hour.
-   *
-   * @generated from field: google.protobuf.Timestamp at = 2;
-   */
-  at?: TimestampJson;
-
-  /**
-   * Number of times on that day.
-   *
-   * @generated from field: uint64 times = 3;
-   */
-  times?: string;
 };
 
 /**
@@ -582,36 +546,6 @@ export declare type PullRequestJson = {
    * @generated from field: bool uncounted = 5;
    */
   uncounted?: boolean;
-
-  /**
-   * Network of the reader, such as 203.0.0.0/16, which Tavolo stores as a keyed hash. Empty: not known, or a further
-   * request of an open stream.
-   *
-   * @generated from field: string network = 6;
-   */
-  network?: string;
-};
-
-/**
- * RefusedRequest reports that the gateway rejected requests with a token because there were too many.
- *
- * @generated from message tavolo.feed.v1.RefusedRequest
- */
-export declare type RefusedRequestJson = {
-  /**
-   * SHA-256 of the token.
-   *
-   * @generated from field: bytes token = 1;
-   */
-  token?: string;
-};
-
-/**
- * RefusedResponse is empty.
- *
- * @generated from message tavolo.feed.v1.RefusedResponse
- */
-export declare type RefusedResponseJson = {
 };
 
 /**
@@ -874,11 +808,4 @@ export declare type KeysResponseJson = {
    */
   keys?: string[];
 };
-
-/**
- * NoticeKind is a kind of unusual use of a token.
- *
- * @generated from enum tavolo.feed.v1.NoticeKind
- */
-export declare type NoticeKindJson = "NOTICE_KIND_UNSPECIFIED" | "NOTICE_KIND_NEW_NETWORK" | "NOTICE_KIND_MANY_USES" | "NOTICE_KIND_TOO_FAST" | "NOTICE_KIND_AFTER_END";
 
