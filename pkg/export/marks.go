@@ -74,7 +74,7 @@ func markRows(workspace string, table *apiv1.MarkTable, person *apiv1.MarkRow) (
 			}
 			group, session, own := decision.Split(d.Id)
 			rows = append(rows, []any{
-				workspace, group, int(person.Number), int(person.Meetings), int(person.Attended), yesOrNo(!person.NotAsked),
+				workspace, group, int(person.Number), int(person.Meetings), int(person.Attended), yesOrNo(true),
 				session[len(group)+1:], own, d.Summary.DecidedAt.AsTime().In(italy.Zone),
 				enumCell(column.Matter), mark.Kind, role, mark.Reason,
 			})

@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/minutes"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -101,6 +102,7 @@ func (g *generator) addNewcomer() {
 func (m Meeting) Weave(steps []minutes.Step, pseudonyms map[string]string) []minutes.Step {
 	file := m.File
 	session := file.Initiative.ID + ":" + file.Session.ID
+	agreeToResearch(steps)
 	for _, decisionID := range m.Untold.Eased {
 		steps = insertUnanimityRule(steps, file.Department.ID, session+":"+decisionID)
 	}
@@ -123,6 +125,16 @@ func (m Meeting) Weave(steps []minutes.Step, pseudonyms map[string]string) []min
 	}
 
 	return steps
+}
+
+// agreeToResearch lets everyone who is enrolled say yes, because the tab People would otherwise be empty.
+func agreeToResearch(steps []minutes.Step) {
+	for _, step := range steps {
+		for _, enrolment := range step.Command.GetEnrolParticipants().GetEnrolments() {
+			enrolment.Consents = append(enrolment.Consents,
+				&eventv1.ConsentStated{Consent: initiative.Research, Version: initiative.ConsentsVersion, Given: true})
+		}
+	}
 }
 
 func newStep(path string, occurredAt *timestamppb.Timestamp, body proto.Message) minutes.Step {

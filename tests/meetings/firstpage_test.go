@@ -94,6 +94,9 @@ func TestOnlyTheEvaluationsOverviewTellsWhoProposed(t *testing.T) {
 		member.Call(&apiv1.EnterRequest{Secret: invitation.Secret, Id: NewID()}, &apiv1.MeView{}), "account/evaluator-in-group")
 	operator.ExpectPage(departmentPage+"/proposals", nil, http.StatusOK, "<table")
 
+	// People from minutes files are in the totals above, and have rows only after a yes.
+	eva.ExpectPage(departmentPage+"/people", nil, http.StatusOK, "No one is shown yet", "s facilitator to put the question")
+	operator.AgreeToResearch(DSM, Orari)
 	list := MustCallAs[apiv1.ListPersonRolesResponse](eva, &apiv1.ListPersonRolesRequest{Workspace: DSM})
 	marks := csvRecords(t, eva.ExpectPage("/v1/workspaces/"+DSM+"/export/marks.csv", nil, http.StatusOK))
 	if len(list.People) != 10 || len(list.Users) != 10 || len(marks) != 10 {

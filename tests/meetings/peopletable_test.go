@@ -71,28 +71,39 @@ func TestPeopleTable_FollowsTodaysConsentForEveryReader(t *testing.T) {
 	expectRows("a facilitator", e.devices["Marta"], 15)
 	e.devices["Ada"].ExpectPage(file, nil, http.StatusForbidden)
 	before := expectRows("an evaluator", evaluator, 15)
-	first := before.Groups[0].Table.People[0]
+	// The evaluator's rows have aliases, so the operator's say which is the first service user's.
+	position := slices.IndexFunc(MustCallAs[apiv1.PeopleTable](e.operator, request).Groups[0].Table.People,
+		func(row *apiv1.MarkRow) bool { return row.Participant == people[1] })
+	rows := before.Groups[0].Table.People
+	first := rows[position]
+	if !slices.IsSortedFunc(rows, func(a, b *apiv1.MarkRow) int { return int(a.Number) - int(b.Number) }) {
+		t.Errorf("rows = %v, want them by number", rows)
+	}
 	year, proof := fmt.Sprint(tab, "/", Orari, "/"), "/w/"+DSM+"/d/"+agreementID(0)+"/why?person="
 	for page, forMember := range map[string]int{year: http.StatusForbidden, proof: http.StatusNotFound} {
 		evaluator.ExpectPage(fmt.Sprint(page, first.Number), nil, http.StatusOK, "Was there when the group agreed")
 		e.devices["Ada"].ExpectPage(fmt.Sprint(page, first.Number), nil, forMember)
 	}
 
+	why := &apiv1.WhyRequest{Workspace: DSM, Decision: agreementID(3), Who: first.Participant}
+	ExpectCode(t, "the role under an alias", MustCallAs[apiv1.WhyResponse](evaluator, why).Judgement.Participant, first.Participant)
 	evaluator.ExpectPage("/w/"+DSM+"/d/"+agreementID(0), nil, http.StatusOK, "!"+proof)
 
 	// One person refuses, one turns out to be her, and two others are one.
 	e.send(e.operator, refuseResearch(people[14]))
-	for kept, second := range map[string]string{first.Participant: people[14], people[2]: people[15]} {
+	for kept, second := range map[string]string{people[1]: people[14], people[2]: people[15]} {
 		MustCallAs[apiv1.MergeSeatsResponse](e.operator,
 			&apiv1.MergeSeatsRequest{Workspace: DSM, Initiative: Orari, Participant: kept, With: second})
 	}
-	merged := expectRows("an evaluator", evaluator, 12).Groups[0].Table.People[0]
+	expectRows("an evaluator", evaluator, 12)
+	rows = MustCallAs[apiv1.PeopleTable](e.operator, request).Groups[0].Table.People
+	merged := rows[slices.IndexFunc(rows, func(row *apiv1.MarkRow) bool { return row.Participant == people[2] })]
 	ExpectCode(t, "the merged person's first mark", merged.Cells[1].Marks[0].Kind, "decisive")
 
 	request.Period = &apiv1.EvidencePeriod{AsOf: before.AsOf, KnownAt: before.KnownAt}
-	for _, group := range MustCallAs[apiv1.PeopleTable](evaluator, request).Groups {
+	for _, group := range MustCallAs[apiv1.PeopleTable](e.operator, request).Groups {
 		for _, person := range group.Table.People {
-			if person.Participant == first.Participant || person.Participant == people[14] {
+			if person.Participant == people[1] || person.Participant == people[14] {
 				t.Errorf("the earlier record has person %d, want no one who refuses today", person.Number)
 			}
 		}
@@ -103,7 +114,6 @@ func TestPeopleTable_FollowsTodaysConsentForEveryReader(t *testing.T) {
 		unknown := evaluator.ExpectPage(page+"999", nil, http.StatusNotFound)
 		ExpectCode(t, "a refused number", textOf(parsePage(refused)), textOf(parsePage(unknown)))
 	}
-	why := &apiv1.WhyRequest{Workspace: DSM, Decision: agreementID(3), Who: first.Participant}
 	ExpectCode(t, "the role of a person who refuses", evaluator.Call(why, &apiv1.WhyResponse{}), "role/not-judged")
 }
 

@@ -161,6 +161,7 @@ func (d *drawnDepartment) record(operator *Browser) {
 	for _, file := range d.files {
 		MustCallAs[commandv1.Receipt](operator, &apiv1.ImportMinutesRequest{Name: "a.yaml", File: []byte(file)})
 	}
+	operator.AgreeToResearch(d.id, "g")
 	for _, followUp := range d.followUps {
 		MustCallAs[commandv1.Receipt](operator, followUp)
 	}

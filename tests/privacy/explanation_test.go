@@ -39,7 +39,7 @@ func TestExchangedAdviceChangesNoExplanation(t *testing.T) {
 	unexplained := regexp.MustCompile(`"explanation": ?""`)
 	legend := catalogue.Sentence("reason/advice_adopted", "en", nil)
 
-	outlets := map[string][]string{}
+	outlets, codes := map[string][]string{}, map[string]int{}
 	for _, advice := range []string{"for", "against"} {
 		srv := StartServer(t, node.Options{Limits: WithoutRateLimits()})
 		srv.ImportMinutes(fmt.Appendf(nil, onlyAdviser, DSM, advice))
@@ -49,18 +49,22 @@ func TestExchangedAdviceChangesNoExplanation(t *testing.T) {
 
 		for _, source := range slices.Sorted(maps.Keys(read)) {
 			text := html.UnescapeString(read[source])
+			codes[advice] += strings.Count(text, "advice_adopted") // codebooks list it in both cases
 			if strings.Contains(text, want) {
 				outlets[advice] = append(outlets[advice], source)
 			}
 			if !strings.HasPrefix(source, "live ") && strings.Contains(text, `"roleAtDecision"`) && unexplained.MatchString(text) {
 				t.Errorf("%s has a role without an explanation", source)
 			}
-			if strings.Contains(text, "<html") && strings.Contains(text, legend) {
+			if isAnswer := strings.Contains(text, "<html") || strings.Contains(text, `"roleAtDecision"`); isAnswer && strings.Contains(text, legend) {
 				t.Errorf("%s tells that the advice %q was followed", source, advice)
 			}
 		}
 	}
 
+	if codes["for"] != codes["against"] {
+		t.Errorf("advice_adopted occurs %v times by advice, want no difference", codes)
+	}
 	if !slices.Equal(outlets["for"], outlets["against"]) {
 		t.Errorf("the explanation is in %q after advice for, but in %q after advice against", outlets["for"], outlets["against"])
 	}

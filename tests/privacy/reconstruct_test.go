@@ -19,6 +19,7 @@ import (
 	"tavolo/internal/testkit/testclock"
 	"tavolo/internal/transport/call/apipath"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
@@ -111,9 +112,24 @@ func (rc *reconstruction) importMeeting(department string, votes []string) {
 		"initiative: {id: gruppo, title: Orari, scope: area, area: rehabilitation, stage: design}\n" +
 		"session: {id: 2026-03-05, title: Incontro, kind: meeting, opened_at: 2026-03-05T16:00:00+01:00, closed_at: 2026-03-05T18:00:00+01:00}\nparticipants:\n"
 
-	for _, who := range voters {
-		file += "  - {id: " + who + ", constituency: " + map[byte]string{'u': "user", 'p': "professional"}[who[0]] + "}\n"
+	// The voters agree to research. They have the same pseudonyms in each department, and so the same numbers.
+	enrolment := &commandv1.EnrolParticipants{Workspace: department, Initiative: "gruppo"}
+	for i, who := range voters {
+		side := map[byte]string{'u': "user", 'p': "professional"}[who[0]]
+		file += "  - {id: " + who + ", constituency: " + side + "}\n"
+		enrolment.Enrolments = append(enrolment.Enrolments, &commandv1.Enrolment{
+			Ref: ClearText(who), DrawnParticipant: fmt.Sprint("01900000-0000-7000-8000-00000000000", i), Constituency: side,
+			Consents: []*eventv1.ConsentStated{{Consent: "research", Given: true}},
+		})
 	}
+	rc.Operator().SendAll(
+		&commandv1.FoundWorkspace{Workspace: department, Name: ClearText("DSM"), Region: "Emilia-Romagna"},
+		&commandv1.OpenInitiative{
+			Workspace: department, Initiative: "gruppo", Title: ClearText("Orari"),
+			Scope: eventv1.Scope_SCOPE_AREA, Area: eventv1.Area_AREA_REHABILITATION, Stage: eventv1.Stage_STAGE_DESIGN,
+		},
+		enrolment,
+	)
 
 	file += "items:\n" + item("maggioranza", "{method: majority}", "", electorate("binding_vote", votes[0], ballot)) +
 		item("lati", sides, "", electorate("binding_vote", votes[0], ballot)) +
@@ -146,10 +162,7 @@ func (rc *reconstruction) enter() {
 	var ids []string
 	for _, department := range rc.departments {
 		ids = append(ids, department, "DEPARTMENT")
-		var group struct {
-			Participants []struct{ Participant string }
-			Decisions    []struct{ Phase string }
-		}
+		var group struct{ Decisions []struct{ Phase string } }
 
 		Until(rc.T, "the meeting of "+department+" is known", func() bool {
 			rc.CallJSON(apipath.InitiativeServiceGetInitiative,
@@ -158,10 +171,6 @@ func (rc *reconstruction) enter() {
 				return d.Phase != "DECISION_PHASE_CLOSED"
 			})
 		})
-
-		for n, p := range group.Participants {
-			ids = append(ids, p.Participant, fmt.Sprint("PERSON-", n+1))
-		}
 	}
 
 	rc.commonNames = strings.NewReplacer(ids...)
@@ -252,7 +261,7 @@ func (rc *reconstruction) requests(department string) map[string][]proto.Message
 	return byProcedure
 }
 
-// people returns the pseudonyms in one department, in the order of its list of participants.
+// people returns the aliases in one department, in the order of the evaluator's list.
 func (rc *reconstruction) people(department string) (sources []string) {
 	rc.T.Helper()
 	var group apiv1.InitiativeView

@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/testing/protocmp"
 
+	"tavolo/internal/privacy/audience"
 	"tavolo/internal/transport/call/apipath"
 	"tavolo/pkg/domain/initiative"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -24,7 +25,7 @@ import (
 
 // The test of docs/rules/readers.md, "Single people's roles".
 
-// The positions of the people who stay out of research. Their numbers, from 5, are those of no page or contribution.
+// The positions of the people who stay out of research.
 const refuses, withdraws, isUnasked, isErased, leadsAndRefuses = 4, 5, 6, 7, 8
 
 const (
@@ -53,14 +54,14 @@ func TestEvaluatorsGetNoEntryWithoutConsent(t *testing.T) {
 		})
 	}
 	before := readVote()
-	numbers := srv.numbersFor(evaluator)
+	numbers, aliases := srv.numbersFor(evaluator)
 
 	// While a page stays open, later subscribers share its document, which must follow the refusals.
-	WatchTopicIn(t, evaluator, exchangeWorkspace, "session:"+exchangeSession).Until("snapshot", group.people[withdraws])
+	WatchTopicIn(t, evaluator, exchangeWorkspace, "session:"+exchangeSession).Until("snapshot", aliases[group.people[withdraws]])
 
 	srv.stayOutOfResearch()
 	after := readVote()
-	if got, want := len(after.Electors), len(before.Electors)-len(staysOut); got != want {
+	if got, want := len(after.Electors), len(group.people)-len(staysOut); got != want {
 		t.Errorf("the vote lists %d people, want %d", got, want)
 	}
 	totals := func(vote *apiv1.DecisionView) []any { return []any{vote.Tally, vote.Sides, vote.Count, vote.Headcount} }
@@ -71,24 +72,29 @@ func TestEvaluatorsGetNoEntryWithoutConsent(t *testing.T) {
 		t.Errorf("the vote counts %d ballots, want %d", got, want)
 	}
 
-	var outside, outsideNumbers []string
+	var outside, outsideAliases, outsideNumbers []string
 	for _, position := range staysOut {
 		outside = append(outside, group.people[position])
 		outsideNumbers = append(outsideNumbers, numbers[group.people[position]])
+		if position != isUnasked { // the evaluator never had hers
+			outsideAliases = append(outsideAliases, aliases[group.people[position]])
+		}
 	}
 	consenting := group.people[firstPerson]
 
 	for _, phase := range []string{"during the meeting", "after the meeting"} {
-		sources := srv.readAsEvaluator(append(outside, consenting), append(outsideNumbers, numbers[consenting]))
-		ExpectHidden(t, "an evaluator "+phase, sources, anyPerson(outside, outsideNumbers),
-			consenting, "persona "+numbers[consenting], "Person "+numbers[consenting])
+		sources := srv.readAsEvaluator(append(outsideAliases, aliases[consenting]), append(outsideNumbers, numbers[consenting]))
+
+		// No one's pseudonym may appear, because it begins with the time of joining.
+		ExpectHidden(t, "an evaluator "+phase, sources, anyPerson(slices.Concat(group.people, outsideAliases), outsideNumbers),
+			aliases[consenting], "persona "+numbers[consenting], "Person "+numbers[consenting])
 
 		maps.DeleteFunc(sources, func(source, text string) bool {
 			isTabPeople := strings.Contains(source, "/audit/people") || strings.Contains(text, "Person "+numbers[consenting]+"</h1>")
 			isClient := strings.Contains(text, `id="app"`) // its page has responses of the API, and a browser test
 			return isTabPeople || isClient || !strings.Contains(text, "<html")
 		})
-		ExpectHidden(t, "an evaluator's other pages "+phase, sources, anyPerson(group.people, []string{`\d+`}),
+		ExpectHidden(t, "an evaluator's other pages "+phase, sources, anyPerson(slices.Collect(maps.Values(aliases)), []string{`\d+`}),
 			fmt.Sprint(len(group.people), " people"))
 
 		if phase == "during the meeting" {
@@ -193,15 +199,29 @@ func (srv *exchangeServer) stayOutOfResearch() {
 	})
 }
 
-func (srv *exchangeServer) numbersFor(evaluator *Browser) map[string]string {
-	group := MustCallAs[apiv1.InitiativeView](evaluator,
-		&apiv1.GetInitiativeRequest{Workspace: exchangeWorkspace, Initiative: exchangeGroup})
-
-	numbers := map[string]string{}
-	for _, person := range group.Participants {
-		numbers[person.Participant] = strconv.Itoa(int(person.Number))
+// numbersFor returns everyone's number, and the aliases of those whom the evaluator finds, by pseudonym.
+func (srv *exchangeServer) numbersFor(evaluator *Browser) (numbers, aliases map[string]string) {
+	group := &initiative.State{}
+	request := &apiv1.GetInitiativeRequest{Workspace: exchangeWorkspace, Initiative: exchangeGroup}
+	for _, person := range MustCallAs[apiv1.InitiativeView](srv.Operator(), request).Participants {
+		group.Members = append(group.Members, initiative.Member{Participant: person.Participant})
 	}
-	return numbers
+
+	found := MustCallAs[apiv1.InitiativeView](evaluator, request).Participants
+	for i, person := range found {
+		if i > 0 && person.Number < found[i-1].Number || person.MemberSince != nil {
+			srv.T.Errorf("the evaluator reads %v, want the people by number and without the day of joining", found)
+		}
+	}
+
+	numbers, aliases = map[string]string{}, map[string]string{}
+	for participant, number := range audience.Numbers(group) {
+		numbers[participant] = strconv.Itoa(int(number))
+		if i := slices.IndexFunc(found, func(p *apiv1.ParticipantView) bool { return p.Number == number }); i >= 0 {
+			aliases[participant] = found[i].Participant
+		}
+	}
+	return numbers, aliases
 }
 
 // readAsEvaluator also asks for each of the people. A response loses the pseudonym that its request had, because

@@ -3,6 +3,7 @@
 package peopletable
 
 import (
+	"cmp"
 	"slices"
 
 	"tavolo/pkg/domain/decision"
@@ -39,7 +40,7 @@ type Decision struct {
 	IsWithheld bool
 }
 
-// OfUsers returns a row for each service user who has a number, and whether others are or may be missing.
+// OfUsers returns a row for each service user who has a number, sorted by it, and whether others are or may be missing.
 func OfUsers(record Record, view decision.UserView, numbers map[string]uint32) (_ *apiv1.MarkTable, isIncomplete bool) {
 	table, columns := record.layOut(func(d *Decision) bool { return !d.pointsAtObjector() })
 	isIncomplete = slices.ContainsFunc(record.Decisions, func(d Decision) bool { return hasUnnamed(d.Meeting, view) })
@@ -66,6 +67,7 @@ func OfUsers(record Record, view decision.UserView, numbers map[string]uint32) (
 		}
 	}
 
+	slices.SortFunc(table.People, func(a, b *apiv1.MarkRow) int { return cmp.Compare(a.Number, b.Number) })
 	return table, isIncomplete
 }
 

@@ -25,7 +25,7 @@ type person struct {
 	judgements map[*Decision]*apiv1.Judgement
 }
 
-// people returns the members by number, without guests.
+// people returns the members, without guests.
 func (r Record) people() (people []*person) {
 	byID := map[string]*person{}
 	for i := range r.Group.Members {

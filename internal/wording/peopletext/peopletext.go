@@ -105,7 +105,7 @@ func (w Writer) Unmarked(table *apiv1.MarkTable) string {
 // Note is a remark on who is in a table.
 type Note struct{ Title, Text string }
 
-// Notes says whether people are missing or were not asked. Without any row, the first note says so, in words that do not
+// Notes says whether people are missing. Without any row, the first note says so, in words that do not
 // depend on what anyone answered.
 func (w Writer) Notes(table *apiv1.PeopleTable) (notes []Note) {
 	add := func(applies bool, titleKey, textKey string) {
@@ -114,16 +114,11 @@ func (w Writer) Notes(table *apiv1.PeopleTable) (notes []Note) {
 		}
 	}
 
-	hasRows, isAnyUnasked := len(table.Groups) > 0, false
-	for _, group := range table.Groups {
-		isAnyUnasked = isAnyUnasked || slices.ContainsFunc(group.Table.People, (*apiv1.MarkRow).GetNotAsked)
-	}
-
+	hasRows := len(table.Groups) > 0
 	add(table.Decisions == 0, "page/marks-nothing", "page/marks-nothing-why")
 	add(table.Decisions > 0 && !hasRows, "page/marks-empty", "page/marks-empty-why")
 	add(hasRows && table.Incomplete, "page/marks-incomplete", "page/marks-incomplete-why")
 	add(hasRows && !table.Incomplete, "page/marks-complete", "page/marks-complete-why")
-	add(isAnyUnasked, "page/marks-unasked", "page/marks-unasked-why")
 	add(len(table.Groups) > 1, "page/marks-numbers", "page/marks-numbers-why")
 	return notes
 }

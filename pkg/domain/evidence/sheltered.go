@@ -18,7 +18,7 @@ import (
 // it has this many votes in which the totals do not show which side the users took.
 const minVotesForExactWinRate = 5
 
-// ForEvaluators returns a copy of the facts without the data that could reveal how individuals voted.
+// ForEvaluators returns a copy of the facts without the data that could reveal how individuals voted or advised.
 //
 // The copy says whether service users won a vote only in calendar quarters that meet all of these conditions:
 //   - The quarter lies between from and to, and has ended by asOf.
@@ -44,6 +44,9 @@ func (facts *Reading) ForEvaluators(from, to, asOf time.Time) *Reading {
 			d := &redacted.decisions[i]
 			influence := &d.userInfluence[n]
 			influence.abstained = false
+			if influence.roleReason == role.AdviceAdopted { // with the outcome, it tells what a lone adviser advised
+				influence.roleReason = role.AdviceGiven
+			}
 
 			quarter := quarterStart(d.closedAt)
 			quarterEnd := quarter.AddDate(0, monthsPerQuarter, 0)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/role"
 )
 
 // evaluatorsRates returns what evaluators read of one measure: the bands, and then the exact numbers.
@@ -90,5 +91,35 @@ func TestForEvaluators_CountsAbstentionsInSmallVotes(t *testing.T) {
 	bands := w.evaluatorsRates(evidence.AllAbstained, anyTime, anyTime, endOfYear)
 	if len(bands) != 1 || bands[0].Band != evidence.BandHigh {
 		t.Errorf("bands = %+v, want one high band", bands)
+	}
+}
+
+func TestForEvaluators_HidesWhetherAdviceWasFollowed(t *testing.T) {
+	t.Parallel()
+
+	w := newTestWorkspace(t)
+	w.importMinutes(`format: tavolo-minutes/1
+department: {id: dsm}
+initiative: {id: g}
+session: {id: s, opened_at: "2026-06-01T16:00:00Z", closed_at: "2026-06-01T18:00:00Z"}
+participants: [{id: u1, constituency: user}, {id: p1, constituency: professional}]
+items:
+  - id: i
+    decision:
+      id: d
+      question: Open on Saturdays?
+      charter: {rule: {method: majority}}
+      electorate:
+        - {participant: u1, standing: consulted, advice: for}
+        - {participant: p1, standing: binding_vote, ballot: for}
+`)
+
+	var always time.Time
+	for want, facts := range map[role.Reason]*evidence.Reading{
+		role.AdviceAdopted: w.reading(), role.AdviceGiven: w.reading().ForEvaluators(always, always, endOfYear),
+	} {
+		if got := facts.PeriodData(evidence.Strict, always, always, endOfYear).Votes[0].Reason; got != want {
+			t.Errorf("reason = %s, want %s", got, want)
+		}
 	}
 }

@@ -45,7 +45,7 @@ type Audience struct {
 	// names that are hidden from other members.
 	Facilitates bool
 	// IsEvaluator is true for read-only reviewers from outside the group. They see roles, reasons and statistics, with
-	// pseudonyms such as "persona 7". They see no names, contributions or individual votes (see evaluators.go).
+	// pseudonyms such as "persona 4821". They see no names, contributions or individual votes (see evaluators.go).
 	IsEvaluator bool
 	// IsReadOnly is true if the caller has read-only access. Such a caller sees no per-person results (roles in
 	// decisions) of people who refused consent to research.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strconv"
 	"strings"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -21,20 +20,12 @@ import (
 )
 
 // This file redacts responses for evaluators. An evaluator has read access to a department but is not a member of its
-// groups. Evaluators see roles, reasons and statistics. Participants appear to them as "persona 7", without names,
+// groups. Evaluators see roles, reasons and statistics. Participants appear to them as "persona 4821", without names,
 // contributions or votes.
 
-// pseudonym returns the label that evaluators see instead of a participant's name, such as "persona 7". The label is
-// the same in every language and on every page of a group. Number 0 means that the participant has no number.
-func pseudonym(number uint32) string {
-	if number == 0 {
-		return "persona"
-	}
-	return "persona " + strconv.Itoa(int(number))
-}
-
 // evaluatorFields is the allowlist of the API's string fields that evaluators may read, mostly titles, questions, codes
-// and ids. clearTextForEvaluator clears all other string fields, so new fields are hidden by default.
+// and ids. clearTextForEvaluator clears all other string fields, so new fields are hidden by default. No one in a
+// dispute is listed, because its author and the two outcomes would tell a corrected ballot.
 var evaluatorFields = func() map[protoreflect.FullName]bool {
 	fields := map[protoreflect.FullName]bool{}
 	for message, names := range map[string]string{
@@ -42,11 +33,10 @@ var evaluatorFields = func() map[protoreflect.FullName]bool {
 		"WordingView": "title", "StandingRuleView": "source",
 		"ParticipantView":  "participant body",
 		"ContributionView": "by",
-		"DecisionView":     "id item question proposal ratifier repeats arrived contested_by undecided removed",
-		"DecisionSummary": "id item question winners tied winner_titles tied_titles awaited implementer due " +
-			"contested_by answer_awaited",
-		"DisputeView": "by settled_by", "OpenDisputeView": "by proposed_by", "SideView": "constituency",
-		"QuorumView": "constituency", "QuorumNowView": "constituency", "ConditionView": "of",
+		"DecisionView":     "id item question proposal ratifier repeats arrived undecided removed",
+		"DecisionSummary":  "id item question winners tied winner_titles tied_titles awaited implementer due",
+		"SideView":         "constituency",
+		"QuorumView":       "constituency", "QuorumNowView": "constituency", "ConditionView": "of",
 		"InquiryView": "text answer", "CorrectionView": "by reason question_before question_after",
 		"UnloggedView": "by text taken_on", // people who report a decision are informed that evaluators read it
 		"SessionView":  "current_item approved_by", "FloorView": "speaking hands suggested", "TalkTime": "who",
@@ -99,7 +89,7 @@ func clearTextForEvaluator(message protoreflect.Message) {
 // data.
 func pseudonymize(person *apiv1.ParticipantView) {
 	person.Ref = pseudonym(person.Number)
-	person.Namesake, person.AwaitsRoomQuestion = 0, false
+	person.Namesake, person.AwaitsRoomQuestion, person.MemberSince = 0, false, nil
 	person.Consents, person.EmployedByDepartment = nil, false
 	person.SideSource, person.ConsentSources, person.OpenQuestions = nil, nil, 0
 }
@@ -174,20 +164,41 @@ func removeObjections(decision *apiv1.DecisionView) {
 	}
 }
 
-// removeObjectionFromProof takes the proof of one person's role, in which an act before the close is their objection.
-func removeObjectionFromProof(explanation *apiv1.WhyResponse) {
+// redactPersonEvidence takes the proof of one person's role, in which an act before the close is their objection. After a
+// ballot was corrected, no one's proof cites a ballot, because only that voter's would lack the commit that cast it.
+func redactPersonEvidence(explanation *apiv1.WhyResponse) {
+	hasCorrectedBallot := slices.ContainsFunc(explanation.Proof, func(commit *apiv1.Proof) bool {
+		return slices.Contains(commit.Events, "ballot_corrected")
+	})
+
+	var kept []*apiv1.Proof
+	isClosed := false
 	for _, commit := range explanation.Proof {
-		if slices.Contains(commit.Events, "voting_closed") {
-			break
+		isClosed = isClosed || slices.Contains(commit.Events, "voting_closed")
+		commit.Events = slices.DeleteFunc(commit.Events, func(event string) bool {
+			return event == "act_recorded" && !isClosed || event == "ballot_cast" && hasCorrectedBallot
+		})
+		if hasCorrectedBallot {
+			commit.Ballots = nil
 		}
-		commit.Events = slices.DeleteFunc(commit.Events, func(event string) bool { return event == "act_recorded" })
+
+		if len(commit.Events) > 0 {
+			kept = append(kept, commit)
+			explanation.Judgement.Evidence = append(explanation.Judgement.Evidence, commit.Sequence)
+		}
 	}
-	explanation.Proof = slices.DeleteFunc(explanation.Proof, func(commit *apiv1.Proof) bool { return len(commit.Events) == 0 })
+	explanation.Proof = kept
 }
 
 // removeDisputedBallots removes the contents of disputed or corrected ballots, because they show how a person voted.
 // The disputes themselves and their outcomes are kept.
 func removeDisputedBallots(decision *apiv1.DecisionView) {
+	if len(decision.CorrectedBallots) > 0 {
+		for _, ballot := range decision.Ballots { // a correction changes the origin of its ballot
+			ballot.Origin = eventv1.BallotOrigin_BALLOT_ORIGIN_UNSPECIFIED
+		}
+	}
+
 	decision.CorrectedBallots = nil
 	for _, dispute := range decision.OpenDisputes {
 		dispute.Ballot = nil
@@ -266,15 +277,6 @@ func hideVotesInRole(j *apiv1.Judgement) {
 	j.Flags = slices.DeleteFunc(j.Flags, func(f string) bool { return !slices.Contains(voteNeutralRoleFlags, f) })
 }
 
-// disclosedReason returns the reason for a role in the form that evaluators may see. It replaces "advice adopted" with
-// "advice given", because anyone who knows the outcome could otherwise infer what the person advised.
-func disclosedReason(reason string) string {
-	if reason == string(role.AdviceAdopted) {
-		return string(role.AdviceGiven)
-	}
-	return reason
-}
-
 // withholdPersonRoles filters the roles that people and groups had in one decision. If an objection was dismissed, it
 // keeps only the groups' roles. Otherwise a reader could tell who objected, because the objector has a distinct role.
 func withholdPersonRoles(roles []*apiv1.Judgement) []*apiv1.Judgement {
@@ -316,6 +318,7 @@ func RestrictSession(reader *Reader, req *apiv1.GetSessionRequest) {
 	// With FewSeats, the response has a shortened attendance list, which always includes the participant SeatOf.
 	// Readers may ask only for themselves there. Facilitators get the full list anyway.
 	req.SeatOf = ""
+	req.FewSeats = req.FewSeats && !reader.IsEvaluator // the short list would tell who comes first
 	if req.FewSeats && !reader.Facilitates {
 		req.SeatOf = reader.participant
 	}
@@ -338,12 +341,12 @@ func (r Reader) restrictStatisticsFilter(filter *apiv1.EvidencePeriod) *apiv1.Ev
 }
 
 // keepRolesOfPerson filters the list down to the roles of one person, and drops the decisions that have no role left.
-// The argument person is a participant id or the label that the reader sees, such as "persona 7".
+// The argument person is a participant id, its alias, or the label that the reader sees, such as "persona 4821".
 func keepRolesOfPerson(list *apiv1.ListRolesResponse, person string) {
 	for _, decision := range list.Decisions {
 		decision.Roles = slices.DeleteFunc(decision.Roles, func(j *apiv1.Judgement) bool {
 			isGroup := j.Participant == ""
-			matchesPerson := j.Participant == person || j.Who == person
+			matchesPerson := j.Participant == person || j.Who == person || alias(j.Participant) == person
 			return isGroup || !matchesPerson
 		})
 	}

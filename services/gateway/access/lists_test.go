@@ -51,7 +51,7 @@ func TestQueriesAskOnlyForWhatOneMayRead(t *testing.T) {
 		becomes{readers &^ theOperator: ``, theOperator: `with_withdrawn: true`})
 	checkRestriction(t, "a meeting's short form", RestrictSession, `few_seats: true without_lists: true`, becomes{
 		seatedMembers: `few_seats: true without_lists: true seat_of: "me"`,
-		evaluators:    `few_seats: true`,
+		evaluators:    ``,
 		theOperator:   `few_seats: true without_lists: true with_withdrawn: true`,
 	})
 }

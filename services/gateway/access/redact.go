@@ -277,20 +277,19 @@ func (r Reader) RedactRoleExplanation(explanation *apiv1.WhyResponse) {
 		aboutPerson := explanation.Judgement.GetParticipant() != ""
 		removeSensitiveMeasures(explanation.Strength, aboutPerson)
 		if aboutPerson {
-			// Obstacles say why the person did not have a decisive role. They must not reveal that the person objected,
-			// or what they advised.
+			// Obstacles say why the person did not have a decisive role. They must not reveal that the person objected.
 			explanation.Obstacles = slices.DeleteFunc(explanation.Obstacles, func(obstacle *apiv1.Obstacle) bool {
 				return obstacle.Reason == string(role.ObjectionDismissed)
 			})
-			for _, obstacle := range explanation.Obstacles {
-				obstacle.Reason = disclosedReason(obstacle.Reason)
-			}
-			removeObjectionFromProof(explanation)
 		}
 	}
 
 	r.redactJudgement(explanation.Judgement)
-	if role.IsGroup(explanation.Judgement.GetWho()) && r.IsEvaluator {
+	switch {
+	case !r.IsEvaluator:
+	case explanation.Judgement.GetParticipant() != "":
+		redactPersonEvidence(explanation)
+	case role.IsGroup(explanation.Judgement.GetWho()):
 		redactGroupEvidence(explanation)
 	}
 }
@@ -301,19 +300,16 @@ func (r Reader) redactJudgement(judgement *apiv1.Judgement) {
 	}
 	if r.IsEvaluator {
 		hideVotesInRole(judgement)
+		judgement.Evidence = nil // it lists ballots, objections and contributions
 	}
 
 	switch {
 	case judgement.Participant == "":
-		if r.IsEvaluator { // it lists the ballots and contributions of a side's people
-			judgement.Evidence = nil
-		}
 	case r.maySeePrivateData(judgement.Participant):
 	case r.IsEvaluator:
 		judgement.Power, judgement.Shapley, judgement.Pivotal = "", "", ""
 		judgement.Who = pseudonym(judgement.Number)
-		judgement.Reason = disclosedReason(judgement.Reason)
-		return // keep Number (the 7 in "persona 7"), by which evaluators tell people apart
+		return // keep Number (the 4821 in "persona 4821"), by which evaluators tell people apart
 	default:
 		// Who is the displayed id, which can reveal the group ("u4" is a service user). Use the opaque id instead.
 		judgement.Who = judgement.Participant

@@ -1,8 +1,10 @@
 package access
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"maps"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -23,9 +25,9 @@ func WithCountsOnly(ctx context.Context) context.Context {
 	return context.WithValue(ctx, countsOnlyKey{}, true)
 }
 
-// LeaveOutPeople removes from an evaluator's response the people who stay out of research. It must run after the
-// method's own redaction, which needs all voters to decide which totals are safe. Responses about a whole department
-// have single people only in lists of roles, which the views filter.
+// LeaveOutPeople removes from an evaluator's response the people who stay out of research, and disguises the others
+// (aliases.go). It must run after the method's own redaction, which needs all voters to decide which totals are safe.
+// Responses about a whole department have single people only in lists of roles, which the views filter.
 func (g *Guard) LeaveOutPeople(ctx context.Context, reader Reader, request, response proto.Message) error {
 	if !reader.IsEvaluator {
 		return nil
@@ -40,7 +42,54 @@ func (g *Guard) LeaveOutPeople(ctx context.Context, reader Reader, request, resp
 		sequence = view.GetSequence()
 	}
 
-	leftOut, asked := map[string]bool{}, map[InitiativeRef]bool{}
+	numbers, err := g.researchNumbers(ctx, request, sequence)
+	if err != nil {
+		return err
+	}
+
+	leftOut := map[string]bool{}
+	for participant, number := range numbers {
+		if number == 0 || leavesOutAll {
+			leftOut[participant] = true
+		}
+	}
+	if len(leftOut) > 0 {
+		removePeople(response.ProtoReflect(), leftOut)
+	}
+
+	addNumbersOfRows(response.ProtoReflect(), numbers)
+	if len(numbers) > 0 {
+		disguisePeople(response.ProtoReflect(), numbers)
+	}
+	return nil
+}
+
+// ResolveAliases returns the ids of an evaluator's request with pseudonyms in the place of aliases.
+func (g *Guard) ResolveAliases(ctx context.Context, req *Request, ids ...string) ([]string, error) {
+	if !req.Reader().IsEvaluator || len(ids) == 0 {
+		return ids, nil
+	}
+
+	numbers, err := g.researchNumbers(ctx, req.Message, 0)
+	if err != nil {
+		return nil, err
+	}
+
+	pseudonyms := map[string]string{}
+	for participant := range numbers {
+		pseudonyms[alias(participant)] = participant
+	}
+
+	resolved := make([]string, len(ids))
+	for i, id := range ids {
+		resolved[i] = cmp.Or(pseudonyms[id], id)
+	}
+	return resolved, nil
+}
+
+// researchNumbers returns everyone in the groups that a request names. Those who stay out of research have the number 0.
+func (g *Guard) researchNumbers(ctx context.Context, request proto.Message, sequence uint64) (map[string]uint32, error) {
+	numbers, asked := map[string]uint32{}, map[InitiativeRef]bool{}
 	for _, group := range Targets(request) {
 		if group.Workspace == "" || group.Initiative == "" || asked[group] {
 			continue
@@ -51,19 +100,11 @@ func (g *Guard) LeaveOutPeople(ctx context.Context, reader Reader, request, resp
 			Workspace: group.Workspace, Initiative: group.Initiative, AtLeastSequence: sequence,
 		})
 		if err != nil {
-			return fmt.Errorf("read who takes part in research: %w", err)
+			return nil, fmt.Errorf("read who takes part in research: %w", err)
 		}
-		for participant, number := range people.Numbers {
-			if number == 0 || leavesOutAll {
-				leftOut[participant] = true
-			}
-		}
+		maps.Copy(numbers, people.Numbers)
 	}
-
-	if len(leftOut) > 0 {
-		removePeople(response.ProtoReflect(), leftOut)
-	}
-	return nil
+	return numbers, nil
 }
 
 // In these fields, an empty value would state something untrue, such as that no one has a veto.
@@ -73,7 +114,7 @@ var fieldsWithPlaceholder = map[protoreflect.FullName]bool{
 	"tavolo.event.v1.Charter.precommitted_by": true, "tavolo.api.v1.LeadView.participant": true,
 }
 
-// removePeople drops the entries about these people from all lists. Facts of the group, such as an item or a dispute,
+// removePeople drops the entries about these people from all lists. Facts of the group, such as an item or a step,
 // stay without their author.
 func removePeople(message protoreflect.Message, people map[string]bool) {
 	for field, value := range message.Range {
@@ -112,17 +153,4 @@ func removePeopleFromList(field protoreflect.FieldDescriptor, list protoreflect.
 		length++
 	}
 	list.Truncate(length)
-}
-
-// subject returns the pseudonym of the person whom an entry of a list is about, or "".
-func subject(entry protoreflect.Message) string {
-	switch entry := entry.Interface().(type) {
-	case interface{ GetParticipant() string }:
-		return entry.GetParticipant()
-	case *apiv1.TalkTime:
-		return entry.Who
-	case *apiv1.ContributionView:
-		return entry.By
-	}
-	return ""
 }

@@ -72,7 +72,7 @@ func TestEvaluatorsFindOnlyWhoAgreesToResearch(t *testing.T) {
 		},
 	} {
 		views.answer(`numbers: [` + test.numbers + `]`)
-		checkReaders(t, test.name, leaveOut(test.ctx, aboutOurGroup()), ada+bea+carla, becomes{evaluators: test.want})
+		checkReaders(t, test.name, leaveOut(test.ctx, aboutOurGroup()), ada+bea+carla, becomes{evaluators: withAliases(test.want)})
 	}
 
 	const asked = `workspace: "dsm" at_least_sequence: 9 initiative: `
@@ -95,9 +95,9 @@ func TestPageOfPeopleKeepsThoseWhoAgree(t *testing.T) {
 	guard := newGuard(t)
 	serve(t, guard, query.ResearchNumbers, `numbers: [{key: "ada" value: 1}, {key: "bea"}]`)
 
-	table := parse[*apiv1.PeopleTable](t, `groups: {table: {people: [{participant: "ada"}, {participant: "bea"}]}}`)
+	table := parse[*apiv1.PeopleTable](t, `groups: {table: {people: [{participant: "ada" number: 1}, {participant: "bea"}]}}`)
 	checkRefusal(t, "LeaveOutPeople", guard.LeaveOutPeople(WithCountsOnly(t.Context()), evaluator, aboutOurGroup(), table), "")
-	checkMessage(t, "table", table, `groups: {table: {people: {participant: "ada"}}}`)
+	checkMessage(t, "table", table, withAliases(`groups: {table: {people: {participant: "ada" number: 1}}}`))
 }
 
 func TestRuleNamesWhoRefusedOnlyAsAPerson(t *testing.T) {

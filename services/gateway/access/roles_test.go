@@ -38,12 +38,12 @@ func TestRoleRevealsNeitherShortIDNorBallot(t *testing.T) {
 		ofWho = ` flags: ["agenda_others", "recused"] `
 
 		role          = ` role: "decisive" evidence: 3 `
-		whole         = role + power + ` who: "u4" pivotal: "yes" reason: "advice_adopted"` + ofVote + ofSide + neutral + `}`
-		forMembers    = role + power + ` pivotal: "yes" reason: "advice_adopted"` + ofVote + ofSide + neutral + `}`
-		forEvaluators = role + ` who: "persona 7" number: 7 pivotal_withheld: true reason: "advice_given"
+		whole         = role + power + ` who: "u4" pivotal: "yes" reason: "advice_given"` + ofVote + ofSide + neutral + `}`
+		forMembers    = role + power + ` pivotal: "yes" reason: "advice_given"` + ofVote + ofSide + neutral + `}`
+		forEvaluators = ` role: "decisive" who: "persona 7" number: 7 pivotal_withheld: true reason: "advice_given"
 			flags: ["weak", "quorum_critical"]` + neutral + `}`
 		ada, me = `roles: {participant: "ada" `, `roles: {participant: "me" `
-		users   = `roles: {who: "users:strict" role: "consultative" reason: "advice_adopted"` + power + neutral
+		users   = `roles: {who: "users:strict" role: "consultative" reason: "advice_given"` + power + neutral
 	)
 	checkRoles(t, "another's role", ada+`number: 7`+whole, becomes{
 		facilitators: ada + whole, members: ada + `who: "ada"` + forMembers, evaluators: ada + forEvaluators,
@@ -88,6 +88,7 @@ func TestShortIDFindsNoOtherPersonsRoles(t *testing.T) {
 		{aMember, "u1", `decisions: {roles: {participant: "me" who: "u1"}}`},
 		{anEvaluator, "u4", ``},
 		{anEvaluator, "ada", `decisions: {roles: {participant: "ada" who: "persona 7" number: 7 pivotal_withheld: true}}`},
+		{anEvaluator, alias("ada"), `decisions: {roles: {participant: "ada" who: "persona 7" number: 7 pivotal_withheld: true}}`},
 		{anEvaluator, "persona 7", `decisions: {roles: {participant: "ada" who: "persona 7" number: 7 pivotal_withheld: true}}`},
 		{anEvaluator, "u9", ``},
 	} {
@@ -107,7 +108,7 @@ func TestExplanationRevealsNeitherShortIDNorBallot(t *testing.T) {
 		power, ofVote, spoke = ` prevent: "1/2" initiate: "1/4" `, ` margin: 1 `, ` seconds: 40 `
 		success              = ` success: "won" `
 		strength             = ` strength: {` + power + ofVote + success + spoke + `} `
-		obstacles            = ` obstacles: [{reason: "objection_dismissed"}, {reason: "advice_adopted"}, {reason: "no_vote"}] `
+		obstacles            = ` obstacles: [{reason: "objection_dismissed"}, {reason: "advice_given"}, {reason: "no_vote"}] `
 		opened               = ` proof: {sequence: 1 events: "voting_opened"} `
 		cast                 = ` proof: {sequence: 2 events: ["ballot_cast", "act_recorded"]} `
 		objected             = ` proof: {sequence: 3 events: "act_recorded"} `
@@ -116,7 +117,7 @@ func TestExplanationRevealsNeitherShortIDNorBallot(t *testing.T) {
 		rest                 = obstacles + opened + cast + objected + closed + afterwards + ` has_dismissal: true `
 
 		personForMembers    = strength + rest
-		personForEvaluators = ` who: "persona" pivotal_withheld: true} strength: {` + spoke + `}
+		personForEvaluators = ` who: "persona" pivotal_withheld: true evidence: [1, 2, 4, 5, 6]} strength: {` + spoke + `}
 			obstacles: [{reason: "advice_given"}, {reason: "no_vote"}]` + opened + `proof: {sequence: 2
 				events: "ballot_cast"}` + closed + afterwards
 		side = `judgement: {who: "users:strict" pivotal_withheld: true evidence: [1, 4, 5]}` + obstacles + opened +
@@ -136,6 +137,23 @@ func TestExplanationRevealsNeitherShortIDNorBallot(t *testing.T) {
 		evaluators: side + `strength: {` + power + spoke + `}`,
 	})
 	checkReaders(t, "no role yet", redact, `undecided: "deferred"`, nil)
+}
+
+func TestProofDoesNotTellWhoseBallotWasCorrected(t *testing.T) {
+	t.Parallel()
+
+	const closed = ` proof: {sequence: 3 events: "voting_closed"} `
+	for name, given := range map[string]string{
+		"the corrected voter": `judgement: {participant: "ada" evidence: [3, 4]}` + closed +
+			`proof: {sequence: 4 events: "ballot_corrected" ballots: BALLOT_ORIGIN_CONFIRMED}`,
+		"another voter": `judgement: {participant: "ada" evidence: [2, 3, 4]}
+			proof: {sequence: 2 events: "ballot_cast" ballots: BALLOT_ORIGIN_OWN}` + closed + `proof: {sequence: 4 events: "ballot_corrected"}`,
+	} {
+		explanation := parse[*apiv1.WhyResponse](t, given)
+		evaluator.RedactRoleExplanation(explanation)
+		checkMessage(t, name, explanation, `judgement: {participant: "ada" who: "persona" pivotal_withheld: true evidence: [3, 4]}`+
+			closed+`proof: {sequence: 4 events: "ballot_corrected"}`)
+	}
 }
 
 func TestOnlyFacilitatorsExplainARoleByShortID(t *testing.T) {

@@ -43,9 +43,10 @@ func TestEvaluatorsReadWhoVotedButNotHow(t *testing.T) {
 		},
 		{
 			"disputed and corrected ballots",
-			`corrected_ballots: {} open_disputes: {by: "ada" text: "I said no" ballot: {}}
+			`corrected_ballots: {} open_disputes: {by: "ada" proposed_by: "bea" text: "I said no" ballot: {}} contested_by: "ada"
+			disputes: {by: "ada" settled_by: "ada"} ballots: {participant: "ada" origin: BALLOT_ORIGIN_CONFIRMED}
 			record_corrections: {reason: "a slip" tally_before: {for: 5} tally_after: {for: 4}}`,
-			`open_disputes: {by: "ada"} record_corrections: {reason: "a slip"}`,
+			`open_disputes: {} disputes: {} ballots: {participant: "ada"} record_corrections: {reason: "a slip"}`,
 		},
 		{
 			"the group's own", `question: "Open?" passages: {} box: {ballots: 4 blind: {}} lapsed_proxies: {} tasks: {}

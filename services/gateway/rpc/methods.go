@@ -18,7 +18,8 @@ var (
 	ListWorkspaces = apiQuery(query.ListWorkspaces, access.Reader.RedactWorkspaces, withoutTarget)
 	// GetRetention returns how long personal data is kept. It shows no personal data, so "" turns off access logging.
 	GetRetention  = apiQuery(query.GetRetention, noRedaction, logEvaluator(""))
-	GetInitiative = apiQuery(query.GetInitiative, access.Reader.RedactInitiative, logOutsiders(access.ReadOfGroup))
+	GetInitiative = apiQuery(query.GetInitiative, access.Reader.RedactInitiative, logOutsiders(access.ReadOfGroup)).
+			preparedBy((*API).resolvePeople)
 	// GetTutoring returns the caller's tutor (a member chosen for support), and whom the caller tutors.
 	GetTutoring = apiQuery(query.GetTutoring, ownDataOnly, onBehalfOf("participant"), selfOnly)
 	// GetOwnYear returns a member's roles and proposals. A facilitator can print them for a member without a phone.

@@ -140,6 +140,7 @@ func (api *API) sendAndRedact(
 	if beforeRedact != nil {
 		beforeRedact(response)
 	}
+	reader.HideAdvice(response)
 	method.redact(reader, response)
 	if method.isQuery {
 		if err := api.Guard.LeaveOutPeople(ctx, reader, message, response); err != nil {

@@ -17,6 +17,12 @@ import (
 // checkRoleExplanation rejects the query if the answer would reveal the person's stakeholder group, or that the person
 // objected to the decision, or if the person stays out of research.
 func (api *API) checkRoleExplanation(ctx context.Context, req *access.Request, whyReq *apiv1.WhyRequest) error {
+	who, err := api.Guard.ResolveAliases(ctx, req, whyReq.Who)
+	if err != nil {
+		return err
+	}
+	whyReq.Who = who[0]
+
 	if err := api.Guard.ProtectObjector(ctx, req, whyReq); err != nil {
 		return err
 	}
@@ -24,6 +30,11 @@ func (api *API) checkRoleExplanation(ctx context.Context, req *access.Request, w
 		return err
 	}
 	return api.Guard.RequireResearch(ctx, req, whyReq)
+}
+
+func (api *API) resolvePeople(ctx context.Context, req *access.Request, groupReq *apiv1.GetInitiativeRequest) (err error) {
+	groupReq.People, err = api.Guard.ResolveAliases(ctx, req, groupReq.People...)
+	return err
 }
 
 // restrictToCaller replaces the participant in the request with the caller's own id, so that a caller cannot find out

@@ -1940,7 +1940,7 @@ type Replacement struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The time of recording, which can be later than the date of the meeting.
 	RecordedAt *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=recorded_at,json=recordedAt,proto3" json:"recorded_at,omitempty"`
-	// Number on the initiative's roll of the person who did it. 0: a person who is not on the roll.
+	// Number of the person who did it, as in Judgement. 0: the person is no member, or has not said yes to research.
 	By uint32 `protobuf:"varint,2,opt,name=by,proto3" json:"by,omitempty"`
 	// In which capacity.
 	Capacity v1.Capacity `protobuf:"varint,3,opt,name=capacity,proto3,enum=tavolo.event.v1.Capacity" json:"capacity,omitempty"`

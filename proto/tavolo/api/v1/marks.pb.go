@@ -229,7 +229,7 @@ type MarkRow struct {
 	Meetings uint32 `protobuf:"varint,3,opt,name=meetings,proto3" json:"meetings,omitempty"`
 	// Number of those that the person attended.
 	Attended uint32 `protobuf:"varint,4,opt,name=attended,proto3" json:"attended,omitempty"`
-	// The person was never asked about research, as is usual for people from minutes files.
+	// Always false, because only a person who said yes to research has a row.
 	NotAsked bool `protobuf:"varint,5,opt,name=not_asked,json=notAsked,proto3" json:"not_asked,omitempty"`
 	// One cell for each column, in the same order.
 	Cells []*MarkCell `protobuf:"bytes,6,rep,name=cells,proto3" json:"cells,omitempty"`

@@ -134,7 +134,7 @@ func (x *GetPeopleTableRequest) GetMatter() v1.Matter {
 	return v1.Matter(0)
 }
 
-// PeopleTable leaves out everyone who withholds the consent "research" today, whatever time it is about.
+// PeopleTable leaves out everyone who does not give the consent "research" today, whatever time it is about.
 type PeopleTable struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Version of the role rules.

@@ -125,7 +125,7 @@ func (x *ListPersonRolesRequest) GetKind() v1.SessionKind {
 	return v1.SessionKind(0)
 }
 
-// ListPersonRolesResponse leaves out everyone who refuses the consent "research".
+// ListPersonRolesResponse leaves out everyone who does not give the consent "research".
 type ListPersonRolesResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Version of the role rules.

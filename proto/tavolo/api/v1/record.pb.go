@@ -1904,12 +1904,12 @@ type ParticipantView struct {
 	Forgotten bool `protobuf:"varint,160,opt,name=forgotten,proto3" json:"forgotten,omitempty"`
 	// Reason for the deletion, if the participant did not ask for it. Only for facilitators.
 	ForgottenBecause string `protobuf:"bytes,161,opt,name=forgotten_because,json=forgottenBecause,proto3" json:"forgotten_because,omitempty"`
-	// Number of the participant in the initiative: 1, 2, 3 … Only for evaluators, who get no names: `ref` is then made
-	// of it.
+	// Number of the participant in the initiative, drawn at random and then stable. Only for evaluators, who get no
+	// names: `ref` is then made of it, and an alias stands wherever others read the participant's pseudonym.
 	Number uint32 `protobuf:"varint,65,opt,name=number,proto3" json:"number,omitempty"`
 	// Pseudonym of another participant who is the same person and who takes part for both. Empty: none.
 	MergedInto string `protobuf:"bytes,140,opt,name=merged_into,json=mergedInto,proto3" json:"merged_into,omitempty"`
-	// Only in an InitiativeView: when the participant joined, or last returned.
+	// Only in an InitiativeView: when the participant joined, or last returned. Not for evaluators.
 	MemberSince *timestamppb.Timestamp `protobuf:"bytes,530,opt,name=member_since,json=memberSince,proto3" json:"member_since,omitempty"`
 	// The end of the membership. Absent: the participant is a member.
 	MembershipEnd *MembershipEndView `protobuf:"bytes,531,opt,name=membership_end,json=membershipEnd,proto3" json:"membership_end,omitempty"`

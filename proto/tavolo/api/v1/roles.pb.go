@@ -112,7 +112,7 @@ type ListRolesRequest struct {
 	Stage v1.Stage `protobuf:"varint,13,opt,name=stage,proto3,enum=tavolo.event.v1.Stage" json:"stage,omitempty"`
 	// Only sessions of this kind. Unset: all.
 	Kind v1.SessionKind `protobuf:"varint,14,opt,name=kind,proto3,enum=tavolo.event.v1.SessionKind" json:"kind,omitempty"`
-	// Leaves out the roles of participants who refuse the consent "research". The roles of groups still include them.
+	// Leaves out the roles of participants without the consent "research". The roles of groups still include them.
 	// Always applies to evaluators.
 	ForResearch bool `protobuf:"varint,15,opt,name=for_research,json=forResearch,proto3" json:"for_research,omitempty"`
 	// Ignores everything recorded after this time. Unset: ignores nothing.

@@ -202,7 +202,8 @@ func awaitsPrivateQuestion(member *apiv1.ParticipantView) bool {
 		return slices.ContainsFunc(member.Consents, func(c *eventv1.ConsentStated) bool { return c.Consent == code && c.Unasked })
 	}
 	lacksSide := member.OpenQuestions > 1 || member.OpenQuestions == 1 && !isUnasked(initiative.NameInMinutes)
-	return lacksSide || member.OrganisationKind() == "" && isUnasked(initiative.Research)
+	answersResearch := func(c *eventv1.ConsentStated) bool { return c.Consent == initiative.Research && !c.Unasked }
+	return lacksSide || member.OrganisationKind() == "" && !slices.ContainsFunc(member.Consents, answersResearch)
 }
 
 // constituencyOrder is the display order of stakeholder groups; "psw" means peer support workers. Groups that are not

@@ -144,10 +144,6 @@ func (q question) find(value string) (choice, bool) {
 
 func (q question) answerText(loc doc.Locale, member *apiv1.ParticipantView) string {
 	value := q.answer(member)
-	isAboutResearch := func(c *eventv1.ConsentStated) bool { return c.Consent == initiative.Research }
-	if q.code == researchQuestion.code && value == "" && !slices.ContainsFunc(member.GetConsents(), isAboutResearch) {
-		return loc.Say("page/person-unasked-counted")
-	}
 	if value == "" {
 		return loc.Say("page/person-unasked")
 	}

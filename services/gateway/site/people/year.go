@@ -78,9 +78,6 @@ func (w writer) personYear(table *apiv1.MarkTable, person *apiv1.MarkRow, links 
 		seatKey = "page/marks-seat-broad"
 	}
 	page.Title, page.Lead = w.words.Name(person), w.Say(seatKey, "group", groupTitle(table))+" "+page.Lead
-	if person.NotAsked {
-		page.Notes = append(page.Notes, w.Say("page/marks-unasked-person"))
-	}
 	return page
 }
 

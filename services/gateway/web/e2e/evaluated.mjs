@@ -82,3 +82,13 @@ export async function evaluatorIn(browser, tavolo) {
   await context.newPage(); // empty: the process stays when a test closes its page, and the next page opens in half the time
   return context;
 }
+
+// agreeToResearch records a yes for each member who has not answered, which people from minutes files need to have a row.
+export async function agreeToResearch(tavolo, group) {
+  const { participants } = await tavolo.call("InitiativeService/GetInitiative", group);
+  for (const { participant, consentSources, forgotten } of participants) {
+    if (consentSources?.research || forgotten) continue;
+    const consents = [{ consent: "research", given: true }];
+    await tavolo.call("InitiativeService/StateConsents", { ...group, participant, consents });
+  }
+}

@@ -9,7 +9,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { day, dayIn, timeIn } from "./clock.mjs";
-import { evaluatorIn, startEvaluated } from "./evaluated.mjs";
+import { agreeToResearch, evaluatorIn, startEvaluated } from "./evaluated.mjs";
 import { decision as closedVote, item, session as running } from "./room.mjs";
 import {
   accessible,
@@ -63,6 +63,7 @@ const mainPage = (visit) => ofMember({ isMain: true, ...visit });
 const ofEvaluator = (visit) => ({ reader: "evaluator", whole, unfolds: true, ...visit });
 const layoutOnly = (visit) => ({ reader: "evaluator", ...visit });
 const variant = (query) => ofEvaluator({ query, isVariant: true });
+const personOfEvaluator = ofEvaluator(); // her number is drawn at random, so the setup adds it
 const ownSetting = (part) => ({ reader: "member", part, query: `?show=${part}` });
 
 // The visits to each route: `reader`, `query`, `whole`, `unfolds`, `next` and values of wildcards. A route that is not
@@ -82,7 +83,7 @@ const visits = {
   "/news/{token}": [{ reader: "visitor", token: "spent", fails: true }],
   "/summaries/{token}": [{ reader: "visitor", token: "spent", fails: true }],
   "/w/{workspace}/audit/people": [ofEvaluator()],
-  "/w/{workspace}/audit/people/{initiative}/{number}": [ofEvaluator({ number: 1 })],
+  "/w/{workspace}/audit/people/{initiative}/{number}": [personOfEvaluator],
   "/w/{workspace}/i/{initiative}": [mainPage(), {}],
   "/w/{workspace}/i/{initiative}/meetings": [{ whole }],
   "/w/{workspace}/i/{initiative}/decisions": [ofMember()],
@@ -195,6 +196,7 @@ const links = {};
 
 before(async () => {
   [tavolo, browser] = await Promise.all([startEvaluated(), startBrowser()]);
+  await agreeToResearch(tavolo, { workspace, initiative });
   const [facilitator, member, visitor, operator] = await Promise.all([1, 2, 3, 4].map(() => browser.newContext()));
   await enterAs(operator, tavolo.base, tavolo.link.split("#")[1], "Olga");
   await signIn(facilitator, tavolo, { name: "Giulia", grant: "GRANT_ADMINISTER", whole: true });
@@ -202,6 +204,8 @@ before(async () => {
   const joined = await signIn(member, tavolo, { name: "Lia", grant: "GRANT_TAKE_PART", constituency: "user" });
   const [giulia, lia] = [seated, joined].map((me) => me.memberships.find((m) => m.initiative).participant);
   await addSubjects(giulia, lia, member);
+  const { groups } = await tavolo.call("RoleService/GetPeopleTable", { workspace, initiative });
+  personOfEvaluator.number = groups[0].table.people[0].number;
 
   const contexts = { facilitator, member, visitor, operator, evaluator: await evaluatorIn(browser, tavolo) };
   for (const [reader, context] of Object.entries(contexts)) {

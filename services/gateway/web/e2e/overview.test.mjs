@@ -1,6 +1,7 @@
 // A department's overview: on the screen without JavaScript, with the lists behind it, and on paper.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { agreeToResearch } from "./evaluated.mjs";
 import { inspectInItalian, photograph } from "./screens.mjs";
 import { enterAs, open, startBrowser, startTavolo } from "./tavolo.mjs";
 
@@ -146,8 +147,9 @@ for (const decisions of [60, 63]) {
     const workspace = `dsm-of-forty-${decisions}`;
     await recordMeeting({ workspace, group: 1, month: 3, people: 40, decisions: 6 });
     await recordMeeting({ workspace, group: 1, month: 9, people: 4, decisions: decisions - 6 });
+    await agreeToResearch(tavolo, { workspace, initiative: "gruppo-di-lavoro-sulla-salute-mentale-1" });
 
-    const { sheets, text } = await print(`/w/${workspace}/audit/people`, "Persona 40");
+    const { sheets, text } = await print(`/w/${workspace}/audit/people`, "Qui ci sono tutti");
     assert.ok(sheets <= 2, `the people take ${sheets} sheets`);
     const lastDays = [...Array(4).fill("5 set 2025"), ...Array(36).fill("5 mar 2025")];
     assert.deepEqual(text.match(/5 (set|mar) 2025/g), lastDays);

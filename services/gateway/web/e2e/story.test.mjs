@@ -197,16 +197,15 @@ test("An invited evaluator reads each role by matter, and a reason within three 
       ),
     );
   const present = ["3 su 3", "none", "consultative", "decisive", "decisive"];
-  assert.deepEqual(rows, [
-    ["Persona 2", ...present],
-    ["Persona 4", ...present],
-    ["Persona 5", ...present],
-    ["Persona 3", "2 su 3", "none", "absent", "decisive", "decisive"],
-  ]);
+  assert.deepEqual(
+    rows.map((row) => row.slice(1)),
+    [present, present, present, ["2 su 3", "none", "absent", "decisive", "decisive"]],
+  );
+  for (const [person] of rows) assert.match(person, /^Persona \d{4}$/);
   await paola.getByRole("cell", { name: "Assente in 1 su 1", exact: true }).waitFor();
   await look(t, paola, "people");
 
-  await follow(paola, "Persona 4");
+  await follow(paola, rows[0][0]);
   await becomes(
     () => text(paola),
     /ad agosto.*Consultivo\s+C'era quando il gruppo ha deciso di fare una richiesta.*L'ultima parola è della direzione/s,

@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/privacy/audience"
 	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
@@ -197,10 +198,9 @@ func rewriteMessage(ctx context.Context, ws *store.Workspace, finding evidence.F
 		})
 	}
 
-	// Load the group, because the message identifies the author by their position in its member list.
 	group, err := ws.Current().Find(ctx, aggregate.Initiative, finding.Initiative)
 	if group != nil && rewrite.By != "" {
-		rewriteView.By = present.RollNumber(group.Initiative, rewrite.By)
+		rewriteView.By = audience.ResearchNumbers(group.Initiative)[rewrite.By]
 	}
 
 	return rewriteView, err

@@ -459,6 +459,13 @@ func TestEvaluatorsDoNotSeePeopleWhoRefuseResearch(t *testing.T) {
 		return parties(viewstest.Call(server, query.ListRoles, req).Decisions[0])
 	}
 
+	viewstest.Equal(t, "anyone before a yes", slices.Contains(listParties(true), "u1"), false)
+	for _, person := range []string{"u1", "u2", "p1", "x1"} {
+		server.Do(&commandv1.StateConsents{
+			Workspace: "dsm", Initiative: "csm", Participant: person, Consents: []*eventv1.ConsentStated{{Consent: "research", Given: true}},
+		})
+	}
+
 	before := listParties(true)
 	if !slices.Contains(before, "u1") || !slices.Contains(before, "p1") {
 		t.Fatalf("parties before the refusal: got %v, want u1 and p1 among them", before)

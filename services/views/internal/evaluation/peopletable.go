@@ -12,7 +12,6 @@ import (
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
-	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/store"
@@ -71,9 +70,6 @@ func (s *selection) addPeople(
 	record.Decisions = withDenials(record.Decisions, data.Votes)
 	table, isIncomplete := peopletable.OfUsers(record, decision.UserView(s.stakeholders),
 		audience.ResearchNumbers(today.Initiative))
-	for _, row := range table.People {
-		row.NotAsked = !today.Initiative.Members[row.Number-1].Gives(initiative.Research)
-	}
 
 	resp.Decisions += uint32(len(record.Decisions))
 	resp.Incomplete = resp.Incomplete || isIncomplete

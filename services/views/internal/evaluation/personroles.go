@@ -12,6 +12,7 @@ import (
 	"tavolo/internal/figures/personroles"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
@@ -57,7 +58,9 @@ func (q *Queries) listPersonRoles(
 	resp.People, resp.Users = counts.People, rolesByMatter(users, &data, counts)
 	return resp, d.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
 		for _, row := range resp.People {
-			row.Who = cmp.Or(decrypt(counts.Groups[row.Initiative].Members[row.Number-1].Ref), row.Participant)
+			members := counts.Groups[row.Initiative].Members
+			i := slices.IndexFunc(members, func(m initiative.Member) bool { return m.Participant == row.Participant })
+			row.Who = cmp.Or(decrypt(members[i].Ref), row.Participant)
 		}
 	})
 }

@@ -54,7 +54,7 @@ func (p *groupPage) addOpenProposal(agg *aggregate.Aggregate) {
 	}
 }
 
-// People from minutes files have no entry about research. Evaluators miss none of them, so they cause no reminder.
+// People from minutes files have no entry about research. They cause no reminder, because many no longer come.
 func countUnaskedForResearch(group *initiative.State) (n uint32) {
 	isPerson := map[string]bool{}
 	for _, participant := range group.Voters() {

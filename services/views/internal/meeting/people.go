@@ -55,15 +55,15 @@ func enrolledAs(group *initiative.State, asGuest bool) map[string]bool {
 func enrolledViews(
 	group *initiative.State, asGuest bool, selected []string, decrypt present.Decrypt,
 ) (views []*apiv1.ParticipantView) {
-	awaitsQuestion := group.AwaitingRoomQuestion()
-	for i, member := range group.Members {
+	awaitsQuestion, numbers := group.AwaitingRoomQuestion(), audience.Numbers(group)
+	for _, member := range group.Members {
 		id := member.Participant
 		if member.Guest != asGuest || len(selected) > 0 && !slices.Contains(selected, id) {
 			continue
 		}
 
 		view := participantView(audience.WithRefusalsOfFirstSeat(group, member), decrypt)
-		view.Number, view.MergedInto = uint32(i+1), mergedInto(group, id)
+		view.Number, view.MergedInto = numbers[id], mergedInto(group, id)
 		view.MemberSince = present.Time(member.Since)
 		view.Guest, view.AwaitsRoomQuestion = member.Guest, awaitsQuestion[id]
 		addAnswerSources(view, &member)
@@ -81,15 +81,10 @@ func attendeeViews(seats []session.Seat, group *initiative.State, decrypt presen
 		return nil
 	}
 
-	memberNumbersByID := make(map[string]int, len(seats))
-	for _, seat := range seats {
-		memberNumbersByID[seat.Participant] = 0
-	}
+	numbers := audience.Numbers(group)
+	members := make(map[string]*initiative.Member, len(group.Members))
 	for i := range group.Members {
-		id := group.Members[i].Participant
-		if _, hasSeat := memberNumbersByID[id]; hasSeat {
-			memberNumbersByID[id] = i + 1
-		}
+		members[group.Members[i].Participant] = &group.Members[i]
 	}
 
 	for _, seat := range seats {
@@ -99,13 +94,12 @@ func attendeeViews(seats []session.Seat, group *initiative.State, decrypt presen
 
 		id := seat.Participant
 		var member initiative.Member
-		memberNumber := memberNumbersByID[id] // 0 if the attendee is not a member
-		if memberNumber > 0 {
-			member = group.Members[memberNumber-1]
+		if members[id] != nil {
+			member = *members[id]
 		}
 
 		view := participantView(audience.WithRefusalsOfFirstSeat(group, member), decrypt)
-		view.Participant, view.Number = id, uint32(memberNumber)
+		view.Participant, view.Number = id, numbers[id]
 		view.MergedInto = mergedInto(group, id)
 		view.Constituency, view.EmployedByDepartment = seat.Constituency, seat.EmployedByDepartment
 		view.SpeaksFor = seat.Sides()

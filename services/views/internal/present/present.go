@@ -92,13 +92,6 @@ func CountByConstituency(agg *aggregate.Aggregate, codes []string) (headCounts [
 	return headCounts
 }
 
-// RollNumber returns a participant's position in the group's member list, starting at 1. It returns 0 for an unknown
-// participant.
-func RollNumber(group *initiative.State, participant string) uint32 {
-	i := slices.IndexFunc(group.Members, func(m initiative.Member) bool { return m.Participant == participant })
-	return uint32(i + 1)
-}
-
 // StandingRuleOf is like AppliedStandingRule, but a vote that is about to open without a rule of its own has the rule
 // that would apply now, so that the room can read it.
 func StandingRuleOf(vote *decision.State, group *initiative.State, now time.Time) *initiative.StandingRule {

@@ -10,6 +10,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/privacy/audience"
 	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
@@ -101,7 +102,7 @@ func (q *Queries) List(
 
 // decryptAndFilter decrypts the decisions' texts and their participants' short ids (such as "u1"), with one request to
 // the people service. It then removes the roles that req does not ask for. In a request for research, it also removes
-// the roles of people who opted out.
+// the roles of people who have not said yes.
 func decryptAndFilter(
 	ctx context.Context, ws *store.Workspace, decisions []*decisionWithRoles, req *apiv1.ListRolesRequest,
 ) error {
@@ -128,9 +129,10 @@ func decryptAndFilter(
 	type memberKey struct{ initiative, participant string }
 	shortIDs, memberNumbers := map[memberKey]string{}, map[memberKey]uint32{}
 	for id, group := range groupsByID {
-		for i, member := range group.Members {
+		numbers := audience.Numbers(group)
+		for _, member := range group.Members {
 			key := memberKey{initiative: id, participant: member.Participant}
-			shortIDs[key], memberNumbers[key] = decrypter.Text(member.Ref), uint32(i+1)
+			shortIDs[key], memberNumbers[key] = decrypter.Text(member.Ref), numbers[member.Participant]
 		}
 	}
 
@@ -150,9 +152,9 @@ func decryptAndFilter(
 
 		d.Roles = slices.DeleteFunc(d.Roles, func(j *apiv1.Judgement) bool {
 			isPerson := j.Participant != ""
-			optedOut := req.ForResearch && isPerson && inResearch[d.Initiative][j.Participant] == 0
+			staysOut := req.ForResearch && isPerson && inResearch[d.Initiative][j.Participant] == 0
 			isNotRequested := req.Who != "" && req.Who != j.Who && req.Who != j.Participant
-			return optedOut || isNotRequested
+			return staysOut || isNotRequested
 		})
 	}
 

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/outcomes/outcomesummary"
+	"tavolo/internal/privacy/audience"
 	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
@@ -70,7 +71,7 @@ func (q *Queries) explainRole(
 	}
 	if !personOrGroup.Group {
 		resp.Judgement.Participant, resp.Judgement.Who = personOrGroupID, shortID
-		resp.Judgement.Number = present.RollNumber(initiativeState, personOrGroupID)
+		resp.Judgement.Number = audience.Numbers(initiativeState)[personOrGroupID]
 	}
 
 	evidenceCommitSeqs := slices.Clone(resp.Judgement.Evidence)

@@ -47,12 +47,11 @@ export function GroupAnswers({ seat, group }: { seat: Seat; group: InitiativeVie
     minutes: hides(nameInMinutes, wordsInMinutes),
     research: hides("research"),
   };
-  const countsUnasked = !withheld.research && !member.consents?.some(({ consent }) => consent === "research");
   const answer = (show: string, label: Key, text: string, source: AnswerSourceJson | undefined) => (
     <Answer
       label={label}
       text={withheld[show] ? t("web/answer-withheld") : source ? text : t("web/answer-none")}
-      note={show === "research" && countsUnasked ? t("web/answer-none-counted") : sourceText(group, source)}
+      note={sourceText(group, source)}
       href={profileAddress(show, seat)}
     />
   );

@@ -1145,7 +1145,7 @@ export declare type ReplacementJson = {
   recordedAt?: TimestampJson;
 
   /**
-   * Number on the initiative's roll of the person who did it. 0: a person who is not on the roll.
+   * Number of the person who did it, as in Judgement. 0: the person is no member, or has not said yes to research.
    *
    * @generated from field: uint32 by = 2;
    */

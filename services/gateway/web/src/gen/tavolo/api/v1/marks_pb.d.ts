@@ -127,7 +127,7 @@ export declare type MarkRowJson = {
   attended?: number;
 
   /**
-   * The person was never asked about research, as is usual for people from minutes files.
+   * Always false, because only a person who said yes to research has a row.
    *
    * @generated from field: bool not_asked = 5;
    */

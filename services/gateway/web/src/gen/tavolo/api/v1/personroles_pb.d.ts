@@ -67,7 +67,7 @@ export declare type ListPersonRolesRequestJson = {
 };
 
 /**
- * ListPersonRolesResponse leaves out everyone who refuses the consent "research".
+ * ListPersonRolesResponse leaves out everyone who does not give the consent "research".
  *
  * @generated from message tavolo.api.v1.ListPersonRolesResponse
  */

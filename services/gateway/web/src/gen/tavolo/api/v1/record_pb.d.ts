@@ -942,8 +942,8 @@ export declare type ParticipantViewJson = {
   forgottenBecause?: string;
 
   /**
-   * Number of the participant in the initiative: 1, 2, 3 … Only for evaluators, who get no names: `ref` is then made
-   * of it.
+   * Number of the participant in the initiative, drawn at random and then stable. Only for evaluators, who get no
+   * names: `ref` is then made of it, and an alias stands wherever others read the participant's pseudonym.
    *
    * @generated from field: uint32 number = 65;
    */
@@ -957,7 +957,7 @@ export declare type ParticipantViewJson = {
   mergedInto?: string;
 
   /**
-   * Only in an InitiativeView: when the participant joined, or last returned.
+   * Only in an InitiativeView: when the participant joined, or last returned. Not for evaluators.
    *
    * @generated from field: google.protobuf.Timestamp member_since = 530;
    */

@@ -119,7 +119,7 @@ export declare type ListRolesRequestJson = {
   kind?: SessionKindJson;
 
   /**
-   * Leaves out the roles of participants who refuse the consent "research". The roles of groups still include them.
+   * Leaves out the roles of participants without the consent "research". The roles of groups still include them.
    * Always applies to evaluators.
    *
    * @generated from field: bool for_research = 15;
