@@ -27,7 +27,7 @@ func (n *Names) KeepFullNames(t Text) (kept Text) {
 // findFullNames tries each word as a beginning, and each form besides the longest, so that the result does not depend on
 // the words around a name, which an erasure can remove.
 func (n *Names) findFullNames(text string) (fullNames []foundName) {
-	for words := splitWords(text); len(words) > 0; words = words[1:] {
+	for words := n.split(text); len(words) > 0; words = words[1:] {
 		for _, form := range n.byFirstWord[words[0].folded] {
 			if !form.begins(words) {
 				continue

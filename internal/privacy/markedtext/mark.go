@@ -55,8 +55,19 @@ type foundName struct {
 	*Form
 }
 
-func (n *Names) find(text string) (found []foundName) {
-	for words := splitWords(text); len(words) > 0; {
+// markName is Mark for words that are known to be a name, and have lost the title that showed it.
+func (n *Names) markName(name string) Text {
+	words := splitWords(name)
+	for i := range words {
+		words[i].isIntroduced = true
+	}
+	return n.WithParticles(Plain(name).withMarks(n.findIn(words)))
+}
+
+func (n *Names) find(text string) []foundName { return n.findIn(n.split(text)) }
+
+func (n *Names) findIn(words []word) (found []foundName) {
+	for len(words) > 0 {
 		form := n.match(words)
 		if form == nil {
 			words = words[1:]

@@ -5,10 +5,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
-
-	"golang.org/x/text/unicode/norm"
 )
 
 // Person is a member whose name a text can contain.
@@ -34,6 +30,8 @@ type Form struct {
 	IsNickname bool
 
 	words []word
+	// needsIntroduction is true for a word that is too short or too common to count by itself, such as Hu or Papa.
+	needsIntroduction bool
 	// bearers are all people who have the form, at any distance.
 	bearers     []string
 	distance    int
@@ -93,8 +91,19 @@ func sortLongestFirst(forms []*Form) {
 	slices.SortStableFunc(forms, func(a, b *Form) int { return cmp.Compare(len(b.words), len(a.words)) })
 }
 
-// Forms returns every form that Mark recognises. The caller must not modify them.
-func (n *Names) Forms() []*Form { return n.forms }
+// Forms returns every form that Mark recognises wherever it stands. The caller must not modify them.
+func (n *Names) Forms() []*Form {
+	return slices.DeleteFunc(slices.Clone(n.forms), func(form *Form) bool { return form.needsIntroduction })
+}
+
+// JoinNames returns the names of the members of several groups.
+func JoinNames(groups []*Names) *Names {
+	var people []Person
+	for _, group := range groups {
+		people = append(people, group.people...)
+	}
+	return NewNames(people)
+}
 
 func (n *Names) add(form *Form, person Person) {
 	first := form.words[0].folded
@@ -109,7 +118,8 @@ func (n *Names) add(form *Form, person Person) {
 	shared := n.byFirstWord[first][i]
 	shared.bearers = append(shared.bearers, person.ID)
 	shared.NeedsCapital = shared.NeedsCapital && form.NeedsCapital
-	if !hasAccentsOf(shared.words, form.words) {
+	shared.needsIntroduction = shared.needsIntroduction && form.needsIntroduction
+	if form.words[0].isStressed() {
 		shared.Text, shared.words = form.Text, form.words
 	}
 	switch {
@@ -132,8 +142,43 @@ func (n *Names) match(words []word) *Form {
 // begins reports whether the words start with the form.
 func (form *Form) begins(words []word) bool {
 	typed := words[:min(len(words), len(form.words))]
-	return sameWords(form.words, typed) && hasAccentsOf(form.words, typed) &&
-		(words[0].capital || !form.NeedsCapital) && (!form.IsNickname || allCapital(typed))
+	if !sameWords(form.words, typed) || form.NeedsCapital && !words[0].capital || form.IsNickname && !allCapital(typed) {
+		return false
+	}
+	return words[0].isIntroduced && words[0].capital || !form.needsIntroduction && !form.isOtherWord(words[0])
+}
+
+// isOtherWord reports whether an accent makes an everyday word of a name that stands alone, as "Sarà" of Sara.
+func (form *Form) isOtherWord(typed word) bool {
+	return len(form.words) == 1 && typed.endsInAccent && stressedWords[typed.folded] && !form.words[0].isStressed()
+}
+
+// split is splitWords, but also tells which words are introduced as a name: by a title, as in "la signora Hu", or by
+// another word of the same member's name, as in "Hu Wei" for Wei Hu.
+func (n *Names) split(text string) []word {
+	words := splitWords(text)
+	for i, w := range words {
+		isDoubtful := func(form *Form) bool { return form.needsIntroduction || form.isOtherWord(w) }
+		doubtful := slices.IndexFunc(n.byFirstWord[w.folded], isDoubtful)
+		if doubtful < 0 {
+			continue
+		}
+
+		form, followsTitle := n.byFirstWord[w.folded][doubtful], endsWithTitle(text[:w.start])
+		hasNext := i+1 < len(words) && words[i+1].joint == "" && words[i+1].capital
+		if slices.Contains(anyParticle, w.folded) { // "la signora De Rossi" is not Anna De Luca
+			words[i].isIntroduced = followsTitle && !hasNext
+			continue
+		}
+		words[i].isIntroduced = followsTitle || hasNext && n.sharesBearer(form, words[i+1]) ||
+			i > 0 && w.joint == "" && n.sharesBearer(form, words[i-1])
+	}
+	return words
+}
+
+func (n *Names) sharesBearer(form *Form, neighbour word) bool {
+	neighbour.isIntroduced = true
+	return neighbour.folded != form.words[0].folded && n.wordsOfSameBearer(form, []word{neighbour}) > 0
 }
 
 // minWordLetters keeps initials and most particles from counting as a name by themselves.
@@ -155,88 +200,30 @@ func formsOf(name string) (forms []*Form) {
 
 	usesCapitals := slices.ContainsFunc(words, func(w word) bool { return w.capital })
 	for i, w := range words {
-		if w.letters() < minWordLetters || notNames[w.folded] || usesCapitals && !w.capital && i > 0 {
+		if w.letters() < 2 || usesCapitals && !w.capital && i > 0 {
 			continue
 		}
+
 		// Too many surnames are everyday words to list them.
-		forms = append(forms, &Form{Text: name[w.start:w.end], words: []word{w}, NeedsCapital: i > 0 || w.isEveryday()})
+		form := &Form{Text: name[w.start:w.end], words: []word{w}, NeedsCapital: i > 0 || w.isEveryday()}
+		form.needsIntroduction = w.letters() < minWordLetters || notNames[w.folded]
+		if !form.needsIntroduction || !isTitleWord(w) {
+			forms = append(forms, form)
+		}
 	}
 
 	return forms
-}
-
-type word struct {
-	start, end int
-	folded     string
-	capital    bool
-	// accents are the positions of the letters that have one.
-	accents []int
-	// joint is the punctuation between the previous word and this one, without spaces.
-	joint string
-}
-
-func (w word) letters() int {
-	return utf8.RuneCountInString(strings.TrimFunc(w.folded, unicode.IsDigit))
 }
 
 func (w word) isEveryday() bool {
 	return w.letters() < minWordLetters || everydayNames[w.folded] || notNames[w.folded]
 }
 
-func inWord(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) || unicode.IsMark(r) }
-
-func splitWords(text string) (words []word) {
-	for at := 0; ; {
-		skipped := strings.IndexFunc(text[at:], inWord)
-		if skipped < 0 {
-			return words
-		}
-
-		start, end := at+skipped, len(text)
-		if length := strings.IndexFunc(text[start:], func(r rune) bool { return !inWord(r) }); length >= 0 {
-			end = start + length
-		}
-
-		first, _ := utf8.DecodeRuneInString(text[start:])
-		words = append(words, word{
-			start: start, end: end, folded: fold(text[start:end]), capital: !unicode.IsLower(first),
-			accents: accentsOf(text[start:end]), joint: jointSpellings.Replace(strings.TrimSpace(text[at:start])),
-		})
-		at = end
-	}
-}
-
-var jointSpellings = strings.NewReplacer("’", "'", "-", "")
-
-func fold(text string) string {
-	return strings.Map(func(r rune) rune {
-		if unicode.Is(unicode.Mn, r) {
-			return -1
-		}
-		return unicode.ToLower(r)
-	}, norm.NFD.String(text))
-}
-
-func accentsOf(text string) (positions []int) {
-	letters := 0
-	for _, r := range norm.NFD.String(text) {
-		if unicode.Is(unicode.Mn, r) {
-			positions = append(positions, letters)
-		} else {
-			letters++
-		}
-	}
-	return positions
-}
-
-// hasAccentsOf lets "Nicolo" mean Nicolò, but never "Sarà" mean Sara.
-func hasAccentsOf(name, typed []word) bool {
-	for i, w := range typed {
-		if slices.ContainsFunc(w.accents, func(position int) bool { return !slices.Contains(name[i].accents, position) }) {
-			return false
-		}
-	}
-	return true
+// isTitleWord also holds for the second half of "dott.ssa".
+func isTitleWord(w word) bool {
+	return slices.ContainsFunc(anyTitle, func(title string) bool {
+		return slices.Contains(strings.Split(strings.ToLower(title), "."), w.folded)
+	})
 }
 
 func sameWords(a, b []word) bool {

@@ -16,13 +16,45 @@ func TestMark_FindsEachWordOfADisplayedName(t *testing.T) {
 		"a description in a displayed name":     {"Anna cucina", "Anna va in Cucina", "Anna=m va in Cucina"},
 		"a title in a displayed name":           {"Dottor Bassi", "Dottor Neri e Bassi", "Dottor Neri e Bassi=m"},
 		"a description as the whole name":       {"Mamma", "Mamma e la mamma di lui", "Mamma=m e la mamma di lui"},
-		"an accent on another letter":           {"Marìa", "Marià e Marìa", "Marià e Marìa=m"},
+		"an accent on another letter":           {"Marìa", "Marià e Marìa", "Marià=m e Marìa=m"},
 		"a name without a letter":               {"?", "Chi viene?", "Chi viene?"},
 		"a word that her name has twice":        {"Gianni Gianni", "viene gianni", "viene gianni=m"},
 	} {
 		if got := notationOf(NewNames([]Person{{ID: "m", Name: test.member}}).Mark(Plain(test.typed))); got != test.want {
 			t.Errorf("%s: Mark = %q, want %q", name, got, test.want)
 		}
+	}
+}
+
+func TestMark_FindsEverySpelling(t *testing.T) {
+	for _, test := range []struct{ member, typed, want string }{
+		{"GIOSUE CALABRO", "Con Giosuè Calabrò, e Calabrò", "Con Giosuè_Calabrò=m, e Calabrò=m"},
+		{"NICOLO' ROSSI", "Nicolò Rossi e nicolò", "Nicolò_Rossi=m e nicolò=m"},
+		{"Nicolò Rossi", "nicolo' rossi e Nicolo’.", "nicolo'_rossi=m e Nicolo’=m."},
+		{"JAN WALEK", "Lo dice Wałek", "Lo dice Wałek=m"},
+		{"Søren Weiß", "Soren Weiss", "Soren_Weiss=m"},
+		{"Sara Neri", "Sarà aperto, dice Sára", "Sarà aperto, dice Sára=m"},
+		{"Sara Neri", "Viene Sarà Neri", "Viene Sarà_Neri=m"},
+		{"IVO PERO", "Però viene il sig. Però", "Però viene il sig. Però=m"},
+		{"IVO PERO'", "Viene Però", "Viene Però=m"},
+		{"Wei Hu", "La signora Hu, la dott.ssa HU e Hu", "La signora Hu=m, la dott.ssa HU=m e Hu"},
+		{"Wei Hu", "Viene Hu Wei", "Viene Hu=m Wei=m"},
+		{"Hu Wei", "Viene Wei Hu", "Viene Wei=m Hu=m"},
+		{"Li Na", "Li vede la signora Li, e il dottore li saluta", "Li vede la signora Li=m, e il dottore li saluta"},
+		{"Anna Papa", "Il Papa e la signora Papa", "Il Papa e la signora Papa=m"},
+		{"Anna De Luca", "La signora De Rossi", "La signora De Rossi"},
+		{"Dott.ssa Bassi", "La dott.Ssa Neri", "La dott.Ssa Neri"},
+	} {
+		if got := notationOf(NewNames([]Person{{ID: "m", Name: test.member}}).Mark(Plain(test.typed))); got != test.want {
+			t.Errorf("member %s: Mark = %q, want %q", test.member, got, test.want)
+		}
+	}
+}
+
+func TestAShortNameIsNoFormerName(t *testing.T) {
+	text := Text{{Typed: "La signora "}, {Typed: "Hu", IsName: true, LacksOwner: true}}
+	if got := NewNames([]Person{{ID: "m", Name: "Wei Hu"}}).WithoutFormerNames(text, "").Typed(); got != text.Typed() {
+		t.Errorf("the group reads %q, want %q", got, text.Typed())
 	}
 }
 

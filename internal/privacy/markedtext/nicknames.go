@@ -70,7 +70,8 @@ func (n *Names) AddInitials() {
 func (n *Names) addNickname(text string, people []string, nameKey string) {
 	words := splitWords(text)
 	first := words[0].folded
-	if slices.ContainsFunc(n.byFirstWord[first], func(known *Form) bool { return sameWords(known.words, words) }) {
+	isKnown := func(known *Form) bool { return !known.needsIntroduction && sameWords(known.words, words) }
+	if slices.ContainsFunc(n.byFirstWord[first], isKnown) {
 		return
 	}
 

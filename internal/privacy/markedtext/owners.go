@@ -57,7 +57,7 @@ func (n *Names) Owners(sealed Text, known []*peoplev1.NamePosition) (found []*pe
 
 // bearersOf returns no one unless every word of the name is recognised.
 func (n *Names) bearersOf(name string) []string {
-	marked := n.Mark(Plain(name))
+	marked := n.markName(name)
 	if slices.ContainsFunc(marked, func(run Run) bool { return !run.IsName && len(splitWords(run.Typed)) > 0 }) {
 		return nil
 	}
@@ -70,6 +70,17 @@ func (t Text) WithOwners(positions []*peoplev1.NamePosition, fill string) Text {
 	owned := slices.DeleteFunc(slices.Clone(positions), func(p *peoplev1.NamePosition) bool { return !hasOwner(p) })
 	marks, bare := t.ownerless()
 	return bare.withPositions(slices.Concat(owned, positions, marks), fill)
+}
+
+// WithoutOwners returns t with marks that no longer say whose name they are, so that only outsiders lose the names.
+func (t Text) WithoutOwners() Text {
+	t = slices.Clone(t)
+	for i, run := range t {
+		if len(run.People) > 0 {
+			t[i].People, t[i].NicknameFor, t[i].LacksOwner = nil, "", true
+		}
+	}
+	return t
 }
 
 // WithoutFormerNames erases each name that lacks its owner, and that no member has any more. fill is as in WithOwners.

@@ -84,7 +84,7 @@ func (n *Names) Positions(sealed Text, known []*peoplev1.NamePosition) (found []
 // findOverlapping also returns the rest of a name that begins inside another, such as "Re" in "Costa Nicolo Re". A reader's
 // search finds that name once the words before it are erased.
 func (n *Names) findOverlapping(text string) (found []foundName) {
-	words, taken := splitWords(text), 0
+	words, taken := n.split(text), 0
 	for i := range words {
 		if form := n.match(words[i:]); form != nil && i+len(form.words) > taken {
 			start := words[max(i, taken)].start
@@ -103,7 +103,7 @@ func (n *Names) AreIn(t Text) bool {
 		return true
 	}
 
-	words := splitWords(t.Typed())
+	words := n.split(t.Typed())
 	for i := range slices.Backward(words) {
 		if words[i].capital = true; n.match(words[i:]) != nil {
 			return true

@@ -60,7 +60,7 @@ func (n *Names) FindOwners(t Text) Text {
 	t = slices.Clone(t)
 	for i, run := range t {
 		if run.LacksOwner {
-			t[i].People, t[i].LacksOwner = n.Mark(Plain(run.Typed)).People(), false
+			t[i].People, t[i].LacksOwner = n.markName(run.Typed).People(), false
 		}
 	}
 	return t

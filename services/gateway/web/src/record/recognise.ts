@@ -1,5 +1,6 @@
 // Finds members' names in typed text. It is the twin of internal/privacy/markedtext/names.go, and test/marks.test.ts gives both
-// the same cases.
+// the same cases. Only the server finds the names that need a title, as in "la signora Hu".
+import { letters, stressedWords } from "../../../../../internal/privacy/markedtext/spellings.json";
 import type { NoteNameJson } from "../gen/tavolo/api/v1/notes_pb";
 import { type Run, joinRuns, plainOf, wordsOfRun } from "./runs";
 
@@ -16,37 +17,56 @@ export type NameFinder = (text: string) => Mention[];
 
 interface Spelling {
   folded: string;
-  // The positions of the letters that have an accent.
-  accents: number[];
+  endsInAccent: boolean;
   isCapital: boolean;
 }
 
 interface Word extends Spelling {
   start: number;
   end: number;
+  // An apostrophe can stand for an accent, and then belongs to the word.
+  isStressed: boolean;
   // The punctuation between the previous word and this one.
   joint: string;
 }
 
 const word = /[\p{L}\p{Nd}\p{M}]+/gu;
 
+const plainLetters: Record<string, string> = letters;
+
 function spellingOf(typed: string): Spelling {
-  const accents: number[] = [];
-  let folded = "";
-  for (const sign of typed.normalize("NFD")) {
-    if (/\p{Mn}/u.test(sign)) accents.push(folded.length);
-    else folded += sign.toLowerCase();
-  }
-  return { folded, accents, isCapital: !/^\p{Ll}/u.test(typed) };
+  const signs = typed.normalize("NFD");
+  const folded = [...signs.replace(/\p{Mn}/gu, "")].map(
+    (sign) => plainLetters[sign.toLowerCase()] ?? sign.toLowerCase(),
+  );
+  return { folded: folded.join(""), endsInAccent: /\p{Mn}$/u.test(signs), isCapital: !/^\p{Ll}/u.test(typed) };
 }
+
+const everydayWords = new Set(stressedWords.map((typed) => spellingOf(typed).folded));
+
+// An accent makes an everyday word of some names, as "Sarà" of Sara.
+const isOtherWord = (typed: Word, name: Word) =>
+  typed.endsInAccent && everydayWords.has(typed.folded) && !name.isStressed;
+
+const apostrophe = /['’‘`´]/;
+const finalApostrophe = /^[aeiou]['’‘`´](?![\p{L}\p{Nd}\p{M}])/iu;
 
 function wordsIn(text: string, spell = spellingOf): Word[] {
   let end = 0;
+  // In 'viene Anna', the apostrophe is no accent.
+  let isQuoted = false;
   return [...text.matchAll(word)].map(({ 0: typed, index: start }) => {
     const between = text.slice(end, start);
+    if (apostrophe.test(between))
+      isQuoted = end === 0 || /[\s(]['‘]$/.test(between) || (isQuoted && between.length === 1);
+
     end = start + typed.length;
-    const joint = between === " " ? "" : between.trim().replaceAll("’", "'").replaceAll("-", "");
-    return { ...spell(typed), start, end, joint };
+    const endsInApostrophe = !isQuoted && finalApostrophe.test(text.slice(end - 1, end + 2));
+    if (endsInApostrophe) end++;
+
+    const spelling = spell(typed);
+    const joint = between === " " ? "" : between.replace(/[\s'’‘`´-]/g, "");
+    return { ...spelling, start, end, joint, isStressed: spelling.endsInAccent || endsInApostrophe };
   });
 }
 
@@ -86,7 +106,7 @@ export function nameFinder(names: NoteNameJson[], nicknames: NoteNameJson[] = []
           return (
             typed?.folded === part.folded &&
             (n === 0 || typed.joint === part.joint) &&
-            typed.accents.every((position) => part.accents.includes(position)) &&
+            (wanted.length > 1 || !isOtherWord(typed, part)) &&
             (typed.isCapital || !needsCapital)
           );
         }),

@@ -1,0 +1,15 @@
+package privacy
+
+import "testing"
+
+func TestNoSpellingOfANameIsPublished(t *testing.T) {
+	t.Parallel()
+	r := openWordingRecord(t, "Riunione", "Notizie")
+	for _, name := range []string{"GIOSUE CALABRO", "Nicolò Re", "JAN WALEK", "Wei Hu", "Sara Neri"} {
+		r.operator.AddByName(name, "user")
+	}
+
+	r.operator.SendAll(
+		agreeOn(firstOutcome, "Sarà aperto. Vengono Giosuè Calabrò, Nicolo' e Wałek. La signora Hu cucina"), closeWordingSession)
+	r.awaitPublished("Sarà aperto. Vengono […], […] e […]. […] cucina")
+}
