@@ -3,7 +3,10 @@ package gateway
 import (
 	"net/http"
 	"slices"
+	"strings"
 
+	"tavolo/internal/privacy/audience"
+	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/about"
@@ -39,28 +42,46 @@ func PageRoutes(storesDocuments bool) []site.Route {
 	return routes
 }
 
-func (g *Gateway) registerFileRoutes(mux *router) {
-	handle := func(pattern string, serve reply.Handler) {
-		serveFile := func(r *site.Request) error { return serve(r.Writer, r.Request) }
-		mux.Handle(pattern, g.site.Handler(site.FileRoute, serveFile, nil))
+// FileRoutes returns the routes of the downloads and feeds that belong to no page.
+func FileRoutes(fl *files.Files) (routes []site.Route) {
+	readIn := func(place audience.Place) func(pattern string, serve reply.Handler) {
+		return func(pattern string, serve reply.Handler) {
+			method, path, _ := strings.Cut(pattern, " ")
+			route := site.Route{Path: path, Kind: site.FileRoute, Readers: place}
+			handle := func(r *site.Request) error { return serve(r.Writer, r.Request) }
+			if method == http.MethodPost {
+				route.Post = handle
+			} else {
+				route.Get = handle
+			}
+			routes = append(routes, route)
+		}
 	}
+	outside, inMinutes, inOwnData := readIn(audience.Outside), readIn(audience.Minutes), readIn(audience.OwnData)
 
-	g.files.PublicFeedRoutes(handle)
-	g.files.ExportRoutes(handle)
-	g.files.CheckpointRoutes(handle)
-	handle("GET /v1/workspaces/{workspace}/initiatives/{initiative}/tasks.ics", g.files.OwnTasks)
-	handle("GET /me/data.html", g.files.OwnData(true))
-	handle("GET /me/data.json", g.files.OwnData(false))
-
-	if g.options.Documents != nil {
-		handle("POST /v1/workspaces/{workspace}/sessions/{session}/documents", g.addDocument)
-	}
+	fl.PublicFeedRoutes(outside)
+	fl.OpenDataRoutes(outside)
+	fl.CheckpointRoutes(outside)
+	fl.ExportRoutes(inMinutes)
+	inMinutes("GET /v1/workspaces/{workspace}/initiatives/{initiative}/tasks.ics", fl.OwnTasks)
+	inOwnData("GET /me/data.html", fl.OwnData(true))
+	inOwnData("GET /me/data.json", fl.OwnData(false))
+	return routes
 }
 
-func (g *Gateway) addDocument(w http.ResponseWriter, r *http.Request) error {
-	receipt, _, err := g.files.AddDocument(w, r)
+func (g *Gateway) registerFileRoutes(mux *router) {
+	routes := FileRoutes(g.files)
+	if g.options.Documents != nil {
+		const path = "/v1/workspaces/{workspace}/sessions/{session}/documents"
+		routes = append(routes, site.Route{Path: path, Kind: site.FileRoute, Post: g.addDocument})
+	}
+	g.site.Register(mux.Handle, routes)
+}
+
+func (g *Gateway) addDocument(r *site.Request) error {
+	receipt, _, err := g.files.AddDocument(r.Writer, r.Request)
 	if err != nil {
 		return err
 	}
-	return reply.WriteMessage(w, receipt)
+	return reply.WriteMessage(r.Writer, receipt)
 }

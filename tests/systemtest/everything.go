@@ -162,6 +162,7 @@ func ReadableRoutes() []string {
 		}
 	}
 	new(files.Files).ExportRoutes(collect)
+	new(files.Files).OpenDataRoutes(collect)
 	new(files.Files).PublicFeedRoutes(collect)
 	for _, feed := range access.APITokenFeeds {
 		patterns = append(patterns, "/v1/feeds/"+feed)

@@ -120,6 +120,9 @@ func ForMinutes(ctx context.Context) context.Context { return In(ctx, Minutes) }
 // ForOutsiders returns a context whose texts are fit to leave the group, whoever the caller is.
 func ForOutsiders(ctx context.Context) context.Context { return Audience{place: Outside}.into(ctx) }
 
+// ForCaller returns a context without a place, in which the API gives its caller her own.
+func ForCaller(ctx context.Context) context.Context { return bus.WithAudience(ctx, "") }
+
 // ForReport is ForOutsiders if the period of a request asks for that. The reader keeps her totals, unless it also asks
 // for the evaluators' figures.
 func ForReport(ctx context.Context, request any) context.Context {
@@ -137,7 +140,7 @@ func ForReport(ctx context.Context, request any) context.Context {
 // chosen to send it.
 func ForAddressee(ctx context.Context) context.Context { return Audience{place: Addressee}.into(ctx) }
 
-// ForProgram returns a context whose texts are as they were typed, whoever the caller is.
+// ForProgram returns a context whose texts lack only erased names, whoever the caller is.
 func ForProgram(ctx context.Context) context.Context {
 	return Audience{place: Program, groups: []string{Everywhere.String()}}.into(ctx)
 }

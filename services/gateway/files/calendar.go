@@ -36,7 +36,7 @@ func (fl *Files) CalendarOr(next http.Handler) http.Handler {
 func (fl *Files) OwnTasks(w http.ResponseWriter, r *http.Request) error {
 	initiativeRef := access.InitiativeRef{Workspace: r.PathValue("workspace"), Initiative: r.PathValue("initiative")}
 	participant := access.CallerFrom(r.Context()).ParticipantIn(initiativeRef)
-	initiative, err := rpc.GetInitiative.Call(audience.ForMinutes(r.Context()), fl.API, &apiv1.GetInitiativeRequest{
+	initiative, err := rpc.GetInitiative.Call(r.Context(), fl.API, &apiv1.GetInitiativeRequest{
 		Workspace: initiativeRef.Workspace, Initiative: initiativeRef.Initiative, Recent: true,
 	})
 	if err != nil {

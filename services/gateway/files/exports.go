@@ -113,7 +113,7 @@ const (
 	exportRetryAfter = "5"
 )
 
-// ExportRoutes registers the routes for exports, open data and snapshots. A snapshot is a citable reference to
+// ExportRoutes registers the routes for exports and snapshots. A snapshot is a citable reference to
 // statistics at a fixed time. "table3" is the table of summary statistics for a territory, such as a region.
 func (fl *Files) ExportRoutes(handle func(pattern string, handler reply.Handler)) {
 	handle("GET /v1/workspaces/{workspace}/export/{file}", fl.queued(fl.oneDepartmentQueue, ParseExportRequest, fl.serveExport))
@@ -128,7 +128,10 @@ func (fl *Files) ExportRoutes(handle func(pattern string, handler reply.Handler)
 		defer stopTracking()
 		return exportDepartments(w, r)
 	})
+}
 
+// OpenDataRoutes registers the route of a department's open data.
+func (fl *Files) OpenDataRoutes(handle func(pattern string, handler reply.Handler)) {
 	cache := newOpenDataCache()
 	handle("GET /open-data/{workspace}/download", func(w http.ResponseWriter, r *http.Request) error {
 		return cache.requestQueue.run(w, r, func() error { return fl.serveOpenData(w, r, cache) })

@@ -7,6 +7,7 @@
 package site
 
 import (
+	"cmp"
 	"net/http"
 	"sync"
 	"time"
@@ -68,6 +69,9 @@ type Route struct {
 	Kind      Kind
 	Voice     doc.Voice
 	Get, Post Handler
+	// Readers is the place in which a download is read. Without one, a FileRoute has the outsiders' texts,
+	// whoever asks for it, because files are passed on.
+	Readers audience.Place
 	// RefusePost writes the error response for a failed POST. If it is nil, the default for the route's Kind is used.
 	RefusePost func(*Request, error)
 }
@@ -91,12 +95,24 @@ const (
 func (s *Site) Register(handle func(pattern string, handler http.Handler), routes []Route) {
 	for _, route := range routes {
 		if route.Get != nil {
-			handle("GET "+route.Path, withVoice(route.Voice, s.Handler(route.Kind, route.Get, nil)))
+			handle("GET "+route.Path, withVoice(route.Voice, s.Handler(route.Kind, route.getForReaders, nil)))
 		}
 		if route.Post != nil {
 			handle("POST "+route.Path, withVoice(route.Voice, s.Handler(route.Kind, route.Post, route.RefusePost)))
 		}
 	}
+}
+
+func (route Route) getForReaders(r *Request) error {
+	if route.Kind != FileRoute && route.Readers == "" {
+		return route.Get(r)
+	}
+
+	if route.Readers == audience.ReportData {
+		r.ReadAs(access.AsCaller) // the totals of her own groups stay
+	}
+	r.Request = r.WithContext(audience.In(r.Context(), cmp.Or(route.Readers, audience.Outside)))
+	return route.Get(r)
 }
 
 // Handler wraps handle in the middleware of the given kind. refuse writes the error responses; if it is nil, pages get

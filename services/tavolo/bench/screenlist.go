@@ -248,6 +248,7 @@ func allGETRoutes() []string {
 		patterns = append(patterns, strings.TrimPrefix(pattern, "GET "))
 	}
 	new(files.Files).ExportRoutes(collect)
+	new(files.Files).OpenDataRoutes(collect)
 	new(files.Files).PublicFeedRoutes(collect)
 	new(files.Files).CheckpointRoutes(collect)
 	for _, feed := range access.APITokenFeeds {

@@ -6,6 +6,7 @@ package coding
 import (
 	"embed"
 
+	"tavolo/internal/privacy/audience"
 	"tavolo/services/gateway/site"
 )
 
@@ -14,9 +15,9 @@ var Routes = []site.Route{
 	{Path: "/w/{workspace}/coding", Get: showSample, Post: handleSampleForm},
 	{Path: "/v1/workspaces/{workspace}/coding.csv", Kind: site.FileRoute, Get: downloadSample},
 	{Path: "/w/{workspace}/q/{questionnaire}/themes/{question}", Get: showThemes, Post: handleThemesForm},
-	{Path: "/w/{workspace}/q/{questionnaire}/themes/{question}/texts.txt", Get: downloadTexts},
+	{Path: "/w/{workspace}/q/{questionnaire}/themes/{question}/texts.txt", Readers: audience.Minutes, Get: downloadTexts},
 	{Path: "/w/{workspace}/s/{session}/themes", Get: showThemes, Post: handleThemesForm},
-	{Path: "/w/{workspace}/s/{session}/themes/texts.txt", Get: downloadTexts},
+	{Path: "/w/{workspace}/s/{session}/themes/texts.txt", Readers: audience.Minutes, Get: downloadTexts},
 }
 
 //go:embed *.html

@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/privacy/audience"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -269,6 +270,15 @@ func downloadAs(extension string) site.Handler {
 		if err != nil {
 			return err
 		}
+
+		// An outsider's view of the group has no names at all, but the file says which organisations endorse it.
+		asCaller := *r
+		asCaller.ReadAs(audience.ForCaller)
+		ownView, err := loadGroup(&asCaller, document.Id)
+		if err != nil {
+			return err
+		}
+		group.Participants = ownView.Participants
 
 		fileName := document.Id
 		if version > 0 {

@@ -30,21 +30,21 @@ var Routes = []site.Route{
 	{Path: "/w/{workspace}/s/{session}/minutes/letterhead", Get: showLetterhead, Post: saveLetterhead},
 	{Path: "/w/{workspace}/s/{session}/minutes/correction", Get: showCorrection, Post: saveCorrection},
 	{Path: "/w/{workspace}/s/{session}/minutes/day", Get: showDay, Post: saveDay},
-	fileRoute("minutes.md", download("", "md", buildMinutes)),
-	fileRoute("minutes.docx", download("", "docx", buildMinutes)),
-	fileRoute("minutes.odt", download("", "odt", buildMinutes)),
-	fileRoute("minutes.json", exportMinutes),
-	fileRoute("minutes-only.md", download("", "md", buildMinutesAlone)),
-	fileRoute("minutes-only.docx", download("", "docx", buildMinutesAlone)),
-	fileRoute("minutes-only.odt", download("", "odt", buildMinutesAlone)),
-	fileRoute("annex.docx", download("-annex", "docx", buildAnnex)),
-	fileRoute("annex.odt", download("-annex", "odt", buildAnnex)),
-	fileRoute("minutes-outside.docx", downloadOutsideCopy("docx")),
-	fileRoute("minutes-outside.odt", downloadOutsideCopy("odt")),
+	fileRoute("minutes.md", audience.Minutes, download("", "md", buildMinutes)),
+	fileRoute("minutes.docx", audience.Minutes, download("", "docx", buildMinutes)),
+	fileRoute("minutes.odt", audience.Minutes, download("", "odt", buildMinutes)),
+	fileRoute("minutes.json", audience.MinutesFile, exportMinutes),
+	fileRoute("minutes-only.md", audience.Minutes, download("", "md", buildMinutesAlone)),
+	fileRoute("minutes-only.docx", audience.Minutes, download("", "docx", buildMinutesAlone)),
+	fileRoute("minutes-only.odt", audience.Minutes, download("", "odt", buildMinutesAlone)),
+	fileRoute("annex.docx", audience.Minutes, download("-annex", "docx", buildAnnex)),
+	fileRoute("annex.odt", audience.Minutes, download("-annex", "odt", buildAnnex)),
+	fileRoute("minutes-outside.docx", audience.Outside, downloadOutsideCopy("docx")),
+	fileRoute("minutes-outside.odt", audience.Outside, downloadOutsideCopy("odt")),
 }
 
-func fileRoute(name string, get site.Handler) site.Route {
-	return site.Route{Path: filesPattern + name, Kind: site.FileRoute, Get: get}
+func fileRoute(name string, readers audience.Place, get site.Handler) site.Route {
+	return site.Route{Path: filesPattern + name, Kind: site.FileRoute, Readers: readers, Get: get}
 }
 
 // Unless the request has ?all, long tables of people are replaced by links.

@@ -6,6 +6,7 @@ package questionnaires
 import (
 	"embed"
 
+	"tavolo/internal/privacy/audience"
 	"tavolo/services/gateway/site"
 )
 
@@ -30,7 +31,9 @@ func fileRoutes() (routes []site.Route) {
 	for _, name := range fileNames {
 		for _, extension := range fileExtensions {
 			path := "/v1/workspaces/{workspace}/questionnaires/{questionnaire}/" + name + "." + extension
-			routes = append(routes, site.Route{Path: path, Kind: site.FileRoute, Get: downloadFile(name, extension)})
+			routes = append(routes, site.Route{
+				Path: path, Kind: site.FileRoute, Readers: audience.Minutes, Get: downloadFile(name, extension),
+			})
 		}
 	}
 	return routes

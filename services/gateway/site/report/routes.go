@@ -7,6 +7,7 @@ import (
 	"embed"
 	"slices"
 
+	"tavolo/internal/privacy/audience"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/internal/tabs"
 )
@@ -21,7 +22,7 @@ var Routes = slices.Concat(territoryRoutes("/territory"), territoryRoutes("/terr
 	{Path: departmentPath, Get: tabs.Handle(showOverview)},
 	{Path: departmentPath + proposalsPage, Get: tabs.Handle(showProposals)},
 	{Path: departmentPath + tabs.Decisions, Get: tabs.Handle(showDecisions), Post: tabs.Handle(showDecisions)},
-	{Path: departmentPath + decisionsFile, Kind: site.FileRoute, Get: tabs.Handle(downloadDecisions)},
+	fileRoute(departmentPath+decisionsFile, tabs.Handle(downloadDecisions)),
 	site.FormPageRoute(departmentPath+answerPage, loadAnswerPage),
 	{Path: departmentPath + tabs.Groups, Get: tabs.Handle(showGroups)},
 	{Path: departmentPath + tabs.Data, Get: tabs.Handle(showDepartmentData)},
@@ -29,19 +30,23 @@ var Routes = slices.Concat(territoryRoutes("/territory"), territoryRoutes("/terr
 	{Path: table3Path, Get: showTable3},
 
 	{Path: "/w/{workspace}/report", Get: showDepartmentReport},
-	{Path: "/v1/workspaces/{workspace}/report.docx", Kind: site.FileRoute, Get: downloadDepartmentReport("docx")},
-	{Path: "/v1/workspaces/{workspace}/report.odt", Kind: site.FileRoute, Get: downloadDepartmentReport("odt")},
+	fileRoute("/v1/workspaces/{workspace}/report.docx", downloadDepartmentReport("docx")),
+	fileRoute("/v1/workspaces/{workspace}/report.odt", downloadDepartmentReport("odt")),
 	{Path: "/report", Get: showTerritoryReport},
-	{Path: "/v1/report.docx", Kind: site.FileRoute, Get: downloadTerritoryReport("docx")},
-	{Path: "/v1/report.odt", Kind: site.FileRoute, Get: downloadTerritoryReport("odt")},
+	fileRoute("/v1/report.docx", downloadTerritoryReport("docx")),
+	fileRoute("/v1/report.odt", downloadTerritoryReport("odt")),
 })
 
 func territoryRoutes(path string) []site.Route {
 	return []site.Route{
 		{Path: path, Get: tabs.Handle(showTerritoryOverview)},
 		{Path: path + tabs.Decisions, Get: tabs.Handle(showDecisions), Post: tabs.Handle(showDecisions)},
-		{Path: path + departmentsFile, Kind: site.FileRoute, Get: tabs.Handle(downloadDepartments)},
-		{Path: path + decisionsFile, Kind: site.FileRoute, Get: tabs.Handle(downloadDecisions)},
+		fileRoute(path+departmentsFile, tabs.Handle(downloadDepartments)),
+		fileRoute(path+decisionsFile, tabs.Handle(downloadDecisions)),
 		{Path: path + tabs.Data, Get: tabs.Handle(showTerritoryData), Post: tabs.Handle(inviteEvaluator)},
 	}
+}
+
+func fileRoute(path string, get site.Handler) site.Route {
+	return site.Route{Path: path, Kind: site.FileRoute, Readers: audience.ReportData, Get: get}
 }
