@@ -3,7 +3,10 @@ package minutes
 import (
 	"cmp"
 	"net/url"
+	"strings"
 	"time"
+
+	"tavolo/internal/privacy/markedtext"
 )
 
 // This file defines the documents, the amendments and the disputes that minutes can contain.
@@ -86,7 +89,8 @@ var documentCodec = objectCodec[Document]{
 }
 
 func readURL(r *reader, n *node) string {
-	address, err := url.Parse(n.value)
+	// The record with which an import compares a file is read here too, and its addresses can have lost a name.
+	address, err := url.Parse(strings.ReplaceAll(n.value, markedtext.Ellipsis, "name"))
 	isWebAddress := err == nil && address.Host != "" && (address.Scheme == "http" || address.Scheme == "https")
 	if n.kind != textNode || !isWebAddress {
 		r.reportBadType(n, "minutes/url")

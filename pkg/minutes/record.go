@@ -385,6 +385,9 @@ func (r *Record) buildFile(decrypt Open, forImportDiff bool, refusesConsent cons
 
 	f.markVotersPresent()
 	f.clearNonParticipants()
+	if !forImportDiff {
+		f.dropBrokenLinks()
+	}
 
 	return f
 }

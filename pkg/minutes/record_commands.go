@@ -139,7 +139,6 @@ type importPlan struct {
 func Steps(f *File, recorded *Recorded, pseudonyms map[string]string) []Step {
 	f = normalize(f)
 	keepErasedTexts(f, recorded)
-	keepRecordedNames(f, recorded)
 	if approved := recorded.AsApproved; approved != nil && len(Steps(f, approved, pseudonyms)) == 0 {
 		return nil
 	}

@@ -3,19 +3,24 @@ package minutes
 import (
 	"reflect"
 	"strconv"
+	"strings"
 
 	"tavolo/internal/wording/gaptext"
 )
 
-// This file keeps an import from bringing back a text that an administrator has erased. Tavolo cannot tell the old
-// wording from a new one, so a file never replaces such a text.
+// This file keeps an import from bringing back an erased text or name. Tavolo cannot tell the old wording from a new
+// one, so a file never replaces an erased text.
 
 // erasureKeeper counts the texts of a file that it discards.
-type erasureKeeper struct{ ignored int }
+type erasureKeeper struct {
+	record  *Recorded
+	ignored int
+}
 
-// keepErasedTexts puts the record's note in place of each erased text of f, which must be a copy from normalize.
+// keepErasedTexts puts the record's note in place of each erased text of f, and the recorded wording in place of
+// one that differs only by hidden names. f must be a copy from normalize.
 func keepErasedTexts(f *File, recorded *Recorded) (ignored int) {
-	keeper := &erasureKeeper{}
+	keeper := &erasureKeeper{record: recorded}
 	keep := func(inFile, inRecord any) { keeper.keep(reflect.ValueOf(inFile).Elem(), reflect.ValueOf(inRecord)) }
 
 	if recorded.Session != nil {
@@ -40,10 +45,13 @@ func (k *erasureKeeper) keep(inFile, recorded reflect.Value) {
 				k.ignored++
 			}
 			inFile.Set(recorded)
+		} else if k.record.isSameText(inFile.String(), recorded.String()) {
+			inFile.Set(recorded)
 		}
 	case reflect.Struct:
 		for i := range inFile.NumField() {
-			if inFile.Field(i).CanSet() {
+			isNotes := strings.HasSuffix(inFile.Type().Field(i).Name, "Notes") // editNotes compares their paragraphs
+			if inFile.Field(i).CanSet() && !isNotes {
 				k.keep(inFile.Field(i), recorded.Field(i))
 			}
 		}

@@ -36,7 +36,11 @@ func (r *Recorded) isOutdated(inFile formerGroup) bool {
 	}
 
 	for _, former := range slices.Backward(r.formerGroups) {
-		if inFile.Until = former.Until; inFile == former {
+		described := inFile
+		if r.isSameText(inFile.Title, former.Title) {
+			described.Title = former.Title
+		}
+		if described.Until = former.Until; described == former {
 			return !former.Until.Equal(r.Session.Session.OpenedAt)
 		}
 	}

@@ -35,9 +35,7 @@ func (r *Recorded) wasReplacedElsewhere(item Item) bool {
 	}
 
 	for _, earlier := range slices.Backward(r.replacedDescriptions[item.ID]) {
-		title := item.Title
-		r.keepText(&title, earlier.Title)
-		if title == earlier.Title && item.ProposedBy == earlier.ProposedBy {
+		if r.isSameText(item.Title, earlier.Title) && item.ProposedBy == earlier.ProposedBy {
 			return !earlier.Until.Equal(r.Session.Session.OpenedAt)
 		}
 	}
@@ -50,7 +48,6 @@ func (r *Recorded) wasReplacedElsewhere(item Item) bool {
 func ItemsWithOtherTitle(f *File, recorded *Recorded) (paths []string) {
 	f = normalize(f)
 	keepErasedTexts(f, recorded)
-	keepRecordedNames(f, recorded)
 
 	for i, item := range f.Items {
 		known, isKnown := recorded.Items[item.ID]

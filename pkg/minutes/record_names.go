@@ -72,10 +72,6 @@ func withoutNames(text markedtext.Text) string {
 	return text.WithoutTitlesAt(markedtext.Ellipsis).Hide(func(markedtext.Run) bool { return true }).String()
 }
 
-// keepRecordedNames gives the texts of f their recorded wording if the two differ only by hidden names,
-// because consents change and names are erased between an export and an import. f must be a copy from normalize.
-func keepRecordedNames(f *File, recorded *Recorded) { eachRecordedText(f, recorded, recorded.keepText) }
-
 // eachRecordedText visits the titles, wording and reasons of f, each with the text that it would replace.
 func eachRecordedText(f *File, recorded *Recorded, visit func(text *string, recorded string)) {
 	for i := range f.Items {
@@ -127,11 +123,11 @@ func withVisitedReasons(acts, recorded []Act, visit func(text *string, recorded 
 	return acts
 }
 
-func (r *Recorded) keepText(text *string, recorded string) {
-	if markedtext.Fills(*text, recorded) || markedtext.Fills(recorded, *text) ||
-		*text == markedtext.Ellipsis && r.isOnlyAName(recorded) {
-		*text = recorded
-	}
+// isSameText reports whether a text of a file differs from the recorded one only by hidden names, because consents change
+// and names are erased between an export and an import. Any words can be the name that was all of a recorded text.
+func (r *Recorded) isSameText(text, recorded string) bool {
+	return markedtext.Fills(text, recorded) || markedtext.Fills(recorded, text) ||
+		text == markedtext.Ellipsis && r.isOnlyAName(recorded) || text != "" && recorded == markedtext.Ellipsis
 }
 
 // isOnlyAName reports whether one gap can stand for all of a recorded text, such as "Dott.ssa Gallotti".

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/privacy/markedtext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/item"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -22,7 +24,7 @@ func (p *importPlan) recordItem(item Item, path string) {
 
 	for i, document := range item.Documents {
 		isAttached := slices.ContainsFunc(p.baseline.Items[item.ID].Documents, func(attached Document) bool {
-			return attached.URL == document.URL && attached.Title == document.Title
+			return p.baseline.isSameText(document.URL, attached.URL) && p.baseline.isSameText(document.Title, attached.Title)
 		})
 		if !isAttached {
 			p.add(path+".documents["+strconv.Itoa(i)+"]", p.openedAt, &commandv1.LinkAttachment{
@@ -169,6 +171,16 @@ func (f *File) clearNonParticipants() {
 					clearIfNotParticipant(&d.Disputes[i].EarlierProposals[j].By)
 				}
 			}
+		}
+	}
+}
+
+// dropBrokenLinks removes the documents whose address has lost a name. It leads nowhere, and may no longer be valid.
+func (f *File) dropBrokenLinks() {
+	isBroken := func(document Document) bool { return strings.Contains(document.URL, markedtext.Ellipsis) }
+	for _, items := range [][]Item{f.Items, f.Refused} {
+		for i := range items {
+			items[i].Documents = slices.DeleteFunc(items[i].Documents, isBroken)
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package privacy
 
 import (
-	"maps"
 	"net/http"
 	"regexp"
 	"strings"
@@ -66,7 +65,7 @@ func TestMinutesHideRefusedAndErasedNamesEverywhere(t *testing.T) {
 	record := &namingRecord{
 		exchangeServer: startFromCopy(t, options), names: []string{consenting, refusing, former, renamed, erased},
 		idOf: map[string]string{}, filled: map[protoreflect.FullName]bool{},
-		nameless: []string{"Option.title", "OpenQuestionnaire.sender", "OpenQuestionnaire.reply_to"},
+		candidates: []string{consenting, erased},
 	}
 	record.group = group
 
@@ -104,10 +103,8 @@ func TestMinutesHideRefusedAndErasedNamesEverywhere(t *testing.T) {
 	parameters := group.parameters()
 	parameters["jointdocument"] = []string{jointDocument}
 	room := record.ReadEverything(group.readers["facilitator"], "en", parameters)
-	maps.DeleteFunc(room, func(source, _ string) bool {
-		return strings.Contains(source, "minutes.json") || strings.Contains(source, "/ExportMinutes")
-	})
 	ExpectHidden(t, "the room", room, AnyWordOf(erased), inOtherTexts+" per "+consenting+", "+refusing)
+	record.expectDownloadsFitTheirReaders(parameters)
 }
 
 // erase returns once the record has the erasure.
@@ -130,7 +127,7 @@ func (r *wordingRecord) page(path string) string {
 	return r.Read(r.operator.Client, "en", http.MethodGet, path, "")
 }
 
-func TestErasedNameStaysInBallotsAndMinutesFile(t *testing.T) {
+func TestErasedNameLeavesOptionsAndMinutesFile(t *testing.T) {
 	t.Parallel()
 	const said = "Ottavia Ferrandi and Annetta Zorzelli are back on the ward"
 	r := openWordingRecord(t, "Riunione", "Notizie")
@@ -158,9 +155,20 @@ func TestErasedNameStaysInBallotsAndMinutesFile(t *testing.T) {
 			},
 			Options: []*commandv1.Option{{Id: "a", Title: ClearText("Annetta Zorzelli")}, {Id: "b", Title: ClearText(refusing)}},
 		},
+		&commandv1.OpenVoting{Workspace: DSM, Decision: firstOutcome},
+		&commandv1.CastBallots{Workspace: DSM, Decision: firstOutcome, Ballots: []*eventv1.BallotCast{{
+			Participant: nives, Selection: &eventv1.Selection{Marks: []*eventv1.Mark{{Option: "a", Number: 1}}},
+		}}},
+		&commandv1.CloseVoting{Workspace: DSM, Decision: firstOutcome},
+		&commandv1.LinkAttachment{
+			Workspace: DSM, Item: wordingItem, Title: ClearText("Il blog di Annetta"), Url: ClearText("https://annetta.example.org"),
+		},
+		closeWordingSession,
 		// Her former name must go with her.
 		&commandv1.NameParticipant{Workspace: DSM, Initiative: Orari, Participant: annetta, Name: ClearText("Nuvola")},
 	)
+	olderFile := r.minutesFile()
+	ExpectTexts(t, "the file before the erasure", olderFile, said, `"Annetta Zorzelli"`, "annetta.example.org")
 	r.erase(annetta)
 	r.operator.AddByName("Annetta Zorzelli", "user") // she returns as a new person
 
@@ -168,12 +176,21 @@ func TestErasedNameStaysInBallotsAndMinutesFile(t *testing.T) {
 	if got, want := item.Contributions[0].Text, "Ottavia Ferrandi and […] are back on the ward"; got != want {
 		t.Errorf("the room reads %q, want %q", got, want)
 	}
-	if options := item.Decisions[0].Options; options[0].Title != "Annetta Zorzelli" || options[1].Title != refusing {
-		t.Errorf("options = %v, want both candidates", options)
+	if options := item.Decisions[0].Options; options[0].Title != "[…]" || options[1].Title != refusing {
+		t.Errorf("options = %v, want a gap, and the candidate who only refuses her name in the minutes", options)
 	}
 	ExpectTexts(t, "the minutes", r.page("/w/"+DSM+"/s/"+wordingSession+"/minutes/annex"),
 		"Someone and someone are back on the ward")
-	ExpectTexts(t, "the minutes file", r.minutesFile(), said)
+
+	file := r.minutesFile()
+	ExpectHidden(t, "a member", map[string]string{"the minutes file": file}, AnyWordOf("Annetta Zorzelli"),
+		"Ottavia Ferrandi and […] are back on the ward")
+	for name, imported := range map[string]string{"the file": file, "the older file": olderFile} {
+		receipt := MustCallAs[commandv1.Receipt](r.operator, &apiv1.ImportMinutesRequest{File: []byte(imported)})
+		if receipt.Commits != 0 {
+			t.Errorf("importing %s recorded %d commits, want none", name, receipt.Commits)
+		}
+	}
 }
 
 func TestRefusedNameLeavesAMergedSeatToo(t *testing.T) {

@@ -39,6 +39,8 @@ const (
 
 var typedNames = []string{consenting, neverAsked, former, renamed, merged, erased, latecomer}
 
+var keepingRefusedNames = []string{"Option.title", "OpenQuestionnaire.sender", "OpenQuestionnaire.reply_to"}
+
 // namingRecord sends commands through the gateway, with names in all their texts.
 type namingRecord struct {
 	*exchangeServer
@@ -46,8 +48,8 @@ type namingRecord struct {
 	names  []string
 	idOf   map[string]string
 	filled map[protoreflect.FullName]bool
-	// nameless lists the fields that get a text without names.
-	nameless []string
+	// candidates, if any, replace names in the fields that keep a refused name.
+	candidates []string
 }
 
 func (r *namingRecord) device(reader string) *Browser {
@@ -83,8 +85,8 @@ func (r *namingRecord) fillTexts(command protoreflect.Message, text string) {
 		switch {
 		case field.Name() == "url":
 			value = ClearText("https://example.org/" + strings.ReplaceAll(strings.Join(r.names, "/"), " ", "-"))
-		case slices.Contains(r.nameless, FieldName(field)):
-			value = ClearText(inOtherTexts)
+		case r.candidates != nil && slices.Contains(keepingRefusedNames, FieldName(field)):
+			value = ClearText(inOtherTexts + " di " + strings.Join(r.candidates, ", "))
 		}
 		message.Set(field, protoreflect.ValueOfMessage(value.ProtoReflect()))
 		r.filled[field.FullName()] = true

@@ -27,13 +27,17 @@ type Source struct {
 	Waits bool
 }
 
-// IsVerbatim reports whether the texts of a field are the same for every reader. They are the server's random secrets
-// and codes, the signature with which a questionnaire goes to those whom it asks, and that of an evaluator's visit. Gaps
-// in the latter would let an evaluator try out who is a member.
+// IsSecret reports whether a field holds a random secret or code of the server.
+func IsSecret(field string) bool {
+	return slices.Contains([]string{"link", "lot", "key", "answer"}, field)
+}
+
+// IsVerbatim reports whether the texts of a field are the same for every reader. They are secrets, the signature with
+// which a questionnaire goes to those whom it asks, and that of an evaluator's visit. Gaps for present members in the
+// latter would let an evaluator try out who is one.
 func IsVerbatim(field string) bool {
-	return slices.Contains([]string{
-		"link", "lot", "key", "answer", "sender", "reply_to", "evaluator", "organisation", "right_given_by",
-	}, field)
+	return IsSecret(field) ||
+		slices.Contains([]string{"sender", "reply_to", "evaluator", "organisation", "right_given_by"}, field)
 }
 
 // ConcernsAllGroups reports whether a text belongs to no group, but can name the members of any: the department's answer

@@ -12,8 +12,16 @@ import (
 type Rule int
 
 const (
-	// AsTyped is for the options of a vote, where names are candidates, and for what is no text of a group.
+	// AsTyped is for what is no text of a group.
 	AsTyped Rule = iota
+	// AsSignature is for the words with which someone signs. Every reader gets them whole, but for erased names.
+	AsSignature
+	// AsAddress is AsSignature for an e-mail address, which is of no use with a gap and so goes whole.
+	AsAddress
+	// AsOption is for the options of a vote, where names are candidates. They lose only erased names.
+	AsOption
+	// AsDepartments is AsOption for a text that can name the members of any group (ConcernsAllGroups).
+	AsDepartments
 	// AsNotes is for a paragraph of the notes, whose names Audience.Notes hides.
 	AsNotes
 	// AsPassage is AsProse for a passage of a joint document, which must keep its length.
@@ -21,8 +29,7 @@ const (
 	// AsPlace is AsProse for the place of a meeting, but hides no name that is merely unanswered. Streets and halls are
 	// named after people, and an invitation must lead there.
 	AsPlace
-	// AsProse is for every other text. The minutes read it like a title, and the room loses only erased names. A
-	// MinutesFile has it as typed.
+	// AsProse is for every other text. The minutes read it like a title, and all other places lose only erased names.
 	AsProse
 	// AsTitle is for titles, wording and tasks, where the consents apply in every place.
 	AsTitle
@@ -37,12 +44,19 @@ var titleFields = map[aggregate.Kind][]string{
 
 // RuleOf returns the rule for the texts that an aggregate has sealed under the name of a field. A new field is AsProse.
 func RuleOf(kind aggregate.Kind, field string) Rule {
-	isOption := kind == aggregate.Decision && field == "title"
 	switch {
 	case slices.Contains(titleFields[kind], field):
 		return AsTitle
-	case isOption, kind == aggregate.Workspace, field == "ref", IsVerbatim(field), IsPersonsName(kind, field):
+	case kind == aggregate.Decision && field == "title":
+		return AsOption
+	case ConcernsAllGroups(kind, field):
+		return AsDepartments
+	case kind == aggregate.Workspace, field == "ref", IsSecret(field), IsPersonsName(kind, field):
 		return AsTyped
+	case field == "reply_to":
+		return AsAddress
+	case IsVerbatim(field):
+		return AsSignature
 	case kind == aggregate.Session && field == "text":
 		return AsNotes
 	case kind == aggregate.Session && field == "place":
@@ -53,8 +67,8 @@ func RuleOf(kind aggregate.Kind, field string) Rule {
 	return AsProse
 }
 
-// HidesNames reports whether a text of this rule loses names as it is decrypted for a reader inside the group.
-func (r Rule) HidesNames() bool { return r != AsTyped && r != AsNotes }
+// FollowsConsents reports whether a text of this rule loses refused names as it is decrypted for the minutes.
+func (r Rule) FollowsConsents() bool { return r > AsNotes }
 
 // SealsNamesApart reports whether a text can have an Ellipsis for an erased name as soon as it is decrypted. The reason
 // for a request can, although it is AsProse.
@@ -68,14 +82,15 @@ func (a Audience) WithPositions(
 	group Group, rule Rule, sealed markedtext.Text, positions []*peoplev1.NamePosition,
 	members func() (*markedtext.Names, error),
 ) (markedtext.Text, error) {
-	// An import compares a file with the record, and outsiders get no name whoever owns it.
-	keepsWords := a.place == MinutesFile || a.place == Program || !a.IsInside(group)
 	switch {
-	case rule == AsTitle && keepsWords:
-		return sealed.WithPositions(positions), nil
-	case rule == AsTitle:
+	case rule == AsSignature, rule == AsAddress:
+		return withoutErasedSigners(rule, sealed, positions), nil
+	case rule == AsTitle && a.IsInside(group):
 		return sealed.WithOwners(positions, ""), nil
-	case keepsWords || !rule.HidesNames():
+	case rule == AsTitle:
+		return sealed.WithPositions(positions), nil
+	// Outsiders get no name whoever owns it, and the program cuts a revised passage from the typed words.
+	case !a.IsInside(group), rule == AsTyped, rule == AsNotes, rule == AsPassage && a.place == Program:
 		return sealed.WithPositions(withoutOwners(positions)), nil
 	}
 
@@ -89,10 +104,21 @@ func (a Audience) WithPositions(
 		fill = mask
 	}
 	text := names.WithoutFormerNames(sealed.WithOwners(positions, fill), fill).WithoutErasedTitles()
-	if a.place != Minutes {
-		text = text.Unmark(func(name markedtext.Run) bool { return len(name.People) > 0 })
+	switch {
+	case !rule.FollowsConsents(), a.place == Program:
+		return text.WithoutOwners(), nil
+	case a.place == Minutes:
+		return text, nil
 	}
-	return text, nil
+	return text.Unmark(func(name markedtext.Run) bool { return len(name.People) > 0 }), nil
+}
+
+func withoutErasedSigners(rule Rule, sealed markedtext.Text, positions []*peoplev1.NamePosition) markedtext.Text {
+	erased := slices.DeleteFunc(slices.Clone(positions), func(position *peoplev1.NamePosition) bool { return !position.Erased })
+	if rule == AsAddress && len(erased) > 0 {
+		return nil
+	}
+	return sealed.WithPositions(erased).WithoutErasedTitles()
 }
 
 func withoutOwners(positions []*peoplev1.NamePosition) (bare []*peoplev1.NamePosition) {

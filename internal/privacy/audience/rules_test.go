@@ -11,7 +11,7 @@ import (
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 
-func TestErasedNamesLeaveProseButNotFiles(t *testing.T) {
+func TestErasedNamesLeaveProseInEveryPlace(t *testing.T) {
 	members := func() (*markedtext.Names, error) { return markedtext.NewNames(people), nil }
 	plain := markedtext.Plain("Mino e la sig.ra Annetta Zorzelli tornano")
 	marked := markedtext.Text{
@@ -35,8 +35,8 @@ func TestErasedNamesLeaveProseButNotFiles(t *testing.T) {
 		for place, want := range map[audience.Place]string{
 			audience.Room:        "Mino e […] tornano",
 			audience.Minutes:     "[…] e […] tornano",
-			audience.MinutesFile: plain.Typed(),
-			audience.Program:     plain.Typed(),
+			audience.MinutesFile: "Mino e […] tornano",
+			audience.Program:     "Mino e […] tornano",
 		} {
 			reader := readerIn(place)
 			text, err := reader.WithPositions(csm, audience.AsProse, stored.text, stored.positions, members)
@@ -70,9 +70,14 @@ func TestEachFieldHasTheRuleOfTheManual(t *testing.T) {
 		audience.AsPlace:   {"session place"},
 		audience.AsPassage: {"jointdocument text"},
 		audience.AsTyped: {
-			"decision title", "workspace text", "workspace contact", "initiative ref", "initiative name",
-			"decision link", "decision lot", "decision key", "questionnaire answer", "questionnaire sender", "questionnaire reply_to",
-			"initiative evaluator", "initiative organisation", "initiative right_given_by",
+			"workspace contact", "initiative ref", "initiative name",
+			"decision link", "decision lot", "decision key", "questionnaire answer",
+		},
+		audience.AsOption:      {"decision title"},
+		audience.AsDepartments: {"workspace text"},
+		audience.AsAddress:     {"questionnaire reply_to"},
+		audience.AsSignature: {
+			"questionnaire sender", "initiative evaluator", "initiative organisation", "initiative right_given_by",
 		},
 		audience.AsProse: {
 			"item text", "item reason", "item place", "initiative title", "jointdocument title", "questionnaire name",
@@ -124,9 +129,12 @@ func TestAnErasedPositionGoesByRuleAndPlace(t *testing.T) {
 		"a title in the room":                   {audience.Room, audience.AsTitle, unmarked, gap},
 		"a title in a minutes file":             {audience.MinutesFile, audience.AsTitle, unmarked, gap},
 		"a title whose mark lacks its owner":    {audience.Room, audience.AsTitle, ownerless, gap},
-		"the same, as an import compares it":    {audience.Program, audience.AsTitle, ownerless, kept},
+		"the same, as an import compares it":    {audience.Program, audience.AsTitle, ownerless, gap},
 		"a contribution in a person's download": {audience.OwnData, audience.AsProse, unmarked, gap},
-		"an option keeps its candidate":         {audience.Minutes, audience.AsTyped, unmarked, kept},
+		"an option":                             {audience.Minutes, audience.AsOption, unmarked, gap},
+		"a signature, also for an outsider":     {audience.Outside, audience.AsSignature, unmarked, gap},
+		"an address goes whole":                 {audience.Room, audience.AsAddress, unmarked, ""},
+		"a passage that the program revises":    {audience.Program, audience.AsPassage, unmarked, kept},
 		"a passage keeps its length":            {audience.Room, audience.AsPassage, unmarked, "Viene \xff\xff\xff\xff\xff\xff\xff"},
 	} {
 		got, err := readerIn(test.place).WithPositions(csm, test.rule, test.text, annetta("gone", true), members)

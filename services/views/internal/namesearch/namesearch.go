@@ -43,7 +43,7 @@ type Search struct {
 type wording struct {
 	keyID     []byte
 	writtenAt time.Time
-	// hasOwners is true if the consents of the people whom it names apply inside the group.
+	// hasOwners is true if an erasure of the people whom it names applies inside the group.
 	hasOwners bool
 }
 
@@ -79,7 +79,7 @@ func (s *Search) Add(seq uint64, commit *eventv1.Commit) error {
 
 func (s *Search) addTexts(kind aggregate.Kind, commit *eventv1.Commit) {
 	for _, text := range privacy.SealedTexts(commit) {
-		if audience.IsVerbatim(text.Field) || kind == aggregate.Workspace && !audience.ConcernsAllGroups(kind, text.Field) {
+		if audience.IsSecret(text.Field) || kind == aggregate.Workspace && !audience.ConcernsAllGroups(kind, text.Field) {
 			continue
 		}
 		s.sealed = append(s.sealed, &peoplev1.SealedWords{Commit: commit.Id, Field: text.Field, Sealed: text.Sealed})
@@ -87,7 +87,7 @@ func (s *Search) addTexts(kind aggregate.Kind, commit *eventv1.Commit) {
 		if rule := audience.RuleOf(kind, text.Field); rule != audience.AsNotes && !audience.IsPersonsName(kind, text.Field) {
 			s.wordings = append(s.wordings, wording{
 				keyID: text.Sealed.KeyId, writtenAt: commit.Events[0].OccurredAt.AsTime(),
-				hasOwners: rule.HidesNames(),
+				hasOwners: rule != audience.AsTyped,
 			})
 		}
 	}

@@ -105,7 +105,7 @@ func (d *Decrypter) show(
 	for _, key := range keys {
 		group := audience.Group{Workspace: d.ws.ID, Initiative: tables.InitiativeID(key.ID)}
 		isInside := d.reader.IsInside(group)
-		isSearched := d.reader.SearchesNames() && audience.RuleOf(key.Kind, sealed.Field).HidesNames()
+		isSearched := d.reader.SearchesNames() && audience.RuleOf(key.Kind, sealed.Field).FollowsConsents()
 		if key.Kind == aggregate.Workspace || isInside && !isSearched {
 			continue
 		}

@@ -60,7 +60,12 @@ func (d *Decrypter) markFoundNames(
 	if err != nil {
 		return nil, err
 	}
-	members := func() (*markedtext.Names, error) { return d.currentNames(ctx, groupID) }
+	members := func() (*markedtext.Names, error) {
+		if rule == audience.AsDepartments {
+			return d.namesOfAllGroups(ctx)
+		}
+		return d.currentNames(ctx, groupID)
+	}
 	text, err = d.reader.WithPositions(audience.Group{Workspace: d.ws.ID, Initiative: groupID}, rule, text, positions, members)
 
 	opened.Text, opened.Names = text.Typed(), text.Offsets(groupID)
@@ -123,6 +128,21 @@ func (d *Decrypter) showInside(
 		text = members.WithNewNames(text)
 	}
 	return d.showByGroup[groupID](text, rule), nil
+}
+
+func (d *Decrypter) namesOfAllGroups(ctx context.Context) (*markedtext.Names, error) {
+	groups, err := d.ws.Current().ListAll(bus.WithAllSides(ctx), aggregate.Initiative)
+	if err != nil {
+		return nil, err
+	}
+
+	names := make([]*markedtext.Names, len(groups))
+	for i, group := range groups {
+		if names[i], err = d.currentNames(ctx, group.ID); err != nil {
+			return nil, err
+		}
+	}
+	return markedtext.JoinNames(names), nil
 }
 
 func (d *Decrypter) currentNames(ctx context.Context, groupID string) (*markedtext.Names, error) {
