@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"flag"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -64,5 +65,55 @@ func TestAuditOfConferenceMatchesPublication(t *testing.T) {
 
 	if statements != 12 || adhesions != 43 {
 		t.Errorf("%d statements, %d adhesions; want 12 and 43", statements, adhesions)
+	}
+}
+
+func TestAuditTellsWhetherASideWasPivotalFromTheFilesOwnTotals(t *testing.T) {
+	t.Parallel()
+
+	const secretVote = `
+format: tavolo-minutes/1
+department: {id: dsm, name: DSM, region: Lazio}
+initiative: {id: gruppo, title: Gruppo, scope: strategic_planning}
+session: {id: s1, title: Incontro, kind: meeting, opened_at: "2026-03-05T16:00:00+01:00", closed_at: "2026-03-05T18:00:00+01:00"}
+participants:
+  - {id: u1, constituency: user}
+  - {id: u2, constituency: user}
+  - {id: p1, constituency: professional}
+  - {id: p2, constituency: professional}
+  - {id: p3, constituency: professional}
+items:
+  - id: orari
+    title: Orari
+    decision:
+      id: d1
+      question: Apriamo il sabato?
+      charter: {secret: true, rule: {method: majority}}
+      electorate:
+        - {participant: u1, standing: binding_vote, cast: true}
+        - {participant: u2, standing: binding_vote, cast: true}
+        - {participant: p1, standing: binding_vote, cast: true}
+        - {participant: p2, standing: binding_vote, cast: true}
+        - {participant: p3, standing: binding_vote, cast: true}
+      tally: {for: 3, against: 2}
+`
+	for subtotals, want := range map[string]any{
+		"tally_by_constituency: {user: {for: 2, against: 0}, professional: {for: 1, against: 2}}": true,
+		"tally_by_constituency: {user: {for: 0, against: 2}, professional: {for: 3, against: 0}}": false,
+		"": "suppressed",
+	} {
+		file := WriteFile(t, filepath.Join(t.TempDir(), "verbale.yaml"), []byte(secretVote+"      "+subtotals+"\n"))
+		var answer minutes.Answer
+		if err := json.Unmarshal([]byte(RunProgram(t, "audit", file, "--format", "json")), &answer); err != nil {
+			t.Fatal(err)
+		}
+
+		pivotal := map[string]any{}
+		for _, role := range answer.Decisions[0].Roles {
+			pivotal[role.Who] = role.Pivotal
+		}
+		if pivotal["users:strict"] != want || pivotal["constituency:user"] != want || pivotal["u1"] != "suppressed" {
+			t.Errorf("with %q, pivotal = %v, want %v for the users and suppressed for a person", subtotals, pivotal, want)
+		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
+	"tavolo/pkg/minutes"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/tavolo/apiclient"
 	"tavolo/services/tavolo/importer"
@@ -246,6 +247,10 @@ func (c *auditCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 			return err
 		}
 
+		if err := addPivotalSides(ctx, client, files, roles.Decisions); err != nil {
+			return err
+		}
+
 		roles.KnownAt = nil // omit the time of the query, which is meaningless for a temporary event log
 		output, err = c.newOutput(ctx, client, roles)
 		return err
@@ -255,6 +260,28 @@ func (c *auditCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	}
 
 	return c.print(t, output, terminal.Text("cli/audit-hint"))
+}
+
+// addPivotalSides adds to the roles in secret votes what only the files' totals by side can tell.
+func addPivotalSides(ctx context.Context, client apiclient.Client, files []importer.File, decisions []*apiv1.DecisionRoles) error {
+	for _, audited := range decisions {
+		var written *minutes.Decision
+		for _, file := range files { // a later file corrects an earlier one
+			written = cmp.Or(file.Minutes.SecretVoteWithSubtotals(audited), written)
+		}
+		if written == nil {
+			continue
+		}
+
+		recorded, err := client.GetDecision(ctx, &apiv1.GetDecisionRequest{
+			Workspace: audited.Workspace, Decision: audited.Initiative + ":" + audited.Session + ":" + audited.Id,
+		})
+		if err != nil {
+			return err
+		}
+		written.AddPivotalSides(audited.Roles, recorded)
+	}
+	return nil
 }
 
 // ramDiskDir returns the path of a RAM disk, or "" if the machine has none. `tavolo audit` uses it to avoid waiting for

@@ -3,6 +3,8 @@ package decision
 import (
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -84,6 +86,45 @@ func (p *Poll) PivotalEach(choiceOf func(i int) eventv1.Choice) []bool {
 	}
 
 	return pivotal
+}
+
+// PivotalOfTotals reports whether some constituencies could have changed the outcome by all voting the same way. It is
+// the counterpart of Pivotal for a vote where only the totals are known.
+func (p *Poll) PivotalOfTotals(reported *eventv1.TallyReported, constituencies []string) bool {
+	actualOutcome := p.OutcomeOfTotals(reported).Outcome
+	for _, sharedChoice := range allChoices {
+		whatIfTotals := &eventv1.TallyReported{
+			Total: proto.CloneOf(reported.Total), ByConstituency: map[string]*eventv1.Tally{}, TookPart: reported.TookPart,
+		}
+		for code, subtotal := range reported.ByConstituency {
+			if !slices.Contains(constituencies, code) {
+				whatIfTotals.ByConstituency[code] = subtotal
+				continue
+			}
+
+			unanimousSubtotal := unanimousTally(sharedChoice, tallyWeight(subtotal))
+			whatIfTotals.ByConstituency[code] = unanimousSubtotal
+			whatIfTotals.Total.For += unanimousSubtotal.For - subtotal.For
+			whatIfTotals.Total.Against += unanimousSubtotal.Against - subtotal.Against
+			whatIfTotals.Total.Abstain += unanimousSubtotal.Abstain - subtotal.Abstain
+		}
+
+		if p.OutcomeOfTotals(whatIfTotals).Outcome != actualOutcome {
+			return true
+		}
+	}
+
+	return false
+}
+
+func unanimousTally(choice eventv1.Choice, weight uint64) *eventv1.Tally {
+	switch choice {
+	case eventv1.Choice_CHOICE_FOR:
+		return &eventv1.Tally{For: weight}
+	case eventv1.Choice_CHOICE_AGAINST:
+		return &eventv1.Tally{Against: weight}
+	}
+	return &eventv1.Tally{Abstain: weight}
 }
 
 // maxMarginSearchSteps limits the search for the fewest ballots that would change an outcome (Poll.Margin). It is

@@ -162,3 +162,44 @@ func TestMargin_LimitsSearchOfLargeElectorates(t *testing.T) {
 		t.Errorf("Margin of a search that is too long = %d, want 0", got)
 	}
 }
+
+func TestPivotalOfTotals_MatchesPivotal(t *testing.T) {
+	t.Parallel()
+
+	covered := map[bool]int{}
+	decidertest.Draws(t, 10, func(t *rapid.T) {
+		electors := drawElectors(t, 7, 1, 2)
+		r := drawRule(t, electors)
+		r.Veto, r.RequiresFor, r.MinMembersFor = nil, nil, 0
+		if r.Method == sole || r.Tie == chair {
+			t.Skip("the rule depends on a named person")
+		}
+
+		choices := drawBallots(t, electors)
+		p := decision.NewPoll(r, electors)
+		code := rapid.SampledFrom(codes).Draw(t, "code")
+		var group []int
+
+		for i, v := range p.Voters {
+			if v.Constituency == code && choices[v.Participant] != none {
+				group = append(group, i)
+			}
+		}
+
+		if len(group) == 0 {
+			t.Skip("the party is empty")
+		}
+
+		got, want := p.PivotalOfTotals(reportedTotals(p, choices), []string{code}), p.Pivotal(choiceFunc(p, choices), group)
+		if got != want {
+			t.Fatalf("PivotalOfTotals(%s) of %+v with %v = %v, want %v", code, p.Voters, choices, got, want)
+		}
+
+		covered[got]++
+	}, func() string {
+		if covered[true] == 0 || covered[false] == 0 {
+			return fmt.Sprint("pivotal and not: ", covered)
+		}
+		return ""
+	})
+}
