@@ -99,7 +99,10 @@ func TestFilesSayWhatCameOfARequest(t *testing.T) {
 	} {
 		e.Roles.Decisions = append(e.Roles.Decisions, &apiv1.DecisionRoles{
 			Id: summary.Label, ClosedAt: at, Outcome: eventv1.Outcome_OUTCOME_ADOPTED, Summary: summary,
-			Roles: []*apiv1.Judgement{{Who: "users:strict", Role: "none", RoleAtDecision: "none", Reason: "absent"}},
+			Roles: []*apiv1.Judgement{
+				{Who: "users:strict", Role: "none", RoleAtDecision: "none", Reason: "absent"},
+				{Who: "standing:present", Role: "none", RoleAtDecision: "none", Reason: "absent"},
+			},
 		})
 	}
 	e.Roles.Decisions[0].Matter, e.Roles.Decisions[2].Matter = plans, plans

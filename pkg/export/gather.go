@@ -364,7 +364,7 @@ func timeOrZero(t *timestamppb.Timestamp) time.Time {
 // Open builds the open-data document, the part of an evaluation that anyone may read. For each decision, it has the
 // roles by standing and their reasons. The other tables are omitted, because they include decisions that are not public.
 func (e *Evaluation) Open() *Document {
-	roles := e.rolesTable()
+	roles := e.rolesTable(role.IsByStanding)
 	public := Table{Name: roles.Name, Labels: roles.Labels, Rows: make([][]any, len(roles.Rows))}
 	publicColumns := []string{
 		"workspace", "region", "initiative", "session", "decision", "scope", "area", "stage", "closed_on", "outcome",

@@ -73,7 +73,7 @@ func (e *Evaluation) Document() *Document { return e.DocumentOf("") }
 // about as long as writing it, so ask only for what is needed.
 func (e *Evaluation) DocumentOf(tableName string) *Document {
 	document := e.newDocument(evaluationName, "document/evidence")
-	roles := sync.OnceValue(e.rolesTable) // built once, although two tables need it
+	roles := sync.OnceValue(func() Table { return e.rolesTable(evidence.IsUserGroup) }) // two tables need it
 	decisions := func() Table { return decisionsTable(roles()) }
 
 	builders := []struct {
@@ -194,12 +194,12 @@ var maxColumnBytes = map[string]int{
 	"workspace": 64, "region": 64, "initiative": 64, "session": 64, "decision": 64, "option": 64, "quarter": 8,
 }
 
-func (e *Evaluation) rolesTable() Table {
+func (e *Evaluation) rolesTable(includes func(who string) bool) Table {
 	table := newRolesTable()
 	for _, decision := range e.Roles.Decisions {
 		region := e.workspace(decision.Workspace).GetRegion()
 		for _, judgement := range decision.Roles {
-			if evidence.IsUserGroup(judgement.Who) || role.IsByStanding(judgement.Who) { // open data has only the latter
+			if includes(judgement.Who) {
 				table.Rows = append(table.Rows, roleRow(decision, region, judgement))
 			}
 		}

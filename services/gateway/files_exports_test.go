@@ -306,6 +306,7 @@ func TestExports_FailWhileTheListIsAway(t *testing.T) {
 	bySides.Charter.Rule = &eventv1.Rule{
 		Method: eventv1.Method_METHOD_CONSTITUENCIES, Constituencies: []*eventv1.ConstituencyRule{{Of: []string{"user"}}},
 	}
+	bySides.Sides = []*apiv1.SideView{{Constituency: "user", People: 7}}
 	Return(server, query.GetDecision, bySides)
 	Refuse(server, peoplecall.Release, bus.CodeUnavailable, "service", bus.People)
 
