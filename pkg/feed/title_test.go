@@ -83,7 +83,7 @@ func TestLines_ReadLikeANewsItem(t *testing.T) {
 		"Result: Decided.",
 		"The group decided. From the minutes of 5 March 2026: Day centre, DSM Nord.",
 		"To be done by 11 April 2026.",
-		"Voters: Decisive. Service users who say so: Decisive. Took part in a vote that counted. The vote settled the matter.",
+		"Voters: Decisive. Service users who say so: Decisive. Could decide by voting. The vote settled the matter.",
 	}
 	if got := feed.Lines("en", entry); !slices.Equal(got, want) {
 		t.Errorf("Lines = %q, want %q", got, want)

@@ -154,8 +154,8 @@ func insertFakeDecisions(ctx context.Context, dbPath string) (err error) {
 	return db.Write(ctx, func(tx *sql.Tx) error {
 		_, err := tx.ExecContext(ctx, `INSERT INTO tally
 			SELECT who, initiative, strftime('%Y', closed_at / 1000, 'unixepoch') * 12
-				+ strftime('%m', closed_at / 1000, 'unixepoch') - 1, kind, role, reason, 0, count(*)
-			FROM (SELECT * FROM ledger UNION ALL SELECT who, closed_at, decision, '', kind, role, reason, 0 FROM ledger)
+				+ strftime('%m', closed_at / 1000, 'unixepoch') - 1, kind, role, reason, count(*)
+			FROM (SELECT * FROM ledger UNION ALL SELECT who, closed_at, decision, '', kind, role, reason FROM ledger)
 			GROUP BY 1, 2, 3, 4, 5, 6`)
 		return err
 	})

@@ -221,7 +221,7 @@ func TestListRoleLedger_OrderOfSimultaneousDecisions(t *testing.T) {
 	}
 }
 
-func TestListRoleLedger_PagesIncludeIndividualRoles(t *testing.T) {
+func TestListRoleLedger_PagesIncludeTheRolesOfSides(t *testing.T) {
 	t.Parallel()
 
 	server := viewstest.Departments(t, features...)
@@ -240,11 +240,11 @@ func TestListRoleLedger_PagesIncludeIndividualRoles(t *testing.T) {
 
 		for _, row := range resp.Rows {
 			keys = append(keys, row.Key)
-			if row.Roles.GetClosedAt() == nil || len(row.Roles.Roles) < 6 ||
+			if row.Roles.GetClosedAt() == nil || len(row.Roles.Roles) < 5 ||
 				!slices.ContainsFunc(row.Roles.Roles, func(j *apiv1.Judgement) bool {
 					return j.Who == evidence.Strict && j.Role == row.Role
 				}) {
-				t.Errorf("roles of %s: got %v, want a closing time and at least 6 roles, with the row's for strict users", row.Key,
+				t.Errorf("roles of %s: got %v, want a closing time and at least 5 roles, with the row's for strict users", row.Key,
 					row.Roles)
 			}
 		}
