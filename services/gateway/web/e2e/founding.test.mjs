@@ -4,7 +4,7 @@ import { after, before, test } from "node:test";
 import { timeIn } from "./clock.mjs";
 import { hasCopy } from "./committee.mjs";
 import { beginElection } from "./console.mjs";
-import { handOver } from "./entering.mjs";
+import { admitByName, handOver } from "./entering.mjs";
 import { endGroup, found } from "./founding.mjs";
 import { inspect, inspectInEachLanguage, listen, settled, tidy, turn } from "./screens.mjs";
 import { countTaps, tapsIn } from "./taps.mjs";
@@ -78,8 +78,10 @@ test("Preparing saves by itself, and its next step is the invitation", async () 
   assert.match(message, /7 gennaio.*Giardino\n1\. Turni in cucina\n2\. Festa di primavera\n/);
 
   const phone = await browser.newContext({ viewport: { width: 360, height: 740 } });
-  const me = await enterAs(phone, tavolo.base, message.split("#")[1], "Lia", { constituency: "user" });
-  liaId = me.memberships[0].participant;
+  await enterAs(phone, tavolo.base, message.split("#")[1], "Lia", { constituency: "user" });
+  await admitByName(tavolo, { workspace: ids.workspace, initiative: ids.initiative }, "Lia");
+  const me = await phone.request.post(`${tavolo.base}/tavolo.api.v1.AccountService/GetMe`, { headers: { Origin: tavolo.base }, data: {} });
+  liaId = (await me.json()).memberships[0].participant;
   lia = await open(phone, tavolo.base, "/", "it", []);
 });
 
