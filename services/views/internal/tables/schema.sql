@@ -119,7 +119,7 @@ CREATE TABLE IF NOT EXISTS entry (
 CREATE INDEX IF NOT EXISTS entry_by_release ON entry (released, seq);
 CREATE INDEX IF NOT EXISTS entry_by_decision ON entry (decision, seq);
 CREATE INDEX IF NOT EXISTS entry_by_wait ON entry (waits, decision);
-CREATE INDEX IF NOT EXISTS entry_by_privacy ON entry (decision) WHERE private = 1;
+CREATE INDEX IF NOT EXISTS entry_by_privacy ON entry (private, decision) WHERE private = 1;
 CREATE INDEX IF NOT EXISTS entry_by_hold ON entry (held) WHERE held > 0;
 CREATE INDEX IF NOT EXISTS entry_by_initiative ON entry (initiative, seq);
 
