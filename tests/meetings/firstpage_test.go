@@ -173,11 +173,15 @@ func TestVisitsNoStandsOnEveryTabAndOnWhatItCovers(t *testing.T) {
 		}
 	}
 
+	operator.AgreeToResearch(DSM, Orari)
+	people := eva.ExpectPage(departmentPage+"/people", nil, http.StatusOK, "/people/"+Orari+"/")
+	number := regexp.MustCompile(`/people/` + Orari + `/(\d+)`).FindStringSubmatch(people)[1]
+
 	decisionPage := "/w/" + DSM + "/d/" + Orari + ":s1:d0"
-	for _, address := range []string{decisionPage, decisionPage + "/why", decisionPage + "/why?person=1"} {
+	for _, address := range []string{decisionPage, decisionPage + "/why", decisionPage + "/why?person=" + number} {
 		eva.ExpectPage(address, nil, http.StatusOK, denial)
 	}
-	eva.ExpectPage(departmentPage+"/people/"+Orari+"/1", nil, http.StatusOK, denial, "is wrong. The record says: Took part in a vote")
+	eva.ExpectPage(departmentPage+"/people/"+Orari+"/"+number, nil, http.StatusOK, denial, "is wrong. The record says: Took part in a vote")
 	row := csvRecords(t, eva.ExpectPage(departmentPage+"/decisions.csv?lang=en", nil, http.StatusOK))[0]
 	if got := row["Service users told a visitor that such decisions are recorded wrongly"]; got != "yes" {
 		t.Errorf("the CSV has the row %v, want it marked as denied", row)

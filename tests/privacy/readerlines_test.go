@@ -51,13 +51,14 @@ var linedForms = []struct{ line, page, text string }{
 // linesOnAnswers name those who read her side and consents.
 var linesOnAnswers = []string{
 	"page/who-reads-side", "page/who-reads-research", "page/who-reads-minutes", "page/who-reads-withdrawal",
-	"page/wrong-about-me-what", "page/who-reads-shown-side",
+	"page/wrong-about-me-what",
 }
 
 // linesOnSecrets hold under every consent. The tests that exchange secrets prove them.
 var linesOnSecrets = []string{
 	"page/who-reads-secret-ballot", "page/few-may-guess", "page/was-so-secret", "page/influence-who-reads",
 	"page/ask-without-name", "page/ask-text-without-name", "page/who-reads-proxy-ballot", "page/who-reads-proxy-objection",
+	"page/who-reads-shown-side",
 }
 
 func TestEveryLineOnReadersIsTrue(t *testing.T) {

@@ -91,7 +91,7 @@ func TestOpenDataHasNoCountByHiddenSides(t *testing.T) {
 
 	server := StartWithRoom(t)
 	server.ImportMinutes(groupMinutes())
-	server.Record(&commandv1.SetPublication{Workspace: DSM, Initiative: "csm-gruppi", Public: true})
+	server.Record(&commandv1.SetPublication{Workspace: DSM, Initiative: "csm-gruppi", Public: true, WithPast: true})
 
 	_, openData := server.Get("", "/open-data/dsm-esempio/download?format=popolo")
 	got, want := popoloCells(t, openData)["csm-gruppi:2026-03-07:due"], cells{"for": 12, "against": 7, "abstain": 0}

@@ -219,11 +219,6 @@ func (c *Case) hasPowerFigures() bool {
 	return !decision.WithoutVote(c.Decision.Charter.GetRule())
 }
 
-// FollowsFromSize reports whether a flag of a side's role depends on how many people the side has.
-func FollowsFromSize(flag string) bool {
-	return slices.Contains([]string{Weak, "quorum_critical", "power_by_participation", PowerEstimated, PowerLater}, flag)
-}
-
 func (f *roleFacts) addPowerFigures(result *Judgement) {
 	if f.decision.Charter.GetRule() == nil || len(f.eligibleVoters) == 0 {
 		return

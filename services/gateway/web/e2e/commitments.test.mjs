@@ -220,10 +220,7 @@ test("The next meeting begins with the approval of the minutes", async () => {
   assert.match(await visit("bruno", `${group.path}/minutes`), /Bozza, da approvare/);
   await becomes(feed, /Giovedì alle 15/);
   assert.doesNotMatch(await feed(), /Lunedì alle 9/);
-  assert.match(
-    await feed(),
-    /Chi ha votato: Decisionale\. Poteva decidere con il suo voto/,
-  );
+  assert.match(await feed(), /Chi ha votato: Decisionale\. Poteva decidere con il suo voto/);
 
   const session = `${initiative}:dopo`;
   const next = `${root}/s/${session}`;

@@ -80,7 +80,10 @@ test("Preparing saves by itself, and its next step is the invitation", async () 
   const phone = await browser.newContext({ viewport: { width: 360, height: 740 } });
   await enterAs(phone, tavolo.base, message.split("#")[1], "Lia", { constituency: "user" });
   await admitByName(tavolo, { workspace: ids.workspace, initiative: ids.initiative }, "Lia");
-  const me = await phone.request.post(`${tavolo.base}/tavolo.api.v1.AccountService/GetMe`, { headers: { Origin: tavolo.base }, data: {} });
+  const me = await phone.request.post(`${tavolo.base}/tavolo.api.v1.AccountService/GetMe`, {
+    headers: { Origin: tavolo.base },
+    data: {},
+  });
   liaId = (await me.json()).memberships[0].participant;
   lia = await open(phone, tavolo.base, "/", "it", []);
 });
