@@ -13,22 +13,25 @@ import (
 // The record never says whether a side was pivotal in a secret vote, because that tells about the side's ballots. A
 // person who audits a minutes file has the file's totals by side already, so her report can say it.
 
-// SecretVoteWithSubtotals returns the file's entry for a decision of an audit, if that is a secret vote with totals by
-// side. Otherwise it returns nil.
-func (f *File) SecretVoteWithSubtotals(audited *apiv1.DecisionRoles) *Decision {
+// EntryOf returns the file's entry for a decision of an audit, or nil.
+func (f *File) EntryOf(audited *apiv1.DecisionRoles) *Decision {
 	if f.Department.ID != audited.Workspace || f.Initiative.ID != audited.Initiative || f.Session.ID != audited.Session {
 		return nil
 	}
 
 	for _, item := range f.Items {
 		for i := range item.Decisions {
-			written := &item.Decisions[i]
-			if written.ID == audited.Id && written.isSecret() && written.Tally != nil && len(written.TallyByConstituency) > 0 {
-				return written
+			if item.Decisions[i].ID == audited.Id {
+				return &item.Decisions[i]
 			}
 		}
 	}
 	return nil
+}
+
+// HasSecretSubtotals reports whether the entry is a secret vote with totals by side.
+func (d *Decision) HasSecretSubtotals() bool {
+	return d.isSecret() && d.Tally != nil && len(d.TallyByConstituency) > 0
 }
 
 // AddPivotalSides states in the roles of a recorded vote whether each side was pivotal, by the totals of the file's entry.

@@ -97,14 +97,28 @@ items:
         - {participant: p3, standing: binding_vote, cast: true}
       tally: {for: 3, against: 2}
 `
-	for subtotals, want := range map[string]any{
-		"tally_by_constituency: {user: {for: 2, against: 0}, professional: {for: 1, against: 2}}": true,
-		"tally_by_constituency: {user: {for: 0, against: 2}, professional: {for: 3, against: 0}}": false,
-		"": "suppressed",
+	const (
+		usersFor     = "      tally_by_constituency: {user: {for: 2, against: 0}, professional: {for: 1, against: 2}}\n"
+		usersAgainst = "      tally_by_constituency: {user: {for: 0, against: 2}, professional: {for: 3, against: 0}}\n"
+	)
+	corrected := strings.Replace(secretVote, "{for: 3, against: 2}", "{for: 2, against: 3}", 1) +
+		"      corrected_because: [Due numeri scambiati]\n"
+
+	for name, test := range map[string]struct {
+		files []string
+		want  any
+	}{
+		"the users made the majority":   {[]string{secretVote + usersFor}, true},
+		"the others had it alone":       {[]string{secretVote + usersAgainst}, false},
+		"no totals by side":             {[]string{secretVote}, "suppressed"},
+		"a correction has other totals": {[]string{secretVote + usersFor, corrected}, "suppressed"},
 	} {
-		file := WriteFile(t, filepath.Join(t.TempDir(), "verbale.yaml"), []byte(secretVote+"      "+subtotals+"\n"))
+		args := []string{"audit", "--format", "json"}
+		for _, text := range test.files {
+			args = append(args, WriteFile(t, filepath.Join(t.TempDir(), "verbale.yaml"), []byte(text)))
+		}
 		var answer minutes.Answer
-		if err := json.Unmarshal([]byte(RunProgram(t, "audit", file, "--format", "json")), &answer); err != nil {
+		if err := json.Unmarshal([]byte(RunProgram(t, args...)), &answer); err != nil {
 			t.Fatal(err)
 		}
 
@@ -112,8 +126,8 @@ items:
 		for _, role := range answer.Decisions[0].Roles {
 			pivotal[role.Who] = role.Pivotal
 		}
-		if pivotal["users:strict"] != want || pivotal["constituency:user"] != want || pivotal["u1"] != "suppressed" {
-			t.Errorf("with %q, pivotal = %v, want %v for the users and suppressed for a person", subtotals, pivotal, want)
+		if pivotal["users:strict"] != test.want || pivotal["constituency:user"] != test.want || pivotal["u1"] != "suppressed" {
+			t.Errorf("%s: pivotal = %v, want %v for the users and suppressed for a person", name, pivotal, test.want)
 		}
 	}
 }

@@ -267,9 +267,9 @@ func addPivotalSides(ctx context.Context, client apiclient.Client, files []impor
 	for _, audited := range decisions {
 		var written *minutes.Decision
 		for _, file := range files { // a later file corrects an earlier one
-			written = cmp.Or(file.Minutes.SecretVoteWithSubtotals(audited), written)
+			written = cmp.Or(file.Minutes.EntryOf(audited), written)
 		}
-		if written == nil {
+		if written == nil || !written.HasSecretSubtotals() {
 			continue
 		}
 
