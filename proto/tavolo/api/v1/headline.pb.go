@@ -993,7 +993,7 @@ type VoteRow struct {
 	Traits []string `protobuf:"bytes,9,rep,name=traits,proto3" json:"traits,omitempty"`
 	// Codes of its findings about how the vote was held.
 	Findings []string `protobuf:"bytes,10,rep,name=findings,proto3" json:"findings,omitempty"`
-	// Start of the day (UTC) on which it was reported as done. Unset: it was not.
+	// Noon in Italy of the day on which it was reported as done. Unset: it was not.
 	DoneOn *timestamppb.Timestamp `protobuf:"bytes,165,opt,name=done_on,json=doneOn,proto3" json:"done_on,omitempty"`
 	// The matter in whose row it counts. Unset: it counts in none.
 	Matter v1.Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`

@@ -436,7 +436,7 @@ type HomeEntry struct {
 	Title string `protobuf:"bytes,4,opt,name=title,proto3" json:"title,omitempty"`
 	// The deadline of what waits, or when the news happened. Unset: there is no deadline.
 	At *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=at,proto3" json:"at,omitempty"`
-	// Only the day of `at` counts, in UTC.
+	// Only the day of `at` counts, and `at` is noon in Italy.
 	WholeDay bool `protobuf:"varint,6,opt,name=whole_day,json=wholeDay,proto3" json:"whole_day,omitempty"`
 	// The deadline has passed.
 	Late bool `protobuf:"varint,7,opt,name=late,proto3" json:"late,omitempty"`

@@ -38,7 +38,7 @@ type RightView struct {
 	Grant Grant `protobuf:"varint,4,opt,name=grant,proto3,enum=tavolo.api.v1.Grant" json:"grant,omitempty"`
 	// When the right ends. Absent: it has no last day.
 	EndsAt *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=ends_at,json=endsAt,proto3" json:"ends_at,omitempty"`
-	// Day on which the person last used the right, as yyyy-mm-dd in UTC. Empty: not known.
+	// Day on which the person last used the right, as yyyy-mm-dd. Empty: not known.
 	UsedOn string `protobuf:"bytes,6,opt,name=used_on,json=usedOn,proto3" json:"used_on,omitempty"`
 	// The person administers all workspaces. Only HandOver ends this.
 	Everywhere    bool `protobuf:"varint,7,opt,name=everywhere,proto3" json:"everywhere,omitempty"`

@@ -4952,7 +4952,8 @@ func (x *SetDelegation) GetDelegates() []string {
 }
 
 // SetStandingRule sets how the group decides when a decision has no rule of its own. It applies to later decisions
-// and to decisions from imported minutes.
+// and to decisions from imported minutes. A rule that is in force at once takes back those whose first day is still to
+// come.
 type SetStandingRule struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Id of the workspace.
@@ -5324,7 +5325,7 @@ type OpenSession struct {
 	// counts people whose constituency is unknown.
 	Unnamed map[string]uint32 `protobuf:"bytes,4,rep,name=unnamed,proto3" json:"unnamed,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	// The session took place at its planned start, and is written up now. The opening gets that time, and so does each
-	// command with the header Tavolo-Written-In. Its outcomes count as written down later, and no vote can be opened.
+	// entry until the session is closed. Its outcomes count as written down later, and no vote can be opened.
 	OnPlannedDay bool `protobuf:"varint,1400,opt,name=on_planned_day,json=onPlannedDay,proto3" json:"on_planned_day,omitempty"`
 	// Takes the withdrawn items off the agenda, unless the session has already recorded something under them.
 	WithoutWithdrawn bool `protobuf:"varint,1500,opt,name=without_withdrawn,json=withoutWithdrawn,proto3" json:"without_withdrawn,omitempty"`

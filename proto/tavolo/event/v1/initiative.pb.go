@@ -1329,7 +1329,9 @@ type StandingRuleSet struct {
 	// Start of the first day on which it applies. Unset: it has always applied.
 	Since *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=since,proto3" json:"since,omitempty"`
 	// Who usually has the last word.
-	LastWord      LastWord `protobuf:"varint,100,opt,name=last_word,json=lastWord,proto3,enum=tavolo.event.v1.LastWord" json:"last_word,omitempty"`
+	LastWord LastWord `protobuf:"varint,100,opt,name=last_word,json=lastWord,proto3,enum=tavolo.event.v1.LastWord" json:"last_word,omitempty"`
+	// The rules whose first day had not come at `occurred_at` are taken back, and never apply.
+	EndsPlanned   bool `protobuf:"varint,1900,opt,name=ends_planned,json=endsPlanned,proto3" json:"ends_planned,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1390,6 +1392,13 @@ func (x *StandingRuleSet) GetLastWord() LastWord {
 		return x.LastWord
 	}
 	return LastWord_LAST_WORD_UNSPECIFIED
+}
+
+func (x *StandingRuleSet) GetEndsPlanned() bool {
+	if x != nil {
+		return x.EndsPlanned
+	}
+	return false
 }
 
 // TaskTaken creates a task or changes one: its text, participant and last day replace the earlier ones.
@@ -1796,12 +1805,13 @@ const file_tavolo_event_v1_initiative_proto_rawDesc = "" +
 	"\x06reason\x18\x03 \x01(\v2\x17.tavolo.event.v1.SealedR\x06reason\"E\n" +
 	"\vTutorChosen\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12\x14\n" +
-	"\x05tutor\x18\x02 \x01(\tR\x05tutor\"\xd7\x01\n" +
+	"\x05tutor\x18\x02 \x01(\tR\x05tutor\"\xfb\x01\n" +
 	"\x0fStandingRuleSet\x12)\n" +
 	"\x04rule\x18\x01 \x01(\v2\x15.tavolo.event.v1.RuleR\x04rule\x12/\n" +
 	"\x06source\x18\x02 \x01(\v2\x17.tavolo.event.v1.SealedR\x06source\x120\n" +
 	"\x05since\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x05since\x126\n" +
-	"\tlast_word\x18d \x01(\x0e2\x19.tavolo.event.v1.LastWordR\blastWord\"\xac\x02\n" +
+	"\tlast_word\x18d \x01(\x0e2\x19.tavolo.event.v1.LastWordR\blastWord\x12\"\n" +
+	"\fends_planned\x18\xec\x0e \x01(\bR\vendsPlanned\"\xac\x02\n" +
 	"\tTaskTaken\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12+\n" +
 	"\x04text\x18\x02 \x01(\v2\x17.tavolo.event.v1.SealedR\x04text\x12 \n" +

@@ -134,7 +134,8 @@ type Entry struct {
 	Area v1.Area `protobuf:"varint,9,opt,name=area,proto3,enum=tavolo.event.v1.Area" json:"area,omitempty"`
 	// Stage of co-production.
 	Stage v1.Stage `protobuf:"varint,10,opt,name=stage,proto3,enum=tavolo.event.v1.Stage" json:"stage,omitempty"`
-	// When it happened in the session.
+	// When it happened, for example when the vote closed or the answer was given. If the record does not say, when it was
+	// written down.
 	OccurredAt *timestamppb.Timestamp `protobuf:"bytes,11,opt,name=occurred_at,json=occurredAt,proto3" json:"occurred_at,omitempty"`
 	// When the log accepted the commit.
 	RecordedAt *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=recorded_at,json=recordedAt,proto3" json:"recorded_at,omitempty"`

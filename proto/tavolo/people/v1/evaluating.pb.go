@@ -449,7 +449,7 @@ type Opened struct {
 	Kind string `protobuf:"bytes,3,opt,name=kind,proto3" json:"kind,omitempty"`
 	// Id of the session or decision, or name of the file. Empty for the other kinds.
 	About string `protobuf:"bytes,4,opt,name=about,proto3" json:"about,omitempty"`
-	// The day in UTC, as yyyy-mm-dd. The people service sets it.
+	// The day, as yyyy-mm-dd. The people service sets it.
 	Day string `protobuf:"bytes,5,opt,name=day,proto3" json:"day,omitempty"`
 	// An administrator who does not belong to the initiative opened it, and could read names and texts. These entries
 	// are in a list of their own (LookedRequest).

@@ -653,7 +653,7 @@ export declare type VoteRowJson = {
   findings?: string[];
 
   /**
-   * Start of the day (UTC) on which it was reported as done. Unset: it was not.
+   * Noon in Italy of the day on which it was reported as done. Unset: it was not.
    *
    * @generated from field: google.protobuf.Timestamp done_on = 165;
    */

@@ -162,7 +162,7 @@ export declare type HomeEntryJson = {
   at?: TimestampJson;
 
   /**
-   * Only the day of `at` counts, in UTC.
+   * Only the day of `at` counts, and `at` is noon in Italy.
    *
    * @generated from field: bool whole_day = 6;
    */

@@ -50,7 +50,7 @@ export declare type RightViewJson = {
   endsAt?: TimestampJson;
 
   /**
-   * Day on which the person last used the right, as yyyy-mm-dd in UTC. Empty: not known.
+   * Day on which the person last used the right, as yyyy-mm-dd. Empty: not known.
    *
    * @generated from field: string used_on = 6;
    */

@@ -2257,7 +2257,8 @@ export declare type SetDelegationJson = {
 
 /**
  * SetStandingRule sets how the group decides when a decision has no rule of its own. It applies to later decisions
- * and to decisions from imported minutes.
+ * and to decisions from imported minutes. A rule that is in force at once takes back those whose first day is still to
+ * come.
  *
  * @generated from message tavolo.command.v1.SetStandingRule
  */
@@ -2486,7 +2487,7 @@ export declare type OpenSessionJson = {
 
   /**
    * The session took place at its planned start, and is written up now. The opening gets that time, and so does each
-   * command with the header Tavolo-Written-In. Its outcomes count as written down later, and no vote can be opened.
+   * entry until the session is closed. Its outcomes count as written down later, and no vote can be opened.
    *
    * @generated from field: bool on_planned_day = 1400;
    */

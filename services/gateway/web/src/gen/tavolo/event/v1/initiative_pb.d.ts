@@ -523,6 +523,13 @@ export declare type StandingRuleSetJson = {
    * @generated from field: tavolo.event.v1.LastWord last_word = 100;
    */
   lastWord?: LastWordJson;
+
+  /**
+   * The rules whose first day had not come at `occurred_at` are taken back, and never apply.
+   *
+   * @generated from field: bool ends_planned = 1900;
+   */
+  endsPlanned?: boolean;
 };
 
 /**

@@ -91,7 +91,8 @@ export declare type EntryJson = {
   stage?: StageJson;
 
   /**
-   * When it happened in the session.
+   * When it happened, for example when the vote closed or the answer was given. If the record does not say, when it was
+   * written down.
    *
    * @generated from field: google.protobuf.Timestamp occurred_at = 11;
    */
