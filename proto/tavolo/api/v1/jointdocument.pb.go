@@ -527,7 +527,10 @@ type PassageView struct {
 	// The agenda items where the group discusses the passage, the oldest first. Only in the draft.
 	Items []*PassageItem `protobuf:"bytes,8,rep,name=items,proto3" json:"items,omitempty"`
 	// A participant disputes the passage, and the group has not decided on it yet. Only in the draft.
-	Disputed      bool `protobuf:"varint,9,opt,name=disputed,proto3" json:"disputed,omitempty"`
+	Disputed bool `protobuf:"varint,9,opt,name=disputed,proto3" json:"disputed,omitempty"`
+	// The number under which people read and cite it. It stays once a passage of the document was brought to a meeting.
+	// 0: the passage is not part of this version or of the draft.
+	ShownNumber   uint32 `protobuf:"varint,1740,opt,name=shown_number,json=shownNumber,proto3" json:"shown_number,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -625,12 +628,19 @@ func (x *PassageView) GetDisputed() bool {
 	return false
 }
 
+func (x *PassageView) GetShownNumber() uint32 {
+	if x != nil {
+		return x.ShownNumber
+	}
+	return 0
+}
+
 // PassageText is a text of a passage.
 type PassageText struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Number within the document.
 	Number uint32 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
-	// The text. Empty: all of it was erased with its authors.
+	// The text. Empty: all of it was erased with its authors. "[erased]": an administrator has erased it.
 	Text string `protobuf:"bytes,2,opt,name=text,proto3" json:"text,omitempty"`
 	// Words of an erased person are missing. `text` has […] in their place, or in brackets the words that they replaced.
 	PartlyErased  bool `protobuf:"varint,3,opt,name=partly_erased,json=partlyErased,proto3" json:"partly_erased,omitempty"`
@@ -783,7 +793,9 @@ type PassageItem struct {
 	// What they object to. Empty: erased, or they do not want it to be shown.
 	Objection string `protobuf:"bytes,4,opt,name=objection,proto3" json:"objection,omitempty"`
 	// The proposer withdrew the item.
-	Withdrawn     bool `protobuf:"varint,5,opt,name=withdrawn,proto3" json:"withdrawn,omitempty"`
+	Withdrawn bool `protobuf:"varint,5,opt,name=withdrawn,proto3" json:"withdrawn,omitempty"`
+	// The item was withdrawn or refused, or has had an outcome since the passage was brought there.
+	Concluded     bool `protobuf:"varint,1740,opt,name=concluded,proto3" json:"concluded,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -853,6 +865,13 @@ func (x *PassageItem) GetWithdrawn() bool {
 	return false
 }
 
+func (x *PassageItem) GetConcluded() bool {
+	if x != nil {
+		return x.Concluded
+	}
+	return false
+}
+
 var File_tavolo_api_v1_jointdocument_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_jointdocument_proto_rawDesc = "" +
@@ -892,7 +911,7 @@ const file_tavolo_api_v1_jointdocument_proto_rawDesc = "" +
 	"\forganisation\x18\x01 \x01(\tR\forganisation\x12>\n" +
 	"\vendorsement\x18\x02 \x01(\x0e2\x1c.tavolo.event.v1.EndorsementR\vendorsement\x12\x0e\n" +
 	"\x02by\x18\x03 \x01(\tR\x02by\x12*\n" +
-	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\x82\x03\n" +
+	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\xa6\x03\n" +
 	"\vPassageView\x12\x18\n" +
 	"\apassage\x18\x01 \x01(\rR\apassage\x120\n" +
 	"\x05texts\x18\x02 \x03(\v2\x1a.tavolo.api.v1.PassageTextR\x05texts\x126\n" +
@@ -902,7 +921,8 @@ const file_tavolo_api_v1_jointdocument_proto_rawDesc = "" +
 	"\x06change\x18\x06 \x01(\x0e2\x1c.tavolo.api.v1.PassageChangeR\x06change\x122\n" +
 	"\x06before\x18\a \x01(\v2\x1a.tavolo.api.v1.PassageTextR\x06before\x120\n" +
 	"\x05items\x18\b \x03(\v2\x1a.tavolo.api.v1.PassageItemR\x05items\x12\x1a\n" +
-	"\bdisputed\x18\t \x01(\bR\bdisputed\"^\n" +
+	"\bdisputed\x18\t \x01(\bR\bdisputed\x12\"\n" +
+	"\fshown_number\x18\xcc\r \x01(\rR\vshownNumber\"^\n" +
 	"\vPassageText\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\tR\x04text\x12#\n" +
@@ -914,13 +934,14 @@ const file_tavolo_api_v1_jointdocument_proto_rawDesc = "" +
 	"\breplaces\x18\x03 \x01(\rR\breplaces\x129\n" +
 	"\n" +
 	"removed_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\tremovedAt\x125\n" +
-	"\x06pieces\x18\x05 \x03(\v2\x1d.tavolo.event.v1.PassagePieceR\x06pieces\"\x89\x01\n" +
+	"\x06pieces\x18\x05 \x03(\v2\x1d.tavolo.event.v1.PassagePieceR\x06pieces\"\xa8\x01\n" +
 	"\vPassageItem\x12\x12\n" +
 	"\x04item\x18\x01 \x01(\tR\x04item\x12\x0e\n" +
 	"\x02by\x18\x02 \x01(\tR\x02by\x12\x1a\n" +
 	"\bdisputes\x18\x03 \x01(\bR\bdisputes\x12\x1c\n" +
 	"\tobjection\x18\x04 \x01(\tR\tobjection\x12\x1c\n" +
-	"\twithdrawn\x18\x05 \x01(\bR\twithdrawn*\x98\x01\n" +
+	"\twithdrawn\x18\x05 \x01(\bR\twithdrawn\x12\x1d\n" +
+	"\tconcluded\x18\xcc\r \x01(\bR\tconcluded*\x98\x01\n" +
 	"\rPassageChange\x12\x1e\n" +
 	"\x1aPASSAGE_CHANGE_UNSPECIFIED\x10\x00\x12\x17\n" +
 	"\x13PASSAGE_CHANGE_SAME\x10\x01\x12\x1a\n" +

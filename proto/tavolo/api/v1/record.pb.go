@@ -5054,6 +5054,8 @@ type DecisionView struct {
 	Proposal string `protobuf:"bytes,22,opt,name=proposal,proto3" json:"proposal,omitempty"`
 	// Earlier changes of the text, oldest first.
 	Amendments []*AmendmentView `protobuf:"bytes,23,rep,name=amendments,proto3" json:"amendments,omitempty"`
+	// The text was changed in a round of a decision by consent, or while its vote was open.
+	AmendedInRound bool `protobuf:"varint,1740,opt,name=amended_in_round,json=amendedInRound,proto3" json:"amended_in_round,omitempty"`
 	// How the vote was counted. Absent until voting closes.
 	Count *CountView `protobuf:"bytes,24,opt,name=count,proto3" json:"count,omitempty"`
 	// Pseudonym of the participant who opened the oldest open dispute. Empty: there is none.
@@ -5371,6 +5373,13 @@ func (x *DecisionView) GetAmendments() []*AmendmentView {
 		return x.Amendments
 	}
 	return nil
+}
+
+func (x *DecisionView) GetAmendedInRound() bool {
+	if x != nil {
+		return x.AmendedInRound
+	}
+	return false
 }
 
 func (x *DecisionView) GetCount() *CountView {
@@ -11061,7 +11070,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12*\n" +
 	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\x125\n" +
-	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xea\x1e\n" +
+	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\x95\x1f\n" +
 	"\fDecisionView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04item\x18\x02 \x01(\tR\x04item\x12\x1a\n" +
@@ -11088,7 +11097,8 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\bproposal\x18\x16 \x01(\tR\bproposal\x12<\n" +
 	"\n" +
 	"amendments\x18\x17 \x03(\v2\x1c.tavolo.api.v1.AmendmentViewR\n" +
-	"amendments\x12.\n" +
+	"amendments\x12)\n" +
+	"\x10amended_in_round\x18\xcc\r \x01(\bR\x0eamendedInRound\x12.\n" +
 	"\x05count\x18\x18 \x01(\v2\x18.tavolo.api.v1.CountViewR\x05count\x12!\n" +
 	"\fcontested_by\x18\x19 \x01(\tR\vcontestedBy\x12\x18\n" +
 	"\acontest\x18\x1a \x01(\tR\acontest\x12\x1c\n" +

@@ -384,7 +384,7 @@ type DecisionRoles struct {
 	Session string `protobuf:"bytes,3,opt,name=session,proto3" json:"session,omitempty"`
 	// Own id of the decision, without the session's id.
 	Id string `protobuf:"bytes,4,opt,name=id,proto3" json:"id,omitempty"`
-	// The question. Empty: not recorded, or deleted.
+	// The question. Empty: not recorded, or deleted. What was decided is `summary.wording`.
 	Question string `protobuf:"bytes,5,opt,name=question,proto3" json:"question,omitempty"`
 	// The outcome.
 	Outcome v1.Outcome `protobuf:"varint,6,opt,name=outcome,proto3,enum=tavolo.event.v1.Outcome" json:"outcome,omitempty"`

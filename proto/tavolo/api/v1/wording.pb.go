@@ -151,7 +151,8 @@ type ErasableWording struct {
 	// The text.
 	Text string `protobuf:"bytes,2,opt,name=text,proto3" json:"text,omitempty"`
 	// What its copies are, as stable codes: decision, amendment, option, addressee, reason, item, meeting, place, task,
-	// group, questionnaire, document, or remark (a dispute, an inquiry or a report).
+	// group, questionnaire, document, passage (of a joint document, with all its earlier texts), or remark (a dispute, an
+	// inquiry or a report).
 	Kinds []string `protobuf:"bytes,3,rep,name=kinds,proto3" json:"kinds,omitempty"`
 	// Every copy has been corrected, replaced or struck.
 	Earlier       bool `protobuf:"varint,4,opt,name=earlier,proto3" json:"earlier,omitempty"`

@@ -665,7 +665,9 @@ type PublishedPassage struct {
 	// Number of its text.
 	Text uint32 `protobuf:"varint,1,opt,name=text,proto3" json:"text,omitempty"`
 	// Full id of the decision from which its status follows. Empty: there was none.
-	Decision      string `protobuf:"bytes,2,opt,name=decision,proto3" json:"decision,omitempty"`
+	Decision string `protobuf:"bytes,2,opt,name=decision,proto3" json:"decision,omitempty"`
+	// The number under which people read and cite it. 0: its position in the version.
+	ShownNumber   uint32 `protobuf:"varint,1740,opt,name=shown_number,json=shownNumber,proto3" json:"shown_number,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -712,6 +714,13 @@ func (x *PublishedPassage) GetDecision() string {
 		return x.Decision
 	}
 	return ""
+}
+
+func (x *PublishedPassage) GetShownNumber() uint32 {
+	if x != nil {
+		return x.ShownNumber
+	}
+	return 0
 }
 
 // EndorsementStated is an organisation's answer about one version. The last answer applies.
@@ -827,10 +836,11 @@ const file_tavolo_event_v1_jointdocument_proto_rawDesc = "" +
 	"\tobjection\x18\x04 \x01(\v2\x17.tavolo.event.v1.SealedR\tobjection\"k\n" +
 	"\x10VersionPublished\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12=\n" +
-	"\bpassages\x18\x02 \x03(\v2!.tavolo.event.v1.PublishedPassageR\bpassages\"B\n" +
+	"\bpassages\x18\x02 \x03(\v2!.tavolo.event.v1.PublishedPassageR\bpassages\"f\n" +
 	"\x10PublishedPassage\x12\x12\n" +
 	"\x04text\x18\x01 \x01(\rR\x04text\x12\x1a\n" +
-	"\bdecision\x18\x02 \x01(\tR\bdecision\"\xa1\x01\n" +
+	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\"\n" +
+	"\fshown_number\x18\xcc\r \x01(\rR\vshownNumber\"\xa1\x01\n" +
 	"\x11EndorsementStated\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\"\n" +
 	"\forganisation\x18\x02 \x01(\tR\forganisation\x12>\n" +

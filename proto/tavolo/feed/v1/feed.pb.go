@@ -140,7 +140,7 @@ type Entry struct {
 	// When the log accepted the commit.
 	RecordedAt *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=recorded_at,json=recordedAt,proto3" json:"recorded_at,omitempty"`
 	// The question, in the group's words as they stand now, or a note in brackets that it was withdrawn or erased. Empty:
-	// not recorded, or the entry says that the decision is not valid any more.
+	// not recorded, or the entry says that the decision is not valid any more. What was decided is `summary.wording`.
 	Question string `protobuf:"bytes,13,opt,name=question,proto3" json:"question,omitempty"`
 	// The rule in structured form. Absent: no rule was recorded before the vote, or the decision is not valid any more.
 	Rule *DecisionRule `protobuf:"bytes,14,opt,name=rule,proto3" json:"rule,omitempty"`

@@ -28,9 +28,10 @@ const (
 // Summary is what every list, page and feed says about a decision. It contains nothing about a person.
 type Summary struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The question, or the text that replaced it, cut to one line of 160 characters. Empty: not recorded, or deleted.
+	// What is decided, in full: the last text to be decided or, without one, the question. It can have several lines.
+	// Empty: not recorded, or deleted.
 	Wording string `protobuf:"bytes,1,opt,name=wording,proto3" json:"wording,omitempty"`
-	// A changed text has replaced the question.
+	// `wording` is a text that takes the place of the question.
 	Amended bool `protobuf:"varint,2,opt,name=amended,proto3" json:"amended,omitempty"`
 	// When voting closed. Unset: it has not.
 	DecidedAt *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=decided_at,json=decidedAt,proto3" json:"decided_at,omitempty"`

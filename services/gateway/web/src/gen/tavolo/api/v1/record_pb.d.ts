@@ -2876,6 +2876,13 @@ export declare type DecisionViewJson = {
   amendments?: AmendmentViewJson[];
 
   /**
+   * The text was changed in a round of a decision by consent, or while its vote was open.
+   *
+   * @generated from field: bool amended_in_round = 1740;
+   */
+  amendedInRound?: boolean;
+
+  /**
    * How the vote was counted. Absent until voting closes.
    *
    * @generated from field: tavolo.api.v1.CountView count = 24;

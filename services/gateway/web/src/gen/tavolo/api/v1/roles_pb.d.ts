@@ -233,7 +233,7 @@ export declare type DecisionRolesJson = {
   id?: string;
 
   /**
-   * The question. Empty: not recorded, or deleted.
+   * The question. Empty: not recorded, or deleted. What was decided is `summary.wording`.
    *
    * @generated from field: string question = 5;
    */

@@ -273,6 +273,13 @@ export declare type PublishedPassageJson = {
    * @generated from field: string decision = 2;
    */
   decision?: string;
+
+  /**
+   * The number under which people read and cite it. 0: its position in the version.
+   *
+   * @generated from field: uint32 shown_number = 1740;
+   */
+  shownNumber?: number;
 };
 
 /**

@@ -107,7 +107,7 @@ export declare type EntryJson = {
 
   /**
    * The question, in the group's words as they stand now, or a note in brackets that it was withdrawn or erased. Empty:
-   * not recorded, or the entry says that the decision is not valid any more.
+   * not recorded, or the entry says that the decision is not valid any more. What was decided is `summary.wording`.
    *
    * @generated from field: string question = 13;
    */

@@ -14,14 +14,15 @@ import type { FollowedJson, MatterJson, TallyJson } from "../../event/v1/decisio
  */
 export declare type SummaryJson = {
   /**
-   * The question, or the text that replaced it, cut to one line of 160 characters. Empty: not recorded, or deleted.
+   * What is decided, in full: the last text to be decided or, without one, the question. It can have several lines.
+   * Empty: not recorded, or deleted.
    *
    * @generated from field: string wording = 1;
    */
   wording?: string;
 
   /**
-   * A changed text has replaced the question.
+   * `wording` is a text that takes the place of the question.
    *
    * @generated from field: bool amended = 2;
    */
