@@ -168,8 +168,10 @@ type ConfirmationView struct {
 	AnswerSequence uint64 `protobuf:"varint,1001,opt,name=answer_sequence,json=answerSequence,proto3" json:"answer_sequence,omitempty"`
 	// Those who were asked have answered signed in, so no link can answer any more.
 	ClosedToLinks bool `protobuf:"varint,1002,opt,name=closed_to_links,json=closedToLinks,proto3" json:"closed_to_links,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	// Sequence number of the commit that gave the request its present words.
+	WordingSequence uint64 `protobuf:"varint,1910,opt,name=wording_sequence,json=wordingSequence,proto3" json:"wording_sequence,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *ConfirmationView) Reset() {
@@ -291,6 +293,13 @@ func (x *ConfirmationView) GetClosedToLinks() bool {
 		return x.ClosedToLinks
 	}
 	return false
+}
+
+func (x *ConfirmationView) GetWordingSequence() uint64 {
+	if x != nil {
+		return x.WordingSequence
+	}
+	return 0
 }
 
 // MinutesView is the state of the minutes of a closed session.
@@ -499,7 +508,7 @@ var File_tavolo_api_v1_commitments_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_commitments_proto_rawDesc = "" +
 	"\n" +
-	"\x1ftavolo/api/v1/commitments.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/event/v1/commitments.proto\x1a\x1etavolo/event/v1/decision.proto\"\x85\x04\n" +
+	"\x1ftavolo/api/v1/commitments.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/event/v1/commitments.proto\x1a\x1etavolo/event/v1/decision.proto\"\xb1\x04\n" +
 	"\x10ConfirmationView\x12\x1c\n" +
 	"\tconfirmer\x18\x01 \x01(\tR\tconfirmer\x12\x10\n" +
 	"\x03due\x18\x02 \x01(\tR\x03due\x12;\n" +
@@ -514,7 +523,8 @@ const file_tavolo_api_v1_commitments_proto_rawDesc = "" +
 	"\x12answer_recorded_by\x18\xa0\x06 \x01(\tR\x10answerRecordedBy\x12/\n" +
 	"\x13sending_recorded_by\x18\xa1\x06 \x01(\tR\x11sendingRecordedBy\x12(\n" +
 	"\x0fanswer_sequence\x18\xe9\a \x01(\x04R\x0eanswerSequence\x12'\n" +
-	"\x0fclosed_to_links\x18\xea\a \x01(\bR\rclosedToLinks\"\xd6\x01\n" +
+	"\x0fclosed_to_links\x18\xea\a \x01(\bR\rclosedToLinks\x12*\n" +
+	"\x10wording_sequence\x18\xf6\x0e \x01(\x04R\x0fwordingSequence\"\xd6\x01\n" +
 	"\vMinutesView\x121\n" +
 	"\x05state\x18\x01 \x01(\x0e2\x1b.tavolo.api.v1.MinutesStateR\x05state\x12;\n" +
 	"\vapproved_at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\n" +

@@ -110,7 +110,11 @@ type LettersResponse struct {
 	// Name of the department.
 	Department string `protobuf:"bytes,4,opt,name=department,proto3" json:"department,omitempty"`
 	// The day of a letter that is sent now.
-	Now           *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=now,proto3" json:"now,omitempty"`
+	Now *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=now,proto3" json:"now,omitempty"`
+	// Title of the group.
+	Group string `protobuf:"bytes,1910,opt,name=group,proto3" json:"group,omitempty"`
+	// The heading of the group's letterhead. Empty: it has none.
+	Heading       string `protobuf:"bytes,1911,opt,name=heading,proto3" json:"heading,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -178,6 +182,20 @@ func (x *LettersResponse) GetNow() *timestamppb.Timestamp {
 		return x.Now
 	}
 	return nil
+}
+
+func (x *LettersResponse) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+func (x *LettersResponse) GetHeading() string {
+	if x != nil {
+		return x.Heading
+	}
+	return ""
 }
 
 // LetterView is a letter that was sent.
@@ -305,7 +323,11 @@ type RequestInLetter struct {
 	// Titles of the options that the group chose.
 	Chosen []string `protobuf:"bytes,6,rep,name=chosen,proto3" json:"chosen,omitempty"`
 	// It was sent before this letter.
-	Reminder      bool `protobuf:"varint,7,opt,name=reminder,proto3" json:"reminder,omitempty"`
+	Reminder bool `protobuf:"varint,7,opt,name=reminder,proto3" json:"reminder,omitempty"`
+	// Only for one letter: the group has called the request off, struck or replaced it since.
+	Withdrawn bool `protobuf:"varint,1910,opt,name=withdrawn,proto3" json:"withdrawn,omitempty"`
+	// Only for one letter: the group has reworded the request since.
+	Reworded      bool `protobuf:"varint,1911,opt,name=reworded,proto3" json:"reworded,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -389,6 +411,20 @@ func (x *RequestInLetter) GetReminder() bool {
 	return false
 }
 
+func (x *RequestInLetter) GetWithdrawn() bool {
+	if x != nil {
+		return x.Withdrawn
+	}
+	return false
+}
+
+func (x *RequestInLetter) GetReworded() bool {
+	if x != nil {
+		return x.Reworded
+	}
+	return false
+}
+
 var File_tavolo_api_v1_letter_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_letter_proto_rawDesc = "" +
@@ -400,7 +436,7 @@ const file_tavolo_api_v1_letter_proto_rawDesc = "" +
 	"initiative\x18\x02 \x01(\tR\n" +
 	"initiative\x12*\n" +
 	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\x12\x16\n" +
-	"\x06letter\x18\x04 \x01(\tR\x06letter\"\xf4\x01\n" +
+	"\x06letter\x18\x04 \x01(\tR\x06letter\"\xa6\x02\n" +
 	"\x0fLettersResponse\x123\n" +
 	"\aletters\x18\x01 \x03(\v2\x19.tavolo.api.v1.LetterViewR\aletters\x12:\n" +
 	"\brequests\x18\x02 \x03(\v2\x1e.tavolo.api.v1.RequestInLetterR\brequests\x12\"\n" +
@@ -408,7 +444,9 @@ const file_tavolo_api_v1_letter_proto_rawDesc = "" +
 	"\n" +
 	"department\x18\x04 \x01(\tR\n" +
 	"department\x12,\n" +
-	"\x03now\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\x03now\"\x86\x02\n" +
+	"\x03now\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\x03now\x12\x15\n" +
+	"\x05group\x18\xf6\x0e \x01(\tR\x05group\x12\x19\n" +
+	"\aheading\x18\xf7\x0e \x01(\tR\aheading\"\x86\x02\n" +
 	"\n" +
 	"LetterView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x123\n" +
@@ -419,7 +457,7 @@ const file_tavolo_api_v1_letter_proto_rawDesc = "" +
 	"linkHashes\x12 \n" +
 	"\vrevocations\x18\x06 \x01(\rR\vrevocations\x12\"\n" +
 	"\rto_other_body\x18\a \x01(\bR\vtoOtherBody\x12\x12\n" +
-	"\x04body\x18\b \x01(\tR\x04body\"\xde\x01\n" +
+	"\x04body\x18\b \x01(\tR\x04body\"\x9a\x02\n" +
 	"\x0fRequestInLetter\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x121\n" +
 	"\asummary\x18\x02 \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\x12\x1d\n" +
@@ -429,7 +467,9 @@ const file_tavolo_api_v1_letter_proto_rawDesc = "" +
 	"\n" +
 	"answer_due\x18\x05 \x01(\tR\tanswerDue\x12\x16\n" +
 	"\x06chosen\x18\x06 \x03(\tR\x06chosen\x12\x1a\n" +
-	"\breminder\x18\a \x01(\bR\breminderB\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"
+	"\breminder\x18\a \x01(\bR\breminder\x12\x1d\n" +
+	"\twithdrawn\x18\xf6\x0e \x01(\bR\twithdrawn\x12\x1b\n" +
+	"\breworded\x18\xf7\x0e \x01(\bR\brewordedB\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"
 
 var (
 	file_tavolo_api_v1_letter_proto_rawDescOnce sync.Once

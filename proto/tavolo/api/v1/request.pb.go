@@ -407,9 +407,11 @@ type ListedOutcome struct {
 	// Its wording and state.
 	Summary *v11.Summary `protobuf:"bytes,2,opt,name=summary,proto3" json:"summary,omitempty"`
 	// Whom it waits for, and their answer. Absent: no answer is expected.
-	Request       *ConfirmationView `protobuf:"bytes,3,opt,name=request,proto3" json:"request,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Request *ConfirmationView `protobuf:"bytes,3,opt,name=request,proto3" json:"request,omitempty"`
+	// What the letter of the link said, if the request was reworded since. Empty: it was not.
+	WordingInLetter string `protobuf:"bytes,1910,opt,name=wording_in_letter,json=wordingInLetter,proto3" json:"wording_in_letter,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *ListedOutcome) Reset() {
@@ -470,6 +472,13 @@ func (x *ListedOutcome) GetRequest() *ConfirmationView {
 	return nil
 }
 
+func (x *ListedOutcome) GetWordingInLetter() string {
+	if x != nil {
+		return x.WordingInLetter
+	}
+	return ""
+}
+
 var File_tavolo_api_v1_request_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_request_proto_rawDesc = "" +
@@ -501,12 +510,13 @@ const file_tavolo_api_v1_request_proto_rawDesc = "" +
 	"\n" +
 	"management\x18\x02 \x01(\v2\x1d.tavolo.api.v1.ManagementViewR\n" +
 	"management\x12\x1c\n" +
-	"\tof_letter\x18\xcc\b \x01(\bR\bofLetter\"\xb0\x01\n" +
+	"\tof_letter\x18\xcc\b \x01(\bR\bofLetter\"\xdd\x01\n" +
 	"\rListedOutcome\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12!\n" +
 	"\vexplanation\x18\xcc\b \x01(\tR\vexplanation\x121\n" +
 	"\asummary\x18\x02 \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\x129\n" +
-	"\arequest\x18\x03 \x01(\v2\x1f.tavolo.api.v1.ConfirmationViewR\arequest*\xdc\x01\n" +
+	"\arequest\x18\x03 \x01(\v2\x1f.tavolo.api.v1.ConfirmationViewR\arequest\x12+\n" +
+	"\x11wording_in_letter\x18\xf6\x0e \x01(\tR\x0fwordingInLetter*\xdc\x01\n" +
 	"\rOpenPointKind\x12\x1f\n" +
 	"\x1bOPEN_POINT_KIND_UNSPECIFIED\x10\x00\x12\x1a\n" +
 	"\x16OPEN_POINT_KIND_UNSENT\x10\x01\x12\x1b\n" +

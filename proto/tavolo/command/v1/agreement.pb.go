@@ -434,7 +434,11 @@ type CorrectableParts struct {
 	// Only without `kind`: the code of the error with which another kind is refused.
 	KindRefusal string `protobuf:"bytes,1510,opt,name=kind_refusal,json=kindRefusal,proto3" json:"kind_refusal,omitempty"`
 	// Only without `kind`: the request can still get another addressee, because no one has sent it.
-	Addressee     bool `protobuf:"varint,1511,opt,name=addressee,proto3" json:"addressee,omitempty"`
+	Addressee bool `protobuf:"varint,1511,opt,name=addressee,proto3" json:"addressee,omitempty"`
+	// The request has left the group, so another wording must be sent again.
+	WordingWasSent bool `protobuf:"varint,1910,opt,name=wording_was_sent,json=wordingWasSent,proto3" json:"wording_was_sent,omitempty"`
+	// Only with `replacement`: the answer stays with this wording, and the outcome in its place is a new request.
+	AnswerStays   bool `protobuf:"varint,1911,opt,name=answer_stays,json=answerStays,proto3" json:"answer_stays,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -528,6 +532,20 @@ func (x *CorrectableParts) GetKindRefusal() string {
 func (x *CorrectableParts) GetAddressee() bool {
 	if x != nil {
 		return x.Addressee
+	}
+	return false
+}
+
+func (x *CorrectableParts) GetWordingWasSent() bool {
+	if x != nil {
+		return x.WordingWasSent
+	}
+	return false
+}
+
+func (x *CorrectableParts) GetAnswerStays() bool {
+	if x != nil {
+		return x.AnswerStays
 	}
 	return false
 }
@@ -1017,7 +1035,7 @@ const file_tavolo_command_v1_agreement_proto_rawDesc = "" +
 	"\x06people\x18\x03 \x03(\tR\x06people\x12!\n" +
 	"\fcounts_sides\x18\x04 \x01(\bR\vcountsSides\x12\x1f\n" +
 	"\vin_notebook\x18\x05 \x01(\bR\n" +
-	"inNotebook\"\x90\x02\n" +
+	"inNotebook\"\xdf\x02\n" +
 	"\x10CorrectableParts\x12\x18\n" +
 	"\awording\x18\x01 \x01(\bR\awording\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\bR\x04kind\x12\x1f\n" +
@@ -1028,7 +1046,9 @@ const file_tavolo_command_v1_agreement_proto_rawDesc = "" +
 	"\aremoval\x18\x06 \x01(\bR\aremoval\x12 \n" +
 	"\vreplacement\x18\a \x01(\bR\vreplacement\x12\"\n" +
 	"\fkind_refusal\x18\xe6\v \x01(\tR\vkindRefusal\x12\x1d\n" +
-	"\taddressee\x18\xe7\v \x01(\bR\taddressee\"h\n" +
+	"\taddressee\x18\xe7\v \x01(\bR\taddressee\x12)\n" +
+	"\x10wording_was_sent\x18\xf6\x0e \x01(\bR\x0ewordingWasSent\x12\"\n" +
+	"\fanswer_stays\x18\xf7\x0e \x01(\bR\vanswerStays\"h\n" +
 	"\vShowOfHands\x12\x18\n" +
 	"\aagainst\x18\x01 \x03(\tR\aagainst\x12\x1e\n" +
 	"\n" +

@@ -138,9 +138,12 @@ type AnswerConfirmation struct {
 	OtherBody *Text `protobuf:"bytes,1001,opt,name=other_body,json=otherBody,proto3" json:"other_body,omitempty"`
 	// ConfirmationView.answer_sequence, as the sender has read it. The answer then follows that one, but a link never
 	// replaces an answer that was given signed in. 0: it corrects an answer that was written down, and no other.
-	AfterAnswer   uint64 `protobuf:"varint,1002,opt,name=after_answer,json=afterAnswer,proto3" json:"after_answer,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	AfterAnswer uint64 `protobuf:"varint,1002,opt,name=after_answer,json=afterAnswer,proto3" json:"after_answer,omitempty"`
+	// ConfirmationView.wording_sequence, as the sender has read it. The command is refused if the request has other words
+	// now. 0: the sender has read the words of the link's letter or, without one, those that were sent last.
+	WordingSequence uint64 `protobuf:"varint,1910,opt,name=wording_sequence,json=wordingSequence,proto3" json:"wording_sequence,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *AnswerConfirmation) Reset() {
@@ -232,6 +235,13 @@ func (x *AnswerConfirmation) GetOtherBody() *Text {
 func (x *AnswerConfirmation) GetAfterAnswer() uint64 {
 	if x != nil {
 		return x.AfterAnswer
+	}
+	return 0
+}
+
+func (x *AnswerConfirmation) GetWordingSequence() uint64 {
+	if x != nil {
+		return x.WordingSequence
 	}
 	return 0
 }
@@ -605,7 +615,7 @@ const file_tavolo_command_v1_commitments_proto_rawDesc = "" +
 	"\tconfirmer\x18\x03 \x01(\tR\tconfirmer\x12\x10\n" +
 	"\x03due\x18\x04 \x01(\tR\x03due\x12\x1b\n" +
 	"\tlink_hash\x18\x05 \x01(\fR\blinkHash\x12\x12\n" +
-	"\x04sent\x18} \x01(\bR\x04sent\"\xed\x02\n" +
+	"\x04sent\x18} \x01(\bR\x04sent\"\x99\x03\n" +
 	"\x12AnswerConfirmation\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x1c\n" +
@@ -616,7 +626,8 @@ const file_tavolo_command_v1_commitments_proto_rawDesc = "" +
 	"\x03due\x18\xa1\x06 \x01(\tR\x03due\x12I\n" +
 	"\n" +
 	"other_body\x18\xe9\a \x01(\v2\x17.tavolo.command.v1.TextB\x10\x9a\xf4\x18\bratifier\xf0\xfc\x18\x01R\totherBody\x12\"\n" +
-	"\fafter_answer\x18\xea\a \x01(\x04R\vafterAnswer\"l\n" +
+	"\fafter_answer\x18\xea\a \x01(\x04R\vafterAnswer\x12*\n" +
+	"\x10wording_sequence\x18\xf6\x0e \x01(\x04R\x0fwordingSequence\"l\n" +
 	"\x12NoteMissedDeadline\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x1c\n" +

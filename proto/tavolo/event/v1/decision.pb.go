@@ -2940,7 +2940,9 @@ type DecisionCorrected struct {
 	// Open disputes stay open. Corrections recorded before this field existed ended all disputes.
 	KeepsDisputes bool `protobuf:"varint,2,opt,name=keeps_disputes,json=keepsDisputes,proto3" json:"keeps_disputes,omitempty"`
 	// Set if the note-taker corrected an outcome. Its steps then stay, unless an ActTakenBack precedes this event.
-	Restatement   *Restatement `protobuf:"bytes,1400,opt,name=restatement,proto3" json:"restatement,omitempty"`
+	Restatement *Restatement `protobuf:"bytes,1400,opt,name=restatement,proto3" json:"restatement,omitempty"`
+	// Only without `restatement`: see CorrectDecision.rewords. Version 1.8.0 and earlier ones did not record it.
+	Rewords       bool `protobuf:"varint,1910,opt,name=rewords,proto3" json:"rewords,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2994,6 +2996,13 @@ func (x *DecisionCorrected) GetRestatement() *Restatement {
 		return x.Restatement
 	}
 	return nil
+}
+
+func (x *DecisionCorrected) GetRewords() bool {
+	if x != nil {
+		return x.Rewords
+	}
+	return false
 }
 
 // Restatement says how the events that follow a DecisionCorrected relate to the outcome as it was.
@@ -5688,12 +5697,13 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"written_at\x18\xe9\a \x01(\v2\x1a.google.protobuf.TimestampR\twrittenAt\x124\n" +
 	"\bratifier\x18\xea\a \x01(\v2\x17.tavolo.event.v1.SealedR\bratifier\x12\x1c\n" +
 	"\twith_link\x18\xeb\a \x01(\bR\bwithLink\x12\x1c\n" +
-	"\tundo_hash\x18\xec\a \x01(\fR\bundoHash\"\xac\x01\n" +
+	"\tundo_hash\x18\xec\a \x01(\fR\bundoHash\"\xc7\x01\n" +
 	"\x11DecisionCorrected\x12/\n" +
 	"\x06reason\x18\x01 \x01(\v2\x17.tavolo.event.v1.SealedR\x06reason\x12%\n" +
 	"\x0ekeeps_disputes\x18\x02 \x01(\bR\rkeepsDisputes\x12?\n" +
 	"\vrestatement\x18\xf8\n" +
-	" \x01(\v2\x1c.tavolo.event.v1.RestatementR\vrestatement\"\xa3\x01\n" +
+	" \x01(\v2\x1c.tavolo.event.v1.RestatementR\vrestatement\x12\x19\n" +
+	"\arewords\x18\xf6\x0e \x01(\bR\arewords\"\xa3\x01\n" +
 	"\vRestatement\x12#\n" +
 	"\rkeeps_wording\x18\x01 \x01(\bR\fkeepsWording\x12\x1f\n" +
 	"\vkeeps_steps\x18\x02 \x01(\bR\n" +

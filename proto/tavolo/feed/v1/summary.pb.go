@@ -76,7 +76,9 @@ type Summary struct {
 	Circumstances []string `protobuf:"bytes,1500,rep,name=circumstances,proto3" json:"circumstances,omitempty"`
 	// `due` is the day of a task of the decision. The group has not decided that the whole is done by then. Only
 	// version 1.7.0 and earlier ones gave a decision such a day.
-	DueOfTask     bool `protobuf:"varint,1700,opt,name=due_of_task,json=dueOfTask,proto3" json:"due_of_task,omitempty"`
+	DueOfTask bool `protobuf:"varint,1700,opt,name=due_of_task,json=dueOfTask,proto3" json:"due_of_task,omitempty"`
+	// `done_at` is when it was reported as done. The record does not say on which day it was carried out.
+	DoneReported  bool `protobuf:"varint,1910,opt,name=done_reported,json=doneReported,proto3" json:"done_reported,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -251,6 +253,13 @@ func (x *Summary) GetDueOfTask() bool {
 	return false
 }
 
+func (x *Summary) GetDoneReported() bool {
+	if x != nil {
+		return x.DoneReported
+	}
+	return false
+}
+
 // RequestSummary says whom a request went to, and what came of it.
 type RequestSummary struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -282,8 +291,10 @@ type RequestSummary struct {
 	PassedOnAt *timestamppb.Timestamp `protobuf:"bytes,1001,opt,name=passed_on_at,json=passedOnAt,proto3" json:"passed_on_at,omitempty"`
 	// When the answer was written down. Unset: at `answered_at`.
 	AnswerWrittenAt *timestamppb.Timestamp `protobuf:"bytes,1002,opt,name=answer_written_at,json=answerWrittenAt,proto3" json:"answer_written_at,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// It was reworded after it was sent, and must be sent again. `sent_at` and `answer_due` still hold.
+	SendAgain     bool `protobuf:"varint,1910,opt,name=send_again,json=sendAgain,proto3" json:"send_again,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *RequestSummary) Reset() {
@@ -414,6 +425,13 @@ func (x *RequestSummary) GetAnswerWrittenAt() *timestamppb.Timestamp {
 	return nil
 }
 
+func (x *RequestSummary) GetSendAgain() bool {
+	if x != nil {
+		return x.SendAgain
+	}
+	return false
+}
+
 // OutsideSummary describes a decision that someone else took.
 type OutsideSummary struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -482,7 +500,7 @@ var File_tavolo_feed_v1_summary_proto protoreflect.FileDescriptor
 
 const file_tavolo_feed_v1_summary_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/feed/v1/summary.proto\x12\x0etavolo.feed.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\"\xbb\x05\n" +
+	"\x1ctavolo/feed/v1/summary.proto\x12\x0etavolo.feed.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\"\xe1\x05\n" +
 	"\aSummary\x12\x18\n" +
 	"\awording\x18\x01 \x01(\tR\awording\x12\x18\n" +
 	"\aamended\x18\x02 \x01(\bR\aamended\x129\n" +
@@ -504,7 +522,8 @@ const file_tavolo_feed_v1_summary_proto_rawDesc = "" +
 	"\x05stage\x18\xe9\a \x01(\tR\x05stage\x12\x19\n" +
 	"\adoubted\x18\xea\a \x01(\bR\adoubted\x12%\n" +
 	"\rcircumstances\x18\xdc\v \x03(\tR\rcircumstances\x12\x1f\n" +
-	"\vdue_of_task\x18\xa4\r \x01(\bR\tdueOfTaskJ\x04\b\x03\x10\x04R\x05state\"\xcf\x04\n" +
+	"\vdue_of_task\x18\xa4\r \x01(\bR\tdueOfTask\x12$\n" +
+	"\rdone_reported\x18\xf6\x0e \x01(\bR\fdoneReportedJ\x04\b\x03\x10\x04R\x05state\"\xef\x04\n" +
 	"\x0eRequestSummary\x12\"\n" +
 	"\rto_other_body\x18\x01 \x01(\bR\vtoOtherBody\x12\x12\n" +
 	"\x04body\x18\x02 \x01(\tR\x04body\x12#\n" +
@@ -525,7 +544,9 @@ const file_tavolo_feed_v1_summary_proto_rawDesc = "" +
 	"handedOver\x12=\n" +
 	"\fpassed_on_at\x18\xe9\a \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"passedOnAt\x12G\n" +
-	"\x11answer_written_at\x18\xea\a \x01(\v2\x1a.google.protobuf.TimestampR\x0fanswerWrittenAt\"\x82\x01\n" +
+	"\x11answer_written_at\x18\xea\a \x01(\v2\x1a.google.protobuf.TimestampR\x0fanswerWrittenAt\x12\x1e\n" +
+	"\n" +
+	"send_again\x18\xf6\x0e \x01(\bR\tsendAgain\"\x82\x01\n" +
 	"\x0eOutsideSummary\x12#\n" +
 	"\rby_management\x18\x01 \x01(\bR\fbyManagement\x12\x14\n" +
 	"\x05heard\x18\x02 \x01(\bR\x05heard\x125\n" +

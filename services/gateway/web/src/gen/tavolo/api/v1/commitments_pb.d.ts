@@ -104,6 +104,13 @@ export declare type ConfirmationViewJson = {
    * @generated from field: bool closed_to_links = 1002;
    */
   closedToLinks?: boolean;
+
+  /**
+   * Sequence number of the commit that gave the request its present words.
+   *
+   * @generated from field: uint64 wording_sequence = 1910;
+   */
+  wordingSequence?: string;
 };
 
 /**

@@ -189,6 +189,13 @@ export declare type ListedOutcomeJson = {
    * @generated from field: tavolo.api.v1.ConfirmationView request = 3;
    */
   request?: ConfirmationViewJson;
+
+  /**
+   * What the letter of the link said, if the request was reworded since. Empty: it was not.
+   *
+   * @generated from field: string wording_in_letter = 1910;
+   */
+  wordingInLetter?: string;
 };
 
 /**

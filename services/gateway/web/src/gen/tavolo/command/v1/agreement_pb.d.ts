@@ -296,6 +296,20 @@ export declare type CorrectablePartsJson = {
    * @generated from field: bool addressee = 1511;
    */
   addressee?: boolean;
+
+  /**
+   * The request has left the group, so another wording must be sent again.
+   *
+   * @generated from field: bool wording_was_sent = 1910;
+   */
+  wordingWasSent?: boolean;
+
+  /**
+   * Only with `replacement`: the answer stays with this wording, and the outcome in its place is a new request.
+   *
+   * @generated from field: bool answer_stays = 1911;
+   */
+  answerStays?: boolean;
 };
 
 /**

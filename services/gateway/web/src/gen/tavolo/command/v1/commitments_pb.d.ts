@@ -127,6 +127,14 @@ export declare type AnswerConfirmationJson = {
    * @generated from field: uint64 after_answer = 1002;
    */
   afterAnswer?: string;
+
+  /**
+   * ConfirmationView.wording_sequence, as the sender has read it. The command is refused if the request has other words
+   * now. 0: the sender has read the words of the link's letter or, without one, those that were sent last.
+   *
+   * @generated from field: uint64 wording_sequence = 1910;
+   */
+  wordingSequence?: string;
 };
 
 /**

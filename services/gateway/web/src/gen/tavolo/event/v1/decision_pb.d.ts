@@ -847,6 +847,13 @@ export declare type DecisionCorrectedJson = {
    * @generated from field: tavolo.event.v1.Restatement restatement = 1400;
    */
   restatement?: RestatementJson;
+
+  /**
+   * Only without `restatement`: see CorrectDecision.rewords. Version 1.8.0 and earlier ones did not record it.
+   *
+   * @generated from field: bool rewords = 1910;
+   */
+  rewords?: boolean;
 };
 
 /**

@@ -161,6 +161,13 @@ export declare type SummaryJson = {
    * @generated from field: bool due_of_task = 1700;
    */
   dueOfTask?: boolean;
+
+  /**
+   * `done_at` is when it was reported as done. The record does not say on which day it was carried out.
+   *
+   * @generated from field: bool done_reported = 1910;
+   */
+  doneReported?: boolean;
 };
 
 /**
@@ -266,6 +273,13 @@ export declare type RequestSummaryJson = {
    * @generated from field: google.protobuf.Timestamp answer_written_at = 1002;
    */
   answerWrittenAt?: TimestampJson;
+
+  /**
+   * It was reworded after it was sent, and must be sent again. `sent_at` and `answer_due` still hold.
+   *
+   * @generated from field: bool send_again = 1910;
+   */
+  sendAgain?: boolean;
 };
 
 /**
