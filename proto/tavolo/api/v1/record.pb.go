@@ -5170,6 +5170,8 @@ type DecisionView struct {
 	// Only in a SessionView for a reader inside the group, until the minutes are approved: what the notebook can correct.
 	// Absent: nothing.
 	Correctable *v12.Correctable `protobuf:"bytes,1400,opt,name=correctable,proto3" json:"correctable,omitempty"`
+	// The outcome comes from past minutes. A changed minutes file corrects it, and StrikeDecision removes it.
+	FromPastMinutes bool `protobuf:"varint,1680,opt,name=from_past_minutes,json=fromPastMinutes,proto3" json:"from_past_minutes,omitempty"`
 	// Whether the corrections of a show of hands withhold its totals from outsiders.
 	CorrectedTotals v1.CorrectedTotals `protobuf:"varint,1401,opt,name=corrected_totals,json=correctedTotals,proto3,enum=tavolo.event.v1.CorrectedTotals" json:"corrected_totals,omitempty"`
 	// Only for an outcome that one command recorded, and not for evaluators: the passages of which `proposal` consists.
@@ -5744,6 +5746,13 @@ func (x *DecisionView) GetCorrectable() *v12.Correctable {
 		return x.Correctable
 	}
 	return nil
+}
+
+func (x *DecisionView) GetFromPastMinutes() bool {
+	if x != nil {
+		return x.FromPastMinutes
+	}
+	return false
 }
 
 func (x *DecisionView) GetCorrectedTotals() v1.CorrectedTotals {
@@ -11070,7 +11079,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12*\n" +
 	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\x125\n" +
-	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\x95\x1f\n" +
+	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xc2\x1f\n" +
 	"\fDecisionView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04item\x18\x02 \x01(\tR\x04item\x12\x1a\n" +
@@ -11162,7 +11171,8 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	" \x03(\v2\x1a.google.protobuf.TimestampR\n" +
 	"remindedAt\x12A\n" +
 	"\vcorrectable\x18\xf8\n" +
-	" \x01(\v2\x1e.tavolo.command.v1.CorrectableR\vcorrectable\x12L\n" +
+	" \x01(\v2\x1e.tavolo.command.v1.CorrectableR\vcorrectable\x12+\n" +
+	"\x11from_past_minutes\x18\x90\r \x01(\bR\x0ffromPastMinutes\x12L\n" +
 	"\x10corrected_totals\x18\xf9\n" +
 	" \x01(\x0e2 .tavolo.event.v1.CorrectedTotalsR\x0fcorrectedTotals\x129\n" +
 	"\bpassages\x18\xfa\v \x03(\v2\x1c.tavolo.api.v1.TabledPassageR\bpassages\x12(\n" +

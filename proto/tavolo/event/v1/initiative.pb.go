@@ -1543,8 +1543,10 @@ type TaskEnded struct {
 	AfterMeeting bool `protobuf:"varint,1100,opt,name=after_meeting,json=afterMeeting,proto3" json:"after_meeting,omitempty"`
 	// Only with TASK_END_DONE: no one said that the task's decision is done too. The task that was finished last counts.
 	LeavesDecisionOpen bool `protobuf:"varint,1300,opt,name=leaves_decision_open,json=leavesDecisionOpen,proto3" json:"leaves_decision_open,omitempty"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	// The task is dropped because its outcome no longer stands. It reopens if the outcome stands again.
+	WithOutcome   bool `protobuf:"varint,1680,opt,name=with_outcome,json=withOutcome,proto3" json:"with_outcome,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *TaskEnded) Reset() {
@@ -1615,6 +1617,13 @@ func (x *TaskEnded) GetAfterMeeting() bool {
 func (x *TaskEnded) GetLeavesDecisionOpen() bool {
 	if x != nil {
 		return x.LeavesDecisionOpen
+	}
+	return false
+}
+
+func (x *TaskEnded) GetWithOutcome() bool {
+	if x != nil {
+		return x.WithOutcome
 	}
 	return false
 }
@@ -1822,7 +1831,7 @@ const file_tavolo_event_v1_initiative_proto_rawDesc = "" +
 	"\x06others\x18\xa0\x06 \x03(\tR\x06others\x12\x1b\n" +
 	"\bdecision\x18\xa1\x06 \x01(\tR\bdecision\x12\x1c\n" +
 	"\tkeeps_end\x18\xa2\x06 \x01(\bR\bkeepsEnd\x12$\n" +
-	"\rafter_meeting\x18\xcc\b \x01(\bR\fafterMeeting\"\xed\x01\n" +
+	"\rafter_meeting\x18\xcc\b \x01(\bR\fafterMeeting\"\x91\x02\n" +
 	"\tTaskEnded\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12*\n" +
 	"\x03end\x18\x02 \x01(\x0e2\x18.tavolo.event.v1.TaskEndR\x03end\x12#\n" +
@@ -1831,7 +1840,8 @@ const file_tavolo_event_v1_initiative_proto_rawDesc = "" +
 	"taken_back\x18\x84\a \x01(\bR\ttakenBack\x12$\n" +
 	"\rafter_meeting\x18\xcc\b \x01(\bR\fafterMeeting\x121\n" +
 	"\x14leaves_decision_open\x18\x94\n" +
-	" \x01(\bR\x12leavesDecisionOpen\"g\n" +
+	" \x01(\bR\x12leavesDecisionOpen\x12\"\n" +
+	"\fwith_outcome\x18\x90\r \x01(\bR\vwithOutcome\"g\n" +
 	"\rDelegationSet\x12\"\n" +
 	"\forganisation\x18\x01 \x01(\tR\forganisation\x12\x14\n" +
 	"\x05seats\x18\x02 \x01(\rR\x05seats\x12\x1c\n" +

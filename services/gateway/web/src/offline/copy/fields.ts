@@ -158,6 +158,7 @@ const decisionFields = only<DecisionViewJson>(
     "contested",
     "askedBy",
     "showOfHands",
+    "fromPastMinutes",
     "repeats",
   ],
   {

@@ -3257,6 +3257,13 @@ export declare type DecisionViewJson = {
   correctable?: CorrectableJson;
 
   /**
+   * The outcome comes from past minutes. A changed minutes file corrects it, and StrikeDecision removes it.
+   *
+   * @generated from field: bool from_past_minutes = 1680;
+   */
+  fromPastMinutes?: boolean;
+
+  /**
    * Whether the corrections of a show of hands withhold its totals from outsiders.
    *
    * @generated from field: tavolo.event.v1.CorrectedTotals corrected_totals = 1401;

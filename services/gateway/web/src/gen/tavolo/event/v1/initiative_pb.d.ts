@@ -656,6 +656,13 @@ export declare type TaskEndedJson = {
    * @generated from field: bool leaves_decision_open = 1300;
    */
   leavesDecisionOpen?: boolean;
+
+  /**
+   * The task is dropped because its outcome no longer stands. It reopens if the outcome stands again.
+   *
+   * @generated from field: bool with_outcome = 1680;
+   */
+  withOutcome?: boolean;
 };
 
 /**
