@@ -8642,9 +8642,11 @@ type CloseVoting struct {
 	// Only for imported minutes of a secret vote: ids of the options that won, best first.
 	Winners []string `protobuf:"bytes,4,rep,name=winners,proto3" json:"winners,omitempty"`
 	// The count of a vote on slips, which cannot close without it. Other votes take none.
-	Slips         *SlipCount `protobuf:"bytes,1320,opt,name=slips,proto3" json:"slips,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Slips *SlipCount `protobuf:"bytes,1320,opt,name=slips,proto3" json:"slips,omitempty"`
+	// Only for imported minutes: refuse to close if the rule and the votes give another outcome than `stated`.
+	StatedMustHold bool `protobuf:"varint,1940,opt,name=stated_must_hold,json=statedMustHold,proto3" json:"stated_must_hold,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *CloseVoting) Reset() {
@@ -8710,6 +8712,13 @@ func (x *CloseVoting) GetSlips() *SlipCount {
 		return x.Slips
 	}
 	return nil
+}
+
+func (x *CloseVoting) GetStatedMustHold() bool {
+	if x != nil {
+		return x.StatedMustHold
+	}
+	return false
 }
 
 // SlipCount is what the hat held in a vote on slips. Totals that would reveal a vote are stored nowhere.
@@ -13404,14 +13413,15 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x0eClaimConsensus\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x122\n" +
-	"\aoutcome\x18\x03 \x01(\x0e2\x18.tavolo.event.v1.OutcomeR\aoutcome\"\xc8\x01\n" +
+	"\aoutcome\x18\x03 \x01(\x0e2\x18.tavolo.event.v1.OutcomeR\aoutcome\"\xf3\x01\n" +
 	"\vCloseVoting\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x120\n" +
 	"\x06stated\x18\x03 \x01(\x0e2\x18.tavolo.event.v1.OutcomeR\x06stated\x12\x18\n" +
 	"\awinners\x18\x04 \x03(\tR\awinners\x123\n" +
 	"\x05slips\x18\xa8\n" +
-	" \x01(\v2\x1c.tavolo.command.v1.SlipCountR\x05slips\"y\n" +
+	" \x01(\v2\x1c.tavolo.command.v1.SlipCountR\x05slips\x12)\n" +
+	"\x10stated_must_hold\x18\x94\x0f \x01(\bR\x0estatedMustHold\"y\n" +
 	"\tSlipCount\x12\x1b\n" +
 	"\tin_favour\x18\x01 \x01(\rR\binFavour\x12\x18\n" +
 	"\aagainst\x18\x02 \x01(\rR\aagainst\x12\x18\n" +

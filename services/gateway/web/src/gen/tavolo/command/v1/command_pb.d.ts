@@ -4118,6 +4118,13 @@ export declare type CloseVotingJson = {
    * @generated from field: tavolo.command.v1.SlipCount slips = 1320;
    */
   slips?: SlipCountJson;
+
+  /**
+   * Only for imported minutes: refuse to close if the rule and the votes give another outcome than `stated`.
+   *
+   * @generated from field: bool stated_must_hold = 1940;
+   */
+  statedMustHold?: boolean;
 };
 
 /**
