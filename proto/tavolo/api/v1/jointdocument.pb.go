@@ -794,7 +794,7 @@ type PassageItem struct {
 	Objection string `protobuf:"bytes,4,opt,name=objection,proto3" json:"objection,omitempty"`
 	// The proposer withdrew the item.
 	Withdrawn bool `protobuf:"varint,5,opt,name=withdrawn,proto3" json:"withdrawn,omitempty"`
-	// The item was withdrawn or refused, or has had an outcome since the passage was brought there.
+	// The item was withdrawn or refused, has had an outcome, or was on the agenda of a meeting that has closed.
 	Concluded     bool `protobuf:"varint,1740,opt,name=concluded,proto3" json:"concluded,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
