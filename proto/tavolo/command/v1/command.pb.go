@@ -4696,8 +4696,8 @@ type DeclareCapacity struct {
 	// applies to this session and to its open votes in which they have not voted. Empty: it applies from their next
 	// session.
 	Session string `protobuf:"bytes,8,opt,name=session,proto3" json:"session,omitempty"`
-	// Full ids of the sessions whose minutes are not approved, because their outcomes may lack this participant's
-	// constituency. The gateway sets them and ignores the client's value.
+	// Full ids of the sessions whose minutes are not approved, because they may lack this participant's
+	// constituency, or have a wrong one. The gateway sets them and ignores the client's value.
 	UnapprovedSessions []string `protobuf:"bytes,950,rep,name=unapproved_sessions,json=unapprovedSessions,proto3" json:"unapproved_sessions,omitempty"`
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
@@ -5491,7 +5491,7 @@ type MergeSeats struct {
 	Participant string `protobuf:"bytes,3,opt,name=participant,proto3" json:"participant,omitempty"`
 	// Pseudonym of the other participant.
 	With string `protobuf:"bytes,4,opt,name=with,proto3" json:"with,omitempty"`
-	// Full ids of the open sessions, in which the person is then listed only once.
+	// Full ids of the sessions whose minutes are not approved, in which the person is then listed only once.
 	Sessions      []string `protobuf:"bytes,5,rep,name=sessions,proto3" json:"sessions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -5573,7 +5573,7 @@ type SplitSeats struct {
 	Participant string `protobuf:"bytes,3,opt,name=participant,proto3" json:"participant,omitempty"`
 	// Pseudonym of the other participant.
 	From string `protobuf:"bytes,4,opt,name=from,proto3" json:"from,omitempty"`
-	// Full ids of the open sessions, in which both are listed again if they attended.
+	// Full ids of the sessions whose minutes are not approved, in which both are listed again if they attended.
 	Sessions      []string `protobuf:"bytes,5,rep,name=sessions,proto3" json:"sessions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

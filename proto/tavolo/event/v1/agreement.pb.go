@@ -323,8 +323,8 @@ func (x *SpokeInRound) GetParticipant() string {
 	return ""
 }
 
-// SidesAdded gives an agreement or an outside decision the constituencies that people stated only afterwards. It
-// replaces no known one, and is dated at the decision.
+// SidesAdded gives an agreement or an outside decision the constituencies that people stated only afterwards, or
+// corrected before the session closed. It is dated at the decision.
 type SidesAdded struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The new constituencies.

@@ -357,6 +357,7 @@ type Event struct {
 	//	*Event_SessionOpened
 	//	*Event_ParticipantSeated
 	//	*Event_ParticipantLeft
+	//	*Event_AttendeeMerged
 	//	*Event_AttendanceCorrected
 	//	*Event_AgendaSet
 	//	*Event_SessionClosed
@@ -811,6 +812,15 @@ func (x *Event) GetParticipantLeft() *ParticipantLeft {
 	if x != nil {
 		if x, ok := x.Fact.(*Event_ParticipantLeft); ok {
 			return x.ParticipantLeft
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetAttendeeMerged() *AttendeeMerged {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_AttendeeMerged); ok {
+			return x.AttendeeMerged
 		}
 	}
 	return nil
@@ -2408,6 +2418,11 @@ type Event_ParticipantLeft struct {
 	ParticipantLeft *ParticipantLeft `protobuf:"bytes,43,opt,name=participant_left,json=participantLeft,proto3,oneof"`
 }
 
+type Event_AttendeeMerged struct {
+	// See AttendeeMerged.
+	AttendeeMerged *AttendeeMerged `protobuf:"bytes,2700,opt,name=attendee_merged,json=attendeeMerged,proto3,oneof"`
+}
+
 type Event_AttendanceCorrected struct {
 	// The attendance list was corrected.
 	AttendanceCorrected *AttendanceCorrected `protobuf:"bytes,660,opt,name=attendance_corrected,json=attendanceCorrected,proto3,oneof"`
@@ -3271,6 +3286,8 @@ func (*Event_ParticipantSeated) isEvent_Fact() {}
 
 func (*Event_ParticipantLeft) isEvent_Fact() {}
 
+func (*Event_AttendeeMerged) isEvent_Fact() {}
+
 func (*Event_AttendanceCorrected) isEvent_Fact() {}
 
 func (*Event_AgendaSet) isEvent_Fact() {}
@@ -3702,7 +3719,7 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x125\n" +
 	"\bcapacity\x18\x02 \x01(\x0e2\x19.tavolo.event.v1.CapacityR\bcapacity\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\tR\x05token\x12\x17\n" +
-	"\aby_card\x18x \x01(\bR\x06byCard\"\xaft\n" +
+	"\aby_card\x18x \x01(\bR\x06byCard\"\xfct\n" +
 	"\x05Event\x12;\n" +
 	"\voccurred_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"occurredAt\x12=\n" +
@@ -3738,7 +3755,8 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\x10session_prepared\x18( \x01(\v2 .tavolo.event.v1.SessionPreparedH\x00R\x0fsessionPrepared\x12G\n" +
 	"\x0esession_opened\x18) \x01(\v2\x1e.tavolo.event.v1.SessionOpenedH\x00R\rsessionOpened\x12S\n" +
 	"\x12participant_seated\x18* \x01(\v2\".tavolo.event.v1.ParticipantSeatedH\x00R\x11participantSeated\x12M\n" +
-	"\x10participant_left\x18+ \x01(\v2 .tavolo.event.v1.ParticipantLeftH\x00R\x0fparticipantLeft\x12Z\n" +
+	"\x10participant_left\x18+ \x01(\v2 .tavolo.event.v1.ParticipantLeftH\x00R\x0fparticipantLeft\x12K\n" +
+	"\x0fattendee_merged\x18\x8c\x15 \x01(\v2\x1f.tavolo.event.v1.AttendeeMergedH\x00R\x0eattendeeMerged\x12Z\n" +
 	"\x14attendance_corrected\x18\x94\x05 \x01(\v2$.tavolo.event.v1.AttendanceCorrectedH\x00R\x13attendanceCorrected\x12;\n" +
 	"\n" +
 	"agenda_set\x18, \x01(\v2\x1a.tavolo.event.v1.AgendaSetH\x00R\tagendaSet\x12G\n" +
@@ -3983,167 +4001,168 @@ var file_tavolo_event_v1_commit_proto_goTypes = []any{
 	(*SessionOpened)(nil),            // 30: tavolo.event.v1.SessionOpened
 	(*ParticipantSeated)(nil),        // 31: tavolo.event.v1.ParticipantSeated
 	(*ParticipantLeft)(nil),          // 32: tavolo.event.v1.ParticipantLeft
-	(*AttendanceCorrected)(nil),      // 33: tavolo.event.v1.AttendanceCorrected
-	(*AgendaSet)(nil),                // 34: tavolo.event.v1.AgendaSet
-	(*SessionClosed)(nil),            // 35: tavolo.event.v1.SessionClosed
-	(*SessionCorrected)(nil),         // 36: tavolo.event.v1.SessionCorrected
-	(*SessionDescribed)(nil),         // 37: tavolo.event.v1.SessionDescribed
-	(*ParagraphWritten)(nil),         // 38: tavolo.event.v1.ParagraphWritten
-	(*ParagraphRemoved)(nil),         // 39: tavolo.event.v1.ParagraphRemoved
-	(*NotesMoved)(nil),               // 40: tavolo.event.v1.NotesMoved
-	(*NotesForgotten)(nil),           // 41: tavolo.event.v1.NotesForgotten
-	(*ItemPostponed)(nil),            // 42: tavolo.event.v1.ItemPostponed
-	(*ApprovalEnded)(nil),            // 43: tavolo.event.v1.ApprovalEnded
-	(*ApprovalLapsed)(nil),           // 44: tavolo.event.v1.ApprovalLapsed
-	(*CurrentItemSet)(nil),           // 45: tavolo.event.v1.CurrentItemSet
-	(*SessionPaused)(nil),            // 46: tavolo.event.v1.SessionPaused
-	(*SessionResumed)(nil),           // 47: tavolo.event.v1.SessionResumed
-	(*MinutesApproved)(nil),          // 48: tavolo.event.v1.MinutesApproved
-	(*MinutesSent)(nil),              // 49: tavolo.event.v1.MinutesSent
-	(*SessionCalledOff)(nil),         // 50: tavolo.event.v1.SessionCalledOff
-	(*SessionReopened)(nil),          // 51: tavolo.event.v1.SessionReopened
-	(*OpeningTakenBack)(nil),         // 52: tavolo.event.v1.OpeningTakenBack
-	(*VoteBegun)(nil),                // 53: tavolo.event.v1.VoteBegun
-	(*LeadAsked)(nil),                // 54: tavolo.event.v1.LeadAsked
-	(*LeadAgreed)(nil),               // 55: tavolo.event.v1.LeadAgreed
-	(*LeadGiven)(nil),                // 56: tavolo.event.v1.LeadGiven
-	(*ClarityAsked)(nil),             // 57: tavolo.event.v1.ClarityAsked
-	(*ClarityGiven)(nil),             // 58: tavolo.event.v1.ClarityGiven
-	(*CircleBegun)(nil),              // 59: tavolo.event.v1.CircleBegun
-	(*CircleAnswered)(nil),           // 60: tavolo.event.v1.CircleAnswered
-	(*TemperatureTaken)(nil),         // 61: tavolo.event.v1.TemperatureTaken
-	(*ItemProposed)(nil),             // 62: tavolo.event.v1.ItemProposed
-	(*ItemAdmitted)(nil),             // 63: tavolo.event.v1.ItemAdmitted
-	(*ItemRefused)(nil),              // 64: tavolo.event.v1.ItemRefused
-	(*ItemWithdrawn)(nil),            // 65: tavolo.event.v1.ItemWithdrawn
-	(*ItemDescribed)(nil),            // 66: tavolo.event.v1.ItemDescribed
-	(*ContributionRecorded)(nil),     // 67: tavolo.event.v1.ContributionRecorded
-	(*SpokeInRound)(nil),             // 68: tavolo.event.v1.SpokeInRound
-	(*ContributionsCorrected)(nil),   // 69: tavolo.event.v1.ContributionsCorrected
-	(*AttachmentLinked)(nil),         // 70: tavolo.event.v1.AttachmentLinked
-	(*AttachmentRemoved)(nil),        // 71: tavolo.event.v1.AttachmentRemoved
-	(*HandRaised)(nil),               // 72: tavolo.event.v1.HandRaised
-	(*HandLowered)(nil),              // 73: tavolo.event.v1.HandLowered
-	(*FloorGiven)(nil),               // 74: tavolo.event.v1.FloorGiven
-	(*FloorReturned)(nil),            // 75: tavolo.event.v1.FloorReturned
-	(*ContributionWorded)(nil),       // 76: tavolo.event.v1.ContributionWorded
-	(*ContributionWithdrawn)(nil),    // 77: tavolo.event.v1.ContributionWithdrawn
-	(*ContributionHidden)(nil),       // 78: tavolo.event.v1.ContributionHidden
-	(*DecisionPosed)(nil),            // 79: tavolo.event.v1.DecisionPosed
-	(*CharterWritten)(nil),           // 80: tavolo.event.v1.CharterWritten
-	(*VotingOpened)(nil),             // 81: tavolo.event.v1.VotingOpened
-	(*BallotCast)(nil),               // 82: tavolo.event.v1.BallotCast
-	(*AdviceGiven)(nil),              // 83: tavolo.event.v1.AdviceGiven
-	(*TallyReported)(nil),            // 84: tavolo.event.v1.TallyReported
-	(*ConsensusClaimed)(nil),         // 85: tavolo.event.v1.ConsensusClaimed
-	(*AgreementAnswered)(nil),        // 86: tavolo.event.v1.AgreementAnswered
-	(*AgreementAnswersCounted)(nil),  // 87: tavolo.event.v1.AgreementAnswersCounted
-	(*SidesAdded)(nil),               // 88: tavolo.event.v1.SidesAdded
-	(*VotingClosed)(nil),             // 89: tavolo.event.v1.VotingClosed
-	(*ActRecorded)(nil),              // 90: tavolo.event.v1.ActRecorded
-	(*DecisionCorrected)(nil),        // 91: tavolo.event.v1.DecisionCorrected
-	(*DecisionStruck)(nil),           // 92: tavolo.event.v1.DecisionStruck
-	(*MinutesContested)(nil),         // 93: tavolo.event.v1.MinutesContested
-	(*DisputeSettled)(nil),           // 94: tavolo.event.v1.DisputeSettled
-	(*PresenceNoted)(nil),            // 95: tavolo.event.v1.PresenceNoted
-	(*RoundBegun)(nil),               // 96: tavolo.event.v1.RoundBegun
-	(*ProposalAmended)(nil),          // 97: tavolo.event.v1.ProposalAmended
-	(*VotingCancelled)(nil),          // 98: tavolo.event.v1.VotingCancelled
-	(*VotingStopped)(nil),            // 99: tavolo.event.v1.VotingStopped
-	(*VotingResumed)(nil),            // 100: tavolo.event.v1.VotingResumed
-	(*SettlementProposed)(nil),       // 101: tavolo.event.v1.SettlementProposed
-	(*SettlementDeclined)(nil),       // 102: tavolo.event.v1.SettlementDeclined
-	(*ElectorJoined)(nil),            // 103: tavolo.event.v1.ElectorJoined
-	(*ProxyTakenBack)(nil),           // 104: tavolo.event.v1.ProxyTakenBack
-	(*ProxyGiven)(nil),               // 105: tavolo.event.v1.ProxyGiven
-	(*StandingRuleApplied)(nil),      // 106: tavolo.event.v1.StandingRuleApplied
-	(*DatesAsked)(nil),               // 107: tavolo.event.v1.DatesAsked
-	(*DatesAnswered)(nil),            // 108: tavolo.event.v1.DatesAnswered
-	(*DatesAnswerTakenBack)(nil),     // 109: tavolo.event.v1.DatesAnswerTakenBack
-	(*DateChosen)(nil),               // 110: tavolo.event.v1.DateChosen
-	(*DatesEnded)(nil),               // 111: tavolo.event.v1.DatesEnded
-	(*LotDrawn)(nil),                 // 112: tavolo.event.v1.LotDrawn
-	(*DocumentAdded)(nil),            // 113: tavolo.event.v1.DocumentAdded
-	(*DocumentWithdrawn)(nil),        // 114: tavolo.event.v1.DocumentWithdrawn
-	(*DocumentHidden)(nil),           // 115: tavolo.event.v1.DocumentHidden
-	(*ParticipantForgotten)(nil),     // 116: tavolo.event.v1.ParticipantForgotten
-	(*ContributionForgotten)(nil),    // 117: tavolo.event.v1.ContributionForgotten
-	(*DocumentForgotten)(nil),        // 118: tavolo.event.v1.DocumentForgotten
-	(*WordingForgotten)(nil),         // 119: tavolo.event.v1.WordingForgotten
-	(*VoteReleased)(nil),             // 120: tavolo.event.v1.VoteReleased
-	(*OutcomeCompared)(nil),          // 121: tavolo.event.v1.OutcomeCompared
-	(*RestoreReported)(nil),          // 122: tavolo.event.v1.RestoreReported
-	(*RetentionStated)(nil),          // 123: tavolo.event.v1.RetentionStated
-	(*RetentionReported)(nil),        // 124: tavolo.event.v1.RetentionReported
-	(*SmallCellsSet)(nil),            // 125: tavolo.event.v1.SmallCellsSet
-	(*ContactPublished)(nil),         // 126: tavolo.event.v1.ContactPublished
-	(*PaperCodeGiven)(nil),           // 127: tavolo.event.v1.PaperCodeGiven
-	(*PaperCodeTakenBack)(nil),       // 128: tavolo.event.v1.PaperCodeTakenBack
-	(*BallotPaperTaken)(nil),         // 129: tavolo.event.v1.BallotPaperTaken
-	(*BoxUnlocked)(nil),              // 130: tavolo.event.v1.BoxUnlocked
-	(*BallotClaimAnswered)(nil),      // 131: tavolo.event.v1.BallotClaimAnswered
-	(*BallotCorrected)(nil),          // 132: tavolo.event.v1.BallotCorrected
-	(*SeatsMerged)(nil),              // 133: tavolo.event.v1.SeatsMerged
-	(*SeatsSplit)(nil),               // 134: tavolo.event.v1.SeatsSplit
-	(*ElectorMerged)(nil),            // 135: tavolo.event.v1.ElectorMerged
-	(*ElectorSplit)(nil),             // 136: tavolo.event.v1.ElectorSplit
-	(*DatesAnswerMerged)(nil),        // 137: tavolo.event.v1.DatesAnswerMerged
-	(*QuestionnaireCreated)(nil),     // 138: tavolo.event.v1.QuestionnaireCreated
-	(*QuestionsSet)(nil),             // 139: tavolo.event.v1.QuestionsSet
-	(*QuestionnaireOpened)(nil),      // 140: tavolo.event.v1.QuestionnaireOpened
-	(*AnswersSubmitted)(nil),         // 141: tavolo.event.v1.AnswersSubmitted
-	(*AnswersWithdrawn)(nil),         // 142: tavolo.event.v1.AnswersWithdrawn
-	(*QuestionnaireClosed)(nil),      // 143: tavolo.event.v1.QuestionnaireClosed
-	(*QuestionnaireCancelled)(nil),   // 144: tavolo.event.v1.QuestionnaireCancelled
-	(*ReplyPublished)(nil),           // 145: tavolo.event.v1.ReplyPublished
-	(*RecipientsAdded)(nil),          // 146: tavolo.event.v1.RecipientsAdded
-	(*AnswerCodesGiven)(nil),         // 147: tavolo.event.v1.AnswerCodesGiven
-	(*ClosingTimeMoved)(nil),         // 148: tavolo.event.v1.ClosingTimeMoved
-	(*WordingCorrected)(nil),         // 149: tavolo.event.v1.WordingCorrected
-	(*ReminderRequested)(nil),        // 150: tavolo.event.v1.ReminderRequested
-	(*PassageMoved)(nil),             // 151: tavolo.event.v1.PassageMoved
-	(*ItemMarked)(nil),               // 152: tavolo.event.v1.ItemMarked
-	(*CautionAnswered)(nil),          // 153: tavolo.event.v1.CautionAnswered
-	(*PlacesPublished)(nil),          // 154: tavolo.event.v1.PlacesPublished
-	(*SourceLinked)(nil),             // 155: tavolo.event.v1.SourceLinked
-	(*SourcesConsulted)(nil),         // 156: tavolo.event.v1.SourcesConsulted
-	(*InfluencePeriodOpened)(nil),    // 157: tavolo.event.v1.InfluencePeriodOpened
-	(*InfluencePeriodClosed)(nil),    // 158: tavolo.event.v1.InfluencePeriodClosed
-	(*InfluenceSwitched)(nil),        // 159: tavolo.event.v1.InfluenceSwitched
-	(*ThemesRecorded)(nil),           // 160: tavolo.event.v1.ThemesRecorded
-	(*AnswerBoxReplaced)(nil),        // 161: tavolo.event.v1.AnswerBoxReplaced
-	(*SourcesStated)(nil),            // 162: tavolo.event.v1.SourcesStated
-	(*AnswerTextDeleted)(nil),        // 163: tavolo.event.v1.AnswerTextDeleted
-	(*AnswersForgotten)(nil),         // 164: tavolo.event.v1.AnswersForgotten
-	(*JointDocumentCreated)(nil),     // 165: tavolo.event.v1.JointDocumentCreated
-	(*PassageWritten)(nil),           // 166: tavolo.event.v1.PassageWritten
-	(*PassageRemoved)(nil),           // 167: tavolo.event.v1.PassageRemoved
-	(*PassageTabled)(nil),            // 168: tavolo.event.v1.PassageTabled
-	(*VersionPublished)(nil),         // 169: tavolo.event.v1.VersionPublished
-	(*EndorsementStated)(nil),        // 170: tavolo.event.v1.EndorsementStated
-	(*DelegationSet)(nil),            // 171: tavolo.event.v1.DelegationSet
-	(*ConfirmationRequested)(nil),    // 172: tavolo.event.v1.ConfirmationRequested
-	(*DeadlineMissed)(nil),           // 173: tavolo.event.v1.DeadlineMissed
-	(*MemberAsked)(nil),              // 174: tavolo.event.v1.MemberAsked
-	(*ActTakenBack)(nil),             // 175: tavolo.event.v1.ActTakenBack
-	(*ManagementNamed)(nil),          // 176: tavolo.event.v1.ManagementNamed
-	(*LetterheadWritten)(nil),        // 177: tavolo.event.v1.LetterheadWritten
-	(*RequestExplained)(nil),         // 178: tavolo.event.v1.RequestExplained
-	(*LetterSent)(nil),               // 179: tavolo.event.v1.LetterSent
-	(*LetterLinked)(nil),             // 180: tavolo.event.v1.LetterLinked
-	(*LetterLinkRevoked)(nil),        // 181: tavolo.event.v1.LetterLinkRevoked
-	(*LetterTakenBack)(nil),          // 182: tavolo.event.v1.LetterTakenBack
-	(*TaskReviewed)(nil),             // 183: tavolo.event.v1.TaskReviewed
-	(*VisitRecorded)(nil),            // 184: tavolo.event.v1.VisitRecorded
-	(*VisitWithdrawn)(nil),           // 185: tavolo.event.v1.VisitWithdrawn
-	(*MinutesAdopted)(nil),           // 186: tavolo.event.v1.MinutesAdopted
-	(*InitiativeEnded)(nil),          // 187: tavolo.event.v1.InitiativeEnded
-	(*InitiativeReopened)(nil),       // 188: tavolo.event.v1.InitiativeReopened
-	(*MembershipEnded)(nil),          // 189: tavolo.event.v1.MembershipEnded
-	(*MembershipResumed)(nil),        // 190: tavolo.event.v1.MembershipResumed
-	(*InquiryMade)(nil),              // 191: tavolo.event.v1.InquiryMade
-	(*InquiryAnswered)(nil),          // 192: tavolo.event.v1.InquiryAnswered
-	(*WorkingGroupsAssigned)(nil),    // 193: tavolo.event.v1.WorkingGroupsAssigned
+	(*AttendeeMerged)(nil),           // 33: tavolo.event.v1.AttendeeMerged
+	(*AttendanceCorrected)(nil),      // 34: tavolo.event.v1.AttendanceCorrected
+	(*AgendaSet)(nil),                // 35: tavolo.event.v1.AgendaSet
+	(*SessionClosed)(nil),            // 36: tavolo.event.v1.SessionClosed
+	(*SessionCorrected)(nil),         // 37: tavolo.event.v1.SessionCorrected
+	(*SessionDescribed)(nil),         // 38: tavolo.event.v1.SessionDescribed
+	(*ParagraphWritten)(nil),         // 39: tavolo.event.v1.ParagraphWritten
+	(*ParagraphRemoved)(nil),         // 40: tavolo.event.v1.ParagraphRemoved
+	(*NotesMoved)(nil),               // 41: tavolo.event.v1.NotesMoved
+	(*NotesForgotten)(nil),           // 42: tavolo.event.v1.NotesForgotten
+	(*ItemPostponed)(nil),            // 43: tavolo.event.v1.ItemPostponed
+	(*ApprovalEnded)(nil),            // 44: tavolo.event.v1.ApprovalEnded
+	(*ApprovalLapsed)(nil),           // 45: tavolo.event.v1.ApprovalLapsed
+	(*CurrentItemSet)(nil),           // 46: tavolo.event.v1.CurrentItemSet
+	(*SessionPaused)(nil),            // 47: tavolo.event.v1.SessionPaused
+	(*SessionResumed)(nil),           // 48: tavolo.event.v1.SessionResumed
+	(*MinutesApproved)(nil),          // 49: tavolo.event.v1.MinutesApproved
+	(*MinutesSent)(nil),              // 50: tavolo.event.v1.MinutesSent
+	(*SessionCalledOff)(nil),         // 51: tavolo.event.v1.SessionCalledOff
+	(*SessionReopened)(nil),          // 52: tavolo.event.v1.SessionReopened
+	(*OpeningTakenBack)(nil),         // 53: tavolo.event.v1.OpeningTakenBack
+	(*VoteBegun)(nil),                // 54: tavolo.event.v1.VoteBegun
+	(*LeadAsked)(nil),                // 55: tavolo.event.v1.LeadAsked
+	(*LeadAgreed)(nil),               // 56: tavolo.event.v1.LeadAgreed
+	(*LeadGiven)(nil),                // 57: tavolo.event.v1.LeadGiven
+	(*ClarityAsked)(nil),             // 58: tavolo.event.v1.ClarityAsked
+	(*ClarityGiven)(nil),             // 59: tavolo.event.v1.ClarityGiven
+	(*CircleBegun)(nil),              // 60: tavolo.event.v1.CircleBegun
+	(*CircleAnswered)(nil),           // 61: tavolo.event.v1.CircleAnswered
+	(*TemperatureTaken)(nil),         // 62: tavolo.event.v1.TemperatureTaken
+	(*ItemProposed)(nil),             // 63: tavolo.event.v1.ItemProposed
+	(*ItemAdmitted)(nil),             // 64: tavolo.event.v1.ItemAdmitted
+	(*ItemRefused)(nil),              // 65: tavolo.event.v1.ItemRefused
+	(*ItemWithdrawn)(nil),            // 66: tavolo.event.v1.ItemWithdrawn
+	(*ItemDescribed)(nil),            // 67: tavolo.event.v1.ItemDescribed
+	(*ContributionRecorded)(nil),     // 68: tavolo.event.v1.ContributionRecorded
+	(*SpokeInRound)(nil),             // 69: tavolo.event.v1.SpokeInRound
+	(*ContributionsCorrected)(nil),   // 70: tavolo.event.v1.ContributionsCorrected
+	(*AttachmentLinked)(nil),         // 71: tavolo.event.v1.AttachmentLinked
+	(*AttachmentRemoved)(nil),        // 72: tavolo.event.v1.AttachmentRemoved
+	(*HandRaised)(nil),               // 73: tavolo.event.v1.HandRaised
+	(*HandLowered)(nil),              // 74: tavolo.event.v1.HandLowered
+	(*FloorGiven)(nil),               // 75: tavolo.event.v1.FloorGiven
+	(*FloorReturned)(nil),            // 76: tavolo.event.v1.FloorReturned
+	(*ContributionWorded)(nil),       // 77: tavolo.event.v1.ContributionWorded
+	(*ContributionWithdrawn)(nil),    // 78: tavolo.event.v1.ContributionWithdrawn
+	(*ContributionHidden)(nil),       // 79: tavolo.event.v1.ContributionHidden
+	(*DecisionPosed)(nil),            // 80: tavolo.event.v1.DecisionPosed
+	(*CharterWritten)(nil),           // 81: tavolo.event.v1.CharterWritten
+	(*VotingOpened)(nil),             // 82: tavolo.event.v1.VotingOpened
+	(*BallotCast)(nil),               // 83: tavolo.event.v1.BallotCast
+	(*AdviceGiven)(nil),              // 84: tavolo.event.v1.AdviceGiven
+	(*TallyReported)(nil),            // 85: tavolo.event.v1.TallyReported
+	(*ConsensusClaimed)(nil),         // 86: tavolo.event.v1.ConsensusClaimed
+	(*AgreementAnswered)(nil),        // 87: tavolo.event.v1.AgreementAnswered
+	(*AgreementAnswersCounted)(nil),  // 88: tavolo.event.v1.AgreementAnswersCounted
+	(*SidesAdded)(nil),               // 89: tavolo.event.v1.SidesAdded
+	(*VotingClosed)(nil),             // 90: tavolo.event.v1.VotingClosed
+	(*ActRecorded)(nil),              // 91: tavolo.event.v1.ActRecorded
+	(*DecisionCorrected)(nil),        // 92: tavolo.event.v1.DecisionCorrected
+	(*DecisionStruck)(nil),           // 93: tavolo.event.v1.DecisionStruck
+	(*MinutesContested)(nil),         // 94: tavolo.event.v1.MinutesContested
+	(*DisputeSettled)(nil),           // 95: tavolo.event.v1.DisputeSettled
+	(*PresenceNoted)(nil),            // 96: tavolo.event.v1.PresenceNoted
+	(*RoundBegun)(nil),               // 97: tavolo.event.v1.RoundBegun
+	(*ProposalAmended)(nil),          // 98: tavolo.event.v1.ProposalAmended
+	(*VotingCancelled)(nil),          // 99: tavolo.event.v1.VotingCancelled
+	(*VotingStopped)(nil),            // 100: tavolo.event.v1.VotingStopped
+	(*VotingResumed)(nil),            // 101: tavolo.event.v1.VotingResumed
+	(*SettlementProposed)(nil),       // 102: tavolo.event.v1.SettlementProposed
+	(*SettlementDeclined)(nil),       // 103: tavolo.event.v1.SettlementDeclined
+	(*ElectorJoined)(nil),            // 104: tavolo.event.v1.ElectorJoined
+	(*ProxyTakenBack)(nil),           // 105: tavolo.event.v1.ProxyTakenBack
+	(*ProxyGiven)(nil),               // 106: tavolo.event.v1.ProxyGiven
+	(*StandingRuleApplied)(nil),      // 107: tavolo.event.v1.StandingRuleApplied
+	(*DatesAsked)(nil),               // 108: tavolo.event.v1.DatesAsked
+	(*DatesAnswered)(nil),            // 109: tavolo.event.v1.DatesAnswered
+	(*DatesAnswerTakenBack)(nil),     // 110: tavolo.event.v1.DatesAnswerTakenBack
+	(*DateChosen)(nil),               // 111: tavolo.event.v1.DateChosen
+	(*DatesEnded)(nil),               // 112: tavolo.event.v1.DatesEnded
+	(*LotDrawn)(nil),                 // 113: tavolo.event.v1.LotDrawn
+	(*DocumentAdded)(nil),            // 114: tavolo.event.v1.DocumentAdded
+	(*DocumentWithdrawn)(nil),        // 115: tavolo.event.v1.DocumentWithdrawn
+	(*DocumentHidden)(nil),           // 116: tavolo.event.v1.DocumentHidden
+	(*ParticipantForgotten)(nil),     // 117: tavolo.event.v1.ParticipantForgotten
+	(*ContributionForgotten)(nil),    // 118: tavolo.event.v1.ContributionForgotten
+	(*DocumentForgotten)(nil),        // 119: tavolo.event.v1.DocumentForgotten
+	(*WordingForgotten)(nil),         // 120: tavolo.event.v1.WordingForgotten
+	(*VoteReleased)(nil),             // 121: tavolo.event.v1.VoteReleased
+	(*OutcomeCompared)(nil),          // 122: tavolo.event.v1.OutcomeCompared
+	(*RestoreReported)(nil),          // 123: tavolo.event.v1.RestoreReported
+	(*RetentionStated)(nil),          // 124: tavolo.event.v1.RetentionStated
+	(*RetentionReported)(nil),        // 125: tavolo.event.v1.RetentionReported
+	(*SmallCellsSet)(nil),            // 126: tavolo.event.v1.SmallCellsSet
+	(*ContactPublished)(nil),         // 127: tavolo.event.v1.ContactPublished
+	(*PaperCodeGiven)(nil),           // 128: tavolo.event.v1.PaperCodeGiven
+	(*PaperCodeTakenBack)(nil),       // 129: tavolo.event.v1.PaperCodeTakenBack
+	(*BallotPaperTaken)(nil),         // 130: tavolo.event.v1.BallotPaperTaken
+	(*BoxUnlocked)(nil),              // 131: tavolo.event.v1.BoxUnlocked
+	(*BallotClaimAnswered)(nil),      // 132: tavolo.event.v1.BallotClaimAnswered
+	(*BallotCorrected)(nil),          // 133: tavolo.event.v1.BallotCorrected
+	(*SeatsMerged)(nil),              // 134: tavolo.event.v1.SeatsMerged
+	(*SeatsSplit)(nil),               // 135: tavolo.event.v1.SeatsSplit
+	(*ElectorMerged)(nil),            // 136: tavolo.event.v1.ElectorMerged
+	(*ElectorSplit)(nil),             // 137: tavolo.event.v1.ElectorSplit
+	(*DatesAnswerMerged)(nil),        // 138: tavolo.event.v1.DatesAnswerMerged
+	(*QuestionnaireCreated)(nil),     // 139: tavolo.event.v1.QuestionnaireCreated
+	(*QuestionsSet)(nil),             // 140: tavolo.event.v1.QuestionsSet
+	(*QuestionnaireOpened)(nil),      // 141: tavolo.event.v1.QuestionnaireOpened
+	(*AnswersSubmitted)(nil),         // 142: tavolo.event.v1.AnswersSubmitted
+	(*AnswersWithdrawn)(nil),         // 143: tavolo.event.v1.AnswersWithdrawn
+	(*QuestionnaireClosed)(nil),      // 144: tavolo.event.v1.QuestionnaireClosed
+	(*QuestionnaireCancelled)(nil),   // 145: tavolo.event.v1.QuestionnaireCancelled
+	(*ReplyPublished)(nil),           // 146: tavolo.event.v1.ReplyPublished
+	(*RecipientsAdded)(nil),          // 147: tavolo.event.v1.RecipientsAdded
+	(*AnswerCodesGiven)(nil),         // 148: tavolo.event.v1.AnswerCodesGiven
+	(*ClosingTimeMoved)(nil),         // 149: tavolo.event.v1.ClosingTimeMoved
+	(*WordingCorrected)(nil),         // 150: tavolo.event.v1.WordingCorrected
+	(*ReminderRequested)(nil),        // 151: tavolo.event.v1.ReminderRequested
+	(*PassageMoved)(nil),             // 152: tavolo.event.v1.PassageMoved
+	(*ItemMarked)(nil),               // 153: tavolo.event.v1.ItemMarked
+	(*CautionAnswered)(nil),          // 154: tavolo.event.v1.CautionAnswered
+	(*PlacesPublished)(nil),          // 155: tavolo.event.v1.PlacesPublished
+	(*SourceLinked)(nil),             // 156: tavolo.event.v1.SourceLinked
+	(*SourcesConsulted)(nil),         // 157: tavolo.event.v1.SourcesConsulted
+	(*InfluencePeriodOpened)(nil),    // 158: tavolo.event.v1.InfluencePeriodOpened
+	(*InfluencePeriodClosed)(nil),    // 159: tavolo.event.v1.InfluencePeriodClosed
+	(*InfluenceSwitched)(nil),        // 160: tavolo.event.v1.InfluenceSwitched
+	(*ThemesRecorded)(nil),           // 161: tavolo.event.v1.ThemesRecorded
+	(*AnswerBoxReplaced)(nil),        // 162: tavolo.event.v1.AnswerBoxReplaced
+	(*SourcesStated)(nil),            // 163: tavolo.event.v1.SourcesStated
+	(*AnswerTextDeleted)(nil),        // 164: tavolo.event.v1.AnswerTextDeleted
+	(*AnswersForgotten)(nil),         // 165: tavolo.event.v1.AnswersForgotten
+	(*JointDocumentCreated)(nil),     // 166: tavolo.event.v1.JointDocumentCreated
+	(*PassageWritten)(nil),           // 167: tavolo.event.v1.PassageWritten
+	(*PassageRemoved)(nil),           // 168: tavolo.event.v1.PassageRemoved
+	(*PassageTabled)(nil),            // 169: tavolo.event.v1.PassageTabled
+	(*VersionPublished)(nil),         // 170: tavolo.event.v1.VersionPublished
+	(*EndorsementStated)(nil),        // 171: tavolo.event.v1.EndorsementStated
+	(*DelegationSet)(nil),            // 172: tavolo.event.v1.DelegationSet
+	(*ConfirmationRequested)(nil),    // 173: tavolo.event.v1.ConfirmationRequested
+	(*DeadlineMissed)(nil),           // 174: tavolo.event.v1.DeadlineMissed
+	(*MemberAsked)(nil),              // 175: tavolo.event.v1.MemberAsked
+	(*ActTakenBack)(nil),             // 176: tavolo.event.v1.ActTakenBack
+	(*ManagementNamed)(nil),          // 177: tavolo.event.v1.ManagementNamed
+	(*LetterheadWritten)(nil),        // 178: tavolo.event.v1.LetterheadWritten
+	(*RequestExplained)(nil),         // 179: tavolo.event.v1.RequestExplained
+	(*LetterSent)(nil),               // 180: tavolo.event.v1.LetterSent
+	(*LetterLinked)(nil),             // 181: tavolo.event.v1.LetterLinked
+	(*LetterLinkRevoked)(nil),        // 182: tavolo.event.v1.LetterLinkRevoked
+	(*LetterTakenBack)(nil),          // 183: tavolo.event.v1.LetterTakenBack
+	(*TaskReviewed)(nil),             // 184: tavolo.event.v1.TaskReviewed
+	(*VisitRecorded)(nil),            // 185: tavolo.event.v1.VisitRecorded
+	(*VisitWithdrawn)(nil),           // 186: tavolo.event.v1.VisitWithdrawn
+	(*MinutesAdopted)(nil),           // 187: tavolo.event.v1.MinutesAdopted
+	(*InitiativeEnded)(nil),          // 188: tavolo.event.v1.InitiativeEnded
+	(*InitiativeReopened)(nil),       // 189: tavolo.event.v1.InitiativeReopened
+	(*MembershipEnded)(nil),          // 190: tavolo.event.v1.MembershipEnded
+	(*MembershipResumed)(nil),        // 191: tavolo.event.v1.MembershipResumed
+	(*InquiryMade)(nil),              // 192: tavolo.event.v1.InquiryMade
+	(*InquiryAnswered)(nil),          // 193: tavolo.event.v1.InquiryAnswered
+	(*WorkingGroupsAssigned)(nil),    // 194: tavolo.event.v1.WorkingGroupsAssigned
 }
 var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	2,   // 0: tavolo.event.v1.Commit.actor:type_name -> tavolo.event.v1.Actor
@@ -4178,175 +4197,176 @@ var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	30,  // 29: tavolo.event.v1.Event.session_opened:type_name -> tavolo.event.v1.SessionOpened
 	31,  // 30: tavolo.event.v1.Event.participant_seated:type_name -> tavolo.event.v1.ParticipantSeated
 	32,  // 31: tavolo.event.v1.Event.participant_left:type_name -> tavolo.event.v1.ParticipantLeft
-	33,  // 32: tavolo.event.v1.Event.attendance_corrected:type_name -> tavolo.event.v1.AttendanceCorrected
-	34,  // 33: tavolo.event.v1.Event.agenda_set:type_name -> tavolo.event.v1.AgendaSet
-	35,  // 34: tavolo.event.v1.Event.session_closed:type_name -> tavolo.event.v1.SessionClosed
-	36,  // 35: tavolo.event.v1.Event.session_corrected:type_name -> tavolo.event.v1.SessionCorrected
-	37,  // 36: tavolo.event.v1.Event.session_described:type_name -> tavolo.event.v1.SessionDescribed
-	38,  // 37: tavolo.event.v1.Event.paragraph_written:type_name -> tavolo.event.v1.ParagraphWritten
-	39,  // 38: tavolo.event.v1.Event.paragraph_removed:type_name -> tavolo.event.v1.ParagraphRemoved
-	40,  // 39: tavolo.event.v1.Event.notes_moved:type_name -> tavolo.event.v1.NotesMoved
-	41,  // 40: tavolo.event.v1.Event.notes_forgotten:type_name -> tavolo.event.v1.NotesForgotten
-	42,  // 41: tavolo.event.v1.Event.item_postponed:type_name -> tavolo.event.v1.ItemPostponed
-	43,  // 42: tavolo.event.v1.Event.approval_ended:type_name -> tavolo.event.v1.ApprovalEnded
-	44,  // 43: tavolo.event.v1.Event.approval_lapsed:type_name -> tavolo.event.v1.ApprovalLapsed
-	45,  // 44: tavolo.event.v1.Event.current_item_set:type_name -> tavolo.event.v1.CurrentItemSet
-	46,  // 45: tavolo.event.v1.Event.session_paused:type_name -> tavolo.event.v1.SessionPaused
-	47,  // 46: tavolo.event.v1.Event.session_resumed:type_name -> tavolo.event.v1.SessionResumed
-	48,  // 47: tavolo.event.v1.Event.minutes_approved:type_name -> tavolo.event.v1.MinutesApproved
-	49,  // 48: tavolo.event.v1.Event.minutes_sent:type_name -> tavolo.event.v1.MinutesSent
-	50,  // 49: tavolo.event.v1.Event.session_called_off:type_name -> tavolo.event.v1.SessionCalledOff
-	51,  // 50: tavolo.event.v1.Event.session_reopened:type_name -> tavolo.event.v1.SessionReopened
-	52,  // 51: tavolo.event.v1.Event.opening_taken_back:type_name -> tavolo.event.v1.OpeningTakenBack
-	53,  // 52: tavolo.event.v1.Event.vote_begun:type_name -> tavolo.event.v1.VoteBegun
-	54,  // 53: tavolo.event.v1.Event.lead_asked:type_name -> tavolo.event.v1.LeadAsked
-	55,  // 54: tavolo.event.v1.Event.lead_agreed:type_name -> tavolo.event.v1.LeadAgreed
-	56,  // 55: tavolo.event.v1.Event.lead_given:type_name -> tavolo.event.v1.LeadGiven
-	57,  // 56: tavolo.event.v1.Event.clarity_asked:type_name -> tavolo.event.v1.ClarityAsked
-	58,  // 57: tavolo.event.v1.Event.clarity_given:type_name -> tavolo.event.v1.ClarityGiven
-	59,  // 58: tavolo.event.v1.Event.circle_begun:type_name -> tavolo.event.v1.CircleBegun
-	60,  // 59: tavolo.event.v1.Event.circle_answered:type_name -> tavolo.event.v1.CircleAnswered
-	61,  // 60: tavolo.event.v1.Event.temperature_taken:type_name -> tavolo.event.v1.TemperatureTaken
-	62,  // 61: tavolo.event.v1.Event.item_proposed:type_name -> tavolo.event.v1.ItemProposed
-	63,  // 62: tavolo.event.v1.Event.item_admitted:type_name -> tavolo.event.v1.ItemAdmitted
-	64,  // 63: tavolo.event.v1.Event.item_refused:type_name -> tavolo.event.v1.ItemRefused
-	65,  // 64: tavolo.event.v1.Event.item_withdrawn:type_name -> tavolo.event.v1.ItemWithdrawn
-	66,  // 65: tavolo.event.v1.Event.item_described:type_name -> tavolo.event.v1.ItemDescribed
-	67,  // 66: tavolo.event.v1.Event.contribution_recorded:type_name -> tavolo.event.v1.ContributionRecorded
-	68,  // 67: tavolo.event.v1.Event.spoke_in_round:type_name -> tavolo.event.v1.SpokeInRound
-	69,  // 68: tavolo.event.v1.Event.contributions_corrected:type_name -> tavolo.event.v1.ContributionsCorrected
-	70,  // 69: tavolo.event.v1.Event.attachment_linked:type_name -> tavolo.event.v1.AttachmentLinked
-	71,  // 70: tavolo.event.v1.Event.attachment_removed:type_name -> tavolo.event.v1.AttachmentRemoved
-	72,  // 71: tavolo.event.v1.Event.hand_raised:type_name -> tavolo.event.v1.HandRaised
-	73,  // 72: tavolo.event.v1.Event.hand_lowered:type_name -> tavolo.event.v1.HandLowered
-	74,  // 73: tavolo.event.v1.Event.floor_given:type_name -> tavolo.event.v1.FloorGiven
-	75,  // 74: tavolo.event.v1.Event.floor_returned:type_name -> tavolo.event.v1.FloorReturned
-	76,  // 75: tavolo.event.v1.Event.contribution_worded:type_name -> tavolo.event.v1.ContributionWorded
-	77,  // 76: tavolo.event.v1.Event.contribution_withdrawn:type_name -> tavolo.event.v1.ContributionWithdrawn
-	78,  // 77: tavolo.event.v1.Event.contribution_hidden:type_name -> tavolo.event.v1.ContributionHidden
-	79,  // 78: tavolo.event.v1.Event.decision_posed:type_name -> tavolo.event.v1.DecisionPosed
-	80,  // 79: tavolo.event.v1.Event.charter_written:type_name -> tavolo.event.v1.CharterWritten
-	81,  // 80: tavolo.event.v1.Event.voting_opened:type_name -> tavolo.event.v1.VotingOpened
-	82,  // 81: tavolo.event.v1.Event.ballot_cast:type_name -> tavolo.event.v1.BallotCast
-	83,  // 82: tavolo.event.v1.Event.advice_given:type_name -> tavolo.event.v1.AdviceGiven
-	84,  // 83: tavolo.event.v1.Event.tally_reported:type_name -> tavolo.event.v1.TallyReported
-	85,  // 84: tavolo.event.v1.Event.consensus_claimed:type_name -> tavolo.event.v1.ConsensusClaimed
-	86,  // 85: tavolo.event.v1.Event.agreement_answered:type_name -> tavolo.event.v1.AgreementAnswered
-	87,  // 86: tavolo.event.v1.Event.agreement_answers_counted:type_name -> tavolo.event.v1.AgreementAnswersCounted
-	88,  // 87: tavolo.event.v1.Event.sides_added:type_name -> tavolo.event.v1.SidesAdded
-	89,  // 88: tavolo.event.v1.Event.voting_closed:type_name -> tavolo.event.v1.VotingClosed
-	90,  // 89: tavolo.event.v1.Event.act_recorded:type_name -> tavolo.event.v1.ActRecorded
-	91,  // 90: tavolo.event.v1.Event.decision_corrected:type_name -> tavolo.event.v1.DecisionCorrected
-	92,  // 91: tavolo.event.v1.Event.decision_struck:type_name -> tavolo.event.v1.DecisionStruck
-	93,  // 92: tavolo.event.v1.Event.minutes_contested:type_name -> tavolo.event.v1.MinutesContested
-	94,  // 93: tavolo.event.v1.Event.dispute_settled:type_name -> tavolo.event.v1.DisputeSettled
-	95,  // 94: tavolo.event.v1.Event.presence_noted:type_name -> tavolo.event.v1.PresenceNoted
-	96,  // 95: tavolo.event.v1.Event.round_begun:type_name -> tavolo.event.v1.RoundBegun
-	97,  // 96: tavolo.event.v1.Event.proposal_amended:type_name -> tavolo.event.v1.ProposalAmended
-	98,  // 97: tavolo.event.v1.Event.voting_cancelled:type_name -> tavolo.event.v1.VotingCancelled
-	99,  // 98: tavolo.event.v1.Event.voting_stopped:type_name -> tavolo.event.v1.VotingStopped
-	100, // 99: tavolo.event.v1.Event.voting_resumed:type_name -> tavolo.event.v1.VotingResumed
-	101, // 100: tavolo.event.v1.Event.settlement_proposed:type_name -> tavolo.event.v1.SettlementProposed
-	102, // 101: tavolo.event.v1.Event.settlement_declined:type_name -> tavolo.event.v1.SettlementDeclined
-	103, // 102: tavolo.event.v1.Event.elector_joined:type_name -> tavolo.event.v1.ElectorJoined
-	104, // 103: tavolo.event.v1.Event.proxy_taken_back:type_name -> tavolo.event.v1.ProxyTakenBack
-	105, // 104: tavolo.event.v1.Event.proxy_given:type_name -> tavolo.event.v1.ProxyGiven
-	106, // 105: tavolo.event.v1.Event.standing_rule_applied:type_name -> tavolo.event.v1.StandingRuleApplied
-	107, // 106: tavolo.event.v1.Event.dates_asked:type_name -> tavolo.event.v1.DatesAsked
-	108, // 107: tavolo.event.v1.Event.dates_answered:type_name -> tavolo.event.v1.DatesAnswered
-	109, // 108: tavolo.event.v1.Event.dates_answer_taken_back:type_name -> tavolo.event.v1.DatesAnswerTakenBack
-	110, // 109: tavolo.event.v1.Event.date_chosen:type_name -> tavolo.event.v1.DateChosen
-	111, // 110: tavolo.event.v1.Event.dates_ended:type_name -> tavolo.event.v1.DatesEnded
-	112, // 111: tavolo.event.v1.Event.lot_drawn:type_name -> tavolo.event.v1.LotDrawn
-	113, // 112: tavolo.event.v1.Event.document_added:type_name -> tavolo.event.v1.DocumentAdded
-	114, // 113: tavolo.event.v1.Event.document_withdrawn:type_name -> tavolo.event.v1.DocumentWithdrawn
-	115, // 114: tavolo.event.v1.Event.document_hidden:type_name -> tavolo.event.v1.DocumentHidden
-	116, // 115: tavolo.event.v1.Event.participant_forgotten:type_name -> tavolo.event.v1.ParticipantForgotten
-	117, // 116: tavolo.event.v1.Event.contribution_forgotten:type_name -> tavolo.event.v1.ContributionForgotten
-	118, // 117: tavolo.event.v1.Event.document_forgotten:type_name -> tavolo.event.v1.DocumentForgotten
-	119, // 118: tavolo.event.v1.Event.wording_forgotten:type_name -> tavolo.event.v1.WordingForgotten
-	120, // 119: tavolo.event.v1.Event.vote_released:type_name -> tavolo.event.v1.VoteReleased
-	121, // 120: tavolo.event.v1.Event.outcome_compared:type_name -> tavolo.event.v1.OutcomeCompared
-	122, // 121: tavolo.event.v1.Event.restore_reported:type_name -> tavolo.event.v1.RestoreReported
-	123, // 122: tavolo.event.v1.Event.retention_stated:type_name -> tavolo.event.v1.RetentionStated
-	124, // 123: tavolo.event.v1.Event.retention_reported:type_name -> tavolo.event.v1.RetentionReported
-	125, // 124: tavolo.event.v1.Event.small_cells_set:type_name -> tavolo.event.v1.SmallCellsSet
-	126, // 125: tavolo.event.v1.Event.contact_published:type_name -> tavolo.event.v1.ContactPublished
-	127, // 126: tavolo.event.v1.Event.paper_code_given:type_name -> tavolo.event.v1.PaperCodeGiven
-	128, // 127: tavolo.event.v1.Event.paper_code_taken_back:type_name -> tavolo.event.v1.PaperCodeTakenBack
-	129, // 128: tavolo.event.v1.Event.ballot_paper_taken:type_name -> tavolo.event.v1.BallotPaperTaken
-	130, // 129: tavolo.event.v1.Event.box_unlocked:type_name -> tavolo.event.v1.BoxUnlocked
-	131, // 130: tavolo.event.v1.Event.ballot_claim_answered:type_name -> tavolo.event.v1.BallotClaimAnswered
-	132, // 131: tavolo.event.v1.Event.ballot_corrected:type_name -> tavolo.event.v1.BallotCorrected
-	133, // 132: tavolo.event.v1.Event.seats_merged:type_name -> tavolo.event.v1.SeatsMerged
-	134, // 133: tavolo.event.v1.Event.seats_split:type_name -> tavolo.event.v1.SeatsSplit
-	135, // 134: tavolo.event.v1.Event.elector_merged:type_name -> tavolo.event.v1.ElectorMerged
-	136, // 135: tavolo.event.v1.Event.elector_split:type_name -> tavolo.event.v1.ElectorSplit
-	137, // 136: tavolo.event.v1.Event.dates_answer_merged:type_name -> tavolo.event.v1.DatesAnswerMerged
-	138, // 137: tavolo.event.v1.Event.questionnaire_created:type_name -> tavolo.event.v1.QuestionnaireCreated
-	139, // 138: tavolo.event.v1.Event.questions_set:type_name -> tavolo.event.v1.QuestionsSet
-	140, // 139: tavolo.event.v1.Event.questionnaire_opened:type_name -> tavolo.event.v1.QuestionnaireOpened
-	141, // 140: tavolo.event.v1.Event.answers_submitted:type_name -> tavolo.event.v1.AnswersSubmitted
-	142, // 141: tavolo.event.v1.Event.answers_withdrawn:type_name -> tavolo.event.v1.AnswersWithdrawn
-	143, // 142: tavolo.event.v1.Event.questionnaire_closed:type_name -> tavolo.event.v1.QuestionnaireClosed
-	144, // 143: tavolo.event.v1.Event.questionnaire_cancelled:type_name -> tavolo.event.v1.QuestionnaireCancelled
-	145, // 144: tavolo.event.v1.Event.reply_published:type_name -> tavolo.event.v1.ReplyPublished
-	146, // 145: tavolo.event.v1.Event.recipients_added:type_name -> tavolo.event.v1.RecipientsAdded
-	147, // 146: tavolo.event.v1.Event.answer_codes_given:type_name -> tavolo.event.v1.AnswerCodesGiven
-	148, // 147: tavolo.event.v1.Event.closing_time_moved:type_name -> tavolo.event.v1.ClosingTimeMoved
-	149, // 148: tavolo.event.v1.Event.wording_corrected:type_name -> tavolo.event.v1.WordingCorrected
-	150, // 149: tavolo.event.v1.Event.reminder_requested:type_name -> tavolo.event.v1.ReminderRequested
-	151, // 150: tavolo.event.v1.Event.passage_moved:type_name -> tavolo.event.v1.PassageMoved
-	152, // 151: tavolo.event.v1.Event.item_marked:type_name -> tavolo.event.v1.ItemMarked
-	153, // 152: tavolo.event.v1.Event.caution_answered:type_name -> tavolo.event.v1.CautionAnswered
-	154, // 153: tavolo.event.v1.Event.places_published:type_name -> tavolo.event.v1.PlacesPublished
-	155, // 154: tavolo.event.v1.Event.source_linked:type_name -> tavolo.event.v1.SourceLinked
-	156, // 155: tavolo.event.v1.Event.sources_consulted:type_name -> tavolo.event.v1.SourcesConsulted
-	157, // 156: tavolo.event.v1.Event.influence_period_opened:type_name -> tavolo.event.v1.InfluencePeriodOpened
-	158, // 157: tavolo.event.v1.Event.influence_period_closed:type_name -> tavolo.event.v1.InfluencePeriodClosed
-	159, // 158: tavolo.event.v1.Event.influence_switched:type_name -> tavolo.event.v1.InfluenceSwitched
-	160, // 159: tavolo.event.v1.Event.themes_recorded:type_name -> tavolo.event.v1.ThemesRecorded
-	161, // 160: tavolo.event.v1.Event.answer_box_replaced:type_name -> tavolo.event.v1.AnswerBoxReplaced
-	162, // 161: tavolo.event.v1.Event.sources_stated:type_name -> tavolo.event.v1.SourcesStated
-	163, // 162: tavolo.event.v1.Event.answer_text_deleted:type_name -> tavolo.event.v1.AnswerTextDeleted
-	164, // 163: tavolo.event.v1.Event.answers_forgotten:type_name -> tavolo.event.v1.AnswersForgotten
-	165, // 164: tavolo.event.v1.Event.joint_document_created:type_name -> tavolo.event.v1.JointDocumentCreated
-	166, // 165: tavolo.event.v1.Event.passage_written:type_name -> tavolo.event.v1.PassageWritten
-	167, // 166: tavolo.event.v1.Event.passage_removed:type_name -> tavolo.event.v1.PassageRemoved
-	168, // 167: tavolo.event.v1.Event.passage_tabled:type_name -> tavolo.event.v1.PassageTabled
-	169, // 168: tavolo.event.v1.Event.version_published:type_name -> tavolo.event.v1.VersionPublished
-	170, // 169: tavolo.event.v1.Event.endorsement_stated:type_name -> tavolo.event.v1.EndorsementStated
-	171, // 170: tavolo.event.v1.Event.delegation_set:type_name -> tavolo.event.v1.DelegationSet
-	172, // 171: tavolo.event.v1.Event.confirmation_requested:type_name -> tavolo.event.v1.ConfirmationRequested
-	173, // 172: tavolo.event.v1.Event.deadline_missed:type_name -> tavolo.event.v1.DeadlineMissed
-	174, // 173: tavolo.event.v1.Event.member_asked:type_name -> tavolo.event.v1.MemberAsked
-	175, // 174: tavolo.event.v1.Event.act_taken_back:type_name -> tavolo.event.v1.ActTakenBack
-	4,   // 175: tavolo.event.v1.Event.act_carried_over:type_name -> tavolo.event.v1.ActCarriedOver
-	176, // 176: tavolo.event.v1.Event.management_named:type_name -> tavolo.event.v1.ManagementNamed
-	177, // 177: tavolo.event.v1.Event.letterhead_written:type_name -> tavolo.event.v1.LetterheadWritten
-	178, // 178: tavolo.event.v1.Event.request_explained:type_name -> tavolo.event.v1.RequestExplained
-	179, // 179: tavolo.event.v1.Event.letter_sent:type_name -> tavolo.event.v1.LetterSent
-	180, // 180: tavolo.event.v1.Event.letter_linked:type_name -> tavolo.event.v1.LetterLinked
-	181, // 181: tavolo.event.v1.Event.letter_link_revoked:type_name -> tavolo.event.v1.LetterLinkRevoked
-	182, // 182: tavolo.event.v1.Event.letter_taken_back:type_name -> tavolo.event.v1.LetterTakenBack
-	183, // 183: tavolo.event.v1.Event.task_reviewed:type_name -> tavolo.event.v1.TaskReviewed
-	184, // 184: tavolo.event.v1.Event.visit_recorded:type_name -> tavolo.event.v1.VisitRecorded
-	185, // 185: tavolo.event.v1.Event.visit_withdrawn:type_name -> tavolo.event.v1.VisitWithdrawn
-	186, // 186: tavolo.event.v1.Event.minutes_adopted:type_name -> tavolo.event.v1.MinutesAdopted
-	187, // 187: tavolo.event.v1.Event.initiative_ended:type_name -> tavolo.event.v1.InitiativeEnded
-	188, // 188: tavolo.event.v1.Event.initiative_reopened:type_name -> tavolo.event.v1.InitiativeReopened
-	189, // 189: tavolo.event.v1.Event.membership_ended:type_name -> tavolo.event.v1.MembershipEnded
-	190, // 190: tavolo.event.v1.Event.membership_resumed:type_name -> tavolo.event.v1.MembershipResumed
-	191, // 191: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
-	192, // 192: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
-	193, // 193: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
-	90,  // 194: tavolo.event.v1.ActCarriedOver.act:type_name -> tavolo.event.v1.ActRecorded
-	2,   // 195: tavolo.event.v1.ActCarriedOver.actor:type_name -> tavolo.event.v1.Actor
-	196, // [196:196] is the sub-list for method output_type
-	196, // [196:196] is the sub-list for method input_type
-	196, // [196:196] is the sub-list for extension type_name
-	196, // [196:196] is the sub-list for extension extendee
-	0,   // [0:196] is the sub-list for field type_name
+	33,  // 32: tavolo.event.v1.Event.attendee_merged:type_name -> tavolo.event.v1.AttendeeMerged
+	34,  // 33: tavolo.event.v1.Event.attendance_corrected:type_name -> tavolo.event.v1.AttendanceCorrected
+	35,  // 34: tavolo.event.v1.Event.agenda_set:type_name -> tavolo.event.v1.AgendaSet
+	36,  // 35: tavolo.event.v1.Event.session_closed:type_name -> tavolo.event.v1.SessionClosed
+	37,  // 36: tavolo.event.v1.Event.session_corrected:type_name -> tavolo.event.v1.SessionCorrected
+	38,  // 37: tavolo.event.v1.Event.session_described:type_name -> tavolo.event.v1.SessionDescribed
+	39,  // 38: tavolo.event.v1.Event.paragraph_written:type_name -> tavolo.event.v1.ParagraphWritten
+	40,  // 39: tavolo.event.v1.Event.paragraph_removed:type_name -> tavolo.event.v1.ParagraphRemoved
+	41,  // 40: tavolo.event.v1.Event.notes_moved:type_name -> tavolo.event.v1.NotesMoved
+	42,  // 41: tavolo.event.v1.Event.notes_forgotten:type_name -> tavolo.event.v1.NotesForgotten
+	43,  // 42: tavolo.event.v1.Event.item_postponed:type_name -> tavolo.event.v1.ItemPostponed
+	44,  // 43: tavolo.event.v1.Event.approval_ended:type_name -> tavolo.event.v1.ApprovalEnded
+	45,  // 44: tavolo.event.v1.Event.approval_lapsed:type_name -> tavolo.event.v1.ApprovalLapsed
+	46,  // 45: tavolo.event.v1.Event.current_item_set:type_name -> tavolo.event.v1.CurrentItemSet
+	47,  // 46: tavolo.event.v1.Event.session_paused:type_name -> tavolo.event.v1.SessionPaused
+	48,  // 47: tavolo.event.v1.Event.session_resumed:type_name -> tavolo.event.v1.SessionResumed
+	49,  // 48: tavolo.event.v1.Event.minutes_approved:type_name -> tavolo.event.v1.MinutesApproved
+	50,  // 49: tavolo.event.v1.Event.minutes_sent:type_name -> tavolo.event.v1.MinutesSent
+	51,  // 50: tavolo.event.v1.Event.session_called_off:type_name -> tavolo.event.v1.SessionCalledOff
+	52,  // 51: tavolo.event.v1.Event.session_reopened:type_name -> tavolo.event.v1.SessionReopened
+	53,  // 52: tavolo.event.v1.Event.opening_taken_back:type_name -> tavolo.event.v1.OpeningTakenBack
+	54,  // 53: tavolo.event.v1.Event.vote_begun:type_name -> tavolo.event.v1.VoteBegun
+	55,  // 54: tavolo.event.v1.Event.lead_asked:type_name -> tavolo.event.v1.LeadAsked
+	56,  // 55: tavolo.event.v1.Event.lead_agreed:type_name -> tavolo.event.v1.LeadAgreed
+	57,  // 56: tavolo.event.v1.Event.lead_given:type_name -> tavolo.event.v1.LeadGiven
+	58,  // 57: tavolo.event.v1.Event.clarity_asked:type_name -> tavolo.event.v1.ClarityAsked
+	59,  // 58: tavolo.event.v1.Event.clarity_given:type_name -> tavolo.event.v1.ClarityGiven
+	60,  // 59: tavolo.event.v1.Event.circle_begun:type_name -> tavolo.event.v1.CircleBegun
+	61,  // 60: tavolo.event.v1.Event.circle_answered:type_name -> tavolo.event.v1.CircleAnswered
+	62,  // 61: tavolo.event.v1.Event.temperature_taken:type_name -> tavolo.event.v1.TemperatureTaken
+	63,  // 62: tavolo.event.v1.Event.item_proposed:type_name -> tavolo.event.v1.ItemProposed
+	64,  // 63: tavolo.event.v1.Event.item_admitted:type_name -> tavolo.event.v1.ItemAdmitted
+	65,  // 64: tavolo.event.v1.Event.item_refused:type_name -> tavolo.event.v1.ItemRefused
+	66,  // 65: tavolo.event.v1.Event.item_withdrawn:type_name -> tavolo.event.v1.ItemWithdrawn
+	67,  // 66: tavolo.event.v1.Event.item_described:type_name -> tavolo.event.v1.ItemDescribed
+	68,  // 67: tavolo.event.v1.Event.contribution_recorded:type_name -> tavolo.event.v1.ContributionRecorded
+	69,  // 68: tavolo.event.v1.Event.spoke_in_round:type_name -> tavolo.event.v1.SpokeInRound
+	70,  // 69: tavolo.event.v1.Event.contributions_corrected:type_name -> tavolo.event.v1.ContributionsCorrected
+	71,  // 70: tavolo.event.v1.Event.attachment_linked:type_name -> tavolo.event.v1.AttachmentLinked
+	72,  // 71: tavolo.event.v1.Event.attachment_removed:type_name -> tavolo.event.v1.AttachmentRemoved
+	73,  // 72: tavolo.event.v1.Event.hand_raised:type_name -> tavolo.event.v1.HandRaised
+	74,  // 73: tavolo.event.v1.Event.hand_lowered:type_name -> tavolo.event.v1.HandLowered
+	75,  // 74: tavolo.event.v1.Event.floor_given:type_name -> tavolo.event.v1.FloorGiven
+	76,  // 75: tavolo.event.v1.Event.floor_returned:type_name -> tavolo.event.v1.FloorReturned
+	77,  // 76: tavolo.event.v1.Event.contribution_worded:type_name -> tavolo.event.v1.ContributionWorded
+	78,  // 77: tavolo.event.v1.Event.contribution_withdrawn:type_name -> tavolo.event.v1.ContributionWithdrawn
+	79,  // 78: tavolo.event.v1.Event.contribution_hidden:type_name -> tavolo.event.v1.ContributionHidden
+	80,  // 79: tavolo.event.v1.Event.decision_posed:type_name -> tavolo.event.v1.DecisionPosed
+	81,  // 80: tavolo.event.v1.Event.charter_written:type_name -> tavolo.event.v1.CharterWritten
+	82,  // 81: tavolo.event.v1.Event.voting_opened:type_name -> tavolo.event.v1.VotingOpened
+	83,  // 82: tavolo.event.v1.Event.ballot_cast:type_name -> tavolo.event.v1.BallotCast
+	84,  // 83: tavolo.event.v1.Event.advice_given:type_name -> tavolo.event.v1.AdviceGiven
+	85,  // 84: tavolo.event.v1.Event.tally_reported:type_name -> tavolo.event.v1.TallyReported
+	86,  // 85: tavolo.event.v1.Event.consensus_claimed:type_name -> tavolo.event.v1.ConsensusClaimed
+	87,  // 86: tavolo.event.v1.Event.agreement_answered:type_name -> tavolo.event.v1.AgreementAnswered
+	88,  // 87: tavolo.event.v1.Event.agreement_answers_counted:type_name -> tavolo.event.v1.AgreementAnswersCounted
+	89,  // 88: tavolo.event.v1.Event.sides_added:type_name -> tavolo.event.v1.SidesAdded
+	90,  // 89: tavolo.event.v1.Event.voting_closed:type_name -> tavolo.event.v1.VotingClosed
+	91,  // 90: tavolo.event.v1.Event.act_recorded:type_name -> tavolo.event.v1.ActRecorded
+	92,  // 91: tavolo.event.v1.Event.decision_corrected:type_name -> tavolo.event.v1.DecisionCorrected
+	93,  // 92: tavolo.event.v1.Event.decision_struck:type_name -> tavolo.event.v1.DecisionStruck
+	94,  // 93: tavolo.event.v1.Event.minutes_contested:type_name -> tavolo.event.v1.MinutesContested
+	95,  // 94: tavolo.event.v1.Event.dispute_settled:type_name -> tavolo.event.v1.DisputeSettled
+	96,  // 95: tavolo.event.v1.Event.presence_noted:type_name -> tavolo.event.v1.PresenceNoted
+	97,  // 96: tavolo.event.v1.Event.round_begun:type_name -> tavolo.event.v1.RoundBegun
+	98,  // 97: tavolo.event.v1.Event.proposal_amended:type_name -> tavolo.event.v1.ProposalAmended
+	99,  // 98: tavolo.event.v1.Event.voting_cancelled:type_name -> tavolo.event.v1.VotingCancelled
+	100, // 99: tavolo.event.v1.Event.voting_stopped:type_name -> tavolo.event.v1.VotingStopped
+	101, // 100: tavolo.event.v1.Event.voting_resumed:type_name -> tavolo.event.v1.VotingResumed
+	102, // 101: tavolo.event.v1.Event.settlement_proposed:type_name -> tavolo.event.v1.SettlementProposed
+	103, // 102: tavolo.event.v1.Event.settlement_declined:type_name -> tavolo.event.v1.SettlementDeclined
+	104, // 103: tavolo.event.v1.Event.elector_joined:type_name -> tavolo.event.v1.ElectorJoined
+	105, // 104: tavolo.event.v1.Event.proxy_taken_back:type_name -> tavolo.event.v1.ProxyTakenBack
+	106, // 105: tavolo.event.v1.Event.proxy_given:type_name -> tavolo.event.v1.ProxyGiven
+	107, // 106: tavolo.event.v1.Event.standing_rule_applied:type_name -> tavolo.event.v1.StandingRuleApplied
+	108, // 107: tavolo.event.v1.Event.dates_asked:type_name -> tavolo.event.v1.DatesAsked
+	109, // 108: tavolo.event.v1.Event.dates_answered:type_name -> tavolo.event.v1.DatesAnswered
+	110, // 109: tavolo.event.v1.Event.dates_answer_taken_back:type_name -> tavolo.event.v1.DatesAnswerTakenBack
+	111, // 110: tavolo.event.v1.Event.date_chosen:type_name -> tavolo.event.v1.DateChosen
+	112, // 111: tavolo.event.v1.Event.dates_ended:type_name -> tavolo.event.v1.DatesEnded
+	113, // 112: tavolo.event.v1.Event.lot_drawn:type_name -> tavolo.event.v1.LotDrawn
+	114, // 113: tavolo.event.v1.Event.document_added:type_name -> tavolo.event.v1.DocumentAdded
+	115, // 114: tavolo.event.v1.Event.document_withdrawn:type_name -> tavolo.event.v1.DocumentWithdrawn
+	116, // 115: tavolo.event.v1.Event.document_hidden:type_name -> tavolo.event.v1.DocumentHidden
+	117, // 116: tavolo.event.v1.Event.participant_forgotten:type_name -> tavolo.event.v1.ParticipantForgotten
+	118, // 117: tavolo.event.v1.Event.contribution_forgotten:type_name -> tavolo.event.v1.ContributionForgotten
+	119, // 118: tavolo.event.v1.Event.document_forgotten:type_name -> tavolo.event.v1.DocumentForgotten
+	120, // 119: tavolo.event.v1.Event.wording_forgotten:type_name -> tavolo.event.v1.WordingForgotten
+	121, // 120: tavolo.event.v1.Event.vote_released:type_name -> tavolo.event.v1.VoteReleased
+	122, // 121: tavolo.event.v1.Event.outcome_compared:type_name -> tavolo.event.v1.OutcomeCompared
+	123, // 122: tavolo.event.v1.Event.restore_reported:type_name -> tavolo.event.v1.RestoreReported
+	124, // 123: tavolo.event.v1.Event.retention_stated:type_name -> tavolo.event.v1.RetentionStated
+	125, // 124: tavolo.event.v1.Event.retention_reported:type_name -> tavolo.event.v1.RetentionReported
+	126, // 125: tavolo.event.v1.Event.small_cells_set:type_name -> tavolo.event.v1.SmallCellsSet
+	127, // 126: tavolo.event.v1.Event.contact_published:type_name -> tavolo.event.v1.ContactPublished
+	128, // 127: tavolo.event.v1.Event.paper_code_given:type_name -> tavolo.event.v1.PaperCodeGiven
+	129, // 128: tavolo.event.v1.Event.paper_code_taken_back:type_name -> tavolo.event.v1.PaperCodeTakenBack
+	130, // 129: tavolo.event.v1.Event.ballot_paper_taken:type_name -> tavolo.event.v1.BallotPaperTaken
+	131, // 130: tavolo.event.v1.Event.box_unlocked:type_name -> tavolo.event.v1.BoxUnlocked
+	132, // 131: tavolo.event.v1.Event.ballot_claim_answered:type_name -> tavolo.event.v1.BallotClaimAnswered
+	133, // 132: tavolo.event.v1.Event.ballot_corrected:type_name -> tavolo.event.v1.BallotCorrected
+	134, // 133: tavolo.event.v1.Event.seats_merged:type_name -> tavolo.event.v1.SeatsMerged
+	135, // 134: tavolo.event.v1.Event.seats_split:type_name -> tavolo.event.v1.SeatsSplit
+	136, // 135: tavolo.event.v1.Event.elector_merged:type_name -> tavolo.event.v1.ElectorMerged
+	137, // 136: tavolo.event.v1.Event.elector_split:type_name -> tavolo.event.v1.ElectorSplit
+	138, // 137: tavolo.event.v1.Event.dates_answer_merged:type_name -> tavolo.event.v1.DatesAnswerMerged
+	139, // 138: tavolo.event.v1.Event.questionnaire_created:type_name -> tavolo.event.v1.QuestionnaireCreated
+	140, // 139: tavolo.event.v1.Event.questions_set:type_name -> tavolo.event.v1.QuestionsSet
+	141, // 140: tavolo.event.v1.Event.questionnaire_opened:type_name -> tavolo.event.v1.QuestionnaireOpened
+	142, // 141: tavolo.event.v1.Event.answers_submitted:type_name -> tavolo.event.v1.AnswersSubmitted
+	143, // 142: tavolo.event.v1.Event.answers_withdrawn:type_name -> tavolo.event.v1.AnswersWithdrawn
+	144, // 143: tavolo.event.v1.Event.questionnaire_closed:type_name -> tavolo.event.v1.QuestionnaireClosed
+	145, // 144: tavolo.event.v1.Event.questionnaire_cancelled:type_name -> tavolo.event.v1.QuestionnaireCancelled
+	146, // 145: tavolo.event.v1.Event.reply_published:type_name -> tavolo.event.v1.ReplyPublished
+	147, // 146: tavolo.event.v1.Event.recipients_added:type_name -> tavolo.event.v1.RecipientsAdded
+	148, // 147: tavolo.event.v1.Event.answer_codes_given:type_name -> tavolo.event.v1.AnswerCodesGiven
+	149, // 148: tavolo.event.v1.Event.closing_time_moved:type_name -> tavolo.event.v1.ClosingTimeMoved
+	150, // 149: tavolo.event.v1.Event.wording_corrected:type_name -> tavolo.event.v1.WordingCorrected
+	151, // 150: tavolo.event.v1.Event.reminder_requested:type_name -> tavolo.event.v1.ReminderRequested
+	152, // 151: tavolo.event.v1.Event.passage_moved:type_name -> tavolo.event.v1.PassageMoved
+	153, // 152: tavolo.event.v1.Event.item_marked:type_name -> tavolo.event.v1.ItemMarked
+	154, // 153: tavolo.event.v1.Event.caution_answered:type_name -> tavolo.event.v1.CautionAnswered
+	155, // 154: tavolo.event.v1.Event.places_published:type_name -> tavolo.event.v1.PlacesPublished
+	156, // 155: tavolo.event.v1.Event.source_linked:type_name -> tavolo.event.v1.SourceLinked
+	157, // 156: tavolo.event.v1.Event.sources_consulted:type_name -> tavolo.event.v1.SourcesConsulted
+	158, // 157: tavolo.event.v1.Event.influence_period_opened:type_name -> tavolo.event.v1.InfluencePeriodOpened
+	159, // 158: tavolo.event.v1.Event.influence_period_closed:type_name -> tavolo.event.v1.InfluencePeriodClosed
+	160, // 159: tavolo.event.v1.Event.influence_switched:type_name -> tavolo.event.v1.InfluenceSwitched
+	161, // 160: tavolo.event.v1.Event.themes_recorded:type_name -> tavolo.event.v1.ThemesRecorded
+	162, // 161: tavolo.event.v1.Event.answer_box_replaced:type_name -> tavolo.event.v1.AnswerBoxReplaced
+	163, // 162: tavolo.event.v1.Event.sources_stated:type_name -> tavolo.event.v1.SourcesStated
+	164, // 163: tavolo.event.v1.Event.answer_text_deleted:type_name -> tavolo.event.v1.AnswerTextDeleted
+	165, // 164: tavolo.event.v1.Event.answers_forgotten:type_name -> tavolo.event.v1.AnswersForgotten
+	166, // 165: tavolo.event.v1.Event.joint_document_created:type_name -> tavolo.event.v1.JointDocumentCreated
+	167, // 166: tavolo.event.v1.Event.passage_written:type_name -> tavolo.event.v1.PassageWritten
+	168, // 167: tavolo.event.v1.Event.passage_removed:type_name -> tavolo.event.v1.PassageRemoved
+	169, // 168: tavolo.event.v1.Event.passage_tabled:type_name -> tavolo.event.v1.PassageTabled
+	170, // 169: tavolo.event.v1.Event.version_published:type_name -> tavolo.event.v1.VersionPublished
+	171, // 170: tavolo.event.v1.Event.endorsement_stated:type_name -> tavolo.event.v1.EndorsementStated
+	172, // 171: tavolo.event.v1.Event.delegation_set:type_name -> tavolo.event.v1.DelegationSet
+	173, // 172: tavolo.event.v1.Event.confirmation_requested:type_name -> tavolo.event.v1.ConfirmationRequested
+	174, // 173: tavolo.event.v1.Event.deadline_missed:type_name -> tavolo.event.v1.DeadlineMissed
+	175, // 174: tavolo.event.v1.Event.member_asked:type_name -> tavolo.event.v1.MemberAsked
+	176, // 175: tavolo.event.v1.Event.act_taken_back:type_name -> tavolo.event.v1.ActTakenBack
+	4,   // 176: tavolo.event.v1.Event.act_carried_over:type_name -> tavolo.event.v1.ActCarriedOver
+	177, // 177: tavolo.event.v1.Event.management_named:type_name -> tavolo.event.v1.ManagementNamed
+	178, // 178: tavolo.event.v1.Event.letterhead_written:type_name -> tavolo.event.v1.LetterheadWritten
+	179, // 179: tavolo.event.v1.Event.request_explained:type_name -> tavolo.event.v1.RequestExplained
+	180, // 180: tavolo.event.v1.Event.letter_sent:type_name -> tavolo.event.v1.LetterSent
+	181, // 181: tavolo.event.v1.Event.letter_linked:type_name -> tavolo.event.v1.LetterLinked
+	182, // 182: tavolo.event.v1.Event.letter_link_revoked:type_name -> tavolo.event.v1.LetterLinkRevoked
+	183, // 183: tavolo.event.v1.Event.letter_taken_back:type_name -> tavolo.event.v1.LetterTakenBack
+	184, // 184: tavolo.event.v1.Event.task_reviewed:type_name -> tavolo.event.v1.TaskReviewed
+	185, // 185: tavolo.event.v1.Event.visit_recorded:type_name -> tavolo.event.v1.VisitRecorded
+	186, // 186: tavolo.event.v1.Event.visit_withdrawn:type_name -> tavolo.event.v1.VisitWithdrawn
+	187, // 187: tavolo.event.v1.Event.minutes_adopted:type_name -> tavolo.event.v1.MinutesAdopted
+	188, // 188: tavolo.event.v1.Event.initiative_ended:type_name -> tavolo.event.v1.InitiativeEnded
+	189, // 189: tavolo.event.v1.Event.initiative_reopened:type_name -> tavolo.event.v1.InitiativeReopened
+	190, // 190: tavolo.event.v1.Event.membership_ended:type_name -> tavolo.event.v1.MembershipEnded
+	191, // 191: tavolo.event.v1.Event.membership_resumed:type_name -> tavolo.event.v1.MembershipResumed
+	192, // 192: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
+	193, // 193: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
+	194, // 194: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
+	91,  // 195: tavolo.event.v1.ActCarriedOver.act:type_name -> tavolo.event.v1.ActRecorded
+	2,   // 196: tavolo.event.v1.ActCarriedOver.actor:type_name -> tavolo.event.v1.Actor
+	197, // [197:197] is the sub-list for method output_type
+	197, // [197:197] is the sub-list for method input_type
+	197, // [197:197] is the sub-list for extension type_name
+	197, // [197:197] is the sub-list for extension extendee
+	0,   // [0:197] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_commit_proto_init() }
@@ -4404,6 +4424,7 @@ func file_tavolo_event_v1_commit_proto_init() {
 		(*Event_SessionOpened)(nil),
 		(*Event_ParticipantSeated)(nil),
 		(*Event_ParticipantLeft)(nil),
+		(*Event_AttendeeMerged)(nil),
 		(*Event_AttendanceCorrected)(nil),
 		(*Event_AgendaSet)(nil),
 		(*Event_SessionClosed)(nil),

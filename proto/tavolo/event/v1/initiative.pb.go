@@ -814,8 +814,8 @@ func (x *ConsentStated) GetInRoom() RoomAnswer {
 	return RoomAnswer_ROOM_ANSWER_UNSPECIFIED
 }
 
-// CapacityNoted records that a participant who had not declared a constituency does so during a session. The ledger
-// adds it to the session, and to each open vote of the session in which the participant has not voted yet.
+// CapacityNoted records that a participant declares or corrects a constituency during a session. The ledger adds it to
+// the session. It adds a first declaration also to each open vote in which the participant has not voted yet.
 type CapacityNoted struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Pseudonym of the participant.
@@ -1085,7 +1085,7 @@ func (x *PersonConfirmed) GetCard() bool {
 }
 
 // SeatsMerged says that two participants are one person, who joined twice. From now on the person takes part as the
-// one who joined first. Earlier events of the other one stay unchanged.
+// one who joined first. Earlier events of the other one stay unchanged; see also AttendeeMerged and ElectorMerged.
 type SeatsMerged struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Pseudonym of the participant who joined later, and who no longer takes part.

@@ -1129,7 +1129,7 @@ type ParticipantLeft struct {
 	// Pseudonym of the participant.
 	Participant string `protobuf:"bytes,1,opt,name=participant,proto3" json:"participant,omitempty"`
 	// Pseudonym of another participant as whom the person still attends, because the two were merged (SeatsMerged).
-	// Empty: the person left.
+	// Empty: the person left. Only version 1.8.0 and earlier ones set it; see AttendeeMerged.
 	MergedInto    string `protobuf:"bytes,2,opt,name=merged_into,json=mergedInto,proto3" json:"merged_into,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1179,6 +1179,62 @@ func (x *ParticipantLeft) GetMergedInto() string {
 	return ""
 }
 
+// AttendeeMerged lists a person who joined twice once in the attendance, or undoes that. The ledger adds it to a session
+// whose minutes are not approved, after SeatsMerged or SeatsSplit.
+type AttendeeMerged struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Pseudonym of the participant who joined later.
+	Participant string `protobuf:"bytes,1,opt,name=participant,proto3" json:"participant,omitempty"`
+	// Pseudonym of the participant who joined first. Empty: the merge is undone.
+	Into          string `protobuf:"bytes,2,opt,name=into,proto3" json:"into,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AttendeeMerged) Reset() {
+	*x = AttendeeMerged{}
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AttendeeMerged) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AttendeeMerged) ProtoMessage() {}
+
+func (x *AttendeeMerged) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AttendeeMerged.ProtoReflect.Descriptor instead.
+func (*AttendeeMerged) Descriptor() ([]byte, []int) {
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{14}
+}
+
+func (x *AttendeeMerged) GetParticipant() string {
+	if x != nil {
+		return x.Participant
+	}
+	return ""
+}
+
+func (x *AttendeeMerged) GetInto() string {
+	if x != nil {
+		return x.Into
+	}
+	return ""
+}
+
 // AgendaSet replaces the agenda.
 type AgendaSet struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1190,7 +1246,7 @@ type AgendaSet struct {
 
 func (x *AgendaSet) Reset() {
 	*x = AgendaSet{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[14]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1202,7 +1258,7 @@ func (x *AgendaSet) String() string {
 func (*AgendaSet) ProtoMessage() {}
 
 func (x *AgendaSet) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[14]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1215,7 +1271,7 @@ func (x *AgendaSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AgendaSet.ProtoReflect.Descriptor instead.
 func (*AgendaSet) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{14}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *AgendaSet) GetItems() []string {
@@ -1240,7 +1296,7 @@ type SessionClosed struct {
 
 func (x *SessionClosed) Reset() {
 	*x = SessionClosed{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[15]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1252,7 +1308,7 @@ func (x *SessionClosed) String() string {
 func (*SessionClosed) ProtoMessage() {}
 
 func (x *SessionClosed) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[15]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1265,7 +1321,7 @@ func (x *SessionClosed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionClosed.ProtoReflect.Descriptor instead.
 func (*SessionClosed) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{15}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *SessionClosed) GetAtLastEntry() bool {
@@ -1300,7 +1356,7 @@ type SessionCalledOff struct {
 
 func (x *SessionCalledOff) Reset() {
 	*x = SessionCalledOff{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[16]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1312,7 +1368,7 @@ func (x *SessionCalledOff) String() string {
 func (*SessionCalledOff) ProtoMessage() {}
 
 func (x *SessionCalledOff) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[16]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1325,7 +1381,7 @@ func (x *SessionCalledOff) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionCalledOff.ProtoReflect.Descriptor instead.
 func (*SessionCalledOff) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{16}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *SessionCalledOff) GetReason() *Sealed {
@@ -1345,7 +1401,7 @@ type SessionReopened struct {
 
 func (x *SessionReopened) Reset() {
 	*x = SessionReopened{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[17]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1357,7 +1413,7 @@ func (x *SessionReopened) String() string {
 func (*SessionReopened) ProtoMessage() {}
 
 func (x *SessionReopened) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[17]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1370,19 +1426,21 @@ func (x *SessionReopened) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionReopened.ProtoReflect.Descriptor instead.
 func (*SessionReopened) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{17}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{18}
 }
 
 // OpeningTakenBack undoes a start that was recorded by mistake. The session is announced again.
 type OpeningTakenBack struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The attendance is again what it was before the start. Version 1.8.0 and earlier ones kept it.
+	RestoresAttendance bool `protobuf:"varint,2700,opt,name=restores_attendance,json=restoresAttendance,proto3" json:"restores_attendance,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *OpeningTakenBack) Reset() {
 	*x = OpeningTakenBack{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[18]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1394,7 +1452,7 @@ func (x *OpeningTakenBack) String() string {
 func (*OpeningTakenBack) ProtoMessage() {}
 
 func (x *OpeningTakenBack) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[18]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1407,7 +1465,14 @@ func (x *OpeningTakenBack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpeningTakenBack.ProtoReflect.Descriptor instead.
 func (*OpeningTakenBack) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{18}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{19}
+}
+
+func (x *OpeningTakenBack) GetRestoresAttendance() bool {
+	if x != nil {
+		return x.RestoresAttendance
+	}
+	return false
 }
 
 // DocumentAdded attaches a picture or a PDF to the session. The content is in an encrypted file beside the log; this
@@ -1434,7 +1499,7 @@ type DocumentAdded struct {
 
 func (x *DocumentAdded) Reset() {
 	*x = DocumentAdded{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[19]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1446,7 +1511,7 @@ func (x *DocumentAdded) String() string {
 func (*DocumentAdded) ProtoMessage() {}
 
 func (x *DocumentAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[19]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1459,7 +1524,7 @@ func (x *DocumentAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DocumentAdded.ProtoReflect.Descriptor instead.
 func (*DocumentAdded) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{19}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *DocumentAdded) GetNumber() uint32 {
@@ -1525,7 +1590,7 @@ type DocumentWithdrawn struct {
 
 func (x *DocumentWithdrawn) Reset() {
 	*x = DocumentWithdrawn{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[20]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1537,7 +1602,7 @@ func (x *DocumentWithdrawn) String() string {
 func (*DocumentWithdrawn) ProtoMessage() {}
 
 func (x *DocumentWithdrawn) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[20]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1550,7 +1615,7 @@ func (x *DocumentWithdrawn) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DocumentWithdrawn.ProtoReflect.Descriptor instead.
 func (*DocumentWithdrawn) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{20}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *DocumentWithdrawn) GetNumber() uint32 {
@@ -1582,7 +1647,7 @@ type DocumentHidden struct {
 
 func (x *DocumentHidden) Reset() {
 	*x = DocumentHidden{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[21]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1594,7 +1659,7 @@ func (x *DocumentHidden) String() string {
 func (*DocumentHidden) ProtoMessage() {}
 
 func (x *DocumentHidden) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[21]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1607,7 +1672,7 @@ func (x *DocumentHidden) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DocumentHidden.ProtoReflect.Descriptor instead.
 func (*DocumentHidden) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{21}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *DocumentHidden) GetNumber() uint32 {
@@ -1643,7 +1708,7 @@ type VoteBegun struct {
 
 func (x *VoteBegun) Reset() {
 	*x = VoteBegun{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[22]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1655,7 +1720,7 @@ func (x *VoteBegun) String() string {
 func (*VoteBegun) ProtoMessage() {}
 
 func (x *VoteBegun) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[22]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1668,7 +1733,7 @@ func (x *VoteBegun) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoteBegun.ProtoReflect.Descriptor instead.
 func (*VoteBegun) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{22}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *VoteBegun) GetDecision() string {
@@ -1707,7 +1772,7 @@ type SessionCorrected struct {
 
 func (x *SessionCorrected) Reset() {
 	*x = SessionCorrected{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[23]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1719,7 +1784,7 @@ func (x *SessionCorrected) String() string {
 func (*SessionCorrected) ProtoMessage() {}
 
 func (x *SessionCorrected) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[23]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1732,7 +1797,7 @@ func (x *SessionCorrected) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionCorrected.ProtoReflect.Descriptor instead.
 func (*SessionCorrected) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{23}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *SessionCorrected) GetTitle() *Sealed {
@@ -1816,7 +1881,7 @@ type ClarityAsked struct {
 
 func (x *ClarityAsked) Reset() {
 	*x = ClarityAsked{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[24]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1828,7 +1893,7 @@ func (x *ClarityAsked) String() string {
 func (*ClarityAsked) ProtoMessage() {}
 
 func (x *ClarityAsked) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[24]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1841,7 +1906,7 @@ func (x *ClarityAsked) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClarityAsked.ProtoReflect.Descriptor instead.
 func (*ClarityAsked) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{24}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ClarityAsked) GetItem() string {
@@ -1862,7 +1927,7 @@ type ClarityGiven struct {
 
 func (x *ClarityGiven) Reset() {
 	*x = ClarityGiven{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[25]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1874,7 +1939,7 @@ func (x *ClarityGiven) String() string {
 func (*ClarityGiven) ProtoMessage() {}
 
 func (x *ClarityGiven) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[25]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1887,7 +1952,7 @@ func (x *ClarityGiven) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClarityGiven.ProtoReflect.Descriptor instead.
 func (*ClarityGiven) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{25}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *ClarityGiven) GetItem() string {
@@ -1912,7 +1977,7 @@ type CircleBegun struct {
 
 func (x *CircleBegun) Reset() {
 	*x = CircleBegun{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[26]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1924,7 +1989,7 @@ func (x *CircleBegun) String() string {
 func (*CircleBegun) ProtoMessage() {}
 
 func (x *CircleBegun) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[26]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1937,7 +2002,7 @@ func (x *CircleBegun) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CircleBegun.ProtoReflect.Descriptor instead.
 func (*CircleBegun) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{26}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *CircleBegun) GetItem() string {
@@ -1975,7 +2040,7 @@ type CircleAnswered struct {
 
 func (x *CircleAnswered) Reset() {
 	*x = CircleAnswered{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[27]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1987,7 +2052,7 @@ func (x *CircleAnswered) String() string {
 func (*CircleAnswered) ProtoMessage() {}
 
 func (x *CircleAnswered) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[27]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2000,7 +2065,7 @@ func (x *CircleAnswered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CircleAnswered.ProtoReflect.Descriptor instead.
 func (*CircleAnswered) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{27}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *CircleAnswered) GetParticipant() string {
@@ -2029,7 +2094,7 @@ type WritingBegun struct {
 
 func (x *WritingBegun) Reset() {
 	*x = WritingBegun{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[28]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2041,7 +2106,7 @@ func (x *WritingBegun) String() string {
 func (*WritingBegun) ProtoMessage() {}
 
 func (x *WritingBegun) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[28]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2054,7 +2119,7 @@ func (x *WritingBegun) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WritingBegun.ProtoReflect.Descriptor instead.
 func (*WritingBegun) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{28}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *WritingBegun) GetItem() string {
@@ -2074,7 +2139,7 @@ type NoteWritten struct {
 
 func (x *NoteWritten) Reset() {
 	*x = NoteWritten{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[29]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2086,7 +2151,7 @@ func (x *NoteWritten) String() string {
 func (*NoteWritten) ProtoMessage() {}
 
 func (x *NoteWritten) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[29]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2099,7 +2164,7 @@ func (x *NoteWritten) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoteWritten.ProtoReflect.Descriptor instead.
 func (*NoteWritten) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{29}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{30}
 }
 
 // WritingEnded ends silent writing.
@@ -2111,7 +2176,7 @@ type WritingEnded struct {
 
 func (x *WritingEnded) Reset() {
 	*x = WritingEnded{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[30]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2123,7 +2188,7 @@ func (x *WritingEnded) String() string {
 func (*WritingEnded) ProtoMessage() {}
 
 func (x *WritingEnded) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[30]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2136,7 +2201,7 @@ func (x *WritingEnded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WritingEnded.ProtoReflect.Descriptor instead.
 func (*WritingEnded) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{30}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{31}
 }
 
 // TutorCalled says that a participant asks their tutor for help, or no longer needs it.
@@ -2152,7 +2217,7 @@ type TutorCalled struct {
 
 func (x *TutorCalled) Reset() {
 	*x = TutorCalled{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[31]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2164,7 +2229,7 @@ func (x *TutorCalled) String() string {
 func (*TutorCalled) ProtoMessage() {}
 
 func (x *TutorCalled) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[31]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2177,7 +2242,7 @@ func (x *TutorCalled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TutorCalled.ProtoReflect.Descriptor instead.
 func (*TutorCalled) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{31}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *TutorCalled) GetParticipant() string {
@@ -2212,7 +2277,7 @@ type TemperatureTaken struct {
 
 func (x *TemperatureTaken) Reset() {
 	*x = TemperatureTaken{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[32]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2224,7 +2289,7 @@ func (x *TemperatureTaken) String() string {
 func (*TemperatureTaken) ProtoMessage() {}
 
 func (x *TemperatureTaken) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[32]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2237,7 +2302,7 @@ func (x *TemperatureTaken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TemperatureTaken.ProtoReflect.Descriptor instead.
 func (*TemperatureTaken) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{32}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *TemperatureTaken) GetItem() string {
@@ -2282,7 +2347,7 @@ type DatesAsked struct {
 
 func (x *DatesAsked) Reset() {
 	*x = DatesAsked{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[33]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2294,7 +2359,7 @@ func (x *DatesAsked) String() string {
 func (*DatesAsked) ProtoMessage() {}
 
 func (x *DatesAsked) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[33]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2307,7 +2372,7 @@ func (x *DatesAsked) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DatesAsked.ProtoReflect.Descriptor instead.
 func (*DatesAsked) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{33}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *DatesAsked) GetStartsAt() []*timestamppb.Timestamp {
@@ -2339,7 +2404,7 @@ type DatesAnswered struct {
 
 func (x *DatesAnswered) Reset() {
 	*x = DatesAnswered{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[34]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2351,7 +2416,7 @@ func (x *DatesAnswered) String() string {
 func (*DatesAnswered) ProtoMessage() {}
 
 func (x *DatesAnswered) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[34]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2364,7 +2429,7 @@ func (x *DatesAnswered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DatesAnswered.ProtoReflect.Descriptor instead.
 func (*DatesAnswered) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{34}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *DatesAnswered) GetAnswer() string {
@@ -2401,7 +2466,7 @@ type DatesAnswerTakenBack struct {
 
 func (x *DatesAnswerTakenBack) Reset() {
 	*x = DatesAnswerTakenBack{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[35]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2413,7 +2478,7 @@ func (x *DatesAnswerTakenBack) String() string {
 func (*DatesAnswerTakenBack) ProtoMessage() {}
 
 func (x *DatesAnswerTakenBack) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[35]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2426,7 +2491,7 @@ func (x *DatesAnswerTakenBack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DatesAnswerTakenBack.ProtoReflect.Descriptor instead.
 func (*DatesAnswerTakenBack) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{35}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *DatesAnswerTakenBack) GetAnswer() string {
@@ -2457,7 +2522,7 @@ type DatesAnswerMerged struct {
 
 func (x *DatesAnswerMerged) Reset() {
 	*x = DatesAnswerMerged{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[36]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2469,7 +2534,7 @@ func (x *DatesAnswerMerged) String() string {
 func (*DatesAnswerMerged) ProtoMessage() {}
 
 func (x *DatesAnswerMerged) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[36]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2482,7 +2547,7 @@ func (x *DatesAnswerMerged) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DatesAnswerMerged.ProtoReflect.Descriptor instead.
 func (*DatesAnswerMerged) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{36}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *DatesAnswerMerged) GetAnswer() string {
@@ -2510,7 +2575,7 @@ type DateChosen struct {
 
 func (x *DateChosen) Reset() {
 	*x = DateChosen{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[37]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2522,7 +2587,7 @@ func (x *DateChosen) String() string {
 func (*DateChosen) ProtoMessage() {}
 
 func (x *DateChosen) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[37]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2535,7 +2600,7 @@ func (x *DateChosen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DateChosen.ProtoReflect.Descriptor instead.
 func (*DateChosen) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{37}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *DateChosen) GetStartsAt() *timestamppb.Timestamp {
@@ -2556,7 +2621,7 @@ type DatesEnded struct {
 
 func (x *DatesEnded) Reset() {
 	*x = DatesEnded{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[38]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2568,7 +2633,7 @@ func (x *DatesEnded) String() string {
 func (*DatesEnded) ProtoMessage() {}
 
 func (x *DatesEnded) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[38]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2581,7 +2646,7 @@ func (x *DatesEnded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DatesEnded.ProtoReflect.Descriptor instead.
 func (*DatesEnded) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{38}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *DatesEnded) GetDestroyedKeys() [][]byte {
@@ -2606,7 +2671,7 @@ type DocumentForgotten struct {
 
 func (x *DocumentForgotten) Reset() {
 	*x = DocumentForgotten{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[39]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2618,7 +2683,7 @@ func (x *DocumentForgotten) String() string {
 func (*DocumentForgotten) ProtoMessage() {}
 
 func (x *DocumentForgotten) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[39]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2631,7 +2696,7 @@ func (x *DocumentForgotten) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DocumentForgotten.ProtoReflect.Descriptor instead.
 func (*DocumentForgotten) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{39}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *DocumentForgotten) GetNumber() uint32 {
@@ -2664,7 +2729,7 @@ type MinutesSent struct {
 
 func (x *MinutesSent) Reset() {
 	*x = MinutesSent{}
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[40]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2676,7 +2741,7 @@ func (x *MinutesSent) String() string {
 func (*MinutesSent) ProtoMessage() {}
 
 func (x *MinutesSent) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_session_proto_msgTypes[40]
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2689,7 +2754,7 @@ func (x *MinutesSent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MinutesSent.ProtoReflect.Descriptor instead.
 func (*MinutesSent) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{40}
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{41}
 }
 
 var File_tavolo_event_v1_session_proto protoreflect.FileDescriptor
@@ -2760,7 +2825,10 @@ const file_tavolo_event_v1_session_proto_rawDesc = "" +
 	"\x0fParticipantLeft\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12\x1f\n" +
 	"\vmerged_into\x18\x02 \x01(\tR\n" +
-	"mergedInto\"!\n" +
+	"mergedInto\"F\n" +
+	"\x0eAttendeeMerged\x12 \n" +
+	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12\x12\n" +
+	"\x04into\x18\x02 \x01(\tR\x04into\"!\n" +
 	"\tAgendaSet\x12\x14\n" +
 	"\x05items\x18\x01 \x03(\tR\x05items\"\x98\x01\n" +
 	"\rSessionClosed\x12#\n" +
@@ -2769,8 +2837,9 @@ const file_tavolo_event_v1_session_proto_rawDesc = "" +
 	"\rwritten_up_at\x18\xf0\v \x01(\v2\x1a.google.protobuf.TimestampR\vwrittenUpAt\"C\n" +
 	"\x10SessionCalledOff\x12/\n" +
 	"\x06reason\x18\x01 \x01(\v2\x17.tavolo.event.v1.SealedR\x06reason\"\x11\n" +
-	"\x0fSessionReopened\"\x12\n" +
-	"\x10OpeningTakenBack\"\xee\x01\n" +
+	"\x0fSessionReopened\"D\n" +
+	"\x10OpeningTakenBack\x120\n" +
+	"\x13restores_attendance\x18\x8c\x15 \x01(\bR\x12restoresAttendance\"\xee\x01\n" +
 	"\rDocumentAdded\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12\x0e\n" +
 	"\x02by\x18\x02 \x01(\tR\x02by\x12-\n" +
@@ -2893,7 +2962,7 @@ func file_tavolo_event_v1_session_proto_rawDescGZIP() []byte {
 }
 
 var file_tavolo_event_v1_session_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_tavolo_event_v1_session_proto_msgTypes = make([]protoimpl.MessageInfo, 43)
+var file_tavolo_event_v1_session_proto_msgTypes = make([]protoimpl.MessageInfo, 44)
 var file_tavolo_event_v1_session_proto_goTypes = []any{
 	(SessionKind)(0),              // 0: tavolo.event.v1.SessionKind
 	(DocumentKind)(0),             // 1: tavolo.event.v1.DocumentKind
@@ -2913,72 +2982,73 @@ var file_tavolo_event_v1_session_proto_goTypes = []any{
 	(*SessionOpened)(nil),         // 15: tavolo.event.v1.SessionOpened
 	(*ParticipantSeated)(nil),     // 16: tavolo.event.v1.ParticipantSeated
 	(*ParticipantLeft)(nil),       // 17: tavolo.event.v1.ParticipantLeft
-	(*AgendaSet)(nil),             // 18: tavolo.event.v1.AgendaSet
-	(*SessionClosed)(nil),         // 19: tavolo.event.v1.SessionClosed
-	(*SessionCalledOff)(nil),      // 20: tavolo.event.v1.SessionCalledOff
-	(*SessionReopened)(nil),       // 21: tavolo.event.v1.SessionReopened
-	(*OpeningTakenBack)(nil),      // 22: tavolo.event.v1.OpeningTakenBack
-	(*DocumentAdded)(nil),         // 23: tavolo.event.v1.DocumentAdded
-	(*DocumentWithdrawn)(nil),     // 24: tavolo.event.v1.DocumentWithdrawn
-	(*DocumentHidden)(nil),        // 25: tavolo.event.v1.DocumentHidden
-	(*VoteBegun)(nil),             // 26: tavolo.event.v1.VoteBegun
-	(*SessionCorrected)(nil),      // 27: tavolo.event.v1.SessionCorrected
-	(*ClarityAsked)(nil),          // 28: tavolo.event.v1.ClarityAsked
-	(*ClarityGiven)(nil),          // 29: tavolo.event.v1.ClarityGiven
-	(*CircleBegun)(nil),           // 30: tavolo.event.v1.CircleBegun
-	(*CircleAnswered)(nil),        // 31: tavolo.event.v1.CircleAnswered
-	(*WritingBegun)(nil),          // 32: tavolo.event.v1.WritingBegun
-	(*NoteWritten)(nil),           // 33: tavolo.event.v1.NoteWritten
-	(*WritingEnded)(nil),          // 34: tavolo.event.v1.WritingEnded
-	(*TutorCalled)(nil),           // 35: tavolo.event.v1.TutorCalled
-	(*TemperatureTaken)(nil),      // 36: tavolo.event.v1.TemperatureTaken
-	(*DatesAsked)(nil),            // 37: tavolo.event.v1.DatesAsked
-	(*DatesAnswered)(nil),         // 38: tavolo.event.v1.DatesAnswered
-	(*DatesAnswerTakenBack)(nil),  // 39: tavolo.event.v1.DatesAnswerTakenBack
-	(*DatesAnswerMerged)(nil),     // 40: tavolo.event.v1.DatesAnswerMerged
-	(*DateChosen)(nil),            // 41: tavolo.event.v1.DateChosen
-	(*DatesEnded)(nil),            // 42: tavolo.event.v1.DatesEnded
-	(*DocumentForgotten)(nil),     // 43: tavolo.event.v1.DocumentForgotten
-	(*MinutesSent)(nil),           // 44: tavolo.event.v1.MinutesSent
-	nil,                           // 45: tavolo.event.v1.SessionOpened.UnnamedEntry
-	nil,                           // 46: tavolo.event.v1.SessionCorrected.UnnamedEntry
-	(*Sealed)(nil),                // 47: tavolo.event.v1.Sealed
-	(*timestamppb.Timestamp)(nil), // 48: google.protobuf.Timestamp
+	(*AttendeeMerged)(nil),        // 18: tavolo.event.v1.AttendeeMerged
+	(*AgendaSet)(nil),             // 19: tavolo.event.v1.AgendaSet
+	(*SessionClosed)(nil),         // 20: tavolo.event.v1.SessionClosed
+	(*SessionCalledOff)(nil),      // 21: tavolo.event.v1.SessionCalledOff
+	(*SessionReopened)(nil),       // 22: tavolo.event.v1.SessionReopened
+	(*OpeningTakenBack)(nil),      // 23: tavolo.event.v1.OpeningTakenBack
+	(*DocumentAdded)(nil),         // 24: tavolo.event.v1.DocumentAdded
+	(*DocumentWithdrawn)(nil),     // 25: tavolo.event.v1.DocumentWithdrawn
+	(*DocumentHidden)(nil),        // 26: tavolo.event.v1.DocumentHidden
+	(*VoteBegun)(nil),             // 27: tavolo.event.v1.VoteBegun
+	(*SessionCorrected)(nil),      // 28: tavolo.event.v1.SessionCorrected
+	(*ClarityAsked)(nil),          // 29: tavolo.event.v1.ClarityAsked
+	(*ClarityGiven)(nil),          // 30: tavolo.event.v1.ClarityGiven
+	(*CircleBegun)(nil),           // 31: tavolo.event.v1.CircleBegun
+	(*CircleAnswered)(nil),        // 32: tavolo.event.v1.CircleAnswered
+	(*WritingBegun)(nil),          // 33: tavolo.event.v1.WritingBegun
+	(*NoteWritten)(nil),           // 34: tavolo.event.v1.NoteWritten
+	(*WritingEnded)(nil),          // 35: tavolo.event.v1.WritingEnded
+	(*TutorCalled)(nil),           // 36: tavolo.event.v1.TutorCalled
+	(*TemperatureTaken)(nil),      // 37: tavolo.event.v1.TemperatureTaken
+	(*DatesAsked)(nil),            // 38: tavolo.event.v1.DatesAsked
+	(*DatesAnswered)(nil),         // 39: tavolo.event.v1.DatesAnswered
+	(*DatesAnswerTakenBack)(nil),  // 40: tavolo.event.v1.DatesAnswerTakenBack
+	(*DatesAnswerMerged)(nil),     // 41: tavolo.event.v1.DatesAnswerMerged
+	(*DateChosen)(nil),            // 42: tavolo.event.v1.DateChosen
+	(*DatesEnded)(nil),            // 43: tavolo.event.v1.DatesEnded
+	(*DocumentForgotten)(nil),     // 44: tavolo.event.v1.DocumentForgotten
+	(*MinutesSent)(nil),           // 45: tavolo.event.v1.MinutesSent
+	nil,                           // 46: tavolo.event.v1.SessionOpened.UnnamedEntry
+	nil,                           // 47: tavolo.event.v1.SessionCorrected.UnnamedEntry
+	(*Sealed)(nil),                // 48: tavolo.event.v1.Sealed
+	(*timestamppb.Timestamp)(nil), // 49: google.protobuf.Timestamp
 }
 var file_tavolo_event_v1_session_proto_depIdxs = []int32{
-	47, // 0: tavolo.event.v1.SessionPrepared.title:type_name -> tavolo.event.v1.Sealed
+	48, // 0: tavolo.event.v1.SessionPrepared.title:type_name -> tavolo.event.v1.Sealed
 	0,  // 1: tavolo.event.v1.SessionPrepared.kind:type_name -> tavolo.event.v1.SessionKind
-	48, // 2: tavolo.event.v1.SessionPrepared.starts_at:type_name -> google.protobuf.Timestamp
-	47, // 3: tavolo.event.v1.SessionPrepared.place:type_name -> tavolo.event.v1.Sealed
+	49, // 2: tavolo.event.v1.SessionPrepared.starts_at:type_name -> google.protobuf.Timestamp
+	48, // 3: tavolo.event.v1.SessionPrepared.place:type_name -> tavolo.event.v1.Sealed
 	6,  // 4: tavolo.event.v1.WorkingGroupsAssigned.groups:type_name -> tavolo.event.v1.WorkingGroup
-	47, // 5: tavolo.event.v1.SessionDescribed.title:type_name -> tavolo.event.v1.Sealed
+	48, // 5: tavolo.event.v1.SessionDescribed.title:type_name -> tavolo.event.v1.Sealed
 	0,  // 6: tavolo.event.v1.SessionDescribed.kind:type_name -> tavolo.event.v1.SessionKind
-	48, // 7: tavolo.event.v1.SessionDescribed.starts_at:type_name -> google.protobuf.Timestamp
-	47, // 8: tavolo.event.v1.SessionDescribed.place:type_name -> tavolo.event.v1.Sealed
-	45, // 9: tavolo.event.v1.SessionOpened.unnamed:type_name -> tavolo.event.v1.SessionOpened.UnnamedEntry
+	49, // 7: tavolo.event.v1.SessionDescribed.starts_at:type_name -> google.protobuf.Timestamp
+	48, // 8: tavolo.event.v1.SessionDescribed.place:type_name -> tavolo.event.v1.Sealed
+	46, // 9: tavolo.event.v1.SessionOpened.unnamed:type_name -> tavolo.event.v1.SessionOpened.UnnamedEntry
 	2,  // 10: tavolo.event.v1.ParticipantSeated.offices:type_name -> tavolo.event.v1.Office
-	48, // 11: tavolo.event.v1.ParticipantSeated.came_at:type_name -> google.protobuf.Timestamp
-	48, // 12: tavolo.event.v1.ParticipantSeated.left_at:type_name -> google.protobuf.Timestamp
-	48, // 13: tavolo.event.v1.SessionClosed.written_up_at:type_name -> google.protobuf.Timestamp
-	47, // 14: tavolo.event.v1.SessionCalledOff.reason:type_name -> tavolo.event.v1.Sealed
-	47, // 15: tavolo.event.v1.DocumentAdded.title:type_name -> tavolo.event.v1.Sealed
+	49, // 11: tavolo.event.v1.ParticipantSeated.came_at:type_name -> google.protobuf.Timestamp
+	49, // 12: tavolo.event.v1.ParticipantSeated.left_at:type_name -> google.protobuf.Timestamp
+	49, // 13: tavolo.event.v1.SessionClosed.written_up_at:type_name -> google.protobuf.Timestamp
+	48, // 14: tavolo.event.v1.SessionCalledOff.reason:type_name -> tavolo.event.v1.Sealed
+	48, // 15: tavolo.event.v1.DocumentAdded.title:type_name -> tavolo.event.v1.Sealed
 	1,  // 16: tavolo.event.v1.DocumentAdded.kind:type_name -> tavolo.event.v1.DocumentKind
-	47, // 17: tavolo.event.v1.DocumentAdded.key:type_name -> tavolo.event.v1.Sealed
-	47, // 18: tavolo.event.v1.DocumentHidden.reason:type_name -> tavolo.event.v1.Sealed
-	47, // 19: tavolo.event.v1.SessionCorrected.title:type_name -> tavolo.event.v1.Sealed
+	48, // 17: tavolo.event.v1.DocumentAdded.key:type_name -> tavolo.event.v1.Sealed
+	48, // 18: tavolo.event.v1.DocumentHidden.reason:type_name -> tavolo.event.v1.Sealed
+	48, // 19: tavolo.event.v1.SessionCorrected.title:type_name -> tavolo.event.v1.Sealed
 	0,  // 20: tavolo.event.v1.SessionCorrected.kind:type_name -> tavolo.event.v1.SessionKind
-	48, // 21: tavolo.event.v1.SessionCorrected.opened_at:type_name -> google.protobuf.Timestamp
-	48, // 22: tavolo.event.v1.SessionCorrected.closed_at:type_name -> google.protobuf.Timestamp
+	49, // 21: tavolo.event.v1.SessionCorrected.opened_at:type_name -> google.protobuf.Timestamp
+	49, // 22: tavolo.event.v1.SessionCorrected.closed_at:type_name -> google.protobuf.Timestamp
 	16, // 23: tavolo.event.v1.SessionCorrected.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	46, // 24: tavolo.event.v1.SessionCorrected.unnamed:type_name -> tavolo.event.v1.SessionCorrected.UnnamedEntry
-	47, // 25: tavolo.event.v1.SessionCorrected.place:type_name -> tavolo.event.v1.Sealed
+	47, // 24: tavolo.event.v1.SessionCorrected.unnamed:type_name -> tavolo.event.v1.SessionCorrected.UnnamedEntry
+	48, // 25: tavolo.event.v1.SessionCorrected.place:type_name -> tavolo.event.v1.Sealed
 	3,  // 26: tavolo.event.v1.CircleBegun.form:type_name -> tavolo.event.v1.CircleForm
-	48, // 27: tavolo.event.v1.DatesAsked.starts_at:type_name -> google.protobuf.Timestamp
-	47, // 28: tavolo.event.v1.DatesAsked.link:type_name -> tavolo.event.v1.Sealed
-	47, // 29: tavolo.event.v1.DatesAnswered.name:type_name -> tavolo.event.v1.Sealed
-	48, // 30: tavolo.event.v1.DatesAnswered.can:type_name -> google.protobuf.Timestamp
-	48, // 31: tavolo.event.v1.DateChosen.starts_at:type_name -> google.protobuf.Timestamp
-	47, // 32: tavolo.event.v1.DocumentForgotten.reason:type_name -> tavolo.event.v1.Sealed
+	49, // 27: tavolo.event.v1.DatesAsked.starts_at:type_name -> google.protobuf.Timestamp
+	48, // 28: tavolo.event.v1.DatesAsked.link:type_name -> tavolo.event.v1.Sealed
+	48, // 29: tavolo.event.v1.DatesAnswered.name:type_name -> tavolo.event.v1.Sealed
+	49, // 30: tavolo.event.v1.DatesAnswered.can:type_name -> google.protobuf.Timestamp
+	49, // 31: tavolo.event.v1.DateChosen.starts_at:type_name -> google.protobuf.Timestamp
+	48, // 32: tavolo.event.v1.DocumentForgotten.reason:type_name -> tavolo.event.v1.Sealed
 	33, // [33:33] is the sub-list for method output_type
 	33, // [33:33] is the sub-list for method input_type
 	33, // [33:33] is the sub-list for extension type_name
@@ -2998,7 +3068,7 @@ func file_tavolo_event_v1_session_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_event_v1_session_proto_rawDesc), len(file_tavolo_event_v1_session_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   43,
+			NumMessages:   44,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

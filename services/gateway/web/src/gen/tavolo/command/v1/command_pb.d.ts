@@ -2170,8 +2170,8 @@ export declare type DeclareCapacityJson = {
   session?: string;
 
   /**
-   * Full ids of the sessions whose minutes are not approved, because their outcomes may lack this participant's
-   * constituency. The gateway sets them and ignores the client's value.
+   * Full ids of the sessions whose minutes are not approved, because they may lack this participant's
+   * constituency, or have a wrong one. The gateway sets them and ignores the client's value.
    *
    * @generated from field: repeated string unapproved_sessions = 950;
    */
@@ -2573,7 +2573,7 @@ export declare type MergeSeatsJson = {
   with?: string;
 
   /**
-   * Full ids of the open sessions, in which the person is then listed only once.
+   * Full ids of the sessions whose minutes are not approved, in which the person is then listed only once.
    *
    * @generated from field: repeated string sessions = 5;
    */
@@ -2615,7 +2615,7 @@ export declare type SplitSeatsJson = {
   from?: string;
 
   /**
-   * Full ids of the open sessions, in which both are listed again if they attended.
+   * Full ids of the sessions whose minutes are not approved, in which both are listed again if they attended.
    *
    * @generated from field: repeated string sessions = 5;
    */

@@ -112,8 +112,8 @@ export declare type SpokeInRoundJson = {
 };
 
 /**
- * SidesAdded gives an agreement or an outside decision the constituencies that people stated only afterwards. It
- * replaces no known one, and is dated at the decision.
+ * SidesAdded gives an agreement or an outside decision the constituencies that people stated only afterwards, or
+ * corrected before the session closed. It is dated at the decision.
  *
  * @generated from message tavolo.event.v1.SidesAdded
  */

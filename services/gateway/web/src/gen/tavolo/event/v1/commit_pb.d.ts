@@ -10,7 +10,7 @@ import type { AfterCloseJson, ApprovalEndedJson, ItemPostponedJson, NotesForgott
 import type { ContactPublishedJson, RestoreReportedJson, RetentionReportedJson, RetentionStatedJson, SmallCellsSetJson, WorkspaceDescribedJson, WorkspaceFoundedJson } from "./workspace_pb";
 import type { CapacityDeclaredJson, CapacityNotedJson, ConsentStatedJson, DelegationSetJson, InitiativeDescribedJson, InitiativeOpenedJson, ParticipantEnrolledJson, ParticipantForgottenJson, ParticipantNamedJson, PersonConfirmedJson, PublicationSetJson, RoomAskedJson, SeatsMergedJson, SeatsSplitJson, StandingRuleSetJson, TaskEndedJson, TaskTakenJson, TutorChosenJson, UnloggedDecisionReportedJson } from "./initiative_pb";
 import type { NoticeEntryWrittenJson } from "./notice_pb";
-import type { AgendaSetJson, CircleAnsweredJson, CircleBegunJson, ClarityAskedJson, ClarityGivenJson, CurrentItemSetJson, DateChosenJson, DatesAnsweredJson, DatesAnswerMergedJson, DatesAnswerTakenBackJson, DatesAskedJson, DatesEndedJson, DocumentAddedJson, DocumentForgottenJson, DocumentHiddenJson, DocumentWithdrawnJson, LeadAgreedJson, LeadAskedJson, LeadGivenJson, MinutesApprovedJson, MinutesSentJson, NoteWrittenJson, OpeningTakenBackJson, ParticipantLeftJson, ParticipantSeatedJson, SessionCalledOffJson, SessionClosedJson, SessionCorrectedJson, SessionDescribedJson, SessionOpenedJson, SessionPausedJson, SessionPreparedJson, SessionReopenedJson, SessionResumedJson, TemperatureTakenJson, TutorCalledJson, VoteBegunJson, WorkingGroupsAssignedJson, WritingBegunJson, WritingEndedJson } from "./session_pb";
+import type { AgendaSetJson, AttendeeMergedJson, CircleAnsweredJson, CircleBegunJson, ClarityAskedJson, ClarityGivenJson, CurrentItemSetJson, DateChosenJson, DatesAnsweredJson, DatesAnswerMergedJson, DatesAnswerTakenBackJson, DatesAskedJson, DatesEndedJson, DocumentAddedJson, DocumentForgottenJson, DocumentHiddenJson, DocumentWithdrawnJson, LeadAgreedJson, LeadAskedJson, LeadGivenJson, MinutesApprovedJson, MinutesSentJson, NoteWrittenJson, OpeningTakenBackJson, ParticipantLeftJson, ParticipantSeatedJson, SessionCalledOffJson, SessionClosedJson, SessionCorrectedJson, SessionDescribedJson, SessionOpenedJson, SessionPausedJson, SessionPreparedJson, SessionReopenedJson, SessionResumedJson, TemperatureTakenJson, TutorCalledJson, VoteBegunJson, WorkingGroupsAssignedJson, WritingBegunJson, WritingEndedJson } from "./session_pb";
 import type { AttendanceCorrectedJson } from "./attendance_pb";
 import type { ApprovalLapsedJson, ConfirmationRequestedJson, DeadlineMissedJson, MembershipEndedJson, MembershipResumedJson, MinutesAdoptedJson } from "./commitments_pb";
 import type { AttachmentLinkedJson, AttachmentRemovedJson, ContributionForgottenJson, ContributionHiddenJson, ContributionRecordedJson, ContributionsCorrectedJson, ContributionWithdrawnJson, ContributionWordedJson, FloorGivenJson, FloorReturnedJson, HandLoweredJson, HandRaisedJson, ItemAdmittedJson, ItemDescribedJson, ItemProposedJson, ItemRefusedJson, ItemWithdrawnJson, SourceLinkedJson } from "./item_pb";
@@ -370,6 +370,13 @@ export declare type EventJson = {
    * @generated from field: tavolo.event.v1.ParticipantLeft participant_left = 43;
    */
   participantLeft?: ParticipantLeftJson;
+
+  /**
+   * See AttendeeMerged.
+   *
+   * @generated from field: tavolo.event.v1.AttendeeMerged attendee_merged = 2700;
+   */
+  attendeeMerged?: AttendeeMergedJson;
 
   /**
    * The attendance list was corrected.

@@ -270,8 +270,8 @@ export declare type ConsentStatedJson = {
 };
 
 /**
- * CapacityNoted records that a participant who had not declared a constituency does so during a session. The ledger
- * adds it to the session, and to each open vote of the session in which the participant has not voted yet.
+ * CapacityNoted records that a participant declares or corrects a constituency during a session. The ledger adds it to
+ * the session. It adds a first declaration also to each open vote in which the participant has not voted yet.
  *
  * @generated from message tavolo.event.v1.CapacityNoted
  */
@@ -395,7 +395,7 @@ export declare type PersonConfirmedJson = {
 
 /**
  * SeatsMerged says that two participants are one person, who joined twice. From now on the person takes part as the
- * one who joined first. Earlier events of the other one stay unchanged.
+ * one who joined first. Earlier events of the other one stay unchanged; see also AttendeeMerged and ElectorMerged.
  *
  * @generated from message tavolo.event.v1.SeatsMerged
  */

@@ -399,11 +399,33 @@ export declare type ParticipantLeftJson = {
 
   /**
    * Pseudonym of another participant as whom the person still attends, because the two were merged (SeatsMerged).
-   * Empty: the person left.
+   * Empty: the person left. Only version 1.8.0 and earlier ones set it; see AttendeeMerged.
    *
    * @generated from field: string merged_into = 2;
    */
   mergedInto?: string;
+};
+
+/**
+ * AttendeeMerged lists a person who joined twice once in the attendance, or undoes that. The ledger adds it to a session
+ * whose minutes are not approved, after SeatsMerged or SeatsSplit.
+ *
+ * @generated from message tavolo.event.v1.AttendeeMerged
+ */
+export declare type AttendeeMergedJson = {
+  /**
+   * Pseudonym of the participant who joined later.
+   *
+   * @generated from field: string participant = 1;
+   */
+  participant?: string;
+
+  /**
+   * Pseudonym of the participant who joined first. Empty: the merge is undone.
+   *
+   * @generated from field: string into = 2;
+   */
+  into?: string;
 };
 
 /**
@@ -477,6 +499,12 @@ export declare type SessionReopenedJson = {
  * @generated from message tavolo.event.v1.OpeningTakenBack
  */
 export declare type OpeningTakenBackJson = {
+  /**
+   * The attendance is again what it was before the start. Version 1.8.0 and earlier ones kept it.
+   *
+   * @generated from field: bool restores_attendance = 2700;
+   */
+  restoresAttendance?: boolean;
 };
 
 /**
