@@ -218,9 +218,10 @@ type MeView struct {
 	// This person has recovery words, or cannot create any yet because a facilitator confirmed this device less than 24
 	// hours ago.
 	HasWayBack bool `protobuf:"varint,21,opt,name=has_way_back,json=hasWayBack,proto3" json:"has_way_back,omitempty"`
-	// Other devices on which this account was recovered and that this person has not confirmed as theirs.
+	// Later devices on which this account was recovered and that this person has not confirmed as theirs, also if they
+	// have left since. If one of them signs this device out, it keeps the list, although `account` is empty.
 	NewDevices []*Device `protobuf:"bytes,22,rep,name=new_devices,json=newDevices,proto3" json:"new_devices,omitempty"`
-	// This device's request to be recognised by the facilitator. Absent: none.
+	// This device's request to be recognised by the facilitator, or a shared device's latest. Absent: none.
 	AskedBack *AskedBack `protobuf:"bytes,23,opt,name=asked_back,json=askedBack,proto3" json:"asked_back,omitempty"`
 	// Participants who were merged with this person and whom the person has not confirmed yet.
 	MergedSeats []*MergedSeat `protobuf:"bytes,140,rep,name=merged_seats,json=mergedSeats,proto3" json:"merged_seats,omitempty"`
@@ -2293,7 +2294,7 @@ type SignOutRequest struct {
 	// Id of the person's account. Only the operator can sign out others. Empty: the caller.
 	Account string `protobuf:"bytes,220,opt,name=account,proto3" json:"account,omitempty"`
 	// The device is one of MeView.new_devices, and an intruder has it. The recovery words or the card that it used end
-	// too, with the words, passkeys and further devices that it may have added.
+	// too, with the further devices and the other ways in that it may have added.
 	Intruder      bool `protobuf:"varint,2300,opt,name=intruder,proto3" json:"intruder,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2564,7 +2565,8 @@ type InviteRequest struct {
 	Grant Grant `protobuf:"varint,4,opt,name=grant,proto3,enum=tavolo.api.v1.Grant" json:"grant,omitempty"`
 	// Validity in hours, 1 to 1,440. 0: until `session` has ended, or one week if there is no such session ahead.
 	Hours uint32 `protobuf:"varint,5,opt,name=hours,proto3" json:"hours,omitempty"`
-	// Maximum number of people who can accept it. 0: no limit.
+	// Maximum number of people who can accept it. 0: no limit. Without an initiative, only the operator can invite
+	// several people: for anyone else, 0 means 1, and a higher number is refused.
 	Uses uint32 `protobuf:"varint,6,opt,name=uses,proto3" json:"uses,omitempty"`
 	// Ids of further workspaces that it gives read access to. Only allowed without an initiative.
 	Also []string `protobuf:"bytes,7,rep,name=also,proto3" json:"also,omitempty"`

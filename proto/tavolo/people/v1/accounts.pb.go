@@ -2316,7 +2316,7 @@ func (x *ReturnsResponse) GetReturns() []*Return {
 // Return is a person on a new device who waits to be recognised.
 type Return struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Id of the request, which is the id of the device.
+	// Id of the request.
 	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	// The name that the person gave.
 	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`

@@ -210,7 +210,7 @@ type AccountServiceClient interface {
 	// keeps a confirmation, and the participant's other devices show it. It also lets in or refuses the people who wait
 	// after Enter.
 	ConfirmReturn(context.Context, *v1.ConfirmReturnRequest) (*v1.ConfirmReturnResponse, error)
-	// KnowDevice confirms that a new device, on which the caller's account was recovered, belongs to the caller.
+	// KnowDevice confirms that one of MeView.new_devices belongs to the caller. It changes nothing for any other device.
 	KnowDevice(context.Context, *v1.KnowDeviceRequest) (*v1.MeView, error)
 	// DismissAdmission ends the notice about a card, a confirmation or an ended right to evaluate. On a device that
 	// another person let in, it ends the notice only there.
@@ -1146,7 +1146,7 @@ type AccountServiceHandler interface {
 	// keeps a confirmation, and the participant's other devices show it. It also lets in or refuses the people who wait
 	// after Enter.
 	ConfirmReturn(context.Context, *v1.ConfirmReturnRequest) (*v1.ConfirmReturnResponse, error)
-	// KnowDevice confirms that a new device, on which the caller's account was recovered, belongs to the caller.
+	// KnowDevice confirms that one of MeView.new_devices belongs to the caller. It changes nothing for any other device.
 	KnowDevice(context.Context, *v1.KnowDeviceRequest) (*v1.MeView, error)
 	// DismissAdmission ends the notice about a card, a confirmation or an ended right to evaluate. On a device that
 	// another person let in, it ends the notice only there.

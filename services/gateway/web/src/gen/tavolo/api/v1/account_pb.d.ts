@@ -91,14 +91,15 @@ export declare type MeViewJson = {
   hasWayBack?: boolean;
 
   /**
-   * Other devices on which this account was recovered and that this person has not confirmed as theirs.
+   * Later devices on which this account was recovered and that this person has not confirmed as theirs, also if they
+   * have left since. If one of them signs this device out, it keeps the list, although `account` is empty.
    *
    * @generated from field: repeated tavolo.api.v1.Device new_devices = 22;
    */
   newDevices?: DeviceJson[];
 
   /**
-   * This device's request to be recognised by the facilitator. Absent: none.
+   * This device's request to be recognised by the facilitator, or a shared device's latest. Absent: none.
    *
    * @generated from field: tavolo.api.v1.AskedBack asked_back = 23;
    */
@@ -1105,7 +1106,7 @@ export declare type SignOutRequestJson = {
 
   /**
    * The device is one of MeView.new_devices, and an intruder has it. The recovery words or the card that it used end
-   * too, with the words, passkeys and further devices that it may have added.
+   * too, with the further devices and the other ways in that it may have added.
    *
    * @generated from field: bool intruder = 2300;
    */
@@ -1245,7 +1246,8 @@ export declare type InviteRequestJson = {
   hours?: number;
 
   /**
-   * Maximum number of people who can accept it. 0: no limit.
+   * Maximum number of people who can accept it. 0: no limit. Without an initiative, only the operator can invite
+   * several people: for anyone else, 0 means 1, and a higher number is refused.
    *
    * @generated from field: uint32 uses = 6;
    */
@@ -2055,7 +2057,7 @@ export declare const AccountService: GenService<{
     output: typeof ConfirmReturnResponseSchema;
   },
   /**
-   * KnowDevice confirms that a new device, on which the caller's account was recovered, belongs to the caller.
+   * KnowDevice confirms that one of MeView.new_devices belongs to the caller. It changes nothing for any other device.
    *
    * @generated from rpc tavolo.api.v1.AccountService.KnowDevice
    */
