@@ -205,7 +205,10 @@ type ActTakenBack struct {
 	// A later entry replaces it, and it stays in the history as corrected. false: it was a slip, and leaves no trace.
 	Corrected bool `protobuf:"varint,3,opt,name=corrected,proto3" json:"corrected,omitempty"`
 	// Only with `corrected`: it was a mistake, and counts on no day.
-	Mistaken      bool `protobuf:"varint,4,opt,name=mistaken,proto3" json:"mistaken,omitempty"`
+	Mistaken bool `protobuf:"varint,4,opt,name=mistaken,proto3" json:"mistaken,omitempty"`
+	// Only with `corrected`: a correction gives the outcome another kind or result. The step returns, as ActCarriedOver,
+	// if a later correction undoes that.
+	SetAside      bool `protobuf:"varint,1680,opt,name=set_aside,json=setAside,proto3" json:"set_aside,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -264,6 +267,13 @@ func (x *ActTakenBack) GetCorrected() bool {
 func (x *ActTakenBack) GetMistaken() bool {
 	if x != nil {
 		return x.Mistaken
+	}
+	return false
+}
+
+func (x *ActTakenBack) GetSetAside() bool {
+	if x != nil {
+		return x.SetAside
 	}
 	return false
 }
@@ -395,12 +405,13 @@ const file_tavolo_event_v1_request_proto_rawDesc = "" +
 	"\x1dtavolo/event/v1/request.proto\x12\x0ftavolo.event.v1\x1a\x1etavolo/event/v1/decision.proto\"C\n" +
 	"\vMemberAsked\x12\x0e\n" +
 	"\x02by\x18\x01 \x01(\tR\x02by\x12$\n" +
-	"\rwritten_later\x18\xa2\a \x01(\bR\fwrittenLater\"\x92\x01\n" +
+	"\rwritten_later\x18\xa2\a \x01(\bR\fwrittenLater\"\xb0\x01\n" +
 	"\fActTakenBack\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12,\n" +
 	"\x04kind\x18\x02 \x01(\x0e2\x18.tavolo.event.v1.ActKindR\x04kind\x12\x1c\n" +
 	"\tcorrected\x18\x03 \x01(\bR\tcorrected\x12\x1a\n" +
-	"\bmistaken\x18\x04 \x01(\bR\bmistaken\"P\n" +
+	"\bmistaken\x18\x04 \x01(\bR\bmistaken\x12\x1c\n" +
+	"\tset_aside\x18\x90\r \x01(\bR\bsetAside\"P\n" +
 	"\x0fManagementNamed\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12\x1b\n" +
 	"\tlink_hash\x18\x02 \x01(\fR\blinkHash\"x\n" +

@@ -60,6 +60,14 @@ export declare type ActTakenBackJson = {
    * @generated from field: bool mistaken = 4;
    */
   mistaken?: boolean;
+
+  /**
+   * Only with `corrected`: a correction gives the outcome another kind or result. The step returns, as ActCarriedOver,
+   * if a later correction undoes that.
+   *
+   * @generated from field: bool set_aside = 1680;
+   */
+  setAside?: boolean;
 };
 
 /**
