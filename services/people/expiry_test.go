@@ -47,7 +47,16 @@ func TestAccessesExpireAlthoughNoReaderReturns(t *testing.T) {
 		s.AdvanceClock(Day)
 	}
 
+	// The jump pauses the job for a week.
+	awaitRows(s, "calendar", 1)
+	s.SetClock(StartTime.AddDate(3, 0, 0))
+	awaitRows(s, "calendar WHERE held > 0", 1)
+	s.Stop()
+	awaitRows(s, "opened", 2)
+
+	s.Exec("accounts.db", `DELETE FROM calendar`)
 	s.SetClock(StartTime.AddDate(2, 0, 1)) // the entries of the second day are exactly two years old
+	NoError(t, s.Serve(people.Options{NewsInterval: 10 * time.Millisecond}))
 	awaitRows(s, "opened", 1)
 	awaitRows(s, "looked", 1)
 

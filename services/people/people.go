@@ -237,12 +237,20 @@ func (s *Service) startJobs(interval time.Duration) {
 	var never time.Time
 	openedAt := s.db.Now() // opening the database has deleted the expired devices
 	startJob("delete expired devices", nil, daily(s.db.Now, openedAt, s.db.DeleteExpiredDevices))
-	startJob("delete old accesses", nil, daily(s.db.Now, never,
-		func(ctx context.Context) error { return evaluation.DeleteExpiredAccesses(ctx, s.db) }))
+	startJob("delete old accesses", nil, daily(s.db.Now, never, s.deleteOldAccesses))
 	startJob("delete unfinished sign-ins", nil, daily(s.db.Now, never,
 		func(ctx context.Context) error { return signin.DeleteExpired(ctx, s.db) }))
 
 	jobs.Go(func() { s.db.PublishAnnouncementCount(ctx) })
+}
+
+// deleteOldAccesses does nothing after a jump of the clock, which could make every entry seem old.
+func (s *Service) deleteOldAccesses(ctx context.Context) error {
+	now := s.db.Now()
+	if clockJumped, err := s.eraser.ClockCheck.Paused(ctx, now); err != nil || clockJumped {
+		return err
+	}
+	return evaluation.DeleteExpiredAccesses(ctx, s.db, now)
 }
 
 // Stop waits for requests in progress and closes the databases.

@@ -66,8 +66,8 @@ func recordPage(tx accountdb.Conn, account string, page *peoplev1.Opened, now ti
 }
 
 // DeleteExpiredAccesses deletes the entries of both access logs that are older than two years.
-func DeleteExpiredAccesses(ctx context.Context, db *accountdb.DB) error {
-	oldestRetainedDay := db.Now().UTC().AddDate(-accessRetentionYears, 0, 0).Format(time.DateOnly)
+func DeleteExpiredAccesses(ctx context.Context, db *accountdb.DB, now time.Time) error {
+	oldestRetainedDay := now.UTC().AddDate(-accessRetentionYears, 0, 0).Format(time.DateOnly)
 	return db.Write(ctx, func(tx accountdb.Conn) error {
 		if err := tx.Exec(`DELETE FROM looked WHERE day < ?`, oldestRetainedDay); err != nil {
 			return err
