@@ -53,6 +53,9 @@ func TestServePrintsInvitationUntilFirstEntry(t *testing.T) {
 		}()
 
 		Until(t, "the server is ready", func() bool { return out.Has("Stop with Ctrl-C") })
+		if firstLink.MatchString(out.String()) && !out.Has("anyone who reads these lines can use it") {
+			t.Errorf("the start printed %q, want a warning beside the link", out.String())
+		}
 
 		return ServerAddress.FindString(out.String()), firstLink.FindString(out.String()), func() {
 			cancel()

@@ -72,6 +72,7 @@ test("People link the department's login and come back with it", async (t) => {
 
   await signIn(first, tavolo, { name: "Ada" });
   const page = await open(first, tavolo.base, "/me?show=devices", "it");
+  await page.getByText("Chi lo gestisce potrebbe entrare qui a tuo nome").waitFor();
   await button(page, "Aggiungi Accesso aziendale").click();
   await logInAs(page, "ada");
   await page.getByText("Fatto. Ora puoi rientrare con Accesso aziendale").waitFor();
