@@ -14,6 +14,7 @@ import (
 
 // programSentences maps a code to the text that replaces its sentence.
 var programSentences = map[string]string{
+	"account/back-full":              "program/back-full",
 	"decision/absent":                "program/absent",
 	"decision/not-in-electorate":     "program/not-in-electorate",
 	"gateway/for-oneself":            "program/for-oneself",

@@ -112,6 +112,7 @@ var missingFields = map[string]string{
 // unsuitableFields lists, for each code, the fields whose value it refuses.
 var unsuitableFields = map[string]string{
 	"account/hours-out-of-range":       "hours",
+	"account/invitation-for-one":       "uses",
 	"account/invitation-unknown":       "secret",
 	"account/name-too-long":            "name",
 	"command/malformed":                "StateSources.sources",

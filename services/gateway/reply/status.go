@@ -101,6 +101,7 @@ var connectStatuses = map[string]connectStatus{
 	"account/grant-beyond-own":       {connect.CodePermissionDenied, 0},
 	"account/name-too-long":          {connect.CodeInvalidArgument, 0},
 	"account/hours-out-of-range":     {connect.CodeInvalidArgument, 0},
+	"account/invitation-for-one":     {connect.CodeInvalidArgument, 0},
 	"session/document-too-large":     {connect.CodeInvalidArgument, http.StatusRequestEntityTooLarge},
 	"session/document-kind":          {connect.CodeInvalidArgument, http.StatusUnsupportedMediaType},
 	"session/document-damaged":       {connect.CodeInvalidArgument, 0},

@@ -45,7 +45,8 @@ var expectedCodes = map[string]string{
 		item/reason-missing command/empty query/unreadable gateway/command-id gateway/unreadable
 		gateway/content-type gateway/not-a-socket feeds/days-out-of-range feeds/days-and-until-revoked feeds/label-too-long feeds/scope-too-large
 		feeds/webhook-url feeds/webhook-address feeds/replay-too-many account/name-missing account/name-too-long
-		account/hours-out-of-range eventlog/malformed eventlog/too-large people/id-malformed people/text-empty
+		account/hours-out-of-range account/invitation-for-one
+		eventlog/malformed eventlog/too-large people/id-malformed people/text-empty
 		people/text-too-long people/too-many-words people/answer-too-large vault/not-text session/document-too-large
 		session/document-kind session/document-damaged`,
 	"failed_precondition": `decision/not-open decision/too-late decision/recused workspace/already-founded

@@ -333,7 +333,7 @@ var (
 	_ = apiHandler((*API).createRecoveryPhrase, ownDataOnly, signedIn)
 	_ = apiHandler((*API).recoverAccount, ownDataOnly)
 	_ = apiHandler((*API).requestRecovery, ownDataOnly)
-	_ = apiHandler((*API).approveDevice, ownDataOnly, signedIn)
+	_ = apiHandler((*API).approveDevice, ownDataOnly)
 	_ = apiHandler((*API).dismissAdmission, ownDataOnly, signedIn)
 	_ = apiHandler((*API).confirmMerge, ownDataOnly, signedIn)
 	_ = apiHandler((*API).getNotificationSettings, ownDataOnly, signedIn)

@@ -11,9 +11,9 @@ import { gzipSync } from "node:zlib";
 const budgets = {
   frame: 13,
   decision: 63.7,
-  enter: 62.2,
+  enter: 62.4,
   following: 57.8,
-  home: 69.2,
+  home: 69.4,
   settings: 62.1,
   me: 69.4,
   nowhere: 52,

@@ -153,9 +153,16 @@ func signIn(ctx context.Context, nc *nats.Conn, account string) (string, error) 
 
 // dismissNotices spares the visitor the warnings about a card and a device that she never asked for.
 func dismissNotices(ctx context.Context, nc *nats.Conn, account, device string) error {
-	_, err := bus.Call(ctx, nc, peoplecall.ApproveDevice, &peoplev1.KnowRequest{Account: account, Here: device, Device: device})
+	list, err := bus.Call(ctx, nc, peoplecall.ListDevices, &peoplev1.DevicesRequest{Account: account})
 	if err != nil {
 		return err
+	}
+	for _, earlier := range list.Devices {
+		request := &peoplev1.KnowRequest{Account: account, Here: earlier.Id, Device: device}
+		// A device that a visitor let in today may not answer yet.
+		if _, err := bus.Call(ctx, nc, peoplecall.ApproveDevice, request); err != nil && decider.CodeOf(err) != "account/device-new" {
+			return err
+		}
 	}
 
 	view, err := bus.Call(ctx, nc, peoplecall.Me, &peoplev1.MeRequest{Device: device})

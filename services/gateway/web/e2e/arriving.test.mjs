@@ -147,3 +147,26 @@ test("In a meeting, the room's code admits at once, and a second person on a tab
   await facilitator.locator(".waiting-card", { hasText: "Tina" }).getByRole("button", { name: "Fai entrare" }).click();
   await tablet.getByLabel("Tina: la tua pagina").waitFor();
 });
+
+test("Two people wait on one tablet, and the facilitator's start page shows both", async () => {
+  const { link } = await tavolo.callAs(facilitator.context(), "AccountService/Invite", { workspace, initiative });
+  const tablet = await newPhone();
+  await tablet.goto(link);
+  await tablet.getByLabel("Questo dispositivo lo usano più persone").check();
+  await tablet.getByLabel("Come ti chiami?").fill("Ulisse");
+  await press(tablet, "Entra");
+  await press(tablet, "Non sono Ulisse");
+
+  await tablet.getByText("Chi lo usa può scegliere il tuo nome").first().waitFor();
+  await look(tablet, "enter-shared-next");
+  await tablet.getByLabel("Come ti chiami?").fill("Wanda");
+  await press(tablet, "Entra");
+  await heading(tablet, "Wanda, ci sei quasi");
+
+  await facilitator.goto(tavolo.base);
+  await facilitator.locator(".waiting-card", { hasText: "Ulisse" }).getByText("Wanda").first().waitFor();
+  await press(facilitator, "Fai entrare tutti");
+  await tablet.getByLabel("Wanda: la tua pagina").waitFor();
+  const { people } = await tavolo.callAs(tablet.context(), "AccountService/GetMe", {});
+  assert.equal(people.map((person) => person.name).join(), "Ulisse,Wanda");
+});

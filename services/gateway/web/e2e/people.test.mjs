@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { gather } from "./group.mjs";
 import { inspectInItalian, photograph, plainReader, settled, turn } from "./screens.mjs";
-import { becomes, initiative, open, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
+import { becomes, initiative, open, signIn, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 let tavolo, browser, group, tab, reader, leadPage;
 before(async () => {
@@ -86,6 +86,7 @@ test("With her card a member reads what was entered for her, and is told to repl
   await tab.goto(`${tavolo.base}${people}/${(await member("Hanna")).participant}`);
   await press("Stampa la sua tessera");
   const words = (await tab.locator(".card-words b").allInnerTexts()).join(" ");
+  assert.match(await tab.locator(".personal-card").innerText(), /legge quello che chi facilita.*ha visto le parole/);
   await photograph(tab, "card");
 
   const phone = await open(await newPhone(), tavolo.base, "/enter", "it");
@@ -97,6 +98,14 @@ test("With her card a member reads what was entered for her, and is told to repl
   await photograph(phone, "me-by-card");
   await inspectInItalian(phone);
   await phone.context().close();
+
+  const borrowed = await newPhone();
+  await signIn(borrowed, tavolo, { name: "Ornella", grant: "GRANT_TAKE_PART" });
+  const page = await open(borrowed, tavolo.base, "/enter", "it");
+  await page.getByLabel("Il tuo codice").fill(words);
+  await page.getByRole("button", { name: "Avanti" }).click();
+  await page.getByText("Chi usa questo dispositivo può scegliere il tuo nome").first().waitFor();
+  await borrowed.close();
 });
 
 test("Removing a person recommends ending the open invitations", async () => {

@@ -132,6 +132,34 @@ test("A member who expels an intruder gets new words, and the old ones end", asy
   await Promise.all([own.close(), other.close()]);
 });
 
+test("A phone that an intruder has signed out still asks about him", async (t) => {
+  const { secret } = await tavolo.call("AccountService/Invite", { workspace, initiative });
+  const [own, other] = await Promise.all([browser.newContext({ viewport }), browser.newContext()]);
+  const post = async (context, method, data = {}) => {
+    const address = `${base}/tavolo.api.v1.AccountService/${method}`;
+    return (await context.request.post(address, { headers: { Origin: base }, data })).json();
+  };
+  await enterAs(own, base, secret, "Vera");
+  const words = (await post(own, "MakeWayBack")).words.map((word) => word.it).join(" ");
+  await post(other, "ComeBack", { words });
+
+  const page = await open(own, base, "/", "it");
+  await page.getByText("Di' sì solo se quel dispositivo è tuo").waitFor();
+  const { devices } = await post(other, "ListDevices");
+  await post(other, "SignOut", { device: devices.find((device) => !device.here).id });
+  await page.reload();
+  await page.getByText("Poi ti fa rientrare chi facilita").waitFor();
+  await photograph(page, "intruder-signed-her-out");
+  await inspect(page, "it", (text) => t.diagnostic(text));
+
+  await page.getByRole("button", { name: "Non sono io: fallo uscire" }).click();
+  await page.getByText("Per rientrare apri l'ultimo link").first().waitFor();
+  await photograph(page, "intruder-both-out");
+  assert.ok(!(await post(other, "GetMe")).account);
+  assert.ok(!(await post(other, "ComeBack", { words })).account);
+  await Promise.all([own.close(), other.close()]);
+});
+
 test("An evaluator is asked before she joins a group, and the administrator is told", async (t) => {
   const invite = async (invitation) =>
     (await tavolo.call("AccountService/Invite", { workspace, ...invitation })).secret;

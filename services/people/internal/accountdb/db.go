@@ -117,8 +117,14 @@ func (db *DB) prepare(ctx context.Context) error {
 	if err := db.Write(ctx, Conn.convertEarlierAdmissions); err != nil {
 		return fmt.Errorf("convert earlier cards and confirmations: %w", err)
 	}
+	if err := db.Write(ctx, Conn.convertEarlierQuestions); err != nil {
+		return fmt.Errorf("convert earlier questions about new devices: %w", err)
+	}
 	if err := db.Write(ctx, Conn.endEarlierInvitations); err != nil {
 		return fmt.Errorf("end the invitations of former facilitators: %w", err)
+	}
+	if err := db.Write(ctx, Conn.limitDepartmentInvitations); err != nil {
+		return fmt.Errorf("limit the invitations to whole departments: %w", err)
 	}
 	// An earlier version, or its backup, can have members who evaluate their own department.
 	if err := db.ChangeAccess(ctx, (*Tx).endOwnEvaluations); err != nil {

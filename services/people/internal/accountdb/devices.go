@@ -94,7 +94,7 @@ func (c Conn) SignIn(device Device, client Client, account string) (id string, i
 	return id, isNew, err
 }
 
-// SignOut removes a person from a device, and deletes the device if no other person uses it.
+// SignOut removes a person from a device, and deletes the device unless another person uses it or it keeps questions.
 func (tx *Tx) SignOut(device, account string) error {
 	for _, statement := range []string{
 		`DELETE FROM device_person WHERE device = ? AND account = ?`,
@@ -106,7 +106,8 @@ func (tx *Tx) SignOut(device, account string) error {
 	}
 
 	tx.Announce(device)
-	return tx.Exec(`DELETE FROM device WHERE id = ? AND NOT EXISTS (SELECT 1 FROM device_person WHERE device = id)`, device)
+	return tx.Exec(`DELETE FROM device WHERE id = ? AND NOT EXISTS (SELECT 1 FROM device_person WHERE device = id)
+		AND NOT EXISTS (SELECT 1 FROM question WHERE asker = id)`, device)
 }
 
 // OnProbation is an SQL condition on the table device. A device on which a facilitator's word or a personal card signed
@@ -184,7 +185,10 @@ func (db *DB) DeleteExpiredDevices(ctx context.Context) error {
 		if err := tx.Exec(`DELETE FROM signed_out WHERE at < ?`, db.Ago(signOutReasonKept)); err != nil {
 			return err
 		}
-		if err := tx.Exec(`DELETE FROM asked_back WHERE refused AND created < ?`, db.Ago(refusalKept)); err != nil {
+		if err := tx.Exec(`DELETE FROM request WHERE refused AND created < ?`, db.Ago(refusalKept)); err != nil {
+			return err
+		}
+		if err := tx.Exec(`DELETE FROM question WHERE kept > 0 AND kept < ?`, db.Ago(questionsKept)); err != nil {
 			return err
 		}
 		return tx.deleteUnusedHolders()

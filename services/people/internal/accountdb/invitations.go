@@ -48,3 +48,10 @@ func (c Conn) endEarlierInvitations() error {
 	}
 	return nil
 }
+
+// limitDepartmentInvitations leaves one more use to the reusable invitations to a whole workspace that an earlier
+// version stored, unless the operator made them.
+func (c Conn) limitDepartmentInvitations() error {
+	return c.Exec(`UPDATE invitation SET uses = used + 1 WHERE initiative = '' AND (uses = 0 OR uses > used + 1)
+		AND id NOT IN (SELECT invitation FROM invitation_giver WHERE giver IS NULL)`)
+}

@@ -18,6 +18,26 @@ CREATE TABLE IF NOT EXISTS returned (
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX IF NOT EXISTS returned_by_account ON returned (account);
 
+-- The sign-ins about which a person's earlier devices ask her. A row outlasts the new device.
+CREATE TABLE IF NOT EXISTS question (
+	account TEXT NOT NULL REFERENCES account (id) ON DELETE CASCADE,
+	asker   TEXT NOT NULL REFERENCES device (id) ON DELETE CASCADE,
+	device  TEXT NOT NULL,         -- the new one
+	how     INTEGER NOT NULL,      -- Returned
+	kind    TEXT NOT NULL,
+	shared  INTEGER NOT NULL,
+	created INTEGER NOT NULL,
+	mark    TEXT NOT NULL,         -- a UUIDv7 of that moment, to compare with rows that have no time
+	kept    INTEGER NOT NULL,      -- when a new device signed the asker out; 0: it is signed in
+	PRIMARY KEY (account, asker, device, how)
+) STRICT, WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS question_by_asker ON question (asker);
+
+CREATE TRIGGER IF NOT EXISTS end_questions AFTER DELETE ON device_person BEGIN
+	DELETE FROM question WHERE account = OLD.account AND asker = OLD.device AND kept = 0;
+END;
+
+-- Earlier versions kept one request for each device here. Each start moves its rows to the table request.
 CREATE TABLE IF NOT EXISTS asked_back (
 	device     TEXT PRIMARY KEY REFERENCES device (id) ON DELETE CASCADE,
 	workspace  TEXT NOT NULL,
@@ -26,26 +46,31 @@ CREATE TABLE IF NOT EXISTS asked_back (
 	refused    INTEGER NOT NULL,
 	created    INTEGER NOT NULL
 ) STRICT, WITHOUT ROWID;
-CREATE INDEX IF NOT EXISTS asked_back_by_place ON asked_back (workspace, initiative);
 
--- The rows of asked_back that came from accepting an invitation, with what is needed to complete that.
-CREATE TABLE IF NOT EXISTS newcomer (
-	device     TEXT PRIMARY KEY REFERENCES asked_back (device) ON DELETE CASCADE,
-	id         TEXT NOT NULL UNIQUE, -- new with each request, so that an answer is for the name that was shown
-	entry      BLOB NOT NULL,        -- as entry.id
-	invitation TEXT NOT NULL REFERENCES invitation (id) ON DELETE CASCADE,
-	account    TEXT,                 -- NULL: she has none yet
-	form       BLOB NOT NULL,        -- sealed
+-- Who waits for a facilitator. The last four columns are set only for a newcomer, and complete her invitation.
+CREATE TABLE IF NOT EXISTS request (
+	id         TEXT PRIMARY KEY,   -- UUIDv7; new with each request, so that an answer is for the name that was shown
+	device     TEXT NOT NULL REFERENCES device (id) ON DELETE CASCADE,
+	workspace  TEXT NOT NULL,
+	initiative TEXT NOT NULL,
+	name       BLOB NOT NULL,      -- sealed
+	refused    INTEGER NOT NULL,
+	created    INTEGER NOT NULL,
+	invitation TEXT REFERENCES invitation (id) ON DELETE CASCADE,
+	entry      BLOB,               -- as entry.id
+	account    TEXT,               -- NULL: she has none yet
+	form       BLOB,               -- sealed
 	FOREIGN KEY (device, account) REFERENCES device_person (device, account) ON DELETE CASCADE
 ) STRICT, WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS request_by_place ON request (workspace, initiative);
+CREATE INDEX IF NOT EXISTS request_by_device ON request (device);
 
--- What is left of the request would read as a claim to a member's name.
-CREATE TRIGGER IF NOT EXISTS end_newcomer_request AFTER DELETE ON newcomer BEGIN
-	DELETE FROM asked_back WHERE device = OLD.device;
-END;
+INSERT OR REPLACE INTO request (id, device, workspace, initiative, name, refused, created)
+	SELECT device, device, workspace, initiative, name, refused, created FROM asked_back;
+DELETE FROM asked_back;
 
-CREATE TRIGGER IF NOT EXISTS refuse_newcomers AFTER UPDATE OF revoked ON invitation WHEN NEW.revoked BEGIN
-	UPDATE asked_back SET refused = 1 WHERE device IN (SELECT device FROM newcomer WHERE invitation = NEW.id);
+CREATE TRIGGER IF NOT EXISTS refuse_requests AFTER UPDATE OF revoked ON invitation WHEN NEW.revoked BEGIN
+	UPDATE request SET refused = 1 WHERE invitation = NEW.id;
 END;
 
 -- Invitations that are shown in the room of their session.
@@ -379,7 +404,7 @@ CREATE TABLE IF NOT EXISTS merge_notice (
 	initiative  TEXT NOT NULL,
 	participant TEXT NOT NULL,
 	id          TEXT NOT NULL,
-	merged_by   TEXT NOT NULL,     -- account; '': the operator, or not known
+	merged_by   TEXT NOT NULL,     -- account; '': the operator, or not known; 'intruder': one whom the person expelled
 	PRIMARY KEY (workspace, initiative, participant),
 	FOREIGN KEY (workspace, initiative, participant) REFERENCES merged (workspace, initiative, participant)
 		ON DELETE CASCADE
@@ -387,7 +412,7 @@ CREATE TABLE IF NOT EXISTS merge_notice (
 
 CREATE TABLE IF NOT EXISTS dismissed (
 	account TEXT NOT NULL REFERENCES account (id) ON DELETE CASCADE,
-	notice  TEXT NOT NULL,         -- id of an admission, a merge_notice, an ended_evaluation or a new device
+	notice  TEXT NOT NULL,         -- id of an admission, a merge_notice or an ended_evaluation
 	device  TEXT NOT NULL,         -- '': on all devices
 	PRIMARY KEY (account, notice, device)
 ) STRICT, WITHOUT ROWID;

@@ -114,7 +114,7 @@ func (d devices) switchPerson(ctx context.Context, req *peoplev1.SwitchRequest) 
 }
 
 // signOut removes a person from a device. Other people who share the device stay registered. If no person is left, the
-// device is deleted and its token becomes invalid.
+// device is deleted and its token becomes invalid, unless it keeps a question about the requesting device.
 func (d devices) signOut(ctx context.Context, req *peoplev1.SignOutRequest) (*peoplev1.SignOutResponse, error) {
 	resp := &peoplev1.SignOutResponse{}
 	return resp, d.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
@@ -129,6 +129,9 @@ func (d devices) signOut(ctx context.Context, req *peoplev1.SignOutRequest) (*pe
 				return err
 			}
 			if err := tx.NoteSignOut(apiv1.SignedOut_SIGNED_OUT_ELSEWHERE, `id = ?`, req.Device); err != nil {
+				return err
+			}
+			if err := tx.KeepQuestions(req.Account, req.Device, requestingDevice); err != nil {
 				return err
 			}
 		}

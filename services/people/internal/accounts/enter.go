@@ -102,7 +102,7 @@ func (e *acceptInvitationRequest) acceptFirstTime(requestIDHash []byte, now time
 	}
 
 	// A client that had to wait and lost the response has no cookie, so its retry comes as another device.
-	if err := e.tx.Exec(`DELETE FROM newcomer WHERE entry = ?`, requestIDHash); err != nil {
+	if err := e.tx.Exec(`DELETE FROM request WHERE entry = ?`, requestIDHash); err != nil {
 		return err
 	}
 
@@ -126,16 +126,16 @@ func (e *acceptInvitationRequest) acceptFirstTime(requestIDHash []byte, now time
 
 // enter stores requestIDHash in the table "entry", so that a retry can be recognized.
 func (e *acceptInvitationRequest) enter(account string, requestIDHash []byte, now time.Time) (err error) {
-	isNewMember := true
+	hasGained := true
 	if e.invitation.isForFirstAccount() { // the installation's first account administers every workspace
 		err = e.tx.Exec(`UPDATE account SET administers = 1 WHERE id = ?`, account)
 	} else {
-		isNewMember, err = e.addMembership(account)
+		hasGained, err = e.addMembership(account)
 	}
 	if err != nil {
 		return err
 	}
-	if isNewMember { // existing members do not use the invitation up
+	if hasGained { // a member who had the right already does not use the invitation up
 		if err := e.tx.Exec(`UPDATE invitation SET used = used + 1 WHERE id = ?`, e.invitation.id); err != nil {
 			return err
 		}
@@ -145,12 +145,17 @@ func (e *acceptInvitationRequest) enter(account string, requestIDHash []byte, no
 		return err
 	}
 
-	// A retry can sign a new device in, which would not have this device's limit. So it must not find the request.
+	// A retry can sign a new device in, which would have neither this device's limit nor the questions about it. So it
+	// must not find the request.
 	scope, err := e.tx.Scope(account, accountdb.DeviceHolder(e.resp.Device))
 	if err != nil {
 		return err
 	}
-	if scope.IsAdmitted() {
+	isInQuestion, err := e.tx.IsInQuestion(account, e.resp.Device)
+	if err != nil {
+		return err
+	}
+	if scope.IsAdmitted() || isInQuestion {
 		requestIDHash = []byte(rand.Text())
 	}
 
@@ -212,7 +217,7 @@ func (e *acceptInvitationRequest) findOrCreateAccount() (string, error) {
 	return e.tx.CreateAccount(name)
 }
 
-func (e *acceptInvitationRequest) addMembership(account string) (isNew bool, err error) {
+func (e *acceptInvitationRequest) addMembership(account string) (hasGained bool, err error) {
 	member, err := e.tx.Membership(account, e.invitation.Workspace, e.invitation.Initiative)
 	if err != nil {
 		return false, err
@@ -241,7 +246,7 @@ func (e *acceptInvitationRequest) addMembership(account string) (isNew bool, err
 		return false, err
 	}
 
-	return !member.Exists, e.checkEvaluation(account, len(extraWorkspaces))
+	return member.Grant < e.invitation.grant, e.checkEvaluation(account, len(extraWorkspaces))
 }
 
 // checkEvaluation lets an invitation to evaluate several departments give those that are not the person's own.

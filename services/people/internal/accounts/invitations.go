@@ -181,6 +181,7 @@ func (h invitations) createFirst(ctx context.Context, req *peoplev1.FirstRequest
 // create stores a new invitation. It fails with:
 //   - account/hours-out-of-range if the invitation's lifetime is invalid;
 //   - account/last-day if the expiry of the granted permission is invalid;
+//   - account/invitation-for-one if anyone but the operator invites several people to a whole workspace;
 //   - account/code-taken if another valid invitation has the same short code.
 func (h invitations) create(ctx context.Context, req *peoplev1.InviteRequest) (*peoplev1.InviteResponse, error) {
 	if !valid.IsSHA256(req.Secret) || !valid.IsSHA256(req.Code) {
@@ -192,6 +193,14 @@ func (h invitations) create(ctx context.Context, req *peoplev1.InviteRequest) (*
 	invitation, err := newInvitation(req.Invitation, now)
 	if err != nil {
 		return nil, err
+	}
+
+	// A department has no facilitator for whom the holder of a forwarded link could wait.
+	if invitation.Initiative == "" && req.Account != "" {
+		if invitation.maxUses > 1 {
+			return nil, decider.Refuse("account/invitation-for-one")
+		}
+		invitation.maxUses = 1
 	}
 
 	resp := &peoplev1.InviteResponse{

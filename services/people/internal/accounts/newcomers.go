@@ -43,11 +43,13 @@ func (e *acceptInvitationRequest) storeRequest(requestIDHash []byte) error {
 		return err
 	}
 
-	device, err := e.tx.StoreRequest(e.device, e.client, e.invitation.Workspace, e.invitation.Initiative, name)
+	request, err := e.tx.StoreRequest(e.device, e.client, accountdb.Request{
+		Workspace: e.invitation.Workspace, Initiative: e.invitation.Initiative, Name: name, Invitation: e.invitation.id,
+	})
 	if err != nil {
 		return err
 	}
-	e.resp.Device, e.resp.TokenIsNew, e.hasChangedRequests = device, e.device.ID == "", true
+	e.resp.Device, e.resp.TokenIsNew, e.hasChangedRequests = request.Device, e.device.ID == "", true
 
 	form := proto.CloneOf(e.signUpForm)
 	form.Id, form.AskIfKnown = "", false
@@ -58,14 +60,13 @@ func (e *acceptInvitationRequest) storeRequest(requestIDHash []byte) error {
 	if err != nil {
 		return fmt.Errorf("encode newcomer's form: %w", err)
 	}
-	encryptedForm, err := e.enrolments.db.Encrypt(device, accountdb.FieldNewcomerForm, string(formJSON))
+	encryptedForm, err := e.enrolments.db.Encrypt(request.ID, accountdb.FieldNewcomerForm, string(formJSON))
 	if err != nil {
 		return err
 	}
 
-	return e.tx.Exec(`INSERT INTO newcomer (device, id, entry, invitation, account, form)
-		VALUES (?, ?, ?, ?, nullif(?, ''), ?)`,
-		device, accountdb.NewID(), requestIDHash, e.invitation.id, account, encryptedForm)
+	return e.tx.Exec(`UPDATE request SET entry = ?, account = nullif(?, ''), form = ? WHERE id = ?`,
+		requestIDHash, account, encryptedForm, request.ID)
 }
 
 // checkNewcomer returns the person's name. It refuses now what would fail after the facilitator's answer.
@@ -107,28 +108,16 @@ func (e *acceptInvitationRequest) checkScope(member accountdb.Membership) error 
 	return e.tx.Exec(`ROLLBACK TO scope; RELEASE scope`)
 }
 
-// dropOwnRequest ends the wait of a newcomer who has found another way into the group, such as the room's code. On a
-// shared device, a request under another name is another person's.
+// dropOwnRequest ends the wait of a newcomer who has found another way into the group, such as the room's code.
 func (e *acceptInvitationRequest) dropOwnRequest(account string) error {
-	var encryptedName []byte
-	found, err := e.tx.Query(`SELECT name FROM asked_back JOIN newcomer USING (device)
-		WHERE device = ? AND workspace = ? AND initiative = ?`,
-		e.device.ID, e.invitation.Workspace, e.invitation.Initiative).Find(&encryptedName)
-	if err != nil || !found {
-		return err
-	}
-
-	waitingName, err := e.enrolments.db.Decrypt(e.device.ID, accountdb.FieldClaimedName, encryptedName)
+	name, err := e.tx.AccountName(account)
 	if err != nil {
 		return err
 	}
-	name, err := e.tx.AccountName(account)
-	if err != nil || (e.device.Shared && name != waitingName) {
-		return err
-	}
 
-	e.hasChangedRequests = true
-	return e.tx.DeleteRequest(e.device.ID)
+	e.hasChangedRequests, err = e.tx.DeleteOwnRequests(e.device.ID, name,
+		`invitation IS NOT NULL AND workspace = ? AND initiative = ?`, e.invitation.Workspace, e.invitation.Initiative)
+	return err
 }
 
 // AdmitNewcomers lets in the newcomers whom the answer names, each in a transaction of her own. It skips those who no
@@ -163,7 +152,7 @@ func AdmitNewcomers(
 		case decider.CodeOf(err) == "":
 			return nil, err
 		default:
-			err := db.ChangeAccess(ctx, func(tx *accountdb.Tx) error { return tx.RefuseRequest(waiting.device) })
+			err := db.ChangeAccess(ctx, func(tx *accountdb.Tx) error { return tx.RefuseRequest(id, waiting.device) })
 			if err != nil {
 				return nil, err
 			}
@@ -177,7 +166,7 @@ func AdmitNewcomers(
 }
 
 type newcomer struct {
-	device, invitation string
+	id, device, invitation string
 	// account is empty if she had none when she asked.
 	account       string
 	requestIDHash []byte
@@ -185,16 +174,17 @@ type newcomer struct {
 }
 
 func findNewcomer(db *accountdb.DB, tx *accountdb.Tx, answer *apiv1.ConfirmReturnRequest, id string) (newcomer, error) {
-	found := newcomer{form: &apiv1.EnterRequest{}}
+	found := newcomer{id: id, form: &apiv1.EnterRequest{}}
 	var encryptedForm []byte
-	err := tx.Query(`SELECT device, invitation, coalesce(account, ''), entry, form FROM newcomer JOIN asked_back USING (device)
-		WHERE id = ? AND workspace = ? AND initiative = ? AND NOT refused`, id, answer.Workspace, answer.Initiative).
+	err := tx.Query(`SELECT device, invitation, coalesce(account, ''), entry, form FROM request
+		WHERE id = ? AND workspace = ? AND initiative = ? AND invitation IS NOT NULL AND NOT refused`,
+		id, answer.Workspace, answer.Initiative).
 		ScanOr(errRequestGone, &found.device, &found.invitation, &found.account, &found.requestIDHash, &encryptedForm)
 	if err != nil {
 		return found, err
 	}
 
-	formJSON, err := db.Decrypt(found.device, accountdb.FieldNewcomerForm, encryptedForm)
+	formJSON, err := db.Decrypt(id, accountdb.FieldNewcomerForm, encryptedForm)
 	if err != nil {
 		return found, err
 	}
@@ -215,7 +205,7 @@ func (s enrolments) admit(ctx context.Context, tx *accountdb.Tx, waiting newcome
 	if err != nil {
 		return nil, err
 	}
-	isInOtherHands, err := tx.IsInOtherHands(device.ID)
+	isInOtherHands, err := tx.IsInOtherHands(waiting.id)
 	if err != nil {
 		return nil, err
 	}
@@ -245,7 +235,7 @@ func (s enrolments) admit(ctx context.Context, tx *accountdb.Tx, waiting newcome
 	if err := tx.AnnounceAccount(account); err != nil {
 		return nil, err
 	}
-	if err := tx.DeleteRequest(device.ID); err != nil {
+	if err := tx.DeleteRequest(waiting.id); err != nil {
 		return nil, err
 	}
 	return s.listPendingChanges(tx.Conn, account)

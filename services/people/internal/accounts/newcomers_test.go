@@ -1,6 +1,7 @@
 package accounts_test
 
 import (
+	"strconv"
 	"testing"
 	"time"
 
@@ -125,4 +126,57 @@ func TestWithdrawnNewcomerIsNotLetIn(t *testing.T) {
 	request := d.ask(EnterForm{Name: "Nadia"})
 	Must(d.Server, peoplecall.RequestRecovery, &peoplev1.AskBackRequest{Token: Hash("Nadia"), Withdraw: true})
 	WantEqual(t, "admitted", d.admit(request), 0)
+}
+
+func TestStrangersLeaveRoomForReturningMembers(t *testing.T) {
+	d := openDoor(t, TakePart, 0)
+	for i := range 100 {
+		d.ask(EnterForm{Name: "Stranger " + strconv.Itoa(i)})
+	}
+	WantCode(t, ErrorOf(d.TryEnter(EnterForm{Secret: "sent", Name: "One more"})), "account/back-full")
+
+	Must(d.Server, peoplecall.RequestRecovery, &peoplev1.AskBackRequest{
+		Invitation: &peoplev1.LookRequest{Secret: Hash("sent")}, Name: "Dina", NewToken: Hash("new phone"),
+	})
+}
+
+func TestSeveralNewcomersWaitOnASharedDevice(t *testing.T) {
+	d := openDoor(t, TakePart, 0)
+	nadia := d.ask(EnterForm{Name: "Nadia", NewToken: "tablet", Shared: true})
+	ugo := d.ask(EnterForm{Name: "Ugo", Token: "tablet"})
+
+	WantEqual(t, "admitted", d.admit(nadia, ugo), 2)
+	tablet := d.Me(d.Identify("tablet").Device)
+	WantLen(t, "people of the tablet", tablet.People, 2)
+	WantEqual(t, "person at the tablet", tablet.Name, "Ugo")
+}
+
+func TestInvitationToADepartmentAdmitsOnePerson(t *testing.T) {
+	d := openDoor(t, TakePart, 0)
+	invite := func(secret string, grant apiv1.Grant, uses uint32) error {
+		return Try(d.Server, peoplecall.Invite, &peoplev1.InviteRequest{
+			Account: d.Identify("Giulia").Account, Secret: Hash(secret), Code: Hash("code " + secret),
+			Invitation: &apiv1.InviteRequest{Workspace: "dsm", Grant: grant, Hours: 1, Uses: uses},
+		})
+	}
+	wantOneUse := func(secret string, first EnterForm) {
+		first.Secret = secret
+		d.Enter(first)
+		WantCode(t, ErrorOf(d.TryEnter(EnterForm{Secret: secret, Name: "Stranger"})), "account/invitation-ended")
+	}
+
+	WantCode(t, invite("several", Read, 2), "account/invitation-for-one")
+	NoError(t, invite("unlimited", Read, 0))
+	wantOneUse("unlimited", EnterForm{Name: "Eva"})
+	NoError(t, invite("promotion", Administer, 1))
+	wantOneUse("promotion", EnterForm{Token: "Eva"})
+
+	NoError(t, invite("earlier", Read, 0))
+	d.Invite("the operator's", Read, "", 0)
+	d.Stop()
+	d.Exec("accounts.db", `UPDATE invitation SET uses = 0 WHERE secret = ?`, Hash("earlier"))
+	d.Restart()
+	wantOneUse("earlier", EnterForm{Name: "Rita"})
+	d.Join("the operator's", "Ada")
+	d.Join("the operator's", "Bruno")
 }

@@ -140,7 +140,7 @@ func TestEveryEncryptedColumnIsWrappedAgain(t *testing.T) {
 	want := []string{
 		"invitation.secret", "invitation.code", "device.token", "entered_secret.secret", "entry.id", "icon.secret", "passkey.id",
 		"passkey.credential", "passkey_challenge.session", "way_back.secret", "token.secret", "login.person",
-		"login_attempt.browser", "card.secret", "signed_out.token", "newcomer.entry",
+		"login_attempt.browser", "card.secret", "signed_out.token", "request.entry",
 	}
 	for _, column := range accountdb.EncryptedColumns {
 		want = append(want, column.Table+"."+column.Name)

@@ -147,7 +147,7 @@ func TestMergedAccountsSeatsCountAsTheEvaluators(t *testing.T) {
 
 func TestClaimToAMembersNameEndsTheRight(t *testing.T) {
 	t.Parallel()
-	s, eva, elena, dina := startWithEvaluators(t)
+	s, _, elena, dina := startWithEvaluators(t)
 
 	claim := &peoplev1.AskBackRequest{
 		Invitation: &peoplev1.LookRequest{Secret: Hash("link")}, Name: "Dina", Token: Hash("Eva"), NewToken: Hash("new"),
@@ -157,9 +157,10 @@ func TestClaimToAMembersNameEndsTheRight(t *testing.T) {
 	Must(s, peoplecall.RequestRecovery, claim)
 	wantTold(s)
 
+	waiting := Must(s, peoplecall.ListRecoveries, &peoplev1.ReturnsRequest{Workspace: "dsm", Initiative: "orari"}).Returns
 	Must(s, peoplecall.ConfirmRecovery, &peoplev1.ConfirmRequest{
 		By:   elena.Account,
-		Said: &apiv1.ConfirmReturnRequest{Workspace: "dsm", Initiative: "orari", ReturnId: eva.Device, Participant: Pseudonym(dina)},
+		Said: &apiv1.ConfirmReturnRequest{Workspace: "dsm", Initiative: "orari", ReturnId: waiting[0].Id, Participant: Pseudonym(dina)},
 	})
 	wantTold(s, "Eva")
 }

@@ -88,13 +88,25 @@ func endCard(tx *accountdb.Tx, account string) error {
 	return tx.Exec(`DELETE FROM card WHERE account = ?`, account)
 }
 
-// replaceCard ends an account's card after its owner has made new words on a device, which stays signed in.
+// replaceCard ends an account's card on the word of one of its devices, which stays signed in.
 func replaceCard(tx *accountdb.Tx, account, device string) error {
 	err := tx.Exec(`UPDATE returned SET how = ? WHERE account = ? AND device = ? AND how = ?`,
 		apiv1.Returned_RETURNED_BY_WORDS, account, device, apiv1.Returned_RETURNED_BY_CARD)
 	if err != nil {
 		return err
 	}
+
+	others, err := tx.Query(`SELECT device FROM returned WHERE account = ? AND how = ?`,
+		account, apiv1.Returned_RETURNED_BY_CARD).Strings()
+	if err != nil {
+		return err
+	}
+	for _, other := range others {
+		if err := tx.KeepQuestions(account, other, device); err != nil {
+			return err
+		}
+	}
+
 	return endCard(tx, account)
 }
 
@@ -121,7 +133,7 @@ func (r Recovery) signInByCard(
 			return err
 		}
 
-		// Another device with the card proves nothing, so only the person's own devices are asked.
+		// Another device with the card proves nothing, so only the person's own devices put this one on probation.
 		return tx.Exec(`UPDATE returned SET known = ? WHERE device = ? AND account = ? AND how = ? AND ?`,
 			!hasOwnDevice, resp.Device, account, apiv1.Returned_RETURNED_BY_CARD, device.Account != account)
 	})

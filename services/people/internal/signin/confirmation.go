@@ -58,7 +58,9 @@ func (r Recovery) request(ctx context.Context, req *peoplev1.AskBackRequest) (*p
 
 		client := accountdb.Client{NewToken: req.NewToken, Kind: req.Kind, Shared: req.Shared}
 		resp.TokenIsNew = device.ID == ""
-		resp.Device, err = tx.StoreRequest(device, client, invitation.Workspace, invitation.Initiative, name)
+		request, err := tx.StoreRequest(device, client,
+			accountdb.Request{Workspace: invitation.Workspace, Initiative: invitation.Initiative, Name: name})
+		resp.Device = request.Device
 		return err
 	})
 	if err != nil {
@@ -69,10 +71,12 @@ func (r Recovery) request(ctx context.Context, req *peoplev1.AskBackRequest) (*p
 	return resp, nil
 }
 
+// withdrawRequest deletes the request that the device shows, which is its latest.
 func (r Recovery) withdrawRequest(ctx context.Context, token []byte) error {
 	var workspace, initiative string
 	err := r.db.Write(ctx, func(tx accountdb.Conn) error {
-		_, err := tx.Query(`DELETE FROM asked_back WHERE device IN (SELECT id FROM device WHERE token = ?)
+		_, err := tx.Query(`DELETE FROM request
+			WHERE id = (SELECT max(request.id) FROM request JOIN device ON device.id = device WHERE token = ?)
 			RETURNING workspace, initiative`, token).Find(&workspace, &initiative)
 		return err
 	})
@@ -85,10 +89,10 @@ func (r Recovery) withdrawRequest(ctx context.Context, token []byte) error {
 // ListRequests returns the requests that wait for a facilitator of an initiative, oldest first: those of members on a
 // new device, and those of newcomers. The API calls such a request a "return".
 func (r Recovery) ListRequests(ctx context.Context, req *peoplev1.ReturnsRequest) (*peoplev1.ReturnsResponse, error) {
-	query := r.db.Read(ctx).Query(`SELECT device, name, created,
-			coalesce(newcomer.id, ''), coalesce(may, 0), coalesce(account, '')
-		FROM asked_back LEFT JOIN newcomer USING (device) LEFT JOIN invitation ON invitation.id = invitation
-		WHERE asked_back.workspace = ? AND asked_back.initiative = ? AND NOT refused ORDER BY created, device`,
+	query := r.db.Read(ctx).Query(`SELECT request.id, name, created,
+			iif(invitation IS NULL, '', request.id), coalesce(may, 0), coalesce(account, '')
+		FROM request LEFT JOIN invitation ON invitation.id = invitation
+		WHERE request.workspace = ? AND request.initiative = ? AND NOT refused ORDER BY created, request.id`,
 		req.Workspace, req.Initiative)
 	requests, err := sqlq.Messages(query, func(row *sql.Rows, request *peoplev1.Return) (err error) {
 		var encryptedName []byte
@@ -118,14 +122,15 @@ func (r Recovery) confirm(ctx context.Context, req *peoplev1.ConfirmRequest) (*p
 		return accounts.AdmitNewcomers(ctx, r.db, answer)
 	}
 
-	// A recovery request's id (ReturnId) is the id of its device. OnlyLook asks to check without changing anything.
-	facilitator, requestingDevice, isDryRun := req.By, answer.ReturnId, req.OnlyLook
+	// OnlyLook asks to check without changing anything.
+	facilitator, isDryRun := req.By, req.OnlyLook
 	resp := &peoplev1.ConfirmResponse{}
 	err := r.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
+		var requestingDevice string
 		var encryptedName []byte
-		err := tx.Query(`SELECT name FROM asked_back WHERE device = ? AND workspace = ? AND initiative = ? AND NOT refused`,
-			requestingDevice, answer.Workspace, answer.Initiative).
-			ScanOr(decider.Refuse("account/back-unknown"), &encryptedName)
+		err := tx.Query(`SELECT device, name FROM request WHERE id = ? AND workspace = ? AND initiative = ? AND NOT refused`,
+			answer.ReturnId, answer.Workspace, answer.Initiative).
+			ScanOr(decider.Refuse("account/back-unknown"), &requestingDevice, &encryptedName)
 		if err != nil {
 			return err
 		}
@@ -136,7 +141,7 @@ func (r Recovery) confirm(ctx context.Context, req *peoplev1.ConfirmRequest) (*p
 		}
 
 		if answer.Participant == "" {
-			return tx.RefuseRequest(requestingDevice)
+			return tx.RefuseRequest(answer.ReturnId, requestingDevice)
 		}
 		if account == "" {
 			if account, err = r.createAccount(tx, answer, encryptedName); err != nil {
@@ -148,7 +153,7 @@ func (r Recovery) confirm(ctx context.Context, req *peoplev1.ConfirmRequest) (*p
 			return err
 		}
 
-		resp.LeftBehind, err = r.signInRequester(tx, answer, account)
+		resp.LeftBehind, err = r.signInRequester(tx, answer, requestingDevice, account)
 		return err
 	})
 	if err == nil && !isDryRun {
@@ -237,12 +242,12 @@ func createParticipantAccount(tx *accountdb.Tx, approval *apiv1.ConfirmReturnReq
 	})
 }
 
-// signInRequester signs the account in on the device that requested account recovery, and deletes the request from the
-// table asked_back. If the sign-in replaces another account on the device, it returns the memberships left behind.
+// signInRequester signs the account in on the device that requested account recovery, and deletes the request. If
+// the sign-in replaces another account on the device, it returns the memberships left behind.
 func (r Recovery) signInRequester(
-	tx *accountdb.Tx, answer *apiv1.ConfirmReturnRequest, account string,
+	tx *accountdb.Tx, answer *apiv1.ConfirmReturnRequest, deviceID, account string,
 ) (replacedMemberships []*apiv1.Membership, err error) {
-	device, err := tx.DeviceByID(answer.ReturnId)
+	device, err := tx.DeviceByID(deviceID)
 	if err != nil {
 		return nil, err
 	}
@@ -254,7 +259,7 @@ func (r Recovery) signInRequester(
 	}
 	client := accountdb.Client{Shared: device.Account != "" && !current.Exists}
 
-	isInOtherHands, err := tx.IsInOtherHands(device.ID)
+	isInOtherHands, err := tx.IsInOtherHands(answer.ReturnId)
 	if err != nil {
 		return nil, err
 	}
@@ -271,25 +276,27 @@ func (r Recovery) signInRequester(
 	resp, err := signInAs(r.db, tx, device, client, account, apiv1.Returned_RETURNED_CONFIRMED,
 		accountdb.HolderConfirmation)
 	if err == nil && isInOtherHands { // its user would go on in the newcomer's name
-		err = tx.Exec(`UPDATE device SET account = ? WHERE id = ?`, device.Account, device.ID)
+		err = tx.Exec(`UPDATE device SET account = nullif(?, '') WHERE id = ?`, device.Account, device.ID)
 	}
 	if err != nil {
 		return nil, err
 	}
 
-	return resp.LeftBehind, tx.DeleteRequest(device.ID)
+	return resp.LeftBehind, tx.DeleteRequest(answer.ReturnId)
 }
 
+// ownRequest returns the device's latest request, or nil. Only a shared device has several.
 func (r Recovery) ownRequest(conn accountdb.Conn, device string) (*apiv1.AskedBack, error) {
 	request := &apiv1.AskedBack{}
+	var id string
 	var encryptedName []byte
-	found, err := conn.Query(`SELECT workspace, initiative, refused, name, coalesce(id, '')
-		FROM asked_back LEFT JOIN newcomer USING (device) WHERE device = ?`, device).
-		Find(&request.Workspace, &request.Initiative, &request.Refused, &encryptedName, &request.NewcomerId)
+	found, err := conn.Query(`SELECT id, workspace, initiative, refused, name, iif(invitation IS NULL, '', id)
+		FROM request WHERE device = ? ORDER BY id DESC`, device).
+		Find(&id, &request.Workspace, &request.Initiative, &request.Refused, &encryptedName, &request.NewcomerId)
 	if err != nil || !found {
 		return nil, err
 	}
 
-	request.Name, err = r.db.Decrypt(device, accountdb.FieldClaimedName, encryptedName)
+	request.Name, err = r.db.Decrypt(id, accountdb.FieldClaimedName, encryptedName)
 	return request, err
 }

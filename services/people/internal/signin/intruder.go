@@ -4,73 +4,182 @@ import (
 	"context"
 	"slices"
 
+	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/accountdb"
 )
 
-// expelIntruder signs out a new device that a person says is not hers. It ends the words or the card that the device
-// used. The device acted as her meanwhile, so the words, passkeys and devices that were added since it came end too.
+// intrusion is a sign-in that a person says was not hers, while the transaction of her answer runs.
+type intrusion struct {
+	tx *accountdb.Tx
+	// asker is the device on which she answers.
+	account, asker string
+	// since is the time of the sign-in in Unix seconds, and mark a UUIDv7 of that moment.
+	since int64
+	mark  string
+	now   int64
+}
+
+// suspects is an SQL source with the intruder's sign-in, and the later ones about which the same device still asks. Its
+// parameters are the account, the asker and the time.
+const suspects = `question WHERE account = ?1 AND asker = ?2 AND created >= ?3`
+
+// expelIntruder signs out a new device that a person says is not hers. It ends the secrets that the device used, and
+// the ways in that were added since it came, because it acted as her meanwhile (docs/rules/ending-access.md).
 //
 // It fails with account/device-unknown unless the requesting device asks about the new one, so that an intruder cannot
-// turn it against the person's older devices.
+// turn it against the person's older devices. A requesting device that is signed out stays so: it may be a stolen phone.
 func (r Recovery) expelIntruder(ctx context.Context, req *peoplev1.SignOutRequest) (*peoplev1.SignOutResponse, error) {
-	return &peoplev1.SignOutResponse{}, r.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
-		if err := tx.RequireFullRights(req.RequestingDevice(), req.Account); err != nil {
+	return &peoplev1.SignOutResponse{}, r.db.ChangeAccess(ctx, func(tx *accountdb.Tx) (err error) {
+		i := intrusion{tx: tx, asker: req.RequestingDevice(), now: r.db.Now().Unix()}
+		if i.account, err = answeringAccount(tx, req.Account, i.asker); err != nil {
 			return err
 		}
-		newDevices, err := devicesToApprove(tx.Conn, req.Account, req.RequestingDevice())
+		err = tx.Query(`SELECT created, mark FROM question WHERE account = ? AND asker = ? AND device = ? ORDER BY created`,
+			i.account, i.asker, req.Device).ScanOr(decider.Refuse("account/device-unknown"), &i.since, &i.mark)
 		if err != nil {
 			return err
 		}
-		index := slices.IndexFunc(newDevices, func(device *apiv1.Device) bool { return device.Id == req.Device })
-		if index < 0 {
-			return decider.Refuse("account/device-unknown")
-		}
 
-		intruder := newDevices[index]
-		if err := tx.AnnounceAccount(req.Account); err != nil {
+		if err := tx.AnnounceAccount(i.account); err != nil {
 			return err
 		}
-		if err := signOutSince(tx, req.Account, intruder); err != nil {
+		if err := i.endUsedSecrets(); err != nil {
 			return err
 		}
-		return endSecrets(tx, req.Account, intruder)
+		if err := i.endOwnAdditions(); err != nil {
+			return err
+		}
+		if err := i.endAccessOfOthers(); err != nil {
+			return err
+		}
+		if err := i.reopenMerges(); err != nil {
+			return err
+		}
+		return i.signOutSuspects()
 	})
 }
 
-// signOutSince spares the later devices that a facilitator or the department's login vouched for.
-func signOutSince(tx *accountdb.Tx, account string, intruder *apiv1.Device) error {
-	devices, err := tx.Query(`SELECT device FROM returned JOIN device_person USING (device, account)
-		WHERE account = ? AND (device = ? OR created >= ? AND how IN (?, ?, ?))`,
-		account, intruder.Id, intruder.Since.GetSeconds(),
-		apiv1.Returned_RETURNED_BY_WORDS, apiv1.Returned_RETURNED_BY_ICON, apiv1.Returned_RETURNED_BY_PASSKEY).Strings()
+// endUsedSecrets spares a passkey. Otherwise the thief of an old phone could end it, and then create the first one.
+func (i intrusion) endUsedSecrets() error {
+	methods, err := sqlq.Column[apiv1.Returned](i.tx.Query(`SELECT how FROM `+suspects, i.account, i.asker, i.since))
+	if err != nil {
+		return err
+	}
+	if slices.Contains(methods, apiv1.Returned_RETURNED_BY_WORDS) {
+		if err := i.tx.Exec(`DELETE FROM way_back WHERE account = ?`, i.account); err != nil {
+			return err
+		}
+	}
+
+	// A card that was printed after the last such sign-in is not the one that he has.
+	hasCard, err := i.tx.Query(`SELECT 1 FROM card WHERE account = ?1
+		AND created <= (SELECT max(created) FROM `+suspects+` AND how = ?4)`,
+		i.account, i.asker, i.since, apiv1.Returned_RETURNED_BY_CARD).Exists()
+	if err != nil || !hasCard {
+		return err
+	}
+	return replaceCard(i.tx, i.account, i.asker)
+}
+
+// endOwnAdditions ends what the intruder may have added to the person's account.
+func (i intrusion) endOwnAdditions() error {
+	const laterChannels = `SELECT id FROM way WHERE account = ?1 AND created >= ?2`
+	for _, statement := range []string{
+		`DELETE FROM way_back WHERE account = ?1 AND created >= ?2`,
+		`DELETE FROM passkey WHERE account = ?1 AND created >= ?2`,
+		`DELETE FROM tiding WHERE way IN (` + laterChannels + `)`,
+		`DELETE FROM last_told WHERE way IN (` + laterChannels + `)`,
+		`DELETE FROM way WHERE id IN (` + laterChannels + `)`,
+		`DELETE FROM leaving WHERE account = ?1 AND asked >= ?2 AND why IS NULL AND NOT begun AND NOT again`,
+	} {
+		if err := i.tx.Exec(statement, i.account, i.since); err != nil {
+			return err
+		}
+	}
+
+	// It is not stored when a login was linked, and linking it again takes a moment.
+	return i.tx.Exec(`DELETE FROM login WHERE account = ?`, i.account)
+}
+
+// endAccessOfOthers ends the invitations, tokens and cards that the intruder may have made with the person's rights.
+func (i intrusion) endAccessOfOthers() error {
+	err := i.tx.Exec(`UPDATE invitation SET revoked = 1, code = NULL
+		WHERE id > ? AND id IN (SELECT invitation FROM invitation_giver WHERE giver = ?)`, i.mark, i.account)
+	if err != nil {
+		return err
+	}
+	err = i.tx.Exec(`UPDATE token SET withdrawn = ? WHERE withdrawn = 0 AND created >= ?
+		AND id IN (SELECT token_giver.token FROM token_giver WHERE giver = ?)`, i.now, i.since, i.account)
 	if err != nil {
 		return err
 	}
 
-	for _, device := range devices {
-		if err := tx.NoteSignOut(apiv1.SignedOut_SIGNED_OUT_ELSEWHERE, `id = ?`, device); err != nil {
-			return err
-		}
-		if err := tx.SignOut(device, account); err != nil {
+	members, err := i.tx.Query(`SELECT account FROM card WHERE printed_by = ? AND created >= ?`, i.account, i.since).Strings()
+	if err != nil {
+		return err
+	}
+	for _, member := range members {
+		if err := endCard(i.tx, member); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func endSecrets(tx *accountdb.Tx, account string, intruder *apiv1.Device) error {
-	if intruder.Returned == apiv1.Returned_RETURNED_BY_CARD {
-		if err := endCard(tx, account); err != nil {
+// reopenMerges asks the person about each seat that was merged with hers since the intruder came, because he can prove
+// a merge with her words. Only the record can separate two seats, but until she answers neither reads the other's secrets.
+func (i intrusion) reopenMerges() error {
+	var merge struct{ workspace, initiative, participant string }
+	query := i.tx.Query(`UPDATE merged SET known = 0, created = ?3 WHERE created >= ?2 AND EXISTS (
+			SELECT 1 FROM membership AS own LEFT JOIN merged AS own_merge USING (workspace, initiative, participant)
+			WHERE account = ?1 AND own.workspace = merged.workspace AND own.initiative = merged.initiative
+				AND coalesce(own_merge.first, own.participant) = merged.first)
+		RETURNING workspace, initiative, participant`, i.account, i.since, i.now)
+	merges, err := sqlq.Select(query, &merge, &merge.workspace, &merge.initiative, &merge.participant)
+	if err != nil {
+		return err
+	}
+
+	for _, m := range merges {
+		// merged_by is not '', which would pass for the operator's word at a handover.
+		err := i.tx.Exec(`INSERT OR REPLACE INTO merge_notice (workspace, initiative, participant, id, merged_by)
+			VALUES (?, ?, ?, ?, 'intruder')`, m.workspace, m.initiative, m.participant, accountdb.NewID())
+		if err != nil {
+			return err
+		}
+
+		devices, err := i.tx.Query(`SELECT id FROM device JOIN membership USING (account)
+			WHERE workspace = ? AND initiative = ?`, m.workspace, m.initiative).Strings()
+		if err != nil {
+			return err
+		}
+		i.tx.Announce(devices...)
+	}
+	return nil
+}
+
+func (i intrusion) signOutSuspects() error {
+	devices, err := i.tx.Query(`SELECT DISTINCT device FROM `+suspects, i.account, i.asker, i.since).Strings()
+	if err != nil {
+		return err
+	}
+
+	for _, device := range devices {
+		// The device may have left already, and kept questions of its own.
+		if err := i.tx.Exec(`DELETE FROM question WHERE account = ? AND ? IN (device, asker)`, i.account, device); err != nil {
+			return err
+		}
+		err := i.tx.NoteSignOut(apiv1.SignedOut_SIGNED_OUT_ELSEWHERE,
+			`id IN (SELECT device FROM device_person WHERE device = ? AND account = ?)`, device, i.account)
+		if err != nil {
+			return err
+		}
+		if err := i.tx.SignOut(device, i.account); err != nil {
 			return err
 		}
 	}
-
-	usedWords, since := intruder.Returned == apiv1.Returned_RETURNED_BY_WORDS, intruder.Since.GetSeconds()
-	if err := tx.Exec(`DELETE FROM way_back WHERE account = ? AND (? OR created >= ?)`, account, usedWords, since); err != nil {
-		return err
-	}
-	return tx.Exec(`DELETE FROM passkey WHERE account = ? AND created >= ?`, account, since)
+	return nil
 }

@@ -4,9 +4,12 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/types/known/timestamppb"
+
 	"tavolo/internal/transport/call/peoplecall"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/people"
 	. "tavolo/services/people/internal/peopletest"
 )
 
@@ -58,4 +61,210 @@ func TestExpellingEndsTheCardOrTheWordsMadeWithIt(t *testing.T) {
 		}
 		WantEqual(t, "she keeps her own words", s.Me(dina.Device).HasWayBack, !makesWords)
 	}
+}
+
+// startWithIntruder returns Dina, and a device that has just used her words "six words".
+func startWithIntruder(t *testing.T) (s *Server, dina, intruder Person) {
+	t.Parallel()
+	s, _, dina = StartWithGroup(t)
+	NoError(t, setWords(s, dina, "six words"))
+	s.AdvanceClock(time.Minute)
+	OK(useWords(s, "six words", "", "intruder"))(t)
+	return s, dina, s.Identify("intruder")
+}
+
+func wantOut(s *Server, tokens ...string) {
+	s.T.Helper()
+	for _, token := range tokens {
+		WantEqual(s.T, "account on the device "+token, s.Identify(token).Account, "")
+	}
+}
+
+func wantEnded(s *Server, phrases ...string) {
+	s.T.Helper()
+	for _, words := range phrases {
+		WantCode(s.T, ErrorOf(useWords(s, words, "", "again")), "account/words-unknown")
+	}
+}
+
+func TestIntruderCannotAnswerForHer(t *testing.T) {
+	s, dina, intruder := startWithIntruder(t)
+	second := OK(useWords(s, "six words", "", "second"))(t).Device
+
+	NoError(t, approve(s, intruder, intruder.Device))
+	NoError(t, approve(s, intruder, second))
+	NoError(t, approve(s, s.Identify("second"), intruder.Device))
+	OK(s.SignOut(intruder, intruder.Device))(t)
+	WantLen(t, "her questions", s.Me(dina.Device).NewDevices, 2)
+
+	NoError(t, expel(s, dina, intruder.Device))
+	wantOut(s, "second")
+	wantEnded(s, "six words")
+	WantLen(t, "her questions after the answer", s.Me(dina.Device).NewDevices, 0)
+}
+
+func TestHerYesEndsTheQuestionOnAllDevices(t *testing.T) {
+	s, dina, tablet := startWithIntruder(t)
+	NoError(t, approve(s, dina, tablet.Device))
+	third := OK(useWords(s, "six words", "", "third"))(t).Device
+
+	NoError(t, approve(s, tablet, third))
+	WantLen(t, "questions on her phone", s.Me(dina.Device).NewDevices, 0)
+}
+
+func TestSigningAnUnconfirmedDeviceOutStillAsks(t *testing.T) {
+	s, dina, intruder := startWithIntruder(t)
+	OK(s.SignOut(dina, intruder.Device))(t)
+
+	wantAskedAbout(s, dina, intruder.Device, apiv1.Returned_RETURNED_BY_WORDS)
+	NoError(t, expel(s, dina, intruder.Device))
+	wantEnded(s, "six words")
+}
+
+func TestSignedOutDeviceCanStillExpel(t *testing.T) {
+	s, dina, intruder := startWithIntruder(t)
+	OK(s.SignOut(intruder, dina.Device))(t)
+	NoError(t, setWords(s, intruder, "his words"))
+	OK(useWords(s, "his words", "", "second"))(t)
+
+	herPhone := s.Identify("Dina")
+	WantEqual(t, "her phone", herPhone, &peoplev1.IdentifyResponse{Device: dina.Device, Personal: true})
+	WantLen(t, "its questions", s.Me(dina.Device).NewDevices, 2)
+
+	// Her phone may be the stolen one, so the answer does not sign it in.
+	NoError(t, expel(s, herPhone, intruder.Device))
+	wantOut(s, "intruder", "second", "Dina")
+	wantEnded(s, "six words", "his words")
+	WantCode(t, expel(s, herPhone, intruder.Device), "account/signed-out")
+}
+
+func TestSigningInAgainKeepsTheElderDeviceElder(t *testing.T) {
+	s, dina, intruder := startWithIntruder(t)
+	OK(s.SignOut(intruder, dina.Device))(t)
+	s.AdvanceClock(time.Hour)
+	OK(useWords(s, "six words", "Dina", "unused"))(t)
+
+	WantCode(t, expel(s, intruder, dina.Device), "account/device-unknown")
+	NoError(t, expel(s, dina, intruder.Device))
+	WantEqual(t, "account on her phone", s.Identify("Dina").Account, dina.Account)
+}
+
+func TestLostPhoneAnswersOnlyForSixtyDays(t *testing.T) {
+	s, lost, newPhone := startWithIntruder(t)
+	OK(s.SignOut(newPhone, lost.Device))(t)
+
+	s.AdvanceClock(60 * Day)
+	WantLen(t, "questions on the last day", s.Me(lost.Device).NewDevices, 1)
+	s.AdvanceClock(time.Second)
+	WantCode(t, expel(s, s.Identify("Dina"), newPhone.Device), "account/signed-out")
+}
+
+func TestOperatorsSignOutEndsTheQuestions(t *testing.T) {
+	s, lost, _ := startWithIntruder(t)
+	OK(s.SignOut(&peoplev1.IdentifyResponse{Account: lost.Account}, lost.Device))(t)
+	WantEqual(t, "the lost phone", s.Identify("Dina"), &peoplev1.IdentifyResponse{})
+}
+
+func TestIntruderCannotRepeatAnInvitationToReturn(t *testing.T) {
+	s, dina, intruder := startWithIntruder(t)
+	id := NewID()
+	s.Enter(EnterForm{Secret: "link", Token: "intruder", ID: id})
+	NoError(t, expel(s, dina, intruder.Device))
+
+	WantCode(t, ErrorOf(s.TryEnter(EnterForm{Secret: "link", ID: id})), "account/name-missing")
+}
+
+func TestExpellingEndsWhatTheIntruderSetUp(t *testing.T) {
+	t.Parallel()
+	s, elena, dina := StartWithGroup(t)
+	s.Stop()
+	NoError(t, s.Serve(people.Options{Login: startProvider(t), Loopback: true}))
+	setUp := func(by Person, name string) {
+		s.Exec("accounts.db", `INSERT INTO way VALUES (?, ?, 0, x'00', 'it', 1, 1, 0, 0, 0, ?)`, name, by.Account, s.Now().Unix())
+		Must(s, peoplecall.Invite, &peoplev1.InviteRequest{
+			Account: by.Account, Secret: Hash(name), Code: Hash("code " + name),
+			Invitation: &apiv1.InviteRequest{Workspace: "dsm", Initiative: "orari", Grant: TakePart, Hours: 1, Uses: 1},
+		})
+		Must(s, peoplecall.StoreToken, &peoplev1.KeepTokenRequest{
+			Account: by.Account, Secret: Hash(name),
+			Token: &apiv1.CreateTokenRequest{
+				Workspace: "dsm", Name: name, Right: apiv1.TokenRight_TOKEN_RIGHT_FIGURES,
+				ExpiresAt: timestamppb.New(s.Now().Add(Week)),
+			},
+		})
+	}
+
+	setUp(elena, "hers")
+	NoError(t, setWords(s, elena, "six words"))
+	s.AdvanceClock(time.Minute)
+	OK(useWords(s, "six words", "", "intruder"))(t)
+	intruder := s.Identify("intruder")
+
+	setUp(intruder, "his")
+	printCard(s, intruder, dina, "Dina's card")
+	NoError(t, beginLogin(s, intruder).complete("intruder", "browser"))
+	NoError(t, beginLogin(s, &peoplev1.IdentifyResponse{}).complete("intruder", "browser"))
+	NoError(t, newKeyHolder(s, "intruder").use(toCreate))
+	Must(s, peoplecall.RequestErasure, &peoplev1.AskToForgetRequest{Account: intruder.Account, Here: intruder.Device})
+
+	NoError(t, expel(s, elena, intruder.Device))
+	wantOut(s, "intruder", "new")
+	wantEnded(s, "six words", "Dina's card")
+	WantCode(t, beginLogin(s, &peoplev1.IdentifyResponse{}).complete("intruder", "browser"), "account/login-unknown")
+	WantLen(t, "passkeys", Must(s, peoplecall.ListPasskeys, &peoplev1.PasskeysRequest{Account: elena.Account}).Passkeys, 0)
+	WantEqual(t, "her erasure", s.Me(elena.Device).ForgottenAt, nil)
+	WantEqual(t, "addresses for notices", selectText(s, `SELECT group_concat(id) FROM way`), "hers")
+	WantEqual(t, "valid tokens", selectText(s, `SELECT group_concat(secret = ?) FROM token WHERE withdrawn = 0`, Hash("hers")), "1")
+	WantCode(t, ErrorOf(s.TryEnter(EnterForm{Secret: "his", Name: "Ugo"})), "account/invitation-ended")
+	s.Join("hers", "Nadia")
+}
+
+func TestExpellingReopensAMergeThatHeProved(t *testing.T) {
+	s, dina, intruder := startWithIntruder(t)
+	his := Pseudonym(s.Join("link", "Ugo"))
+	Must(s, peoplecall.SetMerged, &peoplev1.SetMergedRequest{
+		Workspace: "dsm", Initiative: "orari", Merged: map[string]string{his: Pseudonym(dina)}, Proved: []string{his},
+	})
+	wantSeats(s, "Ugo", ownSeat)
+
+	NoError(t, expel(s, dina, intruder.Device))
+	wantSeats(s, "Ugo", admittedSeat)
+	WantEqual(t, "whom she is asked about", WantLen(t, "merges", s.Me(dina.Device).MergedSeats, 1)[0].Name, "Ugo")
+}
+
+func TestMemberWithOnlyACardIsAskedToo(t *testing.T) {
+	t.Parallel()
+	for _, makesWords := range []bool{false, true} {
+		s, elena, dina := StartWithGroup(t)
+		OK(s.SignOut(dina, dina.Device))(t)
+		printCard(s, elena, dina, "card")
+		OK(useWords(s, "card", "", "her phone"))(t)
+		intruder := OK(useWords(s, "card", "", "intruder"))(t).Device
+		if makesWords { // that ends the card, and signs her out
+			NoError(t, setWords(s, s.Identify("intruder"), "his words"))
+		}
+
+		wantAskedAbout(s, s.Identify("her phone"), intruder, apiv1.Returned_RETURNED_BY_CARD)
+		NoError(t, expel(s, s.Identify("her phone"), intruder))
+		wantOut(s, "intruder")
+		wantEnded(s, "card", "his words")
+		WantEqual(t, "she is signed in", s.Identify("her phone").Account != "", !makesWords)
+	}
+}
+
+func TestQuestionsAndRequestsOfEarlierVersionsStayOpen(t *testing.T) {
+	s, dina, intruder := startWithIntruder(t)
+	OK(requestRecovery(s, "link", "Bruno", "new"))(t)
+	id := selectText(s, `SELECT id FROM request`)
+
+	// An earlier version encrypted the name under the id of the device.
+	s.Stop()
+	s.Exec("accounts.db", `INSERT INTO device VALUES (?, x'00', 'phone', 0, NULL, ?2, ?2)`, id, s.Now().Unix())
+	s.Exec("accounts.db", `INSERT INTO asked_back SELECT id, workspace, initiative, name, refused, created FROM request;
+		DROP TABLE request; DROP TABLE question; DELETE FROM converted WHERE name = 'questions'`)
+	s.Restart()
+
+	wantWaiting(s, "orari", map[string]string{id: "Bruno"})
+	wantAskedAbout(s, dina, intruder.Device, apiv1.Returned_RETURNED_BY_WORDS)
+	WantLen(t, "questions on the later device", s.Me(intruder.Device).NewDevices, 0)
 }

@@ -2,11 +2,9 @@ package signin
 
 import (
 	"context"
-	"database/sql"
 	"encoding/hex"
 	"slices"
 
-	"tavolo/internal/storage/sqlq"
 	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
@@ -122,36 +120,6 @@ func (r Recovery) recover(ctx context.Context, req *peoplev1.ComeBackRequest) (*
 	return lookupByRecoveryWords.signIn(ctx, r.db, wordsHash, req.Token, client)
 }
 
-// approveDevice records that a person knows a newly signed-in device (req.Device) as their own. If they say so on a
-// device that no other person let in, the new one gets their whole account. It fails with account/device-new if the
-// approving device has limited rights itself, and with account/device-unknown if req.Device has no such sign-in.
-func (r Recovery) approveDevice(ctx context.Context, req *peoplev1.KnowRequest) (*peoplev1.KnowResponse, error) {
-	return &peoplev1.KnowResponse{}, r.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
-		if err := tx.RequireFullRights(req.RequestingDevice(), req.Account); err != nil {
-			return err
-		}
-		err := tx.Query(`SELECT 1 FROM returned WHERE device = ? AND account = ?`, req.Device, req.Account).
-			RequireRow(decider.Refuse("account/device-unknown"))
-		if err != nil {
-			return err
-		}
-
-		approver, err := tx.Scope(req.Account, accountdb.DeviceHolder(req.RequestingDevice()))
-		if err != nil {
-			return err
-		}
-		if approver.IsAdmitted() {
-			return tx.Dismiss(req.Account, req.RequestingDevice(), req.Device)
-		}
-
-		tx.Announce(req.Device)
-		if err := tx.Lift(req.Account, accountdb.DeviceHolder(req.Device)); err != nil {
-			return err
-		}
-		return tx.Exec(`UPDATE returned SET known = 1 WHERE device = ? AND account = ?`, req.Device, req.Account)
-	})
-}
-
 // dismissAdmission changes nothing if the device shows no such notice.
 func (r Recovery) dismissAdmission(
 	ctx context.Context, req *peoplev1.DismissRequest,
@@ -180,7 +148,14 @@ func (r Recovery) dismissAdmission(
 func (r Recovery) AddToView(conn accountdb.Conn, device string, view *apiv1.MeView) error {
 	var err error
 	view.AskedBack, err = r.ownRequest(conn, device)
-	if err != nil || view.Account == "" {
+	if err != nil {
+		return err
+	}
+	if view.Account == "" {
+		account, err := conn.KeptAccount(device)
+		if err == nil && account != "" {
+			view.NewDevices, err = devicesToApprove(conn, account, device)
+		}
 		return err
 	}
 
@@ -197,29 +172,10 @@ func (r Recovery) AddToView(conn accountdb.Conn, device string, view *apiv1.MeVi
 		return nil
 	}
 	if view.HasWayBack, err = conn.Query(`SELECT 1 FROM way_back WHERE account = ?`, view.Account).
-		Exists(); err != nil || limits.HoldsCard {
+		Exists(); err != nil {
 		return err
 	}
 
 	view.NewDevices, err = devicesToApprove(conn, view.Account, device)
 	return err
-}
-
-func devicesToApprove(conn accountdb.Conn, account, approvingDevice string) ([]*apiv1.Device, error) {
-	// The table "returned" lists sign-ins on new devices; "known" means approved. NOT EXISTS drops the sign-ins that
-	// are not newer than the sign-in of approvingDevice.
-	query := conn.Query(`SELECT device.id, kind, shared, returned.created, how
-		FROM returned JOIN device ON device.id = device JOIN device_person USING (device, account)
-		WHERE returned.account = ?1 AND NOT known AND device <> ?2 AND NOT EXISTS (SELECT 1 FROM returned AS own
-			WHERE own.device = ?2 AND own.account = returned.account AND own.created >= returned.created)
-			AND NOT `+accountdb.IsDismissed("returned.device")+`
-		ORDER BY returned.created`, account, approvingDevice)
-	devices, err := sqlq.Messages(query, func(row *sql.Rows, d *apiv1.Device) error {
-		return row.Scan(&d.Id, &d.Kind, &d.Shared, sqlq.Time(&d.Since), &d.Returned)
-	})
-	if err != nil {
-		return nil, err
-	}
-
-	return devices, conn.AddAdmissions(account, devices)
 }

@@ -1,10 +1,12 @@
 package signin_test
 
 import (
+	"database/sql"
 	"strconv"
 	"testing"
 	"time"
 
+	"tavolo/internal/storage/sqlq"
 	"tavolo/internal/transport/call/peoplecall"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
@@ -35,15 +37,31 @@ func wantWaiting(s *Server, initiative string, want map[string]string) {
 	got := map[string]string{}
 	req := &peoplev1.ReturnsRequest{Workspace: "dsm", Initiative: initiative}
 	for _, request := range Must(s, peoplecall.ListRecoveries, req).Returns {
-		got[request.Id] = request.Name
+		got[deviceOfRequest(s, request.Id)] = request.Name
 	}
 	WantEqual(s.T, "requests in "+initiative, got, want)
 }
 
+func deviceOfRequest(s *Server, id string) string {
+	return selectText(s, `SELECT max(device) FROM request WHERE id = ?`, id)
+}
+
+func selectText(s *Server, query string, args ...any) string {
+	s.T.Helper()
+	db := s.OpenDB("accounts.db")
+	defer db.Close()
+
+	var text sql.NullString
+	NoError(s.T, sqlq.Read(s.T.Context(), db).Query(query, args...).Scan(&text))
+	return text.String
+}
+
+// confirm answers the oldest request of a device.
 func confirm(s *Server, facilitator Person, device, participant string, onlyCheck bool) error {
+	id := selectText(s, `SELECT min(id) FROM request WHERE device = ?`, device)
 	return Try(s, peoplecall.ConfirmRecovery, &peoplev1.ConfirmRequest{
 		By: facilitator.Account, OnlyLook: onlyCheck,
-		Said: &apiv1.ConfirmReturnRequest{Workspace: "dsm", Initiative: "orari", ReturnId: device, Participant: participant},
+		Said: &apiv1.ConfirmReturnRequest{Workspace: "dsm", Initiative: "orari", ReturnId: id, Participant: participant},
 	})
 }
 
@@ -220,7 +238,7 @@ func TestRecoveryTablesAreAddedToOlderFiles(t *testing.T) {
 	t.Parallel()
 	s, _, dina := StartWithGroup(t)
 	s.Stop()
-	s.Exec("accounts.db", `DROP TABLE way_back; DROP TABLE returned; DROP TABLE asked_back`)
+	s.Exec("accounts.db", `DROP TABLE way_back; DROP TABLE returned; DROP TABLE asked_back; DROP TABLE request`)
 
 	s.Restart()
 	WantEqual(t, "sign-in", s.Identify("Dina"), dina)
@@ -262,4 +280,24 @@ func TestConfirmationLeavesASharedDeviceToItsUser(t *testing.T) {
 	NoError(t, confirm(s, elena, device, s.Enrol("orari", "u9")[0], false))
 	WantEqual(t, "person at the device", s.Me(device).Name, "Ugo")
 	WantLen(t, "people of the device", s.Me(device).People, 2)
+}
+
+func TestSharedDeviceHoldsARequestForEachMember(t *testing.T) {
+	t.Parallel()
+	s, elena, dina := StartWithGroup(t)
+	var tablet string
+	for _, name := range []string{"Dina", "Bruno", "bruno"} {
+		tablet = Must(s, peoplecall.RequestRecovery, &peoplev1.AskBackRequest{
+			Invitation: &peoplev1.LookRequest{Secret: Hash("link")},
+			Name:       name, Token: Hash("tablet"), NewToken: Hash("tablet"), Shared: true,
+		}).Device
+	}
+
+	NoError(t, confirm(s, elena, tablet, Pseudonym(dina), false))
+	WantEqual(t, "account while Bruno still waits at the tablet", s.Me(tablet).Account, "")
+	wantWaiting(s, "orari", map[string]string{tablet: "bruno"})
+
+	NoError(t, confirm(s, elena, tablet, s.Enrol("orari", "u9")[0], false))
+	WantEqual(t, "person at the tablet", s.Me(tablet).Name, "bruno")
+	WantLen(t, "people of the tablet", s.Me(tablet).People, 2)
 }

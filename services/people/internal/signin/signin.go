@@ -52,7 +52,7 @@ func signInAs(
 	}
 
 	if isPersonal { // the person has found another way in
-		if err := tx.DeleteRequest(device.ID); err != nil {
+		if err := tx.Exec(`DELETE FROM request WHERE device = ?`, device.ID); err != nil {
 			return nil, err
 		}
 	}
@@ -65,6 +65,10 @@ func signInAs(
 		if err := tx.Inherit(account, proof, accountdb.DeviceHolder(resp.Device)); err != nil {
 			return nil, err
 		}
+	}
+
+	if err := tx.AskAbout(account, resp.Device, method); err != nil {
+		return nil, err
 	}
 
 	// A new device needs approval from one of the person's other devices, unless they have no other device.

@@ -1,7 +1,7 @@
 // Notices about cards and new devices. One that another person let in names that person, and stays until it is dismissed.
 import { ask } from "../api";
 import type { AdmissionJson, DeviceJson } from "../gen/tavolo/api/v1/account_pb";
-import { me } from "../me";
+import { me, signedIn } from "../me";
 import { announce } from "../parts/announce";
 import { Button, Notice, Refused, useSending } from "../parts/form";
 import { A } from "../parts/screen";
@@ -69,6 +69,7 @@ function Admission({ admission }: { admission: AdmissionJson }) {
   );
 }
 
+// NewDevice also asks on a device that the new one has signed out.
 function NewDevice({ device, admission }: { device: DeviceJson; admission: AdmissionJson | undefined }) {
   const sending = useSending();
   const request = { device: device.id ?? "" };
@@ -83,6 +84,7 @@ function NewDevice({ device, admission }: { device: DeviceJson; admission: Admis
       const after = await ask("AccountService/SignOut", { ...request, intruder: true });
       const hasSecretEnded = (before?.hasWayBack && !after.hasWayBack) || (before?.card && !after.card);
       me.value = after;
+      if (!after.account) return announce({ key: "web/device-out-ask" });
       if (!hasSecretEnded) return announce({ key: "web/device-out-done" });
 
       // That page shows the new words, and offers them again if this request fails.
@@ -97,7 +99,7 @@ function NewDevice({ device, admission }: { device: DeviceJson; admission: Admis
       <p>
         <strong>{t("web/device-new", { when, kind: kind(device.kind).toLowerCase() })}</strong>{" "}
         {admission ? whoAdmitted(admission) : `${came(device)}.`}{" "}
-        {device.admission && !me.value?.admitted && t("web/device-new-reads")}
+        {t(signedIn() ? "web/device-new-reads" : "web/device-new-ousted")}
       </p>
       <div class="acts">
         <Button busy={sending.busy} onClick={yes}>

@@ -6,6 +6,7 @@ import { Field, Form } from "../parts/form";
 import { go, secret, address } from "../route";
 import { t } from "../words";
 import { isCode, isWords, tidy } from "./coded";
+import { SharedHere } from "./shared";
 import { WhySignedOut, cameBack } from "./signedout";
 
 // Code asks for it and has it looked at. Whoever typed it on another screen goes to the way in.
@@ -16,6 +17,7 @@ export function Code({ look }: { look?: (code: string) => Promise<unknown> }) {
       send={async () => { if (isWords(code)) cameBack(await ask("AccountService/ComeBack", { words: code }), undefined); else if (look) await look(tidy(code)); else { secret.value = tidy(code); go(address.enter()); } }}>
       {me.value?.demo && !me.value.account && <p class="notice">{t("web/code-demo")}</p>}
       <WhySignedOut />
+      {isWords(code) && <SharedHere />}
       <Field id="code" draft={false} class={isWords(code) ? "" : "code"} label={t("web/code")} hint={t("web/code-hint")} value={code} set={(v) => set(v.toUpperCase())} />
     </Form>
   );

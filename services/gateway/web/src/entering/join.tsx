@@ -16,6 +16,7 @@ import { askedLater, consentsVersion } from "./answer";
 import { destination } from "./destination";
 import { Left } from "./left";
 import { Been } from "./return";
+import { SharedHere } from "./shared";
 import { WhySignedOut } from "./signedout";
 
 interface Props {
@@ -122,7 +123,8 @@ export function Join({ invitation: i, brought, back, thisLink }: Props) {
           autoComplete="nickname"
         />
         {current && <p class="hint">{t("web/as-new-what")}</p>}
-        {!isFirst && !current && (
+        {!current && <SharedHere />}
+        {!isFirst && !current && !me.value?.shared && (
           <Check
             id="shared"
             label={t("web/shared")}

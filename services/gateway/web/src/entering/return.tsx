@@ -5,6 +5,7 @@ import { ask } from "../api";
 import { me } from "../me";
 import { Button, Field, Form, Refused, useSending } from "../parts/form";
 import { t, withWords } from "../words";
+import { SharedHere } from "./shared";
 import { cameBack } from "./signedout";
 
 const passkeys = () => withWords(import("./passkeys"), "passkeys");
@@ -20,6 +21,7 @@ export function ByPicture({ brought, back }: { brought: string; back: string | u
       send={async () => cameBack(await ask("AccountService/ComeBack", { words: brought }), back)}
     >
       <p class="lead">{t("web/back-by-picture")}</p>
+      <SharedHere />
     </Form>
   );
 }
@@ -36,6 +38,7 @@ export function Been({ back, children }: { back: string | undefined; children?: 
   return (
     <details class="fold">
       <summary>{t("web/back")}</summary>
+      <SharedHere />
       <Form
         action={t("web/back-send")}
         label={t("web/back")}

@@ -34,8 +34,10 @@ export function WhySignedOut() {
 }
 
 export function cameBack(after: MeViewJson, back: string | undefined): void {
+  // A card on another person's phone makes it a shared one.
+  const hasBecomeShared = after.shared && !me.value?.shared;
   secret.value = "";
   goAs(after, back ?? (after.card?.heldHere ? address.me : address.home));
   entered.value = !after.hasWayBack && !after.card;
-  announce({ key: "web/back-done", with: { name: after.name ?? "" } });
+  announce({ key: hasBecomeShared ? "web/back-done-shared" : "web/back-done", with: { name: after.name ?? "" } });
 }
