@@ -8,6 +8,7 @@
 //
 //   - The type of a file is determined from its content, never from its name or from what the sender claims.
 //   - Stored pictures do not reveal where, when or with which phone they were taken.
+//   - WithoutAuthor removes the author from the properties of a PDF.
 //   - A file is on disk before the log refers to it. Without the key in the log, only its length can be learned.
 //
 // The gateway authorizes access, and pkg/domain/session defines how documents belong to a meeting.

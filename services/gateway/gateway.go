@@ -79,7 +79,7 @@ type Options struct {
 	ExtractMinutes func(ctx context.Context, req *apiv1.ReadDocumentRequest) (*apiv1.ReadDocumentResponse, error)
 	// CheckMinutes, if it is not nil, may refuse a minutes file before a service parses it.
 	CheckMinutes func(ctx context.Context, name string, file []byte) error
-	// Uploads read the files that pages receive. The forms of questionnaires need them.
+	// Uploads read the files that pages receive. Attachments and the forms of questionnaires need them.
 	Uploads site.UploadReaders
 	// Sentence translates an error code into a message for users. It takes the language (it, en or it-x-facile) and the
 	// error's arguments. If it returns "", the code itself is shown.
@@ -272,7 +272,7 @@ func (g *Gateway) startServing(limits Limits) (err error) {
 
 	g.files, err = files.New(files.Config{
 		Ctx: g.ctx, Conn: options.Conn, Logger: options.Logger, Replies: g.replies, Guard: g.guard, Edge: g.edge, API: g.api,
-		Documents: options.Documents, Checkpoint: options.Checkpoint,
+		Documents: options.Documents, CleanPDF: options.Uploads.PDF, Checkpoint: options.Checkpoint,
 		History: options.WriteCommitHashes, SigningKey: options.SigningKey, Now: options.Clock,
 	})
 	if err != nil {

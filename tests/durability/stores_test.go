@@ -17,6 +17,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/testkit/testpdf"
 	"tavolo/internal/testkit/testport"
 	"tavolo/internal/transport/call/apipath"
 	"tavolo/pkg/bus"
@@ -250,7 +251,7 @@ func (s *checkedSystem) voteInSecret() {
 func (s *checkedSystem) upload() {
 	const part = "--x\r\nContent-Disposition: form-data; name=%s\r\n\r\n%s\r\n"
 	form := fmt.Sprintf(part+part+part+"--x--\r\n",
-		`"file"; filename="a.pdf"`, "%PDF-1.4 %%EOF", `"command"`, NewID(), `"text"`, "Allegato")
+		`"file"; filename="a.pdf"`, testpdf.New("Allegato", ""), `"command"`, NewID(), `"text"`, "Allegato")
 	s.post("/v1/workspaces/"+DSM+"/sessions/"+s.session+"/documents", "multipart/form-data; boundary=x", form)
 }
 

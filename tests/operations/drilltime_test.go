@@ -5,14 +5,13 @@ import (
 	"flag"
 	"fmt"
 	"io"
-	"mime/multipart"
-	"net/http"
 	"strconv"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
+	"tavolo/internal/testkit/testpdf"
 	"tavolo/pkg/backup"
 	"tavolo/services/tavolo/backups"
 	"tavolo/services/tavolo/inventory"
@@ -45,26 +44,12 @@ func TestDrill_Time(t *testing.T) {
 		for i := range *drillMeetings {
 			session := fmt.Sprint(Orari, ":m", i)
 			holdMeeting(giulia, session, 100)
-			uploadMegabyte(t, giulia, session)
-			uploadMegabyte(t, giulia, session)
+			for range 2 {
+				giulia.Upload(DSM, session, "Allegato", testpdf.New(strings.Repeat(" ", 1<<20), ""))
+			}
 		}
 		server.Stop()
 		d.timeDrill()
-	}
-}
-
-func uploadMegabyte(t *testing.T, b *Browser, session string) {
-	var body strings.Builder
-	form := multipart.NewWriter(&body)
-	file, _ := form.CreateFormFile("file", "allegato.pdf") // a Builder accepts every write
-	_, _ = io.WriteString(file, "%PDF-"+strings.Repeat(" ", 1<<20)+"%%EOF")
-	_ = errors.Join(form.WriteField("command", NewID()), form.WriteField("text", "Allegato"), form.Close())
-
-	address := b.Server.URL() + "/v1/workspaces/" + DSM + "/sessions/" + session + "/documents"
-	response, answer := MustSend(t, b.Client, http.MethodPost, address, body.String(),
-		"Origin", b.Server.URL(), "Content-Type", form.FormDataContentType())
-	if response.StatusCode != http.StatusOK {
-		t.Fatalf("upload = %d, %s; want 200", response.StatusCode, answer)
 	}
 }
 

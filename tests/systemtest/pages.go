@@ -42,25 +42,32 @@ func (b *Browser) ExpectPage(address string, form url.Values, wantStatus int, te
 
 // UploadPhoto adds a small picture to the documents of a meeting.
 func (b *Browser) UploadPhoto(workspace, session, title string) {
+	b.Server.T.Helper()
+
+	var photo strings.Builder
+	if err := png.Encode(&photo, image.NewGray(image.Rect(0, 0, 8, 8))); err != nil {
+		b.Server.T.Fatalf("draw a photo: %v", err)
+	}
+	b.Upload(workspace, session, title, photo.String())
+}
+
+// Upload adds a photo or a PDF to the documents of a meeting.
+func (b *Browser) Upload(workspace, session, title, file string) {
 	t := b.Server.T
 	t.Helper()
 
 	var body strings.Builder
 	form := multipart.NewWriter(&body)
-	file, err := form.CreateFormFile("file", "foto.png")
-	if err == nil {
-		err = errors.Join(png.Encode(file, image.NewGray(image.Rect(0, 0, 8, 8))),
-			form.WriteField("command", NewID()), form.WriteField("text", title), form.Close())
-	}
+	err := errors.Join(form.WriteField("file", file), form.WriteField("command", NewID()), form.WriteField("text", title), form.Close())
 	if err != nil {
-		t.Fatalf("write the form of a photo: %v", err)
+		t.Fatalf("write the form of a document: %v", err)
 	}
 
 	address := b.Server.URL() + "/v1/workspaces/" + workspace + "/sessions/" + session + "/documents"
 	response, data := MustSend(t, b.Client, http.MethodPost, address, body.String(),
 		"Origin", b.Server.URL(), "Content-Type", form.FormDataContentType())
 	if response.StatusCode != http.StatusOK {
-		t.Fatalf("upload a photo: status %d, want 200: %s", response.StatusCode, data)
+		t.Fatalf("upload a document: status %d, want 200: %s", response.StatusCode, data)
 	}
 	b.awaitViews(workspace)
 }

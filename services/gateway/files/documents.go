@@ -148,8 +148,14 @@ func (fl *Files) AddDocument(w http.ResponseWriter, r *http.Request) (*commandv1
 	}
 
 	fileType, strippedContent, err := documents.Sanitize(form.content)
+	if fileType == eventv1.DocumentKind_DOCUMENT_KIND_PDF {
+		strippedContent, err = fl.CleanPDF(ctx, strippedContent)
+	}
 	if err != nil {
 		return nil, form, err
+	}
+	if len(strippedContent) > session.DocumentBytesMost { // a PDF can grow a little when it is written anew
+		return nil, form, tooLargeDocument(int64(len(strippedContent)))
 	}
 
 	// The same form with the same title and file gets the same command id, so that it is recorded only once.

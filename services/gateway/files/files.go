@@ -33,6 +33,8 @@ type Config struct {
 	Now func() time.Time
 	// Documents stores the pictures and PDFs of sessions.
 	Documents *documents.Store
+	// CleanPDF returns an attached PDF without its author.
+	CleanPDF func(ctx context.Context, file []byte) ([]byte, error)
 	// Checkpoint returns a signed checkpoint (the size and root hash) of a workspace's event log. Unless since is 0,
 	// the result includes a proof that the log extends the log of that earlier size.
 	Checkpoint func(ctx context.Context, workspace string, since uint64) (*history.Standing, error)

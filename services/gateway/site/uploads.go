@@ -13,6 +13,8 @@ type UploadReaders struct {
 	// List returns the rows of a table as lines, with tabs between the cells.
 	List       func(ctx context.Context, file []byte) (string, error)
 	LimeSurvey func(ctx context.Context, file []byte, options LimeSurveyOptions) (LimeSurveyImport, error)
+	// PDF returns an attachment without its author.
+	PDF func(ctx context.Context, file []byte) ([]byte, error)
 }
 
 // LimeSurveyOptions is what the reader of a LimeSurvey file must know of the request.

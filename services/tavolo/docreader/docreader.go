@@ -4,9 +4,12 @@ package docreader
 
 import (
 	"context"
+	"errors"
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/pkg/decider"
+	"tavolo/pkg/documents"
 	"tavolo/pkg/draft"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site"
@@ -21,6 +24,7 @@ const (
 	list
 	limeSurvey
 	minutesFile
+	attachedPDF
 )
 
 // job tells the child process how to read the file that follows it.
@@ -36,6 +40,7 @@ type result struct {
 	Document   []byte // a ReadDocumentResponse
 	List       string
 	LimeSurvey site.LimeSurveyImport
+	PDF        []byte
 }
 
 // Read returns the draft minutes that it extracts from a document.
@@ -67,6 +72,13 @@ var Uploads = site.UploadReaders{
 		read, err := runInChild(ctx, job{Kind: limeSurvey, LimeSurvey: options}, file)
 		return read.LimeSurvey, err
 	},
+	PDF: func(ctx context.Context, file []byte) ([]byte, error) {
+		read, err := runInChild(ctx, job{Kind: attachedPDF}, file)
+		if _, isRefused := errors.AsType[*decider.Refusal](err); isRefused { // a draft's advice to paste the text does not fit
+			return nil, decider.Refuse("session/document-damaged")
+		}
+		return read.PDF, err
+	},
 }
 
 // maxUncheckedBytes is the size of a minutes file that cannot cost the server more than 30 MB, whatever it contains.
@@ -91,6 +103,8 @@ func (j job) run(file []byte) (read result, err error) {
 		read.LimeSurvey, err = questionnaires.ReadLimeSurvey(file, j.LimeSurvey)
 	case minutesFile:
 		_, err = importer.ParseUpload(j.Name, file)
+	case attachedPDF:
+		read.PDF, err = documents.WithoutAuthor(file)
 	}
 	return read, err
 }

@@ -11,6 +11,7 @@ import (
 
 	"tavolo/internal/testkit/testclock"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/documents"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway"
 	"tavolo/services/gateway/site"
@@ -50,6 +51,7 @@ func StartWith(t testing.TB, options gateway.Options, adjustLimits ...func(*gate
 		LimeSurvey: func(_ context.Context, file []byte, options site.LimeSurveyOptions) (site.LimeSurveyImport, error) {
 			return questionnaires.ReadLimeSurvey(file, options)
 		},
+		PDF: func(_ context.Context, file []byte) ([]byte, error) { return documents.WithoutAuthor(file) },
 	}
 
 	limits := gateway.DefaultLimits

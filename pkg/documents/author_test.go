@@ -1,0 +1,50 @@
+package documents_test
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"tavolo/internal/testkit/testpdf"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/documents"
+)
+
+func TestWithoutAuthor_KeepsThePageAndDropsTheName(t *testing.T) {
+	t.Parallel()
+
+	cleaned, err := documents.WithoutAuthor([]byte(testpdf.New("Orari del centro", "Zelinda Fabbri")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if text := string(cleaned); strings.Contains(text, "Zelinda") || !strings.Contains(text, "(Orari del centro)") {
+		t.Errorf("the file has its author, or lacks its words:\n%s", text)
+	}
+}
+
+func TestWithoutAuthor_LeavesOtherFilesAsTheyAre(t *testing.T) {
+	t.Parallel()
+
+	withPassword, err := os.ReadFile("../draft/testdata/protected/password-aes256.pdf")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for name, file := range map[string]string{
+		"no author":           testpdf.New("Orari", ""),
+		"a digital signature": testpdf.New("Delibera", "Il direttore", "<< /Type /Sig /ByteRange [0 10 20 10] >>"),
+		"a password":          string(withPassword),
+	} {
+		if got, err := documents.WithoutAuthor([]byte(file)); err != nil || string(got) != file {
+			t.Errorf("a file with %s has changed, or was refused: %v", name, err)
+		}
+	}
+}
+
+func TestWithoutAuthor_RefusesWhatIsNoPDF(t *testing.T) {
+	t.Parallel()
+
+	if _, err := documents.WithoutAuthor([]byte("%PDF-1.4 %%EOF")); decider.CodeOf(err) != "session/document-damaged" {
+		t.Errorf("got %v, want session/document-damaged", err)
+	}
+}
