@@ -2,7 +2,6 @@ package markedtext
 
 import (
 	"slices"
-	"strings"
 )
 
 // Mark returns t with a mark on each name that has none and was not dismissed, for example because its owner joined
@@ -95,10 +94,9 @@ func (n *Names) WithNewNames(t Text) Text {
 }
 
 func (n *Names) isCurrent(name Run) bool {
-	typed := " " + keyOf(splitWords(name.Typed)) + " "
 	return slices.ContainsFunc(name.People, func(id string) bool {
 		now, isKnown := n.byID[id]
 		return !isKnown || name.NicknameFor == anyName || name.NicknameFor != "" && name.NicknameFor == now.NameKey ||
-			strings.Contains(" "+keyOf(splitWords(now.Name))+" ", typed)
+			hasWords(now.Name, name.Typed)
 	})
 }

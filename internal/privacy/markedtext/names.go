@@ -30,8 +30,11 @@ type Form struct {
 	IsNickname bool
 
 	words []word
-	// needsIntroduction is true for a word that is too short or too common to count by itself, such as Hu or Papa.
+	// needsIntroduction is true for a word that is too common to count by itself, such as Li or Papa.
 	needsIntroduction bool
+	// isRespelled is true for a form that no member has in this spelling. It may need an umlaut, and a capital on its last
+	// word, which tells "D'Oria" from "d'ora".
+	isRespelled, needsUmlaut, needsFinalCapital bool
 	// bearers are all people who have the form, at any distance.
 	bearers     []string
 	distance    int
@@ -59,6 +62,12 @@ func NewNames(people []Person) *Names {
 			if len(form.words) > 1 || !person.OnlyFullName {
 				names.add(form, person)
 			}
+		}
+	}
+
+	for _, person := range people {
+		for _, form := range respelledFormsOf(person) {
+			names.add(form, person)
 		}
 	}
 
@@ -91,9 +100,9 @@ func sortLongestFirst(forms []*Form) {
 	slices.SortStableFunc(forms, func(a, b *Form) int { return cmp.Compare(len(b.words), len(a.words)) })
 }
 
-// Forms returns every form that Mark recognises wherever it stands. The caller must not modify them.
+// Forms returns every form that Mark recognises wherever it stands, in its own spelling. The caller must not modify them.
 func (n *Names) Forms() []*Form {
-	return slices.DeleteFunc(slices.Clone(n.forms), func(form *Form) bool { return form.needsIntroduction })
+	return slices.DeleteFunc(slices.Clone(n.forms), func(form *Form) bool { return form.needsIntroduction || form.isRespelled })
 }
 
 // JoinNames returns the names of the members of several groups.
@@ -116,7 +125,12 @@ func (n *Names) add(form *Form, person Person) {
 	}
 
 	shared := n.byFirstWord[first][i]
+	if form.isRespelled && !shared.isRespelled { // Mr Deluca's own spelling does not mean Ms De Luca
+		return
+	}
+
 	shared.bearers = append(shared.bearers, person.ID)
+	shared.needsUmlaut = shared.needsUmlaut && form.needsUmlaut
 	shared.NeedsCapital = shared.NeedsCapital && form.NeedsCapital
 	shared.needsIntroduction = shared.needsIntroduction && form.needsIntroduction
 	if form.words[0].isStressed() {
@@ -145,6 +159,10 @@ func (form *Form) begins(words []word) bool {
 	if !sameWords(form.words, typed) || form.NeedsCapital && !words[0].capital || form.IsNickname && !allCapital(typed) {
 		return false
 	}
+	lacksUmlaut := form.needsUmlaut && !slices.ContainsFunc(typed, func(w word) bool { return w.hasUmlaut })
+	if lacksUmlaut || form.needsFinalCapital && !typed[len(typed)-1].capital {
+		return false
+	}
 	return words[0].isIntroduced && words[0].capital || !form.needsIntroduction && !form.isOtherWord(words[0])
 }
 
@@ -153,8 +171,8 @@ func (form *Form) isOtherWord(typed word) bool {
 	return len(form.words) == 1 && typed.endsInAccent && stressedWords[typed.folded] && !form.words[0].isStressed()
 }
 
-// split is splitWords, but also tells which words are introduced as a name: by a title, as in "la signora Hu", or by
-// another word of the same member's name, as in "Hu Wei" for Wei Hu.
+// split is splitWords, but also tells which words are introduced as a name: by a title, as in "la signora Li", or by
+// another word of the same member's name, as in "Li Wei" for Wei Li.
 func (n *Names) split(text string) []word {
 	words := splitWords(text)
 	for i, w := range words {
@@ -181,7 +199,7 @@ func (n *Names) sharesBearer(form *Form, neighbour word) bool {
 	return neighbour.folded != form.words[0].folded && n.wordsOfSameBearer(form, []word{neighbour}) > 0
 }
 
-// minWordLetters keeps initials and most particles from counting as a name by themselves.
+// A word with fewer letters than minWordLetters needs its capital to count as a name.
 const minWordLetters = 3
 
 func formsOf(name string) (forms []*Form) {
@@ -206,8 +224,8 @@ func formsOf(name string) (forms []*Form) {
 
 		// Too many surnames are everyday words to list them.
 		form := &Form{Text: name[w.start:w.end], words: []word{w}, NeedsCapital: i > 0 || w.isEveryday()}
-		form.needsIntroduction = w.letters() < minWordLetters || notNames[w.folded]
-		if !form.needsIntroduction || !isTitleWord(w) {
+		form.needsIntroduction = slices.Contains(spellings.ShortWords, w.folded) || notNames[w.folded]
+		if isDoubtful := form.needsIntroduction || w.letters() < minWordLetters; !isDoubtful || !isTitleWord(w) {
 			forms = append(forms, form)
 		}
 	}

@@ -10,7 +10,7 @@ func TestMark_FindsEachWordOfADisplayedName(t *testing.T) {
 		"a name that begins with an initial":    {"G. Rossi", "Viene Rossi", "Viene Rossi=m"},
 		"a single letter is no name":            {"A", "A domani", "A domani"},
 		"two letters need their capital":        {"Li", "Li li porta", "Li=m li porta"},
-		"a short word alone is no name":         {"Yu Chen", "Yu e Chen", "Yu e Chen=m"},
+		"a short everyday word is no name":      {"Su Chen", "Su e Chen", "Su e Chen=m"},
 		"a name that was entered in lower case": {"mario rossi", "Rossi ha i guanti rossi", "Rossi=m ha i guanti rossi"},
 		"only its first word is in lower case":  {"mario Rossi", "viene mario", "viene mario=m"},
 		"a description in a displayed name":     {"Anna cucina", "Anna va in Cucina", "Anna=m va in Cucina"},
@@ -37,7 +37,16 @@ func TestMark_FindsEverySpelling(t *testing.T) {
 		{"Sara Neri", "Viene Sarà Neri", "Viene Sarà_Neri=m"},
 		{"IVO PERO", "Però viene il sig. Però", "Però viene il sig. Però=m"},
 		{"IVO PERO'", "Viene Però", "Viene Però=m"},
-		{"Wei Hu", "La signora Hu, la dott.ssa HU e Hu", "La signora Hu=m, la dott.ssa HU=m e Hu"},
+		{"Wei Hu", "La signora Hu, la dott.ssa HU e Hu", "La signora Hu=m, la dott.ssa HU=m e Hu=m"},
+		{"Wei Li", "Li saluta Li Wei", "Li saluta Li_Wei=m"},
+		{"RITA DALESSIO", "Rita D'Alessio, e D’Alessio", "Rita_D'Alessio=m, e D’Alessio=m"},
+		{"Rita D'Alessio", "RITA DALESSIO, e Dalessio", "RITA_DALESSIO=m, e Dalessio=m"},
+		{"Ivo Deluca", "Viene De Luca, con Luca", "Viene De_Luca=m, con Luca"},
+		{"Dora Neri", "D'ora in poi", "D'ora in poi"},
+		{"Ivo Da Re", "Dare una sala", "Dare una sala"},
+		{"Jürgen Müller", "Juergen Mueller, e Muller", "Juergen=m Mueller=m, e Muller=m"},
+		{"HANS MUELLER", "Hans Müller, e Mu\u0308ller", "Hans_Müller=m, e Mu\u0308ller=m"},
+		{"Noemi Neri", "Nomi e cognomi", "Nomi e cognomi"},
 		{"Wei Hu", "Viene Hu Wei", "Viene Hu=m Wei=m"},
 		{"Hu Wei", "Viene Wei Hu", "Viene Wei=m Hu=m"},
 		{"Li Na", "Li vede la signora Li, e il dottore li saluta", "Li vede la signora Li=m, e il dottore li saluta"},
@@ -51,9 +60,17 @@ func TestMark_FindsEverySpelling(t *testing.T) {
 	}
 }
 
+func TestAnotherSpellingIsNoFormerName(t *testing.T) {
+	const typed = "Viene Mueller con Rita D'Alessio."
+	names := NewNames([]Person{{ID: "h", Name: "Hans Müller"}, {ID: "r", Name: "RITA DALESSIO"}})
+	if got := names.Update(Plain(typed)).Typed(); got != typed {
+		t.Errorf("the group reads %q, want %q", got, typed)
+	}
+}
+
 func TestAShortNameIsNoFormerName(t *testing.T) {
-	text := Text{{Typed: "La signora "}, {Typed: "Hu", IsName: true, LacksOwner: true}}
-	if got := NewNames([]Person{{ID: "m", Name: "Wei Hu"}}).WithoutFormerNames(text, "").Typed(); got != text.Typed() {
+	text := Text{{Typed: "La signora "}, {Typed: "Li", IsName: true, LacksOwner: true}}
+	if got := NewNames([]Person{{ID: "m", Name: "Wei Li"}}).WithoutFormerNames(text, "").Typed(); got != text.Typed() {
 		t.Errorf("the group reads %q, want %q", got, text.Typed())
 	}
 }

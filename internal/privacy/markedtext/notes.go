@@ -140,7 +140,7 @@ func (n Note) show(privacyOf func(person string) Privacy) (parts Parts, endsWith
 		return nil, n.Layout.GetKeptOut() || Strictest(n.NamedPeople(), privacyOf) == Withheld
 	}
 
-	parts = n.Today.Show(privacyOf)
+	parts = n.Names.withoutLinksTo(n.Today, privacyOf).Show(privacyOf)
 	isRow := n.Layout.GetKind() == eventv1.ParagraphKind_PARAGRAPH_KIND_ROW
 	for _, part := range parts {
 		if n.Layout.GetKeptOut() || isRow && part.Gap == Withheld {

@@ -18,8 +18,8 @@ import (
 var spellingsJSON []byte
 
 var spellings = func() (file struct {
-	Letters       map[string]string
-	StressedWords []string
+	Letters                                    map[string]string
+	StressedWords, ShortWords, JoinedParticles []string
 }) {
 	_ = json.Unmarshal(spellingsJSON, &file) // the tests read the same file
 	return file
@@ -34,6 +34,7 @@ type word struct {
 	capital    bool
 	// endsInAccent holds for "Nicolò", and endsInApostrophe for "Nicolo'".
 	endsInAccent, endsInApostrophe bool
+	hasUmlaut                      bool
 	// joint is the punctuation between the previous word and this one, without spaces, hyphens and apostrophes.
 	joint string
 	// isIntroduced is true if the words around it show that it is a name. Only Names.split sets it.
@@ -68,7 +69,7 @@ func splitWords(text string) (words []word) {
 		first, _ := utf8.DecodeRuneInString(text[start:])
 		w := word{
 			start: start, end: end, folded: fold(text[start:end]), capital: !unicode.IsLower(first),
-			endsInAccent: endsInAccent(text[start:end]), joint: jointOf(text[at:start]),
+			endsInAccent: endsInAccent(text[start:end]), hasUmlaut: hasUmlaut(text[start:end]), joint: jointOf(text[at:start]),
 		}
 
 		if between := text[at:start]; strings.ContainsAny(between, apostrophes) {

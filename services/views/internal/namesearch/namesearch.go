@@ -197,7 +197,12 @@ func (s *Search) searchNotes(change Change) {
 	for _, meeting := range s.meetings {
 		for _, note := range markedtext.OpenNotes(change.before, meeting.Session, s.decrypt) {
 			keyID := note.Text.Sealed.GetKeyId()
-			for _, position := range note.Names.Positions(note.Sealed, s.openedByKey[string(keyID)].GetFoundNames()) {
+			positions := note.Names.Positions(note.Sealed, s.openedByKey[string(keyID)].GetFoundNames())
+			if isErasure := change.newName.Sealed == nil; isErasure {
+				positions = append(positions, note.Names.LinksTo(member, note.Sealed)...)
+			}
+
+			for _, position := range positions {
 				if slices.Contains(position.Participants, member) {
 					position.InNotes = true
 					s.keep(keyID, position)

@@ -1,5 +1,5 @@
 // Finds members' names in typed text. It is the twin of internal/privacy/markedtext/names.go, and test/marks.test.ts gives both
-// the same cases. Only the server finds the names that need a title, as in "la signora Hu".
+// the same cases. Only the server finds other spellings, such as "Mueller", and the names that need a title, as in "la signora Li".
 import { letters, stressedWords } from "../../../../../internal/privacy/markedtext/spellings.json";
 import type { NoteNameJson } from "../gen/tavolo/api/v1/notes_pb";
 import { type Run, joinRuns, plainOf, wordsOfRun } from "./runs";
