@@ -3,6 +3,7 @@ package access
 import (
 	"slices"
 
+	"tavolo/internal/privacy/audience"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/role"
@@ -232,10 +233,11 @@ func hidePrivateFields(person *apiv1.ParticipantView) {
 		person.Body = "" // the kind of an organisation tells its side
 	}
 
-	if refusedToShowName {
-		person.Name = ""
-	}
-	if person.Name != "" {
+	switch {
+	case person.Name == "": // the short id is then the group's own name for her
+	case refusedToShowName:
+		person.Name, person.Ref = "", audience.NeutralShortID(person.Participant, person.Ref)
+	default:
 		person.Ref = "" // the name is enough, and a short id can reveal the group ("u4" is a service user)
 	}
 }

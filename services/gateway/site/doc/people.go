@@ -1,11 +1,11 @@
 package doc
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"tavolo/internal/privacy/audience"
 	"tavolo/internal/wording/roletext"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/initiative"
@@ -93,7 +93,7 @@ func (p People) HidesName(id string) bool {
 		return true
 	}
 
-	isNameless := participant.Name == "" && (participant.Ref == "" || generatedShortID.MatchString(participant.Ref))
+	isNameless := participant.Name == "" && (participant.Ref == "" || audience.GeneratedShortID.MatchString(participant.Ref))
 	return isNameless || p.withholdsName(participant)
 }
 
@@ -101,16 +101,15 @@ func (p People) withholdsName(participant *apiv1.ParticipantView) bool {
 	return !p.namesEveryone && p.refusedConsent(participant, initiative.NameInMinutes)
 }
 
-// generatedShortID matches the short participant ids that Tavolo generates. People who joined by invitation get "t" and
-// a number. People whom a facilitator added get "p-" and random hex digits. web/src/parts/people.tsx has the same
-// pattern.
-var generatedShortID = regexp.MustCompile(`^(?:t(\d+)|p-([0-9a-f]{4})[0-9a-f]{6})$`)
-
 // Alias returns the label for a participant whose name is not shown, such as "Participant 10". The label is derived
 // from the participant's short id (Ref).
 func (p People) Alias(participant *apiv1.ParticipantView) string {
 	shortID := typed.Isolate(participant.Ref)
-	match := generatedShortID.FindStringSubmatch(shortID)
+	if participant.Name != "" {
+		shortID = audience.NeutralShortID(participant.Participant, participant.Ref)
+	}
+
+	match := audience.GeneratedShortID.FindStringSubmatch(shortID)
 	if match == nil { // Tavolo did not generate the id: it was imported, or is a pseudonym shown to evaluators
 		isPseudonym := strings.Contains(shortID, " ") // pseudonyms look like "persona 7"; real ids have no space
 		if isPseudonym || !p.isForMembersOnly {

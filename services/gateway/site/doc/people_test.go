@@ -1,10 +1,22 @@
 package doc
 
 import (
+	"regexp"
 	"testing"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 )
+
+func TestName_TellsNoSideOfAPersonWhoRefusesHerName(t *testing.T) {
+	t.Parallel()
+
+	refusal := []*eventv1.ConsentStated{{Consent: "name_in_minutes"}}
+	people := NewHandoutPeople("it", []*apiv1.ParticipantView{{Participant: "x", Ref: "u4", Name: "Olga", Consents: refusal}})
+	if got := people.Name("x"); !regexp.MustCompile(`^Partecipante \d+$`).MatchString(got) {
+		t.Errorf("a handout calls her %q, want a number alone", got)
+	}
+}
 
 func TestName_ShowsNoCodeForUnnamedPeople(t *testing.T) {
 	t.Parallel()
