@@ -3,6 +3,8 @@ package sqlite
 import (
 	"context"
 	"database/sql"
+	"errors"
+	"fmt"
 	"net/url"
 	"sync"
 	"time"
@@ -165,8 +167,30 @@ func (d *delayedCheckpoint) stop() {
 
 // runCheckpoint runs PRAGMA wal_checkpoint in the given mode, such as "PASSIVE". It reports whether a reader blocked
 // the checkpoint, and returns the number of pages in the write-ahead log.
-func runCheckpoint(ctx context.Context, db *sql.DB, mode string) (busy bool, walPages int, err error) {
+func runCheckpoint(ctx context.Context, db rowQuerier, mode string) (busy bool, walPages int, err error) {
 	var movedPages int
 	err = db.QueryRowContext(ctx, "PRAGMA wal_checkpoint("+mode+")").Scan(&busy, &walPages, &movedPages)
 	return busy, walPages, err
+}
+
+// truncateLog gives up after checkpointWait, because SQLite's busy handler waits while it holds the only writer.
+func truncateLog(ctx context.Context, writer *sql.DB) (busy bool, err error) {
+	conn, err := writer.Conn(ctx)
+	if err != nil {
+		return false, err
+	}
+	waitFor := func(limit time.Duration) error {
+		_, err := conn.ExecContext(context.WithoutCancel(ctx), fmt.Sprint("PRAGMA busy_timeout = ", limit.Milliseconds()))
+		return err
+	}
+
+	if err = waitFor(checkpointWait); err == nil {
+		busy, _, err = runCheckpoint(ctx, conn, "TRUNCATE")
+	}
+	return busy, errors.Join(err, waitFor(busyTimeout), conn.Close())
+}
+
+// rowQuerier is a pool or one of its connections.
+type rowQuerier interface {
+	QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row
 }

@@ -54,8 +54,10 @@ const (
 	// database. It is four times SQLite's default, so that a frequently changed page is moved less often. This saves
 	// the key store a third of its writes.
 	checkpointPages = 4000
+	// checkpointWait is how long Checkpoint waits for readers. No one can write meanwhile.
+	checkpointWait = 50 * time.Millisecond
 	// checkpointRetryDelay is the pause before EmptyLog retries when a reader blocks the checkpoint.
-	checkpointRetryDelay = 20 * time.Millisecond
+	checkpointRetryDelay = 2 * checkpointWait
 	// maxWALBytes is the size to which the write-ahead log shrinks after a checkpoint. A single long read can make
 	// it grow beyond that.
 	maxWALBytes = 16 << 20
@@ -271,7 +273,7 @@ func (db *DB) Read() *sql.DB { return db.readers }
 // content, and with SecureDelete no freed disk block does. If a reader blocks it, Checkpoint fails with the code
 // sqlite/checkpoint-busy and may be called again.
 func (db *DB) Checkpoint(ctx context.Context) error {
-	busy, _, err := runCheckpoint(ctx, db.writer, "TRUNCATE")
+	busy, err := truncateLog(ctx, db.writer)
 	if err != nil {
 		return fmt.Errorf("sqlite: checkpoint write-ahead log: %w", err)
 	}

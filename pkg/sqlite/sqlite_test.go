@@ -397,10 +397,6 @@ func inFiles(t *testing.T, folder string, needle []byte) bool {
 }
 
 func TestCheckpoint_ReportsBlockingReader(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for the busy timeout of 5 s")
-	}
-
 	t.Parallel()
 
 	db := open(t, filepath.Join(t.TempDir(), "x.db"), keyStore)
@@ -418,6 +414,14 @@ func TestCheckpoint_ReportsBlockingReader(t *testing.T) {
 
 	exec(t, db, `INSERT INTO item VALUES ('b', 1)`)
 	checkRefusal(t, db.Checkpoint(t.Context()), "sqlite/checkpoint-busy")
+
+	// If each attempt held the writer for the busy timeout, these would outlast the deadline.
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	for range 20 {
+		checkRefusal(t, db.Checkpoint(ctx), "sqlite/checkpoint-busy")
+	}
+
 	tx.Rollback()
 
 	if err := db.Checkpoint(t.Context()); err != nil {
