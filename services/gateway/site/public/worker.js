@@ -68,7 +68,8 @@ async function validCopy() {
 
 self.addEventListener("push", (event) => {
   const said = event.data?.json() ?? {};
-  event.waitUntil(self.registration.showNotification(said.title ?? "Tavolo", { body: said.body ?? "", tag: "news", data: said.page }));
+  // It has no tag, because a notice replaces another with the same tag, and makes no sound.
+  event.waitUntil(self.registration.showNotification(said.title ?? "Tavolo", { body: said.body ?? "", data: said.page }));
 });
 self.addEventListener("notificationclick", (event) => {
   event.notification.close();

@@ -222,12 +222,17 @@ test("notices arrive by browser push; the worker caches no page", async (t) => {
   await line.send("BackgroundService.setRecording", { service: "notifications", shouldRecord: true });
   await line.send("ServiceWorker.enable");
   await until("the worker", () => registrationId);
-  await line.send("ServiceWorker.deliverPushMessage", {
-    origin: tavolo.base,
-    registrationId,
-    data: JSON.stringify({ title: "C'è una novità", body: "Hai 1 novità da leggere." }),
+  const bodies = ["Hai 1 novità da leggere.", "Hai 2 novità da leggere."];
+  for (const body of bodies) {
+    const data = JSON.stringify({ title: "C'è una novità", body });
+    await line.send("ServiceWorker.deliverPushMessage", { origin: tavolo.base, registrationId, data });
+    await until("the notice", () => shown.includes(body));
+  }
+  const tags = await bruno.evaluate(async () => {
+    const notices = await (await navigator.serviceWorker.ready).getNotifications();
+    return notices.map(({ tag }) => tag);
   });
-  await until("the notice", () => shown.includes("Hai 1 novità da leggere."));
+  assert.deepEqual(tags, ["", ""], "the second notice stands beside the first");
   assert.deepEqual(await bruno.evaluate(() => caches.keys()), []);
 
   await turn(bruno, "/me?show=devices");

@@ -10,9 +10,11 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptrace"
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 
 	webpush "github.com/SherClockHolmes/webpush-go"
 
@@ -162,13 +164,16 @@ func (p *pusher) send(ctx context.Context, address string, content message, mark
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
+	var wasConnected atomic.Bool // over HTTPS, only after the handshake
+	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { wasConnected.Store(true) }})
+
 	resp, err := webpush.SendNotificationWithContext(ctx, payload, &recipient.Subscription, &webpush.Options{
 		HTTPClient: markingClient{client: p.client, markSent: markSent},
 		Subscriber: p.contact, TTL: pushTTLSeconds, RecordSize: pushRecordSize,
 		Urgency: webpush.UrgencyNormal, VAPIDPublicKey: p.publicKey, VAPIDPrivateKey: p.privateKey,
 	})
 	if err != nil {
-		return classifyPushError(err)
+		return classifyPushError(err, wasConnected.Load())
 	}
 
 	_, _ = io.CopyN(io.Discard, resp.Body, maxResponseBytes) // drain the body, so that the connection can be reused
@@ -187,15 +192,14 @@ func (p *pusher) send(ctx context.Context, address string, content message, mark
 }
 
 // classifyPushError returns a new error, because err contains the browser's endpoint, which must not be logged.
-func classifyPushError(err error) (outcome, error) {
+func classifyPushError(err error, wasConnected bool) (outcome, error) {
 	netErr, isNetErr := errors.AsType[*net.OpError](err)
-	isAddressRefused := decider.CodeOf(err) != "" // our HTTP client refuses private addresses with an error code
 	switch {
 	case errors.Is(err, outgoing.ErrHeld):
 		return retryLater, outgoing.ErrHeld
 	case isNetErr && netErr.Op == "proxyconnect": // safe to wrap, because it names only the proxy
 		return retryLater, fmt.Errorf("people: failed to connect to a push service: %w", netErr)
-	case isAddressRefused, isNetErr && netErr.Op == "dial":
+	case !wasConnected:
 		return retryLater, errors.New("people: failed to connect to a push service")
 	default: // the request may have arrived
 		return sentOrUnknown, errors.New("people: no response from a push service")

@@ -8,6 +8,7 @@ import (
 	"crypto/hkdf"
 	"crypto/rand"
 	"crypto/sha256"
+	"crypto/tls"
 	"encoding/base64"
 	"io"
 	"net/http"
@@ -117,6 +118,27 @@ func TestBrowserNotificationIsEncrypted(t *testing.T) {
 	moved.Sessions[1].StartsAt = inHours(1)
 	f.initiative.Store(moved)
 	f.waitUntil("the browser is deleted", func() bool { return len(f.channels(ada)) == 0 })
+}
+
+func TestNews_IsSentAgainAfterAFailedHandshake(t *testing.T) {
+	t.Parallel()
+	f, ada, browser := startWithBrowser(t)
+
+	var handshakes atomic.Int32
+	untrusted := httptest.NewUnstartedServer(nil)
+	untrusted.TLS = &tls.Config{GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) {
+		handshakes.Add(1)
+		return nil, nil
+	}}
+	untrusted.StartTLS()
+	t.Cleanup(untrusted.Close)
+	browser.serviceURL = untrusted.URL
+
+	OK(f.subscribe(ada, &apiv1.AskForNewsRequest{Browser: browser.subscription("/1", "")}))(t)
+	f.waitForNextCheck()
+
+	f.initiative.Store(viewWithNews(ada))
+	f.waitUntil("the notice is tried a second time", func() bool { return handshakes.Load() >= 2 })
 }
 
 func TestNews_KeepsBrowserWhenKeyIsRefused(t *testing.T) {
