@@ -43,7 +43,7 @@ func IDInLine(workspace, line string, sequence uint64) string {
 func Page(workspace, decision string) string { return "/w/" + workspace + "/d/" + decision + "/page" }
 
 // DeliveryAttempts is the maximum number of attempts to deliver an entry to a webhook.
-const DeliveryAttempts = 16
+const DeliveryAttempts = 23
 
 // tagYear is the date part of the tag URIs. It is the year in which their format was defined, and must never change.
 const tagYear = "2026"

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"tavolo/internal/transport/call/feedcall"
+	"tavolo/pkg/feed"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/feeds"
@@ -207,8 +208,8 @@ func TestDisabledWebhookContinuesWhereItStopped(t *testing.T) {
 	if webhook := server.webhook(subscription.Id); webhook.Reason != "feeds/webhook-fails" || webhook.Status != http.StatusBadGateway || webhook.Cursor != 0 {
 		t.Errorf("webhook = %v, want feeds/webhook-fails with status 502 at cursor 0", webhook)
 	}
-	if got := receiver.allAttempts(); len(got) != 16 || slices.ContainsFunc(got, func(attempt string) bool { return attempt != "a:1 502" }) {
-		t.Errorf("%d attempts: %v; want 16 of a:1", len(got), got)
+	if got := receiver.allAttempts(); len(got) != feed.DeliveryAttempts || slices.ContainsFunc(got, func(attempt string) bool { return attempt != "a:1 502" }) {
+		t.Errorf("%d attempts: %v; want %d of a:1", len(got), got, feed.DeliveryAttempts)
 	}
 
 	receiver.setResponse(accept)
@@ -252,8 +253,8 @@ func TestRejectedEntryBecomesADeadLetter(t *testing.T) {
 
 	// rejected again: it stays a dead letter
 	mustSend(server, feedcall.Replay, act)
-	// entry 2 was sent 16 times and once more, the others once
-	eventually(t, "the dead letter is resent", func() bool { return len(receiver.allAttempts()) == 19 })
+	// entry 2 had all its attempts and one more, the others once
+	eventually(t, "the dead letter is resent", func() bool { return len(receiver.allAttempts()) == feed.DeliveryAttempts+3 })
 	receiver.setResponse(accept)
 
 	if n := mustSend(server, feedcall.Replay, &feedv1.WebhookActRequest{Webhook: added.Webhook.Id, Numbers: []uint64{2, 99}}).Replayed; n != 1 {

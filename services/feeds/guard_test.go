@@ -130,7 +130,6 @@ func TestClientReachesOnlyNamedInternalReceivers(t *testing.T) {
 func TestBackoffGrowsWithJitter(t *testing.T) {
 	t.Parallel()
 
-	total := time.Duration(0)
 	for failures := 1; failures < maxAttempts; failures++ {
 		longest := min(maxRetryDelay, firstRetryDelay<<min(failures-1, 20))
 		seen := map[time.Duration]bool{}
@@ -145,11 +144,5 @@ func TestBackoffGrowsWithJitter(t *testing.T) {
 		if len(seen) < 15 {
 			t.Errorf("after %d failures %d different waits, want at least 15", failures, len(seen))
 		}
-
-		total += longest
-	}
-
-	if total < 20*time.Hour || total > 40*time.Hour {
-		t.Errorf("sum of the longest waits = %s, want 20 to 40 hours", total)
 	}
 }

@@ -36,7 +36,7 @@ import (
 
 const (
 	// maxAttempts is how often an entry is posted before the webhook is disabled or the entry becomes a dead letter.
-	// The attempts span about a day and a half at most (see backoff).
+	// The attempts span three to six days (see backoff), so that they outlast a long weekend.
 	maxAttempts = feed.DeliveryAttempts
 	// maxDeadLetters is the number of dead letters (entries that the receiver rejected) at which a webhook is disabled.
 	maxDeadLetters = 1000

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// A receiver that is repaired within a night misses no entry, even if it responded with 4xx meanwhile.
-func TestEntryIsRetriedForAtLeastADay(t *testing.T) {
+// A receiver that is repaired after a long weekend misses no entry, even if it responded with 4xx meanwhile.
+func TestEntryIsRetriedForAtLeastThreeDays(t *testing.T) {
 	t.Parallel()
 	total := time.Duration(0)
 	for failures := 1; failures < maxAttempts; failures++ {
@@ -18,8 +18,8 @@ func TestEntryIsRetriedForAtLeastADay(t *testing.T) {
 		total += wait
 	}
 
-	if total < 19*time.Hour || total > 39*time.Hour {
-		t.Errorf("the last attempt is made after %s, want 19 to 39 hours", total)
+	if total < 75*time.Hour || total > 151*time.Hour {
+		t.Errorf("the last attempt is made after %s, want 75 to 151 hours", total)
 	}
 }
 
