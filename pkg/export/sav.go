@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 	"unicode/utf8"
 )
 
@@ -18,13 +19,14 @@ import (
 // follows "System File Format" in the PSPP manual, and a test reads the result with PSPP.
 //
 // A non-numeric code is stored as its 1-based position among the column's values, with a label in the chosen language.
-// A missing value is system-missing, and a suppressed count is the user-missing value -9. Texts over 255 bytes are
-// truncated at a character boundary.
+// A missing value is system-missing, and a suppressed count is the user-missing value -9. A text over 255 bytes ends
+// after a whole word, with an ellipsis.
 
 const (
-	// maxTextBytes and maxLabelBytes are limits of the format and of SPSS, in bytes.
-	maxTextBytes  = 255
-	maxLabelBytes = 120
+	// These are limits of the format and of SPSS, in bytes.
+	maxTextBytes      = 255
+	maxLabelBytes     = 120
+	maxFileLabelBytes = 64
 	// savSuppressed is written in place of a count that is hidden for privacy. The file declares it as a missing value.
 	savSuppressed = -9
 	// savSystemMissing is the number with which SPSS marks an empty numeric cell.
@@ -88,7 +90,7 @@ func truncateAtWord(text string, n int) string {
 	}
 
 	short := truncate(text, n-len(ellipsis))
-	if space := strings.LastIndexByte(short, ' '); space > 0 {
+	if space := strings.LastIndexFunc(short, unicode.IsSpace); space > 0 {
 		short = short[:space]
 	}
 
@@ -156,7 +158,7 @@ func (s *savWriter) writeHeader(t *Table, lang string, createdAt time.Time, elem
 	s.writeFloat(100) // compression bias, unused
 	s.writeText(createdAt.UTC().Format("02 Jan 06"), 9)
 	s.writeText(createdAt.UTC().Format("15:04:05"), 8)
-	s.writeText(t.Labels.In(lang), 64)
+	s.writeText(truncateAtWord(t.Labels.In(lang), maxFileLabelBytes), maxFileLabelBytes)
 	s.Write(make([]byte, 3)) // padding
 }
 
@@ -179,7 +181,7 @@ func (v *savVariable) format() int32 {
 
 func (s *savWriter) writeVariable(v *savVariable, lang string) {
 	missing := v.missingValues()
-	label := truncate(v.Labels.In(lang), maxTextBytes)
+	label := truncateAtWord(v.Labels.In(lang), maxTextBytes)
 	printFormat, writeFormat := v.format(), v.format() // SPSS wants one format for display and one for export
 	const hasLabel = 1
 	s.writeInts(recordVariable, int32(v.width), hasLabel, int32(len(missing)), printFormat, writeFormat)
@@ -295,7 +297,7 @@ func (s *savWriter) writeCell(v *savVariable, cell any) {
 	switch value := cell.(type) {
 	case string:
 		if v.Kind == Text {
-			s.writeText(truncate(value, v.width), 8*v.elementCount())
+			s.writeText(truncateAtWord(value, v.width), 8*v.elementCount())
 			return
 		}
 		s.writeFloat(v.numericCode(v.valueIndex(value)))

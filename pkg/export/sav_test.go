@@ -211,7 +211,7 @@ func TestWriteSAV_WritesDataAndLabels(t *testing.T) {
 	want := [][]any{
 		{"DSM Forlì", 2.0, 12.0, 0.1875, day, day + 9.5*3600, "=HYPERLINK(\"http://x\")"},
 		{"", systemMissing, -3.0, -2.5, systemMissing, systemMissing, "one, \"two\"; three\nfour"},
-		{"+39", 1.0, -9.0, systemMissing, 86400.0, day + 9.5*3600, strings.Repeat("è", 127)},
+		{"+39", 1.0, -9.0, systemMissing, 86400.0, day + 9.5*3600, strings.Repeat("è", 126) + "…"},
 	}
 	assertEqual(t, "rows", r.rows, want)
 	assertEqual(t, "rows of an empty table", len(readSAV(t, writeSAV(t, &sampleDocument().Tables[1], "en")).rows), 0)
@@ -231,6 +231,18 @@ func TestWriteSAV_WidthsDoNotDependOnTexts(t *testing.T) {
 
 	assertEqual(t, "dictionary with long texts",
 		dictionary("dsm-nord-ovest", strings.Repeat("x", 200)), dictionary("dsm", "x"))
+}
+
+func TestWriteSAV_CutsATextAfterAWord(t *testing.T) {
+	t.Parallel()
+
+	table := &export.Table{
+		Name: "t", Labels: sameLabel("t"), Columns: []export.Column{{Name: "text", Labels: sameLabel("c")}},
+		Rows: [][]any{{strings.Repeat("pulmino ", 40)}},
+	}
+	if want := strings.Repeat("pulmino ", 30) + "pulmino… "; !bytes.Contains(writeSAV(t, table, "it"), []byte(want)) {
+		t.Errorf("the file lacks the text %q", want)
+	}
 }
 
 // SPSS shows at most 120 bytes of a value label, so longer ones end after a whole word with an ellipsis.
