@@ -1,6 +1,7 @@
 package minutes
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -20,10 +21,15 @@ var italianWords = map[string]string{
 	"questionario": "questionnaire", "sondaggio": "questionnaire", "survey": "questionnaire", "fonti": "sources",
 }
 
+var otherWordForUser = regexp.MustCompile(`^(service[-_]?users?|patients?|pazient[ei])$`)
+
 // MeantConstituency returns the standard side of which code looks like a misspelling, or "".
 func MeantConstituency(code string) string {
 	if slices.Contains(standardConstituencies, code) {
 		return ""
+	}
+	if otherWordForUser.MatchString(code) {
+		return "user"
 	}
 	return closestWord(code, standardConstituencies)
 }

@@ -23,18 +23,23 @@ func TestRefusalsOfCallsAndAddressesNameTheField(t *testing.T) {
 		WantBody(`"field":"asOf"`, `"expected":"time"`)
 }
 
-func TestReceiptWarnsOfAMisspeltSide(t *testing.T) {
+func TestAMisspeltSideIsRefused(t *testing.T) {
 	t.Parallel()
 
 	server := Start(t)
 	enrol := func(side string) Response {
 		return server.Post(apipath.InitiativeServiceEnrolParticipants,
-			`{"workspace":"dsm","initiative":"orari","enrolments":[{"ref":{"clear":"u1"},"constituency":"`+side+`"}]}`).WantOK()
+			`{"workspace":"dsm","initiative":"orari","enrolments":[{"ref":{"clear":"u1"},"constituency":"`+side+`"}]}`)
 	}
 
-	enrol("users").WantBody(`"fields":["enrolments[0].constituency"]`, "meant=user")
-	enrol("service_user").WantBody("meant=user")
-	enrol("user").WantBodyWithout("warning")
-	enrol("volunteer").WantBodyWithout("warning")
-	server.Post(openSession, `{"workspace":"dsm","session":"orari:s","unnamed":{"familiari":2}}`).WantBody("meant=family")
+	const code = "command/misspelt-side"
+	enrol("users").WantRefusal(http.StatusBadRequest, code).WantBody(`"field":"enrolments[0].constituency"`, "meant=user")
+	enrol("service_user").WantRefusal(http.StatusBadRequest, code).WantBody("meant=user")
+	server.Post(openSession, `{"workspace":"dsm","session":"orari:s","unnamed":{"familiari":2}}`).
+		WantRefusal(http.StatusBadRequest, code).WantBody("meant=family")
+
+	enrol("user").WantOK()
+	enrol("volunteer").WantOK()
+	server.Post(apipath.DecisionServiceOpenVoting,
+		`{"workspace":"dsm","decision":"orari:s:d","electors":[{"participant":"p1","constituency":"users"}]}`).WantOK()
 }

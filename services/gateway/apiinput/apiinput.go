@@ -1,5 +1,5 @@
 // Package apiinput tells a program which field of its request is at fault, and which form that field takes. It refuses
-// nothing itself: it explains a refusal after the fact, so that codes and what is accepted stay as they are.
+// only misspelt sides itself, and explains every other refusal after the fact.
 package apiinput
 
 import (

@@ -223,7 +223,7 @@ func TestGuideListsEveryForm(t *testing.T) {
 	}
 	for _, key := range catalogue.Codes("en") {
 		name, isInput := strings.CutPrefix(key, "input/")
-		isForm := isInput && !slices.Contains([]string{"check", "missing", "misspelt-side", "other-title"}, name)
+		isForm := isInput && !slices.Contains([]string{"check", "missing"}, name)
 		if isForm && !strings.Contains(string(guide), "`"+name+"`") {
 			t.Errorf("docs/api.md lacks the form %s", name)
 		}

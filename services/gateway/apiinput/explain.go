@@ -15,7 +15,7 @@ import (
 // vote has closed.
 func Explain(request proto.Message, err error) error {
 	refusal, isRefusal := errors.AsType[*decider.Refusal](err)
-	if !isRefusal {
+	if _, isExplained := errors.AsType[*Fault](err); isExplained || !isRefusal {
 		return err
 	}
 

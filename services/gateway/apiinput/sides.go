@@ -1,47 +1,44 @@
 package apiinput
 
 import (
-	"regexp"
-
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/pkg/decider"
 	"tavolo/pkg/minutes"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// MisspeltSide is a side in a command that resembles a standard one, but counts as a side of its own.
-type MisspeltSide struct{ Field, Meant string }
-
-// maxMisspeltSides keeps the warning about a whole assembly readable.
-const maxMisspeltSides = 10
-
-// The check of minutes files cannot learn these words, because it would then refuse files that a release accepted.
-var otherWordForUser = regexp.MustCompile(`^(service[-_]?users?|patients?|pazient[ei])$`)
-
-func meantSide(code string) string {
-	if otherWordForUser.MatchString(code) {
-		return "user"
-	}
-	return minutes.MeantConstituency(code)
-}
-
-// MisspeltSides applies the check of minutes files to a command.
-func MisspeltSides(command proto.Message) (found []MisspeltSide) {
-	check := func(p place, code string) {
-		if meant := meantSide(code); meant != "" && len(found) < maxMisspeltSides {
-			found = append(found, MisspeltSide{p.path(), meant})
-		}
+// CheckSides refuses a side that resembles a standard one, as minutes files do. It would count as a side of its own.
+func CheckSides(command proto.Message) error {
+	switch command.(type) {
+	case *commandv1.CastBallots, *commandv1.CastSecretBallot: // they name no side, and the search would slow a large vote
+		return nil
 	}
 
 	for p := range places(command.ProtoReflect()) {
-		switch {
-		case !p.isSet() || contentOf(p.field) != side:
-		case p.field.IsMap():
-			for code := range p.value.Map().Range {
-				check(p, code.String())
+		for _, code := range p.newSides() {
+			if meant := minutes.MeantConstituency(code); meant != "" {
+				refusal := decider.Refuse("command/misspelt-side", "meant", meant)
+				return &Fault{Refusal: refusal, Field: p.path(), Form: p.form(), HasForm: true}
 			}
-		case !p.isCollection():
-			check(p, p.value.String())
 		}
 	}
-	return found
+	return nil
+}
+
+var electorMessage = (&eventv1.Elector{}).ProtoReflect().Descriptor().FullName()
+
+// newSides omits a voter's side, which only repeats the record. A member whose side is already misspelt can still vote.
+func (p place) newSides() (codes []string) {
+	switch {
+	case !p.isSet() || contentOf(p.field) != side || p.field.ContainingMessage().FullName() == electorMessage:
+	case p.field.IsMap():
+		for code := range p.value.Map().Range {
+			codes = append(codes, code.String())
+		}
+	case !p.isCollection():
+		codes = append(codes, p.value.String())
+	}
+	return codes
 }

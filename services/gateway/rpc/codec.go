@@ -65,7 +65,7 @@ func encode(response any, marshal func(proto.Message) ([]byte, error)) ([]byte, 
 // Commits. Marshal has a fast path for this common case.
 func isPlainReceipt(r *commandv1.Receipt) bool {
 	return r.Correction == nil && r.WordsKept == nil && r.AwaitsAnswer == nil && r.Ballot == nil &&
-		r.BlindSignature == nil && r.Warning == nil
+		r.BlindSignature == nil
 }
 
 // Unmarshal parses JSON strictly into message, an *envelope. A parse error is stored in the envelope, not returned.

@@ -9,7 +9,6 @@ import (
 	"connectrpc.com/connect"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/edge"
 	"tavolo/services/gateway/reply"
@@ -79,9 +78,6 @@ func (api *API) serveConnect(
 	result, err := api.run(ctx, method, req, cmdID)
 	if err != nil {
 		return nil, toConnectError(method.nameField(req.Message, err))
-	}
-	if receipt, ok := result.(*commandv1.Receipt); ok && method.isCommand() {
-		receipt.Warning = api.warnOfSides(req.Message, r.Header())
 	}
 	api.addSentences(ctx, req.Message, result, r.Header())
 

@@ -14,6 +14,7 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/apiinput"
 	"tavolo/services/gateway/reply"
 )
 
@@ -39,6 +40,9 @@ func (api *API) run(ctx context.Context, method *Method, req *access.Request, co
 	if method.isCommand() {
 		if typeName := findUnknownField(req.Message.ProtoReflect()); typeName != "" {
 			return nil, decider.Refuse("command/unknown-field", "in", typeName)
+		}
+		if err := apiinput.CheckSides(req.Message); err != nil {
+			return nil, err
 		}
 		spellOutRuns(req.Message.ProtoReflect())
 	}
