@@ -26,7 +26,7 @@ func (c *checker) checkDecision(d *Decision, n *node) {
 
 	c.checkTallies(d, n)
 	c.checkClaimedConsensus(d, n)
-	c.warnOfIgnoredOutcome(d, n)
+	c.checkOutcomeWithoutVote(d, n)
 	c.checkFollowed(d, n)
 	c.checkActs(d.Acts, n.get("acts"))
 	if d.Charter != nil {
@@ -132,9 +132,8 @@ func (c *checker) checkClaimedConsensus(d *Decision, n *node) {
 	}
 }
 
-// A decision without a vote is adopted whatever `stated_outcome` says. Released versions accept such a file, so it is
-// no error.
-func (c *checker) warnOfIgnoredOutcome(d *Decision, n *node) {
+// A decision without a vote is adopted whatever `stated_outcome` says.
+func (c *checker) checkOutcomeWithoutVote(d *Decision, n *node) {
 	rule := d.rule()
 	if rule == nil || rule.Method != MethodAgreement && rule.Method != MethodElsewhere {
 		return
@@ -142,7 +141,7 @@ func (c *checker) warnOfIgnoredOutcome(d *Decision, n *node) {
 
 	isDeferred := slices.ContainsFunc(d.Acts, func(act Act) bool { return act.Kind == ActDeferred })
 	if !isDeferred && d.StatedOutcome != "" && d.StatedOutcome != OutcomeAdopted {
-		c.warn(n.get("stated_outcome"), "minutes/outcome-without-vote",
+		c.reportContradiction(n.get("stated_outcome"), "minutes/outcome-without-vote",
 			"method", string(rule.Method), "outcome", string(d.StatedOutcome))
 	}
 }

@@ -113,7 +113,7 @@ func (c *checker) checkRespondents(source *Source, n *node) {
 	allGroupsUnknown := source.Asked.sum() == askedWithoutGroup &&
 		answeredByGroup.sum() == answeredByGroup[unknownConstituency]
 	if allGroupsUnknown && len(source.Respondents) == 0 {
-		c.warn(n, "minutes/source-without-constituencies", "id", shorten(source.ID))
+		c.remark(n, "minutes/source-without-constituencies", "id", shorten(source.ID))
 	}
 
 	// Respondents who are listed by name require exact counts by constituency, and cannot outnumber the total.
@@ -183,7 +183,7 @@ func (c *checker) checkQuestion(source *Source, question *SourceQuestion, n *nod
 	case isExact && len(counts) > 0 && !sumIsConsistent:
 		c.report(n, "minutes/counts-differ", "found", formatInt(countsSum), "answered", formatInt(respondents))
 	case respondents > 0 && respondents < minAnswersForCounts: // the import drops such small counts for privacy
-		c.warn(n, "minutes/counts-not-recorded")
+		c.remark(n, "minutes/counts-not-recorded")
 	}
 }
 

@@ -23,7 +23,7 @@ func (c *checker) checkTallies(d *Decision, n *node) {
 		c.report(unnamedVotersNode, "minutes/count-without-totals")
 	case tallyNode != nil:
 		c.checkTallyNumbers(d, n, listsWhoVoted)
-		c.warnOfUnseenVoters(d, unnamedVotersNode)
+		c.checkVotersAttended(d, unnamedVotersNode)
 	// The totals are missing. A secret vote may state just its outcome, because its totals may be withheld.
 	case subtotalsNode != nil, listsWhoVoted && d.StatedOutcome == "":
 		c.report(n, "minutes/tally-missing")
@@ -47,19 +47,26 @@ func (c *checker) checkTallyNumbers(d *Decision, n *node, hasTurnoutList bool) {
 	}
 }
 
-// warnOfUnseenVoters asks about a decision that counts more voters than the whole meeting has people. It is no error,
-// because minutes may list only some of those who came.
-func (c *checker) warnOfUnseenVoters(d *Decision, unnamedVotersNode *node) {
-	if unnamedVotersNode == nil || len(c.file.Participants) == 0 {
-		return
+func (c *checker) checkVotersAttended(d *Decision, unnamedVotersNode *node) {
+	if unnamedVotersNode != nil && c.file.unlistedVoters(d) > 0 {
+		c.reportContradiction(unnamedVotersNode, "minutes/more-votes-than-people",
+			"votes", formatInt(d.Tally.Sum()), "people", formatInt(c.file.countPeople()))
+	}
+}
+
+// unlistedVoters returns how many more people voted in d than the whole meeting has. A file without participants says
+// nothing about who was there.
+func (f *File) unlistedVoters(d *Decision) int64 {
+	if d.Tally == nil || len(f.Participants) == 0 {
+		return 0
 	}
 
-	voters, people := int64(len(d.Electorate))+headCountSum(d.PresentCount), int64(len(c.file.Participants))
-	people += headCountSum(c.file.Session.PresentCount)
-	if voters > people && d.Tally.Sum() > people {
-		c.warn(unnamedVotersNode, "minutes/more-votes-than-people",
-			"votes", formatInt(d.Tally.Sum()), "people", formatInt(people))
-	}
+	voters := int64(len(d.Electorate)) + headCountSum(d.PresentCount)
+	return max(0, min(voters, d.Tally.Sum())-f.countPeople())
+}
+
+func (f *File) countPeople() int64 {
+	return int64(len(f.Participants)) + headCountSum(f.Session.PresentCount)
 }
 
 func headCountSum(count *HeadCount) (sum int64) {

@@ -25,7 +25,7 @@ items:
         present_count: 41
 `
 
-func TestMoreVotesThanPeople_IsAQuestion(t *testing.T) {
+func TestMoreVotesThanPeople_IsAContradiction(t *testing.T) {
 	t.Parallel()
 
 	for others, want := range map[string]bool{"": true, ", present_count: 40": false} {
@@ -33,8 +33,8 @@ func TestMoreVotesThanPeople_IsAQuestion(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if remarks := parsed.Remarks().Text("en"); strings.Contains(remarks, "43 votes, but the meeting has 3 people") != want {
-			t.Errorf("with %q: remarks %q, want the question: %t", others, remarks, want)
+		if found := parsed.Contradictions().Text("en"); strings.Contains(found, "43 votes, but the meeting has 3 people") != want {
+			t.Errorf("with %q: got %q, want a contradiction: %t", others, found, want)
 		}
 	}
 }

@@ -65,7 +65,7 @@ func (r *reader) toUTF8(data []byte) []byte {
 		}
 	case !utf8.Valid(data) && isWindowsText(data):
 		if text, err := charmap.Windows1252.NewDecoder().Bytes(data); err == nil {
-			r.warnAt(1, 1, "", "minutes/read-as-windows")
+			r.remarkAt(1, 1, "", "minutes/read-as-windows")
 			return text
 		}
 	}

@@ -97,10 +97,19 @@ func TestParse_AcceptsWindowsCharacters(t *testing.T) {
 	}
 }
 
-// remarkCases are accepted files with one remark each.
-var remarkCases = []struct{ text, code, path, phrase string }{
+type problemCase struct{ text, code, path, phrase string }
+
+// contradictionCases can be read, but an import refuses them.
+var contradictionCases = []problemCase{
 	{fileWithSession("Vengo anch'io # domani", "2026-03-05T16:00:00+01:00"), "comment-in-text", "session.title", "virgolette"},
 	{fileWithSession("Estate", "2026-07-09T16:00:00+01:00"), "other-offset", "session.opened_at", "+02:00"},
+	{strings.Replace(withManyVotes, "%s", "", 1), "more-votes-than-people", "items[0].decisions[0].present_count", "43 voti"},
+	{withAgreement("stated_outcome: no_decision"), "outcome-without-vote", "items[0].decision.stated_outcome", "deferred"},
+	{withAgreement("stated_outcome: rejected"), "outcome-without-vote", "items[0].decision.stated_outcome", "rejected"},
+}
+
+// remarkCases are accepted files with one remark each.
+var remarkCases = []problemCase{
 	{strings.Replace(fileWithSession("Città", "2026-03-05T16:00:00+01:00"), "à", "\xe0", 1), "read-as-windows", "", "accentate"},
 	{strings.Replace(fileWithSession("L’idea", "2026-03-05T16:00:00+01:00"), "’", "\x92", 1), "read-as-windows", "", "accentate"},
 	{withSource("asked: 12, answered: 10"), "source-without-constituencies", "items[0].sources[0]", "nessun ruolo"},
@@ -108,9 +117,6 @@ var remarkCases = []struct{ text, code, path, phrase string }{
 		withSource("answered: {user: 3}, questions: [{text: x, ratings: [0, 0, 0, 1, 2]}]"),
 		"counts-not-recorded", "items[0].sources[0].questions[0]", "senza i numeri",
 	},
-	{strings.Replace(withManyVotes, "%s", "", 1), "more-votes-than-people", "items[0].decisions[0].present_count", "43 voti"},
-	{withAgreement("stated_outcome: no_decision"), "outcome-without-vote", "items[0].decision.stated_outcome", "deferred"},
-	{withAgreement("stated_outcome: rejected"), "outcome-without-vote", "items[0].decision.stated_outcome", "rejected"},
 }
 
 func withAgreement(keys string) string {
@@ -122,16 +128,26 @@ participants: [{id: a}, {id: b}]
 items: [{id: i1, title: Orto, decision: {id: d1, charter: {rule: {method: agreement}}, ` + keys + "}}]\n"
 }
 
-func TestRemarks_PointOutProbableMistakes(t *testing.T) {
+func (c problemCase) check(t *testing.T, found minutes.Problems) {
+	t.Helper()
+	if len(found) != 1 || found[0].Code != "minutes/"+c.code || found[0].Path != c.path || !strings.Contains(found[0].Text("it"), c.phrase) {
+		t.Errorf("got %v, want only %s at %s", found, c.code, c.path)
+		return
+	}
+	checkProblemForm(t, found[0])
+}
+
+func TestParse_TellsRemarksFromContradictions(t *testing.T) {
 	t.Parallel()
 
 	for _, c := range remarkCases {
-		found := parse(t, c.code, []byte(c.text)).Remarks()
-		if len(found) != 1 || found[0].Code != "minutes/"+c.code || found[0].Path != c.path || !strings.Contains(found[0].Text("it"), c.phrase) {
-			t.Errorf("want one remark %s at %s, got %v", c.code, c.path, found)
-			continue
+		f := parse(t, c.code, []byte(c.text))
+		if c.check(t, f.Remarks()); len(f.Contradictions()) > 0 {
+			t.Errorf("%s: contradictions = %v, want none", c.code, f.Contradictions())
 		}
-		checkProblemForm(t, found[0])
+	}
+	for _, c := range contradictionCases {
+		c.check(t, parse(t, c.code, []byte(c.text)).Contradictions())
 	}
 
 	for _, text := range []string{
@@ -139,8 +155,8 @@ func TestRemarks_PointOutProbableMistakes(t *testing.T) {
 		fileWithSession("Estate", "2026-07-09T16:00:00+02:00"), fileWithSession("London", "2026-07-09T16:00:00Z"),
 		fileWithSession("Inverno   # una nota", "2026-03-05T16:00:00+01:00 # una nota"), fileWithSession(`"Aula #3"`, "2026-03-05T16:00:00+01:00"),
 	} {
-		if found := parse(t, "f", []byte(text)).Remarks(); len(found) > 0 {
-			t.Errorf("remarks for\n%s= %v, want none", text, found)
+		if found := parse(t, "f", []byte(text)).Contradictions(); len(found) > 0 {
+			t.Errorf("contradictions for\n%s= %v, want none", text, found)
 		}
 	}
 }
@@ -188,8 +204,8 @@ func TestParse_TypicalHandwrittenFiles(t *testing.T) {
 		}
 
 		parsed[name] = *f
-		if found := f.Remarks(); code != "" && (len(found) == 0 || found[0].Code != "minutes/"+code) || code == "" && len(found) > 0 {
-			t.Errorf("%s: remarks %v, want %q", name, found, code)
+		if found := f.Contradictions(); code != "" && (len(found) == 0 || found[0].Code != "minutes/"+code) || code == "" && len(found) > 0 {
+			t.Errorf("%s: contradictions %v, want %q", name, found, code)
 		}
 	}
 

@@ -63,14 +63,19 @@ type File struct {
 
 	// root is the syntax tree, which Place uses to find positions. It is nil if the File did not come from Parse.
 	root *node
-	// warnings are the warnings that Parse found. They do not make the file invalid.
-	warnings Problems
+	// name is the one that was given to Parse.
+	name string
+
+	remarks, contradictions Problems
 }
 
-// Remarks returns the file's warnings, at most MaxProblems. Warnings have the type Problem but do not make the file
-// invalid. They point at values that may not say what the author meant, such as a title that is cut short by a "#", or
-// a UTC offset that Italy did not have on that day.
-func (f *File) Remarks() Problems { return f.warnings }
+// Remarks says how Parse read the file, and which parts have less effect than its author may expect. It returns at
+// most MaxProblems.
+func (f *File) Remarks() Problems { return f.remarks }
+
+// Contradictions returns the places at which the file can be read, but says two things, such as an agreement that was
+// rejected. An import refuses such a file, while an audit or a preview goes on. It returns at most MaxProblems.
+func (f *File) Contradictions() Problems { return f.contradictions }
 
 // MarshalJSON encodes f as a JSON minutes file. Unlike Write, it includes default values. The required lists are
 // written even if they are empty.

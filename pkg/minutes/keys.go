@@ -176,8 +176,8 @@ func textField[T any](key string, fieldAddr func(*T) *string) fieldCodec[T] {
 	return valueField(key, "", fieldAddr, textReader(key), newTextNode)
 }
 
-// textReader returns a function that reads the free text under key. The function reports a text that is too long, and
-// warns if a YAML comment may have cut the text short.
+// textReader returns a function that reads the free text under key. The function reports a text that is too long, or
+// that a YAML comment may have cut short.
 func textReader(key string) func(*reader, *node) string {
 	return func(r *reader, n *node) string {
 		if n.kind != textNode && n.kind != numberNode {
@@ -189,7 +189,7 @@ func textReader(key string) func(*reader, *node) string {
 				"key", key, "over", strconv.Itoa(excessChars), "most", strconv.Itoa(typed.MaxText))
 		}
 		if n.cutAtComment {
-			r.warn(n, "minutes/comment-in-text", "key", key)
+			r.reportContradiction(n, "minutes/comment-in-text", "key", key)
 		}
 		return n.value
 	}

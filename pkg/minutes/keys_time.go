@@ -11,7 +11,7 @@ import (
 
 // This file has the fields (see keys.go) for dates, times and head counts.
 
-// readDateTime warns if the value has Italy's summer offset in winter, or the reverse.
+// readDateTime reports a contradiction if the value has Italy's summer offset in winter, or the reverse.
 func readDateTime(r *reader, n *node) time.Time {
 	t, err := parseDateTime(n.value)
 	if n.kind != textNode || err != nil {
@@ -21,7 +21,7 @@ func readDateTime(r *reader, n *node) time.Time {
 
 	if italianOffset, isMistaken := hasWrongItalianOffset(t); isMistaken {
 		writtenOffset, italianClock := t.Format("-07:00"), t.In(italy.Zone).Format("15:04")
-		r.warn(n, "minutes/other-offset", "written", writtenOffset, "had", italianOffset, "clock", italianClock)
+		r.reportContradiction(n, "minutes/other-offset", "written", writtenOffset, "had", italianOffset, "clock", italianClock)
 	}
 
 	return t

@@ -127,13 +127,13 @@ func shortenTo(s string, limit int) string {
 // maxCollectedProblems bounds the memory used for a file with very many mistakes. Further problems are dropped.
 const maxCollectedProblems = 1000
 
-// reader holds the state of parsing one minutes file, including the errors and warnings found so far.
+// reader holds the state of parsing one minutes file, including the problems found so far.
 type reader struct {
 	// fileName is the file name that appears in problems.
 	fileName string
 	problems Problems
-	// warnings are the suspicious values found so far. They do not make the file invalid.
-	warnings Problems
+	// remarks and contradictions do not make the file invalid. See File.Remarks and File.Contradictions.
+	remarks, contradictions Problems
 	// yamlLines are the lines of a YAML file that contains a "#", and nil for other files. They are used to detect
 	// values that are cut short by a comment.
 	yamlLines  [][]byte
@@ -153,8 +153,14 @@ func (r *reader) reportMissingKey(n *node, key, code string, args ...string) {
 	r.reportAt(n.line, n.column, joinPath(n.path(), key), code, args...)
 }
 
-func (r *reader) warn(n *node, code string, args ...string) {
-	r.warnAt(n.line, n.column, n.path(), code, args...)
+func (r *reader) remark(n *node, code string, args ...string) {
+	r.remarkAt(n.line, n.column, n.path(), code, args...)
+}
+
+func (r *reader) reportContradiction(n *node, code string, args ...string) {
+	if len(r.contradictions) < MaxProblems {
+		r.contradictions = append(r.contradictions, r.newProblem(n.line, n.column, n.path(), code, args...))
+	}
 }
 
 func (r *reader) reportAt(line, column int, path, code string, args ...string) {
@@ -163,9 +169,9 @@ func (r *reader) reportAt(line, column int, path, code string, args ...string) {
 	}
 }
 
-func (r *reader) warnAt(line, column int, path, code string, args ...string) {
-	if len(r.warnings) < MaxProblems {
-		r.warnings = append(r.warnings, r.newProblem(line, column, path, code, args...))
+func (r *reader) remarkAt(line, column int, path, code string, args ...string) {
+	if len(r.remarks) < MaxProblems {
+		r.remarks = append(r.remarks, r.newProblem(line, column, path, code, args...))
 	}
 }
 
@@ -179,6 +185,12 @@ func (r *reader) newProblem(line, column int, path, code string, args ...string)
 	}
 
 	return p
+}
+
+// problemAt returns a problem that only a comparison with the record or with other files can find.
+func (f *File) problemAt(path, code string, args ...string) Problem {
+	line, column := f.Place(path)
+	return (&reader{fileName: f.name}).newProblem(line, column, path, code, args...)
 }
 
 func (r *reader) err() error {

@@ -39,7 +39,7 @@ func Parse(name string, data []byte) (*File, error) {
 		return nil, r.err()
 	}
 
-	retryReader := &reader{fileName: r.fileName, warnings: r.warnings}
+	retryReader := &reader{fileName: r.fileName, remarks: r.remarks}
 	minutesFile, retryWasRecognized := retryReader.parse(withPlainQuotes)
 	if !wasRecognized && !retryWasRecognized { // not a minutes file at all, so report the original problems
 		return nil, r.err()
@@ -77,7 +77,7 @@ func (r *reader) parse(text []byte) (f *File, isMinutes bool) {
 		return nil, true
 	}
 
-	file.warnings = r.warnings
+	file.name, file.remarks, file.contradictions = r.fileName, r.remarks, r.contradictions
 	return &file, true
 }
 

@@ -65,7 +65,7 @@ type Open func(decider.Words) string
 func (r *Record) Recorded(decrypt Open) *Recorded {
 	baseline := &Recorded{
 		Members: map[string]Member{}, Items: map[string]Item{}, Frozen: map[string]map[string]Member{},
-		SecretOutcomes: map[string]Outcome{},
+		SecretOutcomes: map[string]Outcome{}, OverrulingOutcomes: map[string]Outcome{},
 	}
 	if r.Workspace != nil && r.Workspace.Founded {
 		baseline.Department = &Department{
@@ -164,11 +164,14 @@ func (r *Recorded) addDecision(d DecisionRecord, shortIDs map[string]string) {
 	if d.Charter.GetSecret() && d.Phase == decision.Closed {
 		r.SecretOutcomes[id] = statedSecretOutcome(d.State)
 	}
+	if outcome := overrulingOutcome(d.State); outcome != "" {
+		r.OverrulingOutcomes[id] = outcome
+	}
 	if d.HeldLive() {
 		r.HeldHere = append(r.HeldHere, id)
 	}
-	if d.Phase == decision.Posed || d.Phase == decision.Open || d.Phase == decision.Cancelled {
-		r.Unfinished = append(r.Unfinished, id)
+	if d.Phase == decision.Posed || d.Phase == decision.Open || d.Phase == decision.Cancelled || d.isReworded() {
+		r.NotExported = append(r.NotExported, id)
 	}
 }
 
@@ -210,6 +213,7 @@ func (r *Record) shortIDs(decrypt Open) map[string]string {
 //     speaking times stay, because an audit needs them to compute how much say each person had.
 //   - decisions that were struck from the record.
 //   - decisions that are not closed, because their ballots are not public yet and readers would mistake them for final.
+//   - outcomes whose place a corrected wording has taken, because another Tavolo would count both.
 func (r *Record) File(decrypt Open) *File {
 	const forImportDiff = false
 	return r.buildFile(decrypt, forImportDiff, func(participant, consent string) bool {
@@ -222,7 +226,12 @@ func (d DecisionRecord) isIncluded(includeUnclosed bool) bool {
 	if includeUnclosed {
 		return d.Phase != decision.Struck
 	}
-	return d.Phase == decision.Closed || d.Phase == decision.Asked
+	return (d.Phase == decision.Closed || d.Phase == decision.Asked) && !d.isReworded()
+}
+
+// isReworded reports whether a corrected wording counts instead of the outcome.
+func (d DecisionRecord) isReworded() bool {
+	return decision.IsTakenOver(d.State) && !decision.Counts(d.State)
 }
 
 // extraAttendanceEntries returns an entry (seat) for each member who appears in the minutes but is missing from the
@@ -360,6 +369,7 @@ func (r *Record) buildFile(decrypt Open, forImportDiff bool, refusesConsent cons
 		for _, d := range decisions {
 			exported := exportDecision(d, shortIDs, decrypt, f.sessionEnd())
 			if !forImportDiff {
+				exported.StatedOutcome = cmp.Or(overrulingOutcome(d.State), exported.StatedOutcome)
 				exported.withholdSecretCount(d.State)
 			}
 			if forImportDiff || defaultRule != nil {
@@ -384,6 +394,7 @@ func (r *Record) buildFile(decrypt Open, forImportDiff bool, refusesConsent cons
 	}
 
 	f.markVotersPresent()
+	f.countUnlistedVoters()
 	f.clearNonParticipants()
 	if !forImportDiff {
 		f.dropBrokenLinks()

@@ -62,9 +62,9 @@ type Recorded struct {
 	// regionHistory lists the department's regions over time; each Place is one period. It is nil if only the latest
 	// region is known.
 	regionHistory []workspace.Place
-	// Unfinished lists the local ids (such as "d1") of the decisions that are not closed. Exports omit these decisions,
-	// so an import must not delete them when they are missing from a file.
-	Unfinished []string
+	// NotExported lists the local ids (such as "d1") of the decisions that are not closed, or were reworded. Exports omit
+	// these decisions, so an import must not delete them when they are missing from a file.
+	NotExported []string
 	// Unsaid marks redacted texts: contributions that were withdrawn, hidden, or withheld by their author. It maps an
 	// item id to indexes of contributions. An import does not change these texts.
 	Unsaid map[string][]int
@@ -79,6 +79,8 @@ type Recorded struct {
 	HeldHere []string
 	// SecretOutcomes has the outcome that an export can state for each closed secret vote, by its id.
 	SecretOutcomes map[string]Outcome
+	// OverrulingOutcomes has the outcome that an export states in place of one that the votes contradict, by its id.
+	OverrulingOutcomes map[string]Outcome
 	// Notes holds the paragraphs of the session's notes, by the short id of their item.
 	Notes map[string][]RecordedParagraph
 	// MarkedNotes holds those paragraphs with the marks that a correction keeps, by their id.

@@ -1,6 +1,7 @@
 package minutes
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 
@@ -66,8 +67,8 @@ func (p *importPlan) deleteRemovedParts(
 		}
 
 		for _, d := range item.Decisions {
-			// Exports omit unfinished decisions, so their absence from a file does not delete them.
-			if _, isRemoved := removedDecisions[d.ID]; isRemoved && !slices.Contains(p.baseline.Unfinished, d.ID) {
+			// A file does not delete what an export would omit too.
+			if _, isRemoved := removedDecisions[d.ID]; isRemoved && !slices.Contains(p.baseline.NotExported, d.ID) {
 				p.add("items", p.openedAt, &commandv1.StrikeDecision{
 					Workspace: p.workspaceID(), Decision: p.decisionID(d.ID), Reason: plaintext("not in the corrected minutes"),
 				})
@@ -146,6 +147,9 @@ func (p *importPlan) correctDecision(itemIndex, decisionIndex int, recorded reco
 	if outcome, isSecret := p.baseline.SecretOutcomes[fileDecision.ID]; isSecret {
 		fileDecision = withRecordedCount(fileDecision, recorded.Decision, outcome)
 	}
+	if outcome, ok := p.baseline.OverrulingOutcomes[fileDecision.ID]; ok && fileDecision.StatedOutcome == outcome {
+		fileDecision.StatedOutcome = recorded.StatedOutcome
+	}
 	fileDecision.Sources = recorded.Sources   // already compared by correctedSources
 	fileDecision.Disputes = recorded.Disputes // importing a file never changes recorded disputes
 	fileDecision.CorrectedBecause = recorded.CorrectedBecause
@@ -203,7 +207,7 @@ func sameBallot(a, b Elector) bool {
 // withProtectedTexts returns the contributions of the file's item. If a contribution's text was removed or corrected in
 // Tavolo, the recorded text replaces the file's text. ignored counts the texts of the file that were discarded.
 func (r *Recorded) withProtectedTexts(item Item, recorded []Contribution) (contributions []Contribution, ignored int) {
-	contributions = slices.Clone(item.Contributions)
+	contributions = withOmittedWords(item.Contributions, recorded, r.Unsaid[item.ID])
 	for _, i := range slices.Concat(r.Unsaid[item.ID], r.Mended[item.ID]) {
 		if i >= len(contributions) || i >= len(recorded) || contributions[i].By != recorded[i].By {
 			continue // the file has no matching contribution at this position
@@ -217,10 +221,36 @@ func (r *Recorded) withProtectedTexts(item Item, recorded []Contribution) (contr
 	return contributions, ignored
 }
 
+// withOmittedWords gives each contribution without a text the recorded one, because its speaker may have allowed her
+// words since the file was exported. It pairs each speaker's contributions in their order.
+func withOmittedWords(inFile, recorded []Contribution, unsaid []int) []Contribution {
+	var bySpeaker map[string][]Contribution
+	for i, contribution := range recorded {
+		if slices.Contains(unsaid, i) { // hidden words must not reappear at another position
+			contribution.Text = ""
+		}
+		appendToMap(&bySpeaker, contribution.By, contribution)
+	}
+
+	contributions := slices.Clone(inFile)
+	for i, contribution := range contributions {
+		if own := bySpeaker[contribution.By]; len(own) > 0 {
+			contributions[i].Text = cmp.Or(contribution.Text, own[0].Text)
+			bySpeaker[contribution.By] = own[1:]
+		}
+	}
+	return contributions
+}
+
 // CountIgnoredTexts returns how many texts in the file f an import will ignore. An import never overwrites a
-// contribution that was corrected, withdrawn or hidden in Tavolo, or a text that was erased.
+// contribution that was corrected, withdrawn or hidden in Tavolo, a text that was erased, or an item's newer title.
 func CountIgnoredTexts(f *File, recorded *Recorded) (ignoredTexts int) {
-	ignoredTexts = keepErasedTexts(normalize(f), recorded)
+	ignoredTexts = keepErasedTexts(normalize(f), recorded).ignored
+	for _, item := range f.Items {
+		if recorded.hasOutdatedTitle(item) {
+			ignoredTexts++
+		}
+	}
 	if recorded.Session == nil {
 		return ignoredTexts
 	}

@@ -11,15 +11,18 @@ import (
 // This file keeps an import from bringing back an erased text or name. Tavolo cannot tell the old wording from a new
 // one, so a file never replaces an erased text.
 
-// erasureKeeper counts the texts of a file that it discards.
+// erasureKeeper counts the texts of a file that it discards, and lists those that it lets change a recorded one.
 type erasureKeeper struct {
 	record  *Recorded
 	ignored int
+	changes []textChange
 }
+
+type textChange struct{ from, to string }
 
 // keepErasedTexts puts the record's note in place of each erased text of f, and the recorded wording in place of
 // one that differs only by hidden names. f must be a copy from normalize.
-func keepErasedTexts(f *File, recorded *Recorded) (ignored int) {
+func keepErasedTexts(f *File, recorded *Recorded) *erasureKeeper {
 	keeper := &erasureKeeper{record: recorded}
 	keep := func(inFile, inRecord any) { keeper.keep(reflect.ValueOf(inFile).Elem(), reflect.ValueOf(inRecord)) }
 
@@ -33,7 +36,7 @@ func keepErasedTexts(f *File, recorded *Recorded) (ignored int) {
 		keep(&f.Items[i], recorded.Items[f.Items[i].ID])
 	}
 
-	return keeper.ignored
+	return keeper
 }
 
 // keep walks the whole file, so that a new key needs no code here. It copies what inFile shares with the caller's file.
@@ -47,6 +50,8 @@ func (k *erasureKeeper) keep(inFile, recorded reflect.Value) {
 			inFile.Set(recorded)
 		} else if k.record.isSameText(inFile.String(), recorded.String()) {
 			inFile.Set(recorded)
+		} else {
+			k.changes = append(k.changes, textChange{from: recorded.String(), to: inFile.String()})
 		}
 	case reflect.Struct:
 		for i := range inFile.NumField() {

@@ -3,6 +3,8 @@ package minutes
 import (
 	"slices"
 	"time"
+
+	"tavolo/internal/wording/gaptext"
 )
 
 // An item belongs to the group, so the files of several meetings can describe it differently. The last new description
@@ -27,38 +29,65 @@ func (r *Recorded) hasOnAgenda(itemID string) bool {
 	return r.Session != nil && slices.ContainsFunc(r.Session.Items, func(item Item) bool { return item.ID == itemID })
 }
 
-// wasReplacedElsewhere reports whether the recorded meeting's item once had the file's description, and lost it to
-// another meeting or to an edit in Tavolo. A file can still undo its own correction.
+// wasReplacedElsewhere reports whether the item once had the file's description, and lost it to another meeting or to
+// an edit in Tavolo. A file can still undo its own correction, and a new meeting can rename the item back.
 func (r *Recorded) wasReplacedElsewhere(item Item) bool {
-	if !r.hasOnAgenda(item.ID) {
-		return false
-	}
-
 	for _, earlier := range slices.Backward(r.replacedDescriptions[item.ID]) {
-		if r.isSameText(item.Title, earlier.Title) && item.ProposedBy == earlier.ProposedBy {
+		if !r.isSameText(item.Title, earlier.Title) || item.ProposedBy != earlier.ProposedBy {
+			continue
+		}
+		if r.hasOnAgenda(item.ID) {
 			return !earlier.Until.Equal(r.Session.Session.OpenedAt)
 		}
+		return !r.renames(item, r.Items[item.ID])
 	}
 	return false
 }
 
-// ItemsWithOtherTitle returns the paths of the ids in f whose item has got another title or proposer outside this meeting.
-// Authors who copy their last file reuse such ids by mistake. An item that lists the recorded title among its earlier
-// ones is renamed on purpose, but a title that the import ignores is always reported.
-func ItemsWithOtherTitle(f *File, recorded *Recorded) (paths []string) {
-	f = normalize(f)
-	keepErasedTexts(f, recorded)
+func (r *Recorded) hasOutdatedTitle(item Item) bool {
+	return !r.isSameText(item.Title, r.Items[item.ID].Title) && r.wasReplacedElsewhere(item)
+}
 
+// renames reports whether item lists the title of known among its earlier ones.
+func (r *Recorded) renames(item, known Item) bool {
+	return slices.ContainsFunc(item.EarlierTitles, func(title string) bool { return r.isSameText(title, known.Title) })
+}
+
+// continues reports whether item repeats what is known of the item with its id, or renames it on purpose.
+func (r *Recorded) continues(item, known Item) bool {
+	hasSameTitle := known.Title == "" || gaptext.IsErased(known.Title) || r.isSameText(item.Title, known.Title)
+	hasSameProposer := known.ProposedBy == "" || item.ProposedBy == known.ProposedBy
+	return hasSameTitle && hasSameProposer || r.renames(item, known)
+}
+
+// reusedItemIDs finds the items whose id belongs to another item of the group. Authors who copy their last file reuse
+// such ids by mistake.
+func reusedItemIDs(f *File, recorded *Recorded) (problems Problems) {
 	for i, item := range f.Items {
-		known, isKnown := recorded.Items[item.ID]
-		isAlike := item.Title == known.Title && item.ProposedBy == known.ProposedBy
-		if !isKnown || isAlike {
-			continue
-		}
-		seemsReused := !recorded.hasOnAgenda(item.ID) && !slices.Contains(item.EarlierTitles, known.Title)
-		if seemsReused || recorded.wasReplacedElsewhere(item) {
-			paths = append(paths, itemPath(i)+".id")
+		isNewHere := !recorded.hasOnAgenda(item.ID)
+		if isNewHere && !recorded.continues(item, recorded.Items[item.ID]) && !recorded.wasReplacedElsewhere(item) {
+			problems = append(problems, f.problemAt(itemPath(i)+".id", "minutes/other-title"))
 		}
 	}
-	return paths
+	return problems
+}
+
+// ItemIDsReusedAmong finds such items among files that are imported in this order, so that none of them is recorded.
+func ItemIDsReusedAmong(files []*File) (problems Problems) {
+	type itemKey struct{ department, group, item string }
+	latest, meetingOf := map[itemKey]Item{}, map[itemKey]string{}
+	noRecord := &Recorded{}
+
+	for _, f := range files {
+		for i, item := range f.Items {
+			key := itemKey{f.Department.ID, f.Initiative.ID, item.ID}
+			switch known := latest[key]; {
+			case meetingOf[key] == f.Session.ID || noRecord.continues(item, known):
+				latest[key], meetingOf[key] = item, f.Session.ID
+			case !noRecord.renames(known, item):
+				problems = append(problems, f.problemAt(itemPath(i)+".id", "minutes/other-title"))
+			}
+		}
+	}
+	return problems
 }

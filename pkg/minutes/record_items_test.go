@@ -21,21 +21,22 @@ items: [{id: i1, %s}]
 `
 	record := newTestRecord(t)
 	for i, step := range []struct {
-		month          int
-		item           string
-		changes, warns bool
-		title          string
+		month               int
+		item, result, title string
 	}{
-		{1, "title: Trip, proposed_by: u1", true, false, "Trip"},
-		{2, "title: Trip, proposed_by: u2", true, true, "Trip"},
-		{1, "title: Trip, proposed_by: u1", false, true, "Trip"},
-		{3, "title: Lunch", true, true, "Lunch"},
-		{1, "title: Trip, proposed_by: u1", false, true, "Lunch"},
-		{2, "title: Trip, proposed_by: u2", false, true, "Lunch"},
-		{3, "title: Dinner", true, false, "Dinner"},
-		{3, "title: Lunch", true, false, "Lunch"},
-		{4, "title: Meals, earlier_titles: [Lunch]", true, false, "Meals"},
-		{3, "title: Lunch, earlier_titles: [Meals]", false, true, "Meals"},
+		{1, "title: Trip", "changed", "Trip"},
+		{2, "title: Trip, proposed_by: u1", "changed", "Trip"},
+		{1, "title: Trip", "unchanged", "Trip"},
+		{3, "title: Trip, proposed_by: u2", "refused", "Trip"},
+		{3, "title: Lunch, proposed_by: u1", "refused", "Trip"},
+		{3, "title: Lunch, earlier_titles: [Trip]", "changed", "Lunch"},
+		{2, "title: Trip, proposed_by: u1", "unchanged", "Lunch"},
+		{3, "title: Dinner", "changed", "Dinner"},
+		{3, "title: Lunch", "changed", "Lunch"},
+		{4, "title: Meals, earlier_titles: [Lunch]", "changed", "Meals"},
+		{3, "title: Lunch, earlier_titles: [Meals]", "unchanged", "Meals"},
+		{5, "title: Lunch", "changed", "Meals"},
+		{6, "title: Lunch, earlier_titles: [Meals]", "changed", "Lunch"},
 	} {
 		f := parse(t, "f", fmt.Appendf(nil, text, step.month, step.item))
 		snapshot := record.snapshot()
@@ -43,8 +44,12 @@ items: [{id: i1, %s}]
 		snapshot.SessionID, snapshot.Session, snapshot.Decisions = f.Session.ID, meeting.Session, nil
 		recorded := snapshot.Recorded(decrypt)
 
-		warns := len(minutes.ItemsWithOtherTitle(f, recorded)) > 0
-		steps := minutes.Steps(f, recorded, idsAsPseudonyms(f))
+		steps, result := minutes.Steps(f, recorded, idsAsPseudonyms(f)), "changed"
+		if len(steps) == 0 {
+			result = "unchanged"
+		} else if len(minutes.Conflicts(f, recorded, false)) > 0 {
+			steps, result = nil, "refused"
+		}
 		for _, s := range steps {
 			s.Command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT}
 			seal(s.Command.ProtoReflect())
@@ -52,8 +57,36 @@ items: [{id: i1, %s}]
 		}
 
 		title := decrypt(record.snapshot().Items[0].Title)
-		if changes := len(steps) > 0; changes != step.changes || warns != step.warns || title != step.title {
-			t.Errorf("import %d changes %t, warns %t and leaves %q; want %+v", i+1, changes, warns, title, step)
+		if result != step.result || title != step.title {
+			t.Errorf("import %d is %s and leaves %q; want %+v", i+1, result, title, step)
+		}
+	}
+}
+
+func TestItemIDsReusedAmongFiles(t *testing.T) {
+	t.Parallel()
+
+	const text = `format: tavolo-minutes/1
+department: {id: dsm}
+initiative: {id: csm}
+session: {id: %s, opened_at: 2026-03-05}
+participants: []
+items: [{id: 1, %s}]
+`
+	for _, c := range []struct {
+		first, second string
+		want          int
+	}{
+		{"title: Trip", "title: Lunch", 1},
+		{"title: Trip", "title: Trip", 0},
+		{"title: Trip", "title: Lunch, earlier_titles: [Trip]", 0},
+		{"title: Lunch, earlier_titles: [Trip]", "title: Trip", 0},
+	} {
+		files := []*minutes.File{
+			parse(t, "a", fmt.Appendf(nil, text, "s1", c.first)), parse(t, "b", fmt.Appendf(nil, text, "s2", c.second)),
+		}
+		if got := minutes.ItemIDsReusedAmong(files); len(got) != c.want {
+			t.Errorf("%q and %q give %v, want %d problems", c.first, c.second, got, c.want)
 		}
 	}
 }

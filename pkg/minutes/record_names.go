@@ -82,13 +82,7 @@ func eachRecordedText(f *File, recorded *Recorded, visit func(text *string, reco
 	}
 
 	visit(&f.Session.Title, recorded.Session.Session.Title)
-	recordedDecisions := map[string]Decision{}
-	for _, item := range recorded.Session.Items {
-		for _, d := range item.Decisions {
-			recordedDecisions[d.ID] = d
-		}
-	}
-
+	recordedDecisions := recorded.decisionsByID()
 	for _, item := range f.Items {
 		for i := range item.Decisions {
 			d := &item.Decisions[i]

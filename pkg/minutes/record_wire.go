@@ -18,7 +18,7 @@ type loggedStateJSON struct {
 	Items      map[string]Item              // agenda items, by short id
 	Session    json.RawMessage              `json:",omitempty"` // encoded as a minutes file
 	Frozen     map[string]map[string]Member // voters when voting opened, by decision id and voter id
-	Unfinished []string                     `json:",omitempty"` // ids of the decisions that are not closed
+	Unfinished []string                     `json:",omitempty"` // ids of the decisions that an export omits
 	Unsaid     map[string][]int             `json:",omitempty"` // item id -> indexes of redacted contributions
 	Mended     map[string][]int             `json:",omitempty"` // item id -> indexes of edited contributions
 
@@ -42,6 +42,7 @@ type loggedStateJSON struct {
 	OutdatedNames   []string                         `json:",omitempty"`
 	AppliedCharters map[string]appliedCharter        `json:",omitempty"`
 	SecretOutcomes  map[string]Outcome               `json:",omitempty"`
+	Overruling      map[string]Outcome               `json:",omitempty"`
 }
 
 // MarshalJSON encodes r, including its unexported fields, so that it can be sent to the importer. It copies the fields
@@ -49,12 +50,12 @@ type loggedStateJSON struct {
 func (r *Recorded) MarshalJSON() ([]byte, error) {
 	payload := loggedStateJSON{
 		Department: r.Department, Initiative: r.Initiative, Members: r.Members, Items: r.Items, Frozen: r.Frozen,
-		Unfinished: r.Unfinished, Unsaid: r.Unsaid, Mended: r.Mended, StandingRules: r.StandingRules, Decided: r.Decided,
+		Unfinished: r.NotExported, Unsaid: r.Unsaid, Mended: r.Mended, StandingRules: r.StandingRules, Decided: r.Decided,
 		FixedSources: r.FixedSources, HeldHere: r.HeldHere, Places: r.regionHistory, Notes: r.Notes,
 		Acts: r.Acts, OnlyMentioned: r.OnlyMentioned, MarkedNames: r.MarkedNames, AsApproved: r.AsApproved,
 		MarkedTexts: r.MarkedTexts, MarkedNotes: r.MarkedNotes, Replaced: r.replacedDescriptions,
 		FormerGroups: r.formerGroups, AppliedCharters: r.appliedCharters, OutdatedNames: r.outdatedNames,
-		SecretOutcomes: r.SecretOutcomes,
+		SecretOutcomes: r.SecretOutcomes, Overruling: r.OverrulingOutcomes,
 	}
 
 	if r.Session != nil {
@@ -78,13 +79,13 @@ func (r *Recorded) UnmarshalJSON(data []byte) error {
 
 	*r = Recorded{
 		Department: state.Department, Initiative: state.Initiative, Members: state.Members, Items: state.Items,
-		Frozen: state.Frozen, Unfinished: state.Unfinished, Unsaid: state.Unsaid, Mended: state.Mended,
+		Frozen: state.Frozen, NotExported: state.Unfinished, Unsaid: state.Unsaid, Mended: state.Mended,
 		StandingRules: state.StandingRules, Decided: state.Decided, FixedSources: state.FixedSources,
 		HeldHere: state.HeldHere, regionHistory: state.Places, Notes: state.Notes, AsApproved: state.AsApproved,
 		Acts: state.Acts, OnlyMentioned: state.OnlyMentioned, MarkedNames: state.MarkedNames, MarkedTexts: state.MarkedTexts,
 		MarkedNotes: state.MarkedNotes, replacedDescriptions: state.Replaced,
 		formerGroups: state.FormerGroups, appliedCharters: state.AppliedCharters, outdatedNames: state.OutdatedNames,
-		SecretOutcomes: state.SecretOutcomes,
+		SecretOutcomes: state.SecretOutcomes, OverrulingOutcomes: state.Overruling,
 	}
 
 	if len(state.Session) == 0 {

@@ -219,8 +219,12 @@ func TestEveryProblemCodeHasAnExample(t *testing.T) {
 		hasExample["minutes/"+c.code] = true
 	}
 
-	for _, c := range remarkCases {
+	for _, c := range slices.Concat(remarkCases, contradictionCases, conflictCases) {
 		hasExample["minutes/"+c.code] = true
+	}
+
+	for _, code := range []string{"other-title", "erased-name"} { // their tests need a record
+		hasExample["minutes/"+code] = true
 	}
 
 	if diff := cmp.Diff(minutes.Codes(), slices.Sorted(maps.Keys(hasExample))); diff != "" {

@@ -298,12 +298,12 @@ func TestMake_ContainsAllReasonsAndFindings(t *testing.T) {
 		}
 	}
 
-	// These findings occur only in meetings held on devices, or after a correction of minutes.
+	// These findings occur only in meetings held on devices, or after a correction of minutes or of their rule.
 	live := []string{
 		string(evidence.Rewritten), "entered_by_staff", "arrival_tipped", "vote_cancelled", "vote_repeated", "closed_early",
 		string(evidence.AnswerLate), string(evidence.PeopleRemoved), string(evidence.RequestUnsent),
 		"reply_missing", string(evidence.Relabelled), string(evidence.SideChanged), string(evidence.AttendanceCorrected),
-		string(evidence.AnswerChanged), string(evidence.OutcomeChanged),
+		string(evidence.AnswerChanged), string(evidence.OutcomeChanged), string(evidence.OutcomeDiffers),
 	}
 
 	for _, want := range evidence.Codes {

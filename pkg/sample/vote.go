@@ -131,7 +131,6 @@ func (g *generator) addSpecialCircumstances(decision *minutes.Decision, procedur
 		}
 	case noQuorum:
 		decision.Charter.Rule.Quorum = &minutes.Quorum{Fraction: minutes.Fraction{Num: 1, Den: 1}}
-		decision.StatedOutcome = minutes.OutcomeAdopted // the author of the minutes did not check the quorum
 		elector := &decision.Electorate[len(decision.Electorate)-1]
 		elector.Present, elector.Ballot = false, noBallot
 	case noRule:

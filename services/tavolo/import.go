@@ -37,6 +37,9 @@ func (c *importCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		return err
 	}
 
+	if contradictions := importer.Contradictions(files); len(contradictions) > 0 {
+		return terminal.Refusal(contradictions.Text(terminal.Language()))
+	}
 	// Two files with the same meeting id would overwrite each other, which only --replace allows.
 	if err := importer.CheckSessionIDs(files); err != nil && !c.Replace {
 		return err
@@ -48,7 +51,10 @@ func (c *importCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 
 	var summary importer.Summary
 	err = c.withClientCreatingFolder(ctx, t, func(client apiclient.Client) (err error) {
-		warnOfPublicGroups(ctx, t, client, files)
+		if err := confirmPublication(ctx, t, publicGroups(ctx, client, files)); err != nil {
+			return err
+		}
+
 		summary, err = importer.ImportAll(ctx, t, files, client.Import)
 		return err
 	})
@@ -74,8 +80,24 @@ func (c *importCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	return err
 }
 
-// warnOfPublicGroups says nothing if the caller may not list the groups, because a token may serve only for imports.
-func warnOfPublicGroups(ctx context.Context, t *terminal.Terminal, client apiclient.Client, files []importer.File) {
+// confirmPublication asks only at a terminal. A script is told, and goes on.
+func confirmPublication(ctx context.Context, t *terminal.Terminal, groups []string) error {
+	for _, group := range groups {
+		t.Warn("cli/import-public", "group", group)
+	}
+	if len(groups) == 0 || !t.CanAsk() {
+		return nil
+	}
+
+	agrees, err := t.Confirm(ctx, "cli/import-ask-publish")
+	if err == nil && !agrees {
+		return terminal.Refuse("cli/import-declined")
+	}
+	return err
+}
+
+// publicGroups returns none if the caller may not list the groups, because a token may serve only for imports.
+func publicGroups(ctx context.Context, client apiclient.Client, files []importer.File) (ids []string) {
 	list, _ := client.ListWorkspaces(ctx, &apiv1.ListWorkspacesRequest{})
 	for _, department := range list.GetWorkspaces() {
 		for _, group := range department.Initiatives {
@@ -83,10 +105,11 @@ func warnOfPublicGroups(ctx context.Context, t *terminal.Terminal, client apicli
 				return file.Minutes.Department.ID == department.Id && file.Minutes.Initiative.ID == group.Id
 			}
 			if group.Public && slices.ContainsFunc(files, isOfGroup) {
-				t.Warn("cli/import-public", "group", group.Id)
+				ids = append(ids, group.Id)
 			}
 		}
 	}
+	return ids
 }
 
 // generateCmd implements `tavolo generate`, which creates sample data: one year for many departments, or several years

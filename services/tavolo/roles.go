@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"os"
 	"slices"
 	"strconv"
@@ -222,6 +223,10 @@ func (c *auditCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		return err
 	}
 
+	if contradictions := importer.Contradictions(files); len(contradictions) > 0 {
+		_, _ = fmt.Fprintln(t.Err, contradictions.Text(terminal.Language()))
+	}
+
 	scratch, err := localfile.NewScratch(ramDiskDir(), "tavolo-audit-")
 	if err != nil {
 		return err
@@ -234,7 +239,8 @@ func (c *auditCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	var output rolesOutput
 	err = node.With(ctx, options, func(nc *nats.Conn) error {
 		client := apiclient.OverNATS(nc)
-		if _, err := importer.ImportAll(ctx, t, files, client.Import); err != nil {
+		auditor := importer.Importer{Conn: nc, OnlyAudits: true}
+		if _, err := importer.ImportAll(ctx, t, files, auditor.ImportFile); err != nil {
 			return err
 		}
 

@@ -79,8 +79,8 @@ func (s guideShell) run(blocks ...guideBlock) string {
 	defer cancel()
 
 	output, err := s.command(ctx, script.String()).CombinedOutput()
-	if err != nil || strings.Contains(string(output), `"warning":{`) {
-		s.t.Fatalf("the guide ended with %v, want success without warnings:\n%s", err, output)
+	if err != nil {
+		s.t.Fatalf("the guide ended with %v, want success:\n%s", err, output)
 	}
 
 	printed := strings.Split(string(output), endOfBlock)

@@ -68,40 +68,27 @@ func TestExampleMinutes_ImportTwiceWithoutChange(t *testing.T) {
 	ExpectCommand(t, 0, "0 corrected, 3 unchanged", args...)
 }
 
-func TestReusedItemID_WarnsAndCanBeSeparated(t *testing.T) {
+func TestReusedItemID_IsRefused(t *testing.T) {
 	t.Parallel()
 
 	server := StartServer(t, node.Options{})
 	shell, operator := shellBeside(t, server), server.Operator()
 	file := func(day, id, title string) []byte {
-		return guideMinutes(t, march+"-i1", id, march, day, "title: Our weekends", "title: "+title+"\n    notes: [About "+title+".]")
+		return guideMinutes(t, march+"-i1", id, march, day, "title: Our weekends", "title: "+title)
 	}
 
-	shell.save(march, file(march, "i1", "Walks"))
-	shell.save(april, file(april, "i1", "Lunch"))
-	shell.importYear("2 meetings recorded", april+`.yaml:9:5 The field "items[0].id"`, "!"+march+".yaml")
-	shell.importYear("0 corrected, 2 unchanged", march+".yaml:9:5")
+	shell.save(march, file(march, "1", "Walks"))
+	shell.save(april, file(april, "1", "Lunch"))
+	printed := shell.run(guideBlock{code: "./tavolo import 2026-*.yaml || echo status $?\n"})
+	ExpectTexts(t, "the import", printed, april+".yaml:9:5 items[0].id", "another title", "status 2")
 
-	receipt := MustCallAs[commandv1.Receipt](operator, &apiv1.ImportMinutesRequest{Name: "m.yaml", File: file(march, "i1", "Walks")})
-	ExpectTexts(t, "the warning", receipt.Warning.GetCode()+receipt.Warning.GetMessage(), "input/other-title", `"items[0].id"`)
+	shell.save(april, file(april, "2", "Lunch"))
+	shell.importYear("2 meetings recorded")
 
-	shell.save(march, file(march, march+"-i1", "Walks"))
-	shell.save(april, file(april, april+"-i1", "Lunch"))
-	shell.importYear("2 corrected", "!another title")
-	shell.importYear("0 corrected, 2 unchanged")
-	operator.ExpectPage("/w/"+DSM+"/s/g1:"+march+"/minutes", nil, http.StatusOK, "About Walks", "Saturdays", "!Lunch")
-}
-
-func TestReusedItemID_WarnsOfAnotherProposer(t *testing.T) {
-	t.Parallel()
-
-	shell := shellBeside(t, StartServer(t, node.Options{}))
-	for day, proposer := range map[string]string{march: "u1", april: "p1"} {
-		shell.save(day, guideMinutes(t, march+"-i1", "i1", march, day, "    decision:", "    proposed_by: "+proposer+"\n    decision:"))
+	third := &apiv1.ImportMinutesRequest{Name: "m.yaml", File: file("2026-05-07", "1", "Bus")}
+	if code := operator.Call(third, &commandv1.Receipt{}); code != "minutes/refused" {
+		t.Errorf("a third meeting with the id gives %q, want a refusal", code)
 	}
-
-	shell.importYear("2 meetings recorded", april+".yaml:9:5")
-	shell.importYear("0 corrected, 2 unchanged")
 }
 
 func TestMinutesGuide_RecordsAnAnsweredRequest(t *testing.T) {

@@ -134,7 +134,7 @@ func TestImportOrderDoesNotChangeFindings(t *testing.T) {
 	t.Parallel()
 
 	dir := t.TempDir()
-	older := strings.NewReplacer("2026-05-07", "2025-11-06", "+02:00", "+01:00", "id: navetta", "id: navetta25",
+	older := strings.NewReplacer("2026-05-07", "2025-11-06", "+02:00", "", "id: navetta", "id: navetta25",
 		"id: turni", "id: turni25", "id: sabato", "id: sabato25", "item: sabato", "item: sabato25")
 	var files []string
 	for name, change := range map[string]*strings.Replacer{

@@ -24,6 +24,9 @@ func (n *Names) KeepFullNames(t Text) (kept Text) {
 	return kept
 }
 
+// HasFullName reports whether a text has two or more words of one person's name in a row, in either order.
+func (n *Names) HasFullName(text string) bool { return len(n.findFullNames(text)) > 0 }
+
 // findFullNames tries each word as a beginning, and each form besides the longest, so that the result does not depend on
 // the words around a name, which an erasure can remove.
 func (n *Names) findFullNames(text string) (fullNames []foundName) {

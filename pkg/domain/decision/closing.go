@@ -59,6 +59,11 @@ func closeVoting(
 		result = s.outcome(importedOutcome)
 	}
 
+	isStated := importedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED
+	if c.GetStatedMustHold() && isStated && result.Outcome != importedOutcome {
+		return nil, decider.Refuse("decision/stated-differs")
+	}
+
 	votingClosed := result.closedEvent(importedOutcome)
 	votingClosed.ByDeadline = isTimerService(actor)
 	votingClosed.Box = publicResult

@@ -61,6 +61,14 @@ func TestStatedOutcomeAppliesWithoutACount(t *testing.T) {
 	given(t, &eventv1.VotingOpened{Electors: voters("u1")}).When(closeStating).Then(closedWith(undecided, noRule))
 }
 
+func TestAnImportCanInsistOnItsStatedOutcome(t *testing.T) {
+	t.Parallel()
+
+	open := decidertest.By(importer, &eventv1.VotingOpened{Electors: voters("u1", "p1")})
+	given(t, charter(simple)).Given(open, ballot("u1", yes)).
+		When(&commandv1.CloseVoting{Stated: rejected, StatedMustHold: true}).Refused("decision/stated-differs")
+}
+
 func TestImportedMinutesStateSecretWinners(t *testing.T) {
 	t.Parallel()
 	rule := daysCharter(&eventv1.Rule{Method: approval})

@@ -41,8 +41,8 @@ func (f File) ExplainsCorrection() bool {
 func (f File) initiativeKey() string { return f.Minutes.Department.ID + " " + f.Minutes.Initiative.ID }
 
 // ReadFiles reads and parses minutes files. If any file is invalid, it returns no files, and an error that lists the
-// problems of all files. It writes warnings about probable mistakes to warningsOut.
-func ReadFiles(names []string, warningsOut io.Writer) ([]File, error) {
+// problems of all files. It writes their remarks to remarksOut.
+func ReadFiles(names []string, remarksOut io.Writer) ([]File, error) {
 	var files []File
 	var problems []string
 	for _, name := range names {
@@ -57,8 +57,8 @@ func ReadFiles(names []string, warningsOut io.Writer) ([]File, error) {
 			continue
 		}
 
-		if warnings := parsed.Remarks(); len(warnings) > 0 {
-			_, _ = fmt.Fprintln(warningsOut, warnings.Text(terminal.Language()))
+		if remarks := parsed.Remarks(); len(remarks) > 0 {
+			_, _ = fmt.Fprintln(remarksOut, remarks.Text(terminal.Language()))
 		}
 		files = append(files, File{Name: name, Data: data, Minutes: parsed})
 	}
@@ -79,6 +79,16 @@ func Parse(name string, data []byte) (*minutes.File, error) {
 		return nil, terminal.Refusal(problems.Text(terminal.Language()))
 	}
 	return parsed, err
+}
+
+// Contradictions returns those within and among the files, for which no record is needed.
+func Contradictions(files []File) (problems minutes.Problems) {
+	var parsed []*minutes.File
+	for _, file := range files {
+		parsed = append(parsed, file.Minutes)
+		problems = append(problems, file.Minutes.Contradictions()...)
+	}
+	return append(problems, minutes.ItemIDsReusedAmong(parsed)...)
 }
 
 // CheckSessionIDs returns an error if two different files have the same session id, because the later file would

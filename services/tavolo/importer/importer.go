@@ -38,6 +38,8 @@ const maxAttempts = 3
 // Importer records minutes files over NATS.
 type Importer struct {
 	Conn *nats.Conn
+	// OnlyAudits lets contradictions pass, so that an audit can show them. The record must be a temporary one.
+	OnlyAudits bool
 	// addSteps, if not nil, adds steps to an import. A step is one command. Sample data uses addSteps for commands that
 	// a minutes file cannot express.
 	addSteps func(steps []minutes.Step, pseudonyms map[string]string) []minutes.Step
@@ -148,6 +150,10 @@ func isConflict(err error) bool {
 func (im Importer) attemptImport(
 	ctx context.Context, file File, permit gateway.ImportPermit,
 ) (*commandv1.Receipt, error) {
+	if contradictions := file.Minutes.Contradictions(); len(contradictions) > 0 && !im.OnlyAudits {
+		return nil, fileError(contradictions.Text)
+	}
+
 	workspace := file.Minutes.Department.ID
 	request := existingDataRequest(file.Minutes)
 	existing, sequence, err := im.queryExistingData(ctx, request)
@@ -183,9 +189,16 @@ func (im Importer) attemptImport(
 	if n := minutes.CountIgnoredTexts(file.Minutes, existing); n > 0 {
 		ignoredTextCount = proto.Uint32(uint32(n))
 	}
-	warning := warnOfTitles(file.Minutes, existing)
 	if len(steps) == 0 {
-		return &commandv1.Receipt{Sequence: sequence, WordsKept: ignoredTextCount, Warning: warning}, nil
+		return &commandv1.Receipt{Sequence: sequence, WordsKept: ignoredTextCount}, nil
+	}
+
+	if !im.OnlyAudits {
+		predatesErasure := len(people.erasedShortIDs) > 0
+		if conflicts := minutes.Conflicts(file.Minutes, existing, predatesErasure); len(conflicts) > 0 {
+			return nil, fileError(conflicts.Text)
+		}
+		minutes.RequireStatedOutcomes(file.Minutes, steps)
 	}
 	if im.addSteps != nil {
 		steps = im.addSteps(steps, people.pseudonyms)
@@ -209,19 +222,8 @@ func (im Importer) attemptImport(
 	}
 
 	receipt.Correction = proto.Bool(existing.Session != nil)
-	receipt.WordsKept, receipt.Warning = ignoredTextCount, warning
+	receipt.WordsKept = ignoredTextCount
 	return receipt, nil
-}
-
-// warnOfTitles leaves the message to the gateway or the terminal, which know the reader's language.
-func warnOfTitles(file *minutes.File, existing *minutes.Recorded) *commandv1.Warning {
-	const maxFields = 10
-
-	paths := minutes.ItemsWithOtherTitle(file, existing)
-	if len(paths) == 0 {
-		return nil
-	}
-	return &commandv1.Warning{Code: "input/other-title", Fields: paths[:min(len(paths), maxFields)]}
 }
 
 func existingDataRequest(file *minutes.File) *apiv1.RecordedRequest {

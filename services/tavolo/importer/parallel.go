@@ -2,10 +2,8 @@ package importer
 
 import (
 	"context"
-	"fmt"
 	"sync"
 
-	"tavolo/pkg/catalogue"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/tavolo/terminal"
 )
@@ -21,7 +19,7 @@ const (
 // Summary counts the results of an import.
 type Summary struct {
 	Recorded, Corrected, Unchanged int
-	SkippedTexts                   int // contribution texts that were not imported, because they were edited in Tavolo
+	SkippedTexts                   int // texts that were not imported, because the record has newer ones
 }
 
 func (s *Summary) add(receipt *commandv1.Receipt) {
@@ -68,20 +66,11 @@ func ImportAll(ctx context.Context, t *terminal.Terminal, files []File, importFi
 		mu.Lock()
 		defer mu.Unlock()
 		summary.add(receipt)
-		printWarning(t, file, receipt.Warning)
 		advanceProgress()
 		return nil
 	})
 
 	return summary, err
-}
-
-func printWarning(t *terminal.Terminal, file File, warning *commandv1.Warning) {
-	for _, path := range warning.GetFields() {
-		line, column := file.Minutes.Place(path)
-		sentence := catalogue.Sentence(warning.Code, terminal.Language(), map[string]string{"field": path})
-		_, _ = fmt.Fprintf(t.Err, "%s:%d:%d %s\n", file.Name, line, column, sentence)
-	}
 }
 
 func groupBy[T any](items []T, key func(T) string) (groups [][]T) {

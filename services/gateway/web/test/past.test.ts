@@ -445,6 +445,12 @@ test("An import teaches the next, also if it is not among the group's latest mee
   assert.equal(m.place, "Sala blu");
 });
 
+test("Confirmed votes beyond the list add unnamed people to the meeting", () => {
+  const m = meeting({ how: "counted", tally: { for: "9", against: "1", abstain: "" }, confirmedVotes: 10 });
+
+  assert.equal(written(m).session.present_count, 8);
+});
+
 test("More votes than people is a question until a person confirms that number", () => {
   const m: Meeting = { ...blank(), people: ["Ada", "Leo", "Pia"].map((name) => person(name)) };
   const counted = (votes: string): Decided => ({

@@ -8,6 +8,7 @@ import {
   type Meeting,
   type Person,
   type Point,
+  excessVotes,
   hasSay,
   hasTotals,
   isVisitor,
@@ -72,7 +73,7 @@ export function fileOf(m: Meeting, workspace: string, view: InitiativeViewJson) 
       opened_at: at(m.from),
       closed_at: at(m.from && (m.until || m.from)), // a file without an end would leave the meeting open
       place: m.place.trim() || undefined,
-      present_count: headCount(m, unnamedIn(m)),
+      present_count: headCount(m, unnamedIn(m) + unlistedVoters(m)),
     },
     participants: m.people.filter((p) => !(p.away && isVisitor(m, p))).map(participant),
     items: m.points.filter((p) => p.title.trim() || p.notes.trim() || p.decisions.length).map((p) => item(source, p)),
@@ -105,6 +106,13 @@ const fileId = (ref: string): string =>
         .replace(/[^\w-]+/g, "-")
         .replace(/^[-_]+|[-_]+$/g, "")
         .slice(0, 64) || "x";
+
+// unlistedVoters counts those who were there although only a vote's totals show them. A file that lacks them is refused.
+function unlistedVoters(m: Meeting): number {
+  const decisions = m.points.flatMap((p) => p.decisions);
+  const excesses = decisions.flatMap((d) => excessVotes(m, { ...d, confirmedVotes: 0 }) ?? []);
+  return Math.max(0, ...excesses.map(({ votes, people }) => votes - people));
+}
 
 function headCount(m: Meeting, people: number): number | Record<string, number> | undefined {
   const ofSide = m.othersSide ? Math.min(people, unnamedIn(m)) : 0;
