@@ -3368,10 +3368,8 @@ type Receipt struct {
 	Ballot *string `protobuf:"bytes,6,opt,name=ballot,proto3,oneof" json:"ballot,omitempty"`
 	// Only for TakeBallotPaper: the signature of the blinded paper.
 	BlindSignature []byte `protobuf:"bytes,7,opt,name=blind_signature,json=blindSignature,proto3,oneof" json:"blind_signature,omitempty"`
-	// The command was recorded, but may not say what its sender meant. Absent: there is no warning.
-	Warning       *Warning `protobuf:"bytes,8,opt,name=warning,proto3" json:"warning,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Receipt) Reset() {
@@ -3453,78 +3451,6 @@ func (x *Receipt) GetBlindSignature() []byte {
 	return nil
 }
 
-func (x *Receipt) GetWarning() *Warning {
-	if x != nil {
-		return x.Warning
-	}
-	return nil
-}
-
-// Warning points to input that is allowed, but looks like a mistake.
-type Warning struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// Stable code. input/misspelt-side: a side resembles a standard one, but counts as a side of its own.
-	// input/other-title: a minutes file uses the id of an item that is recorded with another title or proposer.
-	Code string `protobuf:"bytes,1,opt,name=code,proto3" json:"code,omitempty"`
-	// What to check, in the language of Accept-Language.
-	Message string `protobuf:"bytes,2,opt,name=message,proto3" json:"message,omitempty"`
-	// The first ten fields concerned, such as enrolments[0].constituency.
-	Fields        []string `protobuf:"bytes,3,rep,name=fields,proto3" json:"fields,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *Warning) Reset() {
-	*x = Warning{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[5]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *Warning) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*Warning) ProtoMessage() {}
-
-func (x *Warning) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[5]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use Warning.ProtoReflect.Descriptor instead.
-func (*Warning) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{5}
-}
-
-func (x *Warning) GetCode() string {
-	if x != nil {
-		return x.Code
-	}
-	return ""
-}
-
-func (x *Warning) GetMessage() string {
-	if x != nil {
-		return x.Message
-	}
-	return ""
-}
-
-func (x *Warning) GetFields() []string {
-	if x != nil {
-		return x.Fields
-	}
-	return nil
-}
-
 // BoxWork is what the gateway and the ballots service add to a command about a secret vote held in Tavolo.
 type BoxWork struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -3550,7 +3476,7 @@ type BoxWork struct {
 
 func (x *BoxWork) Reset() {
 	*x = BoxWork{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[6]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3562,7 +3488,7 @@ func (x *BoxWork) String() string {
 func (*BoxWork) ProtoMessage() {}
 
 func (x *BoxWork) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[6]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3575,7 +3501,7 @@ func (x *BoxWork) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BoxWork.ProtoReflect.Descriptor instead.
 func (*BoxWork) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{6}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *BoxWork) GetBox() *v1.Box {
@@ -3651,7 +3577,7 @@ type Drawn struct {
 
 func (x *Drawn) Reset() {
 	*x = Drawn{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[7]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3663,7 +3589,7 @@ func (x *Drawn) String() string {
 func (*Drawn) ProtoMessage() {}
 
 func (x *Drawn) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[7]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3676,7 +3602,7 @@ func (x *Drawn) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Drawn.ProtoReflect.Descriptor instead.
 func (*Drawn) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{7}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Drawn) GetBallots() []*DrawnBallot {
@@ -3743,7 +3669,7 @@ type DrawnBallot struct {
 
 func (x *DrawnBallot) Reset() {
 	*x = DrawnBallot{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[8]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3755,7 +3681,7 @@ func (x *DrawnBallot) String() string {
 func (*DrawnBallot) ProtoMessage() {}
 
 func (x *DrawnBallot) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[8]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3768,7 +3694,7 @@ func (x *DrawnBallot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrawnBallot.ProtoReflect.Descriptor instead.
 func (*DrawnBallot) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{8}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *DrawnBallot) GetConstituency() string {
@@ -3808,7 +3734,7 @@ type FoundWorkspace struct {
 
 func (x *FoundWorkspace) Reset() {
 	*x = FoundWorkspace{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[9]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3820,7 +3746,7 @@ func (x *FoundWorkspace) String() string {
 func (*FoundWorkspace) ProtoMessage() {}
 
 func (x *FoundWorkspace) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[9]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3833,7 +3759,7 @@ func (x *FoundWorkspace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundWorkspace.ProtoReflect.Descriptor instead.
 func (*FoundWorkspace) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{9}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *FoundWorkspace) GetWorkspace() string {
@@ -3878,7 +3804,7 @@ type DescribeWorkspace struct {
 
 func (x *DescribeWorkspace) Reset() {
 	*x = DescribeWorkspace{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[10]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3890,7 +3816,7 @@ func (x *DescribeWorkspace) String() string {
 func (*DescribeWorkspace) ProtoMessage() {}
 
 func (x *DescribeWorkspace) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[10]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3903,7 +3829,7 @@ func (x *DescribeWorkspace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeWorkspace.ProtoReflect.Descriptor instead.
 func (*DescribeWorkspace) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{10}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *DescribeWorkspace) GetWorkspace() string {
@@ -3966,7 +3892,7 @@ type ReportRestore struct {
 
 func (x *ReportRestore) Reset() {
 	*x = ReportRestore{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[11]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3978,7 +3904,7 @@ func (x *ReportRestore) String() string {
 func (*ReportRestore) ProtoMessage() {}
 
 func (x *ReportRestore) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[11]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3991,7 +3917,7 @@ func (x *ReportRestore) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportRestore.ProtoReflect.Descriptor instead.
 func (*ReportRestore) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{11}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *ReportRestore) GetWorkspace() string {
@@ -4037,7 +3963,7 @@ type ExplainRestore struct {
 
 func (x *ExplainRestore) Reset() {
 	*x = ExplainRestore{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[12]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4049,7 +3975,7 @@ func (x *ExplainRestore) String() string {
 func (*ExplainRestore) ProtoMessage() {}
 
 func (x *ExplainRestore) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[12]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4062,7 +3988,7 @@ func (x *ExplainRestore) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainRestore.ProtoReflect.Descriptor instead.
 func (*ExplainRestore) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{12}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *ExplainRestore) GetWorkspace() string {
@@ -4103,7 +4029,7 @@ type StateRetention struct {
 
 func (x *StateRetention) Reset() {
 	*x = StateRetention{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[13]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4115,7 +4041,7 @@ func (x *StateRetention) String() string {
 func (*StateRetention) ProtoMessage() {}
 
 func (x *StateRetention) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[13]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4128,7 +4054,7 @@ func (x *StateRetention) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateRetention.ProtoReflect.Descriptor instead.
 func (*StateRetention) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{13}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *StateRetention) GetWorkspace() string {
@@ -4176,7 +4102,7 @@ type ReportRetention struct {
 
 func (x *ReportRetention) Reset() {
 	*x = ReportRetention{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[14]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4188,7 +4114,7 @@ func (x *ReportRetention) String() string {
 func (*ReportRetention) ProtoMessage() {}
 
 func (x *ReportRetention) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[14]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4201,7 +4127,7 @@ func (x *ReportRetention) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportRetention.ProtoReflect.Descriptor instead.
 func (*ReportRetention) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{14}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *ReportRetention) GetWorkspace() string {
@@ -4246,7 +4172,7 @@ type SetSmallCells struct {
 
 func (x *SetSmallCells) Reset() {
 	*x = SetSmallCells{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[15]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4258,7 +4184,7 @@ func (x *SetSmallCells) String() string {
 func (*SetSmallCells) ProtoMessage() {}
 
 func (x *SetSmallCells) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[15]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4271,7 +4197,7 @@ func (x *SetSmallCells) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetSmallCells.ProtoReflect.Descriptor instead.
 func (*SetSmallCells) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{15}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *SetSmallCells) GetWorkspace() string {
@@ -4310,7 +4236,7 @@ type OpenInitiative struct {
 
 func (x *OpenInitiative) Reset() {
 	*x = OpenInitiative{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[16]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4322,7 +4248,7 @@ func (x *OpenInitiative) String() string {
 func (*OpenInitiative) ProtoMessage() {}
 
 func (x *OpenInitiative) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[16]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4335,7 +4261,7 @@ func (x *OpenInitiative) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenInitiative.ProtoReflect.Descriptor instead.
 func (*OpenInitiative) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{16}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *OpenInitiative) GetWorkspace() string {
@@ -4401,7 +4327,7 @@ type DescribeInitiative struct {
 
 func (x *DescribeInitiative) Reset() {
 	*x = DescribeInitiative{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[17]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4413,7 +4339,7 @@ func (x *DescribeInitiative) String() string {
 func (*DescribeInitiative) ProtoMessage() {}
 
 func (x *DescribeInitiative) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[17]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4426,7 +4352,7 @@ func (x *DescribeInitiative) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeInitiative.ProtoReflect.Descriptor instead.
 func (*DescribeInitiative) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{17}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *DescribeInitiative) GetWorkspace() string {
@@ -4489,7 +4415,7 @@ type EnrolParticipants struct {
 
 func (x *EnrolParticipants) Reset() {
 	*x = EnrolParticipants{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[18]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4501,7 +4427,7 @@ func (x *EnrolParticipants) String() string {
 func (*EnrolParticipants) ProtoMessage() {}
 
 func (x *EnrolParticipants) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[18]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4514,7 +4440,7 @@ func (x *EnrolParticipants) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnrolParticipants.ProtoReflect.Descriptor instead.
 func (*EnrolParticipants) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{18}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *EnrolParticipants) GetWorkspace() string {
@@ -4577,7 +4503,7 @@ type Enrolment struct {
 
 func (x *Enrolment) Reset() {
 	*x = Enrolment{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[19]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4589,7 +4515,7 @@ func (x *Enrolment) String() string {
 func (*Enrolment) ProtoMessage() {}
 
 func (x *Enrolment) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[19]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4602,7 +4528,7 @@ func (x *Enrolment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enrolment.ProtoReflect.Descriptor instead.
 func (*Enrolment) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{19}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Enrolment) GetParticipant() string {
@@ -4705,7 +4631,7 @@ type DeclareCapacity struct {
 
 func (x *DeclareCapacity) Reset() {
 	*x = DeclareCapacity{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[20]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4717,7 +4643,7 @@ func (x *DeclareCapacity) String() string {
 func (*DeclareCapacity) ProtoMessage() {}
 
 func (x *DeclareCapacity) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[20]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4730,7 +4656,7 @@ func (x *DeclareCapacity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeclareCapacity.ProtoReflect.Descriptor instead.
 func (*DeclareCapacity) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{20}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *DeclareCapacity) GetWorkspace() string {
@@ -4813,7 +4739,7 @@ type NameParticipant struct {
 
 func (x *NameParticipant) Reset() {
 	*x = NameParticipant{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[21]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4825,7 +4751,7 @@ func (x *NameParticipant) String() string {
 func (*NameParticipant) ProtoMessage() {}
 
 func (x *NameParticipant) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[21]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4838,7 +4764,7 @@ func (x *NameParticipant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NameParticipant.ProtoReflect.Descriptor instead.
 func (*NameParticipant) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{21}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *NameParticipant) GetWorkspace() string {
@@ -4888,7 +4814,7 @@ type SetDelegation struct {
 
 func (x *SetDelegation) Reset() {
 	*x = SetDelegation{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[22]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4900,7 +4826,7 @@ func (x *SetDelegation) String() string {
 func (*SetDelegation) ProtoMessage() {}
 
 func (x *SetDelegation) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[22]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4913,7 +4839,7 @@ func (x *SetDelegation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetDelegation.ProtoReflect.Descriptor instead.
 func (*SetDelegation) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{22}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *SetDelegation) GetWorkspace() string {
@@ -4977,7 +4903,7 @@ type SetStandingRule struct {
 
 func (x *SetStandingRule) Reset() {
 	*x = SetStandingRule{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[23]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4989,7 +4915,7 @@ func (x *SetStandingRule) String() string {
 func (*SetStandingRule) ProtoMessage() {}
 
 func (x *SetStandingRule) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[23]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5002,7 +4928,7 @@ func (x *SetStandingRule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetStandingRule.ProtoReflect.Descriptor instead.
 func (*SetStandingRule) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{23}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *SetStandingRule) GetWorkspace() string {
@@ -5080,7 +5006,7 @@ type PrepareSession struct {
 
 func (x *PrepareSession) Reset() {
 	*x = PrepareSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[24]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5092,7 +5018,7 @@ func (x *PrepareSession) String() string {
 func (*PrepareSession) ProtoMessage() {}
 
 func (x *PrepareSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[24]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5105,7 +5031,7 @@ func (x *PrepareSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrepareSession.ProtoReflect.Descriptor instead.
 func (*PrepareSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{24}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *PrepareSession) GetWorkspace() string {
@@ -5183,7 +5109,7 @@ type AssignWorkingGroups struct {
 
 func (x *AssignWorkingGroups) Reset() {
 	*x = AssignWorkingGroups{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[25]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5195,7 +5121,7 @@ func (x *AssignWorkingGroups) String() string {
 func (*AssignWorkingGroups) ProtoMessage() {}
 
 func (x *AssignWorkingGroups) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[25]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5208,7 +5134,7 @@ func (x *AssignWorkingGroups) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AssignWorkingGroups.ProtoReflect.Descriptor instead.
 func (*AssignWorkingGroups) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{25}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *AssignWorkingGroups) GetWorkspace() string {
@@ -5256,7 +5182,7 @@ type ChooseWorkingGroup struct {
 
 func (x *ChooseWorkingGroup) Reset() {
 	*x = ChooseWorkingGroup{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[26]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5268,7 +5194,7 @@ func (x *ChooseWorkingGroup) String() string {
 func (*ChooseWorkingGroup) ProtoMessage() {}
 
 func (x *ChooseWorkingGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[26]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5281,7 +5207,7 @@ func (x *ChooseWorkingGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChooseWorkingGroup.ProtoReflect.Descriptor instead.
 func (*ChooseWorkingGroup) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{26}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ChooseWorkingGroup) GetWorkspace() string {
@@ -5335,7 +5261,7 @@ type OpenSession struct {
 
 func (x *OpenSession) Reset() {
 	*x = OpenSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[27]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5347,7 +5273,7 @@ func (x *OpenSession) String() string {
 func (*OpenSession) ProtoMessage() {}
 
 func (x *OpenSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[27]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5360,7 +5286,7 @@ func (x *OpenSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenSession.ProtoReflect.Descriptor instead.
 func (*OpenSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{27}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *OpenSession) GetWorkspace() string {
@@ -5423,7 +5349,7 @@ type ConfirmPerson struct {
 
 func (x *ConfirmPerson) Reset() {
 	*x = ConfirmPerson{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[28]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5435,7 +5361,7 @@ func (x *ConfirmPerson) String() string {
 func (*ConfirmPerson) ProtoMessage() {}
 
 func (x *ConfirmPerson) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[28]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5448,7 +5374,7 @@ func (x *ConfirmPerson) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmPerson.ProtoReflect.Descriptor instead.
 func (*ConfirmPerson) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{28}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *ConfirmPerson) GetWorkspace() string {
@@ -5499,7 +5425,7 @@ type MergeSeats struct {
 
 func (x *MergeSeats) Reset() {
 	*x = MergeSeats{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[29]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5511,7 +5437,7 @@ func (x *MergeSeats) String() string {
 func (*MergeSeats) ProtoMessage() {}
 
 func (x *MergeSeats) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[29]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5524,7 +5450,7 @@ func (x *MergeSeats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MergeSeats.ProtoReflect.Descriptor instead.
 func (*MergeSeats) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{29}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *MergeSeats) GetWorkspace() string {
@@ -5581,7 +5507,7 @@ type SplitSeats struct {
 
 func (x *SplitSeats) Reset() {
 	*x = SplitSeats{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[30]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5593,7 +5519,7 @@ func (x *SplitSeats) String() string {
 func (*SplitSeats) ProtoMessage() {}
 
 func (x *SplitSeats) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[30]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5606,7 +5532,7 @@ func (x *SplitSeats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SplitSeats.ProtoReflect.Descriptor instead.
 func (*SplitSeats) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{30}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *SplitSeats) GetWorkspace() string {
@@ -5662,7 +5588,7 @@ type AskToLead struct {
 
 func (x *AskToLead) Reset() {
 	*x = AskToLead{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[31]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5674,7 +5600,7 @@ func (x *AskToLead) String() string {
 func (*AskToLead) ProtoMessage() {}
 
 func (x *AskToLead) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[31]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5687,7 +5613,7 @@ func (x *AskToLead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskToLead.ProtoReflect.Descriptor instead.
 func (*AskToLead) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{31}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *AskToLead) GetWorkspace() string {
@@ -5737,7 +5663,7 @@ type AgreeToLead struct {
 
 func (x *AgreeToLead) Reset() {
 	*x = AgreeToLead{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[32]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5749,7 +5675,7 @@ func (x *AgreeToLead) String() string {
 func (*AgreeToLead) ProtoMessage() {}
 
 func (x *AgreeToLead) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[32]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5762,7 +5688,7 @@ func (x *AgreeToLead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AgreeToLead.ProtoReflect.Descriptor instead.
 func (*AgreeToLead) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{32}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *AgreeToLead) GetWorkspace() string {
@@ -5809,7 +5735,7 @@ type HandOverLead struct {
 
 func (x *HandOverLead) Reset() {
 	*x = HandOverLead{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[33]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5821,7 +5747,7 @@ func (x *HandOverLead) String() string {
 func (*HandOverLead) ProtoMessage() {}
 
 func (x *HandOverLead) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[33]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5834,7 +5760,7 @@ func (x *HandOverLead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandOverLead.ProtoReflect.Descriptor instead.
 func (*HandOverLead) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{33}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *HandOverLead) GetWorkspace() string {
@@ -5874,7 +5800,7 @@ type SeatParticipants struct {
 
 func (x *SeatParticipants) Reset() {
 	*x = SeatParticipants{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[34]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5886,7 +5812,7 @@ func (x *SeatParticipants) String() string {
 func (*SeatParticipants) ProtoMessage() {}
 
 func (x *SeatParticipants) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[34]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5899,7 +5825,7 @@ func (x *SeatParticipants) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeatParticipants.ProtoReflect.Descriptor instead.
 func (*SeatParticipants) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{34}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *SeatParticipants) GetWorkspace() string {
@@ -5938,7 +5864,7 @@ type UnseatParticipant struct {
 
 func (x *UnseatParticipant) Reset() {
 	*x = UnseatParticipant{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[35]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5950,7 +5876,7 @@ func (x *UnseatParticipant) String() string {
 func (*UnseatParticipant) ProtoMessage() {}
 
 func (x *UnseatParticipant) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[35]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5963,7 +5889,7 @@ func (x *UnseatParticipant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnseatParticipant.ProtoReflect.Descriptor instead.
 func (*UnseatParticipant) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{35}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *UnseatParticipant) GetWorkspace() string {
@@ -6004,7 +5930,7 @@ type SetAgenda struct {
 
 func (x *SetAgenda) Reset() {
 	*x = SetAgenda{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[36]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6016,7 +5942,7 @@ func (x *SetAgenda) String() string {
 func (*SetAgenda) ProtoMessage() {}
 
 func (x *SetAgenda) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[36]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6029,7 +5955,7 @@ func (x *SetAgenda) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetAgenda.ProtoReflect.Descriptor instead.
 func (*SetAgenda) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{36}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *SetAgenda) GetWorkspace() string {
@@ -6079,7 +6005,7 @@ type CloseSession struct {
 
 func (x *CloseSession) Reset() {
 	*x = CloseSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[37]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6091,7 +6017,7 @@ func (x *CloseSession) String() string {
 func (*CloseSession) ProtoMessage() {}
 
 func (x *CloseSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[37]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6104,7 +6030,7 @@ func (x *CloseSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloseSession.ProtoReflect.Descriptor instead.
 func (*CloseSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{37}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *CloseSession) GetWorkspace() string {
@@ -6150,7 +6076,7 @@ type CallOffSession struct {
 
 func (x *CallOffSession) Reset() {
 	*x = CallOffSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[38]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6162,7 +6088,7 @@ func (x *CallOffSession) String() string {
 func (*CallOffSession) ProtoMessage() {}
 
 func (x *CallOffSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[38]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6175,7 +6101,7 @@ func (x *CallOffSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallOffSession.ProtoReflect.Descriptor instead.
 func (*CallOffSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{38}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *CallOffSession) GetWorkspace() string {
@@ -6213,7 +6139,7 @@ type ReopenSession struct {
 
 func (x *ReopenSession) Reset() {
 	*x = ReopenSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[39]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6225,7 +6151,7 @@ func (x *ReopenSession) String() string {
 func (*ReopenSession) ProtoMessage() {}
 
 func (x *ReopenSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[39]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6238,7 +6164,7 @@ func (x *ReopenSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReopenSession.ProtoReflect.Descriptor instead.
 func (*ReopenSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{39}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ReopenSession) GetWorkspace() string {
@@ -6270,7 +6196,7 @@ type TakeBackOpening struct {
 
 func (x *TakeBackOpening) Reset() {
 	*x = TakeBackOpening{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[40]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6282,7 +6208,7 @@ func (x *TakeBackOpening) String() string {
 func (*TakeBackOpening) ProtoMessage() {}
 
 func (x *TakeBackOpening) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[40]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6295,7 +6221,7 @@ func (x *TakeBackOpening) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeBackOpening.ProtoReflect.Descriptor instead.
 func (*TakeBackOpening) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{40}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *TakeBackOpening) GetWorkspace() string {
@@ -6343,7 +6269,7 @@ type CorrectSession struct {
 
 func (x *CorrectSession) Reset() {
 	*x = CorrectSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[41]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6355,7 +6281,7 @@ func (x *CorrectSession) String() string {
 func (*CorrectSession) ProtoMessage() {}
 
 func (x *CorrectSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[41]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6368,7 +6294,7 @@ func (x *CorrectSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CorrectSession.ProtoReflect.Descriptor instead.
 func (*CorrectSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{41}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *CorrectSession) GetWorkspace() string {
@@ -6462,7 +6388,7 @@ type AskClarity struct {
 
 func (x *AskClarity) Reset() {
 	*x = AskClarity{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[42]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6474,7 +6400,7 @@ func (x *AskClarity) String() string {
 func (*AskClarity) ProtoMessage() {}
 
 func (x *AskClarity) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[42]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6487,7 +6413,7 @@ func (x *AskClarity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskClarity.ProtoReflect.Descriptor instead.
 func (*AskClarity) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{42}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *AskClarity) GetWorkspace() string {
@@ -6517,7 +6443,7 @@ type GiveClarity struct {
 
 func (x *GiveClarity) Reset() {
 	*x = GiveClarity{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[43]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6529,7 +6455,7 @@ func (x *GiveClarity) String() string {
 func (*GiveClarity) ProtoMessage() {}
 
 func (x *GiveClarity) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[43]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6542,7 +6468,7 @@ func (x *GiveClarity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GiveClarity.ProtoReflect.Descriptor instead.
 func (*GiveClarity) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{43}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *GiveClarity) GetWorkspace() string {
@@ -6572,7 +6498,7 @@ type BeginWriting struct {
 
 func (x *BeginWriting) Reset() {
 	*x = BeginWriting{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[44]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6584,7 +6510,7 @@ func (x *BeginWriting) String() string {
 func (*BeginWriting) ProtoMessage() {}
 
 func (x *BeginWriting) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[44]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6597,7 +6523,7 @@ func (x *BeginWriting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BeginWriting.ProtoReflect.Descriptor instead.
 func (*BeginWriting) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{44}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *BeginWriting) GetWorkspace() string {
@@ -6627,7 +6553,7 @@ type WriteNote struct {
 
 func (x *WriteNote) Reset() {
 	*x = WriteNote{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[45]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6639,7 +6565,7 @@ func (x *WriteNote) String() string {
 func (*WriteNote) ProtoMessage() {}
 
 func (x *WriteNote) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[45]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6652,7 +6578,7 @@ func (x *WriteNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WriteNote.ProtoReflect.Descriptor instead.
 func (*WriteNote) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{45}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *WriteNote) GetWorkspace() string {
@@ -6682,7 +6608,7 @@ type EndWriting struct {
 
 func (x *EndWriting) Reset() {
 	*x = EndWriting{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[46]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6694,7 +6620,7 @@ func (x *EndWriting) String() string {
 func (*EndWriting) ProtoMessage() {}
 
 func (x *EndWriting) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[46]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6707,7 +6633,7 @@ func (x *EndWriting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EndWriting.ProtoReflect.Descriptor instead.
 func (*EndWriting) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{46}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *EndWriting) GetWorkspace() string {
@@ -6741,7 +6667,7 @@ type CallTutor struct {
 
 func (x *CallTutor) Reset() {
 	*x = CallTutor{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[47]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6753,7 +6679,7 @@ func (x *CallTutor) String() string {
 func (*CallTutor) ProtoMessage() {}
 
 func (x *CallTutor) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[47]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6766,7 +6692,7 @@ func (x *CallTutor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallTutor.ProtoReflect.Descriptor instead.
 func (*CallTutor) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{47}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *CallTutor) GetWorkspace() string {
@@ -6812,7 +6738,7 @@ type BeginCircle struct {
 
 func (x *BeginCircle) Reset() {
 	*x = BeginCircle{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[48]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6824,7 +6750,7 @@ func (x *BeginCircle) String() string {
 func (*BeginCircle) ProtoMessage() {}
 
 func (x *BeginCircle) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[48]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6837,7 +6763,7 @@ func (x *BeginCircle) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BeginCircle.ProtoReflect.Descriptor instead.
 func (*BeginCircle) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{48}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *BeginCircle) GetWorkspace() string {
@@ -6878,7 +6804,7 @@ type AnswerCircle struct {
 
 func (x *AnswerCircle) Reset() {
 	*x = AnswerCircle{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[49]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6890,7 +6816,7 @@ func (x *AnswerCircle) String() string {
 func (*AnswerCircle) ProtoMessage() {}
 
 func (x *AnswerCircle) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[49]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6903,7 +6829,7 @@ func (x *AnswerCircle) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerCircle.ProtoReflect.Descriptor instead.
 func (*AnswerCircle) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{49}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *AnswerCircle) GetWorkspace() string {
@@ -6953,7 +6879,7 @@ type TakeTemperature struct {
 
 func (x *TakeTemperature) Reset() {
 	*x = TakeTemperature{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[50]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6965,7 +6891,7 @@ func (x *TakeTemperature) String() string {
 func (*TakeTemperature) ProtoMessage() {}
 
 func (x *TakeTemperature) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[50]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6978,7 +6904,7 @@ func (x *TakeTemperature) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeTemperature.ProtoReflect.Descriptor instead.
 func (*TakeTemperature) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{50}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *TakeTemperature) GetWorkspace() string {
@@ -7038,7 +6964,7 @@ type ProposeItem struct {
 
 func (x *ProposeItem) Reset() {
 	*x = ProposeItem{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[51]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7050,7 +6976,7 @@ func (x *ProposeItem) String() string {
 func (*ProposeItem) ProtoMessage() {}
 
 func (x *ProposeItem) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[51]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7063,7 +6989,7 @@ func (x *ProposeItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProposeItem.ProtoReflect.Descriptor instead.
 func (*ProposeItem) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{51}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *ProposeItem) GetWorkspace() string {
@@ -7123,7 +7049,7 @@ type AdmitItem struct {
 
 func (x *AdmitItem) Reset() {
 	*x = AdmitItem{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[52]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7135,7 +7061,7 @@ func (x *AdmitItem) String() string {
 func (*AdmitItem) ProtoMessage() {}
 
 func (x *AdmitItem) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[52]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7148,7 +7074,7 @@ func (x *AdmitItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmitItem.ProtoReflect.Descriptor instead.
 func (*AdmitItem) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{52}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *AdmitItem) GetWorkspace() string {
@@ -7187,7 +7113,7 @@ type RefuseItem struct {
 
 func (x *RefuseItem) Reset() {
 	*x = RefuseItem{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[53]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7199,7 +7125,7 @@ func (x *RefuseItem) String() string {
 func (*RefuseItem) ProtoMessage() {}
 
 func (x *RefuseItem) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[53]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7212,7 +7138,7 @@ func (x *RefuseItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RefuseItem.ProtoReflect.Descriptor instead.
 func (*RefuseItem) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{53}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *RefuseItem) GetWorkspace() string {
@@ -7249,7 +7175,7 @@ type WithdrawItem struct {
 
 func (x *WithdrawItem) Reset() {
 	*x = WithdrawItem{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[54]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7261,7 +7187,7 @@ func (x *WithdrawItem) String() string {
 func (*WithdrawItem) ProtoMessage() {}
 
 func (x *WithdrawItem) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[54]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7274,7 +7200,7 @@ func (x *WithdrawItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WithdrawItem.ProtoReflect.Descriptor instead.
 func (*WithdrawItem) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{54}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *WithdrawItem) GetWorkspace() string {
@@ -7314,7 +7240,7 @@ type DescribeItem struct {
 
 func (x *DescribeItem) Reset() {
 	*x = DescribeItem{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[55]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7326,7 +7252,7 @@ func (x *DescribeItem) String() string {
 func (*DescribeItem) ProtoMessage() {}
 
 func (x *DescribeItem) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[55]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7339,7 +7265,7 @@ func (x *DescribeItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeItem.ProtoReflect.Descriptor instead.
 func (*DescribeItem) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{55}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *DescribeItem) GetWorkspace() string {
@@ -7408,7 +7334,7 @@ type RecordContributions struct {
 
 func (x *RecordContributions) Reset() {
 	*x = RecordContributions{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[56]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7420,7 +7346,7 @@ func (x *RecordContributions) String() string {
 func (*RecordContributions) ProtoMessage() {}
 
 func (x *RecordContributions) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[56]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7433,7 +7359,7 @@ func (x *RecordContributions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordContributions.ProtoReflect.Descriptor instead.
 func (*RecordContributions) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{56}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *RecordContributions) GetWorkspace() string {
@@ -7483,7 +7409,7 @@ type CorrectContributions struct {
 
 func (x *CorrectContributions) Reset() {
 	*x = CorrectContributions{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[57]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7495,7 +7421,7 @@ func (x *CorrectContributions) String() string {
 func (*CorrectContributions) ProtoMessage() {}
 
 func (x *CorrectContributions) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[57]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7508,7 +7434,7 @@ func (x *CorrectContributions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CorrectContributions.ProtoReflect.Descriptor instead.
 func (*CorrectContributions) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{57}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *CorrectContributions) GetWorkspace() string {
@@ -7577,7 +7503,7 @@ type Contribution struct {
 
 func (x *Contribution) Reset() {
 	*x = Contribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[58]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7589,7 +7515,7 @@ func (x *Contribution) String() string {
 func (*Contribution) ProtoMessage() {}
 
 func (x *Contribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[58]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7602,7 +7528,7 @@ func (x *Contribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contribution.ProtoReflect.Descriptor instead.
 func (*Contribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{58}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Contribution) GetBy() string {
@@ -7705,7 +7631,7 @@ type PoseDecision struct {
 
 func (x *PoseDecision) Reset() {
 	*x = PoseDecision{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[59]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7717,7 +7643,7 @@ func (x *PoseDecision) String() string {
 func (*PoseDecision) ProtoMessage() {}
 
 func (x *PoseDecision) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[59]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7730,7 +7656,7 @@ func (x *PoseDecision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PoseDecision.ProtoReflect.Descriptor instead.
 func (*PoseDecision) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{59}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *PoseDecision) GetWorkspace() string {
@@ -7803,7 +7729,7 @@ type WriteCharter struct {
 
 func (x *WriteCharter) Reset() {
 	*x = WriteCharter{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[60]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7815,7 +7741,7 @@ func (x *WriteCharter) String() string {
 func (*WriteCharter) ProtoMessage() {}
 
 func (x *WriteCharter) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[60]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7828,7 +7754,7 @@ func (x *WriteCharter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WriteCharter.ProtoReflect.Descriptor instead.
 func (*WriteCharter) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{60}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *WriteCharter) GetWorkspace() string {
@@ -7911,7 +7837,7 @@ type DrawLot struct {
 
 func (x *DrawLot) Reset() {
 	*x = DrawLot{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[61]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7923,7 +7849,7 @@ func (x *DrawLot) String() string {
 func (*DrawLot) ProtoMessage() {}
 
 func (x *DrawLot) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[61]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7936,7 +7862,7 @@ func (x *DrawLot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrawLot.ProtoReflect.Descriptor instead.
 func (*DrawLot) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{61}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *DrawLot) GetWorkspace() string {
@@ -7980,7 +7906,7 @@ type Option struct {
 
 func (x *Option) Reset() {
 	*x = Option{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[62]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7992,7 +7918,7 @@ func (x *Option) String() string {
 func (*Option) ProtoMessage() {}
 
 func (x *Option) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[62]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8005,7 +7931,7 @@ func (x *Option) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Option.ProtoReflect.Descriptor instead.
 func (*Option) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{62}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Option) GetId() string {
@@ -8048,7 +7974,7 @@ type OpenVoting struct {
 
 func (x *OpenVoting) Reset() {
 	*x = OpenVoting{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[63]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8060,7 +7986,7 @@ func (x *OpenVoting) String() string {
 func (*OpenVoting) ProtoMessage() {}
 
 func (x *OpenVoting) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[63]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8073,7 +7999,7 @@ func (x *OpenVoting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenVoting.ProtoReflect.Descriptor instead.
 func (*OpenVoting) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{63}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *OpenVoting) GetWorkspace() string {
@@ -8145,7 +8071,7 @@ type CastBallots struct {
 
 func (x *CastBallots) Reset() {
 	*x = CastBallots{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[64]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8157,7 +8083,7 @@ func (x *CastBallots) String() string {
 func (*CastBallots) ProtoMessage() {}
 
 func (x *CastBallots) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[64]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8170,7 +8096,7 @@ func (x *CastBallots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CastBallots.ProtoReflect.Descriptor instead.
 func (*CastBallots) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{64}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *CastBallots) GetWorkspace() string {
@@ -8228,7 +8154,7 @@ type CastSecretBallot struct {
 
 func (x *CastSecretBallot) Reset() {
 	*x = CastSecretBallot{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[65]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8240,7 +8166,7 @@ func (x *CastSecretBallot) String() string {
 func (*CastSecretBallot) ProtoMessage() {}
 
 func (x *CastSecretBallot) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[65]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8253,7 +8179,7 @@ func (x *CastSecretBallot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CastSecretBallot.ProtoReflect.Descriptor instead.
 func (*CastSecretBallot) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{65}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *CastSecretBallot) GetWorkspace() string {
@@ -8310,7 +8236,7 @@ type GiveProxy struct {
 
 func (x *GiveProxy) Reset() {
 	*x = GiveProxy{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[66]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8322,7 +8248,7 @@ func (x *GiveProxy) String() string {
 func (*GiveProxy) ProtoMessage() {}
 
 func (x *GiveProxy) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[66]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8335,7 +8261,7 @@ func (x *GiveProxy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GiveProxy.ProtoReflect.Descriptor instead.
 func (*GiveProxy) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{66}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *GiveProxy) GetWorkspace() string {
@@ -8389,7 +8315,7 @@ type TakeBackProxy struct {
 
 func (x *TakeBackProxy) Reset() {
 	*x = TakeBackProxy{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[67]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8401,7 +8327,7 @@ func (x *TakeBackProxy) String() string {
 func (*TakeBackProxy) ProtoMessage() {}
 
 func (x *TakeBackProxy) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[67]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8414,7 +8340,7 @@ func (x *TakeBackProxy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeBackProxy.ProtoReflect.Descriptor instead.
 func (*TakeBackProxy) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{67}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *TakeBackProxy) GetWorkspace() string {
@@ -8453,7 +8379,7 @@ type GiveAdvice struct {
 
 func (x *GiveAdvice) Reset() {
 	*x = GiveAdvice{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[68]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8465,7 +8391,7 @@ func (x *GiveAdvice) String() string {
 func (*GiveAdvice) ProtoMessage() {}
 
 func (x *GiveAdvice) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[68]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8478,7 +8404,7 @@ func (x *GiveAdvice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GiveAdvice.ProtoReflect.Descriptor instead.
 func (*GiveAdvice) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{68}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *GiveAdvice) GetWorkspace() string {
@@ -8517,7 +8443,7 @@ type ReportTally struct {
 
 func (x *ReportTally) Reset() {
 	*x = ReportTally{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[69]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8529,7 +8455,7 @@ func (x *ReportTally) String() string {
 func (*ReportTally) ProtoMessage() {}
 
 func (x *ReportTally) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[69]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8542,7 +8468,7 @@ func (x *ReportTally) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportTally.ProtoReflect.Descriptor instead.
 func (*ReportTally) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{69}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *ReportTally) GetWorkspace() string {
@@ -8581,7 +8507,7 @@ type ClaimConsensus struct {
 
 func (x *ClaimConsensus) Reset() {
 	*x = ClaimConsensus{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[70]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8593,7 +8519,7 @@ func (x *ClaimConsensus) String() string {
 func (*ClaimConsensus) ProtoMessage() {}
 
 func (x *ClaimConsensus) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[70]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8606,7 +8532,7 @@ func (x *ClaimConsensus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimConsensus.ProtoReflect.Descriptor instead.
 func (*ClaimConsensus) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{70}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *ClaimConsensus) GetWorkspace() string {
@@ -8651,7 +8577,7 @@ type CloseVoting struct {
 
 func (x *CloseVoting) Reset() {
 	*x = CloseVoting{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[71]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8663,7 +8589,7 @@ func (x *CloseVoting) String() string {
 func (*CloseVoting) ProtoMessage() {}
 
 func (x *CloseVoting) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[71]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8676,7 +8602,7 @@ func (x *CloseVoting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloseVoting.ProtoReflect.Descriptor instead.
 func (*CloseVoting) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{71}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *CloseVoting) GetWorkspace() string {
@@ -8738,7 +8664,7 @@ type SlipCount struct {
 
 func (x *SlipCount) Reset() {
 	*x = SlipCount{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[72]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8750,7 +8676,7 @@ func (x *SlipCount) String() string {
 func (*SlipCount) ProtoMessage() {}
 
 func (x *SlipCount) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[72]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8763,7 +8689,7 @@ func (x *SlipCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SlipCount.ProtoReflect.Descriptor instead.
 func (*SlipCount) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{72}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *SlipCount) GetInFavour() uint32 {
@@ -8816,7 +8742,7 @@ type RecordAct struct {
 
 func (x *RecordAct) Reset() {
 	*x = RecordAct{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[73]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8828,7 +8754,7 @@ func (x *RecordAct) String() string {
 func (*RecordAct) ProtoMessage() {}
 
 func (x *RecordAct) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[73]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8841,7 +8767,7 @@ func (x *RecordAct) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordAct.ProtoReflect.Descriptor instead.
 func (*RecordAct) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{73}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *RecordAct) GetWorkspace() string {
@@ -8902,7 +8828,7 @@ type MakeInquiry struct {
 
 func (x *MakeInquiry) Reset() {
 	*x = MakeInquiry{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[74]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8914,7 +8840,7 @@ func (x *MakeInquiry) String() string {
 func (*MakeInquiry) ProtoMessage() {}
 
 func (x *MakeInquiry) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[74]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8927,7 +8853,7 @@ func (x *MakeInquiry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MakeInquiry.ProtoReflect.Descriptor instead.
 func (*MakeInquiry) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{74}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *MakeInquiry) GetWorkspace() string {
@@ -8968,7 +8894,7 @@ type AnswerInquiry struct {
 
 func (x *AnswerInquiry) Reset() {
 	*x = AnswerInquiry{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[75]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8980,7 +8906,7 @@ func (x *AnswerInquiry) String() string {
 func (*AnswerInquiry) ProtoMessage() {}
 
 func (x *AnswerInquiry) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[75]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8993,7 +8919,7 @@ func (x *AnswerInquiry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerInquiry.ProtoReflect.Descriptor instead.
 func (*AnswerInquiry) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{75}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *AnswerInquiry) GetWorkspace() string {
@@ -9043,7 +8969,7 @@ type CorrectDecision struct {
 
 func (x *CorrectDecision) Reset() {
 	*x = CorrectDecision{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[76]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9055,7 +8981,7 @@ func (x *CorrectDecision) String() string {
 func (*CorrectDecision) ProtoMessage() {}
 
 func (x *CorrectDecision) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[76]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9068,7 +8994,7 @@ func (x *CorrectDecision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CorrectDecision.ProtoReflect.Descriptor instead.
 func (*CorrectDecision) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{76}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *CorrectDecision) GetWorkspace() string {
@@ -9122,7 +9048,7 @@ type CancelVoting struct {
 
 func (x *CancelVoting) Reset() {
 	*x = CancelVoting{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[77]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9134,7 +9060,7 @@ func (x *CancelVoting) String() string {
 func (*CancelVoting) ProtoMessage() {}
 
 func (x *CancelVoting) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[77]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9147,7 +9073,7 @@ func (x *CancelVoting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelVoting.ProtoReflect.Descriptor instead.
 func (*CancelVoting) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{77}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *CancelVoting) GetWorkspace() string {
@@ -9190,7 +9116,7 @@ type StrikeDecision struct {
 
 func (x *StrikeDecision) Reset() {
 	*x = StrikeDecision{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[78]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9202,7 +9128,7 @@ func (x *StrikeDecision) String() string {
 func (*StrikeDecision) ProtoMessage() {}
 
 func (x *StrikeDecision) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[78]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9215,7 +9141,7 @@ func (x *StrikeDecision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StrikeDecision.ProtoReflect.Descriptor instead.
 func (*StrikeDecision) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{78}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *StrikeDecision) GetWorkspace() string {
@@ -9266,7 +9192,7 @@ type ContestMinutes struct {
 
 func (x *ContestMinutes) Reset() {
 	*x = ContestMinutes{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[79]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9278,7 +9204,7 @@ func (x *ContestMinutes) String() string {
 func (*ContestMinutes) ProtoMessage() {}
 
 func (x *ContestMinutes) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[79]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9291,7 +9217,7 @@ func (x *ContestMinutes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContestMinutes.ProtoReflect.Descriptor instead.
 func (*ContestMinutes) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{79}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *ContestMinutes) GetWorkspace() string {
@@ -9349,7 +9275,7 @@ type AnswerBallotClaim struct {
 
 func (x *AnswerBallotClaim) Reset() {
 	*x = AnswerBallotClaim{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[80]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9361,7 +9287,7 @@ func (x *AnswerBallotClaim) String() string {
 func (*AnswerBallotClaim) ProtoMessage() {}
 
 func (x *AnswerBallotClaim) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[80]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9374,7 +9300,7 @@ func (x *AnswerBallotClaim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerBallotClaim.ProtoReflect.Descriptor instead.
 func (*AnswerBallotClaim) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{80}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *AnswerBallotClaim) GetWorkspace() string {
@@ -9433,7 +9359,7 @@ type SettleDispute struct {
 
 func (x *SettleDispute) Reset() {
 	*x = SettleDispute{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[81]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9445,7 +9371,7 @@ func (x *SettleDispute) String() string {
 func (*SettleDispute) ProtoMessage() {}
 
 func (x *SettleDispute) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[81]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9458,7 +9384,7 @@ func (x *SettleDispute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettleDispute.ProtoReflect.Descriptor instead.
 func (*SettleDispute) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{81}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *SettleDispute) GetWorkspace() string {
@@ -9516,7 +9442,7 @@ type AnswerSettlement struct {
 
 func (x *AnswerSettlement) Reset() {
 	*x = AnswerSettlement{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[82]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9528,7 +9454,7 @@ func (x *AnswerSettlement) String() string {
 func (*AnswerSettlement) ProtoMessage() {}
 
 func (x *AnswerSettlement) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[82]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9541,7 +9467,7 @@ func (x *AnswerSettlement) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerSettlement.ProtoReflect.Descriptor instead.
 func (*AnswerSettlement) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{82}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *AnswerSettlement) GetWorkspace() string {
@@ -9596,7 +9522,7 @@ type WithdrawDispute struct {
 
 func (x *WithdrawDispute) Reset() {
 	*x = WithdrawDispute{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[83]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9608,7 +9534,7 @@ func (x *WithdrawDispute) String() string {
 func (*WithdrawDispute) ProtoMessage() {}
 
 func (x *WithdrawDispute) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[83]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9621,7 +9547,7 @@ func (x *WithdrawDispute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WithdrawDispute.ProtoReflect.Descriptor instead.
 func (*WithdrawDispute) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{83}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *WithdrawDispute) GetWorkspace() string {
@@ -9668,7 +9594,7 @@ type LapseDispute struct {
 
 func (x *LapseDispute) Reset() {
 	*x = LapseDispute{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[84]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9680,7 +9606,7 @@ func (x *LapseDispute) String() string {
 func (*LapseDispute) ProtoMessage() {}
 
 func (x *LapseDispute) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[84]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9693,7 +9619,7 @@ func (x *LapseDispute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LapseDispute.ProtoReflect.Descriptor instead.
 func (*LapseDispute) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{84}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *LapseDispute) GetWorkspace() string {
@@ -9736,7 +9662,7 @@ type NotePresence struct {
 
 func (x *NotePresence) Reset() {
 	*x = NotePresence{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[85]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9748,7 +9674,7 @@ func (x *NotePresence) String() string {
 func (*NotePresence) ProtoMessage() {}
 
 func (x *NotePresence) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[85]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9761,7 +9687,7 @@ func (x *NotePresence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotePresence.ProtoReflect.Descriptor instead.
 func (*NotePresence) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{85}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *NotePresence) GetWorkspace() string {
@@ -9816,7 +9742,7 @@ type StateConsents struct {
 
 func (x *StateConsents) Reset() {
 	*x = StateConsents{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[86]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9828,7 +9754,7 @@ func (x *StateConsents) String() string {
 func (*StateConsents) ProtoMessage() {}
 
 func (x *StateConsents) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[86]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9841,7 +9767,7 @@ func (x *StateConsents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateConsents.ProtoReflect.Descriptor instead.
 func (*StateConsents) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{86}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *StateConsents) GetWorkspace() string {
@@ -9895,7 +9821,7 @@ type AskRoom struct {
 
 func (x *AskRoom) Reset() {
 	*x = AskRoom{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[87]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9907,7 +9833,7 @@ func (x *AskRoom) String() string {
 func (*AskRoom) ProtoMessage() {}
 
 func (x *AskRoom) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[87]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9920,7 +9846,7 @@ func (x *AskRoom) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskRoom.ProtoReflect.Descriptor instead.
 func (*AskRoom) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{87}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *AskRoom) GetWorkspace() string {
@@ -9986,7 +9912,7 @@ type SetPublication struct {
 
 func (x *SetPublication) Reset() {
 	*x = SetPublication{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[88]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9998,7 +9924,7 @@ func (x *SetPublication) String() string {
 func (*SetPublication) ProtoMessage() {}
 
 func (x *SetPublication) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[88]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10011,7 +9937,7 @@ func (x *SetPublication) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPublication.ProtoReflect.Descriptor instead.
 func (*SetPublication) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{88}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *SetPublication) GetWorkspace() string {
@@ -10068,7 +9994,7 @@ type ReportUnloggedDecision struct {
 
 func (x *ReportUnloggedDecision) Reset() {
 	*x = ReportUnloggedDecision{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[89]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10080,7 +10006,7 @@ func (x *ReportUnloggedDecision) String() string {
 func (*ReportUnloggedDecision) ProtoMessage() {}
 
 func (x *ReportUnloggedDecision) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[89]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10093,7 +10019,7 @@ func (x *ReportUnloggedDecision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportUnloggedDecision.ProtoReflect.Descriptor instead.
 func (*ReportUnloggedDecision) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{89}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *ReportUnloggedDecision) GetWorkspace() string {
@@ -10148,7 +10074,7 @@ type ChooseTutor struct {
 
 func (x *ChooseTutor) Reset() {
 	*x = ChooseTutor{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[90]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10160,7 +10086,7 @@ func (x *ChooseTutor) String() string {
 func (*ChooseTutor) ProtoMessage() {}
 
 func (x *ChooseTutor) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[90]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10173,7 +10099,7 @@ func (x *ChooseTutor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChooseTutor.ProtoReflect.Descriptor instead.
 func (*ChooseTutor) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{90}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *ChooseTutor) GetWorkspace() string {
@@ -10234,7 +10160,7 @@ type TakeTask struct {
 
 func (x *TakeTask) Reset() {
 	*x = TakeTask{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[91]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10246,7 +10172,7 @@ func (x *TakeTask) String() string {
 func (*TakeTask) ProtoMessage() {}
 
 func (x *TakeTask) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[91]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10259,7 +10185,7 @@ func (x *TakeTask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeTask.ProtoReflect.Descriptor instead.
 func (*TakeTask) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{91}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *TakeTask) GetWorkspace() string {
@@ -10355,7 +10281,7 @@ type EndTask struct {
 
 func (x *EndTask) Reset() {
 	*x = EndTask{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[92]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10367,7 +10293,7 @@ func (x *EndTask) String() string {
 func (*EndTask) ProtoMessage() {}
 
 func (x *EndTask) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[92]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10380,7 +10306,7 @@ func (x *EndTask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EndTask.ProtoReflect.Descriptor instead.
 func (*EndTask) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{92}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *EndTask) GetWorkspace() string {
@@ -10458,7 +10384,7 @@ type DescribeSession struct {
 
 func (x *DescribeSession) Reset() {
 	*x = DescribeSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[93]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10470,7 +10396,7 @@ func (x *DescribeSession) String() string {
 func (*DescribeSession) ProtoMessage() {}
 
 func (x *DescribeSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[93]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10483,7 +10409,7 @@ func (x *DescribeSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeSession.ProtoReflect.Descriptor instead.
 func (*DescribeSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{93}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *DescribeSession) GetWorkspace() string {
@@ -10557,7 +10483,7 @@ type SetCurrentItem struct {
 
 func (x *SetCurrentItem) Reset() {
 	*x = SetCurrentItem{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[94]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10569,7 +10495,7 @@ func (x *SetCurrentItem) String() string {
 func (*SetCurrentItem) ProtoMessage() {}
 
 func (x *SetCurrentItem) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[94]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10582,7 +10508,7 @@ func (x *SetCurrentItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetCurrentItem.ProtoReflect.Descriptor instead.
 func (*SetCurrentItem) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{94}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *SetCurrentItem) GetWorkspace() string {
@@ -10619,7 +10545,7 @@ type PauseSession struct {
 
 func (x *PauseSession) Reset() {
 	*x = PauseSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[95]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10631,7 +10557,7 @@ func (x *PauseSession) String() string {
 func (*PauseSession) ProtoMessage() {}
 
 func (x *PauseSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[95]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10644,7 +10570,7 @@ func (x *PauseSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PauseSession.ProtoReflect.Descriptor instead.
 func (*PauseSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{95}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *PauseSession) GetWorkspace() string {
@@ -10674,7 +10600,7 @@ type ResumeSession struct {
 
 func (x *ResumeSession) Reset() {
 	*x = ResumeSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[96]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10686,7 +10612,7 @@ func (x *ResumeSession) String() string {
 func (*ResumeSession) ProtoMessage() {}
 
 func (x *ResumeSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[96]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10699,7 +10625,7 @@ func (x *ResumeSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResumeSession.ProtoReflect.Descriptor instead.
 func (*ResumeSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{96}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *ResumeSession) GetWorkspace() string {
@@ -10730,7 +10656,7 @@ type MarkMinutesSent struct {
 
 func (x *MarkMinutesSent) Reset() {
 	*x = MarkMinutesSent{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[97]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10742,7 +10668,7 @@ func (x *MarkMinutesSent) String() string {
 func (*MarkMinutesSent) ProtoMessage() {}
 
 func (x *MarkMinutesSent) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[97]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10755,7 +10681,7 @@ func (x *MarkMinutesSent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MarkMinutesSent.ProtoReflect.Descriptor instead.
 func (*MarkMinutesSent) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{97}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *MarkMinutesSent) GetWorkspace() string {
@@ -10787,7 +10713,7 @@ type ApproveMinutes struct {
 
 func (x *ApproveMinutes) Reset() {
 	*x = ApproveMinutes{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[98]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10799,7 +10725,7 @@ func (x *ApproveMinutes) String() string {
 func (*ApproveMinutes) ProtoMessage() {}
 
 func (x *ApproveMinutes) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[98]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10812,7 +10738,7 @@ func (x *ApproveMinutes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApproveMinutes.ProtoReflect.Descriptor instead.
 func (*ApproveMinutes) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{98}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *ApproveMinutes) GetWorkspace() string {
@@ -10862,7 +10788,7 @@ type AddDocument struct {
 
 func (x *AddDocument) Reset() {
 	*x = AddDocument{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[99]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10874,7 +10800,7 @@ func (x *AddDocument) String() string {
 func (*AddDocument) ProtoMessage() {}
 
 func (x *AddDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[99]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10887,7 +10813,7 @@ func (x *AddDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddDocument.ProtoReflect.Descriptor instead.
 func (*AddDocument) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{99}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *AddDocument) GetWorkspace() string {
@@ -10962,7 +10888,7 @@ type WithdrawDocument struct {
 
 func (x *WithdrawDocument) Reset() {
 	*x = WithdrawDocument{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[100]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10974,7 +10900,7 @@ func (x *WithdrawDocument) String() string {
 func (*WithdrawDocument) ProtoMessage() {}
 
 func (x *WithdrawDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[100]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10987,7 +10913,7 @@ func (x *WithdrawDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WithdrawDocument.ProtoReflect.Descriptor instead.
 func (*WithdrawDocument) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{100}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *WithdrawDocument) GetWorkspace() string {
@@ -11030,7 +10956,7 @@ type HideDocument struct {
 
 func (x *HideDocument) Reset() {
 	*x = HideDocument{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[101]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11042,7 +10968,7 @@ func (x *HideDocument) String() string {
 func (*HideDocument) ProtoMessage() {}
 
 func (x *HideDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[101]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11055,7 +10981,7 @@ func (x *HideDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HideDocument.ProtoReflect.Descriptor instead.
 func (*HideDocument) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{101}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *HideDocument) GetWorkspace() string {
@@ -11113,7 +11039,7 @@ type AskDates struct {
 
 func (x *AskDates) Reset() {
 	*x = AskDates{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[102]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11125,7 +11051,7 @@ func (x *AskDates) String() string {
 func (*AskDates) ProtoMessage() {}
 
 func (x *AskDates) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[102]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11138,7 +11064,7 @@ func (x *AskDates) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskDates.ProtoReflect.Descriptor instead.
 func (*AskDates) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{102}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *AskDates) GetWorkspace() string {
@@ -11195,7 +11121,7 @@ type AnswerDates struct {
 
 func (x *AnswerDates) Reset() {
 	*x = AnswerDates{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[103]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11207,7 +11133,7 @@ func (x *AnswerDates) String() string {
 func (*AnswerDates) ProtoMessage() {}
 
 func (x *AnswerDates) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[103]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11220,7 +11146,7 @@ func (x *AnswerDates) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerDates.ProtoReflect.Descriptor instead.
 func (*AnswerDates) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{103}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *AnswerDates) GetWorkspace() string {
@@ -11274,7 +11200,7 @@ type TakeBackDatesAnswer struct {
 
 func (x *TakeBackDatesAnswer) Reset() {
 	*x = TakeBackDatesAnswer{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[104]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11286,7 +11212,7 @@ func (x *TakeBackDatesAnswer) String() string {
 func (*TakeBackDatesAnswer) ProtoMessage() {}
 
 func (x *TakeBackDatesAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[104]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11299,7 +11225,7 @@ func (x *TakeBackDatesAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeBackDatesAnswer.ProtoReflect.Descriptor instead.
 func (*TakeBackDatesAnswer) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{104}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *TakeBackDatesAnswer) GetWorkspace() string {
@@ -11341,7 +11267,7 @@ type MergeDatesAnswers struct {
 
 func (x *MergeDatesAnswers) Reset() {
 	*x = MergeDatesAnswers{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[105]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11353,7 +11279,7 @@ func (x *MergeDatesAnswers) String() string {
 func (*MergeDatesAnswers) ProtoMessage() {}
 
 func (x *MergeDatesAnswers) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[105]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11366,7 +11292,7 @@ func (x *MergeDatesAnswers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MergeDatesAnswers.ProtoReflect.Descriptor instead.
 func (*MergeDatesAnswers) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{105}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *MergeDatesAnswers) GetWorkspace() string {
@@ -11412,7 +11338,7 @@ type ChooseDate struct {
 
 func (x *ChooseDate) Reset() {
 	*x = ChooseDate{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[106]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11424,7 +11350,7 @@ func (x *ChooseDate) String() string {
 func (*ChooseDate) ProtoMessage() {}
 
 func (x *ChooseDate) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[106]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11437,7 +11363,7 @@ func (x *ChooseDate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChooseDate.ProtoReflect.Descriptor instead.
 func (*ChooseDate) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{106}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *ChooseDate) GetWorkspace() string {
@@ -11474,7 +11400,7 @@ type EndDates struct {
 
 func (x *EndDates) Reset() {
 	*x = EndDates{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[107]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11486,7 +11412,7 @@ func (x *EndDates) String() string {
 func (*EndDates) ProtoMessage() {}
 
 func (x *EndDates) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[107]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11499,7 +11425,7 @@ func (x *EndDates) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EndDates.ProtoReflect.Descriptor instead.
 func (*EndDates) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{107}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *EndDates) GetWorkspace() string {
@@ -11535,7 +11461,7 @@ type LinkAttachment struct {
 
 func (x *LinkAttachment) Reset() {
 	*x = LinkAttachment{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[108]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11547,7 +11473,7 @@ func (x *LinkAttachment) String() string {
 func (*LinkAttachment) ProtoMessage() {}
 
 func (x *LinkAttachment) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[108]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11560,7 +11486,7 @@ func (x *LinkAttachment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkAttachment.ProtoReflect.Descriptor instead.
 func (*LinkAttachment) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{108}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *LinkAttachment) GetWorkspace() string {
@@ -11615,7 +11541,7 @@ type LinkSource struct {
 
 func (x *LinkSource) Reset() {
 	*x = LinkSource{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[109]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11627,7 +11553,7 @@ func (x *LinkSource) String() string {
 func (*LinkSource) ProtoMessage() {}
 
 func (x *LinkSource) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[109]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11640,7 +11566,7 @@ func (x *LinkSource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkSource.ProtoReflect.Descriptor instead.
 func (*LinkSource) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{109}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *LinkSource) GetWorkspace() string {
@@ -11686,7 +11612,7 @@ type RemoveAttachment struct {
 
 func (x *RemoveAttachment) Reset() {
 	*x = RemoveAttachment{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[110]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11698,7 +11624,7 @@ func (x *RemoveAttachment) String() string {
 func (*RemoveAttachment) ProtoMessage() {}
 
 func (x *RemoveAttachment) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[110]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11711,7 +11637,7 @@ func (x *RemoveAttachment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveAttachment.ProtoReflect.Descriptor instead.
 func (*RemoveAttachment) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{110}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *RemoveAttachment) GetWorkspace() string {
@@ -11752,7 +11678,7 @@ type RaiseHand struct {
 
 func (x *RaiseHand) Reset() {
 	*x = RaiseHand{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[111]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11764,7 +11690,7 @@ func (x *RaiseHand) String() string {
 func (*RaiseHand) ProtoMessage() {}
 
 func (x *RaiseHand) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[111]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11777,7 +11703,7 @@ func (x *RaiseHand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaiseHand.ProtoReflect.Descriptor instead.
 func (*RaiseHand) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{111}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *RaiseHand) GetWorkspace() string {
@@ -11825,7 +11751,7 @@ type LowerHand struct {
 
 func (x *LowerHand) Reset() {
 	*x = LowerHand{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[112]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11837,7 +11763,7 @@ func (x *LowerHand) String() string {
 func (*LowerHand) ProtoMessage() {}
 
 func (x *LowerHand) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[112]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11850,7 +11776,7 @@ func (x *LowerHand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LowerHand.ProtoReflect.Descriptor instead.
 func (*LowerHand) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{112}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *LowerHand) GetWorkspace() string {
@@ -11898,7 +11824,7 @@ type GiveFloor struct {
 
 func (x *GiveFloor) Reset() {
 	*x = GiveFloor{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[113]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11910,7 +11836,7 @@ func (x *GiveFloor) String() string {
 func (*GiveFloor) ProtoMessage() {}
 
 func (x *GiveFloor) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[113]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11923,7 +11849,7 @@ func (x *GiveFloor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GiveFloor.ProtoReflect.Descriptor instead.
 func (*GiveFloor) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{113}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *GiveFloor) GetWorkspace() string {
@@ -11981,7 +11907,7 @@ type ReturnFloor struct {
 
 func (x *ReturnFloor) Reset() {
 	*x = ReturnFloor{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[114]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11993,7 +11919,7 @@ func (x *ReturnFloor) String() string {
 func (*ReturnFloor) ProtoMessage() {}
 
 func (x *ReturnFloor) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[114]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12006,7 +11932,7 @@ func (x *ReturnFloor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReturnFloor.ProtoReflect.Descriptor instead.
 func (*ReturnFloor) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{114}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *ReturnFloor) GetWorkspace() string {
@@ -12091,7 +12017,7 @@ type WithdrawContribution struct {
 
 func (x *WithdrawContribution) Reset() {
 	*x = WithdrawContribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[115]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12103,7 +12029,7 @@ func (x *WithdrawContribution) String() string {
 func (*WithdrawContribution) ProtoMessage() {}
 
 func (x *WithdrawContribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[115]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12116,7 +12042,7 @@ func (x *WithdrawContribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WithdrawContribution.ProtoReflect.Descriptor instead.
 func (*WithdrawContribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{115}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *WithdrawContribution) GetWorkspace() string {
@@ -12175,7 +12101,7 @@ type HideContribution struct {
 
 func (x *HideContribution) Reset() {
 	*x = HideContribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[116]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12187,7 +12113,7 @@ func (x *HideContribution) String() string {
 func (*HideContribution) ProtoMessage() {}
 
 func (x *HideContribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[116]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12200,7 +12126,7 @@ func (x *HideContribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HideContribution.ProtoReflect.Descriptor instead.
 func (*HideContribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{116}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *HideContribution) GetWorkspace() string {
@@ -12271,7 +12197,7 @@ type WordContribution struct {
 
 func (x *WordContribution) Reset() {
 	*x = WordContribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[117]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12283,7 +12209,7 @@ func (x *WordContribution) String() string {
 func (*WordContribution) ProtoMessage() {}
 
 func (x *WordContribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[117]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12296,7 +12222,7 @@ func (x *WordContribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WordContribution.ProtoReflect.Descriptor instead.
 func (*WordContribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{117}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *WordContribution) GetWorkspace() string {
@@ -12370,7 +12296,7 @@ type BeginRound struct {
 
 func (x *BeginRound) Reset() {
 	*x = BeginRound{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[118]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12382,7 +12308,7 @@ func (x *BeginRound) String() string {
 func (*BeginRound) ProtoMessage() {}
 
 func (x *BeginRound) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[118]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12395,7 +12321,7 @@ func (x *BeginRound) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BeginRound.ProtoReflect.Descriptor instead.
 func (*BeginRound) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{118}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *BeginRound) GetWorkspace() string {
@@ -12438,7 +12364,7 @@ type AmendProposal struct {
 
 func (x *AmendProposal) Reset() {
 	*x = AmendProposal{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[119]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12450,7 +12376,7 @@ func (x *AmendProposal) String() string {
 func (*AmendProposal) ProtoMessage() {}
 
 func (x *AmendProposal) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[119]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12463,7 +12389,7 @@ func (x *AmendProposal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AmendProposal.ProtoReflect.Descriptor instead.
 func (*AmendProposal) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{119}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *AmendProposal) GetWorkspace() string {
@@ -12521,7 +12447,7 @@ type ForgetParticipant struct {
 
 func (x *ForgetParticipant) Reset() {
 	*x = ForgetParticipant{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[120]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12533,7 +12459,7 @@ func (x *ForgetParticipant) String() string {
 func (*ForgetParticipant) ProtoMessage() {}
 
 func (x *ForgetParticipant) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[120]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12546,7 +12472,7 @@ func (x *ForgetParticipant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetParticipant.ProtoReflect.Descriptor instead.
 func (*ForgetParticipant) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{120}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *ForgetParticipant) GetWorkspace() string {
@@ -12604,7 +12530,7 @@ type ForgetContribution struct {
 
 func (x *ForgetContribution) Reset() {
 	*x = ForgetContribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[121]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12616,7 +12542,7 @@ func (x *ForgetContribution) String() string {
 func (*ForgetContribution) ProtoMessage() {}
 
 func (x *ForgetContribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[121]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12629,7 +12555,7 @@ func (x *ForgetContribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetContribution.ProtoReflect.Descriptor instead.
 func (*ForgetContribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{121}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *ForgetContribution) GetWorkspace() string {
@@ -12685,7 +12611,7 @@ type ForgetDocument struct {
 
 func (x *ForgetDocument) Reset() {
 	*x = ForgetDocument{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[122]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12697,7 +12623,7 @@ func (x *ForgetDocument) String() string {
 func (*ForgetDocument) ProtoMessage() {}
 
 func (x *ForgetDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[122]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12710,7 +12636,7 @@ func (x *ForgetDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetDocument.ProtoReflect.Descriptor instead.
 func (*ForgetDocument) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{122}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *ForgetDocument) GetWorkspace() string {
@@ -12974,7 +12900,7 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x04args\x18\x03 \x03(\v2).tavolo.command.v1.BallotResult.ArgsEntryR\x04args\x1a7\n" +
 	"\tArgsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x82\x03\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xdb\x02\n" +
 	"\aReceipt\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x18\n" +
 	"\acommits\x18\x02 \x01(\rR\acommits\x12#\n" +
@@ -12985,17 +12911,12 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"words_kept\x18\x04 \x01(\rH\x01R\twordsKept\x88\x01\x01\x12(\n" +
 	"\rawaits_answer\x18\x05 \x01(\bH\x02R\fawaitsAnswer\x88\x01\x01\x12\x1b\n" +
 	"\x06ballot\x18\x06 \x01(\tH\x03R\x06ballot\x88\x01\x01\x12,\n" +
-	"\x0fblind_signature\x18\a \x01(\fH\x04R\x0eblindSignature\x88\x01\x01\x124\n" +
-	"\awarning\x18\b \x01(\v2\x1a.tavolo.command.v1.WarningR\awarningB\r\n" +
+	"\x0fblind_signature\x18\a \x01(\fH\x04R\x0eblindSignature\x88\x01\x01B\r\n" +
 	"\v_correctionB\r\n" +
 	"\v_words_keptB\x10\n" +
 	"\x0e_awaits_answerB\t\n" +
 	"\a_ballotB\x12\n" +
-	"\x10_blind_signature\"O\n" +
-	"\aWarning\x12\x12\n" +
-	"\x04code\x18\x01 \x01(\tR\x04code\x12\x18\n" +
-	"\amessage\x18\x02 \x01(\tR\amessage\x12\x16\n" +
-	"\x06fields\x18\x03 \x03(\tR\x06fields\"\xa2\x02\n" +
+	"\x10_blind_signatureJ\x04\b\b\x10\tR\awarning\"\xa2\x02\n" +
 	"\aBoxWork\x12&\n" +
 	"\x03box\x18\x01 \x01(\v2\x14.tavolo.event.v1.BoxR\x03box\x12.\n" +
 	"\x05drawn\x18\x02 \x01(\v2\x18.tavolo.command.v1.DrawnR\x05drawn\x12\x19\n" +
@@ -13750,554 +13671,552 @@ func file_tavolo_command_v1_command_proto_rawDescGZIP() []byte {
 	return file_tavolo_command_v1_command_proto_rawDescData
 }
 
-var file_tavolo_command_v1_command_proto_msgTypes = make([]protoimpl.MessageInfo, 128)
+var file_tavolo_command_v1_command_proto_msgTypes = make([]protoimpl.MessageInfo, 127)
 var file_tavolo_command_v1_command_proto_goTypes = []any{
 	(*Command)(nil),                // 0: tavolo.command.v1.Command
 	(*CommandBatch)(nil),           // 1: tavolo.command.v1.CommandBatch
 	(*BallotResults)(nil),          // 2: tavolo.command.v1.BallotResults
 	(*BallotResult)(nil),           // 3: tavolo.command.v1.BallotResult
 	(*Receipt)(nil),                // 4: tavolo.command.v1.Receipt
-	(*Warning)(nil),                // 5: tavolo.command.v1.Warning
-	(*BoxWork)(nil),                // 6: tavolo.command.v1.BoxWork
-	(*Drawn)(nil),                  // 7: tavolo.command.v1.Drawn
-	(*DrawnBallot)(nil),            // 8: tavolo.command.v1.DrawnBallot
-	(*FoundWorkspace)(nil),         // 9: tavolo.command.v1.FoundWorkspace
-	(*DescribeWorkspace)(nil),      // 10: tavolo.command.v1.DescribeWorkspace
-	(*ReportRestore)(nil),          // 11: tavolo.command.v1.ReportRestore
-	(*ExplainRestore)(nil),         // 12: tavolo.command.v1.ExplainRestore
-	(*StateRetention)(nil),         // 13: tavolo.command.v1.StateRetention
-	(*ReportRetention)(nil),        // 14: tavolo.command.v1.ReportRetention
-	(*SetSmallCells)(nil),          // 15: tavolo.command.v1.SetSmallCells
-	(*OpenInitiative)(nil),         // 16: tavolo.command.v1.OpenInitiative
-	(*DescribeInitiative)(nil),     // 17: tavolo.command.v1.DescribeInitiative
-	(*EnrolParticipants)(nil),      // 18: tavolo.command.v1.EnrolParticipants
-	(*Enrolment)(nil),              // 19: tavolo.command.v1.Enrolment
-	(*DeclareCapacity)(nil),        // 20: tavolo.command.v1.DeclareCapacity
-	(*NameParticipant)(nil),        // 21: tavolo.command.v1.NameParticipant
-	(*SetDelegation)(nil),          // 22: tavolo.command.v1.SetDelegation
-	(*SetStandingRule)(nil),        // 23: tavolo.command.v1.SetStandingRule
-	(*PrepareSession)(nil),         // 24: tavolo.command.v1.PrepareSession
-	(*AssignWorkingGroups)(nil),    // 25: tavolo.command.v1.AssignWorkingGroups
-	(*ChooseWorkingGroup)(nil),     // 26: tavolo.command.v1.ChooseWorkingGroup
-	(*OpenSession)(nil),            // 27: tavolo.command.v1.OpenSession
-	(*ConfirmPerson)(nil),          // 28: tavolo.command.v1.ConfirmPerson
-	(*MergeSeats)(nil),             // 29: tavolo.command.v1.MergeSeats
-	(*SplitSeats)(nil),             // 30: tavolo.command.v1.SplitSeats
-	(*AskToLead)(nil),              // 31: tavolo.command.v1.AskToLead
-	(*AgreeToLead)(nil),            // 32: tavolo.command.v1.AgreeToLead
-	(*HandOverLead)(nil),           // 33: tavolo.command.v1.HandOverLead
-	(*SeatParticipants)(nil),       // 34: tavolo.command.v1.SeatParticipants
-	(*UnseatParticipant)(nil),      // 35: tavolo.command.v1.UnseatParticipant
-	(*SetAgenda)(nil),              // 36: tavolo.command.v1.SetAgenda
-	(*CloseSession)(nil),           // 37: tavolo.command.v1.CloseSession
-	(*CallOffSession)(nil),         // 38: tavolo.command.v1.CallOffSession
-	(*ReopenSession)(nil),          // 39: tavolo.command.v1.ReopenSession
-	(*TakeBackOpening)(nil),        // 40: tavolo.command.v1.TakeBackOpening
-	(*CorrectSession)(nil),         // 41: tavolo.command.v1.CorrectSession
-	(*AskClarity)(nil),             // 42: tavolo.command.v1.AskClarity
-	(*GiveClarity)(nil),            // 43: tavolo.command.v1.GiveClarity
-	(*BeginWriting)(nil),           // 44: tavolo.command.v1.BeginWriting
-	(*WriteNote)(nil),              // 45: tavolo.command.v1.WriteNote
-	(*EndWriting)(nil),             // 46: tavolo.command.v1.EndWriting
-	(*CallTutor)(nil),              // 47: tavolo.command.v1.CallTutor
-	(*BeginCircle)(nil),            // 48: tavolo.command.v1.BeginCircle
-	(*AnswerCircle)(nil),           // 49: tavolo.command.v1.AnswerCircle
-	(*TakeTemperature)(nil),        // 50: tavolo.command.v1.TakeTemperature
-	(*ProposeItem)(nil),            // 51: tavolo.command.v1.ProposeItem
-	(*AdmitItem)(nil),              // 52: tavolo.command.v1.AdmitItem
-	(*RefuseItem)(nil),             // 53: tavolo.command.v1.RefuseItem
-	(*WithdrawItem)(nil),           // 54: tavolo.command.v1.WithdrawItem
-	(*DescribeItem)(nil),           // 55: tavolo.command.v1.DescribeItem
-	(*RecordContributions)(nil),    // 56: tavolo.command.v1.RecordContributions
-	(*CorrectContributions)(nil),   // 57: tavolo.command.v1.CorrectContributions
-	(*Contribution)(nil),           // 58: tavolo.command.v1.Contribution
-	(*PoseDecision)(nil),           // 59: tavolo.command.v1.PoseDecision
-	(*WriteCharter)(nil),           // 60: tavolo.command.v1.WriteCharter
-	(*DrawLot)(nil),                // 61: tavolo.command.v1.DrawLot
-	(*Option)(nil),                 // 62: tavolo.command.v1.Option
-	(*OpenVoting)(nil),             // 63: tavolo.command.v1.OpenVoting
-	(*CastBallots)(nil),            // 64: tavolo.command.v1.CastBallots
-	(*CastSecretBallot)(nil),       // 65: tavolo.command.v1.CastSecretBallot
-	(*GiveProxy)(nil),              // 66: tavolo.command.v1.GiveProxy
-	(*TakeBackProxy)(nil),          // 67: tavolo.command.v1.TakeBackProxy
-	(*GiveAdvice)(nil),             // 68: tavolo.command.v1.GiveAdvice
-	(*ReportTally)(nil),            // 69: tavolo.command.v1.ReportTally
-	(*ClaimConsensus)(nil),         // 70: tavolo.command.v1.ClaimConsensus
-	(*CloseVoting)(nil),            // 71: tavolo.command.v1.CloseVoting
-	(*SlipCount)(nil),              // 72: tavolo.command.v1.SlipCount
-	(*RecordAct)(nil),              // 73: tavolo.command.v1.RecordAct
-	(*MakeInquiry)(nil),            // 74: tavolo.command.v1.MakeInquiry
-	(*AnswerInquiry)(nil),          // 75: tavolo.command.v1.AnswerInquiry
-	(*CorrectDecision)(nil),        // 76: tavolo.command.v1.CorrectDecision
-	(*CancelVoting)(nil),           // 77: tavolo.command.v1.CancelVoting
-	(*StrikeDecision)(nil),         // 78: tavolo.command.v1.StrikeDecision
-	(*ContestMinutes)(nil),         // 79: tavolo.command.v1.ContestMinutes
-	(*AnswerBallotClaim)(nil),      // 80: tavolo.command.v1.AnswerBallotClaim
-	(*SettleDispute)(nil),          // 81: tavolo.command.v1.SettleDispute
-	(*AnswerSettlement)(nil),       // 82: tavolo.command.v1.AnswerSettlement
-	(*WithdrawDispute)(nil),        // 83: tavolo.command.v1.WithdrawDispute
-	(*LapseDispute)(nil),           // 84: tavolo.command.v1.LapseDispute
-	(*NotePresence)(nil),           // 85: tavolo.command.v1.NotePresence
-	(*StateConsents)(nil),          // 86: tavolo.command.v1.StateConsents
-	(*AskRoom)(nil),                // 87: tavolo.command.v1.AskRoom
-	(*SetPublication)(nil),         // 88: tavolo.command.v1.SetPublication
-	(*ReportUnloggedDecision)(nil), // 89: tavolo.command.v1.ReportUnloggedDecision
-	(*ChooseTutor)(nil),            // 90: tavolo.command.v1.ChooseTutor
-	(*TakeTask)(nil),               // 91: tavolo.command.v1.TakeTask
-	(*EndTask)(nil),                // 92: tavolo.command.v1.EndTask
-	(*DescribeSession)(nil),        // 93: tavolo.command.v1.DescribeSession
-	(*SetCurrentItem)(nil),         // 94: tavolo.command.v1.SetCurrentItem
-	(*PauseSession)(nil),           // 95: tavolo.command.v1.PauseSession
-	(*ResumeSession)(nil),          // 96: tavolo.command.v1.ResumeSession
-	(*MarkMinutesSent)(nil),        // 97: tavolo.command.v1.MarkMinutesSent
-	(*ApproveMinutes)(nil),         // 98: tavolo.command.v1.ApproveMinutes
-	(*AddDocument)(nil),            // 99: tavolo.command.v1.AddDocument
-	(*WithdrawDocument)(nil),       // 100: tavolo.command.v1.WithdrawDocument
-	(*HideDocument)(nil),           // 101: tavolo.command.v1.HideDocument
-	(*AskDates)(nil),               // 102: tavolo.command.v1.AskDates
-	(*AnswerDates)(nil),            // 103: tavolo.command.v1.AnswerDates
-	(*TakeBackDatesAnswer)(nil),    // 104: tavolo.command.v1.TakeBackDatesAnswer
-	(*MergeDatesAnswers)(nil),      // 105: tavolo.command.v1.MergeDatesAnswers
-	(*ChooseDate)(nil),             // 106: tavolo.command.v1.ChooseDate
-	(*EndDates)(nil),               // 107: tavolo.command.v1.EndDates
-	(*LinkAttachment)(nil),         // 108: tavolo.command.v1.LinkAttachment
-	(*LinkSource)(nil),             // 109: tavolo.command.v1.LinkSource
-	(*RemoveAttachment)(nil),       // 110: tavolo.command.v1.RemoveAttachment
-	(*RaiseHand)(nil),              // 111: tavolo.command.v1.RaiseHand
-	(*LowerHand)(nil),              // 112: tavolo.command.v1.LowerHand
-	(*GiveFloor)(nil),              // 113: tavolo.command.v1.GiveFloor
-	(*ReturnFloor)(nil),            // 114: tavolo.command.v1.ReturnFloor
-	(*WithdrawContribution)(nil),   // 115: tavolo.command.v1.WithdrawContribution
-	(*HideContribution)(nil),       // 116: tavolo.command.v1.HideContribution
-	(*WordContribution)(nil),       // 117: tavolo.command.v1.WordContribution
-	(*BeginRound)(nil),             // 118: tavolo.command.v1.BeginRound
-	(*AmendProposal)(nil),          // 119: tavolo.command.v1.AmendProposal
-	(*ForgetParticipant)(nil),      // 120: tavolo.command.v1.ForgetParticipant
-	(*ForgetContribution)(nil),     // 121: tavolo.command.v1.ForgetContribution
-	(*ForgetDocument)(nil),         // 122: tavolo.command.v1.ForgetDocument
-	nil,                            // 123: tavolo.command.v1.BallotResult.ArgsEntry
-	nil,                            // 124: tavolo.command.v1.Drawn.WithCodeEntry
-	nil,                            // 125: tavolo.command.v1.OpenSession.UnnamedEntry
-	nil,                            // 126: tavolo.command.v1.CorrectSession.UnnamedEntry
-	nil,                            // 127: tavolo.command.v1.OpenVoting.UnnamedEntry
-	(*v1.Actor)(nil),               // 128: tavolo.event.v1.Actor
-	(*timestamppb.Timestamp)(nil),  // 129: google.protobuf.Timestamp
-	(*v1.AddedSide)(nil),           // 130: tavolo.event.v1.AddedSide
-	(*WriteNotice)(nil),            // 131: tavolo.command.v1.WriteNotice
-	(*CorrectAttendance)(nil),      // 132: tavolo.command.v1.CorrectAttendance
-	(*TakeNotes)(nil),              // 133: tavolo.command.v1.TakeNotes
-	(*ForgetNotes)(nil),            // 134: tavolo.command.v1.ForgetNotes
-	(*PostponeItem)(nil),           // 135: tavolo.command.v1.PostponeItem
-	(*RecordAgreement)(nil),        // 136: tavolo.command.v1.RecordAgreement
-	(*RecordOutsideDecision)(nil),  // 137: tavolo.command.v1.RecordOutsideDecision
-	(*TakeBackOutcome)(nil),        // 138: tavolo.command.v1.TakeBackOutcome
-	(*AnswerAgreement)(nil),        // 139: tavolo.command.v1.AnswerAgreement
-	(*CountAgreementAnswers)(nil),  // 140: tavolo.command.v1.CountAgreementAnswers
-	(*ForgetWording)(nil),          // 141: tavolo.command.v1.ForgetWording
-	(*ReleaseVote)(nil),            // 142: tavolo.command.v1.ReleaseVote
-	(*PublishContact)(nil),         // 143: tavolo.command.v1.PublishContact
-	(*TakeBallotPaper)(nil),        // 144: tavolo.command.v1.TakeBallotPaper
-	(*UnlockBox)(nil),              // 145: tavolo.command.v1.UnlockBox
-	(*OpenQuestionnaire)(nil),      // 146: tavolo.command.v1.OpenQuestionnaire
-	(*SubmitAnswers)(nil),          // 147: tavolo.command.v1.SubmitAnswers
-	(*SubmitSecretAnswers)(nil),    // 148: tavolo.command.v1.SubmitSecretAnswers
-	(*CloseQuestionnaire)(nil),     // 149: tavolo.command.v1.CloseQuestionnaire
-	(*CancelQuestionnaire)(nil),    // 150: tavolo.command.v1.CancelQuestionnaire
-	(*PublishReply)(nil),           // 151: tavolo.command.v1.PublishReply
-	(*AddRecipients)(nil),          // 152: tavolo.command.v1.AddRecipients
-	(*GiveAnswerCodes)(nil),        // 153: tavolo.command.v1.GiveAnswerCodes
-	(*MoveClosingTime)(nil),        // 154: tavolo.command.v1.MoveClosingTime
-	(*CorrectWording)(nil),         // 155: tavolo.command.v1.CorrectWording
-	(*RemindRespondents)(nil),      // 156: tavolo.command.v1.RemindRespondents
-	(*MovePassage)(nil),            // 157: tavolo.command.v1.MovePassage
-	(*OpenInfluencePeriod)(nil),    // 158: tavolo.command.v1.OpenInfluencePeriod
-	(*CloseInfluencePeriod)(nil),   // 159: tavolo.command.v1.CloseInfluencePeriod
-	(*SwitchInfluence)(nil),        // 160: tavolo.command.v1.SwitchInfluence
-	(*SubmitInfluence)(nil),        // 161: tavolo.command.v1.SubmitInfluence
-	(*RecordThemes)(nil),           // 162: tavolo.command.v1.RecordThemes
-	(*RecordGroupThemes)(nil),      // 163: tavolo.command.v1.RecordGroupThemes
-	(*ReplaceAnswerBox)(nil),       // 164: tavolo.command.v1.ReplaceAnswerBox
-	(*StateSources)(nil),           // 165: tavolo.command.v1.StateSources
-	(*DeleteAnswerText)(nil),       // 166: tavolo.command.v1.DeleteAnswerText
-	(*ForgetAnswers)(nil),          // 167: tavolo.command.v1.ForgetAnswers
-	(*CreateJointDocument)(nil),    // 168: tavolo.command.v1.CreateJointDocument
-	(*WritePassage)(nil),           // 169: tavolo.command.v1.WritePassage
-	(*RemovePassage)(nil),          // 170: tavolo.command.v1.RemovePassage
-	(*TablePassage)(nil),           // 171: tavolo.command.v1.TablePassage
-	(*PublishVersion)(nil),         // 172: tavolo.command.v1.PublishVersion
-	(*StateEndorsement)(nil),       // 173: tavolo.command.v1.StateEndorsement
-	(*AnswerCaution)(nil),          // 174: tavolo.command.v1.AnswerCaution
-	(*PublishPlaces)(nil),          // 175: tavolo.command.v1.PublishPlaces
-	(*RequestConfirmation)(nil),    // 176: tavolo.command.v1.RequestConfirmation
-	(*AnswerConfirmation)(nil),     // 177: tavolo.command.v1.AnswerConfirmation
-	(*NoteMissedDeadline)(nil),     // 178: tavolo.command.v1.NoteMissedDeadline
-	(*RecordMemberRequest)(nil),    // 179: tavolo.command.v1.RecordMemberRequest
-	(*RecordFollowUp)(nil),         // 180: tavolo.command.v1.RecordFollowUp
-	(*TakeBackStep)(nil),           // 181: tavolo.command.v1.TakeBackStep
-	(*DoubtOutcome)(nil),           // 182: tavolo.command.v1.DoubtOutcome
-	(*NameManagement)(nil),         // 183: tavolo.command.v1.NameManagement
-	(*WriteLetterhead)(nil),        // 184: tavolo.command.v1.WriteLetterhead
-	(*ExplainRequest)(nil),         // 185: tavolo.command.v1.ExplainRequest
-	(*SendLetter)(nil),             // 186: tavolo.command.v1.SendLetter
-	(*TakeBackLetter)(nil),         // 187: tavolo.command.v1.TakeBackLetter
-	(*RevokeLetterLink)(nil),       // 188: tavolo.command.v1.RevokeLetterLink
-	(*ChangeTask)(nil),             // 189: tavolo.command.v1.ChangeTask
-	(*ReviewTask)(nil),             // 190: tavolo.command.v1.ReviewTask
-	(*RecordVisit)(nil),            // 191: tavolo.command.v1.RecordVisit
-	(*WithdrawVisit)(nil),          // 192: tavolo.command.v1.WithdrawVisit
-	(*AdoptMinutes)(nil),           // 193: tavolo.command.v1.AdoptMinutes
-	(*EndInitiative)(nil),          // 194: tavolo.command.v1.EndInitiative
-	(*ReopenInitiative)(nil),       // 195: tavolo.command.v1.ReopenInitiative
-	(*EndMembership)(nil),          // 196: tavolo.command.v1.EndMembership
-	(*ResumeMembership)(nil),       // 197: tavolo.command.v1.ResumeMembership
-	(*v1.Box)(nil),                 // 198: tavolo.event.v1.Box
-	(*DrawnAnswers)(nil),           // 199: tavolo.command.v1.DrawnAnswers
-	(*DrawnInfluence)(nil),         // 200: tavolo.command.v1.DrawnInfluence
-	(*v1.BallotPaper)(nil),         // 201: tavolo.event.v1.BallotPaper
-	(v1.Choice)(0),                 // 202: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),           // 203: tavolo.event.v1.Selection
-	(*Text)(nil),                   // 204: tavolo.command.v1.Text
-	(v1.RestoreExplanation)(0),     // 205: tavolo.event.v1.RestoreExplanation
-	(v1.PersonalData)(0),           // 206: tavolo.event.v1.PersonalData
-	(v1.Scope)(0),                  // 207: tavolo.event.v1.Scope
-	(v1.Area)(0),                   // 208: tavolo.event.v1.Area
-	(v1.Stage)(0),                  // 209: tavolo.event.v1.Stage
-	(*v1.ConsentStated)(nil),       // 210: tavolo.event.v1.ConsentStated
-	(*v1.Rule)(nil),                // 211: tavolo.event.v1.Rule
-	(v1.LastWord)(0),               // 212: tavolo.event.v1.LastWord
-	(v1.SessionKind)(0),            // 213: tavolo.event.v1.SessionKind
-	(*v1.ParticipantSeated)(nil),   // 214: tavolo.event.v1.ParticipantSeated
-	(v1.CircleForm)(0),             // 215: tavolo.event.v1.CircleForm
-	(v1.ItemPurpose)(0),            // 216: tavolo.event.v1.ItemPurpose
-	(v1.ContributionKind)(0),       // 217: tavolo.event.v1.ContributionKind
-	(v1.Reply)(0),                  // 218: tavolo.event.v1.Reply
-	(*v1.Charter)(nil),             // 219: tavolo.event.v1.Charter
-	(*v1.Elector)(nil),             // 220: tavolo.event.v1.Elector
-	(*v1.SourcesConsulted)(nil),    // 221: tavolo.event.v1.SourcesConsulted
-	(*v1.BallotCast)(nil),          // 222: tavolo.event.v1.BallotCast
-	(*v1.AdviceGiven)(nil),         // 223: tavolo.event.v1.AdviceGiven
-	(*v1.TallyReported)(nil),       // 224: tavolo.event.v1.TallyReported
-	(v1.Outcome)(0),                // 225: tavolo.event.v1.Outcome
-	(*v1.ActRecorded)(nil),         // 226: tavolo.event.v1.ActRecorded
-	(*v1.BallotClaim)(nil),         // 227: tavolo.event.v1.BallotClaim
-	(v1.TaskEnd)(0),                // 228: tavolo.event.v1.TaskEnd
-	(v1.DocumentKind)(0),           // 229: tavolo.event.v1.DocumentKind
-	(v1.Round)(0),                  // 230: tavolo.event.v1.Round
+	(*BoxWork)(nil),                // 5: tavolo.command.v1.BoxWork
+	(*Drawn)(nil),                  // 6: tavolo.command.v1.Drawn
+	(*DrawnBallot)(nil),            // 7: tavolo.command.v1.DrawnBallot
+	(*FoundWorkspace)(nil),         // 8: tavolo.command.v1.FoundWorkspace
+	(*DescribeWorkspace)(nil),      // 9: tavolo.command.v1.DescribeWorkspace
+	(*ReportRestore)(nil),          // 10: tavolo.command.v1.ReportRestore
+	(*ExplainRestore)(nil),         // 11: tavolo.command.v1.ExplainRestore
+	(*StateRetention)(nil),         // 12: tavolo.command.v1.StateRetention
+	(*ReportRetention)(nil),        // 13: tavolo.command.v1.ReportRetention
+	(*SetSmallCells)(nil),          // 14: tavolo.command.v1.SetSmallCells
+	(*OpenInitiative)(nil),         // 15: tavolo.command.v1.OpenInitiative
+	(*DescribeInitiative)(nil),     // 16: tavolo.command.v1.DescribeInitiative
+	(*EnrolParticipants)(nil),      // 17: tavolo.command.v1.EnrolParticipants
+	(*Enrolment)(nil),              // 18: tavolo.command.v1.Enrolment
+	(*DeclareCapacity)(nil),        // 19: tavolo.command.v1.DeclareCapacity
+	(*NameParticipant)(nil),        // 20: tavolo.command.v1.NameParticipant
+	(*SetDelegation)(nil),          // 21: tavolo.command.v1.SetDelegation
+	(*SetStandingRule)(nil),        // 22: tavolo.command.v1.SetStandingRule
+	(*PrepareSession)(nil),         // 23: tavolo.command.v1.PrepareSession
+	(*AssignWorkingGroups)(nil),    // 24: tavolo.command.v1.AssignWorkingGroups
+	(*ChooseWorkingGroup)(nil),     // 25: tavolo.command.v1.ChooseWorkingGroup
+	(*OpenSession)(nil),            // 26: tavolo.command.v1.OpenSession
+	(*ConfirmPerson)(nil),          // 27: tavolo.command.v1.ConfirmPerson
+	(*MergeSeats)(nil),             // 28: tavolo.command.v1.MergeSeats
+	(*SplitSeats)(nil),             // 29: tavolo.command.v1.SplitSeats
+	(*AskToLead)(nil),              // 30: tavolo.command.v1.AskToLead
+	(*AgreeToLead)(nil),            // 31: tavolo.command.v1.AgreeToLead
+	(*HandOverLead)(nil),           // 32: tavolo.command.v1.HandOverLead
+	(*SeatParticipants)(nil),       // 33: tavolo.command.v1.SeatParticipants
+	(*UnseatParticipant)(nil),      // 34: tavolo.command.v1.UnseatParticipant
+	(*SetAgenda)(nil),              // 35: tavolo.command.v1.SetAgenda
+	(*CloseSession)(nil),           // 36: tavolo.command.v1.CloseSession
+	(*CallOffSession)(nil),         // 37: tavolo.command.v1.CallOffSession
+	(*ReopenSession)(nil),          // 38: tavolo.command.v1.ReopenSession
+	(*TakeBackOpening)(nil),        // 39: tavolo.command.v1.TakeBackOpening
+	(*CorrectSession)(nil),         // 40: tavolo.command.v1.CorrectSession
+	(*AskClarity)(nil),             // 41: tavolo.command.v1.AskClarity
+	(*GiveClarity)(nil),            // 42: tavolo.command.v1.GiveClarity
+	(*BeginWriting)(nil),           // 43: tavolo.command.v1.BeginWriting
+	(*WriteNote)(nil),              // 44: tavolo.command.v1.WriteNote
+	(*EndWriting)(nil),             // 45: tavolo.command.v1.EndWriting
+	(*CallTutor)(nil),              // 46: tavolo.command.v1.CallTutor
+	(*BeginCircle)(nil),            // 47: tavolo.command.v1.BeginCircle
+	(*AnswerCircle)(nil),           // 48: tavolo.command.v1.AnswerCircle
+	(*TakeTemperature)(nil),        // 49: tavolo.command.v1.TakeTemperature
+	(*ProposeItem)(nil),            // 50: tavolo.command.v1.ProposeItem
+	(*AdmitItem)(nil),              // 51: tavolo.command.v1.AdmitItem
+	(*RefuseItem)(nil),             // 52: tavolo.command.v1.RefuseItem
+	(*WithdrawItem)(nil),           // 53: tavolo.command.v1.WithdrawItem
+	(*DescribeItem)(nil),           // 54: tavolo.command.v1.DescribeItem
+	(*RecordContributions)(nil),    // 55: tavolo.command.v1.RecordContributions
+	(*CorrectContributions)(nil),   // 56: tavolo.command.v1.CorrectContributions
+	(*Contribution)(nil),           // 57: tavolo.command.v1.Contribution
+	(*PoseDecision)(nil),           // 58: tavolo.command.v1.PoseDecision
+	(*WriteCharter)(nil),           // 59: tavolo.command.v1.WriteCharter
+	(*DrawLot)(nil),                // 60: tavolo.command.v1.DrawLot
+	(*Option)(nil),                 // 61: tavolo.command.v1.Option
+	(*OpenVoting)(nil),             // 62: tavolo.command.v1.OpenVoting
+	(*CastBallots)(nil),            // 63: tavolo.command.v1.CastBallots
+	(*CastSecretBallot)(nil),       // 64: tavolo.command.v1.CastSecretBallot
+	(*GiveProxy)(nil),              // 65: tavolo.command.v1.GiveProxy
+	(*TakeBackProxy)(nil),          // 66: tavolo.command.v1.TakeBackProxy
+	(*GiveAdvice)(nil),             // 67: tavolo.command.v1.GiveAdvice
+	(*ReportTally)(nil),            // 68: tavolo.command.v1.ReportTally
+	(*ClaimConsensus)(nil),         // 69: tavolo.command.v1.ClaimConsensus
+	(*CloseVoting)(nil),            // 70: tavolo.command.v1.CloseVoting
+	(*SlipCount)(nil),              // 71: tavolo.command.v1.SlipCount
+	(*RecordAct)(nil),              // 72: tavolo.command.v1.RecordAct
+	(*MakeInquiry)(nil),            // 73: tavolo.command.v1.MakeInquiry
+	(*AnswerInquiry)(nil),          // 74: tavolo.command.v1.AnswerInquiry
+	(*CorrectDecision)(nil),        // 75: tavolo.command.v1.CorrectDecision
+	(*CancelVoting)(nil),           // 76: tavolo.command.v1.CancelVoting
+	(*StrikeDecision)(nil),         // 77: tavolo.command.v1.StrikeDecision
+	(*ContestMinutes)(nil),         // 78: tavolo.command.v1.ContestMinutes
+	(*AnswerBallotClaim)(nil),      // 79: tavolo.command.v1.AnswerBallotClaim
+	(*SettleDispute)(nil),          // 80: tavolo.command.v1.SettleDispute
+	(*AnswerSettlement)(nil),       // 81: tavolo.command.v1.AnswerSettlement
+	(*WithdrawDispute)(nil),        // 82: tavolo.command.v1.WithdrawDispute
+	(*LapseDispute)(nil),           // 83: tavolo.command.v1.LapseDispute
+	(*NotePresence)(nil),           // 84: tavolo.command.v1.NotePresence
+	(*StateConsents)(nil),          // 85: tavolo.command.v1.StateConsents
+	(*AskRoom)(nil),                // 86: tavolo.command.v1.AskRoom
+	(*SetPublication)(nil),         // 87: tavolo.command.v1.SetPublication
+	(*ReportUnloggedDecision)(nil), // 88: tavolo.command.v1.ReportUnloggedDecision
+	(*ChooseTutor)(nil),            // 89: tavolo.command.v1.ChooseTutor
+	(*TakeTask)(nil),               // 90: tavolo.command.v1.TakeTask
+	(*EndTask)(nil),                // 91: tavolo.command.v1.EndTask
+	(*DescribeSession)(nil),        // 92: tavolo.command.v1.DescribeSession
+	(*SetCurrentItem)(nil),         // 93: tavolo.command.v1.SetCurrentItem
+	(*PauseSession)(nil),           // 94: tavolo.command.v1.PauseSession
+	(*ResumeSession)(nil),          // 95: tavolo.command.v1.ResumeSession
+	(*MarkMinutesSent)(nil),        // 96: tavolo.command.v1.MarkMinutesSent
+	(*ApproveMinutes)(nil),         // 97: tavolo.command.v1.ApproveMinutes
+	(*AddDocument)(nil),            // 98: tavolo.command.v1.AddDocument
+	(*WithdrawDocument)(nil),       // 99: tavolo.command.v1.WithdrawDocument
+	(*HideDocument)(nil),           // 100: tavolo.command.v1.HideDocument
+	(*AskDates)(nil),               // 101: tavolo.command.v1.AskDates
+	(*AnswerDates)(nil),            // 102: tavolo.command.v1.AnswerDates
+	(*TakeBackDatesAnswer)(nil),    // 103: tavolo.command.v1.TakeBackDatesAnswer
+	(*MergeDatesAnswers)(nil),      // 104: tavolo.command.v1.MergeDatesAnswers
+	(*ChooseDate)(nil),             // 105: tavolo.command.v1.ChooseDate
+	(*EndDates)(nil),               // 106: tavolo.command.v1.EndDates
+	(*LinkAttachment)(nil),         // 107: tavolo.command.v1.LinkAttachment
+	(*LinkSource)(nil),             // 108: tavolo.command.v1.LinkSource
+	(*RemoveAttachment)(nil),       // 109: tavolo.command.v1.RemoveAttachment
+	(*RaiseHand)(nil),              // 110: tavolo.command.v1.RaiseHand
+	(*LowerHand)(nil),              // 111: tavolo.command.v1.LowerHand
+	(*GiveFloor)(nil),              // 112: tavolo.command.v1.GiveFloor
+	(*ReturnFloor)(nil),            // 113: tavolo.command.v1.ReturnFloor
+	(*WithdrawContribution)(nil),   // 114: tavolo.command.v1.WithdrawContribution
+	(*HideContribution)(nil),       // 115: tavolo.command.v1.HideContribution
+	(*WordContribution)(nil),       // 116: tavolo.command.v1.WordContribution
+	(*BeginRound)(nil),             // 117: tavolo.command.v1.BeginRound
+	(*AmendProposal)(nil),          // 118: tavolo.command.v1.AmendProposal
+	(*ForgetParticipant)(nil),      // 119: tavolo.command.v1.ForgetParticipant
+	(*ForgetContribution)(nil),     // 120: tavolo.command.v1.ForgetContribution
+	(*ForgetDocument)(nil),         // 121: tavolo.command.v1.ForgetDocument
+	nil,                            // 122: tavolo.command.v1.BallotResult.ArgsEntry
+	nil,                            // 123: tavolo.command.v1.Drawn.WithCodeEntry
+	nil,                            // 124: tavolo.command.v1.OpenSession.UnnamedEntry
+	nil,                            // 125: tavolo.command.v1.CorrectSession.UnnamedEntry
+	nil,                            // 126: tavolo.command.v1.OpenVoting.UnnamedEntry
+	(*v1.Actor)(nil),               // 127: tavolo.event.v1.Actor
+	(*timestamppb.Timestamp)(nil),  // 128: google.protobuf.Timestamp
+	(*v1.AddedSide)(nil),           // 129: tavolo.event.v1.AddedSide
+	(*WriteNotice)(nil),            // 130: tavolo.command.v1.WriteNotice
+	(*CorrectAttendance)(nil),      // 131: tavolo.command.v1.CorrectAttendance
+	(*TakeNotes)(nil),              // 132: tavolo.command.v1.TakeNotes
+	(*ForgetNotes)(nil),            // 133: tavolo.command.v1.ForgetNotes
+	(*PostponeItem)(nil),           // 134: tavolo.command.v1.PostponeItem
+	(*RecordAgreement)(nil),        // 135: tavolo.command.v1.RecordAgreement
+	(*RecordOutsideDecision)(nil),  // 136: tavolo.command.v1.RecordOutsideDecision
+	(*TakeBackOutcome)(nil),        // 137: tavolo.command.v1.TakeBackOutcome
+	(*AnswerAgreement)(nil),        // 138: tavolo.command.v1.AnswerAgreement
+	(*CountAgreementAnswers)(nil),  // 139: tavolo.command.v1.CountAgreementAnswers
+	(*ForgetWording)(nil),          // 140: tavolo.command.v1.ForgetWording
+	(*ReleaseVote)(nil),            // 141: tavolo.command.v1.ReleaseVote
+	(*PublishContact)(nil),         // 142: tavolo.command.v1.PublishContact
+	(*TakeBallotPaper)(nil),        // 143: tavolo.command.v1.TakeBallotPaper
+	(*UnlockBox)(nil),              // 144: tavolo.command.v1.UnlockBox
+	(*OpenQuestionnaire)(nil),      // 145: tavolo.command.v1.OpenQuestionnaire
+	(*SubmitAnswers)(nil),          // 146: tavolo.command.v1.SubmitAnswers
+	(*SubmitSecretAnswers)(nil),    // 147: tavolo.command.v1.SubmitSecretAnswers
+	(*CloseQuestionnaire)(nil),     // 148: tavolo.command.v1.CloseQuestionnaire
+	(*CancelQuestionnaire)(nil),    // 149: tavolo.command.v1.CancelQuestionnaire
+	(*PublishReply)(nil),           // 150: tavolo.command.v1.PublishReply
+	(*AddRecipients)(nil),          // 151: tavolo.command.v1.AddRecipients
+	(*GiveAnswerCodes)(nil),        // 152: tavolo.command.v1.GiveAnswerCodes
+	(*MoveClosingTime)(nil),        // 153: tavolo.command.v1.MoveClosingTime
+	(*CorrectWording)(nil),         // 154: tavolo.command.v1.CorrectWording
+	(*RemindRespondents)(nil),      // 155: tavolo.command.v1.RemindRespondents
+	(*MovePassage)(nil),            // 156: tavolo.command.v1.MovePassage
+	(*OpenInfluencePeriod)(nil),    // 157: tavolo.command.v1.OpenInfluencePeriod
+	(*CloseInfluencePeriod)(nil),   // 158: tavolo.command.v1.CloseInfluencePeriod
+	(*SwitchInfluence)(nil),        // 159: tavolo.command.v1.SwitchInfluence
+	(*SubmitInfluence)(nil),        // 160: tavolo.command.v1.SubmitInfluence
+	(*RecordThemes)(nil),           // 161: tavolo.command.v1.RecordThemes
+	(*RecordGroupThemes)(nil),      // 162: tavolo.command.v1.RecordGroupThemes
+	(*ReplaceAnswerBox)(nil),       // 163: tavolo.command.v1.ReplaceAnswerBox
+	(*StateSources)(nil),           // 164: tavolo.command.v1.StateSources
+	(*DeleteAnswerText)(nil),       // 165: tavolo.command.v1.DeleteAnswerText
+	(*ForgetAnswers)(nil),          // 166: tavolo.command.v1.ForgetAnswers
+	(*CreateJointDocument)(nil),    // 167: tavolo.command.v1.CreateJointDocument
+	(*WritePassage)(nil),           // 168: tavolo.command.v1.WritePassage
+	(*RemovePassage)(nil),          // 169: tavolo.command.v1.RemovePassage
+	(*TablePassage)(nil),           // 170: tavolo.command.v1.TablePassage
+	(*PublishVersion)(nil),         // 171: tavolo.command.v1.PublishVersion
+	(*StateEndorsement)(nil),       // 172: tavolo.command.v1.StateEndorsement
+	(*AnswerCaution)(nil),          // 173: tavolo.command.v1.AnswerCaution
+	(*PublishPlaces)(nil),          // 174: tavolo.command.v1.PublishPlaces
+	(*RequestConfirmation)(nil),    // 175: tavolo.command.v1.RequestConfirmation
+	(*AnswerConfirmation)(nil),     // 176: tavolo.command.v1.AnswerConfirmation
+	(*NoteMissedDeadline)(nil),     // 177: tavolo.command.v1.NoteMissedDeadline
+	(*RecordMemberRequest)(nil),    // 178: tavolo.command.v1.RecordMemberRequest
+	(*RecordFollowUp)(nil),         // 179: tavolo.command.v1.RecordFollowUp
+	(*TakeBackStep)(nil),           // 180: tavolo.command.v1.TakeBackStep
+	(*DoubtOutcome)(nil),           // 181: tavolo.command.v1.DoubtOutcome
+	(*NameManagement)(nil),         // 182: tavolo.command.v1.NameManagement
+	(*WriteLetterhead)(nil),        // 183: tavolo.command.v1.WriteLetterhead
+	(*ExplainRequest)(nil),         // 184: tavolo.command.v1.ExplainRequest
+	(*SendLetter)(nil),             // 185: tavolo.command.v1.SendLetter
+	(*TakeBackLetter)(nil),         // 186: tavolo.command.v1.TakeBackLetter
+	(*RevokeLetterLink)(nil),       // 187: tavolo.command.v1.RevokeLetterLink
+	(*ChangeTask)(nil),             // 188: tavolo.command.v1.ChangeTask
+	(*ReviewTask)(nil),             // 189: tavolo.command.v1.ReviewTask
+	(*RecordVisit)(nil),            // 190: tavolo.command.v1.RecordVisit
+	(*WithdrawVisit)(nil),          // 191: tavolo.command.v1.WithdrawVisit
+	(*AdoptMinutes)(nil),           // 192: tavolo.command.v1.AdoptMinutes
+	(*EndInitiative)(nil),          // 193: tavolo.command.v1.EndInitiative
+	(*ReopenInitiative)(nil),       // 194: tavolo.command.v1.ReopenInitiative
+	(*EndMembership)(nil),          // 195: tavolo.command.v1.EndMembership
+	(*ResumeMembership)(nil),       // 196: tavolo.command.v1.ResumeMembership
+	(*v1.Box)(nil),                 // 197: tavolo.event.v1.Box
+	(*DrawnAnswers)(nil),           // 198: tavolo.command.v1.DrawnAnswers
+	(*DrawnInfluence)(nil),         // 199: tavolo.command.v1.DrawnInfluence
+	(*v1.BallotPaper)(nil),         // 200: tavolo.event.v1.BallotPaper
+	(v1.Choice)(0),                 // 201: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),           // 202: tavolo.event.v1.Selection
+	(*Text)(nil),                   // 203: tavolo.command.v1.Text
+	(v1.RestoreExplanation)(0),     // 204: tavolo.event.v1.RestoreExplanation
+	(v1.PersonalData)(0),           // 205: tavolo.event.v1.PersonalData
+	(v1.Scope)(0),                  // 206: tavolo.event.v1.Scope
+	(v1.Area)(0),                   // 207: tavolo.event.v1.Area
+	(v1.Stage)(0),                  // 208: tavolo.event.v1.Stage
+	(*v1.ConsentStated)(nil),       // 209: tavolo.event.v1.ConsentStated
+	(*v1.Rule)(nil),                // 210: tavolo.event.v1.Rule
+	(v1.LastWord)(0),               // 211: tavolo.event.v1.LastWord
+	(v1.SessionKind)(0),            // 212: tavolo.event.v1.SessionKind
+	(*v1.ParticipantSeated)(nil),   // 213: tavolo.event.v1.ParticipantSeated
+	(v1.CircleForm)(0),             // 214: tavolo.event.v1.CircleForm
+	(v1.ItemPurpose)(0),            // 215: tavolo.event.v1.ItemPurpose
+	(v1.ContributionKind)(0),       // 216: tavolo.event.v1.ContributionKind
+	(v1.Reply)(0),                  // 217: tavolo.event.v1.Reply
+	(*v1.Charter)(nil),             // 218: tavolo.event.v1.Charter
+	(*v1.Elector)(nil),             // 219: tavolo.event.v1.Elector
+	(*v1.SourcesConsulted)(nil),    // 220: tavolo.event.v1.SourcesConsulted
+	(*v1.BallotCast)(nil),          // 221: tavolo.event.v1.BallotCast
+	(*v1.AdviceGiven)(nil),         // 222: tavolo.event.v1.AdviceGiven
+	(*v1.TallyReported)(nil),       // 223: tavolo.event.v1.TallyReported
+	(v1.Outcome)(0),                // 224: tavolo.event.v1.Outcome
+	(*v1.ActRecorded)(nil),         // 225: tavolo.event.v1.ActRecorded
+	(*v1.BallotClaim)(nil),         // 226: tavolo.event.v1.BallotClaim
+	(v1.TaskEnd)(0),                // 227: tavolo.event.v1.TaskEnd
+	(v1.DocumentKind)(0),           // 228: tavolo.event.v1.DocumentKind
+	(v1.Round)(0),                  // 229: tavolo.event.v1.Round
 }
 var file_tavolo_command_v1_command_proto_depIdxs = []int32{
-	128, // 0: tavolo.command.v1.Command.actor:type_name -> tavolo.event.v1.Actor
-	129, // 1: tavolo.command.v1.Command.occurred_at:type_name -> google.protobuf.Timestamp
-	6,   // 2: tavolo.command.v1.Command.box:type_name -> tavolo.command.v1.BoxWork
-	130, // 3: tavolo.command.v1.Command.sides_then:type_name -> tavolo.event.v1.AddedSide
-	9,   // 4: tavolo.command.v1.Command.found_workspace:type_name -> tavolo.command.v1.FoundWorkspace
-	10,  // 5: tavolo.command.v1.Command.describe_workspace:type_name -> tavolo.command.v1.DescribeWorkspace
-	16,  // 6: tavolo.command.v1.Command.open_initiative:type_name -> tavolo.command.v1.OpenInitiative
-	17,  // 7: tavolo.command.v1.Command.describe_initiative:type_name -> tavolo.command.v1.DescribeInitiative
-	18,  // 8: tavolo.command.v1.Command.enrol_participants:type_name -> tavolo.command.v1.EnrolParticipants
-	87,  // 9: tavolo.command.v1.Command.ask_room:type_name -> tavolo.command.v1.AskRoom
-	131, // 10: tavolo.command.v1.Command.write_notice:type_name -> tavolo.command.v1.WriteNotice
-	20,  // 11: tavolo.command.v1.Command.declare_capacity:type_name -> tavolo.command.v1.DeclareCapacity
-	21,  // 12: tavolo.command.v1.Command.name_participant:type_name -> tavolo.command.v1.NameParticipant
-	86,  // 13: tavolo.command.v1.Command.state_consents:type_name -> tavolo.command.v1.StateConsents
-	88,  // 14: tavolo.command.v1.Command.set_publication:type_name -> tavolo.command.v1.SetPublication
-	89,  // 15: tavolo.command.v1.Command.report_unlogged_decision:type_name -> tavolo.command.v1.ReportUnloggedDecision
-	90,  // 16: tavolo.command.v1.Command.choose_tutor:type_name -> tavolo.command.v1.ChooseTutor
-	23,  // 17: tavolo.command.v1.Command.set_standing_rule:type_name -> tavolo.command.v1.SetStandingRule
-	44,  // 18: tavolo.command.v1.Command.begin_writing:type_name -> tavolo.command.v1.BeginWriting
-	45,  // 19: tavolo.command.v1.Command.write_note:type_name -> tavolo.command.v1.WriteNote
-	46,  // 20: tavolo.command.v1.Command.end_writing:type_name -> tavolo.command.v1.EndWriting
-	47,  // 21: tavolo.command.v1.Command.call_tutor:type_name -> tavolo.command.v1.CallTutor
-	28,  // 22: tavolo.command.v1.Command.confirm_person:type_name -> tavolo.command.v1.ConfirmPerson
-	91,  // 23: tavolo.command.v1.Command.take_task:type_name -> tavolo.command.v1.TakeTask
-	92,  // 24: tavolo.command.v1.Command.end_task:type_name -> tavolo.command.v1.EndTask
-	24,  // 25: tavolo.command.v1.Command.prepare_session:type_name -> tavolo.command.v1.PrepareSession
-	27,  // 26: tavolo.command.v1.Command.open_session:type_name -> tavolo.command.v1.OpenSession
-	34,  // 27: tavolo.command.v1.Command.seat_participants:type_name -> tavolo.command.v1.SeatParticipants
-	35,  // 28: tavolo.command.v1.Command.unseat_participant:type_name -> tavolo.command.v1.UnseatParticipant
-	132, // 29: tavolo.command.v1.Command.correct_attendance:type_name -> tavolo.command.v1.CorrectAttendance
-	36,  // 30: tavolo.command.v1.Command.set_agenda:type_name -> tavolo.command.v1.SetAgenda
-	37,  // 31: tavolo.command.v1.Command.close_session:type_name -> tavolo.command.v1.CloseSession
-	41,  // 32: tavolo.command.v1.Command.correct_session:type_name -> tavolo.command.v1.CorrectSession
-	93,  // 33: tavolo.command.v1.Command.describe_session:type_name -> tavolo.command.v1.DescribeSession
-	133, // 34: tavolo.command.v1.Command.take_notes:type_name -> tavolo.command.v1.TakeNotes
-	134, // 35: tavolo.command.v1.Command.forget_notes:type_name -> tavolo.command.v1.ForgetNotes
-	135, // 36: tavolo.command.v1.Command.postpone_item:type_name -> tavolo.command.v1.PostponeItem
-	94,  // 37: tavolo.command.v1.Command.set_current_item:type_name -> tavolo.command.v1.SetCurrentItem
-	95,  // 38: tavolo.command.v1.Command.pause_session:type_name -> tavolo.command.v1.PauseSession
-	96,  // 39: tavolo.command.v1.Command.resume_session:type_name -> tavolo.command.v1.ResumeSession
-	98,  // 40: tavolo.command.v1.Command.approve_minutes:type_name -> tavolo.command.v1.ApproveMinutes
-	97,  // 41: tavolo.command.v1.Command.mark_minutes_sent:type_name -> tavolo.command.v1.MarkMinutesSent
-	38,  // 42: tavolo.command.v1.Command.call_off_session:type_name -> tavolo.command.v1.CallOffSession
-	39,  // 43: tavolo.command.v1.Command.reopen_session:type_name -> tavolo.command.v1.ReopenSession
-	40,  // 44: tavolo.command.v1.Command.take_back_opening:type_name -> tavolo.command.v1.TakeBackOpening
-	31,  // 45: tavolo.command.v1.Command.ask_to_lead:type_name -> tavolo.command.v1.AskToLead
-	32,  // 46: tavolo.command.v1.Command.agree_to_lead:type_name -> tavolo.command.v1.AgreeToLead
-	33,  // 47: tavolo.command.v1.Command.hand_over_lead:type_name -> tavolo.command.v1.HandOverLead
-	42,  // 48: tavolo.command.v1.Command.ask_clarity:type_name -> tavolo.command.v1.AskClarity
-	43,  // 49: tavolo.command.v1.Command.give_clarity:type_name -> tavolo.command.v1.GiveClarity
-	48,  // 50: tavolo.command.v1.Command.begin_circle:type_name -> tavolo.command.v1.BeginCircle
-	49,  // 51: tavolo.command.v1.Command.answer_circle:type_name -> tavolo.command.v1.AnswerCircle
-	50,  // 52: tavolo.command.v1.Command.take_temperature:type_name -> tavolo.command.v1.TakeTemperature
-	51,  // 53: tavolo.command.v1.Command.propose_item:type_name -> tavolo.command.v1.ProposeItem
-	52,  // 54: tavolo.command.v1.Command.admit_item:type_name -> tavolo.command.v1.AdmitItem
-	53,  // 55: tavolo.command.v1.Command.refuse_item:type_name -> tavolo.command.v1.RefuseItem
-	54,  // 56: tavolo.command.v1.Command.withdraw_item:type_name -> tavolo.command.v1.WithdrawItem
-	55,  // 57: tavolo.command.v1.Command.describe_item:type_name -> tavolo.command.v1.DescribeItem
-	56,  // 58: tavolo.command.v1.Command.record_contributions:type_name -> tavolo.command.v1.RecordContributions
-	57,  // 59: tavolo.command.v1.Command.correct_contributions:type_name -> tavolo.command.v1.CorrectContributions
-	108, // 60: tavolo.command.v1.Command.link_attachment:type_name -> tavolo.command.v1.LinkAttachment
-	110, // 61: tavolo.command.v1.Command.remove_attachment:type_name -> tavolo.command.v1.RemoveAttachment
-	111, // 62: tavolo.command.v1.Command.raise_hand:type_name -> tavolo.command.v1.RaiseHand
-	112, // 63: tavolo.command.v1.Command.lower_hand:type_name -> tavolo.command.v1.LowerHand
-	113, // 64: tavolo.command.v1.Command.give_floor:type_name -> tavolo.command.v1.GiveFloor
-	114, // 65: tavolo.command.v1.Command.return_floor:type_name -> tavolo.command.v1.ReturnFloor
-	117, // 66: tavolo.command.v1.Command.word_contribution:type_name -> tavolo.command.v1.WordContribution
-	115, // 67: tavolo.command.v1.Command.withdraw_contribution:type_name -> tavolo.command.v1.WithdrawContribution
-	116, // 68: tavolo.command.v1.Command.hide_contribution:type_name -> tavolo.command.v1.HideContribution
-	59,  // 69: tavolo.command.v1.Command.pose_decision:type_name -> tavolo.command.v1.PoseDecision
-	60,  // 70: tavolo.command.v1.Command.write_charter:type_name -> tavolo.command.v1.WriteCharter
-	63,  // 71: tavolo.command.v1.Command.open_voting:type_name -> tavolo.command.v1.OpenVoting
-	64,  // 72: tavolo.command.v1.Command.cast_ballots:type_name -> tavolo.command.v1.CastBallots
-	68,  // 73: tavolo.command.v1.Command.give_advice:type_name -> tavolo.command.v1.GiveAdvice
-	69,  // 74: tavolo.command.v1.Command.report_tally:type_name -> tavolo.command.v1.ReportTally
-	70,  // 75: tavolo.command.v1.Command.claim_consensus:type_name -> tavolo.command.v1.ClaimConsensus
-	136, // 76: tavolo.command.v1.Command.record_agreement:type_name -> tavolo.command.v1.RecordAgreement
-	137, // 77: tavolo.command.v1.Command.record_outside_decision:type_name -> tavolo.command.v1.RecordOutsideDecision
-	138, // 78: tavolo.command.v1.Command.take_back_outcome:type_name -> tavolo.command.v1.TakeBackOutcome
-	139, // 79: tavolo.command.v1.Command.answer_agreement:type_name -> tavolo.command.v1.AnswerAgreement
-	140, // 80: tavolo.command.v1.Command.count_agreement_answers:type_name -> tavolo.command.v1.CountAgreementAnswers
-	71,  // 81: tavolo.command.v1.Command.close_voting:type_name -> tavolo.command.v1.CloseVoting
-	73,  // 82: tavolo.command.v1.Command.record_act:type_name -> tavolo.command.v1.RecordAct
-	76,  // 83: tavolo.command.v1.Command.correct_decision:type_name -> tavolo.command.v1.CorrectDecision
-	78,  // 84: tavolo.command.v1.Command.strike_decision:type_name -> tavolo.command.v1.StrikeDecision
-	79,  // 85: tavolo.command.v1.Command.contest_minutes:type_name -> tavolo.command.v1.ContestMinutes
-	81,  // 86: tavolo.command.v1.Command.settle_dispute:type_name -> tavolo.command.v1.SettleDispute
-	85,  // 87: tavolo.command.v1.Command.note_presence:type_name -> tavolo.command.v1.NotePresence
-	118, // 88: tavolo.command.v1.Command.begin_round:type_name -> tavolo.command.v1.BeginRound
-	119, // 89: tavolo.command.v1.Command.amend_proposal:type_name -> tavolo.command.v1.AmendProposal
-	77,  // 90: tavolo.command.v1.Command.cancel_voting:type_name -> tavolo.command.v1.CancelVoting
-	82,  // 91: tavolo.command.v1.Command.answer_settlement:type_name -> tavolo.command.v1.AnswerSettlement
-	83,  // 92: tavolo.command.v1.Command.withdraw_dispute:type_name -> tavolo.command.v1.WithdrawDispute
-	84,  // 93: tavolo.command.v1.Command.lapse_dispute:type_name -> tavolo.command.v1.LapseDispute
-	65,  // 94: tavolo.command.v1.Command.cast_secret_ballot:type_name -> tavolo.command.v1.CastSecretBallot
-	67,  // 95: tavolo.command.v1.Command.take_back_proxy:type_name -> tavolo.command.v1.TakeBackProxy
-	66,  // 96: tavolo.command.v1.Command.give_proxy:type_name -> tavolo.command.v1.GiveProxy
-	80,  // 97: tavolo.command.v1.Command.answer_ballot_claim:type_name -> tavolo.command.v1.AnswerBallotClaim
-	102, // 98: tavolo.command.v1.Command.ask_dates:type_name -> tavolo.command.v1.AskDates
-	103, // 99: tavolo.command.v1.Command.answer_dates:type_name -> tavolo.command.v1.AnswerDates
-	104, // 100: tavolo.command.v1.Command.take_back_dates_answer:type_name -> tavolo.command.v1.TakeBackDatesAnswer
-	106, // 101: tavolo.command.v1.Command.choose_date:type_name -> tavolo.command.v1.ChooseDate
-	107, // 102: tavolo.command.v1.Command.end_dates:type_name -> tavolo.command.v1.EndDates
-	61,  // 103: tavolo.command.v1.Command.draw_lot:type_name -> tavolo.command.v1.DrawLot
-	99,  // 104: tavolo.command.v1.Command.add_document:type_name -> tavolo.command.v1.AddDocument
-	100, // 105: tavolo.command.v1.Command.withdraw_document:type_name -> tavolo.command.v1.WithdrawDocument
-	101, // 106: tavolo.command.v1.Command.hide_document:type_name -> tavolo.command.v1.HideDocument
-	120, // 107: tavolo.command.v1.Command.forget_participant:type_name -> tavolo.command.v1.ForgetParticipant
-	121, // 108: tavolo.command.v1.Command.forget_contribution:type_name -> tavolo.command.v1.ForgetContribution
-	122, // 109: tavolo.command.v1.Command.forget_document:type_name -> tavolo.command.v1.ForgetDocument
-	141, // 110: tavolo.command.v1.Command.forget_wording:type_name -> tavolo.command.v1.ForgetWording
-	142, // 111: tavolo.command.v1.Command.release_vote:type_name -> tavolo.command.v1.ReleaseVote
-	11,  // 112: tavolo.command.v1.Command.report_restore:type_name -> tavolo.command.v1.ReportRestore
-	13,  // 113: tavolo.command.v1.Command.state_retention:type_name -> tavolo.command.v1.StateRetention
-	14,  // 114: tavolo.command.v1.Command.report_retention:type_name -> tavolo.command.v1.ReportRetention
-	15,  // 115: tavolo.command.v1.Command.set_small_cells:type_name -> tavolo.command.v1.SetSmallCells
-	143, // 116: tavolo.command.v1.Command.publish_contact:type_name -> tavolo.command.v1.PublishContact
-	12,  // 117: tavolo.command.v1.Command.explain_restore:type_name -> tavolo.command.v1.ExplainRestore
-	144, // 118: tavolo.command.v1.Command.take_ballot_paper:type_name -> tavolo.command.v1.TakeBallotPaper
-	145, // 119: tavolo.command.v1.Command.unlock_box:type_name -> tavolo.command.v1.UnlockBox
-	29,  // 120: tavolo.command.v1.Command.merge_seats:type_name -> tavolo.command.v1.MergeSeats
-	30,  // 121: tavolo.command.v1.Command.split_seats:type_name -> tavolo.command.v1.SplitSeats
-	105, // 122: tavolo.command.v1.Command.merge_dates_answers:type_name -> tavolo.command.v1.MergeDatesAnswers
-	146, // 123: tavolo.command.v1.Command.open_questionnaire:type_name -> tavolo.command.v1.OpenQuestionnaire
-	147, // 124: tavolo.command.v1.Command.submit_answers:type_name -> tavolo.command.v1.SubmitAnswers
-	148, // 125: tavolo.command.v1.Command.submit_secret_answers:type_name -> tavolo.command.v1.SubmitSecretAnswers
-	149, // 126: tavolo.command.v1.Command.close_questionnaire:type_name -> tavolo.command.v1.CloseQuestionnaire
-	150, // 127: tavolo.command.v1.Command.cancel_questionnaire:type_name -> tavolo.command.v1.CancelQuestionnaire
-	151, // 128: tavolo.command.v1.Command.publish_reply:type_name -> tavolo.command.v1.PublishReply
-	152, // 129: tavolo.command.v1.Command.add_recipients:type_name -> tavolo.command.v1.AddRecipients
-	153, // 130: tavolo.command.v1.Command.give_answer_codes:type_name -> tavolo.command.v1.GiveAnswerCodes
-	154, // 131: tavolo.command.v1.Command.move_closing_time:type_name -> tavolo.command.v1.MoveClosingTime
-	155, // 132: tavolo.command.v1.Command.correct_wording:type_name -> tavolo.command.v1.CorrectWording
-	156, // 133: tavolo.command.v1.Command.remind_respondents:type_name -> tavolo.command.v1.RemindRespondents
-	157, // 134: tavolo.command.v1.Command.move_passage:type_name -> tavolo.command.v1.MovePassage
-	109, // 135: tavolo.command.v1.Command.link_source:type_name -> tavolo.command.v1.LinkSource
-	158, // 136: tavolo.command.v1.Command.open_influence_period:type_name -> tavolo.command.v1.OpenInfluencePeriod
-	159, // 137: tavolo.command.v1.Command.close_influence_period:type_name -> tavolo.command.v1.CloseInfluencePeriod
-	160, // 138: tavolo.command.v1.Command.switch_influence:type_name -> tavolo.command.v1.SwitchInfluence
-	161, // 139: tavolo.command.v1.Command.submit_influence:type_name -> tavolo.command.v1.SubmitInfluence
-	162, // 140: tavolo.command.v1.Command.record_themes:type_name -> tavolo.command.v1.RecordThemes
-	163, // 141: tavolo.command.v1.Command.record_group_themes:type_name -> tavolo.command.v1.RecordGroupThemes
-	164, // 142: tavolo.command.v1.Command.replace_answer_box:type_name -> tavolo.command.v1.ReplaceAnswerBox
-	165, // 143: tavolo.command.v1.Command.state_sources:type_name -> tavolo.command.v1.StateSources
-	166, // 144: tavolo.command.v1.Command.delete_answer_text:type_name -> tavolo.command.v1.DeleteAnswerText
-	167, // 145: tavolo.command.v1.Command.forget_answers:type_name -> tavolo.command.v1.ForgetAnswers
-	168, // 146: tavolo.command.v1.Command.create_joint_document:type_name -> tavolo.command.v1.CreateJointDocument
-	169, // 147: tavolo.command.v1.Command.write_passage:type_name -> tavolo.command.v1.WritePassage
-	170, // 148: tavolo.command.v1.Command.remove_passage:type_name -> tavolo.command.v1.RemovePassage
-	171, // 149: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
-	172, // 150: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
-	173, // 151: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
-	174, // 152: tavolo.command.v1.Command.answer_caution:type_name -> tavolo.command.v1.AnswerCaution
-	175, // 153: tavolo.command.v1.Command.publish_places:type_name -> tavolo.command.v1.PublishPlaces
-	22,  // 154: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
-	176, // 155: tavolo.command.v1.Command.request_confirmation:type_name -> tavolo.command.v1.RequestConfirmation
-	177, // 156: tavolo.command.v1.Command.answer_confirmation:type_name -> tavolo.command.v1.AnswerConfirmation
-	178, // 157: tavolo.command.v1.Command.note_missed_deadline:type_name -> tavolo.command.v1.NoteMissedDeadline
-	179, // 158: tavolo.command.v1.Command.record_member_request:type_name -> tavolo.command.v1.RecordMemberRequest
-	180, // 159: tavolo.command.v1.Command.record_follow_up:type_name -> tavolo.command.v1.RecordFollowUp
-	181, // 160: tavolo.command.v1.Command.take_back_step:type_name -> tavolo.command.v1.TakeBackStep
-	182, // 161: tavolo.command.v1.Command.doubt_outcome:type_name -> tavolo.command.v1.DoubtOutcome
-	183, // 162: tavolo.command.v1.Command.name_management:type_name -> tavolo.command.v1.NameManagement
-	184, // 163: tavolo.command.v1.Command.write_letterhead:type_name -> tavolo.command.v1.WriteLetterhead
-	185, // 164: tavolo.command.v1.Command.explain_request:type_name -> tavolo.command.v1.ExplainRequest
-	186, // 165: tavolo.command.v1.Command.send_letter:type_name -> tavolo.command.v1.SendLetter
-	187, // 166: tavolo.command.v1.Command.take_back_letter:type_name -> tavolo.command.v1.TakeBackLetter
-	188, // 167: tavolo.command.v1.Command.revoke_letter_link:type_name -> tavolo.command.v1.RevokeLetterLink
-	189, // 168: tavolo.command.v1.Command.change_task:type_name -> tavolo.command.v1.ChangeTask
-	190, // 169: tavolo.command.v1.Command.review_task:type_name -> tavolo.command.v1.ReviewTask
-	191, // 170: tavolo.command.v1.Command.record_visit:type_name -> tavolo.command.v1.RecordVisit
-	192, // 171: tavolo.command.v1.Command.withdraw_visit:type_name -> tavolo.command.v1.WithdrawVisit
-	193, // 172: tavolo.command.v1.Command.adopt_minutes:type_name -> tavolo.command.v1.AdoptMinutes
-	194, // 173: tavolo.command.v1.Command.end_initiative:type_name -> tavolo.command.v1.EndInitiative
-	195, // 174: tavolo.command.v1.Command.reopen_initiative:type_name -> tavolo.command.v1.ReopenInitiative
-	196, // 175: tavolo.command.v1.Command.end_membership:type_name -> tavolo.command.v1.EndMembership
-	197, // 176: tavolo.command.v1.Command.resume_membership:type_name -> tavolo.command.v1.ResumeMembership
-	74,  // 177: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
-	75,  // 178: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
-	25,  // 179: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
-	26,  // 180: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
+	127, // 0: tavolo.command.v1.Command.actor:type_name -> tavolo.event.v1.Actor
+	128, // 1: tavolo.command.v1.Command.occurred_at:type_name -> google.protobuf.Timestamp
+	5,   // 2: tavolo.command.v1.Command.box:type_name -> tavolo.command.v1.BoxWork
+	129, // 3: tavolo.command.v1.Command.sides_then:type_name -> tavolo.event.v1.AddedSide
+	8,   // 4: tavolo.command.v1.Command.found_workspace:type_name -> tavolo.command.v1.FoundWorkspace
+	9,   // 5: tavolo.command.v1.Command.describe_workspace:type_name -> tavolo.command.v1.DescribeWorkspace
+	15,  // 6: tavolo.command.v1.Command.open_initiative:type_name -> tavolo.command.v1.OpenInitiative
+	16,  // 7: tavolo.command.v1.Command.describe_initiative:type_name -> tavolo.command.v1.DescribeInitiative
+	17,  // 8: tavolo.command.v1.Command.enrol_participants:type_name -> tavolo.command.v1.EnrolParticipants
+	86,  // 9: tavolo.command.v1.Command.ask_room:type_name -> tavolo.command.v1.AskRoom
+	130, // 10: tavolo.command.v1.Command.write_notice:type_name -> tavolo.command.v1.WriteNotice
+	19,  // 11: tavolo.command.v1.Command.declare_capacity:type_name -> tavolo.command.v1.DeclareCapacity
+	20,  // 12: tavolo.command.v1.Command.name_participant:type_name -> tavolo.command.v1.NameParticipant
+	85,  // 13: tavolo.command.v1.Command.state_consents:type_name -> tavolo.command.v1.StateConsents
+	87,  // 14: tavolo.command.v1.Command.set_publication:type_name -> tavolo.command.v1.SetPublication
+	88,  // 15: tavolo.command.v1.Command.report_unlogged_decision:type_name -> tavolo.command.v1.ReportUnloggedDecision
+	89,  // 16: tavolo.command.v1.Command.choose_tutor:type_name -> tavolo.command.v1.ChooseTutor
+	22,  // 17: tavolo.command.v1.Command.set_standing_rule:type_name -> tavolo.command.v1.SetStandingRule
+	43,  // 18: tavolo.command.v1.Command.begin_writing:type_name -> tavolo.command.v1.BeginWriting
+	44,  // 19: tavolo.command.v1.Command.write_note:type_name -> tavolo.command.v1.WriteNote
+	45,  // 20: tavolo.command.v1.Command.end_writing:type_name -> tavolo.command.v1.EndWriting
+	46,  // 21: tavolo.command.v1.Command.call_tutor:type_name -> tavolo.command.v1.CallTutor
+	27,  // 22: tavolo.command.v1.Command.confirm_person:type_name -> tavolo.command.v1.ConfirmPerson
+	90,  // 23: tavolo.command.v1.Command.take_task:type_name -> tavolo.command.v1.TakeTask
+	91,  // 24: tavolo.command.v1.Command.end_task:type_name -> tavolo.command.v1.EndTask
+	23,  // 25: tavolo.command.v1.Command.prepare_session:type_name -> tavolo.command.v1.PrepareSession
+	26,  // 26: tavolo.command.v1.Command.open_session:type_name -> tavolo.command.v1.OpenSession
+	33,  // 27: tavolo.command.v1.Command.seat_participants:type_name -> tavolo.command.v1.SeatParticipants
+	34,  // 28: tavolo.command.v1.Command.unseat_participant:type_name -> tavolo.command.v1.UnseatParticipant
+	131, // 29: tavolo.command.v1.Command.correct_attendance:type_name -> tavolo.command.v1.CorrectAttendance
+	35,  // 30: tavolo.command.v1.Command.set_agenda:type_name -> tavolo.command.v1.SetAgenda
+	36,  // 31: tavolo.command.v1.Command.close_session:type_name -> tavolo.command.v1.CloseSession
+	40,  // 32: tavolo.command.v1.Command.correct_session:type_name -> tavolo.command.v1.CorrectSession
+	92,  // 33: tavolo.command.v1.Command.describe_session:type_name -> tavolo.command.v1.DescribeSession
+	132, // 34: tavolo.command.v1.Command.take_notes:type_name -> tavolo.command.v1.TakeNotes
+	133, // 35: tavolo.command.v1.Command.forget_notes:type_name -> tavolo.command.v1.ForgetNotes
+	134, // 36: tavolo.command.v1.Command.postpone_item:type_name -> tavolo.command.v1.PostponeItem
+	93,  // 37: tavolo.command.v1.Command.set_current_item:type_name -> tavolo.command.v1.SetCurrentItem
+	94,  // 38: tavolo.command.v1.Command.pause_session:type_name -> tavolo.command.v1.PauseSession
+	95,  // 39: tavolo.command.v1.Command.resume_session:type_name -> tavolo.command.v1.ResumeSession
+	97,  // 40: tavolo.command.v1.Command.approve_minutes:type_name -> tavolo.command.v1.ApproveMinutes
+	96,  // 41: tavolo.command.v1.Command.mark_minutes_sent:type_name -> tavolo.command.v1.MarkMinutesSent
+	37,  // 42: tavolo.command.v1.Command.call_off_session:type_name -> tavolo.command.v1.CallOffSession
+	38,  // 43: tavolo.command.v1.Command.reopen_session:type_name -> tavolo.command.v1.ReopenSession
+	39,  // 44: tavolo.command.v1.Command.take_back_opening:type_name -> tavolo.command.v1.TakeBackOpening
+	30,  // 45: tavolo.command.v1.Command.ask_to_lead:type_name -> tavolo.command.v1.AskToLead
+	31,  // 46: tavolo.command.v1.Command.agree_to_lead:type_name -> tavolo.command.v1.AgreeToLead
+	32,  // 47: tavolo.command.v1.Command.hand_over_lead:type_name -> tavolo.command.v1.HandOverLead
+	41,  // 48: tavolo.command.v1.Command.ask_clarity:type_name -> tavolo.command.v1.AskClarity
+	42,  // 49: tavolo.command.v1.Command.give_clarity:type_name -> tavolo.command.v1.GiveClarity
+	47,  // 50: tavolo.command.v1.Command.begin_circle:type_name -> tavolo.command.v1.BeginCircle
+	48,  // 51: tavolo.command.v1.Command.answer_circle:type_name -> tavolo.command.v1.AnswerCircle
+	49,  // 52: tavolo.command.v1.Command.take_temperature:type_name -> tavolo.command.v1.TakeTemperature
+	50,  // 53: tavolo.command.v1.Command.propose_item:type_name -> tavolo.command.v1.ProposeItem
+	51,  // 54: tavolo.command.v1.Command.admit_item:type_name -> tavolo.command.v1.AdmitItem
+	52,  // 55: tavolo.command.v1.Command.refuse_item:type_name -> tavolo.command.v1.RefuseItem
+	53,  // 56: tavolo.command.v1.Command.withdraw_item:type_name -> tavolo.command.v1.WithdrawItem
+	54,  // 57: tavolo.command.v1.Command.describe_item:type_name -> tavolo.command.v1.DescribeItem
+	55,  // 58: tavolo.command.v1.Command.record_contributions:type_name -> tavolo.command.v1.RecordContributions
+	56,  // 59: tavolo.command.v1.Command.correct_contributions:type_name -> tavolo.command.v1.CorrectContributions
+	107, // 60: tavolo.command.v1.Command.link_attachment:type_name -> tavolo.command.v1.LinkAttachment
+	109, // 61: tavolo.command.v1.Command.remove_attachment:type_name -> tavolo.command.v1.RemoveAttachment
+	110, // 62: tavolo.command.v1.Command.raise_hand:type_name -> tavolo.command.v1.RaiseHand
+	111, // 63: tavolo.command.v1.Command.lower_hand:type_name -> tavolo.command.v1.LowerHand
+	112, // 64: tavolo.command.v1.Command.give_floor:type_name -> tavolo.command.v1.GiveFloor
+	113, // 65: tavolo.command.v1.Command.return_floor:type_name -> tavolo.command.v1.ReturnFloor
+	116, // 66: tavolo.command.v1.Command.word_contribution:type_name -> tavolo.command.v1.WordContribution
+	114, // 67: tavolo.command.v1.Command.withdraw_contribution:type_name -> tavolo.command.v1.WithdrawContribution
+	115, // 68: tavolo.command.v1.Command.hide_contribution:type_name -> tavolo.command.v1.HideContribution
+	58,  // 69: tavolo.command.v1.Command.pose_decision:type_name -> tavolo.command.v1.PoseDecision
+	59,  // 70: tavolo.command.v1.Command.write_charter:type_name -> tavolo.command.v1.WriteCharter
+	62,  // 71: tavolo.command.v1.Command.open_voting:type_name -> tavolo.command.v1.OpenVoting
+	63,  // 72: tavolo.command.v1.Command.cast_ballots:type_name -> tavolo.command.v1.CastBallots
+	67,  // 73: tavolo.command.v1.Command.give_advice:type_name -> tavolo.command.v1.GiveAdvice
+	68,  // 74: tavolo.command.v1.Command.report_tally:type_name -> tavolo.command.v1.ReportTally
+	69,  // 75: tavolo.command.v1.Command.claim_consensus:type_name -> tavolo.command.v1.ClaimConsensus
+	135, // 76: tavolo.command.v1.Command.record_agreement:type_name -> tavolo.command.v1.RecordAgreement
+	136, // 77: tavolo.command.v1.Command.record_outside_decision:type_name -> tavolo.command.v1.RecordOutsideDecision
+	137, // 78: tavolo.command.v1.Command.take_back_outcome:type_name -> tavolo.command.v1.TakeBackOutcome
+	138, // 79: tavolo.command.v1.Command.answer_agreement:type_name -> tavolo.command.v1.AnswerAgreement
+	139, // 80: tavolo.command.v1.Command.count_agreement_answers:type_name -> tavolo.command.v1.CountAgreementAnswers
+	70,  // 81: tavolo.command.v1.Command.close_voting:type_name -> tavolo.command.v1.CloseVoting
+	72,  // 82: tavolo.command.v1.Command.record_act:type_name -> tavolo.command.v1.RecordAct
+	75,  // 83: tavolo.command.v1.Command.correct_decision:type_name -> tavolo.command.v1.CorrectDecision
+	77,  // 84: tavolo.command.v1.Command.strike_decision:type_name -> tavolo.command.v1.StrikeDecision
+	78,  // 85: tavolo.command.v1.Command.contest_minutes:type_name -> tavolo.command.v1.ContestMinutes
+	80,  // 86: tavolo.command.v1.Command.settle_dispute:type_name -> tavolo.command.v1.SettleDispute
+	84,  // 87: tavolo.command.v1.Command.note_presence:type_name -> tavolo.command.v1.NotePresence
+	117, // 88: tavolo.command.v1.Command.begin_round:type_name -> tavolo.command.v1.BeginRound
+	118, // 89: tavolo.command.v1.Command.amend_proposal:type_name -> tavolo.command.v1.AmendProposal
+	76,  // 90: tavolo.command.v1.Command.cancel_voting:type_name -> tavolo.command.v1.CancelVoting
+	81,  // 91: tavolo.command.v1.Command.answer_settlement:type_name -> tavolo.command.v1.AnswerSettlement
+	82,  // 92: tavolo.command.v1.Command.withdraw_dispute:type_name -> tavolo.command.v1.WithdrawDispute
+	83,  // 93: tavolo.command.v1.Command.lapse_dispute:type_name -> tavolo.command.v1.LapseDispute
+	64,  // 94: tavolo.command.v1.Command.cast_secret_ballot:type_name -> tavolo.command.v1.CastSecretBallot
+	66,  // 95: tavolo.command.v1.Command.take_back_proxy:type_name -> tavolo.command.v1.TakeBackProxy
+	65,  // 96: tavolo.command.v1.Command.give_proxy:type_name -> tavolo.command.v1.GiveProxy
+	79,  // 97: tavolo.command.v1.Command.answer_ballot_claim:type_name -> tavolo.command.v1.AnswerBallotClaim
+	101, // 98: tavolo.command.v1.Command.ask_dates:type_name -> tavolo.command.v1.AskDates
+	102, // 99: tavolo.command.v1.Command.answer_dates:type_name -> tavolo.command.v1.AnswerDates
+	103, // 100: tavolo.command.v1.Command.take_back_dates_answer:type_name -> tavolo.command.v1.TakeBackDatesAnswer
+	105, // 101: tavolo.command.v1.Command.choose_date:type_name -> tavolo.command.v1.ChooseDate
+	106, // 102: tavolo.command.v1.Command.end_dates:type_name -> tavolo.command.v1.EndDates
+	60,  // 103: tavolo.command.v1.Command.draw_lot:type_name -> tavolo.command.v1.DrawLot
+	98,  // 104: tavolo.command.v1.Command.add_document:type_name -> tavolo.command.v1.AddDocument
+	99,  // 105: tavolo.command.v1.Command.withdraw_document:type_name -> tavolo.command.v1.WithdrawDocument
+	100, // 106: tavolo.command.v1.Command.hide_document:type_name -> tavolo.command.v1.HideDocument
+	119, // 107: tavolo.command.v1.Command.forget_participant:type_name -> tavolo.command.v1.ForgetParticipant
+	120, // 108: tavolo.command.v1.Command.forget_contribution:type_name -> tavolo.command.v1.ForgetContribution
+	121, // 109: tavolo.command.v1.Command.forget_document:type_name -> tavolo.command.v1.ForgetDocument
+	140, // 110: tavolo.command.v1.Command.forget_wording:type_name -> tavolo.command.v1.ForgetWording
+	141, // 111: tavolo.command.v1.Command.release_vote:type_name -> tavolo.command.v1.ReleaseVote
+	10,  // 112: tavolo.command.v1.Command.report_restore:type_name -> tavolo.command.v1.ReportRestore
+	12,  // 113: tavolo.command.v1.Command.state_retention:type_name -> tavolo.command.v1.StateRetention
+	13,  // 114: tavolo.command.v1.Command.report_retention:type_name -> tavolo.command.v1.ReportRetention
+	14,  // 115: tavolo.command.v1.Command.set_small_cells:type_name -> tavolo.command.v1.SetSmallCells
+	142, // 116: tavolo.command.v1.Command.publish_contact:type_name -> tavolo.command.v1.PublishContact
+	11,  // 117: tavolo.command.v1.Command.explain_restore:type_name -> tavolo.command.v1.ExplainRestore
+	143, // 118: tavolo.command.v1.Command.take_ballot_paper:type_name -> tavolo.command.v1.TakeBallotPaper
+	144, // 119: tavolo.command.v1.Command.unlock_box:type_name -> tavolo.command.v1.UnlockBox
+	28,  // 120: tavolo.command.v1.Command.merge_seats:type_name -> tavolo.command.v1.MergeSeats
+	29,  // 121: tavolo.command.v1.Command.split_seats:type_name -> tavolo.command.v1.SplitSeats
+	104, // 122: tavolo.command.v1.Command.merge_dates_answers:type_name -> tavolo.command.v1.MergeDatesAnswers
+	145, // 123: tavolo.command.v1.Command.open_questionnaire:type_name -> tavolo.command.v1.OpenQuestionnaire
+	146, // 124: tavolo.command.v1.Command.submit_answers:type_name -> tavolo.command.v1.SubmitAnswers
+	147, // 125: tavolo.command.v1.Command.submit_secret_answers:type_name -> tavolo.command.v1.SubmitSecretAnswers
+	148, // 126: tavolo.command.v1.Command.close_questionnaire:type_name -> tavolo.command.v1.CloseQuestionnaire
+	149, // 127: tavolo.command.v1.Command.cancel_questionnaire:type_name -> tavolo.command.v1.CancelQuestionnaire
+	150, // 128: tavolo.command.v1.Command.publish_reply:type_name -> tavolo.command.v1.PublishReply
+	151, // 129: tavolo.command.v1.Command.add_recipients:type_name -> tavolo.command.v1.AddRecipients
+	152, // 130: tavolo.command.v1.Command.give_answer_codes:type_name -> tavolo.command.v1.GiveAnswerCodes
+	153, // 131: tavolo.command.v1.Command.move_closing_time:type_name -> tavolo.command.v1.MoveClosingTime
+	154, // 132: tavolo.command.v1.Command.correct_wording:type_name -> tavolo.command.v1.CorrectWording
+	155, // 133: tavolo.command.v1.Command.remind_respondents:type_name -> tavolo.command.v1.RemindRespondents
+	156, // 134: tavolo.command.v1.Command.move_passage:type_name -> tavolo.command.v1.MovePassage
+	108, // 135: tavolo.command.v1.Command.link_source:type_name -> tavolo.command.v1.LinkSource
+	157, // 136: tavolo.command.v1.Command.open_influence_period:type_name -> tavolo.command.v1.OpenInfluencePeriod
+	158, // 137: tavolo.command.v1.Command.close_influence_period:type_name -> tavolo.command.v1.CloseInfluencePeriod
+	159, // 138: tavolo.command.v1.Command.switch_influence:type_name -> tavolo.command.v1.SwitchInfluence
+	160, // 139: tavolo.command.v1.Command.submit_influence:type_name -> tavolo.command.v1.SubmitInfluence
+	161, // 140: tavolo.command.v1.Command.record_themes:type_name -> tavolo.command.v1.RecordThemes
+	162, // 141: tavolo.command.v1.Command.record_group_themes:type_name -> tavolo.command.v1.RecordGroupThemes
+	163, // 142: tavolo.command.v1.Command.replace_answer_box:type_name -> tavolo.command.v1.ReplaceAnswerBox
+	164, // 143: tavolo.command.v1.Command.state_sources:type_name -> tavolo.command.v1.StateSources
+	165, // 144: tavolo.command.v1.Command.delete_answer_text:type_name -> tavolo.command.v1.DeleteAnswerText
+	166, // 145: tavolo.command.v1.Command.forget_answers:type_name -> tavolo.command.v1.ForgetAnswers
+	167, // 146: tavolo.command.v1.Command.create_joint_document:type_name -> tavolo.command.v1.CreateJointDocument
+	168, // 147: tavolo.command.v1.Command.write_passage:type_name -> tavolo.command.v1.WritePassage
+	169, // 148: tavolo.command.v1.Command.remove_passage:type_name -> tavolo.command.v1.RemovePassage
+	170, // 149: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
+	171, // 150: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
+	172, // 151: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
+	173, // 152: tavolo.command.v1.Command.answer_caution:type_name -> tavolo.command.v1.AnswerCaution
+	174, // 153: tavolo.command.v1.Command.publish_places:type_name -> tavolo.command.v1.PublishPlaces
+	21,  // 154: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
+	175, // 155: tavolo.command.v1.Command.request_confirmation:type_name -> tavolo.command.v1.RequestConfirmation
+	176, // 156: tavolo.command.v1.Command.answer_confirmation:type_name -> tavolo.command.v1.AnswerConfirmation
+	177, // 157: tavolo.command.v1.Command.note_missed_deadline:type_name -> tavolo.command.v1.NoteMissedDeadline
+	178, // 158: tavolo.command.v1.Command.record_member_request:type_name -> tavolo.command.v1.RecordMemberRequest
+	179, // 159: tavolo.command.v1.Command.record_follow_up:type_name -> tavolo.command.v1.RecordFollowUp
+	180, // 160: tavolo.command.v1.Command.take_back_step:type_name -> tavolo.command.v1.TakeBackStep
+	181, // 161: tavolo.command.v1.Command.doubt_outcome:type_name -> tavolo.command.v1.DoubtOutcome
+	182, // 162: tavolo.command.v1.Command.name_management:type_name -> tavolo.command.v1.NameManagement
+	183, // 163: tavolo.command.v1.Command.write_letterhead:type_name -> tavolo.command.v1.WriteLetterhead
+	184, // 164: tavolo.command.v1.Command.explain_request:type_name -> tavolo.command.v1.ExplainRequest
+	185, // 165: tavolo.command.v1.Command.send_letter:type_name -> tavolo.command.v1.SendLetter
+	186, // 166: tavolo.command.v1.Command.take_back_letter:type_name -> tavolo.command.v1.TakeBackLetter
+	187, // 167: tavolo.command.v1.Command.revoke_letter_link:type_name -> tavolo.command.v1.RevokeLetterLink
+	188, // 168: tavolo.command.v1.Command.change_task:type_name -> tavolo.command.v1.ChangeTask
+	189, // 169: tavolo.command.v1.Command.review_task:type_name -> tavolo.command.v1.ReviewTask
+	190, // 170: tavolo.command.v1.Command.record_visit:type_name -> tavolo.command.v1.RecordVisit
+	191, // 171: tavolo.command.v1.Command.withdraw_visit:type_name -> tavolo.command.v1.WithdrawVisit
+	192, // 172: tavolo.command.v1.Command.adopt_minutes:type_name -> tavolo.command.v1.AdoptMinutes
+	193, // 173: tavolo.command.v1.Command.end_initiative:type_name -> tavolo.command.v1.EndInitiative
+	194, // 174: tavolo.command.v1.Command.reopen_initiative:type_name -> tavolo.command.v1.ReopenInitiative
+	195, // 175: tavolo.command.v1.Command.end_membership:type_name -> tavolo.command.v1.EndMembership
+	196, // 176: tavolo.command.v1.Command.resume_membership:type_name -> tavolo.command.v1.ResumeMembership
+	73,  // 177: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
+	74,  // 178: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
+	24,  // 179: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
+	25,  // 180: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
 	0,   // 181: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
 	0,   // 182: tavolo.command.v1.CommandBatch.ballots:type_name -> tavolo.command.v1.Command
 	3,   // 183: tavolo.command.v1.BallotResults.results:type_name -> tavolo.command.v1.BallotResult
 	4,   // 184: tavolo.command.v1.BallotResult.receipt:type_name -> tavolo.command.v1.Receipt
-	123, // 185: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
-	5,   // 186: tavolo.command.v1.Receipt.warning:type_name -> tavolo.command.v1.Warning
-	198, // 187: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
-	7,   // 188: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
-	199, // 189: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
-	200, // 190: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
-	8,   // 191: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
-	201, // 192: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
-	124, // 193: tavolo.command.v1.Drawn.with_code:type_name -> tavolo.command.v1.Drawn.WithCodeEntry
-	202, // 194: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
-	203, // 195: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
-	204, // 196: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
-	204, // 197: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
-	129, // 198: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
-	205, // 199: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
-	206, // 200: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
-	204, // 201: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
-	206, // 202: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
-	204, // 203: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
-	207, // 204: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
-	208, // 205: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
-	209, // 206: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
-	204, // 207: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
-	207, // 208: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
-	208, // 209: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
-	209, // 210: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
-	19,  // 211: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
-	204, // 212: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
-	204, // 213: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
-	210, // 214: tavolo.command.v1.Enrolment.consents:type_name -> tavolo.event.v1.ConsentStated
-	204, // 215: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
-	211, // 216: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
-	204, // 217: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
-	129, // 218: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
-	212, // 219: tavolo.command.v1.SetStandingRule.last_word:type_name -> tavolo.event.v1.LastWord
-	204, // 220: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
-	213, // 221: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
-	129, // 222: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
-	204, // 223: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
-	125, // 224: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
-	214, // 225: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	129, // 226: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
-	204, // 227: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
-	204, // 228: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
-	213, // 229: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
-	129, // 230: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
-	129, // 231: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
-	214, // 232: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	126, // 233: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
-	204, // 234: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
-	215, // 235: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
-	204, // 236: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
-	216, // 237: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	204, // 238: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
-	204, // 239: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
-	204, // 240: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
-	216, // 241: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	58,  // 242: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	58,  // 243: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	217, // 244: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	204, // 245: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
-	218, // 246: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
-	204, // 247: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
-	219, // 248: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
-	220, // 249: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
-	204, // 250: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
-	62,  // 251: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
-	204, // 252: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
-	204, // 253: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
-	220, // 254: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
-	129, // 255: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
-	127, // 256: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
-	221, // 257: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
-	222, // 258: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
-	202, // 259: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
-	203, // 260: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
-	223, // 261: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
-	224, // 262: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
-	225, // 263: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
-	225, // 264: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
-	72,  // 265: tavolo.command.v1.CloseVoting.slips:type_name -> tavolo.command.v1.SlipCount
-	226, // 266: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
-	204, // 267: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
-	204, // 268: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
-	204, // 269: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
-	204, // 270: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
-	0,   // 271: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
-	204, // 272: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
-	204, // 273: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
-	204, // 274: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
-	227, // 275: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
-	204, // 276: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
-	204, // 277: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
-	204, // 278: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
-	210, // 279: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
-	204, // 280: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
-	204, // 281: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
-	228, // 282: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
-	204, // 283: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
-	213, // 284: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
-	129, // 285: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
-	204, // 286: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
-	204, // 287: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
-	229, // 288: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
-	204, // 289: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
-	204, // 290: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
-	129, // 291: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
-	204, // 292: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
-	204, // 293: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
-	129, // 294: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
-	129, // 295: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
-	204, // 296: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
-	204, // 297: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
-	217, // 298: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
-	204, // 299: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
-	204, // 300: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
-	217, // 301: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	204, // 302: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
-	230, // 303: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
-	204, // 304: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
-	204, // 305: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
-	204, // 306: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
-	204, // 307: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
-	308, // [308:308] is the sub-list for method output_type
-	308, // [308:308] is the sub-list for method input_type
-	308, // [308:308] is the sub-list for extension type_name
-	308, // [308:308] is the sub-list for extension extendee
-	0,   // [0:308] is the sub-list for field type_name
+	122, // 185: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
+	197, // 186: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
+	6,   // 187: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
+	198, // 188: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
+	199, // 189: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
+	7,   // 190: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
+	200, // 191: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
+	123, // 192: tavolo.command.v1.Drawn.with_code:type_name -> tavolo.command.v1.Drawn.WithCodeEntry
+	201, // 193: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
+	202, // 194: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
+	203, // 195: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
+	203, // 196: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
+	128, // 197: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
+	204, // 198: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
+	205, // 199: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
+	203, // 200: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
+	205, // 201: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
+	203, // 202: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
+	206, // 203: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
+	207, // 204: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
+	208, // 205: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
+	203, // 206: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
+	206, // 207: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
+	207, // 208: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
+	208, // 209: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
+	18,  // 210: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
+	203, // 211: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
+	203, // 212: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
+	209, // 213: tavolo.command.v1.Enrolment.consents:type_name -> tavolo.event.v1.ConsentStated
+	203, // 214: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
+	210, // 215: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
+	203, // 216: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
+	128, // 217: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
+	211, // 218: tavolo.command.v1.SetStandingRule.last_word:type_name -> tavolo.event.v1.LastWord
+	203, // 219: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
+	212, // 220: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
+	128, // 221: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
+	203, // 222: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
+	124, // 223: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
+	213, // 224: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	128, // 225: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
+	203, // 226: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
+	203, // 227: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
+	212, // 228: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
+	128, // 229: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
+	128, // 230: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
+	213, // 231: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	125, // 232: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
+	203, // 233: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
+	214, // 234: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
+	203, // 235: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
+	215, // 236: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	203, // 237: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
+	203, // 238: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
+	203, // 239: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
+	215, // 240: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	57,  // 241: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	57,  // 242: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	216, // 243: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	203, // 244: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
+	217, // 245: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
+	203, // 246: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
+	218, // 247: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
+	219, // 248: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
+	203, // 249: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
+	61,  // 250: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
+	203, // 251: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
+	203, // 252: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
+	219, // 253: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
+	128, // 254: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
+	126, // 255: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
+	220, // 256: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
+	221, // 257: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
+	201, // 258: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
+	202, // 259: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
+	222, // 260: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
+	223, // 261: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
+	224, // 262: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
+	224, // 263: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
+	71,  // 264: tavolo.command.v1.CloseVoting.slips:type_name -> tavolo.command.v1.SlipCount
+	225, // 265: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
+	203, // 266: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
+	203, // 267: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
+	203, // 268: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
+	203, // 269: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
+	0,   // 270: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
+	203, // 271: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
+	203, // 272: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
+	203, // 273: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
+	226, // 274: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
+	203, // 275: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
+	203, // 276: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
+	203, // 277: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
+	209, // 278: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
+	203, // 279: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
+	203, // 280: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
+	227, // 281: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
+	203, // 282: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
+	212, // 283: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
+	128, // 284: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
+	203, // 285: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
+	203, // 286: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
+	228, // 287: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
+	203, // 288: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
+	203, // 289: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
+	128, // 290: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
+	203, // 291: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
+	203, // 292: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
+	128, // 293: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
+	128, // 294: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
+	203, // 295: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
+	203, // 296: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
+	216, // 297: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
+	203, // 298: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
+	203, // 299: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
+	216, // 300: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	203, // 301: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
+	229, // 302: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
+	203, // 303: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
+	203, // 304: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
+	203, // 305: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
+	203, // 306: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
+	307, // [307:307] is the sub-list for method output_type
+	307, // [307:307] is the sub-list for method input_type
+	307, // [307:307] is the sub-list for extension type_name
+	307, // [307:307] is the sub-list for extension extendee
+	0,   // [0:307] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_command_proto_init() }
@@ -14503,15 +14422,15 @@ func file_tavolo_command_v1_command_proto_init() {
 		(*Command_ChooseWorkingGroup)(nil),
 	}
 	file_tavolo_command_v1_command_proto_msgTypes[4].OneofWrappers = []any{}
-	file_tavolo_command_v1_command_proto_msgTypes[88].OneofWrappers = []any{}
-	file_tavolo_command_v1_command_proto_msgTypes[92].OneofWrappers = []any{}
+	file_tavolo_command_v1_command_proto_msgTypes[87].OneofWrappers = []any{}
+	file_tavolo_command_v1_command_proto_msgTypes[91].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_command_v1_command_proto_rawDesc), len(file_tavolo_command_v1_command_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   128,
+			NumMessages:   127,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

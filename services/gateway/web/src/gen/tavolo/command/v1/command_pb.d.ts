@@ -1475,42 +1475,6 @@ export declare type ReceiptJson = {
    * @generated from field: optional bytes blind_signature = 7;
    */
   blindSignature?: string;
-
-  /**
-   * The command was recorded, but may not say what its sender meant. Absent: there is no warning.
-   *
-   * @generated from field: tavolo.command.v1.Warning warning = 8;
-   */
-  warning?: WarningJson;
-};
-
-/**
- * Warning points to input that is allowed, but looks like a mistake.
- *
- * @generated from message tavolo.command.v1.Warning
- */
-export declare type WarningJson = {
-  /**
-   * Stable code. input/misspelt-side: a side resembles a standard one, but counts as a side of its own.
-   * input/other-title: a minutes file uses the id of an item that is recorded with another title or proposer.
-   *
-   * @generated from field: string code = 1;
-   */
-  code?: string;
-
-  /**
-   * What to check, in the language of Accept-Language.
-   *
-   * @generated from field: string message = 2;
-   */
-  message?: string;
-
-  /**
-   * The first ten fields concerned, such as enrolments[0].constituency.
-   *
-   * @generated from field: repeated string fields = 3;
-   */
-  fields?: string[];
 };
 
 /**
