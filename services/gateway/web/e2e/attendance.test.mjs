@@ -227,6 +227,38 @@ test("The notebook says how many people it takes to decide, also without a conne
   await committee.marta.context.setOffline(false);
 });
 
+test("Below the quorum the sheet does not ask the room, also without a connection", async () => {
+  const setRule = (quorum) =>
+    call("InitiativeService/SetStandingRule", {
+      initiative: committee.initiative,
+      rule: { method: "METHOD_AGREEMENT", quorum },
+      lastWord: "LAST_WORD_GROUP",
+    });
+  const present = (await meeting.view()).seats.filter((seat) => seat.present);
+  await setRule({ count: present.length });
+  await attendance().getByText(`Per decidere servono almeno ${present.length} persone.`).waitFor();
+  await press(attendance(), "Ada");
+  await becomes(async () => (await meeting.view()).seats.filter((seat) => seat.present).length, present.length - 1);
+
+  await press(lead, "Siamo d'accordo");
+  await sheet().getByLabel("Su che cosa?").fill("Cantiamo a Natale.");
+  await committee.marta.context.setOffline(true);
+  const tooFew = sheet().getByText(`servono ${present.length} persone, e siete in ${present.length - 1}.`);
+  const question = sheet().getByText("Qualcuno è contrario, o vuole pensarci ancora?");
+  await tooFew.waitFor();
+  assert.equal(await question.count(), 0);
+  await look("sheet-below-quorum");
+  await press(sheet(), "Nessuno è contrario");
+  await becomes(() => tooFew.count(), 2, "the form repeats why it saves nothing");
+
+  await press(sheet(), "Ada");
+  await question.waitFor();
+  await press(sheet(), "Nessuno è contrario");
+  await committee.marta.context.setOffline(false);
+  await until("the agreement", async () => (await meeting.view()).items[0].decisions?.length === 1);
+  await setRule(undefined);
+});
+
 test("A start can be undone after an agreement was taken back", async () => {
   await holdMeeting("Prova");
   await agree(lead, { wording: "Una prova." });

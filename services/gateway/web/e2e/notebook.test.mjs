@@ -160,10 +160,14 @@ test("An agreement below the quorum is refused, and asked again with its words",
       rule: { method: "METHOD_AGREEMENT", quorum: { count } },
       lastWord: "LAST_WORD_GROUP",
     });
-  await setQuorum(10);
   await press(lead.locator(".attendance"), "Franca");
   await press(lead.locator(".attendance"), "No, non c'era");
+
+  // The sheet cannot know of a quorum that is set while the laptop has no connection.
+  await lead.context().setOffline(true);
   await agree(lead, { wording: "Compriamo una macchina." });
+  await setQuorum(10);
+  await lead.context().setOffline(false);
 
   const refused = lead.locator(".refused-entry", { hasText: "Compriamo una macchina." });
   await refused.waitFor();

@@ -341,14 +341,17 @@ test("A refused outcome comes back with its task", async (t) => {
       rule: { method: "METHOD_AGREEMENT", quorum: { count } },
       lastWord: "LAST_WORD_GROUP",
     });
-  await needs(20);
   await begin("Mettiamo una bacheca.");
   await beginTask("Comprare i chiodi");
+  await page.context().setOffline(true);
   for (const name of ["Enzo", "Nessuno è contrario"]) await press(name);
+  await needs(20);
+  await page.context().setOffline(false);
   await until("both refusals", async () => (await unsentOn(page)).every((entry) => entry.refused));
   assert.equal(await page.locator(".refused-entry").count(), 1);
 
   await needs(5);
+  await page.getByText("Per decidere servono almeno 5 persone.").waitFor({ state: "attached" });
   await page.locator(".refused-entry").getByRole("button").first().click();
   await press("Nessuno è contrario");
   const { outcomes, tasks } = await recorded();

@@ -40,6 +40,7 @@ import {
 } from "./outcomedraft";
 import { PassagesField } from "./passages";
 import { itemsOf } from "./phase";
+import { QuorumNotice, lacksQuorum, quorumProblems } from "./quorum";
 import { refusedWith } from "./refused";
 import { type ItemSheetProps, fieldsId, targetOf, writeAll } from "./sheetentries";
 import { openTasksOf } from "../record/tasks";
@@ -109,6 +110,8 @@ export function OutcomeSheet(props: ItemSheetProps) {
   const read = replaces ? first : before;
   const keepsWay = Boolean(book.closed && read && countOf(read, voting.room));
   const loss = recorded && before && lossBy(recorded, allowed, before, draft);
+  const needsQuorum = !recorded && !replaced && isOfGroup(draft);
+  const isBelowQuorum = needsQuorum && lacksQuorum(book);
 
   const tickedOn = (other: string) => (other === item.id ? first.passages : []);
   const offered = [...(itemsOf(book).find((other) => other.id === itemId)?.passages ?? []), ...tickedOn(itemId)];
@@ -138,6 +141,7 @@ export function OutcomeSheet(props: ItemSheetProps) {
     finish();
   };
   const checkMore = (): Problems => ({
+    ...(needsQuorum && quorumProblems(book)),
     ...(isRequest(draft) && termsProblems(id, draft.terms)),
     ...taskProblems(`${id}-task`, draft.task),
     ...(isRequest(draft) && answerProblems(`${id}-answer`, draft.answer, draft.terms.isQuestion)),
@@ -164,10 +168,13 @@ export function OutcomeSheet(props: ItemSheetProps) {
       </>
     ),
   };
-  const preamble = book.closed ? (
-    <p class="hint">{t(tool.inPlaceOf ? "web/late-replaces" : recorded ? "web/late-changes-it" : "web/late-adds")}</p>
-  ) : (
-    !recorded && <Prerequisites book={book} item={item} />
+  const lateHint = tool.inPlaceOf ? "web/late-replaces" : recorded ? "web/late-changes-it" : "web/late-adds";
+  const preamble = (
+    <>
+      {needsQuorum && <QuorumNotice book={book} />}
+      {book.closed && <p class="hint">{t(lateHint)}</p>}
+      {!book.closed && !recorded && <Prerequisites book={book} item={item} isBelowQuorum={isBelowQuorum} />}
+    </>
   );
   const present = voting.room.voters.length;
 
@@ -211,6 +218,7 @@ export function OutcomeSheet(props: ItemSheetProps) {
       present={present}
       otherBody={draft.terms.body}
       isPast={isPast(book)}
+      isBelowQuorum={isBelowQuorum}
       disagreement={(sheet) => (
         <ShowOfHands
           {...sheet}
@@ -312,8 +320,8 @@ function Details({ book, id, draft, change, allowed, keepsWay }: DetailsProps) {
 }
 
 // Prerequisites asks for what changes the roles if it comes after the decision.
-function Prerequisites({ book, item }: Omit<ItemSheetProps, "tool">) {
-  const [asksAttendance] = useState(() => !isMarked(book));
+function Prerequisites({ book, item, isBelowQuorum }: Omit<ItemSheetProps, "tool"> & { isBelowQuorum: boolean }) {
+  const [asksAttendance] = useState(() => !isMarked(book) || isBelowQuorum);
   return (
     <>
       {asksAttendance && (

@@ -33,6 +33,8 @@ interface Props extends SheetProps<Agreement> {
   disagreement?: (sheet: Disagreement) => ComponentChildren;
   // The meeting is over, so no one is left to ask.
   isPast?: boolean;
+  // Too few people are there, so the room is not asked.
+  isBelowQuorum?: boolean;
   // The body that a request would go to. Undefined: the management.
   otherBody: string | undefined;
   // Changes to the sheet of an outside decision.
@@ -40,7 +42,8 @@ interface Props extends SheetProps<Agreement> {
 }
 
 export function AgreementSheet(props: Props) {
-  const { id, first, present, disagreement, isPast, save, children } = props;
+  const { id, first, present, isPast, isBelowQuorum, save, children } = props;
+  const disagreement = isBelowQuorum ? undefined : props.disagreement;
   const { answers, change, close } = useAnswers(props);
   const { wording, kind } = answers;
   const asksMatter = hasMatter({ kind, terms: { body: props.otherBody } });
@@ -103,7 +106,8 @@ export function AgreementSheet(props: Props) {
         }
       >
         {questions}
-        {!isPast && !asksIfFinal(answers) && (
+        {!isPast && isBelowQuorum && <p class="over-panel">{t("web/agree-too-few")}</p>}
+        {!isPast && !isBelowQuorum && !asksIfFinal(answers) && (
           <div class="over-panel">
             <p class="hint">{t("web/agree-read", { n: present })}</p>
             <p class="aloud">{t("web/agree-ask")}</p>
