@@ -132,7 +132,8 @@ func (l *decisionLife) agree(ratified bool) {
 	l.send(agreement, &commandv1.CloseSession{Session: summarySession}) // the feeds wait for the close
 }
 
-// vote holds a vote by consent, in which objections change the text some times.
+// vote holds a vote by consent, in which objections change the text some times. Without any, the text to be decided is
+// written beforehand.
 func (l *decisionLife) vote(objections int, ratified, opposed bool) {
 	voter := l.openMeeting()
 	charter := &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}}
@@ -146,8 +147,12 @@ func (l *decisionLife) vote(objections int, ratified, opposed bool) {
 
 	write := &commandv1.WriteCharter{Decision: summaryDecision, Charter: charter}
 	open := &commandv1.OpenVoting{Decision: summaryDecision, Electors: []*eventv1.Elector{BindingElector(voter)}}
-	l.send(&commandv1.PoseDecision{Decision: summaryDecision, Item: summaryItem, Question: ClearText(l.question)},
-		write, open)
+	l.send(&commandv1.PoseDecision{Decision: summaryDecision, Item: summaryItem, Question: ClearText(l.question)})
+	if objections == 0 {
+		l.wording = "Martedi" + l.workspace
+		l.send(&commandv1.AmendProposal{Decision: summaryDecision, Text: ClearText(l.wording)})
+	}
+	l.send(write, open)
 
 	for n := range objections {
 		l.wording = fmt.Sprint("Giovedi", n, l.workspace)

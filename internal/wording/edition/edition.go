@@ -18,9 +18,11 @@ const (
 	WithRuleNotes uint32 = 2
 	// WithOwnDeadlines gives a decision its own deadline, if it has one, instead of the day of its tasks.
 	WithOwnDeadlines uint32 = 3
+	// AsSaid calls a decision by the whole text that was voted.
+	AsSaid uint32 = 4
 
 	// Current is the edition of drafts and of new approvals.
-	Current = WithOwnDeadlines
+	Current = AsSaid
 )
 
 const suffix = "-edition-"

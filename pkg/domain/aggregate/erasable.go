@@ -22,6 +22,10 @@ type erasableText struct {
 	replaces bool
 }
 
+// PassageKind is the kind of the words that one edit added to a passage of a joint document. They are only pieces, so a
+// list of wordings must put the passage together.
+const PassageKind = "passage"
+
 // erasableTexts is keyed like sealedTexts. A test checks that it has every text that stays in a group's record.
 var erasableTexts = map[protoreflect.FullName]erasableText{
 	"DecisionPosed.question":  {"decision", true},
@@ -55,6 +59,7 @@ var erasableTexts = map[protoreflect.FullName]erasableText{
 	"JointDocumentCreated.title":  {"document", false},
 	"JointDocumentCreated.source": {"document", false},
 	"PassageWritten.stated_in":    {"document", false},
+	"PassageWritten.text":         {PassageKind, false},
 	"AttachmentLinked.title":      {"document", false},
 	"LetterheadWritten.text":      {"document", true},
 	"StandingRuleSet.source":      {"document", false},
@@ -177,13 +182,17 @@ func (ws Wordings) markEarlier(matches func(Wording) bool) {
 	}
 }
 
-// WithEarlier returns the copies that have one of the ids, and the earlier wordings that they replaced.
+// WithEarlier returns the copies that have one of the ids, and the earlier wordings that they replaced. An
+// amendment has replaced the question and the amendments before it.
 func (ws Wordings) WithEarlier(ids []string) (chosen Wordings) {
 	isReplaced := map[string]bool{}
+	hasAmendment := false
 	for _, wording := range slices.Backward(ws) {
 		own := wording.slot + wording.onlyIn
-		if isReplaced[wording.slot] || isReplaced[own] || slices.Contains(ids, wording.ID()) {
+		isAmended := hasAmendment && (wording.Kind == "decision" || wording.Kind == "amendment")
+		if isReplaced[wording.slot] || isReplaced[own] || isAmended || slices.Contains(ids, wording.ID()) {
 			chosen, isReplaced[own] = append(chosen, wording), wording.slot != ""
+			hasAmendment = hasAmendment || wording.Kind == "amendment"
 		}
 	}
 	return chosen

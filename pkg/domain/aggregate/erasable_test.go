@@ -58,6 +58,10 @@ func TestErasureTakesEarlierWordingsAlong(t *testing.T) {
 		t.Errorf("WithEarlier (-want +got):\n%s", d)
 	}
 
+	if d := cmp.Diff([]string{"m1", "q1", "q2"}, keyNames(all.WithEarlier([]string{id("m1")}))); d != "" {
+		t.Errorf("WithEarlier of an amendment (-want +got):\n%s", d)
+	}
+
 	standing := slices.DeleteFunc(all, func(w Wording) bool { return w.Earlier })
 	if d := cmp.Diff([]string{"a2", "b2", "i1", "i2", "q3"}, keyNames(standing)); d != "" {
 		t.Errorf("texts that are not earlier (-want +got):\n%s", d)

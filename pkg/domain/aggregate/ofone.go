@@ -12,7 +12,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Title returns the text that identifies the aggregate for people, such as the question of a decision.
+// Title returns the text that identifies the aggregate for people, such as the wording of a decision.
 func (a *Aggregate) Title() decider.Words {
 	switch a.Kind {
 	case Workspace:
@@ -28,7 +28,7 @@ func (a *Aggregate) Title() decider.Words {
 	case JointDocument:
 		return a.JointDocument.Title
 	default:
-		return a.Decision.Question
+		return a.Decision.Wording()
 	}
 }
 

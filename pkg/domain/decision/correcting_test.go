@@ -19,7 +19,7 @@ var resetByCorrection = strings.Fields(`
 	SmallCells OpenedSeq ShortAtOpening ClosesAt Ballots Advice Secret SecretSeq Box Opened Papers Unlocked
 	StatedOutcome Claimed ClaimedSeq Outcome OutcomeReason Tally ClosedAt ClosedSeq Acts AskedBy Repeats Stopped
 	CancelledAt CancelledSeq CancelledBecause KeyLost sessionSeqAtOpening presenceSeq departed tracksPresence
-	electorIndex room questionReplaced statedByImport standingLastWord isImported unnamedElectors hasRevokedProxy
+	electorIndex room amendedInRound statedByImport standingLastWord isImported unnamedElectors hasRevokedProxy
 	secretOptionResult hiding
 `)
 

@@ -256,9 +256,8 @@ type State struct {
 	electorIndex Places
 	// room is the meeting's attendance and the group's membership. It is nil in stored states; withEvents sets it.
 	room *Room
-	// questionReplaced is true if pages must show the amended text (Proposal) instead of the original Question. This
-	// happens only in decisions by consent.
-	questionReplaced bool
+	// amendedInRound is true if the text was changed in a round of a decision by consent, or during its vote.
+	amendedInRound bool
 	// confirmationEdits holds the changes that facilitators made to the request for the management's confirmation: who
 	// answers, the due date and the link.
 	confirmationEdits ConfirmationRequest

@@ -184,11 +184,13 @@ func (s *State) foldAmendment(e *eventv1.ProposalAmended, f decider.Fact) {
 		At: f.Event.OccurredAt.AsTime(), Seq: f.Seq, Round: s.ConsentRound,
 	})
 	s.Reworded = s.Phase == Open // the text changed during the vote, so earlier consent no longer holds
-	// In a decision by consent, the amended text from now on replaces the question.
 	if s.Phase == Open || s.Round != eventv1.Round_ROUND_UNSPECIFIED {
-		s.questionReplaced = true
+		s.amendedInRound = true
 	}
 }
+
+// AmendedInRound reports whether the group changed the text while it was deciding, and not only before.
+func (s *State) AmendedInRound() bool { return s.amendedInRound }
 
 // Again summarizes the previous round of voting, for voters who are asked again for their consent.
 type Again struct {

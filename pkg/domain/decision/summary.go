@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"tavolo/internal/outcomes/followup"
-	"tavolo/pkg/decider"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -54,12 +53,9 @@ const (
 
 // Summary is the short description of a decision's state that all lists, pages and feeds show.
 type Summary struct {
-	// Amendment is the decision's amended text (encrypted), to show instead of its question. It is empty if there is
-	// none.
-	Amendment decider.Words
-	Status    Status
-	Kind      Kind
-	Label     Label
+	Status Status
+	Kind   Kind
+	Label  Label
 	// Due is the last day for carrying it out, or empty.
 	Due string
 	// Way is WayAgreement, WayElsewhere, or empty for a vote.
@@ -81,9 +77,6 @@ func (s *State) Summary() Summary {
 	summary := Summary{Status: s.status(), Kind: s.Kind(), Label: s.label(), Way: s.way(), DecidedAt: s.ClosedAt}
 	if s.IsAdopted() {
 		_, summary.Due = s.Implementation()
-	}
-	if s.questionReplaced {
-		summary.Amendment = s.Proposal
 	}
 
 	switch summary.Status {
@@ -152,15 +145,14 @@ func adoptedStatus(s *State) Status {
 	return StatusAdopted
 }
 
-// maxShortAmendmentLength is the maximum length of the result of ShortenAmendment, in characters.
-const maxShortAmendmentLength = 160
+// maxShortLineLength is the maximum length of the result of ShortLine, in characters.
+const maxShortLineLength = 160
 
-// ShortenAmendment shortens the text of an amendment to a single line of at most maxShortAmendmentLength characters, so
-// that it can be shown in place of the question.
-func ShortenAmendment(text string) string {
+// ShortLine cuts a text to a single line of at most maxShortLineLength characters.
+func ShortLine(text string) string {
 	line := []rune(strings.Join(strings.Fields(text), " "))
-	if len(line) <= maxShortAmendmentLength {
+	if len(line) <= maxShortLineLength {
 		return string(line)
 	}
-	return string(line[:maxShortAmendmentLength-1]) + "…"
+	return string(line[:maxShortLineLength-1]) + "…"
 }

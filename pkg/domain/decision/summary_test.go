@@ -47,21 +47,24 @@ func TestSummaryHasTheFirstStateThatApplies(t *testing.T) {
 	}
 }
 
-func TestOnlyARoundReplacesTheQuestion(t *testing.T) {
+func TestWordingIsTheLastTextToBeDecided(t *testing.T) {
 	t.Parallel()
 
 	amended := &eventv1.ProposalAmended{Text: sealed}
 	before := given(t, charter(&eventv1.Rule{Method: consent}), amended)
-	if got := before.State().Summary().Amendment.Sealed; got != nil {
-		t.Errorf("amendment before the rounds = %v, want none", got)
+	if s := before.State(); s.Wording() != s.Proposal || s.AmendedInRound() {
+		t.Errorf("wording before the rounds = %v (in a round: %t), want the proposal", s.Wording(), s.AmendedInRound())
 	}
 	after := before.Given(&eventv1.RoundBegun{Round: eventv1.Round_ROUND_AMEND}, amended)
-	if after.State().Summary().Amendment.Sealed == nil {
-		t.Error("got no amendment after a round, want the changed text")
+	if s := after.State(); s.Wording() != s.Amendments[1].Text || !s.AmendedInRound() {
+		t.Errorf("wording after a round = %v (in a round: %t), want the changed text", s.Wording(), s.AmendedInRound())
+	}
+	if s := given(t).State(); s.Wording() != s.Question {
+		t.Errorf("wording without a proposal = %v, want the question", s.Wording())
 	}
 
-	got := decision.ShortenAmendment("è\n" + strings.Repeat("così ", 50))
+	got := decision.ShortLine("è\n" + strings.Repeat("così ", 50))
 	if !strings.HasPrefix(got, "è così") || utf8.RuneCountInString(got) != 160 {
-		t.Errorf("Headline = %q, want one line of 160 characters", got)
+		t.Errorf("ShortLine = %q, want one line of 160 characters", got)
 	}
 }

@@ -2,7 +2,6 @@ package decision
 
 import (
 	"bytes"
-	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -12,6 +11,14 @@ import (
 )
 
 // This file knows which texts of a decision stand, and what took the place of the others (docs/rules/names.md).
+
+// Wording returns the text that is decided: the last proposal or, without one, the question. Every reader gets this one.
+func (s *State) Wording() decider.Words {
+	if s.Proposal.Sealed != nil {
+		return s.Proposal
+	}
+	return s.Question
+}
 
 // slottedText is a text with its position in a decision. A text that replaces it has the same field and slot.
 type slottedText struct {
@@ -33,15 +40,14 @@ func (s *State) StandingText(text decider.Words) (standing decider.Words, isOutd
 		return text, false
 	case i < 0 || !s.hasOutcome():
 		return decider.Words{}, true
+	case text.Field == "text": // an amendment, which outsiders read only as the wording
+		return s.Wording(), true
 	}
 
 	for _, successor := range current {
 		if successor.Field == text.Field && successor.slot == s.outdatedTexts[i].slot {
 			return successor.Words, true
 		}
-	}
-	if text.Field == "text" { // an amendment that the correction no longer has
-		return cmp.Or(s.Summary().Amendment, s.Question), true
 	}
 	return decider.Words{}, true
 }

@@ -179,8 +179,8 @@ func (t erasableTexts) repeatingParagraph(chosen []string) string {
 	for _, paragraph := range t.paragraphs {
 		text := paragraphText(paragraph)
 		isRepeated := func(wording *apiv1.ErasableWording) bool {
-			return slices.Contains(chosen, wording.Ids[0]) && slices.Contains(wording.Kinds, "decision") &&
-				hasSentence(text, wording.Text)
+			isDecided := slices.Contains(wording.Kinds, "decision") || slices.Contains(wording.Kinds, "amendment")
+			return slices.Contains(chosen, wording.Ids[0]) && isDecided && hasSentence(text, wording.Text)
 		}
 		if !slices.Contains(chosen, paragraphPrefix+paragraph.Id) && slices.ContainsFunc(t.wordings, isRepeated) {
 			return text

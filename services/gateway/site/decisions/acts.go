@@ -75,7 +75,7 @@ func changePage(
 	if reader.Leads {
 		switch decision.Phase {
 		case apiv1.DecisionPhase_DECISION_PHASE_POSED:
-			reword := page.AddForm(loc, reader, actionReword, "", "", decision.Question)
+			reword := page.AddForm(loc, reader, actionReword, "", "", feedv1.Wording(decision))
 			if group.GetPublic() {
 				reword.Text.Hint = loc.Say("page/do-reword-public")
 			}

@@ -20,6 +20,8 @@ import (
 // BallotPage is the template data for the page on which a participant votes.
 type BallotPage struct {
 	Question, Proposal string
+	// AskedAs is the question with which the text in Question was put, or "".
+	AskedAs string
 	// RuleSummary describes the voting rule and who makes the final decision.
 	RuleSummary string
 	// RemovedMembersWarning is set if people were removed from the group shortly before the vote.
@@ -126,7 +128,7 @@ func ballotPage(loc doc.Locale, input BallotInput) BallotPage {
 	builder := Builder{People: people, Decision: decision}
 
 	page := BallotPage{
-		Question: feedv1.Wording(decision), Proposal: decision.Proposal,
+		Question: feedv1.Wording(decision), Proposal: decision.Proposal, AskedAs: questionBesideText(decision),
 		DecisionAddress: doc.DecisionAddress(input.Workspace, decision.Id), Problem: input.Problem,
 		RuleSummary:           strings.TrimSpace(builder.RuleAndFinalDecider() + " " + builder.About(eventv1.Matter_MATTER_UNSPECIFIED)),
 		RemovedMembersWarning: builder.RemovedMembersWarning(),

@@ -193,6 +193,8 @@ func (b Builder) topNotices() (blocks []doc.Block) {
 		blocks = append(blocks, b.Notice("page/corrected-see-below"))
 	}
 
+	blocks = append(blocks, b.AskedAs()...)
+
 	switch {
 	case view.Proposal != "" && view.Proposal != feedv1.Wording(view):
 		return append(blocks, b.Proposal("proposal"))
@@ -399,6 +401,22 @@ type Builder struct {
 	facilitates, mayWrite bool
 	// isPage is false in the minutes.
 	isPage bool
+}
+
+// AskedAs returns the question with which the text to be decided was put to the group, if it says something else. The
+// history has a question that the group went on to change.
+func (b Builder) AskedAs() []doc.Block {
+	if question := questionBesideText(b.Decision); question != "" {
+		return []doc.Block{doc.Paragraph(b.Labelled("page/asked-as", doc.UserText(question)...))}
+	}
+	return nil
+}
+
+func questionBesideText(view *apiv1.DecisionView) string {
+	if view.AmendedInRound || view.Question == feedv1.Wording(view) {
+		return ""
+	}
+	return view.Question
 }
 
 // Proposal returns the section with the proposal, and what changed in it since the last round.

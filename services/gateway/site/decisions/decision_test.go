@@ -43,7 +43,7 @@ func TestTimeline_FollowsTheSummary(t *testing.T) {
 
 	input := recordedDecision(t)
 	view := input.Decision
-	view.Question, view.Proposal = "Di mattina?", "Di pomeriggio"
+	view.Question, view.Proposal, view.AmendedInRound = "Di mattina?", "Di pomeriggio", true
 	view.Amendments = []*apiv1.AmendmentView{{Text: view.Proposal, Objector: "pseudonym-of-u1", Sequence: 8}}
 	view.Acts = []*apiv1.ActView{{Sequence: 7, Reason: "Non passa il bus", Act: &eventv1.ActRecorded{
 		Kind: eventv1.ActKind_ACT_KIND_OBJECTION_RAISED, Objector: "pseudonym-of-u1",

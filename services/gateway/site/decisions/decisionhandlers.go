@@ -246,6 +246,9 @@ func changeCommand(reader forms.Viewer, decision *apiv1.DecisionView, form forms
 
 	switch form.Act {
 	case actionReword:
+		if decision.Summary.GetAmended() {
+			return &commandv1.AmendProposal{Workspace: workspace, Decision: id, Text: text}
+		}
 		return &commandv1.PoseDecision{Workspace: workspace, Decision: id, Item: decision.Item, Question: text, Reword: true}
 	case actionDiscardQuestion:
 		return &commandv1.StrikeDecision{Workspace: workspace, Decision: id}

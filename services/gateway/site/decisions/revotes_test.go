@@ -48,9 +48,10 @@ func TestRepeatedQuestionExplainsTheChange(t *testing.T) {
 
 	decision := &apiv1.DecisionView{Id: "i:s:d", Question: "Aperto fino alle sei?", Proposal: "Aperto fino alle due?",
 		Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN, ConsentRound: 2,
-		Summary:    &feedv1.Summary{Wording: "Aperto fino alle due?", Amended: true, Label: "voting"},
-		OpenedAt:   &timestamppb.Timestamp{Seconds: 1},
-		Amendments: []*apiv1.AmendmentView{{Text: "Aperto fino alle due?", At: &timestamppb.Timestamp{Seconds: 2}}},
+		AmendedInRound: true,
+		Summary:        &feedv1.Summary{Wording: "Aperto fino alle due?", Amended: true, Label: "voting"},
+		OpenedAt:       &timestamppb.Timestamp{Seconds: 1},
+		Amendments:     []*apiv1.AmendmentView{{Text: "Aperto fino alle due?", At: &timestamppb.Timestamp{Seconds: 2}}},
 		AskedAgain: &apiv1.AskedAgainView{
 			Before: "Aperto fino alle sei?", Removed: "sei?", Added: "due?",
 			Objections: []*apiv1.ObjectionView{{By: "b", Reason: "Mancano le chiavi."}},

@@ -59,7 +59,7 @@ func (b Builder) dateAndAuthor(at *timestamppb.Timestamp, authorID string) doc.L
 // A public page gets at most one step and no texts, because the number of changes would reveal the number of
 // objections.
 func (b Builder) amendmentSteps() (steps []timelineStep) {
-	wasAmended := b.Decision.Summary.GetAmended()
+	wasAmended := b.Decision.AmendedInRound
 	if b.Anonymous {
 		if wasAmended {
 			return []timelineStep{newStep(b.Say("page/step-changed"))}

@@ -8,7 +8,6 @@ import (
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -206,7 +205,7 @@ func (b builder) approval() (blocks []doc.Block) {
 	for _, item := range b.input.Session.GetItems() {
 		for _, decision := range item.Decisions {
 			if decision.Contested {
-				contestedDecisions = append(contestedDecisions, doc.UserText(feedv1.Wording(decision)))
+				contestedDecisions = append(contestedDecisions, doc.UserText(b.decisionTitle(decision)))
 			}
 		}
 	}

@@ -1,6 +1,11 @@
 package minutes
 
-import "tavolo/internal/wording/edition"
+import (
+	"tavolo/internal/wording/edition"
+	"tavolo/pkg/domain/decision"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+)
 
 // inCurrentWords returns a builder for what stands around the minutes, and is no part of what the group approved.
 func (b builder) inCurrentWords() builder {
@@ -16,4 +21,20 @@ func (b builder) isFormal() bool {
 // title of the day of their approval.
 func (b builder) statesOnlyItsMeeting() bool {
 	return b.input.Session.GetMinutesFrame().GetEdition() >= edition.WithRuleNotes
+}
+
+// decisionTitle returns what headings and lists call a decision. Earlier editions have the question, or the start of a
+// text that was changed in a round.
+func (b builder) decisionTitle(view *apiv1.DecisionView) string {
+	switch {
+	case b.titlesHaveVotedText():
+		return feedv1.Wording(view)
+	case view.AmendedInRound:
+		return decision.ShortLine(view.Proposal)
+	}
+	return view.Question
+}
+
+func (b builder) titlesHaveVotedText() bool {
+	return b.input.Session.GetMinutesFrame().GetEdition() >= edition.AsSaid
 }

@@ -123,3 +123,17 @@ func TestMinutes_CallADayTheTasksUnlessApprovedEarlier(t *testing.T) {
 		doctest.WantTexts(t, "minutes", doctest.Markdown(t, buildMinutesAlone("it", input)), want)
 	}
 }
+
+func TestAnnex_HeadsADecisionAsItsEditionDoes(t *testing.T) {
+	t.Parallel()
+
+	for number, want := range map[uint32]string{edition.WithOwnDeadlines: "Approviamo?", edition.Current: "Apriamo alle nove"} {
+		input := meetingInEdition(t, number)
+		view := input.Session.Items[0].Decisions[0]
+		view.Question, view.Proposal, view.AmendedInRound = "Approviamo?", "Apriamo alle nove", false
+		view.Summary.Wording, view.Summary.Amended, view.Summary.Kind = view.Proposal, true, "decision"
+
+		doctest.WantTexts(t, "annex", doctest.Markdown(t, buildAnnex("it", input)),
+			"Decisione: "+want, view.Question, view.Proposal)
+	}
+}

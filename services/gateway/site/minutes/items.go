@@ -7,7 +7,6 @@ import (
 	rules "tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/decisions"
 	"tavolo/services/gateway/site/doc"
 )
@@ -97,7 +96,7 @@ func (b builder) decisionSection(decision *apiv1.DecisionView) doc.Block {
 	renderer.KeepsFormerWords = !b.input.Session.GetMinutesFrame().GetRolesAsOnPages()
 
 	sectionID := "decision-" + strings.TrimPrefix(decision.Id, doc.SessionOf(decision.Id)+":")
-	title, whose := doc.UserText(feedv1.Wording(decision)), b.outcomeWords(decision).Whose
+	title, whose := doc.UserText(b.decisionTitle(decision)), b.outcomeWords(decision).Whose
 	if kind := rules.Kind(decision.Summary.GetKind()); kind == "" || kind == rules.KindDecision {
 		title, whose = append(doc.Plain(b.Say("page/decision")+": "), title...), ""
 	}
@@ -121,7 +120,9 @@ func (b builder) decisionSection(decision *apiv1.DecisionView) doc.Block {
 	if warning := renderer.RemovedMembersWarning(); warning != "" {
 		blocks = append(blocks, doc.Note(warning))
 	}
-	if decision.Proposal != "" {
+	if b.titlesHaveVotedText() && decision.Summary.GetAmended() {
+		blocks = append(blocks, renderer.AskedAs()...)
+	} else if decision.Proposal != "" {
 		blocks = append(blocks, renderer.Proposal(sectionID+"-proposal"))
 	}
 

@@ -8,7 +8,6 @@ import (
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/decisions"
 	"tavolo/services/gateway/site/doc"
 )
@@ -255,7 +254,7 @@ func (b builder) waitingRequests(item *apiv1.ItemView) (lines []doc.Line) {
 		summary, _ := b.atClose(view)
 		label := outcometext.LabelOf(summary)
 		if label == decision.LabelWaiting || label == decision.LabelUnsent && !summary.Request.GetDormant() {
-			line := doc.Plain(b.outcomeWords(view).Label+":").Add(" ", doc.UserText(feedv1.Wording(view))...)
+			line := doc.Plain(b.outcomeWords(view).Label+":").Add(" ", doc.UserText(b.decisionTitle(view))...)
 			lines = append(lines, line)
 		}
 	}

@@ -51,7 +51,7 @@ func hasResult(decision *apiv1.DecisionView) bool {
 		decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED && decision.Outcome != eventv1.Outcome_OUTCOME_NO_DECISION
 }
 
-// decisionWording returns the adopted text in full. The summary has only its first line.
+// decisionWording returns the text that was voted. Unlike the summary, it has the passages of a joint document.
 func decisionWording(decision *apiv1.DecisionView) string {
 	if decision.PassagesChosen {
 		return cmp.Or(decision.Question, decision.Summary.GetWording())

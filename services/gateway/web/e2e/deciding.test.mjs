@@ -116,11 +116,11 @@ async function idOf(question) {
   return items.flatMap((i) => i.decisions ?? []).find((d) => d.question === question).id;
 }
 
-async function openVote(question) {
+async function openVote(question, wording = question) {
   await press(card(lead, question), "Apri la votazione");
   await press(card(lead, question), "Sì, apri la votazione");
   await card(lead, question).getByText("Voti dati:").waitFor();
-  await becomes(() => lead.locator(".console-stage .decided > h3").first().textContent(), question, "the open vote stands first");
+  await becomes(() => lead.locator(".console-stage .decided > h3").first().textContent(), wording, "the open vote stands first");
 }
 
 // vote is three taps on a phone, and reading that it is recorded.
@@ -294,7 +294,7 @@ test("Consent: the steps, an objection with its reason, integrated, and everyone
     await press(card(lead, question), step);
     await card(ada, question).getByText(says).waitFor();
   }
-  await openVote(question);
+  await openVote(question, "Si prova un orto nel cortile.");
   const where = card(ada, question);
   await press(where, "Vota");
   await becomes(() => where.getByRole("radio").count(), 2, "in consent nobody stands aside");
@@ -341,6 +341,30 @@ test("Consent: the steps, an objection with its reason, integrated, and everyone
   assert.match(await listed.text(), /<a [^>]*>(?:(?!<\/a>).)*Si prova un orto nel giardino, vicino al rubinetto\./s);
 });
 
+test("Going back in the guide changes the question and the text of the same decision", async (t) => {
+  const question = "Approviamo gli orari?";
+  const decision = await pose(question, {
+    choice: "Maggioranza semplice",
+    text: "Apriamo alle nove.",
+    sameItem: true,
+    rule: async (p) => {
+      for (const text of ["Apriamo alle nove.", "Apriamo alle dieci."]) {
+        await press(p, "Torna al passo prima");
+        await p.getByLabel("Il testo da decidere").fill(text);
+        await p.getByLabel("La domanda").fill(text.includes("nove") ? "Approviamo?" : question);
+        await press(p, "Salva e vai avanti");
+        await p.getByText("Passo 2 di 4").first().waitFor();
+      }
+    },
+  });
+
+  const d = await call("GetDecision", { decision });
+  assert.deepEqual([d.question, d.summary.wording, d.amendments.length], [question, "Apriamo alle dieci.", 2]);
+  await card(ada, question).getByRole("heading", { name: "Apriamo alle dieci." }).waitFor();
+  await look(t, "text-to-be-decided");
+  await asLead("StrikeDecision", decision);
+});
+
 test("Who holds a proxy gives the reason of an objection; the charter names who ratifies and who carries it out; one vote at a time on an item", async () => {
   const question = "Chiudere il laboratorio di cucina?";
   const decision = await pose(question, {
@@ -360,7 +384,7 @@ test("Who holds a proxy gives the reason of an objection; the charter names who 
   });
   await card(ada, question).getByText("La direzione del dipartimento").waitFor();
   await card(ada, question).getByText("Il laboratorio chiude a giugno.").first().waitFor();
-  await openVote(question); // this gives Carla her place in the minutes
+  await openVote(question, "Il laboratorio chiude a giugno."); // this gives Carla her place in the minutes
   assert.equal(await lead.locator(".console-stage").getByRole("button", { name: "Metti ai voti" }).count(), 0, "another vote is offered while one is open");
   const other = card(ada, question).locator(".ballot.for-another");
   await other.getByText("Voti per Carla, che ha detto come votare: lo ha scritto").waitFor();

@@ -31,7 +31,7 @@ func listWaitingVotes(ctx context.Context, ws *store.Workspace) (*feedv1.FeedEnt
 		}
 
 		isErased, err := sqlq.On(ctx, ws.DB).Query(`SELECT 1 FROM erased WHERE key_id IN (?, ?)`,
-			vote.Decision.Question.Sealed.GetKeyId(), vote.Decision.Summary().Amendment.Sealed.GetKeyId()).Exists()
+			vote.Decision.Question.Sealed.GetKeyId(), vote.Decision.Proposal.Sealed.GetKeyId()).Exists()
 		if err != nil {
 			return nil, err
 		}

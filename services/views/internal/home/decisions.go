@@ -7,7 +7,6 @@ import (
 
 	"tavolo/internal/outcomes/outcomesummary"
 	"tavolo/internal/outcomes/requeststage"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -26,7 +25,7 @@ func (p *groupPage) addDecisions(ctx context.Context) error {
 			}
 		case decision.Cancelled:
 			if p.participant != "" && p.isWithin(tables.CancellationDisplayPeriod, vote.CancelledAt) {
-				p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_VOTE_CANCELLED, agg.ID, titleOf(vote), vote.CancelledAt)
+				p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_VOTE_CANCELLED, agg.ID, vote.Wording(), vote.CancelledAt)
 			}
 		case decision.Closed, decision.Asked:
 			isFromLastMeeting := lastMeeting != nil && strings.HasPrefix(agg.ID, lastMeeting.ID+":")
@@ -40,13 +39,6 @@ func (p *groupPage) addDecisions(ctx context.Context) error {
 	return p.addWaitingRequests(ctx)
 }
 
-func titleOf(vote *decision.State) decider.Words {
-	if amendment := vote.Summary().Amendment; amendment.Sealed != nil {
-		return amendment
-	}
-	return vote.Question
-}
-
 // addOpenVote adds a to-do entry if the person has yet to vote. If the meeting ended while the vote was open, a
 // facilitator gets an entry to count the ballots instead.
 func (p *groupPage) addOpenVote(ctx context.Context, id string) error {
@@ -57,9 +49,9 @@ func (p *groupPage) addOpenVote(ctx context.Context, id string) error {
 
 	switch vote := agg.Decision; {
 	case vote.Stopped && p.facilitates: // the end of the meeting stopped the vote
-		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_COUNT, id, titleOf(vote), noDeadline)
+		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_COUNT, id, vote.Wording(), noDeadline)
 	case p.hasYetToVote(ctx, agg):
-		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_VOTE, id, titleOf(vote), vote.ClosesAt)
+		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_VOTE, id, vote.Wording(), vote.ClosesAt)
 	}
 
 	return nil
@@ -91,7 +83,7 @@ func (p *groupPage) addClosedDecision(agg *aggregate.Aggregate, isFromLastMeetin
 	if corrections := vote.CorrectedBallots; len(corrections) > 0 {
 		correctedAt := corrections[len(corrections)-1].At
 		if p.isWithin(tables.CorrectionDisplayPeriod, correctedAt) { // gets its own news entry
-			p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_BALLOT_CORRECTED, agg.ID, titleOf(vote), correctedAt)
+			p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_BALLOT_CORRECTED, agg.ID, vote.Wording(), correctedAt)
 		}
 	}
 
@@ -109,7 +101,7 @@ func (p *groupPage) addClosedDecision(agg *aggregate.Aggregate, isFromLastMeetin
 	case vote.Kind() == decision.KindDecision && slices.ContainsFunc(p.group.Initiative.TasksOf(agg.ID), p.isMyOpenTask):
 		// The task's entry stands for the decision.
 	case awaitsImplementation && p.isMe(implementer):
-		p.addTodoUntil(apiv1.HomeEntryKind_HOME_ENTRY_KIND_IMPLEMENTATION, agg.ID, titleOf(vote), stage.Until)
+		p.addTodoUntil(apiv1.HomeEntryKind_HOME_ENTRY_KIND_IMPLEMENTATION, agg.ID, vote.Wording(), stage.Until)
 	case (hasPendingStep || hasRecentFollowUp || isFromLastMeeting) && !stage.Request.GetDormant():
 		p.addOutcomeNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_DECIDED, agg)
 	}
@@ -121,7 +113,7 @@ func (p *groupPage) addAgreement(agg *aggregate.Aggregate) {
 		return
 	}
 
-	entry := p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_AGREEMENT, agg.ID, titleOf(agg.Decision), agg.Decision.AnswersUntil)
+	entry := p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_AGREEMENT, agg.ID, agg.Decision.Wording(), agg.Decision.AnswersUntil)
 	p.textFillers = append(p.textFillers, func(decrypt present.Decrypt) {
 		entry.Agreement = present.OwnAgreement(agg, p.group.Initiative, p.participant, p.now, decrypt)
 	})
@@ -142,7 +134,7 @@ func (p *groupPage) newOutcomeEntry(kind apiv1.HomeEntryKind, agg *aggregate.Agg
 		result.WinnerTitles, result.TiedTitles = encryptedTitles.Decrypt(len(result.Winners), decrypt)
 	})
 
-	entry := p.newEntry(kind, agg.ID, titleOf(vote), tables.LastChange(vote))
+	entry := p.newEntry(kind, agg.ID, vote.Wording(), tables.LastChange(vote))
 	entry.Decision = result
 	return entry
 }
@@ -150,7 +142,7 @@ func (p *groupPage) newOutcomeEntry(kind apiv1.HomeEntryKind, agg *aggregate.Agg
 func (p *groupPage) addDisputes(agg *aggregate.Aggregate) {
 	vote := agg.Decision
 	if p.facilitates && vote.InquiryOpen() {
-		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_INQUIRY, agg.ID, titleOf(vote), noDeadline)
+		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_INQUIRY, agg.ID, vote.Wording(), noDeadline)
 	}
 	if !vote.Disputed {
 		return
@@ -162,11 +154,11 @@ func (p *groupPage) addDisputes(agg *aggregate.Aggregate) {
 	askedToConfirm := present.DecisionSummary(agg.ID, vote).ClaimAsks
 	switch {
 	case slices.ContainsFunc(askedToConfirm, p.isMe):
-		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_BALLOT_CLAIM, agg.ID, titleOf(vote), noDeadline)
+		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_BALLOT_CLAIM, agg.ID, vote.Wording(), noDeadline)
 	case myDisputeIndex >= 0:
 		deadline := vote.Disputes[myDisputeIndex].LapsesAt()
-		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_SETTLEMENT, agg.ID, titleOf(vote), deadline)
+		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_SETTLEMENT, agg.ID, vote.Wording(), deadline)
 	case p.facilitates:
-		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_DISPUTE, agg.ID, titleOf(vote), noDeadline)
+		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_DISPUTE, agg.ID, vote.Wording(), noDeadline)
 	}
 }

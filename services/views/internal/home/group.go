@@ -144,7 +144,7 @@ func (p *groupPage) isMe(participant string) bool {
 func (p *groupPage) newEntry(kind apiv1.HomeEntryKind, id string, title decider.Words, at time.Time) *apiv1.HomeEntry {
 	entry := &apiv1.HomeEntry{Kind: kind, Workspace: p.ws.ID, Id: id, At: present.Time(at)}
 	p.textFillers = append(p.textFillers, func(decrypt present.Decrypt) {
-		entry.Title = decision.ShortenAmendment(decrypt(title))
+		entry.Title = decision.ShortLine(decrypt(title))
 	})
 	return entry
 }

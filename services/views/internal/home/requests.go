@@ -28,7 +28,7 @@ func (p *groupPage) addRequest(agg *aggregate.Aggregate, stage *feedv1.Summary, 
 		isUnreachable := p.lacksAddressee(request, stage) && p.group.Initiative.Letters.ByRequest(agg.ID) == nil
 		isStuck := isRecent && p.facilitates && (requeststage.NeedsSending(stage) || isUnreachable)
 		if isStuck {
-			entry := p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_REQUEST, agg.ID, titleOf(vote), vote.SendBy())
+			entry := p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_REQUEST, agg.ID, vote.Wording(), vote.SendBy())
 			p.textFillers = append(p.textFillers, func(decrypt present.Decrypt) {
 				p.addressees[entry] = requeststage.Addressee(agg.ID, vote.Charter.ToOtherBody, decrypt(vote.Ratifier))
 			})
@@ -44,7 +44,7 @@ func (p *groupPage) addRequest(agg *aggregate.Aggregate, stage *feedv1.Summary, 
 
 	isWaiting := isRecent && requeststage.IsWaiting(stage)
 	if isWaiting && stage.Request.ToOtherBody {
-		p.addTodoUntil(apiv1.HomeEntryKind_HOME_ENTRY_KIND_CONFIRMATION, agg.ID, titleOf(vote), request.Due)
+		p.addTodoUntil(apiv1.HomeEntryKind_HOME_ENTRY_KIND_CONFIRMATION, agg.ID, vote.Wording(), request.Due)
 	} else if isWaiting {
 		p.awaitsMyAnswer = true
 	}
@@ -110,7 +110,7 @@ func (p *groupPage) addWaitingRequests(ctx context.Context) error {
 	first := slices.MinFunc(waiting, func(a, b *aggregate.Aggregate) int {
 		return cmp.Compare(cmp.Or(a.Decision.Request().Due, never), cmp.Or(b.Decision.Request().Due, never))
 	})
-	entry := p.addTodoUntil(apiv1.HomeEntryKind_HOME_ENTRY_KIND_CONFIRMATION, first.ID, titleOf(first.Decision),
+	entry := p.addTodoUntil(apiv1.HomeEntryKind_HOME_ENTRY_KIND_CONFIRMATION, first.ID, first.Decision.Wording(),
 		first.Decision.Request().Due)
 	entry.Number = uint32(len(waiting))
 	return nil

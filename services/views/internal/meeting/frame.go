@@ -10,6 +10,7 @@ import (
 	"tavolo/internal/wording/gaptext"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -101,6 +102,18 @@ func changedTasks(sessionID string, approved, current []initiative.Task) []initi
 
 // saysOnlyAgreed is false for a session that is not read for its minutes, and for minutes of an earlier version.
 func (f *minutesFrame) saysOnlyAgreed() bool { return f != nil && !f.tellsSending }
+
+// wording returns what a decision is called. Earlier editions have the question, or the start of a text that was changed
+// in a round.
+func (f *minutesFrame) wording(vote *decision.State, decrypt present.Decrypt) string {
+	switch {
+	case f == nil || f.edition >= edition.AsSaid:
+		return decrypt(vote.Wording())
+	case vote.AmendedInRound():
+		return decision.ShortLine(decrypt(vote.Proposal))
+	}
+	return decrypt(vote.Question)
+}
 
 // printsDueOfTask reports whether the minutes give a decision the day of its tasks, as earlier editions always do.
 func (f *minutesFrame) printsDueOfTask(hasDueOfTask bool) bool {

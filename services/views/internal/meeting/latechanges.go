@@ -176,10 +176,11 @@ func (r *sessionRecord) lateChangeViews(changes []lateChange, decrypt present.De
 			view.ItemTitle = knownTitle(change.knownItem, change.item, decrypt)
 		}
 		if change.outcome != nil {
-			view.Decision, view.Wording = change.outcome.ID, decrypt(change.outcome.Decision.Question)
+			view.Decision, view.Wording = change.outcome.ID, r.frame.wording(change.outcome.Decision, decrypt)
 		}
 		if change.before != nil {
 			view.Before = present.SummaryWithoutSteps(change.before, r.now, decrypt)
+			view.Before.Wording = r.frame.wording(change.before, decrypt)
 		}
 		if change.task != nil {
 			view.Task, view.Wording = change.task.Number, decrypt(change.task.Text)

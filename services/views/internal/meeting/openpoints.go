@@ -280,6 +280,7 @@ func (r *sessionRecord) outcomeView(outcome *aggregate.Aggregate, decrypt presen
 	}
 
 	view := &apiv1.OpenPoint{Decision: outcome.ID, Summary: present.Summary(vote, now, decrypt)}
+	view.Summary.Wording = r.frame.wording(vote, decrypt)
 	for i, act := range slices.Concat(vote.CorrectedActs, vote.Acts) {
 		if step := vote.Step(act); step != 0 && act.InSession == r.meeting.ID {
 			view.Steps = append(view.Steps, &apiv1.ReportedStep{

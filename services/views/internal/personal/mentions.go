@@ -41,7 +41,7 @@ func (g *groupTexts) add(agg *aggregate.Aggregate) {
 		g.items = append(g.items, agg)
 	case aggregate.Decision:
 		_, sessionID, _ := decision.Split(agg.ID)
-		wordings := []decider.Words{agg.Decision.Question, agg.Decision.Summary().Amendment}
+		wordings := []decider.Words{agg.Decision.Question, agg.Decision.Proposal}
 		for _, option := range agg.Decision.Options {
 			wordings = append(wordings, option.Title)
 		}

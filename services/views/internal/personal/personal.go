@@ -124,9 +124,6 @@ func getPersonalRecord(
 			if !isTakenBackByOther(entry.agg) {
 				entry.Title = decrypt(entry.agg.Title())
 			}
-			if vote := entry.agg.Decision; vote != nil && vote.Summary().Amendment.Sealed != nil {
-				entry.Title = decrypt(vote.Summary().Amendment) // an amendment replaces the original question
-			}
 
 			entry.Texts = answerTexts(entry.agg.Questionnaire, entry.answers, decrypt)
 			for _, text := range entry.texts {

@@ -19,7 +19,7 @@ func Summary(vote *decision.State, now time.Time, decrypt Decrypt) *feedv1.Summa
 
 // SummaryWithoutSteps is like Summary, but its only text is the wording.
 func SummaryWithoutSteps(vote *decision.State, now time.Time, decrypt Decrypt) *feedv1.Summary {
-	return CompleteSummary(outcomesummary.Of(vote), vote.Question, vote.Summary().Amendment, now, decrypt)
+	return CompleteSummary(outcomesummary.Of(vote), vote.Question, vote.Proposal, now, decrypt)
 }
 
 // WithTally adds the totals of a closed yes-or-no vote to summary, and returns summary. The gateway redacts the totals
@@ -32,15 +32,15 @@ func WithTally(summary *feedv1.Summary, vote *decision.State) *feedv1.Summary {
 }
 
 // CompleteSummary adds the decrypted wording to a decision's stored summary, and marks it as late if a deadline has
-// passed by now. The wording is normally the question. If the question was amended, the wording is the amended text,
-// shortened. It modifies and returns summary.
+// passed by now. It chooses between the two texts as decision.State.Wording does.
 func CompleteSummary(
 	summary *feedv1.Summary, question, amendment decider.Words, now time.Time, decrypt Decrypt,
 ) *feedv1.Summary {
 	SetLateness(summary, now)
-	summary.Wording = decrypt(question)
 	if summary.Amended {
-		summary.Wording = decision.ShortenAmendment(decrypt(amendment))
+		summary.Wording = decrypt(amendment)
+	} else {
+		summary.Wording = decrypt(question)
 	}
 
 	return summary

@@ -48,9 +48,7 @@ type entry struct {
 type indexedText struct {
 	encrypted decider.Words
 	terms     termSet
-	// onlyStartSearchable limits the search to the start of the text, because lists shorten the text to one line.
-	onlyStartSearchable bool
-	reach               reach
+	reach     reach
 }
 
 // reach says which of the readers of an entry read one of its texts.
@@ -62,13 +60,6 @@ const (
 	alsoPublic
 	insideOnly
 )
-
-func (t indexedText) decryptWith(decrypt present.Decrypt) string {
-	if t.onlyStartSearchable {
-		return decision.ShortenAmendment(decrypt(t.encrypted))
-	}
-	return decrypt(t.encrypted)
-}
 
 func (e *entry) add(texts ...decider.Words) *entry { return e.addFor(everyReader, texts...) }
 
@@ -138,14 +129,8 @@ func (e *entry) addNotes(meeting *session.State) *entry {
 	return e
 }
 
-// The full proposal is left out, because search results would reveal its words to the public or to evaluators.
 func (e *entry) addDecision(vote *decision.State) *entry {
-	if amendment := vote.Summary().Amendment; amendment.Sealed != nil {
-		e.texts = append(e.texts, indexedText{encrypted: amendment, onlyStartSearchable: true})
-	} else {
-		e.add(vote.Question)
-	}
-
+	e.add(vote.Wording())
 	for _, option := range vote.Options {
 		e.add(option.Title)
 	}

@@ -105,12 +105,8 @@ func (g *groupIndex) rebuildLatestFirst() {
 
 // addTerms reuses the terms of texts that are already indexed, and decrypts the other texts.
 func (g *groupIndex) addTerms(ctx context.Context, ws *store.Workspace, changed map[int64][]*entry) error {
-	type textID struct {
-		keyID        string // each text has its own encryption key
-		headlineOnly bool
-	}
-	idOf := func(t indexedText) textID { return textID{string(t.encrypted.Sealed.KeyId), t.onlyStartSearchable} }
-	knownTerms := map[textID]termSet{}
+	idOf := func(t indexedText) string { return string(t.encrypted.Sealed.KeyId) } // each text has its own key
+	knownTerms := map[string]termSet{}
 
 	// Index texts regardless of consent, which an author can give at any time. Each search checks the current consent,
 	// and the place of its own reader.
@@ -141,7 +137,7 @@ func (g *groupIndex) addTerms(ctx context.Context, ws *store.Workspace, changed 
 
 	wordStemmer := stemmer{}
 	for _, t := range unindexed {
-		t.terms = wordStemmer.termsOf(t.decryptWith(decrypter.Text))
+		t.terms = wordStemmer.termsOf(decrypter.Text(t.encrypted))
 	}
 
 	return nil

@@ -167,7 +167,7 @@ type readableText struct {
 
 func (s *searcher) readEntry(e *entry, decrypt present.Decrypt) (texts []readableText) {
 	for _, t := range s.relevantTexts(e) {
-		plaintext := t.decryptWith(decrypt)
+		plaintext := decrypt(t.encrypted)
 		if gaptext.IsNote(plaintext) { // the index still has the words that the note replaces
 			continue
 		}
@@ -321,11 +321,11 @@ func (s *searcher) buildResults(ctx context.Context, matches []match) (results [
 			case kindMinutes:
 				result.Title = present.MeetingTitle(aggregates[i].Session, decrypt)
 			case kindItem:
-				result.Title = decision.ShortenAmendment(decrypt(aggregates[i].Item.Title))
+				result.Title = decision.ShortLine(decrypt(aggregates[i].Item.Title))
 			case kindJointDocument:
 				result.Title = decrypt(aggregates[i].JointDocument.Title)
 			default:
-				result.Title = decision.ShortenAmendment(m.matchedText)
+				result.Title = decision.ShortLine(m.matchedText)
 			}
 			results[i] = result
 		}

@@ -11,6 +11,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/outcomes/followup"
+	"tavolo/internal/privacy/markedtext"
+	"tavolo/internal/wording/gaptext"
 	"tavolo/internal/wording/rulenotes"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
@@ -66,7 +68,7 @@ func (d ViewInput) View(detail Detail, seq uint64, decrypt present.Decrypt) *api
 	view := &apiv1.DecisionView{
 		Id: d.ID, Item: vote.Item, Sequence: seq, Shortened: detail != Complete, Phase: apiv1.DecisionPhase(vote.Phase),
 		Question: decrypt(vote.Question), Proposal: d.votedText(decrypt), Options: present.Options(vote, decrypt),
-		Reworded: vote.Phase == decision.Open && vote.Reworded, Repeats: vote.Repeats,
+		Reworded: vote.Phase == decision.Open && vote.Reworded, AmendedInRound: vote.AmendedInRound(), Repeats: vote.Repeats,
 		RecordedBy: vote.RecordedBy, Answers: vote.AnswersCounted.GetAnswers(),
 		Summary: present.WithTally(present.Summary(vote, d.now, decrypt), vote),
 		Removed: vote.RemovedMembers, WordingFixed: vote.IsAdopted() && vote.IsWordingFixed(),
@@ -158,7 +160,11 @@ func (d ViewInput) votedText(decrypt present.Decrypt) string {
 	}
 
 	var texts []string
-	for _, passage := range present.PassagesOf(d.Decision, d.documents, d.group, decrypt) {
+	passages := present.PassagesOf(d.Decision, d.documents, d.group, decrypt)
+	for _, passage := range passages {
+		if passage.Text == gaptext.Erased && len(passages) > 1 { // the note is translated only where it stands alone
+			passage.Text = markedtext.Ellipsis
+		}
 		texts = append(texts, passage.Text)
 	}
 

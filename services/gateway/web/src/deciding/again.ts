@@ -1,5 +1,5 @@
 // Repeats an earlier vote with its question, text, charter, electorate and options. Proxies end with the earlier vote,
-// because a member gives them for one question.
+// because a member gives them for one question. The new wording replaces the text to be decided, if there is one.
 import { ask, tell } from "../api";
 import { optionsAgain } from "../choosing/later";
 import type { CharterJson } from "../gen/tavolo/event/v1/decision_pb";
@@ -9,7 +9,7 @@ import type { Desk } from "./desk";
 export async function putAgain(
   desk: Desk,
   decision: string,
-  question: string,
+  wording: string,
   charter: CharterJson | undefined,
 ): Promise<void> {
   const { d, workspace } = desk,
@@ -17,10 +17,10 @@ export async function putAgain(
   await tell("DecisionService/PoseDecision", {
     ...again,
     item: d.item ?? "",
-    question: textOf(question),
+    question: textOf(d.summary?.amended ? d.question || wording : wording),
     repeats: desk.id,
   });
-  if (d.proposal) await tell("DecisionService/AmendProposal", { ...again, text: { clear: d.proposal } });
+  if (d.summary?.amended) await tell("DecisionService/AmendProposal", { ...again, text: textOf(wording) });
   const { electors = [] } = await ask("DecisionService/GetDecision", { workspace, decision: desk.id });
   if (charter)
     await tell("DecisionService/WriteCharter", {

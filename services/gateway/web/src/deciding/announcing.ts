@@ -3,6 +3,7 @@
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { tell } from "../api";
 import type { WriteCharterJson } from "../gen/tavolo/command/v1/command_pb";
+import type { TextJson } from "../gen/tavolo/command/v1/text_pb";
 import { hasNewMarks, textOf } from "../marks/fields";
 import { newId } from "../uuid";
 
@@ -57,7 +58,7 @@ export function useAnnouncing(announcer: Announcer, announcement: Announcement |
 function newAnnouncer({ workspace, session, item, posed, repeats }: Place): Announcer {
   const of = { workspace, decision: posed?.id ?? `${session}:${newId("d")}` };
   const recorded = { question: posed?.question, proposal: "", terms: "" };
-  let recordedMarks: string | undefined;
+  const recordedMarks = { question: "", proposal: "" };
   let queue: Promise<unknown> = Promise.resolve();
 
   const inTurn = (step: () => Promise<unknown>) => {
@@ -65,18 +66,28 @@ function newAnnouncer({ workspace, session, item, posed, repeats }: Place): Anno
     return queue as Promise<void>;
   };
 
+  const recordText = async (
+    part: "question" | "proposal",
+    words: string,
+    send: (text: TextJson) => Promise<unknown>,
+  ) => {
+    const text = textOf(words);
+    const marks = JSON.stringify(text);
+    if (words === recorded[part] && (marks === recordedMarks[part] || !hasNewMarks(words))) return;
+
+    await send(text);
+    [recorded[part], recordedMarks[part]] = [words, marks];
+  };
+
   const record = async ({ question, proposal, terms }: Announcement) => {
-    const text = textOf(question);
-    const marks = JSON.stringify(text.runs);
-    if (question !== recorded.question || (marks !== recordedMarks && hasNewMarks(question))) {
-      const how = recorded.question === undefined ? repeats && { repeats } : { reword: true };
-      await tell("DecisionService/PoseDecision", { ...of, item, question: text, ...how });
-      recordedMarks = marks;
-      recorded.question = question;
-    }
-    if (proposal && proposal.text !== recorded.proposal) {
-      await tell("DecisionService/AmendProposal", { ...of, text: { clear: proposal.text }, takesUp: proposal.takesUp });
-      recorded.proposal = proposal.text;
+    const how = recorded.question === undefined ? repeats && { repeats } : { reword: true };
+    await recordText("question", question, (text) =>
+      tell("DecisionService/PoseDecision", { ...of, item, question: text, ...how }),
+    );
+    if (proposal) {
+      await recordText("proposal", proposal.text, (text) =>
+        tell("DecisionService/AmendProposal", { ...of, text, takesUp: proposal.takesUp }),
+      );
     }
     if (JSON.stringify(terms) !== recorded.terms) {
       await tell("DecisionService/WriteCharter", { ...of, ...terms });

@@ -129,8 +129,8 @@ const proposalOf = (item: ItemViewJson) => standing(item.contributions ?? []).at
 
 const maxQuestion = 500; // characters
 
-// firstQuestion returns what the sheet suggests as the question. Lists and feeds name the decision by it, so a
-// proposal comes before the item's title, which may say something else.
+// firstQuestion returns what the sheet suggests as the question. A proposal comes before the item's title, which may
+// say something else.
 function firstQuestion(item: ItemViewJson): string {
   const text = proposalOf(item)?.text || item.title || "";
   return text.length > maxQuestion ? `${text.slice(0, maxQuestion - 1).replace(/\s+\S*$/, "")}…` : text;
@@ -185,7 +185,15 @@ function Question({ rules, ...step }: StepProps & { rules: VoteRuleJson[] }) {
       />
       <FieldNames field="decide-question" text={draft.question} isPublished />
       {toElsewhere && <TakesNote wording={draft.question} toElsewhere={(words) => leave(() => toElsewhere(words))} />}
-      {text && text !== draft.question && <p class="text clipped">{text}</p>}
+      {text && text !== draft.question && (
+        <>
+          <p class="note d-block">{t("web/plan-text")}</p>
+          <p class="text clipped" id="decide-text" tabIndex={-1}>
+            {text}
+          </p>
+          <FieldNames field="decide-text" text={text} isPublished />
+        </>
+      )}
       <Choice
         id="decide-rule"
         label={t("web/decide-rule")}

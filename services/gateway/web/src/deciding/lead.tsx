@@ -189,7 +189,7 @@ function ThrowAway({ desk }: { desk: Desk }) {
 
 // BeginAgain puts the question of a cancelled vote once more, with everything that was written down for it.
 function BeginAgain({ desk }: { desk: Desk }) {
-  const { d } = desk, [open, setOpen] = useState(false), [question, set] = useState(d.question ?? ""), next = useRef(""), id = `again-${desk.id.split(":").at(-1)}`;
+  const { d } = desk, [open, setOpen] = useState(false), [question, set] = useState(d.summary?.wording ?? ""), next = useRef(""), id = `again-${desk.id.split(":").at(-1)}`;
   const send = async () => {
     next.current ||= `${desk.session}:d-${uuid().slice(-8)}`;
     await putAgain(desk, next.current, question.trim(), d.charter);
@@ -198,7 +198,7 @@ function BeginAgain({ desk }: { desk: Desk }) {
   if (!open) return <div class="acts"><Act onClick={() => setOpen(true)}>{t("web/vote-again")}</Act></div>;
   return (
     <Form check={() => question.trim() ? {} : { [id]: { key: "web/lacks-question" } }} send={send} action={t("web/vote-again-yes")} cancel={() => setOpen(false)} label={t("web/vote-again")}>
-      <Field id={id} lines={3} max={2000} label={t("web/plan-question")} hint={t("web/vote-again-what")} value={question} set={set} />
+      <Field id={id} lines={3} max={d.summary?.amended ? 8000 : 2000} label={t(d.summary?.amended ? "web/plan-text" : "web/plan-question")} hint={t("web/vote-again-what")} value={question} set={set} />
       <FieldNames field={id} text={question} isPublished />
     </Form>
   );

@@ -4,6 +4,7 @@ import { Heading } from "../parts/heading";
 import { Loaded } from "../parts/loaded";
 import { named } from "../parts/people";
 import { type Key, dayAndTime, t, withWords } from "../words";
+import { AskedAs } from "./askedas";
 import { type Desk, inRounds } from "./desk";
 import { objectionsOf } from "./objections";
 
@@ -29,20 +30,25 @@ export function Rounds({ desk }: { desk: Desk }) {
   );
 }
 
-// Proposal is the text to be decided as it stands, and earlier ones behind it.
+// Proposal adds to the wording: its question and its earlier texts, or the passages that are voted on.
 export function Proposal({ desk }: { desk: Desk }) {
   const { d } = desk, changes = d.amendments ?? [];
   if (!d.proposal) return null;
   return (
     <div class="proposal">
       <AskedAgain desk={desk} />
-      <p class="note d-block">{t(changes.length > 1 ? "web/proposal-changed" : "web/proposal")}</p>
-      <blockquote class="text">{d.proposal}</blockquote>
-      {(changes.length > 1 || d.summary?.amended) && (
+      <AskedAs d={d} />
+      {!d.summary?.amended && (
+        <>
+          <p class="note d-block">{t("web/proposal")}</p>
+          <blockquote class="text">{d.proposal}</blockquote>
+        </>
+      )}
+      {(changes.length > 1 || d.amendedInRound) && (
         <details class="fold">
-          <summary>{t("web/proposal-before", { n: changes.length + (d.summary?.amended ? 1 : 0) })}</summary>
+          <summary>{t("web/proposal-before", { n: changes.length + (d.amendedInRound ? 1 : 0) })}</summary>
           <ol class="lines">
-            {d.summary?.amended && <li><span class="text">{d.question}</span></li>}
+            {d.amendedInRound && <li><span class="text">{d.question}</span></li>}
             {changes.map((a) => (
               <li key={a.sequence}>
                 <span class="text">{a.text}</span>

@@ -31,7 +31,10 @@ export function SecondCall({ desk }: { desk: Desk }) {
     );
   const send = async () => {
     next.current ||= `${desk.session}:d-${uuid().slice(-8)}`;
-    await putAgain(desk, next.current, d.question ?? "", { ...d.charter, rule: { ...d.charter?.rule, call: 2 } });
+    await putAgain(desk, next.current, d.summary?.wording ?? "", {
+      ...d.charter,
+      rule: { ...d.charter?.rule, call: 2 },
+    });
     setOpen(false);
   };
   return (

@@ -9,6 +9,7 @@ import { type People, named } from "../parts/people";
 import { address } from "../route";
 import { own } from "../typed";
 import { constituency, label, list, t } from "../words";
+import { AskedAs } from "./askedas";
 import { standing } from "./objections";
 import { conditionNotes, hasNote, voterNotes } from "../parts/rulenotes";
 import { sentence, useSpoken } from "../parts/voice";
@@ -65,6 +66,7 @@ export function WallTerms({ d, all }: { d: DecisionViewJson; all: People }) {
   return (
     <>
       {d.proposal && d.proposal !== d.summary?.wording && <p class="text">{own(d.proposal)}</p>}
+      <AskedAs d={d} />
       <Terms d={d} all={all} />
       <OpenObjections d={d} all={all} />
     </>

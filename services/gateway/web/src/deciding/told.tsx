@@ -26,9 +26,6 @@ export function Told({ here, d }: { here: Here; d: DecisionViewJson }) {
       <p class="asks clipped">
         <A href={address.decision(workspace, id)}>{own(asks(d))}</A>
       </p>
-      {d.summary?.amended && d.proposal && d.proposal !== d.summary.wording && (
-        <p class="text clipped">{own(d.proposal)}</p>
-      )}
       <div class="big">
         {several(d) ? (
           <>

@@ -4,7 +4,7 @@ import { useEffect, useRef } from "preact/hooks";
 import { ask, useAsked } from "../api";
 import type { ContributionViewJson, DecisionViewJson, ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { RuleJson } from "../gen/tavolo/event/v1/decision_pb";
-import { FieldNames, textOf } from "../marks/fields";
+import { FieldNames, hasNewMarks, textOf } from "../marks/fields";
 import { Act, Trouble, useDoing } from "../meeting/doing";
 import { useDraft } from "../meeting/draft";
 import { Check, Choice, Field, Form, type Problems, Select } from "../parts/form";
@@ -50,7 +50,17 @@ const steps = ["question", "rule", "people", "rest"] as const;
 type Step = typeof steps[number];
 const titles: Record<Step, Key> = { question: "web/step-question", rule: "web/step-rule", people: "web/step-people", rest: "web/step-rest" };
 
-interface Draft { decision: string; question: string; text: string; takesUp: number; plan: Plan; step: Step }
+interface Draft {
+  decision: string;
+  question: string;
+  text: string;
+  takesUp: number;
+  plan: Plan;
+  step: Step;
+  // What the record has of the first step, so that coming back to it sends only changes.
+  savedQuestion?: string;
+  savedText?: string;
+}
 
 export function Wizard(props: WizardProps) {
   const { workspace, session, item, seats, posed, close } = props, initiative = initiativeOf(session);
@@ -67,18 +77,32 @@ export function Wizard(props: WizardProps) {
   useEffect(() => heading.current?.focus(), [draft.step]);
   useEffect(() => { if (draft.decision) props.posing?.(draft.decision); }, [draft.decision]);
 
+  const saveWording = async (of: { workspace: string; decision: string }): Promise<boolean> => {
+    const { savedQuestion = posed?.question, savedText = posed?.proposal } = draft;
+    const question = draft.question.trim();
+    if (question !== savedQuestion || hasNewMarks(question)) {
+      const reword = savedQuestion !== undefined;
+      if (!await doing.tell("DecisionService/PoseDecision", { ...of, item, question: textOf(question), reword })) return false;
+      change({ savedQuestion: question });
+    }
+
+    // A recorded text cannot be removed, so the question takes its place.
+    const text = draft.text.trim() || (savedText && question);
+    if (text && (text !== savedText || hasNewMarks(text))) {
+      const takesUp = draft.text.trim() ? draft.takesUp : 0;
+      if (!await doing.tell("DecisionService/AmendProposal", { ...of, text: textOf(text), takesUp })) return false;
+      change({ savedText: text });
+    }
+    return true;
+  };
+
   // save sends what a step says. The id is chosen once, so that a second try is the same decision.
   const save = async (to: Step | "done"): Promise<void> => {
     const decision = draft.decision || `${session}:${newId("d")}`, of = { workspace, decision };
     if (!draft.decision) change({ decision });
-    let ok = true;
-    if (draft.step === "question") {
-      ok = posed !== undefined || await doing.tell("DecisionService/PoseDecision", { ...of, item, question: textOf(draft.question.trim()) });
-      const text = draft.text.trim();
-      if (ok && text && text !== posed?.proposal) ok = await doing.tell("DecisionService/AmendProposal", { ...of, text: { clear: text }, ...(draft.takesUp ? { takesUp: draft.takesUp } : {}) });
-    } else {
-      ok = await doing.tell("DecisionService/WriteCharter", { ...of, charter: charterOf(plan, electors), electors: linesOf(plan, roll), ...ratifierOf(plan) });
-    }
+    const ok = draft.step === "question"
+      ? await saveWording(of)
+      : await doing.tell("DecisionService/WriteCharter", { ...of, charter: charterOf(plan, electors), electors: linesOf(plan, roll), ...ratifierOf(plan) });
     if (!ok) return;
     if (to === "done") { clear(); close(); } else change({ decision, step: to });
   };
@@ -145,6 +169,7 @@ function Question({ draft, change, said, posed }: { draft: Draft; change: (by: P
           options={[{ value: "0", label: t("web/plan-from-none") }, ...proposals.map((c) => ({ value: String(c.number), label: `${c.number}. ${(c.text ?? "").slice(0, 60)}` }))]} />
       )}
       <Field id="plan-text" label={t("web/plan-text")} hint={t("web/plan-text-hint")} lines={4} draft={false} value={draft.text} set={(text) => change({ text })} max={8000} />
+      <FieldNames field="plan-text" text={draft.text} isPublished />
     </>
   );
 }

@@ -3,6 +3,7 @@
 import { useState } from "preact/hooks";
 import { votesAgain } from "../deciding/desk";
 import { asks, isOutcome } from "../parts/summary";
+import { AskedAs } from "../deciding/askedas";
 import type { DecisionViewJson, ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { Button } from "../parts/form";
 import { kept } from "../parts/kept";
@@ -70,14 +71,18 @@ function Paused() {
 
 const short = 110; // characters: three lines on a phone
 
+// longText returns what the table shows in a few lines, until the reader opens it.
+function longText(item: ItemViewJson | undefined, d: DecisionViewJson | undefined): string {
+  if (d?.summary?.amended) return asks(d).length > short ? asks(d) : "";
+  return d?.proposal || standing(item?.contributions ?? []).at(-1)?.text || "";
+}
+
 function Text({ item, d }: { item: ItemViewJson | undefined; d: DecisionViewJson | undefined }) {
   const [whole, show] = useState(""),
-    text =
-      (d?.proposal === d?.summary?.wording ? "" : d?.proposal) ||
-      standing(item?.contributions ?? []).at(-1)?.text ||
-      "";
+    text = longText(item, d);
   return (
     <>
+      {d && <AskedAs d={d} />}
       {d && asks(d) !== text && <p class="asks">{own(asks(d))}</p>}
       {d?.reworded && (
         <p>

@@ -98,12 +98,14 @@ export function voted(d: DecisionViewJson): { n: number; all: number } {
   return { n: votedN(d), all: d.turnout ? d.turnout.voters ?? 0 : (d.electors ?? []).filter(votes).length };
 }
 
+const maxLargeWording = 160; // characters; a longer one in large letters would push the count off the wall
+
 function Vote({ d, here }: { d: DecisionViewJson; here: Here }) {
   const open = isOpen(d), posed = d.phase === "DECISION_PHASE_POSED", { n, all } = voted(d);
   return (
     <section class="wall-vote">
       {open && <p class="wall-speaks">{t(onSlips(d) ? "web/wall-slips" : "web/wall-vote")}</p>}
-      <h3 class={open ? "wall-item" : undefined}>{asks(d)}</h3>
+      <h3 class={open && asks(d).length <= maxLargeWording ? "wall-item" : "text"}>{asks(d)}</h3>
       {(open || posed) && <Loaded file={terms}>{(m) => <m.WallTerms d={d} all={here.all} />}</Loaded>}
       {(open || posed) && several(d) && <ol class="wall-next wall-options">{(d.options ?? []).filter((o) => o.id !== "none").map((o) => <li key={o.id}>{own(o.title || o.id || "")}</li>)}</ol>}
       {posed ? <p class="wall-small">{t("web/terms-changeable")}</p> : open && onSlips(d) ? <p class="wall-small">{t("web/slips-how")} {d.comparable?.[0] && t("web/slips-comparable")}</p> : open ? <p class="wall-count">{t("web/room-voted-of", { n, all })}{d.closesAt && <span class="wall-small d-block">{closes(d)}</span>}</p> : several(d) ? <Chosen d={d} /> : <Loaded file={result}>{(m) => <m.WallResult d={d} />}</Loaded>}
