@@ -32,6 +32,7 @@ func Evolve(s *State, f decider.Fact) {
 			Item: request.Item, By: request.By, Seq: f.Seq,
 			Disputes: request.Objection != nil, Objection: f.SealedText("objection", request.Objection).By(request.By),
 		})
+		s.fixShownNumbers()
 	case *eventv1.Event_VersionPublished:
 		s.Versions = append(s.Versions, Version{At: at, Passages: e.VersionPublished.Passages})
 	case *eventv1.Event_EndorsementStated:
@@ -64,6 +65,10 @@ func (s *State) applyPassageWritten(e *eventv1.PassageWritten, f decider.Fact) {
 	passage := s.passage(e.Passage)
 	passage.Texts = append(withoutRevisions(passage.CurrentRevisions(), e.Replaces), e.Number)
 	s.retireRevisions(e.Replaces, f.Seq)
+
+	if s.LastShownNumber > 0 {
+		s.fixShownNumbers()
+	}
 }
 
 func (s *State) applyPassageRemoved(e *eventv1.PassageRemoved, f decider.Fact) {

@@ -36,6 +36,8 @@ type State struct {
 	Texts []Text
 	// Versions lists the published versions. Version n is at index n-1.
 	Versions []Version
+	// LastShownNumber is the highest Passage.ShownNumber, or 0 while the numbers follow the order of the draft.
+	LastShownNumber uint32
 }
 
 // Revisions returns the revisions of all passages, oldest first. Revision n is at index n-1.
@@ -44,6 +46,8 @@ func (s *State) Revisions() []Text { return s.Texts }
 // Passage is a section of a joint document's draft.
 type Passage struct {
 	Number uint32
+	// ShownNumber is 0 until the number is fixed. Readers get State.ShownNumber.
+	ShownNumber uint32
 	// Texts lists the current revisions by number: several after conflicting edits, none if the passage was removed.
 	Texts []uint32
 	// Tabled lists the requests to discuss this passage, oldest first. ("To table" means to put on the agenda.)

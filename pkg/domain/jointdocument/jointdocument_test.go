@@ -54,8 +54,8 @@ func written(passage, number uint32, replaces ...uint32) *eventv1.PassageWritten
 
 func published(version uint32, texts ...uint32) *eventv1.VersionPublished {
 	v := &eventv1.VersionPublished{Version: version}
-	for _, text := range texts {
-		v.Passages = append(v.Passages, &eventv1.PublishedPassage{Text: text})
+	for i, text := range texts {
+		v.Passages = append(v.Passages, &eventv1.PublishedPassage{Text: text, ShownNumber: uint32(i + 1)})
 	}
 	return v
 }
@@ -231,6 +231,34 @@ func TestVersionLeavesOutRejectedPassages(t *testing.T) {
 	withDissent := published(1, 1, 2)
 	withDissent.Passages[1].Decision = "d1"
 	given.When(&commandv1.PublishVersion{Change: 2, Dissent: []uint32{2}}).Then(withDissent)
+}
+
+func TestNumbersStayAfterTheFirstItem(t *testing.T) {
+	t.Parallel()
+
+	inserted := func(passage, after uint32) *eventv1.PassageWritten {
+		e := written(passage, passage)
+		e.After = after
+		return e
+	}
+	wantNumbers := func(s *jointdocument.State, want ...uint32) {
+		t.Helper()
+		var got []uint32
+		for _, passage := range s.Draft() {
+			got = append(got, s.ShownNumber(passage))
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("numbers of the draft = %v, want %v", got, want)
+		}
+	}
+
+	given := scenario(t, testGroup(nil)).Given(created, written(1, 1), written(2, 2), inserted(3, 1))
+	wantNumbers(given.State(), 1, 2, 3)
+
+	given = given.Given(&eventv1.PassageTabled{Passage: 3, Item: "i1", By: "u2"}, inserted(4, 1),
+		&eventv1.PassageRemoved{Passage: 1, Texts: []uint32{1}}, &eventv1.PassageMoved{Passage: 2})
+	wantNumbers(given.State(), 3, 4, 2)
+	wantNumbers(given.Given(written(1, 5)).State(), 3, 1, 4, 2)
 }
 
 func deferred(item string, startSeq uint64) *decision.State {

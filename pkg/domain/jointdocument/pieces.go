@@ -35,6 +35,11 @@ type FullText struct {
 	PartlyErased bool
 }
 
+// Placeholder returns a text that stands for erased words, and that no revision stores.
+func Placeholder(note string) FullText {
+	return FullText{Text: note, Pieces: []*eventv1.PassagePiece{{End: uint32(len(note))}}}
+}
+
 // SplitRevision separates the newly typed words in an edited text from the words kept from earlier revisions. Only the
 // new words, added, are stored with the new revision, so that erasing a person removes exactly what that person wrote.
 // pieces lists the byte ranges, in added and in earlier revisions, whose concatenation gives text.

@@ -151,6 +151,16 @@ func (s *State) Disputed(p Passage, decisions map[string]*decision.State, isWith
 	return slices.ContainsFunc(p.DiscussionRequests(), isOpenObjection)
 }
 
+// HasOutcome reports whether a vote or an agreement has ended on an agenda item, also without a decision.
+func HasOutcome(item string, decisions map[string]*decision.State) bool {
+	for _, d := range decisions {
+		if d.Item == item && hasEnded(d) {
+			return true
+		}
+	}
+	return false
+}
+
 // VotedOn returns the numbers of the passage revisions that the decision d is about, in document order. These are the
 // revisions that were current when voting began, for each passage on d's agenda item, or those that d chose.
 func (s *State) VotedOn(d *decision.State) (revisions []uint32) {

@@ -63,18 +63,18 @@ func (s *State) publish(c *commandv1.PublishVersion, group Group) ([]proto.Messa
 
 // passagesToPublish omits a passage that the group rejected, unless keptAsDissent lists its number.
 func (s *State) passagesToPublish(keptAsDissent []uint32, group Group) (passages []*eventv1.PublishedPassage, err error) {
-	for i, passage := range s.Draft() {
-		position := strconv.Itoa(i + 1)
+	for _, passage := range s.Draft() {
+		shownNumber := s.ShownNumber(passage)
 		switch {
 		case len(passage.CurrentRevisions()) > 1:
-			return nil, decider.Refuse("jointdocument/several-texts", "passage", position)
+			return nil, decider.Refuse("jointdocument/several-texts", "passage", strconv.Itoa(int(shownNumber)))
 		case s.Disputed(passage, group.Decisions, group.Withdrawn):
-			return nil, decider.Refuse("jointdocument/disputed", "passage", position)
+			return nil, decider.Refuse("jointdocument/disputed", "passage", strconv.Itoa(int(shownNumber)))
 		case s.Rejected(passage, group.Decisions) && !slices.Contains(keptAsDissent, passage.Number):
 			continue
 		}
 		passages = append(passages, &eventv1.PublishedPassage{
-			Text: passage.CurrentRevisions()[0], Decision: s.DecidedBy(passage, group.Decisions),
+			Text: passage.CurrentRevisions()[0], Decision: s.DecidedBy(passage, group.Decisions), ShownNumber: shownNumber,
 		})
 	}
 	return passages, nil

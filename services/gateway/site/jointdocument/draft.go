@@ -183,15 +183,15 @@ func draftPage(
 	}
 
 	canPublish := len(document.Passages) > 0
-	for i, passage := range document.Passages {
+	for _, passage := range document.Passages {
 		if passage.Disputed || len(passage.Texts) != 1 { // concurrent edits leave several texts
 			canPublish = false
 		}
 		editLink := doc.Piece{
-			Text: builder.Say("page/text-change", "n", i+1),
+			Text: builder.Say("page/text-change", "n", passage.ShownNumber),
 			Href: passagePath(viewer.Workspace, document.Id, passage.Passage),
 		}
-		builder.addPassage(i, passage, append(builder.draftPassageBlocks(passage), doc.Block{Link: &editLink}))
+		builder.addPassage(passage, append(builder.draftPassageBlocks(passage), doc.Block{Link: &editLink}))
 	}
 
 	builder.addRemovedPassages()
@@ -249,7 +249,8 @@ func (b *pageBuilder) positionChoice(index int) *forms.ChoiceField {
 	for i, passage := range b.document.Passages {
 		if i != index && i != index-1 { // moving it after itself or after its predecessor would change nothing
 			choice.Options = append(choice.Options, forms.Option{
-				Value: doc.Itoa(passage.Passage), Text: b.Say("page/text-move-after", "n", i+1, "text", excerpt(passage)),
+				Value: doc.Itoa(passage.Passage),
+				Text:  b.Say("page/text-move-after", "n", passage.ShownNumber, "text", excerpt(passage)),
 			})
 		}
 	}
@@ -264,10 +265,12 @@ func (b *pageBuilder) dissentChoice() *forms.ChoiceField {
 	options := []forms.Option{{Value: draftRevision, Text: b.Say("page/text-leave-out")}}
 	keepAllOptionValue := draftRevision
 	isWrittenByGroup := b.document.Source == ""
-	for i, passage := range b.document.Passages {
+	for _, passage := range b.document.Passages {
 		if passage.Status == eventv1.PassageStatus_PASSAGE_STATUS_REFUSED && isWrittenByGroup {
 			suffix := " " + doc.Itoa(passage.Passage)
-			options = append(options, forms.Option{Value: draftRevision + suffix, Text: b.Say("page/text-keep", "n", i+1)})
+			options = append(options, forms.Option{
+				Value: draftRevision + suffix, Text: b.Say("page/text-keep", "n", passage.ShownNumber),
+			})
 			keepAllOptionValue += suffix
 		}
 	}
@@ -282,14 +285,14 @@ func (b *pageBuilder) dissentChoice() *forms.ChoiceField {
 	return &forms.ChoiceField{Label: b.Say("page/text-rejected"), Options: options}
 }
 
-// undecidedPassages returns the numbers of the passages that can be put on a meeting's agenda. Such a passage is not
-// decided, has no conflicting edits, and is not on an agenda already.
+// undecidedPassages returns the numbers of the passages that can be put on a meeting's agenda. Such a passage is
+// open, has no conflicting edits, and has no item that still waits for its meeting.
 func undecidedPassages(document *apiv1.JointDocumentView) (numbers []uint32) {
-	isOnAgenda := func(item *apiv1.PassageItem) bool { return !item.Withdrawn }
+	isWaiting := func(item *apiv1.PassageItem) bool { return !item.Concluded }
 	for _, passage := range document.Passages {
-		isUndecided := passage.Status == eventv1.PassageStatus_PASSAGE_STATUS_OPEN && passage.Decision == ""
+		isUndecided := passage.Status == eventv1.PassageStatus_PASSAGE_STATUS_OPEN
 		hasNoEditConflict := len(passage.Texts) == 1
-		if isUndecided && hasNoEditConflict && !slices.ContainsFunc(passage.Items, isOnAgenda) {
+		if isUndecided && hasNoEditConflict && !slices.ContainsFunc(passage.Items, isWaiting) {
 			numbers = append(numbers, passage.Passage)
 		}
 	}
@@ -316,10 +319,10 @@ func (b *pageBuilder) addDocumentLinks() {
 	b.addLink("page/text-word", downloadURL.EscapedPath()+"/text.docx?version="+doc.Itoa(b.document.Version))
 }
 
-// addPassage adds a section for the passage at index. Its HTML anchor is based on the passage's permanent number, so
-// that links to it survive reordering.
-func (b *pageBuilder) addPassage(index int, passage *apiv1.PassageView, blocks []doc.Block) {
-	title := doc.Line{{Text: b.Say("page/text-passage", "n", index+1)}}
+// addPassage adds a section for the passage. Its HTML anchor has the passage's permanent number, because the shown one
+// can change in an early draft.
+func (b *pageBuilder) addPassage(passage *apiv1.PassageView, blocks []doc.Block) {
+	title := doc.Line{{Text: b.Say("page/text-passage", "n", passage.ShownNumber)}}
 	b.addBlocks(doc.NewSection("p"+doc.Itoa(passage.Passage), title, blocks...))
 }
 
@@ -390,8 +393,8 @@ func passagePage(
 	}
 
 	passage := document.Passages[index]
-	builder.page.Kind = builder.Say("page/text-passage", "n", index+1)
-	builder.addPassage(index, passage, builder.draftPassageBlocks(passage))
+	builder.page.Kind = builder.Say("page/text-passage", "n", passage.ShownNumber)
+	builder.addPassage(passage, builder.draftPassageBlocks(passage))
 
 	if !builder.viewerIsParticipant() {
 		return builder.build()
@@ -412,7 +415,7 @@ func passagePage(
 	if objectionIndex >= 0 {
 		builder.addForm(actionWithdrawObjection, passage.Items[objectionIndex].Item, "")
 	} else {
-		builder.addForm(actionRaiseObjection, doc.Itoa(index+1), "")
+		builder.addForm(actionRaiseObjection, "", "")
 	}
 
 	builder.addForm(actionInsertPassage, "", "")

@@ -15,12 +15,12 @@ func exportDocument(loc doc.Locale, group *apiv1.InitiativeView, document *apiv1
 		builder.addBlocks(builder.Paragraph("page/text-source", "source", document.Source))
 	}
 
-	for i, passage := range document.Passages {
+	for _, passage := range document.Passages {
 		blocks := append(builder.textBlocks(passage.Texts), doc.Note(builder.Label(passage.Status)))
 		if passage.Status == eventv1.PassageStatus_PASSAGE_STATUS_REFUSED {
 			blocks = append(blocks, builder.Notice("page/text-dissent"))
 		}
-		builder.addPassage(i, passage, blocks)
+		builder.addPassage(passage, blocks)
 	}
 
 	versionName := builder.Say("page/text-draft")

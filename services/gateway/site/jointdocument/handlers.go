@@ -177,11 +177,16 @@ func loadPassageFormPage(r *site.Request, caller forms.Viewer) (site.FormPage, e
 			return ""
 		},
 		Before: func(form forms.Submission, send site.SendCommand) error {
+			i := slices.IndexFunc(draft.Passages, func(passage *apiv1.PassageView) bool { return passage.Passage == number })
 			if form.Act != actionRaiseObjection {
 				return nil
 			}
+			if i < 0 {
+				return decider.Refuse("jointdocument/passage-unknown")
+			}
+
 			// An objection needs an agenda item, on which the group will discuss the passage.
-			title := draft.Title + ": " + strings.ToLower(r.Say("page/text-passage", "n", form.Subject))
+			title := draft.Title + ": " + strings.ToLower(r.Say("page/text-passage", "n", draft.Passages[i].ShownNumber))
 			passageURL := draftURL + "#p" + r.PathValue("passage")
 			return proposeItem(r, caller, newID(draft.Id, itemIDPrefix, form), title, passageURL, send)
 		},

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"tavolo/internal/wording/gaptext"
 	"tavolo/pkg/domain/jointdocument"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
@@ -45,7 +46,7 @@ func historyPage(
 		blocks := builder.revisionBlocks(revision, textsByNumber[revision.Replaces], isCurrent)
 		builder.addBlocks(doc.NewSection("t"+doc.Itoa(text.Number), doc.Plain(revisionName), blocks...))
 
-		isErased := text.Text == ""
+		isErased := text.Text == "" || gaptext.IsErased(text.Text)
 		equalsCurrentText := len(currentPassage.Texts) == 1 && currentPassage.Texts[0].Text == text.Text
 		if !isErased && !equalsCurrentText {
 			// For example, "2 5" restores revision 2 in place of the current revision 5.

@@ -79,7 +79,8 @@ func TestPublishingAsksAboutRejectedPassages(t *testing.T) {
 
 	texts := []*apiv1.PassageText{{Text: "Testo"}}
 	draft := &apiv1.JointDocumentView{Id: "csm:t1", Change: 7, Passages: []*apiv1.PassageView{
-		{Passage: 1, Texts: texts}, {Passage: 4, Texts: texts, Status: eventv1.PassageStatus_PASSAGE_STATUS_REFUSED},
+		{Passage: 1, ShownNumber: 1, Texts: texts},
+		{Passage: 4, ShownNumber: 2, Texts: texts, Status: eventv1.PassageStatus_PASSAGE_STATUS_REFUSED},
 	}}
 	reader := forms.Viewer{Workspace: "w", Facilitates: true, NewCommandID: func() string { return "id" }}
 

@@ -41,7 +41,6 @@ func versionPage(
 		builder.page.Notes = append(builder.page.Notes, builder.Say("page/text-compared", "n", comparedVersion))
 	}
 
-	index := 0 // the position in this version, which does not count removed passages
 	for _, passage := range document.Passages {
 		var blocks []doc.Block
 		if key := changeLabelKeys[passage.Change]; key != "" {
@@ -65,8 +64,7 @@ func versionPage(
 		}
 
 		blocks = append(blocks, builder.textBlocks(passage.Texts)...)
-		builder.addPassage(index, passage, append(blocks, builder.statusParagraph(passage)))
-		index++
+		builder.addPassage(passage, append(blocks, builder.statusParagraph(passage)))
 	}
 
 	builder.addEndorsements(version, version.Version == latestVersion)

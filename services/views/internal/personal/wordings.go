@@ -9,6 +9,8 @@ import (
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/domain/jointdocument"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
@@ -27,10 +29,44 @@ func listWordings(
 		return nil, err
 	}
 
+	var documents []*aggregate.Aggregate
+	if req.OfSession == "" {
+		if documents, err = ws.GetOrList(ctx, aggregate.JointDocument, "", group.ID); err != nil {
+			return nil, err
+		}
+	}
+
 	resp := &apiv1.ListWordingsResponse{}
 	return resp, ws.Decrypter().In(group.Initiative).Truncating().Build(ctx, func(decrypt present.Decrypt) {
 		resp.Wordings = joinCopies(wordings, decrypt)
+		for _, document := range documents {
+			resp.Wordings = append(resp.Wordings, erasablePassages(document.JointDocument, group.Initiative, decrypt)...)
+		}
 	})
+}
+
+// erasablePassages lists each passage once, under its last text that can be read. Its texts share their words, so they
+// are erased together.
+func erasablePassages(
+	document *jointdocument.State, group *initiative.State, decrypt present.Decrypt,
+) (views []*apiv1.ErasableWording) {
+	byPassage := map[uint32]*apiv1.ErasableWording{}
+	for _, passage := range document.Passages {
+		view := &apiv1.ErasableWording{Kinds: []string{aggregate.PassageKind}, Earlier: len(passage.CurrentRevisions()) == 0}
+		views, byPassage[passage.Number] = append(views, view), view
+	}
+
+	for i, revision := range document.Revisions() {
+		view := byPassage[revision.Passage]
+		if len(revision.Words.Sealed.GetKeyId()) > 0 {
+			view.Ids = append(view.Ids, aggregate.Wording{Words: revision.Words}.ID())
+		}
+		if text := present.PassageWording(document, group, uint32(i+1), decrypt).Text; text != "" && text != gaptext.Erased {
+			view.Text = text
+		}
+	}
+
+	return slices.DeleteFunc(views, func(view *apiv1.ErasableWording) bool { return view.Text == "" })
 }
 
 // wordingsOfSession returns the texts that belong to no session if sessionID is empty.
@@ -95,7 +131,7 @@ func joinCopies(wordings aggregate.Wordings, decrypt present.Decrypt) (views []*
 	byText := map[string]*apiv1.ErasableWording{}
 	for _, wording := range wordings {
 		text := decrypt(wording.Words)
-		if text == "" || gaptext.IsErased(text) {
+		if text == "" || gaptext.IsErased(text) || wording.Kind == aggregate.PassageKind {
 			continue
 		}
 

@@ -10,7 +10,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// PassagesOf returns the passages that a decision is about, without those that were erased entirely.
+// PassagesOf returns the passages that a decision is about, without those that were erased with their authors.
 func PassagesOf(
 	vote *decision.State, documents []*aggregate.Aggregate, group *initiative.State, decrypt Decrypt,
 ) (passages []*apiv1.TabledPassage) {
@@ -25,19 +25,27 @@ func PassagesOf(
 }
 
 // PassageWording decrypts one version (wording) of a passage in a document that the group writes together. number
-// identifies the version. Text by authors whose personal data was erased is omitted.
+// identifies the version. Text by authors whose personal data was erased is omitted, and a passage that an
+// administrator erased is gaptext.Erased.
 func PassageWording(
 	document *jointdocument.State, group *initiative.State, number uint32, decrypt Decrypt,
 ) jointdocument.FullText {
+	var isErased bool
 	wording := document.FullText(number, func(text jointdocument.Text) string {
 		if group.IsErased(text.By) {
 			return ""
 		}
-		if words := decrypt(text.Words); words != gaptext.Lost { // later revisions would cut the note by their offsets
-			return words
+
+		words := decrypt(text.Words)
+		isErased = isErased || words == gaptext.Erased
+		if words == gaptext.Lost || words == gaptext.Erased { // later revisions would cut the note by their offsets
+			return ""
 		}
-		return ""
+		return words
 	})
+	if isErased && wording.Text == "" {
+		return jointdocument.Placeholder(gaptext.Erased)
+	}
 
 	wording.Text = audience.FinishPassage(wording.Text)
 	return wording

@@ -69,6 +69,7 @@ type discussedDocument struct {
 	group             *initiative.State
 	decisions         map[string]*decision.State // by id
 	isWithdrawnByItem map[string]bool            // has the id of every agenda item about the document
+	isConcludedByItem map[string]bool
 }
 
 func readDiscussions(
@@ -76,7 +77,7 @@ func readDiscussions(
 ) (*discussedDocument, error) {
 	document := &discussedDocument{
 		State: state, group: group.Initiative, decisions: map[string]*decision.State{},
-		isWithdrawnByItem: map[string]bool{},
+		isWithdrawnByItem: map[string]bool{}, isConcludedByItem: map[string]bool{},
 	}
 	for _, passage := range state.Passages {
 		for _, itemID := range state.Items(passage) {
@@ -85,6 +86,7 @@ func readDiscussions(
 				return nil, err
 			}
 			document.isWithdrawnByItem[itemID] = agendaItem.Item.Phase == item.Withdrawn
+			document.isConcludedByItem[itemID] = agendaItem.Item.Phase == item.Withdrawn || agendaItem.Item.Phase == item.Refused
 		}
 	}
 
@@ -102,7 +104,14 @@ func readDiscussions(
 		document.decisions[vote.ID] = vote.Decision
 	}
 
-	return document, cmp.Or(itemErr, publishedErr)
+	closedSessions, sessionsErr := ws.Linked(ctx, tables.ClosedSessionToItem, allItemIDs...)
+	for _, meeting := range closedSessions {
+		for _, itemID := range meeting.Session.Items {
+			document.isConcludedByItem[itemID] = true
+		}
+	}
+
+	return document, cmp.Or(itemErr, publishedErr, sessionsErr)
 }
 
 func documentView(id string, state *jointdocument.State, decrypt present.Decrypt) *apiv1.JointDocumentView {
@@ -155,8 +164,10 @@ func (d *discussedDocument) addPassages(
 		// Clear Changed if the draft differs from the published version only by passages that were voted down.
 		view.Changed = view.Changed && d.differsFromLastVersion()
 	} else {
-		for _, passage := range d.Versions[req.Version-1].Passages {
-			view.Passages = append(view.Passages, d.passageView([]uint32{passage.Text}, d.stillDecidedBy(passage), decrypt))
+		for i, published := range d.Versions[req.Version-1].Passages {
+			passage := d.passageView([]uint32{published.Text}, d.stillDecidedBy(published), decrypt)
+			passage.ShownNumber = cmp.Or(published.ShownNumber, uint32(i+1))
+			view.Passages = append(view.Passages, passage)
 		}
 	}
 
@@ -196,7 +207,7 @@ func (d *discussedDocument) draftPassages(decrypt present.Decrypt) (views []*api
 	isWithdrawn := func(itemID string) bool { return d.isWithdrawnByItem[itemID] }
 	for _, passage := range d.Draft() {
 		view := d.passageView(passage.CurrentRevisions(), d.DecidedBy(passage, d.decisions), decrypt)
-		view.Disputed = d.Disputed(passage, d.decisions, isWithdrawn)
+		view.ShownNumber, view.Disputed = d.ShownNumber(passage), d.Disputed(passage, d.decisions, isWithdrawn)
 		if view.Disputed {
 			view.Status = eventv1.PassageStatus_PASSAGE_STATUS_OPEN
 		}
@@ -205,6 +216,7 @@ func (d *discussedDocument) draftPassages(decrypt present.Decrypt) (views []*api
 			view.Items = append(view.Items, &apiv1.PassageItem{
 				Item: agendaEntry.Item, By: agendaEntry.By, Disputes: agendaEntry.Disputes,
 				Objection: decrypt(agendaEntry.Objection), Withdrawn: isWithdrawn(agendaEntry.Item),
+				Concluded: d.isConcludedByItem[agendaEntry.Item] || jointdocument.HasOutcome(agendaEntry.Item, d.decisions),
 			})
 		}
 		views = append(views, view)
