@@ -17,11 +17,11 @@ const budgets = {
   settings: 62.1,
   me: 69.4,
   nowhere: 52,
-  past: 91,
-  projector: 64.9,
-  session: 67.6,
-  "session with preparing": 86.1,
-  "session with charter": 87.8,
+  past: 91.1,
+  projector: 65,
+  session: 67.7,
+  "session with preparing": 86.2,
+  "session with charter": 87.9,
 };
 
 /**
