@@ -26,6 +26,8 @@ type Act struct {
 	Late bool
 	// Mistaken is true once it was taken back as a mistake.
 	Mistaken bool
+	// SetAsideFrom is the kind that its outcome had when a correction set it aside, and otherwise 0.
+	SetAsideFrom eventv1.FormerKind
 	// Actor is the person or program that recorded it.
 	Actor *eventv1.Actor
 }

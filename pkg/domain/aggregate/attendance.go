@@ -100,17 +100,15 @@ func correctOutcomes(
 		if err != nil {
 			return nil, err
 		}
-		if len(events) > 0 {
-			changes = append(changes, SideEffect{key, events})
+		if len(events) == 0 {
+			continue
 		}
 
-		if vote.Decision.IsAdopted() && !vote.after(events).Decision.IsAdopted() {
-			dropped, err := takeBackTasks(vote, load, cmp.Or(cmd.OccurredAt, timestamppb.New(now)))
-			if err != nil {
-				return nil, err
-			}
-			changes = append(changes, dropped...)
+		ofTasks, err := updateTasksOfOutcome(vote, events, load, cmp.Or(cmd.OccurredAt, timestamppb.New(now)))
+		if err != nil {
+			return nil, err
 		}
+		changes = append(append(changes, SideEffect{key, events}), ofTasks...)
 	}
 
 	return changes, nil

@@ -26,7 +26,7 @@ import (
 //	calling off        drops the outcome's open tasks, and TakeBackStep undoes that
 //	SendLetter         sends the letter's new requests, and TakeBackLetter undoes that
 //	AnswerCircle       notes in the item of a round that the participant spoke on it
-//	corrects           moves the outcome's tasks with it, or drops them if it no longer passes
+//	corrects           moves the outcome's tasks with it, and drops them for as long as it does not pass
 //	CorrectAttendance  corrects who was there for the session's outcomes
 //	StrikeDecision     drops the open tasks of a count of slips that was entered wrongly
 //	CloseSession       suspends the session's open votes that have no deadline of their own
@@ -36,7 +36,7 @@ import (
 //	EndMembership      removes the person from the open sessions
 //	OpenQuestionnaire  links the questionnaire to its agenda item, if it has one
 //	DeclareCapacity    records a participant's first stakeholder group in the current session and its votes
-//	CorrectDecision    ends the approval of the minutes, like the other corrections
+//	CorrectDecision    ends the approval of the minutes, like the other corrections, and treats tasks as corrects does
 //	CorrectSession     notes in each outcome whether it raises a role, and so does CorrectContributions
 //	AdoptMinutes       gives agreements the sides that were stated since, as several commands do (addedsides.go)
 //
@@ -88,12 +88,16 @@ func sideEffectsByCommand(
 	case corrects(cmd):
 		return followCorrection(target, ownEvents, load, cmp.Or(cmd.OccurredAt, at))
 	case cmd.GetStrikeDecision().GetMiscounted():
-		return takeBackTasks(target, load, at)
+		return updateTasksOfOutcome(target, ownEvents, load, at)
 	case cmd.GetCorrectSession() != nil:
 		return markRaisedRoles(target, target.Key, cmd, ownEvents, load, now)
 	}
 	if corrected, ok := correctedSession(target.Key, cmd); ok {
 		ended, err := endApproval(target, cmd, corrected, load, at)
+		if err == nil && cmd.GetCorrectDecision() != nil {
+			ofTasks, err := updateTasksOfOutcome(target, ownEvents, load, at)
+			return append(ended, ofTasks...), err
+		}
 		if err != nil || target.Kind != Item {
 			return ended, err
 		}
@@ -123,8 +127,8 @@ func sideEffectsByCommand(
 		*commandv1.Command_RecordMemberRequest:
 		begun, begunErr := beginInSession(target, cmd, ownEvents[0].OccurredAt, load)
 		replaced, replacedErr := giveWay(target, cmd, ownEvents, load, cmp.Or(cmd.OccurredAt, at))
-		dropped, tasksErr := dropTasksIfRejected(target, cmd, ownEvents, load)
-		return append(append(replaced, begun), dropped...), cmp.Or(begunErr, replacedErr, tasksErr)
+		ofTasks, tasksErr := updateTasksOfOutcome(target, ownEvents, load, ownEvents[0].OccurredAt)
+		return append(append(replaced, begun), ofTasks...), cmp.Or(begunErr, replacedErr, tasksErr)
 	case *commandv1.Command_TakeBackOutcome:
 		if target.Decision.InPlaceOf != "" {
 			return standAgain(target, ownEvents[0], load)
@@ -136,7 +140,7 @@ func sideEffectsByCommand(
 		ofMeeting, meetingErr := outdateApprovals(target.Key, cmd, ownEvents[0].AfterClose, load, at)
 		return append(ofDecision, ofMeeting...), cmp.Or(decisionErr, meetingErr)
 	case *commandv1.Command_RecordFollowUp, *commandv1.Command_TakeBackStep:
-		ofGroup, groupErr := updateTasksOfOutcome(target, cmd, ownEvents, load, at)
+		ofGroup, groupErr := updateTasksOfOutcome(target, ownEvents, load, at)
 		ofMeeting, meetingErr := outdateApprovals(target.Key, cmd, ownEvents[0].AfterClose, load, at)
 		return append(ofGroup, ofMeeting...), cmp.Or(groupErr, meetingErr)
 	case *commandv1.Command_DescribeItem:

@@ -8,6 +8,7 @@ import (
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/initiative"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -41,7 +42,7 @@ func completeCorrection(
 	was, is := vote.Decision, vote.after(events).Decision
 	keepsSteps := func(e *eventv1.Event) bool { return e.GetDecisionCorrected().GetRestatement().GetKeepsSteps() }
 	if !slices.ContainsFunc(events, keepsSteps) {
-		events = append(events, keepTasks(vote, group.Initiative, events)...)
+		events = append(events, keepTasks(vote, group, events)...)
 	}
 	events = append(events, sidesOfNewOutcome(vote, events, actor, meeting, group)...)
 
@@ -73,14 +74,17 @@ func asksTheRoom(vote *decision.State) bool {
 func followCorrection(
 	vote *Aggregate, ownEvents []*eventv1.Event, load Load, at *timestamppb.Timestamp,
 ) (changes []SideEffect, err error) {
-	was, is := vote.Decision, vote.after(ownEvents).Decision
-	if was.IsAdopted() && !is.IsAdopted() {
-		changes, err = takeBackTasks(vote, load, at)
-	} else if was.Item != is.Item {
-		changes, err = moveTasksToItem(vote, is.Item, load, at)
+	groupKey, _ := vote.InitiativeKey()
+	group, err := load(groupKey)
+	if err != nil {
+		return nil, err
 	}
-	if err != nil || is.Phase != decision.Closed || was.Item == is.Item && was.Phase == decision.Closed {
-		return changes, err
+
+	was, is := vote.Decision, vote.after(ownEvents).Decision
+	moved := moveTasksToItem(group.Initiative, vote, is.Item, at)
+	changes = changesOf(groupKey, append(moved, dropOrReopenTasks(group.after(moved).Initiative, vote, is, at)...))
+	if is.Phase != decision.Closed || was.Item == is.Item && was.Phase == decision.Closed {
+		return changes, nil
 	}
 
 	authors, err := addAbsentAuthors(vote, is.Item, load)
@@ -91,22 +95,16 @@ func followCorrection(
 }
 
 // moveTasksToItem leaves a task that another meeting or another item gave to the outcome.
-func moveTasksToItem(vote *Aggregate, item string, load Load, at *timestamppb.Timestamp) ([]SideEffect, error) {
-	groupKey, _ := vote.InitiativeKey()
-	group, err := load(groupKey)
-	if err != nil {
-		return nil, err
-	}
-
-	var events []*eventv1.Event
-	for _, task := range group.Initiative.TasksOf(vote.ID) {
-		if task.Item == vote.Decision.Item && task.Session == vote.sessionKey().ID {
+func moveTasksToItem(
+	group *initiative.State, vote *Aggregate, item string, at *timestamppb.Timestamp,
+) (events []*eventv1.Event) {
+	for _, task := range group.Tasks {
+		isOfOutcome := task.Decision == vote.ID && task.Item == vote.Decision.Item && task.Session == vote.sessionKey().ID
+		isGone := task.End == eventv1.TaskEnd_TASK_END_DROPPED && !task.WentWithOutcome()
+		if isOfOutcome && !isGone && task.Item != item {
 			task.Item = item
 			events = append(events, moveTasks(vote.ID, at, task)...)
 		}
 	}
-	if events == nil {
-		return nil, nil
-	}
-	return []SideEffect{{Key: groupKey, Events: events}}, nil
+	return events
 }

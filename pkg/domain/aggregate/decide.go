@@ -251,7 +251,7 @@ func completeVoteEvents(
 			return nil, err
 		}
 	} else if cmd.GetRecordAgreement().GetReplace() || cmd.GetCorrectDecision() != nil {
-		events = append(events, keepTasks(vote, group.Initiative, events)...)
+		events = append(events, keepTasks(vote, group, events)...)
 	}
 
 	if cmd.GetRecordAgreement() != nil || cmd.GetRecordOutsideDecision() != nil {

@@ -14,7 +14,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// This file drops the open tasks of an outcome that the group gives up, and reopens them if it goes on after all.
+// This file drops the open tasks of an outcome that no longer stands, and reopens them if it stands again. Both a step
+// and a correction can do either, so no text is destroyed (docs/rules/requests.md).
 
 func mayGiveUpOrResume(cmd *commandv1.Command) bool {
 	step := cmd.GetRecordFollowUp().GetStep()
@@ -22,61 +23,82 @@ func mayGiveUpOrResume(cmd *commandv1.Command) bool {
 		cmd.GetTakeBackStep() != nil
 }
 
+func stands(outcome *decision.State) bool {
+	return outcome.IsAdopted() && !decision.HistoryOf(outcome).Stage.IsGivenUp()
+}
+
+// updateTasksOfOutcome returns what the events of an outcome do to its tasks.
 func updateTasksOfOutcome(
-	vote *Aggregate, cmd *commandv1.Command, steps []*eventv1.Event, load Load, at *timestamppb.Timestamp,
+	vote *Aggregate, ownEvents []*eventv1.Event, load Load, at *timestamppb.Timestamp,
 ) ([]SideEffect, error) {
-	if !mayGiveUpOrResume(cmd) {
+	changed := vote.after(ownEvents).Decision
+	if stands(vote.Decision) == stands(changed) {
 		return nil, nil
 	}
+
 	groupKey, _ := vote.InitiativeKey()
 	group, err := load(groupKey)
 	if err != nil {
 		return nil, err
 	}
+	return changesOf(groupKey, dropOrReopenTasks(group.Initiative, vote, changed, at)), nil
+}
+
+func changesOf(key Key, events []*eventv1.Event) []SideEffect {
+	if len(events) == 0 {
+		return nil
+	}
+	return []SideEffect{{Key: key, Events: events}}
+}
+
+// dropOrReopenTasks returns the group's events for an outcome that gets the state changed.
+func dropOrReopenTasks(
+	group *initiative.State, vote *Aggregate, changed *decision.State, at *timestamppb.Timestamp,
+) []*eventv1.Event {
+	stood, willStand := stands(vote.Decision), stands(changed)
+	isStep := vote.Decision.IsAdopted() && changed.IsAdopted()
+	if isStep && !willStand {
+		at = timestamppb.New(decision.HistoryOf(changed).Ending.Written())
+	}
 
 	var facts []proto.Message
-	switch was, is := decision.HistoryOf(vote.Decision), decision.HistoryOf(vote.after(steps).Decision); {
-	case !was.Stage.IsGivenUp() && is.Stage.IsGivenUp():
-		facts, at = dropOpenTasks(group.Initiative, vote), timestamppb.New(is.Ending.Written())
-	case was.Stage.IsGivenUp() && !is.Stage.IsGivenUp():
-		facts = reopenTasks(group.Initiative, vote)
-	}
-	if len(facts) == 0 {
-		return nil, nil
-	}
-	return []SideEffect{{Key: groupKey, Events: decider.Events(at, facts...)}}, nil
-}
-
-func dropOpenTasks(group *initiative.State, vote *Aggregate) (facts []proto.Message) {
-	for _, task := range group.TasksOf(vote.ID) {
-		if task.Open() {
-			facts = append(facts, &eventv1.TaskEnded{Number: task.Number, End: eventv1.TaskEnd_TASK_END_DROPPED, AfterMeeting: true})
-		}
-	}
-	return facts
-}
-
-// reopenTasks knows the tasks that went with the outcome by the time of their end, at which a step was written.
-func reopenTasks(group *initiative.State, vote *Aggregate) (facts []proto.Message) {
-	steps := slices.Concat(vote.Decision.Acts, vote.Decision.CorrectedActs)
 	for _, task := range group.Tasks {
-		endedIt := func(step decision.Act) bool { return !step.FromTasks && step.Written().Equal(task.EndedAt) }
-		if task.Decision != vote.ID || task.End != eventv1.TaskEnd_TASK_END_DROPPED || !slices.ContainsFunc(steps, endedIt) {
-			continue
+		// Only a corrected result changes minutes, and only those of the outcome's own meeting.
+		isAfterMeeting := isStep || task.Session != vote.sessionKey().ID
+		switch {
+		case task.Decision != vote.ID, stood == willStand:
+		case stood && task.Open():
+			facts = append(facts, &eventv1.TaskEnded{
+				Number: task.Number, End: eventv1.TaskEnd_TASK_END_DROPPED, WithOutcome: true, AfterMeeting: isAfterMeeting,
+			})
+		case willStand && wentWithOutcome(task, vote.Decision) && !hasOnlyErasedPeople(group, task):
+			facts = append(facts, reopenTask(group, task, isAfterMeeting))
 		}
-
-		people := slices.DeleteFunc(task.People(), group.IsErased)
-		if len(people) == 0 && task.Participant != "" { // the erasure would have dropped it
-			continue
-		}
-
-		reopened := &eventv1.TaskTaken{
-			Number: task.Number, Due: task.Due, Session: task.Session, Item: task.Item, Decision: vote.ID, AfterMeeting: true,
-		}
-		if people = slices.DeleteFunc(people, group.IsFormer); len(people) > 0 {
-			reopened.Participant, reopened.Others = people[0], people[1:]
-		}
-		facts = append(facts, reopened)
 	}
-	return facts
+	return decider.Events(at, facts...)
+}
+
+// wentWithOutcome knows a task of version 1.8.0 or earlier by the time of its end, at which a step was written.
+func wentWithOutcome(task initiative.Task, outcome *decision.State) bool {
+	endedIt := func(step decision.Act) bool { return !step.FromTasks && step.Written().Equal(task.EndedAt) }
+	return task.WentWithOutcome() || task.End == eventv1.TaskEnd_TASK_END_DROPPED &&
+		slices.ContainsFunc(slices.Concat(outcome.Acts, outcome.CorrectedActs), endedIt)
+}
+
+// hasOnlyErasedPeople reports whether an erasure would have dropped the task, had it been open.
+func hasOnlyErasedPeople(group *initiative.State, task initiative.Task) bool {
+	return task.Participant != "" && len(slices.DeleteFunc(task.People(), group.IsErased)) == 0
+}
+
+func reopenTask(group *initiative.State, task initiative.Task, isAfterMeeting bool) *eventv1.TaskTaken {
+	reopened := &eventv1.TaskTaken{
+		Number: task.Number, Due: task.Due, Session: task.Session, Item: task.Item, Decision: task.Decision,
+		AfterMeeting: isAfterMeeting,
+	}
+
+	isGone := func(person string) bool { return group.IsErased(person) || group.IsFormer(person) }
+	if people := slices.DeleteFunc(task.People(), isGone); len(people) > 0 {
+		reopened.Participant, reopened.Others = people[0], people[1:]
+	}
+	return reopened
 }

@@ -67,20 +67,12 @@ func updateDecisionsOfTasks(
 	return changes, nil
 }
 
-// keepTasks returns the events that give a replaced or corrected outcome the result of its tasks.
-func keepTasks(vote *Aggregate, group *initiative.State, replacement []*eventv1.Event) []*eventv1.Event {
-	facts := vote.after(replacement).Decision.FollowTasks(group.TaskProgress(vote.ID))
-	return decider.Events(replacement[0].OccurredAt, facts...)
-}
-
-// dropTasksIfRejected takes back the tasks of an outcome that a failed show of hands replaces.
-func dropTasksIfRejected(
-	vote *Aggregate, cmd *commandv1.Command, replacement []*eventv1.Event, load Load,
-) ([]SideEffect, error) {
-	if cmd.GetRecordAgreement().GetHands() == nil || vote.after(replacement).Decision.IsAdopted() {
-		return nil, nil
-	}
-	return takeBackTasks(vote, load, replacement[0].OccurredAt)
+// keepTasks returns the events that give a replaced or corrected outcome the result of its tasks, including those
+// that return with it.
+func keepTasks(vote, group *Aggregate, replacement []*eventv1.Event) []*eventv1.Event {
+	changed, at := vote.after(replacement).Decision, replacement[0].OccurredAt
+	group = group.after(dropOrReopenTasks(group.Initiative, vote, changed, at))
+	return decider.Events(at, changed.FollowTasks(group.Initiative.TaskProgress(vote.ID))...)
 }
 
 // takeBackTasks also ends the tasks that were dropped before, because their texts often repeat the wording.

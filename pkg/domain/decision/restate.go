@@ -138,6 +138,14 @@ func (s *State) restate(wanted restatement, room Room, now time.Time) ([]*eventv
 	recorded = withoutWhatStays(recorded, how)
 	s.askMembersAgain(recorded, room, diff, now)
 
+	if !how.KeepsSteps {
+		restored, err := s.stepsToRestore(changed)
+		if err != nil {
+			return nil, err
+		}
+		recorded = append(recorded, restored...)
+	}
+
 	facts := append(s.stepsToDrop(how), &eventv1.DecisionCorrected{KeepsDisputes: len(s.Disputes) > 0, Restatement: how})
 	events := append(decider.Events(timestamppb.New(s.ClosedAt), facts...), recorded...)
 	for _, event := range events {
@@ -249,21 +257,6 @@ func (s *State) askMembersAgain(recorded []*eventv1.Event, room Room, diff diffe
 			opened.AnswersUntil = timestamppb.New(until)
 		}
 	}
-}
-
-// stepsToDrop takes back the steps that do not fit another kind or result. What only followed from the terms or from
-// tasks leaves no trace, and neither does a slip of the meeting.
-func (s *State) stepsToDrop(how *eventv1.Restatement) (facts []proto.Message) {
-	if how.KeepsSteps {
-		return nil
-	}
-
-	for _, act := range s.Acts {
-		isDerived := act.FromTasks || act.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE && act.WrittenAt == nil
-		isSlip := how.WithoutTrace && act.InSession != ""
-		facts = append(facts, &eventv1.ActTakenBack{Sequence: act.Seq, Kind: act.Kind, Corrected: !isDerived && !isSlip})
-	}
-	return facts
 }
 
 // beginRestating follows the reset of foldCorrection. old is the state before it.

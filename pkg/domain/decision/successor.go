@@ -52,23 +52,32 @@ func CarryOver(old *State) (events []*eventv1.Event, err error) {
 			continue
 		}
 
-		carried := &eventv1.ActCarriedOver{
-			Act: proto.CloneOf(act.ActRecorded), Sequence: act.Seq, Actor: act.Actor,
-			TextsIn: cmp.Or(act.Words.Commit, act.Body.Commit),
-		}
-		carried.Act.Reason, carried.Act.Ratifier, carried.Act.FirstRecorded = nil, nil, 0
-		carried.SealedTexts, err = proto.Marshal(&eventv1.ActRecorded{Reason: act.Words.Sealed, Ratifier: act.Body.Sealed})
+		carried, err := carriedOver(act)
 		if err != nil {
-			return nil, fmt.Errorf("encode the texts of a step: %w", err)
+			return nil, err
 		}
 
-		facts := []proto.Message{carried}
+		events = append(events, carried)
 		if i < len(old.CorrectedActs) {
-			facts = append(facts, &eventv1.ActTakenBack{Sequence: act.Seq, Kind: act.Kind, Corrected: true, Mistaken: act.Mistaken})
+			corrected := &eventv1.ActTakenBack{Sequence: act.Seq, Kind: act.Kind, Corrected: true, Mistaken: act.Mistaken}
+			events = append(events, eventv1.NewEvent(carried.OccurredAt, corrected))
 		}
-		events = append(events, decider.Events(timestamppb.New(act.At), facts...)...)
 	}
 	return events, nil
+}
+
+func carriedOver(act Act) (*eventv1.Event, error) {
+	texts, err := proto.Marshal(&eventv1.ActRecorded{Reason: act.Words.Sealed, Ratifier: act.Body.Sealed})
+	if err != nil {
+		return nil, fmt.Errorf("encode the texts of a step: %w", err)
+	}
+
+	carried := &eventv1.ActCarriedOver{
+		Act: proto.CloneOf(act.ActRecorded), Sequence: act.Seq, Actor: act.Actor,
+		TextsIn: cmp.Or(act.Words.Commit, act.Body.Commit), SealedTexts: texts,
+	}
+	carried.Act.Reason, carried.Act.Ratifier, carried.Act.FirstRecorded = nil, nil, 0
+	return eventv1.NewEvent(timestamppb.New(act.At), carried), nil
 }
 
 func foldCarriedOver(s *State, e *eventv1.ActCarriedOver, f decider.Fact) {
@@ -77,5 +86,6 @@ func foldCarriedOver(s *State, e *eventv1.ActCarriedOver, f decider.Fact) {
 		act.Reset() // the step counts without its texts, as after an erasure
 	}
 	proto.Merge(act, e.Act)
+	s.endSettingAside(e)
 	s.foldAct(act, f.Event.OccurredAt.AsTime(), decider.Fact{Seq: e.Sequence, Commit: e.TextsIn, Actor: e.Actor})
 }

@@ -98,8 +98,12 @@ func (s *State) foldTakenBack(e *eventv1.ActTakenBack) {
 	}
 
 	if e.Corrected {
-		s.CorrectedActs = append(slices.Clip(s.CorrectedActs), s.Acts[i])
-		s.CorrectedActs[len(s.CorrectedActs)-1].Mistaken = e.Mistaken
+		corrected := s.Acts[i]
+		corrected.Mistaken = e.Mistaken
+		if e.SetAside {
+			corrected.SetAsideFrom = s.kindAndAddressee()
+		}
+		s.CorrectedActs = append(slices.Clip(s.CorrectedActs), corrected)
 	}
 	s.Acts = slices.Delete(slices.Clone(s.Acts), i, i+1)
 	for ; i < len(s.Acts); i++ {

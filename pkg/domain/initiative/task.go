@@ -45,6 +45,7 @@ type Task struct {
 	// doneRank orders the tasks that are done as the log does. Their times cannot, because entries may arrive late.
 	doneRank           int
 	leavesDecisionOpen bool
+	wentWithOutcome    bool
 	// Copies of a task share these lists, so replace a list instead of modifying it.
 	others      []string
 	reviews     []TaskReview
@@ -63,6 +64,9 @@ func (t *Task) LateChanges() late.Changes { return t.lateChanges }
 
 // Open reports whether the task is still to be done.
 func (t *Task) Open() bool { return followup.IsOpenTask(t.End) }
+
+// WentWithOutcome reports whether the task is dropped only because its outcome no longer stands.
+func (t *Task) WentWithOutcome() bool { return t.wentWithOutcome && !t.Open() }
 
 // People returns everyone who does the task.
 func (t *Task) People() []string {
@@ -278,7 +282,7 @@ func (s *State) evolveTaskTaken(e *eventv1.TaskTaken, f decider.Fact) {
 	task.others, task.Decision = e.Others, e.Decision
 	task.lateChanges = task.lateChanges.With(f, change, e.Item)
 	if !e.KeepsEnd {
-		task.End, task.EndedAt = eventv1.TaskEnd_TASK_END_UNSPECIFIED, time.Time{}
+		task.End, task.EndedAt, task.wentWithOutcome = eventv1.TaskEnd_TASK_END_UNSPECIFIED, time.Time{}, false
 	}
 	if e.Text != nil {
 		task.Text, task.textKeys = f.SealedText("text", e.Text), slices.Concat(task.textKeys, decider.Keys(e.Text))
@@ -323,7 +327,7 @@ func (s *State) evolveTaskEnded(e *eventv1.TaskEnded, f decider.Fact) {
 		task.doneRank, task.leavesDecisionOpen = s.tasksDone, e.LeavesDecisionOpen
 	}
 
-	task.End, task.EndedAt = e.End, at
+	task.End, task.EndedAt, task.wentWithOutcome = e.End, at, e.WithOutcome
 	if e.End == eventv1.TaskEnd_TASK_END_DROPPED {
 		task.lateChanges = task.lateChanges.With(f, late.TaskDropped, task.Item)
 	}

@@ -33,7 +33,7 @@ export function Miscount({ here: { workspace, view }, d }: { here: Here; d: Deci
         <b>{own(asks(d))}</b>
       </p>
       <p>
-        {t("web/miscount-what")} {openTasksOf(view, d).length > 0 && t("web/change-drops-tasks")}
+        {t("web/miscount-what")} {openTasksOf(view, d).length > 0 && t("web/miscount-drops-tasks")}
       </p>
     </Form>
   );

@@ -154,6 +154,7 @@ function outcomeOf(view: SessionViewJson, name: Unsent["name"], command: Recordi
 }
 
 // withOutcome puts an outcome under its item. Its tasks move with it, and the open ones go if it failed.
+// Only the server can bring back those that it has dropped.
 function withOutcome(view: SessionViewJson, outcome: DecisionViewJson, inPlaceOf?: string): SessionViewJson {
   const giveWay = (d: DecisionViewJson): DecisionViewJson =>
     d.id === inPlaceOf ? { ...d, summary: { ...d.summary, label: "replaced" }, correctable: {} } : d;
