@@ -169,6 +169,9 @@ func (p *importPlan) correctDecision(itemIndex, decisionIndex int, recorded reco
 	inFile.Acts = slices.Concat(acts.stated, acts.later)
 	if !slices.Contains(p.baseline.HeldHere, inFile.ID) { // past minutes go on following the standing rule
 		inFile.Charter = fileDecision.Charter
+		if !p.changesVotersSide(inFile.ID) && differsOnlyInWording(fileDecision, recorded.Decision) {
+			inFile.restoreWithheldCount(fileDecision)
+		}
 	}
 
 	if len(newReasons) == 0 {

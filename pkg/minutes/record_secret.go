@@ -7,7 +7,7 @@ import (
 )
 
 // An export has only the numbers of a secret vote that readers get (docs/rules/secret.md). This file removes the
-// others, and keeps such a file from counting as a correction.
+// others, and keeps such a file from changing them.
 
 // withholdSecretCount states the outcome if it no longer follows from the file.
 func (d *Decision) withholdSecretCount(vote *decision.State) {
@@ -57,5 +57,27 @@ func withRecordedCount(d, recorded Decision, outcome Outcome) Decision {
 		}
 	}
 
+	return d
+}
+
+// restoreWithheldCount keeps a file that corrects something else from removing the numbers that an export lacks. full
+// is d after withRecordedCount.
+func (d *Decision) restoreWithheldCount(full Decision) {
+	d.Tally, d.TallyByConstituency, d.Options = full.Tally, full.TallyByConstituency, full.Options
+	if full.StatedOutcome == "" { // the export states it only in place of those numbers
+		d.StatedOutcome = ""
+	}
+}
+
+func differsOnlyInWording(a, b Decision) bool {
+	return equalJSON(a.WithoutWording(), b.WithoutWording())
+}
+
+// WithoutWording returns a copy without the question, the amendments and the titles of the options.
+func (d Decision) WithoutWording() Decision {
+	d.Question, d.Amendments, d.Options = "", nil, slices.Clone(d.Options)
+	for i := range d.Options {
+		d.Options[i].Title = ""
+	}
 	return d
 }

@@ -6,8 +6,10 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"google.golang.org/protobuf/testing/protocmp"
 
 	"tavolo/pkg/minutes"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 // secretMinutes has one secret vote, in which six service users and six professionals took part.
@@ -76,6 +78,17 @@ func TestExportOfSecretVote_WithholdsNumbersAndKeepsOutcome(t *testing.T) {
 			checkNoSteps(t, "the original", original, record.recorded())
 			checkNoSteps(t, "the export", exported, record.recorded())
 			checkNoSteps(t, "the export in another Tavolo", exported, elsewhere.recorded())
+
+			counted := record.outcome().ReportedTotals()
+			exported.Items[0].Decisions[0].Question = "Open on Saturdays"
+			for _, step := range minutes.Steps(exported, record.recorded(), idsAsPseudonyms(exported)) {
+				step.Command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT}
+				seal(step.Command.ProtoReflect())
+				record.execute(step.Command)
+			}
+			if d := cmp.Diff(counted, record.outcome().ReportedTotals(), protocmp.Transform()); d != "" {
+				t.Errorf("totals after a corrected wording (-before +after):\n%s", d)
+			}
 		})
 	}
 }

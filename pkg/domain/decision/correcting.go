@@ -66,8 +66,10 @@ func correct(
 			return nil, decider.Refuse("decision/sources-fixed")
 		}
 
-		// A step has no actor of its own, but unnamed voters are accepted only if the actor is an import.
-		if len(step.GetOpenVoting().GetUnnamed()) > 0 && isImport(actor) {
+		// A step has no actor of its own, but only an import can have unnamed voters, or options without a ballot box.
+		needsImport := len(step.GetOpenVoting().GetUnnamed()) > 0 ||
+			len(step.GetWriteCharter().GetOptions()) > 0 && !s.heldInTavolo
+		if needsImport && isImport(actor) {
 			step = proto.CloneOf(step)
 			step.Actor = actor
 		}
