@@ -101,6 +101,9 @@ func (c *comparing) apply(cmd *commandv1.Command, events []*eventv1.Event) error
 		return err
 	}
 	c.is = fold(&State{}, events)
+	if c.was.isPastVote() && c.is.IsAgreement() { // the record would say that no one was against
+		return decider.Refuse("decision/not-correctable")
+	}
 	if c.heir = c.is; !CorrectsWording(c.was, c.is) {
 		c.heir = fold(c.was.Clone(), decider.Events(timestamppb.New(c.now), replaced))
 	}

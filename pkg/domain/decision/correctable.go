@@ -30,8 +30,8 @@ func (s *State) Correctable(id string, now time.Time) *commandv1.Correctable {
 		inMeeting.Removal, afterClose.Removal = s.checkMiscount(false) == nil, s.checkMiscount(true) == nil
 	}
 
-	// Members voted on the words of a formal vote, so nothing takes its place.
-	afterClose.Replacement = !afterClose.Wording && !s.isFormalVote() && s.mayGiveWay()
+	// Members voted on the words of a formal vote, and the notebook could not restate the count of a past one.
+	afterClose.Replacement = !afterClose.Wording && !s.isFormalVote() && !s.isPastVote() && s.mayGiveWay()
 
 	correctable := &commandv1.Correctable{InMeeting: inMeeting, AfterClose: afterClose}
 	if s.isOfNotebook() {
@@ -43,6 +43,13 @@ func (s *State) Correctable(id string, now time.Time) *commandv1.Correctable {
 
 func (s *State) isFormalVote() bool {
 	return s.heldInTavolo && s.Phase == Closed && !s.IsRecordedWhole()
+}
+
+// IsFromPastMinutes reports whether an import recorded the outcome.
+func (s *State) IsFromPastMinutes() bool { return s.hasOutcome() && !s.heldInTavolo }
+
+func (s *State) isPastVote() bool {
+	return s.IsFromPastMinutes() && s.Phase == Closed && !s.IsRecordedWhole()
 }
 
 // narrow takes from the parts what the comparison would refuse. Another kind or result leaves an outcome no steps.

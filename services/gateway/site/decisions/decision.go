@@ -350,6 +350,7 @@ func (p *Page) addLinks(loc doc.Locale, input Input) {
 	isClosed := view.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED
 	label := outcometext.LabelOf(view.Summary)
 
+	addIf(input.Facilitates && view.FromPastMinutes, "page/past-correct", "/correct")
 	addIf(input.Facilitates && label == decision.LabelWaiting, "page/letter-open", "/request")
 	addIf(input.IsAddressee && !awaitsAnswer(view), "page/confirm-correct", "/confirm")
 	if leadsMeeting && label.IsAdopted() && !input.GroupHasEnded {

@@ -17,6 +17,7 @@ var Routes = []site.Route{
 	{Path: "/w/{workspace}/d/{decision}/why", Get: site.SignedIn(showRoleExplanations)},
 	{Path: "/w/{workspace}/d/{decision}/happened", Get: site.SignedIn(showHappened), Post: recordHappened},
 	site.FormPageRoute("/w/{workspace}/d/{decision}/change", loadChangeFormPage),
+	{Path: "/w/{workspace}/d/{decision}/correct", Get: site.SignedIn(showPastOutcome), Post: savePastOutcome},
 	{Path: "/w/{workspace}/d/{decision}/ballot", Get: showBallot, Post: castBallot, RefusePost: showBallotError},
 	{Path: "/w/{workspace}/d/{decision}/ballot/recorded", Get: showRecordedBallots},
 }

@@ -1,8 +1,6 @@
 package minutes
 
 import (
-	"bytes"
-	"fmt"
 	"net/http"
 	"net/url"
 	"strings"
@@ -12,14 +10,12 @@ import (
 	"tavolo/pkg/minutes"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
-	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
 )
 
-// This file has the form that gives a past meeting its true day. It imports the meeting's own minutes file with that
-// day, so the correction is the one that a file makes (docs/rules/corrections.md).
+// This file has the form that gives a past meeting its true day (docs/rules/corrections.md).
 
 func dayPage(r *site.Request, values url.Values, problem string) forms.Page {
 	day := forms.Field{Label: r.Say("page/day-true"), Value: values.Get("when"), Required: true}
@@ -82,27 +78,13 @@ func saveDay(r *site.Request) error {
 }
 
 func importOnDay(r *site.Request, day time.Time, reason string) (*commandv1.Receipt, error) {
-	export, err := rpc.ExportMinutes.Call(r.Context(), r.API, &apiv1.ExportMinutesRequest{
-		Workspace: r.Workspace(), Session: r.PathValue("session"), AtLeastSequence: r.MinSequence(), WithLaterChanges: true,
-	})
+	file, err := site.LoadMinutesFile(r, r.PathValue("session"))
 	if err != nil {
 		return nil, err
 	}
 
-	name := r.Say("page/minutes") + ".json"
-	file, err := minutes.Parse(name, export.File)
-	if err != nil {
-		return nil, fmt.Errorf("read the exported minutes: %w", err)
-	}
 	moveToDay(file, day)
-
-	var moved bytes.Buffer
-	if err := minutes.Write(&moved, file, "json"); err != nil {
-		return nil, fmt.Errorf("write the minutes with their new day: %w", err)
-	}
-	return rpc.ImportMinutes.Call(r.Context(), r.API, &apiv1.ImportMinutesRequest{
-		Name: name, File: moved.Bytes(), Because: reason, Replace: true,
-	})
+	return site.CorrectWithFile(r, file, reason)
 }
 
 // moveToDay moves what happened during the meeting, and keeps its times of day. Later steps have days of their own.

@@ -112,6 +112,7 @@ const visits = {
   "/w/{workspace}/s/{session}/minutes": [mainPage(), ofMember({ session: running })],
   "/w/{workspace}/s/{session}/minutes/send": [{ whole }],
   "/w/{workspace}/s/{session}/erase": [{ whole }],
+  "/w/{workspace}/d/{decision}/correct": [{ whole }],
   "/w/{workspace}/s/{session}/minutes/annex": [ofMember()],
   "/w/{workspace}/s/{session}/minutes/large": [{ isAlias: true }],
   "/w/{workspace}/s/{session}/lead": [ofMember({ session: running })],

@@ -279,7 +279,10 @@ test("Without a connection all kinds are written, changed and taken back", async
   await beginTask("Un altro sbaglio");
   await press("Nessuno è contrario");
   await press("Cambia: Uno sbaglio.", page);
-  await press("Togli dal verbale, con i suoi impegni aperti");
+  for (const answer of ["dismiss", "accept"]) {
+    page.once("dialog", (question) => question[answer]());
+    await press("Togli dal verbale, con i suoi impegni aperti");
+  }
 
   const rows = async () => {
     const texts = await page.locator(".topic-outcomes > li").allInnerTexts();

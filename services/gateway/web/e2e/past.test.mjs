@@ -440,3 +440,51 @@ Si decide all'unanimità di andare in treno.`);
   await page.goto(`${tavolo.base}${group}/membership`);
   assert.match(await page.locator("main").innerText(), /Alba Rupe.? – Non è più nel gruppo\n/);
 });
+
+test("a recorded vote keeps its totals when its text is tidied, and can be recounted and removed", async () => {
+  const session = `${initiative}:pulmino`;
+  const charter = { rule: { method: "majority" } };
+  const vote = { present_count: 7, tally: { for: 6, against: 1 }, stated_outcome: "adopted" };
+  const file = JSON.stringify({
+    format: "tavolo-minutes/1",
+    department: { id: workspace },
+    initiative: { id: initiative, title: "Orari del Centro diurno" },
+    session: { id: "pulmino", opened_at: "2024-03-12", closed_at: "2024-03-12", present_count: 7 },
+    participants: [],
+    items: [{ id: "pulmino", title: "Gite", decision: { id: "d1", question: "Il pulmno.", charter, ...vote } }],
+  });
+  await tavolo.call("MinutesService/ImportMinutes", { name: "pulmino.json", file: btoa(file) });
+  await page.goto(`${tavolo.base}/w/${workspace}/s/${session}/minutes`);
+
+  const votes = async () =>
+    (await recorded(tavolo, workspace, session)).decisions.map(
+      (d) => `${d.question} ${d.tally.for}-${d.tally.against}`,
+    );
+  const toForm = page.getByRole("link", { name: /^Correggi o togli/ });
+  const save = async () => {
+    await page.getByLabel("Perché la correggi?").fill("Ricopiato male.");
+    await button(page, "Salva la correzione").click();
+  };
+
+  await page.getByRole("link", { name: "Correggi appunti e presenze" }).click();
+  await toForm.waitFor();
+  await look("past-correct-row");
+  await toForm.click();
+  await page.getByLabel("Il testo", { exact: true }).fill("Si approva il pulmino.");
+  await look("past-correct");
+  await save();
+  await becomes(async () => (await votes()).join(), "Si approva il pulmino. 6-1");
+
+  await toForm.click();
+  await page.getByLabel("Favorevoli").fill("1");
+  await page.getByLabel("Contrari").fill("6");
+  await page.getByLabel("L'esito scritto nel verbale").selectOption("rejected");
+  await save();
+  await becomes(async () => (await votes()).join(), "Si approva il pulmino. 1-6");
+
+  await toForm.click();
+  await page.locator("summary", { hasText: "Togli dal verbale" }).click();
+  await page.getByLabel("Perché la togli?").fill("Era di un altro incontro.");
+  await button(page, "Sì, togli la decisione").click();
+  await becomes(async () => (await votes()).length, 0);
+});

@@ -72,7 +72,7 @@ func (d ViewInput) View(detail Detail, seq uint64, decrypt present.Decrypt) *api
 		RecordedBy: vote.RecordedBy, Answers: vote.AnswersCounted.GetAnswers(),
 		Summary: present.WithTally(present.Summary(vote, d.now, decrypt), vote),
 		Removed: vote.RemovedMembers, WordingFixed: vote.IsAdopted() && vote.IsWordingFixed(),
-		ShowOfHands: vote.ShowOfHands, CorrectedTotals: vote.CorrectedTotals,
+		ShowOfHands: vote.ShowOfHands, CorrectedTotals: vote.CorrectedTotals, FromPastMinutes: vote.IsFromPastMinutes(),
 		Request: present.Request(vote, d.group, decrypt), AskedBy: d.group.CanonicalID(vote.AskedBy),
 		Tasks: present.TasksOfDecision(d.group, d.ID, decrypt),
 

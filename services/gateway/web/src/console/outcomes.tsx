@@ -1,6 +1,7 @@
 // What came of an item: one row for each show of thumbs, for each decision, for a postponement, and for each task.
 import { useContext } from "preact/hooks";
 import type { DecisionViewJson, ItemViewJson, TaskViewJson } from "../gen/tavolo/api/v1/record_pb";
+import { runs } from "../me";
 import { isFromCopy } from "../offline/copy";
 import { aboutWords } from "../parts/about";
 import { Phase, RoleName, StateName } from "../parts/badges";
@@ -77,7 +78,7 @@ function DecisionRow({ book, item, d, activate }: Of & { d: DecisionViewJson; ac
   const what = asks(d);
 
   const allowed = allowedFor(book, d);
-  const keepsWording = book.closed && isVote(d) && !allowed.change && !allowed.replacement;
+  const keepsWording = book.closed && isVote(d) && !allowed.change && !d.fromPastMinutes;
   const lines = [reason && quoted(reason), result, keepsWording ? t("web/row-vote-stays") : ""];
   const sheet = d.summary?.way === "elsewhere" ? "elsewhere" : "agreement";
   const votes = lacksNames(d) && !totalsOf(d) ? t("web/row-without-totals") : tallyWords(d);
@@ -114,6 +115,11 @@ function DecisionRow({ book, item, d, activate }: Of & { d: DecisionViewJson; ac
         >
           {t("web/row-replace")}
         </Button>
+      )}
+      {d.fromPastMinutes && runs(book.workspace, book.initiative) && (
+        <a class="act" href={`${page}/correct`} aria-label={t("web/row-correct-what", { what })}>
+          {t("web/row-correct")}
+        </a>
       )}
       <OfferMiscount here={book} d={d} />
       {!allowed.change && isOutcome(d) && (

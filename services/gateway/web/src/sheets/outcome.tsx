@@ -66,10 +66,13 @@ export function Wording({ id, label, value, set, max = maxWording }: WordingProp
   );
 }
 
+// TakeBack asks before it drops tasks, because their texts are destroyed with the outcome's.
 export function TakeBack({ run, dropsTasks }: { run: (() => void) | undefined; dropsTasks?: boolean | undefined }) {
   if (!run) return null;
+
+  const runIfSure = () => (!dropsTasks || confirm(t("web/sheet-take-back-sure"))) && run();
   return (
-    <Button look="small" class="as-text over-other" onClick={run}>
+    <Button look="small" class="as-text over-other" onClick={runIfSure}>
       {t(dropsTasks ? "web/sheet-take-back-tasks" : "web/sheet-take-back")}
     </Button>
   );

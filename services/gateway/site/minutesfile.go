@@ -1,0 +1,50 @@
+package site
+
+import (
+	"bytes"
+	"fmt"
+
+	"tavolo/pkg/minutes"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/gateway/rpc"
+)
+
+// The forms that correct past minutes change the meeting's own minutes file and import it. So a correction on a screen
+// follows the rules of a file, and gives the same findings (docs/rules/corrections.md).
+
+// LoadMinutesFile returns the record of a session as it is now, even if its minutes are approved.
+func LoadMinutesFile(r *Request, session string) (*minutes.File, error) {
+	export, err := rpc.ExportMinutes.Call(r.Context(), r.API, &apiv1.ExportMinutesRequest{
+		Workspace: r.Workspace(), Session: session, AtLeastSequence: r.MinSequence(), WithLaterChanges: true,
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	file, err := minutes.Parse("export.json", export.File)
+	if err != nil {
+		return nil, fmt.Errorf("read the exported minutes: %w", err)
+	}
+	return file, nil
+}
+
+// EncodeMinutesFile returns a file as the API takes it.
+func EncodeMinutesFile(file *minutes.File) ([]byte, error) {
+	var encoded bytes.Buffer
+	if err := minutes.Write(&encoded, file, "json"); err != nil {
+		return nil, fmt.Errorf("write the corrected minutes: %w", err)
+	}
+	return encoded.Bytes(), nil
+}
+
+// CorrectWithFile imports a changed file from LoadMinutesFile.
+func CorrectWithFile(r *Request, file *minutes.File, reason string) (*commandv1.Receipt, error) {
+	encoded, err := EncodeMinutesFile(file)
+	if err != nil {
+		return nil, err
+	}
+	return rpc.ImportMinutes.Call(r.Context(), r.API, &apiv1.ImportMinutesRequest{
+		Name: r.Say("page/minutes") + ".json", File: encoded, Because: reason, Replace: true,
+	})
+}
