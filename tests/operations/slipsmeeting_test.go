@@ -54,6 +54,7 @@ type runningMeeting struct {
 	subscriber *subscriber
 	electors   []elector
 	erasables  []*erasable
+	pastVote   pastVote
 	tally      *tally
 	markers    int
 }
@@ -273,9 +274,10 @@ func (m *runningMeeting) castBallot() {
 	m.set(voter.ballot, choice.String(), lostByRestore)
 }
 
-// goOn lets an elector vote, changes two drawn things, and adds two of drawn kinds.
+// goOn lets an elector vote, changes a past vote and two drawn things, and adds two of drawn kinds.
 func (m *runningMeeting) goOn() {
 	m.castBallot()
+	m.changePastVote()
 	for range min(2, len(m.erasables)) {
 		m.change(m.erasables[m.random.IntN(len(m.erasables))])
 	}
