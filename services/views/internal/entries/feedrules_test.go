@@ -149,3 +149,40 @@ func TestFeedEntries_FollowTheSidesShownToday(t *testing.T) {
 	server.ShowSides("zz-user-2")
 	viewstest.Equal(t, "roles once two show it", parties(), []string{"standing:present", "users:shown"})
 }
+
+func TestFeedEntries_FollowOnlyWhatThePublicReads(t *testing.T) {
+	t.Parallel()
+
+	first, corrected := []string{"recorded decided"}, []string{"recorded decided", "corrected decided"}
+	for name, test := range map[string]struct {
+		feedRules uint32
+		absent    string
+		want      []string
+	}{
+		"a professional was absent":          {eventv1.LatestFeedRules, "zz-professional-1", first},
+		"one of two who show their side":     {eventv1.LatestFeedRules, "zz-user-1", corrected},
+		"a professional, in an older commit": {2, "zz-professional-1", corrected},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			people := pseudonyms(map[string]int{"professional": 2, "user": 2})
+			server := viewstest.MeetingWithVoters(t, people, features...)
+			server.ServePeople("A bus on Saturdays")
+			server.UseFeedRules(test.feedRules)
+
+			arrivals := &commandv1.SeatParticipants{Workspace: "dsm", Session: "csm:s1"}
+			for _, person := range people {
+				arrivals.Seats = append(arrivals.Seats, &eventv1.ParticipantSeated{Participant: person.Participant})
+			}
+			server.Do(viewstest.Publish(true), &commandv1.SetAgenda{Workspace: "dsm", Session: "csm:s1", Items: []string{"csm:i1"}})
+			server.ShowSides("zz-user-1")
+			server.ShowSides("zz-user-2")
+			server.Do(arrivals, agree(false), closeMeeting("csm:s1"))
+			server.AppendFact(aggregate.Key{Kind: aggregate.Decision, ID: viewstest.FirstDecisionID}, "x1",
+				&eventv1.PresenceNoted{Participant: test.absent})
+
+			viewstest.Equal(t, "entries", kindsAndLabels(server), test.want)
+			expectSameAfterRebuild(t, server)
+		})
+	}
+}

@@ -14,10 +14,10 @@ import (
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/item"
-	"tavolo/pkg/domain/role"
 	"tavolo/pkg/domain/session"
 	"tavolo/pkg/domain/workspace"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/entrycontent"
 	"tavolo/services/views/internal/store"
 	"tavolo/services/views/internal/tables"
 )
@@ -37,7 +37,7 @@ type decisionSnapshot struct {
 	// closedBeforeStrike is set for a struck decision, whose state has no day.
 	closedBeforeStrike time.Time
 
-	computedRoles []role.Judgement // nil until addRoles runs
+	cachedContent *entrycontent.Outcome
 }
 
 // snapshotReader loads the aggregates for the feed entries of one request. If an aggregate did not change between two

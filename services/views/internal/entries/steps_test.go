@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/feed"
@@ -158,4 +159,18 @@ func TestFeedEntries_HaveAMembersRequestWithoutRoles(t *testing.T) {
 	if len(entry.Roles) > 0 || entry.Figures != nil || strings.Contains(entry.String(), "u1") {
 		t.Errorf("entry = %v, want no role, figure, outcome or person", entry)
 	}
+}
+
+func TestFeedEntries_DateAnAnswerWhenItWasGiven(t *testing.T) {
+	t.Parallel()
+
+	server := publicMeeting(t)
+	server.Do(askManagement(), closeMeeting("csm:s1"))
+	answer := report("", yes)
+	answer.Day = italy.DayAfter(server.Now, 3)
+	server.Now = server.Now.AddDate(0, 0, 20)
+	server.Do(live(answer))
+
+	entry := releasedEntries(server)[1]
+	viewstest.Equal(t, "day of the entry", italy.Day(entry.OccurredAt.AsTime()), answer.Day)
 }

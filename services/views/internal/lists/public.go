@@ -147,6 +147,7 @@ func describePublic(ctx context.Context, ws *store.Workspace, rows []publicRow, 
 	})
 }
 
+// findEntries can return more entries than the limit, in any order. They include the newest up to that limit.
 func (r decisionLister) findEntries(
 	ctx context.Context, reader *store.Reader, req *feedv1.FindEntriesRequest,
 ) (*feedv1.FindEntriesResponse, error) {
@@ -164,11 +165,36 @@ func (r decisionLister) findEntries(
 		return nil, err
 	}
 
-	// The followers of a whole group or area also learn that a decision was struck, although no list shows it.
-	var selection listFilter
-	if publiclist.SelectsDecisions(req.Filter) {
-		selection, err = r.selectClosed(ctx, ws, req.Filter)
+	var inGroups listFilter
+	if err := inGroups.whereIn("initiative", groupIDs); err != nil {
+		return nil, err
 	}
+	if !publiclist.SelectsDecisions(req.Filter) {
+		found, _, err := newestEntries(ctx, ws, req, inGroups)
+		return found, err
+	}
+
+	found, err := r.findMatchingEntries(ctx, ws, req, groupIDs)
+	if err != nil {
+		return nil, err
+	}
+
+	// Every strike in these groups is added, whatever the decision said. To match its words or its state would let a
+	// reader find out what was struck.
+	strikes, _, err := readNewest(ctx, ws, req, `entry_by_kind WHERE kind = ? AND EXISTS (
+		SELECT 1 FROM listed WHERE aggregate = entry.decision`+inGroups.condition+`)`,
+		append([]any{int(feedv1.EntryKind_ENTRY_KIND_STRUCK)}, inGroups.args...))
+	if err != nil {
+		return nil, err
+	}
+	found.Sequences = append(found.Sequences, strikes.Sequences...)
+	return found, nil
+}
+
+func (r decisionLister) findMatchingEntries(
+	ctx context.Context, ws *store.Workspace, req *feedv1.FindEntriesRequest, groupIDs []string,
+) (*feedv1.FindEntriesResponse, error) {
+	selection, err := r.selectClosed(ctx, ws, req.Filter)
 	if err = errors.Join(err, selection.whereIn("initiative", groupIDs)); err != nil {
 		return nil, err
 	}
@@ -219,10 +245,17 @@ func newestEntries(
 	if count <= maxRareDecisions {
 		from = `entry_by_decision WHERE decision IN (` + selected + `)`
 	}
+	return readNewest(ctx, ws, req, from, selection.args)
+}
+
+// readNewest takes the name of an index with a WHERE clause, and the arguments of that clause.
+func readNewest(
+	ctx context.Context, ws *store.Workspace, req *feedv1.FindEntriesRequest, from string, args []any,
+) (found *feedv1.FindEntriesResponse, decisions []int64, err error) {
 	// The caller may know its last entry from a version that released it before the close of its meeting.
 	statement := sqlq.On(ctx, ws.DB).Query(`SELECT seq, decision FROM entry INDEXED BY `+from+` AND released > 0
 		AND (released, seq) <= (max(?, coalesce((SELECT released FROM entry WHERE seq = ?), 0)), ?)
-		ORDER BY released DESC, seq DESC LIMIT ?`, slices.Concat(selection.args,
+		ORDER BY released DESC, seq DESC LIMIT ?`, slices.Concat(args,
 		[]any{int64(req.UpToReleased), int64(req.UpToSequence), int64(req.UpToSequence), req.Limit})...)
 
 	found = &feedv1.FindEntriesResponse{}

@@ -15,6 +15,8 @@ import (
 	"tavolo/pkg/eventlog"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
+	"tavolo/services/views/internal/entrycontent"
+	"tavolo/services/views/internal/tables"
 )
 
 // This file maintains the "entry" table, from which the public feeds are built. Each commit of a decision that is of
@@ -104,6 +106,20 @@ func (b *batch) writeDecisionEntry(
 		return err
 	}
 
+	var digest string
+	if isClosed {
+		if digest, err = b.publicDigest(ctx, agg, meeting.Aggregate, group.Initiative); err != nil {
+			return err
+		}
+	}
+
+	acts := newPublishedActs(agg.Decision)
+	if isClosed && isNewsOnlyIfVisible(commit, kind) {
+		if repeats, err := b.repeatsLastEntry(ctx, decisionRowID, digest, acts); err != nil || repeats {
+			return errors.Join(err, b.publishOrKeepPrivate(ctx, decisionRowID, group.Initiative, recorded))
+		}
+	}
+
 	waits := (releasedEntries == 0 || agg.ReplacesReleasedVote()) && agg.WordingWaits(meeting.Session)
 	var heldBy int64
 	if isStep && waits {
@@ -115,13 +131,42 @@ func (b *batch) writeDecisionEntry(
 	}
 
 	err = sqlq.On(ctx, b.tx).Exec(`INSERT INTO entry
-		(seq, decision, initiative, kind, stands, waits, held, acts, released, about) VALUES (?, ?, ?, ?, ?, ?, ?, ?, 0, 0)`,
-		seq, decisionRowID, groupRowID, int(kind), isClosed, waits, heldBy, string(newPublishedActs(agg.Decision)))
+		(seq, decision, initiative, kind, stands, waits, held, acts, digest, released, about)
+		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0)`,
+		seq, decisionRowID, groupRowID, int(kind), isClosed, waits, heldBy, string(acts), digest)
 	if err != nil {
 		return err
 	}
 
 	return b.publishOrKeepPrivate(ctx, decisionRowID, group.Initiative, recorded)
+}
+
+func (b *batch) publicDigest(
+	ctx context.Context, vote, meeting *aggregate.Aggregate, group *initiative.State,
+) (string, error) {
+	itemKey := aggregate.Key{Kind: aggregate.Item, ID: vote.Decision.Item}
+	_, agendaItem, err := b.load(ctx, itemKey)
+	if errors.Is(err, sql.ErrNoRows) {
+		agendaItem, err = tables.NewReplayedAggregate(itemKey), nil
+	}
+	if err != nil {
+		return "", err
+	}
+	return entrycontent.Digest(vote, agendaItem.Aggregate, meeting, group)
+}
+
+// repeatsLastEntry reports whether the decision's last row has this digest. A correction can give the acts new
+// sequences, so the rows that tell of the same acts then get those, or the next step would seem to take them back.
+func (b *batch) repeatsLastEntry(ctx context.Context, decisionRowID int64, digest string, acts publishedActs) (bool, error) {
+	var lastDigest, lastActs string
+	query := sqlq.On(ctx, b.tx).Query(`SELECT digest, acts FROM entry WHERE decision = ? ORDER BY seq DESC LIMIT 1`,
+		decisionRowID)
+	if _, err := query.Find(&lastDigest, &lastActs); err != nil || lastDigest != digest {
+		return false, err
+	}
+
+	const renumber = `UPDATE entry SET acts = ? WHERE decision = ? AND acts = ?`
+	return true, sqlq.On(ctx, b.tx).Exec(renumber, string(acts), decisionRowID, lastActs)
 }
 
 func (b *batch) publishReleasedVote(
@@ -157,7 +202,7 @@ func (b *batch) meetingOfStep(
 			sessionIDs = append(sessionIDs, act.InSession)
 		case act.GetFromTasks():
 			sessionIDs = append(sessionIDs, meetingsOfTasks(tasks)...)
-		case act != nil && ActEntryKind(act) != noEntry && len(sessionIDs) == 0: // news from outside a meeting
+		case act != nil && entrycontent.ActKind(act) != noEntry && len(sessionIDs) == 0: // news from outside a meeting
 			return 0, nil
 		}
 	}

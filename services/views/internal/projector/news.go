@@ -8,6 +8,7 @@ import (
 	"tavolo/pkg/domain/decision"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
+	"tavolo/services/views/internal/entrycontent"
 )
 
 // This file says which commits of a decision are news for those who follow its group (docs/rules/requests.md).
@@ -27,6 +28,12 @@ func followsFromSides(commit *eventv1.Commit) bool {
 		return !e.CopiesSides() && !isOnlyOfRoles
 	}
 	return commit.FeedRules >= 2 && !slices.ContainsFunc(commit.Events, isNews)
+}
+
+// isNewsOnlyIfVisible reports whether a commit of this kind gives no entry while the public reads the same as before.
+func isNewsOnlyIfVisible(commit *eventv1.Commit, kind feedv1.EntryKind) bool {
+	return commit.FeedRules >= 3 && (kind == feedv1.EntryKind_ENTRY_KIND_CORRECTED ||
+		kind == feedv1.EntryKind_ENTRY_KIND_CONTESTED || kind == feedv1.EntryKind_ENTRY_KIND_SETTLED)
 }
 
 // AnnouncesDenial reports whether a commit gives an entry because it counts the answers about an agreement, and one is
@@ -73,7 +80,7 @@ func entryKind(commit *eventv1.Commit) (kind feedv1.EntryKind) {
 		case *eventv1.Event_DisputeSettled:
 			kind = feedv1.EntryKind_ENTRY_KIND_SETTLED
 		case *eventv1.Event_ActRecorded:
-			kind = max(kind, ActEntryKind(fact.ActRecorded)) // max keeps noEntry (0) from replacing an earlier kind
+			kind = max(kind, entrycontent.ActKind(fact.ActRecorded)) // max keeps noEntry (0) from replacing an earlier kind
 		case *eventv1.Event_DeadlineMissed:
 			kind = feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP
 			if fact.DeadlineMissed.LongWait {
@@ -83,29 +90,6 @@ func entryKind(commit *eventv1.Commit) (kind feedv1.EntryKind) {
 	}
 
 	return kind
-}
-
-// ActEntryKind returns the kind of public feed entry for an act that follows a decision, such as its reversal or
-// implementation. It returns noEntry for objections, which concern an individual, and for handing over and "not yet",
-// which would flood followers.
-func ActEntryKind(act *eventv1.ActRecorded) feedv1.EntryKind {
-	switch act.Kind {
-	case eventv1.ActKind_ACT_KIND_REVERSED:
-		return feedv1.EntryKind_ENTRY_KIND_REVERSED
-	case eventv1.ActKind_ACT_KIND_FINAL_ACT:
-		if !act.SameAsOutcome {
-			return feedv1.EntryKind_ENTRY_KIND_REVERSED
-		}
-		return feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP
-	// A deferral can precede the close of the vote. In that case, writeDecisionEntry drops the entry.
-	case eventv1.ActKind_ACT_KIND_DEFERRED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE,
-		eventv1.ActKind_ACT_KIND_IMPLEMENTED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED,
-		eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED, eventv1.ActKind_ACT_KIND_STOPPED_WAITING,
-		eventv1.ActKind_ACT_KIND_PASSED_ON, eventv1.ActKind_ACT_KIND_CALLED_OFF:
-		return feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP
-	}
-
-	return noEntry
 }
 
 // IsStep reports whether a commit only writes down or takes back steps, or follows from tasks. Another commit can
@@ -132,7 +116,7 @@ func newPublishedActs(vote *decision.State) publishedActs {
 	var words []string
 	for _, act := range decision.StandingActs(vote) {
 		stopsDormant := act.Kind == eventv1.ActKind_ACT_KIND_STOPPED_WAITING && request != nil && request.Dormant
-		if kind := ActEntryKind(act.ActRecorded); kind != noEntry && !stopsDormant {
+		if kind := entrycontent.ActKind(act.ActRecorded); kind != noEntry && !stopsDormant {
 			words = append(words, fmt.Sprintf("%d/%d/%d", act.Seq, act.Kind, kind))
 		}
 	}

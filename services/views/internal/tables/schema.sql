@@ -112,6 +112,7 @@ CREATE TABLE IF NOT EXISTS entry (
   private  INTEGER NOT NULL DEFAULT 0,  -- 1: it would have been the decision's first release, but the initiative was private
   held     INTEGER NOT NULL,            -- aggregate of the open meeting that can still undo this step, 0: none
   acts     TEXT NOT NULL,               -- the follow-ups that it tells of, to compare with the last entry
+  digest   TEXT NOT NULL,               -- of what the public reads after it, to compare with a correction; '' unless it stands
   released INTEGER NOT NULL,            -- sequence of the commit that released it, 0: none
   released_at INTEGER NOT NULL DEFAULT 0, -- unix ns at which that commit was recorded; 0 unless it is a later one
   about    INTEGER NOT NULL             -- seq of the first entry chosen for release about the decision, 0 while this one is not chosen
@@ -121,6 +122,7 @@ CREATE INDEX IF NOT EXISTS entry_by_decision ON entry (decision, seq);
 CREATE INDEX IF NOT EXISTS entry_by_wait ON entry (waits, decision);
 CREATE INDEX IF NOT EXISTS entry_by_privacy ON entry (private, decision) WHERE private = 1;
 CREATE INDEX IF NOT EXISTS entry_by_hold ON entry (held) WHERE held > 0;
+CREATE INDEX IF NOT EXISTS entry_by_kind ON entry (kind, released, seq);
 CREATE INDEX IF NOT EXISTS entry_by_initiative ON entry (initiative, seq);
 
 -- The roles of groups in closed decisions once more, a narrow row each, in the order in which pages are read.

@@ -1,4 +1,4 @@
-package entries
+package entrycontent
 
 import (
 	"tavolo/internal/wording/rulenotes"
@@ -6,10 +6,10 @@ import (
 )
 
 // addRuleNotes completes a published rule with the terms that reveal no person's side.
-func (r *decisionSnapshot) addRuleNotes(published *feedv1.DecisionRule) {
-	rule, electorate := r.vote.Charter.GetRule(), r.vote.Charter.GetElectorate()
+func (o *Outcome) addRuleNotes(published *feedv1.DecisionRule) {
+	rule, electorate := o.Vote.Charter.GetRule(), o.Vote.Charter.GetElectorate()
 
 	published.VotingConstituencies, published.OthersAdvise = electorate.GetConstituencies(), electorate.GetOthersAdvise()
-	published.Requires, published.Notes = rule.Requires, rulenotes.Of(rule, r.vote, r.meeting)
+	published.Requires, published.Notes = rule.Requires, rulenotes.Of(rule, o.Vote, o.Meeting)
 	published.NamesVeto, published.NamesRequired = len(rule.Veto) > 0, len(rule.RequiresFor) > 0
 }

@@ -1,4 +1,4 @@
-package entries
+package entrycontent
 
 import (
 	"google.golang.org/protobuf/proto"
