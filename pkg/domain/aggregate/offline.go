@@ -32,8 +32,14 @@ type writing struct {
 
 func asWritten(target *Aggregate, cmd *commandv1.Command, load Load, now time.Time) (writing, error) {
 	w := writing{target: target, cmd: withTaskNumber(target, cmd), load: load}
-	if cmd.WrittenIn == "" {
-		return w, nil
+	id, err := writtenUpMeeting(target, w.cmd, load)
+	if id != "" {
+		cmd = proto.CloneOf(w.cmd)
+		cmd.WrittenIn = id
+		w.cmd = cmd
+	}
+	if err != nil || cmd.WrittenIn == "" {
+		return w, err
 	}
 
 	meeting, err := loadWithin(target.Key, Key{Session, cmd.WrittenIn}, load)

@@ -9,12 +9,49 @@ import (
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/session"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// This file has the rules for outcomes that depend on whether their meeting is written up later
+// This file has the rules for entries that depend on whether their meeting is written up later
 // (docs/rules/writing-up.md).
+
+// writtenUpMeeting returns the id of the meeting that gives its day to a command which states no time, or "". What a
+// member does for herself keeps the time of its arrival.
+func writtenUpMeeting(target *Aggregate, cmd *commandv1.Command, load Load) (string, error) {
+	if cmd.WrittenIn != "" || !isByFacilitator(cmd) && !cmd.WrittenByStandIn {
+		return "", nil
+	}
+	keys := keysWithin(target.Key, Session, []string{meetingOfEntry(target, cmd)})
+	if len(keys) == 0 {
+		return "", nil
+	}
+
+	meeting, err := target, error(nil)
+	if target.Key != keys[0] {
+		meeting, err = load(keys[0])
+	}
+	if err != nil || !meeting.Session.WrittenLater || meeting.Session.Phase != session.Open {
+		return "", err
+	}
+	return meeting.ID, nil
+}
+
+// meetingOfEntry returns the id of the meeting in which a command says that something happened, or "".
+func meetingOfEntry(target *Aggregate, cmd *commandv1.Command) string {
+	switch c := cmd.Of.(type) {
+	case *commandv1.Command_SeatParticipants, *commandv1.Command_UnseatParticipant, *commandv1.Command_SetCurrentItem:
+		return target.ID
+	case *commandv1.Command_RecordContributions:
+		return c.RecordContributions.Session
+	case *commandv1.Command_AdoptMinutes:
+		return c.AdoptMinutes.InSession
+	case *commandv1.Command_ChangeTask:
+		return c.ChangeTask.InSession
+	}
+	return notebookOf(target, cmd)
+}
 
 // checkTotals allows totals without names only where the names are lost. Members can contest a ballot, but not a total.
 func checkTotals(vote, meeting *Aggregate, c *commandv1.RecordAgreement, load Load) error {

@@ -186,3 +186,22 @@ func TestPaperMeetingReopensForADay(t *testing.T) {
 	}
 	e.try(t, &commandv1.ReopenSession{Workspace: "dsm", Session: first}).Accepted()
 }
+
+func TestWrittenUpEntriesGetTheDayWithoutHeaders(t *testing.T) {
+	t.Parallel()
+
+	e := plannedEvenings(t)
+	for _, entry := range []proto.Message{
+		&commandv1.OpenSession{Workspace: "dsm", Session: first, OnPlannedDay: true}, arrival("p1", "u1", "u2"),
+		agreement(groupDecides), &commandv1.TakeTask{Workspace: "dsm", Initiative: "csm", Session: first, Text: reason},
+	} {
+		e.must(byFacilitator(entry))
+	}
+
+	group := e.aggregates[aggregate.Key{Kind: aggregate.Initiative, ID: "csm"}].Initiative
+	for what, got := range map[string]time.Time{"decision": e.decision(d1).ClosedAt, "task": group.Tasks[0].TakenAt} {
+		if want := ago(firstHours); !got.Equal(want) {
+			t.Errorf("the %s is dated %v, want the meeting's %v", what, got, want)
+		}
+	}
+}

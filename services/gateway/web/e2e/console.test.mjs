@@ -59,6 +59,7 @@ test("A member who cannot come writes on an item, and preparing is one short pag
 
 test("The console begins with the previous minutes, and shows what was written when its item begins", async () => {
   await press(lead, "Apri l'incontro");
+  await press(lead, "Si fa oggi");
   const seats = ["giulia", "ada", "bruno", "dario", "elena", "franco"].map((who) => ({ participant: group.of[who] }));
   await call("SessionService/SeatParticipants", { session: group.session, seats });
   await lead.getByRole("heading", { name: /^Chi c'è 6 su/ }).waitFor();

@@ -145,3 +145,22 @@ test("A moved meeting is written up from paper, five weeks late", async () => {
   await page.goto(`${tavolo.base}/w/${workspace}/d/${lake.id}`);
   assert.match(await page.locator("tr", { hasText: "Ada" }).textContent(), /non si sa/);
 });
+
+test("A meeting that is weeks away asks which day is true", async () => {
+  const { call, marta, prepare } = await foundCommittee(tavolo, browser, "orto");
+  const meeting = await prepare(["Varie"]);
+  await call("SessionService/DescribeSession", { session: meeting.session, startsAt: timeIn(21 * day) });
+  const page = await meeting.show(marta);
+
+  await press(page, "Apri l'incontro");
+  await page.getByRole("group", { name: /previsto per l'8 dicembre 2026/ }).waitFor();
+  await inspect(page, "it");
+  await photograph(page, "writingup-early");
+  await page.getByRole("button", { name: /non aprirlo ora$/ }).click();
+  await page.locator("#meeting-begin:focus").waitFor();
+  assert.equal((await meeting.view()).session.phase, "SESSION_PHASE_PREPARED");
+
+  await press(page, "Apri l'incontro");
+  await press(page, "Si fa oggi");
+  await becomes(async () => (await meeting.view()).session.openedAt?.slice(0, 10), dayIn(0));
+});
