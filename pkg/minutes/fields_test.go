@@ -22,7 +22,7 @@ var droppedByFiles = map[string]string{
 		Electorate.constituencies Electorate.others_advise ActRecorded.ratifier DecisionPosed.passages
 		MinutesContested.ballot ItemProposed.minutes ItemProposed.purpose ItemDescribed.minutes ItemDescribed.purpose
 		ItemDescribed.in_session ItemDescribed.keeps_wording ItemDescribed.keeps_proposer
-		SessionPrepared.minutes ParticipantSeated.elsewhere ContributionRecorded.beforehand`,
+		SessionPrepared.minutes ParticipantSeated.elsewhere ContributionRecorded.beforehand StandingRuleSet.ends_planned`,
 	"it runs a vote or a meeting that is held in Tavolo": `
 		Charter.boxed Charter.on_slips CharterWritten.lot VotingOpened.answers_until VotingOpened.box
 		VotingOpened.closes_at VotingOpened.show_of_hands VotingClosed.box VotingClosed.by_deadline

@@ -146,7 +146,7 @@ func Decide(s *State, cmd *commandv1.Command, now time.Time) ([]*eventv1.Event, 
 		facts, err := s.writeLetterhead(c.WriteLetterhead)
 		return decider.Events(at, facts...), err
 	case *commandv1.Command_SetStandingRule:
-		return emit(setStandingRule(c.SetStandingRule))
+		return emit(s.setStandingRule(c.SetStandingRule, cmd.Actor, at.AsTime()))
 	case *commandv1.Command_ReportUnloggedDecision:
 		return emit(s.reportUnlogged(c.ReportUnloggedDecision, at.AsTime()))
 

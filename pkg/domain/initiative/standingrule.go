@@ -57,7 +57,7 @@ func (s *State) StandingRuleSince(since time.Time) *StandingRule {
 
 // setStandingRule requires a consistent rule that cites a source, such as a statute, unless it is the group's own
 // answer with its usual last word.
-func setStandingRule(c *commandv1.SetStandingRule) (proto.Message, error) {
+func (s *State) setStandingRule(c *commandv1.SetStandingRule, actor *eventv1.Actor, now time.Time) (proto.Message, error) {
 	rule := c.Rule // nil removes the default rule
 
 	// The rule must not name individual people, because it also applies to meetings that they do not attend.
@@ -78,12 +78,26 @@ func setStandingRule(c *commandv1.SetStandingRule) (proto.Message, error) {
 		return nil, decider.Refuse("initiative/standing-rule-without-source")
 	}
 
+	// A minutes file only says which rule applied in its meeting.
+	isImport := actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT
 	return &eventv1.StandingRuleSet{
 		Rule: proto.CloneOf(rule), Source: c.Source.GetSealed(), Since: c.Since, LastWord: c.LastWord,
+		EndsPlanned: !isImport && s.endsPlannedRules(c, now),
 	}, nil
 }
 
-// evolveStandingRule replaces a rule with the same start date.
+// endsPlannedRules reports whether a new rule is in force at once, while others have yet to begin.
+func (s *State) endsPlannedRules(c *commandv1.SetStandingRule, now time.Time) bool {
+	var since time.Time
+	if c.Since != nil {
+		since = c.Since.AsTime()
+	}
+
+	next := slices.IndexFunc(s.StandingRules, func(r StandingRule) bool { return r.Since.After(since) })
+	return !since.After(now) && next >= 0 && s.StandingRules[next].Since.After(now)
+}
+
+// evolveStandingRule replaces a rule with the same start date, and the planned rules if the event ends them.
 func (s *State) evolveStandingRule(e *eventv1.StandingRuleSet, f decider.Fact) {
 	rule := StandingRule{Rule: e.Rule, LastWord: e.LastWord, Seq: f.Seq}
 	if e.Source != nil {
@@ -93,8 +107,10 @@ func (s *State) evolveStandingRule(e *eventv1.StandingRuleSet, f decider.Fact) {
 		rule.Since = e.Since.AsTime()
 	}
 
-	sameDate := func(old StandingRule) bool { return old.Since.Equal(rule.Since) }
-	otherRules := slices.DeleteFunc(slices.Clone(s.StandingRules), sameDate)
+	isReplaced := func(old StandingRule) bool {
+		return old.Since.Equal(rule.Since) || e.EndsPlanned && old.Since.After(f.Event.OccurredAt.AsTime())
+	}
+	otherRules := slices.DeleteFunc(slices.Clone(s.StandingRules), isReplaced)
 	s.StandingRules = append(otherRules, rule)
 	slices.SortFunc(s.StandingRules, func(a, b StandingRule) int { return a.Since.Compare(b.Since) })
 	s.recordClassification(f)

@@ -1,7 +1,7 @@
 // A group from its first link to its end, on an empty installation.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { timeIn } from "./clock.mjs";
+import { dayIn, timeIn } from "./clock.mjs";
 import { hasCopy } from "./committee.mjs";
 import { beginElection } from "./console.mjs";
 import { admitByName, handOver } from "./entering.mjs";
@@ -98,6 +98,11 @@ test("Each setting opens one question and returns to the list", async () => {
   await page.getByRole("link", { name: "Cambia: Come decidete" }).click();
   for (const name of ["La direzione", "Un numero fisso"]) await page.getByRole("radio", { name }).check();
   await page.getByLabel("Quante persone?").fill("2");
+  await page.locator("details.more > summary").click();
+  await page.getByLabel("Da quando vale?").fill(dayIn(1));
+  await press("Salva");
+  await page.locator(".is-wrong", { hasText: "Scegli oggi o un giorno passato." }).waitFor();
+  await page.getByLabel("Da quando vale?").fill(dayIn(0));
   await press("Salva");
   await page.getByText("Devono esserci almeno 2 persone.").waitFor();
   await page.locator(".place", { hasText: "Comitato del Centro diurno" }).waitFor();

@@ -86,13 +86,15 @@ export function RuleForm({ group, isFirst = false, isPast = false, action, done,
   const [quorum, setQuorum] = useState(quorumKind(before?.rule?.quorum));
   const [count, setCount] = useState(String(before?.rule?.quorum?.count || ""));
   const [source, setSource] = useState(before?.source ?? "");
-  const [since, setSince] = useState(isFirst || isPast ? "" : dayAndHour(new Date(now()).toISOString())[0]);
+  const [today] = dayAndHour(new Date(now()).toISOString());
+  const [since, setSince] = useState(isFirst || isPast ? "" : today);
   const isDetailed = !isFirst || isOther;
 
   const check = (): Problems => ({
     ...(!method && { [isOther ? "usual-other" : "usual-how"]: { key: "web/usual-how-missing" } }),
     ...(!lastWord && { "usual-last": { key: "web/usual-last-missing" } }),
     ...(quorum === "count" && !(Number(count) >= 1) && { "usual-count": { key: "web/usual-count-missing" } }),
+    ...(since > today && { "usual-since": { key: "web/usual-since-ahead" } }),
     ...(since && !momentOf(since, "00:00") && { "usual-since": { key: "web/day-wrong" } }),
   });
 
