@@ -124,7 +124,7 @@ func TestSentence_ElidesItalianArticleBeforeEightAndEleven(t *testing.T) {
 		{"page/act-due", "8 marzo", "Entro l'8 marzo."},
 		{"page/act-due", "11 marzo", "Entro l'11 marzo."},
 		{"page/act-due", "18 marzo", "Entro il 18 marzo."},
-		{"page/member-since", "8 marzo", "dall'8 marzo"},
+		{"page/member-since", "8 marzo", "nell'elenco dall'8 marzo"},
 		{"page/report-date", "11 marzo", "Rapporto dell'11 marzo."},
 	} {
 		if got := catalogue.Pages.Say("it", test.code, "day", test.day); got != test.want {

@@ -56,7 +56,10 @@ test("The facilitator adds a member by name and records her answers", async () =
   await press("Aggiungi al gruppo");
   const hanna = (await member("Hanna")).participant;
   await tab.goto(`${tavolo.base}${people}/${hanna}`);
-  assert.match(await text(), /Usa i servizi\s+Detto a Giulia il.*Nome nel verbale\s+Da chiedere.*ricerca\s+Sì/s);
+  assert.match(
+    await text(),
+    /Usa i servizi\s+Detto a Giulia, che lo ha scritto il.*Nome nel verbale\s+Da chiedere.*ricerca\s+Sì/s,
+  );
 
   await follow(/^Cambia ?: Nome nel verbale/);
   await tab.getByLabel("Sì, con quello che dice").check();
