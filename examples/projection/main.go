@@ -10,6 +10,8 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"time"
+	_ "time/tzdata" // a container may lack the system's time zones
 
 	_ "github.com/mattn/go-sqlite3"
 	"github.com/nats-io/nats.go"
@@ -23,6 +25,9 @@ const schema = `
 CREATE TABLE IF NOT EXISTS activity (month TEXT, event TEXT, count INTEGER NOT NULL, PRIMARY KEY (month, event));
 CREATE TABLE IF NOT EXISTS position (sequence INTEGER NOT NULL, commit_id TEXT NOT NULL);
 INSERT INTO position SELECT 0, '' WHERE NOT EXISTS (SELECT 1 FROM position);`
+
+// Tavolo's days and months are those of Italy. The zone is embedded, so it cannot be missing.
+var italy, _ = time.LoadLocation("Europe/Rome")
 
 var errOtherLog = errors.New("the log does not continue this database, perhaps after a restore: delete the database")
 
@@ -148,6 +153,6 @@ func count(tx *sql.Tx, event *eventv1.Event) error {
 	}
 
 	_, err := tx.Exec(`INSERT INTO activity VALUES (?, ?, 1) ON CONFLICT DO UPDATE SET count = count + 1`,
-		event.OccurredAt.AsTime().Format("2006-01"), string(fact.Name()))
+		event.OccurredAt.AsTime().In(italy).Format("2006-01"), string(fact.Name()))
 	return err
 }

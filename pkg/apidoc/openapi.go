@@ -155,7 +155,7 @@ func (b *openAPIBuilder) aliasOperation(alias Alias, method protoreflect.MethodD
 			parameter["in"], parameter["required"] = "path", true
 		} else if field.Message() != nil && field.Message().FullName() == timestampName {
 			parameter["schema"] = object{"type": "string", "anyOf": []object{{"format": "date-time"}, {"format": "date"}}}
-			parameter["description"] = comment(field) + " A day begins at midnight UTC."
+			parameter["description"] = comment(field) + " A day is that of Italy, and is included."
 		}
 		parameters = append(parameters, parameter)
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"strings"
-	"time"
 
 	"tavolo/internal/locale/italy"
 	"tavolo/pkg/minutes"
@@ -56,7 +55,7 @@ func readMinutesFile(name string, data []byte, lines []string) (*apiv1.ReadDocum
 		session.ClosedAt = session.ClosedAt.In(italy.Zone)
 	}
 	draft.Title, draft.Place = guess(session.Title, session.Title), guess(session.Place, session.Place)
-	draft.Day = guess(session.OpenedAt.Format(time.DateOnly), "opened_at")
+	draft.Day = guess(italy.Day(session.OpenedAt), "opened_at")
 	if !session.WholeDay {
 		draft.From = guess(session.OpenedAt.Format("15:04"), "opened_at")
 		if !session.ClosedAt.IsZero() {

@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"tavolo/internal/locale/italy"
 )
 
 // CSV is a writer of tables in the CSV format. Its fields are the formatting options; see its method Write.
@@ -89,9 +91,15 @@ func (f CSV) formatCell(c *Column, cell any) string {
 	return ""
 }
 
+// withoutTime returns the Italian day of a moment for a format that counts days and has no time zones.
+func withoutTime(t time.Time) time.Time {
+	year, month, day := t.In(italy.Zone).Date()
+	return time.Date(year, month, day, 0, 0, 0, 0, time.UTC)
+}
+
 func formatTime(c *Column, t time.Time) string {
 	if c.Kind == Day {
-		return t.Format(time.DateOnly)
+		return italy.Day(t)
 	}
 	return formatUTC(t)
 }

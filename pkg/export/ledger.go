@@ -508,7 +508,7 @@ func (e *Evaluation) methodParagraphs() []Labels {
 		from = e.From.In(italy.Zone).Format(time.DateOnly)
 	}
 	if !e.To.IsZero() {
-		to = e.To.In(italy.Zone).Add(-time.Second).Format(time.DateOnly) // To is exclusive, so show the last included day
+		to = italy.Day(e.To.Add(-time.Second)) // To is exclusive, so show the last included day
 	}
 
 	knownAt := cmp.Or(e.Departments.GetKnownAt(), e.Roles.KnownAt)

@@ -306,9 +306,8 @@ func (s *savWriter) writeCell(v *savVariable, cell any) {
 	case float64:
 		s.writeFloat(value)
 	case time.Time:
-		if v.Kind == Day { // drop the time of day
-			y, m, d := value.Date()
-			value = time.Date(y, m, d, 0, 0, 0, 0, time.UTC)
+		if v.Kind == Day {
+			value = withoutTime(value)
 		}
 		s.writeFloat(float64(value.Unix() - savEpoch))
 	case Suppressed:

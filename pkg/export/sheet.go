@@ -97,8 +97,8 @@ func (b *workbook) appendCell(buf []byte, c *Column, cell any, useLabels bool) [
 		if value.Before(earliestSheetDate) { // spreadsheet programs disagree about such dates
 			return appendText(buf, formatTime(c, value))
 		}
-		if c.Kind == Day { // the date as written, independent of the time zone
-			value = time.Date(value.Year(), value.Month(), value.Day(), 0, 0, 0, 0, time.UTC)
+		if c.Kind == Day {
+			value = withoutTime(value)
 		}
 		const secondsPerDay = 24 * 60 * 60
 		const unixEpochSerial = 25569 // the day number that spreadsheets give to 1 January 1970

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/domain/decision"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -55,7 +56,7 @@ func outcomeCells(summary *feedv1.Summary) []any {
 // nextDeadlineCell returns a date, a time or nil.
 func nextDeadlineCell(summary *feedv1.Summary) any {
 	for _, layout := range []string{time.DateOnly, time.RFC3339} {
-		if deadline, err := time.Parse(layout, summary.GetUntil()); err == nil {
+		if deadline, err := time.ParseInLocation(layout, summary.GetUntil(), italy.Zone); err == nil {
 			return deadline
 		}
 	}

@@ -3,7 +3,8 @@ package minutes
 import (
 	"slices"
 	"strings"
-	"time"
+
+	"tavolo/internal/locale/italy"
 )
 
 // allowedKeysByActKind lists the required and optional YAML keys for each kind of entry in a decision's `acts` list. An
@@ -88,7 +89,7 @@ func (c *checker) checkActTimes(act *Act, n *node) {
 	if act.Due == (Deadline{}) {
 		return
 	}
-	if dueAt := act.Due.End(openedAt.Location()); !dueAt.After(openedAt) {
-		c.report(n.get("due"), "minutes/due-before-session", "opened", openedAt.Format(time.DateOnly))
+	if dueAt := act.Due.End(); !dueAt.After(openedAt) {
+		c.report(n.get("due"), "minutes/due-before-session", "opened", italy.Day(openedAt))
 	}
 }

@@ -227,13 +227,13 @@ func TestParse_TimesKeepTheirOffset(t *testing.T) {
 	}
 
 	rome := time.FixedZone("", 2*3600)
-	if got, want := due.End(rome), time.Date(2026, 4, 2, 0, 0, 0, 0, rome); !got.Equal(want) {
+	if got, want := due.End(), time.Date(2026, 4, 2, 0, 0, 0, 0, rome); !got.Equal(want) {
 		t.Errorf("a whole day ends at %v, want %v", got, want)
 	}
 
 	exact := parse(t, "exact", []byte(mutate(t, "due: 2026-04-01", "due: 2026-04-01T12:00:00.5Z"))).Items[0].Decisions[0].Acts[1].Due
-	if want := time.Date(2026, 4, 1, 12, 0, 0, 5e8, time.UTC); exact.WholeDay || !exact.End(rome).Equal(want) {
-		t.Errorf("an exact deadline ends at %v, want %v", exact.End(rome), want)
+	if want := time.Date(2026, 4, 1, 12, 0, 0, 5e8, time.UTC); exact.WholeDay || !exact.End().Equal(want) {
+		t.Errorf("an exact deadline ends at %v, want %v", exact.End(), want)
 	}
 }
 

@@ -74,7 +74,7 @@ func Questions(f *File, recorded *Recorded, answers Answers) []Question {
 	return questions
 }
 
-func formatDay(t time.Time) string { return t.In(italy.Zone).Format(time.DateOnly) }
+func formatDay(t time.Time) string { return italy.Day(t) }
 
 func dayAndTitle(f *File) string {
 	if f.Session.Title == "" {

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/pkg/domain/questionnaire"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -204,7 +204,7 @@ func (q *SourceQuestion) maskedResult(index int, respondents int64) *eventv1.Que
 // noonTimestamp returns 12:00 Italian time on the day, which events use when the time of day is unknown. It returns nil
 // for an empty Day.
 func (d Day) noonTimestamp() *timestamppb.Timestamp {
-	day, err := time.Parse(time.DateOnly, string(d))
+	day, err := italy.ParseDay(string(d))
 	if err != nil {
 		return nil
 	}

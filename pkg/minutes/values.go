@@ -98,20 +98,18 @@ type Deadline struct {
 	WholeDay bool
 }
 
-// End returns the time after which the deadline is missed. For a whole day it is the following midnight in the given
-// time zone.
-func (d Deadline) End(zone *time.Location) time.Time {
+// End returns the time after which the deadline is missed. For a whole day it is the following midnight in Italy.
+func (d Deadline) End() time.Time {
 	if !d.WholeDay {
 		return d.At
 	}
-	year, month, day := d.At.Date()
-	return time.Date(year, month, day+1, 0, 0, 0, 0, zone)
+	return italy.EndOfDay(d.At)
 }
 
 // String formats the deadline as in a minutes file: a date, or an RFC 3339 date-time.
 func (d Deadline) String() string {
 	if d.WholeDay {
-		return d.At.Format(time.DateOnly)
+		return italy.Day(d.At)
 	}
 	return formatDateTime(d.At)
 }

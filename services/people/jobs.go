@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"time"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/internal/transport/outgoing"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
@@ -48,13 +49,11 @@ func (j job) run(ctx context.Context, interval time.Duration) {
 	}
 }
 
-// daily returns the work of a job that needs to succeed only once on each day in UTC.
+// daily returns the work of a job that needs to succeed only once on each day.
 func daily(now func() time.Time, lastRun time.Time, work func(context.Context) error) func(context.Context) error {
-	const day = 24 * time.Hour
-
 	return func(ctx context.Context) error {
 		startedAt := now()
-		if startedAt.Truncate(day).Equal(lastRun.Truncate(day)) {
+		if italy.Day(startedAt) == italy.Day(lastRun) {
 			return nil
 		}
 

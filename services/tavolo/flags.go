@@ -160,7 +160,7 @@ func (m *dateOrTime) UnmarshalText(text []byte) error {
 		return terminal.Refuse("cli/date-invalid", "value", strconv.Quote(string(text)))
 	}
 
-	*m = dateOrTime{Time: italy.EndOfDay(day).Add(-time.Second), isDateOnly: true}
+	*m = dateOrTime{Time: italy.AsOf.On(day), isDateOnly: true}
 	return nil
 }
 
@@ -176,15 +176,18 @@ func (m *dateOrTime) start() *timestamppb.Timestamp {
 	case m == nil:
 		return nil
 	case m.isDateOnly:
-		return timestamppb.New(time.Date(m.Year(), m.Month(), m.Day(), 0, 0, 0, 0, italy.Zone))
+		return timestamppb.New(italy.From.On(m.Time))
 	}
 	return timestamppb.New(m.Time)
 }
 
 // end returns the exclusive end of a period that includes m.
 func (m *dateOrTime) end() *timestamppb.Timestamp {
-	if m == nil {
+	switch {
+	case m == nil:
 		return nil
+	case m.isDateOnly:
+		return timestamppb.New(italy.To.On(m.Time))
 	}
 	return timestamppb.New(m.Add(time.Second))
 }
@@ -194,7 +197,7 @@ func (m *dateOrTime) urlValue() string {
 	case m == nil || m.IsZero():
 		return ""
 	case m.isDateOnly:
-		return m.Format(time.DateOnly)
+		return italy.Day(m.Time)
 	}
 	return m.UTC().Format(time.RFC3339)
 }

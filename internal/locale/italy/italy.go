@@ -31,6 +31,21 @@ func DaysBetween(from, to time.Time) int {
 	return int(dayNumber(to) - dayNumber(from))
 }
 
+// DayAfter returns the day that lies so many days after that of a moment, as yyyy-mm-dd.
+func DayAfter(moment time.Time, days int) string { return Day(Noon(moment).AddDate(0, 0, days)) }
+
+// StartOfDay returns the first moment of the day of a moment.
+func StartOfDay(moment time.Time) time.Time {
+	year, month, day := moment.In(Zone).Date()
+	return time.Date(year, month, day, 0, 0, 0, 0, Zone)
+}
+
+// Noon returns noon of the day of a moment. It stands for a whole day, because it has the same date in UTC.
+func Noon(moment time.Time) time.Time {
+	year, month, day := moment.In(Zone).Date()
+	return time.Date(year, month, day, 12, 0, 0, 0, Zone)
+}
+
 // EndOfDay returns the first moment of the day after that of a moment.
 func EndOfDay(moment time.Time) time.Time {
 	year, month, day := moment.In(Zone).Date()

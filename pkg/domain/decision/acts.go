@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/internal/outcomes/followup"
 	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -282,10 +283,10 @@ func checkDueDate(due string, at time.Time) error {
 }
 
 // DueEnd returns the deadline that a due date stands for. For a date in the form yyyy-mm-dd, this is the end of that
-// day in UTC. For an RFC 3339 timestamp, it is the timestamp itself.
+// day in Italy. For an RFC 3339 timestamp, it is the timestamp itself.
 func DueEnd(due string) (time.Time, error) {
-	if day, err := time.Parse(time.DateOnly, due); err == nil {
-		return day.AddDate(0, 0, 1), nil
+	if day, err := italy.ParseDay(due); err == nil {
+		return italy.EndOfDay(day).UTC(), nil
 	}
 	return time.Parse(time.RFC3339, due)
 }

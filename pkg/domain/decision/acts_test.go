@@ -133,7 +133,7 @@ func TestChoice_ObjectionStaysUntilSettledBeforeClose(t *testing.T) {
 
 func TestDueEnd_OfDaysAndMoments(t *testing.T) {
 	t.Parallel()
-	for due, want := range map[string]string{"2026-04-01": "2026-04-02T00:00:00Z", "2026-12-31": "2027-01-01T00:00:00Z", "2026-04-01T10:00:00+02:00": "2026-04-01T08:00:00Z"} {
+	for due, want := range map[string]string{"2026-04-01": "2026-04-01T22:00:00Z", "2026-12-31": "2026-12-31T23:00:00Z", "2026-04-01T10:00:00+02:00": "2026-04-01T08:00:00Z"} {
 		at, err := decision.DueEnd(due)
 		if err != nil || at.UTC().Format(time.RFC3339) != want {
 			t.Errorf("DueEnd(%s) = %v, %v, want %s", due, at, err, want)

@@ -5,6 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/locale/italy"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -39,7 +40,7 @@ func noteMissedDeadline(s *State, c *commandv1.NoteMissedDeadline, at time.Time)
 		if !applies || at.Before(end) {
 			return nil
 		}
-		return &eventv1.DeadlineMissed{Due: end.UTC().Format(time.DateOnly), LongWait: true}
+		return &eventv1.DeadlineMissed{Due: italy.Day(end), LongWait: true}
 	}
 
 	due := s.OpenDue()

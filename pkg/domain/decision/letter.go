@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/locale/italy"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -18,7 +19,7 @@ func AnswerDueIfSent(s *State, at time.Time) string {
 	if request := s.Request(); !request.Unsent || request.Due != "" {
 		return request.Due
 	}
-	return at.UTC().AddDate(0, 0, int(cmp.Or(s.Charter.ConfirmWithinDays, DefaultConfirmDays))).Format(time.DateOnly)
+	return italy.DayAfter(at, int(cmp.Or(s.Charter.ConfirmWithinDays, DefaultConfirmDays)))
 }
 
 // SendByLetter returns the step that sends an unsent request. If its terms fix no day for the answer, the step has

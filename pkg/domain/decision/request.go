@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -81,7 +82,7 @@ func (s *State) Request() *Confirmation {
 		start = request.SentAt
 	}
 	if days := int(s.Charter.ConfirmWithinDays); days > 0 && !start.IsZero() {
-		request.Due = s.notBeforeWritingUp(start).UTC().AddDate(0, 0, days).Format(time.DateOnly)
+		request.Due = italy.DayAfter(s.notBeforeWritingUp(start), days)
 	} else if request.Sending != nil {
 		request.Due = cmp.Or(request.Due, request.Sending.Due)
 	}

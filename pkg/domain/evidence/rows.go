@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/internal/outcomes/followup"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
@@ -43,7 +44,7 @@ type Vote struct {
 	Traits                              Traits
 	// Findings lists the procedural irregularities of the vote, such as a rule that was changed just before it.
 	Findings []Code
-	// DoneOn is the day (UTC) on which the decision was reported as done, or zero.
+	// DoneOn is noon of the day on which the decision was reported as done, or zero.
 	DoneOn time.Time
 	// Matter is stated or assumed. It is unspecified if it is unknown, and for a request to another body.
 	Matter        eventv1.Matter
@@ -181,7 +182,9 @@ func (d *decisionFacts) asVote(whoCountsAsUser string, findings []Finding, asOf 
 		MatterAssumed: !d.matterClaim.IsStated() && d.matter != eventv1.Matter_MATTER_UNSPECIFIED,
 	}
 
-	vote.DoneOn = d.implementation.doneAt.UTC().Truncate(24 * time.Hour)
+	if doneAt := d.implementation.doneAt; !doneAt.IsZero() {
+		vote.DoneOn = italy.Noon(doneAt).UTC()
+	}
 	vote.Traits.setIf(d.isStrategicPlanning, InPlanningGroup)
 	vote.Traits.setIf(d.sessionKind == eventv1.SessionKind_SESSION_KIND_WORKING_GROUP, InWorkingGroup)
 	groupChangedScope := !d.scopeChangedAt.IsZero() && !d.scopeChangedAt.After(asOf)

@@ -5,6 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -33,17 +34,14 @@ func (s *State) reportUnlogged(c *commandv1.ReportUnloggedDecision, reportedAt t
 	}
 
 	if c.TakenOn != "" {
-		decisionDate, err := time.Parse(time.DateOnly, c.TakenOn)
+		decisionDate, err := italy.ParseDay(c.TakenOn)
 		if err != nil {
 			return nil, decider.Refuse("initiative/report-day")
 		}
-		if decisionDate.After(reportedAt.Add(maxTimeZoneOffset)) { // in the future in every time zone
+		if decisionDate.After(reportedAt) {
 			return nil, decider.Refuse("initiative/report-ahead")
 		}
 	}
 
 	return &eventv1.UnloggedDecisionReported{By: c.By, Text: c.Text.GetSealed(), TakenOn: c.TakenOn}, nil
 }
-
-// maxTimeZoneOffset is the largest offset of any time zone from UTC. A user's date can be that far ahead.
-const maxTimeZoneOffset = 14 * time.Hour

@@ -36,7 +36,7 @@ func (s *State) endsApology(entry *eventv1.ParticipantSeated) bool {
 
 // rescheduling is an emitter for a fact with a start. It lets the apologies lapse if that is on another day.
 func (s *State) rescheduling(at *timestamppb.Timestamp) func(proto.Message, error) ([]*eventv1.Event, error) {
-	day := func(t time.Time) string { return t.In(italy.Zone).Format(time.DateOnly) }
+	day := func(t time.Time) string { return italy.Day(t) }
 
 	return func(fact proto.Message, err error) ([]*eventv1.Event, error) {
 		events, err := decider.Emitter(at)(fact, err)

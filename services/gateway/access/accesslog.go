@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -46,7 +47,7 @@ func (c Caller) ReadsAsAdministrator(target InitiativeRef) bool {
 // once a day.
 type accessLog struct {
 	mu     sync.Mutex      // guards the fields below
-	day    string          // the current UTC date, as YYYY-MM-DD
+	day    string          // the current day, as YYYY-MM-DD
 	logged map[string]bool // the accesses that were sent on that day, keyed by accessLogKey
 }
 
@@ -60,7 +61,7 @@ func (l *accessLog) dropAlreadyLogged(account string, entries []*peoplev1.Opened
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	today := now.UTC().Format(time.DateOnly)
+	today := italy.Day(now)
 	if l.day != today || len(l.logged) > maxLoggedAccesses {
 		l.day, l.logged = today, map[string]bool{}
 	}

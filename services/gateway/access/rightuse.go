@@ -3,8 +3,8 @@ package access
 import (
 	"context"
 	"sync"
-	"time"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -19,7 +19,7 @@ import (
 // permission's use to the people service only once a day.
 type permissionsUsedToday struct {
 	mu        sync.Mutex // guards the fields below
-	day       string     // the current UTC date, as YYYY-MM-DD
+	day       string     // the current day, as YYYY-MM-DD
 	usedToday map[permissionKey]bool
 }
 
@@ -94,7 +94,7 @@ func (g *Guard) RecordRightsUsed(ctx context.Context, req *Request) {
 			continue
 		}
 		permission := permissionKey{account: req.sender.Account, scope: scope}
-		if isFirstUse := g.usedPermissions.markUsed(permission, g.Now().UTC().Format(time.DateOnly)); !isFirstUse {
+		if isFirstUse := g.usedPermissions.markUsed(permission, italy.Day(g.Now())); !isFirstUse {
 			continue
 		}
 

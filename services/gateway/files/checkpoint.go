@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"sync"
-	"time"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/history"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -152,7 +152,7 @@ func (fl *Files) todaysCheckpoints(ctx context.Context, entries []*feedv1.Number
 	cache.mu.Lock()
 	defer cache.mu.Unlock()
 
-	if today := fl.Now().UTC().Format(time.DateOnly); cache.day != today {
+	if today := italy.Day(fl.Now()); cache.day != today {
 		cache.day, cache.checkpointByDepartment = today, map[string]*history.Standing{}
 	}
 

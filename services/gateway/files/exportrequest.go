@@ -6,11 +6,9 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/locale/italy"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -74,9 +72,7 @@ func checkFiguresVersion(version string) error {
 	return badParameter("figures")
 }
 
-// parsePeriod parses the parameters that select the time range of an export or a report. Each time is an
-// instant or a date. The dates in "from" and "to" are both included. A date in "asOf" or "knownAt" means the
-// last second of that day, as on the command line.
+// parsePeriod parses the parameters that select the time range of an export or a report.
 func parsePeriod(parameters url.Values) (period *apiv1.EvidencePeriod, err error) {
 	if err := checkFiguresVersion(parameters.Get("figures")); err != nil {
 		return nil, err
@@ -84,28 +80,21 @@ func parsePeriod(parameters url.Values) (period *apiv1.EvidencePeriod, err error
 	period = &apiv1.EvidencePeriod{Who: cmp.Or(parameters.Get("who"), evidence.Strict), CaughtUp: true}
 
 	// parse returns nil for a missing parameter, and sets err for an invalid one.
-	parse := func(name string, momentOfDay func(start time.Time) time.Time) *timestamppb.Timestamp {
+	parse := func(name string) *timestamppb.Timestamp {
 		text := parameters.Get(name)
 		if text == "" {
 			return nil
 		}
-		if day, dayErr := italy.ParseDay(text); dayErr == nil {
-			text = momentOfDay(day).UTC().Format(time.RFC3339)
-		}
 
-		instant, ok := rpc.ParseInstant(text)
+		instant, ok := rpc.ParseTime(name, text)
 		if !ok {
 			err = badParameter(name)
 		}
 		return timestamppb.New(instant)
 	}
-	start := func(day time.Time) time.Time { return day }
-	end := func(day time.Time) time.Time { return day.AddDate(0, 0, 1) }
-	lastSecond := func(day time.Time) time.Time { return end(day).Add(-time.Second) }
 
-	period.From, period.To = parse("from", start), parse("to", end)
-	period.AsOf = parse("asOf", lastSecond)
-	period.KnownAt = parse("knownAt", lastSecond)
+	period.From, period.To = parse("from"), parse("to")
+	period.AsOf, period.KnownAt = parse("asOf"), parse("knownAt")
 
 	return period, err
 }

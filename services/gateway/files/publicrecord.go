@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/internal/privacy/publiclist"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -58,7 +59,7 @@ func (fl *Files) ListedMeetings(
 func (fl *Files) publicMeetings(
 	ctx context.Context, department *apiv1.WorkspaceView, from time.Time,
 ) ([]*apiv1.PublicMeeting, error) {
-	startOfDay := from.Truncate(24 * time.Hour) // so that requests share a cache entry
+	startOfDay := italy.StartOfDay(from) // so that requests share a cache entry
 	req := &apiv1.PublicMeetingsRequest{Workspace: department.Id, From: timestamppb.New(startOfDay)}
 	resp, err := cachedQuery(ctx, fl, &fl.publicCache, []*apiv1.WorkspaceView{department}, rpc.PublicMeetings, req)
 	return resp.GetMeetings(), err

@@ -180,7 +180,7 @@ func parseParameter(field protoreflect.FieldDescriptor, text string) (value prot
 		flag, err := strconv.ParseBool(text)
 		return protoreflect.ValueOfBool(flag), err == nil
 	case protoreflect.MessageKind:
-		instant, ok := ParseInstant(text)
+		instant, ok := ParseTime(field.JSONName(), text)
 		isTimestamp := field.Message().FullName() == "google.protobuf.Timestamp"
 		return protoreflect.ValueOfMessage(timestamppb.New(instant).ProtoReflect()), ok && isTimestamp
 	}
@@ -188,11 +188,16 @@ func parseParameter(field protoreflect.FieldDescriptor, text string) (value prot
 	return value, false
 }
 
-// ParseInstant parses an RFC 3339 timestamp, or a YYYY-MM-DD date as the first moment of that day in Italy.
-func ParseInstant(s string) (time.Time, bool) {
-	instant, err := time.Parse(time.RFC3339, s)
-	if err != nil {
-		instant, err = italy.ParseDay(s)
+// dayLimits says what a day means in each parameter that takes a time.
+var dayLimits = map[string]italy.Limit{"from": italy.From, "to": italy.To, "asOf": italy.AsOf, "knownAt": italy.AsOf}
+
+// ParseTime parses the value of a URL's parameter, which is an RFC 3339 timestamp or a day (yyyy-mm-dd).
+func ParseTime(parameter, text string) (time.Time, bool) {
+	if day, err := italy.ParseDay(text); err == nil {
+		limit, takesDay := dayLimits[parameter]
+		return limit.On(day), takesDay && timestamppb.New(limit.On(day)).IsValid()
 	}
+
+	instant, err := time.Parse(time.RFC3339, text)
 	return instant, err == nil && timestamppb.New(instant).IsValid()
 }

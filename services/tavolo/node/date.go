@@ -227,7 +227,7 @@ func (o Options) reportJump(jumpedTo time.Time) {
 
 	if !jumpedTo.IsZero() {
 		o.Logger.Error("serve: ignoring a system clock jump; fix the clock, or restart with --confirm-date to accept it",
-			"clock", jumpedTo.Format(time.DateOnly))
+			"clock", italy.Day(jumpedTo))
 	}
 	if err := monitor.IgnoredClockJump.WriteTime(o.Dir, jumpedTo); err != nil {
 		o.Logger.Warn("serve: failed to save the system clock's state for the status page", "error", err)

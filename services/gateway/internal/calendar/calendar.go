@@ -8,6 +8,7 @@ import (
 
 	ics "github.com/arran4/golang-ical"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/internal/outcomes/followup"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
@@ -74,7 +75,7 @@ func endTime(start time.Time, plannedMinutes uint32) time.Time {
 // Public returns public meetings and decisions as an iCalendar file (RFC 5545). scopeName is what the calendar's title
 // names, or "" for a calendar of all meetings.
 func Public(lang, scopeName string, meetings []Meeting, now time.Time, decisions ...Decision) []byte {
-	stamp := now.UTC().Truncate(24 * time.Hour) // so that the ETag does not change with each request
+	stamp := italy.StartOfDay(now) // so that the ETag does not change with each request
 	calendar := newCalendar()
 	calendarName := doc.Locale(lang).Say("page/feeds-calendar-all")
 	if scopeName != "" {
@@ -127,7 +128,7 @@ func Tasks(lang, workspace, participant, pageURL string, group *apiv1.Initiative
 	calendar := newCalendar()
 
 	for _, task := range group.GetTasks() {
-		dueDay, err := time.Parse(time.DateOnly, task.Due)
+		dueDay, err := italy.ParseDay(task.Due)
 		hasDueDate := err == nil
 		isOwnTask := slices.Contains(doc.TaskPeople(task), participant)
 		if !hasDueDate || !isOwnTask {

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
@@ -84,7 +85,7 @@ func (q *ClockCheckPage) checkAnswer(loc doc.Locale, day, month int) (problem st
 	}
 
 	q.Logger.Error("gateway: startup clock check failed: a visitor, asked for today's date, gave another; fix the clock",
-		"clock", now.Format(time.DateOnly), "day", day, "month", month)
+		"clock", italy.Day(now), "day", day, "month", month)
 	return loc.Say("page/date-differs")
 }
 

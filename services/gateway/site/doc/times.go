@@ -49,7 +49,7 @@ func FormatClock(instant *timestamppb.Timestamp) string {
 
 // FormatDay formats a date (yyyy-mm-dd) or an instant (RFC 3339), and returns other texts unchanged.
 func (l Locale) FormatDay(text string) string {
-	if t, err := time.Parse(time.DateOnly, text); err == nil {
+	if t, err := italy.ParseDay(text); err == nil {
 		return l.Day(t)
 	}
 	if t, err := time.Parse(time.RFC3339, text); err == nil {

@@ -187,7 +187,8 @@ export function formatDate(at: number | Date, how: Intl.DateTimeFormatOptions): 
   return language === "en" ? text : text.replace(/\b1 /, "1° ");
 }
 
-export const day = (moment: string): string => formatDate(new Date(moment), { dateStyle: "long", timeZone: moment.length === 10 ? "UTC" : zone });
+// day also takes yyyy-mm-dd, which Date reads as an early hour of that day in Italy.
+export const day = (moment: string): string => formatDate(new Date(moment), { dateStyle: "long", timeZone: zone });
 
 export const dayAndTime = (moment: string): string => italian(moment, { dateStyle: "long", timeStyle: "short" });
 // weekdayAndTime is how people agree on a day that is near.

@@ -15,7 +15,8 @@ import type { ParticipantViewJson } from "../src/gen/tavolo/api/v1/record_pb";
 import type { RuleJson } from "../src/gen/tavolo/event/v1/decision_pb";
 import { type Unsent } from "../src/offline/outbox";
 import { isLate } from "../src/parts/task";
-import { inDays, usualTerms } from "../src/record/requestterms";
+import { usualTerms } from "../src/record/requestterms";
+import { inDays } from "../src/record/weekday";
 import { type Texts, render, spoken } from "../src/words";
 // @ts-expect-error: a plain script of the build
 import { wordsOf } from "../words.mjs";
@@ -215,8 +216,8 @@ test("An objection stands until it is integrated, taken back or set aside", () =
 });
 
 test("What became of a decision: the day itself is still in time", () => {
-  assert.equal(isLate("2026-07-01", "2026-07-01T23:00:00Z"), false);
-  assert.equal(isLate("2026-07-01", "2026-07-02T00:00:00Z"), true);
+  assert.equal(isLate("2026-07-01", "2026-07-01T21:59:59Z"), false);
+  assert.equal(isLate("2026-07-01", "2026-07-01T22:00:00Z"), true);
   assert.deepEqual(["2026-07-01T09:59:59Z", "2026-07-01T10:00:00Z"].map((now) => isLate("2026-07-01T12:00:00+02:00", now)), [false, true], "a moment is over when it comes");
   assert.equal(isLate("", "2026-07-02T00:00:00Z"), false);
 });

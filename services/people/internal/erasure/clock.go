@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/services/people/internal/accountdb"
 )
 
@@ -57,7 +58,7 @@ func (c *ClockCheck) Paused(ctx context.Context, now time.Time) (bool, error) {
 		pausedUntil = now.Add(pauseAfterClockJump)
 		c.db.Log.Warn(
 			"people: the clock jumped far ahead, so erasures are paused; if it is wrong, correct it before the pause ends",
-			"days", int(sinceLastCheck/(24*time.Hour)), "until", pausedUntil.UTC().Format(time.DateOnly))
+			"days", int(sinceLastCheck/(24*time.Hour)), "until", italy.Day(pausedUntil))
 	}
 
 	// The table has a single row. "seen" is the time of the last check, and "held" is the end of the pause.

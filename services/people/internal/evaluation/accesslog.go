@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/internal/storage/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
@@ -31,7 +32,7 @@ func (l accessLog) record(ctx context.Context, req *peoplev1.OpenedRequest) (*pe
 		return nil, valid.ErrMalformed
 	}
 
-	now := l.db.Now().UTC()
+	now := l.db.Now()
 	return &peoplev1.OpenedResponse{}, l.db.Write(ctx, func(tx accountdb.Conn) error {
 		for _, page := range req.Opened {
 			if err := recordPage(tx, req.Account, page, now); err != nil {
@@ -52,7 +53,7 @@ func isInvalidEntry(entry *peoplev1.Opened) bool {
 // recordPage logs that an account opened a page, at most once per day. There are two access logs: the table "looked"
 // for administrators, and the table "opened" for evaluators.
 func recordPage(tx accountdb.Conn, account string, page *peoplev1.Opened, now time.Time) error {
-	today := now.Format(time.DateOnly)
+	today := italy.Day(now)
 
 	if page.Administers {
 		return tx.Exec(`INSERT INTO looked (workspace, account, day, initiative, kind, about, at)
@@ -67,7 +68,7 @@ func recordPage(tx accountdb.Conn, account string, page *peoplev1.Opened, now ti
 
 // DeleteExpiredAccesses deletes the entries of both access logs that are older than two years.
 func DeleteExpiredAccesses(ctx context.Context, db *accountdb.DB, now time.Time) error {
-	oldestRetainedDay := now.UTC().AddDate(-accessRetentionYears, 0, 0).Format(time.DateOnly)
+	oldestRetainedDay := italy.Day(now.AddDate(-accessRetentionYears, 0, 0))
 	return db.Write(ctx, func(tx accountdb.Conn) error {
 		if err := tx.Exec(`DELETE FROM looked WHERE day < ?`, oldestRetainedDay); err != nil {
 			return err

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/internal/storage/atomicfile"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/erase"
@@ -122,7 +123,7 @@ func listRetiredKEKs(dir string) (files []retiredKEK, err error) {
 	for _, path := range paths {
 		afterPrefix := strings.TrimPrefix(filepath.Base(path), KEKFile+"-")
 		day, _, _ := strings.Cut(afterPrefix, ".") // ignore a suffix such as .new
-		if lastUse, err := time.Parse(time.DateOnly, day); err == nil {
+		if lastUse, err := italy.ParseDay(day); err == nil {
 			files = append(files, retiredKEK{path: path, lastUse: lastUse})
 		}
 	}
@@ -142,10 +143,11 @@ func (s *Store) RotateKEKIfDue(now time.Time) (rotated bool, err error) {
 		return false, err
 	}
 
+	now = now.In(italy.Zone)
 	isThisMonth := func(t time.Time) bool { return t.Year() == now.Year() && t.Month() == now.Month() }
 	// The KEK file keeps the modification time of the first start. Later rotations show only in the files of the old
 	// KEKs: an old KEK's last day of use is the day on which it was rotated.
-	isRotationDue := !isThisMonth(info.ModTime().UTC())
+	isRotationDue := !isThisMonth(info.ModTime().In(italy.Zone))
 	for _, file := range retiredFiles {
 		epoch, _, err := readKEKFile(file.path)
 		// A rotation first archives the current KEK and then creates a new KEK. If the archived KEK still has the
@@ -176,7 +178,7 @@ func (s *Store) rotateKEK(now, modTime time.Time) error {
 
 	// Retire the file with a hard link instead of a copy. After a copy, replacing the original would free disk blocks
 	// that still contain the secret.
-	retiredPath := path + "-" + now.Format(time.DateOnly)
+	retiredPath := path + "-" + italy.Day(now)
 	if err := errors.Join(os.Link(path, retiredPath), atomicfile.SyncDir(s.dir)); err != nil {
 		return fmt.Errorf("retire key-encryption key: %w", err)
 	}

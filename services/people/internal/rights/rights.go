@@ -5,8 +5,8 @@ package rights
 import (
 	"context"
 	"database/sql"
-	"time"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/internal/storage/sqlq"
 	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
@@ -173,7 +173,7 @@ func (r elevatedPermissions) recordUse(
 		SELECT id, ?2, ?3, 0, ?4 FROM account WHERE id = ?1 AND (administers OR EXISTS (
 			SELECT 1 FROM membership WHERE account = ?1 AND workspace = ?2 AND initiative = ?3 AND may > 0))
 		ON CONFLICT DO UPDATE SET used = excluded.used`,
-		req.Account, req.Workspace, req.Initiative, r.db.Now().UTC().Format(time.DateOnly))
+		req.Account, req.Workspace, req.Initiative, italy.Day(r.db.Now()))
 }
 
 // changeableMembership fails with account/last-administrator for the administrator of the whole installation, whose

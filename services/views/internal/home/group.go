@@ -5,6 +5,7 @@ import (
 	"context"
 	"time"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
@@ -164,8 +165,8 @@ func (p *groupPage) addTodoUntil(
 ) *apiv1.HomeEntry {
 	deadline, _ := decision.DueEnd(due) // the end of the day for a date; zero if due is ""
 	entry := p.addTodo(kind, id, title, deadline)
-	if day, err := time.Parse(time.DateOnly, due); err == nil {
-		entry.At, entry.WholeDay = present.Time(day), true
+	if day, err := italy.ParseDay(due); err == nil {
+		entry.At, entry.WholeDay = present.Time(italy.Noon(day)), true
 	}
 
 	return entry

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/internal/storage/sqlq"
 	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
@@ -83,7 +84,7 @@ func dueTime(entry *apiv1.HomeEntry) time.Time {
 	case entry.At == nil:
 		return time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC)
 	case entry.WholeDay:
-		return entry.At.AsTime().AddDate(0, 0, 1)
+		return italy.EndOfDay(entry.At.AsTime())
 	}
 	return entry.At.AsTime()
 }

@@ -1,5 +1,4 @@
 // The one list of what waits for the person here, in the order of the server (docs/rules/ownership.md, 11).
-import { now } from "../clock";
 import { GroupCards } from "../entering/cards";
 import type { HomeEntryJson, HomeEntryKindJson } from "../gen/tavolo/api/v1/home_pb";
 import { runs } from "../me";
@@ -9,7 +8,7 @@ import { everyMeeting, stopAsking } from "../parts/influence";
 import { Loaded } from "../parts/loaded";
 import { maxPaperNames, useNeedsPaper } from "../parts/paper";
 import { titleOf } from "../parts/summary";
-import { dayLength, weekday } from "../record/weekday";
+import { dayOf, inDays, weekday } from "../record/weekday";
 import { isMeeting } from "../record/sessionkind";
 import { initiativeOf } from "../route";
 import { type Key, list, t, time, withWords } from "../words";
@@ -141,7 +140,7 @@ function deadline({ at, wholeDay }: HomeEntryJson): string | undefined {
   if (!at) return undefined;
 
   const day = weekday(Date.parse(at));
-  const near = [now(), now() + dayLength].map(weekday).indexOf(day);
+  const near = [0, 1].map(inDays).indexOf(dayOf(Date.parse(at)));
   if (near < 0) return t("web/home-by", { day });
 
   const name = t(near === 0 ? "web/home-today" : "web/home-tomorrow");

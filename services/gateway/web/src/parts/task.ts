@@ -2,6 +2,7 @@
 import type { TaskViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { TakeTaskJson } from "../gen/tavolo/command/v1/command_pb";
 import type { ChangeTaskJson } from "../gen/tavolo/command/v1/request_pb";
+import { dayAndHour } from "../hours";
 import { hasNewMarks, textOf } from "../marks/fields";
 
 export interface Task {
@@ -15,12 +16,9 @@ export interface Task {
 export const peopleOf = ({ participant, others = [] }: Pick<TaskViewJson, "participant" | "others">): string[] =>
   participant ? [participant, ...others] : [];
 
-// isLate reports whether a last day (yyyy-mm-dd) or a moment is over. A day ends in UTC, as in the ledger, or a list
-// would say what the ledger denies.
+// isLate reports whether a last day (yyyy-mm-dd) or a moment is over.
 export function isLate(due: string, now: string): boolean {
-  const end = new Date(due);
-  if (due.length === 10) end.setUTCDate(end.getUTCDate() + 1);
-  return due !== "" && end <= new Date(now);
+  return due.length === 10 ? due < dayAndHour(now)[0] : Date.parse(due) <= Date.parse(now);
 }
 
 export const taskOf = (view: TaskViewJson): Task => ({

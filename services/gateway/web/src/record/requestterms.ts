@@ -1,7 +1,6 @@
 // Whom a request goes to, and by when the answer is expected.
-import { now } from "../clock";
 import type { Message } from "../words";
-import { dayLength } from "./weekday";
+import { dayLength, inDays } from "./weekday";
 
 export interface RequestTerms {
   // The name of the body that is asked. Undefined: the management.
@@ -15,9 +14,6 @@ export interface RequestTerms {
 export const usualDays = 30; // decision.DefaultConfirmDays
 const maxDays = 365;
 export const maxBody = 200; // characters
-
-// The ledger counts the days of a request in UTC.
-export const inDays = (days: number): string => new Date(now() + days * dayLength).toISOString().slice(0, 10);
 
 export const daysToAnswer = ({ answerBy }: RequestTerms): number =>
   Math.round((Date.parse(answerBy) - Date.parse(inDays(0))) / dayLength);

@@ -24,3 +24,6 @@ export function nearDay(day: string): string {
 
 // dayOf returns the day of an instant in Italy. Swedish writes it as yyyy-mm-dd.
 export const dayOf = (at: number): string => new Date(at).toLocaleDateString("sv", { timeZone: zone });
+
+// inDays returns the day in Italy so many days from today. It counts on the calendar, because some days have 23 hours.
+export const inDays = (days: number): string => dayOf(Date.parse(dayOf(now())) + days * dayLength);

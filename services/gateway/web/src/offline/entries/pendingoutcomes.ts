@@ -11,7 +11,7 @@ import type { Hands } from "../../record/handsresult";
 import { spliced } from "../../record/lists";
 import { isOpenTask } from "../../record/tasks";
 import type { People } from "../../record/people";
-import { inDays, usualDays } from "../../record/requestterms";
+import { usualDays } from "../../record/requestterms";
 import {
   handsOf,
   handsRoom,
@@ -22,7 +22,7 @@ import {
   withHands,
   withTotals,
 } from "../../record/showofhands";
-import { dayOf } from "../../record/weekday";
+import { dayOf, inDays } from "../../record/weekday";
 import type { Unsent } from "../outbox";
 
 // Recording has the fields of all three commands that record an outcome.
