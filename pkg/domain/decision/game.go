@@ -34,7 +34,9 @@ func (p *Poll) Game(blocs ...[]int) (game power.Game, playerByVoter []int) {
 		addQuota(1, func(i int) int64 { return oneIf(i == p.soleDeciderIndex) })
 	} else {
 		for k := range p.thresholds {
-			addQuota(p.quota(&p.thresholds[k]))
+			if quota, weightOf := p.quota(&p.thresholds[k]); quota > 0 || !p.thresholds[k].tieSuffices {
+				addQuota(quota, weightOf)
+			}
 		}
 	}
 
@@ -62,7 +64,10 @@ func (p *Poll) Game(blocs ...[]int) (game power.Game, playerByVoter []int) {
 func (p *Poll) quota(threshold *pollThreshold) (int64, func(i int) int64) {
 	weightOf := func(i int) int64 { return oneIf(threshold.countsVoter[i]) * int64(p.Voters[i].Weight) }
 
-	canTie := threshold.kind == moreThanHalf && !threshold.hasOmittedVoters // a tie needs all of totalWeight to be cast
+	canTie := threshold.kind == moreThanHalf && !threshold.cannotTie
+	if canTie && threshold.tieSuffices { // the quota is 0 if no one of a side votes
+		return int64(threshold.totalWeight+1) / 2, weightOf
+	}
 	if canTie && p.rule.GetTie() == eventv1.Tie_TIE_CHAIR && p.chairIndex >= 0 {
 		// Double all weights and give the chair 1 more, which matters only in a tie. For example, 10 votes become 20
 		// plus the chair's 1, and a majority is 11.
@@ -175,15 +180,44 @@ func (p *Poll) restrictThreshold(original pollThreshold, keptVoters []int, voted
 			newThreshold.countsVoter[newIndex] = true
 			newThreshold.voterCount++
 			newThreshold.totalWeight += p.Voters[i].Weight
+			newThreshold.cannotTie = newThreshold.cannotTie || !voted(i)
 		}
 	}
 
 	// A share of all members still refers to the weight of all members.
 	if original.base == eventv1.Base_BASE_MEMBERS && newThreshold.totalWeight < original.totalWeight {
-		newThreshold.totalWeight, newThreshold.hasOmittedVoters = original.totalWeight, true
+		newThreshold.totalWeight, newThreshold.cannotTie = original.totalWeight, true
 	}
 
 	return newThreshold
+}
+
+// TieVariants returns further polls in whose games these voters have power if a tie lets them change the result. Game
+// alone misses two ways:
+//
+//   - A tie of those present or of all members needs everyone's yes or no. So an abstention can defeat a proposal that
+//     the casting vote would have passed against the voter's no.
+//   - If another side is tied, their vote can decide between a rejection and a deferral or a lot.
+func (p *Poll) TieVariants(voters []int) []*Poll {
+	variant := func(theyAbstain bool) *Poll {
+		changed := *p
+		changed.thresholds = slices.Clone(p.thresholds)
+		for k := range changed.thresholds {
+			threshold := &changed.thresholds[k]
+			countsThem := slices.ContainsFunc(voters, func(i int) bool { return threshold.countsVoter[i] })
+			threshold.cannotTie = theyAbstain && countsThem && threshold.base != eventv1.Base_BASE_CAST
+			threshold.tieSuffices = p.defersTieOfOneSide()
+		}
+		return &changed
+	}
+
+	switch {
+	case p.hasCastingVoteOfFixedBase():
+		return []*Poll{variant(true)}
+	case p.defersTieOfOneSide():
+		return []*Poll{variant(true), variant(false)}
+	}
+	return nil
 }
 
 // Sways reports how far a bloc of voters controls the outcome: whether it can adopt a proposal against everyone else,

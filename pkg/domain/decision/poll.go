@@ -74,9 +74,11 @@ type pollThreshold struct {
 	totalWeight uint64
 	// presentWeight is the total weight of the voters whom this threshold counts and who are present.
 	presentWeight uint64
-	// hasOmittedVoters is true if totalWeight includes voters whom Poll.RestrictedTo removed from the poll. A tie is
-	// then impossible, because a tie needs all of totalWeight to be cast, half for and half against.
-	hasOmittedVoters bool
+	// cannotTie is true in a game in which one of those who make up totalWeight votes neither yes nor no. A tie needs all
+	// of totalWeight to be cast, half for and half against.
+	cannotTie bool
+	// tieSuffices is true in a game that asks whether a proposal escapes rejection.
+	tieSuffices bool
 	// minPresent is how many of the threshold's voters must be present, or 0 for no minimum.
 	minPresent int
 }
@@ -228,7 +230,8 @@ func (p *Poll) countVoters(constituency string) int {
 
 // DependsOnTurnout reports whether the number of votes needed depends on who takes part. This is true if the votes cast
 // must be unanimous, or if a threshold is a share of the votes cast or of the voters present. It is also true if a
-// voter has a veto, because a veto takes effect only if its holder votes.
+// voter has a veto, because a veto takes effect only if its holder votes, and if a tie can matter (see
+// TieVariants).
 func (p *Poll) DependsOnTurnout() bool {
 	isUnanimity := p.rule.GetMethod() == eventv1.Method_METHOD_UNANIMITY
 	for _, threshold := range p.thresholds {
@@ -241,7 +244,17 @@ func (p *Poll) DependsOnTurnout() bool {
 		}
 	}
 
-	return slices.Contains(p.hasVeto, true)
+	return slices.Contains(p.hasVeto, true) || p.hasCastingVoteOfFixedBase() || p.defersTieOfOneSide()
+}
+
+func (p *Poll) hasCastingVoteOfFixedBase() bool {
+	hasFixedBase := func(t pollThreshold) bool { return t.kind == moreThanHalf && t.base != eventv1.Base_BASE_CAST }
+	return p.rule.GetTie() == eventv1.Tie_TIE_CHAIR && slices.ContainsFunc(p.thresholds, hasFixedBase)
+}
+
+func (p *Poll) defersTieOfOneSide() bool {
+	tie := p.rule.GetTie()
+	return len(p.thresholds) > 1 && (tie == eventv1.Tie_TIE_DEFER || tie == eventv1.Tie_TIE_LOT)
 }
 
 // Result is the outcome of a set of ballots under the rule.

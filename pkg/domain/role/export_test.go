@@ -15,5 +15,5 @@ func (c *Case) Effort() Effort {
 // LimitSearch replaces powerlessSearchLimit for the electorate and for the people who voted yes or no.
 func (c *Case) LimitSearch(maxWork int) {
 	c.electorateGame().maxWork = maxWork
-	c.actualVotersGame = c.gameOfActualVoters(nil, maxWork)
+	c.actualVotersGame = c.gameOfActualVoters(c.poll(), nil, maxWork)
 }

@@ -312,11 +312,12 @@ func (f *roleFacts) isPowerless() bool {
 	}
 	// The members have no power if everyone votes. But if the votes needed depend on turnout, absences may give them
 	// some.
-	if !f.poll.DependsOnTurnout() || f.input.isPowerlessAtActualTurnout(f.actualVoters) {
+	if !f.poll.DependsOnTurnout() ||
+		f.input.isPowerlessAtActualTurnout(f.actualVoters) && !f.input.mayMatterThroughATie(f.actualVoters) {
 		return true
 	}
 
-	f.addFlag("power_by_participation") // they had power only because others did not vote
+	f.addFlag("power_by_participation") // they had power only because not everyone must vote yes or no
 	return false
 }
 

@@ -285,10 +285,6 @@ func TestPartyWithoutPowerIsNotPivotal(t *testing.T) {
 		f := drawMinutes(t)
 		t.Log(formatMinutes(f))
 
-		if !isMonotone(f.Items[0].Decisions[0].Charter) {
-			return
-		}
-
 		for _, j := range judgeByParty(caseOf(t, f)) {
 			if j.Power == nil {
 				continue
@@ -317,7 +313,7 @@ func TestPartyWithoutPowerIsNotPivotal(t *testing.T) {
 	})
 }
 
-// isMonotone reports whether (f) and (g) apply to a rule: it has two outcomes, and a vote against never helps a
+// isMonotone reports whether (g) applies to a rule: it has two outcomes, and a vote against never helps a
 // proposal more than staying away. A deferred tie is a third outcome. With a threshold over those present or all
 // members and a casting vote of the chair, an abstention can prevent a tie that a vote against creates.
 func isMonotone(c *minutes.Charter) bool {

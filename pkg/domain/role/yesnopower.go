@@ -184,13 +184,13 @@ func (c *Case) isPowerlessAtActualTurnout(voters []int) bool {
 
 	if len(abstainers) == 0 { // one cached game serves everyone who voted yes or no
 		if c.actualVotersGame == nil {
-			c.actualVotersGame = c.gameOfActualVoters(nil, powerlessSearchLimit)
+			c.actualVotersGame = c.gameOfActualVoters(c.poll(), nil, powerlessSearchLimit)
 		}
 		return c.isProvenPowerless(c.actualVotersGame, voters)
 	}
 
 	testIfAbstainersVoted := func() bool {
-		withAbstainers := c.gameOfActualVoters(abstainers, c.abstainerWorkLimit()) // as if they had voted too
+		withAbstainers := c.gameOfActualVoters(c.poll(), abstainers, c.abstainerWorkLimit()) // as if they had voted too
 		return c.isProvenPowerless(withAbstainers, voters)
 	}
 	if len(voters) > 1 {
@@ -203,6 +203,18 @@ func (c *Case) isPowerlessAtActualTurnout(voters []int) bool {
 		putLazily(&c.isAbstainerPowerless, cacheKey, testIfAbstainersVoted())
 	}
 	return c.isAbstainerPowerless[cacheKey]
+}
+
+// mayMatterThroughATie reports whether the given voters might change the result at the actual turnout, in one of the ways
+// of decision.Poll.TieVariants.
+func (c *Case) mayMatterThroughATie(voters []int) bool {
+	return slices.ContainsFunc(c.poll().TieVariants(voters), func(variant *decision.Poll) bool {
+		abstainers, maxWork := slices.DeleteFunc(slices.Clone(voters), c.votedYesOrNo), powerlessSearchLimit
+		if len(abstainers) > 0 {
+			maxWork = c.abstainerWorkLimit()
+		}
+		return !c.isProvenPowerless(c.gameOfActualVoters(variant, abstainers, maxWork), voters)
+	})
 }
 
 // isProvenPowerless reports whether the given voters together certainly cannot change the result of g. One error also
@@ -227,8 +239,9 @@ func (c *Case) abstainerWorkLimit() int {
 }
 
 // gameOfActualVoters returns the input for computing voting power among the people who voted yes or no, plus the given
-// abstainers. maxWork limits later searches in the result. The result's playerOf takes voter indexes of the full poll.
-func (c *Case) gameOfActualVoters(abstainers []int, maxWork int) *yesNoGame {
+// abstainers. poll has all the case's voters, and the result's playerOf takes their indexes. maxWork limits later
+// searches in the result.
+func (c *Case) gameOfActualVoters(poll *decision.Poll, abstainers []int, maxWork int) *yesNoGame {
 	isIncluded := make([]bool, len(c.poll().Voters))
 	for i := range isIncluded {
 		isIncluded[i] = c.votedYesOrNo(i)
@@ -237,7 +250,7 @@ func (c *Case) gameOfActualVoters(abstainers []int, maxWork int) *yesNoGame {
 		isIncluded[i] = true
 	}
 
-	restrictedPoll := c.poll().RestrictedTo(func(i int) bool { return isIncluded[i] })
+	restrictedPoll := poll.RestrictedTo(func(i int) bool { return isIncluded[i] })
 	toRestrictedIndex := func(i int) int { return restrictedPoll.Index(c.poll().Voters[i].Participant) }
 
 	restrictedBlocs := make([][]int, len(c.blocs())) // sets of people who vote together, as indexes of restrictedPoll
