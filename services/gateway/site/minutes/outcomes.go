@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"tavolo/internal/wording/edition"
 	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -127,7 +128,7 @@ func (b builder) howDecided(renderer decisions.Builder) (voteKey string, sentenc
 	}
 
 	totals := renderer.ShownTally()
-	sentences = []string{renderer.SlipsNote(), totals, asSentence(renderer.OutcomeReason())}
+	sentences = []string{renderer.SlipsNote(), totals, b.proxyNote(view, totals), asSentence(renderer.OutcomeReason())}
 	if view.ShowOfHands && view.StatedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED {
 		sentences = []string{b.Say("page/vote-without-totals")}
 	}
@@ -141,6 +142,27 @@ func (b builder) howDecided(renderer decisions.Builder) (voteKey string, sentenc
 		return "", sentences
 	}
 	return "page/outcome-yes", sentences
+}
+
+// proxyNote explains why the totals have more votes than people came. It names no one, like the totals.
+func (b builder) proxyNote(view *apiv1.DecisionView, totals string) string {
+	if totals == "" || b.input.Session.GetMinutesFrame().GetEdition() < edition.AsSaid {
+		return ""
+	}
+
+	represented := 0
+	for _, elector := range view.Electors {
+		isHers := func(ballot *eventv1.BallotCast) bool { return ballot.Participant == elector.Participant }
+		mayBeCounted := len(view.Ballots) == 0 || slices.ContainsFunc(view.Ballots, isHers) // a secret vote lists none
+		if elector.Proxy != nil && decision.CanVote(elector.Standing) && !elector.Recused && mayBeCounted {
+			represented++
+		}
+	}
+
+	if represented == 0 {
+		return ""
+	}
+	return b.Say("page/by-proxy", "n", represented)
 }
 
 func (b builder) membersAnswers(answers *eventv1.AgreementAnswers) string {

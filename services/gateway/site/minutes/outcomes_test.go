@@ -1,6 +1,7 @@
 package minutes
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/testkit/testclock"
+	"tavolo/internal/wording/edition"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -42,6 +44,33 @@ func TestMinutes_KeepAnApprovalThatIsContestedLater(t *testing.T) {
 	}}
 
 	doctest.WantTexts(t, "minutes", doctest.Markdown(t, buildMinutes("en", input)), "– Approved on 5 March 2026")
+}
+
+func TestMinutes_SayWhyFiveHaveSevenVotes(t *testing.T) {
+	t.Parallel()
+
+	input := demoInput(t)
+	vote := &apiv1.DecisionView{
+		Id: input.Session.Session.Id + ":a", Question: "Al lago", Phase: apiv1.DecisionPhase_DECISION_PHASE_CLOSED,
+		Outcome: eventv1.Outcome_OUTCOME_ADOPTED, Tally: &eventv1.Tally{For: 4, Against: 3},
+		Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}},
+	}
+	for i, id := range strings.Fields("a b c d e f g unused") {
+		elector := &eventv1.Elector{Participant: id, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Present: i < 5}
+		if !elector.Present {
+			elector.Proxy = &eventv1.Proxy{To: "a"}
+		}
+		if vote.Electors = append(vote.Electors, elector); id != "unused" {
+			vote.Ballots = append(vote.Ballots, &eventv1.BallotCast{Participant: id})
+		}
+	}
+	input.Session.Items = []*apiv1.ItemView{{Title: "Gita", Decisions: []*apiv1.DecisionView{vote}}}
+
+	const why = "2 members were represented by a proxy."
+	input.Session.MinutesFrame = &apiv1.MinutesFrame{Edition: edition.Current}
+	doctest.WantTexts(t, "a draft", doctest.Markdown(t, buildMinutes("en", input)), why)
+	input.Session.MinutesFrame.Edition = edition.WithOwnDeadlines
+	doctest.WantNoTexts(t, "minutes that were approved earlier", doctest.Markdown(t, buildMinutes("en", input)), why)
 }
 
 func TestMinutes_NameTheTaskOwner(t *testing.T) {
