@@ -45,6 +45,8 @@ var operatorActs = map[string]func(*operation){
 	"swapped folders":               (*operation).swapFolders,
 	"restore into one machine":      func(o *operation) { o.restore(false) },
 	"restore into three machines":   func(o *operation) { o.restore(true) },
+	"corrected side":                (*operation).correctSide,
+	"merge after the close":         (*operation).mergeAfterClose,
 	"clone":                         (*operation).startClone,
 	"kill":                          (*operation).kill,
 	"wrong clock":                   (*operation).startWithWrongClock,
@@ -94,6 +96,7 @@ func TestOperatorSlipsLoseNothing(t *testing.T) {
 		t.Run("backups", func(t *testing.T) {
 			t.Parallel()
 			o := beginOperation(t, 4)
+			o.run("corrected side", "merge after the close")
 			o.run("emptied log", "backup of a snapshot", "unmounted backup disks", "damaged backup",
 				"test system", "demo and a misspelt setting")
 			if o.judge(); o.tally.count(restoresCompared) == 0 {

@@ -1,21 +1,16 @@
 package aggregate
 
 import (
-	"cmp"
-
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/session"
-	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// This file gives a meeting's agreements and outside decisions the sides that people state afterwards, until the minutes
-// are approved (docs/rules/agreements.md).
+// This file finds the sides that a meeting's agreements and outside decisions lack (docs/rules/agreements.md).
 
 // MissingSides counts the members who attended a meeting and have not been asked for their side. It is 0 once no answer
 // can count for that meeting any more.
@@ -41,16 +36,23 @@ func sidelessAttendees(meeting *session.State) (people []string) {
 	return people
 }
 
-// addedSidesEvents are dated at the decision, so that its roles are the same as of any time.
-func addedSidesEvents(vote *decision.State, meeting *session.State, group *initiative.State) []*eventv1.Event {
-	roll := func(participant string) (decision.Capacity, bool) {
+// sidesOfFirstSeats gives a merged duplicate the side of the person's first seat.
+func sidesOfFirstSeats(group *initiative.State) decision.Roll {
+	return func(participant string) (decision.Capacity, bool) {
 		return group.LookUpMember(group.CanonicalID(participant))
 	}
-	added := vote.AddSides(roll, sidelessAttendees(meeting))
-	if added == nil {
+}
+
+func addedSidesEvents(vote *decision.State, meeting *session.State, group *initiative.State) []*eventv1.Event {
+	return datedAtDecision(vote, vote.AddSides(sidesOfFirstSeats(group), sidelessAttendees(meeting)))
+}
+
+// datedAtDecision keeps the decision's roles the same as of any time. sides may be nil.
+func datedAtDecision(vote *decision.State, sides *eventv1.SidesAdded) []*eventv1.Event {
+	if sides == nil {
 		return nil
 	}
-	return decider.Events(timestamppb.New(vote.ClosedAt), added)
+	return decider.Events(timestamppb.New(vote.ClosedAt), sides)
 }
 
 // sidesOfNewOutcome returns the events that give an outcome the sides which its meeting's attendance still lacks.
@@ -62,90 +64,4 @@ func sidesOfNewOutcome(
 		decision.Evolve(recorded, decider.Fact{Event: event, Actor: actor})
 	}
 	return addedSidesEvents(recorded, meeting.Session, group.Initiative)
-}
-
-// correctedSides returns the facts that give the attendance the sides that were changed before an open meeting's first
-// outcome. The outcome takes its sides from the group, and the two must agree.
-func correctedSides(vote *Aggregate, load Load) (facts []proto.Message, err error) {
-	groupKey, _ := vote.InitiativeKey()
-	group, groupErr := load(groupKey)
-	meeting, meetingErr := load(vote.sessionKey())
-	if err := cmp.Or(groupErr, meetingErr); err != nil || meeting.Session.Phase != session.Open || len(meeting.Session.Votes) > 0 {
-		return nil, err
-	}
-
-	for _, seat := range meeting.Session.Seats {
-		side, isMember := group.Initiative.LookUpMember(seat.Participant)
-		if isMember && seat.Capacity != (decision.Capacity{}) && seat.Capacity != side && seat.SpeaksFor+side.SpeaksFor == "" {
-			facts = append(facts, &eventv1.CapacityNoted{
-				Participant: seat.Participant, Constituency: side.Constituency, EmployedByDepartment: side.EmployedByDepartment,
-			})
-		}
-	}
-	return facts, nil
-}
-
-// sessionsGettingSides returns the ids of the sessions in which a command can add a side.
-func sessionsGettingSides(cmd *commandv1.Command) []string {
-	if isImport(cmd) {
-		return nil
-	}
-
-	switch c := cmd.Of.(type) {
-	case *commandv1.Command_DeclareCapacity:
-		return c.DeclareCapacity.UnapprovedSessions
-	case *commandv1.Command_CorrectAttendance:
-		return []string{c.CorrectAttendance.Session}
-	case *commandv1.Command_CloseSession:
-		return []string{c.CloseSession.Session}
-	case *commandv1.Command_ApproveMinutes:
-		return []string{c.ApproveMinutes.Session}
-	case *commandv1.Command_AdoptMinutes:
-		return []string{c.AdoptMinutes.Session}
-	}
-	return nil
-}
-
-// addSides returns the side effects on the outcomes of those sessions. target is the group or the session.
-func addSides(
-	target *Aggregate, cmd *commandv1.Command, ownEvents []*eventv1.Event, load Load,
-) (changes []SideEffect, err error) {
-	loadChanged := func(key Key) (*Aggregate, error) {
-		if key == target.Key {
-			return target.after(ownEvents), nil
-		}
-		return load(key)
-	}
-
-	for _, key := range keysWithin(target.Key, Session, sessionsGettingSides(cmd)) {
-		before, err := load(key)
-		if err != nil {
-			return nil, err
-		}
-		if before.Session.MinutesApproved() || len(before.Session.Votes) == 0 {
-			continue
-		}
-
-		meeting, err := loadChanged(key)
-		if err != nil {
-			return nil, err
-		}
-		groupKey, _ := key.InitiativeKey()
-		group, err := loadChanged(groupKey)
-		if err != nil {
-			return nil, err
-		}
-
-		for _, voteKey := range voteKeys(meeting) {
-			vote, err := load(voteKey)
-			if err != nil {
-				return nil, err
-			}
-			if events := addedSidesEvents(vote.Decision, meeting.Session, group.Initiative); events != nil {
-				changes = append(changes, SideEffect{Key: voteKey, Events: events})
-			}
-		}
-	}
-
-	return changes, nil
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider"
@@ -14,6 +15,30 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
+
+// withLateArrivals gives a time to those who come after an outcome, because the minutes would otherwise list them for it.
+// The operator and imports record a meeting in any order.
+func withLateArrivals(meeting *Aggregate, cmd *commandv1.Command, load Load, now time.Time) (*commandv1.Command, error) {
+	capacity := cmd.Actor.GetCapacity()
+	isFromScreen := capacity == eventv1.Capacity_CAPACITY_PARTICIPANT || capacity == eventv1.Capacity_CAPACITY_FACILITATOR
+	if !isFromScreen || meeting.Session.WrittenLater {
+		return cmd, nil
+	}
+
+	at := cmp.Or(cmd.OccurredAt, timestamppb.New(now)).AsTime()
+	for _, key := range voteKeys(meeting) {
+		vote, err := load(key)
+		if err != nil {
+			return nil, err
+		}
+		if vote.Decision.Phase == decision.Closed && !vote.Decision.ClosedAt.After(at) {
+			timed := proto.CloneOf(cmd)
+			meeting.Session.AddArrivalTimes(timed.GetSeatParticipants(), at)
+			return timed, nil
+		}
+	}
+	return cmd, nil
+}
 
 func correctAttendance(
 	meeting *Aggregate, cmd *commandv1.Command, group *initiative.State, load Load, now time.Time,

@@ -32,13 +32,13 @@ import (
 //	CloseSession       suspends the session's open votes that have no deadline of their own
 //	ReopenSession      resumes the suspended votes
 //	SetStandingRule    applies the group's default rule to imported decisions that have no rule
-//	MergeSeats         removes the person's duplicate entry from the open sessions; SplitSeats undoes this
+//	MergeSeats         lists the person once in sessions and their agreements; SplitSeats undoes this
 //	EndMembership      removes the person from the open sessions
 //	OpenQuestionnaire  links the questionnaire to its agenda item, if it has one
-//	DeclareCapacity    records a participant's first stakeholder group in the current session and its votes
+//	DeclareCapacity    records a participant's stakeholder group in sessions, their agreements and open votes
 //	CorrectDecision    ends the approval of the minutes, like the other corrections, and treats tasks as corrects does
 //	CorrectSession     notes in each outcome whether it raises a role, and so does CorrectContributions
-//	AdoptMinutes       gives agreements the sides that were stated since, as several commands do (addedsides.go)
+//	AdoptMinutes       catches up with sides and merges, as several commands do (followpeople.go)
 //
 // The count of an agreement's answers can let an approval lapse (minutesread.go), and a command that was written without
 // a connection can move the end of its meeting (offline.go).
@@ -76,8 +76,8 @@ func SideEffects(
 	if err != nil {
 		return nil, err
 	}
-	added, err := addSides(target, cmd, ownEvents, load)
-	return written.sideEffects(append(changes, added...)), err
+	ofPeople, err := followPeople(cmd, append([]SideEffect{{target.Key, ownEvents}}, changes...), load, now)
+	return written.sideEffects(append(changes, ofPeople...)), err
 }
 
 func sideEffectsByCommand(
@@ -108,8 +108,8 @@ func sideEffectsByCommand(
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_SetStandingRule:
 		return applyDefaultVotingRule(target, c.SetStandingRule, ownEvents, load)
-	case *commandv1.Command_MergeSeats, *commandv1.Command_SplitSeats:
-		return mergeOrSplitSideEffects(target, cmd, ownEvents, load, at)
+	case *commandv1.Command_MergeSeats:
+		return lowerDuplicateHands(target.Key, c.MergeSeats, ownEvents[0].GetSeatsMerged(), load, at)
 	case *commandv1.Command_EndMembership:
 		ended := ownEvents[0].GetMembershipEnded()
 		return leaveSessions(target.Key, c.EndMembership, ended, load, at)
@@ -164,7 +164,7 @@ func beginInSession(vote *Aggregate, cmd *commandv1.Command, at *timestamppb.Tim
 	if cmd.GetRecordMemberRequest() == nil {
 		facts, err = addAbsentAuthors(vote, itemBeingDecided(vote, cmd), load)
 	}
-	mended, sidesErr := correctedSides(vote, load)
+	mended, sidesErr := sidesBeforeFirstOutcome(vote, load)
 	facts = append(slices.Concat(mended, facts), &eventv1.VoteBegun{Decision: vote.ID})
 	return SideEffect{Key: vote.sessionKey(), Events: decider.Events(at, facts...)}, cmp.Or(err, sidesErr)
 }
@@ -216,16 +216,7 @@ func profileSideEffects(
 		}
 		return nil // an untyped nil, because a nil pointer would make the interface non-nil
 	}
-	changes, err := changeVotes(meeting, profileEventForVote, load, at)
-	if err != nil {
-		return nil, err
-	}
-
-	if fact := meeting.Session.NoteCapacity(c.Participant, profile); fact != nil {
-		changes = slices.Insert(changes, 0, SideEffect{Key: meeting.Key, Events: decider.Events(at, fact)})
-	}
-
-	return changes, nil
+	return changeVotes(meeting, profileEventForVote, load, at)
 }
 
 // applyDefaultVotingRule returns the side effects that apply a group's new default voting rule to past decisions from
@@ -265,7 +256,7 @@ func InvolvesOtherAggregates(cmd *commandv1.Command) bool {
 }
 
 func involvesOthers(cmd *commandv1.Command) bool {
-	if len(sessionsGettingSides(cmd)) > 0 {
+	if len(sessionsToUpdate(cmd)) > 0 {
 		return true
 	}
 

@@ -231,7 +231,7 @@ func TestDeclareCapacity_AppliesAtOnceUntilThePersonVotes(t *testing.T) {
 	ledger.when(t, declare("n1", "professional", s1)).Accepted()
 	wantConstituency("n1", "professional", "user", binding) // the ballot was cast for the earlier constituency
 	ledger.when(t, declare("p1", "user", s1)).Accepted()
-	wantConstituency("p1", "professional", "professional", binding) // no change of constituency while a vote is open
+	wantConstituency("p1", "user", "professional", binding) // an open vote takes no corrected constituency
 	ledger.when(t, declare("n2", "user", "")).Accepted()
 	wantConstituency("n2", "", "", informed) // without a session, it applies from the next seat on
 	ledger.when(t, declare("n2", "user", "other:s1")).Refused("id/of-another-initiative")

@@ -166,6 +166,11 @@ func decideSession(
 		return adoptMinutes(a, cmd, load, now)
 	case *commandv1.Command_ApproveMinutes:
 		return approveMinutes(a, cmd, group, load, now)
+	case *commandv1.Command_SeatParticipants:
+		var err error
+		if cmd, err = withLateArrivals(a, cmd, load, now); err != nil {
+			return nil, err
+		}
 	case *commandv1.Command_AssignWorkingGroups:
 		cmd = proto.CloneOf(cmd)
 		cmd.GetAssignWorkingGroups().People = peopleToAssign(a.Session, group)

@@ -13,17 +13,12 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// This file updates open sessions and agenda items when two participants are merged into one person or split again
-// (docs/rules/ownership.md, section 8). Open votes need no update here, because they read the merges from the
-// initiative (see merged.go in package decision).
-
-func sessionsAffectedByMerge(group Key, cmd *commandv1.Command) []Key {
-	sessionIDs := slices.Concat(cmd.GetMergeSeats().GetSessions(), cmd.GetSplitSeats().GetSessions()) // one is empty
-	return keysWithin(group, Session, sessionIDs)
-}
+// This file has what a merge of two participants does to a running meeting (docs/rules/ownership.md, section 8). The
+// attendance and the outcomes follow it in followpeople.go, and open votes read it from the initiative (see merged.go
+// in package decision).
 
 func keysOfMerge(groupKey Key, cmd *commandv1.Command, load Load) ([]Key, error) {
-	sessionKeys := sessionsAffectedByMerge(groupKey, cmd)
+	sessionKeys := keysWithin(groupKey, Session, sessionsToUpdate(cmd))
 	var itemKeys []Key
 	for _, key := range sessionKeys {
 		meeting, err := load(key)
@@ -39,37 +34,19 @@ func keysOfMerge(groupKey Key, cmd *commandv1.Command, load Load) ([]Key, error)
 	return append(sessionKeys, itemKeys...), nil
 }
 
-// mergeOrSplitSideEffects returns the events that update meetings when two participant ids are merged into one person,
-// or split again. cmd lists the meetings. After a merge, the person is on each attendance list once and has at most one
-// raised hand.
-func mergeOrSplitSideEffects(
-	group *Aggregate, cmd *commandv1.Command, events []*eventv1.Event, load Load, at *timestamppb.Timestamp,
+func lowerDuplicateHands(
+	group Key, c *commandv1.MergeSeats, merged *eventv1.SeatsMerged, load Load, at *timestamppb.Timestamp,
 ) (changes []SideEffect, err error) {
-	for _, key := range sessionsAffectedByMerge(group.Key, cmd) {
+	for _, key := range keysWithin(group, Session, c.Sessions) {
 		meeting, err := load(key)
 		if err != nil {
 			return nil, err
 		}
-
-		var attendanceEvents []proto.Message
-		for _, e := range events {
-			if merged := e.GetSeatsMerged(); merged != nil {
-				speakerQueueChanges, err := lowerDuplicateHand(meeting, merged, load, at)
-				if err != nil {
-					return nil, err
-				}
-				changes = append(changes, speakerQueueChanges...)
-
-				replacementEvents := meeting.Session.Merge(merged.Participant, merged.Into, group.Initiative.LookUpMember)
-				attendanceEvents = append(attendanceEvents, replacementEvents...)
-			} else if split := e.GetSeatsSplit(); split != nil {
-				attendanceEvents = append(attendanceEvents, meeting.Session.Split(split.Participant)...)
-			}
+		lowered, err := lowerDuplicateHand(meeting, merged, load, at)
+		if err != nil {
+			return nil, err
 		}
-
-		if len(attendanceEvents) > 0 {
-			changes = append(changes, SideEffect{key, decider.Events(at, attendanceEvents...)})
-		}
+		changes = append(changes, lowered...)
 	}
 
 	return changes, nil
@@ -85,13 +62,8 @@ func mergeSeatedDuplicates(
 		return events
 	}
 
-	for _, seat := range meeting.after(events).Session.Seats {
-		if kept := group.CanonicalID(seat.Participant); kept != seat.Participant && !seat.Left {
-			facts := meeting.after(events).Session.Merge(seat.Participant, kept, group.LookUpMember)
-			events = append(events, decider.Events(events[0].OccurredAt, facts...)...)
-		}
-	}
-	return events
+	facts := meeting.after(events).Session.FollowMerges(group.CanonicalID, group.LookUpMember)
+	return append(events, decider.Events(events[0].OccurredAt, facts...)...)
 }
 
 // lowerDuplicateHand keeps a person from queueing to speak twice after their two ids were merged. The person keeps one

@@ -6,6 +6,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/aggregate"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -24,7 +25,7 @@ func TestOnlyOutcomesAfterReopeningAreMarked(t *testing.T) {
 		}},
 	}
 	counted := steps{&commandv1.OpenVoting{Workspace: "dsm", Decision: d1}, &commandv1.CloseVoting{Workspace: "dsm", Decision: d1}}
-	startedAnew := steps{&commandv1.TakeBackOpening{Workspace: "dsm", Session: first}, opening(first), agreed}
+	startedAnew := steps{&commandv1.TakeBackOpening{Workspace: "dsm", Session: first}, opening(first), sit("u1"), agreed}
 
 	for name, c := range map[string]struct {
 		before, after steps
@@ -100,6 +101,27 @@ func TestStartIsUndoneAfterAgreementsTakenBack(t *testing.T) {
 	old.try(t, undoStart).Refused("session/opened-long-ago")
 }
 
+func TestUndoneStartUndoesTheAttendance(t *testing.T) {
+	t.Parallel()
+
+	const second = "csm:s2"
+	seating := func(seat *eventv1.ParticipantSeated) proto.Message {
+		return &commandv1.SeatParticipants{Workspace: "dsm", Session: second, Seats: []*eventv1.ParticipantSeated{seat}}
+	}
+	e := newEvening(t, append(members("p1", "u1"), &commandv1.Enrolment{Participant: "g1", Guest: true}), "p1")
+	e.must(&commandv1.PrepareSession{Workspace: "dsm", Session: second},
+		seating(&eventv1.ParticipantSeated{Participant: "u1", Absent: true, Excused: true}), opening(second))
+	for _, who := range []string{"p1", "u1", "g1"} {
+		e.must(seating(&eventv1.ParticipantSeated{Participant: who}))
+	}
+
+	e.must(&commandv1.TakeBackOpening{Workspace: "dsm", Session: second})
+	meeting := e.aggregates[aggregate.Key{Kind: aggregate.Session, ID: second}].Session
+	if len(meeting.Seats) != 1 || !meeting.Seats[0].Excused || len(meeting.Guests) > 0 {
+		t.Errorf("seats = %+v, guests = %+v; want only the apology", meeting.Seats, meeting.Guests)
+	}
+}
+
 func TestStartAfterATrialHasNoOutcomeYet(t *testing.T) {
 	t.Parallel()
 
@@ -108,7 +130,9 @@ func TestStartAfterATrialHasNoOutcomeYet(t *testing.T) {
 
 	inEarnest := agreement(groupDecides)
 	inEarnest.Decision = first + ":d2"
-	e.must(opening(first), statesSide("u1", "family"), inEarnest)
+	unreached := statesSide("u1", "family")
+	unreached.UnapprovedSessions = nil
+	e.must(opening(first), sit("u1"), unreached, inEarnest)
 	if got := e.seat("u1").Constituency; got != "family" {
 		t.Errorf("side in the attendance = %q, want the one that was corrected before the first outcome", got)
 	}

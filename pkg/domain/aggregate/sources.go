@@ -106,7 +106,7 @@ func FocusGroupTurnout(meeting *Aggregate, load Load) (*eventv1.ConsultedSource,
 			return nil, err
 		}
 		for _, c := range agendaItem.Item.ContributionsIn(meeting.ID) {
-			hasSpoken[c.By] = true
+			hasSpoken[meeting.Session.FirstSeat(c.By)] = true
 		}
 	}
 

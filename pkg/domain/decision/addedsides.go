@@ -10,30 +10,78 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// An agreement and an outside decision also get the sides that people state only afterwards (docs/rules/agreements.md).
-// A vote never does, because its count may depend on them.
+// An agreement and an outside decision also get the sides that people state or correct afterwards
+// (docs/rules/agreements.md). A vote never does, because its count may depend on them.
+
+// followsPeople reports whether later sides and merges reach the decision.
+func (s *State) followsPeople() bool {
+	return s.Phase == Closed && WithoutVote(s.Charter.GetRule()) && s.heldInTavolo
+}
 
 // AddSides returns the event that gives the decision the sides that it lacks, or nil. sideless lists the attendees whom
 // the attendance has without a side.
 func (s *State) AddSides(roll Roll, sideless []string) *eventv1.SidesAdded {
-	if s.Phase != Closed || !WithoutVote(s.Charter.GetRule()) || !s.heldInTavolo {
+	if !s.followsPeople() {
 		return nil
 	}
 
-	var sides []*eventv1.AddedSide
-	for _, participant := range s.withoutSide(sideless) {
-		if side, _ := roll(participant); side != (Capacity{}) {
-			sides = append(sides, &eventv1.AddedSide{
-				Participant: participant, Constituency: side.Constituency,
-				EmployedByDepartment: side.EmployedByDepartment, SpeaksFor: side.Sides(),
-			})
+	stillLacksSide := func(participant string) bool {
+		side, _ := roll(participant)
+		return side == Capacity{}
+	}
+	return sidesEvent(slices.DeleteFunc(s.withoutSide(sideless), stillLacksSide), roll)
+}
+
+// CorrectSides returns the event that replaces the sides which people have changed since the decision, or nil. A side
+// stays if the quorum needed it.
+func (s *State) CorrectSides(roll Roll) *eventv1.SidesAdded {
+	if !s.followsPeople() || s.countsAllSides() {
+		return nil
+	}
+
+	recorded := map[string]Capacity{}
+	maps.Copy(recorded, s.AddedSides)
+	for _, elector := range s.Electors {
+		recorded[elector.Participant] = StatedCapacity(elector)
+	}
+
+	var changed []string
+	for _, participant := range slices.Sorted(maps.Keys(recorded)) {
+		side, isMember := roll(participant)
+		isChanged := isMember && recorded[participant] != (Capacity{}) && recorded[participant] != side
+		if isChanged && s.isQuorateWithoutSidesOf(append(slices.Clip(changed), participant)...) {
+			changed = append(changed, participant)
 		}
 	}
+	return sidesEvent(changed, roll)
+}
 
-	if len(sides) == 0 {
+// isQuorateWithoutSidesOf does not count the sides that were added or corrected either, because they may be hidden.
+func (s *State) isQuorateWithoutSidesOf(people ...string) bool {
+	electors := slices.Clone(s.Electors)
+	for i, elector := range electors {
+		if _, isAdded := s.AddedSides[elector.Participant]; isAdded || slices.Contains(people, elector.Participant) {
+			electors[i] = proto.CloneOf(elector)
+			electors[i].SideHidden = true
+		}
+	}
+	return NewPoll(s.Charter.GetRule(), s.withUnnamedVoters(electors)).quorate
+}
+
+func sidesEvent(people []string, roll Roll) *eventv1.SidesAdded {
+	if len(people) == 0 {
 		return nil
 	}
-	return &eventv1.SidesAdded{Sides: sides}
+
+	event := &eventv1.SidesAdded{}
+	for _, participant := range people {
+		side, _ := roll(participant)
+		event.Sides = append(event.Sides, &eventv1.AddedSide{
+			Participant: participant, Constituency: side.Constituency,
+			EmployedByDepartment: side.EmployedByDepartment, SpeaksFor: side.Sides(),
+		})
+	}
+	return event
 }
 
 func (s *State) withoutSide(attendees []string) (people []string) {
@@ -43,7 +91,7 @@ func (s *State) withoutSide(attendees []string) (people []string) {
 		}
 	}
 	for _, attendee := range attendees {
-		if _, isAdded := s.AddedSides[attendee]; !isAdded && s.electorByID(attendee) == nil {
+		if s.AddedSides[attendee] == (Capacity{}) && s.electorByID(attendee) == nil {
 			people = append(people, attendee)
 		}
 	}

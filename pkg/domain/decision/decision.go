@@ -160,7 +160,7 @@ type State struct {
 	RecordedBy string
 	// ShowOfHands is true for a vote that one command recorded whole.
 	ShowOfHands bool
-	// AddedSides has the sides that were stated after the decision, by participant id. Electors has them too.
+	// AddedSides has the sides that were stated or corrected after the decision, by participant id. Electors has them too.
 	AddedSides map[string]Capacity
 	// Answers holds the members' encrypted answers about an agreement until they are counted, oldest first.
 	Answers []decider.Words

@@ -37,6 +37,8 @@ func changesMinutes(s *State, event *eventv1.Event) bool {
 	case *eventv1.Event_ConfirmationRequested, *eventv1.Event_DeadlineMissed, *eventv1.Event_AgreementAnswered,
 		*eventv1.Event_AgreementAnswersCounted, *eventv1.Event_VoteReleased:
 		return false
+	case *eventv1.Event_ElectorMerged, *eventv1.Event_ElectorSplit:
+		return s.Phase != Closed
 	case *eventv1.Event_OutcomeCompared:
 		return e.OutcomeCompared.Item != "" && e.OutcomeCompared.Change != nil
 	case *eventv1.Event_ActRecorded:

@@ -14,7 +14,7 @@ import (
 // This file ensures that a person who joined twice, and so has two participant ids, gets only one vote
 // (docs/rules/ownership.md, section 8). The initiative records that the second (duplicate) id was merged into the
 // first. An open vote copies the merge into its own events with its next command, as it does with attendance. A closed
-// vote keeps its count.
+// vote keeps its count, while an outcome without a vote follows until its minutes are approved.
 //
 //	ElectorMerged  removes the second participant; one of two ballots counts, and the person can choose the other
 //	ElectorSplit   restores electors and ballots, except for ballots cast since the merge
@@ -34,6 +34,8 @@ type Merged struct {
 	proxyGivers []string
 	// electorsAtOpening is a backup of the electorate with which voting opened, taken before the two ids were merged.
 	electorsAtOpening []*eventv1.Elector
+	// precedesOpening is true if the decision never had the two ids apart, so that no split can restore them.
+	precedesOpening bool
 }
 
 // voterState is a snapshot of everything that a vote stores about one participant. It is used to merge duplicate
@@ -75,7 +77,7 @@ func (s *State) mergeEvents(room Room, at *timestamppb.Timestamp) (events []*eve
 		return nil
 	}
 
-	isUndone := func(m Merged) bool { return room.Merged[m.Participant] != m.Into }
+	isUndone := func(m Merged) bool { return !m.precedesOpening && room.Merged[m.Participant] != m.Into }
 	if i := slices.IndexFunc(s.Merged, isUndone); i >= 0 {
 		// Merges build on each other, so undo this one and all later ones, newest first.
 		for _, m := range slices.Backward(s.Merged[i:]) {
@@ -110,8 +112,23 @@ func (s *State) mergeEvents(room Room, at *timestamppb.Timestamp) (events []*eve
 	return events
 }
 
-// earlierMerges returns the facts that tell an outcome which seats of its meeting are duplicates. It is recorded whole,
-// so no later command copies them. They precede the opening, whose electors already have each person once.
+// FollowMerges returns the events that bring a closed outcome without a vote up to date with the group's merges. It
+// keeps both ids of a person if its quorum needed them. One that counted hidden sides always does, because the choice
+// would tell members about those.
+func (s *State) FollowMerges(room Room) []*eventv1.Event {
+	if !s.followsPeople() || s.countsAllSides() {
+		return nil
+	}
+
+	events := s.mergeEvents(s.asCounted(room), timestamppb.New(s.ClosedAt))
+	if len(events) == 0 || !s.withEvents(events, room).isQuorateWithoutSidesOf() {
+		return nil
+	}
+	return events
+}
+
+// earlierMerges returns the facts that tell an outcome which seats of its meeting are duplicates. They precede the
+// opening, whose electors already have each person once.
 func (r *Room) earlierMerges() (facts []proto.Message) {
 	for _, seat := range r.Seats {
 		if into := r.Merged[seat.Participant]; into != "" {
@@ -132,7 +149,9 @@ func (s *State) mergedElector(duplicateID, originalID string, room Room) *eventv
 	combinedElector := proto.CloneOf(cmp.Or(originalElector, duplicateElector))
 	if originalElector == nil {
 		combinedElector.Participant = originalID
-		if affiliation, enrolled := room.LookUpMember(originalID); enrolled && affiliation.Constituency != "" {
+		// No count depends on the duplicate's side after the close, and the first seat's browser must not read it.
+		affiliation, enrolled := room.LookUpMember(originalID)
+		if enrolled && (affiliation.Constituency != "" || s.Phase == Closed) {
 			affiliation.copyTo(combinedElector)
 		} else if affiliation.Hidden { // the same as with a side that she hides
 			combinedElector.SideHidden = true
@@ -211,7 +230,7 @@ func (s *State) collectVoterState(participant string) (voter voterState) {
 func (s *State) foldMerge(e *eventv1.ElectorMerged) {
 	duplicateID, originalID := e.Participant, e.Into
 	mergeRecord := Merged{
-		Participant: duplicateID, Into: originalID, electorsAtOpening: s.AtOpening,
+		Participant: duplicateID, Into: originalID, electorsAtOpening: s.AtOpening, precedesOpening: s.isBeforeVoting(),
 		duplicate: s.collectVoterState(duplicateID), original: s.collectVoterState(originalID),
 	}
 

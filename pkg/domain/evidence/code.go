@@ -213,6 +213,12 @@ func (c *codec) readOrWriteInitiative(part *initiativeFacts) {
 	readOrWriteList(c, &part.findings, (*codec).readOrWriteFinding)
 	readOrWriteList(c, &part.withSide, (*codec).text)
 	readOrWriteList(c, &part.visits, (*codec).readOrWriteVisit)
+	readOrWriteList(c, &part.merges, (*codec).readOrWriteMerge)
+}
+
+func (c *codec) readOrWriteMerge(merge *mergedID) {
+	c.text(&merge.duplicate)
+	c.text(&merge.first)
 }
 
 func (c *codec) readOrWriteVisit(visit *Visit) {

@@ -6,8 +6,27 @@ import (
 	"strings"
 	"testing"
 
+	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/evidence"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 )
+
+func TestMergedPersonCountsOnceOverMeetings(t *testing.T) {
+	t.Parallel()
+
+	w := newTestWorkspace(t)
+	w.importMinutes(meeting("2026-03-05", "meeting", "u1 p1", vote("i1", "d1", majority, "u1:for p1:for", "")))
+	w.importMinutes(meeting("2026-05-07", "meeting", "u2 p1", vote("i2", "d1", majority, "u2:for p1:for", "")))
+	w.execute(decidertest.Asked(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_OPERATOR},
+		&commandv1.MergeSeats{Workspace: "dsm", Initiative: "csm", Participant: "u1", With: "u2"}))
+
+	record, timeline := w.asOf(endOfYear)
+	basis := record.Reading(timeline).PeriodData(evidence.Strict, anyTime, anyTime, endOfYear).Basis()
+	if basis.Users != 1 || basis.People != 2 {
+		t.Errorf("%d service users among %d people, want 1 among 2", basis.Users, basis.People)
+	}
+}
 
 // Old minutes can be imported in any order: it affects neither figures nor reruns.
 func TestImportOrderDoesNotAffectRerunsOrFigures(t *testing.T) {

@@ -196,7 +196,11 @@ type initiativeFacts struct {
 	withSide []string // the people whose side is known
 	findings []Finding
 	visits   []Visit
+	merges   []mergedID
 }
+
+// mergedID says that duplicate is another id of the person who joined as first.
+type mergedID struct{ duplicate, first string }
 
 // OfInitiative extracts the facts about an initiative (a group) for the statistics and audit findings. These are its
 // members, and their reports of decisions taken outside Tavolo.
@@ -206,6 +210,9 @@ func OfInitiative(a *aggregate.Aggregate) Part {
 	for _, m := range members {
 		if !m.Guest {
 			groupFacts.members = append(groupFacts.members, classifyMember(m.Participant, m.Capacity()))
+		}
+		if first := a.Initiative.CanonicalID(m.Participant); first != m.Participant {
+			groupFacts.merges = append(groupFacts.merges, mergedID{duplicate: m.Participant, first: first})
 		}
 	}
 	groupFacts.visits = visitsOf(a)
@@ -223,9 +230,7 @@ func OfSession(a *aggregate.Aggregate) Part {
 	}
 
 	for _, seat := range a.Session.Seats {
-		if seat.MergedInto == "" {
-			extract.attendanceList = append(extract.attendanceList, classifyMember(seat.Participant, seat.Capacity))
-		}
+		extract.attendanceList = append(extract.attendanceList, classifyMember(seat.Participant, a.Session.SideOf(seat)))
 		if seat.Attended() {
 			extract.attendees = append(extract.attendees, seat.Participant)
 		}

@@ -57,6 +57,7 @@ func Assemble(parts []Part) *Reading {
 	sessionsByID := map[string]*sessionExtract{}
 	hasSide := map[scopedID]bool{}
 	var discussions []*discussion
+	firstSeats := map[scopedID]string{}
 	for i := range parts {
 		part := &parts[i]
 		switch {
@@ -81,6 +82,9 @@ func Assemble(parts []Part) *Reading {
 			for _, participant := range part.initiative.withSide {
 				hasSide[scopedID{part.initiative.id, participant}] = true
 			}
+			for _, merge := range part.initiative.merges {
+				firstSeats[scopedID{part.initiative.id, merge.duplicate}] = merge.first
+			}
 		}
 	}
 
@@ -103,7 +107,7 @@ func Assemble(parts []Part) *Reading {
 	}
 
 	allFacts.traceItems(sessionsByID, discussions, isServiceUser)
-	allFacts.addSessions(sessionsByID)
+	allFacts.addSessions(sessionsByID, firstSeats)
 	return allFacts
 }
 
@@ -190,7 +194,7 @@ func (i *itemFacts) addDecision(d *decisionFacts) {
 }
 
 // addSessions skips sessions that have not begun or do not say who came.
-func (facts *Reading) addSessions(sessions map[string]*sessionExtract) {
+func (facts *Reading) addSessions(sessions map[string]*sessionExtract, firstSeats map[scopedID]string) {
 	for _, id := range slices.Sorted(maps.Keys(sessions)) {
 		meeting := sessions[id]
 		hasOnlyAbsences := len(meeting.attendees)+meeting.unnamedAttendees == 0
@@ -201,11 +205,26 @@ func (facts *Reading) addSessions(sessions map[string]*sessionExtract) {
 		held := sessionFacts{
 			id: id, openedAt: meeting.openedAt, openedSeq: meeting.openedSeq, kind: meeting.kind, attendance: meeting.attendance,
 		}
+		people := oncePerPerson(meeting.attendees, initiativeOf(id), firstSeats)
 		for n := range held.attendance {
-			held.attendance[n].people, held.attendance[n].unnamedPeople = meeting.attendees, meeting.unnamedAttendees
+			attendance := &held.attendance[n]
+			attendance.people, attendance.unnamedPeople = people, meeting.unnamedAttendees
+			attendance.Users = oncePerPerson(attendance.Users, initiativeOf(id), firstSeats)
 		}
 		facts.sessions = append(facts.sessions, held)
 	}
+}
+
+// oncePerPerson calls people who joined twice by their first id, because approved and past minutes keep the other.
+func oncePerPerson(ids []string, group string, firstSeats map[scopedID]string) (people []string) {
+	if !slices.ContainsFunc(ids, func(id string) bool { return firstSeats[scopedID{group, id}] != "" }) {
+		return ids
+	}
+
+	for _, id := range ids {
+		people = appendNew(people, cmp.Or(firstSeats[scopedID{group, id}], id))
+	}
+	return people
 }
 
 // FilterBySessionKind returns only the facts from one kind of session: its decisions, suggestions and attendance,

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/item"
 	"tavolo/pkg/domain/session"
@@ -29,14 +27,15 @@ func NewCase(vote *decision.State, agendaItem *item.State, meeting *session.Stat
 	}
 
 	c.addWaysOfBeingHeard(agendaItem, meeting)
-	c.resolveMergedIDs()
+	person := newPersonIDs(vote, meeting)
+	c.resolveMergedIDs(person)
 	index := c.index()
 	// Imported minutes may count people by constituency without naming them.
 	unnamedCounts := vote.Unnamed()
 	// An elector keeps the constituency that they had when voting opened. Other attendees get theirs from the
 	// attendance list.
 	if meeting != nil {
-		c.addAttendees(meeting.Seats)
+		c.addAttendees(meeting.Seats, person)
 		unnamedCounts = maxCounts(unnamedCounts, meeting.Unnamed)
 	}
 
@@ -56,11 +55,11 @@ func NewCase(vote *decision.State, agendaItem *item.State, meeting *session.Stat
 	return c
 }
 
-func (c *Case) addAttendees(attendanceList []session.Seat) {
+func (c *Case) addAttendees(attendanceList []session.Seat, person personIDs) {
 	c.Participants = make([]Participant, 0, max(len(attendanceList), len(c.Decision.Electors)))
 	for _, attendee := range attendanceList {
 		// A person who joined twice has two ids, and is added only under the main id.
-		mainID := c.Decision.CanonicalID(attendee.Participant)
+		mainID := person.of(attendee.Participant)
 		elector := c.findElector(mainID)
 		if attendee.Participant != mainID {
 			isMainEntry := func(other session.Seat) bool { return other.Participant == mainID }
@@ -88,23 +87,6 @@ func (c *Case) addAttendees(attendanceList []session.Seat) {
 func electorAsParticipant(e *eventv1.Elector) Participant {
 	return Participant{
 		ID: e.Participant, Constituency: e.Constituency, EmployedByDepartment: e.EmployedByDepartment, SpeaksFor: e.SpeaksFor,
-	}
-}
-
-// resolveMergedIDs handles people who joined twice and whose two participant ids were merged. It rewrites the proposer
-// and the authors of contributions to the person's main id, without changing the item's state.
-func (c *Case) resolveMergedIDs() {
-	if len(c.Decision.Merged) == 0 {
-		return
-	}
-
-	c.ProposedBy = c.Decision.CanonicalID(c.ProposedBy)
-	c.Contributions = slices.Clone(c.Contributions)
-	for i, contribution := range c.Contributions {
-		if mainID := c.Decision.CanonicalID(contribution.By); mainID != contribution.By {
-			c.Contributions[i].ContributionRecorded = proto.CloneOf(contribution.ContributionRecorded)
-			c.Contributions[i].By = mainID
-		}
 	}
 }
 

@@ -18,7 +18,6 @@ func (c *Case) addWaysOfBeingHeard(agendaItem *item.State, meeting *session.Stat
 	if agendaItem != nil {
 		for _, turn := range agendaItem.Turns {
 			if !turn.At.After(vote.ClosedAt) {
-				turn.By = vote.CanonicalID(turn.By)
 				c.Turns = append(c.Turns, turn)
 			}
 		}

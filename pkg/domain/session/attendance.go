@@ -50,6 +50,16 @@ func (s *State) checkMayArrive(c *commandv1.SeatParticipants, actor *eventv1.Act
 	return nil
 }
 
+// AddArrivalTimes puts a time into the command for each person who comes for the first time and states none.
+func (s *State) AddArrivalTimes(c *commandv1.SeatParticipants, at time.Time) {
+	for _, seat := range c.Seats {
+		wasThere := s.hasAttended(seat.Participant) || s.hasGuest(seat.Participant)
+		if !seat.Absent && !wasThere && seat.CameAt == nil {
+			seat.CameAt = timestamppb.New(at)
+		}
+	}
+}
+
 // staleMarks returns the correction of the marks that were set long before the opening, or nil if there are none.
 func (s *State) staleMarks(openedAt time.Time, roll decision.Roll) proto.Message {
 	correction := &eventv1.AttendanceCorrected{}

@@ -79,7 +79,7 @@ func (s *State) takeBackOpening(now time.Time) (proto.Message, error) {
 	case now.Sub(s.orLastWriting(s.OpenedAt)) > undoWindow:
 		return nil, decider.Refuse("session/opened-long-ago")
 	}
-	return &eventv1.OpeningTakenBack{}, nil
+	return &eventv1.OpeningTakenBack{RestoresAttendance: true}, nil
 }
 
 func (s *State) requireNotOver() error {

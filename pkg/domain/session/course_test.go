@@ -87,10 +87,10 @@ func TestAMeetingClosedByMistakeGoesOnWithinADay(t *testing.T) {
 func TestAMeetingBegunByMistakeIsAnnouncedAgainUntilTheFirstVote(t *testing.T) {
 	t.Parallel()
 	begun := scenario(t).Given(prepared, opened)
-	begun.When(takeBack).Then(&eventv1.OpeningTakenBack{})
+	begun.When(takeBack).Then(&eventv1.OpeningTakenBack{RestoresAttendance: true})
 
 	// a facilitator may close the session first to get rid of it
-	begun.Given(closed).When(takeBack).Then(&eventv1.OpeningTakenBack{})
+	begun.Given(closed).When(takeBack).Then(&eventv1.OpeningTakenBack{RestoresAttendance: true})
 	begun.Given(&eventv1.VoteBegun{Decision: "d"}).When(takeBack).Refused("session/voted-already")
 	scenario(t).Given(prepared, eventBefore(25*time.Hour, opened)).When(takeBack).Refused("session/opened-long-ago")
 	scenario(t).Given(prepared).When(takeBack).Then()

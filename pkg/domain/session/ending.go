@@ -185,8 +185,9 @@ func (s *State) openAsWritten(
 // evolveLastEntry ignores what happens to a forgotten meeting from outside, such as the end of a membership.
 func (s *State) evolveLastEntry(f decider.Fact) {
 	switch f.Event.Fact.(type) {
-	case *eventv1.Event_ParticipantLeft, *eventv1.Event_CapacityNoted, *eventv1.Event_NotesForgotten,
-		*eventv1.Event_DocumentWithdrawn, *eventv1.Event_DocumentHidden, *eventv1.Event_DocumentForgotten:
+	case *eventv1.Event_ParticipantLeft, *eventv1.Event_AttendeeMerged, *eventv1.Event_CapacityNoted,
+		*eventv1.Event_NotesForgotten, *eventv1.Event_DocumentWithdrawn, *eventv1.Event_DocumentHidden,
+		*eventv1.Event_DocumentForgotten:
 		return
 	}
 

@@ -73,9 +73,8 @@ func (s *State) storeApproval(participant string, seq uint64) {
 // that change do not count.
 func (s *State) MajorityApprovesWith(participant string, changedSeq uint64) bool {
 	approvalCount := 1
-	for _, approval := range s.Approvals {
-		byOtherAttendee := approval.Participant != participant && s.hasAttended(approval.Participant)
-		if approval.Seq > changedSeq && byOtherAttendee {
+	for _, approver := range s.ApprovedSince(changedSeq) {
+		if approver != participant && s.hasAttended(approver) {
 			approvalCount++
 		}
 	}
@@ -91,6 +90,16 @@ func (s *State) MajorityApprovesWith(participant string, changedSeq uint64) bool
 	}
 
 	return 2*approvalCount > attendeeCount
+}
+
+// ApprovedSince returns who has approved the minutes since they last changed. A person who joined twice is listed once.
+func (s *State) ApprovedSince(changedSeq uint64) (people []string) {
+	for _, approval := range s.Approvals {
+		if person := s.FirstSeat(approval.Participant); approval.Seq > changedSeq && !slices.Contains(people, person) {
+			people = append(people, person)
+		}
+	}
+	return people
 }
 
 // AdoptMinutes returns the event that records that a later session approved this session's minutes. It returns nil if

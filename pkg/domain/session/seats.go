@@ -19,11 +19,8 @@ type Seat struct {
 	Participant string
 	// Offices lists the person's functions in this session, such as chair or secretary.
 	Offices []eventv1.Office
-	// Capacity is the person's constituency and employment when they were added to the list. Later changes in the
-	// group do not affect this session.
+	// Capacity is the person's constituency and employment. It follows the group's only while the session is open.
 	decision.Capacity
-	// Late marks a late declaration: the attendee stated their stakeholder group or employment only after arriving.
-	Late bool
 	// Left is true whenever the attendee is not in the meeting, whether they went away or never came. Absent is true if
 	// they were expected but never came. Excused is true if they sent their apologies.
 	Left, Absent, Excused bool
@@ -59,13 +56,17 @@ func (s Seat) LeftEarlyAt() time.Time {
 	return s.LeftAt
 }
 
+// attendanceLists is a copy of State.Seats and State.Guests.
+type attendanceLists struct{ seats, guests []Seat }
+
 // WithoutSides returns a read-only copy in which only the known attendees have a side.
 func (s *State) WithoutSides(known decision.KnownSides) *State {
 	hidden := *s
 	hidden.Seats, hidden.Unnamed = slices.Clone(s.Seats), decision.UnnamedWithoutSides(s.Unnamed)
+	hidden.merges, hidden.beforeOpening = nil, attendanceLists{}
 	for i := range hidden.Seats {
 		if seat := &hidden.Seats[i]; !known.Has(seat.Participant, seat.Capacity) {
-			seat.Capacity, seat.Late = decision.Capacity{}, false
+			seat.Capacity = decision.Capacity{}
 		}
 	}
 
@@ -126,6 +127,9 @@ func (s *State) addAttendees(
 		}
 		if isListed && actor.GetCapacity() == eventv1.Capacity_CAPACITY_PARTICIPANT {
 			entry.Offices = s.Seats[i].Offices // participants cannot change their own functions, such as chair
+		}
+		if isListed && s.Seats[i].Left && s.Seats[i].Attended() && entry.CameAt == nil && !s.Seats[i].CameAt.IsZero() {
+			entry.CameAt = timestamppb.New(s.Seats[i].CameAt) // a latecomer who returns was still not there from the start
 		}
 		entry.CalledLast = !entry.Guest && s.mustJoinRound(entry) // a latecomer is called last in a running round of speakers
 		events = append(events, eventv1.NewEvent(at, entry))
@@ -189,32 +193,31 @@ func copyProfile(event *eventv1.ParticipantSeated, profile decision.Capacity) {
 	event.SpeaksFor, event.Guest = profile.Sides(), profile.Guest
 }
 
-// NoteCapacity returns the event that records in what capacity an attendee takes part: their stakeholder group and
-// employment (profile). It applies to a profile that is declared during an open session. It returns nil if nothing
-// changes, or if the attendee had declared a profile before arriving.
-func (s *State) NoteCapacity(participant string, profile decision.Capacity) *eventv1.CapacityNoted {
-	i := s.attendeeIndex(participant)
-	if s.Phase != Open || i < 0 {
+// FollowSides returns the facts that give the attendance of an open meeting the sides that people have in their group
+// now. It passes over organisations, because the event cannot say for whom they speak.
+func (s *State) FollowSides(roll decision.Roll) (facts []proto.Message) {
+	if s.Phase != Open {
 		return nil
 	}
 
-	attendee := s.Seats[i]
-	hasProfile, profileSetAfterArrival := attendee.Capacity != decision.Capacity{}, attendee.Late
-	profileSetBeforeArrival := hasProfile && !profileSetAfterArrival
-	if attendee.Absent || profileSetBeforeArrival || attendee.Capacity == profile {
-		return nil
+	for _, seat := range s.Seats {
+		side, isMember := roll(seat.Participant)
+		if isMember && seat.Capacity != side && seat.SpeaksFor+side.SpeaksFor == "" {
+			facts = append(facts, sideNoted(seat.Participant, side))
+		}
 	}
+	return facts
+}
 
+func sideNoted(participant string, side decision.Capacity) *eventv1.CapacityNoted {
 	return &eventv1.CapacityNoted{
-		Participant: participant, Constituency: profile.Constituency,
-		EmployedByDepartment: profile.EmployedByDepartment,
+		Participant: participant, Constituency: side.Constituency, EmployedByDepartment: side.EmployedByDepartment,
 	}
 }
 
 func (s *State) applyDeclaredProfile(e *eventv1.CapacityNoted) {
 	if i := s.attendeeIndex(e.Participant); i >= 0 {
 		s.Seats[i].Capacity = decision.Capacity{Constituency: e.Constituency, EmployedByDepartment: e.EmployedByDepartment}
-		s.Seats[i].Late = true
 	}
 }
 
@@ -236,6 +239,9 @@ func (s *State) applyAttendance(e *eventv1.ParticipantSeated, seq uint64, at tim
 
 	entry := &s.Seats[i]
 	entry.Offices, entry.Absent, entry.Excused, entry.Elsewhere = e.Offices, e.Absent, e.Excused, e.Elsewhere
+	if entry.MergedInto != "" { // a device without a connection has seated a duplicate, which is then merged anew
+		s.takeMerge(*entry)
+	}
 	entry.MergedInto, entry.MergedHere = "", false
 	entry.CameAt, entry.LeftAt = timeOrZero(e.CameAt), timeOrZero(e.LeftAt)
 	entry.setAway(e.Absent, seq, at)

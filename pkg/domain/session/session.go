@@ -82,6 +82,10 @@ type State struct {
 	Seats []Seat
 	// Guests lists the visitors who came. They are not in Seats, so nothing counts them.
 	Guests []Seat
+	// merges has the merges in Seats that are not undone.
+	merges []merge
+	// beforeOpening is what the attendance becomes again if the start is undone.
+	beforeOpening attendanceLists
 	// AttendanceCorrections lists the changes of Seats after the close, oldest first.
 	AttendanceCorrections []AttendanceCorrection
 	// LateChanges has the changes of the notes, the attendance and the agenda after the close.
@@ -474,12 +478,16 @@ func (s *State) evolveSessionRecord(f decider.Fact) bool {
 		s.Phase, s.OpenedAt, s.OpenedSeq = Open, at, f.Seq
 		s.WholeDay, s.Unnamed, s.WrittenLater = e.SessionOpened.WholeDay, e.SessionOpened.Unnamed, e.SessionOpened.WrittenLater
 		s.isImported, s.isLeftOpenByImport = isImport(f.Actor), isImport(f.Actor)
+		s.beforeOpening = attendanceLists{seats: slices.Clone(s.Seats), guests: s.Guests}
 	case *eventv1.Event_ParticipantSeated:
 		s.evolveSeated(e.ParticipantSeated, f.Seq, at)
 	case *eventv1.Event_CapacityNoted:
 		s.applyDeclaredProfile(e.CapacityNoted)
 	case *eventv1.Event_ParticipantLeft:
 		s.applyDeparture(e.ParticipantLeft, f.Seq, at)
+	case *eventv1.Event_AttendeeMerged:
+		s.evolveMerged(e.AttendeeMerged, f.Seq, at)
+		return s.Phase == Open // the minutes name her once anyway, so the members' approvals stay
 	case *eventv1.Event_AttendanceCorrected:
 		s.evolveAttendanceCorrected(e.AttendanceCorrected, f)
 	case *eventv1.Event_AgendaSet:
@@ -498,6 +506,10 @@ func (s *State) evolveSessionRecord(f decider.Fact) bool {
 		s.Reached, s.Adoption, s.Lapse, s.End, s.LastEntryAt = nil, Adoption{}, nil, End{}, time.Time{}
 		s.ClosedSeq, s.earlierEnd, s.reopenedAt, s.Votes = 0, time.Time{}, time.Time{}, nil
 		s.stopProceedings(at)
+		if e.OpeningTakenBack.RestoresAttendance {
+			s.Seats, s.Guests = slices.Clone(s.beforeOpening.seats), s.beforeOpening.guests
+			s.merges, s.AttendanceCorrections = nil, nil
+		}
 	case *eventv1.Event_SessionClosed:
 		s.ClosedSeq = cmp.Or(s.ClosedSeq, f.Seq)
 		s.Phase, s.ClosedAt, s.closeWrittenAt = Closed, at, timeOrZero(e.SessionClosed.WrittenUpAt)

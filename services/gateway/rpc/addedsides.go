@@ -2,18 +2,16 @@ package rpc
 
 import (
 	"context"
-	"slices"
 
 	"tavolo/internal/privacy/audience"
 	"tavolo/internal/transport/call/query"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/access"
 )
 
-// This file tells the ledger which meetings may lack a person's side (docs/rules/agreements.md).
+// This file tells the ledger which meetings still follow a side or a merge (docs/rules/agreements.md).
 
 func (api *API) prepareSide(ctx context.Context, req *access.Request, cmd *commandv1.DeclareCapacity) error {
 	target := req.Target()
@@ -25,15 +23,10 @@ func (api *API) prepareSide(ctx context.Context, req *access.Request, cmd *comma
 	return err
 }
 
-// unapprovedSessions returns the recent sessions with an outcome that had no vote. Older ones get their sides at the
-// approval.
+// unapprovedSessions returns the recent sessions that have begun. Older ones catch up at their approval.
 func unapprovedSessions(group *apiv1.InitiativeView) (ids []string) {
 	for _, session := range group.GetSessions() {
-		hadNoVote := func(outcome *apiv1.DecisionSummary) bool {
-			_, sessionID, _ := decision.Split(outcome.Id)
-			return sessionID == session.Id && outcome.Summary.GetWay() != ""
-		}
-		if session.Approval.GetApprovedAt() == nil && slices.ContainsFunc(group.Decisions, hadNoVote) {
+		if session.OpenedAt != nil && session.Approval.GetApprovedAt() == nil {
 			ids = append(ids, session.Id)
 		}
 	}

@@ -69,7 +69,7 @@ func (api *API) merge(
 	cmd := newCommand(ctx, actor)
 	cmd.Of = &commandv1.Command_MergeSeats{MergeSeats: &commandv1.MergeSeats{
 		Workspace: target.Workspace, Initiative: target.Initiative, Participant: participant, With: duplicate,
-		Sessions: openSessions(group),
+		Sessions: unapprovedSessions(group),
 	}}
 
 	return api.recordMerges(ctx, target, cmd, verifiedIDs)
@@ -103,7 +103,7 @@ func (api *API) splitParticipants(
 	cmd := newCommand(ctx, reqCtx.Actor(target))
 	cmd.Of = &commandv1.Command_SplitSeats{SplitSeats: &commandv1.SplitSeats{
 		Workspace: target.Workspace, Initiative: target.Initiative, Participant: req.Participant, From: req.From,
-		Sessions: openSessions(group),
+		Sessions: unapprovedSessions(group),
 	}}
 
 	return &apiv1.MergeSeatsResponse{}, api.recordMerges(ctx, target, cmd, nil)

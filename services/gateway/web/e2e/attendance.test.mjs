@@ -269,4 +269,23 @@ test("A start can be undone after an agreement was taken back", async () => {
   await lead.locator("#console-end").click();
   await press(sheet(), "Non è ancora cominciato");
   await becomes(async () => (await meeting.view()).session.phase, "SESSION_PHASE_PREPARED");
+  assert.deepEqual((await meeting.view()).seats ?? [], []);
+});
+
+test("A latecomer who is tapped on her name is listed from then on", async () => {
+  meeting = await committee.prepare(["Orto"]);
+  const { session } = meeting;
+  const [{ participant }] = (await group()).participants.filter(({ name }) => name === "Ada");
+  await call("SessionService/OpenSession", { session });
+  await call("SessionService/SeatParticipants", { session, seats: [{ participant }] });
+  lead = await meeting.show(committee.marta);
+  await writeNotes(lead, "Orto", "Si parla dei semi.\n");
+  const whoCameLate = async () => names((await meeting.view()).seats.filter((s) => s.cameAt)).join();
+
+  await press(attendance(), "Bruno");
+  await press(attendance(), "Giorgio");
+  await becomes(whoCameLate, "Bruno,Giorgio");
+  await look("attendance-latecomer");
+  await press(attendance(), "Giorgio c'era già prima");
+  await becomes(whoCameLate, "Bruno");
 });

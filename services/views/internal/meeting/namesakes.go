@@ -15,7 +15,7 @@ import (
 
 // numberNamesakes numbers the members who have the same name, as in "Anna (2)", and returns the numbers by pseudonym.
 // listed is the set of members who are displayed; nil means all. A member gets a number only if two displayed members
-// have that name.
+// have that name. A merged duplicate is no namesake.
 //
 // The numbers follow the order of enrolment among all members, so a person has the same number in every list. The
 // members' short ids cannot be shown instead, because they reveal the stakeholder group.
@@ -31,7 +31,7 @@ func numberNamesakes(group *initiative.State, listed map[string]bool, decrypt pr
 	for _, sameNameIDs := range idsByName {
 		var listedIndexes []int
 		for i, id := range sameNameIDs {
-			if listed == nil || listed[id] {
+			if (listed == nil || listed[id]) && mergedInto(group, id) == "" {
 				listedIndexes = append(listedIndexes, i)
 			}
 		}

@@ -203,7 +203,7 @@ func membersBySide(agg *aggregate.Aggregate, skip func(participant string) bool)
 			continue
 		}
 		isMergedDuplicate := group.CanonicalID(member.Participant) != member.Participant
-		if !isMergedDuplicate && !member.Ending.Ended() && !member.Guest {
+		if !isMergedDuplicate && !member.Forgotten && !member.Ending.Ended() && !member.Guest {
 			codes = append(codes, member.Constituency)
 		}
 	}

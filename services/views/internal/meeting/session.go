@@ -252,11 +252,7 @@ func (r *sessionRecord) viewWithoutTexts() *apiv1.SessionView {
 		Calls:   uint32(len(meeting.Calls)),
 	}
 
-	for _, approval := range meeting.Approvals {
-		if approval.Seq > view.MinutesSequence { // earlier approvals refer to older minutes
-			view.ApprovedBy = append(view.ApprovedBy, approval.Participant)
-		}
-	}
+	view.ApprovedBy = meeting.ApprovedSince(view.MinutesSequence)
 
 	if circle := meeting.Circle; circle != nil {
 		view.Circle = &apiv1.CircleView{Form: circle.Form, Next: circle.Next, Spoke: circle.Spoke, Passed: circle.Passed}

@@ -13,6 +13,7 @@ import { Adding, type Roll } from "../sheets/adding";
 import { PeopleChips } from "../sheets/chips";
 import { t, time } from "../words";
 import { type Book, isPast, presentIn } from "./book";
+import { isClosed } from "./phase";
 import { RoomQuestion } from "./roomquestion";
 import { correct, hasAttended, isJustMarked, leave, seat, seatEarlierGuest, seatNewPerson, seatOf } from "./seating";
 import { opens } from "./tool";
@@ -48,21 +49,37 @@ function noteOf(book: Book, { participant, guest }: ParticipantViewJson): string
   return seat?.cameAt ? t("web/here-late", { time: time(seat.cameAt) }) : "";
 }
 
-// Who was marked present after an outcome. The tap does not say whether they have just come or were overlooked. It
-// counts them from now on, so that a late arrival needs no second tap, and the notebook offers the rest.
-const markedAfterOutcome = signal({ session: "", members: [] as string[] });
+// isLate reports whether a person who is marked now has missed something. A roll call is never late, however long after
+// the start: it begins with no one marked, and goes on while the taps follow each other.
+function isLate(book: Book): boolean {
+  if (isPast(book)) return false;
+  if (book.view.items?.some((item) => item.decisions?.some(isClosed))) return true;
 
-function markPresent(book: Book, members: string[]): void {
-  if (members.length > 0 && hasAgreements(book.view)) markedAfterOutcome.value = { session: book.session, members };
-  seat(book, members);
+  const isRollCall = presentIn(book).some((who) => isJustMarked(book, who) && !seatOf(book, who)?.cameAt);
+  return hasBegun(book) && isMarked(book) && !isRollCall;
 }
 
-function EarlierOutcomesHint({ book }: { book: Book }) {
-  const { session, members } = markedAfterOutcome.value;
+// Who was marked present in the middle of the meeting. The tap does not say whether they have just come or were
+// overlooked. It lists them from now on, so that a late arrival needs no second tap, and the notebook offers the rest.
+const markedLate = signal({ session: "", members: [] as string[] });
+
+function markPresent(book: Book, members: string[]): void {
+  const latecomers = isLate(book) ? members.filter((who) => !hasAttended(book, who)) : [];
+  const noted = hasAgreements(book.view) ? members : latecomers;
+  if (noted.length > 0) markedLate.value = { session: book.session, members: noted };
+
+  const others = members.filter((who) => !latecomers.includes(who));
+  seat(book, latecomers, "now");
+  seat(book, others);
+}
+
+function LateArrivalHint({ book }: { book: Book }) {
+  const { session, members } = markedLate.value;
   const [who = "", ...others] = session === book.session ? members.filter((id) => hasAttended(book, id)) : [];
   const askAboutEarlier = () => {
-    markedAfterOutcome.value = { session, members: others };
-    opens("presence", { changes: who, presence: "came" })();
+    markedLate.value = { session, members: others };
+    if (hasAgreements(book.view)) opens("presence", { changes: who, presence: "came" })();
+    else if (seatOf(book, who)?.present) seat(book, [who], "on time");
   };
 
   return (
@@ -173,7 +190,7 @@ const rollOf = (book: Book): Roll => ({
   set(addition, who, isOn) {
     if (addition === "excused") correct(book, isOn ? { excused: [who] } : { notExcused: [who] });
     else if (!isOn) markAbsent(book, who);
-    else if (addition === "late") seat(book, [who], true);
+    else if (addition === "late") seat(book, [who], "now");
     else seatEarlierGuest(book, who, addition === "guest");
   },
   addNew: (name, asGuest) => seatNewPerson(book, name, asGuest),
@@ -206,7 +223,7 @@ export function Attendance({ book }: { book: Book }) {
       <PeopleNeeded book={book} />
       <div class="attendance-names">
         <AttendanceChips book={book} />
-        <EarlierOutcomesHint book={book} />
+        <LateArrivalHint book={book} />
       </div>
       <div class="attendance-acts">
         <Everyone book={book} isMain={!isMarked(book)} />

@@ -22,12 +22,12 @@ export function correct({ workspace, session }: Book, change: Commands["SessionS
   write(session, "SessionService/CorrectAttendance", { workspace, session, ...change }, change.reason?.clear);
 }
 
-// seat keeps the offices and the late arrival of a person who returns.
-export function seat(book: Book, people: string[], isLate = false): void {
+// seat keeps the offices of a person who returns, and her late arrival unless another is given.
+export function seat(book: Book, people: string[], came?: "now" | "on time"): void {
   const { workspace, session, all } = book;
   const seats = people.map((participant) => {
     const { offices = [], cameAt } = all.get(participant) ?? {};
-    const arrival = isLate ? new Date(now()).toISOString() : cameAt;
+    const arrival = came === "now" ? new Date(now()).toISOString() : !came && cameAt;
     markedAt.set(session + participant, now());
     return { participant, offices, ...(arrival && { cameAt: arrival }) };
   });

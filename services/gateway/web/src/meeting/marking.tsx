@@ -40,7 +40,7 @@ function Line({ here, p }: { here: Here; p: ParticipantViewJson }) {
   const seat = here.all.get(p.participant ?? ""), present = seat?.present ?? false, held = seat?.offices ?? [], name = called(p);
   const state = present ? [t(seat?.elsewhere ? "web/elsewhere" : "web/room-present"), ...held.map((o) => label("office", o))] : [t("web/room-away")];
   const of = { workspace: here.workspace, session: here.session };
-  const sit = (list: OfficeJson[]) => void doing.tell("SessionService/SeatParticipants", { ...of, seats: [{ participant: p.participant ?? "", offices: list }] });
+  const sit = (list: OfficeJson[]) => void doing.tell("SessionService/SeatParticipants", { ...of, seats: [{ participant: p.participant ?? "", offices: list, ...(seat?.cameAt && { cameAt: seat.cameAt }) }] });
   const turn = (office: Office) => sit(held.includes(office) ? held.filter((o) => o !== office) : [...held, office]);
   return (
     <li class="seat">

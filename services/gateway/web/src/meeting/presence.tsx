@@ -39,7 +39,7 @@ export const OwnPresence = ({ here }: { here: Here }) => <><Afar here={here} /><
 function Afar({ here }: { here: Here }) {
   const doing = useDoing(), own = here.all.get(here.mine ?? ""), elsewhere = here.view.seats?.find((s) => s.participant === here.mine)?.elsewhere ?? false;
   const offices = here.facilitates ? own?.offices ?? [] : []; // who facilitates gives offices
-  const change = () => void doing.tell("SessionService/SeatParticipants", { workspace: here.workspace, session: here.session, seats: [{ participant: here.mine ?? "", offices, elsewhere: !elsewhere }] });
+  const change = () => void doing.tell("SessionService/SeatParticipants", { workspace: here.workspace, session: here.session, seats: [{ participant: here.mine ?? "", offices, elsewhere: !elsewhere, ...(own?.cameAt && { cameAt: own.cameAt }) }] });
   return (
     <>
       <Button look="small" busy={doing.busy} onClick={change}>{t(elsewhere ? "web/room-now-inside" : "web/room-now-afar")}</Button>

@@ -1,0 +1,198 @@
+package aggregate_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/role"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+func (e evening) wantAttendees(want ...string) {
+	e.t.Helper()
+	var got []string
+	for _, seat := range e.session().Seats {
+		if seat.Attended() {
+			got = append(got, seat.Participant)
+		}
+	}
+	slices.Sort(got)
+	if diff := cmp.Diff(want, got); diff != "" {
+		e.t.Errorf("attendees (-want +got):\n%s", diff)
+	}
+}
+
+// wantJudged compares the people who have a role in the outcome.
+func (e evening) wantJudged(want ...string) {
+	e.t.Helper()
+	var got []string
+	for _, person := range e.roleCase(d1).Participants {
+		got = append(got, person.ID)
+	}
+	slices.Sort(got)
+	if diff := cmp.Diff(want, got); diff != "" {
+		e.t.Errorf("people with a role (-want +got):\n%s", diff)
+	}
+}
+
+func TestCorrectedSideCountsUntilTheClose(t *testing.T) {
+	t.Parallel()
+
+	e := newEvening(t, members("p1", "p2"), "p1", "p2")
+	e.must(agreement(groupDecides))
+	e.wantRole(strictUsers, role.None, role.NotInvited)
+	minutesSeq := e.decision(d1).MinutesSeq
+
+	e.must(statesSide("p2", "user"))
+	e.wantRole(strictUsers, role.Decisive, role.Agreed)
+	if side := e.seat("p2").Constituency; side != "user" || e.decision(d1).MinutesSeq != minutesSeq {
+		t.Errorf("side in the attendance = %q, want user, in the same version of the minutes", side)
+	}
+
+	e.must(closeEvening, statesSide("p2", "family"))
+	e.wantRole(strictUsers, role.Decisive, role.Agreed)
+	e.must(reopenEvening, statesSide("p2", "director"))
+	e.wantRole(strictUsers, role.Decisive, role.Agreed)
+}
+
+func TestCorrectedSideCountsInNoVote(t *testing.T) {
+	t.Parallel()
+
+	e := newEvening(t, members("p1", "p2"), "p1", "p2")
+	e.must(hands(nil), statesSide("p2", "user"))
+	e.wantRole(strictUsers, role.None, role.NotInvited)
+}
+
+func TestSideStaysIfTheQuorumNeededIt(t *testing.T) {
+	t.Parallel()
+
+	e := newEvening(t, members("p1", "u1", "u2"), "p1", "u1", "u2")
+	for _, user := range []string{"u1", "u2"} {
+		e.must(&commandv1.StateConsents{
+			Workspace: "dsm", Initiative: "csm", Participant: user,
+			Consents: []*eventv1.ConsentStated{{Participant: user, Consent: "capacity_beside_name", Given: true}},
+		})
+	}
+	oneUser := &eventv1.Quorum{Constituencies: map[string]uint32{"user": 1}}
+	e.must(hoursAgo(1, talkUntilAgreed(oneUser, groupDecides)), agreement(groupDecides))
+
+	e.must(statesSide("u1", "family"), statesSide("u2", "family"))
+	for participant, want := range map[string]string{"u1": "family", "u2": "user"} {
+		if got := e.decision(d1).ElectorOf(participant).Constituency; got != want {
+			t.Errorf("%s sits for %q, want %q", participant, got, want)
+		}
+	}
+}
+
+func TestMergeAndSplitCountUntilTheApproval(t *testing.T) {
+	t.Parallel()
+
+	for name, c := range map[string]struct{ beforeMerge, beforeSplit []proto.Message }{
+		"in the meeting":        {},
+		"after the close":       {beforeMerge: []proto.Message{closeEvening}},
+		"split after the close": {beforeSplit: []proto.Message{closeEvening}},
+		"split after reopening": {[]proto.Message{closeEvening}, []proto.Message{reopenEvening}},
+	} {
+		for _, present := range [][]string{{"p1", "u1", "u2"}, {"p1", "u2"}} {
+			t.Run(name, func(t *testing.T) {
+				e := newEvening(t, members("p1", "u1", "u2"), present...)
+				e.must(agreement(groupDecides))
+				e.must(append(c.beforeMerge, mergeSeats)...)
+				e.wantAttendees("p1", "u1")
+				e.wantJudged("p1", "u1")
+				e.wantRole("u1", role.Decisive, role.Agreed)
+
+				e.must(append(c.beforeSplit, splitSeats)...)
+				e.wantAttendees(present...)
+				e.wantRole("u2", role.Decisive, role.Agreed)
+				if got := len(e.decision(d1).Electors); got != len(present) {
+					t.Errorf("%d people agreed after the split, want %d", got, len(present))
+				}
+			})
+		}
+	}
+}
+
+func TestApprovalCatchesUpWithMergesAndEndsThem(t *testing.T) {
+	t.Parallel()
+
+	unreached := proto.CloneOf(mergeSeats)
+	unreached.Sessions = nil
+	e := newEvening(t, members("p1", "u1", "u2"), "p1", "u1", "u2")
+	e.must(agreement(groupDecides), closeEvening, unreached)
+	e.wantJudged("p1", "u1", "u2")
+
+	e.approveInNextMeeting()
+	e.wantJudged("p1", "u1")
+	e.must(splitSeats)
+	e.wantAttendees("p1", "u1")
+	e.wantJudged("p1", "u1")
+}
+
+func TestMergeAfterTheCloseKeepsMembersApprovals(t *testing.T) {
+	t.Parallel()
+
+	approve := func(who string) proto.Message {
+		return &commandv1.ApproveMinutes{Workspace: "dsm", Session: first, Participant: who}
+	}
+	e := newEvening(t, members("p1", "p2", "u1", "u2"), "p1", "p2", "u1", "u2")
+	e.must(agreement(groupDecides), closeEvening, approve("u2"), mergeSeats, approve("p2"))
+	if !e.session().MinutesApproved() {
+		t.Error("two of three people approved, and the minutes are a draft")
+	}
+}
+
+func TestClosedVoteKeepsTheIDsThatItCounted(t *testing.T) {
+	t.Parallel()
+
+	for _, present := range [][]string{{"p1", "u1", "u2"}, {"p1", "u2"}} {
+		e := newEvening(t, members("p1", "u1", "u2"), present...)
+		e.must(hands(nil), closeEvening, mergeSeats)
+		e.wantAttendees("p1", "u1")
+		e.wantJudged(present...)
+	}
+}
+
+func TestDuplicateStaysIfTheQuorumNeededIt(t *testing.T) {
+	t.Parallel()
+
+	e := newEvening(t, members("p1", "u1", "u2"), "p1", "u1", "u2")
+	e.must(hoursAgo(1, talkUntilAgreed(&eventv1.Quorum{Count: 3}, groupDecides)), agreement(groupDecides), mergeSeats)
+	e.wantJudged("p1", "u1", "u2")
+}
+
+func TestSplitKeepsAnOutcomeRecordedWhileMerged(t *testing.T) {
+	t.Parallel()
+
+	e := newEvening(t, members("p1", "u1", "u2"), "p1", "u1", "u2")
+	e.must(mergeSeats, agreement(groupDecides), closeEvening, splitSeats)
+	e.wantAttendees("p1", "u1", "u2")
+	e.wantRole("u1", role.Decisive, role.Agreed)
+}
+
+func TestMergedDuplicateWhoHadLeftStaysListed(t *testing.T) {
+	t.Parallel()
+
+	e := newEvening(t, members("p1", "u1", "u2"), "p1", "u2")
+	e.must(&commandv1.UnseatParticipant{Workspace: "dsm", Session: first, Participant: "u2"}, mergeSeats)
+	e.wantAttendees("p1", "u1")
+	if left := e.seat("u1").LeftEarlyAt(); !left.Equal(decidertest.Now) {
+		t.Errorf("she left at %v, want %v", left, decidertest.Now)
+	}
+}
+
+func TestArrivalAfterAnOutcomeHasItsTime(t *testing.T) {
+	t.Parallel()
+
+	leave := &commandv1.UnseatParticipant{Workspace: "dsm", Session: first, Participant: "u2"}
+	e := newEvening(t, members("p1", "u1", "u2"), "p1")
+	e.must(sit("u1"), agreement(groupDecides), sit("u1"), sit("u2"), leave, sit("u2"))
+	if early, late := e.seat("u1").CameAt, e.seat("u2").CameAt; !early.IsZero() || !late.Equal(decidertest.Now) {
+		t.Errorf("arrivals before and after the outcome = %v and %v, want none and %v", early, late, decidertest.Now)
+	}
+}
