@@ -3,6 +3,8 @@ package markedtext
 import (
 	"net/url"
 	"slices"
+	"strings"
+	"unicode"
 
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
@@ -16,16 +18,43 @@ func (n *Names) inAddress(link string) (people []string) {
 		link = plain
 	}
 
-	words := splitWords(link)
-	for i := range words {
-		words[i].joint = ""
-	}
-	for _, name := range n.findIn(words) {
-		if len(name.words) > 1 {
-			people = append(people, name.bearers...)
+	words := lettersOf(link)
+	for _, person := range n.people {
+		isInLink := func(r respelling) bool { return hasFullName(words, r.applyTo(person.Name)) }
+		if hasFullName(words, person.Name) || slices.ContainsFunc(respellingsOf(person.Name), isInLink) {
+			people = append(people, person.ID)
 		}
 	}
 	return people
+}
+
+// lettersOf returns the folded words of a text, without digits.
+func lettersOf(text string) []string {
+	return strings.FieldsFunc(fold(text), func(r rune) bool { return !unicode.IsLetter(r) })
+}
+
+// hasFullName reports whether some words in a row spell a name, also if they begin with its surname or are run together.
+func hasFullName(words []string, name string) bool {
+	for _, letters := range runTogether(name) {
+		for start := range words {
+			if beginsWithLetters(words[start:], letters) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// beginsWithLetters reports whether the first words, joined, are exactly these letters.
+func beginsWithLetters(words []string, letters string) bool {
+	for _, w := range words {
+		rest, fits := strings.CutPrefix(letters, w)
+		if !fits || rest == "" {
+			return fits
+		}
+		letters = rest
+	}
+	return false
 }
 
 // withoutLinksTo returns t without the links whose address has the name of a member who may not be named.

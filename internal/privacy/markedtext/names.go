@@ -175,6 +175,8 @@ func (form *Form) isOtherWord(typed word) bool {
 // another word of the same member's name, as in "Li Wei" for Wei Li.
 func (n *Names) split(text string) []word {
 	words := splitWords(text)
+	n.capitaliseInAddresses(text, words)
+
 	for i, w := range words {
 		isDoubtful := func(form *Form) bool { return form.needsIntroduction || form.isOtherWord(w) }
 		doubtful := slices.IndexFunc(n.byFirstWord[w.folded], isDoubtful)

@@ -60,8 +60,39 @@ func TestMark_FindsEverySpelling(t *testing.T) {
 	}
 }
 
+func TestMark_FindsANameInAnAddress(t *testing.T) {
+	names := NewNames([]Person{{ID: "r", Name: "Rita Neri"}, {ID: "c", Name: "Chiara Costa"}, {ID: "i", Name: "Ivo De Luca"}})
+	for typed, want := range map[string]string{
+		"Scrivere a rita.neri@example.org":  "Scrivere a […].[…]@example.org",
+		"r.neri75@example.org":              "r.[…]@example.org",
+		"ritaneri@example.org":              "[…]@example.org",
+		"delucaivo@example.org":             "[…]@example.org",
+		"example.org/costa_chiara":          "example.org/[…]_[…]",
+		"info@example.org ha i guanti neri": "info@example.org ha i guanti neri",
+		"example.org/gatti-neri costa poco": "example.org/gatti-neri costa poco",
+		"La regola è chiara. Quanto costa?": "La regola è chiara. Quanto costa?",
+	} {
+		if got := names.Mark(Plain(typed)).Hide(func(Run) bool { return true }).String(); got != want {
+			t.Errorf("outsiders read %q, want %q", got, want)
+		}
+	}
+}
+
+func TestInAddress_FindsAFullNameInAnyOrder(t *testing.T) {
+	names := NewNames([]Person{{ID: "r", Name: "Rita Müller"}, {ID: "a", Name: "Ada"}})
+	for path, want := range map[string]bool{
+		"rita.muller": true, "mueller_rita": true, "in/RitaMuller": true, "rita.muller75": true,
+		"rita%20muller?quota=100%": true, "rita-m%C3%BCller": true,
+		"muller": false, "margherita-muller": false, "rita-mullerova": false, "ada": false,
+	} {
+		if got := len(names.inAddress("https://example.org/"+path)) > 0; got != want {
+			t.Errorf("%s names a member: %v, want %v", path, got, want)
+		}
+	}
+}
+
 func TestAnotherSpellingIsNoFormerName(t *testing.T) {
-	const typed = "Viene Mueller con Rita D'Alessio."
+	const typed = "Viene Mueller con Rita D'Alessio (dalessio75@example.org, hansmuller@example.org)."
 	names := NewNames([]Person{{ID: "h", Name: "Hans Müller"}, {ID: "r", Name: "RITA DALESSIO"}})
 	if got := names.Update(Plain(typed)).Typed(); got != typed {
 		t.Errorf("the group reads %q, want %q", got, typed)

@@ -22,6 +22,8 @@ const (
 	// minRestLetters and minJoinedLetters keep "Dare" from being found for Da Re, and the other way round.
 	minRestLetters   = 3
 	minJoinedLetters = 5
+	// minRunTogetherLetters is the length from which a name without its space, as in an e-mail address, is no everyday word.
+	minRunTogetherLetters = 8
 )
 
 var (
@@ -39,6 +41,12 @@ func respellingsOf(name string) (found []respelling) {
 	// In "Li Wei" for Wei Li, the search would take "Li" for a particle.
 	if len(words) == 2 && slices.Contains(anyParticle, words[1].folded) {
 		found = append(found, respelling{span: span{0, len(name)}, text: words[1].folded + " " + words[0].folded})
+	}
+
+	for _, text := range runTogether(name) {
+		if len(text) >= minRunTogetherLetters {
+			found = append(found, respelling{span: span{0, len(name)}, text: text})
+		}
 	}
 
 	for i, w := range words {
@@ -64,6 +72,19 @@ func respellingsOf(name string) (found []respelling) {
 	return found
 }
 
+// runTogether returns the letters of a name of several words, beginning with each word in turn: "ritaneri" and "neririta".
+func runTogether(name string) (found []string) {
+	parts := lettersOf(name)
+	if len(parts) < 2 {
+		return nil
+	}
+
+	for first := range parts {
+		found = append(found, strings.Join(slices.Concat(parts[first:], parts[:first]), ""))
+	}
+	return found
+}
+
 func (r respelling) applyTo(name string) string { return name[:r.start] + r.text + name[r.end:] }
 
 // respelledFormsOf returns the whole name in each other spelling, and the respelled part by itself.
@@ -85,8 +106,10 @@ func respelledFormsOf(person Person) (forms []*Form) {
 
 // hasWords reports whether a name has these words in a row, in one of its spellings.
 func hasWords(name, words string) bool {
+	wanted := keyOf(splitWords(words))
 	contains := func(spelled string) bool {
-		return strings.Contains(" "+keyOf(splitWords(spelled))+" ", " "+keyOf(splitWords(words))+" ")
+		own := " " + keyOf(splitWords(spelled)) + " "
+		return strings.Contains(own, " "+wanted+" ") || strings.Contains(own, " "+withoutNumber(wanted)+" ")
 	}
 	return contains(name) || slices.ContainsFunc(respellingsOf(name), func(r respelling) bool { return contains(r.applyTo(name)) })
 }
