@@ -148,6 +148,28 @@ test("In a meeting, the room's code admits at once, and a second person on a tab
   await tablet.getByLabel("Tina: la tua pagina").waitFor();
 });
 
+test("A stand-in shows the room's code on her phone and on the projector", async () => {
+  const session = `${initiative}:sera`;
+  const page = await newPhone();
+  const me = await signIn(page.context(), tavolo, { name: "Sabina", grant: "GRANT_TAKE_PART" });
+  const { participant } = me.memberships[0];
+  await tavolo.call("SessionService/SeatParticipants", { workspace, session, seats: [{ participant }] });
+  await tavolo.call("SessionService/HandOverLead", { workspace, session, participant });
+
+  await page.goto(`${tavolo.base}/w/${workspace}/s/${session}`);
+  await page.getByText("Altre azioni").first().click();
+  await page.getByText("Invita una persona").click();
+  await press(page, "Invita altre persone");
+  await page.locator(".big-code").waitFor();
+
+  await page.goto(`${tavolo.base}/w/${workspace}/s/${session}/projector`);
+  await press(page, "Mostra QR");
+  const shown = await page.locator(".wall-code").innerText();
+  const { name } = await enterAs(await browser.newContext(), tavolo.base, shown, "Tullio");
+  assert.equal(name, "Tullio");
+  await tavolo.call("SessionService/HandOverLead", { workspace, session });
+});
+
 test("Two people wait on one tablet, and the facilitator's start page shows both", async () => {
   const { link } = await tavolo.callAs(facilitator.context(), "AccountService/Invite", { workspace, initiative });
   const tablet = await newPhone();

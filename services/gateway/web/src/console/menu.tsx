@@ -141,13 +141,15 @@ function itemEntries(props: Props): Entry[] {
 function meetingEntries({ book, drawers }: Props): Entry[] {
   const [hasMore, showMore] = drawers.more;
   const more = () => (hasMore ? document.getElementById("hide-more")?.focus() : showMore(true));
+  // A stand-in can answer no newcomer, so she gets only the room's code, which admits at once.
+  const isOpen = book.view.session?.phase === "SESSION_PHASE_OPEN";
 
   return [
     toolEntry("note-taker"),
     toolEntry("people"),
     hasAgreements(book.view) && toolEntry("presence"),
     runs(book.workspace, book.initiative) && presentIn(book).length > 1 && toolEntry("question"),
-    runs(book.workspace, book.initiative) && toolEntry("invite"),
+    (runs(book.workspace, book.initiative) || isOpen) && toolEntry("invite"),
     { label: "web/console-projector", href: address.projector(book.workspace, book.session) },
     { label: drawerTitles.more, run: more },
   ];

@@ -38,6 +38,7 @@ export function Projector({ workspace, id }: { workspace: string; id: string }) 
 
 function Wall({ here }: { here: Here }) {
   const { session, paused } = here.view, item = current(here.view);
+  const isStandIn = here.mine !== undefined && here.view.lead?.participant === here.mine;
   const notesShown = useOpened("wall-notes");
   const [made, setMade] = useState<InvitationMadeJson | undefined>(undefined);
   return (
@@ -47,7 +48,7 @@ function Wall({ here }: { here: Here }) {
         <h1>{meetingTitle(session)}</h1>
         {state.value === "broken" && <p class="notice bad">{t("web/room-wall-broken")}</p>}
         {here.open && <Loaded file={notes}>{(m) => <m.NotesSwitch state={notesShown} />}</Loaded>}
-        {here.facilitates && !here.closed && <Loaded file={joining}>{(m) => <m.Invite here={here} made={made} set={setMade} />}</Loaded>}
+        {(here.facilitates || isStandIn) && !here.closed && <Loaded file={joining}>{(m) => <m.Invite here={here} made={made} set={setMade} />}</Loaded>}
       </header>
       <div class="wall-body">
         <div class="wall-main">
