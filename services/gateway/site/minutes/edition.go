@@ -38,3 +38,9 @@ func (b builder) decisionTitle(view *apiv1.DecisionView) string {
 func (b builder) titlesHaveVotedText() bool {
 	return b.input.Session.GetMinutesFrame().GetEdition() >= edition.AsSaid
 }
+
+// lacksTimesOfEntries is true for a meeting that was written up later, whose entries all have the time of its start.
+// Earlier editions print that time.
+func (b builder) lacksTimesOfEntries() bool {
+	return b.input.Session.GetSession().GetWrittenLater() && b.input.Session.GetMinutesFrame().GetEdition() >= edition.AsSaid
+}

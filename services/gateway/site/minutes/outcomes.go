@@ -238,7 +238,7 @@ func (b builder) whoAndWhen(task *apiv1.TaskView) string {
 
 func (b builder) emptyItemText(item *apiv1.ItemView) string {
 	switch {
-	case len(item.Contributions) > 0:
+	case len(item.Contributions) > 0, item.ReachedAt != nil && b.lacksTimesOfEntries():
 		return b.Say("page/words-not-written")
 	case item.ReachedAt != nil:
 		return b.Say("page/reached", "time", doc.FormatClock(item.ReachedAt))

@@ -29,6 +29,11 @@ func TestMinutes_DescribeItemsWithoutRecords(t *testing.T) {
 		"Sala\n\nThe meeting reached it at 10:05. No words were written down.", "Orto\n\nThe meeting did not get to it.",
 	)
 
+	input.Session.Session.WrittenLater = true
+	input.Session.MinutesFrame = &apiv1.MinutesFrame{Edition: edition.Current}
+	text = doctest.Markdown(t, buildMinutes("en", input))
+	doctest.WantTexts(t, "minutes that were written up later", text, "Sala\n\nWhat was said is not reported.")
+
 	input.Session.Items[0].ReachedAt = nil // the session did not record its current item
 	text = doctest.Markdown(t, buildMinutes("en", input))
 	doctest.WantTexts(t, "minutes without progress", text, "Orto\n\nNothing was written down.")
