@@ -17,7 +17,7 @@ const budgets = {
   settings: 62.1,
   me: 69.4,
   nowhere: 52,
-  past: 91.1,
+  past: 91.2,
   projector: 65,
   session: 67.7,
   "session with preparing": 86.2,
