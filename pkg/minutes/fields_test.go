@@ -31,6 +31,7 @@ var droppedByFiles = map[string]string{
 	"it says how, when or by whom an entry was made": `
 		ActRecorded.first_recorded ActRecorded.from_tasks ActRecorded.reason_may_leave ActRecorded.undo_hash
 		ActRecorded.with_link BallotCast.entered_by ContributionRecorded.entered_by Proxy.entered_at Proxy.entered_by
+		DecisionCorrected.rewords
 		DecisionPosed.written_up_at SessionClosed.written_up_at MemberAsked.written_later SessionOpened.written_later
 		VotingOpened.written_later VotingOpened.by_shown_sides`,
 	"a file has the result of a change, and not its course": `

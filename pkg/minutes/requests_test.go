@@ -183,7 +183,7 @@ func TestOlderFileKeepsLaterSteps(t *testing.T) {
 	record.facilitate(followUp(eventv1.FollowUpStep_FOLLOW_UP_STEP_DONE, ""))
 	checkNoSteps(t, "the older export", older, record.recorded())
 
-	older.Items[0].Decisions[0].Question = "A bus shelter"
+	older.Items[0].Decisions[0].Charter.Matter = minutes.MatterPlans
 	record.correctWith(t, older)
 
 	record.wantActs(t, minutes.ActFinalAct, minutes.ActImplemented)

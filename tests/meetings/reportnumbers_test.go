@@ -63,7 +63,7 @@ func TestReportsFirstPageHasThePagesNumbers(t *testing.T) {
 	}
 	for words, results := range map[string][]string{
 		"done, followed or answered": {"n_plans_done", "n_plans_followed"}, "done in part": {"n_plans_done_in_part"},
-		"not yet done": {"n_plans_to_do"}, "overdue or never answered": {"n_plans_overdue", "n_plans_answer_overdue"},
+		"not recorded as done": {"n_plans_to_do"}, "overdue or without a recorded answer": {"n_plans_overdue", "n_plans_answer_overdue"},
 	} {
 		n, _ := sum(2026, results...)
 		want = append(want, fmt.Sprintf(`\D%d %s`, n, words))

@@ -116,7 +116,7 @@ func (d *drawnDepartment) drawItem(meeting int, present []string, random *rand.R
 		charter, elector, role, result = "rule: {method: elsewhere, by_management: true}", "standing: informed", 2, ""
 	case 2, 3, 4:
 		charter, elector, role = "rule: {method: agreement}, ratification: merit", "standing: binding_vote", 1
-		result = d.drawAnswer(fmt.Sprintf("g:s%d:d%d", meeting, d.items), random)
+		acts, result = "      acts: [{kind: sent}]\n", d.drawAnswer(fmt.Sprintf("g:s%d:d%d", meeting, d.items), random)
 	case 5:
 		charter, elector, role, result = `rule: {method: elsewhere}, followed: "yes"`, "standing: consulted", 1, "followed"
 	case 6:

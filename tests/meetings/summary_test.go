@@ -288,7 +288,7 @@ func (l *decisionLife) checkPages(t *testing.T) (mentions int) {
 		}
 
 		isForm := route.Post != nil || strings.Contains(path, "/ballot")
-		omitsSending := strings.Contains(path, "/minutes") && (label == "Not sent yet" || label == "Waiting for management")
+		omitsSending := strings.Contains(path, "/minutes") && (label == "Not recorded as sent" || label == "Waiting for management")
 		want := label
 		if strings.HasSuffix(path, "/decisions.csv") { // its words are those of the cell that counts the decision
 			want = "," + view.Summary.Label + ","

@@ -170,11 +170,11 @@ func wantedCounts(summary *feedv1.Summary) (overview *apiv1.RequestCounts, sheet
 	case request.Answer == "no":
 		overview.No = 1
 	case summary.Label == "called_off" && request.SentAt == nil:
-		return &apiv1.RequestCounts{CalledOff: 1}, "No request was sent"
+		return &apiv1.RequestCounts{CalledOff: 1}, "No request is recorded as sent"
 	case summary.Label == "called_off":
 		return &apiv1.RequestCounts{CalledOff: 1}, "We called off 1 request."
 	case summary.Label == "unsent":
-		return &apiv1.RequestCounts{Unsent: 1}, "We have not sent these requests yet"
+		return &apiv1.RequestCounts{Unsent: 1}, "These requests are not recorded as sent"
 	case request.SentAt == nil:
 		return &apiv1.RequestCounts{Unsent: 1}, "1 request is without an answer."
 	case summary.Label == "waiting":

@@ -177,9 +177,13 @@ func (y *drawnYear) strikeOutcome() bool {
 	return found
 }
 
-// correctWording imports the meeting's own file with one word changed, which must change nothing else.
+// correctWording imports the meeting's own file with one word changed, which must change nothing else. It leaves out
+// the words that an addressee has read.
 func (y *drawnYear) correctWording() bool {
-	o, found := drawOne(y, y.outcomes, func(o *modelOutcome) bool { return o.isPublic() && len(o.steps)+len(o.tasks) > 0 })
+	o, found := drawOne(y, y.outcomes, func(o *modelOutcome) bool {
+		wasRead := o.last(func(f followUp) bool { return f.step == stepSent || f.own }) != nil
+		return o.isPublic() && len(o.steps)+len(o.tasks) > 0 && !wasRead
+	})
 	if !found {
 		return false
 	}

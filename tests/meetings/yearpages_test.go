@@ -23,7 +23,7 @@ import (
 // This file has the readers of the drawn year that read English words and files, as people do.
 
 var labelWords = map[string]string{
-	"rejected": "Rejected", "refused": "Refused", "unanswered": "Never answered", "unsent": "Not sent yet",
+	"rejected": "Rejected", "refused": "Refused", "unanswered": "No answer recorded", "unsent": "Not recorded as sent",
 	"waiting": "Waiting for management", "done": "Done", "overdue": "Overdue", "answered": "Answered",
 	"accepted": "Accepted", "accepted_in_part": "Accepted in part", "decided": "Decided",
 	"decided_by_others": "Decided by others",

@@ -39,6 +39,7 @@ var erasureKinds = map[string]erasureKind{
 	"photo erased":           {erasedPhoto, "DocumentForgotten file"},
 	"photo withdrawn":        {withdrawnPhoto, "DocumentWithdrawn"},
 	"title erased":           {erasedTitle, "WordingForgotten"},
+	"sent request erased":    {erasedRequest, "WordingForgotten"},
 	"outcome taken back":     {takenBackOutcome, "DecisionStruck"},
 	"date answer taken back": {takenBackDatesAnswer, "DatesAnswerTakenBack"},
 	"date poll ended":        {endedDatePoll, "DatesEnded"},

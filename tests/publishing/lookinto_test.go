@@ -81,7 +81,7 @@ func TestRequestsThatWerePassedOnHideNoWaitForTheManagement(t *testing.T) {
 		importPlanning(server, 2, month, fmt.Sprintf("%s, acts: [{kind: passed_on, at: %[2]s, written_at: %[2]s}]",
 			request, fmt.Sprintf("%d-%02d-19T12:00:00Z", lastYear-1, month)))
 	}
-	importPlanning(server, 2, 5, request)
+	importPlanning(server, 2, 5, request+", acts: [{kind: sent}]")
 	evaluator := admit(server, apiv1.Grant_GRANT_READ, "dsm")
 
 	inYear := fmt.Sprintf("?from=%[1]d-01-01&to=%[1]d-12-31", lastYear)

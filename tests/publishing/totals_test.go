@@ -27,14 +27,14 @@ import (
 // The sentences of the totals, without their number and their noun.
 const (
 	allRequests, withAnswer    = "in the lists", "an answer"
-	stillWaiting, neverReplied = "waiting for an answer", "never got an answer"
+	stillWaiting, neverReplied = "waiting for an answer", "no recorded answer"
 	notSent, wereRefused       = "not recorded as sent", "refused"
-	areDone, notDoneYet        = "recorded as done", "not done yet"
+	areDone, notDoneYet        = "recorded as done", "not recorded as done"
 )
 
 // totalsByBadge has the totals in which a request with this badge counts.
 var totalsByBadge = map[string][]string{
-	"Not sent yet": {notSent}, "Never answered": {neverReplied},
+	"Not recorded as sent": {notSent}, "No answer recorded": {neverReplied},
 	"Waiting for management": {stillWaiting}, "Waiting for the town": {stillWaiting},
 	"Refused": {withAnswer, wereRefused}, "Done": {withAnswer, areDone}, "Accepted": {withAnswer, notDoneYet},
 	"Accepted in part": {withAnswer, notDoneYet}, "In progress": {withAnswer, notDoneYet}, "Overdue": {withAnswer, notDoneYet},

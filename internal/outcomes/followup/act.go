@@ -3,6 +3,7 @@ package followup
 import (
 	"time"
 
+	"tavolo/internal/locale/italy"
 	"tavolo/pkg/decider"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -59,6 +60,9 @@ func (a Act) Written() time.Time {
 	}
 	return a.WrittenAt.AsTime()
 }
+
+// HasStatedDay reports whether someone said on which day it happened. Otherwise At is only when it was entered.
+func (a Act) HasStatedDay() bool { return a.WholeDay || italy.Day(a.At) != italy.Day(a.Written()) }
 
 // recorded is an act's event, or a type that embeds it, such as Act and decision.Act.
 type recorded interface {

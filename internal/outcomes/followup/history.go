@@ -23,6 +23,8 @@ type Terms struct {
 	IsQuestion bool
 	// IsSent is true if the request has left the group without a step that says so.
 	IsSent bool
+	// IsReworded is true if it has left only in other words.
+	IsReworded bool
 	// MayHaveFollowed is true if others decided after hearing the group, and the terms do not say whether they followed.
 	MayHaveFollowed bool
 	// Owner and Due are who carries it out and by when, until a step says otherwise.
@@ -184,6 +186,11 @@ func (h History) Reply() *Act { return cmp.Or(h.Answer, h.PassedOn) }
 
 // IsUnsent reports whether nothing shows that a request has left the group.
 func (h History) IsUnsent() bool { return !h.terms.IsSent && h.Sending == nil && h.Reply() == nil }
+
+// MustBeSentAgain reports whether an answer would be one to words that the request no longer has.
+func (h History) MustBeSentAgain() bool {
+	return h.terms.IsReworded && h.Stage.LacksAnswer() && h.Reply() == nil
+}
 
 // IsWithdrawn reports whether the group called a request off before any reply.
 func (h History) IsWithdrawn() bool {

@@ -15,11 +15,13 @@ func (h History) Next() (steps []Step) {
 	}
 
 	if terms.ExpectsAnswer && !stage.IsGivenUp() {
-		offer(stage == Unsent, StepSent)
-		offer(terms.IsQuestion, StepAnswered)
-		offer(!terms.IsQuestion, StepYes, StepNo)
-		offer(!terms.IsQuestion && !terms.IsOwn, StepInPart)
-		offer(!terms.IsOwn && stage != Done, StepPassedOn)
+		offer(stage == Unsent || h.MustBeSentAgain(), StepSent)
+		if !h.MustBeSentAgain() {
+			offer(terms.IsQuestion, StepAnswered)
+			offer(!terms.IsQuestion, StepYes, StepNo)
+			offer(!terms.IsQuestion && !terms.IsOwn, StepInPart)
+			offer(!terms.IsOwn && stage != Done, StepPassedOn)
+		}
 		offer(stage.LacksAnswer(), StepNotYet)
 		offer(stage.LacksAnswer() && stage != Unanswered, StepStoppedWaiting, StepCalledOff)
 	}
@@ -30,8 +32,8 @@ func (h History) Next() (steps []Step) {
 		return steps
 	}
 
-	offer(stage != Done || h.IsDoubted, StepDone)
-	offer(stage != Done && stage != InProgress, StepBegun)
+	offer(stage != Done && stage != Reversed || h.IsDoubted, StepDone)
+	offer(stage != Done && stage != InProgress && stage != Blocked && stage != Reversed, StepBegun)
 	offer(stage.IsToBeDone() && h.Due != "", StepDelayed)
 	offer(stage.IsToBeDone() && !terms.IsOwn, StepPromised)
 
@@ -40,7 +42,7 @@ func (h History) Next() (steps []Step) {
 	mayGiveUp := !terms.IsOutside && !wasStopped
 	offer(mayGiveUp && stage != Done && stage != CalledOff, StepCalledOff)
 	offer(mayGiveUp && stage != Replaced, StepReplaced)
-	offer(stage != Done && stage != Blocked, StepBlocked)
+	offer(stage != Done && stage != Blocked && stage != Reversed, StepBlocked)
 	offer(stage != Reversed, StepReversed)
 	return steps
 }

@@ -73,6 +73,9 @@ func (s *standing) add(act Act) {
 	wasDone := first(s.acts, isDone) != nil
 
 	switch step := s.terms.Step(act.ActRecorded); {
+	case s.has(StepReversed) && (step == StepBegun || step == StepDone || step == StepBlocked),
+		s.has(StepBlocked) && step == StepBegun:
+		return // the group's work does not show that those who stopped it have relented
 	case Replies(step):
 		s.drop(func(earlier Act) bool { return s.yieldsToReply(earlier, act) })
 	case step == StepFollowed:
@@ -105,6 +108,10 @@ func (s *standing) yieldsToReply(earlier, reply Act) bool {
 	default:
 		return Answers(step) || step == StepBlocked || step == StepReversed
 	}
+}
+
+func (s *standing) has(step Step) bool {
+	return slices.ContainsFunc(s.acts, func(a Act) bool { return s.terms.Step(a.ActRecorded) == step })
 }
 
 func (s *standing) drop(matches func(Act) bool) { s.acts = slices.DeleteFunc(s.acts, matches) }

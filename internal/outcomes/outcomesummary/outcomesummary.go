@@ -18,11 +18,14 @@ func Of(vote *decision.State) *feedv1.Summary {
 	stored := &feedv1.Summary{
 		Amended: vote.Proposal.Sealed != nil, DecidedAt: timestamp(summary.DecidedAt),
 		WaitsFor: summary.WaitsFor, Until: summary.Until, Unsent: summary.Unsent, Way: summary.Way,
-		Kind: string(summary.Kind), Label: string(summary.Label), Due: summary.Due, DoneAt: timestamp(vote.DoneAt()),
+		Kind: string(summary.Kind), Label: string(summary.Label), Due: summary.Due,
 		Request: requestSummary(vote), Outside: outsideSummary(vote), Matter: vote.Charter.GetMatter(),
 		Doubted: h.IsDoubted, Circumstances: circumstances(vote, h),
 	}
 	stored.DueOfTask = summary.Due != "" && h.DueAct != nil && h.DueAct.FromTasks
+	if h.Done != nil {
+		stored.DoneAt, stored.DoneReported = timestamp(h.Done.At), !h.Done.HasStatedDay()
+	}
 	if summary.Label == decision.LabelQuestioned {
 		stored.Stage = string(h.Stage)
 	}
@@ -39,6 +42,7 @@ func requestSummary(vote *decision.State) *feedv1.RequestSummary {
 		ToOtherBody: vote.Charter.ToOtherBody, OpenQuestion: vote.Charter.OpenQuestion, Dormant: request.Dormant,
 		SentAt: timestamp(request.SentAt), AnswerDue: request.Due, StoppedAt: timestamp(request.StoppedAt),
 		HandedOver: vote.Charter.Confirmer == "" && request.Sending != nil && request.Sending.IsWrittenDown(),
+		SendAgain:  vote.MustBeSentAgain(),
 	}
 	if answer := request.Answer; answer != nil {
 		summary.Answer = strings.ToLower(strings.TrimPrefix(vote.Step(*answer).String(), "FOLLOW_UP_STEP_"))

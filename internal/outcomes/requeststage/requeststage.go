@@ -32,8 +32,10 @@ func IsUnsent(s *feedv1.Summary) bool {
 	return s.GetRequest() != nil && s.Request.SentAt == nil && s.Request.Answer == ""
 }
 
-// NeedsSending reports whether the group is to be reminded of an unsent request.
-func NeedsSending(s *feedv1.Summary) bool { return Of(s) == followup.Unsent && !s.Request.GetDormant() }
+// NeedsSending reports whether the group is to be reminded of a request that has not left in its present words.
+func NeedsSending(s *feedv1.Summary) bool {
+	return Of(s) == followup.Unsent && !s.Request.GetDormant() || IsWaiting(s) && s.Request.SendAgain
+}
 
 // IsWaiting reports whether a request was sent, and the group waits for those whom it asked.
 func IsWaiting(s *feedv1.Summary) bool { return s.GetRequest() != nil && Of(s) == followup.Waiting }

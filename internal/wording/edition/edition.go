@@ -18,7 +18,7 @@ const (
 	WithRuleNotes uint32 = 2
 	// WithOwnDeadlines gives a decision its own deadline, if it has one, instead of the day of its tasks.
 	WithOwnDeadlines uint32 = 3
-	// AsSaid calls a decision by the whole text that was voted.
+	// AsSaid calls a decision by the whole text that was voted, and tells the day of an entry from the day of the deed.
 	AsSaid uint32 = 4
 
 	// Current is the edition of drafts and of new approvals.

@@ -19,7 +19,7 @@ func Answered(counts *apiv1.RequestCounts) uint32 {
 	return counts.GetYes() + counts.GetInPart() + counts.GetNo() + counts.GetQuestionsAnswered()
 }
 
-// Deed tells a yes from what was done about it, as in "Accepted in part" and "not done yet". answer is a code of
+// Deed tells a yes from what was done about it, as in "Accepted in part" and "not recorded as done". answer is a code of
 // RequestSummary.answer, or "" if only the label is known. Both results are "" where the label says it all.
 func (w Writer) Deed(label decision.Label, answer string) (word, deed string) {
 	isInPart := answer == "in_part" || label == decision.LabelAcceptedInPart

@@ -67,6 +67,9 @@ func Of(lang string, summary *feedv1.Summary, names Names) Words {
 		words.Label = o.say("page/outcome-asked-again")
 	}
 
+	if summary.GetRequest().GetSendAgain() {
+		words.Course = join(o.say("page/outcome-send-again"), words.Course)
+	}
 	if words.Whose != "" && o.isForAddresseeToDecide() {
 		words.Whose = o.say("page/outcome-group-spoke", "to", o.addressee())
 	}
@@ -386,15 +389,22 @@ func (o outcome) result() string {
 func (o outcome) resultAsPublished() string {
 	switch {
 	case o.Doubted:
-		return join(o.say("page/outcome-done", "day", o.day(o.DoneAt)), o.say("page/outcome-doubted"))
+		return join(o.done(), o.say("page/outcome-doubted"))
 	case o.label == decision.LabelDone && o.DoneAt != nil:
-		return o.say("page/outcome-done", "day", o.day(o.DoneAt))
+		return o.done()
 	case o.label == decision.LabelOverdue && o.Due != "":
 		return o.say("page/outcome-overdue", "day", locale.Deadline(o.lang, o.Due))
 	case o.label.CanBeOverdue() && o.Due != "":
 		return o.say("page/outcome-due", "day", locale.Deadline(o.lang, o.Due))
 	}
 	return ""
+}
+
+func (o outcome) done() string {
+	if o.DoneReported && edition.Number(o.lang) >= edition.AsSaid {
+		return o.say("page/outcome-done-reported", "day", o.day(o.DoneAt))
+	}
+	return o.say("page/outcome-done", "day", o.day(o.DoneAt))
 }
 
 func join(sentences ...string) string {

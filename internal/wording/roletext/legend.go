@@ -3,7 +3,6 @@ package roletext
 import (
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
 // Legend returns WhyResponse.sentence, which says what a code means and may not fit the case. say translates a key of the
@@ -23,10 +22,10 @@ func Legend(why *apiv1.WhyResponse, say func(key string) string) string {
 
 // AsApproved returns the key of the legend and the flags that stand beside a role in minutes that version 1.4.0 or an
 // earlier one approved. Their words must not change.
-func AsApproved(judgement *apiv1.Judgement, summary *feedv1.Summary) (key string, flags []string) {
+func AsApproved(judgement *apiv1.Judgement) (key string, flags []string) {
 	key = "reason/" + judgement.Reason
 	if role.Reason(judgement.Reason) == role.VoiceOnly {
 		key = "page/voice-only-formerly"
 	}
-	return key, Case{Judgement: judgement, Summary: summary}.observations()
+	return key, role.Observations(judgement.Flags, judgement.CanStop)
 }

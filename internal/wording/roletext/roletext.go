@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"tavolo/internal/outcomes/outcomesummary"
-	"tavolo/internal/outcomes/requeststage"
 	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/role"
@@ -114,7 +113,7 @@ func Remarks(c Case) []string {
 		return nil
 	}
 
-	return slices.DeleteFunc(c.observations(), func(flag string) bool {
+	return slices.DeleteFunc(role.Observations(c.Judgement.Flags, c.Judgement.CanStop), func(flag string) bool {
 		switch flag {
 		case "recused":
 			return c.part() == partRecused
@@ -128,14 +127,6 @@ func Remarks(c Case) []string {
 // IsDismissed reports whether a role comes from an objection that was set aside.
 func IsDismissed(j *apiv1.Judgement) bool {
 	return role.Reason(j.GetReason()) == role.ObjectionDismissed
-}
-
-// Citations keep not_implemented on what is no longer to be done, and so cannot be late.
-func (c Case) observations() []string {
-	flags := slices.Clone(role.Observations(c.Judgement.Flags, c.Judgement.CanStop))
-	return slices.DeleteFunc(flags, func(flag string) bool {
-		return flag == "not_implemented" && !requeststage.Of(c.Summary).IsToBeDone()
-	})
 }
 
 func (c Case) reason() role.Reason { return role.Reason(c.Judgement.GetReason()) }

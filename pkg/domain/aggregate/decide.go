@@ -221,7 +221,10 @@ func decideVoteCommand(
 	if voteContext, err = withLateChange(voteContext, vote, meeting, cmd, load, now); err != nil {
 		return nil, err
 	}
-	if voteContext, err = withLetterLink(voteContext, vote, group, cmd, load); err != nil {
+	if voteContext, err = withLetters(voteContext, vote, group, cmd, load); err != nil {
+		return nil, err
+	}
+	if err := checkAnswerAfterEnd(vote, group, cmd, voteContext); err != nil {
 		return nil, err
 	}
 	events, err := decision.DecideIn(vote.Decision, cmd, voteContext, now)

@@ -90,6 +90,8 @@ func latestFacts(vote *decision.State) (reply followup.Step, progress followup.S
 			if reply = step; progress == followup.Blocked || progress == followup.Reversed {
 				progress = ""
 			}
+		case progress == followup.Reversed && (step == carriedOut || step == followup.StepBlocked):
+		case (progress == followup.Reversed || progress == followup.Blocked) && step == followup.StepBegun:
 		case step == notYet && progress == followup.Done && act.IsWrittenDown():
 			progress = ""
 		case !act.FromTasks || !progress.HasEnded():
@@ -182,6 +184,10 @@ func (d *drawing) checkSuccessor(before *decision.State, old *aggregate.Aggregat
 	}
 
 	was, is := decision.HistoryOf(before), d.history(id)
+	if before.Correctable(old.ID, before.ClosedAt).AfterClose.AnswerStays {
+		return cmp.Or(problem, differs("the new wording has a reply", is.Reply() != nil, false),
+			differs("the old wording is taken over", decision.IsTakenOver(old.Decision), false))
+	}
 	if was.Stage == followup.Unsent { // the new wording may reach a member who was named since
 		is.Stage = was.Stage
 	}

@@ -15,10 +15,22 @@ import (
 
 func checkNotEnded(group *Aggregate, cmd *commandv1.Command) error {
 	isClerk := cmd.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_CLERK
-	if !group.Initiative.HasEnded() || isClerk || outlastsGroup(cmd) {
+	if !group.Initiative.HasEnded() || isClerk || outlastsGroup(cmd) || mayBeOfAddressee(cmd) {
 		return nil
 	}
 	return decider.Refuse("initiative/ended")
+}
+
+func mayBeOfAddressee(cmd *commandv1.Command) bool {
+	return cmd.GetAnswerConfirmation() != nil || cmd.GetTakeBackStep() != nil
+}
+
+// checkAnswerAfterEnd lets only those who were asked go on, because the time for their answer does.
+func checkAnswerAfterEnd(vote, group *Aggregate, cmd *commandv1.Command, room decision.Room) error {
+	if group.Initiative.HasEnded() && mayBeOfAddressee(cmd) && !vote.Decision.IsAddressee(linkOf(cmd), cmd.Actor, room) {
+		return decider.Refuse("initiative/ended")
+	}
+	return nil
 }
 
 // outlastsGroup reports whether an ended group accepts the command. People keep their rights over their own data and

@@ -7,6 +7,7 @@ import (
 	"tavolo/pkg/decider"
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decision"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -28,8 +29,22 @@ func TestGroupEndsOnlyWhenNothingRuns(t *testing.T) {
 	ledger.when(t, &commandv1.EndInitiative{Workspace: "dsm", Initiative: "csm"}).Refused("initiative/end-without-reason")
 
 	ledger.accept(t, endGroup)
-	ledger.when(t, byMember("p1", answer(true, nil, ""))).Refused("initiative/ended")
-	ledger.accept(t, reopenGroup, byMember("p1", answer(true, nil, "")))
+	ledger.when(t, report("", yes)).Refused("initiative/ended")
+	ledger.accept(t, reopenGroup, report("", yes))
+}
+
+func TestManagementAnswersAnEndedGroup(t *testing.T) {
+	t.Parallel()
+
+	e := closedEvening(t, agreement(groupAdvises))
+	e.must(letterWith("a", "secret", d1), &commandv1.EndInitiative{Workspace: "dsm", Initiative: "csm", Reason: reason})
+	e.try(t, answer(true, nil, "")).Refused("initiative/ended")
+	e.try(t, byLink(yes, "guessed")).Refused("initiative/ended")
+
+	e.must(byLink(yes, "secret"))
+	e.wantLabel(decision.LabelAccepted)
+	e.must(byMember("", &commandv1.TakeBackStep{Workspace: "dsm", Decision: d1, Sequence: e.history(d1).Answer.Seq, Link: "secret"}))
+	e.wantLabel(decision.LabelWaiting)
 }
 
 func TestGroupEndsOnlyWhenItAsksNothing(t *testing.T) {
@@ -75,6 +90,7 @@ func TestEndedGroupAcceptsOnlyPersonalRights(t *testing.T) {
 				t.Errorf("an ended group refuses %s", name)
 			case isRefused:
 				refused++
+			case name == "AnswerConfirmation", name == "TakeBackStep": // see TestManagementAnswersAnEndedGroup
 			case len(events) > 0 && key.Kind != aggregate.Workspace && !slices.Contains(mayChange, name):
 				t.Errorf("%s changes an ended group", name)
 			}

@@ -40,6 +40,25 @@ func TestOnlyOthersLowerARoleByStopping(t *testing.T) {
 	e.wantLabel(decision.LabelNotDone)
 }
 
+func TestGroupsWorkDoesNotUndoAReversal(t *testing.T) {
+	t.Parallel()
+	e := eveningWith(t, agreement(groupDecides))
+	reversed, blocked := report("", followup.StepReversed), report("", followup.StepBlocked)
+	reversed.By, blocked.By = "d1", "d1"
+	e.must(reversed)
+	for _, step := range []proto.Message{report("", followup.StepBegun), report("", carriedOut), blocked} {
+		e.try(t, step).Refused("decision/nothing-to-follow")
+	}
+
+	// Version 1.8.0 accepted the step.
+	vote := e.decision(d1)
+	begun := vote.Acts[0]
+	begun.ActRecorded = &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_BEGUN, WrittenAt: begun.WrittenAt}
+	vote.Acts = append(vote.Acts, begun)
+	e.wantLabel(decision.LabelReversed)
+	e.wantRole("u1", role.Consultative, role.Overridden)
+}
+
 func TestDoubtAsksTheNextMeeting(t *testing.T) {
 	t.Parallel()
 	doubt := byMember("", &commandv1.DoubtOutcome{Workspace: "dsm", Decision: d1, Participant: "u1"})

@@ -41,7 +41,7 @@ func StandingRequests(ids []string, load Load) (requests []*Aggregate, err error
 }
 
 func standingOutcome(vote *Aggregate, load Load) (*Aggregate, error) {
-	if !vote.Decision.IsAdopted() || vote.Decision.Progress() != decision.LabelReplaced {
+	if !decision.IsTakenOver(vote.Decision) {
 		return vote, nil
 	}
 	meeting, err := load(vote.sessionKey())
@@ -54,7 +54,7 @@ func standingOutcome(vote *Aggregate, load Load) (*Aggregate, error) {
 		if err != nil {
 			return nil, err
 		}
-		if other.Decision.InPlaceOf == vote.ID && other.Decision.IsAdopted() {
+		if other.Decision.InPlaceOf == vote.ID && other.Decision.IsAdopted() && decision.IsTakenOver(vote.Decision) {
 			vote = other
 		}
 	}
@@ -130,11 +130,11 @@ func checkLetter(group *Aggregate, c *commandv1.SendLetter, load Load) error {
 			return err
 		}
 
-		expected := decision.LabelWaiting
-		if i < len(c.Requests) {
-			expected = decision.LabelUnsent
+		fits := decision.NeedsLetter(vote.Decision)
+		if isReminder := i >= len(c.Requests); isReminder { // its addressee must have had these words
+			fits = !fits && vote.Decision.Request() != nil && vote.Decision.Progress() == decision.LabelWaiting
 		}
-		if sent == nil && (vote.Decision.Request() == nil || vote.Decision.Progress() != expected) {
+		if sent == nil && !fits {
 			return decider.Refuse("initiative/letter-outdated")
 		}
 		if vote.Decision.Charter.GetToOtherBody() {
@@ -191,11 +191,17 @@ func keysOfLetter(groupKey Key, cmd *commandv1.Command, load Load) ([]Key, error
 	return keysWithin(groupKey, Decision, ids[:min(len(ids), MaxLetterRequests)]), nil
 }
 
-// withLetterLink lets the link of a letter answer for the management, if that letter has the request.
-func withLetterLink(
+func linkOf(cmd *commandv1.Command) string {
+	return cmd.GetAnswerConfirmation().GetLink() + cmd.GetTakeBackStep().GetLink()
+}
+
+// withLetters also lets the link of a letter answer for the management, if that letter has the request.
+func withLetters(
 	room decision.Room, vote, group *Aggregate, cmd *commandv1.Command, load Load,
 ) (decision.Room, error) {
-	secret := cmd.GetAnswerConfirmation().GetLink() + cmd.GetTakeBackStep().GetLink()
+	room.IsInLetter = corrects(cmd) && group.Initiative.Letters.ByRequest(vote.ID) != nil
+
+	secret := linkOf(cmd)
 	if secret == "" {
 		return room, nil
 	}
@@ -207,7 +213,7 @@ func withLetterLink(
 
 	requests, err := StandingRequests(letter.AllRequests(), load)
 	if slices.ContainsFunc(requests, func(request *Aggregate) bool { return request.Key == vote.Key }) {
-		room.Management.LinkHash = hash[:]
+		room.Management.LinkHash, room.LinkedLetterSeq = hash[:], letter.Seq
 	}
 	return room, err
 }

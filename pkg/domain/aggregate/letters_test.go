@@ -124,15 +124,91 @@ func TestLetterGivesADormantOpinionItsDay(t *testing.T) {
 	}
 }
 
+func answerAfterReading(e evening, id, link string) *commandv1.Command {
+	reply := byLink(yes, link)
+	reply.GetAnswerConfirmation().Decision, reply.GetAnswerConfirmation().WordingSequence = id, e.decision(id).Worded.Seq
+	return reply
+}
+
 func TestLinkFollowsACorrectedWording(t *testing.T) {
 	t.Parallel()
-	e := closedEvening(t, agreement(groupAdvises))
-	corrected, answer := secondRequest(), byLink(yes, "secret")
-	corrected.InPlaceOf, answer.GetAnswerConfirmation().Decision = d1, d2
+	vote := hands(nil)
+	vote.LastWord = groupAdvises
+	e := closedEvening(t, vote)
+	corrected := secondRequest()
+	corrected.InPlaceOf = d1
 
-	e.must(letterWith("a", "secret", d1), byLink(no, "secret"), corrected)
-	e.must(&commandv1.RequestConfirmation{Workspace: "dsm", Decision: d2, Sent: true}, answer) // as a released program does
+	e.must(letterWith("a", "secret", d1), corrected)
+	if !decision.NeedsLetter(e.decision(d2)) {
+		t.Error("the corrected wording needs no letter, want it sent again")
+	}
+	e.must(answerAfterReading(e, d2, "secret"))
 	if got := e.decision(d2).Progress(); got != decision.LabelAccepted {
 		t.Errorf("label of the corrected request = %s, want accepted", got)
 	}
+}
+
+func TestAnswerToEarlierWordsIsRefused(t *testing.T) {
+	t.Parallel()
+	e := eveningWith(t, agreement(groupAdvises))
+	e.must(letterWith("a", "first", d1))
+	fromOpenPage := answerAfterReading(e, d1, "first")
+
+	e.must(changedTo(groupAdvises))
+	e.try(t, fromOpenPage).Refused("decision/reworded-since")
+	e.try(t, byLink(yes, "first")).Refused("decision/reworded-since")
+	e.try(t, report("", yes)).Refused("decision/send-again")
+	e.try(t, report("csm:s1", yes)).Refused("decision/send-again")
+
+	e.must(letterWith("b", "second", d1))
+	e.try(t, byLink(yes, "first")).Refused("decision/reworded-since")
+	e.must(byLink(yes, "second"))
+	e.wantLabel(decision.LabelAccepted)
+}
+
+func TestRewordedRequestKeepsItsFirstSending(t *testing.T) {
+	t.Parallel()
+	const later = -10 * 24
+	e := closedEvening(t, agreement(groupAdvises))
+	e.must(letterWith("a", "first", d1), changedTo(groupAdvises))
+	was, reminder := *e.decision(d1).Request(), letterWith("b", "second")
+	reminder.Reminders = []string{d1}
+	e.try(t, reminder).Refused("initiative/letter-outdated")
+
+	e.must(hoursAgo(later, letterWith("b", "second", d1)))
+	if is := e.decision(d1).Request(); !is.SentAt.Equal(was.SentAt) || is.Due != was.Due || decision.NeedsLetter(e.decision(d1)) {
+		t.Errorf("request after the second letter = %+v, want it sent, with the days of %+v", is, was)
+	}
+
+	e.must(takeBackLetter("b"))
+	if !e.decision(d1).MustBeSentAgain() {
+		t.Error("the request counts as sent after its second letter was taken back")
+	}
+}
+
+func TestMeetingCorrectsWhatItHasOnlyHandedOver(t *testing.T) {
+	t.Parallel()
+	e := eveningWith(t, agreement(groupAdvises))
+	e.must(report("csm:s1", handedOver), changedTo(groupAdvises), report("csm:s1", yes), changedTo(groupAdvises))
+	e.wantLabel(decision.LabelAccepted)
+
+	e = eveningWith(t, agreement(groupAdvises))
+	e.must(letterWith("a", "first", d1), report("csm:s1", yes))
+	e.try(t, changedTo(groupAdvises)).Refused("decision/wording-fixed")
+}
+
+func TestAnswerStaysWithTheWordsThatWereAnswered(t *testing.T) {
+	t.Parallel()
+	e := closedEvening(t, agreement(groupAdvises))
+	corrected := secondRequest()
+	corrected.InPlaceOf = d1
+	e.must(letterWith("a", "secret", d1), byLink(yes, "secret"), corrected)
+
+	if e.history(d1).Answer == nil || !decision.Counts(e.decision(d1)) {
+		t.Error("the answered words have lost their answer, or left the figures")
+	}
+	if got := e.decision(d2).Progress(); got != decision.LabelUnsent {
+		t.Errorf("label of the new words = %s, want unsent", got)
+	}
+	e.try(t, takeBackLetter("a")).Refused("initiative/letter-answered")
 }

@@ -51,7 +51,7 @@ type Confirmation struct {
 	StoppedAt time.Time
 	// Unsent is true if the request has neither been sent nor answered.
 	Unsent bool
-	// Dormant is true for an unsent opinion from an earlier version or from imported minutes. Nothing reminds of it.
+	// Dormant is true for an unsent request from past minutes, or opinion from an earlier version. Nothing reminds of it.
 	Dormant bool
 }
 
@@ -165,9 +165,9 @@ func (s *State) foldConfirmationRequest(e *eventv1.ConfirmationRequested, f deci
 	request.Due = cmp.Or(e.Due, request.Due)
 }
 
-// isAddressee reports whether the link, or else the actor, speaks for those who were asked. The group's link and member
+// IsAddressee reports whether the link, or else the actor, speaks for those who were asked. The group's link and member
 // answer only what was sent to the management.
-func (s *State) isAddressee(link string, actor *eventv1.Actor, room Room) bool {
+func (s *State) IsAddressee(link string, actor *eventv1.Actor, room Room) bool {
 	request := s.Request()
 	if request == nil {
 		return false

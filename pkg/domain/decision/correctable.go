@@ -32,6 +32,10 @@ func (s *State) Correctable(id string, now time.Time) *commandv1.Correctable {
 
 	// Members voted on the words of a formal vote, and the notebook could not restate the count of a past one.
 	afterClose.Replacement = !afterClose.Wording && !s.isFormalVote() && !s.isPastVote() && s.mayGiveWay()
+	afterClose.AnswerStays = afterClose.Replacement && s.hasAnswerToItsWords()
+	if h := HistoryOf(s); h.Stage.LacksAnswer() && h.Reply() == nil {
+		inMeeting.WordingWasSent, afterClose.WordingWasSent = s.wasSentInWriting(false), s.wasSentInWriting(true)
+	}
 
 	correctable := &commandv1.Correctable{InMeeting: inMeeting, AfterClose: afterClose}
 	if s.isOfNotebook() {
@@ -77,7 +81,8 @@ func (s *State) correctableParts(isLate bool, now time.Time) *commandv1.Correcta
 	fixesWording := func(a Act) bool {
 		return followup.IsReply(a) && (isLate || a.InSession == "") || a.Kind == eventv1.ActKind_ACT_KIND_REVERSED
 	}
-	isWordingOpen, hasFinding := !slices.ContainsFunc(s.Acts, fixesWording), s.mayHaveFinding(now)
+	isWordingOpen := !slices.ContainsFunc(s.Acts, fixesWording) && !s.hasAnswerToItsWords()
+	hasFinding := s.mayHaveFinding(now)
 
 	return &commandv1.CorrectableParts{
 		Wording: isWordingOpen, Kind: isWordingOpen,

@@ -41,7 +41,7 @@ func correct(
 	}
 
 	events := decider.Events(at, &eventv1.DecisionCorrected{
-		Reason: c.Reason.GetSealed(), KeepsDisputes: len(s.Disputes) > 0,
+		Reason: c.Reason.GetSealed(), KeepsDisputes: len(s.Disputes) > 0, Rewords: c.Rewords,
 	})
 	corrected := &State{actsBeforeCorrection: s.Acts}
 	record := func(stepEvents []*eventv1.Event) {
@@ -134,7 +134,7 @@ func (s *State) foldCorrection(e *eventv1.DecisionCorrected, f decider.Fact) {
 		AnswersCountedSeq: old.AnswersCountedSeq, hasAnswersAsAgreement: old.hasAnswersAsAgreement,
 		Comparisons: old.Comparisons, firstSendings: old.firstSendings, AfterReopeningAt: old.AfterReopeningAt,
 		CorrectedTotals: old.totalsAfter(e), Passages: old.Passages, WrittenUpAt: old.WrittenUpAt,
-		ByShownSides: old.ByShownSides,
+		ByShownSides: old.ByShownSides, Worded: old.wordedAfter(e, f),
 	}
 	if e.Restatement != nil && s.pendingCorrection != nil {
 		s.beginRestating(&old, e.Restatement)

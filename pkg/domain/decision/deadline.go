@@ -1,11 +1,13 @@
 package decision
 
 import (
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/locale/italy"
+	"tavolo/internal/outcomes/followup"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -32,6 +34,28 @@ func (s *State) OpenDue() string {
 		return summary.Due
 	}
 	return ""
+}
+
+// OverdueFrom returns when the day for carrying the outcome out ends. It returns false if there is no such day, if nothing
+// remains to be done, or if someone has said why it is late.
+func (s *State) OverdueFrom() (end time.Time, applies bool) {
+	if s.Phase != Closed || !s.IsAdopted() || len(s.Acts) == 0 {
+		return time.Time{}, false
+	}
+	h := HistoryOf(s)
+	if !h.Stage.IsToBeDone() || h.DueAct == nil {
+		return time.Time{}, false
+	}
+
+	since := slices.IndexFunc(h.Standing, func(a Act) bool { return a.Number == h.DueAct.Number })
+	end, err := DueEnd(h.Due)
+	return end, err == nil && !slices.ContainsFunc(h.Standing[since:], followup.AccountsForDue)
+}
+
+// IsOverdue reports whether OverdueFrom has come.
+func (s *State) IsOverdue(now time.Time) bool {
+	end, applies := s.OverdueFrom()
+	return applies && !now.Before(end)
 }
 
 func noteMissedDeadline(s *State, c *commandv1.NoteMissedDeadline, at time.Time) proto.Message {

@@ -64,6 +64,8 @@ type State struct {
 	PosedAt time.Time
 	// PosedSeq is the log sequence of the commit that last posed the question.
 	PosedSeq uint64
+	// Worded ignores a correction that records the same words again.
+	Worded Worded
 	// FirstSeq is the log sequence of the commit that first posed the question. Corrections do not change it.
 	FirstSeq uint64
 	// Charter holds the terms of the vote that are in force, including the group's default rule if that was applied.

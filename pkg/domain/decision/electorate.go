@@ -59,6 +59,10 @@ type Room struct {
 	StandIn string
 	// Management is who answers the group's requests.
 	Management Management
+	// IsInLetter is true if a letter has the outcome.
+	IsInLetter bool
+	// LinkedLetterSeq is the log sequence of the letter whose link the command has, or 0.
+	LinkedLetterSeq uint64
 	// AfterClose is set if the command changes an outcome after the meeting closed at ClosedAt.
 	AfterClose *eventv1.AfterClose
 	ClosedAt   time.Time

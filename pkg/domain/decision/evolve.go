@@ -69,6 +69,9 @@ func evolveFact(s *State, f decider.Fact) {
 		s.Phase, s.PosedAt, s.PosedSeq, s.FirstSeq = Posed, at, f.Seq, cmp.Or(s.FirstSeq, f.Seq)
 		s.Item, s.Question, s.Repeats = newQuestion.Item, f.SealedText("question", newQuestion.Question), newQuestion.Repeats
 		s.Passages = cmp.Or(newQuestion.Passages, s.Passages)
+		if s.pendingCorrection == nil {
+			s.Worded = Worded{Seq: f.Seq, isLate: f.Event.AfterClose != nil}
+		}
 		if newQuestion.WrittenUpAt != nil {
 			s.WrittenUpAt = newQuestion.WrittenUpAt.AsTime()
 		}

@@ -59,7 +59,7 @@ func timeOfStep(s *State, day string, actor *eventv1.Actor, room Room, now time.
 	if err != nil || start.After(now) || day < italy.Day(s.ClosedAt) {
 		return now, decider.Refuse("decision/step-day")
 	}
-	if s.isAddressee("", actor, room) {
+	if s.IsAddressee("", actor, room) {
 		return now, decider.Refuse("decision/day-of-addressee")
 	}
 	if noon := time.Date(start.Year(), start.Month(), start.Day(), 12, 0, 0, 0, italy.Zone); noon.After(s.ClosedAt) {
@@ -211,6 +211,8 @@ func checkStep(s *State, step followup.Step) (isNew bool, err error) {
 	switch h := HistoryOf(s); {
 	case slices.Contains(h.Next(), step), step == followup.StepNotYet:
 		return true, nil
+	case followup.Replies(step) && h.MustBeSentAgain():
+		return false, decider.Refuse("decision/send-again")
 	case !isMeetingStep(step):
 		return false, decider.Refuse("decision/step-does-not-fit")
 	case step == followup.StepDone && !h.IsGranted():

@@ -34,9 +34,8 @@ func CameWithAnswer(s *State, due Act) bool {
 func termsOf(s *State) followup.Terms {
 	charter, kind := s.Charter, s.Kind()
 
-	// Older records cannot say that a link was sent, and imported minutes not that anyone was asked.
-	isPresumedSent := !charter.GetConfirmFromSending() && NeedsConfirmation(charter) &&
-		(s.isImported || s.confirmationEdits.Links > 0)
+	// Older records cannot say that a link was sent.
+	isPresumedSent := !charter.GetConfirmFromSending() && NeedsConfirmation(charter) && s.confirmationEdits.Links > 0
 
 	wasSent := !s.confirmationEdits.SentAt.IsZero() || s.firstSending() != nil
 	return followup.Terms{
@@ -44,6 +43,7 @@ func termsOf(s *State) followup.Terms {
 		IsOwn: kind == KindDecision, IsOutside: kind == KindOutside,
 		ExpectsAnswer: ExpectsAnswer(charter), NeedsYes: NeedsConfirmation(charter), IsQuestion: charter.GetOpenQuestion(),
 		IsSent:          charter.GetConfirmer() != "" || wasSent || isPresumedSent,
+		IsReworded:      s.wasSentInOtherWords(),
 		MayHaveFollowed: !ExpectsAnswer(charter) && charter.GetFollowed() == 0 && s.WasHeard(),
 		Owner:           charter.GetImplementer(), Due: charter.GetDue(),
 	}

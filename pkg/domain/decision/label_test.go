@@ -62,8 +62,8 @@ func TestWhatAnOutcomeStillNeeds(t *testing.T) {
 		if s.Progress() != test.label || s.Pending() != test.want {
 			t.Errorf("%s: %s and pending %d, want %s and %d", name, s.Progress(), s.Pending(), test.label, test.want)
 		}
-		if isDone := test.label == "done"; s.DoneAt().IsZero() == isDone {
-			t.Errorf("%s: done at %v, want a time only for what is done", name, s.DoneAt())
+		if isDone := test.label == "done"; (decision.HistoryOf(s).Done == nil) == isDone {
+			t.Errorf("%s: done by %v, want a step only for what is done", name, decision.HistoryOf(s).Done)
 		}
 	}
 }

@@ -22,8 +22,13 @@ func AnswerDueIfSent(s *State, at time.Time) string {
 	return italy.DayAfter(at, int(cmp.Or(s.Charter.ConfirmWithinDays, DefaultConfirmDays)))
 }
 
-// SendByLetter returns the step that sends an unsent request. If its terms fix no day for the answer, the step has
-// one, which so ends with the letter.
+// NeedsLetter reports whether a request has not left the group in its present words.
+func NeedsLetter(s *State) bool {
+	return s.Request() != nil && (s.Progress() == LabelUnsent || s.Progress() == LabelWaiting && s.MustBeSentAgain())
+}
+
+// SendByLetter returns the step that sends a request. If its terms fix no day for the answer, the step has one, which
+// so ends with the letter.
 func SendByLetter(s *State, at time.Time) proto.Message {
 	sending := &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_SENT, WrittenAt: timestamppb.New(at)}
 	if s.Charter.ConfirmWithinDays == 0 {
@@ -34,11 +39,12 @@ func SendByLetter(s *State, at time.Time) proto.Message {
 
 // TakeBackSending returns the facts that undo SendByLetter. A sending of another time stays.
 func TakeBackSending(s *State, sentAt time.Time) []proto.Message {
-	sending := s.Request().Sending
-	if sending == nil || !sending.At.Equal(sentAt) {
-		return nil
+	for _, act := range slices.Backward(s.Acts) {
+		if act.Kind == eventv1.ActKind_ACT_KIND_SENT && act.At.Equal(sentAt) {
+			return []proto.Message{&eventv1.ActTakenBack{Sequence: act.Seq, Kind: act.Kind}}
+		}
 	}
-	return []proto.Message{&eventv1.ActTakenBack{Sequence: sending.Seq, Kind: sending.Kind}}
+	return nil
 }
 
 // HasReplySince reports whether a request was answered or passed on, or its addressee has said anything since a time.

@@ -18,6 +18,9 @@ func (c comparing) checkNothingIsLost() error {
 	if c.endsLateRequest() {
 		return decider.Refuse("decision/kind-fixed")
 	}
+	if c.rewords && c.was.hasAnswerToItsWords() {
+		return decider.Refuse("decision/wording-fixed")
+	}
 
 	err := c.checkStepsStand(c.heir)
 	if err != nil && c.byFile { // a file can also add a later step, which overtakes others as it would in Tavolo
@@ -47,7 +50,7 @@ func (c comparing) checkStepsStand(heir *State) error {
 		return decider.Refuse("decision/block-stays")
 	case before.IsDoubted && !(after.IsDoubted && heir.IsAdopted()):
 		return decider.Refuse("decision/doubt-stays")
-	case c.isLate && c.was.isOverdue(c.now) && !c.isOwnDue(*before.DueAct) && !heir.isOverdue(c.now):
+	case c.isLate && c.was.IsOverdue(c.now) && !c.isOwnDue(*before.DueAct) && !heir.IsOverdue(c.now):
 		return decider.Refuse("decision/delay-stays")
 	}
 	return nil
@@ -90,18 +93,6 @@ func isStopByOthers(a Act) bool {
 		(a.Kind == eventv1.ActKind_ACT_KIND_REVERSED && !a.ByElectorate)
 }
 
-// isOverdue reports whether the day for carrying the outcome out has passed, and no one has said why.
-func (s *State) isOverdue(now time.Time) bool {
-	h := HistoryOf(s)
-	if s.Phase != Closed || !s.IsAdopted() || !h.Stage.IsToBeDone() || h.DueAct == nil {
-		return false
-	}
-
-	since := slices.IndexFunc(h.Standing, func(a followup.Act) bool { return a.Number == h.DueAct.Number })
-	end, err := DueEnd(h.Due)
-	return err == nil && !now.Before(end) && !slices.ContainsFunc(h.Standing[since:], followup.AccountsForDue)
-}
-
 // endsLateRequest reports whether a request that is overdue, or was sent late, gets another kind while it waits.
 func (c comparing) endsLateRequest() bool {
 	request := c.was.Request()
@@ -123,6 +114,10 @@ func (s *State) isOnlyOnStartPage() bool {
 
 // firstSendings adds the request's sending to those that are kept, if the correction drops it or moves it on.
 func (c comparing) firstSendings() []*eventv1.FirstSending {
+	if c.heir != c.is && c.was.hasAnswerToItsWords() { // the answered request stays beside the new one, with its days
+		return nil
+	}
+
 	kept, before, after := c.was.firstSendings, c.was.Request(), c.is.Request()
 	if before == nil || before.SentAt.IsZero() || c.was.firstSending() != nil || !c.was.hasLeftMeeting(c.isLate) {
 		return kept

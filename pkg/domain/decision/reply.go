@@ -21,8 +21,8 @@ func answerConfirmation(
 		step = termsOf(s).Step(&eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_FINAL_ACT, SameAsOutcome: c.Confirmed})
 	}
 
-	h, isAddressee := HistoryOf(s), s.isAddressee(c.Link, actor, room)
-	hasOnlyLink := c.Link != "" && !s.isAddressee("", actor, room)
+	h, isAddressee := HistoryOf(s), s.IsAddressee(c.Link, actor, room)
+	hasOnlyLink := c.Link != "" && !s.IsAddressee("", actor, room)
 	follows := followup.Replies(step) && hasRead(s, h, c.AfterAnswer)
 	corrects := isAddressee && !follows && !hasOwnAnswer(h) && !h.Stage.HasEnded()
 
@@ -42,6 +42,8 @@ func answerConfirmation(
 		return nil, decider.Refuse("decision/not-yours-to-confirm")
 	case hasOnlyLink && h.IsClosedToLinks:
 		return nil, decider.Refuse("decision/answered-signed-in")
+	case !s.hasReadWords(c, room):
+		return nil, decider.Refuse("decision/reworded-since")
 	}
 	if err := checkReply(remaining, c, step); err != nil {
 		return nil, err

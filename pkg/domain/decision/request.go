@@ -3,7 +3,6 @@ package decision
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -78,7 +77,9 @@ func (s *State) Request() *Confirmation {
 	}
 
 	start := s.ClosedAt
-	if s.Charter.ConfirmFromSending {
+	// Past minutes can count from their meeting only if they say that the request was sent.
+	lacksStatedSending := s.isOfPastMinutes() && (request.Sending == nil || request.Sending.IsLive())
+	if s.Charter.ConfirmFromSending || lacksStatedSending {
 		start = request.SentAt
 	}
 	if days := int(s.Charter.ConfirmWithinDays); days > 0 && !start.IsZero() {
@@ -94,10 +95,12 @@ func (s *State) Request() *Confirmation {
 		request.StoppedAt = h.StoppedWaiting.At
 	}
 	request.Unsent = h.IsUnsent()
-	request.Dormant = request.Unsent && !s.Charter.ConfirmFromSending && s.Charter.OnlyAdvises
+	request.Dormant = request.Unsent && !s.Charter.ConfirmFromSending && (s.Charter.OnlyAdvises || s.isOfPastMinutes())
 
 	return &request
 }
+
+func (s *State) isOfPastMinutes() bool { return s.isImported && !s.heldInTavolo }
 
 // Followed returns whether an outside decision followed the group that was heard. A final act that matches the outcome
 // says yes, because earlier versions had no other way to record it.
@@ -116,14 +119,6 @@ func (s *State) Followed() eventv1.Followed {
 func (s *State) WasHeard() bool {
 	isConsulted := func(e *eventv1.Elector) bool { return e.Standing == eventv1.Standing_STANDING_CONSULTED }
 	return s.Kind() == KindOutside && slices.ContainsFunc(s.Electors, isConsulted)
-}
-
-// DoneAt returns when the decision was carried out, or the zero time.
-func (s *State) DoneAt() time.Time {
-	if act := HistoryOf(s).Done; act != nil {
-		return act.At
-	}
-	return time.Time{}
 }
 
 func (s *State) firstAct(kind eventv1.ActKind) *Act {

@@ -129,7 +129,7 @@ func (s *State) restate(wanted restatement, room Room, now time.Time) ([]*eventv
 
 	how := &eventv1.Restatement{
 		KeepsWording: wanted.keepsWording, KeepsSteps: !diff.result && s.sharesStepsWith(changed),
-		WithoutTrace:    mark == nil && !room.Over && !s.hasReaders(),
+		WithoutTrace:    mark == nil && !room.Over && !s.hasReaders() && !(room.IsInLetter && diff.wording),
 		WithholdsTotals: len(s.Ballots) > 0 && diff.people || diff.ballots && (mark != nil || room.Over),
 	}
 	if !diff.people {

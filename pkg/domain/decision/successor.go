@@ -15,9 +15,10 @@ import (
 
 // This file lets a corrected wording take over the history of the outcome whose place it takes, and count instead of it.
 
-// CorrectsWording reports whether an outcome in place of another is the same outcome in other words.
+// CorrectsWording reports whether an outcome in place of another is the same outcome in other words. An answer
+// stays with the words that were answered, so others in their place are a new request.
 func CorrectsWording(old, successor *State) bool {
-	return successor.IsAdopted() && old.hasKindOf(successor)
+	return successor.IsAdopted() && old.hasKindOf(successor) && !old.hasAnswerToItsWords()
 }
 
 func (s *State) hasKindOf(other *State) bool {

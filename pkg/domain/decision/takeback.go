@@ -37,9 +37,9 @@ func takeBackStep(s *State, c *commandv1.TakeBackStep, actor *eventv1.Actor, roo
 
 	switch act := s.Acts[i]; {
 	case isWriter(act, actor, room):
-	case !s.isAddressee(c.Link, actor, room), !followup.IsReply(act) && !act.ByLink():
+	case !s.IsAddressee(c.Link, actor, room), !followup.IsReply(act) && !act.ByLink():
 		return nil, decider.Refuse("decision/step-of-another")
-	case HistoryOf(s).IsClosedToLinks && !s.isAddressee("", actor, room):
+	case HistoryOf(s).IsClosedToLinks && !s.IsAddressee("", actor, room):
 		return nil, decider.Refuse("decision/answered-signed-in")
 	}
 

@@ -21,6 +21,8 @@ import (
 type Letter struct {
 	ID     string
 	SentAt time.Time
+	// Seq is the log sequence of the sending. The letter says what the record said then.
+	Seq uint64
 	// Requests were sent by this letter, and Reminders before it.
 	Requests, Reminders []string
 	// LinkHashes has more than one hash if the letter was printed again when its secret was no longer known.
@@ -117,7 +119,7 @@ func (l *Letters) evolve(f decider.Fact) {
 		l.Reasons = reasons
 	case *eventv1.Event_LetterSent:
 		l.Sent = append(l.Sent, Letter{
-			ID: e.LetterSent.Letter, SentAt: f.Event.OccurredAt.AsTime(),
+			ID: e.LetterSent.Letter, SentAt: f.Event.OccurredAt.AsTime(), Seq: f.Seq,
 			Requests: e.LetterSent.Requests, Reminders: e.LetterSent.Reminders,
 		})
 	case *eventv1.Event_LetterLinked:

@@ -425,29 +425,21 @@ func (f *roleFacts) ballotWeights() (yes, no uint64) {
 	return yes, no
 }
 
-// isOverdue reports whether an adopted decision is past its due date, and nobody has implemented it, refused to, or
-// explained the delay. As a side effect, it adds the commit that set the due date to f.evidenceSeqs.
-//
-// Citations cover the flag, so it stays on a decision that was replaced or reversed. Pages ask the history's stage.
+// isOverdue also adds the commits that set a due date to f.evidenceSeqs.
 func (f *roleFacts) isOverdue() bool {
-	if f.outcome != eventv1.Outcome_OUTCOME_ADOPTED || len(f.decision.Acts) == 0 {
+	if f.outcome != eventv1.Outcome_OUTCOME_ADOPTED {
 		return false
 	}
 
-	h := decision.HistoryOf(f.decision)
-	for _, act := range h.Standing {
+	for _, act := range decision.StandingActs(f.decision) {
+		if followup.AccountsForDue(act) {
+			break
+		}
 		if act.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE {
 			f.addEvidence(act.Seq)
-		} else if followup.AccountsForDue(act) {
-			return false
 		}
 	}
-	if h.DueAct == nil {
-		return false
-	}
-
-	deadline, err := decision.DueEnd(h.Due)
-	return err == nil && !f.input.AsOf.Before(deadline)
+	return f.decision.IsOverdue(f.input.AsOf)
 }
 
 func (c *Case) poll() *decision.Poll {

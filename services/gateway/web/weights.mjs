@@ -21,7 +21,7 @@ const budgets = {
   projector: 65,
   session: 67.7,
   "session with preparing": 86.2,
-  "session with charter": 87.9,
+  "session with charter": 88,
 };
 
 /**

@@ -817,7 +817,7 @@ type RequestCounts struct {
 	Unanswered uint32 `protobuf:"varint,7,opt,name=unanswered,proto3" json:"unanswered,omitempty"`
 	// Number of the granted ones that are done.
 	Done uint32 `protobuf:"varint,8,opt,name=done,proto3" json:"done,omitempty"`
-	// Number of further ones that were not sent.
+	// Number of further ones that are not recorded as sent.
 	Unsent uint32 `protobuf:"varint,9,opt,name=unsent,proto3" json:"unsent,omitempty"`
 	// Those that the management passed on to another body, whatever that body answered.
 	PassedOn uint32 `protobuf:"varint,10,opt,name=passed_on,json=passedOn,proto3" json:"passed_on,omitempty"`

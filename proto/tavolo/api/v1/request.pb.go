@@ -32,7 +32,7 @@ type OpenPointKind int32
 const (
 	// Not stated.
 	OpenPointKind_OPEN_POINT_KIND_UNSPECIFIED OpenPointKind = 0
-	// A request has not been sent.
+	// A request is not recorded as sent.
 	OpenPointKind_OPEN_POINT_KIND_UNSENT OpenPointKind = 1
 	// A request waits for its answer.
 	OpenPointKind_OPEN_POINT_KIND_WAITING OpenPointKind = 2

@@ -105,7 +105,7 @@ type SendLetter struct {
 	Initiative string `protobuf:"bytes,2,opt,name=initiative,proto3" json:"initiative,omitempty"`
 	// Id of the letter, which the client chooses: lower-case letters, digits and hyphens.
 	Letter string `protobuf:"bytes,3,opt,name=letter,proto3" json:"letter,omitempty"`
-	// Full ids of unsent requests. The time for their answers counts from now.
+	// Full ids of requests that are unsent or have `send_again`. The time for an answer counts from the first sending.
 	Requests []string `protobuf:"bytes,4,rep,name=requests,proto3" json:"requests,omitempty"`
 	// Full ids of requests that wait for their answers. No deadline moves.
 	Reminders []string `protobuf:"bytes,5,rep,name=reminders,proto3" json:"reminders,omitempty"`

@@ -43,7 +43,7 @@ type Summary struct {
 	Tally *v1.Tally `protobuf:"bytes,7,opt,name=tally,proto3" json:"tally,omitempty"`
 	// `until` has passed.
 	Late bool `protobuf:"varint,8,opt,name=late,proto3" json:"late,omitempty"`
-	// The decision waits for the management, and the request has not been sent to them.
+	// The decision waits for the management, and no sending of the request is recorded.
 	Unsent bool `protobuf:"varint,125,opt,name=unsent,proto3" json:"unsent,omitempty"`
 	// How it was decided if there was no vote, as a stable code: agreement, or elsewhere (someone outside the group
 	// decided). Empty: by a vote.
@@ -61,7 +61,7 @@ type Summary struct {
 	Outside *OutsideSummary `protobuf:"bytes,803,opt,name=outside,proto3" json:"outside,omitempty"`
 	// The last day for carrying it out, as yyyy-mm-dd or as a date-time. Empty: not fixed.
 	Due string `protobuf:"bytes,804,opt,name=due,proto3" json:"due,omitempty"`
-	// When it was carried out. Unset: it has not been.
+	// When it was carried out, or reported as done (see `done_reported`). Unset: the record does not say that it is done.
 	DoneAt *timestamppb.Timestamp `protobuf:"bytes,805,opt,name=done_at,json=doneAt,proto3" json:"done_at,omitempty"`
 	// What the record says it is about. Unset: it does not say.
 	Matter v1.Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
@@ -283,7 +283,7 @@ type RequestSummary struct {
 	Reason string `protobuf:"bytes,9,opt,name=reason,proto3" json:"reason,omitempty"`
 	// When the group stopped waiting. Unset: it has not, or an answer came after all.
 	StoppedAt *timestamppb.Timestamp `protobuf:"bytes,10,opt,name=stopped_at,json=stoppedAt,proto3" json:"stopped_at,omitempty"`
-	// It is an opinion from an earlier version or from imported minutes, and no one has sent it. Nothing reminds of it.
+	// It is a request from past minutes or an opinion from an earlier version, with no recorded sending. Nothing reminds of it.
 	Dormant bool `protobuf:"varint,11,opt,name=dormant,proto3" json:"dormant,omitempty"`
 	// The group wrote down that it was handed over. false: it reached the management in Tavolo, or is not sent.
 	HandedOver bool `protobuf:"varint,12,opt,name=handed_over,json=handedOver,proto3" json:"handed_over,omitempty"`

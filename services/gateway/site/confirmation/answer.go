@@ -41,9 +41,11 @@ type answerPage struct {
 type requestFields struct {
 	entry
 	Key, Wording, Explanation, About, Deadline, Href, Problem string
-	Status                                                    *doc.Status
-	Choices                                                   []forms.Option
-	TakesDay                                                  bool
+	// Reworded quotes the reader's letter, if that has other words.
+	Reworded string
+	Status   *doc.Status
+	Choices  []forms.Option
+	TakesDay bool
 	// AsksArrival is true if the group wrote down that it handed the request over. ArrivedOnlyNow contradicts that.
 	AsksArrival, ArrivedOnlyNow bool
 	// Mistake is the label of the tick that takes the answer back, or "". WasMistake is that tick.
@@ -70,7 +72,7 @@ func buildAnswerPage(loc doc.Locale, box inbox, formID string, entries []*entry)
 		page.Effect = loc.Say("page/confirm-effect-link")
 	}
 
-	canAnswer := (box.isAddressee || box.facilitates) && box.group.GetInitiative().GetEndedAt() == nil
+	canAnswer := box.isAddressee || box.facilitates && box.group.GetInitiative().GetEndedAt() == nil
 	if canAnswer {
 		for _, request := range box.requests {
 			page.addFields(loc, box, request, entries)
@@ -135,7 +137,14 @@ func (p *answerPage) addFields(loc doc.Locale, box inbox, request *apiv1.ListedO
 		fields.Wording = loc.Say("page/confirm-question")
 	}
 
-	fields.After = request.Request.GetAnswerSequence()
+	if request.WordingInLetter != "" {
+		fields.Reworded = loc.Say("page/confirm-reworded", "request", typed.Isolate(request.WordingInLetter))
+	}
+	if answer.isOutdated(request) { // the choice was made about other words
+		fields.Choice, fields.Choices = "", answerChoices(loc, summary, "")
+	}
+
+	fields.After, fields.Read = request.Request.GetAnswerSequence(), request.Request.GetWordingSequence()
 	hasReply := summary.Request.GetAnswer() != "" || summary.Request.GetPassedOnAt() != nil
 	switch {
 	case requeststage.Of(summary) == followup.CalledOff && !hasReply && box.decision == nil: // her letter still asks for it
@@ -265,7 +274,7 @@ func buildUnsentPage(loc doc.Locale, formID string, entries []*entry) answerPage
 
 		fields := &page.Waiting[len(page.Waiting)-1]
 		if answer.Choice == choiceArrived {
-			fields.AsksArrival, fields.ArrivedOnlyNow = true, true
+			fields.AsksArrival, fields.ArrivedOnlyNow, fields.Read = true, true, answer.Read
 			continue
 		}
 		if answer.Choice == choiceMistake {

@@ -78,12 +78,16 @@ func (load inboxLoader) handleAnswers(r *site.Request) error {
 	return r.Show(reply.Status(refusal.Code), pageWith(r.Say("page/confirm-none-sent")))
 }
 
-// checkEntries gives each incomplete entry its problem. Whether a request can still be answered is for the ledger to
-// say, which recognizes an entry that it has already recorded.
+// checkEntries gives each incomplete or outdated entry its problem. Whether a request can still be answered is for the
+// ledger to say, which recognizes an entry that it has already recorded.
 func checkEntries(loc doc.Locale, box inbox, entries []*entry) (areComplete bool) {
 	areComplete = true
 	for _, answer := range entries {
-		if request := box.find(answer.Decision); request != nil && answer.lack(request.Summary) != "" {
+		switch request := box.find(answer.Decision); {
+		case request == nil:
+		case answer.isOutdated(request):
+			answer.problem, areComplete = loc.Say("page/confirm-reworded-meanwhile"), false
+		case answer.lack(request.Summary) != "":
 			answer.problem, areComplete = loc.Say(answer.lack(request.Summary)), false
 		}
 	}

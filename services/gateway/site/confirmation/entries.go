@@ -13,6 +13,7 @@ import (
 	"tavolo/internal/outcomes/requeststage"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -79,6 +80,8 @@ type entry struct {
 	Decision, Choice, Reason, Due, Body string
 	// After is the sequence of the answer that the page showed, or 0.
 	After uint64
+	// Read is the sequence of the wording that the page showed, or 0.
+	Read uint64
 	// Undated says that a granted request has no day yet.
 	Undated bool
 
@@ -102,14 +105,15 @@ func readEntries(values url.Values) (entries []*entry) {
 
 	for _, key := range slices.Sorted(maps.Keys(keys)) {
 		id := strings.ReplaceAll(key, ".", ":")
+		read, _ := strconv.ParseUint(values.Get("read/"+key), 10, 64) // with 0, the ledger goes by what was sent
 		if values.Has("arrived/" + key) {
-			entries = append(entries, &entry{Decision: id, Choice: choiceArrived})
+			entries = append(entries, &entry{Decision: id, Choice: choiceArrived, Read: read})
 		}
 
 		answer := &entry{
 			Decision: id, Choice: values.Get("answer/" + key), Reason: text("reason/" + key),
 			Due: typed.Line(values.Get("due/" + key)), Undated: values.Has("undated/" + key),
-			Body: typed.Line(values.Get("body/" + key)),
+			Body: typed.Line(values.Get("body/" + key)), Read: read,
 		}
 		answer.After, _ = strconv.ParseUint(values.Get("after/"+key), 10, 64) // 0 claims to have read no answer
 		if answer.Choice != choiceSkip && answer.Choice+answer.Reason != "" {
@@ -121,6 +125,11 @@ func readEntries(values url.Values) (entries []*entry) {
 	}
 
 	return entries
+}
+
+// isOutdated reports whether the request was reworded while the page was open.
+func (a entry) isOutdated(request *apiv1.ListedOutcome) bool {
+	return a.Read != 0 && a.Read != request.Request.GetWordingSequence()
 }
 
 // lack returns the key of the text that says what is missing, or "".
@@ -158,7 +167,7 @@ func (a entry) command(workspace, link string) proto.Message {
 
 	command := &commandv1.AnswerConfirmation{
 		Workspace: workspace, Decision: a.Decision, Link: link, Confirmed: grants(a.Choice), Due: a.day(), AfterAnswer: a.After,
-		Step: stepOfChoice[a.Choice],
+		Step: stepOfChoice[a.Choice], WordingSequence: a.Read,
 	}
 	if a.Choice == choicePassedOn {
 		command.OtherBody = rpc.ClearText(a.Body)

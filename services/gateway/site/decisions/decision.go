@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"tavolo/internal/outcomes/requeststage"
 	"tavolo/internal/wording/outcometext"
 	"tavolo/internal/wording/roletext"
 	"tavolo/pkg/domain/decision"
@@ -310,7 +311,7 @@ func (p *Page) setMainAction(loc doc.Locale, input Input) {
 	replacementLink := replacementVoteLink(loc, input.Workspace, input.ReplacementID)
 
 	switch {
-	case input.GroupHasEnded:
+	case input.GroupHasEnded && !(input.IsAddressee && awaitsAnswer(view)):
 	case len(replacementLink) > 0:
 		p.MainAction = doc.Link{Text: replacementLink[0].Text, Href: replacementLink[0].Href}
 	case acceptsBallots && isParticipant && !view.Charter.GetOnSlips():
@@ -318,7 +319,7 @@ func (p *Page) setMainAction(loc doc.Locale, input Input) {
 		p.NoScriptHref = basePath + "/ballot"
 	case input.IsAddressee && awaitsAnswer(view):
 		p.MainAction = doc.Link{Text: loc.Say("page/to-confirm"), Href: basePath + "/confirm"}
-	case label == decision.LabelUnsent && input.Leads:
+	case (label == decision.LabelUnsent || requeststage.NeedsSending(view.Summary)) && input.Leads:
 		p.MainAction = doc.Link{Text: loc.Say("page/letter-open"), Href: basePath + "/request"}
 	case view.Contested && input.Leads:
 		p.MainAction = doc.Link{Text: loc.Say("page/to-settle"), Href: basePath + "/change"}

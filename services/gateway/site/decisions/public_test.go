@@ -168,6 +168,6 @@ func TestPublicPageHidesObjections(t *testing.T) {
 		{Act: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTED}},
 	}
 	page := publicText(t, decision)
-	doctest.WantTexts(t, "public page", page, "Done.")
+	doctest.WantTexts(t, "public page", page, "Reported as done.")
 	doctest.WantNoTexts(t, "public page", page, "bjection")
 }

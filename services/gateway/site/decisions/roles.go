@@ -188,7 +188,7 @@ func (b Builder) RoleReason(judgement *apiv1.Judgement) string {
 		return b.Say("page/part-they-asked-again")
 	}
 	if b.IsUnexplained {
-		key, flags := roletext.AsApproved(judgement, b.Decision.Summary)
+		key, flags := roletext.AsApproved(judgement)
 		return b.Say(key) + b.whyUndecided(judgement) + b.remarks(judgement, flags)
 	}
 

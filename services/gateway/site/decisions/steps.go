@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"tavolo/internal/outcomes/followup"
+	"tavolo/internal/wording/edition"
 	"tavolo/internal/wording/outcometext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
@@ -128,6 +129,8 @@ func (b Builder) stepTitle(act *apiv1.ActView, step followup.Step, speaker strin
 		return b.Say("page/step-not-done")
 	case step == followup.StepNotYet:
 		return b.Say("page/step-no-answer")
+	case step == followup.StepDone && b.callsReported(act):
+		return b.Say("page/step-done-reported")
 	case step == followup.StepDone:
 		return outcometext.Label(string(b.Locale), decision.LabelDone) + "."
 	case step == followup.StepAskedAgain && act.Act.InSession == doc.SessionOf(b.Decision.Id):
@@ -138,6 +141,12 @@ func (b Builder) stepTitle(act *apiv1.ActView, step followup.Step, speaker strin
 		return b.Label(act.Act.Kind) + "."
 	}
 	return outcometext.Step(string(b.Locale), step, "")
+}
+
+// callsReported reports whether the day beside a step is only that of its entry. Earlier minutes did not say so.
+func (b Builder) callsReported(act *apiv1.ActView) bool {
+	step := followup.Act{ActRecorded: act.Act, At: act.At.AsTime()}
+	return !step.HasStatedDay() && edition.Number(string(b.Locale)) >= edition.AsSaid
 }
 
 func (b Builder) stepLine(act *apiv1.ActView, step followup.Step, title, due string) timelineStep {

@@ -55,10 +55,8 @@ func (f *docx) letterEnd(l Letter) {
 	f.paragraph("Prose", Plain(l.Sender),
 		signatureRuleXML+fmt.Sprintf(`<w:spacing w:before="480"/><w:ind w:left="%d"/>`, textWidth-signatureWidth))
 
-	if l.Respondent != nil {
-		f.paragraph("Prose", Plain(l.Return), `<w:spacing w:before="120"/>`)
-		f.slip(l.Respondent)
-	}
+	f.paragraph("Prose", Plain(l.Return), `<w:spacing w:before="120"/>`)
+	f.slip(l.Respondent)
 	if l.Strip != nil {
 		f.strip(l.Strip)
 	}

@@ -13,8 +13,7 @@ type Letter struct {
 	Sender string
 	// SenderInMessage signs with the name of the group.
 	SenderInMessage string
-	// Return says how the answers get back, and Respondent is where the reader signs them. Both are empty if the letter
-	// no longer asks for anything.
+	// Return says how the answers get back, and Respondent is where the reader signs them.
 	Return     string
 	Respondent [][]SlipField
 	// Strip is nil for a letter without a link.
@@ -24,7 +23,7 @@ type Letter struct {
 // LetterRequest is one request of a Letter.
 type LetterRequest struct {
 	ID, Title, Note, Reason string
-	// Slip has the rows in which the reader writes the answer. A request that was called off has only a title.
+	// Slip has the rows in which the reader writes the answer. A postscript has only a title.
 	Slip [][]SlipField
 }
 

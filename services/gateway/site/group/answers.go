@@ -277,6 +277,9 @@ func (s pageState) answersRow(summary *feedv1.Summary) answersRow {
 	switch outcometext.LabelOf(summary) {
 	case decision.LabelDone:
 		row.ResultNote = s.ShortDate(summary.DoneAt)
+		if summary.DoneReported {
+			row.ResultNote = s.Say("page/board-reported", "day", row.ResultNote)
+		}
 		if summary.Doubted {
 			row.Result, row.ResultNote = s.Say("page/board-doubted"), ""
 		}

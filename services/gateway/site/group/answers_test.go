@@ -46,7 +46,7 @@ func TestAnswersPage_TellsAnswersFromWaitsAndOwnDecisions(t *testing.T) {
 
 	html := doctest.HTML(t, "en", page)
 	doctest.WantTexts(t, "page", html, "one member asked the management", "One &lt;driver&gt;", "The group wrote down this answer",
-		"for the town", "since 4 Mar 2027: <b>9 months", "Never answered", "Not recorded as done", "not recorded as sent")
+		"for the town", "since 4 Mar 2027: <b>9 months", "No answer recorded", "Not recorded as done", "not recorded as sent")
 	doctest.WantNoTexts(t, "page", html, "Others decided")
 }
 

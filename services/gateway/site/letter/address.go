@@ -54,8 +54,6 @@ func (w writer) salutation(to addressee) doc.Line {
 func (w writer) introduce(group string, newRequests, reminders int, meetingDay string) (subject, opening string) {
 	subjectKey, openingKey := "page/letter-subject", "page/letter-opening"
 	switch {
-	case newRequests+reminders == 0:
-		subjectKey, openingKey = "page/letter-subject-called-off", "page/letter-opening-called-off"
 	case newRequests == 0:
 		subjectKey, openingKey = "page/letter-subject-reminders", "page/letter-opening-reminders"
 	case newRequests == 1:

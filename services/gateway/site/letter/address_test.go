@@ -15,7 +15,6 @@ import (
 
 func letterOf(loc doc.Locale, ids string) *doc.Letter {
 	rec := testRecord()
-	findRequest(rec.Requests, "sent").Summary.Label = "called_off"
 	findRequest(rec.Requests, "dormant").Summary.DecidedAt = timestamppb.New(rec.Now.AsTime().AddDate(-1, 0, 0))
 
 	var requests []*apiv1.RequestInLetter
@@ -33,7 +32,6 @@ func TestAddresseeAndSubjectFitTheRequests(t *testing.T) {
 		{"new dormant", management, "richieste del gruppo «Faro»"},
 		{"new late", management, "richiesta del gruppo «Faro»" + meeting + ", e un sollecito"},
 		{"late handed", management, "sollecito, 2 richieste del gruppo «Faro» senza risposta"},
-		{"sent", management, "ritiro di quanto richiesto dal gruppo «Faro»"},
 		{"bus bench", "Destinatario: the Town", "richieste del gruppo «Faro»" + meeting},
 	} {
 		letter := letterOf("it", c.requests)

@@ -25,9 +25,9 @@ func testRecord() record {
 		return &apiv1.RequestInLetter{Id: id, ItemTitle: "Hours", AnswerDue: due, Reminder: terms.SentAt != nil, Summary: summary}
 	}
 
-	group := &apiv1.InitiativeView{Initiative: &apiv1.InitiativeSummary{Title: "Faro"}}
-	return record{group: group, LettersResponse: &apiv1.LettersResponse{
-		Now: timestamppb.New(now), Department: "Valleverde", Letters: []*apiv1.LetterView{{Requests: []string{"late", "sent"}}},
+	return record{LettersResponse: &apiv1.LettersResponse{
+		Now: timestamppb.New(now), Department: "Valleverde", Group: "Faro",
+		Letters: []*apiv1.LetterView{{Requests: []string{"late", "sent"}}},
 		Requests: []*apiv1.RequestInLetter{
 			request("dormant", "2027-02-11", &feedv1.RequestSummary{Dormant: true}),
 			request("late", "2027-01-11", &feedv1.RequestSummary{SentAt: earlier}),
@@ -88,28 +88,19 @@ func TestLetterGivesEachRequestItsDayAndSlip(t *testing.T) {
 	}
 }
 
-func TestLetterDoesNotAskForWhatWasCalledOff(t *testing.T) {
+func TestReprintOnlyAddsPostscripts(t *testing.T) {
 	rec := testRecord()
-	calledOff, waiting := findRequest(rec.Requests, "new"), findRequest(rec.Requests, "question")
-	calledOff.Summary.Label = "called_off"
-	write := func(requests ...*apiv1.RequestInLetter) *doc.Letter {
-		return writer{"en", rec.Now.AsTime()}.letter(rec, &apiv1.LetterView{}, requests)
-	}
-	notice := doc.LetterRequest{ID: "new", Title: "The group no longer asks for this: “" + typed.Isolate("new") + "”"}
-
-	want := write(waiting)
-	want.Requests = append(want.Requests, notice)
-	if diff := cmp.Diff(want, write(calledOff, waiting)); diff != "" {
-		t.Errorf("letter with another request (-want +got):\n%s", diff)
+	calledOff, reworded := findRequest(rec.Requests, "new"), findRequest(rec.Requests, "question")
+	write := func() *doc.Letter {
+		return writer{"en", rec.Now.AsTime()}.letter(rec, &apiv1.LetterView{}, []*apiv1.RequestInLetter{calledOff, reworded})
 	}
 
-	want = &doc.Letter{
-		Heading: want.Heading, Date: want.Date, Addressee: want.Addressee, Subject: "Subject: notice of withdrawal from “Faro”",
-		Opening:  []doc.Line{want.Opening[0], doc.Plain("Please note that the following no longer needs an answer.")},
-		Greeting: want.Greeting, Sender: want.Sender, SenderInMessage: "Faro",
-		Requests: []doc.LetterRequest{notice},
-	}
-	if diff := cmp.Diff(want, write(calledOff)); diff != "" {
-		t.Errorf("letter with no other request (-want +got):\n%s", diff)
+	want := write()
+	want.Requests = append(want.Requests,
+		doc.LetterRequest{ID: "new", Title: "The group no longer asks for this: “" + typed.Isolate("new") + "”"},
+		doc.LetterRequest{ID: "question", Title: doc.Locale("en").Say("page/letter-reworded-since", "request", "question")})
+	calledOff.Withdrawn, reworded.Reworded = true, true
+	if diff := cmp.Diff(want, write()); diff != "" {
+		t.Errorf("reprint (-want +got):\n%s", diff)
 	}
 }

@@ -6,8 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/outcomes/followup"
-	"tavolo/internal/outcomes/requeststage"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -34,42 +32,42 @@ type writer struct {
 }
 
 func (w writer) letter(rec record, to addressee, requests []*apiv1.RequestInLetter) *doc.Letter {
-	newRequests, reminders := splitReminders(slices.DeleteFunc(slices.Clone(requests), isCalledOff))
+	newRequests, reminders := splitReminders(requests)
 	// What all new requests share stands once, in the opening.
 	meetingDay, due := shared(newRequests, w.meetingDay), shared(newRequests, w.comingDue)
-	group := rec.group.GetInitiative().GetTitle()
-	subject, opening := w.introduce(group, len(newRequests), len(reminders), meetingDay)
+	subject, opening := w.introduce(rec.Group, len(newRequests), len(reminders), meetingDay)
 
 	letter := &doc.Letter{
 		Heading: heading(rec), Date: w.Day(w.date), Addressee: w.addressLine(to, rec.Department), Subject: subject,
-		Opening:  []doc.Line{w.salutation(to), doc.Plain(opening)},
+		Opening:  []doc.Line{w.salutation(to), doc.Plain(opening), w.plea(due)},
 		Requests: w.numbered(newRequests, meetingDay, due),
-		Greeting: w.Say("page/letter-greeting"), Sender: w.Say("page/letter-sender"), SenderInMessage: typed.Isolate(group),
+		Greeting: w.Say("page/letter-greeting"), Sender: w.Say("page/letter-sender"), SenderInMessage: typed.Isolate(rec.Group),
+		Return:     w.Say("page/letter-return"),
+		Respondent: [][]doc.SlipField{{w.line("page/letter-signature"), w.line("page/letter-answer-date")}},
 	}
 	for _, request := range reminders {
 		letter.Requests = append(letter.Requests, w.request(w.Say("page/letter-reminder"), request, w.wait(request)))
-	}
-	if len(letter.Requests) > 0 {
-		letter.Opening, letter.Return = append(letter.Opening, w.plea(due)), w.Say("page/letter-return")
-		letter.Respondent = [][]doc.SlipField{{w.line("page/letter-signature"), w.line("page/letter-answer-date")}}
 	}
 	// This follows the plea, whose day is only that of the new requests.
 	if len(newRequests) > 0 && len(reminders) > 0 {
 		letter.Opening = append(letter.Opening, doc.Plain(w.Say("page/letter-opening-also-reminds", "n", len(reminders))))
 	}
 
-	// The addressee may have an earlier print that still asks for these.
-	for _, request := range requests {
-		if isCalledOff(request) {
-			notice := w.Say("page/confirm-called-off", "request", w.wording(request))
-			letter.Requests = append(letter.Requests, doc.LetterRequest{ID: request.Id, Title: notice})
-		}
-	}
+	letter.Requests = append(letter.Requests, w.postscripts(requests)...)
 	return letter
 }
 
-func isCalledOff(request *apiv1.RequestInLetter) bool {
-	return requeststage.Of(request.Summary) == followup.CalledOff
+// postscripts are all that a reprint adds, so that no one answers what the group no longer asks.
+func (w writer) postscripts(requests []*apiv1.RequestInLetter) (list []doc.LetterRequest) {
+	for _, request := range requests {
+		switch wording := w.wording(request); {
+		case request.Withdrawn:
+			list = append(list, doc.LetterRequest{ID: request.Id, Title: w.Say("page/confirm-called-off", "request", wording)})
+		case request.Reworded:
+			list = append(list, doc.LetterRequest{ID: request.Id, Title: w.Say("page/letter-reworded-since", "request", wording)})
+		}
+	}
+	return list
 }
 
 func (w writer) numbered(newRequests []*apiv1.RequestInLetter, meetingDay, due string) (list []doc.LetterRequest) {
@@ -81,6 +79,12 @@ func (w writer) numbered(newRequests []*apiv1.RequestInLetter, meetingDay, due s
 		if own := w.comingDue(request); own != due {
 			notes = append(notes, w.Say("page/outcome-answer-due", "day", own))
 		}
+		if sending := request.Summary.GetRequest(); sending.GetSendAgain() {
+			notes = append(notes, w.Say("page/letter-replaces", "day", w.Date(sending.SentAt)))
+			if request.AnswerDue != "" && w.comingDue(request) == "" {
+				notes = append(notes, w.Say("page/letter-was-due", "day", w.FormatDay(request.AnswerDue)))
+			}
+		}
 		list = append(list, w.request(doc.Itoa(i+1)+".", request, notes))
 	}
 	return list
@@ -88,8 +92,8 @@ func (w writer) numbered(newRequests []*apiv1.RequestInLetter, meetingDay, due s
 
 // heading is the names of the group and its department, until the group writes its own.
 func heading(rec record) (lines []doc.Line) {
-	own := strings.TrimSpace(rec.group.GetLetterhead().GetHeading())
-	for line := range strings.Lines(cmp.Or(own, rec.group.GetInitiative().GetTitle()+"\n"+rec.Department)) {
+	own := strings.TrimSpace(rec.Heading)
+	for line := range strings.Lines(cmp.Or(own, rec.Group+"\n"+rec.Department)) {
 		if line = strings.TrimSpace(line); line != "" {
 			lines = append(lines, doc.Line{{Text: line, Verbatim: true, Strong: lines == nil}})
 		}

@@ -57,7 +57,7 @@ func (rec record) wasJustReminded(id string) bool {
 		rec.Now.AsTime().Before(letter.SentAt.AsTime().AddDate(0, 0, daysBetweenReminders))
 }
 
-// isOptional is true of a dormant opinion, and of a request that left without a letter, and so has no link.
+// isOptional is true of a dormant request, and of a request that left without a letter, and so has no link.
 func (rec record) isOptional(request *apiv1.RequestInLetter) bool {
 	lacksLetter := requeststage.IsWaiting(request.GetSummary()) && rec.letterWith(request.Id) == nil
 	return !rec.needsLetter(request) && (lacksLetter || request.GetSummary().GetRequest().GetDormant())

@@ -94,6 +94,26 @@ func isSendingOrOfTasks(act *apiv1.ActView) bool {
 	return act.Step == eventv1.FollowUpStep_FOLLOW_UP_STEP_SENT || act.Act.GetFromTasks()
 }
 
+// keepPresumedSendings modifies the builder's own copy of the session. Earlier editions took a request from past minutes
+// for sent, if the management had the last word.
+func (b builder) keepPresumedSendings() {
+	presume := func(summary *feedv1.Summary) {
+		isDormant := outcometext.LabelOf(summary) == decision.LabelUnsent && summary.Request.GetDormant()
+		if isDormant && summary.WaitsFor == decision.NextStepConfirmation {
+			summary.Label, summary.Unsent, summary.Request.Dormant = string(decision.LabelWaiting), false, false
+		}
+	}
+
+	for _, outcome := range b.input.Session.GetMinutesFrame().GetOutcomesAtClose() {
+		presume(outcome.Summary)
+	}
+	for _, item := range b.input.Session.GetItems() {
+		for _, view := range item.Decisions {
+			presume(view.Summary)
+		}
+	}
+}
+
 // keepOnlyAgreed modifies the builder's own copy of the session.
 func (b builder) keepOnlyAgreed() {
 	for _, point := range b.input.Session.GetOpenPoints() {

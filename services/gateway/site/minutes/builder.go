@@ -50,6 +50,9 @@ func newBuilder(loc doc.Locale, input Input) builder {
 	if b.saysOnlyAgreed() {
 		b.keepOnlyAgreed()
 	}
+	if !b.statesOnlyItsMeeting() {
+		b.keepPresumedSendings()
+	}
 	return b
 }
 

@@ -87,12 +87,12 @@ func TestSummaryIsTrueOnEveryPath(t *testing.T) {
 			"In 2025, the count has 21 decisions on plans (the budget, and which services exist), in 1 department. " +
 				"The role of service users was consultative in 21 of 21 decisions. - Outcomes. Of 21 decisions on the department's " +
 				"plans with a decisive or consultative role: 3 done, followed or answered; 2 done or followed in part; " +
-				"5 waiting or not yet done; 3 overdue or never answered; 4 refused, stopped or not followed; " +
+				"5 waiting or not recorded as done; 3 overdue or without a recorded answer; 4 refused, stopped or not followed; " +
 				"4 rejected, called off or replaced by the group, or decided by others.",
 		},
 		"work that is not due": {
 			func(in *TerritoryInput) { page(in).Rows[0].Parts[0] = advised(1, "to_do") },
-			"In 2025" + one + strings.Replace(refused, "refused", "not yet done", 1),
+			"In 2025" + one + strings.Replace(refused, "refused", "not recorded as done", 1),
 		},
 		"a caution on some of the decisive roles": {
 			func(in *TerritoryInput) {

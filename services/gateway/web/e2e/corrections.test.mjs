@@ -183,6 +183,7 @@ test("A sent request keeps its letter and its deadline, and its result can no lo
   await lead.goto(`${tavolo.base}${meeting.path}?notes`);
 
   await press(lead, "Cambia: Una sala piu grande.");
+  await sheet().getByText("Se cambi il testo, devi inviarla di nuovo.").waitFor();
   await sheet().getByLabel("Su che cosa?").fill("Una sala più grande.");
   for (const name of ["Bruno", "Enzo"]) await press(question("Chi è contrario?"), name);
   await press(sheet(), "Salva");
@@ -194,9 +195,10 @@ test("A sent request keeps its letter and its deadline, and its result can no lo
   await save();
 
   await shows("Una sala più grande. waiting ABEFM AB");
-  assert.deepEqual(await request(), sent);
+  assert.deepEqual(await request(), { ...sent, sendAgain: true });
   await lead.goto(`${tavolo.base}${meeting.path.replace(/\/s\/.*/, `/i/${committee.initiative}`)}/letters/l1`);
-  await lead.getByText("Una sala più grande.").first().waitFor();
+  await lead.getByRole("heading", { name: "1. Una sala piu grande." }).waitFor();
+  await photograph(lead, "corrections-first-letter");
 });
 
 test("A sent request gets another addressee, and a blocked decision says why its kind stays", async () => {

@@ -433,7 +433,7 @@ test("A request says on top that it is not sent yet, and then that the managemen
   await ballots(decision, { giulia: "FOR", bruno: "FOR" });
   await asLead("CloseVoting", decision);
   const result = card(ada, question).locator(".came-out");
-  await result.getByText("Non ancora inviata").waitFor();
+  await result.getByText("Non risulta inviata").waitFor();
   await call("RecordAct", { decision, act: { kind: "ACT_KIND_FINAL_ACT", by: group.of.franco }, reason: { clear: "Manca il personale." } });
   await result.getByText("Non accolta").waitFor();
   await result.getByText("Manca il personale.").waitFor();

@@ -149,7 +149,7 @@ test("A request reads as not sent until the facilitator has sent it", async () =
   await call("DecisionService/CloseVoting", { decision });
   await call("SessionService/CloseSession", { session });
   await visit("/", lia);
-  await lia.getByText("Non ancora inviata").waitFor();
+  await lia.getByText("Non risulta inviata").waitFor();
 
   await page.getByRole("link", { name: "Apri la lettera" }).click();
   await page.getByRole("heading", { name: /Chi va in cucina\? – / }).waitFor();

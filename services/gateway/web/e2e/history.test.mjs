@@ -100,7 +100,7 @@ test("The director corrects a wrong tap, passes a request on, and shuts the link
   assert.match(await visit(undefined, link), /In attesa di: il Comune.*Con il link non si può cambiare/s);
 });
 
-test("What was called done is opened again, and a corrected wording takes the history over", async () => {
+test("What was called done is opened again, and its answer stays with its words", async () => {
   await begin("computer", "È attuata");
   await press("Salva");
   await begin("computer", "Non è ancora attuata");
@@ -109,10 +109,12 @@ test("What was called done is opened again, and a corrected wording takes the hi
   await photograph(tab, "history");
 
   const { sequence } = await agree("nuovo", "Un computer da 350 euro", "MANAGEMENT", { inPlaceOf: idOf("computer") });
-  const page = await visit("ada", `${pageOf("nuovo")}?at=${sequence}`);
-  assert.match(page, /Accolta.*Ritirato.*dice sì.*Attuata.*Non ancora attuata.*stampante.*testo di prima/s);
+  const page = await visit("ada", `${pageOf("computer")}?at=${sequence}`);
+  assert.match(page, /Ritirato.*dice sì.*Segnalata come attuata.*Non ancora attuata.*stampante/s);
+  assert.doesNotMatch(await visit("ada", pageOf("nuovo")), /dice sì/);
   const { decisions } = await call("RoleService/ListRoles", { session: group.session });
-  assert.equal(decisions.length, 4);
+  assert.equal(decisions.length, 5);
+  await call("DecisionService/TakeBackOutcome", { decision: idOf("nuovo") });
 });
 
 test("A member doubts without a name, and the next meeting is asked", async () => {

@@ -124,14 +124,21 @@ test("The director learns that the group has called a request off", async () => 
   assert.match(await (await fetch(`${link}?lang=it`)).text(), /2 richieste in attesa.*ha ritirato.*la doccia/s);
 
   await page.goto(`${tavolo.base}/w/${workspace}/d/${group.session}:doccia/request`);
-  await becomes(text, /ha ritirato.*la doccia/s);
-  assert.doesNotMatch(await text(), /Sollecito/);
-  assert.equal(await page.locator("section .answer-slip").count(), 2);
+  await becomes(text, /Sollecito: Riparare.*ha ritirato.*la doccia/s);
+});
+
+test("The director reads both texts of a request that was reworded after its letter", async () => {
+  const { sequence } = await ask("computer", "Due computer con stampante", { corrects: true });
+  const director = await browser.newPage();
+  await director.goto(`${link}?lang=it&at=${sequence}`);
+  assert.match(await director.locator("main").innerText(), /Due computer.*La lettera diceva: «Un computer con/s);
+  await photograph(director, "letter-reworded");
+  await director.close();
 });
 
 test("The undo ends the link, and another body's letter has none", async () => {
   await press("Annulla: non la invio oggi");
-  await becomes(text, /Oggetto: richieste.*Non ancora inviata/s);
+  await becomes(text, /Oggetto: richieste.*Non risulta inviata/s);
   assert.equal(await statusOf(link), 404);
 
   await page.goto(tavolo.base);

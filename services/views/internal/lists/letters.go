@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"tavolo/internal/wording/gaptext"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
@@ -20,49 +19,39 @@ import (
 // This file reads a group's letters, and what they say about each request (docs/rules/letters.md).
 
 func listLetters(ctx context.Context, ws *store.Workspace, req *apiv1.LettersRequest) (*apiv1.LettersResponse, error) {
-	group, groupErr := ws.Get(ctx, aggregate.Initiative, req.Initiative)
-	department, departmentErr := ws.Get(ctx, aggregate.Workspace, ws.ID)
-	if err := cmp.Or(groupErr, departmentErr); err != nil {
+	group, err := ws.Get(ctx, aggregate.Initiative, req.Initiative)
+	if err != nil {
 		return nil, err
 	}
+	if req.Letter != "" {
+		return sentLetter(ctx, ws, group, req.Letter)
+	}
 
+	unsent, unsentErr := ws.Linked(ctx, tables.UnsentRequestToGroup, group.ID)
+	waiting, waitingErr := ws.Linked(ctx, tables.WaitingRequestToGroup, group.ID)
+	if err := cmp.Or(unsentErr, waitingErr); err != nil {
+		return nil, err
+	}
+	requests := slices.DeleteFunc(store.Union(unsent, waiting), isNoRequest)
+	slices.SortStableFunc(requests, oldestFirst)
+
+	var resp *apiv1.LettersResponse
 	reader := letterReader{group: group.Initiative, load: ws.Loader(ctx), now: ws.Now()}
-	resp := &apiv1.LettersResponse{Now: present.Time(reader.now.Truncate(time.Hour))} // only the day matters
-	letters := group.Initiative.Letters.Sent
-	var requests, reminders []*aggregate.Aggregate
-	var errs [2]error
-	switch letter := group.Initiative.Letters.ByID(req.Letter); {
-	case req.Letter == "":
-		requests, errs[0] = ws.Linked(ctx, tables.UnsentRequestToGroup, group.ID)
-		reminders, errs[1] = ws.Linked(ctx, tables.WaitingRequestToGroup, group.ID)
-	case letter == nil:
-		return nil, decider.Refuse("initiative/letter-unknown")
-	default:
-		requests, errs[0] = aggregate.StandingRequests(letter.Requests, reader.load)
-		reminders, errs[1] = aggregate.StandingRequests(letter.Reminders, reader.load)
-		letters = []initiative.Letter{*letter}
-		resp.MayTakeBack = aggregate.MayTakeBackLetter(letter, slices.Concat(requests, reminders))
-	}
-	if err := cmp.Or(errs[:]...); err != nil {
-		return nil, err
-	}
-
-	all := slices.DeleteFunc(store.Union(requests, reminders), isNoRequest)
-	slices.SortStableFunc(all, oldestFirst)
-	err := ws.Decrypter().In(group.Initiative).Truncating().Build(ctx, func(decrypt present.Decrypt) {
-		resp.Department, resp.Letters, resp.Requests = decrypt(department.Workspace.Name), nil, nil
-		for _, letter := range slices.Backward(letters) {
+	err = ws.Decrypter().In(group.Initiative).Truncating().Build(ctx, func(decrypt present.Decrypt) {
+		resp = reader.head(ws, decrypt)
+		for _, letter := range slices.Backward(group.Initiative.Letters.Sent) {
 			resp.Letters = append(resp.Letters, reader.letterView(letter, decrypt))
 		}
-		for _, request := range all {
+		for _, request := range requests {
 			view := reader.requestView(request, decrypt)
-			view.Reminder = slices.Contains(reminders, request)
+			view.Reminder = !decision.NeedsLetter(request.Decision)
 			resp.Requests = append(resp.Requests, view)
 		}
 	})
 	return resp, cmp.Or(reader.err, err)
 }
 
+// letterReader reads what a letter says if it is sent at the time now.
 type letterReader struct {
 	group *initiative.State
 	load  aggregate.Load
@@ -79,6 +68,14 @@ func (r *letterReader) get(kind aggregate.Kind, id string) *aggregate.Aggregate 
 		return aggregate.NewReadOnly(key)
 	}
 	return loaded
+}
+
+func (r *letterReader) head(ws *store.Workspace, decrypt present.Decrypt) *apiv1.LettersResponse {
+	return &apiv1.LettersResponse{
+		Now:        present.Time(ws.Now().Truncate(time.Hour)), // only the day matters
+		Department: decrypt(r.get(aggregate.Workspace, ws.ID).Workspace.Name),
+		Group:      decrypt(r.group.Title), Heading: unlessErased(decrypt(r.group.Letterhead.Heading)),
+	}
 }
 
 func (r *letterReader) letterView(letter initiative.Letter, decrypt present.Decrypt) *apiv1.LetterView {
@@ -106,13 +103,15 @@ func (r *letterReader) requestView(request *aggregate.Aggregate, decrypt present
 	return view
 }
 
-// reason leaves out one that was erased.
 func (r *letterReader) reason(request *aggregate.Aggregate, decrypt present.Decrypt) string {
 	reason, err := aggregate.ReasonInLetter(request, r.group.Letters, r.load)
 	r.err = cmp.Or(r.err, err)
+	return unlessErased(decrypt(reason))
+}
 
-	if text := decrypt(reason); !gaptext.IsErased(text) {
-		return text
+func unlessErased(text string) string {
+	if gaptext.IsErased(text) {
+		return ""
 	}
-	return ""
+	return text
 }

@@ -31,13 +31,14 @@ func listOutcomes(
 	}
 
 	var outcomes []*aggregate.Aggregate
-	letter := group.Initiative.Letters.ByLink(req.LinkHash)
-	if letter != nil {
-		outcomes, err = aggregate.StandingRequests(letter.AllRequests(), ws.Loader(ctx))
-	} else {
-		outcomes, err = selectOutcomes(ctx, ws, group.ID, int(min(req.Year, 9999)))
-	}
-	if err != nil {
+	var sent *letterAsSent
+	decrypter := ws.Decrypter().In(group.Initiative).Truncating()
+	if letter := group.Initiative.Letters.ByLink(req.LinkHash); letter != nil {
+		if sent, err = loadLetter(ctx, ws, group.ID, letter); err != nil {
+			return nil, err
+		}
+		outcomes, decrypter = sent.standingRequests(), decrypter.AsSent()
+	} else if outcomes, err = selectOutcomes(ctx, ws, group.ID, int(min(req.Year, 9999))); err != nil {
 		return nil, err
 	}
 	slices.SortStableFunc(outcomes, oldestFirst)
@@ -50,21 +51,28 @@ func listOutcomes(
 		}
 	}
 
-	resp, now := &apiv1.ListOutcomesResponse{Management: present.Management(group.Initiative), OfLetter: letter != nil}, ws.Now()
+	resp, now := &apiv1.ListOutcomesResponse{Management: present.Management(group.Initiative), OfLetter: sent != nil}, ws.Now()
 	letters := letterReader{group: group.Initiative, load: ws.Loader(ctx)}
-	err = ws.Decrypter().In(group.Initiative).Truncating().Build(ctx, func(decrypt present.Decrypt) {
+	err = decrypter.Build(ctx, func(decrypt present.Decrypt) {
 		// The summary has the reason, if it may leave the group.
 		omitReason := func(decider.Words) string { return "" }
 
 		resp.Outcomes = nil
 		for _, outcome := range outcomes {
-			resp.Outcomes = append(resp.Outcomes, &apiv1.ListedOutcome{
+			listed := &apiv1.ListedOutcome{
 				Id: outcome.ID, Summary: present.Summary(outcome.Decision, now, decrypt),
 				Request:     present.Request(outcome.Decision, group.Initiative, omitReason),
 				Explanation: letters.reason(outcome, decrypt),
-			})
+			}
+			if sent != nil {
+				sent.addToListed(listed, decrypt)
+			}
+			resp.Outcomes = append(resp.Outcomes, listed)
 		}
 	})
+	if sent != nil {
+		err = cmp.Or(sent.err, err)
+	}
 	return resp, cmp.Or(letters.err, err)
 }
 

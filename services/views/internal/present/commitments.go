@@ -59,7 +59,7 @@ func Request(vote *decision.State, group *initiative.State, decrypt Decrypt) *ap
 	view.Confirmer, view.LinkHash = group.CanonicalID(view.Confirmer), request.LinkHash
 	view.AnswerRecordedBy = group.CanonicalID(view.AnswerRecordedBy)
 	view.SendingRecordedBy = group.CanonicalID(view.SendingRecordedBy)
-	view.Links = uint32(request.Links)
+	view.Links, view.WordingSequence = uint32(request.Links), vote.Worded.Seq
 	if h := decision.HistoryOf(vote); h.Reply() != nil {
 		view.AnswerSequence, view.ClosedToLinks = h.Reply().Seq, h.IsClosedToLinks
 	}

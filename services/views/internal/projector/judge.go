@@ -11,7 +11,6 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/outcomes/followup"
 	"tavolo/internal/storage/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -19,7 +18,6 @@ import (
 	"tavolo/pkg/domain/power"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/tables"
 )
@@ -249,16 +247,12 @@ func (d *outdatedDecision) lastRelevantEvent() int64 {
 	return last
 }
 
-// implementationDeadline returns when the implementation of an adopted decision becomes overdue, in unix ms. It returns
-// 0 if there is no due date, or if the decision was implemented, or if its implementation was refused or explained.
+// implementationDeadline is in unix ms, and 0 if the decision cannot become overdue.
 func implementationDeadline(vote *decision.State) int64 {
-	h := decision.HistoryOf(vote)
-	deadline, err := decision.DueEnd(h.Due)
-	if err != nil || h.DueAct == nil || vote.Final() != eventv1.Outcome_OUTCOME_ADOPTED ||
-		slices.ContainsFunc(h.Standing, followup.AccountsForDue) {
-		return 0
+	if deadline, applies := vote.OverdueFrom(); applies {
+		return deadline.UnixMilli()
 	}
-	return deadline.UnixMilli()
+	return 0
 }
 
 const upsertDecision = `INSERT INTO decision (

@@ -49,6 +49,7 @@ type Decrypter struct {
 	decrypted      []string                // the plain texts so far; decrypted[i] belongs to encrypted[i]
 	marked         map[int]markedtext.Text // the texts with their names, by position
 	keepsMarks     bool
+	keepsOutdated  bool
 	decryptedBytes int
 	markedNames    []markedtext.Person
 	markedTexts    []markedtext.Text
@@ -82,6 +83,13 @@ func (d *Decrypter) Truncating() *Decrypter {
 // KeepingMarks makes the texts available to Marked.
 func (d *Decrypter) KeepingMarks() *Decrypter {
 	d.keepsMarks = true
+	return d
+}
+
+// AsSent gives an outsider a replaced text instead of its successor. It is only for the texts of a letter, which the
+// addressee has already. Erasures and hidden names apply as ever.
+func (d *Decrypter) AsSent() *Decrypter {
+	d.keepsOutdated = true
 	return d
 }
 

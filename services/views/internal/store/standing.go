@@ -17,7 +17,7 @@ import (
 func (d *Decrypter) standingTexts(
 	ctx context.Context, texts []*peoplev1.SealedWords, origins origins,
 ) (standing []*peoplev1.SealedWords, isWithdrawn map[int]bool, err error) {
-	if origins == nil {
+	if origins == nil || d.keepsOutdated {
 		return texts, nil, nil
 	}
 

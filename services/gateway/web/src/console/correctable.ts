@@ -59,6 +59,12 @@ export function lossBy(d: DecisionViewJson, allowed: Allowed, was: OutcomeDraft,
   return isAdopted(d.summary) ? "web/change-drops-hands" : "web/change-now-passes";
 }
 
+// rewordingNote says, before anything is typed, what other words do to a request that has left the group.
+export function rewordingNote({ answerStays, wordingWasSent }: Allowed): Key | undefined {
+  if (answerStays) return "web/change-answer-stays";
+  return wordingWasSent ? "web/change-send-again" : undefined;
+}
+
 // isRefused reports whether the server would refuse a correction with this effect.
 export const isRefused = (allowed: Allowed, change: Key | undefined): boolean =>
   !allowed.result && change !== undefined && change !== "web/change-may-turn";

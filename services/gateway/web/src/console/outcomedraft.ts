@@ -66,9 +66,12 @@ export function newDraft(view: SessionViewJson, way: Way, wording: string): Outc
 }
 
 export function stepsOf({ summary }: DecisionViewJson): Steps {
-  const { handedOver = false, answer = "", reason = "" } = summary?.request ?? {};
+  const { handedOver = false, sendAgain, answer = "", reason = "" } = summary?.request ?? {};
   const step = stepOfAnswer[answer] ?? (reason ? "FOLLOW_UP_STEP_NOT_YET" : undefined);
-  return { handedOver, answer: step && { step, reason, due: (grants(step) && summary?.due) || "" } };
+  return {
+    handedOver: handedOver && !sendAgain,
+    answer: step && { step, reason, due: (grants(step) && summary?.due) || "" },
+  };
 }
 
 // chosenIn returns the kind, the matter and the addressee of a recorded agreement.

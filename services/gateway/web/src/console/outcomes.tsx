@@ -144,7 +144,7 @@ export function RequestActs({ d }: { d: DecisionViewJson }) {
   const what = asks(d);
   return (
     <>
-      {d.summary.label === "unsent" && (
+      {(d.summary.label === "unsent" || d.summary.request.sendAgain) && (
         <Button look="small" name={t("web/request-send", { what })} onClick={opens("send", about)}>
           {t("web/row-send")}
         </Button>

@@ -24,7 +24,7 @@ import { type Key, t } from "../words";
 import { postpone, turnTo } from "./agenda";
 import { AttendanceChips, Everyone, assignable, isMarked, listed } from "./attendance";
 import { type Book, isPast, nextMeetingDay, presentIn } from "./book";
-import { type Allowed, allowedFor, lossBy } from "./correctable";
+import { type Allowed, allowedFor, lossBy, rewordingNote } from "./correctable";
 import { notesId } from "./notes";
 import { OnePage } from "./onepage";
 import {
@@ -169,10 +169,12 @@ export function OutcomeSheet(props: ItemSheetProps) {
     ),
   };
   const lateHint = tool.inPlaceOf ? "web/late-replaces" : recorded ? "web/late-changes-it" : "web/late-adds";
+  const note = rewordingNote(replaced ? allowedFor(book, replaced) : allowed);
   const preamble = (
     <>
       {needsQuorum && <QuorumNotice book={book} />}
       {book.closed && <p class="hint">{t(lateHint)}</p>}
+      {note && <p class="notice know">{t(note)}</p>}
       {!book.closed && !recorded && <Prerequisites book={book} item={item} isBelowQuorum={isBelowQuorum} />}
     </>
   );
@@ -196,7 +198,7 @@ export function OutcomeSheet(props: ItemSheetProps) {
   if (draft.way === "member") {
     return (
       <MemberRequestSheet {...common} people={listed(book)}>
-        {book.closed && preamble}
+        {(book.closed || recorded) && preamble}
       </MemberRequestSheet>
     );
   }

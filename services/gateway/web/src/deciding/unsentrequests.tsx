@@ -8,7 +8,7 @@ import { t } from "../words";
 export function UnsentRequests({ workspace, view }: { workspace: string; view: SessionViewJson }) {
   const unsent = (view.items ?? [])
     .flatMap((item) => item.decisions ?? [])
-    .filter((d) => d.summary?.label === "unsent" && !d.summary.request?.dormant);
+    .filter(({ summary }) => (summary?.label === "unsent" && !summary.request?.dormant) || summary?.request?.sendAgain);
   if (unsent.length === 0 || !runs(workspace, initiativeOf(view.session?.id ?? ""))) return null;
 
   return (

@@ -30,7 +30,8 @@ export function outcomeWords(summary: SummaryJson | undefined, names: Names = {}
   const reason = summary.request?.reason ?? "";
   const { passedOnAt, body } = summary.request ?? {};
   const passingOn = dated("web/outcome-passed-on", passedOnAt, { body: body || t("web/outcome-other-body") });
-  const wholeCourse = join(passingOn, course(summary, names));
+  const sendAgain = summary.request?.sendAgain ? t("web/outcome-send-again") : "";
+  const wholeCourse = join(sendAgain, passingOn, course(summary, names));
   return { ...words, whose: whose(summary, names), course: wholeCourse, reason, result: result(summary) };
 }
 
@@ -113,8 +114,9 @@ const canBeOverdue = ["in_progress", "accepted_in_part", "accepted", "decided_by
 
 function result(summary: SummaryJson): string {
   const code = labelCode(summary);
-  if (summary.doubted) return join(dated("web/outcome-done", summary.doneAt), t("web/outcome-doubted"));
-  if (code === "done") return dated("web/outcome-done", summary.doneAt);
+  const done = dated(summary.doneReported ? "web/outcome-done-reported" : "web/outcome-done", summary.doneAt);
+  if (summary.doubted) return join(done, t("web/outcome-doubted"));
+  if (code === "done") return done;
 
   const { due, dueOfTask } = summary;
   if (code === "overdue") return dated(dueOfTask ? "web/outcome-task-overdue" : "web/outcome-overdue", due);

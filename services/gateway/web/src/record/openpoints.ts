@@ -79,8 +79,11 @@ export const awaitsAnswer = ({ kind }: OpenPointJson): boolean =>
   kind === "OPEN_POINT_KIND_UNSENT" || kind === "OPEN_POINT_KIND_WAITING";
 
 // choicesOf returns the steps that take one tap.
-export function choicesOf({ kind, summary }: OpenPointJson): Step[] {
+export function choicesOf(point: OpenPointJson): Step[] {
+  const { kind, summary } = point;
   const answers: Step[] = summary?.request?.openQuestion ? [answered] : [yes, inPart, no];
+  // An answer that comes before the new words have left is one to the old words.
+  if (summary?.request?.sendAgain) return [sent, ...(hasStep(point, sent) ? answers : []), notYet];
   if (kind === "OPEN_POINT_KIND_UNSENT") return [sent, ...answers, notYet];
   if (kind === "OPEN_POINT_KIND_WAITING") return [...answers, notYet];
   return kind === "OPEN_POINT_KIND_TO_DO" || kind === "OPEN_POINT_KIND_TASK" ? [done, notYet] : [];

@@ -69,7 +69,7 @@ export declare type SendLetterJson = {
   letter?: string;
 
   /**
-   * Full ids of unsent requests. The time for their answers counts from now.
+   * Full ids of requests that are unsent or have `send_again`. The time for an answer counts from the first sending.
    *
    * @generated from field: repeated string requests = 4;
    */

@@ -64,7 +64,7 @@ export declare type SummaryJson = {
   late?: boolean;
 
   /**
-   * The decision waits for the management, and the request has not been sent to them.
+   * The decision waits for the management, and no sending of the request is recorded.
    *
    * @generated from field: bool unsent = 125;
    */
@@ -117,7 +117,7 @@ export declare type SummaryJson = {
   due?: string;
 
   /**
-   * When it was carried out. Unset: it has not been.
+   * When it was carried out, or reported as done (see `done_reported`). Unset: the record does not say that it is done.
    *
    * @generated from field: google.protobuf.Timestamp done_at = 805;
    */
@@ -247,7 +247,7 @@ export declare type RequestSummaryJson = {
   stoppedAt?: TimestampJson;
 
   /**
-   * It is an opinion from an earlier version or from imported minutes, and no one has sent it. Nothing reminds of it.
+   * It is a request from past minutes or an opinion from an earlier version, with no recorded sending. Nothing reminds of it.
    *
    * @generated from field: bool dormant = 11;
    */
