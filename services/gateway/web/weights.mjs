@@ -15,7 +15,7 @@ const budgets = {
   following: 57.8,
   home: 69.4,
   settings: 62.1,
-  me: 69.4,
+  me: 69.5,
   nowhere: 52,
   past: 91.2,
   projector: 65,

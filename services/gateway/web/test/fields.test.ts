@@ -62,7 +62,7 @@ const droppedByCopy: Record<string, Record<string, string>> = {
       countsWithheld smallCells sources votersWithheld wordingFixed fewCanDoubt lastTask
       correctedTotals passagesChosen ruleNotes staysPrivate`,
     Charter: "implementer standingRule confirmer confirmFromSending",
-    ConfirmationView: "confirmer origin answerSequence",
+    ConfirmationView: "confirmer origin answerSequence wordingSequence",
     ItemView: "wordings reason earlierContributions answeredAt withdrawnEarly",
     SessionView: "approvedBy minutesSequence smallCells seatsOmitted minutesFrame noSeats",
     TaskView: "takenAt endedAt changedAt",

@@ -143,6 +143,8 @@ const correctableParts = only<CorrectablePartsJson>([
   "replacement",
   "kindRefusal",
   "addressee",
+  "wordingWasSent",
+  "answerStays",
 ]);
 
 // A decision keeps what its row shows. Its voters and quorums have sides.
