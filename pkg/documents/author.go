@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"maps"
 
 	"github.com/pdfcpu/pdfcpu/pkg/pdfcpu"
 	"github.com/pdfcpu/pdfcpu/pkg/pdfcpu/model"
@@ -13,8 +14,8 @@ import (
 	"tavolo/pkg/decider"
 )
 
-// WithoutAuthor returns a PDF without its properties, in which office programs note the name of their user. A few bytes
-// of a PDF can unpack to gigabytes, so call it outside the server's process.
+// WithoutAuthor returns a PDF without its properties, in which office programs note the name of their user. The title
+// stays for screen readers. A few bytes of a PDF can unpack to gigabytes, so call it outside the server's process.
 //
 // A file with a digital signature or a password stays as it is, because a change would break the signature and needs
 // the password. It fails with session/document-damaged if the file cannot be read.
@@ -45,7 +46,11 @@ func WithoutAuthor(pdf []byte) ([]byte, error) {
 		return pdf, nil
 	}
 
-	file.Info = nil
+	if file.Info != nil {
+		properties, _ := file.DereferenceDict(*file.Info) // the loop has read it
+		maps.DeleteFunc(properties, func(key string, _ types.Object) bool { return key != "Title" })
+	}
+
 	var cleaned bytes.Buffer
 	file.Write.Writer = bufio.NewWriter(&cleaned)
 	if pdfcpu.WriteContext(context.Background(), file) != nil || file.Write.Flush() != nil {

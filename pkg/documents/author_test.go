@@ -20,6 +20,9 @@ func TestWithoutAuthor_KeepsThePageAndDropsTheName(t *testing.T) {
 	if text := string(cleaned); strings.Contains(text, "Zelinda") || !strings.Contains(text, "(Orari del centro)") {
 		t.Errorf("the file has its author, or lacks its words:\n%s", text)
 	}
+	if !strings.Contains(string(cleaned), "(Allegato)") {
+		t.Error("the file has lost its title")
+	}
 }
 
 func TestWithoutAuthor_LeavesOtherFilesAsTheyAre(t *testing.T) {

@@ -15,7 +15,7 @@ func New(words, author string, further ...string) string {
 
 	catalog, properties := "<< /Type /Catalog /Pages 2 0 R >>", "<< >>"
 	if author != "" {
-		catalog, properties = "<< /Type /Catalog /Pages 2 0 R /Metadata 6 0 R >>", "<< /Author ("+author+") >>"
+		catalog, properties = "<< /Type /Catalog /Pages 2 0 R /Metadata 6 0 R >>", "<< /Title (Allegato) /Author ("+author+") >>"
 	}
 	objects := append([]string{
 		catalog,
