@@ -133,7 +133,13 @@ type Fact struct {
 	Event *eventv1.Event
 	// RecordedAt is when the commit was stored, or the zero time if that is unknown.
 	RecordedAt time.Time
+	// PredatesWordings is true if version 1.8.0 or an earlier one stored the commit. Those versions published a vote's
+	// question in place of its text.
+	PredatesWordings bool
 }
+
+// feedRulesWithWordings is the first value of Commit.FeedRules under which the text of a vote is published.
+const feedRulesWithWordings = 3
 
 // FactsOf returns the events of a commit, each with the commit's metadata.
 func FactsOf(seq uint64, c *eventv1.Commit) []Fact {
@@ -145,6 +151,7 @@ func FactsOf(seq uint64, c *eventv1.Commit) []Fact {
 	facts := make([]Fact, len(c.Events))
 	for i, e := range c.Events {
 		facts[i] = Fact{Seq: seq, Commit: c.Id, Actor: c.Actor, Event: e, RecordedAt: recordedAt}
+		facts[i].PredatesWordings = c.RecordedAt != nil && c.FeedRules < feedRulesWithWordings
 	}
 
 	return facts

@@ -16,7 +16,7 @@ import (
 func Of(vote *decision.State) *feedv1.Summary {
 	summary, h := vote.Summary(), decision.HistoryOf(vote)
 	stored := &feedv1.Summary{
-		Amended: vote.Proposal.Sealed != nil, DecidedAt: timestamp(summary.DecidedAt),
+		Amended: vote.TextInPlaceOfQuestion().Sealed != nil, DecidedAt: timestamp(summary.DecidedAt),
 		WaitsFor: summary.WaitsFor, Until: summary.Until, Unsent: summary.Unsent, Way: summary.Way,
 		Kind: string(summary.Kind), Label: string(summary.Label), Due: summary.Due,
 		Request: requestSummary(vote), Outside: outsideSummary(vote), Matter: vote.Charter.GetMatter(),

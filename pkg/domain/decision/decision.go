@@ -260,6 +260,8 @@ type State struct {
 	room *Room
 	// amendedInRound is true if the text was changed in a round of a decision by consent, or during its vote.
 	amendedInRound bool
+	// proposalIsInternal is true if Proposal was typed into a field that then promised no publication.
+	proposalIsInternal bool
 	// confirmationEdits holds the changes that facilitators made to the request for the management's confirmation: who
 	// answers, the due date and the link.
 	confirmationEdits ConfirmationRequest

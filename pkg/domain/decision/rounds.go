@@ -187,6 +187,9 @@ func (s *State) foldAmendment(e *eventv1.ProposalAmended, f decider.Fact) {
 	if s.Phase == Open || s.Round != eventv1.Round_ROUND_UNSPECIFIED {
 		s.amendedInRound = true
 	}
+
+	isImported := f.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT
+	s.proposalIsInternal = f.PredatesWordings && !s.amendedInRound && !isImported
 }
 
 // AmendedInRound reports whether the group changed the text while it was deciding, and not only before.

@@ -14,10 +14,18 @@ import (
 
 // Wording returns the text that is decided: the last proposal or, without one, the question. Every reader gets this one.
 func (s *State) Wording() decider.Words {
-	if s.Proposal.Sealed != nil {
-		return s.Proposal
+	if text := s.TextInPlaceOfQuestion(); text.Sealed != nil {
+		return text
 	}
 	return s.Question
+}
+
+// TextInPlaceOfQuestion returns the last proposal, unless an upgrade would publish it against its writer's expectation.
+func (s *State) TextInPlaceOfQuestion() decider.Words {
+	if s.proposalIsInternal {
+		return decider.Words{}
+	}
+	return s.Proposal
 }
 
 // slottedText is a text with its position in a decision. A text that replaces it has the same field and slot.

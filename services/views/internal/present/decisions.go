@@ -29,7 +29,7 @@ type Listing struct {
 // NewListing returns the list entry of a decision.
 func NewListing(id string, vote *decision.State) Listing {
 	return Listing{
-		Summary: DecisionSummary(id, vote), Question: vote.Question, Amendment: vote.Proposal,
+		Summary: DecisionSummary(id, vote), Question: vote.Question, Amendment: vote.TextInPlaceOfQuestion(),
 		Titles: SealedTitles(vote), Request: SealedRequestTexts(vote),
 	}
 }

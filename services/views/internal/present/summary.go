@@ -19,7 +19,7 @@ func Summary(vote *decision.State, now time.Time, decrypt Decrypt) *feedv1.Summa
 
 // SummaryWithoutSteps is like Summary, but its only text is the wording.
 func SummaryWithoutSteps(vote *decision.State, now time.Time, decrypt Decrypt) *feedv1.Summary {
-	return CompleteSummary(outcomesummary.Of(vote), vote.Question, vote.Proposal, now, decrypt)
+	return CompleteSummary(outcomesummary.Of(vote), vote.Question, vote.TextInPlaceOfQuestion(), now, decrypt)
 }
 
 // WithTally adds the totals of a closed yes-or-no vote to summary, and returns summary. The gateway redacts the totals

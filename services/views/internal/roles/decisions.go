@@ -174,7 +174,7 @@ func (q *Queries) recomputeRoles(
 	vote := decisionFacts.Decision
 	d.Outcome, d.StatedOutcome, d.HasDismissal = vote.Final(), vote.StatedOutcome, present.HasDismissal(vote)
 	d.Winners, d.Tied, d.titles = present.Winners(vote), vote.Tied, present.SealedTitles(vote)
-	d.Summary, d.amendment = outcomesummary.Of(vote), vote.Proposal
+	d.Summary, d.amendment = outcomesummary.Of(vote), vote.TextInPlaceOfQuestion()
 	d.State = present.State(vote.Summary().Status, d.Summary, d.rolesAsOf)
 
 	if _, isMember := bus.Member(ctx); isMember {
