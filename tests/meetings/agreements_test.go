@@ -275,7 +275,7 @@ func TestEarlierRecordFollowsTodaysRules(t *testing.T) {
 	}
 
 	request := &apiv1.ListRolesRequest{Workspace: DSM, KnownAt: timestamppb.New(instant)}
-	if got := MustCallAs[apiv1.ListRolesResponse](operator, request).Rules; got != "roles/4" {
-		t.Errorf("rules = %s, want roles/4", got)
+	if got := MustCallAs[apiv1.ListRolesResponse](operator, request).Rules; got != "roles/5" {
+		t.Errorf("rules = %s, want roles/5", got)
 	}
 }

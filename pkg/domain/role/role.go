@@ -1,5 +1,5 @@
 // Package role derives the role that each person and each group had in a decision from its record. Its rules are
-// version roles/4.
+// version roles/5.
 //
 // The first matching rule applies. S is a person or a group. B are the members of S with a binding standing (binding
 // vote, consent, veto, delegated) who did not recuse themselves. X are those of B who took part. The rules by id:
@@ -47,7 +47,7 @@ import (
 
 // Version identifies the edition of Rules, the table that derives each person's role in a decision. Any
 // change to that table requires a new version.
-const Version = "roles/4"
+const Version = "roles/5"
 
 // Role is a participation role in one decision. Its values are stable API.
 type Role string

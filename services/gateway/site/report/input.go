@@ -18,7 +18,7 @@ type Input struct {
 	Filter *apiv1.ListRoleLedgerRequest
 	// Who is the view of service users: "users:strict" or "users:broad".
 	Who string
-	// Rules is the version of the rules that computed the roles, such as "roles/4".
+	// Rules is the version of the rules that computed the roles, such as "roles/5".
 	Rules string
 	// AsOf is the time that the figures describe. They ignore what was recorded after KnownAt.
 	AsOf, KnownAt *timestamppb.Timestamp
