@@ -5154,8 +5154,8 @@ type DecisionView struct {
 	Tasks []*TaskView `protobuf:"bytes,802,rep,name=tasks,proto3" json:"tasks,omitempty"`
 	// Answers that were written down and later replaced, oldest first.
 	CorrectedActs []*ActView `protobuf:"bytes,803,rep,name=corrected_acts,json=correctedActs,proto3" json:"corrected_acts,omitempty"`
-	// The wording was voted on or answered, or comes from a minutes file. After the close it can only be replaced by a
-	// new outcome (RecordAgreement.in_place_of).
+	// The wording was voted on or answered, or comes from a minutes file. After the close the notebook can only
+	// replace it by a new outcome (RecordAgreement.in_place_of).
 	WordingFixed bool `protobuf:"varint,930,opt,name=wording_fixed,json=wordingFixed,proto3" json:"wording_fixed,omitempty"`
 	// The vote is a show of hands that one command recorded, and that can be replaced or taken back like an agreement.
 	ShowOfHands bool `protobuf:"varint,950,opt,name=show_of_hands,json=showOfHands,proto3" json:"show_of_hands,omitempty"`

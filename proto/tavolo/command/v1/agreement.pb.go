@@ -113,7 +113,7 @@ type RecordAgreement struct {
 	// What it is about. Unset: not stated, so that figures assume it.
 	Matter v1.Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
 	// Only after the close: full id of an outcome of the same session that was voted on or answered. It keeps its wording
-	// and is marked as replaced by this one.
+	// and is marked as replaced by this one. No agreement can replace a vote from past minutes.
 	InPlaceOf string `protobuf:"bytes,930,opt,name=in_place_of,json=inPlaceOf,proto3" json:"in_place_of,omitempty"`
 	// Not everyone agreed. The outcome is then a vote under the group's standing rule, and may be a rejection.
 	Hands *ShowOfHands `protobuf:"bytes,950,opt,name=hands,proto3" json:"hands,omitempty"`

@@ -3612,7 +3612,8 @@ func (*Event_InquiryAnswered) isEvent_Fact() {}
 
 func (*Event_WorkingGroupsAssigned) isEvent_Fact() {}
 
-// ActCarriedOver gives a corrected wording a step of the outcome whose place it takes. It is dated like that step.
+// ActCarriedOver gives a corrected wording a step of the outcome whose place it takes, or gives an outcome back a step
+// that was set aside. It is dated like that step.
 type ActCarriedOver struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The step, without its texts.

@@ -3206,8 +3206,8 @@ export declare type DecisionViewJson = {
   correctedActs?: ActViewJson[];
 
   /**
-   * The wording was voted on or answered, or comes from a minutes file. After the close it can only be replaced by a
-   * new outcome (RecordAgreement.in_place_of).
+   * The wording was voted on or answered, or comes from a minutes file. After the close the notebook can only
+   * replace it by a new outcome (RecordAgreement.in_place_of).
    *
    * @generated from field: bool wording_fixed = 930;
    */

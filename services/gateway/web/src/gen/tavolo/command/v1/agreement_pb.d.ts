@@ -122,7 +122,7 @@ export declare type RecordAgreementJson = {
 
   /**
    * Only after the close: full id of an outcome of the same session that was voted on or answered. It keeps its wording
-   * and is marked as replaced by this one.
+   * and is marked as replaced by this one. No agreement can replace a vote from past minutes.
    *
    * @generated from field: string in_place_of = 930;
    */

@@ -1515,7 +1515,8 @@ export declare type EventJson = {
 };
 
 /**
- * ActCarriedOver gives a corrected wording a step of the outcome whose place it takes. It is dated like that step.
+ * ActCarriedOver gives a corrected wording a step of the outcome whose place it takes, or gives an outcome back a step
+ * that was set aside. It is dated like that step.
  *
  * @generated from message tavolo.event.v1.ActCarriedOver
  */
