@@ -134,7 +134,7 @@ func (s *State) foldCorrection(e *eventv1.DecisionCorrected, f decider.Fact) {
 		AnswersCountedSeq: old.AnswersCountedSeq, hasAnswersAsAgreement: old.hasAnswersAsAgreement,
 		Comparisons: old.Comparisons, firstSendings: old.firstSendings, AfterReopeningAt: old.AfterReopeningAt,
 		CorrectedTotals: old.totalsAfter(e), Passages: old.Passages, WrittenUpAt: old.WrittenUpAt,
-		ByShownSides: old.ByShownSides, Worded: old.wordedAfter(e, f),
+		ByShownSides: old.ByShownSides, Worded: old.wordedAfter(e, f), proposalIsInternal: old.proposalIsInternal,
 	}
 	if e.Restatement != nil && s.pendingCorrection != nil {
 		s.beginRestating(&old, e.Restatement)

@@ -188,8 +188,10 @@ func (s *State) foldAmendment(e *eventv1.ProposalAmended, f decider.Fact) {
 		s.amendedInRound = true
 	}
 
-	isImported := f.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT
-	s.proposalIsInternal = f.PredatesWordings && !s.amendedInRound && !isImported
+	if s.pendingCorrection == nil { // a file that corrects anything about the vote records its text again
+		isImported := f.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT
+		s.proposalIsInternal = f.PredatesWordings && !s.amendedInRound && !isImported
+	}
 }
 
 // AmendedInRound reports whether the group changed the text while it was deciding, and not only before.

@@ -57,3 +57,30 @@ func TestAnUpgradePublishesNoTextThatOnlyTheGroupRead(t *testing.T) {
 		}
 	}
 }
+
+func TestACorrectionPublishesNoTextThatOnlyTheGroupRead(t *testing.T) {
+	t.Parallel()
+
+	vote := []*eventv1.Event{
+		later(0, &eventv1.DecisionPosed{Question: &eventv1.Sealed{KeyId: []byte("question")}}),
+		later(0, &eventv1.ProposalAmended{Text: &eventv1.Sealed{KeyId: []byte("text")}}),
+		later(0, &eventv1.VotingOpened{}), later(0, &eventv1.VotingClosed{Outcome: eventv1.Outcome_OUTCOME_ADOPTED}),
+	}
+	correction := append([]*eventv1.Event{later(0, &eventv1.DecisionCorrected{})}, vote...)
+
+	for _, rulesOfCorrection := range []uint32{1, eventv1.LatestFeedRules} {
+		s := &decision.State{}
+		for i, commit := range []*eventv1.Commit{
+			{FeedRules: 1, Actor: &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}, Events: vote},
+			{FeedRules: rulesOfCorrection, Actor: &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT}, Events: correction},
+		} {
+			commit.RecordedAt = timestamppb.New(time.Unix(0, 0))
+			for _, fact := range decider.FactsOf(uint64(i+1), commit) {
+				decision.Evolve(s, fact)
+			}
+		}
+		if got := string(s.Wording().Sealed.KeyId); got != "question" {
+			t.Errorf("after a correction under feed rules %d, the wording is the %s, want the question", rulesOfCorrection, got)
+		}
+	}
+}
