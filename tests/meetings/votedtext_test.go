@@ -1,6 +1,7 @@
 package meetings
 
 import (
+	"crypto/sha256"
 	"net/http"
 	"slices"
 	"strings"
@@ -126,6 +127,38 @@ func TestPublishingKeepsTheNumbersOfPassages(t *testing.T) {
 
 	e.devices["Ada"].ExpectPage(houseRulesPage, nil, http.StatusOK, "Passage 2", "Passage 3")
 	e.devices["Ada"].ExpectPage(houseRulesPage+"/1", nil, http.StatusOK, "Passage 1", "!Passage 2", "Passage 3", "i piatti")
+}
+
+func TestALetterHasThePassagesThatWereVoted(t *testing.T) {
+	t.Parallel()
+
+	const voted, secret = "apriamo alle otto", "AAAAAAAAAAAAAAAAAAAAAA"
+	const group = "/w/" + DSM + "/i/" + Orari
+	e := openNotedMeeting(t)
+	marta, linkHash := e.devices["Marta"], sha256.Sum256([]byte(secret))
+	e.writeHouseRules("Come chiede Olga, "+voted, "Ognuno lava i piatti")
+	e.bringPassage(1, tripItem)
+	e.send(marta, &commandv1.PoseDecision{Workspace: DSM, Decision: notedDecision, Item: tripItem, Question: ClearText("Regole")})
+	e.holdVote(notedDecision, eventv1.Ratification_RATIFICATION_MERIT, eventv1.Choice_CHOICE_FOR)
+	e.send(marta, &commandv1.CloseSession{Workspace: DSM, Session: notedSession})
+	marta.ExpectPage(group+"/letter", nil, http.StatusOK, voted, "!chiede Olga", "!i piatti")
+
+	e.send(marta, &commandv1.SendLetter{
+		Workspace: DSM, Initiative: Orari, Letter: "prima", Requests: []string{notedDecision}, LinkHash: linkHash[:],
+	})
+	expectInLetterAndLink := func(texts ...string) {
+		t.Helper()
+		marta.ExpectPage(group+"/letters/prima", nil, http.StatusOK, texts...)
+		e.server.Browser().ExpectPage("/confirm/"+DSM+"/"+Orari+"/requests/"+secret, nil, http.StatusOK, texts...)
+	}
+
+	e.send(e.devices["Ada"], &commandv1.WritePassage{
+		Workspace: DSM, Jointdocument: houseRules, By: e.ids["Ada"], Passage: 1, Replaces: []uint32{1}, Text: ClearText("Mai rumore"),
+	})
+	expectInLetterAndLink(voted, "!chiede Olga", "!Mai rumore")
+
+	e.erase("", "Mai rumore")
+	expectInLetterAndLink("Regole", "!"+voted)
 }
 
 func TestOpenPassageCanBeVotedOnAgain(t *testing.T) {

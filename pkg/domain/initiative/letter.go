@@ -23,6 +23,8 @@ type Letter struct {
 	SentAt time.Time
 	// Seq is the log sequence of the sending. The letter says what the record said then.
 	Seq uint64
+	// LacksPassages is true if version 1.8.0 or an earlier one sent it, which printed no passages of a joint document.
+	LacksPassages bool
 	// Requests were sent by this letter, and Reminders before it.
 	Requests, Reminders []string
 	// LinkHashes has more than one hash if the letter was printed again when its secret was no longer known.
@@ -120,7 +122,7 @@ func (l *Letters) evolve(f decider.Fact) {
 	case *eventv1.Event_LetterSent:
 		l.Sent = append(l.Sent, Letter{
 			ID: e.LetterSent.Letter, SentAt: f.Event.OccurredAt.AsTime(), Seq: f.Seq,
-			Requests: e.LetterSent.Requests, Reminders: e.LetterSent.Reminders,
+			Requests: e.LetterSent.Requests, Reminders: e.LetterSent.Reminders, LacksPassages: f.PredatesWordings,
 		})
 	case *eventv1.Event_LetterLinked:
 		if letter := l.ByID(e.LetterLinked.Letter); letter != nil {

@@ -37,6 +37,10 @@ func listLetters(ctx context.Context, ws *store.Workspace, req *apiv1.LettersReq
 
 	var resp *apiv1.LettersResponse
 	reader := letterReader{group: group.Initiative, load: ws.Loader(ctx), now: ws.Now()}
+	if reader.passages, err = loadAskedPassages(ctx, ws, group.Initiative, requests, reader.load); err != nil {
+		return nil, err
+	}
+
 	err = ws.Decrypter().In(group.Initiative).Truncating().Build(ctx, func(decrypt present.Decrypt) {
 		resp = reader.head(ws, decrypt)
 		for _, letter := range slices.Backward(group.Initiative.Letters.Sent) {
@@ -53,9 +57,10 @@ func listLetters(ctx context.Context, ws *store.Workspace, req *apiv1.LettersReq
 
 // letterReader reads what a letter says if it is sent at the time now.
 type letterReader struct {
-	group *initiative.State
-	load  aggregate.Load
-	now   time.Time
+	group    *initiative.State
+	load     aggregate.Load
+	now      time.Time
+	passages askedPassages
 	// err is the first failure to load.
 	err error
 }
@@ -99,6 +104,7 @@ func (r *letterReader) requestView(request *aggregate.Aggregate, decrypt present
 		Id: request.ID, Summary: present.Summary(vote, r.now, decrypt), AnswerDue: decision.AnswerDueIfSent(vote, r.now),
 		ItemTitle: decrypt(r.get(aggregate.Item, vote.Item).Item.Title), Reason: r.reason(request, decrypt),
 	}
+	r.passages.addTo(view.Summary, vote, decrypt)
 	view.Chosen, _ = present.SealedTitles(vote).Decrypt(len(present.Winners(vote)), decrypt)
 	return view
 }

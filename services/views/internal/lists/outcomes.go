@@ -34,7 +34,7 @@ func listOutcomes(
 	var sent *letterAsSent
 	decrypter := ws.Decrypter().In(group.Initiative).Truncating()
 	if letter := group.Initiative.Letters.ByLink(req.LinkHash); letter != nil {
-		if sent, err = loadLetter(ctx, ws, group.ID, letter); err != nil {
+		if sent, err = loadLetter(ctx, ws, group, letter); err != nil {
 			return nil, err
 		}
 		outcomes, decrypter = sent.standingRequests(), decrypter.AsSent()
@@ -53,6 +53,12 @@ func listOutcomes(
 
 	resp, now := &apiv1.ListOutcomesResponse{Management: present.Management(group.Initiative), OfLetter: sent != nil}, ws.Now()
 	letters := letterReader{group: group.Initiative, load: ws.Loader(ctx)}
+	if reader.IsAddressee() {
+		if letters.passages, err = loadAskedPassages(ctx, ws, group.Initiative, outcomes, letters.load); err != nil {
+			return nil, err
+		}
+	}
+
 	err = decrypter.Build(ctx, func(decrypt present.Decrypt) {
 		// The summary has the reason, if it may leave the group.
 		omitReason := func(decider.Words) string { return "" }
@@ -64,6 +70,7 @@ func listOutcomes(
 				Request:     present.Request(outcome.Decision, group.Initiative, omitReason),
 				Explanation: letters.reason(outcome, decrypt),
 			}
+			letters.passages.addTo(listed.Summary, outcome.Decision, decrypt)
 			if sent != nil {
 				sent.addToListed(listed, decrypt)
 			}

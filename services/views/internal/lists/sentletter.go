@@ -38,10 +38,13 @@ type letterAsSent struct {
 	requests []sentRequest
 }
 
-func loadLetter(ctx context.Context, ws *store.Workspace, groupID string, letter *initiative.Letter) (*letterAsSent, error) {
+func loadLetter(
+	ctx context.Context, ws *store.Workspace, group *aggregate.Aggregate, letter *initiative.Letter,
+) (*letterAsSent, error) {
 	sent := &letterAsSent{letterReader: letterReader{load: loaderUpTo(ctx, ws, letter.Seq), now: letter.SentAt}}
-	sent.group = sent.get(aggregate.Initiative, groupID).Initiative
+	sent.group = sent.get(aggregate.Initiative, group.ID).Initiative
 
+	var asSent []*aggregate.Aggregate
 	for _, id := range letter.AllRequests() {
 		standing, err := aggregate.StandingRequests([]string{id}, ws.Loader(ctx))
 		if err != nil {
@@ -52,7 +55,14 @@ func loadLetter(ctx context.Context, ws *store.Workspace, groupID string, letter
 		if len(standing) > 0 && standing[0].Decision.Charter.ToOtherBody == request.asSent.Decision.Charter.GetToOtherBody() {
 			request.today = standing[0]
 		}
-		sent.requests = append(sent.requests, request)
+		sent.requests, asSent = append(sent.requests, request), append(asSent, request.asSent)
+	}
+
+	if !letter.LacksPassages {
+		var err error
+		if sent.passages, err = loadAskedPassages(ctx, ws, group.Initiative, asSent, sent.load); err != nil {
+			return nil, err
+		}
 	}
 
 	slices.SortStableFunc(sent.requests, func(a, b sentRequest) int { return oldestFirst(a.asSent, b.asSent) })
@@ -104,7 +114,7 @@ func sentLetter(ctx context.Context, ws *store.Workspace, group *aggregate.Aggre
 	if letter == nil {
 		return nil, decider.Refuse("initiative/letter-unknown")
 	}
-	sent, err := loadLetter(ctx, ws, group.ID, letter)
+	sent, err := loadLetter(ctx, ws, group, letter)
 	if err != nil {
 		return nil, err
 	}

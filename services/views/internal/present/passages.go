@@ -1,7 +1,10 @@
 package present
 
 import (
+	"strings"
+
 	"tavolo/internal/privacy/audience"
+	"tavolo/internal/privacy/markedtext"
 	"tavolo/internal/wording/gaptext"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -22,6 +25,24 @@ func PassagesOf(
 		}
 	}
 	return passages
+}
+
+// VotedPassages returns as one text the passages that stand for a decision's proposal. It returns "" if the decision
+// has a proposal or options of its own.
+func VotedPassages(vote *decision.State, documents []*aggregate.Aggregate, group *initiative.State, decrypt Decrypt) string {
+	if vote.Proposal.Sealed != nil || len(vote.Options) > 0 {
+		return ""
+	}
+
+	var texts []string
+	passages := PassagesOf(vote, documents, group, decrypt)
+	for _, passage := range passages {
+		if passage.Text == gaptext.Erased && len(passages) > 1 { // the note is translated only where it stands alone
+			passage.Text = markedtext.Ellipsis
+		}
+		texts = append(texts, passage.Text)
+	}
+	return strings.Join(texts, "\n\n")
 }
 
 // PassageWording decrypts one version (wording) of a passage in a document that the group writes together. number

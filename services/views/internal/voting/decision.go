@@ -5,14 +5,11 @@ import (
 	"encoding/hex"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/outcomes/followup"
-	"tavolo/internal/privacy/markedtext"
-	"tavolo/internal/wording/gaptext"
 	"tavolo/internal/wording/rulenotes"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
@@ -155,20 +152,10 @@ func (d ViewInput) electorsAsCounted() []*eventv1.Elector {
 // proposal. The text then consists of the document passages that are discussed under the vote's agenda item. Words of
 // people whose data was erased are omitted.
 func (d ViewInput) votedText(decrypt present.Decrypt) string {
-	if d.Decision.Proposal.Sealed != nil || len(d.Decision.Options) > 0 {
+	if d.Decision.Proposal.Sealed != nil {
 		return decrypt(d.Decision.Proposal)
 	}
-
-	var texts []string
-	passages := present.PassagesOf(d.Decision, d.documents, d.group, decrypt)
-	for _, passage := range passages {
-		if passage.Text == gaptext.Erased && len(passages) > 1 { // the note is translated only where it stands alone
-			passage.Text = markedtext.Ellipsis
-		}
-		texts = append(texts, passage.Text)
-	}
-
-	return strings.Join(texts, "\n\n")
+	return present.VotedPassages(d.Decision, d.documents, d.group, decrypt)
 }
 
 // bytesPerEntry is the assumed maximum encoded size of one ballot or one entry of a decision's history, not counting
