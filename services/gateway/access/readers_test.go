@@ -33,6 +33,9 @@ func TestWhoReadsWhatOfAPerson(t *testing.T) {
 		}},
 		{"a row without an id is no one's own", `consents: {}`, becomes{members: ``, evaluators: `ref: "persona"`}},
 		{"a refused name", `participant: "ada" name: "Ada" ref: "u4"` + refusal, becomes{
+			members: `participant: "ada" ref: "p-e3d54bffc9"`, evaluators: `participant: "ada" ref: "persona"`,
+		}},
+		{"no name", `participant: "ada" ref: "u4"`, becomes{
 			members: `participant: "ada" ref: "u4"`, evaluators: `participant: "ada" ref: "persona"`,
 		}},
 		{"a name that was allowed", `name: "Ada" consents: {consent: "name_in_minutes" given: true}`, becomes{
