@@ -120,6 +120,22 @@ func TestExportOfAContradictionStillImports(t *testing.T) {
 	}
 }
 
+func TestTidiedExportKeepsTheOutcomeThatTheMinutesStated(t *testing.T) {
+	t.Parallel()
+
+	record := importFile(t, parse(t, "f", []byte(withVote("adopted", "rejected"))))
+	tidied, _ := writeAndParse(t, record.snapshot().File(decrypt))
+	tidied.Items[0].Decisions[0].Question = "Si farà"
+	if refusal := record.importStrictly(tidied); refusal != "" {
+		t.Fatalf("the import gives %q, want no refusal", refusal)
+	}
+
+	got := record.recorded().Session.Items[0].Decisions[0]
+	if got.Question != "Si farà" || got.StatedOutcome != minutes.OutcomeRejected {
+		t.Errorf("the record has %q, stated as %q; want the new text, stated as rejected", got.Question, got.StatedOutcome)
+	}
+}
+
 func TestChangedTextMustKeepItsGap(t *testing.T) {
 	t.Parallel()
 

@@ -60,13 +60,11 @@ func withRecordedCount(d, recorded Decision, outcome Outcome) Decision {
 	return d
 }
 
-// restoreWithheldCount keeps a file that corrects something else from removing the numbers that an export lacks. full
-// is d after withRecordedCount.
+// restoreWithheldCount keeps a file that corrects something else from removing the numbers and the stated outcome that
+// an export lacks. full is d with the recorded ones.
 func (d *Decision) restoreWithheldCount(full Decision) {
 	d.Tally, d.TallyByConstituency, d.Options = full.Tally, full.TallyByConstituency, full.Options
-	if full.StatedOutcome == "" { // the export states it only in place of those numbers
-		d.StatedOutcome = ""
-	}
+	d.StatedOutcome = full.StatedOutcome
 }
 
 func differsOnlyInWording(a, b Decision) bool {

@@ -12,13 +12,16 @@ import (
 // An import refuses a stated outcome that the rule and the votes contradict, and more votes than people. The record can
 // still hold both, so this file also keeps them out of an export.
 
-// RequireStatedOutcomes lets the ledger refuse the steps of f if a vote gives another outcome than the file states.
+// RequireStatedOutcomes lets the ledger refuse the steps of f if a vote gives another outcome than the file states. A
+// step that repeats a recorded contradiction, which the file lacks, is exempt.
 func RequireStatedOutcomes(f *File, steps []Step) {
 	plan := &importPlan{file: f}
-	mustHold := map[string]bool{}
+	mustHold := map[string]Outcome{}
 	for _, item := range f.Items {
 		for _, d := range item.Decisions {
-			mustHold[plan.decisionID(d.ID)] = d.StatedOutcome != "" && d.isSettledAtClose(f.sessionEnd())
+			if d.StatedOutcome != "" && d.isSettledAtClose(f.sessionEnd()) {
+				mustHold[plan.decisionID(d.ID)] = d.StatedOutcome
+			}
 		}
 	}
 
@@ -26,7 +29,8 @@ func RequireStatedOutcomes(f *File, steps []Step) {
 		commands := append([]*commandv1.Command{step.Command}, step.Command.GetCorrectDecision().GetSteps()...)
 		for _, command := range commands {
 			if closing := command.GetCloseVoting(); closing != nil {
-				closing.StatedMustHold = mustHold[closing.Decision]
+				stated, isStated := mustHold[closing.Decision]
+				closing.StatedMustHold = isStated && stated == fromProto[Outcome](closing.Stated)
 			}
 		}
 	}
