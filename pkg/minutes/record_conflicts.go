@@ -50,18 +50,20 @@ func adoptedByMinority(f *File, recorded *Recorded) (problems Problems) {
 		return nil
 	}
 
-	isAdoptedByMinority := func(d Decision) bool {
-		return d.rule() == nil && d.StatedOutcome == OutcomeAdopted && d.Tally != nil && d.Tally.For < d.Tally.Against
-	}
 	known := recorded.decisionsByID()
 	for i, item := range f.Items {
 		for j, d := range item.Decisions {
-			if isAdoptedByMinority(d) && !isAdoptedByMinority(known[d.ID]) {
+			if d.IsAdoptedByMinority() && !known[d.ID].IsAdoptedByMinority() {
 				problems = append(problems, f.problemAt(f.DecisionPath(i, j)+".stated_outcome", "minutes/adopted-by-minority"))
 			}
 		}
 	}
 	return problems
+}
+
+// IsAdoptedByMinority reports whether a vote without a rule is stated as adopted, with more votes against than for.
+func (d Decision) IsAdoptedByMinority() bool {
+	return d.rule() == nil && d.StatedOutcome == OutcomeAdopted && d.Tally != nil && d.Tally.For < d.Tally.Against
 }
 
 var idSeparators = strings.NewReplacer("-", " ", "_", " ")

@@ -250,6 +250,7 @@ func TestPastVoteRefusesWhatCannotBeTrue(t *testing.T) {
 	before := m.exported(pastSession)
 	for _, c := range []struct{ id, changes, want string }{
 		{"totals", "for=1&against=6", "These votes give the result: Rejected"},
+		{"totals", "for=9&unnamed-=7", "The numbers do not fit"},
 		{"totals", "for=61", "The numbers do not fit"},
 		{"totals", "for=&against=&abstain=", "both in favour and against"},
 		{"totals", "against=-1", "both in favour and against"},
@@ -272,6 +273,15 @@ func TestPastVoteRefusesWhatCannotBeTrue(t *testing.T) {
 	if diff := cmp.Diff(before, m.exported(pastSession)); diff != "" {
 		t.Errorf("minutes file (-want +got):\n%s", diff)
 	}
+}
+
+func TestPastVoteWithoutARuleCannotPassWithAMinority(t *testing.T) {
+	t.Parallel()
+
+	m := importPastVotes(t)
+	const voters = "present_count: 7\n        stated_outcome: adopted"
+	m.importFile("passato.yaml", strings.Replace(pastVotes, "charter: {rule: {method: majority}}\n        "+voters, voters, 1))
+	m.submit("result", url.Values{"for": {"2"}, "against": {"5"}}, http.StatusUnprocessableEntity, "These votes give the result")
 }
 
 func TestEveryPastVoteCanBeRemoved(t *testing.T) {

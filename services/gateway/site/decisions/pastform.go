@@ -12,6 +12,7 @@ import (
 	"tavolo/pkg/minutes"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
@@ -186,6 +187,11 @@ func (o *pastOutcome) checkVotes(r *site.Request) (problem string, err error) {
 		return "", err
 	}
 
+	// A preview goes on after a contradiction, such as more voters than the meeting had people.
+	if parsed, err := minutes.Parse("corrected.json", encoded); err != nil || len(parsed.Contradictions()) > 0 {
+		return r.Say("page/past-numbers-differ"), nil
+	}
+
 	preview, err := rpc.PreviewMinutes.Call(r.Context(), r.API, &apiv1.PreviewMinutesRequest{
 		Workspace: r.Workspace(), Initiative: o.file.Initiative.ID, File: encoded,
 	})
@@ -197,6 +203,9 @@ func (o *pastOutcome) checkVotes(r *site.Request) (problem string, err error) {
 	}
 
 	counted := preview.Decisions[0].Outcome
+	if d.IsAdoptedByMinority() { // without a rule, the preview only repeats the stated result
+		counted = eventv1.Outcome_OUTCOME_REJECTED
+	}
 	if stated != "" && !strings.EqualFold(counted.String(), "OUTCOME_"+string(stated)) {
 		return r.Say("page/past-result-differs", "result", r.Locale().Label(counted)), nil
 	}
