@@ -87,6 +87,25 @@ func TestNamesakeMergedAfterTheCloseIsOnePerson(t *testing.T) {
 	}
 }
 
+func TestApprovedMinutesKeepTheNumbersOfAMergedNamesake(t *testing.T) {
+	t.Parallel()
+
+	_, giulia := StartWithExample(t)
+	olga, duplicate := giulia.AddByName("Olga", "user"), giulia.AddByName("Olga", "user")
+	agreeAmong(giulia, olga, duplicate)
+	next := Orari + ":dopo"
+	giulia.SendAll(
+		&commandv1.CloseSession{Workspace: DSM, Session: agreedSession},
+		&commandv1.PrepareSession{Workspace: DSM, Session: next, Title: ClearText("Dopo")},
+		&commandv1.OpenSession{Workspace: DSM, Session: next},
+		&commandv1.AdoptMinutes{Workspace: DSM, Session: agreedSession, InSession: next},
+	)
+
+	MustCallAs[apiv1.MergeSeatsResponse](giulia,
+		&apiv1.MergeSeatsRequest{Workspace: DSM, Initiative: Orari, Participant: olga, With: duplicate})
+	giulia.ExpectPage("/w/"+DSM+"/s/"+agreedSession+"/minutes", nil, http.StatusOK, "Olga (1)", "Olga (2)")
+}
+
 func TestPeopleBySideOmitsErasedMembers(t *testing.T) {
 	t.Parallel()
 

@@ -3,6 +3,8 @@ package minutes
 import (
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/decisions"
 	"tavolo/services/gateway/site/doc"
@@ -39,6 +41,7 @@ func newBuilder(loc doc.Locale, input Input) builder {
 	people := doc.NewPeople(loc, slices.Concat(input.Initiative.GetParticipants(), input.Initiative.GetGuests()))
 	people.Unnamed, people.WithoutAliases = input.Initiative.GetMinutesWithoutNames(), true
 	people.TellsWhyUnreported = input.Session.GetMinutesFrame().GetUnexplained()
+	numberAsSeated(people, input.Session.GetSeats())
 
 	input.Session, input.Current = withSomebody(loc, input.Session), withSomebody(loc, input.Current)
 	input.Sources = slices.Clone(input.Sources)
@@ -54,6 +57,16 @@ func newBuilder(loc doc.Locale, input Input) builder {
 		b.keepPresumedSendings()
 	}
 	return b
+}
+
+// numberAsSeated keeps two seats of one person apart in approved minutes, which a later merge does not reach.
+func numberAsSeated(people doc.People, seats []*apiv1.ParticipantView) {
+	for _, seat := range seats {
+		if person := people.ByID[seat.Participant]; person != nil && seat.Namesake > 0 {
+			person = proto.CloneOf(person)
+			person.Namesake, people.ByID[seat.Participant] = seat.Namesake, person
+		}
+	}
 }
 
 func (b builder) renderer(decision *apiv1.DecisionView) decisions.Builder {
