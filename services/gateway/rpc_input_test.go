@@ -37,6 +37,8 @@ func TestAMisspeltSideIsRefused(t *testing.T) {
 	enrol("service_user").WantRefusal(http.StatusBadRequest, code).WantBody("meant=user")
 	server.Post(openSession, `{"workspace":"dsm","session":"orari:s","unnamed":{"familiari":2}}`).
 		WantRefusal(http.StatusBadRequest, code).WantBody("meant=family")
+	server.Post(apipath.AccountServiceEnter, `{"secret":"s","name":"Ida","constituency":"users"}`).
+		WantRefusal(http.StatusBadRequest, code)
 
 	enrol("user").WantOK()
 	enrol("volunteer").WantOK()

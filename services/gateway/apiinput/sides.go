@@ -10,13 +10,13 @@ import (
 )
 
 // CheckSides refuses a side that resembles a standard one, as minutes files do. It would count as a side of its own.
-func CheckSides(command proto.Message) error {
-	switch command.(type) {
+func CheckSides(request proto.Message) error {
+	switch request.(type) {
 	case *commandv1.CastBallots, *commandv1.CastSecretBallot: // they name no side, and the search would slow a large vote
 		return nil
 	}
 
-	for p := range places(command.ProtoReflect()) {
+	for p := range places(request.ProtoReflect()) {
 		for _, code := range p.newSides() {
 			if meant := minutes.MeantConstituency(code); meant != "" {
 				refusal := decider.Refuse("command/misspelt-side", "meant", meant)

@@ -41,10 +41,12 @@ func (api *API) run(ctx context.Context, method *Method, req *access.Request, co
 		if typeName := findUnknownField(req.Message.ProtoReflect()); typeName != "" {
 			return nil, decider.Refuse("command/unknown-field", "in", typeName)
 		}
+		spellOutRuns(req.Message.ProtoReflect())
+	}
+	if !method.ReadOnly() { // Enter states a side too, and is no command
 		if err := apiinput.CheckSides(req.Message); err != nil {
 			return nil, err
 		}
-		spellOutRuns(req.Message.ProtoReflect())
 	}
 
 	ctx = req.WithAudience(ctx)
