@@ -291,7 +291,7 @@ func Evolve(s *State, f decider.Fact) {
 		s.evolveTaskReviewed(e.TaskReviewed, f.Actor)
 	case *eventv1.Event_RequestExplained, *eventv1.Event_LetterSent, *eventv1.Event_LetterLinked,
 		*eventv1.Event_LetterLinkRevoked, *eventv1.Event_LetterTakenBack:
-		s.Letters.evolve(f)
+		s.evolveLetters(f)
 	case *eventv1.Event_ManagementNamed:
 		s.evolveManagementNamed(e.ManagementNamed)
 	case *eventv1.Event_VisitRecorded:

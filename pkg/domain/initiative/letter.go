@@ -23,6 +23,8 @@ type Letter struct {
 	SentAt time.Time
 	// Seq is the log sequence of the sending. The letter says what the record said then.
 	Seq uint64
+	// Title and Heading are the group's at the sending.
+	Title, Heading decider.Words
 	// LacksPassages is true if version 1.8.0 or an earlier one sent it, which printed no passages of a joint document.
 	LacksPassages bool
 	// Requests were sent by this letter, and Reminders before it.
@@ -45,6 +47,27 @@ type Letters struct {
 	Sent []Letter
 	// Reasons has the group's reason for a request, by the request's id.
 	Reasons map[string]decider.Words
+	// Explanations has every reason that was written, oldest first, because a letter keeps the one that it had.
+	Explanations []Explanation
+}
+
+// Explanation is a reason that the group wrote for a request.
+type Explanation struct {
+	Seq     uint64
+	Request string
+	Reason  decider.Words
+}
+
+// AsInLetter returns a group that has only what a letter says of it: its title, heading and reasons at the sending.
+func (s *State) AsInLetter(letter *Letter) *State {
+	sender := &State{Title: letter.Title}
+	sender.Letterhead.Heading, sender.Letters.Reasons = letter.Heading, map[string]decider.Words{}
+	for _, explanation := range s.Letters.Explanations {
+		if explanation.Seq <= letter.Seq {
+			sender.Letters.Reasons[explanation.Request] = explanation.Reason
+		}
+	}
+	return sender
 }
 
 // ByID returns nil if there is no such letter.
@@ -110,18 +133,20 @@ func (l Letters) revokeLink(c *commandv1.RevokeLetterLink) (proto.Message, error
 	return &eventv1.LetterLinkRevoked{Letter: c.Letter}, nil
 }
 
-func (l *Letters) evolve(f decider.Fact) {
+func (s *State) evolveLetters(f decider.Fact) {
+	l := &s.Letters
 	l.Sent = slices.Clone(l.Sent)
 
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_RequestExplained:
 		reasons := map[string]decider.Words{}
 		maps.Copy(reasons, l.Reasons)
-		reasons[e.RequestExplained.Decision] = f.SealedText("reason", e.RequestExplained.Reason)
-		l.Reasons = reasons
+		request, reason := e.RequestExplained.Decision, f.SealedText("reason", e.RequestExplained.Reason)
+		reasons[request] = reason
+		l.Reasons, l.Explanations = reasons, append(slices.Clip(l.Explanations), Explanation{f.Seq, request, reason})
 	case *eventv1.Event_LetterSent:
 		l.Sent = append(l.Sent, Letter{
-			ID: e.LetterSent.Letter, SentAt: f.Event.OccurredAt.AsTime(), Seq: f.Seq,
+			ID: e.LetterSent.Letter, SentAt: f.Event.OccurredAt.AsTime(), Seq: f.Seq, Title: s.Title, Heading: s.Letterhead.Heading,
 			Requests: e.LetterSent.Requests, Reminders: e.LetterSent.Reminders, LacksPassages: f.PredatesWordings,
 		})
 	case *eventv1.Event_LetterLinked:

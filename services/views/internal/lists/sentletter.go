@@ -42,7 +42,7 @@ func loadLetter(
 	ctx context.Context, ws *store.Workspace, group *aggregate.Aggregate, letter *initiative.Letter,
 ) (*letterAsSent, error) {
 	sent := &letterAsSent{letterReader: letterReader{load: loaderUpTo(ctx, ws, letter.Seq), now: letter.SentAt}}
-	sent.group = sent.get(aggregate.Initiative, group.ID).Initiative
+	sent.group = group.Initiative.AsInLetter(letter)
 
 	var asSent []*aggregate.Aggregate
 	for _, id := range letter.AllRequests() {
