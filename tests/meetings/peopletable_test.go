@@ -140,8 +140,8 @@ func TestEvaluatorsPagesNameNoProposer(t *testing.T) {
 	e.agree(0)
 	evaluator := e.operator.Evaluator("Eva")
 	for _, page := range []string{"/d/" + agreementID(0), "/i/" + Orari + "/items"} {
-		e.devices["Mino"].ExpectPage("/w/"+DSM+page, nil, http.StatusOK, ", by ")
-		evaluator.ExpectPage("/w/"+DSM+page, nil, http.StatusOK, "!, by ")
+		e.devices["Mino"].ExpectPage("/w/"+DSM+page, nil, http.StatusOK, ", on record since ")
+		evaluator.ExpectPage("/w/"+DSM+page, nil, http.StatusOK, "!, on record since ")
 	}
 }
 

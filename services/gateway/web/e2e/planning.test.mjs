@@ -92,7 +92,6 @@ test("Opening the meeting does not bring a withdrawn proposal back", async () =>
   await ada.getByRole("heading", { name: "Troppo rumore" }).waitFor({ state: "detached" });
 
   await press(lead, "Apri l'incontro");
-  await press(lead, "Si fa oggi");
   await ada.locator(".room").waitFor();
   const { items } = await call("SessionService/GetSession", { session });
   assert.deepEqual(
