@@ -21,6 +21,9 @@ import (
 //	a first side, or a merge  until the minutes are approved
 //
 // It compares the copies with the group, so a meeting that a change did not reach catches up at its approval.
+//
+// An open meeting records a hidden side each time that it is stated. Members would otherwise see from the numbers of the
+// entries whether an answer repeated the last one.
 
 // sessionsToUpdate returns the ids of the sessions whose people a command brings up to date.
 func sessionsToUpdate(cmd *commandv1.Command) []string {
@@ -73,7 +76,7 @@ func followPeople(cmd *commandv1.Command, earlier []SideEffect, load Load, now t
 			continue
 		}
 
-		ofMeeting, err := followPeopleIn(key, loadChanged, now)
+		ofMeeting, err := followPeopleIn(key, cmd.GetDeclareCapacity().GetParticipant(), loadChanged, now)
 		if err != nil {
 			return nil, err
 		}
@@ -83,12 +86,17 @@ func followPeople(cmd *commandv1.Command, earlier []SideEffect, load Load, now t
 	return changes, nil
 }
 
-func followPeopleIn(meetingKey Key, load Load, now time.Time) (changes []SideEffect, err error) {
+// followPeopleIn takes in answered the person who states her side with this command, or "".
+func followPeopleIn(meetingKey Key, answered string, load Load, now time.Time) (changes []SideEffect, err error) {
 	groupKey, _ := meetingKey.InitiativeKey()
 	group, groupErr := load(groupKey)
 	meeting, meetingErr := load(meetingKey)
 	if err := cmp.Or(groupErr, meetingErr); err != nil {
 		return nil, err
+	}
+
+	if group.Initiative.ShowsSide(answered) {
+		answered = ""
 	}
 
 	room, isOpen := VoteContext(group, meeting), meeting.Session.PhaseAt(now) == session.Open
@@ -97,7 +105,7 @@ func followPeopleIn(meetingKey Key, load Load, now time.Time) (changes []SideEff
 		facts = meeting.Session.FollowMerges(group.Initiative.CanonicalID, room.Roll)
 	}
 	if isOpen {
-		facts = append(facts, meeting.Session.FollowSides(room.Roll)...)
+		facts = append(facts, meeting.Session.FollowSides(room.Roll, answered)...)
 	}
 	if len(facts) > 0 {
 		events := decider.Events(timeInMeeting(meeting.Session, now), facts...)
@@ -118,7 +126,7 @@ func followPeopleIn(meetingKey Key, load Load, now time.Time) (changes []SideEff
 		}
 		record(vote.Decision.FollowMerges(room))
 		if wasReleased := vote.Decision.FirstSeq < meeting.conduct.releasedSeq; isOpen && !wasReleased {
-			record(datedAtDecision(vote.Decision, vote.Decision.CorrectSides(sidesOfFirstSeats(group.Initiative))))
+			record(datedAtDecision(vote.Decision, vote.Decision.CorrectSides(sidesOfFirstSeats(group.Initiative), answered)))
 		}
 		record(addedSidesEvents(vote.Decision, meeting.Session, group.Initiative))
 
@@ -139,7 +147,7 @@ func sidesBeforeFirstOutcome(vote *Aggregate, load Load) ([]proto.Message, error
 	if err := cmp.Or(groupErr, meetingErr); err != nil || len(meeting.Session.Votes) > 0 {
 		return nil, err
 	}
-	return meeting.Session.FollowSides(group.Initiative.LookUpMember), nil
+	return meeting.Session.FollowSides(group.Initiative.LookUpMember, ""), nil
 }
 
 // timeInMeeting returns now, or the last instant of a meeting that is over, so that figures as of its day have the change.

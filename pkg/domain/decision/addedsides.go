@@ -33,8 +33,8 @@ func (s *State) AddSides(roll Roll, sideless []string) *eventv1.SidesAdded {
 }
 
 // CorrectSides returns the event that replaces the sides which people have changed since the decision, or nil. A side
-// stays if the quorum needed it.
-func (s *State) CorrectSides(roll Roll) *eventv1.SidesAdded {
+// stays if the quorum needed it. The person who has just answered is in the event even if her side is the same.
+func (s *State) CorrectSides(roll Roll, answered string) *eventv1.SidesAdded {
 	if !s.followsPeople() || s.countsAllSides() {
 		return nil
 	}
@@ -49,7 +49,7 @@ func (s *State) CorrectSides(roll Roll) *eventv1.SidesAdded {
 	for _, participant := range slices.Sorted(maps.Keys(recorded)) {
 		side, isMember := roll(participant)
 		isChanged := isMember && recorded[participant] != (Capacity{}) && recorded[participant] != side
-		if isChanged && s.isQuorateWithoutSidesOf(append(slices.Clip(changed), participant)...) {
+		if (isChanged || participant == answered) && s.isQuorateWithoutSidesOf(append(slices.Clip(changed), participant)...) {
 			changed = append(changed, participant)
 		}
 	}

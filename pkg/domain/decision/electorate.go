@@ -423,8 +423,9 @@ func (s *State) NoteCapacity(participant string, capacity Capacity, isShown bool
 		return nil
 	}
 
-	isUnchanged := elector.Constituency == capacity.Constituency &&
-		elector.EmployedByDepartment == capacity.EmployedByDepartment && elector.SideHidden == capacity.Hidden
+	// A hidden side is recorded each time, or the numbers of the entries would tell whether it has changed.
+	isUnchanged := !capacity.Hidden && !elector.SideHidden &&
+		elector.Constituency == capacity.Constituency && elector.EmployedByDepartment == capacity.EmployedByDepartment
 	_, votedOpenly := s.Ballots[participant]
 	hasToken := s.HasPaper(participant) // an anonymous voting token may have been used, so it counts as a vote
 	mayHaveVoted := votedOpenly || hasToken || slices.Contains(s.ReportedTotals().GetTookPart(), participant)

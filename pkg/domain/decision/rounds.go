@@ -189,8 +189,7 @@ func (s *State) foldAmendment(e *eventv1.ProposalAmended, f decider.Fact) {
 	}
 
 	if s.pendingCorrection == nil { // a file that corrects anything about the vote records its text again
-		isImported := f.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT
-		s.proposalIsInternal = f.PredatesWordings && !s.amendedInRound && !isImported
+		s.proposalIsInternal = f.PredatesWordings && !s.amendedInRound && !isImport(f.Actor)
 	}
 }
 

@@ -194,15 +194,17 @@ func copyProfile(event *eventv1.ParticipantSeated, profile decision.Capacity) {
 }
 
 // FollowSides returns the facts that give the attendance of an open meeting the sides that people have in their group
-// now. It passes over organisations, because the event cannot say for whom they speak.
-func (s *State) FollowSides(roll decision.Roll) (facts []proto.Message) {
+// now. It passes over organisations, because the event cannot say for whom they speak. The person who has just answered
+// gets a fact even if her side is the same.
+func (s *State) FollowSides(roll decision.Roll, answered string) (facts []proto.Message) {
 	if s.Phase != Open {
 		return nil
 	}
 
 	for _, seat := range s.Seats {
 		side, isMember := roll(seat.Participant)
-		if isMember && seat.Capacity != side && seat.SpeaksFor+side.SpeaksFor == "" {
+		isDue := seat.Capacity != side || seat.Participant == answered
+		if isMember && isDue && seat.SpeaksFor+side.SpeaksFor == "" {
 			facts = append(facts, sideNoted(seat.Participant, side))
 		}
 	}
