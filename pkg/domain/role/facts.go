@@ -426,7 +426,7 @@ func (f *roleFacts) decisiveReason() Reason {
 	// An authority committed itself to the result before the vote.
 	case f.decision.Charter.GetPrecommittedBy() != "":
 		return Precommitted
-	case f.everyActualVoter(func(i int) bool { return f.elector(i).GetProxy() != nil }):
+	case !f.personOrGroup.ByStanding && f.everyActualVoter(func(i int) bool { return f.elector(i).GetProxy() != nil }):
 		return ThroughDelegate
 	default:
 		return BindingVote
