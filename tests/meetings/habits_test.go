@@ -112,6 +112,7 @@ func (y *habitYear) meet(month time.Month) {
 		}
 	}
 	y.open(session, present)
+	y.server.AwaitAnswerCounts(DSM, session)
 
 	for n := range 1 + y.random.IntN(2) {
 		agreement := &commandv1.RecordAgreement{

@@ -16,9 +16,6 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"tavolo/internal/transport/call/query"
-	"tavolo/pkg/bus"
-	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/rpc"
 	. "tavolo/tests/systemtest"
@@ -229,24 +226,10 @@ func (x *exchange) send(s step) (refusal string) {
 		return responses[0]
 	}
 	if opening, ok := s.command.(*commandv1.OpenSession); ok {
-		x.awaitClerk(opening.Session)
+		for _, srv := range x.servers { // the counts would otherwise get different places in each log
+			srv.AwaitAnswerCounts(exchangeWorkspace, opening.Session)
+		}
 	}
 	x.lastCommand = fmt.Sprintf("%s's %T{%v}", s.sender, s.command, s.command)
 	return ""
-}
-
-// awaitClerk waits until the answers about earlier agreements are counted, which the opening of a meeting sets off. The
-// counts would otherwise get different places in each log.
-func (x *exchange) awaitClerk(session string) {
-	request := &apiv1.DueAnswerCountsRequest{Workspace: exchangeWorkspace, Session: session}
-	for _, srv := range x.servers {
-		Until(x.t, "the answers are counted", func() bool {
-			srv.AwaitViews()
-			due, err := bus.Call(x.t.Context(), srv.Room.Conn, query.DueAnswerCounts, request)
-			if err != nil {
-				x.t.Fatal(err)
-			}
-			return len(due.Counts) == 0
-		})
-	}
 }

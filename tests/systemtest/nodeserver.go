@@ -16,6 +16,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/transport/call/apipath"
+	"tavolo/internal/transport/call/query"
+	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -266,4 +268,18 @@ func (srv *NodeServer) AwaitEntries(token string, n int) []string {
 
 	srv.T.Fatalf("the feed has %d entries, want %d", len(got), n)
 	return nil
+}
+
+// AwaitAnswerCounts waits until the answers about earlier agreements are counted, which the opening of a meeting sets off.
+func (srv *NodeServer) AwaitAnswerCounts(workspace, session string) {
+	srv.T.Helper()
+	Until(srv.T, "the answers are counted", func() bool {
+		srv.AwaitViews()
+		due, err := bus.Call(srv.T.Context(), srv.operator, query.DueAnswerCounts,
+			&apiv1.DueAnswerCountsRequest{Workspace: workspace, Session: session})
+		if err != nil {
+			srv.T.Fatal(err)
+		}
+		return len(due.Counts) == 0
+	})
 }
