@@ -126,7 +126,7 @@ async function foundGroup(tavolo, language) {
     lastWord: "LAST_WORD_GROUP",
   });
 
-  const consentsGiven = ["name_in_minutes", "words_in_minutes", "research"];
+  const consentsGiven = ["name_in_minutes", "words_in_minutes", "research", "capacity_beside_name"];
   const devices = { Giulia: await newDevice(laptop), Ada: await newDevice(phone) };
   for (const [name, device] of Object.entries(devices)) {
     const grant = name === "Giulia" ? "GRANT_ADMINISTER" : "GRANT_TAKE_PART";
