@@ -11,15 +11,13 @@ import (
 // addressJoints are the signs that stand for a space in an address.
 const addressJoints = "._+-"
 
-// capitaliseInAddresses treats a word as if it had a capital if it stands before the @ of an e-mail address, or is
-// joined to another word of the same member's name, as in "rita.neri".
+// capitaliseInAddresses treats a word as if it had a capital if it is joined to another word of the same member's
+// name, as in "rita.neri", or stands before an @ with at most an initial. "prenotazioni.sala@" is not Mr Sala's.
 func (n *Names) capitaliseInAddresses(text string, words []word) {
-	for i := len(words) - 1; i >= 0; i-- {
-		if !strings.HasPrefix(text[words[i].end:], "@") {
-			continue
-		}
-		for words[i] = n.asName(words[i]); i > 0 && areJoined(text, words[i-1], words[i]); i-- {
-			words[i-1] = n.asName(words[i-1])
+	for i, w := range words {
+		followsWord := i > 0 && areJoined(text, words[i-1], w) && words[i-1].letters() > 1
+		if strings.HasPrefix(text[w.end:], "@") && !followsWord {
+			words[i] = n.asName(w)
 		}
 	}
 
@@ -32,6 +30,13 @@ func (n *Names) capitaliseInAddresses(text string, words []word) {
 			words[i-1], words[i] = first, second
 		}
 	}
+}
+
+// beginsAddress reports whether a text begins inside an e-mail address, before its @.
+func (t Text) beginsAddress() bool {
+	rest := t.Typed()
+	end := strings.IndexFunc(rest, func(r rune) bool { return !inWord(r) && !strings.ContainsRune(addressJoints, r) })
+	return end >= 0 && rest[end] == '@'
 }
 
 func areJoined(text string, first, second word) bool {

@@ -86,7 +86,11 @@ func (n *Names) Update(t Text) Text { return n.WithNewNames(n.Mark(t)) }
 func (n *Names) WithNewNames(t Text) Text {
 	t = slices.Clone(t)
 	for i, run := range t {
-		if run.isSealedApart() && run.Typed != "" && !n.isCurrent(run) {
+		switch {
+		case !run.isSealedApart() || run.Typed == "" || n.isCurrent(run):
+		case t[i+1:].beginsAddress(): // the new name would make an address that does not exist
+			t[i].Typed, t[i].NicknameFor = "", ""
+		default:
 			t[i].Typed, t[i].NicknameFor = n.byID[run.People[0]].Name, ""
 		}
 	}

@@ -65,6 +65,8 @@ func TestMark_FindsANameInAnAddress(t *testing.T) {
 	for typed, want := range map[string]string{
 		"Scrivere a rita.neri@example.org":  "Scrivere a […].[…]@example.org",
 		"r.neri75@example.org":              "r.[…]@example.org",
+		"pulizia.costa@example.org":         "pulizia.costa@example.org",
+		"costa.sud@example.org":             "costa.sud@example.org",
 		"ritaneri@example.org":              "[…]@example.org",
 		"delucaivo@example.org":             "[…]@example.org",
 		"example.org/costa_chiara":          "example.org/[…]_[…]",
@@ -75,6 +77,15 @@ func TestMark_FindsANameInAnAddress(t *testing.T) {
 		if got := names.Mark(Plain(typed)).Hide(func(Run) bool { return true }).String(); got != want {
 			t.Errorf("outsiders read %q, want %q", got, want)
 		}
+	}
+}
+
+func TestAFormerNameInAnAddressBecomesAGap(t *testing.T) {
+	text := NewNames([]Person{{ID: "r", Name: "Rita Neri"}}).Mark(Plain("Neri legge rita.neri@example.org"))
+
+	got := NewNames([]Person{{ID: "r", Name: "Rita Verdi"}}).WithNewNames(text).Typed()
+	if want := "Rita Verdi legge rita.[…]@example.org"; got != want {
+		t.Errorf("the group reads %q, want %q", got, want)
 	}
 }
 
