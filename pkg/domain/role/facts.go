@@ -371,9 +371,10 @@ func replacesDecision(act decision.Act) bool {
 }
 
 // isOwnAct reports whether f is about a single person, and that person performed the action. For example, a person who
-// reverses their own decision has not been overruled.
+// reverses their own decision has not been overruled. A standing is no person, even if members know only one who has it.
 func (f *roleFacts) isOwnAct(act decision.Act) bool {
-	return len(f.personOrGroup.Members) == 1 && act.By == f.personOrGroup.Members[0]
+	party := f.personOrGroup
+	return !party.ByStanding && len(party.Members) == 1 && act.By == party.Members[0]
 }
 
 // overrides reports whether the action is a reversal or replacement of the decision by an outside authority. Actions by
