@@ -284,6 +284,20 @@ func TestPastVoteWithoutARuleCannotPassWithAMinority(t *testing.T) {
 	m.submit("result", url.Values{"for": {"2"}, "against": {"5"}}, http.StatusUnprocessableEntity, "These votes give the result")
 }
 
+func TestPastVoteSaysThatItsTextIsPublic(t *testing.T) {
+	t.Parallel()
+
+	const notice = "anyone will be able to read this text"
+	m := importPastVotes(t)
+	m.send(m.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true})
+	m.server.AwaitViews()
+	m.marta.ExpectPage(pastFormAddress("totals"), nil, http.StatusOK, "!"+notice)
+
+	m.send(m.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true, WithPast: true})
+	m.server.AwaitViews()
+	m.marta.ExpectPage(pastFormAddress("totals"), nil, http.StatusOK, notice)
+}
+
 func TestEveryPastVoteCanBeRemoved(t *testing.T) {
 	t.Parallel()
 

@@ -90,6 +90,14 @@ func (f *pastFields) add(name, inputType, label, value string, options ...forms.
 
 func (f *pastFields) hintAtLast(key string) { f.shown[len(f.shown)-1].Hint = f.Say(key) }
 
+func (f *pastFields) hintAtWordings(key string) {
+	for i := range f.shown {
+		if f.shown[i].Type == "textarea" {
+			f.shown[i].Hint = f.Say(key)
+		}
+	}
+}
+
 func (f *pastFields) onRead(read func(url.Values) string) { f.readers = append(f.readers, read) }
 
 func (f *pastFields) addTexts() {

@@ -30,6 +30,8 @@ type pastOutcome struct {
 	file   *minutes.File
 	item   *minutes.Item
 	fields *pastFields
+	// isPublic is true if anyone reads the corrected texts.
+	isPublic bool
 }
 
 // loadPastOutcome returns nil unless the caller can correct the decision on this page.
@@ -51,7 +53,8 @@ func loadPastOutcome(r *site.Request) (*pastOutcome, error) {
 		for j := range item.Decisions {
 			if item.Decisions[j].ID == localID {
 				fields := newPastFields(r.Locale(), &item.Decisions[j], isVote, namesByShortID(file, group))
-				return &pastOutcome{view: view, file: file, item: item, fields: fields}, nil
+				isPublic := group.GetPublic() && !view.StaysPrivate
+				return &pastOutcome{view: view, file: file, item: item, fields: fields, isPublic: isPublic}, nil
 			}
 		}
 	}
@@ -83,6 +86,9 @@ func pastPage(r *site.Request, outcome *pastOutcome, submitted url.Values, probl
 	}
 
 	page.Notes = []string{r.Say("page/past-how")}
+	if outcome.isPublic {
+		outcome.fields.hintAtWordings("page/do-reword-public")
+	}
 	if outcome.fields.keepsVotes {
 		page.Notes = append(page.Notes, r.Say("page/past-keeps-votes"))
 	} else if outcome.view.Charter.GetSecret() {
