@@ -34,6 +34,20 @@ func (h *Hub) handleAccessChange(m *nats.Msg) {
 	signal(h.missedAccessChange)
 }
 
+// awaitAnnouncements returns once the hub has handled the announcements that have already arrived. On a busy machine,
+// that of a sign-in could otherwise close the socket which the device opened afterwards.
+func (h *Hub) awaitAnnouncements() {
+	handled := make(chan struct{})
+	if err := h.Conn.Barrier(func() { close(handled) }); err != nil {
+		return // the connection is closed, so no announcement is handled any more
+	}
+
+	select {
+	case <-handled:
+	case <-h.ctx.Done():
+	}
+}
+
 // closeDeviceSockets closes all sockets of a device. The device's pages then reconnect with the current account and
 // rights.
 func (h *Hub) closeDeviceSockets(device string) {

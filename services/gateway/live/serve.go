@@ -96,6 +96,7 @@ func (h *Hub) sameOrigin(r *http.Request, reqCtx *access.RequestContext) bool {
 }
 
 func (s *socket) serve() {
+	s.hub.awaitAnnouncements()
 	s.hub.register(s)
 	defer s.hub.unregister(s)
 

@@ -252,6 +252,33 @@ func TestLostAnnouncementIsNoticedByTheNextCount(t *testing.T) {
 	socket.ExpectClose(4001)
 }
 
+func TestAnnouncementSparesASocketThatOpensAfterIt(t *testing.T) {
+	t.Parallel()
+
+	server := Start(t)
+	anna := server.SignIn("anna", Member(TakePart, "me"))
+	carlasSocket := server.Dial(server.SignIn("carla", Member(TakePart, "other"))...)
+	waitForSockets(server, 1)
+
+	// The backlog stands for a busy machine: the hub is still working through it when the socket opens.
+	for range 100_000 {
+		if err := server.People.Publish(announce.AccessChanged("device-bruno"), nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := server.People.Publish(announce.AccessChanged("device-anna"), nil); err != nil {
+		t.Fatal(err)
+	}
+
+	socket := server.Dial(anna...)
+	waitForSockets(server, 2)
+	server.SignOut("carla")
+	carlasSocket.ExpectClose(4001) // the hub has now handled every announcement
+
+	socket.Send(`{"ping":{}}`)
+	socket.Expect("pong", "", "", "")
+}
+
 func waitForFreeSocket(server *Server, headers ...string) {
 	server.T.Helper()
 	Eventually(server.T, "a further socket is accepted", func() bool {
