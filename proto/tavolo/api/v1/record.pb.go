@@ -5022,6 +5022,9 @@ type DecisionView struct {
 	// Open ballots, in the order of the electorate. While voting is open they say who has voted, but not the choice.
 	// GetOwnBallots has the caller's own choice.
 	Ballots []*v1.BallotCast `protobuf:"bytes,7,rep,name=ballots,proto3" json:"ballots,omitempty"`
+	// Only while voting is open: how often an open ballot or advice has replaced an earlier one. When it grows, the
+	// response of GetOwnBallots may have changed.
+	ReplacedBallots uint32 `protobuf:"varint,3700,opt,name=replaced_ballots,json=replacedBallots,proto3" json:"replaced_ballots,omitempty"`
 	// Advice of the participants who were asked for it.
 	Advice []*v1.AdviceGiven `protobuf:"bytes,8,rep,name=advice,proto3" json:"advice,omitempty"`
 	// The outcome.
@@ -5263,6 +5266,13 @@ func (x *DecisionView) GetBallots() []*v1.BallotCast {
 		return x.Ballots
 	}
 	return nil
+}
+
+func (x *DecisionView) GetReplacedBallots() uint32 {
+	if x != nil {
+		return x.ReplacedBallots
+	}
+	return 0
 }
 
 func (x *DecisionView) GetAdvice() []*v1.AdviceGiven {
@@ -11079,7 +11089,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12*\n" +
 	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\x125\n" +
-	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xc2\x1f\n" +
+	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xee\x1f\n" +
 	"\fDecisionView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04item\x18\x02 \x01(\tR\x04item\x12\x1a\n" +
@@ -11087,7 +11097,8 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\x05phase\x18\x04 \x01(\x0e2\x1c.tavolo.api.v1.DecisionPhaseR\x05phase\x122\n" +
 	"\acharter\x18\x05 \x01(\v2\x18.tavolo.event.v1.CharterR\acharter\x124\n" +
 	"\belectors\x18\x06 \x03(\v2\x18.tavolo.event.v1.ElectorR\belectors\x125\n" +
-	"\aballots\x18\a \x03(\v2\x1b.tavolo.event.v1.BallotCastR\aballots\x124\n" +
+	"\aballots\x18\a \x03(\v2\x1b.tavolo.event.v1.BallotCastR\aballots\x12*\n" +
+	"\x10replaced_ballots\x18\xf4\x1c \x01(\rR\x0freplacedBallots\x124\n" +
 	"\x06advice\x18\b \x03(\v2\x1c.tavolo.event.v1.AdviceGivenR\x06advice\x122\n" +
 	"\aoutcome\x18\t \x01(\x0e2\x18.tavolo.event.v1.OutcomeR\aoutcome\x12E\n" +
 	"\x0eoutcome_reason\x18\n" +

@@ -48,6 +48,9 @@ type Command struct {
 	WrittenIn string `protobuf:"bytes,639,opt,name=written_in,json=writtenIn,proto3" json:"written_in,omitempty"`
 	// Its writer led that session in place of a facilitator. Only the gateway sets it.
 	WrittenByStandIn bool `protobuf:"varint,940,opt,name=written_by_stand_in,json=writtenByStandIn,proto3" json:"written_by_stand_in,omitempty"`
+	// Only for a ballot or advice: how many milliseconds it waited on its device. It is refused if the voter's recorded
+	// choice was made during that time. Only the gateway sets it.
+	WaitedMs uint64 `protobuf:"varint,3700,opt,name=waited_ms,json=waitedMs,proto3" json:"waited_ms,omitempty"`
 	// The constituencies that these members had at the session, in place of today's. Only an import sets it.
 	SidesThen []*v1.AddedSide `protobuf:"bytes,1530,rep,name=sides_then,json=sidesThen,proto3" json:"sides_then,omitempty"`
 	// The requested change.
@@ -320,6 +323,13 @@ func (x *Command) GetWrittenByStandIn() bool {
 		return x.WrittenByStandIn
 	}
 	return false
+}
+
+func (x *Command) GetWaitedMs() uint64 {
+	if x != nil {
+		return x.WaitedMs
+	}
+	return 0
 }
 
 func (x *Command) GetSidesThen() []*v1.AddedSide {
@@ -12671,7 +12681,7 @@ var File_tavolo_command_v1_command_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\n" +
-	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a\x1etavolo/command/v1/letter.proto\x1a\"tavolo/command/v1/letterhead.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a\x1etavolo/command/v1/notice.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1dtavolo/command/v1/visit.proto\x1a\x1ftavolo/command/v1/wording.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xban\n" +
+	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a\x1etavolo/command/v1/letter.proto\x1a\"tavolo/command/v1/letterhead.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a\x1etavolo/command/v1/notice.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1dtavolo/command/v1/visit.proto\x1a\x1ftavolo/command/v1/wording.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xd8n\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12,\n" +
 	"\x05actor\x18\x02 \x01(\v2\x16.tavolo.event.v1.ActorR\x05actor\x12;\n" +
@@ -12682,7 +12692,8 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x03box\x18\x06 \x01(\v2\x1a.tavolo.command.v1.BoxWorkR\x03box\x12\x1e\n" +
 	"\n" +
 	"written_in\x18\xff\x04 \x01(\tR\twrittenIn\x12.\n" +
-	"\x13written_by_stand_in\x18\xac\a \x01(\bR\x10writtenByStandIn\x12:\n" +
+	"\x13written_by_stand_in\x18\xac\a \x01(\bR\x10writtenByStandIn\x12\x1c\n" +
+	"\twaited_ms\x18\xf4\x1c \x01(\x04R\bwaitedMs\x12:\n" +
 	"\n" +
 	"sides_then\x18\xfa\v \x03(\v2\x1a.tavolo.event.v1.AddedSideR\tsidesThen\x12L\n" +
 	"\x0ffound_workspace\x18\n" +

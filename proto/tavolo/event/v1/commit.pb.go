@@ -327,6 +327,9 @@ type Event struct {
 	// The event gives a decision its outcome, in a session that was reopened after a confirmed end. It is never set
 	// together with after_close.
 	AfterReopening bool `protobuf:"varint,1640,opt,name=after_reopening,json=afterReopening,proto3" json:"after_reopening,omitempty"`
+	// Only for a ballot or advice that waited on its device: when the voter chose. Unset: at occurred_at. It decides only
+	// which of her choices is the later one.
+	ChosenAt *timestamppb.Timestamp `protobuf:"bytes,3700,opt,name=chosen_at,json=chosenAt,proto3" json:"chosen_at,omitempty"`
 	// What happened.
 	//
 	// Types that are valid to be assigned to Fact:
@@ -574,6 +577,13 @@ func (x *Event) GetAfterReopening() bool {
 		return x.AfterReopening
 	}
 	return false
+}
+
+func (x *Event) GetChosenAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.ChosenAt
+	}
+	return nil
 }
 
 func (x *Event) GetFact() isEvent_Fact {
@@ -3720,13 +3730,14 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x125\n" +
 	"\bcapacity\x18\x02 \x01(\x0e2\x19.tavolo.event.v1.CapacityR\bcapacity\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\tR\x05token\x12\x17\n" +
-	"\aby_card\x18x \x01(\bR\x06byCard\"\xfct\n" +
+	"\aby_card\x18x \x01(\bR\x06byCard\"\xb6u\n" +
 	"\x05Event\x12;\n" +
 	"\voccurred_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"occurredAt\x12=\n" +
 	"\vafter_close\x18\xa3\a \x01(\v2\x1b.tavolo.event.v1.AfterCloseR\n" +
 	"afterClose\x12(\n" +
-	"\x0fafter_reopening\x18\xe8\f \x01(\bR\x0eafterReopening\x12P\n" +
+	"\x0fafter_reopening\x18\xe8\f \x01(\bR\x0eafterReopening\x128\n" +
+	"\tchosen_at\x18\xf4\x1c \x01(\v2\x1a.google.protobuf.TimestampR\bchosenAt\x12P\n" +
 	"\x11workspace_founded\x18\n" +
 	" \x01(\v2!.tavolo.event.v1.WorkspaceFoundedH\x00R\x10workspaceFounded\x12V\n" +
 	"\x13workspace_described\x18\v \x01(\v2#.tavolo.event.v1.WorkspaceDescribedH\x00R\x12workspaceDescribed\x12P\n" +
@@ -4172,202 +4183,203 @@ var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	0,   // 3: tavolo.event.v1.Actor.capacity:type_name -> tavolo.event.v1.Capacity
 	5,   // 4: tavolo.event.v1.Event.occurred_at:type_name -> google.protobuf.Timestamp
 	6,   // 5: tavolo.event.v1.Event.after_close:type_name -> tavolo.event.v1.AfterClose
-	7,   // 6: tavolo.event.v1.Event.workspace_founded:type_name -> tavolo.event.v1.WorkspaceFounded
-	8,   // 7: tavolo.event.v1.Event.workspace_described:type_name -> tavolo.event.v1.WorkspaceDescribed
-	9,   // 8: tavolo.event.v1.Event.initiative_opened:type_name -> tavolo.event.v1.InitiativeOpened
-	10,  // 9: tavolo.event.v1.Event.initiative_described:type_name -> tavolo.event.v1.InitiativeDescribed
-	11,  // 10: tavolo.event.v1.Event.participant_enrolled:type_name -> tavolo.event.v1.ParticipantEnrolled
-	12,  // 11: tavolo.event.v1.Event.capacity_declared:type_name -> tavolo.event.v1.CapacityDeclared
-	13,  // 12: tavolo.event.v1.Event.participant_named:type_name -> tavolo.event.v1.ParticipantNamed
-	14,  // 13: tavolo.event.v1.Event.consent_stated:type_name -> tavolo.event.v1.ConsentStated
-	15,  // 14: tavolo.event.v1.Event.room_asked:type_name -> tavolo.event.v1.RoomAsked
-	16,  // 15: tavolo.event.v1.Event.notice_entry_written:type_name -> tavolo.event.v1.NoticeEntryWritten
-	17,  // 16: tavolo.event.v1.Event.publication_set:type_name -> tavolo.event.v1.PublicationSet
-	18,  // 17: tavolo.event.v1.Event.unlogged_decision_reported:type_name -> tavolo.event.v1.UnloggedDecisionReported
-	19,  // 18: tavolo.event.v1.Event.tutor_chosen:type_name -> tavolo.event.v1.TutorChosen
-	20,  // 19: tavolo.event.v1.Event.standing_rule_set:type_name -> tavolo.event.v1.StandingRuleSet
-	21,  // 20: tavolo.event.v1.Event.capacity_noted:type_name -> tavolo.event.v1.CapacityNoted
-	22,  // 21: tavolo.event.v1.Event.writing_begun:type_name -> tavolo.event.v1.WritingBegun
-	23,  // 22: tavolo.event.v1.Event.note_written:type_name -> tavolo.event.v1.NoteWritten
-	24,  // 23: tavolo.event.v1.Event.writing_ended:type_name -> tavolo.event.v1.WritingEnded
-	25,  // 24: tavolo.event.v1.Event.tutor_called:type_name -> tavolo.event.v1.TutorCalled
-	26,  // 25: tavolo.event.v1.Event.person_confirmed:type_name -> tavolo.event.v1.PersonConfirmed
-	27,  // 26: tavolo.event.v1.Event.task_taken:type_name -> tavolo.event.v1.TaskTaken
-	28,  // 27: tavolo.event.v1.Event.task_ended:type_name -> tavolo.event.v1.TaskEnded
-	29,  // 28: tavolo.event.v1.Event.session_prepared:type_name -> tavolo.event.v1.SessionPrepared
-	30,  // 29: tavolo.event.v1.Event.session_opened:type_name -> tavolo.event.v1.SessionOpened
-	31,  // 30: tavolo.event.v1.Event.participant_seated:type_name -> tavolo.event.v1.ParticipantSeated
-	32,  // 31: tavolo.event.v1.Event.participant_left:type_name -> tavolo.event.v1.ParticipantLeft
-	33,  // 32: tavolo.event.v1.Event.attendee_merged:type_name -> tavolo.event.v1.AttendeeMerged
-	34,  // 33: tavolo.event.v1.Event.attendance_corrected:type_name -> tavolo.event.v1.AttendanceCorrected
-	35,  // 34: tavolo.event.v1.Event.agenda_set:type_name -> tavolo.event.v1.AgendaSet
-	36,  // 35: tavolo.event.v1.Event.session_closed:type_name -> tavolo.event.v1.SessionClosed
-	37,  // 36: tavolo.event.v1.Event.session_corrected:type_name -> tavolo.event.v1.SessionCorrected
-	38,  // 37: tavolo.event.v1.Event.session_described:type_name -> tavolo.event.v1.SessionDescribed
-	39,  // 38: tavolo.event.v1.Event.paragraph_written:type_name -> tavolo.event.v1.ParagraphWritten
-	40,  // 39: tavolo.event.v1.Event.paragraph_removed:type_name -> tavolo.event.v1.ParagraphRemoved
-	41,  // 40: tavolo.event.v1.Event.notes_moved:type_name -> tavolo.event.v1.NotesMoved
-	42,  // 41: tavolo.event.v1.Event.notes_forgotten:type_name -> tavolo.event.v1.NotesForgotten
-	43,  // 42: tavolo.event.v1.Event.item_postponed:type_name -> tavolo.event.v1.ItemPostponed
-	44,  // 43: tavolo.event.v1.Event.approval_ended:type_name -> tavolo.event.v1.ApprovalEnded
-	45,  // 44: tavolo.event.v1.Event.approval_lapsed:type_name -> tavolo.event.v1.ApprovalLapsed
-	46,  // 45: tavolo.event.v1.Event.current_item_set:type_name -> tavolo.event.v1.CurrentItemSet
-	47,  // 46: tavolo.event.v1.Event.session_paused:type_name -> tavolo.event.v1.SessionPaused
-	48,  // 47: tavolo.event.v1.Event.session_resumed:type_name -> tavolo.event.v1.SessionResumed
-	49,  // 48: tavolo.event.v1.Event.minutes_approved:type_name -> tavolo.event.v1.MinutesApproved
-	50,  // 49: tavolo.event.v1.Event.minutes_sent:type_name -> tavolo.event.v1.MinutesSent
-	51,  // 50: tavolo.event.v1.Event.session_called_off:type_name -> tavolo.event.v1.SessionCalledOff
-	52,  // 51: tavolo.event.v1.Event.session_reopened:type_name -> tavolo.event.v1.SessionReopened
-	53,  // 52: tavolo.event.v1.Event.opening_taken_back:type_name -> tavolo.event.v1.OpeningTakenBack
-	54,  // 53: tavolo.event.v1.Event.vote_begun:type_name -> tavolo.event.v1.VoteBegun
-	55,  // 54: tavolo.event.v1.Event.lead_asked:type_name -> tavolo.event.v1.LeadAsked
-	56,  // 55: tavolo.event.v1.Event.lead_agreed:type_name -> tavolo.event.v1.LeadAgreed
-	57,  // 56: tavolo.event.v1.Event.lead_given:type_name -> tavolo.event.v1.LeadGiven
-	58,  // 57: tavolo.event.v1.Event.clarity_asked:type_name -> tavolo.event.v1.ClarityAsked
-	59,  // 58: tavolo.event.v1.Event.clarity_given:type_name -> tavolo.event.v1.ClarityGiven
-	60,  // 59: tavolo.event.v1.Event.circle_begun:type_name -> tavolo.event.v1.CircleBegun
-	61,  // 60: tavolo.event.v1.Event.circle_answered:type_name -> tavolo.event.v1.CircleAnswered
-	62,  // 61: tavolo.event.v1.Event.temperature_taken:type_name -> tavolo.event.v1.TemperatureTaken
-	63,  // 62: tavolo.event.v1.Event.item_proposed:type_name -> tavolo.event.v1.ItemProposed
-	64,  // 63: tavolo.event.v1.Event.item_admitted:type_name -> tavolo.event.v1.ItemAdmitted
-	65,  // 64: tavolo.event.v1.Event.item_refused:type_name -> tavolo.event.v1.ItemRefused
-	66,  // 65: tavolo.event.v1.Event.item_withdrawn:type_name -> tavolo.event.v1.ItemWithdrawn
-	67,  // 66: tavolo.event.v1.Event.item_described:type_name -> tavolo.event.v1.ItemDescribed
-	68,  // 67: tavolo.event.v1.Event.contribution_recorded:type_name -> tavolo.event.v1.ContributionRecorded
-	69,  // 68: tavolo.event.v1.Event.spoke_in_round:type_name -> tavolo.event.v1.SpokeInRound
-	70,  // 69: tavolo.event.v1.Event.contributions_corrected:type_name -> tavolo.event.v1.ContributionsCorrected
-	71,  // 70: tavolo.event.v1.Event.attachment_linked:type_name -> tavolo.event.v1.AttachmentLinked
-	72,  // 71: tavolo.event.v1.Event.attachment_removed:type_name -> tavolo.event.v1.AttachmentRemoved
-	73,  // 72: tavolo.event.v1.Event.hand_raised:type_name -> tavolo.event.v1.HandRaised
-	74,  // 73: tavolo.event.v1.Event.hand_lowered:type_name -> tavolo.event.v1.HandLowered
-	75,  // 74: tavolo.event.v1.Event.floor_given:type_name -> tavolo.event.v1.FloorGiven
-	76,  // 75: tavolo.event.v1.Event.floor_returned:type_name -> tavolo.event.v1.FloorReturned
-	77,  // 76: tavolo.event.v1.Event.contribution_worded:type_name -> tavolo.event.v1.ContributionWorded
-	78,  // 77: tavolo.event.v1.Event.contribution_withdrawn:type_name -> tavolo.event.v1.ContributionWithdrawn
-	79,  // 78: tavolo.event.v1.Event.contribution_hidden:type_name -> tavolo.event.v1.ContributionHidden
-	80,  // 79: tavolo.event.v1.Event.decision_posed:type_name -> tavolo.event.v1.DecisionPosed
-	81,  // 80: tavolo.event.v1.Event.charter_written:type_name -> tavolo.event.v1.CharterWritten
-	82,  // 81: tavolo.event.v1.Event.voting_opened:type_name -> tavolo.event.v1.VotingOpened
-	83,  // 82: tavolo.event.v1.Event.ballot_cast:type_name -> tavolo.event.v1.BallotCast
-	84,  // 83: tavolo.event.v1.Event.advice_given:type_name -> tavolo.event.v1.AdviceGiven
-	85,  // 84: tavolo.event.v1.Event.tally_reported:type_name -> tavolo.event.v1.TallyReported
-	86,  // 85: tavolo.event.v1.Event.consensus_claimed:type_name -> tavolo.event.v1.ConsensusClaimed
-	87,  // 86: tavolo.event.v1.Event.agreement_answered:type_name -> tavolo.event.v1.AgreementAnswered
-	88,  // 87: tavolo.event.v1.Event.agreement_answers_counted:type_name -> tavolo.event.v1.AgreementAnswersCounted
-	89,  // 88: tavolo.event.v1.Event.sides_added:type_name -> tavolo.event.v1.SidesAdded
-	90,  // 89: tavolo.event.v1.Event.voting_closed:type_name -> tavolo.event.v1.VotingClosed
-	91,  // 90: tavolo.event.v1.Event.act_recorded:type_name -> tavolo.event.v1.ActRecorded
-	92,  // 91: tavolo.event.v1.Event.decision_corrected:type_name -> tavolo.event.v1.DecisionCorrected
-	93,  // 92: tavolo.event.v1.Event.decision_struck:type_name -> tavolo.event.v1.DecisionStruck
-	94,  // 93: tavolo.event.v1.Event.minutes_contested:type_name -> tavolo.event.v1.MinutesContested
-	95,  // 94: tavolo.event.v1.Event.dispute_settled:type_name -> tavolo.event.v1.DisputeSettled
-	96,  // 95: tavolo.event.v1.Event.presence_noted:type_name -> tavolo.event.v1.PresenceNoted
-	97,  // 96: tavolo.event.v1.Event.round_begun:type_name -> tavolo.event.v1.RoundBegun
-	98,  // 97: tavolo.event.v1.Event.proposal_amended:type_name -> tavolo.event.v1.ProposalAmended
-	99,  // 98: tavolo.event.v1.Event.voting_cancelled:type_name -> tavolo.event.v1.VotingCancelled
-	100, // 99: tavolo.event.v1.Event.voting_stopped:type_name -> tavolo.event.v1.VotingStopped
-	101, // 100: tavolo.event.v1.Event.voting_resumed:type_name -> tavolo.event.v1.VotingResumed
-	102, // 101: tavolo.event.v1.Event.settlement_proposed:type_name -> tavolo.event.v1.SettlementProposed
-	103, // 102: tavolo.event.v1.Event.settlement_declined:type_name -> tavolo.event.v1.SettlementDeclined
-	104, // 103: tavolo.event.v1.Event.elector_joined:type_name -> tavolo.event.v1.ElectorJoined
-	105, // 104: tavolo.event.v1.Event.proxy_taken_back:type_name -> tavolo.event.v1.ProxyTakenBack
-	106, // 105: tavolo.event.v1.Event.proxy_given:type_name -> tavolo.event.v1.ProxyGiven
-	107, // 106: tavolo.event.v1.Event.standing_rule_applied:type_name -> tavolo.event.v1.StandingRuleApplied
-	108, // 107: tavolo.event.v1.Event.dates_asked:type_name -> tavolo.event.v1.DatesAsked
-	109, // 108: tavolo.event.v1.Event.dates_answered:type_name -> tavolo.event.v1.DatesAnswered
-	110, // 109: tavolo.event.v1.Event.dates_answer_taken_back:type_name -> tavolo.event.v1.DatesAnswerTakenBack
-	111, // 110: tavolo.event.v1.Event.date_chosen:type_name -> tavolo.event.v1.DateChosen
-	112, // 111: tavolo.event.v1.Event.dates_ended:type_name -> tavolo.event.v1.DatesEnded
-	113, // 112: tavolo.event.v1.Event.lot_drawn:type_name -> tavolo.event.v1.LotDrawn
-	114, // 113: tavolo.event.v1.Event.document_added:type_name -> tavolo.event.v1.DocumentAdded
-	115, // 114: tavolo.event.v1.Event.document_withdrawn:type_name -> tavolo.event.v1.DocumentWithdrawn
-	116, // 115: tavolo.event.v1.Event.document_hidden:type_name -> tavolo.event.v1.DocumentHidden
-	117, // 116: tavolo.event.v1.Event.participant_forgotten:type_name -> tavolo.event.v1.ParticipantForgotten
-	118, // 117: tavolo.event.v1.Event.contribution_forgotten:type_name -> tavolo.event.v1.ContributionForgotten
-	119, // 118: tavolo.event.v1.Event.document_forgotten:type_name -> tavolo.event.v1.DocumentForgotten
-	120, // 119: tavolo.event.v1.Event.wording_forgotten:type_name -> tavolo.event.v1.WordingForgotten
-	121, // 120: tavolo.event.v1.Event.vote_released:type_name -> tavolo.event.v1.VoteReleased
-	122, // 121: tavolo.event.v1.Event.outcome_compared:type_name -> tavolo.event.v1.OutcomeCompared
-	123, // 122: tavolo.event.v1.Event.restore_reported:type_name -> tavolo.event.v1.RestoreReported
-	124, // 123: tavolo.event.v1.Event.retention_stated:type_name -> tavolo.event.v1.RetentionStated
-	125, // 124: tavolo.event.v1.Event.retention_reported:type_name -> tavolo.event.v1.RetentionReported
-	126, // 125: tavolo.event.v1.Event.small_cells_set:type_name -> tavolo.event.v1.SmallCellsSet
-	127, // 126: tavolo.event.v1.Event.contact_published:type_name -> tavolo.event.v1.ContactPublished
-	128, // 127: tavolo.event.v1.Event.paper_code_given:type_name -> tavolo.event.v1.PaperCodeGiven
-	129, // 128: tavolo.event.v1.Event.paper_code_taken_back:type_name -> tavolo.event.v1.PaperCodeTakenBack
-	130, // 129: tavolo.event.v1.Event.ballot_paper_taken:type_name -> tavolo.event.v1.BallotPaperTaken
-	131, // 130: tavolo.event.v1.Event.box_unlocked:type_name -> tavolo.event.v1.BoxUnlocked
-	132, // 131: tavolo.event.v1.Event.ballot_claim_answered:type_name -> tavolo.event.v1.BallotClaimAnswered
-	133, // 132: tavolo.event.v1.Event.ballot_corrected:type_name -> tavolo.event.v1.BallotCorrected
-	134, // 133: tavolo.event.v1.Event.seats_merged:type_name -> tavolo.event.v1.SeatsMerged
-	135, // 134: tavolo.event.v1.Event.seats_split:type_name -> tavolo.event.v1.SeatsSplit
-	136, // 135: tavolo.event.v1.Event.elector_merged:type_name -> tavolo.event.v1.ElectorMerged
-	137, // 136: tavolo.event.v1.Event.elector_split:type_name -> tavolo.event.v1.ElectorSplit
-	138, // 137: tavolo.event.v1.Event.dates_answer_merged:type_name -> tavolo.event.v1.DatesAnswerMerged
-	139, // 138: tavolo.event.v1.Event.questionnaire_created:type_name -> tavolo.event.v1.QuestionnaireCreated
-	140, // 139: tavolo.event.v1.Event.questions_set:type_name -> tavolo.event.v1.QuestionsSet
-	141, // 140: tavolo.event.v1.Event.questionnaire_opened:type_name -> tavolo.event.v1.QuestionnaireOpened
-	142, // 141: tavolo.event.v1.Event.answers_submitted:type_name -> tavolo.event.v1.AnswersSubmitted
-	143, // 142: tavolo.event.v1.Event.answers_withdrawn:type_name -> tavolo.event.v1.AnswersWithdrawn
-	144, // 143: tavolo.event.v1.Event.questionnaire_closed:type_name -> tavolo.event.v1.QuestionnaireClosed
-	145, // 144: tavolo.event.v1.Event.questionnaire_cancelled:type_name -> tavolo.event.v1.QuestionnaireCancelled
-	146, // 145: tavolo.event.v1.Event.reply_published:type_name -> tavolo.event.v1.ReplyPublished
-	147, // 146: tavolo.event.v1.Event.recipients_added:type_name -> tavolo.event.v1.RecipientsAdded
-	148, // 147: tavolo.event.v1.Event.answer_codes_given:type_name -> tavolo.event.v1.AnswerCodesGiven
-	149, // 148: tavolo.event.v1.Event.closing_time_moved:type_name -> tavolo.event.v1.ClosingTimeMoved
-	150, // 149: tavolo.event.v1.Event.wording_corrected:type_name -> tavolo.event.v1.WordingCorrected
-	151, // 150: tavolo.event.v1.Event.reminder_requested:type_name -> tavolo.event.v1.ReminderRequested
-	152, // 151: tavolo.event.v1.Event.passage_moved:type_name -> tavolo.event.v1.PassageMoved
-	153, // 152: tavolo.event.v1.Event.item_marked:type_name -> tavolo.event.v1.ItemMarked
-	154, // 153: tavolo.event.v1.Event.caution_answered:type_name -> tavolo.event.v1.CautionAnswered
-	155, // 154: tavolo.event.v1.Event.places_published:type_name -> tavolo.event.v1.PlacesPublished
-	156, // 155: tavolo.event.v1.Event.source_linked:type_name -> tavolo.event.v1.SourceLinked
-	157, // 156: tavolo.event.v1.Event.sources_consulted:type_name -> tavolo.event.v1.SourcesConsulted
-	158, // 157: tavolo.event.v1.Event.influence_period_opened:type_name -> tavolo.event.v1.InfluencePeriodOpened
-	159, // 158: tavolo.event.v1.Event.influence_period_closed:type_name -> tavolo.event.v1.InfluencePeriodClosed
-	160, // 159: tavolo.event.v1.Event.influence_switched:type_name -> tavolo.event.v1.InfluenceSwitched
-	161, // 160: tavolo.event.v1.Event.themes_recorded:type_name -> tavolo.event.v1.ThemesRecorded
-	162, // 161: tavolo.event.v1.Event.answer_box_replaced:type_name -> tavolo.event.v1.AnswerBoxReplaced
-	163, // 162: tavolo.event.v1.Event.sources_stated:type_name -> tavolo.event.v1.SourcesStated
-	164, // 163: tavolo.event.v1.Event.answer_text_deleted:type_name -> tavolo.event.v1.AnswerTextDeleted
-	165, // 164: tavolo.event.v1.Event.answers_forgotten:type_name -> tavolo.event.v1.AnswersForgotten
-	166, // 165: tavolo.event.v1.Event.joint_document_created:type_name -> tavolo.event.v1.JointDocumentCreated
-	167, // 166: tavolo.event.v1.Event.passage_written:type_name -> tavolo.event.v1.PassageWritten
-	168, // 167: tavolo.event.v1.Event.passage_removed:type_name -> tavolo.event.v1.PassageRemoved
-	169, // 168: tavolo.event.v1.Event.passage_tabled:type_name -> tavolo.event.v1.PassageTabled
-	170, // 169: tavolo.event.v1.Event.version_published:type_name -> tavolo.event.v1.VersionPublished
-	171, // 170: tavolo.event.v1.Event.endorsement_stated:type_name -> tavolo.event.v1.EndorsementStated
-	172, // 171: tavolo.event.v1.Event.delegation_set:type_name -> tavolo.event.v1.DelegationSet
-	173, // 172: tavolo.event.v1.Event.confirmation_requested:type_name -> tavolo.event.v1.ConfirmationRequested
-	174, // 173: tavolo.event.v1.Event.deadline_missed:type_name -> tavolo.event.v1.DeadlineMissed
-	175, // 174: tavolo.event.v1.Event.member_asked:type_name -> tavolo.event.v1.MemberAsked
-	176, // 175: tavolo.event.v1.Event.act_taken_back:type_name -> tavolo.event.v1.ActTakenBack
-	4,   // 176: tavolo.event.v1.Event.act_carried_over:type_name -> tavolo.event.v1.ActCarriedOver
-	177, // 177: tavolo.event.v1.Event.management_named:type_name -> tavolo.event.v1.ManagementNamed
-	178, // 178: tavolo.event.v1.Event.letterhead_written:type_name -> tavolo.event.v1.LetterheadWritten
-	179, // 179: tavolo.event.v1.Event.request_explained:type_name -> tavolo.event.v1.RequestExplained
-	180, // 180: tavolo.event.v1.Event.letter_sent:type_name -> tavolo.event.v1.LetterSent
-	181, // 181: tavolo.event.v1.Event.letter_linked:type_name -> tavolo.event.v1.LetterLinked
-	182, // 182: tavolo.event.v1.Event.letter_link_revoked:type_name -> tavolo.event.v1.LetterLinkRevoked
-	183, // 183: tavolo.event.v1.Event.letter_taken_back:type_name -> tavolo.event.v1.LetterTakenBack
-	184, // 184: tavolo.event.v1.Event.task_reviewed:type_name -> tavolo.event.v1.TaskReviewed
-	185, // 185: tavolo.event.v1.Event.visit_recorded:type_name -> tavolo.event.v1.VisitRecorded
-	186, // 186: tavolo.event.v1.Event.visit_withdrawn:type_name -> tavolo.event.v1.VisitWithdrawn
-	187, // 187: tavolo.event.v1.Event.minutes_adopted:type_name -> tavolo.event.v1.MinutesAdopted
-	188, // 188: tavolo.event.v1.Event.initiative_ended:type_name -> tavolo.event.v1.InitiativeEnded
-	189, // 189: tavolo.event.v1.Event.initiative_reopened:type_name -> tavolo.event.v1.InitiativeReopened
-	190, // 190: tavolo.event.v1.Event.membership_ended:type_name -> tavolo.event.v1.MembershipEnded
-	191, // 191: tavolo.event.v1.Event.membership_resumed:type_name -> tavolo.event.v1.MembershipResumed
-	192, // 192: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
-	193, // 193: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
-	194, // 194: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
-	91,  // 195: tavolo.event.v1.ActCarriedOver.act:type_name -> tavolo.event.v1.ActRecorded
-	2,   // 196: tavolo.event.v1.ActCarriedOver.actor:type_name -> tavolo.event.v1.Actor
-	197, // [197:197] is the sub-list for method output_type
-	197, // [197:197] is the sub-list for method input_type
-	197, // [197:197] is the sub-list for extension type_name
-	197, // [197:197] is the sub-list for extension extendee
-	0,   // [0:197] is the sub-list for field type_name
+	5,   // 6: tavolo.event.v1.Event.chosen_at:type_name -> google.protobuf.Timestamp
+	7,   // 7: tavolo.event.v1.Event.workspace_founded:type_name -> tavolo.event.v1.WorkspaceFounded
+	8,   // 8: tavolo.event.v1.Event.workspace_described:type_name -> tavolo.event.v1.WorkspaceDescribed
+	9,   // 9: tavolo.event.v1.Event.initiative_opened:type_name -> tavolo.event.v1.InitiativeOpened
+	10,  // 10: tavolo.event.v1.Event.initiative_described:type_name -> tavolo.event.v1.InitiativeDescribed
+	11,  // 11: tavolo.event.v1.Event.participant_enrolled:type_name -> tavolo.event.v1.ParticipantEnrolled
+	12,  // 12: tavolo.event.v1.Event.capacity_declared:type_name -> tavolo.event.v1.CapacityDeclared
+	13,  // 13: tavolo.event.v1.Event.participant_named:type_name -> tavolo.event.v1.ParticipantNamed
+	14,  // 14: tavolo.event.v1.Event.consent_stated:type_name -> tavolo.event.v1.ConsentStated
+	15,  // 15: tavolo.event.v1.Event.room_asked:type_name -> tavolo.event.v1.RoomAsked
+	16,  // 16: tavolo.event.v1.Event.notice_entry_written:type_name -> tavolo.event.v1.NoticeEntryWritten
+	17,  // 17: tavolo.event.v1.Event.publication_set:type_name -> tavolo.event.v1.PublicationSet
+	18,  // 18: tavolo.event.v1.Event.unlogged_decision_reported:type_name -> tavolo.event.v1.UnloggedDecisionReported
+	19,  // 19: tavolo.event.v1.Event.tutor_chosen:type_name -> tavolo.event.v1.TutorChosen
+	20,  // 20: tavolo.event.v1.Event.standing_rule_set:type_name -> tavolo.event.v1.StandingRuleSet
+	21,  // 21: tavolo.event.v1.Event.capacity_noted:type_name -> tavolo.event.v1.CapacityNoted
+	22,  // 22: tavolo.event.v1.Event.writing_begun:type_name -> tavolo.event.v1.WritingBegun
+	23,  // 23: tavolo.event.v1.Event.note_written:type_name -> tavolo.event.v1.NoteWritten
+	24,  // 24: tavolo.event.v1.Event.writing_ended:type_name -> tavolo.event.v1.WritingEnded
+	25,  // 25: tavolo.event.v1.Event.tutor_called:type_name -> tavolo.event.v1.TutorCalled
+	26,  // 26: tavolo.event.v1.Event.person_confirmed:type_name -> tavolo.event.v1.PersonConfirmed
+	27,  // 27: tavolo.event.v1.Event.task_taken:type_name -> tavolo.event.v1.TaskTaken
+	28,  // 28: tavolo.event.v1.Event.task_ended:type_name -> tavolo.event.v1.TaskEnded
+	29,  // 29: tavolo.event.v1.Event.session_prepared:type_name -> tavolo.event.v1.SessionPrepared
+	30,  // 30: tavolo.event.v1.Event.session_opened:type_name -> tavolo.event.v1.SessionOpened
+	31,  // 31: tavolo.event.v1.Event.participant_seated:type_name -> tavolo.event.v1.ParticipantSeated
+	32,  // 32: tavolo.event.v1.Event.participant_left:type_name -> tavolo.event.v1.ParticipantLeft
+	33,  // 33: tavolo.event.v1.Event.attendee_merged:type_name -> tavolo.event.v1.AttendeeMerged
+	34,  // 34: tavolo.event.v1.Event.attendance_corrected:type_name -> tavolo.event.v1.AttendanceCorrected
+	35,  // 35: tavolo.event.v1.Event.agenda_set:type_name -> tavolo.event.v1.AgendaSet
+	36,  // 36: tavolo.event.v1.Event.session_closed:type_name -> tavolo.event.v1.SessionClosed
+	37,  // 37: tavolo.event.v1.Event.session_corrected:type_name -> tavolo.event.v1.SessionCorrected
+	38,  // 38: tavolo.event.v1.Event.session_described:type_name -> tavolo.event.v1.SessionDescribed
+	39,  // 39: tavolo.event.v1.Event.paragraph_written:type_name -> tavolo.event.v1.ParagraphWritten
+	40,  // 40: tavolo.event.v1.Event.paragraph_removed:type_name -> tavolo.event.v1.ParagraphRemoved
+	41,  // 41: tavolo.event.v1.Event.notes_moved:type_name -> tavolo.event.v1.NotesMoved
+	42,  // 42: tavolo.event.v1.Event.notes_forgotten:type_name -> tavolo.event.v1.NotesForgotten
+	43,  // 43: tavolo.event.v1.Event.item_postponed:type_name -> tavolo.event.v1.ItemPostponed
+	44,  // 44: tavolo.event.v1.Event.approval_ended:type_name -> tavolo.event.v1.ApprovalEnded
+	45,  // 45: tavolo.event.v1.Event.approval_lapsed:type_name -> tavolo.event.v1.ApprovalLapsed
+	46,  // 46: tavolo.event.v1.Event.current_item_set:type_name -> tavolo.event.v1.CurrentItemSet
+	47,  // 47: tavolo.event.v1.Event.session_paused:type_name -> tavolo.event.v1.SessionPaused
+	48,  // 48: tavolo.event.v1.Event.session_resumed:type_name -> tavolo.event.v1.SessionResumed
+	49,  // 49: tavolo.event.v1.Event.minutes_approved:type_name -> tavolo.event.v1.MinutesApproved
+	50,  // 50: tavolo.event.v1.Event.minutes_sent:type_name -> tavolo.event.v1.MinutesSent
+	51,  // 51: tavolo.event.v1.Event.session_called_off:type_name -> tavolo.event.v1.SessionCalledOff
+	52,  // 52: tavolo.event.v1.Event.session_reopened:type_name -> tavolo.event.v1.SessionReopened
+	53,  // 53: tavolo.event.v1.Event.opening_taken_back:type_name -> tavolo.event.v1.OpeningTakenBack
+	54,  // 54: tavolo.event.v1.Event.vote_begun:type_name -> tavolo.event.v1.VoteBegun
+	55,  // 55: tavolo.event.v1.Event.lead_asked:type_name -> tavolo.event.v1.LeadAsked
+	56,  // 56: tavolo.event.v1.Event.lead_agreed:type_name -> tavolo.event.v1.LeadAgreed
+	57,  // 57: tavolo.event.v1.Event.lead_given:type_name -> tavolo.event.v1.LeadGiven
+	58,  // 58: tavolo.event.v1.Event.clarity_asked:type_name -> tavolo.event.v1.ClarityAsked
+	59,  // 59: tavolo.event.v1.Event.clarity_given:type_name -> tavolo.event.v1.ClarityGiven
+	60,  // 60: tavolo.event.v1.Event.circle_begun:type_name -> tavolo.event.v1.CircleBegun
+	61,  // 61: tavolo.event.v1.Event.circle_answered:type_name -> tavolo.event.v1.CircleAnswered
+	62,  // 62: tavolo.event.v1.Event.temperature_taken:type_name -> tavolo.event.v1.TemperatureTaken
+	63,  // 63: tavolo.event.v1.Event.item_proposed:type_name -> tavolo.event.v1.ItemProposed
+	64,  // 64: tavolo.event.v1.Event.item_admitted:type_name -> tavolo.event.v1.ItemAdmitted
+	65,  // 65: tavolo.event.v1.Event.item_refused:type_name -> tavolo.event.v1.ItemRefused
+	66,  // 66: tavolo.event.v1.Event.item_withdrawn:type_name -> tavolo.event.v1.ItemWithdrawn
+	67,  // 67: tavolo.event.v1.Event.item_described:type_name -> tavolo.event.v1.ItemDescribed
+	68,  // 68: tavolo.event.v1.Event.contribution_recorded:type_name -> tavolo.event.v1.ContributionRecorded
+	69,  // 69: tavolo.event.v1.Event.spoke_in_round:type_name -> tavolo.event.v1.SpokeInRound
+	70,  // 70: tavolo.event.v1.Event.contributions_corrected:type_name -> tavolo.event.v1.ContributionsCorrected
+	71,  // 71: tavolo.event.v1.Event.attachment_linked:type_name -> tavolo.event.v1.AttachmentLinked
+	72,  // 72: tavolo.event.v1.Event.attachment_removed:type_name -> tavolo.event.v1.AttachmentRemoved
+	73,  // 73: tavolo.event.v1.Event.hand_raised:type_name -> tavolo.event.v1.HandRaised
+	74,  // 74: tavolo.event.v1.Event.hand_lowered:type_name -> tavolo.event.v1.HandLowered
+	75,  // 75: tavolo.event.v1.Event.floor_given:type_name -> tavolo.event.v1.FloorGiven
+	76,  // 76: tavolo.event.v1.Event.floor_returned:type_name -> tavolo.event.v1.FloorReturned
+	77,  // 77: tavolo.event.v1.Event.contribution_worded:type_name -> tavolo.event.v1.ContributionWorded
+	78,  // 78: tavolo.event.v1.Event.contribution_withdrawn:type_name -> tavolo.event.v1.ContributionWithdrawn
+	79,  // 79: tavolo.event.v1.Event.contribution_hidden:type_name -> tavolo.event.v1.ContributionHidden
+	80,  // 80: tavolo.event.v1.Event.decision_posed:type_name -> tavolo.event.v1.DecisionPosed
+	81,  // 81: tavolo.event.v1.Event.charter_written:type_name -> tavolo.event.v1.CharterWritten
+	82,  // 82: tavolo.event.v1.Event.voting_opened:type_name -> tavolo.event.v1.VotingOpened
+	83,  // 83: tavolo.event.v1.Event.ballot_cast:type_name -> tavolo.event.v1.BallotCast
+	84,  // 84: tavolo.event.v1.Event.advice_given:type_name -> tavolo.event.v1.AdviceGiven
+	85,  // 85: tavolo.event.v1.Event.tally_reported:type_name -> tavolo.event.v1.TallyReported
+	86,  // 86: tavolo.event.v1.Event.consensus_claimed:type_name -> tavolo.event.v1.ConsensusClaimed
+	87,  // 87: tavolo.event.v1.Event.agreement_answered:type_name -> tavolo.event.v1.AgreementAnswered
+	88,  // 88: tavolo.event.v1.Event.agreement_answers_counted:type_name -> tavolo.event.v1.AgreementAnswersCounted
+	89,  // 89: tavolo.event.v1.Event.sides_added:type_name -> tavolo.event.v1.SidesAdded
+	90,  // 90: tavolo.event.v1.Event.voting_closed:type_name -> tavolo.event.v1.VotingClosed
+	91,  // 91: tavolo.event.v1.Event.act_recorded:type_name -> tavolo.event.v1.ActRecorded
+	92,  // 92: tavolo.event.v1.Event.decision_corrected:type_name -> tavolo.event.v1.DecisionCorrected
+	93,  // 93: tavolo.event.v1.Event.decision_struck:type_name -> tavolo.event.v1.DecisionStruck
+	94,  // 94: tavolo.event.v1.Event.minutes_contested:type_name -> tavolo.event.v1.MinutesContested
+	95,  // 95: tavolo.event.v1.Event.dispute_settled:type_name -> tavolo.event.v1.DisputeSettled
+	96,  // 96: tavolo.event.v1.Event.presence_noted:type_name -> tavolo.event.v1.PresenceNoted
+	97,  // 97: tavolo.event.v1.Event.round_begun:type_name -> tavolo.event.v1.RoundBegun
+	98,  // 98: tavolo.event.v1.Event.proposal_amended:type_name -> tavolo.event.v1.ProposalAmended
+	99,  // 99: tavolo.event.v1.Event.voting_cancelled:type_name -> tavolo.event.v1.VotingCancelled
+	100, // 100: tavolo.event.v1.Event.voting_stopped:type_name -> tavolo.event.v1.VotingStopped
+	101, // 101: tavolo.event.v1.Event.voting_resumed:type_name -> tavolo.event.v1.VotingResumed
+	102, // 102: tavolo.event.v1.Event.settlement_proposed:type_name -> tavolo.event.v1.SettlementProposed
+	103, // 103: tavolo.event.v1.Event.settlement_declined:type_name -> tavolo.event.v1.SettlementDeclined
+	104, // 104: tavolo.event.v1.Event.elector_joined:type_name -> tavolo.event.v1.ElectorJoined
+	105, // 105: tavolo.event.v1.Event.proxy_taken_back:type_name -> tavolo.event.v1.ProxyTakenBack
+	106, // 106: tavolo.event.v1.Event.proxy_given:type_name -> tavolo.event.v1.ProxyGiven
+	107, // 107: tavolo.event.v1.Event.standing_rule_applied:type_name -> tavolo.event.v1.StandingRuleApplied
+	108, // 108: tavolo.event.v1.Event.dates_asked:type_name -> tavolo.event.v1.DatesAsked
+	109, // 109: tavolo.event.v1.Event.dates_answered:type_name -> tavolo.event.v1.DatesAnswered
+	110, // 110: tavolo.event.v1.Event.dates_answer_taken_back:type_name -> tavolo.event.v1.DatesAnswerTakenBack
+	111, // 111: tavolo.event.v1.Event.date_chosen:type_name -> tavolo.event.v1.DateChosen
+	112, // 112: tavolo.event.v1.Event.dates_ended:type_name -> tavolo.event.v1.DatesEnded
+	113, // 113: tavolo.event.v1.Event.lot_drawn:type_name -> tavolo.event.v1.LotDrawn
+	114, // 114: tavolo.event.v1.Event.document_added:type_name -> tavolo.event.v1.DocumentAdded
+	115, // 115: tavolo.event.v1.Event.document_withdrawn:type_name -> tavolo.event.v1.DocumentWithdrawn
+	116, // 116: tavolo.event.v1.Event.document_hidden:type_name -> tavolo.event.v1.DocumentHidden
+	117, // 117: tavolo.event.v1.Event.participant_forgotten:type_name -> tavolo.event.v1.ParticipantForgotten
+	118, // 118: tavolo.event.v1.Event.contribution_forgotten:type_name -> tavolo.event.v1.ContributionForgotten
+	119, // 119: tavolo.event.v1.Event.document_forgotten:type_name -> tavolo.event.v1.DocumentForgotten
+	120, // 120: tavolo.event.v1.Event.wording_forgotten:type_name -> tavolo.event.v1.WordingForgotten
+	121, // 121: tavolo.event.v1.Event.vote_released:type_name -> tavolo.event.v1.VoteReleased
+	122, // 122: tavolo.event.v1.Event.outcome_compared:type_name -> tavolo.event.v1.OutcomeCompared
+	123, // 123: tavolo.event.v1.Event.restore_reported:type_name -> tavolo.event.v1.RestoreReported
+	124, // 124: tavolo.event.v1.Event.retention_stated:type_name -> tavolo.event.v1.RetentionStated
+	125, // 125: tavolo.event.v1.Event.retention_reported:type_name -> tavolo.event.v1.RetentionReported
+	126, // 126: tavolo.event.v1.Event.small_cells_set:type_name -> tavolo.event.v1.SmallCellsSet
+	127, // 127: tavolo.event.v1.Event.contact_published:type_name -> tavolo.event.v1.ContactPublished
+	128, // 128: tavolo.event.v1.Event.paper_code_given:type_name -> tavolo.event.v1.PaperCodeGiven
+	129, // 129: tavolo.event.v1.Event.paper_code_taken_back:type_name -> tavolo.event.v1.PaperCodeTakenBack
+	130, // 130: tavolo.event.v1.Event.ballot_paper_taken:type_name -> tavolo.event.v1.BallotPaperTaken
+	131, // 131: tavolo.event.v1.Event.box_unlocked:type_name -> tavolo.event.v1.BoxUnlocked
+	132, // 132: tavolo.event.v1.Event.ballot_claim_answered:type_name -> tavolo.event.v1.BallotClaimAnswered
+	133, // 133: tavolo.event.v1.Event.ballot_corrected:type_name -> tavolo.event.v1.BallotCorrected
+	134, // 134: tavolo.event.v1.Event.seats_merged:type_name -> tavolo.event.v1.SeatsMerged
+	135, // 135: tavolo.event.v1.Event.seats_split:type_name -> tavolo.event.v1.SeatsSplit
+	136, // 136: tavolo.event.v1.Event.elector_merged:type_name -> tavolo.event.v1.ElectorMerged
+	137, // 137: tavolo.event.v1.Event.elector_split:type_name -> tavolo.event.v1.ElectorSplit
+	138, // 138: tavolo.event.v1.Event.dates_answer_merged:type_name -> tavolo.event.v1.DatesAnswerMerged
+	139, // 139: tavolo.event.v1.Event.questionnaire_created:type_name -> tavolo.event.v1.QuestionnaireCreated
+	140, // 140: tavolo.event.v1.Event.questions_set:type_name -> tavolo.event.v1.QuestionsSet
+	141, // 141: tavolo.event.v1.Event.questionnaire_opened:type_name -> tavolo.event.v1.QuestionnaireOpened
+	142, // 142: tavolo.event.v1.Event.answers_submitted:type_name -> tavolo.event.v1.AnswersSubmitted
+	143, // 143: tavolo.event.v1.Event.answers_withdrawn:type_name -> tavolo.event.v1.AnswersWithdrawn
+	144, // 144: tavolo.event.v1.Event.questionnaire_closed:type_name -> tavolo.event.v1.QuestionnaireClosed
+	145, // 145: tavolo.event.v1.Event.questionnaire_cancelled:type_name -> tavolo.event.v1.QuestionnaireCancelled
+	146, // 146: tavolo.event.v1.Event.reply_published:type_name -> tavolo.event.v1.ReplyPublished
+	147, // 147: tavolo.event.v1.Event.recipients_added:type_name -> tavolo.event.v1.RecipientsAdded
+	148, // 148: tavolo.event.v1.Event.answer_codes_given:type_name -> tavolo.event.v1.AnswerCodesGiven
+	149, // 149: tavolo.event.v1.Event.closing_time_moved:type_name -> tavolo.event.v1.ClosingTimeMoved
+	150, // 150: tavolo.event.v1.Event.wording_corrected:type_name -> tavolo.event.v1.WordingCorrected
+	151, // 151: tavolo.event.v1.Event.reminder_requested:type_name -> tavolo.event.v1.ReminderRequested
+	152, // 152: tavolo.event.v1.Event.passage_moved:type_name -> tavolo.event.v1.PassageMoved
+	153, // 153: tavolo.event.v1.Event.item_marked:type_name -> tavolo.event.v1.ItemMarked
+	154, // 154: tavolo.event.v1.Event.caution_answered:type_name -> tavolo.event.v1.CautionAnswered
+	155, // 155: tavolo.event.v1.Event.places_published:type_name -> tavolo.event.v1.PlacesPublished
+	156, // 156: tavolo.event.v1.Event.source_linked:type_name -> tavolo.event.v1.SourceLinked
+	157, // 157: tavolo.event.v1.Event.sources_consulted:type_name -> tavolo.event.v1.SourcesConsulted
+	158, // 158: tavolo.event.v1.Event.influence_period_opened:type_name -> tavolo.event.v1.InfluencePeriodOpened
+	159, // 159: tavolo.event.v1.Event.influence_period_closed:type_name -> tavolo.event.v1.InfluencePeriodClosed
+	160, // 160: tavolo.event.v1.Event.influence_switched:type_name -> tavolo.event.v1.InfluenceSwitched
+	161, // 161: tavolo.event.v1.Event.themes_recorded:type_name -> tavolo.event.v1.ThemesRecorded
+	162, // 162: tavolo.event.v1.Event.answer_box_replaced:type_name -> tavolo.event.v1.AnswerBoxReplaced
+	163, // 163: tavolo.event.v1.Event.sources_stated:type_name -> tavolo.event.v1.SourcesStated
+	164, // 164: tavolo.event.v1.Event.answer_text_deleted:type_name -> tavolo.event.v1.AnswerTextDeleted
+	165, // 165: tavolo.event.v1.Event.answers_forgotten:type_name -> tavolo.event.v1.AnswersForgotten
+	166, // 166: tavolo.event.v1.Event.joint_document_created:type_name -> tavolo.event.v1.JointDocumentCreated
+	167, // 167: tavolo.event.v1.Event.passage_written:type_name -> tavolo.event.v1.PassageWritten
+	168, // 168: tavolo.event.v1.Event.passage_removed:type_name -> tavolo.event.v1.PassageRemoved
+	169, // 169: tavolo.event.v1.Event.passage_tabled:type_name -> tavolo.event.v1.PassageTabled
+	170, // 170: tavolo.event.v1.Event.version_published:type_name -> tavolo.event.v1.VersionPublished
+	171, // 171: tavolo.event.v1.Event.endorsement_stated:type_name -> tavolo.event.v1.EndorsementStated
+	172, // 172: tavolo.event.v1.Event.delegation_set:type_name -> tavolo.event.v1.DelegationSet
+	173, // 173: tavolo.event.v1.Event.confirmation_requested:type_name -> tavolo.event.v1.ConfirmationRequested
+	174, // 174: tavolo.event.v1.Event.deadline_missed:type_name -> tavolo.event.v1.DeadlineMissed
+	175, // 175: tavolo.event.v1.Event.member_asked:type_name -> tavolo.event.v1.MemberAsked
+	176, // 176: tavolo.event.v1.Event.act_taken_back:type_name -> tavolo.event.v1.ActTakenBack
+	4,   // 177: tavolo.event.v1.Event.act_carried_over:type_name -> tavolo.event.v1.ActCarriedOver
+	177, // 178: tavolo.event.v1.Event.management_named:type_name -> tavolo.event.v1.ManagementNamed
+	178, // 179: tavolo.event.v1.Event.letterhead_written:type_name -> tavolo.event.v1.LetterheadWritten
+	179, // 180: tavolo.event.v1.Event.request_explained:type_name -> tavolo.event.v1.RequestExplained
+	180, // 181: tavolo.event.v1.Event.letter_sent:type_name -> tavolo.event.v1.LetterSent
+	181, // 182: tavolo.event.v1.Event.letter_linked:type_name -> tavolo.event.v1.LetterLinked
+	182, // 183: tavolo.event.v1.Event.letter_link_revoked:type_name -> tavolo.event.v1.LetterLinkRevoked
+	183, // 184: tavolo.event.v1.Event.letter_taken_back:type_name -> tavolo.event.v1.LetterTakenBack
+	184, // 185: tavolo.event.v1.Event.task_reviewed:type_name -> tavolo.event.v1.TaskReviewed
+	185, // 186: tavolo.event.v1.Event.visit_recorded:type_name -> tavolo.event.v1.VisitRecorded
+	186, // 187: tavolo.event.v1.Event.visit_withdrawn:type_name -> tavolo.event.v1.VisitWithdrawn
+	187, // 188: tavolo.event.v1.Event.minutes_adopted:type_name -> tavolo.event.v1.MinutesAdopted
+	188, // 189: tavolo.event.v1.Event.initiative_ended:type_name -> tavolo.event.v1.InitiativeEnded
+	189, // 190: tavolo.event.v1.Event.initiative_reopened:type_name -> tavolo.event.v1.InitiativeReopened
+	190, // 191: tavolo.event.v1.Event.membership_ended:type_name -> tavolo.event.v1.MembershipEnded
+	191, // 192: tavolo.event.v1.Event.membership_resumed:type_name -> tavolo.event.v1.MembershipResumed
+	192, // 193: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
+	193, // 194: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
+	194, // 195: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
+	91,  // 196: tavolo.event.v1.ActCarriedOver.act:type_name -> tavolo.event.v1.ActRecorded
+	2,   // 197: tavolo.event.v1.ActCarriedOver.actor:type_name -> tavolo.event.v1.Actor
+	198, // [198:198] is the sub-list for method output_type
+	198, // [198:198] is the sub-list for method input_type
+	198, // [198:198] is the sub-list for extension type_name
+	198, // [198:198] is the sub-list for extension extendee
+	0,   // [0:198] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_commit_proto_init() }

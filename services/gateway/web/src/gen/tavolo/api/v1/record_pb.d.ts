@@ -2764,6 +2764,14 @@ export declare type DecisionViewJson = {
   ballots?: BallotCastJson[];
 
   /**
+   * Only while voting is open: how often an open ballot or advice has replaced an earlier one. When it grows, the
+   * response of GetOwnBallots may have changed.
+   *
+   * @generated from field: uint32 replaced_ballots = 3700;
+   */
+  replacedBallots?: number;
+
+  /**
    * Advice of the participants who were asked for it.
    *
    * @generated from field: repeated tavolo.event.v1.AdviceGiven advice = 8;

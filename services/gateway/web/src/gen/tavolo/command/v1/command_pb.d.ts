@@ -100,6 +100,14 @@ export declare type CommandJson = {
   writtenByStandIn?: boolean;
 
   /**
+   * Only for a ballot or advice: how many milliseconds it waited on its device. It is refused if the voter's recorded
+   * choice was made during that time. Only the gateway sets it.
+   *
+   * @generated from field: uint64 waited_ms = 3700;
+   */
+  waitedMs?: string;
+
+  /**
    * The constituencies that these members had at the session, in place of today's. Only an import sets it.
    *
    * @generated from field: repeated tavolo.event.v1.AddedSide sides_then = 1530;

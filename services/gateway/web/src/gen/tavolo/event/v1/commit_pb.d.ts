@@ -190,6 +190,14 @@ export declare type EventJson = {
   afterReopening?: boolean;
 
   /**
+   * Only for a ballot or advice that waited on its device: when the voter chose. Unset: at occurred_at. It decides only
+   * which of her choices is the later one.
+   *
+   * @generated from field: google.protobuf.Timestamp chosen_at = 3700;
+   */
+  chosenAt?: TimestampJson;
+
+  /**
    * A workspace was created.
    *
    * @generated from field: tavolo.event.v1.WorkspaceFounded workspace_founded = 10;
