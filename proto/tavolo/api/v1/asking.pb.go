@@ -296,8 +296,13 @@ type QuestionnaireView struct {
 	// When facilitators requested a reminder, the oldest first.
 	RemindedAt []*timestamppb.Timestamp `protobuf:"bytes,75,rep,name=reminded_at,json=remindedAt,proto3" json:"reminded_at,omitempty"`
 	// Number of people with an answer that the result leaves out, because fewer than five answered that question
-	// without a code on paper.
-	LeftOut       uint32 `protobuf:"varint,115,opt,name=left_out,json=leftOut,proto3" json:"left_out,omitempty"`
+	// without a code on paper. Only in a questionnaire that takes both ways (see AnswerWay).
+	LeftOut uint32 `protobuf:"varint,115,opt,name=left_out,json=leftOut,proto3" json:"left_out,omitempty"`
+	// How people answer without names.
+	Way v1.AnswerWay `protobuf:"varint,2100,opt,name=way,proto3,enum=tavolo.event.v1.AnswerWay" json:"way,omitempty"`
+	// Closing now would give a result for each question that all respondents answered. Only for facilitators, while a
+	// questionnaire without names is open. Absent: unknown.
+	EnoughAnswers *bool `protobuf:"varint,2101,opt,name=enough_answers,json=enoughAnswers,proto3,oneof" json:"enough_answers,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -582,6 +587,20 @@ func (x *QuestionnaireView) GetLeftOut() uint32 {
 		return x.LeftOut
 	}
 	return 0
+}
+
+func (x *QuestionnaireView) GetWay() v1.AnswerWay {
+	if x != nil {
+		return x.Way
+	}
+	return v1.AnswerWay(0)
+}
+
+func (x *QuestionnaireView) GetEnoughAnswers() bool {
+	if x != nil && x.EnoughAnswers != nil {
+		return *x.EnoughAnswers
+	}
+	return false
 }
 
 // RecipientView is a person or an organisation who can answer.
@@ -1852,7 +1871,7 @@ const file_tavolo_api_v1_asking_proto_rawDesc = "" +
 	"respondent\x12 \n" +
 	"\vparticipant\x18\x06 \x01(\tR\vparticipant\"f\n" +
 	"\x1aListQuestionnairesResponse\x12H\n" +
-	"\x0equestionnaires\x18\x01 \x03(\v2 .tavolo.api.v1.QuestionnaireViewR\x0equestionnaires\"\xa2\v\n" +
+	"\x0equestionnaires\x18\x01 \x03(\v2 .tavolo.api.v1.QuestionnaireViewR\x0equestionnaires\"\x91\f\n" +
 	"\x11QuestionnaireView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
 	"\x05title\x18\x02 \x01(\tR\x05title\x127\n" +
@@ -1894,7 +1913,10 @@ const file_tavolo_api_v1_asking_proto_rawDesc = "" +
 	"\breply_to\x18J \x01(\tR\areplyTo\x12;\n" +
 	"\vreminded_at\x18K \x03(\v2\x1a.google.protobuf.TimestampR\n" +
 	"remindedAt\x12\x19\n" +
-	"\bleft_out\x18s \x01(\rR\aleftOut\"\xa3\x02\n" +
+	"\bleft_out\x18s \x01(\rR\aleftOut\x12-\n" +
+	"\x03way\x18\xb4\x10 \x01(\x0e2\x1a.tavolo.event.v1.AnswerWayR\x03way\x12+\n" +
+	"\x0eenough_answers\x18\xb5\x10 \x01(\bH\x00R\renoughAnswers\x88\x01\x01B\x11\n" +
+	"\x0f_enough_answers\"\xa3\x02\n" +
 	"\rRecipientView\x12\x1e\n" +
 	"\n" +
 	"respondent\x18\x01 \x01(\tR\n" +
@@ -2065,30 +2087,31 @@ var file_tavolo_api_v1_asking_proto_goTypes = []any{
 	(*v1.ConstituencyCount)(nil),       // 24: tavolo.event.v1.ConstituencyCount
 	(*v1.RoleCount)(nil),               // 25: tavolo.event.v1.RoleCount
 	(*v1.AreaTurnout)(nil),             // 26: tavolo.event.v1.AreaTurnout
-	(v1.QuestionKind)(0),               // 27: tavolo.event.v1.QuestionKind
-	(v1.AnswerTelling)(0),              // 28: tavolo.event.v1.AnswerTelling
-	(*v1.ConstituencyResult)(nil),      // 29: tavolo.event.v1.ConstituencyResult
-	(*ThemesView)(nil),                 // 30: tavolo.api.v1.ThemesView
-	(v1.CountBound)(0),                 // 31: tavolo.event.v1.CountBound
-	(v1.AnswerReply)(0),                // 32: tavolo.event.v1.AnswerReply
-	(*v1.InfluencePeriodClosed)(nil),   // 33: tavolo.event.v1.InfluencePeriodClosed
-	(*v11.SecretAnswer)(nil),           // 34: tavolo.command.v1.SecretAnswer
-	(*v11.OpenQuestionnaire)(nil),      // 35: tavolo.command.v1.OpenQuestionnaire
-	(*v11.SubmitAnswers)(nil),          // 36: tavolo.command.v1.SubmitAnswers
-	(*v11.SubmitSecretAnswers)(nil),    // 37: tavolo.command.v1.SubmitSecretAnswers
-	(*v11.CloseQuestionnaire)(nil),     // 38: tavolo.command.v1.CloseQuestionnaire
-	(*v11.CancelQuestionnaire)(nil),    // 39: tavolo.command.v1.CancelQuestionnaire
-	(*v11.PublishReply)(nil),           // 40: tavolo.command.v1.PublishReply
-	(*v11.DeleteAnswerText)(nil),       // 41: tavolo.command.v1.DeleteAnswerText
-	(*v11.ForgetAnswers)(nil),          // 42: tavolo.command.v1.ForgetAnswers
-	(*v11.AddRecipients)(nil),          // 43: tavolo.command.v1.AddRecipients
-	(*v11.MoveClosingTime)(nil),        // 44: tavolo.command.v1.MoveClosingTime
-	(*v11.CorrectWording)(nil),         // 45: tavolo.command.v1.CorrectWording
-	(*v11.RemindRespondents)(nil),      // 46: tavolo.command.v1.RemindRespondents
-	(*v11.OpenInfluencePeriod)(nil),    // 47: tavolo.command.v1.OpenInfluencePeriod
-	(*v11.SwitchInfluence)(nil),        // 48: tavolo.command.v1.SwitchInfluence
-	(*v11.SubmitInfluence)(nil),        // 49: tavolo.command.v1.SubmitInfluence
-	(*v11.Receipt)(nil),                // 50: tavolo.command.v1.Receipt
+	(v1.AnswerWay)(0),                  // 27: tavolo.event.v1.AnswerWay
+	(v1.QuestionKind)(0),               // 28: tavolo.event.v1.QuestionKind
+	(v1.AnswerTelling)(0),              // 29: tavolo.event.v1.AnswerTelling
+	(*v1.ConstituencyResult)(nil),      // 30: tavolo.event.v1.ConstituencyResult
+	(*ThemesView)(nil),                 // 31: tavolo.api.v1.ThemesView
+	(v1.CountBound)(0),                 // 32: tavolo.event.v1.CountBound
+	(v1.AnswerReply)(0),                // 33: tavolo.event.v1.AnswerReply
+	(*v1.InfluencePeriodClosed)(nil),   // 34: tavolo.event.v1.InfluencePeriodClosed
+	(*v11.SecretAnswer)(nil),           // 35: tavolo.command.v1.SecretAnswer
+	(*v11.OpenQuestionnaire)(nil),      // 36: tavolo.command.v1.OpenQuestionnaire
+	(*v11.SubmitAnswers)(nil),          // 37: tavolo.command.v1.SubmitAnswers
+	(*v11.SubmitSecretAnswers)(nil),    // 38: tavolo.command.v1.SubmitSecretAnswers
+	(*v11.CloseQuestionnaire)(nil),     // 39: tavolo.command.v1.CloseQuestionnaire
+	(*v11.CancelQuestionnaire)(nil),    // 40: tavolo.command.v1.CancelQuestionnaire
+	(*v11.PublishReply)(nil),           // 41: tavolo.command.v1.PublishReply
+	(*v11.DeleteAnswerText)(nil),       // 42: tavolo.command.v1.DeleteAnswerText
+	(*v11.ForgetAnswers)(nil),          // 43: tavolo.command.v1.ForgetAnswers
+	(*v11.AddRecipients)(nil),          // 44: tavolo.command.v1.AddRecipients
+	(*v11.MoveClosingTime)(nil),        // 45: tavolo.command.v1.MoveClosingTime
+	(*v11.CorrectWording)(nil),         // 46: tavolo.command.v1.CorrectWording
+	(*v11.RemindRespondents)(nil),      // 47: tavolo.command.v1.RemindRespondents
+	(*v11.OpenInfluencePeriod)(nil),    // 48: tavolo.command.v1.OpenInfluencePeriod
+	(*v11.SwitchInfluence)(nil),        // 49: tavolo.command.v1.SwitchInfluence
+	(*v11.SubmitInfluence)(nil),        // 50: tavolo.command.v1.SubmitInfluence
+	(*v11.Receipt)(nil),                // 51: tavolo.command.v1.Receipt
 }
 var file_tavolo_api_v1_asking_proto_depIdxs = []int32{
 	3,  // 0: tavolo.api.v1.ListQuestionnairesResponse.questionnaires:type_name -> tavolo.api.v1.QuestionnaireView
@@ -2106,67 +2129,68 @@ var file_tavolo_api_v1_asking_proto_depIdxs = []int32{
 	25, // 12: tavolo.api.v1.QuestionnaireView.roles:type_name -> tavolo.event.v1.RoleCount
 	26, // 13: tavolo.api.v1.QuestionnaireView.areas:type_name -> tavolo.event.v1.AreaTurnout
 	22, // 14: tavolo.api.v1.QuestionnaireView.reminded_at:type_name -> google.protobuf.Timestamp
-	27, // 15: tavolo.api.v1.QuestionView.kind:type_name -> tavolo.event.v1.QuestionKind
-	7,  // 16: tavolo.api.v1.QuestionView.options:type_name -> tavolo.api.v1.OptionResult
-	28, // 17: tavolo.api.v1.QuestionView.telling:type_name -> tavolo.event.v1.AnswerTelling
-	29, // 18: tavolo.api.v1.QuestionView.constituencies:type_name -> tavolo.event.v1.ConstituencyResult
-	30, // 19: tavolo.api.v1.QuestionView.themes:type_name -> tavolo.api.v1.ThemesView
-	6,  // 20: tavolo.api.v1.QuestionView.corrections:type_name -> tavolo.api.v1.WordingCorrection
-	22, // 21: tavolo.api.v1.WordingCorrection.at:type_name -> google.protobuf.Timestamp
-	31, // 22: tavolo.api.v1.OptionResult.bound:type_name -> tavolo.event.v1.CountBound
-	32, // 23: tavolo.api.v1.ReplyView.reply:type_name -> tavolo.event.v1.AnswerReply
-	22, // 24: tavolo.api.v1.ReplyView.at:type_name -> google.protobuf.Timestamp
-	22, // 25: tavolo.api.v1.MeetingInfluence.asks_until:type_name -> google.protobuf.Timestamp
-	13, // 26: tavolo.api.v1.ListInfluenceResponse.periods:type_name -> tavolo.api.v1.InfluencePeriodView
-	22, // 27: tavolo.api.v1.InfluencePeriodView.opened_at:type_name -> google.protobuf.Timestamp
-	22, // 28: tavolo.api.v1.InfluencePeriodView.closes_at:type_name -> google.protobuf.Timestamp
-	33, // 29: tavolo.api.v1.InfluencePeriodView.result:type_name -> tavolo.event.v1.InfluencePeriodClosed
-	16, // 30: tavolo.api.v1.AwaitedAnswersResponse.questionnaires:type_name -> tavolo.api.v1.AwaitedAnswers
-	22, // 31: tavolo.api.v1.AwaitedAnswers.opened_at:type_name -> google.protobuf.Timestamp
-	22, // 32: tavolo.api.v1.AwaitedAnswers.closes_at:type_name -> google.protobuf.Timestamp
-	22, // 33: tavolo.api.v1.AwaitedAnswers.reminded_at:type_name -> google.protobuf.Timestamp
-	34, // 34: tavolo.api.v1.OwnAnswersResponse.answers:type_name -> tavolo.command.v1.SecretAnswer
-	35, // 35: tavolo.api.v1.QuestionnaireService.OpenQuestionnaire:input_type -> tavolo.command.v1.OpenQuestionnaire
-	36, // 36: tavolo.api.v1.QuestionnaireService.SubmitAnswers:input_type -> tavolo.command.v1.SubmitAnswers
-	37, // 37: tavolo.api.v1.QuestionnaireService.SubmitSecretAnswers:input_type -> tavolo.command.v1.SubmitSecretAnswers
-	38, // 38: tavolo.api.v1.QuestionnaireService.CloseQuestionnaire:input_type -> tavolo.command.v1.CloseQuestionnaire
-	39, // 39: tavolo.api.v1.QuestionnaireService.CancelQuestionnaire:input_type -> tavolo.command.v1.CancelQuestionnaire
-	40, // 40: tavolo.api.v1.QuestionnaireService.PublishReply:input_type -> tavolo.command.v1.PublishReply
-	41, // 41: tavolo.api.v1.QuestionnaireService.DeleteAnswerText:input_type -> tavolo.command.v1.DeleteAnswerText
-	42, // 42: tavolo.api.v1.QuestionnaireService.ForgetAnswers:input_type -> tavolo.command.v1.ForgetAnswers
-	43, // 43: tavolo.api.v1.QuestionnaireService.AddRecipients:input_type -> tavolo.command.v1.AddRecipients
-	44, // 44: tavolo.api.v1.QuestionnaireService.MoveClosingTime:input_type -> tavolo.command.v1.MoveClosingTime
-	45, // 45: tavolo.api.v1.QuestionnaireService.CorrectWording:input_type -> tavolo.command.v1.CorrectWording
-	46, // 46: tavolo.api.v1.QuestionnaireService.RemindRespondents:input_type -> tavolo.command.v1.RemindRespondents
-	47, // 47: tavolo.api.v1.QuestionnaireService.OpenInfluencePeriod:input_type -> tavolo.command.v1.OpenInfluencePeriod
-	48, // 48: tavolo.api.v1.QuestionnaireService.SwitchInfluence:input_type -> tavolo.command.v1.SwitchInfluence
-	49, // 49: tavolo.api.v1.QuestionnaireService.SubmitInfluence:input_type -> tavolo.command.v1.SubmitInfluence
-	9,  // 50: tavolo.api.v1.QuestionnaireService.GetMeetingInfluence:input_type -> tavolo.api.v1.GetMeetingInfluenceRequest
-	11, // 51: tavolo.api.v1.QuestionnaireService.ListInfluence:input_type -> tavolo.api.v1.ListInfluenceRequest
-	1,  // 52: tavolo.api.v1.QuestionnaireService.ListQuestionnaires:input_type -> tavolo.api.v1.ListQuestionnairesRequest
-	50, // 53: tavolo.api.v1.QuestionnaireService.OpenQuestionnaire:output_type -> tavolo.command.v1.Receipt
-	50, // 54: tavolo.api.v1.QuestionnaireService.SubmitAnswers:output_type -> tavolo.command.v1.Receipt
-	50, // 55: tavolo.api.v1.QuestionnaireService.SubmitSecretAnswers:output_type -> tavolo.command.v1.Receipt
-	50, // 56: tavolo.api.v1.QuestionnaireService.CloseQuestionnaire:output_type -> tavolo.command.v1.Receipt
-	50, // 57: tavolo.api.v1.QuestionnaireService.CancelQuestionnaire:output_type -> tavolo.command.v1.Receipt
-	50, // 58: tavolo.api.v1.QuestionnaireService.PublishReply:output_type -> tavolo.command.v1.Receipt
-	50, // 59: tavolo.api.v1.QuestionnaireService.DeleteAnswerText:output_type -> tavolo.command.v1.Receipt
-	50, // 60: tavolo.api.v1.QuestionnaireService.ForgetAnswers:output_type -> tavolo.command.v1.Receipt
-	50, // 61: tavolo.api.v1.QuestionnaireService.AddRecipients:output_type -> tavolo.command.v1.Receipt
-	50, // 62: tavolo.api.v1.QuestionnaireService.MoveClosingTime:output_type -> tavolo.command.v1.Receipt
-	50, // 63: tavolo.api.v1.QuestionnaireService.CorrectWording:output_type -> tavolo.command.v1.Receipt
-	50, // 64: tavolo.api.v1.QuestionnaireService.RemindRespondents:output_type -> tavolo.command.v1.Receipt
-	50, // 65: tavolo.api.v1.QuestionnaireService.OpenInfluencePeriod:output_type -> tavolo.command.v1.Receipt
-	50, // 66: tavolo.api.v1.QuestionnaireService.SwitchInfluence:output_type -> tavolo.command.v1.Receipt
-	50, // 67: tavolo.api.v1.QuestionnaireService.SubmitInfluence:output_type -> tavolo.command.v1.Receipt
-	10, // 68: tavolo.api.v1.QuestionnaireService.GetMeetingInfluence:output_type -> tavolo.api.v1.MeetingInfluence
-	12, // 69: tavolo.api.v1.QuestionnaireService.ListInfluence:output_type -> tavolo.api.v1.ListInfluenceResponse
-	2,  // 70: tavolo.api.v1.QuestionnaireService.ListQuestionnaires:output_type -> tavolo.api.v1.ListQuestionnairesResponse
-	53, // [53:71] is the sub-list for method output_type
-	35, // [35:53] is the sub-list for method input_type
-	35, // [35:35] is the sub-list for extension type_name
-	35, // [35:35] is the sub-list for extension extendee
-	0,  // [0:35] is the sub-list for field type_name
+	27, // 15: tavolo.api.v1.QuestionnaireView.way:type_name -> tavolo.event.v1.AnswerWay
+	28, // 16: tavolo.api.v1.QuestionView.kind:type_name -> tavolo.event.v1.QuestionKind
+	7,  // 17: tavolo.api.v1.QuestionView.options:type_name -> tavolo.api.v1.OptionResult
+	29, // 18: tavolo.api.v1.QuestionView.telling:type_name -> tavolo.event.v1.AnswerTelling
+	30, // 19: tavolo.api.v1.QuestionView.constituencies:type_name -> tavolo.event.v1.ConstituencyResult
+	31, // 20: tavolo.api.v1.QuestionView.themes:type_name -> tavolo.api.v1.ThemesView
+	6,  // 21: tavolo.api.v1.QuestionView.corrections:type_name -> tavolo.api.v1.WordingCorrection
+	22, // 22: tavolo.api.v1.WordingCorrection.at:type_name -> google.protobuf.Timestamp
+	32, // 23: tavolo.api.v1.OptionResult.bound:type_name -> tavolo.event.v1.CountBound
+	33, // 24: tavolo.api.v1.ReplyView.reply:type_name -> tavolo.event.v1.AnswerReply
+	22, // 25: tavolo.api.v1.ReplyView.at:type_name -> google.protobuf.Timestamp
+	22, // 26: tavolo.api.v1.MeetingInfluence.asks_until:type_name -> google.protobuf.Timestamp
+	13, // 27: tavolo.api.v1.ListInfluenceResponse.periods:type_name -> tavolo.api.v1.InfluencePeriodView
+	22, // 28: tavolo.api.v1.InfluencePeriodView.opened_at:type_name -> google.protobuf.Timestamp
+	22, // 29: tavolo.api.v1.InfluencePeriodView.closes_at:type_name -> google.protobuf.Timestamp
+	34, // 30: tavolo.api.v1.InfluencePeriodView.result:type_name -> tavolo.event.v1.InfluencePeriodClosed
+	16, // 31: tavolo.api.v1.AwaitedAnswersResponse.questionnaires:type_name -> tavolo.api.v1.AwaitedAnswers
+	22, // 32: tavolo.api.v1.AwaitedAnswers.opened_at:type_name -> google.protobuf.Timestamp
+	22, // 33: tavolo.api.v1.AwaitedAnswers.closes_at:type_name -> google.protobuf.Timestamp
+	22, // 34: tavolo.api.v1.AwaitedAnswers.reminded_at:type_name -> google.protobuf.Timestamp
+	35, // 35: tavolo.api.v1.OwnAnswersResponse.answers:type_name -> tavolo.command.v1.SecretAnswer
+	36, // 36: tavolo.api.v1.QuestionnaireService.OpenQuestionnaire:input_type -> tavolo.command.v1.OpenQuestionnaire
+	37, // 37: tavolo.api.v1.QuestionnaireService.SubmitAnswers:input_type -> tavolo.command.v1.SubmitAnswers
+	38, // 38: tavolo.api.v1.QuestionnaireService.SubmitSecretAnswers:input_type -> tavolo.command.v1.SubmitSecretAnswers
+	39, // 39: tavolo.api.v1.QuestionnaireService.CloseQuestionnaire:input_type -> tavolo.command.v1.CloseQuestionnaire
+	40, // 40: tavolo.api.v1.QuestionnaireService.CancelQuestionnaire:input_type -> tavolo.command.v1.CancelQuestionnaire
+	41, // 41: tavolo.api.v1.QuestionnaireService.PublishReply:input_type -> tavolo.command.v1.PublishReply
+	42, // 42: tavolo.api.v1.QuestionnaireService.DeleteAnswerText:input_type -> tavolo.command.v1.DeleteAnswerText
+	43, // 43: tavolo.api.v1.QuestionnaireService.ForgetAnswers:input_type -> tavolo.command.v1.ForgetAnswers
+	44, // 44: tavolo.api.v1.QuestionnaireService.AddRecipients:input_type -> tavolo.command.v1.AddRecipients
+	45, // 45: tavolo.api.v1.QuestionnaireService.MoveClosingTime:input_type -> tavolo.command.v1.MoveClosingTime
+	46, // 46: tavolo.api.v1.QuestionnaireService.CorrectWording:input_type -> tavolo.command.v1.CorrectWording
+	47, // 47: tavolo.api.v1.QuestionnaireService.RemindRespondents:input_type -> tavolo.command.v1.RemindRespondents
+	48, // 48: tavolo.api.v1.QuestionnaireService.OpenInfluencePeriod:input_type -> tavolo.command.v1.OpenInfluencePeriod
+	49, // 49: tavolo.api.v1.QuestionnaireService.SwitchInfluence:input_type -> tavolo.command.v1.SwitchInfluence
+	50, // 50: tavolo.api.v1.QuestionnaireService.SubmitInfluence:input_type -> tavolo.command.v1.SubmitInfluence
+	9,  // 51: tavolo.api.v1.QuestionnaireService.GetMeetingInfluence:input_type -> tavolo.api.v1.GetMeetingInfluenceRequest
+	11, // 52: tavolo.api.v1.QuestionnaireService.ListInfluence:input_type -> tavolo.api.v1.ListInfluenceRequest
+	1,  // 53: tavolo.api.v1.QuestionnaireService.ListQuestionnaires:input_type -> tavolo.api.v1.ListQuestionnairesRequest
+	51, // 54: tavolo.api.v1.QuestionnaireService.OpenQuestionnaire:output_type -> tavolo.command.v1.Receipt
+	51, // 55: tavolo.api.v1.QuestionnaireService.SubmitAnswers:output_type -> tavolo.command.v1.Receipt
+	51, // 56: tavolo.api.v1.QuestionnaireService.SubmitSecretAnswers:output_type -> tavolo.command.v1.Receipt
+	51, // 57: tavolo.api.v1.QuestionnaireService.CloseQuestionnaire:output_type -> tavolo.command.v1.Receipt
+	51, // 58: tavolo.api.v1.QuestionnaireService.CancelQuestionnaire:output_type -> tavolo.command.v1.Receipt
+	51, // 59: tavolo.api.v1.QuestionnaireService.PublishReply:output_type -> tavolo.command.v1.Receipt
+	51, // 60: tavolo.api.v1.QuestionnaireService.DeleteAnswerText:output_type -> tavolo.command.v1.Receipt
+	51, // 61: tavolo.api.v1.QuestionnaireService.ForgetAnswers:output_type -> tavolo.command.v1.Receipt
+	51, // 62: tavolo.api.v1.QuestionnaireService.AddRecipients:output_type -> tavolo.command.v1.Receipt
+	51, // 63: tavolo.api.v1.QuestionnaireService.MoveClosingTime:output_type -> tavolo.command.v1.Receipt
+	51, // 64: tavolo.api.v1.QuestionnaireService.CorrectWording:output_type -> tavolo.command.v1.Receipt
+	51, // 65: tavolo.api.v1.QuestionnaireService.RemindRespondents:output_type -> tavolo.command.v1.Receipt
+	51, // 66: tavolo.api.v1.QuestionnaireService.OpenInfluencePeriod:output_type -> tavolo.command.v1.Receipt
+	51, // 67: tavolo.api.v1.QuestionnaireService.SwitchInfluence:output_type -> tavolo.command.v1.Receipt
+	51, // 68: tavolo.api.v1.QuestionnaireService.SubmitInfluence:output_type -> tavolo.command.v1.Receipt
+	10, // 69: tavolo.api.v1.QuestionnaireService.GetMeetingInfluence:output_type -> tavolo.api.v1.MeetingInfluence
+	12, // 70: tavolo.api.v1.QuestionnaireService.ListInfluence:output_type -> tavolo.api.v1.ListInfluenceResponse
+	2,  // 71: tavolo.api.v1.QuestionnaireService.ListQuestionnaires:output_type -> tavolo.api.v1.ListQuestionnairesResponse
+	54, // [54:72] is the sub-list for method output_type
+	36, // [36:54] is the sub-list for method input_type
+	36, // [36:36] is the sub-list for extension type_name
+	36, // [36:36] is the sub-list for extension extendee
+	0,  // [0:36] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_asking_proto_init() }
@@ -2176,6 +2200,7 @@ func file_tavolo_api_v1_asking_proto_init() {
 	}
 	file_tavolo_api_v1_access_proto_init()
 	file_tavolo_api_v1_themes_proto_init()
+	file_tavolo_api_v1_asking_proto_msgTypes[2].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

@@ -4429,7 +4429,10 @@ type ItemSource struct {
 	// What minutes state about a source that was not held in Tavolo. Only in ItemView.sources.
 	Stated *QuestionnaireView `protobuf:"bytes,7,opt,name=stated,proto3" json:"stated,omitempty"`
 	// Only in DecisionView.sources: number of people asked. 0: unknown.
-	Asked         uint32 `protobuf:"varint,8,opt,name=asked,proto3" json:"asked,omitempty"`
+	Asked uint32 `protobuf:"varint,8,opt,name=asked,proto3" json:"asked,omitempty"`
+	// Only in a SessionView, for an open questionnaire without names: closing it now would give no result, because too
+	// few have answered.
+	TooFewAnswers bool `protobuf:"varint,2100,opt,name=too_few_answers,json=tooFewAnswers,proto3" json:"too_few_answers,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4518,6 +4521,13 @@ func (x *ItemSource) GetAsked() uint32 {
 		return x.Asked
 	}
 	return 0
+}
+
+func (x *ItemSource) GetTooFewAnswers() bool {
+	if x != nil {
+		return x.TooFewAnswers
+	}
+	return false
 }
 
 // ReceivedReply says that a participant's advice or proposal got a reply.
@@ -11035,7 +11045,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\rTabledPassage\x12$\n" +
 	"\rjointdocument\x18\x01 \x01(\tR\rjointdocument\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\rR\x06number\x12\x12\n" +
-	"\x04text\x18\x03 \x01(\tR\x04text\"\x83\x02\n" +
+	"\x04text\x18\x03 \x01(\tR\x04text\"\xac\x02\n" +
 	"\n" +
 	"ItemSource\x12$\n" +
 	"\rquestionnaire\x18\x01 \x01(\tR\rquestionnaire\x12\x14\n" +
@@ -11046,7 +11056,8 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\vfocus_group\x18\x06 \x01(\bR\n" +
 	"focusGroup\x128\n" +
 	"\x06stated\x18\a \x01(\v2 .tavolo.api.v1.QuestionnaireViewR\x06stated\x12\x14\n" +
-	"\x05asked\x18\b \x01(\rR\x05asked\"]\n" +
+	"\x05asked\x18\b \x01(\rR\x05asked\x12'\n" +
+	"\x0ftoo_few_answers\x18\xb4\x10 \x01(\bR\rtooFewAnswers\"]\n" +
 	"\rReceivedReply\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12*\n" +
 	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\x85\x05\n" +

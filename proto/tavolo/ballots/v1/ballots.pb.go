@@ -146,7 +146,9 @@ type TurnoutResponse struct {
 	// Number of ballots.
 	Ballots uint32 `protobuf:"varint,1,opt,name=ballots,proto3" json:"ballots,omitempty"`
 	// Receipts in the order of the request. Empty string: that voter has no ballot.
-	Receipts      []string `protobuf:"bytes,2,rep,name=receipts,proto3" json:"receipts,omitempty"`
+	Receipts []string `protobuf:"bytes,2,rep,name=receipts,proto3" json:"receipts,omitempty"`
+	// Only for a questionnaire: enough people have answered for a result.
+	Enough        bool `protobuf:"varint,2100,opt,name=enough,proto3" json:"enough,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -193,6 +195,13 @@ func (x *TurnoutResponse) GetReceipts() []string {
 		return x.Receipts
 	}
 	return nil
+}
+
+func (x *TurnoutResponse) GetEnough() bool {
+	if x != nil {
+		return x.Enough
+	}
+	return false
 }
 
 // CodeRequest asks which questionnaire a code on paper is for.
@@ -509,10 +518,11 @@ const file_tavolo_ballots_v1_ballots_proto_rawDesc = "" +
 	"\x0eTurnoutRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\"\n" +
-	"\fparticipants\x18\x03 \x03(\tR\fparticipants\"G\n" +
+	"\fparticipants\x18\x03 \x03(\tR\fparticipants\"`\n" +
 	"\x0fTurnoutResponse\x12\x18\n" +
 	"\aballots\x18\x01 \x01(\rR\aballots\x12\x1a\n" +
-	"\breceipts\x18\x02 \x03(\tR\breceipts\"!\n" +
+	"\breceipts\x18\x02 \x03(\tR\breceipts\x12\x17\n" +
+	"\x06enough\x18\xb4\x10 \x01(\bR\x06enough\"!\n" +
 	"\vCodeRequest\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\fR\x04code\"v\n" +
 	"\fCodeResponse\x12\x1c\n" +

@@ -59,7 +59,10 @@ type OpenQuestionnaire struct {
 	// Why they ask. Optional.
 	Purpose *Text `protobuf:"bytes,15,opt,name=purpose,proto3" json:"purpose,omitempty"`
 	// E-mail address for replies to the invitation. Optional.
-	ReplyTo       *Text `protobuf:"bytes,16,opt,name=reply_to,json=replyTo,proto3" json:"reply_to,omitempty"`
+	ReplyTo *Text `protobuf:"bytes,16,opt,name=reply_to,json=replyTo,proto3" json:"reply_to,omitempty"`
+	// Without names, every respondent answers with a code that a facilitator prints, and none by signing in. False: all
+	// sign in, and no code can be printed. Recipients outside the group cannot sign in, so they imply it.
+	WithCodes     bool `protobuf:"varint,2100,opt,name=with_codes,json=withCodes,proto3" json:"with_codes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -204,6 +207,13 @@ func (x *OpenQuestionnaire) GetReplyTo() *Text {
 		return x.ReplyTo
 	}
 	return nil
+}
+
+func (x *OpenQuestionnaire) GetWithCodes() bool {
+	if x != nil {
+		return x.WithCodes
+	}
+	return false
 }
 
 // NewRecipients are people or organisations who can answer.
@@ -1219,7 +1229,7 @@ type DrawnAnswers struct {
 	// Organisations that answered, by area.
 	Areas []*v1.AreaTurnout `protobuf:"bytes,20,rep,name=areas,proto3" json:"areas,omitempty"`
 	// Number of people with an answer that the result leaves out, because fewer than five answered that question
-	// without a code on paper.
+	// without a code on paper. Only in a questionnaire that takes both ways (see AnswerWay).
 	LeftOut       uint32 `protobuf:"varint,115,opt,name=left_out,json=leftOut,proto3" json:"left_out,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2019,7 +2029,7 @@ var File_tavolo_command_v1_questionnaire_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_questionnaire_proto_rawDesc = "" +
 	"\n" +
-	"%tavolo/command/v1/questionnaire.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ctavolo/command/v1/text.proto\x1a#tavolo/event/v1/questionnaire.proto\"\x80\x06\n" +
+	"%tavolo/command/v1/questionnaire.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ctavolo/command/v1/text.proto\x1a#tavolo/event/v1/questionnaire.proto\"\xa0\x06\n" +
 	"\x11OpenQuestionnaire\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12$\n" +
 	"\rquestionnaire\x18\x02 \x01(\tR\rquestionnaire\x12-\n" +
@@ -2039,7 +2049,9 @@ const file_tavolo_command_v1_questionnaire_proto_rawDesc = "" +
 	"recipients\x12/\n" +
 	"\x06sender\x18\x0e \x01(\v2\x17.tavolo.command.v1.TextR\x06sender\x121\n" +
 	"\apurpose\x18\x0f \x01(\v2\x17.tavolo.command.v1.TextR\apurpose\x122\n" +
-	"\breply_to\x18\x10 \x01(\v2\x17.tavolo.command.v1.TextR\areplyTo\"\x95\x01\n" +
+	"\breply_to\x18\x10 \x01(\v2\x17.tavolo.command.v1.TextR\areplyTo\x12\x1e\n" +
+	"\n" +
+	"with_codes\x18\xb4\x10 \x01(\bR\twithCodes\"\x95\x01\n" +
 	"\rNewRecipients\x12\"\n" +
 	"\fparticipants\x18\x01 \x03(\tR\fparticipants\x12\x16\n" +
 	"\x06people\x18\x02 \x01(\rR\x06people\x12H\n" +

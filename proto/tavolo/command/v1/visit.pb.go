@@ -11,6 +11,7 @@ package commandv1
 import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
+	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
 	reflect "reflect"
 	sync "sync"
 	v1 "tavolo/proto/tavolo/event/v1"
@@ -54,7 +55,10 @@ type RecordVisit struct {
 	// The server's operator gave the right.
 	RightGivenByOperator bool `protobuf:"varint,13,opt,name=right_given_by_operator,json=rightGivenByOperator,proto3" json:"right_given_by_operator,omitempty"`
 	// What they said is missing from the list of decisions. Absent: they were not asked.
-	Missing       *v1.MissingDecisions `protobuf:"bytes,14,opt,name=missing,proto3" json:"missing,omitempty"`
+	Missing *v1.MissingDecisions `protobuf:"bytes,14,opt,name=missing,proto3" json:"missing,omitempty"`
+	// When the list of decisions that they heard was made, at the latest on the day of the visit. The visit covers nothing
+	// that was recorded after that minute. Absent: nothing that was recorded after its day.
+	SheetMadeAt   *timestamppb.Timestamp `protobuf:"bytes,2100,opt,name=sheet_made_at,json=sheetMadeAt,proto3" json:"sheet_made_at,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -187,6 +191,13 @@ func (x *RecordVisit) GetMissing() *v1.MissingDecisions {
 	return nil
 }
 
+func (x *RecordVisit) GetSheetMadeAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.SheetMadeAt
+	}
+	return nil
+}
+
 // WithdrawVisit takes one of the caller's own visits back. Repeating it changes nothing.
 type WithdrawVisit struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -264,7 +275,7 @@ var File_tavolo_command_v1_visit_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_visit_proto_rawDesc = "" +
 	"\n" +
-	"\x1dtavolo/command/v1/visit.proto\x12\x11tavolo.command.v1\x1a\x1ctavolo/command/v1/text.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1btavolo/event/v1/visit.proto\"\x93\x05\n" +
+	"\x1dtavolo/command/v1/visit.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1btavolo/event/v1/visit.proto\"\xd4\x05\n" +
 	"\vRecordVisit\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -282,7 +293,8 @@ const file_tavolo_command_v1_visit_proto_rawDesc = "" +
 	"\x05giver\x18\v \x01(\tR\x05giver\x12H\n" +
 	"\x0eright_given_by\x18\f \x01(\v2\x17.tavolo.command.v1.TextB\t\xca\xf3\x18\x05giverR\frightGivenBy\x125\n" +
 	"\x17right_given_by_operator\x18\r \x01(\bR\x14rightGivenByOperator\x12;\n" +
-	"\amissing\x18\x0e \x01(\v2!.tavolo.event.v1.MissingDecisionsR\amissingB\x17\n" +
+	"\amissing\x18\x0e \x01(\v2!.tavolo.event.v1.MissingDecisionsR\amissing\x12?\n" +
+	"\rsheet_made_at\x18\xb4\x10 \x01(\v2\x1a.google.protobuf.TimestampR\vsheetMadeAtB\x17\n" +
 	"\x15_decided_without_them\"u\n" +
 	"\rWithdrawVisit\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
@@ -306,11 +318,12 @@ func file_tavolo_command_v1_visit_proto_rawDescGZIP() []byte {
 
 var file_tavolo_command_v1_visit_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
 var file_tavolo_command_v1_visit_proto_goTypes = []any{
-	(*RecordVisit)(nil),         // 0: tavolo.command.v1.RecordVisit
-	(*WithdrawVisit)(nil),       // 1: tavolo.command.v1.WithdrawVisit
-	(v1.Matter)(0),              // 2: tavolo.event.v1.Matter
-	(*Text)(nil),                // 3: tavolo.command.v1.Text
-	(*v1.MissingDecisions)(nil), // 4: tavolo.event.v1.MissingDecisions
+	(*RecordVisit)(nil),           // 0: tavolo.command.v1.RecordVisit
+	(*WithdrawVisit)(nil),         // 1: tavolo.command.v1.WithdrawVisit
+	(v1.Matter)(0),                // 2: tavolo.event.v1.Matter
+	(*Text)(nil),                  // 3: tavolo.command.v1.Text
+	(*v1.MissingDecisions)(nil),   // 4: tavolo.event.v1.MissingDecisions
+	(*timestamppb.Timestamp)(nil), // 5: google.protobuf.Timestamp
 }
 var file_tavolo_command_v1_visit_proto_depIdxs = []int32{
 	2, // 0: tavolo.command.v1.RecordVisit.confirmed:type_name -> tavolo.event.v1.Matter
@@ -319,11 +332,12 @@ var file_tavolo_command_v1_visit_proto_depIdxs = []int32{
 	3, // 3: tavolo.command.v1.RecordVisit.evaluator:type_name -> tavolo.command.v1.Text
 	3, // 4: tavolo.command.v1.RecordVisit.right_given_by:type_name -> tavolo.command.v1.Text
 	4, // 5: tavolo.command.v1.RecordVisit.missing:type_name -> tavolo.event.v1.MissingDecisions
-	6, // [6:6] is the sub-list for method output_type
-	6, // [6:6] is the sub-list for method input_type
-	6, // [6:6] is the sub-list for extension type_name
-	6, // [6:6] is the sub-list for extension extendee
-	0, // [0:6] is the sub-list for field type_name
+	5, // 6: tavolo.command.v1.RecordVisit.sheet_made_at:type_name -> google.protobuf.Timestamp
+	7, // [7:7] is the sub-list for method output_type
+	7, // [7:7] is the sub-list for method input_type
+	7, // [7:7] is the sub-list for extension type_name
+	7, // [7:7] is the sub-list for extension extendee
+	0, // [0:7] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_visit_proto_init() }

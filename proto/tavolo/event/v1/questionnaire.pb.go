@@ -212,6 +212,61 @@ func (Respondents) EnumDescriptor() ([]byte, []int) {
 	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{2}
 }
 
+// AnswerWay is how people answer a questionnaire without names. It has one way, because the person who prints codes
+// could use them, and so find the few other answers by subtraction.
+type AnswerWay int32
+
+const (
+	// The answers have names, or come through a link. Otherwise version 1.8.0 or an earlier one opened the questionnaire,
+	// which then takes both ways.
+	AnswerWay_ANSWER_WAY_UNSPECIFIED AnswerWay = 0
+	// Every respondent signs in.
+	AnswerWay_ANSWER_WAY_SIGNED_IN AnswerWay = 1
+	// Every respondent gets a code.
+	AnswerWay_ANSWER_WAY_CODES AnswerWay = 2
+)
+
+// Enum value maps for AnswerWay.
+var (
+	AnswerWay_name = map[int32]string{
+		0: "ANSWER_WAY_UNSPECIFIED",
+		1: "ANSWER_WAY_SIGNED_IN",
+		2: "ANSWER_WAY_CODES",
+	}
+	AnswerWay_value = map[string]int32{
+		"ANSWER_WAY_UNSPECIFIED": 0,
+		"ANSWER_WAY_SIGNED_IN":   1,
+		"ANSWER_WAY_CODES":       2,
+	}
+)
+
+func (x AnswerWay) Enum() *AnswerWay {
+	p := new(AnswerWay)
+	*p = x
+	return p
+}
+
+func (x AnswerWay) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (AnswerWay) Descriptor() protoreflect.EnumDescriptor {
+	return file_tavolo_event_v1_questionnaire_proto_enumTypes[3].Descriptor()
+}
+
+func (AnswerWay) Type() protoreflect.EnumType {
+	return &file_tavolo_event_v1_questionnaire_proto_enumTypes[3]
+}
+
+func (x AnswerWay) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use AnswerWay.Descriptor instead.
+func (AnswerWay) EnumDescriptor() ([]byte, []int) {
+	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{3}
+}
+
 // Breakdown is what the result says about constituencies.
 type Breakdown int32
 
@@ -249,11 +304,11 @@ func (x Breakdown) String() string {
 }
 
 func (Breakdown) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_questionnaire_proto_enumTypes[3].Descriptor()
+	return file_tavolo_event_v1_questionnaire_proto_enumTypes[4].Descriptor()
 }
 
 func (Breakdown) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_questionnaire_proto_enumTypes[3]
+	return &file_tavolo_event_v1_questionnaire_proto_enumTypes[4]
 }
 
 func (x Breakdown) Number() protoreflect.EnumNumber {
@@ -262,7 +317,7 @@ func (x Breakdown) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Breakdown.Descriptor instead.
 func (Breakdown) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{3}
+	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{4}
 }
 
 // AnswerTelling is how much the result of a question reveals.
@@ -306,11 +361,11 @@ func (x AnswerTelling) String() string {
 }
 
 func (AnswerTelling) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_questionnaire_proto_enumTypes[4].Descriptor()
+	return file_tavolo_event_v1_questionnaire_proto_enumTypes[5].Descriptor()
 }
 
 func (AnswerTelling) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_questionnaire_proto_enumTypes[4]
+	return &file_tavolo_event_v1_questionnaire_proto_enumTypes[5]
 }
 
 func (x AnswerTelling) Number() protoreflect.EnumNumber {
@@ -319,7 +374,7 @@ func (x AnswerTelling) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use AnswerTelling.Descriptor instead.
 func (AnswerTelling) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{4}
+	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{5}
 }
 
 // CountBound replaces a number that would expose respondents.
@@ -363,11 +418,11 @@ func (x CountBound) String() string {
 }
 
 func (CountBound) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_questionnaire_proto_enumTypes[5].Descriptor()
+	return file_tavolo_event_v1_questionnaire_proto_enumTypes[6].Descriptor()
 }
 
 func (CountBound) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_questionnaire_proto_enumTypes[5]
+	return &file_tavolo_event_v1_questionnaire_proto_enumTypes[6]
 }
 
 func (x CountBound) Number() protoreflect.EnumNumber {
@@ -376,7 +431,7 @@ func (x CountBound) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CountBound.Descriptor instead.
 func (CountBound) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{5}
+	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{6}
 }
 
 // AnswerReply is the group's short reply to the respondents.
@@ -420,11 +475,11 @@ func (x AnswerReply) String() string {
 }
 
 func (AnswerReply) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_questionnaire_proto_enumTypes[6].Descriptor()
+	return file_tavolo_event_v1_questionnaire_proto_enumTypes[7].Descriptor()
 }
 
 func (AnswerReply) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_questionnaire_proto_enumTypes[6]
+	return &file_tavolo_event_v1_questionnaire_proto_enumTypes[7]
 }
 
 func (x AnswerReply) Number() protoreflect.EnumNumber {
@@ -433,7 +488,7 @@ func (x AnswerReply) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use AnswerReply.Descriptor instead.
 func (AnswerReply) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{6}
+	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{7}
 }
 
 // QuestionnaireCreated names a questionnaire and the agenda item that it prepares.
@@ -1105,8 +1160,10 @@ type QuestionnaireOpened struct {
 	// At the close, each answer gets the role of service users that the record of its department proves. Only for
 	// organisations that answer without names.
 	EvidencedRoles bool `protobuf:"varint,8,opt,name=evidenced_roles,json=evidencedRoles,proto3" json:"evidenced_roles,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// How people answer without names.
+	Way           AnswerWay `protobuf:"varint,2100,opt,name=way,proto3,enum=tavolo.event.v1.AnswerWay" json:"way,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *QuestionnaireOpened) Reset() {
@@ -1193,6 +1250,13 @@ func (x *QuestionnaireOpened) GetEvidencedRoles() bool {
 		return x.EvidencedRoles
 	}
 	return false
+}
+
+func (x *QuestionnaireOpened) GetWay() AnswerWay {
+	if x != nil {
+		return x.Way
+	}
+	return AnswerWay_ANSWER_WAY_UNSPECIFIED
 }
 
 // ConstituencyCount is a number of people of one constituency.
@@ -1487,7 +1551,7 @@ type QuestionnaireClosed struct {
 	// Organisations that answered without names, by area. Empty if a restore left answers whose area is unknown.
 	Areas []*AreaTurnout `protobuf:"bytes,20,rep,name=areas,proto3" json:"areas,omitempty"`
 	// Number of people with an answer that the result leaves out, because fewer than five answered that question
-	// without a code on paper.
+	// without a code on paper. Only in a questionnaire that takes both ways (see AnswerWay).
 	LeftOut       uint32 `protobuf:"varint,115,opt,name=left_out,json=leftOut,proto3" json:"left_out,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2701,7 +2765,7 @@ const file_tavolo_event_v1_questionnaire_proto_rawDesc = "" +
 	"\bquestion\x18\x01 \x01(\tR\bquestion\x12\x16\n" +
 	"\x06option\x18\x02 \x01(\tR\x06option\x12+\n" +
 	"\x04text\x18\x03 \x01(\v2\x17.tavolo.event.v1.SealedR\x04text\"\x13\n" +
-	"\x11ReminderRequested\"\xba\x03\n" +
+	"\x11ReminderRequested\"\xe9\x03\n" +
 	"\x13QuestionnaireOpened\x128\n" +
 	"\tanonymity\x18\x01 \x01(\x0e2\x1a.tavolo.event.v1.AnonymityR\tanonymity\x12>\n" +
 	"\vrespondents\x18\x02 \x01(\x0e2\x1c.tavolo.event.v1.RespondentsR\vrespondents\x127\n" +
@@ -2710,7 +2774,8 @@ const file_tavolo_event_v1_questionnaire_proto_rawDesc = "" +
 	"\x04link\x18\x05 \x01(\v2\x17.tavolo.event.v1.SealedR\x04link\x12&\n" +
 	"\x03box\x18\x06 \x01(\v2\x14.tavolo.event.v1.BoxR\x03box\x128\n" +
 	"\tbreakdown\x18\a \x01(\x0e2\x1a.tavolo.event.v1.BreakdownR\tbreakdown\x12'\n" +
-	"\x0fevidenced_roles\x18\b \x01(\bR\x0eevidencedRoles\"k\n" +
+	"\x0fevidenced_roles\x18\b \x01(\bR\x0eevidencedRoles\x12-\n" +
+	"\x03way\x18\xb4\x10 \x01(\x0e2\x1a.tavolo.event.v1.AnswerWayR\x03way\"k\n" +
 	"\x11ConstituencyCount\x12\"\n" +
 	"\fconstituency\x18\x01 \x01(\tR\fconstituency\x12\x16\n" +
 	"\x06people\x18\x02 \x01(\rR\x06people\x12\x1a\n" +
@@ -2835,7 +2900,11 @@ const file_tavolo_event_v1_questionnaire_proto_rawDesc = "" +
 	"\x11RESPONDENTS_GROUP\x10\x01\x12\x14\n" +
 	"\x10RESPONDENTS_LINK\x10\x02\x12\x17\n" +
 	"\x13RESPONDENTS_PRESENT\x10\x03\x12\x16\n" +
-	"\x12RESPONDENTS_LISTED\x10\x04*d\n" +
+	"\x12RESPONDENTS_LISTED\x10\x04*W\n" +
+	"\tAnswerWay\x12\x1a\n" +
+	"\x16ANSWER_WAY_UNSPECIFIED\x10\x00\x12\x18\n" +
+	"\x14ANSWER_WAY_SIGNED_IN\x10\x01\x12\x14\n" +
+	"\x10ANSWER_WAY_CODES\x10\x02*d\n" +
 	"\tBreakdown\x12\x19\n" +
 	"\x15BREAKDOWN_UNSPECIFIED\x10\x00\x12\x19\n" +
 	"\x15BREAKDOWN_TOTAL_FIRST\x10\x01\x12!\n" +
@@ -2869,102 +2938,104 @@ func file_tavolo_event_v1_questionnaire_proto_rawDescGZIP() []byte {
 	return file_tavolo_event_v1_questionnaire_proto_rawDescData
 }
 
-var file_tavolo_event_v1_questionnaire_proto_enumTypes = make([]protoimpl.EnumInfo, 7)
+var file_tavolo_event_v1_questionnaire_proto_enumTypes = make([]protoimpl.EnumInfo, 8)
 var file_tavolo_event_v1_questionnaire_proto_msgTypes = make([]protoimpl.MessageInfo, 32)
 var file_tavolo_event_v1_questionnaire_proto_goTypes = []any{
 	(QuestionKind)(0),              // 0: tavolo.event.v1.QuestionKind
 	(Anonymity)(0),                 // 1: tavolo.event.v1.Anonymity
 	(Respondents)(0),               // 2: tavolo.event.v1.Respondents
-	(Breakdown)(0),                 // 3: tavolo.event.v1.Breakdown
-	(AnswerTelling)(0),             // 4: tavolo.event.v1.AnswerTelling
-	(CountBound)(0),                // 5: tavolo.event.v1.CountBound
-	(AnswerReply)(0),               // 6: tavolo.event.v1.AnswerReply
-	(*QuestionnaireCreated)(nil),   // 7: tavolo.event.v1.QuestionnaireCreated
-	(*QuestionsSet)(nil),           // 8: tavolo.event.v1.QuestionsSet
-	(*Question)(nil),               // 9: tavolo.event.v1.Question
-	(*AnswerOption)(nil),           // 10: tavolo.event.v1.AnswerOption
-	(*RecipientsAdded)(nil),        // 11: tavolo.event.v1.RecipientsAdded
-	(*Organisation)(nil),           // 12: tavolo.event.v1.Organisation
-	(*AnswerCodesGiven)(nil),       // 13: tavolo.event.v1.AnswerCodesGiven
-	(*ClosingTimeMoved)(nil),       // 14: tavolo.event.v1.ClosingTimeMoved
-	(*WordingCorrected)(nil),       // 15: tavolo.event.v1.WordingCorrected
-	(*ReminderRequested)(nil),      // 16: tavolo.event.v1.ReminderRequested
-	(*QuestionnaireOpened)(nil),    // 17: tavolo.event.v1.QuestionnaireOpened
-	(*ConstituencyCount)(nil),      // 18: tavolo.event.v1.ConstituencyCount
-	(*AnswersSubmitted)(nil),       // 19: tavolo.event.v1.AnswersSubmitted
-	(*NamedAnswer)(nil),            // 20: tavolo.event.v1.NamedAnswer
-	(*AnswersWithdrawn)(nil),       // 21: tavolo.event.v1.AnswersWithdrawn
-	(*QuestionnaireClosed)(nil),    // 22: tavolo.event.v1.QuestionnaireClosed
-	(*AreaTurnout)(nil),            // 23: tavolo.event.v1.AreaTurnout
-	(*RoleCount)(nil),              // 24: tavolo.event.v1.RoleCount
-	(*QuestionResult)(nil),         // 25: tavolo.event.v1.QuestionResult
-	(*ConstituencyResult)(nil),     // 26: tavolo.event.v1.ConstituencyResult
-	(*OptionCount)(nil),            // 27: tavolo.event.v1.OptionCount
-	(*ReleasedText)(nil),           // 28: tavolo.event.v1.ReleasedText
-	(*QuestionnaireCancelled)(nil), // 29: tavolo.event.v1.QuestionnaireCancelled
-	(*ReplyPublished)(nil),         // 30: tavolo.event.v1.ReplyPublished
-	(*SourcesConsulted)(nil),       // 31: tavolo.event.v1.SourcesConsulted
-	(*ConsultedSource)(nil),        // 32: tavolo.event.v1.ConsultedSource
-	(*ThemesRecorded)(nil),         // 33: tavolo.event.v1.ThemesRecorded
-	(*Theme)(nil),                  // 34: tavolo.event.v1.Theme
-	(*CoderAgreement)(nil),         // 35: tavolo.event.v1.CoderAgreement
-	(*AnswerBoxReplaced)(nil),      // 36: tavolo.event.v1.AnswerBoxReplaced
-	(*AnswerTextDeleted)(nil),      // 37: tavolo.event.v1.AnswerTextDeleted
-	(*AnswersForgotten)(nil),       // 38: tavolo.event.v1.AnswersForgotten
-	(*Sealed)(nil),                 // 39: tavolo.event.v1.Sealed
-	(*timestamppb.Timestamp)(nil),  // 40: google.protobuf.Timestamp
-	(*Box)(nil),                    // 41: tavolo.event.v1.Box
+	(AnswerWay)(0),                 // 3: tavolo.event.v1.AnswerWay
+	(Breakdown)(0),                 // 4: tavolo.event.v1.Breakdown
+	(AnswerTelling)(0),             // 5: tavolo.event.v1.AnswerTelling
+	(CountBound)(0),                // 6: tavolo.event.v1.CountBound
+	(AnswerReply)(0),               // 7: tavolo.event.v1.AnswerReply
+	(*QuestionnaireCreated)(nil),   // 8: tavolo.event.v1.QuestionnaireCreated
+	(*QuestionsSet)(nil),           // 9: tavolo.event.v1.QuestionsSet
+	(*Question)(nil),               // 10: tavolo.event.v1.Question
+	(*AnswerOption)(nil),           // 11: tavolo.event.v1.AnswerOption
+	(*RecipientsAdded)(nil),        // 12: tavolo.event.v1.RecipientsAdded
+	(*Organisation)(nil),           // 13: tavolo.event.v1.Organisation
+	(*AnswerCodesGiven)(nil),       // 14: tavolo.event.v1.AnswerCodesGiven
+	(*ClosingTimeMoved)(nil),       // 15: tavolo.event.v1.ClosingTimeMoved
+	(*WordingCorrected)(nil),       // 16: tavolo.event.v1.WordingCorrected
+	(*ReminderRequested)(nil),      // 17: tavolo.event.v1.ReminderRequested
+	(*QuestionnaireOpened)(nil),    // 18: tavolo.event.v1.QuestionnaireOpened
+	(*ConstituencyCount)(nil),      // 19: tavolo.event.v1.ConstituencyCount
+	(*AnswersSubmitted)(nil),       // 20: tavolo.event.v1.AnswersSubmitted
+	(*NamedAnswer)(nil),            // 21: tavolo.event.v1.NamedAnswer
+	(*AnswersWithdrawn)(nil),       // 22: tavolo.event.v1.AnswersWithdrawn
+	(*QuestionnaireClosed)(nil),    // 23: tavolo.event.v1.QuestionnaireClosed
+	(*AreaTurnout)(nil),            // 24: tavolo.event.v1.AreaTurnout
+	(*RoleCount)(nil),              // 25: tavolo.event.v1.RoleCount
+	(*QuestionResult)(nil),         // 26: tavolo.event.v1.QuestionResult
+	(*ConstituencyResult)(nil),     // 27: tavolo.event.v1.ConstituencyResult
+	(*OptionCount)(nil),            // 28: tavolo.event.v1.OptionCount
+	(*ReleasedText)(nil),           // 29: tavolo.event.v1.ReleasedText
+	(*QuestionnaireCancelled)(nil), // 30: tavolo.event.v1.QuestionnaireCancelled
+	(*ReplyPublished)(nil),         // 31: tavolo.event.v1.ReplyPublished
+	(*SourcesConsulted)(nil),       // 32: tavolo.event.v1.SourcesConsulted
+	(*ConsultedSource)(nil),        // 33: tavolo.event.v1.ConsultedSource
+	(*ThemesRecorded)(nil),         // 34: tavolo.event.v1.ThemesRecorded
+	(*Theme)(nil),                  // 35: tavolo.event.v1.Theme
+	(*CoderAgreement)(nil),         // 36: tavolo.event.v1.CoderAgreement
+	(*AnswerBoxReplaced)(nil),      // 37: tavolo.event.v1.AnswerBoxReplaced
+	(*AnswerTextDeleted)(nil),      // 38: tavolo.event.v1.AnswerTextDeleted
+	(*AnswersForgotten)(nil),       // 39: tavolo.event.v1.AnswersForgotten
+	(*Sealed)(nil),                 // 40: tavolo.event.v1.Sealed
+	(*timestamppb.Timestamp)(nil),  // 41: google.protobuf.Timestamp
+	(*Box)(nil),                    // 42: tavolo.event.v1.Box
 }
 var file_tavolo_event_v1_questionnaire_proto_depIdxs = []int32{
-	39, // 0: tavolo.event.v1.QuestionnaireCreated.title:type_name -> tavolo.event.v1.Sealed
-	39, // 1: tavolo.event.v1.QuestionnaireCreated.sender:type_name -> tavolo.event.v1.Sealed
-	39, // 2: tavolo.event.v1.QuestionnaireCreated.purpose:type_name -> tavolo.event.v1.Sealed
-	39, // 3: tavolo.event.v1.QuestionnaireCreated.reply_to:type_name -> tavolo.event.v1.Sealed
-	9,  // 4: tavolo.event.v1.QuestionsSet.questions:type_name -> tavolo.event.v1.Question
+	40, // 0: tavolo.event.v1.QuestionnaireCreated.title:type_name -> tavolo.event.v1.Sealed
+	40, // 1: tavolo.event.v1.QuestionnaireCreated.sender:type_name -> tavolo.event.v1.Sealed
+	40, // 2: tavolo.event.v1.QuestionnaireCreated.purpose:type_name -> tavolo.event.v1.Sealed
+	40, // 3: tavolo.event.v1.QuestionnaireCreated.reply_to:type_name -> tavolo.event.v1.Sealed
+	10, // 4: tavolo.event.v1.QuestionsSet.questions:type_name -> tavolo.event.v1.Question
 	0,  // 5: tavolo.event.v1.Question.kind:type_name -> tavolo.event.v1.QuestionKind
-	39, // 6: tavolo.event.v1.Question.text:type_name -> tavolo.event.v1.Sealed
-	10, // 7: tavolo.event.v1.Question.options:type_name -> tavolo.event.v1.AnswerOption
-	39, // 8: tavolo.event.v1.AnswerOption.title:type_name -> tavolo.event.v1.Sealed
-	12, // 9: tavolo.event.v1.RecipientsAdded.organisations:type_name -> tavolo.event.v1.Organisation
-	39, // 10: tavolo.event.v1.Organisation.name:type_name -> tavolo.event.v1.Sealed
-	40, // 11: tavolo.event.v1.ClosingTimeMoved.closes_at:type_name -> google.protobuf.Timestamp
-	39, // 12: tavolo.event.v1.WordingCorrected.text:type_name -> tavolo.event.v1.Sealed
+	40, // 6: tavolo.event.v1.Question.text:type_name -> tavolo.event.v1.Sealed
+	11, // 7: tavolo.event.v1.Question.options:type_name -> tavolo.event.v1.AnswerOption
+	40, // 8: tavolo.event.v1.AnswerOption.title:type_name -> tavolo.event.v1.Sealed
+	13, // 9: tavolo.event.v1.RecipientsAdded.organisations:type_name -> tavolo.event.v1.Organisation
+	40, // 10: tavolo.event.v1.Organisation.name:type_name -> tavolo.event.v1.Sealed
+	41, // 11: tavolo.event.v1.ClosingTimeMoved.closes_at:type_name -> google.protobuf.Timestamp
+	40, // 12: tavolo.event.v1.WordingCorrected.text:type_name -> tavolo.event.v1.Sealed
 	1,  // 13: tavolo.event.v1.QuestionnaireOpened.anonymity:type_name -> tavolo.event.v1.Anonymity
 	2,  // 14: tavolo.event.v1.QuestionnaireOpened.respondents:type_name -> tavolo.event.v1.Respondents
-	40, // 15: tavolo.event.v1.QuestionnaireOpened.closes_at:type_name -> google.protobuf.Timestamp
-	18, // 16: tavolo.event.v1.QuestionnaireOpened.asked:type_name -> tavolo.event.v1.ConstituencyCount
-	39, // 17: tavolo.event.v1.QuestionnaireOpened.link:type_name -> tavolo.event.v1.Sealed
-	41, // 18: tavolo.event.v1.QuestionnaireOpened.box:type_name -> tavolo.event.v1.Box
-	3,  // 19: tavolo.event.v1.QuestionnaireOpened.breakdown:type_name -> tavolo.event.v1.Breakdown
-	20, // 20: tavolo.event.v1.AnswersSubmitted.answers:type_name -> tavolo.event.v1.NamedAnswer
-	39, // 21: tavolo.event.v1.NamedAnswer.text:type_name -> tavolo.event.v1.Sealed
-	25, // 22: tavolo.event.v1.QuestionnaireClosed.results:type_name -> tavolo.event.v1.QuestionResult
-	18, // 23: tavolo.event.v1.QuestionnaireClosed.asked:type_name -> tavolo.event.v1.ConstituencyCount
-	39, // 24: tavolo.event.v1.QuestionnaireClosed.rows:type_name -> tavolo.event.v1.Sealed
-	24, // 25: tavolo.event.v1.QuestionnaireClosed.roles:type_name -> tavolo.event.v1.RoleCount
-	23, // 26: tavolo.event.v1.QuestionnaireClosed.areas:type_name -> tavolo.event.v1.AreaTurnout
-	4,  // 27: tavolo.event.v1.QuestionResult.telling:type_name -> tavolo.event.v1.AnswerTelling
-	27, // 28: tavolo.event.v1.QuestionResult.counts:type_name -> tavolo.event.v1.OptionCount
-	28, // 29: tavolo.event.v1.QuestionResult.texts:type_name -> tavolo.event.v1.ReleasedText
-	26, // 30: tavolo.event.v1.QuestionResult.constituencies:type_name -> tavolo.event.v1.ConstituencyResult
-	27, // 31: tavolo.event.v1.ConstituencyResult.counts:type_name -> tavolo.event.v1.OptionCount
-	5,  // 32: tavolo.event.v1.OptionCount.bound:type_name -> tavolo.event.v1.CountBound
-	39, // 33: tavolo.event.v1.ReleasedText.text:type_name -> tavolo.event.v1.Sealed
-	39, // 34: tavolo.event.v1.QuestionnaireCancelled.reason:type_name -> tavolo.event.v1.Sealed
-	6,  // 35: tavolo.event.v1.ReplyPublished.reply:type_name -> tavolo.event.v1.AnswerReply
-	39, // 36: tavolo.event.v1.ReplyPublished.text:type_name -> tavolo.event.v1.Sealed
-	32, // 37: tavolo.event.v1.SourcesConsulted.sources:type_name -> tavolo.event.v1.ConsultedSource
-	18, // 38: tavolo.event.v1.ConsultedSource.asked:type_name -> tavolo.event.v1.ConstituencyCount
-	18, // 39: tavolo.event.v1.ConsultedSource.answered_by:type_name -> tavolo.event.v1.ConstituencyCount
-	34, // 40: tavolo.event.v1.ThemesRecorded.themes:type_name -> tavolo.event.v1.Theme
-	35, // 41: tavolo.event.v1.ThemesRecorded.agreement:type_name -> tavolo.event.v1.CoderAgreement
-	39, // 42: tavolo.event.v1.Theme.text:type_name -> tavolo.event.v1.Sealed
-	41, // 43: tavolo.event.v1.AnswerBoxReplaced.box:type_name -> tavolo.event.v1.Box
-	44, // [44:44] is the sub-list for method output_type
-	44, // [44:44] is the sub-list for method input_type
-	44, // [44:44] is the sub-list for extension type_name
-	44, // [44:44] is the sub-list for extension extendee
-	0,  // [0:44] is the sub-list for field type_name
+	41, // 15: tavolo.event.v1.QuestionnaireOpened.closes_at:type_name -> google.protobuf.Timestamp
+	19, // 16: tavolo.event.v1.QuestionnaireOpened.asked:type_name -> tavolo.event.v1.ConstituencyCount
+	40, // 17: tavolo.event.v1.QuestionnaireOpened.link:type_name -> tavolo.event.v1.Sealed
+	42, // 18: tavolo.event.v1.QuestionnaireOpened.box:type_name -> tavolo.event.v1.Box
+	4,  // 19: tavolo.event.v1.QuestionnaireOpened.breakdown:type_name -> tavolo.event.v1.Breakdown
+	3,  // 20: tavolo.event.v1.QuestionnaireOpened.way:type_name -> tavolo.event.v1.AnswerWay
+	21, // 21: tavolo.event.v1.AnswersSubmitted.answers:type_name -> tavolo.event.v1.NamedAnswer
+	40, // 22: tavolo.event.v1.NamedAnswer.text:type_name -> tavolo.event.v1.Sealed
+	26, // 23: tavolo.event.v1.QuestionnaireClosed.results:type_name -> tavolo.event.v1.QuestionResult
+	19, // 24: tavolo.event.v1.QuestionnaireClosed.asked:type_name -> tavolo.event.v1.ConstituencyCount
+	40, // 25: tavolo.event.v1.QuestionnaireClosed.rows:type_name -> tavolo.event.v1.Sealed
+	25, // 26: tavolo.event.v1.QuestionnaireClosed.roles:type_name -> tavolo.event.v1.RoleCount
+	24, // 27: tavolo.event.v1.QuestionnaireClosed.areas:type_name -> tavolo.event.v1.AreaTurnout
+	5,  // 28: tavolo.event.v1.QuestionResult.telling:type_name -> tavolo.event.v1.AnswerTelling
+	28, // 29: tavolo.event.v1.QuestionResult.counts:type_name -> tavolo.event.v1.OptionCount
+	29, // 30: tavolo.event.v1.QuestionResult.texts:type_name -> tavolo.event.v1.ReleasedText
+	27, // 31: tavolo.event.v1.QuestionResult.constituencies:type_name -> tavolo.event.v1.ConstituencyResult
+	28, // 32: tavolo.event.v1.ConstituencyResult.counts:type_name -> tavolo.event.v1.OptionCount
+	6,  // 33: tavolo.event.v1.OptionCount.bound:type_name -> tavolo.event.v1.CountBound
+	40, // 34: tavolo.event.v1.ReleasedText.text:type_name -> tavolo.event.v1.Sealed
+	40, // 35: tavolo.event.v1.QuestionnaireCancelled.reason:type_name -> tavolo.event.v1.Sealed
+	7,  // 36: tavolo.event.v1.ReplyPublished.reply:type_name -> tavolo.event.v1.AnswerReply
+	40, // 37: tavolo.event.v1.ReplyPublished.text:type_name -> tavolo.event.v1.Sealed
+	33, // 38: tavolo.event.v1.SourcesConsulted.sources:type_name -> tavolo.event.v1.ConsultedSource
+	19, // 39: tavolo.event.v1.ConsultedSource.asked:type_name -> tavolo.event.v1.ConstituencyCount
+	19, // 40: tavolo.event.v1.ConsultedSource.answered_by:type_name -> tavolo.event.v1.ConstituencyCount
+	35, // 41: tavolo.event.v1.ThemesRecorded.themes:type_name -> tavolo.event.v1.Theme
+	36, // 42: tavolo.event.v1.ThemesRecorded.agreement:type_name -> tavolo.event.v1.CoderAgreement
+	40, // 43: tavolo.event.v1.Theme.text:type_name -> tavolo.event.v1.Sealed
+	42, // 44: tavolo.event.v1.AnswerBoxReplaced.box:type_name -> tavolo.event.v1.Box
+	45, // [45:45] is the sub-list for method output_type
+	45, // [45:45] is the sub-list for method input_type
+	45, // [45:45] is the sub-list for extension type_name
+	45, // [45:45] is the sub-list for extension extendee
+	0,  // [0:45] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_questionnaire_proto_init() }
@@ -2980,7 +3051,7 @@ func file_tavolo_event_v1_questionnaire_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_event_v1_questionnaire_proto_rawDesc), len(file_tavolo_event_v1_questionnaire_proto_rawDesc)),
-			NumEnums:      7,
+			NumEnums:      8,
 			NumMessages:   32,
 			NumExtensions: 0,
 			NumServices:   0,

@@ -11,6 +11,7 @@ package eventv1
 import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
+	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
@@ -49,7 +50,10 @@ type VisitRecorded struct {
 	// The server's operator gave the right.
 	RightGivenByOperator bool `protobuf:"varint,11,opt,name=right_given_by_operator,json=rightGivenByOperator,proto3" json:"right_given_by_operator,omitempty"`
 	// What they said is missing from the list of decisions. Absent: they were not asked.
-	Missing       *MissingDecisions `protobuf:"bytes,12,opt,name=missing,proto3" json:"missing,omitempty"`
+	Missing *MissingDecisions `protobuf:"bytes,12,opt,name=missing,proto3" json:"missing,omitempty"`
+	// The minute in which the sheet with the decisions was made. The visit covers nothing that was recorded after that
+	// minute. Absent: nothing that was recorded after its day.
+	SheetMadeAt   *timestamppb.Timestamp `protobuf:"bytes,2100,opt,name=sheet_made_at,json=sheetMadeAt,proto3" json:"sheet_made_at,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -168,6 +172,13 @@ func (x *VisitRecorded) GetMissing() *MissingDecisions {
 	return nil
 }
 
+func (x *VisitRecorded) GetSheetMadeAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.SheetMadeAt
+	}
+	return nil
+}
+
 // MissingDecisions is what service users miss in the list of their group's decisions. It has no words, because the
 // department could tell from them who spoke.
 type MissingDecisions struct {
@@ -265,7 +276,7 @@ var File_tavolo_event_v1_visit_proto protoreflect.FileDescriptor
 
 const file_tavolo_event_v1_visit_proto_rawDesc = "" +
 	"\n" +
-	"\x1btavolo/event/v1/visit.proto\x12\x0ftavolo.event.v1\x1a\x1etavolo/event/v1/decision.proto\x1a\x1ctavolo/event/v1/sealed.proto\"\xa0\x04\n" +
+	"\x1btavolo/event/v1/visit.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1ctavolo/event/v1/sealed.proto\"\xe1\x04\n" +
 	"\rVisitRecorded\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12\x10\n" +
 	"\x03day\x18\x02 \x01(\tR\x03day\x12\x14\n" +
@@ -279,7 +290,8 @@ const file_tavolo_event_v1_visit_proto_rawDesc = "" +
 	"\x0eright_given_by\x18\n" +
 	" \x01(\v2\x17.tavolo.event.v1.SealedR\frightGivenBy\x125\n" +
 	"\x17right_given_by_operator\x18\v \x01(\bR\x14rightGivenByOperator\x12;\n" +
-	"\amissing\x18\f \x01(\v2!.tavolo.event.v1.MissingDecisionsR\amissing\"E\n" +
+	"\amissing\x18\f \x01(\v2!.tavolo.event.v1.MissingDecisionsR\amissing\x12?\n" +
+	"\rsheet_made_at\x18\xb4\x10 \x01(\v2\x1a.google.protobuf.TimestampR\vsheetMadeAt\"E\n" +
 	"\x10MissingDecisions\x121\n" +
 	"\amatters\x18\x01 \x03(\x0e2\x17.tavolo.event.v1.MatterR\amatters\"(\n" +
 	"\x0eVisitWithdrawn\x12\x16\n" +
@@ -299,11 +311,12 @@ func file_tavolo_event_v1_visit_proto_rawDescGZIP() []byte {
 
 var file_tavolo_event_v1_visit_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
 var file_tavolo_event_v1_visit_proto_goTypes = []any{
-	(*VisitRecorded)(nil),    // 0: tavolo.event.v1.VisitRecorded
-	(*MissingDecisions)(nil), // 1: tavolo.event.v1.MissingDecisions
-	(*VisitWithdrawn)(nil),   // 2: tavolo.event.v1.VisitWithdrawn
-	(Matter)(0),              // 3: tavolo.event.v1.Matter
-	(*Sealed)(nil),           // 4: tavolo.event.v1.Sealed
+	(*VisitRecorded)(nil),         // 0: tavolo.event.v1.VisitRecorded
+	(*MissingDecisions)(nil),      // 1: tavolo.event.v1.MissingDecisions
+	(*VisitWithdrawn)(nil),        // 2: tavolo.event.v1.VisitWithdrawn
+	(Matter)(0),                   // 3: tavolo.event.v1.Matter
+	(*Sealed)(nil),                // 4: tavolo.event.v1.Sealed
+	(*timestamppb.Timestamp)(nil), // 5: google.protobuf.Timestamp
 }
 var file_tavolo_event_v1_visit_proto_depIdxs = []int32{
 	3, // 0: tavolo.event.v1.VisitRecorded.confirmed:type_name -> tavolo.event.v1.Matter
@@ -312,12 +325,13 @@ var file_tavolo_event_v1_visit_proto_depIdxs = []int32{
 	4, // 3: tavolo.event.v1.VisitRecorded.organisation:type_name -> tavolo.event.v1.Sealed
 	4, // 4: tavolo.event.v1.VisitRecorded.right_given_by:type_name -> tavolo.event.v1.Sealed
 	1, // 5: tavolo.event.v1.VisitRecorded.missing:type_name -> tavolo.event.v1.MissingDecisions
-	3, // 6: tavolo.event.v1.MissingDecisions.matters:type_name -> tavolo.event.v1.Matter
-	7, // [7:7] is the sub-list for method output_type
-	7, // [7:7] is the sub-list for method input_type
-	7, // [7:7] is the sub-list for extension type_name
-	7, // [7:7] is the sub-list for extension extendee
-	0, // [0:7] is the sub-list for field type_name
+	5, // 6: tavolo.event.v1.VisitRecorded.sheet_made_at:type_name -> google.protobuf.Timestamp
+	3, // 7: tavolo.event.v1.MissingDecisions.matters:type_name -> tavolo.event.v1.Matter
+	8, // [8:8] is the sub-list for method output_type
+	8, // [8:8] is the sub-list for method input_type
+	8, // [8:8] is the sub-list for extension type_name
+	8, // [8:8] is the sub-list for extension extendee
+	0, // [0:8] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_visit_proto_init() }

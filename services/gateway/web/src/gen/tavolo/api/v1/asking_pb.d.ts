@@ -4,7 +4,7 @@
 // @generated from file tavolo/api/v1/asking.proto (package tavolo.api.v1, syntax proto3)
 /* eslint-disable */
 
-import type { AnonymityJson, AnswerReplyJson, AnswerTellingJson, AreaTurnoutJson, BreakdownJson, ConstituencyCountJson, ConstituencyResultJson, CountBoundJson, QuestionKindJson, RespondentsJson, RoleCountJson } from "../../event/v1/questionnaire_pb";
+import type { AnonymityJson, AnswerReplyJson, AnswerTellingJson, AnswerWayJson, AreaTurnoutJson, BreakdownJson, ConstituencyCountJson, ConstituencyResultJson, CountBoundJson, QuestionKindJson, RespondentsJson, RoleCountJson } from "../../event/v1/questionnaire_pb";
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
 import type { ThemesViewJson } from "./themes_pb";
 import type { InfluencePeriodClosedJson } from "../../event/v1/influence_pb";
@@ -328,11 +328,26 @@ export declare type QuestionnaireViewJson = {
 
   /**
    * Number of people with an answer that the result leaves out, because fewer than five answered that question
-   * without a code on paper.
+   * without a code on paper. Only in a questionnaire that takes both ways (see AnswerWay).
    *
    * @generated from field: uint32 left_out = 115;
    */
   leftOut?: number;
+
+  /**
+   * How people answer without names.
+   *
+   * @generated from field: tavolo.event.v1.AnswerWay way = 2100;
+   */
+  way?: AnswerWayJson;
+
+  /**
+   * Closing now would give a result for each question that all respondents answered. Only for facilitators, while a
+   * questionnaire without names is open. Absent: unknown.
+   *
+   * @generated from field: optional bool enough_answers = 2101;
+   */
+  enoughAnswers?: boolean;
 };
 
 /**

@@ -2437,6 +2437,14 @@ export declare type ItemSourceJson = {
    * @generated from field: uint32 asked = 8;
    */
   asked?: number;
+
+  /**
+   * Only in a SessionView, for an open questionnaire without names: closing it now would give no result, because too
+   * few have answered.
+   *
+   * @generated from field: bool too_few_answers = 2100;
+   */
+  tooFewAnswers?: boolean;
 };
 
 /**

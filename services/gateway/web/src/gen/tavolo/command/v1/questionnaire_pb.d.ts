@@ -125,6 +125,14 @@ export declare type OpenQuestionnaireJson = {
    * @generated from field: tavolo.command.v1.Text reply_to = 16;
    */
   replyTo?: TextJson;
+
+  /**
+   * Without names, every respondent answers with a code that a facilitator prints, and none by signing in. False: all
+   * sign in, and no code can be printed. Recipients outside the group cannot sign in, so they imply it.
+   *
+   * @generated from field: bool with_codes = 2100;
+   */
+  withCodes?: boolean;
 };
 
 /**
@@ -665,7 +673,7 @@ export declare type DrawnAnswersJson = {
 
   /**
    * Number of people with an answer that the result leaves out, because fewer than five answered that question
-   * without a code on paper.
+   * without a code on paper. Only in a questionnaire that takes both ways (see AnswerWay).
    *
    * @generated from field: uint32 left_out = 115;
    */

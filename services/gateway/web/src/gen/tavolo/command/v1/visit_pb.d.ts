@@ -7,6 +7,7 @@
 import type { MatterJson } from "../../event/v1/decision_pb";
 import type { TextJson } from "./text_pb";
 import type { MissingDecisionsJson } from "../../event/v1/visit_pb";
+import type { TimestampJson } from "@bufbuild/protobuf/wkt";
 
 /**
  * RecordVisit records what service users told an evaluator. She can record one visit to a group for each day.
@@ -111,6 +112,14 @@ export declare type RecordVisitJson = {
    * @generated from field: tavolo.event.v1.MissingDecisions missing = 14;
    */
   missing?: MissingDecisionsJson;
+
+  /**
+   * When the list of decisions that they heard was made, at the latest on the day of the visit. The visit covers nothing
+   * that was recorded after that minute. Absent: nothing that was recorded after its day.
+   *
+   * @generated from field: google.protobuf.Timestamp sheet_made_at = 2100;
+   */
+  sheetMadeAt?: TimestampJson;
 };
 
 /**

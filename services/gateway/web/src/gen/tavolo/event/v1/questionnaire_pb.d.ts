@@ -359,6 +359,13 @@ export declare type QuestionnaireOpenedJson = {
    * @generated from field: bool evidenced_roles = 8;
    */
   evidencedRoles?: boolean;
+
+  /**
+   * How people answer without names.
+   *
+   * @generated from field: tavolo.event.v1.AnswerWay way = 2100;
+   */
+  way?: AnswerWayJson;
 };
 
 /**
@@ -544,7 +551,7 @@ export declare type QuestionnaireClosedJson = {
 
   /**
    * Number of people with an answer that the result leaves out, because fewer than five answered that question
-   * without a code on paper.
+   * without a code on paper. Only in a questionnaire that takes both ways (see AnswerWay).
    *
    * @generated from field: uint32 left_out = 115;
    */
@@ -1060,6 +1067,14 @@ export declare type AnonymityJson = "ANONYMITY_UNSPECIFIED" | "ANONYMITY_NAMED" 
  * @generated from enum tavolo.event.v1.Respondents
  */
 export declare type RespondentsJson = "RESPONDENTS_UNSPECIFIED" | "RESPONDENTS_GROUP" | "RESPONDENTS_LINK" | "RESPONDENTS_PRESENT" | "RESPONDENTS_LISTED";
+
+/**
+ * AnswerWay is how people answer a questionnaire without names. It has one way, because the person who prints codes
+ * could use them, and so find the few other answers by subtraction.
+ *
+ * @generated from enum tavolo.event.v1.AnswerWay
+ */
+export declare type AnswerWayJson = "ANSWER_WAY_UNSPECIFIED" | "ANSWER_WAY_SIGNED_IN" | "ANSWER_WAY_CODES";
 
 /**
  * Breakdown is what the result says about constituencies.

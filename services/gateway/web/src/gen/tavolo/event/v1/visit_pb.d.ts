@@ -6,6 +6,7 @@
 
 import type { MatterJson } from "./decision_pb";
 import type { SealedJson } from "./sealed_pb";
+import type { TimestampJson } from "@bufbuild/protobuf/wkt";
 
 /**
  * VisitRecorded is what service users told an evaluator about the group's decisions. It names none of them.
@@ -96,6 +97,14 @@ export declare type VisitRecordedJson = {
    * @generated from field: tavolo.event.v1.MissingDecisions missing = 12;
    */
   missing?: MissingDecisionsJson;
+
+  /**
+   * The minute in which the sheet with the decisions was made. The visit covers nothing that was recorded after that
+   * minute. Absent: nothing that was recorded after its day.
+   *
+   * @generated from field: google.protobuf.Timestamp sheet_made_at = 2100;
+   */
+  sheetMadeAt?: TimestampJson;
 };
 
 /**
