@@ -100,7 +100,7 @@ type PreviewMinutesRequest struct {
 	Workspace string `protobuf:"bytes,1,opt,name=workspace,proto3" json:"workspace,omitempty"`
 	// Id of the initiative, whose members and usual rules apply. It replaces the one in the file.
 	Initiative string `protobuf:"bytes,2,opt,name=initiative,proto3" json:"initiative,omitempty"`
-	// Content of the file: YAML or JSON in the format tavolo-minutes/1. The whole request has at most 1 MiB.
+	// Content of the file: YAML or JSON in the format tavolo-minutes/1, at most 2 MiB.
 	File []byte `protobuf:"bytes,3,opt,name=file,proto3" json:"file,omitempty"`
 	// Ids in the file of the decisions whose last word is not known yet. A file cannot say that.
 	WithoutLastWord []string `protobuf:"bytes,4,rep,name=without_last_word,json=withoutLastWord,proto3" json:"without_last_word,omitempty"`

@@ -7494,7 +7494,7 @@ type ImportMinutesRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// File name, for error messages.
 	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	// Content of the file: YAML or JSON in the format tavolo-minutes/1.
+	// Content of the file: YAML or JSON in the format tavolo-minutes/1, at most 2 MiB.
 	File []byte `protobuf:"bytes,2,opt,name=file,proto3" json:"file,omitempty"`
 	// Short ids of participants whose name differs from the recorded one although they are the same person. The import
 	// stops with the error minutes/questions, and records nothing, until every such participant is listed here.

@@ -27,7 +27,7 @@ export declare type PreviewMinutesRequestJson = {
   initiative?: string;
 
   /**
-   * Content of the file: YAML or JSON in the format tavolo-minutes/1. The whole request has at most 1 MiB.
+   * Content of the file: YAML or JSON in the format tavolo-minutes/1, at most 2 MiB.
    *
    * @generated from field: bytes file = 3;
    */

@@ -4288,7 +4288,7 @@ export declare type ImportMinutesRequestJson = {
   name?: string;
 
   /**
-   * Content of the file: YAML or JSON in the format tavolo-minutes/1.
+   * Content of the file: YAML or JSON in the format tavolo-minutes/1, at most 2 MiB.
    *
    * @generated from field: bytes file = 2;
    */
