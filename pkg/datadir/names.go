@@ -31,7 +31,7 @@ const (
 	ReleasesPart  = "releases.db"
 	FilesFolder   = "files"
 	BallotsFolder = "ballots" // secret votes in progress, with their ballots' decryption keys
-	AnswersFolder = "answers" // complete responses to the anonymous questionnaires in progress
+	AnswersFolder = "answers" // the answers to open questionnaires without names
 )
 
 // Entries are the files and subfolders that Tavolo creates in a data folder. The startup checks ignore anything else,

@@ -280,6 +280,26 @@ func (l *Log) Workspaces(ctx context.Context) ([]string, error) {
 	return names, nil
 }
 
+// AggregateIDs returns the ids of a workspace's aggregates of one kind, sorted.
+func (l *Log) AggregateIDs(ctx context.Context, workspace, aggregate string) (ids []string, err error) {
+	stream, err := l.stream(ctx, workspace)
+	if err != nil {
+		return nil, l.translateError(workspace, err)
+	}
+
+	prefix := aggregateSubject(workspace, aggregate, "")
+	info, err := stream.Info(ctx, jetstream.WithSubjectFilter(prefix+"*"))
+	if err != nil {
+		return nil, l.translateError(workspace, err)
+	}
+
+	for subject := range info.State.Subjects {
+		ids = append(ids, strings.TrimPrefix(subject, prefix))
+	}
+	slices.Sort(ids)
+	return ids, nil
+}
+
 // LastSeqs returns the last sequence number of every event log, keyed by workspace. It takes them from the server's
 // list of streams, and does not check for gaps.
 func (l *Log) LastSeqs(ctx context.Context) (map[string]uint64, error) {

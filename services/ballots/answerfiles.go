@@ -1,10 +1,7 @@
 package ballots
 
 import (
-	"context"
-	"crypto/sha256"
 	"encoding/binary"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -12,32 +9,25 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"syscall"
 	"time"
 
 	"tavolo/internal/storage/atomicfile"
 	"tavolo/internal/storage/failedwrites"
+	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/erase"
 	"tavolo/pkg/vault"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
-	commandv1 "tavolo/proto/tavolo/command/v1"
-	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// A questionnaire with ANONYMITY_ANONYMOUS keeps each respondent's answers together, but without their name. While it
-// is open, these answers are stored twice: in the ballot box, which backups exclude, and in a file, which backups
-// include. A questionnaire that publishes only totals has no such files. The path and the content of a file are:
+// While a questionnaire without names is open, its answers are stored twice: in the ballot box, which backups exclude,
+// and in one file for each respondent, which backups include. The path and the content of a file are:
 //
 //	answers/<workspace>/<questionnaire>/<name>
 //	2 bytes length | key, encrypted with the KEK (key-encryption key) | padded answers (vault.SealFile)
 //
-// The file name is a MAC of the respondent's id under the key of the box, and no backup has that key. So a restore
-// brings back all answers, but nothing shows who gave them. The file name also differs from the respondent's pseudonym
-// in the box, because messages in the box have a timestamp that could identify the respondent.
-//
-// A device that answers through a public link has a random id, which the server does not store. Its file name is a
-// plain hash of that id, so that the device can still replace its answers after a restore.
+// mirror.go keeps the files in step with the box, and restored.go counts them if the key of the box is lost.
 
 // answerFiles manages the folder with the encrypted answers to open anonymous questionnaires, one file for each
 // respondent.
@@ -69,18 +59,11 @@ func (a *answerFiles) path(file answerFile) string {
 	return filepath.Join(a.folder(file.aggregateRef), file.name)
 }
 
-// put encrypts a respondent's answers with a new key and replaces their file. If there are no answers, it erases the
-// file. size is the length in bytes to which the answers are padded.
+// put encrypts a respondent's answers with a new key and replaces their file. size is the length in bytes to which the
+// answers are padded.
 func (a *answerFiles) put(file answerFile, answers *ballotsv1.StoredAnswers, size int) error {
 	a.rewrapMu.RLock()
 	defer a.rewrapMu.RUnlock()
-
-	if len(answers.Answers) == 0 {
-		if err := erase.Remove(a.path(file)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("ballots: erase answer file: %w", err)
-		}
-		return nil
-	}
 
 	padded, err := marshalPadded(answers, size)
 	if err != nil {
@@ -168,11 +151,46 @@ func (a *answerFiles) read(file answerFile) (*ballotsv1.StoredAnswers, error) {
 	return answers, unmarshalPadded(padded, answers)
 }
 
-func (a *answerFiles) removeAll(ref aggregateRef) error {
+// readAll returns the answers in the files that open, and the other files.
+func (a *answerFiles) readAll(files []answerFile) (opened []*ballotsv1.StoredAnswers, damaged []answerFile, err error) {
+	for _, file := range files {
+		answers, err := a.read(file)
+		switch {
+		case err == nil:
+			opened = append(opened, answers)
+		case decider.CodeOf(err) == decider.CodeOf(errDamaged), errors.Is(err, syscall.EIO):
+			damaged = append(damaged, file)
+		default:
+			return nil, nil, err
+		}
+	}
+
+	return opened, damaged, nil
+}
+
+// remove renames a file before it overwrites it, so that a running backup does not copy the zeros as damaged answers.
+func (a *answerFiles) remove(file answerFile) error {
 	a.rewrapMu.RLock()
 	defer a.rewrapMu.RUnlock()
 
-	if err := erase.RemoveAll(a.folder(ref)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	temporary := a.path(answerFile{file.aggregateRef, "." + file.name})
+	err := os.Rename(a.path(file), temporary)
+	if err == nil {
+		err = erase.Remove(temporary)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("ballots: erase answer file: %w", err)
+	}
+
+	return nil
+}
+
+func (a *answerFiles) removeAll(ref aggregateRef) error {
+	files, err := a.list(ref)
+	for _, file := range files {
+		err = errors.Join(err, a.remove(file))
+	}
+	if err = errors.Join(err, erase.RemoveAll(a.folder(ref))); err != nil {
 		return fmt.Errorf("ballots: erase answer files: %w", err)
 	}
 
@@ -190,140 +208,30 @@ func (a *answerFiles) eachQuestionnaire(visit func(aggregateRef) error) error {
 	return err
 }
 
-// usesAnswerFiles reports whether each respondent's answers are also written to a file, so that backups include them.
-// That applies to ANONYMITY_ANONYMOUS, which keeps individual responses but drops the names. A questionnaire that
-// publishes only totals has no files.
-func usesAnswerFiles(state *questionnaire.State) bool {
-	return state.Terms.GetAnonymity() == eventv1.Anonymity_ANONYMITY_ANONYMOUS
+// InspectedAnswers says which answers to one questionnaire open.
+type InspectedAnswers struct {
+	Opened int
+	// Damaged has the names of the files that do not open. Their KEK may also have been destroyed.
+	Damaged []string
 }
 
-// answerFileName returns the name of a respondent's answer file. Normally the name is a MAC of their id under the
-// ballot box's key, so that a backup does not reveal who answered. A visitor from a public link has a random id that
-// the server does not store. So a plain hash suffices, and lets the visitor replace their answers even after a restore.
-func answerFileName(latestState loadedAggregate, group *aggregate.Aggregate, box *ballotBox, respondent string) string {
-	_, wasEnrolled := group.Initiative.LookUpMember(respondent)
-	hasPublicLink := latestState.Questionnaire.Terms.GetRespondents() == eventv1.Respondents_RESPONDENTS_LINK
-	isLinkVisitor := hasPublicLink && !wasEnrolled
-	if !isLinkVisitor {
-		return box.key.secrets.pseudonym("answers\x00" + respondent)
-	}
-
-	sum := sha256.Sum256([]byte("tavolo/answers/1\x00" + latestState.ID + "\x00" + respondent))
-	return hex.EncodeToString(sum[:16])
-}
-
-// The ballot box must have accepted the answers already.
-func (s *Service) writeAnswerFile(ctx context.Context, ref aggregateRef, box *ballotBox, entry *storedBallot) error {
-	latestState, err := s.aggregates.latest(ctx, ref)
-	if err != nil {
-		return err
-	}
-	group, err := latestState.loadInitiative()
-	if err != nil {
-		return err
-	}
-
-	answers := &ballotsv1.StoredAnswers{Answers: entry.Answers, WithCode: len(entry.Code) > 0}
-	member, _ := group.Initiative.LookUpMember(entry.Participant)
-	// Label the answers with the stakeholder group only if that group is large enough to hide the respondent.
-	if latestState.Questionnaire.NamesConstituency(member.Constituency) {
-		answers.Constituency = member.Constituency
-	}
-
-	defer crashPoint("answers stored")
-	put := func(respondent string, answers *ballotsv1.StoredAnswers) error {
-		return s.answers.put(answerFile{ref, answerFileName(latestState, group, box, respondent)}, answers, box.paddedSize)
-	}
-
-	// A restore cannot tell that two files are one person's, so those of her merged seats go.
-	err = put(entry.Participant, answers)
-	for _, seat := range group.Initiative.IDsOf(entry.Participant) {
-		if err == nil && seat != entry.Participant {
-			err = put(seat, &ballotsv1.StoredAnswers{})
-		}
-	}
-	return err
-}
-
-// listRestoredAnswers returns the answer files of a questionnaire that were restored from a backup. A backup contains
-// these files but not the ballot box, so a restored questionnaire starts with a new, empty box. A file therefore counts
-// as restored if its name belongs to no respondent in the new box.
-func (s *Service) listRestoredAnswers(ctx context.Context, ref aggregateRef, box *ballotBox) ([]answerFile, error) {
-	latestState, err := s.aggregates.latest(ctx, ref)
-	if err != nil || latestState.Questionnaire.BoxReplacedAt.IsZero() {
-		return nil, err
-	}
-	group, err := latestState.loadInitiative()
-	if err != nil {
-		return nil, err
-	}
-	respondents, err := box.respondents(ctx)
-	if err != nil {
-		return nil, err
-	}
-
-	currentFileNames := map[string]bool{}
-	for _, respondent := range respondents {
-		currentFileNames[answerFileName(latestState, group, box, respondent)] = true
-	}
-
-	files, err := s.answers.list(ref)
-	return slices.DeleteFunc(files, func(file answerFile) bool { return currentFileNames[file.name] }), err
-}
-
-// readRestoredAnswers returns answers in plaintext and without a respondent, because the files do not identify one.
-func (s *Service) readRestoredAnswers(
-	ctx context.Context, ref aggregateRef, box *ballotBox,
-) (answers []questionnaire.SealedAnswers, err error) {
-	files, err := s.listRestoredAnswers(ctx, ref, box)
-	for _, file := range files {
-		stored, err := s.answers.read(file)
-		if err != nil {
-			return nil, err
-		}
-		answers = append(answers, questionnaire.SealedAnswers{
-			Constituency: stored.Constituency, WithCode: stored.WithCode, Answers: stored.Answers,
-		})
-	}
-
-	return answers, err
-}
-
-// replaceBox gives an open questionnaire a new ballot box (its store of encrypted answers) and a new key, if the old
-// key is lost. That happens after a restore from a backup. The earlier answers remain in their files. It does nothing
-// if the key exists or the questionnaire is over.
-func (s *Service) replaceBox(ctx context.Context, ref aggregateRef) error {
-	s.replaceBoxMu.Lock()
-	defer s.replaceBoxMu.Unlock()
-
-	latestState, err := s.aggregates.latest(ctx, ref)
-	if err != nil || latestState.Questionnaire.Phase != questionnaire.Open {
-		return err
-	}
-	boxID := latestState.Questionnaire.Terms.GetBox().GetId()
-	if key, err := s.keys.find(ctx, boxID); err != nil || key != nil {
-		return err // the key is not lost, or another request has replaced it
-	}
-
-	s.logger.Warn("ballots: questionnaire encryption key is missing; creating a new key", "questionnaire", ref.ID)
-	cmd := asSystemCommand(&commandv1.Command{Of: &commandv1.Command_ReplaceAnswerBox{
-		ReplaceAnswerBox: &commandv1.ReplaceAnswerBox{Workspace: ref.workspace, Questionnaire: ref.ID},
-	}})
-	_, err = s.openBox(ctx, ref, cmd)
-	return err
-}
-
-// reconcileAnswers erases the answer files of questionnaires that are over. If an open questionnaire has lost its
-// encryption key, reconcileAnswers creates a new key and an empty ballot box for further answers.
-func (s *Service) reconcileAnswers(ctx context.Context) error {
-	return s.answers.eachQuestionnaire(func(ref aggregateRef) error {
-		latestState, err := s.aggregates.latest(ctx, ref)
+// InspectAnswers opens each answer in dir. The keys of the result are "workspace/questionnaire".
+func InspectAnswers(dir string, kek *vault.KEK) (map[string]InspectedAnswers, error) {
+	answers, byFolder := &answerFiles{dir: dir, kek: kek}, map[string]InspectedAnswers{}
+	err := answers.eachQuestionnaire(func(ref aggregateRef) error {
+		files, err := answers.list(ref)
 		if err != nil {
 			return err
 		}
-		if latestState.Questionnaire.Phase != questionnaire.Open {
-			return s.answers.removeAll(ref)
+
+		opened, damaged, err := answers.readAll(files)
+		inspected := InspectedAnswers{Opened: len(opened)}
+		for _, file := range damaged {
+			inspected.Damaged = append(inspected.Damaged, file.name)
 		}
-		return s.replaceBox(ctx, ref)
+		byFolder[ref.workspace+"/"+ref.ID] = inspected
+		return err
 	})
+
+	return byFolder, err
 }

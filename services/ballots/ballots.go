@@ -30,6 +30,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
 
+	"tavolo/internal/storage/erased"
 	"tavolo/internal/transport/call/announce"
 	"tavolo/internal/transport/call/ballotcall"
 	"tavolo/internal/transport/call/ledgercall"
@@ -69,6 +70,10 @@ type Options struct {
 	AnswersDir string
 	// KEK is the key-encryption key for the vote keys and for the files in AnswersDir.
 	KEK *vault.KEK
+	// Erased is the list of erasures, from which a restore learns that a questionnaire has ended. It may be nil.
+	Erased *erased.Writer
+	// IsTestCopy cancels each questionnaire whose key is lost, because the original will have its result.
+	IsTestCopy bool
 	// Clock returns the current time. Nil means the system clock.
 	Clock   func() time.Time
 	Version string
@@ -87,6 +92,8 @@ type Service struct {
 	stream               *ballotStream
 	aggregates           *aggregateCache
 	answers              answerFiles
+	erased               *erased.Writer
+	isTestCopy           bool
 	clock                func() time.Time
 	logger               *slog.Logger
 	allowAnonymousTokens bool
@@ -99,7 +106,9 @@ type Service struct {
 	mu    sync.Mutex // guards boxes, the cache of open ballot boxes by id
 	boxes map[string]*ballotBox
 
-	replaceBoxMu sync.Mutex // serializes replaceBox
+	lostKeyMu sync.Mutex // serializes the handling of a lost key
+	// areLogsReconciled is set once reconcileLogs has succeeded. Only reconcileAll uses it.
+	areLogsReconciled bool
 
 	stopServing         func()
 	commitNotifications *nats.Subscription // calls wakeAfterCommit
@@ -116,8 +125,8 @@ var crashPoint = func(string) {}
 func Start(ctx context.Context, o Options) (_ *Service, err error) {
 	s := &Service{
 		conn: o.Conn, clock: o.Clock, logger: cmp.Or(o.Logger, slog.Default()), allowAnonymousTokens: o.Blind,
-		answers: answerFiles{dir: o.AnswersDir, kek: o.KEK},
-		boxes:   map[string]*ballotBox{}, wakeup: make(chan struct{}, 1), done: make(chan struct{}),
+		answers: answerFiles{dir: o.AnswersDir, kek: o.KEK}, erased: o.Erased, isTestCopy: o.IsTestCopy,
+		boxes: map[string]*ballotBox{}, wakeup: make(chan struct{}, 1), done: make(chan struct{}),
 	}
 	if s.clock == nil {
 		s.clock = time.Now
@@ -228,7 +237,12 @@ func (s *Service) reconcileAll(ctx context.Context) error {
 		}
 		firstErr = cmp.Or(firstErr, reconcile(ctx, key))
 	}
-	firstErr = cmp.Or(firstErr, s.reconcileAnswers(ctx))
+	if !s.areLogsReconciled {
+		err := s.reconcileLogs(ctx)
+		s.areLogsReconciled, firstErr = err == nil, cmp.Or(firstErr, err)
+	}
+	err = s.answers.eachQuestionnaire(func(ref aggregateRef) error { return s.reconcileAnswers(ctx, ref) })
+	firstErr = cmp.Or(firstErr, err)
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -323,6 +337,7 @@ func (s *Service) openBox(ctx context.Context, ref aggregateRef, cmd *commandv1.
 	crashPoint("key")
 
 	boxIDAndPublicKey := key.idAndPublicKey()
+	boxIDAndPublicKey.InBackups = ref.Kind == aggregate.Questionnaire
 	cmd.Box = &commandv1.BoxWork{Box: boxIDAndPublicKey}
 	if isBlind {
 		if boxIDAndPublicKey.PaperKey, err = key.secrets.newSigningKey(); err != nil {
@@ -390,24 +405,27 @@ func (s *Service) turnout(
 	ctx context.Context, req *ballotsv1.TurnoutRequest,
 ) (_ *ballotsv1.TurnoutResponse, err error) {
 	var box *ballotBox
-	var restoredFiles []answerFile
 	voteOrQuestionnaire := aggregateRefByID(req.Workspace, req.Decision)
 	if voteOrQuestionnaire.Kind == aggregate.Decision {
 		_, box, err = s.loadVote(ctx, voteOrQuestionnaire)
 	} else {
 		_, box, err = s.loadQuestionnaire(ctx, voteOrQuestionnaire)
-		if box != nil {
-			restoredFiles, err = s.listRestoredAnswers(ctx, voteOrQuestionnaire, box)
-		}
 	}
 	if err != nil || box == nil {
 		return &ballotsv1.TurnoutResponse{Receipts: make([]string, len(req.Participants))}, err
 	}
 
 	resp, err := box.turnout(ctx, req.Participants)
-	if err == nil {
-		resp.Ballots += uint32(len(restoredFiles))
+	if err != nil || voteOrQuestionnaire.Kind == aggregate.Decision {
+		return resp, err
 	}
+
+	files, err := s.loadMirror(ctx, voteOrQuestionnaire, box)
+	if err != nil {
+		return nil, err
+	}
+	ownerless, err := files.ownerless(ctx)
+	resp.Ballots += uint32(len(ownerless))
 
 	return resp, err
 }

@@ -38,7 +38,9 @@ type ballotBox struct {
 	closeMu sync.Mutex
 	// statsFailingSince is when a query for the statistics in a survey's result first failed, or zero.
 	statsFailingSince time.Time
-	answersMu         sync.Mutex // serializes writes of answers, so that the box and the answer file agree
+
+	answersMu        sync.Mutex // serializes writes of answers, so that the box and the answer files agree
+	mirroredGroupSeq uint64     // the group's sequence at the last repair of those files; guarded by answersMu
 
 	mu             sync.Mutex               // guards the fields below
 	isCacheCurrent bool                     // true once all stored ballots have been read

@@ -60,6 +60,19 @@ func (s *Service) StoreVoteWithCode(
 	return errors.Join(s.keys.saveCodes(ctx, []issuedCode{code}), box.put(ctx, ballot))
 }
 
+// OpenAsEarlierVersion opens a questionnaire with a box as versions up to 1.8.0 made it.
+func (s *Service) OpenAsEarlierVersion(ctx context.Context, cmd *commandv1.Command) error {
+	open := cmd.GetOpenQuestionnaire()
+	key, err := s.keys.create(ctx, open.Workspace, open.Questionnaire, s.clock())
+	if err != nil {
+		return err
+	}
+
+	cmd.Box = &commandv1.BoxWork{Box: key.idAndPublicKey()}
+	_, err = s.sendToLedger(ctx, open.Workspace, asSystemCommand(cmd))
+	return err
+}
+
 // Vote identifies the vote that a ballot was encrypted for.
 type Vote struct{ Workspace, Decision, Box string }
 

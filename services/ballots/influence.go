@@ -57,14 +57,6 @@ func (s *Service) submitInfluence(
 	}
 
 	surveyPeriod, answerBox, err := s.loadPeriod(ctx, session.workspace)
-	// loadPeriod returns a period but no ballot box if the key that encrypts the period's answers is lost.
-	isKeyLost := err == nil && surveyPeriod != nil && answerBox == nil
-	if isKeyLost {
-		if err := s.restartPeriod(ctx, session.workspace, surveyPeriod); err != nil {
-			return nil, err
-		}
-		surveyPeriod, answerBox, err = s.loadPeriod(ctx, session.workspace)
-	}
 	if err != nil || answerBox == nil { // the period may have closed since decide accepted the command
 		return nil, cmp.Or[error](err, errNoPeriod)
 	}
@@ -87,18 +79,22 @@ func closePeriodCommand(workspaceID string, nextEnd time.Time) *commandv1.Comman
 	}})
 }
 
-// restartPeriod restarts the survey on perceived influence after the key for its answers was lost, for example in a
-// restore. One command closes the current period without a result, and opens a new period with a new key and the same
-// end date.
-func (s *Service) restartPeriod(ctx context.Context, workspaceID string, period *workspace.InfluencePeriod) error {
+// restartPeriodIfLost closes a period whose key is lost, as in a restore, without a result. The next one has the full
+// length, because the result of a short one could cover a single meeting.
+func (s *Service) restartPeriodIfLost(ctx context.Context, workspaceID string) error {
+	period, box, err := s.loadPeriod(ctx, workspaceID)
+	if err != nil || period == nil || box != nil {
+		return err
+	}
+
 	newKey, err := s.keys.create(ctx, workspaceID, workspaceID, s.clock()) // the second id is the key's owner
 	if err != nil {
 		return err
 	}
 
-	s.logger.Error("ballots: key for survey answers is lost; discarding the answers and restarting the survey",
+	s.logger.Warn("ballots: key for survey answers is lost; discarding the answers and restarting the survey",
 		"workspace", workspaceID)
-	closeCmd := closePeriodCommand(workspaceID, period.ClosesAt)
+	closeCmd := closePeriodCommand(workspaceID, addPeriod(period, s.clock()))
 	closeCmd.Box = &commandv1.BoxWork{KeyLost: true, Box: newKey.idAndPublicKey()}
 
 	_, err = s.sendToLedger(ctx, workspaceID, closeCmd)

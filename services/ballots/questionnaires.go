@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
 	"strconv"
 
 	"tavolo/pkg/decider"
@@ -42,10 +41,10 @@ func paddedAnswersSize(state *questionnaire.State) int {
 	return paddedSize(possibleValues) + textBytes
 }
 
-// The box is nil if the questionnaire is not open or has none. It returns errKeyLost if it had to cancel the
-// questionnaire because the box's key is lost.
+// loadQuestionnaire first ends an open questionnaire whose key is lost. The box is nil if the questionnaire is not open
+// or has none.
 func (s *Service) loadQuestionnaire(ctx context.Context, ref aggregateRef) (*questionnaire.State, *ballotBox, error) {
-	for attempt := 1; ; attempt++ {
+	for {
 		latestState, err := s.aggregates.latest(ctx, ref)
 		if err != nil {
 			return nil, nil, err
@@ -59,32 +58,14 @@ func (s *Service) loadQuestionnaire(ctx context.Context, ref aggregateRef) (*que
 			return state, box, err
 		}
 
-		if attempt == 1 { // the key is missing, perhaps because the questionnaire has just closed: read the log again
-			continue
-		}
-		// The key is lost. The questionnaire can continue with a new box only if its answers are also stored in files.
-		if !usesAnswerFiles(state) {
-			return nil, nil, s.cancelQuestionnaire(ctx, ref)
-		}
-		if err := s.replaceBox(ctx, ref); err != nil {
+		if err := s.endWithoutKey(ctx, ref); err != nil {
 			return nil, nil, err
 		}
 	}
 }
 
-// cancelQuestionnaire never returns nil: after cancelling, it returns errKeyLost, so that the client learns why its
-// request failed.
-func (s *Service) cancelQuestionnaire(ctx context.Context, ref aggregateRef) error {
-	s.logger.Error("ballots: the key of a questionnaire is lost; the questionnaire is cancelled and must be repeated",
-		"questionnaire", ref.ID)
-	cancelCmd := &commandv1.Command{Of: &commandv1.Command_CancelQuestionnaire{
-		CancelQuestionnaire: &commandv1.CancelQuestionnaire{Workspace: ref.workspace, Questionnaire: ref.ID},
-	}}
-	return s.recordKeyLost(ctx, ref, cancelCmd)
-}
-
-// The answers go into a ballot box, like secret ballots. If the questionnaire keeps individual responses, they are also
-// written to a file, which backups include. Repeating the same command changes nothing.
+// The answers go into a ballot box, like secret ballots, and into a file, which backups include. Repeating the same
+// command changes nothing.
 func (s *Service) submitAnswers(
 	ctx context.Context, ref aggregateRef, cmd *commandv1.Command,
 ) (*commandv1.Receipt, error) {
@@ -110,7 +91,7 @@ func (s *Service) submitAnswers(
 		_, err := s.aggregates.decide(ctx, ref, cmd, s.clock())
 		return nil, cmp.Or[error](err, errQuestionnaireOver)
 	}
-	if !usesAnswerFiles(questionnaireState) {
+	if !questionnaireState.AnswersInBackups() {
 		return &commandv1.Receipt{}, s.putAnswers(ctx, ref, answerBox, cmd, entry)
 	}
 
@@ -126,7 +107,11 @@ func (s *Service) submitAnswers(
 		return &commandv1.Receipt{}, err
 	}
 
-	return &commandv1.Receipt{}, s.writeAnswerFile(ctx, ref, answerBox, entry)
+	files, err := s.loadMirror(ctx, ref, answerBox)
+	if err != nil {
+		return nil, err
+	}
+	return &commandv1.Receipt{}, files.write(entry)
 }
 
 // putAnswers does nothing if the box already has answers with the same receipt.
@@ -169,7 +154,7 @@ func (s *Service) closeQuestionnaire(
 }
 
 // finishQuestionnaire counts the answers in a closed ballot box and records the result. It then destroys the key and
-// the answers.
+// the box. Overwriting the files takes longer, so it leaves them to reconcileAnswers.
 func (s *Service) finishQuestionnaire(
 	ctx context.Context, ref aggregateRef, box *ballotBox,
 ) (*commandv1.Receipt, error) {
@@ -201,11 +186,11 @@ func (s *Service) finishQuestionnaire(
 	}
 	crashPoint("recorded")
 
+	if err := s.listAsEnded(ref); err != nil {
+		s.logger.Error("ballots: failed to note the close for a restore; will retry", "error", err)
+	}
 	if err := s.destroyBox(ctx, box.key.boxID); err != nil {
 		s.logger.Error("ballots: failed to destroy the key of a closed questionnaire; will retry", "error", err)
-	}
-	if err := s.answers.removeAll(ref); err != nil {
-		s.logger.Error("ballots: failed to erase the answers to a closed questionnaire; will retry", "error", err)
 	}
 
 	return receipt, nil
@@ -214,22 +199,14 @@ func (s *Service) finishQuestionnaire(
 func (s *Service) countAnswers(
 	ctx context.Context, state loadedAggregate, box *ballotBox, entries []*storedBallot,
 ) (*commandv1.BoxWork, error) {
-	group, err := state.loadInitiative()
+	files, err := s.loadMirror(ctx, aggregateRef{box.key.workspace, state.Key}, box)
 	if err != nil {
 		return nil, err
 	}
 
-	// Of two merged seats only the latest entry counts, also if it is a withdrawal.
 	var answers []questionnaire.SealedAnswers
-	seenPeople := map[string]bool{}
-	for _, entry := range slices.Backward(entries) {
-		person := group.Initiative.CanonicalID(entry.Participant)
-		if seenPeople[person] {
-			continue
-		}
-		seenPeople[person] = true
-
-		member, _ := group.Initiative.LookUpMember(entry.Participant)
+	for _, entry := range latestOfEachPerson(entries, files.group) {
+		member, _ := files.group.LookUpMember(entry.Participant)
 		answers = append(answers, questionnaire.SealedAnswers{
 			Respondent: entry.Participant, Constituency: member.Constituency, WithCode: len(entry.Code) > 0,
 			Answers: entry.Answers,
@@ -243,14 +220,17 @@ func (s *Service) countAnswers(
 	}
 	state.Questionnaire.AddRoles(answers, rolesByDepartment)
 
-	restored, err := s.readRestoredAnswers(ctx, aggregateRef{box.key.workspace, state.Key}, box)
+	ownerless, err := files.ownerless(ctx)
+	if err != nil {
+		return nil, err
+	}
+	restored, err := s.readOwnerless(ownerless)
 	if err != nil {
 		return nil, err
 	}
 
-	// Restored answers have no respondent.
-	shouldCount := func(respondent string) bool { return respondent == "" || !group.Initiative.IsErased(respondent) }
-	anonymized := state.Questionnaire.AnonymizeAnswers(append(answers, restored...), shouldCount)
+	isIncluded := func(respondent string) bool { return !files.group.IsErased(respondent) }
+	anonymized := state.Questionnaire.AnonymizeAnswers(append(answers, restored...), isIncluded)
 	return &commandv1.BoxWork{Answers: anonymized}, nil
 }
 
@@ -289,13 +269,15 @@ func (s *Service) reconcileQuestionnaire(ctx context.Context, key *ballotBoxKey)
 	case closed:
 		_, err = s.finishQuestionnaire(ctx, questionnaireRef, answerBox)
 	case !s.clock().Before(state.ClosesAt):
-		cmd := asSystemCommand(&commandv1.Command{Of: &commandv1.Command_CloseQuestionnaire{
-			CloseQuestionnaire: &commandv1.CloseQuestionnaire{
-				Workspace: questionnaireRef.workspace, Questionnaire: questionnaireRef.ID,
-			},
-		}})
-		_, err = s.closeQuestionnaire(ctx, questionnaireRef, cmd)
+		_, err = s.closeQuestionnaire(ctx, questionnaireRef, closeQuestionnaireCommand(questionnaireRef))
+	case state.AnswersInBackups():
+		err = s.repairAnswerFiles(ctx, questionnaireRef, answerBox)
 	}
 
 	return err
+}
+
+func closeQuestionnaireCommand(ref aggregateRef) *commandv1.Command {
+	return asSystemCommand(commandv1.NewCommand(
+		&commandv1.CloseQuestionnaire{Workspace: ref.workspace, Questionnaire: ref.ID}))
 }

@@ -25,7 +25,7 @@ const (
 	questionnaireID = "csm:q1"
 
 	totalsOnly   = eventv1.Anonymity_ANONYMITY_TOTALS
-	wholeAnswers = eventv1.Anonymity_ANONYMITY_ANONYMOUS // they are also in files
+	wholeAnswers = eventv1.Anonymity_ANONYMITY_ANONYMOUS
 
 	askGroup  = eventv1.Respondents_RESPONDENTS_GROUP
 	askByLink = eventv1.Respondents_RESPONDENTS_LINK
@@ -181,18 +181,11 @@ func TestQuestionnaire_ClosesAtItsClosingTime(t *testing.T) {
 
 func TestQuestionnaireSurvivesAKillAtEveryStep(t *testing.T) {
 	t.Parallel()
-	testQuestionnaireKills(t, totalsOnly, 12, []int{4, 5, 6, 7})
-}
+	minSteps, repeats := 19, []int{5, 6, 7, 8, 9, 10, 11, 12}
 
-func TestWholeAnswersSurviveAKillAtEveryStep(t *testing.T) {
-	t.Parallel()
-	testQuestionnaireKills(t, wholeAnswers, 19, []int{5, 6, 7, 8, 9, 10, 11, 12})
-}
-
-func testQuestionnaireKills(t *testing.T, anonymity eventv1.Anonymity, minSteps int, repeats []int) {
 	// run asks the group and closes, with the same command ids every time.
 	run := func(s *testServer, t *testing.T) {
-		noError(t, errors.Join(s.openMeeting(), s.sendAll(scaleCommand(anonymity, askGroup))))
+		noError(t, errors.Join(s.openMeeting(), s.sendAll(scaleCommand(totalsOnly, askGroup))))
 		for i, respondent := range []string{"u1", "u2", "u3", "u4", "p1", "p2", "u1"} { // u1 answers twice
 			err := s.answer(fmt.Sprintf("answer-%012d", i), respondent, []string{"1", "5"}[i%2])
 			if closedBeforeCrash := decider.CodeOf(err) == "questionnaire/not-open"; !closedBeforeCrash {
@@ -215,53 +208,6 @@ func testQuestionnaireKills(t *testing.T, anonymity eventv1.Anonymity, minSteps 
 			return len(s.sealedBallots(t)) == 0 && s.keyIsGone(questionnaireID) && len(s.answerFiles()) == 0
 		})
 	}})
-}
-
-// During a questionnaire with whole answers the server is restored. Every answer is still there, none can be traced to
-// a person, and the others can answer.
-func TestWholeAnswersSurviveARestore(t *testing.T) {
-	t.Parallel()
-	s := startMeeting(t)
-	noError(t, s.sendAll(scaleCommand(wholeAnswers, askGroup)))
-	s.answerAll(t, "1", "u1", "u2", "u3", "u4", "p1")
-	s.answerAll(t, "5", "u1")
-	s.answerAll(t, "", "u4")
-	wantEqual(t, "files after one of five withdrew", len(s.answerFiles()), 4)
-
-	s.loseKeys(t)
-	waitUntil(t, "the box is replaced", func() bool {
-		form, _ := s.replayQuestionnaire(t)
-		return !form.BoxReplacedAt.IsZero()
-	})
-	s.answerAll(t, "2", "p2", "p3")
-
-	files := s.answerFiles()
-	for _, path := range files {
-		info := must(os.Stat(path))(t)
-		wantEqual(t, "time of "+path, info.ModTime(), time.Unix(0, 0))
-		wantEqual(t, "length of "+path, info.Size(), must(os.Stat(files[0]))(t).Size())
-	}
-
-	wantCounts(t, s.closeAndRead(t), 3, 2, 0, 0, 1)
-	wantEqual(t, "files after the close", s.answerFiles(), nil)
-}
-
-// A device that answered with the link changes and withdraws its answers after a restore. Other devices keep theirs.
-func TestDevicesFindTheirAnswersAfterARestore(t *testing.T) {
-	t.Parallel()
-	s := startMeeting(t)
-	noError(t, s.sendAll(scaleCommand(wholeAnswers, askByLink)))
-	for i := range 7 {
-		s.answerAll(t, "1", "device-"+strconv.Itoa(i))
-	}
-
-	s.loseKeys(t)
-	s.answerAll(t, "5", "device-0")
-	s.answerAll(t, "", "device-1")
-
-	result := s.closeAndRead(t)
-	wantEqual(t, "devices that answered", result.Answered, 6)
-	wantEqual(t, "option that almost all chose", result.Results[0].AlmostAll, "1")
 }
 
 // Two people outside the group answer with codes on paper, and one of them changes the answer.

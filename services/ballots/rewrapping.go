@@ -7,7 +7,6 @@ import (
 	"io/fs"
 
 	"tavolo/internal/storage/sqlq"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/vault"
 )
 
@@ -89,22 +88,6 @@ func (a *answerFiles) eachFile(visit func(answerFile) error) error {
 		files, err := a.list(ref)
 		for _, file := range files {
 			err = errors.Join(err, visit(file))
-		}
-		return err
-	})
-}
-
-// CheckAnswers verifies that kek can decrypt the keys of all answer files in dir. If not, it refuses with
-// backup/answers-expired. That happens with an old backup whose key-encryption key has since been destroyed.
-func CheckAnswers(dir string, kek *vault.KEK) error {
-	answers := &answerFiles{dir: dir, kek: kek}
-	return answers.eachFile(func(file answerFile) error {
-		keyID, wrappedKey, _, err := answers.readParts(file)
-		if err == nil {
-			_, err = kek.Unwrap(file.owner(), keyID, wrappedKey)
-		}
-		if errors.Is(err, errDamaged) {
-			return decider.Refuse("backup/answers-expired")
 		}
 		return err
 	})

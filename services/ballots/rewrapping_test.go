@@ -27,10 +27,11 @@ func TestRewrap_KeepsBallotsCodesAndAnswers(t *testing.T) {
 	noError(t, s.services[0].Rewrap(t.Context()))
 	s.close()
 
+	const folder = "dsm/" + questionnaireID
 	answersDir, secondOnly := filepath.Join(s.dir, "answers"), vault.NewKEK(2, secondSecret)
-	wantRefusal(t, ballots.CheckAnswers(answersDir, first), "backup/answers-expired")
+	wantEqual(t, "answers that the old KEK opens", must(ballots.InspectAnswers(answersDir, first))(t)[folder].Opened, 0)
 	noError(t, s.start(serverOptions{kek: secondOnly}))
-	noError(t, ballots.CheckAnswers(answersDir, secondOnly))
+	wantEqual(t, "answers that the new KEK opens", must(ballots.InspectAnswers(answersDir, secondOnly))(t)[folder].Opened, 5)
 
 	noError(t, s.answerWithCode(participants[5], "one", "1"))
 	must(s.cast(newID(), "u1", yes))(t)

@@ -22,6 +22,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/testing/protocmp"
 
+	"tavolo/internal/storage/erased"
 	"tavolo/internal/transport/call/ballotcall"
 	"tavolo/internal/transport/call/peoplecall"
 	"tavolo/pkg/bus"
@@ -71,6 +72,8 @@ type testServer struct {
 
 // serverOptions differ from one service, with kek, that allows blind votes.
 type serverOptions struct {
+	isTestCopy              bool
+	erased                  *erased.Writer
 	secondService, blindOff bool
 	kek                     *vault.KEK
 }
@@ -153,7 +156,7 @@ func (s *testServer) startService(o serverOptions) error {
 
 	service, err := ballots.Start(context.Background(), ballots.Options{
 		Conn: conn, BallotsConn: boxConn, Dir: s.keysDir(), AnswersDir: filepath.Join(s.dir, "answers"), KEK: o.kek,
-		Version: "0.0.1", Blind: !o.blindOff,
+		Version: "0.0.1", Blind: !o.blindOff, IsTestCopy: o.isTestCopy, Erased: o.erased,
 		Clock:  func() time.Time { return time.Now().Add(time.Duration(s.clockOffset.Load())) },
 		Logger: slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError})),
 	})
@@ -178,9 +181,14 @@ func (s *testServer) keysDir() string { return filepath.Join(s.dir, "ballots") }
 // loseKeys starts again without the folder of keys, as after a disk failure or a restore from a backup.
 func (s *testServer) loseKeys(t *testing.T) {
 	t.Helper()
+	s.loseKeysAndStart(t, serverOptions{})
+}
+
+func (s *testServer) loseKeysAndStart(t *testing.T, o serverOptions) {
+	t.Helper()
 	s.close()
 	noError(t, os.RemoveAll(s.keysDir()))
-	noError(t, s.start(serverOptions{}))
+	noError(t, s.start(o))
 }
 
 // advanceClock moves the clock of the ballots service forward. A deadline then passes when the test is ready for it,

@@ -73,6 +73,7 @@ var notDrawn = map[string]string{
 	"ContributionsCorrected":  "it corrects by a second import of minutes",
 	"AgreementAnswersCounted": "no query shows the answers",
 	"RetentionReported":       "it needs months",
+	"answers":                 "the tests of restored answers try it",
 	"organisation":            "no query shows the address",
 	"link":                    "no query of the API shows a letter's link",
 	"passkey":                 "passkeys need a host name, and the machines have only addresses",

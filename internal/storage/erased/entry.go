@@ -44,6 +44,10 @@ const (
 	Organisation  Kind = "organisation" // id of an address that is invited to a questionnaire
 )
 
+// Answers is the kind that the ballots service stores: the answers without names to a questionnaire that has ended. Its
+// IDs are the workspace and the questionnaire.
+const Answers Kind = "answers"
+
 // The kinds that the feeds service stores.
 const (
 	Follower     Kind = "follower"     // id
@@ -55,7 +59,7 @@ const (
 var IDCounts = map[Kind]int{
 	File: 3, Consent: 4, PublicGroup: 2, PublicPlaces: 2, NamesInMinutes: 2, AnswerLink: 3,
 	Request: 1, SignIn: 2, Right: 3, Invitation: 1, Token: 1, Passkey: 2, Card: 2, RecoveryWords: 2, Login: 2,
-	Channel: 1, Organisation: 1, Follower: 1, Subscription: 1, Webhook: 1,
+	Channel: 1, Organisation: 1, Follower: 1, Subscription: 1, Webhook: 1, Answers: 2,
 }
 
 // NoMembership is the Grant of a right whose membership was deleted. 0 is that of a blocked person.

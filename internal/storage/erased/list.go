@@ -144,6 +144,15 @@ func (l *List) HasFile(workspace, name string) bool {
 	return l.files[inWorkspace{workspace, name}]
 }
 
+// HasAnswers reports whether a questionnaire without names has ended, and its answers were erased.
+func (l *List) HasAnswers(workspace, questionnaire string) bool {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+
+	_, isListed := l.latest[Withdrawal(Answers, workspace, questionnaire).subject()]
+	return isListed
+}
+
 // HasAccount reports whether an account was erased in a workspace or everywhere. An empty workspace asks for the latter.
 func (l *List) HasAccount(workspace, account string) bool {
 	l.mu.RLock()

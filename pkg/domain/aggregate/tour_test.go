@@ -203,13 +203,9 @@ var tour = []proto.Message{
 	secretAnswers,
 	&commandv1.CancelQuestionnaire{Workspace: "dsm", Questionnaire: "csm:q2", Reason: reason},
 	askWholeAnswers,
-	withBox(
-		&commandv1.ReplaceAnswerBox{Workspace: "dsm", Questionnaire: "csm:q4"},
-		&commandv1.BoxWork{Box: &eventv1.Box{Id: "again"}},
-	),
 	withBox(&commandv1.CloseQuestionnaire{Workspace: "dsm", Questionnaire: "csm:q4"}, &commandv1.BoxWork{
 		Answers: &commandv1.DrawnAnswers{
-			Box: "again", Texts: []*commandv1.DrawnText{{Question: "q1", Text: reason}},
+			Box: "whole", Texts: []*commandv1.DrawnText{{Question: "q1", Text: reason}},
 			Rows: &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: &eventv1.Sealed{KeyId: []byte("rows")}}},
 		},
 	}),

@@ -55,7 +55,7 @@ var lifeCycle = map[string]string{
 	"decision cancelled":    "decision_corrected decision_struck " + disputes,
 
 	"questionnaire unknown":   "questionnaire_created questions_set recipients_added questionnaire_opened",
-	"questionnaire open":      "recipients_added answer_codes_given closing_time_moved wording_corrected reminder_requested answers_submitted answers_withdrawn questionnaire_closed questionnaire_cancelled reply_published answer_box_replaced themes_recorded answers_forgotten",
+	"questionnaire open":      "recipients_added answer_codes_given closing_time_moved wording_corrected reminder_requested answers_submitted answers_withdrawn questionnaire_closed questionnaire_cancelled reply_published themes_recorded answers_forgotten",
 	"questionnaire closed":    "answers_withdrawn reply_published themes_recorded answer_text_deleted answers_forgotten",
 	"questionnaire cancelled": "",
 

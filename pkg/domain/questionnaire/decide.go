@@ -70,17 +70,15 @@ func (s *State) dispatch(cmd *commandv1.Command, group Group, now time.Time) (pr
 	case *commandv1.Command_RemindRespondents:
 		return s.remind(now)
 	case *commandv1.Command_CloseQuestionnaire:
-		return s.close(cmd.Box.GetAnswers(), group)
+		return s.close(cmd.Box, group)
 	case *commandv1.Command_CancelQuestionnaire:
-		return s.cancel(c.CancelQuestionnaire, cmd.Box.GetKeyLost())
+		return s.cancel(c.CancelQuestionnaire, cmd.Box)
 	case *commandv1.Command_RecordThemes:
 		return s.recordThemes(c.RecordThemes, s.HasEnded(now))
 	case *commandv1.Command_DeleteAnswerText:
 		return s.deleteText(c.DeleteAnswerText)
 	case *commandv1.Command_ForgetAnswers:
 		return s.forget(now)
-	case *commandv1.Command_ReplaceAnswerBox:
-		return s.replaceBox(cmd.Box)
 	case *commandv1.Command_PublishReply:
 		return s.publishReply(c.PublishReply, now)
 	}
@@ -104,10 +102,11 @@ func (s *State) moveClosingTime(closesAt *timestamppb.Timestamp, now time.Time) 
 
 // close handles the CloseQuestionnaire command, and records the publishable result.
 //
-// The ballots service keeps anonymous answers in an encrypted store, called a box. The parameter anonymized holds the
-// contents of that box, without the respondents' ids. If it is missing, close fails with decision/box-closed, and
+// The ballots service keeps anonymous answers in an encrypted store, called a box. The parameter box holds the
+// contents of that box, without the respondents' ids. If they are missing, close fails with decision/box-closed, and
 // bus.Record resends the command through the ballots service.
-func (s *State) close(anonymized *commandv1.DrawnAnswers, group Group) (proto.Message, error) {
+func (s *State) close(box *commandv1.BoxWork, group Group) (proto.Message, error) {
+	anonymized := box.GetAnswers()
 	switch {
 	case s.Phase == Closed:
 		return nil, nil
@@ -123,6 +122,7 @@ func (s *State) close(anonymized *commandv1.DrawnAnswers, group Group) (proto.Me
 	closed := &eventv1.QuestionnaireClosed{
 		Answered: anonymized.Answered, WithCode: anonymized.WithCode, Results: s.Release(anonymized),
 		Rows: anonymized.Rows.GetSealed(), Roles: anonymized.Roles, Areas: anonymized.Areas, LeftOut: anonymized.LeftOut,
+		AfterRestore: box.KeyLost,
 	}
 
 	// Count again how many people were asked, because some may have been added since the opening.
@@ -140,15 +140,17 @@ func (s *State) close(anonymized *commandv1.DrawnAnswers, group Group) (proto.Me
 }
 
 // cancel requires a reason, unless the encryption key of the answers was lost.
-func (s *State) cancel(c *commandv1.CancelQuestionnaire, keyLost bool) (proto.Message, error) {
+func (s *State) cancel(c *commandv1.CancelQuestionnaire, box *commandv1.BoxWork) (proto.Message, error) {
 	switch {
 	case s.Phase != Open:
 		return nil, decider.Refuse("questionnaire/not-open")
-	case !keyLost && c.Reason.GetSealed() == nil:
+	case !box.GetKeyLost() && c.Reason.GetSealed() == nil:
 		return nil, decider.Refuse("questionnaire/reason-missing")
 	}
 
-	return &eventv1.QuestionnaireCancelled{Reason: c.Reason.GetSealed(), KeyLost: keyLost}, nil
+	return &eventv1.QuestionnaireCancelled{
+		Reason: c.Reason.GetSealed(), KeyLost: box.GetKeyLost(), MayHaveResult: box.GetMayHaveResult(),
+	}, nil
 }
 
 func (s *State) publishReply(c *commandv1.PublishReply, now time.Time) (proto.Message, error) {

@@ -65,6 +65,7 @@ func Evolve(s *State, f decider.Fact) {
 		s.foldClosed(e.QuestionnaireClosed, f)
 	case *eventv1.Event_QuestionnaireCancelled:
 		s.Phase, s.KeyLost = Cancelled, e.QuestionnaireCancelled.KeyLost
+		s.MayHaveResult = e.QuestionnaireCancelled.MayHaveResult
 		s.CancelledBecause = f.SealedText("reason", e.QuestionnaireCancelled.Reason)
 	case *eventv1.Event_ReplyPublished:
 		s.Reply, s.ReplyText, s.RepliedAt = e.ReplyPublished, f.SealedText("text", e.ReplyPublished.Text), at

@@ -216,17 +216,3 @@ func addFollowUpCondition(question *eventv1.Question, input *commandv1.NewQuesti
 }
 
 func wholeDays(d time.Duration) int { return int((d + 24*time.Hour - 1) / (24 * time.Hour)) }
-
-// replaceBox gives an open anonymous questionnaire a new box (the encrypted store for its answers) after the key of the
-// old box was lost. A questionnaire that keeps only totals is refused.
-func (s *State) replaceBox(fromBallotsService *commandv1.BoxWork) (proto.Message, error) {
-	newBox := fromBallotsService.GetBox()
-	keepsIndividualResponses := s.Terms.GetAnonymity() == eventv1.Anonymity_ANONYMITY_ANONYMOUS
-	switch {
-	case s.Phase != Open:
-		return nil, decider.Refuse("questionnaire/not-open")
-	case !keepsIndividualResponses, newBox == nil:
-		return nil, decider.Refuse("command/malformed")
-	}
-	return &eventv1.AnswerBoxReplaced{Box: newBox}, nil
-}

@@ -101,7 +101,7 @@ type State struct {
 	RepliedAt time.Time
 	// Themes holds the themes that were identified in the free-text answers, by question code.
 	Themes map[string]*Themes
-	// BoxReplacedAt is when the store for anonymous answers was replaced because its key was lost, or zero.
+	// BoxReplacedAt is when a version up to 1.8.0 let the questionnaire continue after a restore, or zero.
 	BoxReplacedAt time.Time
 	// ClosedSeq is the position of the closing event in the event log. A non-anonymous questionnaire can expire without
 	// such an event, so the field starts with the position of the opening event as a fallback.
@@ -110,6 +110,8 @@ type State struct {
 	CancelledBecause decider.Words
 	// KeyLost is true if the questionnaire was cancelled because the key that decrypts its anonymous answers was lost.
 	KeyLost bool
+	// MayHaveResult is true if it was cancelled in a restored record whose original may have a result.
+	MayHaveResult bool
 }
 
 // Clone returns a copy into which events can be folded without modifying the original.
@@ -129,6 +131,12 @@ func (s *State) Clone() *State {
 // RecordsNames reports whether answers are stored with their respondents, so that the group can see who answered what.
 func (s *State) RecordsNames() bool {
 	return s.Terms.GetAnonymity() == eventv1.Anonymity_ANONYMITY_NAMED
+}
+
+// AnswersInBackups reports whether backups hold the answers without names. A questionnaire with totals only that a
+// version up to 1.8.0 opened has promised its respondents that no answer can be read after the close.
+func (s *State) AnswersInBackups() bool {
+	return s.Terms.GetBox().GetInBackups() || s.Terms.GetAnonymity() == eventv1.Anonymity_ANONYMITY_ANONYMOUS
 }
 
 // HasEnded reports whether the questionnaire has ended, so that its result can be read. An anonymous questionnaire ends

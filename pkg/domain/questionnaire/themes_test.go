@@ -30,13 +30,3 @@ func TestThemes_AreThoseOfReleasedTexts(t *testing.T) {
 	closed.When(record("q2", slices.Repeat(list, 31)...)).Refused("themes/how-many")
 	closed.When(record("q2", &commandv1.NewTheme{Texts: 1})).Refused("command/malformed")
 }
-
-func TestReplaceAnswerBox_OnlyForWholeAnswers(t *testing.T) {
-	t.Parallel()
-	box := &eventv1.Box{Id: "new"}
-	replace := withBox(&commandv1.ReplaceAnswerBox{}, &commandv1.BoxWork{Box: box})
-	scenario(t, decidertest.Now).Given(opened(totals)...).When(replace).Refused("command/malformed")
-	whole := scenario(t, decidertest.Now).Given(opened(eventv1.Anonymity_ANONYMITY_ANONYMOUS)...)
-	whole.When(replace).Then(&eventv1.AnswerBoxReplaced{Box: box})
-	whole.Given(&eventv1.QuestionnaireClosed{}).When(replace).Refused("questionnaire/not-open")
-}

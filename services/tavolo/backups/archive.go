@@ -46,7 +46,8 @@ func (a *archive) addEntry(ctx context.Context, layout Layout, entryPath string)
 
 		// copyKeys adds the key-encryption keys (KEKs) after the key databases.
 		isKEK := entryPath == datadir.KeysFolder && strings.HasPrefix(dirEntry.Name(), filepath.Base(datadir.KEKFile))
-		if !dirEntry.Type().IsRegular() || isJournal(path) || isKEK {
+		isUnfinishedAnswer := entryPath == datadir.AnswersFolder && atomicfile.IsTemporary(dirEntry.Name())
+		if !dirEntry.Type().IsRegular() || isJournal(path) || isKEK || isUnfinishedAnswer {
 			return nil
 		}
 
@@ -108,12 +109,6 @@ func (a *archive) setDamagedListsAside(t *terminal.Terminal) error {
 		err = errors.Join(err, a.store.SetAside(name))
 	}
 	return err
-}
-
-func (a *archive) omitAnswers() {
-	a.info.Files = slices.DeleteFunc(a.info.Files, func(file backup.File) bool {
-		return strings.HasPrefix(file.Path, datadir.AnswersFolder+"/")
-	})
 }
 
 func (a *archive) countsAsText() (commits, workspaces string) {

@@ -367,6 +367,12 @@ func (b Backup) reportSuccess(t *terminal.Terminal, dataArchive, keyArchive *arc
 	if !hasEventLog {
 		_ = t.Say("cli/backup-done-without-log", "name", name, "size", sizeMB, "added", addedMB)
 		_ = t.Say("cli/backup-log-outside")
+		if keyArchive.hasDecryptionKeys() {
+			err := errors.Join(monitor.NoteBackupFolders(b.statusDir(), b.DataBackupDir, b.KeysDir, name), b.copyErasureList(name))
+			if err != nil {
+				t.Warn("cli/backup-not-noted", "error", err)
+			}
+		}
 		return
 	}
 

@@ -46,7 +46,7 @@ func (r Restore) Department(ctx context.Context, t *terminal.Terminal, workspace
 	if err := removeStagingFolders(r.DataDir); err != nil {
 		return err
 	}
-	staged, err := r.stage(ctx, t, backups)
+	staged, err := r.stage(ctx, backups)
 	if err != nil {
 		return err
 	}
@@ -130,6 +130,7 @@ func (r Restore) reportDepartment(t *terminal.Terminal, staged *filler, aside st
 	}
 	staged.erased.report(t, staged.sources)
 	staged.reportEndedSeats(t)
+	r.reportAnswers(t, staged)
 	if staged.lost > 0 {
 		t.Warn("cli/restore-gaps", "n", staged.lost)
 	}

@@ -22,7 +22,8 @@ import (
 	"tavolo/services/tavolo/terminal"
 )
 
-// Accounts, subscriptions, published counts and checkpoints stay as they are, except for the seats that the record lacks.
+// Accounts, subscriptions, published counts, checkpoints and answers without names stay as they are, except for the seats
+// that the record lacks.
 // The next start records the restore and repeats the erasures that the log has lost, and the feeds drop their lost entries.
 
 // timersStream belongs to the clerk, which rebuilds it from all logs. A timer that fired after the backup must fire again.
@@ -108,12 +109,7 @@ func (r Restore) checkDepartmentFits(staged *filler, version string) error {
 	if !localfile.Exists(r.path(datadir.LogFolder, "jetstream")) {
 		return decider.Refuse("folder/log-missing", "folder", r.path(datadir.LogFolder))
 	}
-
-	kek, err := people.ReadKEK(r.path(datadir.KeysFolder))
-	if err != nil {
-		return err
-	}
-	return ballots.CheckAnswers(filepath.Join(staged.dir, datadir.AnswersFolder), kek)
+	return nil
 }
 
 // reviveKeys copies the keys that the staged record needs and the data folder lacks, unless they were erased. Most
@@ -160,7 +156,7 @@ func (r Restore) swapFolders(stagedDir string) (aside string, err error) {
 		}
 	}
 
-	for _, entry := range append(r.deletedAnswers(stagedDir), files, log) {
+	for _, entry := range []string{files, log} {
 		if err := moveEntry(entry, stagedDir, r.DataDir); err != nil {
 			return "", err
 		}
@@ -168,24 +164,10 @@ func (r Restore) swapFolders(stagedDir string) (aside string, err error) {
 	return aside, localfile.InheritOwner(aside, r.DataDir)
 }
 
-// deletedAnswers returns the folders of the questionnaires that have closed since the backup. The others keep their
-// present answers, so that none is lost and no withdrawn one returns.
-func (r Restore) deletedAnswers(stagedDir string) (folders []string) {
-	questionnaires, _ := os.ReadDir(filepath.Join(stagedDir, datadir.AnswersFolder, r.workspace)) // usually missing
-	for _, questionnaire := range questionnaires {
-		folder := filepath.Join(datadir.AnswersFolder, r.workspace, questionnaire.Name())
-		if !localfile.Exists(r.path(folder)) {
-			folders = append(folders, folder)
-		}
-	}
-	return folders
-}
-
 // returnStoresToOwner lets the service use what root has written.
 func (r Restore) returnStoresToOwner() (err error) {
 	for _, entry := range []string{
 		datadir.LockFile, datadir.LogFolder, datadir.KeysFolder, datadir.BallotsFolder, datadir.FilesFolder,
-		datadir.AnswersFolder,
 	} {
 		if path := r.path(entry); localfile.Exists(path) {
 			err = errors.Join(err, localfile.InheritOwner(resolveLinks(path), resolveLinks(r.DataDir)))

@@ -31,8 +31,8 @@ const (
 	abandonedFolderAge = 24 * time.Hour
 )
 
-// Drill tests that the backup can be restored. It extracts the backup into a temporary folder, opens every text and file
-// that its record names, starts the services on it, replays the whole event log, and removes the folder. It does not
+// Drill tests that the backup can be restored. It extracts the backup into a temporary folder, opens every text, file and
+// answer, starts the services on it, replays the whole event log, and removes the folder. It does not
 // start services that contact other machines. version is the program's version.
 func (r Restore) Drill(ctx context.Context, t *terminal.Terminal, version string) error {
 	if err := r.drill(ctx, t, version); err != nil {
@@ -44,7 +44,7 @@ func (r Restore) Drill(ctx context.Context, t *terminal.Terminal, version string
 // drill notes the result of every drill that was not interrupted, whichever step failed.
 func (r Restore) drill(ctx context.Context, t *terminal.Terminal, version string) error {
 	startedAt := time.Now()
-	var opened inventory.Inventory
+	var opened drilled
 	data, keys, err := r.selectArchives()
 	if err == nil {
 		opened, err = r.tryRestore(ctx, t, data, keys, version)
@@ -63,12 +63,21 @@ func (r Restore) drill(ctx context.Context, t *terminal.Terminal, version string
 	commitsText, workspacesText := data.countsAsText()
 	_ = t.Say("cli/drill-done", "time", terminal.Minute(data.info.TakenAt),
 		"commits", commitsText, "workspaces", workspacesText, "seconds", int(time.Since(startedAt).Seconds()+1))
+	if opened.Answers > 0 {
+		_ = t.Say("cli/drill-opened-answers", "n", opened.Answers)
+	}
 	return t.Say("cli/drill-opened", "texts", opened.Texts, "files", opened.Files)
+}
+
+// drilled counts what a drill has opened.
+type drilled struct {
+	inventory.Inventory
+	Answers int
 }
 
 func (r Restore) tryRestore(
 	ctx context.Context, t *terminal.Terminal, data, keys *archive, version string,
-) (opened inventory.Inventory, err error) {
+) (opened drilled, err error) {
 	if !keys.hasDecryptionKeys() {
 		return opened, decider.Refuse("backup/without-keys", "folder", r.KeysDir)
 	}
@@ -87,7 +96,7 @@ func (r Restore) tryRestore(
 	if err := options.CheckVersion(); err != nil {
 		return opened, err
 	}
-	if opened, err = inventory.Take(ctx, drillDir); err != nil {
+	if opened.Inventory, err = inventory.Take(ctx, drillDir); err != nil {
 		return opened, err
 	}
 	excuses, err := r.readExcuses(drillDir, data, keys)
@@ -101,6 +110,9 @@ func (r Restore) tryRestore(
 	}
 
 	if err := feeds.CheckKey(ctx, filepath.Join(drillDir, filepath.Dir(datadir.FeedsPart))); err != nil {
+		return opened, err
+	}
+	if opened.Answers, err = drillAnswers(drillDir, data, keys); err != nil {
 		return opened, err
 	}
 	inAccounts, err := findAccountGaps(ctx, drillDir)

@@ -27,6 +27,8 @@ type filler struct {
 	base   *archive
 	later  laterChanges
 	erased erasures
+	// answers has those of the chosen backup, also if they were not extracted.
+	answers answerLists
 
 	// texts, files and accounts count what other backups have given, and lost what none has.
 	texts, files, accounts, lost int

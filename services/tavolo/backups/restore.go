@@ -17,7 +17,6 @@ import (
 	"tavolo/pkg/decider"
 	"tavolo/pkg/erase"
 	"tavolo/pkg/history"
-	"tavolo/services/ballots"
 	"tavolo/services/people"
 	"tavolo/services/tavolo/localfile"
 	"tavolo/services/tavolo/monitor"
@@ -98,7 +97,7 @@ func (r Restore) Run(ctx context.Context, t *terminal.Terminal) (err error) {
 		return err
 	}
 
-	staged, err := r.stage(ctx, t, backups)
+	staged, err := r.stage(ctx, backups)
 	if err != nil {
 		return err
 	}
@@ -123,25 +122,23 @@ func (r Restore) Run(ctx context.Context, t *terminal.Terminal) (err error) {
 	return r.start(ctx, t)
 }
 
-func (r Restore) stage(ctx context.Context, t *terminal.Terminal, backups *sources) (*filler, error) {
+func (r Restore) stage(ctx context.Context, backups *sources) (*filler, error) {
 	dir, err := os.MkdirTemp(r.DirOf(bus.People), monitor.RestoringPrefix)
 	if err != nil {
 		return nil, err
 	}
 
+	answers := backups.data.answers()
+	backups.data.omitAnswers()
 	staged, err := r.extractAndFillIn(ctx, backups, dir)
 	if err == nil {
-		return staged, nil
+		err = staged.extractAnswers(answers)
 	}
-	_ = removeRestored(dir)
-
-	if decider.CodeOf(err) == "backup/answers-expired" && t.CanAsk() {
-		if agrees, _ := t.Confirm(ctx, "cli/restore-ask-without-answers"); agrees {
-			backups.data.omitAnswers()
-			return r.stage(ctx, t, backups)
-		}
+	if err != nil {
+		_ = removeRestored(dir)
+		return nil, err
 	}
-	return nil, err
+	return staged, nil
 }
 
 func (r Restore) install(ctx context.Context, t *terminal.Terminal, staged *filler) (err error) {
@@ -208,6 +205,7 @@ func (r Restore) reportSuccess(t *terminal.Terminal, staged *filler) {
 	_ = t.Say("cli/backup-never-has")
 	if staged.base.hasDecryptionKeys() {
 		staged.report(t)
+		r.reportAnswers(t, staged)
 	} else {
 		t.Warn("cli/restore-without-keys")
 	}
@@ -246,17 +244,6 @@ func extract(dataArchive, keyArchive *archive, dir string) error {
 
 // checkExtracted also writes a manifest, so that the next start checks the folder against the backup.
 func checkExtracted(dataArchive, keyArchive *archive, dir string) error {
-	// The keys may be much newer than the data, so check that they still decrypt the questionnaire answers.
-	if keyArchive.hasDecryptionKeys() {
-		kek, err := people.ReadKEK(filepath.Join(dir, datadir.KeysFolder))
-		if err != nil {
-			return err
-		}
-		if err := ballots.CheckAnswers(filepath.Join(dir, datadir.AnswersFolder), kek); err != nil {
-			return err
-		}
-	}
-
 	if len(dataArchive.info.Logs) == 0 {
 		return checkNoRecordIsNeeded(dataArchive, keyArchive, dir)
 	}

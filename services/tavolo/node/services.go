@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/types/known/emptypb"
 
 	"tavolo/internal/figures/region"
+	"tavolo/internal/storage/erased"
 	"tavolo/internal/transport/call/clerkcall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/catalogue"
@@ -201,8 +202,9 @@ func (n *Node) startBallots(ctx context.Context, nc *nats.Conn) error {
 	}
 
 	var kek *vault.KEK
+	var erasures *erased.Writer
 	if n.people != nil {
-		kek = n.people.KEK()
+		kek, erasures = n.people.KEK(), n.people.Erased()
 	} else if kek, err = people.ReadKEK(o.path(datadir.KeysFolder)); err != nil {
 		return err
 	}
@@ -211,7 +213,7 @@ func (n *Node) startBallots(ctx context.Context, nc *nats.Conn) error {
 		Conn: nc, BallotsConn: ballotBoxConn,
 		Dir: o.path(datadir.BallotsFolder), AnswersDir: o.path(datadir.AnswersFolder),
 		KEK: kek, Clock: o.Clock, Version: o.Version, Logger: o.Logger, Blind: o.BlindVotes,
-		Replicas: o.replicas(),
+		Replicas: o.replicas(), Erased: erasures, IsTestCopy: monitor.IsTestCopy(o.Dir),
 	})
 	if err != nil {
 		return err

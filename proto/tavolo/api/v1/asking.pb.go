@@ -251,6 +251,12 @@ type QuestionnaireView struct {
 	CancelledBecause string `protobuf:"bytes,13,opt,name=cancelled_because,json=cancelledBecause,proto3" json:"cancelled_because,omitempty"`
 	// The questionnaire was cancelled because the key of its box was lost.
 	KeyLost bool `protobuf:"varint,14,opt,name=key_lost,json=keyLost,proto3" json:"key_lost,omitempty"`
+	// With key_lost: the server was restored from a backup, and the original may have a result.
+	MayHaveResult bool `protobuf:"varint,155,opt,name=may_have_result,json=mayHaveResult,proto3" json:"may_have_result,omitempty"`
+	// A restore closed the questionnaire with the answers of the backup. Later answers are missing.
+	ClosedByRestore bool `protobuf:"varint,156,opt,name=closed_by_restore,json=closedByRestore,proto3" json:"closed_by_restore,omitempty"`
+	// Backups hold the answers without names, but not whose they are.
+	AnswersInBackups bool `protobuf:"varint,157,opt,name=answers_in_backups,json=answersInBackups,proto3" json:"answers_in_backups,omitempty"`
 	// Secret part of the link for people outside the group. Only for participants, while the questionnaire is open.
 	Link string `protobuf:"bytes,15,opt,name=link,proto3" json:"link,omitempty"`
 	// What the result says about constituencies.
@@ -431,6 +437,27 @@ func (x *QuestionnaireView) GetCancelledBecause() string {
 func (x *QuestionnaireView) GetKeyLost() bool {
 	if x != nil {
 		return x.KeyLost
+	}
+	return false
+}
+
+func (x *QuestionnaireView) GetMayHaveResult() bool {
+	if x != nil {
+		return x.MayHaveResult
+	}
+	return false
+}
+
+func (x *QuestionnaireView) GetClosedByRestore() bool {
+	if x != nil {
+		return x.ClosedByRestore
+	}
+	return false
+}
+
+func (x *QuestionnaireView) GetAnswersInBackups() bool {
+	if x != nil {
+		return x.AnswersInBackups
 	}
 	return false
 }
@@ -1871,7 +1898,7 @@ const file_tavolo_api_v1_asking_proto_rawDesc = "" +
 	"respondent\x12 \n" +
 	"\vparticipant\x18\x06 \x01(\tR\vparticipant\"f\n" +
 	"\x1aListQuestionnairesResponse\x12H\n" +
-	"\x0equestionnaires\x18\x01 \x03(\v2 .tavolo.api.v1.QuestionnaireViewR\x0equestionnaires\"\x91\f\n" +
+	"\x0equestionnaires\x18\x01 \x03(\v2 .tavolo.api.v1.QuestionnaireViewR\x0equestionnaires\"\x96\r\n" +
 	"\x11QuestionnaireView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
 	"\x05title\x18\x02 \x01(\tR\x05title\x127\n" +
@@ -1887,7 +1914,10 @@ const file_tavolo_api_v1_asking_proto_rawDesc = "" +
 	"\tquestions\x18\v \x03(\v2\x1b.tavolo.api.v1.QuestionViewR\tquestions\x12.\n" +
 	"\x05reply\x18\f \x01(\v2\x18.tavolo.api.v1.ReplyViewR\x05reply\x12+\n" +
 	"\x11cancelled_because\x18\r \x01(\tR\x10cancelledBecause\x12\x19\n" +
-	"\bkey_lost\x18\x0e \x01(\bR\akeyLost\x12\x12\n" +
+	"\bkey_lost\x18\x0e \x01(\bR\akeyLost\x12'\n" +
+	"\x0fmay_have_result\x18\x9b\x01 \x01(\bR\rmayHaveResult\x12+\n" +
+	"\x11closed_by_restore\x18\x9c\x01 \x01(\bR\x0fclosedByRestore\x12-\n" +
+	"\x12answers_in_backups\x18\x9d\x01 \x01(\bR\x10answersInBackups\x12\x12\n" +
 	"\x04link\x18\x0f \x01(\tR\x04link\x128\n" +
 	"\tbreakdown\x18\x10 \x01(\x0e2\x1a.tavolo.event.v1.BreakdownR\tbreakdown\x12\x18\n" +
 	"\asession\x18\x11 \x01(\tR\asession\x12\x18\n" +

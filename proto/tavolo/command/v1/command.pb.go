@@ -195,7 +195,6 @@ type Command struct {
 	//	*Command_SubmitInfluence
 	//	*Command_RecordThemes
 	//	*Command_RecordGroupThemes
-	//	*Command_ReplaceAnswerBox
 	//	*Command_StateSources
 	//	*Command_DeleteAnswerText
 	//	*Command_ForgetAnswers
@@ -1588,15 +1587,6 @@ func (x *Command) GetRecordGroupThemes() *RecordGroupThemes {
 	return nil
 }
 
-func (x *Command) GetReplaceAnswerBox() *ReplaceAnswerBox {
-	if x != nil {
-		if x, ok := x.Of.(*Command_ReplaceAnswerBox); ok {
-			return x.ReplaceAnswerBox
-		}
-	}
-	return nil
-}
-
 func (x *Command) GetStateSources() *StateSources {
 	if x != nil {
 		if x, ok := x.Of.(*Command_StateSources); ok {
@@ -2633,11 +2623,6 @@ type Command_RecordGroupThemes struct {
 	RecordGroupThemes *RecordGroupThemes `protobuf:"bytes,391,opt,name=record_group_themes,json=recordGroupThemes,proto3,oneof"`
 }
 
-type Command_ReplaceAnswerBox struct {
-	// See ReplaceAnswerBox.
-	ReplaceAnswerBox *ReplaceAnswerBox `protobuf:"bytes,392,opt,name=replace_answer_box,json=replaceAnswerBox,proto3,oneof"`
-}
-
 type Command_StateSources struct {
 	// See StateSources.
 	StateSources *StateSources `protobuf:"bytes,393,opt,name=state_sources,json=stateSources,proto3,oneof"`
@@ -3104,8 +3089,6 @@ func (*Command_RecordThemes) isCommand_Of() {}
 
 func (*Command_RecordGroupThemes) isCommand_Of() {}
 
-func (*Command_ReplaceAnswerBox) isCommand_Of() {}
-
 func (*Command_StateSources) isCommand_Of() {}
 
 func (*Command_DeleteAnswerText) isCommand_Of() {}
@@ -3468,7 +3451,7 @@ type BoxWork struct {
 	Box *v1.Box `protobuf:"bytes,1,opt,name=box,proto3" json:"box,omitempty"`
 	// With CloseVoting: the decrypted ballots.
 	Drawn *Drawn `protobuf:"bytes,2,opt,name=drawn,proto3" json:"drawn,omitempty"`
-	// With CancelVoting and CancelQuestionnaire: the key of the box is lost.
+	// With CancelVoting, CancelQuestionnaire and CloseQuestionnaire: the key of the box is lost.
 	KeyLost bool `protobuf:"varint,3,opt,name=key_lost,json=keyLost,proto3" json:"key_lost,omitempty"`
 	// With GiveAnswerCodes: SHA-256 of each code, in the order of the respondents. The ledger does not receive this
 	// field.
@@ -3479,7 +3462,9 @@ type BoxWork struct {
 	// With CloseQuestionnaire: the decrypted answers.
 	Answers *DrawnAnswers `protobuf:"bytes,6,opt,name=answers,proto3" json:"answers,omitempty"`
 	// With CloseInfluencePeriod: the counted answers.
-	Influence     *DrawnInfluence `protobuf:"bytes,7,opt,name=influence,proto3" json:"influence,omitempty"`
+	Influence *DrawnInfluence `protobuf:"bytes,7,opt,name=influence,proto3" json:"influence,omitempty"`
+	// With CancelQuestionnaire and key_lost: the original of this restored record may have a result.
+	MayHaveResult bool `protobuf:"varint,155,opt,name=may_have_result,json=mayHaveResult,proto3" json:"may_have_result,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3561,6 +3546,13 @@ func (x *BoxWork) GetInfluence() *DrawnInfluence {
 		return x.Influence
 	}
 	return nil
+}
+
+func (x *BoxWork) GetMayHaveResult() bool {
+	if x != nil {
+		return x.MayHaveResult
+	}
+	return false
 }
 
 // Drawn holds the ballots of a ballot box, separated from their voters. The ledger counts them and does not store
@@ -12681,7 +12673,7 @@ var File_tavolo_command_v1_command_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\n" +
-	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a\x1etavolo/command/v1/letter.proto\x1a\"tavolo/command/v1/letterhead.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a\x1etavolo/command/v1/notice.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1dtavolo/command/v1/visit.proto\x1a\x1ftavolo/command/v1/wording.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xd8n\n" +
+	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a\x1etavolo/command/v1/letter.proto\x1a\"tavolo/command/v1/letterhead.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a\x1etavolo/command/v1/notice.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1dtavolo/command/v1/visit.proto\x1a\x1ftavolo/command/v1/wording.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\x9en\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12,\n" +
 	"\x05actor\x18\x02 \x01(\v2\x16.tavolo.event.v1.ActorR\x05actor\x12;\n" +
@@ -12855,8 +12847,7 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x10switch_influence\x18\xaa\x05 \x01(\v2\".tavolo.command.v1.SwitchInfluenceH\x00R\x0fswitchInfluence\x12P\n" +
 	"\x10submit_influence\x18\xf4\x02 \x01(\v2\".tavolo.command.v1.SubmitInfluenceH\x00R\x0fsubmitInfluence\x12G\n" +
 	"\rrecord_themes\x18\x86\x03 \x01(\v2\x1f.tavolo.command.v1.RecordThemesH\x00R\frecordThemes\x12W\n" +
-	"\x13record_group_themes\x18\x87\x03 \x01(\v2$.tavolo.command.v1.RecordGroupThemesH\x00R\x11recordGroupThemes\x12T\n" +
-	"\x12replace_answer_box\x18\x88\x03 \x01(\v2#.tavolo.command.v1.ReplaceAnswerBoxH\x00R\x10replaceAnswerBox\x12G\n" +
+	"\x13record_group_themes\x18\x87\x03 \x01(\v2$.tavolo.command.v1.RecordGroupThemesH\x00R\x11recordGroupThemes\x12G\n" +
 	"\rstate_sources\x18\x89\x03 \x01(\v2\x1f.tavolo.command.v1.StateSourcesH\x00R\fstateSources\x12T\n" +
 	"\x12delete_answer_text\x18\x8a\x03 \x01(\v2#.tavolo.command.v1.DeleteAnswerTextH\x00R\x10deleteAnswerText\x12J\n" +
 	"\x0eforget_answers\x18\x8b\x03 \x01(\v2 .tavolo.command.v1.ForgetAnswersH\x00R\rforgetAnswers\x12]\n" +
@@ -12898,7 +12889,7 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x0eanswer_inquiry\x18\xa5\x03 \x01(\v2 .tavolo.command.v1.AnswerInquiryH\x00R\ranswerInquiry\x12]\n" +
 	"\x15assign_working_groups\x18\x97\x03 \x01(\v2&.tavolo.command.v1.AssignWorkingGroupsH\x00R\x13assignWorkingGroups\x12Z\n" +
 	"\x14choose_working_group\x18\x98\x03 \x01(\v2%.tavolo.command.v1.ChooseWorkingGroupH\x00R\x12chooseWorkingGroupB\x04\n" +
-	"\x02ofJ\x06\b\x82\x01\x10\x83\x01J\x06\b\x83\x01\x10\x84\x01J\x06\b\xc9\x04\x10\xca\x04R\x10give_paper_codesR\x15take_back_paper_codesR\tmark_item\"\x92\x01\n" +
+	"\x02ofJ\x06\b\x82\x01\x10\x83\x01J\x06\b\x83\x01\x10\x84\x01J\x06\b\xc9\x04\x10\xca\x04J\x06\b\x88\x03\x10\x89\x03R\x10give_paper_codesR\x15take_back_paper_codesR\tmark_itemR\x12replace_answer_box\"\x92\x01\n" +
 	"\fCommandBatch\x126\n" +
 	"\bcommands\x18\x01 \x03(\v2\x1a.tavolo.command.v1.CommandR\bcommands\x12\x14\n" +
 	"\x05trial\x18\x02 \x01(\bR\x05trial\x124\n" +
@@ -12927,7 +12918,7 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\v_words_keptB\x10\n" +
 	"\x0e_awaits_answerB\t\n" +
 	"\a_ballotB\x12\n" +
-	"\x10_blind_signatureJ\x04\b\b\x10\tR\awarning\"\xa2\x02\n" +
+	"\x10_blind_signatureJ\x04\b\b\x10\tR\awarning\"\xcb\x02\n" +
 	"\aBoxWork\x12&\n" +
 	"\x03box\x18\x01 \x01(\v2\x14.tavolo.event.v1.BoxR\x03box\x12.\n" +
 	"\x05drawn\x18\x02 \x01(\v2\x18.tavolo.command.v1.DrawnR\x05drawn\x12\x19\n" +
@@ -12935,7 +12926,8 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x05codes\x18\x04 \x03(\fR\x05codes\x12\x12\n" +
 	"\x04code\x18\x05 \x01(\fR\x04code\x129\n" +
 	"\aanswers\x18\x06 \x01(\v2\x1f.tavolo.command.v1.DrawnAnswersR\aanswers\x12?\n" +
-	"\tinfluence\x18\a \x01(\v2!.tavolo.command.v1.DrawnInfluenceR\tinfluence\"\xe7\x02\n" +
+	"\tinfluence\x18\a \x01(\v2!.tavolo.command.v1.DrawnInfluenceR\tinfluence\x12'\n" +
+	"\x0fmay_have_result\x18\x9b\x01 \x01(\bR\rmayHaveResult\"\xe7\x02\n" +
 	"\x05Drawn\x128\n" +
 	"\aballots\x18\x01 \x03(\v2\x1e.tavolo.command.v1.DrawnBallotR\aballots\x12\x1b\n" +
 	"\ttook_part\x18\x02 \x03(\tR\btookPart\x12!\n" +
@@ -13847,73 +13839,72 @@ var file_tavolo_command_v1_command_proto_goTypes = []any{
 	(*SubmitInfluence)(nil),        // 160: tavolo.command.v1.SubmitInfluence
 	(*RecordThemes)(nil),           // 161: tavolo.command.v1.RecordThemes
 	(*RecordGroupThemes)(nil),      // 162: tavolo.command.v1.RecordGroupThemes
-	(*ReplaceAnswerBox)(nil),       // 163: tavolo.command.v1.ReplaceAnswerBox
-	(*StateSources)(nil),           // 164: tavolo.command.v1.StateSources
-	(*DeleteAnswerText)(nil),       // 165: tavolo.command.v1.DeleteAnswerText
-	(*ForgetAnswers)(nil),          // 166: tavolo.command.v1.ForgetAnswers
-	(*CreateJointDocument)(nil),    // 167: tavolo.command.v1.CreateJointDocument
-	(*WritePassage)(nil),           // 168: tavolo.command.v1.WritePassage
-	(*RemovePassage)(nil),          // 169: tavolo.command.v1.RemovePassage
-	(*TablePassage)(nil),           // 170: tavolo.command.v1.TablePassage
-	(*PublishVersion)(nil),         // 171: tavolo.command.v1.PublishVersion
-	(*StateEndorsement)(nil),       // 172: tavolo.command.v1.StateEndorsement
-	(*AnswerCaution)(nil),          // 173: tavolo.command.v1.AnswerCaution
-	(*PublishPlaces)(nil),          // 174: tavolo.command.v1.PublishPlaces
-	(*RequestConfirmation)(nil),    // 175: tavolo.command.v1.RequestConfirmation
-	(*AnswerConfirmation)(nil),     // 176: tavolo.command.v1.AnswerConfirmation
-	(*NoteMissedDeadline)(nil),     // 177: tavolo.command.v1.NoteMissedDeadline
-	(*RecordMemberRequest)(nil),    // 178: tavolo.command.v1.RecordMemberRequest
-	(*RecordFollowUp)(nil),         // 179: tavolo.command.v1.RecordFollowUp
-	(*TakeBackStep)(nil),           // 180: tavolo.command.v1.TakeBackStep
-	(*DoubtOutcome)(nil),           // 181: tavolo.command.v1.DoubtOutcome
-	(*NameManagement)(nil),         // 182: tavolo.command.v1.NameManagement
-	(*WriteLetterhead)(nil),        // 183: tavolo.command.v1.WriteLetterhead
-	(*ExplainRequest)(nil),         // 184: tavolo.command.v1.ExplainRequest
-	(*SendLetter)(nil),             // 185: tavolo.command.v1.SendLetter
-	(*TakeBackLetter)(nil),         // 186: tavolo.command.v1.TakeBackLetter
-	(*RevokeLetterLink)(nil),       // 187: tavolo.command.v1.RevokeLetterLink
-	(*ChangeTask)(nil),             // 188: tavolo.command.v1.ChangeTask
-	(*ReviewTask)(nil),             // 189: tavolo.command.v1.ReviewTask
-	(*RecordVisit)(nil),            // 190: tavolo.command.v1.RecordVisit
-	(*WithdrawVisit)(nil),          // 191: tavolo.command.v1.WithdrawVisit
-	(*AdoptMinutes)(nil),           // 192: tavolo.command.v1.AdoptMinutes
-	(*EndInitiative)(nil),          // 193: tavolo.command.v1.EndInitiative
-	(*ReopenInitiative)(nil),       // 194: tavolo.command.v1.ReopenInitiative
-	(*EndMembership)(nil),          // 195: tavolo.command.v1.EndMembership
-	(*ResumeMembership)(nil),       // 196: tavolo.command.v1.ResumeMembership
-	(*v1.Box)(nil),                 // 197: tavolo.event.v1.Box
-	(*DrawnAnswers)(nil),           // 198: tavolo.command.v1.DrawnAnswers
-	(*DrawnInfluence)(nil),         // 199: tavolo.command.v1.DrawnInfluence
-	(*v1.BallotPaper)(nil),         // 200: tavolo.event.v1.BallotPaper
-	(v1.Choice)(0),                 // 201: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),           // 202: tavolo.event.v1.Selection
-	(*Text)(nil),                   // 203: tavolo.command.v1.Text
-	(v1.RestoreExplanation)(0),     // 204: tavolo.event.v1.RestoreExplanation
-	(v1.PersonalData)(0),           // 205: tavolo.event.v1.PersonalData
-	(v1.Scope)(0),                  // 206: tavolo.event.v1.Scope
-	(v1.Area)(0),                   // 207: tavolo.event.v1.Area
-	(v1.Stage)(0),                  // 208: tavolo.event.v1.Stage
-	(*v1.ConsentStated)(nil),       // 209: tavolo.event.v1.ConsentStated
-	(*v1.Rule)(nil),                // 210: tavolo.event.v1.Rule
-	(v1.LastWord)(0),               // 211: tavolo.event.v1.LastWord
-	(v1.SessionKind)(0),            // 212: tavolo.event.v1.SessionKind
-	(*v1.ParticipantSeated)(nil),   // 213: tavolo.event.v1.ParticipantSeated
-	(v1.CircleForm)(0),             // 214: tavolo.event.v1.CircleForm
-	(v1.ItemPurpose)(0),            // 215: tavolo.event.v1.ItemPurpose
-	(v1.ContributionKind)(0),       // 216: tavolo.event.v1.ContributionKind
-	(v1.Reply)(0),                  // 217: tavolo.event.v1.Reply
-	(*v1.Charter)(nil),             // 218: tavolo.event.v1.Charter
-	(*v1.Elector)(nil),             // 219: tavolo.event.v1.Elector
-	(*v1.SourcesConsulted)(nil),    // 220: tavolo.event.v1.SourcesConsulted
-	(*v1.BallotCast)(nil),          // 221: tavolo.event.v1.BallotCast
-	(*v1.AdviceGiven)(nil),         // 222: tavolo.event.v1.AdviceGiven
-	(*v1.TallyReported)(nil),       // 223: tavolo.event.v1.TallyReported
-	(v1.Outcome)(0),                // 224: tavolo.event.v1.Outcome
-	(*v1.ActRecorded)(nil),         // 225: tavolo.event.v1.ActRecorded
-	(*v1.BallotClaim)(nil),         // 226: tavolo.event.v1.BallotClaim
-	(v1.TaskEnd)(0),                // 227: tavolo.event.v1.TaskEnd
-	(v1.DocumentKind)(0),           // 228: tavolo.event.v1.DocumentKind
-	(v1.Round)(0),                  // 229: tavolo.event.v1.Round
+	(*StateSources)(nil),           // 163: tavolo.command.v1.StateSources
+	(*DeleteAnswerText)(nil),       // 164: tavolo.command.v1.DeleteAnswerText
+	(*ForgetAnswers)(nil),          // 165: tavolo.command.v1.ForgetAnswers
+	(*CreateJointDocument)(nil),    // 166: tavolo.command.v1.CreateJointDocument
+	(*WritePassage)(nil),           // 167: tavolo.command.v1.WritePassage
+	(*RemovePassage)(nil),          // 168: tavolo.command.v1.RemovePassage
+	(*TablePassage)(nil),           // 169: tavolo.command.v1.TablePassage
+	(*PublishVersion)(nil),         // 170: tavolo.command.v1.PublishVersion
+	(*StateEndorsement)(nil),       // 171: tavolo.command.v1.StateEndorsement
+	(*AnswerCaution)(nil),          // 172: tavolo.command.v1.AnswerCaution
+	(*PublishPlaces)(nil),          // 173: tavolo.command.v1.PublishPlaces
+	(*RequestConfirmation)(nil),    // 174: tavolo.command.v1.RequestConfirmation
+	(*AnswerConfirmation)(nil),     // 175: tavolo.command.v1.AnswerConfirmation
+	(*NoteMissedDeadline)(nil),     // 176: tavolo.command.v1.NoteMissedDeadline
+	(*RecordMemberRequest)(nil),    // 177: tavolo.command.v1.RecordMemberRequest
+	(*RecordFollowUp)(nil),         // 178: tavolo.command.v1.RecordFollowUp
+	(*TakeBackStep)(nil),           // 179: tavolo.command.v1.TakeBackStep
+	(*DoubtOutcome)(nil),           // 180: tavolo.command.v1.DoubtOutcome
+	(*NameManagement)(nil),         // 181: tavolo.command.v1.NameManagement
+	(*WriteLetterhead)(nil),        // 182: tavolo.command.v1.WriteLetterhead
+	(*ExplainRequest)(nil),         // 183: tavolo.command.v1.ExplainRequest
+	(*SendLetter)(nil),             // 184: tavolo.command.v1.SendLetter
+	(*TakeBackLetter)(nil),         // 185: tavolo.command.v1.TakeBackLetter
+	(*RevokeLetterLink)(nil),       // 186: tavolo.command.v1.RevokeLetterLink
+	(*ChangeTask)(nil),             // 187: tavolo.command.v1.ChangeTask
+	(*ReviewTask)(nil),             // 188: tavolo.command.v1.ReviewTask
+	(*RecordVisit)(nil),            // 189: tavolo.command.v1.RecordVisit
+	(*WithdrawVisit)(nil),          // 190: tavolo.command.v1.WithdrawVisit
+	(*AdoptMinutes)(nil),           // 191: tavolo.command.v1.AdoptMinutes
+	(*EndInitiative)(nil),          // 192: tavolo.command.v1.EndInitiative
+	(*ReopenInitiative)(nil),       // 193: tavolo.command.v1.ReopenInitiative
+	(*EndMembership)(nil),          // 194: tavolo.command.v1.EndMembership
+	(*ResumeMembership)(nil),       // 195: tavolo.command.v1.ResumeMembership
+	(*v1.Box)(nil),                 // 196: tavolo.event.v1.Box
+	(*DrawnAnswers)(nil),           // 197: tavolo.command.v1.DrawnAnswers
+	(*DrawnInfluence)(nil),         // 198: tavolo.command.v1.DrawnInfluence
+	(*v1.BallotPaper)(nil),         // 199: tavolo.event.v1.BallotPaper
+	(v1.Choice)(0),                 // 200: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),           // 201: tavolo.event.v1.Selection
+	(*Text)(nil),                   // 202: tavolo.command.v1.Text
+	(v1.RestoreExplanation)(0),     // 203: tavolo.event.v1.RestoreExplanation
+	(v1.PersonalData)(0),           // 204: tavolo.event.v1.PersonalData
+	(v1.Scope)(0),                  // 205: tavolo.event.v1.Scope
+	(v1.Area)(0),                   // 206: tavolo.event.v1.Area
+	(v1.Stage)(0),                  // 207: tavolo.event.v1.Stage
+	(*v1.ConsentStated)(nil),       // 208: tavolo.event.v1.ConsentStated
+	(*v1.Rule)(nil),                // 209: tavolo.event.v1.Rule
+	(v1.LastWord)(0),               // 210: tavolo.event.v1.LastWord
+	(v1.SessionKind)(0),            // 211: tavolo.event.v1.SessionKind
+	(*v1.ParticipantSeated)(nil),   // 212: tavolo.event.v1.ParticipantSeated
+	(v1.CircleForm)(0),             // 213: tavolo.event.v1.CircleForm
+	(v1.ItemPurpose)(0),            // 214: tavolo.event.v1.ItemPurpose
+	(v1.ContributionKind)(0),       // 215: tavolo.event.v1.ContributionKind
+	(v1.Reply)(0),                  // 216: tavolo.event.v1.Reply
+	(*v1.Charter)(nil),             // 217: tavolo.event.v1.Charter
+	(*v1.Elector)(nil),             // 218: tavolo.event.v1.Elector
+	(*v1.SourcesConsulted)(nil),    // 219: tavolo.event.v1.SourcesConsulted
+	(*v1.BallotCast)(nil),          // 220: tavolo.event.v1.BallotCast
+	(*v1.AdviceGiven)(nil),         // 221: tavolo.event.v1.AdviceGiven
+	(*v1.TallyReported)(nil),       // 222: tavolo.event.v1.TallyReported
+	(v1.Outcome)(0),                // 223: tavolo.event.v1.Outcome
+	(*v1.ActRecorded)(nil),         // 224: tavolo.event.v1.ActRecorded
+	(*v1.BallotClaim)(nil),         // 225: tavolo.event.v1.BallotClaim
+	(v1.TaskEnd)(0),                // 226: tavolo.event.v1.TaskEnd
+	(v1.DocumentKind)(0),           // 227: tavolo.event.v1.DocumentKind
+	(v1.Round)(0),                  // 228: tavolo.event.v1.Round
 }
 var file_tavolo_command_v1_command_proto_depIdxs = []int32{
 	127, // 0: tavolo.command.v1.Command.actor:type_name -> tavolo.event.v1.Actor
@@ -14058,176 +14049,175 @@ var file_tavolo_command_v1_command_proto_depIdxs = []int32{
 	160, // 139: tavolo.command.v1.Command.submit_influence:type_name -> tavolo.command.v1.SubmitInfluence
 	161, // 140: tavolo.command.v1.Command.record_themes:type_name -> tavolo.command.v1.RecordThemes
 	162, // 141: tavolo.command.v1.Command.record_group_themes:type_name -> tavolo.command.v1.RecordGroupThemes
-	163, // 142: tavolo.command.v1.Command.replace_answer_box:type_name -> tavolo.command.v1.ReplaceAnswerBox
-	164, // 143: tavolo.command.v1.Command.state_sources:type_name -> tavolo.command.v1.StateSources
-	165, // 144: tavolo.command.v1.Command.delete_answer_text:type_name -> tavolo.command.v1.DeleteAnswerText
-	166, // 145: tavolo.command.v1.Command.forget_answers:type_name -> tavolo.command.v1.ForgetAnswers
-	167, // 146: tavolo.command.v1.Command.create_joint_document:type_name -> tavolo.command.v1.CreateJointDocument
-	168, // 147: tavolo.command.v1.Command.write_passage:type_name -> tavolo.command.v1.WritePassage
-	169, // 148: tavolo.command.v1.Command.remove_passage:type_name -> tavolo.command.v1.RemovePassage
-	170, // 149: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
-	171, // 150: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
-	172, // 151: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
-	173, // 152: tavolo.command.v1.Command.answer_caution:type_name -> tavolo.command.v1.AnswerCaution
-	174, // 153: tavolo.command.v1.Command.publish_places:type_name -> tavolo.command.v1.PublishPlaces
-	21,  // 154: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
-	175, // 155: tavolo.command.v1.Command.request_confirmation:type_name -> tavolo.command.v1.RequestConfirmation
-	176, // 156: tavolo.command.v1.Command.answer_confirmation:type_name -> tavolo.command.v1.AnswerConfirmation
-	177, // 157: tavolo.command.v1.Command.note_missed_deadline:type_name -> tavolo.command.v1.NoteMissedDeadline
-	178, // 158: tavolo.command.v1.Command.record_member_request:type_name -> tavolo.command.v1.RecordMemberRequest
-	179, // 159: tavolo.command.v1.Command.record_follow_up:type_name -> tavolo.command.v1.RecordFollowUp
-	180, // 160: tavolo.command.v1.Command.take_back_step:type_name -> tavolo.command.v1.TakeBackStep
-	181, // 161: tavolo.command.v1.Command.doubt_outcome:type_name -> tavolo.command.v1.DoubtOutcome
-	182, // 162: tavolo.command.v1.Command.name_management:type_name -> tavolo.command.v1.NameManagement
-	183, // 163: tavolo.command.v1.Command.write_letterhead:type_name -> tavolo.command.v1.WriteLetterhead
-	184, // 164: tavolo.command.v1.Command.explain_request:type_name -> tavolo.command.v1.ExplainRequest
-	185, // 165: tavolo.command.v1.Command.send_letter:type_name -> tavolo.command.v1.SendLetter
-	186, // 166: tavolo.command.v1.Command.take_back_letter:type_name -> tavolo.command.v1.TakeBackLetter
-	187, // 167: tavolo.command.v1.Command.revoke_letter_link:type_name -> tavolo.command.v1.RevokeLetterLink
-	188, // 168: tavolo.command.v1.Command.change_task:type_name -> tavolo.command.v1.ChangeTask
-	189, // 169: tavolo.command.v1.Command.review_task:type_name -> tavolo.command.v1.ReviewTask
-	190, // 170: tavolo.command.v1.Command.record_visit:type_name -> tavolo.command.v1.RecordVisit
-	191, // 171: tavolo.command.v1.Command.withdraw_visit:type_name -> tavolo.command.v1.WithdrawVisit
-	192, // 172: tavolo.command.v1.Command.adopt_minutes:type_name -> tavolo.command.v1.AdoptMinutes
-	193, // 173: tavolo.command.v1.Command.end_initiative:type_name -> tavolo.command.v1.EndInitiative
-	194, // 174: tavolo.command.v1.Command.reopen_initiative:type_name -> tavolo.command.v1.ReopenInitiative
-	195, // 175: tavolo.command.v1.Command.end_membership:type_name -> tavolo.command.v1.EndMembership
-	196, // 176: tavolo.command.v1.Command.resume_membership:type_name -> tavolo.command.v1.ResumeMembership
-	73,  // 177: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
-	74,  // 178: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
-	24,  // 179: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
-	25,  // 180: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
-	0,   // 181: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
-	0,   // 182: tavolo.command.v1.CommandBatch.ballots:type_name -> tavolo.command.v1.Command
-	3,   // 183: tavolo.command.v1.BallotResults.results:type_name -> tavolo.command.v1.BallotResult
-	4,   // 184: tavolo.command.v1.BallotResult.receipt:type_name -> tavolo.command.v1.Receipt
-	122, // 185: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
-	197, // 186: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
-	6,   // 187: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
-	198, // 188: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
-	199, // 189: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
-	7,   // 190: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
-	200, // 191: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
-	123, // 192: tavolo.command.v1.Drawn.with_code:type_name -> tavolo.command.v1.Drawn.WithCodeEntry
-	201, // 193: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
-	202, // 194: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
-	203, // 195: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
-	203, // 196: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
-	128, // 197: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
-	204, // 198: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
-	205, // 199: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
-	203, // 200: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
-	205, // 201: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
-	203, // 202: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
-	206, // 203: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
-	207, // 204: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
-	208, // 205: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
-	203, // 206: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
-	206, // 207: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
-	207, // 208: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
-	208, // 209: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
-	18,  // 210: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
-	203, // 211: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
-	203, // 212: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
-	209, // 213: tavolo.command.v1.Enrolment.consents:type_name -> tavolo.event.v1.ConsentStated
-	203, // 214: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
-	210, // 215: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
-	203, // 216: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
-	128, // 217: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
-	211, // 218: tavolo.command.v1.SetStandingRule.last_word:type_name -> tavolo.event.v1.LastWord
-	203, // 219: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
-	212, // 220: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
-	128, // 221: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
-	203, // 222: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
-	124, // 223: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
-	213, // 224: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	128, // 225: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
-	203, // 226: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
-	203, // 227: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
-	212, // 228: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
-	128, // 229: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
-	128, // 230: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
-	213, // 231: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	125, // 232: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
-	203, // 233: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
-	214, // 234: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
-	203, // 235: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
-	215, // 236: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	203, // 237: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
-	203, // 238: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
-	203, // 239: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
-	215, // 240: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	57,  // 241: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	57,  // 242: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	216, // 243: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	203, // 244: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
-	217, // 245: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
-	203, // 246: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
-	218, // 247: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
-	219, // 248: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
-	203, // 249: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
-	61,  // 250: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
-	203, // 251: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
-	203, // 252: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
-	219, // 253: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
-	128, // 254: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
-	126, // 255: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
-	220, // 256: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
-	221, // 257: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
-	201, // 258: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
-	202, // 259: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
-	222, // 260: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
-	223, // 261: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
-	224, // 262: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
-	224, // 263: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
-	71,  // 264: tavolo.command.v1.CloseVoting.slips:type_name -> tavolo.command.v1.SlipCount
-	225, // 265: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
-	203, // 266: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
-	203, // 267: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
-	203, // 268: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
-	203, // 269: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
-	0,   // 270: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
-	203, // 271: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
-	203, // 272: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
-	203, // 273: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
-	226, // 274: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
-	203, // 275: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
-	203, // 276: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
-	203, // 277: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
-	209, // 278: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
-	203, // 279: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
-	203, // 280: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
-	227, // 281: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
-	203, // 282: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
-	212, // 283: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
-	128, // 284: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
-	203, // 285: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
-	203, // 286: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
-	228, // 287: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
-	203, // 288: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
-	203, // 289: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
-	128, // 290: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
-	203, // 291: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
-	203, // 292: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
-	128, // 293: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
-	128, // 294: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
-	203, // 295: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
-	203, // 296: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
-	216, // 297: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
-	203, // 298: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
-	203, // 299: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
-	216, // 300: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	203, // 301: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
-	229, // 302: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
-	203, // 303: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
-	203, // 304: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
-	203, // 305: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
-	203, // 306: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
-	307, // [307:307] is the sub-list for method output_type
-	307, // [307:307] is the sub-list for method input_type
-	307, // [307:307] is the sub-list for extension type_name
-	307, // [307:307] is the sub-list for extension extendee
-	0,   // [0:307] is the sub-list for field type_name
+	163, // 142: tavolo.command.v1.Command.state_sources:type_name -> tavolo.command.v1.StateSources
+	164, // 143: tavolo.command.v1.Command.delete_answer_text:type_name -> tavolo.command.v1.DeleteAnswerText
+	165, // 144: tavolo.command.v1.Command.forget_answers:type_name -> tavolo.command.v1.ForgetAnswers
+	166, // 145: tavolo.command.v1.Command.create_joint_document:type_name -> tavolo.command.v1.CreateJointDocument
+	167, // 146: tavolo.command.v1.Command.write_passage:type_name -> tavolo.command.v1.WritePassage
+	168, // 147: tavolo.command.v1.Command.remove_passage:type_name -> tavolo.command.v1.RemovePassage
+	169, // 148: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
+	170, // 149: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
+	171, // 150: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
+	172, // 151: tavolo.command.v1.Command.answer_caution:type_name -> tavolo.command.v1.AnswerCaution
+	173, // 152: tavolo.command.v1.Command.publish_places:type_name -> tavolo.command.v1.PublishPlaces
+	21,  // 153: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
+	174, // 154: tavolo.command.v1.Command.request_confirmation:type_name -> tavolo.command.v1.RequestConfirmation
+	175, // 155: tavolo.command.v1.Command.answer_confirmation:type_name -> tavolo.command.v1.AnswerConfirmation
+	176, // 156: tavolo.command.v1.Command.note_missed_deadline:type_name -> tavolo.command.v1.NoteMissedDeadline
+	177, // 157: tavolo.command.v1.Command.record_member_request:type_name -> tavolo.command.v1.RecordMemberRequest
+	178, // 158: tavolo.command.v1.Command.record_follow_up:type_name -> tavolo.command.v1.RecordFollowUp
+	179, // 159: tavolo.command.v1.Command.take_back_step:type_name -> tavolo.command.v1.TakeBackStep
+	180, // 160: tavolo.command.v1.Command.doubt_outcome:type_name -> tavolo.command.v1.DoubtOutcome
+	181, // 161: tavolo.command.v1.Command.name_management:type_name -> tavolo.command.v1.NameManagement
+	182, // 162: tavolo.command.v1.Command.write_letterhead:type_name -> tavolo.command.v1.WriteLetterhead
+	183, // 163: tavolo.command.v1.Command.explain_request:type_name -> tavolo.command.v1.ExplainRequest
+	184, // 164: tavolo.command.v1.Command.send_letter:type_name -> tavolo.command.v1.SendLetter
+	185, // 165: tavolo.command.v1.Command.take_back_letter:type_name -> tavolo.command.v1.TakeBackLetter
+	186, // 166: tavolo.command.v1.Command.revoke_letter_link:type_name -> tavolo.command.v1.RevokeLetterLink
+	187, // 167: tavolo.command.v1.Command.change_task:type_name -> tavolo.command.v1.ChangeTask
+	188, // 168: tavolo.command.v1.Command.review_task:type_name -> tavolo.command.v1.ReviewTask
+	189, // 169: tavolo.command.v1.Command.record_visit:type_name -> tavolo.command.v1.RecordVisit
+	190, // 170: tavolo.command.v1.Command.withdraw_visit:type_name -> tavolo.command.v1.WithdrawVisit
+	191, // 171: tavolo.command.v1.Command.adopt_minutes:type_name -> tavolo.command.v1.AdoptMinutes
+	192, // 172: tavolo.command.v1.Command.end_initiative:type_name -> tavolo.command.v1.EndInitiative
+	193, // 173: tavolo.command.v1.Command.reopen_initiative:type_name -> tavolo.command.v1.ReopenInitiative
+	194, // 174: tavolo.command.v1.Command.end_membership:type_name -> tavolo.command.v1.EndMembership
+	195, // 175: tavolo.command.v1.Command.resume_membership:type_name -> tavolo.command.v1.ResumeMembership
+	73,  // 176: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
+	74,  // 177: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
+	24,  // 178: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
+	25,  // 179: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
+	0,   // 180: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
+	0,   // 181: tavolo.command.v1.CommandBatch.ballots:type_name -> tavolo.command.v1.Command
+	3,   // 182: tavolo.command.v1.BallotResults.results:type_name -> tavolo.command.v1.BallotResult
+	4,   // 183: tavolo.command.v1.BallotResult.receipt:type_name -> tavolo.command.v1.Receipt
+	122, // 184: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
+	196, // 185: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
+	6,   // 186: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
+	197, // 187: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
+	198, // 188: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
+	7,   // 189: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
+	199, // 190: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
+	123, // 191: tavolo.command.v1.Drawn.with_code:type_name -> tavolo.command.v1.Drawn.WithCodeEntry
+	200, // 192: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
+	201, // 193: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
+	202, // 194: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
+	202, // 195: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
+	128, // 196: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
+	203, // 197: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
+	204, // 198: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
+	202, // 199: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
+	204, // 200: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
+	202, // 201: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
+	205, // 202: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
+	206, // 203: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
+	207, // 204: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
+	202, // 205: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
+	205, // 206: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
+	206, // 207: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
+	207, // 208: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
+	18,  // 209: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
+	202, // 210: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
+	202, // 211: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
+	208, // 212: tavolo.command.v1.Enrolment.consents:type_name -> tavolo.event.v1.ConsentStated
+	202, // 213: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
+	209, // 214: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
+	202, // 215: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
+	128, // 216: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
+	210, // 217: tavolo.command.v1.SetStandingRule.last_word:type_name -> tavolo.event.v1.LastWord
+	202, // 218: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
+	211, // 219: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
+	128, // 220: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
+	202, // 221: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
+	124, // 222: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
+	212, // 223: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	128, // 224: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
+	202, // 225: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
+	202, // 226: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
+	211, // 227: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
+	128, // 228: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
+	128, // 229: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
+	212, // 230: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	125, // 231: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
+	202, // 232: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
+	213, // 233: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
+	202, // 234: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
+	214, // 235: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	202, // 236: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
+	202, // 237: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
+	202, // 238: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
+	214, // 239: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	57,  // 240: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	57,  // 241: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	215, // 242: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	202, // 243: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
+	216, // 244: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
+	202, // 245: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
+	217, // 246: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
+	218, // 247: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
+	202, // 248: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
+	61,  // 249: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
+	202, // 250: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
+	202, // 251: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
+	218, // 252: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
+	128, // 253: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
+	126, // 254: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
+	219, // 255: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
+	220, // 256: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
+	200, // 257: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
+	201, // 258: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
+	221, // 259: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
+	222, // 260: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
+	223, // 261: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
+	223, // 262: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
+	71,  // 263: tavolo.command.v1.CloseVoting.slips:type_name -> tavolo.command.v1.SlipCount
+	224, // 264: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
+	202, // 265: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
+	202, // 266: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
+	202, // 267: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
+	202, // 268: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
+	0,   // 269: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
+	202, // 270: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
+	202, // 271: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
+	202, // 272: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
+	225, // 273: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
+	202, // 274: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
+	202, // 275: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
+	202, // 276: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
+	208, // 277: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
+	202, // 278: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
+	202, // 279: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
+	226, // 280: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
+	202, // 281: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
+	211, // 282: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
+	128, // 283: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
+	202, // 284: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
+	202, // 285: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
+	227, // 286: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
+	202, // 287: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
+	202, // 288: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
+	128, // 289: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
+	202, // 290: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
+	202, // 291: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
+	128, // 292: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
+	128, // 293: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
+	202, // 294: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
+	202, // 295: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
+	215, // 296: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
+	202, // 297: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
+	202, // 298: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
+	215, // 299: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	202, // 300: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
+	228, // 301: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
+	202, // 302: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
+	202, // 303: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
+	202, // 304: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
+	202, // 305: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
+	306, // [306:306] is the sub-list for method output_type
+	306, // [306:306] is the sub-list for method input_type
+	306, // [306:306] is the sub-list for extension type_name
+	306, // [306:306] is the sub-list for extension extendee
+	0,   // [0:306] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_command_proto_init() }
@@ -14392,7 +14382,6 @@ func file_tavolo_command_v1_command_proto_init() {
 		(*Command_SubmitInfluence)(nil),
 		(*Command_RecordThemes)(nil),
 		(*Command_RecordGroupThemes)(nil),
-		(*Command_ReplaceAnswerBox)(nil),
 		(*Command_StateSources)(nil),
 		(*Command_DeleteAnswerText)(nil),
 		(*Command_ForgetAnswers)(nil),

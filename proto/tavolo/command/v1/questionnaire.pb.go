@@ -1840,61 +1840,6 @@ func (x *NewTheme) GetTexts() uint32 {
 	return 0
 }
 
-// ReplaceAnswerBox continues an open questionnaire whose key is lost. Only the ballots service sends it.
-type ReplaceAnswerBox struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// Id of the workspace.
-	Workspace string `protobuf:"bytes,1,opt,name=workspace,proto3" json:"workspace,omitempty"`
-	// Full id of the questionnaire.
-	Questionnaire string `protobuf:"bytes,2,opt,name=questionnaire,proto3" json:"questionnaire,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *ReplaceAnswerBox) Reset() {
-	*x = ReplaceAnswerBox{}
-	mi := &file_tavolo_command_v1_questionnaire_proto_msgTypes[24]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *ReplaceAnswerBox) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*ReplaceAnswerBox) ProtoMessage() {}
-
-func (x *ReplaceAnswerBox) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_questionnaire_proto_msgTypes[24]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use ReplaceAnswerBox.ProtoReflect.Descriptor instead.
-func (*ReplaceAnswerBox) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_questionnaire_proto_rawDescGZIP(), []int{24}
-}
-
-func (x *ReplaceAnswerBox) GetWorkspace() string {
-	if x != nil {
-		return x.Workspace
-	}
-	return ""
-}
-
-func (x *ReplaceAnswerBox) GetQuestionnaire() string {
-	if x != nil {
-		return x.Questionnaire
-	}
-	return ""
-}
-
 // DeleteAnswerText deletes one text from a result without names, for example because it names a person. This cannot be
 // undone.
 type DeleteAnswerText struct {
@@ -1913,7 +1858,7 @@ type DeleteAnswerText struct {
 
 func (x *DeleteAnswerText) Reset() {
 	*x = DeleteAnswerText{}
-	mi := &file_tavolo_command_v1_questionnaire_proto_msgTypes[25]
+	mi := &file_tavolo_command_v1_questionnaire_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1925,7 +1870,7 @@ func (x *DeleteAnswerText) String() string {
 func (*DeleteAnswerText) ProtoMessage() {}
 
 func (x *DeleteAnswerText) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_questionnaire_proto_msgTypes[25]
+	mi := &file_tavolo_command_v1_questionnaire_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1938,7 +1883,7 @@ func (x *DeleteAnswerText) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteAnswerText.ProtoReflect.Descriptor instead.
 func (*DeleteAnswerText) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_questionnaire_proto_rawDescGZIP(), []int{25}
+	return file_tavolo_command_v1_questionnaire_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *DeleteAnswerText) GetWorkspace() string {
@@ -1983,7 +1928,7 @@ type ForgetAnswers struct {
 
 func (x *ForgetAnswers) Reset() {
 	*x = ForgetAnswers{}
-	mi := &file_tavolo_command_v1_questionnaire_proto_msgTypes[26]
+	mi := &file_tavolo_command_v1_questionnaire_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1995,7 +1940,7 @@ func (x *ForgetAnswers) String() string {
 func (*ForgetAnswers) ProtoMessage() {}
 
 func (x *ForgetAnswers) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_questionnaire_proto_msgTypes[26]
+	mi := &file_tavolo_command_v1_questionnaire_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2008,7 +1953,7 @@ func (x *ForgetAnswers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetAnswers.ProtoReflect.Descriptor instead.
 func (*ForgetAnswers) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_questionnaire_proto_rawDescGZIP(), []int{26}
+	return file_tavolo_command_v1_questionnaire_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ForgetAnswers) GetWorkspace() string {
@@ -2171,10 +2116,7 @@ const file_tavolo_command_v1_questionnaire_proto_rawDesc = "" +
 	"\tagreement\x18\x02 \x01(\v2\x1f.tavolo.event.v1.CoderAgreementR\tagreement\"M\n" +
 	"\bNewTheme\x12+\n" +
 	"\x04text\x18\x01 \x01(\v2\x17.tavolo.command.v1.TextR\x04text\x12\x14\n" +
-	"\x05texts\x18\x02 \x01(\rR\x05texts\"V\n" +
-	"\x10ReplaceAnswerBox\x12\x1c\n" +
-	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12$\n" +
-	"\rquestionnaire\x18\x02 \x01(\tR\rquestionnaire\"\x8a\x01\n" +
+	"\x05texts\x18\x02 \x01(\rR\x05texts\"\x8a\x01\n" +
 	"\x10DeleteAnswerText\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12$\n" +
 	"\rquestionnaire\x18\x02 \x01(\tR\rquestionnaire\x12\x1a\n" +
@@ -2196,7 +2138,7 @@ func file_tavolo_command_v1_questionnaire_proto_rawDescGZIP() []byte {
 	return file_tavolo_command_v1_questionnaire_proto_rawDescData
 }
 
-var file_tavolo_command_v1_questionnaire_proto_msgTypes = make([]protoimpl.MessageInfo, 27)
+var file_tavolo_command_v1_questionnaire_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
 var file_tavolo_command_v1_questionnaire_proto_goTypes = []any{
 	(*OpenQuestionnaire)(nil),     // 0: tavolo.command.v1.OpenQuestionnaire
 	(*NewRecipients)(nil),         // 1: tavolo.command.v1.NewRecipients
@@ -2222,60 +2164,59 @@ var file_tavolo_command_v1_questionnaire_proto_goTypes = []any{
 	(*RecordGroupThemes)(nil),     // 21: tavolo.command.v1.RecordGroupThemes
 	(*NewThemes)(nil),             // 22: tavolo.command.v1.NewThemes
 	(*NewTheme)(nil),              // 23: tavolo.command.v1.NewTheme
-	(*ReplaceAnswerBox)(nil),      // 24: tavolo.command.v1.ReplaceAnswerBox
-	(*DeleteAnswerText)(nil),      // 25: tavolo.command.v1.DeleteAnswerText
-	(*ForgetAnswers)(nil),         // 26: tavolo.command.v1.ForgetAnswers
-	(*Text)(nil),                  // 27: tavolo.command.v1.Text
-	(v1.Anonymity)(0),             // 28: tavolo.event.v1.Anonymity
-	(v1.Respondents)(0),           // 29: tavolo.event.v1.Respondents
-	(*timestamppb.Timestamp)(nil), // 30: google.protobuf.Timestamp
-	(v1.Breakdown)(0),             // 31: tavolo.event.v1.Breakdown
-	(v1.QuestionKind)(0),          // 32: tavolo.event.v1.QuestionKind
-	(*v1.RoleCount)(nil),          // 33: tavolo.event.v1.RoleCount
-	(*v1.AreaTurnout)(nil),        // 34: tavolo.event.v1.AreaTurnout
-	(v1.AnswerReply)(0),           // 35: tavolo.event.v1.AnswerReply
-	(*v1.CoderAgreement)(nil),     // 36: tavolo.event.v1.CoderAgreement
+	(*DeleteAnswerText)(nil),      // 24: tavolo.command.v1.DeleteAnswerText
+	(*ForgetAnswers)(nil),         // 25: tavolo.command.v1.ForgetAnswers
+	(*Text)(nil),                  // 26: tavolo.command.v1.Text
+	(v1.Anonymity)(0),             // 27: tavolo.event.v1.Anonymity
+	(v1.Respondents)(0),           // 28: tavolo.event.v1.Respondents
+	(*timestamppb.Timestamp)(nil), // 29: google.protobuf.Timestamp
+	(v1.Breakdown)(0),             // 30: tavolo.event.v1.Breakdown
+	(v1.QuestionKind)(0),          // 31: tavolo.event.v1.QuestionKind
+	(*v1.RoleCount)(nil),          // 32: tavolo.event.v1.RoleCount
+	(*v1.AreaTurnout)(nil),        // 33: tavolo.event.v1.AreaTurnout
+	(v1.AnswerReply)(0),           // 34: tavolo.event.v1.AnswerReply
+	(*v1.CoderAgreement)(nil),     // 35: tavolo.event.v1.CoderAgreement
 }
 var file_tavolo_command_v1_questionnaire_proto_depIdxs = []int32{
-	27, // 0: tavolo.command.v1.OpenQuestionnaire.title:type_name -> tavolo.command.v1.Text
+	26, // 0: tavolo.command.v1.OpenQuestionnaire.title:type_name -> tavolo.command.v1.Text
 	8,  // 1: tavolo.command.v1.OpenQuestionnaire.questions:type_name -> tavolo.command.v1.NewQuestion
-	28, // 2: tavolo.command.v1.OpenQuestionnaire.anonymity:type_name -> tavolo.event.v1.Anonymity
-	29, // 3: tavolo.command.v1.OpenQuestionnaire.respondents:type_name -> tavolo.event.v1.Respondents
-	30, // 4: tavolo.command.v1.OpenQuestionnaire.closes_at:type_name -> google.protobuf.Timestamp
-	27, // 5: tavolo.command.v1.OpenQuestionnaire.link:type_name -> tavolo.command.v1.Text
-	31, // 6: tavolo.command.v1.OpenQuestionnaire.breakdown:type_name -> tavolo.event.v1.Breakdown
+	27, // 2: tavolo.command.v1.OpenQuestionnaire.anonymity:type_name -> tavolo.event.v1.Anonymity
+	28, // 3: tavolo.command.v1.OpenQuestionnaire.respondents:type_name -> tavolo.event.v1.Respondents
+	29, // 4: tavolo.command.v1.OpenQuestionnaire.closes_at:type_name -> google.protobuf.Timestamp
+	26, // 5: tavolo.command.v1.OpenQuestionnaire.link:type_name -> tavolo.command.v1.Text
+	30, // 6: tavolo.command.v1.OpenQuestionnaire.breakdown:type_name -> tavolo.event.v1.Breakdown
 	1,  // 7: tavolo.command.v1.OpenQuestionnaire.recipients:type_name -> tavolo.command.v1.NewRecipients
-	27, // 8: tavolo.command.v1.OpenQuestionnaire.sender:type_name -> tavolo.command.v1.Text
-	27, // 9: tavolo.command.v1.OpenQuestionnaire.purpose:type_name -> tavolo.command.v1.Text
-	27, // 10: tavolo.command.v1.OpenQuestionnaire.reply_to:type_name -> tavolo.command.v1.Text
+	26, // 8: tavolo.command.v1.OpenQuestionnaire.sender:type_name -> tavolo.command.v1.Text
+	26, // 9: tavolo.command.v1.OpenQuestionnaire.purpose:type_name -> tavolo.command.v1.Text
+	26, // 10: tavolo.command.v1.OpenQuestionnaire.reply_to:type_name -> tavolo.command.v1.Text
 	2,  // 11: tavolo.command.v1.NewRecipients.organisations:type_name -> tavolo.command.v1.NewOrganisation
-	27, // 12: tavolo.command.v1.NewOrganisation.name:type_name -> tavolo.command.v1.Text
+	26, // 12: tavolo.command.v1.NewOrganisation.name:type_name -> tavolo.command.v1.Text
 	1,  // 13: tavolo.command.v1.AddRecipients.recipients:type_name -> tavolo.command.v1.NewRecipients
-	30, // 14: tavolo.command.v1.MoveClosingTime.closes_at:type_name -> google.protobuf.Timestamp
-	27, // 15: tavolo.command.v1.CorrectWording.text:type_name -> tavolo.command.v1.Text
-	32, // 16: tavolo.command.v1.NewQuestion.kind:type_name -> tavolo.event.v1.QuestionKind
-	27, // 17: tavolo.command.v1.NewQuestion.text:type_name -> tavolo.command.v1.Text
+	29, // 14: tavolo.command.v1.MoveClosingTime.closes_at:type_name -> google.protobuf.Timestamp
+	26, // 15: tavolo.command.v1.CorrectWording.text:type_name -> tavolo.command.v1.Text
+	31, // 16: tavolo.command.v1.NewQuestion.kind:type_name -> tavolo.event.v1.QuestionKind
+	26, // 17: tavolo.command.v1.NewQuestion.text:type_name -> tavolo.command.v1.Text
 	9,  // 18: tavolo.command.v1.NewQuestion.options:type_name -> tavolo.command.v1.NewOption
-	27, // 19: tavolo.command.v1.NewOption.title:type_name -> tavolo.command.v1.Text
+	26, // 19: tavolo.command.v1.NewOption.title:type_name -> tavolo.command.v1.Text
 	11, // 20: tavolo.command.v1.SubmitAnswers.answers:type_name -> tavolo.command.v1.GivenAnswer
-	27, // 21: tavolo.command.v1.GivenAnswer.text:type_name -> tavolo.command.v1.Text
+	26, // 21: tavolo.command.v1.GivenAnswer.text:type_name -> tavolo.command.v1.Text
 	13, // 22: tavolo.command.v1.SubmitSecretAnswers.answers:type_name -> tavolo.command.v1.SecretAnswer
 	13, // 23: tavolo.command.v1.DrawnAnswers.answers:type_name -> tavolo.command.v1.SecretAnswer
 	17, // 24: tavolo.command.v1.DrawnAnswers.texts:type_name -> tavolo.command.v1.DrawnText
 	16, // 25: tavolo.command.v1.DrawnAnswers.constituencies:type_name -> tavolo.command.v1.ConstituencyAnswers
-	27, // 26: tavolo.command.v1.DrawnAnswers.rows:type_name -> tavolo.command.v1.Text
-	33, // 27: tavolo.command.v1.DrawnAnswers.roles:type_name -> tavolo.event.v1.RoleCount
-	34, // 28: tavolo.command.v1.DrawnAnswers.areas:type_name -> tavolo.event.v1.AreaTurnout
+	26, // 26: tavolo.command.v1.DrawnAnswers.rows:type_name -> tavolo.command.v1.Text
+	32, // 27: tavolo.command.v1.DrawnAnswers.roles:type_name -> tavolo.event.v1.RoleCount
+	33, // 28: tavolo.command.v1.DrawnAnswers.areas:type_name -> tavolo.event.v1.AreaTurnout
 	13, // 29: tavolo.command.v1.ConstituencyAnswers.answers:type_name -> tavolo.command.v1.SecretAnswer
-	27, // 30: tavolo.command.v1.DrawnText.text:type_name -> tavolo.command.v1.Text
-	27, // 31: tavolo.command.v1.CancelQuestionnaire.reason:type_name -> tavolo.command.v1.Text
-	35, // 32: tavolo.command.v1.PublishReply.reply:type_name -> tavolo.event.v1.AnswerReply
-	27, // 33: tavolo.command.v1.PublishReply.text:type_name -> tavolo.command.v1.Text
+	26, // 30: tavolo.command.v1.DrawnText.text:type_name -> tavolo.command.v1.Text
+	26, // 31: tavolo.command.v1.CancelQuestionnaire.reason:type_name -> tavolo.command.v1.Text
+	34, // 32: tavolo.command.v1.PublishReply.reply:type_name -> tavolo.event.v1.AnswerReply
+	26, // 33: tavolo.command.v1.PublishReply.text:type_name -> tavolo.command.v1.Text
 	22, // 34: tavolo.command.v1.RecordThemes.themes:type_name -> tavolo.command.v1.NewThemes
 	22, // 35: tavolo.command.v1.RecordGroupThemes.themes:type_name -> tavolo.command.v1.NewThemes
 	23, // 36: tavolo.command.v1.NewThemes.list:type_name -> tavolo.command.v1.NewTheme
-	36, // 37: tavolo.command.v1.NewThemes.agreement:type_name -> tavolo.event.v1.CoderAgreement
-	27, // 38: tavolo.command.v1.NewTheme.text:type_name -> tavolo.command.v1.Text
+	35, // 37: tavolo.command.v1.NewThemes.agreement:type_name -> tavolo.event.v1.CoderAgreement
+	26, // 38: tavolo.command.v1.NewTheme.text:type_name -> tavolo.command.v1.Text
 	39, // [39:39] is the sub-list for method output_type
 	39, // [39:39] is the sub-list for method input_type
 	39, // [39:39] is the sub-list for extension type_name
@@ -2297,7 +2238,7 @@ func file_tavolo_command_v1_questionnaire_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_command_v1_questionnaire_proto_rawDesc), len(file_tavolo_command_v1_questionnaire_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   27,
+			NumMessages:   26,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

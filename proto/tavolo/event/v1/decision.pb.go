@@ -1959,7 +1959,9 @@ type Box struct {
 	// Public key that encrypts the ballots (HPKE, ML-KEM-768 with X25519).
 	Key []byte `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`
 	// The key that signs the ballot papers of a blind vote. Absent: the vote is not blind.
-	PaperKey      *PaperKey `protobuf:"bytes,3,opt,name=paper_key,json=paperKey,proto3" json:"paper_key,omitempty"`
+	PaperKey *PaperKey `protobuf:"bytes,3,opt,name=paper_key,json=paperKey,proto3" json:"paper_key,omitempty"`
+	// Backups hold the answers of this questionnaire, without their owners. If false, they hold only those of ANONYMOUS.
+	InBackups     bool `protobuf:"varint,155,opt,name=in_backups,json=inBackups,proto3" json:"in_backups,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2013,6 +2015,13 @@ func (x *Box) GetPaperKey() *PaperKey {
 		return x.PaperKey
 	}
 	return nil
+}
+
+func (x *Box) GetInBackups() bool {
+	if x != nil {
+		return x.InBackups
+	}
+	return false
 }
 
 // BoxOpened is what Tavolo publishes of a secret vote after the count. No commit says how a participant voted, or has
@@ -5614,11 +5623,13 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\x0eby_shown_sides\x18\x9c\x0e \x01(\bR\fbyShownSides\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"_\n" +
+	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\x7f\n" +
 	"\x03Box\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x126\n" +
-	"\tpaper_key\x18\x03 \x01(\v2\x19.tavolo.event.v1.PaperKeyR\bpaperKey\"\xb2\x03\n" +
+	"\tpaper_key\x18\x03 \x01(\v2\x19.tavolo.event.v1.PaperKeyR\bpaperKey\x12\x1e\n" +
+	"\n" +
+	"in_backups\x18\x9b\x01 \x01(\bR\tinBackups\"\xb2\x03\n" +
 	"\tBoxOpened\x122\n" +
 	"\atelling\x18\x01 \x01(\x0e2\x18.tavolo.event.v1.TellingR\atelling\x12\x1b\n" +
 	"\ttook_part\x18\x02 \x03(\tR\btookPart\x12\x1a\n" +

@@ -1552,7 +1552,9 @@ type QuestionnaireClosed struct {
 	Areas []*AreaTurnout `protobuf:"bytes,20,rep,name=areas,proto3" json:"areas,omitempty"`
 	// Number of people with an answer that the result leaves out, because fewer than five answered that question
 	// without a code on paper. Only in a questionnaire that takes both ways (see AnswerWay).
-	LeftOut       uint32 `protobuf:"varint,115,opt,name=left_out,json=leftOut,proto3" json:"left_out,omitempty"`
+	LeftOut uint32 `protobuf:"varint,115,opt,name=left_out,json=leftOut,proto3" json:"left_out,omitempty"`
+	// The key of the box was lost, as in a restore. The result has the stored answers that still opened.
+	AfterRestore  bool `protobuf:"varint,155,opt,name=after_restore,json=afterRestore,proto3" json:"after_restore,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1641,6 +1643,13 @@ func (x *QuestionnaireClosed) GetLeftOut() uint32 {
 		return x.LeftOut
 	}
 	return 0
+}
+
+func (x *QuestionnaireClosed) GetAfterRestore() bool {
+	if x != nil {
+		return x.AfterRestore
+	}
+	return false
 }
 
 // AreaTurnout is how many organisations of an area answered.
@@ -2087,8 +2096,10 @@ type QuestionnaireCancelled struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Reason for the respondents.
 	Reason *Sealed `protobuf:"bytes,1,opt,name=reason,proto3" json:"reason,omitempty"`
-	// The key of the box is lost, so no answer can be read.
-	KeyLost       bool `protobuf:"varint,2,opt,name=key_lost,json=keyLost,proto3" json:"key_lost,omitempty"`
+	// The key of the box is lost, so there can be no result.
+	KeyLost bool `protobuf:"varint,2,opt,name=key_lost,json=keyLost,proto3" json:"key_lost,omitempty"`
+	// With key_lost: the original of this restored record may have a result, and two results must not be compared.
+	MayHaveResult bool `protobuf:"varint,155,opt,name=may_have_result,json=mayHaveResult,proto3" json:"may_have_result,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2133,6 +2144,13 @@ func (x *QuestionnaireCancelled) GetReason() *Sealed {
 func (x *QuestionnaireCancelled) GetKeyLost() bool {
 	if x != nil {
 		return x.KeyLost
+	}
+	return false
+}
+
+func (x *QuestionnaireCancelled) GetMayHaveResult() bool {
+	if x != nil {
+		return x.MayHaveResult
 	}
 	return false
 }
@@ -2561,7 +2579,8 @@ func (x *CoderAgreement) GetHigh() string {
 }
 
 // AnswerBoxReplaced continues an open questionnaire after the key of its box was lost, for example by a restore. The
-// answers until then still count, but no key tells any more whose they are. Only with ANONYMOUS.
+// answers until then still count, but no key tells any more whose they are. Only with ANONYMOUS, and only
+// versions up to 1.8.0 recorded it.
 type AnswerBoxReplaced struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The new box.
@@ -2800,7 +2819,7 @@ const file_tavolo_event_v1_questionnaire_proto_rawDesc = "" +
 	"\n" +
 	"respondent\x18\x01 \x01(\tR\n" +
 	"respondent\x12%\n" +
-	"\x0edestroyed_keys\x18\x02 \x03(\fR\rdestroyedKeys\"\xf1\x02\n" +
+	"\x0edestroyed_keys\x18\x02 \x03(\fR\rdestroyedKeys\"\x97\x03\n" +
 	"\x13QuestionnaireClosed\x12\x1a\n" +
 	"\banswered\x18\x01 \x01(\rR\banswered\x129\n" +
 	"\aresults\x18\x02 \x03(\v2\x1f.tavolo.event.v1.QuestionResultR\aresults\x12\x1b\n" +
@@ -2809,7 +2828,8 @@ const file_tavolo_event_v1_questionnaire_proto_rawDesc = "" +
 	"\x04rows\x18\x05 \x01(\v2\x17.tavolo.event.v1.SealedR\x04rows\x120\n" +
 	"\x05roles\x18\x06 \x03(\v2\x1a.tavolo.event.v1.RoleCountR\x05roles\x122\n" +
 	"\x05areas\x18\x14 \x03(\v2\x1c.tavolo.event.v1.AreaTurnoutR\x05areas\x12\x19\n" +
-	"\bleft_out\x18s \x01(\rR\aleftOut\"[\n" +
+	"\bleft_out\x18s \x01(\rR\aleftOut\x12$\n" +
+	"\rafter_restore\x18\x9b\x01 \x01(\bR\fafterRestore\"[\n" +
 	"\vAreaTurnout\x12\x12\n" +
 	"\x04area\x18\x01 \x01(\tR\x04area\x12\x1a\n" +
 	"\banswered\x18\x02 \x01(\rR\banswered\x12\x1c\n" +
@@ -2841,10 +2861,11 @@ const file_tavolo_event_v1_questionnaire_proto_rawDesc = "" +
 	"\x06people\x18\x02 \x01(\rR\x06people\x121\n" +
 	"\x05bound\x18\x03 \x01(\x0e2\x1b.tavolo.event.v1.CountBoundR\x05bound\";\n" +
 	"\fReleasedText\x12+\n" +
-	"\x04text\x18\x01 \x01(\v2\x17.tavolo.event.v1.SealedR\x04text\"d\n" +
+	"\x04text\x18\x01 \x01(\v2\x17.tavolo.event.v1.SealedR\x04text\"\x8d\x01\n" +
 	"\x16QuestionnaireCancelled\x12/\n" +
 	"\x06reason\x18\x01 \x01(\v2\x17.tavolo.event.v1.SealedR\x06reason\x12\x19\n" +
-	"\bkey_lost\x18\x02 \x01(\bR\akeyLost\"\x83\x01\n" +
+	"\bkey_lost\x18\x02 \x01(\bR\akeyLost\x12'\n" +
+	"\x0fmay_have_result\x18\x9b\x01 \x01(\bR\rmayHaveResult\"\x83\x01\n" +
 	"\x0eReplyPublished\x122\n" +
 	"\x05reply\x18\x01 \x01(\x0e2\x1c.tavolo.event.v1.AnswerReplyR\x05reply\x12+\n" +
 	"\x04text\x18\x02 \x01(\v2\x17.tavolo.event.v1.SealedR\x04text\x12\x10\n" +

@@ -115,6 +115,10 @@ func privacyNotes(loc doc.Locale, readers doc.Readership, view *apiv1.Questionna
 		}
 	}
 
+	if view.AnswersInBackups {
+		notes = append(notes, loc.Say("page/ask-in-backups"))
+	}
+
 	// Tavolo cannot tell whether several codes, links or accounts are in the hands of one person.
 	if view.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED && !asksOrganisations(view) {
 		notes = append(notes, loc.Say("page/ask-asker-could"))

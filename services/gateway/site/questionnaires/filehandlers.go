@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"strings"
 	"time"
 
 	"tavolo/internal/transport/call/apipath"
@@ -99,14 +100,13 @@ func downloadFile(name, extension string) site.Handler {
 
 // The warning is a column because CSV and SPSS files have no other place for a note.
 func addRestoreWarning(loc doc.Locale, table *export.Table, view *apiv1.QuestionnaireView) {
-	restoredAt := view.BoxReplacedAt
+	notes := restoreNotes(loc.OfExports(), view)
 	onlyDescribesQuestions := table.Name == "codebook" || table.Name == "questions"
-	if restoredAt == nil || onlyDescribesQuestions {
+	if len(notes) == 0 || onlyDescribesQuestions {
 		return
 	}
 
-	loc = loc.OfExports()
-	note := loc.Say("page/ask-restored-result", "when", loc.Moment(restoredAt))
+	note := strings.Join(notes, " ")
 	column := export.Column{Name: "restore_note", Labels: export.LabelsFor("column/restore_note")}
 	addColumn(table, column, func(int) any { return note })
 }

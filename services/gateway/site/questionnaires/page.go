@@ -72,6 +72,9 @@ func (p *Layout) LinkToGroup(r *site.Request) {
 func StateNotes(loc doc.Locale, view *apiv1.QuestionnaireView) (notes []string) {
 	switch view.Phase {
 	case apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED:
+		if view.MayHaveResult {
+			return []string{loc.Say("page/ask-restore-cancelled")}
+		}
 		if view.KeyLost {
 			return []string{loc.Say("page/ask-key-lost")}
 		}
@@ -92,9 +95,7 @@ func StateNotes(loc doc.Locale, view *apiv1.QuestionnaireView) (notes []string) 
 		notes = append(notes, loc.Say("page/ask-answered", "n", view.Answered))
 	}
 
-	if view.BoxReplacedAt != nil {
-		notes = append(notes, loc.Say("page/ask-restored-result", "when", loc.Moment(view.BoxReplacedAt)))
-	}
+	notes = append(notes, restoreNotes(loc, view)...)
 	if view.Begun > 0 {
 		notes = append(notes, loc.Say("page/ask-begun", "n", view.Begun))
 	}
@@ -108,6 +109,16 @@ func StateNotes(loc doc.Locale, view *apiv1.QuestionnaireView) (notes []string) 
 		notes = append(notes, loc.Say("page/ask-left-out"))
 	}
 
+	return notes
+}
+
+func restoreNotes(loc doc.Locale, view *apiv1.QuestionnaireView) (notes []string) {
+	if view.BoxReplacedAt != nil {
+		notes = append(notes, loc.Say("page/ask-restored-result", "when", loc.Moment(view.BoxReplacedAt)))
+	}
+	if view.ClosedByRestore {
+		notes = append(notes, loc.Say("page/ask-restore-closed"))
+	}
 	return notes
 }
 

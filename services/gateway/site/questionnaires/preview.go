@@ -7,6 +7,7 @@ import (
 	"tavolo/pkg/domain/questionnaire"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -49,6 +50,7 @@ func draftView(command *commandv1.OpenQuestionnaire) *apiv1.QuestionnaireView {
 	view := &apiv1.QuestionnaireView{
 		Title: command.Title.GetClear(), Anonymity: command.Anonymity, Respondents: command.Respondents,
 		Sender: command.Sender.GetClear(), Purpose: command.Purpose.GetClear(), ReplyTo: command.ReplyTo.GetClear(),
+		AnswersInBackups: command.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED,
 	}
 
 	for i, draft := range command.Questions {

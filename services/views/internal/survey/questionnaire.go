@@ -28,6 +28,8 @@ func questionnaireView(
 		CancelledBecause: decrypt(state.CancelledBecause),
 		// The encrypted store of anonymous answers, and whether a table with one row per respondent exists.
 		KeyLost: state.KeyLost, BoxReplacedAt: present.Time(state.BoxReplacedAt), HasRows: state.Rows.Sealed != nil,
+		AnswersInBackups: state.AnswersInBackups(), ClosedByRestore: state.Closing.GetAfterRestore(),
+		MayHaveResult: state.MayHaveResult,
 		// Numbers of people who were asked and who answered. WithCode counts those who used a printed access code.
 		Asked: state.Asked(), LeftOut: state.Closing.GetLeftOut(),
 		Answered: state.Closing.GetAnswered(), WithCode: state.Closing.GetWithCode(), Areas: state.Closing.GetAreas(),

@@ -178,6 +178,27 @@ export declare type QuestionnaireViewJson = {
   keyLost?: boolean;
 
   /**
+   * With key_lost: the server was restored from a backup, and the original may have a result.
+   *
+   * @generated from field: bool may_have_result = 155;
+   */
+  mayHaveResult?: boolean;
+
+  /**
+   * A restore closed the questionnaire with the answers of the backup. Later answers are missing.
+   *
+   * @generated from field: bool closed_by_restore = 156;
+   */
+  closedByRestore?: boolean;
+
+  /**
+   * Backups hold the answers without names, but not whose they are.
+   *
+   * @generated from field: bool answers_in_backups = 157;
+   */
+  answersInBackups?: boolean;
+
+  /**
    * Secret part of the link for people outside the group. Only for participants, while the questionnaire is open.
    *
    * @generated from field: string link = 15;

@@ -15,7 +15,7 @@ import type { AnswerAgreementJson, CountAgreementAnswersJson, RecordAgreementJso
 import type { ForgetWordingJson, ReleaseVoteJson } from "./wording_pb";
 import type { AnswerCautionJson, PublishContactJson, PublishPlacesJson } from "./headline_pb";
 import type { TakeBallotPaperJson, UnlockBoxJson } from "./blind_pb";
-import type { AddRecipientsJson, CancelQuestionnaireJson, CloseQuestionnaireJson, CorrectWordingJson, DeleteAnswerTextJson, DrawnAnswersJson, ForgetAnswersJson, GiveAnswerCodesJson, MoveClosingTimeJson, OpenQuestionnaireJson, PublishReplyJson, RecordGroupThemesJson, RecordThemesJson, RemindRespondentsJson, ReplaceAnswerBoxJson, SubmitAnswersJson, SubmitSecretAnswersJson } from "./questionnaire_pb";
+import type { AddRecipientsJson, CancelQuestionnaireJson, CloseQuestionnaireJson, CorrectWordingJson, DeleteAnswerTextJson, DrawnAnswersJson, ForgetAnswersJson, GiveAnswerCodesJson, MoveClosingTimeJson, OpenQuestionnaireJson, PublishReplyJson, RecordGroupThemesJson, RecordThemesJson, RemindRespondentsJson, SubmitAnswersJson, SubmitSecretAnswersJson } from "./questionnaire_pb";
 import type { CreateJointDocumentJson, MovePassageJson, PublishVersionJson, RemovePassageJson, StateEndorsementJson, TablePassageJson, WritePassageJson } from "./jointdocument_pb";
 import type { CloseInfluencePeriodJson, DrawnInfluenceJson, OpenInfluencePeriodJson, SubmitInfluenceJson, SwitchInfluenceJson } from "./influence_pb";
 import type { StateSourcesJson } from "./source_pb";
@@ -1081,13 +1081,6 @@ export declare type CommandJson = {
   recordGroupThemes?: RecordGroupThemesJson;
 
   /**
-   * See ReplaceAnswerBox.
-   *
-   * @generated from field: tavolo.command.v1.ReplaceAnswerBox replace_answer_box = 392;
-   */
-  replaceAnswerBox?: ReplaceAnswerBoxJson;
-
-  /**
    * See StateSources.
    *
    * @generated from field: tavolo.command.v1.StateSources state_sources = 393;
@@ -1506,7 +1499,7 @@ export declare type BoxWorkJson = {
   drawn?: DrawnJson;
 
   /**
-   * With CancelVoting and CancelQuestionnaire: the key of the box is lost.
+   * With CancelVoting, CancelQuestionnaire and CloseQuestionnaire: the key of the box is lost.
    *
    * @generated from field: bool key_lost = 3;
    */
@@ -1541,6 +1534,13 @@ export declare type BoxWorkJson = {
    * @generated from field: tavolo.command.v1.DrawnInfluence influence = 7;
    */
   influence?: DrawnInfluenceJson;
+
+  /**
+   * With CancelQuestionnaire and key_lost: the original of this restored record may have a result.
+   *
+   * @generated from field: bool may_have_result = 155;
+   */
+  mayHaveResult?: boolean;
 };
 
 /**

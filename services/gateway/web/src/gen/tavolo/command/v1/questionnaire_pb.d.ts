@@ -900,27 +900,6 @@ export declare type NewThemeJson = {
 };
 
 /**
- * ReplaceAnswerBox continues an open questionnaire whose key is lost. Only the ballots service sends it.
- *
- * @generated from message tavolo.command.v1.ReplaceAnswerBox
- */
-export declare type ReplaceAnswerBoxJson = {
-  /**
-   * Id of the workspace.
-   *
-   * @generated from field: string workspace = 1;
-   */
-  workspace?: string;
-
-  /**
-   * Full id of the questionnaire.
-   *
-   * @generated from field: string questionnaire = 2;
-   */
-  questionnaire?: string;
-};
-
-/**
  * DeleteAnswerText deletes one text from a result without names, for example because it names a person. This cannot be
  * undone.
  *

@@ -342,6 +342,13 @@ export declare type BoxJson = {
    * @generated from field: tavolo.event.v1.PaperKey paper_key = 3;
    */
   paperKey?: PaperKeyJson;
+
+  /**
+   * Backups hold the answers of this questionnaire, without their owners. If false, they hold only those of ANONYMOUS.
+   *
+   * @generated from field: bool in_backups = 155;
+   */
+  inBackups?: boolean;
 };
 
 /**

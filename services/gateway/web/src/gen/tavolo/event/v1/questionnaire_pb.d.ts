@@ -556,6 +556,13 @@ export declare type QuestionnaireClosedJson = {
    * @generated from field: uint32 left_out = 115;
    */
   leftOut?: number;
+
+  /**
+   * The key of the box was lost, as in a restore. The result has the stored answers that still opened.
+   *
+   * @generated from field: bool after_restore = 155;
+   */
+  afterRestore?: boolean;
 };
 
 /**
@@ -783,11 +790,18 @@ export declare type QuestionnaireCancelledJson = {
   reason?: SealedJson;
 
   /**
-   * The key of the box is lost, so no answer can be read.
+   * The key of the box is lost, so there can be no result.
    *
    * @generated from field: bool key_lost = 2;
    */
   keyLost?: boolean;
+
+  /**
+   * With key_lost: the original of this restored record may have a result, and two results must not be compared.
+   *
+   * @generated from field: bool may_have_result = 155;
+   */
+  mayHaveResult?: boolean;
 };
 
 /**
@@ -991,7 +1005,8 @@ export declare type CoderAgreementJson = {
 
 /**
  * AnswerBoxReplaced continues an open questionnaire after the key of its box was lost, for example by a restore. The
- * answers until then still count, but no key tells any more whose they are. Only with ANONYMOUS.
+ * answers until then still count, but no key tells any more whose they are. Only with ANONYMOUS, and only
+ * versions up to 1.8.0 recorded it.
  *
  * @generated from message tavolo.event.v1.AnswerBoxReplaced
  */
