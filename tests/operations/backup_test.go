@@ -130,7 +130,7 @@ func TestRestore_RefusesDamagedBackup(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	// An answer whose KEK was destroyed.
+	// An answer that does not open.
 	answers := filepath.Join(data, datadir.AnswersFolder, DSM, "csm:q1")
 	if err := errors.Join(os.MkdirAll(answers, 0o700),
 		os.WriteFile(filepath.Join(answers, "old"), make([]byte, 100), 0o600)); err != nil {
@@ -159,7 +159,7 @@ func TestRestore_RefusesDamagedBackup(t *testing.T) {
 		t.Errorf("the backup of the keys lacks an earlier KEK: %v, %v", lists, err)
 	}
 
-	expectRefusal("backup/answers-expired", "restore", "--from", record, "--keys-from", keys, "--data", restored)
+	expectRefusal("backup/answers-damaged", "restore", "--from", record, "--keys-from", keys, "--data", restored, "--drill")
 	ExpectCommand(t, 0, "",
 		"restore", "--from", record, "--keys-from", keys, "--data", restored, "--without-answers", "--drill")
 

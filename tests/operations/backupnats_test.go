@@ -68,6 +68,9 @@ func TestBackup_ReadsRunningOutsideServer(t *testing.T) {
 	if noted := monitor.LastBackup.ReadTime(data); !noted.IsZero() {
 		t.Errorf("a backup without the log is noted at %v, want no note", noted)
 	}
+	if got, want := monitor.ErasureCopyDir(data), filepath.Join(dir, "without", "keys"); got != want {
+		t.Errorf("folder for the second copy of the list of erasures = %q, want %q", got, want)
+	}
 
 	outside := []string{"--nats", server.URL(), "--nats-secrets", secretsFile}
 	ExpectCommand(t, 0, "1 workspace", backupArgs("whole", append(outside, "--data", data)...)...)

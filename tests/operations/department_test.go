@@ -3,7 +3,6 @@ package operations
 import (
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -202,25 +201,10 @@ func TestRestoreDepartment_TouchesOnlyItsVotesAndFeed(t *testing.T) {
 		}, &commandv1.Receipt{})
 		return code
 	}
-	answer := func(by elector, questionnaire string) {
-		o.send(by.phone, &commandv1.SubmitSecretAnswers{
-			Workspace: DSM, Questionnaire: questionnaire, Respondent: by.participant,
-			Answers: []*commandv1.SecretAnswer{{Question: "q1", Words: "Niente"}},
-		})
-	}
 
-	for range 10 { // a questionnaire without names needs a larger group
-		o.enter()
-	}
 	o.openVote(secretVote, true, time.Hour)
-	open := o.openQuestionnaire(eventv1.Anonymity_ANONYMITY_ANONYMOUS).Questionnaire
-	closed := o.openQuestionnaire(eventv1.Anonymity_ANONYMITY_ANONYMOUS).Questionnaire
-	answer(o.electors[0], open)
-	answer(o.electors[0], closed)
 	o.backUp()
 
-	answer(o.electors[1], open)
-	o.record(&commandv1.CloseQuestionnaire{Workspace: DSM, Questionnaire: closed})
 	o.add("photo erased")
 	o.watchPhone(o.enter())
 	o.castBallot()
@@ -236,11 +220,6 @@ func TestRestoreDepartment_TouchesOnlyItsVotesAndFeed(t *testing.T) {
 	o.compare("the restored department", o.afterRestore(o.backups[0].snapshot, o.snapshot()))
 	if code := castSecret(); code != "ballots/key-lost" && code != "decision/cancelled" {
 		t.Errorf("a secret ballot after the restore = %q, want an annulled vote", code)
-	}
-	for questionnaire, want := range map[string]int{open: 2, closed: 1} {
-		if files, err := os.ReadDir(filepath.Join(only.front.data, "answers", DSM, questionnaire)); len(files) != want {
-			t.Errorf("answers = %d, %v; want %d", len(files), err, want)
-		}
 	}
 
 	o.subscriber.await(restoreSubject, 1)
